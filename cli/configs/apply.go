@@ -47,7 +47,7 @@ A file .metadata.yml in the folder, as nacre export --metadata writes it, sets t
 
 Links are followed, and UTF-16 and GBK are converted to UTF-8. Hidden files and editor backups are ignored. Any other file that can't be published stops the command before it changes anything; --dry-run also fails for changes that the server would refuse.
 
-With --rollout, all changed configurations are rolled out together. Only their contents can change that way; new files without subscribers are created first. A running rollout of just these contents continues. Any other rollout of these configurations is stopped, as after a git revert.
+With --rollout, all changed contents are rolled out together. What a rollout can't test is published first, and named as untested: new files, and all files if none has subscribers. A running rollout of just these contents continues. Any other rollout of these configurations is rolled back, as after a git revert.
 
 --prune marks the configurations with a tag, and deletes only those with the tag. A folder that is empty, or that misses more than half of them, is refused.
 
@@ -82,7 +82,9 @@ type plannedChange struct {
 	Unsure   bool                   `json:"unsure,omitempty"`
 	Rollout  string                 `json:"rollout,omitempty"`
 	Disturbs []apitypes.Disturbance `json:"disturbs,omitempty"`
+	Untested string                 `json:"untested,omitempty"`
 	body     apitypes.ChangeBody
+	direct   bool // it is published before the rollout
 	size     int
 	diff     [2]diffSide
 }
@@ -203,11 +205,18 @@ func (r *applier) plan() error {
 
 // stepError adds advice to the error of a failed step. done is the number of changes that earlier steps made.
 func (r *applier) stepError(err error, done int) error {
+	if done == 0 && r.report.Requests != nil {
+		return fmt.Errorf("%w\nOnly the changes that precede the rollout were requested. Run the command again to request the rest.", err)
+	}
 	if done > 0 && r.Request {
 		return fmt.Errorf("%w\n%d of %d changes were requested. Run the command again when they are published, to request the rest.", err, done, len(r.report.Changes))
 	}
 	if done > 0 { // not ExitConflict, which means that nothing was written
 		return fmt.Errorf("%w\n%d of %d changes were applied. Run the command again to apply the rest.", err, done, len(r.report.Changes))
+	}
+	isDirect := func(c *plannedChange) bool { return c.direct }
+	if !r.Request && slices.ContainsFunc(r.report.Changes, isDirect) { // they are written before the rollout starts
+		return fmt.Errorf("%w\n--dry-run shows what is missing.", err)
 	}
 	if err = client.AsConflict(err); command.ExitCode(err) == command.ExitConflict {
 		return fmt.Errorf("%w\nNothing was applied. Run the command again to see the new changes.", err)
@@ -276,6 +285,9 @@ func (r *applier) finish() error {
 				return err
 			}
 		}
+		if ids := r.report.Requests; r.rollout != nil && len(ids) == 2 {
+			fmt.Fprintf(r.env.Stdout, "Publish request %d first; request %d starts the rollout.\n", ids[0], ids[1])
+		}
 		if !r.report.Applied {
 			return nil
 		}
@@ -302,6 +314,9 @@ func (r *applier) show(w io.Writer) error {
 	for _, c := range r.report.Changes {
 		for _, d := range c.Disturbs {
 			fmt.Fprintln(w, output.Printable(d.Text))
+		}
+		if c.Untested != "" {
+			fmt.Fprintf(w, "Untested: %s.\n", output.Printable(c.Untested))
 		}
 	}
 	for _, id := range r.report.Continues {
@@ -361,18 +376,28 @@ func (r *applier) publishStep(step []*plannedChange) error {
 		step[i].Revision = row.Revision
 		step[i].Rollout = row.Rollout
 		step[i].Disturbs = row.Disturbs
+		if step[i].Untested == "" && row.Untested != "" { // its clients have left since the plan
+			r.server.Warn("untested: " + row.Untested)
+		}
+		step[i].Untested = row.Untested
 	}
 	return err
 }
 
-// requestStep opens a request. It first stops the rollouts that the plan ends, which needs no approval.
+// requestStep opens a request, or two if some changes precede the rollout. It first stops the rollouts that the plan
+// ends, which needs no approval.
 func (r *applier) requestStep(step []*plannedChange) error {
 	ctx := r.env.Context()
 	stopped := make(map[string]bool)
-	var body apitypes.ChangesBody
+	var direct, others []apitypes.ChangeBody
 	for _, c := range step {
-		if c.Action != actionStop {
-			body.Changes = append(body.Changes, c.body)
+		switch {
+		case c.direct:
+			body := c.body
+			body.Rollout = nil
+			direct = append(direct, body)
+		case c.Action != actionStop:
+			others = append(others, c.body)
 		}
 		for _, d := range c.Disturbs {
 			if d.Rollout == "" || stopped[d.Rollout] {
@@ -383,12 +408,20 @@ func (r *applier) requestStep(step []*plannedChange) error {
 				return err
 			}
 			stopped[d.Rollout] = true
-			fmt.Fprintf(progressTo(r.env, &r.Flags), "Stopped rollout %s.\n", d.Rollout)
+			fmt.Fprintf(progressTo(r.env, &r.Flags), "Rolled back rollout %s.\n", d.Rollout)
 		}
 	}
-	if body.Changes == nil {
+	if err := r.openRequest(direct); err != nil {
+		return err
+	}
+	return r.openRequest(others)
+}
+
+func (r *applier) openRequest(changes []apitypes.ChangeBody) error {
+	if changes == nil {
 		return nil
 	}
+	ctx := r.env.Context()
 	query := url.Values{"namespace": {r.namespace}, "open": {"true"}, "consistency": {"strong"}}
 	pending, err := client.AllPages[apitypes.ApprovalBody](ctx, r.server, "/requests", query, "requests")
 	if err != nil {
@@ -396,7 +429,7 @@ func (r *applier) requestStep(step []*plannedChange) error {
 	}
 	var opened apitypes.ApprovalBody
 	query = url.Values{"namespace": {r.namespace}, "comment": {r.Comment}, "reuse": {"true"}}
-	if err := r.server.CallOnce(ctx, nil, http.MethodPost, "/requests", query, body, &opened); err != nil {
+	if err := r.server.CallOnce(ctx, nil, http.MethodPost, "/requests", query, apitypes.ChangesBody{Changes: changes}, &opened); err != nil {
 		return err
 	}
 	r.report.Requests = append(r.report.Requests, opened.ID)

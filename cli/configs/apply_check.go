@@ -103,6 +103,8 @@ func (r *applier) check() error {
 		}
 		for i, c := range step {
 			c.Disturbs = rows[i].Disturbs
+			c.Untested = rows[i].Untested
+			c.direct = rows[i].Direct
 			switch row := rows[i]; {
 			case row.State == "conflict" && optional: // the step fails with the exit code for conflicts
 			case row.Refused != "":

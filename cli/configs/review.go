@@ -58,11 +58,7 @@ func (c *RequestLsCmd) Run(env *command.Env, server *client.Client) error {
 	return c.Print(env.Stdout, all, func() error {
 		t := output.NewColumns(env.Stdout, "ID", "STATUS", "NAMESPACE", "FILES", "AUTHOR", "OPENED", "COMMENT")
 		for _, r := range all {
-			status := r.Status
-			if r.Progress != nil {
-				status = cmp.Or(shortStages[r.Progress.Stage], r.Progress.Stage)
-			}
-			t.Row(r.ID, status, r.Namespace, len(r.Changes), r.Author, output.LocalTime(r.CreatedMs), r.Comment)
+			t.Row(r.ID, requestState(&r, shortStages), r.Namespace, len(r.Changes), r.Author, output.LocalTime(r.CreatedMs), r.Comment)
 		}
 		return t.Flush()
 	})
@@ -114,12 +110,17 @@ var stageTexts = map[string]string{
 // shortStages has the stages whose names don't fit a list.
 var shortStages = map[string]string{"rollingOut": "rolling out", "rolledBack": "rolled back", "unknown": "published"}
 
-func printRequestState(env *command.Env, r *apitypes.ApprovalBody) {
+// requestState returns the status of a request or, while it counts as published, the stage of its change.
+func requestState(r *apitypes.ApprovalBody, texts map[string]string) string {
 	state := r.Status
-	if r.Progress != nil {
-		state = cmp.Or(stageTexts[r.Progress.Stage], r.Progress.Stage)
+	if r.Progress != nil && state == "published" {
+		state = r.Progress.Stage
 	}
-	printLine(env, "Request %d by %s in %s is %s.", r.ID, r.Author, r.Namespace, state)
+	return cmp.Or(texts[state], state)
+}
+
+func printRequestState(env *command.Env, r *apitypes.ApprovalBody) {
+	printLine(env, "Request %d by %s in %s is %s.", r.ID, r.Author, r.Namespace, requestState(r, stageTexts))
 	if r.Comment != "" {
 		printLine(env, "Comment: %s", r.Comment)
 	}
@@ -139,7 +140,7 @@ func printRequestState(env *command.Env, r *apitypes.ApprovalBody) {
 		printLine(env, "%s", text)
 	}
 	if p := r.Progress; p != nil {
-		if p.Reason != "" {
+		if p.Reason != "" && p.Reason != r.Reason {
 			printLine(env, "Rollout: %s", p.Reason)
 		}
 		for _, f := range p.Files {

@@ -62,7 +62,7 @@ func warnOfRollouts(env *command.Env, server *client.Client, namespace string, u
 		}
 		if j := slices.IndexFunc(keys, unchanged); j >= 0 {
 			k := keys[j]
-			server.Warn(fmt.Sprintf("%s is unchanged, but a rollout is replacing this content; to keep it, run nacre rollout stop %[1]s", k))
+			server.Warn(fmt.Sprintf("%s is unchanged, but a rollout is replacing this content; to keep it, run nacre rollout rollback %[1]s", k))
 		}
 	}
 }
@@ -83,7 +83,7 @@ func (r *rolloutInfo) name() string {
 }
 
 func stateName(s string) string {
-	if s == "rolledBack" {
+	if s == "rolledBack" || s == "stopped" {
 		return "rolled back"
 	}
 	return s
@@ -140,13 +140,15 @@ func progressTo(env *command.Env, format *output.Flags) io.Writer {
 
 // RolloutCmd holds the commands for guarded rollouts.
 type RolloutCmd struct {
-	Ls      RolloutLsCmd      `cmd:"" help:"List guarded rollouts, newest first."`
-	Status  RolloutStatusCmd  `cmd:"" help:"Print the steps of the latest rollout of a configuration."`
-	Pause   RolloutPauseCmd   `cmd:"" help:"Pause a rollout; it still rolls back if clients fail."`
-	Resume  RolloutResumeCmd  `cmd:"" help:"Start the step of a paused rollout again."`
-	Update  RolloutUpdateCmd  `cmd:"" help:"Merge the published version into a rollout."`
-	Promote RolloutPromoteCmd `cmd:"" help:"Skip the remaining steps, and publish to all clients."`
-	Stop    RolloutStopCmd    `cmd:"" help:"Stop a rollout, and return its clients to the published version."`
+	Ls       RolloutLsCmd       `cmd:"" help:"List guarded rollouts, newest first."`
+	Status   RolloutStatusCmd   `cmd:"" help:"Print the steps of the latest rollout of a configuration."`
+	Pause    RolloutPauseCmd    `cmd:"" help:"Pause a rollout; it still rolls back if clients fail."`
+	Resume   RolloutResumeCmd   `cmd:"" help:"Start the step of a paused rollout again."`
+	Update   RolloutUpdateCmd   `cmd:"" help:"Merge the published version into a rollout."`
+	Finish   RolloutFinishCmd   `cmd:"" help:"Skip the remaining steps, and publish to all clients."`
+	Rollback RolloutRollbackCmd `cmd:"" help:"Return the clients of a rollout to the published version."`
+	Promote  RolloutFinishCmd   `cmd:"" help:"Same as finish."`
+	Stop     RolloutRollbackCmd `cmd:"" help:"Same as rollback."`
 }
 
 // RolloutLsCmd lists guarded rollouts.
@@ -251,12 +253,12 @@ type (
 	RolloutResumeCmd struct{ rolloutAction }
 	// RolloutUpdateCmd merges the published version into a rollout.
 	RolloutUpdateCmd struct{ rolloutAction }
-	// RolloutStopCmd stops a rollout.
-	RolloutStopCmd struct{ rolloutAction }
-	// RolloutPromoteCmd completes a rollout at once.
-	RolloutPromoteCmd struct {
+	// RolloutRollbackCmd rolls a rollout back.
+	RolloutRollbackCmd struct{ rolloutAction }
+	// RolloutFinishCmd completes a rollout at once.
+	RolloutFinishCmd struct {
 		rolloutAction
-		Force bool `help:"Promote even if that drops a newer revision of the configuration."`
+		Force bool `help:"Finish even if that drops a newer revision of the configuration."`
 	}
 )
 
@@ -276,11 +278,11 @@ func (c *RolloutUpdateCmd) Run(env *command.Env, server *client.Client) error {
 }
 
 // Run implements the command.
-func (c *RolloutStopCmd) Run(env *command.Env, server *client.Client) error {
+func (c *RolloutRollbackCmd) Run(env *command.Env, server *client.Client) error {
 	return c.do(env, server, "stop", false)
 }
 
 // Run implements the command.
-func (c *RolloutPromoteCmd) Run(env *command.Env, server *client.Client) error {
+func (c *RolloutFinishCmd) Run(env *command.Env, server *client.Client) error {
 	return c.do(env, server, "promote", c.Force)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -69,6 +70,34 @@ func TestRolloutSurvivesRestartAndRollsBackHarm(t *testing.T) {
 	s.Want(0, clitest.Words("put g/a --content 2"), "a rollout is replacing this content")
 	s.Want(0, []string{"apply", files}, "is stopped by this change")
 	s.Want(0, clitest.Words("put g/a --content 3 --rollout 10,100"))
-	s.Want(0, clitest.Words("rollout stop g/a"), "stopped at 10%")
+	s.Want(0, clitest.Words("rollout rollback g/a"), "rolled back at 10%")
 	s.Want(1, clitest.Words("put g/a --content fatal --wait 10s"), "0 of 18 subscribed clients in sync (fetched;", "this content was rolled back", "18 clients disconnected")
+}
+
+func TestApplyRollsOutCommitThatAddsFile(t *testing.T) {
+	t.Parallel()
+	files := t.TempDir()
+	const password = "correct horse battery"
+	server := servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }))
+	s := clitest.NewShell(t, server.URL)
+	s.Environ = append(s.Environ, "NACRE_PASSWORD="+password)
+	apply := []string{"apply", files, "--rollout", "10,100", "--step", "1h"}
+	write(t, files, map[string]string{"g/a": "1"})
+	s.Want(0, apply, "Untested: a is new", "Applied 1 change")
+	write(t, files, map[string]string{"g/a": "2"})
+	s.Want(0, append(apply, "--wait", "1m"), "Untested: a has no subscribers", "Applied 1 change")
+	startApps(server, 0, 4)
+	write(t, files, map[string]string{"g/a": "3", "g/b": "1"})
+	s.Want(4, append(apply, "--dry-run"), "Untested: b is new")
+	s.Want(0, apply, "Untested: b is new", "Started 1 guarded rollout")
+	s.Want(0, apply, "already has these contents")
+	if got := s.Want(0, clitest.Words("get g/a")) + s.Want(0, clitest.Words("get g/b")); got != "21" {
+		t.Errorf("published %q", got)
+	}
+	s.Want(0, clitest.Words("rollout finish g/a"), "completed")
+
+	write(t, files, map[string]string{"g/a": "4", "g/c": "1"})
+	s.Want(0, append(apply, "--request"), "Publish request 1 first; request 2 starts the rollout.")
+	s.Want(0, clitest.Words("request show 1"), "Publish g/c")
+	s.Want(0, clitest.Words("request show 2"), "Roll out g/a", "the rollout sees only crashes")
 }

@@ -223,6 +223,10 @@ test("a guarded rollout takes two actions, and rolls back when its clients stop"
   await expect(banner).toContainText("2 of 2 canary clients failed, 0 of 18 others.", { timeout: 90_000 });
   await expect(banner).toContainText("Rollout rolled back", { timeout: 90_000 });
   expect(await server.content(key)).toBe("color=red\nsize=1\npool=20\n");
+  await expect(banner.locator("li")).toHaveText([/Step 1\s*2 clients\s*Rolled back/, /Step 2\s*\d+ clients/, /Step 3\s*20 clients/]);
+  await change(page, key, "color=red\nsize=2\npool=0\n");
+  await expect(page.locator("#disturbs")).toContainText(/this value of pool was rolled back.*2 of 2 clients failed/);
+  await expect(page.getByRole("radio", { name: /Guarded rollout/ })).toBeChecked();
   await page.goto(configPath(key, "history", { lang: "zh-CN" }));
   await expect(page.locator(".timeline")).toContainText(/Nacre.*分批发布已回滚|分批发布已回滚.*Nacre/s);
   await expect(page.locator(".timeline")).not.toContainText(/Rolled back|percent/);

@@ -86,7 +86,7 @@ test("a rollout shows its steps, and the open page follows it to the end", async
   await keysBound(page);
   await expect(page.getByText("Select clients by")).toBeHidden();
   await page.getByLabel("Steps (%)").fill("50, 100");
-  await expect(page.locator("#step-sizes li")).toHaveText(["50% 2 clients", "100% 4 clients"]);
+  await expect(page.locator("#step-sizes li")).toHaveText([/Step 1\s*2 clients/, /Step 2\s*4 clients/]);
   await expect(page.getByRole("button", { name: "Start rollout" })).toBeInViewport({ ratio: 1 });
   await press(page, "Start rollout");
   await expect(page.locator(".variant")).toBeVisible();

@@ -95,10 +95,10 @@ test("roll out in three steps, from the review", async ({ page }) => {
   await expect(page).toHaveURL(/review/);
   await task(page, 2, [() => page.getByRole("radio", { name: /Guarded rollout/ }).check(), button(page, "Start rollout in Production")], "");
   await expect(page.locator(".banner.canary")).toContainText("Rollout running");
-  await expect(page.locator(".banner.canary li")).toHaveText(["10%", "50%", "100%"]);
+  await expect(page.locator(".banner.canary li")).toHaveText([/Step 1.*client.*\d:\d\d left/, /Step 2.*client/, /Step 3.*client/]);
 
   await task(page, 4, [...palette(page, "stop canary cart"), () => page.getByRole("dialog").getByRole("button", { name: "Roll back" }).click()]);
-  await expect(page.locator("#toasts")).toContainText("Stopped");
+  await expect(page.locator("#toasts")).toContainText("Rolled back the rollout");
   await stopClients(clients);
 });
 

@@ -21,6 +21,8 @@ type authority struct {
 	rollout *rollout.Record
 	// assumesApproval is for previews and new requests. `later` means that the changes are stored instead of committed.
 	assumesApproval, later bool
+	// assumesRollout is for previews after which the user chooses the rollout, and for updates of requests.
+	assumesRollout bool
 	// compares means that the changes are digests in a plan; see Options.Compare.
 	compares bool
 }
@@ -160,10 +162,13 @@ func (o Configs) fill(ctx context.Context, c Caller, ch *candidate) (err error) 
 // vet applies the requirements of rollouts, the validation rules and the approval policy to a complete change.
 func (o Configs) vet(ctx context.Context, by *authority, ch *candidate, together peers) error {
 	if by.isStored() {
+		if err := Rollouts(o).recheckRequired(ctx, by.request, ch); err != nil {
+			return err
+		}
 		return o.recheckRules(ctx, by, ch, together)
 	}
 	if ch.restores {
-		ch.Note.Emergency = Requests(o).Requires(ch.Key.Namespace)
+		ch.Note.Emergency = o.d.Requests != nil && o.d.Requests.Protects(ch.Key.Namespace)
 		return nil
 	}
 	if ch.Rollout != nil {

@@ -60,7 +60,7 @@ func (p *planner) applySets(ctx context.Context, complete []candidate, plan *Pla
 		if err := p.stopSuperseded(ctx); err != nil {
 			return err
 		}
-		if err := p.createBeforeRollout(ctx, complete, plan); err != nil {
+		if err := p.writeDirect(ctx, complete, plan); err != nil {
 			return err
 		}
 	}

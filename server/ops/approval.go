@@ -110,9 +110,20 @@ func (o Configs) checkApproval(ctx context.Context, c Caller, ch *candidate) err
 	return config.CheckRemoval(k, "", ch.Note)
 }
 
-// warnOfSkip warns the caller that a change has skipped the approval in a namespace.
-func (c Caller) warnOfSkip(namespace string) {
-	c.warn("published without the approval that namespace %s requires", namespace)
+// requirement names what an emergency skips in a namespace.
+func (o Requests) requirement(namespace string) string {
+	switch {
+	case !Rollouts(o).IsRequired(namespace):
+		return "approval"
+	case o.Requires(namespace):
+		return "approval or rollout"
+	}
+	return "rollout"
+}
+
+// warnOfSkip warns the caller that a change was an emergency.
+func (o Requests) warnOfSkip(c Caller, namespace string) {
+	c.warn("published without the %s that namespace %s requires", o.requirement(namespace), namespace)
 }
 
 // starter returns the request that published a running canary as it is now, nil if there is none. g may be nil.

@@ -134,7 +134,7 @@ func (o Backups) Import(ctx context.Context, c Caller, ticket string, write, rep
 		return nil, err
 	}
 	for _, namespace := range result.SkipsApproval {
-		c.warnOfSkip(namespace)
+		Requests(o).warnOfSkip(c, namespace)
 	}
 	return result, nil
 }

@@ -186,7 +186,7 @@ func (o Bridges) Follow(ctx context.Context, c Caller, id string, write, replace
 		return nil, err
 	}
 	for _, namespace := range out.SkipsApproval {
-		c.warnOfSkip(namespace)
+		Requests(o).warnOfSkip(c, namespace)
 	}
 	results := make([]apitypes.FollowResult, len(rows))
 	for i, r := range out.Rows {

@@ -48,6 +48,7 @@ type Change struct {
 
 	stopCanaries bool // with the publish; only in a change set
 	promotes     bool // publishes the canary Gray to all clients
+	wentBack     bool // it was an undo or a restore when its request was opened
 	// restores means that the change comes from a backup: its content is literal, and no rule or approval applies.
 	restores bool
 	// continues is rollout.ByUser or rollout.Merged if the change restarts the step of a rollout.
@@ -78,6 +79,11 @@ func (ch *Change) gray() string {
 
 // StopsCanary reports whether the change only ends a canary, which needs no request.
 func (ch *Change) StopsCanary() bool { return ch.Remove && ch.Gray != nil }
+
+// goesBack reports whether the change returns all clients to an earlier state.
+func (ch *Change) goesBack() bool {
+	return ch.wentBack || ch.Gray == nil && (ch.Note.Kind == config.NoteRestore || ch.Note.Kind == config.NoteUndo)
+}
 
 // changesPublished reports whether the change replaces or deletes the version that all clients get.
 func (ch *Change) changesPublished() bool { return ch.Gray == nil || ch.promotes }

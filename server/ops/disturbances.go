@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/rollout"
 )
 
 // Disturbance is what a change does to another one that is in progress.
@@ -26,6 +27,9 @@ type Disturbance struct {
 	// EndedMs and Namespace are when and where a rollout was rolled back.
 	EndedMs   int64
 	Namespace string
+	// Failed counts the clients that failed then. Keys has the repeated keys, unless the whole content is the same.
+	Failed rollout.Tally
+	Keys   []string
 	// User is the author of the other change, "" if the caller may not view it.
 	User string
 	// Clients counts those that keep the old content after Bypassed. Addresses has the first of them.
@@ -77,7 +81,7 @@ func (d Disturbance) String() string {
 	name := d.Key.DataID
 	switch {
 	case d.Kind == OfRollback:
-		return fmt.Sprintf("%s: this content was rolled back in namespace %s at %s, because its clients failed", name, d.Namespace, utcTime(d.EndedMs))
+		return fmt.Sprintf("%s: %s was rolled back in namespace %s at %s: %s", name, d.whatRepeats(), d.Namespace, utcTime(d.EndedMs), d.whoFailed())
 	case d.Effect == Merged:
 		return fmt.Sprintf("%s: this change is merged into %s", name, subject)
 	case d.Effect == Bypassed && d.Kind == OfRollout:
@@ -90,6 +94,23 @@ func (d Disturbance) String() string {
 		return fmt.Sprintf("%s: %s becomes stale, and must be updated before it can be published", name, subject)
 	}
 	return fmt.Sprintf("%s: %s is %s by this change", name, subject, d.Effect)
+}
+
+func (d Disturbance) whatRepeats() string {
+	if d.Keys == nil {
+		return "this content"
+	}
+	return "this value of " + d.KeyList()
+}
+
+// KeyList joins the first of Keys.
+func (d Disturbance) KeyList() string { return shorten(strings.Join(d.Keys, ", "), 120) }
+
+func (d Disturbance) whoFailed() string {
+	if d.Failed.Failed == 0 {
+		return "its clients failed"
+	}
+	return fmt.Sprintf("%d of %d clients failed", d.Failed.Failed, d.Failed.Of)
 }
 
 func (d Disturbance) whoKeeps() string {
@@ -123,7 +144,7 @@ func (o Configs) disturbances(by *authority, ch *candidate) (list []Disturbance)
 		}
 	}
 	if r := Rollouts(o).rolledBack(by.caller, ch); r != nil && by.rollout == nil {
-		list = append(list, Disturbance{Key: ch.Key, Kind: OfRollback, Effect: Repeated, EndedMs: r.Last().AtMs, Namespace: r.Key.Namespace})
+		list = append(list, repeatOf(ch.Key, r, nil))
 	}
 	if o.d.Requests == nil {
 		return list
@@ -211,14 +232,22 @@ func (o Configs) previewDisturbances(ctx context.Context, by *authority, ch *can
 		}
 		o.addClients(ctx, d)
 	}
+	if !Repeats(list) {
+		list = append(list, Rollouts(o).repeatedValues(ctx, by.caller, ch)...)
+	}
 	return list
+}
+
+// Repeats reports whether a change with these disturbances has done harm before.
+func Repeats(list []Disturbance) bool {
+	return slices.ContainsFunc(list, func(d Disturbance) bool { return d.Effect == Repeated })
 }
 
 // followUp brings a committed change to the canaries that get it, ends the rollouts that have lost a canary, and warns
 // the caller. The change stays if any of this fails.
 func (o Configs) followUp(ctx context.Context, c Caller, ch *candidate) {
 	if ch.Note.Emergency {
-		c.warnOfSkip(ch.Key.Namespace)
+		Requests(o).warnOfSkip(c, ch.Key.Namespace)
 	}
 	for _, warning := range ch.warnings {
 		c.warn("%s %s", ch.Key.DataID, warning)

@@ -28,8 +28,11 @@ type Options struct {
 	// SkipSame leaves out the changes that would change nothing.
 	SkipSame bool
 	// Exact says that the contents are what all clients should get, as with files in a repository. A rollout of anything else
-	// for these configurations is stopped, and one of just these contents continues. It implies SkipSame.
+	// for these configurations is stopped, and one of just these contents continues. It implies SkipSame and Split.
 	Exact bool
+	// Split publishes what the rollout of a list can't test before it starts, instead of refusing the list: new files,
+	// attributes and deletions without subscribers. If no changed file has subscribers, all are published at once.
+	Split bool
 	// KeepKeys refuses to replace content that a client has encrypted with content that has no data key.
 	KeepKeys bool
 	// Approved makes Plan assume an approval. Apply ignores it.
@@ -69,6 +72,9 @@ type Row struct {
 	Differs []string
 	// AddsSecret means that an existing configuration gets the tag secret.
 	AddsSecret bool
+	// Direct means that Options.Split publishes the change without the rollout. Untested says why the rollout can't test it.
+	Direct   bool
+	Untested string
 	// Fault says why the change is denied or invalid.
 	Fault *fault.Error
 	Result
@@ -100,6 +106,7 @@ type planner struct {
 	positions map[config.Key]int
 	// superseded has the rollouts that Options.Exact stops, by ID.
 	superseded map[string]*rollout.Record
+	gaps       map[config.Key]gap
 }
 
 // variant names a configuration or one of its canaries.
@@ -110,8 +117,10 @@ type variant struct {
 
 func (o Configs) newPlanner(c Caller, want []Change, opts Options) *planner {
 	opts.SkipSame = opts.SkipSame || opts.Exact
+	opts.Split = opts.Split || opts.Exact
+	by := authority{caller: c, assumesApproval: opts.Approved, assumesRollout: opts.Approved && !opts.Exact}
 	p := &planner{
-		Configs: o, Options: opts, by: authority{caller: c, assumesApproval: opts.Approved}, want: want,
+		Configs: o, Options: opts, by: by, want: want,
 		room: o.d.Configs.NewRoom(), seen: make(map[variant]bool), id: sha256.New(),
 	}
 	for k, n := range opts.Added {
@@ -140,8 +149,10 @@ func (p *planner) all(ctx context.Context) (*Plan, []candidate, error) {
 		}
 	}
 	if p.Exact {
-		p.leaveNewFilesOut(ctx)
 		p.findSuperseded(ctx)
+	}
+	if p.Split {
+		p.split(ctx)
 	}
 	plan := &Plan{Rows: make([]Row, len(p.want))}
 	var complete []candidate
@@ -258,6 +269,9 @@ func (p *planner) decide(ctx context.Context, ch *candidate, r *Row) error {
 		return importexport.MissingKey
 	}
 
+	if err := p.reportGap(ch, r); err != nil {
+		return err
+	}
 	r.Approval = Requests(p.Configs).Requires(k.Namespace)
 	ch.single = len(p.want) == 1 && !p.Each
 	together := func(k config.Key) *Change { return p.peer(ctx, k) }
@@ -315,6 +329,7 @@ func (p *planner) peer(ctx context.Context, k config.Key) *Change {
 	trial.seen = make(map[variant]bool)
 	trial.id = sha256.New()
 	trial.by.assumesApproval = true
+	trial.by.assumesRollout = true
 	ch := candidate{Change: p.want[i]}
 	var r Row
 	if err := trial.decide(ctx, &ch, &r); err != nil || !p.writes(&r) {

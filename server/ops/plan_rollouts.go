@@ -84,23 +84,6 @@ func (p *planner) stopSuperseded(ctx context.Context) error {
 	return nil
 }
 
-// leaveNewFilesOut takes the new configurations without subscribers out of a rollout. They have no version to return to,
-// and reach no client. A request can't be split like that.
-func (p *planner) leaveNewFilesOut(ctx context.Context) {
-	if !p.startsRollout() || p.Approved {
-		return
-	}
-	p.want = slices.Clone(p.want)
-	for i := range p.want {
-		ch := &p.want[i]
-		isNew := !ch.Remove && p.d.Configs.Item(ch.Key) == nil && p.by.denial(ch.Key) == nil
-		if isNew && !Rollouts(p.Configs).mayHaveSubscribers(ctx, ch.Key) {
-			ch.Rollout = nil
-			p.by.caller.warn("%s is new and has no subscribers, so it is created without a rollout", ch.Key.DataID)
-		}
-	}
-}
-
 // rolloutPlan returns the plan of the list's rollout, nil if it has none.
 func (p *planner) rolloutPlan() *rollout.Plan {
 	for i := range p.want {
@@ -112,17 +95,6 @@ func (p *planner) rolloutPlan() *rollout.Plan {
 }
 
 func (p *planner) startsRollout() bool { return p.rolloutPlan() != nil }
-
-// createBeforeRollout writes the changes that leaveNewFilesOut has left out.
-func (p *planner) createBeforeRollout(ctx context.Context, complete []candidate, plan *Plan) error {
-	var b batch
-	for i := range complete {
-		if p.want[i].Rollout == nil && p.writes(&plan.Rows[i]) {
-			b.add(&complete[i], &plan.Rows[i])
-		}
-	}
-	return p.writeSet(ctx, &b, plan)
-}
 
 // checkStart refuses the rows of a rollout that can't start now, for example because it has no clients.
 func (p *planner) checkStart(ctx context.Context, rows []Row) error {

@@ -40,6 +40,8 @@ type storedItem struct {
 	Typed string `json:"typed,omitzero"`
 	// StopCanaries is set by a rollback.
 	StopCanaries bool `json:"stopCanaries,omitzero"`
+	// GoesBack is set by an undo or a restore, which need no rollout.
+	GoesBack bool `json:"goesBack,omitzero"`
 	// Origin is set by a promotion.
 	Origin config.Origin `json:"origin,omitzero"`
 
@@ -94,6 +96,7 @@ func (o Requests) describe(c Caller, ch *candidate, it *storedItem) (review.Item
 		it.StopCanaries = ch.stopCanaries
 		it.Origin = ch.Note.Origin
 	}
+	it.GoesBack = ch.goesBack()
 	if now != nil && now.Formal != nil {
 		out.Base, it.BaseMD5 = now.Formal.Revision, now.Formal.MD5
 	}
@@ -159,7 +162,7 @@ func (o Requests) load(ctx context.Context, r *review.Request) (items []storedIt
 // change returns change i of a request. It fails if what it replaces has changed since the request was made.
 func (it *storedItem) change(r *review.Request, i int) Change {
 	item := &r.Items[i]
-	ch := Change{Remove: item.Remove, Rollout: it.Rollout, stopCanaries: it.StopCanaries}
+	ch := Change{Remove: item.Remove, Rollout: it.Rollout, stopCanaries: it.StopCanaries, wentBack: it.GoesBack}
 	ch.PublishRequest = config.PublishRequest{
 		Key: r.Key(item), Content: it.content, Attributes: it.Attributes, Keep: it.Keep,
 		Note: config.Note{Comment: r.Title, Request: r.ID, Emergency: r.Emergency, Origin: it.Origin},

@@ -53,7 +53,7 @@ func (o Requests) Blockers(ctx context.Context, c Caller, id uint64) (b Blockers
 	}
 	a, err := Configs(o).admit(ctx, authority{request: r}, requested(r, items)...)
 	b.Invalid = err
-	if err != nil && !c.mayAll(auth.Read, r) {
+	if err != nil && fault.CodeOf(err) != CodeRollout && !c.mayAll(auth.Read, r) {
 		b.Invalid = fault.New(fault.Invalid, "the request breaks a validation rule")
 	}
 	a.by.caller = c
@@ -133,7 +133,7 @@ func (o Requests) update(ctx context.Context, c Caller, r *review.Request, resol
 	if err != nil {
 		return err
 	}
-	by := authority{caller: c, later: true, assumesApproval: true}
+	by := authority{caller: c, later: true, assumesApproval: true, assumesRollout: true}
 	all := requested(r, stored)
 	order := slices.Sorted(maps.Keys(updates))
 	for _, i := range order {
@@ -162,6 +162,7 @@ func (o Requests) update(ctx context.Context, c Caller, r *review.Request, resol
 		next.CanaryBase = stored[i].CanaryBase
 		next.StopCanaries = stored[i].StopCanaries
 		next.Origin = stored[i].Origin
+		next.GoesBack = stored[i].GoesBack && resolved == nil
 		stored[i] = next
 	}
 	contents, err := encodeItems(stored)

@@ -54,11 +54,14 @@ func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (*review.Req
 	items := make([]storedItem, len(want))
 	for i := range a.changes {
 		ch := &a.changes[i]
-		if ch.Note.Emergency {
+		if ch.Note.Emergency && n.Direct {
 			r.Emergency = true
 			r.Title = ch.Note.Comment
 		} else if !n.Direct {
 			r.Title = cmp.Or(r.Title, ch.Summary)
+		}
+		if ch.Note.Emergency && !n.Direct {
+			c.warn("%s will be published without the rollout that namespace %s requires", ch.Key.DataID, n.Namespace)
 		}
 		item, err := o.describe(c, ch, &items[i])
 		if err != nil {
@@ -114,7 +117,7 @@ func (o Requests) checkToken(c Caller, publishMs int64) error {
 // warnOfAuthority warns the caller if a request skips an approval, or about the limits of its API token.
 func (o Requests) warnOfAuthority(c Caller, r *review.Request) {
 	if r.Emergency {
-		c.warn("scheduled without the approval that namespace %s requires", r.Namespace)
+		c.warn("scheduled without the %s that namespace %s requires", o.requirement(r.Namespace), r.Namespace)
 	}
 	switch t := c.user.Token; {
 	case t == nil:

@@ -1,14 +1,17 @@
 package ops
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/rollout"
 )
 
@@ -20,29 +23,73 @@ func (o Rollouts) Suggests(namespace string) bool {
 	return o.IsDefault(namespace) || o.d.accessOf(namespace).RequireRollout
 }
 
+// IsRequired reports whether skipping a rollout, or its remaining steps, can be an emergency in a namespace.
+func (o Rollouts) IsRequired(namespace string) bool {
+	access := o.d.accessOf(namespace)
+	return access.RequireRollout || access.RequireTest
+}
+
 // checkRequired refuses a change that goes around the rollouts that its namespace requires, unless the caller may skip
-// them. A preview passes, because the user chooses the rollout afterwards.
+// them. It then marks the change as an emergency.
 func (o Rollouts) checkRequired(ctx context.Context, by *authority, ch *candidate) error {
-	c, ns := by.caller, ch.Key.Namespace
-	isPreview := by.assumesApproval && !by.later
-	if isPreview || !o.skipsRollout(ctx, c, ch) {
+	c := by.caller
+	isSame := func(now Content) bool {
+		differs, _ := Configs(o).differences(c, ch, now)
+		return !slices.Contains(differs, "content")
+	}
+	if by.assumesRollout || !o.skipsRollout(ctx, c, ch, isSame) {
 		return nil
 	}
-	if !c.May(auth.Emergency, auth.OfConfig(ch.Key)) {
-		return fault.New(fault.Denied, "namespace %s requires that changes pass all steps of a guarded rollout: choose it in the console, or add --rollout; "+
-			"only users with the permission e can change %s otherwise", ns, ch.Key.DataID).WithCode(CodeRollout)
+	if err := o.allowSkip(c, ch); err != nil {
+		return err
 	}
+	ns := ch.Key.Namespace
 	reason := cmp.Or(strings.TrimSpace(ch.Note.Comment), strings.TrimSpace(c.from.Reason))
-	if reason == "" && Requests(o).RequiresReason(ns) && !by.later {
+	needsReason := c.from.Via == journal.ByConsole || Requests(o).RequiresReason(ns)
+	if reason == "" && needsReason && !by.assumesApproval { // a request has its title
 		return fault.New(fault.Invalid, "namespace %s requires a guarded rollout; to skip it, give the reason as the comment", ns).WithCode(CodeRollout)
 	}
-	ch.Note.Comment = cmp.Or(reason, "Skipped the required rollout.")
-	ch.warnings = append(ch.warnings, "was changed without the rollout that namespace "+ns+" requires")
+	ch.Note.Emergency = true
+	ch.Note.Comment = reason
 	return config.CheckRemoval(ch.Key, "", ch.Note)
 }
 
-// skipsRollout reports whether a change gives subscribers a content that the namespace wants tested first.
-func (o Rollouts) skipsRollout(ctx context.Context, c Caller, ch *candidate) bool {
+// recheckRequired is checkRequired for the author of a request, which may be nil. The rule and the subscribers can be newer
+// than the request.
+func (o Rollouts) recheckRequired(ctx context.Context, r *review.Request, ch *candidate) error {
+	if r == nil || !o.d.accessOf(r.Namespace).RequireRollout {
+		return nil
+	}
+	author, _ := Requests(o).author(r) // has no permissions if the request has lapsed
+	isSame := func(now Content) bool { return bytes.Equal(now.v.text, ch.Content) }
+	if !o.skipsRollout(ctx, author, ch, isSame) {
+		return nil
+	}
+	ch.Note.Emergency = true
+	return o.allowSkip(author, ch)
+}
+
+func (o Rollouts) allowSkip(c Caller, ch *candidate) error {
+	k := ch.Key
+	if c.May(auth.Emergency, auth.OfConfig(k)) {
+		return nil
+	}
+	why := "choose it in the console, or add --rollout"
+	switch {
+	case ch.promotes:
+		why = "this would skip its tests"
+	case ch.Remove:
+		why = "a deletion can't be tested while the file has subscribers"
+	case Configs(o).formal(k) == nil:
+		why = "a new file that has subscribers can't be tested"
+	}
+	return fault.New(fault.Denied, "namespace %s requires a guarded rollout of %s: %s; only users with the permission e can skip it",
+		k.Namespace, k.DataID, why).WithCode(CodeRollout)
+}
+
+// skipsRollout reports whether a change gives subscribers a content that the namespace wants tested first. isSame compares
+// the change with the published content.
+func (o Rollouts) skipsRollout(ctx context.Context, c Caller, ch *candidate, isSame func(Content) bool) bool {
 	k := ch.Key
 	access := o.d.accessOf(k.Namespace)
 	if access.RequireTest && ch.promotes && o.active(k, ch.gray()) != nil {
@@ -51,17 +98,17 @@ func (o Rollouts) skipsRollout(ctx context.Context, c Caller, ch *candidate) boo
 	if !access.RequireRollout {
 		return false
 	}
-	goesBack := ch.Gray == nil && (ch.Note.Kind == config.NoteRestore || ch.Note.Kind == config.NoteUndo)
 	now := Configs(o).current(k, "")
+	isOfAI := c.standIn != nil // MCP servers and agents have no rollouts
 	switch {
-	case ch.Rollout != nil, ch.continues != "", ch.StopsCanary(), goesBack, now.v == nil:
+	case ch.Rollout != nil, ch.continues != "", ch.StopsCanary(), ch.goesBack(), isOfAI:
+		return false
+	case now.v == nil && (ch.Remove || !access.RequireTest):
 		return false
 	case access.Exempts(Configs(o).writerOf(c, &ch.Change)):
 		return false
-	case ch.Gray == nil && !ch.Remove:
-		if differs, _ := Configs(o).differences(c, ch, now); !slices.Contains(differs, "content") {
-			return false
-		}
+	case now.v != nil && ch.Gray == nil && !ch.Remove && isSame(now):
+		return false
 	}
 	return o.mayHaveSubscribers(ctx, k)
 }
@@ -69,47 +116,6 @@ func (o Rollouts) skipsRollout(ctx context.Context, c Caller, ch *candidate) boo
 func (o Rollouts) mayHaveSubscribers(ctx context.Context, k config.Key) bool {
 	census := o.d.Census(ctx, []config.Key{k}, nil)
 	return len(census.Clients)+len(census.Missing) > 0
-}
-
-// rolledBack returns the rollout whose clients failed with the content of a change, nil if there is none or a later one has
-// completed. It looks at the configurations of this name in all namespaces.
-func (o Rollouts) rolledBack(c Caller, ch *candidate) *rollout.Record {
-	if o.d.Rollouts == nil || ch.Remove || ch.continues != "" || ch.restores || ch.Digest != nil {
-		return nil
-	}
-	var md5 string
-	for _, r := range o.d.Rollouts.Ended(ch.Key.DataID) {
-		facts := r.Last().Facts()
-		i := slices.IndexFunc(r.Keys(), func(k config.Key) bool { return k.Group == ch.Key.Group && k.DataID == ch.Key.DataID })
-		if i < 0 || i >= len(facts.Digests) || !c.seesRollout(r) {
-			continue
-		}
-		if md5 == "" {
-			md5 = config.MD5(ch.Content)
-		}
-		if facts.Digests[i] != md5 {
-			continue
-		}
-		published := Configs(o).formal(ch.Key)
-		confirmsGuess := !c.reads(r.Keys()[i]) && Configs(o).typedSecrets(c, ch) != ""
-		if r.Last().State == rollout.Completed || facts.Unrelated || confirmsGuess || published != nil && published.Digest() == md5 {
-			return nil
-		}
-		return r
-	}
-	return nil
-}
-
-// warnOfRepeat warns the caller if a change has a content that was rolled back. It is for previews that make no Plan.
-func (o Rollouts) warnOfRepeat(ctx context.Context, c Caller, want Change) {
-	if o.d.Rollouts == nil || o.d.Rollouts.Ended(want.Key.DataID) == nil {
-		return
-	}
-	for _, d := range Configs(o).Disturbs(ctx, c, want).Disturbs {
-		if d.Kind == OfRollback {
-			c.warn("%s", d.String())
-		}
-	}
 }
 
 // withDigests returns the last event of a rollout with the MD5s of its canaries.
@@ -152,4 +158,19 @@ func (o Requests) Sees(ctx context.Context, c Caller, id uint64) []rollout.Sight
 	}
 	preview, _ := Rollouts(o).Preview(ctx, c, keys, items[0].Rollout) // Blockers reports what is in the way
 	return preview.Sees
+}
+
+// RolledBack returns the event with which the rollout of a request went back, by itself or by a user. It is nil if that
+// hasn't happened, or the caller may not see it.
+func (o Requests) RolledBack(c Caller, q *review.Request) *rollout.Event {
+	if q.Status != review.Published || q.Items[0].Gray == "" && q.Canary == "" {
+		return nil
+	}
+	isOfRequest := func(r *rollout.Record) bool { return r.Plan != nil && r.Authority.Request == q.ID && c.seesRollout(r) }
+	for _, r := range o.d.Rollouts.Select(isOfRequest) {
+		if r = Rollouts(o).shown(c, r); r.Last().State.WentBack() {
+			return r.Last()
+		}
+	}
+	return nil
 }

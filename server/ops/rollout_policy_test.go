@@ -2,10 +2,12 @@ package ops
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/rollout"
@@ -58,7 +60,7 @@ func TestRolledBackContentIsRecognized(t *testing.T) {
 		plan, err := r.Configs.Plan(t.Context(), r.as("rw"), []Change{put(r.k, threeKeys(values))}, Options{})
 		r.must(err)
 		list := plan.Rows[0].Disturbs
-		return len(list) == 1 && strings.Contains(list[0].String(), "this content was rolled back")
+		return len(list) == 1 && strings.Contains(list[0].String(), "was rolled back")
 	}
 	r.must(r.write("rw", "211", guardedRollout))
 	r.must(r.failStep(r.latest(), 2))
@@ -68,7 +70,7 @@ func TestRolledBackContentIsRecognized(t *testing.T) {
 	r.must(r.write("rw", "411", guardedRollout))
 	r.must(r.act("rw", ActStop))
 	r.restart()
-	for values, want := range map[string]bool{"211": true, "311": true, "411": false, "511": false} {
+	for values, want := range map[string]bool{"211": true, "311": true, "411": false, "511": false, "219": true, "129": false} {
 		if isRecognized(values) != want {
 			t.Errorf("%s: want %v", values, want)
 		}
@@ -76,7 +78,7 @@ func TestRolledBackContentIsRecognized(t *testing.T) {
 	r.must(r.write("rw", "211", guardedRollout))
 	r.must(r.act("rw", ActPromote))
 	r.must(r.write("rw", "111", nil))
-	if isRecognized("211") {
+	if isRecognized("211") || isRecognized("219") {
 		t.Error("a later rollout has completed with this content")
 	}
 }
@@ -105,25 +107,151 @@ func TestRolloutsOnTheSameClientsNameEachOther(t *testing.T) {
 	check(first, rollout.RolledBack, "2 of 2 canary clients failed")
 }
 
-func TestRolloutOfCommitThatAddsFile(t *testing.T) {
-	r := newTrial(t)
-	added := config.Key{Namespace: r.k.Namespace, Group: "g", DataID: "new.yaml"}
-	want := []Change{put(added, "a: 1"), put(r.k, threeKeys("211"))}
-	guardedRollout(&want[0])
-	guardedRollout(&want[1])
-	if _, err := r.Configs.Apply(t.Context(), r.as("rw"), want, Options{Exact: true}, ""); err == nil || r.Configs.formal(added) != nil {
-		t.Fatalf("a file that has subscribers was added without a rollout: %v", err)
+func TestRolloutPublishesWhatItCannotTest(t *testing.T) {
+	for _, tc := range []struct {
+		name, files, subscribed string
+		requireTest             bool
+		want                    string
+	}{
+		{"new file", "a.yaml new.yaml", "a.yaml", false, "rollout, direct untested"},
+		{"new file with subscribers", "new.yaml a.yaml", "a.yaml new.yaml", false, "direct untested, rollout"},
+		{"one file without clients", "a.yaml b.yaml", "a.yaml", false, "rollout, rollout untested"},
+		{"no clients", "a.yaml b.yaml", "", false, "direct untested, direct untested"},
+		{"attributes", "a.yaml @b.yaml", "a.yaml b.yaml", true, "rollout, direct"},
+		{"deletion without clients", "a.yaml -b.yaml", "a.yaml", false, "rollout, direct untested"},
+		{"deletion with clients", "new.yaml -b.yaml", "b.yaml", false, "refused"},
+		{"test required, new file", "a.yaml new.yaml", "a.yaml", true, "rollout, direct untested"},
+		{"test required, new file with subscribers", "a.yaml new.yaml", "a.yaml new.yaml", true, "refused"},
+		{"test required, no clients", "new.yaml a.yaml", "", true, "refused"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			r := newTrial(t)
+			keyOf := func(name string) config.Key {
+				return config.Key{Namespace: r.k.Namespace, Group: r.k.Group, DataID: strings.TrimLeft(name, "@-")}
+			}
+			r.must(trial{r.rig, keyOf("b.yaml")}.write("rw", "111", nil))
+			r.must(r.Namespaces.SetAccess(t.Context(), r.as("admin"), r.k.Namespace, review.AccessChange{RequireRollout: new(true), RequireTest: &tc.requireTest}))
+			r.d.Census = func(ctx context.Context, keys []config.Key, g *config.GrayTarget) *rollout.Census {
+				if slices.ContainsFunc(keys, func(k config.Key) bool { return strings.Contains(tc.subscribed, k.DataID) }) {
+					return healthyCensus(ctx, keys, g)
+				}
+				return new(rollout.Census)
+			}
+			var want []Change
+			for _, name := range strings.Fields(tc.files) {
+				ch := put(keyOf(name), threeKeys("211"))
+				switch name[0] {
+				case '-':
+					ch = Removal(ch.Key, "", config.Note{})
+				case '@':
+					ch.Content = []byte(threeKeys("111"))
+					ch.Keep &^= config.FieldAppName
+					ch.AppName = "shop"
+				}
+				guardedRollout(&ch)
+				want = append(want, ch)
+			}
+			before := r.d.Configs.Revision()
+			plan, err := r.Configs.Apply(t.Context(), r.as("rw"), want, Options{Exact: true}, "")
+			if tc.want == "refused" {
+				if err == nil || r.d.Configs.Revision() != before {
+					t.Errorf("got %v and %d changes", err, r.d.Configs.Revision()-before)
+				}
+				return
+			}
+			r.must(err)
+			var got []string
+			for _, row := range plan.Rows {
+				text := "direct"
+				if r.Configs.rolloutOf(row.Key) != nil {
+					text = "rollout"
+				}
+				if row.Untested != "" {
+					text += " untested"
+				}
+				got = append(got, text)
+			}
+			if strings.Join(got, ", ") != tc.want || plan.Written != len(want) {
+				t.Errorf("wrote %d: %s", plan.Written, strings.Join(got, ", "))
+			}
+		})
 	}
-	r.d.Census = func(ctx context.Context, keys []config.Key, g *config.GrayTarget) *rollout.Census {
-		if keys[0] == added {
-			return new(rollout.Census)
-		}
-		return healthyCensus(ctx, keys, g)
-	}
-	plan, err := r.Configs.Apply(t.Context(), r.as("rw"), want, Options{Exact: true}, "")
+}
+
+// lastWasEmergency reports whether the history marks the last change so, which the audit log and notifications follow.
+func (r trial) lastWasEmergency() bool {
+	list, err := r.d.Configs.Versions.List(r.t.Context(), r.k, 0, 1)
 	r.must(err)
-	r.want(rollout.Running, rollout.Started, "111")
-	if plan.Written != 2 || r.Configs.formal(added) == nil || r.latest().Has(added) {
-		t.Errorf("%+v", plan)
+	return list[0].Emergency
+}
+
+func TestSkippingRolloutIsEmergency(t *testing.T) {
+	r := newTrial(t)
+	r.must(r.Namespaces.SetAccess(t.Context(), r.as("admin"), r.k.Namespace, review.AccessChange{RequireRollout: new(true)}))
+	console := r.CallerOf(r.d.Users.User("rwe"), Origin{Via: journal.ByConsole})
+	_, err := r.Configs.Write(t.Context(), console, put(r.k, "a: 2"))
+	r.wantCode(err, CodeRollout)
+	_, err = r.Configs.Write(t.Context(), console.Because("outage"), put(r.k, "a: 2"))
+	if r.must(err); !r.lastWasEmergency() {
+		t.Error("a publish is no emergency")
+	}
+	if r.must(r.write("rwe", "311", guardedRollout)); r.lastWasEmergency() {
+		t.Error("a rollout is an emergency")
+	}
+	if r.must(r.act("rwe", ActPromote)); !r.lastWasEmergency() {
+		t.Error("finishing early is no emergency")
+	}
+}
+
+func TestRequestsWhereRolloutsAreRequired(t *testing.T) {
+	r := newTrial(t)
+	open := func(author string, changes ...Change) uint64 {
+		q, err := r.Requests.Open(t.Context(), r.as(author), NewRequest{Namespace: r.k.Namespace, Title: "why", Changes: changes})
+		r.must(err)
+		return q.ID
+	}
+	publish := func(id uint64, reviewer string) error {
+		_, err := r.Requests.Act(t.Context(), r.as(reviewer), id, review.Action{Name: review.ActApprove, Updates: r.d.Requests.Get(id).Updates})
+		r.must(err)
+		_, err = r.Requests.Act(t.Context(), r.as(reviewer), id, review.Action{Name: ActPublish})
+		return err
+	}
+	earlier := open("rw", put(r.k, threeKeys("911")))
+	r.must(r.Namespaces.SetAccess(t.Context(), r.as("admin"), r.k.Namespace, review.AccessChange{RequireRollout: new(true)}))
+	r.wantCode(publish(earlier, "admin"), CodeRollout)
+
+	guarded := put(r.k, threeKeys("211"))
+	guardedRollout(&guarded)
+	stale := open("rw", guarded)
+	r.now.Add(time.Minute)
+	if r.must(publish(open("rwe", put(r.k, threeKeys("113"))), "rw")); !r.lastWasEmergency() {
+		t.Error("a request without a rollout is no emergency")
+	}
+	back, err := r.Configs.PlanRollback(t.Context(), r.as("rw"), atTime(r.k.Namespace, r.now.Now().Add(-time.Second).UnixMilli()))
+	r.must(err)
+	if r.must(publish(open("rw", back.Changes()...), "admin")); r.lastWasEmergency() {
+		t.Error("going back is an emergency")
+	}
+
+	_, err = r.Requests.Act(t.Context(), r.as("rw"), stale, review.Action{Name: review.ActUpdate})
+	r.must(err)
+	r.must(publish(stale, "admin"))
+	if r.Requests.RolledBack(r.as("rw"), r.d.Requests.Get(stale)) != nil {
+		t.Error("rolled back while it runs")
+	}
+	r.must(r.failStep(r.latest(), 2))
+	if e := r.Requests.RolledBack(r.as("rw"), r.d.Requests.Get(stale)); e == nil || e.Cause != rollout.Failures {
+		t.Errorf("the request doesn't follow its rollout: %v", e)
+	}
+}
+
+func TestStepSizesAreRecorded(t *testing.T) {
+	r := newTrial(t)
+	r.must(r.write("rw", "211", guardedRollout))
+	for range 3 {
+		r.must(r.passStep(r.latest()))
+		if got := r.latest().StepSizes(); !slices.Equal(got, []int{2, 10, 20}) {
+			t.Fatal(got)
+		}
 	}
 }

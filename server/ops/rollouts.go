@@ -137,7 +137,7 @@ func (o Rollouts) Preview(ctx context.Context, c Caller, keys []config.Key, plan
 		p.Shared = census.Connections - len(census.Clients)
 		return p, err
 	}
-	return RolloutPreview{begun.Groups, census.StepSizes(plan), begun.Last().Facts().Sees}, nil
+	return RolloutPreview{begun.Groups, begun.StepSizes(), begun.Last().Facts().Sees}, nil
 }
 
 // lapsed returns a Denied fault if those who started or approved a rollout could no longer do so.

@@ -60,7 +60,7 @@ func (o Requests) inputs(r *review.Request) []any {
 	if r.Status == review.Open {
 		return nil
 	}
-	all := []any{r, o.d.Requests.RecordsBlocked()}
+	all := []any{r, o.d.Requests.RecordsBlocked(), o.d.accessOf(r.Namespace).RequireRollout}
 	for i := range r.Items {
 		k := r.Key(&r.Items[i])
 		all = append(all, o.d.Configs.Item(k))
@@ -167,6 +167,9 @@ func (o Requests) whyBlocked(ctx context.Context, r *review.Request) (string, er
 		}
 	}
 	_, err = Configs(o).admit(ctx, authority{request: r}, want...)
+	if fault.CodeOf(err) == CodeRollout {
+		return lead + "the namespace requires a guarded rollout.", nil
+	}
 	if permanent(err) != nil {
 		return lead + "it breaks a validation rule.", nil
 	}

@@ -61,7 +61,7 @@ type ActionNames struct {
 	LockRelease, RuleSave, RuleDelete                                                                           string
 	NotifySave, NotifyRemove, NotifyTest, NotifyRetry, IncidentDismiss                                          string
 	TokenCreate, TokenRevoke, TwoFactorEnable, TwoFactorDisable, TwoFactorRecovery                              string
-	RolloutRunning, RolloutPaused, RolloutCompleted, RolloutRolledBack, RolloutStopped, RolloutOn, RolloutOff   string
+	RolloutRunning, RolloutPaused, RolloutCompleted, RolloutRolledBack, RolloutOn, RolloutOff                   string
 	ProductionOn, ProductionOff, NamespaceAccess, NamespaceStage, ConfigKeep                                    string
 	EmergencyPublish, EmergencyRemove, EmergencyPromote, ApprovalOn, ApprovalOff                                string
 	RequestOpen, RequestComment, RequestApprove, RequestReject, RequestWithdraw, RequestSchedule, RequestUpdate string
@@ -80,7 +80,7 @@ func (d *ActionNames) byAction() map[string]string {
 		"config.publish": d.ConfigPublish, "config.remove": d.ConfigRemove, "config.quota": d.ConfigQuota, "config.adopt": d.ConfigAdopt, "config.reveal": d.ConfigReveal, "config.export": d.ConfigExport,
 		"gray.publish": d.GrayPublish, "gray.remove": d.GrayRemove, "gray.promote": d.GrayPromote,
 		"rollout.running": d.RolloutRunning, "rollout.paused": d.RolloutPaused, "rollout.completed": d.RolloutCompleted, "rollout.rolledBack": d.RolloutRolledBack,
-		"rollout.stopped": d.RolloutStopped, "namespace.rolloutOn": d.RolloutOn, "namespace.rolloutOff": d.RolloutOff,
+		"rollout.stopped": d.RolloutRolledBack, "namespace.rolloutOn": d.RolloutOn, "namespace.rolloutOff": d.RolloutOff,
 		"namespace.productionOn": d.ProductionOn, "namespace.productionOff": d.ProductionOff, "namespace.access": d.NamespaceAccess,
 		"namespace.stage": d.NamespaceStage, "config.keep": d.ConfigKeep,
 		"namespace.create": d.NamespaceCreate, "namespace.update": d.NamespaceUpdate, "namespace.remove": d.NamespaceRemove, "namespace.adopt": d.NamespaceAdopt,
@@ -152,7 +152,7 @@ var english = Texts{
 	SearchOlder: "No match in the latest part of the log. Select Older to continue the search.",
 	ShowAll:     "Show all",
 	ByAPI:       "%s, API", ByGRPC: "%s, SDK", ByConsole: "%s, console",
-	Configs: "Configurations", Rollouts: "Guarded rollouts", Canaries: "Canaries", Requests: "Requests for approval", Emergencies: "Without approval", Namespaces: "Namespaces", Services: "Services", Instances: "Instances",
+	Configs: "Configurations", Rollouts: "Guarded rollouts", Canaries: "Canaries", Requests: "Requests for approval", Emergencies: "Emergencies", Namespaces: "Namespaces", Services: "Services", Instances: "Instances",
 	Users: "Users", Roles: "Roles", Permissions: "Permissions", Tokens: "API tokens", Logins: "Logins", LoginFailures: "Failed logins", Denied: "Access denied",
 	ServerActions: "Server operations", Log: "Audit log",
 	Rules: "Validation rules", MasterKeys: "Master key", Switches: "Naming switches", Locks: "Locks", Incidents: "Incidents",
@@ -160,7 +160,7 @@ var english = Texts{
 	ActionNames: ActionNames{
 		ConfigPublish: "Published a configuration", ConfigRemove: "Deleted a configuration", ConfigQuota: "Set a quota", ConfigAdopt: "Imported configurations", ConfigReveal: "Revealed secrets", ConfigExport: "Exported configurations",
 		RolloutRunning: "Started a step of a rollout", RolloutPaused: "Paused a rollout", RolloutCompleted: "Completed a rollout", RolloutRolledBack: "Rolled back a rollout",
-		RolloutStopped: "Stopped a rollout", RolloutOn: "Made guarded rollouts the default", RolloutOff: "Removed guarded rollouts as the default",
+		RolloutOn: "Made guarded rollouts the default", RolloutOff: "Removed guarded rollouts as the default",
 		GrayPublish: "Published a canary", GrayRemove: "Stopped a canary", GrayPromote: "Published a canary to all",
 		NamespaceCreate: "Created a namespace", NamespaceUpdate: "Updated a namespace", NamespaceRemove: "Deleted a namespace", NamespaceAdopt: "Imported a namespace",
 		ServiceCreate: "Created a service", ServiceUpdate: "Updated a service", ServiceRemove: "Deleted a service", ServiceCluster: "Updated a service cluster", ServiceAdopt: "Imported services",
@@ -172,7 +172,7 @@ var english = Texts{
 		NotifySave: "Saved a notification target", NotifyRemove: "Deleted a notification target", NotifyTest: "Sent a test notification", NotifyRetry: "Retried a notification", IncidentDismiss: "Dismissed an incident",
 		TokenCreate: "Created an API token", TokenRevoke: "Revoked an API token",
 		TwoFactorEnable: "Turned two-factor login on", TwoFactorDisable: "Turned two-factor login off", TwoFactorRecovery: "Used a recovery code", TwoFactorRequire: "Changed who must use two-factor login",
-		EmergencyPublish: "Published without approval", EmergencyRemove: "Deleted without approval", EmergencyPromote: "Published a canary to all without approval",
+		EmergencyPublish: "Published in an emergency", EmergencyRemove: "Deleted in an emergency", EmergencyPromote: "Published a canary to all in an emergency",
 		NamespaceAccess: "Changed application access", NamespaceStage: "Changed stage order", ConfigKeep: "Changed kept values",
 		ProductionOn: "Marked a namespace as production", ProductionOff: "Marked a namespace as non-production",
 		ApprovalOn: "Required approval in a namespace", ApprovalOff: "Stopped requiring approval in a namespace",
@@ -209,7 +209,7 @@ var chinese = Texts{
 	SearchOlder: "最新部分没有匹配的记录，点击“更早”继续查找。",
 	ShowAll:     "显示全部",
 	ByAPI:       "%s，通过 API", ByGRPC: "%s，通过 SDK", ByConsole: "%s，通过控制台",
-	Configs: "配置", Rollouts: "分批发布", Canaries: "灰度版本", Requests: "审批单", Emergencies: "未经审批的变更", Namespaces: "命名空间", Services: "服务", Instances: "实例",
+	Configs: "配置", Rollouts: "分批发布", Canaries: "灰度版本", Requests: "审批单", Emergencies: "紧急变更", Namespaces: "命名空间", Services: "服务", Instances: "实例",
 	Users: "用户", Roles: "角色", Permissions: "权限", Tokens: "API 令牌", Logins: "登录", LoginFailures: "登录失败", Denied: "拒绝访问",
 	ServerActions: "服务器操作", Log: "审计日志",
 	Rules: "校验规则", MasterKeys: "主密钥", Switches: "服务管理开关", Locks: "锁", Incidents: "异常事件",
@@ -217,7 +217,7 @@ var chinese = Texts{
 	ActionNames: ActionNames{
 		ConfigPublish: "发布配置", ConfigRemove: "删除配置", ConfigQuota: "设置配额", ConfigAdopt: "导入配置", ConfigReveal: "显示敏感值", ConfigExport: "导出配置",
 		RolloutRunning: "开始分批发布的一个批次", RolloutPaused: "暂停分批发布", RolloutCompleted: "完成分批发布", RolloutRolledBack: "回滚分批发布",
-		RolloutStopped: "停止分批发布", RolloutOn: "将分批发布设为默认", RolloutOff: "取消默认分批发布",
+		RolloutOn: "将分批发布设为默认", RolloutOff: "取消默认分批发布",
 		GrayPublish: "发布灰度版本", GrayRemove: "停止灰度发布", GrayPromote: "灰度转全量",
 		NamespaceCreate: "新建命名空间", NamespaceUpdate: "编辑命名空间", NamespaceRemove: "删除命名空间", NamespaceAdopt: "导入命名空间",
 		ServiceCreate: "新建服务", ServiceUpdate: "编辑服务", ServiceRemove: "删除服务", ServiceCluster: "编辑服务的集群", ServiceAdopt: "导入服务",
@@ -229,7 +229,7 @@ var chinese = Texts{
 		NotifySave: "保存通知目标", NotifyRemove: "删除通知目标", NotifyTest: "发送测试通知", NotifyRetry: "重试通知", IncidentDismiss: "忽略异常事件",
 		TokenCreate: "创建 API 令牌", TokenRevoke: "吊销 API 令牌",
 		TwoFactorEnable: "开启两步验证", TwoFactorDisable: "关闭两步验证", TwoFactorRecovery: "使用恢复码", TwoFactorRequire: "修改两步验证要求",
-		EmergencyPublish: "未经审批发布", EmergencyRemove: "未经审批删除", EmergencyPromote: "未经审批全量发布",
+		EmergencyPublish: "紧急发布", EmergencyRemove: "紧急删除", EmergencyPromote: "紧急全量发布",
 		NamespaceAccess: "修改应用访问设置", NamespaceStage: "修改环境顺序", ConfigKeep: "修改保留的值",
 		ProductionOn: "将命名空间标记为生产环境", ProductionOff: "将命名空间标记为非生产环境",
 		ApprovalOn: "开启命名空间审批", ApprovalOff: "关闭命名空间审批",

@@ -11,7 +11,7 @@ type Banner struct {
 	ID, Heading string
 	Bad         bool
 	// Steps are those of a guarded rollout.
-	Steps []Step
+	Steps []publish.Step
 	// Problems are sentences that need attention, and Facts the others.
 	Problems, Facts []string
 	Changed         components.Moment
@@ -30,12 +30,6 @@ type Banner struct {
 	Finish string
 	// Promote is nil while a newer revision isn't merged. Resume is nil unless it may skip an approval.
 	Stop, Promote, Resume *components.Confirm
-}
-
-// Step is a step of a rollout.
-type Step struct {
-	components.State
-	Current bool
 }
 
 // Button steers a rollout, or updates a canary.

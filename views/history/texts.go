@@ -71,7 +71,7 @@ var english = Texts{
 	Reverted: "Undone", SetChanged: "Changed together",
 	SetTitle: "Change of %s configuration{|s}", SetHidden: "You do not have permission to read %s more configuration{|s} of this change.",
 	SetRequest: "Request %s",
-	SetMissing: "This change was not found, or its history has expired.", Unapproved: "without approval",
+	SetMissing: "This change was not found, or its history has expired.", Unapproved: "emergency",
 }
 
 var chinese = Texts{
@@ -103,5 +103,5 @@ var chinese = Texts{
 	Reverted: "撤销", SetChanged: "批量变更",
 	SetTitle: "%s 个配置的批量变更", SetHidden: "此变更还包含 %s 个您无权查看的配置。",
 	SetRequest: "审批单 %s",
-	SetMissing: "未找到此变更，或其历史版本已清理。", Unapproved: "未经审批",
+	SetMissing: "未找到此变更，或其历史版本已清理。", Unapproved: "紧急变更",
 }

@@ -19,7 +19,18 @@ type EvidenceTexts struct {
 	NoStart, Untested, AwaitStart                string
 	WaitsForStart, OnlyStarted, Skipped          string
 
-	Finish, FinishTitle, RollBack, RollBackTitle string
+	Finish, FinishTitle, RollBack, RollBackTitle     string
+	FinishText                                       string // clients
+	LastWaits, RollBackStays, Changes, Content, Edit string
+	Finished, WentBack                               string // data ID
+	Required, Reason, ReasonHint                     string
+	Steps                                            StepTexts
+}
+
+// StepTexts describe the steps of a rollout.
+type StepTexts struct {
+	Name, Left                                 string // number; time
+	Done, Paused, RolledBack, Skipped, Overdue string
 }
 
 // GapTexts say what would let a rollout see more.
@@ -62,6 +73,14 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	Skipped:       "The remaining tests were skipped.",
 	WaitsForStart: ", waits for a start",
 	Finish:        "Finish now", FinishTitle: "Finish this rollout now?", RollBack: "Roll back", RollBackTitle: "Roll back this rollout?",
+	FinishText:    "The remaining tests are skipped, and all %s subscribed client{|s} receive{s|} this version.",
+	RollBackStays: "All other clients keep their version. The change stays in the history.",
+	LastWaits:     "The last step waits for a process to start.",
+	Changes:       "Changes in the rollout", Content: "Rollout", Edit: "Edit change",
+	Finished: "Completed the rollout of %s.", WentBack: "Rolled back the rollout of %s.",
+	Required: "Skips the rollout that this namespace requires. Only for emergencies, with the reason as the comment.",
+	Reason:   "Reason", ReasonHint: "This namespace requires rollouts. Skipping one is audited and notified as an emergency.",
+	Steps: StepTexts{Name: "Step %s", Left: "%s left", Done: "Done", Paused: "Paused", RolledBack: "Rolled back", Skipped: "Skipped", Overdue: "Waiting for checks"},
 }, &EvidenceTexts{
 	SeesLittle: "%s：分批发布只能发现崩溃和启动失败。",
 	Sees:       "%s：分批发布可观察崩溃、启动失败、%s。",
@@ -97,6 +116,14 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	Skipped:       "已跳过剩余的验证。",
 	WaitsForStart: "，等待启动",
 	Finish:        "立即完成", FinishTitle: "立即完成该分批发布？", RollBack: "回滚", RollBackTitle: "回滚该分批发布？",
+	FinishText:    "将跳过剩余的验证，全部 %s 个监听的客户端都会收到该版本。",
+	RollBackStays: "其他客户端不受影响，该变更可在历史版本中查看。",
+	LastWaits:     "最后一批将等待有进程启动。",
+	Changes:       "分批发布的变更", Content: "分批发布", Edit: "编辑变更",
+	Finished: "%s 的分批发布已完成。", WentBack: "%s 的分批发布已回滚。",
+	Required: "将跳过该命名空间要求的分批发布。仅限紧急情况，请在备注中填写原因。",
+	Reason:   "原因", ReasonHint: "该命名空间要求分批发布。跳过将作为紧急变更记入审计日志并发送通知。",
+	Steps: StepTexts{Name: "第 %s 批", Left: "剩余 %s", Done: "已完成", Paused: "已暂停", RolledBack: "已回滚", Skipped: "已跳过", Overdue: "等待检查结果"},
 })
 
 // EvidenceTextsIn returns the texts in the language of w.

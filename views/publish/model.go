@@ -158,9 +158,18 @@ type Guarded struct {
 	Sees       []string
 	AwaitStart Option
 	// Sizes has the number of clients in each step.
-	Sizes []Count
+	Sizes []Step
+	// Required replaces the hint of publishing to all clients, unless it is "".
+	Required string
 
 	Selected    bool
 	Note        string
 	Steps, Time components.Field
+}
+
+func (t *Target) allHint(w *Texts) string {
+	if t.Guarded != nil && t.Guarded.Required != "" {
+		return t.Guarded.Required
+	}
+	return w.ForAllHint
 }

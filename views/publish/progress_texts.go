@@ -10,7 +10,9 @@ type ProgressTexts struct {
 	Canary, Request, Author string // name or number
 	// Data ID, and one of the above. Blocked also has the time.
 	Merged, Bypassed, Paused, Stopped, Replaced, Stale, Blocked string
-	Repeated                                                    string // data ID, namespace, time
+	Repeated                                                    string // data ID, ThisContent or ThisValue, namespace, time
+	ThisContent, ThisValue                                      string // ThisValue: keys
+	Failed                                                      string // two numbers
 	Keep                                                        string // number, addresses
 	More, OnCanary                                              string // number
 	Have                                                        string // two numbers
@@ -25,14 +27,15 @@ type StageNames struct {
 
 var progressTexts = i18n.Add(&ProgressTexts{
 	Rollout: "the rollout", Canary: "the canary %s", Request: "request %s", Author: " by %s",
-	Merged:     "%s: this change will be merged into %s.",
-	Bypassed:   "%s: %s won't get this change until it is updated.",
-	Paused:     "%s: this change pauses %s.",
-	Stopped:    "%s: this change stops %s.",
-	Replaced:   "%s: this change replaces %s.",
-	Stale:      "%s: %s will be stale, and must then be updated.",
-	Blocked:    "%s: %s, scheduled for %s, won't be published unless it is updated.",
-	Repeated:   "%s: this content was rolled back in %s at %s, because its clients failed.",
+	Merged:      "%s: this change will be merged into %s.",
+	Bypassed:    "%s: %s won't get this change until it is updated.",
+	Paused:      "%s: this change pauses %s.",
+	Stopped:     "%s: this change stops %s.",
+	Replaced:    "%s: this change replaces %s.",
+	Stale:       "%s: %s will be stale, and must then be updated.",
+	Blocked:     "%s: %s, scheduled for %s, won't be published unless it is updated.",
+	Repeated:    "%s: %s was rolled back in %s at %s.",
+	ThisContent: "this content", ThisValue: "this value of %s", Failed: "%s of %s clients failed.",
 	Keep:       "%s client{|s} will keep the old content: %s.",
 	More:       "%s more change{|s} in progress will be affected.",
 	OnCanary:   "a canary keeps this change from %s client{|s}.",
@@ -47,14 +50,15 @@ var progressTexts = i18n.Add(&ProgressTexts{
 	},
 }, &ProgressTexts{
 	Rollout: "分批发布", Canary: "灰度 %s", Request: "审批单 %s", Author: "（%s）",
-	Merged:     "%s：此变更将合入%s。",
-	Bypassed:   "%s：%s在更新前不会包含此变更。",
-	Paused:     "%s：此变更将暂停%s。",
-	Stopped:    "%s：此变更将停止%s。",
-	Replaced:   "%s：此变更将替换%s。",
-	Stale:      "%s：%s将过期，之后需要更新。",
-	Blocked:    "%s：%s定于 %s 发布，如不更新将不会发布。",
-	Repeated:   "%s：该内容曾在 %s 于 %s 因客户端故障被回滚。",
+	Merged:      "%s：此变更将合入%s。",
+	Bypassed:    "%s：%s在更新前不会包含此变更。",
+	Paused:      "%s：此变更将暂停%s。",
+	Stopped:     "%s：此变更将停止%s。",
+	Replaced:    "%s：此变更将替换%s。",
+	Stale:       "%s：%s将过期，之后需要更新。",
+	Blocked:     "%s：%s定于 %s 发布，如不更新将不会发布。",
+	Repeated:    "%s：%s曾在 %s 于 %s 被回滚。",
+	ThisContent: "该内容", ThisValue: "%s 的该取值", Failed: "客户端故障 %s / %s。",
 	Keep:       "%s 个客户端将保留旧内容：%s。",
 	More:       "另有 %s 个进行中的变更会受影响。",
 	OnCanary:   "%s 个客户端处于不含此变更的灰度。",

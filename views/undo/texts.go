@@ -4,6 +4,7 @@ import "github.com/nacre-server/nacre/views/i18n"
 
 // Texts contains the texts about undoing and rolling back. Comments list the values of placeholders.
 type Texts struct {
+	EndsRollout                            string
 	Undo, RollBack, Resolve, Preview, Time string
 	Namespace, UndoLead, Ended             string
 	Recreates, Repeated                    string
@@ -34,7 +35,7 @@ var english = Texts{
 	UndoSet: "Undo change of %s configuration{|s}", Undone: "Undid the change of %s configuration{|s}.", RolledBack: "Rolled back %s configuration{|s}.",
 	RollBackAll: "Roll back namespace", Points: "Roll back to before a change",
 	More:       "and %s more",
-	RollBackTo: "Roll back %s to %s", Stops: "Stops canary %s", Left: "Not changed: %s.",
+	RollBackTo: "Roll back %s to %s", Stops: "Stops canary %s", EndsRollout: "Rolls back the rollout", Left: "Not changed: %s.",
 	HistoryStarts: "History starts on %s. Choose a later time.",
 	Conflict:      "A later change conflicts with this one.", NoMerge: "It was changed or deleted later. Restore a version to revert those changes, too.",
 	EnterTime: "Enter a time such as 14:04 or 2026-11-26 14:04:29.",
@@ -54,7 +55,7 @@ var chinese = Texts{
 	UndoSet: "撤销 %s 个配置的变更", Undone: "已撤销 %s 个配置的变更。", RolledBack: "已回滚 %s 个配置。",
 	RollBackAll: "回滚命名空间", Points: "回滚到某次变更之前",
 	More:       "另有 %s 项",
-	RollBackTo: "将 %s 回滚到 %s", Stops: "停止灰度 %s", Left: "未变更：%s。",
+	RollBackTo: "将 %s 回滚到 %s", Stops: "停止灰度 %s", EndsRollout: "将回滚分批发布", Left: "未变更：%s。",
 	HistoryStarts: "历史版本最早到 %s，请选择更晚的时间。",
 	Conflict:      "之后的变更与此变更冲突。", NoMerge: "该配置之后已被修改或删除。如需一并撤销，请恢复某个历史版本。",
 	EnterTime: "请输入时间，例如 14:04 或 2026-11-26 14:04:29。",

@@ -82,7 +82,7 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	if got := s.content(k); got != "port: 4\n" {
 		t.Errorf("published without approval was %q", got)
 	}
-	s.get("/console/activity/audit?action=emergency").is(200, "Published without approval", "outage")
+	s.get("/console/activity/audit?action=emergency").is(200, "Published in an emergency", "outage")
 
 	// In other namespaces, changes can be scheduled.
 	edit = formValues(s.get("/console/config/edit" + shopKey))

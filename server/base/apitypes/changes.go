@@ -33,6 +33,8 @@ type ChangeRow struct {
 	Unsure   bool          `json:"unsure,omitempty" doc:"with dryRun: at most secrets change, which the caller may not compare"`
 	Differs  []string      `json:"differs,omitempty" doc:"in a preview: what changes in an existing configuration: content, and names of attributes"`
 	Disturbs []Disturbance `json:"disturbs,omitempty" doc:"rollouts, canaries, schedules and requests that the change affects"`
+	Direct   bool          `json:"direct,omitempty" doc:"with exact and a rollout: the change is published at once, before the rollout"`
+	Untested string        `json:"untested,omitempty" doc:"with exact and a rollout: why the rollout can't test the change"`
 }
 
 // ChangesAnswer is the response to a ChangesBody.

@@ -7,14 +7,14 @@ type ApprovalBody struct {
 	Comment    string `json:"comment" doc:"reason for the changes"`
 	Author     string `json:"author"`
 	CreatedMs  int64  `json:"createdMs"`
-	Status     string `json:"status" enum:"open,approved,scheduled,published,rejected,withdrawn,stale,failed" doc:"stale: a configuration changed after the request was made; update it, unless it is closed"`
+	Status     string `json:"status" enum:"open,approved,scheduled,published,rejected,withdrawn,stale,failed,rolledBack" doc:"stale: a configuration changed after the request was made; update it, unless it is closed. published: its rollout may still run, see progress"`
 	Updates    uint64 `json:"updates,omitempty" doc:"how often the request was merged with newer versions"`
 	PublishMs  int64  `json:"publishMs" doc:"when the changes are published, 0 for no fixed time"`
-	Emergency  bool   `json:"emergency" doc:"whether the changes are published without the required approval"`
+	Emergency  bool   `json:"emergency" doc:"whether the changes are published without the required approval or rollout"`
 	Reviewer   string `json:"reviewer" doc:"user who approved or rejected the request"`
 	ReviewedMs int64  `json:"reviewedMs"`
 	ClosedMs   int64  `json:"closedMs" doc:"0 while the request is open, approved or scheduled"`
-	Reason     string `json:"reason" doc:"why the request was rejected or failed"`
+	Reason     string `json:"reason" doc:"why the request was rejected, failed or was rolled back"`
 	Set        string `json:"set" doc:"ID of the published changes, for /changes and /changes/revert"`
 	Rollout    bool   `json:"rollout,omitempty" doc:"whether the approval of this canary also covers widening and promoting it"`
 

@@ -23,7 +23,7 @@ type Note struct {
 	Set string
 	// Request is the number of the approved request that was published, 0 for none.
 	Request uint64
-	// Emergency means that the namespace requires an approval, but there was none. The service sets it.
+	// Emergency means that the namespace requires an approval or a rollout, but there was none. The service sets it.
 	Emergency bool
 	// Token is the name of the API token with which the author made the change, "" for none. The service sets it.
 	Token string

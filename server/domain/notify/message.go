@@ -136,7 +136,7 @@ type Item struct {
 	User    string `json:"user,omitempty" doc:"user who made the change"`
 	Comment string `json:"comment,omitempty"`
 
-	Emergency bool `json:"emergency,omitempty" doc:"whether the change skipped a required approval; comment is the reason"`
+	Emergency bool `json:"emergency,omitempty" doc:"whether the change skipped a required approval or rollout; comment is the reason"`
 
 	SinceMs int64 `json:"sinceMs,omitempty" doc:"start of the condition, in ms since 1970"`
 	UntilMs int64 `json:"untilMs,omitempty" doc:"expiry of the certificate, latest end of the hold, or end of the incident or outage, in ms since 1970"`

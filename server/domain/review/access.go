@@ -111,6 +111,11 @@ func (s *State) Access(namespace string) Access {
 	return Access{}
 }
 
+// Protects reports whether a namespace requires an approval or a rollout.
+func (s *State) Protects(namespace string) bool {
+	return s.Requires(namespace) || s.Access(namespace).RequireRollout
+}
+
 // SetAccess changes the access of a namespace.
 func (s *Service) SetAccess(ctx context.Context, by Actor, namespace string, ch AccessChange) error {
 	if err := CheckPolicy(namespace); err != nil {

@@ -118,7 +118,7 @@ func (*State) AuditRecords(_ string, cmd journal.Command, result journal.Outcome
 	case *reviewpb.Open:
 		r := record(ActOpen, m.Actor, 0)
 		if m.Emergency {
-			r.Part = strings.TrimSuffix("without approval: "+m.Title, ": ")
+			r.Part = strings.TrimSuffix("emergency: "+m.Title, ": ")
 		}
 		if r.Namespace = m.Namespace; out.Request != nil {
 			r.Name = strconv.FormatUint(out.Request.ID, 10)

@@ -13,6 +13,8 @@ import (
 type Evidence struct {
 	// Sees is only set for the first event.
 	Sees []Sight `json:"sees,omitzero"`
+	// Sizes is only set for events that form groups; see Record.StepSizes.
+	Sizes []int `json:"sizes,omitzero"`
 	// Missing names the nodes whose clients were not watched.
 	Missing string `json:"missing,omitzero"`
 

@@ -174,6 +174,8 @@ func (r *Record) Begin(e Event, c *Census, proven int) (*Record, error) {
 	}
 	facts := e.Facts()
 	facts.Missing = missing
+	facts.Sizes = fit.sizesFrom(r.Plan, e.Step, e.Percent)
+	copy(facts.Sizes[:e.Step], r.StepSizes())
 	if len(r.Events) == 0 {
 		facts.Sees = c.sights(&g)
 	}
@@ -229,15 +231,31 @@ func (c *Census) selectedBy() *[101]int {
 	return &below
 }
 
-// StepSizes returns how many clients have the canary in each step of a rollout that starts now.
-func (c *Census) StepSizes(plan *Plan) (sizes []int) {
-	below := c.onlyFit(plan).selectedBy()
-	percent := 1
-	for _, share := range plan.Steps {
-		percent = percentFor(below, share, percent)
-		sizes = append(sizes, below[percent])
+// sizesFrom returns how many members have the canary in each step, from one that has this percentage on.
+func (c *Census) sizesFrom(plan *Plan, step, percent int) []int {
+	below := c.selectedBy()
+	sizes := make([]int, len(plan.Steps))
+	for i := step; i < len(sizes); i++ {
+		if i > step {
+			percent = percentFor(below, plan.Steps[i], percent)
+		}
+		for id, client := range c.Clients {
+			if client.Percentile < percent {
+				sizes[i] += max(len(c.instancesOf(id)), 1)
+			}
+		}
 	}
 	return sizes
+}
+
+// StepSizes returns how many clients had the canary in each step, or are expected to. It is nil if that wasn't stored.
+func (r *Record) StepSizes() []int {
+	for _, e := range slices.Backward(r.Events) {
+		if sizes := e.Facts().Sizes; sizes != nil {
+			return sizes
+		}
+	}
+	return nil
 }
 
 // takeBaseline asks the members for their health. A preview makes do with recent answers.

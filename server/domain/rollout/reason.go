@@ -14,7 +14,7 @@ func (e *Event) Reason() string {
 	case Passed, Failures:
 		return e.result() + e.named() + e.Facts().context()
 	case Moved:
-		return "Started with this content, and registered in another group or namespace: " + Names(e.Failed) + ". Stop the rollout, or resume it if that is intended."
+		return "Started with this content, and registered in another group or namespace: " + Names(e.Failed) + ". Roll back, or resume if that is intended."
 	case NoStart:
 		return "Waiting for a process to start with this content and pass its checks. Restart one."
 	case Untested:

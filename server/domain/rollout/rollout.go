@@ -57,6 +57,9 @@ const (
 // States lists all states.
 var States = []State{Running, Paused, Completed, RolledBack, Stopped}
 
+// WentBack reports whether the clients have returned to the published version. Users read "rolled back" for both states.
+func (s State) WentBack() bool { return s == RolledBack || s == Stopped }
+
 // Cause is why a rollout entered a state or step.
 type Cause string
 

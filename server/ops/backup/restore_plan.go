@@ -45,7 +45,7 @@ type RestoreReport struct {
 	// Waiting is the state before a preview, and after a restore.
 	Waiting bool `json:"waiting,omitempty" doc:"whether the server refuses clients, because it waits for a restore"`
 	// SkipsApproval lists the namespaces whose configurations change without the approval that they require.
-	SkipsApproval []string `json:"skipsApproval,omitempty" doc:"namespaces that change without the approval that they require"`
+	SkipsApproval []string `json:"skipsApproval,omitempty" doc:"namespaces that change without the approval or rollout that they require"`
 }
 
 // KindReport counts the rows of one kind in a backup.
@@ -218,7 +218,7 @@ func (r *restore) plan() error {
 			continue
 		}
 		fmt.Fprintln(id, s.State, s.id, s.before)
-		if r.total++; s.isConfig() && r.cfg.Requests.Requires(s.namespace) && !slices.Contains(r.report.SkipsApproval, s.namespace) {
+		if r.total++; s.isConfig() && r.cfg.Requests.Protects(s.namespace) && !slices.Contains(r.report.SkipsApproval, s.namespace) {
 			r.report.SkipsApproval = append(r.report.SkipsApproval, s.namespace)
 		}
 	}

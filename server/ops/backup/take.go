@@ -391,7 +391,7 @@ func (s *Service) unapproved(rows []journal.Change) (namespaces []string) {
 		if groupOf(c) == ofHistory {
 			continue
 		}
-		if x := newStep(c); x.isConfig() && s.cfg.Requests.Requires(x.namespace) && !slices.Contains(namespaces, x.namespace) {
+		if x := newStep(c); x.isConfig() && s.cfg.Requests.Protects(x.namespace) && !slices.Contains(namespaces, x.namespace) {
 			namespaces = append(namespaces, x.namespace)
 		}
 	}

@@ -19,7 +19,7 @@ type changesIn struct {
 	noteIn
 	dryRunIn
 	Approved bool                 `query:"approved" doc:"with dryRun: assume that the changes were approved"`
-	Exact    bool                 `query:"exact" doc:"the contents are what all clients should get: skip unchanged configurations, and stop their rollouts of other contents"`
+	Exact    bool                 `query:"exact" doc:"the contents are what all clients should get: skip unchanged configurations, stop their rollouts of other contents, and publish at once what a rollout can't test"`
 	Body     apitypes.ChangesBody `body:"true"`
 }
 
@@ -92,6 +92,8 @@ func changesAnswerOf(plan *ops.Plan, err error) (*apitypes.ChangesAnswer, error)
 	answer := &apitypes.ChangesAnswer{Set: plan.Set, Changes: make([]apitypes.ChangeRow, len(plan.Rows))}
 	for i, r := range plan.Rows {
 		answer.Changes[i] = apitypes.ChangeRow{Group: r.Key.Group, DataID: r.Key.DataID, Existed: r.Existed, MD5: r.MD5, Revision: r.Revision, Rollout: r.Rollout, Disturbs: disturbsOf(r.Disturbs)}
+		answer.Changes[i].Direct = r.Direct
+		answer.Changes[i].Untested = r.Untested
 		if r.Fault != nil {
 			answer.Changes[i].Refused = r.Fault.Text
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/openapi"
@@ -33,13 +34,17 @@ func sideOf(content []byte, a *config.Attributes, rule *canary.Rule) *apitypes.R
 	return s
 }
 
-func (a requestsAPI) bodyOf(r *review.Request) *apitypes.ApprovalBody {
+func (a requestsAPI) bodyOf(c *fiber.Ctx, r *review.Request) *apitypes.ApprovalBody {
 	b := &apitypes.ApprovalBody{
 		ID: r.ID, Namespace: r.Namespace, Comment: r.Title, Author: r.Author, CreatedMs: r.CreatedMs, Status: string(r.Status), PublishMs: r.PublishMs, Emergency: r.Emergency,
 		Reviewer: r.Reviewer, ReviewedMs: r.ReviewedMs, ClosedMs: r.ClosedMs, Reason: r.Reason, Set: r.Set, Rollout: r.CoversRollout(), Changes: []apitypes.RequestChange{}, Comments: []apitypes.RequestComment{},
 	}
 	if b.Updates = uint64(r.Updates); a.Ops.Requests.IsStale(r) {
 		b.Status = string(review.Stale)
+	}
+	if end := a.Ops.Requests.RolledBack(a.Caller(c), r); end != nil {
+		b.Status = string(rollout.RolledBack)
+		b.Reason = end.Reason()
 	}
 	for _, i := range r.Items {
 		b.Changes = append(b.Changes, apitypes.RequestChange{Group: i.Group, DataID: i.DataID, Delete: i.Remove, GrayName: i.Gray, Revision: i.Base, MD5: i.MD5, Size: i.Size})
@@ -71,7 +76,7 @@ func (a requestsAPI) requests(c *fiber.Ctx, in *requestsIn) (*requestPage, error
 	found := a.Ops.Requests.List(a.Caller(c), in.Namespace, in.Open)
 	out := &requestPage{Total: len(found), Page: in.Page, Pages: in.pageCount(len(found)), Requests: []*apitypes.ApprovalBody{}}
 	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
-		b := a.bodyOf(one)
+		b := a.bodyOf(c, one)
 		if one.Status == review.Published && (one.Canary != "" || one.Items[0].Gray != "") {
 			b.Progress = &apitypes.Progress{Stage: string(a.Ops.Requests.Stage(c.UserContext(), a.Caller(c), one.ID))}
 		}
@@ -96,7 +101,7 @@ func (a requestsAPI) getRequest(c *fiber.Ctx, in *getRequestIn) (*apitypes.Appro
 	if err != nil {
 		return nil, err
 	}
-	out := a.bodyOf(r)
+	out := a.bodyOf(c, r)
 	if err := a.addOutlook(c, r, out); err != nil {
 		return nil, err
 	}
@@ -161,7 +166,7 @@ func (a requestsAPI) openRequest(c *fiber.Ctx, in *openRequestIn) (*apitypes.App
 	if err != nil {
 		return nil, err
 	}
-	return a.bodyOf(r), nil
+	return a.bodyOf(c, r), nil
 }
 
 type actIn struct {
@@ -183,7 +188,7 @@ func (a requestsAPI) act(c *fiber.Ctx, in *actIn) (*apitypes.ApprovalBody, error
 	if err != nil {
 		return nil, err
 	}
-	return a.bodyOf(r), nil
+	return a.bodyOf(c, r), nil
 }
 
 type approvalsAnswer struct {

@@ -98,33 +98,24 @@ func (v *view) banner(it *ops.Item, s *ops.CanaryStatus) views.Banner {
 func (v *view) addRollout(m *views.Banner, r *guarded.Record) {
 	w, e := publish.TextsIn(v.Words), r.Last()
 	m.Heading, m.Changed = rollout.StateText(v.Words, e.State), v.Moment(e.AtMs)
+	m.Steps = rollout.Steps(v.Request, r)
 	switch {
 	case e.State == guarded.Running:
-		m.Facts = []string{
-			i18n.Fill(w.Watching, v.Count(len(r.Groups.Canary)), v.Count(len(r.Groups.Control))),
-			rollout.Coverage(v.Request, r.Groups.Checked(), len(r.Groups.Canary)),
-		}
+		m.Facts = []string{rollout.Coverage(v.Request, r.Groups.Checked(), len(r.Groups.Canary))}
 		m.Facts = append(m.Facts, rollout.Sights(v.Request, r.Events[0].Facts().Sees)...)
+	case e.State == guarded.Completed:
+		m.Facts = []string{rollout.Reason(v.Request, e)}
 	case e.Cause != guarded.Published: // that has a sentence for all canaries
 		m.Problems, m.Bad = []string{rollout.Reason(v.Request, e)}, m.Bad || e.Cause.IsFailure()
 	}
 	if e.EndsByItself() {
 		m.Facts = append(m.Facts, w.Resumes)
 	}
-	if m.Facts = append(m.Facts, rollout.DescribePlan(v.Words, r.Plan)); r.Groups.Shared > 0 {
-		m.Facts = append(m.Facts, i18n.Fill(w.Shared, v.Count(r.Groups.Shared)))
+	if r.Plan.AwaitStart && e.State == guarded.Running {
+		m.Facts = append(m.Facts, publish.EvidenceTextsIn(v.Words).LastWaits)
 	}
-	for i, percent := range r.Plan.Steps {
-		step := views.Step{State: components.State{Kind: "off", Text: strconv.Itoa(percent) + "%"}, Current: i == e.Step}
-		switch {
-		case i < e.Step:
-			step.Kind = "good"
-		case step.Current && m.Bad:
-			step.Kind = "bad"
-		case step.Current:
-			step.Kind = "wait"
-		}
-		m.Steps = append(m.Steps, step)
+	if r.Groups.Shared > 0 {
+		m.Facts = append(m.Facts, i18n.Fill(w.Shared, v.Count(r.Groups.Shared)))
 	}
 }
 
@@ -147,15 +138,15 @@ func (v *view) addActions(m *views.Banner, it *ops.Item, g *ops.Canary, s *ops.C
 	if s.Rollout != nil {
 		own := publish.EvidenceTextsIn(v.Words)
 		m.Finish, finishTitle = own.Finish, own.FinishTitle
-		m.Stop.Button, m.Stop.Title = own.RollBack, own.RollBackTitle
+		m.Stop.Button, m.Stop.Title, m.Stop.Unaffected = own.RollBack, own.RollBackTitle, own.RollBackStays
+		m.Links[0].Text = own.Edit
 	}
 	if s.Newer != 0 {
 		m.Buttons = []views.Button{{Value: ops.ActUpdate, Text: w.Update, Primary: !m.Bad}}
 		return
 	}
-	if dialog.NonDestructive = true; approvals { // approved content needs no reason
-		dialog.Reason = confirm.Field(v.Request, k.Namespace, 1)
-	}
+	dialog.NonDestructive = true
+	dialog.Reason = confirm.ReasonField(v.Request, k.Namespace) // approved content needs none
 	m.Promote = new(dialog)
 	m.Promote.ID, m.Promote.Action, m.Promote.Button, m.Promote.Title = "promote-"+id, pathPromote, m.Finish, finishTitle
 	m.Promote.Hidden = append(slices.Clip(m.Hidden), [2]string{"revision", strconv.FormatUint(max(g.Revision, newestFormal(it)), 10)})
@@ -166,17 +157,18 @@ func (v *view) addActions(m *views.Banner, it *ops.Item, g *ops.Canary, s *ops.C
 	if it.Formal != nil {
 		m.Promote.Unaffected = w.PromoteStays
 	}
-	if !approvals {
-		m.Promote.Button = confirm.Button(v.Request, k.Namespace, m.Finish)
-	}
 	if s.Rollout == nil {
+		if !approvals {
+			m.Promote.Button = confirm.Button(v.Request, k.Namespace, m.Finish)
+		}
 		return
 	}
+	m.Promote.Text = i18n.Fill(publish.EvidenceTextsIn(v.Words).FinishText, v.Count(now.Listeners))
 	m.Hidden = append(slices.Clip(m.Hidden), [2]string{"rollout", s.Rollout.ID})
 	switch e := s.Rollout.Last(); {
 	case e.State == guarded.Running:
 		m.Buttons = []views.Button{{Value: ops.ActPause, Text: w.Pause}}
-	case dialog.Reason != nil && (e.Cause == guarded.Edited || e.Cause == guarded.Refused):
+	case approvals && dialog.Reason != nil && (e.Cause == guarded.Edited || e.Cause == guarded.Refused):
 		dialog.ID, dialog.Action, dialog.Button, dialog.Title = "resume-"+id, pathSteer, w.Resume, w.ResumeTitle
 		dialog.Text, dialog.Hidden, m.Resume = rollout.Reason(v.Request, e), append(m.Hidden, [2]string{"do", ops.ActResume}), &dialog
 	default:

@@ -41,6 +41,10 @@ func (v *view) variants(it *ops.Item, open *widening) (list []views.Variant) {
 	for _, g := range it.Grays {
 		m := views.Variant{ID: variantID(g), Heading: i18n.Fill(w.CanaryDiff, rollout.Label(g.Name, g.Rule))}
 		all, own, formal, typ := textview.Side{Name: w.Nothing}, textview.Side{Name: i18n.Fill(w.CanaryContent, rollout.Label(g.Name, g.Rule))}, ops.Content{}, config.TypeText
+		if v.Ops.Rollouts.IsGuarded(g) {
+			m.Heading = publish.EvidenceTextsIn(v.Words).Changes
+			own.Name = publish.EvidenceTextsIn(v.Words).Content
+		}
 		if e := it.Formal; e != nil {
 			all.Name, formal, typ = i18n.Fill(w.CanaryFormal, strconv.FormatUint(e.Revision, 10)), e.Content, e.Type
 		}
@@ -145,6 +149,7 @@ func (v *view) promote() error {
 		return back()
 	}
 	w := publish.TextsIn(v.Words)
+	done := v.wordFor(gray, w.Promoted, publish.EvidenceTextsIn(v.Words).Finished)
 	out, err := v.Ops.Configs.Promote(v.Ctx.UserContext(), v.Caller(), k, gray, v.Revision("revision"), false, config.Note{})
 	switch {
 	case fault.CodeOf(err) == config.CodeCAS:
@@ -156,7 +161,7 @@ func (v *view) promote() error {
 	case err != nil:
 		return err
 	}
-	return v.Done(review.ResultURL(v.Request, k, out.Revision), i18n.Fill(w.Promoted, k.DataID), "")
+	return v.Done(review.ResultURL(v.Request, k, out.Revision), i18n.Fill(done, k.DataID), "")
 }
 
 func (v *view) stopCanary() error {
@@ -165,6 +170,7 @@ func (v *view) stopCanary() error {
 		return back()
 	}
 	w := publish.TextsIn(v.Words)
+	done := v.wordFor(gray, w.Stopped, publish.EvidenceTextsIn(v.Words).WentBack)
 	out, err := v.Ops.Configs.Write(v.Ctx.UserContext(), v.Caller(), ops.Removal(k, gray, config.Note{}))
 	if err != nil {
 		return err
@@ -172,7 +178,15 @@ func (v *view) stopCanary() error {
 	if !out.Existed {
 		return v.DoneWith(page.ConfigURL(k, page.TabContent), page.Flash{Text: w.CanaryNotFound, Bad: true})
 	}
-	return v.Done(page.ConfigURL(k, page.TabContent), i18n.Fill(w.Stopped, k.DataID), "")
+	return v.Done(page.ConfigURL(k, page.TabContent), i18n.Fill(done, k.DataID), "")
+}
+
+// wordFor returns the text for a manual canary, or the one for a rollout.
+func (v *view) wordFor(gray, manual, guarded string) string {
+	if g := v.Item(v.key).Gray(gray); g != nil && v.Ops.Rollouts.IsGuarded(g) {
+		return guarded
+	}
+	return manual
 }
 
 // steer pauses or resumes a rollout, or merges the published version into a canary.

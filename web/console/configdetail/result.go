@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/process"
@@ -17,7 +16,6 @@ import (
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/activityview"
-	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
 
 const (
@@ -93,9 +91,7 @@ func (v *view) result(item *ops.Item) *views.Banner {
 	if r == nil || r.Last().State != guarded.Completed || v.Now.Sub(time.UnixMilli(r.Last().AtMs)) > completedShown {
 		return nil
 	}
-	m.Heading = rollout.StateText(v.Words, guarded.Completed)
-	m.Facts = []string{strings.TrimSpace(rollout.Reason(v.Request, r.Last()) + " " + rollout.DescribePlan(v.Words, r.Plan))}
-	m.Changed = v.Moment(r.Last().AtMs)
+	v.addRollout(m, r)
 	return m
 }
 

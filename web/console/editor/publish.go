@@ -399,6 +399,9 @@ func (v *view) showReview(status int, wk *form, h *published, warnings []format.
 		f.Plan = v.Ops.Configs.Disturbs(v.Ctx.UserContext(), v.Caller(), ch)
 	}
 	r.Files = []review.File{f}
+	if v.Value("for") == "" && !p.canary && ops.Repeats(f.Plan.Disturbs) {
+		p.guarded = true
+	}
 	r.Target = new(v.target(wk, h, p))
 	if review.ChangedAttributes(v.Request, &f.Change) != nil {
 		r.Target.Attributes = publish.TextsIn(v.Words).ForSomeAttributes

@@ -158,8 +158,12 @@ func (v *view) stopCanary(_ context.Context, name string) (list []entry, _ error
 	slices.SortStableFunc(keys, func(a, b config.Key) int { return v.distance(a.Namespace) - v.distance(b.Namespace) })
 	for _, k := range keys[:min(len(keys), maxEntries)] {
 		for _, g := range cmp.Or(v.Item(k), &ops.Item{}).Grays {
+			verb, where := views.TextsIn(v.Words).StopCanary, g.Name
+			if v.Ops.Rollouts.IsGuarded(g) {
+				verb, where = views.TextsIn(v.Words).RollBack, k.Group
+			}
 			list = append(list, entry{
-				Text: views.TextsIn(v.Words).StopCanary + " " + k.DataID, Where: v.where(k.Namespace, g.Name),
+				Text: verb + " " + k.DataID, Where: v.where(k.Namespace, where),
 				Href: page.ConfigURL(k, page.TabContent) + "#stop-" + strconv.FormatInt(g.ID, 10),
 			})
 		}

@@ -14,6 +14,7 @@ import (
 	views "github.com/nacre-server/nacre/views/requests"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/configview"
+	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
 
 // addChecks adds the conditions for publishing a request or, after that, its progress.
@@ -65,6 +66,12 @@ func (v *view) addProgress(m *views.Request, r *review.Request, mayWrite bool) e
 	}
 	w := publish.ProgressTextsIn(v.Words)
 	m.State = configview.StageState(v.Request, p.Stage)
+	if end := v.Ops.Requests.RolledBack(v.Caller(), r); end != nil {
+		m.State = configview.StageState(v.Request, ops.StageRolledBack)
+		if reason := rollout.Reason(v.Request, end); reason != "" {
+			m.Notes = append(m.Notes, reason)
+		}
+	}
 	if mayWrite && p.CanBeUndone() {
 		m.UndoHref = page.UndoURL(p.NID)
 	}

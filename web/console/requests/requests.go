@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/requests"
@@ -97,6 +98,9 @@ func (v *view) stateOf(r *review.Request) components.State {
 	n := &views.TextsIn(v.Words).States
 	if v.Ops.Requests.IsStale(r) {
 		return components.State{Kind: "warn", Text: n.Stale}
+	}
+	if v.Ops.Requests.RolledBack(v.Caller(), r) != nil {
+		return configview.StageState(v.Request, ops.StageRolledBack)
 	}
 	if r.Status == review.Published {
 		return configview.StageState(v.Request, v.Ops.Requests.Stage(v.Ctx.UserContext(), v.Caller(), r.ID))

@@ -71,14 +71,15 @@ func (v *view) fileOf(s *ops.Reverse, plan ops.Row) review.File {
 	f.Problem = configview.Refusal(v.Request, plan)
 	switch {
 	case s.Change.StopsCanary():
-		f.State = components.State{Kind: "warn", Text: i18n.Fill(v.w.Stops, rollout.Name(v.Words, s.Change.Gray.Name))}
+		name := s.Change.Gray.Name
+		f.State = components.State{Kind: "warn", Text: v.stops(v.Item(s.Change.Key).Gray(name), rollout.Name(v.Words, name))}
 	case s.Change.Remove && !v.isUndo():
 		f.Notes = []string{v.w.CreatedLater}
 	case plan.State == ops.Created:
 		f.State = components.State{Kind: "good", Text: v.w.Recreates}
 	}
 	for _, g := range s.Stops {
-		f.Notes = append(f.Notes, i18n.Fill(v.w.Stops, rollout.Label(g.Name, g.Rule)))
+		f.Notes = append(f.Notes, v.stops(g, rollout.Label(g.Name, g.Rule)))
 	}
 	if v.isUndo() {
 		return f
@@ -90,6 +91,14 @@ func (v *view) fileOf(s *ops.Reverse, plan ops.Row) review.File {
 		f.Reverted = append(f.Reverted, i18n.Fill(v.w.More, v.Count(n)))
 	}
 	return f
+}
+
+// stops says that a canary ends. g may be nil.
+func (v *view) stops(g *ops.Canary, name string) string {
+	if g != nil && v.Ops.Rollouts.IsGuarded(g) {
+		return v.w.EndsRollout
+	}
+	return i18n.Fill(v.w.Stops, name)
 }
 
 // describe names a change with its author, comment and time.

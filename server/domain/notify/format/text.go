@@ -72,7 +72,7 @@ type language struct {
 	related                                   string // takes a data ID, a time and the author
 	test                                      string // takes a user name
 	more                                      string // takes the number of omitted items
-	emergency                                 string // title of changes that skipped an approval
+	emergency                                 string // title of changes that skipped an approval or rollout
 	failed                                    string // title of requests that can't be published
 	open                                      string
 	minutes, hours, seconds                   string // each takes a number
@@ -103,11 +103,11 @@ var words = map[string]*language{
 			notify.ActionSkipped: "approval skipped", notify.ActionWithdrawn: "withdrawn", notify.ActionFailed: "not published",
 			notify.ActionRecovered: "recovered", notify.ActionDismissed: "dismissed", notify.ActionExpired: "closed without recovery",
 			"failedChecks": "health checks fail", "failedStarts": "new processes fail to start",
-			"paused": "paused", "completed": "completed", "rolledBack": "rolled back", "stopped": "stopped",
+			"paused": "paused", "completed": "completed", "rolledBack": "rolled back", "stopped": "rolled back",
 		},
 		byUser: " by %s", inNamespace: "%s in %s", quoted: " “%s”", since: " since %s", until: "expires %s", afterTitle: " for more than %s", test: "Sent by %s.",
 		lost: "lost %d of %d instances", related: ". Possibly related: %s at %s%s",
-		held: ": %d held", emergency: "Emergency change without approval", failed: "Requested change not published",
+		held: ": %d held", emergency: "Emergency change", failed: "Requested change not published",
 		more: "… and %d more", open: "Open in Nacre", minutes: "%d min", hours: "%d h", seconds: "%d s",
 	},
 	"zh": {
@@ -133,11 +133,11 @@ var words = map[string]*language{
 			notify.ActionSkipped: "已跳过审批", notify.ActionWithdrawn: "已撤回", notify.ActionFailed: "未能发布",
 			notify.ActionRecovered: "已恢复", notify.ActionDismissed: "已忽略", notify.ActionExpired: "未恢复，已自动关闭",
 			"failedChecks": "健康检查失败", "failedStarts": "新进程启动失败",
-			"paused": "已暂停", "completed": "已完成", "rolledBack": "已回滚", "stopped": "已停止",
+			"paused": "已暂停", "completed": "已完成", "rolledBack": "已回滚", "stopped": "已回滚",
 		},
 		byUser: "，操作人 %s", inNamespace: "%s（%s）", quoted: "，“%s”", since: "，自 %s 起", until: "到期时间 %s", afterTitle: "超过 %s", test: "由 %s 发送。",
 		lost: "丢失 %d 个实例（共 %d 个）", related: "。可能相关：%s，%s%s",
-		held: "：保留 %d 个实例", emergency: "未经审批的紧急变更", failed: "申请的变更未能发布",
+		held: "：保留 %d 个实例", emergency: "紧急变更", failed: "申请的变更未能发布",
 		more: "……以及另外 %d 个", open: "在 Nacre 中查看", minutes: " %d 分钟", hours: " %d 小时", seconds: " %d 秒",
 	},
 }

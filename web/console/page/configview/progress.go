@@ -37,7 +37,7 @@ func disturbance(r *page.Request, d ops.Disturbance) string {
 	subject := i18n.Fill(w.Request, strconv.FormatUint(d.Request, 10))
 	switch d.Kind {
 	case ops.OfRollback:
-		return i18n.Fill(w.Repeated, d.Key.DataID, r.NamespaceName(d.Namespace), r.Moment(d.EndedMs).Local)
+		return repeat(r, d)
 	case ops.OfRollout:
 		subject = w.Rollout
 	case ops.OfCanary:
@@ -55,6 +55,20 @@ func disturbance(r *page.Request, d ops.Disturbance) string {
 	text := i18n.Fill(effects[d.Effect], d.Key.DataID, subject)
 	if d.Clients > 0 {
 		text += " " + i18n.Fill(w.Keep, r.Count(d.Clients), d.ClientList())
+	}
+	return text
+}
+
+// repeat says what harm a change has done before.
+func repeat(r *page.Request, d ops.Disturbance) string {
+	w := publish.ProgressTextsIn(r.Words)
+	what := w.ThisContent
+	if d.Keys != nil {
+		what = i18n.Fill(w.ThisValue, d.KeyList())
+	}
+	text := i18n.Fill(w.Repeated, d.Key.DataID, what, r.NamespaceName(d.Namespace), r.Moment(d.EndedMs).Local)
+	if d.Failed.Failed > 0 {
+		text += " " + i18n.Fill(w.Failed, r.Count(d.Failed.Failed), r.Count(d.Failed.Of))
 	}
 	return text
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/views/requests"
 	"github.com/nacre-server/nacre/web/console/page"
 )
@@ -44,7 +45,7 @@ const Deletion = -1
 func Field(r *page.Request, ns string, n int) *components.Field {
 	switch {
 	case r.Ops.Requests.Requires(ns):
-		return reasonField(r, ns)
+		return ReasonField(r, ns)
 	case r.IsProtected(ns) && n != 1:
 		return TypedField(r, r.NamespaceName(ns))
 	}
@@ -73,21 +74,29 @@ func Named(r *page.Request, ns, verb string) string {
 // AddTo adds the confirmation required by the namespace to a dialog that deletes: a reason field or a field for
 // typing the namespace's name.
 func AddTo(r *page.Request, c *components.Confirm, ns string) {
-	if r.Ops.Requests.Requires(ns) {
-		c.Reason = reasonField(r, ns)
-	} else if r.IsProtected(ns) {
+	c.Reason = ReasonField(r, ns)
+	if r.IsProtected(ns) && !r.Ops.Requests.Requires(ns) {
 		c.RequiredText = r.NamespaceName(ns)
 	}
 }
 
-// reasonField returns the field where the user gives a reason for bypassing approval. It returns nil if the user
-// may not bypass it.
-func reasonField(r *page.Request, ns string) *components.Field {
-	if !MayBypass(r, ns) {
+// ReasonField returns the field where the user gives a reason for skipping an approval or a rollout. It returns nil if
+// the namespace requires neither, or the user may not skip them.
+func ReasonField(r *page.Request, ns string) *components.Field {
+	f := &components.Field{Name: page.FieldReason, Value: r.Value(page.FieldReason), Autocomplete: "off", MaxLength: strconv.Itoa(config.MaxComment)}
+	switch {
+	case !MayBypass(r, ns):
+		return nil
+	case r.Ops.Requests.Requires(ns):
+		w := requests.TextsIn(r.Words)
+		f.Label, f.Hint = w.Reason, w.ReasonHint
+	case r.Ops.Rollouts.IsRequired(ns):
+		w := publish.EvidenceTextsIn(r.Words)
+		f.Label, f.Hint = w.Reason, w.ReasonHint
+	default:
 		return nil
 	}
-	w := requests.TextsIn(r.Words)
-	return &components.Field{Name: page.FieldReason, Label: w.Reason, Hint: w.ReasonHint, Value: r.Value(page.FieldReason), Autocomplete: "off", MaxLength: strconv.Itoa(config.MaxComment)}
+	return f
 }
 
 // Given reports whether the user confirmed a change of n configurations; see Field. It is always true in a namespace

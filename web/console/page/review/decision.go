@@ -8,6 +8,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
@@ -170,7 +171,7 @@ func (r *Review) rolloutChoice(files []File) *publish.Target {
 		keys = append(keys, k)
 		if f.Clients != "" {
 			hasClients[k.Namespace] = true
-			suggested = suggested || r.Ops.Rollouts.Suggests(k.Namespace)
+			suggested = suggested || r.Ops.Rollouts.Suggests(k.Namespace) || ops.Repeats(f.Plan.Disturbs)
 		}
 	}
 	chosen := r.Value("for") == "guarded"

@@ -63,9 +63,8 @@ func GuardedChoice(r *page.Request, keys []config.Key, selected bool) *publish.G
 	case err != nil:
 		m.Note = r.ErrorText(err)
 	default:
-		for i, clients := range groups.StepSizes {
-			m.Sizes = append(m.Sizes, publish.Count{Name: strconv.Itoa(plan.Steps[i]) + "%", Number: i18n.Fill(w.Clients, r.Count(clients))})
-		}
+		m.Sizes = plannedSteps(r, plan, groups.StepSizes)
+		m.Required = when(r.Ops.Namespaces.Access(r.Caller(), keys[0].Namespace).RequireRollout, publish.EvidenceTextsIn(r.Words).Required)
 		m.Coverage = Coverage(r, groups.Checked(), len(groups.Canary))
 		m.Sees = Sights(r, groups.Sees)
 		if groups.Shared > 0 {
@@ -95,7 +94,7 @@ func Tallies(r *page.Request, sentence string, t guarded.Tallies) string {
 // StateText names the state of a rollout.
 func StateText(words *i18n.Words, s guarded.State) string {
 	w := publish.TextsIn(words)
-	return map[guarded.State]string{guarded.Running: w.Running, guarded.Paused: w.Paused, guarded.RolledBack: w.RolledBack, guarded.Completed: w.Completed, guarded.Stopped: w.Ended}[s]
+	return map[guarded.State]string{guarded.Running: w.Running, guarded.Paused: w.Paused, guarded.RolledBack: w.RolledBack, guarded.Completed: w.Completed, guarded.Stopped: w.RolledBack}[s]
 }
 
 // Reason explains an event of a rollout. It is "" if a user has stopped the rollout.

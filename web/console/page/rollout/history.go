@@ -33,7 +33,7 @@ func Signature(r *page.Request, v *ops.Version) (author, comment string) {
 	case !automatic:
 		return author, v.Comment
 	case match[1] == "":
-		return author, w.Ended
+		return author, w.RolledBack
 	}
 	if ended := r.Ops.Rollouts.At(r.Caller(), v.Key, v.Revision); ended != nil {
 		return author, w.RolledBack + " · " + Reason(r, ended.Last())

@@ -1,0 +1,151 @@
+package ops
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/nacre-server/nacre/server/content/diff"
+	"github.com/nacre-server/nacre/server/content/mask"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/rollout"
+)
+
+// This file recognizes changes that have done harm before.
+
+// Limits of the search for repeated values: rollouts, and the versions of a configuration.
+const (
+	maxRepeatsTried = 5
+	maxRepeatRows   = 100
+)
+
+// rolledBack returns the rollout whose clients failed with the content of a change, nil if there is none or a later one has
+// completed. It looks at the configurations of this name in all namespaces.
+func (o Rollouts) rolledBack(c Caller, ch *candidate) *rollout.Record {
+	if o.d.Rollouts == nil || ch.Remove || ch.continues != "" || ch.restores || ch.Digest != nil {
+		return nil
+	}
+	var md5 string
+	for _, r := range o.d.Rollouts.Ended(ch.Key.DataID) {
+		facts := r.Last().Facts()
+		i := slices.IndexFunc(r.Keys(), func(k config.Key) bool { return k.Group == ch.Key.Group && k.DataID == ch.Key.DataID })
+		if i < 0 || i >= len(facts.Digests) || !c.seesRollout(r) {
+			continue
+		}
+		if md5 == "" {
+			md5 = config.MD5(ch.Content)
+		}
+		if facts.Digests[i] != md5 {
+			continue
+		}
+		published := Configs(o).formal(ch.Key)
+		confirmsGuess := !c.reads(r.Keys()[i]) && Configs(o).typedSecrets(c, ch) != ""
+		if r.Last().State == rollout.Completed || facts.Unrelated || confirmsGuess || published != nil && published.Digest() == md5 {
+			return nil
+		}
+		return r
+	}
+	return nil
+}
+
+// warnOfRepeat warns the caller if a change has a content that was rolled back. It is for previews that make no Plan.
+func (o Rollouts) warnOfRepeat(ctx context.Context, c Caller, want Change) {
+	if o.d.Rollouts == nil || o.d.Rollouts.Ended(want.Key.DataID) == nil {
+		return
+	}
+	for _, d := range Configs(o).Disturbs(ctx, c, want).Disturbs {
+		if d.Kind == OfRollback {
+			c.warn("%s", d.String())
+		}
+	}
+}
+
+// repeatOf describes the repeat of a rollout that was rolled back. `keys` is nil if the whole content is the same.
+func repeatOf(k config.Key, r *rollout.Record, keys []string) Disturbance {
+	d := Disturbance{Key: k, Kind: OfRollback, Effect: Repeated, EndedMs: r.Last().AtMs, Namespace: r.Key.Namespace, Keys: keys}
+	for _, e := range slices.Backward(r.Events) {
+		if e.Cause.IsFailure() {
+			d.Failed = e.Tallies.Canary
+			break
+		}
+	}
+	return d
+}
+
+// repeatedValues finds a rollout that was rolled back, and of which a change sets all values again. It reads the history,
+// so only previews use it. They go without the warning if the history can't be read.
+func (o Rollouts) repeatedValues(ctx context.Context, c Caller, ch *candidate) []Disturbance {
+	if o.d.Rollouts == nil || ch.Remove || ch.continues != "" {
+		return nil
+	}
+	ended := o.d.Rollouts.Ended(ch.Key.DataID)
+	if ended == nil {
+		return nil
+	}
+	wanted := setValues(Configs(o).current(ch.Key, ""), Configs(o).proposed(&ch.PublishRequest))
+	for _, r := range ended[:min(len(ended), maxRepeatsTried)] {
+		k := config.Key{Namespace: r.Key.Namespace, Group: ch.Key.Group, DataID: ch.Key.DataID}
+		if len(wanted) == 0 || !r.Has(k) || !c.May(auth.View, auth.OfConfig(k)) || !c.seesRollout(r) {
+			continue
+		}
+		tried := o.triedValues(ctx, r, k)
+		if len(tried) == 0 || !containsAll(wanted, tried) {
+			continue
+		}
+		if r.Last().State == rollout.Completed || r.Last().Facts().Unrelated {
+			return nil
+		}
+		return []Disturbance{repeatOf(ch.Key, r, slices.Sorted(maps.Keys(tried)))}
+	}
+	return nil
+}
+
+// triedValues returns the values that an ended rollout set in one of its files.
+func (o Rollouts) triedValues(ctx context.Context, r *rollout.Record, k config.Key) map[string]string {
+	f, _ := r.File(k)
+	rows, _ := o.d.Configs.Versions.List(ctx, k, 0, maxRepeatRows)
+	isCanary := func(v config.Version) bool {
+		return v.GrayName == r.Name && v.Op != config.OpDelete && v.Revision > f.Base && v.Revision < f.Revision
+	}
+	i := slices.IndexFunc(rows, isCanary)
+	if i < 0 {
+		return nil
+	}
+	return setValues(Configs(o).contentAt(ctx, k, "", f.Base), Configs(o).contentAt(ctx, k, r.Name, rows[i].Revision))
+}
+
+// contentAt returns the content of a version, which is zero if it can't be read.
+func (o Configs) contentAt(ctx context.Context, k config.Key, gray string, revision uint64) Content {
+	v, _ := o.d.Configs.Versions.At(ctx, k, gray, revision)
+	if v == nil || v.After == nil {
+		return Content{}
+	}
+	content, _ := o.pastContent(ctx, k, gray, revision, v.After) // all of it is hidden after an error
+	return content
+}
+
+// setValues returns the keys that a change adds or changes, with their values. Secrets don't count, so that a warning
+// confirms no guess.
+func setValues(before, after Content) map[string]string {
+	if before.v == nil || after.v == nil {
+		return nil
+	}
+	keys, _ := diff.Keys(after.keyType(), mask.Plain(before.Masked()), mask.Plain(after.Masked())) // none after an error
+	values := make(map[string]string)
+	for _, k := range slices.Concat(keys.Added, keys.Changed) {
+		if !HasPlaceholders([]byte(k.After)) {
+			values[k.Key] = k.After
+		}
+	}
+	return values
+}
+
+func containsAll(all, some map[string]string) bool {
+	for key, value := range some {
+		if other, ok := all[key]; !ok || other != value {
+			return false
+		}
+	}
+	return true
+}
