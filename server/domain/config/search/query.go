@@ -115,7 +115,11 @@ const (
 // a term. "Quotation marks" keep spaces together and make operators plain text. nowMs is the current time,
 // which conditions such as changed:<7d need. If text is invalid, Parse returns an Invalid fault that
 // describes the expected form.
-func Parse(text string, nowMs int64) (Query, error) {
+func Parse(text string, nowMs int64) (Query, error) { return ParseWith(text, nowMs, nil) }
+
+// ParseWith is like Parse, with operators that the caller applies itself. It stores the value of each in `own`, by its
+// name. With a minus, their values are excluded like words.
+func ParseWith(text string, nowMs int64, own map[string]*string) (Query, error) {
 	var q Query
 	if len(text) > maxQuery {
 		return q, fault.New(fault.Invalid, "the search has %d bytes, at most %d are allowed", len(text), maxQuery)
@@ -124,14 +128,14 @@ func Parse(text string, nowMs int64) (Query, error) {
 		return q, fault.New(fault.Invalid, "the search must be UTF-8")
 	}
 	for count := 0; ; count++ {
-		t, rest, err := nextTerm(text)
+		t, rest, err := nextTerm(text, own)
 		if err != nil || t == (term{}) {
 			return q, err
 		}
 		if count == maxTerms {
 			return q, fault.New(fault.Invalid, "the search has more than %d terms", maxTerms)
 		}
-		if err := q.add(t, nowMs); err != nil {
+		if err := q.add(t, nowMs, own); err != nil {
 			return q, err
 		}
 		text = rest
@@ -155,13 +159,14 @@ var operators = func() []string {
 }()
 
 // nextTerm splits the first term off text. t is zero if there is none.
-func nextTerm(text string) (t term, rest string, err error) {
+func nextTerm(text string, own map[string]*string) (t term, rest string, err error) {
 	text = strings.TrimLeftFunc(text, unicode.IsSpace)
 	if len(text) > 1 && text[0] == '-' && !unicode.IsSpace(rune(text[1])) {
 		t.not, text = true, text[1:]
 	}
-	if name, after, ok := strings.Cut(text, ":"); ok && slices.Contains(operators, strings.ToLower(name)) {
-		t.name, text = strings.ToLower(name), after
+	name, after, ok := strings.Cut(text, ":")
+	if lower := strings.ToLower(name); ok && (slices.Contains(operators, lower) || own[lower] != nil) {
+		t.name, text = lower, after
 	} else if ok && after != "" && !unicode.IsSpace(rune(after[0])) {
 		if o := meant(name); o != "" {
 			return t, "", fault.New(fault.Invalid, `unknown operator %s:, did you mean %s:? To search for the text itself, use quotation marks: "%s:…"`, name, o, name)
@@ -251,9 +256,15 @@ func example(name string) string {
 	return name + ":word"
 }
 
-func (q *Query) add(t term, nowMs int64) error {
+func (q *Query) add(t term, nowMs int64, own map[string]*string) error {
 	if strings.ContainsRune(t.value, 0) {
 		return fault.New(fault.Invalid, "the search must not contain a NUL character")
+	}
+	if held := own[t.name]; held != nil {
+		if !t.not {
+			return setOnce(held, t)
+		}
+		t.name = ""
 	}
 	to := &q.Terms
 	if t.not {
@@ -277,16 +288,10 @@ func (q *Query) add(t term, nowMs int64) error {
 		return fault.New(fault.Invalid, "%s: cannot be excluded with a minus", t.name)
 	}
 	switch t.name {
-	case "key", "value":
-		held := &q.Key
-		if t.name == "value" {
-			held = &q.Value
-		}
-		if *held != "" {
-			return fault.New(fault.Invalid, "%s: must not be repeated", t.name)
-		}
-		*held = t.value
-		return nil
+	case "key":
+		return setOnce(&q.Key, t)
+	case "value":
+		return setOnce(&q.Value, t)
 	case "listener":
 		q.Listener = strings.ToLower(t.value)
 		if q.Listener != ListenerNone && q.Listener != ListenerAny && q.Listener != ListenerBehind {
@@ -295,6 +300,14 @@ func (q *Query) add(t term, nowMs int64) error {
 		return nil
 	}
 	return q.addChanged(t.value, nowMs)
+}
+
+func setOnce(held *string, t term) error {
+	if *held != "" {
+		return fault.New(fault.Invalid, "%s: must not be repeated", t.name)
+	}
+	*held = t.value
+	return nil
 }
 
 // addChanged parses <7d (within the last seven days) or >7d (earlier than that).
