@@ -74,7 +74,7 @@ func (r *ActivityRow) addFiles(changes []Version) {
 // isPartOfChange reports whether the row of a change stands for this step of its request or rollout. A filter by kind,
 // user, text or configuration still finds the step.
 func (o Activity) isPartOfChange(s *activityScope, row *ActivityRow) bool {
-	filtered := len(s.Kinds) > 0 || s.User != "" || s.Text != ""
+	filtered := len(s.Kinds) > 0 || s.User != "" || s.Text != "" || s.search != nil
 	if row.Step == nil || filtered || s.Config.DataID != "" {
 		return false
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/server/domain/timeline"
 )
@@ -52,6 +53,9 @@ type ActivityRow struct {
 	Step  *ActivityStep
 	// Members are the rows that this one combines, because many services or applications were affected at once.
 	Members []ActivityRow
+	// BurstKey is the same for changes that Feed can fold together, and "" for all other rows. Burst is set if it has.
+	BurstKey string
+	Burst    *Burst
 }
 
 // ActivityStep is a step in the course of a change, such as the decision on a request.
@@ -63,6 +67,8 @@ type ActivityStep struct {
 	User, Text string
 	// Rollout is the event of a RowRollout, which Text explains.
 	Rollout *rollout.Event
+	// Status is the current state of the request.
+	Status review.Status
 }
 
 // ActivityPage is a part of the activity, newest first.
@@ -70,6 +76,8 @@ type ActivityPage struct {
 	Rows []ActivityRow
 	// Next continues with older rows, and is zero if there are none. Searching is limited, so a page can be short.
 	Next config.ChangePosition
+	// Stopped means that a page of the feed is short because of that limit.
+	Stopped bool
 }
 
 // rowSource returns the rows of a scope that are older than its query's Before, in any order. It may stop after `most`,
@@ -148,11 +156,28 @@ const maxOtherRows = 100
 
 // complete adds the other sources to changes that are complete down to `horizon`, and cuts a page.
 func (o Activity) complete(ctx context.Context, s *activityScope, rows []ActivityRow, horizon config.ChangePosition, most int) (ActivityPage, error) {
+	rows, horizon, err := o.gather(ctx, s, rows, horizon, most)
+	if err != nil {
+		return ActivityPage{}, err
+	}
+	n := wholeRows(rows, most)
+	p := ActivityPage{Rows: rows[:n]}
+	if n < len(rows) {
+		p.Next = rows[n-1].ChangePosition
+	} else if horizon.Ms >= s.FromMs {
+		p.Next = horizon
+	}
+	return p, o.markRelated(ctx, s, p.Rows)
+}
+
+// gather adds the other sources to changes that are complete down to `horizon`. It returns the rows, newest first, down
+// to the position at which all sources are complete.
+func (o Activity) gather(ctx context.Context, s *activityScope, rows []ActivityRow, horizon config.ChangePosition, most int) ([]ActivityRow, config.ChangePosition, error) {
 	for _, source := range rowSources {
 		s.floorMs = max(s.FromMs, horizon.Ms)
 		more, end, err := source(o, ctx, s, most)
 		if err != nil {
-			return ActivityPage{}, err
+			return nil, horizon, err
 		}
 		rows = append(rows, more...)
 		if comparePositions(end, horizon) > 0 {
@@ -168,17 +193,16 @@ func (o Activity) complete(ctx context.Context, s *activityScope, rows []Activit
 		return r.Ms < s.FromMs || onEarlierPage || onLaterPage
 	})
 	slices.SortStableFunc(rows, newestRowFirst)
+	return rows, horizon, nil
+}
+
+// wholeRows returns how many rows a page has: `most`, and those at the same position as the last.
+func wholeRows(rows []ActivityRow, most int) int {
 	n := min(most, len(rows))
 	for n > 0 && n < len(rows) && rows[n].ChangePosition == rows[n-1].ChangePosition {
 		n++
 	}
-	p := ActivityPage{Rows: rows[:n]}
-	if n < len(rows) {
-		p.Next = rows[n-1].ChangePosition
-	} else if horizon.Ms >= s.FromMs {
-		p.Next = horizon
-	}
-	return p, o.markRelated(ctx, s, p.Rows)
+	return n
 }
 
 // markRelated marks the changes that may be related to an incident that the caller may view.

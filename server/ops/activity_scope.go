@@ -33,6 +33,8 @@ type ActivityQuery struct {
 type activityScope struct {
 	ActivityQuery
 	c Caller
+	// search is nil unless a page of the feed has one.
+	search RowSearch
 	// floorMs is the time before which no rows are needed.
 	floorMs int64
 	// uses and services are nil unless the query has an application, service or configuration.
@@ -99,6 +101,14 @@ func (s *activityScope) wants(k RowKind) bool {
 }
 
 func (s *activityScope) inNamespace(id string) bool { return s.Namespace == "" || s.Namespace == id }
+
+// found returns the rows that the search keeps.
+func (s *activityScope) found(rows []ActivityRow) []ActivityRow {
+	if s.search == nil {
+		return rows
+	}
+	return s.search.Keep(rows)
+}
 
 // hasText reports whether one of the texts matches the query's.
 func (s *activityScope) hasText(texts ...string) bool {

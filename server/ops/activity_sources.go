@@ -107,7 +107,7 @@ func (o Activity) requestRows(_ context.Context, s *activityScope, _ int) (rows 
 			continue
 		}
 		shown := events.OfRequest(e)
-		step := &ActivityStep{Action: e.Action, Request: shown.Request, User: shown.User, Text: shown.Text}
+		step := &ActivityStep{Action: e.Action, Request: shown.Request, User: shown.User, Text: shown.Text, Status: r.Status}
 		for i := range r.Items {
 			k := r.Key(&r.Items[i])
 			if s.viewsConfig != nil && !s.viewsConfig(k) { // a request is shown whole or not at all
@@ -123,7 +123,7 @@ func (o Activity) requestRows(_ context.Context, s *activityScope, _ int) (rows 
 		}
 	}
 	slices.Reverse(rows)
-	return rows, config.ChangePosition{}, nil
+	return s.found(rows), config.ChangePosition{}, nil
 }
 
 // rolloutRows has the steps of guarded rollouts. Next to changes, it has only the pauses: each other step is a change.
@@ -146,7 +146,7 @@ func (o Activity) rolloutRows(_ context.Context, s *activityScope, _ int) (rows 
 			}
 		}
 	}
-	return rows, config.ChangePosition{}, nil
+	return s.found(rows), config.ChangePosition{}, nil
 }
 
 // Limits on what one query decodes.
@@ -200,7 +200,7 @@ func (o Activity) eventRows(ctx context.Context, s *activityScope, most int) (ro
 				}
 			}
 		}
-		rows = append(rows, s.combined(found)...)
+		rows = append(rows, s.combined(s.found(found))...)
 		horizon.Ms = slotOf(pages[from].AtMs)
 		pages = pages[:from]
 	}
@@ -234,7 +234,7 @@ func (o Activity) incidentRows(ctx context.Context, s *activityScope, _ int) (ro
 	if complete != 0 {
 		horizon.Ms = min(slotOf(complete)+slotMs, s.Before.Ms-1)
 	}
-	return s.combined(rows), horizon, err
+	return s.combined(s.found(rows)), horizon, err
 }
 
 // Subject returns the service or application of a row about an incident, instances or clients.

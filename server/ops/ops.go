@@ -92,6 +92,7 @@ type Deps struct {
 
 	keyQueues keyQueues
 	compared  *comparedPairs
+	stretches *stretches
 }
 
 // Ops has the operations, by subject. It is safe for concurrent use.
@@ -160,6 +161,7 @@ func New(deps Deps) *Ops {
 	d := &deps
 	d.keyQueues = newKeyQueues()
 	d.compared = newComparedPairs()
+	d.stretches = &stretches{}
 	if d.Strong == nil {
 		d.Strong = func(context.Context) error { return nil }
 	}

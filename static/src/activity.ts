@@ -1,118 +1,204 @@
-// Keeps the activity up to date, and lets users select a period on its chart. The server renders all rows: events of the
-// WebSocket only trigger a refresh.
-import { isChanged } from "./page.ts";
+// Keeps the activity up to date, and lets users select a period on its chart. The server renders all rows from the stored
+// history, which is the same on all nodes. Events of the WebSocket only trigger a refresh, so none can be missed.
+import { countNew, patch, patchOutcomes } from "./activity-rows.ts";
+import { isChanged, root } from "./page.ts";
 
-/** The shortest time between refreshes, and the longest, which is how often incidents and events are stored. In ms. */
-const shortest = 1_000;
-const longest = 10_000;
-/** The close code of the WebSocket if the session has ended. */
-const ended = 4001;
+/** The time between refreshes in ms: while events arrive, while their outcomes are likely to change, and otherwise. */
+const pace = { busy: 1_000, recent: 2_000, quiet: 5_000 };
+/** How long after an event its outcome is likely to change, and how long a refresh may take. In ms. */
+const recent = 60_000;
+const timeout = 10_000;
+/** A page waits this many times as long as the server took, so that it never takes much of the server's time. */
+const restFactor = 4;
+
+type Answer = HTMLElement | "lost" | "ended";
+
+/** Fetches the region with the chart and the rows. */
+async function fetchRegion(url: string, signal: AbortSignal, byTimer = false): Promise<Answer> {
+  const headers = { "Nacre-Part": "rows", ...(byTimer && { "Nacre-By-Timer": "1" }) };
+  try {
+    const answer = await fetch(url, { headers, signal });
+    if (answer.status === 401 || answer.status === 403 || new URL(answer.url).pathname === `${root}console/login`) return "ended";
+    const part = document.createElement("template");
+    part.innerHTML = await answer.text();
+    return part.content.getElementById("activity") ?? "lost";
+  } catch {
+    return "lost";
+  }
+}
+
+/** Calls `load` when the row around a link is expanded, until it has replaced the link. */
+function whenExpanded(link: HTMLAnchorElement, load: () => Promise<void>): void {
+  const row = link.closest("details")!;
+  const attempt = () => void (row.open && link.isConnected && load());
+  row.addEventListener("toggle", attempt);
+  attempt();
+}
 
 /** Replaces a link with the differences that it leads to, when its row is expanded. */
 export function loadDiff(link: HTMLAnchorElement): void {
-  const row = link.closest("details")!;
-  const load = async () => {
-    if (!row.open || !link.isConnected) return;
+  whenExpanded(link, async () => {
     const answer = await fetch(link.href).catch(() => undefined);
     if (!answer?.ok || answer.redirected) return; // the row still links to the revision
     const part = document.createElement("template");
     part.innerHTML = await answer.text();
     link.replaceWith(part.content);
-  };
-  row.addEventListener("toggle", load);
-  void load();
+  });
+}
+
+/** Shows the first changes of a burst when its row is expanded. The link stays if there are more. */
+export function loadBurst(link: HTMLAnchorElement): void {
+  const more = link.parentElement!;
+  whenExpanded(link, async () => {
+    if (more.querySelector(".timeline")) return;
+    const region = await fetchRegion(link.href, AbortSignal.timeout(timeout));
+    const rows = typeof region === "string" ? null : region.querySelector(".timeline");
+    if (typeof region === "string" || !rows || more.querySelector(".timeline")) return;
+    link.before(rows);
+    if (!region.querySelector("[rel=next]")) link.remove();
+    rows.dispatchEvent(new Event("rows-replaced", { bubbles: true }));
+  });
 }
 
 export function mountActivity(box: HTMLElement): void {
   const region = box.querySelector<HTMLElement>("#activity")!;
   region.addEventListener("pointerdown", drag);
-  filterWhileTyping(box, region);
+  const form = box.querySelector<HTMLFormElement>("form.filters");
+  if (form) filterWhileTyping(form, region);
   if (box.dataset.activity) follow(box, region);
 }
 
-/** Shows the chart and the rows of a fetched page, and reports whether it had them. */
-function replaceRows(region: HTMLElement, page: string): boolean {
-  const fresh = new DOMParser().parseFromString(page, "text/html").getElementById("activity");
-  if (!fresh) return false;
-  region.replaceChildren(...fresh.childNodes);
-  region.dispatchEvent(new Event("rows-replaced", { bubbles: true }));
-  return true;
-}
-
 /** Applies the filters when bindFilters says so. While they are invalid, the rows stay; Enter shows the reason. */
-function filterWhileTyping(box: HTMLElement, region: HTMLElement): void {
-  const form = box.querySelector<HTMLFormElement>("form.filters")!;
+function filterWhileTyping(form: HTMLFormElement, region: HTMLElement): void {
   const fields = [...form.querySelectorAll<HTMLInputElement | HTMLSelectElement>("[name=q], [name=kind]")];
   let asked: AbortController | undefined;
   const filtered = (href: string) => {
     const url = new URL(href);
     // The fields already include text, user and kinds, the filters of old addresses.
-    for (const name of ["before", "text", "user", "kinds"]) url.searchParams.delete(name);
+    for (const name of ["before", "burst", "text", "user", "kinds"]) url.searchParams.delete(name);
     for (const field of fields) {
       if (field.value) url.searchParams.set(field.name, field.value);
       else url.searchParams.delete(field.name);
     }
     return url.href;
   };
+  let busy = false;
   const apply = async () => {
-    asked?.abort();
-    const { signal } = (asked = new AbortController());
     const url = filtered(location.href);
-    if (url === location.href || form.querySelector(".periods:focus-within")) return; // a period has its own button
-    const page = await fetch(url, { signal }).then((r) => (r.ok ? r.text() : "")).catch(() => "");
-    if (signal.aborted || !replaceRows(region, page)) return;
+    if (busy || url === location.href || form.querySelector(".periods:focus-within")) return; // a period has its own button
+    const { signal } = (asked = new AbortController());
+    busy = true; // the server would finish an aborted search, so there is only one at a time
+    const fresh = await fetchRegion(url, signal);
+    busy = false;
+    if (signal.aborted) return;
+    if (url !== filtered(location.href)) return apply();
+    if (typeof fresh === "string" || fresh.querySelector(":scope > .problem")) return;
     history.replaceState(history.state, "", url);
-    for (const link of box.querySelectorAll<HTMLAnchorElement>(".periods a")) link.href = filtered(link.href);
+    patch(region, fresh);
+    for (const link of document.querySelectorAll<HTMLAnchorElement>("a[data-keeps-filters]")) link.href = filtered(link.href);
   };
   form.addEventListener("go", () => void apply());
   form.addEventListener("submit", () => asked?.abort());
   if (fields.some(isChanged)) void apply(); // entered before this script had loaded
 }
 
+/** Reports whether the user reads or uses the rows, so that they must not move. */
+function isInUse(region: HTMLElement): boolean {
+  const selection = getSelection();
+  const selected = selection !== null && !selection.isCollapsed && selection.containsNode(region, true);
+  const hovered = matchMedia("(hover: hover)").matches && region.querySelector(".timeline:hover") !== null;
+  return scrollY > 40 || selected || hovered || region.querySelector("details[open], .dragging, :focus-visible") !== null;
+}
+
+/** Calls `notify` for each message of the feed, and when it connects or closes. */
+function listen(address: string, notify: () => void, failures = 0): void {
+  const url = new URL(address, location.href);
+  url.protocol = location.protocol === "https:" ? "wss:" : "ws:";
+  const socket = new WebSocket(url);
+  socket.addEventListener("message", (message) => {
+    failures = 0;
+    if (!(message.data as string).startsWith('{"type":"at"')) notify();
+  });
+  socket.addEventListener("close", () => {
+    if (failures === 0) notify();
+    setTimeout(() => listen(address, notify, failures + 1), Math.min(500 * 2 ** failures, 10_000) * (0.75 + Math.random() / 2));
+  });
+}
+
 function follow(box: HTMLElement, region: HTMLElement): void {
   const state = box.querySelector<HTMLElement>("[data-state]")!;
-  let connection: "live" | "lost" | "ended" = "lost";
-  let failures = 0;
-  let refreshed = performance.now();
-  let stale = false;
+  const button = box.querySelector<HTMLButtonElement>("[data-new]");
+  const isWall = box.classList.contains("wall");
+  let connection: "live" | "lost" | "ended" | undefined;
+  /** The newest answer for the address `url`, until it is shown. */
+  let waiting: { fresh: HTMLElement; url: string } | undefined;
+  let updated = new Date();
+  let lastEvent = -Infinity;
+  let asked = -Infinity;
+  let restUntil = 0;
   let busy = false;
-  // Rows must not move while the user reads or uses them.
-  const paused = () => scrollY > 40 || region.querySelector("details[open], .dragging, :focus-visible") !== null;
 
   function show(): void {
-    const now = connection === "live" && paused() ? "paused" : connection;
-    if (state.dataset.state !== now) state.textContent = state.dataset[(state.dataset.state = now)] ?? "";
-  }
-
-  function connect(): void {
-    const url = new URL(box.dataset.activity!, location.href);
-    url.protocol = location.protocol === "https:" ? "wss:" : "ws:";
-    const socket = new WebSocket(url);
-    socket.addEventListener("message", (message) => {
-      const { type } = JSON.parse(message.data as string) as { type: string };
-      [connection, failures] = ["live", 0];
-      stale ||= type !== "at"; // also after connecting, for what happened since the page was rendered
-      void refresh();
-    });
-    socket.addEventListener("close", (close) => {
-      connection = close.code === ended ? "ended" : "lost";
-      show();
-      if (close.code !== ended) setTimeout(connect, Math.min(500 * 2 ** failures++, 10_000) * (0.75 + Math.random() / 2));
-    });
+    const held = !isWall && isInUse(region);
+    if (waiting && waiting.url !== location.href) waiting = undefined;
+    if (waiting && !held) {
+      patch(region, waiting.fresh);
+      waiting = undefined;
+    }
+    const count = waiting ? countNew(region, waiting.fresh) : "";
+    if (button) {
+      button.hidden = count === "";
+      setText(button, button.dataset.new!.replace("%s", count));
+    }
+    if (!connection) return;
+    const now = connection === "live" && held ? "paused" : connection;
+    if (state.dataset.state !== now) state.dataset.state = now;
+    setText(state, state.dataset[now]!.replace("%s", clockOf(updated)));
   }
 
   async function refresh(): Promise<void> {
-    show();
-    if (busy || connection !== "live" || document.hidden || paused() || performance.now() - refreshed < (stale ? shortest : longest)) return;
-    [busy, stale] = [true, false];
+    const now = performance.now();
+    const wait = lastEvent >= asked ? pace.busy : now - lastEvent < recent ? pace.recent : pace.quiet;
+    if (busy || document.hidden || now < asked + wait || now < restUntil) return;
     const url = location.href;
-    const answer = await fetch(url, { headers: { "Nacre-By-Timer": "1" } }).then((r) => r.text(), () => "");
-    if (paused() || url !== location.href || !replaceRows(region, answer)) stale = true;
-    [busy, refreshed] = [false, performance.now()];
+    busy = true;
+    asked = now;
+    // Nobody touches a wall screen, so its refreshes keep the session from timing out.
+    const fresh = await fetchRegion(url, AbortSignal.timeout(timeout), !isWall);
+    busy = false;
+    if (typeof fresh === "string") {
+      connection = fresh;
+    } else {
+      connection = "live";
+      updated = new Date();
+      restUntil = performance.now() + Math.min(restFactor * (performance.now() - now), timeout);
+      waiting = { fresh, url };
+      patchOutcomes(region, fresh);
+    }
+    show();
   }
 
-  connect();
-  setInterval(() => void refresh(), 250);
+  button?.addEventListener("click", () => {
+    for (const row of region.querySelectorAll<HTMLDetailsElement>("details[open]")) row.open = false;
+    getSelection()?.removeAllRanges();
+    scrollTo(0, 0);
+    document.getElementById("content")?.focus({ preventScroll: true }); // the button disappears
+    show();
+  });
+  listen(box.dataset.activity!, () => (lastEvent = performance.now()));
+  setInterval(() => {
+    show();
+    void refresh();
+  }, 250);
+}
+
+/** Formats a time like the rows do: with the date unless it is today. */
+function clockOf(time: Date): string {
+  return time.toDateString() === new Date().toDateString() ? time.toLocaleTimeString("sv") : time.toLocaleString("sv");
+}
+
+function setText(element: HTMLElement, text: string): void {
+  if (element.textContent !== text) element.textContent = text;
 }
 
 /** Opens the period that the user drags over the chart. */

@@ -26,5 +26,6 @@ watchLive();
 htmx.process(document.body); // htmx itself would do this only in a later task
 replayInput(document);
 
-// htmx may insert elements that need enhancements, too.
+// htmx and the activity may insert elements that need enhancements, too.
 document.addEventListener("htmx:after:swap", () => enhance(document));
+document.addEventListener("rows-replaced", (event) => enhance(event.target as HTMLElement));

@@ -22,10 +22,8 @@ export function enhance(root: ParentNode): void {
   // Select only pre elements, because the editor has the same attribute.
   for (const box of fresh<HTMLElement>(root, "pre[data-language]")) setTimeout(() => void import("./highlight.ts").then((m) => m.highlight(box)));
   for (const box of fresh<HTMLElement>(root, "[data-chart]")) void import("./chart.ts").then((m) => m.mountCharts(box));
-  for (const box of fresh<HTMLElement>(root, "[data-activity]")) {
-    box.addEventListener("rows-replaced", (event) => enhance(event.target as HTMLElement));
-    void import("./activity.ts").then((m) => m.mountActivity(box));
-  }
+  for (const box of fresh<HTMLElement>(root, "[data-activity]")) void import("./activity.ts").then((m) => m.mountActivity(box));
+  for (const link of fresh<HTMLAnchorElement>(root, "a[data-rows]")) void import("./activity.ts").then((m) => m.loadBurst(link));
   for (const link of fresh<HTMLAnchorElement>(root, "a[data-diff]")) void import("./activity.ts").then((m) => m.loadDiff(link));
   // A filter that selects the namespace changes the whole page.
   for (const select of fresh<HTMLSelectElement>(root, "[data-navigates] select")) {

@@ -2,21 +2,35 @@
 package activity
 
 import (
+	"cmp"
+	"strings"
+	"time"
+
+	"github.com/a-h/templ"
+
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/layout"
 )
 
 // Row is one thing that happened.
 type Row struct {
-	Time components.Moment
+	// ID is the same whenever the row is rendered, so that a script can tell new rows from changed ones.
+	ID      string
+	Changes ChangeRange
+	Time    components.Moment
+	Author  string
+	Place   Place
 	// Tone is "good", "bad", "wait" or "".
 	Icon, Tone string
-	// Name is the object, and Text what happened to it. Summary has the changed key, and Delta the changed lines.
-	Name, Text, Summary, Delta string
-	Current                    bool
-	Author, Comment            string
-	// Facts are the namespace, the revision and the like.
-	Facts []string
+	// Name is the object, Group its group unless that is the default, and Text what happened to it.
+	Name, Group, Text string
+	// Keys has the first changed keys, and Delta the changed lines of a content without keys. Summary has further details.
+	Keys                    []Key
+	Summary, Delta, Comment string
+	Current                 bool
+	// Outcome is nil for none, and OutcomeText is what it says.
+	Outcome     templ.Component
+	OutcomeText string
 	// Related shows the actions without expanding the row.
 	Related bool
 	// Undo and Restore are addresses, "" for none.
@@ -27,11 +41,44 @@ type Row struct {
 	Links, Members []Link
 	Addresses      []string
 	More, Diff     string
+	// Burst is the address of the rows that are folded into this one.
+	Burst string
 	// Pick selects a version for a comparison, nil for none.
 	Pick *Pick
 }
 
-func (r *Row) expands() bool { return len(r.Links)+len(r.Members)+len(r.Addresses)+len(r.Diff) > 0 }
+func (r *Row) expands() bool {
+	return len(r.Links)+len(r.Members)+len(r.Addresses)+len(r.Diff)+len(r.Burst) > 0
+}
+
+func (r *Row) isDated() bool { return len(r.Time.Clock) > len(time.TimeOnly) }
+
+// Brief says in a few words what happened.
+func (r *Row) Brief() string {
+	if len(r.Keys) == 0 {
+		return cmp.Or(r.Text, r.Delta)
+	}
+	return strings.TrimSpace(r.Keys[0].Name + " " + r.Keys[0].Change)
+}
+
+// ChangeRange has the history rows of a burst, or of a change that can become part of one. Other rows have no BurstKey.
+type ChangeRange struct {
+	BurstKey    string
+	Count       int
+	First, Last int64
+}
+
+// Place is where something happened: a namespace with its color, or a text without one.
+type Place struct{ Name, Hue string }
+
+// Key is a changed key. Change has its values, and is "" if they are secret.
+type Key struct{ Name, Change string }
+
+// OpenIncidents has the first incidents that haven't ended. Title counts all.
+type OpenIncidents struct {
+	Title string
+	Rows  []Row
+}
 
 // Link is a link with an optional note after it.
 type Link struct{ Href, Text, Note string }
@@ -49,7 +96,9 @@ type Pick struct {
 type Panel struct {
 	// RollBackAll is the address that rolls back the namespace, "" for none.
 	RollBackAll string
-	Texts       *Texts
+	// WallHref is the address that enters the wall screen, or leaves it.
+	WallHref string
+	Texts    *Texts
 	// Action and Hidden belong to the form of the filters.
 	Action string
 	Hidden [][2]string
@@ -67,6 +116,9 @@ type Panel struct {
 	Empty         components.Empty
 	Searched      string
 	Newest, Older string
+	OlderText     string
+	// Open is nil except on a wall screen.
+	Open *OpenIncidents
 	// Focus has the incidents at the time at which the page opens, with their related changes. Later is the address of the
 	// rows that were left out to show that time, "" for none.
 	Focus []Row

@@ -12,7 +12,8 @@ type Texts struct {
 	From, To, Now, Apply                                  string
 	BadTime                                               string // text
 	BadPeriod                                             string
-	Live, Paused, Lost, Ended                             string
+	Live, Paused                                          string
+	Lost, Ended                                           string // time
 	Healthy, NoData                                       string
 	Highest, MarkedSince, Searched                        string // number; time; time
 	ChartLabel                                            string // start, end
@@ -24,7 +25,7 @@ type Texts struct {
 	DismissDone                                           string
 	ViewVersion, ViewHistory, ViewSet, ViewService        string
 	ViewRequest, Investigate                              string
-	Keys, Configs, Services, Apps, More                   string // number
+	Configs, Services, Apps, More                         string // number
 	Request                                               string // number
 	LostInstances                                         string // lost, before
 	Recovered                                             string // duration
@@ -47,6 +48,12 @@ type Texts struct {
 	Expired, OpenIncident, Failing, FailingNote, UnknownNote string
 	Focus, Later                                             string
 	LostClients                                              string // lost, before
+
+	Burst, BurstAtLeast, BurstDeleted, AndOthers, MoreKeys string // number; number; number; names; number
+	New, OpenCount                                         string // number
+	NoneOpen, Wall, LeaveWall, Tried, SearchOn, NoListener string
+	NoMatch, Closed                                        string
+	Resolved                                               string // time
 }
 
 var texts = i18n.Add(&english, &chinese)
@@ -55,13 +62,13 @@ var texts = i18n.Add(&english, &chinese)
 func TextsIn(w *i18n.Words) *Texts { return texts.In(w) }
 
 var english = Texts{
-	Title: "Activity", FilterHint: "Filter by text, app:, service: or user:", Kind: "Event type", AllKinds: "All events",
+	Title: "Activity", FilterHint: "Filter by text, key:, by:, app: or service:", Kind: "Event type", AllKinds: "All events",
 	Changes: "Changes", Incidents: "Incidents", Instances: "Instances", Clients: "Clients", Requests: "Requests", Rollouts: "Rollouts", Nodes: "Nodes",
 	LastHour: "Last hour", LastDay: "Last 24 hours", LastWeek: "Last 7 days", LastMonth: "Last 30 days", Around: "Around %s", Since: "Since %s",
 	From: "From", To: "To", Now: "Now", Apply: "Apply",
 	BadTime: "“%s” is not a time. Enter a time such as 14:05 or 2026-12-27 14:05.", BadPeriod: "The start must be before the end.",
-	Live: "Live", Paused: "Paused", Lost: "Reconnecting…", Ended: "You are signed out or no longer have access. Reload the page.",
-	Healthy: "Healthy instances", NoData: "No data", Highest: "lowest per bar, scale 0–%s", MarkedSince: "since %s", Searched: "Listed back to %s.",
+	Live: "Live", Paused: "Paused", Lost: "Disconnected since %s. Reconnecting…", Ended: "You are signed out or no longer have access. Last update: %s.",
+	Healthy: "Healthy instances", NoData: "No data", Highest: "lowest per bar, scale 0–%s", MarkedSince: "since %s", Searched: "Searched back to %s, not the whole period.",
 	ChartLabel: "Healthy instances, changes and incidents from %s to %s",
 	None:       "No activity in this period", Previous: "Show previous event", Pages: "Pages", Newest: "Newest", Older: "Older",
 	Current: "Current", Related: "Possibly related", Undo: "Undo change", Restore: "Restore this version",
@@ -69,7 +76,7 @@ var english = Texts{
 	Recent: "Recent activity", RecentFailed: "Could not read the activity from the database.", ViewAll: "View all", OfClients: "%s of %s clients connected",
 	DismissDone: "Dismissed the incident.",
 	ViewVersion: "View revision", ViewHistory: "View history", ViewSet: "View differences", ViewService: "View service", ViewRequest: "View request", Investigate: "Investigate",
-	Keys: "%s key{|s}", Configs: "%s configuration{|s}", Services: "%s service{|s}", Apps: "%s application{|s}", More: "and %s more", Request: "Request %s",
+	Configs: "%s configuration{|s}", Services: "%s service{|s}", Apps: "%s application{|s}", More: "and %s more", Request: "Request %s",
 	LostInstances: "lost %s of %s instances", Recovered: "recovered after %s", Dismissed: "incident dismissed",
 	FailedChecks: "failed health checks on %s of %s instances", FailedStarts: "lost %s of %s instances, and new ones fail to start",
 	LostCount: "%s lost", FailingCount: "%s failing", UnknownCount: "%s unknown", FailedStartCount: "%s failed to start",
@@ -87,16 +94,20 @@ var english = Texts{
 	Gap: "No data %s–%s", Outage: "%s %s–%s, writes were refused for %s",
 	Focus: "Incidents and related changes", Later: "Show later events", LostClients: "lost %s of %s clients after a change",
 	NoQuorum: "No quorum", NoDatabase: "Database unavailable", NoDisk: "Data folder full or lost",
+	Burst: "%s change{|s}", BurstAtLeast: "At least %s changes", BurstDeleted: "%s deleted", AndOthers: "%s and others", MoreKeys: "and %s more key{|s}",
+	New: "%s new", OpenCount: "%s open incident{|s}", NoneOpen: "No open incidents", Wall: "Wall screen", LeaveWall: "Exit wall screen",
+	Tried: "Tried", SearchOn: "Search further", NoListener: "listener: works only in the list of configurations.",
+	NoMatch: "No matches so far", Resolved: "Recovered at %s", Closed: "Closed",
 }
 
 var chinese = Texts{
-	Title: "动态", FilterHint: "筛选：关键字、app:、service: 或 user:", Kind: "事件类型", AllKinds: "全部事件",
+	Title: "动态", FilterHint: "筛选：关键字、key:、by:、app: 或 service:", Kind: "事件类型", AllKinds: "全部事件",
 	Changes: "变更", Incidents: "异常事件", Instances: "实例", Clients: "客户端", Requests: "审批单", Rollouts: "分批发布", Nodes: "节点",
 	LastHour: "最近 1 小时", LastDay: "最近 24 小时", LastWeek: "最近 7 天", LastMonth: "最近 30 天", Around: "%s 前后", Since: "%s 至今",
 	From: "开始时间", To: "结束时间", Now: "现在", Apply: "确定",
 	BadTime: "“%s”不是有效的时间，请输入 14:05 或 2026-12-27 14:05 这样的格式。", BadPeriod: "开始时间必须早于结束时间。",
-	Live: "实时", Paused: "已暂停", Lost: "正在重新连接…", Ended: "您已退出登录，或不再有权查看。请刷新页面。",
-	Healthy: "健康实例", NoData: "无数据", Highest: "每格最低值，范围 0–%s", MarkedSince: "（自 %s 起）", Searched: "已列出至 %s。",
+	Live: "实时", Paused: "已暂停", Lost: "自 %s 起连接中断，正在重新连接…", Ended: "您已退出登录，或不再有权查看。最后更新：%s。",
+	Healthy: "健康实例", NoData: "无数据", Highest: "每格最低值，范围 0–%s", MarkedSince: "（自 %s 起）", Searched: "已搜索至 %s，尚未覆盖整个时间段。",
 	ChartLabel: "%s 至 %s 的健康实例、变更和异常事件",
 	None:       "该时间段内没有动态", Previous: "查看上一条事件", Pages: "分页", Newest: "最新", Older: "更早",
 	Current: "当前", Related: "可能相关", Undo: "撤销变更", Restore: "恢复此版本",
@@ -104,7 +115,7 @@ var chinese = Texts{
 	Recent: "最近动态", RecentFailed: "无法从数据库读取动态。", ViewAll: "查看全部", OfClients: "%s / %s 个客户端在线",
 	DismissDone: "已忽略该异常事件。",
 	ViewVersion: "查看版本", ViewHistory: "查看历史版本", ViewSet: "查看差异", ViewService: "查看服务", ViewRequest: "查看审批单", Investigate: "排查",
-	Keys: "%s 个配置项", Configs: "%s 个配置", Services: "%s 个服务", Apps: "%s 个应用", More: "还有 %s 个", Request: "审批单 %s",
+	Configs: "%s 个配置", Services: "%s 个服务", Apps: "%s 个应用", More: "还有 %s 个", Request: "审批单 %s",
 	LostInstances: "丢失 %s 个实例（共 %s 个）", Recovered: "已恢复，持续 %s", Dismissed: "异常事件已忽略",
 	FailedChecks: "%s 个实例健康检查失败（共 %s 个）", FailedStarts: "丢失 %s 个实例（共 %s 个），新实例启动失败",
 	LostCount: "%s 个丢失", FailingCount: "%s 个异常", UnknownCount: "%s 个未知", FailedStartCount: "%s 个启动失败",
@@ -122,4 +133,8 @@ var chinese = Texts{
 	Gap: "%s–%s 无数据", Outage: "%s %s–%s，无法写入，持续 %s",
 	Focus: "异常事件及相关变更", Later: "查看之后的事件", LostClients: "变更后丢失 %s 个客户端（共 %s 个）",
 	NoQuorum: "节点未过半数", NoDatabase: "数据库不可用", NoDisk: "数据目录已满或丢失",
+	Burst: "%s 次变更", BurstAtLeast: "至少 %s 次变更", BurstDeleted: "%s 次删除", AndOthers: "%s 等", MoreKeys: "还有 %s 个配置项",
+	New: "%s 条新动态", OpenCount: "%s 个异常事件未恢复", NoneOpen: "没有未恢复的异常事件", Wall: "大屏模式", LeaveWall: "退出大屏",
+	Tried: "尝试", SearchOn: "继续搜索", NoListener: "listener: 只能用于配置列表。",
+	NoMatch: "暂未找到匹配项", Resolved: "已于 %s 恢复", Closed: "已关闭",
 }

@@ -34,7 +34,14 @@ func show(r *page.Request) error {
 	} else if redirect != "" {
 		return r.Redirect(redirect)
 	}
-	return r.Render(views.Page(views.Model{Page: r.Frame(p.Texts.Title, page.PathActivity), Panel: p}))
+	if activityview.IsPart(r) {
+		return r.Render(views.Region(p))
+	}
+	m := views.Model{Page: r.Frame(p.Texts.Title, page.PathActivity), Panel: p}
+	if p.Open != nil {
+		return r.Render(views.WallPage(m))
+	}
+	return r.Render(views.Page(m))
 }
 
 // changeDiff responds with the differences that an expanded row shows.

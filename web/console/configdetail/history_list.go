@@ -1,7 +1,6 @@
 package configdetail
 
 import (
-	"slices"
 	"strconv"
 
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -38,8 +37,10 @@ func (v *view) history() error {
 		}
 		r, x := &m.Rows[i], &rows[i].Changes[0]
 		name := page.RevisionName(x.Revision)
-		if r.Name, r.Current, r.Facts = "", x.Live, r.Facts[1:]; x.User != "" && x.IP != "" {
-			r.Facts = slices.Insert(r.Facts, 0, x.IP)
+		r.Name, r.Group, r.Current = "", "", x.Live
+		r.Place = activity.Place{Name: i18n.Fill(w.Revision, name)}
+		if x.User != "" && x.IP != "" {
+			r.Addresses = []string{x.IP}
 		}
 		switch {
 		case x.Op == config.OpDelete:

@@ -239,17 +239,22 @@ func (r *Request) NamespaceItem(id, name, at string) layout.Namespace {
 	}
 	n := layout.Namespace{
 		ID: id, Name: name, Current: id == r.Namespace, Protected: r.IsProtected(id),
-		Href: AddQuery(at, url.Values{"ns": {id}}.Encode()), Hue: "prod",
+		Href: AddQuery(at, url.Values{"ns": {id}}.Encode()), Hue: r.NamespaceHue(id),
 	}
 	if total, ok := r.Ops.Configs.Total(r.Caller(), id); ok {
 		n.Count = r.Words.Number(total)
 	}
-	if !n.Protected {
-		h := fnv.New32a()
-		_, _ = h.Write([]byte(id))
-		n.Hue = strconv.Itoa(int(h.Sum32() % 12))
-	}
 	return n
+}
+
+// NamespaceHue returns the color of a namespace, as in layout.Namespace.
+func (r *Request) NamespaceHue(id string) string {
+	if r.IsProtected(id) {
+		return "prod"
+	}
+	h := fnv.New32a()
+	_, _ = h.Write([]byte(id))
+	return strconv.Itoa(int(h.Sum32() % 12))
 }
 
 // NamespaceOptions returns the options of a form field for one or all namespaces.

@@ -14,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/timeline"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/activity"
+	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/palette"
 	"github.com/nacre-server/nacre/views/undo"
@@ -100,7 +101,7 @@ func (v *view) undo(ctx context.Context, name string) (list []entry, _ error) {
 	rows, err := activityview.Rows(v.Request, found)
 	for i := range rows {
 		if r := &rows[i]; r.Undo != "" {
-			where := []string{v.NamespaceName(found[i].Changes[0].Key.Namespace), cmp.Or(r.Summary, r.Text), r.Time.Relative}
+			where := []string{v.NamespaceName(found[i].Changes[0].Key.Namespace), r.Brief(), r.Time.Relative}
 			list = append(list, entry{Text: activity.TextsIn(v.Words).Undo + " " + r.Name, Where: strings.Join(where, " · "), Href: r.Undo})
 		}
 	}
@@ -124,7 +125,8 @@ func (v *view) restore(ctx context.Context, name string) (list []entry, _ error)
 	rows, err := activityview.Rows(v.Request, found)
 	for i := range rows {
 		if r := &rows[i]; r.Restore != "" {
-			where := append(r.Facts, cmp.Or(r.Summary, r.Text), r.Time.Relative)
+			revision := i18n.Fill(history.TextsIn(v.Words).Revision, page.RevisionName(versions[i].Revision))
+			where := []string{r.Place.Name, revision, r.Brief(), r.Time.Relative}
 			list = append(list, entry{Text: views.TextsIn(v.Words).Restore + " " + r.Name, Where: strings.Join(where, " · "), Href: r.Restore})
 		}
 	}

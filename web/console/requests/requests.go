@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/requests"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/activityview"
 	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/paging"
 )
@@ -105,9 +106,5 @@ func (v *view) stateOf(r *review.Request) components.State {
 	if r.Status == review.Published {
 		return configview.StageState(v.Request, v.Ops.Requests.Stage(v.Ctx.UserContext(), v.Caller(), r.ID))
 	}
-	return map[review.Status]components.State{
-		review.Open: {Kind: "wait", Text: n.Open}, review.Approved: {Kind: "good", Text: n.Approved}, review.Scheduled: {Kind: "wait", Text: n.Scheduled},
-		review.Published: {Kind: "good", Text: n.Published}, review.Rejected: {Kind: "bad", Text: n.Rejected}, review.Withdrawn: {Kind: "off", Text: n.Withdrawn},
-		review.Stale: {Kind: "off", Text: n.Stale}, review.Failed: {Kind: "bad", Text: n.Failed},
-	}[r.Status]
+	return activityview.RequestState(v.Words, r.Status)
 }

@@ -6,8 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/content/diff"
-	"github.com/nacre-server/nacre/server/content/format"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
@@ -19,43 +18,61 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
 
-// Limits of a summary: the size of the contents in bytes, and the length of a value in characters.
-const (
-	maxSummarized = 64 << 10
-	maxValue      = 32
-)
+// maxSummarizedFiles is the size up to which a change set shows its keys.
+const maxSummarizedFiles = 5
 
-// change returns the row of a change. One that went through a canary is shown as it began, with the stage that it has reached.
-func (b builder) change(x *ops.ActivityRow) (views.Row, error) {
-	r, err := b.files(x)
+// authored returns the history rows with the contents that the author of a change wrote. The steps of a canary change none.
+func authored(x *ops.ActivityRow) []ops.Version {
+	if x.Stages != nil && x.Changes[0].GrayName != "" {
+		return x.Stages[:1]
+	}
+	return x.Changes
+}
+
+// signature is like rollout.Signature, but an address stands for itself, as the author has a column.
+func (b builder) signature(v *ops.Version) (author, comment string) {
+	author, comment = rollout.Signature(b.Request, v)
+	if v.User == "" && v.IP != "" {
+		author = page.WithToken(v.IP, v.Token)
+	}
+	return author, comment
+}
+
+// change returns the row of a change. One that went through a canary is shown as it began; its outcome says how far it came.
+func (b builder) change(x *ops.ActivityRow) views.Row {
+	r := b.files(x)
 	first := &x.Changes[0]
 	if x.Stages != nil {
 		first = &x.Stages[0]
-		author, comment := rollout.Signature(b.Request, first)
+		author, comment := b.signature(first)
 		r.Author = author
 		r.Comment = cmp.Or(comment, r.Comment)
 	}
+	r.ID = "change " + strconv.FormatInt(first.NID, 10)
+	r.Changes = views.ChangeRange{BurstKey: x.BurstKey, Count: 1, First: x.NID, Last: x.NID}
 	if first.Request != 0 {
+		name := i18n.Fill(b.w.Request, strconv.FormatUint(first.Request, 10))
 		r.Links = append(r.Links, views.Link{Href: page.RequestURL(first.Request), Text: b.w.ViewRequest})
-		r.Facts = append(r.Facts, i18n.Fill(b.w.Request, strconv.FormatUint(first.Request, 10)))
+		r.Summary = strings.TrimPrefix(r.Summary+" · "+name, " · ")
 	}
 	switch x.Stage {
 	case ops.StageRolledBack:
-		r.Tone = "bad"
-		fallthrough
-	case ops.StageRollingOut, ops.StagePaused, ops.StageStopped:
-		r.Text = configview.StageState(b.Request, x.Stage).Text
+		r.Tone, r.Text = "bad", b.w.Tried
+	case ops.StageStopped:
+		r.Text = b.w.Tried
+	case ops.StageRollingOut, ops.StagePaused:
+		r.Text = ""
 	}
 	if len(x.Stages) < 2 {
-		return r, err
+		return r
 	}
 	for _, v := range x.Stages[max(len(x.Stages)-maxMembers, 0):] {
 		_, what := ChangeKind(b.Words, &v)
-		author, comment := rollout.Signature(b.Request, &v)
+		author, comment := b.signature(&v)
 		note := strings.TrimSuffix(b.Moment(v.AtMs).Clock+" · "+author+" · "+comment, " · ")
 		r.Members = append(r.Members, views.Link{Href: b.versionLink(&v).Href, Text: what, Note: note})
 	}
-	return r, err
+	return r
 }
 
 // addWaysBack adds Undo change and, for a version that is no longer current, Restore this version.
@@ -76,10 +93,10 @@ func (b builder) addWaysBack(r *views.Row, x *ops.ActivityRow) {
 }
 
 // files describes what a change does to its configurations.
-func (b builder) files(x *ops.ActivityRow) (views.Row, error) {
+func (b builder) files(x *ops.ActivityRow) views.Row {
 	v, w := &x.Changes[0], history.TextsIn(b.Words)
 	r := views.Row{Name: v.Key.DataID, Related: x.Related}
-	r.Author, r.Comment = rollout.Signature(b.Request, v)
+	r.Author, r.Comment = b.signature(v)
 	r.Icon, r.Text = ChangeKind(b.Words, v)
 	b.addWaysBack(&r, x)
 	if len(x.Changes) > 1 {
@@ -87,7 +104,7 @@ func (b builder) files(x *ops.ActivityRow) (views.Row, error) {
 			v = &x.Stages[0]
 		}
 		r.Icon, r.Name, r.Text, r.Restore = "swap", i18n.Fill(b.w.Configs, b.Count(len(x.Changes))), w.SetChanged, ""
-		r.Facts, r.Links = []string{b.NamespaceName(v.Key.Namespace)}, []views.Link{{Href: page.PathChangeSet + "?" + url.Values{"set": {v.Set}}.Encode(), Text: b.w.ViewSet}}
+		r.Links = []views.Link{{Href: page.PathChangeSet + "?" + url.Values{"set": {v.Set}}.Encode(), Text: b.w.ViewSet}}
 		for i := range x.Changes[:min(len(x.Changes), maxMembers)] {
 			_, what := ChangeKind(b.Words, &x.Changes[i])
 			r.Members = append(r.Members, views.Link{Href: b.versionLink(&x.Changes[i]).Href, Text: x.Changes[i].Key.DataID, Note: what})
@@ -95,27 +112,18 @@ func (b builder) files(x *ops.ActivityRow) (views.Row, error) {
 		if more := len(x.Changes) - maxMembers; more > 0 {
 			r.More = i18n.Fill(b.w.More, b.Count(more))
 		}
-		return r, nil
+		return r
 	}
-	r.Facts = []string{b.NamespaceName(v.Key.Namespace) + " / " + v.Key.Group, i18n.Fill(w.Revision, page.RevisionName(v.Revision))}
+	if v.Key.Group != resource.DefaultGroup {
+		r.Group = v.Key.Group
+	}
 	if r.Links = []views.Link{b.versionLink(v)}; v.Op == config.OpDelete && v.GrayName == "" {
 		r.Tone = "bad"
 	}
-	if v.NID == 0 {
-		return r, nil
+	if v.NID != 0 {
+		r.Diff = page.PathChangeDiff + "?nid=" + strconv.FormatInt(authored(x)[0].NID, 10)
 	}
-	if x.Stages != nil && v.GrayName != "" { // a step changes no content
-		v = &x.Stages[0]
-	}
-	r.Diff = page.PathChangeDiff + "?nid=" + strconv.FormatInt(v.NID, 10)
-	if v.Op == config.OpDelete {
-		return r, nil
-	}
-	before, after, known, err := b.Ops.Activity.Contents(b.Ctx.UserContext(), b.Caller(), v.NID)
-	if known && err == nil {
-		b.summarize(&r, before, after)
-	}
-	return r, err
+	return r
 }
 
 func (b builder) versionLink(v *ops.Version) views.Link {
@@ -123,60 +131,6 @@ func (b builder) versionLink(v *ops.Version) views.Link {
 		return views.Link{Href: page.ConfigURL(v.Key, page.TabHistory), Text: b.w.ViewHistory}
 	}
 	return views.Link{Href: page.PathVersion + page.KeyQuery(v.Key, "v", page.VersionID(v.Revision, v.GrayName)), Text: b.w.ViewVersion}
-}
-
-// summarize adds the numbers of changed lines, and the changed key or the number of keys.
-func (b builder) summarize(r *views.Row, before, after *ops.Body) {
-	was := cmp.Or(before, &ops.Body{})
-	if max(was.Content.Size(), after.Content.Size()) > maxSummarized {
-		return
-	}
-	left, right := b.Ops.Configs.Sides(b.Caller(), ops.Lens{}, was.Content, after.Content)
-	lines := diff.Lines(left, right, diff.Options{})
-	if lines.Added+lines.Removed == 0 { // only attributes changed
-		return
-	}
-	if r.Delta = i18n.Fill(history.TextsIn(b.Words).LinesPlusMinus, b.Count(lines.Added), b.Count(lines.Removed)); before == nil {
-		return
-	}
-	typ := format.Type(was.Type)
-	if typ == format.Text || !typ.Valid() {
-		typ = format.Detect(r.Name, right)
-	}
-	keys, err := diff.Keys(typ, left, right)
-	switch n := len(keys.Added) + len(keys.Removed) + len(keys.Changed); {
-	case err != nil || n == 0:
-	case n > 1:
-		r.Summary = i18n.Fill(b.w.Keys, b.Count(n))
-	case len(keys.Added) == 1:
-		r.Summary = "+ " + keys.Added[0].Key + " " + short(keys.Added[0].After)
-	case len(keys.Removed) == 1:
-		r.Summary = "− " + keys.Removed[0].Key
-	default:
-		r.Summary = keys.Changed[0].Key + " " + shortChange(keys.Changed[0].Before, keys.Changed[0].After)
-	}
-}
-
-func short(value string) string {
-	if runes := []rune(value); len(runes) > maxValue {
-		return string(runes[:maxValue]) + "…"
-	}
-	return cmp.Or(value, `""`)
-}
-
-// shortChange shows two values from shortly before their first difference, if that would otherwise be cut off.
-func shortChange(before, after string) string {
-	a, b := []rune(before), []rune(after)
-	same := 0
-	for same < min(len(a), len(b)) && a[same] == b[same] {
-		same++
-	}
-	if same >= maxValue && before != after {
-		from := same - maxValue/3
-		before = "…" + string(a[from:])
-		after = "…" + string(b[from:])
-	}
-	return short(before) + " → " + short(after)
 }
 
 // ChangeKind returns the icon and description of a change.

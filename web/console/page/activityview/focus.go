@@ -31,7 +31,7 @@ func (p *panel) openAtTime(found ops.ActivityPage) (ops.ActivityPage, error) {
 		}
 		q := p.query
 		q.ToMs = toMs
-		if found, err = p.Ops.Activity.Rows(ctx, p.Caller(), q, PageSize); err != nil {
+		if found, err = p.page(q, PageSize); err != nil {
 			return found, err
 		}
 		p.Later = p.address(periodOf(p.query))

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,8 +24,15 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// PageSize is the number of rows on a page.
-const PageSize = 30
+// The number of rows on a page, in an expanded burst, and of the open incidents on a wall screen.
+const (
+	PageSize      = 30
+	burstPageSize = 50
+	wallIncidents = 3
+)
+
+// IsPart reports whether a script asks only for views/activity.Region.
+func IsPart(r *page.Request) bool { return r.Ctx.Get("Nacre-Part") != "" }
 
 // periods are the values of the parameter "last". The first is the default.
 var periods = [...]string{"1h", "24h", "168h", "720h"}
@@ -40,6 +46,10 @@ type panel struct {
 	builder
 	views.Panel
 	query ops.ActivityQuery
+	// search is nil if the filter only selects a scope. burst is the key of the burst whose changes are listed.
+	search *rowSearch
+	burst  string
+	isWall bool
 	// aroundMs is the time at which the page opens, 0 for the newest rows.
 	aroundMs int64
 	// `filters` and `period` are the parameters that links keep.
@@ -54,7 +64,11 @@ func Panel(r *page.Request, q ops.ActivityQuery, path string, fixed url.Values) 
 	if path == page.PathActivity && r.CanWrite(auth.Resource{Namespace: r.Namespace, Kind: auth.Configs}) {
 		p.RollBackAll = page.PathRollBack + "?" + url.Values{"ns": {r.Namespace}}.Encode()
 	}
+	p.isWall = path == page.PathActivity && r.Ctx.Query("wall") != ""
 	p.readFilters()
+	if p.WallHref = p.address(); !p.isWall {
+		p.WallHref = p.address(url.Values{"wall": {"1"}})
+	}
 	if p.readPeriod() && p.Problem == "" {
 		return p.Panel, p.address(p.period), nil
 	}
@@ -86,8 +100,6 @@ func (p *panel) address(more ...url.Values) string {
 	return p.Action + "?" + q.Encode()
 }
 
-var operator = regexp.MustCompile(`(?:^|\s)(app|service|user):("(?:[^"\\]|\\.)*"|\S+)`)
-
 func (p *panel) readFilters() {
 	c, q := p.Ctx, &p.query
 	if p.Filter = cmp.Or(c.Query("q"), c.Query("text")); c.Query("user") != "" {
@@ -96,15 +108,7 @@ func (p *panel) readFilters() {
 	if p.Filter = strings.TrimSpace(p.Filter); p.Filter != "" {
 		p.filters.Set("q", p.Filter)
 	}
-	for _, m := range operator.FindAllStringSubmatch(p.Filter, -1) {
-		value := m[2]
-		if len(value) > 1 && value[0] == '"' && value[len(value)-1] == '"' {
-			value = strings.ReplaceAll(value[1:len(value)-1], `\"`, `"`)
-		}
-		field := map[string]*string{"app": &q.App, "service": &q.Service, "user": &q.User}[m[1]]
-		*field = cmp.Or(*field, value)
-	}
-	q.Text = strings.TrimSpace(operator.ReplaceAllString(p.Filter, ""))
+	p.burst = c.Query("burst")
 	old, _, _ := strings.Cut(strings.ReplaceAll(c.Query("kinds"), ",", "."), ".")
 	kind := cmp.Or(ops.RowKind(c.Query("kind")), feedKinds[old])
 	if kind != "" {
@@ -164,6 +168,9 @@ func (p *panel) readPeriod() (typed bool) {
 		q.FromMs, q.ToMs, p.Period = min(around, now)-within, around+within, i18n.Fill(p.w.Around, p.minute(around))
 	} else {
 		i := max(slices.Index(periods[:], p.Ctx.Query("last")), 0)
+		if p.isWall { // a quiet hour must not empty the screen
+			i = max(i, 1)
+		}
 		length, _ := time.ParseDuration(periods[i])
 		if q.FromMs, p.Period = now-length.Milliseconds(), names[i]; i > 0 {
 			p.period.Set("last", periods[i])
@@ -184,9 +191,29 @@ func (b builder) minute(ms int64) string {
 	return clock[:max(len(clock)-len(":00"), 0)]
 }
 
-func (p *panel) load() error {
-	ctx, q := p.Ctx.UserContext(), p.query
-	found, err := p.Ops.Activity.Rows(ctx, p.Caller(), q, PageSize)
+// page reads one page of the rows that the filters select.
+func (p *panel) page(q ops.ActivityQuery, most int) (ops.ActivityPage, error) {
+	feed := ops.FeedQuery{ActivityQuery: q, Burst: p.burst}
+	if p.search == nil {
+		return p.Ops.Activity.Feed(p.Ctx.UserContext(), p.Caller(), feed, most)
+	}
+	feed.Search = p.search
+	found, err := p.Ops.Activity.Feed(p.Ctx.UserContext(), p.Caller(), feed, most)
+	return found, cmp.Or(err, p.search.err)
+}
+
+func positionText(at config.ChangePosition) string { return fmt.Sprintf("%d-%d", at.Ms, at.NID) }
+
+func (p *panel) load() (err error) {
+	if p.search, err = p.parseSearch(p.Filter, &p.query); err != nil {
+		return err
+	}
+	q, size := p.query, PageSize
+	if p.burst != "" {
+		size = burstPageSize
+		p.period.Set("burst", p.burst)
+	}
+	found, err := p.page(q, size)
 	if err != nil {
 		return err
 	}
@@ -198,31 +225,69 @@ func (p *panel) load() error {
 	if p.Rows, err = Rows(p.Request, found.Rows); err != nil {
 		return err
 	}
-	if q.Before.Ms != 0 {
+	p.completeBursts(p.Rows, found, p.address())
+	if q.Before.Ms != 0 && p.burst == "" {
 		p.Newest = p.address(p.period)
-	} else if q.ToMs == 0 {
-		p.Socket = page.PathFeedSocket + "?kind=config,gray,request"
+	} else if q.ToMs == 0 && p.burst == "" {
+		p.Socket = page.PathFeedSocket + "?kind=config,gray,request,rollout,incident"
 	}
-	p.Empty = components.Empty{Icon: "feed", Title: p.w.None}
-	if next := found.Next; next.Ms != 0 {
-		p.Older = p.address(p.period, url.Values{"before": {fmt.Sprintf("%d-%d", next.Ms, next.NID)}})
-		if p.Searched = i18n.Fill(p.w.Searched, p.Moment(next.Ms).Clock); len(p.Rows) == 0 {
-			p.Empty.Title, p.Searched = p.Searched, ""
-		}
-	} else if len(p.Rows)+len(p.Focus) == 0 {
-		q.FromMs, q.ToMs, q.Before = 0, q.FromMs, config.ChangePosition{}
-		earlier, err := p.Ops.Activity.Rows(ctx, p.Caller(), q, 1)
-		if err != nil {
-			return err
-		}
-		if len(earlier.Rows) > 0 {
-			p.Empty.Action, p.Empty.Href = p.w.Previous, p.address(url.Values{"around": {strconv.FormatInt(earlier.Rows[0].Ms, 10)}})
-		}
+	if err := p.addWaysOn(found); err != nil {
+		return err
 	}
-	series, err := p.Ops.Activity.Series(ctx, p.Caller(), p.query)
+	if p.isWall {
+		return p.loadOpenIncidents()
+	}
+	if p.burst != "" {
+		return nil
+	}
+	series, err := p.Ops.Activity.Series(p.Ctx.UserContext(), p.Caller(), p.query)
 	if err == nil && len(series.Healthy) > 0 {
 		p.Chart = p.chart(&series)
 	}
+	return err
+}
+
+// addWaysOn adds the link to older rows or, if the period has none at all, to the last row before it.
+func (p *panel) addWaysOn(found ops.ActivityPage) error {
+	p.Empty = components.Empty{Icon: "feed", Title: p.w.None}
+	if next := found.Next; next.Ms != 0 {
+		p.Older = p.address(p.period, url.Values{"before": {positionText(next)}})
+		p.OlderText = p.w.Older
+		if found.Stopped {
+			p.Searched = i18n.Fill(p.w.Searched, p.Moment(next.Ms).Clock)
+			p.OlderText = p.w.SearchOn
+		}
+		p.Empty.Title = p.w.NoMatch
+		return nil
+	}
+	if len(p.Rows)+len(p.Focus) > 0 || p.isWall {
+		return nil
+	}
+	q := p.query
+	q.FromMs, q.ToMs, q.Before = 0, q.FromMs, config.ChangePosition{}
+	earlier, err := p.page(q, 1)
+	if len(earlier.Rows) > 0 {
+		p.Empty.Action, p.Empty.Href = p.w.Previous, p.address(url.Values{"around": {strconv.FormatInt(earlier.Rows[0].Ms, 10)}})
+	}
+	return err
+}
+
+// loadOpenIncidents reads those of the page's namespace, whatever the filters are.
+func (p *panel) loadOpenIncidents() error {
+	list, open, err := p.Ops.Activity.OpenIncidents(p.Ctx.UserContext(), p.Caller(), p.query.Namespace, wallIncidents)
+	if err != nil {
+		return err
+	}
+	p.Open = &views.OpenIncidents{Title: p.w.NoneOpen}
+	if open > 0 {
+		p.Open.Title = i18n.Fill(p.w.OpenCount, p.Count(open))
+	}
+	rows := make([]ops.ActivityRow, len(list))
+	for n := range list {
+		i := &list[n].Incident
+		rows[n] = ops.ActivityRow{Kind: ops.RowIncident, ChangePosition: config.ChangePosition{Ms: i.StartMs}, Incident: i}
+	}
+	p.Open.Rows, err = Rows(p.Request, rows)
 	return err
 }
 

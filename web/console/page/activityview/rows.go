@@ -3,7 +3,7 @@ package activityview
 
 import (
 	"context"
-	"slices"
+	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -14,8 +14,11 @@ import (
 	"github.com/nacre-server/nacre/server/domain/timeline"
 	"github.com/nacre-server/nacre/server/ops"
 	views "github.com/nacre-server/nacre/views/activity"
+	"github.com/nacre-server/nacre/views/components"
+	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
+	"github.com/nacre-server/nacre/views/requests"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
@@ -32,30 +35,57 @@ type builder struct {
 func Rows(r *page.Request, rows []ops.ActivityRow) ([]views.Row, error) {
 	b, out := builder{r, views.TextsIn(r.Words)}, make([]views.Row, len(rows))
 	for i := range rows {
-		switch x := &rows[i]; {
-		case x.Changes != nil:
-			var err error
-			if out[i], err = b.change(x); err != nil {
-				return nil, err
-			}
-		case x.Members != nil:
-			out[i] = b.combined(x)
-		case x.Incident != nil:
-			out[i] = b.incident(x.Incident, x.Ended)
-		case x.Kind == ops.RowRollout:
-			out[i] = b.rollout(x.Step)
-		case x.Step != nil:
-			out[i] = b.step(x)
-		case x.Event != nil && x.Event.Kind.IsOutage():
-			out[i] = Outage(r, x.Event)
-		case x.Kind == ops.RowNode:
-			out[i] = b.node(x.Event)
-		default:
-			out[i] = b.turnover(x.Event)
+		x := &rows[i]
+		out[i] = b.outline(x)
+		if x.Changes == nil || x.Burst != nil || len(x.Changes) > maxSummarizedFiles {
+			continue
 		}
-		out[i].Time = r.Moment(rows[i].Ms)
+		if err := b.summarize(&out[i], authored(x)); err != nil {
+			return nil, err
+		}
+		if len(out[i].Keys) > 0 && out[i].Text == history.TextsIn(r.Words).Changed { // the keys say so
+			out[i].Text = ""
+		}
 	}
-	return out, nil
+	return out, b.addOutcomes(out, rows)
+}
+
+// outline returns the parts of a row that need no database.
+func (b builder) outline(x *ops.ActivityRow) (r views.Row) {
+	switch {
+	case x.Burst != nil:
+		r = b.burst(x)
+	case x.Changes != nil:
+		r = b.change(x)
+	case x.Members != nil:
+		r = b.combined(x)
+	case x.Incident != nil:
+		r = b.incident(x.Incident, x.Ended)
+	case x.Kind == ops.RowRollout:
+		r = b.rollout(x.Step)
+	case x.Step != nil:
+		r = b.step(x)
+	case x.Event.Kind.IsOutage():
+		r = Outage(b.Request, x.Event)
+	case x.Kind == ops.RowNode:
+		r = b.node(x.Event)
+	default:
+		r = b.turnover(x.Event)
+	}
+	r.Time = b.Moment(x.Ms)
+	namespace, _ := x.Place()
+	if namespace != "" {
+		r.Place = views.Place{Name: b.NamespaceName(namespace), Hue: b.NamespaceHue(namespace)}
+	}
+	if r.ID == "" {
+		r.ID = fmt.Sprint(x.Kind, " ", x.Ms, " ", namespace, " ", r.Name, " ", r.Icon)
+	}
+	return r
+}
+
+// setState gives a row a state as its outcome.
+func setState(r *views.Row, s components.State) {
+	r.Outcome, r.OutcomeText = components.Badge(s), s.Text
 }
 
 // recentRows is the number of rows that Recent returns.
@@ -68,12 +98,13 @@ func Recent(ctx context.Context, r *page.Request, q ops.ActivityQuery, filter st
 	if !r.Caller().MaySome(auth.View, auth.Resource{Namespace: q.Namespace}) {
 		return m
 	}
-	found, err := r.Ops.Activity.Rows(ctx, r.Caller(), q, recentRows)
+	found, err := r.Ops.Activity.Feed(ctx, r.Caller(), ops.FeedQuery{ActivityQuery: q}, recentRows)
 	if rows := found.Rows[:min(len(found.Rows), recentRows)]; err == nil && len(rows) > 0 {
 		if age := r.Now.Sub(time.UnixMilli(rows[len(rows)-1].Ms)); age > time.Hour {
 			m.Href += "&last=720h"
 		}
 		m.Rows, err = Rows(r, rows)
+		builder{r, m.Texts}.completeBursts(m.Rows, found, page.ActivityURL(q.Namespace, filter, 0))
 	}
 	m.Failed = err != nil
 	return m
@@ -103,7 +134,7 @@ func DescribeIncident(r *page.Request, i *timeline.Incident) string {
 
 func (b builder) incident(i *timeline.Incident, ended bool) views.Row {
 	r := views.Row{
-		Icon: "warning", Tone: "bad", Name: i.Key.Name, Text: DescribeIncident(b.Request, i), Facts: []string{b.NamespaceName(i.Key.Namespace)},
+		Icon: "warning", Tone: "bad", Name: i.Key.Name, Text: DescribeIncident(b.Request, i),
 		Links: []views.Link{{Href: Investigate(i.Key, i.StartMs), Text: b.w.Investigate}, {Href: page.ServiceURL(page.PathService, i.Key), Text: b.w.ViewService}},
 	}
 	switch {
@@ -113,8 +144,13 @@ func (b builder) incident(i *timeline.Incident, ended bool) views.Row {
 		r.Icon, r.Tone, r.Text = "off", "", b.w.Expired
 	case ended:
 		r.Icon, r.Tone, r.Text = "good", "good", i18n.Fill(b.w.Recovered, b.Words.Time.For(time.Duration(i.EndMs-i.StartMs)*time.Millisecond))
-	case i.EndMs == 0:
-		if r.Facts = slices.Insert(r.Facts, 0, b.w.Open); b.Caller().May(auth.Write, auth.OfService(i.Key)) {
+	case i.Dismissed || i.Expired:
+		setState(&r, components.State{Kind: "off", Text: b.w.Closed})
+	case i.EndMs != 0:
+		setState(&r, components.State{Kind: "good", Text: i18n.Fill(b.w.Resolved, b.Moment(i.EndMs).Clock)})
+	default:
+		setState(&r, components.State{Kind: "bad", Text: b.w.Open})
+		if b.Caller().May(auth.Write, auth.OfService(i.Key)) {
 			r.Dismiss = &views.Dismiss{Action: page.PathDismiss, ID: i.ID(), Back: b.Here(), CSRF: b.CSRF()}
 		}
 	}
@@ -137,9 +173,10 @@ func (b builder) counts(e *timeline.Event) string {
 }
 
 func (b builder) turnover(e *timeline.Event) views.Row {
-	r := views.Row{Icon: "clients", Name: e.Key.Name, Text: b.counts(e), Facts: []string{b.NamespaceName(e.Key.Namespace)}}
+	r := views.Row{Icon: "clients", Name: e.Key.Name, Text: b.counts(e)}
 	if e.Kind == timeline.Instances {
-		r.Icon, r.Facts = "services", slices.Insert(r.Facts, 0, i18n.Fill(b.w.HealthyTo, b.Count(e.After)))
+		r.Icon = "services"
+		setState(&r, components.State{Kind: levelKind(e), Text: i18n.Fill(b.w.HealthyTo, b.Count(e.After))})
 		r.Links = []views.Link{{Href: page.ServiceURL(page.PathService, e.Key), Text: b.w.ViewService}}
 	}
 	signs := map[byte]string{'+': "+ ", '-': "− ", '~': "− "}
@@ -150,6 +187,20 @@ func (b builder) turnover(e *timeline.Event) views.Row {
 		r.More = i18n.Fill(b.w.More, b.Count(more))
 	}
 	return r
+}
+
+// levelKind judges the number of healthy instances after an event. Those that were stopped are no failure.
+func levelKind(e *timeline.Event) string {
+	lost := e.Down > 0 && e.After < e.Before
+	switch {
+	case lost && e.After == 0:
+		return "bad"
+	case lost:
+		return "warn"
+	case e.After == 0:
+		return "off"
+	}
+	return "good"
 }
 
 // combined describes a row about many services or applications. It lists those that lost the most.
@@ -167,6 +218,7 @@ func (b builder) combined(x *ops.ActivityRow) views.Row {
 	case x.Kind == ops.RowIncident:
 		r.Icon, r.Tone, r.Text = "warning", "bad", b.w.ManyLost
 	}
+	r.ID = fmt.Sprint(x.Kind, " ", x.Ended, " ", x.Members[0].Ms)
 	for _, sum := range worst(sums, maxMembers) {
 		k := sum.key
 		l := views.Link{Href: Investigate(k, x.Ms), Text: k.Name, Note: counts(sum)}
@@ -183,25 +235,39 @@ func (b builder) combined(x *ops.ActivityRow) views.Row {
 
 func (b builder) rollout(s *ops.ActivityStep) views.Row {
 	r := views.Row{
-		Icon: "canary", Name: s.Key.DataID, Text: rollout.StateText(b.Words, s.Rollout.State), Summary: rollout.Reason(b.Request, s.Rollout), Author: s.User,
-		Facts: []string{b.NamespaceName(s.Key.Namespace)}, Links: []views.Link{{Href: page.ConfigURL(s.Key, page.TabHistory), Text: b.w.ViewHistory}},
+		Icon: "canary", Name: s.Key.DataID, Summary: rollout.Reason(b.Request, s.Rollout), Author: s.User,
+		Links: []views.Link{{Href: page.ConfigURL(s.Key, page.TabHistory), Text: b.w.ViewHistory}},
 	}
+	state := components.State{Kind: "off", Text: rollout.StateText(b.Words, s.Rollout.State)}
 	if s.Rollout.Cause.IsFailure() {
-		r.Tone = "wait"
+		r.Tone, state.Kind = "wait", "warn"
 	}
+	setState(&r, state)
 	return r
 }
 
 func (b builder) step(x *ops.ActivityRow) views.Row {
 	s := x.Step
-	return views.Row{
+	r := views.Row{
 		Icon: "check", Name: i18n.Fill(b.w.Request, strconv.FormatUint(s.Request, 10)), Summary: s.Key.DataID, Author: s.User, Comment: s.Text,
 		Text: map[string]string{
 			review.ActOpen: b.w.Opened, review.ActApprove: b.w.Approved, review.ActReject: b.w.Rejected, review.ActWithdraw: b.w.Withdrawn, review.ActFailed: b.w.Failed,
 			review.ActBlocked: publish.ProgressTextsIn(b.Words).CannotRun,
 		}[s.Action],
-		Facts: []string{b.NamespaceName(s.Key.Namespace)}, Links: []views.Link{{Href: page.RequestURL(s.Request), Text: b.w.ViewRequest}},
+		Links: []views.Link{{Href: page.RequestURL(s.Request), Text: b.w.ViewRequest}},
 	}
+	setState(&r, RequestState(b.Words, s.Status))
+	return r
+}
+
+// RequestState describes the status of a request.
+func RequestState(words *i18n.Words, s review.Status) components.State {
+	n := &requests.TextsIn(words).States
+	return map[review.Status]components.State{
+		review.Open: {Kind: "wait", Text: n.Open}, review.Approved: {Kind: "good", Text: n.Approved}, review.Scheduled: {Kind: "wait", Text: n.Scheduled},
+		review.Published: {Kind: "good", Text: n.Published}, review.Rejected: {Kind: "bad", Text: n.Rejected}, review.Withdrawn: {Kind: "off", Text: n.Withdrawn},
+		review.Stale: {Kind: "off", Text: n.Stale}, review.Failed: {Kind: "bad", Text: n.Failed},
+	}[s]
 }
 
 func (b builder) node(e *timeline.Event) views.Row {

@@ -1,0 +1,181 @@
+package ops
+
+import (
+	"context"
+	"slices"
+
+	"github.com/nacre-server/nacre/server/domain/config"
+)
+
+// FeedQuery selects the rows of Activity.Feed.
+type FeedQuery struct {
+	ActivityQuery
+	// Search, if not nil, selects rows by what they show.
+	Search RowSearch
+	// Burst, if set, selects the changes with this ActivityRow.BurstKey, and lists them one by one.
+	Burst string
+}
+
+// RowSearch filters rows before they are folded. It sees only those that the caller may view.
+type RowSearch interface {
+	// Keep returns the rows that match. It may reuse the slice.
+	Keep(rows []ActivityRow) []ActivityRow
+	// Spent reports whether the search has done as much work as one page may take.
+	Spent() bool
+}
+
+// Limits on the history rows that one page of the feed reads: at first, in each further query, and in all.
+const (
+	firstBatch = 64
+	laterBatch = 256
+	maxRead    = 5000
+)
+
+// Feed is like Rows, but folds bursts of changes, and counts each as one row.
+func (o Activity) Feed(ctx context.Context, c Caller, q FeedQuery, most int) (ActivityPage, error) {
+	if err := o.check(c, &q.ActivityQuery); err != nil {
+		return ActivityPage{}, err
+	}
+	r := feedReader{Activity: o, s: o.scope(c, q.ActivityQuery), burst: q.Burst}
+	r.s.search = q.Search
+	if q.Burst != "" {
+		r.s.Kinds = []RowKind{RowChange}
+	}
+	rows, horizon, err := r.changes(ctx, most)
+	if err != nil {
+		return ActivityPage{}, err
+	}
+	rows, horizon, err = o.gather(ctx, r.s, rows, horizon, most)
+	if err != nil {
+		return ActivityPage{}, err
+	}
+	return r.cut(rows, horizon, most), nil
+}
+
+// feedReader reads one page of the feed.
+type feedReader struct {
+	Activity
+	s     *activityScope
+	burst string
+	// failed has the history rows that must stay visible. It is nil until a burst is possible.
+	failed map[int64]bool
+}
+
+func (r *feedReader) fold(rows []ActivityRow) []ActivityRow {
+	if r.burst != "" {
+		return rows
+	}
+	return foldBursts(rows)
+}
+
+// changes returns enough changes for more than `most` folded rows, and the position down to which they are complete.
+func (r *feedReader) changes(ctx context.Context, most int) (rows []ActivityRow, at config.ChangePosition, _ error) {
+	at = r.s.Before
+	afterStretch := false
+	for size, read := firstBatch, 0; ; size = laterBatch {
+		batch, next, n, err := r.batch(ctx, at, size)
+		if err != nil {
+			return nil, at, err
+		}
+		read += n
+		batch, next = r.upToStretch(batch, next)
+		if size == laterBatch {
+			r.remember(at, batch, next, afterStretch)
+		}
+		rows = append(rows, r.selected(batch)...)
+		at, afterStretch = next, false
+		for known := r.stretchAfter(at); known != nil; known = r.stretchAfter(at) {
+			rows = append(rows, known.rows...)
+			at, afterStretch = known.end, true
+		}
+		mostlyFiltered := n < size/2 // the queries have reached their own limits
+		spent := read >= maxRead || mostlyFiltered || r.s.search != nil && r.s.search.Spent()
+		if at == (config.ChangePosition{}) || spent || len(r.fold(rows)) > most {
+			return rows, at, nil
+		}
+	}
+}
+
+// batch returns the changes below a position, the position after them, and their number of history rows.
+func (r *feedReader) batch(ctx context.Context, at config.ChangePosition, size int) (_ []ActivityRow, next config.ChangePosition, read int, _ error) {
+	part := *r.s
+	part.Before = at
+	rows, next, err := r.changeRows(ctx, &part, size)
+	if err != nil {
+		return nil, next, 0, err
+	}
+	for i := range rows {
+		read += len(rows[i].Changes)
+	}
+	if rows, err = r.foldStages(ctx, &part, rows); err != nil {
+		return nil, next, 0, err
+	}
+	if r.failed == nil && len(rows) > 0 {
+		if r.failed, err = r.failedChanges(ctx, r.s); err != nil {
+			return nil, next, 0, err
+		}
+	}
+	for i := range rows {
+		if isRoutine(&rows[i], r.failed) {
+			rows[i].BurstKey = burstKeyOf(&rows[i].Changes[0])
+		}
+	}
+	return rows, next, read, nil
+}
+
+// selected returns the changes that the query asks for.
+func (r *feedReader) selected(rows []ActivityRow) []ActivityRow {
+	if r.burst != "" {
+		rows = slices.DeleteFunc(rows, func(x ActivityRow) bool { return x.BurstKey != r.burst })
+	}
+	return r.s.found(rows)
+}
+
+// cut folds the rows of one page. A burst that reaches beyond the page counts its older changes on the next one.
+func (r *feedReader) cut(rows []ActivityRow, horizon config.ChangePosition, most int) ActivityPage {
+	var p ActivityPage
+	folded := r.fold(rows)
+	if n := wholeRows(folded, most); n < len(folded) {
+		p.Next = justAbove(folded[n].ChangePosition)
+	} else if horizon.Ms >= r.s.FromMs {
+		p.Next = horizon
+		p.Stopped = horizon.Ms != 0 && n < most
+	}
+	for _, x := range slices.Backward(rows) { // the rows of a stretch are folded already, and can't be split
+		if x.Burst != nil && comparePositions(x.ChangePosition, p.Next) >= 0 && comparePositions(x.Burst.Oldest, p.Next) < 0 {
+			p.Next = justAbove(x.ChangePosition)
+		}
+	}
+	p.Rows = r.fold(slices.DeleteFunc(rows, func(x ActivityRow) bool { return comparePositions(x.ChangePosition, p.Next) < 0 }))
+	return p
+}
+
+func justAbove(p config.ChangePosition) config.ChangePosition {
+	return config.ChangePosition{Ms: p.Ms, NID: p.NID + 1}
+}
+
+// Place returns the namespace and group that a row is about. Both are "" for a node, and for a row that combines others.
+func (r *ActivityRow) Place() (namespace, group string) {
+	switch {
+	case r.Changes != nil:
+		return r.Changes[0].Key.Namespace, r.Changes[0].Key.Group
+	case r.Step != nil:
+		return r.Step.Key.Namespace, r.Step.Key.Group
+	case r.Members != nil:
+		return "", ""
+	}
+	return r.Subject().Namespace, r.Subject().Group
+}
+
+// failedChanges returns the history rows of the last change before each incident of a period.
+func (o Activity) failedChanges(ctx context.Context, s *activityScope) (map[int64]bool, error) {
+	failed := make(map[int64]bool)
+	list, _, _, err := o.spans(ctx, o.scope(s.c, ActivityQuery{}), s.FromMs, endOfTime)
+	for i := 0; i < len(list) && err == nil; i++ {
+		var related []Version
+		if related, err = o.Related(ctx, s.c, list[i]); len(related) > 0 {
+			failed[related[0].NID] = true
+		}
+	}
+	return failed, err
+}

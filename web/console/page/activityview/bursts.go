@@ -1,0 +1,64 @@
+package activityview
+
+import (
+	"net/url"
+	"strconv"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
+	views "github.com/nacre-server/nacre/views/activity"
+	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/web/console/page"
+)
+
+// burst returns the row of many changes of one author.
+func (b builder) burst(x *ops.ActivityRow) views.Row {
+	of := x.Burst
+	r := views.Row{
+		ID: "burst " + x.BurstKey + strconv.FormatInt(of.Oldest.NID, 10), Icon: "copy", Name: i18n.Fill(b.w.Burst, b.Count(of.Count)),
+		Changes: views.ChangeRange{BurstKey: x.BurstKey, Count: of.Count, First: of.Oldest.NID, Last: x.NID},
+	}
+	r.Author, _ = b.signature(&x.Changes[0])
+	r.Text = b.fileNames(of.Files, of.MoreFiles)
+	r.Summary = i18n.Fill(b.w.Since, b.Moment(of.Oldest.Ms).Clock)
+	if of.Deleted > 0 {
+		r.Text += " · " + i18n.Fill(b.w.BurstDeleted, b.Count(of.Deleted))
+	}
+	return r
+}
+
+// completeBursts links the bursts among the rows of a page to their changes, within the filters of `address`. It marks
+// those that may reach beyond what the page has read.
+func (b builder) completeBursts(rows []views.Row, found ops.ActivityPage, address string) {
+	for i := range rows {
+		x := &found.Rows[i]
+		if x.Burst == nil {
+			continue
+		}
+		rows[i].Burst = page.AddQuery(address, burstQuery(x).Encode())
+		if found.Stopped && x.Burst.Oldest.Ms-found.Next.Ms <= ops.BurstGapMs {
+			rows[i].Name = i18n.Fill(b.w.BurstAtLeast, b.Count(x.Burst.Count))
+		}
+	}
+}
+
+// burstQuery returns the parameters that select the changes of a burst.
+func burstQuery(x *ops.ActivityRow) url.Values {
+	return url.Values{
+		"burst": {x.BurstKey}, "from": {strconv.FormatInt(x.Burst.Oldest.Ms, 10)}, "to": {strconv.FormatInt(x.Ms+1, 10)},
+		"before": {positionText(config.ChangePosition{Ms: x.Ms, NID: x.NID + 1})},
+	}
+}
+
+// fileNames lists configurations. `more` means that there are others.
+func (b builder) fileNames(keys []config.Key, more bool) string {
+	names := make([]string, len(keys))
+	for i, k := range keys {
+		names[i] = k.DataID
+	}
+	if more {
+		return i18n.Fill(b.w.AndOthers, strings.Join(names, ", "))
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,101 @@
+package activityview
+
+import (
+	"slices"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/content/diff"
+	"github.com/nacre-server/nacre/server/content/mask"
+	"github.com/nacre-server/nacre/server/domain/config/search"
+	"github.com/nacre-server/nacre/server/ops"
+	views "github.com/nacre-server/nacre/views/activity"
+)
+
+// maxCompared is the number of changes after which a page stops reading contents for a search.
+const maxCompared = 300
+
+// rowSearch selects rows by what they show, so it can't reveal more than they do.
+type rowSearch struct {
+	builder
+	matcher  search.RecordMatcher
+	compared int
+	// err is the first error in reading a row. The result is incomplete then.
+	err error
+}
+
+// parseSearch moves the operators that select a scope into q, and returns the search for the rest, or nil.
+func (b builder) parseSearch(text string, q *ops.ActivityQuery) (*rowSearch, error) {
+	var app, service string
+	terms, err := search.ParseWith(text, b.Now.UnixMilli(), map[string]*string{"app": &app, "service": &service, "user": &q.User})
+	if err != nil {
+		return nil, err
+	}
+	if terms.Listener != "" {
+		return nil, fault.New(fault.Invalid, "%s", b.w.NoListener)
+	}
+	if q.App+q.Service == "" { // otherwise the page has its own
+		q.App, q.Service = app, service
+	}
+	terms.NameNamespaces(func(name string) []string { return b.Ops.Namespaces.Named(b.Caller(), name) })
+	if terms.MatchesAll() {
+		return nil, nil
+	}
+	return &rowSearch{builder: b, matcher: search.NewRecordMatcher(terms)}, nil
+}
+
+// Spent implements ops.RowSearch.
+func (s *rowSearch) Spent() bool { return s.compared >= maxCompared || s.err != nil }
+
+// Keep implements ops.RowSearch.
+func (s *rowSearch) Keep(rows []ops.ActivityRow) []ops.ActivityRow {
+	return slices.DeleteFunc(rows, func(x ops.ActivityRow) bool { return s.err != nil || !s.matches(&x) })
+}
+
+func (s *rowSearch) matches(x *ops.ActivityRow) bool {
+	row := s.outline(x)
+	r := search.Record{By: row.Author, AtMs: x.Ms, Texts: textsOf(&row)}
+	r.Namespace, r.Group = x.Place()
+	r.Texts = append(r.Texts, r.Group)
+	if x.Changes != nil {
+		r.Texts = append(r.Texts, x.Changes[0].IP)
+		for i := range x.Changes { // a row lists only the first
+			r.Texts = append(r.Texts, x.Changes[i].Key.DataID)
+		}
+		if now := s.Published(x.Changes[0].Key); now != nil {
+			r.Attributes = now.Attributes
+		}
+	}
+	return s.matcher.Match(&r, func(r *search.Record) { s.err = s.addDetails(r, x) })
+}
+
+// addDetails adds what needs the database: the changed keys and the outcome.
+func (s *rowSearch) addDetails(r *search.Record, x *ops.ActivityRow) error {
+	changes := authored(x)
+	for i := range changes[:min(len(changes), maxMembers)] {
+		s.compared++
+		d, err := s.compare(&changes[i])
+		if err != nil {
+			return err
+		}
+		for _, k := range slices.Concat[[]diff.KeyChange](d.Changed, d.Added, d.Removed) {
+			for _, value := range [...]string{k.Before, k.After} {
+				r.Settings = append(r.Settings, search.Setting{Key: k.Key, Value: string(mask.Blank([]byte(value)))})
+			}
+		}
+		for _, k := range d.keys() {
+			r.Texts = append(r.Texts, k.Name+" "+k.Change)
+		}
+	}
+	row := []views.Row{s.outline(x)}
+	err := s.addOutcomes(row, []ops.ActivityRow{*x})
+	r.Texts = append(r.Texts, textsOf(&row[0])...)
+	return err
+}
+
+func textsOf(r *views.Row) []string {
+	texts := []string{r.Time.Clock, r.Author, r.Place.Name, r.Name + " " + r.Text, r.Summary, r.Comment, r.OutcomeText}
+	for _, m := range r.Members {
+		texts = append(texts, m.Text, m.Note)
+	}
+	return append(texts, r.Addresses...)
+}
