@@ -11,6 +11,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/platform"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/version"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/metrics"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
@@ -137,7 +139,7 @@ func (s *Server) clusterQueries() *clusterquery.Nodes {
 		},
 		HistoryFile: filepath.Join(s.settings.DataDir, peerSeriesFile),
 		Load:        status.load, KeepClients: func(keep int, ip, port string) { s.rpc.Reload(keep, ip, port) }, Report: status.supportFiles, MasterKeys: s.encryption.masterIDs, RootKeys: s.encryption.rootKeys,
-		Audit: s.audit, Apps: s.rolloutChecks, StallThreshold: s.opts.StallThreshold,
+		Audit: s.audit, Apps: s.rolloutChecks, Users: func(k config.Key) []naming.Key { return s.timeline.Users(k) }, StallThreshold: s.opts.StallThreshold,
 	})
 	n.MinTimeout = s.opts.QueryTimeout
 	n.Self = func() clusterquery.Member { return clusterquery.Member{ID: s.backend.ID(), Name: s.Addr()} }

@@ -4,10 +4,12 @@ import (
 	"context"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/timeline"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/ops/events"
 	"github.com/nacre-server/nacre/server/ops/incidents"
 )
@@ -28,10 +30,21 @@ func (s *Server) Recorder() *incidents.Recorder {
 		Timeline: s.timeline, Naming: &s.naming.Queries, Clock: s.opts.Clock, Log: s.opts.Log,
 		Interval: s.opts.ActivityInterval, Retention: time.Duration(s.settings.HistoryRetention) * 24 * time.Hour,
 		Ready: func() bool { return s.backend.Ready() == nil }, Leads: s.Leads, Strong: s.fresh.Strong,
-		Item: s.configs.Item, Checker: s.incidentChecks, Visitors: s.nodes.Visitors, Report: s.nodes.SetHealth,
+		Item: s.configs.Item, Checker: notingChecker{s.incidentChecks, s.nodes}, Visitors: s.nodes.Visitors, Report: s.nodes.SetHealth,
 		Nodes: o.members, Usage: o.usage,
 		Notified: func(i *timeline.Incident, ended bool) bool { return events.Notified(s.notify, i, ended) },
 	})
+}
+
+// notingChecker lets all nodes know which services have passed their checks.
+type notingChecker struct {
+	incidents.Checker
+	nodes *clusterquery.Nodes
+}
+
+func (c notingChecker) Check(list []*health.Instance, every time.Duration) error {
+	defer c.nodes.NoteChecks(list)
+	return c.Checker.Check(list, every)
 }
 
 // downSince returns when each member that is down was last seen, by ID.

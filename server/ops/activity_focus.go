@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/timeline"
 )
@@ -67,89 +66,4 @@ func (o Activity) relatedRows(ctx context.Context, s *activityScope, list []*tim
 	slices.SortFunc(rows, newestRowFirst)
 	rows = slices.CompactFunc(rows, func(a, b ActivityRow) bool { return a.ChangePosition == b.ChangePosition })
 	return o.foldStages(ctx, s, rows)
-}
-
-const (
-	// undoneWithin is the highest number of a configuration's versions that UndoneBy reads.
-	undoneWithin = 2000
-	// versionsBeforeChange is the number of older versions that it reads, because a return to one is an undo.
-	versionsBeforeChange = 10
-)
-
-// UndoneBy returns the version that took back a recent change, or nil if the change may still be in effect.
-func (o Activity) UndoneBy(ctx context.Context, c Caller, change *Version) (*Version, error) {
-	if err := c.allow(auth.View, auth.OfConfig(change.Key)); err != nil {
-		return nil, err
-	}
-	list, err := o.versionsBackTo(ctx, change)
-	slices.Reverse(list)
-	undo := undoOf(list, change.NID)
-	if undo == nil {
-		return nil, err
-	}
-	v := summaryOf(c, undo)
-	return &v, err
-}
-
-// versionsBackTo returns the versions of a configuration from the newest to some before a change.
-func (o Activity) versionsBackTo(ctx context.Context, change *Version) ([]config.Version, error) {
-	for most := 2 * versionsBeforeChange; ; most *= 10 {
-		list, err := o.d.Configs.Versions.List(ctx, change.Key, 0, most)
-		if err != nil || len(list) < most || most >= undoneWithin {
-			return list, err
-		}
-		if slices.ContainsFunc(list[:len(list)-versionsBeforeChange], func(v config.Version) bool { return v.NID == change.NID }) {
-			return list, nil
-		}
-	}
-}
-
-// undoOf is UndoneBy for a history with the oldest version first.
-func undoOf(history []config.Version, nid int64) *config.Version {
-	at := slices.IndexFunc(history, func(v config.Version) bool { return v.NID == nid })
-	if at < 0 {
-		return nil
-	}
-	if history[at].GrayName == "" {
-		return undoOfPublished(history, at)
-	}
-	end := slices.IndexFunc(history[at:], func(v config.Version) bool { return v.GrayName == history[at].GrayName && v.Op == config.OpDelete })
-	if end < 0 {
-		return nil
-	}
-	stop := &history[at+end]
-	promotion := slices.IndexFunc(history, func(v config.Version) bool {
-		return v.GrayName == "" && v.Op != config.OpDelete && v.Revision == stop.Revision
-	})
-	if promotion < 0 {
-		return stop
-	}
-	return undoOfPublished(history, promotion)
-}
-
-func undoOfPublished(history []config.Version, at int) (undo *config.Version) {
-	hasChange := map[string]bool{"": false} // by MD5, which is "" for no content
-	for i := range history {
-		v := &history[i]
-		if v.GrayName != "" {
-			continue
-		}
-		md5 := v.MD5
-		if v.Op == config.OpDelete {
-			md5 = ""
-		}
-		if i <= at {
-			hasChange[md5] = i == at
-			continue
-		}
-		if _, known := hasChange[md5]; !known { // an undo that keeps later changes has a new content
-			hasChange[md5] = undo == nil && v.Kind != config.NoteUndo
-		}
-		if hasChange[md5] {
-			undo = nil
-		} else if undo == nil {
-			undo = v
-		}
-	}
-	return undo
 }

@@ -93,6 +93,7 @@ type Deps struct {
 	keyQueues keyQueues
 	compared  *comparedPairs
 	stretches *stretches
+	causes    *knownCauses
 }
 
 // Ops has the operations, by subject. It is safe for concurrent use.
@@ -105,6 +106,7 @@ type Ops struct {
 	Feed    Feed
 
 	Activity Activity
+	Outcomes Outcomes
 
 	Drafts Drafts
 
@@ -162,6 +164,7 @@ func New(deps Deps) *Ops {
 	d.keyQueues = newKeyQueues()
 	d.compared = newComparedPairs()
 	d.stretches = &stretches{}
+	d.causes = new(knownCauses)
 	if d.Strong == nil {
 		d.Strong = func(context.Context) error { return nil }
 	}
@@ -171,7 +174,7 @@ func New(deps Deps) *Ops {
 	return &Ops{
 		d: d, Configs: Configs{d}, Clients: Clients{d}, Drafts: Drafts{d}, Requests: Requests{d}, Rules: Rules{d}, Namespaces: Namespaces{d},
 		Services: Services{d}, Locks: Locks{d}, Accounts: Accounts{d}, Notifications: Notifications{d}, Backups: Backups{d},
-		Nodes: Nodes{d}, Feed: Feed{d}, Activity: Activity{d},
+		Nodes: Nodes{d}, Feed: Feed{d}, Activity: Activity{d}, Outcomes: Outcomes{d},
 		Rollouts: Rollouts{d},
 		Bridges:  Bridges{d},
 		Stages:   Stages{d},

@@ -8,6 +8,7 @@ import { bindConfirmations } from "./confirm.ts";
 import { enhance } from "./enhance.ts";
 import { bindEnvironments } from "./environments.ts";
 import { watchLive } from "./live.ts";
+import { watchOutcomes } from "./outcomes.ts";
 import { replayInput } from "./page.ts";
 import { bindReview } from "./review.ts";
 import { reportZone } from "./times.ts";
@@ -23,6 +24,7 @@ bindPalette();
 watchAnnouncement();
 watchConnection();
 watchLive();
+watchOutcomes();
 htmx.process(document.body); // htmx itself would do this only in a later task
 replayInput(document);
 

@@ -110,6 +110,8 @@ type Report struct {
 type Verdict struct {
 	Address, ClientIP string
 	State             State
+	// SinceMs is when it began to fail, 0 if it already did before the last change of its configurations.
+	SinceMs int64 `json:",omitzero"`
 }
 
 // Count returns the number of r.Instances in a state.

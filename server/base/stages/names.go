@@ -157,3 +157,32 @@ func WordOf(k resource.ConfigKey) string {
 	word, _ := common.locate(k)
 	return word
 }
+
+// Renamed returns the names that a configuration with a stage in its name may have in other stages of its namespace. It
+// returns nil for other configurations.
+func Renamed(k resource.ConfigKey) (keys []resource.ConfigKey) {
+	common := commonVocabulary()
+	name, _ := common.surest(k.DataID)
+	group, _ := common.surest(k.Group)
+	if name.word+group.word == "" {
+		return nil
+	}
+	for _, word := range common.all {
+		other := resource.ConfigKey{Namespace: k.Namespace, Group: group.with(word), DataID: name.with(word)}
+		if other != k {
+			keys = append(keys, other)
+		}
+	}
+	return keys
+}
+
+// with returns the name with another stage, in the same case.
+func (n stagedName) with(word string) string {
+	switch n.word {
+	case "":
+		return n.before
+	case strings.ToUpper(n.word):
+		word = strings.ToUpper(word)
+	}
+	return n.before + word + n.after
+}

@@ -73,6 +73,8 @@ type State struct {
 	incidents map[string]*Incident
 	subjects  map[resource.ServiceKey]*Subject
 	keys      map[string]resource.ServiceKey // of the subjects, by row
+	// users has the results of Users. It is nil after a subject has changed.
+	users map[resource.ConfigKey][]resource.ServiceKey
 }
 
 // NewState returns an empty state.
@@ -85,6 +87,9 @@ func NewState() *State {
 func (s *State) index(name string, r *Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if strings.HasPrefix(name, subjectPrefix) {
+		s.users = nil
+	}
 	delete(s.incidents, name)
 	delete(s.subjects, s.keys[name])
 	delete(s.keys, name)
@@ -146,6 +151,27 @@ func (s *State) Subjects() []*Subject {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return slices.Collect(maps.Values(s.subjects))
+}
+
+// Users returns the services whose clients subscribe to a configuration, or did, in no particular order. The result must
+// not be changed.
+func (s *State) Users(k resource.ConfigKey) []resource.ServiceKey {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.users != nil {
+		return s.users[k]
+	}
+	s.users = make(map[resource.ConfigKey][]resource.ServiceKey)
+	for service, x := range s.subjects {
+		for _, u := range x.Uses {
+			list := s.users[u.Key]
+			isListed := len(list) > 0 && list[len(list)-1] == service
+			if !x.IsApp() && !isListed {
+				s.users[u.Key] = append(list, service)
+			}
+		}
+	}
+	return s.users[k]
 }
 
 // Knows reports whether a subject is stored.

@@ -38,12 +38,19 @@ func (n *Nodes) roll(ctx context.Context, call delivery.RollCall) []Answer[rollA
 	return Ask(ctx, &n.Fanout, &n.rollCall, q)
 }
 
-// localRoll fails on a node that lags, whose clients would count as in sync with a change that they don't have.
-func (n *Nodes) localRoll(ctx context.Context, q rollRequest) (rollAnswer, error) {
+// catchUp fails on a node that lags, whose clients would count as in sync with a change that they don't have.
+func (n *Nodes) catchUp(ctx context.Context, revision uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, max(catchUpTimeout, n.MinTimeout))
 	defer cancel()
-	if !n.waitForRevision(ctx, q.Revision) {
-		return rollAnswer{}, fault.New(fault.Unavailable, "the node lags behind")
+	if !n.waitForRevision(ctx, revision) {
+		return fault.New(fault.Unavailable, "the node lags behind")
+	}
+	return nil
+}
+
+func (n *Nodes) localRoll(ctx context.Context, q rollRequest) (rollAnswer, error) {
+	if err := n.catchUp(ctx, q.Revision); err != nil {
+		return rollAnswer{}, err
 	}
 	answer := rollAnswer{Roll: n.cfg.Ledger.Roll(q.RollCall)}
 	if q.List {
@@ -181,7 +188,12 @@ func (d *Delivery) Total() (all delivery.SyncCounts) {
 
 // Delivery counts the listeners of k by version.
 func (n *Nodes) Delivery(ctx context.Context, k config.Key) Delivery {
-	answers := n.roll(ctx, delivery.RollCall{Key: k})
+	list := func() []Answer[rollAnswer] { return n.roll(ctx, delivery.RollCall{Key: k, List: true}) }
+	return n.deliveryOf(n.roll(ctx, delivery.RollCall{Key: k}), list)
+}
+
+// deliveryOf sums the answers to a roll call. If listeners have left, it calls `list` for the answers with all subscriptions.
+func (n *Nodes) deliveryOf(answers []Answer[rollAnswer], list func() []Answer[rollAnswer]) Delivery {
 	out, lost := Delivery{Versions: make(map[string]delivery.SyncCounts), Missing: absent(answers)}, make(map[process.ID]int)
 	var earlier []process.ID
 	for _, a := range answers {
@@ -198,7 +210,7 @@ func (n *Nodes) Delivery(ctx context.Context, k config.Key) Delivery {
 	}
 	var present []delivery.Presence
 	replacements := make(map[string]int) // by application, because a new pod has a new address
-	for _, a := range n.roll(ctx, delivery.RollCall{Key: k, List: true}) {
+	for _, a := range list() {
 		present = append(present, a.Value.Present...)
 		for _, p := range a.Value.Present {
 			id := process.ID{IP: p.IP, App: p.App}

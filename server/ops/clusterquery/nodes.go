@@ -30,6 +30,8 @@ type Config struct {
 	Log    *slog.Logger
 	// Apps checks the clients of rollouts. It may be nil.
 	Apps *probe.Apps
+	// Users is timeline.State.Users. It may be nil.
+	Users func(config.Key) []naming.Key
 	// Revision returns the revision of the last change on this node. Nil means that the node is always up to
 	// date.
 	Revision func() uint64
@@ -85,6 +87,7 @@ type Nodes struct {
 	renotify          Question[renotifyRequest, int]
 	synced            Question[syncRequest, syncResponse]
 	rollCall          Question[rollRequest, rollAnswer]
+	effects           Question[effectsRequest, effectsAnswer]
 
 	subscribers         Question[pageRequest[naming.Key], []naming.Subscriber]
 	subscriberCounts    Question[[]naming.Key, []int]
@@ -109,6 +112,7 @@ type Nodes struct {
 
 	connections connections
 	health      healthQuestions
+	passes      passes
 	histories   histories
 	lastStates  atomic.Pointer[cachedStates]
 
@@ -158,6 +162,7 @@ func New(c Config) *Nodes {
 	n.renotify = Question[renotifyRequest, int]{"view/again", func(_ context.Context, q renotifyRequest) (int, error) { return l.NotifyAgain(q.Key, q.ID), nil }}
 	n.synced = Question[syncRequest, syncResponse]{"view/sync", n.localSync}
 	n.rollCall = Question[rollRequest, rollAnswer]{"view/roll", n.localRoll}
+	n.effects = Question[effectsRequest, effectsAnswer]{"view/effects", n.localEffects}
 	n.subscribers = Question[pageRequest[naming.Key], []naming.Subscriber]{"view/subscribers", n.localSubscribers}
 	n.subscriberCounts = Question[[]naming.Key, []int]{"view/subscribing", n.localSubscriberCounts}
 	n.instanceDiagnostics = Question[instancesRequest, []instanceDiagnostics]{"view/heard", n.localDiagnostics}
@@ -199,6 +204,7 @@ func (n *Nodes) Handlers() map[string]Handler {
 		n.stash.get.Method:            n.stash.get.Serve,
 		n.remembered.Method:           n.remembered.Serve,
 		n.rollCall.Method:             n.rollCall.Serve,
+		n.effects.Method:              n.effects.Serve,
 		n.listened.Method:             n.listened.Serve,
 		n.connections.question.Method: n.connections.question.Serve,
 		n.hold.silence.Method:         n.hold.silence.Serve, n.hold.state.Method: n.hold.state.Serve, n.hold.end.Method: n.hold.end.Serve,

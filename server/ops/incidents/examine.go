@@ -172,7 +172,7 @@ func (r *Recorder) judgeInstances(nowMs int64, k naming.Key, t *tracker, open *t
 		}
 		state := t.judge(nowMs, i, x, watched, inIncident)
 		if state != health.Healthy && i.Registration != health.Held {
-			t.verdicts = append(t.verdicts, health.Verdict{Address: address, ClientIP: i.ClientIP, State: state})
+			t.verdicts = append(t.verdicts, health.Verdict{Address: address, ClientIP: i.ClientIP, State: state, SinceMs: x.failingMs})
 		}
 		if x.failingMs != 0 {
 			failing++

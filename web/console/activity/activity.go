@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/activityview"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
@@ -23,6 +24,7 @@ var Section = page.Section{
 	Routes: func(r *page.Router) {
 		r.Get(page.PathActivity, show)
 		r.Get(page.PathChangeDiff, changeDiff)
+		r.Get(page.PathOutcomes, outcomeview.Refresh)
 		r.Post(page.PathDismiss, dismiss)
 	},
 }

@@ -165,17 +165,16 @@ func (t *todo) addIncidents(ctx context.Context) {
 	t.add(items, open-len(items), page.PathActivity+"?"+t.ScopeQuery("kind", string(ops.RowIncident), "last", "720h").Encode())
 }
 
-// addCause names the last change before an open incident, and offers to undo it or says who did.
+// addCause names the likely cause of an open incident, and offers to undo it or says who did.
 func (t *todo) addCause(ctx context.Context, item *home.Item, i *ops.Incident) {
-	at := slices.IndexFunc(i.Related, func(v ops.Version) bool { return v.GrayName == "" || v.Op != config.OpDelete })
-	if at < 0 {
+	c, _ := t.Ops.Outcomes.Cause(ctx, t.Caller(), &i.Incident) // Investigate shows the error
+	if c == nil {
 		return
 	}
-	c := &i.Related[at]
 	item.Note = i18n.Fill(t.w.AfterChange, t.Words.Time.For(max(time.Duration(i.StartMs-c.AtMs)*time.Millisecond, time.Second)), c.Key.DataID)
-	undo, _ := t.Ops.Activity.UndoneBy(ctx, t.Caller(), c) // if that is unknown, the review of the undo shows it
+	undo, _ := t.Ops.Outcomes.UndoneBy(ctx, t.Caller(), c) // if that is unknown, the review of the undo shows it
 	if undo == nil {
-		if c.NID != 0 && t.CanWrite(auth.OfConfig(c.Key)) {
+		if t.CanWrite(auth.OfConfig(c.Key)) {
 			item.Undo = page.UndoURL(c.NID)
 		}
 		return

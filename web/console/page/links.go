@@ -27,6 +27,7 @@ const (
 	PathActivity     = "/console/activity"
 	PathChangeDiff   = PathActivity + "/diff"
 	PathDismiss      = PathActivity + "/dismiss"
+	PathOutcomes     = PathActivity + "/outcomes"
 	PathFeedSocket   = "/ws/feed"
 	PathApplications = "/console/applications"
 	PathClients      = PathApplications + "/clients"

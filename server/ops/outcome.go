@@ -1,0 +1,281 @@
+package ops
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/timeline"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
+)
+
+// Outcomes says what became of changes, and which change is the likely cause of an incident. It stores nothing: all
+// follows from the history, the timeline, and what the nodes know of their clients.
+type Outcomes struct{ d *Deps }
+
+// StageSuperseded means that a later version exists, which may still include the change. Only an Outcome has it.
+const StageSuperseded Stage = "superseded"
+
+// ChangeHealth is how the applications do with a change.
+type ChangeHealth string
+
+// The values of ChangeHealth. It is "" if there is nothing to say: the change has no clients, is no longer current and
+// caused no incident, or is a canary that hasn't failed.
+const (
+	HealthPassed     ChangeHealth = "healthy"
+	HealthNotChecked ChangeHealth = "notChecked"
+	HealthChecking   ChangeHealth = "checking"
+	HealthUnknown    ChangeHealth = "unknown"
+	// HealthDegraded means that a service that uses the file fails, and the change is not the likely cause.
+	HealthDegraded ChangeHealth = "degraded"
+	HealthFailed   ChangeHealth = "failed"
+)
+
+// healthOrder has the worst last.
+var healthOrder = []ChangeHealth{"", HealthNotChecked, HealthPassed, HealthChecking, HealthUnknown, HealthDegraded, HealthFailed}
+
+// Outcome is what became of a change. Its Stage is StageUnknown if the caller may not view it, or its history has expired.
+type Outcome struct {
+	// Last is the newest history row of the change: a rollout has one for each step. Its NID can be 0.
+	Last  Version
+	Stage Stage
+	// Files is the number of its configurations. The counts are sums over them.
+	Files int
+	// Of the Clients that should have the change, Received have it, and Lost have disconnected since. OnCanary get a canary
+	// instead. All are 0 once the change is no longer current. Incomplete means that a node did not respond.
+	Clients, Received, Lost, OnCanary int
+	Incomplete                        bool
+
+	Health ChangeHealth
+	// Checked counts the instances that passed a check after the change, and Unchecked the services without any.
+	Checked, Unchecked int
+	// Failure explains HealthFailed or HealthDegraded. It is nil if only Lost or a rollout shows the failure.
+	Failure *Failure
+	// Undo is the change that took this one back, or that ended its canary.
+	Undo *Version
+	// Promoted has the changes that carried this one to other stages.
+	Promoted []Version
+}
+
+// Failure is an incident or, if Early is set, failing instances that are no incident yet.
+type Failure struct {
+	timeline.Incident
+	Early bool
+}
+
+// HasRecovered reports whether the service is healthy again.
+func (f *Failure) HasRecovered() bool { return f.EndMs != 0 && !f.Dismissed && !f.Expired }
+
+// CanBeUndone reports whether anything of the change may be left.
+func (x *Outcome) CanBeUndone() bool { return (&Progress{Stage: x.Stage}).CanBeUndone() }
+
+// IsCurrent reports whether clients are served the change.
+func (x *Outcome) IsCurrent() bool {
+	return x.CanBeUndone() && x.Stage != StageSuperseded
+}
+
+// IsBroken reports whether the change has caused a failure that lasts.
+func (x *Outcome) IsBroken() bool {
+	return x.Health == HealthFailed && (x.Failure == nil || x.Failure.EndMs == 0)
+}
+
+// MaxOutcomes is the most changes that OfIDs takes.
+const MaxOutcomes = 100
+
+// maxTraced is how many files of one change are looked up in the history.
+const maxTraced = 20
+
+// Of returns the outcome of each change. A change has one history row for each of its configurations, from any of its stages.
+func (o Outcomes) Of(ctx context.Context, c Caller, changes [][]Version) ([]Outcome, error) {
+	b := o.newBatch(c)
+	parts := make([][]*fate, len(changes))
+	for i, files := range changes {
+		traced := 0
+		for j := range files {
+			v := files[j].stored()
+			if !c.views(v.Key) {
+				continue
+			}
+			if v.GrayName != "" || !Configs(o).isLatest(&v) {
+				traced++
+				if traced > maxTraced {
+					continue
+				}
+			}
+			f, err := b.fateOf(ctx, v)
+			if err == nil && len(parts[i]) < maxTraced {
+				err = b.addPromotions(ctx, f)
+			}
+			if err != nil {
+				return nil, err
+			}
+			parts[i] = append(parts[i], f)
+		}
+	}
+	return b.outcomes(ctx, parts)
+}
+
+// OfIDs is like Of for the IDs of history rows. With wholeSets, a row stands for all rows of its change set.
+func (o Outcomes) OfIDs(ctx context.Context, c Caller, nids []int64, wholeSets bool) ([]Outcome, error) {
+	if err := Configs(o).RequireSome(c, auth.View, ""); err != nil {
+		return nil, err
+	}
+	if len(nids) > MaxOutcomes {
+		return nil, fault.New(fault.Invalid, "%d changes requested at once, the limit is %d", len(nids), MaxOutcomes)
+	}
+	changes := make([][]Version, len(nids))
+	for i, nid := range nids {
+		rows, err := o.d.Configs.Queries.HistoryAfter(ctx, nid-1, 1) // unlike HistoryRow, it reads no content
+		if err != nil {
+			return nil, err
+		}
+		if len(rows) == 0 || rows[0].NID != nid || !c.views(rows[0].Key) {
+			continue
+		}
+		files := []config.Version{rows[0].Version()}
+		if wholeSets && files[0].Set != "" {
+			files, err = o.d.Configs.Versions.OfSet(ctx, files[0].Set)
+		}
+		if err != nil {
+			return nil, err
+		}
+		changes[i] = withoutImplied(summariesOf(c, files))
+	}
+	return o.Of(ctx, c, changes)
+}
+
+// OfFiles returns the outcome of the last change of each configuration, without Promoted. It reads the history only for
+// those with failures.
+func (o Outcomes) OfFiles(ctx context.Context, c Caller, keys []config.Key) ([]Outcome, error) {
+	b := o.newBatch(c)
+	parts := make([][]*fate, len(keys))
+	for i, k := range keys {
+		if it := o.d.Configs.Item(k); it != nil && c.views(k) {
+			parts[i] = b.currentFates(it)
+		}
+	}
+	return b.outcomes(ctx, parts)
+}
+
+// stored returns the fields of a version that identify it in the history.
+func (v *Version) stored() config.Version {
+	return config.Version{NID: v.NID, Key: v.Key, Revision: v.Revision, Op: v.Op, GrayName: v.GrayName, User: v.User, IP: v.IP, AtMs: v.AtMs, Note: v.Note}
+}
+
+// outcomeBatch reads everything at most once for all changes of a call.
+type outcomeBatch struct {
+	Outcomes
+	c       Caller
+	nowMs   int64
+	readers map[config.Key]*historyReader
+	// later has the stages after each namespace. It is nil until it is needed.
+	later        map[string][]StageInfo
+	viewsService func(naming.Key) bool
+
+	effects clusterquery.Effects
+	// failures has those of the services that the caller may view, and failuresOfFile those of the services that use a file.
+	failures       map[naming.Key][]*Failure
+	failuresOfFile map[config.Key][]*Failure
+}
+
+func (o Outcomes) newBatch(c Caller) *outcomeBatch {
+	b := &outcomeBatch{
+		Outcomes: o, c: c, nowMs: clock.Millis(o.d.Clock),
+		readers: make(map[config.Key]*historyReader), failuresOfFile: make(map[config.Key][]*Failure),
+	}
+	b.viewsService = Activity(o).scope(c, ActivityQuery{}).hasService
+	return b
+}
+
+func (b *outcomeBatch) history(k config.Key) *historyReader {
+	if b.readers[k] == nil {
+		b.readers[k] = Configs(b.Outcomes).readHistory(k)
+	}
+	return b.readers[k]
+}
+
+// outcomes completes the fates of each change with what the nodes and the timeline know.
+func (b *outcomeBatch) outcomes(ctx context.Context, parts [][]*fate) ([]Outcome, error) {
+	all := slices.Concat(parts...)
+	var keys []config.Key
+	asked := make(map[config.Key]bool)
+	for _, f := range all {
+		if !asked[f.last.Key] {
+			asked[f.last.Key] = true
+			keys = append(keys, f.last.Key)
+		}
+	}
+	b.effects = b.d.Nodes.Effects(ctx, keys)
+	if err := b.readFailures(ctx, all); err != nil {
+		return nil, err
+	}
+	list := make([]Outcome, len(parts))
+	for i, files := range parts {
+		list[i].Stage = StageUnknown
+		for _, f := range files {
+			x, err := b.outcomeOf(ctx, f)
+			if err != nil {
+				return nil, err
+			}
+			list[i].add(&x)
+		}
+	}
+	return list, nil
+}
+
+func (b *outcomeBatch) outcomeOf(ctx context.Context, f *fate) (Outcome, error) {
+	x := Outcome{Last: summaryOf(b.c, &f.last), Stage: f.stage, Files: 1, Promoted: summariesOf(b.c, f.promoted)}
+	if f.undo != nil {
+		x.Undo = new(summaryOf(b.c, f.undo))
+	}
+	if x.IsCurrent() {
+		b.addDelivery(&x)
+	}
+	return x, b.addHealth(ctx, &x, f)
+}
+
+// addDelivery counts the clients of a current change.
+func (b *outcomeBatch) addDelivery(x *Outcome) {
+	d := b.effects.Deliveries[x.Last.Key]
+	own := d.Versions[x.Last.GrayName]
+	x.Incomplete = len(d.Missing) > 0
+	x.Received = own.InSync
+	if x.Last.GrayName == "" {
+		x.OnCanary = d.Total().Listeners - own.Listeners
+	}
+	// Departures are counted from the last change of any version. Behind a silent node, clients only seem to be gone.
+	isLast := x.Last.AtMs/1000 >= b.d.Configs.Item(x.Last.Key).ChangedMs()/1000 // some databases store only seconds
+	if isLast && !x.Incomplete {
+		x.Lost = d.Lost
+	}
+	x.Clients = own.Listeners + x.Lost
+}
+
+// stageOrder says which stage stands for several files: the last.
+var stageOrder = []Stage{StageUnknown, StageUndone, StageStopped, StageRolledBack, StageSuperseded, StagePublished, StageCanary, StageRollingOut, StagePaused}
+
+// add includes the outcome of another file of the same change.
+func (x *Outcome) add(other *Outcome) {
+	if x.Files == 0 || slices.Index(stageOrder, other.Stage) > slices.Index(stageOrder, x.Stage) {
+		x.Last, x.Stage, x.Undo = other.Last, other.Stage, other.Undo
+	}
+	isWorse := slices.Index(healthOrder, other.Health) > slices.Index(healthOrder, x.Health)
+	if isWorse || other.IsBroken() && !x.IsBroken() {
+		x.Health, x.Failure = other.Health, other.Failure
+	}
+	x.Files++
+	x.Clients += other.Clients
+	x.Received += other.Received
+	x.Lost += other.Lost
+	x.OnCanary += other.OnCanary
+	x.Incomplete = x.Incomplete || other.Incomplete
+	x.Checked = max(x.Checked, other.Checked) // the files may share their instances
+	x.Unchecked = max(x.Unchecked, other.Unchecked)
+	x.Promoted = append(x.Promoted, other.Promoted...)
+	slices.SortStableFunc(x.Promoted, func(a, b Version) int { return cmp.Compare(a.AtMs, b.AtMs) })
+}

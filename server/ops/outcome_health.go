@@ -1,0 +1,207 @@
+package ops
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/health"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/timeline"
+)
+
+const (
+	// settleTime is how long after a change a check must pass to count, because applications need time to apply it.
+	settleTime = 10 * time.Second
+	// checkingTime is how long after a change such a check is expected.
+	checkingTime = 5 * time.Minute
+	// maxBlamed is the number of failures after a change whose causes are looked up.
+	maxBlamed = 5
+)
+
+// readFailures collects the incidents and the failing services that may concern the changes.
+func (b *outcomeBatch) readFailures(ctx context.Context, changes []*fate) error {
+	b.failures = make(map[naming.Key][]*Failure)
+	var times []int64
+	used := false
+	for _, f := range changes {
+		used = used || len(b.d.Timeline.Users(f.last.Key)) > 0
+		times = append(times, f.firstMs, f.last.AtMs, cmp.Or(f.undo, &f.last).AtMs)
+	}
+	if !used {
+		return nil
+	}
+	add := func(i *timeline.Incident) {
+		b.failures[i.Key] = append(b.failures[i.Key], &Failure{Incident: *i})
+	}
+	for _, i := range b.d.Timeline.Incidents() {
+		add(i)
+	}
+	for k, r := range b.effects.Reports {
+		isOpen := slices.ContainsFunc(b.failures[k], func(f *Failure) bool { return f.EndMs == 0 })
+		if early := earlyFailure(r); early != nil && !isOpen {
+			b.failures[k] = append(b.failures[k], early)
+		}
+	}
+	slices.Sort(times)
+	pages := slices.DeleteFunc(b.d.Timeline.Pages(times[0]-timeline.MinuteMs, math.MaxInt64), func(p *timeline.Page) bool {
+		if p.SinceMs == 0 {
+			return true
+		}
+		next, _ := slices.BinarySearch(times, p.SinceMs-timeline.RelatedWithin.Milliseconds())
+		return next == len(times) || times[next] > p.AtMs+timeline.MinuteMs
+	})
+	minutes, err := b.d.Timeline.Minutes(ctx, pages[len(pages)-affordable(pages):], false)
+	for _, m := range minutes {
+		for i := range m.Ended {
+			add(&m.Ended[i])
+		}
+	}
+	return err
+}
+
+// earlyFailure returns the instances of a service that began to fail their checks while it was watched, nil for none.
+func earlyFailure(r *health.Report) *Failure {
+	f := &Failure{Incident: timeline.Incident{Key: r.Service, Before: r.Expected, Cause: timeline.FailedChecks}, Early: true}
+	for _, v := range r.Instances {
+		if v.SinceMs != 0 {
+			f.Lost++
+			f.StartMs = min(v.SinceMs, cmp.Or(f.StartMs, v.SinceMs))
+		}
+	}
+	if f.Lost == 0 {
+		return nil
+	}
+	f.Before = max(f.Before, f.Lost)
+	return f
+}
+
+// failuresOf returns the failures of the services that have used a file, oldest first.
+func (b *outcomeBatch) failuresOf(k config.Key) []*Failure {
+	list, known := b.failuresOfFile[k]
+	if known {
+		return list
+	}
+	for _, service := range b.d.Timeline.Users(k) {
+		if found := b.failures[service]; found != nil && b.viewsService(service) {
+			list = append(list, found...)
+		}
+	}
+	slices.SortFunc(list, func(x, y *Failure) int {
+		if x.StartMs != y.StartMs {
+			return cmp.Compare(x.StartMs, y.StartMs)
+		}
+		return x.Key.Compare(y.Key)
+	})
+	b.failuresOfFile[k] = list
+	return list
+}
+
+// failureCausedBy returns a failure whose likely cause is a change, preferably one that lasts. It is nil if there is none.
+func (b *outcomeBatch) failureCausedBy(ctx context.Context, f *fate) (found *Failure, _ error) {
+	list := b.failuresOf(f.last.Key)
+	fromMs := f.firstMs
+	if f.last.NID == 0 { // its earlier stages are unknown
+		fromMs -= timeline.RelatedWithin.Milliseconds()
+	}
+	from, _ := slices.BinarySearchFunc(list, fromMs, func(x *Failure, ms int64) int { return cmp.Compare(x.StartMs, ms) })
+	list = list[from:]
+	asked := 0
+	for _, failure := range list[:min(len(list), 10*maxBlamed)] {
+		if f.last.AtMs < suspectSinceMs(&failure.Incident) || asked == maxBlamed {
+			continue
+		}
+		asked++
+		cause, err := b.causeOf(ctx, &failure.Incident)
+		if err != nil {
+			return nil, err
+		}
+		if cause == nil || cause.Key != f.last.Key {
+			continue
+		}
+		if cause.GrayName != "" { // it may have had further stages since
+			course, err := b.fateOf(ctx, *cause)
+			if err != nil {
+				return nil, err
+			}
+			cause = &course.last
+		}
+		if cause.Revision != f.last.Revision || cause.GrayName != f.last.GrayName {
+			continue
+		}
+		if failure.EndMs == 0 {
+			return failure, nil
+		}
+		if found == nil || failure.EndMs > found.EndMs {
+			found = failure
+		}
+	}
+	return found, nil
+}
+
+// addHealth judges a change whose clients are counted.
+func (b *outcomeBatch) addHealth(ctx context.Context, x *Outcome, f *fate) (err error) {
+	x.Failure, err = b.failureCausedBy(ctx, f)
+	switch {
+	case x.Lost > 0 && x.Failure != nil && x.Failure.EndMs != 0:
+		x.Health, x.Failure = HealthFailed, nil
+	case x.Failure != nil || f.failed || x.Lost > 0:
+		x.Health = HealthFailed
+	case x.Stage == StagePublished:
+		b.addCurrentHealth(x)
+	}
+	return err
+}
+
+// addCurrentHealth judges a published version that has caused no failure by the services that use it now.
+func (b *outcomeBatch) addCurrentHealth(x *Outcome) {
+	k := x.Last.Key
+	uses := func(service naming.Key) (ok, isGone bool) {
+		s := b.d.Timeline.Subject(service)
+		return slices.ContainsFunc(s.Uses, func(u timeline.Use) bool { return u.Key == k && u.UntilMs == 0 }), s.GoneMs != 0
+	}
+	for _, failure := range b.failuresOf(k) {
+		if ok, _ := uses(failure.Key); ok && failure.EndMs == 0 {
+			x.Health, x.Failure = HealthDegraded, failure
+			return
+		}
+	}
+	if x.Clients == 0 && !x.Incomplete {
+		return
+	}
+	x.Health = HealthNotChecked
+	isFresh := b.nowMs-x.Last.AtMs < checkingTime.Milliseconds()
+	for _, service := range b.d.Timeline.Users(k) {
+		if ok, isGone := uses(service); !ok || isGone {
+			continue
+		}
+		report := cmp.Or(b.effects.Reports[service], &health.Report{})
+		pass := b.effects.Passes[service]
+		settled := pass.AtMs >= x.Last.AtMs+settleTime.Milliseconds() && x.Received > 0
+		state := HealthNotChecked
+		switch {
+		case !b.viewsService(service) || !b.effects.Judged:
+			state = HealthUnknown
+		case report.Count(health.Failing)+report.FailedStarts > 0:
+			state = HealthDegraded
+		case len(report.Instances) > 0:
+			state = HealthUnknown
+		case pass.Instances > 0 && isFresh && (!settled || x.Received < x.Clients):
+			state = HealthChecking
+		case pass.Instances > 0 && settled:
+			state = HealthPassed
+			x.Checked += pass.Instances
+		default:
+			x.Unchecked++
+		}
+		if slices.Index(healthOrder, state) > slices.Index(healthOrder, x.Health) {
+			x.Health = state
+		}
+	}
+	if x.Incomplete && x.Health != HealthDegraded {
+		x.Health = HealthUnknown
+	}
+}

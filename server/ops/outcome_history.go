@@ -1,0 +1,198 @@
+package ops
+
+import (
+	"context"
+	"slices"
+
+	"github.com/nacre-server/nacre/server/base/stages"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/rollout"
+)
+
+// fate is what the history says about the change of one file.
+type fate struct {
+	// firstMs is when the change began, and last is its newest row.
+	firstMs int64
+	last    config.Version
+	// nids are its history rows, as far as they were read.
+	nids  []int64
+	stage Stage
+	// undo took it back, or ended its canary.
+	undo *config.Version
+	// failed means that its rollout has paused or ended because clients failed.
+	failed   bool
+	promoted []config.Version
+}
+
+// fateOf reads the history only if the row is a stage of a canary, or is no longer current.
+func (b *outcomeBatch) fateOf(ctx context.Context, v config.Version) (*fate, error) {
+	f := &fate{firstMs: v.AtMs, last: v, nids: []int64{v.NID}, stage: StagePublished}
+	h := b.history(v.Key)
+	if isStaged(&v) {
+		whole, err := h.courseOf(ctx, &v)
+		if err != nil {
+			return nil, err
+		}
+		rows := whole.part(v.NID)
+		f.firstMs, f.last = rows[0].AtMs, *rows.last()
+		for i := range rows {
+			f.nids = append(f.nids, rows[i].NID)
+		}
+		if f.last.NID != whole.last().NID {
+			f.stage = StageSuperseded
+			return f, nil
+		}
+	}
+	switch {
+	case f.last.GrayName != "":
+		b.addCanaryStage(f)
+	case !Configs(b.Outcomes).isLatest(&f.last) || f.last.Op == config.OpDelete:
+		f.stage, f.undo = h.laterStage(ctx, &f.last)
+	}
+	return f, h.err
+}
+
+// currentFates returns the fate of the newest version of a configuration, from memory.
+func (b *outcomeBatch) currentFates(it *config.Item) []*fate {
+	v := config.Version{Op: config.OpUpdate}
+	if e := it.Formal; e != nil {
+		v.Key, v.Revision, v.AtMs, v.User, v.IP = e.Key, e.Revision, e.ModifiedMs, e.SrcUser, e.SrcIP
+	}
+	for _, g := range it.Grays {
+		if g.Revision > v.Revision {
+			v.Key, v.GrayName, v.Revision, v.AtMs, v.User, v.IP = g.Key, g.Name, g.Revision, g.ModifiedMs, g.SrcUser, g.SrcIP
+		}
+	}
+	if v.Key == (config.Key{}) {
+		return nil
+	}
+	f := &fate{firstMs: v.AtMs, last: v, stage: StagePublished}
+	if v.GrayName != "" {
+		b.addCanaryStage(f)
+	}
+	return []*fate{f}
+}
+
+func (b *outcomeBatch) addCanaryStage(f *fate) {
+	configs := Configs(b.Outcomes)
+	p := configs.stageOf(&wholeChange{rows: []config.Version{f.last}})
+	f.stage = p.Stage
+	if p.Rollout != "" {
+		r := b.d.Rollouts.Record(p.Rollout)
+		f.failed = r != nil && r.Last().State != rollout.Running && r.Last().Cause.IsFailure() && !r.Last().Facts().Unrelated
+	}
+	if f.last.Op == config.OpDelete {
+		f.undo = &f.last
+	} else if !configs.isLatest(&f.last) {
+		f.stage = StageSuperseded
+	}
+}
+
+// laterStage returns what later rows have made of a published version, and the row that took it back.
+func (h *historyReader) laterStage(ctx context.Context, v *config.Version) (Stage, *config.Version) {
+	if v.NID == 0 {
+		return StageSuperseded, nil
+	}
+	at := h.seek(ctx, v.NID)
+	if at < 0 {
+		return StageUnknown, nil
+	}
+	before := h.at(ctx, h.previous(ctx, at))
+	var later []config.Version
+	for i := at - 1; i >= 0 && len(later) < nearbyRows; i-- {
+		if h.rows[i].GrayName == "" {
+			later = append(later, h.rows[i])
+		}
+	}
+	if len(later) == 0 && v.Op == config.OpDelete {
+		return StagePublished, nil
+	}
+	if undo := undoOf(before, &h.rows[at], later, h.rows[at+1:]); undo != nil {
+		return StageUndone, undo
+	}
+	return StageSuperseded, nil
+}
+
+// undoOf returns the first of the later published versions that takes v back, or nil. `before` is the one that v replaced,
+// nil for none, and `older` are the rows before v.
+func undoOf(before, v *config.Version, later, older []config.Version) *config.Version {
+	if v.Op == config.OpInsert || before == nil {
+		before = &config.Version{Known: v.Op == config.OpInsert, Op: config.OpDelete}
+	}
+	for i := range later {
+		u := &later[i]
+		goesBack := (u.Kind == config.NoteUndo || u.Kind == config.NoteRestore) && u.From != 0
+		isExplicit := i == 0 || u.Op != config.OpDelete || u.Kind == config.NoteUndo // a file can be deleted long after its creation
+		switch {
+		case goesBack && u.From == before.Revision:
+			return u
+		case sameContent(u, v):
+		case sameContent(u, before) && isExplicit:
+			return u
+		case goesBack && u.From < v.Revision:
+			// The undo of an earlier change names an older revision, too, but keeps this change.
+			isCopy := func(x config.Version) bool { return x.Revision == u.From && sameContent(&x, u) }
+			if u.Kind == config.NoteRestore || slices.ContainsFunc(older, isCopy) {
+				return u
+			}
+		}
+	}
+	return nil
+}
+
+// sameContent reports whether two versions are known to have the same content, or none.
+func sameContent(a, b *config.Version) bool { return a.Known && b.Known && a.MD5 == b.MD5 }
+
+// addPromotions finds the changes in later stages that name a change as the newest that they carried.
+func (b *outcomeBatch) addPromotions(ctx context.Context, f *fate) error {
+	if f.last.NID == 0 || f.last.GrayName != "" {
+		return nil
+	}
+	for _, k := range b.laterFiles(f.last.Key) {
+		if b.d.Configs.Item(k).ChangedMs() < f.firstMs || !b.c.views(k) {
+			continue
+		}
+		h := b.history(k)
+		if h.below != 0 {
+			h = Configs(b.Outcomes).readHistory(k)
+		}
+		var first *config.Version
+		for i := 0; i < nearbyRows && h.at(ctx, i) != nil && h.rows[i].AtMs >= f.firstMs; i++ {
+			origin := h.rows[i].Origin
+			if origin.Key() == f.last.Key && slices.Contains(f.nids, origin.Change) {
+				first = new(h.rows[i])
+			}
+		}
+		if h.err != nil {
+			return h.err
+		}
+		if first != nil {
+			f.promoted = append(f.promoted, *first)
+		}
+	}
+	return nil
+}
+
+// laterFiles returns the names that a file may have in the stages after its own.
+func (b *outcomeBatch) laterFiles(k config.Key) (keys []config.Key) {
+	if b.later == nil {
+		b.later = make(map[string][]StageInfo)
+		list := Stages(b.Outcomes).List(b.c)
+		previous := make(map[string]string)
+		for _, s := range list {
+			previous[s.Namespace] = s.Previous.Namespace
+			for before := s.Previous.Namespace; before != ""; before = previous[before] {
+				b.later[before] = append(b.later[before], s)
+			}
+		}
+	}
+	keys = stages.Renamed(k)
+	names := append(slices.Clip(keys), k)
+	for _, s := range b.later[k.Namespace] {
+		for _, name := range names {
+			name.Namespace = s.Namespace
+			keys = append(keys, name)
+		}
+	}
+	return keys
+}

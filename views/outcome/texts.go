@@ -1,0 +1,58 @@
+package outcome
+
+import "github.com/nacre-server/nacre/views/i18n"
+
+// Texts contains the texts of an outcome. If a text has placeholders, the comment next to it lists their values.
+type Texts struct {
+	Received                                  string // two numbers
+	NoClients, Uncounted, UncountedHint       string
+	OnCanary, Lost                            string // number
+	Healthy, NotChecked, Checking, Unknown    string
+	NotCheckedHint, CheckingHint, UnknownHint string
+	PassedHint, UncheckedHint                 string // number
+	Failed, Degraded, DegradedHint            string
+	Superseded, Unavailable                   string
+	UndoneBy, StoppedBy, RolledBackBy         string // user
+	Recovered                                 string // another text, duration
+	StillFailing                              string // another text
+	PromotedTo                                string // names
+	Problem                                   string // service, what happened, duration
+	Undo, Investigate                         string
+}
+
+var texts = i18n.Add(&Texts{
+	Received: "%s of %s received", NoClients: "No clients", Uncounted: "Delivery unknown",
+	UncountedHint: "A node did not respond, so its clients are not counted.",
+	OnCanary:      "%s on a canary", Lost: "%s client{|s} lost",
+	Healthy: "Healthy", NotChecked: "Not checked", Checking: "Checking", Unknown: "Health unknown",
+	NotCheckedHint: "No instance that uses this configuration has answered a health check since the change.",
+	CheckingHint:   "Waiting for health checks that began after the change.",
+	UnknownHint:    "A node or an instance did not respond, or you may not view the service.",
+	PassedHint:     "%s instance{|s} passed a health check after the change.", UncheckedHint: "%s service{|s} {was|were} not checked.",
+	Failed: "Failed", Degraded: "Service failing", DegradedHint: "A service that uses this configuration is failing. This change is not the likely cause.",
+	Superseded: "Superseded", Unavailable: "Outcome unknown",
+	UndoneBy: "Undone by %s", StoppedBy: "Stopped by %s", RolledBackBy: "Rolled back by %s",
+	Recovered: "%s, recovered after %s", StillFailing: "%s, not recovered",
+	PromotedTo: "Promoted to %s",
+	Problem:    "%s %s, %s after this change.",
+	Undo:       "Undo change", Investigate: "Investigate",
+}, &Texts{
+	Received: "%s / %s 已获取", NoClients: "没有客户端", Uncounted: "推送状态未知",
+	UncountedHint: "有节点未响应，其客户端未计入。",
+	OnCanary:      "%s 个处于灰度", Lost: "%s 个客户端丢失",
+	Healthy: "健康", NotChecked: "未检查", Checking: "检查中", Unknown: "健康状态未知",
+	NotCheckedHint: "变更之后，使用该配置的实例均未响应过健康检查。",
+	CheckingHint:   "正在等待变更之后的健康检查结果。",
+	UnknownHint:    "有节点或实例未响应，或您无权查看该服务。",
+	PassedHint:     "%s 个实例在变更之后通过了健康检查。", UncheckedHint: "%s 个服务未检查。",
+	Failed: "故障", Degraded: "服务异常", DegradedHint: "使用该配置的服务出现异常，但此变更不是可能的原因。",
+	Superseded: "已有新版本", Unavailable: "结果未知",
+	UndoneBy: "%s 已撤销", StoppedBy: "%s 已停止", RolledBackBy: "%s 已回滚",
+	Recovered: "%s，%s后恢复", StillFailing: "%s，尚未恢复",
+	PromotedTo: "已晋级到 %s",
+	Problem:    "%s %s，发生在此变更 %s之后。",
+	Undo:       "撤销变更", Investigate: "排查",
+})
+
+// TextsIn returns the texts in the language of w.
+func TextsIn(w *i18n.Words) *Texts { return texts.In(w) }

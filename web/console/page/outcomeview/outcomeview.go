@@ -1,0 +1,210 @@
+// Package outcomeview describes what became of changes, so that all pages agree on it.
+package outcomeview
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/timeline"
+	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/views/activity"
+	"github.com/nacre-server/nacre/views/components"
+	"github.com/nacre-server/nacre/views/i18n"
+	views "github.com/nacre-server/nacre/views/outcome"
+	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/configview"
+)
+
+type builder struct {
+	*page.Request
+	views.Model
+	w *views.Texts
+	x *ops.Outcome
+}
+
+// Describe returns the model of an outcome that no script refreshes.
+func Describe(r *page.Request, x *ops.Outcome) views.Model {
+	b := builder{Request: r, w: views.TextsIn(r.Words), x: x}
+	switch {
+	case x.Stage == ops.StageUnknown:
+		b.add("off", b.w.Unavailable)
+	case x.Undo != nil:
+		b.addUndo()
+	case x.Stage == ops.StageSuperseded:
+		b.addHealth()
+		b.add("off", b.w.Superseded).Minor = len(b.Parts)+len(x.Promoted) > 1
+	default:
+		stage := configview.StageState(r, x.Stage)
+		isPlain := x.Stage == ops.StagePublished
+		b.add(stage.Kind, stage.Text).Minor = isPlain
+		b.addDelivery()
+		b.addHealth()
+	}
+	b.addPromotions()
+	b.addProblem()
+	return b.Model
+}
+
+func (b *builder) add(kind, text string) *views.Part {
+	b.Parts = append(b.Parts, views.Part{State: components.State{Kind: kind, Text: text}})
+	return &b.Parts[len(b.Parts)-1]
+}
+
+func (b *builder) addDelivery() {
+	x := b.x
+	p := b.add("good", i18n.Fill(b.w.Received, b.Count(x.Received), b.Count(x.Clients)))
+	if x.Files == 1 {
+		p.Href = page.ConfigURL(x.Last.Key, page.TabClients)
+	}
+	switch {
+	case x.Incomplete:
+		p.Kind, p.Text, p.Title = "off", b.w.Uncounted, b.w.UncountedHint
+	case x.Clients == 0:
+		p.Kind, p.Text = "off", b.w.NoClients
+	case x.IsBroken(): // nothing about a harmful change is green
+		p.Kind = "off"
+	case x.Received < x.Clients:
+		p.Kind = "wait"
+	}
+	if x.OnCanary > 0 {
+		b.add("warn", i18n.Fill(b.w.OnCanary, b.Count(x.OnCanary)))
+	}
+}
+
+func (b *builder) addHealth() {
+	x := b.x
+	var p *views.Part
+	switch x.Health {
+	case ops.HealthFailed:
+		p = b.add("bad", b.withRecovery(b.w.Failed))
+		if x.Failure == nil && x.Lost > 0 {
+			p.Text = i18n.Fill(b.w.Lost, b.Count(x.Lost))
+		}
+	case ops.HealthDegraded:
+		p = b.add("warn", b.w.Degraded)
+		p.Title = b.w.DegradedHint
+	case ops.HealthPassed:
+		p = b.add("good", b.w.Healthy)
+		p.Title = i18n.Fill(b.w.PassedHint, b.Count(x.Checked))
+		if x.Unchecked > 0 {
+			p.Title += " " + i18n.Fill(b.w.UncheckedHint, b.Count(x.Unchecked))
+		}
+	case ops.HealthChecking:
+		b.add("wait", b.w.Checking).Title = b.w.CheckingHint
+	case ops.HealthNotChecked:
+		b.add("off", b.w.NotChecked).Title = b.w.NotCheckedHint
+	case ops.HealthUnknown:
+		p = b.add("off", b.w.Unknown)
+		p.Title, p.Minor = b.w.UnknownHint, x.Incomplete
+	}
+	if x.Failure != nil {
+		p.Href = InvestigateURL(&x.Failure.Incident)
+	}
+}
+
+// withRecovery appends how long the failure lasted, if the service has recovered.
+func (b *builder) withRecovery(text string) string {
+	f := b.x.Failure
+	if f == nil || !f.HasRecovered() {
+		return text
+	}
+	return i18n.Fill(b.w.Recovered, text, b.duration(f.EndMs-f.StartMs))
+}
+
+func (b *builder) duration(ms int64) string {
+	return b.Words.Time.For(max(time.Duration(ms)*time.Millisecond, time.Second))
+}
+
+func (b *builder) addUndo() {
+	x := b.x
+	user := cmp.Or(x.Undo.User, x.Undo.IP, "Nacre")
+	texts := map[ops.Stage]string{ops.StageStopped: b.w.StoppedBy, ops.StageRolledBack: b.w.RolledBackBy}
+	p := b.add("off", b.withRecovery(i18n.Fill(cmp.Or(texts[x.Stage], b.w.UndoneBy), user)))
+	p.Title = b.Moment(x.Undo.AtMs).Local
+	if x.Health == ops.HealthFailed {
+		p.Kind = "warn"
+	}
+	if x.Failure == nil {
+		return
+	}
+	p.Href = InvestigateURL(&x.Failure.Incident)
+	if !x.Failure.HasRecovered() {
+		p.Kind, p.Text = "bad", i18n.Fill(b.w.StillFailing, p.Text)
+	}
+}
+
+func (b *builder) addPromotions() {
+	var names []string
+	for _, v := range b.x.Promoted {
+		name := b.NamespaceName(v.Key.Namespace)
+		if v.Key.Namespace == b.x.Last.Key.Namespace {
+			name = v.Key.DataID
+		}
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	if names != nil {
+		b.add("good", i18n.Fill(b.w.PromotedTo, strings.Join(names, ", "))).Href = page.ConfigURL(b.x.Promoted[0].Key, page.TabHistory)
+	}
+}
+
+// addProblem describes a failure that lasts, with the ways out.
+func (b *builder) addProblem() {
+	x, f := b.x, b.x.Failure
+	if f == nil || f.EndMs != 0 {
+		return
+	}
+	b.Investigate = components.Tab{Text: b.w.Investigate, Href: InvestigateURL(&f.Incident)}
+	if !x.IsBroken() {
+		return
+	}
+	b.Problem = i18n.Fill(b.w.Problem, f.Key.Name, DescribeIncident(b.Request, &f.Incident), b.duration(f.StartMs-x.Last.AtMs))
+	b.Undo = UndoLink(b.Request, x)
+}
+
+// UndoLink returns the link that undoes a change. It is zero if the user may not, or nothing is left to undo.
+func UndoLink(r *page.Request, x *ops.Outcome) components.Tab {
+	if x.Last.NID == 0 || !x.CanBeUndone() || !r.CanWrite(auth.OfConfig(x.Last.Key)) {
+		return components.Tab{}
+	}
+	return components.Tab{Text: views.TextsIn(r.Words).Undo, Href: page.UndoURL(x.Last.NID)}
+}
+
+// InvestigateURL returns the address of the page about an incident.
+func InvestigateURL(i *timeline.Incident) string {
+	return page.ActivityURL(i.Key.Namespace, "service:"+page.QuoteSearch(i.Key.Name), i.StartMs)
+}
+
+// DescribeIncident says what happened to the service of an incident.
+func DescribeIncident(r *page.Request, i *timeline.Incident) string {
+	w := activity.TextsIn(r.Words)
+	text := w.LostInstances
+	switch i.Cause {
+	case timeline.FailedChecks:
+		text = w.FailedChecks
+	case timeline.FailedStarts:
+		text = w.FailedStarts
+	}
+	return i18n.Fill(text, r.Count(i.Lost), r.Count(i.Before))
+}
+
+// OfFiles returns the outcome of the last change of each configuration. No script refreshes them. If the database can't be
+// read, they say that they are unknown.
+func OfFiles(r *page.Request, keys []config.Key) ([]views.Model, []ops.Outcome) {
+	ctx, cancel := withTimeout(r)
+	defer cancel()
+	list, err := r.Ops.Outcomes.OfFiles(ctx, r.Caller(), keys)
+	if err != nil {
+		list = unknown(len(keys))
+	}
+	models := make([]views.Model, len(list))
+	for i := range list {
+		models[i] = Describe(r, &list[i])
+	}
+	return models, list
+}
