@@ -28,8 +28,8 @@ test("the time line says what, who, when and why, and never an empty operator", 
   await expect(rows).toHaveCount(7);
   await expect(rows.first()).toContainText("Current");
   await expect(rows.first()).toContainText("alice");
-  await expect(rows.nth(1)).toContainText("from 127.0.0.1");
-  await expect(rows.first()).toContainText("+2 −2");
+  await expect(rows.nth(1).locator(".timeline-author")).toHaveText("127.0.0.1");
+  await expect(rows.first().locator(".timeline-key")).toHaveCount(2);
   await expect(rows.last()).toContainText("Published");
   await expect(rows.nth(2).locator(".timeline-comment")).toHaveText(`${hard.emoji} ${hard.markup}`);
   for (const who of await page.locator(".timeline-author").allTextContents()) expect(who.trim()).not.toBe("");

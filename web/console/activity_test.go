@@ -24,10 +24,10 @@ func TestActivityIsFiltered(t *testing.T) {
 	s.publishAs("bob", config.PublishRequest{Key: config.Key{Namespace: "dev", Group: "shop", DataID: "app.yml"}, Content: []byte("port: 3"), Note: config.Note{Comment: "Because of <X>"}})
 	s.remove(config.Key{Namespace: "dev", Group: "pay", DataID: "app.yml"})
 
-	a := s.get("/console/activity?ns=dev").is(200, "Because of <X>", "port 2 → 3", "Deleted", "bob", "Undo change").hides("Published")
+	a := s.get("/console/activity?ns=dev").is(200, "Because of <X>", "port 2 → 3", "Deleted", "bob", "Undo change").hides("app.yml shop Published", "Revision", "+1 −1")
 	s.get(first(regexp.MustCompile(`href="([^"]+)" data-diff`), a.body)).is(200, "port: 2")
-	s.get(fmt.Sprint("/console/activity?ns=dev&around=", earlier)).is(200, "Published", "alice").hides("Because of", "prod /")
-	s.get("/console/activity?all=1&last=168h").is(200, "prod /", "dev /")
+	s.get(fmt.Sprint("/console/activity?ns=dev&around=", earlier)).is(200, "alice dev app.yml shop Published").hides("Because of", "alice prod")
+	s.get("/console/activity?all=1&last=168h").is(200, "alice prod", "alice dev")
 	for _, query := range []string{"q=user:bob", "q=BECAUSE", "q=of+<x", "user=bob&kind=change", "text=bob&kinds=config,gray&before=x"} {
 		s.get("/console/activity?ns=dev&last=168h&"+query).is(200, "Because of <X>").hides("pay")
 	}
@@ -50,9 +50,10 @@ func TestActivityIsPaginated(t *testing.T) {
 	s := signedIn(t)
 	for i := range 70 {
 		s.publish("public", "g", fmt.Sprintf("item-%03d", i), "x", "alice")
+		s.later(2 * time.Minute)
 	}
 	seen, pages := map[string]bool{}, 0
-	for next := "/console/activity?ns=public&q=user:alice"; next != ""; pages++ {
+	for next := "/console/activity?ns=public&last=24h&q=user:alice"; next != ""; pages++ {
 		a := s.get(next).is(200)
 		for _, name := range regexp.MustCompile(`item-\d{3}`).FindAllString(text(a.body), -1) {
 			if seen[name] {
@@ -78,7 +79,7 @@ func TestPromotionIsOneRow(t *testing.T) {
 	}
 	for path, rows := range map[string]int{"/console/activity": 2, "/console/config/history?" + keyOf(k).Encode(): 3} {
 		a := s.get(path).is(200, "Canary published to all", "Canary started")
-		if strings.Count(a.body, `class="timeline-row`) != rows || strings.Count(text(a.body), "+1 −1") != rows-1 {
+		if strings.Count(a.body, `class="timeline-row`) != rows || strings.Count(text(a.body), "b 2 → 0") != rows-1 {
 			t.Errorf("%s: %s", path, text(a.body))
 		}
 	}
@@ -109,7 +110,7 @@ func TestIncidentIsShownAndDismissed(t *testing.T) {
 	provider.Close("test")
 	pass()
 
-	a := s.get("/console/service/activity?ns=7f3a&group=g&name=orders").is(200, "lost 1 of 1 instances", "Possibly related", "− 127.0.0.9:80", "Shop / g", "Dismiss")
+	a := s.get("/console/service/activity?ns=7f3a&group=g&name=orders").is(200, "lost 1 of 1 instances", "Possibly related", "− 127.0.0.9:80", "bob Shop orders.yml g", "Dismiss")
 	s.get("/console/services?all=1&show=unhealthy").is(200, "orders", "0 of 1 healthy", "Open incident · 1 lost", "1 unhealthy instance")
 	s.get("/console/applications?all=1").is(200, "0 of 1 healthy")
 	dismiss := fields("id", first(regexp.MustCompile(`name="id" value="([^"]+)"`), a.body), "back", "/console/activity")

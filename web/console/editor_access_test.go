@@ -50,7 +50,7 @@ func TestReadersSeeConfigurationsWithoutButtons(t *testing.T) {
 	s := teams(t)
 	reader := s.member(t, "reader", "dev:*:*", "r")
 	for path, want := range map[string]string{
-		"": "port: 2", "/history": "Changed", "/clients": "No subscribers", "/snippets": "Java", "/raw": "port: 2",
+		"": "port: 2", "/history": "port 1 → 2", "/clients": "No subscribers", "/snippets": "Java", "/raw": "port: 2",
 	} {
 		a := reader.get("/console/config"+path+shopKey).is(200, want)
 		for _, button := range []string{"/console/config/edit", "/console/config/delete", "/console/config/restore", "/console/config/new"} {

@@ -47,7 +47,7 @@ func TestHistoryShowsChangeUserTimeAndComment(t *testing.T) {
 	s.publish("public", "g", "a.yaml", "a: 1\nb: 2\n", "")
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("a: 1\nb: 3\nc: 4\n"), Note: config.Note{Comment: "<b>why</b>"}})
 	s.publishAs("", config.PublishRequest{Key: k, Content: []byte("a: 9\n"), Gray: &config.GrayTarget{Name: "beta", Rule: canary.Rule{Type: canary.RuleBeta, Version: "1.0.0", Expr: "10.0.0.1", Priority: 1}}})
-	a := s.get("/console/config/history?"+keyOf(k).Encode()).is(200, "Canary started: beta", "Changed", "Current", "+2 −1", "alice", "10.0.0.9", "<b>why</b>", "Published", "from 10.0.0.9", "+2 −0")
+	a := s.get("/console/config/history?"+keyOf(k).Encode()).is(200, "Canary started: beta", "alice Revision 2 Current b 2 → 3 + c 4 <b>why</b>", "10.0.0.9 Revision 1 Published").hides("+2 −1")
 	if strings.Count(a.body, `checked`) != 2 {
 		t.Error("two revisions are not chosen to be compared")
 	}
@@ -70,7 +70,7 @@ func TestHistoryIsPaginated(t *testing.T) {
 		if n := len(rows.FindAllString(a.body, -1)); n != want {
 			t.Errorf("%d rows, want %d", n, want)
 		}
-		if strings.Count(a.body, `class="timeline-delta"`) != want {
+		if want > 1 && strings.Count(a.body, `class="timeline-delta"`) != want { // the oldest row created it
 			t.Error("not each row says how many lines it changed")
 		}
 		next = first(older, a.body)

@@ -1,0 +1,135 @@
+package console_test
+
+import (
+	"fmt"
+	"net/url"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/config"
+)
+
+var (
+	burstLink   = regexp.MustCompile(`href="([^"]+)" data-rows`)
+	changeCount = regexp.MustCompile(`data-count="(\d+)"`)
+)
+
+func rowsOf(a answer) int { return strings.Count(a.body, `class="timeline-row`) }
+
+// countChanges follows the pages from an address, and adds up the changes that their rows stand for.
+func (b *browser) countChanges(next string) (changes, pages int) {
+	for ; next != ""; pages++ {
+		a := b.get(next).is(200)
+		for _, m := range changeCount.FindAllStringSubmatch(a.body, -1) {
+			n, _ := strconv.Atoi(m[1])
+			changes += n
+		}
+		next = first(nextPage, a.body)
+	}
+	return changes, pages
+}
+
+// script publishes n changes of one author, each as a history row of its own.
+func (s *site) script(t *testing.T, namespace, user string, n int) {
+	t.Helper()
+	list := make([]config.PublishRequest, n)
+	for i := range list {
+		list[i] = config.PublishRequest{Key: config.Key{Namespace: namespace, Group: "shop", DataID: fmt.Sprint("job-", i)}, Content: []byte(s.clock.Now().String())}
+	}
+	if _, err := s.Configs().PublishMany(t.Context(), journal.Actor{User: user}, list, config.Overwrite); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestBurstIsOneRowThatOpens(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "g", "earlier.yml", "a: 1", "robot")
+	s.later(2 * time.Minute)
+	for i := range 40 {
+		s.publish("public", "g", "job.yml", fmt.Sprint("run: ", i), "robot")
+		if i == 20 {
+			s.publish("public", "g", "between.yml", "a: 1", "anna")
+		}
+	}
+	a := s.get("/console/activity?kind=change").is(200, "robot public 40 changes job.yml", "between.yml", "earlier.yml").hides("Older")
+	if rowsOf(a) != 3 {
+		t.Errorf("%d rows: %s", rowsOf(a), text(a.body))
+	}
+	opened := s.get(first(burstLink, a.body)).is(200, "run 38 → 39", "run 0 → 1").hides("between.yml", "earlier.yml")
+	if rowsOf(opened) != 40 {
+		t.Errorf("the burst opens to %d rows", rowsOf(opened))
+	}
+	s.get("/").is(200, "40 changes", "earlier.yml")
+	s.get("/console/activity?q=value:39").is(200, "run 38 → 39").hides("40 changes")
+}
+
+func TestPagesCountEachChangeOnce(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	for i := range 70 {
+		s.publish("public", "g", "job.yml", fmt.Sprint("run: ", i), "robot")
+		s.publish("public", "g", "own.yml", fmt.Sprint("run: ", i), fmt.Sprint("user-", i))
+	}
+	if changes, pages := s.countChanges("/console/activity?kind=change"); changes != 140 || pages != 3 {
+		t.Errorf("%d changes on %d pages", changes, pages)
+	}
+}
+
+func TestLongBurstIsReadOnce(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	s.later(2 * time.Minute)
+	for range 12 {
+		s.script(t, "dev", "robot", 500)
+		s.later(time.Second)
+	}
+	s.later(time.Minute)
+	const path = "/console/activity?ns=dev&kind=change"
+	s.get(path).is(200, "At least", "Searched back to", "Search further").hides("alice")
+	s.get(path).is(200, "6,000 changes", "alice").hides("At least", "Searched back to")
+	if changes, _ := s.countChanges(path); changes != 6004 {
+		t.Errorf("%d changes", changes)
+	}
+	s.member(t, "pay", "dev:pay:*", "r").get(path).is(200).hides("robot", "job-")
+}
+
+func TestActivityFindsWhatRowsShow(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	s.publish("dev", "shop", "shop.yml", "payment:\n  max-retries: 3\npassword: first-secret\n", "anna")
+	s.publishAs("bob", config.PublishRequest{
+		Key: config.Key{Namespace: "dev", Group: "shop", DataID: "shop.yml"}, Content: []byte("payment:\n  max-retries: 57\npassword: second-secret\n"),
+		Note: config.Note{Comment: "for the sale"},
+	})
+	const row = "bob dev shop.yml shop payment.max-retries 3 → 57 password for the sale"
+	search := func(b *browser, q string) answer { return b.get("/console/activity?all=1&q=" + url.QueryEscape(q)) }
+	for q, found := range map[string]bool{
+		"payment.max-retries": true, "key:payment.maxRetries": true, "key:retries value:57": true, "key:password value:57": false, "key:sale": false,
+		`"3 → 57"`: true, `"the sale" shop.yml`: true, `"sale the"`: false, "shop.yml -retries": false, "shop.yml -port": true,
+		"by:BO": true, "-by:bob": false, "user:bob": true, "user:bo": false, "-user:bob": false, "ns:dev": true, "ns:prod": false, "group:pay": false,
+		"changed:<5m": true, "changed:>5m": false, "tag:x": false,
+		"key:password": true, "second-secret": false, "value:secret": false, "value:hidden": false, "-second-secret": true, "-hidden": true,
+	} {
+		if page := text(search(s.browser, q).is(200).hides("first-secret").body); strings.Contains(page, row) != found {
+			t.Errorf("%s: found is not %v: %s", q, found, page)
+		}
+	}
+	search(s.browser, "kye:x keys:x").is(400, "did you mean key:")
+	search(s.browser, `"open`).is(400, "missing quotation mark")
+	search(s.browser, "listener:none").is(400, "only in the list of configurations")
+	search(s.member(t, "pay", "dev:pay:*", "r"), "key:retries").is(200, "No activity").hides("shop.yml", "Show previous event")
+}
+
+func TestStoppedSearchGoesOn(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "g", "a.yml", "needle: 1", "anna")
+	s.script(t, "public", "robot", 400)
+	a := s.get("/console/activity?q=key:needle").is(200, "No matches so far", "Searched back to", "Search further")
+	s.get(first(nextPage, a.body)).is(200, "a.yml").hides("Search further")
+}
