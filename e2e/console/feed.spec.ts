@@ -1,38 +1,111 @@
 // The Activity page.
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer } from "node:net";
 import type { Page } from "@playwright/test";
-import { accessible, expect, Server, testOn } from "./fixture.ts";
+import { accessible, Cluster, expect, Server, testOn } from "./fixture.ts";
 
 const server = new Server();
 const test = testOn(server);
-const rows = (page: Page) => page.locator(".timeline-row");
+const rows = (page: Page) => page.locator("#activity > .timeline > .timeline-row");
 const state = (page: Page) => page.locator("[data-state]");
 
-test("a change appears live and expands to its differences, which pauses the list", async ({ page }) => {
+test("a change appears live and expands to its differences, while new rows wait", async ({ page }) => {
   await server.publish("live.yaml", "a: 1\n", { type: "yaml" });
   await page.goto("/console/activity?kind=change");
   await expect(state(page)).toHaveText("Live");
   await server.publish("live.yaml", "a: 2\n", { operator: "alice" });
-  await expect(rows(page).first()).toContainText("a 1 → 2");
-  await rows(page).first().locator("summary").first().click();
-  await expect(rows(page).first().locator(".diff tr.add")).toHaveCount(1);
+  const row = rows(page).first();
+  await expect(row).toContainText("a 1 → 2");
+  await expect(row.locator(".timeline-outcome")).toHaveText("No clients");
+  await row.locator("summary").first().click();
+  await expect(row.locator(".diff tr.add")).toHaveCount(1);
   await expect(state(page)).toHaveText("Paused");
-  await accessible(page);
+  const place = await row.boundingBox();
+  await server.publish("live.yaml", "a: 1\n", { operator: "bob" });
   await server.publish("later.yaml", "x");
-  await rows(page).first().locator("summary").first().click();
-  await expect(rows(page).first()).toContainText("later.yaml");
+  await expect(page.locator("[data-new]")).toHaveText("2 new");
+  await expect(row.locator(".timeline-outcome")).toHaveText("Undone by bob");
+  expect(await row.boundingBox()).toEqual(place);
+  await accessible(page);
+  await page.locator("[data-new]").click();
+  await expect(row).toContainText("later.yaml");
+  await expect(state(page)).toHaveText("Live");
 });
 
-test("scrolling pauses the list, and a restart of the server doesn't end it", async ({ page, watch }) => {
+test("a live burst is one row that opens, and a search finds live rows by their keys", async ({ page }) => {
+  await page.goto("/console/activity?q=key:run");
+  await expect(state(page)).toHaveText("Live");
+  for (let i = 0; i < 40; i++) await server.publish("job.yaml", `run: ${i}`, { type: "yaml", operator: "robot" });
+  await expect(rows(page)).toHaveText([/40 changes/]);
+  await rows(page).hover();
+  for (let i = 40; i < 52; i++) await server.publish("job.yaml", `run: ${i}`, { operator: "robot" });
+  await expect(page.locator("[data-new]")).toHaveText("12 new");
+  await rows(page).getByText("40 changes").click();
+  const changes = rows(page).locator(".timeline-row");
+  await expect(changes).toHaveCount(40);
+  await changes.first().getByText("38 → 39").click();
+  await expect(changes.first().locator(".diff tr.add")).toHaveCount(1);
+  await accessible(page);
+});
+
+test("scrolling holds the list, and a restart of the server doesn't end it", async ({ page, watch }) => {
   watch.allow(/WebSocket/, /ERR_/, /50[23]/);
-  for (let i = 0; i < 30; i++) await server.publish(`row-${i}`, "x");
+  for (let i = 0; i < 30; i++) await server.publish(`row-${i}`, "x", { operator: `user-${i}` });
   await page.goto("/console/activity?kind=change");
   await page.mouse.wheel(0, 400);
   await expect(state(page)).toHaveText("Paused");
   await server.restart();
   await server.publish("after-restart", "x");
+  await expect(page.locator("[data-new]")).toHaveText("1 new", { timeout: 30_000 });
   await page.mouse.wheel(0, -2000);
-  await expect(rows(page).first()).toContainText("after-restart", { timeout: 30_000 });
+  await expect(rows(page).first()).toContainText("after-restart");
   await expect(rows(page).nth(1)).toContainText("row-29");
+});
+
+test("a wall screen says that it is disconnected, and misses nothing when another node takes over", async ({ browser }) => {
+  test.slow();
+  const cluster = new Cluster();
+  let behind: Server = cluster;
+  const balancer = createServer((near) => {
+    const far = connect(behind.port, "127.0.0.1");
+    near.pipe(far).pipe(near);
+    near.on("error", () => far.destroy());
+    far.on("error", () => near.destroy());
+  });
+  try {
+    await cluster.start();
+    await once(balancer.listen(0, "127.0.0.1"), "listening");
+    const baseURL = `http://127.0.0.1:${(balancer.address() as AddressInfo).port}`;
+    const context = await browser.newContext({ baseURL, storageState: await cluster.session() });
+    const page = await context.newPage();
+    await page.goto("/console/activity?wall=1&kind=change");
+    await expect(state(page)).toHaveText("Live");
+    await expect(page.getByRole("heading", { name: "No open incidents" })).toBeVisible();
+    await expect(page.locator("#menu")).toBeHidden();
+    const other = cluster.others[0]!;
+    const published: string[] = [];
+    const publish = async (count: number) => {
+      for (let i = 0; i < count; i++) {
+        const name = `file-${published.length}`;
+        await expect(() => other.publish(name, "x", { operator: name })).toPass({ timeout: 60_000 }); // during the election
+        published.unshift(name);
+      }
+    };
+    await publish(5);
+    await cluster.kill();
+    await publish(5);
+    await expect(state(page)).toContainText(/Disconnected since \d\d:\d\d:\d\d/, { timeout: 30_000 });
+    await accessible(page);
+    behind = other;
+    await publish(5);
+    const names = async () => [...new Set(await rows(page).locator(".timeline-what b").allTextContents())]; // a retry can publish twice
+    await expect.poll(names, { timeout: 30_000 }).toEqual(published);
+    await expect(state(page)).toHaveText("Live");
+    await context.close();
+  } finally {
+    balancer.close();
+    await cluster.stop();
+  }
 });
 
 test("a dragged or typed period and the filters are in the address", async ({ page }) => {

@@ -207,7 +207,9 @@ func (r *feedReader) remember(below config.ChangePosition, batch []ActivityRow, 
 	}
 	s := &stretch{end: end, lowestNID: batch[0].NID, expiresMs: nowMs + stretchLifeMs}
 	for i := range batch {
-		if batch[i].BurstKey == "" || len(batch[i].Changes) > 1 {
+		v := &batch[i].Changes[0]
+		canFail := len(r.d.Timeline.Users(v.Key)) > 0 && r.isCurrent(v)
+		if batch[i].BurstKey == "" || len(batch[i].Changes) > 1 || canFail {
 			return
 		}
 		s.lowestNID = min(s.lowestNID, batch[i].NID)

@@ -45,6 +45,10 @@ func (o Activity) Feed(ctx context.Context, c Caller, q FeedQuery, most int) (Ac
 	if err != nil {
 		return ActivityPage{}, err
 	}
+	if err := r.unfoldFailing(ctx, rows); err != nil {
+		return ActivityPage{}, err
+	}
+	rows = slices.DeleteFunc(rows, r.isOutsideBurst)
 	rows, horizon, err = o.gather(ctx, r.s, rows, horizon, most)
 	if err != nil {
 		return ActivityPage{}, err
@@ -57,7 +61,7 @@ type feedReader struct {
 	Activity
 	s     *activityScope
 	burst string
-	// failed has the history rows that must stay visible. It is nil until a burst is possible.
+	// failed has the history rows that are the likely causes of incidents. It is nil until there is a change.
 	failed map[int64]bool
 }
 
@@ -82,7 +86,7 @@ func (r *feedReader) changes(ctx context.Context, most int) (rows []ActivityRow,
 		if size == laterBatch {
 			r.remember(at, batch, next, afterStretch)
 		}
-		rows = append(rows, r.selected(batch)...)
+		rows = append(rows, r.s.found(slices.DeleteFunc(batch, r.isOutsideBurst))...)
 		at, afterStretch = next, false
 		for known := r.stretchAfter(at); known != nil; known = r.stretchAfter(at) {
 			rows = append(rows, known.rows...)
@@ -111,7 +115,7 @@ func (r *feedReader) batch(ctx context.Context, at config.ChangePosition, size i
 		return nil, next, 0, err
 	}
 	if r.failed == nil && len(rows) > 0 {
-		if r.failed, err = r.failedChanges(ctx, r.s); err != nil {
+		if r.failed, err = Outcomes(r.Activity).Causes(ctx, r.s.c, r.s.FromMs, 0); err != nil {
 			return nil, next, 0, err
 		}
 	}
@@ -123,12 +127,36 @@ func (r *feedReader) batch(ctx context.Context, at config.ChangePosition, size i
 	return rows, next, read, nil
 }
 
-// selected returns the changes that the query asks for.
-func (r *feedReader) selected(rows []ActivityRow) []ActivityRow {
-	if r.burst != "" {
-		rows = slices.DeleteFunc(rows, func(x ActivityRow) bool { return x.BurstKey != r.burst })
+// unfoldFailing takes the changes out of their bursts that have failed without an incident so far. Only current ones can.
+func (r *feedReader) unfoldFailing(ctx context.Context, rows []ActivityRow) error {
+	if r.burst == "" && !slices.ContainsFunc(foldBursts(rows), func(x ActivityRow) bool { return x.Burst != nil }) {
+		return nil
 	}
-	return r.s.found(rows)
+	var keys []config.Key
+	var of []*ActivityRow
+	for i := range rows {
+		for j := range rows[i].Changes {
+			if v := &rows[i].Changes[j]; rows[i].BurstKey != "" && rows[i].Burst == nil && r.isCurrent(v) {
+				keys, of = append(keys, v.Key), append(of, &rows[i])
+			}
+		}
+	}
+	outcomes, err := Outcomes(r.Activity).OfFiles(ctx, r.s.c, keys)
+	for i := range outcomes {
+		if outcomes[i].Health == HealthFailed {
+			of[i].BurstKey = ""
+		}
+	}
+	return err
+}
+
+func (r *feedReader) isCurrent(v *Version) bool {
+	stored := v.stored()
+	return Configs(r.Activity).isLatest(&stored)
+}
+
+func (r *feedReader) isOutsideBurst(x ActivityRow) bool {
+	return r.burst != "" && x.BurstKey != r.burst
 }
 
 // cut folds the rows of one page. A burst that reaches beyond the page counts its older changes on the next one.
@@ -165,17 +193,4 @@ func (r *ActivityRow) Place() (namespace, group string) {
 		return "", ""
 	}
 	return r.Subject().Namespace, r.Subject().Group
-}
-
-// failedChanges returns the history rows of the last change before each incident of a period.
-func (o Activity) failedChanges(ctx context.Context, s *activityScope) (map[int64]bool, error) {
-	failed := make(map[int64]bool)
-	list, _, _, err := o.spans(ctx, o.scope(s.c, ActivityQuery{}), s.FromMs, endOfTime)
-	for i := 0; i < len(list) && err == nil; i++ {
-		var related []Version
-		if related, err = o.Related(ctx, s.c, list[i]); len(related) > 0 {
-			failed[related[0].NID] = true
-		}
-	}
-	return failed, err
 }

@@ -31,8 +31,8 @@ type Row struct {
 	// Outcome is nil for none, and OutcomeText is what it says.
 	Outcome     templ.Component
 	OutcomeText string
-	// Related shows the actions without expanding the row.
-	Related bool
+	// Urgent shows Undo without expanding the row.
+	Urgent bool
 	// Undo and Restore are addresses, "" for none.
 	Undo, Restore string
 	// Dismiss is the form that ends an incident, nil for none.

@@ -18,7 +18,7 @@ type Texts struct {
 	Highest, MarkedSince, Searched                        string // number; time; time
 	ChartLabel                                            string // start, end
 	None, Previous, Pages, Newest, Older                  string
-	Current, Related, Undo, Restore                       string
+	Current, Undo, Restore                                string
 	RollBackAll, Dismiss, DismissHint                     string
 	Recent, RecentFailed, ViewAll                         string
 	OfClients                                             string // connected, all
@@ -52,7 +52,8 @@ type Texts struct {
 	Burst, BurstAtLeast, BurstDeleted, AndOthers, MoreKeys string // number; number; number; names; number
 	New, OpenCount                                         string // number
 	NoneOpen, Wall, LeaveWall, Tried, SearchOn, NoListener string
-	NoMatch, Closed                                        string
+	NoMatch, Closed, NoFailure                             string
+	Cause                                                  string // configuration, time
 	Resolved                                               string // time
 }
 
@@ -71,7 +72,7 @@ var english = Texts{
 	Healthy: "Healthy instances", NoData: "No data", Highest: "lowest per bar, scale 0–%s", MarkedSince: "since %s", Searched: "Searched back to %s, not the whole period.",
 	ChartLabel: "Healthy instances, changes and incidents from %s to %s",
 	None:       "No activity in this period", Previous: "Show previous event", Pages: "Pages", Newest: "Newest", Older: "Older",
-	Current: "Current", Related: "Possibly related", Undo: "Undo change", Restore: "Restore this version",
+	Current: "Current", Undo: "Undo change", Restore: "Restore this version",
 	RollBackAll: "Roll back namespace", Dismiss: "Dismiss", DismissHint: "Ends the incident, for example after a planned scale-down.",
 	Recent: "Recent activity", RecentFailed: "Could not read the activity from the database.", ViewAll: "View all", OfClients: "%s of %s clients connected",
 	DismissDone: "Dismissed the incident.",
@@ -98,6 +99,7 @@ var english = Texts{
 	New: "%s new", OpenCount: "%s open incident{|s}", NoneOpen: "No open incidents", Wall: "Wall screen", LeaveWall: "Exit wall screen",
 	Tried: "Tried", SearchOn: "Search further", NoListener: "listener: works only in the list of configurations.",
 	NoMatch: "No matches so far", Resolved: "Recovered at %s", Closed: "Closed",
+	NoFailure: "No known failure", Cause: "Likely cause: %s at %s",
 }
 
 var chinese = Texts{
@@ -110,7 +112,7 @@ var chinese = Texts{
 	Healthy: "健康实例", NoData: "无数据", Highest: "每格最低值，范围 0–%s", MarkedSince: "（自 %s 起）", Searched: "已搜索至 %s，尚未覆盖整个时间段。",
 	ChartLabel: "%s 至 %s 的健康实例、变更和异常事件",
 	None:       "该时间段内没有动态", Previous: "查看上一条事件", Pages: "分页", Newest: "最新", Older: "更早",
-	Current: "当前", Related: "可能相关", Undo: "撤销变更", Restore: "恢复此版本",
+	Current: "当前", Undo: "撤销变更", Restore: "恢复此版本",
 	RollBackAll: "回滚命名空间", Dismiss: "忽略", DismissHint: "结束该异常事件，例如计划内缩容之后。",
 	Recent: "最近动态", RecentFailed: "无法从数据库读取动态。", ViewAll: "查看全部", OfClients: "%s / %s 个客户端在线",
 	DismissDone: "已忽略该异常事件。",
@@ -137,4 +139,5 @@ var chinese = Texts{
 	New: "%s 条新动态", OpenCount: "%s 个异常事件未恢复", NoneOpen: "没有未恢复的异常事件", Wall: "大屏模式", LeaveWall: "退出大屏",
 	Tried: "尝试", SearchOn: "继续搜索", NoListener: "listener: 只能用于配置列表。",
 	NoMatch: "暂未找到匹配项", Resolved: "已于 %s 恢复", Closed: "已关闭",
+	NoFailure: "未发现故障", Cause: "可能原因：%s（%s）",
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/web/console/page"
-	"github.com/nacre-server/nacre/web/console/page/activityview"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 )
 
 const (
@@ -52,7 +52,7 @@ func (v *view) incidentsAfter(item *ops.Item) (texts []string, cause *ops.Versio
 	for _, incident := range open {
 		if i := slices.IndexFunc(incident.Related, isPublished); i >= 0 {
 			cause = &incident.Related[i]
-			texts = append(texts, incident.Key.Name+" "+activityview.DescribeIncident(v.Request, &incident.Incident))
+			texts = append(texts, incident.Key.Name+" "+outcomeview.DescribeIncident(v.Request, &incident.Incident))
 		}
 	}
 	return texts, cause

@@ -24,6 +24,7 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/activityview"
 	"github.com/nacre-server/nacre/web/console/page/clusterview"
 	"github.com/nacre-server/nacre/web/console/page/configview"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
 
@@ -142,7 +143,7 @@ func (t *todo) addIncidents(ctx context.Context) {
 			t.covered[c.Key] = t.covered[c.Key] || i.EndMs == 0
 		}
 		item := home.Item{
-			Tone: "bad", Icon: "warning", Name: i.Key.Name, Text: activityview.DescribeIncident(t.Request, &i.Incident),
+			Tone: "bad", Icon: "warning", Name: i.Key.Name, Text: outcomeview.DescribeIncident(t.Request, &i.Incident),
 			Namespace: t.NamespaceName(i.Key.Namespace), Time: t.Moment(i.StartMs), Action: home.Link{Href: activityview.Investigate(i.Key, i.StartMs), Text: w.Investigate},
 		}
 		if i.EndMs != 0 {

@@ -27,19 +27,25 @@ type RecordMatcher struct{ m *matcher }
 // NewRecordMatcher prepares a query. It ignores Listener.
 func NewRecordMatcher(q Query) RecordMatcher { return RecordMatcher{newMatcher(q)} }
 
-// Match reports whether a record matches. If `complete` is not nil, it adds the texts and settings that are slow to
-// read, and is called only if they can change the result.
-func (x RecordMatcher) Match(r *Record, complete func(*Record)) bool {
+// Verdict says whether a record matches, and whether further texts or settings could change that.
+type Verdict struct{ matches, open bool }
+
+// Matches reports whether the record matches as it is.
+func (v Verdict) Matches() bool { return v.matches }
+
+// IsOpen reports whether it is worth adding what is slow to read, and asking again.
+func (v Verdict) IsOpen() bool { return v.open }
+
+// Match compares a record with the query.
+func (x RecordMatcher) Match(r *Record) Verdict {
 	m := x.m
 	inNamespace := oneOf(m.q.Terms.Namespaces, r.Namespace) && !same(m.q.Not.Namespaces, r.Namespace)
 	asItem := config.Item{Formal: &config.Entry{Attributes: r.Attributes, SrcUser: r.By, ModifiedMs: r.AtMs}}
 	if !inNamespace || !m.groups.fit(r.Group) || !m.fitAttributes(&asItem) || slices.ContainsFunc(m.not, r.has) {
-		return false
+		return Verdict{}
 	}
-	if complete != nil && (len(m.not) > 0 || !r.hasAll(m)) {
-		complete(r)
-	}
-	return r.hasAll(m) && !slices.ContainsFunc(m.not, r.has)
+	matches := r.hasAll(m)
+	return Verdict{matches: matches, open: !matches || len(m.not) > 0}
 }
 
 func (r *Record) has(w word) bool {

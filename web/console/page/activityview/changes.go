@@ -95,7 +95,7 @@ func (b builder) addWaysBack(r *views.Row, x *ops.ActivityRow) {
 // files describes what a change does to its configurations.
 func (b builder) files(x *ops.ActivityRow) views.Row {
 	v, w := &x.Changes[0], history.TextsIn(b.Words)
-	r := views.Row{Name: v.Key.DataID, Related: x.Related}
+	r := views.Row{Name: v.Key.DataID}
 	r.Author, r.Comment = b.signature(v)
 	r.Icon, r.Text = ChangeKind(b.Words, v)
 	b.addWaysBack(&r, x)

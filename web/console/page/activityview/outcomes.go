@@ -3,15 +3,54 @@ package activityview
 import (
 	"github.com/nacre-server/nacre/server/ops"
 	views "github.com/nacre-server/nacre/views/activity"
-	"github.com/nacre-server/nacre/web/console/page/configview"
+	"github.com/nacre-server/nacre/views/components"
+	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/views/outcome"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 )
 
-// addOutcomes gives the rows of changes their outcomes.
+// addOutcomes gives the rows of changes their outcomes, and those of incidents their likely causes.
 func (b builder) addOutcomes(out []views.Row, rows []ops.ActivityRow) error {
+	changes := make([][]ops.Version, len(rows))
 	for i := range rows {
-		if stage := rows[i].Stage; stage != "" {
-			setState(&out[i], configview.StageState(b.Request, stage))
+		switch x := &rows[i]; {
+		case x.Burst != nil && len(x.Burst.Files) > 1: // those that have failed have rows of their own
+			setState(&out[i], components.State{Kind: "off", Text: b.w.NoFailure})
+		case x.Incident != nil && !x.Ended:
+			if err := b.addCause(&out[i], x); err != nil {
+				return err
+			}
+		default:
+			changes[i] = x.Changes
 		}
 	}
+	models, outcomes := outcomeview.OfChanges(b.Request, changes)
+	for i, files := range changes {
+		r, x := &out[i], &outcomes[i]
+		if files == nil {
+			continue
+		}
+		if !x.CanBeUndone() {
+			r.Undo = ""
+		}
+		// The history of a configuration has a row for each step of a rollout.
+		isEarlierStep := rows[i].Stages == nil && len(files) == 1 && x.Last.NID > files[0].NID
+		if isEarlierStep {
+			continue
+		}
+		r.Outcome, r.OutcomeText = outcome.Line(models[i]), models[i].Text()
+		if x.Health == ops.HealthFailed {
+			r.Tone = "bad"
+		}
+		r.Urgent = x.IsBroken() && r.Undo != ""
+	}
 	return nil
+}
+
+func (b builder) addCause(r *views.Row, x *ops.ActivityRow) error {
+	cause, err := b.Ops.Outcomes.Cause(b.Ctx.UserContext(), b.Caller(), x.Incident)
+	if cause != nil {
+		r.Summary = i18n.Fill(b.w.Cause, cause.Key.DataID, b.Moment(cause.AtMs).Clock)
+	}
+	return err
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/views/requests"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
 
@@ -119,23 +120,10 @@ func Investigate(k naming.Key, atMs int64) string {
 	return page.ActivityURL(k.Namespace, filter+page.QuoteSearch(k.Name), atMs)
 }
 
-// DescribeIncident says what happened to the service of an incident.
-func DescribeIncident(r *page.Request, i *timeline.Incident) string {
-	w := views.TextsIn(r.Words)
-	text := w.LostInstances
-	switch i.Cause {
-	case timeline.FailedChecks:
-		text = w.FailedChecks
-	case timeline.FailedStarts:
-		text = w.FailedStarts
-	}
-	return i18n.Fill(text, r.Count(i.Lost), r.Count(i.Before))
-}
-
 func (b builder) incident(i *timeline.Incident, ended bool) views.Row {
 	r := views.Row{
-		Icon: "warning", Tone: "bad", Name: i.Key.Name, Text: DescribeIncident(b.Request, i),
-		Links: []views.Link{{Href: Investigate(i.Key, i.StartMs), Text: b.w.Investigate}, {Href: page.ServiceURL(page.PathService, i.Key), Text: b.w.ViewService}},
+		Icon: "warning", Tone: "bad", Name: i.Key.Name, Text: outcomeview.DescribeIncident(b.Request, i),
+		Links: []views.Link{{Href: outcomeview.InvestigateURL(i), Text: b.w.Investigate}, {Href: page.ServiceURL(page.PathService, i.Key), Text: b.w.ViewService}},
 	}
 	switch {
 	case ended && i.Dismissed:

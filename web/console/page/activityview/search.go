@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/content/diff"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/ops"
@@ -18,6 +17,7 @@ const maxCompared = 300
 type rowSearch struct {
 	builder
 	matcher  search.RecordMatcher
+	hasWords bool
 	compared int
 	// err is the first error in reading a row. The result is incomplete then.
 	err error
@@ -40,20 +40,45 @@ func (b builder) parseSearch(text string, q *ops.ActivityQuery) (*rowSearch, err
 	if terms.MatchesAll() {
 		return nil, nil
 	}
-	return &rowSearch{builder: b, matcher: search.NewRecordMatcher(terms)}, nil
+	return &rowSearch{builder: b, matcher: search.NewRecordMatcher(terms), hasWords: len(terms.Terms.Words)+len(terms.Not.Words) > 0}, nil
 }
 
 // Spent implements ops.RowSearch.
 func (s *rowSearch) Spent() bool { return s.compared >= maxCompared || s.err != nil }
 
-// Keep implements ops.RowSearch.
-func (s *rowSearch) Keep(rows []ops.ActivityRow) []ops.ActivityRow {
-	return slices.DeleteFunc(rows, func(x ops.ActivityRow) bool { return s.err != nil || !s.matches(&x) })
+// Keep implements ops.RowSearch. It reads keys and outcomes only for the rows that may match because of them.
+func (s *rowSearch) Keep(rows []ops.ActivityRow) (kept []ops.ActivityRow) {
+	verdicts := make([]search.Verdict, len(rows))
+	var open []ops.ActivityRow
+	var shown []views.Row
+	for i := range rows {
+		row := s.outline(&rows[i])
+		verdicts[i] = s.matcher.Match(s.record(&rows[i], &row))
+		if verdicts[i].IsOpen() {
+			open, shown = append(open, rows[i]), append(shown, row)
+		}
+	}
+	if s.hasWords && s.err == nil {
+		s.err = s.addOutcomes(shown, open)
+	}
+	for i := range rows {
+		if verdicts[i].IsOpen() {
+			r := s.record(&rows[i], &shown[0])
+			shown = shown[1:]
+			if s.err == nil {
+				s.err = s.addKeys(r, &rows[i])
+			}
+			verdicts[i] = s.matcher.Match(r)
+		}
+		if verdicts[i].Matches() {
+			kept = append(kept, rows[i])
+		}
+	}
+	return kept
 }
 
-func (s *rowSearch) matches(x *ops.ActivityRow) bool {
-	row := s.outline(x)
-	r := search.Record{By: row.Author, AtMs: x.Ms, Texts: textsOf(&row)}
+func (s *rowSearch) record(x *ops.ActivityRow, row *views.Row) *search.Record {
+	r := &search.Record{By: row.Author, AtMs: x.Ms, Texts: textsOf(row)}
 	r.Namespace, r.Group = x.Place()
 	r.Texts = append(r.Texts, r.Group)
 	if x.Changes != nil {
@@ -65,11 +90,11 @@ func (s *rowSearch) matches(x *ops.ActivityRow) bool {
 			r.Attributes = now.Attributes
 		}
 	}
-	return s.matcher.Match(&r, func(r *search.Record) { s.err = s.addDetails(r, x) })
+	return r
 }
 
-// addDetails adds what needs the database: the changed keys and the outcome.
-func (s *rowSearch) addDetails(r *search.Record, x *ops.ActivityRow) error {
+// addKeys adds all keys that a change has touched, also those that its row only counts.
+func (s *rowSearch) addKeys(r *search.Record, x *ops.ActivityRow) error {
 	changes := authored(x)
 	for i := range changes[:min(len(changes), maxMembers)] {
 		s.compared++
@@ -77,7 +102,7 @@ func (s *rowSearch) addDetails(r *search.Record, x *ops.ActivityRow) error {
 		if err != nil {
 			return err
 		}
-		for _, k := range slices.Concat[[]diff.KeyChange](d.Changed, d.Added, d.Removed) {
+		for _, k := range slices.Concat(d.Changed, d.Added, d.Removed) {
 			for _, value := range [...]string{k.Before, k.After} {
 				r.Settings = append(r.Settings, search.Setting{Key: k.Key, Value: string(mask.Blank([]byte(value)))})
 			}
@@ -86,10 +111,7 @@ func (s *rowSearch) addDetails(r *search.Record, x *ops.ActivityRow) error {
 			r.Texts = append(r.Texts, k.Name+" "+k.Change)
 		}
 	}
-	row := []views.Row{s.outline(x)}
-	err := s.addOutcomes(row, []ops.ActivityRow{*x})
-	r.Texts = append(r.Texts, textsOf(&row[0])...)
-	return err
+	return nil
 }
 
 func textsOf(r *views.Row) []string {
