@@ -89,6 +89,10 @@ export class Server {
     if (this.folder) await rm(this.folder, { recursive: true, force: true });
   }
 
+  get pid(): number | undefined {
+    return this.child?.pid;
+  }
+
   /** The one-time setup link from the server log. */
   get setUpLink(): string {
     return /url=(http:\S+\/console\/setup\/\S+)/.exec(this.log)?.[1] ?? "";
