@@ -404,3 +404,15 @@ func (p *Process) IsIn(namespace string) bool {
 	return slices.ContainsFunc(p.Configs, func(u clusterquery.ConfigUse) bool { return u.Key.Namespace == namespace }) ||
 		slices.ContainsFunc(p.Services, func(u naming.ServiceUse) bool { return u.Key.Namespace == namespace })
 }
+
+// ServicesOf returns the services that an application provides in a namespace ("" for all), or did before it lost them.
+func (o Clients) ServicesOf(ctx context.Context, c Caller, namespace, app string) map[naming.Key]bool {
+	keys := make(map[naming.Key]bool)
+	apps, _ := o.Applications(ctx, c, namespace) // the copies of instances cover a missing node
+	if at := slices.IndexFunc(apps, func(a *Application) bool { return a.Name == app }); at >= 0 {
+		for k := range apps[at].Provides {
+			keys[k] = true
+		}
+	}
+	return keys
+}

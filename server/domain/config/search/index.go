@@ -55,6 +55,7 @@ func (x *Index) Run(ctx context.Context) error {
 			x.orders[ByGroup].sorted()
 		case <-x.prefilter.wanted:
 			x.orders[ByGroup].sorted()
+			x.orders[ByApp].sorted()
 			x.prefilter.refresh(ctx)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unique"
 
 	"github.com/nacre-server/nacre/server/domain/config"
 )
@@ -19,13 +20,15 @@ const (
 	ByName                  // by dataId, then group
 	ByModified              // by the time of the last change, including canaries; oldest first
 	BySize                  // by the size of the formal content; smallest first
+	ByApp                   // by AppOf, then those that have it as an attribute, then like ByName
 	orderCount
 )
 
-// row is a configuration in an ordering. value is the first sort key, 0 in the orders by name.
+// row is a configuration in an ordering. value is the first sort key, 0 in the orders by name. In ByApp, app precedes it.
 type row struct {
 	value int64
 	key   config.Key
+	app   unique.Handle[string]
 }
 
 // row returns the row of an item, and false if the configuration doesn't exist.
@@ -35,6 +38,8 @@ func (o Order) row(k config.Key, it *config.Item) (r row, ok bool) {
 	}
 	r.key = k
 	switch {
+	case o == ByApp:
+		r = appRow(k, it)
 	case o == ByModified:
 		r.value = changedMs(it)
 	case o == BySize && it.Formal != nil:
@@ -53,6 +58,9 @@ func (o Order) compare(a, b *row) int {
 
 // compareAll compares rows by the sort keys of the order. It uses the namespace only to break ties.
 func (o Order) compareAll(a, b *row) int {
+	if a.app != b.app {
+		return strings.Compare(a.app.Value(), b.app.Value())
+	}
 	if c := cmp.Compare(a.value, b.value); c != 0 {
 		return c
 	}

@@ -1,0 +1,169 @@
+package ops
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/apprecords"
+	"github.com/nacre-server/nacre/server/base/stages"
+	"github.com/nacre-server/nacre/server/content/format"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/search"
+)
+
+// Overlap is another file of an application that sets some of the same keys. Only the application knows which one wins.
+type Overlap struct {
+	File config.Key
+	// Changed has the keys that the change adds, edits or removes, and Unchanged the others. Both are spelled as in File,
+	// and have its values, with secrets hidden.
+	Changed, Unchanged []format.Pair
+}
+
+// An OverlapFinder reads at most this many files and bytes.
+const maxOverlapFiles, maxOverlapBytes = 500, 1 << 20
+
+// OverlapFinder finds the overlaps of the files of one review. It sees only what its caller may view.
+type OverlapFinder struct {
+	o Configs
+	c Caller
+	// usedWith has, for each configuration, the lists of those that a client subscribes to together with it.
+	usedWith map[config.Key][][]config.Key
+	settings map[config.Key][]format.Setting
+	bytes    int
+}
+
+// Overlaps returns a finder for changes of these configurations.
+func (o Configs) Overlaps(ctx context.Context, c Caller, keys []config.Key) *OverlapFinder {
+	f := &OverlapFinder{o: o, c: c, usedWith: map[config.Key][][]config.Key{}, settings: map[config.Key][]format.Setting{}}
+	for _, k := range keys {
+		f.usedWith[k] = nil
+	}
+	add := func(together []config.Key) {
+		for _, k := range together {
+			if lists, wanted := f.usedWith[k]; wanted {
+				f.usedWith[k] = append(lists, together)
+			}
+		}
+	}
+	for _, usage := range o.d.Nodes.Connections(ctx).Usages {
+		var together []config.Key
+		for _, u := range usage.Configs {
+			together = append(together, u.Key)
+		}
+		add(together)
+	}
+	for _, s := range o.d.Timeline.Subjects() {
+		if s.IsApp() && s.GoneMs != 0 && s.Key.Name != "" {
+			seen, _ := c.seenApp(s)
+			add(seen.Configs)
+		}
+	}
+	return f
+}
+
+// Of returns the overlaps of a change, given the settings before and after it. Those with changed keys come first.
+// `unread` is the number of files that were left out, because there are too many.
+func (f *OverlapFinder) Of(k config.Key, before, after []format.Setting) (list []Overlap, unread int) {
+	old, now := byProperty(before), byProperty(after)
+	if len(old)+len(now) == 0 || apprecords.Is(k) {
+		return nil, 0
+	}
+	var unchanged []Overlap
+	for _, other := range f.siblings(k) {
+		settings, ok := f.read(other)
+		if !ok {
+			unread++
+		}
+		switch overlap := overlapWith(other, settings, old, now); {
+		case overlap.Changed != nil:
+			list = append(list, overlap)
+		case overlap.Unchanged != nil:
+			unchanged = append(unchanged, overlap)
+		}
+	}
+	return append(list, unchanged...), unread
+}
+
+func overlapWith(file config.Key, settings []format.Setting, before, after map[string][]format.Setting) Overlap {
+	overlap := Overlap{File: file}
+	listed := make(map[string]bool)
+	for _, s := range settings {
+		name := propertyOf(s)
+		appliesToo := func(own format.Setting) bool {
+			return own.Condition == s.Condition || own.Condition == "" || s.Condition == ""
+		}
+		if listed[name] || !slices.ContainsFunc(before[name], appliesToo) && !slices.ContainsFunc(after[name], appliesToo) {
+			continue
+		}
+		listed[name] = true
+		isSame := func(a, b format.Setting) bool { return a.Name == b.Name && a.Value == b.Value }
+		if slices.EqualFunc(before[name], after[name], isSame) {
+			overlap.Unchanged = append(overlap.Unchanged, s.Pair)
+		} else {
+			overlap.Changed = append(overlap.Changed, s.Pair)
+		}
+	}
+	return overlap
+}
+
+var listIndex = regexp.MustCompile(`\[\d+\].*`)
+
+// propertyOf returns the name under which Spring binds a setting. A list is one property, because it is replaced as a
+// whole. The result is "" for what describes the file itself, such as its profile or imports.
+func propertyOf(s format.Setting) string {
+	name := format.Canonical(s.Name)
+	if strings.HasPrefix(name, "spring.config.") || name == "spring.profiles" {
+		return ""
+	}
+	if strings.Contains(name, "[") {
+		return listIndex.ReplaceAllString(name, "")
+	}
+	return name
+}
+
+func byProperty(settings []format.Setting) map[string][]format.Setting {
+	all := make(map[string][]format.Setting, len(settings))
+	for _, s := range settings {
+		if name := propertyOf(s); name != "" {
+			all[name] = append(all[name], s)
+		}
+	}
+	return all
+}
+
+// siblings returns the other files that the caller may view and that an application may load together with k: those that
+// a client subscribes to with it, and those of its namespace and stage that name the same application.
+func (f *OverlapFinder) siblings(k config.Key) []config.Key {
+	app, isAttribute := search.AppOf(k, f.o.d.Configs.Item(k))
+	stage := stages.WordOf(k)
+	keys := slices.DeleteFunc(f.o.ownFiles(f.c, k.Namespace, app), func(other config.Key) bool {
+		_, hasAttribute := search.AppOf(other, f.o.d.Configs.Item(other))
+		isNamesake := other.Group != k.Group && !isAttribute && !hasAttribute
+		otherStage := stages.WordOf(other)
+		return isNamesake || stage != "" && otherStage != "" && stage != otherStage
+	})
+	keys = append(keys, slices.Concat(f.usedWith[k]...)...)
+	slices.SortFunc(keys, compareNames)
+	return slices.DeleteFunc(slices.Compact(keys), func(other config.Key) bool {
+		return other == k || apprecords.Is(other) || f.o.formal(other) == nil || !f.c.views(other)
+	})
+}
+
+// read returns the settings of a file, or false if they exceed the limits.
+func (f *OverlapFinder) read(k config.Key) ([]format.Setting, bool) {
+	if settings, ok := f.settings[k]; ok {
+		return settings, true
+	}
+	e := f.o.configOf(f.c, f.o.formal(k))
+	if e == nil {
+		return nil, true
+	}
+	if len(f.settings) == maxOverlapFiles || f.bytes+e.Content.Size() > maxOverlapBytes {
+		return nil, false
+	}
+	f.bytes += e.Content.Size()
+	f.settings[k] = e.Settings()
+	return f.settings[k], true
+}
