@@ -11,6 +11,7 @@ import { watchLive } from "./live.ts";
 import { watchOutcomes } from "./outcomes.ts";
 import { replayInput } from "./page.ts";
 import { bindReview } from "./review.ts";
+import { bindShortcuts } from "./shortcuts.ts";
 import { reportZone } from "./times.ts";
 
 reportZone();
@@ -21,6 +22,7 @@ bindConfirmations();
 bindKeys();
 bindEnvironments();
 bindPalette();
+bindShortcuts();
 watchAnnouncement();
 watchConnection();
 watchLive();

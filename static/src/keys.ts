@@ -32,7 +32,7 @@ export function bindKeys(): void {
     const key = event.key.toLowerCase();
     if (performance.now() < going) {
       going = 0;
-      const link = document.querySelector<HTMLAnchorElement>(`nav [data-go="${CSS.escape(key)}"]`);
+      const link = document.querySelector<HTMLAnchorElement>(`a[data-go="${CSS.escape(key)}"]`);
       if (link) {
         event.preventDefault();
         link.click();

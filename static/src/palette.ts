@@ -1,12 +1,8 @@
 // The command palette: one input that finds pages, configurations, keys, applications, namespaces, clients and actions.
 import { getJSON, root, word } from "./page.ts";
+import { address, except, iconNamed, noteOpened, type Shortcut, stored } from "./shortcuts.ts";
 
-interface Entry {
-  text: string;
-  where?: string;
-  href: string;
-  /** A name from views/components/icons.go. */
-  icon?: string;
+interface Entry extends Shortcut {
   /** The kind of its group, for results from the server. */
   kind?: string;
   /** Other names of a page, in lower case. */
@@ -18,7 +14,6 @@ interface Group {
   entries: Entry[];
 }
 
-const recentKey = `nacre-recent${root === "/" ? "" : ` ${root}`}`;
 const most = 8;
 /** The icons for search results from the server, by kind. */
 const icons: Record<string, string> = { verbs: "config", activity: "feed", keys: "config", applications: "clients", configs: "config", services: "services", namespaces: "namespaces", clients: "clients", users: "user", manual: "manual", actions: "search" };
@@ -34,6 +29,7 @@ export function bindPalette(): void {
   let asked: AbortController | undefined;
   let searching: Promise<void> | undefined;
   let turn = 0; // incremented when the user types or opens the palette
+  let edited: Entry[] = []; // what the user has changed last, in any browser
   let moved = false; // whether the user has pressed an arrow key since typing
 
   const options = () => [...list.querySelectorAll<HTMLElement>("[role=option]")];
@@ -60,17 +56,17 @@ export function bindPalette(): void {
     const href = option?.dataset.href;
     if (!href || new URL(href, location.href).origin !== location.origin) return;
     const { kind } = option.dataset;
-    // A verb names one change or canary, so it is of no use later.
-    if (kind !== "verbs") remember({ text: option.dataset.text ?? "", where: option.dataset.where, href, icon: option.dataset.icon });
+    // Configurations and applications note their visits themselves, and most other entries are of no use later.
+    if (kind === "services" || kind === "namespaces") noteOpened({ text: option.dataset.text ?? "", where: option.dataset.where, href, icon: option.dataset.icon });
     dialog.close();
     location.assign(href);
   };
   const search = async () => {
     asked?.abort();
     const text = input.value.trim();
-    const { first, rest } = localGroups(dialog, text);
-    show([...first, ...rest]);
-    if (text.length < 2) return;
+    let local = localGroups(dialog, text, edited);
+    show([...local.first, ...local.rest]);
+    if (text.length === 1) return;
     asked = new AbortController();
     try {
       const remote = await getJSON<{ groups: { kind: string; title?: string; entries: Entry[] }[] }>(
@@ -81,9 +77,11 @@ export function bindPalette(): void {
       // Keep the entry that the user has selected meanwhile.
       const keep = chosen > 0 ? address(options()[chosen]?.dataset.href) : "";
       const found = remote.groups.map((g) => ({ title: g.title ?? dialog.dataset[g.kind] ?? "", entries: g.entries.map((e) => ({ ...e, href: root + e.href.slice(1), icon: icons[g.kind], kind: g.kind })) }));
-      const there = new Set(found.flatMap((g) => g.entries.map((e) => address(e.href))));
-      const others = rest.map((g) => ({ ...g, entries: g.entries.filter((e) => !there.has(address(e.href))) }));
-      show([...first, ...found, ...others], keep);
+      if (text === "") {
+        edited = found.splice(0).flatMap((g) => g.entries);
+        local = localGroups(dialog, text, edited);
+      }
+      show(withoutRepeats([...local.first, ...found, ...local.rest]), keep);
     } catch {
       // The user has typed another letter, or the server doesn't respond. Keep the entries that are shown.
     }
@@ -91,9 +89,8 @@ export function bindPalette(): void {
   const open = () => {
     if (dialog.open) return;
     input.value = "";
-    turn++;
     dialog.showModal();
-    void search();
+    typed();
   };
 
   const typed = () => {
@@ -138,6 +135,17 @@ export function bindPalette(): void {
   });
 }
 
+/** Removes the entries that an earlier group has. Commands stay, because they say what to do at their address. */
+function withoutRepeats(groups: Group[]): Group[] {
+  const seen: Entry[] = [];
+  return groups.map((g) => {
+    if (g.entries[0]?.kind === "verbs") return g;
+    const entries = except(g.entries, seen);
+    seen.push(...entries);
+    return { ...g, entries };
+  });
+}
+
 function groupOf(group: Group, index: number): HTMLElement {
   const box = document.createElement("div");
   box.setAttribute("role", "group");
@@ -154,10 +162,10 @@ function groupOf(group: Group, index: number): HTMLElement {
     option.dataset.text = entry.text;
     if (entry.kind) option.dataset.kind = entry.kind;
     if (entry.where) option.dataset.where = entry.where;
-    const icon = entry.icon && document.querySelector(`#palette-icons .icon-${CSS.escape(entry.icon)}, .nav .icon-${CSS.escape(entry.icon)}`);
+    const icon = entry.icon && iconNamed(entry.icon);
     if (icon) {
       option.dataset.icon = entry.icon;
-      option.append(icon.cloneNode(true));
+      option.append(icon);
     }
     const text = document.createElement("bdi");
     text.textContent = entry.text;
@@ -175,9 +183,9 @@ function groupOf(group: Group, index: number): HTMLElement {
 
 /**
  * Returns the matching entries that need no server request: recent entries, pages, namespaces and actions. `first`
- * contains the most likely matches: recent entries, and pages whose names start with the text.
+ * contains the most likely matches: starred and recent entries, and pages whose names start with the text.
  */
-function localGroups(dialog: HTMLElement, text: string): { first: Group[]; rest: Group[] } {
+function localGroups(dialog: HTMLElement, text: string, edited: Entry[]): { first: Group[]; rest: Group[] } {
   const data = dialog.dataset;
   const links = (selector: string, icon?: string): Entry[] =>
     [...document.querySelectorAll<HTMLAnchorElement>(selector)].map((a) => ({ text: (a.querySelector(".switcher-name, span:not(.dot)") ?? a).textContent?.trim() ?? "", href: a.href, icon: icon ?? iconIn(a), aliases: a.dataset.aliases?.split(",") }));
@@ -196,11 +204,17 @@ function localGroups(dialog: HTMLElement, text: string): { first: Group[]; rest:
   };
   const pages = match(links("nav .nav a, #palette-icons a"), true);
   const begun = (entry: Entry) => text === "" || entry.text.toLowerCase().startsWith(lower) || entry.aliases?.includes(lower);
+  const hasWords = (e: Entry) => lower.split(/\s+/).every((part) => `${e.text} ${e.where ?? ""}`.toLowerCase().includes(part));
+  const isNamed = (e: Entry) => hasWords(e) && e.text.toLowerCase().includes(lower.split(/\s/)[0]!);
+  const starred = stored("starred");
+  const recent = except([...edited, ...except(stored("opened"), edited)], starred);
+  const own = [
+    { title: data.starred ?? "", entries: starred.filter(isNamed) },
+    { title: data.recent ?? "", entries: recent.filter(isNamed).slice(0, most) },
+  ];
+  const begunPages = { title: data.pages ?? "", entries: pages.filter(begun) };
   return {
-    first: [
-      { title: data.recent ?? "", entries: text === "" ? recent() : [] },
-      { title: data.pages ?? "", entries: pages.filter(begun) },
-    ],
+    first: text === "" ? [...own, begunPages] : [begunPages, ...own],
     rest: [
       { title: data.pages ?? "", entries: pages.filter((entry) => !begun(entry)) },
       { title: data.namespaces ?? "", entries: match(links("#namespace-list a", "namespaces")) },
@@ -214,10 +228,6 @@ function iconIn(link: HTMLElement): string | undefined {
   return [...(link.querySelector(".icon")?.classList ?? [])].find((name) => name.startsWith("icon-"))?.slice(5);
 }
 
-function address(href = ""): string {
-  return new URL(href, location.href).href;
-}
-
 /** Reports whether `long` contains the letters of `short` in the same order. */
 function fuzzy(long: string, short: string): boolean {
   let at = 0;
@@ -227,21 +237,4 @@ function fuzzy(long: string, short: string): boolean {
     if (at === 0) return false;
   }
   return true;
-}
-
-function recent(): Entry[] {
-  try {
-    const held: unknown = JSON.parse(localStorage.getItem(recentKey) ?? "[]");
-    return Array.isArray(held) ? held.filter((e): e is Entry => typeof e?.href === "string" && typeof e?.text === "string").slice(0, 5) : [];
-  } catch {
-    return [];
-  }
-}
-
-function remember(entry: Entry): void {
-  try {
-    localStorage.setItem(recentKey, JSON.stringify([entry, ...recent().filter((e) => e.href !== entry.href)].slice(0, 5)));
-  } catch {
-    // Without storage, there are no recent entries.
-  }
 }

@@ -5,7 +5,6 @@ package clients
 import (
 	"regexp"
 
-	"github.com/nacre-server/nacre/views/activity"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -85,12 +84,10 @@ type Delivery struct {
 	components.State
 	// Hint explains the state, "" for none. Notes contains the duration of the state and the number of times
 	// that the client was notified.
-	Hint  string
-	Notes []string
-	// MD5 is the shortened checksum of the client's content, FullMD5 the complete one.
-	MD5, FullMD5 string
-	Canary       string
-	Push, Ack    components.Moment
+	Hint      string
+	Notes     []string
+	Canary    string
+	Push, Ack components.Moment
 	// NotifyLabel is the accessible name of the button that notifies the client again, "" for no button.
 	NotifyLabel string
 }
@@ -161,9 +158,11 @@ type Applications struct {
 	Live    Refresh
 	Filter  Filter
 	Connect string
-	Rows    []AppRow
-	Empty   components.Empty
-	Pager   *components.Pager
+	// Services is the URL of the list of all services, "" if the user may view none.
+	Services string
+	Rows     []AppRow
+	Empty    components.Empty
+	Pager    *components.Pager
 }
 
 // AppRow summarizes an application. Changed is its configuration that was changed last.
@@ -173,27 +172,9 @@ type AppRow struct {
 	States    []components.State
 	Changed   Link
 	ChangedAt components.Moment
-}
-
-// Use is a configuration or service of an application.
-type Use struct {
-	Link
-	States []components.State
-}
-
-// Application is the page of an application. Empty is set if the application is unknown.
-type Application struct {
-	layout.Page
-	Texts                   *i18n.Clients
-	Live                    Refresh
-	Crumbs                  []components.Crumb
-	Empty                   *components.Empty
-	Summary                 AppRow
-	Problems                []Problem
-	Owners                  []string
-	Configs, Provides, Uses []Use
-	Recent                  activity.Recent
-	Table                   Table
+	// Services leads to those that it provides. Matches are those of them that a search has found.
+	Services Link
+	Matches  []Link
 }
 
 // Table is a page of clients.

@@ -81,3 +81,11 @@ func sign(op string) string {
 	}
 	return " "
 }
+
+// Beside returns the diff as it is shown next to a list of changed keys, if there is one: without its counts of lines.
+func (d Diff) Beside(keys bool) Diff {
+	if keys {
+		d.Added, d.Removed = "", ""
+	}
+	return d
+}

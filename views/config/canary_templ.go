@@ -553,7 +553,7 @@ func variant(h Head, m Variant) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		templ_7745c5c3_Err = components.DiffView(&h.Words.Parts, m.Diff).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = components.DiffView(&h.Words.Parts, m.Diff.Beside(len(m.Keys) > 0)).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

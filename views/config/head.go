@@ -9,7 +9,10 @@ import (
 // Head contains the common parts of a configuration's tabs.
 type Head struct {
 	layout.Page
-	DataID string
+	DataID   string
+	Shortcut layout.Shortcut
+	// App links to its application, and has no text if none is known.
+	App    Link
 	Crumbs []components.Crumb
 	Tabs   []components.Tab
 	// Owner links to the configurations of the same owner. Owner.Text is "" if the configuration has no

@@ -23,8 +23,12 @@ type List struct {
 	Types              []components.Option
 	// Groups and Owners are the suggestions in the search form.
 	Groups, Owners []string
-	// Sorting contains the links that sort the list by column: "name", "group", "size" and "modified".
+	// Sorting contains the links that sort the list by column: "name", "group" and "modified".
 	Sorting map[string]Sorting
+	// ByApp switches the grouping by application on or off.
+	ByApp components.Tab
+	// Searched is the text that Replace proposes to find.
+	Searched string
 	// NewHref links to the form for a new configuration, "" if the user may not create one.
 	NewHref string
 	// Drafts is the number of the user's drafts with a link to them, "" for none.
@@ -57,6 +61,20 @@ type List struct {
 	Promote Link
 }
 
+// width returns the number of columns.
+func (m List) width() int {
+	n := 3
+	if m.All {
+		n++
+	}
+	for _, visible := range m.VisibleColumns {
+		if visible {
+			n++
+		}
+	}
+	return n
+}
+
 // Sorting is a link that sorts the list by a column. Direction is the current direction, as in aria-sort, ""
 // if the list is sorted by another column.
 type Sorting struct{ Href, Direction string }
@@ -80,7 +98,8 @@ type Row struct {
 	Desc      string
 	Tags      []Link
 	Owner     Link
-	Size      string
+	// Heading is the application whose rows begin with this one. It has no text unless the list is grouped.
+	Heading Link
 	// Variants describes the number of canaries, "" for none.
 	Variants  string
 	Sync      components.State

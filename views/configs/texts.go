@@ -11,7 +11,8 @@ type Texts struct {
 	FoundMore                                   string // found so far, total
 	FoundOne                                    string // total
 	Current, Deleted, AllTypes                  string
-	ColumnName, ColumnDesc, ColumnListeners     string
+	ByApp, NoApplication                        string
+	ColumnDesc, ColumnListeners                 string
 	SelectAll, WithSelected, Export, Clone, Tag string
 	Replace                                     string
 	HitLine, HitVariant, HitDesc, HitGroup      string // HitLine: number; HitVariant: name
@@ -64,10 +65,10 @@ var texts = i18n.Add(&english, &chinese)
 func TextsIn(w *i18n.Words) *Texts { return texts.In(w) }
 
 var english = Texts{
-	Title: "Configurations", SearchLabel: "Search configurations", SearchHint: "Name, content or key", New: "New configuration",
+	Title: "Configurations", SearchLabel: "Search configurations", SearchHint: "Data ID, content or key", New: "New configuration",
 	Total: "%s configuration{|s}", Found: "%s of %s configuration{|s}", FoundMore: "At least %s of %s configuration{|s}", FoundOne: "1 of %s configuration{|s}",
 	Current: "Current", Deleted: "Deleted", AllTypes: "All types",
-	ColumnName: "Name", ColumnDesc: "Description and tags", ColumnListeners: "Clients",
+	ByApp: "Group by application", NoApplication: "No application", ColumnDesc: "Description and tags", ColumnListeners: "Clients",
 	SelectAll: "Select all on this page", WithSelected: "With selected", Export: "Export ZIP", Clone: "Copy…", Tag: "Tags…", Replace: "Replace…",
 	HitLine: "line %s", HitVariant: "canary %s", HitDesc: "description", HitGroup: "group",
 	VariantsOne: "1 canary", Variants: "%s canar{y|ies}", VariantsOnly: "Canary only",
@@ -117,10 +118,10 @@ var english = Texts{
 }
 
 var chinese = Texts{
-	Title: "配置列表", SearchLabel: "搜索配置", SearchHint: "名称、内容或键", New: "新建配置",
+	Title: "配置列表", SearchLabel: "搜索配置", SearchHint: "Data ID、内容或键", New: "新建配置",
 	Total: "共 %s 个配置", Found: "找到 %s 个，共 %s 个配置", FoundMore: "至少找到 %s 个，共 %s 个配置", FoundOne: "找到 1 个，共 %s 个配置",
 	Current: "当前", Deleted: "已删除", AllTypes: "全部格式",
-	ColumnName: "名称", ColumnDesc: "描述和标签", ColumnListeners: "客户端",
+	ByApp: "按应用分组", NoApplication: "不属于应用", ColumnDesc: "描述和标签", ColumnListeners: "客户端",
 	SelectAll: "选择本页全部", WithSelected: "对所选配置", Export: "导出 ZIP", Clone: "复制…", Tag: "标签…", Replace: "替换…",
 	HitLine: "第 %s 行", HitVariant: "灰度版本 %s", HitDesc: "描述", HitGroup: "Group",
 	VariantsOne: "1 个灰度版本", Variants: "%s 个灰度版本", VariantsOnly: "仅有灰度版本",

@@ -492,7 +492,7 @@ func DifferenceView(w *i18n.Parts, d Difference) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		templ_7745c5c3_Err = components.DiffView(w, d.Diff).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = components.DiffView(w, d.Diff.Beside(d.Keys != nil)).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -13,7 +13,9 @@ import (
 // Model is the home page.
 type Model struct {
 	layout.Page
-	Texts     *Texts
+	Texts *Texts
+	// Edited has what the user has changed last.
+	Edited    []layout.Shortcut
 	Health    cluster.Health
 	Attention Attention
 	Recent    activity.Recent

@@ -3,61 +3,61 @@ package i18n
 // Clients contains the texts about clients and their subscriptions. If a text has placeholders, the comment
 // next to it lists their values.
 type Clients struct {
-	Title, Connections, Applications                            string
-	Client, AppSDK, Labels, Transport                           string
-	Since, State, MD5, Push, Ack, Actions                       string
-	PushHint, AckHint                                           string
-	Listens, NoApp                                              string
-	GRPC, HTTP                                                  string
-	Canary                                                      string // name
-	Polling, BetweenPolls                                       string
-	PollHint                                                    string
-	Filter, AllStates, NotInSync, OnlyCanary                    string
-	AllTransports                                               string
-	MissingNodes                                                string // nodes
-	Node                                                        string
-	Progress                                                    string
-	AllInSync, SomeInSync                                       string // AllInSync: clients; SomeInSync: in sync, all
-	BehindNow                                                   string // number of clients, longest duration
-	AllInSyncAfter                                              string // number of clients, seconds
-	Published                                                   string // revision
-	PublishedSince                                              string // revision, duration
-	PublishedNoClients, Superseded                              string
-	NoListeners, NoListenersText, NoListenersAction             string
-	NoneFound, NoneFoundText, ShowAll                           string
-	NotifyAll                                                   string // number of clients
-	Notify, NotifyClient                                        string // NotifyClient: client
-	Notified, NotifiedNone                                      string // Notified: number of clients
-	CSV                                                         string
-	Never                                                       string
-	Attempts                                                    string // number of notifications
-	None, NoneText, NoneAction                                  string
-	FigureKeys                                                  string
-	FigureBehind, FigureLooping                                 string
-	NoApplications, Health, LastChange, Configs, Provides, Uses string
-	Unknown, Incomplete, Offline, NoInstances, NotPublished     string
-	ConnectionCount, CurrentCount, CanaryCount                  string // number
-	NoClientsSince                                              string // time
-	LostCount                                                   string // clients, lost instances
-	HealthyOf                                                   string // healthy instances, all
-	Registers, Subscribes, LastSeen                             string
-	SameAddress, Registered                                     string
-	BehindCount                                                 string // number of pending configurations and services
-	ID, Address, Socket, App, SDK, Tag                          string
-	NamespaceOf, Connected, ConnectedNow                        string
-	ListensFor                                                  string // number of configurations
-	ListensNothing, ClientMD5, ExpectedMD5                      string
-	Timeline, TimelineNone                                      string
-	NotConnected, NotConnectedText, NotFound, NotFoundText      string
-	Seconds                                                     string // number of seconds
-	Ago                                                         string // duration
-	CSVClient, CSVAddress, CSVConnected                         string
-	CSVBehindFor, CSVExpectedMD5, CSVRevision                   string
-	LoopingHint, NeverAckedHint, StateLegend                    string
+	Title, Connections, Applications, AppsAndServices       string
+	Client, AppSDK, Labels, Transport                       string
+	Since, State, MD5, Push, Ack, Actions                   string
+	PushHint, AckHint                                       string
+	Listens, NoApp                                          string
+	GRPC, HTTP                                              string
+	Canary                                                  string // name
+	Polling, BetweenPolls                                   string
+	PollHint                                                string
+	Filter, AllStates, NotInSync, OnlyCanary                string
+	AllTransports                                           string
+	MissingNodes                                            string // nodes
+	Node                                                    string
+	Progress                                                string
+	AllInSync, SomeInSync                                   string // AllInSync: clients; SomeInSync: in sync, all
+	BehindNow                                               string // number of clients, longest duration
+	AllInSyncAfter                                          string // number of clients, seconds
+	Published                                               string // revision
+	PublishedSince                                          string // revision, duration
+	PublishedNoClients, Superseded                          string
+	NoListeners, NoListenersText, NoListenersAction         string
+	NoneFound, NoneFoundText, ShowAll                       string
+	NotifyAll                                               string // number of clients
+	Notify, NotifyClient                                    string // NotifyClient: client
+	Notified, NotifiedNone                                  string // Notified: number of clients
+	CSV                                                     string
+	Never                                                   string
+	Attempts                                                string // number of notifications
+	None, NoneText, NoneAction                              string
+	FigureKeys                                              string
+	FigureBehind, FigureLooping                             string
+	NoApplications, Health, LastChange, Configs, Provides   string
+	Unknown, Incomplete, Offline, NoInstances, NotPublished string
+	ConnectionCount, CurrentCount, CanaryCount              string // number
+	NoClientsSince                                          string // time
+	LostCount                                               string // clients, lost instances
+	HealthyOf                                               string // healthy instances, all
+	Registers, Subscribes, LastSeen                         string
+	SameAddress, Registered                                 string
+	BehindCount                                             string // number of pending configurations and services
+	ID, Address, Socket, App, SDK, Tag                      string
+	NamespaceOf, Connected, ConnectedNow                    string
+	ListensFor                                              string // number of configurations
+	ListensNothing, ClientMD5, ExpectedMD5                  string
+	Timeline, TimelineNone                                  string
+	NotConnected, NotConnectedText, NotFound, NotFoundText  string
+	Seconds                                                 string // number of seconds
+	Ago                                                     string // duration
+	CSVClient, CSVAddress, CSVConnected                     string
+	CSVBehindFor, CSVExpectedMD5, CSVRevision               string
+	LoopingHint, NeverAckedHint, StateLegend                string
 }
 
 var englishClients = Clients{
-	Title: "Clients", Connections: "Connections", Applications: "Applications",
+	Title: "Clients", Connections: "Connections", Applications: "Applications", AppsAndServices: "Apps & services",
 	Client: "Client", AppSDK: "Application", Labels: "Labels", Transport: "Transport",
 	Since: "Connected", State: "State", MD5: "Client MD5", Push: "Last push", Ack: "Last ack", Actions: "Actions",
 	PushHint: "Last notification sent to the client", AckHint: "Last acknowledgment from the client",
@@ -86,7 +86,7 @@ var englishClients = Clients{
 	None:     "No connected clients", NoneText: "Clients appear here when they connect, poll or send a heartbeat.", NoneAction: "Connect application",
 	FigureKeys:   "Subscriptions",
 	FigureBehind: "Out of date", FigureLooping: "Looping",
-	NoApplications: "No applications", Health: "Health", LastChange: "Last change", Configs: "Configurations", Provides: "Provided services", Uses: "Used services",
+	NoApplications: "No applications", Health: "Health", LastChange: "Last change", Configs: "Configurations", Provides: "Provided services",
 	Unknown: "Unknown", Incomplete: "Incomplete", Offline: "Offline", NoInstances: "No instances", NotPublished: "Not published",
 	ConnectionCount: "%s connections", CurrentCount: "%s current", CanaryCount: "%s canary", HealthyOf: "%s of %s healthy",
 	NoClientsSince: "No clients since %s", LostCount: "%s (%s lost)",
@@ -106,7 +106,7 @@ var englishClients = Clients{
 }
 
 var chineseClients = Clients{
-	Title: "客户端", Connections: "连接", Applications: "应用",
+	Title: "客户端", Connections: "连接", Applications: "应用", AppsAndServices: "应用与服务",
 	Client: "客户端", AppSDK: "应用", Labels: "标签", Transport: "连接方式",
 	Since: "连接时间", State: "状态", MD5: "客户端 MD5", Push: "上次推送", Ack: "上次确认", Actions: "操作",
 	PushHint: "上次向客户端发送通知的时间", AckHint: "客户端上次确认的时间",
@@ -135,7 +135,7 @@ var chineseClients = Clients{
 	None:     "没有已连接的客户端", NoneText: "客户端建立连接、轮询或发送心跳后会显示在这里。", NoneAction: "接入应用",
 	FigureKeys:   "监听数",
 	FigureBehind: "未同步", FigureLooping: "循环拉取",
-	NoApplications: "没有应用", Health: "健康状态", LastChange: "最近变更", Configs: "配置", Provides: "提供的服务", Uses: "订阅的服务",
+	NoApplications: "没有应用", Health: "健康状态", LastChange: "最近变更", Configs: "配置", Provides: "提供的服务",
 	Unknown: "未知", Incomplete: "数据不完整", Offline: "已下线", NoInstances: "没有实例", NotPublished: "未发布",
 	ConnectionCount: "%s 个连接", CurrentCount: "%s 个使用正式版本", CanaryCount: "%s 个使用灰度版本", HealthyOf: "健康实例 %s / %s",
 	NoClientsSince: "自 %s 起没有客户端", LostCount: "%s（丢失 %s）",

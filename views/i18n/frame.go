@@ -3,6 +3,7 @@ package i18n
 // Frame contains the texts around every page: navigation, namespace menu, command palette, keyboard help and
 // connection state. If a text has placeholders, the comment next to it lists their values.
 type Frame struct {
+	Star, Starred                                         string
 	SkipToContent, Languages, Menu, CloseMenu, Navigation string
 	Configs, Pending, Users                               string
 	Settings, Zone                                        string
@@ -46,7 +47,7 @@ var englishFrame = Frame{
 	Offline:      "Connection to the server lost. Your input is kept. Reconnecting…", Back: "Reconnected.",
 	PageStale:    "This page may be out of date: the server returned an error. Retrying…",
 	SessionEnded: "Your session has expired. Sign in again in another tab; your input is kept here.",
-	PaletteNone:  "No matches", PaletteRecent: "Recent", PaletteActions: "Actions",
+	PaletteNone:  "No matches", Star: "Star", Starred: "Starred", PaletteRecent: "Recent", PaletteActions: "Actions",
 	PalettePages: "Pages", PaletteConfigs: "Configurations", PaletteNamespaces: "Switch namespace",
 	PaletteNew: "New configuration", PaletteTheme: "Theme: %s", PaletteLanguage: "Language: %s",
 	PaletteClients: "Clients", PaletteServices: "Services",
@@ -76,7 +77,7 @@ var chineseFrame = Frame{
 	Offline:      "与服务器的连接已断开。您输入的内容已保留，正在重新连接…", Back: "已重新连接。",
 	PageStale:    "页面内容可能已过时：服务器返回错误，正在重试…",
 	SessionEnded: "会话已过期。请在另一个标签页中重新登录，您输入的内容已保留。",
-	PaletteNone:  "无匹配结果", PaletteRecent: "最近使用", PaletteActions: "操作",
+	PaletteNone:  "无匹配结果", Star: "收藏", Starred: "已收藏", PaletteRecent: "最近使用", PaletteActions: "操作",
 	PalettePages: "页面", PaletteConfigs: "配置", PaletteNamespaces: "切换命名空间",
 	PaletteNew: "新建配置", PaletteTheme: "主题：%s", PaletteLanguage: "语言：%s",
 	PaletteClients: "客户端", PaletteServices: "服务",

@@ -1,6 +1,7 @@
 package layout
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/views/i18n"
@@ -31,7 +32,7 @@ func keyHelp(p *Page) []shortcut {
 		{[]string{"Esc"}, w.KeyEscape},
 		{[]string{"?"}, w.KeyHelp},
 	}
-	for _, i := range p.Nav {
+	for _, i := range slices.Concat(p.Nav, p.OtherPages) {
 		if i.Key != "" {
 			list = append(list, shortcut{[]string{"G", strings.ToUpper(i.Key)}, i18n.Fill(w.KeyGo, i.Text)})
 		}

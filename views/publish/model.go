@@ -81,6 +81,7 @@ type File struct {
 	Name *components.Field
 	// Reverted lists the changes that are taken back.
 	Reverted []string
+	Overlaps Overlaps
 
 	// Open expands the differences. Keys is nil if no key changes.
 	Open       bool

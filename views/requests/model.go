@@ -6,6 +6,7 @@ import (
 	"github.com/nacre-server/nacre/views/environments"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/layout"
+	"github.com/nacre-server/nacre/views/publish"
 )
 
 // List is the page that lists requests.
@@ -77,7 +78,8 @@ type Item struct {
 	// Note explains the diff, "" for none.
 	Note string
 	// Origin is nil unless the change was promoted.
-	Origin *environments.Origin
+	Origin   *environments.Origin
+	Overlaps publish.Overlaps
 	history.Difference
 }
 

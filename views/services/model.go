@@ -39,6 +39,7 @@ type Row struct {
 // List is the page that lists the services of a namespace.
 type List struct {
 	layout.Page
+	Crumbs  []components.Crumb
 	Texts   *i18n.Services
 	NewHref string
 	// Host leads to the host that the filter names, if any.

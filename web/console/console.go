@@ -37,9 +37,8 @@ import (
 var sections = []*page.Section{
 	&overview.Section,
 	&activity.Section, &audit.Section,
-	&clients.Applications, &clients.Section, &connect.Section,
+	&clients.Applications, &clients.Section, &connect.Section, &services.Section, &locks.Section, &ai.Section,
 	&configs.Section, &environments.Section, &configs.Deleted, &importexport.Section,
-	&services.Section, &locks.Section, &ai.Section,
 	&requests.Section,
 	&cluster.Section,
 	&page.Settings, &namespaces.Section, &rules.Section, &notifications.Section, &users.Section, &users.Roles, &users.Check, &backup.Section,

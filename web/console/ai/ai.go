@@ -22,7 +22,7 @@ import (
 // Section is the tab of Services for MCP servers and agents.
 var Section = page.Section{
 	Path: page.PathAI, Title: func(w *i18n.Words) string { return views.TextsIn(w).Title },
-	Icon: "code", In: page.PathServices, Scoped: true, PerNamespace: true, Access: page.Members, Routes: routes,
+	Icon: "code", In: page.PathApplications, Scoped: true, PerNamespace: true, Access: page.Members, Routes: routes,
 	Shown: func(r *page.Request) bool { return len(r.Ops.AI.Namespaces(r.Caller())) > 0 },
 }
 

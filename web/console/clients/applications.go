@@ -2,13 +2,13 @@ package clients
 
 import (
 	"cmp"
-	"context"
 	"maps"
+	"math"
 	"net/url"
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/activity"
@@ -16,15 +16,19 @@ import (
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
-	"github.com/nacre-server/nacre/web/console/page/activityview"
 	"github.com/nacre-server/nacre/web/console/page/paging"
 	"github.com/nacre-server/nacre/web/console/page/serviceview"
 )
 
-// Applications is the menu item for applications.
+// Applications is the menu item for applications and their services.
 var Applications = page.Section{
-	Path: page.PathApplications, Title: func(w *i18n.Words) string { return w.Clients.Applications },
+	Path: page.PathApplications, Title: func(w *i18n.Words) string { return w.Clients.AppsAndServices },
 	Icon: "clients", Key: "p", Scoped: true, Access: page.Members,
+	Urgent: true,
+	Waiting: func(r *page.Request, scope string) int {
+		_, open, _ := r.Ops.Activity.OpenIncidents(r.Ctx.UserContext(), r.Caller(), scope, 0) // counting can't fail
+		return open
+	},
 	Routes: func(r *page.Router) {
 		on := page.With(func(r *page.Request) *view { return &view{r} })
 		r.Get(page.PathApplications, on((*view).applications))
@@ -32,26 +36,122 @@ var Applications = page.Section{
 	},
 }
 
+// applications lists the applications with their services, and then the services that belong to none.
 func (v *view) applications() error {
 	w, text, number := &v.Words.Clients, strings.TrimSpace(v.Ctx.Query("text")), paging.Number(v.Ctx, "page")
 	apps, missing := v.Ops.Clients.Applications(v.Ctx.UserContext(), v.Caller(), v.Scope())
 	apps, problems := v.diagnose(apps)
-	apps = slices.DeleteFunc(apps, func(a *ops.Application) bool {
-		return !strings.Contains(strings.ToLower(cmp.Or(a.Name, w.NoApp)), strings.ToLower(text))
-	})
+	apps = v.withConfigured(apps)
+	want := strings.ToLower(text)
+	services := v.servicesWithoutApplication(apps, want)
+	apps = slices.DeleteFunc(apps, func(a *ops.Application) bool { return !v.matches(a, want) })
+	total := len(apps) + len(services)
 	m := views.Applications{
-		Page: v.Frame(w.Applications, page.PathApplications), Texts: w, Filter: views.Filter{Texts: w, Action: page.PathApplications, Text: text, Hint: w.App},
+		Page: v.Frame(w.AppsAndServices, page.PathApplications), Texts: w,
+		Filter:  views.Filter{Texts: w, Action: page.PathApplications, Text: text, Hint: views.AppTextsIn(v.Words).Search},
 		Live:    views.Refresh{URL: v.Here(), IntervalMs: v.pace(), MissingNodes: v.AbsentNodes(missing)},
-		Pager:   paging.ShortLinks(v.Request, page.PathApplications, v.ScopeQuery("text", text), number, len(apps)),
+		Pager:   paging.ShortLinks(v.Request, page.PathApplications, v.ScopeQuery("text", text), number, total),
 		Connect: page.PathConnect + "?" + url.Values{"ns": {v.Namespace}}.Encode(),
+	}
+	if v.Caller().MaySome(auth.View, auth.Resource{Namespace: v.Scope(), Kind: auth.Services}) {
+		m.Services = page.PathServices + "?" + v.ScopeQuery().Encode()
 	}
 	if m.Empty = (components.Empty{Icon: "clients", Title: w.NoApplications, Text: w.NoneText, Href: m.Connect, Action: w.NoneAction}); text != "" {
 		m.Empty = components.Empty{Icon: "search", Title: w.NoApplications, Text: w.NoneFoundText, Href: page.PathApplications, Action: w.ShowAll}
 	}
-	for _, a := range paging.Rows(apps, number) {
-		m.Rows = append(m.Rows, v.withProblems(v.summary(a, len(missing) > 0), problems[a.Name]))
+	first := (paging.LastPage(number, total) - 1) * paging.PerPage
+	end := min(first+paging.PerPage, total)
+	for _, a := range apps[min(first, len(apps)):min(end, len(apps))] {
+		r := v.withProblems(v.summary(a, len(missing) > 0), problems[a.Name])
+		v.addServicesAndFiles(&r, a, want)
+		m.Rows = append(m.Rows, r)
 	}
+	m.Rows = append(m.Rows, v.serviceRows(services[max(first-len(apps), 0):max(end-len(apps), 0)])...)
 	return v.Render(views.ApplicationsPage(m))
+}
+
+// withConfigured appends the applications that only the attributes of configurations name.
+func (v *view) withConfigured(apps []*ops.Application) []*ops.Application {
+	names := v.Ops.Configs.Apps(v.Caller(), v.Scope())
+	for _, a := range apps {
+		delete(names, a.Name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(names)) {
+		apps = append(apps, &ops.Application{Name: name})
+	}
+	return apps
+}
+
+func contains(text, lowerPart string) bool { return strings.Contains(strings.ToLower(text), lowerPart) }
+
+// matches reports whether a text in lower case is part of the name of an application or of one of its services, or is the
+// address of a client.
+func (v *view) matches(a *ops.Application, want string) bool {
+	if contains(cmp.Or(a.Name, v.Words.Clients.NoApp), want) {
+		return true
+	}
+	for k := range a.Provides {
+		if contains(k.Name, want) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(a.Clients, func(p *ops.Process) bool { return p.IP == want })
+}
+
+func (v *view) servicesWithoutApplication(apps []*ops.Application, want string) []naming.Summary {
+	provided := make(map[naming.Key]bool, len(apps))
+	for _, a := range apps {
+		for k := range a.Provides {
+			provided[k] = true
+		}
+	}
+	f := naming.Filter{Namespace: v.Namespace, AllNamespaces: v.Scope() == "", Name: want, Keep: func(k naming.Key) bool { return !provided[k] }}
+	list, _ := v.Ops.Services.Visible(v.Caller()).Catalog(f, 1, math.MaxInt)
+	return list
+}
+
+func (v *view) serviceRows(services []naming.Summary) (rows []views.AppRow) {
+	if len(services) == 0 {
+		return nil
+	}
+	health := serviceview.Health(v.Ops.Services.Visible(v.Caller()).Health(v.Ctx.UserContext()))
+	for _, s := range services {
+		u := v.serviceUse(health, s)
+		rows = append(rows, views.AppRow{Link: u.Link, States: u.States, Services: views.Link{Detail: views.AppTextsIn(v.Words).NoApplication}})
+	}
+	return rows
+}
+
+// maxMatches limits the services that a row names as the result of a search.
+const maxMatches = 5
+
+// addServicesAndFiles adds the services of an application to its row, and the last change of the files that name it.
+func (v *view) addServicesAndFiles(r *views.AppRow, a *ops.Application, want string) {
+	if k, atMs := v.Ops.Configs.LastChanged(v.Caller(), v.Scope(), a.Name); atMs > a.ChangedMs {
+		r.Changed, r.ChangedAt = views.Link{Href: page.ConfigURL(k, page.TabHistory), Name: k.DataID}, v.Moment(atMs)
+	}
+	keys := slices.SortedFunc(maps.Keys(a.Provides), naming.Key.Compare)
+	if len(keys) == 0 {
+		return
+	}
+	r.Services = views.Link{Href: v.servicesURL(a.Name), Name: i18n.Fill(v.Words.Services.Count, v.Count(len(keys)))}
+	if len(keys) == 1 {
+		r.Services.Href = page.ServiceURL(page.PathService, keys[0])
+		if keys[0].Name != a.Name {
+			r.Services.Name = keys[0].Name
+		}
+		return
+	}
+	for _, k := range keys {
+		if want != "" && k.Name != a.Name && contains(k.Name, want) && len(r.Matches) < maxMatches {
+			r.Matches = append(r.Matches, views.Link{Href: page.ServiceURL(page.PathService, k), Name: k.Name})
+		}
+	}
+}
+
+// servicesURL returns the URL of the list of an application's services.
+func (v *view) servicesURL(app string) string {
+	return page.PathServices + "?" + v.ScopeQuery("app", app).Encode()
 }
 
 // summary describes an application. If `incomplete` is set, it isn't shown as healthy.
@@ -91,111 +191,4 @@ func (v *view) summary(a *ops.Application, incomplete bool) views.AppRow {
 		r.States = append(r.States, components.State{Kind: "off", Text: w.Incomplete})
 	}
 	return r
-}
-
-// maxUses is the maximum number of configurations, provided services and used services on an application's page.
-const maxUses = 200
-
-func (v *view) application() error {
-	w, name := &v.Words.Clients, v.Ctx.Query("name")
-	apps, missing := v.Ops.Clients.Applications(v.Ctx.UserContext(), v.Caller(), v.Scope())
-	apps, problems := v.diagnose(apps)
-	m := views.Application{
-		Page: v.Frame(cmp.Or(name, w.NoApp), page.PathApplications), Texts: w,
-		Crumbs: []components.Crumb{{Href: page.PathApplications + "?" + v.ScopeQuery().Encode(), Text: w.Applications}},
-		Live:   views.Refresh{URL: v.Here(), IntervalMs: v.pace(), MissingNodes: v.AbsentNodes(missing)},
-	}
-	i := slices.IndexFunc(apps, func(a *ops.Application) bool { return a.Name == name })
-	if i < 0 { // the page shows the application once it connects
-		m.Empty = &components.Empty{Icon: "clients", Title: w.None, Text: w.NoneText}
-		return v.Render(views.ApplicationPage(m))
-	}
-	a := apps[i]
-	m.Problems = v.problems(problems[name])
-	m.Summary = v.withProblems(v.summary(a, len(missing) > 0), problems[a.Name])
-	if name != "" {
-		ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
-		defer cancel()
-		m.Recent = activityview.Recent(ctx, v.Request, ops.ActivityQuery{Namespace: v.Scope(), App: name}, "app:"+page.QuoteSearch(name))
-	}
-	owned := func(owner string) {
-		if owner != "" && !slices.Contains(m.Owners, owner) {
-			m.Owners = append(m.Owners, owner)
-		}
-	}
-	link := func(href, name, namespace, group string) views.Link {
-		return views.Link{Href: href, Name: name, Detail: v.NamespaceName(namespace) + " / " + group}
-	}
-	lost := map[config.Key]int{}
-	for _, s := range v.Ops.Clients.Losses(v.Ctx.UserContext(), v.Caller(), v.Scope()) {
-		lost[s.Key] = min(s.Lost, max(a.Lost, a.Vanished)) // the others belong to other applications
-	}
-	m.Configs = uses(v, a.Versions, func(a, b config.Key) int { return strings.Compare(a.String(), b.String()) }, func(k config.Key, n ops.VersionCounts) views.Use {
-		u := views.Use{Link: link(page.ConfigURL(k, page.TabClients), k.DataID, k.Namespace, k.Group)}
-		for _, s := range []struct {
-			n          int
-			kind, text string
-		}{{lost[k], "bad", activity.TextsIn(v.Words).LostCount}, {n.Current, "good", w.CurrentCount}, {n.Canary, "wait", w.CanaryCount}, {n.Behind, "bad", w.BehindCount}} {
-			if s.n > 0 {
-				u.States = append(u.States, components.State{Kind: s.kind, Text: i18n.Fill(s.text, v.Count(s.n))})
-			}
-		}
-		if e := v.Published(k); e != nil {
-			owned(e.Get(config.FieldOwner))
-		} else if v.Item(k) == nil {
-			u.States = []components.State{{Kind: "off", Text: w.NotPublished}}
-		}
-		return u
-	})
-	service := func(k naming.Key) (u views.Use, s naming.Summary) {
-		if reader, err := v.Ops.Services.Read(v.Caller(), k); err == nil {
-			s, _ = reader.Summary()
-		}
-		s.Key = k
-		return views.Use{Link: link(page.ServiceURL(page.PathService, k), k.Name, k.Namespace, k.Group)}, s
-	}
-	state := func(s components.State) []components.State {
-		return []components.State{cmp.Or(s, components.State{Kind: "bad", Text: w.NoInstances})}
-	}
-	troubled := v.Ops.Services.Visible(v.Caller()).Health(v.Ctx.UserContext())
-	m.Provides = uses(v, a.Provides, naming.Key.Compare, func(k naming.Key, n naming.ServiceUse) views.Use {
-		u, s := service(k)
-		owned(s.Settings.Owner())
-		u.States = state(v.health(n.Instances, n.Healthy, n.Offline))
-		if troubled[k].Incident {
-			u.States[0].Kind = "bad"
-		}
-		return u
-	})
-	m.Uses = uses(v, a.Uses, naming.Key.Compare, func(k naming.Key, _ int) views.Use {
-		u, s := service(k)
-		var known components.State
-		if s.Instances+troubled[k].Lost > 0 {
-			known = serviceview.Health(troubled).State(v.Request, &s)
-		}
-		u.States = state(known)
-		return u
-	})
-	list := make([]client, len(a.Clients))
-	for i, p := range a.Clients {
-		list[i] = clientOf(p, p.Connections[0])
-	}
-	m.Table = v.table(list, page.PathApplication, v.ScopeQuery("name", name))
-	for i := range m.Table.Rows {
-		r := &m.Table.Rows[i]
-		r.Name, r.Address, r.ReportedIP = cmp.Or(r.ReportedIP, r.Address), cmp.Or(r.ReportedIP, r.Address), ""
-	}
-	m.Table.Columns = slices.DeleteFunc(m.Table.Columns, func(c components.Column) bool { return c.Text == w.Address })
-	return v.Render(views.ApplicationPage(m))
-}
-
-// uses returns the first maxUses rows of an application's configurations or services.
-func uses[K comparable, V any](v *view, all map[K]V, compare func(a, b K) int, row func(K, V) views.Use) (list []views.Use) {
-	for i, k := range slices.SortedFunc(maps.Keys(all), compare) {
-		if i == maxUses {
-			return append(list, views.Use{Link: views.Link{Detail: i18n.Fill(v.Words.Parts.MoreKeys, v.Count(len(all)-i))}})
-		}
-		list = append(list, row(k, all[k]))
-	}
-	return list
 }

@@ -88,10 +88,10 @@ func (v *view) showEntry(m *views.Content, e *ops.Config, text []byte) {
 	}
 	k := e.Key
 	m.Facts = []components.Fact{
-		{Name: w.Parts.Group, Value: k.Group, CopyText: k.Group},
+		{Name: w.Parts.Group, Value: k.Group},
 		{Name: w.Parts.Namespace, Value: k.Namespace}, {Name: w.Parts.Type, Value: e.Type},
 		{Name: w.Parts.Size, Value: w.Size(int64(len(text))), Title: i18n.Fill(w.Parts.BytesUnit, w.Number(int64(len(text))))},
-		{Name: w.Parts.MD5, Value: md5, Mono: true, CopyText: md5}, {Name: w.Parts.Revision, Value: strconv.FormatUint(e.Revision, 10)},
+		{Name: w.Parts.MD5, Value: md5, Mono: true}, {Name: w.Parts.Revision, Value: strconv.FormatUint(e.Revision, 10)},
 	}
 	shown := config.FieldType | config.FieldDesc | config.FieldTags | config.FieldDataKey | config.FieldOwner
 	for _, f := range config.AttributeFields {

@@ -73,7 +73,7 @@ func (v *view) canWrite() bool { return v.CanWrite(auth.OfConfig(v.key)) }
 func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 	w := views.TextsIn(v.Words)
 	h := views.Head{
-		Page: v.ConfigFrame(k.DataID, k, tab), DataID: k.DataID,
+		Page: v.ConfigFrame(k.DataID, k, tab), DataID: k.DataID, Shortcut: v.FileShortcut(k),
 		Crumbs: []components.Crumb{
 			{Href: page.PathConfigs + "?" + url.Values{"ns": {k.Namespace}}.Encode(), Text: v.NamespaceName(k.Namespace)},
 			{Href: page.PathConfigs + "?" + url.Values{"ns": {k.Namespace}, "q": {"group:" + page.QuoteSearch(k.Group)}}.Encode(), Text: k.Group},
@@ -105,6 +105,9 @@ func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 	}
 	if item == nil {
 		return h
+	}
+	if app, isKnown := v.Ops.Configs.AppOf(v.Caller(), k); isKnown {
+		h.App = views.Link{Text: app, Href: page.ApplicationIn(k.Namespace, app)}
 	}
 	h.SnippetsHref = page.ConfigURL(k, page.TabSnippets)
 	for i := range standing.canaries {

@@ -22,7 +22,7 @@ type filter struct {
 }
 
 // orders maps each sortable column to its search order.
-var orders = map[string]search.Order{"group": search.ByGroup, "name": search.ByName, "modified": search.ByModified, "size": search.BySize}
+var orders = map[string]search.Order{"group": search.ByGroup, "name": search.ByName, "modified": search.ByModified, "size": search.BySize, "app": search.ByApp}
 
 // maxGroups is the maximum number of suggested groups.
 const maxGroups = 200
@@ -35,6 +35,8 @@ func (v *view) filter() filter {
 	}
 	return f
 }
+
+func (f filter) isByApp() bool { return strings.TrimPrefix(f.sort, "-") == "app" }
 
 func (f filter) values(ns string) url.Values {
 	q := url.Values{"ns": {ns}}
@@ -93,11 +95,16 @@ func (v *view) addFilters(m *configs.List, f filter) {
 	}
 	m.Group, m.Owner, m.Sort = f.group, f.owner, f.sort
 	m.Groups = v.Ops.Configs.GroupNames(v.Caller(), v.Namespace, maxGroups)
+	toggled := f
+	if toggled.sort = "app"; f.isByApp() {
+		toggled.sort = ""
+	}
+	m.ByApp = components.Tab{Text: w.ByApp, Href: toggled.href(v.Namespace), Current: f.isByApp()}
 	m.Sorting = map[string]configs.Sorting{}
 	for column := range orders {
 		s, next := configs.Sorting{}, f
 		next.sort = column
-		if column == "modified" || column == "size" { // show the newest or the largest configurations first
+		if column == "modified" { // show the newest configurations first
 			next.sort = "-" + column
 		}
 		switch {
@@ -109,4 +116,15 @@ func (v *view) addFilters(m *configs.List, f filter) {
 		s.Href = next.href(v.Namespace)
 		m.Sorting[column] = s
 	}
+}
+
+// searchedText returns the text in the contents that a query looks for, "" if there is not exactly one.
+func searchedText(q search.Query) string {
+	switch {
+	case q.Value != "":
+		return q.Value
+	case len(q.Terms.Words) == 1:
+		return q.Terms.Words[0]
+	}
+	return ""
 }

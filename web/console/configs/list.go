@@ -136,7 +136,12 @@ func (v *view) list() error {
 	for i := range found.Items {
 		m.Rows = append(m.Rows, v.row(&found.Items[i], f, standings[i]))
 	}
-	if q, _ := f.query(v.Now.UnixMilli()); q.Key != "" && m.SetKeyAction != "" && found.Pages() == 1 && len(keys) > 1 {
+	if f.isByApp() {
+		v.addHeadings(m.Rows, keys)
+	}
+	q, _ := f.query(v.Now.UnixMilli())
+	m.Searched = searchedText(q)
+	if q.Key != "" && m.SetKeyAction != "" && found.Pages() == 1 && len(keys) > 1 {
 		m.SetKeyInAll = i18n.Fill(configs.KeyTextsIn(v.Words).SetInAll, v.Count(len(keys)))
 	}
 	m.Columns, m.VisibleColumns = v.columns(m.Rows)
@@ -147,6 +152,22 @@ func (v *view) list() error {
 	}
 	m.Pager = paging.OpenLinks(v.Request, page.PathConfigs, f.values(v.Namespace), number, found.Total, found.More)
 	return v.showList(m)
+}
+
+// addHeadings gives the first row of each application a heading.
+func (v *view) addHeadings(rows []configs.Row, keys []config.Key) {
+	previous := ""
+	for i, k := range keys {
+		app, _ := v.Ops.Configs.AppOf(v.Caller(), k)
+		switch {
+		case i > 0 && app == previous:
+		case app == "":
+			rows[i].Heading = configs.Link{Text: configs.TextsIn(v.Words).NoApplication}
+		default:
+			rows[i].Heading = configs.Link{Text: app, Href: v.ApplicationURL(app)}
+		}
+		previous = app
+	}
 }
 
 func (v *view) losses() (links []configs.Link) {
@@ -310,7 +331,6 @@ func (v *view) row(r *ops.Match, f filter, standing ops.Standing) configs.Row {
 		changed = *e
 		row.Type = v.filterLink(f, "type", e.Type)
 		row.Owner = v.filterLink(f, "owner", e.Get(config.FieldOwner))
-		row.Size = v.Words.Size(int64(e.Content.Size()))
 		if e.Desc != nil {
 			row.Desc = *e.Desc
 		}
@@ -427,7 +447,6 @@ func (v *view) columns(rows []configs.Row) (list []components.Option, shows map[
 		{"type", w.Parts.Type, func(r configs.Row) bool { return r.Type.Text != "" }},
 		{"desc", configs.TextsIn(w).ColumnDesc, func(r configs.Row) bool { return r.Desc != "" || len(r.Tags) > 0 }},
 		{"owner", w.Parts.Owner, func(r configs.Row) bool { return r.Owner.Text != "" }},
-		{"size", w.Parts.Size, func(r configs.Row) bool { return r.Size != "" }},
 		{"clients", configs.TextsIn(w).ColumnListeners, func(r configs.Row) bool { return r.SyncHref != "" }},
 		{"changed", w.Parts.Changed, func(r configs.Row) bool { return r.Changed.Absolute != "" }},
 	} {

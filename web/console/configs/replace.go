@@ -25,6 +25,9 @@ func (v *view) replace(keys []config.Key) error {
 		{Name: "find", Label: w.ReplaceFind, Value: find, Required: true, Autocomplete: "off"},
 		{Name: "with", Label: w.ReplaceWith, Value: with, Autocomplete: "off"},
 	}
+	if find == "" && !r.IsRefresh() && !r.IsConfirmed() {
+		r.Inputs[0].Value = v.Value("searched")
+	}
 	if find == "" || find == with {
 		return v.askForInput(r, keys, w.ReplaceNothing)
 	}

@@ -143,7 +143,8 @@ func (v *view) askForInput(r *review.Review, keys []config.Key, problem string) 
 		}
 		r.Files = append(r.Files, f)
 	}
-	r.Inputs[0].Autofocus = true
+	firstEmpty := slices.IndexFunc(r.Inputs, func(f components.Field) bool { return f.Value == "" })
+	r.Inputs[max(firstEmpty, 0)].Autofocus = true
 	if !r.IsRefresh() && !r.IsConfirmed() {
 		return r.Show(fiber.StatusOK, "")
 	}

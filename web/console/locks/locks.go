@@ -26,7 +26,7 @@ import (
 // Section is the console section for locks.
 var Section = page.Section{
 	Path: page.PathLocks, Title: func(w *i18n.Words) string { return views.TextsIn(w).Title },
-	Icon: "locks", In: page.PathServices, Access: page.Members, Routes: routes,
+	Icon: "locks", In: page.PathApplications, Access: page.Members, Routes: routes,
 }
 
 func routes(r *page.Router) {

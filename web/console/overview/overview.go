@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/cluster"
+	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/home"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -61,6 +62,9 @@ func (v *view) show() error {
 	m := home.Model{Page: v.Frame(w.Title, page.PathHome), Texts: w, Health: v.health(state), Welcome: v.welcome(), Nodes: clusterview.Members(v.Request, state)}
 	stored, cancel := v.readContext(state)
 	defer cancel()
+	if v.Ctx.Get(components.HeaderAutoRefresh) == "" { // a refresh doesn't replace them
+		m.Edited = v.Edited(stored)
+	}
 	m.Recent = activityview.Recent(stored, v.Request, ops.ActivityQuery{Namespace: v.Scope()}, "")
 	m.Attention = v.attention(stored, state, m.Health)
 	if m.Recent.Failed && !slices.Contains(m.Attention.Unknown, w.NoIncidents) { // those in memory may be out of date

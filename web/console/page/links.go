@@ -195,6 +195,14 @@ func (r *Request) ApplicationURL(name string) string {
 	return PathApplication + "?" + r.ScopeQuery("name", name).Encode()
 }
 
+// ApplicationIn returns the URL of an application's page in a namespace, "" for all.
+func ApplicationIn(ns, name string) string {
+	if ns == "" {
+		return withQuery(PathApplication, url.Values{paramAll: {"1"}, "name": {name}}, nil)
+	}
+	return withQuery(PathApplication, url.Values{"ns": {ns}, "name": {name}}, nil)
+}
+
 // ActivityURL returns the URL of the activity of a namespace ("" for all) with a filter such as service:orders. It shows
 // the 30 minutes before and after aroundMs, or the last hour if that is 0.
 func ActivityURL(ns, filter string, aroundMs int64) string {

@@ -67,7 +67,7 @@ func (r *Request) addMenu(p *layout.Page, current *Section) {
 	}
 	for _, s := range r.sections {
 		if s.In != "" && r.offers(s) {
-			p.OtherPages = append(p.OtherPages, layout.Item{Href: r.menuURL(s), Text: s.Title(r.Words), Icon: s.Icon, Aliases: aliases[s.Path]})
+			p.OtherPages = append(p.OtherPages, layout.Item{Href: r.menuURL(s), Text: s.Title(r.Words), Icon: s.Icon, Key: s.Key, Aliases: aliases[s.Path]})
 		}
 		if s.In != "" || s.Title == nil {
 			continue
@@ -98,7 +98,7 @@ func (r *Request) addMenu(p *layout.Page, current *Section) {
 var aliases = map[string]string{
 	PathHome:         "home,首页",
 	PathActivity:     "history,live feed,feed,changes,events,incidents,timeline,历史,历史版本,实时动态,变更,事件,异常事件,故障",
-	PathApplications: "apps",
+	PathApplications: "apps,applications,应用",
 	PathClients:      "listeners,subscribers,connections,监听查询,订阅者",
 	PathConfigs:      "configs,配置管理",
 	PathCompare:      "compare,diff,promote,stages,对比,同步",

@@ -4,7 +4,6 @@ package palette
 import (
 	"cmp"
 	"context"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -62,11 +61,12 @@ type entry struct {
 	Href  string `json:"href"`
 }
 
-// search returns everything whose name matches the query, as JSON.
+// search returns everything whose name matches the query, as JSON. Without one, it returns what the user edited last.
 func (v *view) search() error {
 	text := strings.TrimSpace(v.Ctx.Query("q"))
 	out := results{Groups: []group{}}
 	if text == "" {
+		v.addEdited(&out)
 		return v.JSON(fiber.StatusOK, out)
 	}
 	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
@@ -109,6 +109,15 @@ func (v *view) search() error {
 	out.add("manual", v.manual(text))
 	out.add("actions", []entry{{Text: i18n.Fill(configs.TextsIn(v.Words).FindIn, text), Href: page.ListURL(v.Namespace, text, true)}})
 	return v.JSON(fiber.StatusOK, out)
+}
+
+func (v *view) addEdited(out *results) {
+	byIcon := map[string][]entry{}
+	for _, s := range v.Edited(v.Ctx.UserContext()) {
+		byIcon[s.Icon] = append(byIcon[s.Icon], entry{Text: s.Text, Where: s.Where, Href: s.Href})
+	}
+	out.add("configs", byIcon["config"])
+	out.add("applications", byIcon["clients"])
 }
 
 func (f *results) add(kind string, list []entry) { f.addTitled(kind, "", list) }
@@ -173,7 +182,7 @@ func (v *view) keys(ctx context.Context, text string) (list []entry, exact bool)
 	return all[:min(len(all), maxEntries)], len(list) > 0
 }
 
-// applications returns the applications whose name contains a text, also those whose clients are gone.
+// applications returns the applications whose name contains a text, also those without clients.
 func (v *view) applications(clients []ops.Process, text string) (list []entry) {
 	isHere := map[string]bool{}
 	for i := range clients {
@@ -186,10 +195,15 @@ func (v *view) applications(clients []ops.Process, text string) (list []entry) {
 			isHere[a.Name] = isHere[a.Name] || a.Namespace == v.Namespace
 		}
 	}
+	for name := range v.Ops.Configs.Apps(v.Caller(), "") {
+		if _, listed := isHere[name]; !listed && contains(name, text) {
+			isHere[name] = false
+		}
+	}
 	for name, here := range isHere {
 		e := entry{Text: name, Where: v.NamespaceName(v.Namespace), Href: v.ApplicationURL(name)}
 		if !here {
-			e.Where, e.Href = v.Words.Frame.AllNamespaces, page.PathApplication+"?"+url.Values{"all": {"1"}, "name": {name}}.Encode()
+			e.Where, e.Href = v.Words.Frame.AllNamespaces, page.ApplicationIn("", name)
 		}
 		list = append(list, e)
 	}

@@ -275,6 +275,9 @@ func (v *view) item(r *review.Request, i int, p *ops.Proposal, from int) (item v
 		Type: typ, Start: from, Files: textview.Files{Address: positionURL(r, i+1, 0), Name: k.DataID, Number: i + 1},
 	})
 	v.addComments(&item.Diff, r, i+1)
+	if r.Status == review.Open {
+		item.Overlaps = configview.Overlaps(v.Request, v.overlapsOf(r), k, typ, p.Old, p.New)
+	}
 	return item, next
 }
 
@@ -374,4 +377,16 @@ func (v *view) act() error {
 		return err
 	}
 	return v.Done(v.address(r), i18n.Fill(said, strconv.FormatUint(r.ID, 10)), "")
+}
+
+// overlapsOf returns the one finder for all items of a request.
+func (v *view) overlapsOf(r *review.Request) *ops.OverlapFinder {
+	if v.overlaps == nil {
+		keys := make([]config.Key, len(r.Items))
+		for i := range r.Items {
+			keys[i] = r.Key(&r.Items[i])
+		}
+		v.overlaps = v.Ops.Configs.Overlaps(v.Ctx.UserContext(), v.Caller(), keys)
+	}
+	return v.overlaps
 }

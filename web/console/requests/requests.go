@@ -20,7 +20,7 @@ import (
 var Section = page.Section{
 	Path: page.PathRequests, Title: func(w *i18n.Words) string { return views.TextsIn(w).Title },
 	Icon: "check", Key: "r", Scoped: true, Access: page.Members, Routes: routes,
-	Waiting: func(r *page.Request, scope string) int { return len((&view{r}).waiting(scope)) },
+	Waiting: func(r *page.Request, scope string) int { return len((&view{Request: r}).waiting(scope)) },
 }
 
 const pathRequest = page.PathRequests + "/request"
@@ -32,7 +32,10 @@ func routes(r *page.Router) {
 	r.Post(pathRequest, on((*view).act))
 }
 
-type view struct{ *page.Request }
+type view struct {
+	*page.Request
+	overlaps *ops.OverlapFinder // set by overlapsOf
+}
 
 // Values of the query parameter "show". By default, the list shows the requests that the user can approve or, if
 // there are none, all open ones.

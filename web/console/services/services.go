@@ -29,12 +29,8 @@ import (
 // Section is the console section for services.
 var Section = page.Section{
 	Path: page.PathServices, Title: func(w *i18n.Words) string { return w.Services.Title },
-	Icon: "services", Key: "s", Scoped: true, PerNamespace: true, Access: page.Members, Needs: auth.Services, Routes: routes,
-	Urgent: true,
-	Waiting: func(r *page.Request, scope string) int {
-		_, open, _ := r.Ops.Activity.OpenIncidents(r.Ctx.UserContext(), r.Caller(), scope, 0) // counting can't fail
-		return open
-	},
+	Icon: "services", Key: "s", In: page.PathApplications, NoTab: true,
+	Scoped: true, PerNamespace: true, Access: page.Members, Needs: auth.Services, Routes: routes,
 }
 
 func routes(r *page.Router) {
@@ -197,20 +193,26 @@ func (v *view) list() error {
 	if isAddress(f.Name) {
 		f.Name, f.Address = "", f.Name
 	}
-	q := v.ScopeQuery("text", text, "group", group, "show", show, "owner", owner)
+	app := v.Ctx.Query("app")
+	q := v.ScopeQuery("text", text, "group", group, "show", show, "owner", owner, "app", app)
 	order := paging.OrderOf(v.Ctx, page.PathServices, q, slices.Collect(maps.Keys(byService))...)
-	found, total, count := v.find(services, f, order, pageNo)
+	found, total, count := v.find(services, f, app, order, pageNo)
 	m := views.List{
 		Page: v.Frame(w.Title, page.PathServices), Texts: w, Count: count, Hold: v.hold(),
 		Live: clients.Refresh{URL: v.Here(), IntervalMs: page.PaceCalm, AlsoSelector: "#count"}, Pager: paging.ShortLinks(v.Request, page.PathServices, q, pageNo, total),
 		Filter: views.Filter{
-			Action: page.PathServices, Hidden: [][2]string{{"sort", order.Value()}},
+			Action: page.PathServices, Hidden: [][2]string{{"sort", order.Value()}, {"app", app}},
 			Text: components.Field{Name: "text", Label: w.Filter, Value: text}, Second: components.Field{Name: "group", Label: w.FilterGroup, Value: group},
 			Choices: []views.Select{{Name: "show", Label: w.Show,
 				Options: options(show, "", w.ShowAll, showFilled, w.HideEmpty, page.ShowUnhealthy, w.OnlyUnhealthy)}},
 		},
 		Empty: components.Empty{Icon: "services", Title: w.Empty, Text: w.EmptyText,
 			Href: page.PathConnect + "?" + url.Values{"ns": {v.Namespace}}.Encode(), Action: w.EmptyAction},
+	}
+	m.Crumbs = []components.Crumb{{Href: page.PathApplications + "?" + v.ScopeQuery().Encode(), Text: v.Words.Clients.AppsAndServices}}
+	if app != "" {
+		m.Title = i18n.Fill(clients.AppTextsIn(v.Words).ServicesOf, app)
+		m.Crumbs = append(m.Crumbs, components.Crumb{Href: v.ApplicationURL(app), Text: app})
 	}
 	if v.Caller().MaySome(auth.Write, auth.Resource{Namespace: v.Namespace, Kind: auth.Services}) {
 		m.NewHref = pathServiceNew + "?" + url.Values{"ns": {v.Namespace}}.Encode()
@@ -219,7 +221,7 @@ func (v *view) list() error {
 		m.Host = v.hostLink(f.Address)
 	}
 	m.Filter.Choices = append(m.Filter.Choices, v.ownerChoice(services.Owners(within), owner)...)
-	if text+group+show+owner != "" {
+	if text+group+show+owner+app != "" {
 		m.Empty = components.Empty{Icon: "search", Title: w.NoneFound, Text: w.NoneFoundText, Href: page.PathServices + "?" + v.ScopeQuery().Encode(), Action: w.ClearFilter}
 	}
 	m.Live.MissingNodes = v.AbsentNodes(services.CountSubscribers(v.Ctx.UserContext(), found))
@@ -260,12 +262,13 @@ func (v *view) ownerChoice(owners []string, chosen string) []views.Select {
 	return []views.Select{{Name: "owner", Label: v.Words.Parts.Owner, Options: options(chosen, list...)}}
 }
 
-// find returns one page of the services that match f, and their total number. `count` is the total as display text.
+// find returns one page of the services that match f and that an application ("" for any) provides, and their total
+// number. `count` is the total as display text.
 // If f selects unhealthy services, the text also contains the number of unhealthy instances.
-func (v *view) find(services ops.ServiceList, f naming.Filter, order paging.Order, pageNo int) (found []naming.Summary, total int, count string) {
+func (v *view) find(services ops.ServiceList, f naming.Filter, app string, order paging.Order, pageNo int) (found []naming.Summary, total int, count string) {
 	w := &v.Words.Services
 	found = v.problems().Troubled(services, f)
-	if order.By == "" && !f.Unhealthy && len(found) == 0 {
+	if order.By+app == "" && !f.Unhealthy && len(found) == 0 {
 		found, total = services.Catalog(f, pageNo, paging.PerPage)
 		if last := paging.LastPage(pageNo, total); last < pageNo {
 			found, total = services.Catalog(f, last, paging.PerPage)
@@ -274,6 +277,10 @@ func (v *view) find(services ops.ServiceList, f naming.Filter, order paging.Orde
 	}
 	if !f.Unhealthy {
 		found = appendOthers(found, services, f)
+	}
+	if app != "" {
+		provided := v.Ops.Clients.ServicesOf(v.Ctx.UserContext(), v.Caller(), v.Scope(), app)
+		found = slices.DeleteFunc(found, func(s naming.Summary) bool { return !provided[s.Key] })
 	}
 	total = len(found)
 	paging.SortBy(order, found, byService)

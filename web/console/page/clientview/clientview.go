@@ -88,9 +88,8 @@ func trimPort(remote string) string {
 
 // Delivery describes whether a listener has received the current content.
 func Delivery(r *page.Request, x *delivery.Listening) views.Delivery {
-	w, md5 := &r.Words.Clients, x.MD5
-	s := views.Delivery{State: deliveryState(r, x), MD5: md5[:min(len(md5), 8)], FullMD5: md5,
-		Push: r.RecentMoment(x.PushedMs), Ack: r.RecentMoment(x.AckedMs)}
+	w := &r.Words.Clients
+	s := views.Delivery{State: deliveryState(r, x), Push: r.RecentMoment(x.PushedMs), Ack: r.RecentMoment(x.AckedMs)}
 	if x.Client.Transport == delivery.HTTP && x.State == delivery.InSync {
 		s.Ack = r.RecentMoment(x.ListenedMs) // a poll with the current MD5 acknowledges the content
 	}

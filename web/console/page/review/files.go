@@ -34,6 +34,7 @@ func (r *Review) addFiles(m *publish.Model) error {
 	w := publish.TextsIn(r.Words)
 	left := textview.MaxDiffRows
 	diffs := 0
+	overlaps := r.Ops.Configs.Overlaps(r.Ctx.UserContext(), r.Caller(), keys)
 	firstWith := make(map[string]int) // by edit, the position in m.Files
 	for i := range r.Files {
 		f := &r.Files[i]
@@ -52,7 +53,7 @@ func (r *Review) addFiles(m *publish.Model) error {
 		if !f.NoDiff && r.Caller().May(auth.View, auth.OfConfig(keys[i])) {
 			downloads := textview.Files{Address: m.Refresh, Name: f.DataID, Number: i, Posts: true}
 			rest := left
-			if err := r.addDiff(f, downloads, &rest); err != nil {
+			if err := r.addDiff(f, overlaps, downloads, &rest); err != nil {
 				return err
 			}
 			edit := editOf(&f.File)
@@ -91,7 +92,7 @@ func (r *Review) stateOf(f *File) components.State {
 }
 
 // addDiff compares a file with its current version. `left` is the number of lines that still fit on the page.
-func (r *Review) addDiff(f *File, downloads textview.Files, left *int) (err error) {
+func (r *Review) addDiff(f *File, overlaps *ops.OverlapFinder, downloads textview.Files, left *int) (err error) {
 	w := publish.TextsIn(r.Words)
 	ch := &f.Change
 	item := r.Item(ch.Key)
@@ -123,7 +124,9 @@ func (r *Review) addDiff(f *File, downloads textview.Files, left *int) (err erro
 	if len(r.Files) > 1 {
 		textview.Limit(&f.Diff, left)
 	}
-	keys := textview.KeyDifference(r.Request, textview.TypeOf(cmp.Or(ch.Type, now.Type), ch.Key, after.Content), before.Content, after.Content)
+	kind := textview.TypeOf(cmp.Or(ch.Type, now.Type), ch.Key, after.Content)
+	f.Overlaps = configview.Overlaps(r.Request, overlaps, ch.Key, kind, before.Content, after.Content)
+	keys := textview.KeyDifference(r.Request, kind, before.Content, after.Content)
 	if keys == nil || len(keys.Rows) == 0 {
 		return nil
 	}
