@@ -7,6 +7,7 @@ import (
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/layout"
+	"github.com/nacre-server/nacre/views/outcome"
 )
 
 // Application is the page of an application. Empty is set if the application is unknown.
@@ -48,10 +49,10 @@ type FileRow struct {
 
 // FileCell is a file in one stage, zero if that lacks it. Name is "" if it is that of the row.
 type FileCell struct {
-	Href, Name, Author, Canary string
-	Changed                    components.Moment
-	// State is zero if it has no clients.
-	State components.State
+	Href, Name, Author string
+	Changed            components.Moment
+	// Outcome is that of its last change.
+	Outcome outcome.Model
 }
 
 // Uses is a list of applications or services. None replaces it if it is empty, and More opens Folded.

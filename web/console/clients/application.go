@@ -13,9 +13,10 @@ import (
 	views "github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/views/outcome"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/activityview"
-	"github.com/nacre-server/nacre/web/console/page/configview"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/stageview"
 )
 
@@ -98,13 +99,13 @@ func (v *view) addFiles(m *views.Application, a *ops.Application, files ops.File
 		stage.Current = s.Namespace == v.Scope() && s.Word == ""
 		m.Files.Stages = append(m.Files.Stages, stage)
 	}
-	standings := v.standings(rows)
+	outcomes := v.outcomes(rows)
 	for _, row := range rows {
 		k := first(row)
 		r := views.FileRow{Name: k.DataID, Group: k.Group, KeysHref: page.ConfigURL(k, page.TabKeys), Cells: make([]views.FileCell, len(row))}
 		for i, e := range row {
 			if e != nil {
-				r.Cells[i] = v.fileCell(e, k, standings[e.Key])
+				r.Cells[i] = v.fileCell(e, k, outcomes[e.Key])
 				m.Owners = append(m.Owners, e.Get(config.FieldOwner))
 			}
 		}
@@ -123,32 +124,27 @@ func trimExtension(dataID string) string {
 	return name
 }
 
-func (v *view) standings(rows [][]*ops.Config) map[config.Key]ops.Standing {
+// outcomes returns what became of the last change of each file.
+func (v *view) outcomes(rows [][]*ops.Config) map[config.Key]outcome.Model {
 	var keys []config.Key
 	for _, e := range slices.Concat(rows...) {
 		if e != nil {
 			keys = append(keys, e.Key)
 		}
 	}
-	list, _ := v.Ops.Clients.Standings(v.Ctx.UserContext(), v.Caller(), keys) // the page already names missing nodes
-	all := make(map[config.Key]ops.Standing, len(list))
-	for _, s := range list {
-		all[s.Key] = s
+	models, _ := outcomeview.OfFiles(v.Request, keys)
+	all := make(map[config.Key]outcome.Model, len(keys))
+	for i, k := range keys {
+		all[k] = models[i]
 	}
 	return all
 }
 
 // fileCell describes a file in one stage. `row` is the key after which its row is named.
-func (v *view) fileCell(e *ops.Config, row config.Key, s ops.Standing) views.FileCell {
-	cell := views.FileCell{Href: page.ConfigURL(e.Key, page.TabContent), Changed: v.Moment(e.ModifiedMs), Author: e.SrcUser}
+func (v *view) fileCell(e *ops.Config, row config.Key, result outcome.Model) views.FileCell {
+	cell := views.FileCell{Href: page.ConfigURL(e.Key, page.TabContent), Changed: v.Moment(e.ModifiedMs), Author: e.SrcUser, Outcome: result}
 	if e.Key.DataID != row.DataID {
 		cell.Name = e.Key.DataID
-	}
-	if s.Listeners+s.Lost > 0 {
-		cell.State = configview.StandingState(v.Request, s)
-	}
-	if it := v.Item(e.Key); it != nil && len(it.Grays) > 0 {
-		cell.Canary = v.Words.Clients.OnlyCanary
 	}
 	return cell
 }

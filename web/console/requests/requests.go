@@ -26,7 +26,7 @@ var Section = page.Section{
 const pathRequest = page.PathRequests + "/request"
 
 func routes(r *page.Router) {
-	on := page.With(func(r *page.Request) *view { return &view{r} })
+	on := page.With(func(r *page.Request) *view { return &view{Request: r} })
 	r.Get(page.PathRequests, on((*view).list))
 	r.Get(pathRequest, on((*view).show))
 	r.Post(pathRequest, on((*view).act))

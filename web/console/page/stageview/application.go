@@ -26,7 +26,7 @@ func OfApplication(ctx context.Context, r *page.Request, app string, files ops.F
 		if source < 0 {
 			continue
 		}
-		q := ops.PendingQuery{From: to.Previous, To: to.Stage, Files: r.Ops.Stages.Comparable(r.Caller(), files, source, to.Stage)}
+		q := ops.PendingQuery{From: to.Previous, To: to.Stage, Quick: true, Files: r.Ops.Stages.Comparable(r.Caller(), files, source, to.Stage)}
 		if len(q.Files) == 0 {
 			continue
 		}
