@@ -61,6 +61,7 @@ import (
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/server/telemetry/logbuffer"
 	"github.com/nacre-server/nacre/server/telemetry/metrics"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/callers"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/machine"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 	"github.com/nacre-server/nacre/web"
@@ -167,6 +168,7 @@ type Server struct {
 	rollouts   *rollout.Service
 	metrics    *metrics.Registry
 	series     *series.Series
+	callers    *callers.Counter
 	processes  processCounts
 	web        *web.Server
 	rpc        *rpc.Server
@@ -237,7 +239,7 @@ func New(ctx context.Context, s settings.Settings, o Options) (*Server, error) {
 	}
 	o.NotifyInterval = cmp.Or(o.NotifyInterval, notifyInterval)
 	o.ReadyTimeout = cmp.Or(o.ReadyTimeout, readyTimeout)
-	srv := &Server{settings: s, opts: o, started: o.Clock.Now(), logs: new(logbuffer.Buffer), requestLogs: new(logbuffer.Buffer)}
+	srv := &Server{settings: s, opts: o, started: o.Clock.Now(), logs: new(logbuffer.Buffer), requestLogs: new(logbuffer.Buffer), callers: callers.New()}
 	srv.requestLog = slog.New(srv.requestLogs.Tee(o.Log.Handler()))
 	srv.opts.Log = slog.New(srv.logs.Tee(o.Log.Handler()))
 	if err := srv.build(ctx); err != nil {

@@ -137,6 +137,7 @@ func (s *Server) clusterQueries() *clusterquery.Nodes {
 		Series: func(after series.Cursor, span string, names []string) (series.Table, error) {
 			return s.series.ReadAfter(after, span, names)
 		},
+		Callers:     s.callers,
 		HistoryFile: filepath.Join(s.settings.DataDir, peerSeriesFile),
 		Load:        status.load, KeepClients: func(keep int, ip, port string) { s.rpc.Reload(keep, ip, port) }, Report: status.supportFiles, MasterKeys: s.encryption.masterIDs, RootKeys: s.encryption.rootKeys,
 		Audit: s.audit, Apps: s.rolloutChecks, Users: func(k config.Key) []naming.Key { return s.timeline.Users(k) }, StallThreshold: s.opts.StallThreshold,

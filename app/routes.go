@@ -67,13 +67,14 @@ func (s *Server) buildServers() (err error) {
 	s.readLimits()
 	s.rpc = rpc.New(rpc.Config{
 		Ops: s.ops, Clock: s.opts.Clock, Log: s.opts.Log, Ready: s.readiness.canServe, AcceptsClients: acceptClients, Count: s.metrics.Reads("grpc"),
-		TLS: s.certificate.tlsConfig(), TLSOnly: set.TLSOnly, Capacity: s.capacity, IsProxy: func(ip string) bool { return s.web.IsProxy(ip) },
+		Callers: s.callers,
+		TLS:     s.certificate.tlsConfig(), TLSOnly: set.TLSOnly, Capacity: s.capacity, IsProxy: func(ip string) bool { return s.web.IsProxy(ip) },
 		Limits: rpc.Limits{Message: int(set.GRPCMaxMessage), Connections: set.GRPCMaxConnections, PerIP: set.GRPCMaxConnectionsPerIP, Rate: set.GRPCMaxRate},
 	})
 	cfg := web.Config{Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, Requests: s.requestLog, Ready: s.readiness.reasons, CanServe: s.readiness.canServe, ReadyForReads: s.readiness.readyForReads, Storage: s.storage(),
 		TLS: s.certificate.tlsConfig(), HTTP2: s.rpc.Handle, Capacity: s.capacity,
 		OnShutdown: s.feed.Drained,
-		PollHeader: v1.PollHeader, Count: s.metrics.Requests().Count}
+		PollHeader: v1.PollHeader, Count: s.metrics.Requests().Count, Callers: s.callers}
 	if s.web, err = web.New(cfg); err != nil {
 		return err
 	}

@@ -82,6 +82,7 @@ func (s *Server) tasks(serving <-chan struct{}) []task {
 		{"cluster queries", always, s.nodes.Run},
 		{"findings", always, s.watchFindings},
 		{"charts", always, s.recordSeries},
+		{"callers", always, s.callers.Run},
 		{"process counts", always, s.countProcesses},
 		{"delivery times", always, s.times.Run},
 		{"feed", always, withServing(s.followFeed)},

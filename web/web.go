@@ -28,6 +28,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/ops/backup"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/callers"
 	"github.com/nacre-server/nacre/web/clientip"
 	"github.com/nacre-server/nacre/web/httpconn"
 	"github.com/nacre-server/nacre/web/longpoll"
@@ -58,6 +59,8 @@ type Config struct {
 	// Count is called for each response, with the kind of path ("v1", "v2", "v3", "nacos", "nacre", "other")
 	// and the status. It must not block.
 	Count func(kind string, status int)
+	// Callers counts the same responses by application and route. It may be nil.
+	Callers *callers.Counter
 	// PollHeader contains the header lines for responses to waiting long polls. "" means the default of
 	// package longpoll.
 	PollHeader string
@@ -127,7 +130,7 @@ func New(cfg Config) (*Server, error) {
 		DisableStartupMessage: true,
 		ErrorHandler:          s.onError,
 	})
-	s.app.Use(recordAPI)
+	s.app.Use(noteRoute, recordAPI)
 	s.health()
 	conns := httpconn.Config{
 		Handler: s.serve, ErrorHandler: s.onUnreadable, Capacity: cfg.Capacity,
@@ -363,6 +366,7 @@ func (s *Server) recordRequest(ctx *fasthttp.RequestCtx, family family) {
 		s.parked.Add(1) // hijacked: the response, if any, is sent later
 	} else if s.cfg.Count != nil {
 		s.cfg.Count(familyNames[family], status)
+		s.cfg.Callers.Count(callOf(ctx), family != familyOther && status >= fiber.StatusInternalServerError)
 	}
 	if start := ctx.Time(); s.access.wants(start, status) {
 		duration := time.Duration(0)

@@ -183,6 +183,7 @@ const pages: Visit[] = [
   at("notifications-new", "/console/settings/notifications/new"),
   at("notifications-target", "/console/settings/notifications/target?name=operations"),
   at("cluster", "/console/cluster"),
+  at("chart", "/console/cluster/chart?name=requests"),
   at("backup", "/console/settings/backup"),
   at("cluster-begin", "/console/cluster/add?this=10.0.0.1:8848&at=10.0.0.2:88x"),
   at("namespaces", "/console/settings/namespaces"),

@@ -29,7 +29,7 @@ test("the overview is live, and keeps an expanded row", async ({ page }) => {
   await expect(row.locator(".diff tr.add")).toBeVisible();
 });
 
-test("charts are drawn, have a table, and their range stands in the address", async ({ page }) => {
+test("charts are drawn, and their range stands in the address", async ({ page }) => {
   await page.setViewportSize({ width: 1440, height: 900 });
   await page.goto("/console/cluster");
   await expect(page.locator(".chart canvas")).toHaveCount(12);
@@ -40,13 +40,31 @@ test("charts are drawn, have a table, and their range stands in the address", as
   const times = page.locator(".chart-at");
   await expect(times.last()).toHaveText(/^\d\d:\d\d:\d\d$/); // hovering over one chart shows the time in all charts
   expect(new Set(await times.allTextContents()).size).toBe(1);
-  await page.getByRole("button", { name: "Memory: View as table" }).press("Enter");
-  await expect(page.getByRole("dialog", { name: "Memory" }).getByRole("cell").first()).toContainText("MiB");
-  await accessible(page);
-  await page.keyboard.press("Escape");
   await page.getByRole("link", { name: "24 hours", exact: true }).click();
   await expect(page).toHaveURL(/range=24h/);
   await expect(page.getByRole("link", { name: "24 hours", exact: true })).toHaveAttribute("aria-current");
+});
+
+test("a chart opens large, zooms, and names its callers", async ({ page }) => {
+  await fetch(`${server.url}/nacos/v1/cs/configs?dataId=none&group=g`, { headers: { "Client-AppName": "busy-shop" } });
+  await page.goto("/console/cluster");
+  await page.getByRole("link", { name: "Memory", exact: true }).press("Enter");
+  await expect(page).toHaveURL(/chart\?name=rss/);
+  await expect(page.locator(".chart-at")).toHaveText("now");
+  await expect(page.getByRole("region", { name: "Top applications" })).toContainText("busy-shop");
+  await page.getByText("View as table").press("Enter");
+  await expect(page.getByRole("cell").first()).toContainText("MiB");
+  await accessible(page);
+
+  const { x, y, width } = (await page.locator(".u-over").boundingBox())!;
+  await page.mouse.move(x + width / 2, y + 20);
+  await page.mouse.down();
+  await page.mouse.move(x + width - 5, y + 20, { steps: 4 });
+  await page.mouse.up();
+  await expect(page).toHaveURL(/name=rss&from=\d+&to=\d+$/);
+  await expect(page.locator(".chart-at")).toHaveText(/^peak|\d$/);
+  await page.getByRole("link", { name: "Zoom out" }).press("Enter");
+  await expect(page).toHaveURL(/from=\d+&name=rss&to=\d+$/);
 });
 
 test("the earlier address of the backup leads to the settings", async ({ page }) => {

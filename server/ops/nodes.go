@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops/checks"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/callers"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 )
 
@@ -130,6 +131,7 @@ type Inspector struct {
 
 // nodeFigures are methods of clusterquery.Nodes.
 type nodeFigures interface {
+	Callers(ctx context.Context, q callers.Query) clusterquery.Callers
 	Loads(ctx context.Context) []clusterquery.Answer[clusterquery.Load]
 	Series(ctx context.Context, node, span string, names []string) (series.Table, error)
 	Summary(ctx context.Context) (clusterquery.Summary, []clusterquery.MissingNode)

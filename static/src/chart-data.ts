@@ -19,8 +19,9 @@ export interface Data extends Period {
 
 export interface Lines {
   name: string;
-  /** The current total or, for events, their number in the whole range. */
+  /** The number above the chart. The label says what it is, such as "now" or "peak". */
   figure: Value;
+  label: string;
   /** The total over time. */
   values: Value[];
   nodes: Value[][];

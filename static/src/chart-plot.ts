@@ -77,10 +77,7 @@ export class Chart {
   /** Shows the total at the cursor in the caption or, without a cursor, the chart's figure. */
   #showCursor(): void {
     const at = this.#plot?.cursor.idx ?? null;
-    let label = this.data.nodes.length > 1 ? this.figure.dataset.total : "";
-    if (this.unit === "events") label = this.figure.closest<HTMLElement>("[data-in-range]")?.dataset.inRange;
-    if (at !== null) label = secondTime.format(this.timeAt(at));
-    this.figure.querySelector(".chart-at")!.textContent = label ?? "";
+    this.figure.querySelector(".chart-at")!.textContent = at === null ? this.lines.label : secondTime.format(this.timeAt(at));
     const value = at === null ? this.lines.figure : this.lines.values[at];
     const figure = this.figure.querySelector(".chart-figure")!;
     figure.textContent = format(value, this.unit);
@@ -106,7 +103,8 @@ export class Chart {
 
   #options(colors: string[]): uPlot.Options {
     const style = getComputedStyle(this.#box);
-    const axis: uPlot.Axis = { stroke: style.color, font: `10px ${style.fontFamily}`, ticks: { show: false }, gap: 4 };
+    const isLarge = this.figure.closest(".chart-page") !== null;
+    const axis: uPlot.Axis = { stroke: style.color, font: `${isLarge ? 11 : 10}px ${style.fontFamily}`, ticks: { show: false }, gap: 4 };
     const total: uPlot.Series = {
       show: "area" in this.figure.dataset && colors.length > 1,
       stroke: style.borderRightColor, fill: style.borderBottomColor, width: 1, points: { show: false },
@@ -117,30 +115,42 @@ export class Chart {
       ...this.#size(),
       ms: 1,
       pxAlign: 0,
-      padding: [10, 14, 0, 0],
+      padding: [10, 24, 0, 0],
       series: [{}, total, ...colors.map((color, i) => this.#line(color, i))],
       legend: { show: false },
       focus: { alpha: 0.15 },
-      cursor: { y: false, drag: { x: false, y: false }, sync: { key: "cluster" }, points: { size: 6 } },
+      cursor: { y: false, drag: { x: true, y: false, dist: 8, setScale: false }, sync: { key: "cluster", filters: { pub: (type) => type !== "mousedown" && type !== "mouseup" } }, points: { size: 6 } },
       scales: {
         x: { range: () => [this.data.fromMs, this.data.toMs] },
         y: { range: (_u, _min, max) => [0, max > 0 ? Math.max(max * 1.12, this.unit in steps ? 1 : 0.1) : 1] },
       },
       axes: [
         {
-          ...axis, size: 22, space: 44, grid: { show: false },
-          incrs: [1, 2, 5, 15, 30, 180, 360, 720].map((minutes) => minutes * 60_000),
-          values: (_u, times) => times.map((ms) => minuteTime.format(ms)),
+          ...axis, size: 22, space: isLarge ? 90 : 56, grid: { show: false },
+          incrs: [1 / 12, 1 / 4, 1 / 2, 1, 2, 5, 15, 30, 60, 180, 360, 720].map((minutes) => Math.round(minutes * 60_000)),
+          values: (_u, times, _axis, _space, stepMs) => times.map((ms) => (stepMs < 60_000 ? secondTime : minuteTime).format(ms)),
         },
         {
-          ...axis, size: 54, space: 22, grid: { stroke: style.borderTopColor, width: 1, filter }, incrs: steps[this.unit] ?? hundredths,
+          ...axis, size: isLarge ? 64 : 54, space: isLarge ? 44 : 22, grid: { stroke: style.borderTopColor, width: 1, filter }, incrs: steps[this.unit] ?? hundredths,
           filter,
           values: (_u, values) => values.map((value) => (value ? format(value, this.unit) : value)),
         },
       ],
-      hooks: { setCursor: [() => this.#showCursor()] },
+      hooks: { setCursor: [() => this.#showCursor()], setSelect: [zoom] },
     };
   }
+}
+
+/** Opens the same page for the period that the user has dragged across. */
+function zoom(u: uPlot): void {
+  const { left, width } = u.select;
+  if (width === 0) return;
+  const query = new URLSearchParams(location.search);
+  query.delete("range");
+  query.set("from", u.posToVal(left, "x").toFixed());
+  query.set("to", u.posToVal(left + width, "x").toFixed());
+  u.setSelect({ ...u.select, width: 0 }, false);
+  location.search = String(query);
 }
 
 /** Returns the pixels of a period, at least two. */

@@ -12,6 +12,7 @@ export function mountCharts(box: HTMLElement): void {
   if (["#backup", "#support", "#encryption"].includes(location.hash)) return location.replace(`${root}console/settings/backup${location.hash}`);
 
   const note = box.querySelector(".chart-events p")!;
+  const values = box.querySelector<HTMLDetailsElement>(".chart-values");
   let charts: Chart[] = [];
   let latest: Data | undefined;
   let loading = false;
@@ -23,6 +24,13 @@ export function mountCharts(box: HTMLElement): void {
     const colors = data.nodes.map((node) => colorOf(box, node.number));
     for (const chart of charts) chart.show(data, colors);
     listMarks(box.querySelector(".chart-events ul")!, data);
+    box.querySelector(".chart-legend")?.replaceChildren(...data.nodes.map((node) => element("li", "", nodeNumber(node.number), node.name)));
+    if (values?.querySelector("table") === null) listValues();
+  }
+
+  // The table changes only when it is opened, so that rows don't move while they are read.
+  function listValues(): void {
+    if (values?.open && charts[0]) values.lastElementChild!.replaceChildren(tableOf(charts[0], values.dataset.time ?? ""));
   }
 
   async function refresh(): Promise<void> {
@@ -38,7 +46,7 @@ export function mountCharts(box: HTMLElement): void {
 
   let highlighted = -1;
   function highlight({ target }: Event): void {
-    const badge = target instanceof Element ? target.closest(".node")?.querySelector<HTMLElement>(".node-number") : null;
+    const badge = target instanceof Element ? target.closest(".node, .chart-legend li")?.querySelector<HTMLElement>(".node-number") : null;
     const number = Number(badge?.dataset.number ?? -1);
     if (number !== highlighted) for (const chart of charts) chart.highlight(number);
     highlighted = number;
@@ -47,7 +55,7 @@ export function mountCharts(box: HTMLElement): void {
   document.addEventListener("pointerover", highlight);
   document.addEventListener("focusin", highlight);
   document.addEventListener("visibilitychange", () => void refresh());
-  box.querySelector("dialog button")!.addEventListener("click", () => box.querySelector("dialog")!.close());
+  values?.addEventListener("toggle", listValues);
   new MutationObserver(draw).observe(document.documentElement, { attributeFilter: ["data-theme"] });
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", draw);
   setInterval(() => void refresh(), refreshMs);
@@ -73,19 +81,11 @@ function colorOf(box: HTMLElement, number: number): string {
 
 function createChart(box: HTMLElement, figure: HTMLElement, data: Data): Chart {
   const tip = box.querySelector<HTMLElement>(".chart-tip")!;
-  const chart = new Chart(figure, data, (moved, at) => {
+  figure.querySelector(".chart")!.addEventListener("click", () => figure.querySelector("a")?.click()); // uPlot drops the click that ends a drag
+  return new Chart(figure, data, (moved, at) => {
     if (at === null) tip.hidden = true;
     else if (figure.matches(":hover")) showTip(tip, moved, at);
   });
-  const title = figure.querySelector("button")!;
-  title.addEventListener("click", () => {
-    const dialog = box.querySelector("dialog")!;
-    dialog.querySelector("h2")!.textContent = title.textContent;
-    dialog.querySelector("p")!.textContent = title.title;
-    dialog.querySelector(".chart-table")!.replaceChildren(tableOf(chart, box.dataset.time ?? ""));
-    dialog.showModal();
-  });
-  return chart;
 }
 
 function describe<K extends "a" | "p">(tag: K, mark: Mark, nowMs: number): HTMLElementTagNameMap[K] {
@@ -103,7 +103,7 @@ function listMarks(list: Element, { marks, toMs }: Data): void {
   if (changed && !list.contains(document.activeElement)) list.replaceChildren(...items);
 }
 
-/** Shows the value of each node and the events at the cursor, below or above the chart. */
+/** Shows the value of each node and the events at the cursor: beside it in a large chart, else below or above the chart. */
 function showTip(tip: HTMLElement, chart: Chart, at: number): void {
   const { nodes, marks, fromMs, toMs } = chart.data;
   const ms = chart.timeAt(at);
@@ -115,8 +115,15 @@ function showTip(tip: HTMLElement, chart: Chart, at: number): void {
   );
   tip.hidden = false;
   const { top, right, bottom } = chart.figure.getBoundingClientRect();
-  tip.style.left = `${Math.max(right - tip.offsetWidth - 8, 0)}px`;
-  tip.style.top = `${bottom + tip.offsetHeight < innerHeight ? bottom : top - tip.offsetHeight}px`;
+  const cursor = chart.figure.querySelector(".chart-page .u-cursor-x")?.getBoundingClientRect();
+  if (cursor) {
+    const fits = cursor.left + tip.offsetWidth + 24 < right;
+    tip.style.left = `${Math.max(fits ? cursor.left + 12 : cursor.left - tip.offsetWidth - 12, 0)}px`;
+    tip.style.top = `${cursor.top}px`;
+  } else {
+    tip.style.left = `${Math.max(right - tip.offsetWidth - 8, 0)}px`;
+    tip.style.top = `${bottom + tip.offsetHeight < innerHeight ? bottom : top - tip.offsetHeight}px`;
+  }
 }
 
 /** Returns the values of a chart, newest first. */

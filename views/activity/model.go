@@ -130,6 +130,8 @@ type Chart struct {
 	// FromMs and ToMs are the ends of the axis. Zoom is the address to which a dragged period is added.
 	FromMs, ToMs, Zoom string
 	Label, Highest     string
+	// Title names the period, if the page doesn't.
+	Title string
 	// Note says that only the newest changes are marked, "" if all are.
 	Note            string
 	Bars, Incidents []Span

@@ -7,9 +7,19 @@ type ChartTexts struct {
 	Charts, Range                        string
 	Range5m, Range15m, Range1h, Range24h string
 	Total, Slowest, Lowest               string
-	InRange                              string // time range
-	Table, Time, Close                   string
+	Now, Peak, InPeriod                  string
+	InRange, Since, NodeNow              string // time range; time; Slowest or Lowest
+	SinceHeading                         string // time
+	Table, Time                          string
+	Zoom, ZoomIn, ZoomOut                string
+	Earlier, Later, Drag                 string
 	Empty, Failed, Download              string
+
+	TopApps, TopOperations, AllOperations      string
+	Unnamed, Console, Others, UnknownOperation string
+	NoRequests, NoErrors                       string
+	NotCounted, CallersHidden                  string
+	Counted, CountedLess                       string // two times; nodes
 
 	Requests, RequestsHelp   string
 	Errors, ErrorsHelp       string
@@ -41,8 +51,17 @@ var englishCharts = ChartTexts{
 	Charts: "Charts", Range: "Time range",
 	Range5m: "5 minutes", Range15m: "15 minutes", Range1h: "1 hour", Range24h: "24 hours",
 	Total: "total", Slowest: "slowest", Lowest: "lowest", InRange: "in %s",
-	Table: "View as table", Time: "Time", Close: "Close",
+	Now: "now", Peak: "peak", InPeriod: "in this period", Since: "since %s", NodeNow: "%s now", SinceHeading: "Since %s",
+	Table: "View as table", Time: "Time",
+	Zoom: "Zoom", ZoomIn: "Zoom in", ZoomOut: "Zoom out", Earlier: "Earlier", Later: "Later", Drag: "Drag across the chart to zoom in.",
 	Empty: "No data in this period", Failed: "Could not load the charts. Retrying…", Download: "Open chart data",
+
+	TopApps: "Top applications", TopOperations: "Top operations", AllOperations: "Show all operations",
+	Unnamed: "Clients without a name", Console: "Console", Others: "Others", UnknownOperation: "Unknown",
+	NoRequests: "No requests in this period", NoErrors: "No errors in this period",
+	NotCounted:    "Nothing was counted in this period. Nodes keep these counts for a day, or until they restart.",
+	CallersHidden: "To see the top applications and operations, you need permission to view all namespaces.",
+	Counted:       "Counted from %s to %s.", CountedLess: "Earlier requests to %s are missing, because counts begin at the start of a node.",
 
 	Requests: "Requests", RequestsHelp: "HTTP and gRPC requests per second.",
 	Errors: "Errors", ErrorsHelp: "API requests that failed because of the server, such as writes without a quorum.",
@@ -68,8 +87,17 @@ var chineseCharts = ChartTexts{
 	Charts: "图表", Range: "时间范围",
 	Range5m: "5 分钟", Range15m: "15 分钟", Range1h: "1 小时", Range24h: "24 小时",
 	Total: "合计", Slowest: "最慢", Lowest: "最低", InRange: "%s内",
-	Table: "以表格显示", Time: "时间", Close: "关闭",
+	Now: "当前", Peak: "峰值", InPeriod: "该时间段内", Since: "自 %s 起", NodeNow: "当前%s", SinceHeading: "%s 至今",
+	Table: "以表格显示", Time: "时间",
+	Zoom: "缩放", ZoomIn: "放大", ZoomOut: "缩小", Earlier: "前移", Later: "后移", Drag: "在图表上拖动即可放大。",
 	Empty: "该时间段内没有数据", Failed: "无法加载图表，正在重试…", Download: "打开图表数据",
+
+	TopApps: "应用排行", TopOperations: "操作排行", AllOperations: "显示全部操作",
+	Unnamed: "未命名的客户端", Console: "控制台", Others: "其他", UnknownOperation: "未知",
+	NoRequests: "该时间段内没有请求", NoErrors: "该时间段内没有错误",
+	NotCounted:    "该时间段内没有统计数据。节点保留一天的统计，重启后清空。",
+	CallersHidden: "查看应用和操作排行需要所有命名空间的查看权限。",
+	Counted:       "统计时间：%s 至 %s。", CountedLess: "统计从节点启动时开始，因此缺少 %s 更早的请求。",
 
 	Requests: "请求", RequestsHelp: "每秒的 HTTP 和 gRPC 请求数。",
 	Errors: "错误", ErrorsHelp: "因服务端原因失败的 API 请求，例如节点未过半数时的写入。",

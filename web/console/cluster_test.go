@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/internal/testutil/await"
@@ -46,7 +47,14 @@ func (b *browser) charts(page string) (data chartData) {
 func TestChartsUseExistingMetrics(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
-	for query, stepMs := range map[string]int64{"range=24h": 300_000, "range=1h&node=old": 15_000, "range=never": 5000} {
+	past := func(d time.Duration) string {
+		return fmt.Sprintf("from=%d&to=%d", time.Now().Add(-d).UnixMilli(), time.Now().UnixMilli())
+	}
+	// A new server has no past, so its last 24 hours are as detailed as its last minutes.
+	for query, stepMs := range map[string]int64{
+		"range=24h": 5000, "range=never&node=old": 5000, past(24 * time.Hour): 300_000, past(55 * time.Minute): 15_000,
+		"from=1&to=2": 60_000, "from=1&to=9223372036854775807": 300_000, "from=9&to=x": 5000,
+	} {
 		data := s.charts("/console/cluster?" + query)
 		if len(data.Series) != 12 || data.StepMs != stepMs {
 			t.Errorf("%s has %d charts with steps of %d ms", query, len(data.Series), data.StepMs)
@@ -56,6 +64,24 @@ func TestChartsUseExistingMetrics(t *testing.T) {
 		}
 	}
 	s.get("/console/cluster/series?names=none").is(400)
+}
+
+func TestChartNamesTheCallersOfAllNodes(t *testing.T) {
+	t.Parallel()
+	_, sites := nodes(t, servertest.With(withAuth))
+	const path, read = "/console/cluster/chart?name=requests", "GET /nacos/v1/console/server/state"
+	for _, s := range sites {
+		app := s.newBrowser(t)
+		app.get("/nacos/v1/console/server/state", "Client-AppName", "<b>orders").is(200)
+		app.get("/made-up/path", "Client-AppName", "scanner")
+	}
+	s := sites[0]
+	s.get(path).is(200, "Top applications", "scanner", "Counted from").hides("made-up")
+	s.get(path+"&operation="+url.QueryEscape(read)).is(200, "<b>orders 100.0% 3").hides("scanner")
+	s.get("/console/cluster/chart?name=errors").is(200).hides("scanner")
+	s.get(path+"&from=1000&to=2000").is(200, "Nothing was counted").hides("scanner")
+	s.get("/console/cluster/chart?name=none").is(404)
+	s.member(t, "anna", "test:*:*", "rw").get(path).is(200, "permission to view all namespaces").hides("scanner", read)
 }
 
 func TestEditorSeesWholeClusterWithoutActions(t *testing.T) {

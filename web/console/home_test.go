@@ -16,7 +16,7 @@ func TestEmptyServerShowsFirstSteps(t *testing.T) {
 	s := signedIn(t)
 	s.get("/").is(200, "Publish your first configuration", "New configuration", "Move from Nacos", "nacre demo").hides("curl")
 	s.publish("public", "g", "a", "x", "")
-	s.get("/").is(200, "Last hour", "Nodes", "public – – 1 – –").hides("nacre demo")
+	s.get("/").is(200, "Since ", "Nodes", "public – – 1 – –").hides("nacre demo", "Last hour")
 }
 
 func TestHomePageIsServedAtNacosPath(t *testing.T) {

@@ -94,7 +94,7 @@ func registerAI(s *Server) {
 			if err != nil {
 				return s.fault(typ, err)
 			}
-			return reply{payload.Encode(responseType(typ), "", body)}
+			return reply{b: payload.Encode(responseType(typ), "", body)}
 		}
 	}
 }

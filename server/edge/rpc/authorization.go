@@ -92,5 +92,5 @@ func (r *change) done(plain reply) reply {
 		return plain
 	}
 	b := fastjson.AppendString([]byte(`{"resultCode":200,"errorCode":0,"message":`), strings.Join(slices.Compact(r.warnings), "; "))
-	return reply{payload.Encode(responseType(r.Describe()), "", append(b, `,"success":true}`...))}
+	return reply{b: payload.Encode(responseType(r.Describe()), "", append(b, `,"success":true}`...))}
 }

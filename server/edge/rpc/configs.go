@@ -149,7 +149,7 @@ func (s *Server) query(ctx context.Context, c *Conn, m *payload.Message) reply {
 	}
 	switch {
 	case tag == "" && c.Session != nil && c.Session.Interim(&v):
-		return reply{encodeQuery(&v, c.noTag)}
+		return reply{b: encodeQuery(&v, c.noTag)}
 	case v.Rule != nil, v.Found && tag == "":
 		return s.bodies.response(&v, c.noTag)
 	case v.Exists && tag != "" && !c.noTag:
@@ -158,7 +158,7 @@ func (s *Server) query(ctx context.Context, c *Conn, m *payload.Message) reply {
 	return s.fail(configNotFound)
 }
 
-var configNotFound = reply{payload.Encode("ConfigQueryResponse", "", []byte(
+var configNotFound = reply{b: payload.Encode("ConfigQueryResponse", "", []byte(
 	`{"resultCode":500,"errorCode":300,"message":"config data not exist","lastModified":0,"beta":false,"success":false}`))}
 
 // noVariantForTag returns the response when a configuration has no variant for the requested tag. The
@@ -167,7 +167,7 @@ func noVariantForTag(tag string) reply {
 	b := failed(codeFail, codeStarting, "config data not exist")
 	b = append(b[:len(b)-1], `,"lastModified":0,"beta":false,"tag":`...)
 	b = fastjson.AppendString(b, tag)
-	return reply{payload.Encode("ConfigQueryResponse", "", append(b, '}'))}
+	return reply{b: payload.Encode("ConfigQueryResponse", "", append(b, '}'))}
 }
 
 // publish handles ConfigPublishRequest.
@@ -214,9 +214,9 @@ func reasonOf(c *Conn, m *payload.Message) string {
 }
 
 var (
-	published    = reply{payload.Encode("ConfigPublishResponse", "", []byte(okBody))}
-	removed      = reply{payload.Encode("ConfigRemoveResponse", "", []byte(okBody))}
-	unknownWatch = reply{payload.Encode("ConfigChangeBatchListenResponse", "", []byte(`{"resultCode":200,"errorCode":0,"changedConfigs":[],"success":true}`))}
+	published    = reply{b: payload.Encode("ConfigPublishResponse", "", []byte(okBody))}
+	removed      = reply{b: payload.Encode("ConfigRemoveResponse", "", []byte(okBody))}
+	unknownWatch = reply{b: payload.Encode("ConfigChangeBatchListenResponse", "", []byte(`{"resultCode":200,"errorCode":0,"changedConfigs":[],"success":true}`))}
 )
 
 // additions is the additionMap of a publish request. Blank values are ignored, because the Go SDK always
@@ -353,7 +353,7 @@ func (s *Server) listen(ctx context.Context, c *Conn, m *payload.Message) reply 
 		}
 		b = append(b, '}')
 	}
-	return reply{payload.Encode("ConfigChangeBatchListenResponse", "", append(b, `],"success":true}`...))}
+	return reply{b: payload.Encode("ConfigChangeBatchListenResponse", "", append(b, `],"success":true}`...))}
 }
 
 // readWatch decodes one entry of a listen request. Consecutive entries usually share their group and
@@ -389,15 +389,22 @@ func (s *Server) fault(typ string, err error) reply {
 	if text := auth.Refusal(err); text != "" {
 		return typedFailure(typ, codeDenied, text)
 	}
-	if kind := fault.KindOf(err); kind == fault.Internal || kind == fault.Unavailable {
-		s.serverErrors.Add(1)
-	}
 	var f *fault.Error
 	if !errors.As(err, &f) || f.Kind == fault.Internal {
 		s.cfg.Log.Error("gRPC request failed", "type", typ, "error", err)
-		return typedFailure(typ, codeFail, "internal error")
+		return s.serverError(typedFailure(typ, codeFail, "internal error"))
+	}
+	if f.Kind == fault.Unavailable {
+		return s.serverError(typedFailure(typ, codeOf(f), f.Text))
 	}
 	return typedFailure(typ, codeOf(f), f.Text)
+}
+
+// serverError counts a failure for which the server is to blame, and returns its response.
+func (s *Server) serverError(r reply) reply {
+	s.serverErrors.Add(1)
+	r.serverError = true
+	return r
 }
 
 func codeOf(f *fault.Error) int {

@@ -13,9 +13,11 @@ import (
 	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/process"
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
 	"github.com/nacre-server/nacre/server/edge/rpc/transport"
 	"github.com/nacre-server/nacre/server/ops/ai"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/callers"
 )
 
 // clusterTypes are requests between cluster nodes. Clients may not send them.
@@ -44,13 +46,13 @@ func (l *link) Call(request []byte) ([]byte, error) {
 	defer func() { *m = payload.Message{} }()
 	var err error
 	if *m, err = payload.Decode(request); err != nil {
-		s.requests.Add(1)
+		l.count(nil, false)
 		s.failed.Add(1)
 		return nil, transport.Errorf(transport.Internal, "invalid protobuf: %v", err)
 	}
 	// The response repeats the type, so an unknown one, which may be huge, is left to handleRequest.
 	if len(request) >= transport.LargeMessage && s.transport.Buffered() > transport.MaxBuffered && s.handlers[string(m.Type)] != nil {
-		s.requests.Add(1)
+		l.count(m.Type, false)
 		return s.fail(typedFailure(string(m.Type), codeRateLimited, "too many large requests at once, try again")).b, nil
 	}
 	if l.mayBlock(m) {
@@ -90,7 +92,7 @@ func (l *link) respond(ctx context.Context, m *payload.Message) ([]byte, error) 
 	if r.b == nil { // mustBlock
 		return nil, transport.ErrWouldBlock
 	}
-	s.requests.Add(1)
+	l.count(m.Type, r.serverError)
 	if c := l.registered.Load(); c != nil && c.ignoresReset && s.stopping.Load() {
 		// Return a gRPC error instead of an error response. After an error response, nacos-sdk-python
 		// reconnects twice: once because of the error, and once because the connection ended. The first new
@@ -107,6 +109,17 @@ func (l *link) respond(ctx context.Context, m *payload.Message) ([]byte, error) 
 	return r.b, nil
 }
 
+// count counts a request. Unknown types, which clients can make up, count as one.
+func (l *link) count(typ []byte, serverError bool) {
+	s := l.srv
+	s.requests.Add(1)
+	call := callers.Call{Route: s.knownTypes[string(typ)]}
+	if c := l.registered.Load(); c != nil {
+		call.App = process.AppName(c.Client.App)
+	}
+	s.cfg.Callers.Count(call, serverError)
+}
+
 // tooManyUnread returns the failure response for a client that sends requests but doesn't read the responses.
 func tooManyUnread(typ string) reply {
 	return typedFailure(typ, codeRateLimited, "too many unread responses on this connection, retry later")
@@ -120,9 +133,8 @@ func (s *Server) handlePanic(l *link, m *payload.Message, r *reply) {
 		return
 	}
 	s.failed.Add(1)
-	s.serverErrors.Add(1)
 	s.cfg.Log.Error("gRPC request panicked", "type", string(m.Type), "client", l.remote, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
-	*r = handlerFailure(codeFail, "internal error")
+	*r = s.serverError(handlerFailure(codeFail, "internal error"))
 }
 
 // handleRequest runs the same checks in the same order as Nacos and then calls the handler.
@@ -152,7 +164,7 @@ func (s *Server) handleRequest(ctx context.Context, l *link, m *payload.Message)
 	h := s.handlers[string(m.Type)]
 	if h == nil {
 		if response := radResponses[string(m.Type)]; response != "" {
-			return s.fail(reply{payload.Encode(response, "", failed(codeFail, codeNotImplemented, ai.LeftOut))})
+			return s.fail(reply{b: payload.Encode(response, "", failed(codeFail, codeNotImplemented, ai.LeftOut))})
 		}
 		return s.refuse(codeNoHandler, "RequestHandler Not Found")
 	}
@@ -190,7 +202,7 @@ func sleep(ctx context.Context, d time.Duration) {
 func (s *Server) refuse(code int, message string) reply {
 	s.failed.Add(1)
 	if code == codeStarting {
-		s.serverErrors.Add(1)
+		return s.serverError(errorResponse(code, message))
 	}
 	return errorResponse(code, message)
 }
@@ -225,13 +237,13 @@ func (s *Server) open(ready func() error) error {
 func serverCheck(l *link) reply {
 	b := append(make([]byte, 0, 160), `{"resultCode":200,"errorCode":0,"connectionId":`...)
 	b = fastjson.AppendString(b, l.id)
-	return reply{payload.Encode("ServerCheckResponse", "", append(b, `,"supportAbilityNegotiation":true,"success":true}`...))}
+	return reply{b: payload.Encode("ServerCheckResponse", "", append(b, `,"supportAbilityNegotiation":true,"success":true}`...))}
 }
 
 // okBody is a success response without further fields.
 const okBody = `{"resultCode":200,"errorCode":0,"success":true}`
 
-var healthy = reply{payload.Encode("HealthCheckResponse", "", []byte(okBody))}
+var healthy = reply{b: payload.Encode("HealthCheckResponse", "", []byte(okBody))}
 
 func healthCheck(context.Context, *Conn, *payload.Message) reply { return healthy }
 

@@ -22,7 +22,11 @@ const (
 
 // reply is the encoded response to a unary request. Several requests may share one reply, so it must not be
 // modified.
-type reply struct{ b []byte }
+type reply struct {
+	b []byte
+	// serverError means that the request failed through no fault of the client.
+	serverError bool
+}
 
 // mustBlock makes the transport repeat a request on a goroutine that may wait.
 var mustBlock = reply{}
@@ -43,13 +47,13 @@ func failed(result, code int, message string) []byte {
 // errorResponse returns the response for a request that is rejected before its handler runs: an ErrorResponse with
 // resultCode 500.
 func errorResponse(code int, message string) reply {
-	return reply{payload.Encode("ErrorResponse", "", failed(codeFail, code, message))}
+	return reply{b: payload.Encode("ErrorResponse", "", failed(codeFail, code, message))}
 }
 
 // handlerFailure returns the response of a handler that failed: an ErrorResponse with the same resultCode and
 // errorCode.
 func handlerFailure(code int, message string) reply {
-	return reply{payload.Encode("ErrorResponse", "", failed(code, code, message))}
+	return reply{b: payload.Encode("ErrorResponse", "", failed(code, code, message))}
 }
 
 // unparsable returns the response to a malformed body. Its text is the same as in Nacos, including the two
@@ -73,7 +77,7 @@ func typedFailure(typ string, code int, message string) reply {
 	if own, ok := failureFields[typ]; ok {
 		body = append(body[:len(body)-1], own...)
 	}
-	return reply{payload.Encode(typ, "", body)}
+	return reply{b: payload.Encode(typ, "", body)}
 }
 
 func responseType(request string) string {

@@ -121,13 +121,13 @@ func lockResponse(kind string, r lockResult) reply {
 		}
 		b = append(b, '}')
 	}
-	return reply{payload.Encode("LockOperationResponse", "", append(b, `,"success":true}`...))}
+	return reply{b: payload.Encode("LockOperationResponse", "", append(b, `,"success":true}`...))}
 }
 
 // lockFailure returns a failure response with errorCode 0, as Nacos does.
 func (s *Server) lockFailure(message string) reply {
 	body := failed(codeFail, 0, message)
-	return s.fail(reply{payload.Encode("LockOperationResponse", "", append(body[:len(body)-1], `,"result":false}`...))})
+	return s.fail(reply{b: payload.Encode("LockOperationResponse", "", append(body[:len(body)-1], `,"result":false}`...))})
 }
 
 // lockOperation handles LockOperationRequest on connections of any module. Locks outlive the connection that

@@ -161,7 +161,7 @@ var missingInstance = handlerFailure(codeInvalid, "Instance can not be null.")
 // instanceResponse returns the success response to an instance request. It repeats the request's type.
 func instanceResponse(response, kind string) reply {
 	b := fastjson.AppendString(append(make([]byte, 0, 96), `{"resultCode":200,"errorCode":0,"type":`...), kind)
-	return reply{payload.Encode(response, "", append(b, `,"success":true}`...))}
+	return reply{b: payload.Encode(response, "", append(b, `,"success":true}`...))}
 }
 
 // noNamingClient returns the failure response for a connection that wasn't set up with the label
@@ -313,7 +313,7 @@ func (s *Server) queryService(ctx context.Context, c *Conn, m *payload.Message) 
 	if refused, ok := n.check(s, typ, err); !ok {
 		return refused
 	}
-	return reply{s.serviceMessage(service.Lookup(q), formQuery, queried)}
+	return reply{b: s.serviceMessage(service.Lookup(q), formQuery, queried)}
 }
 
 // subscribe handles SubscribeServiceRequest.
@@ -366,9 +366,9 @@ func (s *Server) subscribe(ctx context.Context, c *Conn, m *payload.Message) rep
 func (s *Server) subscribeResponse(c *Conn, v *naming.View) reply {
 	if c.hyperf {
 		info := serviceInfo(v, s.cfg.Ops.Services.Switches().DefaultPushCacheMs)
-		return reply{subscribed(viewjson.AsNacos2(info))}
+		return reply{b: subscribed(viewjson.AsNacos2(info))}
 	}
-	return reply{s.serviceMessage(v, formSubscribe, subscribed)}
+	return reply{b: s.serviceMessage(v, formSubscribe, subscribed)}
 }
 
 func queried(info []byte) []byte { return serviceResponse("QueryServiceResponse", "", info) }
@@ -417,5 +417,5 @@ func (s *Server) listServices(ctx context.Context, c *Conn, m *payload.Message) 
 		}
 		b = fastjson.AppendString(b, name)
 	}
-	return reply{payload.Encode("ServiceListResponse", "", append(b, `],"success":true}`...))}
+	return reply{b: payload.Encode("ServiceListResponse", "", append(b, `],"success":true}`...))}
 }

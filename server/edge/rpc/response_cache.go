@@ -79,7 +79,7 @@ func (c *bodyCache) response(v *ops.Served, noTag bool) reply {
 		}
 	}
 	// If another goroutine was faster, add returns its response.
-	return reply{sh.add(k, &body{v.Stamp, encodeQuery(v, noTag)}).b}
+	return reply{b: sh.add(k, &body{v.Stamp, encodeQuery(v, noTag)}).b}
 }
 
 func encodeQuery(v *ops.Served, noTag bool) []byte {
@@ -119,7 +119,7 @@ func (sh *bodyShard) get(k bodyKey, source ops.Stamp) (reply, bool) {
 	if !recent {
 		sh.add(k, x)
 	}
-	return reply{x.b}, true
+	return reply{b: x.b}, true
 }
 
 func (sh *bodyShard) add(k bodyKey, x *body) *body {

@@ -27,6 +27,7 @@ import (
 	"github.com/nacre-server/nacre/server/edge/rpc/payload"
 	"github.com/nacre-server/nacre/server/edge/rpc/transport"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/callers"
 )
 
 // Limits restrict what clients may use. Zero values mean the defaults.
@@ -62,6 +63,8 @@ type Config struct {
 	Capacity *capacity.Guard
 	// Count, if not nil, counts configuration queries.
 	Count interface{ Inc() }
+	// Callers counts requests by application and type. It may be nil.
+	Callers *callers.Counter
 	// ShutdownWait is how long clients have to acknowledge a reset before Shutdown closes their connections.
 	// Default 1 s.
 	ShutdownWait time.Duration
@@ -90,10 +93,12 @@ type Server struct {
 	epoch     time.Time
 	transport *transport.Server
 	handlers  map[string]handler
-	pushes    *pusher
-	bodies    *bodyCache
-	size      sizeGuard
-	moved     movedClients
+	// knownTypes turns the type of a request into a string without an allocation.
+	knownTypes map[string]string
+	pushes     *pusher
+	bodies     *bodyCache
+	size       sizeGuard
+	moved      movedClients
 
 	configFuzzy  *fuzzyHandler[config.Key]
 	serviceFuzzy *fuzzyHandler[naming.Key]
@@ -160,6 +165,10 @@ func New(cfg Config) *Server {
 	registerNaming(s)
 	registerLocks(s)
 	registerAI(s)
+	s.knownTypes = make(map[string]string)
+	for _, typ := range append(s.RequestTypes(), "ServerCheckRequest") {
+		s.knownTypes[typ] = typ
+	}
 	return s
 }
 

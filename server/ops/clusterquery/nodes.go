@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops/diagnosis"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/callers"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 )
 
@@ -49,6 +50,8 @@ type Config struct {
 	KeepClients func(keep int, ip, port string)
 	// Series returns time series of this node.
 	Series func(after series.Cursor, span string, names []string) (series.Table, error)
+	// Callers counts the requests of this node.
+	Callers *callers.Counter
 	// HistoryFile stores the time series of nodes that are down.
 	HistoryFile string
 	// Report returns the support report of this node, without secrets.
@@ -199,6 +202,7 @@ func (n *Nodes) Handlers() map[string]Handler {
 		n.health.departures.Method:    n.health.departures.Serve,
 		n.health.exchange.Method:      n.health.exchange.Serve,
 		n.health.visitors.Method:      n.health.visitors.Serve,
+		n.callersQuestion().Method:    n.callersQuestion().Serve,
 		n.usage.Method:                n.usage.Serve,
 		n.stash.put.Method:            n.stash.put.Serve,
 		n.stash.get.Method:            n.stash.get.Serve,

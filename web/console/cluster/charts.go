@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"encoding/json"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -13,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 	"github.com/nacre-server/nacre/views/cluster"
-	"github.com/nacre-server/nacre/views/components"
+	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/clusterview"
 )
@@ -54,39 +53,23 @@ func metrics(w *cluster.ChartTexts) []metric {
 	}
 }
 
-type timeRange struct {
-	name, text string
-	length     time.Duration
-}
-
-// timeRanges returns all time ranges and the selected one.
-func (v *view) timeRanges() (all []timeRange, selected timeRange) {
-	w := cluster.ChartTextsIn(v.Words)
-	selected = timeRange{"15m", w.Range15m, 15 * time.Minute}
-	all = []timeRange{{"5m", w.Range5m, 5 * time.Minute}, selected, {"1h", w.Range1h, time.Hour}, {"24h", w.Range24h, 24 * time.Hour}}
-	for _, r := range all {
-		if r.name == v.Ctx.Query("range") {
-			selected = r
-		}
-	}
-	return all, selected
-}
-
+// charts returns the grid of the dashboard.
 func (v *view) charts(s *clusterview.State) cluster.Charts {
-	all, selected := v.timeRanges()
-	m := cluster.Charts{Texts: cluster.ChartTextsIn(v.Words), Range: selected.text}
-	for _, r := range all {
-		m.Ranges = append(m.Ranges, components.Tab{Href: page.PathCluster + "?range=" + r.name, Text: r.text, Current: r == selected})
-	}
 	absent := map[string]bool{"round_trip": !s.Clustered, "fsync_p99": s.Here.Database != ""}
+	list := slices.DeleteFunc(metrics(cluster.ChartTextsIn(v.Words)), func(m metric) bool { return absent[m.Name] })
+	return v.chartsOf(v.period(), list[:gridSize], func(p period) string { return page.PathCluster + p.query() })
+}
+
+// chartsOf describes charts of a period. `address` returns the address of the page for another period.
+func (v *view) chartsOf(selected period, list []metric, address func(period) string) cluster.Charts {
+	m := cluster.Charts{Texts: cluster.ChartTextsIn(v.Words), Ranges: v.periodTabs(selected, address)}
 	var names []string
-	for _, x := range metrics(m.Texts) {
-		if !absent[x.Name] && len(names) < gridSize {
-			m.List = append(m.List, x.Chart)
-			names = append(names, x.Name)
-		}
+	for _, x := range list {
+		x.Href = pathChart + selected.query("name", x.Name)
+		m.List = append(m.List, x.Chart)
+		names = append(names, x.Name)
 	}
-	m.URL = pathSeries + "?" + url.Values{"range": {selected.name}, "lang": {v.Words.Tag}, "names": {strings.Join(names, ",")}}.Encode()
+	m.URL = pathSeries + selected.query("lang", v.Words.Tag, "names", strings.Join(names, ","))
 	return m
 }
 
@@ -109,6 +92,7 @@ type chartNode struct {
 type chartLines struct {
 	Name   string          `json:"name"`
 	Figure series.Value    `json:"figure"`
+	Label  string          `json:"label"`
 	Values series.Values   `json:"values"`
 	Nodes  []series.Values `json:"nodes"`
 }
@@ -119,9 +103,10 @@ func (v *view) series() error {
 	if err != nil {
 		return err
 	}
-	_, selected := v.timeRanges()
-	axis := series.NewAxis(v.Now.UnixMilli(), selected.length)
-	nodes = slices.DeleteFunc(nodes, func(h clusterquery.NodeHistory) bool { return h.Former && h.Hour.EndMs() < axis.FromMs })
+	selected := v.period()
+	nodes = slices.DeleteFunc(nodes, func(h clusterquery.NodeHistory) bool { return h.Former && h.Hour.EndMs() < selected.FromMs })
+	shown := v.fitted(selected, nodes)
+	axis := series.NewAxis(shown.Period, v.Now.UnixMilli())
 	data := chartData{Period: axis.Period, StepMs: axis.StepMs()}
 	for i := range nodes {
 		n := chartNode{Name: nodes[i].Name, Gaps: nodes[i].Gaps()}
@@ -131,15 +116,18 @@ func (v *view) series() error {
 		data.Nodes = append(data.Nodes, n)
 	}
 	names := v.Ctx.Query("names")
-	for _, m := range metrics(cluster.ChartTextsIn(v.Words)) {
+	w := cluster.ChartTextsIn(v.Words)
+	for _, m := range metrics(w) {
 		if names == "" || strings.Contains(","+names+",", ","+m.Name+",") {
-			data.Series = append(data.Series, m.lines(axis, nodes))
+			lines := m.lines(axis, nodes)
+			lines.Figure, lines.Label = m.figure(w, shown, &lines, nodes)
+			data.Series = append(data.Series, lines)
 		}
 	}
 	if len(data.Series) == 0 {
 		return fault.New(fault.Invalid, "unknown charts %.60q; omit names to get all", names)
 	}
-	data.Marks, data.Note = v.marks(axis.Period, nodes)
+	data.Marks, data.Note = v.marks(selected.Period, nodes)
 	text, err := json.Marshal(data)
 	if err != nil {
 		return err
@@ -175,10 +163,7 @@ func (m *metric) lines(axis series.Axis, nodes []clusterquery.NodeHistory) chart
 		}
 		total[slot] = m.total(column)
 	}
-	if m.Unit == cluster.Events {
-		out.Figure = axis.Count(total)
-	} else {
-		out.Figure = m.now(nodes)
+	if m.Unit != cluster.Events {
 		for i := range nodes {
 			if nodes[i].Current { // the total would dip where its latest samples haven't arrived
 				axis.CutAfter(total, &nodes[i].History)
@@ -189,16 +174,30 @@ func (m *metric) lines(axis series.Axis, nodes []clusterquery.NodeHistory) chart
 	return out
 }
 
+// figure returns the number above a chart, and what it is. Latencies exist only while there are requests, so they have
+// no value for now.
+func (m *metric) figure(w *cluster.ChartTexts, shown period, lines *chartLines, nodes []clusterquery.NodeHistory) (series.Value, string) {
+	isLowest := m.Total == w.Lowest
+	switch {
+	case m.Unit == cluster.Events:
+		return lines.Values.Sum(), shown.text
+	case !shown.isLive() && isLowest:
+		return lines.Values.Min(), w.Lowest
+	case !shown.isLive(), m.Unit == cluster.Latency:
+		return lines.Values.Max(), w.Peak
+	case len(nodes) > 1 && m.Total != w.Total:
+		return m.now(nodes), i18n.Fill(w.NodeNow, m.Total)
+	}
+	return m.now(nodes), w.Now
+}
+
 // now returns the total of the latest values of the running nodes.
 func (m *metric) now(nodes []clusterquery.NodeHistory) series.Value {
 	name := m.Name
 	if m.totalOf != "" {
 		name = m.totalOf
 	}
-	within := 10 * time.Second
-	if m.Unit == cluster.Latency { // has values only while there are requests
-		within = 5 * time.Minute
-	}
+	const within = 10 * time.Second
 	var latest series.Values
 	for i := range nodes {
 		if nodes[i].Current {

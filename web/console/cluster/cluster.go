@@ -28,6 +28,7 @@ var Section = page.Section{
 func routes(r *page.Router) {
 	on := page.With(func(r *page.Request) *view { return &view{r} })
 	r.Get(page.PathCluster, on((*view).show))
+	r.Get(pathChart, on((*view).chart))
 	r.Get(pathSeries, on((*view).series))
 	admins := r.For(page.Admins)
 	admins.Get(pathAddNode, on((*view).addNode))

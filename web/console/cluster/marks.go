@@ -51,7 +51,7 @@ func (v *view) marks(p series.Period, nodes []clusterquery.NodeHistory) (list []
 	for i := range nodes {
 		list = append(list, v.nodeMarks(&nodes[i], p.ToMs)...)
 	}
-	list = slices.DeleteFunc(list, func(m mark) bool { return m.ToMs < p.FromMs })
+	list = slices.DeleteFunc(list, func(m mark) bool { return m.ToMs < p.FromMs || m.FromMs > p.ToMs })
 	urgency := map[string]int{"outage": 2, "down": 1, "incident": 1}
 	slices.SortStableFunc(list, func(a, b mark) int {
 		return cmp.Or(cmp.Compare(urgency[b.Kind], urgency[a.Kind]), cmp.Compare(b.FromMs, a.FromMs))

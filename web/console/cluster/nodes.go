@@ -18,13 +18,18 @@ import (
 
 // nodes returns the table of nodes. Nodes that need attention come first.
 func (v *view) nodes(s *clusterview.State) cluster.Nodes {
-	_, selected := v.timeRanges()
+	histories, _ := v.Ops.Nodes.Histories(v.Caller()) // the page has checked the permission
+	selected := v.period()
+	shown := v.fitted(selected, histories)
 	out := cluster.Nodes{Roles: s.Clustered, Lag: s.Clustered && s.Here.Database == "", Range: selected.text}
+	if shown.FromMs != selected.FromMs {
+		out.Range = i18n.Fill(cluster.ChartTextsIn(v.Words).SinceHeading, v.Local(shown.FromMs).Format("15:04"))
+	}
 	members := clusterview.Members(v.Request, s)
 	for _, m := range members {
 		a := &s.Answers[slices.IndexFunc(s.Answers, func(a clusterquery.Answer[clusterquery.Node]) bool { return a.ID == m.ID })]
 		row := v.node(s, a, m)
-		row.Strip = v.strip(s, m, selected.length)
+		row.Strip = v.strip(s, m, shown.Period)
 		for _, to := range members {
 			row.Links = append(row.Links, v.link(a, to))
 		}
@@ -91,15 +96,17 @@ func (v *view) link(from *clusterquery.Answer[clusterquery.Node], to cluster.Mem
 }
 
 // strip returns the states of a node during the time range.
-func (v *view) strip(s *clusterview.State, m cluster.Member, length time.Duration) (parts []cluster.StripPart) {
+func (v *view) strip(s *clusterview.State, m cluster.Member, shown series.Period) (parts []cluster.StripPart) {
 	const minWidth = 1.5 // keeps a short period visible in a long range
 	w := cluster.TextsIn(v.Words)
 	nowMs := v.Now.UnixMilli()
-	percent := func(ms int64) float64 { return max(100-100*float64(nowMs-ms)/float64(length.Milliseconds()), 0) }
+	percent := func(ms int64) float64 {
+		return min(max(100*float64(ms-shown.FromMs)/float64(shown.ToMs-shown.FromMs), 0), 100)
+	}
 	add := func(kind, state string, periods ...series.Period) {
 		for _, p := range periods {
 			end := percent(p.ToMs)
-			if end == 0 {
+			if end == 0 || p.FromMs > shown.ToMs {
 				continue
 			}
 			width := max(end-percent(p.FromMs), minWidth)

@@ -16,16 +16,15 @@ type Axis struct {
 	slotsPerPoint int
 }
 
-// NewAxis returns an axis that covers the time d before nowMs. Its points are at multiples of their distance, so that
-// they keep their values as time passes.
-func NewAxis(nowMs int64, d time.Duration) Axis {
+// NewAxis returns an axis that covers a period. Its points are at multiples of their distance, so that they keep their
+// values as time passes.
+func NewAxis(p Period, nowMs int64) Axis {
 	a := Axis{slotMs: step.Milliseconds()}
-	if d > time.Hour {
+	if nowMs-p.FromMs > time.Hour.Milliseconds() {
 		a.slotMs = time.Minute.Milliseconds()
 	}
-	a.slotsPerPoint = int(d.Milliseconds()/a.slotMs+maxPoints-1) / maxPoints
-	fromMs := nowMs - d.Milliseconds()
-	a.Period = Period{fromMs - fromMs%a.StepMs(), nowMs}
+	a.slotsPerPoint = max(int((p.ToMs-p.FromMs)/a.slotMs+maxPoints-1)/maxPoints, 1)
+	a.Period = Period{p.FromMs - p.FromMs%a.StepMs(), p.ToMs}
 	return a
 }
 
@@ -59,7 +58,8 @@ func (a Axis) Slots(h *History, name string, peaks bool) Values {
 	}
 	slots := a.Empty()
 	for i, v := range line.Values {
-		if n := a.slotsUntil(t.StartMs + int64(i)*t.StepMs); n > 0 {
+		ms := t.StartMs + int64(i)*t.StepMs
+		if n := a.slotsUntil(ms); n > 0 && ms < a.ToMs+a.slotMs {
 			slots[n-1] = v
 		}
 	}

@@ -313,7 +313,12 @@ func LastHour(ctx context.Context, r *page.Request, namespace string) *views.Cha
 		series.FromMs = nextMs
 		series.Healthy = series.Healthy[1:]
 	}
-	return p.chart(&series)
+	c := p.chart(&series)
+	c.Title = p.w.LastHour
+	if series.FromMs > p.query.FromMs+series.StepMs {
+		c.Title = i18n.Fill(p.w.Since, p.minute(series.FromMs))
+	}
+	return c
 }
 
 func (p *panel) chart(s *ops.HealthSeries) *views.Chart {
