@@ -19,14 +19,14 @@ import (
 
 // Cmd runs the demo.
 type Cmd struct {
-	Pause time.Duration `hidden:"" default:"7s" help:"Time to read each result of the tour."`
+	Pause time.Duration `hidden:"" default:"2s" help:"Time between opening a page of the tour and what happens on it."`
 	Node  string        `hidden:"" help:"Run the node with this settings file until standard input ends."`
 }
 
 // Help implements kong.HelpProvider.
 func (*Cmd) Help() string {
 	return "Starts three nodes and the applications of a small shop on free ports of 127.0.0.1, and prints a link that signs you in. " +
-		"Opening it starts a one-minute tour. The demo ignores your settings, variables and logins. Ctrl+C stops it and deletes its data."
+		"Opening it starts a guided tour. The demo ignores your settings, variables and logins. Ctrl+C stops it and deletes its data."
 }
 
 // Run implements the command.
@@ -59,7 +59,7 @@ func (c *Cmd) Run(env *command.Env) error {
 	return nil
 }
 
-// show starts the demo, and gives a tour on each request until ctx ends.
+// show starts the demo, and serves the tour until ctx ends.
 func (c *Cmd) show(ctx context.Context, tasks *sync.WaitGroup, nodes *cluster, out *terminal) error {
 	out.printf("Starting three nodes and a sample shop…\n")
 	if err := nodes.start(ctx); err != nil {
@@ -72,23 +72,17 @@ func (c *Cmd) show(ctx context.Context, tasks *sync.WaitGroup, nodes *cluster, o
 	if err != nil {
 		return fmt.Errorf("start sample applications: %w", err)
 	}
-	links, err := serveLinks(ctx, tasks, nodes)
+	s := &script{nodes: nodes, apps: apps}
+	t := &tour{steps: s.steps(), repair: s.repair, nodes: nodes, out: out, pause: c.Pause}
+	signIn, err := serveLinks(ctx, tasks, t)
 	if err != nil {
 		return err
 	}
-	t := &tour{nodes: nodes, apps: apps, out: out, pause: c.Pause, link: links.tour}
-	if err := t.announce(ctx, textReady, t.link); err != nil {
-		return err
-	}
-	out.printf(welcome, links.signIn, nodes.console.url(), adminUser, nodes.password)
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case links.idle <- struct{}{}:
-			t.give(ctx)
-		}
-	}
+	t.announce(ctx, textReady.with(t.linkTo(1)))
+	out.printf(welcome, signIn, nodes.console.url(), adminUser, nodes.password)
+	<-ctx.Done()
+	t.stop()
+	return nil
 }
 
 // terminal prints to standard output, and stops the demo when that is closed.

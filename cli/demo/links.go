@@ -11,50 +11,33 @@ import (
 	"net/http/cookiejar"
 	"net/url"
 	"regexp"
+	"strconv"
 	"strings"
 	"sync"
-	"time"
 )
 
-// links are the addresses that the demo itself serves. Both lead to the console.
-type links struct {
-	// signIn is secret, and starts the first tour. `tour` is in the announcement, and only starts a tour.
-	signIn, tour string
-	// idle has a sender between tours. Receiving from it starts one.
-	idle chan struct{}
-}
-
-func serveLinks(ctx context.Context, tasks *sync.WaitGroup, c *cluster) (*links, error) {
+// serveLinks serves the links of the tour, and returns the secret one that signs in and starts it. All lead to the console.
+func serveLinks(ctx context.Context, tasks *sync.WaitGroup, t *tour) (signIn string, _ error) {
 	signInPath := "/" + rand.Text()
-	tourPath := "/tour/" + rand.Text()
-	firstPage := c.console.url() + pathActivity
-	l := &links{idle: make(chan struct{})}
-	var first sync.Once
-	startTour := func() {
-		select {
-		case <-l.idle:
-		case <-time.After(time.Second): // one is running
-		}
-	}
+	tourPath := "/tour/" + rand.Text() + "/"
+	console := t.nodes.console.url()
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+signInPath, func(w http.ResponseWriter, r *http.Request) {
-		cookies, err := logIn(r.Context(), c, r.UserAgent())
+		cookies, err := logIn(r.Context(), t.nodes, r.UserAgent())
 		if err != nil {
-			http.Error(w, fmt.Sprintf("Sign-in failed: %v. Sign in at %s, or restart nacre demo.", err, firstPage), http.StatusBadGateway)
+			http.Error(w, fmt.Sprintf("Sign-in failed: %v. Sign in at %s, or restart nacre demo.", err, console), http.StatusBadGateway)
 			return
 		}
 		w.Header()["Set-Cookie"] = cookies // browsers send them to all ports of a host
-		first.Do(startTour)
-		http.Redirect(w, r, firstPage, http.StatusSeeOther)
+		http.Redirect(w, r, console+t.open(ctx, 1), http.StatusSeeOther)
 	})
-	mux.HandleFunc("GET "+tourPath, func(w http.ResponseWriter, r *http.Request) {
-		startTour()
-		http.Redirect(w, r, firstPage, http.StatusSeeOther)
+	mux.HandleFunc("GET "+tourPath+"{step}", func(w http.ResponseWriter, r *http.Request) {
+		number, _ := strconv.Atoi(r.PathValue("step")) // 0 opens the current step
+		http.Redirect(w, r, console+t.open(ctx, number), http.StatusSeeOther)
 	})
 	port, err := serveHTTP(ctx, tasks, mux)
-	l.signIn = "http://" + loopback(port) + signInPath
-	l.tour = "http://" + loopback(port) + tourPath
-	return l, err
+	t.link = "http://" + loopback(port) + tourPath
+	return "http://" + loopback(port) + signInPath, err
 }
 
 // serveHTTP serves on a free port until ctx ends.

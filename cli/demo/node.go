@@ -30,9 +30,6 @@ type node struct {
 
 func (n *node) address() string { return loopback(n.port) }
 
-// label identifies the node on all pages: the dashboard shows its number, and Activity its address.
-func (n *node) label() string { return fmt.Sprintf("%d (%s)", n.number, n.address()) }
-
 func (n *node) url() string { return "http://" + n.address() }
 
 // path returns the path of one of the node's files or folders.

@@ -16,8 +16,8 @@ import (
 const (
 	production, staging = "prod", "staging"
 	// commonFile is used by all applications.
-	commonFile = "common.yml"
-	ordersFile = "orders.yml"
+	commonFile                            = "common.yml"
+	ordersFile, gatewayFile, paymentsFile = "orders.yml", "gateway.yml", "payments.yml"
 )
 
 // service is an application of the shop.
@@ -61,8 +61,7 @@ type stage struct {
 	poolSize           int
 }
 
-// seed creates the shop's namespaces, users and configurations, and for the visitor a change to promote and a
-// request to review.
+// seed creates the shop's namespaces, users and configurations, and a request for the visitor to review.
 func seed(ctx context.Context, c *cluster) error {
 	post := func(user, path string, query url.Values, body any) error {
 		return c.as(user).Call(ctx, http.MethodPost, path, query, body, new(struct{}))
@@ -74,8 +73,8 @@ func seed(ctx context.Context, c *cluster) error {
 			return err
 		}
 	}
-	for name, inProduction := range map[string]string{"alice": "rw", "bob": "vw", "carol": "v"} {
-		permissions := []apitypes.Permission{{Resource: production + ":*:*", Action: inProduction}, {Resource: staging + ":*:*", Action: "rw"}}
+	for name, action := range map[string]string{"alice": "rw", "bob": "vw", "carol": "v"} {
+		permissions := []apitypes.Permission{{Resource: production + ":*:*", Action: action}, {Resource: staging + ":*:*", Action: "rw"}}
 		if err := post(adminUser, "/users", nil, object{"name": name, "password": c.password, "permissions": permissions}); err != nil {
 			return err
 		}
@@ -85,10 +84,6 @@ func seed(ctx context.Context, c *cluster) error {
 		if err := post("alice", "/changes", query, apitypes.ChangesBody{Changes: s.configs()}); err != nil {
 			return err
 		}
-	}
-	pending := edit{namespace: staging, user: "alice", file: "gateway.yml", key: "rate-limit.per-second", value: "800", comment: "Allow more requests"}
-	if _, err := pending.send(ctx, c); err != nil {
-		return err
 	}
 	request := edit{user: "bob", file: "stock.yml", key: "reservation.expires", value: "30m", comment: "Keep carts for longer", needsReview: true}
 	_, err := request.send(ctx, c)

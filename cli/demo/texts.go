@@ -2,7 +2,7 @@ package demo
 
 // welcome takes the sign-in link, the console's address, the administrator and the password.
 const welcome = `
-Open this link to sign in. A one-minute tour starts when you do:
+Open this link to sign in and take the tour:
 
   %s
 
@@ -16,70 +16,51 @@ Ctrl+C stops the demo and deletes its data.
 
 `
 
-// The pages that the tour links to.
+const yourTurn = `
+Your turn: an application fails while its pool.size is 0, and bob's request is waiting for a review.
+To repeat the tour, open the link above again.
+
+`
+
+// The pages of the tour.
 const (
-	ordersQuery  = "?ns=" + production + "&group=DEFAULT_GROUP&dataId=" + ordersFile
-	pathOverview = "/?ns=" + production
-	pathOrders   = "/console/config" + ordersQuery
-	pathClients  = "/console/config/clients" + ordersQuery
-	pathEdit     = "/console/config/edit" + ordersQuery
-	pathActivity = "/console/activity?ns=" + production
-	pathRequests = "/console/requests?ns=" + production
-	pathPending  = "/console/configs/compare?ns=" + production
-	pathCluster  = "/console/cluster?range=5m"
+	inProduction       = "?ns=" + production
+	pathOverview       = "/" + inProduction
+	pathActivity       = "/console/activity" + inProduction
+	pathPending        = "/console/configs/compare" + inProduction
+	pathOrders         = "/console/config" + inProduction + "&group=DEFAULT_GROUP&dataId=" + ordersFile
+	pathGatewayHistory = "/console/config/history" + inProduction + "&group=DEFAULT_GROUP&dataId=" + gatewayFile
+	pathCluster        = "/console/cluster?range=5m"
 )
 
-// beforeLinks separates the sentences of a text from links that the terminal omits.
-const beforeLinks = " → "
-
-// text is a format string in the console's languages, with links as in Markdown.
-type text struct{ en, zh string }
-
+// The parts of the announcement. An em space separates them.
 var (
-	textPrefix = text{"Demo · ", "演示 · "}
+	textReady  = text{"This cluster and its data are temporary.\u2003[Start tour](%s)", "此集群及其数据都是临时的。\u2003[开始导览](%s)"}
+	textStep   = text{"Tour %d/%d\u2003%s\u2003%s", "导览 %d/%d\u2003%s\u2003%s"}
+	textLinks  = text{"[%s](%s)\u2003[End tour](%s)", "[%s](%s)\u2003[结束导览](%s)"}
+	textFinish = text{"[Finish](%s)", "[完成](%s)"}
+	textNext   = text{"Next →", "下一步 →"}
+	textSkip   = text{"Skip", "跳过"}
+	textFailed = text{"This step failed: %v.", "此步骤失败：%v。"}
+)
 
-	textReady = text{
-		"This cluster and its data are temporary. → [Start tour](%s)",
-		"此集群及其数据都是临时的。→ [开始导览](%s)",
-	}
-	textIntro = text{
-		"A sample shop runs on three nodes. Watch [Activity](" + pathActivity + "): a good change, a bad change and a node failure follow.",
-		"一个示例商店运行在三个节点上。请留意[动态](" + pathActivity + ")：接下来会有一次正常变更、一次错误变更和一次节点故障。",
-	}
-	textDelivered = text{
-		"Step 1 of 3: alice changed orders.yml, and %d of %d clients have received it. → [Show clients](" + pathClients + ")",
-		"第 1/3 步：alice 修改了 orders.yml，%d / %d 个客户端已收到。→ [查看客户端](" + pathClients + ")",
-	}
-	textRollout = text{
-		"Step 2 of 3: bob set pool.size to 0 by mistake. A guarded rollout tries it on a few clients and checks their health. → [Watch rollout](" + pathOrders + ")",
-		"第 2/3 步：bob 误将 pool.size 设为 0。分批发布先将其推送给少数客户端，并检查其健康状况。→ [查看发布](" + pathOrders + ")",
-	}
-	textRolledBack = text{
-		"Step 2 of 3: %d of %d clients failed, so Nacre rolled the change back after %.0f seconds. They have the previous version again. Nacos has no automatic rollback. → [Show activity](" + pathActivity + ")",
-		"第 2/3 步：%d / %d 个客户端出现故障，Nacre 在 %.0f 秒后自动回滚，它们已恢复到之前的版本。Nacos 没有自动回滚。→ [查看动态](" + pathActivity + ")",
-	}
-	textKilled = text{
-		"Step 3 of 3: the demo killed the process of node %s. → [Watch cluster](" + pathCluster + ")",
-		"第 3/3 步：演示程序强制结束了节点 %s 的进程。→ [查看集群](" + pathCluster + ")",
-	}
-	textSurvived = text{
-		"Step 3 of 3: node %s is down. The leader is node %s, and all applications are connected to the remaining nodes. → [Watch cluster](" + pathCluster + ")",
-		"第 3/3 步：节点 %s 已宕机。Leader 是节点 %s，所有应用都已连接到其余节点。→ [查看集群](" + pathCluster + ")",
-	}
-	textReturned = text{
-		"Step 3 of 3: node %s has restarted and rejoined the cluster. → [Show cluster](" + pathCluster + ")",
-		"第 3/3 步：节点 %s 已重启并重新加入集群。→ [查看集群](" + pathCluster + ")",
-	}
-	textYourTurn = text{
-		"Your turn: [edit orders.yml](" + pathEdit + ") and set pool.size to 0. In the review, choose “Guarded rollout” to see Nacre roll it back. " +
-			"Or choose “All clients”: the [overview](" + pathOverview + ") shows an incident in about a minute, and offers to undo your change." +
-			" → [Promote a change](" + pathPending + ") · [Review requests](" + pathRequests + ") · [Repeat tour](%s)",
-		"轮到您了：[编辑 orders.yml](" + pathEdit + ")，将 pool.size 设为 0。发布时选择“分批发布”，它会自动回滚；" +
-			"若选择“全量发布”，[概览](" + pathOverview + ")会在约一分钟后显示异常事件，并可撤销您的变更。" +
-			"→ [同步变更](" + pathPending + ") · [查看审批](" + pathRequests + ") · [重新导览](%s)",
-	}
-	textStopped = text{
-		"The tour stopped: %v. → [Repeat tour](%s)",
-		"导览已停止：%v。→ [重新导览](%s)",
-	}
+// What the steps say. Each fits on one line of a laptop, together with its links.
+var (
+	textChange    = text{"alice is about to change orders.yml. Watch the feed…", "alice 即将修改 orders.yml，请留意动态…"}
+	textDelivered = text{"alice changed orders.yml, and %d of %d clients have received it, without a restart.", "alice 修改了 orders.yml，%d / %d 个客户端已收到，无需重启。"}
+	textPending   = text{"A new rate limit in Staging is not in Production yet. Promote it, or let alice do it.", "Staging 中的新限流值尚未同步到 Production。您可以同步它，或交给 alice。"}
+	textPromoted  = text{"Only that key was promoted. Production has kept its own hosts and passwords.", "只同步了这一个键，Production 保留了自己的地址和密码。"}
+
+	textRollout    = text{"bob sets pool.size to 0 by mistake. A guarded rollout tries it on a few clients…", "bob 误将 pool.size 设为 0，分批发布先将其推送给少数客户端…"}
+	textRolledBack = text{"%d of %d clients failed, so Nacre rolled the change back after %.0f seconds.", "%d / %d 个客户端出现故障，Nacre 在 %.0f 秒后自动回滚。"}
+
+	textOutage    = text{"Now bob breaks payments without a rollout. An incident opens in about 45 seconds…", "这次 bob 未经分批发布就改坏了 payments，约 45 秒后会出现异常事件…"}
+	textIncident  = text{"The incident names the change that caused it. Undo it, or let alice do it.", "异常事件指出了引发它的变更。您可以撤销它，或交给 alice。"}
+	textUndo      = text{"After the undo, payments passes its health checks again…", "撤销后，payments 将重新通过健康检查…"}
+	textRecovered = text{"payments has recovered. The feed has the change, the outage and the undo.", "payments 已恢复。动态记录了变更、故障和撤销。"}
+
+	textKill     = text{"The demo kills the process of one of the three nodes…", "演示程序将强制结束三个节点之一的进程…"}
+	textSurvived = text{"Node %d is down, and node %d leads. A new change still reached %d of %d clients.", "节点 %d 已宕机，Leader 是节点 %d。新的变更仍推送到了 %d / %d 个客户端。"}
+	textRestart  = text{"The node starts again…", "该节点正在重启…"}
+	textReturned = text{"The node has rejoined. Select any chart to zoom in and see who is calling.", "节点已重新加入。点击任一图表即可放大并查看调用方。"}
 )

@@ -4,176 +4,154 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
-	"slices"
 	"strconv"
-	"strings"
+	"sync"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/announcement"
-	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/atomicfile"
-	"github.com/nacre-server/nacre/server/base/clock"
 )
 
-// tour makes things happen to the shop. It announces a result only after it has observed it.
-type tour struct {
-	nodes *cluster
-	apps  []*app
-	out   *terminal
-	pause time.Duration
-	// link starts another tour.
-	link   string
-	rounds int
+// step is a page of the tour, and what happens while the visitor looks at it.
+type step struct {
+	page  string
+	intro text
+	// prepare runs before the page opens, and show after that. Both may be nil. `show` returns the result that it has
+	// observed. Its context ends when the visitor moves on.
+	prepare func(context.Context) error
+	show    func(context.Context) (text, error)
 }
 
-// give runs one tour. The visitor's own changes can make it fail, so a failure doesn't end the demo.
-func (t *tour) give(ctx context.Context) {
-	t.rounds++
-	for _, scene := range []func(context.Context) error{t.introduce, t.goodChange, t.badChange, t.nodeFailure} {
-		if err := scene(ctx); err != nil {
-			t.say(ctx, textStopped, err, t.link)
+// tour leads the visitor through the steps. It moves only when they follow a link in the console's announcement.
+type tour struct {
+	steps []step
+	nodes *cluster
+	out   *terminal
+	// repair undoes the damage of steps that the visitor has left.
+	repair func(context.Context) error
+	// pause is the time for a page to load before something happens on it.
+	pause time.Duration
+	// link, followed by the number of a step, opens that step. The number after the last ends the tour.
+	link string
+
+	mu      sync.Mutex // held during a move
+	at      int        // number of the open step, 0 for none
+	cancel  context.CancelFunc
+	showing sync.WaitGroup
+}
+
+// open moves to the step with a number, and returns the page to show. Anything but the next step or the end changes
+// nothing, so that an old link or a double click is harmless. The step goes on until ctx ends.
+func (t *tour) open(ctx context.Context, number int) (page string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch {
+	case ctx.Err() != nil: // the nodes are being stopped
+	case number == t.end():
+		t.stopShowing()
+		t.finish(ctx)
+	case number == t.at+1:
+		t.stopShowing()
+		t.at = number
+		t.begin(ctx, number)
+	}
+	if t.at == 0 {
+		return pathOverview
+	}
+	return t.steps[t.at-1].page
+}
+
+func (t *tour) end() int { return len(t.steps) + 1 }
+
+// stop returns when the open step does nothing any more.
+func (t *tour) stop() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.stopShowing()
+}
+
+func (t *tour) stopShowing() {
+	if t.cancel != nil {
+		t.cancel()
+	}
+	t.showing.Wait()
+}
+
+// begin prepares a step and starts to show it. The visitor's own changes can make it fail, which doesn't end the tour.
+func (t *tour) begin(ctx context.Context, number int) {
+	s := t.steps[number-1]
+	if s.prepare != nil {
+		if err := s.prepare(ctx); err != nil {
+			t.say(ctx, number, textFailed.with(err), textNext)
 			return
 		}
 	}
-	t.say(ctx, textYourTurn, t.link)
+	if s.show == nil {
+		t.say(ctx, number, s.intro, textNext)
+		return
+	}
+	t.say(ctx, number, s.intro, textSkip)
+	ctx, t.cancel = context.WithCancel(ctx)
+	t.showing.Go(func() {
+		if !sleep(ctx, t.pause) {
+			return
+		}
+		result, err := s.show(ctx)
+		if err != nil {
+			result = textFailed.with(err)
+		}
+		t.say(ctx, number, result, textNext)
+	})
 }
 
-var markdownLink = regexp.MustCompile(`\[([^\]]+)\]\([^)]+\)`)
+// finish removes the announcement.
+func (t *tour) finish(ctx context.Context) {
+	t.at = 0
+	t.announce(ctx, text{})
+	if err := t.repair(ctx); err != nil && ctx.Err() == nil {
+		t.out.printf("Could not repair the shop: %v\n", err)
+	}
+	t.out.printf(yourTurn)
+}
 
-// say shows a text in the console and in the terminal.
-func (t *tour) say(ctx context.Context, text text, args ...any) {
+// say shows a sentence in the terminal, and in the console with the links that lead on.
+func (t *tour) say(ctx context.Context, number int, sentence, next text) {
 	if ctx.Err() != nil {
 		return
 	}
-	if err := t.announce(ctx, text, args...); err != nil {
-		t.out.printf("Could not update the console's announcement: %v\n", err)
+	links := textLinks.with(next, t.linkTo(number+1), t.linkTo(t.end()))
+	if number == len(t.steps) {
+		links = textFinish.with(t.linkTo(t.end()))
 	}
-	sentences, _, _ := strings.Cut(fmt.Sprintf(text.en, args...), beforeLinks)
-	t.out.printf("%s\n", markdownLink.ReplaceAllString(sentences, "$1"))
+	t.announce(ctx, textStep.with(number, len(t.steps), sentence, links))
+	t.out.printf("%d/%d  %s\n", number, len(t.steps), sentence.en)
 }
+
+func (t *tour) linkTo(number int) string { return t.link + strconv.Itoa(number) }
 
 // announce shows a text on all pages of the console. It retries, because Windows can't replace a file while a node reads it.
-func (t *tour) announce(ctx context.Context, text text, args ...any) error {
+func (t *tour) announce(ctx context.Context, line text) {
 	file := t.nodes.announcementFile()
-	return retry(ctx, func(context.Context) error {
-		return errors.Join(
-			atomicfile.Write(file, fmt.Appendf(nil, textPrefix.en+text.en, args...)),
-			atomicfile.Write(announcement.ChineseFile(file), fmt.Appendf(nil, textPrefix.zh+text.zh, args...)),
-		)
+	err := retry(ctx, func(context.Context) error {
+		return errors.Join(atomicfile.Write(file, []byte(line.en)), atomicfile.Write(announcement.ChineseFile(file), []byte(line.zh)))
 	})
+	if err != nil && ctx.Err() == nil {
+		t.out.printf("Could not update the console's announcement: %v\n", err)
+	}
 }
 
-// orders returns the applications that use ordersFile in production.
-func (t *tour) orders() []*app {
-	return slices.DeleteFunc(slices.Clone(t.apps), func(a *app) bool { return a.namespace != production || a.file() != ordersFile })
-}
+// text is a text in the console's languages, with links as in Markdown.
+type text struct{ en, zh string }
 
-func (t *tour) introduce(ctx context.Context) error {
-	for _, a := range t.orders() {
-		if err := a.configProblem(); err != nil {
-			return fmt.Errorf("%w; undo that change first", err)
+// with uses the text as a format. Arguments can be texts, too.
+func (t text) with(args ...any) text {
+	var en, zh []any
+	for _, arg := range args {
+		if x, ok := arg.(text); ok {
+			en, zh = append(en, x.en), append(zh, x.zh)
+		} else {
+			en, zh = append(en, arg), append(zh, arg)
 		}
 	}
-	if _, err := t.nodes.revive(ctx); err != nil {
-		return err
-	}
-	t.say(ctx, textIntro)
-	sleep(ctx, t.pause)
-	return awaitApps(ctx, t.apps, (*app).connectionProblem)
-}
-
-func (t *tour) goodChange(ctx context.Context) error {
-	limit := strconv.Itoa(50 + 5*t.rounds)
-	change := edit{user: "alice", file: ordersFile, key: "shipping.free-above", value: limit, comment: "Free shipping above " + limit}
-	answer, err := change.send(ctx, t.nodes)
-	if err != nil {
-		return err
-	}
-	if answer.Result != "updated" || answer.InSync == nil || answer.Listeners == nil {
-		return fmt.Errorf("%s is %s, not updated", ordersFile, answer.Result)
-	}
-	t.say(ctx, textDelivered, *answer.InSync, *answer.Listeners)
-	sleep(ctx, t.pause)
-	return nil
-}
-
-func (t *tour) badChange(ctx context.Context) error {
-	step := max(10*t.pause, 20*time.Second) // the server tolerates failed checks for a tenth of a step
-	plan := &apitypes.RolloutPlan{Steps: []int{25, 50, 100}, StepMs: step.Milliseconds()}
-	change := edit{user: "bob", file: ordersFile, key: "pool.size", value: "0", comment: "Remove the pool limit", rollout: plan}
-	answer, err := change.send(ctx, t.nodes)
-	if err != nil {
-		return err
-	}
-	started := clock.Mono()
-	t.say(ctx, textRollout)
-	var rollout struct {
-		State  string
-		Failed []string
-	}
-	err = retry(ctx, func(ctx context.Context) error {
-		if err := t.nodes.anonymous(t.nodes.console).Get(ctx, "/rollouts/"+answer.Rollout, nil, &rollout); err != nil {
-			return err
-		}
-		if rollout.State == "running" || rollout.State == "paused" {
-			return fmt.Errorf("the rollout is still %s", rollout.State)
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	if rollout.State != "rolledBack" {
-		return fmt.Errorf("the rollout was %s before Nacre could roll it back", rollout.State)
-	}
-	took := clock.Mono().Sub(started)
-	if err := awaitApps(ctx, t.orders(), (*app).configProblem); err != nil {
-		return err
-	}
-	t.say(ctx, textRolledBack, len(rollout.Failed), len(t.orders()), took.Seconds())
-	sleep(ctx, t.pause)
-	return nil
-}
-
-func (t *tour) nodeFailure(ctx context.Context) error {
-	c := t.nodes
-	victim, err := c.awaitHealthy(ctx)
-	if err != nil {
-		return err
-	}
-	if victim == c.console {
-		victim = c.nodes[nodeCount-1]
-	}
-	victim.kill()
-	t.say(ctx, textKilled, victim.label())
-	outage := t.showOutage(ctx, victim)
-	if ctx.Err() != nil {
-		return ctx.Err()
-	}
-	_, err = c.revive(ctx)
-	if err := errors.Join(outage, err); err != nil {
-		return err
-	}
-	t.say(ctx, textReturned, victim.label())
-	sleep(ctx, t.pause*2/3)
-	return nil
-}
-
-// showOutage shows that the cluster works without a node.
-func (t *tour) showOutage(ctx context.Context, down *node) error {
-	var leader *node
-	err := retry(ctx, func(ctx context.Context) (err error) {
-		leader, err = t.nodes.leaderOf(ctx, t.nodes.console, down)
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	if err := awaitApps(ctx, t.apps, (*app).connectionProblem); err != nil {
-		return err
-	}
-	t.say(ctx, textSurvived, down.label(), leader.label())
-	sleep(ctx, t.pause*3/2) // Activity looks at the nodes every 10 seconds
-	return nil
+	return text{fmt.Sprintf(t.en, en...), fmt.Sprintf(t.zh, zh...)}
 }

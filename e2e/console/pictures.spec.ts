@@ -25,10 +25,7 @@ test.afterAll(async () => {
   if (demo?.kill()) await once(demo, "exit");
 });
 
-/** Saves a picture without the tour's instructions. */
 async function take(page: Page, name: string): Promise<void> {
-  const announcement = page.locator("#announcement");
-  await announcement.evaluate((e: HTMLElement) => (e.hidden = true));
   await page.mouse.move(0, 0);
   await page.screenshot({ path: join(repository, "docs/console", `${name}.png`), animations: "disabled" });
 }
@@ -49,7 +46,9 @@ test("the console's pages for the documentation", async ({ page, context }) => {
   await page.goto(await startDemo());
   const { origin } = new URL(page.url());
   const editor = `${origin}/console/config/edit${orders}`;
-  await expect(page.locator("#announcement")).toContainText("Your turn", { timeout: 180_000 });
+  for (let step = 1; step < 8; step++) await page.getByRole("link", { name: "Next →" }).click({ timeout: 120_000 });
+  await expect(page.locator("#announcement")).toContainText("rejoined", { timeout: 120_000 });
+  await page.getByRole("link", { name: "Finish", exact: true }).click();
 
   await page.goto(`${origin}/console/configs?ns=prod&q=example.com`);
   await take(page, "list");

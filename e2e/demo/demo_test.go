@@ -69,7 +69,7 @@ func (d *demo) prints(pattern string) string {
 		if match := wanted.FindString(d.lines.Text()); match != "" {
 			return match
 		}
-		if strings.HasPrefix(d.lines.Text(), "The tour stopped") {
+		if strings.Contains(d.lines.Text(), "This step failed") {
 			break
 		}
 	}
@@ -123,18 +123,36 @@ func TestDemoGivesItsTourAndLeavesNothing(t *testing.T) {
 		return page
 	}
 	shows(server+"/console/login", "Start tour") // it waits for the visitor
-	shows(link, "Sign out")
+	follow := func(label, want string) (address string) {
+		t.Helper()
+		notice := shows(server+"/console/announcement", label)
+		address = regexp.MustCompile(`href="([^"]+)">` + label).FindStringSubmatch(notice)[1]
+		shows(address, want)
+		return address
+	}
+	shows(link, "Tour 1/8")
 	d.prints("6 of 6 clients have received it")
+	second := follow("Next", "rate-limit.per-second")
+	shows(second, "Tour 2/8") // a second click doesn't move on
+	shows(server+"/console/services?lang=zh-CN", "导览 2/8")
+	shows(server+"/console/services?lang=en", "Tour 2/8")
+	follow("Next", "Tested in Staging")
+	follow("Next", "Tour 4/8")
 	d.prints("2 of 6 clients failed, so Nacre rolled the change back")
-	d.prints(`node \d \(127\.0\.0\.1:\d+\) is down`)
+	follow("Next", "Tour 5/8")
+	d.prints("The incident names")
+	shows(server+"/nacre/v1/incidents", "payments.yml")
+	follow("Next", "Tour 6/8")
+	d.prints("payments has recovered")
+	follow("Next", "Tour 7/8")
+	d.prints(`Node \d is down.* reached 6 of 6`)
+	follow("Next", "Tour 8/8")
 	d.prints("rejoined")
+	follow("Finish", "Sign out")
 	d.prints("Your turn")
-	shows(server+"/nacre/v1/promotions?to=prod", `"key":"rate-limit.per-second","state":"pending"`)
-	shows(server+"/nacre/v1/rollouts", `"state":"rolledBack"`)
-	shows(server+"/console/services?lang=zh-CN", "演示 · 轮到您了")
-	notice := shows(server+"/console/announcement", "edit orders.yml")
-	editor := regexp.MustCompile(`/console/[^"]+`).FindString(notice)
-	shows(server+strings.ReplaceAll(editor, "&amp;", "&"), "size: 20")
+	if notice := shows(server+"/console/announcement", ""); notice != "" {
+		t.Errorf("after the tour, pages show %s", notice)
+	}
 
 	// A second demo stops when its output is closed, and deletes only its own folder.
 	folders := filepath.Join(dir, "nacre-demo-*")
