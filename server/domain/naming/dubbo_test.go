@@ -30,3 +30,13 @@ func TestDubboConsumersGetTheWeightInTheMetadata(t *testing.T) {
 		}
 	}
 }
+
+// Dubbo 3.3.5 keeps the weight of an application's instance unless one of the keys that it has now is new or differs.
+func TestDubboNoticesThatAWeightWasRestored(t *testing.T) {
+	registered := &Instance{Weight: 1, Metadata: Metadata{{"dubbo.metadata.revision", "1"}}}
+	drained := forConsumers(&Instance{Metadata: registered.Metadata}, registered).Metadata
+	restored := forConsumers(registered, registered).Metadata
+	if restored.MergeOver(drained).equal(drained) {
+		t.Errorf("%v adds nothing to %v", restored, drained)
+	}
+}

@@ -179,7 +179,8 @@ public final class Server implements AutoCloseable {
         return send("POST", path, form);
     }
 
-    private String send(String method, String path, String form) throws IOException {
+    /** Sends a form and returns the answer. */
+    public String send(String method, String path, String form) throws IOException {
         HttpURLConnection c = open(path);
         c.setRequestMethod(method);
         c.setRequestProperty("Content-Type", "application/x-www-form-urlencoded");

@@ -10,7 +10,12 @@ import static nacre.sdk.Checks.same;
 import static nacre.sdk.Checks.start;
 import static nacre.sdk.Checks.until;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import nacre.sdk.Checks;
 import nacre.sdk.Server;
 import org.apache.dubbo.config.ReferenceConfig;
 import org.apache.dubbo.rpc.model.ApplicationModel;
@@ -19,6 +24,8 @@ import org.apache.dubbo.rpc.model.ApplicationModel;
 public final class Consumer {
     /** The limit for the start of a provider, in ms. */
     private static final int STARTED = 3 * LIMIT;
+    private static final String APPLICATION = "greeter";
+    private static final String INTERFACE = "providers:nacre.dubbo.Greeter::";
 
     private final Server server;
     private Greeter greeter;
@@ -42,6 +49,8 @@ public final class Consumer {
                     b[0] = c.provider("b", 2);
                     until(LIMIT, "[a, b]", c::reached);
                 });
+                check("weight 0 and a drain stop the calls of a consumer that finds interfaces", () -> c.takesOut("FORCE_INTERFACE", INTERFACE));
+                check("weight 0 and a drain stop the calls of a consumer that finds applications", () -> c.takesOut("FORCE_APPLICATION", APPLICATION));
                 check("the second takes over when the first is killed", () -> {
                     a.destroyForcibly();
                     until(GONE, 1, c::registered);
@@ -71,7 +80,7 @@ public final class Consumer {
     /** How many instances are registered, of the application as of the interface. */
     private Object registered() throws Exception {
         int[] counts = new int[2];
-        String[] services = {"greeter", "providers:nacre.dubbo.Greeter::"};
+        String[] services = {APPLICATION, INTERFACE};
         for (int i = 0; i < services.length; i++) {
             counts[i] = server.registered("DEFAULT_GROUP", services[i]);
         }
@@ -80,11 +89,50 @@ public final class Consumer {
 
     /** The providers that answer thirty calls. */
     private String reached() {
+        return reached(greeter, 30).toString();
+    }
+
+    private static TreeSet<String> reached(Greeter greeter, int calls) {
         TreeSet<String> names = new TreeSet<>();
-        for (int i = 0; i < 30; i++) {
+        for (int i = 0; i < calls; i++) {
             names.add(greeter.greet("hello").replace("hello from ", ""));
         }
-        return names.toString();
+        return names;
+    }
+
+    /** Takes out each of two providers in turn, because Dubbo looks only at the first to decide whether weights matter. */
+    private void takesOut(String discovery, String service) throws Exception {
+        ReferenceConfig<Greeter> reference = new ReferenceConfig<>();
+        reference.setInterface(Greeter.class);
+        reference.setParameters(new HashMap<>(Map.of("migration.step", discovery)));
+        Greeter caller = reference.get();
+        String list = server.get("/nacre/v1/naming/instances?service=" + service);
+        TreeSet<String> remaining = new TreeSet<>();
+        for (MatchResult found : Pattern.compile("\"ip\":\"([^\"]+)\",\"port\":(\\d+)").matcher(list).results().toList()) {
+            String address = "&ip=" + found.group(1) + "&port=" + found.group(2);
+            String drain = "/nacre/v1/naming/drain?service=" + service + address;
+            String update = "serviceName=" + service + address + "&weight=";
+            remaining.add(whileOut(caller, () -> server.put("/nacos/v1/ns/instance", update + 0), () -> server.put("/nacos/v1/ns/instance", update + 1)));
+            // The first drain stays at weight 0, and the second is offline at once.
+            for (String times : new String[] {"&over=0s&wait=10m", "&over=0s&wait=0s"}) {
+                remaining.add(whileOut(caller, () -> server.send("POST", drain + times, ""), () -> server.send("DELETE", drain, "")));
+            }
+        }
+        until(LIMIT, 2, () -> reached(caller, 30).size());
+        reference.destroy();
+        same(remaining.toString(), "[a, b]");
+    }
+
+    /** Returns the provider that gets all of 200 calls while the other one is out. */
+    private static String whileOut(Greeter caller, Checks.Value takeOut, Checks.Value bringBack) throws Exception {
+        until(LIMIT, 2, () -> reached(caller, 30).size());
+        takeOut.get();
+        try {
+            until(LIMIT, 1, () -> reached(caller, 200).size());
+            return reached(caller, 1).first();
+        } finally {
+            bringBack.get();
+        }
     }
 
     private void finds() throws Exception {

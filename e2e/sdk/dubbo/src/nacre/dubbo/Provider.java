@@ -29,7 +29,7 @@ public final class Provider {
         center.setPassword(Server.PASSWORD);
         center.setGroup(Server.GROUP);
         center.setConfigFile("dubbo.properties");
-        RegistryConfig registry = new RegistryConfig("nacos://" + server);
+        RegistryConfig registry = new RegistryConfig("nacos://" + server + "?delay-notification=0"); // instead of 5 s between changes
         registry.setUsername(Server.USER);
         registry.setPassword(Server.PASSWORD);
         MetadataReportConfig metadata = new MetadataReportConfig("nacos://" + server);
