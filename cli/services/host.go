@@ -29,7 +29,7 @@ type HostCmd struct {
 func (*HostCmd) Help() string {
 	return `Covers all services in all namespaces, and needs rw on each. It returns when the instances have this state. They stay offline when they register again with the same port, as after a reboot.
 
-online leaves instances alone that were taken offline one by one, without a drain.
+online undoes only that. Instances that were drained or taken offline separately stay offline.
 
 Exit codes: 0 done, 3 no instance has this address, 5 a service would have no instance left, 1 failed, 2 invalid usage.`
 }

@@ -28,8 +28,8 @@ type HostInstance struct {
 	State string
 	// Last means that it is online, and that its service has no healthy, online instance on another host.
 	Last bool
-
-	hasDrain bool
+	// WithHost means that DrainHost has drained it.
+	WithHost bool
 }
 
 // Host lists the instances at an address in the services that the caller may read, in all namespaces.
@@ -41,14 +41,14 @@ func (s Services) Host(c Caller, ip string) (list []HostInstance) {
 			if i.IP != ip {
 				continue
 			}
-			x := HostInstance{Key: service.key, ID: i.Of(), State: stateOnHost(service, i), hasDrain: hasDrain(service.Override(i.Of()))}
+			x := HostInstance{Key: service.key, ID: i.Of(), State: stateOnHost(service, i), WithHost: hasHostDrain(service.Override(i.Of()))}
 			x.Last = x.State == HostOnline && !slices.ContainsFunc(instances, servesElsewhere)
 			list = append(list, x)
 		}
 	}
 	for _, o := range s.d.Naming.State().OverridesAt(ip) {
-		if hasDrain(o) && c.May(auth.Read, auth.OfService(o.Key)) && s.d.Naming.Instance(o.Key, o.Of) == nil {
-			list = append(list, HostInstance{Key: o.Key, ID: o.Of, State: HostDrained, hasDrain: true})
+		if hasHostDrain(o) && c.May(auth.Read, auth.OfService(o.Key)) && s.d.Naming.Instance(o.Key, o.Of) == nil {
+			list = append(list, HostInstance{Key: o.Key, ID: o.Of, State: HostDrained, WithHost: true})
 		}
 	}
 	slices.SortFunc(list, func(a, b HostInstance) int { return cmp.Or(a.Key.Compare(b.Key), a.ID.Compare(b.ID)) })
@@ -56,6 +56,8 @@ func (s Services) Host(c Caller, ip string) (list []HostInstance) {
 }
 
 func hasDrain(o *naming.Override) bool { return o != nil && o.Drain != (naming.Drain{}) }
+
+func hasHostDrain(o *naming.Override) bool { return hasDrain(o) && o.HostDrain }
 
 func stateOnHost(service Service, i *naming.Instance) string {
 	o := service.Override(i.Of())
@@ -94,25 +96,26 @@ func (s Services) DrainHost(ctx context.Context, c Caller, ip string, how HostDr
 		return nil, fault.New(fault.Conflict, "nothing was drained: %s has the last online instances of %.500s", ip, strings.Join(slices.Compact(last), ", "))
 	}
 	for _, x := range list {
-		if x.State != HostOnline && x.State != HostDraining {
+		if x.State == HostDrained { // one that its application has disabled would be online after the reboot
 			continue
 		}
-		if err := (Service{s.d, x.Key}).writerFor(c).Drain(ctx, x.ID, how.Over, how.Wait); err != nil {
+		by := Service{s.d, x.Key}.writerFor(c).by
+		if err := s.d.Naming.Overrides.DrainWithHost(ctx, by, x.Key, x.ID, how.Over, how.Wait); err != nil {
 			return nil, err
 		}
 	}
 	return s.Host(c, ip), nil
 }
 
-// UndrainHost ends all drains at an address, also of instances that haven't registered again, and returns the instances.
-// Those that are offline for another reason stay so.
+// UndrainHost ends the drains of DrainHost, also of instances that haven't registered again, and returns the instances.
+// Those that were drained separately, or are offline for another reason, stay so.
 func (s Services) UndrainHost(ctx context.Context, c Caller, ip string) ([]HostInstance, error) {
 	list, err := s.changeableHost(ctx, c, ip)
 	if err != nil {
 		return nil, err
 	}
 	for _, x := range list {
-		if !x.hasDrain {
+		if !x.WithHost {
 			continue
 		}
 		if _, err := (Service{s.d, x.Key}).writerFor(c).StopDrain(ctx, x.ID); err != nil {

@@ -69,6 +69,7 @@ var laterFields = additions{
 	"nacre.config.ChangeSet.Item.canary":     {3, "rollouts of several configurations"},
 	"nacre.config.ChangeSet.Item.promote":    {3, "rollouts of several configurations"},
 	"nacre.review.Act.unschedule":            {3, "approvals after the scheduled time"},
+	"nacre.naming.Drain.of_host":             {4, "drains of hosts"},
 	"nacre.review.SetAccess.require_rollout": {4, "required rollouts"},
 	"nacre.review.SetAccess.require_test":    {4, "required rollouts"},
 	"nacre.review.Act.blocked":               {3, "notices of blocked schedules"},

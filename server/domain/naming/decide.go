@@ -266,9 +266,11 @@ func (s *State) override(m *namingpb.Override) (Outcome, []journal.Change) {
 		}
 		if d := m.Drain; d != nil {
 			after.Drain = Drain{FromMs: d.FromMs, UntilMs: max(d.FromMs, d.UntilMs), OfflineMs: max(d.FromMs, d.UntilMs, d.OfflineMs)}
+			after.HostDrain = d.OfHost
 		}
 		if m.StopDrain {
 			after.Drain = Drain{}
+			after.HostDrain = false
 		}
 		if len(m.DropKeys) > 0 {
 			after.Metadata = after.Metadata.Without(m.DropKeys...)

@@ -29,6 +29,8 @@ type Override struct {
 	Metadata Metadata
 	// Drain takes the instance out of service. The zero value means that the instance is not drained.
 	Drain Drain
+	// HostDrain means that the drain is part of that of a whole host, and ends with it.
+	HostDrain bool `json:",omitempty"`
 	// Brief marks a temporary override, which was set by an application or through the Nacos APIs. Tidy
 	// removes it when its instance has been missing for a minute. Permanent overrides are kept for
 	// Config.OverrideRetention.
@@ -193,6 +195,15 @@ const maxDrain = 7 * 24 * time.Hour
 // restarts. If the instance is already being drained, the new drain continues from the current weight. The faults
 // are those of Set.
 func (ov *Overrides) Drain(ctx context.Context, by Actor, k Key, id InstanceID, over, wait time.Duration) error {
+	return ov.drain(ctx, by, k, id, over, wait, false)
+}
+
+// DrainWithHost is like Drain, and sets Override.HostDrain unless the instance has a drain of its own.
+func (ov *Overrides) DrainWithHost(ctx context.Context, by Actor, k Key, id InstanceID, over, wait time.Duration) error {
+	return ov.drain(ctx, by, k, id, over, wait, true)
+}
+
+func (ov *Overrides) drain(ctx context.Context, by Actor, k Key, id InstanceID, over, wait time.Duration, ofHost bool) error {
 	if over < 0 || wait < 0 || over > maxDrain || wait > maxDrain {
 		return fault.New(fault.Invalid, "ramp-down and grace period must be from 0 to %s each", maxDrain).WithCode(CodeDrain)
 	}
@@ -206,8 +217,9 @@ func (ov *Overrides) Drain(ctx context.Context, by Actor, k Key, id InstanceID, 
 	}
 	if o := ov.r.state.Override(k, id); o != nil && o.Drain != (Drain{}) {
 		d = d.continueFrom(ov.LocalDrain(o), now)
+		ofHost = ofHost && o.HostDrain
 	}
-	_, err := ov.submit(ctx, by, k, id, &namingpb.Override{Drain: &namingpb.Drain{FromMs: d.FromMs, UntilMs: d.UntilMs, OfflineMs: d.OfflineMs}}, Patch{})
+	_, err := ov.submit(ctx, by, k, id, &namingpb.Override{Drain: &namingpb.Drain{FromMs: d.FromMs, UntilMs: d.UntilMs, OfflineMs: d.OfflineMs, OfHost: ofHost}}, Patch{})
 	return err
 }
 

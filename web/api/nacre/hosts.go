@@ -22,8 +22,8 @@ func (a servicesAPI) hostOperations() []endpoint {
 			Text: "Changes nothing unless the caller may change all of them.", Faults: faults, Example: example,
 		}, a.drainHost),
 		jsonEndpoint(openapi.Operation{
-			ID: "undrainHost", Method: http.MethodDelete, Path: path, Summary: "End all drains at an address.",
-			Text: "Also ends those of instances that haven't registered again. Instances that are offline for another reason stay so.", Faults: faults, Example: example,
+			ID: "undrainHost", Method: http.MethodDelete, Path: path, Summary: "End the drain of a host.",
+			Text: "Also covers instances that haven't registered again. Those that were drained or taken offline separately stay offline.", Faults: faults, Example: example,
 		}, a.undrainHost),
 	}
 }

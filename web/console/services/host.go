@@ -37,17 +37,19 @@ func (v *instanceView) showHost(status int, problem string) error {
 		Page: v.Frame(title, page.PathServices), Texts: w, Title: title, Live: clients.Refresh{URL: hostURL(ip), IntervalMs: page.PaceWarm},
 		Crumbs: []components.Crumb{{Href: page.PathServices, Text: v.Words.Services.Title}, {Text: title}},
 	}
-	canWrite, hasLast, states := true, false, make(map[string]bool)
+	canWrite := true
+	var hasLast, hasOnline, isDrained bool
 	for _, x := range v.Ops.Services.Host(v.Caller(), ip) {
 		m.Rows = append(m.Rows, v.hostRow(w, x))
 		canWrite = canWrite && v.canWrite(x.Key)
 		hasLast = hasLast || x.Last
-		states[x.State] = true
+		hasOnline = hasOnline || x.State == ops.HostOnline
+		isDrained = isDrained || x.WithHost
 	}
 	form := func(do, button string) *views.Form {
 		return &views.Form{Action: pathHost, Button: button, CSRF: v.CSRF(), Hidden: [][2]string{{"ip", ip}, {"do", do}}}
 	}
-	if canWrite && states[ops.HostOnline] {
+	if canWrite && hasOnline {
 		m.Drain = form(doDrain, w.Drain)
 		m.Drain.Problem = problem
 		m.Drain.Fields = []views.FormField{
@@ -58,7 +60,7 @@ func (v *instanceView) showHost(status int, problem string) error {
 			m.Drain.Fields = append(m.Drain.Fields, views.FormField{Field: components.Field{Name: "force", Label: w.Force}, Check: true})
 		}
 	}
-	if canWrite && (states[ops.HostDraining] || states[ops.HostDrained]) {
+	if canWrite && isDrained {
 		m.Undrain = form(doUndrain, w.Undrain)
 	}
 	return v.RenderStatus(status, views.HostPage(m))
@@ -75,7 +77,10 @@ func (v *instanceView) hostRow(w *views.HostTexts, x ops.HostInstance) views.Hos
 	case ops.HostDraining:
 		row.State = components.State{Kind: "wait", Text: w.Draining}
 	case ops.HostDrained:
-		row.Note = w.Drained
+		row.Note = w.DrainedAlone
+		if x.WithHost {
+			row.Note = w.Drained
+		}
 	}
 	if x.Last {
 		row.Note = w.Last

@@ -1205,6 +1205,7 @@ type Drain struct {
 	FromMs        int64                  `protobuf:"varint,1,opt,name=from_ms,json=fromMs,proto3" json:"from_ms,omitempty"`
 	UntilMs       int64                  `protobuf:"varint,2,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
 	OfflineMs     int64                  `protobuf:"varint,3,opt,name=offline_ms,json=offlineMs,proto3" json:"offline_ms,omitempty"`
+	OfHost        bool                   `protobuf:"varint,4,opt,name=of_host,json=ofHost,proto3" json:"of_host,omitempty"` // part of the drain of a whole host
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1258,6 +1259,13 @@ func (x *Drain) GetOfflineMs() int64 {
 		return x.OfflineMs
 	}
 	return 0
+}
+
+func (x *Drain) GetOfHost() bool {
+	if x != nil {
+		return x.OfHost
+	}
+	return false
 }
 
 // Sweep removes overrides whose instance has been missing for too long. An override is only removed if its last
@@ -1818,12 +1826,13 @@ const file_server_domain_naming_namingpb_naming_proto_rawDesc = "" +
 	"\x05brief\x18\x10 \x01(\bR\x05briefB\n" +
 	"\n" +
 	"\b_enabledB\t\n" +
-	"\a_weight\"Z\n" +
+	"\a_weight\"s\n" +
 	"\x05Drain\x12\x17\n" +
 	"\afrom_ms\x18\x01 \x01(\x03R\x06fromMs\x12\x19\n" +
 	"\buntil_ms\x18\x02 \x01(\x03R\auntilMs\x12\x1d\n" +
 	"\n" +
-	"offline_ms\x18\x03 \x01(\x03R\tofflineMs\"\x97\x01\n" +
+	"offline_ms\x18\x03 \x01(\x03R\tofflineMs\x12\x17\n" +
+	"\aof_host\x18\x04 \x01(\bR\x06ofHost\"\x97\x01\n" +
 	"\x05Sweep\x12+\n" +
 	"\x04ones\x18\x01 \x03(\v2\x17.nacre.naming.Sweep.OneR\x04ones\x1aa\n" +
 	"\x03One\x12#\n" +
