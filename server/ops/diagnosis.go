@@ -100,13 +100,14 @@ type diagnoser struct {
 // of Applications. The problems also cover applications that exited in the last ten minutes or never got a connection.
 func (o Clients) Diagnose(ctx context.Context, c Caller, namespace string, apps []*Application) map[string][]Problem {
 	d := diagnoser{o, c, namespace, map[string]string{}, map[process.ID]*diagnosis.Wants{}, map[string][]Problem{}}
-	services := ServiceList{o.d, c}
-	near, health := &nearServices{list: services}, services.Health(ctx)
+	providers := ServiceList{o.d, c}.CheckProviders(ctx)
 	for _, a := range apps {
 		for _, p := range a.Clients {
 			d.addProcess(p)
 		}
-		d.addMissingProviders(a, near, health)
+		for _, m := range providers.Matches(a.Clients...) {
+			d.problems[a.Name] = append(d.problems[a.Name], Problem{Kind: NoProvider, Service: m})
+		}
 	}
 	recent := o.d.Nodes.RecentRequests(ctx)
 	for _, r := range recent.Readers {

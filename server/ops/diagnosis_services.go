@@ -2,6 +2,7 @@ package ops
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 
@@ -73,48 +74,61 @@ func (l ServiceList) Nearest(k naming.Key) (naming.Key, bool) {
 	return (&nearServices{list: l}).nearest(k)
 }
 
-// addMissingProviders adds the near matches for the subscriptions of an application that find no instance.
-func (d *diagnoser) addMissingProviders(a *Application, near *nearServices, health map[naming.Key]ServiceHealth) {
+// ProviderCheck finds the consumers that look for a service in the wrong place. It is for one request.
+type ProviderCheck struct {
+	near   nearServices
+	health map[naming.Key]ServiceHealth
+}
+
+// CheckProviders returns a check among the services that the caller may read.
+func (l ServiceList) CheckProviders(ctx context.Context) *ProviderCheck {
+	return &ProviderCheck{nearServices{list: l}, l.Health(ctx)}
+}
+
+// Matches returns the near matches for the subscriptions of some clients that find no instance.
+func (c *ProviderCheck) Matches(clients ...*Process) (matches []ServiceMatch) {
 	empty := make(map[naming.ServiceUse]bool)
 	usesDubboApplications := false
-	for _, p := range a.Clients {
+	for _, p := range clients {
 		for _, u := range p.Services {
 			u.Behind = false
 			if _, seen := empty[u]; seen || !u.Subscribed {
 				continue
 			}
-			hosts := d.d.Naming.Lookup(u.Key, naming.Query{Clusters: u.Clusters, Disabled: true}).Hosts
+			hosts := c.near.list.d.Naming.Lookup(u.Key, naming.Query{Clusters: u.Clusters, Disabled: true}).Hosts
 			empty[u] = len(hosts) == 0
 			isApplication := len(hosts) > 0 && hosts[0].IsDubbo() && !strings.HasPrefix(u.Key.Name, "providers:")
 			usesDubboApplications = usesDubboApplications || isApplication
 		}
 	}
 	for u, isEmpty := range empty {
-		if !isEmpty || health[u.Key].Lost > 0 { // providers that failed are no mistake of the consumer
+		if !isEmpty || c.health[u.Key].Lost > 0 { // providers that failed are no mistake of the consumer
 			continue
 		}
-		m, found := d.matchFor(u, near)
+		m, found := c.matchFor(u)
 		// Dubbo 3 also subscribes to interfaces whose providers it finds by their application.
 		isUnneeded := usesDubboApplications && dubboInterface(u.Key.Name) != "" && m.Found.Name == u.Key.Name
 		if found && !isUnneeded {
-			d.problems[a.Name] = append(d.problems[a.Name], Problem{Kind: NoProvider, Service: m})
+			matches = append(matches, m)
 		}
 	}
+	return matches
 }
 
-func (d *diagnoser) matchFor(u naming.ServiceUse, near *nearServices) (m ServiceMatch, found bool) {
+func (c *ProviderCheck) matchFor(u naming.ServiceUse) (m ServiceMatch, found bool) {
+	registry := c.near.list.d.Naming
 	m.Wanted = u.Key
 	var clusters []string
-	for _, i := range d.d.Naming.Instances(u.Key, "") {
+	for _, i := range registry.Instances(u.Key, "") {
 		clusters = append(clusters, i.Cluster)
 	}
 	if len(clusters) > 0 {
 		slices.Sort(clusters)
 		return ServiceMatch{u.Key, u.Key, u.Clusters, strings.Join(slices.Compact(clusters), ",")}, true
 	}
-	if d.d.Naming.Exists(u.Key) { // it had instances a moment ago, as in a deployment, or was created on purpose
+	if registry.Exists(u.Key) { // it had instances a moment ago, as in a deployment, or was created on purpose
 		return m, false
 	}
-	m.Found, found = near.nearest(u.Key)
+	m.Found, found = c.near.nearest(u.Key)
 	return m, found
 }

@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -46,6 +47,13 @@ func TestConsumerWithoutProviderGetsNearMatch(t *testing.T) {
 		"payments has no instances in public / g, but payments has some in public / shop", "stock has some in zone7 / g",
 		"providers:com.shop.Prices:1.0.0: has some", "Set the version and group", "but order-service has some", "in the cluster east, only in DEFAULT")
 	s.get("/console/application?ns=public&name=right").is(200).hides("No provider", "has no instances")
+	for _, path := range []string{
+		"/console/application?ns=public&name=wrong", "/console/applications?ns=public&text=wrong", "/console/applications/clients?ns=public&text=wrong",
+		"/console/client?id=wrong", "/console/service/subscribers?ns=public&group=g&name=order-service&text=wrong",
+	} {
+		s.get(path).is(200, "No provider").hides("In sync")
+	}
+	s.get("/console/applications/clients?ns=public&text=right").is(200, "In sync").hides("No provider")
 	s.get("/console/service?ns=public&group=g&name=stock").is(404, "stock has instances in zone7 / g")
 	reader := s.member(t, "reader", "public:*:*", "r")
 	reader.get("/console/application?ns=public&name=wrong").is(200, "payments has some").hides("zone7")
@@ -82,4 +90,30 @@ func TestHostIsDrainedAndBroughtBack(t *testing.T) {
 	s.post(path, fields("ip", ip, "do", "undrain")).is(303)
 	s.offer(stock, ip)
 	wantListed(3)
+
+	// A drain of one instance outlasts that of its host.
+	if err := s.Naming().Overrides.Drain(t.Context(), naming.Actor{}, orders, naming.InstanceID{IP: ip, Port: 80}, time.Hour, 0); err != nil {
+		t.Fatal(err)
+	}
+	s.post(path, fields(drain("force", "1")...)).is(303)
+	wantListed(1)
+	s.follow(s.post(path, fields("ip", ip, "do", "undrain"))).is(200, "drained separately").hides("Bring host online")
+	wantListed(2)
+}
+
+func TestDrainOfHostOutlastsARebootOfADisabledInstance(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	const ip = "127.0.0.7"
+	orders := naming.Key{Namespace: "public", Group: "g", Name: "orders"}
+	stopping := s.offer(orders, ip)
+	if err := stopping.Register(orders, naming.Instance{IP: ip, Port: 80, Weight: 1, Healthy: true, Ephemeral: true}); err != nil {
+		t.Fatal(err)
+	}
+	s.post("/console/services/host", fields("ip", ip, "do", "drain", "over", "0")).is(303)
+	stopping.Close("reboot")
+	s.offer(orders, ip)
+	if hosts := s.Naming().Lookup(orders, naming.Query{}).Hosts; len(hosts) > 0 {
+		t.Errorf("consumers get %v", hosts[0])
+	}
 }

@@ -135,6 +135,7 @@ func (v *view) detail() error {
 	}
 	if registers && len(known.Published)+len(known.Subscribed) > 0 {
 		m.Registry = v.registry(&known)
+		m.State = v.withProviders(m.State, v.checkProviders(), consumerOf(&known))
 		if len(keys) == 0 { // a connection that only uses services
 			m.Title = ""
 		}
@@ -234,7 +235,7 @@ func (v *view) registry(c *naming.ClientState) *views.Registry {
 	}
 	for _, x := range paging.Rows(c.Subscribed, pageNo) {
 		r.Subscribes = append(r.Subscribes, views.SubscribedService{
-			Service: service(x.Key, page.PathSubscribers), State: clientview.SubscriberState(v.Request, &x.Subscriber),
+			Service: service(x.Key, page.PathSubscribers), State: clientview.SubscriberState(v.Request, x.Key, &x.Subscriber),
 			Push: v.RecentMoment(x.PushedMs), Ack: v.RecentMoment(x.AckedMs),
 		})
 	}

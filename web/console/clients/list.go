@@ -110,8 +110,10 @@ func (v *view) table(list []client, path string, q url.Values) (t views.Table) {
 		}
 		return cmp.Or(compare(a, b), strings.Compare(a.App, b.App), a.ip.Compare(b.ip), strings.Compare(a.IP, b.IP))
 	})
+	providers := v.checkProviders()
 	for i := range shown {
 		r := v.row(&shown[i])
+		r.State = v.withProviders(r.State, providers, shown[i].Process)
 		t.Rows = append(t.Rows, r)
 		t.Has.Listens, t.Has.Registers, t.Has.Subscribes = t.Has.Listens || r.Listens != "", t.Has.Registers || r.Registers != "", t.Has.Subscribes || r.Subscribes != ""
 	}

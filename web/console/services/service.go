@@ -131,7 +131,7 @@ func (v *view) subscribers() error {
 			Href: page.ServiceURL(page.PathSubscribers, s.Key), Action: v.Words.Clients.ShowAll}
 	}
 	for _, x := range paging.Rows(shown, pageNo) {
-		row := views.Subscriber{ClientInfo: v.subscriber(&x), State: clientview.SubscriberState(v.Request, &x.Subscriber),
+		row := views.Subscriber{ClientInfo: v.subscriber(&x), State: clientview.SubscriberState(v.Request, s.Key, &x.Subscriber),
 			Clusters: cmp.Or(x.Clusters, w.AllClusters), Push: v.RecentMoment(x.PushedMs), Ack: v.RecentMoment(x.AckedMs)}
 		if !x.InSync && x.Attempts > 1 {
 			row.Note = i18n.Fill(v.Words.Clients.Attempts, v.Count(x.Attempts))

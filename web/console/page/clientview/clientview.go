@@ -155,8 +155,13 @@ func Transport(r *page.Request, kind naming.ClientKind) string {
 	return r.Words.Clients.GRPC
 }
 
-// SubscriberState describes whether a subscriber has received the current instances.
-func SubscriberState(r *page.Request, x *naming.Subscriber) components.State {
+// SubscriberState describes whether a subscriber has received the current instances. Having none is no alarm by itself,
+// because Dubbo subscribes to names that no provider uses.
+func SubscriberState(r *page.Request, k naming.Key, x *naming.Subscriber) components.State {
+	service, err := r.Ops.Services.Read(r.Caller(), k)
+	if err == nil && x.InSync && len(service.Lookup(naming.Query{Clusters: x.Clusters}).Hosts) == 0 {
+		return components.State{Kind: "off", Text: views.DiagnosisIn(r.Words).NoProvider}
+	}
 	if x.InSync {
 		return components.State{Kind: "good", Text: r.Words.Parts.InSync}
 	}
