@@ -55,6 +55,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/ops/diagnosis"
 	"github.com/nacre-server/nacre/server/ops/events"
+	"github.com/nacre-server/nacre/server/ops/incidents"
 	"github.com/nacre-server/nacre/server/ops/outage"
 	"github.com/nacre-server/nacre/server/storage/consensus"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
@@ -169,6 +170,7 @@ type Server struct {
 	metrics    *metrics.Registry
 	series     *series.Series
 	callers    *callers.Counter
+	crashes    atomic.Pointer[[]incidents.Crash] // nil before the first sample
 	processes  processCounts
 	web        *web.Server
 	rpc        *rpc.Server

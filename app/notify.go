@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/notify/send"
 	"github.com/nacre-server/nacre/server/domain/probe"
@@ -99,6 +100,13 @@ func (s notifications) configItem(k config.Key) notify.Item {
 	return x
 }
 
+// instanceItem returns the ID and the item of a condition of an instance.
+func (s notifications) instanceItem(k naming.Key, of naming.InstanceID, sinceMs int64) (string, notify.Item) {
+	x := s.namespaceItem(k.Namespace)
+	x.Group, x.Service, x.Instance, x.SinceMs = k.Group, k.Name, net.JoinHostPort(of.IP, strconv.Itoa(of.Port)), sinceMs
+	return strings.Join([]string{k.Namespace, k.Group, k.Name, x.Instance, of.Cluster}, "\x00"), x
+}
+
 // notifyInterval is the default of Options.NotifyInterval.
 const notifyInterval = 5 * time.Second
 
@@ -119,9 +127,14 @@ func (s notifications) conditions(ctx context.Context, wanted events.Wanted, dow
 		unhealthy := s.naming.Queries.Unhealthy(maxConditions)
 		tooMany = len(unhealthy) == maxConditions
 		for _, u := range unhealthy {
-			x := s.namespaceItem(u.Key.Namespace)
-			x.Group, x.Service, x.Instance, x.SinceMs = u.Key.Group, u.Key.Name, net.JoinHostPort(u.Of.IP, strconv.Itoa(u.Of.Port)), now
-			add(notify.InstanceUnhealthy, strings.Join([]string{u.Key.Namespace, u.Key.Group, u.Key.Name, x.Instance, u.Of.Cluster}, "\x00"), 0, x)
+			id, x := s.instanceItem(u.Key, u.Of, now)
+			add(notify.InstanceUnhealthy, id, 0, x)
+		}
+	}
+	if crashes := s.crashes.Load(); crashes != nil && len(wanted[notify.InstanceCrashed]) > 0 {
+		for _, c := range (*crashes)[:min(len(*crashes), maxConditions)] {
+			id, x := s.instanceItem(c.Key, c.Instance.Of(), c.AtMs)
+			add(notify.InstanceCrashed, id, 0, x)
 		}
 	}
 	if limits := wanted[notify.ClientStale]; len(limits) > 0 {
@@ -172,9 +185,9 @@ func (s notifications) link(m *notify.Message) string {
 		path = page.PathCluster
 	case m.Type == notify.InstanceHeld:
 		path = page.PathServices + "?all=1"
-	case m.Type == notify.ServiceIncident && m.Total == 1:
+	case (m.Type == notify.ServiceIncident || m.Type == notify.InstanceCrashed) && m.Total == 1:
 		path = page.ActivityURL(m.Items[0].Namespace, "service:"+page.QuoteSearch(m.Items[0].Service), m.Items[0].SinceMs)
-	case m.Type == notify.ServiceIncident:
+	case m.Type == notify.ServiceIncident || m.Type == notify.InstanceCrashed:
 		path = page.ActivityURL("", "", m.AtMs)
 	case m.Type == notify.ClientStale:
 		path = page.PathClients + "?all=1&state=" + page.StateBehind

@@ -31,7 +31,7 @@ func (s *Server) Recorder() *incidents.Recorder {
 		Interval: s.opts.ActivityInterval, Retention: time.Duration(s.settings.HistoryRetention) * 24 * time.Hour,
 		Ready: func() bool { return s.backend.Ready() == nil }, Leads: s.Leads, Strong: s.fresh.Strong,
 		Item: s.configs.Item, Checker: notingChecker{s.incidentChecks, s.nodes}, Visitors: s.nodes.Visitors, Report: s.nodes.SetHealth,
-		Nodes: o.members, Usage: o.usage,
+		Nodes: o.members, Usage: o.usage, Crashed: s.crashes.Store,
 		Notified: func(i *timeline.Incident, ended bool) bool { return events.Notified(s.notify, i, ended) },
 	})
 }

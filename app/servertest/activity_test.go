@@ -1,6 +1,7 @@
 package servertest
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -256,4 +257,30 @@ func (s *scene) restartAll(services, instances int) (beganMs int64) {
 	}
 	s.pass(time.Second)
 	return beganMs
+}
+
+func TestCrashesAreNotifiedInOneMessage(t *testing.T) {
+	t.Parallel()
+	ctx, h, s := t.Context(), newHook(t), newScene(t, clock.NewFixed(time.Now()))
+	target := notify.Target{Name: "hook", Kind: notify.Webhook, Language: "en", Events: []notify.Type{notify.InstanceCrashed}}
+	if _, err := s.Notify().Save(ctx, journal.Actor{}, target, notify.Secrets{URL: h.URL}, true); err != nil {
+		t.Fatal(err)
+	}
+	s.run("orders", 10)
+	kill := s.run("orders", 2)
+	db, of := serviceKey("db"), naming.Instance{IP: "127.0.0.7", Port: 5432, Cluster: "DEFAULT", Weight: 1, Enabled: true, Healthy: true}
+	err := errors.Join(
+		s.Naming().Commands.CreateService(ctx, naming.Actor{}, naming.Service{Key: db}),
+		s.Naming().Commands.SetCluster(ctx, naming.Actor{}, naming.Cluster{Key: db, Checker: naming.Checker{Type: naming.CheckNone}}),
+		s.Naming().RegisterPersistent(ctx, naming.Actor{}, db, of),
+	)
+	s.pass(2 * time.Minute)
+	kill()
+	if err := errors.Join(err, s.Naming().Commands.SetHealth(ctx, naming.Actor{}, db, of.Of(), false)); err != nil {
+		t.Fatal(err)
+	}
+	s.pass(40 * time.Second)
+	if e := h.find(t, notify.InstanceCrashed, ""); e.Data.Total != 3 || e.Data.Title != "3 instances crashed in public" {
+		t.Errorf("notified of %+v", e)
+	}
 }

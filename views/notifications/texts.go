@@ -27,7 +27,7 @@ type Texts struct {
 	ConfigChanged, ApprovalRequested   string
 	ApprovalDecided, ClientStale       string
 	InstanceUnhealthy, NodeDown        string
-	ServiceIncident                    string
+	ServiceIncident, InstanceCrashed   string
 	ServerFinding                      string
 	Outage                             string
 	CertificateExpiring, InstanceHeld  string
@@ -76,7 +76,7 @@ var english = Texts{
 	NameRule:      "Up to 64 characters, without a slash. Cannot be changed later.",
 	ConfigChanged: "Configuration changed", ApprovalRequested: "Approval requested", ApprovalDecided: "Approval decided", ClientStale: "Client out of date",
 	InstanceUnhealthy: "Instance unhealthy", ServiceIncident: "Incident", InstanceHeld: "Instances held", NodeDown: "Node down or check failed", ServerFinding: "Check failed", Outage: "Outage", CertificateExpiring: "TLS certificate expires",
-	RolloutPaused: "Rollout paused", RolloutEnded: "Rollout ended",
+	InstanceCrashed: "Instance crashed", RolloutPaused: "Rollout paused", RolloutEnded: "Rollout ended",
 	Delivered: "Delivered", Pending: "Pending", Failed: "Failed",
 	Attempts: "%s attempt{|s}, %s", NextAttempt: "Next attempt in %s.",
 	Test: "Send test message", Retry: "Retry", TestQueued: "Sending a test message to %s.", RetryQueued: "Sending the message again.",
@@ -113,7 +113,7 @@ var chinese = Texts{
 	NameRule:      "最多 64 个字符，不能包含斜杠，创建后不能修改。",
 	ConfigChanged: "配置变更", ApprovalRequested: "申请审批", ApprovalDecided: "审批已处理", ClientStale: "客户端配置未同步",
 	InstanceUnhealthy: "实例不健康", ServiceIncident: "异常事件", InstanceHeld: "实例保留", NodeDown: "节点宕机或检查未通过", ServerFinding: "检查未通过", Outage: "无法写入", CertificateExpiring: "TLS 证书即将到期",
-	RolloutPaused: "分批发布暂停", RolloutEnded: "分批发布结束",
+	InstanceCrashed: "实例异常退出", RolloutPaused: "分批发布暂停", RolloutEnded: "分批发布结束",
 	Delivered: "已送达", Pending: "等待中", Failed: "失败",
 	Attempts: "尝试 %s 次，用时 %s", NextAttempt: "%s后重试。",
 	Test: "发送测试消息", Retry: "重试", TestQueued: "正在向 %s 发送测试消息。", RetryQueued: "正在重新发送消息。",

@@ -80,6 +80,17 @@ func (r *Registry) removal(k Key, i *Instance) health.Registration {
 	return health.Lost
 }
 
+// HasLeft reports whether an instance was deregistered or taken offline.
+func (q *Queries) HasLeft(k Key, i *Instance) bool {
+	if s := q.r.lock(&k); s != nil {
+		defer s.mu.Unlock()
+		if e := s.get(i.Of()); e != nil {
+			return !s.registration(e.shown).IsOnline()
+		}
+	}
+	return q.r.removal(k, i) == health.Deregistered
+}
+
 // registration returns the state of a listed instance, regardless of a hold. The caller holds s.mu.
 func (s *service) registration(i *Instance) health.Registration {
 	switch {

@@ -16,6 +16,8 @@ const (
 	CertificateExpiring Type = "certificate.expiring"
 	RolloutPaused       Type = "rollout.paused"
 	RolloutEnded        Type = "rollout.ended"
+	// InstanceCrashed means that an instance failed without a clean shutdown, and wasn't replaced. It has no phases.
+	InstanceCrashed Type = "instance.crashed"
 	// ServerFinding means that a check of the server found a problem. It is selected by NodeDown.
 	ServerFinding Type = "server.finding"
 	// InstanceHeld means that a node keeps silent instances after a mass failure. See SelectedBy.
@@ -29,7 +31,7 @@ const (
 )
 
 // Types has all types that a target can select.
-var Types = []Type{ConfigChanged, ApprovalRequested, ApprovalDecided, RolloutPaused, RolloutEnded, ClientStale, InstanceUnhealthy, NodeDown, CertificateExpiring}
+var Types = []Type{ConfigChanged, ApprovalRequested, ApprovalDecided, RolloutPaused, RolloutEnded, ClientStale, InstanceCrashed, InstanceUnhealthy, NodeDown, CertificateExpiring}
 
 // SelectedBy returns the type that a target must select to receive this type. A hold keeps instances from becoming
 // unhealthy, so the targets that would have been notified of them are notified of the hold. So they are of

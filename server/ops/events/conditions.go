@@ -110,7 +110,10 @@ func (w *Watcher) check(ctx context.Context) error {
 		switch {
 		case !slices.Contains(types[c.Type.SelectedBy()], c.AfterMs): // needs no message
 			u.Ended = append(u.Ended, c)
-		case !current[key] && w.checks > warmUp && !found.Unknown(c):
+		case current[key] || w.checks <= warmUp || found.Unknown(c):
+		case c.Type == notify.InstanceCrashed: // it is stored only so that it is sent once
+			u.Ended = append(u.Ended, c)
+		default:
 			note(notify.Ended, c)
 		}
 	}
@@ -128,6 +131,9 @@ func (w *Watcher) check(ctx context.Context) error {
 		}
 		for _, t := range targets {
 			m := notify.Message{Type: x.of, Phase: x.phase, AtMs: clock.Millis(w.cfg.Clock), AfterMs: x.afterMs}
+			if x.of == notify.InstanceCrashed {
+				m.Phase = ""
+			}
 			for _, c := range x.list {
 				if t.Selects(x.of, &c.Item, x.afterMs) {
 					addItem(&m, c.Item)

@@ -41,6 +41,8 @@ type RecorderConfig struct {
 	// Visitors is clusterquery.Nodes.Visitors, and Report is clusterquery.Nodes.SetHealth.
 	Visitors func(context.Context, []config.Key) map[config.Key]map[process.ID]health.Visits
 	Report   func(*[]health.Report)
+	// Crashed gets the current crashes after each sample. It may be nil.
+	Crashed func(*[]Crash)
 	// Notified reports whether the start or end of an incident needs no further notification.
 	Notified func(i *timeline.Incident, ended bool) bool
 }
@@ -65,6 +67,7 @@ type Recorder struct {
 	services map[naming.Key]*tracker
 	healthy  map[string]int // by namespace
 	pending  []sample
+	crashes  map[naming.Key][]Crash
 	// sinceMs is the time from which this node has observed without interruption, 0 before the first sample.
 	sinceMs int64
 	missed  int // consecutive samples
@@ -86,7 +89,7 @@ type sample struct {
 // NewRecorder returns a recorder.
 func NewRecorder(c RecorderConfig) *Recorder {
 	c.Interval = cmp.Or(c.Interval, 10*time.Second)
-	return &Recorder{cfg: c, services: make(map[naming.Key]*tracker), healthy: make(map[string]int)}
+	return &Recorder{cfg: c, services: make(map[naming.Key]*tracker), healthy: make(map[string]int), crashes: make(map[naming.Key][]Crash)}
 }
 
 // Run records until ctx ends.
@@ -145,6 +148,7 @@ func (r *Recorder) Sample() {
 	}
 	r.dropStored(now)
 	r.track(now, changes)
+	r.noteCrashes(now, changes)
 }
 
 // track updates the trackers. Only the leader asks applications.

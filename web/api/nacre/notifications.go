@@ -25,7 +25,7 @@ type notifyTargetBody struct {
 	Name       string   `json:"name"`
 	Kind       string   `json:"kind" enum:"webhook,slack,teams,dingtalk,feishu,wecom,mail"`
 	Disabled   bool     `json:"disabled"`
-	Events     []string `json:"events" doc:"config.changed, approval.requested, approval.decided, rollout.paused, rollout.ended, client.stale, instance.unhealthy, node.down or certificate.expiring"`
+	Events     []string `json:"events" doc:"config.changed, approval.requested, approval.decided, rollout.paused, rollout.ended, client.stale, instance.crashed, instance.unhealthy, node.down or certificate.expiring"`
 	Namespaces []string `json:"namespaces" doc:"IDs; if empty, all namespaces, and only production namespaces for config.changed"`
 	Groups     []string `json:"groups" doc:"if empty, all groups"`
 	Owner      string   `json:"owner" doc:"if not empty, only configurations of this owner"`
@@ -107,7 +107,7 @@ type saveNotifyTargetBody struct {
 	URL        string   `json:"url" optional:"true" doc:"required except for mail. Omit it to keep the URL of an existing target"`
 	Key        string   `json:"key" optional:"true" doc:"signing key of a webhook (whsec_…), DingTalk or Feishu. Omit it to keep the key of an existing target"`
 	Disabled   bool     `json:"disabled" optional:"true"`
-	Events     []string `json:"events" doc:"config.changed, approval.requested, approval.decided, rollout.paused, rollout.ended, client.stale, instance.unhealthy, node.down or certificate.expiring"`
+	Events     []string `json:"events" doc:"config.changed, approval.requested, approval.decided, rollout.paused, rollout.ended, client.stale, instance.crashed, instance.unhealthy, node.down or certificate.expiring"`
 	Namespaces []string `json:"namespaces" optional:"true" doc:"IDs, names or patterns with *; if empty, all namespaces, and only production namespaces for config.changed. Omit it to keep those of an existing target"`
 	Groups     []string `json:"groups" optional:"true" doc:"names or patterns with *; if empty, all groups. Omit it to keep those of an existing target"`
 	Owner      *string  `json:"owner" optional:"true" doc:"if not empty, only configurations of this owner. Omit it to keep that of an existing target"`

@@ -100,7 +100,7 @@ func kindName(w *views.Texts, k notify.Kind) string {
 func eventName(w *views.Texts, t notify.Type) string {
 	return map[notify.Type]string{
 		notify.ConfigChanged: w.ConfigChanged, notify.ApprovalRequested: w.ApprovalRequested, notify.ApprovalDecided: w.ApprovalDecided, notify.ClientStale: w.ClientStale,
-		notify.Outage: w.Outage,
+		notify.Outage: w.Outage, notify.InstanceCrashed: w.InstanceCrashed,
 
 		notify.InstanceUnhealthy: w.InstanceUnhealthy, notify.InstanceHeld: w.InstanceHeld, notify.ServiceIncident: w.ServiceIncident, notify.NodeDown: w.NodeDown, notify.CertificateExpiring: w.CertificateExpiring,
 		notify.RolloutPaused: w.RolloutPaused, notify.RolloutEnded: w.RolloutEnded, notify.ServerFinding: w.ServerFinding,

@@ -84,6 +84,7 @@ var words = map[string]*language{
 			"config.changed": {"Configuration changed", "%d configurations changed"}, "approval.requested": {"Approval requested", "%d approvals requested"},
 			"approval.decided":    {"Approval decided", "%d approvals decided"},
 			"client.stalestarted": {"Client out of date", "%d client subscriptions out of date"}, "client.staleended": {"Client in sync again or gone", "%d client subscriptions in sync again or gone"},
+			"instance.crashed":          {"Instance crashed", "%d instances crashed"},
 			"instance.unhealthystarted": {"Instance unhealthy", "%d instances unhealthy"}, "instance.unhealthyended": {"Instance healthy again or removed", "%d instances healthy again or removed"},
 			"instance.heldstarted": {"Many instances fell silent and are held", "Many instances fell silent and are held on %d nodes"}, "instance.heldended": {"Instance hold ended", "Instance hold ended on %d nodes"},
 			"service.incidentstarted": {"Service lost instances", "%d services lost instances"}, "service.incidentended": {"Incident ended", "%d incidents ended"},
@@ -114,6 +115,7 @@ var words = map[string]*language{
 		titles: map[string][2]string{
 			"config.changed": {"配置已变更", "%d 个配置已变更"}, "approval.requested": {"有新的审批申请", "有 %d 个新的审批申请"}, "approval.decided": {"审批已处理", "%d 个审批已处理"},
 			"client.stalestarted": {"客户端配置未同步", "%d 个客户端订阅未同步"}, "client.staleended": {"客户端已恢复同步或已断开", "%d 个客户端订阅已恢复同步或已断开"},
+			"instance.crashed":          {"实例异常退出", "%d 个实例异常退出"},
 			"instance.unhealthystarted": {"实例不健康", "%d 个实例不健康"}, "instance.unhealthyended": {"实例已恢复健康或已移除", "%d 个实例已恢复健康或已移除"},
 			"instance.heldstarted": {"大量实例同时失联，已暂时保留", "大量实例同时失联，%d 个节点已暂时保留这些实例"}, "instance.heldended": {"实例保留已结束", "%d 个节点的实例保留已结束"},
 			"service.incidentstarted": {"服务实例大量丢失", "%d 个服务的实例大量丢失"}, "service.incidentended": {"异常事件已结束", "%d 个异常事件已结束"},
@@ -196,7 +198,7 @@ func (w *language) line(m *notify.Message, x *notify.Item) string {
 		return w.finding(m.Phase, x)
 	case notify.ServiceIncident:
 		return w.incident(x)
-	case notify.InstanceUnhealthy:
+	case notify.InstanceUnhealthy, notify.InstanceCrashed:
 		return path(x.NamespaceName, x.Group, x.Service) + ": " + clean(x.Instance) + w.time(w.since, x.SinceMs)
 	case notify.ClientStale:
 		return clean(strings.TrimSpace(x.App+" "+cmp.Or(x.ClientIP, x.Client))) + ": " + path(x.NamespaceName, x.Group, x.DataID) + w.time(w.since, x.SinceMs)
