@@ -62,7 +62,7 @@ export async function runEstate(server: Server, read: (path: string) => Promise<
   }
   await pause(70_000); // instances count once they have run for a while
   await register(incidents, false);
-  while (!(await read("/console/account")).includes(`nav-count">${incidents.toLocaleString("en")}<`)) await pause(2_000);
+  while (!(await read("/console/account?in=prod")).includes(`nav-count">${incidents.toLocaleString("en")}<`)) await pause(2_000);
 }
 
 const first = new URLSearchParams({ ns: "prod", group: file(0).group, dataId: file(0).dataId });
