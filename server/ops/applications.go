@@ -86,9 +86,17 @@ func (p *Process) add(c *clusterquery.Connection, u clusterquery.Usage) {
 // narrow returns the part of a usage that the filters keep. A nil filter keeps everything.
 func narrow(u clusterquery.Usage, config func(config.Key) bool, service func(naming.Key) bool) clusterquery.Usage {
 	return clusterquery.Usage{
-		Configs:  slices.DeleteFunc(slices.Clone(u.Configs), func(x clusterquery.ConfigUse) bool { return config != nil && !config(x.Key) }),
-		Services: slices.DeleteFunc(slices.Clone(u.Services), func(x naming.ServiceUse) bool { return service != nil && !service(x.Key) }),
+		Configs:  withoutAny(u.Configs, func(x clusterquery.ConfigUse) bool { return config != nil && !config(x.Key) }),
+		Services: withoutAny(u.Services, func(x naming.ServiceUse) bool { return service != nil && !service(x.Key) }),
 	}
+}
+
+// withoutAny is like slices.DeleteFunc for a shared list, which it copies only if it must.
+func withoutAny[T any](list []T, unwanted func(T) bool) []T {
+	if !slices.ContainsFunc(list, unwanted) {
+		return list
+	}
+	return slices.DeleteFunc(slices.Clone(list), unwanted)
 }
 
 func isIdle(u clusterquery.Usage) bool { return len(u.Configs)+len(u.Services) == 0 }
@@ -146,6 +154,7 @@ func (o Clients) processes(ctx context.Context, c Caller, namespace string, prob
 		}
 	}
 	at := make(map[process.ID]int, len(visible))
+	list = make([]Process, 0, len(visible))
 	for i, id := range process.Group(reported) {
 		x := visible[i]
 		u := &usages[x.Uses]
@@ -250,7 +259,7 @@ func (a *Application) severity() int {
 func (o Clients) Applications(ctx context.Context, c Caller, namespace string) ([]*Application, []clusterquery.MissingNode) {
 	problems := ServiceList{o.d, c}.Health(ctx)
 	list, missing := o.processes(ctx, c, namespace, problems)
-	apps := map[string]*Application{}
+	apps := make(map[string]*Application, len(list)/4)
 	for i := range list {
 		p := &list[i]
 		if apps[p.App] == nil {
@@ -306,7 +315,9 @@ func addLost(apps map[string]*Application, problems map[naming.Key]ServiceHealth
 	providers := map[naming.Key][]*Application{}
 	for _, a := range apps {
 		for k := range a.Provides {
-			providers[k] = append(providers[k], a)
+			if _, troubled := problems[k]; troubled {
+				providers[k] = append(providers[k], a)
+			}
 		}
 	}
 	for k, h := range problems {

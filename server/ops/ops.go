@@ -90,10 +90,11 @@ type Deps struct {
 	// Audit records an action that is no command of the journal, with the reason if it was refused.
 	Audit func(via string, r journal.AuditRecord, err error)
 
-	keyQueues keyQueues
-	compared  *comparedPairs
-	stretches *stretches
-	causes    *knownCauses
+	keyQueues    keyQueues
+	sharedStages sharedStages
+	compared     *comparedPairs
+	stretches    *stretches
+	causes       *knownCauses
 }
 
 // Ops has the operations, by subject. It is safe for concurrent use.

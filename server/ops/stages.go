@@ -124,9 +124,8 @@ func (o Stages) In(c Caller, namespace string) []StageInfo {
 }
 
 func (o Stages) within(c Caller, namespace string) []StageInfo {
-	visible := slices.DeleteFunc(o.keysIn(namespace), func(k config.Key) bool { return !c.views(k) })
 	var all []stages.Named
-	for _, word := range stages.Within(visible) {
+	for _, word := range o.wordsWithin(c, namespace) {
 		all = append(all, o.named(stages.Stage{Namespace: namespace, Word: word}))
 	}
 	return o.chains(all, stages.Order(all))

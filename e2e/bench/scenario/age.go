@@ -206,7 +206,8 @@ func (s *agedSite) keepServices(client *wire.Client) error {
 	return nil
 }
 
-// visit is the life of a short-lived client. Half of them listen to a configuration, and the others register an instance.
+// visit is the life of a short-lived client. Half of them listen to a configuration, and the others register an instance and
+// crash: they never deregister it.
 func (s *agedSite) visit(client *wire.Client, i int) error {
 	module := []string{"config", "naming"}[i%2]
 	conn, err := client.Dial(s.env.ctx, module, nil)
@@ -216,10 +217,7 @@ func (s *agedSite) visit(client *wire.Client, i int) error {
 	defer conn.Close()
 	if module == "naming" {
 		job := openapi.Instance{Service: fmt.Sprint("job-", i/2%s.env.opts.Services), IP: fmt.Sprintf("127.1.%d.%d", i>>8&255, i&255), Port: 1}
-		if err := conn.Register(job); err != nil {
-			return err
-		}
-		return conn.Deregister(job) // or only the old server would have open incidents to show
+		return conn.Register(job)
 	}
 	if _, err := conn.Query("after-start"); err != nil {
 		return err

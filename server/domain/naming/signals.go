@@ -137,9 +137,20 @@ func (q *Queries) SignalsAt(wanted func(ip string) bool) (list []*health.Instanc
 // Held returns the instances that a hold keeps listed as healthy.
 func (q *Queries) Held() (list []*health.Instance) {
 	for _, k := range q.keys() {
-		list = q.appendSignals(list, k, func(string) bool { return false })
+		if q.hasHeld(k) {
+			list = q.appendSignals(list, k, func(string) bool { return false })
+		}
 	}
 	return slices.DeleteFunc(list, func(i *health.Instance) bool { return i.Registration != health.Held })
+}
+
+func (q *Queries) hasHeld(k Key) bool {
+	s := q.r.lock(&k)
+	if s == nil {
+		return false
+	}
+	defer s.mu.Unlock()
+	return slices.ContainsFunc(s.sorted, func(e *entry) bool { return e.pub.heldSince.Load() != 0 })
 }
 
 // Departed returns the instances whose last removal was a deregistration. They may be back.

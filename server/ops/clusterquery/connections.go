@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
@@ -98,6 +99,8 @@ func registryConnection(c *naming.Client) Connection {
 }
 
 func (n *Nodes) localConnections(context.Context, empty) (l connectionList, _ error) {
+	room := int(n.connections.localCount.Load()) * 9 / 8 // growing the list would allocate five times its size
+	l.all.List = make([]Connection, 0, room)
 	services := map[string][]naming.ServiceUse{} // of the connections that the ledger tracks, too
 	for c, uses := range n.cfg.Naming.Queries.Uses(naming.ClientFilter{}, false) {
 		if isConnection(&c) {
@@ -113,6 +116,7 @@ func (n *Nodes) localConnections(context.Context, empty) (l connectionList, _ er
 		}
 		l.add(Connection{Client: c.Client}, u)
 	}
+	n.connections.localCount.Store(int64(len(l.all.List)))
 	return l, nil
 }
 
@@ -121,6 +125,8 @@ const manyConnections, reuseFactor = 5000, 10
 
 type connections struct {
 	question Question[empty, connectionList]
+	// localCount is the length of this node's last answer.
+	localCount atomic.Int64
 
 	mu    sync.Mutex // held while they are collected
 	last  Connections
@@ -138,7 +144,16 @@ func (n *Nodes) Connections(ctx context.Context) Connections {
 		return s.last
 	}
 	answers := Ask(ctx, &n.Fanout, &s.question, empty{})
-	all, seen := Connections{Missing: absent(answers)}, map[string]bool{}
+	count := 0
+	for i := range answers {
+		count += len(answers[i].Value.all.List)
+	}
+	all, seen := Connections{Missing: absent(answers)}, make(map[string]bool, count)
+	if len(answers) > 1 {
+		all.List = make([]Connection, 0, count)
+	} else if count > 0 { // this node's own list is merged in place
+		all.List = answers[0].Value.all.List[:0]
+	}
 	merge := func(part Connections, node Member) {
 		all.List = slices.Grow(all.List, len(part.List))
 		for _, c := range part.List {

@@ -21,11 +21,12 @@ type Source struct {
 
 // Index finds configurations. It is safe for concurrent use.
 type Index struct {
-	source    Source
-	turns     chan struct{}
-	waiting   atomic.Int64
-	orders    [orderCount]ordering
-	prefilter prefilter
+	source     Source
+	turns      chan struct{}
+	waiting    atomic.Int64
+	orders     [orderCount]ordering
+	prefilter  prefilter
+	generation atomic.Uint64
 }
 
 // New returns an index of source. The first search in each order reads and sorts all configurations.
@@ -72,7 +73,15 @@ func (x *Index) Changed(k config.Key, before, after *config.Item) {
 		x.orders[by].note(k, before, after)
 	}
 	x.prefilter.note(k)
+	if isPublished(before) != isPublished(after) {
+		x.generation.Add(1)
+	}
 }
+
+// Generation changes after a configuration was first published or deleted. It tells whether a result about names is stale.
+func (x *Index) Generation() uint64 { return x.generation.Load() }
+
+func isPublished(it *config.Item) bool { return it != nil && it.Formal != nil }
 
 // exists reports whether config.State would keep the item.
 func exists(it *config.Item) bool { return it != nil && (it.Formal != nil || len(it.Grays) > 0) }
