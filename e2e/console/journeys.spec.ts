@@ -84,8 +84,8 @@ test("a user with two namespaces rolls back a change, copies a key and takes an 
     await expect(page).toHaveURL(/published=/);
     expect(await server.content({ ns: "shop-live", group, dataId: "cart-live.yml" })).toBe("url: live\ntimeout: 3s\n");
 
-    await page.getByRole("link", { name: "Services", exact: true }).click();
-    await page.getByRole("link", { name: "cart", exact: true }).click();
+    await page.getByRole("link", { name: "Apps & services", exact: true }).click();
+    await page.getByRole("row", { name: /^cart / }).getByRole("link", { name: "1 service" }).click();
     await page.getByRole("button", { name: "Take offline: 127.0.0.1:8080" }).click();
     await expect(page.locator("#live")).toContainText("Offline");
     const list = await fetch(`${server.url}/nacos/v1/ns/instance/list?namespaceId=shop-live&serviceName=cart`);

@@ -45,7 +45,7 @@ test("a lock that another one has acquired meanwhile is left alone", async ({ pa
 
 test("the page is reached by navigation and palette", async ({ page }) => {
   await page.goto("/");
-  await page.locator("nav .nav a", { hasText: "Services" }).click();
+  await page.locator("nav .nav a", { hasText: "Apps & services" }).click();
   await page.getByRole("link", { name: "Locks" }).click();
   await expect(page).toHaveURL(/services\/locks/);
   await page.goto("/");

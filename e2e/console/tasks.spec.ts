@@ -2,6 +2,7 @@
 // Production.
 import type { Page } from "@playwright/test";
 import { accessible, configPath, expect, keysBound, Server, shoot, testOn, withoutSidewaysScroll } from "./fixture.ts";
+import { user } from "./server.ts";
 import { causeIncident, inProduction, orderService, pool, startClients, stopClients } from "./shop.ts";
 
 const server = new Server();
@@ -52,6 +53,28 @@ test("find and change a value", async ({ page }) => {
   ]);
   await expect(page.locator("#toasts")).toContainText("Published 1 configuration");
   expect(await server.content(key)).toBe("checkout:\n  timeout: 5000\n  retries: 3\n");
+});
+
+test("open the file that I edited yesterday, in another browser", async ({ page }) => {
+  const key = inProduction("shipping.yml");
+  await server.publish(key, pool(10), { type: "yaml", operator: user });
+  await server.publish(key, pool(11), { operator: "bob" });
+  await task(page, 1, [() => page.getByRole("region", { name: "Recent", exact: true }).getByRole("link", { name: "shipping.yml" }).click()]);
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText("shipping.yml");
+});
+
+test("open a starred application and its file", async ({ page }) => {
+  await server.publish(inProduction("rates.yml"), pool(10), { type: "yaml", appName: "billing" });
+  await task(page, 4, [...palette(page, "billing"), button(page, "Star")]);
+  await expect(page.getByRole("button", { name: "Star" })).toHaveAttribute("aria-pressed", "true");
+  await accessible(page);
+  await task(page, 2, [
+    () => page.getByRole("region", { name: "Starred" }).getByRole("link", { name: "billing" }).click(),
+    () => page.getByRole("link", { name: "rates.yml, Production" }).click(),
+  ]);
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText("rates.yml");
+  await task(page, 2, [() => page.keyboard.press("Control+k"), () => page.keyboard.press("Enter")], "");
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText("billing");
 });
 
 test("roll back the last change", async ({ page }) => {

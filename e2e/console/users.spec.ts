@@ -19,20 +19,20 @@ test("a colleague may read one namespace after six actions", async ({ page, brow
   await expect(page.getByRole("textbox", { name: "User name" })).toBeFocused();
   await accessible(page);
   await act(page.keyboard.type("anna"));
-  await act(page.getByRole("radiogroup", { name: "Staging" }).getByText("Read", { exact: true }).click());
+  await act(page.getByRole("radiogroup", { name: "Staging" }).getByText("Read, with secrets", { exact: true }).click());
   await act(page.getByRole("button", { name: "Create user" }).click());
   await expect(page.getByRole("status").filter({ hasText: "Password of anna" })).toBeVisible();
   expect(actions).toBeLessThanOrEqual(6);
 
   const staging = page.getByRole("radiogroup", { name: "Staging" });
-  await expect(staging.getByRole("radio", { name: "Read", exact: true })).toBeChecked();
+  await expect(staging.getByRole("radio", { name: "Read, with secrets", exact: true })).toBeChecked();
   await accessible(page);
   await staging.getByText("Edit", { exact: true }).click();
   await page.getByRole("button", { name: "Save access" }).click();
   await expect(page.locator("#toasts")).toContainText("Changed the access of anna.");
   await expect(staging.getByRole("radio", { name: "Edit", exact: true })).toBeChecked();
   await page.getByRole("button", { name: "Undo" }).click();
-  await expect(staging.getByRole("radio", { name: "Read", exact: true })).toBeChecked();
+  await expect(staging.getByRole("radio", { name: "Read, with secrets", exact: true })).toBeChecked();
   await within(browser, watch, server, { javaScriptEnabled: false }, async (plain) => {
     await plain.goto("/console/settings/users/user?user=anna");
     await plain.getByRole("radiogroup", { name: "Staging" }).getByText("None").click();

@@ -303,7 +303,7 @@ func TestApplicationsAreFoundWithoutSetup(t *testing.T) {
 
 	s.get("/console/applications?all=1").wantOrder("vault 1 1 out of date", "sales 2 2 of 2 healthy")
 	s.get("/console/applications?ns=dev").is(200, "sales 2").hides("vault")
-	s.get("/console/application?all=1&name=sales").is(200, "cart", "key", "2 current", "Provided services sales", "Clients 2", "10.0.0.1:5001 Python 2.0.9")
+	s.get("/console/application?all=1&name=sales").is(200, "cart", "key", "Provided services 1 sales", "Clients 2", "10.0.0.1:5001 Python 2.0.9")
 	reader.get("/console/applications?all=1").is(200, "sales 2").hides("vault", "key")
 	reader.get("/console/application?all=1&name=sales").is(200, "cart").hides("key")
 	reader.get("/console/application?all=1&name=vault").is(200, "No connected clients").hides("10.0.0.3")

@@ -12,7 +12,7 @@ func TestMenu(t *testing.T) {
 	t.Parallel()
 	s, reader, _, _ := members(t)
 	t.Run("items and tabs", func(t *testing.T) {
-		if n := len(regexp.MustCompile(`data-go="[a-z]"`).FindAllString(s.get("/").body, -1)); n != 8 {
+		if n := len(regexp.MustCompile(`<li><a [^>]*data-go="[a-z]"`).FindAllString(s.get("/").body, -1)); n != 7 {
 			t.Errorf("the menu has %d items", n)
 		}
 		s.follow(s.get("/console/settings")).is(200, "Namespaces Validation rules Notifications Users Roles Check permissions")

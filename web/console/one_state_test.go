@@ -62,7 +62,7 @@ func TestPagesAgreeDuringOutage(t *testing.T) {
 	other.get("/?all=1").is(200).hides("orders", "0 of 3")
 	other.get("/console/configs?ns=dev").is(200).hides("orders")
 	for b, want := range map[*browser]bool{s.browser: true, other: false, s.newBrowser(t): false} {
-		if got := b.get("/console/standing?scope=dev").Header.Get("Nacre-Menu-Counts"); strings.Contains(got, "s=1") != want {
+		if got := b.get("/console/standing?scope=dev").Header.Get("Nacre-Menu-Counts"); strings.Contains(got, "p=1") != want {
 			t.Errorf("the menu has the counts %q, want the incident: %v", got, want)
 		}
 	}
