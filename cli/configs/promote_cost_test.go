@@ -171,7 +171,7 @@ func cpuMs(f func()) float64 {
 }
 
 func visitOverview(b *testing.B, s *servertest.Server, session string) {
-	req, _ := http.NewRequestWithContext(b.Context(), http.MethodGet, s.URL+"/console?ns=test", nil)
+	req, _ := http.NewRequestWithContext(b.Context(), http.MethodGet, s.URL+"/?ns=test", nil)
 	req.AddCookie(&http.Cookie{Name: "nacre_session", Value: session})
 	req.Close = true
 	res, err := http.DefaultClient.Do(req)

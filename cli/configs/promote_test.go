@@ -391,10 +391,10 @@ func TestOriginIsHiddenFromThoseWhoMayNotViewIt(t *testing.T) {
 		}
 		s.server.URL = strings.Replace(address, "://", "://"+url.UserPassword(user, stagePassword).String()+"@", 1)
 		for path, namesOrigin := range map[string]bool{
-			"/nacre/v1/requests/1": true,
-			"/nacre/v1/history?namespace=prod-eu&group=DEFAULT_GROUP&dataId=a.yaml": true,
-			"/nacre/v1/activity?namespace=prod-eu":                                  false,
-			"/nacre/v1/requests?namespace=prod":                                     false,
+			"/nacre/v1/requests/1?contents=true":                                     true,
+			"/nacre/v1/versions?namespace=prod-eu&group=DEFAULT_GROUP&dataId=a.yaml": true,
+			"/nacre/v1/activity?namespace=prod-eu":                                   false,
+			"/nacre/v1/requests?namespace=prod":                                      false,
 		} {
 			said := s.get(path)
 			shows := strings.Contains(said, `"test"`) || strings.Contains(said, "tuned")
