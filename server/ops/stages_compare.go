@@ -48,6 +48,8 @@ type StageChange struct {
 	Version
 	// Incident is the ID of an incident that followed it, "" for none.
 	Incident string
+	// Unchecked means that there are too many later incidents to look for one.
+	Unchecked bool
 }
 
 // KeyDifference is a key that differs between two stages.
@@ -173,7 +175,7 @@ func (s *stageComparison) markIncidents(ctx context.Context, d *Differences) (er
 	if s.Quick { // only the newest changes are shown
 		most = maxIncidents / 5
 	}
-	var incidents map[int64]string
+	var incidents *stageIncidents
 	for i := range d.Files {
 		for _, k := range d.Files[i].Keys {
 			if k.Change == nil {
@@ -182,7 +184,7 @@ func (s *stageComparison) markIncidents(ctx context.Context, d *Differences) (er
 			if incidents == nil {
 				incidents, err = s.incidentsIn(ctx, s.c, s.From.Namespace, most)
 			}
-			k.Change.Incident = incidents[k.Change.NID]
+			incidents.mark(k.Change)
 		}
 	}
 	return err
@@ -484,17 +486,35 @@ func (s *stageComparison) belongsToChange(p FilePair, k *KeyDifference, nids []i
 // maxIncidents limits the incidents that mark changes.
 const maxIncidents = 50
 
-// incidentsIn returns the IDs of the latest incidents of a namespace by the history rows that they followed.
-func (o Stages) incidentsIn(ctx context.Context, c Caller, namespace string, most int) (map[int64]string, error) {
-	list, _, err := Activity(o).Incidents(ctx, c, namespace, o.d.Configs.HistoryStartMs(), most)
-	ids := make(map[int64]string)
+// stageIncidents are the latest incidents of a namespace.
+type stageIncidents struct {
+	// ids has their IDs by the history rows that they followed.
+	ids map[int64]string
+	// sinceMs is the time since which they are complete.
+	sinceMs int64
+}
+
+func (in *stageIncidents) mark(c *StageChange) {
+	c.Incident = in.ids[c.NID]
+	c.Unchecked = c.Incident == "" && c.AtMs < in.sinceMs
+}
+
+func (o Stages) incidentsIn(ctx context.Context, c Caller, namespace string, most int) (*stageIncidents, error) {
+	list, open, err := Activity(o).Incidents(ctx, c, namespace, o.d.Configs.HistoryStartMs(), most)
+	found := &stageIncidents{ids: make(map[int64]string)}
 	for _, incident := range list {
 		for _, v := range incident.Related {
-			ids[v.NID] = incident.ID()
+			found.ids[v.NID] = incident.ID()
 		}
 	}
-	delete(ids, 0)
-	return ids, err
+	delete(found.ids, 0)
+	switch {
+	case open >= most: // they come first
+		found.sinceMs = math.MaxInt64
+	case len(list) == most:
+		found.sinceMs = list[most-1].StartMs
+	}
+	return found, err
 }
 
 // openRequests returns the number of an open request for each file of the target that has one.

@@ -299,6 +299,7 @@ func (o Stages) Origin(ctx context.Context, c Caller, of config.Origin) (*Promot
 	}
 	incidents, err := o.incidentsIn(ctx, c, of.Namespace, maxIncidents)
 	v := row.Version()
-	origin.Change = &StageChange{summaryOf(c, &v), incidents[v.NID]}
+	origin.Change = &StageChange{Version: summaryOf(c, &v)}
+	incidents.mark(origin.Change)
 	return origin, err
 }

@@ -43,7 +43,7 @@ func (s *Step) Change(c *ops.PendingChange, state promotion.State) views.Change 
 	switch {
 	case c.Incident != "":
 		m.Outcome = components.State{Kind: "bad", Text: w.Incident}
-	case state == promotion.Pending:
+	case state == promotion.Pending && !c.Unchecked:
 		m.Outcome = components.State{Kind: "off", Text: w.NoIncident}
 	}
 	for i := range c.Files[:min(len(c.Files), s.MaxFiles)] {

@@ -179,11 +179,12 @@ func Origin(r *page.Request, of config.Origin) (*views.Origin, error) {
 		m.Outcome = append(m.Outcome, stage)
 	}
 	m.Outcome = append(m.Outcome, clientsOf(r, o))
-	incident := components.State{Kind: "good", Text: w.NoIncident}
-	if c.Incident != "" {
-		incident = components.State{Kind: "bad", Text: w.Incident}
+	switch {
+	case c.Incident != "":
+		m.Outcome = append(m.Outcome, components.State{Kind: "bad", Text: w.Incident})
+	case !c.Unchecked:
+		m.Outcome = append(m.Outcome, components.State{Kind: "good", Text: w.NoIncident})
 	}
-	m.Outcome = append(m.Outcome, incident)
 	return m, nil
 }
 
