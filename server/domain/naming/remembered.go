@@ -210,14 +210,20 @@ func (r *Registry) forgetAddress(k Key, ip string, port int) {
 	r.remembered.with(k, func(x *rememberedService) {
 		maps.DeleteFunc(x.instances, func(id InstanceID, _ *Instance) bool { return id.IP == ip && id.Port == port })
 	})
-	r.markChanged(k)
+	r.forgotten(k)
 }
 
-func (r *Registry) markChanged(k Key) {
-	if s := r.lock(&k); s != nil {
-		s.changed()
-		r.release(s)
+// forgotten notifies the subscribers of a service that has lost remembered instances, and its watches if none is left.
+func (r *Registry) forgotten(k Key) {
+	s := r.lock(&k)
+	if s == nil {
+		return
 	}
+	s.changed()
+	if len(s.sorted) == 0 && !r.remembers(k) {
+		r.events.add(r, Event{Kind: ServiceGone, Key: s.key})
+	}
+	r.release(s)
 }
 
 // expireRemembered drops the remembered instances that have timed out.
@@ -240,7 +246,7 @@ func (w *runLoop) expireRemembered(now int64) int64 {
 	m.active.Store(len(m.services) > 0)
 	m.mu.Unlock()
 	for _, k := range expired {
-		w.registry.markChanged(k)
+		w.registry.forgotten(k)
 	}
 	return now + int64(tick)
 }

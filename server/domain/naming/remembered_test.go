@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/fuzzy"
 )
 
 func TestRememberedInstancesAreListedUntilTheyReturnOrTimeOut(t *testing.T) {
@@ -43,6 +45,42 @@ func TestRememberedInstancesAreListedUntilTheyReturnOrTimeOut(t *testing.T) {
 		lists(silent)
 		if n := w.counts.services.Load(); n != 1 {
 			t.Errorf("%d services are left in memory", n)
+		}
+	})
+}
+
+func TestWatchLearnsThatARememberedServiceDidNotReturn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestRegistry(t, Config{})
+		defer w.run()()
+		instance := at(1)
+		w.Remember([]ServiceInstances{{Key: key("orders"), Instances: []*Instance{&instance}}})
+		p, err := fuzzy.Parse("public>>DEFAULT_GROUP>>orders*")
+		w.must(err)
+		watch, _, err := w.Watch(p, nil, false, func() {})
+		w.must(err)
+		defer watch.Cancel()
+		exists := func() (last bool) {
+			t.Helper()
+			changes := 0
+			for m, more := watch.Next(); more; m, more = watch.Next() {
+				for _, change := range m.Changes {
+					last = change.Exists
+					changes++
+				}
+				watch.Done(true)
+			}
+			if changes == 0 {
+				t.Fatal("the watch got no change")
+			}
+			return last
+		}
+		if !exists() {
+			t.Error("the watch doesn't list the remembered service")
+		}
+		time.Sleep(rememberFor + time.Second)
+		if exists() {
+			t.Error("the watch still lists the service")
 		}
 	})
 }
