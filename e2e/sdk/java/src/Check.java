@@ -103,7 +103,14 @@ public final class Check {
         }
     }
 
+    /** Returns a client that has connected and logged in. Until then, the SDK fails its calls instead of waiting. */
     private static ConfigService connect(String address, String namespace) throws Exception {
+        ConfigService client = create(address, namespace);
+        Checks.until(LIMIT, "null UP", () -> client.getConfig("absent", GROUP, LIMIT) + " " + client.getServerStatus());
+        return client;
+    }
+
+    private static ConfigService create(String address, String namespace) throws Exception {
         Properties p = Server.properties(address);
         p.put("namespace", namespace);
         p.put("configLongPollTimeout", "10000");
@@ -337,7 +344,7 @@ public final class Check {
     /** Has a client that is there before its server. */
     private static void idle(boolean polls) throws Exception {
         int port = Server.freePort();
-        ConfigService client = connect("127.0.0.1:" + port, "");
+        ConfigService client = create("127.0.0.1:" + port, "");
         Seen seen = new Seen();
         client.addListener("idle", GROUP, seen);
         Thread.sleep(500); // not a wait: it fails to connect, and to log in
