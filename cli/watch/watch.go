@@ -2,6 +2,7 @@
 package watch
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
@@ -25,6 +27,7 @@ type Cmd struct {
 	Kind      string `placeholder:"KIND,…" help:"Only these event types: config, gray, client, server, namespace, service, instance, lock, request, rollout, incident, or a full name such as config.published."`
 	Text      string `help:"Only events that contain this text, such as a data ID, group, canary, user, application or address."`
 	JSON      bool   `name:"json" help:"Print each event as a line of JSON; seq is its number."`
+	Outcomes  bool   `help:"Also print what becomes of each change: its delivery, health, undo and promotion."`
 	Count     int    `placeholder:"N" help:"Exit after this many events."`
 	client.ServerFlags
 
@@ -39,11 +42,15 @@ type timing struct {
 	// idleTimeout is the time without data after which the client reconnects. The server sends data at least
 	// every 15 seconds.
 	idleTimeout time.Duration
+	// outcomePause is the time between two requests for outcomes. Default 2 s.
+	outcomePause time.Duration
 }
 
 // Help implements kong.HelpProvider.
 func (*Cmd) Help() string {
 	return `Prints one line per event until interrupted. After a lost connection it resumes with the next event, so each event is printed once and in order. If the server no longer has some of them, their number is printed to standard error, or with --json as a line of the kind gap.
+
+With --outcomes, a line of the kind change.outcome follows whenever the outcome of one of the last 100 changes differs. These lines have no number, and --count ignores them.
 
 Exit codes: 0 interrupted or --count reached, 1 failed, 2 invalid usage.`
 }
@@ -71,7 +78,19 @@ func (c *Cmd) Run(env *command.Env) error {
 	}
 	server.Transport.ResponseHeaderTimeout = 30 * time.Second
 	w := &watcher{Cmd: c, env: env, server: server, lastID: c.Since}
-	err = w.run(env.Context())
+	ctx, stop := context.WithCancel(env.Context())
+	var outcomes sync.WaitGroup
+	var outcomesErr error
+	if c.Outcomes {
+		outcomes.Go(func() {
+			defer stop()
+			outcomesErr = w.followOutcomes(ctx)
+		})
+	}
+	err = w.run(ctx)
+	stop()
+	outcomes.Wait()
+	err = cmp.Or(outcomesErr, err)
 	if w.lastID != "" && w.lastID != c.Since && !c.JSON {
 		fmt.Fprintf(env.Stderr, "to continue from here: --since %s\n", w.lastID)
 	}
@@ -100,6 +119,10 @@ type watcher struct {
 	seen   int
 	// connected reports whether the last connection attempt succeeded. everConnected reports whether any attempt did.
 	connected, everConnected bool
+
+	followed followed
+	// printing keeps the lines of events and outcomes apart.
+	printing sync.Mutex
 }
 
 // run reads the event stream and reconnects when it breaks. It returns nil when ctx ends, and an error if
@@ -190,12 +213,23 @@ func (w *watcher) print(e sseEvent) error {
 		return w.printGap(e.Data)
 	}
 	w.seen++
-	if w.JSON {
+	if w.JSON && !w.Outcomes {
 		return w.line(e.Data)
 	}
 	var ev feed.Event
 	if err := json.Unmarshal([]byte(e.Data), &ev); err != nil {
 		return fmt.Errorf("invalid event from %s: %w", w.server.URL, err)
+	}
+	isChange := ev.Kind == feed.ConfigPublished || ev.Kind == feed.ConfigRemoved || ev.Kind == feed.GrayStarted || ev.Kind == feed.GrayChanged
+	switch {
+	case !w.Outcomes || !isChange:
+	case ev.Change == 0:
+		w.server.Warn("this server is too old for --outcomes; upgrade it")
+	default:
+		defer w.followed.add(ev.Change)
+	}
+	if w.JSON {
+		return w.line(e.Data)
 	}
 	return w.line(describeEvent(&ev))
 }
@@ -213,6 +247,8 @@ func (w *watcher) printGap(data string) error {
 }
 
 func (w *watcher) line(text string) error {
+	w.printing.Lock()
+	defer w.printing.Unlock()
 	if _, err := fmt.Fprintln(w.env.Stdout, text); err != nil {
 		return &outputError{err}
 	}

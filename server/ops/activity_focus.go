@@ -3,9 +3,13 @@ package ops
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/timeline"
 )
 
@@ -16,8 +20,8 @@ const (
 	maxFocused = 3
 )
 
-// Focus returns the rows of the incidents that began nearest to a time and of their related changes, newest first.
-func (o Activity) Focus(ctx context.Context, c Caller, q ActivityQuery, atMs int64) ([]ActivityRow, error) {
+// Focus returns the failures that began nearest to a time, the nearest first.
+func (o Activity) Focus(ctx context.Context, c Caller, q ActivityQuery, atMs int64) (list []*Failure, _ error) {
 	if err := o.check(c, &q); err != nil {
 		return nil, err
 	}
@@ -25,45 +29,91 @@ func (o Activity) Focus(ctx context.Context, c Caller, q ActivityQuery, atMs int
 	if !s.wants(RowIncident) {
 		return nil, nil
 	}
-	list, _, _, err := o.spans(ctx, s, atMs-focusMs, atMs+focusMs)
+	incidents, _, _, err := o.spans(ctx, s, atMs-focusMs, atMs+focusMs)
 	if err != nil {
 		return nil, err
 	}
-	list = slices.DeleteFunc(list, func(i *timeline.Incident) bool { return !s.hasAuthor("", i.Key.Name, i.Key.Group) })
-	distance := func(i *timeline.Incident) int64 { return max(i.StartMs-atMs, atMs-i.StartMs) }
-	slices.SortStableFunc(list, func(a, b *timeline.Incident) int { return cmp.Compare(distance(a), distance(b)) })
-	list = list[:min(len(list), maxFocused)]
-	rows, err := o.relatedRows(ctx, s, list)
-	for _, i := range list {
-		rows = append(rows, ActivityRow{Kind: RowIncident, ChangePosition: config.ChangePosition{Ms: i.StartMs}, Incident: i})
-		if i.EndMs != 0 {
-			rows = append(rows, ActivityRow{Kind: RowIncident, ChangePosition: config.ChangePosition{Ms: i.EndMs}, Incident: i, Ended: true})
+	hasOpen := make(map[naming.Key]bool)
+	for _, i := range incidents {
+		list = append(list, &Failure{Incident: *i})
+		hasOpen[i.Key] = hasOpen[i.Key] || i.EndMs == 0
+	}
+	for _, r := range o.d.Nodes.Health(ctx) {
+		early := earlyFailure(&r)
+		if early != nil && early.StartMs < atMs+focusMs && !hasOpen[r.Service] && s.hasService(r.Service) {
+			list = append(list, early)
 		}
 	}
-	slices.SortStableFunc(rows, newestRowFirst)
-	return rows, err
+	list = slices.DeleteFunc(list, func(f *Failure) bool { return !s.hasAuthor("", f.Key.Name, f.Key.Group) })
+	distance := func(f *Failure) int64 { return max(f.StartMs-atMs, atMs-f.StartMs) }
+	slices.SortStableFunc(list, func(a, b *Failure) int { return cmp.Compare(distance(a), distance(b)) })
+	return list[:min(len(list), maxFocused)], nil
 }
 
 func newestRowFirst(a, b ActivityRow) int {
 	return comparePositions(b.ChangePosition, a.ChangePosition)
 }
 
-// relatedRows returns one row for each change that may be related to any of the incidents.
-func (o Activity) relatedRows(ctx context.Context, s *activityScope, list []*timeline.Incident) (rows []ActivityRow, _ error) {
-	if !s.wants(RowChange) {
-		return nil, nil
+// Suspects returns the row of an incident's likely cause, nil if it has none, and those of its other related changes.
+func (o Activity) Suspects(ctx context.Context, c Caller, i *timeline.Incident) (cause *ActivityRow, others []ActivityRow, _ error) {
+	likely, err := Outcomes(o).Cause(ctx, c, i)
+	if err != nil {
+		return nil, nil, err
 	}
-	for _, i := range list {
-		related, err := o.Related(ctx, s.c, i)
-		if err != nil {
-			return nil, err
+	related, err := o.Related(ctx, c, i)
+	if err != nil {
+		return nil, nil, err
+	}
+	if likely != nil { // first, so that the other stages of its change fold into its row
+		related = slices.DeleteFunc(related, func(v Version) bool { return v.NID == likely.NID })
+		related = slices.Insert(related, 0, *likely)
+	}
+	var rows []ActivityRow
+	for _, v := range related {
+		rows = append(rows, ActivityRow{Kind: RowChange, ChangePosition: config.ChangePosition{Ms: v.AtMs, NID: v.NID}, Changes: []Version{v}})
+	}
+	rows, err = o.foldStages(ctx, o.scope(c, ActivityQuery{}), rows)
+	if likely == nil || len(rows) == 0 || rows[0].NID != likely.NID {
+		return nil, rows, err
+	}
+	return &rows[0], rows[1:], err
+}
+
+// CheckEvent says that an instance began to fail its health check, or passed it again.
+type CheckEvent struct {
+	// AtMs is the time of the last event of its service in that minute.
+	AtMs   int64
+	Failed bool
+}
+
+// checkEventsMs is how far CheckEvents looks back.
+const checkEventsMs = 24 * 60 * timeline.MinuteMs
+
+// CheckEvents returns the stored failures and recoveries of an instance in the last day, oldest first.
+func (o Activity) CheckEvents(ctx context.Context, c Caller, k naming.Key, address string) (list []CheckEvent, _ error) {
+	if err := c.allow(auth.View, auth.OfService(k)); err != nil {
+		return nil, err
+	}
+	pages := slices.DeleteFunc(o.d.Timeline.Pages(clock.Millis(o.d.Clock)-checkEventsMs, math.MaxInt64), func(p *timeline.Page) bool {
+		return !p.MayHave(string(timeline.Instances)) || !p.MayHave(k.Name)
+	})
+	minutes, err := o.d.Timeline.Minutes(ctx, pages[len(pages)-affordable(pages):], false)
+	failing := false
+	for _, m := range minutes {
+		at := slices.IndexFunc(m.Events, func(e timeline.Event) bool { return e.Kind == timeline.Instances && e.Key == k })
+		if at < 0 {
+			continue
 		}
-		for _, v := range related {
-			at := config.ChangePosition{Ms: v.AtMs, NID: v.NID}
-			rows = append(rows, ActivityRow{Kind: RowChange, ChangePosition: at, Changes: []Version{v}, Related: true})
+		for _, noted := range m.Events[at].Addresses {
+			if noted[1:] != address {
+				continue
+			}
+			fails := noted[0] == timeline.SignFailed
+			if fails && !failing || failing && noted[0] == '+' {
+				list = append(list, CheckEvent{m.Events[at].AtMs, fails})
+			}
+			failing = fails
 		}
 	}
-	slices.SortFunc(rows, newestRowFirst)
-	rows = slices.CompactFunc(rows, func(a, b ActivityRow) bool { return a.ChangePosition == b.ChangePosition })
-	return o.foldStages(ctx, s, rows)
+	return list, err
 }

@@ -171,7 +171,8 @@ func (s *activityScope) hasEvent(e *timeline.Event) (RowKind, bool) {
 		kind = RowIncident
 	case timeline.Instances:
 		kind = RowInstances
-		has = has && s.hasService(e.Key)
+		onlyLevel := e.Up+e.Down+e.Offline == 0
+		has = has && !onlyLevel && s.hasService(e.Key)
 	case timeline.Clients:
 		kind = RowClients
 		has = has && s.hasApp(e.Key)

@@ -143,6 +143,11 @@ func (o Activity) serviceLevels(ctx context.Context, s *activityScope, out *Heal
 			level[k] = o.d.Naming.Queries.Serving(k)
 		}
 	}
+	for _, r := range o.d.Nodes.Health(ctx) {
+		if n, ok := level[r.Service]; ok {
+			level[r.Service] = max(n-len(r.Instances), 0)
+		}
+	}
 	own := *s
 	own.Kinds = []RowKind{RowInstances}
 	endMs := out.FromMs + int64(len(out.Healthy))*out.StepMs

@@ -45,20 +45,6 @@ func (o Activity) OpenIncidents(ctx context.Context, c Caller, namespace string,
 	return o.Incidents(ctx, c, namespace, math.MaxInt64, most)
 }
 
-// Suspecting returns the newest open incidents of services whose clients subscribed to k. It reads nothing from the
-// database for other incidents.
-func (o Activity) Suspecting(ctx context.Context, c Caller, k config.Key, most int) (list []Incident, _ error) {
-	open, _, _, err := o.spans(ctx, o.scope(c, ActivityQuery{}), math.MaxInt64, math.MaxInt64)
-	for _, i := range open {
-		if len(list) < most && err == nil && slices.Contains(o.suspects(i), k) {
-			x := Incident{Incident: *i}
-			x.Related, err = o.Related(ctx, c, i)
-			list = append(list, x)
-		}
-	}
-	return list, err
-}
-
 // spans returns the incidents, newest first, and the gaps that overlap a period. If there are too many to read, it
 // prefers those that ended last, but before toMs. The result is complete from the time `complete`.
 func (o Activity) spans(ctx context.Context, s *activityScope, fromMs, toMs int64) (list []*timeline.Incident, gaps []timeline.Event, complete int64, _ error) {

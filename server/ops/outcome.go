@@ -149,6 +149,22 @@ func (o Outcomes) OfIDs(ctx context.Context, c Caller, nids []int64, wholeSets b
 	return o.Of(ctx, c, changes)
 }
 
+// OfLast returns the outcome of the last change of a configuration, or a NotFound fault if it has no history.
+func (o Outcomes) OfLast(ctx context.Context, c Caller, k config.Key) (Outcome, error) {
+	rows, err := Configs(o).Versions(ctx, c, k, 0, 1)
+	if err != nil {
+		return Outcome{}, err
+	}
+	if len(rows) == 0 {
+		return Outcome{}, fault.New(fault.NotFound, "configuration %s not found", k)
+	}
+	list, err := o.Of(ctx, c, [][]Version{withoutImplied(rows)[:1]})
+	if err != nil {
+		return Outcome{}, err
+	}
+	return list[0], nil
+}
+
 // OfFiles returns the outcome of the last change of each configuration, without Promoted. It reads the history only for
 // those with failures.
 func (o Outcomes) OfFiles(ctx context.Context, c Caller, keys []config.Key) ([]Outcome, error) {

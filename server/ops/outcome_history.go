@@ -78,6 +78,9 @@ func (b *outcomeBatch) addCanaryStage(f *fate) {
 	p := configs.stageOf(&wholeChange{rows: []config.Version{f.last}})
 	f.stage = p.Stage
 	if p.Rollout != "" {
+		if f.stage == StageStopped { // users roll a rollout back, too
+			f.stage = StageRolledBack
+		}
 		r := b.d.Rollouts.Record(p.Rollout)
 		f.failed = r != nil && r.Last().State != rollout.Running && r.Last().Cause.IsFailure() && !r.Last().Facts().Unrelated
 	}

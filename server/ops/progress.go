@@ -80,6 +80,19 @@ func (o Requests) Progress(ctx context.Context, c Caller, id uint64) (Progress, 
 	return Configs(o).progressOf(ctx, c, &w)
 }
 
+// Changes returns a history row of each configuration of a published request, or none if they have expired.
+func (o Requests) Changes(ctx context.Context, c Caller, id uint64) ([]Version, error) {
+	r, err := o.find(c, id)
+	if err != nil {
+		return nil, err
+	}
+	w, err := o.changeOf(ctx, r)
+	if w.edit || len(w.rows) == 1 && w.rows[0].GrayName != "" { // its canary may have been edited since
+		w.rows = []config.Version{w.first}
+	}
+	return withoutImplied(summariesOf(c, w.rows)), err
+}
+
 // rowsOf returns history rows of a request for one configuration, newest first. It looks at the time of publishing first,
 // because any number of versions can have followed.
 func (o Requests) rowsOf(ctx context.Context, r *review.Request) (rows []config.Version, _ error) {

@@ -16,17 +16,22 @@ type ServiceHealth struct {
 	Lost int
 	// Incident means that the service has an open incident.
 	Incident bool
+	// Failure is the latest of them or, before one has started, its failing instances. It is nil for none.
+	Failure *Failure
 }
 
 // Health returns the services with problems that the caller may view. All pages correct the registry's numbers with it.
 func (l ServiceList) Health(ctx context.Context) map[naming.Key]ServiceHealth {
 	all := make(map[naming.Key]ServiceHealth)
 	for _, r := range l.d.Nodes.Health(ctx) {
-		all[r.Service] = ServiceHealth{Report: r}
+		all[r.Service] = ServiceHealth{Report: r, Failure: earlyFailure(&r)}
 	}
 	for _, i := range l.d.Timeline.Incidents() {
 		if i.EndMs == 0 {
 			h := all[i.Key]
+			if !h.Incident || i.StartMs > h.Failure.StartMs {
+				h.Failure = &Failure{Incident: *i}
+			}
 			h.Incident = true
 			h.Expected = max(h.Expected, i.Before)
 			all[i.Key] = h

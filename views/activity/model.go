@@ -10,6 +10,7 @@ import (
 
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/layout"
+	"github.com/nacre-server/nacre/views/outcome"
 )
 
 // Row is one thing that happened.
@@ -119,9 +120,9 @@ type Panel struct {
 	OlderText     string
 	// Open is nil except on a wall screen.
 	Open *OpenIncidents
-	// Focus has the incidents at the time at which the page opens, with their related changes. Later is the address of the
+	// Focus has the incidents at the time at which the page opens, with their likely causes. Later is the address of the
 	// rows that were left out to show that time, "" for none.
-	Focus []Row
+	Focus []outcome.Incident
 	Later string
 }
 

@@ -46,7 +46,7 @@ type Texts struct {
 	FailedChecks, FailedStarts                               string // lost, before
 	LostCount, FailingCount, UnknownCount, FailedStartCount  string // number
 	Expired, OpenIncident, Failing, FailingNote, UnknownNote string
-	Focus, Later                                             string
+	Later                                                    string
 	LostClients                                              string // lost, before
 
 	Burst, BurstAtLeast, BurstDeleted, AndOthers, MoreKeys string // number; number; number; names; number
@@ -93,7 +93,7 @@ var english = Texts{
 	Hold: "began to hold silent instances; their health is unknown", HoldEnded: "stopped holding instances",
 	ClientConnected: "connected", ClientGone: "disconnected", ClientBehind: "out of date", ClientLooping: "looping", ClientInSync: "back in sync",
 	Gap: "No data %s–%s", Outage: "%s %s–%s, writes were refused for %s",
-	Focus: "Incidents and related changes", Later: "Show later events", LostClients: "lost %s of %s clients after a change",
+	Later: "Show later events", LostClients: "lost %s of %s clients after a change",
 	NoQuorum: "No quorum", NoDatabase: "Database unavailable", NoDisk: "Data folder full or lost",
 	Burst: "%s change{|s}", BurstAtLeast: "At least %s changes", BurstDeleted: "%s deleted", AndOthers: "%s and others", MoreKeys: "and %s more key{|s}",
 	New: "%s new", OpenCount: "%s open incident{|s}", NoneOpen: "No open incidents", Wall: "Wall screen", LeaveWall: "Exit wall screen",
@@ -133,7 +133,7 @@ var chinese = Texts{
 	Hold: "开始保留失联实例，其健康状态未知", HoldEnded: "已停止保留实例",
 	ClientConnected: "连接", ClientGone: "断开", ClientBehind: "未同步", ClientLooping: "循环拉取", ClientInSync: "恢复同步",
 	Gap: "%s–%s 无数据", Outage: "%s %s–%s，无法写入，持续 %s",
-	Focus: "异常事件及相关变更", Later: "查看之后的事件", LostClients: "变更后丢失 %s 个客户端（共 %s 个）",
+	Later: "查看之后的事件", LostClients: "变更后丢失 %s 个客户端（共 %s 个）",
 	NoQuorum: "节点未过半数", NoDatabase: "数据库不可用", NoDisk: "数据目录已满或丢失",
 	Burst: "%s 次变更", BurstAtLeast: "至少 %s 次变更", BurstDeleted: "%s 次删除", AndOthers: "%s 等", MoreKeys: "还有 %s 个配置项",
 	New: "%s 条新动态", OpenCount: "%s 个异常事件未恢复", NoneOpen: "没有未恢复的异常事件", Wall: "大屏模式", LeaveWall: "退出大屏",

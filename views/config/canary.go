@@ -18,8 +18,6 @@ type Banner struct {
 	// Receivers links to the clients of the canary, and Changes to its content.
 	Receivers, Changes Link
 	Sync               components.State
-	// Undo leads to the review that undoes the last change.
-	Undo Link
 
 	// The actions are zero for users who can't change the canary. Buttons send Hidden to Action.
 	Links   []Link

@@ -4,6 +4,7 @@ package config
 import (
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/layout"
+	"github.com/nacre-server/nacre/views/outcome"
 )
 
 // Head contains the common parts of a configuration's tabs.
@@ -18,11 +19,10 @@ type Head struct {
 	// Owner links to the configurations of the same owner. Owner.Text is "" if the configuration has no
 	// owner.
 	Owner Link
-	// Sync describes how many clients are in sync. Sync.Kind is "" if there are no listeners.
-	Sync     components.State
-	SyncHref string
+	// Outcomes has that of the published version, and of an earlier one that has caused a failure.
+	Outcomes []outcome.Model
 	Banners  []Banner
-	// StatusURL refreshes Sync, Banners and Tabs together, every PaceMs.
+	// StatusURL refreshes Outcomes, Banners and Tabs together, every PaceMs.
 	StatusURL, PaceMs string
 	// Follows means that a refresh also replaces the rest of the page if the configuration has changed.
 	Follows bool

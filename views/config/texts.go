@@ -29,11 +29,9 @@ type Texts struct {
 	SnippetPoll, SnippetFormat, SnippetAPI, SnippetDubbo string
 
 	LostHeading string // number, revision
-	UndoneBack  string // user, two numbers
+	ClientsBack string // two numbers
 	AllLost     string
 	AllLostText string
-
-	IncidentHeading string // revision
 }
 
 var texts = i18n.Add(&english, &chinese)
@@ -65,11 +63,9 @@ var english = Texts{
 	SnippetAPI: "Returns the content exactly as published.", SnippetDubbo: "Dubbo reads these properties at startup.",
 
 	LostHeading: "%s client{|s} disconnected after revision %s",
-	UndoneBack:  "Undone by %s, %s of %s are back",
+	ClientsBack: "%s of %s clients are back",
 	AllLost:     "All clients have disconnected",
 	AllLostText: "They appear here when they are back.",
-
-	IncidentHeading: "Incident after revision %s",
 }
 
 var chinese = Texts{
@@ -96,9 +92,7 @@ var chinese = Texts{
 	SnippetAPI: "返回内容与发布时完全一致。", SnippetDubbo: "Dubbo 在启动时读取这些属性。",
 
 	LostHeading: "%s 个客户端在版本 %s 发布后断开连接",
-	UndoneBack:  "已由 %s 撤销，%s / %s 个客户端已恢复",
+	ClientsBack: "%s / %s 个客户端已恢复",
 	AllLost:     "所有客户端均已断开",
 	AllLostText: "重新连接后会显示在这里。",
-
-	IncidentHeading: "版本 %s 发布后出现异常事件",
 }

@@ -4,6 +4,7 @@ package configs
 import (
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/layout"
+	"github.com/nacre-server/nacre/views/outcome"
 )
 
 // List is the page that lists configurations.
@@ -101,12 +102,12 @@ type Row struct {
 	// Heading is the application whose rows begin with this one. It has no text unless the list is grouped.
 	Heading Link
 	// Variants describes the number of canaries, "" for none.
-	Variants  string
-	Sync      components.State
-	SyncHref  string
-	Changed   components.Moment
-	ChangedBy string
-	Hits      []Hit
+	Variants    string
+	Outcome     outcome.Model
+	OutcomeHref string
+	Changed     components.Moment
+	ChangedBy   string
+	Hits        []Hit
 }
 
 // Link filters the list by a value. Label describes the filter in a tooltip.

@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/layout"
+	"github.com/nacre-server/nacre/views/outcome"
 )
 
 // History is the history tab of a configuration.
@@ -62,6 +63,7 @@ type Keys struct {
 // Set is the page about configurations that were changed together.
 type Set struct {
 	layout.Page
+	Outcome     outcome.Model
 	Texts       *Texts
 	Title, Text string
 	Time        components.Moment

@@ -11,12 +11,37 @@ import (
 type Model struct {
 	// ID is the name by which a script refreshes it, every PaceMs. It is "" if its page refreshes it, or if it is final.
 	ID, PaceMs string
+	// Label names the change if the page is not about it.
+	Label string
 	// Parts are its states, in the order in which they happened.
 	Parts []Part
 	// Problem is a sentence about a failure that lasts. Investigate leads to that, and Undo takes the change back. Only the
 	// long form shows them.
 	Problem           string
+	Details           []string
 	Investigate, Undo components.Tab
+}
+
+// Incident is a failure with its likely cause.
+type Incident struct {
+	Texts *Texts
+	// Kind is that of a components.State. State says how it has ended, unless it Lasts.
+	Heading, Kind, State string
+	Start                components.Moment
+	Lasts                bool
+	// Cause is nil if there is none, and NoCause then says so.
+	Cause   *Suspect
+	NoCause string
+	// Others are the other changes before it.
+	Others            []Suspect
+	OthersText        string
+	Investigate, Undo components.Tab
+}
+
+// Suspect is a change before an incident.
+type Suspect struct {
+	Name, Href, What, Facts string
+	Outcome                 Model
 }
 
 // Part is one state. Href leads to its details, and Title explains it. Both may be "". Minor parts are left out of a line.

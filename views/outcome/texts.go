@@ -4,6 +4,7 @@ import "github.com/nacre-server/nacre/views/i18n"
 
 // Texts contains the texts of an outcome. If a text has placeholders, the comment next to it lists their values.
 type Texts struct {
+	Title                                     string
 	Received                                  string // two numbers
 	NoClients, Uncounted, UncountedHint       string
 	OnCanary, Lost                            string // number
@@ -18,9 +19,15 @@ type Texts struct {
 	PromotedTo                                string // names
 	Problem                                   string // service, what happened, duration
 	Undo, Investigate                         string
+
+	LikelyCause, NoCause, CauseUnknown, Early string
+	Others                                    string // number
+	Before                                    string // duration
+	CheckFailed, CheckPassed                  string
 }
 
 var texts = i18n.Add(&Texts{
+	Title:    "Outcome",
 	Received: "%s of %s received", NoClients: "No clients", Uncounted: "Delivery unknown",
 	UncountedHint: "A node did not respond, so its clients are not counted.",
 	OnCanary:      "%s on a canary", Lost: "%s client{|s} lost",
@@ -36,7 +43,12 @@ var texts = i18n.Add(&Texts{
 	PromotedTo: "Promoted to %s",
 	Problem:    "%s %s, %s after this change.",
 	Undo:       "Undo change", Investigate: "Investigate",
+	LikelyCause: "Likely cause", NoCause: "No likely cause found among the changes that you can view.",
+	CauseUnknown: "The cause is unknown, because the history could not be read.", Early: "No incident yet",
+	Others: "%s other change{|s} before it", Before: "%s earlier",
+	CheckFailed: "Failed its health check", CheckPassed: "Passed its health check again",
 }, &Texts{
+	Title:    "变更结果",
 	Received: "%s / %s 已获取", NoClients: "没有客户端", Uncounted: "推送状态未知",
 	UncountedHint: "有节点未响应，其客户端未计入。",
 	OnCanary:      "%s 个处于灰度", Lost: "%s 个客户端丢失",
@@ -52,6 +64,10 @@ var texts = i18n.Add(&Texts{
 	PromotedTo: "已晋级到 %s",
 	Problem:    "%s %s，发生在此变更 %s之后。",
 	Undo:       "撤销变更", Investigate: "排查",
+	LikelyCause: "可能的原因", NoCause: "在您可查看的变更中未找到可能的原因。",
+	CauseUnknown: "无法读取历史版本，原因未知。", Early: "尚未构成异常事件",
+	Others: "此前的其他 %s 个变更", Before: "早 %s",
+	CheckFailed: "健康检查失败", CheckPassed: "健康检查恢复通过",
 })
 
 // TextsIn returns the texts in the language of w.

@@ -4,11 +4,13 @@ import (
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/layout"
+	"github.com/nacre-server/nacre/views/outcome"
 )
 
 // Result is the page that says what became of each namespace of a review.
 type Result struct {
 	layout.Page
+	Outcome                outcome.Model
 	Heading, Summary, Back string
 	Rows                   []ResultRow
 	// Set is the change set that UndoAction undoes, "" for none.

@@ -14,9 +14,8 @@ type ProgressTexts struct {
 	ThisContent, ThisValue                                      string // ThisValue: keys
 	Failed                                                      string // two numbers
 	Keep                                                        string // number, addresses
-	More, OnCanary                                              string // number
-	Have                                                        string // two numbers
-	Incomplete, CannotRun, Missed, Server                       string
+	More                                                        string // number
+	CannotRun, Missed, Server                                   string
 	Stages                                                      StageNames
 }
 
@@ -36,14 +35,11 @@ var progressTexts = i18n.Add(&ProgressTexts{
 	Blocked:     "%s: %s, scheduled for %s, won't be published unless it is updated.",
 	Repeated:    "%s: %s was rolled back in %s at %s.",
 	ThisContent: "this content", ThisValue: "this value of %s", Failed: "%s of %s clients failed.",
-	Keep:       "%s client{|s} will keep the old content: %s.",
-	More:       "%s more change{|s} in progress will be affected.",
-	OnCanary:   "a canary keeps this change from %s client{|s}.",
-	Have:       "%s of %s have it",
-	Incomplete: "A node did not respond, so its clients are not counted.",
-	CannotRun:  "can't be published as scheduled",
-	Missed:     "The scheduled time was missed. Publish now, or schedule again.",
-	Server:     "Nacre",
+	Keep:      "%s client{|s} will keep the old content: %s.",
+	More:      "%s more change{|s} in progress will be affected.",
+	CannotRun: "can't be published as scheduled",
+	Missed:    "The scheduled time was missed. Publish now, or schedule again.",
+	Server:    "Nacre",
 	Stages: StageNames{
 		Canary: "Canary", RollingOut: "Rolling out", Paused: "Paused", Published: "Published", Stopped: "Stopped", RolledBack: "Rolled back",
 		Undone: "Undone", Replaced: "Replaced", Unknown: "Published, history expired",
@@ -59,14 +55,11 @@ var progressTexts = i18n.Add(&ProgressTexts{
 	Blocked:     "%s：%s定于 %s 发布，如不更新将不会发布。",
 	Repeated:    "%s：%s曾在 %s 于 %s 被回滚。",
 	ThisContent: "该内容", ThisValue: "%s 的该取值", Failed: "客户端故障 %s / %s。",
-	Keep:       "%s 个客户端将保留旧内容：%s。",
-	More:       "另有 %s 个进行中的变更会受影响。",
-	OnCanary:   "%s 个客户端处于不含此变更的灰度。",
-	Have:       "%s / %s 已获取",
-	Incomplete: "有节点未响应，其客户端未计入。",
-	CannotRun:  "无法按时发布",
-	Missed:     "已错过定时发布时间，请立即发布或重新定时。",
-	Server:     "系统",
+	Keep:      "%s 个客户端将保留旧内容：%s。",
+	More:      "另有 %s 个进行中的变更会受影响。",
+	CannotRun: "无法按时发布",
+	Missed:    "已错过定时发布时间，请立即发布或重新定时。",
+	Server:    "系统",
 	Stages: StageNames{
 		Canary: "灰度中", RollingOut: "分批发布中", Paused: "已暂停", Published: "已发布", Stopped: "已停止", RolledBack: "已回滚",
 		Undone: "已撤销", Replaced: "已被覆盖", Unknown: "已发布，历史已过期",

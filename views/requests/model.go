@@ -6,6 +6,7 @@ import (
 	"github.com/nacre-server/nacre/views/environments"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/layout"
+	"github.com/nacre-server/nacre/views/outcome"
 	"github.com/nacre-server/nacre/views/publish"
 )
 
@@ -52,6 +53,8 @@ type Request struct {
 	// Secrets says that secrets are hidden, "" if none are. Reveal is nil unless the user may show them.
 	Secrets string
 	Reveal  *components.Reveal
+	// Outcome is zero before the request is published.
+	Outcome outcome.Model
 	// Clients describes the affected clients.
 	Clients      []Clients
 	ClientsTitle string
@@ -86,6 +89,6 @@ type Item struct {
 // Clients is the number of clients that listen to a configuration.
 type Clients struct {
 	Name, Number, Href string
-	// Sync replaces Number after publishing.
-	Sync components.State
+	// Outcome replaces Number after publishing.
+	Outcome outcome.Model
 }

@@ -5,42 +5,42 @@ import "github.com/nacre-server/nacre/views/i18n"
 // Texts contains the texts about requests for approval. If a text has placeholders, the comment next to it lists their
 // values.
 type Texts struct {
-	Title, Waiting, Mine, Open, Closed                                       string
-	Request, Changes, Author, State, Created                                 string
-	Several, Reach                                                           string // number of configurations, of clients
-	Guarded, ForSome, AllSteps                                               string
-	Update, ApproveAndPublish, Valid, NeedsApproval, Delivery, StopsCanaries string
-	WasUpdated, ShowUpdate                                                   string
-	Updated                                                                  string // number
-	FileChanged, FileConflicts                                               string // names
-	None, NoneText, NoneWaiting                                              string
-	Heading                                                                  string // number
-	States                                                                   States
-	Opened, ScheduledDone                                                    string // number
-	Reason, ReasonHint                                                       string
-	Deletes, Creates, Edits, Canary                                          string // Canary: clients
-	Nothing, After                                                           string
-	Before                                                                   string // revision
-	Clients, NoClients                                                       string
-	ReviewTitle, Approve, Reject, ReviewReason                               string
-	Withdraw, PublishNow, Schedule, Cancel                                   string
-	PublishAt                                                                string
-	NeedsOther, NeedsWrite                                                   string
-	ApprovedBy, RejectedBy                                                   string // user
-	Because                                                                  string // reason
-	PublishesAt, Late                                                        string // Late: duration
-	Direct, Emergency, ShowChange                                            string
-	Discussion, Comment, AddComment, CommentOnLine                           string
-	CloseForm                                                                string
-	Approved, Rejected, Withdrawn, Published                                 string // number
-	Scheduled, Canceled, Commented                                           string // number
-	TimeMissing                                                              string
-	RequestApproval, PublishUnapproved                                       string
-	RequiresApproval                                                         string // namespace
-	ReasonMissing, PublishLater, TimeAfter                                   string
-	MoreLines, SecretsHidden, Unsure, Rollout                                string
-	ToNamespace, InNamespace                                                 string // action, namespace
-	AsCanary                                                                 string // name
+	Title, Waiting, Mine, Open, Closed                             string
+	Request, Changes, Author, State, Created                       string
+	Several, Reach                                                 string // number of configurations, of clients
+	Guarded, ForSome, AllSteps                                     string
+	Update, ApproveAndPublish, Valid, NeedsApproval, StopsCanaries string
+	WasUpdated, ShowUpdate                                         string
+	Updated                                                        string // number
+	FileChanged, FileConflicts                                     string // names
+	None, NoneText, NoneWaiting                                    string
+	Heading                                                        string // number
+	States                                                         States
+	Opened, ScheduledDone                                          string // number
+	Reason, ReasonHint                                             string
+	Deletes, Creates, Edits, Canary                                string // Canary: clients
+	Nothing, After                                                 string
+	Before                                                         string // revision
+	Clients, NoClients                                             string
+	ReviewTitle, Approve, Reject, ReviewReason                     string
+	Withdraw, PublishNow, Schedule, Cancel                         string
+	PublishAt                                                      string
+	NeedsOther, NeedsWrite                                         string
+	ApprovedBy, RejectedBy                                         string // user
+	Because                                                        string // reason
+	PublishesAt, Late                                              string // Late: duration
+	Direct, Emergency, ShowChange                                  string
+	Discussion, Comment, AddComment, CommentOnLine                 string
+	CloseForm                                                      string
+	Approved, Rejected, Withdrawn, Published                       string // number
+	Scheduled, Canceled, Commented                                 string // number
+	TimeMissing                                                    string
+	RequestApproval, PublishUnapproved                             string
+	RequiresApproval                                               string // namespace
+	ReasonMissing, PublishLater, TimeAfter                         string
+	MoreLines, SecretsHidden, Unsure, Rollout                      string
+	ToNamespace, InNamespace                                       string // action, namespace
+	AsCanary                                                       string // name
 }
 
 // States contains the names of the states of a request.
@@ -56,7 +56,7 @@ var english = Texts{
 	Request: "Request", Changes: "Configurations", Author: "Author", State: "State", Created: "Created",
 	Several: "%s configuration{|s}", Reach: "%s client{|s}", Guarded: "guarded rollout", ForSome: "canary release",
 	Update: "Update request", ApproveAndPublish: "Approve and publish", Valid: "Valid", NeedsApproval: "Needs approval",
-	Delivery: "Delivery", StopsCanaries: "Also stops the canaries of this configuration.", Updated: "Updated request %s.",
+	StopsCanaries: "Also stops the canaries of this configuration.", Updated: "Updated request %s.",
 	WasUpdated: "This request was updated after you opened it.", ShowUpdate: "Show update",
 	FileChanged: "Changed since: %s", FileConflicts: "Conflicts with a newer version: %s",
 	None: "No requests", NoneText: "Changes that need an approval or are scheduled appear here.", NoneWaiting: "No requests waiting for your approval.",
@@ -92,7 +92,7 @@ var chinese = Texts{
 	Request: "审批单", Changes: "配置", Author: "提交人", State: "状态", Created: "提交时间",
 	Several: "%s 个配置", Reach: "%s 个客户端", Guarded: "分批发布", ForSome: "灰度发布",
 	Update: "更新审批单", ApproveAndPublish: "批准并发布", Valid: "校验通过", NeedsApproval: "等待批准",
-	Delivery: "推送情况", StopsCanaries: "同时停止该配置的灰度发布。", Updated: "已更新审批单 %s。",
+	StopsCanaries: "同时停止该配置的灰度发布。", Updated: "已更新审批单 %s。",
 	WasUpdated: "此审批单在页面打开后已更新。", ShowUpdate: "查看更新",
 	FileChanged: "之后已变更：%s", FileConflicts: "与更新的版本冲突：%s",
 	None: "没有审批单", NoneText: "需要审批或定时发布的变更会显示在这里。", NoneWaiting: "没有待您审批的变更。",

@@ -6,6 +6,7 @@ import (
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/layout"
+	"github.com/nacre-server/nacre/views/outcome"
 )
 
 // Select is a drop-down list in a filter.
@@ -25,9 +26,10 @@ type Filter struct {
 
 // Row is a service in the list.
 type Row struct {
-	Href, Name, Group, Namespace     string
-	State                            components.State
-	Note                             string
+	Href, Name, Group, Namespace string
+	State                        components.State
+	// NoteHref leads to its incident, "" for none.
+	Note, NoteHref                   string
 	Instances, Clusters, Subscribers string
 	SubscribersHref                  string
 	Kind, KindHint                   string
@@ -72,6 +74,8 @@ type Head struct {
 	Crumbs []components.Crumb
 	State  components.State
 	Chips  []string
+	// Incident is nil unless the service is failing.
+	Incident *outcome.Incident
 	// Owner is the team responsible for the service, "" for none. OwnerHref links to the services of this
 	// team.
 	Owner, OwnerHref string
@@ -238,11 +242,13 @@ type Event struct {
 // InstanceDetail is the page of an instance.
 type InstanceDetail struct {
 	layout.Page
-	Host   components.Tab
-	Texts  *i18n.Services
-	Crumbs []components.Crumb
-	Name   string
-	State  components.State
+	// Incident is nil unless its service is failing.
+	Incident *outcome.Incident
+	Host     components.Tab
+	Texts    *i18n.Services
+	Crumbs   []components.Crumb
+	Name     string
+	State    components.State
 	// Note explains why the instance is unhealthy, or names the user who overrides its settings.
 	Note         string
 	Live         clients.Refresh

@@ -55,16 +55,19 @@ type Event struct {
 	Up, Down, Offline int
 	// Before, Low and After are the first, lowest and last number of healthy instances or clients.
 	Before, Low, After int
-	// Addresses has some of those counted, each after + for Up, - for Down or ~ for Offline.
+	// Addresses has some of those counted, each after + for Up, - or SignFailed for Down, or ~ for Offline.
 	Addresses []string
 }
+
+// SignFailed marks an instance that stays listed, but has begun to fail its health check.
+const SignFailed = '!'
 
 // Note counts an instance or client. See Event.Addresses for the signs. `address` is only called if there is room.
 func (e *Event) Note(sign byte, address func() string) {
 	switch sign {
 	case '+':
 		e.Up++
-	case '-':
+	case '-', SignFailed:
 		e.Down++
 	default:
 		e.Offline++

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
-	"maps"
 	"slices"
 	"time"
 
@@ -65,7 +64,8 @@ type Recorder struct {
 
 	census   naming.Census
 	services map[naming.Key]*tracker
-	healthy  map[string]int // by namespace
+	healthy  map[string]int // by namespace, as the registry counts them
+	unwell   map[naming.Key]unwell
 	pending  []sample
 	crashes  map[naming.Key][]Crash
 	// sinceMs is the time from which this node has observed without interruption, 0 before the first sample.
@@ -89,7 +89,10 @@ type sample struct {
 // NewRecorder returns a recorder.
 func NewRecorder(c RecorderConfig) *Recorder {
 	c.Interval = cmp.Or(c.Interval, 10*time.Second)
-	return &Recorder{cfg: c, services: make(map[naming.Key]*tracker), healthy: make(map[string]int), crashes: make(map[naming.Key][]Crash)}
+	return &Recorder{
+		cfg: c, services: make(map[naming.Key]*tracker), healthy: make(map[string]int),
+		unwell: make(map[naming.Key]unwell), crashes: make(map[naming.Key][]Crash),
+	}
 }
 
 // Run records until ctx ends.
@@ -125,10 +128,11 @@ func (r *Recorder) Sample() {
 	r.missed = 0
 	if !r.cfg.Leads() {
 		r.ranFrom, r.apps = time.Time{}, appCensus{}
+		clear(r.unwell)
 	} else if r.ranFrom.IsZero() {
 		r.ranFrom, r.leaderMs = clock.Mono(), now
+		r.inheritUnwell()
 	}
-	s := sample{atMs: now}
 	changes := make(map[naming.Key]*naming.Turnover)
 	for _, c := range r.census.Take(r.cfg.Naming) {
 		if r.services[c.Key] == nil {
@@ -138,17 +142,18 @@ func (r *Recorder) Sample() {
 		if r.healthy[c.Key.Namespace] += c.After - c.Before; r.healthy[c.Key.Namespace] == 0 {
 			delete(r.healthy, c.Key.Namespace)
 		}
-		if !first {
-			s.events = append(s.events, turnoverEvent(now, &c, len(s.events) < maxDetailed))
-		}
-	}
-	if len(s.events) > 0 || r.sinceMs == now && len(r.healthy) > 0 {
-		s.healthy = maps.Clone(r.healthy)
-		r.pending = append(r.pending, s)
 	}
 	r.dropStored(now)
 	r.track(now, changes)
 	r.noteCrashes(now, changes)
+	s := sample{atMs: now}
+	if !first {
+		s.events = r.instanceEvents(now, changes)
+	}
+	if len(s.events) > 0 || (r.sinceMs == now || r.leaderMs == now) && len(r.healthy) > 0 {
+		s.healthy = r.levels()
+		r.pending = append(r.pending, s)
+	}
 }
 
 // track updates the trackers. Only the leader asks applications.
@@ -431,7 +436,7 @@ func (r *Recorder) addMinutes(ctx context.Context, b *batch) (err error) {
 		m.Ended = append(m.Ended, *i)
 	}
 	if m := b.Minutes[b.nowMs-b.nowMs%timeline.MinuteMs]; m != nil {
-		m.SetLevels(r.healthy)
+		m.SetLevels(r.levels())
 	}
 	return err
 }

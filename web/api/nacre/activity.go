@@ -3,6 +3,7 @@ package nacre
 import (
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/gofiber/fiber/v2"
 
@@ -47,7 +48,7 @@ type activityRow struct {
 }
 
 func activityOperations(a *api) []endpoint {
-	return append(incidentOperations(a), jsonEndpoint(openapi.Operation{
+	return append(slices.Concat(outcomeOperations(a), incidentOperations(a)), jsonEndpoint(openapi.Operation{
 		ID: "listActivity", Method: http.MethodGet, Path: "/activity", Summary: "List changes, incidents and events, newest first.",
 		Faults:  []int{http.StatusServiceUnavailable},
 		Example: activityAnswer{Rows: []activityRow{{AtMs: exampleMs, Kind: "incident", Action: "started", Namespace: "dev", Group: "DEFAULT_GROUP", Name: "orders", Lost: 20}}},

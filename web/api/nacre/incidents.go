@@ -6,6 +6,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
@@ -31,6 +32,8 @@ type incidentBody struct {
 	Instances int             `json:"instances" doc:"healthy instances before the incident"`
 	Lost      int             `json:"lost" doc:"the most that were not healthy"`
 	Related   []relatedChange `json:"related" doc:"changes that may be related, newest first"`
+
+	LikelyCause *apitypes.ChangeRef `json:"likelyCause,omitempty" doc:"the last change that the service was running with; absent if none is known"`
 }
 
 type relatedChange struct {
@@ -51,6 +54,11 @@ func (a *api) incidents(c *fiber.Ctx, in *incidentsIn) (*incidentList, error) {
 		for _, v := range i.Related {
 			b.Related = append(b.Related, relatedChange{v.Key.Namespace, v.Key.Group, v.Key.DataID, v.Revision})
 		}
+		cause, err := a.Ops.Outcomes.Cause(nacos.Context(c), a.Caller(c), &i.Incident)
+		if err != nil {
+			return nil, err
+		}
+		b.LikelyCause = changeRef(cause)
 		out.Incidents = append(out.Incidents, b)
 	}
 	return out, err

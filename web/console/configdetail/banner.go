@@ -26,8 +26,6 @@ type status struct {
 	canaries []ops.CanaryStatus
 	// lost is the number of clients that are missing since the last change, or from the groups of a canary.
 	lost int
-	// last is the last change. It is only looked up if clients were lost.
-	last *ops.Version
 }
 
 // status asks the nodes only once per request, so that all parts of a page agree.
@@ -35,9 +33,6 @@ func (v *view) status() *status {
 	if v.known == nil {
 		d := v.Ops.Clients.Delivery(v.Ctx.UserContext(), v.Caller(), v.key)
 		v.known = &status{Delivery: d, SyncCounts: d.Total(), canaries: v.Ops.Rollouts.Status(v.Ctx.UserContext(), v.Caller(), v.key)}
-		if d.Lost+d.LostEarlier > 0 {
-			v.known.last = v.lastChange()
-		}
 		v.known.lost = v.Ops.Clients.Lost(v.Ctx.UserContext(), v.Caller(), v.key, &d, v.known.canaries)
 	}
 	return v.known

@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/activityview"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
 	"github.com/nacre-server/nacre/web/console/page/textview"
 )
@@ -77,7 +78,9 @@ func (v *view) changeSet() error {
 	if first.GrayName == "" && first.Op != config.OpDelete {
 		m.Promote = v.PromoteLink(first.Key, first.Revision)
 	}
-	if mayRevert {
+	models, outcomes := outcomeview.OfChanges(v.Request, [][]ops.Version{list})
+	m.Outcome = models[0]
+	if mayRevert && outcomes[0].CanBeUndone() && !outcomes[0].IsBroken() { // a failure has its own button
 		m.UndoHref = page.UndoURL(first.NID)
 	}
 	return v.Render(history.SetPage(m))

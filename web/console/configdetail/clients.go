@@ -161,6 +161,8 @@ func (v *view) syncBar(x delivery.Listeners, it *ops.Item) views.SyncBar {
 		b.Kind, b.Note = "bad", strings.TrimSpace(i18n.Fill(texts.Lost, v.Count(now.lost))+" "+b.Note)
 	} else if len(now.Missing) > 0 {
 		b.Kind = "wait"
+	} else if v.broken && b.Kind == "good" {
+		b.Kind = "off"
 	}
 	if published == 0 {
 		return b

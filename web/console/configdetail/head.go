@@ -64,6 +64,8 @@ type view struct {
 	*page.Request
 	key   config.Key // read from the request
 	known *status
+	// broken means that the published version has caused a failure. The head of a page sets it.
+	broken bool
 }
 
 func (v *view) canWrite() bool { return v.CanWrite(auth.OfConfig(v.key)) }
@@ -79,7 +81,6 @@ func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 			{Href: page.PathConfigs + "?" + url.Values{"ns": {k.Namespace}, "q": {"group:" + page.QuoteSearch(k.Group)}}.Encode(), Text: k.Group},
 			{Text: k.DataID},
 		},
-		SyncHref: page.ConfigURL(k, page.TabClients),
 	}
 	standing := v.status()
 	h.Tabs = []components.Tab{
@@ -87,9 +88,6 @@ func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 		{Text: environments.TextsIn(v.Words).Tab, Href: page.ConfigURL(k, page.TabKeys), Current: tab == page.TabKeys},
 		{Text: w.TabClients, Href: page.ConfigURL(k, page.TabClients), Current: tab == page.TabClients, Key: "l", Count: v.Count(standing.Listeners)},
 		{Text: w.TabHistory, Href: page.ConfigURL(k, page.TabHistory), Current: tab == page.TabHistory, Key: "h"},
-	}
-	if tab != page.TabClients { // that has a progress bar instead
-		h.Sync = v.syncState(standing.SyncCounts, standing.lost)
 	}
 	if v.canWrite() {
 		h.EditHref = page.PathEdit + page.KeyQuery(k)
@@ -100,6 +98,7 @@ func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 	h.EditingNotice = configview.OtherEditors(v.Request, k)
 	h.StatusURL = page.ConfigURL(k, page.TabContent, "status", "1", "tab", tab)
 	h.PaceMs = page.PaceCalm
+	v.addOutcomes(&h)
 	if b := v.result(item); b != nil {
 		h.Banners = append(h.Banners, *b)
 	}

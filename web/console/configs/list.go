@@ -24,9 +24,11 @@ import (
 	"github.com/nacre-server/nacre/views/environments"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/views/outcome"
 	"github.com/nacre-server/nacre/views/transfer"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/configview"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/paging"
 	"github.com/nacre-server/nacre/web/console/page/review"
 	"github.com/nacre-server/nacre/web/console/page/snippets"
@@ -128,13 +130,21 @@ func (v *view) list() error {
 	for i := range found.Items {
 		keys[i] = found.Items[i].Key
 	}
-	standings, missing := v.Ops.Clients.Standings(v.Ctx.UserContext(), v.Caller(), keys)
-	m.MissingNodes = cmp.Or(v.AbsentNodes(v.missing), v.AbsentNodes(missing))
+	models, outcomes := outcomeview.OfFiles(v.Request, keys)
+	m.MissingNodes = v.AbsentNodes(v.missing)
+	if slices.ContainsFunc(outcomes, func(x ops.Outcome) bool { return x.Incomplete }) {
+		m.MissingNodes = cmp.Or(m.MissingNodes, outcome.TextsIn(v.Words).UncountedHint)
+	}
 	if f.String() == "" {
 		m.Losses = v.losses()
 	}
 	for i := range found.Items {
-		m.Rows = append(m.Rows, v.row(&found.Items[i], f, standings[i]))
+		row := v.row(&found.Items[i], f)
+		row.Outcome = models[i]
+		if x := &outcomes[i]; x.Clients+x.OnCanary > 0 || x.Health != "" || x.Stage != ops.StagePublished {
+			row.OutcomeHref = cmp.Or(models[i].Investigate.Href, page.ConfigURL(keys[i], page.TabClients))
+		}
+		m.Rows = append(m.Rows, row)
 	}
 	if f.isByApp() {
 		v.addHeadings(m.Rows, keys)
@@ -312,7 +322,7 @@ func (v *view) firstSteps(newHref string) *configs.FirstSteps {
 	}
 }
 
-func (v *view) row(r *ops.Match, f filter, standing ops.Standing) configs.Row {
+func (v *view) row(r *ops.Match, f filter) configs.Row {
 	w := configs.TextsIn(v.Words)
 	k := r.Key
 	row := configs.Row{
@@ -351,10 +361,6 @@ func (v *view) row(r *ops.Match, f filter, standing ops.Standing) configs.Row {
 		row.Variants = i18n.Fill(w.Variants, v.Count(n))
 	}
 	row.Changed, row.ChangedBy = v.Moment(changed.ModifiedMs), v.Author(changed.SrcUser, changed.SrcIP)
-	row.Sync = configview.StandingState(v.Request, standing)
-	if standing.Listeners+standing.Lost > 0 {
-		row.SyncHref = page.ConfigURL(k, page.TabClients)
-	}
 	for i := range r.Hits {
 		v.addHit(&row, &r.Hits[i], k)
 	}
@@ -447,7 +453,7 @@ func (v *view) columns(rows []configs.Row) (list []components.Option, shows map[
 		{"type", w.Parts.Type, func(r configs.Row) bool { return r.Type.Text != "" }},
 		{"desc", configs.TextsIn(w).ColumnDesc, func(r configs.Row) bool { return r.Desc != "" || len(r.Tags) > 0 }},
 		{"owner", w.Parts.Owner, func(r configs.Row) bool { return r.Owner.Text != "" }},
-		{"clients", configs.TextsIn(w).ColumnListeners, func(r configs.Row) bool { return r.SyncHref != "" }},
+		{"clients", configs.TextsIn(w).ColumnListeners, func(r configs.Row) bool { return r.OutcomeHref != "" }},
 		{"changed", w.Parts.Changed, func(r configs.Row) bool { return r.Changed.Absolute != "" }},
 	} {
 		shows[c.name] = slices.ContainsFunc(rows, c.has)

@@ -10,18 +10,20 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/views/outcome"
 	"github.com/nacre-server/nacre/views/publish"
 	views "github.com/nacre-server/nacre/views/requests"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/configview"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
 
-// addChecks adds the conditions for publishing a request or, after that, its progress.
+// addChecks adds the conditions for publishing a request or, after that, its outcome.
 func (v *view) addChecks(m *views.Request, r *review.Request) error {
 	w, mayWrite := m.Texts, v.Ops.Requests.May(v.Caller(), r, review.ActUpdate)
 	if r.Status == review.Published {
-		return v.addProgress(m, r, mayWrite)
+		return v.addOutcome(m, r, mayWrite)
 	}
 	if r.Status.IsClosed() {
 		return nil
@@ -58,46 +60,41 @@ func (v *view) addChecks(m *views.Request, r *review.Request) error {
 	return nil
 }
 
-// addProgress shows what became of a published request, and which clients have its change.
-func (v *view) addProgress(m *views.Request, r *review.Request, mayWrite bool) error {
-	p, err := v.Ops.Requests.Progress(v.Ctx.UserContext(), v.Caller(), r.ID)
+// addOutcome shows what became of a published request, and of each of its files unless it has many.
+func (v *view) addOutcome(m *views.Request, r *review.Request, mayWrite bool) error {
+	files, err := v.Ops.Requests.Changes(v.Ctx.UserContext(), v.Caller(), r.ID)
 	if err != nil {
 		return err
 	}
-	w := publish.ProgressTextsIn(v.Words)
-	m.State = configview.StageState(v.Request, p.Stage)
+	changes := [][]ops.Version{files}
+	for i := 0; i < len(files) && len(files) > 1 && len(files) <= manyItems; i++ {
+		changes = append(changes, files[i:i+1])
+	}
+	models, outcomes := outcomeview.OfChanges(v.Request, changes)
+	whole := &outcomes[0]
+	m.Outcome = models[0]
+	m.State = configview.StageState(v.Request, whole.Stage)
+	if whole.IsBroken() {
+		m.State.Kind = "bad"
+	}
 	if end := v.Ops.Requests.RolledBack(v.Caller(), r); end != nil {
 		m.State = configview.StageState(v.Request, ops.StageRolledBack)
 		if reason := rollout.Reason(v.Request, end); reason != "" {
 			m.Notes = append(m.Notes, reason)
 		}
 	}
-	if mayWrite && p.CanBeUndone() {
-		m.UndoHref = page.UndoURL(p.NID)
+	m.Outcome.Undo = components.Tab{}
+	if mayWrite && whole.CanBeUndone() {
+		m.UndoHref = page.UndoURL(files[0].NID)
 	}
-	if p.Incomplete {
-		m.Notes = append(m.Notes, w.Incomplete)
-	}
-	if p.Stage == ops.StageUnknown {
+	if files == nil {
 		return nil
 	}
 	m.Clients = nil
-	for _, f := range p.Files {
-		if f.Clients == 0 {
-			continue
-		}
-		state := components.State{Kind: "wait", Text: i18n.Fill(w.Have, v.Count(f.Have), v.Count(f.Clients))}
-		switch {
-		case f.OnCanary > 0:
-			state.Kind = "warn"
-			m.Notes = append(m.Notes, f.Key.DataID+": "+i18n.Fill(w.OnCanary, v.Count(f.OnCanary)))
-		case !p.CanBeUndone() || p.Stage == ops.StageReplaced:
-			state.Kind = "off"
-		case f.Have == f.Clients && !p.Incomplete:
-			state.Kind = "good"
-		}
-		m.ClientsTitle = m.Texts.Delivery
-		m.Clients = append(m.Clients, views.Clients{Name: f.Key.DataID, Href: page.ConfigURL(f.Key, page.TabClients), Sync: state})
+	m.ClientsTitle = outcome.TextsIn(v.Words).Title
+	for i := 1; i < len(changes); i++ {
+		k := changes[i][0].Key
+		m.Clients = append(m.Clients, views.Clients{Name: k.DataID, Href: page.ConfigURL(k, page.TabClients), Outcome: models[i]})
 	}
 	return nil
 }

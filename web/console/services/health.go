@@ -2,10 +2,16 @@ package services
 
 import (
 	"math"
+	"slices"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/views/components"
+	"github.com/nacre-server/nacre/views/outcome"
+	views "github.com/nacre-server/nacre/views/services"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/serviceview"
 )
 
@@ -51,4 +57,30 @@ func (v *view) inState(i *naming.Instance, state string, o *naming.Override) boo
 		return o != nil
 	}
 	return true
+}
+
+// withCheckEvents adds the failures and recoveries of an instance to its events, which are sorted newest first.
+func (v *view) withCheckEvents(events []views.Event, address string) []views.Event {
+	ctx, cancel := outcomeview.WithTimeout(v.Request)
+	defer cancel()
+	checks, _ := v.Ops.Activity.CheckEvents(ctx, v.Caller(), v.key, address) // the rest of the page needs no database
+	for _, verdict := range v.problems()[v.key].Instances {
+		if verdict.Address != address || verdict.SinceMs == 0 {
+			continue
+		}
+		if n := len(checks); n > 0 && checks[n-1].Failed { // the same failure, with its exact time
+			checks = checks[:n-1]
+		}
+		checks = append(checks, ops.CheckEvent{AtMs: verdict.SinceMs, Failed: true})
+	}
+	w := outcome.TextsIn(v.Words)
+	for _, c := range checks {
+		e := views.Event{At: v.RecentMoment(c.AtMs), State: components.State{Kind: "good", Text: w.CheckPassed}}
+		if c.Failed {
+			e.State = components.State{Kind: "bad", Text: w.CheckFailed}
+		}
+		events = slices.Insert(events, 0, e)
+	}
+	slices.SortStableFunc(events, func(a, b views.Event) int { return strings.Compare(b.At.Absolute, a.At.Absolute) })
+	return events
 }

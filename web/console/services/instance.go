@@ -21,6 +21,7 @@ import (
 	"github.com/nacre-server/nacre/views/layout"
 	views "github.com/nacre-server/nacre/views/services"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/activityview"
 	"github.com/nacre-server/nacre/web/console/page/clientview"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 )
@@ -61,7 +62,9 @@ func (v *instanceView) showInstance(status int, k naming.Key, id naming.Instance
 		Page: v.Frame(name, page.PathServices), Texts: w, Name: name, Live: clients.Refresh{URL: page.InstanceURL(k, id), IntervalMs: page.PaceWarm},
 		Crumbs:   slices.Insert(crumbs, len(crumbs)-1, components.Crumb{Href: page.ServiceURL(page.PathService, k), Text: k.Name}),
 		Override: v.overrideForm(k, id, &why, typed, wrong), LastChange: w.NoOverrides, Events: v.instanceEvents(why.Notes),
+		Incident: activityview.IncidentNotice(v.Request, v.problems()[k].Failure),
 	}
+	m.Events = v.withCheckEvents(m.Events, name)
 	m.Host = v.hostLink(id.IP)
 	button := func(do, text string) *views.Form {
 		fields := keyFields(k, [2]string{"row", instanceRowID(id)}, [2]string{"do", do}, [2]string{"back", page.InstanceURL(k, id)})

@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/services"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/activityview"
 	"github.com/nacre-server/nacre/web/console/page/clientview"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 	"github.com/nacre-server/nacre/web/console/page/paging"
@@ -76,6 +77,7 @@ func (v *view) head(s *naming.Summary, path string) (views.Head, []clusterquery.
 	if note := v.problems().Note(v.Request, s); note != "" {
 		h.Chips = append(h.Chips, note)
 	}
+	h.Incident = activityview.IncidentNotice(v.Request, v.problems()[k].Failure)
 	if isProtected(s) {
 		h.Protected = w.ProtectedText
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/services"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/paging"
 )
 
@@ -347,6 +348,9 @@ func (v *view) serviceRow(s *naming.Summary) views.Row {
 		r.OwnerHref = ownerURL(s.Key.Namespace, r.Owner)
 	}
 	r.Note = v.problems().Note(v.Request, s)
+	if f := v.problems()[s.Key].Failure; f != nil {
+		r.NoteHref = outcomeview.InvestigateURL(&f.Incident)
+	}
 	return r
 }
 

@@ -2,7 +2,6 @@ package activityview
 
 import (
 	"net/url"
-	"slices"
 	"strconv"
 
 	"github.com/nacre-server/nacre/server/domain/timeline"
@@ -12,7 +11,7 @@ import (
 // maxNewer is how many rows may be above the time at which a page opens, so that it is visible without scrolling.
 const maxNewer = 8
 
-// openAtTime puts the incidents at p.aroundMs first, and returns the other rows. If `found`, the newest rows of the
+// openAtTime explains the incidents at p.aroundMs, and returns the rows. If `found`, the newest rows of the
 // period, would bury that time, the list begins at it instead.
 func (p *panel) openAtTime(found ops.ActivityPage) (ops.ActivityPage, error) {
 	ctx := p.Ctx.UserContext()
@@ -37,11 +36,10 @@ func (p *panel) openAtTime(found ops.ActivityPage) (ops.ActivityPage, error) {
 		p.Later = p.address(periodOf(p.query))
 		p.period = periodOf(q)
 	}
-	found.Rows = slices.DeleteFunc(found.Rows, func(r ops.ActivityRow) bool {
-		return slices.ContainsFunc(focus, func(f ops.ActivityRow) bool { return isSame(&f, &r) })
-	})
-	p.Focus, err = Rows(p.Request, focus)
-	return found, err
+	for _, f := range focus {
+		p.Focus = append(p.Focus, describeFailure(p.Request, f, true))
+	}
+	return found, nil
 }
 
 func periodOf(q ops.ActivityQuery) url.Values {
@@ -50,15 +48,4 @@ func periodOf(q ops.ActivityQuery) url.Values {
 		period.Set("to", strconv.FormatInt(q.ToMs, 10))
 	}
 	return period
-}
-
-// isSame reports whether r repeats a row of an incident or change.
-func isSame(focused, r *ops.ActivityRow) bool {
-	if focused.ChangePosition != r.ChangePosition {
-		return false
-	}
-	if focused.Incident != nil {
-		return r.Incident != nil && r.Incident.Key == focused.Incident.Key
-	}
-	return len(r.Changes) == len(focused.Changes)
 }

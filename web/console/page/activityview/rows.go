@@ -167,7 +167,7 @@ func (b builder) turnover(e *timeline.Event) views.Row {
 		setState(&r, components.State{Kind: levelKind(e), Text: i18n.Fill(b.w.HealthyTo, b.Count(e.After))})
 		r.Links = []views.Link{{Href: page.ServiceURL(page.PathService, e.Key), Text: b.w.ViewService}}
 	}
-	signs := map[byte]string{'+': "+ ", '-': "− ", '~': "− "}
+	signs := map[byte]string{'+': "+ ", '-': "− ", '~': "− ", timeline.SignFailed: "− "}
 	for _, a := range e.Addresses {
 		r.Addresses = append(r.Addresses, signs[a[0]]+a[1:])
 	}

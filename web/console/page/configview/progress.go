@@ -6,6 +6,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/views/outcome"
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
@@ -85,6 +86,7 @@ func StageState(r *page.Request, stage ops.Stage) components.State {
 		ops.StageRolledBack: {Kind: "bad", Text: n.RolledBack},
 		ops.StageUndone:     {Kind: "off", Text: n.Undone},
 		ops.StageReplaced:   {Kind: "off", Text: n.Replaced},
+		ops.StageSuperseded: {Kind: "off", Text: outcome.TextsIn(r.Words).Superseded},
 		ops.StageUnknown:    {Kind: "off", Text: n.Unknown},
 	}[stage]
 }

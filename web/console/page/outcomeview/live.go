@@ -26,7 +26,8 @@ const (
 	setMark = "s"
 )
 
-func withTimeout(r *page.Request) (context.Context, context.CancelFunc) {
+// WithTimeout returns the context for reading outcomes.
+func WithTimeout(r *page.Request) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(r.Ctx.UserContext(), timeout)
 }
 
@@ -35,7 +36,7 @@ func unknown(n int) []ops.Outcome { return slices.Repeat([]ops.Outcome{{Stage: o
 // OfChanges returns the outcomes of changes, whose lines stay up to date; see ops.Outcomes.Of. An empty change gets the zero
 // model. If the database can't be read, they say that they are unknown.
 func OfChanges(r *page.Request, changes [][]ops.Version) ([]views.Model, []ops.Outcome) {
-	ctx, cancel := withTimeout(r)
+	ctx, cancel := WithTimeout(r)
 	defer cancel()
 	list, err := r.Ops.Outcomes.Of(ctx, r.Caller(), changes)
 	if err != nil {
@@ -73,7 +74,7 @@ func IsMoving(r *page.Request, x *ops.Outcome) bool {
 	return isFresh && x.IsCurrent() || x.Failure != nil && x.Failure.EndMs == 0
 }
 
-// Refresh responds with the lines whose IDs are in the parameter "ids".
+// Refresh responds with the lines whose IDs are in the parameter "ids" or, with "long", the first at length.
 func Refresh(r *page.Request) error {
 	ids := strings.FieldsFunc(r.Ctx.Query("ids"), func(c rune) bool { return c == ',' })
 	if len(ids) > ops.MaxOutcomes {
@@ -93,6 +94,9 @@ func Refresh(r *page.Request) error {
 		for i := range list {
 			models = append(models, live(r, &list[i], some[i]))
 		}
+	}
+	if r.Ctx.Query("long") != "" && models != nil {
+		return r.RenderStatus(fiber.StatusOK, views.Live(models[0]))
 	}
 	return r.RenderStatus(fiber.StatusOK, views.Lines(models))
 }

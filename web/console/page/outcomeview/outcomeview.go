@@ -40,6 +40,9 @@ func Describe(r *page.Request, x *ops.Outcome) views.Model {
 	default:
 		stage := configview.StageState(r, x.Stage)
 		isPlain := x.Stage == ops.StagePublished
+		if isPlain && x.IsBroken() {
+			stage.Kind = "off"
+		}
 		b.add(stage.Kind, stage.Text).Minor = isPlain
 		b.addDelivery()
 		b.addHealth()
@@ -71,7 +74,7 @@ func (b *builder) addDelivery() {
 		p.Kind = "wait"
 	}
 	if x.OnCanary > 0 {
-		b.add("warn", i18n.Fill(b.w.OnCanary, b.Count(x.OnCanary)))
+		b.add("wait", i18n.Fill(b.w.OnCanary, b.Count(x.OnCanary)))
 	}
 }
 
@@ -196,7 +199,7 @@ func DescribeIncident(r *page.Request, i *timeline.Incident) string {
 // OfFiles returns the outcome of the last change of each configuration. No script refreshes them. If the database can't be
 // read, they say that they are unknown.
 func OfFiles(r *page.Request, keys []config.Key) ([]views.Model, []ops.Outcome) {
-	ctx, cancel := withTimeout(r)
+	ctx, cancel := WithTimeout(r)
 	defer cancel()
 	list, err := r.Ops.Outcomes.OfFiles(ctx, r.Caller(), keys)
 	if err != nil {

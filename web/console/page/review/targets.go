@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/views/layout"
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 )
 
 // PathResult is the page that says what became of each namespace of a review. ShowResult serves it.
@@ -153,6 +154,9 @@ func (out *result) show(r *page.Request) error {
 	}
 	slices.Reverse(counts)
 	m.Summary = strings.Join(counts, " · ")
+	changes, _, _ := r.Ops.Configs.OfSet(r.Ctx.UserContext(), r.Caller(), m.Set) // the result matters more than its outcome
+	models, _ := outcomeview.OfChanges(r, [][]ops.Version{slices.DeleteFunc(changes, func(v ops.Version) bool { return v.GrayName != "" && v.Op == config.OpDelete })})
+	m.Outcome = models[0]
 	return r.Render(publish.ResultPage(m))
 }
 
