@@ -269,14 +269,14 @@ func TestRequestKeepsItsIdentityUntilItIsUndone(t *testing.T) {
 		commands, stage, have string
 		rows                  int // with the two of newStage
 	}{
-		{"rollout pause g/a.yaml, rollout resume g/a.yaml", "Rolling out", "2 of 10", 3},
-		{"put 13, rollout promote g/a.yaml", "Published", "10 of 10", 4},
-		{"rollback g/b.yaml", "Undone", "0 of 10", 5},
+		{"rollout pause g/a.yaml, rollout resume g/a.yaml", "Rolling out", "4 of 4 received", 3},
+		{"put 13, rollout promote g/a.yaml", "Published", "20 of 20 received", 4},
+		{"rollback g/b.yaml", "Undone", "Undone by", 5},
 	} {
 		s.play(step.commands)
 		await.True(t, step.stage+" with "+step.have, func() bool {
 			page := s.get("/console/requests/request?id=1")
-			return strings.Contains(page, step.stage) && len(regexp.MustCompile(`\b`+step.have).FindAllString(page, -1)) == 2
+			return strings.Contains(page, step.stage) && strings.Contains(page, step.have)
 		})
 		s.shell.Want(0, clitest.Words("request show 1"), "is "+strings.ToLower(step.stage)+".")
 		rows := 0

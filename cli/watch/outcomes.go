@@ -22,6 +22,8 @@ const (
 	kindOutcome feed.Kind = "change.outcome"
 	// maxFollowed is the number of changes that one request can ask for.
 	maxFollowed = 100
+	// outcomePause is the time between two requests.
+	outcomePause = 2 * time.Second
 	// followTime is how long a change is followed after its outcome last changed, unless its failure lasts.
 	followTime = 10 * time.Minute
 )
@@ -61,7 +63,7 @@ func (w *watcher) followOutcomes(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(cmp.Or(w.timing.outcomePause, 2*time.Second)):
+		case <-time.After(outcomePause):
 		}
 		err := w.printOutcomes(ctx)
 		if err != nil && ctx.Err() == nil && isPermanent(err) {

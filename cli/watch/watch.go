@@ -42,8 +42,6 @@ type timing struct {
 	// idleTimeout is the time without data after which the client reconnects. The server sends data at least
 	// every 15 seconds.
 	idleTimeout time.Duration
-	// outcomePause is the time between two requests for outcomes. Default 2 s.
-	outcomePause time.Duration
 }
 
 // Help implements kong.HelpProvider.

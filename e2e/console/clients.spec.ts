@@ -127,7 +127,7 @@ test("a client's page says who it is and all that it listens for; the list is fi
   expect(csv.trim().split("\n")).toHaveLength(4);
   expect(csv).toContain("filtered-app");
   await page.goto(configPath("one.txt"));
-  await expect(page.locator(".config-sync")).toContainText("3 of 3 in sync");
+  await expect(page.locator(".outcome-long")).toContainText("3 of 3 received");
   await polls.stop();
 });
 

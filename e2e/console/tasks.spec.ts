@@ -145,7 +145,7 @@ test("stop a failing canary", async ({ page }) => {
 test("find and undo what broke a service, from its incident on the overview", async ({ page }) => {
   await incident;
   await page.goto(configPath(orderService));
-  await expect(page.locator(".banner.canary")).toContainText(/order-service lost 20 of 20 instances.*Undo change/s);
+  await expect(page.locator(".outcome-long")).toContainText(/order-service lost 20 of 20 instances.*Undo change/s);
   await page.goto("/?ns=prod");
   await expect(page.locator(".todo > li").first()).toContainText(/order-service\s+lost 20 of 20 instances.*after a change of order-service\.yml/s);
   await accessible(page);
@@ -157,16 +157,12 @@ test("find and undo what broke a service, from its incident on the overview", as
   expect(await server.content(orderService)).toBe(pool(20));
 });
 
-test("find and undo what broke a service at a time", async ({ page }) => {
+test("find what broke a service at a time", async ({ page }) => {
   const time = (await incident).toLocaleTimeString("sv", { timeZone: "Asia/Shanghai", timeStyle: "short" });
-  await server.publish(orderService, pool(0)); // as before the previous task
-  await task(page, 6, [
-    ...palette(page, `order ${time}`),
-    () => page.locator(".related", { hasText: "20 → 0" }).getByRole("link", { name: "Undo change" }).click(),
-    button(page, "Undo change in Production"),
-  ]);
-  await undone(page);
-  expect(await server.content(orderService)).toBe(pool(20));
+  await server.publish(orderService, pool(20)); // as after the previous task
+  await task(page, 3, palette(page, `order ${time}`));
+  await expect(page.locator(".incident-cause")).toContainText(/20 → 0.*bob.*Undone by/s);
+  await expect(page.locator(".incident .button")).toHaveCount(0);
 });
 
 test("roll back five configurations", async ({ page }) => {

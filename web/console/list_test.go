@@ -326,10 +326,10 @@ func TestListShowsSubscriberSyncState(t *testing.T) {
 	s.listenWithMD5("one", "public", "g", "fresh", config.MD5([]byte("x")))
 	s.listenWithMD5("two", "public", "g", "stale", config.MD5([]byte("x")))
 	s.listenWithMD5("three", "public", "g", "stale", config.MD5([]byte("old")))
-	s.get("/console/configs").is(200, "idle", "No subscribers", "1 of 1 in sync", "1 of 2 in sync")
+	s.get("/console/configs").is(200, "idle", "No clients", "1 of 1 received", "1 of 2 received")
 	s.get("/console/configs?q=listener:behind").is(200, "1 of 3", "stale")
 	s.get("/console/configs?q=listener:none").is(200, "1 of 3", "idle")
-	s.get("/console/config?group=g&dataId=stale").is(200, "1 of 2 in sync")
+	s.get("/console/config?group=g&dataId=stale").is(200, "1 of 2 received")
 	s.post("/console/configs/delete", url.Values{"row": {rowOf("public", "g", "stale"), rowOf("public", "g", "fresh")}, "ns": {"public"}}).is(200, "fresh", "Subscribed clients")
 	if a := s.get("/console/find?q=three", "Accept", "application/json"); !strings.Contains(a.body, `/console/client?id=three`) {
 		t.Error(a.body)

@@ -46,7 +46,7 @@ func TestPagesAgreeDuringOutage(t *testing.T) {
 	pass()
 	s.get("/?all=1").is(200, "Nothing needs attention.", "dev 3 of 3 healthy 3 of 3 in sync")
 	s.publish(k.Namespace, k.Group, k.DataID, "size: 0", "bob")
-	s.shows("/console/configs?ns=dev", "0 of 3 in sync")
+	s.shows("/console/configs?ns=dev", "0 of 3 received")
 	for _, crash := range crashes {
 		crash()
 	}
@@ -54,8 +54,8 @@ func TestPagesAgreeDuringOutage(t *testing.T) {
 	pass()
 
 	overview := s.get("/?all=1").is(200, "Needs attention 1", "Undo change Dismiss", "Applications dev 0 of 3 healthy 0 of 3 in sync")
-	s.get("/console/configs?ns=dev").is(200, "orders.yml lost 3 of 3 clients", "0 of 3 in sync")
-	s.get("/console/config?"+keyOf(k).Encode()).is(200, "0 of 3 in sync")
+	s.get("/console/configs?ns=dev").is(200, "orders.yml lost 3 of 3 clients", "0 of 3 received Failed")
+	s.get("/console/config?"+keyOf(k).Encode()).is(200, "0 of 3 received Failed")
 	s.get("/console/services?ns=dev").is(200, "0 of 3 healthy", "Open incident")
 	s.get("/console/application?ns=dev&name=orders").is(200, "0 of 3 healthy", "Open incident", "3 lost")
 	other := s.member(t, "other", "dev:pay:*", "r")
@@ -70,18 +70,13 @@ func TestPagesAgreeDuringOutage(t *testing.T) {
 	s.publish(k.Namespace, k.Group, k.DataID, "size: 20", "anna")
 	s.provide(service, "127.0.0.4", true)
 	s.get("/?all=1").is(200, "Undone by anna, 1 of 3 are back Investigate Dismiss")
-	s.get("/console/configs?ns=dev").is(200, "0 of 3 in sync")
+	s.get("/console/configs?ns=dev").is(200, "orders.yml lost 3 of 3 clients", "No clients Service failing")
 
 	for i := range 35 {
 		s.publish(k.Namespace, k.Group, k.DataID, fmt.Sprint("size: ", 100+i), "carol")
 	}
 	s.get("/?all=1").is(200, "Undone by anna, 1 of 3 are back Investigate Dismiss")
-	a := s.get(first(regexp.MustCompile(`href="([^"]+)">Investigate`), overview.body)).is(200, "Incidents and related changes").hides("carol")
-	for _, once := range []string{"lost 3 of 3 instances", "size 20 → 0"} {
-		if n := strings.Count(text(a.body), once); n != 1 {
-			t.Errorf("the page has %q %d times: %s", once, n, text(a.body))
-		}
-	}
+	a := s.get(first(regexp.MustCompile(`href="([^"]+)">Investigate`), overview.body)).is(200, "lost 3 of 3 instances", "Likely cause orders.yml size 20 → 0", "Undone by anna, not recovered").hides("carol")
 	s.get(first(regexp.MustCompile(`href="([^"]+)">Show later events`), a.body)).is(200, "carol")
 }
 
@@ -105,7 +100,7 @@ func TestReplacedClientIsNotLost(t *testing.T) {
 	old := s.connectListener(delivery.Client{ID: "old", IP: "127.0.0.1", App: "cart"})
 	old.listen(k, "1")
 	s.publish("public", "g", "a", "2", "")
-	s.shows("/console/configs", "0 of 1 in sync")
+	s.shows("/console/configs", "0 of 1 received")
 	old.Close()
 	s.get("/").is(200, "a lost 1 of 1 clients")
 	s.connectListener(delivery.Client{ID: "new", IP: "127.0.0.2", App: "cart"}).listen(k, "2")

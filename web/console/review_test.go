@@ -126,10 +126,10 @@ func TestLostClientsAreNamedUntilTheyAreBack(t *testing.T) {
 	})
 	clients := page.ConfigURL(k, page.TabClients)
 	s.get(clients).is(200, "2 clients disconnected after revision 2", "shop: 127.0.1.1, 127.0.1.2", "Undo change").hides("Show code samples")
-	s.follow(s.post(page.PathUndo, s.get(page.UndoURL(2)).form(page.PathUndo))).is(200, "Undone by nacos, 0 of 2 are back").hides("Undo change")
+	s.follow(s.post(page.PathUndo, s.get(page.UndoURL(2)).form(page.PathUndo))).is(200, "Undone by nacos 0 of 2 clients are back").hides("Undo change")
 	s.listen("3", "127.0.1.3", "shop", "a.txt")
 	s.listen("4", "127.0.1.4", "pay", "a.txt")
-	s.get(clients).is(200, "Undone by nacos, 1 of 2 are back")
+	s.get(clients).is(200, "Undone by nacos 1 of 2 clients are back")
 }
 
 func TestCompareFollowsTheNamesOfStages(t *testing.T) {

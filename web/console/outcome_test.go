@@ -1,0 +1,306 @@
+package console_test
+
+import (
+	"fmt"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/server/base/health"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/ops/incidents"
+	"github.com/nacre-server/nacre/web/console/page"
+)
+
+// orderApp is an application with three instances. They stay connected and registered when they fail, as Spring does.
+type orderApp struct {
+	*site
+	recorder  *incidents.Recorder
+	file      config.Key
+	service   naming.Key
+	listeners []*listener
+	instances []naming.InstanceID
+	// failing is the number of instances whose health endpoints say DOWN.
+	failing atomic.Int32
+	crash   func()
+}
+
+func startOrderApp(t *testing.T, checked bool) *orderApp {
+	s := teams(t)
+	a := &orderApp{
+		site: s, recorder: s.Recorder(),
+		file: config.Key{Namespace: "dev", Group: "shop", DataID: "orders.yml"}, service: naming.Key{Namespace: "dev", Group: "shop", Name: "orders"},
+	}
+	s.publish("dev", "shop", "orders.yml", "size: 20", "alice")
+	provider := s.Naming().Open(naming.Client{ID: "provider", IP: "127.0.0.1", App: "orders"}, nil)
+	a.crash = func() { provider.Close("test") }
+	var instances []naming.Instance
+	for n := range int32(3) {
+		endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if n < a.failing.Load() {
+				w.WriteHeader(http.StatusServiceUnavailable)
+			}
+		}))
+		t.Cleanup(endpoint.Close)
+		i := naming.Instance{IP: "127.0.0.1", Port: endpoint.Listener.Addr().(*net.TCPAddr).Port, Cluster: "DEFAULT", Weight: 1, Healthy: true, Enabled: true}
+		if checked {
+			i.Metadata = naming.MetadataOf(map[string]string{health.PathKey: "/health"})
+		}
+		instances = append(instances, i)
+		a.instances = append(a.instances, i.Of())
+		l := s.connectListener(delivery.Client{ID: fmt.Sprint("c", n), IP: "127.0.0.1", App: "orders"})
+		l.listen(a.file, "size: 20")
+		l.listen(config.Key{Namespace: "dev", Group: "shop", DataID: "app.yml"}, "port: 2 # dev\n")
+		a.listeners = append(a.listeners, l)
+	}
+	if err := provider.RegisterBatch(a.service, instances); err != nil {
+		t.Fatal(err)
+	}
+	a.pass(70 * time.Second)
+	return a
+}
+
+// pass lets time pass, and the recorder look before and after.
+func (a *orderApp) pass(d time.Duration) {
+	a.recorder.Sample()
+	a.later(d)
+	a.recorder.Sample()
+	if err := a.recorder.Store(a.t.Context()); err != nil {
+		a.t.Fatal(err)
+	}
+}
+
+// await samples until a page has all texts, because health checks run in the background.
+func (a *orderApp) await(path string, texts ...string) answer {
+	a.t.Helper()
+	await.Until(a.t, func() error {
+		a.recorder.Sample()
+		shown := text(a.get(path).body)
+		if i := slices.IndexFunc(texts, func(want string) bool { return !strings.Contains(shown, want) }); i >= 0 {
+			return fmt.Errorf("%s does not say %q: %s", path, texts[i], shown)
+		}
+		return nil
+	})
+	return a.get(path)
+}
+
+// change publishes a content that all clients then fetch, and returns its history row.
+func (a *orderApp) change(content, user string) int64 {
+	a.later(time.Second)
+	a.publish("dev", "shop", "orders.yml", content, user)
+	for _, l := range a.listeners {
+		l.awaitPush(false)
+		l.listen(a.file, content)
+	}
+	x, err := a.Ops().Outcomes.OfLast(a.t.Context(), a.Ops().System(), a.file)
+	if err != nil {
+		a.t.Fatal(err)
+	}
+	a.later(time.Second)
+	return x.Last.NID
+}
+
+// wantHealthy checks that the lists and the charts count the instances that work.
+func (a *orderApp) wantHealthy() {
+	a.t.Helper()
+	want := len(a.instances) - int(a.failing.Load())
+	count := fmt.Sprintf("%d of 3 healthy", want)
+	a.await("/console/services?ns=dev", count)
+	a.get("/?all=1").is(200, count)
+	a.get(page.ServiceURL(page.PathService, a.service)).is(200, count)
+	a.pass(0)
+	a.later(time.Minute) // a bar has the lowest count of its minute
+	for _, q := range []ops.ActivityQuery{{Namespace: "dev"}, {Namespace: "dev", Service: "orders"}, {Namespace: "dev", App: "orders"}} {
+		q.FromMs = a.clock.Now().Add(-10 * time.Minute).UnixMilli()
+		series, err := a.Ops().Activity.Series(a.t.Context(), a.Ops().System(), q)
+		if got := series.Healthy[len(series.Healthy)-1]; got != want || err != nil {
+			a.t.Errorf("the chart of %+v ends at %d, but %d instances work: %v, %v", q, got, want, series.Healthy, err)
+		}
+	}
+}
+
+func TestOutcomeFollowsBadChangeToRecovery(t *testing.T) {
+	t.Parallel()
+	a := startOrderApp(t, true)
+	file, list := page.ConfigURL(a.file, page.TabContent), "/console/configs?ns=dev"
+	service, instance := page.ServiceURL(page.PathService, a.service), page.InstanceURL(a.service, a.instances[0])
+	a.await(file, "Published 3 of 3 received Healthy")
+
+	// These are no cause: a change that is undone, its undo, a stopped canary, and a publish of the same content.
+	bad := a.change("size: 0", "bob")
+	a.get(file).is(200, "3 of 3 received Checking").hides("Healthy")
+	a.publish("dev", "shop", "app.yml", "port: 9\n", "carol")
+	a.publish("dev", "shop", "app.yml", "port: 2 # dev\n", "carol")
+	a.publish("dev", "shop", "app.yml", "port: 2 # dev\n", "carol")
+	a.stoppedCanary(config.Key{Namespace: "dev", Group: "shop", DataID: "app.yml"})
+	a.later(time.Second)
+
+	a.failing.Store(3)
+	problem := "orders failed health checks on 3 of 3 instances"
+	investigate := first(regexp.MustCompile(`href="([^"]+)">Investigate`), a.await(file, "3 of 3 received Failed "+problem, "Undo change").body)
+	a.get(investigate).is(200, problem, "No incident yet", "Likely cause orders.yml size 20 → 0 bob")
+	a.wantHealthy()
+	a.pass(time.Second)
+
+	if row := first(regexp.MustCompile(`(?s)>orders\.yml<(.*?)</tr>`), a.get(list).is(200, "Failed", "Service failing").body); strings.Contains(row, "badge-good") {
+		t.Errorf("the guilty file is green: %s", row)
+	}
+	card := first(regexp.MustCompile(`(?s)(<section class="incident.*?</section>)`), a.get(investigate).is(200, "Open incident", "other changes before it").body)
+	if strings.Count(card, "Undo change") != 1 || !strings.Contains(card, page.UndoURL(bad)) {
+		t.Errorf("want one button, for change %d: %s", bad, card)
+	}
+	a.get(service).is(200, "Investigate Likely cause orders.yml", "Undo change")
+	a.get(instance).is(200, "Investigate Likely cause orders.yml", "Failed its health check")
+	a.get("/?all=1").is(200, "after a change of orders.yml")
+	a.member(t, "author", "dev:shop:config/*", "rw").get(file).is(200, "3 of 3 received Health unknown").hides(problem)
+	a.member(t, "operator", "dev:shop:naming/*", "r").get(service).is(200, "No likely cause found").hides("orders.yml")
+	line := fmt.Sprint(page.PathOutcomes, "?ids=", bad)
+	a.member(t, "other", "prod:*:*", "r").get(line).is(200, "Outcome unknown")
+
+	a.change("size: 20", "anna")
+	a.get(line).is(200, "Undone by anna, not recovered")
+	a.get(file).is(200, "Service failing", "Undone by anna, not recovered").hides("Undo change")
+	a.later(3 * time.Minute)
+	a.failing.Store(0)
+	a.wantHealthy()
+	a.pass(time.Minute) // the incident is archived
+	recovered := "Undone by anna, recovered after 4 min"
+	for _, path := range []string{line, file, investigate, page.ConfigURL(a.file, page.TabHistory), "/console/activity?ns=dev"} {
+		if shown := a.get(path).is(200, recovered); strings.Contains(shown.body, page.UndoURL(bad)+`"`) {
+			t.Errorf("%s offers to undo an undone change", path)
+		}
+	}
+	a.await(file, "3 of 3 received Healthy")
+	a.get(instance).is(200, "Passed its health check again", "Failed its health check").hides("Likely cause")
+}
+
+func (a *orderApp) stoppedCanary(k config.Key) {
+	rule := &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("127.0.0.9")}
+	a.publishAs("dave", config.PublishRequest{Key: k, Content: []byte("port: 0\n"), Gray: rule})
+	if _, err := a.Ops().Configs.Write(a.t.Context(), a.Ops().System(), ops.Removal(k, rule.Name, config.Note{})); err != nil {
+		a.t.Fatal(err)
+	}
+}
+
+func TestOneFailingInstanceIsShownWithoutIncident(t *testing.T) {
+	t.Parallel()
+	a := startOrderApp(t, true)
+	file := page.ConfigURL(a.file, page.TabContent)
+	a.await(file, "Healthy")
+	a.change("size: 1", "bob")
+	a.failing.Store(1)
+	a.await(file, "Failed orders failed health checks on 1 of 3 instances")
+	a.wantHealthy()
+	a.get("/console/services?ns=dev").is(200).hides("Open incident")
+}
+
+func TestOutcomeClaimsNoCheckAndNoCause(t *testing.T) {
+	t.Parallel()
+	a := startOrderApp(t, false)
+	file := page.ConfigURL(a.file, page.TabContent)
+	a.change("size: 21", "bob")
+	a.pass(20 * time.Minute)
+	a.get(file).is(200, "Published 3 of 3 received Not checked")
+	a.crash()
+	a.pass(time.Minute)
+	shown := a.get(file).is(200, "3 of 3 received Service failing").hides("Undo change")
+	a.get(first(regexp.MustCompile(`href="([^"]+)">Investigate`), shown.body)).is(200, "lost 3 of 3 instances", "No likely cause found", "other changes before it")
+}
+
+func TestOutcomeNamesPromotion(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	for _, names := range [][2]config.Key{
+		{{Namespace: "dev", Group: "g", DataID: "a.yml"}, {Namespace: "prod", Group: "g", DataID: "a.yml"}},
+		{{Namespace: "dev", Group: "g", DataID: "b-dev.yml"}, {Namespace: "prod", Group: "g", DataID: "b-prod.yml"}},
+	} {
+		k := names[0]
+		s.publish(k.Namespace, k.Group, k.DataID, "a: 1", "alice")
+		x, err := s.Ops().Outcomes.OfLast(t.Context(), s.Ops().System(), k)
+		if err != nil {
+			t.Fatal(err)
+		}
+		origin := config.Origin{Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, Revision: x.Last.Revision, Change: x.Last.NID}
+		s.publishAs("bob", config.PublishRequest{Key: names[1], Content: []byte("a: 1"), Note: config.Note{Origin: origin}})
+		s.get(page.ConfigURL(k, page.TabContent)).is(200, "No clients Promoted to prod")
+		s.member(t, "user"+k.DataID[:1], "dev:*:*", "r").get(page.ConfigURL(k, page.TabHistory)).is(200).hides("Promoted")
+		s.publish(k.Namespace, k.Group, k.DataID, "a: 2", "alice")
+		s.get(page.ConfigURL(k, page.TabContent)).is(200).hides("Promoted to")
+		s.get(page.ConfigURL(k, page.TabHistory)).is(200, "Promoted to prod")
+	}
+}
+
+func TestOutcomeIsTheSameOnAllNodes(t *testing.T) {
+	t.Parallel()
+	_, sites := nodes(t)
+	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
+	file := page.ConfigURL(k, page.TabContent)
+	sites[0].publish("public", "g", "a", "content", "alice")
+	for i, s := range sites {
+		s.shows(file, "Published")
+		s.connectListener(delivery.Client{ID: fmt.Sprint("c", i), IP: "127.0.0.1"}).listen(k, "content")
+	}
+	for _, s := range sites {
+		s.shows(file, "3 of 3 received Not checked")
+	}
+	if err := sites[2].Stop(); err != nil {
+		t.Fatal(err)
+	}
+	await.Until(t, func() error { // until the others have removed it from their queries
+		shown := text(sites[0].get(file).body)
+		if !strings.Contains(shown, "Delivery unknown Health unknown") && !strings.Contains(shown, "2 of 2 received") {
+			return fmt.Errorf("a node is gone, but the page says: %s", shown)
+		}
+		return nil
+	})
+}
+
+// The allocations stand in for the time, which depends on the machine. It is not parallel, because it counts those of the process.
+func TestOutcomesCostNothingPerIncidentAndRow(t *testing.T) {
+	const services, rows = 1000, 50
+	s := signedIn(t)
+	a := &orderApp{site: s, recorder: s.Recorder()}
+	keys := make([]config.Key, rows)
+	for i := range keys {
+		keys[i] = config.Key{Namespace: "public", Group: "g", DataID: fmt.Sprint("file", i)}
+		s.publish("public", "g", keys[i].DataID, "1", "alice")
+	}
+	var crashes []func()
+	for i := range services {
+		ip, name := fmt.Sprintf("127.1.%d.%d", i/250, 1+i%250), fmt.Sprint("app", i)
+		l := s.connectListener(delivery.Client{ID: name, IP: ip, App: name})
+		l.listen(keys[0], "1")
+		l.listen(keys[i%rows], "1")
+		crashes = append(crashes, s.provide(naming.Key{Namespace: "public", Group: "g", Name: name}, ip, true))
+	}
+	a.pass(70 * time.Second)
+	for _, crash := range crashes {
+		crash()
+	}
+	a.pass(time.Minute)
+	if _, open, _ := s.Ops().Activity.OpenIncidents(t.Context(), s.Ops().System(), "", 0); open != services {
+		t.Fatalf("%d open incidents, want %d", open, services)
+	}
+	began := time.Now()
+	allocations := testing.AllocsPerRun(20, func() {
+		list, err := s.Ops().Outcomes.OfFiles(t.Context(), s.Ops().System(), keys)
+		if err != nil || list[rows-1].Health != ops.HealthFailed {
+			t.Fatalf("%+v, %v", list[rows-1], err)
+		}
+	})
+	t.Logf("%.0f allocations and %v per page", allocations, time.Since(began)/21)
+	if allocations > 10*(services+rows) {
+		t.Errorf("%.0f allocations for %d rows and %d incidents", allocations, rows, services)
+	}
+}
