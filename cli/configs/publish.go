@@ -25,7 +25,7 @@ import (
 // changeFlags are the flags of commands that change configurations.
 type changeFlags struct {
 	Comment string        `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
-	Wait    time.Duration `placeholder:"DURATION" help:"Wait up to 60s until all subscribed clients have fetched the change; fail if some haven't, or have disconnected. Nacre can't see whether they applied it."`
+	Wait    time.Duration `placeholder:"DURATION" help:"Wait until all subscribed clients have fetched the change (up to 60s), or its rollout has completed; fail otherwise, or if clients have disconnected. Nacre can't see whether they applied it."`
 }
 
 // publication is a configuration to publish.

@@ -113,11 +113,14 @@ func awaitRollout(env *command.Env, server *client.Client, id string, limit time
 		r := new(rolloutInfo)
 		switch err := server.Get(ctx, "/rollouts/"+id, url.Values{"consistency": {"strong"}}, r); {
 		case err == nil:
-			r.writeEvents(progress, len(last.Events))
+			shown := *r
+			shown.Sees = slices.DeleteFunc(slices.Clone(r.Sees), func(text string) bool { return server.HasWarned(strings.TrimSuffix(text, ".")) })
+			shown.writeEvents(progress, len(last.Events))
 			if last = r; r.State == "completed" {
 				return r, nil
 			} else if r.State != "running" && !r.Resumes {
-				return r, fmt.Errorf("the rollout of %s is %s: %s", r.name(), stateName(r.State), output.Printable(r.Reason))
+				gist, _, _ := strings.Cut(r.Reason, ". ") // the rest was just printed
+				return r, fmt.Errorf("the rollout of %s is %s: %s", r.name(), stateName(r.State), output.Printable(gist))
 			}
 		case client.StatusCode(err) == http.StatusUnauthorized, client.StatusCode(err) == http.StatusForbidden:
 			return last, err

@@ -155,6 +155,14 @@ test("find and undo what broke a service, from its incident on the overview", as
   await task(page, 2, [link(page, "Undo change"), button(page, "Undo change in Production")]);
   await undone(page);
   expect(await server.content(orderService)).toBe(pool(20));
+
+  await page.goto(configPath(orderService, "edit"));
+  await page.locator(".cm-content").click();
+  await page.keyboard.press("Control+a");
+  await page.keyboard.insertText(`${pool(0)}color: red\n`);
+  await button(page, "Review and publish")();
+  await expect(page.locator("#disturbs")).toContainText(/this value of pool\.size was published at .*probably caused an incident/);
+  await expect(page.getByRole("radio", { name: /All clients/ })).not.toBeChecked();
 });
 
 test("find what broke a service at a time", async ({ page }) => {

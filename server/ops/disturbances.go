@@ -24,7 +24,7 @@ type Disturbance struct {
 	// Request is the number of a request or schedule, and PublishMs its time.
 	Request   uint64
 	PublishMs int64
-	// EndedMs and Namespace are when and where a rollout was rolled back.
+	// EndedMs and Namespace are when and where a rollout was rolled back. For OfIncident, it is when the version was published.
 	EndedMs   int64
 	Namespace string
 	// Failed counts the clients that failed then. Keys has the repeated keys, unless the whole content is the same.
@@ -48,6 +48,8 @@ const (
 	OfRequest  DisturbedKind = "request"
 	// OfRollback is a rollout that was rolled back. Its effect is Repeated.
 	OfRollback DisturbedKind = "rollback"
+	// OfIncident is an earlier version that probably caused an incident. Its effect is Repeated.
+	OfIncident DisturbedKind = "incident"
 )
 
 // Effect is what happens to a change in progress.
@@ -82,6 +84,8 @@ func (d Disturbance) String() string {
 	switch {
 	case d.Kind == OfRollback:
 		return fmt.Sprintf("%s: %s was rolled back in namespace %s at %s: %s", name, d.whatRepeats(), d.Namespace, utcTime(d.EndedMs), d.whoFailed())
+	case d.Kind == OfIncident:
+		return fmt.Sprintf("%s: %s was published at %s, and probably caused an incident", name, d.whatRepeats(), utcTime(d.EndedMs))
 	case d.Effect == Merged:
 		return fmt.Sprintf("%s: this change is merged into %s", name, subject)
 	case d.Effect == Bypassed && d.Kind == OfRollout:
@@ -232,9 +236,6 @@ func (o Configs) previewDisturbances(ctx context.Context, by *authority, ch *can
 		}
 		o.addClients(ctx, d)
 	}
-	if !Repeats(list) {
-		list = append(list, Rollouts(o).repeatedValues(ctx, by.caller, ch)...)
-	}
 	return list
 }
 
@@ -293,9 +294,9 @@ func (o Configs) Disturbs(ctx context.Context, c Caller, want Change) Row {
 	by := authority{caller: c}
 	ch := candidate{Change: want}
 	r := Row{Key: want.Key}
-	mayRepeat := o.d.Rollouts != nil && o.d.Rollouts.Ended(want.Key.DataID) != nil
+	mayRepeat := !want.Remove
 	if (mayRepeat || o.disturbances(&by, &ch) != nil) && o.complete(ctx, &by, &ch) == nil {
-		r.Disturbs = o.previewDisturbances(ctx, &by, &ch)
+		r.Disturbs = o.recall(ctx, c, &ch, o.previewDisturbances(ctx, &by, &ch))
 	}
 	return r
 }

@@ -204,6 +204,9 @@ func (p *planner) row(ctx context.Context, ch *candidate, r *Row) error {
 	}
 	if p.preview && p.writes(r) && ch.Digest == nil {
 		r.Disturbs = p.previewDisturbances(ctx, &p.by, ch)
+		if len(p.want) <= maxRecalled {
+			r.Disturbs = p.recall(ctx, p.by.caller, ch, r.Disturbs)
+		}
 	}
 	fmt.Fprintln(p.id, r.Key, r.State, r.Base, r.Approval)
 	return nil

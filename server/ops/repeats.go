@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/nacre-server/nacre/server/content/diff"
 	"github.com/nacre-server/nacre/server/content/mask"
@@ -19,6 +20,65 @@ const (
 	maxRepeatsTried = 5
 	maxRepeatRows   = 100
 )
+
+const (
+	// maxRecalled is the longest list of changes whose preview searches the history of each.
+	maxRecalled = 20
+	// recallTimeout limits that search, because the rest of a preview needs no database.
+	recallTimeout = 2 * time.Second
+)
+
+// recall finds in the history what harm a complete change has done before, unless `known` already says so. A preview goes
+// without the warning if the history can't be read.
+func (o Configs) recall(ctx context.Context, c Caller, ch *candidate, known []Disturbance) []Disturbance {
+	if Repeats(known) || ch.Remove || ch.continues != "" || !c.May(auth.View, auth.OfConfig(ch.Key)) {
+		return known
+	}
+	ctx, cancel := context.WithTimeout(ctx, recallTimeout)
+	defer cancel()
+	found := Rollouts(o).repeatedValues(ctx, c, ch)
+	if found == nil {
+		found = o.repeatedIncident(ctx, c, ch)
+	}
+	return append(known, found...)
+}
+
+// repeatedIncident finds the last version that had the content of a change, or whose values were undone, if it was the
+// likely cause of an incident.
+func (o Configs) repeatedIncident(ctx context.Context, c Caller, ch *candidate) []Disturbance {
+	now := o.current(ch.Key, "")
+	md5 := config.MD5(ch.Content)
+	if o.d.Timeline == nil || now.v == nil || o.typedSecrets(c, ch) != "" || now.v.md5 == md5 {
+		return nil
+	}
+	all, _ := o.d.Configs.Versions.List(ctx, ch.Key, 0, maxRepeatRows)
+	published := slices.DeleteFunc(slices.Clone(all), func(v config.Version) bool { return v.GrayName != "" })
+	undone := 0
+	for i := 1; i < len(published); i++ {
+		v := &published[i]
+		next := &published[i-1]
+		var keys []string
+		if v.MD5 != md5 {
+			wasUndone := next.Kind == config.NoteUndo || next.Kind == config.NoteRestore
+			if !wasUndone || i+1 == len(published) || undone == maxRepeatsTried {
+				continue
+			}
+			undone++
+			tried := setValues(o.contentAt(ctx, v.Key, "", published[i+1].Revision), o.contentAt(ctx, v.Key, "", v.Revision))
+			if len(tried) == 0 || !containsAll(setValues(now, o.proposed(&ch.PublishRequest)), tried) {
+				continue
+			}
+			keys = slices.Sorted(maps.Keys(tried))
+		}
+		causes, _ := Outcomes(o).Causes(ctx, c, v.AtMs, next.AtMs+1)
+		isCause := func(x config.Version) bool { return x.MD5 == v.MD5 && causes[x.NID] } // or one of its canaries
+		if !slices.ContainsFunc(all, isCause) {
+			return nil
+		}
+		return []Disturbance{{Key: ch.Key, Kind: OfIncident, Effect: Repeated, EndedMs: v.AtMs, Keys: keys}}
+	}
+	return nil
+}
 
 // rolledBack returns the rollout whose clients failed with the content of a change, nil if there is none or a later one has
 // completed. It looks at the configurations of this name in all namespaces.
@@ -49,13 +109,10 @@ func (o Rollouts) rolledBack(c Caller, ch *candidate) *rollout.Record {
 	return nil
 }
 
-// warnOfRepeat warns the caller if a change has a content that was rolled back. It is for previews that make no Plan.
+// warnOfRepeat warns the caller if a change has done harm before. It is for previews that make no Plan.
 func (o Rollouts) warnOfRepeat(ctx context.Context, c Caller, want Change) {
-	if o.d.Rollouts == nil || o.d.Rollouts.Ended(want.Key.DataID) == nil {
-		return
-	}
 	for _, d := range Configs(o).Disturbs(ctx, c, want).Disturbs {
-		if d.Kind == OfRollback {
+		if d.Effect == Repeated {
 			c.warn("%s", d.String())
 		}
 	}
@@ -73,10 +130,9 @@ func repeatOf(k config.Key, r *rollout.Record, keys []string) Disturbance {
 	return d
 }
 
-// repeatedValues finds a rollout that was rolled back, and of which a change sets all values again. It reads the history,
-// so only previews use it. They go without the warning if the history can't be read.
+// repeatedValues finds a rollout that was rolled back, and of which a change sets all values again.
 func (o Rollouts) repeatedValues(ctx context.Context, c Caller, ch *candidate) []Disturbance {
-	if o.d.Rollouts == nil || ch.Remove || ch.continues != "" {
+	if o.d.Rollouts == nil {
 		return nil
 	}
 	ended := o.d.Rollouts.Ended(ch.Key.DataID)

@@ -63,7 +63,11 @@ func (o Requests) Blockers(ctx context.Context, c Caller, id uint64) (b Blockers
 		if items[i].Typed == "" { // it has no guess
 			ch.known = Configs(o).proposed(&ch.PublishRequest).Masked()
 		}
-		b.Disturbs = append(b.Disturbs, Configs(o).previewDisturbances(ctx, &a.by, ch)...)
+		list := Configs(o).previewDisturbances(ctx, &a.by, ch)
+		if len(items) <= maxRecalled {
+			list = Configs(o).recall(ctx, c, ch, list)
+		}
+		b.Disturbs = append(b.Disturbs, list...)
 	}
 	return b, nil
 }

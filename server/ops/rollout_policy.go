@@ -135,7 +135,7 @@ func (o Rollouts) withDigests(r *rollout.Record, e rollout.Event) rollout.Event 
 // warnOfGaps warns the caller of what a rollout that starts can't see.
 func warnOfGaps(c Caller, r *rollout.Record) {
 	for _, s := range r.Events[0].Facts().Sees {
-		if s.Gap != "" {
+		if s.Gap != "" || s.NoSeries {
 			c.warn("%s", strings.TrimSuffix(s.String(), "."))
 		}
 	}

@@ -5,9 +5,11 @@ import "github.com/nacre-server/nacre/views/i18n"
 // EvidenceTexts say what a rollout can see, and what it has seen. Comments list the placeholders.
 type EvidenceTexts struct {
 	SeesLittle                     string // application
+	AndMore                        string // number
 	Sees                           string // application, signals
 	Endpoint, Counts, Query, Comma string
 	Request                        string // request and response
+	NoSeries                       string
 	Gaps                           GapTexts
 
 	Failed                                       string // failed clients, all
@@ -39,10 +41,12 @@ type GapTexts struct {
 }
 
 var evidenceTexts = i18n.Add(&EvidenceTexts{
+	AndMore:    " and %s more client{|s}",
 	SeesLittle: "%s: the rollout sees only crashes and failed starts.",
 	Sees:       "%s: the rollout sees crashes, failed starts, %s.",
 	Endpoint:   "its health endpoint", Counts: "failed responses, logged errors", Query: "the Prometheus query", Comma: ", ",
-	Request: "%s.",
+	Request:  "%s.",
+	NoSeries: "The Prometheus query has no result for it; check its traffic and the scrape interval.",
 	Gaps: GapTexts{
 		Instance: "It registers no instance, so it can't be checked.",
 		Path:     "Name its health endpoint in the metadata nacre.health.path.",
@@ -54,13 +58,13 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 		Metrics:  "To see failed responses and logged errors, expose the actuator's metrics or set health-query.",
 	},
 	Failed:        "%s of %s canary clients failed.",
-	Comparison:    "Of %s responses, %s%% failed (usually %s%%), with %s logged errors per 100 (usually %s).",
+	Comparison:    "Of %s responses, %s%% were 4xx or 5xx (usually %s%%). Logged errors per 100 responses: %s (usually %s).",
 	Queried:       "The Prometheus query confirmed %s.",
 	Starts:        "%s client{|s} started with this content.",
 	Rivals:        "Another rollout had reached the same clients: %s.",
 	Missing:       "No response from %s, whose clients are not watched.",
 	Unrelated:     "Still failing after the rollback: %s. The change was probably not the cause; check their dependencies.",
-	Logging:       "%s client{|s} kept logging errors after receiving the change.",
+	Logging:       "%s client{|s} kept logging errors after receiving the change; see the log from then on.",
 	Moved:         "Started with this content, and registered in another group or namespace: %s. Roll back, or resume if that is intended.",
 	Uncompared:    "No other clients are left to compare with, so another cause is possible.",
 	TooLittle:     "Responses untested: too little traffic.",
@@ -82,10 +86,12 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	Reason:   "Reason", ReasonHint: "This namespace requires rollouts. Skipping one is audited and notified as an emergency.",
 	Steps: StepTexts{Name: "Step %s", Left: "%s left", Done: "Done", Paused: "Paused", RolledBack: "Rolled back", Skipped: "Skipped", Overdue: "Waiting for checks"},
 }, &EvidenceTexts{
+	AndMore:    " 及另外 %s 个客户端",
 	SeesLittle: "%s：分批发布只能发现崩溃和启动失败。",
 	Sees:       "%s：分批发布可观察崩溃、启动失败、%s。",
 	Endpoint:   "健康检查接口", Counts: "失败的响应、错误日志", Query: "Prometheus 查询", Comma: "、",
-	Request: "%s。",
+	Request:  "%s。",
+	NoSeries: "Prometheus 查询没有该应用的结果，请检查其流量和抓取间隔。",
 	Gaps: GapTexts{
 		Instance: "该应用未注册实例，无法检查。",
 		Path:     "请在元数据 nacre.health.path 中指定健康检查接口。",
@@ -97,13 +103,13 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 		Metrics:  "如需观察失败的响应和错误日志，请暴露 Actuator 的 metrics 接口，或设置 health-query。",
 	},
 	Failed:        "灰度客户端故障 %s / %s。",
-	Comparison:    "%s 个响应中 %s%% 失败（通常为 %s%%），每 100 个请求有 %s 条错误日志（通常为 %s）。",
+	Comparison:    "%s 个响应中 %s%% 为 4xx 或 5xx（通常为 %s%%），每 100 个请求有 %s 条错误日志（通常为 %s）。",
 	Queried:       "Prometheus 查询确认了 %s 个。",
 	Starts:        "%s 个客户端已使用该内容启动。",
 	Rivals:        "另一个分批发布也覆盖了这些客户端：%s。",
 	Missing:       "节点 %s 无响应，其客户端未被观察。",
 	Unrelated:     "回滚后仍未恢复：%s。原因很可能不是此变更，请检查其依赖。",
-	Logging:       "%s 个客户端收到变更后持续记录错误。",
+	Logging:       "%s 个客户端收到变更后持续记录错误，请查看此后的日志。",
 	Moved:         "以下客户端使用该内容启动后，注册到了其他分组或命名空间：%s。请回滚；如属预期，请继续。",
 	Uncompared:    "没有可供对比的其他客户端，也可能是其他原因。",
 	TooLittle:     "响应未经验证：流量太少。",

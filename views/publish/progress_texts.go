@@ -11,6 +11,7 @@ type ProgressTexts struct {
 	// Data ID, and one of the above. Blocked also has the time.
 	Merged, Bypassed, Paused, Stopped, Replaced, Stale, Blocked string
 	Repeated                                                    string // data ID, ThisContent or ThisValue, namespace, time
+	Caused                                                      string // like Repeated, without the namespace
 	ThisContent, ThisValue                                      string // ThisValue: keys
 	Failed                                                      string // two numbers
 	Keep                                                        string // number, addresses
@@ -34,6 +35,7 @@ var progressTexts = i18n.Add(&ProgressTexts{
 	Stale:       "%s: %s will be stale, and must then be updated.",
 	Blocked:     "%s: %s, scheduled for %s, won't be published unless it is updated.",
 	Repeated:    "%s: %s was rolled back in %s at %s.",
+	Caused:      "%s: %s was published at %s, and probably caused an incident.",
 	ThisContent: "this content", ThisValue: "this value of %s", Failed: "%s of %s clients failed.",
 	Keep:      "%s client{|s} will keep the old content: %s.",
 	More:      "%s more change{|s} in progress will be affected.",
@@ -54,6 +56,7 @@ var progressTexts = i18n.Add(&ProgressTexts{
 	Stale:       "%s：%s将过期，之后需要更新。",
 	Blocked:     "%s：%s定于 %s 发布，如不更新将不会发布。",
 	Repeated:    "%s：%s曾在 %s 于 %s 被回滚。",
+	Caused:      "%s：%s曾于 %s 发布，很可能引发了异常事件。",
 	ThisContent: "该内容", ThisValue: "%s 的该取值", Failed: "客户端故障 %s / %s。",
 	Keep:      "%s 个客户端将保留旧内容：%s。",
 	More:      "另有 %s 个进行中的变更会受影响。",

@@ -65,6 +65,15 @@ func (c *Client) Warn(text string) {
 	}
 }
 
+// HasWarned reports whether Warn has printed a text.
+func (c *Client) HasWarned(text string) bool {
+	if c.warned == nil {
+		return false
+	}
+	_, found := c.warned.Load(text)
+	return found
+}
+
 // Anonymous returns a copy of c without credentials.
 func (c *Client) Anonymous() *Client {
 	other := *c

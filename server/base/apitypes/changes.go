@@ -84,8 +84,8 @@ type RollbackAnswer struct {
 
 // Disturbance is what a change does to another one that is in progress.
 type Disturbance struct {
-	Kind    string `json:"kind" enum:"rollout,canary,schedule,request,rollback"`
-	Effect  string `json:"effect" enum:"merged,bypassed,paused,stopped,replaced,stale,repeated" doc:"repeated: this content was rolled back; merged: its clients get the change, too; bypassed: they keep their content"`
+	Kind    string `json:"kind" enum:"rollout,canary,schedule,request,rollback,incident"`
+	Effect  string `json:"effect" enum:"merged,bypassed,paused,stopped,replaced,stale,repeated" doc:"repeated: it was rolled back, or caused an incident; merged: its clients get the change, too; bypassed: they keep their content"`
 	Canary  string `json:"canary,omitempty" doc:"name of the canary"`
 	Rollout string `json:"rollout,omitempty" doc:"ID of the rollout"`
 	Request uint64 `json:"request,omitempty" doc:"number of the request or schedule"`

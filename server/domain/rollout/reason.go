@@ -101,7 +101,7 @@ func (e *Event) result() string {
 		text += facts.comparison()
 	}
 	if n := e.Facts().Logging; n > 0 {
-		text += " " + plural(n, "client") + " kept logging errors after receiving the change."
+		text += " " + plural(n, "client") + " kept logging errors after receiving the change; see the log from then on."
 	}
 	return text
 }
@@ -136,7 +136,7 @@ func (e *Event) tested() (text string) {
 func (e Evidence) IsWorse() bool { return e.Compared > 0 && e.Canary.Compare(e.Usual) != health.Up }
 
 func (e Evidence) comparison() string {
-	return fmt.Sprintf(" Of %d responses of %s, %.0f%% failed (usually %.0f%%), with %.0f logged errors per 100 (usually %.0f).",
+	return fmt.Sprintf(" Of %d responses of %s, %.0f%% were 4xx or 5xx (usually %.0f%%). Logged errors per 100 responses: %.0f (usually %.0f).",
 		e.Canary.Requests, plural(e.Compared, "client"), 100*e.Canary.FailedShare(), 100*e.Usual.FailedShare(), 100*e.Canary.ErrorShare(), 100*e.Usual.ErrorShare())
 }
 

@@ -12,10 +12,14 @@ import (
 // Sight is what a rollout can see of one application, besides crashes and failed starts.
 type Sight struct {
 	// Clients names the application or, if it has no name, one of its clients.
-	Clients  string `json:"clients"`
-	Endpoint bool   `json:"endpoint,omitzero"`
-	Counts   bool   `json:"counts,omitzero"`
-	Query    bool   `json:"query,omitzero"`
+	Clients string `json:"clients"`
+	// More is the number of its other clients in that case.
+	More     int  `json:"more,omitzero"`
+	Endpoint bool `json:"endpoint,omitzero"`
+	Counts   bool `json:"counts,omitzero"`
+	Query    bool `json:"query,omitzero"`
+	// NoSeries means that the query works, but has no result for it.
+	NoSeries bool `json:"noSeries,omitzero"`
 	// Gap is why it sees no more, and Request the request that showed it, if there was one.
 	Gap     Gap    `json:"gap,omitzero"`
 	Request string `json:"request,omitzero"`
@@ -47,7 +51,7 @@ var advice = map[Gap]string{
 	GapMetrics:  "To see failed responses and logged errors, expose the actuator's metrics or set health-query.",
 }
 
-// String describes the sight in up to three sentences.
+// String describes the sight in a few sentences.
 func (s Sight) String() string {
 	var signals []string
 	if s.Endpoint {
@@ -59,9 +63,16 @@ func (s Sight) String() string {
 	if s.Query {
 		signals = append(signals, "the Prometheus query")
 	}
-	text := s.Clients + ": the rollout sees only crashes and failed starts."
+	name := s.Clients
+	if s.More > 0 {
+		name += " and " + plural(s.More, "more client")
+	}
+	text := name + ": the rollout sees only crashes and failed starts."
 	if signals != nil {
-		text = s.Clients + ": the rollout sees crashes, failed starts, " + strings.Join(signals, ", ") + "."
+		text = name + ": the rollout sees crashes, failed starts, " + strings.Join(signals, ", ") + "."
+	}
+	if s.NoSeries {
+		text += " The Prometheus query has no result for it; check its traffic and the scrape interval."
 	}
 	if s.Request != "" {
 		text += " " + s.Request + "."
@@ -90,8 +101,8 @@ func (c *Census) sights(g *Groups) []Sight {
 			continue
 		}
 		s.Clients = fmt.Sprintf("%.80s", cmp.Or(m.App, m.Name()))
-		if more := sizes[m.application()] - 1; m.App == "" && more > 0 {
-			s.Clients += fmt.Sprintf(", +%d", more)
+		if m.App == "" {
+			s.More = sizes[m.application()] - 1
 		}
 		at, listed := index[m.application()]
 		if !listed {
@@ -114,6 +125,7 @@ func (c *Census) sightOf(m *Member) (s Sight, known bool) {
 		return Sight{Gap: GapInstance}, true
 	}
 	s = Sight{Endpoint: i.Checks.Endpoint == health.Up, Counts: i.Reading != nil, Query: i.Checks.Query == health.Up}
+	s.NoSeries = i.Checks.Query == health.Unusable && !s.Counts
 	last := i.Last
 	switch {
 	case s.Counts, s.Query:

@@ -55,9 +55,9 @@ func TestCountsDecide(t *testing.T) {
 			each         func(*app)
 			want, reason string
 		}{
-			"as before":         {harms(hasCanary, func(*health.Counts) {}), undisturbed, "2% failed (usually 2%)"},
-			"401":               {harms(hasCanary, refuses), rolledBack, "failed (usually 2%)"},
-			"200 with error":    {harms(hasCanary, func(c *health.Counts) { c.Errors = c.Requests / 3 }), rolledBack, "logged errors per 100 (usually 0)"},
+			"as before":         {harms(hasCanary, func(*health.Counts) {}), undisturbed, "2% were 4xx or 5xx (usually 2%)"},
+			"401":               {harms(hasCanary, refuses), rolledBack, "5xx (usually 2%)"},
+			"200 with error":    {harms(hasCanary, func(c *health.Counts) { c.Errors = c.Requests / 3 }), rolledBack, "Logged errors per 100 responses: 3"},
 			"refresh throws":    {harms(hasCanary, throws), rolledBack, "kept logging errors"},
 			"refresh complains": {harms(onReceipt, func(c *health.Counts) { c.Errors = 2 }), undisturbed, ""},
 			"no traffic":        {harms(during(0, 99), func(c *health.Counts) { *c = health.Counts{} }), undisturbed, "untested: too little traffic"},
@@ -157,6 +157,7 @@ func TestRolloutSaysWhatItCanSee(t *testing.T) {
 		"its health endpoint, failed responses, logged errors.":               serving(func(*app, *health.Counts) {}),
 		"only crashes and failed starts. GET :8080/actuator/health: 401. Per": answers(401, health.NotActuator),
 		"500, not an actuator's response. Add the actuator":                   answers(500, health.NotActuator),
+		"The Prometheus query has no result":                                  func(a *app) { a.Checks.Query = health.Unusable },
 		"It registers no instance":                                            func(a *app) { a.Registration = health.Unregistered },
 		"Name its health endpoint":                                            func(a *app) { a.Endpoint.Path, a.Checks.Endpoint = "", "" },
 	} {

@@ -37,7 +37,7 @@ func disturbance(r *page.Request, d ops.Disturbance) string {
 	w := publish.ProgressTextsIn(r.Words)
 	subject := i18n.Fill(w.Request, strconv.FormatUint(d.Request, 10))
 	switch d.Kind {
-	case ops.OfRollback:
+	case ops.OfRollback, ops.OfIncident:
 		return repeat(r, d)
 	case ops.OfRollout:
 		subject = w.Rollout
@@ -66,6 +66,9 @@ func repeat(r *page.Request, d ops.Disturbance) string {
 	what := w.ThisContent
 	if d.Keys != nil {
 		what = i18n.Fill(w.ThisValue, d.KeyList())
+	}
+	if d.Kind == ops.OfIncident {
+		return i18n.Fill(w.Caused, d.Key.DataID, what, r.Moment(d.EndedMs).Local)
 	}
 	text := i18n.Fill(w.Repeated, d.Key.DataID, what, r.NamespaceName(d.Namespace), r.Moment(d.EndedMs).Local)
 	if d.Failed.Failed > 0 {

@@ -19,11 +19,12 @@ func Sights(r *page.Request, list []guarded.Sight) (texts []string) {
 		guarded.GapActuator: w.Gaps.Actuator, guarded.GapSilent: w.Gaps.Silent, guarded.GapDown: w.Gaps.Down, guarded.GapMetrics: w.Gaps.Metrics,
 	}
 	for _, s := range list {
-		text := i18n.Fill(w.SeesLittle, s.Clients)
+		name := s.Clients + when(s.More > 0, i18n.Fill(w.AndMore, r.Count(s.More)))
+		text := i18n.Fill(w.SeesLittle, name)
 		if signals := join(w.Comma, when(s.Endpoint, w.Endpoint), when(s.Counts, w.Counts), when(s.Query, w.Query)); signals != "" {
-			text = i18n.Fill(w.Sees, s.Clients, signals)
+			text = i18n.Fill(w.Sees, name, signals)
 		}
-		texts = append(texts, join(" ", text, when(s.Request != "", i18n.Fill(w.Request, s.Request)), advice[s.Gap]))
+		texts = append(texts, join(" ", text, when(s.NoSeries, w.NoSeries), when(s.Request != "", i18n.Fill(w.Request, s.Request)), advice[s.Gap]))
 	}
 	return texts
 }
