@@ -60,7 +60,8 @@ func TestOtherTroubleIsNotBlamed(t *testing.T) {
 	results := make(map[string]int)
 	sideBySide(s.deployAll(otherTrouble()), func(d *deployment) {
 		d.run(d)
-		r := s.followRollout(d.file(), (*rolloutState).hasEnded)
+		awaitsRecheck := func(r *rolloutState) bool { return r.State == "rolledBack" && strings.Contains(r.Reason, "Failed:") }
+		r := s.followRollout(d.file(), func(r *rolloutState) bool { return r.hasEnded() && !awaitsRecheck(r) })
 		t.Logf("%s: %v", d.name, r)
 		result := "blamed"
 		switch paused := slices.ContainsFunc(r.Events, func(e rolloutState) bool { return e.State == "paused" }); {

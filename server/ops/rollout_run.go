@@ -143,7 +143,7 @@ func (o Rollouts) tend(ctx context.Context, r *rollout.Record, w *rollout.Watch,
 	var e *rollout.Event
 	if o.settled(r) == r {
 		w.MustTest = o.d.accessOf(r.Key.Namespace).RequireTest
-		e = o.weighRivals(r, w, w.Observe(o.census(ctx, r, nil), r.Last(), now), now)
+		e = w.Check(o.census(ctx, r, nil), r, o.d.Rollouts.Select, now)
 		if e == nil || e.State == rollout.Running && o.hasOtherCanary(r) {
 			return nil
 		}

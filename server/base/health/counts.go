@@ -13,6 +13,8 @@ type Counts struct {
 const (
 	// MinRequests is the fewest requests from which a share is calculated.
 	MinRequests = 20
+	// usualRequests is the size of the window of Reading.Recent.
+	usualRequests = 100
 	// margin is how far a share must rise to matter.
 	margin = 0.05
 	// minScore is the z-score of a rise that happens by chance once in 2,000 comparisons.
@@ -86,4 +88,22 @@ func (w *Window) Add(c Counts, size int64) Counts {
 type Reading struct {
 	// Total is counted since the process started. Recent is its latest part, as far as earlier readings tell.
 	Total, Recent Counts
+}
+
+// Counter follows the counters of one instance. The zero value has read nothing.
+type Counter struct {
+	total  Counts
+	window Window
+}
+
+// Read returns the reading for the latest totals.
+func (c *Counter) Read(total Counts) *Reading {
+	added := total.Since(c.total)
+	c.total = total
+	recent := c.window.Add(added, usualRequests)
+	if recent.IsEnough() && added.IsEnough() && recent.Compare(added) != Up { // a trouble that has ended is not usual
+		c.window = Window{}
+		recent = c.window.Add(added, usualRequests)
+	}
+	return &Reading{Total: total, Recent: recent}
 }

@@ -26,8 +26,6 @@ const (
 	maxAppAnswer  = 16 << 10 // bytes, for the header and for the body
 	minAppPause   = 500 * time.Millisecond
 	minCountPause = time.Second
-	// usualRequests is the size of the window of health.Reading.Recent.
-	usualRequests = 100
 	// An endpoint that hasn't reported its health in its first hopelessAfter requests is asked only every hopelessPause.
 	hopelessAfter = 3
 	hopelessPause = time.Minute
@@ -67,9 +65,8 @@ type appTarget struct {
 
 // request is the state of a target. Apps.mu guards the fields from reply on; those before belong to the running request.
 type request struct {
-	target appTarget
-	total  health.Counts
-	window health.Window
+	target  appTarget
+	counter health.Counter
 
 	reply
 	// asked is when the last request was queued, and answered when the last one ended.
@@ -245,7 +242,9 @@ func (a *Apps) send(ctx context.Context, r *request) {
 	case t.Path == "":
 		got.series, got.err = a.evaluate(ctx)
 	case t.counts:
-		got.reading = r.nextReading(a.count(ctx, t.endpointKey))
+		if total, ok := a.count(ctx, t.endpointKey); ok {
+			got.reading = r.counter.Read(total)
+		}
 	default:
 		got.answer = a.ask(ctx, t.endpointKey)
 	}
@@ -258,21 +257,6 @@ func (a *Apps) send(ctx context.Context, r *request) {
 	r.reported = r.reported || got.answer == health.Up || got.answer == health.Down || got.reading != nil
 	close(r.done)
 	r.done = nil
-}
-
-// nextReading returns nil unless the counters were read.
-func (r *request) nextReading(total health.Counts, ok bool) *health.Reading {
-	if !ok {
-		return nil
-	}
-	added := total.Since(r.total)
-	r.total = total
-	recent := r.window.Add(added, usualRequests)
-	if recent.IsEnough() && added.IsEnough() && recent.Compare(added) != health.Up { // a trouble that has ended is not usual
-		r.window = health.Window{}
-		recent = r.window.Add(added, usualRequests)
-	}
-	return &health.Reading{Total: total, Recent: recent}
 }
 
 // trace records the reply of an instance; see failpoint.Trace.

@@ -139,30 +139,3 @@ func (w *Watch) movedOnStart() *Event {
 	}
 	return &Event{State: Paused, Cause: Moved, Failed: firstNamed(moved)}
 }
-
-// Reached returns when r gave its content to the last of some clients. ok is false if it reached none of them.
-func (r *Record) Reached(clients []Member) (atMs int64, ok bool) {
-	reached := r.Groups.Canary
-	if !r.IsActive() {
-		reached = r.Last().Failed
-	}
-	for i := range reached {
-		m := &reached[i]
-		if !slices.ContainsFunc(clients, func(other Member) bool { return other.key() == m.key() }) {
-			continue
-		}
-		ok = true
-		atMs = max(atMs, r.Events[0].AtMs)
-		if !m.Proven {
-			atMs = max(atMs, r.Groups.AtMs)
-		}
-	}
-	return atMs, ok
-}
-
-// Forgive forgets the failures so far, and starts the step's timer again when the clients have had time to recover.
-func (w *Watch) Forgive(now time.Time) {
-	w.restart(now)
-	w.start = now.Add(2 * w.plan.RecoveryTime())
-	w.last = w.start
-}
