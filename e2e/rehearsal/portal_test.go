@@ -49,8 +49,8 @@ func TestRealisticChanges(t *testing.T) {
 			r = s.followRollout("portal.yml", func(r *rolloutState) bool { return r.Cause != "noStart" })
 		}
 		t.Logf("%s: %v", change.name, r)
-		if r.Cause != change.want {
-			t.Errorf("%s: want the cause %s", change.name, change.want)
+		if r.Cause != change.want || !change.needsStart && r.State != "rolledBack" {
+			t.Errorf("%s: want the cause %s, and a rollback unless it needs a start", change.name, change.want)
 		}
 		if r.State == "completed" {
 			s.publish("portal.yml", good)

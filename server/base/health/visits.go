@@ -3,14 +3,6 @@ package health
 import (
 	"cmp"
 	"slices"
-	"time"
-)
-
-const (
-	// StartupTime is how long a new process may take to pass its health check.
-	StartupTime = 2 * time.Minute
-	// Backoff is longer than Kubernetes waits between two starts.
-	Backoff = 6 * time.Minute
 )
 
 // Visits describes the connections from one address that read a configuration and ended soon. A failed start looks like

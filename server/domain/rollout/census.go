@@ -191,11 +191,8 @@ func (c *Census) toAsk(members []Member, most, counted int) (list []*health.Inst
 	return list
 }
 
-// How long answers are awaited. A preview is part of a page.
-const (
-	answerTime  = 5 * time.Second
-	previewTime = time.Second
-)
+// previewTime is how long answers are awaited for a page.
+const previewTime = time.Second
 
 // await asks instances, and waits for their answers.
 func (c *Census) await(list []*health.Instance, limit time.Duration) {

@@ -197,7 +197,7 @@ func (c *Census) isFit(id process.ID, plan *Plan) bool {
 	own := c.instancesOf(id)
 	serves := slices.ContainsFunc(own, func(i *health.Instance) bool { return i.Registration == health.Serving })
 	stopping := slices.ContainsFunc(c.Instances[id.IP], func(i *health.Instance) bool {
-		justLeft := i.DeregisteredMs > max(client.NewestMs, c.AtMs-longWait.Milliseconds())
+		justLeft := i.DeregisteredMs > max(client.NewestMs, c.AtMs-health.FailureWindow.Milliseconds())
 		return c.affinity(id, i) > 0 && (justLeft || i.Registration == health.Disabled || i.Registration == health.Drained)
 	})
 	if !serves && (len(own) > 0 || stopping) {
@@ -262,9 +262,9 @@ func (r *Record) StepSizes() []int {
 func (c *Census) takeBaseline(g *Groups, preview bool) {
 	asked := slices.Concat(c.toAsk(g.Canary, maxAskedCanary, maxCountedCanary), c.toAsk(g.Control, maxAskedControl, maxCountedControl))
 	if !preview {
-		c.await(asked, answerTime)
+		c.await(asked, health.CheckInterval)
 	} else if len(asked) > 0 {
-		_ = c.Checker.Check(asked, failAfter) // a failed query leaves its answers empty
+		_ = c.Checker.Check(asked, health.FailAfter) // a failed query leaves its answers empty
 		if slices.ContainsFunc(asked, func(i *health.Instance) bool { return i.Checks == health.Checks{} }) {
 			c.await(asked, previewTime)
 		}
@@ -334,7 +334,7 @@ func (g *Groups) Health(c *Census) (gone, unhealthy Tallies) {
 
 func (c *Census) failing(members []Member, maxAsked int, sinceMs int64) (gone, unhealthy Tally) {
 	if countChecked(members) > 0 && c.Checker != nil {
-		_ = c.Checker.Check(c.toAsk(members, maxAsked, 0), checkInterval) // the rollout reports a failed query
+		_ = c.Checker.Check(c.toAsk(members, maxAsked, 0), health.CheckInterval) // the rollout reports a failed query
 	}
 	plan := DefaultPlan()
 	for n := range members {
@@ -343,7 +343,8 @@ func (c *Census) failing(members []Member, maxAsked int, sinceMs int64) (gone, u
 		if i := c.instanceOf(m); i != nil {
 			s.Baseline = m.Baseline
 			s.Checks = i.Checks
-			s.Lingers = !s.Disconnected && len(c.instancesOf(m.id())) == 0 && c.AtMs-i.DeregisteredMs > restartTime.Milliseconds()
+			runsUnregistered := !s.Disconnected && len(c.instancesOf(m.id())) == 0
+			s.Lingers = runsUnregistered && c.AtMs-i.DeregisteredMs > health.FailAfter.Milliseconds()
 		}
 		state := health.Judge(s)
 		if state != health.Left {

@@ -43,6 +43,7 @@ func (w *Watch) Recheck(c *Census, r *Record) (_ Recovery, known bool) {
 			s.Counts = w.compareSinceRollback(&m, i.Reading)
 		}
 		client := c.Clients[m.id()]
+		w.lagged = w.lagged || client.Behind
 		switch state := health.Judge(s); {
 		case state == health.Unknown, state == health.Healthy && s.Counts == health.Unusable:
 			known = false
@@ -52,11 +53,11 @@ func (w *Watch) Recheck(c *Census, r *Record) (_ Recovery, known bool) {
 		default:
 			broken = append(broken, m)
 			// A process that started with the canary may have read it only once.
-			refreshed := !s.Disconnected && !client.Polling && !client.Behind && client.NewestMs < r.Events[0].AtMs
+			refreshed := !s.Disconnected && !client.Polling && client.NewestMs < r.Events[0].AtMs
 			sick += count(refreshed && s.Registration == health.Serving)
 		}
 	}
-	return Recovery{Broken: broken, Unchanged: sick == len(e.Failed)}, known
+	return Recovery{Broken: broken, Unchanged: sick == len(e.Failed) && !w.lagged}, known
 }
 
 // compareSinceRollback judges a member that failed by its counts, from the first reading after the last verdict.

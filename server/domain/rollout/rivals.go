@@ -74,7 +74,12 @@ func (r *Record) reached(clients []Member) (atMs int64, ok bool) {
 
 // forgive forgets the failures so far, and starts the step's timer again when the clients have had time to recover.
 func (w *Watch) forgive(now time.Time) {
+	before := w.byClient
 	w.restart(now)
+	for _, t := range w.tracks {
+		// One that doesn't recover has still failed on receiving this canary.
+		t.prompt = slices.ContainsFunc(before[t.id()], func(old *track) bool { return old.Port == t.Port && old.prompt })
+	}
 	w.start = now.Add(2 * w.plan.RecoveryTime())
 	w.last = w.start
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/steps"
 )
@@ -36,11 +37,18 @@ func (p *Plan) scaled(wait time.Duration) time.Duration {
 	return time.Duration(float64(wait) * min(1, float64(p.Step())/float64(DefaultStep)))
 }
 
+// allowed is scaled for what an application must do, which is no faster in short steps: confirm a change, start or stop.
+func (p *Plan) allowed(wait time.Duration) time.Duration {
+	return max(p.scaled(wait), health.FailAfter)
+}
+
 // Interval returns the time between two checks of the clients.
-func (p *Plan) Interval() time.Duration { return p.scaled(checkInterval) }
+func (p *Plan) Interval() time.Duration { return p.scaled(health.CheckInterval) }
 
 // RecoveryTime returns how long clients get to recover after a rollback, and the time between two checks of that.
-func (p *Plan) RecoveryTime() time.Duration { return max(p.scaled(failAfter), checkInterval) }
+func (p *Plan) RecoveryTime() time.Duration {
+	return max(p.scaled(health.FailAfter), health.CheckInterval)
+}
 
 // State is the state of a guarded rollout.
 type State string

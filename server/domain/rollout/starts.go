@@ -9,12 +9,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/process"
 )
 
-const (
-	// health.Backoff shrinks with the step, but not below minBackoff.
-	minBackoff = 45 * time.Second
-	// manyStrangers is the number of addresses with one visit each that suggests restarts under ever new addresses.
-	manyStrangers = 3
-)
+// manyStrangers is the number of addresses with one visit each that suggests restarts under ever new addresses.
+const manyStrangers = 3
 
 // isJob reports whether a visitor comes and goes with the published version, too.
 func (w *Watch) isJob(v health.Visitor) bool {
@@ -23,7 +19,7 @@ func (w *Watch) isJob(v health.Visitor) bool {
 
 // visitPeriod returns the time in which visits are attempts to start with this rollout's content.
 func (w *Watch) visitPeriod(c *Census) health.Period {
-	backoff := max(w.plan.scaled(health.Backoff), minBackoff)
+	backoff := max(w.plan.scaled(health.Backoff), restartTime)
 	return health.Period{SinceMs: w.contentMs, RecentMs: c.AtMs - backoff.Milliseconds()}
 }
 
@@ -90,7 +86,7 @@ func (w *Watch) isEstablished(t *track, c *Census) bool {
 	if t.state == health.Left {
 		return false
 	}
-	return t.joined.IsZero() || t.Instances > 0 || c.AtMs-t.client.NewestMs > failAfter.Milliseconds()
+	return t.joined.IsZero() || t.Instances > 0 || c.AtMs-t.client.NewestMs > health.FailAfter.Milliseconds()
 }
 
 // judgeStarts returns the event that failed starts call for, or nil. `pending` means that there may be one soon.
@@ -101,7 +97,7 @@ func (w *Watch) judgeStarts(c *Census, now time.Time) (e *Event, pending bool) {
 		s.Canary = Tally{len(s.failed), len(s.failed)}
 	}
 	worse := s.Worse() && (s.Control.Failed == 0 || Decide(s.Tallies) == RolledBack)
-	if !lasts(&w.startsFailSince, worse, now, w.plan.scaled(failAfter)) { // the others may be about to fail, too
+	if !lasts(&w.startsFailSince, worse, now, w.plan.scaled(health.FailAfter)) { // the others may be about to fail, too
 		mayRetry := len(s.strangers) > 0 && now.Before(w.end().Add(w.plan.scaled(health.StartupTime)))
 		return nil, worse || mayRetry
 	}

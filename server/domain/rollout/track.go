@@ -43,13 +43,13 @@ type track struct {
 	lastUp, downSince time.Time
 	// strikes rise with each failed check, and fall more slowly with each passed one.
 	strikes int
-	// crashes and restarts are when it exited without and after deregistering, within longWait.
+	// crashes and restarts are when it exited without and after deregistering, within health.FailureWindow.
 	crashes, restarts []time.Time
 	// deregisteredMs is its last known deregistration. Registering again counts as a restart.
 	deregisteredMs int64
 }
 
-// A member fails with failStrikes, which takes as long as failAfter if all its checks fail.
+// A member fails with failStrikes, which takes as long as health.FailAfter if all its checks fail.
 const (
 	strikesPerFailure = 2
 	failStrikes       = 14
@@ -109,13 +109,13 @@ func (w *Watch) addChecks(t *track, s *health.Signals, i *health.Instance, now t
 	s.Baseline = t.Baseline
 	s.Checks = i.Checks
 	s.Counts = t.meter.answer
-	s.Hangs = w.controlAnswers && w.downFor(t, now) >= failAfter
+	s.Hangs = w.controlAnswers && w.downFor(t, now) >= health.FailAfter
 	hasReported := t.Baseline.Endpoint == health.Up || t.Baseline.Endpoint == health.Down
 	fails := i.Checks.Endpoint == health.Down || i.Checks.Endpoint == health.Silent && !t.joined.IsZero()
 	shouldPass := i.Endpoint.Named || fails && w.passing[t.application()]
 	switch {
 	case hasReported, !shouldPass:
-	case now.Sub(t.joined) < max(w.plan.scaled(health.StartupTime), failAfter):
+	case now.Sub(t.joined) < w.plan.allowed(health.StartupTime):
 		t.starting = true
 	default:
 		s.Baseline.Endpoint = health.Up
@@ -147,7 +147,7 @@ func (w *Watch) noteRestart(t *track, client Client, i *health.Instance, exited 
 		}
 		t.deregisteredMs = max(t.deregisteredMs, i.DeregisteredMs)
 	}
-	isOld := func(at time.Time) bool { return now.Sub(at) > w.plan.scaled(longWait) }
+	isOld := func(at time.Time) bool { return now.Sub(at) > w.plan.scaled(health.FailureWindow) }
 	t.crashes = slices.DeleteFunc(t.crashes, isOld)
 	t.restarts = slices.DeleteFunc(t.restarts, isOld)
 	t.pollOff = (brokeOff || wasAway) && client.IdleMs > 0
@@ -185,7 +185,7 @@ func (w *Watch) noteState(t *track, now time.Time) {
 
 // justReceived reports whether the step has just begun, or the member has just confirmed its change.
 func (w *Watch) justReceived(t *track, now time.Time) bool {
-	within := max(w.plan.scaled(soonAfter), minReceipt)
+	within := max(w.plan.scaled(soonAfter), health.CheckInterval)
 	return now.Sub(w.start) <= within || now.Sub(t.pendingAt) <= within
 }
 
@@ -221,7 +221,7 @@ const (
 	suspected
 	// down may be a slow restart.
 	down
-	// early went down on receiving the canary, and long has been gone for longWait.
+	// early went down on receiving the canary, and long has been gone for health.FailureWindow.
 	early
 	long
 	// certain is not explained by a restart.
@@ -241,13 +241,13 @@ func (w *Watch) failureOf(t *track, now time.Time) failure {
 		return certain
 	case t.state != health.Failing:
 		return none
-	case t.isSick() && lasted(failAfter) && len(t.crashes)+len(t.restarts) == 0:
+	case t.isSick() && lasted(health.FailAfter) && len(t.crashes)+len(t.restarts) == 0:
 		return certain
-	case t.Carried, t.exited && lasted(longWait) && !w.wentDownEarly(t):
+	case t.Carried, t.exited && lasted(health.FailureWindow) && !w.wentDownEarly(t):
 		return long
-	case t.isSick(), !lasted(failAfter):
+	case t.isSick(), !lasted(health.FailAfter):
 		return suspected
-	case !t.exited && downFor < max(w.plan.scaled(restartTime), shutdownTime):
+	case !t.exited && downFor < w.plan.allowed(restartTime): // it may be shutting down
 		return suspected
 	case w.wentDownEarly(t) && lasted(restartTime):
 		return early

@@ -37,8 +37,10 @@ type Traffic struct {
 type meter struct {
 	// startedMs is 0 unless the process started during the step.
 	startedMs int64
-	reading   *health.Reading
-	total     health.Counts
+	// cached is what the first census had, which may be older than the step: another node can have taken the baseline.
+	cached, reading *health.Reading
+	began           bool
+	total           health.Counts
 	// step is counted since the step began, and recent is its latest part.
 	step, recent health.Counts
 	window       health.Window
@@ -58,7 +60,11 @@ type meter struct {
 // read adds a reading, which may be nil or the same as before.
 func (t *track) read(r *health.Reading, now time.Time) {
 	m := &t.meter
-	if r == nil || r == m.reading {
+	if !m.began {
+		m.began = true
+		m.cached = r
+	}
+	if r == nil || r == m.reading || r == m.cached {
 		return
 	}
 	switch {
@@ -128,6 +134,9 @@ func (w *Watch) compareTraffic(c *Census, now time.Time) {
 	for _, t := range counted {
 		if t.counted && c.instanceOf(&t.Member).Reading != nil {
 			t.compare(apps[t.application()])
+			// The first readings have requests from before the client applied the canary.
+			hasApplied := now.Sub(latest(w.start, t.pendingAt)) > w.plan.scaled(soonAfter)
+			t.meter.wasFine = t.meter.wasFine || hasApplied && t.meter.answer == health.Up
 			w.checkLog(t, apps[t.application()], now)
 		}
 	}
@@ -170,7 +179,6 @@ func (t *track) compare(r references) {
 		m.answer = health.Unusable
 	}
 	m.suspect = m.answer == health.Unusable
-	m.wasFine = m.wasFine || m.answer == health.Up
 	t.comparedWith = usual
 }
 
@@ -192,7 +200,7 @@ func (w *Watch) checkLog(t *track, r references, now time.Time) {
 	}
 	switch {
 	case !isUnusual, m.loggedReadings < 2:
-	case m.loggedReadings >= minBadReadings && m.loggedAt.Sub(w.start) >= w.plan.scaled(staleAfter):
+	case m.loggedReadings >= minBadReadings && m.loggedAt.Sub(w.start) >= w.plan.scaled(health.FailAfter):
 		m.keepsLogging = m.answer != health.Down
 		m.answer = health.Down
 	default:

@@ -73,6 +73,19 @@ func TestCountsDecide(t *testing.T) {
 	}
 }
 
+func TestReadingFromBeforeTheStepIsIgnored(t *testing.T) {
+	current := harms(hasCanary, refuses)
+	r := (&fleet{size: 2, each: func(a *app) {
+		current(a)
+		if a.at == health.CheckInterval { // what the leader read in an earlier rollout
+			a.Reading = &health.Reading{Total: health.Counts{Requests: 900}}
+		}
+	}}).play(t)
+	if course(r) != rolledBack || r.Last().Facts().Canary.Requests > 100 {
+		t.Errorf("%s: %s", course(r), r.Last().Reason())
+	}
+}
+
 func TestDependencyIsNotBlamedOnTheChange(t *testing.T) {
 	for _, size := range []int{1, 2, 4, 40} {
 		for name, fails := range map[string]func(*app) bool{

@@ -149,7 +149,7 @@ func (w *Watch) survey(now time.Time) *survey {
 
 func (w *Watch) surveyCanary(s *survey, t *track, f failure, now time.Time) {
 	// What begins well after the end of the step doesn't delay it. In a large fleet, something always does.
-	cutoff := w.end().Add(w.plan.scaled(failAfter))
+	cutoff := w.end().Add(w.plan.scaled(health.FailAfter))
 	switch {
 	case f >= down:
 		s.failed = append(s.failed, t.Member)
@@ -213,7 +213,8 @@ func (w *Watch) judge(c *Census, now time.Time) *Event {
 	state := s.decide()
 	starts, startsPending := w.judgeStarts(c, now)
 	silent := len(s.silent) > 0 || w.queryErr != nil
-	staysSilent := lasts(&w.silentSince, silent, now, max(w.plan.scaled(restartTime), minSilence))
+	silence := max(w.plan.scaled(restartTime), 2*health.CheckInterval) // two requests have timed out
+	staysSilent := lasts(&w.silentSince, silent, now, silence)
 	troubled := state != Running || startsPending || silent
 	staysEmpty := lasts(&w.emptySince, s.healthy == 0 && !troubled && !s.unsettled, now, w.plan.scaled(soonAfter))
 	lasts(&w.calmSince, s.healthy > 0 && !troubled, now, 0)

@@ -9,33 +9,14 @@ import (
 	"github.com/nacre-server/nacre/server/base/process"
 )
 
-// The waits for a step of DefaultStep or longer; see Plan.scaled.
+// The waits that only rollouts have, besides those of package health. All are given for DefaultStep; see Plan.scaled.
 const (
-	checkInterval = 5 * time.Second
 	// pollGap is how long a polling client may pause between two polls.
 	pollGap = 10 * time.Second
-	// A client fails if it is down for failAfter, is out of date for staleAfter, or crashes twice within longWait.
-	failAfter  = 30 * time.Second
-	staleAfter = time.Minute
 	// A client that is gone may only be restarting. It counts towards a rollback if it went down within soonAfter of
-	// receiving the canary and is still down after restartTime, or if it is gone for longWait.
+	// receiving the canary and is still down after restartTime, or if it is gone for health.FailureWindow.
 	soonAfter   = 15 * time.Second
 	restartTime = 45 * time.Second
-	longWait    = 5 * time.Minute
-	// reconnectTime is how long clients get to reconnect after a node has failed or returned.
-	reconnectTime = time.Minute
-)
-
-// These waits don't shrink, because nodes and applications are no faster in short steps.
-const (
-	// shutdownTime is how long a process may run after deregistering. Spring Cloud Alibaba waits 10 seconds.
-	shutdownTime = 20 * time.Second
-	// refreshTime is how long a client may take to confirm a change. Spring does so only after refreshing its context.
-	refreshTime = 20 * time.Second
-	// minReceipt is how long a check takes to show the effect of a change that the client has confirmed.
-	minReceipt = 3 * time.Second
-	// minSilence is how long a check may go unanswered before the rollout pauses.
-	minSilence = 10 * time.Second
 )
 
 // maxTracks limits the members of a Watch, including those that join.
@@ -44,7 +25,7 @@ const maxTracks = 3 * maxMembers
 func (p *Plan) present(c Client) bool { return c.IdleMs <= p.scaled(pollGap).Milliseconds() }
 
 func (p *Plan) stale(c Client) bool {
-	return c.Behind && c.BehindMs >= max(p.scaled(staleAfter), refreshTime).Milliseconds()
+	return c.Behind && c.BehindMs >= p.allowed(health.ReconnectTime).Milliseconds()
 }
 
 // Watch follows the groups of one step. It lives in the leader's memory, so a new leader starts the step's timer again.
@@ -80,6 +61,8 @@ type Watch struct {
 
 	// rechecked has the counts from which Recheck judges a member.
 	rechecked map[memberKey]health.Counts
+	// lagged means that Recheck has seen a member that didn't have the earlier content yet.
+	lagged bool
 }
 
 // NewWatch starts to watch the current step of r. `takenOver` gives clients time to reconnect first.
@@ -126,10 +109,10 @@ func (w *Watch) Continue(before *Watch) {
 }
 
 func (w *Watch) restart(now time.Time) {
-	w.start = now.Add(w.plan.scaled(reconnectTime))
+	w.start = now.Add(w.plan.scaled(health.ReconnectTime))
 	w.last = w.start
 	w.interrupted = true
-	w.patience = now.Add(refreshTime)
+	w.patience = now.Add(health.FailAfter)
 	w.covered = 0
 	w.calmSince = time.Time{}
 	w.tracks = nil
@@ -169,7 +152,7 @@ func (w *Watch) Observe(c *Census, last *Event, now time.Time) *Event {
 		}
 	case last.Cause == Refused, last.EndsByItself() && e != nil && e.Cause == Regrouped:
 		return e
-	case last.EndsByItself() && !w.calmSince.IsZero() && now.Sub(w.calmSince) >= w.plan.scaled(failAfter):
+	case last.EndsByItself() && !w.calmSince.IsZero() && now.Sub(w.calmSince) >= w.plan.scaled(health.FailAfter):
 		return &Event{State: Running, Cause: Recovered, Step: last.Step, Failed: firstNamed(w.survey(now).carried)}
 	}
 	return nil

@@ -55,7 +55,7 @@ func TestHarmIsRolledBackInTheFirstStep(t *testing.T) {
 		for _, plan := range []*Plan{DefaultPlan(), {Steps: []int{10, 100}, StepMs: 30_000}} {
 			limit := plan.scaled(time.Minute)
 			if name == "deregisters" || name == "never confirms" {
-				limit = max(limit, shutdownTime+time.Second)
+				limit = max(limit, health.FailAfter+time.Second)
 			}
 			for size, want := range map[int]Tallies{1: {Tally{1, 1}, Tally{}}, 2: {Tally{1, 1}, Tally{0, 1}}, 40: {Tally{4, 4}, Tally{0, 36}}} {
 				r := (&fleet{plan: plan, size: size, each: when(hasCanary, harm)}).play(t)
@@ -252,6 +252,12 @@ func TestClientsStayBrokenAfterRollback(t *testing.T) {
 	f.each = reportsDown
 	if got, known := w.Recheck(f.census(), r); !known || !got.Unchanged {
 		t.Errorf("going back didn't help: %+v, %v", got, known)
+	}
+	for _, isBehind := range []bool{true, false} {
+		f.each = func(a *app) { a.Behind, a.Checks.Endpoint = isBehind, health.Down }
+		if got, _ := w.Recheck(f.census(), r); got.Unchanged {
+			t.Error("a client that refreshes slowly clears the change")
+		}
 	}
 }
 

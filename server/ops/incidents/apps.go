@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/base/process"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -55,7 +56,7 @@ func (r *Recorder) addApps(ctx context.Context, b *batch) {
 		clients: make(map[naming.Key]map[string]bool), present: make(map[naming.Key]bool, len(found)),
 		users: make(map[resource.ConfigKey]int), unregistered: unregistered, atMs: b.nowMs,
 	}
-	settling := b.nowMs-r.sinceMs < warmUp.Milliseconds() // clients may still be reconnecting
+	settling := b.nowMs-r.sinceMs < health.ReconnectTime.Milliseconds() // clients may still be reconnecting
 	room := timeline.MaxSubjects + maxRows - len(r.cfg.Timeline.Subjects())
 	for k, u := range found {
 		if next.present[k] = true; u.clients != nil {

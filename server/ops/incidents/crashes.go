@@ -4,10 +4,11 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
-// Crash is an instance that stopped serving without a clean shutdown, and that nothing replaced within lossDuration.
+// Crash is an instance that stopped serving without a clean shutdown, and that nothing replaced within health.FailAfter.
 type Crash struct {
 	Key      naming.Key
 	Instance *naming.Instance
@@ -19,7 +20,7 @@ type Crash struct {
 // maxCrashes limits the crashes that a service remembers.
 const maxCrashes = 10_000
 
-// noteCrashes reports the crashes of the last lossWindow. Call it after the trackers have seen the changes. Followers do
+// noteCrashes reports the crashes of the last window. Call it after the trackers have seen the changes. Followers do
 // the same, so that a new leader misses none.
 func (r *Recorder) noteCrashes(nowMs int64, changes map[naming.Key]*naming.Turnover) {
 	for k, c := range changes {
@@ -40,8 +41,8 @@ func (r *Recorder) noteCrashes(nowMs int64, changes map[naming.Key]*naming.Turno
 		kept := list[:0]
 		for _, x := range list {
 			ageMs := nowMs - x.AtMs
-			isDue := !x.confirmed && ageMs >= lossDuration.Milliseconds()
-			if ageMs > lossWindow.Milliseconds() || isDue && r.cfg.Naming.HasLeft(k, x.Instance) {
+			isDue := !x.confirmed && ageMs >= health.FailAfter.Milliseconds()
+			if ageMs > health.FailureWindow.Milliseconds() || isDue && r.cfg.Naming.HasLeft(k, x.Instance) {
 				continue
 			}
 			x.confirmed = x.confirmed || isDue

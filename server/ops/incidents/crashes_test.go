@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
@@ -87,7 +88,7 @@ func TestCrashesAreReportedAndDeploymentsAreNot(t *testing.T) {
 		if got := slices.Sorted(maps.Keys(f.crashed)); !slices.Equal(got, c.want) || len(current) != len(c.want) {
 			t.Errorf("%s: crashed %v, of which %d are still reported; want %v", name, got, len(current), c.want)
 		}
-		if f.pass(lossWindow); len(f.recorder.crashes) > 0 {
+		if f.pass(health.FailureWindow); len(f.recorder.crashes) > 0 {
 			t.Errorf("%s: %v is never forgotten", name, f.recorder.crashes)
 		}
 	}

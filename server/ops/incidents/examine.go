@@ -21,22 +21,17 @@ type Checker interface {
 }
 
 const (
-	// For watchTime after a change, watchSample instances of each service that uses it are asked every watchInterval. If
-	// one of them fails, up to maxAsked are.
-	watchTime     = 5 * time.Minute
-	watchInterval = 4 * time.Second
-	watchSample   = 10
-	maxAsked      = 500
+	// For health.FailureWindow after a change, watchSample instances of each service that uses it are asked every
+	// health.CheckInterval. If one of them fails, up to maxAsked are.
+	watchSample = 10
+	maxAsked    = 500
 	// watchRate is the number of requests per second beyond which the interval grows.
 	watchRate = 100
-	// At other times, baselineSample instances are asked every baselineInterval. Without that, an application that always
-	// reports DOWN would blame each change.
-	baselineInterval = 5 * time.Minute
-	baselineSample   = 3
+	// At other times, baselineSample instances are asked once per window. Without that, an application that always reports
+	// DOWN would blame each change.
+	baselineSample = 3
 	// An instance that deregisters after failing its check for sickTime was probably stopped by a liveness probe.
 	sickTime = 20 * time.Second
-	// A process that deregisters within lingerTime of a change, and still subscribes lingerTime later, isn't shutting down.
-	lingerTime = 35 * time.Second
 	// maxStartKeys limits the configurations whose visitors one batch looks at.
 	maxStartKeys = 2000
 )
@@ -93,7 +88,9 @@ func (r *Recorder) noteFiles(nowMs int64, k naming.Key, t *tracker) {
 	t.subject = subject
 }
 
-func (t *tracker) isWatched(nowMs int64) bool { return nowMs-t.changedMs < watchTime.Milliseconds() }
+func (t *tracker) isWatched(nowMs int64) bool {
+	return nowMs-t.changedMs < health.FailureWindow.Milliseconds()
+}
 
 // examine judges the instances of a service, and updates its tracker. c is nil if the registry hasn't changed. `open` is
 // its latest open incident, or nil.
@@ -142,7 +139,7 @@ func (t *tracker) noteDepartures(nowMs int64, withdrawn []*naming.Instance) (lef
 
 // judgeInstances asks the instances of a service as far as necessary, and returns how many of them fail a check.
 func (r *Recorder) judgeInstances(nowMs int64, k naming.Key, t *tracker, open *timeline.Incident) (failing int) {
-	t.dueMs = nowMs + lossDuration.Milliseconds()
+	t.dueMs = nowMs + health.FailAfter.Milliseconds()
 	all := slices.DeleteFunc(r.cfg.Naming.Signals(k), func(i *health.Instance) bool {
 		return i.Registration != health.Serving && i.Registration != health.Held
 	})
@@ -191,14 +188,14 @@ func (r *Recorder) ask(nowMs int64, t *tracker, all []*health.Instance, watched,
 	if len(list) == 0 {
 		return nil
 	}
-	size, every := baselineSample, baselineInterval
+	size, every := baselineSample, health.FailureWindow
 	switch {
 	case watched:
-		size, every = watchSample, max(watchInterval, time.Duration(r.asked)*time.Second/watchRate)
+		size, every = watchSample, max(health.CheckInterval, time.Duration(r.asked)*time.Second/watchRate)
 	case t.baseline.Endpoint != health.Up && nowMs-t.roseMs < health.StartupTime.Milliseconds():
-		every = 2 * watchInterval
+		every = 2 * health.CheckInterval
 	case len(t.verdicts) > 0:
-		every = lossDuration
+		every = health.FailAfter
 	}
 	if inIncident || slices.ContainsFunc(t.verdicts, func(v health.Verdict) bool { return v.State == health.Failing }) {
 		size = maxAsked
@@ -207,7 +204,7 @@ func (r *Recorder) ask(nowMs int64, t *tracker, all []*health.Instance, watched,
 	if watched {
 		t.asked = len(list)
 	}
-	if every < lossDuration || watched {
+	if every < health.FailAfter || watched {
 		t.dueMs = nowMs
 	}
 	_ = r.cfg.Checker.Check(list, every) // without a result, the instances that depend on the query are Unknown
@@ -299,7 +296,7 @@ func (r *Recorder) countFailedStarts(nowMs int64, k naming.Key, t *tracker, visi
 			sinceMs = min(sinceMs, list[0].atMs)
 		}
 	}
-	sinceMs -= watchInterval.Milliseconds() // samples are late
+	sinceMs -= health.CheckInterval.Milliseconds() // samples are late
 	if len(t.left)+len(t.lost) == 0 && t.serving > 0 {
 		sinceMs = max(sinceMs, t.changedMs)
 	}
@@ -323,14 +320,15 @@ func (r *Recorder) countFailedStarts(nowMs int64, k naming.Key, t *tracker, visi
 	return len(failed)
 }
 
-// lingers reports whether the instances of a service deregistered on a change, while their processes keep running.
+// lingers reports whether the instances of a service deregistered on a change, while their processes keep running. They
+// would have shut down by now.
 func (r *Recorder) lingers(t *tracker) bool {
 	if len(t.left) == 0 || len(t.departed) == 0 {
 		return false
 	}
 	leftMs := t.left[len(t.left)-1].atMs
-	onChange := leftMs >= t.changedMs && leftMs-t.changedMs <= lingerTime.Milliseconds()
-	if !onChange || r.apps.atMs-leftMs < lingerTime.Milliseconds() {
+	onChange := leftMs >= t.changedMs && leftMs-t.changedMs <= health.FailAfter.Milliseconds()
+	if !onChange || r.apps.atMs-leftMs < health.FailAfter.Milliseconds() {
 		return false
 	}
 	for ip := range t.departed {
@@ -353,13 +351,10 @@ func (r *Recorder) report(nowMs int64) {
 	r.cfg.Report(&reports)
 }
 
-// cause says what is wrong with the service.
+// cause says how the instances of the pending loss have failed.
 func (t *tracker) cause() timeline.Cause {
-	switch {
-	case t.failing > 0:
-		return timeline.FailedChecks
-	case t.failedStarts > 0:
+	if t.loss.Cause == "" && t.failedStarts > 0 {
 		return timeline.FailedStarts
 	}
-	return ""
+	return t.loss.Cause
 }

@@ -34,7 +34,8 @@ type shop struct {
 	registry *naming.Registry
 	ledger   *delivery.Ledger
 	recorder *Recorder
-	item     *config.Item
+	nodes    *clusterquery.Nodes
+	items    map[config.Key]*config.Item
 	pods     []pod
 	started  int
 	checks   health.Checks
@@ -60,12 +61,12 @@ func (s *shop) Check(list []*health.Instance, _ time.Duration) error {
 
 func newShop(t *testing.T) *shop {
 	s := &shop{t: t, clock: clock.NewFixed(time.UnixMilli(1_800_000_000_000)), checks: health.Checks{Endpoint: health.Up}}
-	s.item = &config.Item{Formal: new(config.Entry)}
-	s.item.Formal.Key = ordersFile
-	item := func(config.Key) *config.Item { return s.item }
+	s.items = map[config.Key]*config.Item{ordersFile: {Formal: new(config.Entry)}}
+	s.items[ordersFile].Formal.Key = ordersFile
+	item := func(k config.Key) *config.Item { return s.items[k] }
 	s.registry, _ = naming.New(naming.Config{Clock: s.clock})
 	s.ledger = delivery.New(delivery.Config{Clock: s.clock, Item: item, Revision: func() uint64 { return 1 }})
-	nodes := clusterquery.New(clusterquery.Config{Ledger: s.ledger, Naming: s.registry, Clock: s.clock})
+	s.nodes = clusterquery.New(clusterquery.Config{Ledger: s.ledger, Naming: s.registry, Clock: s.clock})
 	store := timeline.New()
 	log := journaltest.New(store.State)
 	s.contents = make(map[string][]byte)
@@ -74,7 +75,7 @@ func newShop(t *testing.T) *shop {
 	yes := func() bool { return true }
 	s.recorder = NewRecorder(RecorderConfig{
 		Timeline: store, Naming: &s.registry.Queries, Clock: s.clock, Retention: 100 * time.Hour, Ready: yes, Leads: yes,
-		Item: item, Checker: s, Visitors: nodes.Visitors, Report: nodes.SetHealth, Notified: s.notified,
+		Item: item, Checker: s, Visitors: s.nodes.Visitors, Report: s.nodes.SetHealth, Notified: s.notified,
 		Strong: func(context.Context) error { return nil },
 		Nodes:  func(context.Context) []timeline.Node { return nil },
 		Usage:  func(context.Context) ([]delivery.Usage, bool) { return []delivery.Usage{s.ledger.Usage()}, false },
@@ -125,6 +126,12 @@ func (s *shop) must(err error) {
 	}
 }
 
+func (s *shop) store() {
+	s.recorder.apps.dueMs = 0 // depends on the speed of the machine
+	s.must(s.recorder.Store(s.t.Context()))
+	s.announce()
+}
+
 // wait lets time pass, and expects these announcements.
 func (s *shop) wait(seconds int, want ...string) *shop {
 	s.t.Helper()
@@ -134,9 +141,7 @@ func (s *shop) wait(seconds int, want ...string) *shop {
 			s.clock.Add(2 * time.Second)
 			s.recorder.Sample()
 		}
-		s.recorder.apps.dueMs = 0 // depends on the speed of the machine
-		s.must(s.recorder.Store(s.t.Context()))
-		s.announce()
+		s.store()
 	}
 	if s.clock.Add(time.Millisecond); !slices.Equal(s.heard, want) {
 		s.t.Fatalf("announced %q, want %q", s.heard, want)
@@ -187,7 +192,7 @@ func (s *shop) visit() *shop {
 }
 
 func (s *shop) publish() *shop {
-	s.item.Formal.ModifiedMs = clock.Millis(s.clock)
+	s.items[ordersFile].Formal.ModifiedMs = clock.Millis(s.clock)
 	return s
 }
 
@@ -221,7 +226,7 @@ func TestIncidents(t *testing.T) {
 		"deregisters": func(s *shop) { s.publish().deregister(12).wait(50, "lost 12/12") },
 		"can't start": func(s *shop) { s.publish().stop(12).wait(10).visit().wait(10).visit().wait(20, "failedStarts 12/12") },
 		"can't start hours later": func(s *shop) {
-			changedMs := s.publish().item.Formal.ModifiedMs
+			changedMs := s.publish().items[ordersFile].Formal.ModifiedMs
 			s.wait(7200).stop(12).wait(10).visit().wait(10).visit().wait(20, "failedStarts 12/12")
 			if sinceMs := s.recorder.cfg.Timeline.Incidents()[0].RelatedSinceMs(); sinceMs > changedMs || sinceMs < changedMs-180_000 {
 				s.t.Errorf("changes are related from %d ms after the one that no process has started with", sinceMs-changedMs)

@@ -303,7 +303,7 @@ func (r *Recorder) addNodes(ctx context.Context, b *batch) {
 		}
 		switch {
 		case n.DownMs != 0 && was.DownMs == 0:
-			add(timeline.NodeDown, n, max(n.DownMs, b.nowMs-lossWindow.Milliseconds()))
+			add(timeline.NodeDown, n, max(n.DownMs, b.nowMs-health.FailureWindow.Milliseconds()))
 		case n.StartedMs != was.StartedMs && was.StartedMs == 0 && len(before) > 0 && len(nodes) > 1:
 			add(timeline.NodeJoined, n, n.StartedMs)
 		case n.StartedMs != was.StartedMs:
@@ -328,7 +328,7 @@ func (r *Recorder) addNodes(ctx context.Context, b *batch) {
 	for _, was := range before {
 		switch {
 		case slices.ContainsFunc(nodes, func(n timeline.Node) bool { return n.ID == was.ID }):
-		case b.nowMs-r.sinceMs < warmUp.Milliseconds(): // this node may not know all members yet
+		case b.nowMs-r.sinceMs < health.ReconnectTime.Milliseconds(): // this node may not know all members yet
 			was.Leader = false
 			nodes = append(nodes, was)
 		default:
@@ -352,7 +352,7 @@ func (r *Recorder) addIncidents(b *batch) {
 			continue
 		}
 		i.Announced = i.Announced || r.cfg.Notified(stored, false)
-		if r.sinceMs < b.nowMs-warmUp.Milliseconds() && t.loss == nil && stored == open[i.Key] {
+		if r.sinceMs < b.nowMs-health.ReconnectTime.Milliseconds() && t.loss == nil && stored == open[i.Key] {
 			i.Lost = max(i.Lost, i.Before-t.low)
 		}
 		t.end(b.nowMs, r.sinceMs, &i)
@@ -361,7 +361,7 @@ func (r *Recorder) addIncidents(b *batch) {
 		}
 	}
 	if slices.ContainsFunc(b.Head.Nodes, func(n timeline.Node) bool {
-		return n.StartedMs <= b.nowMs && b.nowMs-n.StartedMs < warmUp.Milliseconds()
+		return n.StartedMs <= b.nowMs && b.nowMs-n.StartedMs < health.ReconnectTime.Milliseconds()
 	}) {
 		return
 	}
@@ -374,6 +374,7 @@ func (r *Recorder) addIncidents(b *batch) {
 			continue
 		}
 		i := *t.loss
+		i.Cause = ""
 		if detailed {
 			i.Cause = t.cause()
 		}

@@ -5,16 +5,15 @@ import (
 	"slices"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/timeline"
 )
 
-// The definition of an incident: at least half of the usual instances of a service fail within lossWindow, for
-// lossDuration. It ends at recoveredPercent of the earlier number. None starts within warmUp after the start of a node.
+// The definition of an incident: at least half of the usual instances of a service fail within health.FailureWindow, for
+// health.FailAfter. None starts within health.ReconnectTime after the start of a node.
 const (
-	lossWindow       = 5 * time.Minute
-	lossDuration     = 30 * time.Second
-	warmUp           = time.Minute
+	// It ends at recoveredPercent of the earlier number.
 	recoveredPercent = 90
 	// The usual number is the median of the last usualWindow.
 	usualWindow = 20 * time.Minute
@@ -24,8 +23,6 @@ const (
 	jobTime = 45 * time.Second
 	// An incident within relapseWindow of the last one must stay recovered that long, so that flapping is one incident.
 	relapseWindow = 10 * time.Minute
-	// While an incident is open, a loss of instances that ran for steadyTime is a new one.
-	steadyTime = 2 * time.Minute
 	// An incident expires if the remaining instances work for stableTime, and otherwise after abandonedTime.
 	stableTime    = 30 * time.Minute
 	abandonedTime = 24 * time.Hour
@@ -39,7 +36,7 @@ type tracker struct {
 	serving, failing int
 	// levels are the values of serving within usualWindow.
 	levels []step
-	// lost are the instances that failed within lossWindow, and left those that left in order, unless they were replaced.
+	// lost are the instances that failed recently, and left those that left in order, unless they were replaced.
 	lost, left steps
 	// roseMs and movedMs are when the healthy instances last became more, and last changed.
 	roseMs, movedMs int64
@@ -185,7 +182,7 @@ func (t *tracker) check(nowMs int64, k naming.Key) {
 		t.levels = t.levels[1:]
 	}
 	if t.loss == nil {
-		t.lost.forget(nowMs - lossWindow.Milliseconds())
+		t.lost.forget(nowMs - health.FailureWindow.Milliseconds())
 	}
 	t.left.forget(nowMs - relapseWindow.Milliseconds())
 	expected := t.expected(nowMs)
@@ -198,8 +195,11 @@ func (t *tracker) check(nowMs int64, k naming.Key) {
 	case t.loss == nil:
 		t.loss = &timeline.Incident{Key: k, StartMs: t.lost[len(t.lost)-1].atMs, Before: expected}
 	}
+	if t.failing > 0 {
+		t.loss.Cause = timeline.FailedChecks // they may pass again before the incident is stored
+	}
 	t.loss.Lost = max(t.loss.Lost, t.loss.Before-t.healthy())
-	t.confirmed = t.confirmed || nowMs-t.loss.StartMs >= lossDuration.Milliseconds()
+	t.confirmed = t.confirmed || nowMs-t.loss.StartMs >= health.FailAfter.Milliseconds()
 }
 
 // leftSinceLoss counts the instances that left in order with or after the latest loss. They don't make it a larger share.
@@ -245,7 +245,7 @@ func (t *tracker) noteStored(nowMs int64, i *timeline.Incident) {
 func (t *tracker) isNew(open *timeline.Incident) bool {
 	deeper := t.loss.Before-t.loss.Lost < open.Before-open.Lost
 	changed := t.changedMs > max(open.StartMs, t.roseMs) && t.changedMs <= t.loss.StartMs
-	wasSteady := t.loss.StartMs-t.roseMs >= steadyTime.Milliseconds()
+	wasSteady := t.loss.StartMs-t.roseMs >= health.StartupTime.Milliseconds()
 	return deeper || changed || wasSteady && !t.isRelapse(open)
 }
 
