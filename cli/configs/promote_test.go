@@ -298,7 +298,7 @@ var promoteToAll = map[string]func(s *stage, rollout bool) string{
 	"console": func(s *stage, rollout bool) string {
 		s.submit(s.get("/console/login"), "entry", url.Values{"username": {"anna"}, "password": {stagePassword}})
 		review := s.get("/console/configs/promote?from=test&to=prod&to=prod-eu&to=prod-us&to=prod-jp")
-		if !regexp.MustCompile(`value="guarded"[^>]* checked`).MatchString(review) || !strings.Contains(review, "No rollout can start in prod-jp") {
+		if !regexp.MustCompile(`value="guarded"[^>]* checked`).MatchString(review) || !strings.Contains(review, "Published at once in prod-jp") {
 			s.t.Error("the review doesn't select a rollout, or doesn't name the target without clients")
 		}
 		form := url.Values{"offered": nil, "key": nil, "await-start": nil, "typed": {"prod"}, "for": {"all"}, "steps": {"20,100"}, "step": {"1h"}}
@@ -324,7 +324,7 @@ func TestEachTargetGetsItsOwnRollout(t *testing.T) {
 	t.Parallel()
 	for way, promote := range promoteToAll {
 		for rollout, c := range map[bool]struct{ want, says string }{
-			true:  {"prod 3/5, prod-eu 3/5, prod-us 3, prod-jp 3", "client"},
+			true:  {"prod 3/5, prod-eu 3/5, prod-us 3, prod-jp 5", "prod-jp"},
 			false: {"prod 3, prod-eu 5, prod-us 3, prod-jp 5", "guarded rollout"},
 		} {
 			t.Run(fmt.Sprint(way, " with a rollout: ", rollout), func(t *testing.T) {
@@ -370,6 +370,38 @@ func (s *stage) valuesOfX(ns string) string {
 		values += "/" + string(x.FindSubmatch(g.Content)[1])
 	}
 	return values
+}
+
+func TestRolloutOfAPromotionLeavesNewFilesOut(t *testing.T) {
+	t.Parallel()
+	for way, promote := range map[string]func(*stage){
+		"console": func(s *stage) {
+			s.submit(s.get("/console/login"), "entry", url.Values{"username": {"nacos"}, "password": {stagePassword}})
+			review := s.get("/console/configs/promote?from=test&to=prod")
+			said := s.submit(review, "seen", url.Values{"offered": nil, "key": nil, "typed": {"prod"}, "for": {"guarded"}})
+			if !strings.Contains(review, "published at once: new.yaml") || !strings.Contains(said, "Rollout running") {
+				s.t.Errorf("the review doesn't name the new file, or doesn't lead to the rollout")
+			}
+		},
+		"CLI": func(s *stage) {
+			_, _, stderr := s.shell.Run(clitest.Words("promote --to prod --rollout 20,100 --step 1h")...)
+			if !strings.Contains(stderr, "untested in prod: new.yaml is new") {
+				s.t.Errorf("no warning: %s", stderr)
+			}
+		},
+	} {
+		t.Run(way, func(t *testing.T) {
+			t.Parallel()
+			s := newStages(t)
+			s.do("set -n test a.yaml x=5")
+			s.publish("test", "new.yaml", "n: 1\n")
+			promote(s)
+			s.has("prod", "new.yaml", "n: 1\n")
+			if got := s.valuesOfX("prod"); got != "3/5" {
+				t.Errorf("x is %s", got)
+			}
+		})
+	}
 }
 
 func TestOriginIsHiddenFromThoseWhoMayNotViewIt(t *testing.T) {

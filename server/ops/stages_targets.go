@@ -264,6 +264,15 @@ func (t *ReleaseTarget) changes() (list []Change) {
 	return list
 }
 
+// warnOfUntested warns the caller of the changes that the target's rollout can't test.
+func (t *ReleaseTarget) warnOfUntested(c Caller, rows ...Row) {
+	for i := range rows {
+		if reason := rows[i].Untested; reason != "" {
+			c.warn("untested in %s: %s", t.To, reason)
+		}
+	}
+}
+
 // CheckRelease is like PlanRelease, and also refuses the targets whose permissions or rules would. It needs the
 // permission to change one of them.
 func (o Stages) CheckRelease(ctx context.Context, c Caller, r Release) (*ReleasePlan, error) {
@@ -273,7 +282,7 @@ func (o Stages) CheckRelease(ctx context.Context, c Caller, r Release) (*Release
 	}
 	for i := range plan.Targets {
 		t := &plan.Targets[i]
-		p := Configs(o).newPlanner(c, t.changes(), Options{Approved: t.Approval})
+		p := Configs(o).newPlanner(c, t.changes(), Options{Approved: t.Approval, Split: !t.Approval})
 		if len(p.want) == 0 {
 			continue
 		}
@@ -281,6 +290,7 @@ func (o Stages) CheckRelease(ctx context.Context, c Caller, r Release) (*Release
 		checked, _, err := p.all(ctx)
 		if err == nil {
 			err = p.refusal(checked.Rows)
+			t.warnOfUntested(c, checked.Rows...)
 		}
 		if err != nil && permanent(err) == nil {
 			return nil, err
@@ -343,6 +353,7 @@ func (o Stages) Release(ctx context.Context, c Caller, r Release, seen string) (
 				t.Results = make(map[config.Key]Result)
 			}
 			t.Results[spread.Changes[at].Key] = result.Rows[at].Result
+			t.warnOfUntested(c, result.Rows[at])
 		}
 	}
 	return plan, nil

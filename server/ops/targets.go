@@ -56,7 +56,7 @@ type SpreadResult struct {
 
 // ApplyPerNamespace makes all changes of a namespace or none, under that namespace's permissions, rules and approval. Those
 // that can be published are one change set, and each other namespace gets a request. With a rollout, each namespace gets
-// its own. After an error, nothing was changed.
+// its own, as with Options.Split. After an error, nothing was changed.
 func (o Configs) ApplyPerNamespace(ctx context.Context, c Caller, s Spread) (*SpreadResult, error) {
 	result := &SpreadResult{Targets: targetsOf(s.Changes), Rows: make([]Row, len(s.Changes))}
 	var now []*TargetResult
@@ -65,7 +65,7 @@ func (o Configs) ApplyPerNamespace(ctx context.Context, c Caller, s Spread) (*Sp
 		if s.PublishMs != 0 || o.mustAsk(c, &s, t.Namespace) {
 			continue
 		}
-		p := o.newPlanner(c, s.at(t.Changes), Options{})
+		p := o.newPlanner(c, s.at(t.Changes), Options{Split: true})
 		p.preview = true
 		plan, _, err := p.all(ctx)
 		if err != nil {
@@ -139,7 +139,7 @@ func (o Configs) publishTargets(ctx context.Context, c Caller, s *Spread, target
 	if len(positions) == 0 {
 		return
 	}
-	plan, err := o.Apply(ctx, c, s.at(positions), Options{Atomic: s.Atomic}, "")
+	plan, err := o.Apply(ctx, c, s.at(positions), Options{Atomic: s.Atomic, Split: true}, "")
 	result.Set = plan.Set
 	for i, row := range plan.Rows {
 		result.Rows[positions[i]] = row
@@ -159,7 +159,7 @@ func (o Configs) publishTargets(ctx context.Context, c Caller, s *Spread, target
 	}
 }
 
-// startTarget starts the rollout of one namespace. That is stopped, not undone, so the result gets no change set.
+// startTarget starts the rollout of one namespace. There is no change set of all namespaces then.
 func (o Configs) startTarget(ctx context.Context, c Caller, s *Spread, t *TargetResult, result *SpreadResult) {
 	o.publishTargets(ctx, c, s, []*TargetResult{t}, result)
 	result.Set = ""

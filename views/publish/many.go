@@ -27,15 +27,16 @@ type ResultRow struct {
 
 // ManyTexts contains the texts of reviews with many files or namespaces.
 type ManyTexts struct {
-	SameEdit          string // number
-	LinesOf           string // data ID
-	ViewLines         string
-	Targets           string
-	NeedsApproval     string
-	PublishAndRequest string
-	SomeApprovals     string // namespaces
-	EachRollout       string
-	WithoutClients    string // namespaces
+	SameEdit                 string // number
+	LinesOf                  string // data ID
+	ViewLines                string
+	Targets                  string
+	NeedsApproval            string
+	PublishAndRequest        string
+	SomeApprovals            string // namespaces
+	EachRollout              string
+	WithoutClients           string // namespaces
+	NewAtOnce, NewSeparately string // data IDs
 
 	Result, Configs, Details, Done, Undo              string
 	Request                                           string // number
@@ -51,7 +52,9 @@ var manyTexts = i18n.Add(&ManyTexts{
 	Targets: "Targets", NeedsApproval: "Needs approval", PublishAndRequest: "Publish and request",
 	SomeApprovals:  "Changes in %s require the approval of another user. The others are made without one.",
 	EachRollout:    "Each namespace gets its own rollout, and they run at the same time.",
-	WithoutClients: "No rollout can start in %s, because no client uses these configurations there.",
+	WithoutClients: "Published at once in %s, where no client uses these configurations.",
+	NewAtOnce:      "New configurations are published at once: %s.",
+	NewSeparately:  "A request for a rollout can't include new configurations. Request these first: %s.",
 
 	Result: "Result", Configs: "Configurations", Details: "Details", Done: "Done", Undo: "Undo published changes", Request: "Request %s",
 	Published: "Published", Requested: "Requested", Scheduled: "Scheduled", Refused: "Refused", Unknown: "Unknown",
@@ -62,7 +65,9 @@ var manyTexts = i18n.Add(&ManyTexts{
 	Targets: "目标", NeedsApproval: "需要审批", PublishAndRequest: "发布并提交审批",
 	SomeApprovals:  "%s 中的变更需要其他用户审批，其余变更无需审批即可发布。",
 	EachRollout:    "每个命名空间各自分批发布，并且同时进行。",
-	WithoutClients: "%s 中没有客户端使用这些配置，无法开始分批发布。",
+	WithoutClients: "%s 中没有客户端使用这些配置，将直接发布。",
+	NewAtOnce:      "新配置将直接发布：%s。",
+	NewSeparately:  "分批发布的审批单不能包含新配置，请先为这些配置提交审批：%s。",
 
 	Result: "结果", Configs: "配置", Details: "详情", Done: "完成", Undo: "撤销已发布的变更", Request: "审批单 %s",
 	Published: "已发布", Requested: "已提交审批", Scheduled: "已定时", Refused: "已拒绝", Unknown: "未知",

@@ -181,21 +181,44 @@ func (r *Review) rolloutChoice(files []File) *publish.Target {
 	}
 	selected := chosen || suggested && r.Value("for") == ""
 	namespaces := namespacesOf(files)
+	var m *publish.Guarded
 	if len(namespaces) == 1 {
-		return &publish.Target{Guarded: rollout.GuardedChoice(r.Request, keys, selected)}
+		m = rollout.GuardedChoice(r.Request, keys, selected)
+	} else {
+		m = rollout.PlanChoice(r.Request, selected)
+		m.Coverage = publish.ManyTextsIn(r.Words).EachRollout
 	}
+	m.Note = cmp.Or(m.Note, r.untested(files, hasClients))
+	return &publish.Target{Guarded: m}
+}
+
+// untested names what a rollout of some files would publish at once: new files, and namespaces without clients. A request
+// can't do both.
+func (r *Review) untested(files []File, hasClients map[string]bool) string {
 	w := publish.ManyTextsIn(r.Words)
-	m := rollout.PlanChoice(r.Request, selected)
-	m.Coverage = w.EachRollout
-	var idle []string
-	for _, id := range namespaces {
-		changesFile := slices.ContainsFunc(keys, func(k config.Key) bool { return k.Namespace == id })
-		if changesFile && !hasClients[id] {
-			idle = append(idle, r.NamespaceName(id))
+	var idle, created, unrequestable []string
+	for i := range files {
+		k := files[i].Change.Key
+		isNew := r.Published(k) == nil
+		asks := r.Ops.Requests.Requires(k.Namespace)
+		switch {
+		case isNew && asks:
+			unrequestable = append(unrequestable, k.DataID)
+		case isNew:
+			created = append(created, k.DataID)
+		case !asks && !hasClients[k.Namespace]:
+			idle = append(idle, r.NamespaceName(k.Namespace))
 		}
 	}
-	if idle != nil && m.Note == "" {
-		m.Note = i18n.Fill(w.WithoutClients, firstNames(idle))
+	var notes []string
+	add := func(text string, names []string) {
+		if len(names) > 0 {
+			slices.Sort(names)
+			notes = append(notes, i18n.Fill(text, firstNames(slices.Compact(names))))
+		}
 	}
-	return &publish.Target{Guarded: m}
+	add(w.WithoutClients, idle)
+	add(w.NewAtOnce, created)
+	add(w.NewSeparately, unrequestable)
+	return strings.Join(notes, " ")
 }

@@ -140,24 +140,27 @@ func Changes(files []File) []ops.Change {
 // the next page and its message. With several namespaces, each keeps its own approval, and no page means their result.
 func (r *Review) Together(done func(written []File) (to, message string)) Writer {
 	return Writer{done: done, Write: func(files []File) error {
-		plan, err := r.Ops.Configs.Apply(r.Ctx.UserContext(), r.Caller(), Changes(files), ops.Options{Atomic: r.Atomic}, "")
+		plan, err := r.Ops.Configs.Apply(r.Ctx.UserContext(), r.Caller(), Changes(files), ops.Options{Atomic: r.Atomic, Split: true}, "")
 		if err != nil && plan.Written == 0 {
 			return err
 		}
-		var written []File
+		var written, rolling []File
 		for i, f := range files {
 			f.Plan = plan.Rows[i]
 			if f.Plan.Revision != 0 {
 				written = append(written, f)
 			}
+			if f.Plan.Rollout != "" {
+				rolling = append(rolling, f)
+			}
 		}
 		to, message := done(written)
-		if first := &files[0].Change; first.Rollout != nil {
-			to = page.ConfigURL(first.Key, page.TabContent)
-			message = i18n.Fill(publish.TextsIn(r.Words).DoneGuarded, Names(files))
+		if len(rolling) > 0 {
+			to = page.ConfigURL(rolling[0].Change.Key, page.TabContent)
+			message = i18n.Fill(publish.TextsIn(r.Words).DoneGuarded, Names(rolling))
 		}
 		flash := page.Flash{Bad: err != nil}
-		if err == nil && len(written) > 0 && files[0].Change.Rollout == nil && r.Gradual {
+		if err == nil && len(written) > 0 && len(rolling) == 0 && r.Gradual {
 			flash.Next = r.PromoteLink(written[0].Change.Key, written[0].Plan.Revision)
 		}
 		if err != nil {
