@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fuzzy"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/bridge"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -90,11 +91,12 @@ type Deps struct {
 	// Audit records an action that is no command of the journal, with the reason if it was refused.
 	Audit func(via string, r journal.AuditRecord, err error)
 
-	keyQueues    keyQueues
-	sharedStages sharedStages
-	compared     *comparedPairs
-	stretches    *stretches
-	causes       *knownCauses
+	keyQueues  keyQueues
+	stageWords nameCache[[]string]
+	stagePairs nameCache[map[config.Key]stages.Pair]
+	compared   *comparedPairs
+	stretches  *stretches
+	causes     *knownCauses
 }
 
 // Ops has the operations, by subject. It is safe for concurrent use.

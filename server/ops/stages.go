@@ -181,18 +181,22 @@ type FilePair struct {
 // Pairs returns the files of two stages, as far as the caller may view both sides.
 func (o Stages) Pairs(c Caller, from, to stages.Stage) (list []FilePair) {
 	for _, p := range stages.Pairs(o.named(from), o.named(to), o.keysIn(from.Namespace), o.keysIn(to.Namespace)) {
-		if p.Source != (config.Key{}) && !c.views(p.Source) || !c.views(p.Target) {
-			continue
-		}
-		pair := o.pairOf(c, p.Source, p.Target)
-		if p.Missing && pair.Target != nil { // its name belongs to a file of another stage
-			continue
-		}
-		if pair.Source != nil || pair.Target != nil {
-			list = append(list, pair)
-		}
+		list = o.appendPair(list, c, p)
 	}
 	return list
+}
+
+// appendPair appends the files of a pair of names, unless the caller may not view both.
+func (o Stages) appendPair(list []FilePair, c Caller, p stages.Pair) []FilePair {
+	if p.Source != (config.Key{}) && !c.views(p.Source) || !c.views(p.Target) {
+		return list
+	}
+	pair := o.pairOf(c, p.Source, p.Target)
+	isTaken := p.Missing && pair.Target != nil // its name belongs to a file of another stage
+	if isTaken || pair.Source == nil && pair.Target == nil {
+		return list
+	}
+	return append(list, pair)
 }
 
 func (o Stages) pairOf(c Caller, source, target config.Key) FilePair {
@@ -203,21 +207,28 @@ func (o Stages) pairOf(c Caller, source, target config.Key) FilePair {
 // pairsOf is like Pairs for some files of the source. It needn't look at others if the target has the same names.
 func (o Stages) pairsOf(c Caller, from, to stages.Stage, files []config.Key) (list []FilePair) {
 	wanted := make(map[config.Key]bool)
+	var irregular map[config.Key]stages.Pair
 	for _, k := range files {
 		if wanted[k] {
 			continue
 		}
 		wanted[k] = true
-		p := o.pairOf(c, k, config.Key{Namespace: to.Namespace, Group: k.Group, DataID: k.DataID})
-		exists := p.Source != nil && p.Target != nil && from.Word+to.Word == "" && !apprecords.Is(k)
-		if exists && c.views(k) && c.views(p.TargetKey) {
-			list = append(list, p)
+		p := stages.Pair{Source: k, Target: config.Key{Namespace: to.Namespace, Group: k.Group, DataID: k.DataID}}
+		if Configs(o).formal(k) == nil || apprecords.Is(k) {
+			continue
+		}
+		if from.Word+to.Word != "" || Configs(o).formal(p.Target) == nil {
+			if irregular == nil {
+				irregular = o.irregularPairs(from, to)
+			}
+			p = irregular[k]
+			p.Target.Namespace = to.Namespace
+		}
+		if p.Source == k {
+			list = o.appendPair(list, c, p)
 		}
 	}
-	if len(list) == len(wanted) {
-		return list
-	}
-	return slices.DeleteFunc(o.Pairs(c, from, to), func(p FilePair) bool { return p.Source == nil || !wanted[p.Source.Key] })
+	return list
 }
 
 // Counterpart is a file in one stage.
