@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"regexp"
 	"slices"
@@ -28,7 +29,7 @@ const maxOverlapFiles, maxOverlapBytes = 500, 1 << 20
 type OverlapFinder struct {
 	o Configs
 	c Caller
-	// usedWith has, for each configuration, the lists of those that a client subscribes to together with it.
+	// usedWith has, for each configuration, the lists of those that a client or an application subscribes to with it.
 	usedWith map[config.Key][][]config.Key
 	settings map[config.Key][]format.Setting
 	bytes    int
@@ -55,7 +56,7 @@ func (o Configs) Overlaps(ctx context.Context, c Caller, keys []config.Key) *Ove
 		add(together)
 	}
 	for _, s := range o.d.Timeline.Subjects() {
-		if s.IsApp() && s.GoneMs != 0 && s.Key.Name != "" {
+		if s.IsApp() && s.Key.Name != "" {
 			seen, _ := c.seenApp(s)
 			add(seen.Configs)
 		}
@@ -134,20 +135,21 @@ func byProperty(settings []format.Setting) map[string][]format.Setting {
 }
 
 // siblings returns the other files that the caller may view and that an application may load together with k: those that
-// a client subscribes to with it, and those of its namespace and stage that name the same application.
+// its clients subscribe to with it, and those of its namespace that name the same application. Other stages don't count.
 func (f *OverlapFinder) siblings(k config.Key) []config.Key {
 	app, isAttribute := search.AppOf(k, f.o.d.Configs.Item(k))
 	stage := stages.WordOf(k)
 	keys := slices.DeleteFunc(f.o.ownFiles(f.c, k.Namespace, app), func(other config.Key) bool {
 		_, hasAttribute := search.AppOf(other, f.o.d.Configs.Item(other))
-		isNamesake := other.Group != k.Group && !isAttribute && !hasAttribute
-		otherStage := stages.WordOf(other)
-		return isNamesake || stage != "" && otherStage != "" && stage != otherStage
+		return other.Group != k.Group && !isAttribute && !hasAttribute // only a namesake
 	})
 	keys = append(keys, slices.Concat(f.usedWith[k]...)...)
 	slices.SortFunc(keys, compareNames)
 	return slices.DeleteFunc(slices.Compact(keys), func(other config.Key) bool {
-		return other == k || apprecords.Is(other) || f.o.formal(other) == nil || !f.c.views(other)
+		if other == k || apprecords.Is(other) || f.o.formal(other) == nil || !f.c.views(other) {
+			return true
+		}
+		return stage != "" && cmp.Or(stages.WordOf(other), stage) != stage
 	})
 }
 

@@ -160,9 +160,11 @@ type Applications struct {
 	Connect string
 	// Services is the URL of the list of all services, "" if the user may view none.
 	Services string
-	Rows     []AppRow
-	Empty    components.Empty
-	Pager    *components.Pager
+	// Host leads to the host whose address is searched for, and is zero otherwise.
+	Host  Link
+	Rows  []AppRow
+	Empty components.Empty
+	Pager *components.Pager
 }
 
 // AppRow summarizes an application. Changed is its configuration that was changed last.

@@ -131,7 +131,7 @@ var english = Texts{
 	Everything: "All resources", Configs: "Configurations", Services: "Services", Locks: "Locks", AI: "MCP servers, agents and prompts", CustomPattern: "Custom pattern",
 	Read: "Read", Write: "Write", ReadWrite: "Read and write",
 	View: "View, secrets hidden", ViewWrite: "View and write, secrets hidden", Emergency: "Publish without approval",
-	CanView: "View, secrets hidden", CanEditMasked: "Edit without reading secrets",
+	CanView: "View, secrets hidden", CanEditMasked: "Edit, secrets hidden",
 	PermissionTitle: "New permission", PermissionButton: "Add permission",
 	GroupHint: "Use * as a wildcard, as in shop-*. Empty matches all groups.", NameHint: "Data ID or service name; * is a wildcard. Empty matches all.",
 	Text: "Pattern", TextTitle: "Custom pattern", TextHint: "Nacos syntax: namespace:group:config/dataId or namespace:group:naming/service. Replaces the selection above.",

@@ -85,6 +85,7 @@ func TestApplicationHasItsCallsAndServices(t *testing.T) {
 	s.member(t, "orders", "public:g:naming/orders", "r").get(path).is(200, "Called by 1 gateway").hides("stock")
 	s.get("/console/applications?ns=public").is(200, "120 services", "1 service", "by-hand No instances Service without an application").hides("Api0")
 	s.get("/console/applications?ns=public&text=api119").is(200, "stock", "providers:shop.Api119::").hides("orders", "by-hand")
+	s.get("/console/applications?ns=public&text=127.0.1.2").is(200, "View host", "orders").hides("stock")
 	s.get("/console/services?ns=public&app=stock").is(200, "Services of stock", "120 services").hides("orders", "by-hand")
 }
 

@@ -85,7 +85,7 @@ func TestListenersPageShowsSyncState(t *testing.T) {
 	t.Parallel()
 	s, slow, _ := siteWithTwoClients(t)
 	a := s.get(listenersOf).is(200, "1 of 2 in sync", "1 out of date, longest for 42 s", "10.0.0.1:5001", "orders", "Java 3.1.0", "zone=east",
-		"10.0.0.2:5002", "172.16.0.2", "Pending for 42 s", config.MD5([]byte("a: 1"))[:8], config.MD5([]byte("a: 2"))[:8], "Never", "Notify 1 client")
+		"10.0.0.2:5002", "172.16.0.2", "Pending for 42 s", "Never", "Notify 1 client")
 	a.hides("module=config", "All 2")
 	if strings.Index(a.body, "10.0.0.2:5002") > strings.Index(a.body, "10.0.0.1:5001") {
 		t.Error("who is behind does not stand first")

@@ -15,7 +15,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 		s.post("/console/settings/namespaces", fields("id", id, "name", "The "+id)).is(303)
 		s.publish(id, "g", id+".yaml", "a: 1", admin)
 	}
-	s.get("/console/settings/users/new").is(200, "All namespaces None View Read Edit without reading secrets Edit", "The dev None View Read Edit without reading secrets Edit")
+	s.get("/console/settings/users/new").is(200, "All namespaces None View, secrets hidden Read, with secrets Edit, secrets hidden Edit", "The dev None View, secrets hidden Read, with secrets Edit, secrets hidden Edit")
 	a := s.post("/console/settings/users", fields("name", "anna", "access-*", "", "access-dev", "r", "access-live", "")).is(200, "Password of anna", "dev-reader")
 	anna := s.newBrowser(t)
 	anna.tryLogin("anna", first(madeUp, a.body)).is(303)
@@ -24,7 +24,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	anna.get("/console/config?ns=live&group=g&dataId=live.yaml").is(403)
 	change := fields("ns", "dev", "group", "g", "dataId", "dev.yaml")
 	anna.post("/console/config/delete", change).is(403)
-	s.get("/console/settings/users").is(200, "anna The dev: Read dev-reader")
+	s.get("/console/settings/users").is(200, "anna The dev: Read, with secrets dev-reader")
 
 	edit := s.follow(s.post("/console/settings/users/access", fields("user", "anna", "access-*", "", "access-dev", "rw", "access-live", "r"))).is(200, "dev-editor", "live-reader").hides("dev-reader")
 	if !strings.Contains(edit.body, "Changed the access of anna") {
@@ -50,7 +50,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	t.Run("other roles are named", func(t *testing.T) {
 		s.post("/console/settings/users/user", fields("user", "anna", "role", "shop")).is(303)
 		s.post("/console/settings/users/permit", fields("role", "shop", "resource", "live:shop-*:config/*", "action", "r")).is(303)
-		s.get("/console/settings/users/user?user=anna").is(200, "The live shop None View Read Edit without reading secrets Edit")
+		s.get("/console/settings/users/user?user=anna").is(200, "The live shop None View, secrets hidden Read, with secrets Edit, secrets hidden Edit")
 		s.get("/console/settings/users").is(200, "part of The live: Read")
 	})
 	t.Run("refused", func(t *testing.T) {

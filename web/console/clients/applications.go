@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"math"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	views "github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
+	serviceviews "github.com/nacre-server/nacre/views/services"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/paging"
 	"github.com/nacre-server/nacre/web/console/page/serviceview"
@@ -55,6 +57,9 @@ func (v *view) applications() error {
 	}
 	if v.Caller().MaySome(auth.View, auth.Resource{Namespace: v.Scope(), Kind: auth.Services}) {
 		m.Services = page.PathServices + "?" + v.ScopeQuery().Encode()
+		if _, err := netip.ParseAddr(text); err == nil {
+			m.Host = views.Link{Href: page.HostURL(text), Name: serviceviews.HostTextsIn(v.Words).Open}
+		}
 	}
 	if m.Empty = (components.Empty{Icon: "clients", Title: w.NoApplications, Text: w.NoneText, Href: m.Connect, Action: w.NoneAction}); text != "" {
 		m.Empty = components.Empty{Icon: "search", Title: w.NoApplications, Text: w.NoneFoundText, Href: page.PathApplications, Action: w.ShowAll}

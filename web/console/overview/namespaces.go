@@ -3,6 +3,7 @@ package overview
 import (
 	"cmp"
 	"context"
+	"maps"
 	"math"
 	"net/url"
 	"slices"
@@ -52,7 +53,8 @@ func severity(s components.State) int {
 type tally struct {
 	services, healthy, expected int
 	worstService                components.State
-	apps, vanished              int
+	apps                        map[string]bool
+	vanished                    int
 	clients                     ops.Standing
 }
 
@@ -60,7 +62,7 @@ type tallies map[string]*tally
 
 func (all tallies) of(namespace string) *tally {
 	if all[namespace] == nil {
-		all[namespace] = &tally{}
+		all[namespace] = &tally{apps: map[string]bool{}}
 	}
 	return all[namespace]
 }
@@ -79,7 +81,7 @@ func (all tallies) addApplication(a *ops.Application) {
 	}
 	for namespace := range used {
 		t := all.of(namespace)
-		t.apps++
+		t.apps[a.Name] = true
 		if len(used) == 1 && len(a.Clients) > 0 { // otherwise their namespace is unknown, or it is a job that has ended
 			t.vanished += a.Vanished
 		}
@@ -130,7 +132,7 @@ func (v *view) namespaces(ctx context.Context) home.Namespaces {
 	}
 	worst := func(n home.Namespace) int { return max(severity(n.Instances), severity(n.Clients)) }
 	slices.SortFunc(rows, func(a, b home.Namespace) int {
-		return cmp.Or(worst(b)-worst(a), all[b.ID].apps-all[a.ID].apps, cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
+		return cmp.Or(worst(b)-worst(a), len(all[b.ID].apps)-len(all[a.ID].apps), cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
 	})
 	if more := len(rows) - maxNamespaces; more > 0 {
 		return home.Namespaces{Rows: rows[:maxNamespaces], More: i18n.Fill(activity.TextsIn(v.Words).More, v.Count(more))}
@@ -144,8 +146,9 @@ func (v *view) namespaceRow(id string, t *tally) home.Namespace {
 	if t.services > 0 {
 		row.Services = home.Link{Href: page.PathServices + in, Text: v.Count(t.services)}
 	}
-	if t.apps > 0 {
-		row.Apps = home.Link{Href: page.PathApplications + in, Text: v.Count(t.apps)}
+	maps.Copy(t.apps, v.Ops.Configs.Apps(v.Caller(), id))
+	if len(t.apps) > 0 {
+		row.Apps = home.Link{Href: page.PathApplications + in, Text: v.Count(len(t.apps))}
 	}
 	if t.expected > 0 {
 		text := i18n.Fill(v.Words.Services.HealthyOf, v.Count(t.healthy), v.Count(t.expected))

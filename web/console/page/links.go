@@ -32,6 +32,7 @@ const (
 	PathApplications = "/console/applications"
 	PathClients      = PathApplications + "/clients"
 	PathNotify       = PathSettings + "/notifications"
+	PathHost         = PathServices + "/host"
 	PathLocks        = PathServices + "/locks"
 	PathAI           = PathServices + "/ai"
 	PathRequests     = "/console/requests"
@@ -181,6 +182,9 @@ func QuoteSearch(s string) string {
 func ServiceURL(path string, k naming.Key, more ...string) string {
 	return withQuery(path, url.Values{"ns": {k.Namespace}, "group": {k.Group}, "name": {k.Name}}, more)
 }
+
+// HostURL returns the URL of the page with all instances at an IP address.
+func HostURL(ip string) string { return PathHost + "?" + url.Values{"ip": {ip}}.Encode() }
 
 // InstanceURL returns the URL of an instance's page.
 func InstanceURL(k naming.Key, id naming.InstanceID) string {

@@ -1,7 +1,6 @@
 package services
 
 import (
-	"net/url"
 	"strconv"
 	"strings"
 
@@ -16,13 +15,9 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-const pathHost = page.PathServices + "/host"
-
-func hostURL(ip string) string { return pathHost + "?" + url.Values{"ip": {ip}}.Encode() }
-
 // hostLink returns the link to the page of a host.
 func (v *view) hostLink(ip string) components.Tab {
-	return components.Tab{Href: hostURL(ip), Text: views.HostTextsIn(v.Words).Open}
+	return components.Tab{Href: page.HostURL(ip), Text: views.HostTextsIn(v.Words).Open}
 }
 
 func (v *instanceView) host() error { return v.showHost(fiber.StatusOK, "") }
@@ -34,7 +29,7 @@ func (v *instanceView) showHost(status int, problem string) error {
 	w, ip := views.HostTextsIn(v.Words), strings.TrimSpace(v.Value("ip"))
 	title := i18n.Fill(w.Title, ip)
 	m := views.Host{
-		Page: v.Frame(title, page.PathServices), Texts: w, Title: title, Live: clients.Refresh{URL: hostURL(ip), IntervalMs: page.PaceWarm},
+		Page: v.Frame(title, page.PathServices), Texts: w, Title: title, Live: clients.Refresh{URL: page.HostURL(ip), IntervalMs: page.PaceWarm},
 		Crumbs: []components.Crumb{{Href: page.PathServices, Text: v.Words.Services.Title}, {Text: title}},
 	}
 	canWrite := true
@@ -47,7 +42,7 @@ func (v *instanceView) showHost(status int, problem string) error {
 		isDrained = isDrained || x.WithHost
 	}
 	form := func(do, button string) *views.Form {
-		return &views.Form{Action: pathHost, Button: button, CSRF: v.CSRF(), Hidden: [][2]string{{"ip", ip}, {"do", do}}}
+		return &views.Form{Action: page.PathHost, Button: button, CSRF: v.CSRF(), Hidden: [][2]string{{"ip", ip}, {"do", do}}}
 	}
 	if canWrite && hasOnline {
 		m.Drain = form(doDrain, w.Drain)
@@ -95,7 +90,7 @@ func (v *instanceView) changeHost() error {
 		if _, err := v.Ops.Services.UndrainHost(v.Ctx.UserContext(), v.Caller(), ip); err != nil {
 			return err
 		}
-		return v.Done(hostURL(ip), i18n.Fill(w.Ended, ip), "")
+		return v.Done(page.HostURL(ip), i18n.Fill(w.Ended, ip), "")
 	}
 	over, wait, err := v.drainTimes(doDrain)
 	if err == nil {
@@ -104,7 +99,7 @@ func (v *instanceView) changeHost() error {
 	}
 	switch kind := fault.KindOf(err); {
 	case err == nil:
-		return v.Done(hostURL(ip), i18n.Fill(w.Started, ip), "")
+		return v.Done(page.HostURL(ip), i18n.Fill(w.Started, ip), "")
 	case kind == fault.Conflict, kind == fault.Invalid:
 		return v.showHost(page.StatusOf(err), v.ErrorText(err))
 	}

@@ -38,8 +38,8 @@ func routes(r *page.Router) {
 	on := page.With(func(r *page.Request) *view { return &view{Request: r} })
 	r.Get(page.PathServices, on((*view).list))
 	r.Get(pathServiceNew, on((*view).newService))
-	r.Get(pathHost, on(instancePage((*instanceView).host)))
-	r.Post(pathHost, on(instancePage((*instanceView).changeHost)))
+	r.Get(page.PathHost, on(instancePage((*instanceView).host)))
+	r.Post(page.PathHost, on(instancePage((*instanceView).changeHost)))
 	r.For(page.Admins).Post(pathEndHold, on((*view).endHold))
 
 	service := r.For(page.ServiceAccess)
