@@ -65,10 +65,12 @@ func (c *Counter) Read(q Query) Report {
 	}
 	r.Apps, r.Operations = apps.ranked(q), operations.ranked(q)
 	if len(r.Apps) > maxApps {
+		var rest Counts
 		for _, x := range r.Apps[maxApps:] {
 			delete(apps, x.Name)
-			apps.add(Row{Others, x.Counts})
+			rest = rest.plus(x.Counts)
 		}
+		apps.add(Row{Others, rest})
 		r.Apps = apps.ranked(q)
 	}
 	return r
