@@ -59,6 +59,11 @@ func (s *script) repair(ctx context.Context) error {
 func (s *script) deliver(ctx context.Context, amount int) (received, all int, _ error) {
 	limit := strconv.Itoa(amount + 10*s.rounds)
 	change := edit{user: "alice", file: ordersFile, key: "shipping.free-above", value: limit, comment: "Free shipping above " + limit}
+	inStaging := change // or it would count as a hot fix
+	inStaging.namespace = staging
+	if _, err := inStaging.send(ctx, s.nodes); err != nil {
+		return 0, 0, err
+	}
 	answer, err := change.send(ctx, s.nodes)
 	if err != nil {
 		return 0, 0, err

@@ -8,7 +8,7 @@ type ChartTexts struct {
 	Range5m, Range15m, Range1h, Range24h string
 	Total, Slowest, Lowest               string
 	Now, Peak, InPeriod                  string
-	InRange, Since, NodeNow              string // time range; time; Slowest or Lowest
+	InRange, Since                       string // time range; time
 	SinceHeading                         string // time
 	Table, Time                          string
 	Zoom, ZoomIn, ZoomOut                string
@@ -51,7 +51,7 @@ var englishCharts = ChartTexts{
 	Charts: "Charts", Range: "Time range",
 	Range5m: "5 minutes", Range15m: "15 minutes", Range1h: "1 hour", Range24h: "24 hours",
 	Total: "total", Slowest: "slowest", Lowest: "lowest", InRange: "in %s",
-	Now: "now", Peak: "peak", InPeriod: "in this period", Since: "since %s", NodeNow: "%s now", SinceHeading: "Since %s",
+	Now: "now", Peak: "peak", InPeriod: "in this period", Since: "since %s", SinceHeading: "Since %s",
 	Table: "View as table", Time: "Time",
 	Zoom: "Zoom", ZoomIn: "Zoom in", ZoomOut: "Zoom out", Earlier: "Earlier", Later: "Later", Drag: "Drag across the chart to zoom in.",
 	Empty: "No data in this period", Failed: "Could not load the charts. Retrying…", Download: "Open chart data",
@@ -87,7 +87,7 @@ var chineseCharts = ChartTexts{
 	Charts: "图表", Range: "时间范围",
 	Range5m: "5 分钟", Range15m: "15 分钟", Range1h: "1 小时", Range24h: "24 小时",
 	Total: "合计", Slowest: "最慢", Lowest: "最低", InRange: "%s内",
-	Now: "当前", Peak: "峰值", InPeriod: "该时间段内", Since: "自 %s 起", NodeNow: "当前%s", SinceHeading: "%s 至今",
+	Now: "当前", Peak: "峰值", InPeriod: "该时间段内", Since: "自 %s 起", SinceHeading: "%s 至今",
 	Table: "以表格显示", Time: "时间",
 	Zoom: "缩放", ZoomIn: "放大", ZoomOut: "缩小", Earlier: "前移", Later: "后移", Drag: "在图表上拖动即可放大。",
 	Empty: "该时间段内没有数据", Failed: "无法加载图表，正在重试…", Download: "打开图表数据",

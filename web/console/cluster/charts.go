@@ -12,7 +12,6 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 	"github.com/nacre-server/nacre/views/cluster"
-	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/clusterview"
 )
@@ -185,8 +184,6 @@ func (m *metric) figure(w *cluster.ChartTexts, shown period, lines *chartLines, 
 		return lines.Values.Min(), w.Lowest
 	case !shown.isLive(), m.Unit == cluster.Latency:
 		return lines.Values.Max(), w.Peak
-	case len(nodes) > 1 && m.Total != w.Total:
-		return m.now(nodes), i18n.Fill(w.NodeNow, m.Total)
 	}
 	return m.now(nodes), w.Now
 }

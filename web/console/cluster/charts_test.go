@@ -12,13 +12,13 @@ import (
 
 func TestTotalsCombineNodes(t *testing.T) {
 	const startMs = 1_800_000_000_000
-	w := &cluster.ChartTexts{Total: "total", Slowest: "slowest", Lowest: "lowest", Now: "now", NodeNow: "%s now", Peak: "peak"}
+	w := &cluster.ChartTexts{Total: "total", Slowest: "slowest", Lowest: "lowest", Now: "now", Peak: "peak"}
 	all := metrics(w)
 	for name, want := range map[string]string{
 		"requests":    "[111 22 NaN] 23 now",
 		"publishes":   "[555 110 15] 680 in 10 s",
 		"publish_p99": "[100 20 NaN] 100 peak",
-		"disk_free":   "[1 2 NaN] 3 lowest now",
+		"disk_free":   "[1 2 NaN] 3 now",
 	} {
 		node := func(current bool, offsetMs int64, values ...series.Value) (h clusterquery.NodeHistory) {
 			h.Current = current

@@ -291,8 +291,20 @@ func (p *panel) loadOpenIncidents() error {
 	return err
 }
 
-// minBars is the number of minutes that LastHour shows even without data.
-const minBars = 12
+// minBars is the number of bars that a chart shows even without data.
+const minBars = 4
+
+// fit drops the first bars while they have nothing to show, because a new server has no past.
+func fit(s *ops.HealthSeries) {
+	for len(s.Healthy) > minBars && s.Healthy[0] < 0 {
+		nextMs := s.FromMs + s.StepMs
+		if slices.ContainsFunc(s.Changes, func(ms int64) bool { return ms < nextMs }) {
+			return
+		}
+		s.FromMs = nextMs
+		s.Healthy = s.Healthy[1:]
+	}
+}
 
 // LastHour returns the chart of a namespace ("" for all) for a page about something else, or nil if it can't be read.
 func LastHour(ctx context.Context, r *page.Request, namespace string) *views.Chart {
@@ -305,14 +317,6 @@ func LastHour(ctx context.Context, r *page.Request, namespace string) *views.Cha
 	if err != nil {
 		return nil
 	}
-	for len(series.Healthy) > minBars && series.Healthy[0] < 0 { // a new server has no past
-		nextMs := series.FromMs + series.StepMs
-		if slices.ContainsFunc(series.Changes, func(ms int64) bool { return ms < nextMs }) {
-			break
-		}
-		series.FromMs = nextMs
-		series.Healthy = series.Healthy[1:]
-	}
 	c := p.chart(&series)
 	c.Title = p.w.LastHour
 	if series.FromMs > p.query.FromMs+series.StepMs {
@@ -322,6 +326,9 @@ func LastHour(ctx context.Context, r *page.Request, namespace string) *views.Cha
 }
 
 func (p *panel) chart(s *ops.HealthSeries) *views.Chart {
+	if p.query.ToMs == 0 {
+		fit(s)
+	}
 	length, highest := s.StepMs*int64(len(s.Healthy)), slices.Max(s.Healthy)
 	number := func(f float64) string { return strconv.FormatFloat(f, 'f', 1, 64) }
 	x := func(ms int64) float64 { return 1000 * float64(min(max(ms-s.FromMs, 0), length)) / float64(length) }
