@@ -57,7 +57,7 @@ func TestPagesAgreeDuringOutage(t *testing.T) {
 	s.get("/console/configs?ns=dev").is(200, "orders.yml lost 3 of 3 clients", "0 of 3 received Failed")
 	s.get("/console/config?"+keyOf(k).Encode()).is(200, "0 of 3 received Failed")
 	s.get("/console/services?ns=dev").is(200, "0 of 3 healthy", "Open incident")
-	s.get("/console/application?ns=dev&name=orders").is(200, "0 of 3 healthy", "Open incident", "3 lost")
+	s.get("/console/application?ns=dev&name=orders").is(200, "0 of 3 healthy", "Open incident", "0 of 3 received Failed")
 	other := s.member(t, "other", "dev:pay:*", "r")
 	other.get("/?all=1").is(200).hides("orders", "0 of 3")
 	other.get("/console/configs?ns=dev").is(200).hides("orders")
@@ -73,7 +73,7 @@ func TestPagesAgreeDuringOutage(t *testing.T) {
 	s.get("/console/configs?ns=dev").is(200, "orders.yml lost 3 of 3 clients", "No clients Service failing")
 
 	for i := range 35 {
-		s.publish(k.Namespace, k.Group, k.DataID, fmt.Sprint("size: ", 100+i), "carol")
+		s.publish(k.Namespace, k.Group, k.DataID, fmt.Sprint("size: ", 100+i), fmt.Sprint("carol", i))
 	}
 	s.get("/?all=1").is(200, "Undone by anna, 1 of 3 are back Investigate Dismiss")
 	a := s.get(first(regexp.MustCompile(`href="([^"]+)">Investigate`), overview.body)).is(200, "lost 3 of 3 instances", "Likely cause orders.yml size 20 → 0", "Undone by anna, not recovered").hides("carol")
