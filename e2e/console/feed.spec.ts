@@ -110,16 +110,16 @@ test("a wall screen says that it is disconnected, and misses nothing when anothe
 
 test("a dragged or typed period and the filters are in the address", async ({ page }) => {
   await page.goto("/console/activity");
-  await page.getByRole("searchbox", { name: "Filter" }).fill("user:alice");
+  await page.getByRole("searchbox", { name: "Filter" }).fill("user:carol");
   await page.keyboard.press("Enter");
-  await expect(page).toHaveURL(/q=user%3Aalice/);
+  await expect(page).toHaveURL(/q=user%3Acarol/);
   await expect(state(page)).toHaveText("Live");
   const chart = (await page.locator(".axis svg").boundingBox())!;
   await page.mouse.move(chart.x + 50, chart.y + 20);
   await page.mouse.down();
   await page.mouse.move(chart.x + 200, chart.y + 20);
   await page.mouse.up();
-  await expect(page).toHaveURL(/q=user%3Aalice&from=\d+&to=\d+/);
+  await expect(page).toHaveURL(/q=user%3Acarol&from=\d+&to=\d+/);
   await expect(page.locator(".empty")).toContainText("No activity in this period");
   await expect(state(page)).toHaveCount(0);
   await page.locator(".filters summary").click();

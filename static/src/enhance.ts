@@ -42,7 +42,7 @@ function keepFilters(link: HTMLAnchorElement): void {
   if (link.pathname !== location.pathname || link.search.includes("dataId=")) return;
   const query = new URLSearchParams(link.search);
   for (const [name, value] of new URLSearchParams(location.search)) {
-    if (value && !["ns", "all", "in", "page", "next", "before"].includes(name)) query.append(name, value);
+    if (value && !["ns", "all", "in", "page", "next", "before", "burst"].includes(name)) query.append(name, value);
   }
   link.search = query.toString();
 }

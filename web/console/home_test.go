@@ -36,12 +36,13 @@ func TestLatestChangesAreShownNewestFirst(t *testing.T) {
 	s.namespace("dev-id", "<b>dev")
 	for _, name := range []string{"a1", "a2", "a3", "a4", "a5", "a6", "a7"} {
 		s.publish("public", "g", name, "x", "")
+		s.later(2 * time.Minute) // or they would be one row
 	}
 	s.publish("dev-id", "g", "bold", "x", "alice")
 	s.publish("public", "g", "a2", "y", "")
 	s.remove(config.Key{Namespace: "public", Group: "g", DataID: "a7"})
 	s.later(2*time.Hour + time.Minute)
-	a := s.get("/").is(200, "a7 Deleted", "alice", "<b>dev", "from 10.0.0.9").hides("Publish your first configuration", "a5 Published")
+	a := s.get("/").is(200, "10.0.0.9 public a7 g Deleted", "alice <b>dev").hides("Publish your first configuration", "a5 g Published")
 	at := 0
 	for _, name := range []string{">a7<", ">a2<", ">bold<", ">a7<", ">a6<"} {
 		next := strings.Index(a.body[at:], name)

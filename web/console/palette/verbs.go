@@ -126,7 +126,7 @@ func (v *view) restore(ctx context.Context, name string) (list []entry, _ error)
 	for i := range rows {
 		if r := &rows[i]; r.Restore != "" {
 			revision := i18n.Fill(history.TextsIn(v.Words).Revision, page.RevisionName(versions[i].Revision))
-			where := []string{r.Place.Name, revision, r.Brief(), r.Time.Relative}
+			where := []string{r.Place.Name + " / " + keys[0].Group, revision, r.Brief(), r.Time.Relative}
 			list = append(list, entry{Text: views.TextsIn(v.Words).Restore + " " + r.Name, Where: strings.Join(where, " · "), Href: r.Restore})
 		}
 	}

@@ -1,6 +1,7 @@
 package activityview
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -33,9 +34,7 @@ func (b builder) parseSearch(text string, q *ops.ActivityQuery) (*rowSearch, err
 	if terms.Listener != "" {
 		return nil, fault.New(fault.Invalid, "%s", b.w.NoListener)
 	}
-	if q.App+q.Service == "" { // otherwise the page has its own
-		q.App, q.Service = app, service
-	}
+	q.App, q.Service = cmp.Or(q.App, app), cmp.Or(q.Service, service) // the page can have its own
 	terms.NameNamespaces(func(name string) []string { return b.Ops.Namespaces.Named(b.Caller(), name) })
 	if terms.MatchesAll() {
 		return nil, nil
