@@ -8,6 +8,7 @@ const server = new Server();
 const test = testOn(server);
 const rows = (page: Page) => page.locator("#activity > .timeline > .timeline-row");
 const state = (page: Page) => page.locator("[data-state]");
+const news = (page: Page) => page.locator(".activity-new");
 
 test("a change appears live and expands to its differences, while new rows wait", async ({ page }) => {
   await server.publish("live.yaml", "a: 1\n", { type: "yaml" });
@@ -23,11 +24,11 @@ test("a change appears live and expands to its differences, while new rows wait"
   const place = await row.boundingBox();
   await server.publish("live.yaml", "a: 1\n", { operator: "bob" });
   await server.publish("later.yaml", "x");
-  await expect(page.locator("[data-new]")).toHaveText("2 new");
+  await expect(news(page)).toHaveText("2 new");
   await expect(row.locator(".timeline-outcome")).toHaveText("Undone by bob");
   expect(await row.boundingBox()).toEqual(place);
   await accessible(page);
-  await page.locator("[data-new]").click();
+  await news(page).click();
   await expect(row).toContainText("later.yaml");
   await expect(state(page)).toHaveText("Live");
 });
@@ -39,7 +40,7 @@ test("a live burst is one row that opens, and a search finds live rows by their 
   await expect(rows(page)).toHaveText([/40 changes/]);
   await rows(page).hover();
   for (let i = 40; i < 52; i++) await server.publish("job.yaml", `run: ${i}`, { operator: "robot" });
-  await expect(page.locator("[data-new]")).toHaveText("12 new");
+  await expect(news(page)).toHaveText("12 new");
   await rows(page).getByText("40 changes").click();
   const changes = rows(page).locator(".timeline-row");
   await expect(changes).toHaveCount(40);
@@ -56,7 +57,7 @@ test("scrolling holds the list, and a restart of the server doesn't end it", asy
   await expect(state(page)).toHaveText("Paused");
   await server.restart();
   await server.publish("after-restart", "x");
-  await expect(page.locator("[data-new]")).toHaveText("1 new", { timeout: 30_000 });
+  await expect(news(page)).toHaveText("1 new", { timeout: 30_000 });
   await page.mouse.wheel(0, -2000);
   await expect(rows(page).first()).toContainText("after-restart");
   await expect(rows(page).nth(1)).toContainText("row-29");

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -193,4 +194,14 @@ func (r *ActivityRow) Place() (namespace, group string) {
 		return "", ""
 	}
 	return r.Subject().Namespace, r.Subject().Group
+}
+
+// NodeIsDown returns the last recorded state of a node. Both results are false if the caller may view nothing.
+func (o Activity) NodeIsDown(c Caller, name string) (isDown, isMember bool) {
+	for _, n := range o.d.Timeline.Head().Nodes {
+		if n.Name == name && c.MaySome(auth.View, auth.Resource{}) {
+			return n.DownMs != 0, true
+		}
+	}
+	return false, false
 }

@@ -52,6 +52,7 @@ type Texts struct {
 	Burst, BurstAtLeast, BurstDeleted, AndOthers, MoreKeys string // number; number; number; names; number
 	New, OpenCount                                         string // number
 	NoneOpen, Wall, LeaveWall, Tried, SearchOn, NoListener string
+	Cluster, DownNow, UpAgain                              string
 	NoMatch, Closed, NoFailure                             string
 	Cause                                                  string // configuration, time
 	Resolved                                               string // time
@@ -99,7 +100,7 @@ var english = Texts{
 	New: "%s new", OpenCount: "%s open incident{|s}", NoneOpen: "No open incidents", Wall: "Wall screen", LeaveWall: "Exit wall screen",
 	Tried: "Tried", SearchOn: "Search further", NoListener: "listener: works only in the list of configurations.",
 	NoMatch: "No matches so far", Resolved: "Recovered at %s", Closed: "Closed",
-	NoFailure: "No known failure", Cause: "Likely cause: %s at %s",
+	Cluster: "Cluster", DownNow: "Down now", UpAgain: "Up again", NoFailure: "No known failure", Cause: "Likely cause: %s at %s",
 }
 
 var chinese = Texts{
@@ -139,5 +140,5 @@ var chinese = Texts{
 	New: "%s 条新动态", OpenCount: "%s 个异常事件未恢复", NoneOpen: "没有未恢复的异常事件", Wall: "大屏模式", LeaveWall: "退出大屏",
 	Tried: "尝试", SearchOn: "继续搜索", NoListener: "listener: 只能用于配置列表。",
 	NoMatch: "暂未找到匹配项", Resolved: "已于 %s 恢复", Closed: "已关闭",
-	NoFailure: "未发现故障", Cause: "可能原因：%s（%s）",
+	Cluster: "集群", DownNow: "当前不可用", UpAgain: "已恢复", NoFailure: "未发现故障", Cause: "可能原因：%s（%s）",
 }

@@ -120,8 +120,8 @@ func TestFeedAndLocksFollowPermissions(t *testing.T) {
 	s.publish("dev", "shop", "cart", "x", admin)
 	s.publish("dev", "g", "app", "x", admin)
 	s.publish("secret", "g", "key", "x", admin)
-	reader.get("/console/activity?all=1").is(http.StatusOK, "cart Published", "app Published").hides("key Published", "Secret")
-	shop.get("/console/activity?all=1&kind=change").is(http.StatusOK, "cart Published").hides("app Published", "key Published")
+	reader.get("/console/activity?all=1").is(http.StatusOK, "cart shop Published", "app g Published").hides("key g Published", "Secret")
+	shop.get("/console/activity?all=1&kind=change").is(http.StatusOK, "cart shop Published").hides("app g Published", "key g Published")
 
 	keeper := s.member(t, "keeper", "*:*:lock/jobs*", "r")
 	for key, user := range map[string]string{"jobs-night": admin, "orders": "reader", "billing": admin} {

@@ -39,6 +39,9 @@ func (v *view) history() error {
 		name := page.RevisionName(x.Revision)
 		r.Name, r.Group, r.Current = "", "", x.Live
 		r.Place = activity.Place{Name: i18n.Fill(w.Revision, name)}
+		if x.From != 0 {
+			_, r.Text = activityview.ChangeKind(v.Words, x)
+		}
 		if x.User != "" && x.IP != "" {
 			r.Addresses = []string{x.IP}
 		}

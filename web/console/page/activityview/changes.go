@@ -58,6 +58,9 @@ func (b builder) change(x *ops.ActivityRow) views.Row {
 	switch x.Stage {
 	case ops.StageRolledBack:
 		r.Tone, r.Text = "bad", b.w.Tried
+		if ended := b.Ops.Rollouts.At(b.Caller(), x.Changes[0].Key, x.Changes[0].Revision); ended != nil {
+			r.Summary = strings.TrimSuffix(rollout.ShortReason(b.Request, ended.Last())+" · "+r.Summary, " · ")
+		}
 	case ops.StageStopped:
 		r.Text = b.w.Tried
 	case ops.StageRollingOut, ops.StagePaused:
@@ -97,7 +100,9 @@ func (b builder) files(x *ops.ActivityRow) views.Row {
 	v, w := &x.Changes[0], history.TextsIn(b.Words)
 	r := views.Row{Name: v.Key.DataID}
 	r.Author, r.Comment = b.signature(v)
-	r.Icon, r.Text = ChangeKind(b.Words, v)
+	plain := *v
+	plain.From = 0 // only the history of a configuration has revisions
+	r.Icon, r.Text = ChangeKind(b.Words, &plain)
 	b.addWaysBack(&r, x)
 	if len(x.Changes) > 1 {
 		if x.Stages != nil && v.GrayName != "" {

@@ -269,6 +269,15 @@ func (b builder) node(e *timeline.Event) views.Row {
 	}[e.Kind]}
 	if e.Key.Name != "" {
 		r.Name = i18n.Fill(b.w.Node, e.Key.Name)
+		r.Place.Name = b.w.Cluster
+	}
+	if e.Kind == timeline.NodeDown {
+		switch isDown, isMember := b.Ops.Activity.NodeIsDown(b.Caller(), e.Key.Name); {
+		case isDown:
+			setState(&r, components.State{Kind: "bad", Text: b.w.DownNow})
+		case isMember:
+			setState(&r, components.State{Kind: "good", Text: b.w.UpAgain})
+		}
 	}
 	if e.Kind == timeline.NodeDown || e.Kind == timeline.NodeUnstable || e.Kind == timeline.Hold {
 		r.Tone = "wait"

@@ -102,6 +102,14 @@ func Reason(r *page.Request, e *guarded.Event) string {
 	return join(" ", cause(r, e), circumstances(r, e))
 }
 
+// ShortReason is like Reason, without the evidence.
+func ShortReason(r *page.Request, e *guarded.Event) string {
+	if e.Cause == guarded.Failures {
+		return failures(r, e)
+	}
+	return cause(r, e)
+}
+
 func cause(r *page.Request, e *guarded.Event) string {
 	more := publish.EvidenceTextsIn(r.Words)
 	switch w := publish.TextsIn(r.Words); {
