@@ -61,7 +61,7 @@ var texts = i18n.Add(&Texts{
 	Superseded: "已有新版本", Unavailable: "结果未知",
 	UndoneBy: "%s 已撤销", StoppedBy: "%s 已停止", RolledBackBy: "%s 已回滚",
 	Recovered: "%s，%s后恢复", StillFailing: "%s，尚未恢复",
-	PromotedTo: "已晋级到 %s",
+	PromotedTo: "已同步到 %s",
 	Problem:    "%s %s，发生在此变更 %s之后。",
 	Undo:       "撤销变更", Investigate: "排查",
 	LikelyCause: "可能的原因", NoCause: "在您可查看的变更中未找到可能的原因。",
