@@ -25,19 +25,27 @@ type Incident struct {
 // Incidents returns the open incidents of a namespace ("" for all), and then those that ended after sinceMs, each newest
 // first. It returns at most `most`, and the number of all open ones.
 func (o Activity) Incidents(ctx context.Context, c Caller, namespace string, sinceMs int64, most int) (list []Incident, open int, _ error) {
-	all, _, _, err := o.spans(ctx, o.scope(c, ActivityQuery{Namespace: namespace}), sinceMs, math.MaxInt64)
-	slices.SortStableFunc(all, func(a, b *timeline.Incident) int { return cmp.Compare(min(a.EndMs, 1), min(b.EndMs, 1)) })
-	for _, i := range all {
-		if i.EndMs == 0 {
-			open++
-		}
-		if len(list) < most && err == nil {
+	found, open, err := o.latestIncidents(ctx, c, namespace, sinceMs, most)
+	for _, i := range found {
+		if err == nil {
 			x := Incident{Incident: *i}
 			x.Related, err = o.Related(ctx, c, i)
 			list = append(list, x)
 		}
 	}
 	return list, open, err
+}
+
+// latestIncidents is like Incidents without the related changes.
+func (o Activity) latestIncidents(ctx context.Context, c Caller, namespace string, sinceMs int64, most int) (_ []*timeline.Incident, open int, _ error) {
+	all, _, _, err := o.spans(ctx, o.scope(c, ActivityQuery{Namespace: namespace}), sinceMs, math.MaxInt64)
+	slices.SortStableFunc(all, func(a, b *timeline.Incident) int { return cmp.Compare(min(a.EndMs, 1), min(b.EndMs, 1)) })
+	for _, i := range all {
+		if i.EndMs == 0 {
+			open++
+		}
+	}
+	return all[:min(len(all), most)], open, err
 }
 
 // OpenIncidents is like Incidents without those that have ended. It reads nothing from the database if `most` is 0.

@@ -71,6 +71,22 @@ func (b *outcomeBatch) causeOf(ctx context.Context, i *timeline.Incident) (*conf
 	return change, err
 }
 
+// causeRows returns the history rows of the likely cause of an incident, from all its stages.
+func (b *outcomeBatch) causeRows(ctx context.Context, i *timeline.Incident) ([]int64, error) {
+	cause, err := b.causeOf(ctx, i)
+	if cause == nil || err != nil {
+		return nil, err
+	}
+	if cause.GrayName == "" {
+		return []int64{cause.NID}, nil
+	}
+	f, err := b.fateOf(ctx, *cause)
+	if err != nil {
+		return nil, err
+	}
+	return f.nids, nil
+}
+
 // findCause returns the last change before an incident that its service was still running with. So it skips what was
 // undone or rolled back by then, the rows that did so, and publishes of the same content.
 func (b *outcomeBatch) findCause(ctx context.Context, i *timeline.Incident) (*config.Version, error) {

@@ -488,7 +488,7 @@ const maxIncidents = 50
 
 // stageIncidents are the latest incidents of a namespace.
 type stageIncidents struct {
-	// ids has their IDs by the history rows that they followed.
+	// ids has their IDs by the history rows of their likely causes.
 	ids map[int64]string
 	// sinceMs is the time since which they are complete.
 	sinceMs int64
@@ -500,11 +500,16 @@ func (in *stageIncidents) mark(c *StageChange) {
 }
 
 func (o Stages) incidentsIn(ctx context.Context, c Caller, namespace string, most int) (*stageIncidents, error) {
-	list, open, err := Activity(o).Incidents(ctx, c, namespace, o.d.Configs.HistoryStartMs(), most)
+	list, open, err := Activity(o).latestIncidents(ctx, c, namespace, o.d.Configs.HistoryStartMs(), most)
 	found := &stageIncidents{ids: make(map[int64]string)}
+	batch := Outcomes(o).newBatch(c)
 	for _, incident := range list {
-		for _, v := range incident.Related {
-			found.ids[v.NID] = incident.ID()
+		rows, failed := batch.causeRows(ctx, incident)
+		if failed != nil {
+			return found, failed
+		}
+		for _, nid := range rows {
+			found.ids[nid] = incident.ID()
 		}
 	}
 	delete(found.ids, 0)

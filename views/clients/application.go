@@ -20,6 +20,8 @@ type Application struct {
 	Shortcut layout.Shortcut
 	Empty    *components.Empty
 	Summary  AppRow
+	// Incident is nil unless one of its services is failing.
+	Incident *outcome.Incident
 	Problems []Problem
 	Owners   []string
 	Files    Files

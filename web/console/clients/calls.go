@@ -12,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/activityview"
 	"github.com/nacre-server/nacre/web/console/page/serviceview"
 )
 
@@ -46,11 +47,16 @@ func (v *view) addCalls(m *views.Application, a *ops.Application, apps []*ops.Ap
 			called = append(called, v.serviceUse(health, v.service(k)))
 		}
 	}
+	var failure *ops.Failure
 	for k := range a.Provides {
+		if f := health[k].Failure; f != nil && (failure == nil || f.ID() < failure.ID()) { // the first to begin
+			failure = f
+		}
 		s := v.service(k)
 		provided = append(provided, v.serviceUse(health, s))
 		m.Owners = append(m.Owners, s.Settings.Owner())
 	}
+	m.Incident = activityview.IncidentNotice(v.Request, failure)
 	m.Calls = []views.Uses{v.uses(w.CalledBy, w.NoCallers, callers), v.uses(m.Texts.Provides, w.NoServices, provided), v.uses(w.Calls, w.NoCalls, called)}
 	if len(provided) > shownUses {
 		m.Calls[1].AllHref = v.servicesURL(a.Name)
