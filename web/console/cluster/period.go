@@ -66,10 +66,10 @@ func (v *view) period() period {
 	return all[1]
 }
 
-// fixedPeriod returns a period within the limits. One that would end in the future ends now.
+// fixedPeriod returns the nearest period that has a permitted length, and ends within the last day.
 func (v *view) fixedPeriod(fromMs, toMs int64) period {
 	lengthMs := min(max(toMs-fromMs, minPeriodMs), maxAgeMs)
-	toMs = min(toMs, v.Now.UnixMilli())
+	toMs = min(max(toMs, v.Now.UnixMilli()-maxAgeMs), v.Now.UnixMilli())
 	p := series.Period{FromMs: toMs - lengthMs, ToMs: toMs}
 	return period{Period: p, text: v.timeText(p.FromMs) + " – " + v.timeText(p.ToMs)}
 }
