@@ -10,6 +10,7 @@ type ChartTexts struct {
 	Now, Peak, InPeriod                  string
 	InRange, Since                       string // time range; time
 	SinceHeading                         string // time
+	OfTotal                              string // Now or Peak
 	Table, Time                          string
 	Zoom, ZoomIn, ZoomOut                string
 	Earlier, Later, Drag                 string
@@ -51,7 +52,7 @@ var englishCharts = ChartTexts{
 	Charts: "Charts", Range: "Time range",
 	Range5m: "5 minutes", Range15m: "15 minutes", Range1h: "1 hour", Range24h: "24 hours",
 	Total: "total", Slowest: "slowest", Lowest: "lowest", InRange: "in %s",
-	Now: "now", Peak: "peak", InPeriod: "in this period", Since: "since %s", SinceHeading: "Since %s",
+	Now: "now", Peak: "peak", InPeriod: "in this period", Since: "since %s", SinceHeading: "Since %s", OfTotal: "total %s",
 	Table: "View as table", Time: "Time",
 	Zoom: "Zoom", ZoomIn: "Zoom in", ZoomOut: "Zoom out", Earlier: "Earlier", Later: "Later", Drag: "Drag across the chart to zoom in.",
 	Empty: "No data in this period", Failed: "Could not load the charts. Retrying…", Download: "Open chart data",
@@ -87,7 +88,7 @@ var chineseCharts = ChartTexts{
 	Charts: "图表", Range: "时间范围",
 	Range5m: "5 分钟", Range15m: "15 分钟", Range1h: "1 小时", Range24h: "24 小时",
 	Total: "合计", Slowest: "最慢", Lowest: "最低", InRange: "%s内",
-	Now: "当前", Peak: "峰值", InPeriod: "该时间段内", Since: "自 %s 起", SinceHeading: "%s 至今",
+	Now: "当前", Peak: "峰值", InPeriod: "该时间段内", Since: "自 %s 起", SinceHeading: "%s 至今", OfTotal: "%s合计",
 	Table: "以表格显示", Time: "时间",
 	Zoom: "缩放", ZoomIn: "放大", ZoomOut: "缩小", Earlier: "前移", Later: "后移", Drag: "在图表上拖动即可放大。",
 	Empty: "该时间段内没有数据", Failed: "无法加载图表，正在重试…", Download: "打开图表数据",

@@ -20,7 +20,7 @@ const (
 	// topRows is the number of applications and operations that a chart names.
 	topRows = 10
 	// countingSlack is how much later than the others a node may have begun to count without a note.
-	countingSlack = time.Minute
+	countingSlack = 10 * time.Second
 )
 
 // chart shows one chart large, with the callers of its period.
@@ -59,7 +59,7 @@ func (v *view) chart() error {
 // callers ranks applications and operations. `narrow` returns the address that lists the applications of an operation.
 func (v *view) callers(q callers.Query, found clusterquery.Callers, narrow func(operation string) string) *cluster.Callers {
 	w := cluster.ChartTextsIn(v.Words)
-	m := &cluster.Callers{Coverage: v.coverage(found), Missing: v.AbsentNodes(found.Missing)}
+	m := &cluster.Callers{Coverage: v.coverage(q, found), Missing: v.AbsentNodes(found.Missing)}
 	m.Apps = v.ranking(q, found.Apps, func(name string) components.Tab {
 		if text := map[string]string{"": w.Unnamed, callers.Console: w.Console}[name]; text != "" {
 			return components.Tab{Text: text}
@@ -108,7 +108,7 @@ func (v *view) ranking(q callers.Query, rows []callers.Row, link func(name strin
 }
 
 // coverage says which time was counted, and which nodes have counted less of it because they started later.
-func (v *view) coverage(found clusterquery.Callers) string {
+func (v *view) coverage(q callers.Query, found clusterquery.Callers) string {
 	w := cluster.ChartTextsIn(v.Words)
 	if found.Period == (callers.Period{}) {
 		return w.NotCounted
@@ -117,7 +117,7 @@ func (v *view) coverage(found clusterquery.Callers) string {
 	text := i18n.Fill(w.Counted, at(found.From), at(found.To))
 	var late []string
 	for _, n := range found.Nodes {
-		if found.From-n.Value.From > max(countingSlack, found.From/10) { // older slots are longer
+		if min(found.From, q.From)-n.Value.From > countingSlack {
 			late = append(late, cmp.Or(n.Name, n.ID))
 		}
 	}

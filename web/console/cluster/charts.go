@@ -12,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 	"github.com/nacre-server/nacre/views/cluster"
+	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/clusterview"
 )
@@ -120,6 +121,9 @@ func (v *view) series() error {
 		if names == "" || strings.Contains(","+names+",", ","+m.Name+",") {
 			lines := m.lines(axis, nodes)
 			lines.Figure, lines.Label = m.figure(w, shown, &lines, nodes)
+			if len(nodes) > 1 && m.Total == w.Total && !m.Area { // it is higher than all lines
+				lines.Label = i18n.Fill(w.OfTotal, lines.Label)
+			}
 			data.Series = append(data.Series, lines)
 		}
 	}
