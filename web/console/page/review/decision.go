@@ -188,7 +188,7 @@ func (r *Review) rolloutChoice(files []File) *publish.Target {
 		m = rollout.PlanChoice(r.Request, selected)
 		m.Coverage = publish.ManyTextsIn(r.Words).EachRollout
 	}
-	m.Note = cmp.Or(m.Note, r.untested(files, hasClients))
+	m.Note = strings.TrimSpace(m.Note + " " + r.untested(files, hasClients))
 	return &publish.Target{Guarded: m}
 }
 
