@@ -132,8 +132,11 @@ func (o Rollouts) withDigests(r *rollout.Record, e rollout.Event) rollout.Event 
 	return e
 }
 
-// warnOfGaps warns the caller of what a rollout that starts can't see.
+// warnOfGaps warns the caller of what a rollout that starts can't see. The console's review has said that already.
 func warnOfGaps(c Caller, r *rollout.Record) {
+	if c.from.Via == journal.ByConsole {
+		return
+	}
 	for _, s := range r.Events[0].Facts().Sees {
 		if s.Gap != "" || s.NoSeries {
 			c.warn("%s", strings.TrimSuffix(s.String(), "."))

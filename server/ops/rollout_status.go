@@ -78,6 +78,18 @@ func (o Rollouts) At(c Caller, k config.Key, revision uint64) *rollout.Record {
 	return Configs(o).rolloutAt(k, revision)
 }
 
+// Made reports whether a version is a canary of a guarded rollout, or its end.
+func (o Rollouts) Made(v *Version) bool {
+	if v.GrayName != canary.GrayPercent {
+		return false
+	}
+	spans := func(r *rollout.Record) bool {
+		f, ok := r.File(v.Key)
+		return ok && r.Plan != nil && v.Revision <= f.Revision && v.AtMs/1000 >= r.Events[0].AtMs/1000 // some databases have only seconds
+	}
+	return len(o.d.Rollouts.Select(spans)) > 0
+}
+
 func (o Rollouts) justRolledBack(r *rollout.Record) bool {
 	if r.Plan == nil || r.Last().State != rollout.RolledBack {
 		return false

@@ -25,6 +25,7 @@ type EvidenceTexts struct {
 	FinishText                                       string // clients
 	LastWaits, RollBackStays, Changes, Content, Edit string
 	Finished, WentBack                               string // data ID
+	Began, Continued, Ended                          string
 	Required, Reason, ReasonHint                     string
 	Steps                                            StepTexts
 }
@@ -70,7 +71,7 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	TooLittle:     "Responses untested: too little traffic.",
 	Uncounted:     "Responses not checked.",
 	NotStarted:    "No process has started with this content, so values that are read only at startup are untested.",
-	NoStart:       "Waiting for a process to start with this content and pass its checks. Restart one.",
+	NoStart:       "Waiting for a process to start with this content and pass its checks. Restart one client, of any application.",
 	Untested:      "The namespace requires a test, but no check has confirmed the clients, or they had too little traffic.",
 	AwaitStart:    "Wait until a process has started with the change",
 	OnlyStarted:   "Only processes that started with this content fail, so a value that is read at startup may be wrong.",
@@ -81,6 +82,7 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	RollBackStays: "All other clients keep their version. The change stays in the history.",
 	LastWaits:     "The last step waits for a process to start.",
 	Changes:       "Changes in the rollout", Content: "Rollout", Edit: "Edit change",
+	Began: "Rollout started", Continued: "Rollout continued", Ended: "Rollout ended",
 	Finished: "Completed the rollout of %s.", WentBack: "Rolled back the rollout of %s.",
 	Required: "Skips the rollout that this namespace requires. Only for emergencies, with the reason as the comment.",
 	Reason:   "Reason", ReasonHint: "This namespace requires rollouts. Skipping one is audited and notified as an emergency.",
@@ -115,7 +117,7 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	TooLittle:     "响应未经验证：流量太少。",
 	Uncounted:     "未检查响应。",
 	NotStarted:    "尚无进程使用该内容启动，只在启动时读取的值未经验证。",
-	NoStart:       "正在等待有进程使用该内容启动并通过检查。请重启一个进程。",
+	NoStart:       "正在等待有进程使用该内容启动并通过检查。请重启任一应用的一个客户端。",
 	Untested:      "该命名空间要求验证，但没有检查确认客户端状态，或流量太少。",
 	AwaitStart:    "等待有进程使用该变更启动",
 	OnlyStarted:   "只有使用该内容启动的进程出现故障，启动时读取的值可能有误。",
@@ -126,6 +128,7 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	RollBackStays: "其他客户端不受影响，该变更可在历史版本中查看。",
 	LastWaits:     "最后一批将等待有进程启动。",
 	Changes:       "分批发布的变更", Content: "分批发布", Edit: "编辑变更",
+	Began: "开始分批发布", Continued: "继续分批发布", Ended: "结束分批发布",
 	Finished: "%s 的分批发布已完成。", WentBack: "%s 的分批发布已回滚。",
 	Required: "将跳过该命名空间要求的分批发布。仅限紧急情况，请在备注中填写原因。",
 	Reason:   "原因", ReasonHint: "该命名空间要求分批发布。跳过将作为紧急变更记入审计日志并发送通知。",

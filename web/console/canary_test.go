@@ -161,7 +161,7 @@ func TestBannerKeepsLostClientsAndHotFixes(t *testing.T) {
 	if _, err := victim.Listen([]delivery.Watch{{Key: k}}); err != nil {
 		t.Fatal(err)
 	}
-	review := s.editAndReview("a.txt", "content", "A\r\n-\r\nb\r\n").is(http.StatusOK, "can't see wrong results", "Health not checked")
+	review := s.editAndReview("a.txt", "content", "A\r\n-\r\nb\r\n").is(http.StatusOK, "can't see wrong results", "sees only crashes and failed starts")
 	s.postParts(publishPath, review.form(publishPath, "for", "some", "by", "ip", "others", "10.0.0.1"), nil).is(http.StatusSeeOther)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "a\n-\nB\n", "bob")
 	s.get("/console/config/clients"+keyQuery("a.txt")).is(http.StatusOK, "0 of 2 have revision 3. 1 keeps the canary.", "Nacre can't see whether")

@@ -16,7 +16,7 @@ func (e *Event) Reason() string {
 	case Moved:
 		return "Started with this content, and registered in another group or namespace: " + Names(e.Failed) + ". Roll back, or resume if that is intended."
 	case NoStart:
-		return "Waiting for a process to start with this content and pass its checks. Restart one."
+		return "Waiting for a process to start with this content and pass its checks. Restart one client, of any application."
 	case Untested:
 		return "The namespace requires a test, but no check has confirmed the clients, or they had too little traffic."
 	case FailedStarts:

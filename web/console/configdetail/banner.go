@@ -96,8 +96,10 @@ func (v *view) addRollout(m *views.Banner, r *guarded.Record) {
 	m.Steps = rollout.Steps(v.Request, r)
 	switch {
 	case e.State == guarded.Running:
-		m.Facts = []string{rollout.Coverage(v.Request, r.Groups.Checked(), len(r.Groups.Canary))}
-		m.Facts = append(m.Facts, rollout.Sights(v.Request, r.Events[0].Facts().Sees)...)
+		m.Facts = rollout.Sights(v.Request, r.Events[0].Facts().Sees)
+		if checked := r.Groups.Checked(); checked > 0 {
+			m.Facts = append(m.Facts, rollout.Coverage(v.Request, checked, len(r.Groups.Canary)))
+		}
 	case e.State == guarded.Completed:
 		m.Facts = []string{rollout.Reason(v.Request, e)}
 	case e.Cause != guarded.Published: // that has a sentence for all canaries

@@ -84,7 +84,7 @@ func (v *view) version() error {
 	}
 	w := history.TextsIn(v.Words)
 	m := history.Comparison{Head: v.head(k, v.Item(k), page.TabHistory), Texts: w, Title: v.versionName(x.Revision, x.GrayName), AttributesTitle: w.Attributes}
-	_, what := activityview.ChangeKind(v.Words, x)
+	_, what := activityview.ChangeKind(v.Request, x)
 	author, comment := rollout.Signature(v.Request, x)
 	m.Text, m.Time = what+" · "+author, v.Moment(x.AtMs)
 	if comment != "" {

@@ -40,7 +40,7 @@ func (v *view) history() error {
 		r.Name, r.Group, r.Current = "", "", x.Live
 		r.Place = activity.Place{Name: i18n.Fill(w.Revision, name)}
 		if x.From != 0 {
-			_, r.Text = activityview.ChangeKind(v.Words, x)
+			_, r.Text = activityview.ChangeKind(v.Request, x)
 		}
 		if x.User != "" && x.IP != "" {
 			r.Addresses = []string{x.IP}

@@ -75,6 +75,10 @@ func (v *view) addOutcomes(h *views.Head) {
 			return
 		}
 	}
+	rollsOut := slices.ContainsFunc(v.status().canaries, func(s ops.CanaryStatus) bool { return s.Rollout.IsActive() })
+	if rollsOut && !v.broken && now.Lost == 0 { // next to the steps, the earlier change would be mistaken for this one
+		return
+	}
 	h.Outcomes = models[:1]
 }
 

@@ -13,6 +13,7 @@ import (
 	views "github.com/nacre-server/nacre/views/activity"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
@@ -70,7 +71,7 @@ func (b builder) change(x *ops.ActivityRow) views.Row {
 		return r
 	}
 	for _, v := range x.Stages[max(len(x.Stages)-maxMembers, 0):] {
-		_, what := ChangeKind(b.Words, &v)
+		_, what := ChangeKind(b.Request, &v)
 		author, comment := b.signature(&v)
 		note := strings.TrimSuffix(b.Moment(v.AtMs).Clock+" · "+author+" · "+comment, " · ")
 		r.Members = append(r.Members, views.Link{Href: b.versionLink(&v).Href, Text: what, Note: note})
@@ -102,7 +103,7 @@ func (b builder) files(x *ops.ActivityRow) views.Row {
 	r.Author, r.Comment = b.signature(v)
 	plain := *v
 	plain.From = 0 // only the history of a configuration has revisions
-	r.Icon, r.Text = ChangeKind(b.Words, &plain)
+	r.Icon, r.Text = ChangeKind(b.Request, &plain)
 	b.addWaysBack(&r, x)
 	if len(x.Changes) > 1 {
 		if x.Stages != nil && v.GrayName != "" {
@@ -111,7 +112,7 @@ func (b builder) files(x *ops.ActivityRow) views.Row {
 		r.Icon, r.Name, r.Text, r.Restore = "swap", i18n.Fill(b.w.Configs, b.Count(len(x.Changes))), w.SetChanged, ""
 		r.Links = []views.Link{{Href: page.PathChangeSet + "?" + url.Values{"set": {v.Set}}.Encode(), Text: b.w.ViewSet}}
 		for i := range x.Changes[:min(len(x.Changes), maxMembers)] {
-			_, what := ChangeKind(b.Words, &x.Changes[i])
+			_, what := ChangeKind(b.Request, &x.Changes[i])
 			r.Members = append(r.Members, views.Link{Href: b.versionLink(&x.Changes[i]).Href, Text: x.Changes[i].Key.DataID, Note: what})
 		}
 		if more := len(x.Changes) - maxMembers; more > 0 {
@@ -139,10 +140,14 @@ func (b builder) versionLink(v *ops.Version) views.Link {
 }
 
 // ChangeKind returns the icon and description of a change.
-func ChangeKind(words *i18n.Words, x *ops.Version) (icon, text string) {
-	w := history.TextsIn(words)
+func ChangeKind(r *page.Request, x *ops.Version) (icon, text string) {
+	w := history.TextsIn(r.Words)
+	if r.Ops.Rollouts.Made(x) {
+		own := publish.EvidenceTextsIn(r.Words)
+		return "canary", map[string]string{config.OpInsert: own.Began, config.OpUpdate: own.Continued, config.OpDelete: own.Ended}[x.Op]
+	}
 	if x.GrayName != "" && (x.Kind == "" || x.Op == config.OpDelete) {
-		return "canary", i18n.Fill(map[string]string{config.OpInsert: w.CanaryStarted, config.OpUpdate: w.CanaryChanged, config.OpDelete: w.CanaryEnded}[x.Op], rollout.Name(words, x.GrayName))
+		return "canary", i18n.Fill(map[string]string{config.OpInsert: w.CanaryStarted, config.OpUpdate: w.CanaryChanged, config.OpDelete: w.CanaryEnded}[x.Op], rollout.Name(r.Words, x.GrayName))
 	}
 	kinds := map[string]string{
 		config.NoteRestore: w.Restored, config.NoteImport: w.Imported, config.NoteClone: w.Cloned, config.NotePromote: w.Promoted, config.NoteUndo: w.Undone,
