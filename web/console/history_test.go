@@ -91,7 +91,7 @@ func TestAnyTwoRevisionsCanBeCompared(t *testing.T) {
 		return "/console/config/compare?" + keyOf(k, "from", revision(from), "to", revision(to)).Encode() + more
 	}
 	s.get(path(one, two, "")).is(200, "1 key changed · 1 key added · 1 key removed", "new = <y>", "Attributes", "new words", fmt.Sprintf("Revision %d → Revision %d", one, two))
-	s.get(path(two, one, "&view=split")).is(200, "1 key removed").hides("lines removed")
+	s.get(path(two, one, "&view=split")).is(200, "2 lines removed")
 	s.get(path(two, two, "")).is(200, "No differences").hides("key changed", "keys changed")
 	s.get("/console/config/compare?"+keyOf(k, "from", revision(one)).Encode()).is(200, "→ Current")
 	s.get(path(one, 99, "")).is(404, "Revision 99 was not found")
