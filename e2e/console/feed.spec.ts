@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import type { Page } from "@playwright/test";
-import { accessible, Cluster, expect, Server, testOn } from "./fixture.ts";
+import { accessible, Cluster, expect, Server, shoot, testOn } from "./fixture.ts";
 
 const server = new Server();
 const test = testOn(server);
@@ -57,14 +57,13 @@ test("scrolling holds the list, and a restart of the server doesn't end it", asy
   await expect(state(page)).toHaveText("Paused");
   await server.restart();
   await server.publish("after-restart", "x");
-  await expect(news(page)).toHaveText("1 new", { timeout: 30_000 });
+  await expect(news(page)).toHaveText("1 new");
   await page.mouse.wheel(0, -2000);
   await expect(rows(page).first()).toContainText("after-restart");
   await expect(rows(page).nth(1)).toContainText("row-29");
 });
 
 test("a wall screen says that it is disconnected, and misses nothing when another node takes over", async ({ browser }) => {
-  test.slow();
   const cluster = new Cluster();
   let behind: Server = cluster;
   const balancer = createServer((near) => {
@@ -76,8 +75,9 @@ test("a wall screen says that it is disconnected, and misses nothing when anothe
   try {
     await cluster.start();
     await once(balancer.listen(0, "127.0.0.1"), "listening");
-    const baseURL = `http://127.0.0.1:${(balancer.address() as AddressInfo).port}`;
-    const context = await browser.newContext({ baseURL, storageState: await cluster.session() });
+    const front = new Server();
+    front.url = `http://127.0.0.1:${(balancer.address() as AddressInfo).port}`;
+    const context = await browser.newContext({ baseURL: front.url, storageState: await front.signIn() });
     const page = await context.newPage();
     await page.goto("/console/activity?wall=1&kind=change");
     await expect(state(page)).toHaveText("Live");
@@ -95,12 +95,13 @@ test("a wall screen says that it is disconnected, and misses nothing when anothe
     await publish(5);
     await cluster.kill();
     await publish(5);
-    await expect(state(page)).toContainText(/Disconnected since \d\d:\d\d:\d\d/, { timeout: 30_000 });
+    await expect(state(page)).toContainText(/Disconnected since \d\d:\d\d:\d\d/);
     await accessible(page);
+    await shoot(page, "wall-disconnected", "light");
     behind = other;
     await publish(5);
     const names = async () => [...new Set(await rows(page).locator(".timeline-what b").allTextContents())]; // a retry can publish twice
-    await expect.poll(names, { timeout: 30_000 }).toEqual(published);
+    await expect.poll(names).toEqual(published);
     await expect(state(page)).toHaveText("Live");
     await context.close();
   } finally {
