@@ -37,6 +37,8 @@ type activityScope struct {
 	search RowSearch
 	// floorMs is the time before which no rows are needed.
 	floorMs int64
+	// onlyTimes means that a change set needs only some of its changes.
+	onlyTimes bool
 	// uses and services are nil unless the query has an application, service or configuration.
 	uses          map[config.Key][]timeline.Use
 	services      map[naming.Key]bool

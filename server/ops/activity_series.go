@@ -71,6 +71,7 @@ func (o Activity) Series(ctx context.Context, c Caller, q ActivityQuery) (out He
 			out.Healthy[i] = -1
 		}
 	}
+	s.onlyTimes = true
 	changes, horizon, err := o.changeRows(ctx, s, maxMarkers)
 	for i := range changes {
 		out.Changes = append(out.Changes, changes[i].Ms)

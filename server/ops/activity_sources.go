@@ -39,7 +39,11 @@ func (o Activity) changeRows(ctx context.Context, s *activityScope, most int) (r
 			return nil, next, err
 		}
 		full := len(found) > most
-		if last := len(found) - 1; full && found[last].Set != "" { // the page must not end within a set
+		last := len(found) - 1
+		endsInSet := full && found[last].Set != ""
+		if endsInSet && s.onlyTimes {
+			next = config.ChangePosition{Ms: found[last].AtMs}
+		} else if endsInSet { // the page must have all of it
 			set, err := o.d.Configs.Versions.OfSet(ctx, found[last].Set)
 			if err != nil {
 				return nil, next, err

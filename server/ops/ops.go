@@ -92,6 +92,7 @@ type Deps struct {
 	Audit func(via string, r journal.AuditRecord, err error)
 
 	keyQueues  keyQueues
+	edits      knownEdits
 	stageWords nameCache[[]string]
 	stagePairs nameCache[map[config.Key]stages.Pair]
 	compared   *comparedPairs

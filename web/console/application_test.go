@@ -115,11 +115,11 @@ func TestReviewNamesOtherFilesWithTheSameKey(t *testing.T) {
 
 func TestOwnEditsComeFirst(t *testing.T) {
 	t.Parallel()
-	s, _, writer, _ := members(t)
+	s, reader, writer, _ := members(t)
 	s.publish("dev", "g", "yesterday.yml", "a: 1\n", "writer")
 	s.publish("dev", "g", "yesterday.yml", "a: 2\n", "bob")
 	s.publish("secret", "g", "revoked.yml", "a: 1\n", "writer")
-	s.publish("dev", "g", "others.yml", "a: 1\n", "bob")
+	s.publish("dev", "g", "others.yml", "a: 1\n", "reader")
 	s.later(time.Second)
 	s.publish("dev", "g", "today.yml", "a: 1\n", "writer")
 	if shown := text(writer.get("/").body); !strings.Contains(shown, "Recent today.yml Development yesterday.yml Development Server") {
@@ -129,9 +129,11 @@ func TestOwnEditsComeFirst(t *testing.T) {
 
 	for i := range 210 { // more than the history is searched for
 		s.later(time.Millisecond)
-		s.publish("dev", "g", "busy.yml", fmt.Sprintf("a: %d\n", i), "writer")
+		s.publish("dev", "g", "busy.yml", fmt.Sprintf("a: %d\n", i), "reader")
 	}
-	writer.get("/console/find?q=").is(200, "busy.yml", "today.yml")
+	reader.get("/console/find?q=").is(200, "busy.yml", "others.yml")
+	s.publish("dev", "g", "busy.yml", "a: b\n", "writer")
+	writer.get("/console/find?q=").is(200, "busy.yml", "today.yml", "yesterday.yml")
 }
 
 func TestReplaceProposesTheSearchedText(t *testing.T) {
