@@ -172,7 +172,7 @@ func cpuMs(f func()) float64 {
 
 func visitOverview(b *testing.B, s *servertest.Server, session string) {
 	req, _ := http.NewRequestWithContext(b.Context(), http.MethodGet, s.URL+"/?ns=test", nil)
-	req.AddCookie(&http.Cookie{Name: "nacre_session", Value: session})
+	req.AddCookie(&http.Cookie{Name: "nacre_session_" + req.URL.Port(), Value: session})
 	req.Close = true
 	res, err := http.DefaultClient.Do(req)
 	if err != nil {
