@@ -1,7 +1,7 @@
 // Keeps the activity up to date, and lets users select a period on its chart. The server renders all rows from the stored
 // history, which is the same on all nodes. Events of the WebSocket only trigger a refresh, so none can be missed.
 import { countNew, patch, patchOutcomes } from "./activity-rows.ts";
-import { isChanged, root } from "./page.ts";
+import { isChanged } from "./page.ts";
 
 /** The time between refreshes in ms: while events arrive, while their outcomes are likely to change, and otherwise. */
 const pace = { busy: 1_000, recent: 2_000, quiet: 5_000 };
@@ -18,10 +18,10 @@ async function fetchRegion(url: string, signal: AbortSignal, byTimer = false): P
   const headers = { "Nacre-Part": "rows", ...(byTimer && { "Nacre-By-Timer": "1" }) };
   try {
     const answer = await fetch(url, { headers, signal });
-    if (answer.status === 401 || answer.status === 403 || new URL(answer.url).pathname === `${root}console/login`) return "ended";
     const part = document.createElement("template");
     part.innerHTML = await answer.text();
-    return part.content.getElementById("activity") ?? "lost";
+    const isRefused = answer.redirected || answer.status === 401 || answer.status === 403;
+    return part.content.getElementById("activity") ?? (isRefused ? "ended" : "lost");
   } catch {
     return "lost";
   }
