@@ -3,57 +3,57 @@ package i18n
 // Clients contains the texts about clients and their subscriptions. If a text has placeholders, the comment
 // next to it lists their values.
 type Clients struct {
-	Title, Connections, Applications, AppsAndServices       string
-	Client, AppSDK, Labels, Transport                       string
-	Since, State, MD5, Push, Ack, Actions                   string
-	PushHint, AckHint                                       string
-	Listens, NoApp                                          string
-	GRPC, HTTP                                              string
-	Canary                                                  string // name
-	Polling, BetweenPolls                                   string
-	PollHint                                                string
-	Filter, AllStates, NotInSync, OnlyCanary                string
-	AllTransports                                           string
-	MissingNodes                                            string // nodes
-	Node                                                    string
-	Progress                                                string
-	AllInSync, SomeInSync                                   string // AllInSync: clients; SomeInSync: in sync, all
-	BehindNow                                               string // number of clients, longest duration
-	AllInSyncAfter                                          string // number of clients, seconds
-	Published                                               string // revision
-	PublishedSince                                          string // revision, duration
-	PublishedNoClients, Superseded                          string
-	NoListeners, NoListenersText, NoListenersAction         string
-	NoneFound, NoneFoundText, ShowAll                       string
-	NotifyAll                                               string // number of clients
-	Notify, NotifyClient                                    string // NotifyClient: client
-	Notified, NotifiedNone                                  string // Notified: number of clients
-	CSV                                                     string
-	Never                                                   string
-	Attempts                                                string // number of notifications
-	None, NoneText, NoneAction                              string
-	FigureKeys                                              string
-	FigureBehind, FigureLooping                             string
-	NoApplications, Health, LastChange, Configs, Provides   string
-	Unknown, Incomplete, Offline, NoInstances, NotPublished string
-	ConnectionCount, CurrentCount, CanaryCount              string // number
-	NoClientsSince                                          string // time
-	LostCount                                               string // clients, lost instances
-	HealthyOf                                               string // healthy instances, all
-	Registers, Subscribes, LastSeen                         string
-	SameAddress, Registered                                 string
-	BehindCount                                             string // number of pending configurations and services
-	ID, Address, Socket, App, SDK, Tag                      string
-	NamespaceOf, Connected, ConnectedNow                    string
-	ListensFor                                              string // number of configurations
-	ListensNothing, ClientMD5, ExpectedMD5                  string
-	Timeline, TimelineNone                                  string
-	NotConnected, NotConnectedText, NotFound, NotFoundText  string
-	Seconds                                                 string // number of seconds
-	Ago                                                     string // duration
-	CSVClient, CSVAddress, CSVConnected                     string
-	CSVBehindFor, CSVExpectedMD5, CSVRevision               string
-	LoopingHint, NeverAckedHint, StateLegend                string
+	Title, Connections, Applications, AppsAndServices      string
+	Client, AppSDK, Labels, Transport                      string
+	Since, State, MD5, Push, Ack, Actions                  string
+	PushHint, AckHint                                      string
+	Listens, NoApp                                         string
+	GRPC, HTTP                                             string
+	Canary                                                 string // name
+	Polling, BetweenPolls                                  string
+	PollHint                                               string
+	Filter, AllStates, NotInSync, OnlyCanary               string
+	AllTransports                                          string
+	MissingNodes                                           string // nodes
+	Node                                                   string
+	Progress                                               string
+	AllInSync, SomeInSync                                  string // AllInSync: clients; SomeInSync: in sync, all
+	BehindNow                                              string // number of clients, longest duration
+	AllInSyncAfter                                         string // number of clients, seconds
+	Published                                              string // revision
+	PublishedSince                                         string // revision, duration
+	PublishedNoClients, Superseded                         string
+	NoListeners, NoListenersText, NoListenersAction        string
+	NoneFound, NoneFoundText, ShowAll                      string
+	NotifyAll                                              string // number of clients
+	Notify, NotifyClient                                   string // NotifyClient: client
+	Notified, NotifiedNone                                 string // Notified: number of clients
+	CSV                                                    string
+	Never                                                  string
+	Attempts                                               string // number of notifications
+	None, NoneText, NoneAction                             string
+	FigureKeys                                             string
+	FigureBehind, FigureLooping                            string
+	NoApplications, Health, LastChange, Configs, Provides  string
+	Unknown, Incomplete, Offline                           string
+	ConnectionCount                                        string // number
+	NoClientsSince                                         string // time
+	LostCount                                              string // clients, lost instances
+	HealthyOf                                              string // healthy instances, all
+	Registers, Subscribes, LastSeen                        string
+	SameAddress, Registered                                string
+	BehindCount                                            string // number of pending configurations and services
+	ID, Address, Socket, App, SDK, Tag                     string
+	NamespaceOf, Connected, ConnectedNow                   string
+	ListensFor                                             string // number of configurations
+	ListensNothing, ClientMD5, ExpectedMD5                 string
+	Timeline, TimelineNone                                 string
+	NotConnected, NotConnectedText, NotFound, NotFoundText string
+	Seconds                                                string // number of seconds
+	Ago                                                    string // duration
+	CSVClient, CSVAddress, CSVConnected                    string
+	CSVBehindFor, CSVExpectedMD5, CSVRevision              string
+	LoopingHint, NeverAckedHint, StateLegend               string
 }
 
 var englishClients = Clients{
@@ -87,8 +87,8 @@ var englishClients = Clients{
 	FigureKeys:   "Subscriptions",
 	FigureBehind: "Out of date", FigureLooping: "Looping",
 	NoApplications: "No applications", Health: "Health", LastChange: "Last change", Configs: "Configurations", Provides: "Provided services",
-	Unknown: "Unknown", Incomplete: "Incomplete", Offline: "Offline", NoInstances: "No instances", NotPublished: "Not published",
-	ConnectionCount: "%s connections", CurrentCount: "%s current", CanaryCount: "%s canary", HealthyOf: "%s of %s healthy",
+	Unknown: "Unknown", Incomplete: "Incomplete", Offline: "Offline",
+	ConnectionCount: "%s connections", HealthyOf: "%s of %s healthy",
 	NoClientsSince: "No clients since %s", LostCount: "%s (%s lost)",
 	LastSeen: "Last seen", SameAddress: "Other clients at this address", Registered: "Registered",
 	BehindCount: "%s out of date",
@@ -136,8 +136,8 @@ var chineseClients = Clients{
 	FigureKeys:   "监听数",
 	FigureBehind: "未同步", FigureLooping: "循环拉取",
 	NoApplications: "没有应用", Health: "健康状态", LastChange: "最近变更", Configs: "配置", Provides: "提供的服务",
-	Unknown: "未知", Incomplete: "数据不完整", Offline: "已下线", NoInstances: "没有实例", NotPublished: "未发布",
-	ConnectionCount: "%s 个连接", CurrentCount: "%s 个使用正式版本", CanaryCount: "%s 个使用灰度版本", HealthyOf: "健康实例 %s / %s",
+	Unknown: "未知", Incomplete: "数据不完整", Offline: "已下线",
+	ConnectionCount: "%s 个连接", HealthyOf: "健康实例 %s / %s",
 	NoClientsSince: "自 %s 起没有客户端", LostCount: "%s（丢失 %s）",
 	LastSeen: "最近活动", SameAddress: "同一地址的其他客户端", Registered: "已注册",
 	BehindCount: "%s 项未同步",
