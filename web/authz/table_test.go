@@ -105,6 +105,7 @@ var devRequests = []struct {
 	{request: "GET /nacre/v1/history?namespace=dev&group=g&dataId=a", shows: `"dataId":"a"`},
 	{request: "GET /nacre/v1/history/NID", shows: mark},
 	{request: "GET /nacre/v1/versions?namespace=dev&group=g&dataId=a", shows: `"revision"`},
+	{request: "GET /nacre/v1/outcome?namespace=dev&group=g&dataId=a", shows: `"stage"`},
 	{request: "GET /nacre/v1/deleted?namespace=dev", shows: "gone-" + mark},
 	{request: "GET /nacre/v1/activity?namespace=dev", shows: "gone-" + mark},
 	{request: "GET /nacre/v1/activity", shows: "gone-" + mark},
