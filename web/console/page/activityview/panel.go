@@ -225,6 +225,9 @@ func (p *panel) load() (err error) {
 	if p.Rows, err = Rows(p.Request, found.Rows); err != nil {
 		return err
 	}
+	for i := range p.Rows { // an incident above them has the button
+		p.Rows[i].Urgent = p.Rows[i].Urgent && len(p.Focus) == 0
+	}
 	p.completeBursts(p.Rows, found, p.address())
 	if q.Before.Ms != 0 && p.burst == "" {
 		p.Newest = p.address(p.period)
