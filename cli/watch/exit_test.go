@@ -8,12 +8,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/watch"
+	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/internal/testutil/porttest"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
@@ -74,6 +76,7 @@ func TestWatchFollowsOutcomes(t *testing.T) {
 	shell.Want(0, clitest.Words("put g/a --content 2"))
 	shell.Want(0, clitest.Words("rollback g/a --yes"))
 	out, in := io.Pipe()
+	defer time.AfterFunc(await.Limit, func() { out.Close() }).Stop()
 	env := &command.Env{Stdout: in, Stderr: io.Discard}
 	env.Start(t.Context())
 	defer env.Close()

@@ -12,8 +12,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
@@ -36,6 +38,10 @@ type followed struct {
 
 // followedChange belongs to the goroutine that asks for outcomes, once it is listed.
 type followedChange struct {
+	key      resource.ConfigKey
+	gray     string
+	revision uint64
+	// nid is its history row, 0 until that is looked up.
 	nid int64
 	// name is the configuration and revision, and text the outcome, as last printed.
 	name, text string
@@ -43,10 +49,11 @@ type followedChange struct {
 	ended      bool
 }
 
-func (f *followed) add(nid int64) {
+func (f *followed) add(e *feed.Event) {
+	k := resource.ConfigKey{Namespace: e.Namespace, Group: e.Group, DataID: e.DataID}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.changes = append(f.changes, &followedChange{nid: nid, changed: clock.Mono()})
+	f.changes = append(f.changes, &followedChange{key: k, gray: e.Gray, revision: e.Revision, changed: clock.Mono()})
 	f.changes = f.changes[max(len(f.changes)-maxFollowed, 0):]
 }
 
@@ -72,8 +79,38 @@ func (w *watcher) followOutcomes(ctx context.Context) error {
 	}
 }
 
+// findRows looks up the history rows of new changes, with one request per configuration. It ends those that have none.
+func (w *watcher) findRows(ctx context.Context, changes []*followedChange) error {
+	versions := make(map[resource.ConfigKey][]client.VersionRow)
+	for _, c := range changes {
+		if c.nid != 0 {
+			continue
+		}
+		rows, known := versions[c.key]
+		if !known {
+			var err error
+			rows, err = w.server.Versions(ctx, c.key, 0, maxFollowed)
+			if err != nil {
+				return err
+			}
+			versions[c.key] = rows
+		}
+		for _, v := range rows {
+			if v.Revision == c.revision && v.GrayName == c.gray {
+				c.nid = v.Change
+			}
+		}
+		c.ended = c.nid == 0
+	}
+	return nil
+}
+
 func (w *watcher) printOutcomes(ctx context.Context) error {
 	changes := w.followed.list()
+	if err := w.findRows(ctx, changes); err != nil {
+		return err
+	}
+	changes = slices.DeleteFunc(changes, func(c *followedChange) bool { return c.ended })
 	if len(changes) == 0 {
 		return nil
 	}

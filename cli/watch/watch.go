@@ -219,12 +219,8 @@ func (w *watcher) print(e sseEvent) error {
 		return fmt.Errorf("invalid event from %s: %w", w.server.URL, err)
 	}
 	isChange := ev.Kind == feed.ConfigPublished || ev.Kind == feed.ConfigRemoved || ev.Kind == feed.GrayStarted || ev.Kind == feed.GrayChanged
-	switch {
-	case !w.Outcomes || !isChange:
-	case ev.Change == 0:
-		w.server.Warn("this server is too old for --outcomes; upgrade it")
-	default:
-		defer w.followed.add(ev.Change)
+	if w.Outcomes && isChange {
+		defer w.followed.add(&ev) // its line comes first
 	}
 	if w.JSON {
 		return w.line(e.Data)

@@ -120,7 +120,6 @@ func (a *Reader) changes(ctx context.Context, nid int64, limit int) (events []Ev
 func OfHistory(c config.Event, at config.ChangePosition) Event {
 	e := Event{Event: OfConfig(c), At: Cursor{HistoryNID: at.NID}}
 	e.AtMs = at.Ms
-	e.Change = at.NID
 	e.Implied = e.Kind == feed.GrayEnded && c.Note.Kind == config.NotePromote
 	return e
 }

@@ -113,8 +113,6 @@ type Event struct {
 	Group     string `json:"group,omitempty"`
 	DataID    string `json:"dataId,omitempty"`
 	Revision  uint64 `json:"revision,omitempty"`
-	// Change is the history row of a change, by which its outcome can be asked for.
-	Change int64 `json:"change,omitempty"`
 	// MD5 is the revision as 32 hex digits. The digest of the content would confirm a guess of a secret.
 	MD5 string `json:"md5,omitempty"`
 	// Emergency means that the change or request skipped a required approval.

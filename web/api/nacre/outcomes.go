@@ -14,7 +14,7 @@ import (
 )
 
 type outcomesIn struct {
-	Change []string `query:"change" doc:"history rows, as in /versions, /activity and /feed; at most 100" example:"7"`
+	Change []string `query:"change" doc:"history rows, as in /versions and /activity; at most 100" example:"7"`
 }
 
 func outcomeOperations(a *api) []endpoint {
