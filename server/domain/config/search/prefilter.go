@@ -167,6 +167,11 @@ func (p *prefilter) sortedRows(by Order, list []signed, passed []int32, changed 
 			}
 		}
 	}
+	if by == ByApp { // also those that were just deleted, because each row needs an application
+		for i := range all {
+			all[i] = appRow(all[i].key, p.source.Get(all[i].key))
+		}
+	}
 	if by != ByGroup {
 		slices.SortFunc(all, func(a, b row) int { return by.compare(&a, &b) })
 	}
