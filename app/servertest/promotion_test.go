@@ -157,7 +157,7 @@ func TestPagesOfStagesDontDependOnSecrets(t *testing.T) {
 		}
 		s.listener.Close()
 		source := twinKey("dev", "app.yaml")
-		changed := strings.Replace(s.seeded[source], "db/shop", "db/store", 1) + "size: 2\napi-key: " + s.secret + "now\n"
+		changed := strings.Replace(s.seeded[source], "db/shop", "db/store", 1) + "limit: 3\nsize: 2\napi-key: " + s.secret + "now\n"
 		succeed(t, onlyError(s.Configs().Publish(t.Context(), journal.Actor{User: "nacos"}, *s.request(source, changed))))
 
 		list := see(s.visit("/console/configs/compare?ns=test&from=dev&to=test"), "api-key")
