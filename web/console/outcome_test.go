@@ -43,7 +43,7 @@ func startOrderApp(t *testing.T, checked bool) *orderApp {
 		file: config.Key{Namespace: "dev", Group: "shop", DataID: "orders.yml"}, service: naming.Key{Namespace: "dev", Group: "shop", Name: "orders"},
 	}
 	s.publish("dev", "shop", "orders.yml", "size: 20", "alice")
-	provider := s.Naming().Open(naming.Client{ID: "provider", IP: "127.0.0.1", App: "orders"}, nil)
+	provider := s.Naming().Open(naming.Client{ID: "c0", IP: "127.0.0.1", App: "orders"}, nil)
 	a.crash = func() { provider.Close("test") }
 	var instances []naming.Instance
 	for n := range int32(3) {
