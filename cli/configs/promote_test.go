@@ -430,7 +430,7 @@ func TestOriginIsHiddenFromThoseWhoMayNotViewIt(t *testing.T) {
 		} {
 			said := s.get(path)
 			shows := strings.Contains(said, `"test"`) || strings.Contains(said, "tuned")
-			if !strings.Contains(said, "Promoted: x") || shows && user == "outsider" || !shows && namesOrigin && user == "insider" {
+			if !strings.Contains(said, `"nacos"`) || shows && user == "outsider" || !shows && namesOrigin && user == "insider" {
 				t.Errorf("%s gets %s: %s", user, path, said)
 			}
 		}
