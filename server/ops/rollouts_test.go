@@ -41,6 +41,7 @@ func (r *rig) failStep(of *rollout.Record, n int) error {
 	defer func() { r.d.Census = healthyCensus }()
 	r.d.Census = func(ctx context.Context, k []config.Key, g *config.GrayTarget) *rollout.Census {
 		c := healthyCensus(ctx, k, g)
+		c.AtMs = r.now.Now().UnixMilli()
 		for i := range n {
 			c.Instances[fmt.Sprint("10.1.0.", i)][0].Registration = health.Unhealthy
 		}
