@@ -91,7 +91,7 @@ func TestWatchFollowsOutcomes(t *testing.T) {
 			got = append(got, strings.Join(strings.Fields(outcome), " "))
 		}
 	}
-	want := []string{"public/g/a revision 1 superseded", "public/g/a revision 2 undone", "public/g/a revision 3 no clients"}
+	want := []string{"public/g/a revision 1 superseded", "public/g/a revision 2 undone by alice", "public/g/a revision 3 no clients"}
 	if !slices.Equal(got, want) {
 		t.Errorf("printed %q, want %q", got, want)
 	}
