@@ -75,7 +75,7 @@ func TestHostIsDrainedAndBroughtBack(t *testing.T) {
 		}
 	}
 	s.get("/console/services?ns=public&text="+ip).is(200, "View host")
-	s.get(path+"?ip="+ip).is(200, "orders", "stock", "no online instance on another host", "Drain host")
+	s.get(path+"?ip="+ip).is(200, "orders", "stock", "only on this host", "Drain host")
 	drain := func(more ...string) []string { return append([]string{"ip", ip, "do", "drain", "over", "0"}, more...) }
 
 	team := s.member(t, "team", "public:*:*", "rw")
