@@ -179,11 +179,10 @@ func (b builder) turnover(e *timeline.Event) views.Row {
 
 // levelKind judges the number of healthy instances after an event. Those that were stopped are no failure.
 func levelKind(e *timeline.Event) string {
-	lost := e.Down > 0 && e.After < e.Before
 	switch {
-	case lost && e.After == 0:
+	case e.Down > 0 && e.After == 0:
 		return "bad"
-	case lost:
+	case e.Down > 0 && e.After < e.Before:
 		return "warn"
 	case e.After == 0:
 		return "off"
