@@ -14,7 +14,7 @@ type EvidenceTexts struct {
 
 	Failed                                       string // failed clients, all
 	Comparison                                   string // responses, four percentages
-	Queried, Starts, Logging                     string // number
+	Queried, Starts, Logging, Idle               string // number
 	Rivals, Missing, Unrelated                   string // names
 	Moved                                        string // addresses
 	Uncompared, TooLittle, Uncounted, NotStarted string
@@ -68,6 +68,7 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	Logging:       "%s client{|s} kept logging errors after receiving the change; see the log from then on.",
 	Moved:         "Started with this content, and registered in another group or namespace: %s. Roll back, or resume if that is intended.",
 	Uncompared:    "No other clients are left to compare with, so another cause is possible.",
+	Idle:          "Responses of %s client{|s} untested: too little traffic.",
 	TooLittle:     "Responses untested: too little traffic.",
 	Uncounted:     "Responses not checked.",
 	NotStarted:    "No process has started with this content, so values that are read only at startup are untested.",
@@ -114,6 +115,7 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	Logging:       "%s 个客户端收到变更后持续记录错误，请查看此后的日志。",
 	Moved:         "以下客户端使用该内容启动后，注册到了其他分组或命名空间：%s。请回滚；如属预期，请继续。",
 	Uncompared:    "没有可供对比的其他客户端，也可能是其他原因。",
+	Idle:          "%s 个客户端的响应未经验证：流量太少。",
 	TooLittle:     "响应未经验证：流量太少。",
 	Uncounted:     "未检查响应。",
 	NotStarted:    "尚无进程使用该内容启动，只在启动时读取的值未经验证。",

@@ -61,7 +61,7 @@ func (w *Watch) evidence(now time.Time) (e *Evidence, settled int) {
 		}
 		m := &t.meter
 		e.Queried += count(t.asked && t.signals.Checks.Query == health.Up)
-		e.Counted += count(m.reading != nil)
+		e.Counted += count(m.reading != nil && (m.wasFine || t.state != health.Left))
 		if m.wasFine {
 			e.Compared++
 			e.Canary = e.Canary.Plus(m.step)

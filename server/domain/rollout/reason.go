@@ -118,6 +118,9 @@ func (e *Event) tested() (text string) {
 	switch {
 	case facts.Compared > 0:
 		text += facts.comparison()
+		if n := facts.Idle(); n > 0 {
+			text += " Responses of " + plural(n, "client") + " untested: too little traffic."
+		}
 	case facts.Counted > 0:
 		text += " Responses untested: too little traffic."
 	case e.Checked > 0 && facts.Queried == 0:
@@ -134,6 +137,14 @@ func (e *Event) tested() (text string) {
 
 // IsWorse reports whether the canary's counts are notably worse than usual.
 func (e Evidence) IsWorse() bool { return e.Compared > 0 && e.Canary.Compare(e.Usual) != health.Up }
+
+// Idle returns the number of clients whose counts were read, but were too few for a comparison that passed.
+func (e Evidence) Idle() int {
+	if e.IsWorse() {
+		return 0
+	}
+	return e.Counted - e.Compared
+}
 
 func (e Evidence) comparison() string {
 	return fmt.Sprintf(" Of %d responses of %s, %.0f%% were 4xx or 5xx (usually %.0f%%). Logged errors per 100 responses: %.0f (usually %.0f).",

@@ -19,6 +19,9 @@ func (w *Watch) isJob(v health.Visitor) bool {
 
 // visitPeriod returns the time in which visits are attempts to start with this rollout's content.
 func (w *Watch) visitPeriod(c *Census) health.Period {
+	if w.plan.AwaitStart { // a start that has failed is its result, even if nothing tries again
+		return health.Period{SinceMs: w.contentMs}
+	}
 	backoff := max(w.plan.scaled(health.Backoff), restartTime)
 	return health.Period{SinceMs: w.contentMs, RecentMs: c.AtMs - backoff.Milliseconds()}
 }
@@ -74,7 +77,10 @@ func (w *Watch) countStarts(c *Census) (s starts) {
 			s.Control.add(false)
 		}
 	}
-	if len(s.strangers) >= manyStrangers && !s.usual && s.Canary.Of == 0 {
+	// One visit is enough if it is known to be a start: that of a member, or the one that the rollout waits for.
+	isMember := func(m Member) bool { return len(w.byClient[m.id()]) > 0 }
+	areStarts := !s.usual && (len(s.strangers) >= manyStrangers || w.plan.AwaitStart)
+	if (areStarts || slices.ContainsFunc(s.strangers, isMember)) && s.Canary.Of == 0 {
 		s.failed = s.strangers
 	}
 	slices.SortFunc(s.failed, func(a, b Member) int { return strings.Compare(a.Name(), b.Name()) })

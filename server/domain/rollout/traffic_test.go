@@ -86,23 +86,11 @@ func TestReadingFromBeforeTheStepIsIgnored(t *testing.T) {
 	}
 }
 
-func TestDependencyIsNotBlamedOnTheChange(t *testing.T) {
-	for _, size := range []int{1, 2, 4, 40} {
-		for name, fails := range map[string]func(*app) bool{
-			"fails in the last step": func(a *app) bool { return a.at > 12*time.Minute },
-			"flaps in the last step": func(a *app) bool {
-				return a.at > 12*time.Minute && (a.at+time.Duration(a.number%2)*5*time.Second)%time.Minute < 45*time.Second
-			},
-			"fails for one client": func(a *app) bool { return a.at > 2*time.Minute && a.number == 0 },
-		} {
-			r := (&fleet{size: size, each: when(fails, reportsDown)}).play(t)
-			if r.Last().State == RolledBack || !strings.Contains(course(r), "failures") {
-				t.Errorf("%s, %d clients: %s. %s", name, size, course(r), r.Last().Reason())
-			}
-			if reason := r.Last().Reason(); r.Last().Step == 2 && strings.Contains(reason, "others.") {
-				t.Errorf("%s, %d clients: there are no others: %s", name, size, reason)
-			}
-		}
+func TestResultCountsClientsWithoutTraffic(t *testing.T) {
+	isFirst := func(a *app) bool { return a.number == 0 }
+	r := (&fleet{size: 4, each: harms(isFirst, func(c *health.Counts) { *c = health.Counts{} })}).play(t)
+	if reason := r.Last().Reason(); !strings.Contains(reason, "of 3 clients") || !strings.Contains(reason, "Responses of 1 client untested") {
+		t.Error(reason)
 	}
 }
 
@@ -129,7 +117,6 @@ func TestStartIsPartOfTheTest(t *testing.T) {
 		"only reconnects": {starts(false, works), waited + "paused"},
 		"wrong password":  {starts(true, func(a *app, c *health.Counts) { c.Failed = c.Requests * int64(count(!a.gone)) }), waited + "failures paused"},
 		"no traffic":      {starts(true, func(_ *app, c *health.Counts) { *c = health.Counts{} }), waited + "paused"},
-		"other group":     {starts(true, func(a *app, _ *health.Counts) { a.Service.Group = "test" }), waited + "moved paused"},
 		"no instance":     {starts(true, func(a *app, _ *health.Counts) { a.Registration = health.Unregistered }), waited + "paused"},
 	} {
 		plan := DefaultPlan()

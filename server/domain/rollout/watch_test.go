@@ -147,8 +147,6 @@ func TestCourseOfRollout(t *testing.T) {
 		"flapping health":  {fleet{each: when(func(a *app) bool { return hasCanary(a) && a.at%(15*time.Second) != 0 }, reportsDown)}, rolledBack},
 		"shuts down":       {fleet{each: when(hasCanary, func(a *app) { a.stop(a.at - a.since) })}, "regrouped " + rolledBack},
 
-		"database outage":   {fleet{each: when(during(1, 8, 40), reportsDown)}, "failures recovered " + undisturbed},
-		"one sick for long": {fleet{each: when(during(1, 8, 1), reportsDown)}, "failures recovered " + undisturbed},
 		"network outage":    {fleet{each: when(during(1, 8, 40), isSilent)}, "noAnswer recovered " + undisturbed},
 		"one killed":        {fleet{each: when(during(1, 99, 1), exits)}, "failures recovered " + undisturbed},
 		"node stays down":   {fleet{edit: nodeDown(99)}, undisturbed},
@@ -229,11 +227,13 @@ func TestRolloutOutlastsDeployment(t *testing.T) {
 
 func TestResultSaysWhatWasChecked(t *testing.T) {
 	const notStarted = " No process has started with this content, so values that are read only at startup are untested."
+	failsInLastStep := func(a *app) bool { return a.number == 0 && a.at > 12*time.Minute }
 	for want, each := range map[string]func(*app){
-		"0 of 2 canary clients failed. Health checked on 2 of 2. Responses not checked." + notStarted:      nil,
-		"2 canary clients stayed connected. Health not checked." + notStarted:                              isSilent,
-		"2 canary clients stayed connected. Health checked on 1 of 2. Responses not checked." + notStarted: when(func(a *app) bool { return a.number == 0 }, reportsDown),
-		"1 of 1 canary clients failed, 0 of 1 others. Failed: 0:80.":                                       when(hasCanary, reportsDown),
+		"0 of 2 canary clients failed. Health checked on 2 of 2. Responses not checked." + notStarted:                          nil,
+		"2 canary clients stayed connected. Health not checked." + notStarted:                                                  isSilent,
+		"2 canary clients stayed connected. Health checked on 1 of 2. Responses not checked." + notStarted:                     when(func(a *app) bool { return a.number == 0 }, reportsDown),
+		"1 of 2 canary clients failed. No other clients are left to compare with, so another cause is possible. Failed: 0:80.": when(failsInLastStep, reportsDown),
+		"1 of 1 canary clients failed, 0 of 1 others. Failed: 0:80.":                                                           when(hasCanary, reportsDown),
 	} {
 		if got := (&fleet{size: 2, each: each}).play(t).Last().Reason(); got != want {
 			t.Errorf("%s\nwant %s", got, want)

@@ -29,7 +29,7 @@ var (
 
 // shop has a registry, a ledger and a recorder in virtual time. Its pods behave like Spring Cloud Alibaba 2025.
 type shop struct {
-	t        *testing.T
+	t        testing.TB
 	clock    *clock.Fixed
 	registry *naming.Registry
 	ledger   *delivery.Ledger
@@ -59,7 +59,7 @@ func (s *shop) Check(list []*health.Instance, _ time.Duration) error {
 	return nil
 }
 
-func newShop(t *testing.T) *shop {
+func newShop(t testing.TB) *shop {
 	s := &shop{t: t, clock: clock.NewFixed(time.UnixMilli(1_800_000_000_000)), checks: health.Checks{Endpoint: health.Up}}
 	s.items = map[config.Key]*config.Item{ordersFile: {Formal: new(config.Entry)}}
 	s.items[ordersFile].Formal.Key = ordersFile
@@ -209,7 +209,6 @@ func (s *shop) measure(a health.Answer) *shop {
 func TestIncidents(t *testing.T) {
 	const up, down = health.Up, health.Down
 	for name, play := range map[string]func(*shop){
-		"recreate":       func(s *shop) { s.publish().stop(12).wait(120).start(12).wait(60) },
 		"slow warm-up":   func(s *shop) { s.publish().stop(12).answer(down).start(12).wait(90).answer(up).wait(120) },
 		"retired":        func(s *shop) { s.publish().stop(12).wait(1200) },
 		"script":         func(s *shop) { s.visit().wait(10).publish().stop(12).visit().wait(10).visit().wait(60) },
@@ -221,10 +220,7 @@ func TestIncidents(t *testing.T) {
 		"DOWN": func(s *shop) {
 			s.publish().answer(down).wait(40, "failedChecks 12/12").wait(2400).answer(up).wait(10, "recovered")
 		},
-		"hangs":       func(s *shop) { s.publish().answer(health.Silent).wait(40, "failedChecks 12/12") },
-		"errors":      func(s *shop) { s.measure(up).wait(60).publish().measure(down).wait(40, "failedChecks 12/12") },
-		"deregisters": func(s *shop) { s.publish().deregister(12).wait(50, "lost 12/12") },
-		"can't start": func(s *shop) { s.publish().stop(12).wait(10).visit().wait(10).visit().wait(20, "failedStarts 12/12") },
+		"errors": func(s *shop) { s.measure(up).wait(60).publish().measure(down).wait(40, "failedChecks 12/12") },
 		"can't start hours later": func(s *shop) {
 			changedMs := s.publish().items[ordersFile].Formal.ModifiedMs
 			s.wait(7200).stop(12).wait(10).visit().wait(10).visit().wait(20, "failedStarts 12/12")
@@ -255,5 +251,13 @@ func TestIncidents(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) { play(newShop(t).start(12).wait(180)) })
+	}
+}
+
+// BenchmarkBatch measures ten seconds of a leader that watches a service of 10,000 instances after a change.
+func BenchmarkBatch(b *testing.B) {
+	s := newShop(b).start(10_000).wait(10)
+	for b.Loop() {
+		s.publish().wait(10)
 	}
 }

@@ -62,7 +62,7 @@ func tested(r *page.Request, e *guarded.Event) string {
 	}
 	responses := when(e.Checked > 0 && facts.Queried == 0, w.Uncounted)
 	if facts.Compared > 0 {
-		responses = comparison(r, *facts)
+		responses = join(" ", comparison(r, *facts), when(facts.Idle() > 0, i18n.Fill(w.Idle, r.Count(facts.Idle()))))
 	} else if facts.Counted > 0 {
 		responses = w.TooLittle
 	}
