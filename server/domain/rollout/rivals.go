@@ -52,7 +52,7 @@ func (w *Watch) Check(c *Census, r *Record, records Selector, now time.Time) *Ev
 	return e
 }
 
-// reached returns when r gave its content to the last of some clients. ok is false if it reached none of them.
+// reached returns when r gave its content to the last of some clients that still worked. ok is false if it reached none of them.
 func (r *Record) reached(clients []Member) (atMs int64, ok bool) {
 	members := r.Groups.Canary
 	if !r.IsActive() {
@@ -60,10 +60,14 @@ func (r *Record) reached(clients []Member) (atMs int64, ok bool) {
 	}
 	for i := range members {
 		m := &members[i]
-		if !slices.ContainsFunc(clients, func(other Member) bool { return other.key() == m.key() }) {
+		at := slices.IndexFunc(clients, func(other Member) bool { return other.key() == m.key() })
+		if at < 0 {
 			continue
 		}
 		ok = true
+		if m.Baseline.IsDown() && !clients[at].Baseline.IsDown() {
+			continue // it was failing by then
+		}
 		atMs = max(atMs, r.Events[0].AtMs)
 		if !m.Proven {
 			atMs = max(atMs, r.Groups.AtMs)

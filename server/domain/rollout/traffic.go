@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -51,9 +52,9 @@ type meter struct {
 	// answer is Unusable while the comparison is undecided. suspect means that it may yet be Down.
 	answer           health.Answer
 	suspect, wasFine bool
-	// loggedReadings had errors, the last at loggedAt. logPaused means that there were none for logGap.
+	// loggedReadings had errors, from loggedSince to loggedAt. logPaused means that there were none for logGap.
 	loggedReadings          int
-	loggedAt                time.Time
+	loggedSince, loggedAt   time.Time
 	logPaused, keepsLogging bool
 }
 
@@ -91,6 +92,7 @@ func (t *track) read(r *health.Reading, now time.Time) {
 	}
 	if added.Errors > 0 {
 		m.loggedReadings++
+		m.loggedSince = cmp.Or(m.loggedSince, now)
 		m.loggedAt = now
 	}
 }
@@ -198,9 +200,11 @@ func (w *Watch) checkLog(t *track, r references, now time.Time) {
 	if r.unchanged == 0 {
 		isUnusual = usual.Errors < minBadReadings || usual.IsEnough() && 4*usual.ErrorShare() < m.step.ErrorShare()
 	}
+	// The SDK tries again no faster in short steps, and a burst is no retry.
+	hasLasted := m.loggedAt.Sub(m.loggedSince) >= max(w.plan.scaled(health.FailAfter), logGap/2)
 	switch {
 	case !isUnusual, m.loggedReadings < 2:
-	case m.loggedReadings >= minBadReadings && m.loggedAt.Sub(w.start) >= w.plan.scaled(health.FailAfter):
+	case m.loggedReadings >= minBadReadings && hasLasted:
 		m.keepsLogging = m.answer != health.Down
 		m.answer = health.Down
 	default:

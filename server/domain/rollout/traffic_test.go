@@ -49,6 +49,12 @@ func TestCountsDecide(t *testing.T) {
 	onReceipt := func(a *app) bool { return a.since == 0 }
 	// As seen of nacos-client 3.0.3: one error every 5 seconds.
 	throws := func(c *health.Counts) { *c = health.Counts{Errors: 1} }
+	busyAndSlow := func(a *app, c *health.Counts) {
+		c.Requests *= 20
+		if a.since > health.CheckInterval {
+			refuses(c)
+		}
+	}
 	during := func(from, to float64) func(*app) bool { return func(a *app) bool { return inMinutes(a.at, from, to) } }
 	for _, size := range []int{1, 2, 4, 40} {
 		for name, tc := range map[string]struct {
@@ -57,6 +63,7 @@ func TestCountsDecide(t *testing.T) {
 		}{
 			"as before":         {harms(hasCanary, func(*health.Counts) {}), undisturbed, "2% were 4xx or 5xx (usually 2%)"},
 			"401":               {harms(hasCanary, refuses), rolledBack, "5xx (usually 2%)"},
+			"401 under load":    {serving(busyAndSlow), rolledBack, ""},
 			"200 with error":    {harms(hasCanary, func(c *health.Counts) { c.Errors = c.Requests / 3 }), rolledBack, "Logged errors per 100 responses: 3"},
 			"refresh throws":    {harms(hasCanary, throws), rolledBack, "kept logging errors"},
 			"refresh complains": {harms(onReceipt, func(c *health.Counts) { c.Errors = 2 }), undisturbed, ""},

@@ -380,6 +380,9 @@ func (p *replay) recheck(r *steered) {
 // verdicts returns a line for each rollout, and one for each incident.
 func (p *replay) verdicts() (lines []string) {
 	for _, r := range p.rollouts {
+		if r.held != nil && r.held.State == rollout.RolledBack {
+			r.Record = p.after(r, *r.held)
+		}
 		lines = append(lines, r.ID+": "+r.verdict())
 	}
 	for _, i := range p.incidents {
