@@ -208,9 +208,13 @@ func (n *Nodes) deliveryOf(answers []Answer[rollAnswer], list func() []Answer[ro
 	if len(lost) == 0 && len(earlier) == 0 {
 		return out
 	}
+	lists := list()
+	if out.Missing == nil { // the clients that have moved to a silent node only seem to be lost
+		out.Missing = absent(lists)
+	}
 	var present []delivery.Presence
 	replacements := make(map[string]int) // by application, because a new pod has a new address
-	for _, a := range list() {
+	for _, a := range lists {
 		present = append(present, a.Value.Present...)
 		for _, p := range a.Value.Present {
 			id := process.ID{IP: p.IP, App: p.App}
