@@ -50,7 +50,7 @@ func (v *view) application() error {
 	m.Problems = v.problems(problems[name])
 	m.Summary = v.withProblems(v.summary(a, len(missing) > 0), problems[name])
 	v.addFiles(&m, a, files)
-	v.addCalls(&m, a, apps)
+	v.addCalls(&m, a, apps, len(missing) > 0)
 	v.addClients(&m, a)
 	if name != "" {
 		m.Pending = stageview.OfApplication(ctx, v.Request, name, files)

@@ -20,7 +20,7 @@ import (
 const shownUses, maxUses = 5, 200
 
 // addCalls adds who subscribes to the services of an application, these services, and what it subscribes to.
-func (v *view) addCalls(m *views.Application, a *ops.Application, apps []*ops.Application) {
+func (v *view) addCalls(m *views.Application, a *ops.Application, apps []*ops.Application, incomplete bool) {
 	if len(a.Provides)+len(a.Uses) == 0 {
 		return
 	}
@@ -33,10 +33,10 @@ func (v *view) addCalls(m *views.Application, a *ops.Application, apps []*ops.Ap
 			continue
 		}
 		if shared := sharedKeys(other.Uses, a.Provides); len(shared) > 0 {
-			callers = append(callers, v.neighbor(other, shared))
+			callers = append(callers, v.neighbor(other, shared, incomplete))
 		}
 		if shared := sharedKeys(a.Uses, other.Provides); len(shared) > 0 && other.Name != "" {
-			called = append(called, v.neighbor(other, shared))
+			called = append(called, v.neighbor(other, shared, incomplete))
 			for _, k := range shared {
 				hasProvider[k] = true
 			}
@@ -79,8 +79,8 @@ func sharedKeys(uses map[naming.Key]int, provides map[naming.Key]naming.ServiceU
 }
 
 // neighbor describes an application that calls, or is called through, these services.
-func (v *view) neighbor(a *ops.Application, through []naming.Key) views.Use {
-	summary := v.summary(a, false)
+func (v *view) neighbor(a *ops.Application, through []naming.Key, incomplete bool) views.Use {
+	summary := v.summary(a, incomplete)
 	u := views.Use{Link: summary.Link, States: summary.States}
 	if len(through) > 1 {
 		u.Detail = i18n.Fill(v.Words.Services.Count, v.Count(len(through)))
