@@ -67,8 +67,9 @@ type ActivityStep struct {
 	User, Text string
 	// Rollout is the event of a RowRollout, which Text explains.
 	Rollout *rollout.Event
-	// Status is the current state of the request.
-	Status review.Status
+	// Status is the current state of the request. RolledBack means that it was published, and its rollout went back.
+	Status     review.Status
+	RolledBack bool
 }
 
 // ActivityPage is a part of the activity, newest first.

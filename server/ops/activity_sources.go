@@ -122,9 +122,14 @@ func (o Activity) requestRows(_ context.Context, s *activityScope, _ int) (rows 
 				step.Key = k
 			}
 		}
-		if step.Key.DataID != "" {
-			rows = append(rows, ActivityRow{Kind: RowRequest, ChangePosition: config.ChangePosition{Ms: e.AtMs}, Step: step})
+		if step.Key.DataID == "" {
+			continue
 		}
+		if Requests(o).IsStale(r) {
+			step.Status = review.Stale
+		}
+		step.RolledBack = Requests(o).RolledBack(s.c, r) != nil
+		rows = append(rows, ActivityRow{Kind: RowRequest, ChangePosition: config.ChangePosition{Ms: e.AtMs}, Step: step})
 	}
 	slices.Reverse(rows)
 	return s.found(rows), config.ChangePosition{}, nil

@@ -20,6 +20,7 @@ import (
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/views/requests"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
@@ -243,7 +244,11 @@ func (b builder) step(x *ops.ActivityRow) views.Row {
 		}[s.Action],
 		Links: []views.Link{{Href: page.RequestURL(s.Request), Text: b.w.ViewRequest}},
 	}
-	setState(&r, RequestState(b.Words, s.Status))
+	state := RequestState(b.Words, s.Status)
+	if s.RolledBack {
+		state = configview.StageState(b.Request, ops.StageRolledBack)
+	}
+	setState(&r, state)
 	return r
 }
 
