@@ -63,17 +63,6 @@ func (o Configs) Total(c Caller, namespace string) (int64, bool) {
 	return o.d.Configs.CountIn(namespace), true
 }
 
-// RecentChanges returns a page of the changes that the caller may view; see config.Versions.Recent.
-func (o Configs) RecentChanges(ctx context.Context, c Caller, f config.ChangeFilter, most int) ([]Version, config.ChangePosition, error) {
-	if f.Namespace != "" {
-		if err := o.RequireSome(c, auth.View, f.Namespace); err != nil {
-			return nil, config.ChangePosition{}, err
-		}
-	}
-	list, next, err := o.d.Configs.Versions.Recent(ctx, f, c.configs(auth.View, f.Namespace), most)
-	return summariesOf(c, list), next, err
-}
-
 // NextRevision returns the revision that replaced a version, 0 if it is the current one or was deleted.
 func (o Configs) NextRevision(ctx context.Context, c Caller, k config.Key, gray string, revision uint64) (uint64, error) {
 	if err := c.allow(auth.View, auth.OfConfig(k)); err != nil {

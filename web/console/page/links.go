@@ -223,9 +223,6 @@ func ActivityURL(ns, filter string, aroundMs int64) string {
 	return PathActivity + "?" + q.Encode()
 }
 
-// LocksURL returns the URL of the lock list, filtered by text.
-func LocksURL(text string) string { return PathLocks + "?" + url.Values{"text": {text}}.Encode() }
-
 // RequestURL returns the URL of a request for approval.
 func RequestURL(id uint64) string { return PathRequests + "/request?id=" + strconv.FormatUint(id, 10) }
 
