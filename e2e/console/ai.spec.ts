@@ -37,7 +37,7 @@ test("servers and agents are listed, and their descriptions stay text", async ({
     await page.setViewportSize(wide);
   }
 
-  await page.goto("/console/services");
+  await page.goto("/console/applications");
   await page.getByRole("link", { name: "MCP and agents" }).click();
   await expect(page.locator("#registry tbody tr")).toHaveCount(2);
   await inspect("ai");

@@ -39,14 +39,20 @@ async function reviewPoolSize(page: Page, size: number): Promise<void> {
   await page.getByRole("button", { name: /^Review/ }).click();
 }
 
-const publish = (page: Page) => page.getByRole("button", { name: "Publish to Production" }).click();
+async function publish(page: Page): Promise<void> {
+  await page.getByRole("radio", { name: /All clients/ }).check(); // not preselected for a value that has failed before
+  await page.getByRole("button", { name: "Publish to Production" }).click();
+}
 
 test("the console's pages for the documentation", async ({ page, context }) => {
-  test.setTimeout(600_000);
+  test.setTimeout(900_000);
   await page.goto(await startDemo());
   const { origin } = new URL(page.url());
   const editor = `${origin}/console/config/edit${orders}`;
-  for (let step = 1; step < 8; step++) await page.getByRole("link", { name: "Next →" }).click({ timeout: 120_000 });
+  for (let step = 1; step < 8; step++) {
+    await expect(page.locator("#announcement")).toContainText(`Tour ${step}/8`);
+    await page.getByRole("link", { name: "Next →" }).click({ timeout: 180_000 });
+  }
   await expect(page.locator("#announcement")).toContainText("rejoined", { timeout: 120_000 });
   await page.getByRole("link", { name: "Finish", exact: true }).click();
 
@@ -63,6 +69,7 @@ test("the console's pages for the documentation", async ({ page, context }) => {
   await take(page, "review");
   await publish(page);
   await expect(page.locator("main")).toContainText("All 6 in sync");
+  await expect(page.locator(".outcome-long")).toContainText("Healthy", { timeout: 120_000 });
   await take(page, "clients");
 
   await page.goto(`${origin}/console/config/history${orders}`);
