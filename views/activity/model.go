@@ -133,6 +133,10 @@ type Chart struct {
 	Label, Highest     string
 	// Title names the period, if the page doesn't.
 	Title string
+	// Start says that the chart begins later than the period that the page names, "" if it doesn't.
+	Start string
+	// Level is the SVG path along the top of the bars.
+	Level string
 	// Note says that only the newest changes are marked, "" if all are.
 	Note            string
 	Bars, Incidents []Span

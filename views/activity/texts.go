@@ -15,7 +15,7 @@ type Texts struct {
 	Live, Paused                                          string
 	Lost, Ended                                           string // time
 	Healthy, NoData                                       string
-	Highest, MarkedSince, Searched                        string // number; time; time
+	Highest, NoDataBefore, MarkedSince, Searched          string // number; time; time; time
 	ChartLabel                                            string // start, end
 	None, Previous, Pages, Newest, Older                  string
 	Current, Undo, Restore                                string
@@ -70,7 +70,7 @@ var english = Texts{
 	From: "From", To: "To", Now: "Now", Apply: "Apply",
 	BadTime: "“%s” is not a time. Enter a time such as 14:05 or 2026-12-27 14:05.", BadPeriod: "The start must be before the end.",
 	Live: "Live", Paused: "Paused", Lost: "Disconnected since %s. Reconnecting…", Ended: "You are signed out or no longer have access. Last update: %s.",
-	Healthy: "Healthy instances", NoData: "No data", Highest: "lowest per bar, scale 0–%s", MarkedSince: "since %s", Searched: "Searched back to %s, not the whole period.",
+	Healthy: "Healthy instances", NoData: "No data", Highest: "minimum, scale 0–%s", NoDataBefore: "No data before %s", MarkedSince: "since %s", Searched: "Searched back to %s, not the whole period.",
 	ChartLabel: "Healthy instances, changes and incidents from %s to %s",
 	None:       "No activity in this period", Previous: "Show previous event", Pages: "Pages", Newest: "Newest", Older: "Older",
 	Current: "Current", Undo: "Undo change", Restore: "Restore this version",
@@ -110,7 +110,7 @@ var chinese = Texts{
 	From: "开始时间", To: "结束时间", Now: "现在", Apply: "确定",
 	BadTime: "“%s”不是有效的时间，请输入 14:05 或 2026-12-27 14:05 这样的格式。", BadPeriod: "开始时间必须早于结束时间。",
 	Live: "实时", Paused: "已暂停", Lost: "自 %s 起连接中断，正在重新连接…", Ended: "您已退出登录，或不再有权查看。最后更新：%s。",
-	Healthy: "健康实例", NoData: "无数据", Highest: "每格最低值，范围 0–%s", MarkedSince: "（自 %s 起）", Searched: "已搜索至 %s，尚未覆盖整个时间段。",
+	Healthy: "健康实例", NoData: "无数据", Highest: "最低值，范围 0–%s", NoDataBefore: "%s 之前没有数据", MarkedSince: "（自 %s 起）", Searched: "已搜索至 %s，尚未覆盖整个时间段。",
 	ChartLabel: "%s 至 %s 的健康实例、变更和异常事件",
 	None:       "该时间段内没有动态", Previous: "查看上一条事件", Pages: "分页", Newest: "最新", Older: "更早",
 	Current: "当前", Undo: "撤销变更", Restore: "恢复此版本",

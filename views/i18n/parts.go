@@ -15,7 +15,6 @@ type Parts struct {
 	Group, DataID, Namespace, Type, Content string
 	Size, MD5, Revision, Changed, By        string
 	App, Owner, OwnerIs, Tags, Desc         string // OwnerIs: name of the team
-	ByAddress                               string // address
 	Unified, SideBySide, IgnoreSpace        string
 	ShowSpace                               string
 	Unchanged                               string // number of lines
@@ -48,8 +47,7 @@ var englishParts = Parts{
 	Group:     "Group", DataID: "Data ID", Namespace: "Namespace", Type: "Type", Content: "Content",
 	Size: "Size", MD5: "MD5", Revision: "Revision", Changed: "Modified", By: "Modified by",
 	App: "Application", Owner: "Owner", OwnerIs: "Owner: %s", Tags: "Tags", Desc: "Description",
-	ByAddress: "from %s",
-	Unified:   "Unified", SideBySide: "Side by side", IgnoreSpace: "Ignore whitespace",
+	Unified: "Unified", SideBySide: "Side by side", IgnoreSpace: "Ignore whitespace",
 	ShowSpace:    "Show whitespace",
 	Unchanged:    "%s unchanged lines",
 	NoDifference: "No differences", NoLineBreak: "No newline at end of file", DiffCut: "The diff is too large to show in full. Download both versions to compare them.",
@@ -79,8 +77,7 @@ var chineseParts = Parts{
 	Group:     "Group", DataID: "Data ID", Namespace: "命名空间", Type: "格式", Content: "内容",
 	Size: "大小", MD5: "MD5 值", Revision: "版本号", Changed: "修改时间", By: "修改人",
 	App: "归属应用", Owner: "负责团队", OwnerIs: "负责团队：%s", Tags: "标签", Desc: "描述",
-	ByAddress: "来自 %s",
-	Unified:   "合并视图", SideBySide: "并排视图", IgnoreSpace: "忽略空白",
+	Unified: "合并视图", SideBySide: "并排视图", IgnoreSpace: "忽略空白",
 	ShowSpace:    "显示空白",
 	Unchanged:    "%s 行无变化",
 	NoDifference: "没有差异", NoLineBreak: "文件末尾没有换行符", DiffCut: "差异过大，未全部显示。请下载两个版本后对比。",

@@ -52,7 +52,7 @@ type Texts struct {
 	Guarded, GuardedHint, GuardedBlind, Steps, StepTime, PlanWrong string
 	Plan                                                           string // steps, duration
 	Running, Paused, RolledBack, Completed                         string
-	Pause, Resume, ResumeTitle, Update, ViewChanges                string
+	Pause, Resume, ResumeTitle, Update, ViewChanges, ViewClients   string
 	Gone, Unhealthy, Failed                                        string // canary clients that failed, all of them, others that failed, all of them
 	FailedStarts                                                   string // like Failed
 	HealthChecked, Stayed, QueryFailed                             string // checked, all; number; error
@@ -136,7 +136,7 @@ var english = Texts{
 	Steps:        "Steps (%)", StepTime: "Time per step", PlanWrong: "Enter ascending percentages that end with 100, and a time from 1s to 24h.",
 	Plan:    "Guarded rollout: %s, %s per step",
 	Running: "Rollout running", Paused: "Rollout paused", RolledBack: "Rollout rolled back", Completed: "Rollout completed",
-	Pause: "Pause", Resume: "Resume", ResumeTitle: "Resume this rollout?", Update: "Update canary", ViewChanges: "View changes",
+	Pause: "Pause", Resume: "Resume", ResumeTitle: "Resume this rollout?", Update: "Update canary", ViewChanges: "View changes", ViewClients: "View clients",
 	Gone: "%s of %s canary clients disconnected, %s of %s others.", Unhealthy: "%s of %s canary clients are unhealthy, %s of %s others.",
 	FailedStarts: "%s of %s new canary clients failed to start, %s of %s others.", Stayed: "%s canary client{|s} stayed connected.",
 	HealthChecked: "Health checked on %s of %s canary clients.", HealthUnchecked: "None has a working health check.",
@@ -221,7 +221,7 @@ var chinese = Texts{
 	Steps:        "各批比例 (%)", StepTime: "每批观察时间", PlanWrong: "比例须递增且以 100 结尾，时间须在 1s 到 24h 之间。",
 	Plan:    "分批发布：%s，每批 %s",
 	Running: "分批发布中", Paused: "分批发布已暂停", RolledBack: "分批发布已回滚", Completed: "分批发布已完成",
-	Pause: "暂停", Resume: "继续", ResumeTitle: "继续该分批发布？", Update: "更新灰度版本", ViewChanges: "查看变更",
+	Pause: "暂停", Resume: "继续", ResumeTitle: "继续该分批发布？", Update: "更新灰度版本", ViewChanges: "查看变更", ViewClients: "查看客户端",
 	Gone: "灰度客户端已断开 %s / %s，其他客户端 %s / %s。", Unhealthy: "灰度客户端实例异常 %s / %s，其他客户端 %s / %s。",
 	FailedStarts: "新灰度客户端启动失败 %s / %s，其他客户端 %s / %s。", Stayed: "%s 个灰度客户端保持连接。",
 	HealthChecked: "已检查 %s / %s 个灰度客户端的健康状态。", HealthUnchecked: "它们都没有可用的健康检查。",

@@ -95,7 +95,7 @@ func TestAnyTwoRevisionsCanBeCompared(t *testing.T) {
 	s.get(path(two, two, "")).is(200, "No differences").hides("key changed", "keys changed")
 	s.get("/console/config/compare?"+keyOf(k, "from", revision(one)).Encode()).is(200, "→ Current")
 	s.get(path(one, 99, "")).is(404, "Revision 99 was not found")
-	s.get("/console/config/version?"+keyOf(k, "v", revision(two)).Encode()).is(200, "Changed", "from 10.0.0.9", "port= 2", "new words")
+	s.get("/console/config/version?"+keyOf(k, "v", revision(two)).Encode()).is(200, "Changed", "10.0.0.9", "port= 2", "new words")
 	s.get("/console/config/version?" + keyOf(k, "v", "x").Encode()).is(404)
 }
 
@@ -140,7 +140,7 @@ func TestDeletedConfigsAreListedSearchedAndRestored(t *testing.T) {
 	s.publish("public", "g", "gone", "x=1", "")
 	s.publish("public", "g", "stays", "x", "")
 	at := s.remove(k)
-	s.get("/console/configs?deleted=1").is(200, "gone", "from 10.0.0.9", "1–1 of 1").hides("stays")
+	s.get("/console/configs?deleted=1").is(200, "gone", "10.0.0.9", "1–1 of 1").hides("stays")
 	s.get("/console/configs?deleted=1&q=GON").is(200, "gone")
 	s.get("/console/configs?deleted=1&q=other").is(200, "No deleted configuration matches")
 	if to := s.get("/console/configs?deleted=1&page=7").is(303).Header.Get("Location"); !strings.Contains(to, "page=1") {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/apprecords"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 	views "github.com/nacre-server/nacre/views/clients"
@@ -102,7 +103,10 @@ func (v *view) addFiles(m *views.Application, a *ops.Application, files ops.File
 	outcomes := v.outcomes(rows)
 	for _, row := range rows {
 		k := first(row)
-		r := views.FileRow{Name: k.DataID, Group: k.Group, KeysHref: page.ConfigURL(k, page.TabKeys), Cells: make([]views.FileCell, len(row))}
+		r := views.FileRow{Name: k.DataID, KeysHref: page.ConfigURL(k, page.TabKeys), Cells: make([]views.FileCell, len(row))}
+		if k.Group != resource.DefaultGroup {
+			r.Group = k.Group
+		}
 		for i, e := range row {
 			if e != nil {
 				r.Cells[i] = v.fileCell(e, k, outcomes[e.Key])

@@ -65,7 +65,7 @@ func (v *view) banner(it *ops.Item, s *ops.CanaryStatus) views.Banner {
 	m.ID, m.Changes.Href = variantID(g)+"-banner", page.ConfigURL(k, page.TabContent)+"#"+variantID(g)
 	if s.Rollout == nil {
 		m.Heading = i18n.Fill(w.CanaryHeading, rollout.Label(g.Name, g.Rule))
-		m.Facts, m.Changed = []string{rollout.Describe(v.Words, g.Rule), i18n.Fill(w.CanaryChanged, strconv.FormatUint(g.Revision, 10), v.Author(g.SrcUser, g.SrcIP))}, v.Moment(g.ModifiedMs)
+		m.Facts, m.Changed = []string{rollout.Describe(v.Words, g.Rule), i18n.Fill(w.CanaryChanged, strconv.FormatUint(g.Revision, 10), v.Subject(g.SrcUser, g.SrcIP))}, v.Moment(g.ModifiedMs)
 	}
 	problem := func(shown bool, text string) {
 		if shown {
@@ -81,6 +81,9 @@ func (v *view) banner(it *ops.Item, s *ops.CanaryStatus) views.Banner {
 	m.Sync = v.syncState(own, max(0, min(s.Gone.Canary.Failed, s.Gone.Canary.Of-own.Listeners)))
 	if own.Listeners > 0 {
 		m.Receivers = views.Link{Text: i18n.Fill(w.CanaryReceivers, v.Count(own.Listeners)), Href: page.ConfigURL(k, page.TabClients, "state", stateCanary)}
+		if s.Rollout != nil { // its steps have the number
+			m.Receivers.Text = w.ViewClients
+		}
 	} else if m.Sync.Kind == "" {
 		m.Facts = append(m.Facts, w.CanaryNoReceivers)
 	}

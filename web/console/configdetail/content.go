@@ -76,7 +76,7 @@ func (v *view) showEntry(m *views.Content, e *ops.Config, text []byte) {
 	}
 	v.addErrors(m, e, text)
 	m.Pending = stageview.Notices(v.Request, e.Key)
-	m.Changed, m.ChangedBy, m.Created = v.Moment(e.ModifiedMs), v.Author(e.SrcUser, e.SrcIP), v.Moment(e.CreatedMs)
+	m.Changed, m.ChangedBy, m.Created = v.Moment(e.ModifiedMs), v.Subject(e.SrcUser, e.SrcIP), v.Moment(e.CreatedMs)
 	if e.SrcUser != "" && e.SrcIP != "" {
 		m.ChangedBy += " · " + e.SrcIP
 	}

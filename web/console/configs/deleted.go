@@ -54,7 +54,7 @@ func (v *view) deleted() error {
 	m.Help = v.ManualLink(page.HelpHistory).Href
 	for _, h := range list.Items {
 		row := history.DeletedRow{
-			DataID: h.Key.DataID, Group: h.Key.Group, DeletedBy: v.Author(h.SrcUser, h.SrcIP), DeletedAt: v.Moment(h.ModifiedMs),
+			DataID: h.Key.DataID, Group: h.Key.Group, DeletedBy: v.Subject(h.SrcUser, h.SrcIP), DeletedAt: v.Moment(h.ModifiedMs),
 			HistoryHref: page.ConfigURL(h.Key, page.TabHistory),
 		}
 		if m.AllNamespaces {

@@ -360,7 +360,7 @@ func (v *view) row(r *ops.Match, f filter) configs.Row {
 	} else if n > 1 && r.Item.Formal != nil {
 		row.Variants = i18n.Fill(w.Variants, v.Count(n))
 	}
-	row.Changed, row.ChangedBy = v.Moment(changed.ModifiedMs), v.Author(changed.SrcUser, changed.SrcIP)
+	row.Changed, row.ChangedBy = v.Moment(changed.ModifiedMs), v.Subject(changed.SrcUser, changed.SrcIP)
 	for i := range r.Hits {
 		v.addHit(&row, &r.Hits[i], k)
 	}

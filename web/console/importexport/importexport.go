@@ -187,7 +187,7 @@ func (v *view) ignoredRow(x importexport.Ignored) views.Row {
 
 // lastChange returns when the published configuration was last changed, and by whom.
 func (v *view) lastChange(e *ops.Config) string {
-	return v.Moment(e.ModifiedMs).Relative + " · " + v.Author(e.SrcUser, e.SrcIP)
+	return v.Moment(e.ModifiedMs).Relative + " · " + v.Subject(e.SrcUser, e.SrcIP)
 }
 
 func (v *view) unrecognized(x importexport.Unrecognized) string {

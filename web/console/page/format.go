@@ -59,19 +59,10 @@ func (f *Format) RecentMoment(ms int64) components.Moment {
 // Since formats the time that has elapsed since the given Unix time in ms.
 func (f *Format) Since(ms int64) string { return f.Words.Time.For(f.Now.Sub(time.UnixMilli(ms))) }
 
-// Author returns the user who made a change, or a description of the IP address if the user is unknown. The
-// text fits into the middle of a sentence.
-func (f *Format) Author(user, ip string) string {
-	if user == "" && ip != "" {
-		return i18n.Fill(f.Words.Parts.ByAddress, ip)
-	}
-	return f.Subject(user, "")
-}
-
 // WithToken appends the name of the API token that the author used. If `token` is "", it appends nothing.
 func WithToken(author, token string) string { return strings.TrimSuffix(author+" · "+token, " · ") }
 
-// Subject is like Author, but its text fits at the beginning of a sentence.
+// Subject returns the user who made a change, or the IP address if the user is unknown.
 func (f *Format) Subject(user, ip string) string {
 	return cmp.Or(user, ip, history.TextsIn(f.Words).Unknown)
 }

@@ -165,7 +165,7 @@ func (v *instanceView) addInstanceFacts(m *views.InstanceDetail, why *naming.Dia
 			fact(w.NodeOf, v.Ops.Nodes.NameOf(c.Node), c.Node)
 		}
 	} else if p := v.persistent(i); p != nil {
-		fact(w.RegisteredBy, v.Author(p.User, p.IP), p.IP)
+		fact(w.RegisteredBy, v.Subject(p.User, p.IP), p.IP)
 		at := v.RecentMoment(p.ModifiedMs)
 		fact(w.Since, at.Relative, at.Local)
 		fact(w.Checker, v.checkerName(v.reader.Cluster(i.Cluster).Checker.Type), "")

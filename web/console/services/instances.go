@@ -195,7 +195,7 @@ func (v *instanceView) instanceRow(k naming.Key, i *naming.Instance, why *naming
 		r.RegisteredWeight = i18n.Fill(w.RegisteredWeight, formatFloat(why.Registered.Weight))
 	}
 	if p := v.persistent(i); p != nil {
-		r.Client, r.Registered = v.Author(p.User, p.IP), v.RecentMoment(p.ModifiedMs)
+		r.Client, r.Registered = v.Subject(p.User, p.IP), v.RecentMoment(p.ModifiedMs)
 		return r
 	}
 	who, ok := registrants[why.ClientID]

@@ -245,7 +245,9 @@ func (p *panel) load() (err error) {
 	}
 	series, err := p.Ops.Activity.Series(p.Ctx.UserContext(), p.Caller(), p.query)
 	if err == nil && len(series.Healthy) > 0 {
-		p.Chart = p.chart(&series)
+		if p.Chart = p.chart(&series); series.FromMs > p.query.FromMs+series.StepMs {
+			p.Chart.Start = i18n.Fill(p.w.NoDataBefore, p.minute(series.FromMs))
+		}
 	}
 	return err
 }
@@ -344,12 +346,19 @@ func (p *panel) chart(s *ops.HealthSeries) *views.Chart {
 	}
 	for i, n := range s.Healthy {
 		from, height := s.FromMs+int64(i)*s.StepMs, max(96*float64(n)/float64(max(highest, 1)), 1)
-		bar := views.Span{X: number(x(from) + 1), Width: number(x(from+s.StepMs) - x(from) - 2), Title: p.minute(from) + "  " + i18n.Fill(p.w.HealthyTo, p.Count(n))}
+		bar := views.Span{X: number(x(from)), Width: number(x(from+s.StepMs) - x(from)), Title: p.minute(from) + "  " + i18n.Fill(p.w.HealthyTo, p.Count(n))}
 		if n < 0 {
 			bar.Unknown, bar.Title, height = true, p.minute(from)+"  "+p.w.NoData, 96
 		}
 		bar.Y, bar.Height = number(100-height), number(height)
 		c.Bars = append(c.Bars, bar)
+		if n >= 0 {
+			command := "L"
+			if i == 0 || s.Healthy[i-1] < 0 {
+				command = "M"
+			}
+			c.Level += command + bar.X + " " + bar.Y + "h" + bar.Width
+		}
 	}
 	shaded := len(s.Incidents)
 	for n := len(s.Incidents) - 1; n >= 0; n-- { // oldest first; overlapping ones are shaded once
@@ -369,7 +378,12 @@ func (p *panel) chart(s *ops.HealthSeries) *views.Chart {
 		c.Note = i18n.Fill(p.w.MarkedSince, p.minute(s.ChangesFromMs))
 	}
 	for i := range int64(5) {
-		c.Ticks = append(c.Ticks, p.minute(s.FromMs+i*length/4))
+		ms := s.FromMs + i*length/4
+		if length < 20*timeline.MinuteMs { // a rounded time would be visibly off
+			c.Ticks = append(c.Ticks, p.Moment(ms).Clock)
+		} else {
+			c.Ticks = append(c.Ticks, p.minute(ms))
+		}
 	}
 	return c
 }

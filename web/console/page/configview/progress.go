@@ -68,9 +68,9 @@ func repeat(r *page.Request, d ops.Disturbance) string {
 		what = i18n.Fill(w.ThisValue, d.KeyList())
 	}
 	if d.Kind == ops.OfIncident {
-		return i18n.Fill(w.Caused, d.Key.DataID, what, r.Moment(d.EndedMs).Local)
+		return i18n.Fill(w.Caused, d.Key.DataID, what, r.Moment(d.EndedMs).Clock)
 	}
-	text := i18n.Fill(w.Repeated, d.Key.DataID, what, r.NamespaceName(d.Namespace), r.Moment(d.EndedMs).Local)
+	text := i18n.Fill(w.Repeated, d.Key.DataID, what, r.NamespaceName(d.Namespace), r.Moment(d.EndedMs).Clock)
 	if d.Failed.Failed > 0 {
 		text += " " + i18n.Fill(w.Failed, r.Count(d.Failed.Failed), r.Count(d.Failed.Of))
 	}

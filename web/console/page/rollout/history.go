@@ -15,7 +15,7 @@ var generated = regexp.MustCompile(`^(?:(Rolled back)|Stopped|Rollout (?:widened
 // Signature returns the author and the comment of a version. What a rollout did by itself is by Nacre, and described in
 // the user's language.
 func Signature(r *page.Request, v *ops.Version) (author, comment string) {
-	author = page.WithToken(r.Author(v.User, v.IP), v.Token)
+	author = page.WithToken(r.Subject(v.User, v.IP), v.Token)
 	match := generated.FindStringSubmatch(v.Comment)
 	if v.GrayName == "" || match == nil {
 		return author, v.Comment

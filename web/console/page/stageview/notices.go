@@ -91,8 +91,10 @@ func (s *Step) appendSummary(list []views.Summary, d *ops.Differences, state pro
 	if len(changes) == 0 {
 		return list
 	}
-	all := components.Tab{Text: i18n.Fill(views.TextsIn(s.Words).ViewAll, s.Count(len(changes))), Href: page.PendingURL(s.From, s.To)}
-	m := views.Summary{Title: title, All: all}
+	m := views.Summary{Title: title}
+	if len(changes) > maxListed {
+		m.All = components.Tab{Text: i18n.Fill(views.TextsIn(s.Words).ViewAll, s.Count(len(changes))), Href: page.PendingURL(s.From, s.To)}
+	}
 	for i := range changes[:min(len(changes), maxListed)] {
 		m.Changes = append(m.Changes, s.Change(&changes[i], state))
 	}
