@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/rollout"
+	"github.com/nacre-server/nacre/server/ops/ai"
 )
 
 func TestNamespaceRequiresRollouts(t *testing.T) {
@@ -40,6 +41,23 @@ func TestNamespaceRequiresRollouts(t *testing.T) {
 	r.must(err)
 	r.d.Census = func(context.Context, []config.Key, *config.GrayTarget) *rollout.Census { return new(rollout.Census) }
 	r.must(r.write("rw", "311", nil)) // it has no subscribers
+}
+
+func TestAIResourcesNeedNoRollout(t *testing.T) {
+	t.Parallel()
+	r := newAIRig(t) // all its files have subscribers
+	r.must(r.Namespaces.SetAccess(t.Context(), r.as("admin"), "public", review.AccessChange{RequireRollout: new(true), RequireTest: new(true)}))
+	for _, version := range []string{"1", "2"} {
+		r.must(r.release("mine", serverOf(ai.Add, "mine", version, "")))
+		r.must(r.releaseAgent("mine", "a", version))
+	}
+	index := trial{r, config.Key{Namespace: "public", Group: "agent", DataID: "a"}}
+	if index.lastWasEmergency() {
+		t.Error("a release is an emergency")
+	}
+	index.wantCode(r.writeAs("stores", put(index.k, r.text(index.k)+" ")), CodeRollout)
+	r.must(r.AI.Delete(t.Context(), r.as("mine"), ai.Servers, "public", "mine", "", ""))
+	r.must(r.AI.Delete(t.Context(), r.as("mine"), ai.Agents, "public", "a", "", ""))
 }
 
 func TestNamespaceRequiresTest(t *testing.T) {

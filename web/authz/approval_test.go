@@ -8,19 +8,22 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
-// TestProtectedNamespaceRequiresApprovalByAnotherUser tries each way to change a configuration in a namespace that requires an
-// approval: as a user who may write there, as the author of a request, and without a login.
-func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
-	t.Parallel()
+type write struct{ method, target, body string }
+
+// startWithWriters starts a server with a configuration in prod and a canary of it. alice and bob may write there, carol also
+// in an emergency, and eve may read. It returns each way to change prod over HTTP.
+func startWithWriters(t *testing.T) (*servertest.Server, config.Key, []write) {
 	s, _, _ := startWithDevUser(t)
 	ctx, admin := t.Context(), auth.Actor{User: "nacos"}
 	k := config.Key{Namespace: "prod", Group: "g", DataID: "a"}
@@ -40,16 +43,9 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 	if _, err := s.Configs().Publish(ctx, journal.Actor{}, gray); err != nil {
 		t.Fatal(err)
 	}
-	if status, body := send(t, s, loginOf("alice"), "PUT", "/nacre/v1/approvals?namespace=prod&required=true", ""); status != http.StatusForbidden {
-		t.Fatalf("a user without the role of an administrator sets the policy: %d %s", status, body)
-	}
-	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true, ""); err != nil {
-		t.Fatal(err)
-	}
-
-	id, revision := s.Configs().Item(k).Formal.ID, s.Configs().Revision()
+	id := s.Configs().Item(k).Formal.ID
 	const key, v3, content = "dataId=a&group=g", "dataId=a&groupName=g&namespaceId=prod", "content=changed&type=text"
-	writes := []struct{ method, target, body string }{
+	return s, k, []write{
 		{"POST", "/nacos/v1/cs/configs", key + "&tenant=prod&" + content},
 		{"POST", "/nacos/v1/cs/configs", "dataId=new&group=g&tenant=prod&" + content},
 		{"DELETE", "/nacos/v1/cs/configs?" + key + "&tenant=prod", ""},
@@ -69,6 +65,92 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 		{"POST", "/nacre/v1/restore?namespace=prod&" + key + "&revision=" + fmt.Sprint(set[0].Revision-1), ""},
 		{"POST", "/nacre/v1/promote?namespace=prod&" + key + "&gray=beta", ""},
 	}
+}
+
+// wantGRPCRefused checks that alice can neither publish nor delete over gRPC, and returns the connection.
+func wantGRPCRefused(t *testing.T, s *servertest.Server, text string) *rpctest.Client {
+	t.Helper()
+	ctx, revision := t.Context(), s.Configs().Revision()
+	client, err := rpctest.Dial(ctx, s.GRPC, rpctest.Options{Setup: rpctest.JavaSetup("prod")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { client.Close() })
+	login := map[string]string{"username": "alice", "password": password}
+	for _, typ := range []string{"ConfigPublishRequest", "ConfigRemoveRequest"} {
+		answer, err := client.CallWith(ctx, typ, login, map[string]any{"dataId": "a", "group": "g", "tenant": "prod", "content": "changed"})
+		if err != nil || s.Configs().Revision() != revision || !strings.Contains(string(answer.Body), text) {
+			t.Fatalf("%s is answered %s %v", typ, answer.Body, err)
+		}
+	}
+	return client
+}
+
+type idleSubscriber struct{}
+
+func (idleSubscriber) Notify() {}
+
+func TestRequiredRolloutHoldsInAllAPIs(t *testing.T) {
+	t.Parallel()
+	s, k, writes := startWithWriters(t)
+	ctx := t.Context()
+	subscriber := s.Delivery().Open(delivery.Client{ID: "c", IP: "127.0.0.1", Transport: delivery.GRPC}, idleSubscriber{})
+	defer subscriber.Close()
+	if _, err := subscriber.Listen([]delivery.Watch{{Key: k, MD5: config.MD5([]byte("before"))}}); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.Requests().SetAccess(ctx, review.Actor{User: "nacos"}, "prod", review.AccessChange{RequireRollout: new(true)}); err != nil {
+		t.Fatal(err)
+	}
+	const refusal = "requires a guarded rollout"
+	for _, w := range writes {
+		createsFile := strings.Contains(w.body, "dataId=new") || strings.Contains(w.target, "clone")
+		goesBack := strings.Contains(w.target, "/revert") || strings.Contains(w.target, "/restore")
+		if createsFile || goesBack {
+			continue
+		}
+		revision := s.Configs().Revision()
+		status, answer := send(t, s, loginOf("alice"), w.method, w.target, w.body)
+		if !strings.Contains(answer, refusal) || s.Configs().Revision() != revision {
+			t.Errorf("%s %s is answered %d %s", w.method, w.target, status, answer)
+		}
+	}
+	client := wantGRPCRefused(t, s, refusal)
+
+	answer, err := client.CallWith(ctx, "ConfigPublishRequest", map[string]string{"username": "carol", "password": password, "Nacre-Reason": "outage"},
+		map[string]any{"dataId": "a", "group": "g", "tenant": "prod", "content": "urgent"})
+	if err != nil || !strings.Contains(string(answer.Body), "published without the rollout") {
+		t.Errorf("an emergency is answered %s %v", answer.Body, err)
+	}
+	wantEmergencyRecord(t, s)
+}
+
+// wantEmergencyRecord checks that the audit log has one emergency: a publish by carol, because of an outage.
+func wantEmergencyRecord(t *testing.T, s *servertest.Server) {
+	t.Helper()
+	ctx := t.Context()
+	s.Audit().Written(ctx)
+	page, err := s.Audit().Find(ctx, audit.Filter{Action: "emergency"}, 0, 9)
+	if err != nil || len(page.Entries) != 1 || page.Entries[0].Action != "emergency.publish" || page.Entries[0].User != "carol" || page.Entries[0].Part != "outage" {
+		t.Errorf("%v: the audit log has %+v", err, page.Entries)
+	}
+}
+
+// TestProtectedNamespaceRequiresApprovalByAnotherUser tries each way to change a configuration in a namespace that requires an
+// approval: as a user who may write there, as the author of a request, and without a login.
+func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
+	t.Parallel()
+	s, k, writes := startWithWriters(t)
+	ctx := t.Context()
+	if status, body := send(t, s, loginOf("alice"), "PUT", "/nacre/v1/approvals?namespace=prod&required=true", ""); status != http.StatusForbidden {
+		t.Fatalf("a user without the role of an administrator sets the policy: %d %s", status, body)
+	}
+	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true, ""); err != nil {
+		t.Fatal(err)
+	}
+
+	revision := s.Configs().Revision()
+	const key, content = "dataId=a&group=g", "content=changed&type=text"
 	refused := func(user, method, target, body string) {
 		t.Helper()
 		status, answer := send(t, s, loginOf(user), method, target, body)
@@ -82,18 +164,7 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 	for _, w := range writes {
 		refused("alice", w.method, w.target, w.body)
 	}
-	client, err := rpctest.Dial(ctx, s.GRPC, rpctest.Options{Setup: rpctest.JavaSetup("prod")})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
-	login := map[string]string{"username": "alice", "password": password}
-	for _, typ := range []string{"ConfigPublishRequest", "ConfigRemoveRequest"} {
-		answer, err := client.CallWith(ctx, typ, login, map[string]any{"dataId": "a", "group": "g", "tenant": "prod", "content": "changed"})
-		if err != nil || s.Configs().Revision() != revision || !strings.Contains(string(answer.Body), "require an approval") {
-			t.Fatalf("%s is answered %s %v", typ, answer.Body, err)
-		}
-	}
+	client := wantGRPCRefused(t, s, "require an approval")
 
 	// The author can't approve, and neither can users without a login or without permission.
 	ask := func(user, body string) uint64 {
@@ -156,11 +227,7 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 	if status, answer := send(t, s, loginOf("carol"), "PUT", "/nacre/v1/config?namespace=prod&"+key+"&comment=outage", `{"content":"urgent"}`); status != http.StatusOK {
 		t.Errorf("an emergency is answered %d %s", status, answer)
 	}
-	s.Audit().Written(ctx)
-	page, err := s.Audit().Find(ctx, audit.Filter{Action: "emergency"}, 0, 9)
-	if err != nil || len(page.Entries) != 1 || page.Entries[0].Action != "emergency.publish" || page.Entries[0].User != "carol" || page.Entries[0].Part != "outage" {
-		t.Errorf("%v: the audit log has %+v", err, page.Entries)
-	}
+	wantEmergencyRecord(t, s)
 	for query, want := range map[string]int{"": http.StatusBadRequest, "&required=": http.StatusBadRequest, "&required=true&reason=required": http.StatusOK} {
 		if status, answer := send(t, s, loginOf("nacos"), "PUT", "/nacre/v1/approvals?namespace=prod"+query, `{"required":true}`); status != want {
 			t.Errorf("the policy %q is answered %d %s", query, status, answer)
