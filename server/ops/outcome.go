@@ -39,6 +39,20 @@ const (
 // healthOrder has the worst last.
 var healthOrder = []ChangeHealth{"", HealthNotChecked, HealthPassed, HealthChecking, HealthUnknown, HealthDegraded, HealthFailed}
 
+// ChangeStart says whether a running process has started with a change, and so has tested the values that are read only once.
+type ChangeStart string
+
+// The values of ChangeStart. It is "" if the change has no clients, is no longer current, or is a deletion.
+const (
+	StartSeen   ChangeStart = "started"
+	StartNotYet ChangeStart = "notYet"
+	// StartUnknown means that a client polls or has reconnected since the change, or that a node did not respond.
+	StartUnknown ChangeStart = "unknown"
+)
+
+// startOrder says which value stands for several files: the last.
+var startOrder = []ChangeStart{"", StartSeen, StartUnknown, StartNotYet}
+
 // Outcome is what became of a change. Its Stage is StageUnknown if the caller may not view it, or its history has expired.
 type Outcome struct {
 	// Last is the newest history row of the change: a rollout has one for each step. Its NID can be 0.
@@ -50,6 +64,7 @@ type Outcome struct {
 	// instead. All are 0 once the change is no longer current. Incomplete means that a node did not respond.
 	Clients, Received, Lost, OnCanary int
 	Incomplete                        bool
+	Start                             ChangeStart
 
 	Health ChangeHealth
 	// Checked counts the instances that passed a check after the change, and Unchecked the services without any.
@@ -251,6 +266,7 @@ func (b *outcomeBatch) outcomeOf(ctx context.Context, f *fate) (Outcome, error) 
 	}
 	if x.IsCurrent() {
 		b.addDelivery(&x)
+		x.Start = b.startOf(f)
 	}
 	return x, b.addHealth(ctx, &x, f)
 }
@@ -272,6 +288,23 @@ func (b *outcomeBatch) addDelivery(x *Outcome) {
 	x.Clients = own.Listeners + x.Lost
 }
 
+// startOf judges a current change.
+func (b *outcomeBatch) startOf(f *fate) ChangeStart {
+	d := b.effects.Deliveries[f.last.Key]
+	starts, hasClients := d.Starts[f.last.GrayName]
+	switch {
+	case f.last.Op == config.OpDelete:
+		return ""
+	case starts.Any:
+		return StartSeen
+	case len(d.Missing) > 0 || starts.UnseenMs >= f.firstMs:
+		return StartUnknown
+	case hasClients:
+		return StartNotYet
+	}
+	return ""
+}
+
 // stageOrder says which stage stands for several files: the last.
 var stageOrder = []Stage{StageUnknown, StageUndone, StageStopped, StageRolledBack, StageSuperseded, StagePublished, StageCanary, StageRollingOut, StagePaused}
 
@@ -283,6 +316,9 @@ func (x *Outcome) add(other *Outcome) {
 	isWorse := slices.Index(healthOrder, other.Health) > slices.Index(healthOrder, x.Health)
 	if isWorse || other.IsBroken() && !x.IsBroken() {
 		x.Health, x.Failure = other.Health, other.Failure
+	}
+	if slices.Index(startOrder, other.Start) > slices.Index(startOrder, x.Start) {
+		x.Start = other.Start
 	}
 	x.Files++
 	x.Clients += other.Clients

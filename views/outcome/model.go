@@ -20,6 +20,8 @@ type Model struct {
 	Problem           string
 	Details           []string
 	Investigate, Undo components.Tab
+	// Start says whether a process has started with the change, in the long form.
+	Start string
 }
 
 // Incident is a failure with its likely cause.

@@ -12,6 +12,7 @@ type Texts struct {
 	NotCheckedHint, CheckingHint, UnknownHint string
 	PassedHint, UncheckedHint                 string // number
 	Failed, Degraded, DegradedHint            string
+	Started, NotStarted                       string
 	Superseded, Unavailable                   string
 	UndoneBy, StoppedBy, RolledBackBy         string // user
 	Recovered                                 string // another text, duration
@@ -37,6 +38,8 @@ var texts = i18n.Add(&Texts{
 	UnknownHint:    "A node or an instance did not respond, or you may not view the service.",
 	PassedHint:     "%s instance{|s} passed a health check after the change.", UncheckedHint: "%s service{|s} {was|were} not checked.",
 	Failed: "Failed", Degraded: "Service failing", DegradedHint: "A service that uses this configuration is failing. This change is not the likely cause.",
+	Started:    "A process has started with this change.",
+	NotStarted: "No running process has started with this change yet, so values that are read only at startup are untested.",
 	Superseded: "Superseded", Unavailable: "Outcome unknown",
 	UndoneBy: "Undone by %s", StoppedBy: "Stopped by %s", RolledBackBy: "Rolled back by %s",
 	Recovered: "%s, recovered after %s", StillFailing: "%s, not recovered",
@@ -58,6 +61,8 @@ var texts = i18n.Add(&Texts{
 	UnknownHint:    "有节点或实例未响应，或您无权查看该服务。",
 	PassedHint:     "%s 个实例在变更之后通过了健康检查。", UncheckedHint: "%s 个服务未检查。",
 	Failed: "故障", Degraded: "服务异常", DegradedHint: "使用该配置的服务出现异常，但此变更不是可能的原因。",
+	Started:    "已有进程使用此变更启动。",
+	NotStarted: "运行中的进程都还没有使用此变更启动过，因此只在启动时读取的值尚未得到验证。",
 	Superseded: "已有新版本", Unavailable: "结果未知",
 	UndoneBy: "%s 已撤销", StoppedBy: "%s 已停止", RolledBackBy: "%s 已回滚",
 	Recovered: "%s，%s后恢复", StillFailing: "%s，尚未恢复",

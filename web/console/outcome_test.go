@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"net"
 	"net/http"
@@ -13,11 +14,13 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/incidents"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -242,29 +245,195 @@ func TestOutcomeNamesPromotion(t *testing.T) {
 	}
 }
 
+const (
+	startedNote    = "A process has started with this change."
+	notStartedNote = "No running process has started with this change yet"
+)
+
+// startProcess connects a client that reads a configuration before it subscribes, as a new process does.
+func (s *site) startProcess(ip string, k config.Key, content string) *listener {
+	l := s.connectListener(delivery.Client{ID: ip, IP: ip, App: "orders"})
+	c := canary.Client{IP: ip}
+	l.Fetched(k, s.Configs().Item(k).Match(c) != nil)
+	l.listen(k, content)
+	return l
+}
+
+func TestOutcomeSaysWhetherAProcessHasStarted(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
+	publish := func(content string, gray *config.GrayTarget) {
+		s.later(time.Second)
+		s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte(content), Gray: gray})
+		s.later(time.Second)
+	}
+	want := func(when string, start ops.ChangeStart) {
+		t.Helper()
+		var x apitypes.Outcome
+		if err := json.Unmarshal([]byte(s.get("/nacre/v1/outcome?group=g&dataId=a").body), &x); err != nil || x.Start != string(start) {
+			t.Errorf("%s: %+v, %v, want %q", when, x, err, start)
+		}
+		long := text(s.get(fmt.Sprint(page.PathOutcomes, "?long=1&ids=", x.Change)).body)
+		if strings.Contains(long, startedNote) != (start == ops.StartSeen) || strings.Contains(long, notStartedNote) != (start == ops.StartNotYet) {
+			t.Errorf("%s, the page says: %s", when, long)
+		}
+		s.get(fmt.Sprint(page.PathOutcomes, "?ids=", x.Change)).is(200).hides("has started")
+	}
+	publish("1", nil)
+	want("without clients", "")
+	old := s.startProcess("127.0.0.1", k, "1")
+	want("after a start", ops.StartSeen)
+	late := s.connectListener(delivery.Client{ID: "late", IP: "127.0.0.2"})
+
+	publish("2", nil)
+	old.Fetched(k, false)
+	old.listen(k, "2")
+	want("after a refresh", ops.StartNotYet)
+	s.get(page.ConfigURL(k, page.TabContent)).is(200, notStartedNote)
+	late.Fetched(k, false)
+	late.listen(k, "2")
+	want("after a first read on an old connection", ops.StartNotYet)
+	late.Close()
+	failed := s.connectListener(delivery.Client{ID: "failed", IP: "127.0.0.3"})
+	failed.Fetched(k, false)
+	failed.Close()
+	want("after a start that failed", ops.StartNotYet)
+	moved := s.connectListener(delivery.Client{ID: "moved", IP: "127.0.0.4"})
+	moved.listen(k, "1")
+	moved.Fetched(k, false)
+	moved.listen(k, "2")
+	want("after a reconnect", ops.StartUnknown)
+
+	publish("1", nil)
+	want("after going back to the content of a start", ops.StartSeen)
+
+	publish("3", &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("127.0.0.1,127.0.0.5")})
+	s.startProcess("127.0.0.6", k, "1")
+	want("after a start outside of the canary", ops.StartNotYet)
+	s.startProcess("127.0.0.5", k, "3")
+	want("after a start with the canary", ops.StartSeen)
+	s.later(time.Second)
+	if _, err := s.Ops().Configs.Promote(t.Context(), s.Ops().System(), k, canary.GrayBeta, 0, false, config.Note{}); err != nil {
+		t.Fatal(err)
+	}
+	want("after the canary was published", ops.StartSeen)
+}
+
+func TestFailedStartNamesChangesSinceLastGoodStart(t *testing.T) {
+	t.Parallel()
+	a := startOrderApp(t, false)
+	a.change("size: 21", "alice")
+	a.pass(time.Hour)
+	crash := a.provide(a.service, "127.0.0.2", true) // the last good start
+	a.pass(time.Hour)
+	bad := a.change("size: 0", "bob")
+	a.pass(24 * time.Hour)
+	last := a.change("size: 0\nlog: debug", "carol")
+	a.pass(48 * time.Hour)
+	a.pass(time.Minute)
+
+	crash()
+	a.crash()
+	for range 6 {
+		l := a.connectListener(delivery.Client{ID: "new", IP: "127.0.0.3", App: "orders"})
+		l.Fetched(a.file, false)
+		l.Close()
+		a.pass(10 * time.Second)
+	}
+	open, _, err := a.Ops().Activity.OpenIncidents(t.Context(), a.Ops().System(), "", 1)
+	if err != nil || len(open) != 1 {
+		t.Fatalf("%+v, %v", open, err)
+	}
+	related, err := a.Ops().Activity.Related(t.Context(), a.Ops().System(), &open[0].Incident)
+	if err != nil || len(related) != 2 || related[0].NID != last || related[1].NID != bad {
+		t.Errorf("the incident %+v names %+v, %v", open[0], related, err)
+	}
+}
+
 func TestOutcomeIsTheSameOnAllNodes(t *testing.T) {
 	t.Parallel()
-	_, sites := nodes(t)
+	c, sites := nodes(t)
+	leader := c.Leader()
+	first, other := sites[leader], sites[(leader+1)%3]
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	file := page.ConfigURL(k, page.TabContent)
-	sites[0].publish("public", "g", "a", "content", "alice")
+	first.publish("public", "g", "a", "content", "alice")
 	for i, s := range sites {
 		s.shows(file, "Published")
 		s.connectListener(delivery.Client{ID: fmt.Sprint("c", i), IP: "127.0.0.1"}).listen(k, "content")
 	}
 	for _, s := range sites {
 		s.shows(file, "3 of 3 received Not checked")
+		s.get(file).hides("has started with")
 	}
-	if err := sites[2].Stop(); err != nil {
+	first.startProcess("127.0.0.2", k, "content")
+	other.shows(file, startedNote)
+
+	ended := first.endTwoChanges()
+	wantEnded := func(s *site) {
+		t.Helper()
+		for line, want := range ended {
+			s.shows(line, want)
+		}
+	}
+	for _, s := range sites {
+		wantEnded(s)
+	}
+
+	if err := first.Stop(); err != nil {
 		t.Fatal(err)
 	}
 	await.Until(t, func() error { // until the others have removed it from their queries
-		shown := text(sites[0].get(file).body)
+		shown := text(other.get(file).body)
 		if !strings.Contains(shown, "Delivery unknown Health unknown") && !strings.Contains(shown, "2 of 2 received") {
 			return fmt.Errorf("a node is gone, but the page says: %s", shown)
 		}
 		return nil
 	})
+	wantEnded(sites[c.Leader()])
+
+	restarted := &site{Server: c.Restart(leader), clock: &testClock{}}
+	c.List()
+	c.WaitReady()
+	restarted.browser = restarted.newBrowser(t)
+	restarted.login()
+	wantEnded(restarted)
+	restarted.connectListener(delivery.Client{ID: "back", IP: "127.0.0.2"}).listen(k, "content")
+	restarted.shows(file, "3 of 3 received")
+	restarted.get(file).hides("has started with")
+}
+
+// endTwoChanges undoes one change and rolls another back. It returns the addresses of their outcomes with their texts.
+func (s *site) endTwoChanges() map[string]string {
+	k := config.Key{Namespace: "public", Group: "g", DataID: "b"}
+	ctx, o := s.t.Context(), s.Ops()
+	as := o.CallerOf(s.Users().User(admin), ops.Origin{})
+	must := func(_ any, err error) {
+		s.t.Helper()
+		if err != nil {
+			s.t.Fatal(err)
+		}
+	}
+	lastLine := func() string {
+		x, err := o.Outcomes.OfLast(ctx, as, k)
+		must(x, err)
+		return fmt.Sprint(page.PathOutcomes, "?ids=", x.Last.NID)
+	}
+	s.publish("public", "g", "b", "1", "alice")
+	s.publish("public", "g", "b", "2", "bob")
+	undone := lastLine()
+	s.publish("public", "g", "b", "1", "anna")
+
+	for _, ip := range []string{"127.0.0.3", "127.0.0.4"} {
+		s.startProcess(ip, k, "1")
+	}
+	ch := ops.Change{Rollout: rollout.DefaultPlan()}
+	ch.Key, ch.Content = k, []byte("3")
+	must(o.Configs.Write(ctx, as, ch))
+	rolledBack := lastLine()
+	must(o.Configs.Write(ctx, as, ops.Removal(k, s.Configs().Item(k).Grays[0].Name, config.Note{})))
+	return map[string]string{undone: "Undone by anna", rolledBack: "Rolled back by " + admin}
 }
 
 // The allocations stand in for the time, which depends on the machine. It is not parallel, because it counts those of the process.

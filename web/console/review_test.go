@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
@@ -233,4 +234,23 @@ func TestFormsOfEarlierReleasesStillWrite(t *testing.T) {
 	s.follow(s.post("/console/transfer/confirm", form)).is(200, "Imported 1 configuration", "Failed", "Skipped")
 	expect("a.txt", "newer")
 	expect("b.txt", "imported")
+}
+
+func TestReplaceKeepsToRequiredRollouts(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	k := config.Key{Namespace: "dev", Group: "g", DataID: "a.txt"}
+	s.publish("dev", "g", "a.txt", "original", "alice")
+	s.startProcess("127.0.0.1", k, "original")
+	anna := s.member(t, "anna", "dev:*:*", "rw")
+	const path = "/console/configs/replace"
+	form := fields("ns", "dev", "row", rowOf("dev", "g", "a.txt"), "find", "original", "with", "replaced")
+	anna.preview(path, form).is(200, "Matches: 1")
+	if err := s.Requests().SetAccess(t.Context(), review.Actor{User: admin}, "dev", review.AccessChange{RequireRollout: new(true)}); err != nil {
+		t.Fatal(err)
+	}
+	said := text(anna.post(path, form).body)
+	if got := string(s.entry("dev", "g", "a.txt").Content); got != "original" || !strings.Contains(said, "requires a guarded rollout") {
+		t.Errorf("published is %q, and the page says: %s", got, said)
+	}
 }

@@ -169,6 +169,8 @@ func combined(a, b rollout.Client) rollout.Client {
 type Delivery struct {
 	// Versions counts them by the name of their canary, "" for the published version.
 	Versions map[string]delivery.SyncCounts
+	// Starts has the same keys.
+	Starts map[string]delivery.Starts
 	// Lost is the number of listeners that disconnected soon after the last change, without deregistering, and are not back.
 	Lost int
 	// LostClients names them.
@@ -195,11 +197,13 @@ func (n *Nodes) Delivery(ctx context.Context, k config.Key) Delivery {
 // deliveryOf sums the answers to a roll call. If listeners have left, it calls `list` for the answers with all subscriptions.
 func (n *Nodes) deliveryOf(answers []Answer[rollAnswer], list func() []Answer[rollAnswer]) Delivery {
 	out, lost := Delivery{Versions: make(map[string]delivery.SyncCounts), Missing: absent(answers)}, make(map[process.ID]int)
+	out.Starts = make(map[string]delivery.Starts)
 	var earlier []process.ID
 	for _, a := range answers {
 		earlier = append(earlier, a.Value.DepartedEarlier...)
 		for name, counts := range a.Value.Versions {
 			out.Versions[name] = sumCounts(out.Versions[name], counts)
+			out.Starts[name] = out.Starts[name].Merge(a.Value.Starts[name])
 		}
 		for _, id := range a.Value.Departed {
 			lost[id]++

@@ -20,7 +20,7 @@ type outcomesIn struct {
 func outcomeOperations(a *api) []endpoint {
 	example := apitypes.Outcome{
 		Change: 7, Namespace: "dev", Group: "DEFAULT_GROUP", DataID: "app.yaml", Revision: 42, AtMs: exampleMs, Stage: "published",
-		Clients: 6, Received: 6, Health: "healthy", Checked: 6,
+		Clients: 6, Received: 6, Start: "notYet", Health: "healthy", Checked: 6,
 	}
 	return []endpoint{
 		jsonEndpoint(openapi.Operation{
@@ -62,7 +62,7 @@ func outcomeOf(nid int64, x *ops.Outcome) apitypes.Outcome {
 	out := apitypes.Outcome{
 		Change: nid, Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, Revision: x.Last.Revision, AtMs: x.Last.AtMs, Stage: string(x.Stage),
 		Clients: x.Clients, Received: x.Received, Lost: x.Lost, OnCanary: x.OnCanary, Incomplete: x.Incomplete, Health: string(x.Health), Checked: x.Checked,
-		Undo: changeRef(x.Undo),
+		Start: string(x.Start), Undo: changeRef(x.Undo),
 	}
 	if f := x.Failure; f != nil {
 		out.Failure = &apitypes.Failure{

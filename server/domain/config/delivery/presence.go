@@ -110,7 +110,9 @@ type RollCall struct {
 type Roll struct {
 	// Versions counts the listeners by the name of their canary, "" for the published version.
 	Versions map[string]SyncCounts
-	Present  []Presence
+	// Starts has the same keys.
+	Starts  map[string]Starts
+	Present []Presence
 	// Departed has the listeners that left since the last change. They may be back, also on another node.
 	Departed []process.ID
 	// DepartedEarlier has those that left between the last two changes.
@@ -136,6 +138,7 @@ func (l *Ledger) Roll(q RollCall) Roll {
 	if t == nil {
 		return out
 	}
+	out.Starts = make(map[string]Starts)
 	var proposed *config.Item
 	if q.Canary != nil {
 		proposed = t.item.WithRule(q.Canary.Name, q.Canary.Rule)
@@ -145,7 +148,8 @@ func (l *Ledger) Roll(q RollCall) Roll {
 		s.mu.Lock()
 		client, state := s.ruleClient(), e.state(now)
 		p := Presence{IP: s.ip, App: s.client.App, ConnectedMs: s.client.ConnectedMs, Behind: state != InSync, Joined: e.flags&sawChange == 0}
-		p.Started = s.startedWithCanary(hash)
+		read := s.firstReadOf(hash)
+		p.Started = read.canary
 		if p.Behind {
 			p.BehindMs = now - e.sinceMs
 		}
@@ -156,6 +160,7 @@ func (l *Ledger) Roll(q RollCall) Roll {
 		}
 		s.mu.Unlock()
 		name := canaryOf(t.item, client)
+		out.Starts[name] = out.Starts[name].Merge(l.startOf(&p, read, t.item, client))
 		counts := out.Versions[name]
 		counts.add(state)
 		p.Selected = name != ""

@@ -2,6 +2,8 @@ package delivery
 
 import (
 	"cmp"
+	"hash/maphash"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -10,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/process"
 	"github.com/nacre-server/nacre/server/base/recent"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
 )
 
 const (
@@ -28,7 +31,9 @@ const (
 type firstRead struct {
 	hash   uint64 // of the key
 	canary bool
-	next   *firstRead
+	// content is the hash of the MD5 that it got. It is 0 unless the connection is younger than that version.
+	content uint32
+	next    *firstRead
 }
 
 type visitKey struct {
@@ -58,18 +63,65 @@ func (s *Session) Fetched(k config.Key, canary bool) {
 	}
 	if n < maxReads {
 		s.trace("reads", k.DataID, "")
-		s.reads = &firstRead{hash, canary, s.reads}
+		s.reads = &firstRead{hash, canary, s.startContent(k, canary), s.reads}
 	}
 }
 
-// startedWithCanary reports whether the client's first read of a key got a canary. The session must be locked.
-func (s *Session) startedWithCanary(hash uint64) bool {
+// startContent returns firstRead.content for a read that has just happened. The session must be locked.
+func (s *Session) startContent(k config.Key, canary bool) uint32 {
+	it := s.ledger.cfg.Item(k)
+	if it == nil {
+		return 0
+	}
+	var md5 string
+	var modifiedMs int64
+	switch g := it.Match(s.ruleClient()); {
+	case canary && g != nil:
+		md5, modifiedMs = g.MD5, g.ModifiedMs
+	case !canary && g == nil && it.Formal != nil:
+		md5, modifiedMs = it.Formal.MD5, it.Formal.ModifiedMs
+	}
+	if md5 == "" || modifiedMs > s.client.ConnectedMs {
+		return 0
+	}
+	return s.ledger.contentHash(md5)
+}
+
+// contentHash is never 0.
+func (l *Ledger) contentHash(md5 string) uint32 { return uint32(maphash.String(l.seed, md5)) | 1 }
+
+// firstReadOf returns the zero value if the client didn't read a key before it subscribed. The session must be locked.
+func (s *Session) firstReadOf(hash uint64) firstRead {
 	for r := s.reads; r != nil; r = r.next {
 		if r.hash == hash {
-			return r.canary
+			return *r
 		}
 	}
-	return false
+	return firstRead{}
+}
+
+// Starts says whether the listeners of a version have started with its content: they read it before they subscribed, on a
+// connection that is younger than it. A reconnect doesn't read.
+type Starts struct {
+	Any bool `json:"a,omitzero"`
+	// UnseenMs is the latest time at which a listener may have started without this node seeing what it read.
+	UnseenMs int64 `json:"u,omitzero"`
+}
+
+// Merge returns the starts of the listeners of both.
+func (s Starts) Merge(other Starts) Starts {
+	return Starts{s.Any || other.Any, max(s.UnseenMs, other.UnseenMs)}
+}
+
+// startOf returns the Starts of one listener of it.
+func (l *Ledger) startOf(p *Presence, read firstRead, it *config.Item, c canary.Client) Starts {
+	switch {
+	case p.Polling: // it can restart at any time without a new connection
+		return Starts{UnseenMs: math.MaxInt64}
+	case read.content == 0:
+		return Starts{UnseenMs: p.ConnectedMs}
+	}
+	return Starts{Any: read.content == l.contentHash(it.MD5For(c))}
 }
 
 // recordVisit is called when the session has ended. The session must be locked.

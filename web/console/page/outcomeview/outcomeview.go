@@ -46,6 +46,7 @@ func Describe(r *page.Request, x *ops.Outcome) views.Model {
 		b.add(stage.Kind, stage.Text).Minor = isPlain
 		b.addDelivery()
 		b.addHealth()
+		b.addStart()
 	}
 	b.addPromotions()
 	b.addProblem()
@@ -106,6 +107,17 @@ func (b *builder) addHealth() {
 	}
 	if x.Failure != nil {
 		p.Href = InvestigateURL(&x.Failure.Incident)
+	}
+}
+
+// addStart says nothing if that is unknown, or would distract from a failure.
+func (b *builder) addStart() {
+	switch {
+	case b.x.IsBroken():
+	case b.x.Start == ops.StartSeen:
+		b.Start = b.w.Started
+	case b.x.Start == ops.StartNotYet:
+		b.Start = b.w.NotStarted
 	}
 }
 
