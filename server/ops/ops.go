@@ -9,7 +9,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fuzzy"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/bridge"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -94,7 +93,7 @@ type Deps struct {
 	keyQueues  keyQueues
 	edits      knownEdits
 	stageWords nameCache[[]string]
-	stagePairs nameCache[map[config.Key]stages.Pair]
+	stagePairs nameCache[*irregularNames]
 	compared   *comparedPairs
 	stretches  *stretches
 	causes     *knownCauses

@@ -171,60 +171,39 @@ func (o Stages) keysIn(namespace string) (keys []config.Key) {
 	return keys
 }
 
-// FilePair is one file in two stages. Source or Target is nil if that stage lacks it.
+// FilePair is one file in two stages. Target is nil if that stage lacks it.
 type FilePair struct {
 	Source, Target *Config
 	// TargetKey is the name that the file has or should get in the target.
 	TargetKey config.Key
 }
 
-// Pairs returns the files of two stages, as far as the caller may view both sides.
-func (o Stages) Pairs(c Caller, from, to stages.Stage) (list []FilePair) {
-	for _, p := range stages.Pairs(o.named(from), o.named(to), o.keysIn(from.Namespace), o.keysIn(to.Namespace)) {
-		list = o.appendPair(list, c, p)
+// appendPair appends the files of a pair, unless the caller may not view both.
+func (o Stages) appendPair(list []FilePair, c Caller, p entryPair) []FilePair {
+	if !c.views(p.Source) || !c.views(p.Target) {
+		return list
+	}
+	return append(list, FilePair{Configs(o).configOf(c, p.source), Configs(o).configOf(c, p.target), p.Target})
+}
+
+// Pairs returns some files of the source with their counterparts, once each, as far as the caller may view both sides.
+func (o Stages) Pairs(c Caller, from, to stages.Stage, files []config.Key) (list []FilePair) {
+	seen := make(map[config.Key]bool)
+	for p := range o.pairNames(from, to, slices.Values(files)) {
+		if !seen[p.Source] {
+			seen[p.Source] = true
+			list = o.appendPair(list, c, p)
+		}
 	}
 	return list
 }
 
-// appendPair appends the files of a pair of names, unless the caller may not view both.
-func (o Stages) appendPair(list []FilePair, c Caller, p stages.Pair) []FilePair {
-	if p.Source != (config.Key{}) && !c.views(p.Source) || !c.views(p.Target) {
-		return list
-	}
-	pair := o.pairOf(c, p.Source, p.Target)
-	isTaken := p.Missing && pair.Target != nil // its name belongs to a file of another stage
-	if isTaken || pair.Source == nil && pair.Target == nil {
-		return list
-	}
-	return append(list, pair)
-}
-
-func (o Stages) pairOf(c Caller, source, target config.Key) FilePair {
-	configs := Configs(o)
-	return FilePair{configs.configOf(c, configs.formal(source)), configs.configOf(c, configs.formal(target)), target}
-}
-
-// pairsOf is like Pairs for some files of the source. It needn't look at others if the target has the same names.
-func (o Stages) pairsOf(c Caller, from, to stages.Stage, files []config.Key) (list []FilePair) {
-	wanted := make(map[config.Key]bool)
-	var irregular map[config.Key]stages.Pair
-	for _, k := range files {
-		if wanted[k] {
-			continue
-		}
-		wanted[k] = true
-		p := stages.Pair{Source: k, Target: config.Key{Namespace: to.Namespace, Group: k.Group, DataID: k.DataID}}
-		if Configs(o).formal(k) == nil || apprecords.Is(k) {
-			continue
-		}
-		if from.Word+to.Word != "" || Configs(o).formal(p.Target) == nil {
-			if irregular == nil {
-				irregular = o.irregularPairs(from, to)
-			}
-			p = irregular[k]
-			p.Target.Namespace = to.Namespace
-		}
-		if p.Source == k {
+// differingPairs is like Pairs for all files of the source, except those that a comparison has found to be the same. It
+// needs a refreshed cache.
+func (o Stages) differingPairs(c Caller, from, to stages.Stage) (list []FilePair) {
+	words := o.wordsOf(from, to).String()
+	for p := range o.pairNames(from, to, o.d.Search.Keys(from.Namespace)) {
+		if !o.d.compared.isSame(&p, words) {
 			list = o.appendPair(list, c, p)
 		}
 	}
@@ -257,7 +236,7 @@ func (o Stages) Counterparts(c Caller, k config.Key) (list []Counterpart) {
 			list = append(list, Counterpart{s, k, own})
 			continue
 		}
-		for _, p := range o.pairsOf(c, stage, s.Stage, []config.Key{k}) {
+		for _, p := range o.Pairs(c, stage, s.Stage, []config.Key{k}) {
 			list = append(list, Counterpart{s, p.TargetKey, p.Target})
 		}
 	}

@@ -152,6 +152,16 @@ func (c *comparedPairs) get(keys [2]config.Key, stamp pairStamp) *comparedPair {
 	return p
 }
 
+// isSame reports whether two files are known to have no differences.
+func (c *comparedPairs) isSame(p *entryPair, words string) bool {
+	if p.target == nil || p.source.IsSecret() || p.target.IsSecret() {
+		return false
+	}
+	stamp := pairStamp{[2]uint64{p.source.Revision, p.target.Revision}, [2]string{p.source.MD5, p.target.MD5}, words}
+	known := c.get([2]config.Key{p.Source, p.Target}, stamp)
+	return known != nil && len(known.differences) == 0
+}
+
 func (c *comparedPairs) put(keys [2]config.Key, p *comparedPair, configs int64) {
 	limit := comparedBytes + comparedBytesEach*int(configs)
 	c.mu.Lock()
@@ -222,8 +232,12 @@ func (c *comparedPairs) refresh(ctx context.Context, queries config.Queries) err
 // stageWords has the words that name a source's and a target's stage.
 type stageWords struct{ source, target []string }
 
+func (w stageWords) String() string {
+	return strings.Join(w.source, " ") + "/" + strings.Join(w.target, " ")
+}
+
 func stampOf(p FilePair, words stageWords) pairStamp {
-	stamp := pairStamp{words: strings.Join(words.source, " ") + "/" + strings.Join(words.target, " ")}
+	stamp := pairStamp{words: words.String()}
 	for i, side := range []*Config{p.Source, p.Target} {
 		if side != nil {
 			stamp.revisions[i], stamp.md5s[i] = side.Revision, side.Content.v.md5
@@ -305,7 +319,7 @@ func (o Stages) cellsOf(ctx context.Context, file *Config) (*comparedPair, error
 // compareInTurn fills the cache, one pair at a time.
 func (o Stages) compareInTurn(ctx context.Context, pairs []FilePair, words stageWords) error {
 	for _, p := range pairs {
-		if p.Source == nil || !p.isReadable() {
+		if !p.isReadable() {
 			continue
 		}
 		if _, err := o.comparePair(ctx, p, words); err != nil {
@@ -336,7 +350,7 @@ func (o Stages) warm(ctx context.Context) error {
 		if err := o.d.compared.refresh(ctx, o.d.Configs.Queries); err != nil {
 			return err
 		}
-		if err := o.compareInTurn(ctx, o.Pairs(c, to.Previous, to.Stage), o.wordsOf(to.Previous, to.Stage)); err != nil {
+		if err := o.compareInTurn(ctx, o.differingPairs(c, to.Previous, to.Stage), o.wordsOf(to.Previous, to.Stage)); err != nil {
 			return err
 		}
 	}

@@ -145,6 +145,9 @@ func (o Stages) Compare(ctx context.Context, c Caller, q PendingQuery) (*Differe
 	if o.d.CatchUp != nil {
 		o.d.CatchUp(ctx)
 	}
+	if err := s.d.compared.refresh(ctx, s.d.Configs.Queries); err != nil {
+		return nil, err
+	}
 	pairs, err := s.pairs(ctx)
 	if err != nil {
 		return nil, err
@@ -234,9 +237,9 @@ func (s *stageComparison) pairs(ctx context.Context) (list []FilePair, err error
 	case s.Quick && s.d.Configs.CountIn(s.From.Namespace) > maxQuickFiles:
 		return nil, ErrTooManyFiles
 	default:
-		return slices.DeleteFunc(s.Pairs(s.c, s.From, s.To), func(p FilePair) bool { return p.Source == nil }), nil
+		return s.differingPairs(s.c, s.From, s.To), nil
 	}
-	list = s.pairsOf(s.c, s.From, s.To, files)
+	list = s.Pairs(s.c, s.From, s.To, files)
 	found := make(map[config.Key]bool)
 	for _, p := range list {
 		found[p.Source.Key] = true
@@ -339,11 +342,8 @@ func (o Stages) wordsOf(from, to stages.Stage) stageWords {
 	return words
 }
 
-// compareAll returns the comparison of each pair.
+// compareAll returns the comparison of each pair. It needs a refreshed cache.
 func (s *stageComparison) compareAll(ctx context.Context, pairs []FilePair) ([]*comparedPair, error) {
-	if err := s.d.compared.refresh(ctx, s.d.Configs.Queries); err != nil {
-		return nil, err
-	}
 	words := s.wordsOf(s.From, s.To)
 	results := make([]*comparedPair, len(pairs))
 	var uncached []FilePair

@@ -2,9 +2,11 @@ package ops
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 	"sync"
 
+	"github.com/nacre-server/nacre/server/base/apprecords"
 	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -48,18 +50,64 @@ func (o Stages) wordsWithin(c Caller, namespace string) []string {
 	return stages.Within(slices.DeleteFunc(o.keysIn(namespace), func(k config.Key) bool { return !keep(k) }))
 }
 
-// irregularPairs returns, by their source, the pairs of two stages that are not simply one name in two namespaces.
-func (o Stages) irregularPairs(from, to stages.Stage) map[config.Key]stages.Pair {
+// irregularNames has the files of two stages that are not simply one name in two namespaces.
+type irregularNames struct {
+	// pairs has those of the source. Their targets have no namespace.
+	pairs        map[config.Key]stages.Pair
+	onlyInTarget []config.Key
+}
+
+func (o Stages) irregularNames(from, to stages.Stage) *irregularNames {
 	source, target := o.named(from), o.named(to)
-	return o.d.stagePairs.get(o.d.Search.Generation(), func() map[config.Key]stages.Pair {
-		pairs := make(map[config.Key]stages.Pair)
+	return o.d.stagePairs.get(o.d.Search.Generation(), func() *irregularNames {
+		names := &irregularNames{pairs: make(map[config.Key]stages.Pair)}
 		for _, p := range stages.Pairs(source, target, o.keysIn(from.Namespace), o.keysIn(to.Namespace)) {
 			isRegular := !p.Missing && from.Word+to.Word == "" && p.Source.Group == p.Target.Group && p.Source.DataID == p.Target.DataID
-			if p.Source.DataID != "" && !isRegular {
+			if p.Source.DataID == "" {
+				names.onlyInTarget = append(names.onlyInTarget, p.Target)
+			} else if !isRegular {
 				p.Target.Namespace = "" // this text may belong to a request
-				pairs[p.Source] = p
+				names.pairs[p.Source] = p
 			}
 		}
-		return pairs
+		return names
 	}, source, target)
+}
+
+// entryPair is a pair of names with their files. The target is nil if it doesn't exist.
+type entryPair struct {
+	stages.Pair
+	source, target *config.Entry
+}
+
+// pairNames pairs files of the source with those of the target. It needn't look at others if the target has the same names.
+func (o Stages) pairNames(from, to stages.Stage, files iter.Seq[config.Key]) iter.Seq[entryPair] {
+	return func(yield func(entryPair) bool) {
+		var irregular *irregularNames
+		for k := range files {
+			p := entryPair{source: Configs(o).formal(k)}
+			if p.source == nil || apprecords.Is(k) {
+				continue
+			}
+			p.Pair = stages.Pair{Source: k, Target: config.Key{Namespace: to.Namespace, Group: k.Group, DataID: k.DataID}}
+			p.target = Configs(o).formal(p.Target)
+			if from.Word+to.Word != "" || p.target == nil {
+				if irregular == nil {
+					irregular = o.irregularNames(from, to)
+				}
+				p.Pair = irregular.pairs[k]
+				p.Target.Namespace = to.Namespace
+				p.target = Configs(o).formal(p.Target)
+			}
+			isTaken := p.Missing && p.target != nil // its name belongs to a file of another stage
+			if p.Source == k && !isTaken && !yield(p) {
+				return
+			}
+		}
+	}
+}
+
+// OnlyInTarget returns the files of a stage that the caller may view, and that have no counterpart in the source.
+func (o Stages) OnlyInTarget(c Caller, from, to stages.Stage) []config.Key {
+	return withoutAny(o.irregularNames(from, to).onlyInTarget, func(k config.Key) bool { return !c.views(k) })
 }

@@ -113,8 +113,8 @@ func (v *view) keep() error {
 // openCounterpart leads from a configuration in the namespace "from" to its counterpart or, without one, to the list.
 func (v *view) openCounterpart() error {
 	k := config.Key{Namespace: v.Value("from"), Group: v.Value("group"), DataID: v.Value("dataId")}
-	for _, p := range v.Ops.Stages.Pairs(v.Caller(), stages.Stage{Namespace: k.Namespace}, stages.Stage{Namespace: v.Namespace}) {
-		if p.Source != nil && p.Target != nil && p.Source.Key == k {
+	for _, p := range v.Ops.Stages.Pairs(v.Caller(), stages.Stage{Namespace: k.Namespace}, stages.Stage{Namespace: v.Namespace}, []config.Key{k}) {
+		if p.Target != nil {
 			return v.Redirect(page.ConfigURL(p.Target.Key, page.TabContent))
 		}
 	}

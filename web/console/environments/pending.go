@@ -205,13 +205,16 @@ func (v *view) addFolds(m *views.Pending, s *stageview.Step, d *ops.Differences)
 		return
 	}
 	only := views.Fold{ID: "fold-only", Title: i18n.Fill(v.w.OnlyIn, to)}
-	for _, p := range v.Ops.Stages.Pairs(v.Caller(), s.From, s.To) {
-		if p.Source == nil && contains(m.Filter, p.Target.Key.Group, p.Target.Key.DataID) {
-			only.Files = append(only.Files, views.File{Name: p.Target.Key.DataID, Href: page.ConfigURL(p.Target.Key, page.TabContent)})
+	total := 0
+	for _, k := range v.Ops.Stages.OnlyInTarget(v.Caller(), s.From, s.To) {
+		if !contains(m.Filter, k.Group, k.DataID) {
+			continue
+		}
+		total++
+		if total <= maxRows {
+			only.Files = append(only.Files, views.File{Name: k.DataID, Href: page.ConfigURL(k, page.TabContent)})
 		}
 	}
-	total := len(only.Files)
-	only.Files = only.Files[:min(total, maxRows)]
 	v.addFold(m, only, total)
 }
 
