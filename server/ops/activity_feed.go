@@ -133,11 +133,16 @@ func (r *feedReader) unfoldFailing(ctx context.Context, rows []ActivityRow) erro
 	if r.burst == "" && !slices.ContainsFunc(foldBursts(rows), func(x ActivityRow) bool { return x.Burst != nil }) {
 		return nil
 	}
+	departures := r.d.Nodes.Departures(ctx)
+	canFail := func(v *Version) bool {
+		it := r.d.Configs.Item(v.Key)
+		return it != nil && departures[v.Key]+len(it.Grays)+len(r.d.Timeline.Users(v.Key)) > 0 && r.isCurrent(v)
+	}
 	var keys []config.Key
 	var of []*ActivityRow
 	for i := range rows {
 		for j := range rows[i].Changes {
-			if v := &rows[i].Changes[j]; rows[i].BurstKey != "" && rows[i].Burst == nil && r.isCurrent(v) {
+			if v := &rows[i].Changes[j]; rows[i].BurstKey != "" && rows[i].Burst == nil && canFail(v) {
 				keys, of = append(keys, v.Key), append(of, &rows[i])
 			}
 		}

@@ -30,8 +30,14 @@ func (o Activity) changeRows(ctx context.Context, s *activityScope, most int) (r
 		return nil, config.ChangePosition{}, nil
 	}
 	isFiltered := func(v Version) bool {
+		if !s.hasConfig(v.Key, v.AtMs) {
+			return true
+		}
+		if s.User+s.Text == "" {
+			return false
+		}
 		e := v.event()
-		return !s.hasConfig(v.Key, e.AtMs) || !s.hasAuthor(e.User, e.DataID, e.Group, e.Gray, e.Text, e.IP)
+		return !s.hasAuthor(e.User, e.DataID, e.Group, e.Gray, e.Text, e.IP)
 	}
 	for range maxChangeQueries {
 		found, next, err := o.d.Configs.Versions.Recent(ctx, f, s.viewsConfig, most+1)
@@ -44,10 +50,11 @@ func (o Activity) changeRows(ctx context.Context, s *activityScope, most int) (r
 		if endsInSet && s.onlyTimes {
 			next = config.ChangePosition{Ms: found[last].AtMs}
 		} else if endsInSet { // the page must have all of it
-			set, err := o.d.Configs.Versions.OfSet(ctx, found[last].Set)
+			set, err := o.d.Configs.Versions.SetOf(ctx, &found[last])
 			if err != nil {
 				return nil, next, err
 			}
+			found = slices.Grow(found, len(set))
 			for _, v := range slices.Backward(set) {
 				if v.NID < found[last].NID {
 					found = append(found, v)
@@ -55,21 +62,33 @@ func (o Activity) changeRows(ctx context.Context, s *activityScope, most int) (r
 				}
 			}
 		}
-		for _, v := range withoutImplied(slices.DeleteFunc(summariesOf(s.c, found), isFiltered)) {
-			at := config.ChangePosition{Ms: v.AtMs, NID: v.NID}
-			if n := len(rows) - 1; n >= 0 && v.Set != "" && rows[n].Changes[0].Set == v.Set {
-				rows[n].Changes = append(rows[n].Changes, v)
-				rows[n].ChangePosition = at
-			} else {
-				rows = append(rows, ActivityRow{Kind: RowChange, ChangePosition: at, Changes: []Version{v}})
-			}
-		}
+		rows = appendChanges(rows, withoutImplied(slices.DeleteFunc(summariesOf(s.c, found), isFiltered)))
 		f.Before = next
 		if !full || len(rows) >= most || next == (config.ChangePosition{}) {
 			break
 		}
 	}
 	return rows, f.Before, nil
+}
+
+// appendChanges appends a row for each change, or for each change set. The rows share the list.
+func appendChanges(rows []ActivityRow, list []Version) []ActivityRow {
+	for len(list) > 0 {
+		set := list[0].Set
+		size := 1
+		for size < len(list) && set != "" && list[size].Set == set {
+			size++
+		}
+		at := config.ChangePosition{Ms: list[size-1].AtMs, NID: list[size-1].NID}
+		if n := len(rows) - 1; n >= 0 && set != "" && rows[n].Changes[0].Set == set {
+			rows[n].Changes = append(rows[n].Changes, list[:size]...)
+			rows[n].ChangePosition = at
+		} else {
+			rows = append(rows, ActivityRow{Kind: RowChange, ChangePosition: at, Changes: list[:size:size]})
+		}
+		list = list[size:]
+	}
+	return rows
 }
 
 // event returns the change as the feed and notifications describe it.
@@ -80,6 +99,9 @@ func (v *Version) event() events.Event {
 
 // withoutImplied removes the ends of canaries that are part of a promotion or deletion.
 func withoutImplied(list []Version) []Version {
+	if !slices.ContainsFunc(list, func(v Version) bool { return v.GrayName != "" }) {
+		return list
+	}
 	type change struct {
 		key      config.Key
 		revision uint64

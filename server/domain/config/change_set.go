@@ -261,27 +261,34 @@ const setTimeRounding = 1000
 // OfSet returns the changes of a change set in their order, without contents. The result is empty if the ID is
 // unknown or the history has expired. If the database can't be read, OfSet returns an Unavailable fault.
 func (vs *Versions) OfSet(ctx context.Context, id string) ([]Version, error) {
-	rows, err := vs.setRows(ctx, id)
-	list := make([]Version, len(rows))
-	for i, h := range rows {
-		list[i] = h.Version()
-	}
-	return list, err
-}
-
-func (vs *Versions) setRows(ctx context.Context, id string) (rows []*History, err error) {
 	text, _, _ := strings.Cut(id, "-")
 	atMs, err := strconv.ParseInt(text, 36, 64)
 	if err != nil || atMs <= 0 {
 		return nil, nil
 	}
-	err = vs.queries.HistoryBetween(ctx, atMs-setTimeRounding, atMs+setTimeRounding, func(h *History) {
-		if strings.Contains(h.ExtInfo, id) && h.Note().Set == id {
+	return vs.setBetween(ctx, id, atMs-setTimeRounding, atMs+setTimeRounding)
+}
+
+// SetOf is like OfSet for the set of a history row. It reads no rows of other times.
+func (vs *Versions) SetOf(ctx context.Context, row *Version) ([]Version, error) {
+	return vs.setBetween(ctx, row.Set, row.AtMs, row.AtMs)
+}
+
+func (vs *Versions) setBetween(ctx context.Context, id string, fromMs, untilMs int64) ([]Version, error) {
+	var rows []*History
+	err := vs.queries.HistoryBetween(ctx, fromMs, untilMs, func(h *History) {
+		if strings.Contains(h.ExtInfo, id) {
 			rows = append(rows, h)
 		}
 	})
 	slices.SortFunc(rows, func(a, b *History) int { return int(a.NID - b.NID) })
-	return rows, err
+	list := make([]Version, 0, len(rows))
+	for _, h := range rows {
+		if v := h.Version(); v.Set == id {
+			list = append(list, v)
+		}
+	}
+	return list, err
 }
 
 // CanSetCanaries returns an Unavailable fault while a node is too old for canaries in a change set.
