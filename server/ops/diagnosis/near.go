@@ -28,8 +28,15 @@ type Wants struct {
 	// Missing are those that don't exist.
 	Missing []resource.ConfigKey
 
-	seen map[resource.ConfigKey]bool
-	// served has the stems of those that exist, and namespaces their namespaces.
+	// exists has all of them.
+	exists  map[resource.ConfigKey]bool
+	getsAny bool
+	// names is nil until it is needed, which is only if one is missing.
+	names *wantedNames
+}
+
+type wantedNames struct {
+	// served has the stems of the configurations that exist, and namespaces their namespaces.
 	served, namespaces map[string]bool
 	// extended has the stems that the application asks for with an extension.
 	extended map[string]bool
@@ -37,39 +44,52 @@ type Wants struct {
 
 // Add adds a configuration that the application reads or subscribes to.
 func (w *Wants) Add(k resource.ConfigKey, exists bool) {
-	if w.seen == nil {
-		*w = Wants{seen: map[resource.ConfigKey]bool{}, served: map[string]bool{}, namespaces: map[string]bool{}, extended: map[string]bool{}}
-	}
-	if w.seen[k] {
+	if _, seen := w.exists[k]; seen {
 		return
 	}
-	w.seen[k] = true
-	if hasExtension(k.DataID) {
-		w.extended[Stem(k.DataID)] = true
+	if w.exists == nil {
+		w.exists = make(map[resource.ConfigKey]bool)
 	}
+	w.exists[k] = exists
+	w.getsAny = w.getsAny || exists
+	w.names = nil
 	if !exists {
 		w.Missing = append(w.Missing, k)
-		return
 	}
-	w.served[Stem(k.DataID)] = true
-	w.namespaces[k.Namespace] = true
+}
+
+func (w *Wants) index() *wantedNames {
+	if w.names != nil {
+		return w.names
+	}
+	w.names = &wantedNames{served: map[string]bool{}, namespaces: map[string]bool{}, extended: map[string]bool{}}
+	for k, exists := range w.exists {
+		if hasExtension(k.DataID) {
+			w.names.extended[Stem(k.DataID)] = true
+		}
+		if exists {
+			w.names.served[Stem(k.DataID)] = true
+			w.names.namespaces[k.Namespace] = true
+		}
+	}
+	return w.names
 }
 
 // GetsAny reports whether one of the configurations exists.
-func (w *Wants) GetsAny() bool { return len(w.served) > 0 }
+func (w *Wants) GetsAny() bool { return w.getsAny }
 
 // IsAlternative reports whether a missing configuration is only another name under which a framework looks. Spring asks
 // for orders beside orders.yaml, and Dubbo for dubbo.properties in two groups.
 func (w *Wants) IsAlternative(k resource.ConfigKey) bool {
 	stem := Stem(k.DataID)
-	return w.served[stem] || w.extended[stem] && !hasExtension(k.DataID)
+	return w.index().served[stem] || w.index().extended[stem] && !hasExtension(k.DataID)
 }
 
 // isProfile reports whether a data ID extends one that the application gets, as orders-dev.yaml does.
 func (w *Wants) isProfile(dataID string) bool {
 	stem := Stem(dataID)
 	for i, c := range stem {
-		if c == '-' && w.served[stem[:i]] {
+		if c == '-' && w.index().served[stem[:i]] {
 			return true
 		}
 	}
@@ -114,6 +134,6 @@ func (w *Wants) Nearest(k resource.ConfigKey, candidates []resource.ConfigKey) (
 		}
 	}
 	// Each environment has optional files of its own, so a namespace that provides other files is not the mistake.
-	m.Likely = best < otherNamespace || !w.namespaces[k.Namespace]
+	m.Likely = best < otherNamespace || !w.index().namespaces[k.Namespace]
 	return m, best < unrelated && (m.Likely || !w.isProfile(k.DataID))
 }
