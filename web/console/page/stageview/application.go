@@ -43,7 +43,9 @@ func OfApplication(ctx context.Context, r *page.Request, app string, files ops.F
 		added := s.appendSummary(nil, d, promotion.Pending, i18n.Fill(w.NotYet, from, to.Name))
 		added = s.appendSummary(added, d, promotion.HotFix, i18n.Fill(w.HotFixes, to.Name, from))
 		for _, summary := range added {
-			summary.All.Href = page.PendingURL(s.From, s.To, "app", app)
+			if summary.All.Href != "" {
+				summary.All.Href = page.PendingURL(s.From, s.To, "app", app)
+			}
 			list = append(list, summary)
 		}
 	}
