@@ -10,6 +10,7 @@ import (
 	views "github.com/nacre-server/nacre/views/activity"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
 
 // burst returns the row of many changes of one author.
@@ -19,7 +20,7 @@ func (b builder) burst(x *ops.ActivityRow) views.Row {
 		ID: "burst " + x.BurstKey + strconv.FormatInt(of.Oldest.NID, 10), Icon: "copy", Name: i18n.Fill(b.w.Burst, b.Count(of.Count)),
 		Changes: views.ChangeRange{BurstKey: x.BurstKey, Count: of.Count, First: of.Oldest.NID, Last: x.NID},
 	}
-	r.Author, _ = b.signature(&x.Changes[0])
+	r.Author, _ = rollout.Signature(b.Request, &x.Changes[0])
 	r.Text = b.fileNames(of.Files, of.MoreFiles)
 	r.Summary = i18n.Fill(b.w.Since, b.Moment(of.Oldest.Ms).Clock)
 	if of.Deleted > 0 {

@@ -30,22 +30,13 @@ func authored(x *ops.ActivityRow) []ops.Version {
 	return x.Changes
 }
 
-// signature is like rollout.Signature, but an address stands for itself, as the author has a column.
-func (b builder) signature(v *ops.Version) (author, comment string) {
-	author, comment = rollout.Signature(b.Request, v)
-	if v.User == "" && v.IP != "" {
-		author = page.WithToken(v.IP, v.Token)
-	}
-	return author, comment
-}
-
 // change returns the row of a change. One that went through a canary is shown as it began; its outcome says how far it came.
 func (b builder) change(x *ops.ActivityRow) views.Row {
 	r := b.files(x)
 	first := &x.Changes[0]
 	if x.Stages != nil {
 		first = &x.Stages[0]
-		author, comment := b.signature(first)
+		author, comment := rollout.Signature(b.Request, first)
 		r.Author = author
 		r.Comment = cmp.Or(comment, r.Comment)
 	}
@@ -72,7 +63,7 @@ func (b builder) change(x *ops.ActivityRow) views.Row {
 	}
 	for _, v := range x.Stages[max(len(x.Stages)-maxMembers, 0):] {
 		_, what := ChangeKind(b.Request, &v)
-		author, comment := b.signature(&v)
+		author, comment := rollout.Signature(b.Request, &v)
 		note := strings.TrimSuffix(b.Moment(v.AtMs).Clock+" · "+author+" · "+comment, " · ")
 		r.Members = append(r.Members, views.Link{Href: b.versionLink(&v).Href, Text: what, Note: note})
 	}
@@ -100,7 +91,7 @@ func (b builder) addWaysBack(r *views.Row, x *ops.ActivityRow) {
 func (b builder) files(x *ops.ActivityRow) views.Row {
 	v, w := &x.Changes[0], history.TextsIn(b.Words)
 	r := views.Row{Name: v.Key.DataID}
-	r.Author, r.Comment = b.signature(v)
+	r.Author, r.Comment = rollout.Signature(b.Request, v)
 	plain := *v
 	plain.From = 0 // only the history of a configuration has revisions
 	r.Icon, r.Text = ChangeKind(b.Request, &plain)
