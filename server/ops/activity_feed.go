@@ -78,6 +78,7 @@ func (r *feedReader) changes(ctx context.Context, most int) (rows []ActivityRow,
 	at = r.s.Before
 	afterStretch := false
 	for size, read := firstBatch, 0; ; size = laterBatch {
+		r.s.readLimit = maxRead - read
 		batch, next, n, err := r.batch(ctx, at, size)
 		if err != nil {
 			return nil, at, err

@@ -39,6 +39,8 @@ type activityScope struct {
 	floorMs int64
 	// onlyTimes means that a change set needs only some of its changes.
 	onlyTimes bool
+	// readLimit is the number of history rows after which no further query begins, 0 for no limit.
+	readLimit int
 	// uses and services are nil unless the query has an application, service or configuration.
 	uses          map[config.Key][]timeline.Use
 	services      map[naming.Key]bool

@@ -39,6 +39,7 @@ func (o Activity) changeRows(ctx context.Context, s *activityScope, most int) (r
 		e := v.event()
 		return !s.hasAuthor(e.User, e.DataID, e.Group, e.Gray, e.Text, e.IP)
 	}
+	read := 0
 	for range maxChangeQueries {
 		found, next, err := o.d.Configs.Versions.Recent(ctx, f, s.viewsConfig, most+1)
 		if err != nil {
@@ -64,7 +65,9 @@ func (o Activity) changeRows(ctx context.Context, s *activityScope, most int) (r
 		}
 		rows = appendChanges(rows, withoutImplied(slices.DeleteFunc(summariesOf(s.c, found), isFiltered)))
 		f.Before = next
-		if !full || len(rows) >= most || next == (config.ChangePosition{}) {
+		read += len(found)
+		spent := s.readLimit > 0 && read >= s.readLimit
+		if !full || len(rows) >= most || spent || next == (config.ChangePosition{}) {
 			break
 		}
 	}
