@@ -52,6 +52,9 @@ func (a answer) wantNoInjection() {
 		if !fragmentStarts[page[at]|lowerCase][page[at+1]|lowerCase] {
 			continue
 		}
+		if page[at] == '"' && strings.HasSuffix(page[:at], " value=") {
+			continue // this quote opens a value, which may start like the rest of a payload
+		}
 		for _, s := range injectedFragments {
 			if end := at + len(s); end <= len(page) && strings.EqualFold(page[at:end], s) {
 				a.t.Errorf("%s %s has %q", a.Request.Method, a.Request.URL, page[max(at-60, 0):min(at+60, len(page))])
