@@ -117,7 +117,7 @@ func (r *rowFollower) readAccounts(ctx context.Context, s *scopeState) error {
 	}
 	for _, u := range all.users {
 		switch k := userCopy(u.Username); {
-		case strings.HasPrefix(u.Password, "$2"): // bcrypt
+		case u.hasHash():
 			s.add(k, map[string]any{"name": u.Username, "hash": u.Password, "roles": all.roles[u.Username]})
 		case r.Everything && !r.link.hasSameLogin(u.Username), s.copies[k]:
 			s.unknown[k] = "Nacos doesn't return its password hash"
@@ -125,6 +125,9 @@ func (r *rowFollower) readAccounts(ctx context.Context, s *scopeState) error {
 	}
 	return nil
 }
+
+// hasHash reports whether Nacos returned the user's bcrypt hash.
+func (u sourceUser) hasHash() bool { return strings.HasPrefix(u.Password, "$2") }
 
 func userCopy(name string) apitypes.CopyKey {
 	return apitypes.CopyKey{Kind: string(backup.Users), Name: name}

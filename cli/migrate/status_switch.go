@@ -132,11 +132,13 @@ func (s *survey) compareAccounts(ctx context.Context) error {
 	for _, c := range copies {
 		isCopied[c.Key] = true
 	}
-	var missing []string
+	var missing, withoutHash []string
 	for _, u := range there.users {
 		name := u.Username
 		switch {
 		case isCopied[userCopy(name)], s.link.hasSameLogin(name):
+		case !u.hasHash():
+			withoutHash = append(withoutHash, name)
 		case slices.ContainsFunc(here.users, func(own sourceUser) bool { return own.Username == name }):
 			s.report.addLogin("%s", ownUserText(name))
 		default:
@@ -147,6 +149,9 @@ func (s *survey) compareAccounts(ctx context.Context) error {
 		if !isCopied[p.key()] && !slices.Contains(here.permissions, p) {
 			missing = append(missing, p.key().String())
 		}
+	}
+	if len(withoutHash) > 0 {
+		s.report.addLogin("Nacos returns no password hash of %s, so these can't be copied or compared; give them the same passwords on Nacre", brief(withoutHash))
 	}
 	if len(missing) > 0 {
 		s.report.addLogin("not on Nacre: %s; %s", brief(missing), copyEverything)
