@@ -45,7 +45,7 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 
 	mine := formValues(request)
 	mine.Set("do", "approve")
-	alice.post("/console/requests/request", mine).is(403, "must be reviewed by another user")
+	alice.post("/console/requests/request", mine).is(403, "must be reviewed by a user other than")
 
 	bob.get("/console/requests").is(200, "Waiting for me", "new port", "alice")
 	if !strings.Contains(bob.get("/console/requests").body, `class="nav-count"`) {

@@ -216,7 +216,7 @@ func (r *Request) after(m *reviewpb.Act) (*Request, *fault.Error) {
 		next.Comments = append(slices.Clip(r.Comments), Comment{User: user, AtMs: m.AtMs, Text: m.Text, Item: int(m.Item), Side: m.Side, Line: int(m.Line)})
 	case ActApprove, ActReject:
 		if r.IsAuthor(user) || user == "" {
-			return nil, fault.New(fault.Denied, "request %d must be reviewed by another user than its author %s", r.ID, r.Author).WithCode(CodeAuthor)
+			return nil, fault.New(fault.Denied, "request %d must be reviewed by a user other than its author %s", r.ID, r.Author).WithCode(CodeAuthor)
 		}
 		if m.Action == ActApprove && m.Updates != r.Updates {
 			return nil, r.updatedFault()
