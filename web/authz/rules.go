@@ -54,7 +54,7 @@ var routes = []struct {
 	{readOnly, "/nacos/v3/admin/core /nacos/v3/console/core", "/namespace /namespace/list"},
 
 	// Configurations
-	{users, "/nacre/v1", "/config /config/keys /configs /history /versions /version /deleted /restore /rollback /promote /update-gray /search /changes /changes/revert /activity"},
+	{users, "/nacre/v1", "/config /config/keys /configs /history /versions /version /deleted /restore /rollback /promote /update-gray /search /changes /changes/revert /activity /outcome /outcomes"},
 	{readOnly, "/nacre/v1", "/stages /stages/keys"},
 	{users, "/nacre/v1", "/promotions /promotions/keep"},
 	{users, "/nacre/v1", "/export /imports /imports/plan /delivery /delivery/clients /validate /schemas /schemas/*"},
