@@ -39,6 +39,9 @@ func (p *comparedPair) changesOf(s promotion.State) ([]*config.Version, []int64)
 func (p *comparedPair) dropUnshown() {
 	shown := make(map[*config.Version]bool)
 	for _, d := range p.differences {
+		if n := len(d.Reverted); n > 0 {
+			shown[p.source[d.Reverted[n-1]]] = true
+		}
 		if n := len(d.Changes); n > 0 {
 			changes, _ := p.changesOf(d.State)
 			shown[changes[d.Changes[n-1]]] = true

@@ -57,6 +57,8 @@ type KeyDifference struct {
 	promotion.Difference
 	// Change is the last of Difference.Changes, nil if there is none.
 	Change *StageChange
+	// SourceChange is the change that a promotion would carry: Change, or the one that it has undone. It may be nil.
+	SourceChange *StageChange
 }
 
 // FileDifferences are the differences of one file of the source. If Target is nil, they are all its keys.
@@ -443,41 +445,57 @@ func (s *stageComparison) keysOf(p FilePair, compared *comparedPair) (keys []Key
 		newState, newChanges = s.stateOfNew(p, compared)
 	}
 	shown := make(map[*config.Version]*StageChange)
+	lastOf := func(changes []*config.Version, indexes []int) *StageChange {
+		if len(indexes) == 0 {
+			return nil
+		}
+		v := changes[indexes[len(indexes)-1]]
+		if shown[v] == nil {
+			shown[v] = &StageChange{Version: summaryOf(s.c, v)}
+		}
+		return shown[v]
+	}
 	for _, d := range compared.differences {
 		if isNew {
 			d.State, d.Changes = newState, newChanges
 			d.Selected = d.State == promotion.Pending && d.Caution == ""
 		}
-		changes, nids := compared.changesOf(d.State)
-		k := KeyDifference{Difference: d}
-		if n := len(d.Changes); n > 0 {
-			v := changes[d.Changes[n-1]]
-			if shown[v] == nil {
-				shown[v] = &StageChange{Version: summaryOf(s.c, v)}
-			}
-			k.Change = shown[v]
+		if isNew && d.State == promotion.Undone {
+			d.Reverted = []int{len(compared.source) - 1}
 		}
+		changes, _ := compared.changesOf(d.State)
+		carried := sourceChanges(&d)
+		k := KeyDifference{Difference: d, Change: lastOf(changes, d.Changes), SourceChange: lastOf(compared.source, carried)}
 		isKept := keptThere.Has(d.SourceMark) || d.State == promotion.HotFix && keptHere.Has(d.TargetMark)
 		if isKept || isNew && keptThere.Has(newFileMark) {
 			k.State, k.Selected = promotion.Kept, false
 		}
-		if s.Change == 0 || s.belongsToChange(p, &k, nids) {
+		if s.Change == 0 || s.belongsToChange(p, &k, carried, compared.nids[0]) {
 			keys = append(keys, k)
 		}
 	}
 	return keys
 }
 
+// sourceChanges returns the versions of the source that a promotion of a difference would carry.
+func sourceChanges(d *promotion.Difference) []int {
+	if d.State == promotion.HotFix || d.State == promotion.Undone {
+		return d.Reverted
+	}
+	return d.Changes
+}
+
 // newFileMark keeps a target without a file.
 const newFileMark = "file"
 
 // belongsToChange reports whether the query's change has set a key. It deselects one that has changed again since.
-func (s *stageComparison) belongsToChange(p FilePair, k *KeyDifference, nids []int64) bool {
+func (s *stageComparison) belongsToChange(p FilePair, k *KeyDifference, carried []int, nids []int64) bool {
 	if p.Target == nil || k.State == promotion.Unknown {
 		return true
 	}
-	at := slices.IndexFunc(k.Changes, func(i int) bool { return nids[i] == s.rows[p.Source.Key] })
-	if at >= 0 && at < len(k.Changes)-1 && k.Selected {
+	at := slices.IndexFunc(carried, func(i int) bool { return nids[i] == s.rows[p.Source.Key] })
+	isOffered := k.Selected || k.State == promotion.Undone && k.Caution == ""
+	if at >= 0 && at < len(carried)-1 && isOffered {
 		k.Selected, k.Caution = false, promotion.ChangedAgain
 	}
 	return at >= 0

@@ -10,6 +10,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/stages"
+	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/promotion"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -163,8 +164,8 @@ func (f *PromotedFile) carry(picks []promotion.Pick) (err error) {
 	ch.Note.Origin = config.Origin{Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, Revision: source.Revision}
 	var names []string
 	for _, key := range f.Keys {
-		if key.Selected && key.Change != nil && key.Change.Key == k {
-			ch.Note.Origin.Change = max(ch.Note.Origin.Change, key.Change.NID)
+		if key.Selected && key.SourceChange != nil {
+			ch.Note.Origin.Change = max(ch.Note.Origin.Change, key.SourceChange.NID)
 		}
 		if key.Selected && key.Key != "" && f.Target != nil {
 			names = append(names, key.Key)
@@ -257,6 +258,42 @@ func (o Stages) keep(ctx context.Context, c Caller, f *FileDifferences, chosen m
 		parts = append(parts, "no longer kept: "+someOf(slices.Compact(resumed)))
 	}
 	return o.d.Requests.Keep(ctx, c.reviewActor(), added, removed, shorten(strings.Join(parts, "; "), config.MaxComment))
+}
+
+// RequestedValues has the values that a request would set in each file, as their promotion.Difference.SourceMark.
+type RequestedValues map[config.Key]map[string]bool
+
+// Carries reports whether the request gives a file the source's values of all these keys.
+func (r RequestedValues) Carries(file config.Key, keys []KeyDifference) bool {
+	return !slices.ContainsFunc(keys, func(k KeyDifference) bool { return !r[file][k.SourceMark] })
+}
+
+// Requested returns the values that a request would set.
+func (o Stages) Requested(ctx context.Context, c Caller, request uint64) (RequestedValues, error) {
+	r, err := Requests(o).find(c, request)
+	if err != nil {
+		return nil, err
+	}
+	proposals, err := Requests(o).Proposals(ctx, c, request, 0, false)
+	values := make(RequestedValues)
+	for i, p := range proposals[:min(len(proposals), len(r.Items))] {
+		k := r.Key(&r.Items[i])
+		typ := format.TypeOf(p.Type, k.DataID, p.New)
+		fileOf := func(text []byte) *promotion.File {
+			return &promotion.File{Type: typ, Versions: []promotion.Version{{Text: text}}}
+		}
+		var differences []promotion.Difference
+		if r.Items[i].Base == 0 {
+			differences = promotion.New(fileOf(p.New))
+		} else {
+			differences = promotion.Compare(fileOf(p.New), fileOf(p.Old))
+		}
+		values[k] = make(map[string]bool)
+		for _, d := range differences {
+			values[k][d.SourceMark] = true
+		}
+	}
+	return values, err
 }
 
 // PromotionOrigin says where a promoted change came from, and how it went there.

@@ -45,7 +45,7 @@ type Texts struct {
 
 	ReplaceTitle, ReplaceTitleOne, ReplaceFind, ReplaceWith string // ReplaceTitle: number
 	ReplaceNothing, ReplaceEncrypted                        string
-	ReplaceNone                                             string // search text
+	ReplaceNone, ReplaceNoneShown                           string // search text
 	ReplaceMatches, Replaced                                string // number
 	ReplaceBreaks                                           string // line, problem
 	Drafts                                                  string // number
@@ -103,6 +103,7 @@ var english = Texts{
 	ReplaceTitle: "Replace text in %s configuration{|s}", ReplaceTitleOne: "Replace text",
 	ReplaceFind: "Find (case-sensitive)", ReplaceWith: "Replace with",
 	ReplaceNothing: "Enter the text to find and a different replacement.", ReplaceNone: "None of the selected configurations contains “%s”.",
+	ReplaceNoneShown: "“%s” was not found outside hidden values. To change a hidden value, go back to the list and use “Set key…”.",
 	ReplaceEncrypted: "Encrypted: only the application can change it.", ReplaceBreaks: "Invalid after replacing, line %s: %s", ReplaceMatches: "Matches: %s",
 	Replaced: "Published %s configuration{|s}. You can restore previous versions from their history.",
 	Drafts:   "%s draft{|s}", DraftsTitle: "Publish drafts", DraftsNone: "You have no drafts in this namespace.",
@@ -156,6 +157,7 @@ var chinese = Texts{
 	ReplaceTitle: "替换 %s 个配置中的文本", ReplaceTitleOne: "替换文本",
 	ReplaceFind: "查找（区分大小写）", ReplaceWith: "替换为",
 	ReplaceNothing: "请输入要查找的文本，以及与其不同的替换文本。", ReplaceNone: "所选配置都不包含“%s”。",
+	ReplaceNoneShown: "隐藏的值以外未找到“%s”。如需修改隐藏的值，请返回列表使用“设置配置项…”。",
 	ReplaceEncrypted: "内容已加密，只能由应用修改。", ReplaceBreaks: "替换后格式无效，第 %s 行：%s", ReplaceMatches: "匹配 %s 处",
 	Replaced: "已发布 %s 个配置。可在各配置的历史版本中恢复之前的版本。",
 	Drafts:   "%s 份草稿", DraftsTitle: "发布草稿", DraftsNone: "您在此命名空间中没有草稿。",

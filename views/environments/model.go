@@ -109,7 +109,13 @@ type ChoiceFile struct {
 	Keys, Folded      []Choice
 	FoldTitle         string
 	More              string
+	// Change is set for a file that is promoted as a whole.
+	Change  Authorship
+	Warning string
 }
+
+// Authorship says why and by whom a change was made. It is zero if that is unknown.
+type Authorship struct{ Comment, Author string }
 
 // Choice is one key that can be promoted.
 type Choice struct {
@@ -125,6 +131,7 @@ type Choice struct {
 	// Targets names the stages that it applies to, "" for all. Warns highlights Note.
 	Targets, Note string
 	Warns         bool
+	Change        Authorship
 }
 
 // TargetPicker is the form that selects the stages of a promotion.
@@ -183,8 +190,9 @@ type KeyCell struct {
 
 // Origin tells the reviewer of a request where a change came from.
 type Origin struct {
-	From   string
-	Source components.Tab
+	From    string
+	Source  components.Tab
+	Comment string
 	// Since precedes Time, or says that it is unknown.
 	Since   string
 	Time    components.Moment

@@ -7,7 +7,7 @@ type Texts struct {
 	Title, Source, Target, Filter, App, Order string
 	NoStages, NoStagesText, NoStagesButton    string
 	NotYet, HotFixes, Nothing                 string // source, target; HotFixes has them reversed
-	NoMatches                                 string
+	NoMatches, Secrets                        string
 	Undone, OwnValues, Kept, Missing, OnlyIn  string // target
 	Lasting, Unknown                          string
 	OwnValuesText                             string // source
@@ -18,12 +18,13 @@ type Texts struct {
 	MoreStages, MoreChoices                   string // number
 	Incident, NoIncident                      string
 	NewFile, Content, Removed, Added          string
-	Request                                   string // number
+	DeletedIn                                 string // target
+	Request, InRequest                        string // number
 	Canary                                    string
 
-	PromoteChange                                     string
+	PromoteChange, PromoteAgain, PromoteAllAgain      string
 	Promote, PromoteMore, PromoteAll, PromoteSelected string
-	PromoteTo, Keep, KeptDone                         string // target
+	PromoteTo, Keep, KeepOut, KeptDone                string // target
 	Unkeep, UnkeptDone                                string
 
 	Overview, ViewKeys         string
@@ -58,6 +59,7 @@ type Texts struct {
 	Edited                                    string // number
 
 	OriginFrom                                          string // stage
+	OriginState                                         string // stage, state
 	OriginSince, OriginUnknown                          string
 	OriginHidden, OriginNoClients, OriginClientsUnknown string
 	OriginClients                                       string // clients that have it, all
@@ -69,10 +71,12 @@ type Texts struct {
 
 // ChoiceTexts say why a key isn't selected, or what its promotion does.
 type ChoiceTexts struct {
-	Secret, NamesStage, Address, Removal, Blocked, ChangedAgain, Incident string
-	Undone, OwnValue, Kept, Missing, HotFix, Lasting, Unknown             string
-	Overwrites, MergesLines, KeepsSecret                                  string
-	Moved                                                                 string // old key
+	NamesStage                                                string // word
+	Deleted                                                   string // targets
+	Secret, Address, Removal, Blocked, ChangedAgain, Incident string
+	Undone, OwnValue, Kept, Missing, HotFix, Lasting, Unknown string
+	Overwrites, MergesLines, KeepsSecret                      string
+	Moved                                                     string // old key
 }
 
 var texts = i18n.Add(&english, &chinese)
@@ -84,7 +88,8 @@ var english = Texts{
 	Title: "Pending changes", Source: "Source", Target: "Target", Filter: "Name or key", App: "Application", Order: "Order of stages",
 	NoStages: "Only one stage", NoStagesText: "Create a namespace for each stage, such as Test and Production, to promote changes between them.", NoStagesButton: "Create namespace",
 	NotYet: "Changed in %s, not yet in %s", HotFixes: "Hot fixes in %s that %s lacks", Nothing: "No change in %s is waiting for %s.", NoMatches: "No pending change matches the filter.",
-	Undone: "Undone in %s", OwnValues: "Own values in %s", Kept: "Kept in %s", Missing: "Missing in %s", OnlyIn: "Only in %s",
+	Secrets: "Hidden values are not compared, so a changed password is not listed here. A promotion never copies one.",
+	Undone:  "Undone in %s", OwnValues: "Own values in %s", Kept: "Kept in %s", Missing: "Missing in %s", OnlyIn: "Only in %s",
 	Lasting: "Lasting differences", Unknown: "Not compared",
 	OwnValuesText: "%s changed these keys, but they differed before.",
 	KeptText:      "These keys are pending again after their next change.", MissingText: "No change is known that added these.",
@@ -94,10 +99,12 @@ var english = Texts{
 	Files: "%s configuration{|s}", MoreStages: "%s more stage{|s} not compared here.", MoreChoices: "%s more key{|s} keep{s|} the default selection. Filter Pending to choose among them.",
 	Incident: "Followed by an incident", NoIncident: "No incident",
 	NewFile: "New configuration", Content: "Content", Removed: "removed", Added: "added",
-	Request: "Request %s is open", Canary: "Canary or rollout running",
+	DeletedIn: "Deleted in %s",
+	Request:   "This configuration has an open request (%s)", InRequest: "In request %s", Canary: "Canary or rollout running",
 
 	PromoteChange: "Promote this change", Promote: "Promote", PromoteMore: "Promote…", PromoteAll: "Promote all", PromoteSelected: "Promote selected",
 	PromoteTo: "Promote to %s", Keep: "Keep %s's value", KeptDone: "%s keeps its value until the next change.",
+	PromoteAgain: "Promote again", PromoteAllAgain: "Promote all again", KeepOut: "Leave out of %s",
 	Unkeep: "Stop keeping", UnkeptDone: "The change is pending again.",
 
 	Overview: "Pending changes", ViewKeys: "View keys",
@@ -109,7 +116,7 @@ var english = Texts{
 	ReviewLead: "Only the selected keys change. All other values, comments and line ends stay as they are.",
 	NoTarget:   "No next stage", NoTargetText: "Select the targets above.", MixedStages: "Select configurations of one stage.",
 	NothingSelected: "No keys selected", SelectKeys: "Select the keys to promote.",
-	NothingToPromote: "Nothing to promote", NothingToPromoteText: "The target has these changes already. Hidden values are not compared.",
+	NothingToPromote: "Nothing to promote", NothingToPromoteText: "The target has these changes already, or later ones have replaced them. Hidden values are not compared.",
 	Targets: "Select targets", AllTargets: "Select all",
 	OtherKeys: "%s other key{|s}", OtherDifferences: "%s other difference{|s}",
 	Choose: "Choose…", Take: "Use this value", LeaveOut: "Leave out",
@@ -117,8 +124,10 @@ var english = Texts{
 	Undecided:  "Enter or confirm a value for %s, or leave it out.",
 	EnterValue: "Value for %s", Promoted: "Promoted %s configuration{|s} to %s.",
 	Notes: ChoiceTexts{
-		Secret: "Hidden values are never copied. Enter the target's own.", NamesStage: "Names the source stage.", Address: "An address that the target doesn't use.",
-		Removal: "Removed in the source. Select it to remove it here, too.", Blocked: "One side has a value where the other has a section.",
+		Secret: "Hidden values are never copied. Enter the target's own.", Address: "An address that the target doesn't use.",
+		NamesStage: "Contains “%s”, which names the source stage. Change it for the target, or select it as it is.",
+		Deleted:    "Deleted in %s. This promotion creates it again.",
+		Removal:    "Removed in the source. Select it to remove it here, too.", Blocked: "One side has a value where the other has a section.",
 		ChangedAgain: "A later change set this key again.", Incident: "An incident followed this change.",
 		Undone: "The target had this value, and went back.", OwnValue: "The target has its own value.", Kept: "The target's value was kept.",
 		Missing: "Missing in the target.", HotFix: "Changed in the target.", Lasting: "Lasting difference.", Unknown: "Secret, encrypted or invalid, so it can't be promoted.",
@@ -135,7 +144,7 @@ var english = Texts{
 	DiscardEdits: "Discard", EditCount: "Changed values:",
 	EditsTitle: "Edit keys of %s", Edited: "Published %s configuration{|s}.",
 
-	OriginFrom: "Promoted from %s", OriginSince: "published there", OriginUnknown: "The change there is unknown: it has expired, or you may not view it.",
+	OriginFrom: "Promoted from %s", OriginState: "In %s: %s", OriginSince: "published there", OriginUnknown: "The change there is unknown: it has expired, or you may not view it.",
 	OriginClients: "%s of %s clients have it", OriginNoClients: "No client uses it there", OriginClientsUnknown: "Clients unknown", OriginHidden: "Promoted from another stage",
 
 	Stage: "Stage", StageText: "Changes are promoted from a stage to those that come after it.", ComesAfter: "Comes after", FirstStage: "None: a first stage",
@@ -146,7 +155,8 @@ var chinese = Texts{
 	Title: "待同步的变更", Source: "源环境", Target: "目标环境", Filter: "名称或配置项", App: "应用", Order: "环境顺序",
 	NoStages: "只有一个环境", NoStagesText: "为每个环境（如测试、生产）各建一个命名空间，即可在其间同步变更。", NoStagesButton: "新建命名空间",
 	NotYet: "已在 %s 变更，尚未同步到 %s", HotFixes: "%s 中的紧急修复，%s 尚未包含", Nothing: "%s 没有待同步到 %s 的变更。", NoMatches: "没有匹配的待同步变更。",
-	Undone: "已在 %s 撤销", OwnValues: "%s 的专属值", Kept: "%s 中保留的值", Missing: "%s 中缺少", OnlyIn: "仅存在于 %s",
+	Secrets: "隐藏的值不参与对比，因此修改过的密码不会在此列出，同步时也不会被复制。",
+	Undone:  "已在 %s 撤销", OwnValues: "%s 的专属值", Kept: "%s 中保留的值", Missing: "%s 中缺少", OnlyIn: "仅存在于 %s",
 	Lasting: "固有差异", Unknown: "未对比",
 	OwnValuesText: "%s 修改了这些配置项，但两边原本就不同。",
 	KeptText:      "这些配置项再次变更后会重新显示为待同步。", MissingText: "历史版本中没有新增这些内容的变更。",
@@ -156,10 +166,12 @@ var chinese = Texts{
 	Files: "%s 个配置", MoreStages: "另有 %s 个环境未在此对比。", MoreChoices: "另有 %s 个配置项保持默认选择，可在“待同步”中筛选后选择。",
 	Incident: "随后出现异常事件", NoIncident: "无异常事件",
 	NewFile: "新配置", Content: "内容", Removed: "已删除", Added: "新增",
-	Request: "审批单 %s 进行中", Canary: "正在灰度或分批发布",
+	DeletedIn: "已在 %s 删除",
+	Request:   "该配置有进行中的审批单（%s）", InRequest: "已在审批单 %s 中", Canary: "正在灰度或分批发布",
 
 	PromoteChange: "同步此变更", Promote: "同步", PromoteMore: "同步…", PromoteAll: "全部同步", PromoteSelected: "同步所选",
 	PromoteTo: "同步到 %s", Keep: "保留 %s 的值", KeptDone: "%s 将保留当前值，直到下次变更。",
+	PromoteAgain: "再次同步", PromoteAllAgain: "全部再次同步", KeepOut: "不同步到 %s",
 	Unkeep: "取消保留", UnkeptDone: "该变更已恢复为待同步。",
 
 	Overview: "待同步的变更", ViewKeys: "查看配置项",
@@ -171,7 +183,7 @@ var chinese = Texts{
 	ReviewLead: "只修改所选的配置项，其他值、注释和换行符保持不变。",
 	NoTarget:   "没有下一个环境", NoTargetText: "请在上方选择目标环境。", MixedStages: "请选择同一环境中的配置。",
 	NothingSelected: "未选择配置项", SelectKeys: "请选择要同步的配置项。",
-	NothingToPromote: "没有可同步的内容", NothingToPromoteText: "目标环境已包含这些变更。隐藏的值不参与对比。",
+	NothingToPromote: "没有可同步的内容", NothingToPromoteText: "目标环境已包含这些变更，或它们已被之后的变更取代。隐藏的值不参与对比。",
 	Targets: "选择目标环境", AllTargets: "全选",
 	OtherKeys: "其他 %s 个配置项", OtherDifferences: "其他 %s 处差异",
 	Choose: "请选择…", Take: "使用此值", LeaveOut: "不同步",
@@ -179,8 +191,10 @@ var chinese = Texts{
 	Undecided:  "请填写或确认 %s 的值，或选择不同步。",
 	EnterValue: "%s 使用的值", Promoted: "已同步 %s 个配置到 %s。",
 	Notes: ChoiceTexts{
-		Secret: "隐藏的值不会被复制，请填写目标环境的值。", NamesStage: "包含源环境的名称。", Address: "目标环境未使用此地址。",
-		Removal: "源环境已删除。勾选后也会在目标环境删除。", Blocked: "一边是单个值，另一边是一组配置项。",
+		Secret: "隐藏的值不会被复制，请填写目标环境的值。", Address: "目标环境未使用此地址。",
+		NamesStage: "包含源环境的名称“%s”。请改为目标环境的值，或确认沿用。",
+		Deleted:    "已在 %s 删除，同步将重新创建。",
+		Removal:    "源环境已删除。勾选后也会在目标环境删除。", Blocked: "一边是单个值，另一边是一组配置项。",
 		ChangedAgain: "之后的变更再次修改了该配置项。", Incident: "该变更之后出现过异常事件。",
 		Undone: "目标环境用过此值，之后已撤销。", OwnValue: "目标环境有专属值。", Kept: "已选择保留目标环境的值。",
 		Missing: "目标环境缺少该项。", HotFix: "已在目标环境修改。", Lasting: "固有差异。", Unknown: "内容保密、已加密或格式有误，无法同步。",
@@ -197,7 +211,7 @@ var chinese = Texts{
 	DiscardEdits: "放弃修改", EditCount: "已修改的值：",
 	EditsTitle: "修改 %s 的配置项", Edited: "已发布 %s 个配置。",
 
-	OriginFrom: "同步自 %s", OriginSince: "发布于", OriginUnknown: "源环境的变更未知：历史已过期，或您无权查看。",
+	OriginFrom: "同步自 %s", OriginState: "%s：%s", OriginSince: "发布于", OriginUnknown: "源环境的变更未知：历史已过期，或您无权查看。",
 	OriginClients: "%s / %s 个客户端已收到", OriginNoClients: "源环境没有客户端使用", OriginClientsUnknown: "客户端未知", OriginHidden: "同步自其他环境",
 
 	Stage: "环境", StageText: "变更从一个环境同步到其后的环境。", ComesAfter: "上一个环境", FirstStage: "无：作为第一个环境",

@@ -13,6 +13,8 @@ type Texts struct {
 	WasUpdated, ShowUpdate                                         string
 	Updated                                                        string // number
 	FileChanged, FileConflicts                                     string // names
+	Elsewhere                                                      string // number
+	ViewAll                                                        string
 	None, NoneText, NoneWaiting                                    string
 	Heading                                                        string // number
 	States                                                         States
@@ -59,6 +61,7 @@ var english = Texts{
 	StopsCanaries: "Also stops the canaries of this configuration.", Updated: "Updated request %s.",
 	WasUpdated: "This request was updated after you opened it.", ShowUpdate: "Show update",
 	FileChanged: "Changed since: %s", FileConflicts: "Conflicts with a newer version: %s",
+	Elsewhere: "Other namespaces have %s open request{|s}.", ViewAll: "View all namespaces",
 	None: "No requests", NoneText: "Changes that need an approval or are scheduled appear here.", NoneWaiting: "No requests waiting for your approval.",
 	Heading: "Request %s",
 	States:  States{"Open", "Approved", "Scheduled", "Published", "Rejected", "Withdrawn", "Stale", "Failed"},
@@ -95,6 +98,7 @@ var chinese = Texts{
 	StopsCanaries: "同时停止该配置的灰度发布。", Updated: "已更新审批单 %s。",
 	WasUpdated: "此审批单在页面打开后已更新。", ShowUpdate: "查看更新",
 	FileChanged: "之后已变更：%s", FileConflicts: "与更新的版本冲突：%s",
+	Elsewhere: "其他命名空间有 %s 个进行中的审批单。", ViewAll: "查看全部命名空间",
 	None: "没有审批单", NoneText: "需要审批或定时发布的变更会显示在这里。", NoneWaiting: "没有待您审批的变更。",
 	Heading: "审批单 %s",
 	States:  States{"待审批", "已批准", "定时发布", "已发布", "已驳回", "已撤回", "已过期", "失败"},

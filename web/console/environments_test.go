@@ -102,6 +102,40 @@ func TestPendingChangeIsPromotedFromTheOverview(t *testing.T) {
 	s.get(pathPending).is(200, "Undone in Production", "No change in Test is waiting")
 }
 
+func TestUndoneReleaseCanBePromotedAgain(t *testing.T) {
+	t.Parallel()
+	s := stagedSite(t)
+	order := config.PublishRequest{Key: staged("test", "order.yml"), Content: []byte(payment("test", 4, 10))}
+	order.Note.Comment = "EXPERIMENT"
+	s.publishAs("carol", order)
+	s.publish("test", "g", "new.yml", "size: 1\n", "dora")
+	s.publish("test", "g", "payment.yml", payment("test", 5, 10), "bob")
+	list := s.get(pathPending).is(200, "Leave out of Production")
+	review := s.get(list.link("Promote all")).is(200, "EXPERIMENT carol", "New configuration dora")
+	done := s.follow(s.post(page.PathPromote, review.form(page.PathPromote, "typed", "Production")))
+	undo := formValues(s.follow(s.post(page.PathChangeSet, done.form(page.PathChangeSet))))
+	undo.Set("typed", "Production")
+	s.post(page.PathUndo, undo).is(303)
+
+	s.get(list.link("Promote to Production")).is(200, "retries", "The target had this value, and went back").hides("Nothing to promote")
+	list = s.get(pathPending).is(200, "new.yml Deleted in Production").hides("New configuration")
+	review = s.get(list.link("Promote again")).is(200, "EXPERIMENT carol", "went back", "creates it again")
+	s.post(page.PathPromote, review.form(page.PathPromote, "typed", "Production")).is(303)
+	s.wantContent(t, staged("prod", "order.yml"), payment("prod", 4, 10))
+	s.wantContent(t, staged("prod", "payment.yml"), payment("prod", 5, 10))
+	s.wantContent(t, staged("prod", "new.yml"), "size: 1\n")
+}
+
+func TestLongValuesAreCutAroundTheirDifference(t *testing.T) {
+	t.Parallel()
+	s := stagedSite(t)
+	routes := "routes:\n" + strings.Repeat("  - 路由\n", 100)
+	s.publish("prod", "g", "routes.yml", routes, "ann")
+	s.publish("test", "g", "routes.yml", routes, "ann")
+	s.publish("test", "g", "routes.yml", routes+"  - refunds\n", "bob")
+	s.get(pathPending).is(200, "routes …", "refunds")
+}
+
 func TestPromotionCarriesOnlyItsScope(t *testing.T) {
 	t.Parallel()
 	row := rowOf("test", "g", "payment.yml")
@@ -167,7 +201,7 @@ func TestValuesOfAPromotionCanBeEdited(t *testing.T) {
 	t.Parallel()
 	s := stagedSite(t)
 	s.publish("test", "g", "payment.yml", payment("test", 5, 10)+"cache: redis.test.example\r\n", "bob")
-	review := s.get(s.get(pathPending).link("Promote to Production")).is(200, "Names the source stage")
+	review := s.get(s.get(pathPending).link("Promote to Production")).is(200, "Contains “test”, which names the source stage")
 	s.post(page.PathPromote, review.form(page.PathPromote, review.field("New value of retries"), "7")).is(303)
 	s.wantContent(t, staged("prod", "payment.yml"), payment("prod", 7, 10))
 
@@ -227,7 +261,10 @@ func TestOnePromotionReachesManyTargets(t *testing.T) {
 	s.get(result.link("Request 1")).is(200, "Promoted from Test payment.yml · bob published there 2 h", "No client uses it there", "No incident")
 	s.member(t, "dora", "prod:*:*", "rw").get(result.link("Request 1")).is(200, "you may not view it").hides("bob", "from Test")
 	s.member(t, "emil", "eu:*:*", "r").get("/console/config/history?"+keyOf(staged("eu", "payment.yml")).Encode()).is(200, "Promoted").hides("from Test")
-	s.get(pathPending).is(200, "Request 1 is open")
+	s.get(pathPending).is(200, "payment.yml In request 1")
+	s.publish("test", "g", "payment.yml", payment("test", 5, 20), "bob")
+	s.get(pathPending).is(200, "This configuration has an open request (1) timeout", "In request 1 retries")
+	s.get(page.PathRequests+"?ns=test").is(200, "Other namespaces have 1 open request.")
 }
 
 func TestKeysAreEditedSideBySide(t *testing.T) {

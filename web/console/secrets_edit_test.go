@@ -35,7 +35,7 @@ func TestChangesKeepSecrets(t *testing.T) {
 		form := fields("ns", "dev", "row", rowOf("dev", "g", "r.properties"), "with", "b.")
 		for _, find := range []string{"hidden", "=((", "))\nb", "\x7f", "Tulip"} {
 			form.Set("find", find)
-			s.post(path, form).is(200, "None of the selected configurations contains", "Hidden values are not searched")
+			s.post(path, form).is(200, "was not found outside hidden values", "Set key", "Hidden values are not searched")
 		}
 		form.Set("find", "a.")
 		if s.preview(path, form).is(200, "would move the hidden value"); len(form["take"]) > 0 {

@@ -35,7 +35,7 @@ func countHosts(fields *format.Fields) map[string]int {
 func (j *judge) judge(d *Difference, from, into *format.Field) {
 	d.Caution, d.NeedsValue = secretCaution(d.Source, d.Target)
 	if d.Caution == "" {
-		d.Caution = j.belongsToStage(from, into)
+		d.Caution, d.StageWord = j.belongsToStage(from, into)
 	}
 }
 
@@ -47,10 +47,14 @@ func secretCaution(source, target Value) (_ Caution, needsValue bool) {
 	return Secret, strings.Count(source.Text, mask.Placeholder) > strings.Count(target.Text, mask.Placeholder)
 }
 
-// belongsToStage returns NamesStage, Address or "". `into` may be nil.
-func (j *judge) belongsToStage(from, into *format.Field) Caution {
-	if into == nil && j.namesStage(from.Profile, "") || j.namesStage(from.Text, valueOf(into).Text) {
-		return NamesStage
+// belongsToStage returns NamesStage with its word, Address or "". `into` may be nil.
+func (j *judge) belongsToStage(from, into *format.Field) (_ Caution, word string) {
+	word = j.stageWord(from.Text, valueOf(into).Text)
+	if word == "" && into == nil {
+		word = j.stageWord(from.Profile, "")
+	}
+	if word != "" {
+		return NamesStage, word
 	}
 	for _, host := range hostsOf(from.Key, from.Text) {
 		usedElsewhere := j.own[host] > 1
@@ -59,15 +63,20 @@ func (j *judge) belongsToStage(from, into *format.Field) Caution {
 			isKnown = slices.Contains(hostsOf(from.Key, valueOf(into).Text), host)
 		}
 		if !isKnown && (isInternal(host) || usedElsewhere) {
-			return Address
+			return Address, ""
+		}
+	}
+	return "", ""
+}
+
+// stageWord returns a word for the stage that a text has more often than the text that it replaces, "" for none.
+func (j *judge) stageWord(text, replaced string) string {
+	for _, word := range j.words {
+		if countWord(text, word) > countWord(replaced, word) {
+			return word
 		}
 	}
 	return ""
-}
-
-// namesStage reports whether a text has a word for the stage more often than the text that it replaces.
-func (j *judge) namesStage(text, replaced string) bool {
-	return slices.ContainsFunc(j.words, func(word string) bool { return countWord(text, word) > countWord(replaced, word) })
 }
 
 // countWord counts a word where no letter touches it, in any case.

@@ -43,6 +43,9 @@ func Compare(source, target *File) []Difference {
 	for i, id := range c.ids {
 		d := differenceOf(c.from.Get(id), c.into.Get(id))
 		d.State, d.Changes = stateOf(source, target, c.mine[i], c.theirs[i])
+		if d.State == Undone {
+			d.Reverted = c.mine[i].since(c.mine[i].had(c.theirs[i].last().value))
+		}
 		c.list = append(c.list, d)
 	}
 	c.findMoves()
@@ -149,8 +152,10 @@ func (c *comparison) addCautions() {
 			forward.judge(d, from, into)
 		}
 		// A file that began as a copy of the source has got its own hosts since.
-		if d.State == HotFix && from != nil && into != nil && backward.belongsToStage(into, from) != "" {
-			d.State, d.Changes = Lasting, nil
+		if d.State == HotFix && from != nil && into != nil {
+			if caution, _ := backward.belongsToStage(into, from); caution != "" {
+				d.State, d.Changes = Lasting, nil
+			}
 		}
 		d.Selected = d.State == Pending && d.Caution == ""
 	}

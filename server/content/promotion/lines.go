@@ -26,7 +26,7 @@ func compareLines(source, target *File) []Difference {
 	case target.Versions[last].includes(sourceChange):
 		d.State = Lasting
 	case merged != nil && targetIsLater && slices.ContainsFunc(target.Versions, wasMerged):
-		d.State, d.Changes = Undone, []int{last}
+		d.State, d.Changes, d.Reverted = Undone, []int{last}, changes
 	case merged != nil:
 		d.State, d.Changes = Pending, changes
 		d.Selected = d.Caution == ""
@@ -71,12 +71,13 @@ func wholeDifference(source, target *File, merged []byte) Difference {
 		result = string(mask.Plain(merged))
 	}
 	j := judge{words: source.Words}
+	word := j.stageWord(result, theirs)
 	known := hostsOf("", theirs)
 	switch {
 	case !slices.Equal(hiddenLines(result), hiddenLines(theirs)):
 		d.Caution, d.NeedsValue = Secret, strings.Count(result, mask.Placeholder) > strings.Count(theirs, mask.Placeholder)
-	case j.namesStage(result, theirs):
-		d.Caution = NamesStage
+	case word != "":
+		d.Caution, d.StageWord = NamesStage, word
 	case slices.ContainsFunc(hostsOf("", result), func(h string) bool { return isInternal(h) && !slices.Contains(known, h) }):
 		d.Caution = Address
 	}

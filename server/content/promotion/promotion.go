@@ -106,6 +106,8 @@ type Difference struct {
 	// Selected means that a promotion carries it by default.
 	Selected bool
 	Caution  Caution
+	// StageWord is the word that NamesStage has found.
+	StageWord string
 	// NeedsValue means that the source's value can't be carried, because it is hidden.
 	NeedsValue bool
 	// MovedFrom is the former name of a renamed key under which the target has a value of its own. The key gets that
@@ -117,6 +119,8 @@ type Difference struct {
 	// Changes has the indexes of the versions that made the difference, oldest first. They are the target's for HotFix
 	// and Undone, otherwise the source's.
 	Changes []int
+	// Reverted has the versions of the source that the target has undone, oldest first.
+	Reverted []int
 	// SourceMark and TargetMark identify the key together with its value on one side.
 	SourceMark, TargetMark string
 

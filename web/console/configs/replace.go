@@ -41,6 +41,7 @@ func (v *view) replace(keys []config.Key) error {
 	}
 	if hasSecrets {
 		r.Notes = append(r.Notes, components.SecretTextsIn(v.Words).NotSearched)
+		r.Empty.Text = i18n.Fill(w.ReplaceNoneShown, find)
 	}
 	if err := r.Plan(); err != nil {
 		return err

@@ -49,6 +49,9 @@ type choiceFile struct {
 	source       config.Key
 	isNew        bool
 	keys, folded []*choice
+	// change is the last change of a new file, and deletedIn names the targets that had this file.
+	change    views.Authorship
+	deletedIn []string
 }
 
 // choice is the fields of one key, with the names of the targets that share them.
@@ -83,6 +86,12 @@ func (f *choiceForm) read(file *ops.FileDifferences, to stages.Stage) (choices [
 	}
 	part.isNew = part.isNew && file.Target == nil
 	name := f.Ops.Stages.Name(to)
+	if first := &file.Keys[0]; file.Target == nil {
+		part.change = cmp.Or(part.change, f.authorship(first.SourceChange))
+		if first.State == promotion.Undone {
+			part.deletedIn = append(part.deletedIn, name)
+		}
+	}
 	for i := range file.Keys {
 		d := &file.Keys[i]
 		c, chosen, isDecided := f.readKey(file, d, to)
@@ -99,6 +108,13 @@ func (f *choiceForm) read(file *ops.FileDifferences, to stages.Stage) (choices [
 		}
 	}
 	return choices, undecided
+}
+
+func (f *choiceForm) authorship(c *ops.StageChange) views.Authorship {
+	if c == nil {
+		return views.Authorship{}
+	}
+	return views.Authorship{Comment: textview.Short(c.Comment), Author: f.Subject(c.User, c.IP)}
 }
 
 func (p *choiceFile) add(c *choice, folded bool) {
@@ -132,7 +148,10 @@ func (f *choiceForm) readKey(file *ops.FileDifferences, d *ops.KeyDifference, to
 	}
 	c.Note, c.Warns = f.noteOn(file, d)
 	if d.ID != "" {
-		c.Before = stageview.Shown(d.Target)
+		c.Before, _ = stageview.Shown(d.Target, d.Source)
+	}
+	if !isNew {
+		c.Change = f.authorship(d.SourceChange)
 	}
 	if f.offered[c.ID] {
 		c.Selected = f.ticked[c.ID]
@@ -204,7 +223,7 @@ func (f *choiceForm) noteOn(file *ops.FileDifferences, d *ops.KeyDifference) (te
 		return w.Unknown, true
 	}
 	cautions := map[promotion.Caution]string{
-		promotion.Secret: w.Secret, promotion.NamesStage: w.NamesStage, promotion.Address: w.Address,
+		promotion.Secret: w.Secret, promotion.NamesStage: i18n.Fill(w.NamesStage, d.StageWord), promotion.Address: w.Address,
 		promotion.Removal: w.Removal, promotion.Blocked: w.Blocked, promotion.ChangedAgain: w.ChangedAgain,
 	}
 	states := map[promotion.State]string{
@@ -239,6 +258,11 @@ func (f *choiceForm) model() views.Choices {
 		if p.isNew {
 			file.Chip = f.w.NewFile
 			file.FoldTitle = i18n.Fill(f.w.OtherKeys, f.Count(len(p.folded)))
+		}
+		file.Change = p.change
+		if p.deletedIn != nil {
+			file.Chip = ""
+			file.Warning = i18n.Fill(f.w.Notes.Deleted, strings.Join(p.deletedIn, ", "))
 		}
 		if more := len(p.keys) + len(p.folded) - len(file.Keys) - len(file.Folded); more > 0 {
 			file.More = i18n.Fill(f.w.MoreChoices, f.Count(more))

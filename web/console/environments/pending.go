@@ -55,12 +55,25 @@ func (v *view) pending() error {
 	}
 	filter(d, m.Filter)
 	s := &stageview.Step{Request: v.Request, From: from.Stage, To: to.Stage, MaxFiles: maxKeys, MaxKeys: maxKeys, Keeps: true}
+	s.Requested = v.requested(d)
 	v.addChanges(&m, s, d)
 	v.addFolds(&m, s, d)
 	if d.SinceMs > 0 && len(m.Folds) > 0 {
 		m.Since = i18n.Fill(v.w.Since, v.Moment(d.SinceMs).Local)
 	}
 	return v.Render(views.PendingPage(m))
+}
+
+// requested returns the values of the first few open requests. One that can't be read has none.
+func (v *view) requested(d *ops.Differences) map[uint64]ops.RequestedValues {
+	const most = 10
+	values := make(map[uint64]ops.RequestedValues)
+	for _, f := range d.Files {
+		if _, known := values[f.Request]; f.Request != 0 && !known && len(values) < most {
+			values[f.Request], _ = v.Ops.Stages.Requested(v.Ctx.UserContext(), v.Caller(), f.Request)
+		}
+	}
+	return values
 }
 
 // selectStep returns the stages that the request names. The default is the step into the current namespace, else the one
@@ -142,6 +155,9 @@ func (v *view) addChanges(m *views.Pending, s *stageview.Step, d *ops.Difference
 	m.Nothing = i18n.Fill(v.w.Nothing, from, to)
 	if m.Filter != "" || m.App != "" {
 		m.Nothing = v.w.NoMatches
+	}
+	if len(m.Undone.List) > 1 && v.MayPromoteTo(s.To) {
+		m.Undone.All = components.Tab{Text: v.w.PromoteAllAgain, Href: page.PromoteURL(s.From, s.To, "again", "1", "app", m.App, "q", m.Filter)}
 	}
 	if len(m.Changes.List) > 1 && v.MayPromoteTo(s.To) {
 		m.Changes.Selectable = true

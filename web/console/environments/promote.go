@@ -31,11 +31,21 @@ type scope struct {
 	files       []config.Key
 	changes     []int64
 	app, filter string
+	// again means what the targets have undone, instead of what is pending. `changes` are then theirs.
+	again bool
+}
+
+// soleChange returns the change of the source if the scope has just one, otherwise 0.
+func (s *scope) soleChange() int64 {
+	if len(s.changes) != 1 || s.again {
+		return 0
+	}
+	return s.changes[0]
 }
 
 // readScope reads the scope from a link, from the selection of a list, or from the review's own form.
 func (v *view) readScope() (s scope, err error) {
-	s = scope{from: stages.Parse(v.Value("from")), app: v.Value("app"), filter: v.Value("q")}
+	s = scope{from: stages.Parse(v.Value("from")), app: v.Value("app"), filter: v.Value("q"), again: v.Value("again") != ""}
 	files := v.all("file")
 	changes := v.all("change")
 	if v.Value("selection") != "" { // of pending changes
@@ -113,6 +123,9 @@ func (v *view) followFiles(s *scope) error {
 // fields returns the hidden fields that repeat the scope, without its targets.
 func (s *scope) fields() [][2]string {
 	list := [][2]string{{"from", s.from.String()}, {"app", s.app}, {"q", s.filter}}
+	if s.again {
+		list = append(list, [2]string{"again", "1"})
+	}
 	for _, k := range s.files {
 		list = append(list, [2]string{"file", page.RowID(k)})
 	}
@@ -214,7 +227,7 @@ func (v *view) offered(s *scope, q ops.PendingQuery) ([]ops.FileDifferences, err
 		return nil, err
 	}
 	filter(d, s.filter)
-	if len(s.files) > 0 || len(s.changes) == 1 {
+	if len(s.files) > 0 || s.soleChange() != 0 {
 		return d.Files, nil
 	}
 	type name struct {
@@ -222,8 +235,13 @@ func (v *view) offered(s *scope, q ops.PendingQuery) ([]ops.FileDifferences, err
 		id   string
 	}
 	wanted := make(map[name]bool)
-	for _, c := range d.ByChange(promotion.Pending) {
-		if s.changes != nil && !slices.Contains(s.changes, c.NID) {
+	state := promotion.Pending
+	if s.again {
+		state = promotion.Undone
+	}
+	isChosen := func(f ops.FileDifferences) bool { return slices.Contains(s.changes, f.Keys[0].Change.NID) }
+	for _, c := range d.ByChange(state) {
+		if s.changes != nil && !slices.ContainsFunc(c.Files, isChosen) {
 			continue
 		}
 		for _, f := range c.Files {
@@ -238,6 +256,9 @@ func (v *view) offered(s *scope, q ops.PendingQuery) ([]ops.FileDifferences, err
 		if len(keys) == 0 {
 			continue
 		}
+		for i := 0; s.again && i < len(keys); i++ {
+			keys[i].Selected = keys[i].Caution == ""
+		}
 		if f.Target != nil { // a new file is promoted as a whole
 			f.Keys = keys
 		}
@@ -248,10 +269,7 @@ func (v *view) offered(s *scope, q ops.PendingQuery) ([]ops.FileDifferences, err
 
 // addTarget adds the keys of one target to the form, and the changes that follow from the form to the review.
 func (v *view) addTarget(r *review.Review, s *scope, to stages.Stage, form *choiceForm) error {
-	p := ops.Promotion{PendingQuery: ops.PendingQuery{From: s.from, To: to, Files: s.files, App: s.app}, Only: true}
-	if len(s.changes) == 1 {
-		p.Change = s.changes[0]
-	}
+	p := ops.Promotion{PendingQuery: ops.PendingQuery{From: s.from, To: to, Files: s.files, App: s.app, Change: s.soleChange()}, Only: true}
 	files, err := v.offered(s, p.PendingQuery)
 	if fault.KindOf(err) == fault.Denied && len(s.targets) > 1 {
 		f := review.File{NoDiff: true}

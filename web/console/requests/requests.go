@@ -93,6 +93,10 @@ func (v *view) list() error {
 		if show == showWaiting {
 			m.Empty.Text = w.NoneWaiting
 		}
+		if others := len(v.Ops.Requests.List(v.Caller(), "", true)) - len(lists[showOpen]); others > 0 {
+			m.Empty.Text += " " + i18n.Fill(w.Elsewhere, v.Count(others))
+			m.Empty.Href, m.Empty.Action = page.PathRequests+"?all=1&show="+showOpen, w.ViewAll
+		}
 	}
 	return v.Render(views.ListPage(m))
 }

@@ -31,6 +31,8 @@ type Step struct {
 	MaxFiles, MaxKeys int
 	// Keeps adds the buttons that keep the target's values.
 	Keeps bool
+	// Requested has the values of open requests, by number. Without them, a file only says that it has a request.
+	Requested map[uint64]ops.RequestedValues
 }
 
 // Change describes a change whose keys have this state.
@@ -58,7 +60,11 @@ func (s *Step) Change(c *ops.PendingChange, state promotion.State) views.Change 
 		from, to = to, from
 		changed = c.Files[0].Source.Key
 	}
-	if state != promotion.Undone && s.CanWrite(auth.OfConfig(changed)) {
+	switch {
+	case !s.CanWrite(auth.OfConfig(changed)):
+	case state == promotion.Undone:
+		m.Promote = components.Tab{Text: w.PromoteAgain, Href: page.PromoteURL(from, to, "again", "1", "change", m.ID)}
+	default:
 		m.Promote = components.Tab{Text: i18n.Fill(w.PromoteTo, s.Ops.Stages.Name(to)), Href: page.PromoteURL(from, to, "change", m.ID)}
 	}
 	return m
@@ -84,13 +90,21 @@ func (s *Step) File(f *ops.FileDifferences, keys []ops.KeyDifference) views.File
 		m.SourceName = source.DataID
 	}
 	if f.Request != 0 {
-		m.Chips = append(m.Chips, components.Tab{Text: i18n.Fill(w.Request, strconv.FormatUint(f.Request, 10)), Href: page.RequestURL(f.Request)})
+		text := w.Request
+		if s.Requested[f.Request].Carries(f.TargetKey, keys) {
+			text = w.InRequest
+		}
+		m.Chips = append(m.Chips, components.Tab{Text: i18n.Fill(text, strconv.FormatUint(f.Request, 10)), Href: page.RequestURL(f.Request)})
 	}
 	if f.Canary {
 		m.Chips = append(m.Chips, components.Tab{Text: w.Canary})
 	}
 	if f.Target == nil {
-		m.Chips = append(m.Chips, components.Tab{Text: w.NewFile})
+		chip := components.Tab{Text: w.NewFile}
+		if keys[0].State == promotion.Undone {
+			chip.Text = i18n.Fill(w.DeletedIn, s.Ops.Stages.Name(s.To))
+		}
+		m.Chips = append(m.Chips, chip)
 		whole := views.Key{Note: i18n.Fill(w.Keys, s.Count(len(keys)))}
 		if keys[0].ID == "" {
 			whole.Note = w.Content
@@ -122,12 +136,12 @@ func (s *Step) key(d *promotion.Difference) views.Key {
 	case promotion.HotFix, promotion.Undone: // the target has changed
 		before, after = after, before
 	default:
-		k.Sides = s.appendSide(k.Sides, s.From, d.Source)
-		k.Sides = s.appendSide(k.Sides, s.To, d.Target)
+		source, target := Shown(d.Source, d.Target)
+		k.Sides = s.appendSide(k.Sides, s.From, source)
+		k.Sides = s.appendSide(k.Sides, s.To, target)
 		return k
 	}
-	k.Before = Shown(before)
-	k.After = Shown(after)
+	k.Before, k.After = Shown(before, after)
 	switch {
 	case !after.Exists:
 		k.Note = w.Removed
@@ -137,19 +151,23 @@ func (s *Step) key(d *promotion.Difference) views.Key {
 	return k
 }
 
-func (s *Step) appendSide(list []views.Side, in stages.Stage, v promotion.Value) []views.Side {
-	if !v.Exists {
+func (s *Step) appendSide(list []views.Side, in stages.Stage, value string) []views.Side {
+	if value == "" {
 		return list
 	}
-	return append(list, views.Side{Stage: s.Ops.Stages.Name(in), Value: Shown(v)})
+	return append(list, views.Side{Stage: s.Ops.Stages.Name(in), Value: value})
 }
 
-// Shown returns a value for a line of text. It is "" only if the key isn't set.
-func Shown(v promotion.Value) string {
-	if !v.Exists {
-		return ""
+// Shown returns two values of a key for a line of text. Each is "" only if the key isn't set.
+func Shown(a, b promotion.Value) (first, second string) {
+	first, second = textview.ShortPair(a.Text, b.Text)
+	if a.Exists {
+		first = cmp.Or(first, `""`)
 	}
-	return cmp.Or(textview.Short(v.Text), `""`)
+	if b.Exists {
+		second = cmp.Or(second, `""`)
+	}
+	return first, second
 }
 
 func (s *Step) addKeepButton(k *views.Key, f *ops.FileDifferences, id string, state promotion.State) {
@@ -162,6 +180,9 @@ func (s *Step) addKeepButton(k *views.Key, f *ops.FileDifferences, id string, st
 	case promotion.Pending, promotion.HotFix, promotion.Undone, promotion.Unknown:
 		k.Field = FieldKeep
 		k.Button = i18n.Fill(w.Keep, s.Ops.Stages.Name(s.To))
+		if f.Target == nil {
+			k.Button = i18n.Fill(w.KeepOut, s.Ops.Stages.Name(s.To))
+		}
 	case promotion.Kept:
 		k.Field = FieldUnkeep
 		k.Button = w.Unkeep

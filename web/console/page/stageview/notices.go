@@ -175,9 +175,11 @@ func Origin(r *page.Request, of config.Origin) (*views.Origin, error) {
 		return m, nil
 	}
 	m.Source = components.Tab{Text: o.Key.DataID + " · " + r.Subject(c.User, c.IP), Href: VersionURL(&c.Version)}
+	m.Comment = textview.Short(c.Comment)
 	m.Since = w.OriginSince
 	m.Time = r.Moment(c.AtMs)
 	if stage := configview.StageState(r, o.Progress.Stage); stage.Text != "" {
+		stage.Text = i18n.Fill(w.OriginState, o.Stage, stage.Text)
 		m.Outcome = append(m.Outcome, stage)
 	}
 	m.Outcome = append(m.Outcome, clientsOf(r, o))
