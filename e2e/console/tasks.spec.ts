@@ -142,6 +142,23 @@ test("stop a failing canary", async ({ page }) => {
   await stopClients(clients);
 });
 
+test("drain a host", async ({ page }) => {
+  const metadata = '{"preserved.heart.beat.timeout":"600000","preserved.ip.delete.timeout":"600000"}';
+  for (const serviceName of ["search", "mail"]) {
+    for (const ip of ["127.0.9.1", "127.0.9.2"]) {
+      const body = new URLSearchParams({ namespaceId: "prod", serviceName, ip, port: "8080", metadata });
+      expect(await (await fetch(`${server.url}/nacos/v1/ns/instance`, { method: "POST", body })).text()).toBe("ok");
+    }
+  }
+  await task(page, 4, [
+    () => page.locator("nav .nav a", { hasText: "Apps & services" }).click(),
+    () => page.getByRole("searchbox").fill("127.0.9.1"),
+    link(page, "View host"),
+    button(page, "Drain host"),
+  ]);
+  await expect(page.locator("#live tbody tr")).toHaveText([/mail.*(Draining|Offline)/s, /search.*(Draining|Offline)/s]);
+});
+
 test("find and undo what broke a service, from its incident on the overview", async ({ page }) => {
   await incident;
   await page.goto(configPath(orderService));
