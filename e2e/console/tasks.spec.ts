@@ -87,11 +87,11 @@ test("roll back the last change", async ({ page }) => {
 
 test("restore an older version", async ({ page }) => {
   const key = inProduction("refund.yml");
-  for (const size of [10, 11, 12]) await server.publish(key, pool(size), { type: "yaml", comment: `Refund pool ${size}` });
+  for (const size of [9, 10, 11, 12]) await server.publish(key, pool(size), { type: "yaml" });
   await task(page, 4, [
-    link(page, "Activity"),
-    () => page.getByText("Refund pool 10").click(),
-    link(page, "Restore this version"),
+    () => page.keyboard.press("Control+k"),
+    () => page.locator("#palette").getByRole("combobox").fill("restore refund"),
+    () => page.getByRole("option", { name: "pool.size 9 → 10" }).click(),
     button(page, "Restore this version in Production"),
   ]);
   await expect(page.locator("#toasts")).toContainText("Restored refund.yml");
