@@ -46,6 +46,8 @@ type Row struct {
 	Burst string
 	// Pick selects a version for a comparison, nil for none.
 	Pick *Pick
+	// Files names the configurations of a burst.
+	Files string
 }
 
 func (r *Row) expands() bool {

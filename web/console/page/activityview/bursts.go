@@ -21,10 +21,10 @@ func (b builder) burst(x *ops.ActivityRow) views.Row {
 		Changes: views.ChangeRange{BurstKey: x.BurstKey, Count: of.Count, First: of.Oldest.NID, Last: x.NID},
 	}
 	r.Author, _ = rollout.Signature(b.Request, &x.Changes[0])
-	r.Text = b.fileNames(of.Files, of.MoreFiles)
+	r.Files = b.fileNames(of.Files, of.MoreFiles)
 	r.Summary = i18n.Fill(b.w.Since, b.Moment(of.Oldest.Ms).Clock)
 	if of.Deleted > 0 {
-		r.Text += " · " + i18n.Fill(b.w.BurstDeleted, b.Count(of.Deleted))
+		r.Text = "· " + i18n.Fill(b.w.BurstDeleted, b.Count(of.Deleted))
 	}
 	return r
 }
