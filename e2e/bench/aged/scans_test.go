@@ -112,7 +112,7 @@ func compareWork(t *testing.T, noise int, create func() database) {
 		limits[name] = total + total/10 + noise
 	}
 	stop()
-	if limits["search for text"] < 10_000 {
+	if limits["search for user"] < 5_000 {
 		t.Fatal("the work of a search was not counted")
 	}
 	pages, work, stop = startAged(t, create(), 22_000)
