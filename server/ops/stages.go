@@ -46,7 +46,9 @@ func (o Stages) named(s stages.Stage) stages.Named {
 func (o Stages) order() (all []stages.Named, previous map[stages.Stage]stages.Stage) {
 	all = []stages.Named{o.named(stages.Stage{Namespace: resource.DefaultNamespace})}
 	for _, n := range o.d.Namespaces.All() {
-		all = append(all, o.named(stages.Stage{Namespace: n.ID}))
+		if n.ID != "" && n.ID != resource.DefaultNamespace { // a database of Nacos can have rows for the default one
+			all = append(all, o.named(stages.Stage{Namespace: n.ID}))
+		}
 	}
 	previous = make(map[stages.Stage]stages.Stage)
 	link := func(s, before stages.Stage) {
