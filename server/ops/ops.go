@@ -91,7 +91,7 @@ type Deps struct {
 	Audit func(via string, r journal.AuditRecord, err error)
 
 	keyQueues  keyQueues
-	edits      knownEdits
+	edits      *knownEdits
 	stageWords nameCache[[]string]
 	stagePairs nameCache[*irregularNames]
 	compared   *comparedPairs
@@ -168,6 +168,7 @@ func New(deps Deps) *Ops {
 	d.compared = newComparedPairs()
 	d.stretches = &stretches{}
 	d.causes = new(knownCauses)
+	d.edits = new(knownEdits)
 	if d.Strong == nil {
 		d.Strong = func(context.Context) error { return nil }
 	}

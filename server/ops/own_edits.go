@@ -48,7 +48,7 @@ func (o Configs) OwnEdits(ctx context.Context, c Caller, most int) []OwnEdit {
 	if user == "" {
 		return nil
 	}
-	cache := &o.d.edits
+	cache := o.d.edits
 	cache.mu.Lock()
 	known := cache.byUser.Get(user)
 	cache.mu.Unlock()
