@@ -92,8 +92,8 @@ type Deps struct {
 
 	keyQueues  keyQueues
 	edits      *knownEdits
-	stageWords nameCache[[]string]
-	stagePairs nameCache[*irregularNames]
+	stageWords *nameCache[[]string]
+	stagePairs *nameCache[*irregularNames]
 	compared   *comparedPairs
 	stretches  *stretches
 	causes     *knownCauses
@@ -169,6 +169,8 @@ func New(deps Deps) *Ops {
 	d.stretches = &stretches{}
 	d.causes = new(knownCauses)
 	d.edits = new(knownEdits)
+	d.stageWords = new(nameCache[[]string])
+	d.stagePairs = new(nameCache[*irregularNames])
 	if d.Strong == nil {
 		d.Strong = func(context.Context) error { return nil }
 	}
