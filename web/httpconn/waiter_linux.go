@@ -55,11 +55,13 @@ func (w *waiter) add(c *Conn) error {
 	if err != nil {
 		return err
 	}
-	if err := raw.Control(func(fd uintptr) { c.fd = int32(fd) }); err != nil {
+	var socket int32
+	if err := raw.Control(func(fd uintptr) { socket = int32(fd) }); err != nil {
 		return err
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	c.fd = socket
 	w.gen++
 	c.gen = w.gen
 	c.since = w.second()
@@ -94,7 +96,8 @@ func (w *waiter) watch(c *Conn, o Owner, turn uint32) {
 // closed.
 func (w *waiter) forget(c *Conn) {
 	w.mu.Lock()
-	if int(c.fd) < len(w.table) && w.table[c.fd] == c {
+	wasAdded := c.fd >= 0 // a shutdown can close a connection that is just being accepted
+	if wasAdded && int(c.fd) < len(w.table) && w.table[c.fd] == c {
 		w.table[c.fd] = nil
 	}
 	c.owner = nil
