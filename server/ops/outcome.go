@@ -18,7 +18,7 @@ import (
 // follows from the history, the timeline, and what the nodes know of their clients.
 type Outcomes struct{ d *Deps }
 
-// StageSuperseded means that a later version exists, which may still include the change. Only an Outcome has it.
+// StageSuperseded means that a later version exists, which may still include the change. Only outcomes use this stage.
 const StageSuperseded Stage = "superseded"
 
 // ChangeHealth is how the applications do with a change.

@@ -56,7 +56,7 @@ func (o Outcomes) knownCause(i *timeline.Incident) (_ *config.Version, ok bool) 
 	return known.change, known.subject == subject || len(subject.Uses) == 0
 }
 
-// causeOf returns the likely cause of an incident, whoever may view it, or nil.
+// causeOf returns the likely cause of an incident, or nil. It doesn't check permissions.
 func (b *outcomeBatch) causeOf(ctx context.Context, i *timeline.Incident) (*config.Version, error) {
 	if change, ok := b.knownCause(i); ok {
 		return change, nil

@@ -146,7 +146,7 @@ func Page(m Model) templ.Component {
 	})
 }
 
-// WallPage is the activity for a screen that nobody operates.
+// WallPage shows the activity on an unattended screen.
 func WallPage(m Model) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

@@ -47,7 +47,7 @@ func PlanChoice(r *page.Request, selected bool) *publish.Guarded {
 	return m
 }
 
-// GuardedChoice returns the choice of a guarded rollout of some configurations, with what stands in its way.
+// GuardedChoice returns the option to roll out some configurations, and any reason why that is not possible.
 func GuardedChoice(r *page.Request, keys []config.Key, selected bool) *publish.Guarded {
 	w := publish.TextsIn(r.Words)
 	m := PlanChoice(r, selected)
