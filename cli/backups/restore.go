@@ -114,7 +114,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	if preview.Stale {
 		server.Warn(archive.StaleWarning)
 	}
-	showKinds(env.Stdout, &preview)
+	c.showKinds(env.Stdout, &preview)
 	isDone := preview.History == 0 && !preview.Waiting // only a restore that runs ends the wait
 	switch n := c.show(env.Stdout, &preview); {
 	case n[backup.StateRefused] > 0:
@@ -144,14 +144,14 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	}
 	n := c.show(w, &result)
 	fmt.Fprintln(env.Stdout, "\nwritten:")
-	showKinds(env.Stdout, &result)
+	c.showKinds(env.Stdout, &result)
 	want, got := backup.Counts{}, backup.Counts{}
 	for _, k := range result.Kinds {
 		want[k.Kind], got[k.Kind] = k.Archive, k.Server
 	}
 	if maps.Equal(want, got) && !c.Verbose && output.IsTerminal(env.Stdout) { // scripts read the table
 		fmt.Fprintln(env.Stdout, "\nThe counts and checksums of the server match the backup.")
-	} else if err := archive.Compare(env.Stdout, want, got); err != nil {
+	} else if err := archive.Compare(env.Stdout, want, got, c.Verbose); err != nil {
 		return err
 	}
 	fmt.Fprintf(env.Stdout, "\nRestored: %d added, %d replaced, %d deleted, %d withdrawn, %d kept.\n",
@@ -190,12 +190,12 @@ func (c *RestoreCmd) startEmpty(env *command.Env) error {
 	return nil
 }
 
-func showKinds(w io.Writer, report *backup.RestoreReport) {
+func (c *RestoreCmd) showKinds(w io.Writer, report *backup.RestoreReport) {
 	var kinds []archive.KindCounts
 	for _, k := range report.Kinds {
 		kinds = append(kinds, archive.KindCounts{Kind: string(k.Kind), New: k.New, Same: k.Same, Replaced: k.Replaced, Refused: k.Refused})
 	}
-	archive.ShowKinds(w, kinds)
+	archive.ShowKinds(w, kinds, c.Verbose)
 }
 
 // partSize keeps the requests of an upload below 1 MiB, a common limit of proxies.

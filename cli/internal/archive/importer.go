@@ -41,7 +41,7 @@ func (m *Importer) WriteAndCompare(all *Summary) error {
 	if _, err := m.SendAll("comparing", true); err != nil {
 		return fmt.Errorf("all rows were written, but the comparison failed: %w\nRun the command again to compare.", err)
 	}
-	return Compare(m.Env.Stdout, all.Counts, m.existing)
+	return Compare(m.Env.Stdout, all.Counts, m.existing, m.Verbose)
 }
 
 // NewBatch discards the results so far and returns a batch for new rows. If dry is set, the server only reports
@@ -154,7 +154,7 @@ func (m *Importer) Count(state string) (n int64) {
 // Show prints the results of the last call of SendAll.
 func (m *Importer) Show() {
 	m.shown = m.Kinds()
-	ShowKinds(m.Env.Stdout, m.shown)
+	ShowKinds(m.Env.Stdout, m.shown, m.Verbose)
 	t := output.NewTable(m.Env.Stdout)
 	for i, o := range m.problems {
 		if i == 0 {
@@ -165,12 +165,12 @@ func (m *Importer) Show() {
 	t.Flush()
 }
 
-// ShowKinds prints the number of rows in each state as a table.
-func ShowKinds(w io.Writer, kinds []KindCounts) {
+// ShowKinds prints the number of rows in each state as a table. Kinds without rows are listed only if verbose is set.
+func ShowKinds(w io.Writer, kinds []KindCounts, verbose bool) {
 	t := output.NewTable(w)
 	t.Row("kind", "new", "same", "replaced", "conflict", "refused")
 	for _, k := range kinds {
-		if k != (KindCounts{Kind: k.Kind}) || !output.IsTerminal(w) { // scripts get all rows
+		if k != (KindCounts{Kind: k.Kind}) || verbose {
 			t.Row(k.Kind, k.New, k.Same, k.Replaced, k.Conflict, k.Refused)
 		}
 	}
@@ -178,14 +178,15 @@ func ShowKinds(w io.Writer, kinds []KindCounts) {
 }
 
 // Compare prints the checksums of an archive and a server, and returns an error if they differ.
-func Compare(w io.Writer, archive, server backup.Counts) error {
+// Kinds that neither of them has are listed only if verbose is set.
+func Compare(w io.Writer, archive, server backup.Counts, verbose bool) error {
 	fmt.Fprintln(w, "\ncompared, contents by MD5:")
 	t := output.NewTable(w)
 	t.Row("kind", "archive", "server", "archive checksum", "server checksum", "")
 	differ := 0
 	for _, k := range backup.Kinds {
 		want, got := archive[k], server[k]
-		if want.Rows == 0 && got.Rows == 0 && output.IsTerminal(w) {
+		if want.Rows == 0 && got.Rows == 0 && !verbose {
 			continue
 		}
 		word := "same"
