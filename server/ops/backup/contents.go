@@ -10,6 +10,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // Contents counts the data of a backup or a server.
@@ -68,8 +69,32 @@ func (r *RestoreReport) Contents() (all Contents) {
 	return all
 }
 
+// namespacePrefixes are the starts of the lines that make a namespace exist, up to its ID.
+var namespacePrefixes = [][]byte{
+	[]byte(`{"kind":"config","row":{"namespace":"`),
+	[]byte(`{"kind":"gray","row":{"namespace":"`),
+	[]byte(`{"kind":"namespace","row":{"id":"`),
+}
+
+// namespaceOfLine returns the ID of the namespace that a line creates or has a file in. It returns nil for other
+// lines, and for the default namespace.
+func namespaceOfLine(text []byte) []byte {
+	for _, prefix := range namespacePrefixes {
+		rest, found := bytes.CutPrefix(text, prefix)
+		if !found {
+			continue
+		}
+		id, _, _ := bytes.Cut(rest, []byte(`",`))
+		if string(id) != resource.DefaultNamespace {
+			return id
+		}
+	}
+	return nil
+}
+
 // skim reads the rest of an archive without decoding its rows, and returns the last line if the checksum is right.
-func (a *Reader) skim(ctx context.Context) (*trailer, error) {
+// It adds the namespaces that the rows name to `namespaces`.
+func (a *Reader) skim(ctx context.Context, namespaces map[string]bool) (*trailer, error) {
 	for ctx.Err() == nil {
 		text, err := a.line()
 		if fault.KindOf(err) == fault.Invalid {
@@ -77,6 +102,9 @@ func (a *Reader) skim(ctx context.Context) (*trailer, error) {
 		}
 		if !bytes.HasPrefix(text, []byte(`{"end":`)) {
 			a.sum.Write(text)
+			if id := namespaceOfLine(text); id != nil && !namespaces[string(id)] {
+				namespaces[string(id)] = true
+			}
 			continue
 		}
 		end := new(trailer)

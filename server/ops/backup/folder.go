@@ -163,11 +163,13 @@ func (f *File) read(ctx context.Context, whole bool) error {
 	if !whole {
 		return nil
 	}
-	end, err := r.skim(ctx)
+	namespaces := make(map[string]bool)
+	end, err := r.skim(ctx, namespaces)
 	if err != nil {
 		return err
 	}
 	f.Contents = end.Counts.Contents()
+	f.Contents.Namespaces = int64(len(namespaces)) // also those that exist only through their configurations
 	f.Encrypted = end.Counts[RootKeys].Rows > 0
 	f.State = FileOK
 	if f.Contents.IsEmpty() {
