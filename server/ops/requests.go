@@ -197,7 +197,7 @@ func (o Requests) find(c Caller, id uint64) (*review.Request, error) {
 	if r := o.d.Requests.Get(id); r != nil && c.mayAll(auth.View, r) {
 		return r, nil
 	}
-	return nil, fault.New(fault.NotFound, "request %d not found", id)
+	return nil, fault.New(fault.NotFound, "request %d not found, or you lack the permission v for its configurations", id)
 }
 
 // List returns the requests that the caller may view, newest first: of a namespace or, for "", of all.

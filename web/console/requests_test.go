@@ -61,7 +61,7 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	long := strings.Repeat("x", review.MaxText+1)
 	comment.Set("comment-1-new-1", long)
 	bob.post("/console/requests/request", comment).is(400, long) // the typed text is still there
-	s.member(t, "eve", "dev:*:*", "rw").get(at).is(404)
+	s.member(t, "eve", "dev:*:*", "rw").get(at).is(404, "lack the permission v")
 
 	bob.follow(bob.post("/console/requests/request", fields("id", "1", "do", "approve"))).is(200, "Approved by bob", "Publish now")
 	alice.follow(alice.post("/console/requests/request", fields("id", "1", "do", "publish"))).is(200, "Published", "Show published change")
