@@ -72,6 +72,19 @@ func TestStatusComparesAccounts(t *testing.T) {
 	m.migrate("status", cli.ExitOK, canSwitch)
 }
 
+func TestStatusNamesUsersWithoutPasswordHash(t *testing.T) {
+	t.Parallel()
+	m := newMove(t, withAuth(true))
+	m.intercept(m.from.URL, func(w http.ResponseWriter, r *http.Request) bool {
+		isUserList := strings.HasSuffix(r.URL.Path, "/auth/users") || strings.HasSuffix(r.URL.Path, "/auth/user/list")
+		if isUserList {
+			fmt.Fprint(w, `{"totalCount":1,"pagesAvailable":1,"pageItems":[{"username":"anna"}]}`)
+		}
+		return isUserList
+	})
+	m.migrate("status", cli.ExitDiffers, "no password hash of anna", "give them the same passwords on Nacre")
+}
+
 func TestStatusListsWhatStaysBehind(t *testing.T) {
 	t.Parallel()
 	m := newMove(t)

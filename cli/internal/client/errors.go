@@ -100,11 +100,13 @@ func (c *Client) PathHint() string {
 	return fmt.Sprintf("\nThe address has the path %s. Unless a proxy serves Nacre there, use %s://%s.", u.Path, u.Scheme, u.Host)
 }
 
-// loginHint returns a line with advice when the server rejected the login.
+// loginHint returns a line with advice when the server rejected the login (401) or the request (403).
 func (c *Client) loginHint(status int) string {
 	switch {
 	case status != http.StatusUnauthorized && status != http.StatusForbidden || c.ticket != "":
 		return ""
+	case c.Password != "" && status == http.StatusForbidden:
+		return fmt.Sprintf("\nThe command ran as --user %s.", c.User)
 	case c.Password != "":
 		return fmt.Sprintf("\nTried to log in as --user %s with the password in NACRE_PASSWORD.", c.User)
 	case c.Token == "":

@@ -80,7 +80,8 @@ func (c *Client) OpenTicket(env *command.Env) error {
 	if isLinkUsed && (c.Password != "" || c.Token != "") { // as in a restore that is repeated
 		return c.openTicket(env, "")
 	}
-	if setUp == "" && c.Password != "" && HasKind(err, fault.Denied) {
+	isLoginRefused := HasKind(err, fault.Denied) && !strings.HasPrefix(err.Error(), "permission denied")
+	if setUp == "" && c.Password != "" && isLoginRefused {
 		return fmt.Errorf("%w\nIf the server has no administrator yet, set NACRE_SETUP_TOKEN to the secret at the end of the setup link in its log.", err)
 	}
 	return err
