@@ -196,6 +196,9 @@ func (o Stages) Keep(ctx context.Context, c Caller, from, to stages.Stage, keys 
 	if len(keys) == 0 {
 		return fault.New(fault.Invalid, "no keys are chosen")
 	}
+	if err := o.d.Strong(ctx); err != nil {
+		return err
+	}
 	q := PendingQuery{From: from, To: to}
 	for _, choice := range keys {
 		q.Files = append(q.Files, choice.File)

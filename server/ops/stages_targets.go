@@ -303,6 +303,9 @@ func (o Stages) CheckRelease(ctx context.Context, c Caller, r Release) (*Release
 }
 
 func (o Stages) planToWrite(ctx context.Context, c Caller, r Release) (_ *ReleasePlan, err error) {
+	if err := o.d.Strong(ctx); err != nil { // the order of the stages may be new, too
+		return nil, err
+	}
 	r.From, r.Targets, err = o.Ends(c, r.From, r.Targets)
 	if err != nil {
 		return nil, err
@@ -312,9 +315,6 @@ func (o Stages) planToWrite(ctx context.Context, c Caller, r Release) (_ *Releas
 	}
 	if !slices.ContainsFunc(r.Targets, writes) {
 		return nil, Configs(o).RequireSome(c, auth.Write, r.Targets[0].Namespace)
-	}
-	if err := o.d.Strong(ctx); err != nil {
-		return nil, err
 	}
 	return o.PlanRelease(ctx, c, r)
 }
@@ -361,6 +361,9 @@ func (o Stages) Release(ctx context.Context, c Caller, r Release, seen string) (
 
 // KeepNamed is like Keep for the differences that names stand for, in all targets of a release. It returns their number.
 func (o Stages) KeepNamed(ctx context.Context, c Caller, r Release) (n int, err error) {
+	if err := o.d.Strong(ctx); err != nil {
+		return 0, err
+	}
 	r.From, r.Targets, err = o.Ends(c, r.From, r.Targets)
 	if err != nil {
 		return 0, err
