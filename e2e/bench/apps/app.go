@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/bench/openapi"
-	"github.com/nacre-server/nacre/e2e/bench/payload"
 	"github.com/nacre-server/nacre/e2e/bench/wire"
 )
 
@@ -35,7 +34,8 @@ type App struct {
 	redone         int // calls of redo that succeeded on the current connection
 
 	mu    sync.Mutex
-	md5s  []string      // by Configs; "" for one that must be read
+	md5s  []string      // by Configs; "" for one that was never read
+	stale []bool        // by Configs; the next listen request must name it
 	lists []wire.Digest // by Services, as pushed on the current connection
 }
 
@@ -44,6 +44,7 @@ func (f *Fleet) Start(ctx context.Context, a *App) {
 	ctx, a.stop = context.WithCancel(ctx)
 	a.fleet = f
 	a.md5s = make([]string, len(a.Configs))
+	a.stale = make([]bool, len(a.Configs))
 	a.lists = make([]wire.Digest, len(a.Services))
 	a.config.init(a, "config", a.listen)
 	a.naming.init(a, "naming", a.redo)
@@ -107,38 +108,6 @@ func (a *App) logIn(ctx context.Context) {
 	}
 }
 
-// listen reads the configurations that are new or were changed, and then listens to all with one request.
-func (a *App) listen(conn *wire.Conn, _ bool) error {
-	a.mu.Lock()
-	md5s := slices.Clone(a.md5s)
-	a.mu.Unlock()
-	ids := make([]string, len(a.Configs))
-	for i, c := range a.Configs {
-		ids[i] = c.ID
-		if md5s[i] != "" {
-			continue
-		}
-		content, err := conn.Query(c.ID)
-		if err != nil {
-			return err
-		}
-		want := c.want.Load()
-		if err := payload.Same(c.ID, content, want.content); err != nil {
-			return err
-		}
-		md5s[i] = want.md5
-	}
-	changed, err := conn.Listen(ids, md5s)
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if changed > 0 {
-		clear(a.md5s)
-		return errors.New("listen: contents have changed")
-	}
-	a.md5s = md5s
-	return err
-}
-
 // redo registers and subscribes, one call at a time. After an error, it continues with the call that failed.
 func (a *App) redo(conn *wire.Conn, first bool) error {
 	if first {
@@ -159,14 +128,6 @@ func (a *App) redo(conn *wire.Conn, first bool) error {
 		}
 	}
 	return nil
-}
-
-func (a *App) configChanged(id string) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if i := slices.IndexFunc(a.Configs, func(c *Config) bool { return c.ID == id }); i >= 0 {
-		a.md5s[i] = ""
-	}
 }
 
 func (a *App) serviceChanged(push *wire.Push) {

@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/nacre-server/nacre/e2e/bench/payload"
 	"github.com/nacre-server/nacre/e2e/bench/wire"
 )
 
@@ -18,17 +17,6 @@ type Node struct {
 	URL  string // of the HTTP port
 	GRPC *wire.Client
 }
-
-// Config is a configuration, with the content that applications must end up with.
-type Config struct {
-	ID   string
-	want atomic.Pointer[version]
-}
-
-type version struct{ content, md5 string }
-
-// Expect sets the content.
-func (c *Config) Expect(content string) { c.want.Store(&version{content, payload.MD5(content)}) }
 
 // Service is a service, with the instances that subscribers must end up with.
 type Service struct {

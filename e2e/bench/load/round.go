@@ -73,10 +73,11 @@ func (r *Round) Spread() Spread {
 	}
 	slices.Sort(times)
 	s.First, s.Last = times[0], times[len(times)-1]
-	s.P50, s.P99 = nearestRank(times, 50), nearestRank(times, 99)
+	s.P50, s.P99 = NearestRank(times, 50), NearestRank(times, 99)
 	return s
 }
 
-func nearestRank(sorted []time.Duration, percent int) time.Duration {
+// NearestRank returns a percentile of sorted times.
+func NearestRank(sorted []time.Duration, percent int) time.Duration {
 	return sorted[max((len(sorted)*percent+99)/100-1, 0)]
 }

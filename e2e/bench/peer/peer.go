@@ -5,14 +5,10 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
-	"net"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/bench/openapi"
@@ -20,10 +16,11 @@ import (
 	"github.com/nacre-server/nacre/internal/testutil/await"
 )
 
-// Server names that make Start run r-nacos or etcd. Any other name runs Nacre.
+// Server names that make Start run r-nacos, etcd or the program in package bare. Any other name runs Nacre.
 const (
 	RNacos = "r-nacos"
 	Etcd   = "etcd"
+	Bare   = "bare"
 )
 
 const (
@@ -35,6 +32,8 @@ const (
 type Options struct {
 	TLS     bool // accept TLS, with a new self-signed certificate
 	Cluster bool // start three nodes
+	// AllowUnsynced accepts a cluster that acknowledges writes before a quorum has synced them.
+	AllowUnsynced bool
 	// Production requires logins, keeps the default limits and rebalancing, and with TLS also encrypts the stored data.
 	Production bool
 	// Files and MemoryMiB limit each process of Nacre, unless they are 0.
@@ -49,9 +48,10 @@ const (
 
 // Node is a member of a cluster.
 type Node struct {
+	Addr     string // host:port of the HTTP API; "" for etcd
 	GRPCAddr string
 	PID      int
-	Process  *process.Process // nil for etcd
+	Process  *process.Process // only for Nacre
 }
 
 // Server is a running server or cluster. Addr and PID of a cluster are those of its leader.
@@ -78,6 +78,8 @@ func Start(ctx context.Context, name, binary string, opts Options) (*Server, err
 		start = startRNacos
 	case Etcd:
 		start = startEtcd
+	case Bare:
+		start = startBare
 	}
 	s, err := start(ctx, binary, dir, opts)
 	if err != nil {
@@ -163,9 +165,9 @@ func startNacreCluster(ctx context.Context, config process.Config, opts Options,
 	}
 	for i := range clusterSize {
 		p := cluster.Node((leader + i) % clusterSize)
-		s.Nodes = append(s.Nodes, Node{GRPCAddr: p.GRPC, PID: p.PID(), Process: p})
+		s.Nodes = append(s.Nodes, Node{Addr: strings.TrimPrefix(p.URL, "http://"), GRPCAddr: p.GRPC, PID: p.PID(), Process: p})
 	}
-	s.Addr, s.PID, s.Stop = strings.TrimPrefix(cluster.URL(leader), "http://"), s.Nodes[0].PID, cluster.Kill
+	s.Addr, s.PID, s.Stop = s.Nodes[0].Addr, s.Nodes[0].PID, cluster.Kill
 	return nil
 }
 
@@ -180,143 +182,4 @@ func logInToNodes(cluster *process.Cluster) error {
 		cluster.Node(i).Token = client.Token()
 	}
 	return nil
-}
-
-const (
-	// rnacosAttempts is the maximum number of attempts to start r-nacos. With an empty data folder, it sometimes starts in
-	// a state in which it acknowledges publishes but loses them.
-	rnacosAttempts = 8
-	startTimeout   = 15 * time.Second
-)
-
-func startRNacos(ctx context.Context, binary, dir string, opts Options) (*Server, error) {
-	switch {
-	case opts.TLS:
-		return nil, fmt.Errorf("TLS: %w", openapi.ErrUnsupported)
-	case opts.Files > 0 || opts.MemoryMiB > 0:
-		return nil, fmt.Errorf("limits: %w", openapi.ErrUnsupported)
-	case opts.Cluster:
-		// It acknowledges writes before a quorum has synced them, so its figures would not be comparable.
-		return nil, fmt.Errorf("cluster scenarios: %w", openapi.ErrUnsupported)
-	}
-	var err error
-	for range rnacosAttempts {
-		var s *Server
-		if s, err = tryRNacos(ctx, binary, dir, opts); err == nil {
-			return s, nil
-		}
-		if ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
-		if err := os.RemoveAll(dir); err != nil {
-			return nil, err
-		}
-		if err := os.Mkdir(dir, 0o700); err != nil {
-			return nil, err
-		}
-	}
-	return nil, err
-}
-
-func tryRNacos(ctx context.Context, binary, dir string, opts Options) (*Server, error) {
-	port, err := freePorts()
-	if err != nil {
-		return nil, err
-	}
-	env := append(os.Environ(), "RNACOS_HTTP_PORT="+strconv.Itoa(port), "RNACOS_SDK_HOST=127.0.0.1", "RNACOS_DATA_DIR="+dir, "RUST_LOG=error")
-	if opts.Production {
-		env = append(env, "RNACOS_ENABLE_OPEN_API_AUTH=true", "RNACOS_INIT_ADMIN_USERNAME="+Admin, "RNACOS_INIT_ADMIN_PASSWORD="+Password,
-			"RNACOS_API_LOGIN_ONE_MINUTE_LIMIT=1000000") // the default of 100 would refuse a fleet
-	}
-	s := &Server{Addr: net.JoinHostPort("127.0.0.1", strconv.Itoa(port))}
-	var cmd *exec.Cmd
-	stop := func(signal os.Signal) {
-		if process := cmd.Process; process != nil {
-			_ = process.Signal(signal)
-			limit := time.AfterFunc(startTimeout, func() { _ = process.Kill() })
-			defer limit.Stop()
-			_ = cmd.Wait()
-		}
-	}
-	start := func() error {
-		cmd = exec.Command(binary)
-		cmd.Dir, cmd.Env = dir, env
-		if err := cmd.Start(); err != nil {
-			return err
-		}
-		s.PID = cmd.Process.Pid
-		return waitUsable(ctx, s.Addr, opts.Production)
-	}
-	s.Stop = func() { stop(os.Kill) }
-	s.Restart = func() error {
-		stop(syscall.SIGTERM)
-		return start()
-	}
-	if err := start(); err != nil {
-		s.Stop()
-		return nil, fmt.Errorf("%s is not usable: %w", binary, err)
-	}
-	return s, nil
-}
-
-// waitUsable waits until the server responds, and checks that it returns a published configuration.
-func waitUsable(ctx context.Context, addr string, login bool) error {
-	ctx, cancel := context.WithTimeout(ctx, startTimeout)
-	defer cancel()
-	for {
-		req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+"/", nil)
-		if err != nil {
-			return err
-		}
-		res, err := http.DefaultClient.Do(req)
-		if err == nil {
-			res.Body.Close()
-			break
-		}
-		select {
-		case <-ctx.Done():
-			return err
-		case <-time.After(20 * time.Millisecond):
-		}
-	}
-	client := openapi.New(addr, "/nacos", 1)
-	defer client.Close()
-	for login { // r-nacos loads its users after it has opened its ports
-		err := client.Login(Admin, Password)
-		if err == nil {
-			break
-		}
-		select {
-		case <-ctx.Done():
-			return err
-		case <-time.After(200 * time.Millisecond):
-		}
-	}
-	_, err := client.GetVersion(openapi.V1)
-	return err
-}
-
-// freePorts returns a port P such that P, P+1000 and P+2000 are free. r-nacos uses all three.
-func freePorts() (int, error) {
-	for range 100 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return 0, err
-		}
-		port := l.Addr().(*net.TCPAddr).Port
-		l.Close()
-		if port+2000 <= 65535 && isFree(port+1000) && isFree(port+2000) {
-			return port, nil
-		}
-	}
-	return 0, fmt.Errorf("no free ports found")
-}
-
-func isFree(port int) bool {
-	l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
-	if err != nil {
-		return false
-	}
-	l.Close()
-	return true
 }

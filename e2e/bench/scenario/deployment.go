@@ -11,8 +11,7 @@ import (
 	"github.com/nacre-server/nacre/e2e/bench/report"
 )
 
-// deployment replaces the instances of a service at an even pace: an old one stops when its successor has registered.
-// It measures until all subscribers have exactly the new instances.
+// deployment replaces the instances of a service, and measures until all subscribers have exactly the new ones.
 func deployment(e *Env, res *report.Result) error {
 	n := e.opts.Replicas
 	s, err := e.startSite(peer.Options{}, 2*n+e.opts.Subscribers)
@@ -20,12 +19,8 @@ func deployment(e *Env, res *report.Result) error {
 		return err
 	}
 	defer s.stop()
-	service := &apps.Service{Name: e.name("app", 0)}
-	service.Expect(firstAppPort, n)
-	var old, subscribers []*apps.App
-	for i := range n {
-		old = append(old, s.newApp(i, service.Name))
-	}
+	service, old := s.newService(0)
+	var subscribers []*apps.App
 	for i := range e.opts.Subscribers {
 		a := s.newApp(2*n+i, "consumer")
 		a.Port = 0
@@ -36,18 +31,8 @@ func deployment(e *Env, res *report.Result) error {
 		return err
 	}
 
-	service.Expect(firstAppPort+n, n)
 	return s.measure(res, n, []int{s.server.PID}, func() error {
-		errs := make([]error, n)
-		var replacing sync.WaitGroup
-		for i := range n {
-			replacing.Go(func() {
-				apps.Sleep(e.ctx, e.opts.Duration*time.Duration(i)/time.Duration(n))
-				errs[i] = s.replace(old[i], s.newApp(n+i, service.Name))
-			})
-		}
-		replacing.Wait()
-		if err := cmp.Or(errs...); err != nil {
+		if err := s.deploy(service, old); err != nil {
 			return err
 		}
 		replaced := time.Now()
@@ -55,6 +40,38 @@ func deployment(e *Env, res *report.Result) error {
 		res.Add("last_notified_ms", time.Since(replaced).Seconds()*1000, report.Lower)
 		return err
 	})
+}
+
+// newService returns a service to deploy, with its applications from number `first` on.
+func (s *site) newService(first int) (*apps.Service, []*apps.App) {
+	service := &apps.Service{Name: s.name("deployed", 0)}
+	service.Expect(firstAppPort+first, s.opts.Replicas)
+	var replicas []*apps.App
+	for i := range s.opts.Replicas {
+		replicas = append(replicas, s.newApp(first+i, service.Name))
+	}
+	return service, replicas
+}
+
+// deploy replaces the instances of a service at an even pace: an old one stops when its successor has registered.
+func (s *site) deploy(service *apps.Service, old []*apps.App) error {
+	n := len(old)
+	service.Expect(old[0].Port+n, n)
+	return s.pace(n, func(i int) error { return s.replace(old[i], s.newApp(old[i].Number+n, service.Name)) })
+}
+
+// pace starts n calls at even intervals within Options.Duration, however long each takes. It returns the first error.
+func (s *site) pace(n int, do func(i int) error) error {
+	errs := make([]error, n)
+	var running sync.WaitGroup
+	for i := range n {
+		running.Go(func() {
+			apps.Sleep(s.ctx, s.opts.Duration*time.Duration(i)/time.Duration(n))
+			errs[i] = do(i)
+		})
+	}
+	running.Wait()
+	return cmp.Or(errs...)
 }
 
 func (s *site) replace(old, successor *apps.App) error {

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"sync/atomic"
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/bench/payload"
@@ -24,15 +25,29 @@ func grpcFanout(e *Env, res *report.Result) error {
 
 	before := e.usage(res)
 	fan := newFanout(e, e.opts.Concurrency)
+	var errs failures
+	var readers atomic.Pointer[[]*wire.Conn] // set before they listen
 	conns, err := e.dialGRPC(e.opts.Concurrency, "config", func(i int, kind string, push *wire.Push, at time.Time) {
-		if kind == wire.KindConfigChanged && push.DataID == w.id {
-			fan.current.Load().Notified(i, at)
+		round := fan.current.Load()
+		switch {
+		case kind != wire.KindConfigChanged || push.DataID != w.id:
+		case e.opts.Read:
+			go func() {
+				if content, err := (*readers.Load())[i].Query(w.id); err != nil {
+					errs.add(err)
+				} else if content == w.content() {
+					round.Notified(i, time.Now())
+				}
+			}()
+		default:
+			round.Notified(i, at)
 		}
 	})
 	if err != nil {
 		return err
 	}
 	defer closeAll(conns)
+	readers.Store(&conns)
 
 	for range e.opts.Repeats {
 		if err := w.listenAndChange(res, fan, conns); err != nil {
@@ -42,6 +57,7 @@ func grpcFanout(e *Env, res *report.Result) error {
 	}
 	fan.report(res, before)
 	reportLost(res, conns)
+	errs.into(res)
 	return nil
 }
 

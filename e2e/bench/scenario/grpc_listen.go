@@ -14,8 +14,8 @@ func (e *Env) listenGRPC(conn *wire.Conn, ids, md5s []string) error {
 		if err != nil {
 			return err
 		}
-		if changed > 0 {
-			return fmt.Errorf("listen: the server reports changes of %d of %d configurations", changed, len(ids))
+		if len(changed) > 0 {
+			return fmt.Errorf("listen: the server reports changes of %d of %d configurations", len(changed), len(ids))
 		}
 		return nil
 	})

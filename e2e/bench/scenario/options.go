@@ -31,6 +31,7 @@ type Options struct {
 	Timeout     time.Duration
 	Visible     time.Duration
 	Keep        bool
+	Read        bool
 	Leader      bool
 	TLS         bool
 	Ping        bool
@@ -39,6 +40,7 @@ type Options struct {
 	Apps       int
 	Replicas   int
 	Memory     int
+	Rate       int
 	Cold       bool
 	SDKTimeout time.Duration
 	Uptime     time.Duration
@@ -69,6 +71,7 @@ func DefaultOptions() Options {
 		Timeout:     20 * time.Second,
 		Apps:        5000,
 		Replicas:    500,
+		Rate:        50,
 		SDKTimeout:  3 * time.Second,
 		Uptime:      65 * time.Second,
 		Observe:     55 * time.Second,
@@ -92,7 +95,7 @@ func (o *Options) Bind(fs *flag.FlagSet) {
 	fs.IntVar(&o.Instances, "instances", o.Instances, "number of instances per service in instance-list-http")
 	fs.IntVar(&o.Connections, "connections", o.Connections, "number of gRPC connections that the workers share; cluster-* rounds it up to a multiple of three")
 	fs.IntVar(&o.Repeats, "repeats", o.Repeats, "number of changes in fan-out scenarios")
-	fs.IntVar(&o.Subscribers, "subscribers", o.Subscribers, "number of subscribers in grpc-clients and deployment")
+	fs.IntVar(&o.Subscribers, "subscribers", o.Subscribers, "number of subscribers in grpc-clients, deployment and busy")
 	fs.Int64Var(&o.StartAt, "start-at", o.StartAt,
 		"Unix time in seconds at which grpc-clients starts to measure, to synchronize several processes")
 	fs.DurationVar(&o.Step, "step", o.Step, "with -start-at, time for each of the three steps of a round")
@@ -105,10 +108,12 @@ func (o *Options) Bind(fs *flag.FlagSet) {
 	fs.DurationVar(&o.Visible, "visible", o.Visible, "timeout for reads to return a write")
 	fs.BoolVar(&o.Leader, "leader", o.Leader, "connect only to the leader in cluster-*, instead of evenly to all nodes; kill it in failover")
 	fs.BoolVar(&o.TLS, "tls", o.TLS, "use TLS for gRPC, with a self-signed certificate; needs -start, and skips HTTP scenarios. Scenarios with applications also encrypt the stored data")
+	fs.BoolVar(&o.Read, "read", o.Read, "in grpc-fanout, a listener counts only when it has read the new content")
 	fs.BoolVar(&o.Ping, "ping", o.Ping, "send an HTTP/2 PING when data arrives, as grpc-go does")
 	fs.BoolVar(&o.VaryTimeout, "vary-timeout", o.VaryTimeout, "vary the header grpc-timeout, as the Go SDK does")
-	fs.IntVar(&o.Apps, "apps", o.Apps, "number of applications in storm, failover and overload")
-	fs.IntVar(&o.Replicas, "replicas", o.Replicas, "number of instances in deployment")
+	fs.IntVar(&o.Apps, "apps", o.Apps, "number of applications in storm, failover, busy and overload")
+	fs.IntVar(&o.Rate, "rate", o.Rate, "publishes per second in busy")
+	fs.IntVar(&o.Replicas, "replicas", o.Replicas, "number of instances in deployment and busy")
 	fs.IntVar(&o.Memory, "memory", o.Memory, "memory limit in MiB in overload; 0 limits the open files instead")
 	fs.BoolVar(&o.Cold, "cold", o.Cold, "in storm, the applications restart together with the server")
 	fs.DurationVar(&o.SDKTimeout, "sdk-timeout", o.SDKTimeout, "time after which an application retries a call")

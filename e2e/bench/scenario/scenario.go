@@ -53,6 +53,7 @@ func Scenarios() []Scenario {
 		{"storm", "-apps applications return at once after a restart; with -cold, they also log in and read", ownServers, 1, storm},
 		{"failover", "the same fleet on three nodes, of which a follower is killed, or the -leader", ownServers, 1, failover},
 		{"deployment", "replace a service of -replicas instances that has -subscribers, within -duration", ownServers, 1, deployment},
+		{"busy", "deliver -rate changes per second to -apps applications on three nodes, during a deployment", ownServers, 1, busy},
 		{"overload", "twice the -apps that the limit of open files allows, or a limit of -memory", ownServers, 1, overload},
 	}
 }

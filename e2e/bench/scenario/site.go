@@ -105,7 +105,7 @@ func (s *site) prepare() error {
 	s.token = client.Token()
 	addrs := []string{s.server.Addr}
 	for i := 1; i < len(s.server.Nodes); i++ {
-		addrs = append(addrs, strings.TrimPrefix(s.server.Nodes[i].Process.URL, "http://"))
+		addrs = append(addrs, s.server.Nodes[i].Addr)
 	}
 	scheme := "http://"
 	if s.opts.TLS {

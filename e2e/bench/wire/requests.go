@@ -40,8 +40,8 @@ func (c *Conn) Publish(id, content string) error {
 // Remove deletes a configuration.
 func (c *Conn) Remove(id string) error { return c.check(c.configCall("ConfigRemoveRequest", id)) }
 
-// Listen listens to configurations, and returns the number of those whose MD5 is out of date.
-func (c *Conn) Listen(ids, md5s []string) (changed int, err error) {
+// Listen listens to configurations, and returns those whose MD5 is out of date. The caller must not modify them.
+func (c *Conn) Listen(ids, md5s []string) (changed []ListenContext, err error) {
 	r := c.client.newCall("ConfigBatchListenRequest", "config").raw(`,"listen":true,"configListenContexts":[`)
 	for i, id := range ids {
 		if i > 0 {
@@ -51,9 +51,9 @@ func (c *Conn) Listen(ids, md5s []string) (changed int, err error) {
 	}
 	res, err := c.do(r.raw("]"))
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	return len(res.Changed), nil
+	return res.Changed, nil
 }
 
 func (c *Conn) serviceCall(kind, service string) *call {
