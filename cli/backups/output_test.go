@@ -49,7 +49,7 @@ func TestRestoreListsOnlyKindsThatHaveRows(t *testing.T) {
 	s.Want(0, []string{"backup", file})
 	emptyKind := regexp.MustCompile(`(?m)^ *quota +0 +0 `)
 	checksum := regexp.MustCompile(`(?m)^ *config +1 +1 +\w+ +\w+ +same$`)
-	for flags, wantEmpty := range map[string]int{"--yes": 0, "--yes --verbose": 3} {
+	for flags, wantEmpty := range map[string]int{"--yes": 0, "--yes --verbose": 1} {
 		s.Want(0, clitest.Words("rm a"))
 		out := s.Want(0, append(clitest.Words("restore "+flags), file), "Restored: 1 added")
 		if len(emptyKind.FindAllString(out, -1)) != wantEmpty || !checksum.MatchString(out) {

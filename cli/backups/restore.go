@@ -114,7 +114,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	if preview.Stale {
 		server.Warn(archive.StaleWarning)
 	}
-	c.showKinds(env.Stdout, &preview)
+	showKinds(env.Stdout, &preview)
 	isDone := preview.History == 0 && !preview.Waiting // only a restore that runs ends the wait
 	switch n := c.show(env.Stdout, &preview); {
 	case n[backup.StateRefused] > 0:
@@ -144,7 +144,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	}
 	n := c.show(w, &result)
 	fmt.Fprintln(env.Stdout, "\nwritten:")
-	c.showKinds(env.Stdout, &result)
+	showKinds(env.Stdout, &result)
 	want, got := backup.Counts{}, backup.Counts{}
 	for _, k := range result.Kinds {
 		want[k.Kind], got[k.Kind] = k.Archive, k.Server
@@ -190,12 +190,12 @@ func (c *RestoreCmd) startEmpty(env *command.Env) error {
 	return nil
 }
 
-func (c *RestoreCmd) showKinds(w io.Writer, report *backup.RestoreReport) {
+func showKinds(w io.Writer, report *backup.RestoreReport) {
 	var kinds []archive.KindCounts
 	for _, k := range report.Kinds {
 		kinds = append(kinds, archive.KindCounts{Kind: string(k.Kind), New: k.New, Same: k.Same, Replaced: k.Replaced, Refused: k.Refused})
 	}
-	archive.ShowKinds(w, kinds, c.Verbose)
+	archive.ShowKinds(w, kinds)
 }
 
 // partSize keeps the requests of an upload below 1 MiB, a common limit of proxies.

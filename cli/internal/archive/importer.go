@@ -41,7 +41,7 @@ func (m *Importer) WriteAndCompare(all *Summary) error {
 	if _, err := m.SendAll("comparing", true); err != nil {
 		return fmt.Errorf("all rows were written, but the comparison failed: %w\nRun the command again to compare.", err)
 	}
-	return Compare(m.Env.Stdout, all.Counts, m.existing, m.Verbose)
+	return Compare(m.Env.Stdout, all.Counts, m.existing, !output.IsTerminal(m.Env.Stdout)) // scripts get all rows
 }
 
 // NewBatch discards the results so far and returns a batch for new rows. If dry is set, the server only reports
@@ -154,7 +154,7 @@ func (m *Importer) Count(state string) (n int64) {
 // Show prints the results of the last call of SendAll.
 func (m *Importer) Show() {
 	m.shown = m.Kinds()
-	ShowKinds(m.Env.Stdout, m.shown, m.Verbose)
+	ShowKinds(m.Env.Stdout, m.shown)
 	t := output.NewTable(m.Env.Stdout)
 	for i, o := range m.problems {
 		if i == 0 {
@@ -165,12 +165,12 @@ func (m *Importer) Show() {
 	t.Flush()
 }
 
-// ShowKinds prints the number of rows in each state as a table. Kinds without rows are listed only if verbose is set.
-func ShowKinds(w io.Writer, kinds []KindCounts, verbose bool) {
+// ShowKinds prints the number of rows in each state as a table.
+func ShowKinds(w io.Writer, kinds []KindCounts) {
 	t := output.NewTable(w)
 	t.Row("kind", "new", "same", "replaced", "conflict", "refused")
 	for _, k := range kinds {
-		if k != (KindCounts{Kind: k.Kind}) || verbose {
+		if k != (KindCounts{Kind: k.Kind}) || !output.IsTerminal(w) { // scripts get all rows
 			t.Row(k.Kind, k.New, k.Same, k.Replaced, k.Conflict, k.Refused)
 		}
 	}
@@ -178,15 +178,15 @@ func ShowKinds(w io.Writer, kinds []KindCounts, verbose bool) {
 }
 
 // Compare prints the checksums of an archive and a server, and returns an error if they differ.
-// Kinds that neither of them has are listed only if verbose is set.
-func Compare(w io.Writer, archive, server backup.Counts, verbose bool) error {
+// Kinds that neither of them has are listed only if withEmpty is set.
+func Compare(w io.Writer, archive, server backup.Counts, withEmpty bool) error {
 	fmt.Fprintln(w, "\ncompared, contents by MD5:")
 	t := output.NewTable(w)
 	t.Row("kind", "archive", "server", "archive checksum", "server checksum", "")
 	differ := 0
 	for _, k := range backup.Kinds {
 		want, got := archive[k], server[k]
-		if want.Rows == 0 && got.Rows == 0 && !verbose {
+		if want.Rows == 0 && got.Rows == 0 && !withEmpty {
 			continue
 		}
 		word := "same"
