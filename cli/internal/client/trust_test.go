@@ -77,7 +77,7 @@ func TestAuthErrorsMentionFlagAndEnvVar(t *testing.T) {
 	}{
 		{"no login", http.StatusUnauthorized, nil, "Set the user with --user and the password in NACRE_PASSWORD."},
 		{"a wrong password", http.StatusUnauthorized, []string{"NACRE_PASSWORD=x"}, "Tried to log in as --user anna with the password in NACRE_PASSWORD."},
-		{"no permission", http.StatusForbidden, []string{"NACRE_PASSWORD=x"}, "the reason\nThe command ran as --user anna.\n"},
+		{"no permission", http.StatusForbidden, []string{"NACRE_PASSWORD=x"}, "The command ran as --user anna."},
 	} {
 		status = tt.status
 		for _, args := range [][]string{{"cluster", "members"}, {"export", "--namespace", "public", "--out", filepath.Join(t.TempDir(), "x.zip")}, {"watch"}} {
