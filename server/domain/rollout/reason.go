@@ -130,7 +130,7 @@ func (e *Event) tested() (text string) {
 	case facts.Starts > 0:
 		text += " " + plural(facts.Starts, "client") + " started with this content."
 	case e.State == Completed:
-		text += " No process has started with this content, so values that are read only at startup are untested."
+		text += " The rollout saw no process start with this content, so it did not test values that are read only at startup."
 	}
 	return text
 }

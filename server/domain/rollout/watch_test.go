@@ -226,7 +226,7 @@ func TestRolloutOutlastsDeployment(t *testing.T) {
 }
 
 func TestResultSaysWhatWasChecked(t *testing.T) {
-	const notStarted = " No process has started with this content, so values that are read only at startup are untested."
+	const notStarted = " The rollout saw no process start with this content, so it did not test values that are read only at startup."
 	failsInLastStep := func(a *app) bool { return a.number == 0 && a.at > 12*time.Minute }
 	for want, each := range map[string]func(*app){
 		"0 of 2 canary clients failed. Health checked on 2 of 2. Responses not checked." + notStarted:                          nil,
