@@ -60,8 +60,9 @@ type Outcome struct {
 	Stage Stage
 	// Files is the number of its configurations. The counts are sums over them.
 	Files int
-	// Of the Clients that should have the change, Received have it, and Lost have disconnected since. OnCanary get a canary
-	// instead. All are 0 once the change is no longer current. Incomplete means that a node did not respond.
+	// Of the Clients that should have the change, Received have it, and Lost were served it and have disconnected. Clients
+	// also includes those that an earlier change has lost; see Clients.Lost. OnCanary get a canary instead.
+	// All are 0 once the change is no longer current. Incomplete means that a node did not respond.
 	Clients, Received, Lost, OnCanary int
 	Incomplete                        bool
 	Start                             ChangeStart
@@ -265,27 +266,30 @@ func (b *outcomeBatch) outcomeOf(ctx context.Context, f *fate) (Outcome, error) 
 		x.Undo = new(summaryOf(b.c, f.undo))
 	}
 	if x.IsCurrent() {
-		b.addDelivery(&x)
+		b.addDelivery(ctx, &x)
 		x.Start = b.startOf(f)
 	}
 	return x, b.addHealth(ctx, &x, f)
 }
 
 // addDelivery counts the clients of a current change.
-func (b *outcomeBatch) addDelivery(x *Outcome) {
+func (b *outcomeBatch) addDelivery(ctx context.Context, x *Outcome) {
 	d := b.effects.Deliveries[x.Last.Key]
 	own := d.Versions[x.Last.GrayName]
 	x.Incomplete = len(d.Missing) > 0
 	x.Received = own.InSync
-	if x.Last.GrayName == "" {
-		x.OnCanary = d.Total().Listeners - own.Listeners
-	}
-	// Departures are counted from the last change of any version. Behind a silent node, clients only seem to be gone.
-	isLast := x.Last.AtMs/1000 >= b.d.Configs.Item(x.Last.Key).ChangedMs()/1000 // some databases store only seconds
-	if isLast && !x.Incomplete {
-		x.Lost = d.Lost
-	}
+	loss := Clients(b.Outcomes).Lost(ctx, b.c, x.Last.Key, d)
+	x.Lost = loss.Since[x.Last.GrayName]
 	x.Clients = own.Listeners + x.Lost
+	if x.Last.GrayName != "" {
+		return
+	}
+	x.Clients += loss.Earlier
+	x.OnCanary = d.Total().Listeners - own.Listeners
+	// Departures are counted from the last change of any version.
+	if x.Last.AtMs/1000 < b.d.Configs.Item(x.Last.Key).ChangedMs()/1000 { // some databases store only seconds
+		x.Lost = 0
+	}
 }
 
 // startOf judges a current change.

@@ -17,27 +17,62 @@ import (
 type Standing struct {
 	Key config.Key
 	delivery.SyncCounts
-	// Lost is the result of Clients.Lost. It is not counted if Incomplete is set, because a node did not respond.
+	// Lost is the total of Clients.Lost. It is not counted if Incomplete is set, because a node did not respond.
 	Lost       int
 	Incomplete bool
 }
 
-// Lost returns the number of clients of k that are missing since the last change, or from the groups of a canary. During
-// an incident and after an undo, those that the change before has lost count until they are back.
-func (o Clients) Lost(ctx context.Context, c Caller, k config.Key, d *clusterquery.Delivery, canaries []CanaryStatus) int {
-	if !c.seesDelivery(k) {
-		return 0
+// Loss counts the missing clients of a configuration. All lists, pages and outcomes take their numbers from it.
+type Loss struct {
+	// Since has those that a change may have cost, by the name of their canary, "" for the published version.
+	Since map[string]int
+	// Earlier is the number of other clients that should have the published version. They left before the last change.
+	Earlier int
+}
+
+// Total counts all missing clients.
+func (l Loss) Total() int {
+	total := l.Earlier
+	for _, n := range l.Since {
+		total += n
 	}
-	lost := d.Lost
-	if earlier := d.LostEarlier - d.Back; earlier > lost && o.isRecovering(ctx, k) {
-		lost = earlier
+	return total
+}
+
+// Lost counts the clients of k that are missing since the last change, or from the groups of a canary. During an incident
+// and after an undo, those that the change before has lost count until they are back. It counts none while a node is
+// silent, because its clients only seem to be gone.
+func (o Clients) Lost(ctx context.Context, c Caller, k config.Key, d *clusterquery.Delivery) Loss {
+	if !c.seesDelivery(k) || len(d.Missing) > 0 {
+		return Loss{}
 	}
-	for _, s := range canaries {
-		gone := s.Gone.Canary.Failed + s.Gone.Control.Failed
-		notReplaced := s.Gone.Canary.Of + s.Gone.Control.Of - d.Total().Listeners
-		lost = max(lost, min(gone, notReplaced))
+	loss := Loss{Since: make(map[string]int)}
+	maps.Copy(loss.Since, d.LostOf)
+	missing := 0
+	if it := o.d.Configs.Item(k); it != nil {
+		for _, g := range it.Grays {
+			ofCanary, ofBoth := Rollouts(o).missingFromGroups(ctx, g, d.Total().Listeners)
+			loss.Since[g.Name] = max(loss.Since[g.Name], ofCanary)
+			missing = max(missing, ofBoth)
+		}
 	}
-	return lost
+	if earlier := d.LostEarlier - d.Back; earlier > loss.Total() && o.isRecovering(ctx, k) {
+		missing = max(missing, earlier)
+	}
+	loss.Earlier = max(missing-loss.Total(), 0)
+	return loss
+}
+
+// missingFromGroups counts the members of a canary's groups that are gone and not replaced: those with the canary, and all.
+// The groups of a rollout of several files say nothing about one of them.
+func (o Rollouts) missingFromGroups(ctx context.Context, g *config.Gray, listeners int) (ofCanary, ofBoth int) {
+	r := o.recordOf(g)
+	if r == nil || len(r.Keys()) > 1 || len(r.Groups.Canary)+len(r.Groups.Control) <= listeners {
+		return 0, 0
+	}
+	gone, _ := r.Groups.Health(o.census(ctx, r, nil))
+	notReplaced := max(gone.Canary.Of+gone.Control.Of-listeners, 0)
+	return min(gone.Canary.Failed, notReplaced), min(gone.Canary.Failed+gone.Control.Failed, notReplaced)
 }
 
 // isRecovering reports whether the clients of k have an open incident, or its last change took back another.
@@ -77,7 +112,7 @@ func (o Clients) Standings(ctx context.Context, c Caller, keys []config.Key) ([]
 		if mayHaveLost && !s.Incomplete {
 			d := o.d.Nodes.Delivery(ctx, k)
 			s.SyncCounts = d.Total()
-			s.Lost = o.Lost(ctx, c, k, &d, Rollouts(o).Status(ctx, c, k))
+			s.Lost = o.Lost(ctx, c, k, &d).Total()
 		}
 	}
 	return list, missing

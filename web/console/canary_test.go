@@ -166,7 +166,7 @@ func TestBannerKeepsLostClientsAndHotFixes(t *testing.T) {
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "a\n-\nB\n", "bob")
 	s.get("/console/config/clients"+keyQuery("a.txt")).is(http.StatusOK, "0 of 2 have revision 3. 1 keeps the canary.", "Nacre can't see whether")
 	victim.Close()
-	outdated := s.get(at).is(http.StatusOK, "1 of 1 canary clients disconnected, 0 of 1 others.", "0 of 2 received", "Revision 3 was published after this canary.").hides("Publish this canary to all clients?")
+	outdated := s.get(at).is(http.StatusOK, "1 of 1 canary clients disconnected, 0 of 1 others.", "0 of 1 received", "Revision 3 was published after this canary.").hides("Publish this canary to all clients?")
 	s.post(canaryPath+"/promote", outdated.form(canaryPath+"/stop")).is(http.StatusConflict, "Revision 3")
 	s.post(canaryPath+"/steer", outdated.form(canaryPath+"/steer", "do", "update")).is(http.StatusSeeOther)
 	s.postParts(publishPath, s.editAndReview("a.txt", "content", "a\r\n-\r\nC\r\n").form(publishPath), nil).is(http.StatusSeeOther)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
@@ -70,7 +71,7 @@ func TestPagesAgreeDuringOutage(t *testing.T) {
 	s.publish(k.Namespace, k.Group, k.DataID, "size: 20", "anna")
 	s.provide(service, "127.0.0.4", true)
 	s.get("/?all=1").is(200, "Undone by anna, 1 of 3 are back Investigate Dismiss")
-	s.get("/console/configs?ns=dev").is(200, "orders.yml lost 3 of 3 clients", "No clients Service failing")
+	s.get("/console/configs?ns=dev").is(200, "orders.yml lost 3 of 3 clients", "0 of 3 received Service failing")
 
 	for i := range 35 {
 		s.publish(k.Namespace, k.Group, k.DataID, fmt.Sprint("size: ", 100+i), fmt.Sprint("carol", i))
@@ -105,4 +106,32 @@ func TestReplacedClientIsNotLost(t *testing.T) {
 	s.get("/").is(200, "a lost 1 of 1 clients")
 	s.connectListener(delivery.Client{ID: "new", IP: "127.0.0.2", App: "cart"}).listen(k, "2")
 	s.get("/").is(200, "Nothing needs attention.", "1 of 1 in sync")
+}
+
+func TestChangeLosesOnlyClientsThatWereServedIt(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
+	s.publish("public", "g", "a", "1", "alice")
+	var clients []*listener
+	for i := range 4 {
+		clients = append(clients, s.startProcess(fmt.Sprint("127.0.0.", i+1), k, "1"))
+	}
+	want := func(when string, expected, lost, lostInAll int) {
+		t.Helper()
+		x, err := s.Ops().Outcomes.OfLast(t.Context(), s.Ops().System(), k)
+		if err != nil || x.Clients != expected || x.Lost != lost || x.IsBroken() != (lost > 0) {
+			t.Errorf("%s: %+v, %v, want %d clients and %d lost", when, x, err, expected, lost)
+		}
+		if list, _ := s.Ops().Clients.Standings(t.Context(), s.Ops().System(), []config.Key{k}); list[0].Lost != lostInAll {
+			t.Errorf("%s, the configuration has lost %d clients, want %d", when, list[0].Lost, lostInAll)
+		}
+	}
+	s.later(time.Minute)
+	rule := &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("127.0.0.1,127.0.0.2")}
+	s.publishAs("bob", config.PublishRequest{Key: k, Content: []byte("2"), Gray: rule})
+	clients[3].Close()
+	want("after a client without the canary left", 2, 0, 1)
+	clients[0].Close()
+	want("after a client of the canary left", 2, 1, 2)
 }

@@ -12,7 +12,7 @@ type Outcome struct {
 
 	Clients    int  `json:"clients" doc:"clients that should have the change, including lost ones; 0 once it is no longer current"`
 	Received   int  `json:"received" doc:"those that have fetched it"`
-	Lost       int  `json:"lost" doc:"those that have disconnected since, without deregistering"`
+	Lost       int  `json:"lost" doc:"those that were served it and have disconnected since, without deregistering"`
 	OnCanary   int  `json:"onCanary" doc:"other clients, which get a canary"`
 	Incomplete bool `json:"incomplete,omitempty" doc:"a node did not respond, so its clients are not counted"`
 

@@ -3,6 +3,7 @@ package clusterquery
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
@@ -173,7 +174,8 @@ type Delivery struct {
 	Starts map[string]delivery.Starts
 	// Lost is the number of listeners that disconnected soon after the last change, without deregistering, and are not back.
 	Lost int
-	// LostClients names them.
+	// LostOf counts them by the version that they were served, and LostClients names them.
+	LostOf      map[string]int
 	LostClients []process.ID
 	// LostEarlier is the number of listeners that the change before the last one has lost, of which Back have returned.
 	LostEarlier, Back int
@@ -198,15 +200,20 @@ func (n *Nodes) Delivery(ctx context.Context, k config.Key) Delivery {
 func (n *Nodes) deliveryOf(answers []Answer[rollAnswer], list func() []Answer[rollAnswer]) Delivery {
 	out, lost := Delivery{Versions: make(map[string]delivery.SyncCounts), Missing: absent(answers)}, make(map[process.ID]int)
 	out.Starts = make(map[string]delivery.Starts)
+	out.LostOf = make(map[string]int)
+	canaryOf := make(map[process.ID]string)
 	var earlier []process.ID
 	for _, a := range answers {
-		earlier = append(earlier, a.Value.DepartedEarlier...)
+		for _, d := range a.Value.DepartedEarlier {
+			earlier = append(earlier, d.ID)
+		}
 		for name, counts := range a.Value.Versions {
 			out.Versions[name] = sumCounts(out.Versions[name], counts)
 			out.Starts[name] = out.Starts[name].Merge(a.Value.Starts[name])
 		}
-		for _, id := range a.Value.Departed {
-			lost[id]++
+		for _, d := range a.Value.Departed {
+			lost[d.ID]++
+			canaryOf[d.ID] = max(canaryOf[d.ID], d.Canary)
 		}
 	}
 	if len(lost) == 0 && len(earlier) == 0 {
@@ -245,10 +252,15 @@ func (n *Nodes) deliveryOf(answers []Answer[rollAnswer], list func() []Answer[ro
 			out.LostClients = append(out.LostClients, id)
 		}
 	}
-	for _, spare := range replacements {
-		out.Lost += max(-spare, 0)
-	}
 	out.LostClients = slices.DeleteFunc(out.LostClients, func(id process.ID) bool { return replacements[id.App] >= 0 })
+	// It is unknown whom a new listener replaces, so those of a canary are the last to count as replaced.
+	slices.SortFunc(out.LostClients, func(a, b process.ID) int { return strings.Compare(canaryOf[b], canaryOf[a]) })
+	for _, id := range out.LostClients {
+		count := min(lost[id]-leftInOrder[id.IP], -replacements[id.App])
+		replacements[id.App] += count
+		out.LostOf[canaryOf[id]] += count
+		out.Lost += count
+	}
 	earlier = slices.DeleteFunc(earlier, func(id process.ID) bool { return leftInOrder[id.IP] > 0 })
 	out.LostEarlier, out.Back = countReturns(earlier, present)
 	return out

@@ -24,8 +24,7 @@ type status struct {
 	clusterquery.Delivery
 	delivery.SyncCounts
 	canaries []ops.CanaryStatus
-	// lost is the number of clients that are missing since the last change, or from the groups of a canary.
-	lost int
+	loss     ops.Loss
 }
 
 // status asks the nodes only once per request, so that all parts of a page agree.
@@ -33,7 +32,7 @@ func (v *view) status() *status {
 	if v.known == nil {
 		d := v.Ops.Clients.Delivery(v.Ctx.UserContext(), v.Caller(), v.key)
 		v.known = &status{Delivery: d, SyncCounts: d.Total(), canaries: v.Ops.Rollouts.Status(v.Ctx.UserContext(), v.Caller(), v.key)}
-		v.known.lost = v.Ops.Clients.Lost(v.Ctx.UserContext(), v.Caller(), v.key, &d, v.known.canaries)
+		v.known.loss = v.Ops.Clients.Lost(v.Ctx.UserContext(), v.Caller(), v.key, &d)
 	}
 	return v.known
 }
@@ -78,7 +77,7 @@ func (v *view) banner(it *ops.Item, s *ops.CanaryStatus) views.Banner {
 	problem(s.Newer != 0, i18n.Fill(w.Newer, strconv.FormatUint(s.Newer, 10)))
 	problem(it.Formal == nil, w.CanaryOnly)
 	own := v.status().Versions[g.Name]
-	m.Sync = v.syncState(own, max(0, min(s.Gone.Canary.Failed, s.Gone.Canary.Of-own.Listeners)))
+	m.Sync = v.syncState(own, v.status().loss.Since[g.Name])
 	if own.Listeners > 0 {
 		m.Receivers = views.Link{Text: i18n.Fill(w.CanaryReceivers, v.Count(own.Listeners)), Href: page.ConfigURL(k, page.TabClients, "state", stateCanary)}
 		if s.Rollout != nil { // its steps have the number

@@ -84,7 +84,7 @@ func (v *view) listeners() error {
 	if connected > 0 {
 		m.NotifyAll = i18n.Fill(w.NotifyAll, v.Count(x.All.Behind))
 	}
-	if texts := configviews.TextsIn(v.Words); x.All.Listeners == 0 && v.status().lost > 0 {
+	if texts := configviews.TextsIn(v.Words); x.All.Listeners == 0 && v.status().loss.Total() > 0 {
 		m.Empty = components.Empty{Icon: "warning", Title: texts.AllLost, Text: texts.AllLostText}
 	} else if x.All.Listeners == 0 {
 		m.Empty = components.Empty{Icon: "clients", Title: w.NoListeners, Text: w.NoListenersText, Href: page.ConfigURL(k, page.TabSnippets), Action: w.NoListenersAction}
@@ -133,7 +133,8 @@ func (v *view) refreshPace(x delivery.Listeners) string {
 // syncBar shows how many listeners are in sync with the newest revision.
 func (v *view) syncBar(x delivery.Listeners, it *ops.Item) views.SyncBar {
 	now, texts := v.status(), configviews.TextsIn(v.Words)
-	x.All.Listeners += now.lost
+	lost := now.loss.Total()
+	x.All.Listeners += lost
 	w, all, inSync := &v.Words.Clients, v.Count(x.All.Listeners), v.Count(x.All.InSync)
 	published, newest := v.Revision("published"), newestRevision(it)
 	b := views.SyncBar{InSync: strconv.Itoa(x.All.InSync), All: strconv.Itoa(x.All.Listeners)}
@@ -146,7 +147,7 @@ func (v *view) syncBar(x delivery.Listeners, it *ops.Item) views.SyncBar {
 	case x.All.Behind > 0:
 		b.State = components.State{Kind: "wait", Text: i18n.Fill(w.SomeInSync, inSync, all)}
 		b.Note = i18n.Fill(w.BehindNow, v.Count(x.All.Behind), v.Since(x.BehindMs))
-	case now.lost > 0:
+	case lost > 0:
 		b.State.Text = i18n.Fill(w.SomeInSync, inSync, all)
 	case published > 0 && x.ChangedMs > 0 && x.SyncedMs >= x.ChangedMs:
 		b.State = components.State{Kind: "good", Text: i18n.Fill(w.AllInSyncAfter, all, seconds(w, x.SyncedMs-x.ChangedMs))}
@@ -157,8 +158,8 @@ func (v *view) syncBar(x delivery.Listeners, it *ops.Item) views.SyncBar {
 		b.InSync, b.Text = strconv.Itoa(formal.InSync), i18n.Fill(texts.HaveRevision, v.Count(formal.InSync), all, strconv.FormatUint(it.Formal.Revision, 10))
 		b.Text += " " + i18n.Fill(texts.KeepCanary, v.Count(now.Listeners-formal.Listeners))
 	}
-	if now.lost > 0 {
-		b.Kind, b.Note = "bad", strings.TrimSpace(i18n.Fill(texts.Lost, v.Count(now.lost))+" "+b.Note)
+	if lost > 0 {
+		b.Kind, b.Note = "bad", strings.TrimSpace(i18n.Fill(texts.Lost, v.Count(lost))+" "+b.Note)
 	} else if len(now.Missing) > 0 {
 		b.Kind = "wait"
 	} else if v.broken && b.Kind == "good" {

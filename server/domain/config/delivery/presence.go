@@ -17,12 +17,18 @@ const (
 	DepartureKept   = 30 * time.Minute
 )
 
+// Departure is a listener that has left. Canary names the canary that it was served, and is "" for the published version.
+type Departure struct {
+	process.ID
+	Canary string `json:",omitzero"`
+}
+
 // departures are the listeners that a key has lost since its last change.
 type departures struct {
 	changedMs int64
-	list      []process.ID
+	list      []Departure
 	// earlier are those that it lost after the change before.
-	earlier []process.ID
+	earlier []Departure
 }
 
 // restartDepartures begins a new list after a change. The shard must be locked.
@@ -49,7 +55,8 @@ func (sh *shard) recordDeparture(e *entry, nowMs int64) {
 	}
 	d := sh.departed[t.key]
 	d.changedMs = t.changedMs
-	d.list = append(d.list, process.ID{IP: e.session.ip, App: e.session.client.App})
+	s := e.session
+	d.list = append(d.list, Departure{process.ID{IP: s.ip, App: s.client.App}, canaryOf(t.item, s.ruleClient())})
 	sh.departed[t.key] = d
 }
 
@@ -114,9 +121,9 @@ type Roll struct {
 	Starts  map[string]Starts
 	Present []Presence
 	// Departed has the listeners that left since the last change. They may be back, also on another node.
-	Departed []process.ID
+	Departed []Departure
 	// DepartedEarlier has those that left between the last two changes.
-	DepartedEarlier []process.ID
+	DepartedEarlier []Departure
 	// Visitors is only set for RollCall.List.
 	Visitors []Visitor
 }
