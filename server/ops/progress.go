@@ -100,7 +100,10 @@ func (o Requests) rowsOf(ctx context.Context, r *review.Request) (rows []config.
 	k := r.Key(&r.Items[0])
 	matches := func(v *config.Version) bool { return v.Request == r.ID && v.Op != config.OpDelete }
 	err := o.d.Configs.Queries.HistoryBetween(ctx, r.ClosedMs-marginMs, r.ClosedMs+marginMs, func(h *config.History) {
-		if v := h.Version(); h.Key == k && matches(&v) {
+		if h.Key != k {
+			return
+		}
+		if v := h.Version(); matches(&v) {
 			rows = slices.Insert(rows, 0, v)
 		}
 	})

@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/server/ops"
 )
 
@@ -162,4 +163,30 @@ func TestReviewersSeeAllOfALargeRequest(t *testing.T) {
 	}
 	s.get(at+"&change=1&from=4000").is(200, "end of the first", "all of the second")
 	s.get(at+"&change=2&from=0").is(200, "all of the second").hides("end of the first")
+}
+
+func TestActivityShowsHowFarARequestHasCome(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	s.member(t, "alice", "prod:*:*", "rw")
+	s.post("/console/settings/namespaces/approval", fields("id", "prod", "required", "1")).is(303)
+	k := config.Key{Namespace: "prod", Group: "shop", DataID: "app.yml"}
+	for _, ip := range []string{"127.0.0.1", "127.0.0.2"} {
+		s.startProcess(ip, k, s.content(k))
+	}
+	ch := ops.Change{Rollout: rollout.DefaultPlan()}
+	ch.Key, ch.Content = k, []byte("port: 3\n")
+	s.Propose(t, "alice", ops.NewRequest{Changes: []ops.Change{ch}})
+	as := s.Ops().CallerOf(s.Users().User(admin), ops.Origin{})
+	for _, action := range []string{review.ActApprove, ops.ActPublish} {
+		if _, err := s.Ops().Requests.Act(t.Context(), as, 1, review.Action{Name: action}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const filtered = "/console/activity?ns=prod&kind=request"
+	s.get(filtered).is(200, "Request 1", "Rolling out").hides("Published")
+	if _, err := s.Ops().Configs.Promote(t.Context(), as, k, s.Configs().Item(k).Grays[0].Name, 0, false, config.Note{}); err != nil {
+		t.Fatal(err)
+	}
+	s.get(filtered).is(200, "Request 1", "Published").hides("Rolling out")
 }

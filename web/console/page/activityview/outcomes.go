@@ -1,21 +1,27 @@
 package activityview
 
 import (
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
 	views "github.com/nacre-server/nacre/views/activity"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/outcome"
+	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 )
 
-// addOutcomes gives the rows of changes their outcomes, and those of incidents their likely causes.
+// addOutcomes gives the rows of changes their outcomes, those of published requests their stages, and those of incidents
+// their likely causes.
 func (b builder) addOutcomes(out []views.Row, rows []ops.ActivityRow) error {
 	changes := make([][]ops.Version, len(rows))
 	for i := range rows {
 		switch x := &rows[i]; {
 		case x.Burst != nil && len(x.Burst.Files) > 1: // those that have failed have rows of their own
 			setState(&out[i], components.State{Kind: "off", Text: b.w.NoFailure})
+		case x.Step != nil && x.Step.Status == review.Published && !x.Step.RolledBack:
+			stage := b.Ops.Requests.Stage(b.Ctx.UserContext(), b.Caller(), x.Step.Request)
+			setState(&out[i], configview.StageState(b.Request, stage))
 		case x.Incident != nil && !x.Ended:
 			if err := b.addCause(&out[i], x); err != nil {
 				return err

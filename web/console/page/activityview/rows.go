@@ -244,11 +244,11 @@ func (b builder) step(x *ops.ActivityRow) views.Row {
 		}[s.Action],
 		Links: []views.Link{{Href: page.RequestURL(s.Request), Text: b.w.ViewRequest}},
 	}
-	state := RequestState(b.Words, s.Status)
 	if s.RolledBack {
-		state = configview.StageState(b.Request, ops.StageRolledBack)
+		setState(&r, configview.StageState(b.Request, ops.StageRolledBack))
+	} else if s.Status != review.Published { // addOutcomes finds out how far that has come
+		setState(&r, RequestState(b.Words, s.Status))
 	}
-	setState(&r, state)
 	return r
 }
 
