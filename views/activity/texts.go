@@ -53,7 +53,7 @@ type Texts struct {
 	New, OpenCount                                         string // number
 	NoneOpen, Wall, LeaveWall, Tried, SearchOn, NoListener string
 	Cluster, DownNow, UpAgain                              string
-	NoMatch, Closed, NoFailure                             string
+	NoMatch, OnlyNames, Closed, NoFailure                  string
 	Cause                                                  string // configuration, time
 	Resolved                                               string // time
 }
@@ -99,7 +99,8 @@ var english = Texts{
 	Burst: "%s change{|s}", BurstAtLeast: "At least %s changes", BurstDeleted: "%s deleted", AndOthers: "%s and others", MoreKeys: "and %s more key{|s}",
 	New: "%s new", OpenCount: "%s open incident{|s}", NoneOpen: "No open incidents", Wall: "Wall screen", LeaveWall: "Exit wall screen",
 	Tried: "Tried", SearchOn: "Search further", NoListener: "listener: works only in the list of configurations.",
-	NoMatch: "No matches so far", Resolved: "Recovered at %s", Closed: "Closed",
+	OnlyNames: "Older changes were searched only by name, author and comment.",
+	NoMatch:   "No matches so far", Resolved: "Recovered at %s", Closed: "Closed",
 	Cluster: "Cluster", DownNow: "Down now", UpAgain: "Up again", NoFailure: "No known failure", Cause: "Likely cause: %s at %s",
 }
 
@@ -139,6 +140,7 @@ var chinese = Texts{
 	Burst: "%s 次变更", BurstAtLeast: "至少 %s 次变更", BurstDeleted: "%s 次删除", AndOthers: "%s 等", MoreKeys: "还有 %s 个配置项",
 	New: "%s 条新动态", OpenCount: "%s 个异常事件未恢复", NoneOpen: "没有未恢复的异常事件", Wall: "大屏模式", LeaveWall: "退出大屏",
 	Tried: "尝试", SearchOn: "继续搜索", NoListener: "listener: 只能用于配置列表。",
-	NoMatch: "暂未找到匹配项", Resolved: "已于 %s 恢复", Closed: "已关闭",
+	OnlyNames: "更早的变更只按名称、作者和备注搜索。",
+	NoMatch:   "暂未找到匹配项", Resolved: "已于 %s 恢复", Closed: "已关闭",
 	Cluster: "集群", DownNow: "当前不可用", UpAgain: "已恢复", NoFailure: "未发现故障", Cause: "可能原因：%s（%s）",
 }

@@ -132,4 +132,9 @@ func TestStoppedSearchGoesOn(t *testing.T) {
 	s.script(t, "public", "robot", 400)
 	a := s.get("/console/activity?q=key:needle").is(200, "No matches so far", "Searched back to", "Search further")
 	s.get(first(nextPage, a.body)).is(200, "a.yml").hides("Search further")
+
+	a = s.get("/console/activity?q=needle").is(200, "No matches so far", "Searched back to").hides("Older changes")
+	s.get(first(nextPage, a.body)).is(200, "a.yml").hides("Searched back to")
+	s.get("/console/activity?q=a.yml").is(200, "anna", "Searched back to", "Older changes were searched only by name")
+	s.get("/console/activity?q=a.yml+-needle").is(200, "No matches so far")
 }

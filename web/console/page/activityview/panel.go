@@ -198,11 +198,14 @@ func (p *panel) page(q ops.ActivityQuery, most int) (ops.ActivityPage, error) {
 		return p.Ops.Activity.Feed(p.Ctx.UserContext(), p.Caller(), feed, most)
 	}
 	feed.Search = p.search
+	p.search.searchProgress = searchProgress{}
 	found, err := p.Ops.Activity.Feed(p.Ctx.UserContext(), p.Caller(), feed, most)
 	return found, cmp.Or(err, p.search.err)
 }
 
 func positionText(at config.ChangePosition) string { return fmt.Sprintf("%d-%d", at.Ms, at.NID) }
+
+func isNewer(a, b config.ChangePosition) bool { return a.Ms > b.Ms || a.Ms == b.Ms && a.NID > b.NID }
 
 func (p *panel) load() (err error) {
 	if p.search, err = p.parseSearch(p.Filter, &p.query); err != nil {
@@ -255,11 +258,22 @@ func (p *panel) load() (err error) {
 // addWaysOn adds the link to older rows or, if the period has none at all, to the last row before it.
 func (p *panel) addWaysOn(found ops.ActivityPage) error {
 	p.Empty = components.Empty{Icon: "feed", Title: p.w.None}
+	if found.Stopped {
+		p.Searched = i18n.Fill(p.w.Searched, p.Moment(found.Next.Ms).Clock)
+	}
+	if s := p.search; s != nil && s.isPartial && isNewer(s.completeTo, found.Next) {
+		p.Searched = i18n.Fill(p.w.Searched, p.Moment(s.completeTo.Ms).Clock)
+		if n := len(found.Rows); n > 0 && isNewer(s.completeTo, found.Rows[n-1].ChangePosition) {
+			p.Searched += " " + p.w.OnlyNames
+		}
+		if isFull := found.Next.Ms != 0 && !found.Stopped; !isFull {
+			found.Next, found.Stopped = s.completeTo, true
+		}
+	}
 	if next := found.Next; next.Ms != 0 {
 		p.Older = p.address(p.period, url.Values{"before": {positionText(next)}})
 		p.OlderText = p.w.Older
 		if found.Stopped {
-			p.Searched = i18n.Fill(p.w.Searched, p.Moment(next.Ms).Clock)
 			p.OlderText = p.w.SearchOn
 		}
 		p.Empty.Title = p.w.NoMatch

@@ -6,20 +6,33 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/content/mask"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/ops"
 	views "github.com/nacre-server/nacre/views/activity"
 )
 
-// maxCompared is the number of changes after which a page stops reading contents for a search.
+// maxCompared is the number of changes whose keys and outcomes one page reads for a search.
 const maxCompared = 300
 
-// rowSearch selects rows by what they show, so it can't reveal more than they do.
+// rowSearch selects rows by what they show, so it can't reveal more than they do. Of what needs the database, it looks only
+// at the keys and outcomes of changes.
 type rowSearch struct {
 	builder
 	matcher  search.RecordMatcher
 	hasWords bool
+	// needsKeys means that no change can match unless its keys are read.
+	needsKeys bool
+	searchProgress
+}
+
+// searchProgress is the state of a search within one page.
+type searchProgress struct {
 	compared int
+	// completeTo is the last change that was searched in full. If isPartial is set, older ones have been searched only by
+	// their outlines.
+	completeTo config.ChangePosition
+	isPartial  bool
 	// err is the first error in reading a row. The result is incomplete then.
 	err error
 }
@@ -39,41 +52,61 @@ func (b builder) parseSearch(text string, q *ops.ActivityQuery) (*rowSearch, err
 	if terms.MatchesAll() {
 		return nil, nil
 	}
-	return &rowSearch{builder: b, matcher: search.NewRecordMatcher(terms), hasWords: len(terms.Terms.Words)+len(terms.Not.Words) > 0}, nil
+	return &rowSearch{
+		builder: b, matcher: search.NewRecordMatcher(terms), hasWords: len(terms.Terms.Words)+len(terms.Not.Words) > 0,
+		needsKeys: terms.Key+terms.Value != "" || len(terms.Not.Words) > 0,
+	}, nil
 }
 
 // Spent implements ops.RowSearch.
-func (s *rowSearch) Spent() bool { return s.compared >= maxCompared || s.err != nil }
+func (s *rowSearch) Spent() bool { return s.isPartial && s.needsKeys || s.err != nil }
 
-// Keep implements ops.RowSearch. It reads keys and outcomes only for the rows that may match because of them.
+// Keep implements ops.RowSearch. It reads keys and outcomes only for the changes that may match because of them.
 func (s *rowSearch) Keep(rows []ops.ActivityRow) (kept []ops.ActivityRow) {
-	verdicts := make([]search.Verdict, len(rows))
+	matches := make([]bool, len(rows))
 	var open []ops.ActivityRow
 	var shown []views.Row
+	var indexes []int
 	for i := range rows {
-		row := s.outline(&rows[i])
-		verdicts[i] = s.matcher.Match(s.record(&rows[i], &row))
-		if verdicts[i].IsOpen() {
-			open, shown = append(open, rows[i]), append(shown, row)
+		x := &rows[i]
+		row := s.outline(x)
+		verdict := s.matcher.Match(s.record(x, &row))
+		isDecided := x.Changes == nil || !verdict.IsOpen()
+		switch {
+		case isDecided:
+			matches[i] = verdict.Matches()
+		case s.compared >= maxCompared:
+			s.isPartial = true
+		default:
+			s.compared += len(comparedOf(x))
+			open, shown, indexes = append(open, *x), append(shown, row), append(indexes, i)
+		}
+		if x.Changes != nil && !s.isPartial {
+			s.completeTo = x.ChangePosition
 		}
 	}
 	if s.hasWords && s.err == nil {
 		s.err = s.addOutcomes(shown, open)
 	}
-	for i := range rows {
-		if verdicts[i].IsOpen() {
-			r := s.record(&rows[i], &shown[0])
-			shown = shown[1:]
-			if s.err == nil {
-				s.err = s.addKeys(r, &rows[i])
-			}
-			verdicts[i] = s.matcher.Match(r)
+	for n, i := range indexes {
+		r := s.record(&open[n], &shown[n])
+		if s.err == nil {
+			s.err = s.addKeys(r, &open[n])
 		}
-		if verdicts[i].Matches() {
+		matches[i] = s.matcher.Match(r).Matches()
+	}
+	for i := range rows {
+		if matches[i] {
 			kept = append(kept, rows[i])
 		}
 	}
 	return kept
+}
+
+// comparedOf returns the changes of a row whose keys are searched.
+func comparedOf(x *ops.ActivityRow) []ops.Version {
+	changes := authored(x)
+	return changes[:min(len(changes), maxMembers)]
 }
 
 func (s *rowSearch) record(x *ops.ActivityRow, row *views.Row) *search.Record {
@@ -94,9 +127,8 @@ func (s *rowSearch) record(x *ops.ActivityRow, row *views.Row) *search.Record {
 
 // addKeys adds all keys that a change has touched, also those that its row only counts.
 func (s *rowSearch) addKeys(r *search.Record, x *ops.ActivityRow) error {
-	changes := authored(x)
-	for i := range changes[:min(len(changes), maxMembers)] {
-		s.compared++
+	changes := comparedOf(x)
+	for i := range changes {
 		d, err := s.compare(&changes[i])
 		if err != nil {
 			return err
