@@ -108,6 +108,8 @@ type Options struct {
 	HeartbeatTimeout time.Duration
 	// QueryTimeout is the minimum time that other nodes get to answer a query. Default: see package clusterquery.
 	QueryTimeout time.Duration
+	// PageTimeout is the minimum time that a page waits for a part that it can do without.
+	PageTimeout time.Duration
 	// RejectPeriod is how long a partitioned node rejects new gRPC clients. Default 10 s.
 	RejectPeriod time.Duration
 	// StallThreshold is how long the process must not run to count as stalled. Default 1 s.

@@ -94,6 +94,7 @@ func (s *Server) buildServers() (err error) {
 		Port: s.port, GRPCPort: s.grpc.Addr().(*net.TCPAddr).Port, Ready: s.Ready, ClientIP: s.web.ClientIP, Draining: s.web.Draining(),
 	}
 	pages.ReadOnly = s.isReadOnly
+	pages.MinTimeout = s.opts.PageTimeout
 	if s.cluster != nil {
 		pages.Members = s.cluster.members.All
 	}

@@ -186,6 +186,9 @@ func start(t testing.TB, opts ...Option) *Server {
 		o.settings.DataDir = t.TempDir()
 	}
 	onDatabase(t, &o)
+	if !o.settings.External() { // tests of a lost database need the real timeouts
+		o.server.PageTimeout = await.Limit / 3
+	}
 	if ownDir && o.settings.Storage == settings.StorageSQLite {
 		if err := sqlitetest.Create(filepath.Join(o.settings.DataDir, "nacre.db")); err != nil {
 			t.Fatal(err)

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"time"
 
@@ -36,7 +35,7 @@ func newMark(kind, text string, fromMs, toMs int64) mark {
 // marks returns the events of a period, outages and incidents first, and a note if there are none or some are missing.
 func (v *view) marks(p series.Period, nodes []clusterquery.NodeHistory) (list []mark, note string) {
 	w := cluster.ChartTextsIn(v.Words)
-	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), eventsTimeout)
+	ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), eventsTimeout)
 	defer cancel()
 	stored, err := v.Ops.Activity.ClusterEvents(ctx, v.Caller(), p.FromMs)
 	list = []mark{}

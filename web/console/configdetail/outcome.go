@@ -2,7 +2,6 @@ package configdetail
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"time"
 
@@ -33,7 +32,7 @@ const (
 // lastChanges returns the last published versions, newest first.
 func (v *view) lastChanges() (changes [][]ops.Version) {
 	const most = 3
-	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), historyTimeout)
+	ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), historyTimeout)
 	defer cancel()
 	list, _ := v.Ops.Configs.Versions(ctx, v.Caller(), v.key, 0, recentRows)
 	for i := range list {

@@ -45,6 +45,13 @@ type Deps struct {
 	Draining context.Context
 	// Members returns the known cluster members, reachable or not. It is nil on a standalone node.
 	Members func() []cluster.Member
+	// MinTimeout is the least time that WithTimeout grants. Tests raise it, because they starve each other.
+	MinTimeout time.Duration
+}
+
+// WithTimeout limits the wait for a part of a page that the rest can do without.
+func (d *Deps) WithTimeout(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(ctx, max(timeout, d.MinTimeout))
 }
 
 // Server serves the pages of all sections.

@@ -24,7 +24,7 @@ func ApplicationShortcut(name string) layout.Shortcut {
 
 // Edited returns the configurations that the user has changed last, in any browser, and then their applications.
 func (r *Request) Edited(ctx context.Context) []layout.Shortcut {
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	ctx, cancel := r.WithTimeout(ctx, time.Second)
 	defer cancel()
 	var files, apps []layout.Shortcut
 	for _, edit := range r.Ops.Configs.OwnEdits(ctx, r.Caller(), maxEditedFiles) {

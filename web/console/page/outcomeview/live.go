@@ -28,7 +28,7 @@ const (
 
 // WithTimeout returns the context for reading outcomes.
 func WithTimeout(r *page.Request) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(r.Ctx.UserContext(), timeout)
+	return r.WithTimeout(r.Ctx.UserContext(), timeout)
 }
 
 func unknown(n int) []ops.Outcome { return slices.Repeat([]ops.Outcome{{Stage: ops.StageUnknown}}, n) }

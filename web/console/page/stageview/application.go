@@ -16,7 +16,7 @@ import (
 
 // OfApplication is like Overview for the files of an application.
 func OfApplication(ctx context.Context, r *page.Request, app string, files ops.FileTable) templ.Component {
-	ctx, cancel := context.WithTimeout(ctx, noticeTimeout)
+	ctx, cancel := r.WithTimeout(ctx, noticeTimeout)
 	defer cancel()
 	w := views.TextsIn(r.Words)
 	var list []views.Summary

@@ -33,7 +33,7 @@ const (
 
 // Overview returns the newest pending changes into and out of a namespace, or of all for "". It is nil if there are none.
 func Overview(ctx context.Context, r *page.Request, namespace string) templ.Component {
-	ctx, cancel := context.WithTimeout(ctx, noticeTimeout)
+	ctx, cancel := r.WithTimeout(ctx, noticeTimeout)
 	defer cancel()
 	w := views.TextsIn(r.Words)
 	var list []views.Summary
@@ -103,7 +103,7 @@ func (s *Step) appendSummary(list []views.Summary, d *ops.Differences, state pro
 
 // Notices returns the lines about the changes that a configuration has and its neighbors lack, and the reverse.
 func Notices(r *page.Request, k config.Key) templ.Component {
-	ctx, cancel := context.WithTimeout(r.Ctx.UserContext(), noticeTimeout)
+	ctx, cancel := r.WithTimeout(r.Ctx.UserContext(), noticeTimeout)
 	defer cancel()
 	w := views.TextsIn(r.Words)
 	own, previous, next := r.Neighbors(k)
