@@ -1,8 +1,11 @@
 .DEFAULT_GOAL := help
-# The same flags in all targets, so that they share the build cache.
-export GOFLAGS := -trimpath $(GOFLAGS)
+# The same flags in all targets, so that they share the build cache. They leave out the debug information, which takes
+# a quarter of the compiler's time. For a debugger, use go build.
+export GOFLAGS := -trimpath -gcflags=github.com/nacre-server/nacre/...=-dwarf=false $(GOFLAGS)
+# Garbage collection takes another quarter. The targets that compile the most trade it for memory.
+test test-system soak lint precompile torture: export GOFLAGS += '-toolexec=env GOGC=off GOMEMLIMIT=1500MiB'
 
-.PHONY: ci ci-torture ci-rehearsal check-generated smoke vulncheck help quick generate build install uninstall dist test-packages test-chart test-windows run demo pictures test test-system soak test-http2 lint e2e sdk rehearsal torture bench bench-peers bench-console clean
+.PHONY: ci precompile ci-torture ci-rehearsal check-generated smoke vulncheck help quick generate build install uninstall dist test-packages test-chart test-windows run demo pictures test test-system soak test-http2 lint e2e sdk rehearsal torture bench bench-peers bench-console clean
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -17,7 +20,7 @@ generate: ## regenerate protobuf code, templates and assets, which are committed
 build: ## build bin/nacre
 	scripts/setup.sh run
 	@test -e bin/nacre || echo "The first build compiles SQLite and takes a few minutes."
-	go build -o bin/nacre$$(go env GOEXE) .
+	go build -ldflags=-w -o bin/nacre$$(go env GOEXE) .
 
 # Not the target build, so that "sudo make install" after "make build" needs no Go.
 bin/nacre:
@@ -85,6 +88,10 @@ smoke: build ## start bin/nacre, publish and read; also on macOS and Windows
 
 ci: ## run everything that must pass before a merge
 	.ci/run
+
+precompile: ## fill the build cache for the tests, the linters and the packages
+	scripts/setup.sh run
+	scripts/precompile.sh
 
 check-generated: generate ## fail if committed generated code is out of date
 	scripts/check-generated.sh

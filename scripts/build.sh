@@ -56,4 +56,5 @@ linux/*) tags=netgo,osusergo,$tags link='-static -Wl,--build-id=none' ;;
 darwin/*) link= ;;
 windows/*) link=-static ;;
 esac
-GOOS=${target%/*} GOARCH=${target#*/} CGO_ENABLED=1 CC=$cc go build -trimpath -tags "$tags" -ldflags "-s -w -linkmode external -extldflags '$link'" "$@"
+GOOS=${target%/*} GOARCH=${target#*/} CGO_ENABLED=1 CC=$cc go build -trimpath -tags "$tags" -gcflags "$(go list -m)/...=-dwarf=false" \
+	-ldflags "-s -w -linkmode external -extldflags '$link'" "$@"

@@ -5,7 +5,7 @@
 set -o pipefail
 cd "$(dirname "$0")/.." || exit 1
 # Tests wait for much of their time, so more of them run at once than there are processors. make lint runs go vet.
-go test -v -vet=off -tags failpoint -count=1 -timeout 40m -p $(($(getconf _NPROCESSORS_ONLN) * 2)) -parallel 4 "$@" 2>&1 |
+go test -v -vet=off -count=1 -timeout 40m -p $(($(getconf _NPROCESSORS_ONLN) * 2)) -parallel 4 "$@" 2>&1 |
 	awk -v skipped="${SKIPPED:-/dev/null}" -v reduced="${REDUCED:-/dev/null}" '
 	function top(name) { sub(/\/.*/, "", name); return name }
 	/^=== (RUN|NAME|CONT|PAUSE)/ { test = $3; if ($2 == "RUN") said[test] = ""; next }

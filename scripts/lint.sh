@@ -9,9 +9,8 @@ if [ -n "$unformatted" ]; then
 	echo "$unformatted" >&2
 	failed=1
 fi
-# With the tag that the tests use, so that both share the build cache.
-go vet -tags failpoint ./... || failed=1
-go vet ./server/base/failpoint || failed=1 # its files without the tag
+go vet ./... || failed=1
+go vet -tags failpoint $(scripts/test.sh failpoints) || failed=1
 # The packages with system calls of macOS and Windows. e2e/platforms type-checks all others for them.
 for target in darwin/arm64 windows/amd64; do
 	GOOS=${target%/*} GOARCH=${target#*/} go vet ./server/base/platform ./server/base/rawio || failed=1

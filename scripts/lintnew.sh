@@ -17,8 +17,13 @@ git diff -U0 -M -l0 --no-color "$since" -- '*.go' '*.ts' | awk '
 		n = at[2] == "" ? 1 : at[2]
 		for (i = 0; i < n; i++) print file ":" at[1] + i
 	}' >.cache/newlines
-go tool staticcheck -tags failpoint ./... >.cache/staticcheck.txt
-[ $? -le 1 ] || { cat .cache/staticcheck.txt; exit 1; } # 1 means that it found something
+staticcheck() {
+	go tool staticcheck "$@" >>.cache/staticcheck.txt
+	[ $? -le 1 ] || { cat .cache/staticcheck.txt; exit 1; } # 1 means that it found something
+}
+: >.cache/staticcheck.txt
+staticcheck ./...
+staticcheck -tags failpoint $(scripts/test.sh failpoints)
 if [ -x node_modules/.bin/oxlint ]; then
 	node_modules/.bin/oxlint --format=unix static/src e2e/console >.cache/oxlint.txt
 	[ $? -le 1 ] || { cat .cache/oxlint.txt; exit 1; }

@@ -26,7 +26,7 @@ packages=$(
 				}
 			}' | grep -vE "$slow"
 )
-export GOFLAGS="${GOFLAGS:-} -tags=failpoint" RAPID_SEED=${RAPID_SEED:-1}
+export GOGC=${GOGC:-400} RAPID_SEED=${RAPID_SEED:-1}
 go test -count=1 ./internal/repotest || failed=1
 packages=$(grep -v /internal/repotest <<<"$packages")
 if [ -n "$packages" ]; then

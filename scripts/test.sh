@@ -1,10 +1,16 @@
 #!/bin/bash
 # Runs a tier of the Go tests. CONTRIBUTING.md describes the tiers.
-# Usage: test.sh plain|race|system|soak [flags of go test], or test.sh list to print the tier of each package.
+# Usage: test.sh plain|race|system|soak [flags of go test]
+# test.sh list prints the tier of each package, and test.sh failpoints the packages that have files with that build tag.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
 tier=$1
 shift
+
+# Only the system tier has this tag, because it makes Go compile most of the product a second time.
+tagged=$(grep -rlx --include '*.go' '//go:build failpoint' ./{app,cli,server,web})
+failpoints=$(sed 's,/[^/]*$,,' <<<"$tagged" | sort -u)
+[ "$tier" != failpoints ] || exec echo $failpoints
 
 # These packages start processes or database servers. In all others, only tests named ...OnMySQL or ...OnPostgres are system tests.
 databases='On(MySQL|Postgres)$'
@@ -12,9 +18,9 @@ system='^./(e2e/(abuse|bench|crash|demo|fleet|input|kubernetes|manual|model|pack
 # These packages run without the race detector. It makes them slow, and they have little concurrency of their own.
 exempt='^./(app/servertest|cli|e2e|internal/repotest|server/content/format|server/content/diff|static|views|web/api/(nacre|v2|v3)|web/authz)(/|$)'
 # These packages start first, so that none of them runs alone at the end.
-slow='^./(app/servertest|e2e/(crash|upgrade)|server/edge/rpc|server/storage/(consensus|storetest)|web/console)$'
+slow='^./(app/servertest|cli/configs|e2e/(crash|upgrade)|server/edge/rpc|server/storage/(consensus|storetest)|web/console)$'
 
-all=$(go list -tags failpoint -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | sed "s|^$(go list -m)|.|") || exit 1
+all=$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | sed "s|^$(go list -m)|.|") || exit 1
 all=$(grep -E "$slow" <<<"$all" && grep -vE "$slow" <<<"$all")
 all=$(grep -vx ./e2e/rehearsal <<<"$all") # make rehearsal runs it
 systems=$(grep -E "$system" <<<"$all")
@@ -38,8 +44,10 @@ race() {
 system() {
 	export NACRE_TEST_BINARY=$PWD/.cache/bin/nacre-failpoint
 	go build -tags failpoint -o "$NACRE_TEST_BINARY" . || exit 1
-	run "$@" $(grep -vx ./e2e/demo <<<"$systems")
-	run "$@" ./e2e/demo # alone, because its nodes have the timeouts of production
+	# The processes that these tests start must tune their garbage collector as in production.
+	GOGC='' run "$@" $(grep -vx ./e2e/demo <<<"$systems")
+	GOGC='' run "$@" ./e2e/demo # alone, because its nodes have the timeouts of production
+	run -tags failpoint -run "^($(sed -n 's/^func \(Test[^(]*\)(.*/\1/p' $tagged | paste -sd '|'))\$" "$@" $failpoints
 	run -run "$databases" "$@" $(for dir in $others; do grep -Eqs '^func Test.*On(MySQL|Postgres)\(' "$dir"/*_test.go && echo "$dir"; done)
 
 	echo "again with an external database: the protocols, and standalone servers. Each package runs on one of the two"
@@ -81,6 +89,8 @@ fi
 [ "$tier" = soak ] && seed=0 || seed=1
 export RAPID_SEED=${RAPID_SEED:-$seed} SKIPPED=.cache/$tier-skipped.txt
 echo "RAPID_SEED=$RAPID_SEED"
+# Without GOGC, each server in a test tunes the garbage collector for a small heap, which nearly doubles the CPU time.
+export GOGC=${GOGC:-400}
 mkdir -p .cache
 : >"$SKIPPED"
 case $tier in

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"testing"
 
@@ -245,6 +246,7 @@ func TestImportStreamsArchive(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the peak includes garbage
 	runtime.GC()
 	var before runtime.MemStats
 	runtime.ReadMemStats(&before)
