@@ -75,7 +75,7 @@ export const estatePages = [
     "services?ns=prod", "services?ns=prod&app=app-0001", "service?ns=prod&name=app-0000",
     "configs?ns=prod", "configs?all=1", "configs?ns=prod&sort=app", "configs?ns=prod&q=app-1234", "configs?ns=prod&q=key:part3.port",
     `config?${first}`, `config/keys?${first}`, `config/history?${first}`, `config/clients?${first}`, `config/edit?${first}`,
-    "configs/compare?ns=prod", "activity?all=1", "activity?ns=prod&q=app:app-0000", "activity?ns=prod&kind=incident",
+    "configs/compare?ns=prod", "activity?all=1", "activity?ns=prod&q=app:app-0000", "activity?ns=prod&kind=incident", "activity?all=1&q=idle",
     "requests?all=1", "cluster", "settings/namespaces", "find?q=", "find?q=app-123",
   ].map((path) => `/console/${path}`),
 ];

@@ -15,6 +15,8 @@ type FeedQuery struct {
 	Search RowSearch
 	// Burst, if set, selects the changes with this ActivityRow.BurstKey, and lists them one by one.
 	Burst string
+	// Brief is for pages that only mention the newest rows. It reads less of a long burst.
+	Brief bool
 }
 
 // RowSearch filters rows before they are folded. It sees only those that the caller may view.
@@ -26,10 +28,12 @@ type RowSearch interface {
 }
 
 // Limits on the history rows that one page of the feed reads: at first, in each further query, and in all.
+// A brief page reads past one change set of the largest size.
 const (
 	firstBatch = 64
 	laterBatch = 256
 	maxRead    = 5000
+	briefRead  = maxSet * 3 / 2
 )
 
 // Feed is like Rows, but folds bursts of changes, and counts each as one row.
@@ -37,7 +41,10 @@ func (o Activity) Feed(ctx context.Context, c Caller, q FeedQuery, most int) (Ac
 	if err := o.check(c, &q.ActivityQuery); err != nil {
 		return ActivityPage{}, err
 	}
-	r := feedReader{Activity: o, s: o.scope(c, q.ActivityQuery), burst: q.Burst}
+	r := feedReader{Activity: o, s: o.scope(c, q.ActivityQuery), burst: q.Burst, maxRead: maxRead}
+	if q.Brief {
+		r.maxRead = briefRead
+	}
 	r.s.search = q.Search
 	if q.Burst != "" {
 		r.s.Kinds = []RowKind{RowChange}
@@ -60,8 +67,9 @@ func (o Activity) Feed(ctx context.Context, c Caller, q FeedQuery, most int) (Ac
 // feedReader reads one page of the feed.
 type feedReader struct {
 	Activity
-	s     *activityScope
-	burst string
+	s       *activityScope
+	burst   string
+	maxRead int
 	// failed has the history rows that are the likely causes of incidents. It is nil until there is a change.
 	failed map[int64]bool
 }
@@ -78,7 +86,7 @@ func (r *feedReader) changes(ctx context.Context, most int) (rows []ActivityRow,
 	at = r.s.Before
 	afterStretch := false
 	for size, read := firstBatch, 0; ; size = laterBatch {
-		r.s.readLimit = maxRead - read
+		r.s.readLimit = r.maxRead - read
 		batch, next, n, err := r.batch(ctx, at, size)
 		if err != nil {
 			return nil, at, err
@@ -95,7 +103,7 @@ func (r *feedReader) changes(ctx context.Context, most int) (rows []ActivityRow,
 			at, afterStretch = known.end, true
 		}
 		mostlyFiltered := n < size/2 // the queries have reached their own limits
-		spent := read >= maxRead || mostlyFiltered || r.s.search != nil && r.s.search.Spent()
+		spent := read >= r.maxRead || mostlyFiltered || r.s.search != nil && r.s.search.Spent()
 		if at == (config.ChangePosition{}) || spent || len(r.fold(rows)) > most {
 			return rows, at, nil
 		}
@@ -117,7 +125,7 @@ func (r *feedReader) batch(ctx context.Context, at config.ChangePosition, size i
 		return nil, next, 0, err
 	}
 	if r.failed == nil && len(rows) > 0 {
-		if r.failed, err = Outcomes(r.Activity).Causes(ctx, r.s.c, r.s.FromMs, 0); err != nil {
+		if r.failed, err = Outcomes(r.Activity).causesIn(ctx, r.s.c, r.s.FromMs, endOfTime, r.s.selects); err != nil {
 			return nil, next, 0, err
 		}
 	}
@@ -199,7 +207,8 @@ func (r *ActivityRow) Place() (namespace, group string) {
 	case r.Members != nil:
 		return "", ""
 	}
-	return r.Subject().Namespace, r.Subject().Group
+	subject := r.occurrence().Subject()
+	return subject.Namespace, subject.Group
 }
 
 // NodeIsDown returns the last recorded state of a node. Both results are false if the caller may view nothing.

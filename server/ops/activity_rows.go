@@ -51,8 +51,8 @@ type ActivityRow struct {
 	// Event is about instances, clients or a node, or is a gap.
 	Event *timeline.Event
 	Step  *ActivityStep
-	// Members are the rows that this one combines, because many services or applications were affected at once.
-	Members []ActivityRow
+	// Members are what this row combines, because many services or applications were affected at once.
+	Members []Occurrence
 	// BurstKey is the same for changes that Feed can fold together, and "" for all other rows. Burst is set if it has.
 	BurstKey string
 	Burst    *Burst

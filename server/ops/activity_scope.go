@@ -130,6 +130,14 @@ func (s *activityScope) hasAuthor(user string, texts ...string) bool {
 	return s.hasText(user) || s.hasText(texts...)
 }
 
+// selects reports whether the query has a configuration at any time.
+func (s *activityScope) selects(k config.Key) bool {
+	if s.uses == nil {
+		return s.inNamespace(k.Namespace)
+	}
+	return s.uses[k] != nil
+}
+
 // hasConfig reports whether the scope has something that happened to a configuration at this time.
 func (s *activityScope) hasConfig(k config.Key, ms int64) bool {
 	if s.viewsConfig != nil && !s.viewsConfig(k) {
@@ -166,25 +174,30 @@ func (s *activityScope) hasApp(k naming.Key) bool {
 	return visible
 }
 
-// hasEvent reports whether the scope has an event, and its kind of row.
-func (s *activityScope) hasEvent(e *timeline.Event) (RowKind, bool) {
-	kind := RowNode
-	has := s.Config.DataID == ""
+func kindOfEvent(e *timeline.Event) RowKind {
 	switch e.Kind {
 	case timeline.NoQuorum, timeline.NoDatabase, timeline.NoDisk:
-		kind = RowIncident
+		return RowIncident
 	case timeline.Instances:
-		kind = RowInstances
-		onlyLevel := e.Up+e.Down+e.Offline == 0
-		has = has && !onlyLevel && s.hasService(e.Key)
+		return RowInstances
 	case timeline.Clients:
-		kind = RowClients
-		has = has && s.hasApp(e.Key)
+		return RowClients
 	}
-	if !has || !s.wants(kind) {
-		return kind, false
+	return RowNode
+}
+
+func (s *activityScope) hasEvent(e *timeline.Event) bool {
+	kind := kindOfEvent(e)
+	onlyLevel := e.Up+e.Down+e.Offline == 0
+	switch {
+	case s.Config.DataID != "" || !s.wants(kind):
+		return false
+	case kind == RowInstances && (onlyLevel || !s.hasService(e.Key)):
+		return false
+	case kind == RowClients && !s.hasApp(e.Key):
+		return false
 	}
-	return kind, s.hasText(e.Key.Name, e.Key.Group) || s.hasText(e.Addresses...)
+	return s.hasText(e.Key.Name, e.Key.Group) || s.hasText(e.Addresses...)
 }
 
 // mayBeIn returns false if a page has no event of the scope.

@@ -8,7 +8,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/timeline"
 	"github.com/nacre-server/nacre/server/ops/events"
@@ -224,17 +223,15 @@ func (o Activity) eventRows(ctx context.Context, s *activityScope, most int) (ro
 		if err != nil {
 			return nil, horizon, err
 		}
-		var found []ActivityRow
+		var found []Occurrence
 		for _, m := range minutes {
-			found = slices.Grow(found, len(m.Events))
 			for i := range m.Events {
-				e := &m.Events[i]
-				if kind, has := s.hasEvent(e); has && s.inPeriod(e.AtMs) {
-					found = append(found, ActivityRow{Kind: kind, ChangePosition: config.ChangePosition{Ms: e.AtMs}, Event: e})
+				if e := &m.Events[i]; s.hasEvent(e) && s.inPeriod(e.AtMs) {
+					found = append(found, Occurrence{Ms: e.AtMs, Event: e})
 				}
 			}
 		}
-		rows = append(rows, s.combined(s.found(found))...)
+		rows = append(rows, s.rowsOf(found)...)
 		horizon.Ms = slotOf(pages[from].AtMs)
 		pages = pages[:from]
 	}
@@ -248,74 +245,24 @@ func (s *activityScope) inPeriod(ms int64) bool {
 	return ms >= s.FromMs && (s.ToMs == 0 || ms < s.ToMs)
 }
 
-func (o Activity) incidentRows(ctx context.Context, s *activityScope, _ int) (rows []ActivityRow, horizon config.ChangePosition, _ error) {
+func (o Activity) incidentRows(ctx context.Context, s *activityScope, _ int) (_ []ActivityRow, horizon config.ChangePosition, _ error) {
 	if !s.wants(RowIncident) {
 		return nil, horizon, nil
 	}
 	list, _, complete, err := o.spans(ctx, s, slotOf(s.floorMs), slotOf(s.Before.Ms)+slotMs)
-	rows = make([]ActivityRow, 0, 2*len(list))
+	found := make([]Occurrence, 0, len(list))
 	for _, i := range list {
 		if s.Config.DataID != "" && !slices.Contains(o.suspects(i), s.Config) {
 			continue
 		}
 		for e := range events.OfIncident(i) {
 			if s.inPeriod(e.AtMs) && s.hasAuthor(e.User, e.Service, e.Group) {
-				at := config.ChangePosition{Ms: e.AtMs}
-				rows = append(rows, ActivityRow{Kind: RowIncident, ChangePosition: at, Incident: i, Ended: e.Kind == feed.IncidentEnded})
+				found = append(found, Occurrence{Ms: e.AtMs, Incident: i, Ended: e.Kind == feed.IncidentEnded})
 			}
 		}
 	}
 	if complete != 0 {
 		horizon.Ms = min(slotOf(complete)+slotMs, s.Before.Ms-1)
 	}
-	return s.combined(s.found(rows)), horizon, err
-}
-
-// Subject returns the service or application of a row about an incident, instances or clients.
-func (r *ActivityRow) Subject() naming.Key {
-	if r.Incident != nil {
-		return r.Incident.Key
-	}
-	return r.Event.Key
-}
-
-// combined combines similar rows, and omits those of earlier pages.
-func (s *activityScope) combined(rows []ActivityRow) (out []ActivityRow) {
-	type class struct {
-		slot  int64
-		kind  RowKind
-		ended bool
-	}
-	classOf := func(r *ActivityRow) class { return class{slotOf(r.Ms), r.Kind, r.Ended} }
-	sizes := make(map[class]int) // a class can have thousands of rows, which are copied only once
-	for i := range rows {
-		sizes[classOf(&rows[i])]++
-	}
-	var order []class
-	classes := make(map[class][]ActivityRow)
-	for _, r := range rows {
-		c := classOf(&r)
-		if classes[c] == nil {
-			order = append(order, c)
-			classes[c] = make([]ActivityRow, 0, sizes[c])
-		}
-		classes[c] = append(classes[c], r)
-	}
-	for _, c := range order {
-		members := classes[c]
-		subjects := make(map[naming.Key]bool)
-		for i := 0; i < len(members) && len(subjects) <= maxSubjects; i++ {
-			subjects[members[i].Subject()] = true
-		}
-		if c.kind == RowNode || len(subjects) <= maxSubjects {
-			out = append(out, members...)
-			continue
-		}
-		r := ActivityRow{Kind: c.kind, Ended: c.ended, Members: members}
-		for i := range members {
-			r.Ms = max(r.Ms, members[i].Ms)
-		}
-		out = append(out, r)
-	}
-	return slices.DeleteFunc(out, func(r ActivityRow) bool { return comparePositions(r.ChangePosition, s.Before) >= 0 })
+	return s.rowsOf(found), horizon, err
 }

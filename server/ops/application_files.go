@@ -2,6 +2,7 @@ package ops
 
 import (
 	"cmp"
+	"iter"
 	"maps"
 	"slices"
 
@@ -18,17 +19,23 @@ const maxOwnFiles = 2000
 
 // ownFiles returns the first configurations in a namespace ("" for all) that the caller may view, and that name an
 // application by their attribute or data ID.
-func (o Configs) ownFiles(c Caller, namespace, app string) (keys []config.Key) {
-	keep := c.configs(auth.View, namespace)
-	for k := range o.d.Search.FilesOf(app) {
-		if k.Namespace == cmp.Or(namespace, k.Namespace) && (keep == nil || keep(k)) {
-			keys = append(keys, k)
-		}
-		if len(keys) == maxOwnFiles {
-			break
+func (o Configs) ownFiles(c Caller, namespace, app string) []config.Key {
+	return slices.Collect(o.eachOwnFile(c, namespace, app))
+}
+
+func (o Configs) eachOwnFile(c Caller, namespace, app string) iter.Seq[config.Key] {
+	return func(yield func(config.Key) bool) {
+		keep, count := c.configs(auth.View, namespace), 0
+		for k := range o.d.Search.FilesOf(app) {
+			if k.Namespace != cmp.Or(namespace, k.Namespace) || keep != nil && !keep(k) {
+				continue
+			}
+			count++
+			if !yield(k) || count == maxOwnFiles {
+				return
+			}
 		}
 	}
-	return keys
 }
 
 // AppOf returns the application that a configuration belongs to, "" if the caller may not view it. isKnown is false if
@@ -53,7 +60,7 @@ func (o Configs) Apps(c Caller, namespace string) map[string]bool {
 
 // LastChanged returns the configuration that names an application and was changed last, with that time. It is 0 for none.
 func (o Configs) LastChanged(c Caller, namespace, app string) (last config.Key, atMs int64) {
-	for _, k := range o.ownFiles(c, namespace, app) {
+	for k := range o.eachOwnFile(c, namespace, app) {
 		if ms := o.d.Configs.Item(k).ChangedMs(); ms > atMs {
 			last, atMs = k, ms
 		}

@@ -63,9 +63,13 @@ func (p *Process) Counts() (n ClientCounts) {
 }
 
 func (p *Process) add(c *clusterquery.Connection, u clusterquery.Usage) {
-	for _, x := range u.Services {
-		if !x.Subscribed || !slices.Contains(p.Services, x) {
-			p.Services = append(p.Services, x)
+	if len(p.Services) == 0 {
+		p.Services = slices.Clip(u.Services)
+	} else {
+		for _, x := range u.Services {
+			if !x.Subscribed || !slices.Contains(p.Services, x) {
+				p.Services = append(p.Services, x)
+			}
 		}
 	}
 	p.Connections = append(p.Connections, c)
@@ -115,15 +119,13 @@ func (o Clients) processes(ctx context.Context, c Caller, namespace string, prob
 		inScope       clusterquery.Usage
 		idle, visible bool
 		service       string
-		dataIDs       []string
+		// dataIDs is only needed for unnamed connections.
+		dataIDs []string
 	}
 	usages := make([]usage, len(all.Usages))
 	for i, u := range all.Usages {
 		seen := narrow(u, configs, services)
 		x := usage{inScope: seen, idle: isIdle(u), visible: !isIdle(seen)}
-		for _, file := range seen.Configs {
-			x.dataIDs = append(x.dataIDs, file.Key.DataID)
-		}
 		for _, s := range seen.Services {
 			if !s.Subscribed && (x.service == "" || s.Key.Name < x.service) {
 				x.service = s.Key.Name
@@ -148,10 +150,16 @@ func (o Clients) processes(ctx context.Context, c Caller, namespace string, prob
 	for i := range all.List {
 		x := &all.List[i]
 		u := &usages[x.Uses]
-		if u.visible || u.idle && seesIdle(x) {
-			visible = append(visible, x)
-			reported = append(reported, process.Connection{IP: x.IP, App: x.App, Service: u.service, DataIDs: u.dataIDs})
+		if !u.visible && (!u.idle || !seesIdle(x)) {
+			continue
 		}
+		if u.dataIDs == nil && process.AppName(x.App) == "" {
+			for _, file := range narrow(all.Usages[x.Uses], configs, nil).Configs {
+				u.dataIDs = append(u.dataIDs, file.Key.DataID)
+			}
+		}
+		visible = append(visible, x)
+		reported = append(reported, process.Connection{IP: x.IP, App: x.App, Service: u.service, DataIDs: u.dataIDs})
 	}
 	at := make(map[process.ID]int, len(visible))
 	list = make([]Process, 0, len(visible))
@@ -184,12 +192,12 @@ type Application struct {
 	Name    string
 	Clients []*Process
 	ClientCounts
-	// Versions has its configurations. Provides counts its instances by service, and Uses its subscribers.
-	Versions map[config.Key]VersionCounts
-	Provides map[naming.Key]naming.ServiceUse
-	Uses     map[naming.Key]int
+	// Files has its configurations, Provides the services of its instances, and Uses those that it subscribes to. All are
+	// sorted.
+	Files          []config.Key
+	Provides, Uses []naming.Key
 	// GoneMs is since when it has had no clients, 0 if it has some or that isn't known yet. Lost is the number of its
-	// instances that failed and vanished. Instances and Provides include them.
+	// instances that failed and vanished. Instances includes them, and Provides their services.
 	GoneMs int64
 	Lost   int
 	// Incident means that a service that it provides has an open incident.
@@ -204,34 +212,25 @@ type Application struct {
 	ChangedMs int64
 }
 
-// VersionCounts counts the clients that have the published version of a configuration, a canary, or neither yet.
-type VersionCounts struct{ Current, Canary, Behind int }
-
-func newApplication(name string) *Application {
-	return &Application{Name: name, Versions: map[config.Key]VersionCounts{}, Provides: map[naming.Key]naming.ServiceUse{}, Uses: map[naming.Key]int{}}
+// withKey adds a key to a sorted list, unless it is there.
+func withKey[K any](list []K, k K, compare func(a, b K) int) []K {
+	if at, found := slices.BinarySearchFunc(list, k, compare); !found {
+		return slices.Insert(list, at, k)
+	}
+	return list
 }
 
 func (a *Application) add(p *Process) {
 	a.Clients = append(a.Clients, p)
 	a.Add(p)
 	for _, u := range p.Configs {
-		n := a.Versions[u.Key]
-		switch {
-		case u.State != delivery.InSync:
-			n.Behind++
-		case u.Canary:
-			n.Canary++
-		default:
-			n.Current++
-		}
-		a.Versions[u.Key] = n
+		a.Files = withKey(a.Files, u.Key, compareNames)
 	}
 	for _, u := range p.Services {
 		if u.Subscribed {
-			a.Uses[u.Key]++
+			a.Uses = withKey(a.Uses, u.Key, naming.Key.Compare)
 		} else {
-			n := a.Provides[u.Key]
-			a.Provides[u.Key] = naming.ServiceUse{Instances: n.Instances + u.Instances, Healthy: n.Healthy + u.Healthy, Offline: n.Offline + u.Offline}
+			a.Provides = withKey(a.Provides, u.Key, naming.Key.Compare)
 		}
 	}
 }
@@ -255,15 +254,15 @@ func (a *Application) severity() int {
 	return 6
 }
 
-// Applications groups Processes by application. Those with problems come first.
-func (o Clients) Applications(ctx context.Context, c Caller, namespace string) ([]*Application, []clusterquery.MissingNode) {
-	problems := ServiceList{o.d, c}.Health(ctx)
+// Applications groups Processes by application. Those with problems come first. `problems` is the caller's
+// ServiceList.Health.
+func (o Clients) Applications(ctx context.Context, c Caller, namespace string, problems map[naming.Key]ServiceHealth) ([]*Application, []clusterquery.MissingNode) {
 	list, missing := o.processes(ctx, c, namespace, problems)
 	apps := make(map[string]*Application, len(list)/4)
 	for i := range list {
 		p := &list[i]
 		if apps[p.App] == nil {
-			apps[p.App] = newApplication(p.App)
+			apps[p.App] = &Application{Name: p.App}
 		}
 		apps[p.App].add(p)
 	}
@@ -273,10 +272,8 @@ func (o Clients) Applications(ctx context.Context, c Caller, namespace string) (
 		o.countVanished(ctx, c, namespace, apps)
 	}
 	for _, a := range apps {
-		for k := range a.Versions {
-			ms := o.d.Configs.Item(k).ChangedMs()
-			winsTie := ms == a.ChangedMs && k.String() < a.Changed.String()
-			if ms > a.ChangedMs || winsTie {
+		for _, k := range a.Files {
+			if ms := o.d.Configs.Item(k).ChangedMs(); ms > a.ChangedMs {
 				a.Changed, a.ChangedMs = k, ms
 			}
 		}
@@ -288,16 +285,20 @@ func (o Clients) Applications(ctx context.Context, c Caller, namespace string) (
 
 // addVanished adds the applications that had clients in the last days, and the services that lost all instances.
 func (o Clients) addVanished(c Caller, namespace string, apps map[string]*Application, problems map[naming.Key]ServiceHealth) {
-	for _, seen := range Activity(o).Apps(c, namespace) {
+	hasLost := func(k naming.Key) bool { return problems[k].Lost > 0 }
+	lacksAny := func(s *timeline.Subject) bool {
+		a := apps[s.Key.Name]
+		return a == nil || len(a.Clients) == 0 || slices.ContainsFunc(s.Services, hasLost)
+	}
+	for _, seen := range Activity(o).appsWhere(c, namespace, lacksAny) {
 		a := apps[seen.Name]
 		if a == nil {
-			a = newApplication(seen.Name)
+			a = &Application{Name: seen.Name}
 			apps[seen.Name] = a
 		}
 		for _, k := range seen.Services {
-			_, provides := a.Provides[k]
-			if !provides && (len(a.Clients) == 0 || problems[k].Lost > 0) {
-				a.Provides[k] = naming.ServiceUse{}
+			if len(a.Clients) == 0 || hasLost(k) {
+				a.Provides = withKey(a.Provides, k, naming.Key.Compare)
 			}
 		}
 		if len(a.Clients) > 0 {
@@ -305,43 +306,39 @@ func (o Clients) addVanished(c Caller, namespace string, apps map[string]*Applic
 		}
 		a.GoneMs = max(a.GoneMs, seen.GoneMs)
 		for _, k := range seen.Configs {
-			a.Versions[k] = VersionCounts{}
+			a.Files = withKey(a.Files, k, compareNames)
 		}
 	}
 }
 
 // addLost adds the lost instances of services to the application that provides them, if there is only one.
 func addLost(apps map[string]*Application, problems map[naming.Key]ServiceHealth) {
-	providers := map[naming.Key][]*Application{}
+	provider := map[naming.Key]*Application{} // nil if there are several
 	for _, a := range apps {
-		for k := range a.Provides {
-			if _, troubled := problems[k]; troubled {
-				providers[k] = append(providers[k], a)
+		for _, k := range a.Provides {
+			h := problems[k]
+			a.Incident = a.Incident || h.Incident
+			if _, isShared := provider[k]; isShared {
+				provider[k] = nil
+			} else if h.Lost+h.FailedStarts > 0 {
+				provider[k] = a
 			}
 		}
 	}
-	for k, h := range problems {
-		for _, a := range providers[k] {
-			a.Incident = a.Incident || h.Incident
+	for k, a := range provider {
+		if h := problems[k]; a != nil {
+			a.Instances += h.Lost
+			a.Lost += h.Lost
+			a.FailedStarts = max(a.FailedStarts, h.FailedStarts)
 		}
-		if len(providers[k]) != 1 {
-			continue
-		}
-		a := providers[k][0]
-		use := a.Provides[k]
-		use.Instances += h.Lost
-		a.Provides[k] = use
-		a.Instances += h.Lost
-		a.Lost += h.Lost
-		a.FailedStarts = max(a.FailedStarts, h.FailedStarts)
 	}
 }
 
 // The periods in which clients count as vanished, and that a rise must last. A shorter one is the surge of a deployment.
 const vanishedWithin, surgeWithin = time.Hour, 5 * time.Minute
 
-// peaks returns the highest number of clients that each application had within vanishedWithin, if that has changed.
-func (o Clients) peaks(ctx context.Context) (map[naming.Key]int, error) {
+// peaks returns the highest number of clients that each wanted application had within vanishedWithin, if that has changed.
+func (o Clients) peaks(ctx context.Context, wanted func(naming.Key) bool) (map[naming.Key]int, error) {
 	pages := slices.DeleteFunc(o.d.Timeline.Pages(clock.Millis(o.d.Clock)-vanishedWithin.Milliseconds(), endOfTime), func(p *timeline.Page) bool {
 		return !p.MayHave(string(timeline.Clients))
 	})
@@ -354,7 +351,7 @@ func (o Clients) peaks(ctx context.Context) (map[naming.Key]int, error) {
 	for _, m := range minutes {
 		for i := range m.Events {
 			e := &m.Events[i]
-			if e.Kind != timeline.Clients {
+			if e.Kind != timeline.Clients || !wanted(e.Key) {
 				continue
 			}
 			if lastMs[e.Key] == 0 && e.Before == 0 { // its first clients may have come and gone within this minute
@@ -375,7 +372,10 @@ func (o Clients) peaks(ctx context.Context) (map[naming.Key]int, error) {
 
 // countVanished sets Vanished where the caller may view all that an application uses, and thus all its clients.
 func (o Clients) countVanished(ctx context.Context, c Caller, namespace string, apps map[string]*Application) {
-	peaks, err := o.peaks(ctx)
+	peaks, err := o.peaks(ctx, func(k naming.Key) bool {
+		a := apps[k.Name]
+		return a != nil && len(a.Provides) == 0 && k.Namespace == cmp.Or(namespace, k.Namespace)
+	})
 	if err != nil {
 		for _, a := range apps {
 			a.Unknown = len(a.Clients)
@@ -383,9 +383,6 @@ func (o Clients) countVanished(ctx context.Context, c Caller, namespace string, 
 	}
 	for k, peak := range peaks {
 		a := apps[k.Name]
-		if a == nil || len(a.Provides) > 0 || k.Namespace != cmp.Or(namespace, k.Namespace) {
-			continue
-		}
 		s := o.d.Timeline.Subject(k)
 		if !c.seesWholeApp(s) {
 			continue
@@ -419,9 +416,9 @@ func (p *Process) IsIn(namespace string) bool {
 // ServicesOf returns the services that an application provides in a namespace ("" for all), or did before it lost them.
 func (o Clients) ServicesOf(ctx context.Context, c Caller, namespace, app string) map[naming.Key]bool {
 	keys := make(map[naming.Key]bool)
-	apps, _ := o.Applications(ctx, c, namespace) // the copies of instances cover a missing node
+	apps, _ := o.Applications(ctx, c, namespace, ServiceList{o.d, c}.Health(ctx)) // the copies of instances cover a missing node
 	if at := slices.IndexFunc(apps, func(a *Application) bool { return a.Name == app }); at >= 0 {
-		for k := range apps[at].Provides {
+		for _, k := range apps[at].Provides {
 			keys[k] = true
 		}
 	}

@@ -3,6 +3,7 @@ package ops
 import (
 	"cmp"
 	"context"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -90,21 +91,24 @@ type diagnoser struct {
 	Clients
 	caller    Caller
 	namespace string
-	// appAt has the application at each address, "" if there are several.
-	appAt    map[string]string
-	wants    map[process.ID]*diagnosis.Wants
-	problems map[string][]Problem
+	apps      []*Application
+	// byAddress caches appOf. It is nil until an unnamed client needs it.
+	byAddress map[string]string
+	wants     map[process.ID]*diagnosis.Wants
+	problems  map[string][]Problem
 }
 
 // Diagnose returns the problems in a namespace ("" for all) that the caller may view, by application. `apps` is the result
-// of Applications. The problems also cover applications that exited in the last ten minutes or never got a connection.
-func (o Clients) Diagnose(ctx context.Context, c Caller, namespace string, apps []*Application) map[string][]Problem {
-	d := diagnoser{o, c, namespace, map[string]string{}, map[process.ID]*diagnosis.Wants{}, map[string][]Problem{}}
+// of Applications, and `wanted` selects those to diagnose by name. The problems also cover applications that exited in the
+// last ten minutes or never got a connection.
+func (o Clients) Diagnose(ctx context.Context, c Caller, namespace string, apps []*Application, wanted func(string) bool) map[string][]Problem {
+	d := diagnoser{Clients: o, caller: c, namespace: namespace, apps: apps, wants: map[process.ID]*diagnosis.Wants{}, problems: map[string][]Problem{}}
 	providers := ServiceList{o.d, c}.CheckProviders(ctx)
 	for _, a := range apps {
-		for _, p := range a.Clients {
-			d.addProcess(p)
+		if !wanted(a.Name) {
+			continue
 		}
+		d.addApplication(a)
 		for _, m := range providers.Matches(a.Clients...) {
 			d.problems[a.Name] = append(d.problems[a.Name], Problem{Kind: NoProvider, Service: m})
 		}
@@ -123,6 +127,8 @@ func (o Clients) Diagnose(ctx context.Context, c Caller, namespace string, apps 
 	for i := range recent.Outsiders {
 		d.addOutsider(&recent.Outsiders[i])
 	}
+	maps.DeleteFunc(d.wants, func(id process.ID, _ *diagnosis.Wants) bool { return !wanted(id.App) })
+	maps.DeleteFunc(d.problems, func(app string, _ []Problem) bool { return !wanted(app) })
 	d.addNearMatches()
 	for app, list := range d.problems {
 		slices.SortFunc(list, func(a, b Problem) int { return cmp.Or(compareProblems(a, b), cmp.Compare(b.AtMs, a.AtMs)) })
@@ -141,21 +147,45 @@ func compareNames(a, b config.Key) int {
 	return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Group, b.Group), cmp.Compare(a.DataID, b.DataID))
 }
 
-func (d *diagnoser) addProcess(p *Process) {
-	if _, shared := d.appAt[p.IP]; shared {
-		d.appAt[p.IP] = ""
-	} else {
-		d.appAt[p.IP] = p.App
+// addApplication adds what its connected clients subscribe to.
+func (d *diagnoser) addApplication(a *Application) {
+	add := func(id process.ID, k config.Key) { d.wantsOf(id).Add(k, d.d.Configs.Item(k) != nil) }
+	if a.Name != "" && len(a.Clients) > 0 {
+		for _, k := range a.Files {
+			add(process.ID{App: a.Name}, k)
+		}
+		return
 	}
-	wants := d.wantsOf(p.ID)
-	for _, u := range p.Configs {
-		wants.Add(u.Key, d.d.Configs.Item(u.Key) != nil)
+	for _, p := range a.Clients {
+		for _, u := range p.Configs {
+			add(p.ID, u.Key)
+		}
 	}
+}
+
+// appOf returns a reported name or, without one, the only application at an address. It is "" if there are several.
+func (d *diagnoser) appOf(reported, ip string) string {
+	if reported != "" {
+		return reported
+	}
+	if d.byAddress == nil {
+		d.byAddress = make(map[string]string)
+		for _, a := range d.apps {
+			for _, p := range a.Clients {
+				if _, shared := d.byAddress[p.IP]; shared {
+					d.byAddress[p.IP] = ""
+				} else {
+					d.byAddress[p.IP] = p.App
+				}
+			}
+		}
+	}
+	return d.byAddress[ip]
 }
 
 // wantsOf returns what the application of a client asks for. Unnamed applications are told apart by their addresses.
 func (d *diagnoser) wantsOf(id process.ID) *diagnosis.Wants {
-	if app := cmp.Or(id.App, d.appAt[id.IP]); app != "" {
+	if app := d.appOf(id.App, id.IP); app != "" {
 		id = process.ID{App: app}
 	}
 	if d.wants[id] == nil {
@@ -172,7 +202,7 @@ func (d *diagnoser) covers(namespace string) bool {
 func (d *diagnoser) addRefusal(r *diagnosis.Refusal) {
 	app := r.App
 	if r.SDK {
-		app = cmp.Or(app, d.appAt[r.IP])
+		app = d.appOf(app, r.IP)
 	} else if !r.KeepsRetrying() {
 		return
 	}
@@ -211,7 +241,7 @@ func (d *diagnoser) addOutsider(o *diagnosis.Outsider) {
 	if len(access.Networks) == 0 || access.Contains(address) {
 		return
 	}
-	app := cmp.Or(o.App, d.appAt[o.IP], o.Service.Name)
+	app := cmp.Or(d.appOf(o.App, o.IP), o.Service.Name)
 	d.problems[app] = append(d.problems[app], Problem{Kind: OutsideNetworks, Namespace: namespace, IP: o.Address, AtMs: o.AtMs})
 }
 

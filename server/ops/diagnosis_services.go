@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
@@ -77,12 +78,12 @@ func (l ServiceList) Nearest(k naming.Key) (naming.Key, bool) {
 // ProviderCheck finds the consumers that look for a service in the wrong place. It is for one request.
 type ProviderCheck struct {
 	near   nearServices
-	health map[naming.Key]ServiceHealth
+	health func() map[naming.Key]ServiceHealth
 }
 
 // CheckProviders returns a check among the services that the caller may read.
 func (l ServiceList) CheckProviders(ctx context.Context) *ProviderCheck {
-	return &ProviderCheck{nearServices{list: l}, l.Health(ctx)}
+	return &ProviderCheck{nearServices{list: l}, sync.OnceValue(func() map[naming.Key]ServiceHealth { return l.Health(ctx) })}
 }
 
 // Matches returns the near matches for the subscriptions of some clients that find no instance.
@@ -102,7 +103,7 @@ func (c *ProviderCheck) Matches(clients ...*Process) (matches []ServiceMatch) {
 		}
 	}
 	for u, isEmpty := range empty {
-		if !isEmpty || c.health[u.Key].Lost > 0 { // providers that failed are no mistake of the consumer
+		if !isEmpty || c.health()[u.Key].Lost > 0 { // providers that failed are no mistake of the consumer
 			continue
 		}
 		m, found := c.matchFor(u)

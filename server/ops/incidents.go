@@ -149,12 +149,21 @@ type SeenApp struct {
 }
 
 // Apps returns the applications of a namespace ("" for all) that had clients in the last 7 days, sorted by name.
-func (o Activity) Apps(c Caller, namespace string) (list []SeenApp) {
+func (o Activity) Apps(c Caller, namespace string) []SeenApp {
+	return o.appsWhere(c, namespace, func(*timeline.Subject) bool { return true })
+}
+
+// AppsNamed is like Apps for the names that `keep` accepts.
+func (o Activity) AppsNamed(c Caller, namespace string, keep func(string) bool) []SeenApp {
+	return o.appsWhere(c, namespace, func(s *timeline.Subject) bool { return keep(s.Key.Name) })
+}
+
+func (o Activity) appsWhere(c Caller, namespace string, keep func(*timeline.Subject) bool) (list []SeenApp) {
 	oldest := clock.Millis(o.d.Clock) - incidents.AppsKept.Milliseconds()
 	for _, s := range o.d.Timeline.Subjects() {
 		inNamespace := namespace == "" || s.Key.Namespace == namespace
 		isRecent := s.GoneMs == 0 || s.GoneMs >= oldest
-		if s.IsApp() && inNamespace && isRecent {
+		if s.IsApp() && inNamespace && isRecent && keep(s) {
 			if app, visible := c.seenApp(s); visible {
 				list = append(list, app)
 			}

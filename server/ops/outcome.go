@@ -136,7 +136,8 @@ func (o Outcomes) Of(ctx context.Context, c Caller, changes [][]Version) ([]Outc
 	return b.outcomes(ctx, parts)
 }
 
-// OfIDs is like Of for the IDs of history rows. With wholeSets, a row stands for all rows of its change set.
+// OfIDs is like Of for the IDs of history rows. With wholeSets, a row stands for all rows of its change set, up to
+// maxRead rows in all.
 func (o Outcomes) OfIDs(ctx context.Context, c Caller, nids []int64, wholeSets bool) ([]Outcome, error) {
 	if err := Configs(o).RequireSome(c, auth.View, ""); err != nil {
 		return nil, err
@@ -145,6 +146,7 @@ func (o Outcomes) OfIDs(ctx context.Context, c Caller, nids []int64, wholeSets b
 		return nil, fault.New(fault.Invalid, "%d changes requested at once, the limit is %d", len(nids), MaxOutcomes)
 	}
 	changes := make([][]Version, len(nids))
+	read := 0
 	for i, nid := range nids {
 		rows, err := o.d.Configs.Queries.HistoryAfter(ctx, nid-1, 1) // unlike HistoryRow, it reads no content
 		if err != nil {
@@ -155,10 +157,14 @@ func (o Outcomes) OfIDs(ctx context.Context, c Caller, nids []int64, wholeSets b
 		}
 		files := []config.Version{rows[0].Version()}
 		if wholeSets && files[0].Set != "" {
-			files, err = o.d.Configs.Versions.OfSet(ctx, files[0].Set)
+			files, err = o.d.Configs.Versions.SetOf(ctx, &files[0])
 		}
 		if err != nil {
 			return nil, err
+		}
+		read += len(files)
+		if read > maxRead {
+			return nil, fault.New(fault.Invalid, "these changes have more than %d configurations; request fewer at once", maxRead)
 		}
 		changes[i] = withoutImplied(summariesOf(c, files))
 	}

@@ -1,7 +1,6 @@
 package ops
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -19,8 +18,8 @@ const (
 	causeWithin = 10 * time.Minute
 	// maxCandidates is the number of history rows before an incident that are considered.
 	maxCandidates = 30
-	// maxLookups is the number of incidents for which Causes reads the history in one call.
-	maxLookups = 20
+	// maxLookups is the number of incidents for which causesIn reads the history in one call.
+	maxLookups = 10
 )
 
 // suspectSinceMs returns the time from which a change can be the likely cause of an incident.
@@ -145,16 +144,16 @@ func (o Outcomes) UndoneBy(ctx context.Context, c Caller, change *Version) (*Ver
 	return new(summaryOf(c, f.undo)), nil
 }
 
-// Causes returns the history rows that are the likely causes of the incidents of a period. Each call looks up only some of
-// the incidents that no call has seen, the newest first.
-func (o Outcomes) Causes(ctx context.Context, c Caller, fromMs, toMs int64) (map[int64]bool, error) {
-	list, _, _, err := Activity(o).spans(ctx, Activity(o).scope(c, ActivityQuery{}), fromMs, cmp.Or(toMs, endOfTime))
+// causesIn returns history rows that are the likely causes of the incidents of a period, at least those of the wanted
+// configurations. Each call looks up only some of the incidents that no call has seen, the newest first.
+func (o Outcomes) causesIn(ctx context.Context, c Caller, fromMs, toMs int64, wanted func(config.Key) bool) (map[int64]bool, error) {
+	list, _, _, err := Activity(o).spans(ctx, Activity(o).scope(c, ActivityQuery{}), fromMs, toMs)
 	b := o.newBatch(c)
 	nids := make(map[int64]bool)
 	lookups := 0
 	for _, i := range list {
 		v, ok := o.knownCause(i)
-		if !ok && err == nil && lookups < maxLookups {
+		if !ok && err == nil && lookups < maxLookups && slices.ContainsFunc(Activity(o).suspects(i), wanted) {
 			lookups++
 			v, err = b.causeOf(ctx, i)
 		}

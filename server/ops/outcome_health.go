@@ -26,16 +26,22 @@ const (
 func (b *outcomeBatch) readFailures(ctx context.Context, changes []*fate) error {
 	b.failures = make(map[naming.Key][]*Failure)
 	var times []int64
-	used := false
 	for _, f := range changes {
-		used = used || len(b.d.Timeline.Users(f.last.Key)) > 0
 		times = append(times, f.firstMs, f.last.AtMs, cmp.Or(f.undo, &f.last).AtMs)
 	}
-	if !used {
+	users := make(map[naming.Key]bool)
+	for k := range b.effects.Deliveries {
+		for _, service := range b.d.Timeline.Users(k) {
+			users[service] = true
+		}
+	}
+	if len(users) == 0 {
 		return nil
 	}
 	add := func(i *timeline.Incident) {
-		b.failures[i.Key] = append(b.failures[i.Key], &Failure{Incident: *i})
+		if users[i.Key] {
+			b.failures[i.Key] = append(b.failures[i.Key], &Failure{Incident: *i})
+		}
 	}
 	for _, i := range b.d.Timeline.Incidents() {
 		add(i)
@@ -65,6 +71,9 @@ func (b *outcomeBatch) readFailures(ctx context.Context, changes []*fate) error 
 
 // earlyFailure returns the instances of a service that began to fail their checks while it was watched, nil for none.
 func earlyFailure(r *health.Report) *Failure {
+	if len(r.Instances) == 0 {
+		return nil
+	}
 	f := &Failure{Incident: timeline.Incident{Key: r.Service, Before: r.Expected, Cause: timeline.FailedChecks}, Early: true}
 	for _, v := range r.Instances {
 		if v.SinceMs != 0 {

@@ -22,11 +22,12 @@ type ServiceHealth struct {
 
 // Health returns the services with problems that the caller may view. All pages correct the registry's numbers with it.
 func (l ServiceList) Health(ctx context.Context) map[naming.Key]ServiceHealth {
-	all := make(map[naming.Key]ServiceHealth)
-	for _, r := range l.d.Nodes.Health(ctx) {
+	reports, incidents := l.d.Nodes.Health(ctx), l.d.Timeline.Incidents()
+	all := make(map[naming.Key]ServiceHealth, max(len(reports), len(incidents)))
+	for _, r := range reports {
 		all[r.Service] = ServiceHealth{Report: r, Failure: earlyFailure(&r)}
 	}
-	for _, i := range l.d.Timeline.Incidents() {
+	for _, i := range incidents {
 		if i.EndMs == 0 {
 			h := all[i.Key]
 			if !h.Incident || i.StartMs > h.Failure.StartMs {
@@ -71,12 +72,16 @@ func (l ServiceList) LastCheck(ctx context.Context, k naming.Key, id naming.Inst
 
 // correctHealth stops counting the instances of a process as healthy that fail a check or are unknown.
 func (p *Process) correctHealth(problems map[naming.Key]ServiceHealth) {
+	isShared := true
 	for n := range p.Services {
-		u := &p.Services[n]
-		for _, v := range problems[u.Key].Instances {
-			if v.ClientIP == p.IP && u.Healthy > 0 {
-				u.Healthy--
+		for _, v := range problems[p.Services[n].Key].Instances {
+			if v.ClientIP != p.IP || p.Services[n].Healthy == 0 {
+				continue
 			}
+			if isShared {
+				p.Services, isShared = slices.Clone(p.Services), false
+			}
+			p.Services[n].Healthy--
 		}
 	}
 }

@@ -138,3 +138,25 @@ func TestStoppedSearchGoesOn(t *testing.T) {
 	s.get("/console/activity?q=a.yml").is(200, "anna", "Searched back to", "Older changes were searched only by name")
 	s.get("/console/activity?q=a.yml+-needle").is(200, "No matches so far")
 }
+
+func TestLargeChangeSetIsNotReadForEachRefresh(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	items := make([]config.SetItem, 60)
+	for i := range items {
+		items[i].Publish = &config.PublishRequest{Key: config.Key{Namespace: "public", Group: "g", DataID: fmt.Sprint("file-", i)}, Content: []byte("1")}
+	}
+	if _, err := s.Configs().ChangeSet(t.Context(), journal.Actor{User: "anna"}, items); err != nil {
+		t.Fatal(err)
+	}
+	if a := s.get("/console/activity?kind=change").is(200, "60 configurations", "No clients"); strings.Contains(a.body, "data-outcome=") {
+		t.Errorf("its outcome refreshes itself: %s", a.body)
+	}
+	x, err := s.Ops().Outcomes.OfLast(t.Context(), s.Ops().System(), items[0].Key())
+	if err != nil {
+		t.Fatal(err)
+	}
+	id := fmt.Sprint("s", x.Last.NID, ",")
+	s.get("/console/activity/outcomes?ids="+id).is(200, "No clients")
+	s.get("/console/activity/outcomes?ids="+strings.Repeat(id, 100)).is(400, "request fewer at once")
+}

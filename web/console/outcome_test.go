@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/internal/testutil/race"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -462,6 +464,7 @@ func TestOutcomesCostNothingPerIncidentAndRow(t *testing.T) {
 	if _, open, _ := s.Ops().Activity.OpenIncidents(t.Context(), s.Ops().System(), "", 0); open != services {
 		t.Fatalf("%d open incidents, want %d", open, services)
 	}
+	s.wantCheapPages()
 	began := time.Now()
 	allocations := testing.AllocsPerRun(20, func() {
 		list, err := s.Ops().Outcomes.OfFiles(t.Context(), s.Ops().System(), keys)
@@ -472,5 +475,29 @@ func TestOutcomesCostNothingPerIncidentAndRow(t *testing.T) {
 	t.Logf("%.0f allocations and %v per page", allocations, time.Since(began)/21)
 	if allocations > 10*(services+rows) {
 		t.Errorf("%.0f allocations for %d rows and %d incidents", allocations, rows, services)
+	}
+}
+
+// wantCheapPages limits the memory that pages allocate with 1,000 applications and incidents, because garbage collection
+// takes most of their time. It takes the lowest of some tries, as background tasks allocate, too.
+func (s *site) wantCheapPages() {
+	if race.Enabled(s.t) {
+		return
+	}
+	for path, limitKiB := range map[string]uint64{
+		"/?all=1": 1, "/console/activity?all=1": 1, "/console/applications?all=1": 1, "/console/application?all=1&name=app7": 1, "/console/find?q=app12": 1,
+	} {
+		lowest := ^uint64(0)
+		for range 3 {
+			var before, after runtime.MemStats
+			runtime.ReadMemStats(&before)
+			s.get(path).is(200)
+			runtime.ReadMemStats(&after)
+			lowest = min(lowest, (after.TotalAlloc-before.TotalAlloc)>>10)
+		}
+		s.t.Logf("%s allocates %d KiB", path, lowest)
+		if lowest > limitKiB<<20 {
+			s.t.Errorf("%s allocates %d KiB, the limit is %d", path, lowest, limitKiB)
+		}
 	}
 }

@@ -35,20 +35,24 @@ func AppName(app string) string {
 // the process whose file they subscribe to, or the only one that they can belong to.
 func Group(list []Connection) []ID {
 	ids := make([]ID, len(list))
-	unnamed := make(map[string][]int) // all connections of the addresses that have an unnamed one
+	// The connections of an address form a list, from its last one through `previous`. Both count from 1.
+	last := make(map[string]int32, len(list))
+	previous := make([]int32, len(list))
 	for i, c := range list {
 		ids[i] = ID{c.IP, AppName(c.App)}
-		if ids[i].App == "" {
-			unnamed[c.IP] = nil
-		}
+		previous[i], last[c.IP] = last[c.IP], int32(i+1)
 	}
-	for i, c := range list {
-		if at, ok := unnamed[c.IP]; ok {
-			unnamed[c.IP] = append(at, i)
+	var at []int32
+	var h host
+	for _, next := range last {
+		for at = at[:0]; next > 0; next = previous[next-1] {
+			at = append(at, next-1)
 		}
-	}
-	for _, at := range unnamed {
-		var h host
+		if !slices.ContainsFunc(at, func(i int32) bool { return ids[i].App == "" }) {
+			continue
+		}
+		slices.Reverse(at)
+		h = host{apps: h.apps[:0], services: h.services[:0], dubboApps: h.dubboApps[:0]}
 		for _, i := range at {
 			h.add(ids[i].App, &list[i])
 		}

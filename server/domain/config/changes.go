@@ -1,6 +1,9 @@
 package config
 
-import "context"
+import (
+	"context"
+	"slices"
+)
 
 // ChangeFilter selects changes. Empty fields match everything.
 type ChangeFilter struct {
@@ -42,6 +45,7 @@ func (vs *Versions) Recent(ctx context.Context, f ChangeFilter, readable func(Ke
 		if err != nil {
 			return nil, next, err
 		}
+		list = slices.Grow(list, len(found.Rows))
 		for i, h := range found.Rows {
 			if readable != nil && !readable(h.Key) {
 				continue

@@ -266,7 +266,9 @@ func (q *Queries) Catalog(f Filter, page, size int) (found []Summary, total int)
 			keys = append(keys, k)
 		}
 	}
-	for _, k := range pageOf(keys, page, size) {
+	shown := pageOf(keys, page, size)
+	found = slices.Grow(found, len(shown))
+	for _, k := range shown {
 		if s, ok := q.Summary(k); ok {
 			found = append(found, s)
 		}

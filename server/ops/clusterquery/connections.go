@@ -71,7 +71,7 @@ func (l *connectionList) UnmarshalText(text []byte) error {
 
 func (l *connectionList) add(c Connection, u Usage) {
 	if l.usages == nil {
-		l.usages, l.seed = map[uint64]int{}, maphash.MakeSeed()
+		l.usages, l.seed = make(map[uint64]int, cap(l.all.Usages)), maphash.MakeSeed()
 	}
 	var hash uint64
 	for _, x := range u.Configs {
@@ -101,6 +101,7 @@ func registryConnection(c *naming.Client) Connection {
 func (n *Nodes) localConnections(context.Context, empty) (l connectionList, _ error) {
 	room := int(n.connections.localCount.Load()) * 9 / 8 // growing the list would allocate five times its size
 	l.all.List = make([]Connection, 0, room)
+	l.all.Usages = make([]Usage, 0, n.connections.usageCount.Load()*9/8)
 	services := map[string][]naming.ServiceUse{} // of the connections that the ledger tracks, too
 	for c, uses := range n.cfg.Naming.Queries.Uses(naming.ClientFilter{}, false) {
 		if isConnection(&c) {
@@ -117,6 +118,7 @@ func (n *Nodes) localConnections(context.Context, empty) (l connectionList, _ er
 		l.add(Connection{Client: c.Client}, u)
 	}
 	n.connections.localCount.Store(int64(len(l.all.List)))
+	n.connections.usageCount.Store(int64(len(l.all.Usages)))
 	return l, nil
 }
 
@@ -125,8 +127,8 @@ const manyConnections, reuseFactor = 5000, 10
 
 type connections struct {
 	question Question[empty, connectionList]
-	// localCount is the length of this node's last answer.
-	localCount atomic.Int64
+	// localCount and usageCount are the lengths of this node's last answer.
+	localCount, usageCount atomic.Int64
 
 	mu    sync.Mutex // held while they are collected
 	last  Connections
@@ -152,7 +154,7 @@ func (n *Nodes) Connections(ctx context.Context) Connections {
 	if len(answers) > 1 {
 		all.List = make([]Connection, 0, count)
 	} else if count > 0 { // this node's own list is merged in place
-		all.List = answers[0].Value.all.List[:0]
+		all.List, all.Usages = answers[0].Value.all.List[:0], answers[0].Value.all.Usages[:0]
 	}
 	merge := func(part Connections, node Member) {
 		all.List = slices.Grow(all.List, len(part.List))

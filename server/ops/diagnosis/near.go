@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -28,9 +29,9 @@ type Wants struct {
 	// Missing are those that don't exist.
 	Missing []resource.ConfigKey
 
-	// exists has all of them.
-	exists  map[resource.ConfigKey]bool
-	getsAny bool
+	// served has those that exist, maybe several times, and isMissing the others.
+	served    []resource.ConfigKey
+	isMissing map[resource.ConfigKey]bool
 	// names is nil until it is needed, which is only if one is missing.
 	names *wantedNames
 }
@@ -44,16 +45,16 @@ type wantedNames struct {
 
 // Add adds a configuration that the application reads or subscribes to.
 func (w *Wants) Add(k resource.ConfigKey, exists bool) {
-	if _, seen := w.exists[k]; seen {
+	w.names = nil
+	if exists {
+		w.served = append(w.served, k)
 		return
 	}
-	if w.exists == nil {
-		w.exists = make(map[resource.ConfigKey]bool)
+	if w.isMissing == nil {
+		w.isMissing = make(map[resource.ConfigKey]bool)
 	}
-	w.exists[k] = exists
-	w.getsAny = w.getsAny || exists
-	w.names = nil
-	if !exists {
+	if !w.isMissing[k] {
+		w.isMissing[k] = true
 		w.Missing = append(w.Missing, k)
 	}
 }
@@ -63,20 +64,20 @@ func (w *Wants) index() *wantedNames {
 		return w.names
 	}
 	w.names = &wantedNames{served: map[string]bool{}, namespaces: map[string]bool{}, extended: map[string]bool{}}
-	for k, exists := range w.exists {
+	for _, k := range slices.AppendSeq(slices.Clip(w.served), maps.Keys(w.isMissing)) {
 		if hasExtension(k.DataID) {
 			w.names.extended[Stem(k.DataID)] = true
 		}
-		if exists {
-			w.names.served[Stem(k.DataID)] = true
-			w.names.namespaces[k.Namespace] = true
-		}
+	}
+	for _, k := range w.served {
+		w.names.served[Stem(k.DataID)] = true
+		w.names.namespaces[k.Namespace] = true
 	}
 	return w.names
 }
 
 // GetsAny reports whether one of the configurations exists.
-func (w *Wants) GetsAny() bool { return w.getsAny }
+func (w *Wants) GetsAny() bool { return len(w.served) > 0 }
 
 // IsAlternative reports whether a missing configuration is only another name under which a framework looks. Spring asks
 // for orders beside orders.yaml, and Dubbo for dubbo.properties in two groups.

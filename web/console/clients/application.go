@@ -3,7 +3,6 @@ package clients
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"strings"
 
@@ -29,14 +28,15 @@ func (v *view) application() error {
 	w, name := &v.Words.Clients, v.Ctx.Query("name")
 	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 	defer cancel()
-	apps, missing := v.Ops.Clients.Applications(v.Ctx.UserContext(), v.Caller(), v.Scope())
-	apps, problems := v.diagnose(apps)
+	health := v.Ops.Services.Visible(v.Caller()).Health(v.Ctx.UserContext())
+	apps, missing := v.Ops.Clients.Applications(v.Ctx.UserContext(), v.Caller(), v.Scope(), health)
+	apps, problems := v.diagnose(apps, func(app string) bool { return app == name })
 	a := &ops.Application{Name: name}
 	at := slices.IndexFunc(apps, func(other *ops.Application) bool { return other.Name == name })
 	if at >= 0 {
 		a = apps[at]
 	}
-	files := v.Ops.Stages.FilesOf(v.Caller(), name, v.Namespace, slices.Collect(maps.Keys(a.Versions)))
+	files := v.Ops.Stages.FilesOf(v.Caller(), name, v.Namespace, a.Files)
 	m := views.Application{Page: v.Frame(cmp.Or(name, w.NoApp), page.PathApplications), Texts: w}
 	m.Crumbs = []components.Crumb{{Href: page.PathApplications + "?" + v.ScopeQuery().Encode(), Text: w.AppsAndServices}}
 	m.Live = views.Refresh{URL: v.Here(), IntervalMs: v.pace(), MissingNodes: v.AbsentNodes(missing)}
@@ -51,7 +51,7 @@ func (v *view) application() error {
 	m.Problems = v.problems(problems[name])
 	m.Summary = v.withProblems(v.summary(a, len(missing) > 0), problems[name])
 	v.addFiles(&m, a, files)
-	v.addCalls(&m, a, apps, len(missing) > 0)
+	v.addCalls(&m, a, apps, health, len(missing) > 0)
 	v.addClients(&m, a)
 	if name != "" {
 		m.Pending = stageview.OfApplication(ctx, v.Request, name, files)
@@ -115,7 +115,7 @@ func (v *view) addFiles(m *views.Application, a *ops.Application, files ops.File
 		}
 		m.Files.Rows = append(m.Files.Rows, r)
 	}
-	for k := range a.Versions {
+	for _, k := range a.Files {
 		if v.Published(k) == nil && !apprecords.Is(k) && len(m.Files.Unpublished) < maxFiles {
 			m.Files.Unpublished = append(m.Files.Unpublished, views.Link{Href: page.ConfigURL(k, page.TabClients), Name: k.DataID, Detail: v.NamespaceName(k.Namespace) + " / " + k.Group})
 		}

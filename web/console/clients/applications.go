@@ -41,8 +41,9 @@ var Applications = page.Section{
 // applications lists the applications with their services, and then the services that belong to none.
 func (v *view) applications() error {
 	w, text, number := &v.Words.Clients, strings.TrimSpace(v.Ctx.Query("text")), paging.Number(v.Ctx, "page")
-	apps, missing := v.Ops.Clients.Applications(v.Ctx.UserContext(), v.Caller(), v.Scope())
-	apps, problems := v.diagnose(apps)
+	health := v.Ops.Services.Visible(v.Caller()).Health(v.Ctx.UserContext())
+	apps, missing := v.Ops.Clients.Applications(v.Ctx.UserContext(), v.Caller(), v.Scope(), health)
+	apps, problems := v.diagnose(apps, func(string) bool { return true })
 	apps = v.withConfigured(apps)
 	want := strings.ToLower(text)
 	services := v.servicesWithoutApplication(apps, want)
@@ -71,7 +72,7 @@ func (v *view) applications() error {
 		v.addServicesAndFiles(&r, a, want)
 		m.Rows = append(m.Rows, r)
 	}
-	m.Rows = append(m.Rows, v.serviceRows(services[max(first-len(apps), 0):max(end-len(apps), 0)])...)
+	m.Rows = append(m.Rows, v.serviceRows(health, services[max(first-len(apps), 0):max(end-len(apps), 0)])...)
 	return v.Render(views.ApplicationsPage(m))
 }
 
@@ -95,7 +96,7 @@ func (v *view) matches(a *ops.Application, want string) bool {
 	if contains(cmp.Or(a.Name, v.Words.Clients.NoApp), want) {
 		return true
 	}
-	for k := range a.Provides {
+	for _, k := range a.Provides {
 		if contains(k.Name, want) {
 			return true
 		}
@@ -106,7 +107,7 @@ func (v *view) matches(a *ops.Application, want string) bool {
 func (v *view) servicesWithoutApplication(apps []*ops.Application, want string) []naming.Summary {
 	provided := make(map[naming.Key]bool, len(apps))
 	for _, a := range apps {
-		for k := range a.Provides {
+		for _, k := range a.Provides {
 			provided[k] = true
 		}
 	}
@@ -115,11 +116,7 @@ func (v *view) servicesWithoutApplication(apps []*ops.Application, want string) 
 	return list
 }
 
-func (v *view) serviceRows(services []naming.Summary) (rows []views.AppRow) {
-	if len(services) == 0 {
-		return nil
-	}
-	health := serviceview.Health(v.Ops.Services.Visible(v.Caller()).Health(v.Ctx.UserContext()))
+func (v *view) serviceRows(health serviceview.Health, services []naming.Summary) (rows []views.AppRow) {
 	for _, s := range services {
 		u := v.serviceUse(health, s)
 		rows = append(rows, views.AppRow{Link: u.Link, States: u.States, Services: views.Link{Detail: views.AppTextsIn(v.Words).NoApplication}})
@@ -135,7 +132,7 @@ func (v *view) addServicesAndFiles(r *views.AppRow, a *ops.Application, want str
 	if k, atMs := v.Ops.Configs.LastChanged(v.Caller(), v.Scope(), a.Name); atMs > a.ChangedMs {
 		r.Changed, r.ChangedAt = views.Link{Href: page.ConfigURL(k, page.TabHistory), Name: k.DataID}, v.Moment(atMs)
 	}
-	keys := slices.SortedFunc(maps.Keys(a.Provides), naming.Key.Compare)
+	keys := a.Provides
 	if len(keys) == 0 {
 		return
 	}

@@ -2,7 +2,6 @@ package clients
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -20,12 +19,11 @@ import (
 const shownUses, maxUses = 5, 200
 
 // addCalls adds who subscribes to the services of an application, these services, and what it subscribes to.
-func (v *view) addCalls(m *views.Application, a *ops.Application, apps []*ops.Application, incomplete bool) {
+func (v *view) addCalls(m *views.Application, a *ops.Application, apps []*ops.Application, health serviceview.Health, incomplete bool) {
 	if len(a.Provides)+len(a.Uses) == 0 {
 		return
 	}
 	w := views.AppTextsIn(v.Words)
-	health := serviceview.Health(v.Ops.Services.Visible(v.Caller()).Health(v.Ctx.UserContext()))
 	var callers, provided, called []views.Use
 	hasProvider := make(map[naming.Key]bool)
 	for _, other := range apps {
@@ -42,13 +40,13 @@ func (v *view) addCalls(m *views.Application, a *ops.Application, apps []*ops.Ap
 			}
 		}
 	}
-	for k := range a.Uses {
-		if _, isOwn := a.Provides[k]; !isOwn && !hasProvider[k] {
+	for _, k := range a.Uses {
+		if !hasKey(a.Provides, k) && !hasProvider[k] {
 			called = append(called, v.serviceUse(health, v.service(k)))
 		}
 	}
 	var failure *ops.Failure
-	for k := range a.Provides {
+	for _, k := range a.Provides {
 		if f := health[k].Failure; f != nil && (failure == nil || f.ID() < failure.ID()) { // the first to begin
 			failure = f
 		}
@@ -63,15 +61,18 @@ func (v *view) addCalls(m *views.Application, a *ops.Application, apps []*ops.Ap
 	}
 }
 
-// sharedKeys returns the services that are both used and provided.
-func sharedKeys(uses map[naming.Key]int, provides map[naming.Key]naming.ServiceUse) []naming.Key {
-	var shared []naming.Key
-	keys := maps.Keys(uses)
-	if len(provides) < len(uses) {
-		keys = maps.Keys(provides)
+func hasKey(sorted []naming.Key, k naming.Key) bool {
+	_, found := slices.BinarySearchFunc(sorted, k, naming.Key.Compare)
+	return found
+}
+
+// sharedKeys returns the services that are in both sorted lists.
+func sharedKeys(a, b []naming.Key) (shared []naming.Key) {
+	if len(b) < len(a) {
+		a, b = b, a
 	}
-	for k := range keys {
-		if _, provided := provides[k]; provided && uses[k] > 0 {
+	for _, k := range a {
+		if hasKey(b, k) {
 			shared = append(shared, k)
 		}
 	}

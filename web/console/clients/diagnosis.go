@@ -14,10 +14,10 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// diagnose returns the problems by application, and the applications with those first that have one. It adds those that
-// are known only by their problems.
-func (v *view) diagnose(apps []*ops.Application) ([]*ops.Application, map[string][]ops.Problem) {
-	problems := v.Ops.Clients.Diagnose(v.Ctx.UserContext(), v.Caller(), v.Scope(), apps)
+// diagnose returns the problems of the wanted applications, and all applications with those first that have one. It adds
+// those that are known only by their problems.
+func (v *view) diagnose(apps []*ops.Application, wanted func(string) bool) ([]*ops.Application, map[string][]ops.Problem) {
+	problems := v.Ops.Clients.Diagnose(v.Ctx.UserContext(), v.Caller(), v.Scope(), apps, wanted)
 	unlisted := maps.Clone(problems)
 	var first, rest []*ops.Application
 	for _, a := range apps {

@@ -33,9 +33,10 @@ type services struct {
 func (v *view) readServices() services {
 	visible := v.Ops.Services.Visible(v.Caller())
 	everywhere := naming.Filter{AllNamespaces: true}
-	s := services{Health: visible.Health(v.Ctx.UserContext()), list: map[naming.Key]*naming.Summary{}}
+	s := services{Health: visible.Health(v.Ctx.UserContext())}
 	s.troubled = s.Troubled(visible, everywhere)
 	listed, _ := visible.Catalog(everywhere, 1, math.MaxInt)
+	s.list = make(map[naming.Key]*naming.Summary, len(listed))
 	for _, part := range [][]naming.Summary{listed, s.troubled} {
 		for i := range part {
 			s.list[part[i].Key] = &part[i]
@@ -70,13 +71,13 @@ func (all tallies) of(namespace string) *tally {
 // addApplication counts an application and its clients in each namespace that they use.
 func (all tallies) addApplication(a *ops.Application) {
 	used := map[string]bool{}
-	for k := range a.Versions {
+	for _, k := range a.Files {
 		used[k.Namespace] = true
 	}
-	for k := range a.Provides {
+	for _, k := range a.Provides {
 		used[k.Namespace] = true
 	}
-	for k := range a.Uses {
+	for _, k := range a.Uses {
 		used[k.Namespace] = true
 	}
 	for namespace := range used {
@@ -114,7 +115,7 @@ func (v *view) namespaces(ctx context.Context) home.Namespaces {
 			t.worstService = state
 		}
 	}
-	apps, missing := v.Ops.Clients.Applications(ctx, v.Caller(), "")
+	apps, missing := v.Ops.Clients.Applications(ctx, v.Caller(), "", v.services.Health)
 	for _, a := range apps {
 		all.addApplication(a)
 	}

@@ -190,10 +190,8 @@ func (v *view) applications(clients []ops.Process, text string) (list []entry) {
 			isHere[p.App] = isHere[p.App] || p.IsIn(v.Namespace)
 		}
 	}
-	for _, a := range v.Ops.Activity.Apps(v.Caller(), "") {
-		if contains(a.Name, text) {
-			isHere[a.Name] = isHere[a.Name] || a.Namespace == v.Namespace
-		}
+	for _, a := range v.Ops.Activity.AppsNamed(v.Caller(), "", func(name string) bool { return contains(name, text) }) {
+		isHere[a.Name] = isHere[a.Name] || a.Namespace == v.Namespace
 	}
 	for name := range v.Ops.Configs.Apps(v.Caller(), "") {
 		if _, listed := isHere[name]; !listed && contains(name, text) {

@@ -149,7 +149,12 @@ func (o *ordering) sorted() rows {
 // read returns all configurations. Those that change meanwhile are already pending, so the next search checks
 // them again.
 func (o *ordering) read() rows {
-	var all []row
+	count := 0
+	o.source.Each(func(config.Key, *config.Item) bool { // growing the list would allocate five times its size
+		count++
+		return true
+	})
+	all := make([]row, 0, count)
 	o.source.Each(func(k config.Key, it *config.Item) bool {
 		if r, ok := o.by.row(k, it); ok {
 			all = append(all, r)

@@ -15,18 +15,18 @@ type memberSum struct {
 	incident          *timeline.Incident
 }
 
-// sumMembers returns the sum for each subject of the rows, and that of all their events.
-func sumMembers(rows []ops.ActivityRow) (sums []memberSum, total memberSum) {
-	sums = make([]memberSum, 0, len(rows))
-	index := make(map[naming.Key]int, len(rows))
-	for i := range rows {
-		r := &rows[i]
-		k := r.Subject()
-		at, ok := index[k]
-		if !ok {
-			at = len(sums)
-			index[k], sums = at, append(sums, memberSum{key: k})
+// sumMembers returns the sum for each subject of a combined row, and that of all its events.
+func sumMembers(members []ops.Occurrence) (sums []memberSum, total memberSum) {
+	index := make(map[naming.Key]int)
+	for _, r := range members {
+		if _, ok := index[r.Subject()]; !ok {
+			index[r.Subject()] = len(index)
 		}
+	}
+	sums = make([]memberSum, len(index))
+	for _, r := range members {
+		at := index[r.Subject()]
+		sums[at].key = r.Subject()
 		if r.Incident != nil {
 			sums[at].incident, sums[at].down = r.Incident, r.Incident.Lost
 			continue

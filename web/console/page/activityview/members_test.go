@@ -12,10 +12,10 @@ import (
 
 func TestCombinedRowListsGreatestLossesFirst(t *testing.T) {
 	t.Parallel()
-	event := func(name string, up, down int) ops.ActivityRow {
-		return ops.ActivityRow{Event: &timeline.Event{Key: naming.Key{Name: name}, Up: up, Down: down}}
+	event := func(name string, up, down int) ops.Occurrence {
+		return ops.Occurrence{Event: &timeline.Event{Key: naming.Key{Name: name}, Up: up, Down: down}}
 	}
-	sums, total := sumMembers([]ops.ActivityRow{
+	sums, total := sumMembers([]ops.Occurrence{
 		event("e", 9, 0), event("d", 0, 2), event("b", 1, 3), event("c", 0, 2), event("a", 0, 1), event("b", 1, 1), event("f", 0, 5),
 	})
 	var got []string

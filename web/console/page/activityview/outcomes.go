@@ -44,6 +44,9 @@ func (b builder) addOutcomes(out []views.Row, rows []ops.ActivityRow) error {
 		if isEarlierStep {
 			continue
 		}
+		if len(files) > maxMembers { // each refresh would read the whole set, so its line is only renewed with the list
+			models[i].ID = ""
+		}
 		r.Outcome, r.OutcomeText = outcome.Line(models[i]), models[i].Text()
 		if x.Health == ops.HealthFailed {
 			r.Tone = "bad"

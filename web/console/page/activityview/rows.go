@@ -100,7 +100,7 @@ func Recent(ctx context.Context, r *page.Request, q ops.ActivityQuery, filter st
 	if !r.Caller().MaySome(auth.View, auth.Resource{Namespace: q.Namespace}) {
 		return m
 	}
-	found, err := r.Ops.Activity.Feed(ctx, r.Caller(), ops.FeedQuery{ActivityQuery: q}, recentRows)
+	found, err := r.Ops.Activity.Feed(ctx, r.Caller(), ops.FeedQuery{ActivityQuery: q, Brief: true}, recentRows)
 	if rows := found.Rows[:min(len(found.Rows), recentRows)]; err == nil && len(rows) > 0 {
 		if age := r.Now.Sub(time.UnixMilli(rows[len(rows)-1].Ms)); age > time.Hour {
 			m.Href += "&last=720h"
