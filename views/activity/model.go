@@ -32,8 +32,8 @@ type Row struct {
 	// Outcome is nil for none, and OutcomeText is what it says.
 	Outcome     templ.Component
 	OutcomeText string
-	// Urgent shows Undo without expanding the row.
-	Urgent bool
+	// Failing means that a change has caused a failure that lasts. Urgent shows Undo without expanding the row.
+	Failing, Urgent bool
 	// Undo and Restore are addresses, "" for none.
 	Undo, Restore string
 	// Dismiss is the form that ends an incident, nil for none.
@@ -77,9 +77,10 @@ type Place struct{ Name, Hue string }
 // Key is a changed key. Change has its values, and is "" if they are secret.
 type Key struct{ Name, Change string }
 
-// OpenIncidents has the first incidents that haven't ended. Title counts all.
+// OpenIncidents has the first incidents that haven't ended. Title counts all. Bad means that something fails now.
 type OpenIncidents struct {
 	Title string
+	Bad   bool
 	Rows  []Row
 }
 
@@ -120,7 +121,7 @@ type Panel struct {
 	Searched      string
 	Newest, Older string
 	OlderText     string
-	// Open is nil except on a wall screen.
+	// Open is nil except on a wall screen, and above the whole live feed.
 	Open *OpenIncidents
 	// Focus has the incidents at the time at which the page opens, with their likely causes. Later is the address of the
 	// rows that were left out to show that time, "" for none.

@@ -29,7 +29,7 @@ type Texts struct {
 	Request                                               string // number
 	LostInstances                                         string // lost, before
 	Recovered                                             string // duration
-	Dismissed, ManyLost, ManyEnded, Open                  string
+	Dismissed, ManyLost, ManyEnded                        string
 	Up, Down, Offline, Connected, Disconnected, HealthyTo string // number
 	Opened, Approved, Rejected, Withdrawn, Failed         string
 	Node                                                  string // name
@@ -52,9 +52,11 @@ type Texts struct {
 	Burst, BurstAtLeast, BurstDeleted, AndOthers, MoreKeys string // number; number; number; names; number
 	New, OpenCount                                         string // number
 	NoneOpen, Wall, LeaveWall, Tried, SearchOn, NoListener string
-	Cluster, DownNow, UpAgain                              string
+	DownNow, UpAgain, ChangeFailing                        string
 	NoMatch, OnlyNames, Closed, NoFailure                  string
-	Cause                                                  string // configuration, time
+	Cause                                                  string // configuration, author, time
+	DownAndUp, StoppedAndUp, ClientsBothWays               string
+	HealthyLevel, ConnectedLevel                           string // numbers
 	Resolved                                               string // time
 }
 
@@ -70,7 +72,7 @@ var english = Texts{
 	From: "From", To: "To", Now: "Now", Apply: "Apply",
 	BadTime: "“%s” is not a time. Enter a time such as 14:05 or 2026-12-27 14:05.", BadPeriod: "The start must be before the end.",
 	Live: "Live", Paused: "Paused", Lost: "Disconnected since %s. Reconnecting…", Ended: "You are signed out or no longer have access. Last update: %s.",
-	Healthy: "Healthy instances", NoData: "No data", Highest: "minimum, scale 0–%s", NoDataBefore: "No data before %s", MarkedSince: "since %s", Searched: "Searched back to %s, not the whole period.",
+	Healthy: "Healthy instances", NoData: "No data", Highest: "0–%s", NoDataBefore: "No data before %s", MarkedSince: "since %s", Searched: "Searched back to %s, not the whole period.",
 	ChartLabel: "Healthy instances, changes and incidents from %s to %s",
 	None:       "No activity in this period", Previous: "Show previous event", Pages: "Pages", Newest: "Newest", Older: "Older",
 	Current: "Current", Undo: "Undo change", Restore: "Restore this version",
@@ -84,9 +86,11 @@ var english = Texts{
 	LostCount: "%s lost", FailingCount: "%s failing", UnknownCount: "%s unknown", FailedStartCount: "%s failed to start",
 	Expired: "incident closed without recovery", OpenIncident: "Open incident", Failing: "Failing",
 	FailingNote: "Still receives calls", UnknownNote: "No health result",
-	ManyLost: "lost at least half of their instances", ManyEnded: "recovered or were closed", Open: "Ongoing",
-	Up: "%s instance{|s} up", Down: "%s instance{|s} down", Offline: "%s instance{|s} stopped or taken offline",
+	ManyLost: "lost at least half of their instances", ManyEnded: "recovered or were closed",
+	Up: "%s instance{|s} came up", Down: "%s instance{|s} went down", Offline: "%s instance{|s} stopped or taken offline",
 	Connected: "%s client{|s} connected", Disconnected: "%s client{|s} disconnected", HealthyTo: "%s healthy",
+	DownAndUp: "instances went down and came up", StoppedAndUp: "instances stopped and started", ClientsBothWays: "clients disconnected and connected",
+	HealthyLevel: "healthy: %s", ConnectedLevel: "clients: %s",
 	Opened: "opened", Approved: "approved", Rejected: "rejected", Withdrawn: "withdrawn", Failed: "could not be published",
 	Node: "Node %s", Server: "Server",
 	Leader: "became leader", Started: "started", Joined: "joined", NodeDown: "stopped responding", NodeUp: "responds again", Removed: "was removed",
@@ -101,7 +105,7 @@ var english = Texts{
 	Tried: "Tried", SearchOn: "Search further", NoListener: "listener: works only in the list of configurations.",
 	OnlyNames: "Older changes were searched only by name, author and comment.",
 	NoMatch:   "No matches so far", Resolved: "Recovered at %s", Closed: "Closed",
-	Cluster: "Cluster", DownNow: "Down now", UpAgain: "Up again", NoFailure: "No known failure", Cause: "Likely cause: %s at %s",
+	ChangeFailing: "A change is failing", DownNow: "Down now", UpAgain: "Up again", NoFailure: "No known failure", Cause: "Likely cause: %s, changed by %s at %s",
 }
 
 var chinese = Texts{
@@ -111,7 +115,7 @@ var chinese = Texts{
 	From: "开始时间", To: "结束时间", Now: "现在", Apply: "确定",
 	BadTime: "“%s”不是有效的时间，请输入 14:05 或 2026-12-27 14:05 这样的格式。", BadPeriod: "开始时间必须早于结束时间。",
 	Live: "实时", Paused: "已暂停", Lost: "自 %s 起连接中断，正在重新连接…", Ended: "您已退出登录，或不再有权查看。最后更新：%s。",
-	Healthy: "健康实例", NoData: "无数据", Highest: "最低值，范围 0–%s", NoDataBefore: "%s 之前没有数据", MarkedSince: "（自 %s 起）", Searched: "已搜索至 %s，尚未覆盖整个时间段。",
+	Healthy: "健康实例", NoData: "无数据", Highest: "0–%s", NoDataBefore: "%s 之前没有数据", MarkedSince: "（自 %s 起）", Searched: "已搜索至 %s，尚未覆盖整个时间段。",
 	ChartLabel: "%s 至 %s 的健康实例、变更和异常事件",
 	None:       "该时间段内没有动态", Previous: "查看上一条事件", Pages: "分页", Newest: "最新", Older: "更早",
 	Current: "当前", Undo: "撤销变更", Restore: "恢复此版本",
@@ -125,9 +129,11 @@ var chinese = Texts{
 	LostCount: "%s 个丢失", FailingCount: "%s 个异常", UnknownCount: "%s 个未知", FailedStartCount: "%s 个启动失败",
 	Expired: "异常事件未恢复，已自动关闭", OpenIncident: "异常事件未恢复", Failing: "异常",
 	FailingNote: "仍会接收调用", UnknownNote: "没有健康检查结果",
-	ManyLost: "丢失了至少一半的实例", ManyEnded: "已恢复或已关闭", Open: "未恢复",
-	Up: "%s 个实例上线", Down: "%s 个实例丢失", Offline: "%s 个实例主动下线",
+	ManyLost: "丢失了至少一半的实例", ManyEnded: "已恢复或已关闭",
+	Up: "%s 个实例上线", Down: "%s 个实例异常或丢失", Offline: "%s 个实例主动下线",
 	Connected: "%s 个客户端已连接", Disconnected: "%s 个客户端已断开", HealthyTo: "%s 个健康",
+	DownAndUp: "有实例异常，也有实例上线", StoppedAndUp: "有实例下线，也有实例上线", ClientsBothWays: "有客户端断开，也有客户端连接",
+	HealthyLevel: "健康实例：%s", ConnectedLevel: "客户端：%s",
 	Opened: "已提交", Approved: "已通过", Rejected: "已驳回", Withdrawn: "已撤回", Failed: "未能发布",
 	Node: "节点 %s", Server: "服务器",
 	Leader: "成为 Leader", Started: "已启动", Joined: "已加入集群", NodeDown: "无响应", NodeUp: "已恢复响应", Removed: "已移除",
@@ -142,5 +148,5 @@ var chinese = Texts{
 	Tried: "尝试", SearchOn: "继续搜索", NoListener: "listener: 只能用于配置列表。",
 	OnlyNames: "更早的变更只按名称、作者和备注搜索。",
 	NoMatch:   "暂未找到匹配项", Resolved: "已于 %s 恢复", Closed: "已关闭",
-	Cluster: "集群", DownNow: "当前不可用", UpAgain: "已恢复", NoFailure: "未发现故障", Cause: "可能原因：%s（%s）",
+	ChangeFailing: "有变更出现故障", DownNow: "当前不可用", UpAgain: "已恢复", NoFailure: "未发现故障", Cause: "可能的原因：%s（%s 于 %s 修改）",
 }

@@ -26,7 +26,7 @@ func TestActivityIsFiltered(t *testing.T) {
 
 	a := s.get("/console/activity?ns=dev").is(200, "Because of <X>", "port 2 → 3", "Deleted", "bob", "Undo change").hides("app.yml shop Published", "Revision", "+1 −1")
 	s.get(first(regexp.MustCompile(`href="([^"]+)" data-diff`), a.body)).is(200, "port: 2")
-	s.get(fmt.Sprint("/console/activity?ns=dev&around=", earlier)).is(200, "alice dev app.yml shop Published").hides("Because of", "alice prod")
+	s.get(fmt.Sprint("/console/activity?ns=dev&around=", earlier)).is(200, "alice app.yml shop Published").hides("Because of", "alice prod", "alice dev")
 	s.get("/console/activity?all=1&last=168h").is(200, "alice prod", "alice dev")
 	for _, query := range []string{"q=user:bob", "q=BECAUSE", "q=of+<x", "user=bob&kind=change", "text=bob&kinds=config,gray&before=x"} {
 		s.get("/console/activity?ns=dev&last=168h&"+query).is(200, "Because of <X>").hides("pay")
@@ -110,11 +110,12 @@ func TestIncidentIsShownAndDismissed(t *testing.T) {
 	provider.Close("test")
 	pass()
 
-	a := s.get("/console/service/activity?ns=7f3a&group=g&name=orders").is(200, "lost 1 of 1 instances", "Likely cause: orders.yml", "− 127.0.0.9:80", "bob Shop orders.yml g", "Dismiss")
+	a := s.get("/console/service/activity?ns=7f3a&group=g&name=orders").is(200, "lost 1 of 1 instances", "Likely cause: orders.yml, changed by bob", "− 127.0.0.9:80", "bob orders.yml g", "Dismiss")
 	s.get("/console/services?all=1&show=unhealthy").is(200, "orders", "0 of 1 healthy", "Open incident · 1 lost", "1 unhealthy instance")
 	s.get("/console/applications?all=1").is(200, "0 of 1 healthy")
 	dismiss := fields("id", first(regexp.MustCompile(`name="id" value="([^"]+)"`), a.body), "back", "/console/activity")
-	s.member(t, "other", "public:*:*", "rw").get("/console/activity?all=1").is(200).hides("orders", "1 healthy")
+	s.get("/console/activity?ns=7f3a").is(200, "1 open incident", "1 instance went down healthy: 1 → 0")
+	s.member(t, "other", "public:*:*", "rw").get("/console/activity?all=1").is(200).hides("orders", "healthy: ")
 	reader := s.member(t, "reader", "7f3a:*:*", "r")
 	reader.get("/console/activity?all=1&q=app:orders").is(200, "lost 1 of 1 instances", "Likely cause: orders.yml").hides("Dismiss", "Undo change")
 	reader.post("/console/activity/dismiss", dismiss).is(403)

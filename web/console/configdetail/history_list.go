@@ -33,6 +33,7 @@ func (v *view) history() error {
 	picked := 0
 	for i := range rows {
 		if rows[i].Changes == nil {
+			m.Rows[i].Place = activity.Place{} // this column has the revisions
 			continue
 		}
 		r, x := &m.Rows[i], &rows[i].Changes[0]

@@ -49,7 +49,7 @@ func (b builder) change(x *ops.ActivityRow) views.Row {
 	}
 	switch x.Stage {
 	case ops.StageRolledBack:
-		r.Tone, r.Text = "bad", b.w.Tried
+		r.Tone, r.Text = "wait", b.w.Tried
 		if ended := b.Ops.Rollouts.At(b.Caller(), x.Changes[0].Key, x.Changes[0].Revision); ended != nil {
 			r.Summary = strings.TrimSuffix(rollout.ShortReason(b.Request, ended.Last())+" · "+r.Summary, " · ")
 		}

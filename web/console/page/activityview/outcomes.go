@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/views/outcome"
 	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/outcomeview"
+	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
 
 // addOutcomes gives the rows of changes their outcomes, those of published requests their stages, and those of incidents
@@ -49,6 +50,10 @@ func (b builder) addOutcomes(out []views.Row, rows []ops.ActivityRow) error {
 		}
 		r.Outcome, r.OutcomeText = outcome.Line(models[i]), models[i].Text()
 		if x.Health == ops.HealthFailed {
+			r.Tone = "wait"
+		}
+		r.Failing = x.IsBroken() && (x.CanBeUndone() || x.Failure != nil)
+		if r.Failing {
 			r.Tone = "bad"
 		}
 		r.Urgent = x.IsBroken() && r.Undo != ""
@@ -59,7 +64,8 @@ func (b builder) addOutcomes(out []views.Row, rows []ops.ActivityRow) error {
 func (b builder) addCause(r *views.Row, x *ops.ActivityRow) error {
 	cause, err := b.Ops.Outcomes.Cause(b.Ctx.UserContext(), b.Caller(), x.Incident)
 	if cause != nil {
-		r.Summary = i18n.Fill(b.w.Cause, cause.Key.DataID, b.Moment(cause.AtMs).Clock)
+		author, _ := rollout.Signature(b.Request, cause)
+		r.Summary = i18n.Fill(b.w.Cause, cause.Key.DataID, author, b.Moment(cause.AtMs).Clock)
 	}
 	return err
 }

@@ -2,7 +2,6 @@ package activityview
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"maps"
 	"net/url"
@@ -24,11 +23,11 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// The number of rows on a page, in an expanded burst, and of the open incidents on a wall screen.
+// The number of rows on a page, in an expanded burst, and of the open incidents above them.
 const (
-	PageSize      = 30
-	burstPageSize = 50
-	wallIncidents = 3
+	PageSize        = 30
+	burstPageSize   = 50
+	pinnedIncidents = 3
 )
 
 // IsPart reports whether a script asks only for views/activity.Region.
@@ -225,7 +224,8 @@ func (p *panel) load() (err error) {
 			return err
 		}
 	}
-	if p.Rows, err = Rows(p.Request, found.Rows); err != nil {
+	found.Rows = withoutEchoes(found.Rows)
+	if p.Rows, err = rowsWithin(p.Request, q.Namespace, found.Rows); err != nil {
 		return err
 	}
 	for i := range p.Rows { // an incident above them has the button
@@ -240,11 +240,12 @@ func (p *panel) load() (err error) {
 	if err := p.addWaysOn(found); err != nil {
 		return err
 	}
-	if p.isWall {
-		return p.loadOpenIncidents()
+	isWholeFeed := p.Action == page.PathActivity && p.Socket != "" && p.Filter == "" && q.Kinds == nil && p.aroundMs == 0
+	if p.isWall || isWholeFeed {
+		err = p.loadOpenIncidents()
 	}
-	if p.burst != "" {
-		return nil
+	if err != nil || p.isWall || p.burst != "" {
+		return err
 	}
 	series, err := p.Ops.Activity.Series(p.Ctx.UserContext(), p.Caller(), p.query)
 	if err == nil && len(series.Healthy) > 0 {
@@ -293,111 +294,23 @@ func (p *panel) addWaysOn(found ops.ActivityPage) error {
 
 // loadOpenIncidents reads those of the page's namespace, whatever the filters are.
 func (p *panel) loadOpenIncidents() error {
-	list, open, err := p.Ops.Activity.OpenIncidents(p.Ctx.UserContext(), p.Caller(), p.query.Namespace, wallIncidents)
+	list, open, err := p.Ops.Activity.OpenIncidents(p.Ctx.UserContext(), p.Caller(), p.query.Namespace, pinnedIncidents)
 	if err != nil {
 		return err
 	}
-	p.Open = &views.OpenIncidents{Title: p.w.NoneOpen}
-	if open > 0 {
-		p.Open.Title = i18n.Fill(p.w.OpenCount, p.Count(open))
+	switch {
+	case open > 0:
+		p.Open = &views.OpenIncidents{Title: i18n.Fill(p.w.OpenCount, p.Count(open)), Bad: true}
+	case slices.ContainsFunc(p.Rows, func(r views.Row) bool { return r.Failing }):
+		p.Open = &views.OpenIncidents{Title: p.w.ChangeFailing, Bad: true}
+	default:
+		p.Open = &views.OpenIncidents{Title: p.w.NoneOpen}
 	}
 	rows := make([]ops.ActivityRow, len(list))
 	for n := range list {
 		i := &list[n].Incident
 		rows[n] = ops.ActivityRow{Kind: ops.RowIncident, ChangePosition: config.ChangePosition{Ms: i.StartMs}, Incident: i}
 	}
-	p.Open.Rows, err = Rows(p.Request, rows)
+	p.Open.Rows, err = rowsWithin(p.Request, p.query.Namespace, rows)
 	return err
-}
-
-// minBars is the number of bars that a chart shows even without data.
-const minBars = 4
-
-// fit drops the first bars while they have nothing to show, because a new server has no past.
-func fit(s *ops.HealthSeries) {
-	for len(s.Healthy) > minBars && s.Healthy[0] < 0 {
-		nextMs := s.FromMs + s.StepMs
-		if slices.ContainsFunc(s.Changes, func(ms int64) bool { return ms < nextMs }) {
-			return
-		}
-		s.FromMs = nextMs
-		s.Healthy = s.Healthy[1:]
-	}
-}
-
-// LastHour returns the chart of a namespace ("" for all) for a page about something else, or nil if it can't be read.
-func LastHour(ctx context.Context, r *page.Request, namespace string) *views.Chart {
-	p := &panel{builder: builder{r, views.TextsIn(r.Words)}}
-	p.query = ops.ActivityQuery{Namespace: namespace, FromMs: r.Now.Add(-time.Hour).UnixMilli()}
-	if !r.Caller().MaySome(auth.View, auth.Resource{Namespace: namespace}) {
-		return nil
-	}
-	series, err := r.Ops.Activity.Series(ctx, r.Caller(), p.query)
-	if err != nil {
-		return nil
-	}
-	c := p.chart(&series)
-	c.Title = p.w.LastHour
-	if series.FromMs > p.query.FromMs+series.StepMs {
-		c.Title = i18n.Fill(p.w.Since, p.minute(series.FromMs))
-	}
-	return c
-}
-
-func (p *panel) chart(s *ops.HealthSeries) *views.Chart {
-	if p.query.ToMs == 0 {
-		fit(s)
-	}
-	length, highest := s.StepMs*int64(len(s.Healthy)), slices.Max(s.Healthy)
-	number := func(f float64) string { return strconv.FormatFloat(f, 'f', 1, 64) }
-	x := func(ms int64) float64 { return 1000 * float64(min(max(ms-s.FromMs, 0), length)) / float64(length) }
-	c := &views.Chart{
-		FromMs: strconv.FormatInt(s.FromMs, 10), ToMs: strconv.FormatInt(s.FromMs+length, 10), Zoom: p.address(),
-		Label: i18n.Fill(p.w.ChartLabel, p.minute(s.FromMs), p.minute(s.FromMs+length)), Highest: p.w.NoData,
-	}
-	if highest >= 0 {
-		c.Highest = i18n.Fill(p.w.Highest, p.Count(max(highest, 1)))
-	}
-	for i, n := range s.Healthy {
-		from, height := s.FromMs+int64(i)*s.StepMs, max(96*float64(n)/float64(max(highest, 1)), 1)
-		bar := views.Span{X: number(x(from)), Width: number(x(from+s.StepMs) - x(from)), Title: p.minute(from) + "  " + i18n.Fill(p.w.HealthyTo, p.Count(n))}
-		if n < 0 {
-			bar.Unknown, bar.Title, height = true, p.minute(from)+"  "+p.w.NoData, 96
-		}
-		bar.Y, bar.Height = number(100-height), number(height)
-		c.Bars = append(c.Bars, bar)
-		if n >= 0 {
-			command := "L"
-			if i == 0 || s.Healthy[i-1] < 0 {
-				command = "M"
-			}
-			c.Level += command + bar.X + " " + bar.Y + "h" + bar.Width
-		}
-	}
-	shaded := len(s.Incidents)
-	for n := len(s.Incidents) - 1; n >= 0; n-- { // oldest first; overlapping ones are shaded once
-		i := s.Incidents[n]
-		from, to := x(i.StartMs), x(cmp.Or(i.EndMs, p.Now.UnixMilli()))
-		if shaded < len(s.Incidents) {
-			from = max(from, x(cmp.Or(s.Incidents[shaded].EndMs, p.Now.UnixMilli())))
-		}
-		if to-from >= 1 || shaded == len(s.Incidents) || from == x(i.StartMs) && from-x(s.Incidents[shaded].StartMs) > 3 {
-			shaded, c.Incidents = n, append(c.Incidents, views.Span{X: number(from), Width: number(max(to-from, 3)), Title: i.Key.Name})
-		}
-	}
-	for _, ms := range s.Changes {
-		c.Changes = append(c.Changes, number(min(x(ms), 999)))
-	}
-	if c.Changes = slices.Compact(c.Changes); s.ChangesFromMs > p.query.FromMs {
-		c.Note = i18n.Fill(p.w.MarkedSince, p.minute(s.ChangesFromMs))
-	}
-	for i := range int64(5) {
-		ms := s.FromMs + i*length/4
-		if length < 20*timeline.MinuteMs { // a rounded time would be visibly off
-			c.Ticks = append(c.Ticks, p.Moment(ms).Clock)
-		} else {
-			c.Ticks = append(c.Ticks, p.minute(ms))
-		}
-	}
-	return c
 }

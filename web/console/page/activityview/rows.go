@@ -4,8 +4,8 @@ package activityview
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -85,6 +85,17 @@ func (b builder) outline(x *ops.ActivityRow) (r views.Row) {
 	return r
 }
 
+// rowsWithin is like Rows for a page about one namespace, which the rows needn't repeat. "" stands for all.
+func rowsWithin(r *page.Request, namespace string, rows []ops.ActivityRow) ([]views.Row, error) {
+	out, err := Rows(r, rows)
+	for i := range out {
+		if own, _ := rows[i].Place(); own == namespace {
+			out[i].Place = views.Place{}
+		}
+	}
+	return out, err
+}
+
 // setState gives a row a state as its outcome.
 func setState(r *views.Row, s components.State) {
 	r.Outcome, r.OutcomeText = components.Badge(s), s.Text
@@ -100,12 +111,13 @@ func Recent(ctx context.Context, r *page.Request, q ops.ActivityQuery, filter st
 	if !r.Caller().MaySome(auth.View, auth.Resource{Namespace: q.Namespace}) {
 		return m
 	}
-	found, err := r.Ops.Activity.Feed(ctx, r.Caller(), ops.FeedQuery{ActivityQuery: q, Brief: true}, recentRows)
+	found, err := r.Ops.Activity.Feed(ctx, r.Caller(), ops.FeedQuery{ActivityQuery: q, Brief: true}, 2*recentRows)
+	found.Rows = slices.DeleteFunc(withoutEchoes(found.Rows), func(x ops.ActivityRow) bool { return q.App != "" && x.Kind == ops.RowNode })
 	if rows := found.Rows[:min(len(found.Rows), recentRows)]; err == nil && len(rows) > 0 {
 		if age := r.Now.Sub(time.UnixMilli(rows[len(rows)-1].Ms)); age > time.Hour {
 			m.Href += "&last=720h"
 		}
-		m.Rows, err = Rows(r, rows)
+		m.Rows, err = rowsWithin(r, q.Namespace, rows)
 		builder{r, m.Texts}.completeBursts(m.Rows, found, page.ActivityURL(q.Namespace, filter, 0))
 	}
 	m.Failed = err != nil
@@ -126,6 +138,9 @@ func (b builder) incident(i *timeline.Incident, ended bool) views.Row {
 		Icon: "warning", Tone: "bad", Name: i.Key.Name, Text: outcomeview.DescribeIncident(b.Request, i),
 		Links: []views.Link{{Href: outcomeview.InvestigateURL(i), Text: b.w.Investigate}, {Href: page.ServiceURL(page.PathService, i.Key), Text: b.w.ViewService}},
 	}
+	if i.EndMs != 0 { // red is for what lasts
+		r.Tone = "wait"
+	}
 	switch {
 	case ended && i.Dismissed:
 		r.Icon, r.Tone, r.Text, r.Author = "off", "", b.w.Dismissed, i.User
@@ -138,57 +153,12 @@ func (b builder) incident(i *timeline.Incident, ended bool) views.Row {
 	case i.EndMs != 0:
 		setState(&r, components.State{Kind: "good", Text: i18n.Fill(b.w.Resolved, b.Moment(i.EndMs).Clock)})
 	default:
-		setState(&r, components.State{Kind: "bad", Text: b.w.Open})
+		setState(&r, components.State{Kind: "bad", Text: b.w.OpenIncident})
 		if b.Caller().May(auth.Write, auth.OfService(i.Key)) {
 			r.Dismiss = &views.Dismiss{Action: page.PathDismiss, ID: i.ID(), Back: b.Here(), CSRF: b.CSRF()}
 		}
 	}
 	return r
-}
-
-// counts describes the arrivals and departures of an event.
-func (b builder) counts(e *timeline.Event) string {
-	texts := [...]string{b.w.Down, b.w.Offline, b.w.Up}
-	if e.Kind == timeline.Clients {
-		texts = [...]string{b.w.Disconnected, "", b.w.Connected}
-	}
-	var parts []string
-	for i, n := range [...]int{e.Down, e.Offline, e.Up} {
-		if n > 0 {
-			parts = append(parts, i18n.Fill(texts[i], b.Count(n)))
-		}
-	}
-	return strings.Join(parts, " · ")
-}
-
-func (b builder) turnover(e *timeline.Event) views.Row {
-	r := views.Row{Icon: "clients", Name: e.Key.Name, Text: b.counts(e)}
-	if e.Kind == timeline.Instances {
-		r.Icon = "services"
-		setState(&r, components.State{Kind: levelKind(e), Text: i18n.Fill(b.w.HealthyTo, b.Count(e.After))})
-		r.Links = []views.Link{{Href: page.ServiceURL(page.PathService, e.Key), Text: b.w.ViewService}}
-	}
-	signs := map[byte]string{'+': "+ ", '-': "− ", '~': "− ", timeline.SignFailed: "− "}
-	for _, a := range e.Addresses {
-		r.Addresses = append(r.Addresses, signs[a[0]]+a[1:])
-	}
-	if more := e.Up + e.Down + e.Offline - len(e.Addresses); more > 0 {
-		r.More = i18n.Fill(b.w.More, b.Count(more))
-	}
-	return r
-}
-
-// levelKind judges the number of healthy instances after an event. Those that were stopped are no failure.
-func levelKind(e *timeline.Event) string {
-	switch {
-	case e.Down > 0 && e.After == 0:
-		return "bad"
-	case e.Down > 0 && e.After < e.Before:
-		return "warn"
-	case e.After == 0:
-		return "off"
-	}
-	return "good"
 }
 
 // combined describes a row about many services or applications. It lists those that lost the most.
@@ -204,7 +174,10 @@ func (b builder) combined(x *ops.ActivityRow) views.Row {
 	case x.Kind == ops.RowIncident && x.Ended:
 		r.Icon, r.Tone, r.Text = "good", "good", b.w.ManyEnded
 	case x.Kind == ops.RowIncident:
-		r.Icon, r.Tone, r.Text = "warning", "bad", b.w.ManyLost
+		r.Icon, r.Tone, r.Text = "warning", "wait", b.w.ManyLost
+		if slices.ContainsFunc(x.Members, func(m ops.ActivityRow) bool { return m.Incident.EndMs == 0 }) {
+			r.Tone = "bad"
+		}
 	}
 	r.ID = fmt.Sprint(x.Kind, " ", x.Ended, " ", x.Members[0].Ms)
 	for _, sum := range worst(sums, maxMembers) {
@@ -273,7 +246,6 @@ func (b builder) node(e *timeline.Event) views.Row {
 	}[e.Kind]}
 	if e.Key.Name != "" {
 		r.Name = i18n.Fill(b.w.Node, e.Key.Name)
-		r.Place.Name = b.w.Cluster
 	}
 	if e.Kind == timeline.NodeDown {
 		switch isDown, isMember := b.Ops.Activity.NodeIsDown(b.Caller(), e.Key.Name); {

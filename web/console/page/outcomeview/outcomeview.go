@@ -88,6 +88,9 @@ func (b *builder) addHealth() {
 		if x.Failure == nil && x.Lost > 0 {
 			p.Text = i18n.Fill(b.w.Lost, b.Count(x.Lost))
 		}
+		if !x.IsBroken() {
+			p.Kind = "warn"
+		}
 	case ops.HealthDegraded:
 		p = b.add("warn", b.w.Degraded)
 		p.Title = b.w.DegradedHint

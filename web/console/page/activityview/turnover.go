@@ -1,0 +1,82 @@
+package activityview
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/domain/timeline"
+	"github.com/nacre-server/nacre/server/ops"
+	views "github.com/nacre-server/nacre/views/activity"
+	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/web/console/page"
+)
+
+// turnover returns the row of the instances or clients that came and went within a minute. It has no outcome, which would
+// be read as their present state.
+func (b builder) turnover(e *timeline.Event) views.Row {
+	r := views.Row{Icon: "clients", Name: e.Key.Name, Text: b.movement(e)}
+	level := b.w.ConnectedLevel
+	if e.Kind == timeline.Instances {
+		r.Icon, level = "services", b.w.HealthyLevel
+		r.Links = []views.Link{{Href: page.ServiceURL(page.PathService, e.Key), Text: b.w.ViewService}}
+		if e.Down > 0 && e.Low < e.Before {
+			r.Tone = "wait"
+		}
+	}
+	var course []string
+	for _, n := range slices.Compact([]int{e.Before, e.Low, e.After}) {
+		course = append(course, b.Count(n))
+	}
+	r.Summary = i18n.Fill(level, strings.Join(course, " → "))
+	signs := map[byte]string{'+': "+ ", '-': "− ", '~': "− ", timeline.SignFailed: "− "}
+	for _, a := range e.Addresses {
+		r.Addresses = append(r.Addresses, signs[a[0]]+a[1:])
+	}
+	if more := e.Up + e.Down + e.Offline - len(e.Addresses); more > 0 {
+		r.More = i18n.Fill(b.w.More, b.Count(more))
+	}
+	return r
+}
+
+// movement is like counts, but has no numbers if some came and some went: one that flaps is counted each time.
+func (b builder) movement(e *timeline.Event) string {
+	switch {
+	case e.Up == 0 || e.Down+e.Offline == 0:
+		return b.counts(e)
+	case e.Kind == timeline.Clients:
+		return b.w.ClientsBothWays
+	case e.Down > 0:
+		return b.w.DownAndUp
+	}
+	return b.w.StoppedAndUp
+}
+
+// counts describes the arrivals and departures of an event.
+func (b builder) counts(e *timeline.Event) string {
+	texts := [...]string{b.w.Down, b.w.Offline, b.w.Up}
+	if e.Kind == timeline.Clients {
+		texts = [...]string{b.w.Disconnected, "", b.w.Connected}
+	}
+	var parts []string
+	for i, n := range [...]int{e.Down, e.Offline, e.Up} {
+		if n > 0 {
+			parts = append(parts, i18n.Fill(texts[i], b.Count(n)))
+		}
+	}
+	return strings.Join(parts, " · ")
+}
+
+// withoutEchoes leaves out the rows of clients that came or went with instances of the same name.
+func withoutEchoes(rows []ops.ActivityRow) []ops.ActivityRow {
+	return slices.DeleteFunc(slices.Clone(rows), func(x ops.ActivityRow) bool {
+		return x.Kind == ops.RowClients && x.Event != nil && slices.ContainsFunc(rows, func(y ops.ActivityRow) bool {
+			return y.Kind == ops.RowInstances && y.Event != nil && echoes(x.Event, y.Event)
+		})
+	})
+}
+
+func echoes(clients, instances *timeline.Event) bool {
+	sameName := clients.Key.Namespace == instances.Key.Namespace && clients.Key.Name == instances.Key.Name
+	sameTime := max(clients.AtMs-instances.AtMs, instances.AtMs-clients.AtMs) < timeline.MinuteMs
+	return sameName && sameTime && clients.Up <= instances.Up && clients.Down <= instances.Down+instances.Offline
+}
