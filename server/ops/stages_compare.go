@@ -180,19 +180,22 @@ func (s *stageComparison) markIncidents(ctx context.Context, d *Differences) (er
 	if s.Quick { // only the newest changes are shown
 		most = maxIncidents / 5
 	}
-	var incidents *stageIncidents
+	incidents := make(map[string]*stageIncidents) // by namespace: a hot fix was made in the target
 	for i := range d.Files {
 		for _, k := range d.Files[i].Keys {
 			if k.Change == nil {
 				continue
 			}
-			if incidents == nil {
-				incidents, err = s.incidentsIn(ctx, s.c, s.From.Namespace, most)
+			namespace := k.Change.Key.Namespace
+			if incidents[namespace] == nil {
+				if incidents[namespace], err = s.incidentsIn(ctx, s.c, namespace, most); err != nil {
+					return err
+				}
 			}
-			incidents.mark(k.Change)
+			incidents[namespace].mark(k.Change)
 		}
 	}
-	return err
+	return nil
 }
 
 func (s *stageComparison) check() error {

@@ -168,6 +168,7 @@ func TestOutcomeFollowsBadChangeToRecovery(t *testing.T) {
 	a.get(service).is(200, "Investigate Likely cause orders.yml", "Undo change")
 	a.get("/console/application?ns=dev&name=orders").is(200, "Investigate Likely cause orders.yml")
 	a.get(instance).is(200, "Investigate Likely cause orders.yml", "Failed its health check")
+	a.get(page.HostURL(first(regexp.MustCompile(`ip=([\d.]+)`), instance))).is(200, "Failing").hides("Online")
 	a.get("/?all=1").is(200, "after a change of orders.yml")
 	a.member(t, "author", "dev:shop:config/*", "rw").get(file).is(200, "3 of 3 received Health unknown").hides(problem)
 	a.member(t, "operator", "dev:shop:naming/*", "r").get(service).is(200, "No likely cause found").hides("orders.yml")

@@ -75,6 +75,9 @@ func (v *view) listeners() error {
 		r := &x.Rows[i]
 		r.Client.App = applications.Of(v.Request, k.Namespace, &r.Client)
 		row := views.Row{ClientInfo: clientview.Listener(v.Request, &r.Client, r.Connected, r.Node), Delivery: clientview.Delivery(v.Request, &r.Listening)}
+		if v.broken && row.Kind == "good" { // nothing about a harmful change is green
+			row.Kind = "off"
+		}
 		if r.State != delivery.InSync && r.Client.Transport == delivery.GRPC && v.canWrite() {
 			row.NotifyLabel = i18n.Fill(w.NotifyClient, row.Address)
 			connected++

@@ -109,7 +109,7 @@ func (v *view) lostClients() (lines []string) {
 		if i > 0 && lost[i-1].App == id.App {
 			lines[len(lines)-1] += ", " + id.IP
 		} else {
-			lines = append(lines, cmp.Or(id.App, w.NoApp)+": "+id.IP)
+			lines = append(lines, cmp.Or(process.AppName(id.App), v.Words.Clients.Title)+": "+id.IP)
 		}
 	}
 	if more := len(lost) - maxLostListed; more > 0 {

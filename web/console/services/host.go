@@ -1,13 +1,16 @@
 package services
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/views/activity"
 	"github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -34,8 +37,9 @@ func (v *instanceView) showHost(status int, problem string) error {
 	}
 	canWrite := true
 	var hasLast, hasOnline, isDrained bool
+	problems := v.problems()
 	for _, x := range v.Ops.Services.Host(v.Caller(), ip) {
-		m.Rows = append(m.Rows, v.hostRow(w, x))
+		m.Rows = append(m.Rows, v.hostRow(w, x, problems[x.Key]))
 		canWrite = canWrite && v.canWrite(x.Key)
 		hasLast = hasLast || x.Last
 		hasOnline = hasOnline || x.State == ops.HostOnline
@@ -61,7 +65,7 @@ func (v *instanceView) showHost(status int, problem string) error {
 	return v.RenderStatus(status, views.HostPage(m))
 }
 
-func (v *instanceView) hostRow(w *views.HostTexts, x ops.HostInstance) views.HostRow {
+func (v *instanceView) hostRow(w *views.HostTexts, x ops.HostInstance, service ops.ServiceHealth) views.HostRow {
 	row := views.HostRow{
 		Href: page.InstanceURL(x.Key, x.ID), Service: x.Key.Name, Where: v.NamespaceName(x.Key.Namespace) + " / " + x.Key.Group,
 		Port: strconv.Itoa(x.ID.Port), State: components.State{Kind: "off", Text: w.Offline},
@@ -69,6 +73,12 @@ func (v *instanceView) hostRow(w *views.HostTexts, x ops.HostInstance) views.Hos
 	switch x.State {
 	case ops.HostOnline:
 		row.State = components.State{Kind: "good", Text: w.Online}
+		fails := func(verdict health.Verdict) bool {
+			return verdict.State == health.Failing && verdict.Address == x.ID.Address()
+		}
+		if slices.ContainsFunc(service.Instances, fails) {
+			row.State = components.State{Kind: "bad", Text: activity.TextsIn(v.Words).Failing}
+		}
 	case ops.HostDraining:
 		row.State = components.State{Kind: "wait", Text: w.Draining}
 	case ops.HostDrained:
