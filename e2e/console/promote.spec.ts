@@ -74,9 +74,9 @@ test("a week's changes are promoted together, with values for Production", async
   await expect(page.locator("#hot-fixes")).toContainText("stock.timeout");
   await page.getByText("Lasting differences", { exact: true }).click();
   await inspect(page, "pending");
-  await page.getByLabel("Name or key").fill("order");
+  await page.getByLabel("Data ID or key").fill("order");
   await expect(page.locator("#changes li")).toHaveCount(1);
-  await page.getByLabel("Name or key").fill("");
+  await page.getByLabel("Data ID or key").fill("");
   await expect(page.locator("#changes li")).toHaveCount(3);
   await page.getByRole("link", { name: "Promote all" }).click();
 

@@ -126,7 +126,7 @@ func ListPage(m List) templ.Component {
 				}
 				return nil
 			})
-			templ_7745c5c3_Err = layout.Header(m.Page, layout.Head{Lead: m.Texts.Lead}).Render(templ.WithChildren(ctx, templ_7745c5c3_Var3), templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = layout.Header(m.Page, layout.Head{}).Render(templ.WithChildren(ctx, templ_7745c5c3_Var3), templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

@@ -12,7 +12,7 @@ import (
 // Texts contains the texts of the audit log page. If a text has placeholders, the comment next to it lists
 // their values.
 type Texts struct {
-	Title, Lead                                   string
+	Title                                         string
 	CSV, JSONLines                                string
 	Logs                                          string
 	Verify, Verified                              string
@@ -131,8 +131,8 @@ var texts = i18n.Add(&english, &chinese)
 func TextsIn(w *i18n.Words) *Texts { return texts.In(w) }
 
 var english = Texts{
-	Title: "Audit log", Lead: "Changes to this server, and denied access attempts.",
-	CSV: "Export CSV", JSONLines: "Export JSONL",
+	Title: "Audit log",
+	CSV:   "Export CSV", JSONLines: "Export JSONL",
 	Logs:   "Node logs",
 	Verify: "Verify log", Verified: "Verified", VerifiedText: "%s line{|s}, hash %s…",
 	Tampered: "Tampered", Verifying: "Verifying", NotVerified: "Not verified",
@@ -188,8 +188,8 @@ var english = Texts{
 }
 
 var chinese = Texts{
-	Title: "审计日志", Lead: "本服务器的变更和被拒绝的访问。",
-	CSV: "导出 CSV", JSONLines: "导出 JSONL",
+	Title: "审计日志",
+	CSV:   "导出 CSV", JSONLines: "导出 JSONL",
 	Logs:   "节点日志",
 	Verify: "校验日志", Verified: "已校验", VerifiedText: "共 %s 行，哈希 %s…",
 	Tampered: "已被篡改", Verifying: "正在校验", NotVerified: "未校验",

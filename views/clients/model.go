@@ -184,7 +184,7 @@ type Table struct {
 	// Columns contains the headings, including those of the columns that ColumnsOf selects. The Has field selects
 	// the other optional columns. Columns without values are hidden.
 	Columns []components.Column
-	Has     struct{ Listens, Registers, Subscribes bool }
+	Has     struct{ Namespace, Listens, Registers, Subscribes bool }
 	Rows    []ListRow
 	Pager   *components.Pager
 }

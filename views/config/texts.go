@@ -42,7 +42,7 @@ func TextsIn(w *i18n.Words) *Texts { return texts.In(w) }
 var english = Texts{
 	Title: "Configuration", Parts: "Configuration tabs",
 	TabContent: "Content", TabHistory: "History", TabClients: "Clients", TabSnippets: "Code samples",
-	Fetched:      "In sync: Fetched. Nacre can't see whether the application applied it.",
+	Fetched:      "In sync means fetched. Nacre can't see whether an application has applied it.",
 	HaveRevision: "%s of %s have revision %s.", KeepCanary: "%s keep{s|} the canary.", Lost: "%s client{|s} disconnected since the change.",
 	Attributes: "Attributes", ReadRaw: "Raw", LastChange: "Last modified", Editing: "%s is editing",
 	UsedBy:      "%s of %s client{|s} in sync",

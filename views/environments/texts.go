@@ -85,7 +85,7 @@ var texts = i18n.Add(&english, &chinese)
 func TextsIn(w *i18n.Words) *Texts { return texts.In(w) }
 
 var english = Texts{
-	Title: "Pending changes", Source: "Source", Target: "Target", Filter: "Name or key", App: "Application", Order: "Order of stages",
+	Title: "Pending changes", Source: "Source", Target: "Target", Filter: "Data ID or key", App: "Application", Order: "Order of stages",
 	NoStages: "Only one stage", NoStagesText: "Create a namespace for each stage, such as Test and Production, to promote changes between them.", NoStagesButton: "Create namespace",
 	NotYet: "Changed in %s, not yet in %s", HotFixes: "Hot fixes in %s that %s lacks", Nothing: "No change in %s is waiting for %s.", NoMatches: "No pending change matches the filter.",
 	Secrets: "Hidden values are not compared, so changes to them are not listed here. A promotion never copies them.",
@@ -152,7 +152,7 @@ var english = Texts{
 }
 
 var chinese = Texts{
-	Title: "待同步的变更", Source: "源环境", Target: "目标环境", Filter: "名称或配置项", App: "应用", Order: "环境顺序",
+	Title: "待同步的变更", Source: "源环境", Target: "目标环境", Filter: "Data ID 或配置项", App: "应用", Order: "环境顺序",
 	NoStages: "只有一个环境", NoStagesText: "为每个环境（如测试、生产）各建一个命名空间，即可在其间同步变更。", NoStagesButton: "新建命名空间",
 	NotYet: "已在 %s 变更，尚未同步到 %s", HotFixes: "%s 中的紧急修复，%s 尚未包含", Nothing: "%s 没有待同步到 %s 的变更。", NoMatches: "没有匹配的待同步变更。",
 	Secrets: "隐藏的值不参与对比，因此其变更不会在此列出，同步时也不会被复制。",

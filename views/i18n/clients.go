@@ -45,6 +45,7 @@ type Clients struct {
 	BehindCount                                            string // number of pending configurations and services
 	ID, Address, Socket, App, SDK, Tag                     string
 	NamespaceOf, Connected, ConnectedNow                   string
+	Via                                                    string // address
 	ListensFor                                             string // number of configurations
 	ListensNothing, ClientMD5, ExpectedMD5                 string
 	Timeline, TimelineNone                                 string
@@ -93,7 +94,7 @@ var englishClients = Clients{
 	LastSeen: "Last seen", SameAddress: "Other clients at this address", Registered: "Registered",
 	BehindCount: "%s out of date",
 	ID:          "ID", Address: "Address", Socket: "Socket", App: "Application", SDK: "SDK", Tag: "Tag",
-	NamespaceOf: "Namespace", Connected: "Connected", ConnectedNow: "Connected",
+	Via: "via %s", NamespaceOf: "Namespace", Connected: "Connected", ConnectedNow: "Connected",
 	ListensFor:     "Subscribed configurations: %s",
 	ListensNothing: "This client has no subscriptions.", ClientMD5: "Client MD5", ExpectedMD5: "Expected MD5",
 	Timeline: "Events", TimelineNone: "No events to show.",
@@ -142,7 +143,7 @@ var chineseClients = Clients{
 	LastSeen: "最近活动", SameAddress: "同一地址的其他客户端", Registered: "已注册",
 	BehindCount: "%s 项未同步",
 	ID:          "客户端 ID", Address: "地址", Socket: "连接地址", App: "应用", SDK: "SDK 版本", Tag: "标记",
-	NamespaceOf: "命名空间", Connected: "连接时间", ConnectedNow: "已连接",
+	Via: "经由 %s", NamespaceOf: "命名空间", Connected: "连接时间", ConnectedNow: "已连接",
 	ListensFor:     "监听 %s 个配置",
 	ListensNothing: "该客户端没有监听任何配置。", ClientMD5: "客户端 MD5", ExpectedMD5: "期望的 MD5",
 	Timeline: "事件", TimelineNone: "没有可显示的事件。",

@@ -139,7 +139,7 @@ type InstanceDetails struct {
 
 var englishServices = Services{
 	Title: "Services", New: "New service", Count: "%s service{|s}", CountUnhealthy: "%s unhealthy instance{|s} in %s service{|s}",
-	Name: "Name", Group: "Group", Filter: "Name or address", FilterGroup: "Group name", AllOwners: "All owners",
+	Name: "Name", Group: "Group", Filter: "Name or address", FilterGroup: "Group", AllOwners: "All owners",
 	ShowAll: "All services", HideEmpty: "Hide empty services", OnlyUnhealthy: "With unhealthy instances", Show: "Filter services",
 	Instances: "Instances", Clusters: "Clusters", Subscribers: "Subscribers", Kind: "Type", Protection: "Protection threshold",
 	HealthyOf: "%s of %s healthy", NoInstances: "No instances", AllOffline: "All offline",
@@ -230,7 +230,7 @@ var englishServices = Services{
 
 var chineseServices = Services{
 	Title: "服务列表", New: "新建服务", Count: "%s 个服务", CountUnhealthy: "%s 个不健康实例，分布在 %s 个服务中",
-	Name: "服务名", Group: "Group", Filter: "服务名或实例地址", FilterGroup: "Group 名称", AllOwners: "全部负责团队",
+	Name: "服务名", Group: "Group", Filter: "服务名或实例地址", FilterGroup: "Group", AllOwners: "全部负责团队",
 	ShowAll: "全部服务", HideEmpty: "隐藏空服务", OnlyUnhealthy: "有不健康实例", Show: "筛选服务",
 	Instances: "实例", Clusters: "集群数", Subscribers: "订阅者", Kind: "类型", Protection: "保护阈值",
 	HealthyOf: "健康 %s / %s", NoInstances: "没有实例", AllOffline: "全部已下线",

@@ -114,7 +114,11 @@ func (v *view) table(list []client, path string, q url.Values) (t views.Table) {
 	for i := range shown {
 		r := v.row(&shown[i])
 		r.State = v.withProviders(r.State, providers, shown[i].Process)
+		if r.State.Kind == "good" && r.Health.Kind == "bad" { // being in sync is no good news then
+			r.State.Kind = "off"
+		}
 		t.Rows = append(t.Rows, r)
+		t.Has.Namespace = t.Has.Namespace || v.Scope() == "" || r.Namespace != v.NamespaceName(v.Scope())
 		t.Has.Listens, t.Has.Registers, t.Has.Subscribes = t.Has.Listens || r.Listens != "", t.Has.Registers || r.Registers != "", t.Has.Subscribes || r.Subscribes != ""
 	}
 	t.Pager = paging.ShortLinks(v.Request, path, q, number, len(list))
@@ -125,7 +129,7 @@ func (v *view) table(list []client, path string, q url.Values) (t views.Table) {
 	}{
 		{true, "name", w.Client, ""}, {has.Address, "address", w.Address, ""}, {has.SDK, "sdk", w.SDK, ""},
 		{has.Connection, "transport", w.Transport, ""}, {has.Connection, "connected", w.Since, ""}, {has.Node, "node", w.Node, ""},
-		{true, "", w.NamespaceOf, ""}, {t.Has.Listens, "listens", w.Listens, "number"}, {t.Has.Registers, "registers", w.Registers, "number"},
+		{t.Has.Namespace, "", w.NamespaceOf, ""}, {t.Has.Listens, "listens", w.Listens, "number"}, {t.Has.Registers, "registers", w.Registers, "number"},
 		{t.Has.Subscribes, "subscribes", w.Subscribes, "number"}, {true, "state", w.State, ""},
 	} {
 		switch {
