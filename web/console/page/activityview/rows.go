@@ -175,7 +175,7 @@ func (b builder) combined(x *ops.ActivityRow) views.Row {
 		r.Icon, r.Tone, r.Text = "good", "good", b.w.ManyEnded
 	case x.Kind == ops.RowIncident:
 		r.Icon, r.Tone, r.Text = "warning", "wait", b.w.ManyLost
-		if slices.ContainsFunc(x.Members, func(m ops.ActivityRow) bool { return m.Incident.EndMs == 0 }) {
+		if slices.ContainsFunc(x.Members, func(m ops.Occurrence) bool { return m.Incident.EndMs == 0 }) {
 			r.Tone = "bad"
 		}
 	}
