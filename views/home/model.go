@@ -36,6 +36,8 @@ type Welcome struct{ New, Connect, Move, Import string }
 type Namespaces struct {
 	Rows []Namespace
 	More string
+	// HasClients is false if there are too many to count.
+	HasClients bool
 }
 
 // Namespace sums up a namespace. What it doesn't have is zero.

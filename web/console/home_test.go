@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 )
 
 func TestEmptyServerShowsFirstSteps(t *testing.T) {
@@ -129,4 +131,18 @@ func TestCSPAllowsOnlySameOrigin(t *testing.T) {
 	if a := s.get("/static/nothing.css"); a.StatusCode != 404 {
 		t.Errorf("a file that is not there: %d", a.StatusCode)
 	}
+}
+
+func TestOverviewOfLargeFleetDoesNotCountClients(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
+	s.publish("public", "g", "a", "x", "")
+	s.connectListener(delivery.Client{ID: "first", IP: "127.0.0.1", App: "orders"}).listen(k, "x")
+	(&orderApp{site: s, recorder: s.Recorder()}).pass(70 * time.Second)
+	s.get("/").is(200, "public – 1 of 1 in sync 1 – 1")
+	for i := range 2000 {
+		s.connectListener(delivery.Client{ID: fmt.Sprint(i), IP: "127.0.0.2", App: "orders"})
+	}
+	s.shows("/", "public – 1 – 1")
 }

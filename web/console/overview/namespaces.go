@@ -15,12 +15,17 @@ import (
 	"github.com/nacre-server/nacre/views/home"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/clusterview"
 	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/serviceview"
 )
 
-// maxNamespaces limits the rows of the table.
-const maxNamespaces = 8
+const (
+	// maxNamespaces limits the rows of the table.
+	maxNamespaces = 8
+	// maxCounted is the number of clients or instances up to which the table counts clients, which reads each of them.
+	maxCounted = 2000
+)
 
 // services are the services of all namespaces that the user may view.
 type services struct {
@@ -99,11 +104,13 @@ func (all tallies) addApplication(a *ops.Application) {
 }
 
 // namespaces returns a row for each namespace that the user may see. Those with problems come first.
-func (v *view) namespaces(ctx context.Context) home.Namespaces {
+func (v *view) namespaces(ctx context.Context, state *clusterview.State) home.Namespaces {
 	all := tallies{}
+	instances := 0
 	for k, s := range v.services.list {
 		t := all.of(k.Namespace)
 		healthy, expected := v.services.Counts(s)
+		instances += s.Instances
 		t.services++
 		t.healthy += healthy
 		t.expected += expected
@@ -115,6 +122,45 @@ func (v *view) namespaces(ctx context.Context) home.Namespaces {
 			t.worstService = state
 		}
 	}
+	table := home.Namespaces{HasClients: max(instances, clientsOf(state)) <= maxCounted}
+	incomplete := false
+	if table.HasClients {
+		incomplete = v.addClients(ctx, all)
+	} else {
+		for _, a := range v.Ops.Activity.Apps(v.Caller(), "") {
+			all.of(a.Namespace).apps[a.Name] = true
+		}
+	}
+	for _, n := range v.FindNamespaces("") {
+		all.of(n.ID)
+	}
+	var rows []home.Namespace
+	for id, t := range all {
+		t.clients.Incomplete = incomplete
+		rows = append(rows, v.namespaceRow(id, t))
+	}
+	worst := func(n home.Namespace) int { return max(severity(n.Instances), severity(n.Clients)) }
+	slices.SortFunc(rows, func(a, b home.Namespace) int {
+		return cmp.Or(worst(b)-worst(a), len(all[b.ID].apps)-len(all[a.ID].apps), cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
+	})
+	table.Rows = rows[:min(len(rows), maxNamespaces)]
+	if more := len(rows) - maxNamespaces; more > 0 {
+		table.More = i18n.Fill(activity.TextsIn(v.Words).More, v.Count(more))
+	}
+	return table
+}
+
+// clientsOf sums the connected and polling clients of the nodes that have responded.
+func clientsOf(state *clusterview.State) (n int) {
+	for i := range state.Answers {
+		clients := &state.Answers[i].Value.Clients
+		n += clients.GRPCClients + clients.HTTPClients
+	}
+	return n
+}
+
+// addClients counts the applications and their clients. It reports whether a node did not respond.
+func (v *view) addClients(ctx context.Context, all tallies) (incomplete bool) {
 	apps, missing := v.Ops.Clients.Applications(ctx, v.Caller(), "", v.services.Health)
 	for _, a := range apps {
 		all.addApplication(a)
@@ -123,22 +169,7 @@ func (v *view) namespaces(ctx context.Context) home.Namespaces {
 		t := all.of(s.Key.Namespace)
 		t.clients.Lost = max(t.clients.Lost, s.Lost) // not the sum, because a client can have several configurations
 	}
-	for _, n := range v.FindNamespaces("") {
-		all.of(n.ID)
-	}
-	var rows []home.Namespace
-	for id, t := range all {
-		t.clients.Incomplete = len(missing) > 0
-		rows = append(rows, v.namespaceRow(id, t))
-	}
-	worst := func(n home.Namespace) int { return max(severity(n.Instances), severity(n.Clients)) }
-	slices.SortFunc(rows, func(a, b home.Namespace) int {
-		return cmp.Or(worst(b)-worst(a), len(all[b.ID].apps)-len(all[a.ID].apps), cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
-	})
-	if more := len(rows) - maxNamespaces; more > 0 {
-		return home.Namespaces{Rows: rows[:maxNamespaces], More: i18n.Fill(activity.TextsIn(v.Words).More, v.Count(more))}
-	}
-	return home.Namespaces{Rows: rows}
+	return len(missing) > 0
 }
 
 func (v *view) namespaceRow(id string, t *tally) home.Namespace {

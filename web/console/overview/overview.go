@@ -79,7 +79,7 @@ func (v *view) show() error {
 		m.Chart = activityview.LastHour(stored, v.Request, v.Scope())
 		ctx, cancel := v.readContext(state) // it asks other nodes, and a hanging database uses up `stored`
 		defer cancel()
-		m.Namespaces = v.namespaces(ctx)
+		m.Namespaces = v.namespaces(ctx, state)
 		m.Pending = stageview.Overview(ctx, v.Request, v.Scope())
 	}
 	return v.Render(home.Page(m))
