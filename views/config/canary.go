@@ -10,8 +10,9 @@ type Banner struct {
 	// ID is the element ID. Bad marks a canary whose clients fail.
 	ID, Heading string
 	Bad         bool
-	// Steps are those of a guarded rollout.
-	Steps []publish.Step
+	// Steps are those of a guarded rollout, and Sights says what it can see of each application.
+	Steps  []publish.Step
+	Sights []string
 	// Problems are sentences that need attention, and Facts the others.
 	Problems, Facts []string
 	Changed         components.Moment

@@ -98,7 +98,7 @@ func (v *view) addRollout(m *views.Banner, r *guarded.Record) {
 	m.Steps = rollout.Steps(v.Request, r)
 	switch {
 	case e.State == guarded.Running:
-		m.Facts = rollout.Sights(v.Request, r.Events[0].Facts().Sees)
+		m.Sights = rollout.Sights(v.Request, r.Events[0].Facts().Sees)
 		if checked := r.Groups.Checked(); checked > 0 {
 			m.Facts = append(m.Facts, rollout.Coverage(v.Request, checked, len(r.Groups.Canary)))
 		}

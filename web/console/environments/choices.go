@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/stages"
@@ -259,7 +260,7 @@ func (f *choiceForm) model() views.Choices {
 			file.Chip = f.w.NewFile
 			file.FoldTitle = i18n.Fill(f.w.OtherKeys, f.Count(len(p.folded)))
 		}
-		file.Change = p.change
+		file.Change = cmp.Or(p.change, takeSharedChange(file.Keys))
 		if p.deletedIn != nil {
 			file.Chip = ""
 			file.Warning = i18n.Fill(f.w.Notes.Deleted, strings.Join(p.deletedIn, ", "))
@@ -270,6 +271,18 @@ func (f *choiceForm) model() views.Choices {
 		m.Files = append(m.Files, file)
 	}
 	return m
+}
+
+// takeSharedChange returns the change that several keys all come from, and removes it from them. It is zero if they differ.
+func takeSharedChange(keys []views.Choice) views.Authorship {
+	if len(keys) < 2 || slices.ContainsFunc(keys, func(c views.Choice) bool { return c.Change != keys[0].Change }) {
+		return views.Authorship{}
+	}
+	shared := keys[0].Change
+	for i := range keys {
+		keys[i].Change = views.Authorship{}
+	}
+	return shared
 }
 
 func (f *choiceForm) shown(all []*choice) (list []views.Choice) {
