@@ -1,4 +1,4 @@
-package udp_test
+package app_test
 
 import (
 	"encoding/json"
