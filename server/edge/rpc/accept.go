@@ -2,7 +2,6 @@ package rpc
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"net"
 	"syscall"
@@ -10,8 +9,8 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/capacity"
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/base/rawio"
 	"github.com/nacre-server/nacre/server/base/tlsconf"
+	"github.com/nacre-server/nacre/server/edge/rpc/transport"
 )
 
 const (
@@ -155,7 +154,7 @@ func (s *Server) negotiateTLS(nc net.Conn) (_ net.Conn, ok bool) {
 			return nil, false
 		}
 		if usesTLS {
-			t := tls.Server(rawio.Wrap(nc), s.cfg.TLS)
+			t := transport.TLS(nc, s.cfg.TLS)
 			return t, t.Handshake() == nil
 		}
 	}

@@ -100,6 +100,7 @@ type testServer struct {
 	ln        net.Listener
 	serverTLS *tls.Config
 	clientTLS *tls.Config
+	secure    func(net.Conn, *tls.Config) *tls.Conn
 	accepting sync.Mutex
 }
 
@@ -113,7 +114,7 @@ func startServer(t testing.TB, encrypted bool) *testServer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &testServer{Server: newTestServer(), t: t, ln: ln}
+	s := &testServer{Server: newTestServer(), t: t, ln: ln, secure: TLS}
 	s.linger = 2 * await.Limit // a busy machine must not lose a GOAWAY
 	if encrypted {
 		files := securetest.Files(t, time.Hour)
@@ -134,12 +135,14 @@ func startServer(t testing.TB, encrypted bool) *testServer {
 	return s
 }
 
-// withAndWithoutTLS runs a test for both ways to read and write a socket.
+// withAndWithoutTLS runs a test for all ways to read and write a socket.
 func withAndWithoutTLS(t *testing.T, test func(*testing.T, *testServer)) {
-	for name, encrypted := range map[string]bool{"plain": false, "TLS": true} {
+	for name, secure := range map[string]func(net.Conn, *tls.Config) *tls.Conn{"plain": nil, "TLS": TLS, "blocking TLS": tls.Server} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			test(t, startServer(t, encrypted))
+			s := startServer(t, secure != nil)
+			s.secure = secure
+			test(t, s)
 		})
 	}
 }
@@ -160,7 +163,7 @@ func (s *testServer) connect() (net.Conn, *echo) {
 		s.t.Fatal(err)
 	}
 	if s.serverTLS != nil {
-		c, srv := tls.Client(client, s.clientTLS), tls.Server(server, s.serverTLS)
+		c, srv := tls.Client(client, s.clientTLS), s.secure(server, s.serverTLS)
 		go func() { _ = srv.Handshake() }()
 		if err := c.Handshake(); err != nil {
 			s.t.Fatal(err)

@@ -42,6 +42,7 @@ type Conn struct {
 	srv     *Server
 	socket  net.Conn
 	raw     syscall.RawConn // nil if the socket can only be used with blocking calls, as with TLS
+	records *recordQueue    // nil unless the socket is from the function TLS
 	handler Handler
 
 	queued       atomic.Int64 // bytes of messages that are not encoded yet; changed under mu
@@ -95,6 +96,11 @@ func (s *Server) NewConn(socket net.Conn, h Handler) *Conn {
 	}
 	if sc, ok := socket.(syscall.Conn); ok {
 		c.raw, _ = sc.SyscallConn() // nil after an error
+	}
+	if t, ok := socket.(*tls.Conn); ok {
+		if c.records, ok = t.NetConn().(*recordQueue); ok {
+			c.records.started = true
+		}
 	}
 	return c
 }

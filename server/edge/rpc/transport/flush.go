@@ -42,6 +42,20 @@ func (b *buffer) tryWrite(fd uintptr) bool {
 	return true
 }
 
+func (b *buffer) writeNow(raw syscall.RawConn) {
+	if err := raw.Write(b.write); err != nil {
+		b.err = err
+	}
+}
+
+// release returns b to the pool.
+func (b *buffer) release() {
+	if cap(b.data) <= 2*writeBatch {
+		b.data, b.written, b.err = b.data[:0], 0, nil
+		writeBuffers.Put(b)
+	}
+}
+
 // flush sends what the client has room for. It never waits: if the socket is full, or if there is much to write,
 // another goroutine continues. c.mu must be held, and is released during writes.
 func (c *Conn) flush() {
@@ -50,14 +64,15 @@ func (c *Conn) flush() {
 	}
 	c.flushing = true
 	var b *buffer
-	for i := 0; i < 4 && c.raw != nil && c.phase < hangingUp; i++ {
+	_, raw := c.wire()
+	for i := 0; i < 4 && raw != nil && c.phase < hangingUp; i++ {
 		if b = c.takeFrames(); b == nil {
 			c.flushing = false
 			return
 		}
 		c.mu.Unlock()
-		if err := c.raw.Write(b.write); err != nil {
-			b.err = err
+		if c.encrypt(b); b.err == nil {
+			b.writeNow(raw)
 		}
 		c.mu.Lock()
 		if b.err == nil && b.written < len(b.data) && c.phase != closed {
@@ -74,13 +89,18 @@ func (c *Conn) flush() {
 // goFlush continues a flush with blocking writes, starting with the rest of b if it isn't nil.
 func (c *Conn) goFlush(b *buffer) {
 	c.goTask(func(c *Conn) {
-		c.mu.Lock()
-		if b == nil {
-			b = c.takeFrames()
-		}
-		for ; b != nil; b = c.takeFrames() {
-			c.mu.Unlock()
+		if b != nil {
 			c.writeRest(b)
+		}
+		c.mu.Lock()
+		if b != nil {
+			c.finishWrite(b)
+		}
+		for b = c.takeFrames(); b != nil; b = c.takeFrames() {
+			c.mu.Unlock()
+			if c.encrypt(b); b.err == nil {
+				c.writeRest(b)
+			}
 			c.mu.Lock()
 			c.finishWrite(b)
 		}
@@ -90,8 +110,8 @@ func (c *Conn) goFlush(b *buffer) {
 			c.phase = closed
 		}
 		c.mu.Unlock()
-		if socket, ok := c.socket.(interface{ CloseWrite() error }); ok && last {
-			_ = socket.CloseWrite()
+		if last {
+			c.closeWrite()
 		}
 	})
 }
@@ -102,7 +122,8 @@ func (c *Conn) writeRest(b *buffer) {
 		unread := c.srv.cfg.Capacity.Track(b.data, c)
 		defer c.srv.cfg.Capacity.Untrack(unread)
 	}
-	_, b.err = c.socket.Write(b.data[b.written:])
+	socket, _ := c.wire()
+	_, b.err = socket.Write(b.data[b.written:])
 }
 
 // takeFrames returns the frames to write next, or nil. c.mu must be held.
@@ -122,8 +143,5 @@ func (c *Conn) finishWrite(b *buffer) {
 		c.phase = closed
 		_ = c.socket.SetReadDeadline(time.Unix(1, 0)) // wakes the connection's goroutine
 	}
-	if cap(b.data) <= 2*writeBatch {
-		b.data, b.written, b.err = b.data[:0], 0, nil
-		writeBuffers.Put(b)
-	}
+	b.release()
 }

@@ -45,7 +45,7 @@ func (s *testServer) acceptAll() {
 			return
 		}
 		if s.serverTLS != nil {
-			encrypted := tls.Server(socket, s.serverTLS)
+			encrypted := s.secure(socket, s.serverTLS)
 			if err := encrypted.Handshake(); err != nil {
 				s.t.Error(err)
 			}
