@@ -12,8 +12,8 @@ func TestOnlyLargeServicesPauseBetweenPushes(t *testing.T) {
 		instances, subscribers int
 		second                 time.Duration // from the second change to its push
 	}{
-		{40, 1000, 100 * time.Millisecond},
-		{498, 500, 500 * time.Millisecond},
+		{14, 1000, 100 * time.Millisecond},
+		{198, 500, 600 * time.Millisecond},
 		{2000, 1000, time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -302,9 +302,10 @@ func (c *Session) requeueUnacknowledged(now int64) bool {
 }
 
 // Each push has the whole list, so a deployment costs instances × subscribers × pushes. After a push, a service therefore
-// pauses for each instance that was sent to a subscriber. Below 50,000 of them, that is less than the default Config.Delay.
+// pauses for each instance that was sent to a subscriber. Below 16,000 of them, that is less than the default Config.Delay.
+// At about 330 bytes per instance, the pushes of one service then take less than half of a gigabit link.
 const (
-	pausePerInstance = 2 * time.Microsecond
+	pausePerInstance = 6 * time.Microsecond
 	maxPause         = time.Second
 )
 
