@@ -1,4 +1,4 @@
-// Measures the server's CPU time for each main page of a large installation, on Linux. It needs no browser:
+// Measures the server's CPU time and the response time for each main page of a large installation, on Linux. It needs no browser:
 // npx playwright test -c e2e/console/bench.config.ts pages
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "@playwright/test";
@@ -32,12 +32,18 @@ test("CPU time of pages", async () => {
   await publishEstate(server);
   await runEstate(server, read, stopped.signal);
   for (const path of estatePages) {
-    const samples: number[] = [];
+    const cpu: number[] = [];
+    const elapsed: number[] = [];
     for (let round = 0; round < rounds; round++) {
       const before = cpuMs();
+      const began = performance.now();
       await read(path);
-      samples.push(Math.round(cpuMs() - before));
+      elapsed.push(performance.now() - began);
+      cpu.push(cpuMs() - before);
     }
-    measured(`CPU time of ${path}, first ${samples[0]} ms, median of ${rounds}`, samples.toSorted((a, b) => a - b)[rounds >> 1]!, 100);
+    for (const [name, samples] of Object.entries({ "CPU time": cpu, "response time": elapsed })) {
+      const median = samples.toSorted((a, b) => a - b)[rounds >> 1]!;
+      measured(`${name} of ${path}, first ${Math.round(samples[0]!)} ms, median of ${rounds}`, Math.round(median), 100);
+    }
   }
 });

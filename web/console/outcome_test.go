@@ -485,8 +485,8 @@ func (s *site) wantCheapPages() {
 	if race.Enabled(s.t) {
 		return
 	}
-	for path, limitKiB := range map[string]uint64{
-		"/?all=1": 1, "/console/activity?all=1": 1, "/console/applications?all=1": 1, "/console/application?all=1&name=app7": 1, "/console/find?q=app12": 1,
+	for path, limitMiB := range map[string]uint64{
+		"/?all=1": 12, "/console/activity?all=1": 10, "/console/applications?all=1": 8, "/console/application?all=1&name=app7": 12, "/console/find?q=app12": 4,
 	} {
 		lowest := ^uint64(0)
 		for range 3 {
@@ -497,8 +497,8 @@ func (s *site) wantCheapPages() {
 			lowest = min(lowest, (after.TotalAlloc-before.TotalAlloc)>>10)
 		}
 		s.t.Logf("%s allocates %d KiB", path, lowest)
-		if lowest > limitKiB<<20 {
-			s.t.Errorf("%s allocates %d KiB, the limit is %d", path, lowest, limitKiB)
+		if lowest > limitMiB<<10 {
+			s.t.Errorf("%s allocates %d KiB, the limit is %d MiB", path, lowest, limitMiB)
 		}
 	}
 }
