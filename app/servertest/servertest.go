@@ -186,7 +186,7 @@ func start(t testing.TB, opts ...Option) *Server {
 		o.settings.DataDir = t.TempDir()
 	}
 	onDatabase(t, &o)
-	if !o.settings.External() { // tests of a lost database need the real timeouts
+	if !o.settings.External() && o.settings.Mode != settings.ModeCluster { // a lost database or quorum needs the real timeouts
 		o.server.PageTimeout = await.Limit / 3
 	}
 	if ownDir && o.settings.Storage == settings.StorageSQLite {
