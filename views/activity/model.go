@@ -102,6 +102,7 @@ type Panel struct {
 	RollBackAll string
 	// WallHref is the address that enters the wall screen, or leaves it.
 	WallHref string
+	IsWall   bool
 	Texts    *Texts
 	// Action and Hidden belong to the form of the filters.
 	Action string

@@ -50,9 +50,9 @@ type Texts struct {
 	LostClients                                              string // lost, before
 
 	Burst, BurstAtLeast, BurstDeleted, AndOthers, MoreKeys string // number; number; number; names; number
-	New, OpenCount                                         string // number
+	New, OpenCount, FailingChanges                         string // number
 	NoneOpen, Wall, LeaveWall, Tried, SearchOn, NoListener string
-	DownNow, UpAgain, ChangeFailing                        string
+	DownNow, UpAgain                                       string
 	NoMatch, OnlyNames, Closed, NoFailure                  string
 	Cause                                                  string // configuration, author, time
 	DownAndUp, StoppedAndUp, ClientsBothWays               string
@@ -105,7 +105,7 @@ var english = Texts{
 	Tried: "Tried", SearchOn: "Search further", NoListener: "listener: works only in the list of configurations.",
 	OnlyNames: "Older changes were searched only by name, author and comment.",
 	NoMatch:   "No matches so far", Resolved: "Recovered at %s", Closed: "Closed",
-	ChangeFailing: "A change is failing", DownNow: "Down now", UpAgain: "Up again", NoFailure: "No known failure", Cause: "Likely cause: %s, changed by %s at %s",
+	FailingChanges: "%s failed change{|s}", DownNow: "Down now", UpAgain: "Up again", NoFailure: "No known failure", Cause: "Likely cause: %s, changed by %s at %s",
 }
 
 var chinese = Texts{
@@ -148,5 +148,5 @@ var chinese = Texts{
 	Tried: "尝试", SearchOn: "继续搜索", NoListener: "listener: 只能用于配置列表。",
 	OnlyNames: "更早的变更只按名称、作者和备注搜索。",
 	NoMatch:   "暂未找到匹配项", Resolved: "已于 %s 恢复", Closed: "已关闭",
-	ChangeFailing: "有变更出现故障", DownNow: "当前不可用", UpAgain: "已恢复", NoFailure: "未发现故障", Cause: "可能的原因：%s（%s 于 %s 修改）",
+	FailingChanges: "%s 个变更出现故障", DownNow: "当前不可用", UpAgain: "已恢复", NoFailure: "未发现故障", Cause: "可能的原因：%s（%s 于 %s 修改）",
 }

@@ -40,7 +40,7 @@ func show(r *page.Request) error {
 		return r.Render(views.Region(p))
 	}
 	m := views.Model{Page: r.Frame(p.Texts.Title, page.PathActivity), Panel: p}
-	if p.Open != nil {
+	if p.IsWall {
 		return r.Render(views.WallPage(m))
 	}
 	return r.Render(views.Page(m))

@@ -45,19 +45,36 @@ func skipWarmUp(s *ops.HealthSeries) {
 	s.Changes = slices.DeleteFunc(s.Changes, func(ms int64) bool { return ms < fromMs })
 }
 
-// barStart returns when a bar begins. A bar has the lowest number of its step, so one that is lower than the last begins
-// with its first incident. Otherwise a failure would be drawn before its cause.
+// barStart returns when a bar begins, or when the last one ends. A bar has the lowest number of its step, so its edges
+// follow the incidents. Otherwise a failure would be drawn before its cause, and after its recovery.
 func barStart(s *ops.HealthSeries, bar int) int64 {
-	fromMs := s.FromMs + int64(bar)*s.StepMs
-	if bar == 0 || bar == len(s.Healthy) || s.Healthy[bar] < 0 || s.Healthy[bar] >= s.Healthy[bar-1] {
-		return fromMs
-	}
-	for _, i := range slices.Backward(s.Incidents) {
-		if i.StartMs >= fromMs && i.StartMs < fromMs+s.StepMs {
-			return i.StartMs
+	edgeMs := s.FromMs + int64(bar)*s.StepMs
+	switch {
+	case bar == 0:
+	case bar == len(s.Healthy) || s.Healthy[bar] > s.Healthy[bar-1]:
+		return cmp.Or(recoveryBefore(s, edgeMs), edgeMs)
+	case s.Healthy[bar] >= 0 && s.Healthy[bar] < s.Healthy[bar-1]:
+		for _, i := range slices.Backward(s.Incidents) {
+			if i.StartMs >= edgeMs && i.StartMs < edgeMs+s.StepMs {
+				return i.StartMs
+			}
 		}
 	}
-	return fromMs
+	return edgeMs
+}
+
+// recoveryBefore returns when the last incident of the step before a time ended, 0 if there is none or one lasts longer.
+func recoveryBefore(s *ops.HealthSeries, edgeMs int64) (endMs int64) {
+	for _, i := range s.Incidents {
+		switch {
+		case i.StartMs >= edgeMs:
+		case i.EndMs == 0 || i.EndMs >= edgeMs:
+			return 0
+		case i.EndMs >= edgeMs-s.StepMs:
+			endMs = max(endMs, i.EndMs)
+		}
+	}
+	return endMs
 }
 
 // LastHour returns the chart of a namespace ("" for all) for a page about something else, or nil if it can't be read.

@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 )
 
-func TestChartSkipsWarmUpAndFallsWithIncident(t *testing.T) {
+func TestChartSkipsWarmUpAndFollowsIncidents(t *testing.T) {
 	s := &ops.HealthSeries{StepMs: 60, Healthy: []int{-1, 0, 14, 14, 8, 8}, Changes: []int64{275, 70}, Incidents: []*timeline.Incident{{StartMs: 280}}}
 	skipWarmUp(s)
 	if s.FromMs != 120 || !slices.Equal(s.Healthy, []int{14, 14, 8, 8}) || !slices.Equal(s.Changes, []int64{275}) {
@@ -18,6 +18,11 @@ func TestChartSkipsWarmUpAndFallsWithIncident(t *testing.T) {
 		if got := barStart(s, bar); got != want {
 			t.Errorf("bar %d begins at %d, want %d", bar, got, want)
 		}
+	}
+	s.Incidents[0].EndMs = 320
+	s.Healthy = append(s.Healthy, 14)
+	if got := barStart(s, 4); got != 320 {
+		t.Errorf("the bar after the recovery begins at %d, want 320", got)
 	}
 
 	outage := &ops.HealthSeries{StepMs: 60, Healthy: []int{-1, 0, 14, 14, 14, 14}, Incidents: []*timeline.Incident{{StartMs: 70}}}

@@ -48,7 +48,6 @@ type panel struct {
 	// search is nil if the filter only selects a scope. burst is the key of the burst whose changes are listed.
 	search *rowSearch
 	burst  string
-	isWall bool
 	// aroundMs is the time at which the page opens, 0 for the newest rows.
 	aroundMs int64
 	// `filters` and `period` are the parameters that links keep.
@@ -63,9 +62,9 @@ func Panel(r *page.Request, q ops.ActivityQuery, path string, fixed url.Values) 
 	if path == page.PathActivity && r.CanWrite(auth.Resource{Namespace: r.Namespace, Kind: auth.Configs}) {
 		p.RollBackAll = page.PathRollBack + "?" + url.Values{"ns": {r.Namespace}}.Encode()
 	}
-	p.isWall = path == page.PathActivity && r.Ctx.Query("wall") != ""
+	p.IsWall = path == page.PathActivity && r.Ctx.Query("wall") != ""
 	p.readFilters()
-	if p.WallHref = p.address(); !p.isWall {
+	if p.WallHref = p.address(); !p.IsWall {
 		p.WallHref = p.address(url.Values{"wall": {"1"}})
 	}
 	if p.readPeriod() && p.Problem == "" {
@@ -167,7 +166,7 @@ func (p *panel) readPeriod() (typed bool) {
 		q.FromMs, q.ToMs, p.Period = min(around, now)-within, around+within, i18n.Fill(p.w.Around, p.minute(around))
 	} else {
 		i := max(slices.Index(periods[:], p.Ctx.Query("last")), 0)
-		if p.isWall { // a quiet hour must not empty the screen
+		if p.IsWall { // a quiet hour must not empty the screen
 			i = max(i, 1)
 		}
 		length, _ := time.ParseDuration(periods[i])
@@ -241,10 +240,10 @@ func (p *panel) load() (err error) {
 		return err
 	}
 	isWholeFeed := p.Action == page.PathActivity && p.Socket != "" && p.Filter == "" && q.Kinds == nil && p.aroundMs == 0
-	if p.isWall || isWholeFeed {
+	if p.IsWall || isWholeFeed {
 		err = p.loadOpenIncidents()
 	}
-	if err != nil || p.isWall || p.burst != "" {
+	if err != nil || p.IsWall || p.burst != "" {
 		return err
 	}
 	series, err := p.Ops.Activity.Series(p.Ctx.UserContext(), p.Caller(), p.query)
@@ -280,7 +279,7 @@ func (p *panel) addWaysOn(found ops.ActivityPage) error {
 		p.Empty.Title = p.w.NoMatch
 		return nil
 	}
-	if len(p.Rows)+len(p.Focus) > 0 || p.isWall {
+	if len(p.Rows)+len(p.Focus) > 0 || p.IsWall {
 		return nil
 	}
 	q := p.query
@@ -298,11 +297,17 @@ func (p *panel) loadOpenIncidents() error {
 	if err != nil {
 		return err
 	}
+	failing := 0
+	for i := range p.Rows {
+		if p.Rows[i].Failing {
+			failing++
+		}
+	}
 	switch {
 	case open > 0:
 		p.Open = &views.OpenIncidents{Title: i18n.Fill(p.w.OpenCount, p.Count(open)), Bad: true}
-	case slices.ContainsFunc(p.Rows, func(r views.Row) bool { return r.Failing }):
-		p.Open = &views.OpenIncidents{Title: p.w.ChangeFailing, Bad: true}
+	case failing > 0:
+		p.Open = &views.OpenIncidents{Title: i18n.Fill(p.w.FailingChanges, p.Count(failing)), Bad: true}
 	default:
 		p.Open = &views.OpenIncidents{Title: p.w.NoneOpen}
 	}
