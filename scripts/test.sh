@@ -89,7 +89,7 @@ fi
 [ "$tier" = soak ] && seed=0 || seed=1
 export RAPID_SEED=${RAPID_SEED:-$seed} SKIPPED=.cache/$tier-skipped.txt
 echo "RAPID_SEED=$RAPID_SEED"
-# Without GOGC, each server in a test tunes the garbage collector for a small heap, which nearly doubles the CPU time.
+# Without GOGC, each server in a test tunes the garbage collector for a small heap, and it takes up to 44% of the CPU time.
 export GOGC=${GOGC:-400}
 mkdir -p .cache
 : >"$SKIPPED"
