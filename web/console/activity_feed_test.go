@@ -56,7 +56,7 @@ func TestBurstIsOneRowThatOpens(t *testing.T) {
 			s.publish("public", "g", "between.yml", "a: 1", "anna")
 		}
 	}
-	a := s.get("/console/activity?kind=change").is(200, "robot 40 changes job.yml", "between.yml", "earlier.yml").hides("Older")
+	a := s.get("/console/activity?kind=change").is(200, "robot public 40 changes job.yml", "between.yml", "earlier.yml").hides("Older")
 	if rowsOf(a) != 3 {
 		t.Errorf("%d rows: %s", rowsOf(a), text(a.body))
 	}

@@ -226,7 +226,7 @@ func TestHeartbeatAndUDPClientsHaveListEntryAndPage(t *testing.T) {
 	}
 	// The three connections at 10.0.0.1 are one process.
 	s.get("/console/applications/clients").is(200, "Clients 3 Connections 5", "orders 10.0.0.9:81", "orders zone=east 10.0.0.1:5001 Java 3.1.0 gRPC, HTTP heartbeats, UDP push 3 connections",
-		"1 4 1 In sync", "1 Registered").hides("10.0.0.1:54000")
+		"public 1 4 1 In sync", "public 1 Registered").hides("10.0.0.1:54000")
 	s.get("/console/applications/clients?transport=beat").is(200, "10.0.0.9:81", "10.0.0.1:80").hides("10.0.0.1:54000").hides("10.0.0.1:5001")
 	s.get("/console/applications/clients?transport=udp").is(200, "10.0.0.1:54000", "Java 1.4.8").hides("10.0.0.9:81").hides("10.0.0.2:5002")
 	s.get("/console/applications/clients?transport=grpc").is(200, "10.0.0.1:5001", "10.0.0.2:5002").hides("10.0.0.9:81")
