@@ -19,6 +19,8 @@ type HealthSeries struct {
 	FromMs, StepMs int64
 	// Healthy is the lowest number of healthy instances in each step, -1 if it is unknown.
 	Healthy []int
+	// Latest is their last recorded number if the period ends now, and otherwise -1.
+	Latest int
 	// Incidents overlap the period.
 	Incidents []*timeline.Incident
 	// Changes has the times of the newest changes. If there are more, it is complete only from ChangesFromMs.
@@ -43,7 +45,8 @@ func (o Activity) Series(ctx context.Context, c Caller, q ActivityQuery) (out He
 	toMs := cmp.Or(q.ToMs, now)
 	out.StepMs = max(((toMs-q.FromMs)/timeline.MinuteMs+maxSteps-1)/maxSteps, 1) * timeline.MinuteMs
 	out.FromMs = q.FromMs - q.FromMs%out.StepMs
-	out.Healthy = slices.Repeat([]int{-1}, int(max(toMs-out.FromMs+out.StepMs-1, 0)/out.StepMs))
+	steps := int(max(toMs-out.FromMs+out.StepMs-1, 0) / out.StepMs)
+	out.Healthy = slices.Repeat([]int{-1}, steps+1) // the step after now has the latest number
 	if s.uses == nil {
 		err = o.namespaceLevels(ctx, s, &out)
 	} else {
@@ -52,6 +55,7 @@ func (o Activity) Series(ctx context.Context, c Caller, q ActivityQuery) (out He
 	if err != nil {
 		return out, err
 	}
+	out.Healthy, out.Latest = out.Healthy[:steps], out.Healthy[steps]
 	var gaps []timeline.Event
 	out.Incidents, gaps, _, err = o.spans(ctx, s, q.FromMs, toMs)
 	if err != nil {
@@ -70,6 +74,9 @@ func (o Activity) Series(ctx context.Context, c Caller, q ActivityQuery) (out He
 		if !recorded || inGap {
 			out.Healthy[i] = -1
 		}
+	}
+	if q.ToMs != 0 || steps == 0 || out.Healthy[steps-1] < 0 {
+		out.Latest = -1
 	}
 	s.onlyTimes = true
 	changes, horizon, err := o.changeRows(ctx, s, maxMarkers)

@@ -134,7 +134,9 @@ type Panel struct {
 type Chart struct {
 	// FromMs and ToMs are the ends of the axis. Zoom is the address to which a dragged period is added.
 	FromMs, ToMs, Zoom string
-	Label, Highest     string
+	Label              string
+	// Healthy and Highest are the legend of the bars.
+	Healthy, Highest string
 	// Title names the period, if the page doesn't.
 	Title string
 	// Start says that the chart begins later than the period that the page names, "" if it doesn't.

@@ -15,7 +15,8 @@ type Texts struct {
 	Live, Paused                                          string
 	Lost, Ended                                           string // time
 	Healthy, NoData                                       string
-	Highest, NoDataBefore, MarkedSince, Searched          string // number; time; time; time
+	Highest                                               string // duration, number
+	HealthyNow, NoDataBefore, MarkedSince, Searched       string // number; time; time; time
 	ChartLabel                                            string // start, end
 	None, Previous, Pages, Newest, Older                  string
 	Current, Undo, Restore                                string
@@ -50,12 +51,14 @@ type Texts struct {
 	LostClients                                              string // lost, before
 
 	Burst, BurstAtLeast, BurstDeleted, AndOthers, MoreKeys string // number; number; number; names; number
-	New, OpenCount, FailingChanges                         string // number
+	OpenCount                                              string // number, names
+	FailingChanges                                         string // names
+	New                                                    string // number
 	NoneOpen, Wall, LeaveWall, Tried, SearchOn, NoListener string
 	DownNow, UpAgain                                       string
 	NoMatch, OnlyNames, Closed, NoFailure                  string
 	Cause                                                  string // configuration, author, time
-	DownAndUp, StoppedAndUp, ClientsBothWays               string
+	DownAndUp, UpAndDown, StoppedAndUp, ClientsBothWays    string
 	HealthyLevel, ConnectedLevel                           string // numbers
 	Resolved                                               string // time
 }
@@ -72,7 +75,7 @@ var english = Texts{
 	From: "From", To: "To", Now: "Now", Apply: "Apply",
 	BadTime: "“%s” is not a time. Enter a time such as 14:05 or 2026-12-27 14:05.", BadPeriod: "The start must be before the end.",
 	Live: "Live", Paused: "Paused", Lost: "Disconnected since %s. Reconnecting…", Ended: "You are signed out or no longer have access. Last update: %s.",
-	Healthy: "Healthy instances", NoData: "No data", Highest: "0–%s", NoDataBefore: "No data before %s", MarkedSince: "since %s", Searched: "Searched back to %s, not the whole period.",
+	Healthy: "Healthy instances", NoData: "No data", HealthyNow: "Healthy instances: %s now", Highest: "lowest per %s, scale 0–%s", NoDataBefore: "No data before %s", MarkedSince: "since %s", Searched: "Searched back to %s, not the whole period.",
 	ChartLabel: "Healthy instances, changes and incidents from %s to %s",
 	None:       "No activity in this period", Previous: "Show previous event", Pages: "Pages", Newest: "Newest", Older: "Older",
 	Current: "Current", Undo: "Undo change", Restore: "Restore this version",
@@ -89,7 +92,7 @@ var english = Texts{
 	ManyLost: "lost at least half of their instances", ManyEnded: "recovered or were closed",
 	Up: "%s instance{|s} came up", Down: "%s instance{|s} went down", Offline: "%s instance{|s} stopped or taken offline",
 	Connected: "%s client{|s} connected", Disconnected: "%s client{|s} disconnected", HealthyTo: "%s healthy",
-	DownAndUp: "instances went down and came up", StoppedAndUp: "instances stopped and started", ClientsBothWays: "clients disconnected and connected",
+	DownAndUp: "instances went down and came up", UpAndDown: "instances came up and went down", StoppedAndUp: "instances stopped and started", ClientsBothWays: "clients disconnected and connected",
 	HealthyLevel: "healthy: %s", ConnectedLevel: "clients: %s",
 	Opened: "opened", Approved: "approved", Rejected: "rejected", Withdrawn: "withdrawn", Failed: "could not be published",
 	Node: "Node %s", Server: "Server",
@@ -101,11 +104,11 @@ var english = Texts{
 	Later: "Show later events", LostClients: "lost %s of %s clients after a change",
 	NoQuorum: "No quorum", NoDatabase: "Database unavailable", NoDisk: "Data folder full or lost",
 	Burst: "%s change{|s}", BurstAtLeast: "At least %s changes", BurstDeleted: "%s deleted", AndOthers: "%s and others", MoreKeys: "and %s more key{|s}",
-	New: "%s new", OpenCount: "%s open incident{|s}", NoneOpen: "No open incidents", Wall: "Wall screen", LeaveWall: "Exit wall screen",
+	New: "%s new", OpenCount: "%s open incident{|s}: %s", NoneOpen: "No open incidents", Wall: "Wall screen", LeaveWall: "Exit wall screen",
 	Tried: "Tried", SearchOn: "Search further", NoListener: "listener: works only in the list of configurations.",
 	OnlyNames: "Older changes were searched only by name, author and comment.",
 	NoMatch:   "No matches so far", Resolved: "Recovered at %s", Closed: "Closed",
-	FailingChanges: "%s failed change{|s}", DownNow: "Down now", UpAgain: "Up again", NoFailure: "No known failure", Cause: "Likely cause: %s, changed by %s at %s",
+	FailingChanges: "Failing after a change of %s", DownNow: "Down now", UpAgain: "Up again", NoFailure: "No known failure", Cause: "Likely cause: %s, changed by %s at %s",
 }
 
 var chinese = Texts{
@@ -115,7 +118,7 @@ var chinese = Texts{
 	From: "开始时间", To: "结束时间", Now: "现在", Apply: "确定",
 	BadTime: "“%s”不是有效的时间，请输入 14:05 或 2026-12-27 14:05 这样的格式。", BadPeriod: "开始时间必须早于结束时间。",
 	Live: "实时", Paused: "已暂停", Lost: "自 %s 起连接中断，正在重新连接…", Ended: "您已退出登录，或不再有权查看。最后更新：%s。",
-	Healthy: "健康实例", NoData: "无数据", Highest: "0–%s", NoDataBefore: "%s 之前没有数据", MarkedSince: "（自 %s 起）", Searched: "已搜索至 %s，尚未覆盖整个时间段。",
+	Healthy: "健康实例", NoData: "无数据", HealthyNow: "健康实例：当前 %s 个", Highest: "每 %s的最低值，范围 0–%s", NoDataBefore: "%s 之前没有数据", MarkedSince: "（自 %s 起）", Searched: "已搜索至 %s，尚未覆盖整个时间段。",
 	ChartLabel: "%s 至 %s 的健康实例、变更和异常事件",
 	None:       "该时间段内没有动态", Previous: "查看上一条事件", Pages: "分页", Newest: "最新", Older: "更早",
 	Current: "当前", Undo: "撤销变更", Restore: "恢复此版本",
@@ -132,7 +135,7 @@ var chinese = Texts{
 	ManyLost: "丢失了至少一半的实例", ManyEnded: "已恢复或已关闭",
 	Up: "%s 个实例上线", Down: "%s 个实例异常或丢失", Offline: "%s 个实例主动下线",
 	Connected: "%s 个客户端已连接", Disconnected: "%s 个客户端已断开", HealthyTo: "%s 个健康",
-	DownAndUp: "有实例异常，也有实例上线", StoppedAndUp: "有实例下线，也有实例上线", ClientsBothWays: "有客户端断开，也有客户端连接",
+	DownAndUp: "实例异常后又上线", UpAndDown: "实例上线后又异常", StoppedAndUp: "有实例下线，也有实例上线", ClientsBothWays: "有客户端断开，也有客户端连接",
 	HealthyLevel: "健康实例：%s", ConnectedLevel: "客户端：%s",
 	Opened: "已提交", Approved: "已通过", Rejected: "已驳回", Withdrawn: "已撤回", Failed: "未能发布",
 	Node: "节点 %s", Server: "服务器",
@@ -144,9 +147,9 @@ var chinese = Texts{
 	Later: "查看之后的事件", LostClients: "变更后丢失 %s 个客户端（共 %s 个）",
 	NoQuorum: "节点未过半数", NoDatabase: "数据库不可用", NoDisk: "数据目录已满或丢失",
 	Burst: "%s 次变更", BurstAtLeast: "至少 %s 次变更", BurstDeleted: "%s 次删除", AndOthers: "%s 等", MoreKeys: "还有 %s 个配置项",
-	New: "%s 条新动态", OpenCount: "%s 个异常事件未恢复", NoneOpen: "没有未恢复的异常事件", Wall: "大屏模式", LeaveWall: "退出大屏",
+	New: "%s 条新动态", OpenCount: "%s 个异常事件未恢复：%s", NoneOpen: "没有未恢复的异常事件", Wall: "大屏模式", LeaveWall: "退出大屏",
 	Tried: "尝试", SearchOn: "继续搜索", NoListener: "listener: 只能用于配置列表。",
 	OnlyNames: "更早的变更只按名称、作者和备注搜索。",
 	NoMatch:   "暂未找到匹配项", Resolved: "已于 %s 恢复", Closed: "已关闭",
-	FailingChanges: "%s 个变更出现故障", DownNow: "当前不可用", UpAgain: "已恢复", NoFailure: "未发现故障", Cause: "可能的原因：%s（%s 于 %s 修改）",
+	FailingChanges: "%s 变更后出现故障", DownNow: "当前不可用", UpAgain: "已恢复", NoFailure: "未发现故障", Cause: "可能的原因：%s（%s 于 %s 修改）",
 }

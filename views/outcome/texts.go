@@ -42,7 +42,7 @@ var texts = i18n.Add(&Texts{
 	NotStarted: "No running process has started with this change yet, so values that are read only at startup are untested.",
 	Superseded: "Changed again", Unavailable: "Outcome unknown",
 	UndoneBy: "Undone by %s", StoppedBy: "Stopped by %s", RolledBackBy: "Rolled back by %s",
-	Recovered: "%s, recovered after %s", StillFailing: "%s, not recovered",
+	Recovered: "%s, recovered after %s", StillFailing: "%s, not recovered yet",
 	PromotedTo: "Promoted to %s",
 	Problem:    "%s %s, %s after this change.",
 	Undo:       "Undo change", Investigate: "Investigate",

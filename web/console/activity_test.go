@@ -114,7 +114,7 @@ func TestIncidentIsShownAndDismissed(t *testing.T) {
 	s.get("/console/services?all=1&show=unhealthy").is(200, "orders", "0 of 1 healthy", "Open incident · 1 lost", "1 unhealthy instance")
 	s.get("/console/applications?all=1").is(200, "0 of 1 healthy")
 	dismiss := fields("id", first(regexp.MustCompile(`name="id" value="([^"]+)"`), a.body), "back", "/console/activity")
-	s.get("/console/activity?ns=7f3a").is(200, "Wall screen Roll back namespace", "1 open incident", "1 instance went down healthy: 1 → 0")
+	s.get("/console/activity?ns=7f3a").is(200, "Wall screen Roll back namespace", "1 open incident: orders", "Healthy instances: 0 now", "1 instance went down healthy: 1 → 0")
 	s.member(t, "other", "public:*:*", "rw").get("/console/activity?all=1").is(200).hides("orders", "healthy: ")
 	reader := s.member(t, "reader", "7f3a:*:*", "r")
 	reader.get("/console/activity?all=1&q=app:orders").is(200, "lost 1 of 1 instances", "Likely cause: orders.yml").hides("Dismiss", "Undo change")

@@ -55,10 +55,10 @@ func TestPagesAgreeDuringOutage(t *testing.T) {
 	pass()
 
 	overview := s.get("/?all=1").is(200, "Needs attention 1", "Undo change Dismiss", "Applications dev 0 of 3 healthy 0 of 3 in sync")
-	s.get("/console/configs?ns=dev").is(200, "orders.yml lost 3 of 3 clients", "0 of 3 received Failed")
-	s.get("/console/config?"+keyOf(k).Encode()).is(200, "0 of 3 received Failed")
+	s.get("/console/configs?ns=dev").is(200, "orders.yml lost 3 of 3 clients", "Failed").hides("0 of 3 received")
+	s.get("/console/config?"+keyOf(k).Encode()).is(200, "Published Failed")
 	s.get("/console/services?ns=dev").is(200, "0 of 3 healthy", "Open incident")
-	s.get("/console/application?ns=dev&name=orders").is(200, "0 of 3 healthy", "Open incident", "0 of 3 received Failed")
+	s.get("/console/application?ns=dev&name=orders").is(200, "0 of 3 healthy", "Open incident", "Failed").hides("0 of 3 received")
 	other := s.member(t, "other", "dev:pay:*", "r")
 	other.get("/?all=1").is(200).hides("orders", "0 of 3")
 	other.get("/console/configs?ns=dev").is(200).hides("orders")

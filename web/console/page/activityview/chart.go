@@ -101,15 +101,21 @@ func (p *panel) chart(s *ops.HealthSeries) *views.Chart {
 	if p.query.ToMs == 0 {
 		fit(s)
 	}
-	length, highest := s.StepMs*int64(len(s.Healthy)), slices.Max(s.Healthy)
+	length, highest := s.StepMs*int64(len(s.Healthy)), max(slices.Max(s.Healthy), s.Latest)
 	number := func(f float64) string { return strconv.FormatFloat(f, 'f', 1, 64) }
 	x := func(ms int64) float64 { return 1000 * float64(min(max(ms-s.FromMs, 0), length)) / float64(length) }
 	c := &views.Chart{
 		FromMs: strconv.FormatInt(s.FromMs, 10), ToMs: strconv.FormatInt(s.FromMs+length, 10), Zoom: p.address(),
-		Label: i18n.Fill(p.w.ChartLabel, p.minute(s.FromMs), p.minute(s.FromMs+length)), Highest: p.w.NoData,
+		Label: i18n.Fill(p.w.ChartLabel, p.minute(s.FromMs), p.minute(s.FromMs+length)), Healthy: p.w.Healthy, Highest: p.w.NoData,
 	}
 	if highest >= 0 {
-		c.Highest = i18n.Fill(p.w.Highest, p.Count(max(highest, 1)))
+		c.Highest = i18n.Fill(p.w.Highest, p.Words.Time.For(time.Duration(s.StepMs)*time.Millisecond), p.Count(max(highest, 1)))
+	}
+	if s.Latest >= 0 {
+		c.Healthy = i18n.Fill(p.w.HealthyNow, p.Count(s.Latest))
+	}
+	if s.Latest >= 0 && barStart(s, len(s.Healthy)) < p.Now.UnixMilli() { // a recovery within the last step
+		s.Healthy = append(s.Healthy, s.Latest)
 	}
 	for i, n := range s.Healthy {
 		from, to := barStart(s, i), min(barStart(s, i+1), p.Now.UnixMilli())

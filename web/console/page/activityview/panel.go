@@ -297,25 +297,30 @@ func (p *panel) loadOpenIncidents() error {
 	if err != nil {
 		return err
 	}
-	failing := 0
-	for i := range p.Rows {
-		if p.Rows[i].Failing {
-			failing++
-		}
-	}
-	switch {
-	case open > 0:
-		p.Open = &views.OpenIncidents{Title: i18n.Fill(p.w.OpenCount, p.Count(open)), Bad: true}
-	case failing > 0:
-		p.Open = &views.OpenIncidents{Title: i18n.Fill(p.w.FailingChanges, p.Count(failing)), Bad: true}
-	default:
-		p.Open = &views.OpenIncidents{Title: p.w.NoneOpen}
-	}
 	rows := make([]ops.ActivityRow, len(list))
 	for n := range list {
 		i := &list[n].Incident
 		rows[n] = ops.ActivityRow{Kind: ops.RowIncident, ChangePosition: config.ChangePosition{Ms: i.StartMs}, Incident: i}
 	}
-	p.Open.Rows, err = rowsWithin(p.Request, p.query.Namespace, rows)
+	pinned, err := rowsWithin(p.Request, p.query.Namespace, rows)
+	failing := slices.DeleteFunc(slices.Clone(p.Rows), func(r views.Row) bool { return !r.Failing })
+	p.Open = &views.OpenIncidents{Title: p.w.NoneOpen, Bad: open+len(failing) > 0, Rows: pinned}
+	if open > 0 {
+		p.Open.Title = i18n.Fill(p.w.OpenCount, p.Count(open), p.namesOf(pinned, open))
+	} else if len(failing) > 0 {
+		p.Open.Title = i18n.Fill(p.w.FailingChanges, p.namesOf(failing, len(failing)))
+	}
 	return err
+}
+
+// namesOf lists the names of the first rows. There are `total` in all.
+func (b builder) namesOf(rows []views.Row, total int) string {
+	var names []string
+	for i := range rows[:min(len(rows), pinnedIncidents)] {
+		names = append(names, short(rows[i].Name))
+	}
+	if total > len(names) {
+		return i18n.Fill(b.w.AndOthers, strings.Join(names, ", "))
+	}
+	return strings.Join(names, ", ")
 }

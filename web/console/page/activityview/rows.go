@@ -210,7 +210,7 @@ func (b builder) rollout(s *ops.ActivityStep) views.Row {
 func (b builder) step(x *ops.ActivityRow) views.Row {
 	s := x.Step
 	r := views.Row{
-		Icon: "check", Name: i18n.Fill(b.w.Request, strconv.FormatUint(s.Request, 10)), Summary: s.Key.DataID, Author: s.User, Comment: s.Text,
+		Icon: "config", Name: i18n.Fill(b.w.Request, strconv.FormatUint(s.Request, 10)), Summary: s.Key.DataID, Author: s.User, Comment: s.Text,
 		Text: map[string]string{
 			review.ActOpen: b.w.Opened, review.ActApprove: b.w.Approved, review.ActReject: b.w.Rejected, review.ActWithdraw: b.w.Withdrawn, review.ActFailed: b.w.Failed,
 			review.ActBlocked: publish.ProgressTextsIn(b.Words).CannotRun,

@@ -19,7 +19,7 @@ func (b builder) turnover(e *timeline.Event) views.Row {
 	if e.Kind == timeline.Instances {
 		r.Icon, level = "services", b.w.HealthyLevel
 		r.Links = []views.Link{{Href: page.ServiceURL(page.PathService, e.Key), Text: b.w.ViewService}}
-		if e.Down > 0 && e.Low < e.Before {
+		if e.Down > 0 && (e.Low < e.Before || e.After == 0) {
 			r.Tone = "wait"
 		}
 	}
@@ -45,8 +45,10 @@ func (b builder) movement(e *timeline.Event) string {
 		return b.counts(e)
 	case e.Kind == timeline.Clients:
 		return b.w.ClientsBothWays
-	case e.Down > 0:
+	case e.Down > 0 && e.Low < e.Before:
 		return b.w.DownAndUp
+	case e.Down > 0:
+		return b.w.UpAndDown
 	}
 	return b.w.StoppedAndUp
 }

@@ -60,6 +60,9 @@ func (b *builder) add(kind, text string) *views.Part {
 
 func (b *builder) addDelivery() {
 	x := b.x
+	if x.IsBroken() && x.Received < x.Clients { // clients that it has ended would look as if it never reached them
+		return
+	}
 	p := b.add("good", i18n.Fill(b.w.Received, b.Count(x.Received), b.Count(x.Clients)))
 	if x.Files == 1 {
 		p.Href = page.ConfigURL(x.Last.Key, page.TabClients)
