@@ -28,7 +28,7 @@ type RowSearch interface {
 }
 
 // Limits on the history rows that one page of the feed reads: at first, in each further query, and in all.
-// A brief page reads past one change set of the largest size.
+// A brief page makes two queries, and reads past one change set of the largest size.
 const (
 	firstBatch = 64
 	laterBatch = 256
@@ -41,10 +41,7 @@ func (o Activity) Feed(ctx context.Context, c Caller, q FeedQuery, most int) (Ac
 	if err := o.check(c, &q.ActivityQuery); err != nil {
 		return ActivityPage{}, err
 	}
-	r := feedReader{Activity: o, s: o.scope(c, q.ActivityQuery), burst: q.Burst, maxRead: maxRead}
-	if q.Brief {
-		r.maxRead = briefRead
-	}
+	r := feedReader{Activity: o, s: o.scope(c, q.ActivityQuery), burst: q.Burst, isBrief: q.Brief}
 	r.s.search = q.Search
 	if q.Burst != "" {
 		r.s.Kinds = []RowKind{RowChange}
@@ -69,7 +66,7 @@ type feedReader struct {
 	Activity
 	s       *activityScope
 	burst   string
-	maxRead int
+	isBrief bool
 	// failed has the history rows that are the likely causes of incidents. It is nil until there is a change.
 	failed map[int64]bool
 }
@@ -85,8 +82,12 @@ func (r *feedReader) fold(rows []ActivityRow) []ActivityRow {
 func (r *feedReader) changes(ctx context.Context, most int) (rows []ActivityRow, at config.ChangePosition, _ error) {
 	at = r.s.Before
 	afterStretch := false
+	limit := maxRead
+	if r.isBrief {
+		limit = briefRead
+	}
 	for size, read := firstBatch, 0; ; size = laterBatch {
-		r.s.readLimit = r.maxRead - read
+		r.s.readLimit = limit - read
 		batch, next, n, err := r.batch(ctx, at, size)
 		if err != nil {
 			return nil, at, err
@@ -103,7 +104,8 @@ func (r *feedReader) changes(ctx context.Context, most int) (rows []ActivityRow,
 			at, afterStretch = known.end, true
 		}
 		mostlyFiltered := n < size/2 // the queries have reached their own limits
-		spent := read >= r.maxRead || mostlyFiltered || r.s.search != nil && r.s.search.Spent()
+		briefEnds := r.isBrief && size == laterBatch
+		spent := read >= limit || briefEnds || mostlyFiltered || r.s.search != nil && r.s.search.Spent()
 		if at == (config.ChangePosition{}) || spent || len(r.fold(rows)) > most {
 			return rows, at, nil
 		}

@@ -225,6 +225,7 @@ func (o Activity) eventRows(ctx context.Context, s *activityScope, most int) (ro
 		}
 		var found []Occurrence
 		for _, m := range minutes {
+			found = slices.Grow(found, len(m.Events))
 			for i := range m.Events {
 				if e := &m.Events[i]; s.hasEvent(e) && s.inPeriod(e.AtMs) {
 					found = append(found, Occurrence{Ms: e.AtMs, Event: e})

@@ -1,6 +1,7 @@
 package activityview
 
 import (
+	"hash/maphash"
 	"slices"
 
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -17,15 +18,21 @@ type memberSum struct {
 
 // sumMembers returns the sum for each subject of a combined row, and that of all its events.
 func sumMembers(members []ops.Occurrence) (sums []memberSum, total memberSum) {
-	index := make(map[naming.Key]int)
-	for _, r := range members {
-		if _, ok := index[r.Subject()]; !ok {
-			index[r.Subject()] = len(index)
+	seed := maphash.MakeSeed()
+	index := make(map[uint64]int32, len(members)/2) // by the hash of the subject, which is a sixth of its size
+	places := make([]int32, len(members))
+	for i, r := range members {
+		hash := maphash.Comparable(seed, r.Subject())
+		at, known := index[hash]
+		if !known {
+			at = int32(len(index))
+			index[hash] = at
 		}
+		places[i] = at
 	}
 	sums = make([]memberSum, len(index))
-	for _, r := range members {
-		at := index[r.Subject()]
+	for i, r := range members {
+		at := places[i]
 		sums[at].key = r.Subject()
 		if r.Incident != nil {
 			sums[at].incident, sums[at].down = r.Incident, r.Incident.Lost
