@@ -3,6 +3,8 @@ package httpconn
 import (
 	"time"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/nacre-server/nacre/server/base/capacity"
 )
 
@@ -66,6 +68,23 @@ func (c *Conn) Admit() error { return c.srv.cfg.Capacity.Admit(&c.seat) }
 
 // mustMakeRoom reports whether the connection must be closed after its response, because file descriptors are scarce.
 func (c *Conn) mustMakeRoom() bool { return c.srv.cfg.Capacity.Crowded() && !c.seat.Taken() }
+
+// Allot blocks until the node has memory to build a response from `content` bytes; see capacity.Guard.Allot. Only the
+// first call of a request waits, and none for a small content. It may only be called by handlers.
+func Allot(ctx *fasthttp.RequestCtx, content int) (err error) {
+	if content < capacity.LargeContent {
+		return nil
+	}
+	if c, ok := Of(ctx); ok && c.allotted == nil {
+		c.allotted, err = c.srv.cfg.Capacity.Allot(c.srv.stop, content, c)
+	}
+	return err
+}
+
+func (c *Conn) endAllotment() {
+	c.srv.cfg.Capacity.Untrack(c.allotted)
+	c.allotted = nil
+}
 
 // Evict implements capacity.Reader.
 func (c *Conn) Evict() { c.LimitWriteTime(0) }

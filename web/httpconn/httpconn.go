@@ -89,6 +89,9 @@ type Conn struct {
 	next   Owner  // new owner after Detach
 	peer   string
 
+	allotted *capacity.Response // memory for building the current response; see Allot
+	unread   *capacity.Response // the write in progress, if it is large
+
 	closeHook func() // set by OnClose
 }
 
@@ -236,6 +239,7 @@ func (c *Conn) HandOver(ctx *fasthttp.RequestCtx) bool {
 func (c *Conn) Close() error {
 	action := c.onClose
 	_ = c.sendHeld()
+	c.endAllotment()
 	if c.closeHook != nil {
 		c.closeHook()
 		c.closeHook = nil

@@ -225,6 +225,7 @@ func connState(nc net.Conn, state fasthttp.ConnState) {
 		c := nc.(*Conn)
 		c.idle = true
 		c.full = nil
+		c.endAllotment()
 	}
 }
 

@@ -43,9 +43,23 @@ func (s *Server) handle(ctx *fasthttp.RequestCtx) {
 		c.hijacked = ctx.Hijacked() && c.next == nil
 		c.responded = !ctx.Hijacked()
 		c.used.Store(true)
+		if c.buffered || ctx.Hijacked() { // a stream is built while it is sent
+			c.endAllotment()
+		}
+		if c.buffered {
+			dropAfterSending(&ctx.Response)
+		}
 		if c.responded && c.mustMakeRoom() {
 			ctx.SetConnectionClose()
 		}
+	}
+}
+
+// dropAfterSending keeps fasthttp from reusing the buffer of a large response, which each connection would retain.
+func dropAfterSending(r *fasthttp.Response) {
+	if body := r.Body(); len(body) >= capacity.LargeContent {
+		r.SwapBody(nil)
+		r.SetBodyRaw(body)
 	}
 }
 
@@ -58,9 +72,13 @@ func (c *Conn) Write(p []byte) (int, error) {
 	if c.onClose != closeSocket {
 		return len(p), nil
 	}
-	if len(p) > capacity.FreeUnread {
-		unread := c.srv.cfg.Capacity.Track(p, c)
-		defer c.srv.cfg.Capacity.Untrack(unread)
+	guard := c.srv.cfg.Capacity
+	if c.allotted != nil {
+		guard.SetWaiting(c.allotted, true)
+		defer guard.SetWaiting(c.allotted, false)
+	} else if len(p) > capacity.FreeUnread {
+		c.unread = guard.Track(p, c)
+		defer c.untrack()
 	}
 	if c.secured != nil {
 		return c.secured.Conn.Write(p)
@@ -75,6 +93,11 @@ func (c *Conn) Write(p []byte) (int, error) {
 	return c.write(p)
 }
 
+func (c *Conn) untrack() {
+	c.srv.cfg.Capacity.Untrack(c.unread)
+	c.unread = nil
+}
+
 // write writes the held data and all of p.
 func (c *Conn) write(p []byte) (done int, err error) {
 	size := len(p)
@@ -85,19 +108,24 @@ func (c *Conn) write(p []byte) (done int, err error) {
 	c.writeBegan.Store(now)
 	defer c.writeBegan.Store(0)
 	last := now + int64(stall) + int64(size)*int64(time.Second)/minReadRate
-	for now <= last {
+	for {
 		if c.writeArmed-now < int64(stall) {
 			if err = c.armWrite(now + int64(armedAhead)); err != nil {
 				break
 			}
 		}
 		var n int
-		n, err = c.send(p[done:])
+		n, err = c.send(p[done:min(done+capacity.ProgressStep, len(p))])
 		done += n
-		if err == nil || n == 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
+		c.srv.cfg.Capacity.Sent(c.unread, n)
+		slow := n > 0 && errors.Is(err, os.ErrDeadlineExceeded)
+		if done == len(p) || err != nil && !slow {
 			break
 		}
-		now = c.srv.now()
+		if now = c.srv.now(); now > last {
+			err = os.ErrDeadlineExceeded
+			break
+		}
 	}
 	if err != nil {
 		c.held = nil

@@ -179,8 +179,14 @@ func (d *Deps) SendExport(c *fiber.Ctx, contentType string, sel importexport.Sel
 	return SendZIP(c, d.Clock, contentType, d.Ops.Configs.Export(d.Caller(c), list, form))
 }
 
+// zipWindow is the content whose response takes as much memory as the compressor of an export.
+const zipWindow = 512 << 10
+
 // SendZIP streams an export. The status is sent before the ZIP is written, so later errors can only be logged.
 func SendZIP(c *fiber.Ctx, now clock.Clock, contentType string, write func(io.Writer)) error {
+	if err := Allot(c, zipWindow); err != nil {
+		return err
+	}
 	setType(c, contentType)
 	c.Set(fiber.HeaderContentDisposition, "attachment;filename="+importexport.FileName(now.Now()))
 	c.Context().SetBodyStreamWriter(func(w *bufio.Writer) { write(w) })

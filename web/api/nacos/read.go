@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/web/httpconn"
 )
 
 var (
@@ -38,6 +39,27 @@ func (d *Deps) Serve(c *fiber.Ctx, key config.Key, tag string) (ops.Served, erro
 	return v, err
 }
 
+// Allot blocks until the node has memory for a response with this many bytes of contents. Call it before they are copied.
+func Allot(c *fiber.Ctx, contents int) error { return httpconn.Allot(c.Context(), contents) }
+
+// AllotForItem is like Allot for a configuration and its canaries. `it` may be nil.
+func AllotForItem(c *fiber.Ctx, it *ops.Item) error {
+	if it == nil {
+		return nil
+	}
+	contents := 0
+	if it.Formal != nil {
+		contents = it.Formal.Content.Size()
+	}
+	for _, g := range it.Grays {
+		contents += g.Content.Size()
+	}
+	return Allot(c, contents)
+}
+
+// AllotForHistory is like Allot for a content that is yet to be read from the database, so its size is unknown.
+func AllotForHistory(c *fiber.Ctx, configs ops.Configs) error { return Allot(c, configs.MaxContent()) }
+
 // HistoryText is a history row with its content in clear text.
 type HistoryText struct {
 	*ops.HistoryRow
@@ -46,6 +68,9 @@ type HistoryText struct {
 
 // ReadHistory returns the result of ops.Configs.ReadHistoryRow with its text, nil if there is no such row.
 func (d *Deps) ReadHistory(c *fiber.Ctx, k config.Key, id int64, latest bool) (*HistoryText, error) {
+	if err := AllotForHistory(c, d.Ops.Configs); err != nil {
+		return nil, err
+	}
 	row, err := d.Ops.Configs.ReadHistoryRow(c.UserContext(), d.Caller(c), k, id, latest)
 	if row == nil || err != nil {
 		return nil, err
@@ -56,6 +81,9 @@ func (d *Deps) ReadHistory(c *fiber.Ctx, k config.Key, id int64, latest bool) (*
 
 // Clear returns a content in clear text, or a Denied fault. Nacos' APIs never send placeholders.
 func (d *Deps) Clear(c *fiber.Ctx, of ops.Content) (string, error) {
+	if err := Allot(c, of.Size()); err != nil {
+		return "", err
+	}
 	return d.Ops.Configs.Clear(d.Caller(c), of)
 }
 
@@ -64,14 +92,19 @@ func (d *Deps) Clear(c *fiber.Ctx, of ops.Content) (string, error) {
 func (d *Deps) SearchConfigs(c *fiber.Ctx, f config.Filter, adjust func(*ConfigInfo)) (Page[ConfigInfo], error) {
 	by := d.Caller(c)
 	found, err := d.Ops.Configs.List(c.UserContext(), by, auth.Read, f)
+	contents := 0
 	page := PageOf(found, func(e *ops.Config) ConfigInfo {
 		text, denied := d.Ops.Configs.Clear(by, e.Content)
 		info := ConfigInfoOf(e, text)
 		adjust(&info)
+		contents += len(text)
 		err = cmp.Or(err, denied)
 		return info
 	})
-	return page, err
+	if err != nil {
+		return page, err
+	}
+	return page, Allot(c, contents)
 }
 
 // SetConfigHeaders sets the response headers that v1 and v2 send with the content of a configuration.

@@ -150,6 +150,9 @@ func (a *api) get(c *fiber.Ctx, in *getIn) (*configBody, error) {
 	if it == nil {
 		return nil, fault.New(fault.NotFound, "configuration %s not found", k)
 	}
+	if err := nacos.AllotForItem(c, it); err != nil {
+		return nil, err
+	}
 	out := &configBody{Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, attributes: attributesOf(&config.Attributes{}), Grays: []grayBody{}}
 	if e := it.Formal; e != nil {
 		out.Published, out.ID, out.Content, out.MD5, out.attributes = true, e.ID, a.textOf(by, e.Content), e.MD5, attributesOf(&e.Attributes)

@@ -39,6 +39,9 @@ func (a *api) get(c *fiber.Ctx, p *nacos.Params) error {
 			Code: nacos.ResourceNotFound, Message: nacos.ResourceNotFound.Text(), Data: nacos.Absent("config data not exist", k),
 		})
 	}
+	if err := nacos.Allot(c, len(v.Content)); err != nil {
+		return err
+	}
 	nacos.SetConfigHeaders(c, &v)
 	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSONUTF8, nacos.Result{Code: nacos.Success, Message: "success", Data: utils.UnsafeString(v.Content)})
 }

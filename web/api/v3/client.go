@@ -46,6 +46,9 @@ func (a *api) clientGet(c *fiber.Ctx) error {
 	ns, _ := p.View("namespaceId")
 	a.CountRead()
 	v, err := a.Ops.Configs.Serve(a.Caller(c), config.Key{Namespace: nacos.Namespace(ns), Group: group, DataID: dataID}, canary.Client{})
+	if err == nil {
+		err = nacos.Allot(c, len(v.Content))
+	}
 	switch {
 	case err != nil:
 		return a.Fail(c, err)

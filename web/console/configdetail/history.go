@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/views/environments"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/activityview"
 	"github.com/nacre-server/nacre/web/console/page/configview"
@@ -34,6 +35,9 @@ func (v *view) versionName(revision uint64, gray string) string {
 // versionFor returns a version with its content. It returns a NotFound fault if the content is no longer
 // stored.
 func (v *view) versionFor(k config.Key, id string) (*ops.Version, error) {
+	if err := nacos.AllotForHistory(v.Ctx, v.Ops.Configs); err != nil {
+		return nil, err
+	}
 	revision, gray := page.ParseVersionID(id)
 	x, err := v.Ops.Configs.Version(v.Ctx.UserContext(), v.Caller(), k, gray, revision)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/layout"
+	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
 const (
@@ -18,13 +19,16 @@ const (
 )
 
 // ConfigKey reads the configuration key from the request and selects its namespace for the page. It returns
-// an Invalid fault if the key is malformed.
+// an Invalid fault if the key is malformed. The page of a large configuration first waits for memory.
 func (r *Request) ConfigKey() (config.Key, error) {
 	if r.Namespace = r.Value("ns"); r.Namespace == "" {
 		r.Namespace = resource.DefaultNamespace
 	}
 	k := config.Key{Namespace: r.Namespace, Group: r.Value("group"), DataID: r.Value("dataId")}
-	return k, r.CheckKey(k)
+	if err := r.CheckKey(k); err != nil || r.IsWrite() {
+		return k, err
+	}
+	return k, nacos.AllotForItem(r.Ctx, r.Item(k))
 }
 
 // CheckKey returns an Invalid fault if a configuration key is malformed.

@@ -134,6 +134,7 @@ func (s *Stream) writeData() bool {
 	c.queued.Add(int64(-n))
 	endsMessage := to == prefixSize+len(message)
 	c.guard.countSent(n, endsMessage)
+	c.srv.cfg.Capacity.Sent(s.queue[0].unread, n)
 	if s.offset = to; endsMessage {
 		s.dequeue(1)
 	}
