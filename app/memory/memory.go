@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"math"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
@@ -56,6 +57,9 @@ func Tune(ctx context.Context) error {
 	defer debug.SetGCPercent(set)
 	tick := time.NewTicker(gcTuneInterval)
 	defer tick.Stop()
+	// A percentage that is a second old would multiply a burst of live memory, so each collection renews it, too.
+	collected := make(chan struct{}, 1)
+	collected <- struct{}{}
 	for {
 		metrics.Read(live)
 		if p := gcPercent(live[0].Value.Uint64()); p != set {
@@ -66,6 +70,8 @@ func Tune(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
+		case <-collected:
+			runtime.AddCleanup(new(*byte), func(c chan struct{}) { c <- struct{}{} }, collected)
 		}
 	}
 }

@@ -12,7 +12,7 @@ const (
 	// LargeContent is the size in bytes from which a content needs Guard.Allot before a response is built from it.
 	LargeContent = 256 << 10
 	// buildFactor is the memory for building a response, as a multiple of its content.
-	buildFactor = 3
+	buildFactor = 4
 	// patience is how long a client may make no progress while other requests wait for its memory.
 	patience = time.Second
 	// maxAllotWait limits how long a request waits for memory.
@@ -80,20 +80,19 @@ func (u *unread) makeRoom(r *Response, limit int64) (stalled []Reader) {
 		u.removeLocked(oldest)
 		stalled = append(stalled, oldest.reader)
 	}
-	if u.fitsLocked(r, limit) {
-		u.grantLocked(limit)
-	}
+	u.grantLocked(limit)
 	return stalled
 }
 
-// grantLocked wakes the waiters that fit.
+// grantLocked wakes the newest waiters while they fit. None passes a newer one, which would starve if it is larger.
 func (u *unread) grantLocked(limit int64) {
 	for i, w := range slices.Backward(u.waiters) {
-		if u.fitsLocked(w.response, limit) {
-			u.waiters = slices.Delete(u.waiters, i, i+1)
-			u.allotted += w.response.allotted
-			w.response.counts = true
-			close(w.granted)
+		if !u.fitsLocked(w.response, limit) {
+			return
 		}
+		u.waiters = slices.Delete(u.waiters, i, i+1)
+		u.allotted += w.response.allotted
+		w.response.counts = true
+		close(w.granted)
 	}
 }

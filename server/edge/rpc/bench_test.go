@@ -194,7 +194,7 @@ func TestResponseCacheIsBounded(t *testing.T) {
 				publishNow(t, s, l, fmt.Sprintf(`{"dataId":"a%d","group":"G","content":"%s"}`, i, text))
 			}
 			for range 2 {
-				if b := s.handleRequest(context.Background(), l, request("ConfigQueryRequest", fmt.Sprintf(`{"dataId":"a%d","group":"G"}`, i%r.keys))).b; len(b) < r.size {
+				if b := s.handleRequest(t.Context(), l, request("ConfigQueryRequest", fmt.Sprintf(`{"dataId":"a%d","group":"G"}`, i%r.keys))).b; len(b) < r.size {
 					t.Fatalf("%s: %s", r.name, b)
 				}
 			}
