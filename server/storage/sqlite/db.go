@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -18,7 +17,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/base/platform"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/draft"
@@ -37,7 +35,7 @@ type DB struct {
 	cfg Config
 
 	gate sync.RWMutex // read-locked by queries; write-locked by Replace and Close
-	// Only the writing goroutine may use files.writer. Hold the `checkpoints` lock while using files.checkpoint.
+	// Only the writing goroutine may use files.writer. Hold the `checkpoints` lock while using files.checkpoint or files.pin.
 	files       *files
 	checkpoints sync.Mutex
 	slots       chan struct{} // one for each running query
@@ -330,6 +328,8 @@ func (i *DB) gather() {
 	for left := i.gatherLeft(); left > 0; left = i.gatherLeft() {
 		select {
 		case <-time.After(left):
+		case j := <-i.jobs: // the end of a checkpoint must not wait for the next transaction, and then have to move it
+			j.done <- j.do(i.files.writer)
 		case <-i.hurry:
 			return
 		case <-i.stop:
@@ -406,73 +406,6 @@ func (i *DB) onWriter(ctx context.Context, do func(*writer) error) error {
 	case <-ctx.Done():
 		return fault.Wrap(fault.Unavailable, ctx.Err(), "the database was busy for too long")
 	}
-}
-
-// checkpointSpread limits the random pause before a checkpoint. The nodes of a cluster write the same changes, so
-// without it all their disks would be busy at once.
-const checkpointSpread = 500 * time.Millisecond
-
-// checkpointWhenDue moves the write-ahead log into the database file whenever the log has become long.
-func (i *DB) checkpointWhenDue() {
-	for {
-		select {
-		case <-i.due:
-		case <-i.stop:
-			return
-		}
-		select {
-		case <-time.After(rand.N(checkpointSpread)):
-		case <-i.stop:
-			return
-		}
-		select {
-		case <-i.due: // this checkpoint covers the transactions of the pause
-		default:
-		}
-		_, _, err := i.checkpoint(context.Background())
-		switch {
-		case IsFull(err):
-			if i.later() {
-				signal(i.due)
-			}
-		case err != nil && !errors.Is(err, errClosed):
-			i.fail(err)
-		}
-	}
-}
-
-// checkpoint moves the write-ahead log into the database file. Most of the log is moved while the writer continues;
-// the writer waits only for the last part. checkpoint returns the index that is durable in the file, and whether
-// the whole log was moved. An active reader can prevent a complete checkpoint.
-func (i *DB) checkpoint(ctx context.Context) (index uint64, done bool, err error) {
-	i.checkpoints.Lock()
-	defer i.checkpoints.Unlock()
-	if i.files.checkpoint == nil {
-		return 0, false, errClosed
-	}
-	// SQLite begins by syncing the whole log, which would delay the raft log's syncs. It holds no locks on this file.
-	if wal, err := os.Open(i.cfg.Path + "-wal"); err == nil {
-		if err := errors.Join(platform.WriteBack(wal), wal.Close()); err != nil {
-			return 0, false, fmt.Errorf("write %s: %w", wal.Name(), err)
-		}
-	}
-	if _, err := i.files.checkpoint.checkpoint(); err != nil {
-		return 0, false, err
-	}
-	// SQLite doesn't sync the file while its log keeps growing. Sync it here, so that the second step, which
-	// blocks the writer, has little left to sync.
-	if err := i.files.whole.Sync(); err != nil {
-		return 0, false, fmt.Errorf("sync %s: %w", i.cfg.Path, err)
-	}
-	err = i.onWriter(ctx, func(w *writer) (err error) {
-		index = w.meta.index
-		done, err = w.checkpoint()
-		return err
-	})
-	i.mu.Lock()
-	i.stats.Checkpoints++
-	i.mu.Unlock()
-	return index, done, err
 }
 
 // Sync implements consensus.Database: it makes everything up to index durable in the database file itself,

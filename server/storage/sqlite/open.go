@@ -82,6 +82,7 @@ func (c Config) withDefaults() Config {
 type files struct {
 	writer     *writer
 	checkpoint *conn
+	pin        *conn // reads during a checkpoint; see copyWithoutSync
 	pool       *sql.DB
 	read       *gorm.DB
 	// whole is a handle to the database file, used for fsync. It must be closed last, because closing any
@@ -118,6 +119,9 @@ func (f *files) open(cfg Config) error {
 	if f.checkpoint, err = openConn(connector{cfg.Path, cfg.VFS, modeWrite}); err != nil {
 		return err
 	}
+	if f.pin, err = openConn(connector{cfg.Path, cfg.VFS, modeRead}); err != nil {
+		return err
+	}
 	f.pool = sql.OpenDB(connector{cfg.Path, cfg.VFS, modeRead})
 	f.pool.SetMaxOpenConns(cfg.Readers)
 	f.pool.SetMaxIdleConns(cfg.Readers)
@@ -139,6 +143,9 @@ func (f *files) close() error {
 	var errs []error
 	if f.pool != nil {
 		errs = append(errs, f.pool.Close())
+	}
+	if f.pin != nil {
+		errs = append(errs, f.pin.Close())
 	}
 	if f.checkpoint != nil {
 		errs = append(errs, f.checkpoint.Close())
