@@ -90,21 +90,21 @@ func (d *Deps) Clear(c *fiber.Ctx, of ops.Content) (string, error) {
 // SearchConfigs returns a page of the configurations that match f and that the user may read, with their contents.
 // `adjust` is called for each of them.
 func (d *Deps) SearchConfigs(c *fiber.Ctx, f config.Filter, adjust func(*ConfigInfo)) (Page[ConfigInfo], error) {
+	// The database returns copies of the contents, which a request must not keep while it waits.
+	if err := AllotForHistory(c, d.Ops.Configs); err != nil {
+		return Page[ConfigInfo]{}, err
+	}
+
 	by := d.Caller(c)
 	found, err := d.Ops.Configs.List(c.UserContext(), by, auth.Read, f)
-	contents := 0
 	page := PageOf(found, func(e *ops.Config) ConfigInfo {
 		text, denied := d.Ops.Configs.Clear(by, e.Content)
 		info := ConfigInfoOf(e, text)
 		adjust(&info)
-		contents += len(text)
 		err = cmp.Or(err, denied)
 		return info
 	})
-	if err != nil {
-		return page, err
-	}
-	return page, Allot(c, contents)
+	return page, err
 }
 
 // SetConfigHeaders sets the response headers that v1 and v2 send with the content of a configuration.
