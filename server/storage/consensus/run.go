@@ -28,7 +28,7 @@ const (
 	// stopSnapshotTimeout limits the trim at shutdown.
 	stopSnapshotTimeout = 2 * time.Second
 	// releasePagesAfter is how many bytes the log grows before its mapped pages are released from memory.
-	releasePagesAfter = 8 << 20
+	releasePagesAfter = 2 << 20
 )
 
 // Run runs the node until ctx ends, then transfers leadership if it is the leader and stops within seconds. It

@@ -50,7 +50,7 @@ const (
 // data in the drive's cache; fullfsync makes SQLite use F_FULLFSYNC there, also for checkpoints.
 var pragmas = [...][]string{
 	modeCreate: {"fullfsync=ON", "page_size=4096", "journal_mode=WAL", "synchronous=FULL"},
-	modeWrite:  {"fullfsync=ON", "journal_mode=WAL", "synchronous=NORMAL", "wal_autocheckpoint=0", "journal_size_limit=67108864", "cache_size=-8192", "temp_store=MEMORY"},
+	modeWrite:  {"fullfsync=ON", "journal_mode=WAL", "synchronous=NORMAL", "wal_autocheckpoint=0", "journal_size_limit=67108864", "cache_size=-4096", "temp_store=MEMORY"},
 	modeRead:   {"query_only=1", "case_sensitive_like=1", "cache_size=-2048", "temp_store=MEMORY", "cell_size_check=1"},
 }
 
