@@ -57,8 +57,8 @@ func AllotForItem(c *fiber.Ctx, it *ops.Item) error {
 	return Allot(c, contents)
 }
 
-// AllotForHistory is like Allot for a content that is yet to be read from the database, so its size is unknown.
-func AllotForHistory(c *fiber.Ctx, configs ops.Configs) error { return Allot(c, configs.MaxContent()) }
+// AllotForQuery is like Allot for a content that is yet to be read from the database, so its size is unknown.
+func AllotForQuery(c *fiber.Ctx, configs ops.Configs) error { return Allot(c, configs.MaxContent()) }
 
 // HistoryText is a history row with its content in clear text.
 type HistoryText struct {
@@ -68,7 +68,7 @@ type HistoryText struct {
 
 // ReadHistory returns the result of ops.Configs.ReadHistoryRow with its text, nil if there is no such row.
 func (d *Deps) ReadHistory(c *fiber.Ctx, k config.Key, id int64, latest bool) (*HistoryText, error) {
-	if err := AllotForHistory(c, d.Ops.Configs); err != nil {
+	if err := AllotForQuery(c, d.Ops.Configs); err != nil {
 		return nil, err
 	}
 	row, err := d.Ops.Configs.ReadHistoryRow(c.UserContext(), d.Caller(c), k, id, latest)
@@ -91,7 +91,7 @@ func (d *Deps) Clear(c *fiber.Ctx, of ops.Content) (string, error) {
 // `adjust` is called for each of them.
 func (d *Deps) SearchConfigs(c *fiber.Ctx, f config.Filter, adjust func(*ConfigInfo)) (Page[ConfigInfo], error) {
 	// The database returns copies of the contents, which a request must not keep while it waits.
-	if err := AllotForHistory(c, d.Ops.Configs); err != nil {
+	if err := AllotForQuery(c, d.Ops.Configs); err != nil {
 		return Page[ConfigInfo]{}, err
 	}
 

@@ -84,7 +84,7 @@ type historyDetail struct {
 }
 
 func (a *api) historyRow(c *fiber.Ctx, in *historyRowIn) (*historyDetail, error) {
-	if err := nacos.AllotForHistory(c, a.Ops.Configs); err != nil {
+	if err := nacos.AllotForQuery(c, a.Ops.Configs); err != nil {
 		return nil, err
 	}
 	h, err := a.Ops.Configs.HistoryRow(c.UserContext(), a.Caller(c), in.NID)
@@ -170,7 +170,7 @@ type versionDetail struct {
 }
 
 func (a *api) version(c *fiber.Ctx, in *versionIn) (*versionDetail, error) {
-	if err := nacos.AllotForHistory(c, a.Ops.Configs); err != nil {
+	if err := nacos.AllotForQuery(c, a.Ops.Configs); err != nil {
 		return nil, err
 	}
 	v, err := a.Ops.Configs.Version(c.UserContext(), a.Caller(c), in.key(), in.Gray, in.Revision)

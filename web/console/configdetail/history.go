@@ -35,7 +35,7 @@ func (v *view) versionName(revision uint64, gray string) string {
 // versionFor returns a version with its content. It returns a NotFound fault if the content is no longer
 // stored.
 func (v *view) versionFor(k config.Key, id string) (*ops.Version, error) {
-	if err := nacos.AllotForHistory(v.Ctx, v.Ops.Configs); err != nil {
+	if err := nacos.AllotForQuery(v.Ctx, v.Ops.Configs); err != nil {
 		return nil, err
 	}
 	revision, gray := page.ParseVersionID(id)
