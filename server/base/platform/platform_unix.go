@@ -58,6 +58,12 @@ func TryLock(f *os.File) error {
 	return err
 }
 
+// Unlock releases the lock of TryLock and closes f. Closing alone leaves the lock to a child process that is
+// just starting, because that shares all open files until it runs its program.
+func Unlock(f *os.File) error {
+	return errors.Join(unix.Flock(int(f.Fd()), unix.LOCK_UN), f.Close())
+}
+
 // LockFolder waits for the lock of a folder. Closing the result releases it.
 func LockFolder(dir string) (io.Closer, error) {
 	f, err := os.Open(dir)

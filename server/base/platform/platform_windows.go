@@ -63,6 +63,9 @@ func TryLock(f *os.File) error {
 	return lock(f, windows.LOCKFILE_EXCLUSIVE_LOCK|windows.LOCKFILE_FAIL_IMMEDIATELY)
 }
 
+// Unlock releases the lock of TryLock and closes f.
+func Unlock(f *os.File) error { return f.Close() }
+
 // IsLocked reports whether a process has locked a file. Windows can't be asked, so IsLocked briefly takes the lock.
 func IsLocked(path string) bool {
 	f, err := os.Open(path)

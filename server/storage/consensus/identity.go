@@ -50,7 +50,7 @@ func LockDir(dir string) (*Lock, error) {
 }
 
 // Unlock releases the folder.
-func (l *Lock) Unlock() error { return l.f.Close() }
+func (l *Lock) Unlock() error { return platform.Unlock(l.f) }
 
 func writeAt(f *os.File, text string) error {
 	_, err := f.WriteAt([]byte(text), 0)
