@@ -46,13 +46,13 @@ func Limit(ctx context.Context, log *slog.Logger) {
 }
 
 // Tune lets the heap grow by a constant amount instead of a percentage, until ctx ends. Live memory is
-// mostly configuration content, which is cheap to scan, so doubling it would be a waste. If GOGC is set, it
-// does nothing.
+// mostly configuration content, which is cheap to scan, so doubling it would be a waste. Only the part with pointers,
+// as of a large fleet, gets more room, because it makes each collection expensive. If GOGC is set, Tune does nothing.
 func Tune(ctx context.Context) error {
 	if os.Getenv("GOGC") != "" {
 		return nil
 	}
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/heap:bytes"}}
 	set := 100
 	defer debug.SetGCPercent(set)
 	tick := time.NewTicker(gcTuneInterval)
@@ -61,8 +61,8 @@ func Tune(ctx context.Context) error {
 	collected := make(chan struct{}, 1)
 	collected <- struct{}{}
 	for {
-		metrics.Read(live)
-		if p := gcPercent(live[0].Value.Uint64()); p != set {
+		metrics.Read(heap)
+		if p := gcPercent(heap[0].Value.Uint64(), heap[1].Value.Uint64()); p != set {
 			debug.SetGCPercent(p)
 			set = p
 		}
@@ -76,10 +76,12 @@ func Tune(ctx context.Context) error {
 	}
 }
 
-// gcPercent returns the GC percentage for the given live heap size in bytes. The result changes in steps, because
-// each change causes a brief stop-the-world pause.
-func gcPercent(live uint64) int {
-	p := int(100 * gcHeadroom / max(live, 1<<20))
+// gcPercent returns the GC percentage for the live and the scannable bytes of the heap. The result changes in steps,
+// because each change causes a brief stop-the-world pause.
+func gcPercent(live, scannable uint64) int {
+	// The scannable bytes include the garbage since the last collection, which must not postpone the next one forever.
+	headroom := max(gcHeadroom, min(scannable/2, live))
+	p := int(100 * headroom / max(live, 1<<20))
 	p -= p % 5
 	return min(max(p, minGCPercent), maxGCPercent)
 }
