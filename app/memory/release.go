@@ -4,7 +4,6 @@ import (
 	"context"
 	"runtime"
 	"runtime/debug"
-	"sync"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/platform"
@@ -24,20 +23,17 @@ const (
 )
 
 // Release returns unused memory to the operating system whenever a load has ended, until ctx ends. Go alone would
-// keep the garbage for two minutes, and room for further garbage forever. It also releases the program's pages after the start.
+// keep the garbage for two minutes, and room for further garbage forever.
 func Release(ctx context.Context) {
 	tick := time.NewTicker(loadInterval)
 	defer tick.Stop()
 	var l load
-	releaseProgram()
-	again := sync.OnceFunc(releaseProgram) // when the background tasks have started, too
 	for last := time.Duration(0); ; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
 		}
-		again()
 		now := platform.CPUTime()
 		ended := l.add(now - last)
 		if last = now; ended {
