@@ -139,7 +139,6 @@ func startServer(t testing.TB, encrypted bool) *testServer {
 func withAndWithoutTLS(t *testing.T, test func(*testing.T, *testServer)) {
 	for name, secure := range map[string]func(net.Conn, *tls.Config) *tls.Conn{"plain": nil, "TLS": TLS, "blocking TLS": tls.Server} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
 			s := startServer(t, secure != nil)
 			s.secure = secure
 			test(t, s)
