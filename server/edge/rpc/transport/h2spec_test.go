@@ -3,7 +3,6 @@
 package transport
 
 import (
-	"crypto/tls"
 	"net"
 	"os"
 	"os/exec"
