@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/base/capacity"
 	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
@@ -133,19 +132,7 @@ func (s *Server) query(ctx context.Context, c *Conn, m *payload.Message) reply {
 	if tag = strings.TrimSpace(tag); tag != "" {
 		client.Tag = tag
 	}
-	by := c.caller(u, requestType(typ), "")
-	v, err := s.cfg.Ops.Configs.Serve(by, k, client)
-	if len(v.Content) >= capacity.LargeContent && !s.bodies.has(&v, c.noTag) {
-		if ctx.Done() == nil { // only blocking calls can be canceled
-			return mustBlock
-		}
-		var room *capacity.Response
-		if room, err = s.cfg.Capacity.Allot(ctx.Done(), len(v.Content), c.link.conn); err != nil {
-			return s.fault(typ, err)
-		}
-		defer s.cfg.Capacity.Untrack(room)
-		v, err = s.cfg.Ops.Configs.Serve(by, k, client) // it may have changed during the wait
-	}
+	v, err := s.cfg.Ops.Configs.Serve(c.caller(u, requestType(typ), ""), k, client)
 	if err != nil {
 		return s.fault(typ, err)
 	}

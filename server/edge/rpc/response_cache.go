@@ -63,21 +63,10 @@ func newBodyCache() *bodyCache {
 	return c
 }
 
-func bodyKeyOf(v *ops.Served, noTag bool) bodyKey {
-	return bodyKey{key: v.Key, gray: v.Gray, noTag: noTag && v.Rule != nil && v.Rule.Type == canary.RuleTag}
-}
-
-// has reports whether the response to a query is cached.
-func (c *bodyCache) has(v *ops.Served, noTag bool) bool {
-	k := bodyKeyOf(v, noTag)
-	_, ok := c.shard(k, v.Content).get(k, v.Stamp)
-	return ok
-}
-
 // response returns the response to a query. That for a canary has the contentType of the formal configuration, and none
 // if there is no formal configuration.
 func (c *bodyCache) response(v *ops.Served, noTag bool) reply {
-	k := bodyKeyOf(v, noTag)
+	k := bodyKey{key: v.Key, gray: v.Gray, noTag: noTag && v.Rule != nil && v.Rule.Type == canary.RuleTag}
 	sh := c.shard(k, v.Content)
 	if r, ok := sh.get(k, v.Stamp); ok {
 		return r
