@@ -142,9 +142,9 @@ func (c *Census) instanceOf(m *Member) *health.Instance {
 }
 
 // signals returns what one census says of a member. Checks are missing.
-func (c *Census) signals(m *Member, plan *Plan, sinceMs int64) health.Signals {
+func (c *Census) signals(m *Member, sinceMs int64) health.Signals {
 	client, known := c.Clients[m.id()]
-	s := health.Signals{Disconnected: !known || !plan.present(client)}
+	s := health.Signals{Disconnected: !known || !client.isPresent()}
 	if m.Instances == 0 {
 		return s
 	}

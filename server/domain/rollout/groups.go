@@ -203,7 +203,7 @@ func (c *Census) isFit(id process.ID, plan *Plan) bool {
 	if !serves && (len(own) > 0 || stopping) {
 		return false
 	}
-	return plan.present(client) && !plan.stale(client) && client.Percentile < 100
+	return client.isPresent() && !plan.stale(client) && client.Percentile < 100
 }
 
 func (c *Census) onlyFit(plan *Plan) *Census {
@@ -336,10 +336,9 @@ func (c *Census) failing(members []Member, maxAsked int, sinceMs int64) (gone, u
 	if countChecked(members) > 0 && c.Checker != nil {
 		_ = c.Checker.Check(c.toAsk(members, maxAsked, 0), health.CheckInterval) // the rollout reports a failed query
 	}
-	plan := DefaultPlan()
 	for n := range members {
 		m := &members[n]
-		s := c.signals(m, plan, sinceMs)
+		s := c.signals(m, sinceMs)
 		if i := c.instanceOf(m); i != nil {
 			s.Baseline = m.Baseline
 			s.Checks = i.Checks

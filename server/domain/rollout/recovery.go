@@ -34,7 +34,7 @@ func (w *Watch) Recheck(c *Census, r *Record) (_ Recovery, known bool) {
 	known = true
 	sick := 0
 	for _, m := range suspects {
-		s := c.signals(&m, r.Plan, e.AtMs)
+		s := c.signals(&m, e.AtMs)
 		s.Lingers = !s.Disconnected
 		if i := c.askable(&m); i != nil {
 			s.Baseline = m.Baseline

@@ -59,7 +59,7 @@ const (
 // update judges a member by a census.
 func (w *Watch) update(t *track, c *Census, now time.Time) {
 	client := c.Clients[t.id()]
-	s := c.signals(&t.Member, w.plan, w.groups.AtMs)
+	s := c.signals(&t.Member, w.groups.AtMs)
 	instance := c.instanceOf(&t.Member)
 	offline := t.Instances > 0 && !s.Registration.IsOnline()
 	exited := s.Disconnected || offline && client.Shared < t.Shared

@@ -175,6 +175,9 @@ func (w *Watch) surveyCanary(s *survey, t *track, f failure, now time.Time) {
 		s.healthy++
 	case t.starting, t.client.Behind:
 		s.unsettled = s.unsettled || t.joined.Before(cutoff)
+	case t.client.IdleMs > w.plan.scaled(pollGap).Milliseconds(): // only its next poll shows that it still runs
+		s.unsettled = s.unsettled || t.lastUp.Before(w.end())
+		s.healthy++
 	default:
 		s.healthy++
 	}

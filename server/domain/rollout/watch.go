@@ -9,10 +9,11 @@ import (
 	"github.com/nacre-server/nacre/server/base/process"
 )
 
+// pollGap is how long a polling client may pause between two polls, however short the step is.
+const pollGap = 10 * time.Second
+
 // The waits that only rollouts have, besides those of package health. All are given for DefaultStep; see Plan.scaled.
 const (
-	// pollGap is how long a polling client may pause between two polls.
-	pollGap = 10 * time.Second
 	// A client that is gone may only be restarting. It counts towards a rollback if it went down within soonAfter of
 	// receiving the canary and is still down after restartTime, or if it is gone for health.FailureWindow.
 	soonAfter   = 15 * time.Second
@@ -22,7 +23,7 @@ const (
 // maxTracks limits the members of a Watch, including those that join.
 const maxTracks = 3 * maxMembers
 
-func (p *Plan) present(c Client) bool { return c.IdleMs <= p.scaled(pollGap).Milliseconds() }
+func (c Client) isPresent() bool { return c.IdleMs <= pollGap.Milliseconds() }
 
 func (p *Plan) stale(c Client) bool {
 	return c.Behind && c.BehindMs >= p.allowed(health.ReconnectTime).Milliseconds()
@@ -186,7 +187,7 @@ func (w *Watch) observe(c *Census, now time.Time) *Event {
 // short steps.
 func (w *Watch) awaitsReturn(c *Census, now time.Time) bool {
 	isAway := func(t *track) bool {
-		s := c.signals(&t.Member, w.plan, w.groups.AtMs)
+		s := c.signals(&t.Member, w.groups.AtMs)
 		return s.Disconnected || s.Registration == health.Lost
 	}
 	if now.Before(w.patience) && slices.ContainsFunc(w.tracks, isAway) {

@@ -57,12 +57,34 @@ func TestHarmIsRolledBackInTheFirstStep(t *testing.T) {
 			if name == "deregisters" || name == "never confirms" {
 				limit = max(limit, health.FailAfter+time.Second)
 			}
+			if name == "stops polling" {
+				limit = max(limit, pollGap+time.Second)
+			}
 			for size, want := range map[int]Tallies{1: {Tally{1, 1}, Tally{}}, 2: {Tally{1, 1}, Tally{0, 1}}, 40: {Tally{4, 4}, Tally{0, 36}}} {
 				r := (&fleet{plan: plan, size: size, each: when(hasCanary, harm)}).play(t)
 				if e := r.Last(); course(r) != rolledBack || e.AtMs-startMs > limit.Milliseconds() || e.Tallies != want {
 					t.Errorf("%s, %d clients, step of %v: %s after %d ms: %s", name, size, plan.Step(), course(r), e.AtMs-startMs, e.Reason())
 				}
 			}
+		}
+	}
+}
+
+// An application that handles a change before it polls again is no faster in short steps.
+func TestShortStepsWaitForTheNextPoll(t *testing.T) {
+	pauses := func(a *app) {
+		a.Polling = true
+		sincePoll := (a.at + time.Duration(a.number)*time.Second) % (4 * time.Second)
+		a.IdleMs = max(sincePoll-time.Second, 0).Milliseconds()
+	}
+	stops := when(hasCanary, func(a *app) { a.Polling, a.IdleMs = true, a.since.Milliseconds() })
+	for _, stepMs := range []int64{2_000, 10_000, 30_000} {
+		plan := &Plan{Steps: []int{10, 50, 100}, StepMs: stepMs}
+		if r := (&fleet{plan: plan, each: pauses}).play(t); course(r) != undisturbed {
+			t.Errorf("pauses of 3 s in steps of %v: %s. %s", plan.Step(), course(r), r.Last().Reason())
+		}
+		if r := (&fleet{plan: plan, each: stops}).play(t); course(r) != rolledBack {
+			t.Errorf("no more polls in steps of %v: %s. %s", plan.Step(), course(r), r.Last().Reason())
 		}
 	}
 }
