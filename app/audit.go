@@ -31,7 +31,7 @@ func (s *Server) runAudit(ctx context.Context) (stop func()) {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	go s.audit.Run(ctx)
+	go withLabel(ctx, "audit log", s.audit.Run)
 	return cancel
 }
 

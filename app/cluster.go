@@ -230,23 +230,26 @@ func (n *clusterNode) run(ctx context.Context) error {
 		return nil
 	}
 	all, ctx := errgroup.WithContext(ctx)
-	all.Go(func() error { return n.peers.Serve(n.link.Listen(n.peerListener)) })
-	all.Go(func() error {
+	start := func(name string, run func(context.Context) error) {
+		all.Go(func() error { return runNamed(ctx, name, run) })
+	}
+	start("requests of other nodes", func(context.Context) error { return n.peers.Serve(n.link.Listen(n.peerListener)) })
+	start("members", func(ctx context.Context) error {
 		defer n.peers.Close()
 		return n.members.Run(ctx)
 	})
 	if n.bootstrapper != nil {
-		all.Go(func() error { return n.bootstrapper.Run(ctx) })
+		start("cluster creation", n.bootstrapper.Run)
 	}
-	all.Go(func() error { return n.forgetFormerMembers(ctx) })
-	all.Go(func() error { return n.removeScaledAway(ctx) })
+	start("former members", n.forgetFormerMembers)
+	start("scaling down", n.removeScaledAway)
 	if e, ok := n.backend.(*embedded); ok {
-		all.Go(func() error {
+		start("rival clusters", func(ctx context.Context) error {
 			n.watchRivals(ctx, e)
 			return nil
 		})
 	}
-	all.Go(func() error {
+	start("membership", func(ctx context.Context) error {
 		n.backend.WatchMembership(ctx, n)
 		return nil
 	})

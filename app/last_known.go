@@ -26,7 +26,7 @@ func (s *Server) keepLastKnown(ctx context.Context) (stop func()) {
 	saving.Go(func() {
 		select {
 		case <-restored:
-			file.Run(running)
+			withLabel(running, "last known instances", file.Run)
 		case <-running.Done():
 		}
 	})

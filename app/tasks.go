@@ -114,25 +114,34 @@ func (s *Server) tasks(serving <-chan struct{}) []task {
 }
 
 // runTask runs a task by its schedule until ctx ends.
-func (s *Server) runTask(ctx context.Context, t task) (err error) {
-	pprof.Do(ctx, pprof.Labels("task", t.name), func(ctx context.Context) {
+func (s *Server) runTask(ctx context.Context, t task) error {
+	return runNamed(ctx, t.name, func(ctx context.Context) error {
 		switch t.when {
-		case always:
-			err = t.run(ctx)
 		case onceReady:
-			if s.backend.WaitReady(ctx) == nil {
-				err = t.run(ctx)
+			if s.backend.WaitReady(ctx) != nil {
+				return nil
 			}
 		case whileLeading:
-			err = s.runWhen(ctx, s.Leads, t.run)
+			return s.runWhen(ctx, s.Leads, t.run)
 		case whileSweeping:
-			err = s.runWhen(ctx, s.Sweeps, t.run)
+			return s.runWhen(ctx, s.Sweeps, t.run)
 		}
+		return t.run(ctx)
 	})
+}
+
+// runNamed calls run, and puts the name of its task in profiles and in its error.
+func runNamed(ctx context.Context, name string, run func(context.Context) error) (err error) {
+	withLabel(ctx, name, func(ctx context.Context) { err = run(ctx) })
 	if err != nil {
-		return fmt.Errorf("%s: %w", t.name, err)
+		return fmt.Errorf("%s: %w", name, err)
 	}
 	return nil
+}
+
+// withLabel is runNamed for a task that can't fail.
+func withLabel(ctx context.Context, name string, run func(context.Context)) {
+	pprof.Do(ctx, pprof.Labels("task", name), run)
 }
 
 // logUpkeep returns a callback that logs the errors of a background cleanup task.
