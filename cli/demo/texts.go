@@ -57,7 +57,7 @@ var (
 	textOutage    = text{"Now bob breaks payments without a rollout. An incident opens in about 45 seconds…", "这次 bob 未经分批发布就改坏了 payments，约 45 秒后会出现异常事件…"}
 	textIncident  = text{"The incident names the change that caused it. Undo it, or let alice do it.", "异常事件指出了引发它的变更。您可以撤销它，或交给 alice。"}
 	textUndo      = text{"After the undo, payments passes its health checks again…", "撤销后，payments 将重新通过健康检查…"}
-	textRecovered = text{"payments has recovered. The feed has the change, the outage and the undo.", "payments 已恢复。动态记录了变更、故障和撤销。"}
+	textRecovered = text{"payments has recovered. The feed has the change, the incident and the undo.", "payments 已恢复。动态记录了变更、异常事件和撤销。"}
 
 	textKill     = text{"The demo kills the process of one of the three nodes…", "演示程序将强制结束三个节点之一的进程…"}
 	textSurvived = text{"Node %d is down, and node %d leads. A new change still reached %d of %d clients.", "节点 %d 已宕机，Leader 是节点 %d。新的变更仍推送到了 %d / %d 个客户端。"}

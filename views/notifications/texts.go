@@ -112,7 +112,7 @@ var chinese = Texts{
 	Disabled: "暂停通知", DisabledState: "已暂停",
 	NameRule:      "最多 64 个字符，不能包含斜杠，创建后不能修改。",
 	ConfigChanged: "配置变更", ApprovalRequested: "申请审批", ApprovalDecided: "审批已处理", ClientStale: "客户端配置未同步",
-	InstanceUnhealthy: "实例不健康", ServiceIncident: "异常事件", InstanceHeld: "实例保留", NodeDown: "节点宕机或检查未通过", ServerFinding: "检查未通过", Outage: "无法写入", CertificateExpiring: "TLS 证书即将到期",
+	InstanceUnhealthy: "实例不健康", ServiceIncident: "异常事件", InstanceHeld: "实例保留", NodeDown: "节点宕机或检查未通过", ServerFinding: "检查未通过", Outage: "服务中断", CertificateExpiring: "TLS 证书即将到期",
 	InstanceCrashed: "实例异常退出", RolloutPaused: "分批发布暂停", RolloutEnded: "分批发布结束",
 	Delivered: "已送达", Pending: "等待中", Failed: "失败",
 	Attempts: "尝试 %s 次，用时 %s", NextAttempt: "%s后重试。",

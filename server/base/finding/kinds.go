@@ -275,7 +275,7 @@ var (
 			"Writes are refused: {1}.",
 			"Follow the runbook before you restart the server.",
 		},
-		ZH: Text{"写入被拒绝：{1}。", "请先按故障处理手册操作，再重启服务器。"},
+		ZH: Text{"写入被拒绝：{1}。", "请先按应急手册操作，再重启服务器。"},
 	}
 	FilesExhausted = Kind{
 		ID: "files-exhausted", Check: CheckFiles, Severity: Error,
