@@ -105,11 +105,11 @@ func (o Stages) Ends(c Caller, from stages.Stage, targets []stages.Stage) (stage
 		return from, nil, fault.New(fault.Invalid, "name a source or a target stage")
 	case from.Namespace == "":
 		if from = find(targets[0]).Previous; from.Namespace == "" {
-			return from, nil, fault.New(fault.Invalid, "no stage is known before %s; name the source", targets[0])
+			return from, nil, fault.New(fault.Invalid, "no stage is known before %s, or you may not view it; name the source", targets[0])
 		}
 	case len(targets) == 0:
 		if targets = find(from).Next; targets == nil {
-			return from, nil, fault.New(fault.Invalid, "no stage is known after %s; name the target", from)
+			return from, nil, fault.New(fault.Invalid, "no stage is known after %s, or you may not view it; name the target", from)
 		}
 	case len(targets) > maxTargets:
 		return from, nil, fault.New(fault.Invalid, "there are %d targets, at most %d are allowed", len(targets), maxTargets)
