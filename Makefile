@@ -55,7 +55,7 @@ run: build ## start a server on http://127.0.0.1:8848 with its data in ./data
 demo: build ## try Nacre on a temporary cluster with sample applications
 	bin/nacre demo
 
-pictures: build ## retake the pictures in docs/console from the demo
+pictures: build ## retake the pictures in docs/console from the demo; takes a quarter of an hour
 	scripts/setup.sh e2e
 	PICTURES=1 node_modules/.bin/playwright test -c e2e/console pictures
 

@@ -30,6 +30,11 @@ async function take(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: join(repository, "docs/console", `${name}.png`), animations: "disabled" });
 }
 
+/** Lets the demo run undisturbed. The overview's chart has one value per minute, so a hurried demo leaves it coarse. */
+async function idle(page: Page, minutes: number): Promise<void> {
+  await page.waitForTimeout(minutes * 60_000);
+}
+
 /** Sets pool.size in the open editor, and opens the review. */
 async function reviewPoolSize(page: Page, size: number): Promise<void> {
   await page.locator(".cm-line", { hasText: "size:" }).click();
@@ -45,16 +50,18 @@ async function publish(page: Page): Promise<void> {
 }
 
 test("the console's pages for the documentation", async ({ page, context }) => {
-  test.setTimeout(900_000);
+  test.setTimeout(1_500_000);
   await page.goto(await startDemo());
   const { origin } = new URL(page.url());
   const editor = `${origin}/console/config/edit${orders}`;
+  await idle(page, 4);
   for (let step = 1; step < 8; step++) {
     await expect(page.locator("#announcement")).toContainText(`Tour ${step}/8`);
     await page.getByRole("link", { name: "Next →" }).click({ timeout: 180_000 });
   }
   await expect(page.locator("#announcement")).toContainText("rejoined", { timeout: 120_000 });
   await page.getByRole("link", { name: "Finish", exact: true }).click();
+  await idle(page, 3);
 
   await page.goto(`${origin}/console/configs?ns=prod&q=example.com`);
   await take(page, "list");
@@ -74,6 +81,7 @@ test("the console's pages for the documentation", async ({ page, context }) => {
 
   await page.goto(`${origin}/console/config/history${orders}`);
   await take(page, "history");
+  await idle(page, 3);
 
   await page.goto(editor);
   await reviewPoolSize(page, 0);
@@ -88,6 +96,7 @@ test("the console's pages for the documentation", async ({ page, context }) => {
 
   const incidents = async () => (await fetch(`${origin}/nacre/v1/incidents?namespace=prod`)).text();
   await expect.poll(incidents, { timeout: 180_000 }).toContain("orders");
+  await expect.poll(() => new Date().getSeconds(), { timeout: 70_000 }).toBeGreaterThan(55); // the chart ends with the current minute
   await page.emulateMedia({ colorScheme: "dark" });
   await page.goto(`${origin}/?ns=prod`);
   await take(page, "overview");
