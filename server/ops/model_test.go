@@ -13,6 +13,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/nacre-server/nacre/internal/testutil/race"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -29,6 +30,7 @@ var modelUsers = map[string]string{"ann": "rw", "bob": "rw", "vic": "vw", "eve":
 // TestModelOfAProtectedNamespace plays random actions of several users. After each, the oracle checks what clients get.
 func TestModelOfAProtectedNamespace(t *testing.T) {
 	t.Parallel()
+	race.SkipSequential(t)
 	r, runs, worked := newRig(t), 0, make(map[string]int)
 	for name := range modelUsers {
 		r.must(r.d.Users.Accounts.AddUser(t.Context(), auth.Actor{User: "admin"}, name, "correct horse battery staple", name))

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/internal/testutil/race"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -110,6 +111,7 @@ func (b *browser) crawl(queue []string, check func(answer)) (pages int) {
 
 func TestNoPageNamesAHiddenNamespace(t *testing.T) {
 	t.Parallel()
+	race.SkipSequential(t)
 	s := siteWithHiddenNamespace(t)
 	s.get("/console/find?q=take").is(200, hiddenName)
 	gets, posts := routes(t, "GET"), routes(t, "POST")

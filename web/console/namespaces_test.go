@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/internal/testutil/race"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
@@ -68,6 +69,7 @@ func TestDeletingProductionNamespaceRequiresConfirmation(t *testing.T) {
 
 func TestNamespacesArePaginatedAndFiltered(t *testing.T) {
 	t.Parallel()
+	race.SkipSequential(t)
 	s := signedIn(t)
 	for i := range 205 {
 		s.namespace(fmt.Sprintf("team-%03d", i), fmt.Sprintf("Team %03d 团队", i))

@@ -9,6 +9,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/internal/testutil/race"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -21,6 +22,7 @@ import (
 // configuration without seeing its password.
 func TestPagesHideSecrets(t *testing.T) {
 	t.Parallel()
+	race.SkipSequential(t)
 	s := signedIn(t, servertest.With(withAuth))
 	for _, id := range []string{"dev", "test"} {
 		s.post("/console/settings/namespaces", fields("id", id, "name", id)).is(303)

@@ -45,6 +45,7 @@ func configParams(k config.Key) url.Values {
 
 func TestAllFormsRequireCSRFToken(t *testing.T) {
 	t.Parallel()
+	race.SkipSequential(t)
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "kept"}
 	revision := s.publish(k.Namespace, k.Group, k.DataID, "a: 1", admin)

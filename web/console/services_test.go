@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/internal/testutil/race"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
@@ -373,6 +374,7 @@ func TestSubscriberListAndClientPage(t *testing.T) {
 
 func TestServicePagesEscapeClientInput(t *testing.T) {
 	t.Parallel()
+	race.SkipSequential(t)
 	s := signedIn(t)
 	const evil = `<img/src=x/onerror=alert(1)>`
 	k := naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: evil + `"><script>`}

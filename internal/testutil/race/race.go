@@ -5,6 +5,7 @@ package race
 type T interface {
 	Name() string
 	Logf(format string, args ...any)
+	Skip(args ...any)
 }
 
 // Enabled reports whether the race detector is on. It makes code about ten times slower and changes its allocations,
@@ -15,4 +16,12 @@ func Enabled(t T) bool {
 		t.Logf("reduced for the race detector: %s", t.Name())
 	}
 	return enabled
+}
+
+// SkipSequential skips a slow test while the race detector is on. Use it for tests that do one thing at a time, in which
+// the detector has nothing new to find. As with Enabled, the test runs again without it.
+func SkipSequential(t T) {
+	if Enabled(t) {
+		t.Skip("slow with the race detector, and sequential")
+	}
 }

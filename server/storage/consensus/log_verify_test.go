@@ -14,6 +14,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
+
+	"github.com/nacre-server/nacre/internal/testutil/race"
 )
 
 // sample is a log file and its expected contents.
@@ -215,6 +217,7 @@ func (c *sample) mutate(r *rand.Rand) ([]byte, string) {
 
 func TestCorruptLogIsRejectedOrIntact(t *testing.T) {
 	t.Parallel()
+	race.SkipSequential(t)
 	each := repetitions(t, 1000)
 	for _, c := range samples(t) {
 		t.Run(c.name, func(t *testing.T) {

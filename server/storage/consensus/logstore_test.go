@@ -18,6 +18,7 @@ import (
 	"go.etcd.io/bbolt"
 	"pgregory.net/rapid"
 
+	"github.com/nacre-server/nacre/internal/testutil/race"
 	"github.com/nacre-server/nacre/server/base/clock"
 )
 
@@ -175,6 +176,7 @@ func TestTrimStopsAtDurableIndex(t *testing.T) {
 // them. It also reopens the file at random, which verifies it.
 func TestLogMatchesSliceModel(t *testing.T) {
 	t.Parallel()
+	race.SkipSequential(t)
 	dir := fastDir(t)
 	rapid.Check(t, func(r *rapid.T) {
 		defer os.Remove(filepath.Join(dir, logFile))

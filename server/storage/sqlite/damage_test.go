@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/internal/testutil/race"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/authpb"
@@ -241,6 +242,7 @@ func (w *crashedDB) try(path string, file, wal []byte) (refused, failure error) 
 // TestCorruptDatabaseIsRejectedOrIntact applies each mutation at many random places.
 func TestCorruptDatabaseIsRejectedOrIntact(t *testing.T) {
 	t.Parallel()
+	race.SkipSequential(t)
 	w, path := newCrashedDB(t), filepath.Join(fastDir(t), "nacre.db")
 	if refused, failure := w.try(path, w.file, w.wal); refused != nil || failure != nil {
 		t.Fatalf("undamaged: refused %v, failure %v", refused, failure)

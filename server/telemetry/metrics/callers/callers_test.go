@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/nacre-server/nacre/internal/testutil/race"
 )
 
 var wholeDay = Query{Period: Period{From: 48 * time.Hour}}
@@ -20,6 +22,7 @@ func total(rows []Row) (n Counts) {
 }
 
 func TestReportCoversTheSelectedPeriod(t *testing.T) {
+	race.SkipSequential(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := New()
 		pass := func(d time.Duration) {
