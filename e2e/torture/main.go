@@ -51,7 +51,7 @@ func main() {
 
 func run(noNamespaces string) int {
 	var o options
-	seed := flag.String("seed", "1", "seed or range of seeds, such as 7 or 1-10; ten consecutive seeds cover all faults")
+	seed := flag.String("seed", "1", "seed or range of seeds, such as 7 or 1-10; eight consecutive seeds cover all faults")
 	flag.IntVar(&o.nodes, "nodes", 3, "number of nodes")
 	faults := flag.String("faults", "", "comma-separated faults to inject, in this order (default: selected by the seed)")
 	flag.IntVar(&o.each, "each", 3, "number of faults per seed")

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"maps"
 	"os"
 	"reflect"
 	"slices"
@@ -11,29 +12,24 @@ import (
 	"github.com/nacre-server/nacre/e2e/torture/nemesis"
 )
 
-func TestTenSeedsCoverAllFaults(t *testing.T) {
-	all, _ := nemesis.Names(3, true)
-	for n := 15; n <= 30; n++ {
-		names := all
-		for len(names) < n {
-			names = append(names, string(rune('a'+len(names))))
-		}
-		names = names[:n]
-		for first := uint64(1); first <= 11; first += 10 {
-			done := map[string]bool{}
-			for seed := first; seed < first+10; seed++ {
-				opts := map[string]bool{}
-				for _, f := range pick(names, seed, 3) {
-					done[f.Name], opts[f.Name] = true, true
-				}
-				if len(opts) != 3 {
-					t.Errorf("seed %d does a fault twice of %d: %v", seed, n, pick(names, seed, 3))
-				}
+// TestEightSeedsCoverAllFaults fails when scripts/ci-torture.sh needs more seeds.
+func TestEightSeedsCoverAllFaults(t *testing.T) {
+	names, missing := nemesis.Names(3, true)
+	names = slices.AppendSeq(names, maps.Keys(missing))
+	for first := range uint64(len(names)) {
+		done := map[string]bool{}
+		for seed := first; seed < first+8; seed++ {
+			own := map[string]bool{}
+			for _, f := range pick(names, seed, 3) {
+				done[f.Name], own[f.Name] = true, true
 			}
-			for _, name := range names {
-				if !done[name] {
-					t.Errorf("of %d faults seeds %d to %d never do %s", n, first, first+9, name)
-				}
+			if len(own) != 3 {
+				t.Errorf("seed %d does a fault twice: %v", seed, pick(names, seed, 3))
+			}
+		}
+		for _, name := range names {
+			if !done[name] {
+				t.Errorf("seeds %d to %d never do %s", first, first+7, name)
 			}
 		}
 	}
