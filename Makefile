@@ -89,7 +89,7 @@ smoke: build ## start bin/nacre, publish and read; also on macOS and Windows
 ci: ## run everything that must pass before a merge
 	.ci/run
 
-precompile: ## fill the build cache for the tests, the linters and the packages
+precompile: ## fill the build cache for the tests
 	scripts/setup.sh run
 	scripts/precompile.sh
 

@@ -9,7 +9,9 @@ mkdir -p "$cache"
 export NACRE=${NACRE:-$root/bin/nacre}
 # With these the servers make their administrator, whom SDKs log in as, and take each other's word. The password has what somebody may forget to escape.
 export NACRE_ADMIN_PASSWORD='mother+of pearl & 100 %41 = ü' NACRE_CLUSTER_KEY='the key of the nodes of all clusters'
-export PYTHONDONTWRITEBYTECODE=1
+# Python compiles only the few modules that are imported, once, and keeps them out of the repository.
+export PYTHONPYCACHEPREFIX=$cache/pycache
+unset PYTHONDONTWRITEBYTECODE
 # The SDKs register addresses that they made up: no probe may leave the machine.
 export NACRE_PROBE_NETWORKS=127.0.0.0/8,::1
 # These JVMs, Maven and javac too, are short-lived: optimizing and parallel garbage collection cost more than they save.
@@ -38,7 +40,7 @@ venv() {
 	local dir=$cache/$1
 	[ -f "$dir/done" ] && cmp -s "$dir/done" "$2" && return 0
 	rm -rf "$dir"
-	python3 -m venv "$dir" && "$dir/bin/pip" -q install --disable-pip-version-check -r "$2" && cp "$2" "$dir/done"
+	python3 -m venv "$dir" && "$dir/bin/pip" -q install --disable-pip-version-check --no-compile -r "$2" && cp "$2" "$dir/done"
 }
 
 # prepare NAME gets what a test needs, and compiles it; what it says on failure stands in the log. It returns 2 when a test of ours

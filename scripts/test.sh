@@ -16,7 +16,8 @@ failpoints=$(sed 's,/[^/]*$,,' <<<"$tagged" | sort -u)
 databases='On(MySQL|Postgres)$'
 system='^./(e2e/(abuse|bench|crash|demo|fleet|input|kubernetes|manual|model|packaging|platforms|released|torture|upgrade)|server/storage/storetest)(/|$)'
 # These packages run without the race detector. It makes them slow, and they have little concurrency of their own.
-exempt='^./(app/servertest|cli|e2e|internal/repotest|server/content/format|server/content/diff|static|views|web/api/(nacre|v2|v3)|web/authz)(/|$)'
+exempt='^./(app/servertest|cli|e2e|internal/repotest|static|views|web/api/(nacre|v2|v3)|web/authz'
+exempt+='|server/(base/bounded|content/(diff|format)|domain/(config/importexport|rollout)))(/|$)'
 # These packages start first, so that none of them runs alone at the end.
 slow='^./(app/servertest|cli/configs|e2e/(crash|upgrade)|server/edge/rpc|server/storage/(consensus|storetest)|web/console)$'
 
@@ -41,27 +42,50 @@ race() {
 	rm "$reduced"
 }
 
+# give_way lowers the priority of the current subshell.
+give_way() { renice -n 5 -p $BASHPID >/dev/null; }
+
 system() {
 	export NACRE_TEST_BINARY=$PWD/.cache/bin/nacre-failpoint
 	go build -tags failpoint -o "$NACRE_TEST_BINARY" . || exit 1
 	# The processes that these tests start must tune their garbage collector as in production.
 	GOGC='' run "$@" $(grep -vx ./e2e/demo <<<"$systems")
-	GOGC='' run "$@" ./e2e/demo # alone, because its nodes have the timeouts of production
-	run -tags failpoint -run "^($(sed -n 's/^func \(Test[^(]*\)(.*/\1/p' $tagged | paste -sd '|'))\$" "$@" $failpoints
-	run -run "$databases" "$@" $(for dir in $others; do grep -Eqs '^func Test.*On(MySQL|Postgres)\(' "$dir"/*_test.go && echo "$dir"; done)
 
-	echo "again with an external database: the protocols, and standalone servers. Each package runs on one of the two"
-	NACRE_TEST_STORAGE=mysql run -skip "$databases" "$@" ./server/edge/rpc ./web/api/{nacos,v1,v3} ./e2e/golden
-	NACRE_TEST_STORAGE=postgres run -skip "$databases" "$@" ./web/api/{nacre,v2} ./e2e/goldengrpc
-	NACRE_TEST_STORAGE=mysql run -run 'Everything|Import|LocksSurvive' -skip "$databases" "$@" ./app/servertest
+	# The remaining tests often wait, so they run in two lanes. The demo has priority: its nodes have the timeouts of production.
+	(
+		GOGC='' run "$@" ./e2e/demo
+		give_way
+		again_on_postgres "$@"
+		exit $failed
+	) &
+	local lane=$!
+	(
+		give_way
+		run -tags failpoint -run "^($(sed -n 's/^func \(Test[^(]*\)(.*/\1/p' $tagged | paste -sd '|'))\$" "$@" $failpoints
+		run -run "$databases" "$@" $(for dir in $others; do grep -Eqs '^func Test.*On(MySQL|Postgres)\(' "$dir"/*_test.go && echo "$dir"; done)
+		again_on_mysql "$@"
+		exit $failed
+	) || failed=1
+	wait $lane || failed=1
+}
 
-	echo "again on PostgreSQL: the storage"
-	NACRE_TEST_STORAGE=postgres run -short "$@" -skip "$databases|SQLiteMatches|^TestMemoryMatches|Deterministic" ./server/storage/{storetest,sqldb/follow}
+# on STORAGE FLAGS... runs tests with an external database.
+on() { NACRE_TEST_STORAGE=$1 scripts/gotest.sh "${@:2}" | sed -uE "/^(ok|FAIL)\s/s/\$/ on $1/" || failed=1; }
 
+# The protocols run on one of the two databases each.
+again_on_postgres() {
+	on postgres -skip "$databases" "$@" ./web/api/{nacre,v2} ./e2e/goldengrpc
+	on postgres -short "$@" -skip "$databases|SQLiteMatches|^TestMemoryMatches|Deterministic" ./server/storage/{storetest,sqldb/follow}
+}
+
+again_on_mysql() {
+	on mysql -skip "$databases" "$@" ./server/edge/rpc ./web/api/{nacos,v1,v3} ./e2e/golden
+	on mysql -run 'Everything|Import|LocksSurvive' -skip "$databases" "$@" ./app/servertest
+
+	# All other tests use MariaDB. This leaves out slow ones that hardly depend on the database.
 	local mysqld
 	if mysqld=$(scripts/mysqld.sh); then
-		echo "again on MySQL: the storage, without slow tests that hardly depend on the database"
-		NACRE_TEST_MYSQLD=$mysqld run -short "$@" \
+		NACRE_TEST_MYSQLD=$mysqld on mysql -short "$@" \
 			-skip 'OnPostgres$|Killed|Paused|Large|Packet|ReadOnly|StatementCount|FewBytes|LockedByIndex|EveryVersion|SQLiteMatches|MemoryMatches' \
 			./server/storage/storetest
 	else

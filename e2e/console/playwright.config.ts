@@ -1,14 +1,14 @@
 import { defineConfig } from "@playwright/test";
 
-// The tests in a file share one server and its data. Running two files at a time keeps two cores busy. Files start
-// in alphabetical order, so all-pages, which takes as long as all the others combined, starts first.
+// The tests in a file share one server and its data. Three files at a time keep two cores busy while one of them waits.
+// Files start in alphabetical order, so all-pages, which takes longest, starts first.
 export default defineConfig({
   testDir: ".",
   outputDir: "../../.cache/playwright",
   // These limits only detect hangs. Timings are reported by measured() and don't fail tests.
   timeout: 300_000,
   expect: { timeout: 60_000 },
-  workers: 2,
+  workers: 3,
   fullyParallel: false,
   forbidOnly: true,
   reporter: [["list"]],

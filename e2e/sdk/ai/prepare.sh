@@ -6,7 +6,7 @@ command -v javac >/dev/null || { echo "javac is missing"; exit 1; }
 cache=$(cd ../../.. && pwd)/.cache/sdk/ai-java
 
 # The router comes without its vector database, see router.py. It asks for Python 3.12, but also runs on Debian's 3.11.
-../../../.cache/sdk/ai/bin/pip -q install --disable-pip-version-check --no-deps --ignore-requires-python nacos-mcp-router==0.2.2
+../../../.cache/sdk/ai/bin/pip -q install --disable-pip-version-check --no-compile --no-deps --ignore-requires-python nacos-mcp-router==0.2.2
 
 # client ARTIFACT VERSION SOURCES...
 client() {
