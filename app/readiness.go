@@ -167,6 +167,9 @@ const (
 
 // CatchUp is like Strong for requests that must also be answered in an outage.
 func (f *freshness) CatchUp(ctx context.Context) {
+	if f == nil {
+		return
+	}
 	if stale := f.Staleness(); stale < 0 || stale > outageAfter {
 		return
 	}

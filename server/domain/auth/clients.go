@@ -93,6 +93,13 @@ func (cl *Clients) key(name, hash, password string) (key [sha256.Size]byte) {
 	return key
 }
 
+// lookUp returns the user of a name, nil if there is none, the hash to compare the password with, and the cache key.
+func (cl *Clients) lookUp(name, password string) (u *User, hash string, key [sha256.Size]byte) {
+	u = cl.state.User(name)
+	hash = hashToCompare(cl.hasher, u)
+	return u, hash, cl.key(name, hash, password)
+}
+
 func (cl *Clients) cachedResult(key [sha256.Size]byte) checkedLogin {
 	cl.mu.Lock()
 	defer cl.mu.Unlock()
@@ -131,11 +138,14 @@ func (cl *Clients) Check(ctx context.Context, name, password, ip string) (*User,
 		}
 		return u, err
 	}
-	u := cl.state.User(name)
-	hash := hashToCompare(cl.hasher, u)
 	at, now := lockout.Network(ip), cl.clock.Now()
-	key := cl.key(name, hash, password)
+	u, hash, key := cl.lookUp(name, password)
 	c := cl.cachedResult(key)
+	if c.result == notChecked && cl.networks.LockedFor(at, now) == 0 {
+		cl.catchUp(ctx)
+		u, hash, key = cl.lookUp(name, password)
+		c = cl.cachedResult(key)
+	}
 	switch valid := cl.isValid(c, now); {
 	case valid && c.result == correctPassword:
 		if wait := cl.names.LockedFor(name+"\x00"+at, now); wait > 0 {

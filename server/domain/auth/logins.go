@@ -138,6 +138,7 @@ func (l *Logins) verify(ctx context.Context, name, password, ip string) (_ *User
 		return nil, err
 	}
 	defer func() { end(err) }()
+	l.catchUp(ctx)
 	u := l.state.User(name)
 	hash := hashToCompare(l.hasher, u)
 	same, err := l.hasher.Matches(ctx, hash, password)

@@ -51,6 +51,9 @@ type Options struct {
 	// DropDrafts, if not nil, deletes the drafts of a user. It is called after a user was deleted and before
 	// a user is created, so that a new user doesn't get the drafts of an earlier user with the same name.
 	DropDrafts func(ctx context.Context, user string) error
+	// CatchUp waits briefly for the changes that other nodes have acknowledged. It is called before a password is
+	// compared, because the user or the password may be new. Default: it returns at once.
+	CatchUp func(context.Context)
 	// SetUpKey, if not nil, returns a secret key that all nodes of the cluster share, or nil if there is none. With
 	// this key, the setup link of one node works on all nodes.
 	SetUpKey func() []byte
@@ -87,7 +90,7 @@ type Service struct {
 // it, and calls Use before the first write.
 func New(c clock.Clock, o Options) (*Service, *State) {
 	o.setDefaults()
-	st := &store{state: NewState(), clock: c, submitTimeout: o.SubmitTimeout}
+	st := &store{state: NewState(), clock: c, submitTimeout: o.SubmitTimeout, catchUp: o.CatchUp}
 	log := &SecurityLog{clock: c, logger: o.Log, audit: o.Denied}
 	hasher, attempts := passwords.NewHasher(maxHashing, maxHashWaiting), newAttemptLimiter()
 	hasher.Cost = cmp.Or(o.PasswordCost, hasher.Cost)
@@ -130,6 +133,9 @@ func (o *Options) setDefaults() {
 		keys := [][]byte{[]byte(rand.Text())}
 		o.TokenKeys = func() [][]byte { return keys }
 	}
+	if o.CatchUp == nil {
+		o.CatchUp = func(context.Context) {}
+	}
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
 	}
@@ -165,6 +171,7 @@ type store struct {
 	clock         clock.Clock
 	journal       journal.Journal
 	submitTimeout time.Duration
+	catchUp       func(context.Context)
 	outage        *Outage
 }
 
