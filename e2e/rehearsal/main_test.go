@@ -19,7 +19,7 @@ import (
 const (
 	// insideEnv marks the test process that runs in namespaces of its own.
 	insideEnv   = "NACRE_TEST_REHEARSAL"
-	lastRelease = "bd94f984fab27a5999c1f9a416f038ed920bc79a"
+	lastRelease = "fa693571b84b4d2e4a3f11381c1fe0498499df52"
 	// waitLimit only detects hangs. It is longer than the delays of alerts and incidents.
 	waitLimit = 3 * time.Minute
 )

@@ -4,7 +4,6 @@ import (
 	"archive/tar"
 	"bytes"
 	"compress/gzip"
-	"database/sql"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -18,7 +17,9 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli"
+	"github.com/nacre-server/nacre/server/storage/dbtest"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
+	"github.com/nacre-server/nacre/server/storage/postgrestest"
 )
 
 // TestReleasedDataFolderOpens starts a server on a data folder written by a release and compares its
@@ -48,23 +49,41 @@ func TestReleasedDataFolderOpens(t *testing.T) {
 func TestReleasedTablesOpenOnMySQL(t *testing.T) {
 	forEachRelease(t, func(t *testing.T, r release) {
 		dsn, rec := mariadbtest.Shared(t).Database(t), r.recording(t, ofMySQL)
-		db, err := sql.Open("mysql", dsn+"?multiStatements=true")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer db.Close()
-		if _, err := db.ExecContext(t.Context(), string(r.read(t, "mysql.sql"))); err != nil {
-			t.Fatal(err)
-		}
+		runSQL(t, dsn, string(r.read(t, "mysql.sql")))
 		// The variable `timestamp` stops the database's clock, which must agree with the server's.
-		s := r.start(t, rec, servertest.OnMySQL(fmt.Sprintf("%s?timestamp=%d", dsn, rec.now().Unix())))
-		token := login(t, s.URL, "nacos", password)
-		for _, e := range rec.exchanges {
-			// The database revision increases with each start.
-			compare(t, s.URL, token, e, map[string]bool{"revision": strings.Contains(e.Get, "/configs?namespace")})
-		}
-		r.use(t, s.URL, rec, true)
+		r.openTables(t, rec, fmt.Sprintf("%s?timestamp=%d", dsn, rec.now().Unix()))
 	})
+}
+
+func TestReleasedTablesOpenOnPostgres(t *testing.T) {
+	forEachRelease(t, func(t *testing.T, r release) {
+		if r.format < 5 {
+			return
+		}
+		dsn, rec := postgrestest.Shared(t).Database(t), r.recording(t, ofPostgres)
+		runSQL(t, dsn, string(r.read(t, "postgres.sql")))
+		// This function hides the built-in one, and so stops the database's clock.
+		runSQL(t, dsn, fmt.Sprintf("CREATE FUNCTION now() RETURNS timestamptz LANGUAGE sql RETURN to_timestamp(%d)", rec.now().Unix()))
+		r.openTables(t, rec, dsn+"&search_path=public,pg_catalog")
+	})
+}
+
+func runSQL(t *testing.T, dsn, statements string) {
+	t.Helper()
+	if _, err := dbtest.Open(t, dsn).ExecContext(t.Context(), statements); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// openTables starts a server on a database of the release, and compares its responses with the recorded ones.
+func (r release) openTables(t *testing.T, rec recording, dsn string) {
+	s := r.start(t, rec, servertest.OnDatabase(dsn))
+	token := login(t, s.URL, "nacos", password)
+	for _, e := range rec.exchanges {
+		// The database revision increases with each start.
+		compare(t, s.URL, token, e, map[string]bool{"revision": strings.Contains(e.Get, "/configs?namespace")})
+	}
+	r.use(t, s.URL, rec, true)
 }
 
 // notRestored matches requests for what a backup doesn't contain, and for the history, to which a restore adds.

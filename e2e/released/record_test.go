@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -16,10 +17,11 @@ import (
 	"github.com/nacre-server/nacre/e2e/process"
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
+	"github.com/nacre-server/nacre/server/storage/postgrestest"
 )
 
 // To add a release, append it to `releases`, create its folder in testdata, and store and use its new kinds of data as
-// version4_test.go does. Then run, at its commit:
+// version5_test.go does. Then run, at its commit:
 //
 //	go test ./e2e/released -run Interfaces -record-offer testdata/NAME/offer.txt
 //	go test ./e2e/released -run Record -record-data /path/to/its/nacre
@@ -27,7 +29,10 @@ import (
 // Never record an earlier release again to make a test pass.
 var recordData = flag.String("record-data", "", "binary of the last release, which writes that release's test data")
 
-func TestRecordInFolderAndOnMySQL(t *testing.T) {
+// psqlCommand matches the lines of pg_dump that aren't SQL.
+var psqlCommand = regexp.MustCompile(`(?m)^\\(un)?restrict .*\n`)
+
+func TestRecordInEachStorage(t *testing.T) {
 	if *recordData == "" {
 		t.Skip("only for a release")
 	}
@@ -47,12 +52,17 @@ func TestRecordInFolderAndOnMySQL(t *testing.T) {
 		}
 	}
 	write("master.key", execute(*recordData, "secrets", "new-key"))
-	for _, storage := range []string{ofFolder, ofMySQL} {
+	for _, storage := range []string{ofFolder, ofMySQL, ofPostgres} {
 		dir, dsn := t.TempDir(), ""
 		args := []string{"--auth", "on", "--master-key-file", r.path("master.key")}
-		if storage == ofMySQL {
+		switch storage {
+		case ofMySQL:
 			dsn = mariadbtest.Shared(t).Database(t)
-			args = append(args, "--storage", "mysql", "--mysql-dsn", dsn)
+		case ofPostgres:
+			dsn = postgrestest.Shared(t).Database(t)
+		}
+		if dsn != "" {
+			args = append(args, process.DatabaseArgs(dsn)...)
 		}
 		p := process.Start(t, process.Config{Binary: *recordData, Dir: filepath.Join(dir, "data"), Args: args, Env: []string{"NACRE_ADMIN_PASSWORD=" + password}})
 		admin := clientOf(t, p.URL, "nacos")
@@ -60,6 +70,7 @@ func TestRecordInFolderAndOnMySQL(t *testing.T) {
 		f, more := storeVersion2(admin)
 		more = append(more, storeVersion3(admin, &f)...)
 		more = append(more, storeVersion4(admin)...)
+		more = append(more, storeVersion5(admin)...)
 		f.StoredMs = time.Now().UnixMilli()
 		var answers []exchange
 		for _, path := range append(paths, more...) {
@@ -70,6 +81,11 @@ func TestRecordInFolderAndOnMySQL(t *testing.T) {
 		if storage == ofMySQL {
 			p.Terminate(t)
 			write("mysql.sql", dump(t, dsn))
+			continue
+		}
+		if storage == ofPostgres {
+			p.Terminate(t)
+			write("postgres.sql", psqlCommand.ReplaceAll(execute("pg_dump", "--inserts", "--no-owner", dsn), nil))
 			continue
 		}
 		execute(*recordData, "backup", filepath.Join(dir, "everything.gz"), "--server", p.URL, "--user", "nacos")

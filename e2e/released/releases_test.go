@@ -12,21 +12,21 @@ import (
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/storage/mariadbtest"
+	"github.com/nacre-server/nacre/server/storage/dbtest"
 )
 
-func TestMain(m *testing.M) { os.Exit(mariadbtest.Main(m)) }
+func TestMain(m *testing.M) { os.Exit(dbtest.Main(m)) }
 
 // release is a released version.
 type release struct {
 	// name is its commit, and its folder in testdata.
 	name string
 	// format is the version of its files and interfaces. Version 2 has everything that useVersion2 checks, and its
-	// data is encrypted with master.key.
+	// data is encrypted with master.key. Version 5 has PostgreSQL.
 	format int
 }
 
-var releases = []release{{"1caef9e", 1}, {"a9ef104b", 2}, {"9e6d9cbe", 3}, {"bd94f984", 4}}
+var releases = []release{{"1caef9e", 1}, {"a9ef104b", 2}, {"9e6d9cbe", 3}, {"bd94f984", 4}, {"fa693571", 5}}
 
 // password is the administrator's password in the stored data.
 const password = "correct horse battery 7"
@@ -79,8 +79,9 @@ type recording struct {
 
 // The suffixes of the files that describe each storage. The backup and the export were made from the data folder.
 const (
-	ofFolder = ""
-	ofMySQL  = "-mysql"
+	ofFolder   = ""
+	ofMySQL    = "-mysql"
+	ofPostgres = "-postgres"
 )
 
 func (r release) recording(t *testing.T, storage string) (rec recording) {

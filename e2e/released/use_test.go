@@ -31,6 +31,9 @@ func (r release) use(t *testing.T, base string, rec recording, whole bool) {
 	if r.format >= 4 {
 		useVersion4(t, base)
 	}
+	if r.format >= 5 {
+		useVersion5(t, base, whole)
+	}
 }
 
 func useVersion2(t *testing.T, base string, rec recording) {

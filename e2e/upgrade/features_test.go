@@ -2,7 +2,6 @@ package upgrade
 
 import (
 	"bytes"
-	"database/sql"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/nacre-server/nacre/e2e/process"
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/server/storage/dbtest"
 )
 
 // masterKey encrypts the contents of clusters from level 1 on.
@@ -149,14 +149,11 @@ func (f *features) check(dir, dsn string) {
 	if dsn == "" {
 		return
 	}
-	db, err := sql.Open("mysql", dsn)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer db.Close()
+	db := dbtest.Open(t, dsn)
+	const count = "SELECT COUNT(*), COUNT(CASE WHEN content LIKE '%" + confidential + "%' THEN 1 END) FROM "
 	for _, table := range []string{"config_info", "his_config_info"} {
 		var all, inClear int
-		err := db.QueryRowContext(t.Context(), "SELECT COUNT(*), SUM(INSTR(content, ?) > 0) FROM "+table+" WHERE tenant_id = 'prod'", confidential).Scan(&all, &inClear)
+		err := db.QueryRowContext(t.Context(), count+table+" WHERE tenant_id = 'prod'").Scan(&all, &inClear)
 		if err != nil || all == 0 || inClear > 0 {
 			t.Errorf("%s has %d of %d contents in clear, error %v", table, inClear, all, err)
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/e2e/process"
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
+	"github.com/nacre-server/nacre/server/storage/postgrestest"
 )
 
 func TestRollingUpgrade(t *testing.T) {
@@ -28,13 +29,23 @@ func TestRollingUpgradeOnMySQL(t *testing.T) {
 	forEachRelease(t, func(t *testing.T, r release) { testRollingUpgrade(t, r, db.Database(t)) })
 }
 
+func TestRollingUpgradeOnPostgres(t *testing.T) {
+	t.Parallel()
+	db := postgrestest.New(t)
+	forEachRelease(t, func(t *testing.T, r release) {
+		if r.level >= 4 {
+			testRollingUpgrade(t, r, db.Database(t))
+		}
+	})
+}
+
 // testRollingUpgrade upgrades the nodes of a cluster one at a time, the leader last, while clients publish, listen
 // and register. After each step, upgraded and old nodes must accept all kinds of changes that the release has, and
 // have the same data. If dsn is "", the nodes use their data folders.
 func testRollingUpgrade(t *testing.T, r release, dsn string) {
 	c := process.Config{Binary: r.build(t), Dir: t.TempDir(), Args: []string{"--auth", "on"}, Env: []string{"NACRE_ADMIN_PASSWORD=" + adminPassword}}
 	if dsn != "" {
-		c.Args = append(c.Args, "--storage", "mysql", "--mysql-dsn", dsn)
+		c.Args = append(c.Args, process.DatabaseArgs(dsn)...)
 	}
 	if r.level >= 1 {
 		c.Env = append(c.Env, "NACRE_MASTER_KEY="+masterKey)
@@ -70,7 +81,7 @@ func testRollingUpgrade(t *testing.T, r release, dsn string) {
 	}
 	l := startLoad(t, k, loadToken)
 	leader := 0
-	if dsn == "" { // MySQL clusters have no leader
+	if dsn == "" { // clusters with a database have no leader
 		leader = leaderOf(t, k, token)
 	}
 	order := []int{(leader + 1) % nodes, (leader + 2) % nodes, leader}
