@@ -83,7 +83,7 @@ func (c *PromoteCmd) Run(env *command.Env, server *client.Client) error {
 	if err != nil && strings.HasPrefix(err.Error(), "unknown path") {
 		return fmt.Errorf("%s is too old for promotions; upgrade it%s", server.URL, server.PathHint())
 	}
-	return client.AsConflict(client.AsNotFound(err))
+	return client.AsConflict(client.AsNotFound(c.withServerHint(env, err)))
 }
 
 func (c *PromoteCmd) query() url.Values {

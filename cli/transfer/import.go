@@ -109,6 +109,9 @@ type importer struct {
 	dumped *importexport.DumpNamespace
 	// added counts the new configurations by group during a dry run. Otherwise it is nil.
 	added map[string]int64
+	// next has the stages after the namespace, and pending what the import has left pending for them.
+	next    []string
+	pending []pendingCount
 }
 
 func (r *importer) run() error {
@@ -144,7 +147,11 @@ func (r *importer) finish() error {
 	if err := r.createNamespace(); err != nil {
 		return err
 	}
-	return r.write()
+	if err := r.write(); err != nil {
+		return err
+	}
+	r.showPending()
+	return nil
 }
 
 // mayWrite reports whether the flags and the user allow the import.

@@ -21,6 +21,7 @@ type importReport struct {
 	Ignored   []importexport.Ignored `json:"ignored,omitempty"`
 	Kinds     []archive.KindCounts   `json:"kinds,omitempty"`
 	Problems  []archive.Problem      `json:"problems,omitempty"`
+	Pending   []pendingCount         `json:"pending,omitempty"`
 }
 
 // importOutcome is one configuration. State is the state before the import: new, same or conflict. Result is
@@ -57,5 +58,6 @@ func (r *importer) result() importReport {
 		all.Configs = append(all.Configs, o)
 	}
 	all.Skipped, all.Ignored = r.src.Skipped, r.src.Ignored
+	all.Pending = r.pending
 	return all
 }

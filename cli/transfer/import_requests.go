@@ -129,6 +129,7 @@ func (r *importer) requestPlan(items []apitypes.PlanItem) ([]apitypes.PlanRow, e
 	if len(resp.Configs) != len(items) {
 		return nil, fmt.Errorf("%s returned a plan for %d of %d configurations", r.server.URL, len(resp.Configs), len(items))
 	}
+	r.next = resp.Next
 	return resp.Configs, nil
 }
 
@@ -147,9 +148,18 @@ func (r *importer) publish(policy string, items []apitypes.ImportItem) ([]apityp
 		query.Set("dryRun", "true")
 		in.Added = r.added
 	}
-	if err := r.server.Call(r.env.Context(), http.MethodPost, "/imports", query, in, &resp); err != nil {
+	if r.added == nil && len(r.byState[stateSame])+len(r.byState[stateConflict]) > 0 {
+		query.Set("repeats", "true")
+	}
+	err := r.server.Call(r.env.Context(), http.MethodPost, "/imports", query, in, &resp)
+	if client.IsTooOld(err) && query.Has("repeats") {
+		query.Del("repeats")
+		err = r.server.Call(r.env.Context(), http.MethodPost, "/imports", query, in, &resp)
+	}
+	if err != nil {
 		return nil, err
 	}
+	r.next = resp.Next
 	if len(resp.Configs) != len(items) {
 		return nil, fmt.Errorf("%s returned results for %d of %d configurations", r.server.URL, len(resp.Configs), len(items))
 	}

@@ -424,7 +424,7 @@ func (s *stageComparison) stateOfNew(p FilePair, compared *comparedPair) (promot
 	switch {
 	case isDeleted && compared.target[0].AtMs >= compared.source[last].AtMs:
 		return promotion.Undone, []int{0}
-	case isDeleted, first.Op != config.OpInsert, first.Kind == config.NoteImport, p.Source.CreatedMs < s.targetBegan():
+	case isDeleted, first.Op != config.OpInsert, isBaseline(first), p.Source.CreatedMs < s.targetBegan():
 		return promotion.Missing, nil
 	}
 	changes := make([]int, last+1)

@@ -97,6 +97,7 @@ func (o Configs) Unpack(c Caller, u Upload) (*importexport.Archive, []Change, er
 		changes[i] = o.Described(u.Namespace, &a.Items[i].Description, a.Items[i].MD5)
 		changes[i].Load = func() ([]byte, error) { return a.Content(i) }
 	}
+	Stages(o).MarkLaterImport(u.Namespace, changes, false)
 	return a, changes, nil
 }
 

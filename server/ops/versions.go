@@ -39,6 +39,9 @@ func summaryOf(c Caller, v *config.Version) Version {
 	if note.Origin != (config.Origin{}) && !c.views(note.Origin.Key()) {
 		note.Origin = config.Origin{}
 	}
+	if note.Kind == config.NoteImport { // its From is no copied revision
+		note.From = 0
+	}
 	return Version{
 		NID: v.NID, Key: v.Key, Revision: v.Revision, Op: v.Op, GrayName: v.GrayName, User: v.User, IP: v.IP, Owner: v.Owner, AtMs: v.AtMs,
 		Note: note, Known: v.Known, Live: v.Live, MD5: c.shownMD5(v.Key, v.GrayName, v.Revision, v.MD5), Size: v.Size,

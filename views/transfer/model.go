@@ -49,6 +49,15 @@ type Result struct {
 	Import
 	Outcome
 	ConfigsHref string
+	// Next has the stages after the namespace.
+	Next []NextStage
+}
+
+// NextStage says what is pending for a stage. Promotes means that the link leads to the review of that.
+type NextStage struct {
+	Text     string
+	Link     components.Tab
+	Promotes bool
 }
 
 // Dump is the page that lists the namespaces of an SQL dump.

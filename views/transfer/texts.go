@@ -20,6 +20,8 @@ type Texts struct {
 	OverwriteRest                                string // number of configurations
 	Import, Nothing                              string
 	DoneTitle, DoneText                          string // DoneText: number of configurations, file, namespace
+	Pending, PendingUnknown                      string // source, target; Pending also has the number
+	StageHint                                    string
 	Skipped, Failed, Existing                    string
 	DumpText, BadDump, Namespace, MoreNamespaces string
 	Exists, Missing, Imported                    string
@@ -62,7 +64,10 @@ var english = Texts{
 	OverwriteRest: "Also overwrite %s existing configuration{|s} that are not listed",
 	Import:        "Import", Nothing: "Nothing to import: all configurations are up to date or invalid.",
 	DoneTitle: "Import finished", DoneText: "Imported %s configuration{|s} from %s to %s",
-	Skipped: "Skipped", Failed: "Failed", Existing: "Import stopped: different content exists.",
+	Pending:        "%s → %s: %s pending",
+	PendingUnknown: "%s → %s: pending changes are unknown",
+	StageHint:      "The file's secrets are now on this server, and the history names you as the author.",
+	Skipped:        "Skipped", Failed: "Failed", Existing: "Import stopped: different content exists.",
 	DumpText: "Import the namespaces of this SQL dump one at a time.", BadDump: "This SQL dump can't be read.", Namespace: "Namespace", MoreNamespaces: "Choose next namespace",
 	Exists: "Exists", Missing: "Missing", Imported: "Imported", CreateNamespace: "Create namespace", CreateAndPreview: "Create and preview",
 	PreviewIn: "Preview in %s", Unread: "These tables are not imported: %s.",
@@ -98,7 +103,10 @@ var chinese = Texts{
 	OverwriteRest: "同时覆盖 %s 个未列出的现有配置",
 	Import:        "导入", Nothing: "没有可导入的配置：均已是最新或无效。",
 	DoneTitle: "导入完成", DoneText: "已将 %s 个配置从 %s 导入到 %s",
-	Skipped: "已跳过", Failed: "失败", Existing: "导入已停止：已存在不同的内容。",
+	Pending:        "%s → %s：%s 项待同步",
+	PendingUnknown: "%s → %s：无法确定待同步的变更",
+	StageHint:      "文件中的敏感信息现已保存在本服务器上，历史版本中的作者为您。",
+	Skipped:        "已跳过", Failed: "失败", Existing: "导入已停止：已存在不同的内容。",
 	DumpText: "逐个导入该 SQL 文件中的命名空间。", BadDump: "无法读取该 SQL 文件。", Namespace: "命名空间", MoreNamespaces: "选择下一个命名空间",
 	Exists: "已存在", Missing: "未创建", Imported: "已导入", CreateNamespace: "创建命名空间", CreateAndPreview: "创建并预览",
 	PreviewIn: "在 %s 中预览", Unread: "以下表不会导入：%s。",

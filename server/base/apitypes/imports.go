@@ -36,6 +36,7 @@ type PlanAnswer struct {
 	Conflict int       `json:"conflict"`
 	Invalid  int       `json:"invalid"`
 	Configs  []PlanRow `json:"configs" doc:"in the order of the request"`
+	Next     []string  `json:"next,omitempty" doc:"stages to which changes of the namespace can be promoted"`
 }
 
 // ImportBody is a list of independent publishes.
@@ -76,5 +77,6 @@ type ImportAnswer struct {
 	Aborted  int         `json:"aborted"`
 	Refused  int         `json:"refused"`
 	Configs  []ImportRow `json:"configs" doc:"in the order of the request"`
+	Next     []string    `json:"next,omitempty" doc:"stages to which changes of the namespace can be promoted"`
 	WarningAnswer
 }

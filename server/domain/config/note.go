@@ -17,7 +17,8 @@ type Note struct {
 	Comment string
 	// Kind is one of the Note constants, such as NoteRestore, or "" for a plain publish or removal.
 	Kind string
-	// From is the revision that the content was copied from, 0 for none.
+	// From is the revision that the content was copied from, 0 for none. If an import creates a file, it is the latest
+	// revision before that import, and 0 in the first import of the namespace.
 	From uint64
 	// Set is the ID of the change set that the change belongs to, "" for none. ChangeSet sets it.
 	Set string

@@ -53,6 +53,7 @@ func (a *api) plan(c *fiber.Ctx, in *planIn) (*apitypes.PlanAnswer, error) {
 	}
 	rows := plan.Rows
 	out := &apitypes.PlanAnswer{Revision: a.Ops.Configs.Revision(), Configs: make([]apitypes.PlanRow, len(rows))}
+	out.Next = a.stagesAfter(by, ns)
 	counts := map[string]*int{planNew: &out.New, planSame: &out.Same, planConflict: &out.Conflict, planInvalid: &out.Invalid}
 	for i, r := range rows {
 		row := &out.Configs[i]
@@ -65,6 +66,13 @@ func (a *api) plan(c *fiber.Ctx, in *planIn) (*apitypes.PlanAnswer, error) {
 	return out, nil
 }
 
+func (a *api) stagesAfter(by ops.Caller, namespace string) (ids []string) {
+	for _, s := range a.Ops.Stages.AfterImport(by, namespace) {
+		ids = append(ids, s.String())
+	}
+	return ids
+}
+
 var planStates = map[ops.State]string{ops.Created: planNew, ops.Same: planSame, ops.Changed: planConflict}
 
 // importIn is a request to publish several configurations.
@@ -73,6 +81,7 @@ type importIn struct {
 	Policy    string `query:"policy" default:"abort" enum:"abort,skip,overwrite" doc:"how to handle existing configurations with different content"`
 	// AllowMissingKeys has the same parameter name as in Nacos' API for importing ZIP files.
 	AllowMissingKeys bool `query:"allowMissingKeys" doc:"also replace encrypted configurations if encryptedDataKey is missing; applications cannot decrypt the new content"`
+	Repeats          bool `query:"repeats" doc:"the import also has configurations that existed before it, so those that it creates are pending changes"`
 	noteIn
 	dryRunIn
 	Body apitypes.ImportBody `body:"true"`
@@ -119,6 +128,7 @@ func (a *api) importMany(c *fiber.Ctx, in *importIn) (*apitypes.ImportAnswer, er
 		changes[i] = importChange(&items[i], a.Ops.Configs, ns)
 		changes[i].Note.Comment = in.Comment
 	}
+	a.Ops.Stages.MarkLaterImport(ns, changes, in.Repeats)
 	opts := ops.Options{Each: true, Existing: policies[in.Policy], SkipSame: true, KeepKeys: !in.AllowMissingKeys, Added: addedOf(&in.Body.DryRunBody, ns)}
 	var plan *ops.Plan
 	var err error
@@ -144,7 +154,9 @@ func (a *api) importMany(c *fiber.Ctx, in *importIn) (*apitypes.ImportAnswer, er
 			row.Warning = importexport.MissingKeyWarning
 		}
 	}
-	return a.countImport(rows), nil
+	out := a.countImport(rows)
+	out.Next = a.stagesAfter(by, ns)
+	return out, nil
 }
 
 var importResults = map[ops.State]string{

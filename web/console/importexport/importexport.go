@@ -212,7 +212,9 @@ func (v *view) unrecognized(x importexport.Unrecognized) string {
 func (v *view) showResult(u *upload, result *views.Outcome) error {
 	w := views.TextsIn(v.Words)
 	text := i18n.Fill(w.DoneText, v.Count(result.Succeeded), u.Name, v.NamespaceName(u.Namespace))
-	return v.Render(views.ResultPage(views.Result{Import: v.importPage(u, w.DoneTitle, text), Outcome: *result, ConfigsHref: page.ListURL(u.Namespace, "", false)}))
+	m := views.Result{Import: v.importPage(u, w.DoneTitle, text), Outcome: *result, ConfigsHref: page.ListURL(u.Namespace, "", false)}
+	m.Next = v.nextStages(u.Namespace)
+	return v.Render(views.ResultPage(m))
 }
 
 func (v *view) outcomeOf(u *upload, report importexport.Report) views.Outcome {
