@@ -150,7 +150,7 @@ func (o *options) replay(s schedule, namespaces bool) *episode {
 func (o *options) bySeed(namespaces bool) (list []*episode) {
 	can, not := nemesis.Names(o.nodes, namespaces)
 	if settings.IsExternal(o.storage) {
-		can, not = nemesis.DatabaseNames(o.nodes, namespaces)
+		can, not = nemesis.DatabaseNames(o.storage, o.nodes, namespaces)
 	}
 	for _, name := range slices.Sorted(maps.Keys(not)) {
 		fmt.Printf("not tested: %s: %s\n", name, not[name])

@@ -57,6 +57,9 @@ type Limits struct {
 	// Untrue is how long a status may contradict the faults. Unstable is how long a node may count as unstable
 	// after its last stall.
 	Untrue, Unstable time.Duration
+	// Unreadable is how long all nodes may fail the check for reads. Green is how long a node may stay ready while
+	// its writes fail.
+	Unreadable, Green time.Duration
 	// Search is the timeout for the linearizability check of one key.
 	Search time.Duration
 }
@@ -67,7 +70,7 @@ var Default = Limits{
 	Stale: 3 * time.Second, Notify: 8 * time.Second, Gap: 2 * time.Second, GapInFault: 6 * time.Second, GapHeard: 400 * time.Millisecond, Relay: 8 * time.Second,
 	Crashed: 5 * time.Second, Quiet: 18 * time.Second, Orphaned: 30 * time.Second, Beats: 36 * time.Second,
 	Settle: 5 * time.Second, Recovery: 9 * time.Second, Pause: 6 * time.Second, Refuse: 5 * time.Second, Grace: 3 * time.Second, Search: 60 * time.Second,
-	Untrue: 15 * time.Second, Unstable: 30 * time.Second,
+	Untrue: 15 * time.Second, Unstable: 30 * time.Second, Unreadable: time.Second, Green: 30 * time.Second,
 }
 
 // withDatabase returns the limits for nodes that share a database. A node that loses its database rejects new
@@ -114,6 +117,8 @@ var all = []struct {
 	{"S1 green statuses are true", untrueGreen},
 	{"S2 no false alarms", falseAlarms},
 	{"S3 no false notifications", falseNotifications},
+	{"S4 some node serves reads", noReadableNode},
+	{"S5 failing writes are reported", greenWithoutWrites},
 }
 
 // Run runs all checks.

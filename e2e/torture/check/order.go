@@ -189,7 +189,8 @@ func writesResume(b *indexedHistory) (bad []string) {
 		gap := time.Duration(to - from)
 		b.paused = max(b.paused, gap)
 		stopped := slices.ContainsFunc(b.Faults, func(f *history.Fault) bool {
-			return (b.Run.Nodes < 3 || f.AllDown || f.Full || len(f.Cut) >= b.Run.Nodes) && f.Begin <= to && from <= f.End
+			noMajority := b.Run.Nodes < 3 || f.AllDown || len(f.Cut) >= b.Run.Nodes
+			return (noMajority || f.Full || f.Unwritable) && f.Begin <= to && from <= f.End
 		})
 		if gap > b.limits.Pause && !stopped {
 			bad = append(bad, fmt.Sprintf("no node acknowledged a write from %s to %s", at(from), at(to)))

@@ -30,6 +30,7 @@ type Entry struct {
 	Broken       *Broken       `json:"broken,omitempty"`
 	Claim        *Claim        `json:"claim,omitempty"`
 	Alarm        *Alarm        `json:"alarm,omitempty"`
+	Probe        *Probe        `json:"probe,omitempty"`
 }
 
 // Run describes the run. It is the first line.
@@ -112,6 +113,8 @@ type Fault struct {
 	// is the leader, writes wait until the disk has free space again.
 	AllDown bool `json:"dark,omitempty"`
 	Full    bool `json:"full,omitempty"`
+	// Unwritable is set if the database of all nodes answered, but stored nothing.
+	Unwritable bool `json:"unwritable,omitempty"`
 	// Delay is the minimum duration of each fsync on a majority of the nodes, from CutFrom to CutUntil.
 	Delay int64  `json:"delay,omitempty"`
 	Text  string `json:"text,omitempty"`
@@ -209,6 +212,7 @@ type History struct {
 	Broken        []*Broken
 	Claims        []*Claim
 	Alarms        []*Alarm
+	Probes        []*Probe
 }
 
 // Add adds an entry to the list of its type.
@@ -236,6 +240,8 @@ func (h *History) Add(e Entry) {
 		h.Claims = append(h.Claims, e.Claim)
 	case e.Alarm != nil:
 		h.Alarms = append(h.Alarms, e.Alarm)
+	case e.Probe != nil:
+		h.Probes = append(h.Probes, e.Probe)
 	}
 }
 

@@ -27,8 +27,20 @@ type Subject struct {
 // Outage is the type of the notification that writes are refused.
 const Outage = "cluster.outage"
 
+// WrongClock is the ID of the finding about a node's clock.
+const WrongClock = "clock-skew"
+
 // Alarm is a notification that a problem has begun.
 type Alarm struct {
 	Subject
 	At int64 `json:"at"`
+}
+
+// Probe is what a load balancer sees when it checks all nodes at once.
+type Probe struct {
+	Call   int64 `json:"call"`
+	Return int64 `json:"return"`
+	// Ready lists the nodes that passed /readyz, and Readable those that passed /readyz?for=reads.
+	Ready    []int `json:"ready,omitempty"`
+	Readable []int `json:"readable,omitempty"`
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"time"
 
@@ -38,8 +39,35 @@ func (l *Lab) addDatabase() error {
 	}
 	d := &Database{lab: l, dir: filepath.Join(l.cfg.Dir, "database")}
 	l.Database = d
-	return d.begin()
+	if err := d.begin(); err != nil || !l.cfg.Small {
+		return err
+	}
+	return d.moveTables()
 }
+
+// Tables returns the folder of the small file system that has the tables, if Config.Small is set.
+func (d *Database) Tables() string { return d.dir + "-tables" }
+
+// moveTables puts the tables on a small file system. The database's logs stay where they are.
+func (d *Database) moveTables() error {
+	folder := filepath.Join(d.dir, "data", databaseName)
+	if d.isPostgres() {
+		folder = filepath.Join(d.dir, "data", "base")
+	}
+	moved := filepath.Join(d.Tables(), "tables")
+	if err := errors.Join(d.Stop(syscall.SIGTERM), os.Mkdir(d.Tables(), 0o755)); err != nil {
+		return err
+	}
+	if err := syscall.Mount("torture", d.Tables(), "tmpfs", 0, "size=384m"); err != nil {
+		return fmt.Errorf("create small file system: %w", err)
+	}
+	if err := errors.Join(run("mv", folder, moved), os.Symlink(moved, folder)); err != nil {
+		return err
+	}
+	return d.Start()
+}
+
+func (d *Database) isPostgres() bool { return d.lab.cfg.Storage == settings.StoragePostgres }
 
 // begin installs a server with an empty database in d.dir, which must not exist yet, and starts it.
 func (d *Database) begin() error {
@@ -67,8 +95,14 @@ func (d *Database) Start() error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	return d.Make(ctx, databaseName)
+	if err := d.Make(ctx, databaseName); err != nil || d.isPostgres() {
+		return err
+	}
+	return d.exec("GRANT ALL ON " + databaseName + ".* TO " + nodeUser + " IDENTIFIED BY '" + nodeUser + "'")
 }
+
+// nodeUser is the name and the password of the nodes' account in MariaDB. An administrator could write to a read-only server.
+const nodeUser = "node"
 
 // Swap replaces the running server by a new one with an empty database, as after the loss of a volume. The
 // returned function restores the old server.
@@ -92,7 +126,11 @@ func (d *Database) args() []string {
 		return nil
 	}
 	storage := d.lab.cfg.Storage
-	return []string{"--storage", storage, "--" + settings.DatabaseOf(storage).Setting, d.DSN(d.lab.Peer(DatabaseID), databaseName)}
+	dsn := d.DSN(d.lab.Peer(DatabaseID), databaseName)
+	if !d.isPostgres() {
+		dsn = nodeUser + ":" + nodeUser + dsn[strings.Index(dsn, "@"):]
+	}
+	return []string{"--storage", storage, "--" + settings.DatabaseOf(storage).Setting, dsn}
 }
 
 func (d *Database) close() {
@@ -101,5 +139,8 @@ func (d *Database) close() {
 	}
 	if err := d.Stop(syscall.SIGKILL); err != nil {
 		fmt.Fprintln(os.Stderr, "torture:", err)
+	}
+	if d.lab.cfg.Small {
+		_ = syscall.Unmount(d.Tables(), syscall.MNT_DETACH)
 	}
 }

@@ -25,7 +25,7 @@ type Config struct {
 	Binary string
 	// Dir is the folder in which each node gets a folder for its data, its log and the offset of its clock.
 	Dir string
-	// Small puts each node's data on its own small file system, which tests can fill.
+	// Small puts each node's data, and the tables of a database, on a small file system of their own, which tests can fill.
 	Small bool
 	// Storage mysql or postgres makes all nodes share one database server, which the lab starts.
 	Storage string
@@ -271,8 +271,13 @@ var ErrEnded = errors.New("the node exited")
 var probe = &http.Client{Timeout: time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
 
 // Ready returns nil if the node reports that it is ready, otherwise the reason.
-func (n *Node) Ready(ctx context.Context) error {
-	code, body, err := n.get(ctx, "/readyz")
+func (n *Node) Ready(ctx context.Context) error { return n.passes(ctx, "/readyz") }
+
+// Readable is Ready for reads.
+func (n *Node) Readable(ctx context.Context) error { return n.passes(ctx, "/readyz?for=reads") }
+
+func (n *Node) passes(ctx context.Context, path string) error {
+	code, body, err := n.get(ctx, path)
 	if err == nil && code != http.StatusOK {
 		err = fmt.Errorf("%d %.500s", code, body)
 	}

@@ -235,6 +235,30 @@ func (n *Network) StopRejecting(from, to int) error {
 	return n.inside(from, "route", "del", "blackhole", n.Peer(to)+"/32")
 }
 
+// peerPortOffset is the distance from a node's HTTP port to the port for other nodes.
+const peerPortOffset = 1001
+
+// DropPeerPort silently drops what one node sends to the peer port of another, as a firewall does. Connections in the
+// opposite direction still work. StopDroppingPeerPort ends this.
+func (n *Network) DropPeerPort(from, to int) error {
+	const deadGateway = "10.77.0.250"
+	return errors.Join(
+		n.inside(from, "neigh", "replace", deadGateway, "lladdr", unknownMAC, "dev", "peers", "nud", "permanent"),
+		n.inside(from, "route", "replace", "default", "via", deadGateway, "table", deadTable),
+		n.peerPortRule("add", from, to),
+	)
+}
+
+// StopDroppingPeerPort undoes DropPeerPort.
+func (n *Network) StopDroppingPeerPort(from, to int) error { return n.peerPortRule("del", from, to) }
+
+// deadTable is a routing table that leads nowhere.
+const deadTable = "100"
+
+func (n *Network) peerPortRule(verb string, from, to int) error {
+	return n.inside(from, "rule", verb, "to", n.Peer(to), "ipproto", "tcp", "dport", strconv.Itoa(n.port+peerPortOffset), "table", deadTable)
+}
+
 // moveBy is what Move adds to the last byte of an address. It exceeds all IDs of nodes.
 const moveBy = 20
 

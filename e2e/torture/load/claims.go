@@ -28,6 +28,14 @@ func (c *client) runClaims(ctx context.Context) {
 	}
 }
 
+// Reports reports whether one node has a finding about another, or about itself.
+func (w *World) Reports(ctx context.Context, node int, s history.Subject) bool {
+	c := w.client()
+	defer c.api(node).client.CloseIdleConnections()
+	claim, ok := c.askClaim(ctx, node)
+	return ok && slices.Contains(claim.Findings, s)
+}
+
 // askClaim returns false if the node doesn't answer everything.
 func (c *client) askClaim(ctx context.Context, id int) (*history.Claim, bool) {
 	a, ids := c.api(id), c.nodes()

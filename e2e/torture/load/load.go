@@ -44,6 +44,9 @@ type World struct {
 	// *silenceableConn.
 	silent sync.Map
 
+	// holdWrites is locked for reading during each write, so that HoldWrites can wait for them.
+	holdWrites sync.RWMutex
+
 	clients  atomic.Int64
 	values   atomic.Int64
 	address  atomic.Int64
@@ -116,6 +119,7 @@ func Start(l *lab.Lab, rec *history.Recorder, cfg Config) *World {
 		observer.home = i
 		w.watching.Go(func() { observer.runClaims(life) })
 	}
+	w.watching.Go(func() { w.runProbes(life) })
 	return w
 }
 
@@ -130,6 +134,12 @@ func (w *World) SetNodes(ids []int) {
 func (w *World) Pause() {
 	w.stop()
 	w.writing.Wait()
+}
+
+// HoldWrites waits for the writes in progress, and delays all further ones until release is called.
+func (w *World) HoldWrites() (release func()) {
+	w.holdWrites.Lock()
+	return w.holdWrites.Unlock
 }
 
 // End stops all clients and waits for them.
@@ -187,6 +197,10 @@ func (c *client) op(node int, o *history.Op, do func(*api) answer) {
 	n := c.w.lab.Node(node)
 	if n == nil {
 		return
+	}
+	if o.Writes() {
+		c.w.holdWrites.RLock()
+		defer c.w.holdWrites.RUnlock()
 	}
 	o.Client, o.Node, o.Start, o.Session = c.id, node, n.Starts(), c.sessions[node]
 	o.Call = c.w.rec.Now()

@@ -106,3 +106,23 @@ func (w *World) readAllFromMemory(ctx context.Context, finals []*history.Final) 
 	}
 	return nil
 }
+
+// PublishUnrecorded publishes a configuration that the history doesn't know, so that a fault may lose it.
+func (w *World) PublishUnrecorded(ctx context.Context, node int, key string) error {
+	a := w.client().api(node)
+	defer a.client.CloseIdleConnections()
+	o := &history.Op{Kind: history.Put, Key: key, Value: key}
+	if a.write(ctx, o); o.Outcome != history.OK {
+		return fmt.Errorf("node %d does not accept %s: %s", node, key, o.Text)
+	}
+	return nil
+}
+
+// Serves reports whether a node serves a configuration from its memory.
+func (w *World) Serves(ctx context.Context, node int, key string) bool {
+	a := w.client().api(node)
+	defer a.client.CloseIdleConnections()
+	o := &history.Op{Kind: history.Local, Key: key}
+	a.read(ctx, o)
+	return o.Outcome == history.OK && o.Revision > 0
+}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/nacre-server/nacre/e2e/torture/history"
 	"github.com/nacre-server/nacre/e2e/torture/lab"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // databaseKinds are the additional faults for nodes that share a database.
@@ -22,6 +23,11 @@ var databaseKinds = []kind{
 	{name: "db-lost", what: "packets between one node and the database are dropped", namespaces: true, do: (*Nemesis).databaseLost},
 	{name: "db-refused", what: "packets from one node to the database fail immediately", namespaces: true, do: (*Nemesis).databaseRefused},
 	{name: "db-empty", what: "the database is temporarily replaced by an empty one", do: (*Nemesis).databaseEmpty},
+	{name: "db-standby", what: "the only synchronous standby is lost", postgres: true, do: (*Nemesis).databaseStandby},
+	{name: "db-full", what: "the disk with the tables is full", namespaces: true, small: true, do: (*Nemesis).databaseFull},
+	{name: "db-lock", what: "another session locks the table of configurations", do: (*Nemesis).databaseLock},
+	{name: "db-read-only", what: "the database is read-only, and a node restarts", do: (*Nemesis).databaseReadOnly},
+	{name: "db-failover", what: "a copy that lacks the last writes replaces the database", do: (*Nemesis).databaseFailover},
 	{name: "commit-exit", what: "a node exits right after a commit, before it responds", do: (*Nemesis).commitExit},
 }
 
@@ -29,16 +35,18 @@ var databaseKinds = []kind{
 var sharedKinds = []string{"kill", "pause", "clock", "restart", "kill-all", "partition", "pair", "one-way", "wipe"}
 
 // DatabaseNames is like Names, but for nodes that share a database.
-func DatabaseNames(nodes int, namespaces bool) (can []string, not map[string]string) {
+func DatabaseNames(storage string, nodes int, namespaces bool) (can []string, not map[string]string) {
 	can, not = Names(nodes, namespaces)
 	can = slices.DeleteFunc(can, func(name string) bool { return !slices.Contains(sharedKinds, name) })
 	maps.DeleteFunc(not, func(name, _ string) bool { return !slices.Contains(sharedKinds, name) })
 	for _, k := range databaseKinds {
-		if k.namespaces && !namespaces {
+		switch {
+		case k.postgres && storage != settings.StoragePostgres:
+		case k.namespaces && !namespaces:
 			not[k.name] = "needs network namespaces"
-			continue
+		default:
+			can = append(can, k.name)
 		}
-		can = append(can, k.name)
 	}
 	return can, not
 }

@@ -3,6 +3,7 @@ package nemesis
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -99,27 +100,35 @@ func (n *Nemesis) diskFull(f *history.Fault) error {
 	node := n.pick(f)
 	d := n.seconds(f, 2, 5)
 	f.Text, f.Full = fmt.Sprintf("for %.1f s", d.Seconds()), true
-	name := filepath.Join(node.Dir, "filler")
-	file, err := os.Create(name)
+	free, err := fill(node.Dir)
 	if err != nil {
 		return err
 	}
-	defer file.Close()
-	for block := make([]byte, 1<<20); len(block) > 0; {
-		if _, err := file.Write(block); errors.Is(err, syscall.ENOSPC) {
-			block = block[:len(block)/2]
-		} else if err != nil {
-			return err
-		}
-	}
 	sleep(d)
-	if err := os.Remove(name); err != nil {
+	if err := free(); err != nil {
 		return err
 	}
 	if !node.Running() {
 		return errors.Join(fmt.Errorf("node %d exited because its disk was full: %s", node.ID, node.Tail(1)), node.Start())
 	}
 	return nil
+}
+
+// fill fills the file system of a folder until free is called.
+func fill(dir string) (free func() error, err error) {
+	file, err := os.Create(filepath.Join(dir, "filler"))
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	for block := make([]byte, 1<<20); len(block) > 0; {
+		if _, err := file.Write(block); errors.Is(err, syscall.ENOSPC) {
+			block = block[:len(block)/2]
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	return func() error { return os.Remove(file.Name()) }, nil
 }
 
 // tornTail removes the last bytes of the database's write-ahead log, as if the machine had stopped during a
@@ -261,10 +270,33 @@ func (n *Nemesis) startOrRefuse(f *history.Fault, node *lab.Node) error {
 		return err
 	}
 	f.Text += ", refused"
+	changed := n.supervise(node)
+	node.Kill()
 	if len(n.Lab.IDs()) > 1 {
 		err = node.Wipe()
 	} else {
 		err = node.Restore()
 	}
-	return errors.Join(err, node.Start())
+	return errors.Join(changed, err, node.Start())
+}
+
+// supervise restarts a node that has refused its data, as systemd does. Each start must refuse, and change no file.
+func (n *Nemesis) supervise(node *lab.Node) error {
+	const restarts = 3
+	before, err := node.Checksums()
+	if err != nil {
+		return err
+	}
+	for i := range restarts {
+		if refused, err := n.refuses(node); !refused {
+			return errors.Join(err, fmt.Errorf("node %d no longer refuses its data after %d restarts", node.ID, i+1))
+		}
+	}
+	after, err := node.Checksums()
+	for _, name := range slices.Sorted(maps.Keys(after)) {
+		if sum, ok := before[name]; !ok || sum != after[name] {
+			err = errors.Join(err, fmt.Errorf("node %d refused its data, but wrote %s", node.ID, name))
+		}
+	}
+	return err
 }

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"errors"
 	"fmt"
 	"syscall"
 	"time"
@@ -35,6 +36,26 @@ func (n *Nemesis) stall(f *history.Fault) error {
 		}
 	})
 	return nil
+}
+
+// peerPort closes the leader's port for the other nodes. The leader can still connect to them.
+func (n *Nemesis) peerPort(f *history.Fault) error {
+	id := max(f.Leader, n.Lab.IDs()[0])
+	f.Nodes = []int{id}
+	var err error
+	for _, other := range n.others(id) {
+		err = errors.Join(err, n.Lab.DropPeerPort(other, id))
+	}
+	n.impair(f, id, func() { sleep(impairment) })
+	for _, other := range n.others(id) {
+		ctx, cancel := within(recovery)
+		err = errors.Join(err, n.World.CheckWrite(ctx, other))
+		cancel()
+	}
+	for _, other := range n.others(id) {
+		err = errors.Join(err, n.Lab.StopDroppingPeerPort(other, id))
+	}
+	return err
 }
 
 // folderLost hides the data folder of a running node behind an empty one, as if its volume had been unmounted.

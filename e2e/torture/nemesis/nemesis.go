@@ -44,6 +44,7 @@ type kind struct {
 	namespaces bool // needs network namespaces
 	small      bool // needs a small file system that can be filled
 	strace     bool
+	postgres   bool // needs PostgreSQL
 	do         func(*Nemesis, *history.Fault) error
 }
 
@@ -52,20 +53,21 @@ var kinds = []kind{
 	{name: "pause", what: "SIGSTOP for some seconds", do: (*Nemesis).pause},
 	{name: "stall", what: "a node is frozen for 2 of every 3.5 seconds", nodes: 3, do: (*Nemesis).stall},
 	{name: "folder-lost", what: "the data folder of a running node is missing", nodes: 3, namespaces: true, do: (*Nemesis).folderLost},
-	{name: "clock", what: "a node's clock jumps by an hour, forward or back", do: (*Nemesis).clock},
+	{name: "clock", what: "a node's clock is eight hours ahead or behind, until that is reported", do: (*Nemesis).clock},
 	{name: "exit", what: "a node exits right after a log write", do: (*Nemesis).exit},
 	{name: "disk-full", what: "the file system of the data is full for some seconds", small: true, do: (*Nemesis).diskFull},
 	{name: "fsync-error", what: "fsync fails with EIO", do: (*Nemesis).fsyncError},
 	{name: "fsync-slow", what: "fsync is slow on a majority of the nodes", strace: true, do: (*Nemesis).fsyncSlow},
 	{name: "torn-tail", what: "SIGKILL, and the end of the database's write-ahead log is lost", do: (*Nemesis).tornTail},
 	{name: "bit-flip", what: "SIGKILL, and one bit of raft.db is flipped", do: (*Nemesis).bitFlip},
-	{name: "old-copy", what: "SIGKILL, and an older copy of the data is restored", do: (*Nemesis).oldCopy},
+	{name: "old-copy", what: "SIGKILL, and an older copy of the data is restored; a supervisor restarts the node", do: (*Nemesis).oldCopy},
 	{name: "restart", what: "SIGTERM and restart of each node in turn", do: (*Nemesis).restart},
 	{name: "kill-all", what: "SIGKILL of all nodes at once", nodes: 2, do: (*Nemesis).killAll},
 	{name: "partition", what: "a node is disconnected from all others", nodes: 3, namespaces: true, do: (*Nemesis).partition},
 	{name: "pair", what: "packets between two nodes are dropped", nodes: 3, namespaces: true, do: (*Nemesis).pair},
 	{name: "one-way", what: "packets from one node to another are dropped", nodes: 3, namespaces: true, do: (*Nemesis).oneWay},
 	{name: "blackhole", what: "packets between one node and the others fail immediately", nodes: 3, namespaces: true, do: (*Nemesis).blackhole},
+	{name: "peer-port", what: "a firewall closes the leader's port for other nodes", nodes: 3, namespaces: true, do: (*Nemesis).peerPort},
 	{name: "address", what: "a node restarts with another address", nodes: 3, do: (*Nemesis).address},
 	{name: "all-addresses", what: "all nodes restart with other addresses", nodes: 3, do: (*Nemesis).allAddresses},
 	{name: "wipe", what: "SIGKILL, and the data folder is emptied", nodes: 3, do: (*Nemesis).wipe},
@@ -104,7 +106,7 @@ func Describe() []string {
 
 // NeedsSmall reports whether one of the faults requires lab.Config.Small.
 func NeedsSmall(names []string) bool {
-	return slices.ContainsFunc(kinds, func(k kind) bool { return k.small && slices.Contains(names, k.name) })
+	return slices.ContainsFunc(slices.Concat(kinds, databaseKinds), func(k kind) bool { return k.small && slices.Contains(names, k.name) })
 }
 
 // Known reports whether a fault with this name exists.
@@ -221,6 +223,16 @@ func sleep(d time.Duration) { time.Sleep(d) }
 
 func within(d time.Duration) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.Background(), d)
+}
+
+// eventually repeats a check until it passes, and returns its last error if that takes longer than d.
+func eventually(d time.Duration, check func(context.Context) error) error {
+	for end := time.Now().Add(d); ; sleep(100 * time.Millisecond) {
+		err := check(context.Background())
+		if err == nil || time.Now().After(end) {
+			return err
+		}
+	}
 }
 
 // ended waits until a node has exited. It returns an error if this takes longer than d.

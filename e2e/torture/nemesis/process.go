@@ -1,11 +1,14 @@
 package nemesis
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"syscall"
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/torture/history"
+	"github.com/nacre-server/nacre/e2e/torture/lab"
 )
 
 func (n *Nemesis) kill(f *history.Fault) error {
@@ -46,7 +49,7 @@ func (n *Nemesis) pause(f *history.Fault) error {
 
 func (n *Nemesis) clock(f *history.Fault) error {
 	node := n.pick(f)
-	jump := time.Hour
+	jump := 8 * time.Hour
 	if n.choose(f, 2) == 0 {
 		jump = -jump
 	}
@@ -55,7 +58,20 @@ func (n *Nemesis) clock(f *history.Fault) error {
 		return err
 	}
 	sleep(n.seconds(f, 3, 5))
-	return node.SetClock(0)
+	return errors.Join(n.clockIsReported(node.ID), node.SetClock(0))
+}
+
+// clockIsReported waits until a node reports its wrong clock. With fewer than three nodes, none can tell whose clock is wrong.
+func (n *Nemesis) clockIsReported(id int) error {
+	if len(n.Lab.IDs()) < 3 {
+		return nil
+	}
+	return eventually(impairment, func(ctx context.Context) error {
+		if !n.World.Reports(ctx, id, history.Subject{What: history.WrongClock, Node: id}) {
+			return fmt.Errorf("no finding names the clock of node %d", id)
+		}
+		return nil
+	})
 }
 
 // exit makes a node exit at a failpoint, under load.
@@ -78,20 +94,23 @@ func (n *Nemesis) exit(f *history.Fault) error {
 func (n *Nemesis) restart(f *history.Fault) error {
 	f.Nodes, f.Text = n.Lab.IDs(), "in turn"
 	for _, id := range f.Nodes {
-		node := n.Lab.Node(id)
-		node.Signal(syscall.SIGTERM)
-		if err := ended(node, 15*time.Second); err != nil {
-			return fmt.Errorf("node %d after SIGTERM: %w", id, err)
-		}
-		if err := node.Start(); err != nil {
-			return err
-		}
-		ctx, cancel := within(recovery)
-		err := node.WaitReady(ctx)
-		cancel()
-		if err != nil {
+		if err := stopAndStart(n.Lab.Node(id)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// stopAndStart restarts a node as an operator does, and waits until it is ready.
+func stopAndStart(node *lab.Node) error {
+	node.Signal(syscall.SIGTERM)
+	if err := ended(node, 15*time.Second); err != nil {
+		return fmt.Errorf("node %d after SIGTERM: %w", node.ID, err)
+	}
+	if err := node.Start(); err != nil {
+		return err
+	}
+	ctx, cancel := within(recovery)
+	defer cancel()
+	return node.WaitReady(ctx)
 }

@@ -87,14 +87,18 @@ func StorageOf(dsn string) string {
 // PostgreSQL in UTC, as each server has them; a text may have several statements.
 func Open(t testing.TB, dsn string) *sql.DB {
 	t.Helper()
-	driver, options := "mysql", "?parseTime=true&multiStatements=true&loc=Local"
-	if StorageOf(dsn) == settings.StoragePostgres {
-		driver, options = "pgx", "&default_query_exec_mode=simple_protocol"
-	}
-	db, err := sql.Open(driver, dsn+options)
+	db, err := Connect(dsn)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { db.Close() })
 	return db
+}
+
+// Connect is Open for programs that are not tests.
+func Connect(dsn string) (*sql.DB, error) {
+	if StorageOf(dsn) == settings.StoragePostgres {
+		return sql.Open("pgx", dsn+"&default_query_exec_mode=simple_protocol")
+	}
+	return sql.Open("mysql", dsn+"?parseTime=true&multiStatements=true&loc=Local")
 }
