@@ -64,6 +64,9 @@ func (c *HostCmd) Run(env *command.Env, server *client.Client) error {
 	if err != nil {
 		return client.AsNotFound(err)
 	}
+	if c.State == "offline" {
+		defer fmt.Fprintln(env.Stderr, callersCache)
+	}
 	return c.Print(env.Stdout, list, func() error {
 		if len(list) == 0 {
 			_, err := fmt.Fprintf(env.Stdout, "%s is %s. It has no registered instances now.\n", output.Printable(c.Address), c.State)

@@ -67,8 +67,14 @@ func (c *InstanceCmd) Run(env *command.Env, server *client.Client) error {
 	for _, i := range found {
 		fmt.Fprintf(env.Stdout, "%s of %s is %s.\n", output.Printable(i.address()), c.Service, c.State)
 	}
+	if c.State == "offline" {
+		fmt.Fprintln(env.Stderr, callersCache)
+	}
 	return nil
 }
+
+// callersCache follows each command that takes instances offline. The server can't see when their calls have stopped.
+const callersCache = "Calls may continue for 35 seconds, the default cache time of Spring Cloud LoadBalancer. Wait that long before you stop the processes."
 
 func (i instance) address() string { return net.JoinHostPort(i.IP, strconv.Itoa(i.Port)) }
 

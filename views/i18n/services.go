@@ -47,7 +47,7 @@ type Services struct {
 	IsOffline, IsOnline                                   string // instance
 	ManyOffline, ManyOnline, ManyReset, ManyDrain         string // number of instances
 	OfflineMany, DrainMany, DrainOf                       string // OfflineMany, DrainMany: number; DrainOf: instance
-	OfflineText                                           string
+	OfflineText, CallersCache                             string
 	Undone                                                string
 	Selected                                              string // number of instances
 	Drain, DrainTitle, DrainText, DrainOver, DrainWait    string
@@ -176,10 +176,11 @@ var englishServices = Services{
 	IsOffline: "%s is offline.", IsOnline: "%s is online.",
 	ManyOffline: "%s instance{|s} {is|are} offline.", ManyOnline: "%s instance{|s} {is|are} online.", ManyReset: "Reset %s instance{|s} to their registered values.", ManyDrain: "Draining %s instance{|s}.",
 	OfflineMany: "Take %s instance{|s} offline", DrainMany: "Drain %s instance{|s}", DrainOf: "Drain: %s",
-	OfflineText: "Offline instances stay offline until you bring them online again, even if they re-register.",
-	Undone:      "Change undone.",
-	Selected:    "%s selected",
-	Drain:       "Drain", DrainTitle: "Drain instances", DrainText: "Reduces the weight to 0, then takes the instance offline. The drain continues after a restart.", DrainOver: "Ramp down over (seconds)", DrainWait: "Grace period (seconds)",
+	OfflineText:  "Offline instances stay offline until you bring them online again, even if they re-register.",
+	CallersCache: "Callers with a cache, such as Spring Cloud LoadBalancer, may call an offline instance for another 35 seconds.",
+	Undone:       "Change undone.",
+	Selected:     "%s selected",
+	Drain:        "Drain", DrainTitle: "Drain instances", DrainText: "Reduces the weight to 0, then takes the instance offline. The drain continues after a restart.", DrainOver: "Ramp down over (seconds)", DrainWait: "Grace period (seconds)",
 	DrainBad: "Enter whole numbers from 0 to 604,800 seconds (7 days).",
 	Draining: "Draining %s.", DrainingUntil: "Draining, offline in %s", DrainStop: "Stop draining", DrainStopped: "Draining stopped. The original weight is restored.", DrainButton: "Start draining",
 	Events: "Events", EventsText: "Latest events of this instance, newest first.", EventsNone: "No events recorded for this instance.",
@@ -267,10 +268,11 @@ var chineseServices = Services{
 	IsOffline: "%s 已下线。", IsOnline: "%s 已上线。",
 	ManyOffline: "%s 个实例已下线。", ManyOnline: "%s 个实例已上线。", ManyReset: "已将 %s 个实例重置为注册值。", ManyDrain: "正在优雅下线 %s 个实例。",
 	OfflineMany: "下线 %s 个实例", DrainMany: "优雅下线 %s 个实例", DrainOf: "优雅下线：%s",
-	OfflineText: "下线后，实例即使重新注册也保持下线状态，直到您手动上线。",
-	Undone:      "已撤销。",
-	Selected:    "已选择 %s 项",
-	Drain:       "优雅下线", DrainTitle: "优雅下线", DrainText: "权重逐步降为 0，然后实例下线。重启不影响该过程。", DrainOver: "权重下降时长（秒）", DrainWait: "下线前等待（秒）",
+	OfflineText:  "下线后，实例即使重新注册也保持下线状态，直到您手动上线。",
+	CallersCache: "带缓存的调用方（如 Spring Cloud LoadBalancer）在实例下线后 35 秒内仍可能调用它。",
+	Undone:       "已撤销。",
+	Selected:     "已选择 %s 项",
+	Drain:        "优雅下线", DrainTitle: "优雅下线", DrainText: "权重逐步降为 0，然后实例下线。重启不影响该过程。", DrainOver: "权重下降时长（秒）", DrainWait: "下线前等待（秒）",
 	DrainBad: "请输入 0 到 604,800 秒（7 天）之间的整数。",
 	Draining: "正在优雅下线 %s。", DrainingUntil: "优雅下线中，%s后下线", DrainStop: "取消优雅下线", DrainStopped: "已取消优雅下线，权重已恢复。", DrainButton: "开始优雅下线",
 	Events: "事件", EventsText: "该实例最近发生的事件，最新的在前。", EventsNone: "没有该实例的事件记录。",

@@ -109,7 +109,7 @@ func (v *instanceView) changeHost() error {
 	}
 	switch kind := fault.KindOf(err); {
 	case err == nil:
-		return v.Done(page.HostURL(ip), i18n.Fill(w.Started, ip), "")
+		return v.Done(page.HostURL(ip), i18n.Fill(w.Started, ip)+" "+v.Words.Services.CallersCache, "")
 	case kind == fault.Conflict, kind == fault.Invalid:
 		return v.showHost(page.StatusOf(err), v.ErrorText(err))
 	}

@@ -461,7 +461,7 @@ func (v *instanceView) changeInstances() error {
 	if do == doOffline || do == doDrain {
 		typed := ""
 		text, left := v.stillServing(ids...)
-		done.Text += " " + text
+		done.Text += " " + text + " " + v.Words.Services.CallersCache
 		if !done.Fits() { // too many instances for the undo form
 			typed = strconv.Itoa(len(ids))
 		}
