@@ -114,7 +114,7 @@ func (o *Outline) apply(edit Edit) (Edited, error) {
 	case len(found.exact) == 0, found.exact[0].isPackage() && o.loggerAt(splitKey(edit.Path)) > 0:
 		return o.insert(edit, found)
 	}
-	spelling := o.spellingWarning(edit.Key, found.exact[0])
+	spelling := o.matchWarning(edit.Key, found)
 	done, err := o.replace(edit, found.exact[0])
 	done.warn(spelling)
 	return done, err
@@ -405,7 +405,7 @@ func (o *Outline) remove(k Key, found *lookup) (Edited, error) {
 		entries = append(entries, h.entry)
 		done.Key = h.path().String()
 		done.warn(o.aliasWarning(k, h.entry))
-		done.warn(o.spellingWarning(k, h))
+		done.warn(o.matchWarning(k, found))
 	}
 	if o.typ == TOML || o.isFlatList(k, found) { // the parts can be anywhere
 		entries = append(entries, found.below...)

@@ -63,7 +63,7 @@ func TestEditChangesOnlyItsKey(t *testing.T) {
 			{"a: | # why\n  x\n  y\nb: 1\n", "a=z", "a: z # why\nb: 1\n"},
 			{"s:\n  a: |\n  b: 1\n", "s.a=z", "s:\n  a: z\n  b: 1\n"},
 			{"maxSize: 1\n", "max-size=2", "maxSize: 2\n"},
-			{"maxSize: 1\nmax-size: 1\n", "max-size=2", "!line 1 and line 2"},
+			{"maxSize: 1\nmax-size: 1\n", "max_size=2", "!line 1 and line 2"},
 			{"maxSize: 1\nmax-size: 1\n", `"max-size"=2`, "maxSize: 1\nmax-size: 2\n"},
 			{"a.b: 1\na:\n  b: 2\n", "a.b=3", "!line 1 and line 3"},
 			{"a:\n    b: 1 # why\n\n# next\nc: 1", "a.d.e=true", "a:\n    b: 1 # why\n    d:\n        e: true\n\n# next\nc: 1"},

@@ -4,15 +4,17 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
-// Field is a key with the value that applications read. A list is one value, and an empty section is none.
+// Field is a key with the value that applications read. A list is one value, and so is an empty section.
 type Field struct {
-	// ID is the same for all spellings of the key in documents with the same profile.
+	// ID is unique in a content: the profile with the relaxed name, and the spelling if the name has several there.
+	// To find the key in another content, use Match.
 	ID string
-	// Key is spelled as in the content. Profile is "" unless one of several documents depends on a profile.
+	// Key is spelled as in the content. Profile is "" unless its document depends on a profile.
 	Key, Profile string
 	Kind         Kind
 	// Text is as in Scalar, or JSON for a list.
@@ -20,7 +22,11 @@ type Field struct {
 	// Value is equal in two fields if applications read the same.
 	Value string
 
+	// spelled identifies the key, and relaxed is equal for all its spellings. Both start with the profile.
+	spelled, relaxed string
+
 	in       *Outline
+	of       *Fields
 	document int // from 1
 	path     keyPath
 	entry    *entry // nil if the value is inherited, or spread over several entries
@@ -29,19 +35,25 @@ type Field struct {
 
 // leaf is a value without children in a list. Its path starts at the list.
 type leaf struct {
-	path keyPath
-	kind Kind
-	text string
+	path  keyPath
+	kind  Kind
+	text  string
+	entry *entry
 }
 
 // Name returns the key in the same spelling for all contents.
-func (f *Field) Name() string { return f.ID[len(f.Profile)+1:] }
+func (f *Field) Name() string { return f.relaxed[len(f.Profile)+1:] }
 
-// Fields are the fields of one content, in its order. Of duplicate keys, only the last counts.
+// Fields are the fields of one content, in its order. Of keys with the same spelling, only the last counts. They never
+// change, and are safe for concurrent use.
 type Fields struct {
-	All   []*Field
-	byID  map[string]*Field
-	about []documentInfo
+	All        []*Field
+	bySpelling map[string]*Field
+	byName     map[string][]*Field
+	about      []documentInfo
+
+	sectionsOnce  sync.Once
+	knownSections sectionIndex
 }
 
 // documentInfo has the profile of a document, and the fields that set it.
@@ -51,69 +63,141 @@ type documentInfo struct {
 }
 
 // Get returns the field with this ID, nil if there is none.
-func (fs *Fields) Get(id string) *Field { return fs.byID[id] }
-
-// Fields lists the keys of the content. It returns an Invalid fault if the content is a list or a single value, and a
-// Limited fault if it has more than MostPairs values.
-func (o *Outline) Fields() (*Fields, error) {
-	fs := &Fields{byID: make(map[string]*Field)}
-	w := fieldWalker{Outline: o}
-	for i, document := range o.documents {
-		if document.kind != Object && document.kind != Null {
-			return nil, fault.New(fault.Invalid, "the content has no keys at its top")
-		}
-		w.document, w.found, w.lists = i+1, nil, make(map[string]*Field)
-		w.members(document, nil, false)
-		if w.visited > MostPairs {
-			return nil, fault.New(fault.Limited, "the content has more than %d keys", MostPairs)
-		}
-		fs.add(w.found, len(o.documents) > 1)
+func (fs *Fields) Get(id string) *Field {
+	if same := fs.byName[id]; len(same) == 1 {
+		return same[0]
 	}
+	_, spelled, _ := strings.Cut(id, "\x00\x01")
+	return fs.bySpelling[spelled]
+}
+
+// ReadFields returns the Fields of a content, or the faults of NewOutline and Outline.Fields.
+func ReadFields(t Type, content []byte) (*Fields, error) {
+	o, err := NewOutline(t, content)
+	if err != nil {
+		return nil, err
+	}
+	return o.Fields()
+}
+
+// Fields lists the keys that can be carried to another content. The keys that restrict a document to a profile are left
+// out, and a single document has no profile. It returns an Invalid fault if the content is a list or a single value, and
+// a Limited fault if it exceeds MostPairs or MostFlattened.
+func (o *Outline) Fields() (*Fields, error) {
+	if slices.ContainsFunc(o.documents, func(d *entry) bool { return d.kind != Object && d.kind != Null }) {
+		return nil, fault.New(fault.Invalid, "the content has no keys at its top")
+	}
+	return o.fields(false)
+}
+
+// fields is Fields or, with `whole`, AllFields.
+func (o *Outline) fields(whole bool) (*Fields, error) {
+	fs := new(Fields)
+	w := fieldWalker{Outline: o}
+	var all []*Field
+	for i, document := range o.documents {
+		w.document, w.found, w.lists = i+1, nil, nil
+		if document.kind == Object || document.kind == Null {
+			w.members(document, nil, false)
+		} else {
+			w.walk(document, nil, false)
+		}
+		w.finishLists()
+		var info documentInfo
+		if o.typ.HasProfiles() && (whole || len(o.documents) > 1) {
+			info = profileOf(w.found)
+		}
+		w.size += len(info.profile) * len(w.found)
+		if err := w.overLimit(); err != nil {
+			return nil, err
+		}
+		fs.about = append(fs.about, info)
+		for _, f := range w.found {
+			f.Profile = info.profile
+			if whole || info.conditions == nil || !f.isCondition() {
+				all = append(all, f)
+			}
+		}
+	}
+	fs.index(all)
 	return fs, nil
 }
 
-// add adds the fields of a document. Their IDs have no profile yet.
-func (fs *Fields) add(found []*Field, hasProfiles bool) {
-	var info documentInfo
+// isCondition reports whether a field that isn't indexed yet restricts its document to a profile.
+func (f *Field) isCondition() bool { return isCondition(f.relaxed) && f.Text != "" && f.Kind != Object }
+
+func profileOf(document []*Field) (info documentInfo) {
 	var profiles []string
-	for _, f := range found {
-		if f.Kind == List {
-			f.Text, f.Value = f.in.listText(f.leaves, 0, false), f.in.listText(f.leaves, 0, true)
-		}
-		if hasProfiles && isCondition(f.ID) && f.Text != "" {
+	for _, f := range document {
+		if f.isCondition() {
 			info.conditions = append(info.conditions, f)
 			profiles = append(profiles, f.Text)
 		}
 	}
 	slices.Sort(profiles)
 	info.profile = strings.Join(profiles, ", ")
-	fs.about = append(fs.about, info)
+	return info
+}
+
+// index takes the fields of all documents, and adds the profiles to their names.
+func (fs *Fields) index(found []*Field) {
+	fs.bySpelling = make(map[string]*Field, len(found))
 	for _, f := range found {
-		if slices.Contains(info.conditions, f) {
-			continue
-		}
-		f.Profile = info.profile
-		f.ID = f.Profile + "\x00" + f.ID
-		if earlier := fs.byID[f.ID]; earlier != nil {
+		f.of = fs
+		f.spelled, f.relaxed = f.Profile+"\x00"+f.spelled, f.Profile+"\x00"+f.relaxed
+		if earlier := fs.bySpelling[f.spelled]; earlier != nil {
 			*earlier = *f
 			continue
 		}
-		fs.byID[f.ID] = f
+		fs.bySpelling[f.spelled] = f
 		fs.All = append(fs.All, f)
 	}
+	fs.All = slices.DeleteFunc(fs.All, func(f *Field) bool {
+		filled := f.Kind == Object && fs.sections().spelled[f.spelled] // as [a] is by [a.b]
+		if filled {
+			delete(fs.bySpelling, f.spelled)
+		}
+		return filled
+	})
+	fs.byName = make(map[string][]*Field, len(fs.All))
+	for _, f := range fs.All {
+		fs.byName[f.relaxed] = append(fs.byName[f.relaxed], f)
+	}
+	for _, f := range fs.All {
+		f.ID = f.idAmong(len(fs.byName[f.relaxed]))
+	}
+}
+
+// idAmong returns the ID of a field whose relaxed name has this many spellings.
+func (f *Field) idAmong(spellings int) string {
+	if spellings == 1 {
+		return f.relaxed
+	}
+	return f.relaxed + "\x00\x01" + f.spelled
 }
 
 // fieldWalker collects the fields of one document after another.
 type fieldWalker struct {
 	*Outline
-	document, visited int
-	found             []*Field
-	lists             map[string]*Field
+	document, visited, size int
+	found                   []*Field
+	lists                   map[string]*Field // by spelling
+}
+
+func (w *fieldWalker) overLimit() error {
+	switch {
+	case w.visited > MostPairs:
+		return fault.New(fault.Limited, "the content has more than %d keys", MostPairs)
+	case w.size > MostFlattened:
+		return fault.New(fault.Limited, "the keys and values of the content have more than %d bytes", MostFlattened)
+	}
+	return nil
 }
 
 func (w *fieldWalker) members(e *entry, path keyPath, inherited bool) {
 	e.eachMember(0, nil, func(member, merge *entry) {
-		if w.visited++; w.visited <= MostPairs && len(path) < MostDepth {
+		w.visited++
+		if w.overLimit() == nil && len(path) < MostDepth {
 			w.walk(member, slices.Concat(path, w.stepsOf(member)), inherited || merge != nil)
 		}
 	})
@@ -133,17 +217,21 @@ func (w *fieldWalker) stepsOf(e *entry) keyPath {
 func (w *fieldWalker) walk(e *entry, path keyPath, inherited bool) {
 	v := e.resolved()
 	item := slices.IndexFunc(path, isIndex)
+	for _, s := range path {
+		w.size += len(s.name)
+	}
+	w.size += len(v.value)
 	switch {
-	case item > 0 && len(v.children) == 0:
+	case item >= 0 && len(v.children) == 0:
 		list := w.list(path[:item])
-		list.leaves = append(list.leaves, leaf{path[item:], v.kind, w.textRead(v)})
-	case item <= 0 && v.kind != Object:
+		list.leaves = append(list.leaves, leaf{path[item:], v.kind, w.textRead(v), e})
+	case item < 0 && (v.kind != Object || len(v.children) == 0):
 		f := w.field(path, v.kind)
 		if !inherited {
 			f.entry = e
 		}
 		if v.kind != List {
-			f.Text, f.Value = v.value, w.valueText(v.kind, w.textRead(v))
+			f.Text, f.Value = v.text(), w.valueText(v.kind, w.textRead(v))
 		}
 	}
 	if len(v.children) > 0 {
@@ -151,20 +239,52 @@ func (w *fieldWalker) walk(e *entry, path keyPath, inherited bool) {
 	}
 }
 
+// text returns a value without children as it is written.
+func (e *entry) text() string {
+	if e.isSection() {
+		return emptySection(e.kind)
+	}
+	return e.value
+}
+
 func (w *fieldWalker) field(path keyPath, kind Kind) *Field {
-	f := &Field{ID: w.nameOf(path), Key: path.String(), Kind: kind, in: w.Outline, document: w.document, path: path}
+	f := &Field{Key: path.String(), Kind: kind, in: w.Outline, document: w.document, path: path}
+	f.spelled, f.relaxed = f.Key, Canonical(f.Key)
+	if !w.typ.HasProfiles() {
+		f.spelled = quotePath(path)
+		f.relaxed = f.spelled
+	}
 	w.found = append(w.found, f)
 	if kind == List {
-		w.lists[f.ID] = f
+		if w.lists == nil {
+			w.lists = make(map[string]*Field)
+		}
+		w.lists[f.spelled] = f
 	}
 	return f
 }
 
 func (w *fieldWalker) list(path keyPath) *Field {
-	if f := w.lists[w.nameOf(path)]; f != nil {
+	if f := w.lists[w.spellingOf(path)]; f != nil {
 		return f
 	}
 	return w.field(path, List)
+}
+
+func (w *fieldWalker) finishLists() {
+	for _, f := range w.found {
+		if f.Kind == List {
+			f.Text, f.Value = w.listText(f.leaves, 0, false), w.listText(f.leaves, 0, true)
+		}
+	}
+}
+
+// spellingOf returns the text that identifies a path. Spring reads a name with dots like nested keys.
+func (o *Outline) spellingOf(path keyPath) string {
+	if o.typ.HasProfiles() {
+		return path.String()
+	}
+	return quotePath(path)
 }
 
 // nameOf returns the same text for all spellings of a path.
@@ -180,7 +300,7 @@ func quotePath(path keyPath) string {
 	quoted := make(keyPath, len(path))
 	for i, s := range path {
 		quoted[i] = s
-		needsQuotes := s.name == "" || strings.ContainsAny(s.name, `.["`) || strings.TrimSpace(s.name) != s.name
+		needsQuotes := s.exact || s.name == "" || strings.ContainsAny(s.name, `.["`) || strings.TrimSpace(s.name) != s.name
 		if needsQuotes && !isIndex(s) {
 			quoted[i].name = strconv.Quote(s.name)
 		}
@@ -205,7 +325,7 @@ func (o *Outline) textRead(e *entry) string {
 
 // valueText returns Field.Value for a single value. Spring converts values as it needs them, so "5" is the same as 5.
 func (o *Outline) valueText(kind Kind, text string) string {
-	if o.typ.HasProfiles() || kind == String {
+	if kind != Object && (o.typ.HasProfiles() || kind == String) {
 		return `"` + text + `"`
 	}
 	return text
@@ -235,12 +355,16 @@ func (o *Outline) listText(leaves []leaf, depth int, canonical bool) string {
 	if isList {
 		slices.SortStableFunc(order, func(a, b step) int { return a.index() - b.index() })
 	}
+	spellings := make(map[string]int)
+	for i := 0; canonical && !isList && i < len(order); i++ {
+		spellings[o.nameOf(order[i:i+1])]++
+	}
 	parts := make([]string, len(order))
 	for i, s := range order {
 		parts[i] = o.listText(below[s], depth+1, canonical)
 		switch {
 		case isList:
-		case canonical:
+		case canonical && spellings[o.nameOf(keyPath{s})] == 1:
 			parts[i] = doubleQuoted(o.nameOf(keyPath{s})) + ": " + parts[i]
 		default:
 			parts[i] = doubleQuoted(s.name) + ": " + parts[i]

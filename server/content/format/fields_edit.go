@@ -10,14 +10,17 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
-// FieldEditor changes the fields of a content in place, with values from other contents. A change can affect other
-// fields through YAML aliases, so callers must check Fields in the end.
+// FieldEditor changes the fields of a content in place, with values from other contents. Its methods take the fields of
+// any content, and return the faults of Match. A change can affect other fields through YAML aliases, so callers must
+// call Verify in the end.
 type FieldEditor struct {
 	o *Outline
-	// Fields are those of the content with all changes.
-	Fields *Fields
+	// Fields are those of the content with all changes, and original those without any.
+	Fields, original *Fields
 	// plain removes what doesn't count when values are compared.
 	plain func(string) string
+	// wanted has the values of the edited keys by their spellings, with "" for a removed key.
+	wanted map[string]string
 }
 
 // NewFieldEditor parses a content. Two values are the same if `plain` returns the same text for them.
@@ -27,22 +30,68 @@ func NewFieldEditor(t Type, content []byte, plain func(string) string) (*FieldEd
 		return nil, err
 	}
 	fields, err := o.Fields()
-	return &FieldEditor{o, fields, plain}, err
+	return &FieldEditor{o, fields, fields, plain, make(map[string]string)}, err
 }
 
 // Content returns the content with all changes. It must not be modified.
 func (e *FieldEditor) Content() []byte { return e.o.text }
 
+// Verify returns an Invalid fault unless the edited keys have their new values, and all others their original ones. It
+// compares exact spellings.
+func (e *FieldEditor) Verify() error {
+	for _, f := range slices.Concat(e.original.All, e.Fields.All) {
+		want, edited := e.wanted[f.spelled]
+		if !edited && (e.original.Fills(f) || e.Fields.Fills(f)) {
+			continue
+		}
+		if !edited {
+			want = e.valueOf(e.original.bySpelling[f.spelled])
+		}
+		if e.valueOf(e.Fields.bySpelling[f.spelled]) != want {
+			return fault.New(fault.Invalid, "this would also change %s; select that key too, or edit the content", f.Key)
+		}
+	}
+	return nil
+}
+
+// valueOf returns the comparable value of a field, "" for nil.
+func (e *FieldEditor) valueOf(f *Field) string {
+	if f == nil {
+		return ""
+	}
+	return "=" + e.plain(f.Value)
+}
+
+// expect records that a key must keep the value that it has now. Its place comes from the original content, so that
+// Verify notices an edit of another spelling.
+func (e *FieldEditor) expect(at *Field) {
+	own := e.Fields.match(at)
+	place := e.original.match(at)
+	if place == nil && own != nil && e.original.bySpelling[own.spelled] == nil {
+		place = own
+	}
+	if place != nil {
+		e.wanted[place.spelled] = e.valueOf(own)
+	}
+}
+
 // Assignment gives the key of At the value of From. Both may belong to any content.
 type Assignment struct{ At, From *Field }
 
 func (e *FieldEditor) has(fields *Fields, a Assignment) bool {
-	f := fields.Get(a.At.ID)
-	return f != nil && e.plain(f.Value) == e.plain(a.From.Value)
+	return e.valueOf(fields.match(a.At)) == e.valueOf(a.From)
 }
 
 // try applies a patch if it is valid, makes the assignments, and adds or removes no field.
 func (e *FieldEditor) try(p patch, all ...Assignment) bool {
+	return e.tryIf(p, func(fields *Fields) bool {
+		fails := func(a Assignment) bool { return !e.has(fields, a) }
+		return len(fields.All) == len(e.Fields.All) && !slices.ContainsFunc(all, fails)
+	})
+}
+
+// tryIf applies a patch if it is valid, and its result is accepted.
+func (e *FieldEditor) tryIf(p patch, accepts func(*Fields) bool) bool {
 	if p == nil {
 		return false
 	}
@@ -51,10 +100,7 @@ func (e *FieldEditor) try(p patch, all ...Assignment) bool {
 		return false
 	}
 	fields, err := next.Fields()
-	if err != nil || len(fields.All) != len(e.Fields.All) {
-		return false
-	}
-	if slices.ContainsFunc(all, func(a Assignment) bool { return !e.has(fields, a) }) {
+	if err != nil || !accepts(fields) {
 		return false
 	}
 	e.o, e.Fields = next, fields
@@ -82,7 +128,7 @@ func (e *FieldEditor) Assign(all []Assignment) error {
 	var together patch
 	var made []Assignment
 	for _, a := range all {
-		if p := e.transplant(e.Fields.Get(a.At.ID), a.From); p != nil {
+		if p := e.transplant(e.Fields.match(a.At), a.From); p != nil {
 			together = append(together, p...)
 			made = append(made, a)
 		}
@@ -92,23 +138,24 @@ func (e *FieldEditor) Assign(all []Assignment) error {
 		if err := e.assign(a); err != nil {
 			return err
 		}
+		e.expect(a.At)
 	}
 	return nil
 }
 
 func (e *FieldEditor) assign(a Assignment) error {
-	if e.has(e.Fields, a) {
+	own, err := e.Fields.Match(a.At)
+	if err == nil && own == nil {
+		err = e.add(a)
+	}
+	if err != nil {
+		return err
+	}
+	own = e.Fields.match(a.At)
+	if e.has(e.Fields, a) || e.try(e.transplant(own, a.From), a) {
 		return nil
 	}
-	if e.Fields.Get(a.At.ID) == nil {
-		if err := e.add(a); err != nil {
-			return err
-		}
-	}
-	if e.has(e.Fields, a) || e.try(e.transplant(e.Fields.Get(a.At.ID), a.From), a) {
-		return nil
-	}
-	if err := e.apply(e.leafEdits(e.Fields.Get(a.At.ID), a.From)...); err != nil {
+	if err := e.apply(e.leafEdits(own, a.From)...); err != nil {
 		return err
 	}
 	if !e.has(e.Fields, a) {
@@ -117,39 +164,60 @@ func (e *FieldEditor) assign(a Assignment) error {
 	return nil
 }
 
-// Set gives a key a value that a user typed, which is JSON for a list. `at` may belong to another content.
+// Set gives a key a value that a user typed, which is JSON for a list.
 func (e *FieldEditor) Set(at *Field, text string) error {
+	if err := e.set(at, text); err != nil {
+		return err
+	}
+	e.expect(at)
+	return nil
+}
+
+func (e *FieldEditor) set(at *Field, text string) error {
 	if at.Kind == List {
-		typed, err := NewFieldEditor(JSON, []byte(`{"list": `+text+`}`), e.plain)
-		if err != nil || len(typed.Fields.All) != 1 || typed.Fields.All[0].Kind != List {
+		typed, err := ReadFields(JSON, []byte(`{"list": `+text+`}`))
+		if err != nil || len(typed.All) != 1 || typed.All[0].Kind != List {
 			return fault.New(fault.Invalid, `the value of %s must be a list in JSON, such as ["a", "b"]`, at.Key)
 		}
-		list := typed.Fields.All[0]
+		list := typed.All[0]
 		list.Value = e.o.listText(list.leaves, 0, true)
 		return e.assign(Assignment{at, list})
 	}
-	if own := e.Fields.Get(at.ID); own == nil || own.Kind == List {
+	if own := e.Fields.match(at); own == nil || own.isSection() || at.isSection() {
 		if err := e.assign(Assignment{at, at}); err != nil { // for its type and comment
 			return err
 		}
 	}
-	own := e.Fields.Get(at.ID)
+	own := e.Fields.match(at)
 	return e.apply(Edit{Key: e.keyOf(own.path, own.document), Value: text})
 }
 
-// Remove removes a field, and the sections that this leaves empty.
-func (e *FieldEditor) Remove(id string) error {
-	for f := e.Fields.Get(id); f != nil; f = e.Fields.Get(id) { // an earlier document may have it, too
+func (f *Field) isSection() bool { return f.Kind == List || f.Kind == Object }
+
+// Remove removes a field, and the sections that this leaves empty, unless `source` has them empty, too. `source` may be nil.
+func (e *FieldEditor) Remove(at *Field, source *Fields) error {
+	f, err := e.Fields.Match(at)
+	if err != nil {
+		return err
+	}
+	for ; f != nil; f = e.Fields.bySpelling[f.spelled] { // an earlier document may have it, too
 		if err := e.apply(Edit{Key: e.keyOf(f.path, f.document), Remove: true}); err != nil {
 			return err
 		}
-		for path := f.path[:len(f.path)-1]; len(path) > 0 && e.isEmptySection(path, f.document); path = path[:len(path)-1] {
-			if e.apply(Edit{Key: e.keyOf(path, f.document), Remove: true}) != nil {
-				break // an alias needs it
-			}
-		}
+		e.wanted[f.spelled] = ""
+		e.removeEmptySections(f, source)
 	}
 	return nil
+}
+
+// removeEmptySections removes the sections around a removed field.
+func (e *FieldEditor) removeEmptySections(f *Field, source *Fields) {
+	for n := len(f.path) - 1; n > 0 && e.isEmptySection(f.path[:n], f.document); n-- {
+		stays := source != nil && slices.ContainsFunc(source.byName[f.sectionName(n)], func(s *Field) bool { return s.Kind == Object })
+		if stays || e.apply(Edit{Key: e.keyOf(f.path[:n], f.document), Remove: true}) != nil { // an alias may need it
+			return
+		}
+	}
 }
 
 func (e *FieldEditor) isEmptySection(path keyPath, document int) bool {
@@ -166,7 +234,7 @@ func (e *FieldEditor) keyOf(path keyPath, document int) Key {
 		return Key{quotePath(path), document}
 	}
 	text := path.String()
-	if _, err := parseKey(text); err != nil || strings.Contains(text, `"`) {
+	if _, err := parseKey(text); err != nil || strings.Contains(text, `"`) || slices.ContainsFunc(path, step.isExact) {
 		text = strconv.Quote(text)
 	}
 	return Key{text, document}
@@ -178,12 +246,12 @@ func (e *FieldEditor) leafEdits(own, from *Field) (edits []Edit) {
 	wanted := from.singleValues()
 	stays := make(map[string]bool)
 	for _, l := range wanted {
-		stays[e.o.nameOf(l.path)] = true
+		stays[e.o.spellingOf(l.path)] = true
 	}
 	had := make(map[string]string)
 	for _, l := range slices.Backward(own.singleValues()) {
-		had[e.o.nameOf(l.path)] = e.plain(e.o.leafText(l, true))
-		if !stays[e.o.nameOf(l.path)] {
+		had[e.o.spellingOf(l.path)] = e.plain(e.o.leafText(l, true))
+		if !stays[e.o.spellingOf(l.path)] {
 			edits = append(edits, Edit{Key: keyOf(l), Remove: true})
 		}
 	}
@@ -192,7 +260,7 @@ func (e *FieldEditor) leafEdits(own, from *Field) (edits []Edit) {
 		had = nil
 	}
 	for _, l := range wanted {
-		if had[e.o.nameOf(l.path)] != e.plain(e.o.leafText(l, true)) {
+		if had[e.o.spellingOf(l.path)] != e.plain(e.o.leafText(l, true)) {
 			edits = append(edits, Edit{Key: keyOf(l), Value: l.text, As: l.writtenAs()})
 		}
 	}
@@ -225,11 +293,13 @@ func (e *FieldEditor) add(a Assignment) error {
 	if e.o.typ == Properties && len(a.From.singleValues()) > 0 {
 		first = a.From.singleValues()[0]
 	}
-	key := e.keyOf(slices.Concat(a.At.path, first.path), document)
-	if err := e.apply(Edit{Key: key, Value: first.text, As: String}); err != nil {
-		return err
+	key := e.keyOf(slices.Concat(a.At.distinctPath(), first.path), document)
+	if !e.addEmptyTable(a) {
+		if err := e.apply(Edit{Key: key, Value: first.text, As: String}); err != nil {
+			return err
+		}
 	}
-	own := e.Fields.Get(a.At.ID)
+	own := e.Fields.match(a.At)
 	if own == nil {
 		return e.o.entangled(key)
 	}
@@ -238,6 +308,15 @@ func (e *FieldEditor) add(a Assignment) error {
 		e.try(comments)
 	}
 	return nil
+}
+
+// addEmptyTable adds an empty table of TOML with a header, if the source has one.
+func (e *FieldEditor) addEmptyTable(a Assignment) bool {
+	if e.o.typ != TOML || a.From.entry == nil || !a.From.in.isTable(a.From.entry) {
+		return false
+	}
+	header := e.o.endOfDocument(e.o.documents[0], "\n["+e.o.dottedKey(a.At.path)+"]")
+	return e.tryIf(header, func(fields *Fields) bool { return e.has(fields, a) })
 }
 
 func commonPrefix(a, b []byte) (n int) {
@@ -253,7 +332,7 @@ func (e *FieldEditor) documentFor(at *Field) (int, error) {
 	best := 1 + slices.IndexFunc(e.Fields.about, func(d documentInfo) bool { return d.profile == at.Profile })
 	most := 0
 	for _, f := range e.Fields.All {
-		shared := strings.Count(at.ID[:commonPrefix([]byte(at.ID), []byte(f.ID))], ".")
+		shared := strings.Count(at.relaxed[:commonPrefix([]byte(at.relaxed), []byte(f.relaxed))], ".")
 		if f.Profile == at.Profile && shared > most {
 			best, most = f.document, shared
 		}
@@ -263,13 +342,12 @@ func (e *FieldEditor) documentFor(at *Field) (int, error) {
 	}
 	separator := map[Type]string{YAML: "---", Properties: "#---"}[e.o.typ]
 	next := e.o.patched(e.o.endOfDocument(e.o.documents[len(e.o.documents)-1], separator))
-	source, err := at.in.Fields()
-	if err != nil || next == nil || len(next.documents) == len(e.o.documents) {
+	if next == nil || len(next.documents) == len(e.o.documents) {
 		return 0, fault.New(fault.Invalid, "can't add a document for the profile of %s; edit the content instead", at.Key)
 	}
 	e.o = next
 	var edits []Edit
-	for _, f := range source.about[at.document-1].conditions {
+	for _, f := range at.of.about[at.document-1].conditions {
 		for _, l := range f.singleValues() {
 			edits = append(edits, Edit{Key: e.keyOf(slices.Concat(f.path, l.path), len(next.documents)), Value: l.text})
 		}
@@ -325,7 +403,10 @@ func (e *FieldEditor) transplant(own, from *Field) patch {
 		return nil
 	}
 	to, value := own.entry, from.entry
-	if o.isBlockList(to) && source.isBlockList(value) {
+	if source.isTable(value) {
+		return patch{{to.from, to.to, from.Text}}
+	}
+	if own.isBlockList() && from.isBlockList() {
 		return e.transplantItems(own, from)
 	}
 	raw := func(start int) string {
@@ -366,14 +447,14 @@ func reindent(text []byte, from, to string) string {
 func (e *FieldEditor) transplantItems(own, from *Field) patch {
 	indent := e.o.indent(own.entry.children[0])
 	kept := make(map[string][]string)
-	for i, value := range own.itemValues(e.plain) {
-		kept[value] = append(kept[value], own.itemLines(i, indent))
+	for i, item := range own.Items(e.plain) {
+		kept[item.Value] = append(kept[item.Value], own.itemLines(i, indent))
 	}
 	var text strings.Builder
-	for i, value := range from.itemValues(e.plain) {
-		if same := kept[value]; len(same) > 0 {
+	for i, item := range from.Items(e.plain) {
+		if same := kept[item.Value]; len(same) > 0 {
 			text.WriteString(same[0])
-			kept[value] = same[1:]
+			kept[item.Value] = same[1:]
 		} else {
 			text.WriteString(from.itemLines(i, indent))
 		}
@@ -381,18 +462,12 @@ func (e *FieldEditor) transplantItems(own, from *Field) patch {
 	return patch{{e.o.endOfLine(own.entry.head), e.o.endOfLine(own.entry.to), text.String()}}
 }
 
-// itemValues returns a comparable text for each item of a list that has an entry.
-func (f *Field) itemValues(plain func(string) string) []string {
-	leaves := make([][]leaf, len(f.entry.children))
-	for _, l := range f.leaves {
-		i := min(l.path[0].index(), len(leaves)-1)
-		leaves[i] = append(leaves[i], l)
-	}
-	values := make([]string, len(leaves))
-	for i := range leaves {
-		values[i] = plain(f.in.listText(leaves[i], 1, true))
-	}
-	return values
+// isBlockList reports whether a field is a YAML list with a dash for each item.
+func (f *Field) isBlockList() bool { return f.hasItemEntries() && f.in.isBlockList(f.entry) }
+
+// hasItemEntries reports whether the items of a list are the children of its entry.
+func (f *Field) hasItemEntries() bool {
+	return f.entry != nil && len(f.leaves) > 0 && len(f.entry.children) == len(f.itemLeaves())
 }
 
 // itemLines returns the lines of an item with the comments above it. They start with a line break.

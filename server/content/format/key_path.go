@@ -21,6 +21,8 @@ type step struct {
 
 func indexStep(i int) step { return step{name: element("", i)} }
 
+func (s step) isExact() bool { return s.exact }
+
 func (s step) inBrackets() bool { return !s.exact && strings.HasPrefix(s.name, "[") }
 
 // index returns the index of a list item, or -1 if the step is a name.
@@ -181,6 +183,8 @@ type lookup struct {
 	exact, parents []hit
 	// below are the entries whose own names go on after the key, as pool.size does after pool.
 	below []*entry
+	// twin is another spelling of the key, which the content has beside the exact one. It is nil if there is none.
+	twin *entry
 }
 
 func (o *Outline) search(h hit, found *lookup) {

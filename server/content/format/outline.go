@@ -120,8 +120,8 @@ func (o *Outline) Content() []byte { return o.text }
 
 // Key selects a value.
 type Key struct {
-	// Path is a key such as servers[0].host. In YAML and properties, it matches all spellings that Spring accepts. A name
-	// in double quotes matches only as it is, and may contain dots.
+	// Path is a key such as servers[0].host. In YAML and properties, it matches the other spellings that Spring accepts
+	// unless the content has its own. A name in double quotes matches only as it is, and may contain dots.
 	Path string
 	// Document is the number of a document of YAML or properties, from 1. With 0, all are searched.
 	Document int
@@ -151,11 +151,7 @@ func (o *Outline) Get(k Key) (Scalar, error) {
 	if len(e.children) > 0 {
 		return Scalar{}, o.notSingle(k, e)
 	}
-	text := e.value
-	if e.isSection() {
-		text = emptySection(e.kind)
-	}
-	return Scalar{Kind: e.kind, Text: text, Line: o.line(found.exact[0].start), Warning: o.spellingWarning(k, found.exact[0])}, nil
+	return Scalar{Kind: e.kind, Text: e.text(), Line: o.line(found.exact[0].start), Warning: o.matchWarning(k, found)}, nil
 }
 
 func emptySection(kind Kind) string {
@@ -182,6 +178,9 @@ func (o *Outline) find(k Key) (*lookup, error) {
 	}
 	if o.loggerAt(path) > 0 && slices.ContainsFunc(found.exact, hit.isSingle) {
 		found.exact = slices.DeleteFunc(found.exact, hit.isPackage)
+	}
+	if err := o.preferSpelling(k, path, found); err != nil {
+		return nil, err
 	}
 	if len(found.exact) > 1 {
 		return nil, o.ambiguous(k.Path+" is ambiguous: it is in", found.exact)

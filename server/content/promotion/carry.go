@@ -195,7 +195,7 @@ func (e *editor) learn(fields *format.Fields) {
 
 // edit makes the removals first, because they can make room for other keys.
 func (e *editor) edit(picks []Pick) ([]byte, error) {
-	var removed []string
+	var removed []*format.Field
 	var assigned, inOrder []format.Assignment
 	var typed []Pick
 	picked := make(map[string]bool)
@@ -207,7 +207,7 @@ func (e *editor) edit(picks []Pick) ([]byte, error) {
 		case p.Value != nil:
 			typed = append(typed, p)
 		case !p.Source.Exists:
-			removed = append(removed, f.ID)
+			removed = append(removed, f)
 		case p.movedID != "":
 			assigned = append(assigned, format.Assignment{At: f, From: e.before.Get(p.movedID)})
 		default:
@@ -225,8 +225,8 @@ func (e *editor) edit(picks []Pick) ([]byte, error) {
 	if most := max(1, maxWork/(len(e.Content())+40*parses+1)); parses > most {
 		return nil, fault.New(fault.Limited, "%d keys are added, removed or edited, at most %d can be in a content of this size; select fewer", parses, most)
 	}
-	for _, id := range removed {
-		if err := e.Remove(id); err != nil {
+	for _, f := range removed {
+		if err := e.Remove(f, nil); err != nil {
 			return nil, err
 		}
 	}

@@ -1,0 +1,227 @@
+package format
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+)
+
+// This file decides which key of a content is meant by the key of another content, or by one that a user typed. The spelling
+// identifies a key. Its relaxed name only matches, and only where no other key could be meant: Spring binds max-size and
+// maxSize to one property, but keeps zh-CN and zh_CN apart as the keys of a map.
+
+// Match returns the field for a field of any content: the one with its spelling, else the one with its relaxed name if that
+// is unique in both contents, else nil. It returns an Invalid fault with CodeAmbiguousKey if it can't tell.
+func (fs *Fields) Match(other *Field) (*Field, error) {
+	if f := fs.bySpelling[other.spelled]; f != nil {
+		return f, nil
+	}
+	similar := fs.byName[other.relaxed]
+	free := slices.IndexFunc(similar, func(f *Field) bool { return other.of.bySpelling[f.spelled] == nil })
+	if free < 0 {
+		return nil, nil
+	}
+	f := similar[free]
+	if len(similar) > 1 || len(other.of.byName[other.relaxed]) > 1 || inOtherSection(f, other) {
+		return nil, fault.New(fault.Invalid, "%s is ambiguous: it may be %s, or a key of its own; spell both alike, or edit the content",
+			other.Key, f.Key).WithCode(CodeAmbiguousKey)
+	}
+	return f, nil
+}
+
+// match is Match with nil for an ambiguous key.
+func (fs *Fields) match(other *Field) *Field {
+	f, _ := fs.Match(other)
+	return f
+}
+
+// inOtherSection reports whether one of two contents has both spellings of a section around two fields.
+func inOtherSection(a, b *Field) bool {
+	x, y := a.spelled, b.spelled
+	for {
+		i, j := strings.LastIndexByte(x, '.'), strings.LastIndexByte(y, '.')
+		if i < 0 || j < 0 || x[:i] == y[:j] {
+			return false
+		}
+		x, y = x[:i], y[:j]
+		if a.of.sections().spelled[y] || b.of.sections().spelled[x] {
+			return true
+		}
+	}
+}
+
+// Fills reports whether a field of any content is an empty section in which fs has keys.
+func (fs *Fields) Fills(f *Field) bool {
+	if f.Kind != Object {
+		return false
+	}
+	own := fs.sections()
+	return own.spelled[f.spelled] || own.spellings[f.relaxed] == 1 && f.of.sections().spellings[f.relaxed] == 0
+}
+
+// sectionIndex has the sections of a content that have keys.
+type sectionIndex struct {
+	spelled map[string]bool
+	// spellings counts them by their relaxed names.
+	spellings map[string]int
+}
+
+func (fs *Fields) sections() *sectionIndex {
+	fs.sectionsOnce.Do(func() {
+		s := sectionIndex{make(map[string]bool), make(map[string]int)}
+		for _, f := range fs.All {
+			s.addAround(f)
+		}
+		fs.knownSections = s
+	})
+	return &fs.knownSections
+}
+
+func (s sectionIndex) addAround(f *Field) {
+	top := len(f.Profile) + 1
+	for name := f.spelled; len(name) > top; {
+		name = name[:max(top, strings.LastIndexAny(name, ".["))]
+		if s.spelled[name] {
+			return
+		}
+		s.spelled[name] = true
+		if f.in.typ.HasProfiles() {
+			s.spellings[name[:top]+Canonical(name[top:])]++
+		}
+	}
+}
+
+// sectionName returns Field.relaxed for the first n steps of a field.
+func (f *Field) sectionName(n int) string { return f.Profile + "\x00" + f.in.nameOf(f.path[:n]) }
+
+// distinctPath returns the path of a field, in which the names that its content spells in several ways match only exactly.
+func (f *Field) distinctPath() keyPath {
+	path := slices.Clone(f.path)
+	for i, s := range path {
+		name := f.sectionName(i + 1)
+		path[i].exact = !s.inBrackets() && f.of.sections().spellings[name]+len(f.of.byName[name]) > 1
+	}
+	return path
+}
+
+// Aligned is a key of two contents.
+type Aligned struct {
+	// ID is unique among the keys of both. It is Field.ID unless spellings collide.
+	ID string
+	// A or B is nil if its content lacks the key.
+	A, B *Field
+	// Err is the fault of Match. Only one of A and B is set then.
+	Err error
+}
+
+// Align pairs all keys of two contents: those of a in their order, and then the rest. It leaves out the empty sections
+// that the other content Fills.
+func Align(a, b *Fields) []Aligned {
+	all := make([]Aligned, 0, len(a.All))
+	matched := make(map[*Field]bool, len(b.All))
+	for _, f := range a.All {
+		other, err := b.Match(f)
+		matched[other] = true
+		if other != nil || !b.Fills(f) {
+			all = append(all, Aligned{A: f, B: other, Err: err})
+		}
+	}
+	for _, f := range b.All {
+		if !matched[f] && !a.Fills(f) {
+			_, err := a.Match(f)
+			all = append(all, Aligned{B: f, Err: err})
+		}
+	}
+	spellings := make(map[string]int, len(all))
+	for _, k := range all {
+		spellings[k.field().relaxed]++
+	}
+	for i, k := range all {
+		all[i].ID = k.field().idAmong(spellings[k.field().relaxed])
+	}
+	return all
+}
+
+func (k Aligned) field() *Field {
+	if k.A != nil {
+		return k.A
+	}
+	return k.B
+}
+
+// preferSpelling applies the rule of Match to a typed key: it drops what was found under another spelling of a name that
+// the same document also has as it was typed. It returns a fault if the key itself was only found that way.
+func (o *Outline) preferSpelling(k Key, path keyPath, found *lookup) error {
+	if !o.typ.HasProfiles() {
+		return nil
+	}
+	s := spellingSearch{Outline: o, typed: splitKey(path.String())}
+	found.parents = slices.DeleteFunc(found.parents, func(h hit) bool { return s.isTwin(h.entry, h.key) })
+	found.below = slices.DeleteFunc(found.below, func(e *entry) bool { return s.isTwin(e, e.path()) })
+	found.exact = slices.DeleteFunc(found.exact, func(h hit) bool {
+		isTwin := s.isTwin(h.entry, h.key)
+		if isTwin {
+			found.twin = h.entry
+		}
+		return isTwin
+	})
+	if found.twin == nil || len(found.exact) > 0 {
+		return nil
+	}
+	return fault.New(fault.Invalid, "%s is ambiguous: it may be %s in line %d, or a new key; put a name in double quotes to choose its exact spelling",
+		k.Path, found.twin.path(), o.line(found.twin.start)).WithCode(CodeAmbiguousKey)
+}
+
+// spellingSearch finds out which starts of a typed key the documents spell exactly so.
+type spellingSearch struct {
+	*Outline
+	typed keyPath
+	known map[keyStart]bool
+}
+
+type keyStart struct {
+	document *entry
+	steps    int
+}
+
+// isTwin reports whether an entry with this key has another spelling of a name that its document also has as typed.
+func (s *spellingSearch) isTwin(e *entry, key keyPath) bool {
+	if len(key) == 0 {
+		return false
+	}
+	written := splitKey(key.String())
+	for i := range min(len(written), len(s.typed)) {
+		if written[i].name != s.typed[i].name {
+			return s.has(keyStart{e.document(), i + 1})
+		}
+	}
+	return false
+}
+
+func (s *spellingSearch) has(start keyStart) bool {
+	if has, ok := s.known[start]; ok {
+		return has
+	}
+	path := slices.Clone(s.typed[:start.steps])
+	for i := range path {
+		path[i].exact = !path[i].inBrackets()
+	}
+	var found lookup
+	s.search(hit{entry: start.document, rest: path}, &found)
+	if s.known == nil {
+		s.known = make(map[keyStart]bool)
+	}
+	s.known[start] = len(found.exact)+len(found.below) > 0
+	return s.known[start]
+}
+
+// matchWarning returns a warning if a key was found under another spelling, or beside one.
+func (o *Outline) matchWarning(k Key, found *lookup) string {
+	if found.twin == nil {
+		return o.spellingWarning(k, found.exact[0])
+	}
+	return fmt.Sprintf("%s in line %d is a key of its own, but Spring reads it as the same property unless both are keys of a map",
+		found.twin.path(), o.line(found.twin.start))
+}
