@@ -120,6 +120,11 @@ func (s *Server) readLocal(ctx context.Context, visit func(journal.Change)) (uin
 		loaded, err := e.database.LoadAll(ctx, visit)
 		return loaded.Counters.Revision, err
 	}
+	return s.readMemory(ctx, visit)
+}
+
+// readMemory is readAll for memory, which has no history.
+func (s *Server) readMemory(_ context.Context, visit func(journal.Change)) (uint64, error) {
 	before, _ := s.backend.Written()
 	if err := storage.ReadMemory(s.state, visit); err != nil {
 		return 0, err

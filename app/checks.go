@@ -26,6 +26,7 @@ func (s *Server) localChecks() []func() []finding.Finding {
 		s.encryption.check,
 		s.diagnosis.Findings,
 		s.checkFolder,
+		s.checkDatabase,
 		s.cluster.rivalFindings,
 		s.checkBridges,
 		s.incidentChecks.Findings,

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io"
 	"log/slog"
 	"slices"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -44,7 +46,7 @@ func (s *Server) openDatabase(ctx context.Context, m *domainStates) error {
 	dsn, _ := s.settings.DSN()
 	node, err := follow.New(ctx, follow.Config{
 		Dir: s.settings.DataDir, Node: id, DSN: dsn, Memory: sqlMemory{m, s.opts.Log}, Clock: s.opts.Clock, Log: s.opts.Log, Duties: s.Leads,
-		Timeout: s.opts.WriteTimeout, CurrentDSN: s.settings.CurrentDSN,
+		Timeout: s.opts.WriteTimeout, CurrentDSN: s.settings.CurrentDSN, Save: s.saveMemory,
 		Held: sqldb.Held{Config: m.configs.Get, EachConfig: m.configs.Each, Namespaces: m.namespaces.All, Users: m.users.Users, Permissions: m.users.Permissions},
 	})
 	if err != nil {
@@ -54,10 +56,33 @@ func (s *Server) openDatabase(ctx context.Context, m *domainStates) error {
 	return nil
 }
 
+// saveMemory is follow.Config.Save.
+func (s *Server) saveMemory(ctx context.Context, w io.Writer) error {
+	if s.backups == nil {
+		return errors.New("this command writes no backups")
+	}
+	return s.backups.WriteRescue(ctx, w, s.readMemory)
+}
+
+// checkDatabase returns the findings about an external database that don't make the node unready.
+func (s *Server) checkDatabase() (found []finding.Finding) {
+	b, ok := s.backend.(*sqlBackend)
+	if !ok {
+		return nil
+	}
+	for _, path := range b.LostFiles() {
+		found = append(found, finding.DatabaseLostChanges.New(path, path))
+	}
+	if message := b.Crowded(); message != "" {
+		found = append(found, finding.DatabaseCrowded.New("", message))
+	}
+	return found
+}
+
 // Queries implements backend.
 func (b *sqlBackend) Queries() config.Queries { return sqlQueries{b.Node.Queries(), b.Node} }
 
-// sqlQueries lists the configurations that the node serves while the database is unavailable.
+// sqlQueries lists the configurations that the node serves while the database is unavailable or busy.
 type sqlQueries struct {
 	config.Queries
 	node *follow.Node
@@ -68,7 +93,11 @@ func (q sqlQueries) List(ctx context.Context, f config.Filter) (config.Page[*con
 	if q.node.Loaded() && q.node.Ready() != nil {
 		return config.Page[*config.Entry]{}, config.ErrListFromMemory
 	}
-	return q.Queries.List(ctx, f)
+	page, err := q.Queries.List(ctx, f)
+	if q.node.Loaded() && sqldb.IsBusy(err) {
+		return page, config.ErrListFromMemory
+	}
+	return page, err
 }
 
 // LoadAll implements backend. A load has no timeout, so it first checks that the database responds.
@@ -94,8 +123,7 @@ func (b *sqlBackend) Start(context.Context) error { return b.Ready() }
 // CanServe implements backend.
 func (b *sqlBackend) CanServe() (can, settled bool) { return b.Loaded(), true }
 
-// Partitioned implements backend. It returns true only if another node has made changes. If the database is
-// down for all nodes, no node can change anything.
+// Partitioned implements backend. It returns true only while another node is ready and has newer data.
 func (b *sqlBackend) Partitioned() bool { return b.Behind() }
 
 // Outdated implements backend.

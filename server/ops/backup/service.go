@@ -205,6 +205,8 @@ type CreateOptions struct {
 	Stale bool
 	// ClearRows encrypts only what the server stores encrypted, for a program that reads users and services from it.
 	ClearRows bool
+	// rescue replaces Config.ReadLocal; see WriteRescue.
+	rescue func(context.Context, func(journal.Change)) (uint64, error)
 }
 
 // Create creates an archive and returns it with its size in bytes. The caller must close it. Create writes it
@@ -294,6 +296,9 @@ func (s *Service) write(ctx context.Context, f io.Writer, o CreateOptions) error
 	if o.Stale {
 		read = s.cfg.ReadLocal
 	}
+	if o.rescue != nil {
+		read = o.rescue
+	}
 	w.Revision, err = read(ctx, func(c journal.Change) {
 		switch c := c.(type) {
 		case config.EntryChange:
@@ -329,7 +334,7 @@ func (s *Service) write(ctx context.Context, f io.Writer, o CreateOptions) error
 	if failed == nil && err != nil {
 		return err
 	}
-	if err := refused.err(); err != nil {
+	if err := refused.err(); err != nil && o.rescue == nil {
 		return err
 	}
 	if failed == nil {
@@ -344,6 +349,12 @@ func (s *Service) write(ctx context.Context, f io.Writer, o CreateOptions) error
 // WriteArchive writes an archive to a local file. Unlike Create, it reads the database for as long as w takes.
 func (s *Service) WriteArchive(ctx context.Context, w io.Writer) error {
 	return s.write(ctx, w, CreateOptions{})
+}
+
+// WriteRescue writes a stale archive of the rows that `read` passes on. These may be the last copy, so it also keeps
+// those that a restore would refuse.
+func (s *Service) WriteRescue(ctx context.Context, w io.Writer, read func(context.Context, func(journal.Change)) (uint64, error)) error {
+	return s.write(ctx, w, CreateOptions{Stale: true, rescue: read})
 }
 
 // isLeftover reports whether a credential belongs to a deleted user and is therefore useless. With MySQL, other

@@ -149,8 +149,10 @@ func (m *DB) Tail(ctx context.Context, after Place, max int) (part Part, err err
 }
 
 func (t *transaction) tail(after Place, max int) (Part, error) {
-	if same, err := t.knows(after); err != nil || !same {
-		return Part{}, cmp.Or(err, ErrTrimmed)
+	if after.Change != "" {
+		if has, err := t.has(after); err != nil || has != Present {
+			return Part{}, cmp.Or(err, ErrTrimmed)
+		}
 	}
 	var order []storage.LogKey
 	found := make(map[storage.LogKey]journal.Change)
@@ -188,14 +190,48 @@ func (t *transaction) tail(after Place, max int) (Part, error) {
 	return part, nil
 }
 
-// knows reports whether the log still contains the change at p. It returns true if p.Change is empty.
-func (t *transaction) knows(p Place) (bool, error) {
+// Presence says whether a database has a change, and so all changes before it.
+type Presence uint8
+
+// The values of Presence.
+const (
+	// Unknown means that the change log no longer covers the revision, or that the change has no name.
+	Unknown Presence = iota
+	Present
+	// Absent means that the database has lost the change. It may have given its revision to another one.
+	Absent
+)
+
+// Has looks for the change at p. It can return the same faults as Place.
+func (m *DB) Has(ctx context.Context, p Place) (has Presence, err error) {
+	ctx, cancel := context.WithTimeout(ctx, m.opts.ReadTimeout)
+	defer cancel()
+	err = m.snapshot(ctx, reading, func(t *transaction) error {
+		has, err = t.has(p)
+		return err
+	})
+	return has, m.readFault(ctx, err)
+}
+
+func (t *transaction) has(p Place) (Presence, error) {
 	if p.Change == "" {
-		return true, nil
+		return Unknown, nil
 	}
-	var n int64
-	err := t.tx.Raw("SELECT COUNT(*) FROM nacre_change WHERE revision = ? AND part = 0 AND attempt = ?", p.Revision, []byte(p.Change)).Scan(&n).Error
-	return n > 0, err
+	if p.Revision > t.counted {
+		return Absent, nil
+	}
+	var next struct {
+		BeforeRevision uint64
+		Attempt        string
+	}
+	found := t.tx.Raw("SELECT before_revision, attempt FROM nacre_change WHERE revision >= ? ORDER BY revision, part LIMIT 1", p.Revision).Scan(&next)
+	switch {
+	case found.Error != nil, found.RowsAffected == 0, next.BeforeRevision >= p.Revision:
+		return Unknown, found.Error
+	case next.Attempt == p.Change:
+		return Present, nil
+	}
+	return Absent, nil
 }
 
 // keysAfter returns the keys of rows that changed after a position, and the last position read. It reads whole

@@ -30,25 +30,47 @@ const (
 // deadlock or a lost connection, the rolled-back transaction is retried until the write timeout. If the tables
 // can't store a command's values, only that command fails, and the others are committed. If the transaction fails,
 // Commit returns an Unavailable fault, which has fault.CodeUnconfirmed if the group may have taken effect.
-func (m *DB) Commit(ctx context.Context, group []journal.Command) ([]journal.Result, error) {
+func (m *DB) Commit(ctx context.Context, group []journal.Command) (results []journal.Result, err error) {
+	err = m.exclusively(ctx, func(ctx context.Context) (err error) {
+		results, err = m.commit(ctx, group)
+		return err
+	})
+	return results, m.writeFault(err)
+}
+
+// exclusively calls write as this node's only writer, within the write timeout. If it fails after a wait, the error
+// says what the database was waiting for.
+func (m *DB) exclusively(ctx context.Context, write func(context.Context) error) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, m.opts.WriteTimeout)
 	defer cancel()
+	waits := make(chan string, 1)
+	slow := time.AfterFunc(m.opts.WriteTimeout/3, func() { waits <- m.describeWaits(ctx) })
 	select {
 	// A second transaction would only wait for the lock on the row of nacre_revision.
 	case m.writing <- struct{}{}:
-		defer func() { <-m.writing }()
+		err = write(ctx)
+		<-m.writing
 	case <-ctx.Done():
-		return nil, m.writeFault(ctx.Err())
+		err = ctx.Err()
+		m.failure.CompareAndSwap(nil, &failure{})
 	}
-	return m.commit(ctx, group)
+	if slow.Stop() {
+		return err
+	}
+	cancel()
+	if reason := <-waits; reason != "" && err != nil {
+		return &waitError{err, reason}
+	}
+	return err
 }
 
 // commit writes a group. If the database refuses a value, commit splits the group in halves until it has
-// isolated the command with that value, and refuses only that command.
+// isolated the command with that value, and refuses only that command. It returns the database's own error.
 func (m *DB) commit(ctx context.Context, group []journal.Command) ([]journal.Result, error) {
 	results, err := m.try(ctx, func(t *transaction) error { return t.commit(group, m.opts.Node) })
-	if c := causeOf(err); err == nil || c != causeData && c != causeDuplicate {
-		return results, m.writeFault(err)
+	if err == nil || !causeOf(err).ofValue() {
+		m.noteFailure(err, group)
+		return results, err
 	}
 	results = nil
 	if len(group) == 1 {
@@ -60,7 +82,7 @@ func (m *DB) commit(ctx context.Context, group []journal.Command) ([]journal.Res
 		part, err := m.commit(ctx, half)
 		if err != nil {
 			// The first half may be committed, so its callers must get their results.
-			if part, err = m.refusals(half, err); err != nil {
+			if part, err = m.refusals(half, m.writeFault(err)); err != nil {
 				return nil, err
 			}
 		}
@@ -100,9 +122,17 @@ func (m *DB) refusals(group []journal.Command, err error) ([]journal.Result, err
 // error.
 func (m *DB) try(ctx context.Context, work func(*transaction) error) ([]journal.Result, error) {
 	backoff := firstBackoff
+	var conflict error // the last one, which explains a later timeout
 	for attempt := 1; ; attempt++ {
 		results, err := m.transact(ctx, work)
 		c := causeOf(err)
+		timedOut := ctx.Err() != nil && c == causeLost && fault.KindOf(err) == fault.Internal
+		if timedOut && conflict != nil {
+			return nil, conflict
+		}
+		if c == causeBusy {
+			conflict = err
+		}
 		if err == nil || fault.KindOf(err) != fault.Internal || c.permanent() || attempt >= maxAttempts && c != causeBusy || ctx.Err() != nil {
 			return results, err
 		}
@@ -155,6 +185,11 @@ func (m *DB) transact(ctx context.Context, work func(*transaction) error) ([]jou
 		broken = m.rollback(ctx, tx) != nil || causeOf(err) == causeReadOnly
 		return t.results, err
 	}
+	if t.probes {
+		err := tx.Exec("COMMIT").Error
+		broken = err != nil
+		return nil, err
+	}
 	if err := tx.Exec("COMMIT").Error; err != nil {
 		if c := causeOf(err); c == causeBusy || c == causeDuplicate {
 			broken = m.rollback(ctx, tx) != nil
@@ -182,7 +217,9 @@ func (m *DB) transact(ctx context.Context, work func(*transaction) error) ([]jou
 func (m *DB) find(ctx context.Context, t *transaction) (happened bool, err error) {
 	backoff := firstBackoff
 	for {
-		if happened, err = m.happened(ctx, t); err == nil || fault.KindOf(err) != fault.Internal || causeOf(err) != causeLost && causeOf(err) != causeBusy {
+		happened, err = m.happened(ctx, t)
+		temporary := causeOf(err) == causeLost || IsBusy(err)
+		if fault.KindOf(err) != fault.Internal || !temporary {
 			return happened, err
 		}
 		timer := time.NewTimer(backoff)
@@ -236,9 +273,11 @@ type transaction struct {
 	authors map[rowAuthor]bool
 	// repaired means that the transaction must be committed even without changes.
 	repaired bool
+	// probes marks the transaction of Probe, which is committed without a new revision.
+	probes bool
 }
 
-func (t *transaction) changed() bool { return len(t.changes) > 0 || t.repaired }
+func (t *transaction) changed() bool { return len(t.changes) > 0 || t.repaired || t.probes }
 
 func (t *transaction) commit(group []journal.Command, node string) error {
 	if err := t.decide(group); err != nil || !t.changed() {

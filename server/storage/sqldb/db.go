@@ -102,6 +102,10 @@ type DB struct {
 	namespaces *storage.Table[namespace.Namespace]
 	// seen is the highest revision seen so far.
 	seen atomic.Uint64
+	// failure is nil unless a write has failed since the last successful probe.
+	failure atomic.Pointer[failure]
+	// crowding is the last refused connection, nil for none.
+	crowding atomic.Pointer[crowding]
 	// zone is the time zone of the database's datetimes.
 	zone *time.Location
 	// writing is a semaphore that allows only one writing transaction at a time.
@@ -197,19 +201,19 @@ func connect(ctx context.Context, dsn string, opts Options) (m *DB, err error) {
 		return nil, m.readFault(ctx, err)
 	}
 	own := max(m.opts.MaxConns*3/8, 2)
-	if m.db, err = m.openGORM(own); err != nil {
+	if m.db, err = m.openGORM(own, 0); err != nil {
 		return nil, err
 	}
 	m.pool = m.db.ConnPool.(*sql.DB)
-	if m.lists, err = m.openGORM(max(m.opts.MaxConns-own, 1)); err != nil {
+	if m.lists, err = m.openGORM(max(m.opts.MaxConns-own, 1), m.opts.WriteTimeout/2); err != nil {
 		return nil, errors.Join(err, m.Close())
 	}
 	return m, nil
 }
 
-// openGORM returns GORM on a new pool of at most `conns` connections.
-func (m *DB) openGORM(conns int) (*gorm.DB, error) {
-	pool, err := m.dialect.openPool(conns)
+// openGORM returns GORM on a new pool of at most `conns` connections; see openPool.
+func (m *DB) openGORM(conns int, lockWait time.Duration) (*gorm.DB, error) {
+	pool, err := m.dialect.openPool(conns, lockWait)
 	if err != nil {
 		return nil, err
 	}

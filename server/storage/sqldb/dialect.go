@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"io/fs"
+	"time"
 
 	"gorm.io/gorm"
 
@@ -20,8 +21,11 @@ type dialect interface {
 
 // connections opens connections and transactions.
 type connections interface {
-	// openPool returns a pool of at most `conns` connections.
-	openPool(conns int) (*sql.DB, error)
+	// openPool returns a pool of at most `conns` connections. Unless lockWait is 0, it limits how long a query waits
+	// for a locked table.
+	openPool(conns int, lockWait time.Duration) (*sql.DB, error)
+	// waits returns a query for a text that says what writes are waiting for. It has no row if it finds nothing.
+	waits() string
 	// dialector returns GORM's driver on a pool.
 	dialector(*sql.DB) gorm.Dialector
 	// begin returns the statements that start a transaction.

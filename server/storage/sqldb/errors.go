@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -36,11 +37,18 @@ const (
 	causeMissing
 	// causeForbidden is a statement for which the account lacks a privilege.
 	causeForbidden
+	// causeFull is a lack of disk space.
+	causeFull
+	// causeCrowded is a connection that the server refused because it has too many.
+	causeCrowded
 )
+
+// ofValue reports whether the database refused a value, and would store others.
+func (c cause) ofValue() bool { return c == causeData || c == causeDuplicate }
 
 // permanent reports whether the same transaction would fail again.
 func (c cause) permanent() bool {
-	return c == causeOther || c == causeData || c == causeMissing || c == causeForbidden
+	return slices.Contains([]cause{causeOther, causeData, causeMissing, causeForbidden, causeFull}, c)
 }
 
 // serverError is an error with which the database answered a statement.
@@ -67,32 +75,110 @@ func causeOf(err error) cause {
 	return causeOther
 }
 
-// writeFault converts the error of a rolled back transaction to a fault for the caller. Nothing of the group
-// was written.
+// IsBusy reports whether a query failed because of a lock, or because the database has no connection left.
+func IsBusy(err error) bool {
+	c := causeOf(err)
+	return c == causeBusy || c == causeCrowded
+}
+
+// wordsOf returns what the database or the network said, as the end of a message, or "" if they said nothing.
+func wordsOf(err error) string {
+	if e := serverErrorOf(err); e != nil && e.code != "" {
+		return ": " + e.message + " (error " + e.code + ")"
+	}
+	if e, ok := errors.AsType[*net.DNSError](err); ok {
+		return ": " + e.Err
+	}
+	if e, ok := errors.AsType[*net.OpError](err); ok && e.Op == "dial" && !e.Timeout() {
+		return ": " + e.Err.Error()
+	}
+	return ""
+}
+
+// waitError is the error of a write that was slow, although the database answered queries.
+type waitError struct {
+	error
+	// reason describes what the database was waiting for.
+	reason string
+}
+
+// Unwrap returns the error of the write.
+func (e *waitError) Unwrap() error { return e.error }
+
+// describeWaits returns what the database waits for, or "" if it doesn't answer.
+func (m *DB) describeWaits(ctx context.Context) string {
+	reason := "it answers queries, and shows no lock on a table"
+	err := eachResult(ctx, m.pool, m.dialect.waits(), func(v []string) { reason = v[0] })
+	if err != nil {
+		return ""
+	}
+	return reason
+}
+
+// writeFault converts the error of a transaction to a fault for the caller. Unless the fault has
+// fault.CodeUnconfirmed, nothing of the group was written.
 func (m *DB) writeFault(err error) error {
+	waited, isSlow := errors.AsType[*waitError](err)
+	switch c := causeOf(err); {
+	case isSlow && fault.CodeOf(err) == fault.CodeUnconfirmed:
+		return fault.Unconfirmed(err, "the database %s did not confirm the write (%s)", m.name, waited.reason)
+	case err == nil, fault.KindOf(err) != fault.Internal:
+		return err
+	case c == causeDuplicate:
+		return fault.Wrap(fault.Conflict, err, "the database %s already has a row that its collation treats as equal; nothing was written", m.name)
+	case c == causeData:
+		return fault.Wrap(fault.Invalid, err, "a value does not fit into the database %s: %v. %s", m.name, err, serverErrorOf(err).fix)
+	}
+	if refused := m.refusedWrites(err); fault.KindOf(refused) != fault.Internal {
+		return fault.Wrap(fault.Unavailable, err, "%s; nothing was written, try again later", fault.TextOf(refused))
+	}
+	return err
+}
+
+// refusedWrites converts the error of a transaction to an Unavailable fault that says why the database stores nothing.
+func (m *DB) refusedWrites(err error) error {
 	if err == nil || fault.KindOf(err) != fault.Internal {
 		return err
 	}
-	e := serverErrorOf(err)
-	switch causeOf(err) {
-	case causeLost:
-		return fault.Wrap(fault.Unavailable, err, "the database %s can't be reached; nothing was written, try again later", m.name)
-	case causeReadOnly:
-		return fault.Wrap(fault.Unavailable, err, "the database %s is read-only, it may be a replica or have failed over; nothing was written, try again later", m.name)
-	case causeBusy:
-		return fault.Wrap(fault.Unavailable, err, "the database %s is busy with other transactions; nothing was written, try again later", m.name)
-	case causeDuplicate:
-		return fault.Wrap(fault.Conflict, err, "the database %s already has a row that its collation treats as equal; nothing was written", m.name)
-	case causeData:
-		return fault.Wrap(fault.Invalid, err, "a value does not fit into the database %s: %v. %s", m.name, err, e.fix)
-	}
 	if denied := m.denied(err); denied != nil {
-		return fault.Wrap(fault.Unavailable, err, "%s; nothing was written", denied.Text)
+		return fault.Wrap(fault.Unavailable, err, "%s", denied.Text)
 	}
-	if e != nil {
-		return fault.Wrap(fault.Unavailable, err, "the database %s refused the write (error %s); nothing was written", m.name, e.code)
+	state := "refuses writes"
+	waited, isSlow := errors.AsType[*waitError](err)
+	switch c := causeOf(err); {
+	case isSlow && (c == causeLost || c == causeBusy):
+		state = "did not finish a write in time (" + waited.reason + ")"
+	case c == causeLost:
+		state = "can't be reached"
+	case c == causeCrowded:
+		m.noteCrowding(err)
+		state = "has no connection left"
+	case c == causeReadOnly:
+		state = "is read-only, it may be a replica or have failed over"
+	case c == causeBusy:
+		state = "is busy with other transactions"
+	case serverErrorOf(err) == nil:
+		return err
 	}
-	return err
+	return fault.Wrap(fault.Unavailable, err, "the database %s %s%s", m.name, state, wordsOf(err))
+}
+
+// crowding is a connection that the database refused because it had too many.
+type crowding struct {
+	message string
+	at      time.Time
+}
+
+func (m *DB) noteCrowding(err error) {
+	m.crowding.Store(&crowding{serverErrorOf(err).message, m.opts.Clock.Now()})
+}
+
+// Crowded returns the database's message if it has refused a connection in the last minute because it had too many.
+func (m *DB) Crowded() string {
+	if c := m.crowding.Load(); c != nil && m.opts.Clock.Now().Sub(c.at) < time.Minute {
+		return c.message
+	}
+	return ""
 }
 
 // unknown returns the fault for an unconfirmed COMMIT.
@@ -112,11 +198,14 @@ func (m *DB) readFault(ctx context.Context, err error) error {
 	if denied := m.denied(err); denied != nil {
 		return denied
 	}
+	if causeOf(err) == causeCrowded {
+		m.noteCrowding(err)
+	}
 	if e := serverErrorOf(err); e != nil && e.code != "" {
-		return fault.Wrap(fault.Unavailable, err, "the database %s returned an error: %s (error %s)", m.name, e.message, e.code)
+		return fault.Wrap(fault.Unavailable, err, "the database %s returned an error%s", m.name, wordsOf(err))
 	}
 	if causeOf(err) == causeLost {
-		return fault.Wrap(fault.Unavailable, err, "the database %s can't be reached", m.name)
+		return fault.Wrap(fault.Unavailable, err, "the database %s can't be reached%s", m.name, wordsOf(err))
 	}
 	return err
 }

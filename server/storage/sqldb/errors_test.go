@@ -40,7 +40,7 @@ func TestConflictsBetweenClusterMembersAreRetried(t *testing.T) {
 	}{
 		{1213, "Deadlock found when trying to get lock; try restarting transaction", causeBusy},
 		{1180, "Got error 149 - 'Lock deadlock; Retry transaction' during COMMIT", causeBusy},
-		{1180, "Got error 28 - 'No space left on device' during COMMIT", causeOther},
+		{1180, "Got error 28 - 'No space left on device' during COMMIT", causeFull},
 		{3101, "Plugin instructed the server to rollback the current transaction.", causeBusy},
 	} {
 		if got := causeOf(&driversql.MySQLError{Number: tt.number, Message: tt.message}); got != tt.want {

@@ -1,6 +1,6 @@
 package sqldb
 
-// This file finds faults of a database that still answers: lost configurations, a missing table, refused writes.
+// This file finds faults of a database that still answers: lost configurations, or a missing table.
 
 import (
 	"context"
@@ -72,61 +72,23 @@ func (m *DB) checkLoss(tx *gorm.DB) (was, is census, err error) {
 }
 
 // Check returns an Unavailable fault in `problem` if the database answers, but has lost its configurations or a
-// table, or refuses writes. Otherwise it stores the census with which all nodes detect a later loss. It returns `err`
-// if it can't tell.
+// table. Otherwise it stores the census with which all nodes detect a later loss. It returns `err` if it can't tell.
 func (m *DB) Check(ctx context.Context) (problem, err error) {
-	err = m.check(ctx)
-	switch {
-	case fault.CodeOf(err) == CodeLost:
-		return err, nil
-	case causeOf(err) == causeReadOnly:
-		return fault.Wrap(fault.Unavailable, err, "the database %s is read-only, it may be a replica or have failed over", m.name), nil
-	case causeOf(err) == causeMissing, causeOf(err) == causeForbidden:
-		return fault.Wrap(fault.Unavailable, err, "%s", fault.TextOf(m.readFault(ctx, err))), nil
-	}
-	return nil, err
-}
-
-func (m *DB) check(ctx context.Context) error {
 	var was, is census
-	err := m.snapshot(ctx, reading, func(t *transaction) (err error) {
+	err = m.snapshot(ctx, reading, func(t *transaction) (err error) {
 		was, is, err = m.checkLoss(t.tx)
 		return err
 	})
-	if err != nil {
-		return err
+	switch cause := causeOf(err); {
+	case fault.CodeOf(err) == CodeLost:
+		return err, nil
+	case cause == causeMissing, cause == causeForbidden:
+		return fault.Wrap(fault.Unavailable, err, "%s", fault.TextOf(m.readFault(ctx, err))), nil
+	case err != nil || was == is:
+		return nil, err
 	}
-	tx, done, err := m.session(ctx)
-	if err != nil {
-		return err
+	if _, err := m.pool.ExecContext(ctx, m.setSecrets(1), censusName, is.String()); err != nil {
+		m.opts.Log.Debug("storing the census failed, retrying", "error", err) // Probe reports failed writes
 	}
-	if was != is {
-		err = tx.Exec(m.setSecrets(1), censusName, is.String()).Error
-	} else {
-		// A write without effect. The variable read_only wouldn't tell: some users may write despite it.
-		err = tx.Exec("UPDATE nacre_secret SET name = name WHERE name = ''").Error
-	}
-	if err == nil {
-		err = checkMayPublish(tx)
-	}
-	done(err != nil) // after a failover, a new connection may lead to the new primary
-	return err
-}
-
-// checkMayPublish fails if the account has lost a privilege to write configurations or their history. EXPLAIN needs
-// the privileges of its statement, but doesn't execute it.
-func checkMayPublish(tx *gorm.DB) error {
-	for _, statement := range []string{
-		"INSERT INTO config_info SELECT * FROM config_info WHERE FALSE",
-		"UPDATE config_info SET md5 = md5 WHERE FALSE",
-		"DELETE FROM config_info WHERE FALSE",
-		"INSERT INTO his_config_info SELECT * FROM his_config_info WHERE FALSE",
-	} {
-		// Other errors say nothing about real writes. A generated column causes one, for example.
-		err := tx.Exec("EXPLAIN " + statement).Error
-		if cause := causeOf(err); cause == causeForbidden || cause == causeLost {
-			return err
-		}
-	}
-	return nil
+	return nil, nil
 }

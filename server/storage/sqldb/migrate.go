@@ -307,6 +307,21 @@ var (
 	adds         = regexp.MustCompile("^ALTER TABLE `?(\\w+)`? ADD COLUMN `?(\\w+)`?")
 )
 
+// tables returns the names of all tables that the migrations create.
+func (m *DB) tables() (names []string) {
+	files := m.dialect.migrations()
+	paths, _ := fs.Glob(files, "*.sql") // the files are embedded
+	for _, path := range paths {
+		text, _ := fs.ReadFile(files, path)
+		for _, statement := range statementsOf(string(text)) {
+			if t := creates.FindStringSubmatch(statement); t != nil {
+				names = append(names, t[1])
+			}
+		}
+	}
+	return names
+}
+
 // plan returns the statements that migrate would execute to change the schema.
 func (m *DB) plan(ctx context.Context) ([]string, error) {
 	c, err := m.checkedCatalog(ctx)

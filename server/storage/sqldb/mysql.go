@@ -61,8 +61,16 @@ func connectMySQL(ctx context.Context, m *DB, dsn string) (dialect, error) {
 	return d, nil
 }
 
-func (m *mysqlDialect) openPool(conns int) (*sql.DB, error) {
-	return openMySQLPool(m.cfg, m.settings, conns)
+func (m *mysqlDialect) openPool(conns int, lockWait time.Duration) (*sql.DB, error) {
+	if lockWait == 0 {
+		return openMySQLPool(m.cfg, m.settings, conns)
+	}
+	return openMySQLPool(m.cfg, m.settings, conns, fmt.Sprintf("SET SESSION lock_wait_timeout = %d", max(1, lockWait/time.Second)))
+}
+
+// waits needs no privilege, because an account sees its own sessions.
+func (*mysqlDialect) waits() string {
+	return "SELECT state FROM information_schema.processlist WHERE db = DATABASE() AND state LIKE 'Waiting%' ORDER BY time DESC, state LIMIT 1"
 }
 
 func (*mysqlDialect) dialector(pool *sql.DB) gorm.Dialector {

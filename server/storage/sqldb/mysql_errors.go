@@ -19,7 +19,9 @@ var causesByNumber = map[uint16]cause{
 	3101: causeBusy, // group replication: another member changed the row first
 	1062: causeDuplicate, 1586: causeDuplicate,
 	1264: causeData, 1265: causeData, 1366: causeData, 1406: causeData, 1300: causeData, 3854: causeData, 1048: causeData, 1292: causeData,
-	1040: causeLost, 1041: causeLost, 1053: causeLost, 1077: causeLost, 1080: causeLost, 1203: causeLost,
+	1040: causeCrowded, 1203: causeCrowded, 1226: causeCrowded,
+	1021: causeFull, 1114: causeFull,
+	1041: causeLost, 1053: causeLost, 1077: causeLost, 1080: causeLost,
 	1158: causeLost, 1159: causeLost, 1160: causeLost, 1161: causeLost, 1927: causeLost, 3169: causeLost, 4031: causeLost,
 	1290: causeReadOnly, 1792: causeReadOnly, 1836: causeReadOnly,
 	1047: causeLost, // Galera: the node is not part of a primary component
@@ -52,6 +54,8 @@ func mysqlErrorOf(err error) *serverError {
 		// The driver sends values larger than one packet as prepared statement parameters. This value is too long
 		// even for that.
 		found.cause = causeData
+	case strings.Contains(e.Message, "No space left on device"): // the system's text, under several numbers
+		found.cause = causeFull
 	case e.Number == commitError && strings.Contains(e.Message, "149"):
 		found.cause = causeBusy // a deadlock: a member of a replication group preferred another member's transaction
 	}

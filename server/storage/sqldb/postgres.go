@@ -116,7 +116,7 @@ func hostsOf(cfg *pgconn.Config) (hosts []*pgconn.Config) {
 func (m *postgresDialect) probe(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, m.opts.ReadTimeout)
 	defer cancel()
-	pool := sql.OpenDB(m)
+	pool := sql.OpenDB(postgresConnector{dialect: m})
 	defer pool.Close()
 	var version, offset int
 	var unix int64
@@ -139,13 +139,27 @@ func (m *postgresDialect) probe(ctx context.Context) error {
 	return m.checkClock(unix)
 }
 
-func (m *postgresDialect) openPool(conns int) (*sql.DB, error) {
-	pool := sql.OpenDB(m)
+func (m *postgresDialect) openPool(conns int, lockWait time.Duration) (*sql.DB, error) {
+	pool := sql.OpenDB(postgresConnector{m, lockWait})
 	pool.SetMaxOpenConns(conns)
 	pool.SetMaxIdleConns(conns)
 	pool.SetConnMaxIdleTime(time.Minute)
 	pool.SetConnMaxLifetime(time.Hour)
 	return pool, nil
+}
+
+// waits sees the wait events of this account's sessions, and the locks of all. A commit that waits for a standby comes
+// first, because it keeps its locks.
+func (*postgresDialect) waits() string {
+	return `SELECT reason FROM (
+SELECT 1 AS rank, 'a commit waits for a synchronous standby; synchronous_standby_names is ' || current_setting('synchronous_standby_names') AS reason
+FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'SyncRep'
+UNION ALL
+SELECT 2, concat('process ', held.pid, ' holds ', held.mode, ' on the table ', held.relation::regclass)
+FROM pg_locks held JOIN pg_locks wanted USING (locktype, database, relation)
+WHERE locktype = 'relation' AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
+AND held.granted AND NOT wanted.granted AND held.pid = ANY (pg_blocking_pids(wanted.pid))
+) AS waits ORDER BY rank, reason LIMIT 1`
 }
 
 func (*postgresDialect) dialector(pool *sql.DB) gorm.Dialector {

@@ -55,17 +55,24 @@ type postgresConn struct {
 	unreplicated bool
 }
 
+// postgresConnector opens the connections of a pool. lockWait limits the waits of its queries; 0 is no limit.
+type postgresConnector struct {
+	dialect  *postgresDialect
+	lockWait time.Duration
+}
+
 // Driver implements driver.Connector. Nothing opens connections by name, so there is none.
-func (*postgresDialect) Driver() driver.Driver { return nil }
+func (postgresConnector) Driver() driver.Driver { return nil }
 
 // Connect implements driver.Connector. It starts with the host that worked last, or with the one after a failure, so
 // that a silent host doesn't use up the time of each caller.
-func (m *postgresDialect) Connect(ctx context.Context) (driver.Conn, error) {
+func (p postgresConnector) Connect(ctx context.Context) (driver.Conn, error) {
+	m := p.dialect
 	var failures []error
 	first := int(m.first.Load())
 	for n := range m.hosts {
 		i := (first + n) % len(m.hosts)
-		c, err := m.connectTo(ctx, *m.hosts[i])
+		c, err := m.connectTo(ctx, *m.hosts[i], p.lockWait)
 		if err == nil {
 			m.first.Store(int64(i))
 			return c, nil
@@ -81,14 +88,14 @@ func (m *postgresDialect) Connect(ctx context.Context) (driver.Conn, error) {
 	return nil, errors.Join(failures...)
 }
 
-func (m *postgresDialect) connectTo(ctx context.Context, cfg pgconn.Config) (_ *postgresConn, err error) {
+func (m *postgresDialect) connectTo(ctx context.Context, cfg pgconn.Config, lockWait time.Duration) (_ *postgresConn, err error) {
 	if m.opts.CurrentDSN != nil {
 		// Ignore an invalid URL, such as one that is being written.
 		if now, err := pgconn.ParseConfig(m.opts.CurrentDSN()); err == nil && now.Database != "" {
 			cfg.User, cfg.Password = now.User, now.Password
 		}
 	}
-	c := &postgresConn{dialect: m, types: pgtype.NewMap(), settings: m.settings(0, readingPause) + inIndexOrder, used: clock.Mono()}
+	c := &postgresConn{dialect: m, types: pgtype.NewMap(), settings: m.settings(lockWait, readingPause) + inIndexOrder, used: clock.Mono()}
 	c.types.RegisterType(&pgtype.Type{Name: "timestamp", OID: pgtype.TimestampOID, Codec: &pgtype.TimestampCodec{ScanLocation: m.zone}})
 	dial := cfg.DialFunc
 	cfg.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {

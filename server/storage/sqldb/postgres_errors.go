@@ -18,7 +18,9 @@ var causesByState = map[string]cause{
 	"40": causeBusy, "55P03": causeBusy, "57014": causeBusy,
 	"23505": causeDuplicate,
 	"22":    causeData, "23502": causeData, "23514": causeData, "54000": causeData,
-	"08": causeLost, "57": causeLost, "53300": causeLost, "25P03": causeLost, "25P04": causeLost,
+	"08": causeLost, "57": causeLost, "25P03": causeLost, "25P04": causeLost,
+	"53300": causeCrowded,
+	"53100": causeFull,
 	"25006": causeReadOnly,
 	"42P01": causeMissing, "3D000": causeMissing,
 	"42501": causeForbidden,
@@ -34,6 +36,9 @@ func postgresErrorOf(err error) *serverError {
 	}
 	found := &serverError{code: e.Code, message: e.Message, fix: "Shorten the value, or widen the column"}
 	found.cause = cmp.Or(causesByState[e.Code], causesByState[e.Code[:min(len(e.Code), 2)]])
+	if e.Code == "08P01" && strings.Contains(e.Message, "no more connections allowed") { // PgBouncer
+		found.cause = causeCrowded
+	}
 	if e.Code == invalidCharacter {
 		found.fix = "PostgreSQL stores only UTF-8 text without NUL characters"
 	}

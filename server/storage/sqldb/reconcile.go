@@ -93,16 +93,8 @@ func (m *DB) adopt(ctx context.Context, compare func(*transaction) error) (int, 
 	if err != nil || !changed {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, m.opts.WriteTimeout)
-	defer cancel()
-	select {
-	case m.writing <- struct{}{}:
-		defer func() { <-m.writing }()
-	case <-ctx.Done():
-		return 0, ctx.Err()
-	}
 	n := 0
-	_, err = m.try(ctx, func(t *transaction) error {
+	record := func(t *transaction) error {
 		err := compare(t)
 		n = t.external
 		if err != nil || !t.changed() {
@@ -110,6 +102,11 @@ func (m *DB) adopt(ctx context.Context, compare func(*transaction) error) (int, 
 		}
 		t.revision = max(t.revision, t.counted+1)
 		return t.logChanges(m.opts.Node)
+	}
+	err = m.exclusively(ctx, func(ctx context.Context) error {
+		_, err := m.try(ctx, record)
+		m.noteFailure(err, nil)
+		return err
 	})
 	if err != nil {
 		return 0, m.writeFault(err)

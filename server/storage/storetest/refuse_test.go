@@ -201,13 +201,12 @@ func TestWritesFailOnlyWhileDatabaseIsReadOnly(t *testing.T) {
 	if configs, _ := load(t, m); string(configs.Get(public("a")).Formal.Content) != "1" {
 		t.Error("what was refused is there")
 	}
-	for range 2 { // with a census to store, and without
+	for range 2 { // after a failed write, and without one
 		mustExec(t, db, "SET GLOBAL read_only = 1")
-		problem, _ := m.Check(t.Context())
-		checkFault(t, problem, fault.Unavailable, "read-only")
+		checkFault(t, m.Probe(t.Context()), fault.Unavailable, "read-only", "--read-only")
 		mustExec(t, db, "SET GLOBAL read_only = 0")
-		if problem, err := m.Check(t.Context()); problem != nil || err != nil {
-			t.Error(problem, err)
+		if err := m.Probe(t.Context()); err != nil || m.WriteFailed() {
+			t.Error(err)
 		}
 	}
 	mustCommit(t, m, publish(t, public("a"), "2", digest("1")))
@@ -236,17 +235,18 @@ func TestRevokedPrivilegeIsAProblem(t *testing.T) {
 	checkRevokedPrivileges(t, m, db, name, account)
 }
 
-// checkRevokedPrivileges revokes one privilege at a time. Check must report a problem until it is granted again.
+// checkRevokedPrivileges revokes one privilege at a time. After a failed write, probes must fail until it is granted again.
 func checkRevokedPrivileges(t *testing.T, m *sqldb.DB, owner *sql.DB, schema, account string) {
 	t.Helper()
-	for _, privilege := range []string{"INSERT ON %s.config_info", "UPDATE ON %s.config_info", "DELETE ON %s.config_info", "INSERT ON %s.his_config_info"} {
+	for _, privilege := range []string{"INSERT ON %s.config_info", "UPDATE ON %s.config_info", "INSERT ON %s.nacre_change", "INSERT ON %s.his_config_info"} {
 		privilege = fmt.Sprintf(privilege, schema)
 		mustExec(t, owner, "REVOKE "+privilege+" FROM "+account)
-		problem, _ := m.Check(t.Context())
-		checkFault(t, problem, fault.Unavailable, "Nacre needs")
+		_, err := m.Commit(t.Context(), []journal.Command{publish(t, public("revoked"), "1", "")})
+		checkFault(t, err, fault.Unavailable, "Nacre needs")
+		checkFault(t, m.Probe(t.Context()), fault.Unavailable, "Nacre needs")
 		mustExec(t, owner, "GRANT "+privilege+" TO "+account)
-		if problem, err := m.Check(t.Context()); problem != nil || err != nil {
-			t.Error(privilege, problem, err)
+		if err := m.Probe(t.Context()); err != nil {
+			t.Error(privilege, err)
 		}
 	}
 }

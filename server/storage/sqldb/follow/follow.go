@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -41,7 +42,7 @@ type Memory interface {
 	Reach(revision uint64)
 }
 
-// Config configures a Node. Dir, Node, DSN and Memory are required.
+// Config configures a Node. Dir, Node, DSN, Memory and Save are required.
 type Config struct {
 	// Dir is the data folder, where the id of the database is stored. The caller holds its lock.
 	Dir string
@@ -51,6 +52,8 @@ type Config struct {
 	Memory Memory
 	Clock  clock.Clock  // default: clock.System
 	Log    *slog.Logger // default: slog.Default
+	// Save writes a backup of memory.
+	Save func(context.Context, io.Writer) error
 	// CurrentDSN is sqldb.Options.CurrentDSN.
 	CurrentDSN func() string
 	// Held gives access to the in-memory state, which is compared with the database to find changes by other
@@ -80,6 +83,9 @@ type Node struct {
 	done    chan struct{}                  // closed when Run ends
 	loaded  atomic.Bool
 	silence *silence
+	saver   saver
+	wrote   atomic.Bool // a commit has succeeded since the last routine probe was due
+	behind  atomic.Bool // see Behind
 
 	peers   Peers // nil for a single node
 	others  func() []string
@@ -92,14 +98,8 @@ type Node struct {
 	mu       sync.Mutex  // guards the fields below, and calls of Memory
 	position sqldb.Place // the position in the database that memory reflects
 	newest   uint64      // revision of this node's last commit, which memory may not have reached yet
-	// heard is the highest revision reported by other nodes. It is reset when the database becomes available and
-	// whenever `refuses` changes.
-	heard uint64
-	// refuses is true if the database was replaced or has lost changes, so that its revisions can't be compared
-	// with this node's.
-	refuses bool
-	state   State
-	problem error // result of the last check; see health.go
+	state    State
+	health   health
 }
 
 // State is the state of the database connection.
@@ -161,7 +161,8 @@ func New(ctx context.Context, cfg Config) (*Node, error) {
 	n := &Node{cfg: cfg, ready: make(chan struct{}), done: make(chan struct{}), following: make(chan struct{}, 1),
 		changed: make(chan struct{}, 1), wake: make(chan struct{}, 1), silence: newSilence()}
 	n.cfg.Held.Revision = func() uint64 { return n.State().Revision }
-	n.state.Since, n.state.Why = cfg.Clock.Now(), "the server is starting: the database is not loaded yet"
+	n.health.reading = fault.New(fault.Unavailable, "it is not loaded yet")
+	n.state.Since, n.state.Why = cfg.Clock.Now(), n.health.why(false)
 	b, err := os.ReadFile(filepath.Join(cfg.Dir, databaseFile))
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, err
@@ -190,13 +191,17 @@ func (n *Node) begin(ctx context.Context) error {
 		return fault.New(fault.Invalid, "%s", fault.TextOf(err))
 	}
 	if err == nil {
+		n.probe(ctx)
+		if n.db.Load().WriteFailed() {
+			n.probe(ctx)
+		}
 		n.loaded.Store(true)
-		n.judge(nil)
+		n.judge(&n.health.reading, nil)
 		close(n.ready)
 		return nil
 	}
 	if !refused(err) {
-		n.judge(err)
+		n.judge(&n.health.reading, err)
 	}
 	return err
 }
@@ -287,41 +292,6 @@ func (n *Node) WaitReady(ctx context.Context) error {
 	}
 }
 
-// judge updates the state from the result of the last database access, and logs when it changes.
-func (n *Node) judge(err error) {
-	why := ""
-	if err != nil {
-		why = fault.TextOf(err)
-		if fault.KindOf(err) == fault.Internal {
-			why = "unexpected database error: " + err.Error()
-		}
-		if !n.loaded.Load() {
-			why = "the server is waiting for its database: " + why
-		}
-	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	now := n.cfg.Clock.Now()
-	if err == nil {
-		n.state.Seen = now
-	}
-	if why == n.state.Why {
-		return
-	}
-	if (why == "") != (n.state.Why == "") {
-		n.state.Since = now
-	}
-	n.state.Why = why
-	if refuses := fault.CodeOf(err) == sqldb.CodeOtherDatabase; why == "" || refuses != n.refuses {
-		n.heard, n.refuses = 0, refuses
-	}
-	if why != "" {
-		n.cfg.Log.Warn("database unavailable, serving reads from memory and refusing writes", "why", why)
-		return
-	}
-	n.cfg.Log.Info("database available", "database", n.state.Name, "revision", n.position.Revision)
-}
-
 // Commit implements journal.Committer. The group is one transaction, which memory reflects when Commit
 // returns. If the commit fails, Commit returns an Unavailable fault, with fault.CodeUnconfirmed if the group may
 // have taken effect. While the database is known to be down, Commit fails immediately.
@@ -337,7 +307,7 @@ func (n *Node) Commit(ctx context.Context, group []journal.Command) ([]journal.R
 	begun := clock.Mono()
 	results, err := db.Commit(ctx, group)
 	if err != nil {
-		return nil, n.explainTimeout(err)
+		return nil, err
 	}
 	took := clock.Mono().Sub(begun)
 	if n.cfg.OnCommit != nil {
@@ -368,6 +338,7 @@ func (n *Node) committed(before, after sqldb.Place, changes []journal.Change) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	defer ring(n.changed)
+	n.wrote.Store(true)
 	n.newest = max(n.newest, after.Revision)
 	if n.position != before {
 		return
@@ -395,7 +366,9 @@ func (n *Node) follow(ctx context.Context, until sqldb.Place) error {
 	for at := n.at(); !at.Reaches(until); at = n.at() {
 		part, err := n.db.Load().Tail(ctx, at, tailRows)
 		if errors.Is(err, sqldb.ErrTrimmed) {
-			err = n.reload(ctx)
+			if err = n.saveBeforeReload(ctx); err == nil {
+				err = n.reload(ctx)
+			}
 			if err == nil {
 				continue
 			}
@@ -485,15 +458,22 @@ func (n *Node) ask(ctx context.Context) (is sqldb.Place, err error) {
 	return is, err
 }
 
-// Run loads memory if New couldn't, then follows the database until ctx ends.
+// Run loads memory if New couldn't, then follows the database until ctx ends. It then saves memory, unless
+// the database confirms that it has all of it.
 func (n *Node) Run(ctx context.Context) error {
 	defer close(n.done)
 	all, ctx := errgroup.WithContext(ctx)
+	all.Go(func() error { return n.watchWrites(ctx) })
+	all.Go(func() error { return n.watchPeers(ctx) })
 	all.Go(func() error { return n.tail(ctx) })
 	all.Go(func() error { return n.reconcile(ctx) })
 	all.Go(func() error { return n.watch(ctx) })
 	all.Go(func() error { return n.notify(ctx) })
-	return all.Wait()
+	err := all.Wait()
+	if n.loaded.Load() {
+		n.saveBeforeStop(ctx)
+	}
+	return err
 }
 
 // elsewhereEvery is the number of intervals between scans for external changes when Config.Duties returns false.
@@ -542,7 +522,7 @@ func (n *Node) tail(ctx context.Context) error {
 				return fmt.Errorf("open database: %w", err)
 			}
 		} else if err := n.look(ctx); ctx.Err() == nil {
-			n.judge(cmp.Or(err, n.lastProblem()))
+			n.judge(&n.health.reading, n.saveIfLost(ctx, err))
 			if errors.Is(err, errSilent) {
 				n.silence.begin(n.Ready())
 			}

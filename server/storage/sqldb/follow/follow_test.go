@@ -6,8 +6,11 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -29,7 +32,17 @@ func TestMain(m *testing.M) { os.Exit(dbtest.Main(m)) }
 // configs is a Memory that contains only configurations.
 type configs struct {
 	*config.State
-	loads int
+	loads    int
+	diskFull atomic.Bool
+}
+
+// save writes the content of `key` as the backup.
+func (c *configs) save(_ context.Context, w io.Writer) error {
+	if c.diskFull.Load() {
+		return errors.New("no space left")
+	}
+	_, err := io.WriteString(w, c.content())
+	return err
 }
 
 func (c *configs) Load(ctx context.Context, db *sqldb.DB) (func(), sqldb.Place, error) {
@@ -42,7 +55,7 @@ func node(t *testing.T, dsn string) (*Node, *configs) {
 	t.Helper()
 	m := &configs{State: config.NewState(nil)}
 	n, err := New(t.Context(), Config{
-		Dir: t.TempDir(), Node: fmt.Sprintf("%032d", len(dsn)), DSN: dsn, Memory: m, ReconcileEvery: 50 * time.Millisecond,
+		Dir: t.TempDir(), Node: fmt.Sprintf("%032d", len(dsn)), DSN: dsn, Memory: m, Save: m.save, ReconcileEvery: 50 * time.Millisecond,
 		Held: sqldb.Held{Config: m.Get, EachConfig: m.Each, Namespaces: func() []*namespace.Namespace { return nil }, Users: func() []*auth.User { return nil },
 			Permissions: func() []auth.Permission { return nil }},
 	})
@@ -57,17 +70,20 @@ func node(t *testing.T, dsn string) (*Node, *configs) {
 	return n, m
 }
 
-func run(t *testing.T, n *Node) {
+// run runs the node until stop is called or the test ends.
+func run(t *testing.T, n *Node) (stop func()) {
 	t.Helper()
-	ctx, stop := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- n.Run(ctx) }()
-	t.Cleanup(func() {
-		stop()
+	stop = sync.OnceFunc(func() {
+		cancel()
 		if err := <-ended; err != nil {
 			t.Error(err)
 		}
 	})
+	t.Cleanup(stop)
+	return stop
 }
 
 var key = config.Key{Namespace: "public", Group: "g", DataID: "a"}
@@ -172,37 +188,6 @@ func TestCommitCatchesUpBeforeReturning(t *testing.T) {
 	}
 }
 
-// After a failover to a lagging MySQL replica, the revision of a lost change is reused for another change.
-func TestNodeDropsChangesLostInDatabaseFailover(t *testing.T) {
-	t.Parallel()
-	for _, looks := range []bool{true, false} {
-		t.Run(fmt.Sprintf("it looks before it writes: %t", looks), func(t *testing.T) {
-			dsn := dbtest.Shared(t).Database(t)
-			a, one := node(t, dsn)
-			b, two := node(t, dsn)
-			mustPublish(t, a, "lost")
-			lost := a.State().Revision
-			execute(t, dsn, "DELETE FROM config_info", "DELETE FROM his_config_info", "DELETE FROM nacre_change", "UPDATE nacre_revision SET revision = revision - 1")
-			if err := publishAs(t, b, "b", "of another"); err != nil || b.State().Revision != lost {
-				t.Fatalf("b is at %d, a was at %d; %v", b.State().Revision, lost, err)
-			}
-			if looks {
-				if err := a.Strong(t.Context()); err != nil {
-					t.Fatal(err)
-				}
-			} else if err := publishAs(t, a, "c", "after it"); err != nil {
-				t.Fatal(err)
-			}
-			if err := b.Strong(t.Context()); err != nil {
-				t.Fatal(err)
-			}
-			if one.content() != "" || one.Sums().Now != two.Sums().Now {
-				t.Errorf("a holds %q, and %+v, b %+v", one.content(), one.Sums().Now, two.Sums().Now)
-			}
-		})
-	}
-}
-
 // A node that writes continuously must still catch up.
 func TestFollowAppliesChangesDespiteConcurrentCommit(t *testing.T) {
 	t.Parallel()
@@ -295,31 +280,30 @@ func TestPeersAreNotifiedOfCommitBeforeLocalCatchUp(t *testing.T) {
 	}
 }
 
-// partialPeers is a fake peer client whose calls to the node "gone" always fail.
-type partialPeers struct{ heard, missed chan string }
+// directPeer is a peer client that calls the handlers of one node.
+type directPeer struct{ *Node }
 
-func (h partialPeers) Call(_ context.Context, id, _ string, _ []byte) ([]byte, error) {
-	if id == "gone" {
-		h.missed <- id
-		return nil, errors.New("it is gone")
-	}
-	h.heard <- id
-	return nil, nil
+func (p directPeer) Call(ctx context.Context, from, method string, body []byte) ([]byte, error) {
+	return p.Handlers()[method](ctx, from, body)
 }
 
-func TestNotificationIsRetriedOnlyForUnreachablePeers(t *testing.T) {
+func TestNodeIsBehindOnlyWhileNewerPeerIsReady(t *testing.T) {
 	t.Parallel()
-	n, _ := node(t, dbtest.Shared(t).Database(t))
-	peers := partialPeers{heard: make(chan string, 10), missed: make(chan string, 10)}
-	n.UsePeers(peers, func() []string { return []string{"gone", "there"} })
-	run(t, n)
-	n.committed(sqldb.Place{Revision: 1}, sqldb.Place{Revision: 1}, nil)
-	for range 3 {
-		await.Receive(t, "a call to the unreachable node", peers.missed)
-	}
-	if told := len(peers.heard); told != 1 {
-		t.Errorf("who was reached was told %d times", told)
-	}
+	dsn := dbtest.Shared(t).Database(t)
+	a, _ := node(t, dsn)
+	b, _ := node(t, dsn)
+	b.UsePeers(directPeer{a}, func() []string { return []string{"a"} })
+	ctx, stop := context.WithCancel(t.Context())
+	var watching sync.WaitGroup
+	watching.Go(func() { _ = b.watchPeers(ctx) })
+	defer watching.Wait()
+	defer stop()
+	down := fault.New(fault.Unavailable, "down")
+	b.judge(&b.health.reading, down)
+	mustPublish(t, a, "new")
+	await.True(t, "the node yields to its peer", b.Behind)
+	a.judge(&a.health.reading, down)
+	await.True(t, "the node serves, as no other does", func() bool { return !b.Behind() })
 }
 
 func TestEmptiedDatabaseRejectsWrites(t *testing.T) {
@@ -355,11 +339,11 @@ func TestDatabaseHangDuringFollowIsDetected(t *testing.T) {
 	execute(t, dsn, "UPDATE nacre_revision SET revision = revision + 1")
 	// The node has seen the new revision and is blocked reading the rows.
 	awaitBlockedRead(t, db, "SELECT%FROM config_info%")
-	if err := n.Ready(); err != nil {
+	if err := n.lastHealth().reading; err != nil {
 		t.Errorf("a database that is slow with a part of it is taken for gone: %v", err)
 	}
 	server.Pause(t)
-	await.True(t, "the node is not ready", func() bool { return n.Ready() != nil })
+	await.True(t, "the node can't read", func() bool { return n.lastHealth().reading != nil })
 	// The check of the revision must detect it, not the much longer timeout of the blocked read.
 	if why := n.State().Why; !strings.Contains(why, fmt.Sprint("did not respond within ", askTimeout)) {
 		t.Errorf("the node is not ready because: %s", why)
@@ -396,6 +380,11 @@ func TestQueryEndsWhenDatabaseFallsSilent(t *testing.T) {
 // lockConfigs blocks all access to config_info until unlock is called or the test ends.
 func lockConfigs(t *testing.T, dsn string) (db *sql.DB, unlock func()) {
 	t.Helper()
+	return lockTable(t, dsn, "config_info")
+}
+
+func lockTable(t *testing.T, dsn, table string) (db *sql.DB, unlock func()) {
+	t.Helper()
 	db = dbtest.Open(t, dsn)
 	conn, err := db.Conn(t.Context()) // table locks belong to a connection
 	if err != nil {
@@ -407,9 +396,9 @@ func lockConfigs(t *testing.T, dsn string) (db *sql.DB, unlock func()) {
 			t.Fatal(err)
 		}
 	}
-	lock, release := "LOCK TABLES config_info WRITE", "UNLOCK TABLES"
+	lock, release := "LOCK TABLES "+table+" WRITE", "UNLOCK TABLES"
 	if dbtest.OnPostgres() {
-		lock, release = "BEGIN; LOCK TABLE config_info", "ROLLBACK"
+		lock, release = "BEGIN; LOCK TABLE "+table, "ROLLBACK"
 	}
 	mustExec(lock)
 	return db, func() { mustExec(release) }

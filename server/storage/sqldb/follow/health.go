@@ -1,77 +1,150 @@
 package follow
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/storage/sqldb"
 )
 
 const (
-	// checkEvery is the interval of sqldb.DB.Check, unless Config.ReconcileEvery is shorter.
-	checkEvery = 2 * time.Second
+	// checkEvery is the interval of sqldb.DB.Check, and probeEvery that of probes on a node that has no other writes.
+	// Config.ReconcileEvery applies if it is shorter.
+	checkEvery, probeEvery = 2 * time.Second, 10 * time.Second
 	// checkTimeout limits a check, and lastCheckTimeout the one that delays the end of Run.
 	checkTimeout, lastCheckTimeout = 15 * time.Second, time.Second
 )
 
-// watch checks the database until ctx ends. It is separate from n.tail, because a locked table can block it.
-func (n *Node) watch(ctx context.Context) error {
+// health has the last results of three separate tasks, because a locked table can block some of them.
+type health struct {
+	reading  error // of following the change log
+	contents error // of sqldb.DB.Check
+	writing  error // of sqldb.DB.Probe
+}
+
+// why returns the reason that the database can't be used, "" if it can.
+func (h *health) why(loaded bool) string {
+	err := cmp.Or(h.reading, h.contents, h.writing)
+	if err == nil {
+		return ""
+	}
+	why := fault.TextOf(err)
+	if fault.KindOf(err) == fault.Internal {
+		why = "unexpected database error: " + err.Error()
+	}
+	if !loaded {
+		return "the server is waiting for its database: " + why
+	}
+	return why
+}
+
+// judge sets a field of n.health, updates the state, and logs when that changes.
+func (n *Node) judge(field *error, err error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	*field = err
+	now := n.cfg.Clock.Now()
+	if field == &n.health.reading && err == nil {
+		n.state.Seen = now
+	}
+	why := n.health.why(n.loaded.Load())
+	if why == n.state.Why {
+		return
+	}
+	if (why == "") != (n.state.Why == "") {
+		n.state.Since = now
+	}
+	n.state.Why = why
+	if why != "" {
+		n.cfg.Log.Warn("database unavailable, serving reads from memory and refusing writes", "why", why)
+		return
+	}
+	n.cfg.Log.Info("database available", "database", n.state.Name, "revision", n.position.Revision)
+}
+
+func (n *Node) lastHealth() health {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.health
+}
+
+// every calls f at an interval, from when memory is loaded until ctx ends.
+func (n *Node) every(ctx context.Context, interval time.Duration, f func()) error {
 	if n.WaitReady(ctx) != nil {
 		return nil
 	}
-	tick := time.NewTicker(min(checkEvery, n.cfg.ReconcileEvery))
+	tick := time.NewTicker(interval)
 	defer tick.Stop()
 	for {
-		n.check(ctx, checkTimeout)
+		f()
 		select {
 		case <-ctx.Done():
-			if n.Ready() == nil { // the next start must know of the latest configurations
-				n.check(context.WithoutCancel(ctx), n.limit(lastCheckTimeout))
-			}
 			return nil
 		case <-tick.C:
 		}
 	}
 }
 
-// check updates n.problem, which n.tail reports. If the database doesn't answer, the last result stays.
-func (n *Node) check(ctx context.Context, limit time.Duration) {
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	problem, err := n.db.Load().Check(ctx)
-	if err != nil {
-		n.cfg.Log.Debug("database check failed, retrying", "error", err)
-		return
-	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if problem != nil || n.problem != nil {
-		ring(n.wake)
-	}
-	n.problem = problem
+// watch checks the contents of the database until ctx ends.
+func (n *Node) watch(ctx context.Context) error {
+	return n.every(ctx, min(checkEvery, n.cfg.ReconcileEvery), func() { n.check(ctx) })
 }
 
-// lastProblem returns what the last check found, or nil.
-func (n *Node) lastProblem() error {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.problem
+// check updates health.contents. If the database doesn't answer, the last result stays.
+func (n *Node) check(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
+	defer cancel()
+	problem, err := n.db.Load().Check(ctx)
+	if err == nil {
+		n.judge(&n.health.contents, n.saveIfLost(ctx, problem))
+	}
+	if err == nil && problem == nil {
+		err = n.verifyRescueFiles(ctx)
+	}
+	if err != nil {
+		n.cfg.Log.Debug("database check failed, retrying", "error", err)
+	}
 }
 
 // isLost reports whether err says that the database has lost its configurations.
 func isLost(err error) bool { return fault.CodeOf(err) == sqldb.CodeLost }
 
-// explainTimeout replaces the fault of a write that timed out although the database answers queries.
-func (n *Node) explainTimeout(err error) error {
-	s := n.State()
-	answers := s.Why == "" && n.cfg.Clock.Now().Sub(s.Seen) < 3*tailEvery
-	if !answers || !errors.Is(err, context.DeadlineExceeded) || fault.CodeOf(err) == fault.CodeUnconfirmed {
-		return err
+// watchWrites probes the database until ctx ends: after a failed write until a probe succeeds, and otherwise only
+// while nothing else is written.
+func (n *Node) watchWrites(ctx context.Context) error {
+	last := clock.Mono()
+	return n.every(ctx, tailEvery, func() {
+		idle := false
+		if now := clock.Mono(); now.Sub(last) >= min(probeEvery, n.cfg.ReconcileEvery) {
+			last, idle = now, !n.wrote.Swap(false)
+		}
+		h := n.lastHealth()
+		readable := h.reading == nil && h.contents == nil
+		if readable && (idle || n.db.Load().WriteFailed()) {
+			n.probe(ctx)
+		}
+	})
+}
+
+// probe updates health.writing. Only the second failure in a row counts: the first may be a short lock.
+func (n *Node) probe(ctx context.Context) {
+	db := n.db.Load()
+	failedBefore := db.WriteFailed()
+	err := n.silence.read(ctx, db.Probe)
+	if ctx.Err() == nil && (err == nil || failedBefore) {
+		n.judge(&n.health.writing, err)
 	}
-	return fault.Wrap(fault.Unavailable, err, "the database %s is locked, for example by a backup, or overloaded: it answers queries, but the write timed out; "+
-		"nothing was written, try again later", s.Name)
+}
+
+// Crowded is sqldb.DB.Crowded.
+func (n *Node) Crowded() string {
+	if db := n.db.Load(); db != nil {
+		return db.Crowded()
+	}
+	return ""
 }
 
 // whileAnswering runs a read, which may take long, or hang because the database is down. To tell the two apart, it

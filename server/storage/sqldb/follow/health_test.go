@@ -1,17 +1,17 @@
 package follow
 
 import (
-	"context"
+	"cmp"
+	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
-	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/storage/dbtest"
+	"github.com/nacre-server/nacre/server/storage/sqldb"
 )
 
 func TestLossIsToldApartFromDeletions(t *testing.T) {
@@ -45,10 +45,10 @@ func TestLossIsToldApartFromDeletions(t *testing.T) {
 			fill = append(fill, "INSERT INTO config_info (data_id, group_id, content) VALUES ('"+strings.Repeat("a", i+1)+"', 'g', 'x')")
 		}
 		execute(t, dsn, fill...)
-		n.check(t.Context(), time.Minute)
+		n.check(t.Context())
 		execute(t, dsn, c.statements...)
-		n.check(t.Context(), time.Minute)
-		if err := n.lastProblem(); isLost(err) != c.lost || !c.lost && err != nil {
+		n.check(t.Context())
+		if err := n.lastHealth().contents; isLost(err) != c.lost || !c.lost && err != nil {
 			t.Errorf("%s: %v", c.name, err)
 		}
 	}
@@ -59,7 +59,7 @@ func TestLostConfigurationsAreKeptAndRefuseStart(t *testing.T) {
 	dsn := dbtest.Shared(t).Database(t)
 	n, m := node(t, dsn)
 	mustPublish(t, n, "kept")
-	n.check(t.Context(), time.Minute)
+	n.check(t.Context())
 	execute(t, dsn, "TRUNCATE config_info")
 
 	have := n.cfg.Held
@@ -79,6 +79,7 @@ func TestLostConfigurationsAreKeptAndRefuseStart(t *testing.T) {
 	if _, err := n.Queries().List(t.Context(), config.Filter{PageSize: 10}); !isLost(err) || m.content() != "kept" || n.Behind() {
 		t.Errorf("it has %q, and lists: %v", m.content(), err)
 	}
+	checkSaved(t, n, "kept")
 	execute(t, dsn, "DELETE FROM nacre_secret WHERE name = 'configurations'")
 	await.True(t, "the loss is accepted", func() bool { return n.Ready() == nil && m.content() == "" })
 
@@ -88,14 +89,89 @@ func TestLostConfigurationsAreKeptAndRefuseStart(t *testing.T) {
 	await.Until(t, n.Ready)
 }
 
-func TestWriteThatTimesOutOnAnsweringDatabaseNamesLock(t *testing.T) {
+func TestLockedTableMakesNodeUnready(t *testing.T) {
 	t.Parallel()
-	now := time.Unix(1_800_000_000, 0)
-	timeout := fault.Wrap(fault.Unavailable, context.DeadlineExceeded, "can't be reached")
-	for silence, want := range map[time.Duration]string{tailEvery: "is locked", commitTimeout: "can't be reached"} {
-		n := &Node{cfg: Config{Clock: clock.NewFixed(now)}, state: State{Seen: now.Add(-silence)}}
-		if got := fault.TextOf(n.explainTimeout(timeout)); !strings.Contains(got, want) {
-			t.Errorf("after %v without an answer: %q, want %q", silence, got, want)
+	for _, table := range []string{"config_info", "nacre_change", "config_info_gray"} {
+		t.Run(table, func(t *testing.T) {
+			t.Parallel()
+			dsn := dbtest.Shared(t).Database(t)
+			n, _ := node(t, dsn)
+			mustPublish(t, n, "before")
+			_, unlock := lockTable(t, dsn, table)
+			want := "Waiting for table"
+			if dbtest.OnPostgres() {
+				want = "holds AccessExclusiveLock on the table " + table
+			}
+			if err := publish(t, n, "locked"); !strings.Contains(fault.TextOf(err), want) {
+				t.Errorf("the write: %v", err)
+			}
+			n.probe(t.Context())
+			if why := n.State().Why; !strings.Contains(why, want) {
+				t.Errorf("the node is not ready because: %q", why)
+			}
+			if table == "config_info" {
+				if _, err := n.Queries().List(t.Context(), config.Filter{PageNo: 1, PageSize: 10}); !sqldb.IsBusy(err) {
+					t.Errorf("a list: %v", err)
+				}
+			}
+			unlock()
+			run(t, n)
+			await.Until(t, n.Ready)
+			mustPublish(t, n, "after")
+		})
+	}
+}
+
+// refuseRows makes the database fail with an error for each new row of config_info that meets a condition.
+func refuseRows(t *testing.T, dsn, condition, state, number string) (allow func()) {
+	t.Helper()
+	create := "CREATE TRIGGER refuse BEFORE INSERT ON config_info FOR EACH ROW IF " + condition + " THEN " +
+		"SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = " + number + ", MESSAGE_TEXT = 'its own words'; END IF"
+	drop := "DROP TRIGGER refuse"
+	if dbtest.OnPostgres() {
+		create = "CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'its own words' USING ERRCODE = '" + state + "'; END $$; " +
+			"CREATE TRIGGER refuse BEFORE INSERT ON config_info FOR EACH ROW WHEN (" + condition + ") EXECUTE FUNCTION refuse()"
+		drop = "DROP FUNCTION refuse CASCADE"
+	}
+	execute(t, dsn, create)
+	return func() { execute(t, dsn, drop) }
+}
+
+func TestProbeFailsWhileWritesFail(t *testing.T) {
+	t.Parallel()
+	dsn := dbtest.Shared(t).Database(t)
+	n, m := node(t, dsn)
+	for i, c := range []struct {
+		name, condition, state, number string
+		unready                        bool
+	}{
+		{"a full disk", "TRUE", "53100", "1114", true},
+		{"space only for small rows", "length(NEW.content) > 100", "53100", "1114", true},
+		{"space for other rows", "NEW.data_id LIKE 'new%'", "53100", "1114", true},
+		{"another error for all rows", "TRUE", "XX001", "1030", true},
+		{"an error for one row", "NEW.data_id LIKE 'new%'", "P0001", "1644", false},
+		{"a value that is too long", "TRUE", "22001", "1406", false},
+	} {
+		allow := refuseRows(t, dsn, c.condition, c.state, c.number)
+		before, id := n.State().Revision, fmt.Sprint("new", i)
+		if err := publishAs(t, n, id, strings.Repeat("x", 200)); err != nil && !strings.Contains(fault.TextOf(err), "its own words") {
+			t.Errorf("%s: the write: %v", c.name, err)
 		}
+		for range 3 {
+			n.probe(t.Context())
+			if why := n.State().Why; (why != "") != c.unready || c.unready && !strings.Contains(why, "its own words") {
+				t.Errorf("%s: the node is not ready because: %q", c.name, why)
+			}
+		}
+		allow()
+		n.probe(t.Context())
+		if err := cmp.Or(n.Ready(), n.Strong(t.Context())); err != nil || n.State().Revision != before || m.Stats().Configs != 0 {
+			t.Errorf("%s: afterwards, the revision is %d instead of %d: %v", c.name, n.State().Revision, before, err)
+		}
+	}
+	var rows int
+	err := dbtest.Open(t, dsn).QueryRowContext(t.Context(), "SELECT (SELECT COUNT(*) FROM config_info) + (SELECT COUNT(*) FROM his_config_info)").Scan(&rows)
+	if err != nil || rows != 0 {
+		t.Errorf("the probes left %d rows: %v", rows, err)
 	}
 }

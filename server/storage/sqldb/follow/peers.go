@@ -3,12 +3,13 @@ package follow
 import (
 	"context"
 	"encoding/binary"
-	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/cluster"
+	"github.com/nacre-server/nacre/server/storage/sqldb"
 )
 
 // Peers calls the Handlers of other nodes on the same database.
@@ -16,15 +17,19 @@ type Peers interface {
 	Call(ctx context.Context, to, method string, body []byte) ([]byte, error)
 }
 
-// methodChanged notifies another node of a new revision in the database.
-const methodChanged = "external/changed"
+const (
+	// methodChanged notifies another node of a new revision in the database.
+	methodChanged = "external/changed"
+	// methodRevision asks a node for the revision of its memory. It fails unless that node is ready.
+	methodRevision = "external/revision"
+)
 
 // notifyTimeout limits the notification of other nodes. A node that misses it finds the change within
 // tailEvery by polling the database.
 const notifyTimeout = 300 * time.Millisecond
 
-// notifyAgain is the delay before unreached nodes are notified again.
-const notifyAgain = time.Second
+// peerTimeout limits asking other nodes for their revision.
+const peerTimeout = time.Second
 
 // UsePeers makes the node notify other nodes of its commits. The `others` function returns their ids. Call UsePeers
 // before Run.
@@ -32,7 +37,7 @@ func (n *Node) UsePeers(p Peers, others func() []string) { n.peers, n.others = p
 
 // Handlers returns the methods that other nodes may call, by name.
 func (n *Node) Handlers() map[string]cluster.Handler {
-	return map[string]cluster.Handler{methodChanged: n.serveChanged}
+	return map[string]cluster.Handler{methodChanged: n.serveChanged, methodRevision: n.serveRevision}
 }
 
 func (n *Node) serveChanged(_ context.Context, _ string, body []byte) ([]byte, error) {
@@ -40,22 +45,44 @@ func (n *Node) serveChanged(_ context.Context, _ string, body []byte) ([]byte, e
 	if size <= 0 {
 		return nil, fault.New(fault.Invalid, "invalid revision")
 	}
-	n.mu.Lock()
-	n.heard = max(n.heard, revision)
-	behind := revision > n.position.Revision
-	n.mu.Unlock()
-	if behind {
+	if revision > n.at().Revision {
 		ring(n.wake)
 	}
 	return nil, nil
 }
 
-// Behind reports whether another node has committed changes that this one can't read because its database
-// connection is down.
-func (n *Node) Behind() bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.state.Why != "" && (n.heard > n.position.Revision || n.refuses && n.heard > 0)
+func (n *Node) serveRevision(context.Context, string, []byte) ([]byte, error) {
+	if err := n.Ready(); err != nil {
+		return nil, err
+	}
+	return binary.AppendUvarint(nil, n.at().Revision), nil
+}
+
+// Behind reports whether this node can't read the database, while another node is ready and has other data. It is
+// never true for all nodes at once.
+func (n *Node) Behind() bool { return n.behind.Load() && n.lastHealth().reading != nil }
+
+// watchPeers keeps Behind up to date until ctx ends.
+func (n *Node) watchPeers(ctx context.Context) error {
+	if n.peers == nil {
+		return nil
+	}
+	return n.every(ctx, tailEvery/2, func() {
+		err := n.lastHealth().reading
+		if err == nil {
+			n.behind.Store(false)
+			return
+		}
+		isOtherDatabase := fault.CodeOf(err) == sqldb.CodeOtherDatabase // its revisions can't be compared
+		var behind atomic.Bool
+		n.callOthers(ctx, peerTimeout, methodRevision, nil, func(answer []byte) {
+			if revision, _ := binary.Uvarint(answer); isOtherDatabase || revision > n.at().Revision {
+				behind.Store(true)
+				n.behind.Store(true) // without waiting for silent nodes
+			}
+		})
+		n.behind.Store(behind.Load())
+	})
 }
 
 // ring signals a channel with a buffer of one. It does not block.
@@ -75,52 +102,32 @@ func (n *Node) committedLast() uint64 {
 // notify notifies other nodes of commits until ctx ends. Commits made during a notification are combined into
 // the next.
 func (n *Node) notify(ctx context.Context) error {
-	var missed []string // ids of nodes that were not reached
-	var again <-chan time.Time
+	if n.peers == nil {
+		return nil
+	}
 	for {
-		var to []string
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-n.changed:
-			if n.peers != nil {
-				to = n.others()
-			}
-		// Notify only the missed nodes. A node that was already notified and has since lost its database connection
-		// would mistake the repeat for a newer change.
-		case <-again:
-			for _, id := range n.others() {
-				if slices.Contains(missed, id) {
-					to = append(to, id)
-				}
-			}
-		}
-		again = nil
-		// Missed nodes also find the change by polling the database, unless they have lost the connection.
-		if missed = n.tell(ctx, to); len(missed) > 0 {
-			again = time.After(notifyAgain)
+			n.callOthers(ctx, notifyTimeout, methodChanged, binary.AppendUvarint(nil, n.committedLast()), func([]byte) {})
 		}
 	}
 }
 
-// tell notifies nodes of this node's last commit, and returns the ids of those that it didn't reach.
-func (n *Node) tell(ctx context.Context, to []string) (missed []string) {
-	body := binary.AppendUvarint(nil, n.committedLast())
-	ctx, cancel := context.WithTimeout(ctx, notifyTimeout)
+// callOthers calls a method on all other nodes at once, and passes the successful answers to f concurrently.
+func (n *Node) callOthers(ctx context.Context, timeout time.Duration, method string, body []byte, f func(answer []byte)) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	var mu sync.Mutex
 	var all sync.WaitGroup
-	for _, id := range to {
+	for _, id := range n.others() {
 		all.Go(func() {
-			if _, err := n.peers.Call(ctx, id, methodChanged, body); err != nil {
-				mu.Lock()
-				missed = append(missed, id)
-				mu.Unlock()
+			if answer, err := n.peers.Call(ctx, id, method, body); err == nil {
+				f(answer)
 			}
 		})
 	}
 	all.Wait()
-	return missed
 }
 
 // ClusterID returns the id of the node's database, "" before the first connection. Nodes with the same id

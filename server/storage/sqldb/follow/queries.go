@@ -69,7 +69,7 @@ func with[T any](ctx context.Context, q *queries, f func(context.Context, config
 
 // List implements config.Queries.
 func (q *queries) List(ctx context.Context, f config.Filter) (config.Page[*config.Entry], error) {
-	if err := q.node.lastProblem(); isLost(err) {
+	if err := q.node.lastHealth().contents; isLost(err) {
 		return config.Page[*config.Entry]{}, err
 	}
 	return with(ctx, q, func(ctx context.Context, to config.Queries) (config.Page[*config.Entry], error) {

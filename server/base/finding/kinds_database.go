@@ -1,0 +1,21 @@
+package finding
+
+// Findings about an external database.
+var (
+	DatabaseLostChanges = Kind{
+		ID: "database-lost-changes", Check: CheckConsistency, Severity: Error,
+		EN: Text{
+			"The database has lost changes that this node had. The node's data is saved in {1}.",
+			"Restore what is missing from that file, then move it out of the data folder; see Lost changes in the runbooks.",
+		},
+		ZH: Text{"数据库丢失了本节点已有的变更，本节点的数据已保存到 {1}。", "请从该文件恢复缺失的内容，然后将其移出数据目录；参见应急手册的“变更丢失”。"},
+	}
+	DatabaseCrowded = Kind{
+		ID: "database-connections", Check: CheckCapacity, Severity: Warning,
+		EN: Text{
+			"The database refused a connection in the last minute: {1}.",
+			"Allow 16 connections per node, in the database and in its pooler.",
+		},
+		ZH: Text{"最近一分钟内数据库拒绝了连接：{1}。", "请在数据库及其连接池中为每个节点预留 16 个连接。"},
+	}
+)

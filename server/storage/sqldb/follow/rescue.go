@@ -1,0 +1,185 @@
+package follow
+
+// Memory can be the only copy of acknowledged writes: after a failover to a lagging replica, or after the database was
+// replaced or emptied. This file saves it in the data folder before it is dropped.
+
+import (
+	"bytes"
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/atomicfile"
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/storage/sqldb"
+)
+
+// saveAgain is the pause after a failed attempt to save memory.
+const saveAgain = 2 * time.Second
+
+// rescueFile is a backup of memory in the data folder. Its name has all its fields, so they survive a restart.
+type rescueFile struct {
+	// lost means that the database is known to lack some of its data. Otherwise, that is unknown.
+	lost bool
+	// at is the position of memory. Without a change, the database can't be asked for it, and the file stays.
+	at sqldb.Place
+}
+
+var rescueName = regexp.MustCompile(`^(lost|unverified)-(\d+)-?([0-9a-f]*)\.gz$`)
+
+func (f rescueFile) path(dir string) string {
+	name := "unverified"
+	if f.lost {
+		name = "lost"
+	}
+	name += "-" + strconv.FormatUint(f.at.Revision, 10)
+	if f.at.Change != "" {
+		name += "-" + hex.EncodeToString([]byte(f.at.Change))
+	}
+	return filepath.Join(dir, name+".gz")
+}
+
+func rescueFiles(dir string) (files []rescueFile) {
+	entries, _ := os.ReadDir(dir) // an unusable data folder has its own finding
+	for _, e := range entries {
+		parts := rescueName.FindStringSubmatch(e.Name())
+		if parts == nil {
+			continue
+		}
+		revision, _ := strconv.ParseUint(parts[2], 10, 64)
+		change, _ := hex.DecodeString(parts[3])
+		files = append(files, rescueFile{parts[1] == "lost", sqldb.Place{Revision: revision, Change: string(change)}})
+	}
+	return files
+}
+
+// LostFiles returns the paths of the backups with data that the database has lost.
+func (n *Node) LostFiles() (paths []string) {
+	for _, f := range rescueFiles(n.cfg.Dir) {
+		if f.lost {
+			paths = append(paths, f.path(n.cfg.Dir))
+		}
+	}
+	return paths
+}
+
+// saver allows one attempt to save memory at a time, and remembers the last one.
+type saver struct {
+	sync.Mutex
+	err   error
+	ended time.Time
+}
+
+// save writes memory to a file, unless it is saved already. It returns the path.
+func (n *Node) save(ctx context.Context, f rescueFile) (string, error) {
+	n.saver.Lock()
+	defer n.saver.Unlock()
+	asLost := rescueFile{true, f.at}.path(n.cfg.Dir)
+	if _, err := os.Stat(asLost); err == nil {
+		return asLost, nil
+	}
+	if n.saver.err != nil && ctx.Err() == nil && clock.Mono().Sub(n.saver.ended) < saveAgain {
+		return "", n.saver.err
+	}
+	path := f.path(n.cfg.Dir)
+	var archive bytes.Buffer
+	err := n.cfg.Save(context.WithoutCancel(ctx), &archive)
+	if err == nil && n.at().Revision != f.at.Revision {
+		err = errors.New("memory changed meanwhile")
+	}
+	if err == nil {
+		err = atomicfile.Write(path, archive.Bytes())
+	}
+	n.saver.err, n.saver.ended = err, clock.Mono()
+	switch {
+	case err != nil:
+		n.cfg.Log.Error("saving memory failed", "file", path, "error", err)
+	case f.lost:
+		n.cfg.Log.Error("database lost changes, memory saved", "file", path)
+	default:
+		n.cfg.Log.Warn("database may lack changes, memory saved", "file", path)
+	}
+	return path, err
+}
+
+const notSaved = "This node's memory may be the only copy, and saving it failed: %v. Don't restart the node before you have run `nacre backup --stale`"
+
+// saveIfLost saves memory if err says that the database has lost data. It returns err with the outcome.
+func (n *Node) saveIfLost(ctx context.Context, err error) error {
+	f := rescueFile{lost: true, at: n.at()}
+	switch code := fault.CodeOf(err); {
+	case code == sqldb.CodeLost:
+		f.at.Change = "" // the change log doesn't show this loss
+	case code != sqldb.CodeOtherDatabase:
+		return err
+	}
+	path, failed := n.save(ctx, f)
+	outcome := "This node's memory is saved in " + path
+	if failed != nil {
+		outcome = fmt.Sprintf(notSaved, failed)
+	}
+	return fault.Wrap(fault.Unavailable, err, "%s. %s", fault.TextOf(err), outcome).WithCode(fault.CodeOf(err))
+}
+
+// saveBeforeReload saves memory unless the database has all its changes.
+func (n *Node) saveBeforeReload(ctx context.Context) error {
+	db, at := n.db.Load(), n.at()
+	has, err := db.Has(ctx, at)
+	if err != nil || has == sqldb.Present {
+		return err
+	}
+	if _, err := n.save(ctx, rescueFile{has == sqldb.Absent, at}); err != nil {
+		return fault.Wrap(fault.Unavailable, err, "the database %s may have lost changes that this node has seen. "+notSaved, db.Name(), err)
+	}
+	return nil
+}
+
+// saveBeforeStop saves memory unless the database confirms that it has all of it. `stopped` has ended.
+func (n *Node) saveBeforeStop(stopped context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(stopped), n.limit(lastCheckTimeout))
+	defer cancel()
+	at := n.at()
+	has, err := n.db.Load().Has(ctx, at)
+	if err == nil {
+		n.check(ctx) // the next start must know of the latest configurations
+		err = n.lastHealth().contents
+	}
+	switch code := fault.CodeOf(err); {
+	case code == sqldb.CodeLost, code == sqldb.CodeOtherDatabase:
+		_ = n.saveIfLost(stopped, err) // logged
+	case err != nil, has != sqldb.Present && at.Change != "":
+		_, _ = n.save(stopped, rescueFile{has == sqldb.Absent, at}) // logged
+	}
+}
+
+// verifyRescueFiles deletes the files whose changes the database has, and marks those whose changes it has lost.
+func (n *Node) verifyRescueFiles(ctx context.Context) error {
+	for _, f := range rescueFiles(n.cfg.Dir) {
+		has, err := n.db.Load().Has(ctx, f.at)
+		path := f.path(n.cfg.Dir)
+		switch {
+		case err != nil:
+		case has == sqldb.Present:
+			if err = os.Remove(path); err == nil {
+				n.cfg.Log.Info("database has all changes, saved memory deleted", "file", path)
+			}
+		case has == sqldb.Absent && !f.lost:
+			f.lost = true
+			if err = os.Rename(path, f.path(n.cfg.Dir)); err == nil {
+				n.cfg.Log.Error("database lost changes, memory saved", "file", f.path(n.cfg.Dir))
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,120 @@
+package sqldb
+
+// This file finds out whether the database stores writes, by writing.
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/base64"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/configpb"
+	"github.com/nacre-server/nacre/server/storage"
+)
+
+const (
+	// probeName is the row of nacre_secret that a probe commits, and the data ID that it publishes and rolls back.
+	probeName = "nacre-write-probe"
+	// roomBytes is how much a probe publishes after the disk was full. A small row could fit into a used page.
+	roomBytes = 256 << 10
+)
+
+// failure describes the writes that failed since the last successful probe.
+type failure struct {
+	// full means that the database had no space. group is the write that didn't fit, if that was no probe.
+	full  bool
+	group []journal.Command
+}
+
+// WriteFailed reports whether a write has failed since the last successful Probe. A refused value doesn't count.
+func (m *DB) WriteFailed() bool { return m.failure.Load() != nil }
+
+// noteFailure records the error of a write. The caller must hold m.writing.
+func (m *DB) noteFailure(err error, group []journal.Command) {
+	cause := causeOf(err)
+	if err == nil || cause.ofValue() {
+		return
+	}
+	if last := m.failure.Load(); last == nil || !last.full {
+		m.failure.Store(&failure{full: cause == causeFull, group: group})
+	}
+}
+
+// Probe commits a small write that changes no data and no revision. It returns an Unavailable fault if that fails.
+// After a failed write, it also publishes a configuration, and rolls that back before the commit.
+func (m *DB) Probe(ctx context.Context) error {
+	err := m.exclusively(ctx, func(ctx context.Context) error {
+		_, err := m.try(ctx, func(t *transaction) error { return t.probe(m.failure.Load()) })
+		if err == nil {
+			m.failure.Store(nil)
+		}
+		m.noteFailure(err, nil)
+		return err
+	})
+	return m.refusedWrites(err)
+}
+
+func (t *transaction) probe(after *failure) error {
+	t.probes = true
+	tables := []string{storage.ConfigTable.Name, storage.HistoryTable.Name}
+	if after != nil {
+		tables = t.db.tables()
+	}
+	for _, table := range tables {
+		if err := t.exec("DELETE FROM " + table + " WHERE FALSE"); err != nil { // waits for a lock on the table
+			return err
+		}
+	}
+	if after != nil {
+		if err := t.repeat(after); err != nil {
+			return err
+		}
+	}
+	return t.tx.Exec(t.db.setSecrets(1), probeName, t.attempt).Error
+}
+
+// repeat tries writes like those that failed. It repeats the failed write itself only if it lacked space: other
+// causes may concern only its own rows.
+func (t *transaction) repeat(f *failure) error {
+	size := 1
+	if f.full {
+		size = min(roomBytes, t.db.batchBytes)
+		if err := t.rehearse(f.group); err != nil {
+			return err
+		}
+	}
+	random := make([]byte, size) // can't be compressed
+	_, _ = rand.Read(random)     // never fails
+	content := base64.StdEncoding.AppendEncode(nil, random)
+	body, err := proto.Marshal(&configpb.Publish{
+		Key:     &configpb.Key{Namespace: resource.DefaultNamespace, Group: resource.DefaultGroup, DataId: probeName},
+		Content: content, Md5: config.MD5(content), Attributes: &configpb.Attributes{Type: config.TypeText},
+		Actor: &configpb.Actor{}, AtMs: clock.Millis(t.db.opts.Clock),
+	})
+	if err != nil {
+		return err
+	}
+	return t.rehearse([]journal.Command{{Kind: config.KindPublish, Body: body}})
+}
+
+// rehearse writes a group and rolls it back, so that neither other programs nor replicas see it.
+func (t *transaction) rehearse(group []journal.Command) error {
+	if len(group) == 0 {
+		return nil
+	}
+	if err := t.exec("SAVEPOINT rehearsal"); err != nil {
+		return err
+	}
+	inner := *t
+	inner.probes = false
+	err := inner.commit(group, t.db.opts.Node)
+	if err != nil && !causeOf(err).ofValue() {
+		return err
+	}
+	return t.exec("ROLLBACK TO SAVEPOINT rehearsal")
+}
