@@ -62,6 +62,15 @@ func (s nodeStatus) node() clusterquery.Node {
 	return n
 }
 
+// sums returns the checksums of the configurations. A node that refuses its database has none, because other
+// nodes may have other changes at the same revisions.
+func (s nodeStatus) sums() config.Sums {
+	if b, ok := s.backend.(*sqlBackend); ok && b.Refuses() {
+		return config.Sums{}
+	}
+	return s.configs.Sums()
+}
+
 // fsyncSamples is the number of samples of which Node.FsyncMedian is the median.
 const fsyncSamples = 5
 
@@ -133,7 +142,7 @@ func (s *Server) clusterQueries() *clusterquery.Nodes {
 	status := nodeStatus{s}
 	n := clusterquery.New(clusterquery.Config{
 		Ledger: s.ledger, Naming: s.naming, Feed: s.feed, Auth: s.users, Clock: s.opts.Clock, Log: s.opts.Log,
-		Revision: s.configs.Revision, Sums: s.configs.Sums, Node: status.node, Check: s.checkNode, Diagnosis: s.diagnosis, Skew: s.settings.RebalanceSkew,
+		Revision: s.configs.Revision, Sums: status.sums, Node: status.node, Check: s.checkNode, Diagnosis: s.diagnosis, Skew: s.settings.RebalanceSkew,
 		Series: func(after series.Cursor, span string, names []string) (series.Table, error) {
 			return s.series.ReadAfter(after, span, names)
 		},

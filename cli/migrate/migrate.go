@@ -2,6 +2,7 @@
 package migrate
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -67,24 +68,43 @@ type PlanCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*PlanCmd) Help() string {
-	return "With --storage mysql or postgres, the server updates the tables of its database at startup, including tables created by Nacos. This command prints the SQL statements."
+	return "With --storage mysql or postgres, the server updates the tables of its database at startup, including tables created by Nacos. This command prints the SQL statements. " +
+		"Without a DSN or URL, it finds the database as the server does: in the environment, the settings file or the mounted files of Nacos."
 }
 
 // Validate implements kong.Validatable.
 func (c *PlanCmd) Validate() error {
-	if (c.MySQLDSN == "") == (c.PostgresURL == "") {
+	if c.MySQLDSN != "" && c.PostgresURL != "" {
 		return errors.New("set either --mysql-dsn or --postgres-url")
 	}
 	return nil
 }
 
+// database returns settings with the database of the flags, or else with that of the server.
+func (c *PlanCmd) database(env *command.Env) (settings.Settings, error) {
+	set := settings.Default()
+	switch {
+	case c.PostgresURL != "":
+		set.UseDatabase(settings.StoragePostgres, c.PostgresURL)
+	case c.MySQLDSN != "":
+		set.UseDatabase(settings.StorageMySQL, c.MySQLDSN)
+	default:
+		flags := make(map[string]string)
+		command.ResolveSettingsFile(flags)
+		set, _, err := settings.Load(settings.Input{Flags: flags, Environ: env.Environ, Service: true})
+		if dsn, _ := set.DSN(); dsn != "" {
+			return set, nil // other settings don't matter here
+		}
+		return set, cmp.Or(err, command.Usage("the server's settings name no database; set --mysql-dsn or --postgres-url"))
+	}
+	return set, nil
+}
+
 // Run implements the command.
 func (c *PlanCmd) Run(env *command.Env) error {
-	set := settings.Default()
-	if c.PostgresURL != "" {
-		set.UseDatabase(settings.StoragePostgres, c.PostgresURL)
-	} else {
-		set.UseDatabase(settings.StorageMySQL, c.MySQLDSN)
+	set, err := c.database(env)
+	if err != nil {
+		return err
 	}
 	if err := set.CheckDSN(); err != nil {
 		return err
@@ -100,6 +120,10 @@ func (c *PlanCmd) Run(env *command.Env) error {
 		fmt.Fprintln(env.Stderr, "-- Nacos and Nacre don't share through the database: instances, service settings, and canary releases by label or percentage.")
 	}
 	for _, statement := range plan {
+		if strings.HasPrefix(statement, "-- ") { // a note for the operator, who may redirect the statements
+			fmt.Fprintln(env.Stderr, statement)
+			continue
+		}
 		fmt.Fprintf(env.Stdout, "%s;\n", strings.TrimSuffix(strings.TrimSpace(statement), ";"))
 	}
 	return nil

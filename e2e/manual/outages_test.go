@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/tlsconf/securetest"
+	"github.com/nacre-server/nacre/server/storage/dbtest"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
@@ -97,6 +98,28 @@ func TestRunbooksChangeTheStorageAndLostDatabase(t *testing.T) {
 	m.replaceSettings(dsn, db.Database(t))
 	restoreToEmptyServer(m)
 	m.must(steps(t, "Lost database", 1)[0], "dev")
+	m.mustWork()
+}
+
+func TestRunbookLostChanges(t *testing.T) {
+	t.Parallel()
+	step, dsn := steps(t, "Lost changes", 3), mariadbtest.New(t).Database(t)
+	m := newMachines(t, 1, func(m *machine) { m.set("storage: mysql\nmysql-dsn: " + dsn) })[0]
+	m.must("nacre put dev/shop/late.yaml --content 'limit: 17'")
+	const failOver = "BEGIN; UPDATE nacre_revision SET revision = (SELECT revision - 1 FROM config_info WHERE data_id = 'late.yaml'); " +
+		"DELETE FROM nacre_change WHERE revision > (SELECT revision FROM nacre_revision); " +
+		"DELETE FROM config_info WHERE data_id = 'late.yaml'; DELETE FROM his_config_info WHERE data_id = 'late.yaml'; COMMIT"
+	if _, err := dbtest.Open(t, dsn).ExecContext(t.Context(), failOver); err != nil {
+		t.Fatal(err)
+	}
+	m.await(readiness, "has lost changes", "saved in /var/lib/nacre/lost-")
+
+	m.must(step[0])
+	m.must("! nacre get dev/shop/late.yaml && ! nacre doctor", "/var/lib/nacre/lost-")
+	m.must(step[1])
+	m.must("nacre get dev/shop/late.yaml", "limit: 17")
+	m.must(step[2])
+	m.await("! nacre doctor | grep lost-")
 	m.mustWork()
 }
 

@@ -84,7 +84,8 @@ const incompleteKey = "tenant_id IS NULL OR group_id IS NULL"
 // setCompleteKey is the clause that completes them. Its argument is the tenant_id.
 const setCompleteKey = "SET tenant_id = COALESCE(tenant_id, ?), group_id = COALESCE(group_id, ''), gmt_modified = gmt_modified"
 
-// completeKeys replaces NULL in the keys of rows. Rows that would become duplicates stay as they are, and are hidden.
+// completeKeys replaces NULL in the keys of rows. Rows that would become duplicates, or are read-only, stay as they are,
+// and are hidden.
 func (m *DB) completeKeys(db *gorm.DB) error {
 	tenant, err := tenantInUse(db)
 	if err != nil {
@@ -98,7 +99,7 @@ func (m *DB) completeKeys(db *gorm.DB) error {
 		if len(ids) == 0 {
 			continue
 		}
-		if err := m.dialect.completeKeys(db, table, ids, tenant); err != nil {
+		if err := m.dialect.completeKeys(db, table, ids, tenant); err != nil && causeOf(err) != causeReadOnly {
 			return err
 		}
 	}

@@ -3,12 +3,15 @@ package sqldb
 import (
 	"context"
 	"crypto/rand"
+	"database/sql"
 	"encoding/hex"
+	"errors"
 	"strings"
 
 	"gorm.io/gorm"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/storage"
 )
@@ -101,21 +104,37 @@ func (c *counter) transaction(tx *gorm.DB, db *DB, reads bool) *transaction {
 
 // identify reads the database's id, and first creates one if there is none.
 func (m *DB) identify(ctx context.Context) error {
-	_, err := m.pool.ExecContext(ctx, "UPDATE nacre_revision SET database_id = ? WHERE id = 1 AND database_id IS NULL", hex.EncodeToString(newAttempt()))
-	if err != nil {
-		return err
-	}
-	return m.pool.QueryRowContext(ctx, "SELECT database_id FROM nacre_revision WHERE id = 1").Scan(&m.id)
+	return m.readOrCreate(ctx, &m.id, "SELECT database_id FROM nacre_revision WHERE id = 1 AND database_id IS NOT NULL",
+		"UPDATE nacre_revision SET database_id = ? WHERE id = 1 AND database_id IS NULL", hex.EncodeToString(newAttempt()))
 }
 
 // readTokenKey reads the key that signs tokens, and first creates one if there is none.
 func (m *DB) readTokenKey(ctx context.Context) error {
 	fresh := make([]byte, 32)
 	_, _ = rand.Read(fresh) // never fails
-	if _, err := m.pool.ExecContext(ctx, m.addSecret(), "tokens", fresh); err != nil {
+	return m.readOrCreate(ctx, &m.tokenKey, "SELECT value FROM nacre_secret WHERE name = 'tokens'", m.addSecret(), "tokens", fresh)
+}
+
+// readOrCreate reads one value. If the query has no row, it executes `create` and reads again.
+func (m *DB) readOrCreate(ctx context.Context, value any, query, create string, args ...any) error {
+	if err := m.pool.QueryRowContext(ctx, query).Scan(value); !errors.Is(err, sql.ErrNoRows) {
 		return err
 	}
-	return m.pool.QueryRowContext(ctx, "SELECT value FROM nacre_secret WHERE name = 'tokens'").Scan(&m.tokenKey)
+	if _, err := m.pool.ExecContext(ctx, create, args...); err != nil {
+		return err
+	}
+	return m.pool.QueryRowContext(ctx, query).Scan(value)
+}
+
+// countExistingRows gives the rows that Nacos has written config.ExternalRevision, so that Nacre's first change gets a
+// higher one.
+func (m *DB) countExistingRows(ctx context.Context) error {
+	const uncounted = " WHERE id = 1 AND revision = 0 AND (EXISTS (SELECT 1 FROM config_info) OR EXISTS (SELECT 1 FROM config_info_gray))"
+	found, err := hasRows(ctx, m.pool, "SELECT 1 FROM nacre_revision"+uncounted)
+	if found {
+		_, err = m.pool.ExecContext(ctx, "UPDATE nacre_revision SET revision = ?"+uncounted, config.ExternalRevision)
+	}
+	return err
 }
 
 // addSecret returns the statement that adds a name and a value to nacre_secret, unless the name exists.

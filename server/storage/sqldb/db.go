@@ -17,7 +17,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/storage"
 )
@@ -135,8 +134,8 @@ func Open(ctx context.Context, dsn string, opts Options) (*DB, error) {
 	return m, nil
 }
 
-// Plan returns the SQL that Open would execute to bring the tables up to date, without changing anything. It
-// returns the same errors as Open.
+// Plan returns the SQL that Open would execute to bring the tables up to date, without changing anything. Notes for
+// the operator come first, as comments. It returns the same errors as Open.
 func Plan(ctx context.Context, dsn string, opts Options) ([]string, error) {
 	m, err := connect(ctx, dsn, opts)
 	if err != nil {
@@ -146,6 +145,7 @@ func Plan(ctx context.Context, dsn string, opts Options) ([]string, error) {
 	return plan, errors.Join(m.readFault(ctx, err), m.Close())
 }
 
+// prepare writes only what is missing, so that a node can start on a read-only database.
 func (m *DB) prepare(ctx context.Context) error {
 	if err := m.migrate(ctx); err != nil {
 		return err
@@ -162,16 +162,13 @@ func (m *DB) prepare(ctx context.Context) error {
 	if err := m.readTokenKey(ctx); err != nil {
 		return err
 	}
-	// If Nacos has already written rows here, they count as config.ExternalRevision, and Nacre's first change
-	// must get a higher revision.
-	if _, err := m.pool.ExecContext(ctx, "UPDATE nacre_revision SET revision = ? WHERE id = 1 AND revision = 0 AND "+
-		"(EXISTS (SELECT 1 FROM config_info) OR EXISTS (SELECT 1 FROM config_info_gray))", config.ExternalRevision); err != nil {
+	if err := m.countExistingRows(ctx); err != nil {
 		return err
 	}
 	if err := m.chooseTenant(ctx); err != nil {
 		return err
 	}
-	if err := m.dialect.advanceIDs(ctx); err != nil {
+	if err := m.dialect.advanceIDs(ctx); err != nil && causeOf(err) != causeReadOnly { // each scan tries again
 		return err
 	}
 	if err := m.completeKeys(m.db.WithContext(ctx)); err != nil {

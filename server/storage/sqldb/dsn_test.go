@@ -13,6 +13,22 @@ func TestCheckDSNNamesTheFaultButNotThePassword(t *testing.T) {
 		"postgres://u:hunter2@db/nacre":      "",
 		"postgres://u:hunter2@db":            "", // the service may have PGDATABASE
 		"postgres://u:hunter2@db:port/nacre": "invalid PostgreSQL URL",
+
+		"u:a@/:?(hunter2)@tcp(db:3306)/nacre":       "",
+		"u:hunter2@unix(/run/mysqld.sock)/nacre":    "",
+		"u:hunter2@/nacre?loc=Asia%2FShanghai":      "",
+		"u:hunter2/x@tcp(db:3306)":                  "invalid MySQL DSN",
+		"u:a@/hunter2@tcp(db:3306)":                 "invalid MySQL DSN",
+		"u:a@hunter2/nacre":                         "invalid MySQL DSN",
+		"u:hunter2(db:3306)/nacre":                  "invalid MySQL DSN",
+		"u@tcp(db:3306)/nacre?password=hunter2":     "invalid MySQL DSN",
+		"postgres://u:a@hunter2@db:5432/nacre":      "%40",
+		"postgres://u:12/hunter2@db/nacre":          "%40",
+		"postgres://u:a@b/hunter2@db/nacre":         "%40",
+		"postgres://u:a@hunter2?x=y@db/nacre":       "%40",
+		"postgres://u:%hunter2@db/nacre":            "invalid PostgreSQL URL",
+		"postgres://u:a%40:?#hunter2@db/nacre":      "",
+		"postgres://db/nacre?user=u@a&password=b@c": "",
 	} {
 		got := ""
 		if err := CheckDSN(dsn); err != nil {

@@ -67,6 +67,12 @@ func (c *catalog) hasColumn(table, name string) bool {
 	return ok
 }
 
+// isOwn reports whether Nacre created a table of Nacos in PostgreSQL. The schemas of Nacos have serials instead of
+// identity columns.
+func (c *catalog) isOwn(table string) bool {
+	return c.columns[[2]string{table, generatedIDs[table]}].identity
+}
+
 type querier interface {
 	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
 }
@@ -117,9 +123,21 @@ func (m *DB) migrate(ctx context.Context) error {
 	if err := m.checkTables(ctx, c); err != nil {
 		return err
 	}
+	if c.has("nacre_secret") { // before anything is written
+		if _, _, err := m.checkLoss(m.db.WithContext(ctx)); err != nil {
+			return err
+		}
+	}
 	steps, err := m.neededSteps(ctx, c)
 	if err != nil || len(steps) == 0 {
 		return err
+	}
+	notes, err := m.takeoverNotes(ctx, c, steps)
+	if err != nil {
+		return err
+	}
+	for _, note := range notes {
+		m.opts.Log.Warn("takeover needs attention", "note", note)
 	}
 	return m.dialect.apply(ctx, c, steps)
 }
@@ -287,6 +305,9 @@ func (m *DB) steps(ctx context.Context, db querier, c *catalog) ([]step, error) 
 			if i := inserts.FindStringSubmatch(s); i != nil {
 				return c.has(i[1]) // the first rows of a table that the same step creates
 			}
+			if t := requiresTenant.FindStringSubmatch(s); t != nil {
+				return c.has(t[1]) && (!c.isOwn(t[1]) || c.columns[[2]string{t[1], "tenant_id"}].required)
+			}
 			t := creates.FindStringSubmatch(s)
 			return t != nil && c.has(t[1])
 		})})
@@ -305,6 +326,8 @@ var (
 	createsIndex = regexp.MustCompile("^CREATE INDEX `?(\\w+)`? ON `?(\\w+)`?")
 	inserts      = regexp.MustCompile(`^INSERT INTO (\w+)`)
 	adds         = regexp.MustCompile("^ALTER TABLE `?(\\w+)`? ADD COLUMN `?(\\w+)`?")
+
+	requiresTenant = regexp.MustCompile(`^(?:UPDATE|ALTER TABLE) (\w+) .*tenant_id (?:IS|SET NOT) NULL$`)
 )
 
 // tables returns the names of all tables that the migrations create.
@@ -339,7 +362,11 @@ func (m *DB) plan(ctx context.Context) ([]string, error) {
 	for _, s := range steps {
 		all = append(all, s.statements...)
 	}
-	return m.dialect.script(c, all), nil
+	notes, err := m.takeoverNotes(ctx, c, steps)
+	for i := range notes {
+		notes[i] = "-- " + notes[i]
+	}
+	return append(notes, m.dialect.script(c, all)...), err
 }
 
 // statementsOf splits a migration into statements. Each ends with a ';' at the end of a line.

@@ -6,6 +6,7 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,13 +29,25 @@ type mysqlDialect struct {
 	settings []string
 }
 
+const mysqlDSN = "user:password@tcp(host:3306)/database"
+
+// mysqlShape matches a DSN in which the login has a clear end. In others, the driver would take a part of the password
+// for the network or the database, and messages show these.
+var mysqlShape = regexp.MustCompile(`(?s)^(.*@)?(tcp[46]?|unix|\w+\([^@]*\))?/[^/]*$`)
+
 func parseMySQL(dsn string) (*driversql.Config, error) {
-	cfg, err := driversql.ParseDSN(dsn)
-	if err != nil {
-		return nil, fault.Wrap(fault.Invalid, err, "invalid MySQL DSN (%v), must be like user:password@tcp(host:3306)/database", err)
+	last := dsn[strings.LastIndexByte(dsn, '/')+1:]
+	if !mysqlShape.MatchString(dsn) || strings.Contains(last, "@tcp") || strings.Contains(last, "@unix") {
+		return nil, fault.New(fault.Invalid, "invalid MySQL DSN, must be like %s, with / in parameters written as %%2F", mysqlDSN)
 	}
-	if cfg.DBName == "" {
-		return nil, fault.New(fault.Invalid, "the MySQL DSN has no database name, must be like user:password@tcp(host:3306)/database")
+	cfg, err := driversql.ParseDSN(dsn)
+	switch {
+	case err != nil:
+		return nil, fault.Wrap(fault.Invalid, err, "invalid MySQL DSN (%v), must be like %s", err, mysqlDSN)
+	case cfg.DBName == "":
+		return nil, fault.New(fault.Invalid, "the MySQL DSN has no database name, must be like %s", mysqlDSN)
+	case cfg.Params["password"] != "": // the driver would send SET password = …
+		return nil, fault.New(fault.Invalid, "invalid MySQL DSN (password is not a parameter), must be like %s", mysqlDSN)
 	}
 	return cfg, nil
 }
@@ -122,7 +135,7 @@ func (o Options) refreshLogin(_ context.Context, cfg *driversql.Config) error {
 	if o.CurrentDSN == nil {
 		return nil
 	}
-	if now, err := driversql.ParseDSN(o.CurrentDSN()); err == nil && now.DBName != "" {
+	if now, err := parseMySQL(o.CurrentDSN()); err == nil {
 		cfg.User, cfg.Passwd = now.User, now.Passwd
 	}
 	return nil

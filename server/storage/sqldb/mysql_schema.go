@@ -147,19 +147,11 @@ func (m *mysqlDialect) apply(ctx context.Context, c *catalog, steps []step) erro
 		return err
 	}
 	defer pool.Close()
+	if err := m.checkPrivileges(ctx, pool, c, steps); err != nil {
+		return err
+	}
 	if !c.has(versionTable) {
 		if err := execute(ctx, pool, m.createVersions()); err != nil {
-			return err
-		}
-	}
-	// Detect a missing privilege before creating the other tables.
-	for _, harmless := range []string{"UPDATE " + versionTable + " SET is_applied = is_applied WHERE FALSE", "DELETE FROM " + versionTable + " WHERE FALSE"} {
-		if err := execute(ctx, pool, harmless); err != nil {
-			return err
-		}
-	}
-	if takesOver(steps) {
-		if err := m.checkPrivileges(ctx, pool, c, steps); err != nil {
 			return err
 		}
 	}
@@ -296,31 +288,35 @@ func (m *mysqlDialect) checkDialect(ctx context.Context) error {
 	return nil
 }
 
-// checkPrivileges detects a privilege that is missing for a table of Nacos, with statements that have no effect.
+// checkPrivileges detects a missing privilege before the first change, with statements that have no effect.
 func (m *mysqlDialect) checkPrivileges(ctx context.Context, db *sql.DB, c *catalog, steps []step) error {
 	var probes []string
+	mayWrite := func(table, column string) {
+		probes = append(probes, "UPDATE "+table+" SET `"+column+"` = `"+column+"` WHERE FALSE", "DELETE FROM "+table+" WHERE FALSE",
+			"INSERT INTO "+table+" (nacre_missing) VALUES (1)")
+	}
+	mayWrite(versionTable, "is_applied")
 	for table, columns := range nacosColumns() {
-		if c.has(table) {
-			first := "`" + columns[0] + "`"
-			probes = append(probes, "UPDATE "+table+" SET "+first+" = "+first+" WHERE FALSE", "DELETE FROM "+table+" WHERE FALSE",
-				"INSERT INTO "+table+" (nacre_missing) VALUES (1)")
+		if takesOver(steps) && c.has(table) {
+			mayWrite(table, columns[0])
 		}
 	}
 	for _, s := range steps {
 		for _, statement := range s.statements {
-			if added := adds.FindStringSubmatch(statement); added != nil && c.has(added[1]) {
+			if added := adds.FindStringSubmatch(statement); added != nil {
 				probes = append(probes, "ALTER TABLE "+added[1]+" DROP COLUMN nacre_missing")
 			}
-		}
-	}
-	for _, i := range indexes {
-		if c.has(i.table) && !c.indexes[[2]string{i.table, i.name}] {
-			probes = append(probes, "CREATE INDEX nacre_missing ON "+i.table+" (nacre_missing)")
+			if index := createsIndex.FindStringSubmatch(statement); index != nil {
+				probes = append(probes, "CREATE INDEX nacre_missing ON "+index[2]+" (nacre_missing)")
+			}
+			if t := creates.FindStringSubmatch(statement); t != nil {
+				probes = append(probes, "CREATE TABLE "+t[1]+" (nacre_missing int, nacre_missing int)")
+			}
 		}
 	}
 	slices.Sort(probes)
 	for _, probe := range slices.Compact(probes) {
-		// The server checks privileges before it complains about the unknown column.
+		// The server checks privileges before it complains about the column.
 		if _, err := db.ExecContext(ctx, probe); m.denied(err) != nil || causeOf(err) != causeOther && causeOf(err) != causeMissing {
 			return err
 		}

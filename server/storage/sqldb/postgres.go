@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -42,11 +43,34 @@ func isPostgresURL(dsn string) bool {
 }
 
 func parsePostgres(dsn string) (*pgconn.Config, error) {
+	const invalid = "invalid PostgreSQL URL (%s), must be like %s, with special characters of the password percent-encoded"
+	if hasStrayAt(dsn) {
+		return nil, fault.New(fault.Invalid, invalid, "it has an @ after the host; write @ as %40 and / as %2F", postgresURL)
+	}
 	cfg, err := pgconn.ParseConfig(dsn)
 	if err != nil {
-		return nil, fault.New(fault.Invalid, "invalid PostgreSQL URL (%s), must be like %s, with special characters of the password percent-encoded", parseProblem(err), postgresURL)
+		return nil, fault.New(fault.Invalid, invalid, parseProblem(err), postgresURL)
 	}
 	return cfg, nil
+}
+
+// parameterWithAt matches the start of a parameter whose value can have an @.
+var parameterWithAt = regexp.MustCompile(`^(user|password|host|dbname|application_name|options|passfile|service\w*|ssl\w+|krb\w+)=`)
+
+// hasStrayAt reports whether a password may have an @ or a / that isn't encoded. pgx would take the rest of it for the
+// host, the database or a parameter, and messages show these.
+func hasStrayAt(dsn string) bool {
+	_, rest, _ := strings.Cut(dsn, "://")
+	if end := strings.IndexAny(rest, "@/"); end >= 0 && rest[end] == '@' {
+		rest = rest[end+1:]
+	}
+	address, query, _ := strings.Cut(rest, "?")
+	for parameter := range strings.SplitSeq(query, "&") {
+		if strings.Contains(parameter, "@") && !parameterWithAt.MatchString(parameter) {
+			return true
+		}
+	}
+	return strings.Contains(address, "@")
 }
 
 // connectPostgres asks the server for what m must know before it opens its pools.

@@ -91,7 +91,7 @@ func (p postgresConnector) Connect(ctx context.Context) (driver.Conn, error) {
 func (m *postgresDialect) connectTo(ctx context.Context, cfg pgconn.Config, lockWait time.Duration) (_ *postgresConn, err error) {
 	if m.opts.CurrentDSN != nil {
 		// Ignore an invalid URL, such as one that is being written.
-		if now, err := pgconn.ParseConfig(m.opts.CurrentDSN()); err == nil && now.Database != "" {
+		if now, err := parsePostgres(m.opts.CurrentDSN()); err == nil && now.Database != "" {
 			cfg.User, cfg.Password = now.User, now.Password
 		}
 	}

@@ -26,9 +26,15 @@ const (
 
 // failure describes the writes that failed since the last successful probe.
 type failure struct {
-	// full means that the database had no space. group is the write that didn't fit, if that was no probe.
-	full  bool
+	cause cause
+	// group is the write that failed, nil for a probe or a scan.
 	group []journal.Command
+}
+
+// concernsTable reports whether the cause stops writes of other rows, too. Only then is the failed write repeated: one
+// that fails because of its own rows must not stop all others.
+func (f *failure) concernsTable() bool {
+	return f.cause == causeFull || f.cause == causeForbidden || f.cause == causeMissing
 }
 
 // WriteFailed reports whether a write has failed since the last successful Probe. A refused value doesn't count.
@@ -40,8 +46,8 @@ func (m *DB) noteFailure(err error, group []journal.Command) {
 	if err == nil || cause.ofValue() {
 		return
 	}
-	if last := m.failure.Load(); last == nil || !last.full {
-		m.failure.Store(&failure{full: cause == causeFull, group: group})
+	if last := m.failure.Load(); last == nil || !last.concernsTable() {
+		m.failure.Store(&failure{cause, group})
 	}
 }
 
@@ -78,15 +84,16 @@ func (t *transaction) probe(after *failure) error {
 	return t.tx.Exec(t.db.setSecrets(1), probeName, t.attempt).Error
 }
 
-// repeat tries writes like those that failed. It repeats the failed write itself only if it lacked space: other
-// causes may concern only its own rows.
+// repeat tries writes like those that failed.
 func (t *transaction) repeat(f *failure) error {
-	size := 1
-	if f.full {
-		size = min(roomBytes, t.db.batchBytes)
+	if f.concernsTable() {
 		if err := t.rehearse(f.group); err != nil {
 			return err
 		}
+	}
+	size := 1
+	if f.cause == causeFull {
+		size = min(roomBytes, t.db.batchBytes)
 	}
 	random := make([]byte, size) // can't be compressed
 	_, _ = rand.Read(random)     // never fails

@@ -36,15 +36,18 @@ func (m *DB) chooseTenant(ctx context.Context) error {
 			return err
 		}
 	}
-	query := "UPDATE nacre_revision SET default_tenant = ? WHERE id = 1 AND default_tenant IS NULL"
+	outdated := " WHERE id = 1 AND default_tenant IS NULL"
 	tenant := storage.TenantNew
 	switch {
 	case copies:
-		query = "UPDATE nacre_revision SET default_tenant = ? WHERE id = 1"
+		outdated = " WHERE id = 1 AND COALESCE(default_tenant, '') <> '" + tenant + "'"
 	case old:
 		tenant = storage.TenantOld
 	}
-	_, err := m.pool.ExecContext(ctx, query, tenant)
+	found, err := hasRows(ctx, m.pool, "SELECT 1 FROM nacre_revision"+outdated)
+	if found {
+		_, err = m.pool.ExecContext(ctx, "UPDATE nacre_revision SET default_tenant = ?"+outdated, tenant)
+	}
 	return err
 }
 

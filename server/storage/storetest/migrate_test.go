@@ -161,11 +161,11 @@ func TestMissingPrivilegeIsReportedBeforeMigration(t *testing.T) {
 		mustExec(t, db, fmt.Sprintf("GRANT %s ON %s.* TO '%s'@'127.0.0.%%'", rights, name, user))
 	}
 	grant("SELECT, CREATE, ALTER, INDEX")
-	for _, right := range []string{"UPDATE", "DELETE", "INSERT"} {
-		for range 2 { // the second start sees the leftovers of the first
+	for _, right := range []string{"DELETE", "INSERT", "UPDATE"} {
+		for range 2 {
 			mustRefuse(t, few, sqldb.Options{}, fault.Invalid, "may not "+right, "GRANT SELECT, INSERT, UPDATE, DELETE", "TO '"+user+"'@'127.0.0.%'")
 		}
-		if columns := strings.Join(describe(t, db), "\n"); strings.Contains(columns, "config_info") {
+		if columns := strings.Join(describe(t, db), "\n"); columns != "" {
 			t.Errorf("without %s there are the columns\n%s", right, columns)
 		}
 		grant(right)

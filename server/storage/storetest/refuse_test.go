@@ -64,14 +64,11 @@ func TestOpenExplainsMissingPrivileges(t *testing.T) {
 	before := describe(t, db)
 	mustRefuse(t, few, sqldb.Options{}, fault.Invalid, "GRANT", name)
 	grant("SELECT, INSERT, UPDATE, DELETE")
-	mustRefuse(t, few, sqldb.Options{}, fault.Invalid, "may not CREATE", "GRANT SELECT, INSERT, UPDATE, DELETE, CREATE, ALTER, INDEX ON `"+name+"`.* TO")
-	grant("CREATE")
-	mustRefuse(t, few, sqldb.Options{}, fault.Invalid, "may not ALTER")
-	grant("ALTER")
-	mustRefuse(t, few, sqldb.Options{}, fault.Invalid, "may not INDEX")
-	grant("INDEX")
-	after := slices.DeleteFunc(describe(t, db), func(column string) bool { return strings.HasPrefix(column, "nacre_schema ") })
-	if !slices.Equal(before, after) {
+	for _, right := range []string{"ALTER", "INDEX", "CREATE"} {
+		mustRefuse(t, few, sqldb.Options{}, fault.Invalid, "may not "+right, "GRANT SELECT, INSERT, UPDATE, DELETE, CREATE, ALTER, INDEX ON `"+name+"`.* TO")
+		grant(right)
+	}
+	if after := describe(t, db); !slices.Equal(before, after) {
 		t.Errorf("refused starts changed the columns to %q", after)
 	}
 	m := open(t, few, sqldb.Options{})
@@ -198,7 +195,8 @@ func TestWritesFailOnlyWhileDatabaseIsReadOnly(t *testing.T) {
 	mustExec(t, db, "SET GLOBAL read_only = 1")
 	_, err := m.Commit(t.Context(), []journal.Command{publish(t, public("a"), "2", "")})
 	checkFault(t, err, fault.Unavailable, "read-only", "nothing was written")
-	if configs, _ := load(t, m); string(configs.Get(public("a")).Formal.Content) != "1" {
+	restarted := open(t, strings.Replace(dsn, "nacre:nacre@", "plain:plain@", 1), sqldb.Options{})
+	if configs, _ := load(t, restarted); string(configs.Get(public("a")).Formal.Content) != "1" {
 		t.Error("what was refused is there")
 	}
 	for range 2 { // after a failed write, and without one
@@ -238,10 +236,11 @@ func TestRevokedPrivilegeIsAProblem(t *testing.T) {
 // checkRevokedPrivileges revokes one privilege at a time. After a failed write, probes must fail until it is granted again.
 func checkRevokedPrivileges(t *testing.T, m *sqldb.DB, owner *sql.DB, schema, account string) {
 	t.Helper()
+	mustCommit(t, m, publish(t, public("revoked"), "0", ""))
 	for _, privilege := range []string{"INSERT ON %s.config_info", "UPDATE ON %s.config_info", "INSERT ON %s.nacre_change", "INSERT ON %s.his_config_info"} {
 		privilege = fmt.Sprintf(privilege, schema)
 		mustExec(t, owner, "REVOKE "+privilege+" FROM "+account)
-		_, err := m.Commit(t.Context(), []journal.Command{publish(t, public("revoked"), "1", "")})
+		_, err := m.Commit(t.Context(), []journal.Command{publish(t, public("revoked"), privilege, "")})
 		checkFault(t, err, fault.Unavailable, "Nacre needs")
 		checkFault(t, m.Probe(t.Context()), fault.Unavailable, "Nacre needs")
 		mustExec(t, owner, "GRANT "+privilege+" TO "+account)

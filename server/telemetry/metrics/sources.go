@@ -198,7 +198,7 @@ func (c *sourceCollector) journal(s Sources) {
 
 func (c *sourceCollector) node(s Sources) {
 	if s.Database != nil {
-		up := c.desc("nacre_database_up", "1 if the external database is available, else 0.")
+		up := c.desc("nacre_database_up", "1 if the external database can be read and written, else 0.")
 		n := c.desc("nacre_database_transactions_total", "Transactions committed in the external database.")
 		took := c.desc("nacre_database_seconds_total", "Total duration of committed transactions.")
 		revision := c.desc("nacre_database_revision", "Revision of the last change read from the external database.")

@@ -62,21 +62,23 @@ func (n *Node) serveRevision(context.Context, string, []byte) ([]byte, error) {
 // never true for all nodes at once.
 func (n *Node) Behind() bool { return n.behind.Load() && n.lastHealth().reading != nil }
 
+// Refuses reports whether the database was replaced or has lost changes, so that its revisions can't be compared with
+// this node's.
+func (n *Node) Refuses() bool { return fault.CodeOf(n.lastHealth().reading) == sqldb.CodeOtherDatabase }
+
 // watchPeers keeps Behind up to date until ctx ends.
 func (n *Node) watchPeers(ctx context.Context) error {
 	if n.peers == nil {
 		return nil
 	}
 	return n.every(ctx, tailEvery/2, func() {
-		err := n.lastHealth().reading
-		if err == nil {
+		if n.lastHealth().reading == nil {
 			n.behind.Store(false)
 			return
 		}
-		isOtherDatabase := fault.CodeOf(err) == sqldb.CodeOtherDatabase // its revisions can't be compared
 		var behind atomic.Bool
 		n.callOthers(ctx, peerTimeout, methodRevision, nil, func(answer []byte) {
-			if revision, _ := binary.Uvarint(answer); isOtherDatabase || revision > n.at().Revision {
+			if revision, _ := binary.Uvarint(answer); n.Refuses() || revision > n.at().Revision {
 				behind.Store(true)
 				n.behind.Store(true) // without waiting for silent nodes
 			}

@@ -86,7 +86,9 @@ func (n *Node) save(ctx context.Context, f rescueFile) (string, error) {
 	if _, err := os.Stat(asLost); err == nil {
 		return asLost, nil
 	}
-	if n.saver.err != nil && ctx.Err() == nil && clock.Mono().Sub(n.saver.ended) < saveAgain {
+	failedBefore := n.saver.err != nil
+	isLastChance := ctx.Err() != nil
+	if failedBefore && !isLastChance && clock.Mono().Sub(n.saver.ended) < saveAgain {
 		return "", n.saver.err
 	}
 	path := f.path(n.cfg.Dir)
@@ -100,6 +102,7 @@ func (n *Node) save(ctx context.Context, f rescueFile) (string, error) {
 	}
 	n.saver.err, n.saver.ended = err, clock.Mono()
 	switch {
+	case err != nil && failedBefore && !isLastChance:
 	case err != nil:
 		n.cfg.Log.Error("saving memory failed", "file", path, "error", err)
 	case f.lost:
@@ -147,7 +150,11 @@ func (n *Node) saveBeforeStop(stopped context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(stopped), n.limit(lastCheckTimeout))
 	defer cancel()
 	at := n.at()
-	has, err := n.db.Load().Has(ctx, at)
+	has := sqldb.Unknown
+	err := n.silence.read(ctx, func(ctx context.Context) (err error) {
+		has, err = n.db.Load().Has(ctx, at)
+		return err
+	})
 	if err == nil {
 		n.check(ctx) // the next start must know of the latest configurations
 		err = n.lastHealth().contents
