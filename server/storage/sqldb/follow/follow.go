@@ -84,8 +84,8 @@ type Node struct {
 	loaded  atomic.Bool
 	silence *silence
 	saver   saver
-	wrote   atomic.Bool // a commit has succeeded since the last routine probe was due
-	behind  atomic.Bool // see Behind
+	wrote   atomic.Pointer[time.Time] // of the last commit or probe
+	behind  atomic.Bool               // see Behind
 
 	peers   Peers // nil for a single node
 	others  func() []string
@@ -338,7 +338,7 @@ func (n *Node) committed(before, after sqldb.Place, changes []journal.Change) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	defer ring(n.changed)
-	n.wrote.Store(true)
+	n.noteWrite()
 	n.newest = max(n.newest, after.Revision)
 	if n.position != before {
 		return

@@ -115,12 +115,8 @@ func isLost(err error) bool { return fault.CodeOf(err) == sqldb.CodeLost }
 // watchWrites probes the database until ctx ends: after a failed write until a probe succeeds, and otherwise only
 // while nothing else is written.
 func (n *Node) watchWrites(ctx context.Context) error {
-	last := clock.Mono()
 	return n.every(ctx, tailEvery, func() {
-		idle := false
-		if now := clock.Mono(); now.Sub(last) >= min(probeEvery, n.cfg.ReconcileEvery) {
-			last, idle = now, !n.wrote.Swap(false)
-		}
+		idle := clock.Mono().Sub(*n.wrote.Load()) >= min(probeEvery, n.cfg.ReconcileEvery)
 		h := n.lastHealth()
 		readable := h.reading == nil && h.contents == nil
 		if readable && (idle || n.db.Load().WriteFailed()) {
@@ -129,11 +125,17 @@ func (n *Node) watchWrites(ctx context.Context) error {
 	})
 }
 
+func (n *Node) noteWrite() {
+	now := clock.Mono()
+	n.wrote.Store(&now)
+}
+
 // probe updates health.writing. Only the second failure in a row counts: the first may be a short lock.
 func (n *Node) probe(ctx context.Context) {
 	db := n.db.Load()
 	failedBefore := db.WriteFailed()
 	err := n.silence.read(ctx, db.Probe)
+	n.noteWrite()
 	if ctx.Err() == nil && (err == nil || failedBefore) {
 		n.judge(&n.health.writing, err)
 	}
