@@ -27,17 +27,17 @@ type PromoteCmd struct {
 	Change int64    `placeholder:"N" help:"Only the keys that this change has set. nacre history -o json has the number."`
 
 	Key       []string `placeholder:"[FILE:]KEY" sep:"none" help:"Promote only these keys or sections, and those of --set."`
-	Include   []string `placeholder:"[FILE:]KEY" sep:"none" help:"Also promote a key that isn't selected by default."`
+	Include   []string `placeholder:"[FILE:]KEY" sep:"none" help:"Also promote a key that needs a decision or would be left."`
 	Skip      []string `placeholder:"[FILE:]KEY" sep:"none" help:"Leave out a key or section this time."`
 	Set       []string `placeholder:"[FILE:]KEY=VALUE" sep:"none" help:"Promote a key with a value for the target."`
 	FromFile  []string `placeholder:"[FILE:]KEY=PATH" sep:"none" help:"Like --set, with the value from a file, or from standard input with -."`
 	Overwrite bool     `help:"Replace an included content whose lines can't be merged."`
-	Keep      []string `placeholder:"[FILE:]KEY" sep:"none" help:"Promote nothing, and keep the target's value until the source changes the key again."`
+	Keep      []string `placeholder:"[FILE:]KEY" sep:"none" help:"Keep the target's value until the source changes the key again."`
 	Unkeep    []string `placeholder:"[FILE:]KEY" sep:"none" help:"Promote nothing, and stop keeping the target's value."`
 
 	Check   bool   `help:"Only list what is pending, and exit with 4 if anything is."`
 	DryRun  bool   `help:"Only show what would change, and exit with 4 if anything would."`
-	All     bool   `help:"Also list lasting differences, own values, and missing and kept keys."`
+	All     bool   `help:"Also list the differences that are left as they are."`
 	Diff    bool   `help:"Also show the changed lines."`
 	Yes     bool   `short:"y" help:"Promote without confirmation."`
 	Comment string `short:"m" placeholder:"TEXT" help:"Reason, for the history and for requests."`
@@ -49,12 +49,12 @@ type PromoteCmd struct {
 // Help implements kong.HelpProvider.
 func (*PromoteCmd) Help() string {
 	return `Carries the keys that were changed in the source, and for which the target still has an old value. All other bytes of the target stay. ` +
-		`Secrets, removals and values that may belong to the source need a decision: --set, --include, --skip or --keep. FILE: without a key is the whole file.
+		`Secrets, addresses, removals and keys that both stages changed need a decision: --set, --include, --skip or --keep. FILE: without a key is the whole file.
 
-Each target gets all its changes or none. One that requires an approval gets a request.
+A file with an open decision waits. Each target gets all other changes or none. One that requires an approval gets a request.
 
 Exit codes: 0 done or nothing pending, 4 --check or --dry-run found something, 3 not found, 5 changed since the preview, ` +
-		`1 a target was refused or pending keys were left, 2 invalid usage.`
+		`1 a target was refused or a file waits for a decision, 2 invalid usage.`
 }
 
 const promotionsPath = "/promotions"
@@ -65,16 +65,15 @@ func (c *PromoteCmd) Run(env *command.Env, server *client.Client) error {
 	if err != nil {
 		return err
 	}
-	keeps := len(c.Keep)+len(c.Unkeep) > 0
 	switch {
 	case c.From == "" && len(c.To) == 0:
 		return command.Usage("missing --from or --to, such as --to prod")
-	case keeps && (body.Choices != nil || c.Check || c.DryRun || c.Rollout != nil):
-		return command.Usage("--keep and --unkeep cannot be combined with other choices, --check, --dry-run or --rollout")
+	case c.Unkeep != nil && (len(body.Choices) > len(c.Keep) || c.Check || c.DryRun || c.Rollout != nil):
+		return command.Usage("--unkeep cannot be combined with --check, --dry-run, --rollout or other choices than --keep")
 	case c.Check && body.Choices != nil:
 		return command.Usage("--check cannot be combined with choices of keys; use --dry-run")
-	case keeps:
-		err = c.keep(env, server)
+	case c.Unkeep != nil:
+		err = c.unkeep(env, server)
 	case c.Check:
 		err = c.check(env, server)
 	default:
@@ -143,6 +142,10 @@ func (c *PromoteCmd) choices(env *command.Env) (body apitypes.PromotionBody, err
 		body.Choices = append(body.Choices, choice)
 	}
 	body.Choices = append(body.Choices, skipsOf(c.Skip)...)
+	for _, choice := range skipsOf(c.Keep) { // a server that doesn't know Keep must not take the key
+		choice.Keep = true
+		body.Choices = append(body.Choices, choice)
+	}
 	return body, nil
 }
 
@@ -155,7 +158,7 @@ func skipsOf(names []string) (list []apitypes.PromotionChoice) {
 	return list
 }
 
-func (c *PromoteCmd) keep(env *command.Env, server *client.Client) error {
+func (c *PromoteCmd) unkeep(env *command.Env, server *client.Client) error {
 	body := apitypes.KeepBody{Choices: skipsOf(c.Unkeep)}
 	for _, name := range c.Keep {
 		body.Choices = append(body.Choices, choiceOf(name))
@@ -164,15 +167,20 @@ func (c *PromoteCmd) keep(env *command.Env, server *client.Client) error {
 	if err := server.Call(env.Context(), http.MethodPost, promotionsPath+"/keep", c.query(), body, &a); err != nil {
 		return err
 	}
-	return c.Print(env.Stdout, a, func() error {
-		_, err := fmt.Fprintf(env.Stdout, "Saved the decision for %s.\n", output.Plural(a.Keys, "key", "keys"))
-		return err
-	})
+	return c.Print(env.Stdout, a, func() error { return printSaved(env.Stdout, a.Keys) })
+}
+
+func printSaved(w io.Writer, keys int) error {
+	_, err := fmt.Fprintf(w, "Saved the decision for %s.\n", output.Plural(keys, "key", "keys"))
+	return err
 }
 
 func (c *PromoteCmd) check(env *command.Env, server *client.Client) error {
 	query := c.query()
 	query.Set("all", strconv.FormatBool(c.listsAll()))
+	if c.Diff {
+		query.Set("diff", "true")
+	}
 	var a apitypes.PromotionAnswer
 	if err := server.Get(env.Context(), promotionsPath, query, &a); err != nil {
 		return err
@@ -203,6 +211,9 @@ func (c *PromoteCmd) promote(env *command.Env, server *client.Client, body apity
 	if err := server.Call(ctx, http.MethodPost, promotionsPath, query, body, &a); err != nil {
 		return err
 	}
+	if c.Keep != nil && slices.ContainsFunc(a.Targets, lacksAnswers) {
+		return fmt.Errorf("%s is too old for --keep in a promotion; upgrade it, or keep the value in its console", server.URL)
+	}
 	if err := c.preview(env, progressTo(env, &c.Flags), &a); err != nil {
 		return err
 	}
@@ -212,14 +223,14 @@ func (c *PromoteCmd) promote(env *command.Env, server *client.Client, body apity
 			planned = append(planned, t.Name)
 		}
 	}
-	if c.DryRun || planned == nil {
+	if c.DryRun || planned == nil && a.Keys == 0 {
 		err := errors.Join(c.PrintData(env.Stdout, a), shortfallsOf(&a))
 		if err == nil && planned != nil {
 			return command.Exit(command.ExitDiffers, nil)
 		}
 		return err
 	}
-	if !c.Yes && !env.Confirm("Promote to "+strings.Join(planned, ", ")+"?") {
+	if planned != nil && !c.Yes && !env.Confirm("Promote to "+strings.Join(planned, ", ")+"?") {
 		return errors.New("nothing was changed")
 	}
 	query.Del("dryRun")
@@ -231,7 +242,12 @@ func (c *PromoteCmd) promote(env *command.Env, server *client.Client, body apity
 	return errors.Join(c.Print(env.Stdout, a, func() error { return printResults(env.Stdout, &a) }), shortfallsOf(&a))
 }
 
-// shortfallsOf returns an error for refused targets, and for pending keys that were left.
+// lacksAnswers reports whether a target comes from a server that doesn't know answers.
+func lacksAnswers(t apitypes.PromotionTarget) bool {
+	return len(t.Files) > 0 && t.Files[0].Keys[0].Answer == ""
+}
+
+// shortfallsOf returns an error for refused targets, and for keys that wait for a decision.
 func shortfallsOf(a *apitypes.PromotionAnswer) (err error) {
 	const most = 10
 	for _, t := range a.Targets {
@@ -269,138 +285,10 @@ func printResults(w io.Writer, a *apitypes.PromotionAnswer) (err error) {
 		}
 		_, err = fmt.Fprintf(w, "%s: %s\n", output.Printable(t.Name), text)
 	}
+	if a.Keys > 0 {
+		return printSaved(w, a.Keys)
+	}
 	return err
-}
-
-// preview prints a table for each target.
-func (c *PromoteCmd) preview(env *command.Env, w io.Writer, a *apitypes.PromotionAnswer) error {
-	for _, t := range a.Targets {
-		title := output.Printable(a.Name + " → " + t.Name)
-		switch {
-		case t.Error != "" && len(t.Files) == 0:
-			continue
-		case t.Pending == 0:
-			fmt.Fprintf(w, "%s: nothing is pending since %s, where the history starts. Hidden values are not compared.\n", title, output.LocalTime(a.SinceMs))
-		case t.Approval:
-			fmt.Fprintf(w, "%s: %d pending, approval required\n", title, t.Pending)
-		default:
-			fmt.Fprintf(w, "%s: %d pending\n", title, t.Pending)
-		}
-		if err := c.printFiles(env, w, t.Files, t.Left); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (c *PromoteCmd) printFiles(env *command.Env, w io.Writer, files []apitypes.StageFile, left []string) error {
-	if len(files) == 0 {
-		return nil
-	}
-	table := output.NewColumns(w, "FILE", "KEY", "TARGET", "SOURCE", "CHANGED", "ACTION")
-	for _, f := range files {
-		name := strings.TrimPrefix(f.Group+"/"+f.DataID, "DEFAULT_GROUP/")
-		if f.New {
-			table.Row(name, "(new file)", "-", "-", describeStageChange(f.Keys[0].Change), actionOnNew(&f))
-		}
-		for _, k := range f.Keys {
-			if f.New && (k.Caution == "" || k.State != "pending" && !k.Selected) {
-				continue
-			}
-			key := cmp.Or(k.Key, "(content)")
-			if k.Profile != "" {
-				key += " (" + k.Profile + ")"
-			}
-			action := actionOn(&k)
-			isLeft := slices.Contains(left, strings.TrimSuffix(f.DataID+":"+k.Key, ":"))
-			if k.State == "pending" && !k.Selected && !isLeft {
-				action = "skip"
-				if f.Problem != "" {
-					action = "refused"
-				}
-			}
-			table.Row(name, key, shortValue(k.Target), shortValue(k.Source), describeStageChange(k.Change), action)
-		}
-	}
-	if err := table.Flush(); err != nil {
-		return err
-	}
-	for _, f := range files {
-		if f.OpenRequest != 0 {
-			fmt.Fprintf(w, "Request %d already changes %s.\n", f.OpenRequest, f.TargetDataID)
-		}
-		// The table shows neither a content nor a typed value.
-		if c.Diff || f.Keys[0].Key == "" || len(c.Set)+len(c.FromFile) > 0 {
-			if err := writeDiff(env, w, f.Diff); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-func shortValue(value *string) string {
-	const most = 40
-	if value == nil {
-		return "-"
-	}
-	text := []rune(cmp.Or(strings.ReplaceAll(*value, "\n", `\n`), `""`))
-	if len(text) > most {
-		text = append(text[:most-1], '…')
-	}
-	return output.Printable(string(text))
-}
-
-func describeStageChange(ch *apitypes.StageChange) string {
-	if ch == nil || ch.AtMs == 0 {
-		return "-"
-	}
-	text := strings.TrimSpace(output.LocalTime(ch.AtMs) + " " + ch.Operator)
-	if ch.Incident != "" {
-		text += ", followed by an incident"
-	}
-	return text
-}
-
-var (
-	stateTexts = map[string]string{
-		"own": "own value", "undone": "undone in the target", "hotFix": "hot fix in the target", "lasting": "lasting difference",
-		"missing": "missing in the target", "kept": "kept", "unknown": "decide: the content is secret",
-	}
-	cautionTexts = map[string]string{
-		"secret": "has a secret", "stage": "names the source's stage", "address": "internal address", "removal": "removal",
-		"blocked": "another key is in the way", "changedAgain": "changed again since",
-	}
-)
-
-func actionOn(k *apitypes.StageKey) string {
-	switch {
-	case k.Selected && k.Overwrites:
-		return "overwrite"
-	case k.Selected && k.Source == nil:
-		return "remove"
-	case k.Selected && k.MovedFrom != "":
-		return "promote with the target's value of " + k.MovedFrom
-	case k.Selected:
-		return "promote"
-	case k.Caution == "invalid":
-		return "decide: one side has a syntax error"
-	case k.State != "pending":
-		return cmp.Or(stateTexts[k.State], k.State)
-	case k.Caution == "":
-		return "skip"
-	}
-	return "decide: " + cmp.Or(cautionTexts[k.Caution], k.Caution)
-}
-
-func actionOnNew(f *apitypes.StageFile) string {
-	switch {
-	case f.Diff != "":
-		return "create"
-	case f.Problem != "":
-		return "decide on its keys"
-	}
-	return actionOn(&apitypes.StageKey{State: f.Keys[0].State})
 }
 
 // printOrigin says where a requested change came from, and how it went there. o may be nil.

@@ -183,16 +183,16 @@ func (p *stagePair) editRandomly() {
 func (p *stagePair) choose(d *ops.Differences) (choices []ops.Choice) {
 	for _, f := range d.Files {
 		for _, k := range f.Keys {
-			choice := ops.Choice{File: p.test, ID: k.ID}
+			choice := ops.Choice{File: p.test, ID: k.ID, Decision: ops.Take}
 			switch flip := rapid.IntRange(0, 3).Draw(p.T, "flip "+k.Key) == 3; {
-			case !flip, k.State != promotion.Pending, k.Caution == promotion.Blocked:
+			case !k.IsOpen(), k.Selected && !flip:
 				continue
-			case k.Selected && k.Source.Exists:
-				choice.Skip = true
+			case !flip, k.State != promotion.Pending, k.Caution == promotion.Blocked, k.Selected && k.Source.Exists:
+				choice.Decision = ops.Skip
 			case k.NeedsValue && !k.Source.List:
 				choice.Value = new("typed-for-prod-6")
 			case k.Source.Hidden, k.NeedsValue, k.Key == "pay.limit" || k.Key == "pay.limit.daily":
-				continue
+				choice.Decision = ops.Skip
 			}
 			choices = append(choices, choice)
 		}
@@ -206,8 +206,11 @@ func (p *stagePair) promoteAndUndo() bool {
 	query := ops.PendingQuery{From: stages.Parse("test"), To: stages.Parse("prod"), Files: []config.Key{p.test}}
 	d, err := o.Stages.Compare(ctx, o.System(), query)
 	p.must(nil, err)
-	files, err := o.Stages.Plan(ctx, o.System(), ops.Promotion{PendingQuery: query, Choices: p.choose(d)})
+	choices := p.choose(d)
+	choose := func(stages.Stage, *ops.FileDifferences) []ops.Choice { return choices }
+	plan, err := o.Stages.PlanRelease(ctx, o.System(), ops.Release{PendingQuery: query, Targets: []stages.Stage{query.To}, Choose: choose})
 	p.must(nil, err)
+	files := plan.Targets[0].Planned
 	if len(files) == 0 || !files[0].Carries && files[0].Problem == "" {
 		return false
 	}
@@ -255,7 +258,7 @@ func (p *stagePair) checkResult(before string, keys []ops.KeyDifference, selecte
 		}
 	}
 	for _, k := range keys {
-		if k.Selected && !k.Source.Hidden && k.MovedFrom == "" && now[k.Key] != source[k.Key] {
+		if k.Selected && !k.Source.Hidden && k.Proposed == k.Source && now[k.Key] != source[k.Key] {
 			fail("%s is %s, want %s", k.Key, now[k.Key], source[k.Key])
 		}
 	}

@@ -111,11 +111,11 @@ func TestPromotionsEndAlikeEverywhere(t *testing.T) {
 	for _, c := range []struct{ name, before, want, says string }{
 		{"a change", test + "x=5", "x: 5\nz: 1\n", ""},
 		{"a new key", test + "y=2", "x: 3\nz: 1\ny: 2\n", ""},
-		{"an own value", prod + "x=50, " + test + "x=5 z=2", "x: 50\nz: 2\n", ""},
+		{"a change of a hot fix", prod + "x=50, " + test + "x=5 z=2", "x: 50\nz: 1\n", ""},
 		{"a hot fix", prod + "x=9, " + test + "z=2", "x: 9\nz: 2\n", ""},
 		{"a changed host and password", test + "host=db2.test password=n3w-secret z=2", "x: 3\nz: 2\n", ""},
-		{"a new secret and a new host", test + "sms.password=n3w-secret sms.url=http://sms.test z=2", "x: 3\nz: 2\n", "sms.password"},
-		{"a removal", "unset -n test a.yaml x, " + test + "z=2", "x: 3\nz: 2\n", ""},
+		{"a new secret and a new host", test + "sms.password=n3w-secret sms.url=http://sms.test z=2", "x: 3\nz: 1\n", "sms.password"},
+		{"a removal", "unset -n test a.yaml x, " + test + "z=2", "x: 3\nz: 1\n", ""},
 		{"undone in the target", test + "x=5, promote --to prod, rollback -n prod a.yaml, " + test + "z=2", "x: 3\nz: 2\n", ""},
 		{"undone in the source", test + "x=5, rollback -n test a.yaml", "x: 3\nz: 1\n", ""},
 		{"kept", test + "x=5 z=2, promote --to prod --keep x", "x: 3\nz: 2\n", ""},
@@ -147,18 +147,20 @@ func TestPromoteChecksPreviewsAndNamesWhatItLeaves(t *testing.T) {
 		t.Helper()
 		return s.shell.Want(code, clitest.Words("promote --to prod "+line), has...)
 	}
-	want(0, "--check", "nothing is pending")
+	want(0, "--check", "nothing is pending", "Not compared: hidden values", "Left out: 1 other difference")
 	want(0, "--check --all", "lasting difference")
 	s.do("set -n test a.yaml x=5 sms.password=n3w-secret sms.url=http://10.0.0.7, set -n prod a.yaml z=9")
 	want(4, "--check", "3 pending", "decide: has a secret", "decide: internal address", "hot fix")
 	want(4, "--dry-run --diff --key x", "-x: 3", "+x: 5")
 	want(3, "--key y", "y is not pending")
 	want(3, "none.yaml", "not found")
-	want(1, "--include sms.password", "enter the target's value")
+	want(1, "--include sms.password --skip sms.url", "enter the target's value")
 	s.has("prod", "a.yaml", "x: 3\nz: 9\n")
 
-	want(1, "", "published 1 configuration", "not promoted: a.yaml:sms.password, a.yaml:sms.url")
-	want(0, "--skip sms")
+	want(1, "", "a.yaml waits", "not promoted: a.yaml:sms.password, a.yaml:sms.url")
+	want(1, "--key x --key sms", "a.yaml waits")
+	s.has("prod", "a.yaml", "x: 3\nz: 9\n")
+	want(0, "--skip sms", "published 1 configuration")
 	want(0, "--set sms.password=0wn-secret --include sms.url")
 	s.has("prod", "a.yaml", "x: 5\nz: 9\nsms:\n  password: 0wn-secret\n  url: http://10.0.0.7\n")
 	want(0, "--check")
@@ -182,8 +184,7 @@ func TestPromoteSelectsByChangeAndApplication(t *testing.T) {
 	s.publish("test", "pay.yaml", "n: 1\n")
 	s.do("set -n test a.yaml x=5 y=1, set -n test a.yaml y=2 z=2, set -n test pay.yaml n=2")
 	s.shell.Want(1, clitest.Words("promote --to prod --change 6"), "changed again since")
-	s.has("prod", "a.yaml", "x: 5\nz: 1\n")
-	s.do("promote --to prod --app pay")
+	s.do("promote --to prod --change 6 --skip y, promote --to prod --app pay")
 	s.has("prod", "a.yaml", "x: 5\nz: 1\n")
 	s.has("prod", "pay.yaml", "n: 2\n")
 	s.shell.Want(3, clitest.Words("promote --to prod --app none"), "no configuration of the application")
@@ -211,7 +212,7 @@ func TestPromoteFilesThatAreNewSecretOrWithoutKeys(t *testing.T) {
 	s.has("prod", "new.yaml", "-")
 	want(0, "--set password=0wn-secret --skip mock")
 	s.has("prod", "new.yaml", "# sms\npassword: 0wn-secret\nrate: 1\n")
-	want(0, "--check --all", "missing in the target")
+	want(0, "--check --all", "missing in the target", "1 key that the target lacks")
 	s.do("rm -n prod new.yaml")
 	want(0, "--check", "undone in the target")
 
@@ -231,6 +232,83 @@ func TestPromoteFilesThatAreNewSecretOrWithoutKeys(t *testing.T) {
 	want(0, "--check")
 	want(0, "--unkeep key.pem:")
 	want(4, "--check")
+}
+
+func TestKeepIsADecisionAndThePromotionGoesAhead(t *testing.T) {
+	t.Parallel()
+	s := newStages(t)
+	s.do("set -n prod a.yaml x=9, set -n test a.yaml x=5 z=2")
+	s.shell.Want(4, clitest.Words("promote --to prod --keep x --dry-run"), "keep")
+	s.shell.Want(4, clitest.Words("promote --to prod --check"), "2 pending", "decide: the target changed it, too")
+	s.shell.Want(0, clitest.Words("promote --to prod --keep x"), "published 1 configuration", "Saved the decision for 1 key")
+	s.has("prod", "a.yaml", "x: 9\nz: 2\n")
+	s.do("promote --to prod --check")
+
+	// A later change must not bring kept lines along by itself.
+	for _, ns := range []string{"prod", "test"} {
+		s.publish(ns, "site.txt", "a\n-\nb\n")
+	}
+	s.publish("test", "site.txt", "debug\n-\nb\n")
+	s.do("promote --to prod --keep site.txt:")
+	s.publish("test", "site.txt", "debug\n-\nc\n")
+	s.shell.Want(1, clitest.Words("promote --to prod"), "changed again since")
+	s.do("promote --to prod --change 10")
+	s.has("prod", "site.txt", "a\n-\nc\n")
+}
+
+func TestNameWithoutAFileOverwritesNoHotFixElsewhere(t *testing.T) {
+	t.Parallel()
+	s := newStages(t)
+	s.publish("prod", "b.yaml", "x: 3\n")
+	s.publish("test", "b.yaml", "x: 3\n")
+	s.do("set -n prod b.yaml x=9, set -n test b.yaml x=5, set -n test a.yaml x=5")
+	s.shell.Want(1, clitest.Words("promote --to prod --key x"), "not promoted: b.yaml:x")
+	s.has("prod", "a.yaml", "x: 5\nz: 1\n")
+	s.has("prod", "b.yaml", "x: 9\n")
+	s.do("promote --to prod --key x")
+	s.has("prod", "b.yaml", "x: 5\n")
+}
+
+func TestChangeIsPromotedOnceNoKeyIsOpen(t *testing.T) {
+	t.Parallel()
+	s := newStages(t)
+	o := s.server.Ops()
+	promotions := func() int {
+		outcomes, err := o.Outcomes.OfIDs(t.Context(), o.System(), []int64{4}, true)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return len(outcomes[0].Promoted)
+	}
+	s.do("set -n test a.yaml x=5 z=2, promote --to prod --key x, promote --to prod-eu")
+	if n := promotions(); n != 1 {
+		t.Errorf("with an open key in one of two targets, it has %d promotions", n)
+	}
+	s.do("promote --to prod --keep z")
+	if n := promotions(); n != 2 {
+		t.Errorf("without open keys, it has %d promotions", n)
+	}
+}
+
+func TestLargeCheckMakesDiffsOnlyOnRequest(t *testing.T) {
+	t.Parallel()
+	s := newStages(t)
+	startMs := s.server.Configs().Item(config.Key{Namespace: "test", Group: "DEFAULT_GROUP", DataID: "a.yaml"}).Formal.CreatedMs
+	for i := range 21 {
+		s.publish("test", fmt.Sprintf("f%d.yaml", i), "n: 1\n")
+	}
+	var listed, previewed apitypes.PromotionAnswer
+	err := errors.Join(json.Unmarshal([]byte(s.get("/nacre/v1/promotions?to=prod")), &listed),
+		json.Unmarshal([]byte(s.get("/nacre/v1/promotions?to=prod&diff=true")), &previewed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if listed.Targets[0].Files[0].Diff != "" || previewed.Targets[0].Files[0].Diff == "" || listed.Plan != previewed.Plan {
+		t.Errorf("listed %+v\npreviewed %+v", listed, previewed)
+	}
+	if listed.SinceMs != startMs {
+		t.Errorf("the history starts at %d, want %d", listed.SinceMs, startMs)
+	}
 }
 
 func TestPromoteWithinOneNamespace(t *testing.T) {

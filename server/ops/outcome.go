@@ -132,6 +132,9 @@ func (o Outcomes) Of(ctx context.Context, c Caller, changes [][]Version) ([]Outc
 			}
 			parts[i] = append(parts[i], f)
 		}
+		if err := b.dropPartialPromotions(ctx, parts[i]); err != nil {
+			return nil, err
+		}
 	}
 	return b.outcomes(ctx, parts)
 }

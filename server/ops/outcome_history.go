@@ -176,6 +176,39 @@ func (b *outcomeBatch) addPromotions(ctx context.Context, f *fate) error {
 	return nil
 }
 
+// dropPartialPromotions drops the promotions to the stages in which a key of the change is still open. `files` has the
+// fates of one change.
+func (b *outcomeBatch) dropPartialPromotions(ctx context.Context, files []*fate) error {
+	if !slices.ContainsFunc(files, func(f *fate) bool { return f.promoted != nil }) {
+		return nil
+	}
+	if err := b.d.compared.refresh(ctx, b.d.Configs.Queries); err != nil {
+		return err
+	}
+	var change []config.Version
+	for _, f := range files {
+		change = append(change, f.last)
+	}
+	isOpen := make(map[stages.Stage]bool)
+	stageOf := func(v config.Version) stages.Stage {
+		return stages.Stage{Namespace: v.Key.Namespace, Word: stages.WordOf(v.Key)}
+	}
+	for _, f := range files {
+		for _, v := range f.promoted {
+			if _, known := isOpen[stageOf(v)]; known {
+				continue
+			}
+			open, err := Stages(b.Outcomes).hasOpenKeys(ctx, b.c, change, f.last.Key, v.Key)
+			if err != nil {
+				return err
+			}
+			isOpen[stageOf(v)] = open
+		}
+		f.promoted = slices.DeleteFunc(f.promoted, func(v config.Version) bool { return isOpen[stageOf(v)] })
+	}
+	return nil
+}
+
 // laterFiles returns the names that a file may have in the stages after its own.
 func (b *outcomeBatch) laterFiles(k config.Key) (keys []config.Key) {
 	if b.later == nil {

@@ -16,35 +16,26 @@ import (
 // comparedPair is the result of comparing two files, or of listing the keys of one. It is the same for all callers, and
 // immutable.
 type comparedPair struct {
-	stamp       pairStamp
-	differences []promotion.Difference
-	cells       []promotion.Cell
-	hasKeys     bool
-	// source and target have the changes that Difference.Changes and Cell.Version refer to.
+	stamp              pairStamp
+	differences        []promotion.Difference
+	cells              []promotion.Cell
+	hasKeys, isRelaxed bool
+	// source and target have the changes that differences and cells refer to.
 	source, target []*config.Version
 	// nids has the history rows of the source's and the target's changes, also of those that dropUnshown has dropped.
 	nids          [2][]int64
 	oldest, cutMs int64
 }
 
-// changesOf returns the changes that Difference.Changes refers to in a state, and their history rows.
-func (p *comparedPair) changesOf(s promotion.State) ([]*config.Version, []int64) {
-	if s == promotion.HotFix || s == promotion.Undone {
-		return p.target, p.nids[1]
-	}
-	return p.source, p.nids[0]
-}
-
 // dropUnshown saves memory: it keeps only the changes that are the last of a difference.
 func (p *comparedPair) dropUnshown() {
 	shown := make(map[*config.Version]bool)
 	for _, d := range p.differences {
-		if n := len(d.Reverted); n > 0 {
-			shown[p.source[d.Reverted[n-1]]] = true
-		}
 		if n := len(d.Changes); n > 0 {
-			changes, _ := p.changesOf(d.State)
-			shown[changes[d.Changes[n-1]]] = true
+			shown[p.source[d.Changes[n-1]]] = true
+		}
+		if n := len(d.TargetChanges); n > 0 {
+			shown[p.target[d.TargetChanges[n-1]]] = true
 		}
 	}
 	for _, changes := range [][]*config.Version{p.source, p.target} {
@@ -277,6 +268,7 @@ func (o Stages) compareHistories(ctx context.Context, p FilePair, words stageWor
 		return err
 	}
 	result.source, result.nids[0] = result.use(source)
+	result.isRelaxed = source.Type.HasProfiles()
 	if p.Target == nil {
 		// The file may have been deleted there.
 		rows, err := o.d.Configs.Queries.Revisions(ctx, p.TargetKey, 0, 1)

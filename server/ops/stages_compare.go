@@ -3,6 +3,7 @@ package ops
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"math"
 	"slices"
@@ -27,8 +28,12 @@ type PendingQuery struct {
 	Files []config.Key
 	// App selects the files that have this application as an attribute or as their name, or that its clients use.
 	App string
-	// Change is a history row of the source. It selects the keys that its whole change has set.
-	Change int64
+	// Changes are history rows of the source. They select the keys that their whole changes have set.
+	Changes []int64
+	// Again selects what the target has undone, and answers it as if it were pending. Changes are then the target's.
+	Again bool
+	// Filter selects the files whose name contains it, and of the others the keys that do. A new file stays whole.
+	Filter string
 	// Quick is for pages that only mention what is pending. Instead of a long wait, the result is ErrTooManyFiles, or an
 	// Unavailable fault while the comparison goes on in the background.
 	Quick bool
@@ -55,11 +60,17 @@ type StageChange struct {
 // KeyDifference is a key that differs between two stages.
 type KeyDifference struct {
 	promotion.Difference
-	// Change is the last of Difference.Changes, nil if there is none.
-	Change *StageChange
-	// SourceChange is the change that a promotion would carry: Change, or the one that it has undone. It may be nil.
-	SourceChange *StageChange
+	// SourceChange is the last of Difference.Changes, and TargetChange the last of TargetChanges. Change is the one that
+	// explains the state. Each may be nil.
+	Change, SourceChange, TargetChange *StageChange
+	// Selected means that the answer is Carry or, in a plan, that the key is taken once its file no longer waits.
+	Selected bool
+	// Decision is what a choice has said about the key in a plan, "" for nothing.
+	Decision Decision
 }
+
+// Waits reports whether the key needs a decision, and has none.
+func (k *KeyDifference) Waits() bool { return k.Answer == promotion.Decide && k.Decision == "" }
 
 // FileDifferences are the differences of one file of the source. If Target is nil, they are all its keys.
 type FileDifferences struct {
@@ -71,6 +82,9 @@ type FileDifferences struct {
 	Canary bool
 	// SinceMs is later than Differences.SinceMs if the file has too many versions to read them all.
 	SinceMs int64
+
+	// isRelaxed means that applications ignore the case and the dashes of its keys.
+	isRelaxed bool
 }
 
 // Differences is the result of comparing two stages.
@@ -80,15 +94,33 @@ type Differences struct {
 	Files []FileDifferences
 	// SinceMs is the time since which the history is complete. Older changes may look like lasting differences.
 	SinceMs int64
+	// Unreadable counts the pairs that are secret or encrypted as a whole, so that they can't be compared.
+	Unreadable int
 }
 
 // Count returns the number of keys with a state. A new file counts once.
-func (d *Differences) Count(s promotion.State) (n int) {
+func (d *Differences) Count(s promotion.State) int {
+	return d.count(func(k *KeyDifference) bool { return k.State == s })
+}
+
+// CountAnswer returns the number of keys with an answer. A new file counts once.
+func (d *Differences) CountAnswer(a promotion.Answer) int {
+	return d.count(func(k *KeyDifference) bool { return k.Answer == a })
+}
+
+// Pending returns the number of keys to carry or to decide. A new file counts once.
+func (d *Differences) Pending() int { return d.count((*KeyDifference).IsOpen) }
+
+func (d *Differences) count(counts func(*KeyDifference) bool) (n int) {
 	for i := range d.Files {
 		f := &d.Files[i]
 		for j := range f.Keys {
-			if f.Keys[j].State == s && (f.Target != nil || j == 0) {
-				n++
+			if !counts(&f.Keys[j]) {
+				continue
+			}
+			n++
+			if f.Target == nil {
+				break
 			}
 		}
 	}
@@ -102,11 +134,19 @@ type PendingChange struct {
 }
 
 // ByChange returns the keys with a state by their last change, newest first. It omits keys without a known change.
-func (d *Differences) ByChange(s promotion.State) (list []PendingChange) {
+func (d *Differences) ByChange(s promotion.State) []PendingChange {
+	return d.byChange(func(k *KeyDifference) bool { return k.State == s })
+}
+
+// OpenByChange is like ByChange for the keys to carry or to decide.
+func (d *Differences) OpenByChange() []PendingChange { return d.byChange((*KeyDifference).IsOpen) }
+
+func (d *Differences) byChange(has func(*KeyDifference) bool) (list []PendingChange) {
 	index := make(map[string]int)
 	for _, f := range d.Files {
-		for _, k := range f.Keys {
-			if k.State != s || k.Change == nil {
+		for i := range f.Keys {
+			k := &f.Keys[i]
+			if !has(k) || k.Change == nil {
 				continue
 			}
 			id := cmp.Or(k.Change.Set, k.Change.Key.String()+" "+strconv.FormatUint(k.Change.Revision, 10))
@@ -120,7 +160,7 @@ func (d *Differences) ByChange(s promotion.State) (list []PendingChange) {
 				change.Files[n].Keys = nil
 			}
 			file := &change.Files[len(change.Files)-1]
-			file.Keys = append(file.Keys, k)
+			file.Keys = append(file.Keys, *k)
 		}
 	}
 	slices.SortStableFunc(list, func(a, b PendingChange) int { return cmp.Or(cmp.Compare(b.AtMs, a.AtMs), cmp.Compare(b.NID, a.NID)) })
@@ -132,8 +172,9 @@ type stageComparison struct {
 	Stages
 	PendingQuery
 	c Caller
-	// rows has the history rows of the query's change, by file.
-	rows map[config.Key]int64
+	// rows has the history rows of the query's changes, and changed their files. Both are nil without changes.
+	rows    map[int64]bool
+	changed map[config.Key]bool
 	// targetBeganMs is when the target got its first file, 0 until that is needed.
 	targetBeganMs int64
 }
@@ -154,24 +195,60 @@ func (o Stages) Compare(ctx context.Context, c Caller, q PendingQuery) (*Differe
 	if err != nil {
 		return nil, err
 	}
+	d, err := s.differences(ctx, pairs)
+	if err != nil {
+		return nil, err
+	}
+	d.SinceMs = s.sinceMs(pairs)
+	requests := s.openRequests()
+	for i := range d.Files {
+		f := &d.Files[i]
+		f.Request = requests[f.TargetKey]
+		f.SinceMs = max(f.SinceMs, d.SinceMs)
+		if it := o.d.Configs.Item(f.TargetKey); it != nil {
+			f.Canary = len(it.Grays) > 0
+		}
+	}
+	return d, s.markIncidents(ctx, d)
+}
+
+// differences compares some pairs. It needs a refreshed cache.
+func (s *stageComparison) differences(ctx context.Context, pairs []FilePair) (*Differences, error) {
 	compared, err := s.compareAll(ctx, pairs)
 	if err != nil {
 		return nil, err
 	}
-	d := &Differences{From: q.From, To: q.To, SinceMs: o.d.Configs.HistoryStartMs()}
-	requests := s.openRequests()
+	d := &Differences{From: s.From, To: s.To}
 	for i, p := range pairs {
-		f := FileDifferences{FilePair: p, Keys: s.keysOf(p, compared[i]), Request: requests[p.TargetKey]}
-		if len(f.Keys) == 0 {
-			continue
+		keys, err := s.keysOf(ctx, p, compared[i])
+		if err != nil {
+			return nil, err
 		}
-		f.SinceMs = max(d.SinceMs, compared[i].cutMs)
-		if it := o.d.Configs.Item(p.TargetKey); it != nil {
-			f.Canary = len(it.Grays) > 0
+		if len(keys) > 0 {
+			d.Files = append(d.Files, FileDifferences{FilePair: p, Keys: keys, SinceMs: compared[i].cutMs, isRelaxed: compared[i].isRelaxed})
 		}
-		d.Files = append(d.Files, f)
+		if !p.isReadable() && p.Target != nil {
+			d.Unreadable++
+		}
 	}
-	return d, s.markIncidents(ctx, d)
+	return d, nil
+}
+
+// sinceMs returns the start of the history, or the creation of the source's first file if that is later.
+func (s *stageComparison) sinceMs(pairs []FilePair) int64 {
+	firstMs := s.d.Clock.Now().UnixMilli()
+	for _, p := range pairs {
+		firstMs = min(firstMs, p.Source.CreatedMs)
+	}
+	isWholeStage := len(s.Files) == 0 && s.App == "" && s.rows == nil
+	if isWholeStage && !s.Quick { // the pairs lack the files that are the same
+		for k := range s.d.Search.Keys(s.From.Namespace) {
+			if e := Configs(s.Stages).formal(k); e != nil && e.CreatedMs < firstMs && s.c.views(k) {
+				firstMs = e.CreatedMs
+			}
+		}
+	}
+	return max(firstMs, s.d.Configs.HistoryStartMs())
 }
 
 // markIncidents marks the changes that an incident followed. It reads nothing if no difference has a known change.
@@ -182,7 +259,8 @@ func (s *stageComparison) markIncidents(ctx context.Context, d *Differences) (er
 	}
 	incidents := make(map[string]*stageIncidents) // by namespace: a hot fix was made in the target
 	for i := range d.Files {
-		for _, k := range d.Files[i].Keys {
+		for j := range d.Files[i].Keys {
+			k := &d.Files[i].Keys[j]
 			if k.Change == nil {
 				continue
 			}
@@ -226,16 +304,15 @@ func (s *stageComparison) check() error {
 
 // pairs returns the files that the query selects. It refuses to leave out one that the query names.
 func (s *stageComparison) pairs(ctx context.Context) (list []FilePair, err error) {
-	if s.Change != 0 {
-		if err := s.readChange(ctx); err != nil {
-			return nil, err
-		}
+	if err := s.readChanges(ctx); err != nil {
+		return nil, err
 	}
+	byChanges := s.rows != nil && !s.Again
 	files := s.Files
 	switch {
 	case len(files) > 0:
-	case s.Change != 0:
-		files = slices.SortedFunc(maps.Keys(s.rows), func(a, b config.Key) int { return strings.Compare(a.String(), b.String()) })
+	case byChanges:
+		files = slices.SortedFunc(maps.Keys(s.changed), func(a, b config.Key) int { return strings.Compare(a.String(), b.String()) })
 		files = slices.DeleteFunc(files, func(k config.Key) bool { return k.Namespace != s.From.Namespace })
 	case s.App != "":
 		files = s.filesOfApp(s.keysIn(s.From.Namespace))
@@ -254,13 +331,13 @@ func (s *stageComparison) pairs(ctx context.Context) (list []FilePair, err error
 			return nil, s.whyNotFound(k)
 		}
 	}
-	if s.Change != 0 {
-		list = slices.DeleteFunc(list, func(p FilePair) bool { return s.rows[p.Source.Key] == 0 })
+	if byChanges {
+		list = slices.DeleteFunc(list, func(p FilePair) bool { return !s.changed[p.Source.Key] })
 	}
 	if s.App == "" {
 		return list, nil
 	}
-	if len(s.Files) > 0 || s.Change != 0 {
+	if len(s.Files) > 0 || byChanges {
 		own := s.filesOfApp(files)
 		list = slices.DeleteFunc(list, func(p FilePair) bool { return !slices.Contains(own, p.Source.Key) })
 	}
@@ -284,29 +361,50 @@ func (s *stageComparison) whyNotFound(k config.Key) error {
 	return errHidden
 }
 
-// readChange sets `rows`.
-func (s *stageComparison) readChange(ctx context.Context) error {
-	row, err := Configs(s.Stages).historyRow(ctx, s.Change)
-	if err != nil {
-		return err
+// maxChanges limits the changes of a query.
+const maxChanges = 100
+
+// readChanges sets `rows` and `changed`.
+func (s *stageComparison) readChanges(ctx context.Context) error {
+	if len(s.Changes) > maxChanges {
+		return fault.New(fault.Invalid, "there are %d changes, at most %d are allowed", len(s.Changes), maxChanges)
 	}
-	if err := s.c.allowFound(auth.View, row.Key); err != nil {
-		return err
+	stage := s.From
+	if s.Again {
+		stage = s.To
 	}
-	if row.Key.Namespace != s.From.Namespace {
-		return fault.New(fault.Invalid, "change %d was not made in %s", s.Change, s.Name(s.From))
-	}
-	whole, err := Configs(s.Stages).wholeChangeOf(ctx, row.Version())
-	if err == nil && !whole.isPublished() {
-		return fault.New(fault.Invalid, "change %d is a canary or rollout that was not published to all clients", s.Change)
-	}
-	s.rows = make(map[config.Key]int64)
-	for _, v := range whole.rows {
-		if v.GrayName == "" {
-			s.rows[v.Key] = v.NID
+	for _, nid := range s.Changes {
+		row, err := Configs(s.Stages).historyRow(ctx, nid)
+		if err != nil {
+			return err
+		}
+		if err := s.c.allowFound(auth.View, row.Key); err != nil {
+			return err
+		}
+		if row.Key.Namespace != stage.Namespace {
+			return fault.New(fault.Invalid, "change %d was not made in %s", nid, s.Name(stage))
+		}
+		whole, err := Configs(s.Stages).wholeChangeOf(ctx, row.Version())
+		if err != nil {
+			return err
+		}
+		if !whole.isPublished() {
+			return fault.New(fault.Invalid, "change %d is a canary or rollout that was not published to all clients", nid)
+		}
+		for _, v := range whole.rows {
+			if v.GrayName == "" {
+				s.addRow(v.Key, v.NID)
+			}
 		}
 	}
-	return err
+	return nil
+}
+
+func (s *stageComparison) addRow(file config.Key, nid int64) {
+	if s.rows == nil {
+		s.rows, s.changed = make(map[int64]bool), make(map[config.Key]bool)
+	}
+	s.rows[nid], s.changed[file] = true, true
 }
 
 // filesOfApp returns those of some files that belong to the query's application, or that its clients use.
@@ -377,7 +475,7 @@ func (s *stageComparison) compareAll(ctx context.Context, pairs []FilePair) ([]*
 		}
 	}
 	err := group.Wait()
-	if err != nil && ctx.Err() != nil {
+	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		s.finishLater(uncached, words)
 	}
 	return results, err
@@ -392,116 +490,13 @@ func (s *stageComparison) unreadable(p FilePair) *comparedPair {
 	}
 	if changedLater {
 		result.differences = []promotion.Difference{{
-			State: promotion.Unknown, Caution: promotion.Secret, Changes: []int{0},
+			Answer: promotion.Decide, State: promotion.Unknown, Caution: promotion.Secret, Changes: []int{0},
 			Source:     promotion.Value{Exists: true, Hidden: true},
 			Target:     promotion.Value{Exists: p.Target != nil, Hidden: p.Target != nil},
 			SourceMark: strconv.FormatInt(p.Source.ModifiedMs, 10),
 		}}
 	}
 	return result
-}
-
-// targetBegan returns when the target got the first of its files.
-func (s *stageComparison) targetBegan() int64 {
-	if s.targetBeganMs != 0 {
-		return s.targetBeganMs
-	}
-	s.targetBeganMs = math.MaxInt64
-	for _, k := range s.keysIn(s.To.Namespace) {
-		e := Configs(s.Stages).formal(k)
-		if e != nil && e.CreatedMs < s.targetBeganMs && (s.To.Word == "" || stages.WordOf(k) == s.To.Word) {
-			s.targetBeganMs = e.CreatedMs
-		}
-	}
-	return s.targetBeganMs
-}
-
-// stateOfNew returns the state of a file that the target lacks, and Difference.Changes. It is pending if it was added to
-// the source while both stages existed.
-func (s *stageComparison) stateOfNew(p FilePair, compared *comparedPair) (promotion.State, []int) {
-	first, last := compared.source[0], len(compared.source)-1
-	isDeleted := len(compared.target) > 0 && compared.target[0].Op == config.OpDelete && compared.target[0].GrayName == ""
-	switch {
-	case isDeleted && compared.target[0].AtMs >= compared.source[last].AtMs:
-		return promotion.Undone, []int{0}
-	case isDeleted, first.Op != config.OpInsert, isBaseline(first), p.Source.CreatedMs < s.targetBegan():
-		return promotion.Missing, nil
-	}
-	changes := make([]int, last+1)
-	for i := range changes {
-		changes[i] = i
-	}
-	return promotion.Pending, changes
-}
-
-// keysOf completes the differences of a pair for the caller and the query.
-func (s *stageComparison) keysOf(p FilePair, compared *comparedPair) (keys []KeyDifference) {
-	if len(compared.differences) == 0 {
-		return nil
-	}
-	keptThere := s.d.Requests.Kept(p.Source.Key, p.TargetKey)
-	keptHere := s.d.Requests.Kept(p.TargetKey, p.Source.Key)
-	isNew := p.Target == nil && isReadable(p.Source)
-	var newState promotion.State
-	var newChanges []int
-	if isNew {
-		newState, newChanges = s.stateOfNew(p, compared)
-	}
-	shown := make(map[*config.Version]*StageChange)
-	lastOf := func(changes []*config.Version, indexes []int) *StageChange {
-		if len(indexes) == 0 {
-			return nil
-		}
-		v := changes[indexes[len(indexes)-1]]
-		if shown[v] == nil {
-			shown[v] = &StageChange{Version: summaryOf(s.c, v)}
-		}
-		return shown[v]
-	}
-	for _, d := range compared.differences {
-		if isNew {
-			d.State, d.Changes = newState, newChanges
-			d.Selected = d.State == promotion.Pending && d.Caution == ""
-		}
-		if isNew && d.State == promotion.Undone {
-			d.Reverted = []int{len(compared.source) - 1}
-		}
-		changes, _ := compared.changesOf(d.State)
-		carried := sourceChanges(&d)
-		k := KeyDifference{Difference: d, Change: lastOf(changes, d.Changes), SourceChange: lastOf(compared.source, carried)}
-		isKept := keptThere.Has(d.SourceMark) || d.State == promotion.HotFix && keptHere.Has(d.TargetMark)
-		if isKept || isNew && keptThere.Has(newFileMark) {
-			k.State, k.Selected = promotion.Kept, false
-		}
-		if s.Change == 0 || s.belongsToChange(p, &k, carried, compared.nids[0]) {
-			keys = append(keys, k)
-		}
-	}
-	return keys
-}
-
-// sourceChanges returns the versions of the source that a promotion of a difference would carry.
-func sourceChanges(d *promotion.Difference) []int {
-	if d.State == promotion.HotFix || d.State == promotion.Undone {
-		return d.Reverted
-	}
-	return d.Changes
-}
-
-// newFileMark keeps a target without a file.
-const newFileMark = "file"
-
-// belongsToChange reports whether the query's change has set a key. It deselects one that has changed again since.
-func (s *stageComparison) belongsToChange(p FilePair, k *KeyDifference, carried []int, nids []int64) bool {
-	if p.Target == nil || k.State == promotion.Unknown {
-		return true
-	}
-	at := slices.IndexFunc(carried, func(i int) bool { return nids[i] == s.rows[p.Source.Key] })
-	isOffered := k.Selected || k.State == promotion.Undone && k.Caution == ""
-	if at >= 0 && at < len(carried)-1 && isOffered {
-		k.Selected, k.Caution = false, promotion.ChangedAgain
-	}
-	return at >= 0
 }
 
 // maxIncidents limits the incidents that mark changes.

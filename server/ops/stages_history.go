@@ -28,7 +28,7 @@ type fileHistory struct {
 }
 
 func (h *fileHistory) add(text []byte, change config.Version, counterpart config.Key) {
-	v := promotion.Version{Text: text, AtMs: change.AtMs}
+	v := promotion.Version{Text: text, AtMs: change.AtMs, Imported: change.Kind == config.NoteImport}
 	if nid, _ := config.HistoryRowID(change.Revision); nid == 0 && change.Revision != config.ExternalRevision {
 		v.Revision = change.Revision
 	}

@@ -46,7 +46,8 @@ type KeyCell struct {
 	// Change has set the value. It is nil if it is unknown, and for hidden values, whose changes aren't followed.
 	Change *Version
 	// State compares the previous stage with this one. It is "" if they agree.
-	State promotion.State
+	State  promotion.State
+	Answer promotion.Answer
 
 	mark string
 }
@@ -78,6 +79,9 @@ func (o Stages) Keys(ctx context.Context, c Caller, k config.Key) (*KeyTable, er
 	}
 	t := &KeyTable{SinceMs: o.d.Configs.HistoryStartMs()}
 	for _, file := range files {
+		if file.Key == k {
+			t.SinceMs = max(t.SinceMs, file.Config.CreatedMs)
+		}
 		t.Columns = append(t.Columns, KeyColumn{Counterpart: file})
 	}
 	rows := make(map[string]int)
@@ -165,7 +169,8 @@ func (o Stages) addStates(ctx context.Context, c Caller, t *KeyTable, rows map[s
 	}
 	for _, k := range d.Files[0].Keys {
 		if row, known := rows[k.ID]; known {
-			t.Rows[row].Cells[index].State = k.State
+			cell := &t.Rows[row].Cells[index]
+			cell.State, cell.Answer = k.State, k.Answer
 		}
 	}
 	return nil

@@ -1,138 +1,163 @@
 package ops
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"unicode"
 
-	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/promotion"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
-// Choice is a user's decision about one difference.
+// Decision is what a user says about a difference.
+type Decision string
+
+// The decisions.
+const (
+	Take Decision = "take"
+	// Skip leaves it out this time.
+	Skip Decision = "skip"
+	// Keep leaves it out until the source changes it again.
+	Keep Decision = "keep"
+)
+
+// Choice is a decision about a key, a section or a file. A key's own choice wins over its section's, that over its file's,
+// and a later one over an earlier one. Taking a section or a file doesn't decide the keys in it that need a decision.
 type Choice struct {
 	// File is the file of the source.
 	File config.Key
-	ID   string
+	// ID is that of a key. With a Section, the choice is for the keys below it, or just this one of them.
+	ID, Section string
+	Decision    Decision
 	// Value replaces the proposed value, unless it is nil. Without an ID, it is the whole content.
 	Value *string
-	Skip  bool
 }
 
-// Promotion says which differences to carry from one stage to another.
-type Promotion struct {
-	PendingQuery
-	// Only carries nothing but the choices. Otherwise they correct what is selected by default.
-	Only    bool
-	Choices []Choice
+// isBelow reports whether a key is a section of a file, or lies in it.
+func (f *FileDifferences) isBelow(key, section string) bool {
+	return strings.HasPrefix(f.spell(key)+".", f.spell(section)+".")
 }
 
-// PromotedFile is the plan for one file. Its keys are selected if they are carried.
+// spell returns the same text for the spellings of a key that its applications take for one.
+func (f *FileDifferences) spell(key string) string {
+	if f.isRelaxed {
+		return format.Canonical(key)
+	}
+	return key
+}
+
+// fileChoices are the choices for one file.
+type fileChoices struct {
+	// own has the choices of single keys by ID, and that of the whole file under "".
+	own      map[string]Choice
+	sections map[string][]Choice // by ID
+}
+
+func (f *FileDifferences) choicesOf(all []Choice) fileChoices {
+	c := fileChoices{make(map[string]Choice), make(map[string][]Choice)}
+	for _, choice := range all {
+		switch {
+		case choice.File != f.Source.Key:
+		case choice.Section == "":
+			c.own[choice.ID] = choice
+		default:
+			c.sections[choice.ID] = append(c.sections[choice.ID], choice)
+		}
+	}
+	return c
+}
+
+// choiceOf returns the choice that applies to a key, zero for none, and whether it is the key's own.
+func (f *FileDifferences) choiceOf(k *KeyDifference, c fileChoices) (_ Choice, isOwn bool) {
+	if choice, ok := c.own[k.ID]; ok {
+		return choice, true
+	}
+	for _, choice := range slices.Backward(slices.Concat(c.sections[""], c.sections[k.ID])) {
+		if f.isBelow(k.Key, choice.Section) {
+			return choice, false
+		}
+	}
+	return c.own[""], false
+}
+
+// PromotedFile is the plan for one file.
 type PromotedFile struct {
 	FileDifferences
 	// Change is an ordinary change of the target, which fails if that has changed since. It is valid if Carries is set.
 	Change  Change
 	Carries bool
+	// Waits means that nothing of the file is published, because a key needs a decision.
+	Waits bool
 	// Problem says why the selected keys can't be carried, "" if they can.
 	Problem string
+
+	picks []promotion.Pick
+	// keeps has the marks of the differences to keep.
+	keeps map[string]Decision
 }
 
-// Plan returns the changes of a promotion, for each file that differs. It writes nothing. A choice of something that
-// doesn't differ is a Conflict fault with config.CodeCAS.
-func (o Stages) Plan(ctx context.Context, c Caller, p Promotion) ([]PromotedFile, error) {
-	d, err := o.Compare(ctx, c, p.PendingQuery)
-	if err != nil {
-		return nil, err
-	}
-	return o.plan(d, p.Only, p.Choices)
-}
-
-func (o Stages) plan(d *Differences, only bool, choices []Choice) ([]PromotedFile, error) {
-	chosen, err := d.choicesByFile(choices)
-	if err != nil {
-		return nil, err
-	}
-	list := make([]PromotedFile, len(d.Files))
-	for i := range list {
-		f := &list[i]
-		f.FileDifferences = d.Files[i]
-		picks, err := f.choose(only, chosen[f.Source.Key])
-		if err == nil && len(picks) > 0 {
-			err = f.carry(picks)
-		}
-		if err != nil {
-			f.Problem = fault.TextOf(err)
-		}
-	}
-	return list, nil
-}
-
-// choicesByFile returns choices by file and ID. An empty ID fits every file that differs.
-func (d *Differences) choicesByFile(choices []Choice) (map[config.Key]map[string]Choice, error) {
-	chosen := make(map[config.Key]map[string]Choice)
-	for _, choice := range choices {
-		if chosen[choice.File] == nil {
-			chosen[choice.File] = make(map[string]Choice)
-		}
-		chosen[choice.File][choice.ID] = choice
-	}
-	differs := make(map[Choice]bool)
-	for _, f := range d.Files {
-		for i := 0; chosen[f.Source.Key] != nil && i < len(f.Keys); i++ {
-			differs[Choice{File: f.Source.Key}] = true
-			differs[Choice{File: f.Source.Key, ID: f.Keys[i].ID}] = true
-		}
-	}
-	for _, choice := range choices {
-		if !differs[Choice{File: choice.File, ID: choice.ID}] {
-			return nil, conflict("a chosen key of %s no longer differs; look at the differences again", choice.File.DataID)
-		}
-	}
-	return chosen, nil
-}
-
-// choose selects the keys of a file, and returns them.
-func (f *PromotedFile) choose(only bool, chosen map[string]Choice) (picks []promotion.Pick, _ error) {
-	whole, isWhole := chosen[""]
-	var undecided []string
+// decide applies choices. With `only`, nothing else is carried.
+func (f *PromotedFile) decide(all []Choice, only bool) {
+	choices := f.choicesOf(all)
+	whole := choices.own[""]
+	takesSome := slices.ContainsFunc(all, func(c Choice) bool { return c.File == f.Source.Key && c.Decision == Take })
+	creates := f.Target == nil && takesSome
 	for i := range f.Keys {
 		k := &f.Keys[i]
-		choice, isChosen := chosen[k.ID]
+		if creates && (k.State != promotion.Kept || whole.Decision == Take) {
+			k.Offer()
+		}
+		choice, isOwn := f.choiceOf(k, choices)
 		switch {
-		case isChosen:
-			k.Selected = !choice.Skip
-		case isWhole: // of a new file, all; otherwise what is pending
-			k.Selected = !whole.Skip && (k.Selected || f.Target == nil && k.Caution == "")
-		case only:
-			k.Selected = false
+		case isOwn:
+			k.Decision = choice.Decision
+		case !k.IsOpen() || choice.Decision == Take && k.Answer == promotion.Decide:
+		case choice.Decision != "":
+			k.Decision = choice.Decision
+		case only && (!creates || k.Answer == promotion.Carry): // a new file would lack its hosts and secrets
+			k.Decision = Skip
 		}
-		if !isChosen && k.Caution != "" {
-			undecided = append(undecided, k.Key)
+		if whole.Decision == Take && whole.Value != nil { // the typed content settles all keys
+			k.Decision = Take
 		}
-		isProposed := choice.Value != nil && k.ID != "" && *choice.Value == cmp.Or(k.Moved, k.Source).Text
-		if isProposed && (k.Source.Exists || k.Moved.Exists) {
-			choice.Value = nil
-		}
+		k.Selected = k.Decision == Take || k.Decision == "" && k.Answer == promotion.Carry
+		f.Waits = f.Waits || k.Waits()
 		if k.Selected {
-			picks = append(picks, promotion.Pick{Difference: &k.Difference, Value: choice.Value})
+			f.picks = append(f.picks, pickOf(k, choice.Value))
 		}
 	}
-	switch {
-	case picks != nil && !f.isReadable():
-		return nil, fault.New(fault.Invalid, "its whole content is secret or encrypted, so it can't be promoted; edit it in the target")
-	case isWhole && whole.Value != nil && !whole.Skip:
-		return []promotion.Pick{{Difference: &promotion.Difference{}, Value: whole.Value}}, nil
-	case f.Target == nil && undecided != nil && (picks != nil || isWhole && !whole.Skip):
-		return nil, fault.New(fault.Invalid, "a new file needs a decision on values that may belong to its stage: %s", someOf(undecided))
+	if whole.Decision == Take && whole.Value != nil {
+		f.picks = []promotion.Pick{{Difference: &promotion.Difference{}, Value: whole.Value}}
 	}
-	return picks, nil
+	f.keeps = f.marksOf(all, Keep)
+	if f.picks != nil && !f.isReadable() {
+		f.Problem = "its whole content is secret or encrypted, so it can't be promoted; edit it in the target"
+	}
+	f.Carries = f.picks != nil && !f.Waits && f.Problem == ""
+}
+
+// pickOf ignores a typed value that is the proposed one, which keeps its spelling.
+func pickOf(k *KeyDifference, typed *string) promotion.Pick {
+	if typed != nil && k.ID != "" && k.Proposed.Exists && *typed == k.Proposed.Text {
+		typed = nil
+	}
+	return promotion.Pick{Difference: &k.Difference, Value: typed}
+}
+
+// askForValues returns the choices without those that take a hidden value and give none. Their keys need a decision.
+func (f *FileDifferences) askForValues(all []Choice) []Choice {
+	lacksValue := make(map[string]bool)
+	choices := f.choicesOf(all)
+	for i := range f.Keys {
+		k := &f.Keys[i]
+		if choice := choices.own[k.ID]; choice.Decision == Take && choice.Value == nil && k.NeedsValue {
+			k.Answer, lacksValue[k.ID] = promotion.Decide, true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(c Choice) bool { return c.Section == "" && lacksValue[c.ID] })
 }
 
 // someOf lists the first few names.
@@ -145,8 +170,8 @@ func someOf(names []string) string {
 }
 
 // carry sets the change. Its content has placeholders, so that the target's secrets are handled as in an editor.
-func (f *PromotedFile) carry(picks []promotion.Pick) (err error) {
-	source := f.Source
+func (f *PromotedFile) carry() (err error) {
+	source, picks := f.Source, f.picks
 	ch := Change{PublishRequest: config.PublishRequest{Key: f.TargetKey}}
 	if f.Target == nil {
 		ch.IfAbsent = true
@@ -155,7 +180,7 @@ func (f *PromotedFile) carry(picks []promotion.Pick) (err error) {
 		ch.Content, err = promotion.Create(stageType(source), source.Content.Masked(), picks)
 	} else {
 		ch = editOf(f.Target)
-		ch.Content, err = promotion.Carry(stageType(f.Target), source.Content.Masked(), f.Target.Content.Masked(), picks)
+		ch.Content, err = promotion.Update(stageType(f.Target), source.Content.Masked(), f.Target.Content.Masked(), picks)
 	}
 	if err != nil {
 		return err
@@ -174,7 +199,7 @@ func (f *PromotedFile) carry(picks []promotion.Pick) (err error) {
 	// The comment doesn't name the source, which its readers may not be allowed to view.
 	summary := strings.TrimSuffix("Promoted: "+someOf(names), ": ")
 	ch.Summary = shorten(strings.Map(withoutControl, summary), config.MaxComment)
-	f.Change, f.Carries = ch, true
+	f.Change = ch
 	return nil
 }
 
@@ -188,79 +213,6 @@ func withoutControl(r rune) rune {
 // editOf returns a change of one version's content, without that content.
 func editOf(file *Config) Change {
 	return Change{PublishRequest: config.PublishRequest{Key: file.Key, IfRevision: file.Revision, Keep: config.AllFields &^ config.FieldDataKey}}
-}
-
-// Keep silences differences until the source changes them, or ends that for choices with Skip. A choice without an ID
-// stands for all that is pending or kept in its file. It needs the permission to change the target.
-func (o Stages) Keep(ctx context.Context, c Caller, from, to stages.Stage, keys []Choice) error {
-	if len(keys) == 0 {
-		return fault.New(fault.Invalid, "no keys are chosen")
-	}
-	if err := o.d.Strong(ctx); err != nil {
-		return err
-	}
-	q := PendingQuery{From: from, To: to}
-	for _, choice := range keys {
-		q.Files = append(q.Files, choice.File)
-	}
-	d, err := o.Compare(ctx, c, q)
-	if err != nil {
-		return err
-	}
-	chosen, err := d.choicesByFile(keys)
-	if err != nil {
-		return err
-	}
-	for _, f := range d.Files {
-		if err := c.allow(auth.Write, auth.OfConfig(f.TargetKey)); err != nil {
-			return err
-		}
-	}
-	for i := range d.Files {
-		if err := o.keep(ctx, c, &d.Files[i], chosen[d.Files[i].Source.Key]); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// keep stores the choices for one file, and forgets the marks of values that the source no longer has.
-func (o Stages) keep(ctx context.Context, c Caller, f *FileDifferences, chosen map[string]Choice) error {
-	before := o.d.Requests.Kept(f.Source.Key, f.TargetKey)
-	added := before
-	added.Marks = nil
-	stays := make(map[string]bool)
-	var kept, resumed []string
-	for _, k := range f.Keys {
-		mark, name := k.SourceMark, cmp.Or(k.Key, "content")
-		choice, isChosen := chosen[k.ID]
-		if whole, isWhole := chosen[""]; isWhole && !isChosen {
-			choice = whole
-			isChosen = k.State == promotion.Pending || k.State == promotion.Kept
-			if f.Target == nil {
-				mark, name, isChosen = newFileMark, "file", true
-			}
-		}
-		switch {
-		case !isChosen:
-			stays[mark] = true
-			stays[newFileMark] = f.Target == nil
-		case choice.Skip:
-			resumed = append(resumed, name)
-		default:
-			added.Marks = append(added.Marks, mark)
-			kept = append(kept, name)
-		}
-	}
-	removed := slices.DeleteFunc(slices.Clone(before.Marks), func(mark string) bool { return stays[mark] })
-	var parts []string
-	if kept != nil {
-		parts = append(parts, "kept: "+someOf(slices.Compact(kept)))
-	}
-	if resumed != nil {
-		parts = append(parts, "no longer kept: "+someOf(slices.Compact(resumed)))
-	}
-	return o.d.Requests.Keep(ctx, c.reviewActor(), added, removed, shorten(strings.Join(parts, "; "), config.MaxComment))
 }
 
 // RequestedValues has the values that a request would set in each file, as their promotion.Difference.SourceMark.

@@ -1,52 +1,22 @@
 package ops
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"io"
 	"slices"
-	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/stages"
-	"github.com/nacre-server/nacre/server/content/format"
-	"github.com/nacre-server/nacre/server/content/promotion"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/rollout"
 )
 
-// maxTargets limits the targets of one promotion.
-const maxTargets = 100
-
-// NamedChoice is like Choice for scripts, which know names instead of IDs.
-type NamedChoice struct {
-	// Key is a key, or a section for the pending keys in it. "" is the whole file.
-	Key string
-	// File is the source's data ID, with its group before a slash if needed. With "", Key is looked for in all files.
-	File string
-	// Profile selects one of several documents with the key, "" for all.
-	Profile string
-	Value   *string
-	Skip    bool
-	// Overwrite agrees to replace a content whose lines can't be merged.
-	Overwrite bool
-}
-
-// nameScope says how names are resolved.
-type nameScope struct {
-	// oneFile means that the query selects a single file, and keeps that the names are those of values to keep.
-	oneFile, keeps bool
-}
-
-func (n *NamedChoice) String() string {
-	if n.File != "" && n.Key != "" {
-		return n.File + ":" + n.Key
-	}
-	return n.File + n.Key
-}
+// MaxTargets limits the targets of one promotion.
+const MaxTargets = 100
 
 // Release is a promotion to one or several targets.
 type Release struct {
@@ -54,9 +24,12 @@ type Release struct {
 	PendingQuery
 	// Targets are the stages after From if there are none.
 	Targets []stages.Stage
-	// Only is as in Promotion.
-	Only    bool
+	// Choose returns the choices for a file that differs. It may be nil. Taking a key that needs a value, without one, is
+	// no decision.
+	Choose  func(to stages.Stage, f *FileDifferences) []Choice
 	Choices []NamedChoice
+	// Only carries nothing but the choices. Otherwise they correct the answers.
+	Only    bool
 	Comment string
 	Rollout *rollout.Plan
 }
@@ -66,8 +39,10 @@ type ReleaseTarget struct {
 	*Differences
 	// Planned has an entry for each of Differences.Files.
 	Planned []PromotedFile
-	// Left names the pending keys that are neither carried nor skipped on purpose, as FILE:KEY or, for a whole file, FILE.
+	// Left names the keys that wait for a decision, as FILE:KEY or, for a whole file, FILE.
 	Left []string
+	// Partial means that the caller may not view all files of the two stages.
+	Partial bool
 	// Approval means that the target's changes need an approval.
 	Approval bool
 	// State is "" if nothing is carried, and in a plan unless it is TargetRefused. Err is as in TargetResult.
@@ -111,8 +86,8 @@ func (o Stages) Ends(c Caller, from stages.Stage, targets []stages.Stage) (stage
 		if targets = find(from).Next; targets == nil {
 			return from, nil, fault.New(fault.Invalid, "no stage is known after %s, or you may not view it; name the target", from)
 		}
-	case len(targets) > maxTargets:
-		return from, nil, fault.New(fault.Invalid, "there are %d targets, at most %d are allowed", len(targets), maxTargets)
+	case len(targets) > MaxTargets:
+		return from, nil, fault.New(fault.Invalid, "there are %d targets, at most %d are allowed", len(targets), MaxTargets)
 	}
 	var distinct []stages.Stage
 	for _, s := range targets {
@@ -125,13 +100,41 @@ func (o Stages) Ends(c Caller, from stages.Stage, targets []stages.Stage) (stage
 
 // PlanRelease returns what a release would carry. It needs only the permission to view, and checks no rules. A target
 // that the caller may not view is refused.
-func (o Stages) PlanRelease(ctx context.Context, c Caller, r Release) (_ *ReleasePlan, err error) {
+func (o Stages) PlanRelease(ctx context.Context, c Caller, r Release) (*ReleasePlan, error) {
+	plan, err := o.decideRelease(ctx, c, r)
+	if err != nil {
+		return nil, err
+	}
+	return plan, o.addChanges(ctx, c, plan, &r)
+}
+
+// maxListedChanges limits the files for which ListRelease makes changes.
+const maxListedChanges = 20
+
+// ListRelease is like PlanRelease, but leaves the changes of a large release empty, because editing takes most of the time.
+func (o Stages) ListRelease(ctx context.Context, c Caller, r Release) (*ReleasePlan, error) {
+	plan, err := o.decideRelease(ctx, c, r)
+	if err != nil {
+		return nil, err
+	}
+	carried := 0
+	for i := range plan.Targets {
+		carried += len(plan.Targets[i].changes())
+	}
+	if carried > maxListedChanges {
+		return plan, nil
+	}
+	return plan, o.addChanges(ctx, c, plan, &r)
+}
+
+// decideRelease returns a plan without its changes.
+func (o Stages) decideRelease(ctx context.Context, c Caller, r Release) (_ *ReleasePlan, err error) {
 	r.From, r.Targets, err = o.Ends(c, r.From, r.Targets)
 	if err != nil {
 		return nil, err
 	}
 	plan := &ReleasePlan{From: r.From, Targets: make([]ReleaseTarget, len(r.Targets))}
-	matched := make([]bool, len(r.Choices))
+	names := newNameResolver(&r)
 	id := sha256.New()
 	for i, to := range r.Targets {
 		t := &plan.Targets[i]
@@ -141,123 +144,101 @@ func (o Stages) PlanRelease(ctx context.Context, c Caller, r Release) (_ *Releas
 			*t = ReleaseTarget{Differences: &Differences{From: r.From, To: to}, State: TargetRefused, Err: err}
 			continue
 		}
-		if err == nil {
-			err = o.planTarget(t, &r, matched)
-		}
 		if err != nil {
 			return nil, err
 		}
-		for _, f := range t.Planned {
-			if f.Carries {
-				fmt.Fprintln(id, f.TargetKey, f.Change.IfRevision, f.Source.Key, f.Source.Revision, config.MD5(f.Change.Content))
-				Rollouts(o).warnOfRepeat(ctx, c, f.Change)
-			}
+		choices, err := names.resolve(t.Differences)
+		if err != nil {
+			return nil, err
 		}
-	}
-	if i := slices.Index(matched, false); i >= 0 {
-		return nil, unmatched(&r.Choices[i])
+		t.Approval = Requests(o).Requires(to.Namespace)
+		t.Partial = c.configs(auth.View, r.From.Namespace) != nil || c.configs(auth.View, to.Namespace) != nil
+		t.decide(&r, choices)
+		t.identify(id)
 	}
 	plan.ID = hex.EncodeToString(id.Sum(nil)[:12])
-	return plan, nil
+	return plan, names.unmatched()
 }
 
-func unmatched(n *NamedChoice) error {
-	if n.File != "" {
-		return fault.New(fault.NotFound, "%.200s has no known difference between the stages; hidden values are not compared", n.String())
+// decide plans the files of a target that has its differences.
+func (t *ReleaseTarget) decide(r *Release, named []Choice) {
+	byFile := make(map[config.Key][]Choice)
+	for _, choice := range named {
+		byFile[choice.File] = append(byFile[choice.File], choice)
 	}
-	return fault.New(fault.NotFound, "%.200s is not pending; if it differs in another way, name its file as in FILE:KEY", n.String())
-}
-
-// planTarget completes a target that has its differences. It marks the choices that match one.
-func (o Stages) planTarget(t *ReleaseTarget, r *Release, matched []bool) (err error) {
-	choices, err := t.resolve(r.Choices, nameScope{oneFile: len(r.Files) == 1}, matched)
-	if err != nil {
-		return err
-	}
-	t.Planned, err = o.plan(t.Differences, r.Only, choices)
-	if err != nil {
-		return err
-	}
-	t.Approval = Requests(o).Requires(t.To.Namespace)
-	decided := make(map[Choice]bool)
-	named := make(map[config.Key]bool)
-	for _, choice := range choices {
-		decided[Choice{File: choice.File, ID: choice.ID}] = choice.Skip || choice.Value != nil
-		named[choice.File] = true
-	}
+	t.Planned = make([]PromotedFile, len(t.Files))
 	for i := range t.Planned {
 		f := &t.Planned[i]
-		f.Change.Note.Comment = r.Comment
-		f.Change.Rollout = r.Rollout
-		awaitsDecision := f.Target == nil && !named[f.Source.Key]
-		if f.Problem != "" && !awaitsDecision && t.Err == nil {
-			t.State, t.Err = TargetRefused, fault.New(fault.Invalid, "%s: %s", f.Source.Key.DataID, f.Problem)
+		f.FileDifferences = t.Files[i]
+		choices := byFile[f.Source.Key]
+		if r.Choose != nil {
+			choices = append(choices, f.askForValues(r.Choose(t.To, &f.FileDifferences))...)
 		}
+		f.decide(choices, r.Only)
+		t.refuseFor(f)
 		for j := range f.Keys {
-			k := &f.Keys[j]
-			isOpen := k.State == promotion.Pending || k.State == promotion.Unknown
-			isDecided := r.Only || decided[Choice{File: f.Source.Key}] || decided[Choice{File: f.Source.Key, ID: k.ID}]
-			if isOpen && !k.Selected && !isDecided {
+			if k := &f.Keys[j]; k.Waits() {
 				t.Left = append(t.Left, (&NamedChoice{File: f.Source.Key.DataID, Key: k.Key}).String())
 			}
-			k.Selected = k.Selected && f.Carries
+		}
+	}
+}
+
+// refuseFor refuses the target if one of its files has a problem.
+func (t *ReleaseTarget) refuseFor(f *PromotedFile) {
+	if f.Problem != "" && t.Err == nil {
+		t.State, t.Err = TargetRefused, fault.New(fault.Invalid, "%s: %s", f.Source.Key.DataID, f.Problem)
+	}
+}
+
+// identify writes all that the changes and the kept values of a target depend on.
+func (t *ReleaseTarget) identify(w io.Writer) {
+	for i := range t.Planned {
+		f := &t.Planned[i]
+		if len(f.keeps) > 0 {
+			fmt.Fprintln(w, f.TargetKey, f.keeps)
+		}
+		if !f.Carries {
+			continue
+		}
+		fmt.Fprintln(w, f.Source.Key.String(), f.TargetKey.String(), stampOf(f.FilePair, stageWords{}).revisions)
+		for _, p := range f.picks {
+			fmt.Fprintln(w, p.ID, p.SourceMark, p.TargetMark, p.Proposed.Text, len(p.Changes))
+			if p.Value != nil {
+				fmt.Fprintf(w, "%q\n", *p.Value)
+			}
+		}
+	}
+}
+
+// addChanges makes the change of each file that a plan carries.
+func (o Stages) addChanges(ctx context.Context, c Caller, plan *ReleasePlan, r *Release) error {
+	for i := range plan.Targets {
+		t := &plan.Targets[i]
+		for j := range t.Planned {
+			f := &t.Planned[j]
+			if err := ctx.Err(); err != nil {
+				return fault.Wrap(fault.Unavailable, err, "the promotion was not planned in time; try again")
+			}
+			if !f.Carries {
+				continue
+			}
+			if err := f.carry(); err != nil {
+				f.Carries, f.Problem = false, fault.TextOf(err)
+				t.refuseFor(f)
+				continue
+			}
+			f.Change.Note.Comment, f.Change.Rollout = r.Comment, r.Rollout
+			Rollouts(o).warnOfRepeat(ctx, c, f.Change)
 		}
 	}
 	return nil
 }
 
-// resolve returns the choices that names stand for, and marks those that match. Unless a name has a file, or the query
-// only one, it matches only pending keys, so that it can't overwrite own values elsewhere.
-func (d *Differences) resolve(names []NamedChoice, scope nameScope, matched []bool) (choices []Choice, _ error) {
-	for i := range names {
-		n := &names[i]
-		if n.File == "" && n.Key == "" {
-			return nil, fault.New(fault.Invalid, "a choice needs a key or a file")
-		}
-		for j := range d.Files {
-			f := &d.Files[j]
-			k := f.Source.Key
-			if n.File != "" && n.File != k.DataID && n.File != k.Group+"/"+k.DataID {
-				continue
-			}
-			overwrites := n.Key == "" && f.Keys[0].Overwrites && !n.Skip && !scope.keeps && n.Value == nil
-			if overwrites && !n.Overwrite {
-				return nil, fault.New(fault.Invalid, "the lines of %s can't be merged; agree to overwrite its whole content, or edit it in the target", k.DataID)
-			}
-			for _, id := range n.idsIn(f, scope) {
-				matched[i] = true
-				choices = append(choices, Choice{File: k, ID: id, Value: n.Value, Skip: n.Skip})
-			}
-		}
-	}
-	return choices, nil
-}
-
-func (n *NamedChoice) idsIn(f *FileDifferences, scope nameScope) (ids []string) {
-	if n.Key == "" {
-		return []string{""}
-	}
-	spell := func(key string) string { return key }
-	if stageType(f.Source).HasProfiles() {
-		spell = format.Canonical
-	}
-	for _, k := range f.Keys {
-		isOpen := k.State == promotion.Pending || k.State == promotion.Kept && n.Skip
-		isNamed := spell(k.Key) == spell(n.Key) && (isOpen || scope.oneFile || n.File != "")
-		// Values that may belong to the source are only carried by their own names.
-		isHarmless := k.Selected || k.Caution == promotion.Removal || n.Skip || scope.keeps
-		isInSection := strings.HasPrefix(spell(k.Key), spell(n.Key)+".") && n.Value == nil && isOpen && isHarmless
-		if (isNamed || isInSection) && k.Profile == cmp.Or(n.Profile, k.Profile) {
-			ids = append(ids, k.ID)
-		}
-	}
-	return ids
-}
-
 // changes returns the changes of a target, none if it is refused.
 func (t *ReleaseTarget) changes() (list []Change) {
-	for _, f := range t.Planned {
-		if f.Carries && t.Err == nil {
+	for i := range t.Planned {
+		if f := &t.Planned[i]; f.Carries && t.Err == nil {
 			list = append(list, f.Change)
 		}
 	}
@@ -316,10 +297,29 @@ func (o Stages) planToWrite(ctx context.Context, c Caller, r Release) (_ *Releas
 	if !slices.ContainsFunc(r.Targets, writes) {
 		return nil, Configs(o).RequireSome(c, auth.Write, r.Targets[0].Namespace)
 	}
-	return o.PlanRelease(ctx, c, r)
+	plan, err := o.PlanRelease(ctx, c, r)
+	if err != nil {
+		return nil, err
+	}
+	for i := range plan.Targets {
+		plan.Targets[i].checkKeeps(c)
+	}
+	return plan, nil
 }
 
-// Release makes all changes of a target or none; see Configs.ApplyPerNamespace. If `seen` is the ID of a plan that
+// checkKeeps refuses a target if the caller may not change a file whose values the plan keeps.
+func (t *ReleaseTarget) checkKeeps(c Caller) {
+	for i := 0; i < len(t.Planned) && t.Err == nil; i++ {
+		if f := &t.Planned[i]; len(f.keeps) > 0 {
+			t.Err = c.allow(auth.Write, auth.OfConfig(f.TargetKey))
+		}
+	}
+	if t.Err != nil {
+		t.State = TargetRefused
+	}
+}
+
+// Release makes all changes of a target or none, and then stores what it keeps. If `seen` is the ID of a plan that
 // differs, it changes nothing and returns a Conflict fault with config.CodeCAS.
 func (o Stages) Release(ctx context.Context, c Caller, r Release, seen string) (*ReleasePlan, error) {
 	plan, err := o.planToWrite(ctx, c, r)
@@ -329,7 +329,24 @@ func (o Stages) Release(ctx context.Context, c Caller, r Release, seen string) (
 	if seen != "" && seen != plan.ID {
 		return nil, conflict("nothing was changed: configurations have changed since the preview")
 	}
-	spread := Spread{Title: r.Comment, Atomic: true}
+	if err := o.publish(ctx, c, plan, r.Comment); err != nil {
+		return nil, err
+	}
+	for i := range plan.Targets {
+		t := &plan.Targets[i]
+		if t.Err != nil {
+			continue
+		}
+		if err := o.SaveKept(ctx, c, t); err != nil { // its changes stay published
+			t.Err = fault.Wrap(fault.KindOf(err), err, "the kept values were not saved: %s", fault.TextOf(err))
+		}
+	}
+	return plan, nil
+}
+
+// publish makes the changes of a plan, and adds their results.
+func (o Stages) publish(ctx context.Context, c Caller, plan *ReleasePlan, comment string) error {
+	spread := Spread{Title: comment, Atomic: true}
 	var owners []*ReleaseTarget // of each change
 	for i := range plan.Targets {
 		for _, ch := range plan.Targets[i].changes() {
@@ -338,11 +355,11 @@ func (o Stages) Release(ctx context.Context, c Caller, r Release, seen string) (
 		}
 	}
 	if len(spread.Changes) == 0 {
-		return plan, nil
+		return nil
 	}
 	result, err := Configs(o).ApplyPerNamespace(ctx, c, spread)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	plan.Set = result.Set
 	for _, done := range result.Targets {
@@ -356,44 +373,5 @@ func (o Stages) Release(ctx context.Context, c Caller, r Release, seen string) (
 			t.warnOfUntested(c, result.Rows[at])
 		}
 	}
-	return plan, nil
-}
-
-// KeepNamed is like Keep for the differences that names stand for, in all targets of a release. It returns their number.
-func (o Stages) KeepNamed(ctx context.Context, c Caller, r Release) (n int, err error) {
-	if err := o.d.Strong(ctx); err != nil {
-		return 0, err
-	}
-	r.From, r.Targets, err = o.Ends(c, r.From, r.Targets)
-	if err != nil {
-		return 0, err
-	}
-	matched := make([]bool, len(r.Choices))
-	choices := make([][]Choice, len(r.Targets))
-	for i, to := range r.Targets {
-		if err := Configs(o).RequireSome(c, auth.Write, to.Namespace); err != nil {
-			return 0, err
-		}
-		r.To = to
-		d, err := o.Compare(ctx, c, r.PendingQuery)
-		if err == nil {
-			choices[i], err = d.resolve(r.Choices, nameScope{oneFile: len(r.Files) == 1, keeps: true}, matched)
-		}
-		if err != nil {
-			return 0, err
-		}
-	}
-	if i := slices.Index(matched, false); i >= 0 {
-		return 0, unmatched(&r.Choices[i])
-	}
-	for i, to := range r.Targets {
-		if choices[i] == nil {
-			continue
-		}
-		if err := o.Keep(ctx, c, r.From, to, choices[i]); err != nil {
-			return n, err
-		}
-		n += len(choices[i])
-	}
-	return n, nil
+	return nil
 }

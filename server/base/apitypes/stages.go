@@ -28,15 +28,18 @@ type StageChange struct {
 type StageKey struct {
 	Key     string  `json:"key" doc:"empty for a whole content"`
 	Profile string  `json:"profile,omitempty" doc:"profile of the key's document"`
+	Answer  string  `json:"answer" enum:"carry,decide,leave" doc:"what a promotion does with it by default"`
 	State   string  `json:"state" enum:"pending,own,undone,hotFix,lasting,missing,kept,unknown"`
 	Source  *string `json:"source,omitempty" doc:"value in the source, with secrets hidden; missing if it lacks the key"`
 	Target  *string `json:"target,omitempty" doc:"value in the target"`
 
-	Selected   bool   `json:"selected" doc:"whether the promotion carries it"`
-	Caution    string `json:"caution,omitempty" enum:"secret,stage,address,removal,blocked,invalid,changedAgain" doc:"why it isn't selected by default"`
-	NeedsValue bool   `json:"needsValue,omitempty" doc:"whether it can only be promoted with a value for the target"`
-	MovedFrom  string `json:"movedFrom,omitempty" doc:"former name of the key, whose value in the target it gets"`
-	Overwrites bool   `json:"overwrites,omitempty" doc:"whether promoting it replaces the whole content"`
+	Selected   bool     `json:"selected" doc:"whether the promotion carries it"`
+	Caution    string   `json:"caution,omitempty" enum:"secret,stage,address,removal,blocked,invalid,changedAgain,conflict,list,ambiguous,noBase,moved,reversal" doc:"why it needs a decision"`
+	Decision   string   `json:"decision,omitempty" enum:"take,skip,keep" doc:"what the choices say about it"`
+	Added      []string `json:"added,omitempty" doc:"items that the target's list gains, as JSON; its other items stay"`
+	NeedsValue bool     `json:"needsValue,omitempty" doc:"whether it can only be promoted with a value for the target"`
+	MovedFrom  string   `json:"movedFrom,omitempty" doc:"former name of the key, whose value in the target it gets"`
+	Overwrites bool     `json:"overwrites,omitempty" doc:"whether promoting it replaces the whole content"`
 
 	Change *StageChange `json:"change,omitempty" doc:"its last change in the source or, for hotFix and undone, in the target"`
 }
@@ -48,12 +51,22 @@ type StageFile struct {
 	TargetGroup  string     `json:"targetGroup"`
 	TargetDataID string     `json:"targetDataId"`
 	New          bool       `json:"new" doc:"whether the target lacks the configuration"`
+	Waits        bool       `json:"waits,omitempty" doc:"whether nothing of it is promoted, because a key needs a decision"`
 	Keys         []StageKey `json:"keys"`
 	Diff         string     `json:"diff,omitempty" doc:"what the promotion does to the target, as a unified diff with secrets hidden"`
 	Problem      string     `json:"problem,omitempty" doc:"why it can't be promoted"`
 	OpenRequest  uint64     `json:"openRequest,omitempty" doc:"number of an open request that changes the target's configuration"`
 	Revision     uint64     `json:"revision,omitempty" doc:"revision that the promotion published"`
 	Rollout      string     `json:"rollout,omitempty" doc:"ID of the rollout that it started"`
+}
+
+// LeftOut counts what a promotion leaves as it is, or can't compare.
+type LeftOut struct {
+	Differences  int  `json:"differences" doc:"number of keys that the target has, and whose answer is leave"`
+	MissingKeys  int  `json:"missingKeys" doc:"number of keys that the target lacks, and whose answer is leave"`
+	MissingFiles int  `json:"missingFiles" doc:"number of files that the target lacks, and whose answer is leave"`
+	SecretFiles  int  `json:"secretFiles" doc:"number of files that can't be compared, because they are secret or encrypted as a whole"`
+	Unviewable   bool `json:"unviewable" doc:"whether there may be files that you may not view"`
 }
 
 // PromotionTarget is the preview or the result for one target.
@@ -64,9 +77,10 @@ type PromotionTarget struct {
 	Error    string      `json:"error,omitempty" doc:"why the result is refused or unknown"`
 	Approval bool        `json:"approval" doc:"whether changes of the target need an approval"`
 	Request  uint64      `json:"request,omitempty" doc:"number of the request that was opened"`
-	Pending  int         `json:"pending" doc:"number of pending and unknown keys before the promotion; a new file counts once"`
+	Pending  int         `json:"pending" doc:"number of keys to carry or to decide before the promotion; a new file counts once"`
 	HotFixes int         `json:"hotFixes"`
-	Left     []string    `json:"left" doc:"pending keys that need a decision, as FILE:KEY"`
+	Left     []string    `json:"left" doc:"keys that wait for a decision, as FILE:KEY"`
+	LeftOut  LeftOut     `json:"leftOut"`
 	Files    []StageFile `json:"files"`
 }
 
@@ -77,6 +91,7 @@ type PromotionAnswer struct {
 	SinceMs int64             `json:"sinceMs" doc:"start of the history; older changes can look like lasting differences"`
 	Plan    string            `json:"plan" doc:"identifies what is carried"`
 	Set     string            `json:"set,omitempty" doc:"ID of the change set that was published"`
+	Keys    int               `json:"keys,omitempty" doc:"number of keys and files that the choices keep, over all targets"`
 	Targets []PromotionTarget `json:"targets"`
 }
 
@@ -87,6 +102,7 @@ type PromotionChoice struct {
 	Profile   string  `json:"profile,omitempty" optional:"true" doc:"profile of the key's document (default: all)"`
 	Value     *string `json:"value,omitempty" optional:"true" doc:"value for the target, JSON for a list; without a key, the whole content"`
 	Skip      bool    `json:"skip,omitempty" optional:"true" doc:"leave it out; when keeping values, stop keeping it"`
+	Keep      bool    `json:"keep,omitempty" optional:"true" doc:"keep the target's value until the source changes it again; wins over skip"`
 	Overwrite bool    `json:"overwrite,omitempty" optional:"true" doc:"agree to replace a content whose lines can't be merged"`
 }
 

@@ -19,9 +19,9 @@ type Pick struct {
 // maxWork limits the bytes that one file's edits parse, apart from those that only replace a value.
 const maxWork = 16 << 20
 
-// Carry returns the target's text with the picked differences. All its other keys keep their values and their bytes, and
+// Update returns the target's text with the picked differences. All its other keys keep their values and their bytes, and
 // so do its placeholders. It returns an Invalid fault if that is impossible.
-func Carry(t format.Type, source, target []byte, picks []Pick) ([]byte, error) {
+func Update(t format.Type, source, target []byte, picks []Pick) ([]byte, error) {
 	if err := checkValues(picks); err != nil {
 		return nil, err
 	}
@@ -56,9 +56,9 @@ func Create(t format.Type, source []byte, picks []Pick) ([]byte, error) {
 	for _, p := range picks {
 		picked[p.ID] = true
 	}
-	for _, f := range e.Fields.All {
-		if id := digest(f.ID); !picked[id] {
-			edits = append(edits, Pick{Difference: &Difference{ID: id, Key: f.Key}})
+	for _, a := range format.Align(e.source, e.Fields) {
+		if id := digest(a.ID); !picked[id] {
+			edits = append(edits, Pick{Difference: &Difference{ID: id}})
 		}
 	}
 	return e.edit(edits)
@@ -79,17 +79,18 @@ func Apply(t format.Type, text []byte, others [][]byte, edits []Edit) ([]byte, e
 		return nil, err
 	}
 	for _, other := range others {
-		if fields := fieldsOf(t, transferable(t, other)); fields != nil {
-			e.learn(fields)
+		fields := fieldsOf(t, transferable(t, other))
+		for i := 0; fields != nil && i < len(fields.All); i++ {
+			id := digest(fields.All[i].ID)
+			e.known[id] = either(e.known[id], fields.All[i])
 		}
 	}
 	picks := make([]Pick, len(edits))
 	for i, edit := range edits {
-		f := e.known[edit.ID]
-		if f == nil {
+		if e.known[edit.ID] == nil {
 			return nil, fault.New(fault.NotFound, "no stage has this key any more").WithCode(format.CodeUnknownKey)
 		}
-		picks[i].Difference = &Difference{ID: edit.ID, Key: f.Key}
+		picks[i].Difference = &Difference{ID: edit.ID}
 		if !edit.Remove {
 			picks[i].Value = &edit.Value
 		}
@@ -165,13 +166,13 @@ func placeholdersIn(text []byte) (offsets []int) {
 // editor edits a target with the keys of a source.
 type editor struct {
 	*format.FieldEditor
-	before *format.Fields
+	source *format.Fields
 	// known has a field for each Difference.ID: the source's, or else the target's.
 	known map[string]*format.Field
 }
 
 func newEditor(t format.Type, source, target []byte) (*editor, error) {
-	from, err := format.NewFieldEditor(t, transferable(t, source), plain)
+	from, err := format.ReadFields(t, transferable(t, source))
 	if err != nil {
 		return nil, err
 	}
@@ -179,44 +180,32 @@ func newEditor(t format.Type, source, target []byte) (*editor, error) {
 	if err != nil {
 		return nil, err
 	}
-	e := &editor{FieldEditor: into, before: into.Fields, known: make(map[string]*format.Field)}
-	e.learn(from.Fields)
-	e.learn(into.Fields)
-	return e, nil
-}
-
-func (e *editor) learn(fields *format.Fields) {
-	for _, f := range fields.All {
-		if id := digest(f.ID); e.known[id] == nil {
-			e.known[id] = f
-		}
+	e := &editor{FieldEditor: into, source: from, known: make(map[string]*format.Field)}
+	for _, a := range format.Align(from, into.Fields) {
+		e.known[digest(a.ID)] = either(a.A, a.B)
 	}
+	return e, nil
 }
 
 // edit makes the removals first, because they can make room for other keys.
 func (e *editor) edit(picks []Pick) ([]byte, error) {
-	var removed []*format.Field
-	var assigned, inOrder []format.Assignment
-	var typed []Pick
-	picked := make(map[string]bool)
+	var removals, others []func() error
+	var assigned []format.Assignment
 	parses := 0
 	for _, p := range picks {
 		f := e.known[p.ID]
-		picked[f.ID] = true
 		switch {
 		case p.Value != nil:
-			typed = append(typed, p)
+			if own, _ := e.Fields.Match(f); own == nil { // it gets its place first
+				assigned = append(assigned, format.Assignment{At: f, From: f})
+			}
+			others = append(others, func() error { return e.Set(f, *p.Value) })
 		case !p.Source.Exists:
-			removed = append(removed, f)
-		case p.movedID != "":
-			assigned = append(assigned, format.Assignment{At: f, From: e.before.Get(p.movedID)})
+			removals = append(removals, func() error { return e.Remove(f, e.source) })
+		case p.insertions != nil:
+			others = append(others, func() error { return e.Insert(f, p.insertions) })
 		default:
-			assigned = append(assigned, format.Assignment{At: f, From: f})
-		}
-		if p.Value == nil && p.Source.Exists {
-			inOrder = append(inOrder, assigned[len(assigned)-1])
-		} else if p.Value != nil && e.before.Get(f.ID) == nil { // it gets its place first
-			inOrder = append(inOrder, format.Assignment{At: f, From: f})
+			assigned = append(assigned, format.Assignment{At: f, From: either(e.known[p.movedID], f)})
 		}
 		if p.Value != nil || !p.Source.Exists || !p.Target.Exists {
 			parses++
@@ -225,36 +214,11 @@ func (e *editor) edit(picks []Pick) ([]byte, error) {
 	if most := max(1, maxWork/(len(e.Content())+40*parses+1)); parses > most {
 		return nil, fault.New(fault.Limited, "%d keys are added, removed or edited, at most %d can be in a content of this size; select fewer", parses, most)
 	}
-	for _, f := range removed {
-		if err := e.Remove(f, nil); err != nil {
+	assign := func() error { return e.Assign(assigned) }
+	for _, edit := range slices.Concat(removals, []func() error{assign}, others) {
+		if err := edit(); err != nil {
 			return nil, err
 		}
 	}
-	if err := e.Assign(inOrder); err != nil {
-		return nil, err
-	}
-	for _, p := range typed {
-		if err := e.Set(e.known[p.ID], *p.Value); err != nil {
-			return nil, err
-		}
-	}
-	return e.Content(), e.check(picked, assigned)
-}
-
-// check returns a fault unless the assignments hold and only the picked keys have changed.
-func (e *editor) check(picked map[string]bool, assigned []format.Assignment) error {
-	wanted := make(map[string]string)
-	for _, a := range assigned {
-		wanted[a.At.ID] = canonical(a.From)
-	}
-	for _, f := range slices.Concat(e.before.All, e.Fields.All) {
-		want, isAssigned := wanted[f.ID]
-		if !picked[f.ID] {
-			want = canonical(e.before.Get(f.ID))
-		}
-		if (isAssigned || !picked[f.ID]) && canonical(e.Fields.Get(f.ID)) != want {
-			return fault.New(fault.Invalid, "this would also change %s; select that key too, or edit the content", f.Key)
-		}
-	}
-	return nil
+	return e.Content(), e.Verify()
 }

@@ -1,10 +1,12 @@
 package promotion
 
 import (
+	"cmp"
 	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
@@ -13,56 +15,63 @@ import (
 // judge finds the values of a source that belong to its stage.
 type judge struct {
 	words []string
-	// own counts the keys of the source with each host, and known has the hosts of the target.
-	own, known map[string]int
+	// own counts the keys of the source with each host, and known those of the target. Few comparisons need them.
+	own, known func() map[string]int
 }
 
 func newJudge(source *File, from, into *format.Fields) *judge {
-	return &judge{words: source.Words, own: countHosts(from), known: countHosts(into)}
+	return &judge{words: source.Words, own: hostCounter(from), known: hostCounter(into)}
 }
 
-func countHosts(fields *format.Fields) map[string]int {
-	counts := make(map[string]int)
-	for _, f := range fields.All {
-		for _, host := range hostsOf(f.Key, f.Text) {
-			counts[host]++
+func hostCounter(fields *format.Fields) func() map[string]int {
+	return sync.OnceValue(func() map[string]int {
+		counts := make(map[string]int)
+		for _, f := range fields.All {
+			for host := range hostsOf(f.Key, f.Text) {
+				counts[host]++
+			}
 		}
-	}
-	return counts
+		return counts
+	})
 }
 
-// judge sets the caution of a key. `into` is nil if the target lacks it.
+// judge sets the caution that the values of a key call for, if any. The fields are nil where it is missing.
 func (j *judge) judge(d *Difference, from, into *format.Field) {
-	d.Caution, d.NeedsValue = secretCaution(d.Source, d.Target)
-	if d.Caution == "" {
-		d.Caution, d.StageWord = j.belongsToStage(from, into)
+	text := d.Source.Text
+	if d.insertions != nil { // the other items stay as they are
+		text, into = strings.Join(d.Added, ", "), nil
+	}
+	switch {
+	case from == nil:
+		d.Caution = Removal
+	case d.Source.Hidden || d.Target.Hidden:
+		d.Caution, d.NeedsValue = Secret, needsValue(text, valueOf(into).Text)
+	default:
+		caution, word := j.belongsToStage(from, text, into)
+		d.Caution, d.StageWord = cmp.Or(caution, d.Caution), word
 	}
 }
 
-// secretCaution returns Secret if a value has a hidden part. It needs a value unless the target has its own for each.
-func secretCaution(source, target Value) (_ Caution, needsValue bool) {
-	if !source.Hidden {
-		return "", false
-	}
-	return Secret, strings.Count(source.Text, mask.Placeholder) > strings.Count(target.Text, mask.Placeholder)
+// needsValue reports whether a text has more hidden parts than the one that it replaces.
+func needsValue(text, replaced string) bool {
+	return strings.Count(text, mask.Placeholder) > strings.Count(replaced, mask.Placeholder)
 }
 
-// belongsToStage returns NamesStage with its word, Address or "". `into` may be nil.
-func (j *judge) belongsToStage(from, into *format.Field) (_ Caution, word string) {
-	word = j.stageWord(from.Text, valueOf(into).Text)
+// belongsToStage judges a text that a key brings. It returns NamesStage with its word, Address or "". `into` may be nil.
+func (j *judge) belongsToStage(from *format.Field, text string, into *format.Field) (_ Caution, word string) {
+	word = j.stageWord(text, valueOf(into).Text)
 	if word == "" && into == nil {
 		word = j.stageWord(from.Profile, "")
 	}
 	if word != "" {
 		return NamesStage, word
 	}
-	for _, host := range hostsOf(from.Key, from.Text) {
-		usedElsewhere := j.own[host] > 1
-		isKnown := j.known[host] > 0
+	for host, isInternal := range hostsOf(from.Key, text) {
+		isKnown := j.known()[host] > 0
 		if host == "localhost" || strings.HasPrefix(host, "127.") { // says nothing about where other programs run
-			isKnown = slices.Contains(hostsOf(from.Key, valueOf(into).Text), host)
+			_, isKnown = hostsOf(from.Key, valueOf(into).Text)[host]
 		}
-		if !isKnown && (isInternal(host) || usedElsewhere) {
+		if !isKnown && (isInternal || j.own()[host] > 1) {
 			return Address, ""
 		}
 	}
@@ -97,32 +106,33 @@ func countWord(text, word string) (n int) {
 
 var (
 	// address matches a host in a URL or before a port, an IPv4 address, and a name that only works in a private network.
-	address = regexp.MustCompile(`://(?:[^/@\s"]*@)?([\w.-]+)|\b([a-z][\w-]*(?:\.[\w-]+)+):\d{2,5}\b|` +
-		`\b(\d{1,3}(?:\.\d{1,3}){3})\b|\b(localhost|[\w.-]+\.(?:local|lan|svc|corp|intranet|internal))(?:$|[^\w.-])`)
+	address = regexp.MustCompile(`(?:://(?:[^/@\s"]*@)?([\w.-]+)|\b(\d{1,3}(?:\.\d{1,3}){3})\b)(:\d)?|` +
+		`\b([a-z][\w-]*(?:\.[\w-]+)*)(:\d{2,5})(?:$|[^\w.:-])|` +
+		`\b(localhost|[\w.-]+\.(?:local|lan|svc|corp|intranet|internal))(?:$|[^\w.-])`)
 	hostKey   = regexp.MustCompile(`(?i)(host|hostname|addr|address|server|node|broker|endpoint)(s|es)?$`)
-	hostValue = regexp.MustCompile(`^([a-z][\w.-]*)(?::\d+)?$`)
-	// discovery matches the URLs that name a service instead of a host.
-	discovery = regexp.MustCompile(`\blb:(\w+:)?//[\w.-]+`)
+	hostValue = regexp.MustCompile(`^[a-z][\w.-]*$`)
+	// noHost matches the URLs that name a service, and the names of variables before their defaults.
+	noHost = regexp.MustCompile(`\blb:(\w+:)?//[\w.-]+|\$\{[\w.-]+:`)
 )
 
-// hostsOf returns the hosts in the value of a key, each once.
-func hostsOf(key, text string) (hosts []string) {
+// hostsOf returns the hosts in the value of a key, each with whether it is likely to differ between stages.
+func hostsOf(key, text string) map[string]bool {
 	text = strings.ToLower(text)
-	if m := hostValue.FindStringSubmatch(text); m != nil && text != "true" && text != "false" && hostKey.MatchString(key) {
-		return m[1:]
+	if text != "true" && text != "false" && hostValue.MatchString(text) && hostKey.MatchString(key) {
+		return map[string]bool{text: isInternal(text)}
 	}
 	if !strings.ContainsAny(text, ".:") && text != "localhost" || strings.HasSuffix(strings.ToLower(key), "version") {
 		return nil
 	}
-	for _, m := range address.FindAllStringSubmatch(discovery.ReplaceAllLiteralString(text, ""), 100) {
-		if host := strings.Join(m[1:], ""); !slices.Contains(hosts, host) {
-			hosts = append(hosts, host)
-		}
+	hosts := make(map[string]bool)
+	for _, m := range address.FindAllStringSubmatch(noHost.ReplaceAllLiteralString(text, " "), -1) {
+		host, port := m[1]+m[2]+m[4]+m[6], m[3]+m[5]
+		hosts[host] = hosts[host] || isInternal(host) || port != "" && host != "0.0.0.0"
 	}
 	return hosts
 }
 
-// isInternal reports whether a host is likely to differ between stages: an IP address, or a name without a public domain.
+// isInternal reports whether a host is an IP address, or a name without a public domain.
 func isInternal(host string) bool {
 	if ip, err := netip.ParseAddr(host); err == nil {
 		return !ip.IsUnspecified()

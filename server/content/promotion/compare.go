@@ -7,116 +7,177 @@ import (
 	"github.com/nacre-server/nacre/server/content/format"
 )
 
-// comparison compares two files that have keys.
-type comparison struct {
-	source, target *File
-	from, into     *format.Fields
-	// ids has the keys that differ. The other slices have the same order.
-	ids          []string
-	mine, theirs []timeline
-	list         []Difference
+// key is a key that differs, while two files are compared. Its fields are nil where it is missing.
+type key struct {
+	Difference
+	from, into *format.Field
+	past
 }
 
 // Compare returns the differences of two files: those of the source's keys in its order, then the rest.
-func Compare(source, target *File) []Difference {
-	c := comparison{source: source, target: target}
-	c.from = fieldsOf(source.Type, source.text())
-	c.into = fieldsOf(target.Type, target.text())
-	if c.from == nil || c.into == nil || source.Type != target.Type {
+func Compare(source, target *File) (list []Difference) {
+	from := fieldsOf(source.Type, source.text())
+	into := fieldsOf(target.Type, target.text())
+	if from == nil || into == nil || source.Type != target.Type {
 		return compareLines(source, target)
 	}
-	for _, f := range c.from.All {
-		if canonical(f) != canonical(c.into.Get(f.ID)) {
-			c.ids = append(c.ids, f.ID)
-		}
-	}
-	for _, f := range c.into.All {
-		if c.from.Get(f.ID) == nil {
-			c.ids = append(c.ids, f.ID)
-		}
-	}
-	if len(c.ids) == 0 {
+	differing := slices.DeleteFunc(format.Align(from, into), func(a format.Aligned) bool { return canonical(a.A) == canonical(a.B) })
+	if len(differing) == 0 {
 		return nil
 	}
-	c.mine = source.timelines(c.from, c.ids)
-	c.theirs = target.timelines(c.into, c.ids)
-	for i, id := range c.ids {
-		d := differenceOf(c.from.Get(id), c.into.Get(id))
-		d.State, d.Changes = stateOf(source, target, c.mine[i], c.theirs[i])
-		if d.State == Undone {
-			d.Reverted = c.mine[i].since(c.mine[i].had(c.theirs[i].last().value))
+	sources, targets := source.parse(from), target.parse(into)
+	forward, backward := newJudge(source, from, into), newJudge(target, into, from)
+	keys := make([]*key, len(differing))
+	for i, a := range differing {
+		k := &key{Difference: differenceOf(a), from: a.A, into: a.B}
+		k.past = pastOf(source.timelineOf(sources, either(a.A, a.B)), target.timelineOf(targets, either(a.B, a.A)), isPromoted)
+		k.answer(forward, a)
+		// A file that began as a copy of the source has got its own hosts since.
+		if k.State == HotFix && a.A != nil && a.B != nil {
+			if caution, _ := backward.belongsToStage(a.B, a.B.Text, a.A); caution != "" {
+				k.State, k.TargetChanges = Lasting, nil
+			}
 		}
-		c.list = append(c.list, d)
+		keys[i] = k
 	}
-	c.findMoves()
-	c.addCautions()
-	return c.list
+	findMoves(keys)
+	findSections(keys, into)
+	if target.Type != format.Properties {
+		findBlocked(keys)
+	}
+	for _, k := range keys {
+		list = append(list, k.Difference)
+	}
+	return list
 }
 
-func differenceOf(from, into *format.Field) Difference {
-	f := from
+func either(f, other *format.Field) *format.Field {
 	if f == nil {
-		f = into
+		return other
 	}
+	return f
+}
+
+func differenceOf(a format.Aligned) Difference {
+	f := either(a.A, a.B)
 	return Difference{
-		ID: digest(f.ID), Key: f.Key, Profile: f.Profile, Source: valueOf(from), Target: valueOf(into),
-		SourceMark: digest(f.ID, canonical(from)), TargetMark: digest(f.ID, canonical(into)),
+		ID: digest(a.ID), Key: f.Key, Profile: f.Profile, Answer: Leave,
+		Source: valueOf(a.A), Target: valueOf(a.B), Proposed: valueOf(a.A),
+		SourceMark: digest(a.ID, canonical(a.A)), TargetMark: digest(a.ID, canonical(a.B)),
 	}
 }
 
-// stateOf returns the state of a key whose current values differ, and Difference.Changes.
-func stateOf(source, target *File, mine, theirs timeline) (State, []int) {
-	sourceChange := &source.Versions[mine.last().version]
-	targetChange := &target.Versions[theirs.last().version]
-	targetIsLater := theirs.changed() && (!mine.changed() || targetChange.isAfter(sourceChange))
-	sourceHad := mine.had(theirs.last().value)
-	targetHad := theirs.had(mine.last().value)
-
-	// A promotion with an edited value counts like one with the source's.
-	arrived := func(s step) bool { return target.Versions[s.version].includes(sourceChange) }
-	wentBack := targetIsLater && mine.changed() && theirs.had(theirs.last().value) >= 0
-	hadOwnValue := theirs.last().value == absent && target.Versions[theirs[max(0, len(theirs)-2)].version].isAfter(sourceChange)
-	switch {
-	case mine.changed() && theirs.changed() && arrived(theirs.last()):
-		return OwnValue, mine.since(len(mine) - 2)
-	case theirs.last().value == absent && !theirs.changed() && arrived(theirs.last()): // left out of a new file
-		return Missing, nil
-	case wentBack && sourceHad >= 0 && (targetHad >= 0 || hadOwnValue || slices.ContainsFunc(theirs, arrived)):
-		return Undone, theirs.since(len(theirs) - 2)
-	case targetHad >= 0 && (targetIsLater || sourceHad < 0):
-		return HotFix, theirs.since(targetHad)
-	case sourceHad >= 0:
-		return Pending, mine.since(sourceHad)
-	case theirs.last().value == absent:
-		return Missing, nil
-	case mine.changed():
-		return OwnValue, mine.since(len(mine) - 2)
+// answer completes a key that has its past.
+func (k *key) answer(j *judge, a format.Aligned) {
+	v := k.verdict()
+	k.State = v.state
+	k.Changes = k.edits.after(k.mine[v.since])
+	if k.Source.List && k.Target.List && k.Changes != nil {
+		v = k.mergeList(v, a.ID)
 	}
-	return Lasting, nil
+	j.judge(&k.Difference, k.from, k.into)
+	isStageValue := k.Caution == Secret || k.Caution == NamesStage || k.Caution == Address
+	isUnclear := a.Err != nil || k.mine[k.base.mine:].has(unclear) || k.theirs[k.base.theirs:].has(unclear)
+	switch {
+	case isUnclear && k.sourceChanged():
+		k.Answer, k.Caution = Decide, Ambiguous
+	case !v.open:
+	case isStageValue && k.wasAddedToBoth():
+		v.doubt = ""
+	case v.doubt == Conflict:
+		k.Answer, k.Caution = Decide, Conflict
+	case v.doubt != "":
+		k.Ask(v.doubt)
+	case k.isReversal():
+		k.Ask(Reversal)
+	default:
+		k.Offer()
+	}
+	if k.State == HotFix || k.State == Undone || v.doubt == Conflict {
+		k.TargetChanges = k.theirs.after(k.theirs[min(k.base.theirs, len(k.theirs)-2)])
+	}
+}
+
+// mergeList proposes the target's list with the items that the source has added, and corrects the verdict.
+func (k *key) mergeList(v verdict, id string) verdict {
+	base := k.mine[v.since]
+	source, target := k.from.Items(plain), k.into.Items(plain)
+	if base.value == k.theirs.last().value {
+		if added, ok := format.AddedItems(target, source); ok {
+			for _, i := range added {
+				k.Added = append(k.Added, source[i].Text)
+			}
+			k.MergedMarks = k.marksAfter(v.since, id)
+		}
+		if k.sourceChanged() && v.since < k.base.mine { // it would bring back what the target has undone
+			v.doubt = List
+		}
+		return v
+	}
+	all, ok := format.Insertions(base.field.Items(plain), source, target)
+	if ok && len(all) > 0 {
+		k.insert(all, source, target)
+		k.MergedMarks = k.marksAfter(v.since, id)
+	}
+	wasRemoved := func(in format.Insertion) bool { return k.theirs.hadItem(source[in.Item]) }
+	switch {
+	case !k.sourceChanged() || v.state == Undone:
+		if !ok {
+			k.Caution = List
+		}
+		return v
+	case !ok:
+		v = verdict{state: OwnValue, open: true, doubt: List}
+	case len(all) == 0:
+		v = verdict{state: OwnValue}
+	case slices.ContainsFunc(all, wasRemoved):
+		v = verdict{state: OwnValue, open: true, doubt: List}
+	default:
+		v = verdict{state: Pending, open: true}
+	}
+	k.State = v.state
+	return v
+}
+
+// insert proposes the target's items with some of the source's.
+func (k *key) insert(all []format.Insertion, source, target []format.Item) {
+	var items []string
+	for _, item := range target {
+		items = append(items, item.Text)
+	}
+	for n, in := range all {
+		k.Added = append(k.Added, source[in.Item].Text)
+		items = slices.Insert(items, in.At+n, k.Added[n])
+	}
+	k.insertions = all
+	k.Proposed.Text = "[" + strings.Join(items, ", ") + "]"
+	k.Proposed.Hidden = isHidden(k.Proposed.Text)
 }
 
 // findMoves finds the added keys that replace one for which the target has a value of its own.
-func (c *comparison) findMoves() {
-	byValue := make(map[string][]int)
-	for i, d := range c.list {
-		if t := c.mine[i]; d.State == OwnValue && !d.Source.Exists {
-			byValue[t[len(t)-2].value] = append(byValue[t[len(t)-2].value], i)
+func findMoves(keys []*key) {
+	removed := make(map[string][]*key) // by their last value in the source
+	for _, k := range keys {
+		if k.State == OwnValue && k.from == nil && len(k.mine) > 1 {
+			value := k.mine[len(k.mine)-2].value
+			removed[value] = append(removed[value], k)
 		}
 	}
-	for i := range c.list {
-		d := &c.list[i]
-		if d.State != Pending || d.Target.Exists {
+	for _, k := range keys {
+		if k.State != Pending || k.into != nil || k.Caution == Ambiguous {
 			continue
 		}
-		added := c.mine[i][c.mine[i].had(absent)+1]
+		added := k.mine[k.mine.lastIndex(absent)+1]
 		most := 0
-		for _, old := range byValue[added.value] {
-			former := c.into.Get(c.ids[old])
-			n := likeness(c.from.Get(c.ids[i]), former)
-			if n > most && c.mine[old].last().version >= added.version {
+		for _, old := range removed[added.value] {
+			n := likeness(k.from, old.into)
+			if n > most && old.mine.last().index >= added.index {
 				most = n
-				d.MovedFrom, d.Moved, d.movedID = former.Key, valueOf(former), former.ID
+				k.MovedFrom, k.Proposed, k.movedID = old.Key, old.Target, old.ID
 			}
+		}
+		if most > 0 {
+			k.Answer, k.Caution, k.StageWord, k.NeedsValue = Decide, Moved, "", k.Proposed.Hidden
 		}
 	}
 }
@@ -136,80 +197,75 @@ func likeness(a, b *format.Field) (n int) {
 	return 2 * n
 }
 
-// addCautions decides what is selected.
-func (c *comparison) addCautions() {
-	forward := newJudge(c.source, c.from, c.into)
-	backward := newJudge(c.target, c.into, c.from)
-	for i := range c.list {
-		d := &c.list[i]
-		from, into := c.from.Get(c.ids[i]), c.into.Get(c.ids[i])
-		switch {
-		case from == nil:
-			d.Caution = Removal
-		case d.movedID != "":
-			d.Caution, d.NeedsValue = secretCaution(d.Moved, Value{})
-		default:
-			forward.judge(d, from, into)
-		}
-		// A file that began as a copy of the source has got its own hosts since.
-		if d.State == HotFix && from != nil && into != nil {
-			if caution, _ := backward.belongsToStage(into, from); caution != "" {
-				d.State, d.Changes = Lasting, nil
-			}
-		}
-		d.Selected = d.State == Pending && d.Caution == ""
+// findSections sets Section.
+func findSections(keys []*key, into *format.Fields) {
+	if !slices.ContainsFunc(keys, func(k *key) bool { return k.into == nil }) {
+		return
 	}
-	if c.target.Type != format.Properties {
-		c.findBlocked()
+	has := make(map[[2]string]bool)
+	for _, f := range into.All {
+		for _, section := range append(sectionsOf(f.Key), f.Key) {
+			has[[2]string{f.Profile, format.Canonical(section)}] = true
+		}
+	}
+	for _, k := range keys {
+		sections := sectionsOf(k.Key)
+		at := slices.IndexFunc(sections, func(section string) bool { return !has[[2]string{k.Profile, format.Canonical(section)}] })
+		if k.into == nil && at >= 0 {
+			k.Section = sections[at]
+		}
 	}
 }
 
-// findBlocked finds the new keys that can only be added if a key of the target is removed. If that removal is pending,
-// both are selected.
-func (c *comparison) findBlocked() {
-	removed := make(map[string]*Difference)
-	below := make(map[string][]*Difference)
-	for i := range c.list {
-		if d := &c.list[i]; !d.Source.Exists {
-			removed[c.ids[i]] = d
-			for _, section := range sectionsOf(c.ids[i]) {
-				below[section] = append(below[section], d)
-			}
-		}
-	}
-	for i := range c.list {
-		d := &c.list[i]
-		if d.Target.Exists {
+// findBlocked finds the new keys that can only be added if a key of the target is removed. If the source has replaced
+// one with the other, both are carried.
+func findBlocked(keys []*key) {
+	pathOf := func(k *key) string { return k.Profile + "\x00" + either(k.from, k.into).Name() }
+	removed := make(map[string][]*key)
+	below := make(map[string][]*key)
+	for _, k := range keys {
+		if k.from != nil {
 			continue
 		}
-		inTheWay := slices.Clone(below[c.ids[i]])
-		for _, section := range sectionsOf(c.ids[i]) {
-			if r := removed[section]; r != nil {
-				inTheWay = append(inTheWay, r)
+		removed[pathOf(k)] = append(removed[pathOf(k)], k)
+		for _, section := range sectionsOf(pathOf(k)) {
+			below[section] = append(below[section], k)
+		}
+	}
+	for _, k := range keys {
+		if k.into != nil {
+			continue
+		}
+		inTheWay := slices.Clone(below[pathOf(k)])
+		for _, section := range sectionsOf(pathOf(k)) {
+			inTheWay = append(inTheWay, removed[section]...)
+		}
+		if slices.ContainsFunc(inTheWay, func(r *key) bool { return r.State != Pending }) {
+			k.Caution = Blocked
+			if k.IsOpen() {
+				k.Answer = Decide
 			}
 		}
-		if slices.ContainsFunc(inTheWay, func(r *Difference) bool { return r.State != Pending }) {
-			d.Caution, d.Selected = Blocked, false
-		}
 		for _, r := range inTheWay {
-			if d.Selected {
-				r.Caution, r.Selected = "", true
+			replaces := k.Answer == Carry && k.Source.Text != ""
+			if replaces && r.Caution == Removal && !r.Target.Hidden {
+				r.Answer, r.Caution = Carry, ""
 			}
 		}
 	}
 }
 
-// sectionsOf returns the IDs that the sections around a field would have.
-func sectionsOf(id string) (sections []string) {
-	for i := range len(id) {
-		if id[i] == '.' {
-			sections = append(sections, id[:i])
+// sectionsOf returns the names of the sections around a key, from the outermost on.
+func sectionsOf(name string) (sections []string) {
+	for i := range len(name) {
+		if name[i] == '.' {
+			sections = append(sections, name[:i])
 		}
 	}
 	return sections
 }
 
-// New returns the differences of a file that the target lacks: all its keys, without states.
+// New returns the differences of a file that the target lacks: all its keys with their cautions, but without states.
 func New(source *File) (list []Difference) {
 	fields := fieldsOf(source.Type, source.text())
 	if fields == nil || len(fields.All) == 0 {
@@ -217,10 +273,13 @@ func New(source *File) (list []Difference) {
 		d.Target = Value{}
 		return []Difference{d}
 	}
-	j := judge{words: source.Words}
+	j := newJudge(source, &format.Fields{}, &format.Fields{})
 	for _, f := range fields.All {
-		d := differenceOf(f, nil)
+		d := differenceOf(format.Aligned{ID: f.ID, A: f})
 		j.judge(&d, f, nil)
+		if sections := sectionsOf(f.Key); sections != nil {
+			d.Section = sections[0]
+		}
 		list = append(list, d)
 	}
 	return list

@@ -2,69 +2,183 @@ package promotion
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/content/diff"
+	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
 )
 
-// compareLines compares two files without keys.
+// contents returns the timeline of a file's whole content. Line ends don't count.
+func (f *File) contents() (t timeline) {
+	for i := range f.Versions {
+		text := strings.ReplaceAll(string(mask.Plain(f.Versions[i].Text)), "\r\n", "\n")
+		text = strings.TrimSuffix(strings.TrimPrefix(text, "\ufeff"), "\n")
+		t = t.with(step{Version: &f.Versions[i], index: i, value: digest(text)})
+	}
+	return t
+}
+
+// merge returns `into` with the changes between two versions. The text is nil if they conflict, or if it has them all.
+func merge(t format.Type, before, after *Version, into []byte) (text []byte, conflicts bool) {
+	into = mask.Plain(into)
+	m := diff.MergeKeys(t, mask.Plain(before.Text), mask.Plain(after.Text), into, false)
+	if len(m.Conflicts) > 0 || diff.SameLines(m.Text, into) {
+		return nil, len(m.Conflicts) > 0
+	}
+	return m.Text, false
+}
+
+// lines compares two files without keys.
+type lines struct {
+	past
+	source, target *File
+}
+
+// follows is true if the target's step has all that the source changed since the base. A promotion may have edited that.
+func (l *lines) follows(p *past, i, j int) bool {
+	promoted := isPromoted(p, i, j)
+	wasCurrent := i == len(p.mine)-1 || p.mine[i+1].isAfter(p.theirs[j].Version)
+	if i == p.base.mine || !promoted && !wasCurrent {
+		return promoted && j == 0
+	}
+	lacked, conflicts := merge(l.source.Type, p.mine[p.base.mine].Version, p.mine[i].Version, p.theirs[j].Text)
+	return lacked == nil && (promoted || !conflicts)
+}
+
+// mergeSince returns the target with the source's changes after one of its steps.
+func (l *lines) mergeSince(since int) (text []byte, conflicts bool) {
+	return merge(l.source.Type, l.mine[since].Version, l.mine.last().Version, l.target.text())
+}
+
 func compareLines(source, target *File) []Difference {
 	if diff.SameLines(mask.Plain(source.text()), mask.Plain(target.text())) {
 		return nil
 	}
-	merged, changes := mergeChanges(source, target)
-	d := wholeDifference(source, target, merged)
-	sourceChange := &source.Versions[len(source.Versions)-1]
-	last := len(target.Versions) - 1
-	targetIsLater := last > 0 && target.Versions[last].isAfter(sourceChange)
-	wasMerged := func(v Version) bool { return v.includes(sourceChange) || diff.SameLines(mask.Plain(v.Text), merged) }
-	_, fixes := mergeChanges(target, source)
-	oneIsInvalid := (syntaxError(source.Type, source.text()) == nil) != (syntaxError(target.Type, target.text()) == nil)
-	switch {
-	case target.Versions[last].includes(sourceChange):
-		d.State = Lasting
-	case merged != nil && targetIsLater && slices.ContainsFunc(target.Versions, wasMerged):
-		d.State, d.Changes, d.Reverted = Undone, []int{last}, changes
-	case merged != nil:
-		d.State, d.Changes = Pending, changes
-		d.Selected = d.Caution == ""
-	case oneIsInvalid && len(source.Versions) > 1:
-		d.State, d.Caution, d.Changes = Unknown, Invalid, []int{len(source.Versions) - 1}
-	case fixes != nil:
-		d.State, d.Changes = HotFix, fixes
-	case len(source.Versions) > 1 && !targetIsLater:
-		d.State, d.Changes = OwnValue, []int{len(source.Versions) - 1}
-	default:
-		d.State = Lasting
+	l := &lines{source: source, target: target}
+	l.past = pastOf(source.contents(), target.contents(), l.follows)
+	if l.sourceChanged() {
+		return []Difference{l.change()}
+	}
+	undone, _ := l.mergeSince(l.beforeBase())
+	if undone != nil && l.targetChanged() {
+		d := l.difference(Undone, l.beforeBase(), undone)
+		d.TargetChanges = l.theirs.after(l.theirs[l.base.theirs])
+		return []Difference{d}
+	}
+	d := l.difference(Lasting, l.base.mine, nil)
+	if fix, _ := merge(source.Type, l.theirs[l.base.theirs].Version, l.theirs.last().Version, source.text()); fix != nil {
+		d.State, d.TargetChanges = HotFix, l.theirs.after(l.theirs[l.base.theirs])
 	}
 	return []Difference{d}
 }
 
-// mergeChanges returns the target with as many of the source's latest changes as merge without a conflict, and their
-// versions. Both are nil if that changes nothing.
-func mergeChanges(source, target *File) (merged []byte, changes []int) {
-	mine, theirs := mask.Plain(source.text()), mask.Plain(target.text())
-	for base, v := range source.Versions[:len(source.Versions)-1] {
-		m := diff.MergeKeys(source.Type, mask.Plain(v.Text), mine, theirs, false)
-		if len(m.Conflicts) > 0 || diff.SameLines(m.Text, theirs) {
-			continue
-		}
-		for version := base + 1; version < len(source.Versions); version++ {
-			changes = append(changes, version)
-		}
-		return m.Text, changes
+// change returns the difference if the source has changed since the base.
+func (l *lines) change() Difference {
+	since := l.base.mine
+	merged, conflicts := l.mergeSince(since)
+	if merged == nil && !conflicts {
+		return l.difference(Lasting, len(l.mine)-1, nil)
 	}
-	return nil, nil
+	for merged == nil && since < len(l.mine)-2 { // the later changes may merge
+		since++
+		merged, _ = l.mergeSince(since)
+	}
+	if merged == nil {
+		return l.conflict()
+	}
+	d := l.difference(Pending, since, merged)
+	switch {
+	case conflicts || !l.isBaseCertain(merged):
+		d.Ask(NoBase)
+	case l.isReversal():
+		d.Ask(Reversal)
+	default:
+		d.Offer()
+	}
+	return d
+}
+
+func (l *lines) conflict() Difference {
+	d := l.difference(OwnValue, l.base.mine, nil)
+	d.Answer = Decide
+	switch {
+	case (syntaxError(l.source.Type, l.source.text()) == nil) != (syntaxError(l.target.Type, l.target.text()) == nil):
+		d.State, d.Caution = Unknown, Invalid
+	case l.targetChanged():
+		d.Caution, d.TargetChanges = Conflict, l.theirs.after(l.theirs[l.base.theirs])
+	default:
+		d.Caution = NoBase
+	}
+	return d
+}
+
+// isBaseCertain reports whether a merge can't bring lines that the target has refused.
+func (l *lines) isBaseCertain(merged []byte) bool {
+	later := l.theirs[l.base.theirs+1:]
+	first := l.mine[l.base.mine+1].Version
+	switch {
+	case slices.ContainsFunc(later, func(s step) bool { return s.includes(first) }): // it took only some changes
+		return false
+	case len(l.bases) == 0:
+		return len(later) == 0 || first.isAfter(later.last().Version)
+	case l.base.mine > 0 && l.mine[l.base.mine].isAfter(l.theirs[l.base.theirs].Version): // the source may only have tried the target's lines
+		other, _ := l.mergeSince(l.base.mine - 1)
+		return bytes.Equal(other, merged)
+	}
+	return true
+}
+
+func (l *lines) difference(state State, since int, merged []byte) Difference {
+	d := wholeDifference(l.source, l.target, merged)
+	d.State, d.Changes = state, l.edits.after(l.mine[since])
+	for i := since + 1; i < len(l.mine)-1; i++ {
+		d.MergedMarks = append(d.MergedMarks, digest(string(mask.Plain(l.mine[i].Text))))
+	}
+	return d
+}
+
+// Narrow returns the difference of two whole contents with only some of its Changes.
+func Narrow(source, target *File, whole *Difference, changes []int) Difference {
+	merged := target.text()
+	var doubt Caution
+	for _, i := range changes {
+		before, after := &source.Versions[i-1], &source.Versions[i]
+		text, conflicts := merge(source.Type, before, after, merged)
+		if conflicts {
+			merged, doubt = nil, NoBase
+			break
+		}
+		if text != nil {
+			merged = text
+		}
+		if lost, conflicts := merge(source.Type, before, after, source.text()); lost != nil || conflicts {
+			doubt = ChangedAgain
+		}
+	}
+	d := wholeDifference(source, target, merged)
+	d.State, d.Changes, d.TargetChanges = whole.State, changes, whole.TargetChanges
+	if whole.Caution == Reversal || whole.Caution == Invalid {
+		doubt = whole.Caution
+	}
+	d.Caution = cmp.Or(d.Caution, doubt)
+	switch {
+	case bytes.Equal(merged, target.text()):
+		d.State = Lasting
+	case whole.IsOpen():
+		d.Offer()
+	}
+	return d
 }
 
 // wholeDifference returns the difference of two contents, without its state. `merged` is nil if there is no merge.
 func wholeDifference(source, target *File, merged []byte) Difference {
 	mine, theirs := string(mask.Plain(source.text())), string(mask.Plain(target.text()))
 	d := Difference{
-		Source: Value{Exists: true}, Target: Value{Exists: true}, SourceMark: digest(mine), TargetMark: digest(theirs),
-		Overwrites: merged == nil, merged: merged,
+		Answer: Leave, Source: Value{Exists: true}, Target: Value{Exists: true}, Proposed: Value{Exists: true},
+		SourceMark: digest(mine), TargetMark: digest(theirs), Overwrites: merged == nil, merged: merged,
 	}
 	result := mine
 	if merged != nil {
@@ -72,16 +186,25 @@ func wholeDifference(source, target *File, merged []byte) Difference {
 	}
 	j := judge{words: source.Words}
 	word := j.stageWord(result, theirs)
-	known := hostsOf("", theirs)
 	switch {
 	case !slices.Equal(hiddenLines(result), hiddenLines(theirs)):
-		d.Caution, d.NeedsValue = Secret, strings.Count(result, mask.Placeholder) > strings.Count(theirs, mask.Placeholder)
+		d.Caution, d.NeedsValue = Secret, needsValue(result, theirs)
 	case word != "":
 		d.Caution, d.StageWord = NamesStage, word
-	case slices.ContainsFunc(hostsOf("", result), func(h string) bool { return isInternal(h) && !slices.Contains(known, h) }):
+	case addsAddress(result, theirs):
 		d.Caution = Address
 	}
 	return d
+}
+
+func addsAddress(text, replaced string) bool {
+	known := hostsOf("", replaced)
+	for host, isInternal := range hostsOf("", text) {
+		if _, isKnown := known[host]; isInternal && !isKnown {
+			return true
+		}
+	}
+	return false
 }
 
 func hiddenLines(text string) (lines []string) {

@@ -1,5 +1,5 @@
-// Package promotion tells from the histories of two counterparts which of their differences are pending changes, and
-// carries chosen ones from one to the other.
+// Package promotion tells from the histories of two counterparts which of their differences to carry, to ask about or
+// to leave, and carries chosen ones from one to the other. DESIGN.md has the rules.
 //
 // All texts have their secrets hidden, so no result can depend on one. All functions are pure.
 package promotion
@@ -11,6 +11,16 @@ import (
 
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
+)
+
+// Answer says what a promotion does with a difference by default.
+type Answer string
+
+// The answers.
+const (
+	Carry  Answer = "carry"
+	Decide Answer = "decide"
+	Leave  Answer = "leave"
 )
 
 // State says why a key differs between a source and a target.
@@ -36,20 +46,26 @@ const (
 	Unknown State = "unknown"
 )
 
-// Caution is why a key needs a decision before it is promoted.
+// Caution is why a key needs a decision. A key that is left has it as a warning.
 type Caution string
 
 // The cautions.
 const (
-	Secret     Caution = "secret"  // it has a hidden value
+	Secret     Caution = "secret"  // either value is hidden
 	NamesStage Caution = "stage"   // its value or profile names the source's stage
-	Address    Caution = "address" // it has an internal host that the target doesn't use
+	Address    Caution = "address" // it has an address that the target doesn't use
 	Removal    Caution = "removal"
+	Conflict   Caution = "conflict"  // the target has changed it, too
+	List       Caution = "list"      // the lists can't be merged with certainty
+	Ambiguous  Caution = "ambiguous" // several spellings fit
+	NoBase     Caution = "noBase"    // no earlier value is known that both had
+	Moved      Caution = "moved"     // it was renamed, and would get the target's own value
+	Reversal   Caution = "reversal"  // an import has brought back an earlier value
 	// Blocked means that the target has a value where the source has a section, or the reverse.
 	Blocked Caution = "blocked"
 	// Invalid means that only one of the contents has a syntax error, so that their keys can't be compared.
 	Invalid Caution = "invalid"
-	// ChangedAgain means that a later change than the chosen one has set the key.
+	// ChangedAgain means that a later change than the chosen or kept one has set the key.
 	ChangedAgain Caution = "changedAgain"
 )
 
@@ -61,6 +77,7 @@ type Version struct {
 	AtMs     int64
 	// Promoted is the revision of the counterpart from which the version was promoted, 0 for none.
 	Promoted uint64
+	Imported bool
 }
 
 func (v *Version) isAfter(other *Version) bool {
@@ -100,37 +117,63 @@ type Difference struct {
 	// ID is the same in all stages, and safe in forms and URLs.
 	ID           string
 	Key, Profile string
-	State        State
+	// Section is the outermost section around the key that the target lacks, "" for none.
+	Section string
 
-	Source, Target Value
-	// Selected means that a promotion carries it by default.
-	Selected bool
-	Caution  Caution
+	Answer  Answer
+	State   State
+	Caution Caution
 	// StageWord is the word that NamesStage has found.
 	StageWord string
+
+	Source, Target Value
+	// Proposed is what carrying writes: Source, the target's value of MovedFrom, or its list with the Added items.
+	Proposed Value
+	// Added has the items that a list gains, as JSON. It is nil if the list changes in another way.
+	Added []string
+	// MovedFrom is the former name of a renamed key under which the target has a value of its own.
+	MovedFrom string
 	// NeedsValue means that the source's value can't be carried, because it is hidden.
 	NeedsValue bool
-	// MovedFrom is the former name of a renamed key under which the target has a value of its own. The key gets that
-	// value, Moved, instead of Source.
-	MovedFrom string
-	Moved     Value
 	// Overwrites means that the lines can't be merged, so that carrying replaces the whole content.
 	Overwrites bool
-	// Changes has the indexes of the versions that made the difference, oldest first. They are the target's for HotFix
-	// and Undone, otherwise the source's.
+
+	// Changes has the indexes of the source's versions that carrying brings, oldest first.
 	Changes []int
-	// Reverted has the versions of the source that the target has undone, oldest first.
-	Reverted []int
+	// TargetChanges has those of the target's versions that made a HotFix, Undone or Conflict.
+	TargetChanges []int
 	// SourceMark and TargetMark identify the key together with its value on one side.
 	SourceMark, TargetMark string
+	// MergedMarks has the SourceMark of each earlier value whose lines or items carrying brings along.
+	MergedMarks []string
 
-	movedID string
-	merged  []byte // the target with the source's changes, for a whole content
+	movedID    string
+	insertions []format.Insertion
+	merged     []byte // the target with the source's changes, for a whole content
+}
+
+// IsOpen reports whether the difference is to be carried or decided.
+func (d *Difference) IsOpen() bool { return d.Answer != Leave }
+
+// Offer answers a difference as a change of the source: Carry, unless it has a caution.
+func (d *Difference) Offer() {
+	d.Answer = Carry
+	if d.Caution != "" {
+		d.Answer = Decide
+	}
+}
+
+// Ask makes a difference need a decision. A caution that it already has stays.
+func (d *Difference) Ask(why Caution) {
+	d.Answer = Decide
+	if d.Caution == "" {
+		d.Caution = why
+	}
 }
 
 // Size estimates the memory that a difference takes, in bytes.
 func (d *Difference) Size() int {
-	return 400 + len(d.Key) + len(d.Source.Text) + len(d.Target.Text) + len(d.merged)
+	return 500 + len(d.Key) + len(d.Source.Text) + len(d.Target.Text) + 2*len(d.Proposed.Text) + len(d.merged)
 }
 
 func digest(parts ...string) string {
@@ -157,73 +200,11 @@ func valueOf(f *format.Field) Value {
 
 // fieldsOf returns the keys of a text, nil if it has none or is invalid.
 func fieldsOf(t format.Type, text []byte) *format.Fields {
-	e, err := format.NewFieldEditor(t, text, plain)
+	fields, err := format.ReadFields(t, text)
 	if err != nil {
 		return nil
 	}
-	return e.Fields
-}
-
-// absent is the comparable value of a key that a version lacks.
-const absent = "\x00"
-
-func canonical(f *format.Field) string {
-	if f == nil {
-		return absent
-	}
-	return plain(f.Value)
-}
-
-// step is a value, with the index of the version that set it.
-type step struct {
-	value   string
-	version int
-}
-
-// timeline has the values of one key, oldest first. It is never empty.
-type timeline []step
-
-func (t timeline) last() step    { return t[len(t)-1] }
-func (t timeline) changed() bool { return len(t) > 1 }
-
-// had returns the index of the newest earlier step with a value, or -1.
-func (t timeline) had(value string) int {
-	for i := len(t) - 2; i >= 0; i-- {
-		if t[i].value == value {
-			return i
-		}
-	}
-	return -1
-}
-
-// since returns the versions of the steps after step i.
-func (t timeline) since(i int) (versions []int) {
-	for _, s := range t[i+1:] {
-		versions = append(versions, s.version)
-	}
-	return versions
-}
-
-func (t timeline) with(value string, version int) timeline {
-	if len(t) > 0 && t.last().value == value {
-		return t
-	}
-	return append(t, step{value, version})
-}
-
-// timelines returns the timelines of some keys. `now` has the current fields. Invalid versions are skipped.
-func (f *File) timelines(now *format.Fields, ids []string) []timeline {
-	all := make([]timeline, len(ids))
-	for version := range f.Versions {
-		fields := now
-		if version < len(f.Versions)-1 {
-			fields = fieldsOf(f.Type, f.Versions[version].Text)
-		}
-		for i := 0; fields != nil && i < len(ids); i++ {
-			all[i] = all[i].with(canonical(fields.Get(ids[i])), version)
-		}
-	}
-	return all
+	return fields
 }
 
 // Cell is a key of one file.
@@ -242,13 +223,10 @@ func Cells(f *File) (cells []Cell, ok bool) {
 	if fields == nil {
 		return nil, false
 	}
-	ids := make([]string, len(fields.All))
-	for i, field := range fields.All {
-		ids[i] = field.ID
-	}
-	for i, t := range f.timelines(fields, ids) {
-		field := fields.All[i]
-		cells = append(cells, Cell{digest(field.ID), field.Key, field.Profile, valueOf(field), t.last().value, t.last().version})
+	versions := f.parse(fields)
+	for _, field := range fields.All {
+		last := f.timelineOf(versions, field).last()
+		cells = append(cells, Cell{digest(field.ID), field.Key, field.Profile, valueOf(field), last.value, last.index})
 	}
 	return cells, true
 }

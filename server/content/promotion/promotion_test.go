@@ -11,16 +11,16 @@ import (
 )
 
 // play returns the files after some publishes, each "S:text" for Test or "T:text" for Production. "P:text" is a publish
-// in Production that was promoted.
+// in Production that was promoted, and "I:text" an import into Test.
 func play(t format.Type, publishes ...string) (source, target *File) {
 	source = &File{Type: t, Words: []string{"test"}}
 	target = &File{Type: t, Words: []string{"prod"}}
 	for i, p := range publishes {
-		v := Version{Text: mask.Default().Hide(t, []byte(p[2:])), Revision: uint64(i + 1)}
+		v := Version{Text: mask.Default().Hide(t, []byte(p[2:])), Revision: uint64(i + 1), Imported: p[0] == 'I'}
 		if p[0] == 'P' {
 			v.Promoted = source.Versions[len(source.Versions)-1].Revision
 		}
-		if p[0] == 'S' {
+		if p[0] == 'S' || p[0] == 'I' {
 			source.Versions = append(source.Versions, v)
 		} else {
 			target.Versions = append(target.Versions, v)
@@ -29,14 +29,12 @@ func play(t format.Type, publishes ...string) (source, target *File) {
 	return source, target
 }
 
+// describe returns the key, the answer and the state of each difference, and the reason for a decision.
 func describe(list []Difference) string {
 	var parts []string
 	for _, d := range list {
-		part := strings.TrimSpace(fmt.Sprint(d.Profile, " ", d.Key, " ", d.State))
-		if d.Selected {
-			part += " selected"
-		}
-		if d.Caution != "" && d.State == Pending {
+		part := strings.Join(strings.Fields(fmt.Sprint(d.Profile, " ", d.Key, " ", d.Answer, " ", d.State)), " ")
+		if d.Answer == Decide {
 			part += " " + string(d.Caution)
 		}
 		if d.NeedsValue {
@@ -47,75 +45,180 @@ func describe(list []Difference) string {
 	return strings.Join(parts, "; ")
 }
 
-func TestStates(t *testing.T) {
-	const profiles = "a: 1\n---\nspring.config.activate.on-profile: %s\na: %d\n"
-	for _, c := range []struct {
-		name      string
-		publishes []string
-		want      string
-	}{
-		{"changed", []string{"S:a: 3", "T:a: 3", "S:a: 5"}, "a pending selected"},
-		{"changed twice, promoted once", []string{"S:a: 3", "T:a: 3", "S:a: 5", "P:a: 5", "S:a: 7"}, "a pending selected"},
-		{"added", []string{"S:a: 3", "T:a: 3", "S:a: 3\nb: 1"}, "b pending selected"},
-		{"removed", []string{"S:a: 3\nb: 1", "T:a: 3\nb: 1", "S:a: 3"}, "b pending removal"},
-		{"own value", []string{"S:a: 3", "T:a: 50", "S:a: 5"}, "a own"},
-		{"undone", []string{"S:a: 3", "T:a: 3", "S:a: 5", "T:a: 5", "T:a: 3"}, "a undone"},
-		{"undone with an edited value", []string{"S:a: 3", "T:a: 3", "S:a: 5", "P:a: 4", "T:a: 3"}, "a undone"},
-		{"undone new key", []string{"S:a: 3", "T:a: 3", "S:a: 3\nb: 1", "T:a: 3\nb: 2", "T:a: 3"}, "b undone"},
-		{"changed again after an undo", []string{"S:a: 3", "T:a: 3", "S:a: 5", "T:a: 5", "T:a: 3", "S:a: 6"}, "a pending selected"},
-		{"an experiment in the target", []string{"S:a: 3", "T:a: 3", "S:a: 5", "T:a: 9", "T:a: 3"}, "a pending selected"},
-		{"the source went back", []string{"S:a: 3", "T:a: 3", "S:a: 5", "T:a: 5", "S:a: 3"}, "a pending selected"},
-		{"promoted with an earlier value", []string{"S:a: 3", "T:a: 3", "S:a: 5", "S:a: 7", "P:a: 5"}, "a own"},
-		{"hot fix", []string{"S:a: 3", "T:a: 3", "T:a: 9"}, "a hotFix"},
-		{"hot fix with a value that the source once tried", []string{"S:a: 3", "T:a: 3", "S:a: 9", "S:a: 3", "T:a: 9"}, "a hotFix"},
-		{"a copy gets its own host", []string{"S:host: 10.0.0.1", "T:host: 10.0.0.1", "T:host: 10.9.0.1"}, "host lasting"},
-		{"lasting", []string{"S:a: 3", "T:a: 50\nb: 1"}, "a lasting; b lasting"},
-		{"missing", []string{"S:a: 3\nb: 1", "T:a: 3"}, "b missing"},
-		{"other spelling", []string{"S:max-size: 3\nx: on", "T:maxSize: '3'\nx: true"}, ""},
-		{"an invalid target", []string{"S:a: 3", "T:a: 3", "S:a: 5", "T:a: ["}, "unknown"},
-		{"an invalid version between", []string{"S:a: 3", "T:a: 3", "S:a: [", "S:a: 5"}, "a pending selected"},
+// answerCase has publishes as play takes them, separated by bars.
+type answerCase struct{ name, publishes, want string }
 
-		{"changed secret", []string{"S:password: one-1", "T:password: one-1", "S:password: two-2"}, ""},
-		{"new secret", []string{"S:a: 3", "T:a: 3", "S:a: 3\npassword: one-1"}, "password pending secret needs a value"},
-		{"around a secret", []string{"S:u: redis://a:one-1@h/0", "T:u: redis://a:two-2@h/0", "S:u: redis://a:one-1@h/1"}, "u pending secret"},
-		{"names the stage", []string{"S:a: 3", "T:a: 3", "S:a: 3\nb: shop_TEST\nc: latest"}, "b pending stage; c pending selected"},
-		{"addresses", []string{"S:a: 3", "T:a: 3", "S:a: 3\nb: http://10.0.3.7/x\nc.host: redis-7\nd: https://api.example.com\ne: lb://order\nversion: 1.2.3.4"},
-			"b pending address; c.host pending address; d pending selected; e pending selected; version pending selected"},
-		{"the source's public host", []string{"S:a: https://t1.example.com", "T:a: https://example.com", "S:a: https://t1.example.com\nb: https://t1.example.com/b"},
-			"a lasting; b pending address"},
-		{"localhost", []string{"S:a: localhost:1", "T:a: localhost:1", "S:a: localhost:2\nb: localhost:3"}, "a pending selected; b pending address"},
-		{"a shared host", []string{"S:a: http://pay/v1", "T:a: http://pay/v1", "S:a: http://pay/v2"}, "a pending selected"},
-		{"a list is one value", []string{"S:a: [x, y]", "T:a: [x, z]", "S:a: [w, x, y]"}, "a own"},
-		{"renamed", []string{"S:redis.db: 1", "T:redis.db: 7", "S:data.redis.db: 1"}, "data.redis.db pending selected; redis.db own"},
-		{"a value becomes a section", []string{"S:a: 1", "T:a: 1", "S:a: {b: 1}"}, "a.b pending selected; a pending selected"},
-		{"an own value is in the way", []string{"S:a: 1", "T:a: 2", "S:a: {b: 3}"}, "a.b pending blocked; a own"},
-		{"profiles", []string{"S:" + fmt.Sprintf(profiles, "eu", 2), "T:" + fmt.Sprintf(profiles, "eu", 2), "S:" + fmt.Sprintf(profiles, "eu", 3)},
-			"eu a pending selected"},
-		{"the stage's own profile", []string{"S:a: 1", "T:a: 1", "S:" + fmt.Sprintf(profiles, "test", 3)}, "test a pending stage"},
-	} {
-		if got := describe(Compare(play(format.YAML, c.publishes...))); got != c.want {
+func checkAnswers(t *testing.T, typ format.Type, cases []answerCase) {
+	t.Helper()
+	for _, c := range cases {
+		if got := describe(Compare(play(typ, strings.Split(c.publishes, "|")...))); got != c.want {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
 	}
 }
 
-func TestStatesWithoutKeys(t *testing.T) {
-	for _, c := range []struct {
-		publishes []string
-		want      string
-	}{
-		{[]string{"S:a\n-\nb\n", "T:x\n-\nb\n", "S:a\n-\nc\n"}, "pending selected"},
-		{[]string{"S:a\n-\nb\n", "T:x\n-\nb\n", "S:a\n-\nc\n", "T:x\n-\nc\n"}, "lasting"},
-		{[]string{"S:a\n-\nb\n", "T:x\n-\nb\n", "S:a\n-\nc\n", "T:x\n-\nc\n", "T:x\n-\nb\n"}, "undone"},
-		{[]string{"S:a\n-\nb\n", "T:x\n-\nb\n", "S:y\n-\nb\n"}, "own"},
-		{[]string{"S:a\n-\nb\n", "T:x\n-\nb\n", "T:x\n-\nc\n"}, "hotFix"},
-		{[]string{"S:a\n", "T:a\n", "S:a\nproxy_pass http://10.0.0.1;\n"}, "pending address"},
-		{[]string{"S:a\n", "T:a\n", "S:a\npassword = one-1\n"}, "pending secret needs a value"},
-		{[]string{"S:a\n", "T:a\r\n"}, ""},
+func TestAnswersFollowFromTheBase(t *testing.T) {
+	checkAnswers(t, format.YAML, []answerCase{
+		{"changed", "S:a: 3|T:a: 3|S:a: 5", "a carry pending"},
+		{"changed twice, promoted once", "S:a: 3|T:a: 3|S:a: 5|P:a: 5|S:a: 7", "a carry pending"},
+		{"the target follows late", "S:a: 3|T:a: 3|S:a: 5|S:a: 7|T:a: 5", "a carry pending"},
+		{"the target begins with an old value", "S:a: 3|S:a: 5|T:a: 3", "a carry pending"},
+		{"added", "S:a: 3|T:a: 3|S:a: 3\nb: 1", "b carry pending"},
+		{"removed", "S:a: 3\nb: 1|T:a: 3\nb: 1|S:a: 3", "b decide pending removal"},
+		{"an own value is removed", "S:a: 3\nb: 1|T:a: 3\nb: 2|S:a: 3", "b decide own removal"},
+		{"own values", "S:a: 3|T:a: 50|S:a: 5", "a leave own"},
+		{"both changed", "S:a: 3|T:a: 3|T:a: 9|S:a: 5", "a decide own conflict"},
+		{"both changed, the target last", "S:a: 3|T:a: 3|S:a: 5|T:a: 9", "a decide own conflict"},
+		{"both added", "S:a: 3|T:a: 3|T:a: 3\nb: 2|S:a: 3\nb: 1", "b decide own conflict"},
+		{"the target added its own host", "S:a: 3|T:a: 3|S:a: 3\nhost: 10.1.0.1|T:a: 3\nhost: 10.9.0.1", "host leave own"},
+		{"the target removed it", "S:a: 3\nb: 1|T:a: 3\nb: 1|T:a: 3|S:a: 3\nb: 2", "b decide missing conflict"},
+		{"the target never had it", "S:a: 3\nb: 1|T:a: 3|S:a: 3\nb: 2", "b decide missing noBase"},
+		{"a hot fix before the source's first import", "T:a: 3|T:a: 9|I:a: 3|I:a: 5", "a decide own conflict"},
+		{"a hot fix that the source took over", "S:a: 3|T:a: 3|T:a: 9|S:a: 9|S:a: 5", "a carry pending"},
+
+		{"a trial of the target's value", "S:a: true|T:a: false|S:a: false|S:a: true", "a leave lasting"},
+		{"a change after a trial", "S:a: 1|T:a: 2|S:a: 2|S:a: 1|S:a: 3", "a leave own"},
+		{"a trial without the key", "S:a: 3\nb: 1|T:a: 3|S:a: 3|S:a: 3\nb: 1", "b leave missing"},
+		{"a trial after a change", "S:a: 3|T:a: 3|S:a: 5|S:a: 7|S:a: 5", "a carry pending"},
+		{"the source undoes what was promoted", "S:a: 3|T:a: 3|S:a: 5|T:a: 5|S:a: 3", "a carry pending"},
+		{"an experiment in the target", "S:a: 3|T:a: 3|S:a: 5|T:a: 9|T:a: 3", "a carry pending"},
+
+		{"undone", "S:a: 3|T:a: 3|S:a: 5|T:a: 5|T:a: 3", "a leave undone"},
+		{"undone with an edited value", "S:a: 3|T:a: 3|S:a: 5|P:a: 4|T:a: 3", "a leave undone"},
+		{"undone new key", "S:a: 3|T:a: 3|S:a: 3\nb: 1|T:a: 3\nb: 2|T:a: 3", "b leave undone"},
+		{"changed again after an undo", "S:a: 3|T:a: 3|S:a: 5|T:a: 5|T:a: 3|S:a: 6", "a carry pending"},
+		{"changed again before an undo", "S:a: 3|T:a: 3|S:a: 5|T:a: 5|S:a: 6|T:a: 3", "a decide own conflict"},
+		{"promoted with an earlier value", "S:a: 3|T:a: 3|S:a: 5|S:a: 7|P:a: 5", "a leave own"},
+		{"changed after an edited promotion", "S:a: 3|T:a: 3|S:a: 5|P:a: 4|S:a: 6", "a decide own conflict"},
+		{"changed after it was added with an own value", "S:a: 3|T:a: 3|S:a: 3\nb: 1|P:a: 3\nb: 2|S:a: 3\nb: 3", "b leave own"},
+		{"hot fix", "S:a: 3|T:a: 3|T:a: 9", "a leave hotFix"},
+		{"hot fix with a value that the source once tried", "S:a: 3|T:a: 3|S:a: 9|S:a: 3|T:a: 9", "a leave hotFix"},
+		{"a copy gets its own host", "S:host: 10.0.0.1|T:host: 10.0.0.1|T:host: 10.9.0.1", "host leave lasting"},
+		{"lasting", "S:a: 3|T:a: 50\nb: 1", "a leave lasting; b leave lasting"},
+		{"missing", "S:a: 3\nb: 1|T:a: 3", "b leave missing"},
+		{"an invalid target", "S:a: 3|T:a: 3|S:a: 5|T:a: [", "decide unknown invalid"},
+		{"an invalid version between", "S:a: 3|T:a: 3|S:a: [|S:a: 5", "a carry pending"},
+
+		{"a newer import", "T:a: 3|I:a: 3|I:a: 5", "a carry pending"},
+		{"an older import", "T:a: 3|I:a: 3|I:a: 5|P:a: 5|I:a: 3", "a decide pending reversal"},
+		{"an older import that the target never got", "T:a: 3|I:a: 3|I:a: 5|I:a: 7|I:a: 5", "a decide pending reversal"},
+		{"the right import after an older one", "T:a: 3|I:a: 3|I:a: 5|P:a: 5|I:a: 7|I:a: 3|I:a: 7", "a carry pending"},
+	})
+}
+
+func TestValuesThatNeedADecision(t *testing.T) {
+	const profiles = "a: 1\n---\nspring.config.activate.on-profile: %s\na: %d\n"
+	eu := fmt.Sprintf(profiles, "eu", 2)
+	checkAnswers(t, format.YAML, []answerCase{
+		{"changed secret", "S:password: one-1|T:password: one-1|S:password: two-2", ""},
+		{"new secret", "S:a: 3|T:a: 3|S:a: 3\npassword: one-1", "password decide pending secret needs a value"},
+		{"emptied secret", "S:password: one-1|T:password: two-2|S:password: ''", "password decide pending secret"},
+		{"a variable for a secret", "S:password: one-1|T:password: two-2|S:password: ${PW}", "password decide pending secret"},
+		{"a section for a secret", "S:password: one-1|T:password: two-2|S:password: {min: 8}",
+			"password.min carry pending; password decide pending removal"},
+		{"around a secret", "S:u: redis://a:one-1@h/0|T:u: redis://a:two-2@h/0|S:u: redis://a:one-1@h/1", "u decide pending secret"},
+		{"names the stage", "S:a: 3|T:a: 3|S:a: 3\nb: shop_TEST\nc: latest", "b decide pending stage; c carry pending"},
+		{"the source's public host", "S:a: https://t1.example.com|T:a: https://example.com|S:a: https://t1.example.com\nb: https://t1.example.com/b",
+			"a leave lasting; b decide pending address"},
+		{"localhost", "S:a: localhost:1|T:a: localhost:1|S:a: localhost:2\nb: localhost:3", "a carry pending; b decide pending address"},
+		{"a shared host", "S:a: http://pay/v1|T:a: http://pay/v1|S:a: http://pay/v2", "a carry pending"},
+		{"own hosts", "S:a: es01:9200|T:a: es09:9200|S:a: es02:9200", "a leave own"},
+
+		{"renamed", "S:redis.db: 1|T:redis.db: 1|S:data.redis.db: 1", "data.redis.db carry pending; redis.db decide pending removal"},
+		{"renamed with an own value", "S:redis.db: 1|T:redis.db: 7|S:data.redis.db: 1", "data.redis.db decide pending moved; redis.db decide own removal"},
+		{"a value becomes a section", "S:a: 1|T:a: 1|S:a: {b: 1}", "a.b carry pending; a carry pending"},
+		{"an own value is in the way", "S:a: 1|T:a: 2|S:a: {b: 3}", "a.b decide pending blocked; a decide own removal"},
+		{"a new empty section", "S:a: 1|T:a: 1|S:a: 1\ntls: {}", "tls carry pending"},
+		{"a section is filled", "S:tls: {}|T:tls: {}|S:tls: {a: 1}", "tls.a carry pending"},
+		{"a section is emptied", "S:tls: {a: 1}|T:tls: {a: 1}|S:tls: {}", "tls.a decide pending removal"},
+		{"a section becomes null", "S:tls: {a: 1}|T:tls: {a: 1}|S:tls:", "tls carry pending; tls.a decide pending removal"},
+		{"other spelling", "S:max-size: 3\nx: on|T:maxSize: '3'\nx: true", ""},
+		{"a similar new key", "S:n-1-11: 1|T:n-1-11: 1|S:n-1-11: 1\nn-11-1: 9", "n-11-1 carry pending"},
+		{"one of two similar keys", "S:zh-CN: a\nzh_CN: b|T:zh-CN: a\nzh_CN: b|S:zh-CN: c\nzh_CN: b", "zh-CN carry pending"},
+		{"two similar keys in the target", "S:zhcn: a|T:zh-CN: a\nzh_CN: a|S:zhcn: c", "zhcn decide own ambiguous; zh-CN leave lasting; zh_CN leave lasting"},
+		{"profiles", "S:" + eu + "|T:" + eu + "|S:" + fmt.Sprintf(profiles, "eu", 3), "eu a carry pending"},
+		{"the stage's own profile", "S:a: 1|T:a: 1|S:" + fmt.Sprintf(profiles, "test", 3), "test a decide pending stage"},
+	})
+}
+
+func TestAddresses(t *testing.T) {
+	for line, isAddress := range map[string]bool{
+		"b: http://10.0.3.7/x": true, "c.host: redis-7": true, "b: kafka1:9092,kafka2:9092": true, "b: es01:9200": true,
+		"b: jdbc:mysql://db7.example.com:3306/shop": true, "b: ${BROKER:kafka1:9092}": true, "b: [mq.example.com:5672]": true,
+		"b: https://api.example.com": false, "b: lb://order": false, "version: 1.2.3.4": false, "b: ${PORT:8080}": false,
+		"b: ${server.port:8080}": false, "b: node:18.2": false, "b: 2030-01-01T12:30:00": false, "b: 0.0.0.0:8080": false, "b: HH:mm": false,
 	} {
-		if got := describe(Compare(play(format.Text, c.publishes...))); got != c.want {
-			t.Errorf("%q: %q, want %q", c.publishes, got, c.want)
+		d := Compare(play(format.YAML, "S:a: 1", "T:a: 1", "S:a: 1\n"+line))[0]
+		if (d.Caution == Address) != isAddress || (d.Answer == Carry) == isAddress {
+			t.Errorf("%s: %s %s", line, d.Answer, d.Caution)
 		}
+	}
+}
+
+func TestLists(t *testing.T) {
+	const own = "S:a: [x, y]|T:a: [x, y, z]|"
+	checkAnswers(t, format.YAML, []answerCase{
+		{"the same list", "S:a: [x, y]|T:a: [x, y]|S:a: [y, w]", "a carry pending"},
+		{"an added item", own + "S:a: [w, x, y]", "a carry pending"},
+		{"a second added item", own + "S:a: [w, x, y]|P:a: [w, x, y, z]|S:a: [v, w, x, y]", "a carry pending"},
+		{"a carried item", own + "S:a: [w, x, y]|P:a: [w, x, y, z]", "a leave own"},
+		{"an item that the target added by hand", own + "S:a: [w, x, y]|T:a: [w, x, y, z]", "a leave own"},
+		{"an undone item", own + "S:a: [w, x, y]|P:a: [w, x, y, z]|T:a: [x, y, z]", "a leave undone"},
+		{"an item that the target removed by hand", own + "S:a: [w, x, y]|T:a: [w, x, y, z]|T:a: [x, y, z]", "a decide own list"},
+		{"another item after an undo", "S:a: [x]|T:a: [x]|S:a: [x, y]|P:a: [x, y]|T:a: [x]|S:a: [x, y, z]", "a decide pending list"},
+		{"a removed item", own + "S:a: [y]", "a decide own list"},
+		{"an added address", own + "S:a: [10.0.0.1, x, y]", "a decide pending address"},
+		{"a route beside an own address", "S:r: [{id: a, uri: 10.1.0.5}]|T:r: [{id: a, uri: 10.9.0.5}]|S:r: [{id: a, uri: 10.1.0.5}, {id: b}]", "r carry pending"},
+	})
+}
+
+func TestAnswersWithoutKeys(t *testing.T) {
+	const own, same = "S:a - b|T:x - b|", "S:a - b|T:a - b|"
+	cases := []answerCase{
+		{"changed", own + "S:a - c", "carry pending"},
+		{"carried by hand", own + "S:a - c|T:x - c", "leave lasting"},
+		{"undone", own + "S:a - c|T:x - c|T:x - b", "leave undone"},
+		{"an own line", own + "S:y - b", "decide own noBase"},
+		{"a change after that of an own line", own + "S:y - b|S:y - c", "decide pending noBase"},
+		{"hot fix", own + "T:x - c", "leave hotFix"},
+		{"both changed a line", same + "T:a - c|S:a - d", "decide own conflict"},
+		{"both changed other lines", same + "T:x - b|S:a - d", "carry pending"},
+		{"no base, and the target changed since", own + "S:a - c|T:y - b", "decide pending noBase"},
+		{"a trial of the target's lines", own + "S:x - b|S:a - b", "leave lasting"},
+		{"a trial that ends with a change", own + "S:x - b|S:a - c", "decide pending noBase"},
+		{"only the later change was promoted", same + "S:y - b|S:y - c|P:a - c", "decide pending noBase"},
+		{"an older import", "T:a|I:a|I:b|P:b|I:a", "decide pending reversal"},
+		{"address", "S:a|T:a|S:a http://10.0.0.1;", "decide pending address"},
+		{"secret", "S:a|T:a|S:a password=one-1", "decide pending secret needs a value"},
+		{"line ends", "S:a |T:a\r ", ""},
+	}
+	for i := range cases {
+		cases[i].publishes = strings.ReplaceAll(cases[i].publishes, " ", "\n")
+	}
+	checkAnswers(t, format.Text, cases)
+}
+
+func TestLinesComeOnlyFromOpenChanges(t *testing.T) {
+	source, target := play(format.Text, "S:a\n-\nb\n", "T:a\n-\nb\n", "S:y\n-\nb\n", "P:y\n-\nb\n", "T:a\n-\nb\n", "S:y\n-\nc\n")
+	if d := Compare(source, target)[0]; d.Answer != Carry || string(d.merged) != "a\n-\nc\n" {
+		t.Errorf("after an undo: %s %q", d.Answer, d.merged)
+	}
+	source, target = play(format.Text, "S:a\n-\nb\n", "T:a\n-\nb\n", "S:y\n-\nb\n", "S:y\n-\nc\n", "S:z\n-\nc\n")
+	whole := Compare(source, target)[0]
+	for change, want := range map[int]string{1: "decide y\n-\nb\n", 2: "carry a\n-\nc\n", 3: "decide "} {
+		if d := Narrow(source, target, &whole, []int{change}); fmt.Sprintf("%s %s", d.Answer, d.merged) != want {
+			t.Errorf("change %d: %s %q, want %q", change, d.Answer, d.merged, want)
+		}
+	}
+}
+
+func TestSectionIsTheOutermostThatTheTargetLacks(t *testing.T) {
+	var got []string
+	for _, d := range Compare(play(format.YAML, "S:a-b: {c: 1}", "T:aB: {c: 1}", "S:a-b: {c: 2, d: 1, mq: {tls: {on: 1}}}\ne: 1")) {
+		got = append(got, d.Section)
+	}
+	if text := strings.Join(got, ","); text != ",,a-b.mq," {
+		t.Error(text)
 	}
 }
 
@@ -137,6 +240,9 @@ func TestCarry(t *testing.T) {
 			"s:\n    a: 1\n", "s:\n    a: 1\n    l:\n      - x\n    t: |\n      one\n      two\n    n:\n"},
 		{"a renamed key keeps the own value", format.YAML, "redis:\n  db: 1\n", "data:\n  redis:\n    db: 1\n",
 			"redis:\n  db: 7\n", "redis:\n  db: 7\ndata:\n  redis:\n    db: 7\n"},
+		{"own items stay", format.YAML, "r:\n  - id: a\n    uri: t\n", "r:\n  - id: a\n    uri: t\n  # new\n  - id: b\n",
+			"r:\n- id: a\n  uri: p # own\n", "r:\n- id: a\n  uri: p # own\n# new\n- id: b\n"},
+		{"a similar key", format.YAML, "n-1-11: 1\n", "n-1-11: 1\nn-11-1: 9\n", "n-1-11: 1\n", "n-1-11: 1\nn-11-1: 9\n"},
 		{"empty sections go", format.YAML, "a:\n  b:\n    c: 1\nd: 1\n", "d: 1\n", "a:\n  b:\n    c: 1\nd: 2\n", "d: 2\n"},
 		{"anchors", format.YAML, "a: &x 1\nb: *x\n", "a: &x 2\nb: *x\n", "a: &y 1\nb: *y\n", "a: &y 2\nb: *y\n"},
 		{"an alias that only the target has", format.YAML, "a: 1\nb: 1\n", "a: 2\nb: 1\n", "a: &y 1\nb: *y\n",
@@ -161,7 +267,7 @@ func TestCarry(t *testing.T) {
 				picks = append(picks, Pick{Difference: &d})
 			}
 		}
-		got, err := Carry(c.typ, source.text(), target.text(), picks)
+		got, err := Update(c.typ, source.text(), target.text(), picks)
 		if err != nil {
 			text, _, _ := strings.Cut(fault.TextOf(err), ": ")
 			got = []byte(text)

@@ -2,7 +2,9 @@ package nacre
 
 import (
 	"cmp"
+	"context"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/gofiber/fiber/v2"
@@ -19,6 +21,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/openapi"
+	"github.com/nacre-server/nacre/web/httpconn"
 )
 
 // stagesAPI are the operations on environments and promotions.
@@ -98,7 +101,10 @@ func (in *differencesIn) releaseOf(a stagesAPI, c *fiber.Ctx, choices []apitypes
 	if len(choices) > maxChoices {
 		return r, fault.New(fault.Invalid, "there are %d choices, at most %d are allowed", len(choices), maxChoices)
 	}
-	r.App, r.Change = in.App, in.Change
+	r.App = in.App
+	if in.Change != 0 {
+		r.Changes = []int64{in.Change}
+	}
 	r.From, err = a.stageOf(c, in.From)
 	if err != nil {
 		return r, err
@@ -126,19 +132,30 @@ func (in *differencesIn) releaseOf(a stagesAPI, c *fiber.Ctx, choices []apitypes
 
 type pendingIn struct {
 	differencesIn
-	All bool `query:"all" doc:"also list lasting differences, own values, and missing and kept keys"`
+	All bool `query:"all" doc:"list all keys whose answer is leave, not only hot fixes and undone changes"`
 }
 
-func (a stagesAPI) pending(c *fiber.Ctx, in *pendingIn) (*apitypes.PromotionAnswer, error) {
+type listPendingIn struct {
+	pendingIn
+	Diff bool `query:"diff" doc:"include diffs even if more than 20 files would change"`
+}
+
+func (a stagesAPI) pending(c *fiber.Ctx, in *listPendingIn) (*apitypes.PromotionAnswer, error) {
 	r, err := in.releaseOf(a, c, nil)
 	if err != nil {
 		return nil, err
 	}
-	plan, err := a.Ops.Stages.PlanRelease(c.UserContext(), a.Caller(c), r)
+	ctx, stop := httpconn.WhileConnected(c.UserContext(), c.Context())
+	defer stop()
+	list := a.Ops.Stages.ListRelease
+	if in.Diff {
+		list = a.Ops.Stages.PlanRelease
+	}
+	plan, err := list(ctx, a.Caller(c), r)
 	if err != nil {
 		return nil, err
 	}
-	return a.answerOf(c, plan, in.All)
+	return a.answerOf(ctx, c, plan, in.All)
 }
 
 type promotionIn struct {
@@ -156,15 +173,19 @@ func (a stagesAPI) promoteKeys(c *fiber.Ctx, in *promotionIn) (*apitypes.Promoti
 	}
 	r.Only, r.Comment, r.Rollout = in.Body.Only, in.Comment, (*rollout.Plan)(in.Body.Rollout)
 	var plan *ops.ReleasePlan
+	ctx := c.UserContext()
 	if by := a.CallerAs(c, in.Operator); in.DryRun {
-		plan, err = a.Ops.Stages.CheckRelease(c.UserContext(), by, r)
+		var stop func()
+		ctx, stop = httpconn.WhileConnected(ctx, c.Context())
+		defer stop()
+		plan, err = a.Ops.Stages.CheckRelease(ctx, by, r)
 	} else {
-		plan, err = a.Ops.Stages.Release(c.UserContext(), by, r, in.Plan)
+		plan, err = a.Ops.Stages.Release(ctx, by, r, in.Plan)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return a.answerOf(c, plan, in.All)
+	return a.answerOf(ctx, c, plan, in.All)
 }
 
 type keepIn struct {
@@ -181,14 +202,14 @@ func (a stagesAPI) keep(c *fiber.Ctx, in *keepIn) (*apitypes.KeepAnswer, error) 
 	return &apitypes.KeepAnswer{Keys: n}, err
 }
 
-func (a stagesAPI) answerOf(c *fiber.Ctx, plan *ops.ReleasePlan, all bool) (*apitypes.PromotionAnswer, error) {
+func (a stagesAPI) answerOf(ctx context.Context, c *fiber.Ctx, plan *ops.ReleasePlan, all bool) (*apitypes.PromotionAnswer, error) {
 	out := &apitypes.PromotionAnswer{From: plan.From.String(), Name: a.Ops.Stages.Name(plan.From), Plan: plan.ID, Set: plan.Set}
 	for i := range plan.Targets {
 		t := &plan.Targets[i]
 		out.SinceMs = max(out.SinceMs, t.SinceMs)
 		target := apitypes.PromotionTarget{
 			Stage: t.To.String(), Name: t.To.String(), Approval: t.Approval, Request: t.Request,
-			Pending: t.Count(promotion.Pending) + t.Count(promotion.Unknown), HotFixes: t.Count(promotion.HotFix),
+			Pending: t.Pending(), LeftOut: leftOutOf(t), HotFixes: t.Count(promotion.HotFix),
 			Left: append([]string{}, t.Left...), Files: []apitypes.StageFile{},
 		}
 		if a.Caller(c).SeesNamespace(t.To.Namespace) {
@@ -196,6 +217,8 @@ func (a stagesAPI) answerOf(c *fiber.Ctx, plan *ops.ReleasePlan, all bool) (*api
 		}
 		if t.Err != nil {
 			target.Error = fault.TextOf(t.Err)
+		} else {
+			out.Keys += t.Kept()
 		}
 		state := "unchanged"
 		for j := range t.Planned {
@@ -205,7 +228,7 @@ func (a stagesAPI) answerOf(c *fiber.Ctx, plan *ops.ReleasePlan, all bool) (*api
 				state = "planned"
 			}
 			file, err := a.fileOf(c, f, all)
-			if err != nil {
+			if err = cmp.Or(err, ctx.Err()); err != nil {
 				return nil, err
 			}
 			file.Revision, file.Rollout = t.Results[f.TargetKey].Revision, t.Results[f.TargetKey].Rollout
@@ -219,23 +242,49 @@ func (a stagesAPI) answerOf(c *fiber.Ctx, plan *ops.ReleasePlan, all bool) (*api
 	return out, nil
 }
 
+func leftOutOf(t *ops.ReleaseTarget) apitypes.LeftOut {
+	out := apitypes.LeftOut{SecretFiles: t.Unreadable, Unviewable: t.Partial}
+	for i := range t.Files {
+		f := &t.Files[i]
+		if f.Target == nil && !slices.ContainsFunc(f.Keys, func(k ops.KeyDifference) bool { return k.IsOpen() }) {
+			out.MissingFiles++
+			continue
+		}
+		for j := range f.Keys {
+			switch k := &f.Keys[j]; {
+			case k.IsOpen():
+			case k.Target.Exists:
+				out.Differences++
+			default:
+				out.MissingKeys++
+			}
+		}
+	}
+	return out
+}
+
 func (a stagesAPI) fileOf(c *fiber.Ctx, f *ops.PromotedFile, all bool) (apitypes.StageFile, error) {
 	out := apitypes.StageFile{
 		Group: f.Source.Key.Group, DataID: f.Source.Key.DataID, TargetGroup: f.TargetKey.Group, TargetDataID: f.TargetKey.DataID,
-		New: f.Target == nil, Problem: f.Problem, OpenRequest: f.Request,
+		New: f.Target == nil, Waits: f.Waits, Problem: f.Problem, OpenRequest: f.Request,
 	}
-	for _, k := range f.Keys {
-		isQuiet := k.State == promotion.Lasting || k.State == promotion.OwnValue || k.State == promotion.Missing || k.State == promotion.Kept
-		if isQuiet && !all && !k.Selected {
+	if out.New && f.Waits {
+		out.Problem = "a new file needs a decision on values that may belong to its stage"
+	}
+	for i := range f.Keys {
+		k := &f.Keys[i]
+		isListed := k.IsOpen() || k.Selected || k.State == promotion.HotFix || k.State == promotion.Undone
+		if !isListed && !all {
 			continue
 		}
 		out.Keys = append(out.Keys, apitypes.StageKey{
-			Key: k.Key, Profile: k.Profile, State: string(k.State), Source: stageValueOf(k.Source), Target: stageValueOf(k.Target),
-			Selected: k.Selected, Caution: string(k.Caution), NeedsValue: k.NeedsValue, MovedFrom: k.MovedFrom, Overwrites: k.Overwrites,
+			Key: k.Key, Profile: k.Profile, Source: stageValueOf(k.Source), Target: stageValueOf(k.Target), Added: k.Added,
+			Answer: string(k.Answer), State: string(k.State), Caution: string(k.Caution), Decision: string(k.Decision),
+			Selected: k.Selected && f.Carries, NeedsValue: k.NeedsValue, MovedFrom: k.MovedFrom, Overwrites: k.Overwrites,
 			Change: stageChangeOf(k.Change),
 		})
 	}
-	if !f.Carries {
+	if f.Change.Key != f.TargetKey { // it has no change
 		return out, nil
 	}
 	var now ops.Content
@@ -305,6 +354,7 @@ type stageKeyRow struct {
 
 type stageKeyCell struct {
 	Value  *string               `json:"value,omitempty" doc:"with secrets hidden; missing if the stage lacks the key"`
+	Answer string                `json:"answer,omitempty" enum:"carry,decide,leave" doc:"as in /promotions, against the previous stage"`
 	State  string                `json:"state,omitempty" doc:"as in /promotions, against the previous stage"`
 	Change *apitypes.StageChange `json:"change,omitempty" doc:"the change that set the value"`
 }
@@ -321,7 +371,7 @@ func (a stagesAPI) keys(c *fiber.Ctx, in *keyIn) (*stageKeyTable, error) {
 	for _, r := range t.Rows {
 		row := stageKeyRow{Key: r.Key, Profile: r.Profile, Differs: r.Differs, Cells: make([]stageKeyCell, len(r.Cells))}
 		for i, cell := range r.Cells {
-			row.Cells[i] = stageKeyCell{Value: stageValueOf(cell.Value), State: string(cell.State)}
+			row.Cells[i] = stageKeyCell{Value: stageValueOf(cell.Value), Answer: string(cell.Answer), State: string(cell.State)}
 			if cell.Change != nil {
 				row.Cells[i].Change = stageChangeOf(&ops.StageChange{Version: *cell.Change})
 			}
@@ -333,7 +383,7 @@ func (a stagesAPI) keys(c *fiber.Ctx, in *keyIn) (*stageKeyTable, error) {
 
 func examplePromotion(result string) apitypes.PromotionAnswer {
 	key := apitypes.StageKey{
-		Key: "payment.retries", State: "pending", Source: new("5"), Target: new("3"), Selected: true,
+		Key: "payment.retries", Answer: "carry", State: "pending", Source: new("5"), Target: new("3"), Selected: true,
 		Change: &apitypes.StageChange{Change: 17, Revision: 42, Operator: "alice", Comment: "more retries", AtMs: exampleMs},
 	}
 	file := apitypes.StageFile{Group: "DEFAULT_GROUP", DataID: "app.yaml", TargetGroup: "DEFAULT_GROUP", TargetDataID: "app.yaml", Keys: []apitypes.StageKey{key}}
@@ -347,7 +397,7 @@ func (a stagesAPI) operations() []endpoint {
 	}}
 	table := stageKeyTable{
 		Stages: []stageColumn{{"test", "DEFAULT_GROUP", "app.yaml", true, ""}, {"prod", "DEFAULT_GROUP", "app.yaml", true, ""}},
-		Keys:   []stageKeyRow{{Key: "payment.retries", Differs: true, Cells: []stageKeyCell{{Value: new("5")}, {Value: new("3"), State: "pending"}}}},
+		Keys:   []stageKeyRow{{Key: "payment.retries", Differs: true, Cells: []stageKeyCell{{Value: new("5")}, {Value: new("3"), Answer: "carry", State: "pending"}}}},
 	}
 	faults := []int{http.StatusForbidden, http.StatusNotFound, http.StatusServiceUnavailable}
 	return []endpoint{
@@ -369,7 +419,7 @@ func (a stagesAPI) operations() []endpoint {
 		}, a.pending),
 		jsonEndpoint(openapi.Operation{
 			ID: "promoteKeys", Method: http.MethodPost, Path: "/promotions", Summary: "Promote changed keys to other environments.",
-			Text: "Each target gets all its changes or none, under its own permissions and rules. One that requires an approval gets a request. " +
+			Text: "A file with a key that needs a decision waits. Each target gets all other changes or none, under its own permissions and rules. One that requires an approval gets a request. " +
 				"With a rollout, each target gets its own. " +
 				"The status is 200 even if a target is refused: check the result of each.",
 			Faults: append([]int{http.StatusConflict}, faults...), Example: examplePromotion("published"),

@@ -104,7 +104,7 @@ func (f *choiceForm) read(file *ops.FileDifferences, to stages.Stage) (choices [
 		switch {
 		case !isDecided:
 			undecided = append(undecided, c.Name)
-		case d.State != promotion.Unknown && (!chosen.Skip || file.Target == nil):
+		case d.State != promotion.Unknown && (chosen.Decision == ops.Take || file.Target == nil):
 			choices = append(choices, chosen)
 		}
 	}
@@ -157,7 +157,7 @@ func (f *choiceForm) readKey(file *ops.FileDifferences, d *ops.KeyDifference, to
 	if f.offered[c.ID] {
 		c.Selected = f.ticked[c.ID]
 	}
-	chosen = ops.Choice{File: file.Source.Key, ID: d.ID}
+	chosen = ops.Choice{File: file.Source.Key, ID: d.ID, Decision: ops.Take}
 	if editable {
 		c.ValueLabel = i18n.Fill(f.w.ValueOf, c.Name)
 		c.Placeholder = i18n.Fill(f.w.EnterValue, f.Ops.Stages.Name(to))
@@ -177,16 +177,15 @@ func (f *choiceForm) readKey(file *ops.FileDifferences, d *ops.KeyDifference, to
 		c.Selected = decision == take
 		isDecided = decision == take || decision == leaveOut
 	}
-	chosen.Skip = !c.Selected
-	if chosen.Skip {
-		chosen.Value = nil
+	if !c.Selected {
+		chosen.Decision, chosen.Value = ops.Skip, nil
 	}
 	return c, chosen, isDecided
 }
 
 // proposal returns the value that a promotion would write, and whether the user can edit it.
 func proposal(file *ops.FileDifferences, d *ops.KeyDifference) (text string, editable bool) {
-	value := d.Source
+	value := d.Proposed
 	switch {
 	case d.State == promotion.Unknown, d.ID == "" && file.Target != nil:
 		return "", false
@@ -195,8 +194,6 @@ func proposal(file *ops.FileDifferences, d *ops.KeyDifference) (text string, edi
 		return string(masked), len(masked) <= maxEditedBytes && bytes.Equal(bytes.ToValidUTF8(masked, nil), masked)
 	case d.NeedsValue && !value.List && ops.IsPlaceholder([]byte(value.Text)):
 		return "", true
-	case d.MovedFrom != "":
-		value = d.Moved
 	}
 	return value.Text, value.Exists && len(value.Text) <= maxEditedBytes
 }

@@ -99,7 +99,11 @@ func (v *view) keep() error {
 	if err != nil {
 		return err
 	}
-	if err := v.Ops.Stages.Keep(v.Ctx.UserContext(), v.Caller(), from, to, []ops.Choice{{File: k, ID: q.Get("id"), Skip: kept == ""}}); err != nil {
+	decision := ops.Keep
+	if kept == "" {
+		decision = ops.Skip
+	}
+	if err := v.Ops.Stages.Keep(v.Ctx.UserContext(), v.Caller(), from, to, []ops.Choice{{File: k, ID: q.Get("id"), Decision: decision}}); err != nil {
 		return err
 	}
 	back := page.PendingURL(from, to, "q", v.Value("q"), "app", v.Value("app"))

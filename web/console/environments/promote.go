@@ -269,7 +269,12 @@ func (v *view) offered(s *scope, q ops.PendingQuery) ([]ops.FileDifferences, err
 
 // addTarget adds the keys of one target to the form, and the changes that follow from the form to the review.
 func (v *view) addTarget(r *review.Review, s *scope, to stages.Stage, form *choiceForm) error {
-	p := ops.Promotion{PendingQuery: ops.PendingQuery{From: s.from, To: to, Files: s.files, App: s.app, Change: s.soleChange()}, Only: true}
+	p := ops.Release{PendingQuery: ops.PendingQuery{From: s.from, To: to, Files: s.files, App: s.app}, Targets: []stages.Stage{to}, Only: true}
+	if s.soleChange() != 0 {
+		p.Changes = s.changes
+	}
+	var chosen []ops.Choice
+	p.Choose = func(stages.Stage, *ops.FileDifferences) []ops.Choice { return chosen }
 	files, err := v.offered(s, p.PendingQuery)
 	if fault.KindOf(err) == fault.Denied && len(s.targets) > 1 {
 		f := review.File{NoDiff: true}
@@ -287,13 +292,14 @@ func (v *view) addTarget(r *review.Review, s *scope, to stages.Stage, form *choi
 		k := files[i].Source.Key
 		choices, open := form.read(&files[i], to)
 		p.Files = append(p.Files, k)
-		p.Choices = append(p.Choices, choices...)
+		chosen = append(chosen, choices...)
 		undecided[k] = open
 	}
-	planned, err := v.Ops.Stages.Plan(v.Ctx.UserContext(), v.Caller(), p)
+	plan, err := v.Ops.Stages.PlanRelease(v.Ctx.UserContext(), v.Caller(), p)
 	if err != nil {
 		return err
 	}
+	planned := plan.Targets[0].Planned
 	for i := range planned {
 		r.Files = append(r.Files, v.reviewFile(&planned[i], undecided[planned[i].Source.Key]))
 	}
@@ -306,7 +312,7 @@ func (v *view) reviewFile(p *ops.PromotedFile, undecided []string) review.File {
 	f.Token = review.Token(p.TargetKey, page.RevisionOf(p.Target), p.Source.Revision)
 	f.Checked = true
 	f.Problem = p.Problem
-	if len(undecided) > 0 && f.Problem != "" {
+	if len(undecided) > 0 && p.Waits {
 		f.Problem = i18n.Fill(v.w.Undecided, strings.Join(undecided[:min(len(undecided), maxKeys)], ", "))
 	}
 	f.Skipped = !p.Carries && f.Problem == ""

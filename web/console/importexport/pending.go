@@ -2,7 +2,6 @@ package importexport
 
 import (
 	"github.com/nacre-server/nacre/server/base/stages"
-	"github.com/nacre-server/nacre/server/content/promotion"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/environments"
@@ -27,7 +26,7 @@ func (v *view) nextStages(namespace string) (list []views.NextStage) {
 		m.Link = components.Tab{Text: links.ViewPending, Href: page.PendingURL(from, to)}
 		d, err := v.Ops.Stages.Compare(v.Ctx.UserContext(), v.Caller(), ops.PendingQuery{From: from, To: to})
 		if err == nil { // otherwise the link leads to the error
-			pending := d.Count(promotion.Pending) + d.Count(promotion.Unknown)
+			pending := d.Pending()
 			m.Text = i18n.Fill(w.Pending, source, target, v.Count(pending))
 			m.Promotes = pending > 0 && v.MayPromoteTo(to)
 		}

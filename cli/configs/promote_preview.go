@@ -1,0 +1,177 @@
+package configs
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/apitypes"
+)
+
+// preview prints a table for each target.
+func (c *PromoteCmd) preview(env *command.Env, w io.Writer, a *apitypes.PromotionAnswer) error {
+	for _, t := range a.Targets {
+		title := output.Printable(a.Name + " → " + t.Name)
+		switch {
+		case t.Error != "" && len(t.Files) == 0:
+			continue
+		case t.Pending == 0:
+			fmt.Fprintf(w, "%s: nothing is pending. %s\n", title, describeLeftOut(t.LeftOut))
+		case t.Approval:
+			fmt.Fprintf(w, "%s: %d pending, approval required\n", title, t.Pending)
+		default:
+			fmt.Fprintf(w, "%s: %d pending\n", title, t.Pending)
+		}
+		if err := c.printFiles(env, w, t.Files); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// describeLeftOut says what a check that passes doesn't cover.
+func describeLeftOut(l apitypes.LeftOut) string {
+	var left []string
+	add := func(n int, one, many string) {
+		if n > 0 {
+			left = append(left, output.Plural(n, one, many))
+		}
+	}
+	add(l.MissingFiles, "file that the target lacks", "files that the target lacks")
+	add(l.MissingKeys, "key that the target lacks", "keys that the target lacks")
+	add(l.Differences, "other difference", "other differences")
+	text := "Not compared: hidden values, comments"
+	if l.SecretFiles > 0 {
+		text += ", " + output.Plural(l.SecretFiles, "secret file", "secret files")
+	}
+	if l.Unviewable {
+		text += ", files that you may not view"
+	}
+	if left == nil {
+		return text + "."
+	}
+	return text + ".\nLeft out: " + strings.Join(left, ", ") + ". --all lists them."
+}
+
+func (c *PromoteCmd) printFiles(env *command.Env, w io.Writer, files []apitypes.StageFile) error {
+	if len(files) == 0 {
+		return nil
+	}
+	table := output.NewColumns(w, "FILE", "KEY", "TARGET", "SOURCE", "CHANGED", "ACTION")
+	for _, f := range files {
+		name := strings.TrimPrefix(f.Group+"/"+f.DataID, "DEFAULT_GROUP/")
+		if f.New {
+			table.Row(name, "(new file)", "-", "-", describeStageChange(f.Keys[0].Change), actionOnNew(&f))
+		}
+		for _, k := range f.Keys {
+			if f.New && (k.Caution == "" || k.Answer == "leave" && !k.Selected) {
+				continue
+			}
+			key := cmp.Or(k.Key, "(content)")
+			if k.Profile != "" {
+				key += " (" + k.Profile + ")"
+			}
+			source := shortValue(k.Source)
+			if k.Added != nil {
+				source = shortValue(new("+ " + strings.Join(k.Added, ", ")))
+			}
+			table.Row(name, key, shortValue(k.Target), source, describeStageChange(k.Change), actionOn(&f, &k))
+		}
+	}
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	for _, f := range files {
+		if f.Waits {
+			fmt.Fprintf(w, "%s waits for a decision, and is not changed.\n", output.Printable(f.TargetDataID))
+		}
+		if f.OpenRequest != 0 {
+			fmt.Fprintf(w, "Request %d already changes %s.\n", f.OpenRequest, f.TargetDataID)
+		}
+		// The table shows neither a content nor a typed value.
+		if c.Diff || f.Keys[0].Key == "" || len(c.Set)+len(c.FromFile) > 0 {
+			if err := writeDiff(env, w, f.Diff); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func shortValue(value *string) string {
+	const most = 40
+	if value == nil {
+		return "-"
+	}
+	text := []rune(cmp.Or(strings.ReplaceAll(*value, "\n", `\n`), `""`))
+	if len(text) > most {
+		text = append(text[:most-1], '…')
+	}
+	return output.Printable(string(text))
+}
+
+func describeStageChange(ch *apitypes.StageChange) string {
+	if ch == nil || ch.AtMs == 0 {
+		return "-"
+	}
+	text := strings.TrimSpace(output.LocalTime(ch.AtMs) + " " + ch.Operator)
+	if ch.Incident != "" {
+		text += ", followed by an incident"
+	}
+	return text
+}
+
+var (
+	stateTexts = map[string]string{
+		"own": "own value", "undone": "undone in the target", "hotFix": "hot fix in the target", "lasting": "lasting difference",
+		"missing": "missing in the target", "kept": "kept", "unknown": "the content is secret",
+	}
+	cautionTexts = map[string]string{
+		"secret": "has a secret", "stage": "names the source's stage", "address": "internal address", "removal": "removal",
+		"blocked": "another key is in the way", "changedAgain": "changed again since", "invalid": "one side has a syntax error",
+		"conflict": "the target changed it, too", "list": "the lists can't be merged", "ambiguous": "several spellings fit",
+		"noBase": "no common earlier value", "moved": "renamed, and would get the target's value", "reversal": "an import brought back an earlier value",
+	}
+)
+
+func actionOn(f *apitypes.StageFile, k *apitypes.StageKey) string {
+	switch {
+	case k.Selected && k.Overwrites:
+		return "overwrite"
+	case k.Selected && k.Source == nil:
+		return "remove"
+	case k.Selected && k.MovedFrom != "":
+		return "carry with the target's value of " + k.MovedFrom
+	case k.Selected:
+		return "carry"
+	case k.Decision == "skip" || k.Decision == "keep":
+		return k.Decision
+	case k.Decision == "take" || k.Answer == "carry":
+		if f.Waits {
+			return "wait"
+		}
+		return "refused"
+	case k.Answer == "leave" || k.Answer == "" && k.State != "pending": // an older server gives no answers
+		return "leave: " + cmp.Or(stateTexts[k.State], k.State)
+	case k.State == "unknown" && k.Caution == "secret":
+		return "decide: " + stateTexts[k.State]
+	case k.Caution == "":
+		return "skip"
+	}
+	return "decide: " + cmp.Or(cautionTexts[k.Caution], k.Caution)
+}
+
+func actionOnNew(f *apitypes.StageFile) string {
+	switch first := f.Keys[0]; {
+	case slices.ContainsFunc(f.Keys, func(k apitypes.StageKey) bool { return k.Selected }):
+		return "create"
+	case f.Problem != "":
+		return "decide on its keys"
+	default:
+		return actionOn(f, &apitypes.StageKey{State: first.State, Decision: first.Decision})
+	}
+}

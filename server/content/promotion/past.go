@@ -1,0 +1,276 @@
+package promotion
+
+import (
+	"slices"
+
+	"github.com/nacre-server/nacre/server/content/format"
+)
+
+// The comparable values of a key that a version lacks, and of one for which it has several spellings.
+const (
+	absent  = "\x00"
+	unclear = "\x01"
+)
+
+func canonical(f *format.Field) string {
+	if f == nil {
+		return absent
+	}
+	return plain(f.Value)
+}
+
+// step is a value, with the version that set it.
+type step struct {
+	*Version
+	index int // of the version
+	value string
+	field *format.Field // nil for a whole content
+}
+
+// timeline has the values of one key or of a whole content, oldest first. It is never empty.
+type timeline []step
+
+func (t timeline) last() step            { return t[len(t)-1] }
+func (t timeline) has(value string) bool { return t.lastIndex(value) >= 0 }
+
+func (t timeline) lastIndex(value string) int {
+	for i := range slices.Backward(t) {
+		if t[i].value == value {
+			return i
+		}
+	}
+	return -1
+}
+
+// after returns the versions of the steps that are later than s.
+func (t timeline) after(s step) (versions []int) {
+	for _, later := range t {
+		if later.index > s.index {
+			versions = append(versions, later.index)
+		}
+	}
+	return versions
+}
+
+func (t timeline) with(s step) timeline {
+	if len(t) > 0 && t.last().value == s.value {
+		return t
+	}
+	return append(t, s)
+}
+
+// hadItem reports whether a list has ever had an item, or another with its name.
+func (t timeline) hadItem(item format.Item) bool {
+	isSame := func(other format.Item) bool {
+		return other.Value == item.Value || item.Name != "" && other.Name == item.Name
+	}
+	return slices.ContainsFunc(t, func(s step) bool { return slices.ContainsFunc(s.field.Items(plain), isSame) })
+}
+
+// withoutRoundTrips drops the edits that were undone before the other stage followed them.
+func (t timeline) withoutRoundTrips(other timeline) (kept timeline) {
+	for _, s := range t {
+		wasFollowed := func(edit step) bool {
+			return slices.ContainsFunc(other, func(o step) bool {
+				isBetween := o.isAfter(edit.Version) && s.isAfter(o.Version)
+				return isBetween && (o.value == edit.value || o.includes(edit.Version))
+			})
+		}
+		if start := kept.lastIndex(s.value); start >= 0 && !slices.ContainsFunc(kept[start+1:], wasFollowed) {
+			kept = kept[:start+1]
+		} else {
+			kept = append(kept, s)
+		}
+	}
+	return kept
+}
+
+// parse returns the fields of each version, nil for an invalid one. `now` has the current fields.
+func (f *File) parse(now *format.Fields) (versions []*format.Fields) {
+	for _, v := range f.Versions[:len(f.Versions)-1] {
+		versions = append(versions, fieldsOf(f.Type, v.Text))
+	}
+	return append(versions, now)
+}
+
+// timelineOf returns the values of a key, whose field may belong to any content. Invalid versions are skipped.
+func (f *File) timelineOf(versions []*format.Fields, key *format.Field) (t timeline) {
+	for i, fields := range versions {
+		if fields == nil {
+			continue
+		}
+		field, err := fields.Match(key)
+		s := step{Version: &f.Versions[i], index: i, value: canonical(field), field: field}
+		if err != nil {
+			s.value = unclear
+		}
+		t = t.with(s)
+	}
+	return t
+}
+
+// base is a step of the source and one of the target at which both agreed: they had the same value, or the target
+// answered the source's value with an edited one.
+type base struct{ mine, theirs int }
+
+// past is the history of a key or of a whole content in both stages.
+type past struct {
+	// edits has all values of the source, and mine those that aren't part of a round trip.
+	edits, mine, theirs timeline
+	// bases are ordered by age. Without any, `base` is the start of both timelines; otherwise it is the last.
+	bases []base
+	base  base
+}
+
+// follows reports whether the target's step j takes over the source's step i, although their values differ. p has the
+// bases before j.
+type follows func(p *past, i, j int) bool
+
+func isPromoted(p *past, i, j int) bool { return p.theirs[j].includes(p.mine[i].Version) }
+
+// pastOf finds the bases. It goes through the steps of both stages in the order in which they were made.
+func pastOf(edits, theirs timeline, follows follows) past {
+	p := past{edits: edits, mine: edits.withoutRoundTrips(theirs), theirs: theirs}
+	for i, j := 0, 0; i < len(p.mine) || j < len(theirs); {
+		if j == len(theirs) || i < len(p.mine) && !p.mine[i].isAfter(theirs[j].Version) {
+			p.sourceStep(i, j)
+			i++
+		} else {
+			p.targetStep(i, j, follows)
+			j++
+		}
+	}
+	return p
+}
+
+func (p *past) agree(b base) {
+	p.base = b
+	p.bases = append(p.bases, b)
+}
+
+// sourceStep looks at the source's step i, before which the target made j steps. The source can take the target's
+// current value, or begin with any.
+func (p *past) sourceStep(i, j int) {
+	at := p.theirs[:j].lastIndex(p.mine[i].value)
+	if at >= 0 && (i == 0 || at == j-1) {
+		p.agree(base{i, at})
+	}
+}
+
+// targetStep looks at the target's step j, before which the source made i steps. The target can take any value that the
+// source has had since the base. A key that it removes doesn't return to the time before the source added it.
+func (p *past) targetStep(i, j int, follows follows) {
+	isRemoval := j > 0 && p.theirs[j].value == absent
+	for at := i - 1; at >= p.base.mine; at-- {
+		isSame := p.mine[at].value == p.theirs[j].value && (!isRemoval || at == i-1)
+		if isSame || follows(p, at, j) {
+			p.agree(base{at, j})
+			return
+		}
+	}
+}
+
+func (p *past) sourceChanged() bool { return p.base.mine < len(p.mine)-1 }
+func (p *past) targetChanged() bool { return p.base.theirs < len(p.theirs)-1 }
+func (p *past) targetIsLater() bool { return p.theirs.last().isAfter(p.mine.last().Version) }
+
+// isShared reports whether both had the same value at a base.
+func (p *past) isShared(b base) bool { return p.mine[b.mine].value == p.theirs[b.theirs].value }
+
+// beforeBase returns the source's step at the last base before its current one.
+func (p *past) beforeBase() int {
+	for _, b := range slices.Backward(p.bases) {
+		if b.mine < p.base.mine {
+			return b.mine
+		}
+	}
+	return 0
+}
+
+// wasAddedToBoth reports whether the source added the key, and the target then added it with another value.
+func (p *past) wasAddedToBoth() bool {
+	if !p.sourceChanged() || !p.targetChanged() {
+		return false
+	}
+	wasAbsent := p.mine[p.base.mine].value == absent && p.isShared(p.base)
+	return wasAbsent && p.theirs.last().value != absent && p.theirs[p.base.theirs+1].isAfter(p.mine[p.base.mine+1].Version)
+}
+
+// isReversal reports whether an import has given the source an earlier value again, as an outdated export would.
+func (p *past) isReversal() bool {
+	if len(p.edits) < 2 || !p.edits.last().Imported {
+		return false
+	}
+	now := p.edits.last().value
+	first := func(value string) int {
+		return slices.IndexFunc(p.edits, func(s step) bool { return s.value == value })
+	}
+	return p.mine[:len(p.mine)-1].has(now) || first(now) < first(p.edits[len(p.edits)-2].value)
+}
+
+// marksAfter returns the marks of the source's values between one step and the current one.
+func (p *past) marksAfter(since int, id string) (marks []string) {
+	for i := since + 1; i < len(p.mine)-1; i++ {
+		marks = append(marks, digest(id, p.mine[i].value))
+	}
+	return marks
+}
+
+// verdict is what the past of a key says, whatever its values are.
+type verdict struct {
+	state State
+	// open means that the source has a change for the target. It can't be carried by default if there is a doubt.
+	open  bool
+	doubt Caution
+	// since is the source's step after which its changes count.
+	since int
+}
+
+func (p *past) verdict() verdict {
+	own := p.theirs.last().value
+	isEdited := len(p.bases) > 0 && !p.isShared(p.base)
+	wentBack := p.targetChanged() && p.theirs[:p.base.theirs+1].has(own)
+	wentBackTo := p.mine[:p.base.mine+1].lastIndex(own)
+	isUndone := wentBack && wentBackTo >= 0
+	hadSameValue := slices.ContainsFunc(p.bases, func(b base) bool { return p.isShared(b) && p.mine[b.mine].value != absent })
+	v := verdict{state: OwnValue, since: p.base.mine}
+	if own == absent {
+		v.state = Missing
+	}
+
+	if !p.sourceChanged() {
+		switch {
+		case isUndone:
+			v.state, v.since = Undone, wentBackTo
+		case wentBack && isEdited && p.base.mine > 0:
+			v.state, v.since = Undone, p.beforeBase()
+		case len(p.bases) > 0 && !isEdited:
+			v.state = HotFix
+		case own == absent:
+		case len(p.mine) > 1:
+			v.since = len(p.mine) - 2
+		default:
+			v.state = Lasting
+		}
+		return v
+	}
+
+	v.open = true
+	switch {
+	case p.isShared(p.base) && !p.targetChanged():
+		v.state = Pending
+	case isUndone && !p.targetIsLater(): // the source has changed it again
+		v.state, v.since = Pending, wentBackTo
+	case isUndone && wentBackTo == p.base.mine: // the target has tried a value of its own for a new key
+		v.state, v.open = Undone, false
+	case p.mine.last().value == absent:
+		v.doubt = Removal
+	case len(p.theirs) > 1 && (hadSameValue || p.isShared(p.base)):
+		v.doubt = Conflict
+	case own == absent:
+		v.doubt = NoBase
+	default: // the stages have always had values of their own
+		v.open = false
+	}
+	return v
+}

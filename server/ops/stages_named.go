@@ -1,0 +1,137 @@
+package ops
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/content/promotion"
+)
+
+// NamedChoice is like Choice for scripts, which know names instead of IDs.
+type NamedChoice struct {
+	// Key is a key, or a section for the open keys in it. "" is the whole file.
+	Key string
+	// File is the source's data ID, with its group before a slash if needed. With "", Key is looked for in all files.
+	File string
+	// Profile selects one of several documents with the key, "" for all.
+	Profile    string
+	Value      *string
+	Skip, Keep bool
+	// Overwrite agrees to replace a content whose lines can't be merged.
+	Overwrite bool
+}
+
+func (n *NamedChoice) String() string {
+	if n.File != "" && n.Key != "" {
+		return n.File + ":" + n.Key
+	}
+	return n.File + n.Key
+}
+
+func (n *NamedChoice) decision() Decision {
+	switch {
+	case n.Keep:
+		return Keep
+	case n.Skip:
+		return Skip
+	}
+	return Take
+}
+
+// nameResolver turns the names of a release into choices, for one target after another.
+type nameResolver struct {
+	names   []NamedChoice
+	matched []bool
+	// oneFile means that the query selects a single file.
+	oneFile bool
+}
+
+func newNameResolver(r *Release) *nameResolver {
+	return &nameResolver{names: r.Choices, matched: make([]bool, len(r.Choices)), oneFile: len(r.Files) == 1}
+}
+
+// unmatched returns a fault if a name has matched in no target.
+func (r *nameResolver) unmatched() error {
+	i := slices.Index(r.matched, false)
+	switch {
+	case i < 0:
+		return nil
+	case r.names[i].File != "":
+		return fault.New(fault.NotFound, "%.200s has no known difference between the stages; hidden values are not compared", r.names[i].String())
+	}
+	return fault.New(fault.NotFound, "%.200s is not pending; if it differs in another way, name its file as in FILE:KEY", r.names[i].String())
+}
+
+func (r *nameResolver) resolve(d *Differences) (choices []Choice, _ error) {
+	for i := range r.names {
+		found, err := r.find(d, &r.names[i])
+		if err != nil {
+			return nil, err
+		}
+		r.matched[i] = r.matched[i] || found != nil
+		choices = append(choices, found...)
+	}
+	return choices, nil
+}
+
+// find returns the choices that a name stands for. Without a file, it can't overwrite own values elsewhere: it matches only
+// open keys, and if several files have one, it takes only those that are pending.
+func (r *nameResolver) find(d *Differences, n *NamedChoice) (choices []Choice, _ error) {
+	if n.File == "" && n.Key == "" {
+		return nil, fault.New(fault.Invalid, "a choice needs a key or a file")
+	}
+	var overwriting []int
+	for i := range d.Files {
+		f := &d.Files[i]
+		file := f.Source.Key
+		if n.File != "" && n.File != file.DataID && n.File != file.Group+"/"+file.DataID {
+			continue
+		}
+		choice := Choice{File: file, Decision: n.decision(), Value: n.Value}
+		if n.Key == "" {
+			replacesLines := f.Keys[0].Overwrites && choice.Decision == Take && n.Value == nil
+			if replacesLines && !n.Overwrite {
+				return nil, fault.New(fault.Invalid, "the lines of %s can't be merged; agree to overwrite its whole content, or edit it in the target", file.DataID)
+			}
+			choices = append(choices, choice)
+			continue
+		}
+		for _, k := range r.keysOf(f, n) {
+			choice.ID, choice.Section = k.ID, ""
+			if f.spell(k.Key) != f.spell(n.Key) && (k.Caution != promotion.Removal || choice.Decision != Take) {
+				choice.Section = n.Key
+			}
+			if k.State != promotion.Pending && choice.Decision == Take {
+				overwriting = append(overwriting, len(choices))
+			}
+			choices = append(choices, choice)
+		}
+	}
+	if n.File == "" && len(choices) > 0 && choices[0].File != choices[len(choices)-1].File {
+		for _, i := range overwriting {
+			choices[i].Section, choices[i].Value = n.Key, nil
+		}
+	}
+	return choices, nil
+}
+
+// keysOf returns the keys of a file that have a name, or else lie in a section with it. An exact spelling hides similar ones.
+func (r *nameResolver) keysOf(f *FileDifferences, n *NamedChoice) (keys []*KeyDifference) {
+	hasExact := slices.ContainsFunc(f.Keys, func(k KeyDifference) bool { return k.Key == n.Key })
+	for i := range f.Keys {
+		k := &f.Keys[i]
+		if k.Profile != cmp.Or(n.Profile, k.Profile) || !f.isBelow(k.Key, n.Key) {
+			continue
+		}
+		isOpen := k.IsOpen() || k.State == promotion.Kept && n.decision() != Take
+		matches := isOpen && n.Value == nil
+		if f.spell(k.Key) == f.spell(n.Key) {
+			matches = (isOpen || r.oneFile || n.File != "") && (k.Key == n.Key || !hasExact)
+		}
+		if matches {
+			keys = append(keys, k)
+		}
+	}
+	return keys
+}
