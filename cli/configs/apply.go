@@ -314,6 +314,9 @@ func (r *applier) show(w io.Writer) error {
 	for _, c := range r.report.Changes {
 		for _, d := range c.Disturbs {
 			fmt.Fprintln(w, output.Printable(d.Text))
+			if d.Kind == "clients" {
+				r.server.Mute(d.Text)
+			}
 		}
 		if c.Untested != "" {
 			fmt.Fprintf(w, "Untested: %s.\n", output.Printable(c.Untested))

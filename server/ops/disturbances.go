@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/rollout"
 )
 
-// Disturbance is what a change does to another one that is in progress.
+// Disturbance is what a change does to another one that is in progress, or to running clients.
 type Disturbance struct {
 	Key    config.Key
 	Kind   DisturbedKind
@@ -27,12 +27,13 @@ type Disturbance struct {
 	// EndedMs and Namespace are when and where a rollout was rolled back. For OfIncident, it is when the version was published.
 	EndedMs   int64
 	Namespace string
-	// Failed counts the clients that failed then. Keys has the repeated keys, unless the whole content is the same.
+	// Failed counts the clients that failed then. Keys has the removed keys, or the repeated ones unless the whole content
+	// is the same.
 	Failed rollout.Tally
 	Keys   []string
 	// User is the author of the other change, "" if the caller may not view it.
 	User string
-	// Clients counts those that keep the old content after Bypassed. Addresses has the first of them.
+	// Clients counts those that keep the old content after Bypassed, or the hosts of OfClients. Addresses has the first of them.
 	Clients   int
 	Addresses []string
 }
@@ -50,6 +51,8 @@ const (
 	OfRollback DisturbedKind = "rollback"
 	// OfIncident is an earlier version that probably caused an incident. Its effect is Repeated.
 	OfIncident DisturbedKind = "incident"
+	// OfClients are the Java clients from which a change removes keys. Its effect is Kept or NeedsRestart.
+	OfClients DisturbedKind = "clients"
 )
 
 // Effect is what happens to a change in progress.
@@ -64,6 +67,9 @@ const (
 	Replaced Effect = "replaced"
 	Stale    Effect = "stale"    // it must be updated before it can be published
 	Repeated Effect = "repeated" // the change has the same content
+	Kept     Effect = "kept"     // they may keep the values of the removed keys
+	// NeedsRestart replaces Kept once a change that goes back is made.
+	NeedsRestart Effect = "needsRestart"
 )
 
 // String describes the disturbance in a sentence that fits a preview and a result.
@@ -82,6 +88,8 @@ func (d Disturbance) String() string {
 	}
 	name := d.Key.DataID
 	switch {
+	case d.Kind == OfClients:
+		return d.whatIsKept()
 	case d.Kind == OfRollback:
 		return fmt.Sprintf("%s: %s was rolled back in namespace %s at %s: %s", name, d.whatRepeats(), d.Namespace, utcTime(d.EndedMs), d.whoFailed())
 	case d.Kind == OfIncident:
@@ -236,7 +244,7 @@ func (o Configs) previewDisturbances(ctx context.Context, by *authority, ch *can
 		}
 		o.addClients(ctx, d)
 	}
-	return list
+	return append(list, o.keptValues(ctx, by, ch)...)
 }
 
 // Repeats reports whether a change with these disturbances has done harm before.
@@ -262,6 +270,9 @@ func (o Configs) followUp(ctx context.Context, c Caller, ch *candidate) {
 			if err := Rollouts(o).settleNow(ctx, d.Rollout); err != nil {
 				c.warn("the rollout of %s has not ended yet, and the server keeps trying: %s", ch.Key.DataID, fault.TextOf(err))
 			}
+		}
+		if d.Effect == Kept && (ch.goesBack() || ch.StopsCanary()) {
+			d.Effect = NeedsRestart
 		}
 		if d.Kind == OfCanary && c.from.Via == journal.ByGRPC { // Nacos has canaries, too, and its response has no message
 			continue

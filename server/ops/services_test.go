@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal/journaltest"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/lock"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
@@ -27,7 +28,8 @@ func newRegistryRig(t *testing.T) *rig {
 	j := journaltest.New(services, held)
 	registry.Use(j)
 	locks.Use(j)
-	r.d.Naming, r.d.Locks, r.d.Nodes = registry, locks, clusterquery.New(clusterquery.Config{Naming: registry})
+	ledger := delivery.New(delivery.Config{Clock: r.now, Item: r.d.Configs.Item})
+	r.d.Naming, r.d.Locks, r.d.Nodes = registry, locks, clusterquery.New(clusterquery.Config{Naming: registry, Ledger: ledger})
 	for _, k := range []naming.Key{openService, closedService} {
 		r.must(registry.Open(naming.Client{ID: k.Name}, nil).Register(k, naming.Instance{IP: "127.0.0.1", Port: 80, Weight: 1, Healthy: true, Enabled: true}))
 	}

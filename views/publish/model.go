@@ -19,9 +19,11 @@ type Model struct {
 	Targets []Namespace
 	// Disturbs has a sentence for each change in progress that is affected.
 	Disturbs []string
-	Views    []View
-	Files    []File
-	Impact   Impact
+	// SetValues lead to the editor for the keys whose removal may not reach running processes.
+	SetValues []components.Tab
+	Views     []View
+	Files     []File
+	Impact    Impact
 	// Form is nil if nothing can be written.
 	Form *Form
 }

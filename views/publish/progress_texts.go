@@ -16,6 +16,8 @@ type ProgressTexts struct {
 	Failed                                                      string // two numbers
 	Keep                                                        string // number, addresses
 	More                                                        string // number
+	Kept                                                        string // data ID, keys
+	SetValue                                                    string
 	CannotRun, Missed, Server                                   string
 	Stages                                                      StageNames
 }
@@ -38,6 +40,8 @@ var progressTexts = i18n.Add(&ProgressTexts{
 	Caused:      "%s: %s was published at %s, and probably caused an incident.",
 	ThisContent: "this content", ThisValue: "this value of %s", Failed: "%s of %s clients failed.",
 	Keep:      "%s client{|s} will keep the old content: %s.",
+	Kept:      "%s: this change removes %s. Running Java processes may keep the old value until they restart. Set a value instead.",
+	SetValue:  "Set value",
 	More:      "%s more change{|s} in progress will be affected.",
 	CannotRun: "can't be published as scheduled",
 	Missed:    "The scheduled time was missed. Publish now, or schedule again.",
@@ -59,6 +63,8 @@ var progressTexts = i18n.Add(&ProgressTexts{
 	Caused:      "%s：%s曾于 %s 发布，很可能引发了异常事件。",
 	ThisContent: "该内容", ThisValue: "%s 的该取值", Failed: "客户端故障 %s / %s。",
 	Keep:      "%s 个客户端将保留旧内容：%s。",
+	Kept:      "%s：此变更删除了 %s。运行中的 Java 进程在重启前可能保留原值，建议改为设置一个值。",
+	SetValue:  "设置取值",
 	More:      "另有 %s 个进行中的变更会受影响。",
 	CannotRun: "无法按时发布",
 	Missed:    "已错过定时发布时间，请立即发布或重新定时。",

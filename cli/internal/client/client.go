@@ -65,6 +65,13 @@ func (c *Client) Warn(text string) {
 	}
 }
 
+// Mute keeps Warn from printing a text that the command has shown in another way.
+func (c *Client) Mute(text string) {
+	if c.warned != nil {
+		c.warned.Store(text, true)
+	}
+}
+
 // HasWarned reports whether Warn has printed a text.
 func (c *Client) HasWarned(text string) bool {
 	if c.warned == nil {

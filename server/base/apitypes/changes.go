@@ -82,15 +82,17 @@ type RollbackAnswer struct {
 	WarningAnswer
 }
 
-// Disturbance is what a change does to another one that is in progress.
+// Disturbance is what a change does to another one that is in progress, or to running clients.
 type Disturbance struct {
-	Kind    string `json:"kind" enum:"rollout,canary,schedule,request,rollback,incident"`
-	Effect  string `json:"effect" enum:"merged,bypassed,paused,stopped,replaced,stale,repeated" doc:"repeated: it was rolled back, or caused an incident; merged: its clients get the change, too; bypassed: they keep their content"`
+	Kind    string `json:"kind" enum:"rollout,canary,schedule,request,rollback,incident,clients"`
+	Effect  string `json:"effect" enum:"merged,bypassed,paused,stopped,replaced,stale,repeated,kept,needsRestart" doc:"kept, needsRestart: Java clients may keep the values of removed keys; repeated: it was rolled back, or caused an incident; merged: its clients get the change, too; bypassed: they keep their content"`
 	Canary  string `json:"canary,omitempty" doc:"name of the canary"`
 	Rollout string `json:"rollout,omitempty" doc:"ID of the rollout"`
 	Request uint64 `json:"request,omitempty" doc:"number of the request or schedule"`
 	Clients int    `json:"clients,omitempty" doc:"subscribed clients that keep their content"`
 	Text    string `json:"text" doc:"all this in a sentence"`
+
+	Keys []string `json:"keys,omitempty" doc:"the removed or repeated keys"`
 }
 
 // Progress says how far a change has come, and which clients have it.

@@ -39,6 +39,8 @@ func disturbance(r *page.Request, d ops.Disturbance) string {
 	switch d.Kind {
 	case ops.OfRollback, ops.OfIncident:
 		return repeat(r, d)
+	case ops.OfClients:
+		return i18n.Fill(w.Kept, d.Key.DataID, d.KeyList())
 	case ops.OfRollout:
 		subject = w.Rollout
 	case ops.OfCanary:

@@ -30,6 +30,7 @@ func (r *Review) addFiles(m *publish.Model) error {
 		plans[i] = r.Files[i].Plan
 	}
 	m.Disturbs = configview.Disturbances(r.Request, plans...)
+	m.SetValues = r.setValueLinks()
 	clients := r.Ops.Clients.SyncCounts(r.Ctx.UserContext(), r.Caller(), keys)
 	w := publish.TextsIn(r.Words)
 	left := textview.MaxDiffRows
@@ -186,4 +187,22 @@ func (r *Review) diffViews(address string) []publish.View {
 		{ID: "view-split", Text: r.Words.Parts.SideBySide, URL: at(true, ignore), Current: split},
 		{ID: "view-space", Text: r.Words.Parts.IgnoreSpace, URL: at(split, !ignore), Current: ignore, Option: true},
 	}
+}
+
+// setValueLinks offers to edit the keys that the files remove from Java clients. The editor's own review has the way back.
+func (r *Review) setValueLinks() (links []components.Tab) {
+	const most = 5
+	if r.Content != "" {
+		return nil
+	}
+	for i := range r.Files {
+		for _, d := range r.Files[i].Plan.Disturbs {
+			if d.Kind != ops.OfClients || len(links) == most {
+				continue
+			}
+			text := publish.ProgressTextsIn(r.Words).SetValue + ": " + d.Keys[0]
+			links = append(links, components.Tab{Text: text, Href: page.PathEdit + page.KeyQuery(d.Key, "key", d.Keys[0])})
+		}
+	}
+	return links
 }

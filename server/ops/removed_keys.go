@@ -1,0 +1,124 @@
+package ops
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/content/format"
+	"github.com/nacre-server/nacre/server/content/mask"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
+)
+
+// Spring binds only the keys that a file has. A bean, a map or a log level keeps the value of a key that is removed.
+
+var (
+	// listItem matches the rest of a key from its first index on.
+	listItem = regexp.MustCompile(`\[\d+\].*`)
+	// laterDocument matches the start of a key that isn't in the first document of its file.
+	laterDocument = regexp.MustCompile(`^---\[\d+\]\.?`)
+)
+
+// removedKeys returns the keys that `before` has and `after` lacks, or nil if one of them can't be parsed. A list is one key,
+// because Spring replaces it as a whole.
+func removedKeys(before, after Content) (keys []string) {
+	if before.v == nil || before.v.whole || after.v != nil && after.v.whole {
+		return nil
+	}
+	old, err := format.Settings(before.keyType(), mask.Plain(before.Masked()))
+	if err != nil || len(old) == 0 {
+		return nil
+	}
+	var now []format.Setting
+	if text := after.Masked(); len(bytes.TrimSpace(text)) > 0 {
+		now, err = format.Settings(after.keyType(), mask.Plain(text))
+	}
+	if err != nil {
+		return nil
+	}
+	seen := make(map[string]bool, len(now))
+	for _, s := range now {
+		seen[listItem.ReplaceAllString(s.Name, "")] = true
+	}
+	for _, s := range old {
+		name := listItem.ReplaceAllString(s.Name, "")
+		hasValue := !slices.Contains([]string{"", "{}", "[]"}, s.Value)
+		if hasValue && !seen[name] {
+			seen[name] = true
+			keys = append(keys, listItem.ReplaceAllString(laterDocument.ReplaceAllString(s.Key, ""), ""))
+		}
+	}
+	return keys
+}
+
+// isJava reports whether a client is a Java SDK. Version 1 sends only its number when it polls.
+func isJava(c delivery.Client) bool {
+	return strings.HasPrefix(c.SDK, "Nacos-Java-Client") || c.Transport == delivery.HTTP && strings.HasPrefix(c.SDK, "1.")
+}
+
+// keptValues returns the disturbance of the running Java clients from which a change removes keys, nil for none.
+func (o Configs) keptValues(ctx context.Context, by *authority, ch *candidate) []Disturbance {
+	c := by.caller
+	isUnread := by.rollout != nil || c.from.SDK || c.from.Via == journal.ByGRPC // no person gets the response
+	isDeletion := ch.Remove && ch.Gray == nil && !ch.goesBack()
+	if isUnread || isDeletion || ch.restores || ch.continues != "" || o.d.Nodes == nil {
+		return nil
+	}
+	receivers := ch.gray()
+	if ch.promotes || o.current(ch.Key, receivers).v == nil {
+		receivers = ""
+	}
+	if ch.StopsCanary() && receivers == "" { // it has ended
+		return nil
+	}
+	var after Content
+	switch {
+	case ch.StopsCanary():
+		after = o.current(ch.Key, "")
+	case !ch.Remove:
+		after = o.proposed(&ch.PublishRequest)
+	}
+	keys := removedKeys(o.current(ch.Key, receivers), after)
+	if keys == nil || !c.May(auth.View, auth.OfConfig(ch.Key)) {
+		return nil
+	}
+	startsCanary := !ch.changesPublished() && ch.Rollout == nil && receivers == ""
+	ctx, cancel := context.WithTimeout(ctx, recallTimeout) // a silent node must not hold up an undo
+	defer cancel()
+	var addresses []string
+	for _, l := range o.d.Nodes.OfConfig(ctx, ch.Key) {
+		isSkipped := startsCanary && !ch.Gray.Rule.Matches(canary.Client{IP: l.Client.IP, Tag: l.Client.Tag, Labels: l.Client.Labels})
+		if l.Gray == receivers && isJava(l.Client) && !isSkipped {
+			addresses = append(addresses, l.Client.IP)
+		}
+	}
+	if addresses == nil {
+		return nil
+	}
+	slices.Sort(addresses)
+	addresses = slices.Compact(addresses)
+	d := Disturbance{Key: ch.Key, Kind: OfClients, Effect: Kept, Keys: keys, Clients: len(addresses)}
+	d.Addresses = addresses[:min(len(addresses), maxRestarts)]
+	return []Disturbance{d}
+}
+
+// maxRestarts is how many addresses a warning about removed keys names.
+const maxRestarts = 20
+
+func (d Disturbance) whatIsKept() string {
+	name := d.Key.DataID
+	values, one := "the value of the removed key", "a value"
+	if len(d.Keys) > 1 {
+		values, one = "the values of the removed keys", "values"
+	}
+	if d.Effect == NeedsRestart {
+		return fmt.Sprintf("%s: restart the Java processes on %s to drop %s %s, or set %s", name, d.ClientList(), values, d.KeyList(), one)
+	}
+	return fmt.Sprintf("%s: running Java processes may keep %s %s; set %s instead, or restart them", name, values, d.KeyList(), one)
+}
