@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/timeline"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/ops/events"
 	"github.com/nacre-server/nacre/server/ops/incidents"
@@ -31,7 +32,7 @@ func (s *Server) Recorder() *incidents.Recorder {
 		Interval: s.opts.ActivityInterval, Retention: time.Duration(s.settings.HistoryRetention) * 24 * time.Hour,
 		Ready: func() bool { return s.backend.Ready() == nil }, Leads: s.Leads, Strong: s.fresh.Strong,
 		Item: s.configs.Item, Checker: notingChecker{s.incidentChecks, s.nodes}, Visitors: s.nodes.Visitors, Report: s.nodes.SetHealth,
-		Nodes: o.members, Usage: o.usage, Crashed: s.crashes.Store,
+		Nodes: o.members, Usage: o.usage, Crashed: s.crashes.Store, Blame: o.blame,
 		Notified: func(i *timeline.Incident, ended bool) bool { return events.Notified(s.notify, i, ended) },
 	})
 }
@@ -91,17 +92,32 @@ func (s observer) usage(ctx context.Context) (all []delivery.Usage, partial bool
 	return all, partial
 }
 
+func (s observer) blame(ctx context.Context, failures []incidents.Evidence) ([]*health.Blame, error) {
+	return s.ops.Outcomes.Blame(ctx, s.ops.System(), failures)
+}
+
 // maxRelated is how many possibly related changes a notification names for each incident.
 const maxRelated = 3
 
-// related returns the changes that may be related to an incident.
-func (s observer) related(ctx context.Context, i *timeline.Incident) (list []notify.Related, _ error) {
+// related returns the likely cause of an incident, and the changes that may be related to it. A target's filter applies to
+// the service, so it may not be meant for the changes of other namespaces.
+func (s observer) related(ctx context.Context, i *timeline.Incident) (cause *notify.Related, list []notify.Related, _ error) {
+	describe := func(v *ops.Version) notify.Related {
+		return notify.Related{Group: v.Key.Group, DataID: v.Key.DataID, Revision: v.Revision, User: v.User, AtMs: v.AtMs}
+	}
+	likely, err := s.ops.Outcomes.Cause(ctx, s.ops.System(), i)
+	if err != nil {
+		return nil, nil, err
+	}
+	if likely != nil && likely.Key.Namespace == i.Key.Namespace {
+		cause = new(describe(likely))
+		cause.Change = i.Blame.Change
+	}
 	changes, err := s.ops.Activity.Related(ctx, s.ops.System(), i)
-	for _, v := range changes {
-		// The target's filter applies to the service, so it may not be meant for other namespaces.
-		if v.Key.Namespace == i.Key.Namespace && len(list) < maxRelated {
-			list = append(list, notify.Related{Group: v.Key.Group, DataID: v.Key.DataID, Revision: v.Revision, User: v.User, AtMs: v.AtMs})
+	for n := range changes {
+		if changes[n].Key.Namespace == i.Key.Namespace && len(list) < maxRelated {
+			list = append(list, describe(&changes[n]))
 		}
 	}
-	return list, err
+	return cause, list, err
 }

@@ -160,6 +160,9 @@ func testIncident(t *testing.T, opts ...Option) {
 	if x.Service != "orders" || x.Lost != 20 || x.Instances != 20 || len(x.Related) != 1 || x.Related[0].DataID != "orders.yml" {
 		t.Errorf("notified of %+v", x)
 	}
+	if x.LikelyCause == nil || x.LikelyCause.DataID != "orders.yml" {
+		t.Fatalf("notified of the likely cause %+v", x.LikelyCause)
+	}
 	s.pass(time.Second)
 	if err := s.Stop(); err != nil {
 		t.Fatal(err)
@@ -173,6 +176,10 @@ func testIncident(t *testing.T, opts ...Option) {
 	s.run("orders", 17)
 	s.pass(time.Minute)
 	s.expect(ops.ActivityQuery{Service: "orders", Kinds: incidentsAndChanges}, "orders.yml related:true", "orders 20/20 ended:false")
+	open, _, err := s.Ops().Activity.OpenIncidents(t.Context(), s.Ops().System(), "", 1)
+	if err != nil || open[0].Blame == nil || open[0].Blame.NID != x.LikelyCause.Change {
+		t.Errorf("after the restart: %+v, %v", open, err)
+	}
 	s.run("orders", 1)
 	s.pass(time.Second, time.Second)
 	if x := h.find(t, notify.ServiceIncident, notify.Ended).Data.Items[0]; x.Action != notify.ActionRecovered {

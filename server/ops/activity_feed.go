@@ -36,13 +36,14 @@ const (
 	briefRead  = maxSet * 3 / 2
 )
 
-// Feed is like Rows, but folds bursts of changes, and counts each as one row.
+// Feed is like Rows, but folds bursts of changes and stories, and counts each as one row.
 func (o Activity) Feed(ctx context.Context, c Caller, q FeedQuery, most int) (ActivityPage, error) {
 	if err := o.check(c, &q.ActivityQuery); err != nil {
 		return ActivityPage{}, err
 	}
 	r := feedReader{Activity: o, s: o.scope(c, q.ActivityQuery), burst: q.Burst, isBrief: q.Brief}
 	r.s.search = q.Search
+	r.s.stories = &storyIndex{}
 	if q.Burst != "" {
 		r.s.Kinds = []RowKind{RowChange}
 	}
@@ -58,7 +59,7 @@ func (o Activity) Feed(ctx context.Context, c Caller, q FeedQuery, most int) (Ac
 	if err != nil {
 		return ActivityPage{}, err
 	}
-	return r.cut(rows, horizon, most), nil
+	return r.cut(r.s.foldStories(rows), horizon, most), nil
 }
 
 // feedReader reads one page of the feed.
@@ -127,7 +128,7 @@ func (r *feedReader) batch(ctx context.Context, at config.ChangePosition, size i
 		return nil, next, 0, err
 	}
 	if r.failed == nil && len(rows) > 0 {
-		if r.failed, err = Outcomes(r.Activity).causesIn(ctx, r.s.c, r.s.FromMs, endOfTime, r.s.selects); err != nil {
+		if r.failed, err = Outcomes(r.Activity).causesIn(ctx, r.s.c, r.s.FromMs, endOfTime); err != nil {
 			return nil, next, 0, err
 		}
 	}
@@ -158,7 +159,7 @@ func (r *feedReader) unfoldFailing(ctx context.Context, rows []ActivityRow) erro
 			}
 		}
 	}
-	outcomes, err := Outcomes(r.Activity).OfFiles(ctx, r.s.c, keys)
+	outcomes, err := Outcomes(r.Activity).Of(ctx, r.s.c, Outcomes(r.Activity).Current(r.s.c, keys))
 	for i := range outcomes {
 		if outcomes[i].Health == HealthFailed {
 			of[i].BurstKey = ""

@@ -16,12 +16,12 @@ import (
 const (
 	// focusMs is how far a time may be from an incident to refer to it.
 	focusMs = 5 * timeline.MinuteMs
-	// maxFocused limits the incidents of Focus.
+	// maxFocused limits the stories of Focus.
 	maxFocused = 3
 )
 
-// Focus returns the failures that began nearest to a time, the nearest first.
-func (o Activity) Focus(ctx context.Context, c Caller, q ActivityQuery, atMs int64) (list []*Failure, _ error) {
+// Focus returns the stories whose failures began nearest to a time, the nearest first.
+func (o Activity) Focus(ctx context.Context, c Caller, q ActivityQuery, atMs int64) ([]Story, error) {
 	if err := o.check(c, &q); err != nil {
 		return nil, err
 	}
@@ -33,9 +33,9 @@ func (o Activity) Focus(ctx context.Context, c Caller, q ActivityQuery, atMs int
 	if err != nil {
 		return nil, err
 	}
+	list := failuresOf(incidents)
 	hasOpen := make(map[naming.Key]bool)
 	for _, i := range incidents {
-		list = append(list, &Failure{Incident: *i})
 		hasOpen[i.Key] = hasOpen[i.Key] || i.EndMs == 0
 	}
 	for _, r := range o.d.Nodes.Health(ctx) {
@@ -47,7 +47,8 @@ func (o Activity) Focus(ctx context.Context, c Caller, q ActivityQuery, atMs int
 	list = slices.DeleteFunc(list, func(f *Failure) bool { return !s.hasAuthor("", f.Key.Name, f.Key.Group) })
 	distance := func(f *Failure) int64 { return max(f.StartMs-atMs, atMs-f.StartMs) }
 	slices.SortStableFunc(list, func(a, b *Failure) int { return cmp.Compare(distance(a), distance(b)) })
-	return list[:min(len(list), maxFocused)], nil
+	stories := storiesOf(list)
+	return stories[:min(len(stories), maxFocused)], nil
 }
 
 func newestRowFirst(a, b ActivityRow) int {

@@ -48,6 +48,9 @@ type ActivityRow struct {
 	// Incident has started or, if Ended is set, ended.
 	Incident *timeline.Incident
 	Ended    bool
+	// Story has the incidents with a likely cause that a row of Feed or History stands for. The row is that of the cause,
+	// or else Incident is their sum.
+	Story Story
 	// Event is about instances, clients or a node, or is a gap.
 	Event *timeline.Event
 	Step  *ActivityStep
@@ -85,8 +88,9 @@ type ActivityPage struct {
 // and then returns the position down to which it is complete.
 type rowSource func(o Activity, ctx context.Context, s *activityScope, most int) ([]ActivityRow, config.ChangePosition, error)
 
-// rowSources has all sources except the changes. Each checks the kinds and permissions of its rows.
-var rowSources = []rowSource{Activity.requestRows, Activity.rolloutRows, Activity.eventRows, Activity.incidentRows}
+// rowSources has all sources except the changes. Each checks the kinds and permissions of its rows. Events come after the
+// stories that tell some of them.
+var rowSources = []rowSource{Activity.requestRows, Activity.rolloutRows, Activity.incidentRows, Activity.eventRows}
 
 func comparePositions(a, b config.ChangePosition) int {
 	return cmp.Or(cmp.Compare(a.Ms, b.Ms), cmp.Compare(a.NID, b.NID))
@@ -137,6 +141,7 @@ func (o Activity) History(ctx context.Context, c Caller, k config.Key, versions 
 		q.FromMs = versions[len(versions)-1].AtMs
 	}
 	s := o.scope(c, q)
+	s.stories = &storyIndex{}
 	others, err := o.complete(ctx, s, nil, config.ChangePosition{}, maxOtherRows)
 	if err != nil {
 		return nil, err
@@ -148,7 +153,7 @@ func (o Activity) History(ctx context.Context, c Caller, k config.Key, versions 
 		}
 		rows = append(rows, ActivityRow{Kind: RowChange, ChangePosition: config.ChangePosition{Ms: v.AtMs, NID: v.NID}, Changes: []Version{v}})
 	}
-	rows = append(rows, others.Rows...)
+	rows = s.foldStories(append(rows, others.Rows...))
 	return rows, o.markRelated(ctx, s, rows)
 }
 

@@ -35,6 +35,8 @@ type activityScope struct {
 	c Caller
 	// search is nil unless a page of the feed has one.
 	search RowSearch
+	// stories is nil unless the rows tell each story once.
+	stories *storyIndex
 	// floorMs is the time before which no rows are needed.
 	floorMs int64
 	// onlyTimes means that a change set needs only some of its changes.
@@ -128,14 +130,6 @@ func (s *activityScope) hasAuthor(user string, texts ...string) bool {
 		return false
 	}
 	return s.hasText(user) || s.hasText(texts...)
-}
-
-// selects reports whether the query has a configuration at any time.
-func (s *activityScope) selects(k config.Key) bool {
-	if s.uses == nil {
-		return s.inNamespace(k.Namespace)
-	}
-	return s.uses[k] != nil
 }
 
 // hasConfig reports whether the scope has something that happened to a configuration at this time.

@@ -227,7 +227,7 @@ func (o Activity) eventRows(ctx context.Context, s *activityScope, most int) (ro
 		for _, m := range minutes {
 			found = slices.Grow(found, len(m.Events))
 			for i := range m.Events {
-				if e := &m.Events[i]; s.hasEvent(e) && s.inPeriod(e.AtMs) {
+				if e := &m.Events[i]; s.hasEvent(e) && s.inPeriod(e.AtMs) && !o.isTold(s, e) {
 					found = append(found, Occurrence{Ms: e.AtMs, Event: e})
 				}
 			}
@@ -250,6 +250,19 @@ func (o Activity) incidentRows(ctx context.Context, s *activityScope, _ int) (_ 
 	if !s.wants(RowIncident) {
 		return nil, horizon, nil
 	}
+	read := Activity.startsAndEnds
+	if s.stories != nil {
+		read = Activity.storyRows
+	}
+	rows, complete, err := read(o, ctx, s)
+	if complete != 0 {
+		horizon.Ms = min(slotOf(complete)+slotMs, s.Before.Ms-1)
+	}
+	return rows, horizon, err
+}
+
+// startsAndEnds returns a row for each start and end of an incident. They are complete from the time `complete`.
+func (o Activity) startsAndEnds(ctx context.Context, s *activityScope) (_ []ActivityRow, complete int64, _ error) {
 	list, _, complete, err := o.spans(ctx, s, slotOf(s.floorMs), slotOf(s.Before.Ms)+slotMs)
 	found := make([]Occurrence, 0, len(list))
 	for _, i := range list {
@@ -262,8 +275,5 @@ func (o Activity) incidentRows(ctx context.Context, s *activityScope, _ int) (_ 
 			}
 		}
 	}
-	if complete != 0 {
-		horizon.Ms = min(slotOf(complete)+slotMs, s.Before.Ms-1)
-	}
-	return s.rowsOf(found), horizon, err
+	return s.rowsOf(found), complete, err
 }

@@ -112,16 +112,18 @@ func (o Activity) Related(ctx context.Context, c Caller, i *timeline.Incident) (
 
 // suspects returns the configurations that the clients of a service subscribed to shortly before an incident.
 func (o Activity) suspects(i *timeline.Incident) (keys []config.Key) {
-	for _, u := range o.d.Timeline.Subject(i.Key).Uses {
-		if apprecords.Is(u.Key) {
-			continue
-		}
-		// Subscriptions are counted up to a minute late.
-		if u.FromMs <= i.StartMs+timeline.MinuteMs && (u.UntilMs == 0 || u.UntilMs >= i.StartMs-timeline.RelatedWithin.Milliseconds()) {
-			keys = append(keys, u.Key)
-		}
+	for _, u := range o.usesAt(i.Key, i.StartMs) {
+		keys = append(keys, u.Key)
 	}
 	return keys
+}
+
+func (o Activity) usesAt(service naming.Key, atMs int64) []timeline.Use {
+	return slices.DeleteFunc(slices.Clone(o.d.Timeline.Subject(service).Uses), func(u timeline.Use) bool {
+		isLater := u.FromMs > atMs+timeline.MinuteMs // subscriptions are counted up to a minute late
+		hasEnded := u.UntilMs != 0 && u.UntilMs < atMs-timeline.RelatedWithin.Milliseconds()
+		return isLater || hasEnded || apprecords.Is(u.Key)
+	})
 }
 
 // Dismiss ends an open incident, as after a planned scale-down. It needs the permission to change the service.

@@ -96,7 +96,6 @@ type Deps struct {
 	stagePairs *nameCache[*irregularNames]
 	compared   *comparedPairs
 	stretches  *stretches
-	causes     *knownCauses
 }
 
 // Ops has the operations, by subject. It is safe for concurrent use.
@@ -167,7 +166,6 @@ func New(deps Deps) *Ops {
 	d.keyQueues = newKeyQueues()
 	d.compared = newComparedPairs()
 	d.stretches = &stretches{}
-	d.causes = new(knownCauses)
 	d.edits = new(knownEdits)
 	d.stageWords = new(nameCache[[]string])
 	d.stagePairs = new(nameCache[*irregularNames])

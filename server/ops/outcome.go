@@ -14,8 +14,8 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 )
 
-// Outcomes says what became of changes, and which change is the likely cause of an incident. It stores nothing: all
-// follows from the history, the timeline, and what the nodes know of their clients.
+// Outcomes says what became of changes, and which change is the likely cause of an incident. All follows from the
+// history, the timeline, and what the nodes know of their clients.
 type Outcomes struct{ d *Deps }
 
 // StageSuperseded means that a later version exists, which may still include the change. Only outcomes use this stage.
@@ -31,7 +31,8 @@ const (
 	HealthNotChecked ChangeHealth = "notChecked"
 	HealthChecking   ChangeHealth = "checking"
 	HealthUnknown    ChangeHealth = "unknown"
-	// HealthDegraded means that a service that uses the file fails, and the change is not the likely cause.
+	// HealthDegraded means that a service that uses the file fails, and the change is not the likely cause. Only the API
+	// shows it.
 	HealthDegraded ChangeHealth = "degraded"
 	HealthFailed   ChangeHealth = "failed"
 )
@@ -72,6 +73,9 @@ type Outcome struct {
 	Checked, Unchecked int
 	// Failure explains HealthFailed or HealthDegraded. It is nil if only Lost or a rollout shows the failure.
 	Failure *Failure
+	// DeletesUsedFile means that its undo would delete a file that a running process has started with or, if the change
+	// has failed, may have.
+	DeletesUsedFile bool
 	// Undo is the change that took this one back, or that ended its canary.
 	Undo *Version
 	// Promoted has the changes that carried this one to other stages.
@@ -190,17 +194,26 @@ func (o Outcomes) OfLast(ctx context.Context, c Caller, k config.Key) (Outcome, 
 	return list[0], nil
 }
 
-// OfFiles returns the outcome of the last change of each configuration, without Promoted. It reads the history only for
-// those with failures.
-func (o Outcomes) OfFiles(ctx context.Context, c Caller, keys []config.Key) ([]Outcome, error) {
-	b := o.newBatch(c)
-	parts := make([][]*fate, len(keys))
+// Current returns the last change of each configuration for Of. It is taken from memory, so it has no NID.
+func (o Outcomes) Current(c Caller, keys []config.Key) [][]Version {
+	changes := make([][]Version, len(keys))
 	for i, k := range keys {
-		if it := o.d.Configs.Item(k); it != nil && c.views(k) {
-			parts[i] = b.currentFates(it)
+		it := o.d.Configs.Item(k)
+		if it == nil || !c.views(k) {
+			continue
 		}
+		v := Version{Key: k, Op: config.OpUpdate}
+		if e := it.Formal; e != nil {
+			v.Revision, v.AtMs, v.User, v.IP = e.Revision, e.ModifiedMs, e.SrcUser, e.SrcIP
+		}
+		for _, g := range it.Grays {
+			if g.Revision > v.Revision {
+				v.GrayName, v.Revision, v.AtMs, v.User, v.IP = g.Name, g.Revision, g.ModifiedMs, g.SrcUser, g.SrcIP
+			}
+		}
+		changes[i] = []Version{v}
 	}
-	return b.outcomes(ctx, parts)
+	return changes
 }
 
 // stored returns the fields of a version that identify it in the history.
@@ -214,6 +227,10 @@ type outcomeBatch struct {
 	c       Caller
 	nowMs   int64
 	readers map[config.Key]*historyReader
+	// blamed has the results of blamedFate, by history row.
+	blamed map[int64]*fate
+	// createsUsed has the results of createdUsedFile, by change set.
+	createsUsed map[string]bool
 	// later has the stages after each namespace. It is nil until it is needed.
 	later        map[string][]StageInfo
 	viewsService func(naming.Key) bool
@@ -228,6 +245,7 @@ func (o Outcomes) newBatch(c Caller) *outcomeBatch {
 	b := &outcomeBatch{
 		Outcomes: o, c: c, nowMs: clock.Millis(o.d.Clock),
 		readers: make(map[config.Key]*historyReader), failuresOfFile: make(map[config.Key][]*Failure),
+		blamed: make(map[int64]*fate), createsUsed: make(map[string]bool),
 	}
 	b.viewsService = Activity(o).scope(c, ActivityQuery{}).hasService
 	return b
@@ -277,8 +295,38 @@ func (b *outcomeBatch) outcomeOf(ctx context.Context, f *fate) (Outcome, error) 
 	if x.IsCurrent() {
 		b.addDelivery(ctx, &x)
 		x.Start = b.startOf(f)
+		x.DeletesUsedFile = x.Start == StartSeen && isCreation(&f.last)
 	}
-	return x, b.addHealth(ctx, &x, f)
+	err := b.addHealth(ctx, &x, f)
+	if err == nil && x.IsBroken() && x.CanBeUndone() {
+		x.DeletesUsedFile, err = b.createdUsedFile(ctx, f)
+	}
+	return x, err
+}
+
+func isCreation(v *config.Version) bool { return v.Op == config.OpInsert && v.GrayName == "" }
+
+// createdUsedFile reports whether a change, or one of its set, created a file that a running process may have started with.
+func (b *outcomeBatch) createdUsedFile(ctx context.Context, f *fate) (bool, error) {
+	if uses, known := b.createsUsed[f.last.Set]; known {
+		return uses, nil
+	}
+	rows, err := b.d.Configs.Versions.OfSet(ctx, f.last.Set)
+	var created []config.Key
+	for _, v := range append(rows, f.last) {
+		if isCreation(&v) && !slices.Contains(created, v.Key) {
+			created = append(created, v.Key)
+		}
+	}
+	uses := false
+	for _, d := range b.d.Nodes.Effects(ctx, created).Deliveries {
+		starts := d.Starts[""]
+		uses = uses || starts.Any || starts.UnseenMs >= f.firstMs || len(d.Missing) > 0
+	}
+	if f.last.Set != "" {
+		b.createsUsed[f.last.Set] = uses
+	}
+	return uses, err
 }
 
 // addDelivery counts the clients of a current change.
@@ -334,6 +382,7 @@ func (x *Outcome) add(other *Outcome) {
 		x.Start = other.Start
 	}
 	x.Files++
+	x.DeletesUsedFile = x.DeletesUsedFile || other.DeletesUsedFile
 	x.Clients += other.Clients
 	x.Received += other.Received
 	x.Lost += other.Lost

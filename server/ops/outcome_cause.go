@@ -3,162 +3,220 @@ package ops
 import (
 	"context"
 	"slices"
-	"sync"
-	"time"
 
-	"github.com/nacre-server/nacre/server/base/recent"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/timeline"
+	"github.com/nacre-server/nacre/server/ops/incidents"
 )
 
-const (
-	// causeWithin is how long before an incident its likely cause can be, unless processes fail to start.
-	causeWithin = 10 * time.Minute
-	// maxCandidates is the number of history rows before an incident that are considered.
-	maxCandidates = 30
-	// maxLookups is the number of incidents for which causesIn reads the history in one call.
-	maxLookups = 10
-)
+// maxCandidates is the number of history rows of a file that are considered for a failure.
+const maxCandidates = 30
 
-// suspectSinceMs returns the time from which a change can be the likely cause of an incident.
-func suspectSinceMs(i *timeline.Incident) int64 {
-	if i.Cause == timeline.FailedStarts {
-		return i.RelatedSinceMs()
+// Blame returns the likely cause of each failure, which may be nil. Only the leader's recorder calls it. Incidents store
+// the result, and everything else reads it from them.
+func (o Outcomes) Blame(ctx context.Context, c Caller, failures []incidents.Evidence) ([]*health.Blame, error) {
+	if !c.ViewsAll() {
+		return nil, fault.New(fault.Denied, "permission denied: finding a cause needs the permission v for everything")
 	}
-	return i.StartMs - causeWithin.Milliseconds()
-}
-
-// knownCauses caches likely causes. They depend only on the history before an incident and on the files of its service.
-type knownCauses struct {
-	mu   sync.Mutex
-	list recent.Map[causeKey, knownCause]
-}
-
-type causeKey struct {
-	service          naming.Key
-	sinceMs, startMs int64
-}
-
-type knownCause struct {
-	// subject is the one from which the cause was found. Subjects are immutable.
-	subject *timeline.Subject
-	change  *config.Version
-}
-
-func (o Outcomes) knownCause(i *timeline.Incident) (_ *config.Version, ok bool) {
-	subject := o.d.Timeline.Subject(i.Key)
-	o.d.causes.mu.Lock()
-	defer o.d.causes.mu.Unlock()
-	known := o.d.causes.list.Get(causeKey{i.Key, suspectSinceMs(i), i.StartMs})
-	return known.change, known.subject == subject || len(subject.Uses) == 0
-}
-
-// causeOf returns the likely cause of an incident, or nil. It doesn't check permissions.
-func (b *outcomeBatch) causeOf(ctx context.Context, i *timeline.Incident) (*config.Version, error) {
-	if change, ok := b.knownCause(i); ok {
-		return change, nil
+	b := blamer{o.newBatch(c), make(map[filePeriod][]suspect)}
+	list := make([]*health.Blame, len(failures))
+	for n := range failures {
+		var err error
+		list[n], err = b.lastEvidenced(ctx, &failures[n])
+		if err != nil {
+			return nil, err
+		}
 	}
-	subject := b.d.Timeline.Subject(i.Key)
-	change, err := b.findCause(ctx, i)
+	return list, nil
+}
+
+// blamer reads the history of a shared file once for all services that failed at the same time.
+type blamer struct {
+	*outcomeBatch
+	known map[filePeriod][]suspect
+}
+
+type filePeriod struct {
+	key          config.Key
+	fromMs, toMs int64
+}
+
+// suspect is a change that was in effect at some time.
+type suspect struct {
+	health.Blame
+	creates bool
+	// rule selects the clients of a canary.
+	rule canary.Rule
+}
+
+// lastEvidenced returns the last change that the failing instances got after they had been healthy without it.
+func (b blamer) lastEvidenced(ctx context.Context, e *incidents.Evidence) (last *health.Blame, _ error) {
+	sinceMs := e.RunningMs
+	if e.GoodStartMs != 0 {
+		sinceMs = min(sinceMs, e.GoodStartMs)
+	}
+	for _, use := range Activity(b.Outcomes).usesAt(e.Service, e.FailedMs) {
+		if it := b.d.Configs.Item(use.Key); it != nil && it.Formal != nil && it.ChangedMs() <= sinceMs {
+			continue
+		}
+		suspects, err := b.inEffect(ctx, filePeriod{use.Key, sinceMs + 1, e.FailedMs})
+		if err != nil {
+			return nil, err
+		}
+		at := slices.IndexFunc(suspects, func(s suspect) bool {
+			wasPushed := s.AtMs > e.RunningMs && s.AtMs >= use.FromMs
+			isUsed := use.UntilMs == 0 || s.AtMs <= use.UntilMs
+			return isUsed && (wasPushed || !s.creates) && b.reaches(&s, e)
+		})
+		if at >= 0 && (last == nil || suspects[at].NID > last.NID) {
+			last = &suspects[at].Blame
+		}
+	}
+	return last, nil
+}
+
+// reaches reports whether a change is known to have reached a failing instance. The tags and labels of clients that are
+// gone are unknown.
+func (b blamer) reaches(s *suspect, e *incidents.Evidence) bool {
+	if s.Canary == "" {
+		return true
+	}
+	apps := []string{"", "unknown", e.Service.Name} // the Java SDK reports "unknown" if it is given no name
+	for _, x := range b.d.Timeline.Subjects() {
+		if slices.Contains(x.Services, e.Service) {
+			apps = append(apps, x.Key.Name)
+		}
+	}
+	for _, app := range apps {
+		labels := map[string]string{canary.LabelApp: app}
+		if slices.ContainsFunc(e.IPs, func(ip string) bool { return s.rule.Matches(canary.Client{IP: ip, Labels: labels}) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// inEffect returns the latest changes of a file in a period, newest first. It skips what was undone or rolled back
+// within it, the rows that did so, and publishes of the same content.
+func (b blamer) inEffect(ctx context.Context, p filePeriod) (list []suspect, _ error) {
+	if known, ok := b.known[p]; ok {
+		return known, nil
+	}
+	filter := config.ChangeFilter{Keys: []config.Key{p.key}, SinceMs: p.fromMs, Before: config.ChangePosition{Ms: p.toMs + 1}}
+	rows, _, err := b.d.Configs.Versions.Recent(ctx, filter, func(k config.Key) bool { return k == p.key }, maxCandidates)
+	if err != nil {
+		return nil, err
+	}
+	fates := make([]*fate, len(rows))
+	cancelled := make(map[int64]bool)
+	for n, v := range rows {
+		fates[n], err = b.fateOf(ctx, v)
+		if err != nil {
+			return nil, err
+		}
+		if undo := fates[n].undo; undo != nil && undo.AtMs <= p.toMs {
+			cancelled[v.NID] = true
+			cancelled[undo.NID] = true
+		}
+	}
+	for n, v := range rows {
+		if cancelled[v.NID] || v.GrayName != "" && v.Op == config.OpDelete {
+			continue
+		}
+		repeat, err := b.history(v.Key).isRepeat(ctx, &v)
+		if err != nil {
+			return nil, err
+		}
+		if repeat {
+			continue
+		}
+		s, err := b.suspectOf(ctx, &v, fates[n].first)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, s)
+		if v.GrayName == "" { // all clients got it, so no earlier row is the last
+			break
+		}
+	}
+	b.known[p] = list
+	return list, nil
+}
+
+// suspectOf describes a history row of the change that began with `first`.
+func (b blamer) suspectOf(ctx context.Context, v, first *config.Version) (suspect, error) {
+	s := suspect{
+		Blame:   health.Blame{Change: first.NID, NID: v.NID, Key: v.Key, Canary: v.GrayName, Revision: v.Revision, AtMs: v.AtMs},
+		creates: isCreation(v),
+	}
+	together, err := b.d.Configs.Versions.OfSet(ctx, first.Set)
+	for i := range together {
+		s.Change = min(s.Change, together[i].NID)
+	}
+	if err != nil || v.GrayName == "" {
+		return s, err
+	}
+	stored, err := b.d.Configs.Versions.At(ctx, v.Key, v.GrayName, v.Revision)
+	if stored != nil && stored.After != nil {
+		s.rule = stored.After.Rule
+	}
+	return s, err
+}
+
+// blamedFate returns what became of a blamed change. It reads the history only for a canary, or if it isn't current.
+func (b *outcomeBatch) blamedFate(ctx context.Context, blame *health.Blame) (*fate, error) {
+	if f := b.blamed[blame.NID]; f != nil {
+		return f, nil
+	}
+	f, err := b.fateOf(ctx, config.Version{NID: blame.NID, Key: blame.Key, Revision: blame.Revision, GrayName: blame.Canary, Op: config.OpUpdate, AtMs: blame.AtMs})
 	if err == nil {
-		b.d.causes.mu.Lock()
-		defer b.d.causes.mu.Unlock()
-		b.d.causes.list.Put(causeKey{i.Key, suspectSinceMs(i), i.StartMs}, knownCause{subject, change})
+		b.blamed[blame.NID] = f
 	}
-	return change, err
+	return f, err
 }
 
 // causeRows returns the history rows of the likely cause of an incident, from all its stages.
 func (b *outcomeBatch) causeRows(ctx context.Context, i *timeline.Incident) ([]int64, error) {
-	cause, err := b.causeOf(ctx, i)
-	if cause == nil || err != nil {
-		return nil, err
+	if i.Blame == nil {
+		return nil, nil
 	}
-	if cause.GrayName == "" {
-		return []int64{cause.NID}, nil
+	if i.Blame.Canary == "" {
+		return []int64{i.Blame.NID}, nil
 	}
-	f, err := b.fateOf(ctx, *cause)
+	f, err := b.blamedFate(ctx, i.Blame)
 	if err != nil {
 		return nil, err
 	}
 	return f.nids, nil
 }
 
-// findCause returns the last change before an incident that its service was still running with. So it skips what was
-// undone or rolled back by then, the rows that did so, and publishes of the same content.
-func (b *outcomeBatch) findCause(ctx context.Context, i *timeline.Incident) (*config.Version, error) {
-	f := config.ChangeFilter{Keys: Activity(b.Outcomes).suspects(i), SinceMs: suspectSinceMs(i), Before: config.ChangePosition{Ms: i.StartMs + 1}}
-	if len(f.Keys) == 0 {
-		return nil, nil
-	}
-	rows, _, err := b.d.Configs.Versions.Recent(ctx, f, func(k config.Key) bool { return slices.Contains(f.Keys, k) }, maxCandidates)
-	if err != nil {
-		return nil, err
-	}
-	cancelled := make(map[int64]bool)
-	for _, v := range rows {
-		course, err := b.fateOf(ctx, v)
-		if err != nil {
-			return nil, err
-		}
-		if course.undo != nil && course.undo.AtMs <= i.StartMs {
-			cancelled[v.NID] = true
-			cancelled[course.undo.NID] = true
-		}
-	}
-	for _, v := range rows {
-		if cancelled[v.NID] || v.GrayName != "" && v.Op == config.OpDelete {
-			continue
-		}
-		repeat, err := b.history(v.Key).isRepeat(ctx, &v)
-		if !repeat || err != nil {
-			return &v, err
-		}
-	}
-	return nil, nil
-}
-
-// Cause returns the likely cause of an incident. It is nil if there is none, or the caller may not view it.
+// Cause returns the likely cause of an incident. It is nil if there is none, its history has expired, or the caller may not
+// view it.
 func (o Outcomes) Cause(ctx context.Context, c Caller, i *timeline.Incident) (*Version, error) {
 	if err := c.allow(auth.View, auth.OfService(i.Key)); err != nil {
 		return nil, err
 	}
-	v, err := o.newBatch(c).causeOf(ctx, i)
-	if err != nil || v == nil || !c.views(v.Key) {
+	if i.Blame == nil || !c.views(i.Blame.Key) {
+		return nil, nil
+	}
+	rows, err := o.d.Configs.Queries.HistoryAfter(ctx, i.Blame.NID-1, 1) // unlike HistoryRow, it reads no content
+	if len(rows) == 0 || rows[0].NID != i.Blame.NID {
 		return nil, err
 	}
-	return new(summaryOf(c, v)), nil
+	return new(summaryOf(c, new(rows[0].Version()))), nil
 }
 
-// UndoneBy returns Outcome.Undo of a change, without asking any node.
-func (o Outcomes) UndoneBy(ctx context.Context, c Caller, change *Version) (*Version, error) {
-	if err := c.allow(auth.View, auth.OfConfig(change.Key)); err != nil {
-		return nil, err
-	}
-	f, err := o.newBatch(c).fateOf(ctx, change.stored())
-	if err != nil || f.undo == nil {
-		return nil, err
-	}
-	return new(summaryOf(c, f.undo)), nil
-}
-
-// causesIn returns history rows that are the likely causes of the incidents of a period, at least those of the wanted
-// configurations. Each call looks up only some of the incidents that no call has seen, the newest first.
-func (o Outcomes) causesIn(ctx context.Context, c Caller, fromMs, toMs int64, wanted func(config.Key) bool) (map[int64]bool, error) {
+// causesIn returns the history rows that are the likely causes of the incidents of a period.
+func (o Outcomes) causesIn(ctx context.Context, c Caller, fromMs, toMs int64) (map[int64]bool, error) {
 	list, _, _, err := Activity(o).spans(ctx, Activity(o).scope(c, ActivityQuery{}), fromMs, toMs)
-	b := o.newBatch(c)
 	nids := make(map[int64]bool)
-	lookups := 0
 	for _, i := range list {
-		v, ok := o.knownCause(i)
-		if !ok && err == nil && lookups < maxLookups && slices.ContainsFunc(Activity(o).suspects(i), wanted) {
-			lookups++
-			v, err = b.causeOf(ctx, i)
-		}
-		if v != nil && c.views(v.Key) {
-			nids[v.NID] = true
+		if i.Blame != nil && c.views(i.Blame.Key) {
+			nids[i.Blame.NID] = true
 		}
 	}
 	return nids, err

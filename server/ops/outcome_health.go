@@ -18,8 +18,6 @@ const (
 	settleTime = 10 * time.Second
 	// checkingTime is how long after a change such a check is expected.
 	checkingTime = 5 * time.Minute
-	// maxBlamed is the number of failures after a change whose causes are looked up.
-	maxBlamed = 5
 )
 
 // readFailures collects the incidents and the failing services that may concern the changes.
@@ -74,7 +72,7 @@ func earlyFailure(r *health.Report) *Failure {
 	if len(r.Instances) == 0 {
 		return nil
 	}
-	f := &Failure{Incident: timeline.Incident{Key: r.Service, Before: r.Expected, Cause: timeline.FailedChecks}, Early: true}
+	f := &Failure{Incident: timeline.Incident{Key: r.Service, Before: r.Expected, Cause: timeline.FailedChecks, Blame: r.Blame}, Early: true}
 	for _, v := range r.Instances {
 		if v.SinceMs != 0 {
 			f.Lost++
@@ -111,34 +109,20 @@ func (b *outcomeBatch) failuresOf(k config.Key) []*Failure {
 
 // failureCausedBy returns a failure whose likely cause is a change, preferably one that lasts. It is nil if there is none.
 func (b *outcomeBatch) failureCausedBy(ctx context.Context, f *fate) (found *Failure, _ error) {
-	list := b.failuresOf(f.last.Key)
-	fromMs := f.firstMs
-	if f.last.NID == 0 { // its earlier stages are unknown
-		fromMs -= timeline.RelatedWithin.Milliseconds()
-	}
-	from, _ := slices.BinarySearchFunc(list, fromMs, func(x *Failure, ms int64) int { return cmp.Compare(x.StartMs, ms) })
-	list = list[from:]
-	asked := 0
-	for _, failure := range list[:min(len(list), 10*maxBlamed)] {
-		if f.last.AtMs < suspectSinceMs(&failure.Incident) || asked == maxBlamed {
+	for _, failure := range b.failuresOf(f.last.Key) {
+		blame := failure.Blame
+		if blame == nil || blame.Key != f.last.Key {
 			continue
 		}
-		asked++
-		cause, err := b.causeOf(ctx, &failure.Incident)
-		if err != nil {
-			return nil, err
-		}
-		if cause == nil || cause.Key != f.last.Key {
-			continue
-		}
-		if cause.GrayName != "" { // it may have had further stages since
-			course, err := b.fateOf(ctx, *cause)
+		revision, canary := blame.Revision, blame.Canary
+		if canary != "" { // it may have had further stages since
+			course, err := b.blamedFate(ctx, blame)
 			if err != nil {
 				return nil, err
 			}
-			cause = &course.last
+			revision, canary = course.last.Revision, course.last.GrayName
 		}
-		if cause.Revision != f.last.Revision || cause.GrayName != f.last.GrayName {
+		if revision != f.last.Revision || canary != f.last.GrayName {
 			continue
 		}
 		if failure.EndMs == 0 {

@@ -11,8 +11,9 @@ import (
 
 // fate is what the history says about the change of one file.
 type fate struct {
-	// firstMs is when the change began, and last is its newest row.
+	// firstMs is when the change began. first and last are its oldest and newest known rows.
 	firstMs int64
+	first   *config.Version
 	last    config.Version
 	// nids are its history rows, as far as they were read.
 	nids  []int64
@@ -26,15 +27,18 @@ type fate struct {
 
 // fateOf reads the history only if the row is a stage of a canary, or is no longer current.
 func (b *outcomeBatch) fateOf(ctx context.Context, v config.Version) (*fate, error) {
-	f := &fate{firstMs: v.AtMs, last: v, nids: []int64{v.NID}, stage: StagePublished}
+	f := &fate{firstMs: v.AtMs, first: &v, last: v, nids: []int64{v.NID}, stage: StagePublished}
 	h := b.history(v.Key)
+	if r := b.rolloutOfCurrent(&v); r != nil {
+		f.firstMs = r.Events[0].AtMs
+	}
 	if isStaged(&v) {
 		whole, err := h.courseOf(ctx, &v)
 		if err != nil {
 			return nil, err
 		}
 		rows := whole.part(v.NID)
-		f.firstMs, f.last = rows[0].AtMs, *rows.last()
+		f.firstMs, f.first, f.last = rows[0].AtMs, &rows[0], *rows.last()
 		for i := range rows {
 			f.nids = append(f.nids, rows[i].NID)
 		}
@@ -52,25 +56,12 @@ func (b *outcomeBatch) fateOf(ctx context.Context, v config.Version) (*fate, err
 	return f, h.err
 }
 
-// currentFates returns the fate of the newest version of a configuration, from memory.
-func (b *outcomeBatch) currentFates(it *config.Item) []*fate {
-	v := config.Version{Op: config.OpUpdate}
-	if e := it.Formal; e != nil {
-		v.Key, v.Revision, v.AtMs, v.User, v.IP = e.Key, e.Revision, e.ModifiedMs, e.SrcUser, e.SrcIP
-	}
-	for _, g := range it.Grays {
-		if g.Revision > v.Revision {
-			v.Key, v.GrayName, v.Revision, v.AtMs, v.User, v.IP = g.Key, g.Name, g.Revision, g.ModifiedMs, g.SrcUser, g.SrcIP
-		}
-	}
-	if v.Key == (config.Key{}) {
+// rolloutOfCurrent returns the rollout that led to a version of Outcomes.Current, nil for none. It stands in for the history.
+func (b *outcomeBatch) rolloutOfCurrent(v *config.Version) *rollout.Record {
+	if v.NID != 0 || len(b.d.Timeline.Users(v.Key)) == 0 {
 		return nil
 	}
-	f := &fate{firstMs: v.AtMs, last: v, stage: StagePublished}
-	if v.GrayName != "" {
-		b.addCanaryStage(f)
-	}
-	return []*fate{f}
+	return Configs(b.Outcomes).rolloutAt(v.Key, v.Revision)
 }
 
 func (b *outcomeBatch) addCanaryStage(f *fate) {

@@ -29,6 +29,8 @@ type Row struct {
 	Keys                    []Key
 	Summary, Delta, Comment string
 	Current                 bool
+	// Story says which services failed after a change, "" for none.
+	Story string
 	// Outcome is nil for none, and OutcomeText is what it says.
 	Outcome     templ.Component
 	OutcomeText string

@@ -18,6 +18,7 @@ type Texts struct {
 	NeedsUpdate, NotRecorded                    string
 	NoIncidents, TooManyStale                   string
 	AfterChange                                 string // duration, Data ID
+	LastChange                                  string // Data ID, duration
 	Stale                                       string // clients
 	NotifyFailed, NeedsApproval, AwaitsApproval string
 	Answer                                      string
@@ -45,6 +46,7 @@ var english = Texts{
 	Silent: "Incomplete: %s did not respond.", NoIncidents: "Incomplete: could not read the incidents from the database.",
 	NeedsUpdate: "is stale and needs an update", NotRecorded: "Incomplete: incidents are not recorded while writes are refused.",
 	TooManyStale: "Incomplete: too many clients are out of date to count them all.",
+	LastChange:   "No likely cause. Last change: %s, %s earlier",
 	AfterChange:  "%s after a change of %s", Stale: "has %s client{|s} out of date for over a minute",
 	NotifyFailed: "did not receive its last notification", NeedsApproval: "needs your approval", AwaitsApproval: "is waiting for approval",
 	Answer: "Response",
@@ -68,6 +70,7 @@ var chinese = Texts{
 	Silent: "数据不完整：节点 %s 无响应。", NoIncidents: "数据不完整：无法从数据库读取异常事件记录。",
 	NeedsUpdate: "已过期，需要更新", NotRecorded: "数据不完整：无法写入期间不会记录异常事件。",
 	TooManyStale: "数据不完整：未同步的客户端过多，无法全部统计。",
+	LastChange:   "未找到可能的原因。最近的变更：%s，早 %s",
 	AfterChange:  "此前 %s，%s 有变更", Stale: "有 %s 个客户端超过 1 分钟未同步",
 	NotifyFailed: "最近一条通知发送失败", NeedsApproval: "等待您审批", AwaitsApproval: "等待审批",
 	Answer: "响应",

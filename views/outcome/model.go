@@ -34,6 +34,8 @@ type Incident struct {
 	// Cause is nil if there is none, and NoCause then says so.
 	Cause   *Suspect
 	NoCause string
+	// Last is the last change before a failure without a likely cause, nil for none.
+	Last *Suspect
 	// Others are the other changes before it.
 	Others            []Suspect
 	OthersText        string

@@ -11,7 +11,7 @@ type Texts struct {
 	Healthy, NotChecked, Checking, Unknown    string
 	NotCheckedHint, CheckingHint, UnknownHint string
 	PassedHint, UncheckedHint                 string // number
-	Failed, Degraded, DegradedHint            string
+	Failed                                    string
 	Started, NotStarted                       string
 	Superseded, Unavailable                   string
 	UndoneBy, StoppedBy, RolledBackBy         string // user
@@ -22,6 +22,7 @@ type Texts struct {
 	Undo, Investigate                         string
 
 	LikelyCause, NoCause, CauseUnknown, Early string
+	LastChange, HiddenCause                   string
 	Others                                    string // number
 	Before                                    string // duration
 	CheckFailed, CheckPassed                  string
@@ -37,7 +38,7 @@ var texts = i18n.Add(&Texts{
 	CheckingHint:   "Waiting for health checks that began after the change.",
 	UnknownHint:    "A node or an instance did not respond, or you may not view the service.",
 	PassedHint:     "%s instance{|s} passed a health check after the change.", UncheckedHint: "%s service{|s} {was|were} not checked.",
-	Failed: "Failed", Degraded: "Service failing", DegradedHint: "A service that uses this configuration is failing. This change is not the likely cause.",
+	Failed:     "Failed",
 	Started:    "A process has started with this change.",
 	NotStarted: "No running process has started with this change yet, so values that are read only at startup are untested.",
 	Superseded: "Changed again", Unavailable: "Outcome unknown",
@@ -46,7 +47,10 @@ var texts = i18n.Add(&Texts{
 	PromotedTo: "Promoted to %s",
 	Problem:    "%s %s, %s after this change.",
 	Undo:       "Undo change", Investigate: "Investigate",
-	LikelyCause: "Likely cause", NoCause: "No likely cause found among the changes that you can view.",
+	LikelyCause:  "Likely cause",
+	NoCause:      "No likely cause found.",
+	HiddenCause:  "The likely cause is a change that you may not view, or whose history has expired.",
+	LastChange:   "Last change",
 	CauseUnknown: "The cause is unknown, because the history could not be read.", Early: "No incident yet",
 	Others: "%s other change{|s} before it", Before: "%s earlier",
 	CheckFailed: "Failed its health check", CheckPassed: "Passed its health check again",
@@ -60,7 +64,7 @@ var texts = i18n.Add(&Texts{
 	CheckingHint:   "正在等待变更之后的健康检查结果。",
 	UnknownHint:    "有节点或实例未响应，或您无权查看该服务。",
 	PassedHint:     "%s 个实例在变更之后通过了健康检查。", UncheckedHint: "%s 个服务未检查。",
-	Failed: "故障", Degraded: "服务异常", DegradedHint: "使用该配置的服务出现异常，但此变更不是可能的原因。",
+	Failed:     "故障",
 	Started:    "已有进程使用此变更启动。",
 	NotStarted: "运行中的进程都还没有使用此变更启动过，因此只在启动时读取的值尚未得到验证。",
 	Superseded: "之后又有变更", Unavailable: "结果未知",
@@ -69,7 +73,10 @@ var texts = i18n.Add(&Texts{
 	PromotedTo: "已同步到 %s",
 	Problem:    "%s %s，发生在此变更 %s之后。",
 	Undo:       "撤销变更", Investigate: "排查",
-	LikelyCause: "可能的原因", NoCause: "在您可查看的变更中未找到可能的原因。",
+	LikelyCause:  "可能的原因",
+	NoCause:      "未找到可能的原因。",
+	HiddenCause:  "可能的原因是您无权查看或历史已过期的变更。",
+	LastChange:   "最近的变更",
 	CauseUnknown: "无法读取历史版本，原因未知。", Early: "尚未构成异常事件",
 	Others: "此前的其他 %s 个变更", Before: "早 %s",
 	CheckFailed: "健康检查失败", CheckPassed: "健康检查恢复通过",

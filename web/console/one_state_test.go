@@ -71,7 +71,7 @@ func TestPagesAgreeDuringOutage(t *testing.T) {
 	s.publish(k.Namespace, k.Group, k.DataID, "size: 20", "anna")
 	s.provide(service, "127.0.0.4", true)
 	s.get("/?all=1").is(200, "Undone by anna, 1 of 3 are back Investigate Dismiss")
-	s.get("/console/configs?ns=dev").is(200, "orders.yml lost 3 of 3 clients", "0 of 3 received Service failing")
+	s.get("/console/configs?ns=dev").is(200, "orders.yml lost 3 of 3 clients", "0 of 3 received").hides("Failed")
 
 	for i := range 35 {
 		s.publish(k.Namespace, k.Group, k.DataID, fmt.Sprint("size: ", 100+i), fmt.Sprint("carol", i))

@@ -158,7 +158,7 @@ func TestOutcomeFollowsBadChangeToRecovery(t *testing.T) {
 	a.wantHealthy()
 	a.pass(time.Second)
 
-	if row := first(regexp.MustCompile(`(?s)>orders\.yml<(.*?)</tr>`), a.get(list).is(200, "Failed", "Service failing").body); strings.Contains(row, "badge-good") {
+	if row := first(regexp.MustCompile(`(?s)>orders\.yml<(.*?)</tr>`), a.get(list).is(200, "Failed").body); strings.Contains(row, "badge-good") {
 		t.Errorf("the guilty file is green: %s", row)
 	}
 	card := first(regexp.MustCompile(`(?s)(<section class="incident.*?</section>)`), a.get(investigate).is(200, "Open incident", "other changes before it").body)
@@ -171,13 +171,13 @@ func TestOutcomeFollowsBadChangeToRecovery(t *testing.T) {
 	a.get(page.HostURL(first(regexp.MustCompile(`ip=([\d.]+)`), instance))).is(200, "Failing").hides("Online")
 	a.get("/?all=1").is(200, "after a change of orders.yml")
 	a.member(t, "author", "dev:shop:config/*", "rw").get(file).is(200, "3 of 3 received Health unknown").hides(problem)
-	a.member(t, "operator", "dev:shop:naming/*", "r").get(service).is(200, "No likely cause found").hides("orders.yml")
+	a.member(t, "operator", "dev:shop:naming/*", "r").get(service).is(200, "a change that you may not view").hides("orders.yml")
 	line := fmt.Sprint(page.PathOutcomes, "?ids=", bad)
 	a.member(t, "other", "prod:*:*", "r").get(line).is(200, "Outcome unknown")
 
 	a.change("size: 20", "anna")
 	a.get(line).is(200, "Undone by anna, not recovered")
-	a.get(file).is(200, "Service failing", "Undone by anna, not recovered").hides("Undo change")
+	a.get(file).is(200, "Undone by anna, not recovered").hides("Undo change", "Healthy")
 	a.later(3 * time.Minute)
 	a.failing.Store(0)
 	a.wantHealthy()
@@ -221,8 +221,9 @@ func TestOutcomeClaimsNoCheckAndNoCause(t *testing.T) {
 	a.get(file).is(200, "Published 3 of 3 received Not checked")
 	a.crash()
 	a.pass(time.Minute)
-	shown := a.get(file).is(200, "3 of 3 received Service failing").hides("Undo change")
-	a.get(first(regexp.MustCompile(`href="([^"]+)">Investigate`), shown.body)).is(200, "lost 3 of 3 instances", "No likely cause found", "other changes before it")
+	a.get(file).is(200, "3 of 3 received").hides("Undo change", "Failed", "Not checked")
+	shown := a.get("/?ns=dev")
+	a.get(first(regexp.MustCompile(`href="([^"]+)">Investigate`), shown.body)).is(200, "lost 3 of 3 instances", "No likely cause found. Last change orders.yml")
 }
 
 func TestOutcomeNamesPromotion(t *testing.T) {
@@ -352,6 +353,9 @@ func TestFailedStartNamesChangesSinceLastGoodStart(t *testing.T) {
 	if err != nil || len(related) != 2 || related[0].NID != last || related[1].NID != bad {
 		t.Errorf("the incident %+v names %+v, %v", open[0], related, err)
 	}
+	if blame := open[0].Blame; blame == nil || blame.NID != last {
+		t.Errorf("the likely cause is %+v, want change %d", blame, last)
+	}
 }
 
 func TestOutcomeIsTheSameOnAllNodes(t *testing.T) {
@@ -458,6 +462,7 @@ func TestOutcomesCostNothingPerIncidentAndRow(t *testing.T) {
 		crashes = append(crashes, s.provide(naming.Key{Namespace: "public", Group: "g", Name: name}, ip, true))
 	}
 	a.pass(70 * time.Second)
+	s.publish("public", "g", keys[rows-1].DataID, "2", "bob")
 	for _, crash := range crashes {
 		crash()
 	}
@@ -468,7 +473,7 @@ func TestOutcomesCostNothingPerIncidentAndRow(t *testing.T) {
 	s.wantCheapPages()
 	began := time.Now()
 	allocations := testing.AllocsPerRun(20, func() {
-		list, err := s.Ops().Outcomes.OfFiles(t.Context(), s.Ops().System(), keys)
+		list, err := s.Ops().Outcomes.Of(t.Context(), s.Ops().System(), s.Ops().Outcomes.Current(s.Ops().System(), keys))
 		if err != nil || list[rows-1].Health != ops.HealthFailed {
 			t.Fatalf("%+v, %v", list[rows-1], err)
 		}

@@ -104,6 +104,20 @@ type Report struct {
 	Instances []Verdict
 	// FailedStarts is the number of processes that can't start.
 	FailedStarts int
+	// Blame is the likely cause of the failing instances, nil for none.
+	Blame *Blame `json:",omitzero"`
+}
+
+// Blame names the change that is the likely cause of a failure. It is immutable.
+type Blame struct {
+	// Change is the first history row of the change. It is the same for all its files and steps.
+	Change int64 `json:"change"`
+	// The rest is the history row that the failing instances received.
+	NID      int64              `json:"nid"`
+	Key      resource.ConfigKey `json:"key"`
+	Canary   string             `json:"canary,omitzero"`
+	Revision uint64             `json:"revision"`
+	AtMs     int64              `json:"atMs"`
 }
 
 // Verdict is the state of an instance at host:port.

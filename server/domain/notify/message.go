@@ -124,6 +124,8 @@ type Item struct {
 	Instances int       `json:"instances,omitempty" doc:"number of instances that the node held when the hold was noticed, or that were healthy before an incident"`
 	Lost      int       `json:"lost,omitempty" doc:"number of healthy instances that the service lost in an incident"`
 	Related   []Related `json:"related,omitempty" doc:"changes that may be related to an incident, newest first"`
+
+	LikelyCause *Related `json:"likelyCause,omitempty" doc:"the change after which the healthy instances of an incident failed"`
 	// Cause is failedChecks or failedStarts for an incident whose instances did not just vanish, or CauseIsolated.
 	Cause string `json:"cause,omitempty"`
 
@@ -160,6 +162,7 @@ type Related struct {
 	Revision uint64 `json:"revision"`
 	User     string `json:"user,omitempty"`
 	AtMs     int64  `json:"atMs"`
+	Change   int64  `json:"change,omitempty" doc:"only in likelyCause; the same for all incidents that one change caused"`
 }
 
 // Condition is an ongoing problem, such as an unhealthy instance. Targets get one message when it begins and one

@@ -52,6 +52,12 @@ func (s *Service) StoresLastStart() bool {
 	return !ok || mixed.Older(lastStartLevel) == ""
 }
 
+// StoresBlame reports whether all nodes can store Incident.Blame.
+func (s *Service) StoresBlame() bool {
+	mixed, ok := s.journal.(journal.Mixed)
+	return !ok || mixed.Older(journal.BlameLevel) == ""
+}
+
 // Minutes returns the minutes of these pages, which must not be changed. If onlyLevels is set, they may lack the rest.
 // A minute that has just expired is empty.
 func (s *Service) Minutes(ctx context.Context, pages []*Page, onlyLevels bool) ([]*Minute, error) {

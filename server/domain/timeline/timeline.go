@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/base/resource"
 )
 
@@ -98,6 +99,8 @@ type Incident struct {
 	// LastStartMs is when the service last gained an instance before its starts failed, 0 if that is unknown. It needs
 	// lastStartLevel on all nodes.
 	LastStartMs int64 `json:"lastStartMs,omitzero"`
+	// Blame is the likely cause, nil for none. It needs journal.BlameLevel on all nodes, and never changes.
+	Blame *health.Blame `json:"blame,omitzero"`
 }
 
 // DetailsLevel is the journal.Level from which incidents have a cause, and can expire.
@@ -126,6 +129,11 @@ const (
 
 // ID identifies the incident.
 func (i *Incident) ID() string { return fmt.Sprintf("%d-%.12s", i.StartMs, digest(i.Key)) }
+
+// SharesCause reports whether two incidents have the same likely cause.
+func (i *Incident) SharesCause(other *Incident) bool {
+	return i.Blame != nil && other.Blame != nil && i.Blame.Change == other.Blame.Change
+}
 
 func digest(k resource.ServiceKey) string {
 	sum := sha256.Sum256([]byte(k.Namespace + "\x00" + k.Group + "\x00" + k.Name))

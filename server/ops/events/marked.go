@@ -5,10 +5,12 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/server/domain/timeline"
@@ -169,14 +171,18 @@ func (p *Publisher) unseen(r *Reader) (list []feed.Event) {
 func (w *Watcher) readMarked() {
 	stored := w.cfg.Service.Marks()
 	current := make(map[notify.Mark]bool)
-	for _, e := range w.cfg.Reader.Recent() {
+	recent := w.cfg.Reader.Recent()
+	recovering := recoveringChanges(recent, clock.Millis(w.cfg.Clock))
+	for _, e := range recent {
 		if !isWanted(w.targets, notices[e.Kind].of) {
 			continue
 		}
 		m := e.mark()
 		current[m] = true
 		announced := e.Kind == feed.IncidentStarted && e.Incident.Announced // possibly by a version without marks
-		if !stored[m] && !w.marks[m] && !announced {
+		waits := e.Kind == feed.IncidentEnded && e.Incident.Blame != nil && recovering[e.Incident.Blame.Change]
+		isNew := !stored[m] && !w.marks[m]
+		if isNew && !announced && !waits {
 			w.marks[m] = true
 			w.touch()
 			w.add(&e)
@@ -189,4 +195,25 @@ func (w *Watcher) readMarked() {
 			w.touch()
 		}
 	}
+}
+
+// recoveryWait is how long the end of an incident waits for the others with its cause, so that one message names them all.
+const recoveryWait = time.Minute
+
+// recoveringChanges returns the likely causes that have both open incidents and some that have just ended.
+func recoveringChanges(recent []Event, nowMs int64) map[int64]bool {
+	open := make(map[int64]bool)
+	firstEndMs := make(map[int64]int64)
+	for i := range recent {
+		x := recent[i].Incident
+		switch {
+		case x == nil || x.Blame == nil:
+		case x.EndMs == 0:
+			open[x.Blame.Change] = true
+		default:
+			firstEndMs[x.Blame.Change] = min(x.EndMs, cmp.Or(firstEndMs[x.Blame.Change], x.EndMs))
+		}
+	}
+	maps.DeleteFunc(open, func(change int64, _ bool) bool { return nowMs-firstEndMs[change] >= recoveryWait.Milliseconds() })
+	return open
 }

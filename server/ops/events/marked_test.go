@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/rollout"
@@ -20,7 +21,9 @@ import (
 var describer = events.Describer{
 	Namespace: func(id string) notify.Item { return notify.Item{Namespace: id} },
 	Config:    func(k config.Key) notify.Item { return notify.Item{Group: k.Group} },
-	Related:   func(context.Context, *timeline.Incident) ([]notify.Related, error) { return nil, nil },
+	Related: func(context.Context, *timeline.Incident) (*notify.Related, []notify.Related, error) {
+		return nil, nil, nil
+	},
 }
 
 // roll adds an event to the rollout r1, and returns its time.
@@ -111,5 +114,33 @@ func TestRolloutsAndIncidentsReachTheFeedOnce(t *testing.T) {
 		if want := []string{"rollout.running r1", "rollout.completed r1", "incident.started ", "incident.ended "}; !slices.Equal(got, want) {
 			t.Errorf("the feed has %q", got)
 		}
+	})
+}
+
+func TestEndsOfOneStoryAreOneMessage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSources()
+		s.target(t, nil)
+		stop := s.lead(t)
+		defer stop()
+		var story [3]timeline.Incident
+		for i := range story {
+			story[i] = timeline.Incident{StartMs: time.Now().UnixMilli() + int64(i), Blame: &health.Blame{Change: 7}}
+			s.incident(story[i])
+		}
+		end := func(i int, wait time.Duration, messages int) {
+			t.Helper()
+			story[i].EndMs = time.Now().UnixMilli()
+			s.incident(story[i])
+			time.Sleep(wait)
+			synctest.Wait()
+			if got := s.service.Deliveries("ops"); len(got) != messages {
+				t.Fatalf("%d messages after the end of incident %d, want %d", len(got), i, messages)
+			}
+		}
+		time.Sleep(5 * time.Second)
+		end(0, 20*time.Second, 1)
+		end(1, time.Minute, 2) // the third doesn't hold them back for longer
+		end(2, 5*time.Second, 3)
 	})
 }

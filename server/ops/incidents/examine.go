@@ -53,8 +53,13 @@ type examination struct {
 	verdicts  []health.Verdict
 
 	// departed has the client addresses of the instances in tracker.left.
-	departed     map[string]bool
-	failedStarts int
+	departed map[string]bool
+	// failedStarts has the addresses of the processes that can't start.
+	failedStarts []string
+
+	// blame is the likely cause of the checks that fail since blamedMs, nil for none.
+	blame    *health.Blame
+	blamedMs int64
 }
 
 type examined struct {
@@ -241,6 +246,7 @@ func (t *tracker) judge(nowMs int64, i *health.Instance, x *examined, watched, i
 		x.failingMs = 0
 	case watched && x.failingMs == 0:
 		x.failingMs = nowMs
+		t.runs.failed = keepLatest(append(t.runs.failed, t.runs.ended(i.Address(), i.IP, i.ClientIP)))
 	}
 	if !watched && x.failingMs == 0 {
 		x.baseline = i.Checks // what fails now is not the fault of the next change
@@ -260,8 +266,8 @@ func (r *Recorder) examineDepartures(ctx context.Context, nowMs int64) {
 		if t.examination == nil || len(t.files) == 0 {
 			continue
 		}
-		troubled := len(t.left)+len(t.lost)+t.failedStarts > 0
-		t.failedStarts = 0
+		troubled := len(t.left)+len(t.lost)+len(t.failedStarts) > 0
+		t.failedStarts = nil
 		if (troubled || t.isWatched(nowMs)) && len(keys) < maxStartKeys {
 			suspects[k] = t
 			for _, file := range t.files {
@@ -278,8 +284,8 @@ func (r *Recorder) examineDepartures(ctx context.Context, nowMs int64) {
 		departed[i.ClientIP] = append(departed[i.ClientIP], i)
 	}
 	for k, t := range suspects {
-		t.failedStarts = r.countFailedStarts(nowMs, k, t, visitors, departed)
-		s := health.Signals{Registration: health.Deregistered, Restarts: t.failedStarts > 0, Lingers: r.lingers(t)}
+		t.failedStarts = r.findFailedStarts(nowMs, k, t, visitors, departed)
+		s := health.Signals{Registration: health.Deregistered, Restarts: len(t.failedStarts) > 0, Lingers: r.lingers(t)}
 		if health.Judge(s) != health.Left {
 			t.blameDepartures()
 			t.check(nowMs, k)
@@ -287,8 +293,8 @@ func (r *Recorder) examineDepartures(ctx context.Context, nowMs int64) {
 	}
 }
 
-// countFailedStarts counts the processes of a service that keep reading its files and exiting.
-func (r *Recorder) countFailedStarts(nowMs int64, k naming.Key, t *tracker, visitors map[config.Key]map[process.ID]health.Visits, departed map[string][]*health.Instance) int {
+// findFailedStarts returns the addresses of the processes of a service that keep reading its files and exiting.
+func (r *Recorder) findFailedStarts(nowMs int64, k naming.Key, t *tracker, visitors map[config.Key]map[process.ID]health.Visits, departed map[string][]*health.Instance) (ips []string) {
 	// What visited before the trouble began is a script.
 	sinceMs := t.movedMs
 	for _, list := range []steps{t.left, t.lost} {
@@ -317,7 +323,10 @@ func (r *Recorder) countFailedStarts(nowMs int64, k naming.Key, t *tracker, visi
 			}
 		}
 	}
-	return len(failed)
+	for id := range failed {
+		ips = append(ips, id.IP)
+	}
+	return ips
 }
 
 // lingers reports whether the instances of a service deregistered on a change, while their processes keep running. They
@@ -344,8 +353,8 @@ func (r *Recorder) report(nowMs int64) {
 	reports := []health.Report{}
 	for k, t := range r.services {
 		expected := t.expected(nowMs)
-		if expected > t.serving || len(t.verdicts) > 0 || t.failedStarts > 0 {
-			reports = append(reports, health.Report{Service: k, Expected: expected, Instances: t.verdicts, FailedStarts: t.failedStarts})
+		if expected > t.serving || len(t.verdicts) > 0 || len(t.failedStarts) > 0 {
+			reports = append(reports, health.Report{Service: k, Expected: expected, Instances: t.verdicts, FailedStarts: len(t.failedStarts), Blame: t.blame})
 		}
 	}
 	r.cfg.Report(&reports)
@@ -353,7 +362,7 @@ func (r *Recorder) report(nowMs int64) {
 
 // cause says how the instances of the pending loss have failed.
 func (t *tracker) cause() timeline.Cause {
-	if t.loss.Cause == "" && t.failedStarts > 0 {
+	if t.loss.Cause == "" && len(t.failedStarts) > 0 {
 		return timeline.FailedStarts
 	}
 	return t.loss.Cause

@@ -75,7 +75,7 @@ func newShop(t testing.TB) *shop {
 	yes := func() bool { return true }
 	s.recorder = NewRecorder(RecorderConfig{
 		Timeline: store, Naming: &s.registry.Queries, Clock: s.clock, Retention: 100 * time.Hour, Ready: yes, Leads: yes,
-		Item: item, Checker: s, Visitors: s.nodes.Visitors, Report: s.nodes.SetHealth, Notified: s.notified,
+		Item: item, Checker: s, Visitors: s.nodes.Visitors, Report: s.nodes.SetHealth, Notified: s.notified, Blame: s.blame,
 		Strong: func(context.Context) error { return nil },
 		Nodes:  func(context.Context) []timeline.Node { return nil },
 		Usage:  func(context.Context) ([]delivery.Usage, bool) { return []delivery.Usage{s.ledger.Usage()}, false },
@@ -229,7 +229,17 @@ func TestIncidents(t *testing.T) {
 			}
 		},
 		"second outage": func(s *shop) {
-			s.kill(6).wait(40, "lost 6/12").kill(6).wait(40, "lost 6/6").start(12).wait(10, "recovered", "recovered")
+			s.kill(6).wait(400, "lost 6/12").kill(6).wait(40, "lost 6/6").start(12).wait(10, "recovered", "recovered")
+		},
+		"second outage after a change": func(s *shop) {
+			s.kill(6).wait(40, "lost 6/12").publish().kill(6).wait(40, "lost 6/6").start(12).wait(10, "recovered", "recovered")
+		},
+		"the rest dies soon": func(s *shop) {
+			s.kill(6).wait(40, "lost 6/12").kill(6).wait(60)
+			if list := s.recorder.cfg.Timeline.Incidents(); len(list) != 1 || list[0].Lost != 12 {
+				s.t.Errorf("incidents: %+v", list)
+			}
+			s.start(12).wait(10, "recovered")
 		},
 		"stays smaller": func(s *shop) { s.kill(8).wait(1700, "lost 8/12").wait(200, "expired").kill(4).wait(40, "lost 4/4") },
 		"crash loop":    func(s *shop) { s.kill(12).wait(40, "lost 12/12").start(4).wait(20).kill(4).wait(120) },

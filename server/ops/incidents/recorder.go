@@ -40,6 +40,8 @@ type RecorderConfig struct {
 	// Visitors is clusterquery.Nodes.Visitors, and Report is clusterquery.Nodes.SetHealth.
 	Visitors func(context.Context, []config.Key) map[config.Key]map[process.ID]health.Visits
 	Report   func(*[]health.Report)
+	// Blame returns the likely cause of each failure, which may be nil. It returns none with an error.
+	Blame func(context.Context, []Evidence) ([]*health.Blame, error)
 	// Crashed gets the current crashes after each sample. It may be nil.
 	Crashed func(*[]Crash)
 	// Notified reports whether the start or end of an incident needs no further notification.
@@ -163,6 +165,10 @@ func (r *Recorder) track(nowMs int64, changes map[naming.Key]*naming.Turnover) {
 	asked := 0
 	for k, t := range r.services {
 		c := changes[k]
+		t.notePasses(nowMs)
+		if c != nil {
+			t.noteTurnover(nowMs, c)
+		}
 		if leads {
 			r.examine(nowMs, k, t, c, open[k])
 			asked += t.asked
@@ -179,6 +185,7 @@ func (r *Recorder) track(nowMs int64, changes map[naming.Key]*naming.Turnover) {
 	}
 	r.asked = asked
 	if leads {
+		r.blameFailingChecks()
 		r.report(nowMs)
 	} else {
 		r.cfg.Report(nil)
@@ -260,7 +267,10 @@ func (r *Recorder) Store(ctx context.Context) error {
 	r.addNodes(ctx, b)
 	r.addApps(ctx, b)
 	r.examineDepartures(ctx, now)
-	r.addIncidents(b)
+	r.updateIncidents(b)
+	if err := r.startIncidents(ctx, b); err != nil {
+		return err
+	}
 	r.addExpired(b)
 	if err := r.addMinutes(ctx, b); err != nil {
 		return err
@@ -338,8 +348,8 @@ func (r *Recorder) addNodes(ctx context.Context, b *batch) {
 	b.Head.Nodes = nodes
 }
 
-// addIncidents starts and ends incidents, and archives those whose end was announced.
-func (r *Recorder) addIncidents(b *batch) {
+// updateIncidents ends incidents, and archives those whose end was announced.
+func (r *Recorder) updateIncidents(b *batch) {
 	open := r.openIncidents()
 	detailed := r.cfg.Timeline.StoresDetails()
 	for _, stored := range r.cfg.Timeline.Incidents() {
@@ -360,32 +370,44 @@ func (r *Recorder) addIncidents(b *batch) {
 			b.Incidents = append(b.Incidents, &i)
 		}
 	}
+}
+
+// startIncidents adds the losses that have lasted long enough.
+func (r *Recorder) startIncidents(ctx context.Context, b *batch) error {
 	if slices.ContainsFunc(b.Head.Nodes, func(n timeline.Node) bool {
 		return n.StartedMs <= b.nowMs && b.nowMs-n.StartedMs < health.ReconnectTime.Milliseconds()
 	}) {
-		return
+		return nil
 	}
-	for k, t := range r.services {
-		if !t.confirmed || len(b.Incidents) >= maxRows {
-			continue
-		}
-		if open[k] != nil && !t.isNew(open[k]) {
+	losses, err := r.confirmedLosses(ctx, maxRows-len(b.Incidents))
+	if err != nil {
+		return err
+	}
+	open := r.openIncidents()
+	awaited := r.awaitedChanges(b.nowMs, losses)
+	for _, i := range losses {
+		t := r.services[i.Key]
+		if open[i.Key] != nil && !t.isNew(open[i.Key], i) {
 			t.settle(b.nowMs)
 			continue
 		}
-		i := *t.loss
+		isAwaited := i.Blame != nil && awaited[i.Blame.Change]
+		if isAwaited && !t.hasRecovered(i) { // the next batch would settle it
+			continue
+		}
 		i.Cause = ""
-		if detailed {
+		if r.cfg.Timeline.StoresDetails() {
 			i.Cause = t.cause()
 		}
 		if i.Cause == timeline.FailedStarts && r.cfg.Timeline.StoresLastStart() {
 			i.LastStartMs = t.roseMs
 		}
-		if t.hasRecovered(&i) && !t.isRelapse(&i) {
+		if t.hasRecovered(i) && !t.isRelapse(i) {
 			i.EndMs = max(t.roseMs, i.StartMs)
 		}
-		b.Incidents = append(b.Incidents, &i)
+		b.Incidents = append(b.Incidents, i)
 	}
+	return nil
 }
 
 // addExpired deletes what is older than the retention, both by the clock and by the running time of servers.

@@ -50,6 +50,8 @@ type tracker struct {
 	// startedMs and endedMs are the latest start and end of its stored incidents.
 	startedMs, endedMs int64
 
+	runs runs
+
 	// examination is nil on a follower.
 	*examination
 }
@@ -214,6 +216,8 @@ func (t *tracker) leftSinceLoss() (n int) {
 
 // blameDepartures counts the instances that left in order as lost, because something shows that they didn't mean to.
 func (t *tracker) blameDepartures() {
+	t.runs.failed = keepLatest(append(t.runs.failed, t.runs.withdrawn[max(len(t.runs.withdrawn)-t.left.sum(), 0):]...))
+	t.runs.withdrawn = nil
 	t.lost = append(t.lost, t.left...)
 	t.left = nil
 	slices.SortFunc(t.lost, func(a, b step) int { return cmp.Compare(a.atMs, b.atMs) })
@@ -241,8 +245,11 @@ func (t *tracker) noteStored(nowMs int64, i *timeline.Incident) {
 	}
 }
 
-// isNew reports whether the pending loss is another outage than an open incident, and not its ups and downs.
-func (t *tracker) isNew(open *timeline.Incident) bool {
+// isNew reports whether the pending loss `next` is another outage than an open incident, and not its ups and downs.
+func (t *tracker) isNew(open, next *timeline.Incident) bool {
+	if next.StartMs-open.StartMs < health.FailureWindow.Milliseconds() { // failures add up, unless they have another cause
+		return next.Blame != nil && next.Blame.AtMs > open.StartMs && !next.SharesCause(open)
+	}
 	deeper := t.loss.Before-t.loss.Lost < open.Before-open.Lost
 	changed := t.changedMs > max(open.StartMs, t.roseMs) && t.changedMs <= t.loss.StartMs
 	wasSteady := t.loss.StartMs-t.roseMs >= health.StartupTime.Milliseconds()

@@ -33,7 +33,7 @@ type incidentBody struct {
 	Lost      int             `json:"lost" doc:"the most that were not healthy"`
 	Related   []relatedChange `json:"related" doc:"changes that may be related, newest first"`
 
-	LikelyCause *apitypes.ChangeRef `json:"likelyCause,omitempty" doc:"the last change that the service was running with; absent if none is known"`
+	LikelyCause *apitypes.ChangeRef `json:"likelyCause,omitempty" doc:"the change after which healthy instances failed; absent without such evidence"`
 }
 
 type relatedChange struct {

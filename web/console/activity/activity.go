@@ -3,10 +3,13 @@ package activity
 
 import (
 	"cmp"
+	"errors"
 	"strconv"
+	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/domain/timeline"
 	"github.com/nacre-server/nacre/server/ops"
 	views "github.com/nacre-server/nacre/views/activity"
 	"github.com/nacre-server/nacre/views/history"
@@ -64,8 +67,18 @@ func changeDiff(r *page.Request) error {
 }
 
 func dismiss(r *page.Request) error {
-	if err := r.Ops.Activity.Dismiss(r.Ctx.UserContext(), r.Caller(), r.Ctx.FormValue("id")); err != nil {
-		return err
+	ended := 0
+	ids := strings.SplitN(r.Ctx.FormValue("id"), ",", activityview.MaxDismissed)
+	for _, id := range ids {
+		err := r.Ops.Activity.Dismiss(r.Ctx.UserContext(), r.Caller(), id)
+		if errors.Is(err, timeline.ErrEnded) { // a part of a story may have recovered meanwhile
+			ended++
+		} else if err != nil {
+			return err
+		}
+	}
+	if ended == len(ids) {
+		return timeline.ErrEnded
 	}
 	return r.Done(page.LocalPath(r.Ctx.FormValue("back")), views.TextsIn(r.Words).DismissDone, "")
 }

@@ -136,7 +136,7 @@ func (v *view) outcomes(rows [][]*ops.Config) map[config.Key]outcome.Model {
 			keys = append(keys, e.Key)
 		}
 	}
-	models, _ := outcomeview.OfFiles(v.Request, keys)
+	models, _ := outcomeview.OfChanges(v.Request, v.Ops.Outcomes.Current(v.Caller(), keys))
 	all := make(map[config.Key]outcome.Model, len(keys))
 	for i, k := range keys {
 		all[k] = models[i]

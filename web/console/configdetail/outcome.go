@@ -51,7 +51,7 @@ func (v *view) addOutcomes(h *views.Head) {
 	if changes != nil {
 		models, list = outcomeview.OfChanges(v.Request, changes)
 	} else {
-		models, list = outcomeview.OfFiles(v.Request, []config.Key{v.key})
+		models, list = outcomeview.OfChanges(v.Request, v.Ops.Outcomes.Current(v.Caller(), []config.Key{v.key}))
 	}
 	now, m := &list[0], &models[0]
 	isDeleted := now.Last.Op == config.OpDelete

@@ -130,7 +130,7 @@ func (v *view) list() error {
 	for i := range found.Items {
 		keys[i] = found.Items[i].Key
 	}
-	models, outcomes := outcomeview.OfFiles(v.Request, keys)
+	models, outcomes := outcomeview.OfChanges(v.Request, v.Ops.Outcomes.Current(v.Caller(), keys))
 	m.MissingNodes = v.AbsentNodes(v.missing)
 	if slices.ContainsFunc(outcomes, func(x ops.Outcome) bool { return x.Incomplete }) {
 		m.MissingNodes = cmp.Or(m.MissingNodes, outcome.TextsIn(v.Words).UncountedHint)

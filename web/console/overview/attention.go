@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/finding"
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/review"
@@ -41,7 +40,8 @@ type todo struct {
 	home.Attention
 	// silent has the names of the nodes that did not respond.
 	silent []string
-	// covered has the configurations that an incident or a canary already names.
+	// open has the first open stories, and covered the configurations that a canary already names.
+	open    []ops.Story
 	covered map[config.Key]bool
 }
 
@@ -131,20 +131,19 @@ func (t *todo) findingItem(f finding.Finding) home.Item {
 	return item
 }
 
+// addIncidents adds one item for each story.
 func (t *todo) addIncidents(ctx context.Context) {
 	w := activity.TextsIn(t.Words)
-	list, open, err := t.Ops.Activity.Incidents(ctx, t.Caller(), t.Scope(), t.Now.Add(-pastDay).UnixMilli(), 2*maxItems)
+	list, open, err := t.Ops.Activity.Stories(ctx, t.Caller(), t.Scope(), t.Now.Add(-pastDay).UnixMilli(), 2*maxItems)
 	if err != nil {
 		t.Unknown = append(t.Unknown, t.w.NoIncidents)
 	}
 	var items []home.Item
-	for _, i := range list {
-		for _, c := range i.Related {
-			t.covered[c.Key] = t.covered[c.Key] || i.EndMs == 0
-		}
+	for _, story := range list {
+		i := story.Sum()
 		item := home.Item{
-			Tone: "bad", Icon: "warning", Name: i.Key.Name, Text: outcomeview.DescribeIncident(t.Request, &i.Incident),
-			Namespace: t.NamespaceName(i.Key.Namespace), Time: t.Moment(i.StartMs), Action: home.Link{Href: activityview.Investigate(i.Key, i.StartMs), Text: w.Investigate},
+			Tone: "bad", Icon: "warning", Name: outcomeview.StoryNames(t.Request, story), Text: outcomeview.DescribeIncident(t.Request, &i.Incident),
+			Namespace: t.NamespaceName(i.Key.Namespace), Time: t.Moment(i.StartMs), Action: home.Link{Href: outcomeview.StoryURL(story), Text: w.Investigate},
 		}
 		if i.EndMs != 0 {
 			item.Tone, item.Icon, item.Note = "good", "good", i18n.Fill(w.Recovered, t.Words.Time.For(time.Duration(i.EndMs-i.StartMs)*time.Millisecond))
@@ -156,36 +155,53 @@ func (t *todo) addIncidents(ctx context.Context) {
 			t.Past = append(t.Past, item)
 			continue
 		}
-		if t.CanWrite(auth.OfService(i.Key)) {
-			item.Dismiss = &activity.Dismiss{Action: page.PathDismiss, ID: i.ID(), Back: t.Here(), CSRF: t.CSRF()}
-		}
-		t.addCause(ctx, &item, &i)
+		item.Dismiss = activityview.DismissForm(t.Request, story)
 		items = append(items, item)
 	}
+	t.open = list[:len(items)]
+	t.addCauses(ctx, items[:min(len(items), maxItems)])
 	t.PastHref = page.PathActivity + "?" + t.ScopeQuery("kind", string(ops.RowIncident), "last", "24h").Encode()
 	t.add(items, open-len(items), page.PathActivity+"?"+t.ScopeQuery("kind", string(ops.RowIncident), "last", "720h").Encode())
 }
 
-// addCause names the likely cause of an open incident, and offers to undo it or says who did.
-func (t *todo) addCause(ctx context.Context, item *home.Item, i *ops.Incident) {
-	c, _ := t.Ops.Outcomes.Cause(ctx, t.Caller(), &i.Incident) // Investigate shows the error
-	if c == nil {
-		return
-	}
-	item.Note = i18n.Fill(t.w.AfterChange, t.Words.Time.For(max(time.Duration(i.StartMs-c.AtMs)*time.Millisecond, time.Second)), c.Key.DataID)
-	undo, _ := t.Ops.Outcomes.UndoneBy(ctx, t.Caller(), c) // if that is unknown, the review of the undo shows it
-	if undo == nil {
-		if t.CanWrite(auth.OfConfig(c.Key)) {
-			item.Undo = page.UndoURL(c.NID)
+// addCauses names the likely cause of each open story, and offers to undo it or says who did. Without one, it names the last
+// change. If the history can't be read, Investigate shows the error.
+func (t *todo) addCauses(ctx context.Context, items []home.Item) {
+	causes := make([][]ops.Version, len(items))
+	for n := range items {
+		i := &t.open[n][0].Incident
+		before := func(v *ops.Version) string {
+			return t.Words.Time.For(max(time.Duration(i.StartMs-v.AtMs)*time.Millisecond, time.Second))
 		}
-		return
+		if i.Blame == nil {
+			if related, _ := t.Ops.Activity.Related(ctx, t.Caller(), i); len(related) > 0 {
+				items[n].Note = i18n.Fill(t.w.LastChange, related[0].Key.DataID, before(&related[0]))
+			}
+		} else if cause, _ := t.Ops.Outcomes.Cause(ctx, t.Caller(), i); cause != nil {
+			items[n].Note = i18n.Fill(t.w.AfterChange, before(cause), cause.Key.DataID)
+			causes[n] = []ops.Version{*cause}
+		}
 	}
-	back := 0
-	if s := t.services.list[i.Key]; s != nil {
-		healthy, _ := t.services.Counts(s)
-		back = min(max(healthy-(i.Before-i.Lost), 0), i.Lost)
+	outcomes, _ := t.Ops.Outcomes.Of(ctx, t.Caller(), causes)
+	for n := range outcomes {
+		x := &outcomes[n]
+		items[n].Undo = outcomeview.UndoLink(t.Request, x).Href
+		if x.Undo != nil {
+			items[n].Note += " · " + t.describeUndo(x.Undo, t.open[n])
+		}
 	}
-	item.Note += " · " + i18n.Fill(t.w.Undone, cmp.Or(undo.User, undo.IP, "Nacre"), t.Count(back), t.Count(i.Lost))
+}
+
+func (t *todo) describeUndo(undo *ops.Version, story ops.Story) string {
+	back, lost := 0, 0
+	for _, i := range story {
+		lost += i.Lost
+		if s := t.services.list[i.Key]; s != nil {
+			healthy, _ := t.services.Counts(s)
+			back += min(max(healthy-(i.Before-i.Lost), 0), i.Lost)
+		}
+	}
+	return i18n.Fill(t.w.Undone, cmp.Or(undo.User, undo.IP, "Nacre"), t.Count(back), t.Count(lost))
 }
 
 func (t *todo) inScope(namespace string) bool { return t.Scope() == "" || t.Scope() == namespace }
@@ -211,7 +227,8 @@ func (t *todo) addServices() {
 func (t *todo) addLosses() {
 	var items []home.Item
 	for _, s := range t.losses {
-		if !t.inScope(s.Key.Namespace) || t.covered[s.Key] {
+		isTold := slices.ContainsFunc(t.open, func(story ops.Story) bool { return t.Ops.Activity.Uses(t.Caller(), story, s.Key) })
+		if !t.inScope(s.Key.Namespace) || t.covered[s.Key] || isTold {
 			continue
 		}
 		items = append(items, home.Item{

@@ -7,6 +7,7 @@ package format
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -39,15 +40,39 @@ func Of(m *notify.Message, language, link string) Text {
 		w = words["zh"]
 	}
 	t := Text{Title: w.title(m), Link: link, LinkText: w.open}
-	for i := range m.Items[:min(len(m.Items), MaxLines)] {
-		if line := w.line(m, &m.Items[i]); line != "" {
+	stories := storiesOf(m.Items)
+	more := m.Total
+	for _, items := range stories[:min(len(stories), MaxLines)] {
+		more -= len(items)
+		line := w.line(m, items[0])
+		if len(items) > 1 {
+			line = w.story(items)
+		}
+		if line != "" {
 			t.Lines = append(t.Lines, cut(line, maxLine))
 		}
 	}
-	if more := m.Total - MaxLines; more > 0 {
+	if more > 0 && m.Total > MaxLines {
 		t.Lines = append(t.Lines, fmt.Sprintf(w.more, more))
 	}
 	return t
+}
+
+// storiesOf returns the items of each line. Incidents share one if they have the same likely cause, and the same end.
+func storiesOf(items []notify.Item) (stories [][]*notify.Item) {
+	for i := range items {
+		x := &items[i]
+		at := slices.IndexFunc(stories, func(s []*notify.Item) bool {
+			a, b := s[0].LikelyCause, x.LikelyCause
+			return a != nil && b != nil && a.Change == b.Change && s[0].Action == x.Action
+		})
+		if at < 0 {
+			at = len(stories)
+			stories = append(stories, nil)
+		}
+		stories[at] = append(stories[at], x)
+	}
+	return stories
 }
 
 // clean converts user input to a single line of limited length.
@@ -69,7 +94,8 @@ type language struct {
 	afterTitle                                string // takes a duration
 	held                                      string // takes the number of instances
 	lost                                      string // takes the numbers of lost and earlier instances
-	related                                   string // takes a data ID, a time and the author
+	likelyCause, lastChange                   string // takes a data ID, a time and the author
+	services                                  string // takes their names
 	test                                      string // takes a user name
 	more                                      string // takes the number of omitted items
 	emergency                                 string // title of changes that skipped an approval or rollout
@@ -107,8 +133,11 @@ var words = map[string]*language{
 			"paused": "paused", "completed": "completed", "rolledBack": "rolled back", "stopped": "rolled back",
 		},
 		byUser: " by %s", inNamespace: "%s in %s", quoted: " “%s”", since: " since %s", until: "expires %s", afterTitle: " for more than %s", test: "Sent by %s.",
-		lost: "lost %d of %d instances", related: ". Possibly related: %s at %s%s",
-		held: ": %d held", emergency: "Emergency change", failed: "Requested change not published",
+		lost:        "lost %d of %d instances",
+		likelyCause: ". Likely cause: %s at %s%s",
+		lastChange:  ". Last change: %s at %s%s",
+		services:    ". Services: %s",
+		held:        ": %d held", emergency: "Emergency change", failed: "Requested change not published",
 		more: "… and %d more", open: "Open in Nacre", minutes: "%d min", hours: "%d h", seconds: "%d s",
 	},
 	"zh": {
@@ -138,8 +167,11 @@ var words = map[string]*language{
 			"paused": "已暂停", "completed": "已完成", "rolledBack": "已回滚", "stopped": "已回滚",
 		},
 		byUser: "，操作人 %s", inNamespace: "%s（%s）", quoted: "，“%s”", since: "，自 %s 起", until: "到期时间 %s", afterTitle: "超过 %s", test: "由 %s 发送。",
-		lost: "丢失 %d 个实例（共 %d 个）", related: "。可能相关：%s，%s%s",
-		held: "：保留 %d 个实例", emergency: "紧急变更", failed: "申请的变更未能发布",
+		lost:        "丢失 %d 个实例（共 %d 个）",
+		likelyCause: "。可能的原因：%s，%s%s",
+		lastChange:  "。最近的变更：%s，%s%s",
+		services:    "。服务：%s",
+		held:        "：保留 %d 个实例", emergency: "紧急变更", failed: "申请的变更未能发布",
 		more: "……以及另外 %d 个", open: "在 Nacre 中查看", minutes: " %d 分钟", hours: " %d 小时", seconds: " %d 秒",
 	},
 }
@@ -197,7 +229,7 @@ func (w *language) line(m *notify.Message, x *notify.Item) string {
 	case notify.ServerFinding:
 		return w.finding(m.Phase, x)
 	case notify.ServiceIncident:
-		return w.incident(x)
+		return path(x.NamespaceName, x.Group, x.Service) + ": " + w.incident(x)
 	case notify.InstanceUnhealthy, notify.InstanceCrashed:
 		return path(x.NamespaceName, x.Group, x.Service) + ": " + clean(x.Instance) + w.time(w.since, x.SinceMs)
 	case notify.ClientStale:
@@ -227,16 +259,39 @@ func (w *language) incident(x *notify.Item) string {
 		}
 		return fmt.Sprintf(w.byUser, clean(user))
 	}
-	line := path(x.NamespaceName, x.Group, x.Service) + ": " + fmt.Sprintf(w.lost, x.Lost, x.Instances) + w.time(w.since, x.SinceMs)
+	line := fmt.Sprintf(w.lost, x.Lost, x.Instances) + w.time(w.since, x.SinceMs)
 	if x.Action != "" {
 		line += "; " + w.actions[x.Action] + by(x.User)
 	} else if x.Cause != "" {
 		line += "; " + w.actions[x.Cause]
 	}
-	for _, r := range x.Related {
-		line += fmt.Sprintf(w.related, clean(r.DataID), w.time("%s", r.AtMs), by(r.User))
+	change := func(form string, r *notify.Related) string {
+		return fmt.Sprintf(form, clean(r.DataID), w.time("%s", r.AtMs), by(r.User))
+	}
+	switch {
+	case x.LikelyCause != nil:
+		line += change(w.likelyCause, x.LikelyCause)
+	case len(x.Related) > 0:
+		line += change(w.lastChange, &x.Related[0])
 	}
 	return line
+}
+
+// story describes incidents with one likely cause. The names come last, because a long line is cut.
+func (w *language) story(items []*notify.Item) string {
+	sum := *items[0]
+	names := []string{clean(sum.Service)}
+	for _, x := range items[1:] {
+		names = append(names, clean(x.Service))
+		sum.Lost += x.Lost
+		sum.Instances += x.Instances
+		sum.SinceMs = min(sum.SinceMs, x.SinceMs)
+		if x.Cause != sum.Cause {
+			sum.Cause = ""
+		}
+	}
+	slices.Sort(names)
+	return clean(sum.NamespaceName) + ": " + w.incident(&sum) + fmt.Sprintf(w.services, strings.Join(names, ", "))
 }
 
 func (w *language) finding(phase string, x *notify.Item) string {

@@ -36,8 +36,8 @@ func (p *panel) openAtTime(found ops.ActivityPage) (ops.ActivityPage, error) {
 		p.Later = p.address(periodOf(p.query))
 		p.period = periodOf(q)
 	}
-	for _, f := range focus {
-		p.Focus = append(p.Focus, describeFailure(p.Request, f, true))
+	for _, story := range focus {
+		p.Focus = append(p.Focus, describeStory(p.Request, story, true))
 	}
 	return found, nil
 }

@@ -18,17 +18,18 @@ func IncidentNotice(r *page.Request, f *ops.Failure) *outcome.Incident {
 	if f == nil {
 		return nil
 	}
-	m := describeFailure(r, f, false)
+	m := describeStory(r, ops.Story{f}, false)
 	m.Investigate = components.Tab{Text: m.Texts.Investigate, Href: outcomeview.InvestigateURL(&f.Incident)}
 	return &m
 }
 
-// describeFailure names the likely cause of a failure and, if `all` is set, its other related changes.
-func describeFailure(r *page.Request, f *ops.Failure, all bool) outcome.Incident {
+// describeStory names the likely cause of a story, or else the last change. If `all` is set, it adds the other related ones.
+func describeStory(r *page.Request, story ops.Story, all bool) outcome.Incident {
+	f := story.Sum()
 	b := builder{r, views.TextsIn(r.Words)}
 	w := outcome.TextsIn(r.Words)
 	m := outcome.Incident{
-		Texts: w, Heading: f.Key.Name + " " + outcomeview.DescribeIncident(r, &f.Incident), Start: r.Moment(f.StartMs),
+		Texts: w, Heading: outcomeview.StoryNames(r, story) + " " + outcomeview.DescribeIncident(r, &f.Incident), Start: r.Moment(f.StartMs),
 		Kind: "off", Lasts: f.EndMs == 0, NoCause: w.NoCause,
 	}
 	switch {
@@ -43,6 +44,9 @@ func describeFailure(r *page.Request, f *ops.Failure, all bool) outcome.Incident
 	default:
 		m.State = b.w.Expired
 	}
+	if f.Blame != nil {
+		m.NoCause = w.HiddenCause
+	}
 	if err := b.addSuspects(&m, f, all); err != nil {
 		m.NoCause = w.CauseUnknown
 	}
@@ -56,11 +60,11 @@ func (b builder) addSuspects(m *outcome.Incident, f *ops.Failure, all bool) erro
 	if err != nil {
 		return err
 	}
-	if !all {
-		found = nil
-	}
 	if cause != nil {
 		found = append([]ops.ActivityRow{*cause}, found...)
+	}
+	if !all {
+		found = found[:min(len(found), 1)]
 	}
 	changes := make([][]ops.Version, len(found))
 	for i := range found {
@@ -79,9 +83,12 @@ func (b builder) addSuspects(m *outcome.Incident, f *ops.Failure, all bool) erro
 		if len(row.Keys) > 1 {
 			s.What += " …"
 		}
-		if i == 0 && cause != nil {
+		switch {
+		case i == 0 && cause != nil:
 			m.Cause, m.Undo = &s, outcomeview.UndoLink(b.Request, &outcomes[i])
-		} else {
+		case i == 0 && f.Blame == nil:
+			m.Last = &s
+		case all:
 			m.Others = append(m.Others, s)
 		}
 	}

@@ -37,7 +37,7 @@ func (b builder) addOutcomes(out []views.Row, rows []ops.ActivityRow) error {
 		if files == nil {
 			continue
 		}
-		if !x.CanBeUndone() {
+		if !x.CanBeUndone() || x.DeletesUsedFile {
 			r.Undo = ""
 		}
 		// The history of a configuration has a row for each step of a rollout.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"net/url"
 	"slices"
 	"strconv"
@@ -21,6 +22,7 @@ import (
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 )
 
 // The number of rows on a page, in an expanded burst, and of the open incidents above them.
@@ -241,7 +243,7 @@ func (p *panel) load() (err error) {
 	}
 	isWholeFeed := p.Action == page.PathActivity && p.Socket != "" && p.Filter == "" && q.Kinds == nil && p.aroundMs == 0
 	if p.IsWall || isWholeFeed {
-		err = p.loadOpenIncidents()
+		err = p.loadOpenIncidents(found.Rows)
 	}
 	if err != nil || p.IsWall || p.burst != "" {
 		return err
@@ -291,26 +293,44 @@ func (p *panel) addWaysOn(found ops.ActivityPage) error {
 	return err
 }
 
-// loadOpenIncidents reads those of the page's namespace, whatever the filters are.
-func (p *panel) loadOpenIncidents() error {
-	list, open, err := p.Ops.Activity.OpenIncidents(p.Ctx.UserContext(), p.Caller(), p.query.Namespace, pinnedIncidents)
+// loadOpenIncidents pins the open stories of the page's namespace, whatever the filters are. Their rows leave the list.
+func (p *panel) loadOpenIncidents(listed []ops.ActivityRow) error {
+	ctx := p.Ctx.UserContext()
+	stories, _, err := p.Ops.Activity.Stories(ctx, p.Caller(), p.query.Namespace, math.MaxInt64, math.MaxInt)
 	if err != nil {
 		return err
 	}
-	rows := make([]ops.ActivityRow, len(list))
-	for n := range list {
-		i := &list[n].Incident
-		rows[n] = ops.ActivityRow{Kind: ops.RowIncident, ChangePosition: config.ChangePosition{Ms: i.StartMs}, Incident: i}
+	rows := make([]ops.ActivityRow, min(len(stories), pinnedIncidents))
+	for n := range rows {
+		at := slices.IndexFunc(listed, func(x ops.ActivityRow) bool { return tells(&x, stories[n]) })
+		if at < 0 {
+			rows[n], err = p.Ops.Activity.RowOf(ctx, p.Caller(), stories[n])
+			if err != nil {
+				return err
+			}
+			continue
+		}
+		rows[n] = listed[at]
+		listed = slices.Delete(listed, at, at+1)
+		p.Rows = slices.Delete(p.Rows, at, at+1)
 	}
 	pinned, err := rowsWithin(p.Request, p.query.Namespace, rows)
 	failing := slices.DeleteFunc(slices.Clone(p.Rows), func(r views.Row) bool { return !r.Failing })
-	p.Open = &views.OpenIncidents{Title: p.w.NoneOpen, Bad: open+len(failing) > 0, Rows: pinned}
-	if open > 0 {
-		p.Open.Title = i18n.Fill(p.w.OpenCount, p.Count(open), p.namesOf(pinned, open))
+	p.Open = &views.OpenIncidents{Title: p.w.NoneOpen, Bad: len(stories)+len(failing) > 0, Rows: pinned}
+	if all := slices.Concat(stories...); len(all) > 0 {
+		p.Open.Title = i18n.Fill(p.w.OpenCount, p.Count(len(stories)), outcomeview.StoryNames(p.Request, all))
 	} else if len(failing) > 0 {
 		p.Open.Title = i18n.Fill(p.w.FailingChanges, p.namesOf(failing, len(failing)))
 	}
 	return err
+}
+
+// tells reports whether a row is that of a story.
+func tells(x *ops.ActivityRow, story ops.Story) bool {
+	if x.Story != nil {
+		return x.Story[0].SharesCause(&story[0].Incident)
+	}
+	return x.Incident != nil && x.Incident.Key == story[0].Key && x.Incident.StartMs == story[0].StartMs
 }
 
 // namesOf lists the names of the first rows. There are `total` in all.

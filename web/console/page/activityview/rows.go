@@ -74,6 +74,9 @@ func (b builder) outline(x *ops.ActivityRow) (r views.Row) {
 	default:
 		r = b.turnover(x.Event)
 	}
+	if x.Story != nil {
+		b.addStory(&r, x)
+	}
 	r.Time = b.Moment(x.Ms)
 	namespace, _ := x.Place()
 	if namespace != "" {
@@ -138,6 +141,7 @@ func (b builder) incident(i *timeline.Incident, ended bool) views.Row {
 		Icon: "warning", Tone: "bad", Name: i.Key.Name, Text: outcomeview.DescribeIncident(b.Request, i),
 		Links: []views.Link{{Href: outcomeview.InvestigateURL(i), Text: b.w.Investigate}, {Href: page.ServiceURL(page.PathService, i.Key), Text: b.w.ViewService}},
 	}
+	r.Links = append(r.Links, views.Link{Href: r.Links[0].Href + "&kind=" + string(ops.RowInstances), Text: b.w.Instances})
 	if i.EndMs != 0 { // red is for what lasts
 		r.Tone = "wait"
 	}
@@ -148,15 +152,17 @@ func (b builder) incident(i *timeline.Incident, ended bool) views.Row {
 		r.Icon, r.Tone, r.Text = "off", "", b.w.Expired
 	case ended:
 		r.Icon, r.Tone, r.Text = "good", "good", i18n.Fill(b.w.Recovered, b.Words.Time.For(time.Duration(i.EndMs-i.StartMs)*time.Millisecond))
-	case i.Dismissed || i.Expired:
+	case i.Dismissed:
 		setState(&r, components.State{Kind: "off", Text: b.w.Closed})
+		r.Summary = page.WithToken(b.w.Dismissed, i.User)
+	case i.Expired:
+		setState(&r, components.State{Kind: "off", Text: b.w.Closed})
+		r.Summary = b.w.Expired
 	case i.EndMs != 0:
 		setState(&r, components.State{Kind: "good", Text: i18n.Fill(b.w.Resolved, b.Moment(i.EndMs).Clock)})
 	default:
 		setState(&r, components.State{Kind: "bad", Text: b.w.OpenIncident})
-		if b.Caller().May(auth.Write, auth.OfService(i.Key)) {
-			r.Dismiss = &views.Dismiss{Action: page.PathDismiss, ID: i.ID(), Back: b.Here(), CSRF: b.CSRF()}
-		}
+		r.Dismiss = DismissForm(b.Request, ops.Story{{Incident: *i}})
 	}
 	return r
 }

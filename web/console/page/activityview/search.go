@@ -146,7 +146,7 @@ func (s *rowSearch) addKeys(r *search.Record, x *ops.ActivityRow) error {
 }
 
 func textsOf(r *views.Row) []string {
-	texts := []string{r.Time.Clock, r.Author, r.Place.Name, r.Name + " " + r.Text, r.Summary, r.Comment, r.OutcomeText}
+	texts := []string{r.Time.Clock, r.Author, r.Place.Name, r.Name + " " + r.Text, r.Summary, r.Story, r.Comment, r.OutcomeText}
 	for _, m := range r.Members {
 		texts = append(texts, m.Text, m.Note)
 	}

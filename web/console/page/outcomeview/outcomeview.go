@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/timeline"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/activity"
@@ -94,9 +93,8 @@ func (b *builder) addHealth() {
 		if !x.IsBroken() {
 			p.Kind = "warn"
 		}
-	case ops.HealthDegraded:
-		p = b.add("warn", b.w.Degraded)
-		p.Title = b.w.DegradedHint
+	case ops.HealthDegraded: // it says nothing about the change
+		return
 	case ops.HealthPassed:
 		p = b.add("good", b.w.Healthy)
 		p.Title = i18n.Fill(b.w.PassedHint, b.Count(x.Checked))
@@ -177,20 +175,19 @@ func (b *builder) addPromotions() {
 // addProblem describes a failure that lasts, with the ways out.
 func (b *builder) addProblem() {
 	x, f := b.x, b.x.Failure
-	if f == nil || f.EndMs != 0 {
+	if f == nil || !x.IsBroken() {
 		return
 	}
 	b.Investigate = components.Tab{Text: b.w.Investigate, Href: InvestigateURL(&f.Incident)}
-	if !x.IsBroken() {
-		return
-	}
 	b.Problem = i18n.Fill(b.w.Problem, f.Key.Name, DescribeIncident(b.Request, &f.Incident), b.duration(f.StartMs-x.Last.AtMs))
 	b.Undo = UndoLink(b.Request, x)
 }
 
-// UndoLink returns the link that undoes a change. It is zero if the user may not, or nothing is left to undo.
+// UndoLink returns the link that undoes a failed change. It is zero if the user may not, nothing is left to undo, or
+// applications need a file that it would delete.
 func UndoLink(r *page.Request, x *ops.Outcome) components.Tab {
-	if x.Last.NID == 0 || !x.CanBeUndone() || !r.CanWrite(auth.OfConfig(x.Last.Key)) {
+	isPossible := x.Last.NID != 0 && x.CanBeUndone() && !x.DeletesUsedFile
+	if !isPossible || !r.CanWrite(auth.OfConfig(x.Last.Key)) {
 		return components.Tab{}
 	}
 	return components.Tab{Text: views.TextsIn(r.Words).Undo, Href: page.UndoURL(x.Last.NID)}
@@ -214,18 +211,29 @@ func DescribeIncident(r *page.Request, i *timeline.Incident) string {
 	return i18n.Fill(text, r.Count(i.Lost), r.Count(i.Before))
 }
 
-// OfFiles returns the outcome of the last change of each configuration. No script refreshes them. If the database can't be
-// read, they say that they are unknown.
-func OfFiles(r *page.Request, keys []config.Key) ([]views.Model, []ops.Outcome) {
-	ctx, cancel := WithTimeout(r)
-	defer cancel()
-	list, err := r.Ops.Outcomes.OfFiles(ctx, r.Caller(), keys)
-	if err != nil {
-		list = unknown(len(keys))
+// StoryURL returns the address of the page about a story.
+func StoryURL(s ops.Story) string {
+	if len(s.Services()) == 1 {
+		return InvestigateURL(&s[0].Incident)
 	}
-	models := make([]views.Model, len(list))
-	for i := range list {
-		models[i] = Describe(r, &list[i])
+	namespace := s[0].Key.Namespace
+	if slices.ContainsFunc(s, func(f *ops.Failure) bool { return f.Key.Namespace != namespace }) {
+		namespace = ""
 	}
-	return models, list
+	return page.ActivityURL(namespace, "", s[0].StartMs)
+}
+
+// StoryNames lists the first services of a story, and counts the rest.
+func StoryNames(r *page.Request, s ops.Story) string {
+	const most = 8
+	services := s.Services()
+	var names []string
+	for _, k := range services[:min(len(services), most)] {
+		names = append(names, k.Name)
+	}
+	text := strings.Join(names, ", ")
+	if more := len(services) - most; more > 0 {
+		text += " " + i18n.Fill(activity.TextsIn(r.Words).More, r.Count(more))
+	}
+	return text
 }

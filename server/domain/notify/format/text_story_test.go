@@ -1,0 +1,29 @@
+package format
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/nacre-server/nacre/server/domain/notify"
+)
+
+func TestIncidentsWithOneCauseShareALine(t *testing.T) {
+	change := notify.Related{DataID: "common.yml", User: "bob", AtMs: 60_000, Change: 7}
+	m := &notify.Message{Type: notify.ServiceIncident, Phase: notify.Started}
+	var names []string
+	for i := range 12 {
+		names = append(names, fmt.Sprintf("app%02d", i))
+		m.Items = append(m.Items, notify.Item{NamespaceName: "prod", Group: "g", Service: names[i], Instances: 2, Lost: 1, LikelyCause: &change})
+	}
+	m.Items = append(m.Items, notify.Item{NamespaceName: "prod", Group: "g", Service: "mail", Instances: 2, Lost: 2, Related: []notify.Related{change}})
+	m.Total = len(m.Items)
+	want := []string{
+		"prod: lost 12 of 24 instances. Likely cause: common.yml at 1970-01-01 00:01 UTC by bob. Services: " + strings.Join(names, ", "),
+		"prod / g / mail: lost 2 of 2 instances. Last change: common.yml at 1970-01-01 00:01 UTC by bob",
+	}
+	if got := Of(m, "en", "").Lines; !slices.Equal(got, want) {
+		t.Errorf("got  %q\nwant %q", got, want)
+	}
+}

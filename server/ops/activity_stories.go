@@ -1,0 +1,235 @@
+package ops
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/timeline"
+)
+
+// Story is the failures that have one likely cause, the first to begin first. A failure without one is a story of its own.
+type Story []*Failure
+
+// storiesOf groups failures, in the order in which their stories first occur.
+func storiesOf(failures []*Failure) (list []Story) {
+	byChange := make(map[int64]int)
+	for _, f := range failures {
+		if f.Blame == nil {
+			list = append(list, Story{f})
+		} else if at, known := byChange[f.Blame.Change]; known {
+			list[at] = append(list[at], f)
+		} else {
+			byChange[f.Blame.Change] = len(list)
+			list = append(list, Story{f})
+		}
+	}
+	for _, s := range list {
+		slices.SortFunc(s, func(a, b *Failure) int { return cmp.Or(cmp.Compare(a.StartMs, b.StartMs), a.Key.Compare(b.Key)) })
+	}
+	return list
+}
+
+func failuresOf(list []*timeline.Incident) []*Failure {
+	failures := make([]*Failure, len(list))
+	for n, i := range list {
+		failures[n] = &Failure{Incident: *i}
+	}
+	return failures
+}
+
+// Services returns the services that failed, sorted.
+func (s Story) Services() (keys []naming.Key) {
+	for _, f := range s {
+		keys = append(keys, f.Key)
+	}
+	slices.SortFunc(keys, naming.Key.Compare)
+	return slices.Compact(keys)
+}
+
+// Sum describes the story as one failure, which lasts as long as any of its failures. Its key is that of the first.
+func (s Story) Sum() *Failure {
+	if len(s) == 1 {
+		return s[0]
+	}
+	sum := *s[0]
+	sum.Before, sum.Lost = 0, 0
+	counted := make(map[naming.Key]bool, len(s))
+	for _, f := range slices.Backward(s) {
+		if !counted[f.Key] { // a service can fail again
+			counted[f.Key] = true
+			sum.Before += f.Before
+			sum.Lost += f.Lost
+		}
+		if f.Cause != sum.Cause {
+			sum.Cause = ""
+		}
+		if sum.EndMs != 0 && (f.EndMs == 0 || f.EndMs > sum.EndMs) {
+			sum.EndMs = f.EndMs
+		}
+		sum.Early = sum.Early && f.Early
+		sum.Expired = sum.Expired || f.Expired
+		sum.Dismissed = sum.Dismissed || f.Dismissed
+		sum.User = cmp.Or(sum.User, f.User)
+	}
+	if sum.EndMs == 0 {
+		sum.Expired, sum.Dismissed = false, false
+	}
+	return &sum
+}
+
+// Open returns the failures that last.
+func (s Story) Open() Story {
+	return slices.DeleteFunc(slices.Clone(s), func(f *Failure) bool { return f.EndMs != 0 })
+}
+
+// Stories is like Incidents for whole stories. An open story has only its open incidents. It reads nothing from the database
+// if sinceMs is math.MaxInt64.
+func (o Activity) Stories(ctx context.Context, c Caller, namespace string, sinceMs int64, most int) (list []Story, open int, _ error) {
+	found, _, err := o.latestIncidents(ctx, c, namespace, sinceMs, math.MaxInt)
+	list = storiesOf(failuresOf(found))
+	for n, s := range list {
+		if slices.ContainsFunc(s, func(f *Failure) bool { return f.EndMs == 0 }) {
+			list[n] = s.Open()
+			open++
+		}
+	}
+	return list[:min(len(list), most)], open, err
+}
+
+// Uses reports whether a service of a story subscribed to a configuration when it failed.
+func (o Activity) Uses(c Caller, s Story, k config.Key) bool {
+	return c.views(k) && slices.ContainsFunc(s, func(f *Failure) bool { return slices.Contains(o.suspects(&f.Incident), k) })
+}
+
+// storyIndex has the stories around a page that tells each in one row.
+type storyIndex struct {
+	list []Story
+	// told has the failures of each service whose story begins in the period of the page.
+	told map[naming.Key][]*Failure
+}
+
+// readStories finds the stories of a page, and those that its changes have caused.
+func (o Activity) readStories(ctx context.Context, s *activityScope) (complete int64, _ error) {
+	within := timeline.RelatedWithin.Milliseconds()
+	list, _, complete, err := o.spans(ctx, s, slotOf(s.floorMs)-within, s.Before.Ms+within)
+	list = slices.DeleteFunc(list, func(i *timeline.Incident) bool {
+		isUnrelated := s.Config.DataID != "" && !slices.Contains(o.suspects(i), s.Config)
+		return isUnrelated || !s.hasAuthor("", i.Key.Name, i.Key.Group) && !s.hasAuthor(i.User)
+	})
+	s.stories.list = storiesOf(failuresOf(list))
+	s.stories.told = make(map[naming.Key][]*Failure)
+	if s.Text != "" || s.search != nil { // a filter still finds the events
+		return complete, err
+	}
+	for _, story := range s.stories.list {
+		for _, f := range story {
+			if s.inPeriod(story[0].StartMs) {
+				s.stories.told[f.Key] = append(s.stories.told[f.Key], f)
+			}
+		}
+	}
+	return complete, err
+}
+
+// storyRows is like startsAndEnds with one row for each story: at its start or, if that is before the period, at its end.
+func (o Activity) storyRows(ctx context.Context, s *activityScope) (rows []ActivityRow, complete int64, _ error) {
+	complete, err := o.readStories(ctx, s)
+	var single []Occurrence
+	for _, story := range s.stories.list {
+		i := &story.Sum().Incident
+		x := Occurrence{Ms: i.StartMs, Incident: i}
+		if i.StartMs < s.FromMs {
+			x.Ms, x.Ended = i.EndMs, true
+		}
+		switch {
+		case x.Ms == 0 || !s.inPeriod(x.Ms):
+		case i.Blame == nil:
+			single = append(single, x)
+		default:
+			row := x.row()
+			row.Story = story
+			rows = append(rows, row)
+		}
+	}
+	return append(s.found(rows), s.rowsOf(single)...), complete, err
+}
+
+// isTold reports whether a story tells that instances or their clients went down or came back.
+func (o Activity) isTold(s *activityScope, e *timeline.Event) bool {
+	if s.stories == nil || len(s.stories.told) == 0 || e.Up+e.Down == 0 {
+		return false
+	}
+	tells := func(f *Failure) bool {
+		fromMs := f.StartMs
+		if e.Down > 0 {
+			fromMs -= timeline.MinuteMs
+		}
+		return e.AtMs >= fromMs && (f.EndMs == 0 || e.AtMs <= f.EndMs+timeline.MinuteMs)
+	}
+	isTold := func(service naming.Key) bool { return slices.ContainsFunc(s.stories.told[service], tells) }
+	if e.Kind == timeline.Clients {
+		return slices.ContainsFunc(o.d.Timeline.Subject(e.Key).Services, isTold)
+	}
+	return e.Kind == timeline.Instances && isTold(e.Key)
+}
+
+// foldStories gives each change the story that it caused, instead of a row of its own. A story that began much later
+// keeps its row.
+func (s *activityScope) foldStories(rows []ActivityRow) []ActivityRow {
+	byRow := make(map[int64]Story)
+	for _, story := range s.stories.list {
+		for _, f := range story {
+			if f.Blame != nil && story[0].StartMs-f.Blame.AtMs <= timeline.RelatedWithin.Milliseconds() {
+				byRow[f.Blame.NID] = story
+			}
+		}
+	}
+	if len(byRow) == 0 {
+		return rows
+	}
+	folded := make(map[int64]bool)
+	for n := range rows {
+		r := &rows[n]
+		for _, list := range [][]Version{r.Changes, r.Stages} {
+			for i := range list {
+				if story := byRow[list[i].NID]; story != nil && r.Burst == nil {
+					r.Story = story
+					folded[story[0].Blame.Change] = true
+				}
+			}
+		}
+	}
+	return slices.DeleteFunc(rows, func(r ActivityRow) bool {
+		return r.Changes == nil && r.Story != nil && folded[r.Story[0].Blame.Change]
+	})
+}
+
+// RowOf returns the row of a story. It is that of its likely cause, if the caller may view one.
+func (o Activity) RowOf(ctx context.Context, c Caller, story Story) (ActivityRow, error) {
+	i := &story.Sum().Incident
+	row := Occurrence{Ms: i.StartMs, Incident: i}.row()
+	cause, err := o.causeRow(ctx, c, i)
+	if cause != nil {
+		row = *cause
+	}
+	row.Story = story
+	return row, err
+}
+
+// causeRow returns the row of an incident's likely cause with all its stages, nil if Outcomes.Cause has none.
+func (o Activity) causeRow(ctx context.Context, c Caller, i *timeline.Incident) (*ActivityRow, error) {
+	v, err := Outcomes(o).Cause(ctx, c, i)
+	if v == nil {
+		return nil, err
+	}
+	row := ActivityRow{Kind: RowChange, ChangePosition: config.ChangePosition{Ms: v.AtMs, NID: v.NID}, Changes: []Version{*v}}
+	rows, err := o.foldStages(ctx, o.scope(c, ActivityQuery{}), []ActivityRow{row})
+	if len(rows) == 1 {
+		row = rows[0]
+	}
+	return &row, err
+}
