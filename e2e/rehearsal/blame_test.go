@@ -69,8 +69,8 @@ func TestOtherTroubleIsNotBlamed(t *testing.T) {
 			result = "paused, then completed"
 		case r.State == "completed":
 			result = "completed"
-		case r.State == "rolledBack" && strings.Contains(r.Reason, "probably not the cause"):
-			result = "rolled back, then cleared"
+		case r.State == "rolledBack" && strings.Contains(r.Reason, "Still failing after the rollback"):
+			result = "rolled back, and still failing"
 		default:
 			t.Errorf("%s was blamed", d.name)
 		}

@@ -19,13 +19,13 @@ var portalChanges = []portalChange{
 	{"harmless", "greeting: hello", "greeting: hi", "passed", true},
 	{"invalid regular expression", "[a-z]+", "[a-z", "failures", false},
 	{"value fails validation", "session-minutes: 30", "session-minutes: 0", "failures", false},
-	{"path needs a login", "/hello,", "", "failures", false},
-	{"rate limit 0", "rate-limit: 100", "rate-limit: 0", "failures", false},
+	{"path needs a login", "/hello,", "", "doubtful", false},
+	{"rate limit 0", "rate-limit: 100", "rate-limit: 0", "doubtful", false},
 	{"key of a wrong length", "0123456789abcdef", "secret", "failures", false},
 	{"a laptop's upload path", "/tmp", "/Users/anna/upload", "failures", false},
 	{"core above maximum", "core: 4", "core: 40", "failures", false},
 	{"another service's file", "portal:", "billing:", "failures", false},
-	{"wrong database password", "password: right", "password: wrong", "failures", true},
+	{"wrong database password", "password: right", "password: wrong", "doubtful", true},
 	{"discovery group of the test stage", "portal:", "spring.cloud.nacos.discovery.group: test\nportal:", "moved", true},
 }
 
@@ -49,8 +49,8 @@ func TestRealisticChanges(t *testing.T) {
 			r = s.followRollout("portal.yml", func(r *rolloutState) bool { return r.Cause != "noStart" })
 		}
 		t.Logf("%s: %v", change.name, r)
-		if r.Cause != change.want || !change.needsStart && r.State != "rolledBack" {
-			t.Errorf("%s: want the cause %s, and a rollback unless it needs a start", change.name, change.want)
+		if r.Cause != change.want || r.Cause == "failures" && r.State != "rolledBack" {
+			t.Errorf("%s: want the cause %s, and a rollback for failures", change.name, change.want)
 		}
 		if r.State == "completed" {
 			s.publish("portal.yml", good)

@@ -26,7 +26,13 @@ func (o Rollouts) recordAfter(ctx context.Context, a *admitted) (*rollout.Record
 		if first.promotes {
 			e.State = rollout.Completed
 		}
-		if first.promotes || was.Last().Cause.IsFailure() {
+		pause := was.Last()
+		namesClients := pause.Cause == rollout.Doubtful || pause.Cause == rollout.Failures
+		if namesClients && !first.promotes { // they are checked again
+			e.Failed = pause.Failed
+			e.Evidence = &rollout.Evidence{Results: pause.Facts().Results}
+		}
+		if first.promotes || pause.Cause.IsFailure() {
 			e = o.withDigests(was, e)
 		}
 		return was.After(e), nil

@@ -120,7 +120,7 @@ func (d Disturbance) KeyList() string { return shorten(strings.Join(d.Keys, ", "
 
 func (d Disturbance) whoFailed() string {
 	if d.Failed.Failed == 0 {
-		return "its clients failed"
+		return "its clients failed, or their responses were in doubt"
 	}
 	return fmt.Sprintf("%d of %d clients failed", d.Failed.Failed, d.Failed.Of)
 }

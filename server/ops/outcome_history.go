@@ -73,7 +73,7 @@ func (b *outcomeBatch) addCanaryStage(f *fate) {
 			f.stage = StageRolledBack
 		}
 		r := b.d.Rollouts.Record(p.Rollout)
-		f.failed = r != nil && r.Last().State != rollout.Running && r.Last().Cause.IsFailure() && !r.Last().Facts().Unrelated
+		f.failed = r != nil && r.Last().State != rollout.Running && r.Last().Cause.IsFailure()
 	}
 	if f.last.Op == config.OpDelete {
 		f.undo = &f.last

@@ -101,7 +101,7 @@ func (o Rollouts) rolledBack(c Caller, ch *candidate) *rollout.Record {
 		}
 		published := Configs(o).formal(ch.Key)
 		confirmsGuess := !c.reads(r.Keys()[i]) && Configs(o).typedSecrets(c, ch) != ""
-		if r.Last().State == rollout.Completed || facts.Unrelated || confirmsGuess || published != nil && published.Digest() == md5 {
+		if r.Last().State == rollout.Completed || confirmsGuess || published != nil && published.Digest() == md5 {
 			return nil
 		}
 		return r
@@ -149,7 +149,7 @@ func (o Rollouts) repeatedValues(ctx context.Context, c Caller, ch *candidate) [
 		if len(tried) == 0 || !containsAll(wanted, tried) {
 			continue
 		}
-		if r.Last().State == rollout.Completed || r.Last().Facts().Unrelated {
+		if r.Last().State == rollout.Completed {
 			return nil
 		}
 		return []Disturbance{repeatOf(ch.Key, r, slices.Sorted(maps.Keys(tried)))}

@@ -64,7 +64,7 @@ func TestNamespaceRequiresTest(t *testing.T) {
 	r := newTrial(t)
 	r.must(r.Namespaces.SetAccess(t.Context(), r.as("admin"), r.k.Namespace, review.AccessChange{RequireTest: new(true)}))
 	r.must(r.write("rw", "211", guardedRollout))
-	for range 3 {
+	for range 2 {
 		r.must(r.passStep(r.latest()))
 	}
 	r.want(rollout.Paused, rollout.Untested, "111")

@@ -10,7 +10,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/rollout"
 )
@@ -62,9 +61,9 @@ func (o Rollouts) Run(ctx context.Context, c Caller, failed func(error)) error {
 	}
 }
 
-// needsWatching reports whether a rollout is active, or was rolled back and may have left broken clients.
+// needsWatching reports whether a rollout is active, or went back and may have left broken clients.
 func (o Rollouts) needsWatching(r *rollout.Record) bool {
-	if !o.justRolledBack(r) {
+	if !o.justWentBack(r) {
 		return r.IsActive()
 	}
 	e := r.Last()
@@ -95,41 +94,23 @@ func (o Rollouts) checkIfDue(ctx context.Context, r *rollout.Record, w *watched)
 	return o.recheck(ctx, r, w.Watch)
 }
 
-// recheck records which clients are still broken after a rollback, and whether that clears the change.
+// recheck records which clients are still broken after a rollback.
 func (o Rollouts) recheck(ctx context.Context, r *rollout.Record, w *rollout.Watch) error {
 	if !o.d.Rollouts.StoresHealth() {
 		return nil
 	}
 	census := o.census(ctx, r, nil)
-	now, known := w.Recheck(census, r)
-	mayOnlySeemBroken := len(now.Broken) > 0 && len(census.Missing) > 0
-	if !known || mayOnlySeemBroken || r.Last().Rechecked && slices.Equal(now.Broken, r.Last().Broken) {
+	broken, known := w.Recheck(census, r)
+	mayOnlySeemBroken := len(broken) > 0 && len(census.Missing) > 0
+	if !known || mayOnlySeemBroken || r.Last().Rechecked && slices.Equal(broken, r.Last().Broken) {
 		return nil
 	}
 	next := *r
 	next.Events = slices.Clone(r.Events)
 	e := next.Last()
-	if !e.Rechecked && now.Unchanged && o.reachesListeners(r) {
-		facts := e.Facts()
-		facts.Unrelated = true
-		e.Evidence = &facts
-	}
-	e.Broken = now.Broken
+	e.Broken = broken
 	e.Rechecked = true
 	return o.d.Rollouts.Save(ctx, journal.Actor{}, &next)
-}
-
-// reachesListeners reports whether going back to the published versions repairs a failed refresh; see
-// delivery.Session.Interim.
-func (o Rollouts) reachesListeners(r *rollout.Record) bool {
-	return !slices.ContainsFunc(r.Keys(), func(k config.Key) bool {
-		e := Configs(o).formal(k)
-		if e == nil || e.EncryptedDataKey != "" {
-			return true
-		}
-		t, _ := format.Named(e.Type, k.DataID)
-		return !format.HasSettings(t, e.Content)
-	})
 }
 
 // tend checks a rollout once, and makes the change that follows. Each change is conditional on the version of the record,

@@ -90,8 +90,13 @@ func (o Rollouts) Made(v *Version) bool {
 	return len(o.d.Rollouts.Select(spans)) > 0
 }
 
+// justRolledBack leaves out what a user has rolled back, unless clients are still broken.
 func (o Rollouts) justRolledBack(r *rollout.Record) bool {
-	if r.Plan == nil || r.Last().State != rollout.RolledBack {
+	return o.justWentBack(r) && (r.Last().State == rollout.RolledBack || len(r.Last().Broken) > 0)
+}
+
+func (o Rollouts) justWentBack(r *rollout.Record) bool {
+	if r.Plan == nil || !r.Last().State.WentBack() {
 		return false
 	}
 	return clock.Millis(o.d.Clock)-r.Last().AtMs < rolledBackShown.Milliseconds()

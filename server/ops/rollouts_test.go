@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -208,6 +209,26 @@ func TestHotFixDoesNotHideFailures(t *testing.T) {
 	r.want(rollout.Paused, rollout.Failures, "131")
 	r.must(r.failStep(r.latest(), 2))
 	r.want(rollout.RolledBack, rollout.Failures, "131")
+}
+
+func TestRollbackByUserNamesClientsThatStillFail(t *testing.T) {
+	r := newTrial(t)
+	r.must(r.write("rw", "211", guardedRollout))
+	r.must(r.failStep(r.latest(), 1))
+	r.must(r.act("rw", ActStop))
+	r.d.Census = func(ctx context.Context, k []config.Key, g *config.GrayTarget) *rollout.Census {
+		c := healthyCensus(ctx, k, g)
+		c.Instances["10.1.0.0"][0].Registration = health.Unhealthy
+		return c
+	}
+	if !r.Rollouts.needsWatching(r.latest()) {
+		t.Fatal("the clients are not checked again")
+	}
+	r.must(r.Rollouts.recheck(t.Context(), r.latest(), rollout.NewWatch(r.latest(), r.now.Now(), false)))
+	status := r.Rollouts.Status(t.Context(), r.as("rw"), r.k)
+	if reason := r.latest().Last().Reason(); len(status) != 1 || !strings.Contains(reason, "Still failing after the rollback: 10.1.0.0") {
+		t.Errorf("%v: %s", status, reason)
+	}
 }
 
 func TestCanaryCannotOverrideHotFixOnAnotherLine(t *testing.T) {

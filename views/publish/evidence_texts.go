@@ -12,14 +12,15 @@ type EvidenceTexts struct {
 	NoSeries                       string
 	Gaps                           GapTexts
 
-	Failed                                       string // failed clients, all
-	Comparison                                   string // responses, four percentages
-	Queried, Starts, Logging, Idle               string // number
-	Rivals, Missing, Unrelated                   string // names
-	Moved                                        string // addresses
-	Uncompared, TooLittle, Uncounted, NotStarted string
-	NoStart, Untested, AwaitStart                string
-	WaitsForStart, OnlyStarted, Skipped          string
+	Failed                              string // failed clients, all
+	Together                            string // responses, failed ones, usual failed ones, usual responses
+	Doubtful, Decide                    string
+	Queried, Starts, Logging            string // number
+	Rivals, Missing                     string // names
+	Moved                               string // addresses
+	Uncompared, Uncounted, NotStarted   string
+	NoStart, Untested, AwaitStart       string
+	WaitsForStart, OnlyStarted, Skipped string
 
 	Finish, FinishTitle, RollBack, RollBackTitle     string
 	FinishText                                       string // clients
@@ -45,7 +46,7 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	AndMore:    " and %s more client{|s}",
 	SeesLittle: "%s: the rollout sees only crashes and failed starts.",
 	Sees:       "%s: the rollout sees crashes, failed starts, %s.",
-	Endpoint:   "its health endpoint", Counts: "failed responses, logged errors", Query: "the Prometheus query", Comma: ", ",
+	Endpoint:   "its health endpoint", Counts: "failed and slow responses, logged errors", Query: "the Prometheus query", Comma: ", ",
 	Request:  "%s.",
 	NoSeries: "The Prometheus query has no result for it; check its traffic and the scrape interval.",
 	Gaps: GapTexts{
@@ -59,21 +60,20 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 		Metrics:  "To see failed responses and logged errors, expose the actuator's metrics or set health-query.",
 	},
 	Failed:        "%s of %s canary clients failed.",
-	Comparison:    "Of %s responses, %s%% were 4xx or 5xx (usually %s%%). Logged errors per 100 responses: %s (usually %s).",
+	Together:      "Of %s responses, %s were 4xx or 5xx (usually %s of %s).",
+	Doubtful:      "The comparison of responses needs your decision.",
+	Decide:        "Roll back, or resume to accept this.",
 	Queried:       "The Prometheus query confirmed %s.",
 	Starts:        "%s client{|s} started with this content.",
 	Rivals:        "Another rollout had reached the same clients: %s.",
 	Missing:       "No response from %s, whose clients are not watched.",
-	Unrelated:     "Still failing after the rollback: %s. The change was probably not the cause; check their dependencies.",
 	Logging:       "%s client{|s} kept logging errors after receiving the change; see the log from then on.",
 	Moved:         "Started with this content, and registered in another group or namespace: %s. Roll back, or resume if that is intended.",
 	Uncompared:    "No other clients are left to compare with, so another cause is possible.",
-	Idle:          "Responses of %s client{|s} untested: too little traffic.",
-	TooLittle:     "Responses untested: too little traffic.",
 	Uncounted:     "Responses not checked.",
 	NotStarted:    "The rollout saw no process start with this content, so it did not test values that are read only at startup.",
 	NoStart:       "Waiting for a process to start with this content and pass its checks. Restart one client, of any application.",
-	Untested:      "The namespace requires a test, but no check has confirmed the clients, or they had too little traffic.",
+	Untested:      "The namespace requires a test, and nothing has confirmed the canary yet. It needs traffic without errors or, if it counts no requests, a health check.",
 	AwaitStart:    "Wait until a process has started with the change",
 	OnlyStarted:   "Only processes that started with this content fail, so a value that is read at startup may be wrong.",
 	Skipped:       "The remaining tests were skipped.",
@@ -92,7 +92,7 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	AndMore:    " 及另外 %s 个客户端",
 	SeesLittle: "%s：分批发布只能发现崩溃和启动失败。",
 	Sees:       "%s：分批发布可观察崩溃、启动失败、%s。",
-	Endpoint:   "健康检查接口", Counts: "失败的响应、错误日志", Query: "Prometheus 查询", Comma: "、",
+	Endpoint:   "健康检查接口", Counts: "失败或变慢的响应、错误日志", Query: "Prometheus 查询", Comma: "、",
 	Request:  "%s。",
 	NoSeries: "Prometheus 查询没有该应用的结果，请检查其流量和抓取间隔。",
 	Gaps: GapTexts{
@@ -106,21 +106,20 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 		Metrics:  "如需观察失败的响应和错误日志，请暴露 Actuator 的 metrics 接口，或设置 health-query。",
 	},
 	Failed:        "灰度客户端故障 %s / %s。",
-	Comparison:    "%s 个响应中 %s%% 为 4xx 或 5xx（通常为 %s%%），每 100 个请求有 %s 条错误日志（通常为 %s）。",
+	Together:      "%s 个响应中 %s 个为 4xx 或 5xx（通常为 %s / %s）。",
+	Doubtful:      "响应对比的结果需要你来决定。",
+	Decide:        "请回滚；如可接受，请继续。",
 	Queried:       "Prometheus 查询确认了 %s 个。",
 	Starts:        "%s 个客户端已使用该内容启动。",
 	Rivals:        "另一个分批发布也覆盖了这些客户端：%s。",
 	Missing:       "节点 %s 无响应，其客户端未被观察。",
-	Unrelated:     "回滚后仍未恢复：%s。原因很可能不是此变更，请检查其依赖。",
 	Logging:       "%s 个客户端收到变更后持续记录错误，请查看此后的日志。",
 	Moved:         "以下客户端使用该内容启动后，注册到了其他分组或命名空间：%s。请回滚；如属预期，请继续。",
 	Uncompared:    "没有可供对比的其他客户端，也可能是其他原因。",
-	Idle:          "%s 个客户端的响应未经验证：流量太少。",
-	TooLittle:     "响应未经验证：流量太少。",
 	Uncounted:     "未检查响应。",
 	NotStarted:    "本次分批发布期间未发现有进程使用该内容启动，因此没有验证只在启动时读取的值。",
 	NoStart:       "正在等待有进程使用该内容启动并通过检查。请重启任一应用的一个客户端。",
-	Untested:      "该命名空间要求验证，但没有检查确认客户端状态，或流量太少。",
+	Untested:      "该命名空间要求验证，但灰度尚未得到确认。需要没有错误的流量；不统计请求的应用则需要健康检查。",
 	AwaitStart:    "等待有进程使用该变更启动",
 	OnlyStarted:   "只有使用该内容启动的进程出现故障，启动时读取的值可能有误。",
 	Skipped:       "已跳过剩余的验证。",

@@ -85,8 +85,6 @@ type Signals struct {
 	Restarts bool
 	// Baseline has the answers from before the change in question, and Checks the current ones.
 	Baseline, Checks Checks
-	// Counts is the result of comparing what it counts itself.
-	Counts Answer
 	// Hangs means that the network is not to blame for a Silent endpoint.
 	Hangs bool
 }
@@ -115,7 +113,7 @@ func Judge(s Signals) State {
 func (s Signals) judgeChecks() State {
 	hadEndpoint := s.Baseline.Endpoint == Up
 	switch {
-	case hadEndpoint && s.Checks.Endpoint == Down, s.Counts == Down:
+	case hadEndpoint && s.Checks.Endpoint == Down:
 		return Failing
 	case hadEndpoint && s.Checks.Endpoint == Silent && s.Hangs:
 		return Failing

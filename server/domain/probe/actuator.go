@@ -19,7 +19,7 @@ const (
 	// maxOwnURIs limits the actuator's paths that are subtracted, each with a request.
 	maxOwnURIs = 8
 	// Registries differ in whether this filter takes the names of series or of their families.
-	prometheusPath = "/prometheus?includedNames=http_server_requests_seconds,http_server_requests_seconds_count," +
+	prometheusPath = "/prometheus?includedNames=http_server_requests_seconds,http_server_requests_seconds_count,http_server_requests_seconds_sum," +
 		"logback_events,logback_events_total,log4j2_events,log4j2_events_total"
 )
 
@@ -131,9 +131,9 @@ func (r *actuator) isOwn(uri string) bool {
 }
 
 var (
-	seriesLine  = regexp.MustCompile(`(?m)^(http_server_requests_seconds_count|log(?:back|4j2)_events_total)(\{.*\}) (\S+)`)
+	seriesLine  = regexp.MustCompile(`(?m)^(http_server_requests_seconds_(?:count|sum)|log(?:back|4j2)_events_total)(\{.*\}) (\S+)`)
 	uriLabel    = regexp.MustCompile(`[{,]uri="([^"]*)"`)
-	failedLabel = regexp.MustCompile(`[{,]status="[45]\d\d"`)
+	failedLabel = regexp.MustCompile(`[{,]status="([45])\d\d"`)
 )
 
 func (r *actuator) scrape(ctx context.Context) (c health.Counts) {
@@ -151,9 +151,18 @@ func (r *actuator) scrape(ctx context.Context) (c health.Counts) {
 		if uri := uriLabel.FindStringSubmatch(labels); uri != nil && r.isOwn(uri[1]) {
 			continue
 		}
+		if strings.HasSuffix(name, "_sum") {
+			c.TimeMs += countOf(1000 * value)
+			continue
+		}
 		c.Requests += countOf(value)
-		if failedLabel.MatchString(labels) {
-			c.Failed += countOf(value)
+		class := failedLabel.FindStringSubmatch(labels)
+		if class == nil {
+			continue
+		}
+		c.Failed += countOf(value)
+		if class[1] == "5" {
+			c.ServerErrors += countOf(value)
 		}
 	}
 	r.failed = r.failed || !found
@@ -170,6 +179,7 @@ func countOf(value float64) int64 {
 
 // metric is a response of the endpoint metrics: the sum of all series with the requested tags.
 type metric struct {
+	BaseUnit     string
 	Measurements []struct {
 		Statistic string
 		Value     float64
@@ -200,29 +210,45 @@ func (r *actuator) metric(ctx context.Context, name string, tags ...string) (cou
 	return 0, m
 }
 
-// requests counts the requests with some tags. It reads the actuator's own last, so that they never seem to be traffic.
-func (r *actuator) requests(ctx context.Context, tags ...string) (count int64, all metric) {
-	count, all = r.metric(ctx, requestsMetric, tags...)
+// timeMs returns the sum of the response times. Its unit is that of the application's first registry.
+func (m *metric) timeMs() int64 {
+	perUnit := map[string]float64{"seconds": 1e3, "milliseconds": 1, "microseconds": 1e-3, "nanoseconds": 1e-6}[m.BaseUnit]
+	for _, x := range m.Measurements {
+		if x.Statistic == "TOTAL_TIME" {
+			return countOf(perUnit * x.Value)
+		}
+	}
+	return 0
+}
+
+// requests counts the requests with some tags, and their time. It reads the actuator's own last, so that they never seem
+// to be traffic.
+func (r *actuator) requests(ctx context.Context, tags ...string) (c health.Counts, all metric) {
+	c.Requests, all = r.metric(ctx, requestsMetric, tags...)
+	c.TimeMs = all.timeMs()
 	own := slices.DeleteFunc(slices.Clone(all.values("uri")), func(uri string) bool { return !r.isOwn(uri) })
 	slices.Sort(own)
 	for _, uri := range own[:min(len(own), maxOwnURIs)] {
-		n, _ := r.metric(ctx, requestsMetric, append(slices.Clip(tags), "uri:"+uri)...)
-		count -= n
+		n, m := r.metric(ctx, requestsMetric, append(slices.Clip(tags), "uri:"+uri)...)
+		c.Requests -= n
+		c.TimeMs -= m.timeMs()
 	}
-	return count, all
+	return c, all
 }
 
-func (r *actuator) query(ctx context.Context, logMetric string) (c health.Counts) {
-	var all metric
-	c.Requests, all = r.requests(ctx)
+func (r *actuator) query(ctx context.Context, logMetric string) health.Counts {
+	c, all := r.requests(ctx)
 	outcomes := all.values("outcome")
 	r.failed = r.failed || outcomes == nil
-	for _, outcome := range []string{"CLIENT_ERROR", "SERVER_ERROR"} {
-		if slices.Contains(outcomes, outcome) { // any other would be a 404
-			n, _ := r.requests(ctx, "outcome:"+outcome)
-			c.Failed += n
+	countOutcome := func(outcome string) int64 {
+		if !slices.Contains(outcomes, outcome) { // that would be a 404
+			return 0
 		}
+		part, _ := r.requests(ctx, "outcome:"+outcome)
+		return part.Requests
 	}
+	c.ServerErrors = countOutcome("SERVER_ERROR")
+	c.Failed = c.ServerErrors + countOutcome("CLIENT_ERROR")
 	if logMetric != "" {
 		c.Errors, _ = r.metric(ctx, logMetric, "level:error")
 	}

@@ -54,6 +54,7 @@ func (b *springBoot) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case name == "/prometheus":
 		for s, n := range b.counts {
 			fmt.Fprintf(w, "http_server_requests_seconds_count{error=\"none\",status=\"%d\",uri=%q} %d\n", s.status, s.uri, n)
+			fmt.Fprintf(w, "http_server_requests_seconds_sum{error=\"none\",status=\"%d\",uri=%q} %g\n", s.status, s.uri, float64(n)/4)
 		}
 		fmt.Fprint(w, "logback_events_total{level=\"error\"} 3.0\nlogback_events_total{level=\"warn\"} 9.0\n")
 	case name == "/metrics":
@@ -87,7 +88,8 @@ func (b *springBoot) writeRequests(w http.ResponseWriter, filter []string) {
 	for tag, set := range values {
 		available = append(available, map[string]any{"tag": tag, "values": slices.Collect(maps.Keys(set))})
 	}
-	_ = json.NewEncoder(w).Encode(map[string]any{"measurements": []any{map[string]any{"statistic": "COUNT", "value": total}}, "availableTags": available})
+	measurements := []map[string]any{{"statistic": "COUNT", "value": total}, {"statistic": "TOTAL_TIME", "value": float64(total) / 4}}
+	_ = json.NewEncoder(w).Encode(map[string]any{"baseUnit": "seconds", "measurements": measurements, "availableTags": available})
 }
 
 func TestCountsLeaveOutTheActuator(t *testing.T) {
@@ -111,7 +113,9 @@ func TestCountsLeaveOutTheActuator(t *testing.T) {
 			t.Errorf("%v: no reading: %v", exposed, i.NoMetrics)
 		default:
 			// The endpoint metrics counts the requests of a reading while it is taken.
-			if c := i.Reading.Total; c.Requests > 100 || c.Requests < 100-maxOwnURIs || c.Failed != 20 || c.Errors != 3 {
+			c := i.Reading.Total
+			want := health.Counts{Requests: c.Requests, Failed: 20, Errors: 3, ServerErrors: 5, TimeMs: 250 * c.Requests}
+			if c.Requests > 100 || c.Requests < 100-maxOwnURIs || c != want {
 				t.Errorf("%v: %+v", exposed, c)
 			}
 		}

@@ -269,7 +269,7 @@ func (a *Apps) trace(t appTarget, got reply) {
 		words = []any{words[0], "counts"}
 	}
 	if r := got.reading; r != nil {
-		words = append(words, r.Total.Requests, r.Total.Failed, r.Total.Errors)
+		words = append(words, r.Total.Requests, r.Total.Failed, r.Total.Errors, r.Total.ServerErrors, r.Total.TimeMs)
 	}
 	failpoint.Trace(clock.Millis(a.cfg.Clock), words...)
 }

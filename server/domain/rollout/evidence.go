@@ -22,11 +22,12 @@ type Evidence struct {
 	Queried  int `json:"queried,omitzero"`
 	Counted  int `json:"counted,omitzero"`
 	Compared int `json:"compared,omitzero"`
-	// Canary was compared with Usual. After failures, they are the counts of the clients that failed.
-	Canary health.Counts `json:"canary,omitzero"`
-	Usual  health.Counts `json:"usual,omitzero"`
-	// Logging is the number of canary clients that have logged errors ever since they received it.
-	Logging int `json:"logging,omitzero"`
+	// Results has the comparisons that caused the event. For a step that has passed, it has all of them.
+	Results []Result `json:"results,omitzero"`
+	// Canary, Usual and Logging stand in for Results in the events of earlier versions.
+	Canary  health.Counts `json:"canary,omitzero"`
+	Usual   health.Counts `json:"usual,omitzero"`
+	Logging int           `json:"logging,omitzero"`
 	// Starts is the number of processes that have started with the canary, and work.
 	Starts int `json:"starts,omitzero"`
 	// OnlyStarted means that all clients that fail have started with the canary, while others that refreshed work.
@@ -36,7 +37,7 @@ type Evidence struct {
 	Rivals []string `json:"rivals,omitzero"`
 	// Digests has the MD5 of each canary, in the order of Record.Files. A rollout that was stopped without failures has none.
 	Digests []string `json:"digests,omitzero"`
-	// Unrelated means that the clients fail just the same after the rollback.
+	// Unrelated is unused, like Groups.Previous.
 	Unrelated bool `json:"unrelated,omitzero"`
 }
 
@@ -52,38 +53,25 @@ func (e *Event) Facts() Evidence {
 // worked for half a step and, if their replicas have traffic, with traffic.
 func (w *Watch) evidence(now time.Time) (e *Evidence, settled int) {
 	e = &Evidence{Missing: w.missing}
-	var failing Evidence
 	registers := slices.ContainsFunc(w.tracks, func(t *track) bool { return t.Instances > 0 })
 	started := make(map[process.ID]bool)
 	for _, t := range w.tracks {
 		if !t.canary {
 			continue
 		}
-		m := &t.meter
+		own := slices.IndexFunc(w.results, func(r Result) bool { return r.Subject == t.subject() })
+		isCompared := own >= 0 && w.results[own].Outcome != health.Untested && t.meter.step.Requests > 0
 		e.Queried += count(t.asked && t.signals.Checks.Query == health.Up)
-		e.Counted += count(m.reading != nil && (m.wasFine || t.state != health.Left))
-		if m.wasFine {
-			e.Compared++
-			e.Canary = e.Canary.Plus(m.step)
-			e.Usual = e.Usual.Plus(t.comparedWith)
-		}
-		e.Logging += count(m.keepsLogging)
-		if m.answer == health.Down && !m.keepsLogging {
-			failing.Compared++
-			failing.Canary = failing.Canary.Plus(m.recent)
-			failing.Usual = failing.Usual.Plus(t.comparedWith)
-		}
+		e.Counted += count(t.meter.last != nil && (isCompared || t.state != health.Left))
+		e.Compared += count(isCompared)
 		answers := t.Baseline.Passed() || !t.asked || !w.passing[t.application()]
 		works := t.state == health.Healthy && !t.starting && answers && (t.Instances > 0 || !registers)
 		lasted := lasts(&t.worksSince, works && w.hasStarted(t), now, w.plan.Step()/2)
 		if !t.worksSince.IsZero() {
 			started[t.id()] = true
 		}
-		hasTraffic := func(other *track) bool { return other.application() == t.application() && other.meter.wasFine }
-		settled += count(lasted && (m.answer == health.Up || !slices.ContainsFunc(w.tracks, hasTraffic)))
-	}
-	if failing.Compared > 0 {
-		e.Compared, e.Canary, e.Usual = failing.Compared, failing.Canary, failing.Usual
+		hasTraffic := func(r Result) bool { return r.Application == t.application() && r.Canary.IsEnough() }
+		settled += count(lasted && (isCompared || !slices.ContainsFunc(w.results, hasTraffic)))
 	}
 	e.OnlyStarted = w.onlyStartedFail()
 	e.Starts = max(len(started), w.earlierStarts)
@@ -111,9 +99,12 @@ func (w *Watch) hasStarted(t *track) bool {
 	return t.client.Started && t.client.NewestMs > w.contentMs
 }
 
-// isTested reports whether a check has confirmed the canary, and whether applications that count requests had enough.
+// isTested reports whether a comparison has passed or, if no application counts requests, a check has confirmed the canary.
 func (e *Event) isTested() bool {
 	facts := e.Facts()
+	if facts.Results != nil {
+		return len(withOutcome(facts.Results, health.Passed)) > 0
+	}
 	return facts.Compared > 0 || facts.Queried > 0 || e.Checked > 0 && facts.Counted == 0
 }
 

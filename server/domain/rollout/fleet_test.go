@@ -41,9 +41,11 @@ type fleet struct {
 	// size is the number of processes, and extra that of further ones that `each` can start.
 	size, extra int
 	mustTest    bool
-	each        func(*app)
-	edit        func(c *Census, at time.Duration, percent int)
-	queryErr    func(at time.Duration) error
+	// resumes is how many doubts a user accepts.
+	resumes  int
+	each     func(*app)
+	edit     func(c *Census, at time.Duration, percent int)
+	queryErr func(at time.Duration) error
 
 	at       time.Duration
 	percent  int
@@ -116,6 +118,10 @@ func (f *fleet) play(t *testing.T) *Record {
 		now := time.UnixMilli(startMs).Add(f.at)
 		if w != nil {
 			e = w.Observe(f.census(), r.Last(), now)
+		}
+		if e == nil && f.resumes > 0 && r.Last().Cause == Doubtful {
+			f.resumes--
+			e = &Event{State: Running, Cause: ByUser, Step: r.Last().Step}
 		}
 		if e == nil {
 			continue

@@ -28,8 +28,10 @@ type Member struct {
 	// Baseline has its answers before it received the canary.
 	Baseline health.Checks `json:"baseline,omitzero"`
 	// Carried means that it failed in an earlier step.
-	Carried bool    `json:"carried,omitzero"`
-	Traffic Traffic `json:"traffic,omitzero"`
+	Carried bool `json:"carried,omitzero"`
+	// Reading has its total at the start of the step, and its recent counts from before it received the canary.
+	Reading health.Reading `json:"reading,omitzero"`
+	Traffic Traffic        `json:"traffic,omitzero"`
 }
 
 func (m *Member) id() process.ID { return process.ID{IP: m.IP, App: m.App} }
@@ -86,7 +88,7 @@ func (c *Census) Split(atMs int64, lost []Member) Groups {
 	}
 	g.AtMs = atMs
 	g.Shared = max(c.Connections-len(g.Canary)-len(g.Control), 0)
-	inherit(g.Canary, lost)
+	inherit(g.Canary, lost, true)
 	for _, m := range lost {
 		if _, ok := c.Clients[m.id()]; !ok {
 			g.Canary = append(g.Canary, m)
@@ -98,16 +100,20 @@ func (c *Census) Split(atMs int64, lost []Member) Groups {
 }
 
 // inherit expects members to work as they did before they joined an earlier group.
-func inherit(members, earlier []Member) {
+func inherit(members, earlier []Member, withHealth bool) {
 	known := make(map[memberKey]*Member, len(earlier))
 	for i := range earlier {
 		known[earlier[i].key()] = &earlier[i]
 	}
 	for i := range members {
 		m := &members[i]
-		if before := known[m.key()]; before != nil {
+		before := known[m.key()]
+		if before == nil {
+			continue
+		}
+		m.Reading.Recent = before.Reading.Recent
+		if withHealth {
 			m.Baseline.Learn(before.Baseline)
-			m.Traffic.Usual = before.Traffic.Usual
 		}
 	}
 }
@@ -168,8 +174,8 @@ func (r *Record) Begin(e Event, c *Census, proven int) (*Record, error) {
 		g.Canary[i].Proven = c.Clients[g.Canary[i].id()].Percentile < proven
 	}
 	c.takeBaseline(&g, r.ID == "")
-	if e.Cause != ByUser { // a user who resumes accepts the clients as they are
-		inherit(g.Canary, r.Groups.Canary)
+	inherit(g.Canary, r.Groups.Canary, e.Cause != ByUser) // a user who resumes accepts the health of the clients
+	if e.Cause != ByUser {
 		g.carry(e.Failed)
 	}
 	facts := e.Facts()
@@ -276,8 +282,11 @@ func (c *Census) takeBaseline(g *Groups, preview bool) {
 				continue
 			}
 			group[n].Baseline = i.Checks
-			if r := i.Reading; r != nil {
-				group[n].Traffic = Traffic{Known: true, Total: r.Total, Usual: r.Recent}
+			if i.Reading != nil {
+				group[n].Reading = *i.Reading
+			}
+			if group[n].Proven {
+				group[n].Reading.Recent = health.Counts{}
 			}
 		}
 	}
@@ -298,7 +307,7 @@ func (g *Groups) carry(failed []Member) {
 	for _, m := range failed {
 		m.Proven = true
 		m.Carried = true
-		m.Traffic = Traffic{Usual: m.Traffic.Usual}
+		m.Reading.Total = health.Counts{}
 		g.Canary = slices.DeleteFunc(g.Canary, func(other Member) bool { return other.key() == m.key() })
 		g.Canary = slices.Insert(g.Canary, 0, m)
 	}

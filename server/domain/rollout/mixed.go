@@ -1,17 +1,29 @@
 package rollout
 
 import (
+	"math"
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/base/journal"
 )
 
-// The journal.Level from which records have the results of health checks, and their evidence.
+// The journal.Level from which records have the results of health checks, their evidence, and comparisons.
 const (
 	healthLevel   = 3
 	evidenceLevel = 4
+	resultLevel   = 5
 )
+
+// Traffic marks a member that has failed by its counts. Only Failing is still set; see Groups.Previous.
+type Traffic struct {
+	Known   bool          `json:"known,omitzero"`
+	Total   health.Counts `json:"total,omitzero"`
+	Usual   health.Counts `json:"usual,omitzero"`
+	Failing bool          `json:"failing,omitzero"`
+	Logging bool          `json:"logging,omitzero"`
+}
 
 func (s *Service) olderThan(level int) string {
 	if mixed, ok := s.journal.(journal.Mixed); ok {
@@ -23,9 +35,6 @@ func (s *Service) olderThan(level int) string {
 // StoresHealth reports whether all nodes can store the results of health checks.
 func (s *Service) StoresHealth() bool { return s.olderThan(healthLevel) == "" }
 
-// StoresEvidence reports whether all nodes can store Event.Evidence.
-func (s *Service) StoresEvidence() bool { return s.olderThan(evidenceLevel) == "" }
-
 // CanFollow returns an Unavailable fault if a node would misread a plan.
 func (s *Service) CanFollow(p *Plan) error {
 	if nodes := s.olderThan(evidenceLevel); p.AwaitStart && nodes != "" {
@@ -36,24 +45,23 @@ func (s *Service) CanFollow(p *Plan) error {
 
 // storable returns r without the fields that some nodes would drop, which would make their data differ.
 func (s *Service) storable(r *Record) *Record {
-	if s.StoresEvidence() {
+	level := resultLevel
+	for level >= healthLevel && s.olderThan(level) != "" {
+		level--
+	}
+	if level == resultLevel {
 		return r
 	}
-	storesHealth := s.StoresHealth()
-	strip := withoutHealth
-	if storesHealth {
-		strip = withoutTraffic
-	}
 	old := *r
-	old.Groups.Canary = strip(r.Groups.Canary)
-	old.Groups.Control = strip(r.Groups.Control)
+	old.Groups.Canary = membersAt(level, r.Groups.Canary)
+	old.Groups.Control = membersAt(level, r.Groups.Control)
 	old.Events = slices.Clone(r.Events)
 	for i := range old.Events {
 		e := &old.Events[i]
-		e.Evidence = nil
-		e.Failed = strip(e.Failed)
-		e.Broken = strip(e.Broken)
-		if !storesHealth {
+		e.Evidence = evidenceAt(level, e.Evidence)
+		e.Failed = membersAt(level, e.Failed)
+		e.Broken = membersAt(level, e.Broken)
+		if level < healthLevel {
 			e.Checked = 0
 			e.Failed = nil
 			e.Broken = nil
@@ -63,17 +71,45 @@ func (s *Service) storable(r *Record) *Record {
 	return &old
 }
 
-func withoutTraffic(members []Member) (list []Member) {
+func membersAt(level int, members []Member) (list []Member) {
 	for _, m := range members {
-		m.Traffic = Traffic{}
+		m.Reading = health.Reading{}
+		if level < evidenceLevel {
+			m.Traffic = Traffic{}
+		}
+		if level < healthLevel {
+			m = Member{IP: m.IP, App: m.App, Instances: m.Instances, Proven: m.Proven}
+		}
 		list = append(list, m)
 	}
 	return list
 }
 
-func withoutHealth(members []Member) (list []Member) {
-	for _, m := range members {
-		list = append(list, Member{IP: m.IP, App: m.App, Instances: m.Instances, Proven: m.Proven})
+func evidenceAt(level int, e *Evidence) *Evidence {
+	if e == nil || level < evidenceLevel {
+		return nil
 	}
-	return list
+	old := *e
+	old.Results = nil
+	short := func(c health.Counts) health.Counts {
+		return health.Counts{Requests: c.Requests, Failed: c.Failed, Errors: c.Errors}
+	}
+	for _, r := range e.Results {
+		old.Canary = short(old.Canary.Plus(r.Canary))
+		old.Usual = short(old.Usual.Plus(r.Control))
+	}
+	return &old
+}
+
+// shown returns the doubts of a pause. If they couldn't be stored, it stands for any 4xx and slowness of the members.
+func (e *Event) shown(members []Member) []Result {
+	results := e.Facts().Results
+	if results != nil {
+		return results
+	}
+	anyRate := health.Comparison{Signals: []health.Signal{health.ClientErrors, health.Slower}, Canary: health.Counts{Failed: 1, TimeMs: math.MaxInt32}}
+	for i := range members {
+		results = append(results, Result{Subject: Subject{Application: members[i].application()}, Comparison: anyRate})
+	}
+	return results
 }

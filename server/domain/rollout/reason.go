@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/health"
@@ -13,12 +14,14 @@ func (e *Event) Reason() string {
 	switch e.Cause {
 	case Passed, Failures:
 		return e.result() + e.named() + e.Facts().context()
+	case Doubtful:
+		return "The comparison of responses needs your decision." + e.Facts().comparisons() + " Roll back, or resume to accept this." + e.Facts().context()
 	case Moved:
 		return "Started with this content, and registered in another group or namespace: " + Names(e.Failed) + ". Roll back, or resume if that is intended."
 	case NoStart:
 		return "Waiting for a process to start with this content and pass its checks. Restart one client, of any application."
 	case Untested:
-		return "The namespace requires a test, but no check has confirmed the clients, or they had too little traffic."
+		return "The namespace requires a test, and nothing has confirmed the canary yet. It needs traffic without errors or, if it counts no requests, a health check."
 	case FailedStarts:
 		return fmt.Sprintf("%d of %d new canary clients failed to start, %d of %d others.", t.Canary.Failed, t.Canary.Of, t.Control.Failed, t.Control.Of) + e.named() + e.Facts().context()
 	case Published:
@@ -50,9 +53,9 @@ func (e *Event) Reason() string {
 	case e.State == Running:
 		return e.watching()
 	case e.User == "":
-		return "Requested through the API." + e.skipped()
+		return "Requested through the API." + e.skipped() + e.named()
 	}
-	return "Requested by " + e.User + "." + e.skipped()
+	return "Requested by " + e.User + "." + e.skipped() + e.named()
 }
 
 // IsCutShort reports whether a user has finished the rollout before its last step had passed.
@@ -97,13 +100,7 @@ func (e *Event) result() string {
 	case e.IsUncompared() && e.State == Paused:
 		text += " No other clients are left to compare with, so another cause is possible."
 	}
-	if facts := e.Facts(); facts.IsWorse() {
-		text += facts.comparison()
-	}
-	if n := e.Facts().Logging; n > 0 {
-		text += " " + plural(n, "client") + " kept logging errors after receiving the change; see the log from then on."
-	}
-	return text
+	return text + e.Facts().comparisons()
 }
 
 // tested says what a step that has passed did and didn't show.
@@ -116,11 +113,8 @@ func (e *Event) tested() (text string) {
 		text = fmt.Sprintf(" The Prometheus query confirmed %d.", facts.Queried)
 	}
 	switch {
-	case facts.Compared > 0:
-		text += facts.comparison()
-		if n := facts.Idle(); n > 0 {
-			text += " Responses of " + plural(n, "client") + " untested: too little traffic."
-		}
+	case facts.Results != nil, facts.Compared > 0:
+		text += facts.comparisons()
 	case facts.Counted > 0:
 		text += " Responses untested: too little traffic."
 	case e.Checked > 0 && facts.Queried == 0:
@@ -135,20 +129,33 @@ func (e *Event) tested() (text string) {
 	return text
 }
 
-// IsWorse reports whether the canary's counts are notably worse than usual.
-func (e Evidence) IsWorse() bool { return e.Compared > 0 && e.Canary.Compare(e.Usual) != health.Up }
-
-// Idle returns the number of clients whose counts were read, but were too few for a comparison that passed.
-func (e Evidence) Idle() int {
-	if e.IsWorse() {
-		return 0
+// Describe says what the comparison of each application has found.
+func (e Evidence) Describe(w health.Wording) string {
+	var texts []string
+	for _, r := range e.Results {
+		name := r.Clients
+		if r.More > 0 {
+			name = fmt.Sprintf(w.More, name, strconv.Itoa(r.More))
+		}
+		if r.Started {
+			name = fmt.Sprintf(w.Started, name)
+		}
+		texts = append(texts, fmt.Sprintf(w.Named, name, r.Describe(w, len(e.Results) > 2)))
 	}
-	return e.Counted - e.Compared
+	return strings.Join(texts, " ")
 }
 
-func (e Evidence) comparison() string {
-	return fmt.Sprintf(" Of %d responses of %s, %.0f%% were 4xx or 5xx (usually %.0f%%). Logged errors per 100 responses: %.0f (usually %.0f).",
-		e.Canary.Requests, plural(e.Compared, "client"), 100*e.Canary.FailedShare(), 100*e.Usual.FailedShare(), 100*e.Canary.ErrorShare(), 100*e.Usual.ErrorShare())
+func (e Evidence) comparisons() (text string) {
+	if e.Results != nil {
+		return " " + e.Describe(health.English())
+	}
+	if e.Canary.Requests > 0 {
+		text += fmt.Sprintf(" Of %d responses, %d were 4xx or 5xx (usually %d of %d).", e.Canary.Requests, e.Canary.Failed, e.Usual.Failed, e.Usual.Requests)
+	}
+	if e.Logging > 0 {
+		text += " " + plural(e.Logging, "client") + " kept logging errors after receiving the change; see the log from then on."
+	}
+	return text
 }
 
 // context names what else may have played a part.
@@ -171,13 +178,11 @@ func (e *Event) coverage() string {
 
 func (e *Event) named() string {
 	switch {
-	case len(e.Broken) > 0 && e.Facts().Unrelated:
-		return " Still failing after the rollback: " + Names(e.Broken) + ". The change was probably not the cause; check their dependencies."
 	case len(e.Broken) > 0:
-		return " Still failing after the rollback: " + Names(e.Broken) + ". Restart these clients."
+		return " Still failing after the rollback: " + Names(e.Broken) + ". Restart these clients: they may have kept a value of the change."
 	case e.Rechecked:
 		return " Recovered or left since: " + Names(e.Failed) + "."
-	case len(e.Failed) > 0:
+	case len(e.Failed) > 0 && e.Cause != ByUser:
 		return " Failed: " + Names(e.Failed) + "."
 	}
 	return ""

@@ -95,14 +95,15 @@ const (
 	Moved    Cause = "moved"
 	NoStart  Cause = "noStart"
 	Untested Cause = "untested"
+	Doubtful Cause = "doubtful"
 )
 
-// IsFailure reports whether clients have failed.
+// IsFailure reports whether clients have failed, or may have.
 func (c Cause) IsFailure() bool {
-	return slices.Contains([]Cause{Failures, FailedStarts, Moved}, c)
+	return slices.Contains([]Cause{Failures, FailedStarts, Moved, Doubtful}, c)
 }
 
-// isWait reports whether the last step has passed, but must show more.
+// isWait reports whether a step has passed, but must show more.
 func (c Cause) isWait() bool { return c == NoStart || c == Untested }
 
 // Tally is the number of failed clients in a group, and the size of the group.

@@ -58,7 +58,7 @@ func (s Sight) String() string {
 		signals = append(signals, "its health endpoint")
 	}
 	if s.Counts {
-		signals = append(signals, "failed responses", "logged errors")
+		signals = append(signals, "failed and slow responses", "logged errors")
 	}
 	if s.Query {
 		signals = append(signals, "the Prometheus query")

@@ -1,7 +1,6 @@
 package rollout
 
 import (
-	"slices"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/health"
@@ -29,24 +28,18 @@ type track struct {
 	// starting means that a new process hasn't passed a check yet that the rest of its application passes.
 	starting bool
 
-	meter        meter
-	comparedWith health.Counts
+	meter meter
+	exits exitLog
 	// pendingAt is when it was last out of date. prompt means that it first failed a check on receiving the canary.
 	pendingAt       time.Time
 	wasSick, prompt bool
 	// worksSince is zero unless it has started with the canary, and works.
 	worksSince time.Time
 
-	seen    bool
-	pollOff bool // it broke off a poll and hasn't started another
 	// lastUp is when it was last healthy, and downSince when it was first seen not to be, zero while it is.
 	lastUp, downSince time.Time
 	// strikes rise with each failed check, and fall more slowly with each passed one.
 	strikes int
-	// crashes and restarts are when it exited without and after deregistering, within health.FailureWindow.
-	crashes, restarts []time.Time
-	// deregisteredMs is its last known deregistration. Registering again counts as a restart.
-	deregisteredMs int64
 }
 
 // A member fails with failStrikes, which takes as long as health.FailAfter if all its checks fail.
@@ -92,7 +85,7 @@ func (w *Watch) update(t *track, c *Census, now time.Time) {
 	// A process without an instance can't deregister. Those that come and go are judged by their visits.
 	job := t.Instances == 0 && (!t.joined.IsZero() || w.isJob(c.Visitors[t.id()]))
 	if job {
-		t.crashes = nil
+		t.exits.crashes = nil
 	}
 	if unrelated || job && exited || t.replaced && t.state != health.FailedStart {
 		t.state = health.Left
@@ -108,7 +101,6 @@ func (w *Watch) addChecks(t *track, s *health.Signals, i *health.Instance, now t
 	t.Baseline.Learn(i.Checks)
 	s.Baseline = t.Baseline
 	s.Checks = i.Checks
-	s.Counts = t.meter.answer
 	s.Hangs = w.controlAnswers && w.downFor(t, now) >= health.FailAfter
 	hasReported := t.Baseline.Endpoint == health.Up || t.Baseline.Endpoint == health.Down
 	fails := i.Checks.Endpoint == health.Down || i.Checks.Endpoint == health.Silent && !t.joined.IsZero()
@@ -120,40 +112,6 @@ func (w *Watch) addChecks(t *track, s *health.Signals, i *health.Instance, now t
 	default:
 		s.Baseline.Endpoint = health.Up
 	}
-}
-
-// noteRestart records that a process has exited, even if no census saw it gone.
-func (w *Watch) noteRestart(t *track, client Client, i *health.Instance, exited bool, now time.Time) {
-	// If processes share an ID, each may break off a poll once.
-	brokeOff := t.seen && client.LeftMs > t.client.LeftMs && client.Shared == 0 && w.groups.Shared == 0
-	reconnected := t.seen && !client.Polling && client.OldestMs > t.client.NewestMs
-	wasAway := t.exited || t.pollOff
-	if brokeOff || !wasAway && (exited || reconnected) {
-		if i != nil && i.DeregisteredMs > max(t.client.NewestMs, w.groups.AtMs) {
-			t.restarts = append(t.restarts, now)
-		} else {
-			t.crashes = append(t.crashes, now)
-		}
-	}
-	if reconnected && len(t.crashes)+len(t.restarts) == 1 && t.strikes == 0 && t.Baseline.Endpoint == health.Up {
-		t.Baseline.Endpoint = health.NotAsked // it needs time to warm up, like a new process
-		t.joined = now
-	}
-	if i != nil && i.Registration.IsOnline() {
-		// Dubbo shuts down one service after the other, so only a service that is back counts.
-		reregistered := i.OwnDeregisteredMs > max(t.deregisteredMs, client.NewestMs, w.groups.AtMs)
-		if reregistered && !exited && !wasAway && t.joined.IsZero() {
-			t.restarts = append(t.restarts, now)
-		}
-		t.deregisteredMs = max(t.deregisteredMs, i.DeregisteredMs)
-	}
-	isOld := func(at time.Time) bool { return now.Sub(at) > w.plan.scaled(health.FailureWindow) }
-	t.crashes = slices.DeleteFunc(t.crashes, isOld)
-	t.restarts = slices.DeleteFunc(t.restarts, isOld)
-	t.pollOff = (brokeOff || wasAway) && client.IdleMs > 0
-	client.LeftMs = max(client.LeftMs, t.client.LeftMs)
-	t.client = client
-	t.seen = true
 }
 
 func (w *Watch) noteState(t *track, now time.Time) {
@@ -170,14 +128,8 @@ func (w *Watch) noteState(t *track, now time.Time) {
 	}
 	if t.isSick() {
 		t.strikes = min(t.strikes+strikesPerFailure, maxStrikes)
-		t.Traffic.Logging = t.meter.keepsLogging
-		t.Traffic.Failing = t.meter.answer == health.Down && !t.Traffic.Logging && t.comparedWith.IsEnough()
-		if t.Traffic.Failing {
-			t.Traffic.Usual = t.comparedWith
-		}
 		if !t.wasSick && t.canary && !t.Proven && t.joined.IsZero() && !w.interrupted {
-			// With little traffic, the first verdict on the counts comes late.
-			t.prompt = w.justReceived(t, now) || t.Traffic.Logging || t.Traffic.Failing && !t.meter.wasFine
+			t.prompt = w.justReceived(t, now)
 		}
 		t.wasSick = true
 	}
@@ -231,7 +183,7 @@ const (
 func (w *Watch) failureOf(t *track, now time.Time) failure {
 	downFor := w.downFor(t, now)
 	lasted := func(d time.Duration) bool { return downFor >= w.plan.scaled(d) }
-	looping := len(t.crashes) >= 2 || len(t.crashes)+len(t.restarts) >= 3
+	looping := t.exits.isLoop()
 	switch {
 	case t.state == health.Left && !looping:
 		return none
@@ -241,7 +193,7 @@ func (w *Watch) failureOf(t *track, now time.Time) failure {
 		return certain
 	case t.state != health.Failing:
 		return none
-	case t.isSick() && lasted(health.FailAfter) && len(t.crashes)+len(t.restarts) == 0:
+	case t.isSick() && lasted(health.FailAfter) && t.exits.count() == 0:
 		return certain
 	case t.Carried, t.exited && lasted(health.FailureWindow) && !w.wentDownEarly(t):
 		return long

@@ -2,7 +2,9 @@ package rollout
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/health"
@@ -15,201 +17,170 @@ const (
 )
 
 const (
-	// judgedRequests is the size of the window in which a member's responses are judged.
-	judgedRequests = 50
-	// minBadReadings keeps a single burst of errors from counting as a failure.
-	minBadReadings = 3
-	// logGap is longer than the time between two readings that show the errors of a failed refresh.
-	logGap = 15 * time.Second
+	// minSlotTime is the time between two readings of an instance, however short the step is.
+	minSlotTime = time.Second
+	// maxSlots limits the past of a step that waits or is paused.
+	maxSlots = 2000
 )
 
-// Traffic is what a member had counted when its group was formed.
-type Traffic struct {
-	Known bool          `json:"known,omitzero"`
-	Total health.Counts `json:"total,omitzero"`
-	// Usual is the latest part of what it counted without the canary.
-	Usual health.Counts `json:"usual,omitzero"`
-	// Failing means that it has failed by its shares, and Logging by checkLog.
-	Failing bool `json:"failing,omitzero"`
-	Logging bool `json:"logging,omitzero"`
+// Subject is what one comparison is about: the canary clients of an application.
+type Subject struct {
+	// Application may be the name of a service, which is not for users; see Member.Name.
+	Application string `json:"application,omitzero"`
+	// Started marks the processes that started during the step. They have read values that a refresh doesn't.
+	Started bool `json:"started,omitzero"`
+}
+
+// Result is the comparison of one application in one step.
+type Result struct {
+	Subject
+	health.Comparison
+	// Clients and More name the application; see Sight.
+	Clients string `json:"clients"`
+	More    int    `json:"more,omitzero"`
 }
 
 // meter follows the counters of a member during a step.
 type meter struct {
 	// startedMs is 0 unless the process started during the step.
 	startedMs int64
-	// cached is what the first census had, which may be older than the step: another node can have taken the baseline.
-	cached, reading *health.Reading
-	began           bool
-	total           health.Counts
-	// step is counted since the step began, and recent is its latest part.
-	step, recent health.Counts
-	window       health.Window
-	// badReadings had failures or errors, and clean is the number of requests since the last of them.
-	badReadings int
-	clean       int64
-
-	// answer is Unusable while the comparison is undecided. suspect means that it may yet be Down.
-	answer           health.Answer
-	suspect, wasFine bool
-	// loggedReadings had errors, from loggedSince to loggedAt. logPaused means that there were none for logGap.
-	loggedReadings          int
-	loggedSince, loggedAt   time.Time
-	logPaused, keepsLogging bool
+	// seen is the reading of the last census, and last the one up to which step is counted. Both may be nil.
+	seen, last *health.Reading
+	step       health.Counts
 }
 
-// read adds a reading, which may be nil or the same as before.
-func (t *track) read(r *health.Reading, now time.Time) {
+func (t *track) subject() Subject { return Subject{t.application(), t.meter.startedMs != 0} }
+
+// read returns what a member has counted since the last call.
+func (t *track) read(c *Census, sinceMs int64) (added health.Counts) {
 	m := &t.meter
-	if !m.began {
-		m.began = true
-		m.cached = r
+	if t.client.Started && t.client.NewestMs > max(sinceMs, m.startedMs) {
+		*m = meter{startedMs: t.client.NewestMs, seen: m.seen}
 	}
-	if r == nil || r == m.reading || r == m.cached {
+	r := c.instanceOf(&t.Member).Reading
+	if r == nil || r == m.seen {
+		return added
+	}
+	if m.last != nil && !t.client.Behind {
+		added = r.Total.Since(m.last.Total)
+	}
+	m.seen = r
+	m.last = r
+	m.step = m.step.Plus(added)
+	return added
+}
+
+// compare adds a slot to the sample of each application, and compares it again.
+func (w *Watch) compare(c *Census, now time.Time) {
+	if now.Sub(w.comparedAt) < minSlotTime {
 		return
 	}
-	switch {
-	case m.reading != nil:
-	case t.Traffic.Known:
-		m.total = t.Traffic.Total
-	case t.canary:
-		m.total = r.Total
-	default:
-		m.total = r.Total
-		t.Traffic.Usual = r.Recent
+	canary := make(map[Subject]health.Counts)
+	for subject := range w.slots {
+		canary[subject] = health.Counts{}
 	}
-	added := r.Total.Since(m.total)
-	m.reading = r
-	m.total = r.Total
-	m.step = m.step.Plus(added)
-	m.recent = m.window.Add(added, judgedRequests)
-	m.clean += added.Requests
-	if added.Failed > 0 || added.Errors > 0 {
-		m.badReadings++
-		m.clean = 0
-	} else if m.clean >= health.MinRequests {
-		m.badReadings = 0
-	}
-	if added.Errors > 0 {
-		m.loggedReadings++
-		m.loggedSince = cmp.Or(m.loggedSince, now)
-		m.loggedAt = now
-	}
-}
-
-// references are the counts with which the members of one application are compared.
-type references struct {
-	// usual is from before the canary, and others from the control group at the moment.
-	usual, others health.Counts
-	// unchanged counts the members whose content is as in the last step, and mostErrors is the most that one has logged.
-	unchanged  int
-	mostErrors int64
-}
-
-// compareTraffic reads the counters of the members, and compares each with its own before and with the others.
-func (w *Watch) compareTraffic(c *Census, now time.Time) {
-	apps := make(map[string]references)
-	var counted []*track
+	control := make(map[string]health.Counts)
 	for _, t := range w.tracks {
-		if t.counted {
-			w.noteStart(t, c)
-			t.read(c.instanceOf(&t.Member).Reading, now)
-		}
-		t.meter.answer = health.NotAsked
-		t.meter.suspect = false
-		t.meter.keepsLogging = false
-		if !t.Traffic.Known && t.meter.reading == nil {
+		if !t.counted {
 			continue
 		}
-		r := apps[t.application()]
-		r.usual = r.usual.Plus(t.Traffic.Usual)
-		if !t.canary {
-			r.others = r.others.Plus(t.meter.recent)
+		if w.comparedAt.IsZero() { // it may be older than the step: another node can have formed the groups
+			t.meter.seen = c.instanceOf(&t.Member).Reading
 		}
-		if (!t.canary || t.Proven) && t.meter.reading != nil {
-			r.unchanged++
-			r.mostErrors = max(r.mostErrors, t.meter.step.Errors)
-		}
-		apps[t.application()] = r
-		counted = append(counted, t)
-	}
-	for _, t := range counted {
-		if t.counted && c.instanceOf(&t.Member).Reading != nil {
-			t.compare(apps[t.application()])
-			// The first readings have requests from before the client applied the canary.
-			hasApplied := now.Sub(latest(w.start, t.pendingAt)) > w.plan.scaled(soonAfter)
-			t.meter.wasFine = t.meter.wasFine || hasApplied && t.meter.answer == health.Up
-			w.checkLog(t, apps[t.application()], now)
+		added := t.read(c, w.groups.AtMs)
+		switch {
+		case t.meter.last == nil && t.meter.seen == nil:
+		case !t.canary:
+			control[t.application()] = control[t.application()].Plus(added)
+		case !t.client.Behind:
+			canary[t.subject()] = canary[t.subject()].Plus(added)
 		}
 	}
+	w.comparedAt = now
+	for subject, added := range canary {
+		slots := append(w.slots[subject], health.Slot{At: now, Canary: added, Control: control[subject.Application]})
+		w.slots[subject] = slots[max(len(slots)-maxSlots, 0):]
+	}
+	w.results = nil
+	for subject := range w.slots {
+		_, hasControl := control[subject.Application]
+		if r := w.resultOf(subject, hasControl, now); r.Clients != "" {
+			w.results = append(w.results, r)
+		}
+	}
+	slices.SortFunc(w.results, func(a, b Result) int {
+		return cmp.Or(strings.Compare(a.Clients, b.Clients), count(a.Started)-count(b.Started))
+	})
 }
 
-// noteStart keeps the counts of a process that has started during the step apart from those of its predecessor.
-func (w *Watch) noteStart(t *track, c *Census) {
-	client := c.Clients[t.id()]
-	if client.Started && client.NewestMs > max(w.groups.AtMs, t.meter.startedMs) {
-		t.meter = meter{startedMs: client.NewestMs, logPaused: true}
-		t.Traffic.Known = false
+func (w *Watch) resultOf(subject Subject, hasControl bool, now time.Time) Result {
+	r := Result{Subject: subject}
+	s := health.Sample{Slots: w.slots[subject], NoControl: !hasControl, Cold: subject.Started}
+	for _, t := range w.tracks {
+		switch {
+		case t.application() != subject.Application:
+		case t.canary:
+			s.CanaryBefore = s.CanaryBefore.Plus(t.Reading.Recent)
+			s.Late = s.Late || t.Proven
+		default:
+			s.ControlBefore = s.ControlBefore.Plus(t.Reading.Recent)
+		}
+		if t.canary && t.subject() == subject {
+			r.More += count(r.Clients != "" && t.App == "")
+			r.Clients = cmp.Or(r.Clients, fmt.Sprintf("%.80s", cmp.Or(t.App, t.Name())))
+		}
 	}
+	for _, shown := range w.accepted {
+		if shown.Application == subject.Application {
+			s.Accepted = append(s.Accepted, shown.Comparison)
+		}
+	}
+	r.Comparison = health.Compare(s)
+	controlWasIdle := r.Canary.IsEnough() && !r.Control.IsEnough() && !now.Before(w.end())
+	if r.Outcome == health.Untested && controlWasIdle {
+		s.NoControl = true
+		r.Comparison = health.Compare(s)
+	}
+	return r
 }
 
-// usual returns what the member's counts should look like. A new or idle process has no past of its own.
-func (t *track) usual(r references) health.Counts {
-	switch {
-	case t.Traffic.Usual.IsEnough():
-		return t.Traffic.Usual
-	case r.usual.IsEnough(), !t.canary:
-		return r.usual
-	}
-	return r.others
+// isImplicated reports whether a member is part of what a comparison has found.
+func (t *track) isImplicated(results []Result) bool {
+	return t.canary && slices.ContainsFunc(results, func(r Result) bool { return r.Subject == t.subject() && r.Implicates(t.meter.step) })
 }
 
-func (t *track) compare(r references) {
-	m := &t.meter
-	usual := t.usual(r)
-	m.answer = m.recent.Compare(usual)
-	if !m.recent.IsEnough() || !usual.IsEnough() {
-		return
-	}
-	if t.canary && m.answer != health.Up && r.others.IsEnough() {
-		m.answer = m.recent.Compare(r.others) // they confirm a rise, or show that it has another cause
-	}
-	switch {
-	case m.clean >= health.MinRequests:
-		m.answer = health.Up
-	case m.answer == health.Down && m.badReadings < minBadReadings:
-		m.answer = health.Unusable
-	}
-	m.suspect = m.answer == health.Unusable
-	t.comparedWith = usual
+func withOutcome(results []Result, o health.Outcome) []Result {
+	return slices.DeleteFunc(slices.Clone(results), func(r Result) bool { return r.Outcome != o })
 }
 
-// checkLog fails a new canary client that has logged errors ever since it received the canary, unlike its replicas. After
-// a refresh that throws, the Java SDK tries again every 5 seconds and logs an error each time, even without traffic.
-func (w *Watch) checkLog(t *track, r references, now time.Time) {
-	m := &t.meter
-	if !t.canary || t.Proven || !t.joined.IsZero() || m.logPaused {
-		return
+// doubts returns the doubtful results that a user must decide on now. `waits` means that there are others.
+func (w *Watch) doubts(now time.Time) (due []Result, waits bool) {
+	overtime := max(w.plan.Step(), health.FailAfter)
+	for _, r := range withOutcome(w.results, health.Doubtful) {
+		if r.Urgent || !r.Open && !now.Before(w.end()) || now.Sub(w.end()) >= overtime {
+			due = append(due, r)
+		} else {
+			waits = true
+		}
 	}
-	if now.Sub(latest(w.start, t.pendingAt, m.loggedAt)) > logGap {
-		m.logPaused = true
-		return
-	}
-	usual := t.Traffic.Usual
-	isUnusual := 4*r.mostErrors < m.step.Errors
-	if r.unchanged == 0 {
-		isUnusual = usual.Errors < minBadReadings || usual.IsEnough() && 4*usual.ErrorShare() < m.step.ErrorShare()
-	}
-	// The SDK tries again no faster in short steps, and a burst is no retry.
-	hasLasted := m.loggedAt.Sub(m.loggedSince) >= max(w.plan.scaled(health.FailAfter), logGap/2)
-	switch {
-	case !isUnusual, m.loggedReadings < 2:
-	case m.loggedReadings >= minBadReadings && hasLasted:
-		m.keepsLogging = m.answer != health.Down
-		m.answer = health.Down
-	default:
-		m.suspect = true
-	}
+	return due, waits
 }
 
-func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Time.Compare) }
+// found returns an event about some results, which names the clients behind them.
+func (w *Watch) found(e Event, results []Result) *Event {
+	facts := e.Facts()
+	facts.Results = results
+	e.Evidence = &facts
+	e.Failed = slices.Clone(e.Failed)
+	for _, t := range w.tracks {
+		isNamed := func(m Member) bool { return m.key() == t.key() }
+		if t.isImplicated(results) && !slices.ContainsFunc(e.Failed, isNamed) {
+			m := t.Member
+			m.Traffic.Failing = true
+			e.Failed = append(e.Failed, m)
+			e.Tallies.Canary.Failed += count(e.Cause == Failures && t.state != health.Left)
+		}
+	}
+	e.Failed = firstNamed(e.Failed)
+	return &e
+}

@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 	"time"
@@ -8,28 +9,29 @@ import (
 	"github.com/nacre-server/nacre/server/base/health"
 )
 
-// serving gives each process two requests a second, of which one in 50 fails. `harm` changes what is added in a census.
+// serving gives each process two requests a second of 50 ms, of which one in 50 is a 404. `harm` changes what is added in
+// a census.
 func serving(harm func(a *app, added *health.Counts)) func(*app) {
 	type counter struct {
+		health.Counter
 		at      time.Duration
-		window  health.Window
 		reading *health.Reading
 	}
 	all := make(map[int]*counter)
 	return func(a *app) {
 		c := all[a.number]
 		if c == nil {
-			before := health.Counts{Requests: 1000, Failed: 20}
 			c = &counter{at: a.at}
-			c.reading = &health.Reading{Total: before, Recent: c.window.Add(before, 100)}
+			c.reading = c.Read(health.Counts{Requests: 1000, Failed: 20, TimeMs: 50_000})
 			all[a.number] = c
 		}
 		added := health.Counts{Requests: int64(2 * (a.at - c.at).Seconds())}
 		added.Failed = int64(count(a.at%(25*time.Second) == 0))
+		added.TimeMs = 50 * added.Requests
 		harm(a, &added)
 		if a.at > c.at {
 			c.at = a.at
-			c.reading = &health.Reading{Total: c.reading.Total.Plus(added), Recent: c.window.Add(added, 100)}
+			c.reading = c.Read(c.reading.Total.Plus(added))
 		}
 		a.Reading = c.reading
 	}
@@ -44,15 +46,23 @@ func harms(condition func(*app) bool, harm func(*health.Counts)) func(*app) {
 }
 
 func refuses(c *health.Counts) { c.Failed = c.Requests / 3 }
+func idles(c *health.Counts)   { *c = health.Counts{} }
+
+func fails(c *health.Counts) {
+	c.ServerErrors = c.Requests / 3
+	c.Failed += c.ServerErrors
+}
+
+const asks = "doubtful paused"
 
 func TestCountsDecide(t *testing.T) {
 	onReceipt := func(a *app) bool { return a.since == 0 }
 	// As seen of nacos-client 3.0.3: one error every 5 seconds.
 	throws := func(c *health.Counts) { *c = health.Counts{Errors: 1} }
-	busyAndSlow := func(a *app, c *health.Counts) {
-		c.Requests *= 20
-		if a.since > health.CheckInterval {
-			refuses(c)
+	rareEndpoint := func(a *app, c *health.Counts) {
+		*c = health.Counts{Requests: 1000}
+		if hasCanary(a) {
+			c.Failed, c.ServerErrors = 10, 10
 		}
 	}
 	during := func(from, to float64) func(*app) bool { return func(a *app) bool { return inMinutes(a.at, from, to) } }
@@ -61,16 +71,18 @@ func TestCountsDecide(t *testing.T) {
 			each         func(*app)
 			want, reason string
 		}{
-			"as before":         {harms(hasCanary, func(*health.Counts) {}), undisturbed, "2% were 4xx or 5xx (usually 2%)"},
-			"401":               {harms(hasCanary, refuses), rolledBack, "5xx (usually 2%)"},
-			"401 under load":    {serving(busyAndSlow), rolledBack, ""},
-			"200 with error":    {harms(hasCanary, func(c *health.Counts) { c.Errors = c.Requests / 3 }), rolledBack, "Logged errors per 100 responses: 3"},
-			"refresh throws":    {harms(hasCanary, throws), rolledBack, "kept logging errors"},
+			"as before":         {harms(hasCanary, func(*health.Counts) {}), undisturbed, "Before the change, for lack of control traffic: responses"},
+			"500":               {harms(hasCanary, fails), rolledBack, "More 5xx responses. Canary: responses"},
+			"1% of requests":    {serving(rareEndpoint), rolledBack, "More 5xx"},
+			"401":               {harms(hasCanary, refuses), asks, "More 4xx"},
+			"slow":              {harms(hasCanary, func(c *health.Counts) { c.TimeMs *= 12 }), asks, "Slower responses"},
+			"200 with error":    {harms(hasCanary, func(c *health.Counts) { c.Errors = c.Requests / 3 }), rolledBack, "More logged errors"},
+			"refresh throws":    {harms(hasCanary, throws), rolledBack, "failed refresh"},
 			"refresh complains": {harms(onReceipt, func(c *health.Counts) { c.Errors = 2 }), undisturbed, ""},
-			"no traffic":        {harms(during(0, 99), func(c *health.Counts) { *c = health.Counts{} }), undisturbed, "untested: too little traffic"},
+			"no traffic":        {harms(during(0, 99), idles), undisturbed, "untested: too little traffic"},
 			"one burst":         {harms(func(a *app) bool { return a.since == time.Minute }, func(c *health.Counts) { c.Errors = 30 }), undisturbed, ""},
-			"always logs":       {harms(during(0, 99), func(c *health.Counts) { c.Errors = c.Failed }), undisturbed, ""},
-			"late outage":       {harms(during(12, 16), refuses), "passed passed failures recovered passed completed", ""},
+			"early outage":      {harms(during(1, 99), fails), asks, ""},
+			"late outage":       {harms(during(12, 16), fails), "passed passed " + asks, "Another cause is possible"},
 		} {
 			r := (&fleet{size: size, each: tc.each}).play(t)
 			if course(r) != tc.want || !strings.Contains(r.Last().Reason(), tc.reason) {
@@ -80,24 +92,70 @@ func TestCountsDecide(t *testing.T) {
 	}
 }
 
+func TestResumingAcceptsWhatWasShown(t *testing.T) {
+	thenAlso := func(harm func(*health.Counts)) func(*app) {
+		return serving(func(a *app, c *health.Counts) {
+			if hasCanary(a) {
+				refuses(c)
+			}
+			if hasCanary(a) && a.at > 2*time.Minute {
+				harm(c)
+			}
+		})
+	}
+	for want, each := range map[string]func(*app){
+		"doubtful user " + undisturbed: harms(hasCanary, refuses),
+		"doubtful user " + rolledBack:  thenAlso(fails),
+		"doubtful user " + asks:        thenAlso(func(c *health.Counts) { c.Failed = c.Requests }),
+	} {
+		r := (&fleet{size: 4, mustTest: true, resumes: 1, each: each}).play(t)
+		if course(r) != want || r.Last().State == Completed && !strings.Contains(r.Last().Reason(), "Accepted by resuming: More 4xx") {
+			t.Errorf("%s, want %s. %s", course(r), want, r.Last().Reason())
+		}
+	}
+}
+
+func TestEachApplicationIsComparedOnItsOwn(t *testing.T) {
+	r := (&fleet{size: 20, each: serving(func(a *app, c *health.Counts) {
+		if a.number%10 != 0 {
+			c.Requests *= 1000
+			return
+		}
+		a.Service.Name = "billing"
+		if hasCanary(a) {
+			fails(c)
+		}
+	})}).play(t)
+	if reason := r.Last().Reason(); course(r) != rolledBack || !strings.HasPrefix(reason, "1 of 2 canary clients failed, 0 of 18 others. 0:80: More 5xx") {
+		t.Errorf("%s: %s", course(r), reason)
+	}
+}
+
+func TestEventsOfEarlierVersionsAreExplained(t *testing.T) {
+	var e Event
+	stored := `{"state":"rolledBack","cause":"failures","tallies":{"canary":{"failed":1,"of":1},"control":{"failed":0,"of":1}},` +
+		`"rechecked":true,"broken":[{"ip":"a","traffic":{"known":true,"usual":{"requests":90},"failing":true}}],` +
+		`"evidence":{"compared":1,"canary":{"requests":49,"failed":12},"usual":{"requests":90},"unrelated":true}}`
+	if err := json.Unmarshal([]byte(stored), &e); err != nil {
+		t.Fatal(err)
+	}
+	const want = "1 of 1 canary clients failed, 0 of 1 others. Of 49 responses, 12 were 4xx or 5xx (usually 0 of 90). " +
+		"Still failing after the rollback: a. Restart these clients: they may have kept a value of the change."
+	if e.Reason() != want {
+		t.Error(e.Reason())
+	}
+}
+
 func TestReadingFromBeforeTheStepIsIgnored(t *testing.T) {
-	current := harms(hasCanary, refuses)
+	current := harms(hasCanary, fails)
 	r := (&fleet{size: 2, each: func(a *app) {
 		current(a)
 		if a.at == health.CheckInterval { // what the leader read in an earlier rollout
 			a.Reading = &health.Reading{Total: health.Counts{Requests: 900}}
 		}
 	}}).play(t)
-	if course(r) != rolledBack || r.Last().Facts().Canary.Requests > 100 {
+	if course(r) != rolledBack || r.Last().Facts().Results[0].Canary.Requests > 200 {
 		t.Errorf("%s: %s", course(r), r.Last().Reason())
-	}
-}
-
-func TestResultCountsClientsWithoutTraffic(t *testing.T) {
-	isFirst := func(a *app) bool { return a.number == 0 }
-	r := (&fleet{size: 4, each: harms(isFirst, func(c *health.Counts) { *c = health.Counts{} })}).play(t)
-	if reason := r.Last().Reason(); !strings.Contains(reason, "of 3 clients") || !strings.Contains(reason, "Responses of 1 client untested") {
-		t.Error(reason)
 	}
 }
 
@@ -122,14 +180,14 @@ func TestStartIsPartOfTheTest(t *testing.T) {
 	}{
 		"works":           {starts(true, works), waited + "passed completed"},
 		"only reconnects": {starts(false, works), waited + "paused"},
-		"wrong password":  {starts(true, func(a *app, c *health.Counts) { c.Failed = c.Requests * int64(count(!a.gone)) }), waited + "failures paused"},
+		"wrong password":  {starts(true, func(a *app, c *health.Counts) { c.ServerErrors = c.Requests * int64(count(!a.gone)) }), waited + asks},
 		"no traffic":      {starts(true, func(_ *app, c *health.Counts) { *c = health.Counts{} }), waited + "paused"},
 		"no instance":     {starts(true, func(a *app, _ *health.Counts) { a.Registration = health.Unregistered }), waited + "paused"},
 	} {
 		plan := DefaultPlan()
 		plan.AwaitStart = true
 		r := (&fleet{plan: plan, size: 4, extra: 1, each: tc.each}).play(t)
-		if r.Last().Cause == Failures && !strings.Contains(r.Last().Reason(), "read at startup may be wrong") {
+		if r.Last().Cause == Doubtful && !strings.Contains(r.Last().Reason(), "New processes of 4:80: More 5xx") {
 			t.Errorf("%s: %s", name, r.Last().Reason())
 		}
 		if course(r) != tc.want || !r.IsActive() && !strings.HasSuffix(r.Last().Reason(), "1 client started with this content.") {
@@ -138,17 +196,31 @@ func TestStartIsPartOfTheTest(t *testing.T) {
 	}
 }
 
-func TestRequiredTestWaitsForTraffic(t *testing.T) {
-	idleUntil := func(at time.Duration) func(*app) {
-		return harms(func(a *app) bool { return a.at < at }, func(c *health.Counts) { *c = health.Counts{} })
+func TestOnlyAPassedComparisonIsATest(t *testing.T) {
+	idleThen := func(harm func(*app, *health.Counts)) func(*app) {
+		return serving(func(a *app, c *health.Counts) {
+			harm(a, c)
+			if a.at < 20*time.Minute {
+				idles(c)
+			}
+		})
 	}
-	for want, each := range map[string]func(*app){
-		undisturbed: idleUntil(0),
-		"passed passed untested passed completed": idleUntil(20 * time.Minute),
-		"passed passed untested paused":           isSilent,
+	canaryFails := func(a *app, c *health.Counts) { c.ServerErrors = c.Requests * int64(count(hasCanary(a))) }
+	allFail := func(_ *app, c *health.Counts) { c.ServerErrors = c.Requests }
+	for _, tc := range []struct {
+		size, resumes int
+		each          func(*app)
+		want          string
+	}{
+		{4, 0, harms(func(a *app) bool { return a.at > 5*time.Minute }, idles), undisturbed},
+		{4, 0, idleThen(func(*app, *health.Counts) {}), "passed untested passed passed completed"},
+		{4, 0, idleThen(canaryFails), "passed untested doubtful " + rolledBack},
+		{4, 1, idleThen(allFail), "passed untested doubtful user untested paused"},
+		{1, 0, idleThen(canaryFails), "passed passed untested " + asks},
+		{4, 0, isSilent, "passed untested paused"},
 	} {
-		if r := (&fleet{size: 4, mustTest: true, each: each}).play(t); course(r) != want {
-			t.Errorf("%s, want %s", course(r), want)
+		if r := (&fleet{size: tc.size, mustTest: true, resumes: tc.resumes, each: tc.each}).play(t); course(r) != tc.want {
+			t.Errorf("%s, want %s. %s", course(r), tc.want, r.Last().Reason())
 		}
 	}
 }
@@ -161,7 +233,7 @@ func TestRolloutSaysWhatItCanSee(t *testing.T) {
 		}
 	}
 	for want, each := range map[string]func(*app){
-		"its health endpoint, failed responses, logged errors.":               serving(func(*app, *health.Counts) {}),
+		"its health endpoint, failed and slow responses, logged errors.":      serving(func(*app, *health.Counts) {}),
 		"only crashes and failed starts. GET :8080/actuator/health: 401. Per": answers(401, health.NotActuator),
 		"500, not an actuator's response. Add the actuator":                   answers(500, health.NotActuator),
 		"The Prometheus query has no result":                                  func(a *app) { a.Checks.Query = health.Unusable },
@@ -182,7 +254,7 @@ func TestRecoveryByCountsNeedsTraffic(t *testing.T) {
 		if idle {
 			*added = health.Counts{}
 		} else if hasCanary(a) && !healed {
-			refuses(added)
+			fails(added)
 		}
 	})
 	r := f.play(t)
@@ -190,7 +262,7 @@ func TestRecoveryByCountsNeedsTraffic(t *testing.T) {
 	for i, step := range []struct{ healed, idle, known, broken bool }{{}, {idle: true}, {known: true, broken: true}, {healed: true, known: true}} {
 		healed, idle = step.healed, step.idle
 		f.at += time.Minute
-		if got, known := w.Recheck(f.census(), r); known != step.known || known && step.broken != (len(got.Broken) == 2) {
+		if got, known := w.Recheck(f.census(), r); known != step.known || known && step.broken != (len(got) == 2) {
 			t.Errorf("check %d: %+v, known: %v", i, got, known)
 		}
 	}

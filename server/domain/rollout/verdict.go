@@ -44,7 +44,7 @@ func (c *cohort) add(t *track, f failure, resolved bool) {
 	c.fresh += count(!t.Proven)
 	c.certain += count(f == certain)
 	c.freshCertain += count(f == certain && !t.Proven)
-	lateSick := f == certain && t.strikes > 0 && !t.prompt && len(t.crashes)+len(t.restarts) < 2
+	lateSick := f == certain && t.strikes > 0 && !t.prompt && t.exits.count() < 2
 	c.lateSick += count(lateSick)
 	c.freshLateSick += count(lateSick && !t.Proven)
 	c.early += count(f == early)
@@ -170,9 +170,6 @@ func (w *Watch) surveyCanary(s *survey, t *track, f failure, now time.Time) {
 	case t.state == health.Unknown:
 		s.silent = append(s.silent, t.Member)
 		return
-	case t.meter.suspect:
-		s.unsettled = s.unsettled || now.Before(cutoff)
-		s.healthy++
 	case t.starting, t.client.Behind:
 		s.unsettled = s.unsettled || t.joined.Before(cutoff)
 	case t.client.IdleMs > w.plan.scaled(pollGap).Milliseconds(): // only its next poll shows that it still runs
@@ -214,6 +211,10 @@ func (w *Watch) judge(c *Census, now time.Time) *Event {
 		w.covered += now.Sub(w.last)
 	}
 	state := s.decide()
+	worse := withOutcome(w.results, health.Worse)
+	if len(worse) > 0 {
+		state = RolledBack
+	}
 	starts, startsPending := w.judgeStarts(c, now)
 	silent := len(s.silent) > 0 || w.queryErr != nil
 	silence := max(w.plan.scaled(restartTime), 2*health.CheckInterval) // two requests have timed out
@@ -226,7 +227,10 @@ func (w *Watch) judge(c *Census, now time.Time) *Event {
 	var settledStarts int
 	result.Evidence, settledStarts = w.evidence(now)
 	moved := w.movedOnStart()
+	doubts, mayDoubt := w.doubts(now)
 	switch {
+	case len(worse) > 0:
+		return w.found(*result, worse)
 	case state == RolledBack:
 		return result
 	case starts != nil:
@@ -241,6 +245,10 @@ func (w *Watch) judge(c *Census, now time.Time) *Event {
 		return &Event{State: Paused, Cause: NoAnswer, Detail: Names(s.silent)}
 	case troubled, s.unsettled:
 		return nil
+	case len(doubts) > 0:
+		result.State = Paused
+		result.Cause = Doubtful
+		return w.found(*result, doubts)
 	}
 	tested := w.covered >= w.plan.Step()/2
 	if s.healthy == 0 {
@@ -248,7 +256,8 @@ func (w *Watch) judge(c *Census, now time.Time) *Event {
 		tested = len(c.Clients) == 0 && len(s.failed) == 0 && (tested || w.step.Step > 0)
 	}
 	switch {
-	case tested && !now.Before(w.end()):
+	case tested && !mayDoubt && !now.Before(w.end()):
+		result.Evidence.Results = w.results
 		result.Cause = Passed
 		result.Failed = firstNamed(s.carried)
 		return w.unlessMoreIsNeeded(result, settledStarts)
@@ -258,13 +267,16 @@ func (w *Watch) judge(c *Census, now time.Time) *Event {
 	return nil
 }
 
-// unlessMoreIsNeeded returns the event of a step that has passed, or the pause in which the last step waits.
+// unlessMoreIsNeeded returns the event of a step that has passed, or the pause in which it waits. A required test is
+// due while there still is a control group.
 func (w *Watch) unlessMoreIsNeeded(passed *Event, starts int) *Event {
+	stepsLeft := len(w.plan.Steps) - 1 - w.step.Step
+	isTestDue := stepsLeft == 0 || stepsLeft == 1 && len(w.groups.Control) > 0
+	needsTest := w.MustTest && !w.wasTested && !passed.isTested()
 	switch {
-	case w.step.Step < len(w.plan.Steps)-1:
-	case w.plan.AwaitStart && starts == 0:
+	case w.plan.AwaitStart && starts == 0 && stepsLeft == 0:
 		return &Event{State: Paused, Cause: NoStart}
-	case w.MustTest && !passed.isTested():
+	case needsTest && isTestDue:
 		return &Event{State: Paused, Cause: Untested}
 	}
 	return passed

@@ -31,7 +31,7 @@ func (p *Plan) stale(c Client) bool {
 
 // Watch follows the groups of one step. It lives in the leader's memory, so a new leader starts the step's timer again.
 type Watch struct {
-	// MustTest keeps the last step from passing until a check has confirmed the canary.
+	// MustTest keeps the canary from reaching all clients until a check has confirmed it.
 	MustTest bool
 
 	plan   *Plan
@@ -39,8 +39,11 @@ type Watch struct {
 	// step is the event that started the step. contentMs is when the canary got its content, or a user resumed it.
 	step      Event
 	contentMs int64
-	// earlierStarts is Evidence.Starts of earlier steps.
+	// earlierStarts is Evidence.Starts of earlier steps, and wasTested means that one of them was a test.
 	earlierStarts int
+	wasTested     bool
+	// accepted has the doubts after which a user resumed the rollout.
+	accepted []Result
 
 	// start is when the step's timer starts. Nothing is observed before it. interrupted means that the step began earlier.
 	start, last time.Time
@@ -58,25 +61,33 @@ type Watch struct {
 	// These are zero unless their condition holds.
 	startsFailSince, silentSince, emptySince, calmSince time.Time
 
+	slots      map[Subject][]health.Slot
+	results    []Result
+	comparedAt time.Time
+
 	missing, lastMissing string // names of the nodes that are accepted as missing, and of those missing in the last census
 
 	// rechecked has the counts from which Recheck judges a member.
 	rechecked map[memberKey]health.Counts
-	// lagged means that Recheck has seen a member that didn't have the earlier content yet.
-	lagged bool
 }
 
 // NewWatch starts to watch the current step of r. `takenOver` gives clients time to reconnect first.
 func NewWatch(r *Record, now time.Time, takenOver bool) *Watch {
 	w := &Watch{plan: r.Plan, groups: r.Groups, passing: make(map[string]bool), rechecked: make(map[memberKey]health.Counts)}
-	for _, e := range r.Events {
+	for i, e := range r.Events {
 		if e.Cause == Edited {
 			w.earlierStarts = 0
+			w.wasTested = false
+			w.accepted = nil
 		}
 		if e.State != Running {
 			continue
 		}
+		if e.Cause == ByUser && i > 0 && r.Events[i-1].Cause == Doubtful {
+			w.accepted = append(w.accepted, r.Events[i-1].shown(r.Groups.Canary)...)
+		}
 		w.step = e
+		w.wasTested = w.wasTested || e.Cause == Passed && e.isTested()
 		w.earlierStarts = max(w.earlierStarts, e.Facts().Starts)
 		w.missing = e.Facts().Missing
 		if e.Cause == Started || e.Cause == ByUser {
@@ -89,6 +100,11 @@ func NewWatch(r *Record, now time.Time, takenOver bool) *Watch {
 		w.last = now
 		w.interrupted = false
 		w.patience = time.Time{}
+		for _, t := range w.tracks {
+			if t.Reading.Total != (health.Counts{}) {
+				t.meter.last = new(t.Reading)
+			}
+		}
 	}
 	return w
 }
@@ -102,8 +118,8 @@ func (w *Watch) Continue(before *Watch) {
 	for _, t := range w.tracks {
 		for _, old := range before.byClient[t.id()] {
 			if old.Port == t.Port && old.canary == t.canary && old.state == health.Healthy {
-				t.crashes = old.crashes
-				t.restarts = old.restarts
+				t.exits.crashes = old.exits.crashes
+				t.exits.restarts = old.exits.restarts
 			}
 		}
 	}
@@ -116,6 +132,9 @@ func (w *Watch) restart(now time.Time) {
 	w.patience = now.Add(health.FailAfter)
 	w.covered = 0
 	w.calmSince = time.Time{}
+	w.slots = make(map[Subject][]health.Slot)
+	w.results = nil
+	w.comparedAt = time.Time{}
 	w.tracks = nil
 	w.byClient = make(map[process.ID][]*track)
 	for _, m := range w.groups.Canary {
@@ -137,7 +156,8 @@ func (w *Watch) end() time.Time { return w.start.Add(w.plan.Step()) }
 // rollout: nil, a rollback, a pause, the next step (Passed), or the same step with new groups.
 func (w *Watch) Observe(c *Census, last *Event, now time.Time) *Event {
 	e := w.observe(c, now)
-	if e != nil && e.Cause.isWait() && last.State == Paused && !last.Cause.isWait() {
+	needsWholeStep := e != nil && (e.Cause.isWait() || e.Cause == Doubtful)
+	if needsWholeStep && last.State == Paused && !last.Cause.isWait() {
 		e = nil // the step must be repeated first
 	}
 	switch {
@@ -218,10 +238,10 @@ func (w *Watch) follow(c *Census, now time.Time) {
 		}
 	}
 	w.ask(c)
-	w.compareTraffic(c, now)
 	for _, t := range w.tracks {
 		w.update(t, c, now)
 	}
+	w.compare(c, now)
 	w.matchSuccessors()
 }
 
@@ -238,6 +258,7 @@ func (w *Watch) admit(c *Census, id process.ID, now time.Time) {
 				t.joined = now
 			}
 			m.Proven = t.Proven
+			m.Reading = t.Reading
 			t.Member = m
 		default:
 			w.add(&track{Member: m, canary: c.Clients[id].Selected, joined: now})
@@ -293,7 +314,7 @@ func (w *Watch) isNewProcess(t *track) bool {
 func (w *Watch) matchSuccessors() {
 	free := make(map[string][]*track)
 	for _, t := range w.tracks {
-		restarted := len(t.crashes)+len(t.restarts) > 0
+		restarted := t.exits.count() > 0
 		t.succeeds = t.succeeds || restarted // in its own place
 		if t.state == health.Healthy && !t.succeeds && w.isNewProcess(t) {
 			free[t.application()] = append(free[t.application()], t)

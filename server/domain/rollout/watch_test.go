@@ -268,18 +268,8 @@ func TestClientsStayBrokenAfterRollback(t *testing.T) {
 	r := f.play(t)
 	f.each = when(func(a *app) bool { return a.number == 2 }, reportsDown)
 	w := NewWatch(r, time.Time{}, false)
-	if got, known := w.Recheck(f.census(), r); !known || Names(got.Broken) != "2:80" || got.Unchanged {
-		t.Errorf("%+v, %v", got, known)
-	}
-	f.each = reportsDown
-	if got, known := w.Recheck(f.census(), r); !known || !got.Unchanged {
-		t.Errorf("going back didn't help: %+v, %v", got, known)
-	}
-	for _, isBehind := range []bool{true, false} {
-		f.each = func(a *app) { a.Behind, a.Checks.Endpoint = isBehind, health.Down }
-		if got, _ := w.Recheck(f.census(), r); got.Unchanged {
-			t.Error("a client that refreshes slowly clears the change")
-		}
+	if broken, known := w.Recheck(f.census(), r); !known || Names(broken) != "2:80" {
+		t.Errorf("%+v, %v", broken, known)
 	}
 }
 
@@ -313,7 +303,17 @@ func TestBeginChoosesGroups(t *testing.T) {
 }
 
 func TestOlderNodesGetOnlyFieldsThatTheyKnow(t *testing.T) {
-	r := (&fleet{each: serving(func(a *app, _ *health.Counts) { when(func(a *app) bool { return a.at > 0 }, reportsDown)(a) })}).play(t)
+	r := (&fleet{each: harms(hasCanary, fails)}).play(t)
+	for level, want := range map[int]bool{4: false, 5: true} {
+		s := &Service{journal: journal.Mixed{Older: func(needed int) string { return map[bool]string{true: "n2"}[needed > level] }}}
+		old := s.storable(r)
+		stored := string(command(journal.Actor{}, old).Record)
+		for _, field := range []string{`"reading"`, `"results"`, `"serverErrors"`, `"timeMs"`} {
+			if strings.Contains(stored, field) != want || !strings.Contains(old.Last().Reason(), "5xx") {
+				t.Errorf("level %d: want %s to be stored: %v. %s", level, field, want, old.Last().Reason())
+			}
+		}
+	}
 	for level, want := range map[int]bool{3: false, 4: true} {
 		s := &Service{journal: journal.Mixed{Older: func(needed int) string { return map[bool]string{true: "n2"}[needed > level] }}}
 		stored := string(command(journal.Actor{}, s.storable(r)).Record)

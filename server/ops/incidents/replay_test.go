@@ -142,6 +142,9 @@ func (p *replay) play(words []string) {
 		r := &rollout.Record{ID: subject, Key: fileKey(subject)}
 		p.must(json.Unmarshal([]byte(objects[0]), &r.Plan))
 		p.rollouts = append(p.rollouts, &steered{Record: r, held: &rollout.Event{State: rollout.Running, Cause: rollout.Started}})
+	case verb == "resumed":
+		r := p.rollouts[len(p.rollouts)-1]
+		p.adopt(r, p.after(r, rollout.Event{State: rollout.Running, Cause: rollout.ByUser, Step: r.Last().Step}))
 	case verb == "is":
 		p.change(fileKey(subject), objects)
 	case strings.Contains(subject, "/"):
@@ -206,7 +209,11 @@ func (p *replay) playInstance(address, verb string, objects []string) {
 	case "counts":
 		i.reading = nil
 		if len(objects) > 0 {
-			i.reading = i.counter.Read(health.Counts{Requests: p.number(objects[0]), Failed: p.number(objects[1]), Errors: p.number(objects[2])})
+			objects = append(objects, "0", "0") // the first traces have no 5xx and no time
+			i.reading = i.counter.Read(health.Counts{
+				Requests: p.number(objects[0]), Failed: p.number(objects[1]), Errors: p.number(objects[2]),
+				ServerErrors: p.number(objects[3]), TimeMs: p.number(objects[4]),
+			})
 		}
 	default:
 		p.t.Fatalf("%s: unknown verb %q", address, verb)
@@ -363,14 +370,12 @@ func (p *replay) tend(r *steered) {
 }
 
 func (p *replay) recheck(r *steered) {
-	if r.Last().State != rollout.RolledBack || r.recovery == "clients recovered" || r.recovery == "not the cause" {
+	if r.Last().State != rollout.RolledBack || r.recovery == "clients recovered" {
 		return
 	}
-	switch found, known := r.watch.Recheck(p.census(r, nil), r.Record); {
+	switch broken, known := r.watch.Recheck(p.census(r, nil), r.Record); {
 	case !known:
-	case found.Unchanged && r.recovery == "":
-		r.recovery = "not the cause"
-	case len(found.Broken) > 0:
+	case len(broken) > 0:
 		r.recovery = "clients broken"
 	default:
 		r.recovery = "clients recovered"
@@ -409,6 +414,8 @@ func (r *steered) verdict() string {
 		case e.State == rollout.Running:
 		case e.State == rollout.Completed:
 			parts = append(parts, "completed")
+		case e.Cause == rollout.Doubtful:
+			parts = append(parts, fmt.Sprintf("%s (%s %v)", e.State, e.Cause, e.Facts().Results[0].Signals))
 		case e.Facts().Rivals != nil:
 			parts = append(parts, fmt.Sprintf("%s (%s, names %s)", e.State, e.Cause, e.Facts().Rivals[0]))
 		default:

@@ -1,10 +1,10 @@
 package rollout
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/health"
 	guarded "github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
@@ -61,10 +61,10 @@ func tested(r *page.Request, e *guarded.Event) string {
 		return ""
 	}
 	responses := when(e.Checked > 0 && facts.Queried == 0, w.Uncounted)
-	if facts.Compared > 0 {
-		responses = join(" ", comparison(r, *facts), when(facts.Idle() > 0, i18n.Fill(w.Idle, r.Count(facts.Idle()))))
+	if facts.Results != nil || facts.Compared > 0 {
+		responses = comparisons(r, *facts)
 	} else if facts.Counted > 0 {
-		responses = w.TooLittle
+		responses = wording(r).Untested
 	}
 	starts := when(e.State == guarded.Completed, w.NotStarted)
 	if facts.Starts > 0 {
@@ -73,10 +73,19 @@ func tested(r *page.Request, e *guarded.Event) string {
 	return join(" ", when(facts.Queried > 0, i18n.Fill(w.Queried, r.Count(facts.Queried))), responses, starts)
 }
 
-func comparison(r *page.Request, e guarded.Evidence) string {
-	percent := func(share float64) string { return fmt.Sprintf("%.0f", 100*share) }
-	return i18n.Fill(publish.EvidenceTextsIn(r.Words).Comparison, r.Words.Number(e.Canary.Requests),
-		percent(e.Canary.FailedShare()), percent(e.Usual.FailedShare()), percent(e.Canary.ErrorShare()), percent(e.Usual.ErrorShare()))
+func wording(r *page.Request) health.Wording {
+	if r.Words == i18n.All[0] {
+		return health.English()
+	}
+	return health.Chinese()
+}
+
+// comparisons describes the responses of each application or, for an event of an earlier version, of all together.
+func comparisons(r *page.Request, e guarded.Evidence) string {
+	w := publish.EvidenceTextsIn(r.Words)
+	number := r.Words.Number
+	together := i18n.Fill(w.Together, number(e.Canary.Requests), number(e.Canary.Failed), number(e.Usual.Failed), number(e.Usual.Requests))
+	return join(" ", e.Describe(wording(r)), when(e.Canary.Requests > 0, together), when(e.Logging > 0, i18n.Fill(w.Logging, r.Count(e.Logging))))
 }
 
 // circumstances names what else may have played a part.

@@ -97,7 +97,7 @@ func StateText(words *i18n.Words, s guarded.State) string {
 	return map[guarded.State]string{guarded.Running: w.Running, guarded.Paused: w.Paused, guarded.RolledBack: w.RolledBack, guarded.Completed: w.Completed, guarded.Stopped: w.RolledBack}[s]
 }
 
-// Reason explains an event of a rollout. It is "" if a user has stopped the rollout.
+// Reason explains an event of a rollout. It is "" if a user has stopped the rollout, unless clients had failed.
 func Reason(r *page.Request, e *guarded.Event) string {
 	return join(" ", cause(r, e), circumstances(r, e))
 }
@@ -106,6 +106,9 @@ func Reason(r *page.Request, e *guarded.Event) string {
 func ShortReason(r *page.Request, e *guarded.Event) string {
 	if e.Cause == guarded.Failures {
 		return failures(r, e)
+	}
+	if e.Cause == guarded.Doubtful {
+		return publish.EvidenceTextsIn(r.Words).Doubtful
 	}
 	return cause(r, e)
 }
@@ -118,9 +121,9 @@ func cause(r *page.Request, e *guarded.Event) string {
 	case e.Cause == guarded.Passed:
 		return join(" ", failures(r, e), Coverage(r, e.Checked, e.Tallies.Canary.Of), tested(r, e), failedClients(r, e))
 	case e.Cause == guarded.Failures:
-		facts := e.Facts()
-		logging := when(facts.Logging > 0, i18n.Fill(more.Logging, r.Count(facts.Logging)))
-		return join(" ", failures(r, e), when(facts.IsWorse(), comparison(r, facts)), logging, failedClients(r, e))
+		return join(" ", failures(r, e), comparisons(r, e.Facts()), failedClients(r, e))
+	case e.Cause == guarded.Doubtful:
+		return join(" ", more.Doubtful, comparisons(r, e.Facts()), more.Decide)
 	case e.Cause == guarded.FailedStarts:
 		return join(" ", Tallies(r, w.FailedStarts, e.Tallies), failedClients(r, e))
 	case e.Cause == guarded.Moved:
@@ -140,7 +143,7 @@ func cause(r *page.Request, e *guarded.Event) string {
 	case e.IsCutShort():
 		return more.Skipped
 	case e.State != guarded.Paused:
-		return ""
+		return when(e.Rechecked, failedClients(r, e))
 	case e.Cause == guarded.Published:
 		return i18n.Fill(w.Newer, e.Detail)
 	case e.Cause == guarded.Unreachable:
@@ -168,8 +171,6 @@ func Coverage(r *page.Request, checked, of int) string {
 func failedClients(r *page.Request, e *guarded.Event) string {
 	w := publish.TextsIn(r.Words)
 	switch {
-	case len(e.Broken) > 0 && e.Facts().Unrelated:
-		return i18n.Fill(publish.EvidenceTextsIn(r.Words).Unrelated, guarded.Names(e.Broken))
 	case len(e.Broken) > 0:
 		return i18n.Fill(w.StillBroken, guarded.Names(e.Broken))
 	case e.Rechecked:

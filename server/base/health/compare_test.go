@@ -1,0 +1,142 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// ok is a slot of n requests that take 50 ms.
+func ok(n int64) Counts { return Counts{Requests: n, TimeMs: 50 * n} }
+
+func with5xx(n, bad int64) Counts { return ok(n).Plus(Counts{Failed: bad, ServerErrors: bad}) }
+func with4xx(n, bad int64) Counts { return ok(n).Plus(Counts{Failed: bad}) }
+func logging(n, bad int64) Counts { return ok(n).Plus(Counts{Errors: bad}) }
+
+func slots(n int, canary, control Counts) []Slot {
+	return slices.Repeat([]Slot{{Canary: canary, Control: control}}, n)
+}
+
+// step returns the sample of an application that had no errors before.
+func step(parts ...[]Slot) Sample {
+	s := Sample{Slots: slices.Concat(parts...), CanaryBefore: ok(10_000), ControlBefore: ok(10_000)}
+	for i := range s.Slots {
+		s.Slots[i].At = time.Unix(5*int64(i), 0)
+	}
+	return s
+}
+
+func (s Sample) but(change func(*Sample)) Sample {
+	change(&s)
+	return s
+}
+
+func TestCompare(t *testing.T) {
+	clean := func(n int) []Slot { return slots(n, ok(100), ok(100)) }
+	broken := slots(10, with5xx(100, 100), ok(100))
+	refusing := slots(10, with4xx(100, 14), ok(100))
+	slow := slots(10, Counts{Requests: 100, TimeMs: 60_000}, ok(100))
+	outage := slots(10, with5xx(100, 30), with5xx(100, 30))
+	sparse := slices.Repeat(slices.Concat(slots(1, with5xx(25, 1), ok(25)), slots(3, ok(25), ok(25))), 15)
+	alone := func(s *Sample) { s.NoControl = true }
+	accepting := func(shown []Slot) func(*Sample) {
+		return func(s *Sample) { s.Accepted = []Comparison{Compare(step(shown))} }
+	}
+	for _, tc := range []struct {
+		name   string
+		sample Sample
+		want   string
+	}{
+		{"same", step(clean(60)), "passed []"},
+		{"nothing read", step(), "untested []"},
+		{"few requests", step(slots(19, ok(1), ok(100))), "untested []"},
+		{"idle control group", step(slots(60, ok(100), ok(0))), "untested []"},
+		{"few requests, all fail", step(slots(12, with5xx(1, 1), ok(1))), "worse [serverErrors]"},
+		{"all fail", step(broken), "worse [serverErrors]"},
+		{"all fail, for two slots so far", step(broken[:2]), "doubtful [serverErrors] open"},
+		{"1% under load", step(slots(7, with5xx(1000, 10), ok(1000))), "worse [serverErrors]"},
+		{"1% of five requests a second", step(sparse), "worse [serverErrors]"},
+		{"1%, for a short step", step(sparse[:32]), "doubtful [serverErrors]"},
+		{"harm begins late", step(clean(40), broken, broken, broken, broken), "worse [serverErrors]"},
+		{"one in a million", step(slots(60, with5xx(1e6, 1), ok(1e6))), "passed []"},
+		{"uneven replicas", step(slots(60, with5xx(1e4, 180), with5xx(1e4, 100))), "passed []"},
+		{"a burst", step(clean(5), broken[:4], clean(5)), "passed []"},
+		{"logged errors", step(clean(5), slots(20, logging(100, 25), ok(100))), "worse [loggedErrors]"},
+		{"failed refresh under load", step(slots(7, logging(1e4, 1), ok(1e4))), "worse [keepsLogging]"},
+		{"failed refresh without traffic", step(slots(7, logging(0, 1), ok(0))), "worse [keepsLogging]"},
+		{"all log without traffic", step(slots(60, logging(0, 1), logging(0, 1))), "untested []"},
+		{"refresh complains", step(slots(2, logging(100, 2), ok(100)), clean(5)), "passed []"},
+
+		{"4xx", step(refusing), "doubtful [clientErrors] urgent"},
+		{"slow", step(slow), "doubtful [slower]"},
+		{"slow after the refresh", step(slow[:2], clean(10)), "passed []"},
+		{"slow after a start", step(slow).but(func(s *Sample) { s.Cold = true }), "passed []"},
+		{"1 ms becomes 5", step(slots(60, Counts{Requests: 100, TimeMs: 500}, Counts{Requests: 100, TimeMs: 100})), "passed []"},
+		{"outage", step(outage), "doubtful [controlFails]"},
+		{"only the others fail", step(slots(10, ok(100), with5xx(100, 30))), "doubtful [controlFails]"},
+		{"outage since long", step(slots(10, with5xx(9, 9), with5xx(9, 9))).but(func(s *Sample) { s.ControlBefore = with5xx(99, 99) }), "doubtful [controlFails]"},
+		{"canary failed before", step(broken).but(func(s *Sample) { s.CanaryBefore = with5xx(100, 90) }), "doubtful [serverErrors] urgent"},
+		{"canary refused before", step(refusing).but(func(s *Sample) { s.CanaryBefore = with4xx(100, 12) }), "passed []"},
+
+		{"alone", step(clean(10)).but(alone), "passed []"},
+		{"alone, fails", step(broken).but(alone), "worse [serverErrors]"},
+		{"alone, fails later", step(clean(10), broken).but(alone), "doubtful [serverErrors] urgent"},
+		{"alone, in a later step", step(broken).but(alone).but(func(s *Sample) { s.Late = true }), "doubtful [serverErrors] urgent"},
+		{"alone, failed before", step(broken).but(alone).but(func(s *Sample) { s.CanaryBefore = with5xx(99, 99) }), "doubtful [controlFails]"},
+		{"alone, without a past", step(broken).but(alone).but(func(s *Sample) { s.CanaryBefore = Counts{} }), "untested []"},
+
+		{"accepted 4xx", step(refusing).but(accepting(refusing)), "passed [clientErrors]"},
+		{"more than accepted", step(slots(10, with4xx(100, 60), ok(100))).but(accepting(refusing)), "doubtful [clientErrors] urgent"},
+		{"other than accepted", step(broken).but(accepting(refusing)), "worse [serverErrors]"},
+		{"accepted outage", step(outage).but(accepting(outage)), "accepted [controlFails]"},
+	} {
+		c := Compare(tc.sample)
+		got := fmt.Sprint(c.Outcome, " ", c.Signals)
+		if c.Open {
+			got += " open"
+		}
+		if c.Urgent && c.Outcome == Doubtful {
+			got += " urgent"
+		}
+		if got != tc.want {
+			t.Errorf("%s: %s, want %s", tc.name, got, tc.want)
+		}
+		if text := c.Describe(Chinese(), false); strings.Contains(text, "%!") {
+			t.Errorf("%s: %s", tc.name, text)
+		}
+	}
+}
+
+func TestDescribeGivesTheFiguresThatDecided(t *testing.T) {
+	c := Compare(step(slots(10, with5xx(100, 4).Plus(Counts{Failed: 1}), with4xx(90, 1))))
+	const want = "More 5xx responses. Canary: responses 1000, 5xx 40, 4xx 10, mean 50.0 ms. Others: responses 900, 5xx 0, 4xx 10, mean 50.0 ms."
+	if got := c.Describe(English(), true); got != want {
+		t.Error(got)
+	}
+}
+
+func TestPersists(t *testing.T) {
+	c := Compare(step(slots(10, with5xx(100, 5), ok(100))))
+	for later, want := range map[Counts]Answer{ok(50): Unusable, ok(200): Up, with5xx(200, 1): Up, with5xx(200, 9): Down} {
+		if got := c.Persists(later); got != want {
+			t.Errorf("%+v: %s, want %s", later, got, want)
+		}
+	}
+}
+
+func TestTroubleThatHasEndedIsNotUsual(t *testing.T) {
+	var c Counter
+	for _, tc := range []struct{ total, recent Counts }{
+		{with5xx(1000, 10), with5xx(1000, 10)},
+		{with5xx(1100, 10), with5xx(1100, 10)},
+		{with5xx(1400, 310), with5xx(1400, 310)},
+		{with5xx(1600, 311), with5xx(200, 1)},
+		{ok(30), ok(30)}, // restarted
+	} {
+		if got := c.Read(tc.total).Recent; got != tc.recent {
+			t.Errorf("at %+v: %+v, want %+v", tc.total, got, tc.recent)
+		}
+	}
+}

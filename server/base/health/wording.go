@@ -1,0 +1,122 @@
+package health
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// Wording has the sentences that describe a comparison in one language. Comments list the placeholders.
+type Wording struct {
+	ServerErrors, LoggedErrors, ClientErrors, Slower string
+	KeepsLogging, ControlFails, StillFails           string
+	Passed, Untested, OtherCause                     string
+	Accepted                                         string // findings
+	Canary, Control, Before                          string // figures
+	Responses                                        string // all, 5xx, 4xx
+	Logged, Mean                                     string // number
+	Named                                            string // application, description
+	More                                             string // client, number
+	Started                                          string // application
+}
+
+// English returns the wording of the API.
+func English() Wording {
+	return Wording{
+		ServerErrors: "More 5xx responses.",
+		LoggedErrors: "More logged errors.",
+		ClientErrors: "More 4xx responses.",
+		Slower:       "Slower responses.",
+		KeepsLogging: "Errors were logged ever since the change, as after a failed refresh.",
+		ControlFails: "Clients without the change are failing.",
+		StillFails:   "At least half of the responses are 5xx, as before the change.",
+		Passed:       "Responses passed.",
+		Untested:     "Responses untested: too little traffic.",
+		OtherCause:   "Another cause is possible.",
+		Accepted:     "Accepted by resuming: %s",
+		Canary:       "Canary: %s.",
+		Control:      "Others: %s.",
+		Before:       "Before the change, for lack of control traffic: %s.",
+		Responses:    "responses %s, 5xx %s, 4xx %s",
+		Logged:       ", logged errors %s",
+		Mean:         ", mean %s ms",
+		Named:        "%s: %s",
+		More:         "%s and %s more",
+		Started:      "New processes of %s",
+	}
+}
+
+// Chinese returns the wording of the console in Chinese.
+func Chinese() Wording {
+	return Wording{
+		ServerErrors: "5xx 响应增多。",
+		LoggedErrors: "错误日志增多。",
+		ClientErrors: "4xx 响应增多。",
+		Slower:       "响应变慢。",
+		KeepsLogging: "变更后持续记录错误，可能是刷新失败。",
+		ControlFails: "未收到变更的客户端出现故障。",
+		StillFails:   "至少一半的响应为 5xx，变更前也是如此。",
+		Passed:       "响应对比通过。",
+		Untested:     "响应未经验证：流量太少。",
+		OtherCause:   "也可能是其他原因。",
+		Accepted:     "继续发布时已接受：%s",
+		Canary:       "灰度客户端：%s。",
+		Control:      "其他客户端：%s。",
+		Before:       "没有对照流量，改与变更前对比：%s。",
+		Responses:    "响应 %s 个，5xx %s 个，4xx %s 个",
+		Logged:       "，错误日志 %s 条",
+		Mean:         "，平均 %s ms",
+		Named:        "%s：%s",
+		More:         "%s 及另外 %s 个客户端",
+		Started:      "%s 的新进程",
+	}
+}
+
+// Describe says what the comparison has found. Its figures are left out if `brief` is set and it has found nothing.
+func (c Comparison) Describe(w Wording, brief bool) string {
+	var sentences []string
+	for _, s := range c.Signals {
+		sentences = append(sentences, c.finding(w, s))
+	}
+	switch {
+	case c.Outcome == Untested:
+		return w.Untested
+	case sentences == nil && brief:
+		return w.Passed
+	case sentences == nil:
+		sentences = []string{w.Passed}
+	case c.Outcome == Passed, c.Outcome == Accepted:
+		sentences = []string{fmt.Sprintf(w.Accepted, strings.Join(sentences, " "))}
+	case c.Outcome == Doubtful && c.Signals[0] != ControlFails && !c.Signals[0].mayBeIntended():
+		sentences = append(sentences, w.OtherCause)
+	}
+	control := w.Control
+	if c.Before {
+		control = w.Before
+	}
+	sentences = append(sentences, fmt.Sprintf(w.Canary, c.figures(w, c.Canary)), fmt.Sprintf(control, c.figures(w, c.Control)))
+	return strings.Join(sentences, " ")
+}
+
+func (c Comparison) finding(w Wording, s Signal) string {
+	if s == ControlFails && c.Before {
+		return w.StillFails
+	}
+	return map[Signal]string{
+		ServerErrors: w.ServerErrors, LoggedErrors: w.LoggedErrors, ClientErrors: w.ClientErrors, Slower: w.Slower,
+		KeepsLogging: w.KeepsLogging, ControlFails: w.ControlFails,
+	}[s]
+}
+
+// figures leaves out what an application may not count at all.
+func (c Comparison) figures(w Wording, of Counts) string {
+	number := func(n int64) string { return strconv.FormatInt(max(n, 0), 10) }
+	text := fmt.Sprintf(w.Responses, number(of.Requests), number(of.Of(ServerErrors)), number(of.Of(ClientErrors)))
+	if c.Canary.Errors+c.Control.Errors > 0 {
+		text += fmt.Sprintf(w.Logged, number(of.Errors))
+	}
+	if of.TimeMs > 0 && of.Requests > 0 {
+		text += fmt.Sprintf(w.Mean, strconv.FormatFloat(of.Rate(Slower), 'f', 1, 64))
+	}
+	return text
+}
