@@ -258,6 +258,9 @@ func (t *todo) canaries(ctx context.Context) (urgent, running []home.Item, left 
 		if r := s.Rollout; r != nil {
 			e := r.Last()
 			state, item.Time, item.Note = e.State, t.Moment(e.AtMs), rollout.Reason(t.Request, e)
+			if len(e.Broken) > 0 { // also after a rollback by a user
+				state = guarded.RolledBack
+			}
 			if item.Text = map[guarded.State]string{guarded.Running: w.Running, guarded.Paused: w.Paused, guarded.RolledBack: w.RolledBack}[state]; item.Text == "" {
 				continue // it has just ended
 			}
