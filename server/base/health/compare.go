@@ -264,14 +264,17 @@ func (s Sample) retries(c Comparison) strength {
 
 func (s Sample) controlFails(c Comparison) bool {
 	isBroken := func(c Counts) bool { return c.IsEnough() && c.Rate(ServerErrors) >= brokenRate }
+	// A canary that is broken never passes, even if its rate has not doubled.
+	hidesFailures := isBroken(c.Canary) && (!c.Control.IsEnough() || !ServerErrors.exceeds(c.Canary, c.Control))
 	if s.NoControl {
-		return isBroken(c.Control) && isBroken(c.Canary)
+		return hidesFailures
 	}
 	hasRisen := func(signal Signal) bool {
 		rise := c.Control.Rate(signal) - s.ControlBefore.Rate(signal)
 		return rise >= outageRate && signal.exceeds(c.Control, s.ControlBefore) && signal.chance(c.Control, s.ControlBefore, 1) <= certain
 	}
-	return isBroken(c.Control) || c.Control.IsEnough() && (hasRisen(ServerErrors) || hasRisen(LoggedErrors))
+	isOutage := isBroken(c.Control) || hasRisen(ServerErrors) || hasRisen(LoggedErrors)
+	return c.Control.IsEnough() && (isOutage || hidesFailures)
 }
 
 // followsChange reports whether nothing but the change explains a rise. Without a control group, a dependency does,

@@ -77,6 +77,7 @@ func TestCompare(t *testing.T) {
 		{"outage", step(outage), "doubtful [controlFails]"},
 		{"only the others fail", step(slots(10, ok(100), with5xx(100, 30))), "doubtful [controlFails]"},
 		{"outage since long", step(slots(10, with5xx(9, 9), with5xx(9, 9))).but(func(s *Sample) { s.ControlBefore = with5xx(99, 99) }), "doubtful [controlFails]"},
+		{"failures can't double", step(slots(10, with5xx(100, 70), with5xx(100, 40))).but(func(s *Sample) { s.ControlBefore = with5xx(99, 40) }), "doubtful [controlFails]"},
 		{"canary failed before", step(broken).but(func(s *Sample) { s.CanaryBefore = with5xx(100, 90) }), "doubtful [serverErrors] urgent"},
 		{"canary refused before", step(refusing).but(func(s *Sample) { s.CanaryBefore = with4xx(100, 12) }), "passed []"},
 
@@ -85,7 +86,8 @@ func TestCompare(t *testing.T) {
 		{"alone, fails later", step(clean(10), broken).but(alone), "doubtful [serverErrors] urgent"},
 		{"alone, in a later step", step(broken).but(alone).but(func(s *Sample) { s.Late = true }), "doubtful [serverErrors] urgent"},
 		{"alone, failed before", step(broken).but(alone).but(func(s *Sample) { s.CanaryBefore = with5xx(99, 99) }), "doubtful [controlFails]"},
-		{"alone, without a past", step(broken).but(alone).but(func(s *Sample) { s.CanaryBefore = Counts{} }), "untested []"},
+		{"alone, fails without a past", step(broken).but(alone).but(func(s *Sample) { s.CanaryBefore = Counts{} }), "doubtful [controlFails]"},
+		{"alone, without a past", step(clean(10)).but(alone).but(func(s *Sample) { s.CanaryBefore = Counts{} }), "untested []"},
 
 		{"accepted 4xx", step(refusing).but(accepting(refusing)), "passed [clientErrors]"},
 		{"more than accepted", step(slots(10, with4xx(100, 60), ok(100))).but(accepting(refusing)), "doubtful [clientErrors] urgent"},

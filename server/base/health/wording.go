@@ -9,7 +9,7 @@ import (
 // Wording has the sentences that describe a comparison in one language. Comments list the placeholders.
 type Wording struct {
 	ServerErrors, LoggedErrors, ClientErrors, Slower string
-	KeepsLogging, ControlFails, StillFails           string
+	KeepsLogging, ControlFails, MostFail             string
 	Passed, Untested, OtherCause                     string
 	Accepted                                         string // findings
 	Canary, Control, Before                          string // figures
@@ -29,7 +29,7 @@ func English() Wording {
 		Slower:       "Slower responses.",
 		KeepsLogging: "Errors were logged ever since the change, as after a failed refresh.",
 		ControlFails: "Clients without the change are failing.",
-		StillFails:   "At least half of the responses are 5xx, as before the change.",
+		MostFail:     "At least half of the responses are 5xx.",
 		Passed:       "Responses passed.",
 		Untested:     "Responses untested: too little traffic.",
 		OtherCause:   "Another cause is possible.",
@@ -55,7 +55,7 @@ func Chinese() Wording {
 		Slower:       "响应变慢。",
 		KeepsLogging: "变更后持续记录错误，可能是刷新失败。",
 		ControlFails: "未收到变更的客户端出现故障。",
-		StillFails:   "至少一半的响应为 5xx，变更前也是如此。",
+		MostFail:     "至少一半的响应为 5xx。",
 		Passed:       "响应对比通过。",
 		Untested:     "响应未经验证：流量太少。",
 		OtherCause:   "也可能是其他原因。",
@@ -100,7 +100,7 @@ func (c Comparison) Describe(w Wording, brief bool) string {
 
 func (c Comparison) finding(w Wording, s Signal) string {
 	if s == ControlFails && c.Before {
-		return w.StillFails
+		return w.MostFail
 	}
 	return map[Signal]string{
 		ServerErrors: w.ServerErrors, LoggedErrors: w.LoggedErrors, ClientErrors: w.ClientErrors, Slower: w.Slower,

@@ -62,6 +62,7 @@ type replay struct {
 	instances          map[string]*instance // by host:port
 	changes            []change
 	rollouts           []*steered
+	mustTest           bool
 	// incidents has each incident as it was at its start.
 	incidents []timeline.Incident
 }
@@ -142,6 +143,8 @@ func (p *replay) play(words []string) {
 		r := &rollout.Record{ID: subject, Key: fileKey(subject)}
 		p.must(json.Unmarshal([]byte(objects[0]), &r.Plan))
 		p.rollouts = append(p.rollouts, &steered{Record: r, held: &rollout.Event{State: rollout.Running, Cause: rollout.Started}})
+	case verb == "needs-test":
+		p.mustTest = true
 	case verb == "resumed":
 		r := p.rollouts[len(p.rollouts)-1]
 		p.adopt(r, p.after(r, rollout.Event{State: rollout.Running, Cause: rollout.ByUser, Step: r.Last().Step}))
@@ -290,6 +293,7 @@ func (p *replay) adopt(r *steered, next *rollout.Record) {
 	r.held = nil
 	r.watch = rollout.NewWatch(next, now, false)
 	r.watch.Continue(before)
+	r.watch.MustTest = p.mustTest
 	r.next = now
 	if !next.IsActive() {
 		r.next = now.Add(r.Plan.RecoveryTime() + time.Second) // the leader waits for answers, which the trace has by then
