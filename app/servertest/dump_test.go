@@ -55,6 +55,10 @@ func TestImportReadsSQLDump(t *testing.T) {
 	}
 	run(insert+"('b', 'g', '', 'moved', 'm'),\n('c', 'g', '', '', '')", 1, "line 2: blank content", "--namespace=Empty")
 	has("e1", "b", "moved", "m")
+	const ambiguous = insert + `('w', 'g', '', 'C:\new', 'w')`
+	run(ambiguous, 2, "--dialect postgres")
+	run(ambiguous, 0, "", "--dialect=postgres")
+	has("public", "w", `C:\new`, "w")
 }
 
 func TestImportSkipsDumpInFolder(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/content/sqldump"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -27,6 +28,7 @@ type ImportCmd struct {
 	DryRun           bool    `help:"Preview the changes without writing them."`
 	RootGroup        *string `placeholder:"GROUP" help:"Group for files in the root of a folder (default: DEFAULT_GROUP). Empty: every group has its own folder, as in a Nacos ZIP."`
 	CreateNamespace  bool    `help:"Create the namespace if it does not exist."`
+	Dialect          string  `enum:"auto,mysql,postgres" default:"auto" help:"Database that an SQL dump is written for: auto, mysql or postgres. With auto, the command asks for it if it matters and the file does not show it."`
 	Strict           bool    `help:"Import nothing if a file must be skipped."`
 	AllowMissingKeys bool    `help:"Overwrite encrypted configurations even if PATH has no data key for the new content. Applications cannot decrypt it."`
 	Operator         string  `placeholder:"NAME" help:"User recorded in the history (default: your user name)."`
@@ -67,7 +69,7 @@ func (c *ImportCmd) Run(env *command.Env) error {
 	if err != nil {
 		return err
 	}
-	dump, err := source.OpenDump(c.Path, path)
+	dump, err := source.OpenDump(c.Path, path, sqldump.Dialect(strings.TrimPrefix(c.Dialect, "auto")))
 	if err != nil {
 		return err
 	}

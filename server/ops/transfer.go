@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/content/sqldump"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
@@ -26,13 +27,15 @@ type Upload struct {
 	Loose bool
 	// Dumped is set if the file is an SQL dump. It is the ID of the dump's namespace to import.
 	Dumped string
+	// Dialect is that of the dump, "" to detect it.
+	Dialect sqldump.Dialect
 }
 
 func (u *Upload) open(limits importexport.Limits) (*importexport.Archive, error) {
 	if u.Dumped == "" {
 		return importexport.Open(u.File, u.Size, limits)
 	}
-	dump, err := importexport.OpenDump(u.File, u.Size, limits)
+	dump, err := importexport.OpenDump(u.File, u.Size, u.Dialect, limits)
 	if err != nil {
 		return nil, err
 	}

@@ -26,6 +26,7 @@ type Texts struct {
 	DumpText, BadDump, Namespace, MoreNamespaces string
 	Exists, Missing, Imported                    string
 	CreateNamespace, CreateAndPreview            string
+	DialectText, AsMySQL, AsPostgres             string
 	PreviewIn, Unread                            string // namespace; tables
 	NotZIP, Empty, Broken, Metadata              string
 	NoFile, TooMuchData                          string
@@ -70,7 +71,10 @@ var english = Texts{
 	Skipped:        "Skipped", Failed: "Failed", Existing: "Import stopped: different content exists.",
 	DumpText: "Import the namespaces of this SQL dump one at a time.", BadDump: "This SQL dump can't be read.", Namespace: "Namespace", MoreNamespaces: "Choose next namespace",
 	Exists: "Exists", Missing: "Missing", Imported: "Imported", CreateNamespace: "Create namespace", CreateAndPreview: "Create and preview",
-	PreviewIn: "Preview in %s", Unread: "These tables are not imported: %s.",
+	DialectText: `Choose the database that this file was written for. MySQL reads \n in a string as a line break; PostgreSQL keeps the backslash.`,
+	AsMySQL:     "Read as MySQL",
+	AsPostgres:  "Read as PostgreSQL",
+	PreviewIn:   "Preview in %s", Unread: "These tables are not imported: %s.",
 	NotZIP: "This file contains no configurations. Choose a file exported by Nacre or Nacos.", Empty: "The file contains no configurations.",
 	Broken: "The file is damaged. Export or copy it again.", Metadata: "Could not read the metadata file (.metadata.yml or .meta.yml).",
 	NoFile: "Choose a file first.", TooMuchData: "The file contains too much data for one import. Split it.",
@@ -109,7 +113,10 @@ var chinese = Texts{
 	Skipped:        "已跳过", Failed: "失败", Existing: "导入已停止：已存在不同的内容。",
 	DumpText: "逐个导入该 SQL 文件中的命名空间。", BadDump: "无法读取该 SQL 文件。", Namespace: "命名空间", MoreNamespaces: "选择下一个命名空间",
 	Exists: "已存在", Missing: "未创建", Imported: "已导入", CreateNamespace: "创建命名空间", CreateAndPreview: "创建并预览",
-	PreviewIn: "在 %s 中预览", Unread: "以下表不会导入：%s。",
+	DialectText: `请选择该文件适用的数据库。MySQL 会把字符串中的 \n 读作换行，PostgreSQL 则保留反斜杠。`,
+	AsMySQL:     "按 MySQL 读取",
+	AsPostgres:  "按 PostgreSQL 读取",
+	PreviewIn:   "在 %s 中预览", Unread: "以下表不会导入：%s。",
 	NotZIP: "该文件不包含配置，请选择由 Nacre 或 Nacos 导出的文件。", Empty: "文件中没有配置。",
 	Broken: "文件已损坏，请重新导出或复制。", Metadata: "无法读取元数据文件（.metadata.yml 或 .meta.yml）。",
 	NoFile: "请先选择文件。", TooMuchData: "文件内容超过单次导入的上限，请拆分后导入。",

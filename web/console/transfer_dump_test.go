@@ -30,3 +30,25 @@ func TestSQLDumpIsImportedByNamespace(t *testing.T) {
 	s.follow(sent).is(200, "Shop d1 1 Imported")
 	s.get(list.Path + "?id=other").is(410)
 }
+
+func TestSQLDumpAsksForItsDialect(t *testing.T) {
+	t.Parallel()
+	const dump = `INSERT INTO config_info (data_id, group_id, content) VALUES ('a', 'g', 'C:\new');`
+	s := signedIn(t)
+	choose := func(script, dialect string) url.Values {
+		sent := s.upload("public", []byte(script))
+		s.follow(sent).is(200, "Read as MySQL", "Read as PostgreSQL")
+		question, err := url.Parse(sent.Header.Get("Location"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return url.Values{"id": question.Query()["id"], "dialect": {dialect}}
+	}
+	preview := s.follow(s.post("/console/transfer/dialect", choose(dump, "postgres"))).is(200, "New 1")
+	s.follow(s.post("/console/transfer/confirm", importForm(preview))).is(200, "Imported 1")
+	if got := s.content(config.Key{Namespace: "public", Group: "g", DataID: "a"}); got != `C:\new` {
+		t.Errorf("imported %q", got)
+	}
+	s.follow(s.post("/console/transfer/dialect", choose(dump+"INSERT INTO ai_resource VALUES (1)", "mysql"))).is(200, "not imported: ai_resource")
+	s.post("/console/transfer/dialect", choose(dump+"\nCALL refresh()", "postgres")).is(400, "line 2")
+}

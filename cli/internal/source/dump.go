@@ -8,11 +8,12 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/content/sqldump"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 // OpenDump reads the SQL dump at path, which the user calls `name`. It returns nil if path is anything else.
-func OpenDump(name, path string) (*importexport.Dump, error) {
+func OpenDump(name, path string, dialect sqldump.Dialect) (*importexport.Dump, error) {
 	if err := checkPostgresIndex(filepath.Join(path, importexport.PostgresIndex)); err != nil {
 		return nil, err
 	}
@@ -31,7 +32,10 @@ func OpenDump(name, path string) (*importexport.Dump, error) {
 	if !importexport.IsDump(name, f, info.Size()) {
 		return nil, nil
 	}
-	d, err := importexport.OpenDump(f, info.Size(), localLimits)
+	d, err := importexport.OpenDump(f, info.Size(), dialect, localLimits)
+	if fault.CodeOf(err) == importexport.CodeDialect {
+		return nil, command.Usage("nothing was changed: %s: %s; add --dialect mysql or --dialect postgres", name, fault.TextOf(err))
+	}
 	if err != nil {
 		return nil, fmt.Errorf("nothing was changed: %s: %s", name, fault.TextOf(err))
 	}

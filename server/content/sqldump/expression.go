@@ -40,9 +40,11 @@ func (s *script) expression() expression {
 	}
 	line := s.line
 	e := s.operand()
+	s.skipCasts()
 	for s.accept("+", "-", "*", "/", "%", "|", ".") {
 		s.accept("|")
 		s.operand()
+		s.skipCasts()
 		e = constant(unknownValue(line, needsDatabase))
 	}
 	return e

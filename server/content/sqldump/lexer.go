@@ -12,7 +12,7 @@ import (
 	"unsafe"
 )
 
-const supportedDumps = "only scripts for MySQL and MariaDB and the output of pg_dump are supported"
+const supportedDumps = "only scripts for MySQL, MariaDB and PostgreSQL are supported"
 
 // longToken is the size from which a token gets a buffer of the maximum size, whose unused part takes no real memory.
 // A buffer that keeps growing would leave several times its size as garbage.
@@ -50,17 +50,21 @@ type lexer struct {
 	discards bool
 	// ansiQuotes and noEscapes are the SQL modes ANSI_QUOTES and NO_BACKSLASH_ESCAPES.
 	ansiQuotes, noEscapes bool
-	// postgres selects the dialect of pg_dump, and keepsCR leaves CRLF as it is.
+	// postgres selects the dialect of PostgreSQL, and keepsCR leaves CRLF as it is.
 	postgres, keepsCR bool
+	// ambiguous is Result.Ambiguous.
+	ambiguous bool
 	// openDumps counts the dumps of PostgreSQL that have started and not ended.
 	openDumps int
 }
 
-func newLexer(r io.Reader, maxToken int) *lexer {
+func newLexer(r io.Reader, dialect Dialect, maxToken int) *lexer {
 	l := &lexer{in: bufio.NewReaderSize(r, 64<<10), nextLine: 1, delimiter: ";", maxToken: maxToken}
 	for l.skipMessage() {
 	}
-	l.detectPostgres()
+	if dialect == Postgres {
+		l.usePostgres()
+	}
 	return l
 }
 
@@ -72,6 +76,22 @@ func (l *lexer) failAt(line int, format string, args ...any) {
 }
 
 func (l *lexer) fail(format string, args ...any) { l.failAt(l.line, format, args...) }
+
+// invalid is fail for a syntax error.
+func (l *lexer) invalid(format string, args ...any) {
+	if l.err == nil {
+		l.err = &Error{Line: l.line, Text: fmt.Sprintf(format, args...), Syntax: true}
+	}
+	l.kind = eof
+}
+
+// foreign is fail for the syntax of another database.
+func (l *lexer) foreign(what string) {
+	if l.err == nil {
+		l.err = &Error{Line: l.line, Text: what + " is written for another database; " + supportedDumps, Syntax: true, Foreign: true}
+	}
+	l.kind = eof
+}
 
 // exceed is fail for a limit.
 func (l *lexer) exceed(format string, args ...any) {
@@ -114,6 +134,7 @@ func (l *lexer) read() (c byte, ok bool) {
 	c, _ = l.in.ReadByte() // it is buffered
 	if c == '\r' && !l.keepsCR && string(l.peek(1)) == "\n" {
 		c, _ = l.in.ReadByte()
+		l.ambiguous = true
 	}
 	if c == '\n' {
 		l.nextLine++
@@ -210,7 +231,11 @@ func (l *lexer) skipSpace() {
 }
 
 func (l *lexer) comment() {
-	if (l.skip("!") || l.skip("M!")) && !l.skip("99999") { // no server has such a version
+	isExecutable := l.skip("!") || l.skip("M!")
+	if isExecutable && l.postgres {
+		l.foreign("this comment")
+	}
+	if isExecutable && !l.skip("99999") { // no server has such a version
 		for b := l.peek(1); len(b) > 0 && isDigit(b[0]); b = l.peek(1) {
 			l.read()
 		}
@@ -251,12 +276,21 @@ func (l *lexer) scan() tokenKind {
 		return end
 	}
 	if l.postgres && l.dollarQuoted() {
-		return symbol
+		return text
 	}
 	c, ok := l.read()
 	switch {
 	case !ok:
 		return eof
+	case c == '`' && l.postgres:
+		l.foreign("this name")
+		return eof
+	case c|0x20 == 'e' && l.skip("'"):
+		if !l.postgres {
+			l.foreign("this string")
+		}
+		l.quoted('\'', true, !l.discards)
+		return text
 	case c == '`', c == '"' && l.ansiQuotes:
 		l.quoted(c, false, true)
 		return quotedName
@@ -285,12 +319,18 @@ func (l *lexer) scan() tokenKind {
 func (l *lexer) quoted(quote byte, escapes, keeps bool) {
 	for {
 		c, ok := l.read()
+		l.ambiguous = l.ambiguous || keeps && c == '\\'
 		switch {
 		case !ok:
-			l.fail("the quote %c isn't closed; the file may be truncated", quote)
+			l.invalid("the quote %c isn't closed; the file may be truncated", quote)
 			return
 		case c == quote && !l.skip(string(quote)):
 			return
+		case c == '\\' && escapes && l.postgres:
+			for _, c := range l.postgresEscape() {
+				l.keep(c)
+			}
+			continue
 		case c == '\\' && escapes:
 			c, _ = l.read()
 			if i := strings.IndexByte("0bnrtZ", c); i >= 0 {
@@ -330,9 +370,9 @@ func (l *lexer) expect(tokens ...string) {
 
 func (l *lexer) unexpected(want string) {
 	if l.kind == eof {
-		l.fail("expected %s, but the file ends; it may be truncated", want)
+		l.invalid("expected %s, but the file ends; it may be truncated", want)
 	}
-	l.fail("expected %s; check the quotes and semicolons, and that this is SQL for MySQL or from pg_dump", want)
+	l.invalid("expected %s; check the quotes and semicolons, and that this is SQL for MySQL or PostgreSQL", want)
 }
 
 func (l *lexer) ended() bool { return l.kind == end || l.kind == eof }
@@ -341,7 +381,7 @@ func (l *lexer) isName() bool { return l.kind == word || l.kind == quotedName }
 
 func (l *lexer) name() string {
 	if l.kind == text || l.is("[") {
-		l.fail("this name is quoted for another database; " + supportedDumps)
+		l.foreign("this name")
 	}
 	if !l.isName() {
 		l.unexpected("a name")

@@ -1,25 +1,61 @@
 package sqldump
 
 import (
-	"bytes"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
+	"unicode/utf16"
+	"unicode/utf8"
 )
 
-// This file reads the plain format of pg_dump and pg_dumpall. Unlike MySQL scripts, which people also write, these only
-// define tables and insert rows.
+// This file has what PostgreSQL and psql read differently than MySQL.
 
-// postgresHeader matches the start of such a dump, also if its comments were removed.
-var postgresHeader = regexp.MustCompile(`\A[^']*?(?m:^)(-- PostgreSQL database|SET client_encoding = )`)
+// firstLineWithCR matches a script whose first line end outside of strings is CRLF.
+var firstLineWithCR = regexp.MustCompile(`\A(?:--[^\r\n]*|(?:[^'\r\n]|'[^']*')*)\r\n`)
 
-// detectPostgres selects the dialect of PostgreSQL if the script starts like its dumps.
-func (l *lexer) detectPostgres() {
-	head := l.peek(4 << 10)
-	l.postgres = postgresHeader.Match(head)
-	l.ansiQuotes = l.postgres
-	l.noEscapes = l.postgres
-	// pg_dump writes the CRLF of a content as it is. If its own lines end that way, the whole file was converted.
-	l.keepsCR = l.postgres && !bytes.Contains(postgresHeader.Find(head), []byte("\r\n"))
+func (l *lexer) usePostgres() {
+	l.postgres = true
+	l.ansiQuotes = true
+	l.noEscapes = true
+	// Dump tools write the CRLF of a content as it is. If the script's own lines end that way, it may have been converted.
+	l.keepsCR = !firstLineWithCR.Match(l.peek(64 << 10))
+}
+
+// numericEscape matches an octal or hexadecimal byte, or a Unicode character, which may be a surrogate pair.
+var numericEscape = regexp.MustCompile(`^(?:[0-7]{1,3}|x[[:xdigit:]]{1,2}|u[dD][89abAB][[:xdigit:]]{2}\\u[[:xdigit:]]{4}|u[[:xdigit:]]{4}|U[[:xdigit:]]{8})`)
+
+// postgresEscape consumes what follows a backslash in E'…', and returns its value.
+func (l *lexer) postgresEscape() []byte {
+	escape := string(numericEscape.Find(l.peek(len(`ud83d\ude00`))))
+	l.skip(escape)
+	number := func(digits string, base int) rune {
+		n, _ := strconv.ParseUint(digits, base, 32) // the pattern has checked them
+		return rune(n)
+	}
+	switch {
+	case escape == "":
+		c, _ := l.read()
+		if i := strings.IndexByte("bfnrt", c); i >= 0 {
+			c = "\b\f\n\r\t"[i]
+		} else if c|0x20 == 'u' {
+			l.invalid("invalid Unicode escape")
+		}
+		return []byte{c}
+	case isDigit(escape[0]):
+		return []byte{byte(number(escape, 8))}
+	case escape[0] == 'x':
+		return []byte{byte(number(escape[1:], 16))}
+	}
+	first, second, isPair := strings.Cut(escape[1:], `\u`)
+	r := number(first, 16)
+	if isPair {
+		r = utf16.DecodeRune(r, number(second, 16))
+	}
+	if !utf8.ValidRune(r) || isPair && r == utf8.RuneError {
+		l.invalid("invalid Unicode escape")
+	}
+	return utf8.AppendRune(nil, r)
 }
 
 // countDumps consumes the comment with which pg_dump or pg_dumpall starts or ends a dump, if it comes next.
@@ -36,8 +72,7 @@ func (l *lexer) countDumps() {
 
 var dollarTag = regexp.MustCompile(`^\$\w*\$`)
 
-// dollarQuoted consumes a string such as $body$…$body$, if it comes next. Only functions are written that way, so its
-// text isn't kept.
+// dollarQuoted consumes a string such as $body$…$body$, if it comes next.
 func (l *lexer) dollarQuoted() bool {
 	if string(l.peek(1)) != "$" {
 		return false
@@ -48,10 +83,12 @@ func (l *lexer) dollarQuoted() bool {
 	}
 	l.skip(tag)
 	for !l.skip(tag) {
-		if _, ok := l.read(); !ok {
-			l.fail("the quote %s isn't closed; the file may be truncated", tag)
+		c, ok := l.read()
+		if !ok {
+			l.invalid("the quote %s isn't closed; the file may be truncated", tag)
 			break
 		}
+		l.keep(c)
 	}
 	return true
 }
@@ -73,10 +110,66 @@ func (s *script) postgresStatement() {
 			s.create()
 		}
 		s.skipToEnd()
-	case s.is("alter", "drop", "select", "comment", "grant", "revoke", "security", "refresh", "begin", "commit"):
+	case s.accept("alter"):
+		s.postgresAlter()
+	case s.accept("drop"):
+		if s.is("table") {
+			s.drop()
+		}
 		s.skipToEnd()
+	case s.accept("update"):
+		s.update()
+	case s.accept("delete"):
+		s.deleteRows()
+	case s.accept("truncate"):
+		s.truncate()
+		s.accept("restart", "continue")
+		s.accept("identity")
+		s.accept("cascade", "restrict")
+	case s.is("begin", "start", "commit", "end"):
+		s.uncommitted = 0
+		s.inTransaction = s.is("begin", "start")
+		s.skipToEnd()
+	case s.is("select", "comment", "grant", "revoke", "security", "refresh", "reset", "analyze", "vacuum"):
+		s.skipToEnd()
+	case s.is("use", "replace", "delimiter", "unlock", "flush", "#"), s.accept("lock") && s.is("tables"):
+		s.foreign("this statement")
 	default:
-		s.fail("pg_dump doesn't write such a statement; load the file into a database, and dump that")
+		s.fail("this statement is not supported; load the file into a database, and dump that")
+	}
+}
+
+// postgresAlter reads added columns, and skips what doesn't change rows: keys, owners and sequences.
+func (s *script) postgresAlter() {
+	var t *table
+	if s.accept("table") {
+		s.ifExists()
+		s.accept("only")
+		t = s.table()
+	}
+	for more := t != nil; more; more = s.accept(",") {
+		switch {
+		case s.accept("add"):
+			s.accept("column")
+			s.ifExists()
+			s.definition(t)
+		case s.is("rename"), s.accept("drop") && !s.isKey():
+			s.fail("this change of the table %s is not supported", t.Name)
+		default:
+			s.skipClause()
+		}
+	}
+	s.skipToEnd()
+}
+
+// skipCasts consumes casts such as ::character varying(20), which don't change a text.
+func (s *script) skipCasts() {
+	for s.postgres && s.accept(":") {
+		s.expect(":")
+		s.name()
+		for s.is("(", "varying", "with", "without", "time", "zone") {
+			s.skipTerm()
+		}
 	}
 }
 
@@ -95,17 +188,22 @@ func (s *script) psqlCommand() {
 		s.connected = argument + "."
 	case "restrict", "unrestrict", "encoding":
 	default:
-		s.fail("pg_dump doesn't write such a command; load the file into a database, and dump that")
+		s.fail("this command of psql is not supported; load the file into a database, and dump that")
 	}
 	s.kind = end
 }
 
 func (s *script) postgresSet() {
+	s.accept("session", "local")
 	name := s.name()
+	isOfMySQL := strings.HasPrefix(name, "@") || slices.Contains([]string{"foreign_key_checks", "sql_mode", "autocommit"}, name)
+	if isOfMySQL || name == "names" && s.kind != text {
+		s.foreign("this setting")
+	}
 	s.accept("=", "to")
 	switch value := strings.ToLower(s.token); name {
-	case "client_encoding":
-		s.charset = strings.TrimPrefix(value, "sql_ascii") // which stands for no conversion
+	case "client_encoding", "names":
+		s.charset = strings.TrimPrefix(strings.ReplaceAll(value, "-", ""), "sql_ascii") // which stands for no conversion
 	case "standard_conforming_strings":
 		s.noEscapes = value == "on"
 	case "search_path": // older versions name the schema this way

@@ -98,6 +98,9 @@ func (s *script) assign(t *table, a assignments, in scope) {
 func (s *script) insert() {
 	replaces := s.is("replace")
 	s.next()
+	if s.postgres && !s.is("into") {
+		s.foreign("this INSERT")
+	}
 	s.accept("low_priority", "delayed", "high_priority")
 	ignores := s.accept("ignore")
 	s.accept("into")
@@ -114,8 +117,16 @@ func (s *script) insert() {
 	switch {
 	case !s.accept("on"):
 	case s.postgres:
-		s.expect("conflict", "do", "nothing")
+		s.expect("conflict")
+		if s.is("(") {
+			s.skipTerm()
+		}
+		if !s.accept("do") || !s.accept("nothing") {
+			s.fail("only ON CONFLICT DO NOTHING is supported; load the file into a database, and dump that")
+		}
 		ignores = true
+	case s.is("conflict"):
+		s.foreign("ON CONFLICT")
 	default:
 		s.expect("duplicate", "key", "update")
 		onDuplicate = s.assignments(t)
@@ -163,11 +174,16 @@ func (s *script) newRows(t *table) (rows []*Row) {
 	values := func() assignments {
 		a := assignments{line: s.line, columns: columns}
 		for more := true; more; more = s.accept(",") {
+			if s.postgres && s.kind == quotedName {
+				s.foreign("this string")
+			}
 			a.values = append(a.values, s.valueOrDefault())
 		}
 		return a
 	}
 	switch {
+	case s.postgres && s.is("set", "value"):
+		s.foreign("this INSERT")
 	case s.accept("set"):
 		return []*Row{s.newRow(t, s.assignments(t))}
 	case s.accept("select"):

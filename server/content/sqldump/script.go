@@ -92,10 +92,7 @@ func (s *script) statement() {
 	case s.accept("drop"):
 		s.drop()
 	case s.accept("truncate"):
-		s.accept("table")
-		if t := s.table(); t != nil {
-			t.clear()
-		}
+		s.truncate()
 	case s.accept("lock"):
 		s.locked = line
 		s.skipStatement(mayRead)
@@ -112,8 +109,10 @@ func (s *script) statement() {
 		s.name()
 	case s.accept("deallocate"):
 		s.skipStatement(mayNotName)
-	case s.is("source", "rollback", "savepoint", "copy", "comment", "with"):
-		s.fail("%s is not supported; use a dump of a MySQL database", strings.ToUpper(s.token))
+	case s.is("copy", "comment", `\`):
+		s.foreign("this statement")
+	case s.is("source", "rollback", "savepoint", "with"):
+		s.fail("%s is not supported; load the file into a database, and dump that", strings.ToUpper(s.token))
 	default:
 		s.unexpected("a statement")
 	}
@@ -246,6 +245,6 @@ func (s *script) assignVariable(name string, v value) {
 			s.uncommitted = 0
 		}
 	case "@@standard_conforming_strings", "@@search_path", "@@client_encoding":
-		s.fail("this is a script for PostgreSQL; " + supportedDumps)
+		s.foreign("this setting")
 	}
 }

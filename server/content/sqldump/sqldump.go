@@ -1,4 +1,4 @@
-// Package sqldump reads the rows of some tables from a MySQL script or the output of pg_dump, without a database.
+// Package sqldump reads the rows of some tables from a script for MySQL or PostgreSQL, without a database.
 //
 // It follows the statements that dump tools and people write: table definitions, inserts, and simple updates and
 // deletions. It refuses a script, with the line, if the result for these tables would depend on anything else. Other tables
@@ -24,9 +24,19 @@ type Table struct {
 	Unique []string
 }
 
+// Dialect is the database that a script is written for.
+type Dialect string
+
+// The dialects. Above all, they differ in the meaning of a backslash in a string.
+const (
+	MySQL    Dialect = "mysql"
+	Postgres Dialect = "postgres"
+)
+
 // Options say what to read.
 type Options struct {
-	Tables []Table
+	Dialect Dialect
+	Tables  []Table
 	// MaxRows and MaxBytes limit the number of rows of Tables and the size of all their values.
 	MaxRows  int
 	MaxBytes int64
@@ -42,6 +52,9 @@ type Error struct {
 	Text string
 	// TooLarge means that the script exceeds a limit of Options.
 	TooLarge bool
+	// Syntax means that the script isn't valid in the dialect, rather than unsupported. Foreign means that it has the
+	// syntax of another database.
+	Syntax, Foreign bool
 }
 
 // Error implements error.
@@ -64,6 +77,11 @@ func (r *Row) Text(column string) (string, error) {
 	return v.text, nil
 }
 
+// Equal reports whether two rows have the same values, as far as they are known.
+func (r *Row) Equal(other *Row) bool {
+	return maps.EqualFunc(r.values, other.values, func(a, b value) bool { return a.text == b.text })
+}
+
 // Database has the rows that a script leaves in one database.
 type Database struct {
 	Name string
@@ -73,9 +91,16 @@ type Database struct {
 	Others []string
 }
 
+// Result is what a script leaves.
+type Result struct {
+	Databases []Database
+	// Ambiguous means that a string has a backslash, or CRLF was read as LF, so that the other dialect may read another value.
+	Ambiguous bool
+}
+
 // Read reads a script in UTF-8. It returns an *Error, or the error of r.
-func Read(r io.Reader, o Options) ([]Database, error) {
-	s := &script{lexer: newLexer(r, o.MaxValue), Options: o, databases: map[string]*database{}, variables: map[string]value{}}
+func Read(r io.Reader, o Options) (*Result, error) {
+	s := &script{lexer: newLexer(r, o.Dialect, o.MaxValue), Options: o, databases: map[string]*database{}, variables: map[string]value{}}
 	s.run()
 	if s.err != nil {
 		return nil, s.err
@@ -89,13 +114,13 @@ func Read(r io.Reader, o Options) ([]Database, error) {
 		}
 		all = append(all, out)
 	}
-	return all, nil
+	return &Result{all, s.ambiguous}, nil
 }
 
 // Detect reports whether a text starts like an SQL script.
 func Detect(r io.Reader) bool {
 	const most = 1 << 20
-	l := newLexer(io.LimitReader(r, most), most)
+	l := newLexer(io.LimitReader(r, most), MySQL, most)
 	l.next()
 	for l.kind == end {
 		l.next()
@@ -103,5 +128,5 @@ func Detect(r io.Reader) bool {
 	if l.executable { // only MySQL has such comments
 		return true
 	}
-	return l.postgres || l.is("create", "drop", "insert", "replace", "set", "use", "begin", "start", "lock", "delete", "truncate")
+	return l.openDumps > 0 || l.is(`\`) && l.skip("restrict ") || l.is("create", "drop", "insert", "replace", "set", "use", "begin", "start", "lock", "delete", "truncate")
 }

@@ -142,8 +142,12 @@ func (s *script) definition(t *table) {
 		return
 	}
 	name := s.name()
-	if !s.postgres && s.is("bigserial", "varchar2", "clob", "number", "bytea") {
-		s.fail("MySQL has no type %s; %s", s.token, supportedDumps)
+	isOfOther := s.is("bigserial", "bytea")
+	if s.postgres {
+		isOfOther = s.is("longtext", "datetime")
+	}
+	if isOfOther || s.is("varchar2", "clob", "number") {
+		s.foreign("the type " + s.token)
 	}
 	at := slices.Index(t.columns, name)
 	isNew := at < 0
@@ -203,6 +207,15 @@ func (s *script) alter() {
 			s.skipClause()
 		default:
 			s.fail("this change of the table %s is not supported", t.Name)
+		}
+	}
+}
+
+func (s *script) truncate() {
+	s.accept("table")
+	for more := true; more; more = s.accept(",") {
+		if t := s.table(); t != nil {
+			t.clear()
 		}
 	}
 }

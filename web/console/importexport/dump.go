@@ -9,7 +9,9 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/content/sqldump"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/ops"
@@ -21,7 +23,10 @@ import (
 
 // An SQL dump is imported one namespace at a time, because each has its own permissions, confirmation and approval.
 
-const pathDump = page.PathImportExport + "/dump"
+const (
+	pathDump    = page.PathImportExport + "/dump"
+	pathDialect = page.PathImportExport + "/dialect"
+)
 
 // dumpPart is the state of an upload that is an SQL dump.
 type dumpPart struct {
@@ -29,6 +34,8 @@ type dumpPart struct {
 	Home, Source string
 	// Listed means that the user chooses from a list of namespaces.
 	Listed bool
+	// Dialect is the user's answer if the file doesn't show it.
+	Dialect sqldump.Dialect
 }
 
 func dumpURL(u *upload) string {
@@ -36,7 +43,7 @@ func dumpURL(u *upload) string {
 }
 
 func (v *view) openDump(u *upload) (*importexport.Dump, error) {
-	return importexport.OpenDump(bytes.NewReader(u.content), int64(len(u.content)), v.Ops.Configs.Limits())
+	return importexport.OpenDump(bytes.NewReader(u.content), int64(len(u.content)), u.Dump.Dialect, v.Ops.Configs.Limits())
 }
 
 // withDump calls f with the session's dump.
@@ -46,10 +53,31 @@ func (v *view) withDump(f func(*upload, *importexport.Dump) error) error {
 			return v.expired()
 		}
 		dump, err := v.openDump(u)
+		if fault.CodeOf(err) == importexport.CodeDialect {
+			return v.askDialect(u)
+		}
 		if err != nil {
 			return err
 		}
 		return f(u, dump)
+	})
+}
+
+func (v *view) askDialect(u *upload) error {
+	w := views.TextsIn(v.Words)
+	m := views.Dump{Import: v.importPage(u, u.Name, w.DialectText), ID: u.File}
+	return v.Render(views.DialectPage(m))
+}
+
+// chooseDialect reads the dump in the dialect that the user has chosen.
+func (v *view) chooseDialect() error {
+	return v.withUpload(func(u *upload) error {
+		dialect := sqldump.Dialect(v.Value("dialect"))
+		if dialect != sqldump.MySQL && dialect != sqldump.Postgres {
+			return v.askDialect(u)
+		}
+		u.Dump.Dialect = dialect
+		return v.accept(u)
 	})
 }
 
@@ -144,12 +172,16 @@ func (v *view) inspect(u *upload) (string, error) {
 		_, _, err := v.unpack(u)
 		return importURL(u), err
 	}
-	u.Dump = dumpPart{Home: u.Namespace}
+	u.Dump = dumpPart{Home: u.Namespace, Dialect: u.Dump.Dialect}
 	dump, err := v.openDump(u)
-	if err == nil && len(dump.Namespaces) == 1 && dump.Namespaces[0].ID == u.Namespace { // there is nothing to choose
+	isOnlyHere := err == nil && len(dump.Namespaces) == 1 && dump.Namespaces[0].ID == u.Namespace
+	if isOnlyHere && len(dump.Unread) == 0 { // there is nothing to choose or to point out
 		u.Dump.Source = u.Namespace
 		return importURL(u), nil
 	}
 	u.Dump.Listed = true
+	if fault.CodeOf(err) == importexport.CodeDialect { // that page asks
+		err = nil
+	}
 	return dumpURL(u), err
 }

@@ -37,6 +37,7 @@ func routes(r *page.Router) {
 	r.Get(pathImport, on((*view).serveImport))
 	r.Get(pathDump, on((*view).listDump))
 	r.Post(pathDump, on((*view).chooseNamespace))
+	r.Post(pathDialect, on((*view).chooseDialect))
 	r.Post(pathConfirm, on((*view).serveImport))
 }
 
@@ -125,7 +126,11 @@ func (v *view) upload() error {
 		return err
 	}
 	id := page.NewSecret()
-	u := &upload{ID: id, File: id, Name: header.Filename, Namespace: v.Namespace, content: content}
+	return v.accept(&upload{ID: id, File: id, Name: header.Filename, Namespace: v.Namespace, content: content})
+}
+
+// accept stores an upload that can be read, and redirects to its first page.
+func (v *view) accept(u *upload) error {
 	next, err := v.inspect(u)
 	if err != nil {
 		if text := v.fileError(err); text != "" {
@@ -140,7 +145,7 @@ func (v *view) upload() error {
 }
 
 func (v *view) unpack(u *upload) (*importexport.Archive, []ops.Change, error) {
-	return v.Ops.Configs.Unpack(v.Caller(), ops.Upload{Namespace: u.Namespace, File: bytes.NewReader(u.content), Size: int64(len(u.content)), Loose: true, Dumped: u.Dump.Source})
+	return v.Ops.Configs.Unpack(v.Caller(), ops.Upload{Namespace: u.Namespace, File: bytes.NewReader(u.content), Size: int64(len(u.content)), Loose: true, Dumped: u.Dump.Source, Dialect: u.Dump.Dialect})
 }
 
 // fileError explains why a file can't be imported. It returns "" if the error isn't caused by the file.

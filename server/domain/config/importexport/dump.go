@@ -71,7 +71,8 @@ var dumpTables = []sqldump.Table{
 	},
 }
 
-var unreadTables = strings.Fields("config_info_beta config_info_tag config_info_gray config_info_aggr his_config_info users roles permissions")
+var unreadTables = strings.Fields(`config_info_beta config_info_tag config_info_gray config_info_aggr his_config_info users roles permissions
+	group_capacity tenant_capacity ai_resource ai_resource_version pipeline_execution`)
 
 // maxInMemory limits the rows of a dump, which, unlike the entries of an archive, are kept in memory.
 const maxInMemory = 2 << 30
@@ -80,17 +81,17 @@ const maxInMemory = 2 << 30
 const maxValue = 64 << 20
 
 // OpenDump reads an SQL dump without executing it. It returns a fault with CodeDump, which names the line, unless it can
-// read all configurations and namespaces with certainty.
-func OpenDump(r io.ReaderAt, size int64, limits Limits) (*Dump, error) {
+// read all configurations and namespaces with certainty. The dialect may be "" to detect it; see CodeDialect.
+func OpenDump(r io.ReaderAt, size int64, dialect sqldump.Dialect, limits Limits) (*Dump, error) {
 	limits = limits.WithDefaults()
-	text, err := dumpText(r, size, limits.MaxUnpacked)
-	if err != nil {
-		return nil, dumpFault(err)
-	}
-	d, err := readDump(text, "", limits, maxValue)
-	if e, inText := errors.AsType[*sqldump.Error](err); inText && !e.TooLarge {
+	text := func() (io.Reader, error) { return dumpText(r, size, limits.MaxUnpacked) }
+	o := sqldump.Options{Dialect: dialect, Tables: dumpTables, MaxRows: limits.MaxEntries, MaxBytes: min(limits.MaxUnpacked, maxInMemory), MaxValue: maxValue}
+	d, err := readDump(text, o, limits)
+	e, inText := errors.AsType[*sqldump.Error](err)
+	if inText && !e.TooLarge || errors.Is(err, errDialect) { // in GBK, a backslash can be half of a character
 		if converted, from := convertDump(r, size, limits.MaxUnpacked); from != "" {
-			d, err = readDump(converted, from, limits, maxValue)
+			o.FromGBK = from == "GBK"
+			d, err = readDump(converted, o, limits)
 		}
 	}
 	if err != nil {
@@ -106,13 +107,13 @@ func dumpFault(err error) error {
 	return fault.Wrap(fault.Invalid, err, "%v", err).WithCode(CodeDump)
 }
 
-func readDump(text io.Reader, encoding string, limits Limits, maxValue int) (*Dump, error) {
-	databases, err := sqldump.Read(text, sqldump.Options{
-		Tables: dumpTables, MaxRows: limits.MaxEntries, MaxBytes: min(limits.MaxUnpacked, maxInMemory), MaxValue: maxValue, FromGBK: encoding == "GBK",
-	})
+// readDump reads the script that text returns, twice if its dialect is unknown.
+func readDump(text func() (io.Reader, error), o sqldump.Options, limits Limits) (*Dump, error) {
+	script, err := readScript(text, o)
 	if err != nil {
 		return nil, err
 	}
+	databases := script.Databases
 	rowsOf := func(db sqldump.Database) []*sqldump.Row {
 		return slices.Concat(db.Rows[configTable], db.Rows[namespaceTable])
 	}
@@ -125,7 +126,7 @@ func readDump(text io.Reader, encoding string, limits Limits, maxValue int) (*Du
 		other := databases[1]
 		return nil, &sqldump.Error{Line: rowsOf(other)[0].Line, Text: fmt.Sprintf("the databases %.64q and %.64q both have rows of Nacos; dump only one", db.Name, other.Name)}
 	}
-	d := dumpReader{limits: limits, byID: make(map[string]*DumpNamespace)}
+	d := dumpReader{limits: limits, dialect: script.dialect, byID: make(map[string]*DumpNamespace)}
 	d.Unread = slices.DeleteFunc(db.Others, func(table string) bool { return !slices.Contains(unreadTables, table) })
 	d.readConfigs(db.Rows[configTable], db.Rows[tagTable])
 	d.readNamespaces(db.Rows[namespaceTable])
@@ -135,9 +136,10 @@ func readDump(text io.Reader, encoding string, limits Limits, maxValue int) (*Du
 // dumpReader converts rows to a Dump. It keeps the first error.
 type dumpReader struct {
 	Dump
-	limits Limits
-	byID   map[string]*DumpNamespace
-	err    error
+	limits  Limits
+	dialect sqldump.Dialect
+	byID    map[string]*DumpNamespace
+	err     error
 }
 
 func (d *dumpReader) text(r *sqldump.Row, column string) string {
@@ -216,6 +218,9 @@ func (d *dumpReader) preferred(a, b *sqldump.Row) *sqldump.Row {
 
 func (d *dumpReader) addConfig(k config.Key, r *sqldump.Row, tags []string) {
 	content := d.text(r, "content")
+	if d.dialect == sqldump.Postgres {
+		content = withStoredLineEnds(content, r)
+	}
 	raw := unsafe.Slice(unsafe.StringData(content), len(content)) // only read
 	it := Item{Description: Describe(Name{k.Group, k.DataID}), Size: int64(len(raw)), MD5: config.MD5(raw)}
 	if md5, _ := r.Text("md5"); md5 != "" && !strings.EqualFold(md5, it.MD5) && isGarbled(content, md5) {

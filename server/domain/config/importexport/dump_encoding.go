@@ -17,7 +17,7 @@ import (
 const sampleSize = 4 << 20
 
 // convertDump is ToUTF8 for a dump, which may not fit in memory. `from` is "" if it can't be converted.
-func convertDump(r io.ReaderAt, size, most int64) (converted io.Reader, from string) {
+func convertDump(r io.ReaderAt, size, most int64) (converted func() (io.Reader, error), from string) {
 	text, err := dumpText(r, size, most)
 	if err != nil {
 		return nil, ""
@@ -26,13 +26,14 @@ func convertDump(r io.ReaderAt, size, most int64) (converted io.Reader, from str
 	if page == nil {
 		return nil, ""
 	}
-	if text, err = dumpText(r, size, most); err != nil || !isCleanText(page.NewDecoder().Reader(text)) {
+	converted = func() (io.Reader, error) {
+		text, err := dumpText(r, size, most)
+		return page.NewDecoder().Reader(text), err
+	}
+	if text, err = converted(); err != nil || !isCleanText(text) {
 		return nil, ""
 	}
-	if text, err = dumpText(r, size, most); err != nil {
-		return nil, ""
-	}
-	return page.NewDecoder().Reader(text), from
+	return converted, from
 }
 
 // sampleOf returns the first part of a text that isn't plain ASCII, or nil.

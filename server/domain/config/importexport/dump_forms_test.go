@@ -19,6 +19,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/content/sqldump"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -46,7 +47,7 @@ func TestOpenDumpReadsPostgres(t *testing.T) {
 				t.Fatalf("%s: the first %d bytes are read as %q", name, end, got)
 			}
 		}
-		if got := describeDump(clean + "DELETE FROM public.config_info;"); !strings.Contains(got, "pg_dump doesn't write") {
+		if got := describeDump(clean + "DO $$BEGIN DELETE FROM public.config_info; END$$;"); !strings.Contains(got, "not supported") {
 			t.Errorf("%s: an added statement gives %q", name, got)
 		}
 	}
@@ -153,6 +154,12 @@ func (e endless) ReadAt(b []byte, at int64) (int, error) {
 	return len(b), nil
 }
 
+// readLimited reads a dump whose values may have at most maxValue bytes.
+func readLimited(text func() io.Reader, limits Limits, maxValue int) (*Dump, error) {
+	o := sqldump.Options{Tables: dumpTables, MaxRows: 100, MaxBytes: maxInMemory, MaxValue: maxValue}
+	return readDump(func() (io.Reader, error) { return text(), nil }, o, limits.WithDefaults())
+}
+
 func TestHugeValueIsRefusedEarly(t *testing.T) {
 	const row = dumpInsert + "('a', 'G', "
 	for _, file := range []endless{
@@ -163,7 +170,7 @@ func TestHugeValueIsRefusedEarly(t *testing.T) {
 		{"SET @a = 'x';", "SET @a = REPLACE(@a, 'x', 'xxxxxxxx');"},
 		{"-- PostgreSQL database dump\nCOPY config_info (content) FROM stdin;\n", "x"},
 	} {
-		_, err := readDump(io.NewSectionReader(file, 0, 1<<40), "", Limits{}.WithDefaults(), 1<<20)
+		_, err := readLimited(func() io.Reader { return io.NewSectionReader(file, 0, 1<<40) }, Limits{}, 1<<20)
 		if text := fault.TextOf(dumpFault(err)); !strings.Contains(text, "a value has more than 1048576 bytes") {
 			t.Errorf("%.60q: got %s", file, text)
 		}
@@ -181,7 +188,7 @@ func TestLongValueIsNotCopied(t *testing.T) {
 		file := io.MultiReader(io.NewSectionReader(endless{start, c[1]}, 0, int64(len(start))+size), strings.NewReader(c[2]))
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		d, err := readDump(file, "", Limits{MaxContent: 1 << 20}.WithDefaults(), limit)
+		d, err := readLimited(func() io.Reader { return file }, Limits{MaxContent: 1 << 20}, limit)
 		runtime.ReadMemStats(&after)
 		if err != nil || len(d.Namespaces) != 1 || len(d.Namespaces[0].Unrecognized) != 1 {
 			t.Fatalf("%q: the value wasn't skipped: %v", c, err)
@@ -199,7 +206,8 @@ func TestDumpIsConvertedOnlyIfAllOfItIsValid(t *testing.T) {
 		if from == "" {
 			return ""
 		}
-		text, _ := io.ReadAll(converted)
+		in, _ := converted()
+		text, _ := io.ReadAll(in)
 		return string(text)
 	}
 	for _, c := range []struct {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/content/sqldump"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -22,8 +24,10 @@ const (
 )
 
 // describeDump returns the configurations of a dump as text, or its fault.
-func describeDump(script string) string {
-	d, err := OpenDump(strings.NewReader(script), int64(len(script)), Limits{MaxUnpacked: 1 << 20})
+func describeDump(script string) string { return describeDumpAs("", script) }
+
+func describeDumpAs(dialect sqldump.Dialect, script string) string {
+	d, err := OpenDump(strings.NewReader(script), int64(len(script)), dialect, Limits{MaxUnpacked: 1 << 20})
 	if err != nil {
 		return fault.TextOf(err)
 	}
@@ -104,7 +108,10 @@ func TestOpenDumpRefusesWithLine(t *testing.T) {
 		{"INSERT INTO users VALUES (1) " + dumpRow, "semicolon is missing"},
 		{"INSERT INTO users VALUES (1", "truncated"},
 		{"INSERT INTO config_info SELECT a FROM b", "query"},
-		{`INSERT INTO "config_info" VALUES (1)`, "another database"},
+		{`INSERT INTO "config_info" VALUES (1)`, "1 values for 16 columns"},
+		{`INSERT INTO [config_info] VALUES (1)`, "another database"},
+		{dumpInsert + `('b', 'G', E'\u12')`, "Unicode escape"},
+		{dumpInsert + "('b', 'G', 'x') ON CONFLICT (data_id) DO UPDATE SET content = 'y'", "only ON CONFLICT DO NOTHING"},
 		{"UPDATE config_info SET content = 'y' WHERE data_id LIKE 'a%'", "only conditions"},
 		{"UPDATE a, config_info SET content = 'y'", "not supported"},
 		{"DELETE FROM config_info WHERE data_id = 'A'", "only a database"},
@@ -150,9 +157,12 @@ func FuzzOpenDump(f *testing.F) {
 	for _, c := range readableDumps {
 		f.Add(c[0][:min(len(c[0]), 1000)])
 	}
+	for _, script := range postgresTools {
+		f.Add(script)
+	}
 	f.Fuzz(func(t *testing.T, script string) {
-		_, err := OpenDump(strings.NewReader(script), int64(len(script)), Limits{MaxUnpacked: 1 << 20})
-		if err != nil && fault.CodeOf(err) != CodeDump && fault.CodeOf(err) != CodeTooMuch {
+		_, err := OpenDump(strings.NewReader(script), int64(len(script)), "", Limits{MaxUnpacked: 1 << 20})
+		if err != nil && !slices.Contains([]fault.Code{CodeDump, CodeDialect, CodeTooMuch}, fault.CodeOf(err)) {
 			t.Errorf("unexpected error %v", err)
 		}
 	})
