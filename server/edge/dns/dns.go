@@ -188,7 +188,7 @@ func (s *Server) answer(m *lib.Msg, q lib.Question, labels []string) (exists boo
 	}
 	k, found, exists := s.find(labels)
 	if !found {
-		return exists
+		return s.answerUnderProtocol(m, q, labels) || exists
 	}
 	switch q.Qtype {
 	case lib.TypeA, lib.TypeAAAA:
@@ -197,6 +197,27 @@ func (s *Server) answer(m *lib.Msg, q lib.Question, labels []string) (exists boo
 		addSRVRecords(m, q.Name, s.hosts(k))
 	}
 	return true
+}
+
+// answerUnderProtocol is answer for _NAME._tcp.SERVICE, the form of RFC 2782 in which HAProxy and others ask for SRV
+// records. An instance has one port, so NAME doesn't matter.
+func (s *Server) answerUnderProtocol(m *lib.Msg, q lib.Question, labels []string) (exists bool) {
+	hasName := len(labels) > 2 && strings.HasPrefix(labels[0], "_") && isProtocol(labels[1])
+	if hasName {
+		labels = labels[1:]
+	}
+	if !isProtocol(labels[0]) {
+		return false
+	}
+	k, found, _ := s.find(labels[1:])
+	if found && hasName && q.Qtype == lib.TypeSRV {
+		addSRVRecords(m, q.Name, s.hosts(k))
+	}
+	return found
+}
+
+func isProtocol(label string) bool {
+	return strings.EqualFold(label, "_tcp") || strings.EqualFold(label, "_udp")
 }
 
 // hosts returns the instances of a service that clients should call: the healthy and enabled ones. If the
