@@ -30,6 +30,7 @@ const methodRestoreReport = "restore/report"
 // prepareBackups creates the backup service, the schedule, and the guard of an empty server.
 func (s *Server) prepareBackups() {
 	folder := backup.NewFolder(s.settings.BackupDir)
+	folder.Clock = s.opts.Clock
 	s.emptyGuard = emptyguard.New(emptyguard.Config{
 		DataDir: s.settings.DataDir, Backups: folder, WasReady: s.folder.LastReady() != "", Log: s.opts.Log,
 		Loaded: s.knowsDataAndPeers, IsEmpty: s.isEmpty, Peers: s.restoreReports,

@@ -1,7 +1,6 @@
 package app
 
 import (
-	"context"
 	"crypto/tls"
 	"log/slog"
 	"strings"
@@ -30,24 +29,16 @@ func loadCertificate(set settings.Settings, c clock.Clock, log *slog.Logger) (*c
 	return &certificate{cert}, nil
 }
 
-// handleReloads reloads the certificate files for every value received from reload, until ctx ends. No other
-// files can change at runtime.
-func (c *certificate) handleReloads(ctx context.Context, reload <-chan struct{}, log *slog.Logger) error {
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-reload:
+// reload reloads the certificate files, and logs the result.
+func (c *certificate) reload(log *slog.Logger) {
+	if c != nil {
+		c.Reload(log)
+		if problem := c.Problem(); problem != "" {
+			log.Warn("reload refused, keeping the old certificate", "error", problem)
+			return
 		}
-		if c != nil {
-			c.Reload(log)
-			if problem := c.Problem(); problem != "" {
-				log.Warn("reload refused, keeping the old certificate", "error", problem)
-				continue
-			}
-		}
-		log.Info("certificate files reloaded, other settings require a restart", "tls", c != nil)
 	}
+	log.Info("certificate files reloaded, other settings require a restart", "tls", c != nil)
 }
 
 // tlsConfig returns the TLS configuration for client connections, or nil without TLS.

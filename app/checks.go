@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"log/slog"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops/checks"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/metrics"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 )
 
 // localChecks lists the checks of this node. They run concurrently, about once a second while a console is open, and
@@ -33,6 +35,10 @@ func (s *Server) localChecks() []func() []finding.Finding {
 		s.checkOpenFiles,
 		s.capacity.Findings,
 		s.autoBackup.Findings,
+		s.checkFsyncs,
+		s.checkSettings,
+		s.checkAudit,
+		s.notify.Findings,
 	}
 }
 
@@ -51,6 +57,15 @@ func (s *Server) checkNode() (found []finding.Finding, passed []finding.Passed) 
 		{Check: finding.CheckCapacity, Text: "there is room for new clients"},
 		{Check: finding.CheckKeys, Text: "none is missing for the next start"},
 		{Check: finding.CheckBackup, Text: s.autoBackup.Summary()},
+	}
+	if s.settings.Config != "" {
+		passed = append(passed, finding.Passed{Check: finding.CheckSettings, Text: "the file is valid"})
+	}
+	if s.audit != nil {
+		passed = append(passed, finding.Passed{Check: finding.CheckAudit, Text: "changes are recorded"})
+	}
+	if len(s.notify.Targets()) > 0 {
+		passed = append(passed, finding.Passed{Check: finding.CheckNotifications, Text: "no target is failing"})
 	}
 	if s.checked.maxFiles.Load() > 0 {
 		passed = append(passed, finding.Passed{Check: finding.CheckFiles, Text: "limit is sufficient"})
@@ -177,6 +192,41 @@ func (s *Server) checkFolder() []finding.Finding {
 		return []finding.Finding{finding.FolderUnusable.New("", fault.TextOf(err))}
 	}
 	return nil
+}
+
+func (s *Server) checkSettings() []finding.Finding {
+	if _, err := s.settings.Reread(); err != nil {
+		return []finding.Finding{finding.SettingsInvalid.New("", strings.ReplaceAll(err.Error(), "\n", "; "))}
+	}
+	return nil
+}
+
+// checkAudit finds nothing while the data folder is unusable. That has its own finding.
+func (s *Server) checkAudit() []finding.Finding {
+	if s.audit == nil || s.folder.Err() != nil {
+		return nil
+	}
+	return s.audit.Findings()
+}
+
+func (s *Server) checkFsyncs() []finding.Finding {
+	var h series.History
+	h.Hour, _ = s.series.Read(series.Quarter, "fsync_p99") // the range and the name are valid
+	if keepsStalling(h.Recent("fsync_p99", time.Minute)) {
+		return []finding.Finding{finding.DiskStalls.New("")}
+	}
+	return nil
+}
+
+// keepsStalling reports whether at least half of some fsync times in ms, and more than one, exceed a second.
+func keepsStalling(samples []series.Value) bool {
+	slow := 0
+	for _, ms := range samples {
+		if ms > 1000 {
+			slow++
+		}
+	}
+	return slow > 1 && 2*slow >= len(samples)
 }
 
 // minOpenFiles is the lowest limit of open files without a finding.

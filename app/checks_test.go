@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/finding"
+	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 )
 
 func findingIDs(list []finding.Finding) (ids string) {
@@ -40,6 +41,24 @@ func TestCheckSecretKeys(t *testing.T) {
 		s.settings.SecretKeys = keys
 		if got := findingIDs(s.checkSecretKeys()); got != want {
 			t.Errorf("%s: got %q, want %q", keys, got, want)
+		}
+	}
+}
+
+func TestKeepsStalling(t *testing.T) {
+	for _, c := range []struct {
+		samples []series.Value
+		want    bool
+	}{
+		{nil, false},
+		{[]series.Value{3000}, false},
+		{[]series.Value{2000, 2000}, true},
+		{[]series.Value{2, 2000, 3, 2000}, true},
+		{[]series.Value{2000, 2000, 2, 3, 2}, false},
+		{[]series.Value{900, 900, 900}, false},
+	} {
+		if got := keepsStalling(c.samples); got != c.want {
+			t.Errorf("%v: %t", c.samples, got)
 		}
 	}
 }

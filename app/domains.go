@@ -148,7 +148,7 @@ func (s *Server) buildDomains() *domainStates {
 	s.probes = probe.NewRunner(s.naming, m.naming.Cluster, s.cluster.ownsProbe, s.networks)
 	nacosKey, _ := set.NacosKey() // tokenkeys.New already reported any error
 	tokens, factors := apitoken.NewState(), twofactor.NewState()
-	s.users, m.users = auth.New(s.opts.Clock, auth.Options{
+	s.users, m.users = auth.New(loginClock{s}, auth.Options{
 		SessionIdle: set.ConsoleSessionIdle, TwoFactor: set.TwoFactor, TokenKeys: s.tokenKeys, NacosKey: nacosKey, Directory: s.directory, Log: s.opts.Log,
 		Refused:    func(code fault.Code) { s.metrics.Refused(string(code)).Inc() },
 		Denied:     s.recordAction,

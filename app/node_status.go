@@ -156,6 +156,11 @@ func (s *Server) clusterQueries() *clusterquery.Nodes {
 	return n
 }
 
+// loginClock is the clock of tokens and sessions, which must be valid on all nodes even if one has a wrong clock.
+type loginClock struct{ *Server }
+
+func (c loginClock) Now() time.Time { return c.nodes.MajorityTime() }
+
 // peerMetrics returns the metrics about the other nodes.
 func peerMetrics(nodes *clusterquery.Nodes) (o metrics.Others) {
 	for _, r := range nodes.Reaches() {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"runtime/pprof"
+	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/app/memory"
@@ -45,7 +46,7 @@ func (s *Server) tasks(serving <-chan struct{}) []task {
 		{"memory", always, memory.Tune},
 		{"data folder", always, s.watchFolder},
 		{"storage verification", always, s.backend.Verify},
-		{"certificate reloads", always, s.reloadCertificate},
+		{"reloads", always, s.handleReloads},
 		{"systemd", always, withServing(s.notifySystemd)},
 		{"scheduled backups", always, s.autoBackup.Run},
 		{"empty server guard", always, s.emptyGuard.Run},
@@ -151,8 +152,22 @@ func (s *Server) logUpkeep(task string) func(error) {
 	}
 }
 
-func (s *Server) reloadCertificate(ctx context.Context) error {
-	return s.certificate.handleReloads(ctx, s.opts.Reload, s.opts.Log)
+// handleReloads reloads the certificate on request. Settings can't change at runtime, so it only checks their file.
+func (s *Server) handleReloads(ctx context.Context) error {
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-s.opts.Reload:
+		}
+		switch changed, err := s.settings.Reread(); {
+		case err != nil:
+			s.opts.Log.Error("settings file is invalid, the next start will fail", "error", err)
+		case len(changed) > 0:
+			s.opts.Log.Warn("settings file changed, restart to apply it", "settings", strings.Join(changed, ","))
+		}
+		s.certificate.reload(s.opts.Log)
+	}
 }
 
 func (s *Server) watchCertificate(ctx context.Context) error {

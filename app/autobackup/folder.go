@@ -24,8 +24,6 @@ const (
 	keepDays   = 14
 	// Backups leave a fifth of the disk free, or maxReserve bytes if that is less.
 	maxReserve = 1 << 30
-	// maxSkew is how far the clock of another node that shares the folder may be ahead.
-	maxSkew = time.Minute
 
 	// nameLayout is the start of a file name. Names sort by time.
 	nameLayout = "nacre-20060102T150405Z"
@@ -49,7 +47,7 @@ func (s *Schedule) list(ctx context.Context, now time.Time) (files []file) {
 	for _, e := range slices.Backward(entries) {
 		stamp, own := strings.CutSuffix(e.Name(), suffix)
 		at, err := time.Parse(nameLayout, stamp)
-		if !own || err != nil || at.Sub(now) > maxSkew {
+		if !own || err != nil || at.Sub(now) > backup.MaxSkew {
 			continue
 		}
 		if info, err := e.Info(); err == nil && info.Mode().IsRegular() {

@@ -171,3 +171,16 @@ func TestCommandsListRevokedTokens(t *testing.T) {
 		t.Error(done, err)
 	}
 }
+
+func TestNodeWithWrongClockIsReportedAndAcceptsTokens(t *testing.T) {
+	t.Parallel()
+	c := Cluster(t, 2, AwaitNodes(), withAuth(true), AdminPassword(loginPassword), NotifyInterval(100*time.Millisecond))
+	c.Nodes[0].waitAdmin(t)
+	ahead := c.start(OnClock(lateClock(-8 * time.Hour)))
+	c.Nodes = append(c.Nodes, ahead)
+	c.List()
+	c.WaitReady()
+	token := "?accessToken=" + c.Nodes[0].login(t, loginForm).Token
+	ahead.awaitAnswer(t, "/nacre/v1/findings"+token, `"findings":\[\{"id":"clock-ahead","check":"clocks","severity":"error"[^{]*\]`)
+	ahead.awaitAnswer(t, "/metrics"+token, `nacre_findings{check="clocks",severity="error"} 1`)
+}

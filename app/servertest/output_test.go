@@ -52,7 +52,7 @@ func TestCommandsPrintJSON(t *testing.T) {
 		OK     bool
 		Checks []struct{ State, Check, Text string }
 	}
-	if code := run(&report, "doctor"); (code == 0) != report.OK || len(report.Checks) < 5 || report.Checks[0].Check != "reachable" || report.Checks[0].State != "ok" {
+	if code := run(&report, "doctor"); (code == 0) != report.OK || len(report.Checks) < 5 || (report.Checks[0].State == "error") == report.OK {
 		t.Errorf("doctor: exit %d, %+v", code, report)
 	}
 	type imported struct {

@@ -29,7 +29,7 @@ type ListCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*ListCmd) Help() string {
-	return `Reads each backup to its end and verifies its checksum. The newest comes first. The state is ok, empty (no data besides the first administrator), damaged or unreadable.
+	return `Reads each backup to its end and verifies its checksum. The newest comes first, and those that a wrong clock has dated in the future come last. The state is ok, empty (no data besides the first administrator), damaged or unreadable.
 
 With a path, it needs no server, login or master key. Without one, it asks a node for its scheduled backups, which requires an administrator.
 
@@ -121,6 +121,9 @@ func showFiles(w io.Writer, files []backup.File) error {
 		made, state, n := time.UnixMilli(f.MadeMs).Format(madeTime), f.State, f.Contents
 		if f.Stale {
 			state += ",stale"
+		}
+		if f.Future {
+			state += ",future"
 		}
 		if f.IsIntact() {
 			t.Row(made, state, n.Configs, n.Namespaces, n.Users, n.Instances, output.Bytes(f.Size), f.Path)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -45,7 +46,7 @@ type Cmd struct {
 
 // Help implements kong.HelpProvider.
 func (*Cmd) Help() string {
-	return `Prints one line per check: ok, warning or error, with a suggested fix. It changes nothing. It checks the given address, which may be a proxy. In a cluster it also checks every node at its advertised address, as SDKs do, so run it where your applications run.
+	return `Prints one line per check, the worst first: error, warning or ok, with a suggested fix. A node that is down or not ready is an error. It changes nothing. It checks the given address, which may be a proxy. In a cluster it also checks every node at its advertised address, as SDKs do, so run it where your applications run.
 
 If the server requires a login, run nacre login, set NACRE_TOKEN, or set --user and the password in NACRE_PASSWORD. The user needs read access to everything.
 
@@ -59,11 +60,12 @@ func (c *Cmd) Run(env *command.Env, server *client.Client) error {
 	if strings.HasPrefix(server.URL, "https:") && server.Transport.TLSClientConfig.ServerName == "" {
 		server.Transport.TLSClientConfig.ServerName = hostOf(server.URL)
 	}
-	e := &checker{ctx: env.Context(), server: server, timeout: max(requestTimeout, env.HintTimeout)}
+	e := &checker{ctx: env.Context(), server: server, timeout: max(requestTimeout, env.HintTimeout), down: make(map[string]bool)}
 	if c.DataDir != "" {
 		e.folder(c.DataDir)
 	}
 	e.checkAll()
+	e.findings = worstFirst(e.findings)
 	wrong := 0
 	for _, f := range e.findings {
 		if f.State == stateError {
@@ -103,12 +105,29 @@ type finding struct {
 	Text  string `json:"text"`
 }
 
+// worstFirst sorts findings by their state. A check that has found a problem doesn't also say ok.
+func worstFirst(all []finding) (sorted []finding) {
+	failed := make(map[string]bool)
+	for _, state := range []string{stateError, stateWarning, stateOK} {
+		for _, f := range all {
+			contradicts := state == stateOK && failed[f.Check]
+			if f.State == state && !contradicts && !slices.Contains(sorted, f) {
+				sorted = append(sorted, f)
+				failed[f.Check] = state != stateOK
+			}
+		}
+	}
+	return sorted
+}
+
 // checker is one run of the checks.
 type checker struct {
 	ctx      context.Context
 	server   *client.Client
 	timeout  time.Duration // of one request
 	findings []finding
+	// down has the nodes that the server reports as down or not ready.
+	down map[string]bool
 }
 
 func (e *checker) add(state, check, format string, args ...any) {
@@ -151,8 +170,9 @@ func (e *checker) checkAll() {
 	default:
 		nodes = e.members(&s)
 	}
-	e.checkNodes(nodes)
 	e.serverChecks()
+	e.checkNodes(nodes)
+	e.clock()
 }
 
 // reachable checks whether the server responds and is ready. It returns false if the other checks can't
@@ -276,10 +296,17 @@ func (e *checker) canReadAll() bool {
 	return false
 }
 
-// status requests a server's status and reports whether that succeeded.
-func (e *checker) status(c *client.Client, out *nodeStatus) bool {
+// status requests a server's status.
+func (e *checker) status(c *client.Client) (s nodeStatus, err error) {
 	status, text, err := e.get(c, "/nacre/v1/status")
-	return err == nil && status == http.StatusOK && json.Unmarshal([]byte(text), out) == nil
+	if err != nil {
+		return s, err
+	}
+	if status != http.StatusOK {
+		return s, fmt.Errorf("status %d", status)
+	}
+	err = json.Unmarshal([]byte(text), &s)
+	return s, err
 }
 
 // firstLine returns the first line of an error message, without the advice in the following lines.

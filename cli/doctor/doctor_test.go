@@ -106,11 +106,11 @@ func (p *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
-	second := &fakeServer{ahead: 90*time.Minute + 30*time.Second,
+	second := &fakeServer{
 		ldap: `{"configured":true,"checks":[{"step":"connection","ok":true,"text":"ldap://10.0.0.9"},{"step":"search account","ok":false,"text":"invalid credentials"}]}`}
 	name := strings.TrimPrefix(serve(t, second).URL, "http://")
 	behindProxy := strings.TrimPrefix(serve(t, &fakeServer{ldap: "denied"}).URL, "http://")
-	first := &fakeServer{notReady: "it loads", cluster: `{"self":"a","leader":"a","voters":3,"reached":2,"needed":2,"members":[
+	first := &fakeServer{ahead: 90*time.Minute + 30*time.Second, notReady: "it loads", cluster: `{"self":"a","leader":"a","voters":3,"reached":2,"needed":2,"members":[
 		{"id":"a","address":"` + behindProxy + `","state":"UP","version":"1.0"},{"id":"b","address":"` + name + `","state":"UP","version":"1.1"},
 		{"id":"c","address":"10.0.0.3:8848","state":"DOWN","why":"it does not answer","version":"1.1"}]}`}
 	first.findings = `{"passed":[{"check":"instances","text":"no mass failure"},{"check":"keys","text":"fine (not checked on n3)"}],
@@ -127,8 +127,9 @@ func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
 	for _, want := range []string{
 		"error ready not accepting requests: it loads",
 		"ok instances no mass failure",
-		"warning keys fine (not checked on n3)",
-		"warning clocks the clock of " + name + " is 1h30m ahead of",
+		"ok keys fine",
+		"warning server checks some or all results leave out n3",
+		"warning clocks the server's clock is 1h30m ahead of this machine",
 		"error disk 10.0.0.1:8848: Low disk space. Free up space.",
 		"error LDAP " + name + ": search account invalid credentials; " + behindProxy + ": not checked: permission denied",
 	} {
@@ -156,22 +157,43 @@ func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
 	}
 }
 
+func TestDoctorPrintsEachProblemOnceAndTheWorstFirst(t *testing.T) {
+	server := &fakeServer{cluster: "{}", findings: `{
+		"passed":[{"check":"keys","text":"fine (not checked on n3)"},{"check":"consistency","text":"same (not checked on n2, n3)"}],
+		"findings":[
+			{"id":"disk-low","check":"disk","severity":"warning","node":"n1","problem":"Low.","fix":"Free."},
+			{"id":"disk-low","check":"disk","severity":"warning","node":"n2","problem":"Low.","fix":"Free."},
+			{"id":"node-unreachable","check":"cluster","severity":"warning","node":"n3","problem":"Down.","fix":"Start."}]}`}
+	at := server.startSecure(t, "127.0.0.1")
+	code, out, _ := clitest.Run(t, nil, "doctor", "--server", at.URL, "--ca-cert", rootsOf(t, at.Certificate().Raw))
+	want := `(?s)^  error +cluster +n3: Down. Start.\n  warning .*disk +n1, n2: Low. Free.\n  warning +server checks +some or all results leave out n2, n3\n  ok `
+	if code != command.ExitFail || !regexp.MustCompile(want).MatchString(out) || strings.Contains(out, "not checked") || !strings.Contains(out, "valid until 20") {
+		t.Errorf("exit %d:\n%s", code, out)
+	}
+}
+
+// rootsOf returns the path of a file with a certificate.
+func rootsOf(t *testing.T, der []byte) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "roots.pem")
+	if err := os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
 func TestDoctorUsesTLSForAllNodes(t *testing.T) {
 	second := (&fakeServer{}).startSecure(t, "127.0.0.2") // the certificate doesn't cover this address
 	first := &fakeServer{}
 	at := first.startSecure(t, "127.0.0.1")
 	first.cluster = `{"self":"a","leader":"a","voters":2,"reached":2,"needed":2,"members":[{"id":"a","address":"` + at.Listener.Addr().String() + `","state":"UP"},{"id":"b","address":"` +
 		second.Listener.Addr().String() + `","state":"UP"}]}`
-	roots := filepath.Join(t.TempDir(), "roots.pem")
-	if err := os.WriteFile(roots, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: at.Certificate().Raw}), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("SSL_CERT_FILE", roots)
+	t.Setenv("SSL_CERT_FILE", rootsOf(t, at.Certificate().Raw))
 	code, out, stderr := clitest.Run(t, nil, "doctor", "--server", at.URL)
 	if code != command.ExitOK || strings.Count(out, "reachable at ") != 2 || strings.Contains(out, "cannot connect") {
 		t.Errorf("exit %d:\n%s%s", code, out, stderr)
 	}
-	for _, want := range []string{"doesn't name 127.0.0.2", "accepted no client", "valid until 20"} {
+	for _, want := range []string{"doesn't name 127.0.0.2", "accepted no client"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("missing %q in:\n%s", want, out)
 		}
@@ -192,10 +214,7 @@ func TestDoctorChecksTheProxy(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	roots := filepath.Join(t.TempDir(), "roots.pem")
-	if err := os.WriteFile(roots, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	roots := rootsOf(t, der)
 	ln, err := net.Listen("tcp", "127.0.0.3:0")
 	if err != nil {
 		t.Fatal(err)
@@ -206,6 +225,14 @@ func TestDoctorChecksTheProxy(t *testing.T) {
 	defer proxy.Close()
 	if _, out, _ := clitest.Run(t, nil, "doctor", "--server", proxy.URL, "--ca-cert", roots); !regexp.MustCompile(`warning +certificate .*"CN=proxy", which expires`).MatchString(out) {
 		t.Error(out)
+	}
+
+	first := &fakeServer{}
+	trusted := first.startSecure(t, "127.0.0.1")
+	first.cluster = fmt.Sprintf(`{"members":[{"address":%q,"state":"UP"},{"address":%q,"state":"UP"}]}`, trusted.Listener.Addr(), ln.Addr())
+	code, out, _ := clitest.Run(t, nil, "doctor", "--server", trusted.URL, "--ca-cert", rootsOf(t, trusted.Certificate().Raw))
+	if code != command.ExitFail || !regexp.MustCompile(`^  error +certificate +rejected at `+ln.Addr().String()+` \(tls: .*x509: `).MatchString(out) {
+		t.Errorf("a node with another certificate: exit %d:\n%s", code, out)
 	}
 
 	alone := serve(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) }))

@@ -23,26 +23,68 @@ func (e *checker) serverChecks() {
 	case err != nil:
 		e.add(stateError, "server checks", "skipped: %s", firstLine(err))
 	}
-	for _, p := range result.Passed {
-		if p.Check == checks.CheckAccess && e.isOpenRemotely() { // the server can't notice every proxy
-			text := checks.Open.New("", e.server.URL).EN
-			e.add(stateWarning, p.Check, "%s %s", text.Problem, text.Fix)
+	e.addFindings(result.Findings)
+	e.addPassed(result.Passed)
+}
+
+// addFindings adds the server's findings. Nodes with the same finding share a line.
+func (e *checker) addFindings(list []apitypes.Finding) {
+	var distinct []apitypes.Finding
+	for _, f := range list {
+		// The server only warns of these, because they are normal for the duration of a restart.
+		if f.ID == checks.Unreachable.ID || f.ID == checks.NotReady.ID {
+			f.Severity = stateError
+			e.down[f.Node] = true
+		}
+		if f.ID == checks.NotReady.ID && e.isGiven("//"+f.Node) && e.hasProblem("ready") {
 			continue
 		}
-		state := stateOK
-		if strings.Contains(p.Text, checks.NotChecked) {
-			state = stateWarning
+		i := slices.IndexFunc(distinct, func(known apitypes.Finding) bool {
+			known.Node = f.Node
+			return known == f
+		})
+		if i < 0 {
+			distinct = append(distinct, f)
+		} else if distinct[i].Node != f.Node {
+			distinct[i].Node += ", " + f.Node
 		}
-		e.add(state, p.Check, "%s", p.Text)
 	}
-	for _, f := range result.Findings {
+	for _, f := range distinct {
 		e.add(f.Severity, f.Check, "%s", f)
 	}
 }
 
+// addPassed adds the checks without a finding, and one warning for all nodes that they skipped.
+func (e *checker) addPassed(list []apitypes.PassedCheck) {
+	var skipped []string
+	for _, p := range list {
+		text, nodes, isPartial := strings.Cut(p.Text, checks.NotCheckedOn)
+		if isPartial {
+			skipped = append(skipped, strings.Split(strings.TrimSuffix(nodes, ")"), ", ")...)
+		}
+		switch {
+		case p.Check == checks.CheckAccess && e.isOpenRemotely(): // the server can't notice every proxy
+			open := checks.Open.New("", e.server.URL).EN
+			e.add(stateWarning, p.Check, "%s %s", open.Problem, open.Fix)
+		case strings.Contains(text, checks.NotChecked):
+			e.add(stateWarning, p.Check, "%s", text)
+		default:
+			e.add(stateOK, p.Check, "%s", text)
+		}
+	}
+	if len(skipped) > 0 {
+		slices.Sort(skipped)
+		e.add(stateWarning, "server checks", "some or all results leave out %s", strings.Join(slices.Compact(skipped), ", "))
+	}
+}
+
+func (e *checker) hasProblem(check string) bool {
+	return slices.ContainsFunc(e.findings, func(f finding) bool { return f.Check == check && f.State != stateOK })
+}
+
 // isOpenRemotely reports whether the server answers without a login at an address other than loopback.
 func (e *checker) isOpenRemotely() bool {
-	if !e.status(e.server.Anonymous(), new(nodeStatus)) {
+	if _, err := e.status(e.server.Anonymous()); err != nil {
 		return false
 	}
 	ips, err := net.DefaultResolver.LookupIP(e.ctx, "ip", hostOf(e.server.URL))

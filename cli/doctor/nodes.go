@@ -1,22 +1,22 @@
 package doctor
 
 import (
-	"cmp"
+	"crypto/tls"
+	"errors"
 	"net/http"
-	"slices"
+	"net/url"
 	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/server/base/clock"
+	checks "github.com/nacre-server/nacre/server/base/finding"
 )
 
 // node is a server to check.
 type node struct {
 	name   string
 	client *client.Client
-	// ahead is how far the node's clock is ahead of this machine's.
-	ahead time.Duration
 }
 
 // members returns the available nodes, each with a client for its own address.
@@ -32,23 +32,30 @@ func (e *checker) members(s *client.ClusterState) (list []node) {
 	return list
 }
 
-// checkNodes checks each node from this machine: its ports, its clock and its LDAP directory.
+// checkNodes checks each node from this machine: its ports, its certificate and its LDAP directory.
 func (e *checker) checkNodes(nodes []node) {
 	var reached []node
-	var hidden []string
+	var hidden, untrusted []string
 	for _, n := range nodes {
-		n, ok := e.readClock(n)
-		if !ok {
-			if status, _, _ := e.get(n.client, "/readyz"); status == http.StatusServiceUnavailable {
-				e.add(stateWarning, "nodes", "%s was not checked, because it is not ready", n.name)
-			} else {
-				hidden = append(hidden, n.name)
-			}
-			continue
+		_, err := e.status(n.client)
+		if request, ok := errors.AsType[*url.Error](err); ok {
+			err = request.Err
 		}
-		reached = append(reached, n)
-		isGiven := hostOf(n.client.URL) == hostOf(e.server.URL) && portOf(n.client.URL) == portOf(e.server.URL)
-		if !isGiven { // that address has already been checked
+		_, isUntrusted := errors.AsType[*tls.CertificateVerificationError](err)
+		switch {
+		case err == nil:
+			reached = append(reached, n)
+		case isUntrusted:
+			untrusted = append(untrusted, n.name+" ("+err.Error()+")")
+		case e.down[n.name]:
+		case e.isUnready(n):
+			e.add(stateWarning, "nodes", "%s was not checked, because it is not ready", n.name)
+		default:
+			hidden = append(hidden, n.name+" ("+firstLine(err)+")")
+		}
+	}
+	for _, n := range reached {
+		if !e.isGiven(n.client.URL) { // that address has already been checked
 			e.gRPC(hostOf(n.client.URL), portOf(n.client.URL))
 			e.certificateName(n)
 		}
@@ -56,41 +63,45 @@ func (e *checker) checkNodes(nodes []node) {
 	if len(hidden) > 0 {
 		e.add(stateWarning, "nodes", "cannot connect to %s from here. SDKs connect to these addresses, so applications must be able to reach all of them", strings.Join(hidden, ", "))
 	}
-	if len(reached) == 0 { // the nodes may be reachable only through the proxy
-		if n, ok := e.readClock(node{name: hostOf(e.server.URL), client: e.server}); ok {
-			reached = append(reached, n)
-		}
+	state := stateError
+	if len(reached) == 0 { // the nodes may be meant only for the proxy, with a CA of their own
+		state = stateWarning
+		reached = []node{{name: hostOf(e.server.URL), client: e.server}}
 	}
-	e.clocks(reached)
+	if len(untrusted) > 0 {
+		e.add(state, checks.CheckCertificate, "rejected at %s: replace it, or give its CA to the clients and the proxy", strings.Join(untrusted, ", "))
+	}
 	e.ldap(reached)
 }
 
-// readClock returns a node with the offset of its clock, or false if it doesn't report its status.
-func (e *checker) readClock(n node) (node, bool) {
-	var s nodeStatus
-	begin := clock.System{}.Now()
-	ok := e.status(n.client, &s)
-	end := clock.System{}.Now()
-	n.ahead = time.UnixMilli(s.NowMs).Sub(begin.Add(end.Sub(begin) / 2))
-	return n, ok
+func (e *checker) isUnready(n node) bool {
+	status, _, _ := e.get(n.client, "/readyz")
+	return status == http.StatusServiceUnavailable
 }
 
-// clocks compares the clocks of the nodes and of this machine.
-func (e *checker) clocks(nodes []node) {
-	if len(nodes) == 0 {
-		e.add(stateWarning, "clocks", "not checked: no node reported its time")
+// isGiven reports whether a URL has the address that the command was given.
+func (e *checker) isGiven(base string) bool {
+	return hostOf(base) == hostOf(e.server.URL) && portOf(base) == portOf(e.server.URL)
+}
+
+// clock compares the server's clock with this machine's. The nodes compare theirs themselves.
+func (e *checker) clock() {
+	if e.hasProblem(checks.CheckClocks) {
 		return
 	}
-	all := append([]node{{name: "this machine"}}, nodes...)
-	byClock := func(a, b node) int { return cmp.Compare(a.ahead, b.ahead) }
-	first, last := slices.MaxFunc(all, byClock), slices.MinFunc(all, byClock)
-	if apart := first.ahead - last.ahead; apart >= maxClockSkew {
-		e.add(stateWarning, "clocks", "the clock of %s is %s ahead of %s: synchronize all machines with the same time server", first.name, apart.Round(time.Second/10), last.name)
-		return
+	sent := clock.System{}.Now()
+	s, err := e.status(e.server)
+	at := time.UnixMilli(s.NowMs)
+	ahead, behind := at.Sub(clock.System{}.Now()), sent.Sub(at)
+	const fix = "synchronize all machines with the same time server"
+	switch {
+	case err != nil:
+		e.add(stateWarning, checks.CheckClocks, "not compared with this machine: %s", firstLine(err))
+	case ahead >= maxClockSkew:
+		e.add(stateWarning, checks.CheckClocks, "the server's clock is %s ahead of this machine: %s", ahead.Round(time.Second), fix)
+	case behind >= maxClockSkew:
+		e.add(stateWarning, checks.CheckClocks, "the server's clock is %s behind this machine: %s", behind.Round(time.Second), fix)
+	default:
+		e.add(stateOK, checks.CheckClocks, "this machine is in sync with the server")
 	}
-	var names []string
-	for _, n := range all {
-		names = append(names, n.name)
-	}
-	e.add(stateOK, "clocks", "in sync: %s", strings.Join(names, ", "))
 }

@@ -137,7 +137,7 @@ func (p *shop) expectRecovered(w *writes) {
 			return err
 		})
 	}
-	p.awaitSeries(`ALERTS{alertname!="NacreWritesFail"}`, 0) // that one looks back five minutes
+	p.awaitSeries("ALERTS", 0)
 	p.expectConsole()
 	p.expectNoFailedCalls()
 }

@@ -40,8 +40,9 @@ groups:
         annotations:
           summary: "{{ $value }} nodes have different data than {{ $labels.instance }}"
           description: "The Cluster page of the console names them. Restart the node that differs with an empty data folder."
+      # Unlike a rate, the offset works with every scrape interval, and ends a minute after the last failure.
       - alert: NacreWritesFail
-        expr: rate(nacre_config_publishes_total{result="failed"}[5m]) > 0
+        expr: nacre_config_publishes_total{result="failed"} > nacre_config_publishes_total{result="failed"} offset 1m
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -55,9 +56,7 @@ groups:
           summary: "{{ $labels.instance }} can't use its database"
           description: "Applications keep reading from memory, but writes fail. /readyz of this node names the reason."
       - alert: NacreDiskSlow
-        expr: >-
-          nacre_journal_queued_commands > 1000
-          or histogram_quantile(0.99, rate(nacre_journal_fsync_seconds_bucket[5m])) > 1
+        expr: nacre_journal_queued_commands > 1000
         for: 2m
         labels: {severity: warning}
         annotations:

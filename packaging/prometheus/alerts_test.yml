@@ -119,15 +119,15 @@ tests:
             exp_annotations:
               summary: 3 listeners at a keep asking for configurations that they already have
               description: The Connections tab under Applications in the console names them. Their SDK may compute another MD5.
-  - interval: 1m # slow disk syncs
+  - interval: 15s # writes fail for two minutes on one node, and once on another
     input_series:
-      - {series: 'nacre_journal_fsync_seconds_bucket{instance="a",le="1"}', values: '0x20'}
-      - {series: 'nacre_journal_fsync_seconds_bucket{instance="a",le="5"}', values: '0+60x20'}
-      - {series: 'nacre_journal_fsync_seconds_bucket{instance="a",le="+Inf"}', values: '0+60x20'}
+      - {series: 'nacre_config_publishes_total{instance="a",result="failed"}', values: '0x4 1+1x7 8x20'}
+      - {series: 'nacre_config_publishes_total{instance="b",result="failed"}', values: '0x4 1x28'}
     promql_expr_test:
-      - expr: count(ALERTS{alertname="NacreDiskSlow",alertstate="firing"})
-        eval_time: 15m
-        exp_samples: [{labels: '{}', value: 1}]
+      - expr: count by (instance) (ALERTS{alertname="NacreWritesFail",alertstate="firing"})
+        eval_time: 2m30s
+        exp_samples: [{labels: '{instance="a"}', value: 1}]
+      - {expr: 'count(ALERTS{alertname="NacreWritesFail"})', eval_time: 4m, exp_samples: []}
   - interval: 1m # each finding has one alert
     input_series:
       - {series: 'nacre_findings{instance="a",check="backup",severity="error"}', values: '1x10'}

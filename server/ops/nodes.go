@@ -98,7 +98,7 @@ func (o Nodes) check(ctx context.Context, c Caller, states func(context.Context)
 // isAboutHealth reports whether every user may see a finding. The others describe the server's protection.
 func isAboutHealth(f finding.Finding) bool {
 	switch f.Check {
-	case finding.CheckCapacity, finding.CheckCluster, finding.CheckConsistency, finding.CheckDisk,
+	case finding.CheckCapacity, finding.CheckClocks, finding.CheckCluster, finding.CheckConsistency, finding.CheckDisk,
 		finding.CheckFiles, finding.CheckInstances, finding.CheckVersions:
 		return true
 	}

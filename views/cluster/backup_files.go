@@ -27,6 +27,7 @@ type BackupFileTexts struct {
 	Title, Folder, None, Off                                         string
 	Made, State, Configs, Namespaces, Users, Instances, Size, Name   string
 	Intact, Empty, Damaged, Unreadable, Unknown, UnknownNote, Outage string
+	Future                                                           string
 }
 
 // BackupFileTextsIn returns the texts in the language of w.
@@ -38,10 +39,12 @@ var backupFileTexts = i18n.Add(&BackupFileTexts{
 	Made: "Created", State: "State", Configs: "Configurations", Namespaces: "Namespaces", Users: "Users", Instances: "Instances", Size: "Size", Name: "File",
 	Intact: "Intact", Empty: "Empty", Damaged: "Damaged", Unreadable: "Unreadable", Unknown: "Unknown",
 	UnknownNote: "Not read yet. Reload the page.", Outage: "Taken during an outage; may be out of date.",
+	Future: "Dated in the future by a wrong clock; its age is unknown.",
 }, &BackupFileTexts{
 	Title: "定时备份", Folder: "位于本节点的 %s。",
 	None: "%s 中还没有备份。服务器没有数据时不会备份。", Off: "服务器未开启定时备份。设置 backup-dir 即可开启。",
 	Made: "创建时间", State: "状态", Configs: "配置", Namespaces: "命名空间", Users: "用户", Instances: "实例", Size: "大小", Name: "文件",
 	Intact: "完好", Empty: "无数据", Damaged: "已损坏", Unreadable: "无法读取", Unknown: "未知",
 	UnknownNote: "尚未读取，请刷新页面。", Outage: "在服务中断期间创建，可能已过时。",
+	Future: "因时钟错误，其时间晚于当前时间，实际创建时间未知。",
 })

@@ -85,5 +85,9 @@ type Passed struct {
 	Text  string `json:"text"`
 }
 
-// NotChecked is part of the text of a check that skipped a node.
-const NotChecked = "not checked"
+const (
+	// NotChecked is part of the text of a check that skipped something.
+	NotChecked = "not checked"
+	// NotCheckedOn starts the parenthesis at the end of such a text that lists the skipped nodes.
+	NotCheckedOn = " (" + NotChecked + " on "
+)

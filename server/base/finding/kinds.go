@@ -2,19 +2,23 @@ package finding
 
 // The names of checks. Scripts and alert rules depend on them.
 const (
-	CheckAccess       = "open access"
-	CheckApplications = "applications"
-	CheckBackup       = "backup"
-	CheckCapacity     = "capacity"
-	CheckCertificate  = "certificate"
-	CheckCluster      = "cluster"
-	CheckConsistency  = "consistency"
-	CheckDisk         = "disk"
-	CheckFiles        = "file descriptors"
-	CheckInstances    = "instances"
-	CheckKeys         = "keys"
-	CheckSecrets      = "secrets"
-	CheckVersions     = "versions"
+	CheckAccess        = "open access"
+	CheckApplications  = "applications"
+	CheckAudit         = "audit log"
+	CheckBackup        = "backup"
+	CheckCapacity      = "capacity"
+	CheckCertificate   = "certificate"
+	CheckClocks        = "clocks"
+	CheckCluster       = "cluster"
+	CheckConsistency   = "consistency"
+	CheckDisk          = "disk"
+	CheckFiles         = "file descriptors"
+	CheckInstances     = "instances"
+	CheckKeys          = "keys"
+	CheckNotifications = "notifications"
+	CheckSecrets       = "secrets"
+	CheckSettings      = "settings"
+	CheckVersions      = "versions"
 )
 
 // Findings about the cluster.
@@ -125,7 +129,7 @@ var (
 		},
 	}
 	LinkDown = Kind{
-		ID: "link-down", Check: CheckCluster, Severity: Warning, Quiet: true,
+		ID: "link-down", Check: CheckCluster, Severity: Warning,
 		EN: Text{
 			"Can't reach {1}.",
 			"Check the network and firewalls between these nodes.",
@@ -134,6 +138,33 @@ var (
 			"无法连接 {1}。",
 			"请检查这些节点之间的网络和防火墙。",
 		},
+	}
+	Blocked = Kind{
+		ID: "node-blocked", Check: CheckCluster, Severity: Error,
+		EN: Text{
+			"Runs, but most other nodes can't connect to it: {1}.",
+			"Open its ports for other nodes in its firewall, and check the address that it advertises.",
+		},
+		ZH: Text{
+			"正在运行，但多数其他节点无法连接它：{1}。",
+			"请在其防火墙上开放节点间通信的端口，并检查它通告的地址。",
+		},
+	}
+	ClockAhead = Kind{
+		ID: "clock-ahead", Check: CheckClocks, Severity: Warning,
+		EN: Text{
+			"Its clock is {1} ahead of {2}.",
+			"Synchronize all machines with the same time server.",
+		},
+		ZH: Text{"时钟比 {2} 快 {1}。", "请让所有机器与同一个时间服务器同步。"},
+	}
+	ClockBehind = Kind{
+		ID: "clock-behind", Check: CheckClocks, Severity: Warning,
+		EN: Text{
+			"Its clock is {1} behind {2}.",
+			"Synchronize all machines with the same time server.",
+		},
+		ZH: Text{"时钟比 {2} 慢 {1}。", "请让所有机器与同一个时间服务器同步。"},
 	}
 	// Restricted replaces a finding whose text the user may not see.
 	Restricted = Kind{
@@ -277,6 +308,38 @@ var (
 		},
 		ZH: Text{"写入被拒绝：{1}。", "请先按应急手册操作，再重启服务器。"},
 	}
+	DiskStalls = Kind{
+		ID: "disk-stalls", Check: CheckDisk, Severity: Warning,
+		EN: Text{
+			"Writes wait more than a second for the disk, and can time out.",
+			"Check what else uses the disk of the data folder, or move to a faster one.",
+		},
+		ZH: Text{"写入需等待磁盘一秒以上，可能会超时。", "请检查是否有其他程序占用数据目录所在的磁盘，或更换更快的磁盘。"},
+	}
+	SettingsInvalid = Kind{
+		ID: "settings-invalid", Check: CheckSettings, Severity: Error,
+		EN: Text{
+			"The next start will fail: {1}.",
+			"Correct the settings file, and run nacre config check.",
+		},
+		ZH: Text{"下次启动将失败：{1}。", "请更正设置文件，然后运行 nacre config check。"},
+	}
+	AuditFails = Kind{
+		ID: "audit-fails", Check: CheckAudit, Severity: Error,
+		EN: Text{
+			"Changes are not recorded in the audit log: {1}.",
+			"Check that the server can write to {2}. It retries by itself, and records the gap.",
+		},
+		ZH: Text{"变更未能写入审计日志：{1}。", "请确认服务器可以写入 {2}。服务器会自动重试，并记录缺口。"},
+	}
+	AuditFileLost = Kind{
+		ID: "audit-file-lost", Check: CheckAudit, Severity: Warning,
+		EN: Text{
+			"The audit log's file {1} was deleted, moved or cut off. The log continues in a new file.",
+			"Put the file back if you have it, and run nacre audit verify. Don't let other programs rotate these files.",
+		},
+		ZH: Text{"审计日志文件 {1} 被删除、移走或截断，日志已在新文件中继续。", "如果仍有该文件，请将其放回，然后运行 nacre audit verify。请勿让其他程序轮转这些文件。"},
+	}
 	FilesExhausted = Kind{
 		ID: "files-exhausted", Check: CheckFiles, Severity: Error,
 		EN: Text{
@@ -335,8 +398,16 @@ var (
 	}
 )
 
-// Findings about applications.
+// Findings about applications and other programs.
 var (
+	TargetFails = Kind{
+		ID: "target-fails", Check: CheckNotifications, Severity: Warning, External: true,
+		EN: Text{
+			"Notifications don't reach the target {1}: {2}.",
+			"Correct or disable it on the Notifications page of the console, or send a test message if it works again.",
+		},
+		ZH: Text{"通知无法送达目标 {1}：{2}。", "请在控制台的通知页面更正或停用该目标；如果它已恢复，请发送一条测试消息。"},
+	}
 	LoginRefused = Kind{
 		ID: "login-refused", Check: CheckApplications, Severity: Warning, External: true,
 		EN: Text{

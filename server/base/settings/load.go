@@ -82,6 +82,7 @@ func Load(in Input) (s Settings, warnings []string, err error) {
 			e.From = from
 			return s, nil, e
 		}
+		s.origin = &origin{in, file}
 		if in.Service {
 			serviceEnv, err = addServiceEnv(env, path)
 			if err != nil {

@@ -253,7 +253,8 @@ type Settings struct {
 	// Config is the path of the configuration file that was read, "" for none.
 	Config string
 
-	from map[string]Source
+	from   map[string]Source
+	origin *origin // nil without a file
 }
 
 // Default returns the default settings.

@@ -34,6 +34,7 @@ type File struct {
 	Size      int64    `json:"size" doc:"in bytes"`
 	Encrypted bool     `json:"encrypted" doc:"whether a restore needs a master key"`
 	Stale     bool     `json:"stale" doc:"whether it was taken during an outage, and may be out of date"`
+	Future    bool     `json:"future,omitempty" doc:"whether it is dated in the future, by a wrong clock; such backups are listed last"`
 	Contents  Contents `json:"contents" doc:"zero unless the state is ok or empty"`
 }
 
@@ -49,6 +50,9 @@ type Listing struct {
 // Folder describes the backups in a folder, whichever server wrote them. It reads each file once, and is safe for
 // concurrent use.
 type Folder struct {
+	// Clock decides which backups are dated in the future. Set it before the first use.
+	Clock clock.Clock
+
 	dir   string
 	mu    sync.Mutex
 	known map[string]knownFile // by path
@@ -60,7 +64,9 @@ type knownFile struct {
 }
 
 // NewFolder returns the folder dir, which need not exist. "" stands for none.
-func NewFolder(dir string) *Folder { return &Folder{dir: dir, known: make(map[string]knownFile)} }
+func NewFolder(dir string) *Folder {
+	return &Folder{Clock: clock.System{}, dir: dir, known: make(map[string]knownFile)}
+}
 
 // Dir returns the path of the folder.
 func (f *Folder) Dir() string { return f.dir }
@@ -93,9 +99,17 @@ func (f *Folder) Files() ([]File, error) {
 	return files, nil
 }
 
-// SortFiles sorts backups by time, newest first.
+// SortFiles sorts backups by time, newest first. Those from the future come last, because their age is unknown.
 func SortFiles(files []File) {
-	slices.SortFunc(files, func(a, b File) int { return cmp.Or(cmp.Compare(b.MadeMs, a.MadeMs), cmp.Compare(b.Path, a.Path)) })
+	slices.SortFunc(files, func(a, b File) int {
+		switch {
+		case a.Future == b.Future:
+			return cmp.Or(cmp.Compare(b.MadeMs, a.MadeMs), cmp.Compare(b.Path, a.Path))
+		case a.Future:
+			return 1
+		}
+		return -1
+	})
 }
 
 // List is like Files, but reads the files to their end. It starts no further file after the time limit.
@@ -113,7 +127,16 @@ func (f *Folder) List(ctx context.Context, limit time.Duration) (*Listing, error
 // Describe reads a file to its end, unless it is unchanged. The state is unknown if ctx ends first.
 func (f *Folder) Describe(ctx context.Context, path string) File { return f.describe(ctx, path, true) }
 
+// MaxSkew is how far the clock of another node that shares the folder may be ahead.
+const MaxSkew = time.Minute
+
 func (f *Folder) describe(ctx context.Context, path string, whole bool) File {
+	file := f.readOnce(ctx, path, whole)
+	file.Future = file.MadeMs > f.Clock.Now().Add(MaxSkew).UnixMilli()
+	return file
+}
+
+func (f *Folder) readOnce(ctx context.Context, path string, whole bool) File {
 	file := File{Path: path, State: FileUnknown}
 	info, err := os.Stat(path)
 	if err != nil {

@@ -62,6 +62,7 @@ func Run(f Facts) *Report {
 	if r.Clustered {
 		r.checkMembers()
 		r.checkOutliers()
+		r.checkClocks()
 		r.checkTolerance()
 		r.checkAgreement()
 	}
@@ -144,17 +145,22 @@ func (r *Report) Passed() []finding.Passed {
 			return
 		}
 		skipped := unchecked
-		if check == finding.CheckConsistency { // they may have stopped receiving changes
+		switch check {
+		case finding.CheckConsistency: // they may have stopped receiving changes
 			skipped = slices.Concat(unchecked, unready)
+		case finding.CheckClocks:
+			skipped = slices.Concat(unchecked, r.untimedNodes())
 		}
+		skipped = slices.Compact(slices.Sorted(slices.Values(skipped)))
 		if len(skipped) > 0 {
-			text += " (" + finding.NotChecked + " on " + strings.Join(skipped, ", ") + ")"
+			text += finding.NotCheckedOn + strings.Join(skipped, ", ") + ")"
 		}
 		list = append(list, finding.Passed{Check: check, Text: text})
 	}
 	pass(finding.CheckCluster, r.tolerance())
 	if r.Clustered {
 		pass(finding.CheckVersions, "all nodes run version "+here.Version)
+		pass(finding.CheckClocks, "the nodes are in sync")
 		pass(finding.CheckConsistency, "all nodes have the same configurations")
 	}
 	pass(finding.CheckInstances, "no mass failure")

@@ -30,8 +30,8 @@ func (r *Report) checkOutliers() {
 		a := &up[i]
 		r.checkResponses(a, up)
 		r.checkFsync(a, up)
-		r.checkLinks(a, up)
 	}
+	r.checkLinks(up)
 }
 
 func (r *Report) checkResponses(a *answer, up []answer) {
@@ -60,24 +60,42 @@ func (r *Report) checkFsync(a *answer, up []answer) {
 	isMuchFaster := func(other answer) bool {
 		return other.Value.FsyncMedian > 0 && other.Value.FsyncMedian*slowFactor <= ms
 	}
-	if ms >= slowFsyncMs && slices.ContainsFunc(up, isMuchFaster) {
+	stalls := slices.ContainsFunc(a.Value.Findings, func(f finding.Finding) bool { return f.ID == finding.DiskStalls.ID })
+	if !stalls && ms >= slowFsyncMs && slices.ContainsFunc(up, isMuchFaster) {
 		r.add(a.Member, finding.SlowDisk.New("", int(ms)))
 	}
 }
 
-func (r *Report) checkLinks(a *answer, up []answer) {
-	here := &r.Answers[0].Value
-	var names []string
+// checkLinks blames a node that most others can't reach. Of other broken links, it is unknown which end is at fault.
+func (r *Report) checkLinks(up []answer) {
+	unreached := make(map[string][]string) // by the ID of the node that tries
 	for i := range up {
-		link, known := a.Value.ReachOf(up[i].ID)
-		isDown := known && !link.OK && a.Value.NowMs-link.SinceMs >= linkGraceMs
-		if isDown && isSettled(here, a.ID) && isSettled(here, up[i].ID) {
-			names = append(names, up[i].Name)
+		to := &up[i]
+		failing := slices.DeleteFunc(slices.Clone(up), func(from answer) bool { return !r.isLinkDown(&from, to.ID) })
+		var names []string
+		for _, from := range failing {
+			names = append(names, from.Name)
+		}
+		if 2*len(failing) >= len(r.Answers) {
+			r.add(to.Member, finding.Blocked.New("", strings.Join(names, ", ")))
+			continue
+		}
+		for _, from := range failing {
+			unreached[from.ID] = append(unreached[from.ID], to.Name)
 		}
 	}
-	if len(names) > 0 {
-		r.add(a.Member, finding.LinkDown.New("", strings.Join(names, ", ")))
+	for i := range up {
+		if names := unreached[up[i].ID]; len(names) > 0 {
+			r.add(up[i].Member, finding.LinkDown.New("", strings.Join(names, ", ")))
+		}
 	}
+}
+
+func (r *Report) isLinkDown(from *answer, to string) bool {
+	here := &r.Answers[0].Value
+	link, known := from.Value.ReachOf(to)
+	isDown := known && !link.OK && from.Value.NowMs-link.SinceMs >= linkGraceMs
+	return isDown && isSettled(here, from.ID) && isSettled(here, to)
 }
 
 // isSettled reports whether a node has been responding to this one for some time.

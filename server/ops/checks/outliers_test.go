@@ -24,6 +24,8 @@ func TestOutliers(t *testing.T) {
 		{name: "all disks slow", fsync: [3]float64{60, 90, 70}},
 		{name: "nothing to compare with", fsync: [3]float64{0, 90, 0}},
 		{name: "link down", links: links{"n1n2": -30_000}, want: "warning link-down n1, warning link-down n2"},
+		{name: "closed port", links: links{"n1>n0": -30_000, "n2>n0": -30_000}, want: "error node-blocked n0"},
+		{name: "port closed for one node", links: links{"n1>n0": -30_000}, want: "warning link-down n1"},
 		{name: "one lost ping", links: links{"n1n2": -1000}},
 		{name: "node has just returned", links: links{"n0n2": -30_000, "n1n2": -30_000}},
 	} {
@@ -34,7 +36,7 @@ func TestOutliers(t *testing.T) {
 			n.NowMs = nowMs
 			n.FsyncMedian = c.fsync[i]
 			for _, to := range n.Voters {
-				switch ms := c.links[min(n.ID, to)+max(n.ID, to)]; {
+				switch ms := c.links[min(n.ID, to)+max(n.ID, to)] + c.links[n.ID+">"+to]; {
 				case to == n.ID:
 				case ms < 0:
 					n.Reaches = append(n.Reaches, clusterquery.Reach{ID: to, SinceMs: nowMs + ms})

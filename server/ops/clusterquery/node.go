@@ -109,11 +109,16 @@ type Reach struct {
 	SinceMs int64 `json:"sinceMs"`
 	// Stalls is Node.Stalls of the other node. It is kept for a few seconds while that node is silent.
 	Stalls int `json:"stalls,omitempty"`
+	// Timed means that the other node sent its time, as older versions don't. Its clock is then at least AheadMs ahead
+	// of this node's, or behind if that is negative.
+	Timed   bool  `json:"timed,omitempty"`
+	AheadMs int64 `json:"aheadMs,omitempty"`
 }
 
 // pong is the response to a ping.
 type pong struct {
-	Stalls int `json:"stalls,omitempty"`
+	Stalls int   `json:"stalls,omitempty"`
+	NowMs  int64 `json:"nowMs,omitempty"`
 }
 
 const medianChecks = 15
@@ -185,17 +190,22 @@ func (r *reachability) pingAll(ctx context.Context, n *Nodes) {
 		all.Go(func() {
 			slots <- struct{}{}
 			defer func() { <-slots }()
-			start := clock.Mono()
+			start, sentMs := clock.Mono(), clock.Millis(n.cfg.Clock)
 			answer, err := call[pong](ctx, &n.Fanout, m.ID, n.ping.Method, []byte("{}"), reachInterval)
 			n.recordPing(m.ID, err)
 			found[i] = Reach{ID: m.ID, OK: err == nil, Micros: clock.Mono().Sub(start).Microseconds(), SinceMs: clock.Millis(n.cfg.Clock)}
 			found[i].Stalls = answer.Stalls
+			if err == nil && answer.NowMs != 0 {
+				found[i].Timed = true
+				found[i].AheadMs = leastAhead(answer.NowMs, sentMs, clock.Millis(n.cfg.Clock))
+			}
 		})
 	}
 	all.Wait()
 	if ctx.Err() != nil {
 		return
 	}
+	n.followMajority(found)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	before, recent := r.now, r.recent

@@ -113,11 +113,12 @@ type Nodes struct {
 	audit      Question[auditRequest, audit.Page]
 	auditCheck Question[empty, audit.Checked]
 
-	connections connections
-	health      healthQuestions
-	passes      passes
-	histories   histories
-	lastStates  atomic.Pointer[cachedStates]
+	connections  connections
+	health       healthQuestions
+	passes       passes
+	histories    histories
+	lastStates   atomic.Pointer[cachedStates]
+	majorityTime atomic.Pointer[timeReading] // nil while this node's clock is right
 
 	hold   holdQuestions
 	reach  reachability
@@ -172,7 +173,9 @@ func New(c Config) *Nodes {
 	n.ownedClient = Question[string, ownedClient]{"view/owned", n.localOwnedClient}
 	n.remembered = Question[empty, []naming.ServiceInstances]{"view/remembered", n.localRemembered}
 	n.node = Question[empty, Node]{"view/node", n.checkedNode}
-	n.ping = Question[empty, pong]{"view/ping", func(context.Context, empty) (pong, error) { return pong{n.stalls.count()}, nil }}
+	n.ping = Question[empty, pong]{"view/ping", func(context.Context, empty) (pong, error) {
+		return pong{Stalls: n.stalls.count(), NowMs: clock.Millis(n.cfg.Clock)}, nil
+	}}
 	n.sums = Question[empty, config.Sums]{"view/sums", func(context.Context, empty) (config.Sums, error) { return c.Sums(), nil }}
 	n.load = Question[empty, Load]{"view/load", func(context.Context, empty) (Load, error) { return c.Load(), nil }}
 	n.keep = Question[redirectRequest, empty]{"view/keep", func(_ context.Context, q redirectRequest) (empty, error) {

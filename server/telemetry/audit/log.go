@@ -90,6 +90,7 @@ type Log struct {
 
 	end     atomic.Pointer[lastLine] // last written line; nil if there is none
 	checker checker
+	health  health
 }
 
 // event is a queued event, which becomes zero or more lines.
@@ -127,17 +128,15 @@ func Open(o Options) (*Log, error) {
 	if err != nil {
 		return nil, err
 	}
-	l.w = writer{opts: &l.opts, end: &l.end, files: files, next: at.next, after: at.after, retention: retention{last: o.mono(), newest: at.next - 1}}
+	l.w = writer{opts: &l.opts, end: &l.end, health: &l.health, files: files, next: at.next, after: at.after, retention: retention{last: o.mono(), newest: at.next - 1}}
 	if at.damaged != "" {
 		o.Log.Error("audit log ends unexpectedly, continuing in a new file; run nacre audit verify", "file", at.damaged)
 	}
 	if n := len(files); n > 0 && at.damaged == "" {
-		last := files[n-1]
-		f, err := os.OpenFile(last.path, os.O_WRONLY|os.O_APPEND, 0)
-		if err != nil {
+		if err := l.w.reopen(); err != nil {
 			return nil, err
 		}
-		l.w.file, l.w.began = f, startTimeOf(last.path)
+		l.w.began = startTimeOf(files[n-1].path)
 	}
 	if at.incompleteBytes > 0 {
 		l.first = []event{{ms: clock.Millis(o.Clock), deed: &journal.AuditRecord{
@@ -165,7 +164,8 @@ func (l *Log) Run(ctx context.Context) {
 			continue
 		case <-sync.C:
 			l.w.sync()
-			if l.w.lost == 0 {
+			l.w.checkPath()
+			if !l.w.hasGap() {
 				continue
 			}
 		case <-trim.C:
@@ -305,6 +305,7 @@ func (l *Log) hasRoom() bool {
 	defer t.Stop()
 	for !l.closed && l.queueFull() && !l.diskHangs {
 		if late {
+			l.health.setFailure(errDiskHangs, l.opts.mono())
 			l.diskHangs = true // other callers don't have to wait either
 			l.spaceFreed.Broadcast()
 			break

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"encoding/hex"
 	"fmt"
+	"io/fs"
+	"os"
 	"sync/atomic"
 	"time"
 
@@ -25,11 +27,15 @@ const (
 
 // writer formats lines and writes them in batches. It is used by one goroutine.
 type writer struct {
-	opts  *Options
-	end   *atomic.Pointer[lastLine]
-	files []segment // the last one is the current file, unless file is nil
-	file  file      // nil: the next line starts a new file
-	began int64     // when the current file was started
+	opts   *Options
+	end    *atomic.Pointer[lastLine]
+	files  []segment   // the last one is the current file, unless file is nil
+	file   file        // nil: the next line starts a new file
+	began  int64       // when the current file was started
+	opened fs.FileInfo // identifies the current file
+	// lostFile is the name of a file that was taken away, until a line says so.
+	lostFile string
+	health   *health
 
 	// next is the number of the next line. `after` is the hash of the previous line.
 	next  uint64
@@ -68,11 +74,14 @@ func (w *writer) write(events []event) {
 			w.add(ev, &records[j])
 		}
 	}
-	if w.lost > 0 && len(w.buf) == 0 && !w.skipRetries {
-		w.ready(w.lostMs) // log the gap even if there are no other lines to write
+	if w.hasGap() && len(w.buf) == 0 {
+		w.ready(w.opts.Clock.Now().UnixMilli()) // log the gap even if there are no other lines to write
 	}
 	w.flush()
 }
+
+// hasGap reports whether lines are missing that no line accounts for yet.
+func (w *writer) hasGap() bool { return w.lost > 0 || w.lostFile != "" }
 
 func (w *writer) add(ev *event, d *journal.AuditRecord) {
 	if len(w.buf) == 0 && !w.ready(ev.ms) {
@@ -122,6 +131,7 @@ func (w *writer) ready(ms int64) bool {
 	if w.skipRetries {
 		return false
 	}
+	w.checkPath()
 	if w.unclean {
 		// Windows doesn't truncate through a handle that appends.
 		if err := w.file.Truncate(w.last().size); err != nil && cutTo(w.last().path, w.last().size) != nil {
@@ -139,6 +149,9 @@ func (w *writer) ready(ms int64) bool {
 	w.undo.next, w.undo.after = w.next, w.after
 	if w.last().size == 0 {
 		w.append(&Entry{Ms: ms, Action: ActionFile, Result: Done, After: hex.EncodeToString(w.after[:])})
+	}
+	if w.lostFile != "" {
+		w.append(&Entry{Ms: ms, Action: ActionGap, Result: Done, Part: "the file " + w.lostFile + " was deleted, moved or cut off"})
 	}
 	if w.lost > 0 {
 		w.append(&Entry{
@@ -180,6 +193,8 @@ func (w *writer) flush() {
 		w.opts.Log.Info("audit log writes resumed", "lost", w.lost)
 	}
 	w.lost, w.why = 0, nil
+	w.lostFile = ""
+	w.health.setFailure(nil, w.opts.mono())
 }
 
 // writeFailed records a write error. Only the first of a series is logged to the server log.
@@ -188,6 +203,7 @@ func (w *writer) writeFailed(err error) {
 		w.opts.Log.Error("audit log write failed; missing lines will be counted in the audit log", "error", err)
 	}
 	w.why, w.skipRetries = err, true
+	w.health.setFailure(err, w.opts.mono())
 	if w.lost == 0 {
 		w.lostMs = w.opts.Clock.Now().UnixMilli()
 	}
@@ -215,11 +231,13 @@ func (w *writer) rotate(ms int64) error {
 		}
 		w.file = nil
 	}
+	_ = os.Mkdir(w.opts.Dir, 0o700) // in case it was deleted; newFile reports the error
 	f, path, err := w.opts.newFile(w.opts.Dir, w.next)
 	if err != nil {
 		return err
 	}
 	w.file, w.began = f, ms
+	w.opened, _ = os.Stat(path) // if it is already gone, checkPath notices
 	w.files = append(w.files, segment{path: path, first: w.next})
 	w.trim()
 	return nil

@@ -53,6 +53,9 @@ func (v *view) file(w *cluster.BackupFileTexts, f backup.File) cluster.BackupFil
 	if f.Stale {
 		row.Note = w.Outage
 	}
+	if f.Future {
+		row.Note = w.Future
+	}
 	row.Configs = v.Words.Number(f.Contents.Configs)
 	row.Namespaces = v.Words.Number(f.Contents.Namespaces)
 	row.Users = v.Words.Number(f.Contents.Users)

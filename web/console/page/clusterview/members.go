@@ -77,6 +77,7 @@ func member(r *page.Request, s *State, a *answer) cluster.Member {
 func (s *State) reason(w *cluster.Texts, a *answer) (reason string, hasFinding bool) {
 	short := map[string]string{
 		finding.SlowNode.ID: w.Slow, finding.SlowDisk.ID: w.SlowDisk, finding.Lags.ID: w.Lagging, finding.LinkDown.ID: w.LinkDown,
+		finding.Blocked.ID: w.LinkDown, finding.DiskStalls.ID: w.SlowDisk,
 		finding.DiskLow.ID: w.DiskLow, finding.FolderUnusable.ID: w.DiskUnusable,
 		finding.NoFilesForClients.ID: w.Full, finding.NoMemoryForClients.ID: w.Full,
 	}

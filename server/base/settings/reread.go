@@ -1,0 +1,42 @@
+package settings
+
+import (
+	"maps"
+	"os"
+	"slices"
+)
+
+// origin is what the settings were loaded from.
+type origin struct {
+	input Input
+	file  map[string]string
+}
+
+// Reread reads the settings file again. It returns the names whose lines have changed, and the error with which the next
+// start would fail.
+func (s *Settings) Reread() (changed []string, err error) {
+	if s.origin == nil || isPipe(s.Config) {
+		return nil, nil
+	}
+	file, _, err := readFile(s.Config)
+	if err != nil {
+		return nil, wrong("config", s.Config, "%s", err)
+	}
+	all := maps.Clone(file)
+	maps.Copy(all, s.origin.file)
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if file[name] != s.origin.file[name] {
+			changed = append(changed, name)
+		}
+	}
+	if len(changed) > 0 && !isPipe(s.MySQLDSNFile) && !isPipe(s.PostgresURLFile) {
+		_, _, err = Load(s.origin.input)
+	}
+	return changed, err
+}
+
+// isPipe reports whether a path gives its content only once.
+func isPipe(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && !info.Mode().IsRegular()
+}

@@ -1,0 +1,65 @@
+package checks
+
+import (
+	"slices"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/finding"
+	"github.com/nacre-server/nacre/server/ops/clusterquery"
+)
+
+// harmfulSkew is the clock difference that is an error: histories, schedules and backups get wrong times.
+const harmfulSkew = time.Minute
+
+// checkClocks finds the nodes whose clock isn't that of the majority. Without a majority, all that disagree are suspects.
+func (r *Report) checkClocks() {
+	isHarmful := false
+	for i := range r.Answers {
+		a := &r.Answers[i]
+		link, isWrong := wrongClock(a.Value.Reaches)
+		if a.Err != nil || !isWrong {
+			continue
+		}
+		kind := finding.ClockAhead
+		if link.AheadMs > 0 {
+			kind = finding.ClockBehind
+		}
+		skew := (time.Duration(link.AheadMs) * time.Millisecond).Abs().Round(time.Second)
+		if skew >= harmfulSkew {
+			kind.Severity = finding.Error
+			isHarmful = true
+		}
+		r.add(a.Member, kind.New("", skew, r.nameOf(link.ID)))
+	}
+	if isHarmful { // fresh tokens can look expired
+		r.Findings = slices.DeleteFunc(r.Findings, func(f finding.Finding) bool { return f.ID == finding.LoginNotRenewed.ID })
+	}
+}
+
+// wrongClock returns a link that shows that a node's clock is wrong.
+func wrongClock(links []clusterquery.Reach) (_ clusterquery.Reach, isWrong bool) {
+	aheadMs, hasMajority := clusterquery.MajorityAhead(links)
+	for _, link := range links {
+		if link.ClockDiffers() && (!hasMajority || link.AheadMs == aheadMs) {
+			return link, true
+		}
+	}
+	return clusterquery.Reach{}, false
+}
+
+// untimedNodes returns the nodes that respond without their time, because they run an older version.
+func (r *Report) untimedNodes() (names []string) {
+	for _, link := range r.Answers[0].Value.Reaches {
+		if link.OK && !link.Timed {
+			names = append(names, r.nameOf(link.ID))
+		}
+	}
+	return names
+}
+
+func (r *Report) nameOf(id string) string {
+	if a := r.answerOf(id); a != nil {
+		return a.Name
+	}
+	return id
+}
