@@ -181,6 +181,6 @@ func TestNodeWithWrongClockIsReportedAndAcceptsTokens(t *testing.T) {
 	c.List()
 	c.WaitReady()
 	token := "?accessToken=" + c.Nodes[0].login(t, loginForm).Token
-	ahead.awaitAnswer(t, "/nacre/v1/findings"+token, `"findings":\[\{"id":"clock-ahead","check":"clocks","severity":"error"[^{]*\]`)
+	ahead.awaitAnswer(t, "/nacre/v1/findings"+token, `"findings":\[\{"id":"clock-skew","check":"clocks","severity":"error"[^{]*\]`)
 	ahead.awaitAnswer(t, "/metrics"+token, `nacre_findings{check="clocks",severity="error"} 1`)
 }

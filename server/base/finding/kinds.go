@@ -151,7 +151,7 @@ var (
 		},
 	}
 	ClockAhead = Kind{
-		ID: "clock-ahead", Check: CheckClocks, Severity: Warning,
+		ID: "clock-skew", Check: CheckClocks, Severity: Warning,
 		EN: Text{
 			"Its clock is {1} ahead of {2}.",
 			"Synchronize all machines with the same time server.",
@@ -159,7 +159,7 @@ var (
 		ZH: Text{"时钟比 {2} 快 {1}。", "请让所有机器与同一个时间服务器同步。"},
 	}
 	ClockBehind = Kind{
-		ID: "clock-behind", Check: CheckClocks, Severity: Warning,
+		ID: ClockAhead.ID, Check: CheckClocks, Severity: Warning,
 		EN: Text{
 			"Its clock is {1} behind {2}.",
 			"Synchronize all machines with the same time server.",

@@ -30,10 +30,10 @@ func TestClocks(t *testing.T) {
 	}{
 		{[]time.Duration{0, time.Second, -time.Second / 2}, ""},
 		{[]time.Duration{0, 3 * time.Second / 2, 3 * time.Second}, ""}, // each agrees with the one in the middle
-		{[]time.Duration{0, 0, 5 * time.Second}, "warning clock-ahead n2"},
-		{[]time.Duration{8 * time.Hour, 0, 0}, "error clock-ahead n0"},
-		{[]time.Duration{0, -time.Hour, 0, time.Hour, 0}, "error clock-behind n1, error clock-ahead n3"},
-		{[]time.Duration{0, time.Hour}, "error clock-behind n0, error clock-ahead n1, warning too-few-nodes"},
+		{[]time.Duration{0, 0, 5 * time.Second}, "warning clock-skew n2"},
+		{[]time.Duration{8 * time.Hour, 0, 0}, "error clock-skew n0"},
+		{[]time.Duration{0, -time.Hour, 0, time.Hour, 0}, "error clock-skew n1, error clock-skew n3"},
+		{[]time.Duration{0, time.Hour}, "error clock-skew n0, error clock-skew n1, warning too-few-nodes"},
 	} {
 		if got := summary(Run(withClocks(c.ahead...)).Findings); got != c.want {
 			t.Errorf("%v: %q, want %q", c.ahead, got, c.want)
@@ -45,6 +45,12 @@ func TestWrongClockIsNotBlamedOnApplications(t *testing.T) {
 	f := withClocks(0, 0, 8*time.Hour)
 	f.Answers[2].Value.Findings = []finding.Finding{finding.LoginNotRenewed.New("shop", "shop")}
 	if found := Run(f).Findings; len(found) != 1 || found[0].EN.Problem != "Its clock is 8h0m0s ahead of n0." {
+		t.Errorf("%+v", found)
+	}
+}
+
+func TestClockFindingNamesTheDirection(t *testing.T) {
+	if found := Run(withClocks(0, 0, -time.Hour)).Findings; len(found) != 1 || found[0].EN.Problem != "Its clock is 1h0m0s behind n0." {
 		t.Errorf("%+v", found)
 	}
 }
