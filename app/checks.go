@@ -196,7 +196,8 @@ func (s *Server) checkFolder() []finding.Finding {
 
 func (s *Server) checkSettings() []finding.Finding {
 	if _, err := s.settings.Reread(); err != nil {
-		return []finding.Finding{finding.SettingsInvalid.New("", strings.ReplaceAll(err.Error(), "\n", "; "))}
+		why := strings.TrimSuffix(strings.ReplaceAll(err.Error(), "\n", "; "), "?") // the finding ends the sentence
+		return []finding.Finding{finding.SettingsInvalid.New("", why)}
 	}
 	return nil
 }

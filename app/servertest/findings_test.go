@@ -180,7 +180,16 @@ func TestNodeWithWrongClockIsReportedAndAcceptsTokens(t *testing.T) {
 	c.Nodes = append(c.Nodes, ahead)
 	c.List()
 	c.WaitReady()
-	token := "?accessToken=" + c.Nodes[0].login(t, loginForm).Token
-	ahead.awaitAnswer(t, "/nacre/v1/findings"+token, `"findings":\[\{"id":"clock-skew","check":"clocks","severity":"error"[^{]*\]`)
-	ahead.awaitAnswer(t, "/metrics"+token, `nacre_findings{check="clocks",severity="error"} 1`)
+	token := c.Nodes[0].login(t, loginForm).Token
+	for path, pattern := range map[string]string{
+		"/nacre/v1/findings": `"findings":\[\{"id":"clock-skew","check":"clocks","severity":"error"[^{]*\]`,
+		"/metrics":           `nacre_findings{check="clocks",severity="error"} 1`,
+	} {
+		await.Until(t, func() error {
+			if _, body := httpDo(t, http.MethodGet, ahead.URL+path, "", "accessToken", token); !regexp.MustCompile(pattern).MatchString(body) {
+				return fmt.Errorf("%s: %.500s", path, body)
+			}
+			return nil
+		})
+	}
 }

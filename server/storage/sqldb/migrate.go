@@ -136,6 +136,9 @@ func (m *DB) migrate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if takesOver(steps) && c.has("config_info") {
+		m.opts.Log.Info("taking over the tables of Nacos; persistent instances and service settings stay in its own files", "to_copy_them", "nacre migrate follow")
+	}
 	for _, note := range notes {
 		m.opts.Log.Warn("takeover needs attention", "note", note)
 	}

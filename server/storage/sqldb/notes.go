@@ -7,8 +7,15 @@ import (
 
 // takeoverNotes returns what an operator must know before these steps take over the tables of Nacos, one line each.
 func (m *DB) takeoverNotes(ctx context.Context, c *catalog, steps []step) (notes []string, _ error) {
-	if !takesOver(steps) || !c.has("users") {
+	if !takesOver(steps) {
 		return nil, nil
+	}
+	if m.mayHaveAIResources(ctx, c) {
+		notes = append(notes, "Nacre doesn't read the table ai_resource, so the skills, prompts and agents in it stay behind. "+
+			"While Nacos runs, nacre migrate status lists what to release again")
+	}
+	if !c.has("users") {
+		return notes, nil
 	}
 	const disabled = "The user %q can log in to Nacos but not to Nacre, because users.enabled is not true. " +
 		"To enable the user, run UPDATE users SET enabled = TRUE WHERE username = '…'"
@@ -16,4 +23,13 @@ func (m *DB) takeoverNotes(ctx context.Context, c *catalog, steps []step) (notes
 		notes = append(notes, fmt.Sprintf(disabled, v[0]))
 	})
 	return notes, err
+}
+
+// mayHaveAIResources reports whether the table of Nacos 3.2 has rows, or this account can't tell.
+func (m *DB) mayHaveAIResources(ctx context.Context, c *catalog) bool {
+	if !c.has("ai_resource") {
+		return false
+	}
+	found, err := hasRows(ctx, m.pool, "SELECT 1 FROM ai_resource LIMIT 1")
+	return found || err != nil
 }

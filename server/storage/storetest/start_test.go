@@ -91,3 +91,25 @@ func TestTakeoverNamesDisabledUsers(t *testing.T) {
 		}
 	}
 }
+
+func TestTakeoverNamesAIResources(t *testing.T) {
+	t.Parallel()
+	dsn := dbtest.Shared(t).Database(t)
+	db := openSQL(t, dsn)
+	planned := func(statement string) bool {
+		mustExec(t, db, statement)
+		plan, err := sqldb.Plan(t.Context(), dsn, patient(sqldb.Options{}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return strings.Contains(strings.Join(plan, "\n"), "ai_resource")
+	}
+	if planned("CREATE TABLE ai_resource (name varchar(256))") || !planned("INSERT INTO ai_resource VALUES ('review')") {
+		t.Error("the plan must name the table only if it has rows")
+	}
+	var log bytes.Buffer
+	open(t, dsn, sqldb.Options{Log: slog.New(slog.NewTextHandler(&log, nil))})
+	if !strings.Contains(log.String(), "ai_resource") {
+		t.Errorf("the takeover logs %s", &log)
+	}
+}
