@@ -82,7 +82,7 @@ func (o Stages) KeepNamed(ctx context.Context, c Caller, r Release) (n int, err 
 	}
 	r.Choices = slices.Clone(r.Choices)
 	for i := range r.Choices {
-		r.Choices[i].Keep = !r.Choices[i].Skip
+		r.Choices[i].Keep = r.Choices[i].Keep || !r.Choices[i].Skip
 	}
 	names := newNameResolver(&r)
 	choices := make([][]Choice, len(r.Targets))

@@ -62,15 +62,6 @@ type documentInfo struct {
 	conditions []*Field
 }
 
-// Get returns the field with this ID, nil if there is none.
-func (fs *Fields) Get(id string) *Field {
-	if same := fs.byName[id]; len(same) == 1 {
-		return same[0]
-	}
-	_, spelled, _ := strings.Cut(id, "\x00\x01")
-	return fs.bySpelling[spelled]
-}
-
 // ReadFields returns the Fields of a content, or the faults of NewOutline and Outline.Fields.
 func ReadFields(t Type, content []byte) (*Fields, error) {
 	o, err := NewOutline(t, content)

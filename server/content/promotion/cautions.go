@@ -30,6 +30,9 @@ func hostCounter(fields *format.Fields) func() map[string]int {
 			for host := range hostsOf(f.Key, f.Text) {
 				counts[host]++
 			}
+			for _, port := range localPort.FindAllString(f.Text, -1) {
+				counts[port]++
+			}
 		}
 		return counts
 	})
@@ -70,12 +73,19 @@ func (j *judge) belongsToStage(from *format.Field, text string, into *format.Fie
 		isKnown := j.known()[host] > 0
 		if host == "localhost" || strings.HasPrefix(host, "127.") { // says nothing about where other programs run
 			_, isKnown = hostsOf(from.Key, valueOf(into).Text)[host]
+			isKnown = isKnown || j.knowsLocalPorts(text)
 		}
 		if !isKnown && (isInternal || j.own()[host] > 1) {
 			return Address, ""
 		}
 	}
 	return "", ""
+}
+
+// knowsLocalPorts reports whether a text has ports of the local machine, and the target uses them all.
+func (j *judge) knowsLocalPorts(text string) bool {
+	ports := localPort.FindAllString(text, -1)
+	return ports != nil && !slices.ContainsFunc(ports, func(port string) bool { return j.known()[port] == 0 })
 }
 
 // stageWord returns a word for the stage that a text has more often than the text that it replaces, "" for none.
@@ -110,6 +120,7 @@ var (
 		`\b([a-z][\w-]*(?:\.[\w-]+)*)(:\d{2,5})(?:$|[^\w.:-])|` +
 		`\b(localhost|[\w.-]+\.(?:local|lan|svc|corp|intranet|internal))(?:$|[^\w.-])`)
 	hostKey   = regexp.MustCompile(`(?i)(host|hostname|addr|address|server|node|broker|endpoint)(s|es)?$`)
+	localPort = regexp.MustCompile(`\b(localhost|127\.[\d.]+):\d+`)
 	hostValue = regexp.MustCompile(`^[a-z][\w.-]*$`)
 	// noHost matches the URLs that name a service, and the names of variables before their defaults.
 	noHost = regexp.MustCompile(`\blb:(\w+:)?//[\w.-]+|\$\{[\w.-]+:`)

@@ -76,13 +76,13 @@ func (k *key) answer(j *judge, a format.Aligned) {
 		v = k.mergeList(v, a.ID)
 	}
 	j.judge(&k.Difference, k.from, k.into)
-	isStageValue := k.Caution == Secret || k.Caution == NamesStage || k.Caution == Address
+	isStageValue := k.Source.Hidden || k.Caution == NamesStage || k.Caution == Address
 	isUnclear := a.Err != nil || k.mine[k.base.mine:].has(unclear) || k.theirs[k.base.theirs:].has(unclear)
 	switch {
 	case isUnclear && k.sourceChanged():
 		k.Answer, k.Caution = Decide, Ambiguous
 	case !v.open:
-	case isStageValue && k.wasAddedToBoth():
+	case isStageValue && v.doubt == Conflict && k.gotOwnValue() && k.targetIsLater(): // that is the decision
 		v.doubt = ""
 	case v.doubt == Conflict:
 		k.Answer, k.Caution = Decide, Conflict

@@ -187,13 +187,12 @@ func (p *past) beforeBase() int {
 	return 0
 }
 
-// wasAddedToBoth reports whether the source added the key, and the target then added it with another value.
-func (p *past) wasAddedToBoth() bool {
-	if !p.sourceChanged() || !p.targetChanged() {
+// gotOwnValue reports whether the target got a value of its own after the source's first change since the base.
+func (p *past) gotOwnValue() bool {
+	if !p.sourceChanged() || !p.targetChanged() || p.theirs.last().value == absent {
 		return false
 	}
-	wasAbsent := p.mine[p.base.mine].value == absent && p.isShared(p.base)
-	return wasAbsent && p.theirs.last().value != absent && p.theirs[p.base.theirs+1].isAfter(p.mine[p.base.mine+1].Version)
+	return p.theirs[p.base.theirs+1].isAfter(p.mine[p.base.mine+1].Version)
 }
 
 // isReversal reports whether an import has given the source an earlier value again, as an outdated export would.
@@ -265,9 +264,11 @@ func (p *past) verdict() verdict {
 		v.state, v.open = Undone, false
 	case p.mine.last().value == absent:
 		v.doubt = Removal
+	case !hadSameValue && p.gotOwnValue(): // the target added it after the source
+		v.open = false
 	case len(p.theirs) > 1 && (hadSameValue || p.isShared(p.base)):
 		v.doubt = Conflict
-	case own == absent:
+	case own == absent && p.mine.last().value != "["+p.mine[p.base.mine].value+"]": // a list of its value says nothing new
 		v.doubt = NoBase
 	default: // the stages have always had values of their own
 		v.open = false

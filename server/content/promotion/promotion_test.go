@@ -71,6 +71,10 @@ func TestAnswersFollowFromTheBase(t *testing.T) {
 		{"both changed, the target last", "S:a: 3|T:a: 3|S:a: 5|T:a: 9", "a decide own conflict"},
 		{"both added", "S:a: 3|T:a: 3|T:a: 3\nb: 2|S:a: 3\nb: 1", "b decide own conflict"},
 		{"the target added its own host", "S:a: 3|T:a: 3|S:a: 3\nhost: 10.1.0.1|T:a: 3\nhost: 10.9.0.1", "host leave own"},
+		{"the target added its own value", "S:a: 3|T:a: 3|S:a: 3\nb: 1|T:a: 3\nb: 2|S:a: 3\nb: 4", "b leave own"},
+		{"both got their own hosts", "S:host: ''|T:host: ''|S:host: 10.1.0.1|T:host: 10.9.0.1", "host leave own"},
+		{"a new host after the target's", "S:host: ''|T:host: ''|T:host: 10.9.0.1|S:host: 10.1.0.1", "host decide own conflict"},
+		{"a key that the target never had becomes a list", "S:a: 3\nb: x|T:a: 3|S:a: 3\nb: [x]", "b leave missing"},
 		{"the target removed it", "S:a: 3\nb: 1|T:a: 3\nb: 1|T:a: 3|S:a: 3\nb: 2", "b decide missing conflict"},
 		{"the target never had it", "S:a: 3\nb: 1|T:a: 3|S:a: 3\nb: 2", "b decide missing noBase"},
 		{"a hot fix before the source's first import", "T:a: 3|T:a: 9|I:a: 3|I:a: 5", "a decide own conflict"},
@@ -121,6 +125,7 @@ func TestValuesThatNeedADecision(t *testing.T) {
 		{"the source's public host", "S:a: https://t1.example.com|T:a: https://example.com|S:a: https://t1.example.com\nb: https://t1.example.com/b",
 			"a leave lasting; b decide pending address"},
 		{"localhost", "S:a: localhost:1|T:a: localhost:1|S:a: localhost:2\nb: localhost:3", "a carry pending; b decide pending address"},
+		{"a local port that the target uses", "S:a: localhost:81|T:a: localhost:81|S:a: localhost:81\nb: http://localhost:81/b", "b carry pending"},
 		{"a shared host", "S:a: http://pay/v1|T:a: http://pay/v1|S:a: http://pay/v2", "a carry pending"},
 		{"own hosts", "S:a: es01:9200|T:a: es09:9200|S:a: es02:9200", "a leave own"},
 

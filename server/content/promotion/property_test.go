@@ -22,6 +22,8 @@ type values map[string]string
 type fact struct {
 	// own means that the stages have always had their own values.
 	own bool
+	// isNew means that both stages lacked it at first, and have never had the same value.
+	isNew bool
 	// source and target say who has changed it since both had the same value.
 	source, target bool
 	// undone means that the target's change was an undo, and newer that the source has changed it since then.
@@ -181,6 +183,7 @@ func TestKeysGetTheAnswersOfTheirEdits(t *testing.T) {
 			theirs["mock"] = "0"
 			g := newGame(t, typ, writeKeys(line), mine, theirs)
 			g.facts["mock"] = fact{own: true}
+			g.facts["extra"] = fact{isNew: true}
 			anyKey := rapid.SampledFrom(slices.Concat(plainKeys, plainKeys, fixedKeys))
 			removed := make(map[string]bool)
 			t.Repeat(map[string]func(*rapid.T){
@@ -205,6 +208,7 @@ func TestKeysGetTheAnswersOfTheirEdits(t *testing.T) {
 				"hot fix": func(t *rapid.T) {
 					key := anyKey.Draw(t, "key")
 					f := g.facts[key]
+					f.own = f.own || f.isNew && f.source && !f.target // the target adds it after the source
 					f.target, f.undone = true, false
 					g.theirs[key], g.facts[key] = g.fresh(), f
 					g.publish(g.target, g.theirs)
