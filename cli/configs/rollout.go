@@ -146,7 +146,7 @@ type RolloutCmd struct {
 	Ls       RolloutLsCmd       `cmd:"" help:"List guarded rollouts, newest first."`
 	Status   RolloutStatusCmd   `cmd:"" help:"Print the steps of the latest rollout of a configuration."`
 	Pause    RolloutPauseCmd    `cmd:"" help:"Pause a rollout; it still rolls back if clients fail."`
-	Resume   RolloutResumeCmd   `cmd:"" help:"Start the step of a paused rollout again."`
+	Resume   RolloutResumeCmd   `cmd:"" help:"Start the step of a paused rollout again, and accept what it showed."`
 	Update   RolloutUpdateCmd   `cmd:"" help:"Merge the published version into a rollout."`
 	Finish   RolloutFinishCmd   `cmd:"" help:"Skip the remaining steps, and publish to all clients."`
 	Rollback RolloutRollbackCmd `cmd:"" help:"Return the clients of a rollout to the published version."`

@@ -74,6 +74,11 @@ func (o Rollouts) store(ctx context.Context, next *rollout.Record, want []Change
 
 // rollBack ends a rollout with e, and returns its clients to the published versions.
 func (o Rollouts) rollBack(ctx context.Context, r *rollout.Record, e rollout.Event) error {
+	facts := e.Facts()
+	for _, k := range r.Keys() {
+		facts.AddedKeys += len(removedKeys(Configs(o).current(k, r.Name), Configs(o).current(k, "")))
+	}
+	e.Evidence = &facts
 	return o.store(ctx, r.After(o.withDigests(r, e)), o.stops(r, "Rolled back: "+e.Reason()))
 }
 

@@ -211,6 +211,22 @@ func TestHotFixDoesNotHideFailures(t *testing.T) {
 	r.want(rollout.RolledBack, rollout.Failures, "131")
 }
 
+func TestRollbackWarnsOfKeysThatItRemoves(t *testing.T) {
+	r := newTrial(t)
+	for added, want := range map[string]bool{"": false, "d: 1\n": true} {
+		ch := put(r.k, threeKeys("211")+added)
+		guardedRollout(&ch)
+		r.now.Add(time.Second)
+		_, err := r.Configs.Write(t.Context(), r.as("rw"), ch)
+		r.must(err)
+		r.must(r.failStep(r.latest(), 2))
+		r.want(rollout.RolledBack, rollout.Failures, "111")
+		if reason := r.latest().Last().Reason(); strings.Contains(reason, "The rollback removed 1 key.") != want {
+			t.Errorf("with %q: %s", added, reason)
+		}
+	}
+}
+
 func TestRollbackByUserNamesClientsThatStillFail(t *testing.T) {
 	r := newTrial(t)
 	r.must(r.write("rw", "211", guardedRollout))

@@ -15,7 +15,7 @@ type EvidenceTexts struct {
 	Failed                              string // failed clients, all
 	Together                            string // responses, failed ones, usual failed ones, usual responses
 	Doubtful, Decide                    string
-	Queried, Starts, Logging            string // number
+	Queried, Starts, Logging, AddedKeys string // number
 	Rivals, Missing                     string // names
 	Moved                               string // addresses
 	Uncompared, Uncounted, NotStarted   string
@@ -62,6 +62,7 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	Failed:        "%s of %s canary clients failed.",
 	Together:      "Of %s responses, %s were 4xx or 5xx (usually %s of %s).",
 	Doubtful:      "The comparison of responses needs your decision.",
+	AddedKeys:     "The rollback removed %s key{|s}. Spring can keep a removed key's value until you set one, or restart the canary's clients.",
 	Decide:        "Roll back, or resume to accept this.",
 	Queried:       "The Prometheus query confirmed %s.",
 	Starts:        "%s client{|s} started with this content.",
@@ -108,6 +109,7 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	Failed:        "灰度客户端故障 %s / %s。",
 	Together:      "%s 个响应中 %s 个为 4xx 或 5xx（通常为 %s / %s）。",
 	Doubtful:      "响应对比的结果需要你来决定。",
+	AddedKeys:     "回滚删除了 %s 个键。Spring 可能仍保留被删除键的值，请显式设置该值，或重启灰度客户端。",
 	Decide:        "请回滚；如可接受，请继续。",
 	Queried:       "Prometheus 查询确认了 %s 个。",
 	Starts:        "%s 个客户端已使用该内容启动。",

@@ -37,6 +37,8 @@ type Evidence struct {
 	Rivals []string `json:"rivals,omitzero"`
 	// Digests has the MD5 of each canary, in the order of Record.Files. A rollout that was stopped without failures has none.
 	Digests []string `json:"digests,omitzero"`
+	// AddedKeys is the number of keys that the canary had, and that an automatic rollback removed.
+	AddedKeys int `json:"addedKeys,omitzero"`
 	// Unrelated is unused, like Groups.Previous.
 	Unrelated bool `json:"unrelated,omitzero"`
 }

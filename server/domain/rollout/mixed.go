@@ -91,6 +91,7 @@ func evidenceAt(level int, e *Evidence) *Evidence {
 	}
 	old := *e
 	old.Results = nil
+	old.AddedKeys = 0
 	short := func(c health.Counts) health.Counts {
 		return health.Counts{Requests: c.Requests, Failed: c.Failed, Errors: c.Errors}
 	}

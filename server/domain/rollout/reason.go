@@ -160,8 +160,11 @@ func (e Evidence) comparisons() (text string) {
 
 // context names what else may have played a part.
 func (e Evidence) context() (text string) {
+	if e.AddedKeys > 0 {
+		text = " The rollback removed " + plural(e.AddedKeys, "key") + ". Spring can keep a removed key's value until you set one, or restart the canary's clients."
+	}
 	if len(e.Rivals) > 0 {
-		text = " Another rollout had reached the same clients: " + strings.Join(e.Rivals, ", ") + "."
+		text += " Another rollout had reached the same clients: " + strings.Join(e.Rivals, ", ") + "."
 	}
 	if e.Missing != "" {
 		text += " No response from " + e.Missing + ", whose clients are not watched."

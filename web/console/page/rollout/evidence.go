@@ -92,5 +92,6 @@ func comparisons(r *page.Request, e guarded.Evidence) string {
 func circumstances(r *page.Request, e *guarded.Event) string {
 	w, facts := publish.EvidenceTextsIn(r.Words), e.Facts()
 	rivals := when(facts.Rivals != nil, i18n.Fill(w.Rivals, strings.Join(facts.Rivals, ", ")))
-	return join(" ", rivals, when(facts.Missing != "", i18n.Fill(w.Missing, facts.Missing)))
+	added := when(facts.AddedKeys > 0, i18n.Fill(w.AddedKeys, r.Count(facts.AddedKeys)))
+	return join(" ", added, rivals, when(facts.Missing != "", i18n.Fill(w.Missing, facts.Missing)))
 }

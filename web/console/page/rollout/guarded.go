@@ -107,9 +107,6 @@ func ShortReason(r *page.Request, e *guarded.Event) string {
 	if e.Cause == guarded.Failures {
 		return failures(r, e)
 	}
-	if e.Cause == guarded.Doubtful {
-		return publish.EvidenceTextsIn(r.Words).Doubtful
-	}
 	return cause(r, e)
 }
 
