@@ -115,10 +115,11 @@ func (s *twin) submit(page, action string, given map[string]string) string {
 				field[part[1]] = html.UnescapeString(part[2])
 			}
 			_, isChecked := field["checked"]
+			isTaken := field["name"] == "key" || field["value"] == "take"
 			if value, isGiven := given[field["aria-label"]]; isGiven {
 				values.Set(field["name"], cmp.Or(value, field["value"]))
 				used++
-			} else if field["type"] == "hidden" || isChecked || field["name"] == "key" {
+			} else if field["type"] == "hidden" || isChecked || isTaken {
 				values.Add(field["name"], field["value"])
 			}
 		}
@@ -162,7 +163,7 @@ func TestPagesOfStagesDontDependOnSecrets(t *testing.T) {
 
 		list := see(s.visit("/console/configs/compare?ns=test&from=dev&to=test"), "api-key")
 		list = strings.Replace(list, `</form><form method="post" action="`+promote, "", 1) // the buttons are outside of their form
-		see(s.submit(list, keep, map[string]string{"Keep test's value: size": ""}), "Kept in test")
+		see(s.submit(list, keep, map[string]string{"Keep test's value: size": ""}), "Kept until the next change")
 		table := see(s.visit("/console/config/keys?ns=dev&group=shop&dataId=app.yaml"), "db.password")
 		see(s.visit("/console/config/keys?ns=dev&group=shop&dataId=app.yaml&q="+guess), "No matching")
 		for _, cell := range []string{"db.password in test", "db.password in prod"} {

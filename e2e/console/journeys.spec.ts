@@ -76,8 +76,8 @@ test("a user with two namespaces rolls back a change, copies a key and takes an 
 
     await page.locator("nav .nav a", { hasText: "Configurations" }).click();
     await page.getByRole("link", { name: "Pending", exact: true }).click();
-    await page.getByText("Missing in Shop live").click();
-    await page.getByRole("link", { name: "Promote…" }).click();
+    await page.locator("#leave summary").click();
+    await page.locator("#leave li", { hasText: "cart-live.yml" }).getByRole("link", { name: "Promote…" }).click();
     await page.getByRole("checkbox", { name: "timeout" }).check();
     await expect(page.locator("#outcome")).toContainText("1 key added");
     await page.getByRole("button", { name: "Promote", exact: true }).click();

@@ -1,7 +1,7 @@
 // Tests pending changes, their promotion, the keys by stage, and changes of many files. An action is a click, a shortcut or
 // a filled field, from the overview.
 import type { Page } from "@playwright/test";
-import { accessible, configPath, expect, keysBound, Server, shoot, testOn, withoutSidewaysScroll } from "./fixture.ts";
+import { accessible, configPath, expect, keysBound, Server, shoot, testOn, within, withoutSidewaysScroll } from "./fixture.ts";
 
 const server = new Server();
 const test = testOn(server);
@@ -32,6 +32,8 @@ async function task(page: Page, target: number, actions: (() => Promise<unknown>
 }
 
 async function inspect(page: Page, name: string): Promise<void> {
+  // In a shorter window, axe reports whichever field happens to lie under the bar of a review.
+  await page.setViewportSize({ width: 1280, height: 2000 });
   await accessible(page);
   await page.evaluate(() => scrollTo(0, 0));
   for (const colorScheme of ["dark", "light"] as const) {
@@ -72,7 +74,7 @@ test("a week's changes are promoted together, with values for Production", async
   await page.getByRole("link", { name: "Pending", exact: true }).click();
   await expect(page.locator("#changes li")).toHaveCount(3);
   await expect(page.locator("#hot-fixes")).toContainText("stock.timeout");
-  await page.getByText("Lasting differences", { exact: true }).click();
+  await page.locator("#leave summary").click();
   await inspect(page, "pending");
   await page.getByLabel("Data ID or key").fill("order");
   await expect(page.locator("#changes li")).toHaveCount(1);
@@ -81,21 +83,63 @@ test("a week's changes are promoted together, with values for Production", async
   await page.getByRole("link", { name: "Promote all" }).click();
 
   await keysBound(page);
-  await expect(page.getByRole("checkbox", { name: "cache.host" })).not.toBeChecked();
-  await expect(page.locator("#outcome")).toContainText("Enter or confirm a value for mail.host, mail.password");
+  await expect(page.locator("#tally")).toContainText("1 configuration will be published");
+  await expect(page.locator("#tally")).toContainText("2 wait for a decision: cart-service.yml, mail-service.yml");
   await inspect(page, "review");
   await page.getByLabel("New value of cache.host").fill("redis.prod.example");
   await page.getByLabel("New value of mail.host").fill("smtp.example");
   await page.getByLabel("New value of mail.password").fill("Own-secret-1");
   await page.getByRole("checkbox", { name: "order.retries" }).uncheck();
   await expect(page.locator("#outcome")).not.toContainText("order-service.yml");
-  await expect(page.getByRole("checkbox", { name: "mail-service.yml" })).toBeChecked();
+  await expect(page.locator("#tally")).toHaveText("2 configurations will be published");
+  await expect(page.locator("#open-count")).toHaveText("0 of 3 open");
   await expect(page.locator("#outcome")).toContainText("smtp.example");
   await page.getByLabel("Type Production to confirm").fill("Production");
   await press(page, "Promote to Production");
   await expect(page.locator("#changes li")).toHaveCount(1);
   expect(await server.content(file("prod", "cart"))).toBe(content("prod", "cart", { timeout: "5s", more: "cache:\n  size: 500\n  host: redis.prod.example\n" }));
   expect(await server.content(file("prod", "mail"))).toBe("mail:\n  host: smtp.example\n  password: Own-secret-1\n  batch: 50\n");
+});
+
+test("a release of nine files is read at a glance, and decided with the keyboard or without scripts", async ({ page, browser, watch }) => {
+  const names = ["catalog", "checkout", "gateway", "mailer", "orders", "payments", "search", "shared-mq", "stock"];
+  const added: Record<string, string> = {
+    payments: "webhook:\n  signing-secret: Test-only-2\n",
+    "shared-mq": "rabbitmq:\n  addresses: mq.staging.internal:5672\n  password: Test-only-3\n  prefetch: 20\n  retry: true\n",
+    orders: "returns:\n  window-days: 30\n  labels: true\n",
+  };
+  const publish = (ns: string, name: string, values: Parameters<typeof content>[2], comment = "") =>
+    server.publish(file(ns, name), content(ns, name, values), { type: "yaml", operator: "bob", comment });
+  await server.addNamespace("shop-staging", "Shop staging");
+  await server.addNamespace("shop-prod", "Shop production");
+  for (const name of names) for (const ns of ["shop-prod", "shop-staging"]) await publish(ns, name, {});
+  await publish("shop-prod", "search", { timeout: "30s" }, "Slow index");
+  for (const name of names) await publish("shop-staging", name, { retries: 4, timeout: "1s", more: added[name] }, `Tune ${name}`);
+  const review = "/console/configs/promote?from=shop-staging&to=shop-prod";
+  const answer = (on: Page, key: string, name: string) => on.getByRole("group", { name: `Decision for ${key}`, exact: true }).getByRole("radio", { name });
+
+  await page.goto(review);
+  await keysBound(page);
+  await expect(page.locator("#tally")).toContainText("6 configurations will be published");
+  expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBeLessThan(1800);
+  await expect(page.getByRole("button", { name: /^Promote/ })).toBeInViewport();
+  await inspect(page, "release");
+  await answer(page, "rabbitmq", "Carry").press("ArrowRight");
+  await expect(page.locator(".overruled")).toHaveCount(4);
+  await answer(page, "search.timeout", "Keep 30s").press("Space");
+  await expect(page.locator("#tally")).toContainText("1 waits for a decision: payments-service.yml");
+
+  await within(browser, watch, server, { javaScriptEnabled: false }, async (plain) => {
+    await plain.goto(review);
+    await answer(plain, "rabbitmq", "Leave out").check();
+    await answer(plain, "search.timeout", "Keep 30s").check();
+    await plain.getByLabel("New value of webhook.signing-secret").fill("Own-secret-2");
+    await plain.getByLabel("Type Shop production to confirm").fill("Shop production");
+    await plain.getByRole("button", { name: /^Promote/ }).click();
+    await expect(plain.locator("main")).toContainText("No change in Shop staging is waiting");
+  });
+  expect(await server.content(file("shop-prod", "shared-mq"))).toBe(content("shop-prod", "shared-mq", { retries: 4, timeout: "1s" }));
+  expect(await server.content(file("shop-prod", "search"))).toBe(content("shop-prod", "search", { retries: 4, timeout: "30s" }));
 });
 
 test("keys are edited side by side with the keyboard", async ({ page }) => {

@@ -97,6 +97,7 @@ func TestDocumentedCommandsWork(t *testing.T) {
 type shell struct {
 	server *process.Process
 	nacos  string // address that replaces http://nacos.example.com:8848, "" until a block needs it
+	prod   string // likewise for productionAddress
 	dir    string // working directory
 	bin    string // the only folder in PATH
 	env    string // file that passes exported variables to the next block
@@ -146,6 +147,10 @@ func (s *shell) run(t *testing.T, script string) (string, error) {
 	if strings.Contains(script, nacosAddress) && s.nacos == "" {
 		s.nacos = startNacos(t)
 	}
+	if strings.Contains(script, productionAddress) && s.prod == "" {
+		s.prod = process.Start(t, process.Config{Binary: binary, Dir: t.TempDir(), Env: []string{"NACRE_ADMIN_PASSWORD=" + password}}).URL
+	}
+	script = strings.ReplaceAll(script, productionAddress, s.prod)
 	script = serverAddress.ReplaceAllString(strings.ReplaceAll(script, nacosAddress, s.nacos), s.server.URL)
 	cmd := exec.CommandContext(ctx, filepath.Join(s.bin, "sh"), "-ec", "[ ! -e \"$ENV_FILE\" ] || . \"$ENV_FILE\"\n"+script+"\nexport -p >\"$ENV_FILE\"")
 	cmd.WaitDelay = await.Limit
@@ -159,6 +164,9 @@ func (s *shell) run(t *testing.T, script string) (string, error) {
 	}
 	return stdout.String(), nil
 }
+
+// productionAddress is the address of the second server in the examples for environments.
+const productionAddress = "http://production.example.com:8848"
 
 // nacosAddress is the address of the Nacos server in the examples for migrating from Nacos.
 const nacosAddress = "http://nacos.example.com:8848"

@@ -5,6 +5,7 @@ export function bindEnvironments(): void {
   document.addEventListener("input", ({ target }) => {
     if (!(target instanceof HTMLInputElement || target instanceof HTMLTextAreaElement)) return;
     if (target.name.startsWith("value ")) selectChoice(target);
+    if (target.name.startsWith("answer ")) overruleSection(target);
     if (target instanceof HTMLInputElement && target.dataset.checksAll) checkAll(target);
   });
   const cells = document.querySelector<HTMLFormElement>("form[data-cells]");
@@ -75,10 +76,15 @@ function bindCells(form: HTMLFormElement): void {
 /** Selects the key whose value the user edits. */
 function selectChoice(value: Element): void {
   const choice = value.closest(".choice");
-  const box = choice?.querySelector<HTMLInputElement>("[name=key]");
-  const decision = choice?.querySelector("select");
+  const box = choice?.querySelector<HTMLInputElement>("[name=key], [type=radio][value=take]");
   if (box) box.checked = true;
-  if (decision) decision.value = "take";
+}
+
+/** Marks the keys of a new section that is skipped or kept as a whole. */
+function overruleSection(answer: HTMLInputElement | HTMLTextAreaElement): void {
+  const id = answer.closest<HTMLElement>(".section")?.dataset.id;
+  if (!id) return;
+  for (const key of document.querySelectorAll(`[data-section="${id}"]`)) key.classList.toggle("overruled", answer.value !== "take");
 }
 
 function checkAll(all: HTMLInputElement): void {

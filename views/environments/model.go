@@ -24,13 +24,13 @@ type Pending struct {
 	// Nothing is shown instead of Changes if there are none.
 	Nothing string
 	Folds   []Fold
-	// Since says from when on changes are known, "" if that doesn't matter.
-	Since string
 }
 
 // Changes is a list of changes in one stage that the other lacks.
 type Changes struct {
 	ID, Title, Count string
+	// Waiting names the files that wait for a decision, "" for none.
+	Waiting string
 	// All promotes the whole list, and has no text if the user can't.
 	All components.Tab
 	// Selectable gives each change a checkbox.
@@ -70,8 +70,11 @@ type Key struct {
 	Sides []Side
 	// Note replaces or qualifies the values, as in "removed".
 	Note string
-	// Button sends the field Field with Value to the form that keeps values. It is "" for none.
-	Button, Field, Value string
+	// Decides means that it needs a decision, for Reason.
+	Decides bool
+	Reason  string
+	// Button sends the field Field with Value to the form that keeps values. It is "" for none. ButtonLabel says it in full.
+	Button, ButtonLabel, Field, Value string
 }
 
 // Side is the value of a key in one stage.
@@ -95,43 +98,6 @@ type Summary struct {
 type Notice struct {
 	Text, Keys string
 	Links      []components.Tab
-}
-
-// Choices is the part of a review in which the user selects keys and edits their values.
-type Choices struct {
-	Texts *Texts
-	Files []ChoiceFile
-}
-
-// ChoiceFile has the keys of one source file. Folded are those that are rarely changed.
-type ChoiceFile struct {
-	Name, Group, Chip string
-	Keys, Folded      []Choice
-	FoldTitle         string
-	More              string
-	// Change is set for a file that is promoted as a whole.
-	Change  Authorship
-	Warning string
-}
-
-// Authorship says why and by whom a change was made. It is zero if that is unknown.
-type Authorship struct{ Comment, Author string }
-
-// Choice is one key that can be promoted.
-type Choice struct {
-	// ID identifies it in the form.
-	ID, Name, Profile string
-	Selected          bool
-	// Decision replaces the checkbox if the user must choose.
-	Decision []components.Option
-	// Before is the target's value. Value is the new one, which can be edited unless ValueLabel is "".
-	Before, Value, ValueLabel, Placeholder string
-	// Lines gives the value a field of several lines.
-	Lines bool
-	// Targets names the stages that it applies to, "" for all. Warns highlights Note.
-	Targets, Note string
-	Warns         bool
-	Change        Authorship
 }
 
 // TargetPicker is the form that selects the stages of a promotion.

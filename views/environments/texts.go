@@ -8,12 +8,7 @@ type Texts struct {
 	NoStages, NoStagesText, NoStagesButton    string
 	NotYet, HotFixes, Nothing                 string // source, target; HotFixes has them reversed
 	NoMatches, Secrets                        string
-	Undone, OwnValues, Kept, Missing, OnlyIn  string // target
-	Lasting, Unknown                          string
-	OwnValuesText                             string // source
-	KeptText, MissingText                     string
-	LastingText, UnknownText                  string
-	Since                                     string // time
+	Undone, OnlyIn                            string // target
 	More, MoreFiles, Keys, Files, ViewAll     string // number
 	MoreStages, MoreChoices                   string // number
 	Incident, NoIncident                      string
@@ -36,17 +31,24 @@ type Texts struct {
 	ReviewTitle, ReviewTitleMany        string // source, and target or their number
 	ReviewLead                          string
 	NoTarget, NoTargetText, MixedStages string
-	NothingSelected, SelectKeys         string
+	SelectKeys                          string
 	NothingToPromote                    string
 	NothingToPromoteText                string
 	Targets, AllTargets                 string
-	OtherKeys, OtherDifferences         string // number
-	Choose, Take, LeaveOut              string
 	DecisionFor, ValueOf                string // key
-	Undecided                           string // keys
 	EnterValue                          string // target
 	Promoted                            string // number, target
-	Notes                               ChoiceTexts
+
+	Decide, Carry, Leave             string
+	DecideHint, LeaveText            string
+	OpenDecisions                    string // open, all
+	Left, WillPublish, WillRequest   string // number
+	Waiting, Refused                 string // number, names
+	Use, Skip, KeepValue             string
+	KeepOutAlways, Remove, Overwrite string
+	NewSection, KeptOnly             string
+	AddedItems                       string // items
+	Notes                            ChoiceTexts
 
 	Tab, Key, KeyFilter, AllKeys, Differences string
 	NotSet, NoFile, NoKeys, SecretFile        string
@@ -75,7 +77,9 @@ type ChoiceTexts struct {
 	Deleted                                                   string // targets
 	Secret, Address, Removal, Blocked, ChangedAgain, Incident string
 	Undone, OwnValue, Kept, Missing, HotFix, Lasting, Unknown string
-	Overwrites, MergesLines, KeepsSecret                      string
+	Overwrites, MergesLines, KeepsSecret, ReplacesSecret      string
+	Invalid, Conflict, List, Ambiguous, NoBase, Reversal      string
+	ConflictBy                                                string // target, user, time
 	Moved                                                     string // old key
 }
 
@@ -89,13 +93,8 @@ var english = Texts{
 	NoStages: "Only one stage", NoStagesText: "Create a namespace for each stage, such as Test and Production, to promote changes between them.", NoStagesButton: "Create namespace",
 	NotYet: "Changed in %s, not yet in %s", HotFixes: "Hot fixes in %s that %s lacks", Nothing: "No change in %s is waiting for %s.", NoMatches: "No pending change matches the filter.",
 	Secrets: "Hidden values are not compared, so changes to them are not listed here. A promotion never copies them.",
-	Undone:  "Undone in %s", OwnValues: "Own values in %s", Kept: "Kept in %s", Missing: "Missing in %s", OnlyIn: "Only in %s",
-	Lasting: "Lasting differences", Unknown: "Not compared",
-	OwnValuesText: "%s changed these keys, but they differed before.",
-	KeptText:      "These keys are pending again after their next change.", MissingText: "No change is known that added these.",
-	LastingText: "No change explains these, so they probably differ on purpose.", UnknownText: "These changed, but are secret as a whole, encrypted by a client, or invalid on one side.",
-	Since: "The history begins at %s. Earlier changes count as lasting differences.",
-	More:  "%s more", MoreFiles: "%s more. Filter the list to see them.", Keys: "%s key{|s}", ViewAll: "View all %s",
+	Undone:  "Undone in %s", OnlyIn: "Only in %s",
+	More: "%s more", MoreFiles: "%s more. Filter the list to see them.", Keys: "%s key{|s}", ViewAll: "View all %s",
 	Files: "%s configuration{|s}", MoreStages: "%s more stage{|s} not compared here.", MoreChoices: "%s more key{|s} keep{s|} the default selection. Filter Pending to choose among them.",
 	Incident: "Followed by an incident", NoIncident: "No incident",
 	NewFile: "New configuration", Content: "Content", Removed: "removed", Added: "added",
@@ -115,24 +114,60 @@ var english = Texts{
 	ReviewTitle: "Promote from %s to %s", ReviewTitleMany: "Promote from %s to %s stages",
 	ReviewLead: "Only the selected keys change. All other values, comments and line ends stay as they are.",
 	NoTarget:   "No next stage", NoTargetText: "Select the targets above.", MixedStages: "Select configurations of one stage.",
-	NothingSelected: "No keys selected", SelectKeys: "Select the keys to promote.",
+	SelectKeys:       "Select the keys to promote.",
 	NothingToPromote: "Nothing to promote", NothingToPromoteText: "The target has these changes already, or later ones have replaced them. Hidden values are not compared.",
 	Targets: "Select targets", AllTargets: "Select all",
-	OtherKeys: "%s other key{|s}", OtherDifferences: "%s other difference{|s}",
-	Choose: "Choose…", Take: "Use this value", LeaveOut: "Leave out",
 	DecisionFor: "Decision for %s", ValueOf: "New value of %s",
-	Undecided:  "Enter or confirm a value for %s, or leave it out.",
 	EnterValue: "Value for %s", Promoted: "Promoted %s configuration{|s} to %s.",
+
+	Decide:        "Decide",
+	Carry:         "Carry",
+	Leave:         "Leave",
+	DecideHint:    "Skip asks again next time. Keep and Leave out last until the key changes again.",
+	LeaveText:     "A promotion never selects these differences.",
+	OpenDecisions: "%s of %s open",
+	Left:          "%s difference{|s} {is|are} not selected",
+	Use:           "Use",
+	Skip:          "Skip",
+	KeepValue:     "Keep",
+	KeepOutAlways: "Leave out",
+	Remove:        "Remove key",
+	Overwrite:     "Overwrite",
+	NewSection:    "New section",
+	AddedItems:    "adds %s",
+	WillPublish:   "%s configuration{|s} will be published",
+	WillRequest:   "%s configuration{|s} will be published once approved",
+	Waiting:       "%s wait{s|} for a decision: %s",
+	Refused:       "%s {is|are} refused: %s",
+	KeptOnly:      "Saved what to keep. Nothing was published.",
 	Notes: ChoiceTexts{
-		Secret: "Hidden values are never copied. Enter the target's own.", Address: "An address that the target doesn't use.",
-		NamesStage: "Contains “%s”, which names the source stage. Change it for the target, or select it as it is.",
-		Deleted:    "Deleted in %s. This promotion creates it again.",
-		Removal:    "Removed in the source. Select it to remove it here, too.", Blocked: "One side has a value where the other has a section.",
-		ChangedAgain: "A later change set this key again.", Incident: "An incident followed this change.",
-		Undone: "The target had this value, and went back.", OwnValue: "The target has its own value.", Kept: "The target's value was kept.",
-		Missing: "Missing in the target.", HotFix: "Changed in the target.", Lasting: "Lasting difference.", Unknown: "Secret, encrypted or invalid, so it can't be promoted.",
-		Overwrites: "The lines can't be merged. Selecting this replaces the whole content of the target.", MergesLines: "The changed lines are merged into the target.",
-		KeepsSecret: "The target keeps its own hidden part.", Moved: "Renamed from %s, and keeps the target's value.",
+		Secret:         "Hidden values are never copied.",
+		KeepsSecret:    "The target keeps its own hidden part.",
+		ReplacesSecret: "Replaces the target's hidden value.",
+		Address:        "An address that the target doesn't use.",
+		NamesStage:     "Contains “%s”, which names the source stage.",
+		Deleted:        "Deleted in %s. This promotion creates it again.",
+		Removal:        "Removed in the source.",
+		Blocked:        "One side has a value where the other has a section.",
+		Invalid:        "One side has a syntax error.",
+		ChangedAgain:   "A later change set this key again.",
+		Conflict:       "The target has changed it, too.",
+		ConflictBy:     "%s has changed it, too: %s, %s.",
+		List:           "The lists can't be merged with certainty.",
+		Ambiguous:      "The target has a key with a similar spelling.",
+		NoBase:         "No earlier value is known that both stages had.",
+		Reversal:       "An import brought back an earlier value. Check that its file is the latest.",
+		Incident:       "An incident followed this change.",
+		Undone:         "The target had this value, and went back.",
+		OwnValue:       "The target has its own value.",
+		Kept:           "Kept until the next change.",
+		Missing:        "Missing in the target.",
+		HotFix:         "Changed in the target.",
+		Lasting:        "No change is known.",
+		Unknown:        "Secret, encrypted or invalid, so it can't be promoted.",
+		Overwrites:     "The lines can't be merged, so this replaces the whole content.",
+		MergesLines:    "The changed lines are merged into the target.",
+		Moved:          "Renamed from %s, and keeps the target's value.",
 	},
 
 	Tab: "Keys", Key: "Key", KeyFilter: "Key or value", AllKeys: "All keys", Differences: "Differences",
@@ -156,13 +191,8 @@ var chinese = Texts{
 	NoStages: "只有一个环境", NoStagesText: "为每个环境（如测试、生产）各建一个命名空间，即可在其间同步变更。", NoStagesButton: "新建命名空间",
 	NotYet: "已在 %s 变更，尚未同步到 %s", HotFixes: "%s 中的紧急修复，%s 尚未包含", Nothing: "%s 没有待同步到 %s 的变更。", NoMatches: "没有匹配的待同步变更。",
 	Secrets: "隐藏的值不参与对比，因此其变更不会在此列出，同步时也不会被复制。",
-	Undone:  "已在 %s 撤销", OwnValues: "%s 的专属值", Kept: "%s 中保留的值", Missing: "%s 中缺少", OnlyIn: "仅存在于 %s",
-	Lasting: "固有差异", Unknown: "未对比",
-	OwnValuesText: "%s 修改了这些配置项，但两边原本就不同。",
-	KeptText:      "这些配置项再次变更后会重新显示为待同步。", MissingText: "历史版本中没有新增这些内容的变更。",
-	LastingText: "没有对应的变更，多半是有意设置的差异。", UnknownText: "这些配置有变更，但整体保密、已由客户端加密，或一侧格式有误。",
-	Since: "历史版本始于 %s，更早的变更视为固有差异。",
-	More:  "还有 %s 个", MoreFiles: "还有 %s 个，请筛选后查看。", Keys: "%s 个配置项", ViewAll: "查看全部 %s 个",
+	Undone:  "已在 %s 撤销", OnlyIn: "仅存在于 %s",
+	More: "还有 %s 个", MoreFiles: "还有 %s 个，请筛选后查看。", Keys: "%s 个配置项", ViewAll: "查看全部 %s 个",
 	Files: "%s 个配置", MoreStages: "另有 %s 个环境未在此对比。", MoreChoices: "另有 %s 个配置项保持默认选择，可在“待同步”中筛选后选择。",
 	Incident: "随后出现异常事件", NoIncident: "无异常事件",
 	NewFile: "新配置", Content: "内容", Removed: "已删除", Added: "新增",
@@ -182,24 +212,60 @@ var chinese = Texts{
 	ReviewTitle: "从 %s 同步到 %s", ReviewTitleMany: "从 %s 同步到 %s 个环境",
 	ReviewLead: "只修改所选的配置项，其他值、注释和换行符保持不变。",
 	NoTarget:   "没有下一个环境", NoTargetText: "请在上方选择目标环境。", MixedStages: "请选择同一环境中的配置。",
-	NothingSelected: "未选择配置项", SelectKeys: "请选择要同步的配置项。",
+	SelectKeys:       "请选择要同步的配置项。",
 	NothingToPromote: "没有可同步的内容", NothingToPromoteText: "目标环境已包含这些变更，或它们已被之后的变更取代。隐藏的值不参与对比。",
 	Targets: "选择目标环境", AllTargets: "全选",
-	OtherKeys: "其他 %s 个配置项", OtherDifferences: "其他 %s 处差异",
-	Choose: "请选择…", Take: "使用此值", LeaveOut: "不同步",
 	DecisionFor: "%s 的处理方式", ValueOf: "%s 的新值",
-	Undecided:  "请填写或确认 %s 的值，或选择不同步。",
 	EnterValue: "%s 使用的值", Promoted: "已同步 %s 个配置到 %s。",
+
+	Decide:        "待决定",
+	Carry:         "同步",
+	Leave:         "保持不变",
+	DecideHint:    "“跳过”下次仍会询问；“保留”和“不同步”在该配置项再次变更前一直有效。",
+	LeaveText:     "同步时不会默认选择这些差异。",
+	OpenDecisions: "%s / %s 项未决定",
+	Left:          "%s 处差异未被选择",
+	Use:           "使用",
+	Skip:          "跳过",
+	KeepValue:     "保留",
+	KeepOutAlways: "不同步",
+	Remove:        "删除配置项",
+	Overwrite:     "覆盖",
+	NewSection:    "新增的一组配置项",
+	AddedItems:    "新增 %s",
+	WillPublish:   "将发布 %s 个配置",
+	WillRequest:   "审批通过后将发布 %s 个配置",
+	Waiting:       "%s 个配置等待决定：%s",
+	Refused:       "%s 个配置被拒绝：%s",
+	KeptOnly:      "已保存保留的配置项，未发布任何内容。",
 	Notes: ChoiceTexts{
-		Secret: "隐藏的值不会被复制，请填写目标环境的值。", Address: "目标环境未使用此地址。",
-		NamesStage: "包含源环境的名称“%s”。请改为目标环境的值，或确认沿用。",
-		Deleted:    "已在 %s 删除，同步将重新创建。",
-		Removal:    "源环境已删除。勾选后也会在目标环境删除。", Blocked: "一边是单个值，另一边是一组配置项。",
-		ChangedAgain: "之后的变更再次修改了该配置项。", Incident: "该变更之后出现过异常事件。",
-		Undone: "目标环境用过此值，之后已撤销。", OwnValue: "目标环境有专属值。", Kept: "已选择保留目标环境的值。",
-		Missing: "目标环境缺少该项。", HotFix: "已在目标环境修改。", Lasting: "固有差异。", Unknown: "内容保密、已加密或格式有误，无法同步。",
-		Overwrites: "无法按行合并。勾选后将覆盖目标环境的全部内容。", MergesLines: "变更的行将合入目标环境。",
-		KeepsSecret: "隐藏的部分沿用目标环境的值。", Moved: "由 %s 改名而来，沿用目标环境的值。",
+		Secret:         "隐藏的值不会被复制。",
+		KeepsSecret:    "隐藏的部分沿用目标环境的值。",
+		ReplacesSecret: "将替换目标环境中隐藏的值。",
+		Address:        "目标环境未使用此地址。",
+		NamesStage:     "包含源环境的名称“%s”。",
+		Deleted:        "已在 %s 删除，同步将重新创建。",
+		Removal:        "源环境已删除。",
+		Blocked:        "一边是单个值，另一边是一组配置项。",
+		Invalid:        "一侧存在语法错误。",
+		ChangedAgain:   "之后的变更再次修改了该配置项。",
+		Conflict:       "目标环境也修改过该项。",
+		ConflictBy:     "%s 也修改过该项：%s，%s。",
+		List:           "无法确定如何合并这两个列表。",
+		Ambiguous:      "目标环境中有拼写相近的配置项。",
+		NoBase:         "找不到两个环境共同的旧值。",
+		Reversal:       "导入恢复了较早的值，请确认导入的文件是最新的。",
+		Incident:       "该变更之后出现过异常事件。",
+		Undone:         "目标环境用过此值，之后已撤销。",
+		OwnValue:       "目标环境有专属值。",
+		Kept:           "已保留，直到下次变更。",
+		Missing:        "目标环境缺少该项。",
+		HotFix:         "已在目标环境修改。",
+		Lasting:        "没有已知的变更。",
+		Unknown:        "内容保密、已加密或格式有误，无法同步。",
+		Overwrites:     "无法按行合并，将覆盖目标环境的全部内容。",
+		MergesLines:    "变更的行将合入目标环境。",
+		Moved:          "由 %s 改名而来，沿用目标环境的值。",
 	},
 
 	Tab: "配置项", Key: "配置项", KeyFilter: "配置项或值", AllKeys: "全部配置项", Differences: "差异",

@@ -4,6 +4,8 @@ import (
 	"strconv"
 
 	"github.com/a-h/templ"
+
+	"github.com/nacre-server/nacre/views/components"
 )
 
 func pressed(is bool) string { return strconv.FormatBool(is) }
@@ -26,8 +28,33 @@ func (m *Model) inputAttributes() templ.Attributes {
 	if !m.Live {
 		return templ.Attributes{"data-inputs": true}
 	}
-	return templ.Attributes{
+	attributes := templ.Attributes{
 		"data-inputs": "live", "hx-post": m.Refresh, "hx-trigger": "input delay:300ms", "hx-sync": "this:replace",
 		"hx-select": "#outcome", "hx-target": "#outcome", "hx-swap": "outerMorph",
 	}
+	if m.Tally != nil {
+		attributes["hx-select-oob"] = "#tally:outerMorph,#open-count:outerMorph"
+	}
+	return attributes
+}
+
+// splitFiles returns the files whose keys don't tell all, and the review with only the others.
+func (m Model) splitFiles() (shown []File, folded Model) {
+	folded = m
+	folded.Files = nil
+	for _, f := range m.Files {
+		if f.Problem != "" || f.Keys == nil {
+			shown = append(shown, f)
+		} else {
+			folded.Files = append(folded.Files, f)
+		}
+	}
+	return shown, folded
+}
+
+// shortComment returns the field for the comment without its hint.
+func (f *Form) shortComment() components.Field {
+	field := *f.Comment
+	field.Hint = ""
+	return field
 }

@@ -52,6 +52,8 @@ type Proposal struct {
 	// Options are checkboxes below the inputs, and Choices any other fields that determine the changes. Both need Live.
 	Options []components.Check
 	Choices templ.Component
+	// Tally says beside the button what Choices amount to. It has the ID tally, and may be nil.
+	Tally templ.Component
 	// Live updates the differences while the user types, and accepts the form at any time. The tokens of the files must not
 	// depend on typed values.
 	Live bool

@@ -79,7 +79,7 @@ func stagedSite(t *testing.T) *site {
 func TestPendingChangeIsPromotedFromTheOverview(t *testing.T) {
 	t.Parallel()
 	s := stagedSite(t)
-	s.get(pathPending).is(200, "No change in Test is waiting for Production", "Lasting differences 2 configurations")
+	s.get(pathPending).is(200, "No change in Test is waiting for Production", "Leave 2 configurations")
 	s.get("/?ns=prod").is(200).hides("Pending changes")
 	s.publish("test", "g", "payment.yml", payment("test", 5, 10), "bob")
 
@@ -111,7 +111,7 @@ func TestUndoneReleaseCanBePromotedAgain(t *testing.T) {
 	s.publish("test", "g", "new.yml", "size: 1\n", "dora")
 	s.publish("test", "g", "payment.yml", payment("test", 5, 10), "bob")
 	list := s.get(pathPending).is(200, "Leave out of Production")
-	review := s.get(list.link("Promote all")).is(200, "EXPERIMENT carol", "New configuration dora")
+	review := s.get(list.link("Promote all")).is(200, "EXPERIMENT · carol", "New configuration dora")
 	done := s.follow(s.post(page.PathPromote, review.form(page.PathPromote, "typed", "Production")))
 	undo := formValues(s.follow(s.post(page.PathChangeSet, done.form(page.PathChangeSet))))
 	undo.Set("typed", "Production")
@@ -119,7 +119,7 @@ func TestUndoneReleaseCanBePromotedAgain(t *testing.T) {
 
 	s.get(list.link("Promote to Production")).is(200, "retries", "The target had this value, and went back").hides("Nothing to promote")
 	list = s.get(pathPending).is(200, "new.yml Deleted in Production").hides("New configuration")
-	review = s.get(list.link("Promote again")).is(200, "EXPERIMENT carol", "went back", "creates it again")
+	review = s.get(list.link("Promote again")).is(200, "EXPERIMENT · carol", "went back", "creates it again")
 	s.post(page.PathPromote, review.form(page.PathPromote, "typed", "Production")).is(303)
 	s.wantContent(t, staged("prod", "order.yml"), payment("prod", 4, 10))
 	s.wantContent(t, staged("prod", "payment.yml"), payment("prod", 5, 10))
@@ -130,8 +130,8 @@ func TestLongValuesAreCutAroundTheirDifference(t *testing.T) {
 	t.Parallel()
 	s := stagedSite(t)
 	routes := "routes:\n" + strings.Repeat("  - 路由\n", 100)
-	s.publish("prod", "g", "routes.yml", routes, "ann")
-	s.publish("test", "g", "routes.yml", routes, "ann")
+	s.publish("prod", "g", "routes.yml", routes+"  - orders\n", "ann")
+	s.publish("test", "g", "routes.yml", routes+"  - orders\n", "ann")
 	s.publish("test", "g", "routes.yml", routes+"  - refunds\n", "bob")
 	s.get(pathPending).is(200, "routes …", "refunds")
 }
@@ -202,12 +202,14 @@ func TestValuesOfAPromotionCanBeEdited(t *testing.T) {
 	s := stagedSite(t)
 	s.publish("test", "g", "payment.yml", payment("test", 5, 10)+"cache: redis.test.example\r\n", "bob")
 	review := s.get(s.get(pathPending).link("Promote to Production")).is(200, "Contains “test”, which names the source stage")
-	s.post(page.PathPromote, review.form(page.PathPromote, review.field("New value of retries"), "7")).is(303)
+	edited := review.form(page.PathPromote, review.field("New value of retries"), "7")
+	review.decide(edited, "cache", "skip")
+	s.post(page.PathPromote, edited).is(303)
 	s.wantContent(t, staged("prod", "payment.yml"), payment("prod", 7, 10))
 
 	s.publish("test", "g", "new.yml", payment("test", 1, 1), "bob")
 	review = s.get(s.get(page.ConfigURL(staged("test", "new.yml"), page.TabContent)).link("Promote to Production"))
-	review.is(200, "New configuration", "Enter or confirm a value for db.host, db.password").hides("Secret-test")
+	review.is(200, "New configuration", "2 of 2 open", "1 waits for a decision: new.yml").hides("Secret-test")
 	s.post(page.PathPromote, review.form(page.PathPromote)).is(400)
 	form := review.form(page.PathPromote, review.field("New value of db.host"), "db.example", review.field("New value of db.password"), "Own-1")
 	form.Set(review.field("New value of timeout"), "9")
@@ -226,9 +228,9 @@ func TestHotFixGoesBackAndValuesCanBeKept(t *testing.T) {
 	s.wantContent(t, staged("test", "order.yml"), payment("test", 3, 30))
 
 	name, value := list.labeled("Keep Production's value: retries")
-	list = s.follow(s.post(pathKeep, list.form(pathKeep, name, value))).is(200, "No change in Test is waiting", "Kept in Production").hides("Hot fixes")
+	list = s.follow(s.post(pathKeep, list.form(pathKeep, name, value))).is(200, "No change in Test is waiting", "Kept until the next change").hides("Hot fixes")
 	name, value = list.labeled("Stop keeping: retries")
-	s.follow(s.post(pathKeep, list.form(pathKeep, name, value))).is(200, "not yet in Production 1").hides("Kept in")
+	s.follow(s.post(pathKeep, list.form(pathKeep, name, value))).is(200, "not yet in Production 1").hides("Kept until")
 }
 
 func TestOnePromotionReachesManyTargets(t *testing.T) {

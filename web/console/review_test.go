@@ -143,7 +143,7 @@ func TestCompareFollowsTheNamesOfStages(t *testing.T) {
 	s.publish("t1", "TEST_GROUP", "pay_test.yml", "db: a\nretry: 3\n", "")
 	s.publish("p1", "PROD_GROUP", "pay_prod.yml", "db: b\n", "")
 	s.publish("t1", "TEST_GROUP", "new_test.yml", "a: 1\n", "")
-	list := s.get(page.PathCompare+"?from=t1&ns=p1").is(200, "new_prod.yml ← new_test.yml New configuration", "pay_prod.yml ← pay_test.yml retry Test 3")
+	list := s.get(page.PathCompare+"?from=t1&ns=p1").is(200, "new_prod.yml ← new_test.yml New configuration", "pay_prod.yml ← pay_test.yml db", "retry Test 3 Missing in the target")
 	s.post(page.PathPromote, s.get(list.link("Promote to Production")).form(page.PathPromote)).is(303)
 	copied := config.Key{Namespace: "p1", Group: "PROD_GROUP", DataID: "new_prod.yml"}
 	switcher := s.get(page.ConfigURL(copied, page.TabContent)).is(200, "a: 1").body
@@ -173,7 +173,7 @@ func TestStagesOfOneNamespaceAreCompared(t *testing.T) {
 	s.publish("public", "g", "pay-prod.yml", "db: c\n", "")
 	s.publish("public", "g", "shop-demo.yml", "a: 1\n", "")
 	s.publish("public", "TEST_GROUP", "new.yml", "a: 1\n", "")
-	s.get(page.PathCompare).is(200, "Changed in public (test), not yet in public (prod)", "pay-prod.yml ← pay-test.yml retry public (test) 3").hides("pay-dev.yml", "shop-demo.yml")
+	s.get(page.PathCompare).is(200, "Changed in public (test), not yet in public (prod)", "pay-prod.yml ← pay-test.yml db", "retry public (test) 3 Missing in the target").hides("pay-dev.yml", "shop-demo.yml")
 	shown := s.post(page.PathPromote, fields("ns", "public", "row", rowOf("public", "TEST_GROUP", "new.yml")))
 	s.post(page.PathPromote, shown.form(page.PathPromote)).is(303)
 	if got := s.content(config.Key{Namespace: "public", Group: "PROD_GROUP", DataID: "new.yml"}); got != "a: 1\n" {

@@ -127,9 +127,13 @@ func (v *view) keyCell(table *ops.KeyTable, r *ops.KeyRow, column int) views.Key
 		m.Field = strings.Join([]string{cellField, shortToken(in.Key), shortToken(cellText(c.Text)), r.ID}, " ")
 		m.Label = i18n.Fill(w.CellLabel, textview.Short(r.Key), cmp.Or(in.Name, v.NamespaceName(in.Key.Namespace)))
 	}
-	m.State.Text = map[promotion.State]string{promotion.Pending: w.PendingCell, promotion.HotFix: w.HotFixCell, promotion.Undone: w.UndoneCell}[c.State]
+	m.State.Text = map[promotion.State]string{promotion.HotFix: w.HotFixCell, promotion.Undone: w.UndoneCell}[c.State]
+	isOpen := c.Answer == promotion.Carry || c.Answer == promotion.Decide
+	if isOpen {
+		m.State.Text = w.PendingCell
+	}
 	previous := slices.IndexFunc(table.Columns, func(other ops.KeyColumn) bool { return other.Stage == in.Previous })
-	if c.State == promotion.Pending && previous >= 0 && v.mayEdit(in) {
+	if isOpen && previous >= 0 && v.mayEdit(in) {
 		m.State.Href = page.PromoteURL(in.Previous, in.Stage, "file", page.RowID(table.Columns[previous].Key), "q", r.Key)
 	}
 	if x := c.Change; x != nil {

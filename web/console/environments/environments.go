@@ -99,11 +99,11 @@ func (v *view) keep() error {
 	if err != nil {
 		return err
 	}
-	decision := ops.Keep
+	choice := ops.Choice{File: k, ID: q.Get("id"), Decision: ops.Keep}
 	if kept == "" {
-		decision = ops.Skip
+		choice.Decision = ops.Skip
 	}
-	if err := v.Ops.Stages.Keep(v.Ctx.UserContext(), v.Caller(), from, to, []ops.Choice{{File: k, ID: q.Get("id"), Decision: decision}}); err != nil {
+	if err := v.Ops.Stages.Keep(v.Ctx.UserContext(), v.Caller(), from, to, []ops.Choice{choice}); err != nil {
 		return err
 	}
 	back := page.PendingURL(from, to, "q", v.Value("q"), "app", v.Value("app"))

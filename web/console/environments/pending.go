@@ -17,10 +17,10 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/stageview"
 )
 
-// The page lists at most maxRows changes or files in each part, and maxKeys files of a change or keys of a file.
+// The page lists at most maxRows changes or files in each part, maxFiles files of a change, and maxLines keys of a file.
 const (
-	maxRows = 100
-	maxKeys = 8
+	maxRows  = 100
+	maxFiles = 12
 )
 
 func (v *view) pending() error {
@@ -46,21 +46,17 @@ func (v *view) pending() error {
 		m.OrderHref = page.PathNamespaces + "/edit?" + url.Values{"id": {to.Namespace}}.Encode() + "#stage"
 	}
 	m.Hidden = [][2]string{{"from", from.Stage.String()}, {"to", to.Stage.String()}, {"q", m.Filter}, {"app", m.App}}
-	d, err := v.Ops.Stages.Compare(v.Ctx.UserContext(), v.Caller(), ops.PendingQuery{From: from.Stage, To: to.Stage, App: m.App})
+	d, err := v.Ops.Stages.Compare(v.Ctx.UserContext(), v.Caller(), ops.PendingQuery{From: from.Stage, To: to.Stage, App: m.App, Filter: m.Filter})
 	if m.App != "" && fault.KindOf(err) == fault.NotFound { // as while the user types
 		d, err = &ops.Differences{}, nil
 	}
 	if err != nil {
 		return err
 	}
-	filter(d, m.Filter)
-	s := &stageview.Step{Request: v.Request, From: from.Stage, To: to.Stage, MaxFiles: maxKeys, MaxKeys: maxKeys, Keeps: true}
+	s := &stageview.Step{Request: v.Request, From: from.Stage, To: to.Stage, MaxFiles: maxFiles, MaxKeys: maxLines, Keeps: true}
 	s.Requested = v.requested(d)
 	v.addChanges(&m, s, d)
 	v.addFolds(&m, s, d)
-	if d.SinceMs > 0 && len(m.Folds) > 0 {
-		m.Since = i18n.Fill(v.w.Since, v.Moment(d.SinceMs).Local)
-	}
 	return v.Render(views.PendingPage(m))
 }
 
@@ -122,26 +118,6 @@ func (v *view) selectStep(all []ops.StageInfo) (from, to *ops.StageInfo) {
 	return from, to
 }
 
-// filter keeps the files whose name contains a text, and of the others the keys that do. A new file stays whole.
-func filter(d *ops.Differences, text string) {
-	if text == "" {
-		return
-	}
-	var files []ops.FileDifferences
-	for _, f := range d.Files {
-		keys := slices.DeleteFunc(slices.Clone(f.Keys), func(k ops.KeyDifference) bool { return !contains(text, k.Key) })
-		switch {
-		case contains(text, f.Source.Key.Group, f.Source.Key.DataID, f.TargetKey.DataID):
-		case len(keys) == 0:
-			continue
-		case f.Target != nil:
-			f.Keys = keys
-		}
-		files = append(files, f)
-	}
-	d.Files = files
-}
-
 func contains(part string, texts ...string) bool {
 	return strings.Contains(strings.ToLower(strings.Join(texts, "\n")), strings.ToLower(part))
 }
@@ -149,9 +125,12 @@ func contains(part string, texts ...string) bool {
 func (v *view) addChanges(m *views.Pending, s *stageview.Step, d *ops.Differences) {
 	from := v.Ops.Stages.Name(s.From)
 	to := v.Ops.Stages.Name(s.To)
-	m.Changes = v.changes(s, d, promotion.Pending, "changes", i18n.Fill(v.w.NotYet, from, to))
-	m.HotFixes = v.changes(s, d, promotion.HotFix, "hot-fixes", i18n.Fill(v.w.HotFixes, to, from))
-	m.Undone = v.changes(s, d, promotion.Undone, "undone", i18n.Fill(v.w.Undone, to))
+	open := d.OpenByChange()
+	stageview.DecisionsFirst(open)
+	m.Changes = v.changes(s, open, promotion.Pending, "changes", i18n.Fill(v.w.NotYet, from, to))
+	m.Changes.Waiting = v.waitingText(waitingFiles(d))
+	m.HotFixes = v.changes(s, d.ByChange(promotion.HotFix), promotion.HotFix, "hot-fixes", i18n.Fill(v.w.HotFixes, to, from))
+	m.Undone = v.changes(s, d.ByChange(promotion.Undone), promotion.Undone, "undone", i18n.Fill(v.w.Undone, to))
 	m.Nothing = i18n.Fill(v.w.Nothing, from, to)
 	if m.Filter != "" || m.App != "" {
 		m.Nothing = v.w.NoMatches
@@ -165,8 +144,16 @@ func (v *view) addChanges(m *views.Pending, s *stageview.Step, d *ops.Difference
 	}
 }
 
-func (v *view) changes(s *stageview.Step, d *ops.Differences, state promotion.State, id, title string) views.Changes {
-	all := d.ByChange(state)
+func waitingFiles(d *ops.Differences) (names []string) {
+	for i := range d.Files {
+		if stageview.NeedsDecision(d.Files[i]) {
+			names = append(names, d.Files[i].TargetKey.DataID)
+		}
+	}
+	return names
+}
+
+func (v *view) changes(s *stageview.Step, all []ops.PendingChange, state promotion.State, id, title string) views.Changes {
 	m := views.Changes{ID: id, Title: title, More: v.moreFiles(len(all))}
 	if len(all) > 0 {
 		m.Count = v.Count(len(all))
@@ -187,41 +174,30 @@ func (v *view) moreFiles(total int) string {
 // addFolds adds the differences that need no action.
 func (v *view) addFolds(m *views.Pending, s *stageview.Step, d *ops.Differences) {
 	to := v.Ops.Stages.Name(s.To)
-	for _, part := range []struct {
-		state       promotion.State
-		title, text string
-	}{
-		{promotion.Unknown, v.w.Unknown, v.w.UnknownText},
-		{promotion.Missing, i18n.Fill(v.w.Missing, to), v.w.MissingText},
-		{promotion.OwnValue, i18n.Fill(v.w.OwnValues, to), i18n.Fill(v.w.OwnValuesText, v.Ops.Stages.Name(s.From))},
-		{promotion.Kept, i18n.Fill(v.w.Kept, to), v.w.KeptText},
-		{promotion.Lasting, v.w.Lasting, v.w.LastingText},
-	} {
-		fold := views.Fold{ID: "fold-" + string(part.state), Title: part.title, Text: part.text}
-		total := 0
-		for i := range d.Files {
-			f := &d.Files[i]
-			keys := stageview.KeysIn(f, part.state)
-			if len(keys) == 0 {
-				continue
-			}
-			total++
-			if total > maxRows {
-				continue
-			}
-			file := s.File(f, keys)
-			if part.state == promotion.Missing && v.CanWrite(auth.OfConfig(f.TargetKey)) {
-				file.Promote = components.Tab{Text: v.w.PromoteMore, Href: page.PromoteURL(s.From, s.To, "file", page.RowID(f.Source.Key))}
-			}
-			fold.Files = append(fold.Files, file)
+	left := views.Fold{ID: "leave", Title: v.w.Leave, Text: v.w.LeaveText}
+	total := 0
+	for i := range d.Files {
+		f := &d.Files[i]
+		keys := slices.DeleteFunc(slices.Clone(f.Keys), func(k ops.KeyDifference) bool { return !isQuiet(&k) })
+		if len(keys) == 0 {
+			continue
 		}
-		v.addFold(m, fold, total)
+		total++
+		if total > maxRows {
+			continue
+		}
+		file := s.File(f, keys)
+		if v.CanWrite(auth.OfConfig(f.TargetKey)) {
+			file.Promote = components.Tab{Text: v.w.PromoteMore, Href: page.PromoteURL(s.From, s.To, "file", page.RowID(f.Source.Key))}
+		}
+		left.Files = append(left.Files, file)
 	}
+	v.addFold(m, left, total)
 	if m.App != "" {
 		return
 	}
 	only := views.Fold{ID: "fold-only", Title: i18n.Fill(v.w.OnlyIn, to)}
-	total := 0
+	total = 0
 	for _, k := range v.Ops.Stages.OnlyInTarget(v.Caller(), s.From, s.To) {
 		if !contains(m.Filter, k.Group, k.DataID) {
 			continue
@@ -232,6 +208,11 @@ func (v *view) addFolds(m *views.Pending, s *stageview.Step, d *ops.Differences)
 		}
 	}
 	v.addFold(m, only, total)
+}
+
+// isQuiet reports whether a key is left, and in no list of changes.
+func isQuiet(k *ops.KeyDifference) bool {
+	return !k.IsOpen() && k.State != promotion.HotFix && k.State != promotion.Undone
 }
 
 func (v *view) addFold(m *views.Pending, fold views.Fold, files int) {

@@ -40,8 +40,8 @@ func OfApplication(ctx context.Context, r *page.Request, app string, files ops.F
 		}
 		s := Step{Request: r, From: to.Previous, To: to.Stage, MaxFiles: maxListed, MaxKeys: maxListed}
 		from := r.Ops.Stages.Name(s.From)
-		added := s.appendSummary(nil, d, promotion.Pending, i18n.Fill(w.NotYet, from, to.Name))
-		added = s.appendSummary(added, d, promotion.HotFix, i18n.Fill(w.HotFixes, to.Name, from))
+		added := s.appendSummary(nil, d.OpenByChange(), promotion.Pending, i18n.Fill(w.NotYet, from, to.Name))
+		added = s.appendSummary(added, d.ByChange(promotion.HotFix), promotion.HotFix, i18n.Fill(w.HotFixes, to.Name, from))
 		for _, summary := range added {
 			if summary.All.Href != "" {
 				summary.All.Href = page.PendingURL(s.From, s.To, "app", app)

@@ -4,6 +4,7 @@ package stageview
 import (
 	"cmp"
 	"net/url"
+	"slices"
 	"strconv"
 
 	"github.com/nacre-server/nacre/server/base/stages"
@@ -109,13 +110,14 @@ func (s *Step) File(f *ops.FileDifferences, keys []ops.KeyDifference) views.File
 		if keys[0].ID == "" {
 			whole.Note = w.Content
 		}
-		s.addKeepButton(&whole, f, "", keys[0].State)
+		whole.Decides = slices.ContainsFunc(keys, isAsked)
+		s.addKeepButton(&whole, f, "", &keys[0])
 		m.Keys = []views.Key{whole}
 		return m
 	}
 	for i := range keys[:min(len(keys), s.MaxKeys)] {
-		k := s.key(&keys[i].Difference)
-		s.addKeepButton(&k, f, keys[i].ID, keys[i].State)
+		k := s.key(f, &keys[i])
+		s.addKeepButton(&k, f, keys[i].ID, &keys[i])
 		m.Keys = append(m.Keys, k)
 	}
 	if more := len(keys) - s.MaxKeys; more > 0 {
@@ -124,31 +126,39 @@ func (s *Step) File(f *ops.FileDifferences, keys []ops.KeyDifference) views.File
 	return m
 }
 
-func (s *Step) key(d *promotion.Difference) views.Key {
+func (s *Step) key(f *ops.FileDifferences, d *ops.KeyDifference) views.Key {
 	w := views.TextsIn(s.Words)
-	if d.ID == "" {
-		return views.Key{Note: w.Content}
-	}
-	k := views.Key{Name: textview.Short(d.Key), Profile: d.Profile}
-	before, after := d.Target, d.Source
-	switch d.State {
-	case promotion.Pending:
-	case promotion.HotFix, promotion.Undone: // the target has changed
-		before, after = after, before
+	k := views.Key{Name: textview.Short(d.Key), Profile: d.Profile, Decides: isAsked(*d)}
+	switch {
+	case d.IsOpen():
+		k.Before, k.After = Values(w, d)
+		k.Note = addedOrRemoved(w, d.Target, d.Source)
+	case d.State == promotion.HotFix, d.State == promotion.Undone: // the target has changed
+		k.Before, k.After = Shown(d.Source, d.Target)
+		k.Note = addedOrRemoved(w, d.Source, d.Target)
 	default:
 		source, target := Shown(d.Source, d.Target)
 		k.Sides = s.appendSide(k.Sides, s.From, source)
 		k.Sides = s.appendSide(k.Sides, s.To, target)
-		return k
+		k.Note = whyLeft(&w.Notes, d.State)
 	}
-	k.Before, k.After = Shown(before, after)
-	switch {
-	case !after.Exists:
-		k.Note = w.Removed
-	case !before.Exists:
-		k.Note = w.Added
+	if d.ID == "" {
+		k = views.Key{Note: w.Content, Decides: k.Decides}
+	}
+	if k.Decides {
+		k.Reason, _ = Reason(s.Request, f, d, s.To)
 	}
 	return k
+}
+
+func addedOrRemoved(w *views.Texts, before, after promotion.Value) string {
+	switch {
+	case !after.Exists:
+		return w.Removed
+	case !before.Exists:
+		return w.Added
+	}
+	return ""
 }
 
 func (s *Step) appendSide(list []views.Side, in stages.Stage, value string) []views.Side {
@@ -170,31 +180,50 @@ func Shown(a, b promotion.Value) (first, second string) {
 	return first, second
 }
 
-func (s *Step) addKeepButton(k *views.Key, f *ops.FileDifferences, id string, state promotion.State) {
+func (s *Step) addKeepButton(k *views.Key, f *ops.FileDifferences, id string, d *ops.KeyDifference) {
 	if !s.Keeps || !s.CanWrite(auth.OfConfig(f.TargetKey)) {
 		return
 	}
 	w := views.TextsIn(s.Words)
 	k.Value = page.RowID(f.Source.Key) + "&" + url.Values{"id": {id}}.Encode()
-	switch state {
-	case promotion.Pending, promotion.HotFix, promotion.Undone, promotion.Unknown:
+	switch {
+	case d.IsOpen(), d.State == promotion.HotFix, d.State == promotion.Undone:
 		k.Field = FieldKeep
-		k.Button = i18n.Fill(w.Keep, s.Ops.Stages.Name(s.To))
+		k.Button, k.ButtonLabel = w.KeepValue, i18n.Fill(w.Keep, s.Ops.Stages.Name(s.To))
 		if f.Target == nil {
 			k.Button = i18n.Fill(w.KeepOut, s.Ops.Stages.Name(s.To))
+			k.ButtonLabel = k.Button
 		}
-	case promotion.Kept:
+	case d.State == promotion.Kept:
 		k.Field = FieldUnkeep
-		k.Button = w.Unkeep
+		k.Button, k.ButtonLabel = w.Unkeep, w.Unkeep
 	}
 }
 
-// KeysIn returns the differences of a file that have a state.
-func KeysIn(f *ops.FileDifferences, state promotion.State) (keys []ops.KeyDifference) {
-	for i := range f.Keys {
-		if f.Keys[i].State == state {
-			keys = append(keys, f.Keys[i])
+func isAsked(k ops.KeyDifference) bool { return k.Answer == promotion.Decide }
+
+// NeedsDecision reports whether a key of a file does.
+func NeedsDecision(f ops.FileDifferences) bool { return slices.ContainsFunc(f.Keys, isAsked) }
+
+// DecisionsFirst moves the changes, files and keys that need a decision to the front.
+func DecisionsFirst(changes []ops.PendingChange) {
+	for _, c := range changes {
+		for _, f := range c.Files {
+			moveToFront(f.Keys, isAsked)
+		}
+		moveToFront(c.Files, NeedsDecision)
+	}
+	moveToFront(changes, func(c ops.PendingChange) bool { return NeedsDecision(c.Files[0]) })
+}
+
+func moveToFront[T any](list []T, isFirst func(T) bool) {
+	var first, others []T
+	for _, item := range list {
+		if isFirst(item) {
+			first = append(first, item)
+		} else {
+			others = append(others, item)
 		}
 	}
-	return keys
+	copy(list, append(first, others...))
 }

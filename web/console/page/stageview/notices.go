@@ -52,8 +52,8 @@ func Overview(ctx context.Context, r *page.Request, namespace string) templ.Comp
 			continue
 		}
 		s := Step{Request: r, From: to.Previous, To: to.Stage, MaxFiles: 1, MaxKeys: maxListed}
-		list = s.appendSummary(list, d, promotion.Pending, i18n.Fill(w.NotYet, from, to.Name))
-		list = s.appendSummary(list, d, promotion.HotFix, i18n.Fill(w.HotFixes, to.Name, from))
+		list = s.appendSummary(list, d.OpenByChange(), promotion.Pending, i18n.Fill(w.NotYet, from, to.Name))
+		list = s.appendSummary(list, d.ByChange(promotion.HotFix), promotion.HotFix, i18n.Fill(w.HotFixes, to.Name, from))
 	}
 	if len(steps) > maxSteps && list != nil {
 		unknown = cmp.Or(unknown, i18n.Fill(w.MoreStages, r.Count(len(steps)-maxSteps)))
@@ -86,8 +86,7 @@ func Views(r *page.Request, s stages.Stage) bool {
 	return r.Caller().MaySome(auth.View, auth.Resource{Namespace: s.Namespace, Kind: auth.Configs})
 }
 
-func (s *Step) appendSummary(list []views.Summary, d *ops.Differences, state promotion.State, title string) []views.Summary {
-	changes := d.ByChange(state)
+func (s *Step) appendSummary(list []views.Summary, changes []ops.PendingChange, state promotion.State, title string) []views.Summary {
 	if len(changes) == 0 {
 		return list
 	}
@@ -118,7 +117,7 @@ func Notices(r *page.Request, k config.Key) templ.Component {
 			failed = failed || err != nil
 			return
 		}
-		keys := KeysIn(&d.Files[0], promotion.Pending)
+		keys := slices.DeleteFunc(slices.Clone(d.Files[0].Keys), func(k ops.KeyDifference) bool { return !k.IsOpen() })
 		if len(keys) == 0 {
 			return
 		}

@@ -1,0 +1,300 @@
+package environments
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/base/stages"
+	"github.com/nacre-server/nacre/server/content/promotion"
+	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/ops"
+	views "github.com/nacre-server/nacre/views/environments"
+	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/web/console/page/stageview"
+	"github.com/nacre-server/nacre/web/console/page/textview"
+)
+
+const (
+	// maxChoices limits the keys that a review shows in each part of a file. The others keep their default.
+	maxChoices = 200
+	// maxLines is the number of carried keys above which the longest files are folded.
+	maxLines = 30
+	// maxAnswerValue is the length up to which a value is part of its button.
+	maxAnswerValue = 8
+)
+
+// releaseView turns the plan of a release into the rows of its review.
+type releaseView struct {
+	*view
+	form    *choiceForm
+	targets int
+	files   map[promotion.Answer][]*fileRows
+	byID    map[string]*row
+	// left counts the keys and new files that the release leaves.
+	left int
+}
+
+// fileRows has the rows of one source file that have the same answer.
+type fileRows struct {
+	source config.Key
+	rows   []*row
+}
+
+// row is a key or a section, with the names of the targets that share it.
+type row struct {
+	views.Choice
+	targets []string
+	waits   bool
+}
+
+func newReleaseView(v *view, form *choiceForm, targets int) *releaseView {
+	return &releaseView{view: v, form: form, targets: targets, files: make(map[promotion.Answer][]*fileRows), byID: make(map[string]*row)}
+}
+
+// add adds the rows of a file in one target, and reports whether there are any. Without `listsLeft`, keys that are left
+// are only counted.
+func (r *releaseView) add(file *ops.FileDifferences, to stages.Stage, listsLeft bool) (isListed bool) {
+	sections := make(map[string][]promotion.Answer) // of their keys
+	for i := range file.Keys {
+		_, id := sectionOf(file, &file.Keys[i])
+		sections[id] = append(sections[id], file.Keys[i].Answer)
+	}
+	for i := range file.Keys {
+		k := &file.Keys[i]
+		part := k.Answer
+		if part == promotion.Leave && (file.Target != nil || i == 0) {
+			r.left++
+		}
+		if part == promotion.Leave && !listsLeft {
+			continue
+		}
+		isListed = true
+		c := r.keyRow(file, k, to)
+		name, id := sectionOf(file, k)
+		answers := sections[id]
+		hasRow := id != "" && (len(answers) > 1 || name == "")
+		if hasRow && part != promotion.Leave {
+			c.Section, c.Overruled = id, r.form.overrules(id)
+			home := promotion.Carry
+			if slices.Contains(answers, promotion.Decide) {
+				home = promotion.Decide
+			}
+			r.put(home, file.Source.Key, r.sectionRow(file, k, to, len(answers)), to)
+		}
+		shared := r.put(part, file.Source.Key, c, to)
+		shared.waits = shared.waits || k.Waits()
+	}
+	return isListed
+}
+
+// put adds a row, unless another target has already.
+func (r *releaseView) put(part promotion.Answer, source config.Key, c views.Choice, to stages.Stage) *row {
+	if r.byID[c.ID] == nil {
+		r.byID[c.ID] = &row{Choice: c}
+		file := r.rowsOf(part, source)
+		file.rows = append(file.rows, r.byID[c.ID])
+	}
+	shared := r.byID[c.ID]
+	if name := r.Ops.Stages.Name(to); !slices.Contains(shared.targets, name) {
+		shared.targets = append(shared.targets, name)
+	}
+	return shared
+}
+
+func (r *releaseView) rowsOf(part promotion.Answer, source config.Key) *fileRows {
+	for _, file := range slices.Backward(r.files[part]) {
+		if file.source == source {
+			return file
+		}
+	}
+	file := &fileRows{source: source}
+	r.files[part] = append(r.files[part], file)
+	return file
+}
+
+func (r *releaseView) sectionRow(file *ops.FileDifferences, k *ops.KeyDifference, to stages.Stage, keys int) views.Choice {
+	name, id := sectionOf(file, k)
+	c := views.Choice{ID: id, IsSection: true, Name: textview.Short(name), Note: r.w.NewSection, After: i18n.Fill(r.w.Keys, r.Count(keys))}
+	if name == "" {
+		c.Name, c.Note = file.TargetKey.DataID, r.w.NewFile
+		c.Change = r.authorship(k.SourceChange)
+	}
+	if name == "" && k.State == promotion.Undone {
+		c.Note = i18n.Fill(r.w.Notes.Deleted, r.Ops.Stages.Name(to))
+	}
+	c.Answers = answersOf(cmp.Or(r.form.answer(id), ops.Take), r.w.Carry, r.w.Skip, r.w.KeepOutAlways)
+	return c
+}
+
+func (r *releaseView) keyRow(file *ops.FileDifferences, k *ops.KeyDifference, to stages.Stage) views.Choice {
+	asks := k.Answer == promotion.Decide
+	target := r.Ops.Stages.Name(to)
+	c := views.Choice{ID: fieldID(file, k, to), Name: cmp.Or(textview.Short(k.Key), r.w.Content), Profile: k.Profile}
+	c.Selected = k.Selected
+	if r.form.offered[c.ID] { // also in a section that is left out
+		c.Selected = r.form.ticked[c.ID]
+	}
+	c.Note, c.Warns = stageview.Reason(r.Request, file, k, to)
+	if file.Target != nil || k.ID == "" {
+		c.Change = r.authorship(k.SourceChange)
+	}
+	c.Before, c.After = stageview.Values(r.w, k)
+	if k.ID != "" && !k.Source.Exists {
+		c.After = r.w.NotSet
+	}
+	proposed, editable := proposal(file, k)
+	needsField := belongsToStage(k) || k.Caution == promotion.Secret || k.Caution == promotion.List || k.ID == ""
+	if editable && (needsField || !asks && k.Added == nil) {
+		c.Value, c.Lines = proposed, strings.Contains(proposed, "\n") || k.Proposed.List && asks
+		c.ValueLabel = i18n.Fill(r.w.ValueOf, c.Name)
+		if k.NeedsValue {
+			c.Placeholder = i18n.Fill(r.w.EnterValue, target)
+		}
+		if typed := r.form.typed(c.ID, file, k); typed != nil {
+			c.Value = *typed
+		}
+		if k.Added == nil {
+			c.After = ""
+		}
+	}
+	if asks {
+		chosen := r.form.choiceOf(file, k, to).Decision
+		c.Answers = answersOf(chosen, r.takeText(k, &c), r.w.Skip, r.keepText(file, k, &c))
+	}
+	return c
+}
+
+// takeText returns the text of the answer that takes a key, "" if it can't be taken.
+func (r *releaseView) takeText(k *ops.KeyDifference, c *views.Choice) string {
+	switch {
+	case k.State == promotion.Unknown:
+		return ""
+	case k.Overwrites:
+		return r.w.Overwrite
+	case k.ID != "" && !k.Source.Exists:
+		return r.w.Remove
+	}
+	return withValue(r.w.Use, c.After)
+}
+
+func (r *releaseView) keepText(file *ops.FileDifferences, k *ops.KeyDifference, c *views.Choice) string {
+	if file.Target == nil || k.ID != "" && !k.Target.Exists {
+		return r.w.KeepOutAlways
+	}
+	return withValue(r.w.KeepValue, c.Before)
+}
+
+func withValue(verb, value string) string {
+	if value == "" || utf8.RuneCountInString(value) > maxAnswerValue {
+		return verb
+	}
+	return verb + " " + value
+}
+
+// answersOf leaves out the answers without a text.
+func answersOf(chosen ops.Decision, take, skip, keep string) (list []views.Answer) {
+	texts := map[ops.Decision]string{ops.Take: take, ops.Skip: skip, ops.Keep: keep}
+	for _, d := range []ops.Decision{ops.Take, ops.Skip, ops.Keep} {
+		if texts[d] != "" {
+			list = append(list, views.Answer{Value: string(d), Text: texts[d], Selected: d == chosen})
+		}
+	}
+	return list
+}
+
+func (r *releaseView) authorship(c *ops.StageChange) views.Authorship {
+	if c == nil {
+		return views.Authorship{}
+	}
+	return views.Authorship{Comment: textview.Short(c.Comment), Author: r.Subject(c.User, c.IP)}
+}
+
+func (r *releaseView) model() views.Release {
+	m := views.Release{Texts: r.w, Decide: r.part(promotion.Decide), Carry: r.part(promotion.Carry), Leave: r.part(promotion.Leave)}
+	questions, open := r.count(promotion.Decide)
+	carried, _ := r.count(promotion.Carry)
+	m.Open = i18n.Fill(r.w.OpenDecisions, r.Count(open), r.Count(questions))
+	m.Carried = i18n.Fill(r.w.Keys, r.Count(carried))
+	if r.left > 0 {
+		m.Left = i18n.Fill(r.w.Left, r.Count(r.left))
+	}
+	r.foldLongest(m.Carry)
+	return m
+}
+
+// count returns the number of keys in a part, and of those that wait.
+func (r *releaseView) count(part promotion.Answer) (keys, waiting int) {
+	for _, file := range r.files[part] {
+		for _, c := range file.rows {
+			if !c.IsSection {
+				keys++
+			}
+			if c.waits {
+				waiting++
+			}
+		}
+	}
+	return keys, waiting
+}
+
+func (r *releaseView) part(part promotion.Answer) (list []views.ReleaseFile) {
+	for _, file := range r.files[part] {
+		m := views.ReleaseFile{Name: file.source.DataID}
+		if file.source.Group != resource.DefaultGroup {
+			m.Group = file.source.Group
+		}
+		var last views.Authorship
+		for _, c := range file.rows[:min(len(file.rows), maxChoices)] {
+			shown := c.Choice
+			if len(c.targets) < r.targets {
+				shown.Targets = r.firstNames(c.targets)
+			}
+			if c.Change == last {
+				shown.Change = views.Authorship{}
+			}
+			last = cmp.Or(c.Change, last)
+			m.Keys = append(m.Keys, shown)
+		}
+		if more := len(file.rows) - maxChoices; more > 0 {
+			m.More = i18n.Fill(r.w.MoreChoices, r.Count(more))
+		}
+		list = append(list, m)
+	}
+	return list
+}
+
+// foldLongest folds files until the others have at most maxLines keys. Short ones stay open, since a fold takes a line, too.
+func (r *releaseView) foldLongest(files []views.ReleaseFile) {
+	const shortest = 6
+	lines := 0
+	byLength := make([]*views.ReleaseFile, len(files))
+	for i := range files {
+		lines += len(files[i].Keys)
+		byLength[i] = &files[i]
+	}
+	slices.SortStableFunc(byLength, func(a, b *views.ReleaseFile) int { return len(b.Keys) - len(a.Keys) })
+	for _, f := range byLength {
+		if lines <= maxLines || len(f.Keys) < shortest {
+			return
+		}
+		var names []string
+		for _, c := range f.Keys {
+			names = append(names, c.Name)
+		}
+		f.Fold = r.firstNames(names)
+		lines -= len(f.Keys)
+	}
+}
+
+// firstNames lists a few names, and counts the others.
+func (v *view) firstNames(names []string) string {
+	const most = 3
+	text := strings.Join(names[:min(len(names), most)], ", ")
+	if more := len(names) - most; more > 0 {
+		text += ", " + i18n.Fill(v.w.More, v.Count(more))
+	}
+	return text
+}

@@ -1,0 +1,86 @@
+package stageview
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/stages"
+	"github.com/nacre-server/nacre/server/content/promotion"
+	"github.com/nacre-server/nacre/server/ops"
+	views "github.com/nacre-server/nacre/views/environments"
+	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/textview"
+)
+
+// Reason says why a key needs a decision or is left, and what carrying it does. It is "" for an ordinary change.
+func Reason(r *page.Request, file *ops.FileDifferences, k *ops.KeyDifference, to stages.Stage) (text string, warns bool) {
+	w := &views.TextsIn(r.Words).Notes
+	if k.State == promotion.Unknown {
+		return w.Unknown, true
+	}
+	var notes []string
+	add := func(applies bool, note string, isWarning bool) {
+		if applies && note != "" {
+			notes = append(notes, note)
+			warns = warns || isWarning
+		}
+	}
+	exists := file.Target != nil
+	isUndone := k.State == promotion.Undone
+	add(exists && (isUndone || !k.IsOpen()), whyLeft(w, k.State), isUndone)
+	add(true, whyAsked(r, file, k, to), true)
+	add(k.Overwrites, w.Overwrites, true)
+	add(exists && k.ID == "" && k.Answer == promotion.Carry, w.MergesLines, false)
+	add(k.MovedFrom != "", i18n.Fill(w.Moved, textview.Short(k.MovedFrom)), false)
+	add(k.IsOpen() && k.SourceChange != nil && k.SourceChange.Incident != "", w.Incident, true)
+	return strings.Join(notes, " "), warns
+}
+
+func whyLeft(w *views.ChoiceTexts, s promotion.State) string {
+	return map[promotion.State]string{
+		promotion.Undone:   w.Undone,
+		promotion.OwnValue: w.OwnValue,
+		promotion.Kept:     w.Kept,
+		promotion.Missing:  w.Missing,
+		promotion.HotFix:   w.HotFix,
+		promotion.Lasting:  w.Lasting,
+	}[s]
+}
+
+func whyAsked(r *page.Request, file *ops.FileDifferences, k *ops.KeyDifference, to stages.Stage) string {
+	w := &views.TextsIn(r.Words).Notes
+	switch c := k.TargetChange; {
+	case k.Caution == promotion.Conflict && c != nil:
+		return i18n.Fill(w.ConflictBy, r.Ops.Stages.Name(to), r.Subject(c.User, c.IP), r.Moment(c.AtMs).Relative)
+	case k.Caution == promotion.Secret && !k.Source.Hidden:
+		return w.ReplacesSecret
+	case k.Caution == promotion.Secret && !k.NeedsValue && file.Target != nil:
+		return w.KeepsSecret
+	}
+	return map[promotion.Caution]string{
+		promotion.Secret:       w.Secret,
+		promotion.NamesStage:   i18n.Fill(w.NamesStage, k.StageWord),
+		promotion.Address:      w.Address,
+		promotion.Removal:      w.Removal,
+		promotion.Blocked:      w.Blocked,
+		promotion.Invalid:      w.Invalid,
+		promotion.ChangedAgain: w.ChangedAgain,
+		promotion.Conflict:     w.Conflict,
+		promotion.List:         w.List,
+		promotion.Ambiguous:    w.Ambiguous,
+		promotion.NoBase:       w.NoBase,
+		promotion.Reversal:     w.Reversal,
+	}[k.Caution]
+}
+
+// Values returns the target's value of a key and the one that a promotion writes, or only the items that it adds to a list.
+func Values(w *views.Texts, k *ops.KeyDifference) (before, after string) {
+	switch {
+	case k.ID == "":
+		return "", ""
+	case k.Added != nil:
+		return "", i18n.Fill(w.AddedItems, textview.Short(strings.Join(k.Added, ", ")))
+	}
+	return Shown(k.Target, cmp.Or(k.Proposed, k.Source))
+}
