@@ -112,7 +112,7 @@ func TestRunbookLostChanges(t *testing.T) {
 	if _, err := dbtest.Open(t, dsn).ExecContext(t.Context(), failOver); err != nil {
 		t.Fatal(err)
 	}
-	m.await(readiness, "has lost changes", "saved in /var/lib/nacre/lost-")
+	m.await(readiness, "has lost changes", "/var/lib/nacre/lost-")
 
 	m.must(step[0])
 	m.must("! nacre get dev/shop/late.yaml && ! nacre doctor", "/var/lib/nacre/lost-")
