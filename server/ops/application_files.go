@@ -17,25 +17,29 @@ import (
 // maxOwnFiles limits the configurations that are read for one application.
 const maxOwnFiles = 2000
 
-// ownFiles returns the first configurations in a namespace ("" for all) that the caller may view, and that name an
-// application by their attribute or data ID.
-func (o Configs) ownFiles(c Caller, namespace, app string) []config.Key {
-	return slices.Collect(o.eachOwnFile(c, namespace, app))
-}
-
-func (o Configs) eachOwnFile(c Caller, namespace, app string) iter.Seq[config.Key] {
+// filesOf returns the configurations in a namespace ("" for all) that the caller may view, and that name an application by
+// their attribute or data ID.
+func (o Configs) filesOf(c Caller, namespace, app string) iter.Seq[config.Key] {
 	return func(yield func(config.Key) bool) {
-		keep, count := c.configs(auth.View, namespace), 0
+		keep := c.configs(auth.View, namespace)
 		for k := range o.d.Search.FilesOf(app) {
-			if k.Namespace != cmp.Or(namespace, k.Namespace) || keep != nil && !keep(k) {
-				continue
-			}
-			count++
-			if !yield(k) || count == maxOwnFiles {
+			isWanted := k.Namespace == cmp.Or(namespace, k.Namespace) && (keep == nil || keep(k))
+			if isWanted && !yield(k) {
 				return
 			}
 		}
 	}
+}
+
+// ownFiles returns the first of filesOf.
+func (o Configs) ownFiles(c Caller, namespace, app string) (keys []config.Key) {
+	for k := range o.filesOf(c, namespace, app) {
+		if len(keys) == maxOwnFiles {
+			break
+		}
+		keys = append(keys, k)
+	}
+	return keys
 }
 
 // AppOf returns the application that a configuration belongs to, "" if the caller may not view it. isKnown is false if
@@ -60,7 +64,7 @@ func (o Configs) Apps(c Caller, namespace string) map[string]bool {
 
 // LastChanged returns the configuration that names an application and was changed last, with that time. It is 0 for none.
 func (o Configs) LastChanged(c Caller, namespace, app string) (last config.Key, atMs int64) {
-	for k := range o.eachOwnFile(c, namespace, app) {
+	for _, k := range o.ownFiles(c, namespace, app) {
 		if ms := o.d.Configs.Item(k).ChangedMs(); ms > atMs {
 			last, atMs = k, ms
 		}

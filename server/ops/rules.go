@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/schema"
@@ -39,7 +40,7 @@ func mayJudge(check func(string, auth.Resource) error, keys ...config.Key) error
 				return err
 			}
 		}
-		if base, ok := schema.BaseOf(k); ok {
+		if base, ok := stages.BaseOf(k); ok {
 			if err := check(auth.Read, auth.OfConfig(base)); err != nil {
 				return err
 			}

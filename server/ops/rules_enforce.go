@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/content/check"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
@@ -42,7 +43,7 @@ func (o Rules) contentOf(r *config.PublishRequest) *schema.Content {
 func (o Rules) shown(c Caller, whole *schema.Content, text []byte, together peers) *schema.Content {
 	out := *whole
 	out.Text = text
-	k, inherits := schema.BaseOf(whole.Key)
+	k, inherits := stages.BaseOf(whole.Key)
 	if !inherits || c.quotes(k) {
 		return &out
 	}
@@ -64,7 +65,7 @@ func (o Rules) shown(c Caller, whole *schema.Content, text []byte, together peer
 
 // changedBase returns the file that a profile inherits from if both change together, and otherwise nil.
 func (o Rules) changedBase(profile config.Key, together peers) *schema.Content {
-	k, inherits := schema.BaseOf(profile)
+	k, inherits := stages.BaseOf(profile)
 	if !inherits {
 		return nil
 	}

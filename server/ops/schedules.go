@@ -9,9 +9,9 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
-	"github.com/nacre-server/nacre/server/domain/schema"
 )
 
 // maxDelay is how late a schedule is still published, for example after a restart. After that, a user must decide.
@@ -64,7 +64,7 @@ func (o Requests) inputs(r *review.Request) []any {
 	for i := range r.Items {
 		k := r.Key(&r.Items[i])
 		all = append(all, o.d.Configs.Item(k))
-		if base, inherits := schema.BaseOf(k); inherits {
+		if base, inherits := stages.BaseOf(k); inherits {
 			all = append(all, o.d.Configs.Item(base))
 		}
 		for _, rule := range o.d.Rules.Rules(k) {

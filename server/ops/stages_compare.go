@@ -7,15 +7,14 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
+	"strconv"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/nacre-server/nacre/server/base/apprecords"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/stages"
-	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/promotion"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -415,21 +414,15 @@ func (s *stageComparison) filesOfApp(files []config.Key) (own []config.Key) {
 			uses[k] = uses[k] || app.Name == s.App
 		}
 	}
+	for k := range Configs(s.Stages).filesOf(s.c, s.From.Namespace, s.App) {
+		uses[k] = true
+	}
 	for _, k := range files {
-		if uses[k] || isOfApp(Configs(s.Stages).formal(k), s.App) {
+		if uses[k] {
 			own = append(own, k)
 		}
 	}
 	return own
-}
-
-// isOfApp reports whether a file, which may be nil, has an application as its attribute or name.
-func isOfApp(file *config.Entry, app string) bool {
-	if file == nil || !strings.HasPrefix(file.Key.DataID, app) {
-		return file != nil && file.AppName == app
-	}
-	stem, _ := format.SplitProfile(file.Key.DataID, nil)
-	return file.AppName == app || stem == app || strings.HasPrefix(stem, app) && strings.LastIndexByte(stem, '.') == len(app)
 }
 
 // isReadable reports whether the server may look at the keys of a file, which may be nil.

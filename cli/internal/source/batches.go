@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/content/format"
+	"github.com/nacre-server/nacre/server/base/stages"
 )
 
 // maxFamilyBytes is how large a request may get to keep a file with its profiles.
@@ -54,10 +54,10 @@ func Batches[T any](items []T, most, mostBytes int, describe func(T) (resource.C
 // stemOf returns a configuration's name without profiles.
 func stemOf(k resource.ConfigKey) resource.ConfigKey {
 	for {
-		stem, profile := format.SplitProfile(k.DataID, []string{k.Namespace})
-		if profile == "" {
+		base, ok := stages.BaseOf(k)
+		if !ok {
 			return k
 		}
-		k.DataID = stem
+		k = base
 	}
 }

@@ -20,6 +20,56 @@ var stageWords = [][]string{
 	{"prod", "prd", "pro", "production", "live", "online", "release", "生产", "线上", "正式"},
 }
 
+// allWords has the words of all stages.
+var allWords = slices.Concat(stageWords...)
+
+// rankOf returns the line of stageWords that has a word, in any case and with any number after it. It is -1 for none.
+func rankOf(word string) int {
+	word = strings.TrimRight(lowerASCII(word), "0123456789")
+	return slices.IndexFunc(stageWords, func(words []string) bool { return slices.Contains(words, word) })
+}
+
+// Split cuts the stage from a data ID that has one where Spring puts the profile: orders-fat.yml becomes orders.yml and fat.
+// Other data IDs stay as they are.
+func Split(dataID string) (stem, word string) {
+	name, extension := cutExtension(dataID)
+	last := strings.LastIndexByte(name, '-')
+	if last <= 0 {
+		return dataID, ""
+	}
+	for _, dash := range []int{strings.LastIndexByte(name[:last], '-'), last} { // pre-prod has a dash of its own
+		if dash > 0 && rankOf(name[dash+1:]) >= 0 {
+			return name[:dash] + extension, lowerASCII(name[dash+1:])
+		}
+	}
+	return dataID, ""
+}
+
+func cutExtension(dataID string) (name, extension string) {
+	if dot := strings.LastIndexByte(dataID, '.'); dot >= 0 {
+		return dataID[:dot], dataID[dot:]
+	}
+	return dataID, ""
+}
+
+// inheriting has the words with which a file inherits from its base. Validation rules depend on it, so it must not grow.
+var inheriting = strings.Fields("dev develop development local test testing ci int integration sit qa uat stage staging pre preprod " +
+	"prod prd production live demo")
+
+// BaseOf returns the configuration that Spring loads before a file for a profile, such as app.yml for app-dev.yml. The ID of
+// its namespace counts as a profile, too.
+func BaseOf(k resource.ConfigKey) (base resource.ConfigKey, ok bool) {
+	name, extension := cutExtension(k.DataID)
+	for _, word := range append([]string{k.Namespace}, inheriting...) {
+		dash := len(name) - len(word) - 1
+		if dash > 0 && name[dash] == '-' && strings.EqualFold(name[dash+1:], word) {
+			k.DataID = name[:dash] + extension
+			return k, word != ""
+		}
+	}
+	return k, false
+}
+
 // vocabulary finds the stage in the names of one namespace. Its words are in lower case.
 type vocabulary struct {
 	// own has the ID and name of the namespace, and the words for a stage in these. related adds their synonyms.
@@ -29,7 +79,7 @@ type vocabulary struct {
 
 func vocabularyOf(id, name string) vocabulary {
 	names := []string{lowerASCII(id), lowerASCII(name)}
-	s := vocabulary{own: slices.Clone(names), related: slices.Clone(names), all: slices.Concat(stageWords...)}
+	s := vocabulary{own: slices.Clone(names), related: slices.Clone(names), all: allWords}
 	text := strings.Join(names, " ")
 	for _, words := range stageWords {
 		for _, word := range words {
@@ -142,7 +192,7 @@ func (s *vocabulary) surest(name string) (stagedName, certainty) {
 }
 
 // commonVocabulary knows only the usual words, since the name of a shared namespace is no stage.
-func commonVocabulary() vocabulary { return vocabulary{all: slices.Concat(stageWords...)} }
+func commonVocabulary() vocabulary { return vocabulary{all: allWords} }
 
 // locate returns the stage of a configuration in lower case, "" for none, and its key without the stage.
 func (s *vocabulary) locate(k resource.ConfigKey) (word string, stem resource.ConfigKey) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/base/resource"
 )
@@ -41,7 +42,7 @@ func Pairs(from, to Named, sources, targets []key) []Pair {
 	}
 	p := pairing{source: from.vocabulary(), target: to.vocabulary()}
 	list = p.match(list)
-	p.suggestNames(list, to.Word)
+	p.suggestNames(list, from, to)
 	return list
 }
 
@@ -117,14 +118,17 @@ func (s *vocabulary) stemOf(name string) (string, certainty) {
 }
 
 // suggestNames names each missing configuration like the pairs: if order-test.yml has become order-prod.yml,
-// pay-test.yml becomes pay-prod.yml. `word` is Stage.Word of the target.
-func (p *pairing) suggestNames(list []Pair, word string) {
+// pay-test.yml becomes pay-prod.yml. Without such a pair, a word for the source's stage becomes one for the target's.
+func (p *pairing) suggestNames(list []Pair, source, target Named) {
 	if !slices.ContainsFunc(list, func(c Pair) bool { return c.Missing }) {
 		return
 	}
 	becomes := make(map[string]string) // "" if the pairs disagree
+	stays := make(map[string]bool)     // words that a pair has on both sides
 	learn := func(source, target string) {
 		if source == target {
+			n, _ := p.source.surest(source)
+			stays[n.word] = true
 			return
 		}
 		from, _ := p.source.surest(source)
@@ -134,10 +138,16 @@ func (p *pairing) suggestNames(list []Pair, word string) {
 		}
 		becomes[from.word] = into.word
 	}
-	rename := func(name, fallback string) string {
+	sourceRank, targetWord := source.position().rank, p.wordFor(target, list)
+	rename := func(name string) string {
 		n, _ := p.source.surest(name)
 		if n.word == "" {
 			return name
+		}
+		fallback := target.Word
+		isSourceStage := sourceRank >= 0 && rankOf(n.word) == sourceRank
+		if isSourceStage && rankOf(targetWord) != sourceRank && !stays[n.word] {
+			fallback = cmp.Or(fallback, targetWord)
 		}
 		if n.word == strings.ToUpper(n.word) {
 			fallback = strings.ToUpper(fallback)
@@ -157,10 +167,31 @@ func (p *pairing) suggestNames(list []Pair, word string) {
 		if !c.Missing {
 			continue
 		}
-		name := key{Namespace: c.Target.Namespace, Group: rename(c.Source.Group, word), DataID: rename(c.Source.DataID, word)}
+		name := key{Namespace: c.Target.Namespace, Group: rename(c.Source.Group), DataID: rename(c.Source.DataID)}
 		if !taken[name] {
 			c.Target = name
 			taken[name] = true
 		}
 	}
+}
+
+// wordFor returns the word by which files name the stage of a target: the one that its own files have, else the one in its ID,
+// else the usual one. It is "" if the target's name tells no stage.
+func (p *pairing) wordFor(target Named, list []Pair) string {
+	rank := target.position().rank
+	if rank < 0 {
+		return ""
+	}
+	for _, c := range list {
+		if _, word := Split(c.Target.DataID); !c.Missing && rankOf(word) == rank {
+			return word
+		}
+	}
+	if n := findWord(target.Namespace, stageWords[rank]); n.word != "" && n.word[0] < utf8.RuneSelf {
+		return lowerASCII(n.word)
+	}
+	if name := lowerASCII(target.Name); target.Name == name && rankOf(name) == rank && name[0] < utf8.RuneSelf {
+		return name
+	}
+	return stageWords[rank][0]
 }

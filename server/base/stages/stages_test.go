@@ -59,7 +59,14 @@ func TestMissingFilesAreNamedLikeThePairs(t *testing.T) {
 		{"test", "prod", "pay-test.yml order-test.yml", "order-prd.yml", "g/pay-prd.yml"},
 		{"test", "prod", "test/pay-test.yml test/order-test.yml", "prod/order-prod.yml", "prod/pay-prod.yml"},
 		{"test", "prod", "pay.yml order-test.yml", "order-prod.yml", "g/pay.yml"},
-		{"test", "prod", "load-test.yml order.yml", "order.yml", "g/load-test.yml"},
+		{"test", "prod", "pay-test.yml order.yml", "order.yml", "g/pay-prod.yml"},
+		{"fat", "shop-pro", "pay-fat.yml", "", "g/pay-pro.yml"},
+		{"test", "prod", "pay-test.yml", "order-prd.yml", "g/pay-prd.yml"},
+		{"测试", "3f2a-生产", "pay-test.yml", "", "g/pay-prod.yml"},
+		{"test", "prod", "load-test.yml smoke-test.yml", "smoke-test.yml", "g/load-test.yml"},
+		{"test", "prod", "shop-demo.yml", "", "g/shop-demo.yml"},
+		{"test", "blue", "pay-test.yml", "", "g/pay-test.yml"},
+		{"prod-eu", "prod-us", "pay-prd.yml", "", "g/pay-prd.yml"},
 		{"shop/test", "shop/prod", "pay-TEST.yml order-test.yml", "order-prod.yml", "g/pay-PROD.yml"},
 	} {
 		from, into := Named{Stage: Parse(c.from)}, Named{Stage: Parse(c.into)}
@@ -98,5 +105,27 @@ func TestWithinNeedsOneFileInTwoStages(t *testing.T) {
 	got := Within(keysOf("shop", "order-test.yml order-prod.yml shop-demo.yml pay-dev.yml"))
 	if !slices.Equal(got, []string{"prod", "test"}) {
 		t.Errorf("the stages are %q", got)
+	}
+}
+
+func TestSplitAndBaseOf(t *testing.T) {
+	for dataID, want := range map[string]string{ // the stem, the word and the base
+		"orders-fat.yml":      "orders.yml fat -",
+		"orders-PROD.yml":     "orders.yml prod orders.yml",
+		"orders-test2":        "orders test2 -",
+		"orders-pre-prod.yml": "orders.yml pre-prod orders-pre.yml",
+		"orders-blue.yml":     "orders-blue.yml  orders.yml",
+		"pre-prod.yml":        "pre.yml prod pre.yml",
+		"test-orders.yml":     "test-orders.yml  -",
+		"-prod.yml":           "-prod.yml  -",
+	} {
+		stem, word := Split(dataID)
+		base, ok := BaseOf(key{Namespace: "blue", DataID: dataID})
+		if !ok {
+			base.DataID = "-"
+		}
+		if got := stem + " " + word + " " + base.DataID; got != want {
+			t.Errorf("%s: %q, want %q", dataID, got, want)
+		}
 	}
 }

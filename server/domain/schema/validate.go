@@ -12,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/content/check"
 	"github.com/nacre-server/nacre/server/content/format"
 )
@@ -28,7 +29,7 @@ type Content struct {
 	Schema string
 	// DataKey is the key with which the client claims to have encrypted the content.
 	DataKey string
-	// Base, if set, replaces the stored content of BaseOf(Key). Partial means that its keys are unknown, so that no key
+	// Base, if set, replaces the stored content of stages.BaseOf(Key). Partial means that its keys are unknown, so that no key
 	// counts as missing.
 	Base    *Content
 	Partial bool
@@ -63,17 +64,10 @@ func (c *Content) formats() (all []format.Type, sure int) {
 	return all, 1
 }
 
-// BaseOf returns the configuration that Spring loads before a file for a profile, such as app.yml for app-dev.yml.
-func BaseOf(k resource.ConfigKey) (base resource.ConfigKey, ok bool) {
-	stem, profile := format.SplitProfile(k.DataID, []string{k.Namespace})
-	k.DataID = stem
-	return k, profile != ""
-}
-
-// inherited returns the content of BaseOf, if that exists and is valid.
+// inherited returns the content of stages.BaseOf, if that exists and is valid.
 func (s *Service) inherited(of *Content) []*format.Document {
 	c := of.Base
-	if k, ok := BaseOf(of.Key); ok && c == nil && s.opts.Content != nil {
+	if k, ok := stages.BaseOf(of.Key); ok && c == nil && s.opts.Content != nil {
 		c = s.opts.Content(k)
 	}
 	if c != nil && !c.isOpaque() && c.format().HasProfiles() {

@@ -6,7 +6,7 @@ import (
 	"unique"
 
 	"github.com/nacre-server/nacre/server/base/apprecords"
-	"github.com/nacre-server/nacre/server/content/format"
+	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -22,9 +22,13 @@ func AppOf(k config.Key, it *config.Item) (app string, isAttribute bool) {
 	return Stem(k.DataID), false
 }
 
-// Stem returns a data ID without its profile and extension: orders for orders-prod.yml.
+// Stem returns a data ID without its stage and extension: orders for orders-prod.yml.
 func Stem(dataID string) string {
-	name, _ := format.SplitProfile(dataID, nil)
+	name, _ := stages.Split(dataID)
+	return withoutExtension(name)
+}
+
+func withoutExtension(name string) string {
 	if dot := strings.LastIndexByte(name, '.'); dot > 0 {
 		return name[:dot]
 	}
@@ -46,16 +50,36 @@ func appRow(k config.Key, it *config.Item) row {
 	return r
 }
 
-// FilesOf returns the configurations whose AppOf is `app`, by namespace. Its cost doesn't depend on the number of others.
+// FilesOf returns the configurations whose AppOf is `app`, by namespace. If its own name ends like a stage, as shop-online
+// does, those with exactly that name follow. Its cost doesn't depend on the number of others.
 func (x *Index) FilesOf(app string) iter.Seq[config.Key] {
 	return func(yield func(config.Key) bool) {
+		for r := range x.rowsOf(app) {
+			if !yield(r.key) {
+				return
+			}
+		}
+		stem, word := stages.Split(app + ".")
+		if word == "" {
+			return
+		}
+		for r := range x.rowsOf(strings.TrimSuffix(stem, ".")) {
+			if r.value == appByName && withoutExtension(r.key.DataID) == app && !yield(r.key) {
+				return
+			}
+		}
+	}
+}
+
+func (x *Index) rowsOf(app string) iter.Seq[*row] {
+	return func(yield func(*row) bool) {
 		list := x.orders[ByApp].sorted()
 		for next := 0; next < list.len() && app != ""; {
 			ns := list.at(next).key.Namespace
 			next = list.search(func(r *row) bool { return r.key.Namespace > ns })
 			first := list.search(func(r *row) bool { return r.key.Namespace > ns || r.key.Namespace == ns && r.app.Value() >= app })
 			for i := first; i < next && list.at(i).app.Value() == app; i++ {
-				if !yield(list.at(i).key) {
+				if !yield(list.at(i)) {
 					return
 				}
 			}
