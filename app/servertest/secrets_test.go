@@ -15,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/internal/testutil/race"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -30,6 +31,7 @@ var probes = []string{
 	"content=MASKED&dryRun=true&q=marigold&find=marigold&with=GUESS&step=review&text=&from=OLD&to=NOW",
 	"content=*GUESS*&config_detail=*GUESS*&configDetail=*GUESS*&search=blur&step=review&sort=size&gray=beta&id=UPLOAD",
 	"content=CONTENT&dataId=license&id=4&nid=3&step=review&do=reveal&search=blur&export=true",
+	"content=CONTENT&dataId=store.db.password&id=5&nid=5&from=OLD&to=NOW&search=blur",
 	"content=CONTENT&dataId=key.pem&id=2&nid=2&exportV2=true&show=all",
 	"content=CONTENT&dataId=gone.properties&id=1&nid=4&deleted=true&search=accurate",
 	"content=CONTENT&ns=prod&dataId=gone.properties&action=comment&do=comment&reuse=true&reveal=true&show=same",
@@ -374,6 +376,42 @@ func TestAnswersDontDependOnSecrets(t *testing.T) {
 		events := a.feeds("viewer", console)
 		if w.compare("the feed", fmt.Sprint("console: ", console), events, b.feeds("viewer", console)); !strings.Contains(events, "config.published") {
 			t.Errorf("the feed has no changes: %.500s", events)
+		}
+	}
+}
+
+// TestAnswersDontDependOnHiddenNames asks two servers that differ only in the name of a namespace from which a change was
+// promoted, as a user who may read only its target.
+func TestAnswersDontDependOnHiddenNames(t *testing.T) {
+	if race.Enabled(t) {
+		t.Skip("sends too many requests for the race detector")
+	}
+	t.Parallel()
+	w := twins{newTwin(t, guessed), newTwin(t, guessed), &apiDocument{}, map[string]bool{}, map[string]bool{}}
+	var promoted config.Version
+	for s, namespace := range map[*twin]string{w.a: guessed, w.b: unknown} {
+		s.addUser("reader", "dev:*:*", "r")
+		ctx, by, k := t.Context(), journal.Actor{User: "nacos"}, twinKey("dev", "key.pem")
+		source, err := s.Configs().Publish(ctx, by, *s.request(twinKey(namespace, k.DataID), "promoted"))
+		r := s.request(k, "promoted")
+		r.Note.Origin = config.Origin{Namespace: namespace, Group: k.Group, DataID: k.DataID, Revision: source.Revision}
+		succeed(t, err, onlyError(s.Configs().Publish(ctx, by, *r)))
+		versions, err := s.Configs().Versions.List(ctx, k, 0, 1)
+		succeed(t, err)
+		promoted = versions[0]
+	}
+	_, document := httpDo(t, http.MethodGet, w.a.URL+"/nacre/openapi.json", "", "Authorization", "Bearer "+w.a.tokens["viewer"])
+	succeed(t, json.Unmarshal([]byte(document), w.document))
+	probe := fmt.Sprintf("dataId=key.pem&nid=%d&v=NOW&revision=NOW&q=&text=&find=&from=&target=", promoted.NID)
+	probes := []string{probe + "&id=2&search=accurate", probe + fmt.Sprint("&id=", promoted.NID)}
+	for _, route := range slices.Compact(slices.Sorted(slices.Values(w.a.Routes()))) {
+		if strings.HasPrefix(route, http.MethodGet) {
+			w.probe(route, "reader", strings.Contains(route, " /console"), probes)
+		}
+	}
+	for _, route := range []string{"/nacos/v1/cs/history", "/nacos/v2/cs/history", "/nacos/v3/admin/cs/history", "/nacre/v1/versions"} {
+		if _, served := w.served["GET "+route]; !served {
+			t.Errorf("%s never succeeded: the probes don't fit", route)
 		}
 	}
 }

@@ -40,7 +40,7 @@ const twinHost = "nacre.test"
 // twinTime is where the clocks of both twins start. Only signIn advances them.
 var twinTime = time.Date(2026, 3, 4, 5, 6, 7, 0, time.UTC)
 
-var twinDataIDs = []string{"app.yaml", "key.pem", "license", "gone.properties"}
+var twinDataIDs = []string{"app.yaml", "key.pem", "license", "gone.properties", "store.db.password"}
 
 // twinUsers maps the users who may not read secrets to their permission on everything.
 var twinUsers = map[string]string{"viewer": "v", "editor": "vw", "writer": "w"}
@@ -73,7 +73,7 @@ func twinContent(dataID, secret string) string {
 	switch dataID {
 	case "key.pem":
 		return "-----BEGIN PRIVATE KEY-----\n" + strings.Repeat(secret, 4) + "\n-----END PRIVATE KEY-----\n"
-	case "license":
+	case "license", "store.db.password":
 		return secret + "\n"
 	case "gone.properties":
 		return "name=marigold\ndb.password=" + secret + "\n"
@@ -101,17 +101,22 @@ func newTwin(t *testing.T, secret string) *twin {
 	_, status := httpDo(t, http.MethodGet, s.URL+"/nacre/v1/status", "", "Authorization", "Bearer "+s.adminToken("status"))
 	node := regexp.MustCompile(`"name":"([^"]+)"`).FindStringSubmatch(status)[1]
 	s.random = []string{s.Dir, "DIR", node, "NODE", node[:8], "NODE", strings.TrimPrefix(s.URL, "http://"), "ADDRESS"}
-	ctx, root := t.Context(), auth.Actor{User: "nacos"}
 	for _, user := range slices.Sorted(maps.Keys(twinUsers)) {
-		succeed(t, s.Users().Accounts.AddUser(ctx, root, user, loginPassword, user),
-			onlyError(s.Users().Accounts.Permit(ctx, root, false, auth.Permission{Role: user, Resource: "*:*:*", Action: twinUsers[user]})))
-		token, made, err := s.Users().APITokens.Create(ctx, root, auth.TokenRequest{Owner: user, Name: "ci", Access: apitoken.AccessWrite, Namespaces: []string{"*"}})
-		succeed(t, err)
-		s.tokens[user], s.random = token, append(s.random, made.ID, "TOKEN")
-		s.signIn(user)
+		s.addUser(user, "*:*:*", twinUsers[user])
 	}
 	s.seed()
 	return s
+}
+
+// addUser creates a user with one permission, a token and a session.
+func (s *twin) addUser(user, resource, action string) {
+	t, ctx, root := s.t, s.t.Context(), auth.Actor{User: "nacos"}
+	succeed(t, s.Users().Accounts.AddUser(ctx, root, user, loginPassword, user),
+		onlyError(s.Users().Accounts.Permit(ctx, root, false, auth.Permission{Role: user, Resource: resource, Action: action})))
+	token, made, err := s.Users().APITokens.Create(ctx, root, auth.TokenRequest{Owner: user, Name: "ci", Access: apitoken.AccessWrite, Namespaces: []string{"*"}})
+	succeed(t, err)
+	s.tokens[user], s.random = token, append(s.random, made.ID, "TOKEN")
+	s.signIn(user)
 }
 
 // signIn gives a user a console session, unless the last one is still valid.

@@ -34,11 +34,16 @@ type Body struct {
 	Rule canary.Rule
 }
 
-func summaryOf(c Caller, v *config.Version) Version {
-	note := v.Note
+// shownNote returns a note without an origin that the caller may not view.
+func (c Caller) shownNote(note config.Note) config.Note {
 	if note.Origin != (config.Origin{}) && !c.views(note.Origin.Key()) {
 		note.Origin = config.Origin{}
 	}
+	return note
+}
+
+func summaryOf(c Caller, v *config.Version) Version {
+	note := c.shownNote(v.Note)
 	if note.Kind == config.NoteImport { // its From is no copied revision
 		note.From = 0
 	}
@@ -151,10 +156,11 @@ func heldRevision(h *config.History) uint64 {
 
 // historyRowOf returns a row without its content.
 func historyRowOf(c Caller, h *config.History) *HistoryRow {
+	note := c.shownNote(h.Note())
 	return &HistoryRow{
 		NID: h.NID, ConfigID: h.ConfigID, Key: h.Key, Revision: h.At(), MD5: c.shownMD5(h.Key, h.GrayName, heldRevision(h), h.MD5),
-		AppName: h.AppName, EncryptedDataKey: h.EncryptedDataKey, ExtInfo: h.Info(), Op: h.Op, PublishType: h.PublishType, GrayName: h.GrayName,
-		SrcUser: h.SrcUser, SrcIP: h.SrcIP, CreatedMs: h.CreatedMs, ModifiedMs: h.ModifiedMs, Note: h.Note(),
+		AppName: h.AppName, EncryptedDataKey: h.EncryptedDataKey, ExtInfo: h.InfoWith(note), Op: h.Op, PublishType: h.PublishType, GrayName: h.GrayName,
+		SrcUser: h.SrcUser, SrcIP: h.SrcIP, CreatedMs: h.CreatedMs, ModifiedMs: h.ModifiedMs, Note: note,
 	}
 }
 

@@ -16,6 +16,10 @@ func checkMarked(t *testing.T, r *Rules, typ format.Type, marked string) {
 	if want := regexp.MustCompile(`«[^»]*»`).ReplaceAllString(marked, Placeholder); placeholders.ReplaceAllString(string(got), Placeholder) != want {
 		t.Errorf("%s: got\n%s\nwant\n%s", typ, got, want)
 	}
+	v := Version{Type: typ, Text: []byte(text), Revision: 1}
+	if quick, located := r.Show(v), r.read(v).show(); string(quick) != string(located) {
+		t.Errorf("%s: Show has %s, but with all places it is %s", typ, quick, located)
+	}
 	if back, err := r.restore(typ, []byte(string(got)+"\n"), []byte(text)); err != nil || string(back) != text+"\n" {
 		t.Errorf("%s: %s is restored as %s: %v", typ, text, back, err)
 	}
@@ -85,4 +89,36 @@ func TestListsAddToOrReplaceTheBuiltInNames(t *testing.T) {
 		}
 		checkMarked(t, r, format.Properties, marked)
 	}
+}
+
+func TestNamesOfContentsAreJudgedLikeKeys(t *testing.T) {
+	for name, list := range map[string][]string{
+		"store.db.password": {"«Tq7mZ4»", "«Zm9vYg==»", "«aX3=#9 f»", "«{cipher}ab»", "«123456»", "«redis://u:p@h»", "${DB_PASSWORD}", "one\ntwo"},
+		"jwt-secret.txt":    {" «abc»"},
+		"ruoyi-auth":        {"server.port=8080", "timeout = 30", "port: 80", `{"port": 80}`, "password=«abc»"},
+		"secret.properties": {"abc"},
+		"store.db.user":     {"seata"},
+		"store.db.url":      {"jdbc:mysql://h/db?password=«abc»"},
+		"token.expire":      {"7200"},
+	} {
+		for _, marked := range list {
+			for _, typ := range []format.Type{format.Text, format.YAML} {
+				checkMarked(t, Default(), Named(Either(typ), name), marked)
+			}
+		}
+	}
+}
+
+func TestListsAboutSecretsAreVisible(t *testing.T) {
+	checkMarked(t, Default(), format.YAML, `authorization-grant-types: [authorization_code, refresh_token]
+token:
+  signing-algorithms: [RS256]
+  scopes: [openid]
+  whites: [/login, /api/v1/**]
+  others: [«abcdef», «/9j4AAQSkZJRgAB1»]
+token-urls: [https://a.example.com/token]
+tokens: [«abcdef»]
+secrets:
+  types: «abcdef»
+`)
 }

@@ -19,6 +19,8 @@ type span struct {
 	// quoted means that the placeholder needs quotes, because it replaces a quoted value (including the quotes) or
 	// a number.
 	quoted bool
+	// unlisted means that the secret is known to be in no list item and no comment.
+	unlisted bool
 }
 
 // finder collects the secrets of one content.
@@ -32,6 +34,8 @@ type finder struct {
 	depth   int    // how often the text was unescaped
 	openKey string // the key of the list or comment in which a key block has begun and not ended
 	option  level  // of the previous value, if that is an option such as --password
+	// knowsLists means that the key of a value tells whether it is in a list item.
+	knowsLists bool
 	// `known` has the byte ranges of all values. A comment can't start inside one.
 	known []span
 	// These fields handle objects such as {"name": "DB_PASSWORD", "value": "…"}. `named` records the objects whose
@@ -49,6 +53,10 @@ type candidate struct {
 // find returns the secrets in the content, in order and without overlaps. `parsed` is false if the content was
 // searched line by line, because it is plain text or has a syntax error.
 func (r *Rules) find(t format.Type, text []byte) (spans []span, parsed bool) {
+	t, name := cutName(t)
+	if whole, ok := r.findNamed(name, text); ok {
+		return []span{whole}, false
+	}
 	if declared(t) != t {
 		return r.findEither(declared(t), text)
 	}
@@ -67,6 +75,7 @@ func (r *Rules) find(t format.Type, text []byte) (spans []span, parsed bool) {
 // findValues searches the values of a content, but not its comments. A value has one span for each key that hides it.
 func (r *Rules) findValues(t format.Type, text []byte) (_ *finder, parsed bool) {
 	f := &finder{matcher: matcher{r, make(map[string]part)}, text: text, quotes: t == format.JSON || t == format.TOML, typ: t, named: make(map[string]level)}
+	f.knowsLists = t.HasTree() && !MayHaveAliases(text)
 	if t == format.Text || t == format.HTML || format.Locate(t, text, f.visit) != nil {
 		return f, false
 	}
@@ -96,6 +105,7 @@ func merge(spans []span) []span {
 	for _, s := range spans {
 		if n := len(out); n > 0 && s.from < out[n-1].to {
 			out[n-1].to = max(out[n-1].to, s.to)
+			out[n-1].unlisted = out[n-1].unlisted && s.unlisted
 			continue
 		}
 		out = append(out, s)
@@ -165,7 +175,7 @@ func (f *finder) visit(p format.Pair, from, to int) {
 	if !hidden && !holdsValue(name) && !f.mayHoldSecret(p.Value) || isHarmless(p.Value) { // the common case
 		return
 	}
-	s := span{from, to, KeyOf(p.Key), f.quotes}
+	s := span{from, to, KeyOf(p.Key), f.quotes, f.knowsLists && !isItem(p.Key)}
 	if hidden {
 		f.spans = append(f.spans, s)
 		return
@@ -175,7 +185,11 @@ func (f *finder) visit(p format.Pair, from, to int) {
 	}
 	if f.mayHoldSecret(p.Value) {
 		f.whole = !strings.Contains(p.Value, "\n")
+		first := len(f.spans)
 		f.inside(s)
+		for i := first; i < len(f.spans); i++ {
+			f.spans[i].unlisted = s.unlisted
+		}
 	}
 }
 

@@ -175,7 +175,11 @@ func (r *Rules) findEither(t format.Type, content []byte) (spans []span, parsed 
 	if parsed && t == format.YAML && !ownParsed {
 		return spans, true
 	}
-	return merge(append(more, spans...)), parsed || ownParsed
+	spans = merge(append(more, spans...))
+	for i := range spans {
+		spans[i].unlisted = false // the other format may see a list
+	}
+	return spans, parsed || ownParsed
 }
 
 // Exposes reports whether a content has a secret that is found with the type `was`, but not with the type t.
@@ -188,7 +192,10 @@ func (r *Rules) Exposes(was, t format.Type, content []byte) bool {
 	return slices.ContainsFunc(before, func(s span) bool { return overlap(after, s.from, s.to) < 0 })
 }
 
-func declared(t format.Type) format.Type { return format.Type(strings.TrimPrefix(string(t), either)) }
+func declared(t format.Type) format.Type {
+	t, _ = cutName(t)
+	return format.Type(strings.TrimPrefix(string(t), either))
+}
 
 // overlap returns the index of the first of the sorted spans that overlaps a range, or -1 if there is none.
 func overlap(spans []span, from, to int) int {

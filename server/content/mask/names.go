@@ -30,6 +30,8 @@ func (l level) hides(value string) bool {
 		return l == always
 	case l == ifRandom:
 		return isRandom(value) && !isRoute(value)
+	case l == ifLong && isRoute(value):
+		return false
 	case len(value) < 40 && number.MatchString(value):
 		return l == ifLong && len(value) > 5 || l == ifNotTiny && len(value) > 2
 	}
@@ -83,8 +85,9 @@ var (
 	isMeasure = oneOf("max min num count length len size limit limits time timeout ttl expire expires expired expiry expiration validity valid lifetime age " +
 		"interval period duration delay window seconds minutes hours days ms millis retry retries attempts strength rounds iterations history rate capacity port version")
 	// isSetting matches the last words of keys that say how a secret is used. isPlace does so only in the secret's own name.
-	isSetting = oneOf("header prefix type style mode method algorithm alg encoder format pattern regex policy issuer audience file path location alias class enabled")
-	isPlace   = oneOf("name names url uri endpoint host dir param parameter field column ref label message service store")
+	isSetting = oneOf("header prefix type style mode method algorithm alg encoder format pattern regex policy issuer audience file path location alias class enabled " +
+		"types modes methods algorithms formats patterns policies issuers audiences paths locations scope scopes")
+	isPlace = oneOf("name names url uri endpoint host dir param parameter field column ref label message service store urls uris endpoints hosts")
 )
 
 // words splits a name at punctuation, digits and changes of case, and returns the words in lower case.

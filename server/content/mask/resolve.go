@@ -75,7 +75,16 @@ func (h *sheet) ref(s *secret) string {
 
 // Show is like Hide for a text that may be edited and published later: its numbers are Refs.
 func (r *Rules) Show(v Version) []byte {
-	h := r.read(v)
+	spans, _ := r.find(v.Type, v.Text)
+	h := &sheet{Version: v}
+	h.masked, h.secrets = hide(spans, v.Text)
+	if slices.ContainsFunc(h.secrets, func(s secret) bool { return s.number == "" && !s.unlisted }) {
+		r.locate(h, v.Type) // parses the text twice more
+	}
+	return h.show()
+}
+
+func (h *sheet) show() []byte {
 	return h.print(func(_ int, s *secret) string { return s.placeholder(h.label(s)) })
 }
 

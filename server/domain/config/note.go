@@ -3,6 +3,7 @@ package config
 import (
 	"cmp"
 	"encoding/json"
+	"strings"
 	"unicode"
 	"unicode/utf8"
 
@@ -153,6 +154,21 @@ func (h *History) Note() Note {
 		return Note{}
 	}
 	return Note(n)
+}
+
+// InfoWith is like Info, but has no origin unless the note that a caller gets has one.
+func (h *History) InfoWith(shown Note) string {
+	info := h.Info()
+	if shown.Origin != (Origin{}) || !strings.Contains(info, `"origin"`) {
+		return info
+	}
+	var fields map[string]json.RawMessage
+	if json.Unmarshal([]byte(info), &fields) != nil || fields["origin"] == nil {
+		return info
+	}
+	delete(fields, "origin")
+	b, _ := json.Marshal(fields)
+	return string(b)
 }
 
 // Was returns the revision of the content that the row's change replaced. It is 0 if the change replaced

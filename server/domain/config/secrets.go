@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/nacre-server/nacre/server/base/apprecords"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
 )
@@ -76,10 +77,14 @@ func (b *Body) IsSecret() bool { return b != nil && b.Attributes.IsSecret() }
 // formatOf returns the format to use when scanning a content for secrets. Many contents have the type "text" only
 // because their client doesn't send a type.
 func formatOf(k Key, typ string, content []byte) format.Type {
-	if t := format.Type(typ); t.Valid() && t != format.Text {
+	t := format.Type(typ)
+	if !t.Valid() || t == format.Text {
+		t = format.Detect(k.DataID, content)
+	}
+	if apprecords.Is(k) { // their data IDs are the names of classes
 		return mask.Either(t)
 	}
-	return mask.Either(format.Detect(k.DataID, content))
+	return mask.Named(mask.Either(t), k.DataID)
 }
 
 // HideItem returns a configuration and its canaries with their secrets hidden. It caches the result.
