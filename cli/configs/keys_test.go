@@ -51,6 +51,31 @@ func TestSetKeepsTypesAndNamesSpellings(t *testing.T) {
 	s.Want(0, clitest.Words("get app.yml"), "maxSize: 2O\n")
 }
 
+func TestSetNamesOtherFilesWithTheKey(t *testing.T) {
+	t.Parallel()
+	s := clitest.NewShell(t, servertest.Start(t).URL)
+	s.Want(0, []string{"put", "orders.yml", "--content", "max-size: 1\nzh-CN: 1\nzh_CN: 1\n"})
+	s.Want(0, []string{"put", "orders-fat.yml", "--content", "maxSize: 5\nzh_CN: 5\n"})
+	s.Want(0, clitest.Words("set orders.yml max-size=2 zh-CN=2 own=2"), "orders-fat.yml also sets maxSize;")
+	s.Want(0, clitest.Words("unset orders.yml zh_CN"), "orders-fat.yml also sets zh_CN;")
+}
+
+func TestPromotionKnowsStagesAndSecretsInDataIDs(t *testing.T) {
+	t.Parallel()
+	s := clitest.NewShell(t, servertest.Start(t).URL)
+	for _, line := range []string{
+		"-n pro orders-pro.properties --content a=1", "-n fat orders-fat.properties --content a=1", "-n fat orders-fat.properties --content a=2",
+		"-n fat shop-online.properties --content a=1", "-n fat store.db.user --content seata", "-n fat store.db.password --content Tq7mZ4",
+	} {
+		s.Want(0, clitest.Words("put "+line))
+	}
+	s.Want(4, clitest.Words("promote --from fat --to pro --app orders --check"), "orders-")
+	s.Want(4, clitest.Words("promote --from fat --to pro --app shop-online --check"), "shop-online")
+	s.Want(1, clitest.Words("promote --from fat --to pro --yes"), "store.db.password")
+	s.Want(0, clitest.Words("get -n pro store.db.user"), "seata")
+	s.Want(3, clitest.Words("get -n pro store.db.password"))
+}
+
 func TestHugeInputsAreRefused(t *testing.T) {
 	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)

@@ -96,6 +96,8 @@ type KeyResult struct {
 	Edits   []format.Edited
 	// Request is the number of the request, 0 for none.
 	Request uint64
+
+	before, after Content // zero if the content stays the same
 }
 
 const (
@@ -114,6 +116,14 @@ func (o Configs) EditKeys(ctx context.Context, c Caller, kc KeyChange) (KeyResul
 	if err := o.AllowEdit(c, kc.Key); err != nil {
 		return KeyResult{}, err
 	}
+	r, err := o.editKeysInTurn(ctx, c, kc)
+	if err == nil && r.after.v != nil {
+		o.warnOfOverlaps(ctx, c, kc.Key, r.before, r.after)
+	}
+	return r, err
+}
+
+func (o Configs) editKeysInTurn(ctx context.Context, c Caller, kc KeyChange) (KeyResult, error) {
 	leave, err := o.d.keyQueues.enter(ctx, kc.Key)
 	if err != nil {
 		return KeyResult{}, err
@@ -154,6 +164,7 @@ func (o Configs) editKeysOnce(ctx context.Context, c Caller, kc *KeyChange) (Key
 		if err := o.submitKeys(ctx, c, kc, after, &r); err != nil {
 			return KeyResult{}, err
 		}
+		r.before, r.after = now.withText(now.clear()), now.withText(after)
 	}
 	for _, edited := range r.Edits {
 		if edited.Warning != "" {

@@ -51,6 +51,13 @@ func (c Content) version() mask.Version {
 	return config.MaskVersion(c.v.key, c.v.gray, c.v.revision, c.v.typ, c.v.text)
 }
 
+// withText returns an unstored content of the same configuration.
+func (c Content) withText(text []byte) Content {
+	v := *c.v
+	v.text, v.revision, v.md5 = text, 0, ""
+	return Content{&v}
+}
+
 // HasSecrets reports whether Masked hides anything.
 func (c Content) HasSecrets() bool { return c.v != nil && !bytes.Equal(c.Masked(), c.v.text) }
 

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/nacre-server/nacre/server/base/apprecords"
 	"github.com/nacre-server/nacre/server/base/stages"
@@ -19,7 +20,7 @@ type Overlap struct {
 	File config.Key
 	// Changed has the keys that the change adds, edits or removes, and Unchanged the others. Both are spelled as in File,
 	// and have its values, with secrets hidden.
-	Changed, Unchanged []format.Pair
+	Changed, Unchanged []format.Setting
 }
 
 // An OverlapFinder reads at most this many files and bytes.
@@ -87,26 +88,67 @@ func (f *OverlapFinder) Of(k config.Key, before, after []format.Setting) (list [
 	return append(list, unchanged...), unread
 }
 
+// maxWarnedOverlaps limits the other files that warnings name for one change, and the keys that they name for each.
+const maxWarnedOverlaps = 5
+
+// overlapTimeout limits how long a node that doesn't respond delays the answer to a change.
+const overlapTimeout = 3 * time.Second
+
+// warnOfOverlaps names the other files of an application that also set a key which a change has edited.
+func (o Configs) warnOfOverlaps(ctx context.Context, c Caller, k config.Key, before, after Content) {
+	if o.d.Nodes == nil || max(before.Size(), after.Size()) > maxOverlapBytes {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, overlapTimeout)
+	defer cancel()
+	finder := o.Overlaps(ctx, c, []config.Key{k})
+	if len(finder.siblings(k)) == 0 { // saves parsing
+		return
+	}
+	list, _ := finder.Of(k, before.settings(), after.settings())
+	for _, overlap := range list[:min(len(list), maxWarnedOverlaps)] {
+		var keys []string
+		for _, s := range overlap.Changed[:min(len(overlap.Changed), maxWarnedOverlaps)] {
+			keys = append(keys, s.Field)
+		}
+		if keys != nil {
+			c.warn("%s: %s also sets %.300s; the order in which the application loads its files decides which value it uses",
+				k.DataID, overlap.File, strings.Join(keys, ", "))
+		}
+	}
+}
+
 func overlapWith(file config.Key, settings []format.Setting, before, after map[string][]format.Setting) Overlap {
 	overlap := Overlap{File: file}
 	listed := make(map[string]bool)
 	for _, s := range settings {
-		name := propertyOf(s)
-		appliesToo := func(own format.Setting) bool {
-			return own.Condition == s.Condition || own.Condition == "" || s.Condition == ""
-		}
-		if listed[name] || !slices.ContainsFunc(before[name], appliesToo) && !slices.ContainsFunc(after[name], appliesToo) {
+		if listed[s.Field] {
 			continue
 		}
-		listed[name] = true
+		old, now := spelledLike(s, before[propertyOf(s)], after[propertyOf(s)])
+		appliesToo := func(own format.Setting) bool { return own.Profile == s.Profile || own.Profile == "" || s.Profile == "" }
+		if !slices.ContainsFunc(old, appliesToo) && !slices.ContainsFunc(now, appliesToo) {
+			continue
+		}
+		listed[s.Field] = true
 		isSame := func(a, b format.Setting) bool { return a.Name == b.Name && a.Value == b.Value }
-		if slices.EqualFunc(before[name], after[name], isSame) {
-			overlap.Unchanged = append(overlap.Unchanged, s.Pair)
+		if slices.EqualFunc(old, now, isSame) {
+			overlap.Unchanged = append(overlap.Unchanged, s)
 		} else {
-			overlap.Changed = append(overlap.Changed, s.Pair)
+			overlap.Changed = append(overlap.Changed, s)
 		}
 	}
 	return overlap
+}
+
+// spelledLike leaves out the other spellings of a property if both versions have that of s.
+func spelledLike(s format.Setting, before, after []format.Setting) (old, now []format.Setting) {
+	isOther := func(own format.Setting) bool { return own.Field != s.Field }
+	old, now = slices.DeleteFunc(slices.Clone(before), isOther), slices.DeleteFunc(slices.Clone(after), isOther)
+	if len(old) == 0 || len(now) == 0 {
+		return before, after
+	}
+	return old, now
 }
 
 var listIndex = regexp.MustCompile(`\[\d+\].*`)

@@ -1,8 +1,7 @@
 package diff
 
 import (
-	"slices"
-	"strings"
+	"bytes"
 
 	"github.com/nacre-server/nacre/server/content/format"
 )
@@ -12,8 +11,7 @@ type KeyChange struct {
 	Key, Before, After string
 }
 
-// KeyChanges are the keys that differ between two contents. Added and Changed are in the order of the second
-// content, Removed is in the order of the first.
+// KeyChanges are the keys that differ between two contents. Added and Changed are in the order of the second content.
 type KeyChanges struct {
 	Added, Removed, Changed []KeyChange
 }
@@ -21,79 +19,153 @@ type KeyChanges struct {
 // Empty reports whether the contents have the same keys with the same values.
 func (c *KeyChanges) Empty() bool { return len(c.Added)+len(c.Removed)+len(c.Changed) == 0 }
 
-// Keys compares two contents by their keys, as format.Settings reads them: the spelling of a name and the position of
-// its document don't matter. A blank content has no keys. A string differs from another value with the same text, such
-// as "1" and 1; in that case, strings are shown in quotes. Keys returns the errors of format.Settings.
+// Keys compares two contents by their keys, as format.Align pairs them. A blank content has no keys. An item that was added
+// to a list or removed from it is one change, whatever that does to the indexes of the others. A string differs from another
+// value with the same text, such as "1" and 1; in that case, strings are shown in quotes. Keys returns the errors of
+// format.AllFields.
 func Keys(t format.Type, a, b []byte) (KeyChanges, error) {
-	before, err := settings(t, a)
+	before, err := fieldsOf(t, a, b)
 	if err != nil {
 		return KeyChanges{}, err
 	}
-	after, err := settings(t, b)
+	after, err := fieldsOf(t, b, a)
 	if err != nil {
 		return KeyChanges{}, err
 	}
-	var c KeyChanges
-	old, now := byKey(before), byKey(after)
-	for _, p := range before {
-		id := idOf(p)
-		if _, stays := now[id]; !stays && len(old[id]) > 0 {
-			c.Removed = append(c.Removed, KeyChange{Key: p.Key, Before: shown(old[id], false)})
-			old[id] = nil
+	var c comparer
+	c.fields("", before, after)
+	for _, changes := range [][]KeyChange{c.Added, c.Removed, c.Changed} {
+		for i := range changes {
+			changes[i].Key = t.ShownKey(changes[i].Key)
 		}
 	}
-	for _, p := range after {
-		was, is := old[idOf(p)], now[idOf(p)]
-		switch {
-		case len(is) == 0: // a duplicate of a key that was already compared
-		case len(was) == 0:
-			c.Added = append(c.Added, KeyChange{Key: p.Key, After: shown(is, false)})
-		case !slices.Equal(was, is):
-			kinds := shown(was, false) == shown(is, false)
-			c.Changed = append(c.Changed, KeyChange{p.Key, shown(was, kinds), shown(is, kinds)})
+	return c.KeyChanges, nil
+}
+
+func fieldsOf(t format.Type, content []byte, versions ...[]byte) (*format.Fields, error) {
+	if len(bytes.Trim(content, " \t\r\n")) == 0 {
+		return new(format.Fields), nil
+	}
+	return format.AllFields(t, content, versions...)
+}
+
+// maxListDepth limits the time for nested lists. Deeper ones are compared as one value.
+const maxListDepth = 6
+
+// comparer collects changes. The `parent` of its methods is the key of the list item that has the fields.
+type comparer struct {
+	KeyChanges
+	depth int
+}
+
+func (c *comparer) fields(parent string, before, after *format.Fields) {
+	for _, k := range format.Align(after, before) {
+		c.field(parent, k.B, k.A)
+	}
+}
+
+// field compares two values of a key. Either may be nil.
+func (c *comparer) field(parent string, before, after *format.Field) {
+	switch {
+	case before == nil, after == nil, hasItems(before) && after.Kind != format.List, hasItems(after) && before.Kind != format.List:
+		for _, s := range settingsOf(before) {
+			c.Removed = append(c.Removed, KeyChange{Key: format.JoinKey(parent, s.Key), Before: s.Value})
 		}
-		now[idOf(p)] = nil
+		for _, s := range settingsOf(after) {
+			c.Added = append(c.Added, KeyChange{Key: format.JoinKey(parent, s.Key), After: s.Value})
+		}
+	case (hasItems(before) || hasItems(after)) && c.depth < maxListDepth:
+		c.depth++
+		c.items(format.JoinKey(parent, after.FullKey()), before.Items(asWritten), after.Items(asWritten))
+		c.depth--
+	case before.Text != after.Text:
+		c.Changed = append(c.Changed, KeyChange{format.JoinKey(parent, after.FullKey()), before.Text, after.Text})
+	case quoted(before) != quoted(after):
+		c.Changed = append(c.Changed, KeyChange{format.JoinKey(parent, after.FullKey()), quoted(before), quoted(after)})
 	}
-	return c, nil
 }
 
-func settings(t format.Type, content []byte) ([]format.Setting, error) {
-	if isBlank(content) {
-		return nil, nil
+func hasItems(f *format.Field) bool { return f.Kind == format.List && f.Text != "[]" }
+
+func asWritten(text string) string { return text }
+
+func settingsOf(f *format.Field) []format.Setting {
+	if f == nil {
+		return nil
 	}
-	return format.Settings(t, content)
+	return f.Settings()
 }
 
-// keyID identifies a key within a content.
-type keyID struct{ condition, name string }
-
-func idOf(s format.Setting) keyID { return keyID{s.Condition, s.Name} }
-
-func isBlank(content []byte) bool {
-	return !slices.ContainsFunc(content, func(c byte) bool { return c != ' ' && c != '\t' && c != '\r' && c != '\n' })
-}
-
-// value is one value of a key. Formats that allow duplicate keys can have several per key.
-type value struct {
-	text   string
-	quoted bool
-}
-
-func byKey(all []format.Setting) map[keyID][]value {
-	m := make(map[keyID][]value, len(all))
-	for _, p := range all {
-		m[idOf(p)] = append(m[idOf(p)], value{p.Value, p.Quoted})
+func quoted(f *format.Field) string {
+	if f.Kind == format.String {
+		return `"` + f.Text + `"`
 	}
-	return m
+	return f.Text
 }
 
-// shown formats values for display. If `quotes` is true, it puts strings in quotes.
-func shown(values []value, quotes bool) string {
-	texts := make([]string, len(values))
-	for i, v := range values {
-		if texts[i] = v.text; quotes && v.quoted {
-			texts[i] = `"` + v.text + `"`
+// items compares the items that have the same name or value. Between those, equally many items on both sides were edited,
+// and any others were removed and added.
+func (c *comparer) items(list string, before, after []format.Item) {
+	ids := make(map[string]int)
+	names := sharedNames(before, after)
+	s := diffIDs(intern(identities(before, names), ids, Options{}), intern(identities(after, names), ids, Options{}), wordBudget)
+	for i, j := 0, 0; i < len(before) || j < len(after); {
+		removed, added := countMarked(s.a[i:len(before)]), countMarked(s.b[j:len(after)])
+		if removed == added {
+			for range max(1, added) {
+				c.fields(list+after[j].Index(), before[i].Fields(), after[j].Fields())
+				i, j = i+1, j+1
+			}
+			continue
+		}
+		for _, item := range before[i : i+removed] {
+			c.Removed = append(c.Removed, KeyChange{Key: list + item.Index(), Before: itemText(item)})
+		}
+		for _, item := range after[j : j+added] {
+			c.Added = append(c.Added, KeyChange{Key: list + item.Index(), After: itemText(item)})
+		}
+		i, j = i+removed, j+added
+	}
+}
+
+func countMarked(marks []bool) (n int) {
+	for n < len(marks) && marks[n] {
+		n++
+	}
+	return n
+}
+
+// sharedNames returns the names that exactly one item has in each of two lists.
+func sharedNames(a, b []format.Item) map[string]bool {
+	counts := make(map[string][2]int)
+	for side, items := range [][]format.Item{a, b} {
+		for _, item := range items {
+			count := counts[item.Name]
+			count[side]++
+			counts[item.Name] = count
 		}
 	}
-	return strings.Join(texts, ", ")
+	names := make(map[string]bool)
+	for name, count := range counts {
+		names[name] = name != "" && count == [2]int{1, 1}
+	}
+	return names
+}
+
+func identities(items []format.Item, names map[string]bool) []string {
+	all := make([]string, len(items))
+	for i, item := range items {
+		all[i] = item.Value
+		if names[item.Name] {
+			all[i] = "name " + item.Name
+		}
+	}
+	return all
+}
+
+func itemText(item format.Item) string {
+	if fields := item.Fields().All; len(fields) == 1 && fields[0].Key == "" {
+		return fields[0].Text
+	}
+	return item.Text
 }

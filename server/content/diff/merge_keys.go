@@ -2,7 +2,6 @@ package diff
 
 import (
 	"bytes"
-	"maps"
 	"slices"
 	"strings"
 
@@ -24,22 +23,30 @@ func mergeKeys(t format.Type, base, mine, theirs []byte, wholeLists bool) Merged
 	if bytes.Equal(base, mine) || bytes.Equal(base, theirs) || bytes.Equal(mine, theirs) {
 		return byLines
 	}
-	var sides [3]map[keyID][]value
+	var sides keysOfMerge
 	for i, text := range [][]byte{base, mine, theirs} {
-		all, err := settings(t, text)
+		fields, err := fieldsOf(t, text, base, mine, theirs)
 		if err != nil {
 			return byLines
 		}
-		sides[i] = byKey(all)
+		sides[i] = fields
+	}
+	hasBoth := func(text []byte, lists listRule) bool {
+		merged, err := fieldsOf(t, text, base, mine, theirs)
+		if wholeLists {
+			lists = listsAsOne
+		}
+		sides[3] = merged
+		return err == nil && sides.hasBoth(lists, 0)
 	}
 	// Items get other indexes when one is inserted, so lists are left to the lines unless they must be exact.
-	if len(byLines.Conflicts) == 0 && hasBoth(t, sides, byLines.Text, wholeLists, !wholeLists) {
+	if len(byLines.Conflicts) == 0 && hasBoth(byLines.Text, listsUnchecked) {
 		return byLines
 	}
-	if text, ok := mergeAdjacent(t, base, mine, theirs); ok && hasBoth(t, sides, text, wholeLists, false) {
+	if text, ok := mergeAdjacent(t, base, mine, theirs); ok && hasBoth(text, listsByIndex) {
 		return Merged{Text: text}
 	}
-	if text, ok := mergeWithinLines(base, mine, theirs); ok && hasBoth(t, sides, text, wholeLists, false) {
+	if text, ok := mergeWithinLines(base, mine, theirs); ok && hasBoth(text, listsByIndex) {
 		return Merged{Text: text}
 	}
 	if len(byLines.Conflicts) > 0 {
@@ -48,40 +55,86 @@ func mergeKeys(t format.Type, base, mine, theirs []byte, wholeLists bool) Merged
 	return oneConflict(split(base), split(mine), split(theirs))
 }
 
-// hasBoth reports whether a text has the keys of a base with the changes of two sides, and no others.
-func hasBoth(t format.Type, sides [3]map[keyID][]value, text []byte, wholeLists, skipLists bool) bool {
-	all, err := settings(t, text)
-	if err != nil {
-		return false
-	}
-	merged, ids := byKey(all), make(map[keyID][]value)
-	for _, keys := range append(sides[:], merged) {
-		maps.Copy(ids, keys)
-	}
-	changedByMine := make(map[keyID]bool) // by list
-	for id := range ids {
-		base, mine, want := sides[0][id], sides[1][id], sides[2][id]
-		list, _, isItem := strings.Cut(id.name, "[")
-		byMine, byTheirs := !slices.Equal(base, mine), !slices.Equal(base, want)
-		switch {
-		case isItem && skipLists:
-			continue
-		case byMine && byTheirs && !slices.Equal(mine, want):
-			return false
-		case byMine != byTheirs && isItem && wholeLists:
-			if was, changed := changedByMine[keyID{id.condition, list}]; changed && was != byMine {
+// listRule says how a merge checks a list that both sides have changed.
+type listRule int
+
+const (
+	listsUnchecked listRule = iota
+	listsByIndex
+	listsAsOne
+)
+
+// keysOfMerge has the keys of the base, of mine, of theirs and of the result.
+type keysOfMerge [4]*format.Fields
+
+// hasBoth reports whether the result has the keys of the base with the changes of both sides, and no others. `depth` is
+// the number of lists around the keys.
+func (m keysOfMerge) hasBoth(lists listRule, depth int) bool {
+	checked := make(map[*format.Field]bool)
+	for _, side := range m {
+		for _, f := range side.All {
+			if checked[f] || m[3].Fills(f) {
+				continue
+			}
+			var key keyOfMerge
+			for i := range m {
+				match, err := m[i].Match(f)
+				if err != nil {
+					return false
+				}
+				key[i], checked[match] = match, true
+			}
+			if !key.hasBoth(lists, depth) {
 				return false
 			}
-			changedByMine[keyID{id.condition, list}] = byMine
 		}
-		if byMine {
-			want = mine
+	}
+	return true
+}
+
+// keyOfMerge is one key in the order of keysOfMerge, with nil where it is missing.
+type keyOfMerge [4]*format.Field
+
+func (k keyOfMerge) hasBoth(lists listRule, depth int) bool {
+	base, mine, theirs, merged := k[0], k[1], k[2], k[3]
+	isList := !slices.ContainsFunc(k[:], func(f *format.Field) bool { return f != nil && f.Kind != format.List })
+	switch {
+	case isSame(base, mine):
+		return isSame(merged, theirs)
+	case isSame(base, theirs), isSame(mine, theirs):
+		return isSame(merged, mine)
+	case !isList, lists == listsAsOne:
+		return false
+	}
+	return lists == listsUnchecked || depth < maxListDepth && k.itemsHaveBoth(depth)
+}
+
+func (k keyOfMerge) itemsHaveBoth(depth int) bool {
+	var items [4][]format.Item
+	longest := 0
+	for side, list := range k {
+		items[side] = list.Items(asWritten)
+		longest = max(longest, len(items[side]))
+	}
+	for i := range longest {
+		var item keysOfMerge
+		for side := range item {
+			item[side] = new(format.Fields)
+			if i < len(items[side]) {
+				item[side] = items[side][i].Fields()
+			}
 		}
-		if !slices.Equal(merged[id], want) {
+		if !item.hasBoth(listsByIndex, depth+1) {
 			return false
 		}
 	}
 	return true
+}
+
+func isSame(a, b *format.Field) bool {
+	var c comparer
+	c.field("", a, b)
+	return c.Empty()
 }
 
 // lineEdit is what one side makes of a line of the base, and what it inserts before that line.

@@ -30,6 +30,12 @@ func TestMergeKeys(t *testing.T) {
 		{"inline table", format.TOML, "p = { a = 2, b = 1 }\n", "p = { a = 1, b = 1 }\n", "p = { a = 2, b = 2 }\n", false, "p = { a = 1, b = 2 }\n"},
 		{"two parts of one value", format.Properties, "hosts=a,b\n", "hosts=x,b\n", "hosts=a,y\n", false, ""},
 		{"two parts of one string", format.JSON, `{"hosts":"a,b"}`, `{"hosts":"x,b"}`, `{"hosts":"a,y"}`, false, ""},
+		{"similar keys", format.Properties, "n-1-11=1\nn-11-1=1\n", "n-1-11=2\nn-11-1=1\n", "n-1-11=1\nn-11-1=3\n", false, "n-1-11=2\nn-11-1=3\n"},
+		{"one new key in two spellings", format.Properties, "a=1\nb=1\n", "max-size=1\na=1\nb=1\n", "a=1\nb=1\nmaxSize=2\n", false, ""},
+		{"adjacent items", format.YAML, list, "l:\n- a: 0\n- a: 2\n- a: 3\n", "l:\n- a: 1\n- a: 5\n- a: 3\n", false, "l:\n- a: 0\n- a: 5\n- a: 3\n"},
+		{"two new empty tables", format.TOML, "a = 1\n", "a = 1\n[b]\n", "a = 1\n[c]\n", false, "a = 1\n[b]\n[c]\n"},
+		{"a new element before a changed one", format.XML, "<a>\n<l>1</l>\n\n<l>2</l>\n</a>", "<a>\n<l>0</l>\n<l>1</l>\n\n<l>2</l>\n</a>",
+			"<a>\n<l>1</l>\n\n<l>3</l>\n</a>", false, "<a>\n<l>0</l>\n<l>1</l>\n\n<l>3</l>\n</a>"},
 		{"adjacent lines of a text", format.Text, "a\nb\n", "x\nb\n", "a\ny\n", false, ""},
 	} {
 		got := MergeKeys(c.t, []byte(c.base), []byte(c.mine), []byte(c.theirs), c.wholeLists)

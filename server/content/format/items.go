@@ -45,7 +45,7 @@ func (f *Field) itemLeaves() (items [][]leaf) {
 func itemName(leaves []leaf) string {
 	for _, key := range []string{"id", "name"} {
 		for _, l := range leaves {
-			if len(l.path) == 2 && strings.EqualFold(l.path[1].name, key) {
+			if len(l.path) == 2 && strings.EqualFold(strings.TrimPrefix(l.path[1].name, "@"), key) {
 				return l.text
 			}
 		}
@@ -65,8 +65,10 @@ func (item Item) Fields() *Fields {
 	return fs
 }
 
-// IsSingle reports whether an item is a single value.
-func (item Item) IsSingle() bool { return len(item.leaves[len(item.leaves)-1].path) == 1 }
+// Index returns the index of an item in brackets.
+func (item Item) Index() string { return item.leaves[0].path[0].name }
+
+func (item Item) isSingle() bool { return len(item.leaves[len(item.leaves)-1].path) == 1 }
 
 // AddedItems returns the indexes of the items of `after` that `before` lacks. ok is false if anything else differs.
 func AddedItems(before, after []Item) (added []int, ok bool) {
@@ -172,7 +174,7 @@ func (x itemIndex) placeFor(source itemIndex, first, end int) int {
 	switch {
 	case next >= 0 && at > next: // the target has them in another order
 		return -1
-	case source.items[first].IsSingle():
+	case source.items[first].isSingle():
 		return at
 	case first == 0 && at != 0, end == len(source.items) && at != len(x.items), next >= 0 && at != next:
 		return -1

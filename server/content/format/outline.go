@@ -28,8 +28,8 @@ type Outline struct {
 	*report
 	typ       Type
 	documents []*entry
-	// values counts the entries that were read.
-	values int
+	// values counts the entries that were read, and mostValues limits those that are kept.
+	values, mostValues int
 	// sketching allows edits that aren't verified one by one, and sketched means that there are some; see ApplyAll.
 	sketching, sketched bool
 }
@@ -56,12 +56,12 @@ type entry struct {
 	usedBy *entry // the first alias that refers to this entry
 }
 
-// add appends a child that has its names. Beyond mostEntries, it only counts it.
+// add appends a child that has its names. Beyond mostValues, it only counts it.
 func (o *Outline) add(parent, child *entry) *entry {
 	child.parent = parent
 	child.digest = child.names.digest()
 	o.values++
-	if o.values <= mostEntries {
+	if o.values <= o.mostValues {
 		parent.children = append(parent.children, child)
 	}
 	return child
@@ -95,16 +95,18 @@ func (e *entry) path() keyPath {
 }
 
 // NewOutline parses a content. It returns the faults of Parse, and an Invalid fault if the format has no tree.
-func NewOutline(t Type, content []byte) (*Outline, error) {
+func NewOutline(t Type, content []byte) (*Outline, error) { return newOutline(t, content, mostEntries) }
+
+func newOutline(t Type, content []byte, mostValues int) (*Outline, error) {
 	if !t.HasTree() {
 		return nil, fault.New(fault.Invalid, "single keys need the type yaml, properties, json or toml, not %s", t)
 	}
-	o := &Outline{report: newReport(content), typ: t}
+	o := &Outline{report: newReport(content), typ: t, mostValues: mostValues}
 	if err := o.parse(o.read); err != nil {
 		return nil, fault.Wrap(fault.KindOf(err), err, "can't parse the content as %s: %s", t, fault.TextOf(err))
 	}
-	if o.values > mostEntries {
-		return nil, fault.New(fault.Limited, "single keys work for contents with up to %d values, and this one has more", mostEntries)
+	if o.values > mostValues {
+		return nil, fault.New(fault.Limited, "single keys work for contents with up to %d values, and this one has more", mostValues)
 	}
 	return o, nil
 }

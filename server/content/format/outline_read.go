@@ -108,7 +108,7 @@ func (o *Outline) readJSON(e *entry) {
 		return
 	}
 	at := o.nextToken(e.from + 1)
-	for o.text[at] != ']' && o.text[at] != '}' && o.values <= mostEntries {
+	for o.text[at] != ']' && o.text[at] != '}' && o.values <= o.mostValues {
 		child := &entry{start: at, head: at}
 		if e.kind == List {
 			child.names = keyPath{indexStep(len(e.children))}

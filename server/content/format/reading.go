@@ -2,9 +2,7 @@ package format
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -47,17 +45,6 @@ func DocumentPath(n int) string {
 		return ""
 	}
 	return element("---", n)
-}
-
-// cutDocument splits a key of Flatten into the number of its document and its path in that document.
-func cutDocument(key string) (n int, path string) {
-	if rest, ok := strings.CutPrefix(key, "---["); ok {
-		number, path, _ := strings.Cut(rest, "]")
-		if n, err := strconv.Atoi(number); err == nil {
-			return n, strings.TrimPrefix(path, ".")
-		}
-	}
-	return 0, key
 }
 
 // StartsDocument reports whether the line of a properties file that starts at offset `at` separates two documents. That
@@ -105,77 +92,4 @@ func (v *Value) hasCondition(parent string) bool {
 		}
 		return mayHoldCondition(path) && m.Value.hasCondition(path)
 	})
-}
-
-// Setting is a pair as applications see it. Pairs with the same Condition and Name set the same value.
-type Setting struct {
-	Pair
-	// Condition identifies the profiles for which the pair's document applies. It is empty if it always does.
-	Condition string
-	// Name is the path in the document. It is canonical if the format has relaxed names.
-	Name string
-}
-
-// Settings returns the pairs of Flatten as applications see them, or its error.
-func Settings(t Type, content []byte) ([]Setting, error) {
-	pairs, err := Flatten(t, content)
-	all := make([]Setting, len(pairs))
-	documents, conditions := make([]int, len(pairs)), make(map[int][]string)
-	for i, p := range pairs {
-		all[i] = Setting{Pair: p, Name: p.Key}
-		if !t.HasProfiles() {
-			continue
-		}
-		n, path := cutDocument(p.Key)
-		documents[i], all[i].Name = n, Canonical(path)
-		if isCondition(all[i].Name) && p.Value != "" {
-			conditions[n] = append(conditions[n], p.Value)
-		}
-	}
-	joined := make(map[int]string, len(conditions))
-	for n, values := range conditions {
-		slices.Sort(values)
-		// A digest keeps the cost per pair constant, however long the condition is.
-		digest := sha256.Sum256([]byte(strings.Join(values, ",")))
-		joined[n] = string(digest[:])
-	}
-	for i, n := range documents {
-		all[i].Condition = joined[n]
-	}
-	return all, err
-}
-
-// profiles contains common Spring profile names for deployment environments. None of them contains a dash.
-var profiles = []string{
-	"dev", "develop", "development", "local", "test", "testing", "ci", "int", "integration", "sit", "qa", "uat",
-	"stage", "staging", "pre", "preprod", "prod", "prd", "production", "live", "demo",
-}
-
-// SplitProfile removes the profile from a data ID: "order-service-test.yml" becomes "order-service.yml" and "test".
-// It only recognizes common profile names and those in `own`. If it finds no profile, it returns the data ID
-// unchanged.
-func SplitProfile(dataID string, own []string) (stem, profile string) {
-	name, extension := dataID, ""
-	if i := strings.LastIndexByte(dataID, '.'); i >= 0 {
-		name, extension = dataID[:i], dataID[i:]
-	}
-	for _, p := range own {
-		if rest, ok := cutSuffixFold(name, "-"+p); ok && rest != "" {
-			return rest + extension, p
-		}
-	}
-	if i := strings.LastIndexByte(name, '-'); i > 0 {
-		if at := slices.IndexFunc(profiles, func(p string) bool { return strings.EqualFold(p, name[i+1:]) }); at >= 0 {
-			return name[:i] + extension, profiles[at]
-		}
-	}
-	return dataID, ""
-}
-
-func cutSuffixFold(s, suffix string) (string, bool) {
-	at := len(s) - len(suffix)
-	if at < 0 || !strings.EqualFold(s[at:], suffix) {
-		return s, false
-	}
-	return s[:at], true
 }

@@ -11,7 +11,7 @@ func TestSettingsFollowSpring(t *testing.T) {
 		text, want string // a ? marks the keys of documents for a profile
 	}{
 		{Properties, "a.Max-Size=1\na.max_size=2\nm[X-Y]=3\n_id=4\n", "a.maxsize=1 a.maxsize=2 m[X-Y]=3 _id=4"},
-		{Properties, "a=1\r\n#---\r\nspring.config.activate.onProfile=p\r\na=2\r\n!---\r\na=3", "a=1 ?spring.config.activate.onprofile=p ?a=2 a=3"},
+		{Properties, "a=1\r\n#---\r\nspring.config.activate.onProfile=p\r\na=2\r\n!---\r\na=3", "a=3 ?spring.config.activate.onprofile=p ?a=2"},
 		{Properties, "a=1\n #---\nb=1\n#----\nc=1\n#---\n# d\nspring.profiles=p\n", "?a=1 ?b=1 ?c=1 ?spring.profiles=p"},
 		{Properties, "a=1\\\n#---\nspring.profiles.active=p\n", "a=1#--- spring.profiles.active=p"},
 		{YAML, "a: 1\n---\nspring: {profiles: [p]}\na: 2\n", "a=1 ?spring.profiles[0]=p ?a=2"},
@@ -21,7 +21,7 @@ func TestSettingsFollowSpring(t *testing.T) {
 		all, err := Settings(c.typ, []byte(c.text))
 		var got []string
 		for _, s := range all {
-			got = append(got, strings.Repeat("?", min(len(s.Condition), 1))+s.Name+"="+s.Value)
+			got = append(got, strings.Repeat("?", min(len(s.Profile), 1))+s.Name+"="+s.Value)
 		}
 		if err != nil || strings.Join(got, " ") != c.want {
 			t.Errorf("%q: got %q, want %q; error %v", c.text, got, c.want, err)
