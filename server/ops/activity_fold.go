@@ -42,9 +42,9 @@ func (o Activity) foldStages(ctx context.Context, s *activityScope, rows []Activ
 		}
 		shown[id] = len(folded)
 		row.Stages = summariesOf(s.c, stages)
-		row.Stage = StageReplaced
+		row.Phase = PhaseReplaced
 		if stages.last().NID == whole.last().NID {
-			row.Stage = Configs(o).stageOf(&wholeChange{rows: stages[len(stages)-1:]}).Stage
+			row.Phase = Configs(o).phaseOf(&wholeChange{rows: stages[len(stages)-1:]}).Phase
 		}
 		folded = append(folded, row)
 	}

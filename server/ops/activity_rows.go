@@ -42,9 +42,9 @@ type ActivityRow struct {
 	// Changes has one change, or those of a change set. Related means that one of them may be related to an incident.
 	Changes []Version
 	Related bool
-	// Stages are the history rows of a change that went through a canary, oldest first, and Stage is how far it has come.
+	// Stages are the history rows of a change that went through a canary, oldest first, and Phase is how far it has come.
 	Stages []Version
-	Stage  Stage
+	Phase  Phase
 	// Incident has started or, if Ended is set, ended.
 	Incident *timeline.Incident
 	Ended    bool

@@ -18,8 +18,8 @@ import (
 // history, the timeline, and what the nodes know of their clients.
 type Outcomes struct{ d *Deps }
 
-// StageSuperseded means that a later version exists, which may still include the change. Only outcomes use this stage.
-const StageSuperseded Stage = "superseded"
+// PhaseSuperseded means that a later version exists, which may still include the change. Only outcomes use this phase.
+const PhaseSuperseded Phase = "superseded"
 
 // ChangeHealth is how the applications do with a change.
 type ChangeHealth string
@@ -54,11 +54,11 @@ const (
 // startOrder says which value stands for several files: the last.
 var startOrder = []ChangeStart{"", StartSeen, StartUnknown, StartNotYet}
 
-// Outcome is what became of a change. Its Stage is StageUnknown if the caller may not view it, or its history has expired.
+// Outcome is what became of a change. Its Phase is PhaseUnknown if the caller may not view it, or its history has expired.
 type Outcome struct {
 	// Last is the newest history row of the change: a rollout has one for each step. Its NID can be 0.
 	Last  Version
-	Stage Stage
+	Phase Phase
 	// Files is the number of its configurations. The counts are sums over them.
 	Files int
 	// Of the Clients that should have the change, Received have it, and Lost were served it and have disconnected. Clients
@@ -92,11 +92,11 @@ type Failure struct {
 func (f *Failure) HasRecovered() bool { return f.EndMs != 0 && !f.Dismissed && !f.Expired }
 
 // CanBeUndone reports whether anything of the change may be left.
-func (x *Outcome) CanBeUndone() bool { return (&Progress{Stage: x.Stage}).CanBeUndone() }
+func (x *Outcome) CanBeUndone() bool { return (&Progress{Phase: x.Phase}).CanBeUndone() }
 
 // IsCurrent reports whether clients are served the change.
 func (x *Outcome) IsCurrent() bool {
-	return x.CanBeUndone() && x.Stage != StageSuperseded
+	return x.CanBeUndone() && x.Phase != PhaseSuperseded
 }
 
 // IsBroken reports whether the change has caused a failure that lasts.
@@ -275,7 +275,7 @@ func (b *outcomeBatch) outcomes(ctx context.Context, parts [][]*fate) ([]Outcome
 	}
 	list := make([]Outcome, len(parts))
 	for i, files := range parts {
-		list[i].Stage = StageUnknown
+		list[i].Phase = PhaseUnknown
 		for _, f := range files {
 			x, err := b.outcomeOf(ctx, f)
 			if err != nil {
@@ -288,7 +288,7 @@ func (b *outcomeBatch) outcomes(ctx context.Context, parts [][]*fate) ([]Outcome
 }
 
 func (b *outcomeBatch) outcomeOf(ctx context.Context, f *fate) (Outcome, error) {
-	x := Outcome{Last: summaryOf(b.c, &f.last), Stage: f.stage, Files: 1, Promoted: summariesOf(b.c, f.promoted)}
+	x := Outcome{Last: summaryOf(b.c, &f.last), Phase: f.phase, Files: 1, Promoted: summariesOf(b.c, f.promoted)}
 	if f.undo != nil {
 		x.Undo = new(summaryOf(b.c, f.undo))
 	}
@@ -366,13 +366,13 @@ func (b *outcomeBatch) startOf(f *fate) ChangeStart {
 	return ""
 }
 
-// stageOrder says which stage stands for several files: the last.
-var stageOrder = []Stage{StageUnknown, StageUndone, StageStopped, StageRolledBack, StageSuperseded, StagePublished, StageCanary, StageRollingOut, StagePaused}
+// phaseOrder says which phase stands for several files: the last.
+var phaseOrder = []Phase{PhaseUnknown, PhaseUndone, PhaseStopped, PhaseRolledBack, PhaseSuperseded, PhasePublished, PhaseCanary, PhaseRollingOut, PhasePaused}
 
 // add includes the outcome of another file of the same change.
 func (x *Outcome) add(other *Outcome) {
-	if x.Files == 0 || slices.Index(stageOrder, other.Stage) > slices.Index(stageOrder, x.Stage) {
-		x.Last, x.Stage, x.Undo = other.Last, other.Stage, other.Undo
+	if x.Files == 0 || slices.Index(phaseOrder, other.Phase) > slices.Index(phaseOrder, x.Phase) {
+		x.Last, x.Phase, x.Undo = other.Last, other.Phase, other.Undo
 	}
 	isWorse := slices.Index(healthOrder, other.Health) > slices.Index(healthOrder, x.Health)
 	if isWorse || other.IsBroken() && !x.IsBroken() {

@@ -143,7 +143,7 @@ func (b *outcomeBatch) addHealth(ctx context.Context, x *Outcome, f *fate) (err 
 		x.Health, x.Failure = HealthFailed, nil
 	case x.Failure != nil || f.failed || x.Lost > 0:
 		x.Health = HealthFailed
-	case x.Stage == StagePublished:
+	case x.Phase == PhasePublished:
 		b.addCurrentHealth(x)
 	}
 	return err

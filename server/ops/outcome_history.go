@@ -17,7 +17,7 @@ type fate struct {
 	last    config.Version
 	// nids are its history rows, as far as they were read.
 	nids  []int64
-	stage Stage
+	phase Phase
 	// undo took it back, or ended its canary.
 	undo *config.Version
 	// failed means that its rollout has paused or ended because clients failed.
@@ -27,7 +27,7 @@ type fate struct {
 
 // fateOf reads the history only if the row is a stage of a canary, or is no longer current.
 func (b *outcomeBatch) fateOf(ctx context.Context, v config.Version) (*fate, error) {
-	f := &fate{firstMs: v.AtMs, first: &v, last: v, nids: []int64{v.NID}, stage: StagePublished}
+	f := &fate{firstMs: v.AtMs, first: &v, last: v, nids: []int64{v.NID}, phase: PhasePublished}
 	h := b.history(v.Key)
 	if r := b.rolloutOfCurrent(&v); r != nil {
 		f.firstMs = r.Events[0].AtMs
@@ -43,7 +43,7 @@ func (b *outcomeBatch) fateOf(ctx context.Context, v config.Version) (*fate, err
 			f.nids = append(f.nids, rows[i].NID)
 		}
 		if f.last.NID != whole.last().NID {
-			f.stage = StageSuperseded
+			f.phase = PhaseSuperseded
 			return f, nil
 		}
 	}
@@ -51,7 +51,7 @@ func (b *outcomeBatch) fateOf(ctx context.Context, v config.Version) (*fate, err
 	case f.last.GrayName != "":
 		b.addCanaryStage(f)
 	case !Configs(b.Outcomes).isLatest(&f.last) || f.last.Op == config.OpDelete:
-		f.stage, f.undo = h.laterStage(ctx, &f.last)
+		f.phase, f.undo = h.laterPhase(ctx, &f.last)
 	}
 	return f, h.err
 }
@@ -66,11 +66,11 @@ func (b *outcomeBatch) rolloutOfCurrent(v *config.Version) *rollout.Record {
 
 func (b *outcomeBatch) addCanaryStage(f *fate) {
 	configs := Configs(b.Outcomes)
-	p := configs.stageOf(&wholeChange{rows: []config.Version{f.last}})
-	f.stage = p.Stage
+	p := configs.phaseOf(&wholeChange{rows: []config.Version{f.last}})
+	f.phase = p.Phase
 	if p.Rollout != "" {
-		if f.stage == StageStopped { // users roll a rollout back, too
-			f.stage = StageRolledBack
+		if f.phase == PhaseStopped { // users roll a rollout back, too
+			f.phase = PhaseRolledBack
 		}
 		r := b.d.Rollouts.Record(p.Rollout)
 		f.failed = r != nil && r.Last().State != rollout.Running && r.Last().Cause.IsFailure()
@@ -78,18 +78,18 @@ func (b *outcomeBatch) addCanaryStage(f *fate) {
 	if f.last.Op == config.OpDelete {
 		f.undo = &f.last
 	} else if !configs.isLatest(&f.last) {
-		f.stage = StageSuperseded
+		f.phase = PhaseSuperseded
 	}
 }
 
-// laterStage returns what later rows have made of a published version, and the row that took it back.
-func (h *historyReader) laterStage(ctx context.Context, v *config.Version) (Stage, *config.Version) {
+// laterPhase returns what later rows have made of a published version, and the row that took it back.
+func (h *historyReader) laterPhase(ctx context.Context, v *config.Version) (Phase, *config.Version) {
 	if v.NID == 0 {
-		return StageSuperseded, nil
+		return PhaseSuperseded, nil
 	}
 	at := h.seek(ctx, v.NID)
 	if at < 0 {
-		return StageUnknown, nil
+		return PhaseUnknown, nil
 	}
 	before := h.at(ctx, h.previous(ctx, at))
 	var later []config.Version
@@ -99,12 +99,12 @@ func (h *historyReader) laterStage(ctx context.Context, v *config.Version) (Stag
 		}
 	}
 	if len(later) == 0 && v.Op == config.OpDelete {
-		return StagePublished, nil
+		return PhasePublished, nil
 	}
 	if undo := undoOf(before, &h.rows[at], later, h.rows[at+1:]); undo != nil {
-		return StageUndone, undo
+		return PhaseUndone, undo
 	}
-	return StageSuperseded, nil
+	return PhaseSuperseded, nil
 }
 
 // undoOf returns the first of the later published versions that takes v back, or nil. `before` is the one that v replaced,

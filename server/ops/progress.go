@@ -9,30 +9,30 @@ import (
 	"github.com/nacre-server/nacre/server/domain/rollout"
 )
 
-// Stage is how far a change has come.
-type Stage string
+// Phase is how far a change has come.
+type Phase string
 
 // The stages of a change.
 const (
-	StageCanary     Stage = "canary"
-	StageRollingOut Stage = "rollingOut"
-	StagePaused     Stage = "paused"
-	StagePublished  Stage = "published"
-	StageStopped    Stage = "stopped"
-	StageRolledBack Stage = "rolledBack"
-	StageUndone     Stage = "undone"
-	StageReplaced   Stage = "replaced" // later changes have overwritten it
-	StageUnknown    Stage = "unknown"  // its history has expired
+	PhaseCanary     Phase = "canary"
+	PhaseRollingOut Phase = "rollingOut"
+	PhasePaused     Phase = "paused"
+	PhasePublished  Phase = "published"
+	PhaseStopped    Phase = "stopped"
+	PhaseRolledBack Phase = "rolledBack"
+	PhaseUndone     Phase = "undone"
+	PhaseReplaced   Phase = "replaced" // later changes have overwritten it
+	PhaseUnknown    Phase = "unknown"  // its history has expired
 )
 
 // Progress says how far a change has come, and which clients have it.
 type Progress struct {
 	// NID is the change's first history row, 0 if it is unknown.
 	NID   int64
-	Stage Stage
+	Phase Phase
 	// Rollout is the ID of its rollout, "" for none.
 	Rollout string
-	// Reason explains the stage of a rollout that the caller may see.
+	// Reason explains the phase of a rollout that the caller may see.
 	Reason string
 	Files  []Reach
 	// Incomplete means that a node did not respond, so that its clients are not counted.
@@ -41,7 +41,7 @@ type Progress struct {
 
 // CanBeUndone reports whether anything of the change may be left.
 func (p *Progress) CanBeUndone() bool {
-	return !slices.Contains([]Stage{StageStopped, StageRolledBack, StageUndone, StageUnknown}, p.Stage)
+	return !slices.Contains([]Phase{PhaseStopped, PhaseRolledBack, PhaseUndone, PhaseUnknown}, p.Phase)
 }
 
 // Reach counts the subscribers of one file of a change.
@@ -51,20 +51,20 @@ type Reach struct {
 	Clients, Have, OnCanary int
 }
 
-// Stage returns how far the canary or rollout of a published request has come. It doesn't look at later changes.
-func (o Requests) Stage(ctx context.Context, c Caller, id uint64) Stage {
+// Phase returns how far the canary or rollout of a published request has come. It doesn't look at later changes.
+func (o Requests) Phase(ctx context.Context, c Caller, id uint64) Phase {
 	r, err := o.find(c, id)
 	if err != nil {
-		return StageUnknown
+		return PhaseUnknown
 	}
 	if r.Canary == "" && r.Items[0].Gray == "" {
-		return StagePublished
+		return PhasePublished
 	}
 	w, err := o.changeOf(ctx, r)
 	if err != nil || w.rows == nil {
-		return StageUnknown
+		return PhaseUnknown
 	}
-	return Configs(o).stageOf(&w).Stage
+	return Configs(o).phaseOf(&w).Phase
 }
 
 // Progress returns the progress of a published request.
@@ -75,7 +75,7 @@ func (o Requests) Progress(ctx context.Context, c Caller, id uint64) (Progress, 
 	}
 	w, err := o.changeOf(ctx, r)
 	if err != nil || w.rows == nil {
-		return Progress{Stage: StageUnknown}, err
+		return Progress{Phase: PhaseUnknown}, err
 	}
 	return Configs(o).progressOf(ctx, c, &w)
 }
@@ -144,8 +144,8 @@ func (o Configs) rolloutAt(k config.Key, revision uint64) *rollout.Record {
 	return Rollouts(o).settled(found[0])
 }
 
-// stageOf returns the progress of a change without its files.
-func (o Configs) stageOf(w *wholeChange) Progress {
+// phaseOf returns the progress of a change without its files.
+func (o Configs) phaseOf(w *wholeChange) Progress {
 	v := &w.rows[0]
 	p := Progress{NID: w.first.NID}
 	var state rollout.State
@@ -155,46 +155,46 @@ func (o Configs) stageOf(w *wholeChange) Progress {
 	}
 	switch {
 	case w.isPublished():
-		p.Stage = StagePublished
+		p.Phase = PhasePublished
 	case state == rollout.RolledBack:
-		p.Stage = StageRolledBack
+		p.Phase = PhaseRolledBack
 	case v.Op == config.OpDelete:
-		p.Stage = StageStopped
+		p.Phase = PhaseStopped
 	case state == rollout.Running:
-		p.Stage = StageRollingOut
+		p.Phase = PhaseRollingOut
 	case state == rollout.Paused:
-		p.Stage = StagePaused
+		p.Phase = PhasePaused
 	default:
-		p.Stage = StageCanary
+		p.Phase = PhaseCanary
 	}
 	return p
 }
 
 func (o Configs) progressOf(ctx context.Context, c Caller, w *wholeChange) (Progress, error) {
-	p := o.stageOf(w)
+	p := o.phaseOf(w)
 	if r, err := Rollouts(o).Get(c, p.Rollout); err == nil {
 		p.Reason = r.Last().Reason()
 	}
 	published := w.isPublished()
-	stages := make(map[Stage]bool)
+	phases := make(map[Phase]bool)
 	for i := range w.rows {
 		v := &w.rows[i]
 		if published && v.GrayName != "" {
 			continue
 		}
-		stage, err := o.remainsOf(ctx, c, v, w, p.Stage)
+		phase, err := o.remainsOf(ctx, c, v, w, p.Phase)
 		if err != nil {
 			return p, err
 		}
-		stages[stage] = true
-		live := stage == p.Stage && p.CanBeUndone()
+		phases[phase] = true
+		live := phase == p.Phase && p.CanBeUndone()
 		if err := o.addReach(ctx, &p, v, live); err != nil {
 			return p, err
 		}
 	}
-	for _, stage := range []Stage{p.Stage, StageReplaced, StageUndone} {
-		if stages[stage] {
-			p.Stage = stage
+	for _, phase := range []Phase{p.Phase, PhaseReplaced, PhaseUndone} {
+		if phases[phase] {
+			p.Phase = phase
 			break
 		}
 	}
@@ -202,14 +202,14 @@ func (o Configs) progressOf(ctx context.Context, c Caller, w *wholeChange) (Prog
 }
 
 // remainsOf returns `reached` if the current version still has one file's change, and otherwise what became of it.
-func (o Configs) remainsOf(ctx context.Context, c Caller, v *config.Version, w *wholeChange, reached Stage) (Stage, error) {
+func (o Configs) remainsOf(ctx context.Context, c Caller, v *config.Version, w *wholeChange, reached Phase) (Phase, error) {
 	if v.GrayName != "" {
 		if v.Key != w.first.Key || v.Op == config.OpDelete {
 			return reached, nil
 		}
 		rows, err := o.readHistory(v.Key).courseOf(ctx, v)
 		if rows.part(w.first.NID).last().NID != v.NID {
-			return StageReplaced, err
+			return PhaseReplaced, err
 		}
 		return reached, err
 	}
@@ -219,12 +219,12 @@ func (o Configs) remainsOf(ctx context.Context, c Caller, v *config.Version, w *
 	s, err := o.undoStep(ctx, c, v)
 	switch {
 	case err != nil:
-		return StageUnknown, err
+		return PhaseUnknown, err
 	case s.Conflict && v.Op == config.OpInsert && s.Now != nil: // it still exists
 	case s.Conflict:
-		return StageReplaced, nil
+		return PhaseReplaced, nil
 	case s.changesNothing():
-		return StageUndone, nil
+		return PhaseUndone, nil
 	}
 	return reached, nil
 }

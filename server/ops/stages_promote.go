@@ -266,7 +266,7 @@ func (o Stages) Origin(ctx context.Context, c Caller, of config.Origin) (*Promot
 	if of == (config.Origin{}) {
 		return nil, nil
 	}
-	origin := &PromotionOrigin{Progress: Progress{Stage: StageUnknown}}
+	origin := &PromotionOrigin{Progress: Progress{Phase: PhaseUnknown}}
 	if !c.views(of.Key()) {
 		return origin, nil
 	}

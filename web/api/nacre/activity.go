@@ -85,7 +85,7 @@ func activityRowOf(r *ops.ActivityRow) activityRow {
 		x.Change = v.NID
 		if r.Stages != nil {
 			x.Change = r.Stages[0].NID
-			x.Stage = string(r.Stage)
+			x.Stage = string(r.Phase)
 		}
 		x.Action, x.Namespace, x.Group, x.Name, x.Revision, x.User = v.Op, v.Key.Namespace, v.Key.Group, v.Key.DataID, v.Revision, v.User
 	case s != nil:

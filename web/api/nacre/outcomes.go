@@ -60,7 +60,7 @@ func (a *api) outcomes(c *fiber.Ctx, in *outcomesIn) (*apitypes.Outcomes, error)
 func outcomeOf(nid int64, x *ops.Outcome) apitypes.Outcome {
 	k := x.Last.Key
 	out := apitypes.Outcome{
-		Change: nid, Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, Revision: x.Last.Revision, AtMs: x.Last.AtMs, Stage: string(x.Stage),
+		Change: nid, Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, Revision: x.Last.Revision, AtMs: x.Last.AtMs, Stage: string(x.Phase),
 		Clients: x.Clients, Received: x.Received, Lost: x.Lost, OnCanary: x.OnCanary, Incomplete: x.Incomplete, Health: string(x.Health), Checked: x.Checked,
 		Start: string(x.Start), Undo: changeRef(x.Undo),
 	}

@@ -78,7 +78,7 @@ func (a requestsAPI) requests(c *fiber.Ctx, in *requestsIn) (*requestPage, error
 	for _, one := range nacos.PageOfList(found, in.Page, in.Size) {
 		b := a.bodyOf(c, one)
 		if one.Status == review.Published && (one.Canary != "" || one.Items[0].Gray != "") {
-			b.Progress = &apitypes.Progress{Stage: string(a.Ops.Requests.Stage(c.UserContext(), a.Caller(c), one.ID))}
+			b.Progress = &apitypes.Progress{Stage: string(a.Ops.Requests.Phase(c.UserContext(), a.Caller(c), one.ID))}
 		}
 		out.Requests = append(out.Requests, b)
 	}
@@ -137,7 +137,7 @@ func (a requestsAPI) addOutlook(c *fiber.Ctx, r *review.Request, out *apitypes.A
 }
 
 func progressOf(p ops.Progress) *apitypes.Progress {
-	out := &apitypes.Progress{Change: p.NID, Stage: string(p.Stage), Rollout: p.Rollout, Reason: p.Reason, Incomplete: p.Incomplete}
+	out := &apitypes.Progress{Change: p.NID, Stage: string(p.Phase), Rollout: p.Rollout, Reason: p.Reason, Incomplete: p.Incomplete}
 	for _, f := range p.Files {
 		out.Files = append(out.Files, apitypes.Reach{Group: f.Key.Group, DataID: f.Key.DataID, Clients: f.Clients, Have: f.Have, OnCanary: f.OnCanary})
 	}

@@ -141,7 +141,7 @@ func (v *view) list() error {
 	for i := range found.Items {
 		row := v.row(&found.Items[i], f)
 		row.Outcome = models[i]
-		if x := &outcomes[i]; x.Clients+x.OnCanary > 0 || x.Health != "" || x.Stage != ops.StagePublished {
+		if x := &outcomes[i]; x.Clients+x.OnCanary > 0 || x.Health != "" || x.Phase != ops.PhasePublished {
 			row.OutcomeHref = cmp.Or(models[i].Investigate.Href, page.ConfigURL(keys[i], page.TabClients))
 		}
 		m.Rows = append(m.Rows, row)

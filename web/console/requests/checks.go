@@ -73,12 +73,12 @@ func (v *view) addOutcome(m *views.Request, r *review.Request, mayWrite bool) er
 	models, outcomes := outcomeview.OfChanges(v.Request, changes)
 	whole := &outcomes[0]
 	m.Outcome = models[0]
-	m.State = configview.StageState(v.Request, whole.Stage)
+	m.State = configview.PhaseState(v.Request, whole.Phase)
 	if whole.IsBroken() {
 		m.State.Kind = "bad"
 	}
 	if end := v.Ops.Requests.RolledBack(v.Caller(), r); end != nil {
-		m.State = configview.StageState(v.Request, ops.StageRolledBack)
+		m.State = configview.PhaseState(v.Request, ops.PhaseRolledBack)
 		if reason := rollout.Reason(v.Request, end); reason != "" {
 			m.Notes = append(m.Notes, reason)
 		}

@@ -108,10 +108,10 @@ func (v *view) stateOf(r *review.Request) components.State {
 		return components.State{Kind: "warn", Text: n.Stale}
 	}
 	if v.Ops.Requests.RolledBack(v.Caller(), r) != nil {
-		return configview.StageState(v.Request, ops.StageRolledBack)
+		return configview.PhaseState(v.Request, ops.PhaseRolledBack)
 	}
 	if r.Status == review.Published {
-		return configview.StageState(v.Request, v.Ops.Requests.Stage(v.Ctx.UserContext(), v.Caller(), r.ID))
+		return configview.PhaseState(v.Request, v.Ops.Requests.Phase(v.Ctx.UserContext(), v.Caller(), r.ID))
 	}
 	return activityview.RequestState(v.Words, r.Status)
 }

@@ -47,15 +47,15 @@ func (b builder) change(x *ops.ActivityRow) views.Row {
 		r.Links = append(r.Links, views.Link{Href: page.RequestURL(first.Request), Text: b.w.ViewRequest})
 		r.Summary = strings.TrimPrefix(r.Summary+" · "+name, " · ")
 	}
-	switch x.Stage {
-	case ops.StageRolledBack:
+	switch x.Phase {
+	case ops.PhaseRolledBack:
 		r.Tone, r.Text = "wait", b.w.Tried
 		if ended := b.Ops.Rollouts.At(b.Caller(), x.Changes[0].Key, x.Changes[0].Revision); ended != nil {
 			r.Summary = strings.TrimSuffix(rollout.ShortReason(b.Request, ended.Last())+" · "+r.Summary, " · ")
 		}
-	case ops.StageStopped:
+	case ops.PhaseStopped:
 		r.Text = b.w.Tried
-	case ops.StageRollingOut, ops.StagePaused:
+	case ops.PhaseRollingOut, ops.PhasePaused:
 		r.Text = ""
 	}
 	if len(x.Stages) < 2 {
@@ -76,7 +76,7 @@ func (b builder) addWaysBack(r *views.Row, x *ops.ActivityRow) {
 	if !b.Caller().May(auth.Write, auth.OfConfig(v.Key)) {
 		return
 	}
-	stopped := v.GrayName != "" && v.Op == config.OpDelete || x.Stage == ops.StageStopped
+	stopped := v.GrayName != "" && v.Op == config.OpDelete || x.Phase == ops.PhaseStopped
 	if v.NID != 0 && !stopped {
 		r.Undo = page.UndoURL(v.NID)
 	}

@@ -21,8 +21,8 @@ func (b builder) addOutcomes(out []views.Row, rows []ops.ActivityRow) error {
 		case x.Burst != nil && len(x.Burst.Files) > 1: // those that have failed have rows of their own
 			setState(&out[i], components.State{Kind: "off", Text: b.w.NoFailure})
 		case x.Step != nil && x.Step.Status == review.Published && !x.Step.RolledBack:
-			stage := b.Ops.Requests.Stage(b.Ctx.UserContext(), b.Caller(), x.Step.Request)
-			setState(&out[i], configview.StageState(b.Request, stage))
+			stage := b.Ops.Requests.Phase(b.Ctx.UserContext(), b.Caller(), x.Step.Request)
+			setState(&out[i], configview.PhaseState(b.Request, stage))
 		case x.Incident != nil && !x.Ended:
 			if err := b.addCause(&out[i], x); err != nil {
 				return err

@@ -224,7 +224,7 @@ func (b builder) step(x *ops.ActivityRow) views.Row {
 		Links: []views.Link{{Href: page.RequestURL(s.Request), Text: b.w.ViewRequest}},
 	}
 	if s.RolledBack {
-		setState(&r, configview.StageState(b.Request, ops.StageRolledBack))
+		setState(&r, configview.PhaseState(b.Request, ops.PhaseRolledBack))
 	} else if s.Status != review.Published { // addOutcomes finds out how far that has come
 		setState(&r, RequestState(b.Words, s.Status))
 	}

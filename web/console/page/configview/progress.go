@@ -79,19 +79,19 @@ func repeat(r *page.Request, d ops.Disturbance) string {
 	return text
 }
 
-// StageState describes how far a change has come.
-func StageState(r *page.Request, stage ops.Stage) components.State {
+// PhaseState describes how far a change has come.
+func PhaseState(r *page.Request, phase ops.Phase) components.State {
 	n := &publish.ProgressTextsIn(r.Words).Stages
-	return map[ops.Stage]components.State{
-		ops.StageCanary:     {Kind: "wait", Text: n.Canary},
-		ops.StageRollingOut: {Kind: "wait", Text: n.RollingOut},
-		ops.StagePaused:     {Kind: "warn", Text: n.Paused},
-		ops.StagePublished:  {Kind: "good", Text: n.Published},
-		ops.StageStopped:    {Kind: "off", Text: n.Stopped},
-		ops.StageRolledBack: {Kind: "bad", Text: n.RolledBack},
-		ops.StageUndone:     {Kind: "off", Text: n.Undone},
-		ops.StageReplaced:   {Kind: "off", Text: n.Replaced},
-		ops.StageSuperseded: {Kind: "off", Text: outcome.TextsIn(r.Words).Superseded},
-		ops.StageUnknown:    {Kind: "off", Text: n.Unknown},
-	}[stage]
+	return map[ops.Phase]components.State{
+		ops.PhaseCanary:     {Kind: "wait", Text: n.Canary},
+		ops.PhaseRollingOut: {Kind: "wait", Text: n.RollingOut},
+		ops.PhasePaused:     {Kind: "warn", Text: n.Paused},
+		ops.PhasePublished:  {Kind: "good", Text: n.Published},
+		ops.PhaseStopped:    {Kind: "off", Text: n.Stopped},
+		ops.PhaseRolledBack: {Kind: "bad", Text: n.RolledBack},
+		ops.PhaseUndone:     {Kind: "off", Text: n.Undone},
+		ops.PhaseReplaced:   {Kind: "off", Text: n.Replaced},
+		ops.PhaseSuperseded: {Kind: "off", Text: outcome.TextsIn(r.Words).Superseded},
+		ops.PhaseUnknown:    {Kind: "off", Text: n.Unknown},
+	}[phase]
 }

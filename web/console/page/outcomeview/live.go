@@ -31,7 +31,7 @@ func WithTimeout(r *page.Request) (context.Context, context.CancelFunc) {
 	return r.WithTimeout(r.Ctx.UserContext(), timeout)
 }
 
-func unknown(n int) []ops.Outcome { return slices.Repeat([]ops.Outcome{{Stage: ops.StageUnknown}}, n) }
+func unknown(n int) []ops.Outcome { return slices.Repeat([]ops.Outcome{{Phase: ops.PhaseUnknown}}, n) }
 
 // OfChanges returns the outcomes of changes, whose lines stay up to date; see ops.Outcomes.Of. An empty change gets the zero
 // model. If the database can't be read, they say that they are unknown.

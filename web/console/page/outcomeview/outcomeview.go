@@ -29,16 +29,16 @@ type builder struct {
 func Describe(r *page.Request, x *ops.Outcome) views.Model {
 	b := builder{Request: r, w: views.TextsIn(r.Words), x: x}
 	switch {
-	case x.Stage == ops.StageUnknown:
+	case x.Phase == ops.PhaseUnknown:
 		b.add("off", b.w.Unavailable)
 	case x.Undo != nil:
 		b.addUndo()
-	case x.Stage == ops.StageSuperseded:
+	case x.Phase == ops.PhaseSuperseded:
 		b.addHealth()
 		b.add("off", b.w.Superseded).Minor = len(b.Parts)+len(x.Promoted) > 1
 	default:
-		stage := configview.StageState(r, x.Stage)
-		isPlain := x.Stage == ops.StagePublished
+		stage := configview.PhaseState(r, x.Phase)
+		isPlain := x.Phase == ops.PhasePublished
 		if isPlain && x.IsBroken() {
 			stage.Kind = "off"
 		}
@@ -141,8 +141,8 @@ func (b *builder) duration(ms int64) string {
 func (b *builder) addUndo() {
 	x := b.x
 	user := cmp.Or(x.Undo.User, x.Undo.IP, "Nacre")
-	texts := map[ops.Stage]string{ops.StageStopped: b.w.StoppedBy, ops.StageRolledBack: b.w.RolledBackBy}
-	p := b.add("off", b.withRecovery(i18n.Fill(cmp.Or(texts[x.Stage], b.w.UndoneBy), user)))
+	texts := map[ops.Phase]string{ops.PhaseStopped: b.w.StoppedBy, ops.PhaseRolledBack: b.w.RolledBackBy}
+	p := b.add("off", b.withRecovery(i18n.Fill(cmp.Or(texts[x.Phase], b.w.UndoneBy), user)))
 	p.Title = b.Moment(x.Undo.AtMs).Local
 	if x.Health == ops.HealthFailed {
 		p.Kind = "warn"

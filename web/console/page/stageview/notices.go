@@ -177,7 +177,7 @@ func Origin(r *page.Request, of config.Origin) (*views.Origin, error) {
 	m.Comment = textview.Short(c.Comment)
 	m.Since = w.OriginSince
 	m.Time = r.Moment(c.AtMs)
-	if stage := configview.StageState(r, o.Progress.Stage); stage.Text != "" {
+	if stage := configview.PhaseState(r, o.Progress.Phase); stage.Text != "" {
 		stage.Text = i18n.Fill(w.OriginState, o.Stage, stage.Text)
 		m.Outcome = append(m.Outcome, stage)
 	}
