@@ -42,6 +42,7 @@ func Compare(source, target *File) (list []Difference) {
 	}
 	findMoves(keys)
 	findSections(keys, into)
+	leaveOwnSections(keys, target)
 	if target.Type != format.Properties {
 		findBlocked(keys)
 	}
@@ -213,6 +214,18 @@ func findSections(keys []*key, into *format.Fields) {
 		at := slices.IndexFunc(sections, func(section string) bool { return !has[[2]string{k.Profile, format.Canonical(section)}] })
 		if k.into == nil && at >= 0 {
 			k.Section = sections[at]
+		}
+	}
+}
+
+// leaveOwnSections leaves the changed keys of sections that only the source has, once the target has been published
+// without them.
+func leaveOwnSections(keys []*key, target *File) {
+	published := &target.Versions[len(target.Versions)-1]
+	for _, k := range keys {
+		neverHad := k.State == Missing && k.Section != "" && len(k.theirs) == 1
+		if neverHad && published.isAfter(k.mine.last().Version) {
+			k.Answer = Leave
 		}
 	}
 }

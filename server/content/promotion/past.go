@@ -268,7 +268,7 @@ func (p *past) verdict() verdict {
 		v.open = false
 	case len(p.theirs) > 1 && (hadSameValue || p.isShared(p.base)):
 		v.doubt = Conflict
-	case own == absent && p.mine.last().value != "["+p.mine[p.base.mine].value+"]": // a list of its value says nothing new
+	case own == absent:
 		v.doubt = NoBase
 	default: // the stages have always had values of their own
 		v.open = false
