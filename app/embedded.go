@@ -63,10 +63,14 @@ func (s *Server) openEmbedded(ctx context.Context, m *domainStates) error {
 		Clock:  s.opts.Clock, Logger: s.opts.Log, Fatal: s.opts.Fatal, OnFsync: s.observeFsync, Cluster: s.cluster.raftCluster(s.folder.Lost),
 		EnqueueTimeout: s.opts.WriteTimeout, ConfirmTimeout: s.opts.WriteTimeout, HeartbeatTimeout: s.opts.HeartbeatTimeout,
 	})
-	if err == nil {
-		e.hadState = e.AppliedIndex() > 0
+	if err != nil {
+		return err
 	}
-	return err
+	e.hadState = e.AppliedIndex() > 0
+	if e.clustered {
+		return nil // Run checks the start, when it can ask the other nodes
+	}
+	return e.CheckStart(ctx)
 }
 
 // Close implements backend.
@@ -81,6 +85,14 @@ func (e *embedded) Close() error {
 		closed = nil
 	}
 	return errors.Join(err, closed)
+}
+
+// checkStart returns an error if other nodes know that the embedded storage of this one is an older copy.
+func (s *Server) checkStart(ctx context.Context) error {
+	if e, ok := s.backend.(*embedded); ok {
+		return e.CheckStart(ctx)
+	}
+	return nil
 }
 
 // Files implements backend.

@@ -42,6 +42,9 @@ type Folder struct {
 	anchorInfo os.FileInfo
 	databases  Databases // nil with an external database
 
+	// absent lists the files that a start creates before its storage is checked. Close deletes them unless Watch was called.
+	absent []string
+
 	problem       atomic.Pointer[fault.Error]
 	record, saved record
 	saveFailed    bool
@@ -69,7 +72,7 @@ func Open(dir, storage string, log *slog.Logger) (*Folder, error) {
 	if !has(dir, nodeFile) {
 		r.GuardsProxies = true
 	}
-	f := &Folder{dir: dir, storage: storage, log: log, full: isFull, record: r, saved: r}
+	f := &Folder{dir: dir, storage: storage, log: log, full: isFull, record: r, saved: r, absent: absentFiles(dir)}
 	if f.full(dir) {
 		_ = os.Remove(filepath.Join(dir, reserveFile)) // an earlier start may have used it
 	}
@@ -86,6 +89,20 @@ func Open(dir, storage string, log *slog.Logger) (*Folder, error) {
 	return f, nil
 }
 
+func absentFiles(dir string) (paths []string) {
+	names := []string{tokenKeyFile}
+	if !has(dir, snapshotFolder) { // otherwise, a received snapshot may become the database
+		names = append(names, databaseFile)
+	}
+	for _, name := range names {
+		path := filepath.Join(dir, name)
+		if _, err := os.Lstat(path); errors.Is(err, os.ErrNotExist) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
 // Explain adds the cause to an error of the start if the disk is full, because SQLite's errors don't always name it.
 func (f *Folder) Explain(err error) error {
 	switch {
@@ -100,6 +117,7 @@ func (f *Folder) Explain(err error) error {
 
 // Watch starts to guard the files of the open storage, and records its use. The databases are nil with an external database.
 func (f *Folder) Watch(d Databases) (err error) {
+	f.absent = nil
 	name := nodeFile
 	if f.databases = d; d != nil {
 		name = logFile
@@ -114,9 +132,15 @@ func (f *Folder) Watch(d Databases) (err error) {
 	return nil
 }
 
-// Close releases the folder. It does nothing for a nil Folder.
+// Close releases the folder, after the storage. It does nothing for a nil Folder.
 func (f *Folder) Close() error {
-	if f == nil || f.anchor == nil {
+	if f == nil {
+		return nil
+	}
+	for _, path := range f.absent {
+		_ = os.Remove(path) // the start may have failed before it created the file
+	}
+	if f.anchor == nil {
 		return nil
 	}
 	return f.anchor.Close()

@@ -20,6 +20,8 @@ const (
 	logFile        = "raft.db"
 	databaseFile   = "nacre.db"
 	databaseIDFile = "database"
+	tokenKeyFile   = "token.key"
+	snapshotFolder = "snapshots"
 )
 
 // proofs has, for each storage, the file that shows that the storage was used. The server can't do without it.
@@ -28,7 +30,7 @@ var proofs = map[string]string{settings.StorageSQLite: logFile, settings.Storage
 // replaceable lists the files without which the server can start, with the effect of their loss.
 var replaceable = []struct{ name, effect string }{
 	{databaseFile, "the server needs a complete " + logFile + " to rebuild it"},
-	{"token.key", "tokens that it signed are invalid after a restart, so applications must log in again"},
+	{tokenKeyFile, "tokens that it signed are invalid after a restart, so applications must log in again"},
 	{"audit", "earlier entries of the audit log are lost"},
 }
 

@@ -263,6 +263,9 @@ func (m *Members) saveRemembered(before []byte) []byte {
 	if m.cfg.Dir == "" {
 		return nil
 	}
+	if m.cfg.Closed != nil && m.cfg.Closed() { // the node may yet be refused, which must leave its folder as it is
+		return before
+	}
 	m.mu.Lock()
 	list := make([]wireMember, 0, len(m.order))
 	for _, id := range m.order {

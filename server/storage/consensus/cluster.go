@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -80,12 +81,17 @@ type clusterState struct {
 	leaderChanged broadcaster // notifies when the leader may have changed
 
 	leaderless atomic.Pointer[time.Time] // time when the leader was lost; nil if one is known
-	stuck      atomic.Bool               // not applying entries, although the leader has more
+	stuck      atomic.Pointer[string]    // why the node doesn't follow a leader that it knows; nil if it does
 	removed    atomic.Bool               // this node is no longer a member
 
 	proposals chan proposal // for runRounds
 	forwarded chan struct{} // semaphore for groups forwarded by other nodes
 	started   chan struct{} // closed when raft is running
+
+	// admitted is closed by admit, when other members have confirmed that the log is no older copy. Until then, raft
+	// has no connections, so the node neither votes nor stores anything.
+	admitted chan struct{}
+	admit    func()
 
 	sent atomic.Uint64 // number of snapshots sent, used to number them
 }
@@ -99,8 +105,10 @@ func (n *Node) openCluster() error {
 	n.proposals = make(chan proposal)
 	n.forwarded = make(chan struct{}, maxForwarded)
 	n.started = make(chan struct{})
+	n.admitted = make(chan struct{})
+	n.admit = sync.OnceFunc(func() { close(n.admitted) })
 	n.reads.requested = make(chan struct{}, 1)
-	n.members.peers.seen = map[string]uint64{}
+	n.members.peers.seen = n.log.storedSeen()
 	n.members.peers.known = map[string]peer{}
 	n.members.peers.addresses = map[string]string{}
 	switch fresh, id := n.Fresh(), n.ClusterID(); {

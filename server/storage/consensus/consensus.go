@@ -140,6 +140,8 @@ type Node struct {
 	snaps *snapshots
 	fsm   *fsm
 
+	mayStart bool // CheckStart has passed
+
 	raft           atomic.Pointer[raft.Raft]
 	notReadyReason atomic.Pointer[string] // why the node is not ready; nil if it is ready
 	ready          chan struct{}          // closed when the node is ready for the first time
@@ -202,13 +204,13 @@ func (n *Node) open() (err error) {
 		}
 		last = n.snaps.mark()
 	}
+	if err := checkConsistent(dir, n.log.tail.Load(), last, image.Written()); err != nil {
+		return err
+	}
 	if n.cfg.Cluster != nil {
 		if err := n.openCluster(); err != nil {
 			return err
 		}
-	}
-	if err := checkConsistent(dir, n.log.tail.Load(), last, image.Written()); err != nil {
-		return err
 	}
 	if t := n.log.tail.Load(); last != nil && t.last < last.Index {
 		// The received snapshot is newer than the whole log. Delete all log entries, so that the log
@@ -219,6 +221,7 @@ func (n *Node) open() (err error) {
 		}
 	}
 	n.fsm.applied.Store(image.Written())
+	n.log.applied = n.AppliedIndex
 	for index, bytes := range sizes {
 		if last == nil || index > last.Index {
 			n.log.bytesSinceSnapshot.Add(bytes)

@@ -100,9 +100,12 @@ func (n *Node) notWritten(reason error) error {
 // notSent reports whether a call definitely didn't reach the other node.
 func notSent(err error) bool { return fault.CodeOf(err) == peercall.NotSent }
 
+// unanswered reports whether a call got no response from the other node.
+func unanswered(err error) bool { return notSent(err) || fault.CodeOf(err) == peercall.NoAnswer }
+
 // unreached describes why no leader accepted a request. lastErr is the error of the last attempt, if any.
 func (n *Node) unreached(lastErr error) string {
-	if notSent(lastErr) && n.Leader() != "" {
+	if unanswered(lastErr) && n.Leader() != "" {
 		return "this node cannot reach the leader: " + fault.TextOf(lastErr)
 	}
 	return n.noLeader()
@@ -180,6 +183,8 @@ type accepted struct {
 	Term  uint64 `json:"term,omitempty"`
 	// Refused, if set, says why the group was refused. It was then definitely not written.
 	Refused string `json:"refused,omitempty"`
+	// Unreached, with a read index, means that the leader's last call to the asking node failed.
+	Unreached bool `json:"unreached,omitempty"`
 }
 
 // forward sends an entry to the leader to append it to the log.

@@ -50,7 +50,10 @@ func LockDir(dir string) (*Lock, error) {
 }
 
 // Unlock releases the folder.
-func (l *Lock) Unlock() error { return platform.Unlock(l.f) }
+func (l *Lock) Unlock() error {
+	_ = l.f.Truncate(0) // the process ID is only for messages
+	return platform.Unlock(l.f)
+}
 
 func writeAt(f *os.File, text string) error {
 	_, err := f.WriteAt([]byte(text), 0)

@@ -57,6 +57,8 @@ type logStore struct {
 	extend func(f *os.File, from, size int64) error
 	// lost is Cluster.Lost, or nil.
 	lost func() error
+	// applied returns the index of the last applied entry. It is nil until the node is open.
+	applied func() uint64
 
 	mu     sync.Mutex // held during a write transaction
 	closed bool
@@ -471,6 +473,13 @@ func (s *logStore) DeleteRange(low, high uint64) error {
 	}
 	if high < t.last {
 		return fmt.Errorf("entries %d to %d are in the middle of the log", low, high)
+	}
+	if s.applied != nil && low <= s.applied() {
+		// Applied entries were acknowledged. A leader can only lack them if a majority has lost data.
+		err := fmt.Errorf("the leader lacks the acknowledged entries from %d on, and %s may be their last copy; the other nodes have lost data. "+
+			"Keep this data folder, and see `nacre cluster recover --help` to continue with its data", low, s.path)
+		s.failWith(err)
+		return err
 	}
 	// When a new leader overwrites entries, raft deletes the old ones and then stores the new ones. It can't handle
 	// a full disk in between, so allocate the space first.

@@ -3,7 +3,6 @@ package consensus
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"sync"
 	"time"
 
@@ -42,6 +41,8 @@ type peerState struct {
 	Applied uint64 `json:"applied"`         // last entry applied in memory
 	Writes  uint64 `json:"writes"`          // sequence number of its last durable log write
 	Hangs   bool   `json:"hangs,omitempty"` // its disk is not responding
+	// CutOff means that its calls to the leader have failed for cutOffTimeout.
+	CutOff bool `json:"cutOff,omitempty"`
 }
 
 // peer is what this node knows about another one.
@@ -71,6 +72,14 @@ func (p *peers) get(id string) (peer, bool) {
 	return known, ok && !known.lastAnswer.IsZero()
 }
 
+// failedLast reports whether the last request for the state of a node failed.
+func (p *peers) failedLast(id string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	known, asked := p.known[id]
+	return asked && known.reachableSince.IsZero()
+}
+
 // merge adds the received write counts to p.seen, keeping the higher count for each node.
 func (p *peers) merge(seen map[string]uint64) {
 	p.mu.Lock()
@@ -86,7 +95,7 @@ type stateRequest struct {
 }
 
 // serveState reports this node's state to the leader.
-func (m *memberManager) serveState(_ context.Context, _ string, body []byte) ([]byte, error) {
+func (m *memberManager) serveState(_ context.Context, from string, body []byte) ([]byte, error) {
 	var s stateRequest
 	if err := json.Unmarshal(body, &s); err != nil {
 		return nil, fault.Wrap(fault.Invalid, err, "unexpected request")
@@ -94,53 +103,17 @@ func (m *memberManager) serveState(_ context.Context, _ string, body []byte) ([]
 	m.peers.merge(s.Seen)
 	t := m.node.log.tail.Load()
 	if seen := s.Seen[m.node.id]; seen > t.tx {
-		// checkLogNotRolledBack missed this at startup, because none of the nodes that answered knew the higher
-		// write count.
 		err := m.staleLogError(seen, t.tx)
-		m.node.cfg.Fatal(err)
+		if m.node.raft.Load() != nil { // otherwise, CheckStart refuses, which leaves no files behind
+			m.node.cfg.Fatal(err)
+		}
 		return nil, fault.Wrap(fault.Conflict, err, "%v", err)
 	}
-	return json.Marshal(peerState{Last: t.last, Applied: m.node.AppliedIndex(), Writes: t.tx, Hangs: m.node.diskHangs()})
-}
-
-// serveSeen returns the highest number of durable writes that this node has seen for the calling node. Nodes call
-// it at startup.
-func (m *memberManager) serveSeen(_ context.Context, from string, _ []byte) ([]byte, error) {
-	m.peers.mu.Lock()
-	defer m.peers.mu.Unlock()
-	return json.Marshal(peerState{Writes: m.peers.seen[from]})
-}
-
-// checkLogNotRolledBack detects a log that was restored from an older copy. Before raft starts, it asks the other
-// members for this node's durable write count and checks whether any reports more writes than the log contains. It
-// only considers members that answer in time.
-func (m *memberManager) checkLogNotRolledBack(ctx context.Context, members []raft.Server) error {
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
-	defer cancel()
-	answers := make(chan uint64, len(members))
-	for _, s := range members {
-		go func() { // returns when ctx ends
-			var p peerState
-			if string(s.ID) != m.node.id {
-				if b, err := m.node.cfg.Cluster.Peers.Call(ctx, string(s.ID), methodSeen, nil); err == nil {
-					_ = json.Unmarshal(b, &p) // an invalid response counts as no information
-				}
-			}
-			answers <- p.Writes
-		}()
-	}
-	current := m.node.log.tail.Load().tx
-	for range members {
-		if seen := <-answers; seen > current {
-			return m.staleLogError(seen, current)
-		}
-	}
-	return nil
-}
-
-func (m *memberManager) staleLogError(seen, current uint64) *StateError {
-	return &StateError{Dir: m.node.cfg.Dir, Detail: fmt.Sprintf("%s has completed %d durable writes, but another node of the cluster "+
-		"has seen %d; an older copy was restored or data was lost, including acknowledged writes", logFile, current, seen)}
+	m.node.admit() // the members in this node's log may all have been replaced
+	return json.Marshal(peerState{
+		Last: t.last, Applied: m.node.AppliedIndex(), Writes: t.tx,
+		Hangs: m.node.diskHangs(), CutOff: m.node.reads.isCutOffFrom(from),
+	})
 }
 
 // run polls the members, promotes new ones and removes replaced ones while this node is the leader.
@@ -167,7 +140,29 @@ func (m *memberManager) run(ctx context.Context, r *raft.Raft) {
 			m.pollMembers(ctx)
 			m.promote(ctx, r)
 			m.removeReplaced(ctx, r)
+			m.yieldIfUnreachable(ctx, r)
 		}
+	}
+}
+
+// yieldIfUnreachable transfers leadership if most voters can't call this node, although it reaches them, as with a
+// closed peer port. Fewer voters would have no majority without this node.
+func (m *memberManager) yieldIfUnreachable(ctx context.Context, r *raft.Raft) {
+	voters, cutOff := m.node.Voters(), 0
+	for _, id := range voters {
+		p, ok := m.peers.get(id)
+		if ok && p.state.CutOff && elapsed(p.lastAnswer) < reachableWindow {
+			cutOff++
+		}
+	}
+	if cutOff <= len(voters)/2 {
+		return
+	}
+	m.node.cfg.Logger.Warn("most voters cannot reach this leader, check its peer port", "voters", len(voters), "cut_off", cutOff)
+	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
+	defer cancel()
+	if err := m.transfer(ctx, r, memberChange{}); err != nil {
+		m.node.cfg.Logger.Warn("leadership transfer failed", "error", err)
 	}
 }
 

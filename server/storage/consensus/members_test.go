@@ -262,63 +262,6 @@ func TestWipedNodeReplacesItsOldMember(t *testing.T) {
 	checkSequence(t, c.waitEqual(c.members...), 0, 20)
 }
 
-func TestRolledBackDataFolderIsRejected(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, 3, nil)
-	leader := c.leader(c.members...)
-	m := c.followers(leader)[0]
-	m.publish(t, 0, 10, 10)
-	m.stop()
-	older := fastDir(t)
-	if err := os.CopyFS(older, os.DirFS(m.dir)); err != nil {
-		t.Fatal(err)
-	}
-	m = c.restart(m)
-	c.ready(m)
-	m.publish(t, 10, 20, 10)
-	await.Until(t, func() error {
-		leader.members.peers.mu.Lock()
-		defer leader.members.peers.mu.Unlock()
-		if seen := leader.members.peers.seen[m.id]; seen < m.log.tail.Load().tx {
-			return fmt.Errorf("the leader has seen %d writes of it only", seen)
-		}
-		return nil
-	})
-	m.stop()
-	l := openLedger(t, filepath.Join(older, "image.json"))
-	cfg := testConfig(t, older, l)
-	id, stream := c.identify(older)
-	cfg.Cluster = &Cluster{Stream: stream, AddressOf: c.network.addressOf, Moved: c.network.movedFor(id), Peers: testPeers{c.network, id}}
-	n := mustNew(t, cfg)
-	var state *StateError
-	if err := n.Run(context.Background()); !errors.As(err, &state) {
-		t.Errorf("it runs, and says %v", err)
-	}
-	if err := errors.Join(n.Close(), stream.Close()); err != nil {
-		t.Error(err)
-	}
-	// A node that reaches no peer at startup learns of the rollback from the leader.
-	cfg.Cluster.Stream = c.network.listen(t, id)
-	died := make(chan error, 1)
-	cfg.Fatal = func(err error) { died <- err }
-	n = mustNew(t, cfg)
-	if _, err := n.members.serveState(context.Background(), leader.id, []byte(`{"seen":{"`+id+`":1}}`)); err != nil {
-		t.Error(err)
-	}
-	body, err := json.Marshal(stateRequest{Seen: map[string]uint64{id: n.log.tail.Load().tx + 1}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := n.members.serveState(context.Background(), leader.id, body); !errors.As(err, &state) || !errors.As(<-died, &state) {
-		t.Errorf("it goes on, and says %v", err)
-	}
-	if err := errors.Join(n.Close(), cfg.Cluster.Stream.Close()); err != nil {
-		t.Error(err)
-	}
-	c.ready(c.restart(m)) // the current folder is accepted
-	checkSequence(t, c.waitEqual(c.members...), 0, 20)
-}
-
 func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 3, nil)

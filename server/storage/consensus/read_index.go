@@ -5,10 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/failpoint"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
@@ -42,6 +44,9 @@ func (n *Node) Strong(ctx context.Context) error {
 		select {
 		case <-advanced:
 		case <-ctx.Done():
+			if n.LogFull() {
+				return fault.Wrap(fault.Unavailable, ctx.Err(), "this node cannot catch up with the leader: the disk of its data folder is full")
+			}
 			return fault.Wrap(fault.Unavailable, ctx.Err(), "this node is still catching up with the leader; try again in a moment")
 		}
 	}
@@ -55,6 +60,56 @@ type readIndexer struct {
 	mu        sync.Mutex
 	next      *round        // nil if no read is waiting
 	requested chan struct{} // signaled when `next` is set
+
+	failing atomic.Pointer[failingCalls] // nil if the last call to a leader was answered
+	// unreached is the time since when leaders say that they can't call this node; nil if they can.
+	unreached atomic.Pointer[time.Time]
+}
+
+// failingCalls describes consecutive calls to one leader that got no response.
+type failingCalls struct {
+	leader string
+	since  time.Time
+	err    error // of the last one
+}
+
+// cutOffTimeout is how long all calls to the leader must fail before a node counts as cut off from it.
+const cutOffTimeout = 3 * time.Second
+
+// noteCall records the result of a call to the leader that began at `start`.
+func (ri *readIndexer) noteCall(leader string, start time.Time, err error) {
+	if !unanswered(err) {
+		ri.failing.Store(nil)
+		return
+	}
+	if before := ri.failing.Load(); before != nil && before.leader == leader {
+		start = before.since
+	}
+	ri.failing.Store(&failingCalls{leader, start, err})
+}
+
+// failureOf returns why the last call to a leader got no response, or nil if it got one.
+func (ri *readIndexer) failureOf(leader string) error {
+	if f := ri.failing.Load(); f != nil && f.leader == leader {
+		return f.err
+	}
+	return nil
+}
+
+func (ri *readIndexer) isCutOffFrom(leader string) bool {
+	f := ri.failing.Load()
+	return f != nil && f.leader == leader && elapsed(f.since) >= cutOffTimeout
+}
+
+// isUnreachable reports whether this node has been able to call the leader, but not the reverse, for stuckTimeout.
+func (ri *readIndexer) isUnreachable() bool {
+	since := ri.unreached.Load()
+	return since != nil && elapsed(*since) >= stuckTimeout
+}
+
+func (ri *readIndexer) forgetFailures() {
+	ri.failing.Store(nil)
+	ri.unreached.Store(nil)
 }
 
 // A round obtains the read index once, for all reads that began before the round started.
@@ -76,7 +131,7 @@ func (ri *readIndexer) nextRound(ctx context.Context) (uint64, error) {
 	case <-next.done:
 		return next.index, next.err
 	case <-ctx.Done():
-		return 0, fault.Wrap(fault.Unavailable, ctx.Err(), "%s", ri.node.noLeader())
+		return 0, fault.Wrap(fault.Unavailable, ctx.Err(), "%s", ri.node.unreached(ri.failureOf(ri.node.Leader())))
 	case <-ri.node.done:
 		return 0, fault.New(fault.Unavailable, "the server is stopping; try another node")
 	}
@@ -110,9 +165,12 @@ func (ri *readIndexer) readIndex(ctx context.Context, r *raft.Raft) (uint64, err
 		var index uint64
 		switch {
 		case leader == ri.node.id:
+			ri.forgetFailures()
 			index, _, lastErr = ri.confirm(ctx, r)
 		case leader != "":
 			index, lastErr = ri.askLeader(ctx, leader)
+		default:
+			ri.forgetFailures()
 		}
 		if leader != "" && lastErr == nil {
 			return index, nil
@@ -130,7 +188,9 @@ func (ri *readIndexer) readIndex(ctx context.Context, r *raft.Raft) (uint64, err
 func (ri *readIndexer) askLeader(ctx context.Context, leader string) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
+	start := clock.Mono()
 	b, err := ri.node.cfg.Cluster.Peers.Call(ctx, leader, methodIndex, nil)
+	ri.noteCall(leader, start, err)
 	if err != nil {
 		return 0, err
 	}
@@ -138,12 +198,17 @@ func (ri *readIndexer) askLeader(ctx context.Context, leader string) (uint64, er
 	if err := json.Unmarshal(b, &a); err != nil {
 		return 0, err
 	}
+	if a.Unreached {
+		ri.unreached.CompareAndSwap(nil, &start)
+	} else {
+		ri.unreached.Store(nil)
+	}
 	ri.node.advanceCommitIndex(ctx, leader, a.Index, a.Term)
 	return a.Index, nil
 }
 
 // serveIndex returns the read index to a follower.
-func (ri *readIndexer) serveIndex(ctx context.Context, _ string, _ []byte) ([]byte, error) {
+func (ri *readIndexer) serveIndex(ctx context.Context, from string, _ []byte) ([]byte, error) {
 	r := ri.node.raft.Load()
 	if r == nil {
 		return nil, fault.New(fault.Unavailable, "the node is starting")
@@ -152,7 +217,7 @@ func (ri *readIndexer) serveIndex(ctx context.Context, _ string, _ []byte) ([]by
 	if err != nil {
 		return nil, fault.Wrap(fault.Unavailable, err, "node %s cannot confirm its read index: %v", ri.node.id, err)
 	}
-	return json.Marshal(accepted{Index: index, Term: term})
+	return json.Marshal(accepted{Index: index, Term: term, Unreached: ri.node.members.peers.failedLast(from)})
 }
 
 var errNotLeader = errors.New("not the leader")
@@ -228,7 +293,7 @@ func (ri *readIndexer) confirmsTerm(ctx context.Context, id string, term uint64)
 // serveTerm returns this node's current term. It is at least as high as any term in which the node has voted.
 func (ri *readIndexer) serveTerm(context.Context, string, []byte) ([]byte, error) {
 	r := ri.node.raft.Load()
-	if r == nil {
+	if r == nil || !ri.node.isAdmitted() {
 		return nil, fault.New(fault.Unavailable, "the node is starting")
 	}
 	return json.Marshal(accepted{Term: r.CurrentTerm()})

@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 const (
@@ -35,6 +33,9 @@ const (
 // must be called only once. The database must stay open until Run returns.
 func (n *Node) Run(ctx context.Context) error {
 	defer close(n.done)
+	if err := n.CheckStart(ctx); err != nil {
+		return err
+	}
 	// Database calls may continue briefly after ctx ends.
 	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
@@ -81,15 +82,6 @@ func (n *Node) start(transport raft.Transport) (*raft.Raft, error) {
 		if err := raft.BootstrapCluster(c, n.log, n.log, n.snaps, transport, configuration); err != nil {
 			return nil, err
 		}
-	}
-	configCopy := *c // GetConfiguration changes the config so that it can't be used to start raft
-	members, err := raft.GetConfiguration(&configCopy, n.fsm, n.log, n.log, n.snaps, transport)
-	if err != nil {
-		return nil, err
-	}
-	if others := len(members.Servers) - 1; others > 0 {
-		return nil, fault.New(fault.Conflict, "%s belongs to a cluster with %d other nodes and cannot write without them: start it with mode cluster; "+
-			"or, if they are permanently lost, see `nacre cluster recover --help`", n.cfg.Dir, others)
 	}
 	return raft.NewRaft(c, n.fsm, n.log, n.log, n.snaps, transport)
 }

@@ -29,7 +29,7 @@ const (
 
 // runClustered is Run for a cluster node.
 func (n *Node) runClustered(ctx context.Context, stopWork func()) error {
-	r, err := n.startClustered(ctx)
+	r, err := n.startClustered()
 	if err != nil {
 		return fmt.Errorf("start Raft: %w", err)
 	}
@@ -44,6 +44,11 @@ func (n *Node) runClustered(ctx context.Context, stopWork func()) error {
 	life, end := context.WithCancel(context.WithoutCancel(ctx)) // for goroutines that must outlive the leadership transfer
 	defer end()
 	parts.Go(n.net.run)
+	parts.Go(func() {
+		if err := n.members.awaitAdmission(life, n.configuration()); err != nil {
+			n.cfg.Fatal(err)
+		}
+	})
 	parts.Go(func() {
 		runRounds(life, n.proposals, func(entry []byte) raft.ApplyFuture { return r.Apply(entry, proposeTimeout) })
 	})
@@ -75,7 +80,7 @@ func (n *Node) runClustered(ctx context.Context, stopWork func()) error {
 }
 
 // startClustered starts raft for a cluster node.
-func (n *Node) startClustered(ctx context.Context) (*raft.Raft, error) {
+func (n *Node) startClustered() (*raft.Raft, error) {
 	c := n.raftConfig()
 	timeout := n.cfg.HeartbeatTimeout
 	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = timeout, timeout, timeout
@@ -90,17 +95,6 @@ func (n *Node) startClustered(ctx context.Context) (*raft.Raft, error) {
 		return nil, err
 	} else if term == 1 {
 		if err := n.undoInterruptedBootstrap(); err != nil {
-			return nil, err
-		}
-	}
-	if !n.Fresh() {
-		_, transport := raft.NewInmemTransport(raft.ServerAddress(n.id))
-		configCopy := *c // GetConfiguration changes the config so that it can't be used to start raft
-		members, err := raft.GetConfiguration(&configCopy, n.fsm, n.log, n.log, n.snaps, transport)
-		if err != nil {
-			return nil, err
-		}
-		if err := n.members.checkLogNotRolledBack(ctx, members.Servers); err != nil {
 			return nil, err
 		}
 	}
@@ -173,13 +167,12 @@ func (n *Node) commitTermMarker(ctx context.Context, r *raft.Raft) {
 	n.leaderChanged.notify()
 }
 
-const behind = "catching up with the leader; if this takes long, check for a full disk"
-
 // trackClusterReadiness updates the result of Ready until ctx ends.
 func (n *Node) trackClusterReadiness(ctx context.Context, r *raft.Raft) {
 	begin, first, led := n.cfg.Clock.Now(), true, ""
 	for {
 		leaderChange := n.leaderChanged.wait()
+		stuck := n.stuck.Load()
 		switch leader := n.leaderOf(r); {
 		case ctx.Err() != nil:
 			return
@@ -196,16 +189,20 @@ func (n *Node) trackClusterReadiness(ctx context.Context, r *raft.Raft) {
 		case leader == "":
 			n.notReady(n.noLeader())
 			led = ""
-		case led != "" && n.stuck.Load():
-			n.notReady(behind)
+		case n.reads.isUnreachable():
+			n.notReady("the leader cannot reach the peer port of this node; check the firewall and peer-addr")
+			led = ""
+		case led != "" && stuck != nil:
+			n.notReady(*stuck)
 			led = ""
 			continue
 		case led == "":
 			if err := n.Strong(ctx); err != nil {
-				n.notReady(behind)
+				n.notReady(fault.TextOf(err))
 				break
 			}
 			led = leader
+			n.stuck.Store(nil)
 			n.removed.Store(false)
 			n.notReadyReason.Store(nil)
 			if first {
@@ -232,7 +229,7 @@ const (
 )
 
 // detectStuckApplier detects, until ctx ends, that this node has stopped applying entries although the leader
-// has more, for example because its disk is full. The leader can't detect this, because the node still answers.
+// has more, for example because its disk is full, or that it can't call the leader. In both cases, its writes fail.
 func (n *Node) detectStuckApplier(ctx context.Context) {
 	ticker := time.NewTicker(lagCheckInterval)
 	defer ticker.Stop()
@@ -249,7 +246,11 @@ func (n *Node) detectStuckApplier(ctx context.Context) {
 		if at := n.AppliedIndex(); err == nil || at != applied || n.Leader() == "" {
 			applied, since = at, clock.Mono()
 		}
-		if stuck := clock.Mono().Sub(since) >= stuckTimeout; n.stuck.Swap(stuck) != stuck {
+		var reason *string
+		if err != nil && (elapsed(since) >= stuckTimeout || n.reads.isCutOffFrom(n.Leader())) {
+			reason = new(fault.TextOf(err))
+		}
+		if before := n.stuck.Swap(reason); (before == nil) != (reason == nil) {
 			n.leaderChanged.notify()
 		}
 	}

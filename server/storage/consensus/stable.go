@@ -8,8 +8,13 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// Set stores a value durably.
+// Set stores a value durably, unless it is already stored. Raft sets its term again whenever it reads the log,
+// which must not count as a write of a node that is then refused.
 func (s *logStore) Set(key, value []byte) error {
+	stored, ok := s.values.Load(string(key))
+	if ok && bytes.Equal(stored.([]byte), value) && s.failure.Load() == nil {
+		return nil
+	}
 	return s.setAll(map[string][]byte{string(key): value})
 }
 

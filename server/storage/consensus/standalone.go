@@ -45,7 +45,6 @@ func ReplayStandalone(cfg Config) (standalone bool, err error) {
 
 // isAlone reports whether a node that is not running is the only member of its group.
 func (n *Node) isAlone() (bool, error) {
-	_, transport := raft.NewInmemTransport(raft.ServerAddress(n.id))
-	members, err := raft.GetConfiguration(n.raftConfig(), n.fsm, n.log, n.log, n.snaps, transport)
-	return len(members.Servers) == 1, err
+	members, err := n.storedMembers()
+	return len(members) == 1, err
 }

@@ -69,8 +69,9 @@ var (
 )
 
 func (n *Node) newTransport(log *logger) *transport {
-	s := &stream{Stream: n.cfg.Cluster.Stream, dialTimeout: 2 * n.cfg.HeartbeatTimeout, open: map[net.Conn]bool{}}
-	t := &transport{node: n, stream: s, rpcs: make(chan raft.RPC), stop: make(chan struct{})}
+	stop := make(chan struct{})
+	s := &stream{Stream: n.cfg.Cluster.Stream, node: n, stop: stop, dialTimeout: 2 * n.cfg.HeartbeatTimeout, open: map[net.Conn]bool{}}
+	t := &transport{node: n, stream: s, rpcs: make(chan raft.RPC), stop: stop}
 	t.acked, t.unreachable, t.declined = map[raft.ServerID]uint64{}, map[raft.ServerID]bool{}, map[raft.ServerID]declinedOffer{}
 	t.NetworkTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		ServerAddressProvider: n, Logger: log, Stream: s, MaxPool: pooledConns, Timeout: ioTimeout,
@@ -244,9 +245,12 @@ func (t *transport) Close() error {
 	return err
 }
 
-// stream is a Stream that tracks its open connections, so that they can all be closed.
+// stream is a Stream that tracks its open connections, so that they can all be closed. It has none until the node is
+// admitted.
 type stream struct {
 	Stream
+	node *Node
+	stop <-chan struct{}
 	// dialTimeout limits connection attempts. Unreachable nodes are soon retried, possibly at a new address.
 	dialTimeout time.Duration
 
@@ -256,6 +260,10 @@ type stream struct {
 }
 
 func (s *stream) Accept() (net.Conn, error) {
+	select {
+	case <-s.node.admitted:
+	case <-s.stop:
+	}
 	c, err := s.Stream.Accept()
 	if err != nil {
 		return nil, err
@@ -265,6 +273,9 @@ func (s *stream) Accept() (net.Conn, error) {
 
 // Dial connects to the node with the given ID.
 func (s *stream) Dial(id raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+	if !s.node.isAdmitted() {
+		return nil, errors.New("waiting for a majority of the voters to answer on their peer ports")
+	}
 	c, err := s.Stream.Dial(string(id), min(timeout, s.dialTimeout))
 	if err != nil {
 		return nil, err

@@ -163,7 +163,10 @@ func (f *files) close() error {
 // temporary name and then renamed, so the file at cfg.Path is always complete. An empty or truncated file therefore
 // always means damage, never a new node.
 func ensure(ctx context.Context, cfg Config) error {
-	_, err := os.Stat(cfg.Path)
+	info, err := os.Stat(cfg.Path)
+	if err == nil && info.Size() == 0 { // SQLite would write a header, and delete the write-ahead log
+		return &CorruptError{Path: cfg.Path, What: "the file is empty"}
+	}
 	if err == nil {
 		return migrate(ctx, cfg.Path, cfg.VFS, modeWrite)
 	}

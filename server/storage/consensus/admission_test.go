@@ -1,0 +1,197 @@
+package consensus
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/nacre-server/nacre/internal/testutil/await"
+)
+
+// stopWithOlderCopy stops a follower, and returns it with a copy of its folder that lacks ten of twenty commands.
+func (c *testCluster) stopWithOlderCopy(t *testing.T) (m *member, older string) {
+	m = c.followers(c.leader(c.members...))[0]
+	m.publish(t, 0, 10, 10)
+	m.stop()
+	older = fastDir(t)
+	if err := os.CopyFS(older, os.DirFS(m.dir)); err != nil {
+		t.Fatal(err)
+	}
+	m = c.restart(m)
+	c.ready(m)
+	m.publish(t, 10, 20, 10)
+	for _, other := range c.followers(m) {
+		await.Until(t, func() error {
+			other.members.peers.mu.Lock()
+			defer other.members.peers.mu.Unlock()
+			if seen := other.members.peers.seen[m.id]; seen < m.log.tail.Load().tx {
+				return fmt.Errorf("node %s has seen only %d writes", other.id, seen)
+			}
+			return nil
+		})
+	}
+	m.stop()
+	return m, older
+}
+
+// open returns the node in dir without running it, and a function that closes it.
+func (c *testCluster) open(t *testing.T, dir string, fatal func(error)) (*Node, func()) {
+	cfg := testConfig(t, dir, openLedger(t, filepath.Join(dir, "image.json")))
+	id, stream := c.identify(dir)
+	cfg.Cluster = &Cluster{Stream: stream, AddressOf: c.network.addressOf, Moved: c.network.movedFor(id), Peers: testPeers{c.network, id}}
+	cfg.Fatal = fatal
+	n := mustNew(t, cfg)
+	return n, func() {
+		if err := errors.Join(n.Close(), stream.Close()); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func readLog(t *testing.T, dir string) []byte {
+	b, err := os.ReadFile(filepath.Join(dir, logFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return b
+}
+
+func TestOlderCopyIsRefusedAlikeOnEveryStart(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, nil)
+	m, older := c.stopWithOlderCopy(t)
+	before := readLog(t, older)
+	refusal := func() string {
+		n, closeNode := c.open(t, older, func(err error) { t.Error(err) })
+		defer closeNode()
+		ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
+		defer cancel()
+		err := n.Run(ctx)
+		if _, refused := errors.AsType[*StateError](err); !refused {
+			t.Fatalf("Run returned %v", err)
+		}
+		return err.Error()
+	}
+	first := refusal()
+	others := c.followers(m)
+	for _, other := range others {
+		other.stop()
+	}
+	for _, other := range others {
+		c.restart(other)
+	}
+	for range 20 {
+		if again := refusal(); again != first {
+			t.Fatalf("got %q after %q", again, first)
+		}
+	}
+	if !bytes.Equal(readLog(t, older), before) {
+		t.Error("a refused start wrote to the log")
+	}
+	c.ready(c.restart(m)) // the current folder is accepted
+	checkSequence(t, c.waitEqual(c.members...), 0, 20)
+}
+
+func TestOlderCopyHasNoRaftConnectionsUntilMembersAnswer(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 3, nil)
+	m, older := c.stopWithOlderCopy(t)
+	before := readLog(t, older)
+	var answering atomic.Bool
+	c.network.mu.Lock()
+	c.network.on = func(from, to, _ string, _ bool) error {
+		if to == m.id || from == m.id && !answering.Load() {
+			return errors.New("the peer port is closed")
+		}
+		return nil
+	}
+	c.network.mu.Unlock()
+	died := make(chan error, 1)
+	c.adjust = func(cfg *Config) { cfg.Fatal = func(err error) { died <- err } }
+	old := c.start(older)
+	asked := c.network.count(methodSeen)
+	await.True(t, "it has asked ten more times", func() bool { return c.network.count(methodSeen) >= asked+20 })
+	if leader := old.Leader(); leader != "" {
+		t.Errorf("it follows %s", leader)
+	}
+	answering.Store(true)
+	if err := await.Receive(t, "the refusal", died); !strings.Contains(err.Error(), "an older copy was restored") {
+		t.Error(err)
+	}
+	old.stop()
+	if !bytes.Equal(readLog(t, older), before) {
+		t.Error("it wrote to the log")
+	}
+}
+
+// pollAsLeader asks a node for its state, like a leader that has seen `more` writes than the node has.
+func pollAsLeader(t *testing.T, n *Node, more uint64) error {
+	body, _ := json.Marshal(stateRequest{Seen: map[string]uint64{n.id: n.log.tail.Load().tx + more}}) // has only numbers
+	_, err := n.members.serveState(t.Context(), "leader", body)
+	return err
+}
+
+func TestLeaderAdmitsNodeThatReachesNoMember(t *testing.T) {
+	t.Parallel()
+	n, closeNode := newCluster(t, 0, nil).open(t, fastDir(t), func(err error) { t.Error(err) })
+	defer closeNode()
+	if err := pollAsLeader(t, n, 0); err != nil || !n.isAdmitted() {
+		t.Errorf("got %v, admitted: %t", err, n.isAdmitted())
+	}
+}
+
+func TestLeaderStopsOlderCopy(t *testing.T) {
+	t.Parallel()
+	died := make(chan error, 1)
+	c := newCluster(t, 1, func(cfg *Config) { cfg.Fatal = func(err error) { died <- err } })
+	m := c.members[0]
+	var state *StateError
+	if err := pollAsLeader(t, m.Node, 1000); !errors.As(err, &state) || !errors.As(<-died, &state) {
+		t.Errorf("a running node: %v", err)
+	}
+	m.stop()
+	n, closeNode := c.open(t, m.dir, func(err error) { t.Error(err) })
+	defer closeNode()
+	if err := pollAsLeader(t, n, 1000); !errors.As(err, &state) || !errors.As(n.CheckStart(t.Context()), &state) {
+		t.Errorf("a starting node: %v", err)
+	}
+}
+
+// If a majority has lost data, its leader asks the node with the last copy to overwrite it.
+func TestAcknowledgedEntriesAreNeverOverwritten(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 1, nil)
+	m := c.members[0]
+	m.publish(t, 0, 10, 10)
+	m.stop()
+	l := m.ledger
+	if err := l.save(l.path); err != nil {
+		t.Fatal(err)
+	}
+	died := make(chan error, 1)
+	n, closeNode := c.open(t, m.dir, func(err error) { died <- err })
+	defer closeNode()
+	applied := n.AppliedIndex()
+	if err := n.log.StoreLog(&raft.Log{Index: applied + 1, Term: 9, Type: raft.LogNoop}); err != nil {
+		t.Fatal(err)
+	}
+	if err := n.log.DeleteRange(applied+1, applied+1); err != nil {
+		t.Errorf("an entry that was not applied: %v", err)
+	}
+	before := readLog(t, m.dir)
+	if err := n.log.DeleteRange(applied, applied); err == nil || !strings.Contains((<-died).Error(), filepath.Join(m.dir, logFile)) {
+		t.Errorf("an applied entry: %v", err)
+	}
+	if !bytes.Equal(readLog(t, m.dir), before) {
+		t.Error("the log was changed")
+	}
+}
