@@ -145,6 +145,7 @@ type Server struct {
 	timeline    *timeline.Service
 	nodes       *clusterquery.Nodes
 	fresh       *freshness // nil unless all nodes share a database
+	catchUp     *catchUp   // nil like fresh
 	namespaces  *namespace.Service
 	notify      *notify.Service
 	outages     *outage.Monitor
@@ -307,6 +308,7 @@ func (s *Server) build(ctx context.Context) (err error) {
 	s.readiness = &readiness{backend: s.backend, cluster: s.cluster, admin: s.admin, folder: s.folder, checked: &s.checked, unchanged: s.folder.LastReady() == releaseOf(s.settings)}
 	if s.backend.Shared() {
 		s.fresh = newFreshness(s.backend.Strong)
+		s.catchUp = newCatchUp(s.fresh, s.backend.Ready)
 	}
 	s.sender = notifications{s}.newSender()
 	s.prepareBackups()
@@ -362,6 +364,11 @@ func (s *Server) Run(ctx context.Context) error {
 		defer close(clusterEnded)
 		return s.cluster.run(nodesCtx)
 	})
+	if err := s.checkStart(ctx); err != nil { // before anything is written
+		stopNodes()
+		return errors.Join(err, nodes.Wait(), s.Close())
+	}
+	s.cluster.saveIncarnation(s.naming)
 	nodeEnded, serving := make(chan struct{}), make(chan struct{})
 	node.Go(func() error {
 		defer close(nodeEnded)
@@ -391,6 +398,7 @@ func (s *Server) Run(ctx context.Context) error {
 	s.times.Finish()
 	stopGroup()
 	err = errors.Join(err, group.Wait())
+	err = errors.Join(err, s.rescueLostFolder(ctx))
 	stopAudit() // only now, because the other parts write to the audit log
 	stopNode()
 	err = errors.Join(err, node.Wait())
@@ -408,6 +416,11 @@ func (s *Server) serve(ctx context.Context, serving chan<- struct{}) error {
 	}
 	s.cluster.waitForClients(ctx)
 	s.emptyGuard.Check(ctx)
+	if s.emptyGuard.IsWaiting() {
+		s.autoBackup.AcceptData()
+	} else if err == nil {
+		s.autoBackup.NoteLoaded()
+	}
 	stopSaving := s.keepLastKnown(ctx)
 	defer stopSaving()
 	if !s.backend.Shared() {

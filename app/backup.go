@@ -89,9 +89,10 @@ func (s *Server) newBackups(folder *backup.Folder) *backup.Service {
 // scheduleBackups returns nil without backup-dir. Backups continue if the data folder is lost or its disk is full.
 func (s *Server) scheduleBackups(folder *backup.Folder) *autobackup.Schedule {
 	return autobackup.New(autobackup.Config{
-		Folder: folder, Interval: s.settings.BackupInterval, Clock: s.opts.Clock, Log: s.opts.Log,
+		Folder: folder, DataDir: s.settings.DataDir, Interval: s.settings.BackupInterval, Clock: s.opts.Clock, Log: s.opts.Log,
 		ID: s.backups.ID, MasterKey: s.encryption.masterInUse, Write: s.backups.WriteArchive, Disk: platform.DiskOf,
 		IsEmpty: s.isEmpty, Changes: s.configChanges.Load,
+		Revision: func() (uint64, bool) { return s.configs.Revision(), len(s.backend.Voters()) == 1 },
 		Ready: func() bool {
 			return s.cluster.waiting() == nil && s.backend.Ready() == nil && !s.admin.Pending() && s.emptyGuard.Err() == nil
 		},

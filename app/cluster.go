@@ -136,11 +136,18 @@ func (n *clusterNode) startIncarnation(registry *naming.Registry) error {
 		n.log.Warn("reading the incarnation number failed, using the clock", "file", path)
 	}
 	registry.UseNode(n.backend.ID(), last)
-	// If this fails, for example because the disk is full, the node can still serve.
+	return nil
+}
+
+// saveIncarnation stores the incarnation of this run. If that fails, for example on a full disk, the node can still serve.
+func (n *clusterNode) saveIncarnation(registry *naming.Registry) {
+	if n == nil {
+		return
+	}
+	path := filepath.Join(n.settings.DataDir, incarnationFile)
 	if err := atomicfile.Write(path, fmt.Appendln(nil, registry.Copies().Incarnation())); err != nil {
 		n.log.Warn("saving the incarnation number failed, the next start uses the clock", "err", err)
 	}
-	return nil
 }
 
 // join starts gossip, now that the node's ID is known, and registers the methods that other nodes can call.

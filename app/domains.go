@@ -152,7 +152,7 @@ func (s *Server) buildDomains() *domainStates {
 		SessionIdle: set.ConsoleSessionIdle, TwoFactor: set.TwoFactor, TokenKeys: s.tokenKeys, NacosKey: nacosKey, Directory: s.directory, Log: s.opts.Log,
 		Refused:    func(code fault.Code) { s.metrics.Refused(string(code)).Inc() },
 		Denied:     s.recordAction,
-		CatchUp:    func(ctx context.Context) { s.fresh.CatchUp(ctx) },
+		CatchUp:    s.catchUpForLogins(),
 		DropDrafts: func(ctx context.Context, user string) error { return s.drafts.DropAll(ctx, user) },
 		Tokens:     tokens, Factors: factors, Keyring: s.encryption.ring(), PasswordCost: s.opts.PasswordCost,
 		SetUpKey: adminsetup.LinkKey(set, func() string {

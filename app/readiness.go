@@ -158,24 +158,10 @@ func (f *freshness) Strong(ctx context.Context) error {
 	}
 }
 
-const (
-	// catchUpTimeout outlasts an election, and is below the 3 s that SDKs wait for a response.
-	catchUpTimeout = 2500 * time.Millisecond
-	// outageAfter is the staleness from which no leader is expected soon.
-	outageAfter = 5 * time.Second
-)
-
-// CatchUp is like Strong for requests that must also be answered in an outage.
-func (f *freshness) CatchUp(ctx context.Context) {
-	if f == nil {
-		return
-	}
-	if stale := f.Staleness(); stale < 0 || stale > outageAfter {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
-	defer cancel()
-	_ = f.Strong(ctx)
+// isConfirmedSince reports whether a successful check began at a time of clock.Mono, or later.
+func (f *freshness) isConfirmedSince(t time.Time) bool {
+	confirmed := f.confirmed.Load()
+	return confirmed != 0 && confirmed >= int64(t.Sub(f.started))
 }
 
 // Staleness returns the time since this node was last confirmed to be up to date. It is negative if there has been

@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/app/memory"
 	"github.com/nacre-server/nacre/app/redirect"
 	"github.com/nacre-server/nacre/server/base/capacity"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/version"
@@ -36,7 +37,7 @@ func (s *Server) buildServers() (err error) {
 	set := s.settings
 	var catchUp func(context.Context)
 	if s.fresh != nil {
-		catchUp = s.fresh.CatchUp
+		catchUp = func(ctx context.Context) { _ = s.catchUp.Wait(ctx, clock.Mono()) } // these requests are also answered in an outage
 	}
 	s.ops = ops.New(ops.Deps{
 		Auth: set.Auth, Users: s.users,

@@ -1,6 +1,6 @@
 // Package autobackup writes verified backups to a folder on a schedule, and deletes old ones.
 //
-// The folder is the only state. File names have the ID of the cluster, so nodes can share a folder, and a server that
+// The folder is the only state of the schedule. File names have the ID of the cluster, so nodes can share a folder, and a server that
 // starts again after a loss never deletes the backups of the lost one. An empty server writes none.
 package autobackup
 
@@ -36,6 +36,7 @@ const (
 // Config configures a Schedule. All fields are required.
 type Config struct {
 	Folder   *backup.Folder
+	DataDir  string
 	Interval time.Duration
 	Clock    clock.Clock
 	Log      *slog.Logger
@@ -48,6 +49,8 @@ type Config struct {
 	// IsEmpty reports whether a backup would be empty. Changes counts the changes of configurations.
 	IsEmpty func() bool
 	Changes func() int64
+	// Revision returns the revision of the last change, and whether this is a single server with embedded storage.
+	Revision func() (revision uint64, isAlone bool)
 	// Write writes an archive.
 	Write func(context.Context, io.Writer) error
 	// Disk is platform.DiskOf.
@@ -60,19 +63,28 @@ type Schedule struct {
 	requested atomic.Bool
 	wake      chan struct{}
 
+	accepted atomic.Bool // see AcceptData
+
+	loaded        sync.Once // sets the next two fields
+	startRevision uint64
+	isAlone       bool
+
 	// Only Run uses these fields.
-	intact    map[file]bool
+	verified  map[file]verdict
+	compared  bool
+	newer     newerBackup
 	last      *baseline // as of the last backup or the start; nil until the node is ready
 	lookedAt  int64     // Config.Changes at the previous look
 	burstAt   time.Time // when the last burst got its backup
 	retryAt   time.Time
 	retryWait time.Duration
 
-	mu      sync.Mutex
-	newest  time.Time // zero if there is no backup
-	failure error
-	empty   bool
-	started time.Time // or when the server was last seen empty
+	mu        sync.Mutex
+	newest    time.Time // zero if there is no backup
+	failure   error
+	olderData []finding.Finding
+	empty     bool
+	started   time.Time // or when the server was last seen empty
 }
 
 // New creates a Schedule. It returns nil without a folder.
@@ -80,7 +92,7 @@ func New(c Config) *Schedule {
 	if c.Folder.Dir() == "" {
 		return nil
 	}
-	return &Schedule{cfg: c, started: c.Clock.Now(), intact: make(map[file]bool), wake: make(chan struct{}, 1)}
+	return &Schedule{cfg: c, started: c.Clock.Now(), verified: make(map[file]verdict), wake: make(chan struct{}, 1)}
 }
 
 // Run takes backups until ctx ends.
@@ -109,6 +121,7 @@ func (s *Schedule) Request() {
 	if s == nil {
 		return
 	}
+	s.AcceptData()
 	s.requested.Store(true)
 	select {
 	case s.wake <- struct{}{}:
@@ -133,6 +146,9 @@ func (s *Schedule) isAfterBurst(ctx context.Context, now time.Time, current base
 func (s *Schedule) step(ctx context.Context, ready bool) {
 	now := s.cfg.Clock.Now()
 	files := s.list(ctx, now)
+	if ready {
+		s.compareWithBackups(files)
+	}
 	var newest time.Time
 	if len(files) > 0 {
 		newest = files[0].at
@@ -200,13 +216,14 @@ func (s *Schedule) AgeSeconds() float64 {
 	return max(clock.Since(s.cfg.Clock, s.newest).Seconds(), 0)
 }
 
-// Findings reports a failed backup and an old one.
+// Findings reports a failed backup, an old one, and one that is newer than the data.
 func (s *Schedule) Findings() (list []finding.Finding) {
 	if s == nil {
 		return nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	list = append(list, s.olderData...)
 	since, failure := s.newest, s.failure
 	if failure != nil {
 		list = append(list, finding.BackupFailed.New("", failure, s.cfg.Folder.Dir()))

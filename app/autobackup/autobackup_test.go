@@ -30,14 +30,17 @@ type rig struct {
 	// The server has `configs` configurations, and other data unless it is `empty`.
 	configs, changes int64
 	empty            bool
+	revision         uint64
+	clustered        bool
 }
 
 func newRig(t *testing.T) *rig {
 	r := &rig{t: t, now: clock.NewFixed(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)), space: 1 << 30}
 	r.Schedule = New(Config{
-		Folder: backup.NewFolder(filepath.Join(t.TempDir(), "new")), Interval: time.Hour, Clock: r.now, Log: slog.New(slog.DiscardHandler),
+		Folder: backup.NewFolder(filepath.Join(t.TempDir(), "new")), DataDir: t.TempDir(), Interval: time.Hour, Clock: r.now, Log: slog.New(slog.DiscardHandler),
 		ID: func() string { return r.id }, MasterKey: func() string { return r.key }, Ready: func() bool { return true },
 		IsEmpty: func() bool { return r.empty }, Changes: func() int64 { return r.changes },
+		Revision: func() (uint64, bool) { return r.revision, !r.clustered },
 		Write: func(_ context.Context, to io.Writer) error {
 			w, err := backup.NewWriter(to, backup.Header{})
 			if err != nil || r.truncated {
@@ -46,6 +49,7 @@ func newRig(t *testing.T) *rig {
 			for i := range r.configs {
 				_ = w.Add(config.EntryChange{After: &config.Entry{Key: config.Key{DataID: fmt.Sprint(i)}}}) // Close repeats the error
 			}
+			w.Revision = r.revision
 			return w.Close()
 		},
 		Disk: func(string) (platform.Disk, error) {

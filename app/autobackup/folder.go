@@ -37,6 +37,12 @@ type file struct {
 	modifiedNs int64
 }
 
+// verdict is the result of verifying a file.
+type verdict struct {
+	intact   bool
+	revision uint64
+}
+
 // suffix returns the end of the names of this server's backups.
 func (s *Schedule) suffix() string { return fmt.Sprintf("-%.4x.gz", sha256.Sum256([]byte(s.cfg.ID()))) }
 
@@ -54,7 +60,7 @@ func (s *Schedule) list(ctx context.Context, now time.Time) (files []file) {
 			files = append(files, file{filepath.Join(s.cfg.Folder.Dir(), e.Name()), at, info.Size(), info.ModTime().UnixNano()})
 		}
 	}
-	maps.DeleteFunc(s.intact, func(f file, _ bool) bool { return !slices.Contains(files, f) })
+	maps.DeleteFunc(s.verified, func(f file, _ verdict) bool { return !slices.Contains(files, f) })
 	for len(files) > 0 && !s.isIntact(ctx, files[0]) {
 		files = files[1:]
 	}
@@ -62,14 +68,14 @@ func (s *Schedule) list(ctx context.Context, now time.Time) (files []file) {
 }
 
 func (s *Schedule) isIntact(ctx context.Context, f file) bool {
-	if intact, known := s.intact[f]; known {
-		return intact
+	if v, known := s.verified[f]; known {
+		return v.intact
 	}
-	err := verify(ctx, f.path)
+	revision, err := verify(ctx, f.path)
 	if err != nil && ctx.Err() == nil {
 		s.cfg.Log.Warn("backup is damaged, ignoring it", "file", f.path, "error", err)
 	}
-	s.intact[f] = err == nil
+	s.verified[f] = verdict{err == nil, revision}
 	return err == nil
 }
 
@@ -86,8 +92,12 @@ func (s *Schedule) room() (int64, error) {
 	return int64(min(d.Free, unlimited)) - int64(min(maxReserve, d.Total/5)), nil
 }
 
-// withoutLastResort hides the newest backup with configurations from deletion, if later ones have none.
+// withoutLastResort hides the newest backup with configurations from deletion, if later ones have none, and one
+// with changes that the server has lost.
 func (s *Schedule) withoutLastResort(ctx context.Context, files []file) []file {
+	if i := slices.IndexFunc(files, s.isNewerBackup); i > 0 {
+		files = slices.Concat(files[:i], files[i+1:])
+	}
 	i := slices.IndexFunc(files, func(f file) bool {
 		described := s.cfg.Folder.Describe(ctx, f.path)
 		return described.Contents.Configs > 0 || described.State == backup.FileUnknown

@@ -41,7 +41,8 @@ func (s *Schedule) take(ctx context.Context, now time.Time, earlier []file) (fil
 	if err := errors.Join(s.write(ctx, f), f.Close()); err != nil {
 		return file{}, err
 	}
-	if err := verify(ctx, f.Name()); err != nil {
+	revision, err := verify(ctx, f.Name())
+	if err != nil {
 		return file{}, fmt.Errorf("verify backup: %w", err)
 	}
 	info, err := os.Stat(f.Name())
@@ -53,7 +54,7 @@ func (s *Schedule) take(ctx context.Context, now time.Time, earlier []file) (fil
 	if err := os.Rename(f.Name(), made.path); err != nil {
 		return file{}, err
 	}
-	s.intact[made] = true
+	s.verified[made] = verdict{true, revision}
 	return made, platform.SyncDir(s.cfg.Folder.Dir())
 }
 
@@ -100,25 +101,25 @@ func (s *Schedule) removePartials() {
 	}
 }
 
-// verify decodes every row of a backup, and checks its counts and checksum.
-func verify(ctx context.Context, path string) error {
+// verify decodes every row of a backup, checks its counts and checksum, and returns its revision.
+func verify(ctx context.Context, path string) (revision uint64, _ error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	defer f.Close()
 	r, err := backup.NewReader(f)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	for ctx.Err() == nil {
 		_, _, err := r.Next()
 		if err == io.EOF { // not errors.Is: the error for a truncated file wraps it
-			return nil
+			return r.Revision, nil
 		}
 		if err != nil {
-			return err
+			return 0, err
 		}
 	}
-	return ctx.Err()
+	return 0, ctx.Err()
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/ldap/ldaptest"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/timeline"
 	"github.com/nacre-server/nacre/server/ops"
@@ -203,7 +204,7 @@ func TestLDAPSignInWithoutQuorum(t *testing.T) {
 	await.True(t, "the outage is noticed", func() bool { return s.srv.Ready() != nil })
 
 	succeed(t, signIn("anna", ldapPassword))
-	if err := signIn("anna", "wrong"); fault.KindOf(err) != fault.Denied {
+	if err := signIn("anna", "wrong"); fault.CodeOf(err) != auth.CodeOutOfDate {
 		t.Errorf("wrong password: %v", err)
 	}
 	if err := signIn("ben", ldapPassword); fault.KindOf(err) != fault.Unavailable {

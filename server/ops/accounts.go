@@ -54,6 +54,7 @@ func (o Accounts) Manage(c Caller) (*Administration, error) {
 	if err := c.allowAdmin(); err != nil {
 		return nil, err
 	}
+	_ = c.catchUp() // the request may name a new user or role; in an outage, it can still read
 	s := o.d.Users
 	return &Administration{s.Accounts, s, s.Sessions, s.TwoFactor, s.Directory, c.authActor()}, nil
 }
@@ -90,6 +91,7 @@ func (o Accounts) SetPassword(ctx context.Context, c Caller, name, password stri
 	if name == c.user.Name && !proven {
 		return fault.New(fault.Denied, "to change your own password, send the present one along: as curl -u does, or as the parameters username and password")
 	}
+	_ = c.catchUp() // the user may be new; in an outage, the write fails
 	return o.d.Users.Accounts.ResetPassword(ctx, c.authActor(), name, password)
 }
 
@@ -119,6 +121,11 @@ func (o Accounts) CreateToken(ctx context.Context, c Caller, r auth.TokenRequest
 		return "", nil, err
 	}
 	r.Creator = c.user
+	if o.d.Users.User(r.Owner) == nil {
+		if err := c.catchUp(); err != nil {
+			return "", nil, err
+		}
+	}
 	return o.d.Users.APITokens.Create(ctx, c.authActor(), r)
 }
 
@@ -132,6 +139,11 @@ func (o Accounts) DerivedTokens(c Caller, id string) []string {
 func (o Accounts) RevokeToken(ctx context.Context, c Caller, id string) (bool, error) {
 	if err := c.allowOwner(); err != nil {
 		return false, err
+	}
+	if o.d.Users.APITokens.Get(id) == nil {
+		if err := c.catchUp(); err != nil {
+			return false, err
+		}
 	}
 	return o.d.Users.APITokens.Revoke(ctx, c.authActor(), id)
 }

@@ -35,7 +35,7 @@ func (by *authority) denial(k config.Key) error {
 	if by.compares && by.caller.May(auth.View, auth.OfConfig(k)) {
 		return nil
 	}
-	return by.caller.denial(auth.Write, auth.OfConfig(k))
+	return by.caller.finalDenial(auth.Write, auth.OfConfig(k))
 }
 
 // candidate is a change on its way through admit and commit.

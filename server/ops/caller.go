@@ -5,7 +5,9 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
@@ -19,6 +21,8 @@ type Caller struct {
 	mode mode
 	user *auth.User
 	from Origin
+	// arrived is the clock.Mono of a signed-in caller's request, zero for other callers.
+	arrived time.Time
 	// standIn is set only within the operations of AI.
 	standIn *standIn
 }
@@ -50,7 +54,9 @@ type Origin struct {
 	SDK bool
 	// Forwarded means that a proxy forwarded the request, which is then treated as if authentication were on.
 	Forwarded bool
-	// Request may be nil.
+	// Inline is as in auth.Miss.
+	Inline bool
+	// Request may be nil. With one, a node catches up before it refuses a permission.
 	Request Request
 }
 
@@ -69,6 +75,9 @@ func (o *Ops) CallerOf(u *auth.User, from Origin) Caller {
 	switch {
 	case u != nil:
 		c.mode = signedIn
+		if from.Request != nil {
+			c.arrived = clock.Mono()
+		}
 	case c.isOpen():
 		c.mode = anonymous
 	}
@@ -83,6 +92,7 @@ func (o *Ops) System() Caller { return Caller{d: o.d, mode: system} }
 
 // Lasting returns a copy of c that can be kept after its request has ended, as for a subscription.
 func (c Caller) Lasting() Caller {
+	c.arrived = time.Time{}
 	c.from = Origin{IP: c.from.IP, Peer: c.from.Peer, Via: c.from.Via, Session: c.from.Session, Forwarded: c.from.Forwarded, Operator: strings.Clone(c.from.Operator)}
 	return c
 }
@@ -177,9 +187,27 @@ func (c Caller) denial(action string, r auth.Resource) error {
 	return a.Allow(action, c.deciding(r))
 }
 
-// allow is like denial, and records a refusal in the audit log.
+// catchUp waits for the users, roles and permissions that other nodes had acknowledged before the caller's request.
+// Only its first call in a request waits.
+func (c Caller) catchUp() error {
+	if c.arrived.IsZero() {
+		return nil
+	}
+	miss := auth.Miss{IP: cmp.Or(c.from.Peer, c.from.IP), Since: c.arrived, Inline: c.from.Inline}
+	return c.d.Users.CatchUp(context.Background(), miss)
+}
+
+// finalDenial is like denial, but catches up before it refuses. It returns an Unavailable fault if it can't.
+func (c Caller) finalDenial(action string, r auth.Resource) error {
+	if c.denial(action, r) == nil {
+		return nil
+	}
+	return cmp.Or(c.catchUp(), c.denial(action, r))
+}
+
+// allow is like finalDenial, and records a refusal in the audit log.
 func (c Caller) allow(action string, r auth.Resource) error {
-	err := c.denial(action, r)
+	err := c.finalDenial(action, r)
 	c.noteAccess(action, r, err)
 	return c.refused(r, err)
 }
@@ -201,6 +229,9 @@ func (c Caller) allowSome(action string, r auth.Resource) error {
 	if c.MaySome(action, r) {
 		return nil
 	}
+	if err := c.catchUp(); err != nil || c.MaySome(action, r) {
+		return err
+	}
 	return c.allow(action, r)
 }
 
@@ -208,6 +239,9 @@ func (c Caller) allowSome(action string, r auth.Resource) error {
 func (c Caller) allowAdmin() error {
 	if c.IsAdmin() {
 		return nil
+	}
+	if err := c.catchUp(); err != nil || c.IsAdmin() {
+		return err
 	}
 	if c.mode == signedIn {
 		if err := c.d.Users.RequireAdmin(c.user); err != nil {

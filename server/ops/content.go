@@ -155,7 +155,7 @@ type Lens struct {
 // Reveal returns a Lens that shows the secret of k with this name, or all for "". It records that in the audit log,
 // with the revision that the page shows (0 for the current one). It needs the permission to read.
 func (o Configs) Reveal(c Caller, k config.Key, revision uint64, name string) (Lens, error) {
-	err := c.denial(auth.Read, auth.OfConfig(k))
+	err := c.finalDenial(auth.Read, auth.OfConfig(k))
 	if c.audit(revealRecord(k, revision, name), err); err != nil {
 		return Lens{}, err
 	}

@@ -30,7 +30,7 @@ func (c Caller) noteAccess(action string, r auth.Resource, denial error) {
 	case c.user == nil, r.Kind == "", c.from.Via == journal.ByConsole, c.from.Via == journal.ByOwnAPI:
 	case denial == nil:
 		c.d.Diagnosis.Accepted(c.client(), action, r)
-	default:
+	case fault.KindOf(denial) == fault.Denied:
 		c.d.Diagnosis.Denied(c.client(), action, r, fault.TextOf(denial))
 	}
 }

@@ -19,6 +19,7 @@ type Logins struct {
 	Sessions     interface {
 		Use(token string) (*auth.User, *auth.Session, bool)
 		Find(token string) (*auth.User, *auth.Session, bool)
+		Await(ctx context.Context, token, ip string) error
 		Logout(ctx context.Context, token string) error
 	}
 	Setup interface {
@@ -34,6 +35,7 @@ type Logins struct {
 
 type identifier interface {
 	Identify(ctx context.Context, c auth.Credentials) (*auth.User, error)
+	CatchUp(ctx context.Context, m auth.Miss) error
 	Current(u *auth.User) *auth.User
 	RecordRejection(ctx context.Context, a auth.Attempt, err error) error
 }

@@ -1,6 +1,8 @@
 package ops
 
 import (
+	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -103,6 +105,10 @@ func listen(c Caller, ws []delivery.Watch, subscribe func([]delivery.Watch) ([]i
 		}
 		return subscribe(ws)
 	}
+	outOfDate := c.catchUp()
+	if errors.Is(outOfDate, auth.ErrMustWait) {
+		return nil, outOfDate
+	}
 	var readable []delivery.Watch
 	var index []int
 	for i, w := range ws {
@@ -113,7 +119,7 @@ func listen(c Caller, ws []delivery.Watch, subscribe func([]delivery.Watch) ([]i
 		}
 	}
 	if len(readable) == 0 {
-		return nil, errNoneReadable
+		return nil, cmp.Or(outOfDate, error(errNoneReadable))
 	}
 	c.noteAccess(auth.Read, auth.OfConfig(readable[0].Key), nil) // a success counts only after a refusal
 	changed, err := subscribe(readable)

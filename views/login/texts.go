@@ -14,6 +14,7 @@ type Texts struct {
 	DirectoryHint, DirectoryPassword         string
 	DirectoryDown                            string
 	WrongPassword                            string
+	WrongOrOutOfDate                         string
 	Locked                                   string // duration
 	Busy                                     string
 	SignedOut                                string
@@ -56,12 +57,13 @@ var english = Texts{
 	SSOScopes:     "%s. Allow this client the scopes %s, or set oidc-scopes",
 	SSORolesKept:  "Could not read your groups from the identity provider. Your roles are unchanged: %s",
 	DirectoryHint: "Sign in with your directory account.", DirectoryPassword: "You sign in with the password of your directory account. Change it there.",
-	DirectoryDown: "The directory server is not responding, so only local users can sign in. Try again later.",
-	WrongPassword: "Incorrect user name or password.",
-	Locked:        "Too many failed attempts. Try again in %s.",
-	Busy:          "Too many concurrent sign-ins. Try again in a few seconds.",
-	SignedOut:     "You have signed out.",
-	FreshTitle:    "Set up Nacre", FreshText: "No administrator exists yet. Open the one-time setup link that the server printed to its log. It looks like this:",
+	DirectoryDown:    "The directory server is not responding, so only local users can sign in. Try again later.",
+	WrongPassword:    "Incorrect user name or password.",
+	WrongOrOutOfDate: "Incorrect user name or password, or this node is out of date. Check them, or try another node.",
+	Locked:           "Too many failed attempts. Try again in %s.",
+	Busy:             "Too many concurrent sign-ins. Try again in a few seconds.",
+	SignedOut:        "You have signed out.",
+	FreshTitle:       "Set up Nacre", FreshText: "No administrator exists yet. Open the one-time setup link that the server printed to its log. It looks like this:",
 	FreshCommand: "For unattended installs, set NACRE_ADMIN_PASSWORD before the first start. The user name is nacos.",
 	SetUpTitle:   "Create administrator", SetUpText: "Administrators can read and change everything on this server.",
 	SetUpButton: "Create administrator", SetUpUser: "User name", SetUpPassword: "Password", SetUpAgain: "Confirm password",
@@ -97,12 +99,13 @@ var chinese = Texts{
 	SSOScopes:     "%s。请允许该客户端使用这些 scope：%s，或设置 oidc-scopes",
 	SSORolesKept:  "无法从身份提供方读取您的用户组，角色保持不变：%s",
 	DirectoryHint: "请使用企业目录账号登录。", DirectoryPassword: "您使用企业目录账号的密码登录，请在企业目录中修改密码。",
-	DirectoryDown: "目录服务器没有响应，目前只有本地用户可以登录，请稍后重试。",
-	WrongPassword: "用户名或密码错误。",
-	Locked:        "失败次数过多，请在 %s后重试。",
-	Busy:          "同时登录的请求过多，请几秒后重试。",
-	SignedOut:     "您已退出登录。",
-	FreshTitle:    "初始化 Nacre", FreshText: "尚未创建管理员。请打开服务器启动时写入日志的一次性链接，形式如下：",
+	DirectoryDown:    "目录服务器没有响应，目前只有本地用户可以登录，请稍后重试。",
+	WrongPassword:    "用户名或密码错误。",
+	WrongOrOutOfDate: "用户名或密码错误，或本节点的数据不是最新的。请检查后重试，或改用其他节点。",
+	Locked:           "失败次数过多，请在 %s后重试。",
+	Busy:             "同时登录的请求过多，请几秒后重试。",
+	SignedOut:        "您已退出登录。",
+	FreshTitle:       "初始化 Nacre", FreshText: "尚未创建管理员。请打开服务器启动时写入日志的一次性链接，形式如下：",
 	FreshCommand: "无人值守安装时，请在首次启动前设置 NACRE_ADMIN_PASSWORD，用户名为 nacos。",
 	SetUpTitle:   "创建管理员", SetUpText: "管理员可以读取和修改本服务器上的所有内容。",
 	SetUpButton: "创建管理员", SetUpUser: "用户名", SetUpPassword: "密码", SetUpAgain: "确认密码",

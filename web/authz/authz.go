@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/console/page/cookie"
 	"github.com/nacre-server/nacre/web/forwarded"
 	"github.com/nacre-server/nacre/web/mount"
 )
@@ -127,6 +128,11 @@ func (g *Guard) admit(c *fiber.Ctx) error {
 		return nil
 	}
 	login, err := g.identify(c, p)
+	if err == nil && g.require(c, login.User, who) != nil {
+		if err = g.Ops.Logins.CatchUp(c.UserContext(), auth.Miss{IP: g.ClientIP(c)}); err == nil {
+			login, err = g.identify(c, p) // with the current roles
+		}
+	}
 	if err != nil {
 		return err
 	}
@@ -135,23 +141,38 @@ func (g *Guard) admit(c *fiber.Ctx) error {
 	if u.Token != nil {
 		c.SetUserContext(journal.WithToken(c.UserContext(), u.Token.Name))
 	}
-	action := auth.Read
-	if strings.HasPrefix(c.Path(), "/nacre/") { // this API hides secrets
-		action = auth.View
-	}
-	if err = g.Ops.CallerOf(u, ops.Origin{}).Require(who, action); err == nil {
+	if err = g.require(c, u, who); err == nil {
 		return nil
 	}
 	return g.Ops.Logins.RecordRejection(c.UserContext(), auth.Attempt{Name: u.Name, IP: g.ClientIP(c), Request: c.Method() + " " + c.Path()}, err)
 }
 
+func (g *Guard) require(c *fiber.Ctx, u *auth.User, who ops.Audience) error {
+	action := auth.Read
+	if strings.HasPrefix(c.Path(), "/nacre/") { // this API hides secrets
+		action = auth.View
+	}
+	return g.Ops.CallerOf(u, ops.Origin{}).Require(who, action)
+}
+
+// person is like Person, but catches up if the session is unknown.
+func (g *Guard) person(c *fiber.Ctx) (*auth.User, *auth.Session, error) {
+	if g.Person == nil {
+		return nil, nil, nil
+	}
+	var err error
+	if token := cookie.Session(c); token != "" {
+		err = g.Ops.Logins.Sessions.Await(c.UserContext(), token, g.ClientIP(c))
+	}
+	u, session := g.Person(c)
+	return u, session, err
+}
+
 func reads(c *fiber.Ctx) bool { return c.Method() == fiber.MethodGet || c.Method() == fiber.MethodHead }
 
 func (g *Guard) hasCredentials(c *fiber.Ctx, p *nacos.Params) bool {
-	if g.Person != nil {
-		if u, _ := g.Person(c); u != nil {
-			return true
-		}
+	if u, _, err := g.person(c); u != nil || err != nil {
+		return true
 	}
 	return cmp.Or(c.Get(fiber.HeaderAuthorization), either(c, p, "accessToken"), either(c, p, "username")) != ""
 }
@@ -180,9 +201,12 @@ func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (*nacos.Login, error) {
 			return &nacos.Login{User: u, Password: g.sentPassword(c, u, said)}, nil
 		}
 	}
-	if g.Person != nil && reads(c) {
-		if u, session := g.Person(c); u != nil {
+	if reads(c) {
+		switch u, session, err := g.person(c); {
+		case u != nil:
 			return &nacos.Login{User: u, Session: session.ID}, nil
+		case err != nil && cmp.Or(said.Token, bearer, said.Name) == "":
+			return nil, err
 		}
 	}
 	if g.CanServe != nil && g.Ops.Logins.Setup.Needed() {

@@ -22,10 +22,13 @@ func AddToFeed(r fiber.Router, path string, cfg Config) {
 			return c.Next()
 		}
 		login := &nacos.Login{}
-		if u, session := g.Person(c); u != nil {
+		u, session, outOfDate := g.person(c)
+		if u != nil {
 			login.User, login.Session = u, session.ID
 		} else if token := nacos.AccessToken(c); token != "" {
-			login.User, err = g.Ops.Logins.AccessTokens.Verify(token)
+			login.User, err = g.Ops.Logins.AccessTokens.Check(c.UserContext(), token, auth.Miss{IP: g.ClientIP(c)})
+		} else if outOfDate != nil {
+			err = outOfDate
 		} else if cookie.Session(c) != "" || mount.IsConsole(c.Context()) {
 			err = fault.New(fault.Denied, "sign in to see the live feed").WithCode(auth.CodeMayNot)
 		}
@@ -35,6 +38,8 @@ func AddToFeed(r fiber.Router, path string, cfg Config) {
 			return c.Next()
 		case strings.HasPrefix(path, "/nacre/"):
 			return g.refuse(c, err)
+		case fault.KindOf(err) == fault.Unavailable:
+			return c.Status(fiber.StatusServiceUnavailable).SendString(fault.TextOf(err) + "\n")
 		}
 		return c.Status(fiber.StatusForbidden).SendString(fault.TextOf(err) + "\n")
 	})

@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"sync"
@@ -77,7 +78,31 @@ func (at *AccessTokens) Issue(u *User) (string, error) {
 	return t.SignedString(keys[0])
 }
 
-// Verify returns the user of an access token or an API token. It returns a Denied fault if the token wasn't
+// These refusals can come from a node that hasn't received a new token or user yet.
+var (
+	errUnknownToken = fault.New(fault.Denied, invalidTokenText).WithCode(CodeForged)
+	errUnknownOwner = fault.New(fault.Denied, "the owner of the API token no longer exists").WithCode(CodeExpired)
+	errUnknownUser  = fault.New(fault.Denied, "the user of the access token no longer exists").WithCode(CodeExpired)
+)
+
+const invalidTokenText = "invalid API token; it may have been revoked"
+
+// Check is like Verify, but catches up before it refuses a token or user that this node doesn't know. It can also
+// return the faults of Service.CatchUp.
+func (at *AccessTokens) Check(ctx context.Context, token string, m Miss) (*User, error) {
+	u, err := at.Verify(token)
+	isMiss := errors.Is(err, errUnknownToken) || errors.Is(err, errUnknownOwner) || errors.Is(err, errUnknownUser)
+	if !isMiss {
+		return u, err
+	}
+	if err := at.CatchUp(ctx, m); err != nil {
+		return nil, err
+	}
+	return at.Verify(token)
+}
+
+// Verify returns the user of an access token or an API token. It reads memory only.
+// It returns a Denied fault if the token wasn't
 // issued by this server (CodeForged), or if it has expired or its user was deleted (CodeExpired). It returns
 // an Unavailable fault while the signing key isn't loaded.
 func (at *AccessTokens) Verify(token string) (*User, error) {
@@ -107,7 +132,7 @@ func (at *AccessTokens) Verify(token string) (*User, error) {
 	}
 	u := at.state.User(c.user)
 	if u == nil || !c.issuedTo(u, at.state.wasRemoved(c.user)) {
-		return nil, fault.New(fault.Denied, "the user of the access token no longer exists").WithCode(CodeExpired)
+		return nil, errUnknownUser
 	}
 	if u.Disabled() {
 		return nil, fault.New(fault.Denied, "the user of the access token is disabled in the LDAP directory").WithCode(CodeExpired)

@@ -82,8 +82,11 @@ type tokenHolder struct {
 func (a *APITokens) verify(secret string) (*User, error) {
 	now := clock.Millis(a.clock)
 	t := a.tokens.Use(secret, now)
-	if t == nil || t.Parents != nil && a.revoked(t) {
-		return nil, fault.New(fault.Denied, "invalid API token; it may have been revoked").WithCode(CodeForged)
+	switch {
+	case t == nil && apitoken.IsSecret(secret):
+		return nil, errUnknownToken
+	case t == nil, t.Parents != nil && a.revoked(t):
+		return nil, fault.New(fault.Denied, invalidTokenText).WithCode(CodeForged)
 	}
 	if t.Expired(now) {
 		return nil, fault.New(fault.Denied, "the API token %q expired at %s; create a new one", t.Name, time.UnixMilli(t.ExpiresMs).UTC().Format(time.RFC3339)).WithCode(CodeExpired)
@@ -91,7 +94,7 @@ func (a *APITokens) verify(secret string) (*User, error) {
 	if u := a.userOf(t); u != nil {
 		return u, nil
 	}
-	return nil, fault.New(fault.Denied, "the owner of the API token no longer exists").WithCode(CodeExpired)
+	return nil, errUnknownOwner
 }
 
 // revoked reports whether a token or one of its parents was revoked. Revoke misses a child that is just being created.

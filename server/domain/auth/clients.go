@@ -46,7 +46,7 @@ const (
 type Clients struct {
 	*store
 	log       *SecurityLog
-	apiTokens *APITokens
+	tokens    *AccessTokens
 	twoFactor *TwoFactor
 	directory *Directory
 
@@ -70,11 +70,11 @@ type checkedLogin struct {
 	user string
 }
 
-func newClients(st *store, log *SecurityLog, tokens *APITokens, tf *TwoFactor, d *Directory) *Clients {
+func newClients(st *store, log *SecurityLog, tokens *AccessTokens, tf *TwoFactor, d *Directory) *Clients {
 	salt := make([]byte, sha256.Size)
 	_, _ = rand.Read(salt) // never fails
 	return &Clients{
-		store: st, log: log, apiTokens: tokens, twoFactor: tf, directory: d,
+		store: st, log: log, tokens: tokens, twoFactor: tf, directory: d,
 		salt: salt, networks: lockout.New(maxGuesses), names: lockout.New(maxGuesses),
 		hasher:  passwords.NewHasher(max(1, runtime.GOMAXPROCS(0)/2), maxWaitingClients),
 		results: make(map[[sha256.Size]byte]checkedLogin),
@@ -129,10 +129,12 @@ func (cl *Clients) remember(key [sha256.Size]byte, result checkedLogin) {
 //
 // The password can also be an API token of the user. If the user logs in with a second factor, Check accepts
 // only such a token, and otherwise returns a Denied fault with code CodeNeedsCode. For a token that has
-// ended, it returns the fault of AccessTokens.Verify.
+// ended, it returns the fault of AccessTokens.Check.
+//
+// A node that can't catch up returns the fault of Service.CatchUp instead of CodeLogin.
 func (cl *Clients) Check(ctx context.Context, name, password, ip string) (*User, error) {
 	if apitoken.IsSecret(password) {
-		u, err := cl.apiTokens.verify(password)
+		u, err := cl.tokens.Check(ctx, password, Miss{IP: ip})
 		if err == nil && u.Name != name && u.ShortName() != name {
 			return nil, invalidCredentials()
 		}
@@ -141,8 +143,9 @@ func (cl *Clients) Check(ctx context.Context, name, password, ip string) (*User,
 	at, now := lockout.Network(ip), cl.clock.Now()
 	u, hash, key := cl.lookUp(name, password)
 	c := cl.cachedResult(key)
-	if c.result == notChecked && cl.networks.LockedFor(at, now) == 0 {
-		cl.catchUp(ctx)
+	var outOfDate error
+	if c.result != correctPassword {
+		outOfDate = cl.CatchUp(ctx, Miss{IP: ip})
 		u, hash, key = cl.lookUp(name, password)
 		c = cl.cachedResult(key)
 	}
@@ -180,6 +183,9 @@ func (cl *Clients) Check(ctx context.Context, name, password, ip string) (*User,
 		u = cl.state.User(c.user)
 	}
 	if c.result != correctPassword || u == nil || u.Disabled() {
+		if outOfDate != nil {
+			return nil, outOfDate
+		}
 		return nil, invalidCredentials()
 	}
 	cl.log.logDefaultPassword(name, password)

@@ -2,6 +2,7 @@ package auth
 
 import (
 	"context"
+	"errors"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -12,24 +13,26 @@ type Credentials struct {
 	Token, Name, Password string
 	// IP is the address of the application.
 	IP string
+	// Inline is as in Miss. Credentials with a password must not have it.
+	Inline bool
 }
 
 // Identify authenticates an application and returns its user. It accepts a valid token or, without one, a
-// correct password. If both fail, it returns the fault of AccessTokens.Verify for the token. If there is no
+// correct password. If both fail, it returns the fault of AccessTokens.Check for the token. If there is no
 // token, it returns the fault of Clients.Check. Without any credentials, it returns a Denied fault with code
 // CodeLogin.
 func (s *Service) Identify(ctx context.Context, c Credentials) (*User, error) {
 	u, err := s.identify(ctx, c)
-	if err != nil {
+	if err != nil && !errors.Is(err, ErrMustWait) {
 		return nil, s.RecordRejection(ctx, Attempt{Name: c.Name, IP: c.IP}, err)
 	}
-	return u, nil
+	return u, err
 }
 
 func (s *Service) identify(ctx context.Context, c Credentials) (*User, error) {
 	hasPassword := c.Name != "" && c.Password != ""
 	if c.Token != "" {
-		u, err := s.AccessTokens.Verify(c.Token)
+		u, err := s.AccessTokens.Check(ctx, c.Token, Miss{IP: c.IP, Inline: c.Inline})
 		if err != nil && hasPassword {
 			if u, wrong := s.Clients.Check(ctx, c.Name, c.Password, c.IP); wrong == nil {
 				return u, nil

@@ -35,7 +35,7 @@ type Logins struct {
 // WithPassword opens a session and returns its token, which is not stored anywhere. For unknown users and
 // wrong passwords it returns the same Denied fault with code CodeLogin, after the same time. Local users take
 // precedence over LDAP users. If the directory is down, WithPassword returns an Unavailable fault with code
-// CodeDirectory.
+// CodeDirectory. A node that can't catch up returns the fault of Service.CatchUp instead of CodeLogin.
 //
 // A user name is locked after 5 failures, even if no such user exists, and an address after 20. WithPassword
 // then returns a Limited fault with code CodeLocked; see lockout.RetryAfter. If there are too many concurrent
@@ -60,6 +60,12 @@ func (l *Logins) WithPassword(ctx context.Context, name, password, ip, agent str
 // see WithPassword.
 func (l *Logins) WithCode(ctx context.Context, challenge, code, ip, agent string) (string, error) {
 	u, f := l.twoFactor.challenged(challenge)
+	if u == nil {
+		if err := l.CatchUp(ctx, Miss{IP: ip}); err != nil {
+			return "", err
+		}
+		u, f = l.twoFactor.challenged(challenge)
+	}
 	if u == nil {
 		return "", fault.New(fault.Denied, "the login took too long; enter your password again").WithCode(CodeChallenge)
 	}
@@ -137,8 +143,13 @@ func (l *Logins) verify(ctx context.Context, name, password, ip string) (_ *User
 	if err != nil {
 		return nil, err
 	}
-	defer func() { end(err) }()
-	l.catchUp(ctx)
+	outOfDate := l.CatchUp(ctx, Miss{IP: ip})
+	defer func() {
+		end(err) // a guess counts even if this node can't be sure
+		if outOfDate != nil && fault.CodeOf(err) == CodeLogin {
+			err = outOfDate
+		}
+	}()
 	u := l.state.User(name)
 	hash := hashToCompare(l.hasher, u)
 	same, err := l.hasher.Matches(ctx, hash, password)

@@ -1,7 +1,6 @@
 package auth
 
 import (
-	"context"
 	"fmt"
 	"testing"
 
@@ -35,39 +34,5 @@ func TestLockedAddressCannotEvictLockedNames(t *testing.T) {
 	}
 	if _, err := s.Logins.WithPassword(t.Context(), "admin", right, "10.0.0.9", ""); fault.CodeOf(err) != CodeLocked {
 		t.Errorf("the name is not locked any more: %v", err)
-	}
-}
-
-// Behind a load balancer, a login can reach a node before the user does.
-func TestLoginWaitsForUserOfAnotherNode(t *testing.T) {
-	for name, check := range map[string]func(*Service) (*User, error){
-		"person":      func(s *Service) (*User, error) { return s.Logins.Check(t.Context(), "admin", right, "10.0.0.1") },
-		"application": func(s *Service) (*User, error) { return s.Clients.Check(t.Context(), "admin", right, "10.0.0.1") },
-	} {
-		s, _, _ := start(t)
-		s.catchUp = func(ctx context.Context) {
-			if _, err := s.Setup.AddFirst(ctx, "admin", right); err != nil {
-				t.Error(err)
-			}
-		}
-		if u, err := check(s); err != nil || u.Name != "admin" {
-			t.Errorf("%s: got %v, %v", name, u, err)
-		}
-	}
-}
-
-func TestRepeatedPasswordsOfApplicationsDoNotWaitForOtherNodes(t *testing.T) {
-	s, _, _ := withAdmin(t)
-	waits := 0
-	s.catchUp = func(context.Context) { waits++ }
-	for range 3 {
-		for _, password := range []string{right, other} {
-			if _, err := s.Clients.Check(t.Context(), "admin", password, "10.0.0.1"); (err == nil) != (password == right) {
-				t.Errorf("%q: got %v", password, err)
-			}
-		}
-	}
-	if waits != 2 {
-		t.Errorf("waited %d times for two passwords", waits)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/domain/auth/authpb"
+	"github.com/nacre-server/nacre/server/domain/auth/lockout"
 	"github.com/nacre-server/nacre/server/domain/auth/passwords"
 	"github.com/nacre-server/nacre/server/domain/auth/twofactor"
 )
@@ -51,9 +52,9 @@ type Options struct {
 	// DropDrafts, if not nil, deletes the drafts of a user. It is called after a user was deleted and before
 	// a user is created, so that a new user doesn't get the drafts of an earlier user with the same name.
 	DropDrafts func(ctx context.Context, user string) error
-	// CatchUp waits briefly for the changes that other nodes have acknowledged. It is called before a password is
-	// compared, because the user or the password may be new. Default: it returns at once.
-	CatchUp func(context.Context)
+	// CatchUp waits briefly for the changes that other nodes had acknowledged at a time of clock.Mono, or returns why it
+	// can't. It must limit its own work, because any wrong credentials call it. It is nil if only this node writes.
+	CatchUp func(ctx context.Context, since time.Time) error
 	// SetUpKey, if not nil, returns a secret key that all nodes of the cluster share, or nil if there is none. With
 	// this key, the setup link of one node works on all nodes.
 	SetUpKey func() []byte
@@ -113,7 +114,8 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 		localToken: rand.Text(), sharedKey: o.SetUpKey,
 	}
 	s.Directory = &Directory{store: st, log: log, hasher: hasher, accounts: s.Accounts, ldap: o.Directory}
-	s.Clients = newClients(st, log, s.APITokens, s.TwoFactor, s.Directory)
+	s.Clients = newClients(st, log, s.AccessTokens, s.TwoFactor, s.Directory)
+	st.addressGuards = []*lockout.Guard{attempts.byIP, s.Clients.networks}
 	s.Logins = &Logins{
 		store: st, log: log, hasher: hasher, attempts: attempts, accounts: s.Accounts, sessions: s.Sessions,
 		twoFactor: s.TwoFactor, directory: s.Directory, clients: s.Clients,
@@ -132,9 +134,6 @@ func (o *Options) setDefaults() {
 	if o.TokenKeys == nil {
 		keys := [][]byte{[]byte(rand.Text())}
 		o.TokenKeys = func() [][]byte { return keys }
-	}
-	if o.CatchUp == nil {
-		o.CatchUp = func(context.Context) {}
 	}
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
@@ -171,7 +170,8 @@ type store struct {
 	clock         clock.Clock
 	journal       journal.Journal
 	submitTimeout time.Duration
-	catchUp       func(context.Context)
+	catchUp       func(context.Context, time.Time) error
+	addressGuards []*lockout.Guard
 	outage        *Outage
 }
 

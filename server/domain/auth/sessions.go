@@ -77,6 +77,18 @@ func (s *Sessions) find(token string, used bool) (*User, *Session, bool) {
 	return s.outage.find(id[:], used)
 }
 
+// Await catches up if this node doesn't know the session of a token. It returns the fault of Service.CatchUp, except
+// during an outage, when the user can sign in again.
+func (s *Sessions) Await(ctx context.Context, token, ip string) error {
+	if _, _, known := s.Find(token); known || token == "" {
+		return nil
+	}
+	if err := s.CatchUp(ctx, Miss{IP: ip}); err != nil && !s.outage.isActive() {
+		return err
+	}
+	return nil
+}
+
 // Admits reports whether the session with this ID is active and its user doesn't have to set up a second factor first.
 // It doesn't count as use of the session.
 func (s *Sessions) Admits(id string) bool {

@@ -22,7 +22,7 @@ func (s *Server) authenticate(ctx context.Context, c *Conn, m *payload.Message) 
 	if scheme, rest, _ := strings.Cut(m.Header("Authorization"), " "); token == "" && strings.EqualFold(scheme, "Bearer") {
 		token = strings.TrimSpace(rest)
 	}
-	u, err := s.cfg.Ops.Logins.Identify(ctx, auth.Credentials{Token: token, Name: m.Header("username"), Password: m.Header("password"), IP: c.link.ip})
+	u, err := s.cfg.Ops.Logins.Identify(ctx, auth.Credentials{Token: token, Name: m.Header("username"), Password: m.Header("password"), IP: c.link.ip, Inline: isInline(ctx)})
 	if err != nil {
 		client := diagnosis.Client{IP: c.Client.IP, App: c.Client.App, User: m.Header("username"), SDK: true}
 		s.cfg.Ops.Clients.NoteLogin(client, c.Client.Tenant, err)
@@ -61,12 +61,26 @@ func (s *Server) userDeleted(c *Conn) bool {
 // caller returns the sender of a request, which may be nil. `claimed` is the unverified name in the request, which
 // counts only if authentication is off.
 func (c *Conn) caller(u *auth.User, r ops.Request, claimed string) ops.Caller {
-	return c.srv.cfg.Ops.CallerOf(u, ops.Origin{IP: c.Client.IP, Peer: c.link.ip, Via: journal.ByGRPC, App: c.Client.App, SDK: true, Operator: claimed, Request: r})
+	return c.srv.cfg.Ops.CallerOf(u, c.origin(r, claimed))
 }
+
+func (c *Conn) origin(r ops.Request, claimed string) ops.Origin {
+	return ops.Origin{IP: c.Client.IP, Peer: c.link.ip, Via: journal.ByGRPC, App: c.Client.App, SDK: true, Operator: claimed, Request: r}
+}
+
+// isInline reports whether a request is handled on the connection's goroutine. Only blocking calls can be canceled.
+func isInline(ctx context.Context) bool { return ctx.Done() == nil }
 
 // sender returns the caller for the handler of a request of this type, whose response has no warnings.
 func (c *Conn) sender(ctx context.Context, typ string) ops.Caller {
-	return c.caller(auth.UserOf(ctx), requestType(typ), "")
+	return c.senderAs(ctx, auth.UserOf(ctx), typ)
+}
+
+// senderAs is like sender for a handler that has authenticated the request itself.
+func (c *Conn) senderAs(ctx context.Context, u *auth.User, typ string) ops.Caller {
+	from := c.origin(requestType(typ), "")
+	from.Inline = isInline(ctx)
+	return c.srv.cfg.Ops.CallerOf(u, from)
 }
 
 // latestCaller returns the sender of the latest request.

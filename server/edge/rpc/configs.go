@@ -132,7 +132,7 @@ func (s *Server) query(ctx context.Context, c *Conn, m *payload.Message) reply {
 	if tag = strings.TrimSpace(tag); tag != "" {
 		client.Tag = tag
 	}
-	v, err := s.cfg.Ops.Configs.Serve(c.caller(u, requestType(typ), ""), k, client)
+	v, err := s.cfg.Ops.Configs.Serve(c.senderAs(ctx, u, typ), k, client)
 	if err != nil {
 		return s.fault(typ, err)
 	}
@@ -326,7 +326,7 @@ func (s *Server) listen(ctx context.Context, c *Conn, m *payload.Message) reply 
 	}
 	by := c.sender(ctx, typ)
 	if s.cfg.Ops.Configs.MayBeAhead(by, c.configClient(), c.Session, watches) {
-		if ctx.Done() == nil { // only blocking calls can be canceled
+		if isInline(ctx) {
 			return mustBlock
 		}
 		s.cfg.Ops.Configs.CatchUp(ctx)
@@ -385,6 +385,9 @@ func (s *Server) fail(r reply) reply {
 
 // fault converts a domain error to a failure response of the request's type.
 func (s *Server) fault(typ string, err error) reply {
+	if errors.Is(err, auth.ErrMustWait) {
+		return mustBlock
+	}
 	s.failed.Add(1)
 	if text := auth.Refusal(err); text != "" {
 		return typedFailure(typ, codeDenied, text)

@@ -120,12 +120,20 @@ func (s *Service) Open(ctx context.Context, c Credentials, ip string) (_ string,
 		}
 		return s.issue("set-up", nil)
 	case c.Token != "":
-		u, err = s.cfg.Users.AccessTokens.Verify(c.Token)
+		u, err = s.cfg.Users.AccessTokens.Check(ctx, c.Token, auth.Miss{IP: ip})
 	default:
 		u, err = s.cfg.Users.Logins.Check(ctx, c.User, c.Password, ip)
 	}
 	if err != nil {
 		return "", err
+	}
+	if !u.HasRole(auth.RoleAdmin) && c.Token != "" { // a password has caught up already
+		if err := s.cfg.Users.CatchUp(ctx, auth.Miss{IP: ip}); err != nil {
+			return "", err
+		}
+		if u, err = s.cfg.Users.AccessTokens.Verify(c.Token); err != nil {
+			return "", err
+		}
 	}
 	if u.Token != nil { // this fault names the token and its scope
 		if err := s.cfg.Users.RequireAdmin(u); err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/login"
 	"github.com/nacre-server/nacre/views/users"
+	"github.com/nacre-server/nacre/web/console/page/cookie"
 	"github.com/nacre-server/nacre/web/origin"
 )
 
@@ -46,9 +47,11 @@ const (
 // handler checks the origin, session, CSRF token and permissions before it calls serve.
 func (s *Server) handler(access Access, serve Handler) fiber.Handler {
 	return func(c *fiber.Ctx) error {
-		r := s.newRequest(c)
+		r, outOfDate := s.newCurrentRequest(c, access)
 		write := r.IsWrite()
 		switch {
+		case outOfDate != nil:
+			return r.answer(outOfDate)
 		case write && !origin.Own(&r.Ctx.Request().Header): // without an origin, only the CSRF token is checked
 			return r.RejectForm()
 		case access == Public:
@@ -72,11 +75,32 @@ func (s *Server) handler(access Access, serve Handler) fiber.Handler {
 			r.Namespace = resource.DefaultNamespace
 			return r.answer(fault.Wrap(fault.Invalid, err, "%s", err.Error()))
 		}
-		if err := r.authorize(access); err != nil {
+		if err := r.denial(access); err != nil {
+			r.reportDenied(err)
 			return r.answer(err)
 		}
 		return r.answer(serve(r))
 	}
+}
+
+// newCurrentRequest is like newRequest, but catches up if this node lacks the session or the permission for a page.
+// The error says that the node can't, and that the page isn't public.
+func (s *Server) newCurrentRequest(c *fiber.Ctx, access Access) (*Request, error) {
+	ctx, ip := c.UserContext(), s.ClientIP(c)
+	err := s.Ops.Logins.Sessions.Await(ctx, cookie.Session(c), ip)
+	r := s.newRequest(c)
+	if r.User != nil && r.lacksPermission(access) {
+		err = s.Ops.Logins.CatchUp(ctx, auth.Miss{IP: ip})
+		r = s.newRequest(c)
+	}
+	if access == Public {
+		return r, nil
+	}
+	return r, err
+}
+
+func (r *Request) lacksPermission(access Access) bool {
+	return access != Users && !r.IsMember(r.User) || r.denial(access) != nil
 }
 
 // NeedsTwoFactor reports whether the user must set up a second factor before using the console.
@@ -110,8 +134,8 @@ func (d *Deps) callerOf(u *auth.User) ops.Caller {
 	return d.Ops.CallerOf(u, ops.Origin{Via: journal.ByConsole})
 }
 
-// authorize returns a Denied fault if the user can't use a page with the given access level.
-func (r *Request) authorize(access Access) error {
+// denial returns a Denied fault if the user can't use a page with the given access level.
+func (r *Request) denial(access Access) error {
 	action := auth.View
 	if r.IsWrite() {
 		action = auth.Write
@@ -124,9 +148,7 @@ func (r *Request) authorize(access Access) error {
 		if access == AdminsWrite && action == auth.View {
 			return r.require(action, auth.Resource{})
 		}
-		err := fault.New(fault.Denied, "%s", i18n.Fill(users.TextsIn(r.Words).AdminsOnly, r.User.Name, auth.RoleAdmin)).WithCode(auth.CodeMayNot)
-		r.reportDenied(err)
-		return err
+		return fault.New(fault.Denied, "%s", i18n.Fill(users.TextsIn(r.Words).AdminsOnly, r.User.Name, auth.RoleAdmin)).WithCode(auth.CodeMayNot)
 	case ConfigAccess, ServiceAccess:
 		ns, group := cmp.Or(r.Value("ns"), resource.DefaultNamespace), r.Value("group")
 		if access == ConfigAccess {
@@ -164,13 +186,9 @@ func (r *Request) CanWriteSome(x auth.Resource) bool {
 	return r.callerOf(r.User).MaySome(auth.Write, x)
 }
 
-// require returns a Denied fault, and records it, unless the user may do an action on everything that x covers.
+// require returns a Denied fault unless the user may do an action on everything that x covers.
 func (r *Request) require(action string, x auth.Resource) error {
-	err := r.callerOf(r.User).RequirePermission(action, x)
-	if err != nil {
-		r.reportDenied(err)
-	}
-	return err
+	return r.callerOf(r.User).RequirePermission(action, x)
 }
 
 // reportDenied records a denied request in the audit log.

@@ -1,0 +1,75 @@
+package autobackup
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+)
+
+// restartAt writes backups at the revisions 10 and 20, and restarts the server at a revision.
+func restartAt(t *testing.T, revision uint64) (r *rig, newest string) {
+	r = newRig(t)
+	for _, r.revision = range []uint64{10, 20} {
+		r.pass(1, time.Hour)
+	}
+	r.revision = revision
+	r.Schedule = New(r.cfg)
+	return r, r.files()[1]
+}
+
+func (r *rig) restart() {
+	r.Schedule = New(r.cfg)
+	r.pass(1, time.Second)
+}
+
+func TestOlderDataIsReportedUntilRestore(t *testing.T) {
+	r, newest := restartAt(t, 5)
+	r.NoteLoaded()
+	r.revision = 30 // clients write before the first look
+	r.pass(1, time.Second)
+	r.want(2, olderThanBackup.ID)
+	if problem := r.Findings()[0].EN.Problem; !strings.Contains(problem, "revision 5, but its backup "+newest+" has revision 20") {
+		t.Error(problem)
+	}
+	r.pass(2*keepDays, 24*time.Hour)
+	r.restart()
+	r.want(keepLatest+1, olderThanBackup.ID) // retention has spared the backup
+	r.Request()
+	r.pass(1, time.Second)
+	r.restart()
+	r.want(keepLatest)
+}
+
+func TestOlderDataIsKeptByMovingTheBackup(t *testing.T) {
+	r, newest := restartAt(t, 5)
+	r.pass(1, time.Second)
+	if err := os.Remove(newest); err != nil {
+		t.Fatal(err)
+	}
+	r.now.Add(-time.Minute) // no backup is due
+	r.restart()
+	r.want(1)
+}
+
+func TestDataThatIsNotOlderIsNotReported(t *testing.T) {
+	for name, c := range map[string]struct {
+		revision uint64
+		prepare  func(*rig)
+	}{
+		"same revision":    {20, func(*rig) {}},
+		"later revision":   {21, func(*rig) {}},
+		"another server":   {0, func(r *rig) { r.id, r.empty = "new", true }},
+		"cluster node":     {5, func(r *rig) { r.clustered = true }},
+		"empty on purpose": {0, func(r *rig) { r.AcceptData() }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, _ := restartAt(t, c.revision)
+			c.prepare(r)
+			r.pass(1, time.Second)
+			r.want(2)
+			r.restart()
+			r.want(2)
+		})
+	}
+}
