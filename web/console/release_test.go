@@ -78,7 +78,7 @@ func TestKeepingIsEnoughToSubmitAReview(t *testing.T) {
 	s.wantContent(t, staged("prod", "payment.yml"), payment("prod", 3, 30))
 }
 
-func TestRefreshDoesNotAcceptAChangeThatTheReviewLacks(t *testing.T) {
+func TestPromotionRefusesAChangeThatItsReviewLacked(t *testing.T) {
 	t.Parallel()
 	s := stagedSite(t)
 	s.publish("test", "g", "payment.yml", payment("test", 5, 10), "bob")
