@@ -234,9 +234,10 @@ func (l *lexer) comment() {
 	isExecutable := l.skip("!") || l.skip("M!")
 	if isExecutable && l.postgres {
 		l.foreign("this comment")
+		return
 	}
 	if isExecutable && !l.skip("99999") { // no server has such a version
-		for b := l.peek(1); len(b) > 0 && isDigit(b[0]); b = l.peek(1) {
+		for b := l.peek(1); l.err == nil && len(b) > 0 && isDigit(b[0]); b = l.peek(1) {
 			l.read()
 		}
 		l.executable = true

@@ -85,6 +85,7 @@ func TestDialectNeedsEvidence(t *testing.T) {
 		{"named PostgreSQL", sqldump.Postgres, edited, "G/a=" + literal},
 		{"named MySQL", sqldump.MySQL, edited, "G/a=" + escaped},
 		{"name in backticks", "", edited + "DROP TABLE `t`;", "G/a=" + escaped},
+		{"comment of mysqldump", "", "/*!40101 SET NAMES utf8 */;" + edited, "G/a=" + escaped},
 		{"setting of MySQL", "", "SET NAMES utf8mb4;" + edited, "G/a=" + escaped},
 		{"escaped quote", "", dumpInsert + `('a', 'G', 'it\'s\n')`, "G/a=it's\n"},
 		{"final backslash", "", dumpInsert + `('a', 'G', 'C:\')`, `G/a=C:\`},
