@@ -79,7 +79,7 @@ func (c *PromoteCmd) printFiles(env *command.Env, w io.Writer, files []apitypes.
 			if k.Added != nil {
 				source = shortValue(new("+ " + strings.Join(k.Added, ", ")))
 			}
-			table.Row(name, key, shortValue(k.Target), source, describeStageChange(k.Change), actionOn(&f, &k))
+			table.Row(name, key, shortValue(k.Target), source, describeStageChange(k.Change), actionOn(&f, &k)+describeRemoved(&k))
 		}
 	}
 	if err := table.Flush(); err != nil {
@@ -161,8 +161,23 @@ func actionOn(f *apitypes.StageFile, k *apitypes.StageKey) string {
 		return "decide: " + stateTexts[k.State]
 	case k.Caution == "":
 		return "skip"
+	case k.Caution == "removal" && k.Removed != nil: // describeRemoved gives the reason
+		return "decide"
 	}
 	return "decide: " + cmp.Or(cautionTexts[k.Caution], k.Caution)
+}
+
+// describeRemoved names the items that a list loses if it is carried. The columns of its values are too short for that.
+func describeRemoved(k *apitypes.StageKey) string {
+	isOpen := k.Answer == "decide" && k.Decision == ""
+	if k.Removed == nil || !k.Selected && !isOpen {
+		return ""
+	}
+	items := make([]string, len(k.Removed))
+	for i := range k.Removed {
+		items[i] = shortValue(&k.Removed[i])
+	}
+	return ", removes " + strings.Join(items, ", ")
 }
 
 func actionOnNew(f *apitypes.StageFile) string {

@@ -76,6 +76,7 @@ type ChoiceTexts struct {
 	NamesStage                                                string // word
 	Deleted                                                   string // targets
 	Secret, Address, Removal, Blocked, ChangedAgain, Incident string
+	RemovesItems                                              string // items
 	Undone, OwnValue, Kept, Missing, HotFix, Lasting, Unknown string
 	Overwrites, MergesLines, KeepsSecret, ReplacesSecret      string
 	Invalid, Conflict, List, Ambiguous, NoBase, Reversal      string
@@ -148,6 +149,7 @@ var english = Texts{
 		NamesStage:     "Contains “%s”, which names the source stage.",
 		Deleted:        "Deleted in %s. This promotion creates it again.",
 		Removal:        "Removed in the source.",
+		RemovesItems:   "Removes from the list: %s",
 		Blocked:        "One side has a value where the other has a section.",
 		Invalid:        "One side has a syntax error.",
 		ChangedAgain:   "A later change set this key again.",
@@ -246,6 +248,7 @@ var chinese = Texts{
 		NamesStage:     "包含源环境的名称“%s”。",
 		Deleted:        "已在 %s 删除，同步将重新创建。",
 		Removal:        "源环境已删除。",
+		RemovesItems:   "从列表中删除：%s",
 		Blocked:        "一边是单个值，另一边是一组配置项。",
 		Invalid:        "一侧存在语法错误。",
 		ChangedAgain:   "之后的变更再次修改了该配置项。",

@@ -133,7 +133,7 @@ func TestLongValuesAreCutAroundTheirDifference(t *testing.T) {
 	s.publish("prod", "g", "routes.yml", routes+"  - orders\n", "ann")
 	s.publish("test", "g", "routes.yml", routes+"  - orders\n", "ann")
 	s.publish("test", "g", "routes.yml", routes+"  - refunds\n", "bob")
-	s.get(pathPending).is(200, "routes …", "refunds")
+	s.get(pathPending).is(200, "routes …", "refunds", "Removes from the list")
 }
 
 func TestPromotionCarriesOnlyItsScope(t *testing.T) {

@@ -37,6 +37,7 @@ type StageKey struct {
 	Caution    string   `json:"caution,omitempty" enum:"secret,stage,address,removal,blocked,invalid,changedAgain,conflict,list,ambiguous,noBase,moved,reversal" doc:"why it needs a decision"`
 	Decision   string   `json:"decision,omitempty" enum:"take,skip,keep" doc:"what the choices say about it"`
 	Added      []string `json:"added,omitempty" doc:"items that the target's list gains, as JSON; its other items stay"`
+	Removed    []string `json:"removed,omitempty" doc:"items that the target's list loses if the source's change is promoted, as JSON"`
 	NeedsValue bool     `json:"needsValue,omitempty" doc:"whether it can only be promoted with a value for the target"`
 	MovedFrom  string   `json:"movedFrom,omitempty" doc:"former name of the key, whose value in the target it gets"`
 	Overwrites bool     `json:"overwrites,omitempty" doc:"whether promoting it replaces the whole content"`

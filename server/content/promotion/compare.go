@@ -76,6 +76,9 @@ func (k *key) answer(j *judge, a format.Aligned) {
 	if k.Source.List && k.Target.List && k.Changes != nil {
 		v = k.mergeList(v, a.ID)
 	}
+	if v.open && k.Source.Exists && k.Target.List && k.insertions == nil {
+		k.Removed = removedItems(k.into.Items(plain), k.from.Items(plain))
+	}
 	j.judge(&k.Difference, k.from, k.into)
 	isStageValue := k.Source.Hidden || k.Caution == NamesStage || k.Caution == Address
 	isUnclear := a.Err != nil || k.mine[k.base.mine:].has(unclear) || k.theirs[k.base.theirs:].has(unclear)
@@ -91,6 +94,8 @@ func (k *key) answer(j *judge, a format.Aligned) {
 		k.Ask(v.doubt)
 	case k.isReversal():
 		k.Ask(Reversal)
+	case k.Removed != nil:
+		k.Ask(Removal)
 	default:
 		k.Offer()
 	}
@@ -138,6 +143,28 @@ func (k *key) mergeList(v verdict, id string) verdict {
 	}
 	k.State = v.state
 	return v
+}
+
+// removedItems returns the texts of the items of `before` that `after` lacks. An item that keeps its name was only edited.
+func removedItems(before, after []format.Item) (texts []string) {
+	identity := func(item format.Item) [2]string {
+		if item.Name != "" {
+			return [2]string{item.Name, ""}
+		}
+		return [2]string{"", item.Value}
+	}
+	remaining := make(map[[2]string]int)
+	for _, item := range after {
+		remaining[identity(item)]++
+	}
+	for _, item := range before {
+		id := identity(item)
+		remaining[id]--
+		if remaining[id] < 0 {
+			texts = append(texts, item.Text)
+		}
+	}
+	return texts
 }
 
 // insert proposes the target's items with some of the source's.

@@ -51,10 +51,10 @@ type Caution string
 
 // The cautions.
 const (
-	Secret     Caution = "secret"  // either value is hidden
-	NamesStage Caution = "stage"   // its value or profile names the source's stage
-	Address    Caution = "address" // it has an address that the target doesn't use
-	Removal    Caution = "removal"
+	Secret     Caution = "secret"    // either value is hidden
+	NamesStage Caution = "stage"     // its value or profile names the source's stage
+	Address    Caution = "address"   // it has an address that the target doesn't use
+	Removal    Caution = "removal"   // of the key, or of items of its list
 	Conflict   Caution = "conflict"  // the target has changed it, too
 	List       Caution = "list"      // the lists can't be merged with certainty
 	Ambiguous  Caution = "ambiguous" // several spellings fit
@@ -131,6 +131,8 @@ type Difference struct {
 	Proposed Value
 	// Added has the items that a list gains, as JSON. It is nil if the list changes in another way.
 	Added []string
+	// Removed has the target's items that carrying a change of the source removes, as JSON.
+	Removed []string
 	// MovedFrom is the former name of a renamed key under which the target has a value of its own.
 	MovedFrom string
 	// NeedsValue means that the source's value can't be carried, because it is hidden.
@@ -173,7 +175,7 @@ func (d *Difference) Ask(why Caution) {
 
 // Size estimates the memory that a difference takes, in bytes.
 func (d *Difference) Size() int {
-	return 500 + len(d.Key) + len(d.Source.Text) + len(d.Target.Text) + 2*len(d.Proposed.Text) + len(d.merged)
+	return 500 + len(d.Key) + len(d.Source.Text) + len(d.Target.Text) + 2*len(d.Proposed.Text) + len(d.merged) + len(strings.Join(d.Removed, ""))
 }
 
 func digest(parts ...string) string {

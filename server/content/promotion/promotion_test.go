@@ -108,6 +108,7 @@ func TestAnswersFollowFromTheBase(t *testing.T) {
 		{"a newer import", "T:a: 3|I:a: 3|I:a: 5", "a carry pending"},
 		{"an older import", "T:a: 3|I:a: 3|I:a: 5|P:a: 5|I:a: 3", "a decide pending reversal"},
 		{"an older import that the target never got", "T:a: 3|I:a: 3|I:a: 5|I:a: 7|I:a: 5", "a decide pending reversal"},
+		{"an older import with an unknown value", "T:a: 1|I:a: 1|I:a: 3|P:a: 3|I:a: 2", "a carry pending"},
 		{"the right import after an older one", "T:a: 3|I:a: 3|I:a: 5|P:a: 5|I:a: 7|I:a: 3|I:a: 7", "a carry pending"},
 	})
 }
@@ -117,6 +118,7 @@ func TestValuesThatNeedADecision(t *testing.T) {
 	eu := fmt.Sprintf(profiles, "eu", 2)
 	checkAnswers(t, format.YAML, []answerCase{
 		{"changed secret", "S:password: one-1|T:password: one-1|S:password: two-2", ""},
+		{"a user name with its secret", "S:user: a\npassword: one-1|T:user: a\npassword: two-2|S:user: b\npassword: three-3", "user carry pending"},
 		{"new secret", "S:a: 3|T:a: 3|S:a: 3\npassword: one-1", "password decide pending secret needs a value"},
 		{"emptied secret", "S:password: one-1|T:password: two-2|S:password: ''", "password decide pending secret"},
 		{"a variable for a secret", "S:password: one-1|T:password: two-2|S:password: ${PW}", "password decide pending secret"},
@@ -129,6 +131,7 @@ func TestValuesThatNeedADecision(t *testing.T) {
 		{"localhost", "S:a: localhost:1|T:a: localhost:1|S:a: localhost:2\nb: localhost:3", "a carry pending; b decide pending address"},
 		{"a local port that the target uses", "S:a: localhost:81|T:a: localhost:81|S:a: localhost:81\nb: http://localhost:81/b", "b carry pending"},
 		{"a shared host", "S:a: http://pay/v1|T:a: http://pay/v1|S:a: http://pay/v2", "a carry pending"},
+		{"a parameter of an own URL", "S:a: mysql://t:3306/s|T:a: mysql://p:3306/s|S:a: mysql://t:3306/s?ssl=true", "a leave own"},
 		{"own hosts", "S:a: es01:9200|T:a: es09:9200|S:a: es02:9200", "a leave own"},
 
 		{"renamed", "S:redis.db: 1|T:redis.db: 1|S:data.redis.db: 1", "data.redis.db carry pending; redis.db decide pending removal"},
@@ -165,7 +168,7 @@ func TestAddresses(t *testing.T) {
 func TestLists(t *testing.T) {
 	const own = "S:a: [x, y]|T:a: [x, y, z]|"
 	checkAnswers(t, format.YAML, []answerCase{
-		{"the same list", "S:a: [x, y]|T:a: [x, y]|S:a: [y, w]", "a carry pending"},
+		{"the same list", "S:a: [x, y]|T:a: [x, y]|S:a: [y, w, x]", "a carry pending"},
 		{"an added item", own + "S:a: [w, x, y]", "a carry pending"},
 		{"a second added item", own + "S:a: [w, x, y]|P:a: [w, x, y, z]|S:a: [v, w, x, y]", "a carry pending"},
 		{"a carried item", own + "S:a: [w, x, y]|P:a: [w, x, y, z]", "a leave own"},
@@ -176,6 +179,30 @@ func TestLists(t *testing.T) {
 		{"a removed item", own + "S:a: [y]", "a decide own list"},
 		{"an added address", own + "S:a: [10.0.0.1, x, y]", "a decide pending address"},
 		{"a route beside an own address", "S:r: [{id: a, uri: 10.1.0.5}]|T:r: [{id: a, uri: 10.9.0.5}]|S:r: [{id: a, uri: 10.1.0.5}, {id: b}]", "r carry pending"},
+	})
+}
+
+func TestRemovedItemsNeedADecision(t *testing.T) {
+	const routes = "[{id: a, uri: 'lb://a'}, {id: b, uri: 'lb://b'}]"
+	for _, c := range []struct{ name, before, target, after, want string }{
+		{"a route", routes, routes, "[{id: a, uri: 'lb://a'}]", `l decide pending removal [{"id": "b", "uri": "lb://b"}]`},
+		{"an edited route", routes, routes, "[{id: a, uri: 'lb://a'}, {id: b, uri: 'lb://c'}]", "l carry pending []"},
+		{"two values", "[w, x, v, z]", "[w, x, v, z]", "[w, z]", `l decide pending removal ["x" "v"]`},
+		{"a replaced value", "[w, x]", "[w, x]", "[w, z]", `l decide pending removal ["x"]`},
+		{"one of two copies", "[x, x]", "[x, x]", "[x]", `l decide pending removal ["x"]`},
+		{"an empty list", "[x]", "[x]", "[]", `l decide pending removal ["x"]`},
+		{"no value", "[x]", "[x]", "", `l decide pending removal ["x"]`},
+		{"another order", "[w, x]", "[w, x]", "[x, w]", "l carry pending []"},
+		{"the target's own item would go, too", "[w, x]", "[w, x, z]", "[w]", `l decide own list ["x" "z"]`},
+		{"the target's own item stays", "[w, x]", "[w, x, z]", "[v, w, x]", "l carry pending []"},
+	} {
+		list := Compare(play(format.YAML, "S:l: "+c.before, "T:l: "+c.target, "S:l: "+c.after))
+		if got := fmt.Sprint(describe(list), " ", list[0].Removed); got != c.want {
+			t.Errorf("%s: %s, want %s", c.name, got, c.want)
+		}
+	}
+	checkAnswers(t, format.Properties, []answerCase{
+		{"properties", "S:l[0]=w\nl[1]=x|T:l[0]=w\nl[1]=x|S:l[0]=x", "l decide pending removal"},
 	})
 }
 

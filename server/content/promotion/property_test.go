@@ -231,6 +231,14 @@ func TestKeysGetTheAnswersOfTheirEdits(t *testing.T) {
 	}
 }
 
+// fewestCarried is how many promotions a test must have checked. With -short, rapid plays a fifth of the games, each half as long.
+func fewestCarried() int {
+	if testing.Short() {
+		return 2
+	}
+	return 20
+}
+
 // Whatever the answer is, a carried text has exactly the lines that the source has changed since the last promotion.
 func TestLinesGetTheAnswersOfTheirEdits(t *testing.T) {
 	names := []string{"a", "b", "c", "own"}
@@ -274,7 +282,7 @@ func TestLinesGetTheAnswersOfTheirEdits(t *testing.T) {
 			},
 		})
 	})
-	if carried < 20 {
+	if carried < fewestCarried() {
 		t.Errorf("only %d texts were carried", carried)
 	}
 }
@@ -326,7 +334,7 @@ func TestListsGetTheAnswersOfTheirEdits(t *testing.T) {
 			},
 		})
 	})
-	if carried < 20 {
+	if carried < fewestCarried() {
 		t.Errorf("only %d lists were carried", carried)
 	}
 }

@@ -281,7 +281,7 @@ func (a stagesAPI) fileOf(c *fiber.Ctx, f *ops.PromotedFile, all bool) (apitypes
 			Key: k.Key, Profile: k.Profile, Source: stageValueOf(k.Source), Target: stageValueOf(k.Target), Added: k.Added,
 			Answer: string(k.Answer), State: string(k.State), Caution: string(k.Caution), Decision: string(k.Decision),
 			Selected: k.Selected && f.Carries, NeedsValue: k.NeedsValue, MovedFrom: k.MovedFrom, Overwrites: k.Overwrites,
-			Change: stageChangeOf(k.Change),
+			Removed: k.Removed, Change: stageChangeOf(k.Change),
 		})
 	}
 	if f.Change.Key != f.TargetKey { // it has no change

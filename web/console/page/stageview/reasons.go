@@ -30,6 +30,7 @@ func Reason(r *page.Request, file *ops.FileDifferences, k *ops.KeyDifference, to
 	isUndone := k.State == promotion.Undone
 	add(exists && (isUndone || !k.IsOpen()), whyLeft(w, k.State), isUndone)
 	add(true, whyAsked(r, file, k, to), true)
+	add(k.IsOpen() && k.Removed != nil, i18n.Fill(w.RemovesItems, textview.Short(strings.Join(k.Removed, ", "))), true)
 	add(k.Overwrites, w.Overwrites, true)
 	add(exists && k.ID == "" && k.Answer == promotion.Carry, w.MergesLines, false)
 	add(k.MovedFrom != "", i18n.Fill(w.Moved, textview.Short(k.MovedFrom)), false)
@@ -53,6 +54,8 @@ func whyAsked(r *page.Request, file *ops.FileDifferences, k *ops.KeyDifference, 
 	switch c := k.TargetChange; {
 	case k.Caution == promotion.Conflict && c != nil:
 		return i18n.Fill(w.ConflictBy, r.Ops.Stages.Name(to), r.Subject(c.User, c.IP), r.Moment(c.AtMs).Relative)
+	case k.Caution == promotion.Removal && k.Removed != nil: // Reason names the items
+		return ""
 	case k.Caution == promotion.Secret && !k.Source.Hidden:
 		return w.ReplacesSecret
 	case k.Caution == promotion.Secret && !k.NeedsValue && file.Target != nil:
