@@ -158,6 +158,7 @@ func TestDoctorReportsProblemsOfEachNode(t *testing.T) {
 }
 
 func TestDoctorPrintsEachProblemOnceAndTheWorstFirst(t *testing.T) {
+	t.Parallel() // after the test that sets SSL_CERT_FILE, which a process reads only once
 	server := &fakeServer{cluster: "{}", findings: `{
 		"passed":[{"check":"keys","text":"fine (not checked on n3)"},{"check":"consistency","text":"same (not checked on n2, n3)"}],
 		"findings":[
