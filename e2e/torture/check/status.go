@@ -12,7 +12,7 @@ import (
 // node or low disk space, can be true in a test without any fault.
 var alarming = []string{
 	"no-quorum", "quorum-at-risk", "node-unreachable", "node-not-ready", "node-unstable", "link-down", "folder-unusable",
-	"data-differs", "data-damaged", "node.down", history.Outage, history.WrongClock,
+	"data-differs", "data-damaged", "node.down", history.Outage, history.WrongClock, "node-blocked",
 }
 
 // untrueGreen checks that no node calls a node up, or counts it as a reserve, after a fault has impaired it for
