@@ -306,6 +306,7 @@ func (s *Server) build(ctx context.Context) (err error) {
 	}
 	s.connectJournal()
 	s.readiness = &readiness{backend: s.backend, cluster: s.cluster, admin: s.admin, folder: s.folder, checked: &s.checked, unchanged: s.folder.LastReady() == releaseOf(s.settings)}
+	s.readiness.othersWork = func() bool { return s.outages.OthersWork() }
 	if s.backend.Shared() {
 		s.fresh = newFreshness(s.backend.Strong)
 		s.catchUp = newCatchUp(s.fresh, s.backend.Ready)

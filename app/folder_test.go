@@ -80,21 +80,24 @@ type unreadyBackend struct {
 
 func (unreadyBackend) Ready() error                    { return fault.New(fault.Unavailable, "not ready") }
 func (unreadyBackend) Removed() bool                   { return false }
+func (unreadyBackend) Partitioned() bool               { return true }
 func (b unreadyBackend) Outdated() bool                { return b.hasLeader }
 func (b unreadyBackend) CanServe() (can, settled bool) { return !b.hasLeader, false }
 
 func TestReadyForReads(t *testing.T) {
 	for _, c := range []struct {
-		name                                 string
-		hasLeader, wasReady, unchanged, want bool
+		name                                             string
+		hasLeader, othersWork, wasReady, unchanged, want bool
 	}{
 		{name: "lost its quorum", wasReady: true, want: true},
 		{name: "restarted without a quorum", unchanged: true, want: true},
 		{name: "updated, and finds no leader"},
 		{name: "restarted, and catches up", hasLeader: true, unchanged: true},
 		{name: "fell behind the leader", hasLeader: true, wasReady: true},
+		{name: "is cut off from the others", othersWork: true, wasReady: true},
 	} {
 		r := &readiness{backend: unreadyBackend{hasLeader: c.hasLeader}, admin: new(adminsetup.Setup), unchanged: c.unchanged}
+		r.othersWork = func() bool { return c.othersWork }
 		r.loaded.Store(c.wasReady)
 		if err := r.readyForReads(); (err == nil) != c.want {
 			t.Errorf("%s: %v", c.name, err)

@@ -20,6 +20,8 @@ type readiness struct {
 	folder  *datadir.Folder
 	empty   *emptyguard.Guard
 	checked *checked
+	// othersWork reports whether this node has an outage that the rest of the cluster doesn't have.
+	othersWork func() bool
 	// `unchanged` is set if the node was ready with the same version and settings before it started.
 	unchanged bool
 	// `loaded` is set once all data is in memory. From then on, clients are served even if the node isn't ready.
@@ -62,11 +64,18 @@ func (r *readiness) reasons() []string {
 	if r.stopping.Load() {
 		return []string{errStopping.Text}
 	}
-	if err := r.ready(); err != nil {
-		return []string{fault.TextOf(err)}
+	err := r.ready()
+	switch {
+	case err == nil:
+		return nil
+	case r.isCutOff():
+		return []string{fault.TextOf(err) + "; the other nodes accept writes"}
 	}
-	return nil
+	return []string{fault.TextOf(err)}
 }
+
+// isCutOff reports whether the other nodes make changes that this one doesn't receive. It may know no leader then.
+func (r *readiness) isCutOff() bool { return r.othersWork() && r.backend.Partitioned() }
 
 // canServe returns nil if clients can be served from this node's memory, even if the node isn't ready. Otherwise it
 // returns the reason. Serving too early is harmful: a client that gets "not found" from an empty node treats the
@@ -115,7 +124,9 @@ func (r *readiness) readyForReads() error {
 		return errStopping
 	case err == nil && r.admin.Pending():
 		return adminsetup.ErrNoAdministrator
-	case err != nil && (r.backend.Outdated() || !r.loaded.Load() && !r.unchanged):
+	case err != nil && (r.backend.Outdated() || r.isCutOff()):
+		return err
+	case err != nil && !r.loaded.Load() && !r.unchanged:
 		return err
 	case err == nil:
 		return r.cluster.joining()

@@ -15,9 +15,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/internal/testutil/race"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 	"github.com/nacre-server/nacre/server/ops"
