@@ -20,7 +20,7 @@ var causesByState = map[string]cause{
 	"22":    causeData, "23502": causeData, "23514": causeData, "54000": causeData,
 	"08": causeLost, "57": causeLost, "25P03": causeLost, "25P04": causeLost,
 	"53300": causeCrowded,
-	"53100": causeFull,
+	"53100": causeFull, "2200H": causeFull, // the latter is a sequence that has no IDs left
 	"25006": causeReadOnly,
 	"42P01": causeMissing, "3D000": causeMissing,
 	"42501": causeForbidden,

@@ -52,7 +52,7 @@ func (m *DB) noteFailure(err error, group []journal.Command) {
 }
 
 // Probe commits a small write that changes no data and no revision. It returns an Unavailable fault if that fails.
-// After a failed write, it also publishes a configuration, and rolls that back before the commit.
+// After a failed write, it also publishes, updates and deletes a configuration, and rolls that back before the commit.
 func (m *DB) Probe(ctx context.Context) error {
 	err := m.exclusively(ctx, func(ctx context.Context) error {
 		_, err := m.try(ctx, func(t *transaction) error { return t.probe(m.failure.Load()) })
@@ -106,11 +106,14 @@ func (t *transaction) repeat(f *failure) error {
 	if err != nil {
 		return err
 	}
-	return t.rehearse([]journal.Command{{Kind: config.KindPublish, Body: body}})
+	const ofProbe = " WHERE data_id = '" + probeName + "'"
+	update := "UPDATE " + storage.ConfigTable.Name + " SET md5 = ''" + ofProbe
+	remove := "DELETE FROM " + storage.ConfigTable.Name + ofProbe
+	return t.rehearse([]journal.Command{{Kind: config.KindPublish, Body: body}}, update, remove)
 }
 
-// rehearse writes a group and rolls it back, so that neither other programs nor replicas see it.
-func (t *transaction) rehearse(group []journal.Command) error {
+// rehearse writes a group, executes further statements, and rolls all back, so that neither other programs nor replicas see it.
+func (t *transaction) rehearse(group []journal.Command, statements ...string) error {
 	if len(group) == 0 {
 		return nil
 	}
@@ -120,6 +123,11 @@ func (t *transaction) rehearse(group []journal.Command) error {
 	inner := *t
 	inner.probes = false
 	err := inner.commit(group, t.db.opts.Node)
+	for _, statement := range statements {
+		if err == nil {
+			err = t.exec(statement)
+		}
+	}
 	if err != nil && !causeOf(err).ofValue() {
 		return err
 	}

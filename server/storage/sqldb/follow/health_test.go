@@ -122,15 +122,15 @@ func TestLockedTableMakesNodeUnready(t *testing.T) {
 	}
 }
 
-// refuseRows makes the database fail with an error for each new row of config_info that meets a condition.
-func refuseRows(t *testing.T, dsn, condition, state, number string) (allow func()) {
+// refuseRows makes the database fail with an error for each INSERT or UPDATE of a row of config_info that meets a condition.
+func refuseRows(t *testing.T, dsn, event, condition, state, number string) (allow func()) {
 	t.Helper()
-	create := "CREATE TRIGGER refuse BEFORE INSERT ON config_info FOR EACH ROW IF " + condition + " THEN " +
+	create := "CREATE TRIGGER refuse BEFORE " + event + " ON config_info FOR EACH ROW IF " + condition + " THEN " +
 		"SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = " + number + ", MESSAGE_TEXT = 'its own words'; END IF"
 	drop := "DROP TRIGGER refuse"
 	if dbtest.OnPostgres() {
 		create = "CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'its own words' USING ERRCODE = '" + state + "'; END $$; " +
-			"CREATE TRIGGER refuse BEFORE INSERT ON config_info FOR EACH ROW WHEN (" + condition + ") EXECUTE FUNCTION refuse()"
+			"CREATE TRIGGER refuse BEFORE " + event + " ON config_info FOR EACH ROW WHEN (" + condition + ") EXECUTE FUNCTION refuse()"
 		drop = "DROP FUNCTION refuse CASCADE"
 	}
 	execute(t, dsn, create)
@@ -149,10 +149,11 @@ func TestProbeFailsWhileWritesFail(t *testing.T) {
 		{"space only for small rows", "length(NEW.content) > 100", "53100", "1114", true},
 		{"space for other rows", "NEW.data_id LIKE 'new%'", "53100", "1114", true},
 		{"another error for all rows", "TRUE", "XX001", "1030", true},
+		{"no IDs left", "TRUE", "2200H", "1467", true},
 		{"an error for one row", "NEW.data_id LIKE 'new%'", "P0001", "1644", false},
 		{"a value that is too long", "TRUE", "22001", "1406", false},
 	} {
-		allow := refuseRows(t, dsn, c.condition, c.state, c.number)
+		allow := refuseRows(t, dsn, "INSERT", c.condition, c.state, c.number)
 		before, id := n.State().Revision, fmt.Sprint("new", i)
 		if err := publishAs(t, n, id, strings.Repeat("x", 200)); err != nil && !strings.Contains(fault.TextOf(err), "its own words") {
 			t.Errorf("%s: the write: %v", c.name, err)
@@ -174,4 +175,22 @@ func TestProbeFailsWhileWritesFail(t *testing.T) {
 	if err != nil || rows != 0 {
 		t.Errorf("the probes left %d rows: %v", rows, err)
 	}
+}
+
+func TestProbeFailsWhileOnlyUpdatesFail(t *testing.T) {
+	t.Parallel()
+	dsn := dbtest.Shared(t).Database(t)
+	n, _ := node(t, dsn)
+	mustPublish(t, n, "before")
+	allow := refuseRows(t, dsn, "UPDATE", "TRUE", "P0001", "1644")
+	if err := publish(t, n, "frozen"); err == nil {
+		t.Fatal("the update succeeded")
+	}
+	n.probe(t.Context())
+	if why := n.State().Why; !strings.Contains(why, "its own words") {
+		t.Errorf("the node is not ready because: %q", why)
+	}
+	allow()
+	n.probe(t.Context())
+	mustPublish(t, n, "after")
 }
