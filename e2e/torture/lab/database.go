@@ -51,7 +51,7 @@ func (d *Database) Tables() string { return d.dir + "-tables" }
 // moveTables puts the tables on a small file system. The database's logs stay where they are.
 func (d *Database) moveTables() error {
 	folder := filepath.Join(d.dir, "data", databaseName)
-	if d.isPostgres() {
+	if d.IsPostgres() {
 		folder = filepath.Join(d.dir, "data", "base")
 	}
 	moved := filepath.Join(d.Tables(), "tables")
@@ -67,7 +67,8 @@ func (d *Database) moveTables() error {
 	return d.Start()
 }
 
-func (d *Database) isPostgres() bool { return d.lab.cfg.Storage == settings.StoragePostgres }
+// IsPostgres reports whether the database is PostgreSQL, and not MariaDB.
+func (d *Database) IsPostgres() bool { return d.lab.cfg.Storage == settings.StoragePostgres }
 
 // begin installs a server with an empty database in d.dir, which must not exist yet, and starts it.
 func (d *Database) begin() error {
@@ -95,7 +96,7 @@ func (d *Database) Start() error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	if err := d.Make(ctx, databaseName); err != nil || d.isPostgres() {
+	if err := d.Make(ctx, databaseName); err != nil || d.IsPostgres() {
 		return err
 	}
 	return d.exec("GRANT ALL ON " + databaseName + ".* TO " + nodeUser + " IDENTIFIED BY '" + nodeUser + "'")
@@ -127,7 +128,7 @@ func (d *Database) args() []string {
 	}
 	storage := d.lab.cfg.Storage
 	dsn := d.DSN(d.lab.Peer(DatabaseID), databaseName)
-	if !d.isPostgres() {
+	if !d.IsPostgres() {
 		dsn = nodeUser + ":" + nodeUser + dsn[strings.Index(dsn, "@"):]
 	}
 	return []string{"--storage", storage, "--" + settings.DatabaseOf(storage).Setting, dsn}

@@ -58,7 +58,7 @@ func (d *Database) LoseStandby() (undo func() error, err error) {
 
 // ReadOnly makes the database refuse all changes.
 func (d *Database) ReadOnly() (undo func() error, err error) {
-	if d.isPostgres() {
+	if d.IsPostgres() {
 		return d.set("default_transaction_read_only", "on")
 	}
 	return func() error { return d.exec("SET GLOBAL read_only = OFF") }, d.exec("SET GLOBAL read_only = ON")
@@ -66,7 +66,7 @@ func (d *Database) ReadOnly() (undo func() error, err error) {
 
 // Lock locks the table of configurations in another session.
 func (d *Database) Lock() (undo func() error, err error) {
-	if d.isPostgres() {
+	if d.IsPostgres() {
 		return d.session("BEGIN", "LOCK TABLE config_info IN ACCESS EXCLUSIVE MODE")
 	}
 	return d.session("LOCK TABLES config_info WRITE")

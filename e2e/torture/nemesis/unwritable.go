@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/torture/history"
@@ -69,8 +70,15 @@ func (n *Nemesis) databaseLock(f *history.Fault) error {
 
 // databaseFull fills the disk of the tables. A write that fits into a table's last pages may still succeed.
 func (n *Nemesis) databaseFull(f *history.Fault) error {
-	fillTables := func() (func() error, error) { return fill(n.Lab.Database.Tables()) }
-	return n.unwritable(f, fillTables, func() error { return nil }, "No space left on device", "is full")
+	db := n.Lab.Database
+	fillTables := func() (func() error, error) { return fill(db.Tables()) }
+	nothing := func() error { return nil }
+	if db.IsPostgres() {
+		return n.unwritable(f, fillTables, nothing, "No space left on device")
+	}
+	// MariaDB 10.11 hangs and then aborts if a rollback needs space, too.
+	err := n.unwritable(f, fillTables, nothing, "is full", "did not finish a write", "can't be reached")
+	return errors.Join(err, db.Stop(syscall.SIGKILL), db.Start())
 }
 
 // databaseReadOnly also restarts a node, which must then serve reads.
