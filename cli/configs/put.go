@@ -79,7 +79,10 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 		p.attributes.EncryptedDataKey = before.EncryptedDataKey
 	}
 	if !c.NoValidate {
-		if err := p.validate(env.Stderr); err != nil {
+		switch err := p.validate(env.Stderr); {
+		case err != nil && p.plan != nil: // a rollout needs valid syntax
+			return fmt.Errorf("%w\nNothing was published.", err)
+		case err != nil:
 			return fmt.Errorf("%w\nNothing was published. --no-validate publishes it anyway.", err)
 		}
 	}
