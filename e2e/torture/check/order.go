@@ -199,11 +199,18 @@ func writesResume(b *indexedHistory) (bad []string) {
 	return bad
 }
 
+// raftBackoff is the longest pause of hashicorp/raft before it sends entries again to a node that has refused them.
+const raftBackoff = 10240 * time.Millisecond
+
 // fullRecovery checks that the cluster recovers completely in time after each fault, so that it tolerates the next
 // one.
 func fullRecovery(b *indexedHistory) (bad []string) {
 	for _, f := range b.Faults {
-		if elapsed := time.Duration(f.End - f.Healed); f.Healed > 0 && elapsed > b.limits.Recovery {
+		limit := b.limits.Recovery
+		if f.Refuses {
+			limit += raftBackoff
+		}
+		if elapsed := time.Duration(f.End - f.Healed); f.Healed > 0 && elapsed > limit {
 			bad = append(bad, fmt.Sprintf("it took %v after %s of nodes %v until all nodes were ready and voters", elapsed, f.Name, f.Nodes))
 		}
 	}

@@ -113,6 +113,8 @@ type Fault struct {
 	// is the leader, writes wait until the disk has free space again.
 	AllDown bool `json:"dark,omitempty"`
 	Full    bool `json:"full,omitempty"`
+	// Refuses is set if a node answered its leader, but refused all entries for long.
+	Refuses bool `json:"refuses,omitempty"`
 	// Unwritable is set if the database of all nodes answered, but stored nothing.
 	Unwritable bool `json:"unwritable,omitempty"`
 	// Delay is the minimum duration of each fsync on a majority of the nodes, from CutFrom to CutUntil.

@@ -64,6 +64,7 @@ func (n *Nemesis) folderLost(f *history.Fault) error {
 	if err := syscall.Mount("empty", node.Dir, "tmpfs", 0, "size=16m"); err != nil {
 		return err
 	}
+	f.Refuses = true
 	n.impair(f, node.ID, func() { sleep(impairment) })
 	return syscall.Unmount(node.Dir, syscall.MNT_DETACH)
 }
