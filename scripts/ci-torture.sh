@@ -11,9 +11,9 @@ torture() { make torture ARGS="$*" 2>&1 | tee -a .cache/torture.log || failed=1;
 torture --seed 1-8 --duration 0s
 # The checker must find what was broken on purpose. To try all such bugs: make torture ARGS='--bugs all'
 torture --duration 10s --bugs bug/stale-strong-read,bug/dropped-push,bug/unfenced-owner,bug/up-if-responding
-# Nodes that share a database have faults of their own. These seeds cause most of them.
+# Nodes that share a database have faults of their own. These seeds cause most of them, on one of the two databases.
 torture --storage mysql --seed 1-2 --duration 0s
-torture --storage postgres --seed 3-4 --duration 0s
+torture --storage postgres --seed 3-6 --duration 0s
 
 grep -e '^not tested' -e '^\*\*\*' .cache/torture.log | sort -u >.cache/torture-skipped.txt
 exit $failed
