@@ -17,7 +17,7 @@ databases='On(MySQL|Postgres)$'
 system='^./(e2e/(abuse|bench|crash|demo|fleet|input|kubernetes|manual|model|packaging|platforms|released|torture|upgrade)|server/storage/storetest)(/|$)'
 # These packages run without the race detector. It makes them slow, and they have little concurrency of their own.
 exempt='^./(app/servertest|cli|e2e|internal/repotest|static|views|web/api/(nacre|v2|v3)|web/authz'
-exempt+='|server/(base/bounded|content/(diff|format)|domain/(config/importexport|rollout)))(/|$)'
+exempt+='|server/(base/bounded|content/(diff|format|promotion)|domain/(config/importexport|rollout)))(/|$)'
 # These packages start first, so that none of them runs alone at the end.
 slow='^./(app/servertest|cli/configs|e2e/(crash|upgrade)|server/edge/rpc|server/storage/(consensus|storetest)|web/console)$'
 
