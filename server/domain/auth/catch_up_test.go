@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/internal/testutil/race"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 )
@@ -101,6 +102,7 @@ func TestNodeThatCannotCatchUpIsUnavailable(t *testing.T) {
 }
 
 func TestGuessesOnOutdatedNodeLockTheAddressWhichThenGetsNoWait(t *testing.T) {
+	race.SkipSequential(t)
 	forEachWayToSignIn(t, func(t *testing.T, n *laggingNode, signIn func() error) {
 		n.err = errors.New("no quorum")
 		for i := range maxGuesses {
