@@ -26,7 +26,7 @@ const (
 // Serve accepts connections from ln until Shutdown, which closes ln.
 func (s *Server) Serve(ln net.Listener) error {
 	defer ln.Close()
-	if !s.unlessClosed(func() { s.listeners = append(s.listeners, ln) }) {
+	if !s.unlessStopping(func() { s.listeners = append(s.listeners, ln) }) {
 		return nil
 	}
 	var logged time.Time
@@ -37,7 +37,7 @@ func (s *Server) Serve(ln net.Listener) error {
 		switch {
 		case err == nil:
 			s.handle(nc, 1)
-		case s.closed.Err() != nil:
+		case s.stopping.Load():
 			return nil
 		case errors.As(err, &errno) && errno != syscall.EBADF && errno != syscall.EINVAL:
 			if now := clock.Mono(); now.Sub(logged) > acceptLogInterval {
@@ -87,7 +87,7 @@ func (s *Server) maxSockets() int {
 
 // addSocket counts a new connection, and reports whether it may be served.
 func (s *Server) addSocket() (ok bool) {
-	s.unlessClosed(func() {
+	s.unlessStopping(func() {
 		if ok = s.sockets < s.maxSockets(); ok {
 			s.sockets++
 			s.accepting.Add(1)
@@ -105,11 +105,11 @@ func (s *Server) removeSocket(files int64) {
 	s.sockets--
 }
 
-// unlessClosed calls f with s.mu held. After Shutdown, it returns false instead.
-func (s *Server) unlessClosed(f func()) bool {
+// unlessStopping calls f with s.mu held. After Shutdown, it returns false instead.
+func (s *Server) unlessStopping(f func()) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed.Err() != nil {
+	if s.stopping.Load() {
 		return false
 	}
 	f()
@@ -164,15 +164,20 @@ func (s *Server) negotiateTLS(nc net.Conn) (_ net.Conn, ok bool) {
 	return nc, !s.cfg.TLSOnly
 }
 
-// closeAll stops accepting connections and closes the open ones. It waits for them and their requests to end, until
-// closeWait has passed or ctx ends.
-func (s *Server) closeAll(ctx context.Context) {
-	s.unlessClosed(func() {
-		s.markClosed()
+// stopAccepting closes the ports. It returns false if an earlier call has done so.
+func (s *Server) stopAccepting() bool {
+	return s.unlessStopping(func() {
+		s.stopping.Store(true)
 		for _, ln := range s.listeners {
 			_ = ln.Close()
 		}
 	})
+}
+
+// closeAll closes the open connections. It waits for them and their requests to end, until closeWait has passed or ctx
+// ends.
+func (s *Server) closeAll(ctx context.Context) {
+	s.markClosed()
 	s.accepting.Wait()
 	for _, l := range s.appendLinks(nil) {
 		l.conn.HangUp()

@@ -151,12 +151,12 @@ func (s *Server) handleRequest(ctx context.Context, l *link, m *payload.Message)
 	}
 	if string(m.Type) == "ServerCheckRequest" && l.registered.Load() == nil {
 		if s.acceptsClient(l, m.ClientIP) != nil {
-			return s.refuse(codeStarting, "Server is starting,please try later.")
+			return s.refuseUnready()
 		}
 		return serverCheck(l)
 	}
 	if err := s.checkReady(); err != nil {
-		return s.refuse(codeStarting, "Server is starting,please try later.")
+		return s.refuseUnready()
 	}
 	if string(m.Type) == "ServerCheckRequest" {
 		return serverCheck(l)
@@ -188,6 +188,14 @@ func (s *Server) handleRequest(ctx context.Context, l *link, m *payload.Message)
 		return refusal
 	}
 	return h(ctx, c, m)
+}
+
+// refuseUnready answers a request that this node can't serve now. SDKs act on the code, and only log the text.
+func (s *Server) refuseUnready() reply {
+	if s.stopping.Load() {
+		return s.refuse(codeStarting, "the server is stopping")
+	}
+	return s.refuse(codeStarting, "Server is starting,please try later.")
 }
 
 func sleep(ctx context.Context, d time.Duration) {

@@ -107,8 +107,8 @@ type Server struct {
 	callContext context.Context
 	ids         atomic.Uint64
 
-	stopping     atomic.Bool     // Shutdown was called
-	closed       context.Context // ends when Shutdown closes the connections; canceled under mu
+	stopping     atomic.Bool     // Shutdown was called; set under mu
+	closed       context.Context // ends when Shutdown closes the connections
 	markClosed   context.CancelFunc
 	accepting    sync.WaitGroup // connections that were accepted but not yet started
 	handshakes   atomic.Int64   // their number
@@ -187,10 +187,11 @@ func (s *Server) Run(ctx context.Context) error {
 	return nil
 }
 
-// Shutdown asks discovery clients to connect to another server, waits briefly for their answers or until ctx ends,
-// and closes all connections. Further calls return nil immediately.
+// Shutdown closes the ports, asks discovery clients to connect to another server, waits briefly for their answers or
+// until ctx ends, and closes all connections. Further calls return nil immediately.
 func (s *Server) Shutdown(ctx context.Context) error {
-	if s.stopping.Swap(true) {
+	// The ports are closed first, because gRPC dials again as soon as its connection ends.
+	if !s.stopAccepting() {
 		return nil
 	}
 	s.resetAll(ctx)

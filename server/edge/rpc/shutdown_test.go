@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"errors"
+	"io"
 	"net"
 	"testing"
 	"time"
@@ -55,6 +56,11 @@ func TestHealthCheckFailsDuringShutdown(t *testing.T) {
 	if m := p.call("ServerCheckRequest", `{}`); m.Int("resultCode") != 500 || m.Int("errorCode") != 300 {
 		t.Errorf("server check: %s", m) // the Go SDK would treat 500 as success and then wait in vain
 	}
+	for _, typ := range []string{"ServerCheckRequest", "ServiceListRequest"} {
+		if m := p.call(typ, `{}`); m.Text("message") != "the server is stopping" {
+			t.Errorf("%s: %s", typ, m)
+		}
+	}
 	if err := errors.Join(p.Ack(reset), await.Receive(t, "the end of the shutdown", ended)); err != nil {
 		t.Fatal(err)
 	}
@@ -63,6 +69,31 @@ func TestHealthCheckFailsDuringShutdown(t *testing.T) {
 	if err := s.listeners[0].Close(); !errors.Is(err, net.ErrClosed) {
 		t.Errorf("it still listens: %v", err)
 	}
+}
+
+// gRPC dials again as soon as its connection ends, which may be long before the last client has left.
+func TestShutdownAcceptsNoConnectionWhileClientsLeave(t *testing.T) {
+	t.Parallel()
+	s, addr := startOn(t, withNaming(), func(cfg *Config) { cfg.ShutdownWait = time.Hour })
+	p := connectClient(t, addr, true, rpctest.Options{Setup: discoverySetup()})
+	ended := make(chan error, 1)
+	go func() { ended <- s.Shutdown(t.Context()) }()
+	reset := p.next("ConnectResetRequest")
+
+	if err := s.listeners[0].Close(); !errors.Is(err, net.ErrClosed) {
+		t.Errorf("the gRPC port is still open: %v", err)
+	}
+	client, fromHTTPPort := net.Pipe()
+	defer client.Close()
+	s.Handle(fromHTTPPort)
+	if _, err := client.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
+		t.Errorf("a connection from the HTTP port is served: %v", err)
+	}
+
+	if err := errors.Join(p.Ack(reset), await.Receive(t, "the end of the shutdown", ended)); err != nil {
+		t.Fatal(err)
+	}
+	_ = p.waitEnd()
 }
 
 // nacos-sdk-python can't read a ConnectResetRequest. If its requests are refused before the connection ends, it
