@@ -134,9 +134,6 @@ func (r *readiness) readyForReads() error {
 	return nil
 }
 
-// freshnessInterval is how often a node confirms that it is up to date.
-const freshnessInterval = time.Second
-
 // freshness tracks how stale this node's data can be. A heartbeat from the leader is not sufficient: entries
 // may lag behind it, and the leader may already have been replaced. So the node uses the same check as strong
 // reads, and measures the staleness from the start of the last successful check.
@@ -183,21 +180,4 @@ func (f *freshness) Staleness() time.Duration {
 		return -1
 	}
 	return clock.Mono().Sub(f.started) - time.Duration(confirmed)
-}
-
-// Run confirms regularly that this node is up to date, until ctx ends.
-func (f *freshness) Run(ctx context.Context) error {
-	if f == nil {
-		return nil
-	}
-	tick := time.NewTicker(freshnessInterval)
-	defer tick.Stop()
-	for {
-		_ = f.Strong(ctx) // after a failure, the staleness keeps growing
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
-	}
 }

@@ -58,7 +58,7 @@ func (s *Server) tasks(serving <-chan struct{}) []task {
 		{"deliveries", always, s.ledger.Run},
 		{"search index", onceReady, s.search.Run},
 		{"stage comparisons", onceReady, s.ops.Stages.Run},
-		{"fresh reads", onceReady, s.fresh.Run},
+		{"fresh reads", onceReady, s.catchUp.Run},
 		{"history retention", whileLeading, s.trimHistory},
 		{"scheduled requests", whileLeading, s.publishRequests},
 		{"rollouts", whileLeading, s.steerRollouts},

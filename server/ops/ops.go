@@ -85,7 +85,7 @@ type Deps struct {
 	Log   *slog.Logger
 	// Strong blocks until this node has applied everything that any node acknowledged before the call.
 	Strong func(context.Context) error
-	// CatchUp is like Strong, but gives up before a client would. It is nil on a standalone server.
+	// CatchUp is like Strong, but gives up in an outage before a client would. It is nil on a standalone server.
 	CatchUp func(context.Context)
 	// Audit records an action that is no command of the journal, with the reason if it was refused.
 	Audit func(via string, r journal.AuditRecord, err error)
