@@ -138,11 +138,8 @@ func New(c Config) *Nodes {
 	n.health.init(l, n.cfg.Apps)
 	n.stash.init(c.Clock)
 	n.listeners = Question[pageRequest[listenersRequest], delivery.Listeners]{"view/listeners", func(ctx context.Context, q pageRequest[listenersRequest]) (delivery.Listeners, error) {
-		ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
-		defer cancel()
-		// Wait until this node has the latest change. Otherwise, clients without that change would count as
-		// in sync.
-		n.waitForRevision(ctx, q.Of.Revision)
+		// A node that lags still answers, because the APIs of Nacos must list its clients with the MD5 that they have.
+		_ = n.catchUp(ctx, q.Of.Revision)
 		return l.Listeners(q.Of.Key, q.Of.Where, q.Page, min(q.Size, maxRows)), nil
 	}}
 	n.syncCounts = Question[[]config.Key, []delivery.SyncCounts]{"view/standings", n.localSyncCounts}
