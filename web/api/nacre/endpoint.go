@@ -37,5 +37,5 @@ func rawEndpoint[In any](o openapi.Operation, f func(*fiber.Ctx, *In) error) end
 
 // fiberPath returns the path in Fiber's syntax, with :name for {name}.
 func (o *endpoint) fiberPath() string {
-	return strings.NewReplacer("{", ":", "}", "").Replace(o.Path)
+	return strings.ReplaceAll(strings.ReplaceAll(o.Path, "{", ":"), "}", "")
 }
