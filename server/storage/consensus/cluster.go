@@ -208,7 +208,17 @@ func (n *Node) Bootstrap(clusterID string, voters []string) error {
 		return err
 	}
 	n.leaderChanged.notify()
-	return nil
+	return campaign(n.raft.Load())
+}
+
+// campaign starts an election on a node that has never had a leader. Raft would first wait for one or two heartbeat
+// timeouts, but ends that wait when the timeout is lowered.
+func campaign(r *raft.Raft) error {
+	usual := r.ReloadableConfig()
+	raised := usual
+	raised.HeartbeatTimeout++
+	raised.ElectionTimeout++
+	return errors.Join(r.ReloadConfig(raised), r.ReloadConfig(usual))
 }
 
 func server(id string, s raft.ServerSuffrage) raft.Server {
