@@ -3,7 +3,8 @@
 #
 # As root, or where sudo asks for no password, packages are installed by apt-get. Elsewhere, and
 # where apt-get fails, the script names what is missing. Only what nothing works without ends it
-# with an error; the rest makes tests skip, which they say.
+# with an error; the rest makes tests skip, which they say. With CI=true, as on a hosted runner,
+# everything that is missing ends it with an error, because a job that skips tests looks like a success.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 
@@ -43,11 +44,18 @@ install() {
 	return 1
 }
 
+incomplete=
+# lose SENTENCE says which tests can't run, because something could not be installed.
+lose() {
+	echo "setup: *** $1" >&2
+	incomplete=yes
+}
+
 # want is install for what one can do without; the sentence says what is lost.
 want() {
 	lost=$1
 	shift
-	install "$@" || echo "setup: *** $lost" >&2
+	install "$@" || lose "$lost"
 }
 
 need() {
@@ -62,7 +70,7 @@ mysql() {
 		micromamba create -q -y -p "$PWD/.cache/mysql" -c conda-forge mysql-server=9.6 >/dev/null && scripts/mysqld.sh >/dev/null && return 0
 		echo "setup: *** micromamba could not install mysql-server" >&2
 	fi
-	echo "setup: *** storage will be tested on MariaDB only: there is no mysqld of MySQL in PATH, and no micromamba to install one" >&2
+	lose "storage will be tested on MariaDB only: there is no mysqld of MySQL in PATH, and no micromamba to install one"
 }
 
 # postgres makes sure that there is a PostgreSQL. The package is told to create no cluster, so that no service starts.
@@ -93,7 +101,7 @@ kubernetes() {
 		micromamba create -q -y -p "$PWD/.cache/kubernetes" -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34 kubernetes-helm=4 etcd >/dev/null && return 0
 		echo "setup: *** micromamba could not install kubernetes-server" >&2
 	fi
-	echo "setup: *** the Helm chart will not be tested: helm, kubectl, kube-apiserver or etcd is missing, and there is no micromamba to install them" >&2
+	lose "the Helm chart will not be tested: helm, kubectl, kube-apiserver or etcd is missing, and there is no micromamba to install them"
 }
 
 # unpack PACKAGES... unpacks Debian's packages into .cache, under the name of the first. Installing them would start services.
@@ -132,6 +140,15 @@ zig() {
 	pip3 install -q --disable-pip-version-check --no-compile --only-binary :all: --target .cache/zig "ziglang==$version" || exit 1
 }
 
+# venv makes sure that Python can create virtual environments, for which Debian has a separate package.
+venv() {
+	python3 -c 'import ensurepip' 2>/dev/null && return 0
+	can_install || return 1
+	echo "setup: installing python3-venv"
+	[ -n "$listed" ] || { as_root apt-get -qq update && listed=yes; }
+	as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends python3-venv >/dev/null
+}
+
 modules() {
 	[ -d node_modules ] && [ node_modules -nt package-lock.json ] && return 0
 	echo "setup: installing node modules"
@@ -163,12 +180,13 @@ for target in "$@"; do
 		want "completion in zsh will not be tested" zsh zsh
 		want "completion in fish will not be tested" fish fish
 		want "the test with the configuration files of real jars will be skipped" mvn maven
+		want "parsers will not be compared with those of Java" javac default-jdk-headless
 		;;
 	test-system)
 		want "the commands in the documentation will not be tested" curl curl ca-certificates
 		mysql
-		postgres || echo "setup: *** tests on PostgreSQL will be skipped" >&2
-		prometheus || echo "setup: *** alert rules and dashboard will not be tested: prometheus could not be downloaded" >&2
+		postgres || lose "tests on PostgreSQL will be skipped"
+		prometheus || lose "alert rules and dashboard will not be tested: prometheus could not be downloaded"
 		kubernetes
 		want "the pods of the Helm chart will not be tested" ip iproute2
 		;;
@@ -202,6 +220,7 @@ for target in "$@"; do
 		need jq jq
 		need skopeo skopeo
 		want "the rpm will not be tested" rpm rpm
+		kubernetes
 		;;
 	test-chart)
 		need openssl openssl
@@ -226,7 +245,7 @@ for target in "$@"; do
 		want "nodes will run without network namespaces, and no partition will be tested" nsenter util-linux
 		want "slow fsyncs will not be tested" strace strace
 		want "nodes that share a database will not be tested" mariadbd mariadb-server-core mariadb-client-core
-		postgres || echo "setup: *** nodes that share a PostgreSQL will not be tested" >&2
+		postgres || lose "nodes that share a PostgreSQL will not be tested"
 		;;
 	generate)
 		need protoc protobuf-compiler
@@ -240,9 +259,9 @@ for target in "$@"; do
 		want "browser tests will be skipped" chromium-headless-shell chromium-headless-shell fonts-wqy-zenhei
 		ldap
 		if install node nodejs && install npm npm; then
-			modules || echo "setup: *** node modules could not be installed: browser tests will be skipped" >&2
+			modules || lose "node modules could not be installed: browser tests will be skipped"
 		else
-			echo "setup: *** browser tests will be skipped" >&2
+			lose "browser tests will be skipped"
 		fi
 		;;
 	sdk)
@@ -251,7 +270,7 @@ for target in "$@"; do
 			# shellcheck disable=SC2086
 			want "tests with the SDKs that need ${sdk%% *} will be skipped" $sdk
 		done
-		python3 -c 'import ensurepip' 2>/dev/null || { can_install && as_root apt-get -qq install -y python3-venv >/dev/null; }
+		venv || lose "tests with the SDKs that need python3-venv will be skipped"
 		;;
 	*)
 		echo "setup: nothing is called $target; there are run, test, test-system, test-http2, dist, release, test-packages, test-chart, test-windows, rehearsal, torture, generate, e2e and sdk" >&2
@@ -259,3 +278,8 @@ for target in "$@"; do
 		;;
 	esac
 done
+
+if [ -n "$incomplete" ] && [ "${CI:-}" = true ]; then
+	echo "setup: *** FAILED: with CI=true, no test may be skipped for a missing program; install what is named above" >&2
+	exit 1
+fi
