@@ -5,20 +5,19 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 PATH=$PWD/.cache/kubernetes/bin:$PATH
 chart=packaging/helm/nacre
-mkdir -p .cache
-for program in helm kubectl kube-apiserver etcd; do
-	command -v $program >/dev/null || { echo "SKIPPED the Helm chart was not tested: $program is missing" | tee .cache/chart-skipped.txt && exit 0; }
-done
-rm -f .cache/chart-skipped.txt
-
-work=$(mktemp -d)
-pids=()
-trap 'kill "${pids[@]}" 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 fail() {
 	echo "FAILED $*" >&2
 	exit 1
 }
 ok() { echo "ok $*"; }
+
+for program in helm kubectl kube-apiserver etcd; do
+	command -v $program >/dev/null || fail "the Helm chart was not tested: $program is missing; install it, or install micromamba and run make test-chart"
+done
+
+work=$(mktemp -d)
+pids=()
+trap 'kill "${pids[@]}" 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 
 free_ports() {
 	python3 -c 'import socket

@@ -233,3 +233,7 @@ for archive in "${archives[@]}"; do
 	test_rpm
 done
 test_chart
+if [ -s "$skipped" ]; then
+	echo "FAILED some files were not tested; see the lines that start with SKIPPED" >&2
+	exit 1
+fi

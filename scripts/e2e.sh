@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs every end-to-end test against bin/nacre: each e2e/*.sh, then the browser tests. A script ends
-# with 77 when it can't run here, and says why.
+# with 77 when it can't run here, and says why. If any test was skipped, this script fails.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 NACRE=$PWD/bin/nacre
@@ -12,6 +12,8 @@ mkdir -p .cache
 : >.cache/e2e-skipped.txt
 skip() {
 	echo "SKIPPED $1: $2" | tee -a .cache/e2e-skipped.txt
+	echo "FAILED to run $1" >&2
+	failed=1
 }
 for script in e2e/*.sh; do
 	[ -e "$script" ] || continue
@@ -34,5 +36,6 @@ elif [ ! -x node_modules/.bin/playwright ]; then
 else
 	echo "== browser"
 	CHROMIUM=$chromium node_modules/.bin/playwright test -c e2e/console || failed=1
+	[ -x /usr/sbin/slapd ] || skip "the browser test of LDAP" "slapd is not there (apt-get install slapd)"
 fi
 exit $failed

@@ -18,7 +18,8 @@ done
 if [ -x node_modules/.bin/tsc ]; then
 	node_modules/.bin/tsc --noEmit -p static/tsconfig.json || failed=1
 else
-	echo "lint: the types of static/src were not checked, as node modules are not installed (make generate installs them)"
+	echo "lint: the types of static/src were not checked, as node modules are not installed (scripts/setup.sh generate installs them)" >&2
+	failed=1
 fi
 scripts/lintnew.sh || failed=1
 exit $failed

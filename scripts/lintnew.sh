@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs staticcheck and oxlint, and prints what they find on lines that are newer than the first release: older code
-# gets no pass of its own. Fails when there is anything.
+# gets no pass of its own. Fails when there is anything, or when oxlint is missing.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
 since=1caef9e
@@ -8,6 +8,7 @@ if ! git cat-file -e "$since^{commit}" 2>/dev/null; then
 	echo "lint: commit $since is not in this clone, so new lines can't be told from old ones; run git fetch --unshallow" >&2
 	exit 1
 fi
+failed=0
 mkdir -p .cache
 # One line "path:number" for each line that was added or changed since then.
 git diff -U0 -M -l0 --no-color "$since" -- '*.go' '*.ts' | awk '
@@ -29,7 +30,9 @@ if [ -x node_modules/.bin/oxlint ]; then
 	[ $? -le 1 ] || { cat .cache/oxlint.txt; exit 1; }
 else
 	: >.cache/oxlint.txt
-	echo "lint: TypeScript was not linted, as node modules are not installed (make generate installs them)"
+	echo "lint: TypeScript was not linted, as node modules are not installed (scripts/setup.sh generate installs them)" >&2
+	failed=1
 fi
 awk -F: 'NR == FNR { new[$0]; next } ($1 ":" $2) in new { print; found = 1 } END { exit found }' \
-	.cache/newlines .cache/staticcheck.txt .cache/oxlint.txt
+	.cache/newlines .cache/staticcheck.txt .cache/oxlint.txt || failed=1
+exit $failed

@@ -82,7 +82,7 @@ one() {
 	return $code
 }
 
-# job NAME prepares and runs a test. A test that is skipped doesn't fail.
+# job NAME prepares and runs a test. It also fails if the test can't be prepared.
 job() {
 	prepare "$1" >"$cache/$1.prepare.log" 2>&1
 	case $? in
@@ -96,6 +96,8 @@ job() {
 	*)
 		tail -n 5 "$cache/$1.prepare.log"
 		skip "$1" "its SDK or toolchain could not be installed, see above"
+		echo "FAILED SDK test $1: it did not run"
+		return 1
 		;;
 	esac
 }

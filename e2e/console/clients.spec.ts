@@ -1,6 +1,5 @@
 // Tests the live list of listeners, using long-polling clients and the Nacos Go SDK.
-import { appendFileSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { accessible, configPath, expect, measured, Server, testOn } from "./fixture.ts";
 import { Polls, SDK } from "./listeners.ts";
 
@@ -9,15 +8,8 @@ const test = testOn(server);
 const key = { group: "orders", dataId: "listened.yaml" };
 const rows = "#live tbody tr";
 let sdks: SDK[] = [];
-let missing: string | undefined;
 
-test.beforeAll(() => {
-  missing = SDK.unavailable();
-  if (!missing) return;
-  const said = `SKIPPED browser tests with Nacos' SDK: ${missing}`;
-  console.log(`  ${said}`);
-  appendFileSync(join(import.meta.dirname, "../../.cache/e2e-skipped.txt"), `${said.split("\n")[0]}\n`);
-});
+test.beforeAll(() => SDK.build());
 test.afterAll(async () => {
   await Promise.all(sdks.map((s) => s.stop()));
 });
@@ -42,7 +34,6 @@ test("nobody listens: the page says what makes a client appear", async ({ page }
 });
 
 test("fifty that listen receive it after a publish, without a reload; who is stopped is behind, with for how long", async ({ page }) => {
-  test.skip(!!missing, missing);
   const polls = new Polls(server, key, 35);
   await sdk(13, "orders-svc");
   const frozen = await sdk(2, "pay-svc");
@@ -89,7 +80,6 @@ test("fifty that listen receive it after a publish, without a reload; who is sto
 });
 
 test("fourteen clients of the SDK reach 14 of 14 as one watches", async ({ page }) => {
-  test.skip(!!missing, missing);
   await Promise.all(sdks.splice(0).map((s) => s.stop()));
   const other = { ...key, dataId: "fourteen.yaml" }; // the clients that left `key` stay in its total
   await server.publish(other, "a: 2\n", { type: "yaml" });

@@ -116,16 +116,11 @@ export function startCrowd(server: Server, { group = "DEFAULT_GROUP", dataId }: 
 export class SDK {
   private constructor(private readonly child: ChildProcess) {}
 
-  /** Builds the client program once. Returns the reason if the build fails, or undefined on success. */
-  static unavailable(): string | undefined {
+  /** Builds the client program, which start needs. */
+  static build(): void {
     const folder = join(import.meta.dirname, "../../.cache/sdk");
-    try {
-      mkdirSync(folder, { recursive: true });
-      execFileSync("go", ["build", "-buildvcs=false", "-o", join(folder, "go-listen"), "./listen"], { cwd: join(import.meta.dirname, "../sdk/go"), stdio: "pipe", timeout: 120_000 });
-      return undefined;
-    } catch (error) {
-      return `Nacos' SDK for Go can't be built here: ${String((error as { stderr?: Buffer }).stderr ?? error).slice(0, 300)}`;
-    }
+    mkdirSync(folder, { recursive: true });
+    execFileSync("go", ["build", "-buildvcs=false", "-o", join(folder, "go-listen"), "./listen"], { cwd: join(import.meta.dirname, "../sdk/go"), stdio: "pipe", timeout: 120_000 });
   }
 
   static async start(server: Server, { ns = "", group = "DEFAULT_GROUP", dataId }: Key, clients: number, app: string): Promise<SDK> {
