@@ -1,4 +1,5 @@
 # Each job only calls a target of the Makefile, so that it can be repeated on any machine.
+# Runners set CI=true, so a job fails if scripts/setup.sh can't install something that its tests need.
 name: CI
 
 on:
@@ -38,9 +39,13 @@ jobs:
           - ci-rehearsal
           - vulncheck
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # lint and the upgrade tests need the released commits
+      # scripts/setup.sh installs MySQL, Helm and Kubernetes with micromamba, because Debian has no packages of them.
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - if: matrix.target == 'lint'
         run: scripts/setup.sh generate # installs the checkers of TypeScript
       - run: make ${{ matrix.target }}
@@ -53,8 +58,8 @@ jobs:
       matrix:
         os: [macos-latest, windows-latest]
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-go@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - run: make smoke
