@@ -50,8 +50,7 @@ func TestReleasedTablesOpenOnMySQL(t *testing.T) {
 	forEachRelease(t, func(t *testing.T, r release) {
 		dsn, rec := mariadbtest.Shared(t).Database(t), r.recording(t, ofMySQL)
 		runSQL(t, dsn, string(r.read(t, "mysql.sql")))
-		// The variable `timestamp` stops the database's clock, which must agree with the server's.
-		r.openTables(t, rec, fmt.Sprintf("%s?timestamp=%d", dsn, rec.now().Unix()))
+		r.openTables(t, rec, rec.stopMySQLClock(dsn))
 	})
 }
 
@@ -87,7 +86,7 @@ func (r release) openTables(t *testing.T, rec recording, dsn string) {
 }
 
 // notRestored matches requests for what a backup doesn't contain, and for the history, to which a restore adds.
-var notRestored = regexp.MustCompile(`/locks|/versions|/deleted|istory|/requests|/changes|/deliveries|/rollouts`)
+var notRestored = regexp.MustCompile(`/locks|/versions|/deleted|istory|/requests|/changes|/deliveries|/rollouts|/incidents`)
 
 // TestReleasedBackupRestores reads a backup made by a release into an empty server, with both commands.
 func TestReleasedBackupRestores(t *testing.T) {

@@ -21,10 +21,10 @@ import (
 )
 
 // To add a release, append it to `releases`, create its folder in testdata, and store and use its new kinds of data as
-// version5_test.go does. Then run, at its commit:
+// version6_test.go does. Then run, at its commit:
 //
 //	go test ./e2e/released -run Interfaces -record-offer testdata/NAME/offer.txt
-//	go test ./e2e/released -run Record -record-data /path/to/its/nacre
+//	go test ./e2e/released -run Record -parallel 3 -record-data /path/to/its/nacre
 //
 // Never record an earlier release again to make a test pass.
 var recordData = flag.String("record-data", "", "binary of the last release, which writes that release's test data")
@@ -37,63 +37,86 @@ func TestRecordInEachStorage(t *testing.T) {
 		t.Skip("only for a release")
 	}
 	r := releases[len(releases)-1]
-	execute := func(name string, args ...string) []byte {
-		c := exec.Command(name, args...)
-		c.Env, c.Stderr = append(os.Environ(), "NACRE_PASSWORD="+password), os.Stderr
-		out, err := c.Output()
-		if err != nil {
-			t.Fatalf("%s %v: %v\n%s", name, args, err, out)
-		}
-		return out
+	r.write(t, "master.key", execute(t, *recordData, "secrets", "new-key"))
+	// These come first, because tests open them at a time that the other recordings set.
+	r.recordOlderFolder(t)
+	r.recordLostChanges(t)
+	for name, storage := range map[string]string{"folder": ofFolder, "mysql": ofMySQL, "postgres": ofPostgres} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r.record(t, storage)
+		})
 	}
-	write := func(file string, content []byte) {
-		if err := os.WriteFile(r.path(file), content, 0o644); err != nil {
-			t.Fatal(err)
-		}
+}
+
+// record stores all kinds of data in one storage.
+func (r release) record(t *testing.T, storage string) {
+	dir, dsn := t.TempDir(), ""
+	var args []string
+	switch storage {
+	case ofMySQL:
+		dsn = mariadbtest.Shared(t).Database(t)
+	case ofPostgres:
+		dsn = postgrestest.Shared(t).Database(t)
 	}
-	write("master.key", execute(*recordData, "secrets", "new-key"))
-	for _, storage := range []string{ofFolder, ofMySQL, ofPostgres} {
-		dir, dsn := t.TempDir(), ""
-		args := []string{"--auth", "on", "--master-key-file", r.path("master.key")}
-		switch storage {
-		case ofMySQL:
-			dsn = mariadbtest.Shared(t).Database(t)
-		case ofPostgres:
-			dsn = postgrestest.Shared(t).Database(t)
-		}
-		if dsn != "" {
-			args = append(args, process.DatabaseArgs(dsn)...)
-		}
-		p := process.Start(t, process.Config{Binary: *recordData, Dir: filepath.Join(dir, "data"), Args: args, Env: []string{"NACRE_ADMIN_PASSWORD=" + password}})
-		admin := clientOf(t, p.URL, "nacos")
-		paths := storeVersion1(admin)
-		f, more := storeVersion2(admin)
-		more = append(more, storeVersion3(admin, &f)...)
-		more = append(more, storeVersion4(admin)...)
-		more = append(more, storeVersion5(admin)...)
-		f.StoredMs = time.Now().UnixMilli()
-		var answers []exchange
-		for _, path := range append(paths, more...) {
-			answers = append(answers, exchange{path, getBody(t, p.URL+path, admin.token)})
-		}
-		write("answers"+storage+".json", jsonOf(t, answers))
-		write("facts"+storage+".json", jsonOf(t, f))
-		if storage == ofMySQL {
-			p.Terminate(t)
-			write("mysql.sql", dump(t, dsn))
-			continue
-		}
-		if storage == ofPostgres {
-			p.Terminate(t)
-			write("postgres.sql", psqlCommand.ReplaceAll(execute("pg_dump", "--inserts", "--no-owner", dsn), nil))
-			continue
-		}
-		execute(*recordData, "backup", filepath.Join(dir, "everything.gz"), "--server", p.URL, "--user", "nacos")
-		execute(*recordData, "export", "--out", filepath.Join(dir, "public.zip"), "--server", p.URL, "--user", "nacos")
+	if dsn != "" {
+		args = process.DatabaseArgs(dsn)
+	}
+	p, admin := r.startRecording(t, filepath.Join(dir, "data"), args...)
+	paths := storeVersion1(admin)
+	f, more := storeVersion2(admin)
+	more = append(more, storeVersion3(admin, &f)...)
+	more = append(more, storeVersion4(admin)...)
+	more = append(more, storeVersion5(admin)...)
+	more = append(more, storeVersion6(admin, &f)...)
+	f.StoredMs = time.Now().UnixMilli()
+	var answers []exchange
+	for _, path := range append(paths, more...) {
+		answers = append(answers, exchange{path, getBody(t, p.URL+path, admin.token)})
+	}
+	r.write(t, "answers"+storage+".json", jsonOf(t, answers))
+	r.write(t, "facts"+storage+".json", jsonOf(t, f))
+	switch storage {
+	case ofMySQL:
 		p.Terminate(t)
-		execute("cp", filepath.Join(dir, "everything.gz"), filepath.Join(dir, "public.zip"), r.path(""))
-		execute("tar", "-czf", r.path("data.tgz"), "-C", dir, "data")
+		r.write(t, "mysql.sql", dump(t, dsn))
+	case ofPostgres:
+		p.Terminate(t)
+		r.write(t, "postgres.sql", psqlCommand.ReplaceAll(execute(t, "pg_dump", "--inserts", "--no-owner", dsn), nil))
+	default:
+		execute(t, *recordData, "backup", filepath.Join(dir, "everything.gz"), "--server", p.URL, "--user", "nacos")
+		execute(t, *recordData, "export", "--out", filepath.Join(dir, "public.zip"), "--server", p.URL, "--user", "nacos")
+		p.Terminate(t)
+		execute(t, "cp", filepath.Join(dir, "everything.gz"), filepath.Join(dir, "public.zip"), r.path(""))
+		execute(t, "tar", "-czf", r.path("data.tgz"), "-C", dir, "data")
 	}
+}
+
+// startRecording starts the release's binary on a data folder, and logs in as its administrator.
+func (r release) startRecording(t *testing.T, dir string, args ...string) (*process.Process, client) {
+	t.Helper()
+	args = append([]string{"--auth", "on", "--master-key-file", r.path("master.key")}, args...)
+	p := process.Start(t, process.Config{Binary: *recordData, Dir: dir, Args: args, Env: []string{"NACRE_ADMIN_PASSWORD=" + password}})
+	return p, clientOf(t, p.URL, "nacos")
+}
+
+func (r release) write(t *testing.T, file string, content []byte) {
+	t.Helper()
+	if err := os.WriteFile(r.path(file), content, 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// execute runs a program that must succeed, and returns its output.
+func execute(t *testing.T, name string, args ...string) []byte {
+	t.Helper()
+	c := exec.Command(name, args...)
+	c.Env, c.Stderr = append(os.Environ(), "NACRE_PASSWORD="+password), os.Stderr
+	out, err := c.Output()
+	if err != nil {
+		t.Fatalf("%s %v: %v\n%s", name, args, err, out)
+	}
+	return out
 }
 
 // storeVersion1 stores the kinds of data that all releases have, and returns the paths that show them.

@@ -6,6 +6,7 @@ package released
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -24,11 +25,11 @@ type release struct {
 	// name is its commit, and its folder in testdata.
 	name string
 	// format is the version of its files and interfaces. Version 2 has everything that useVersion2 checks, and its
-	// data is encrypted with master.key. Version 5 has PostgreSQL.
+	// data is encrypted with master.key. Version 5 has PostgreSQL. Version 6 has files that report lost changes.
 	format int
 }
 
-var releases = []release{{"1caef9e", 1}, {"a9ef104b", 2}, {"9e6d9cbe", 3}, {"bd94f984", 4}, {"fa693571", 5}}
+var releases = []release{{"1caef9e", 1}, {"a9ef104b", 2}, {"9e6d9cbe", 3}, {"bd94f984", 4}, {"fa693571", 5}, {"af9413f3", 6}}
 
 // password is the administrator's password in the stored data.
 const password = "correct horse battery 7"
@@ -71,6 +72,8 @@ type facts struct {
 	ChangeSet string
 	// Rollout is the ID of a paused rollout.
 	Rollout string
+	// WorseRollout was rolled back because of its responses, and DoubtfulRollout was paused because of them.
+	WorseRollout, DoubtfulRollout string
 }
 
 // recording is what a release reported about the data in one storage.
@@ -99,6 +102,11 @@ func (r release) recording(t *testing.T, storage string) (rec recording) {
 
 // now is the time at which tests open the data, so that nothing in it has expired.
 func (f facts) now() time.Time { return time.UnixMilli(f.StoredMs).Add(time.Minute) }
+
+// stopMySQLClock returns a DSN whose variable `timestamp` stops the database's clock, which must agree with the server's.
+func (f facts) stopMySQLClock(dsn string) string {
+	return fmt.Sprintf("%s?timestamp=%d", dsn, f.now().Unix())
+}
 
 // receiverIP is the only address that servers may connect to. Stored instances and webhooks have other addresses.
 const receiverIP = "127.0.0.2"

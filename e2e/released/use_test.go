@@ -34,6 +34,9 @@ func (r release) use(t *testing.T, base string, rec recording, whole bool) {
 	if r.format >= 5 {
 		useVersion5(t, base, whole)
 	}
+	if r.format >= 6 {
+		useVersion6(t, base, rec, whole)
+	}
 }
 
 func useVersion2(t *testing.T, base string, rec recording) {
