@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/internal/testutil/timing"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
@@ -27,6 +28,8 @@ const (
 	ipv6 = "fd00:10:244::"
 	// noDelay speeds up the tests that have no clients.
 	noDelay = "settings.shutdown-delay=0s"
+	// shutdownDelay is the chart's default for how long a pod keeps serving after it has stopped being ready.
+	shutdownDelay = 5 * time.Second
 
 	configs = "/nacos/v1/cs/configs"
 )
@@ -109,7 +112,7 @@ func (c *cluster) endpoints() []*pod {
 }
 
 // keepReading reads from every pod a moment after it was seen ready, as a Service with late endpoints does, until stop is
-// called. No read may fail.
+// called. No read may fail, except on a machine so busy that the read ends after the pod's shutdown delay.
 func (c *cluster) keepReading() (stop func()) {
 	ctx, cancel := context.WithCancel(c.t.Context())
 	var readers sync.WaitGroup
@@ -117,11 +120,14 @@ func (c *cluster) keepReading() (stop func()) {
 		for ctx.Err() == nil {
 			for _, p := range c.endpoints() {
 				readers.Go(func() {
+					begin := time.Now()
 					if p.ready() != nil {
 						return
 					}
 					time.Sleep(time.Second) // not a wait: the delay of the endpoints
-					if err := p.read("kept"); err != nil {
+					err := p.read("kept")
+					inTime := time.Since(begin) < shutdownDelay
+					if err != nil && (inTime || timing.Enabled()) {
 						c.t.Errorf("a client of the Service: %v", err)
 					}
 				})

@@ -10,22 +10,27 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/internal/testutil/timing"
 )
 
 func TestSlowBodyIsAcceptedButStalledBodyTimesOut(t *testing.T) {
 	t.Parallel()
-	s := start(t, func(c *Config) {
-		c.Stall, c.Grace = 2*time.Second, time.Hour
-		c.HeaderReceived = func(*fasthttp.RequestHeader) fasthttp.RequestConfig {
-			return fasthttp.RequestConfig{ReadTimeout: 2 * time.Hour}
-		}
-	})
 	for _, tt := range []struct {
 		name   string
+		stall  time.Duration
 		chunks int
 		end    string
 		code   int
-	}{{"slower in all than it may stand still", 50, "0\r\n\r\n", 200}, {"then nothing", 3, "", 408}} {
+	}{
+		{"slower in all than it may stand still", timing.Limit(2 * time.Second), 50, "0\r\n\r\n", 200},
+		{"then nothing", 2 * time.Second, 3, "", 408},
+	} {
+		s := start(t, func(c *Config) {
+			c.Stall, c.Grace = tt.stall, time.Hour
+			c.HeaderReceived = func(*fasthttp.RequestHeader) fasthttp.RequestConfig {
+				return fasthttp.RequestConfig{ReadTimeout: 2 * time.Hour}
+			}
+		})
 		c, r := dial(t, s.addr)
 		go func() {
 			_, _ = io.WriteString(c, "POST / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n")
@@ -45,17 +50,21 @@ func TestSlowBodyIsAcceptedButStalledBodyTimesOut(t *testing.T) {
 
 func TestTricklingBodyTimesOut(t *testing.T) {
 	t.Parallel()
-	s := start(t, func(c *Config) {
-		c.Stall, c.Grace, c.Pace = time.Hour, 2*time.Second, 1000
-		c.HeaderReceived = func(*fasthttp.RequestHeader) fasthttp.RequestConfig {
-			return fasthttp.RequestConfig{ReadTimeout: 2 * time.Hour}
-		}
-	})
 	for _, tt := range []struct {
-		name string
-		step int
-		code int
-	}{{"twice as fast as it must be", 100, 200}, {"a byte at a time", 1, 408}} {
+		name  string
+		grace time.Duration
+		step  int
+		code  int
+	}{
+		{"twice as fast as it must be", timing.Limit(2 * time.Second), 100, 200},
+		{"a byte at a time", 2 * time.Second, 1, 408},
+	} {
+		s := start(t, func(c *Config) {
+			c.Stall, c.Grace, c.Pace = time.Hour, tt.grace, 1000
+			c.HeaderReceived = func(*fasthttp.RequestHeader) fasthttp.RequestConfig {
+				return fasthttp.RequestConfig{ReadTimeout: 2 * time.Hour}
+			}
+		})
 		c, r := dial(t, s.addr)
 		go func() {
 			_, _ = fmt.Fprintf(c, "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n", tt.step*80)

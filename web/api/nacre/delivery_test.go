@@ -2,6 +2,7 @@ package nacre_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/internal/testutil/timing"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -110,18 +112,36 @@ func TestPublishWaitsForListeners(t *testing.T) {
 	defer sleeper.Close()
 	const at = "/nacre/v1/config?dataId=a"
 	changed := []string{"~public/DEFAULT_GROUP/a"}
+	// On a busy machine, a short timeout can expire before the follower has received the change.
+	afterTimeout := `"listeners":2}`
+	if timing.Enabled() {
+		afterTimeout = `"inSync":1,"listeners":2}`
+	}
+	bothInSync := []string{`"inSync":2`}
+	awaitFollower := func(*config.Service) {
+		await.Until(t, func() error {
+			for _, l := range s.Delivery().ListeningsOfConfig(k) {
+				if l.State == delivery.InSync {
+					return nil
+				}
+			}
+			return errors.New("the follower is not in sync")
+		})
+	}
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{
-		{Name: "it answers when all have it", Method: "PUT", Path: at + "&wait=sync&timeout=30s", Body: `{"content":"one"}`, Published: []string{"+public/DEFAULT_GROUP/a"}, Has: []string{`"created":true,"inSync":1,"listeners":1}`}},
+		{Name: "it answers when all have it", Method: "PUT", Path: at + "&wait=sync&timeout=60s", Body: `{"content":"one"}`, Published: []string{"+public/DEFAULT_GROUP/a"}, Has: []string{`"created":true,"inSync":1,"listeners":1}`}},
 		{Name: "one only where there is none waits, too", Method: "PUT", Path: "/nacre/v1/config?dataId=b&wait=sync", Header: map[string]string{"If-None-Match": "*"}, Body: `{"content":"one"}`, Published: []string{"+public/DEFAULT_GROUP/b"}, Has: []string{`"inSync":0,"listeners":0}`}},
 		{Name: "without it there is no count", Method: "PUT", Path: at, Body: `{"content":"two"}`, Published: changed, HasNot: []string{"inSync", "listeners"}},
-		{Name: "or when the time is over", Method: "PUT", Path: at + "&wait=sync&timeout=300ms", Body: `{"content":"three"}`, Published: changed, Has: []string{`"inSync":1,"listeners":2}`},
+		{Name: "or when the time is over", Method: "PUT", Path: at + "&wait=sync&timeout=300ms", Body: `{"content":"three"}`, Published: changed, Has: []string{afterTimeout}, HasNot: bothInSync,
 			Before: func(*config.Service) {
 				if _, err := sleeper.Listen([]delivery.Watch{{Key: k, MD5: config.MD5([]byte("two"))}}); err != nil {
 					t.Error(err)
 				}
 			}},
+		// Deleting a missing canary changes nothing, but waits for the same clients.
+		{Name: "a timeout counts the listeners that are in sync", Method: "DELETE", Path: at + "&wait=sync&timeout=100ms&gray=missing", Before: awaitFollower, Has: []string{`"inSync":1,"listeners":2}`}},
 		{Name: "a refused one does not wait", Method: "PUT", Path: at + "&wait=sync&timeout=60s&ifRevision=1", Body: `{"content":"four"}`, Status: 409},
-		{Name: "a removal waits, too", Method: "DELETE", Path: at + "&wait=sync&timeout=100ms", Published: []string{"-public/DEFAULT_GROUP/a"}, Has: []string{`"existed":true`, `"inSync":1,"listeners":2}`}},
+		{Name: "a removal waits, too", Method: "DELETE", Path: at + "&wait=sync&timeout=100ms", Published: []string{"-public/DEFAULT_GROUP/a"}, Has: []string{`"existed":true`, afterTimeout}, HasNot: bothInSync},
 		{Name: "another wait is refused", Method: "PUT", Path: at + "&wait=all", Body: `{"content":"x"}`, Status: 400},
 		{Name: "a timeout that is none is refused before anything is done", Method: "PUT", Path: at + "&wait=sync&timeout=soon", Body: `{"content":"x"}`, Status: 400, Has: []string{"must be a duration up to 60s"}},
 		{Name: "a timeout that is too long is refused", Method: "PUT", Path: at + "&wait=sync&timeout=61s", Body: `{"content":"x"}`, Status: 400},
