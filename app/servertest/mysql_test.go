@@ -263,7 +263,7 @@ func TestStartRejectsInvalidDSNOrWrongDatabaseOnMySQL(t *testing.T) {
 func TestPartitionedNodesDoNotSweepOverridesOnMySQL(t *testing.T) {
 	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
-	c := Cluster(t, 1, OnMySQL(dsn), Hasty())
+	c := Cluster(t, 1, OnMySQL(dsn))
 	a := c.Nodes[0]
 	await.Until(t, func() error { return checkSweeps(a, true) })
 	b := c.start(With(func(s *settings.Settings) { s.ClusterKey = "the key of another cluster" }))
@@ -294,7 +294,7 @@ func checkSweeps(s *Server, want bool) error {
 func TestClusterSharesStateAndFailsOverOnMySQL(t *testing.T) {
 	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
-	c := Cluster(t, 3, OnMySQL(dsn), Hasty())
+	c := Cluster(t, 3, OnMySQL(dsn))
 	for i, s := range c.Nodes {
 		s.mustPublish(t, fmt.Sprint("c", i), fmt.Sprint("by ", i))
 		if status, body := httpDo(t, "POST", s.URL+"/nacos/v1/ns/instance?serviceName=svc&ip=10.0.0.1&port="+fmt.Sprint(80+i), ""); status != http.StatusOK {

@@ -70,30 +70,37 @@ func TestStrongReadsAndConditionsSeeWhatAnyNodeAcknowledged(t *testing.T) {
 	}
 }
 
+// instanceActionPath is the path of an instance's override or drain, with %s for one of these words.
+const instanceActionPath = "/nacre/v1/naming/%s?namespace=public&group=DEFAULT_GROUP&service=orders&ip=10.0.0.1&port=1"
+
 // A node that hasn't applied an override yet must not report that there is none to delete, or the instance
 // would stay offline.
 func TestDeleteOverrideIsStronglyConsistent(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, QuickElections(), Hasty())
-	of := "/nacre/v1/naming/%s?namespace=public&group=DEFAULT_GROUP&service=orders&ip=10.0.0.1&port=1"
+	c := Cluster(t, 3)
 	connect(t, c.Nodes[0], "shop", 1)
 	await.Until(t, func() error { return checkPorts(c, 1) })
 	for i := range 30 {
 		writer, other := c.Nodes[i%3], c.Nodes[(i+1+i/3%2)%3]
-		if status, body := httpDo(t, "PATCH", writer.URL+fmt.Sprintf(of, "override"), `{"enabled":false}`, "Content-Type", "application/json"); status != http.StatusOK {
+		if status, body := httpDo(t, "PATCH", writer.URL+fmt.Sprintf(instanceActionPath, "override"), `{"enabled":false}`, "Content-Type", "application/json"); status != http.StatusOK {
 			t.Fatalf("%d %s", status, body)
 		}
-		if status, body := httpDo(t, "DELETE", other.URL+fmt.Sprintf(of, "override"), ""); status != http.StatusOK || !strings.Contains(body, "true") {
+		if status, body := httpDo(t, "DELETE", other.URL+fmt.Sprintf(instanceActionPath, "override"), ""); status != http.StatusOK || !strings.Contains(body, "true") {
 			t.Fatalf("another node, just after: %d %s", status, body)
 		}
 	}
+}
+
+func TestDeleteOverrideIsRefusedWithoutQuorum(t *testing.T) {
+	t.Parallel()
+	c := Cluster(t, 3, QuickElections(), Hasty())
 	for _, s := range c.Nodes[:2] {
 		if err := s.Stop(); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for _, what := range []string{"override", "drain"} {
-		if status, body := httpDo(t, "DELETE", c.Nodes[2].URL+fmt.Sprintf(of, what), ""); status != http.StatusServiceUnavailable {
+		if status, body := httpDo(t, "DELETE", c.Nodes[2].URL+fmt.Sprintf(instanceActionPath, what), ""); status != http.StatusServiceUnavailable {
 			t.Errorf("%s, without the others: %d %s", what, status, body)
 		}
 	}
@@ -143,12 +150,10 @@ func (s *Server) reads(t *testing.T, i int, strong bool) (status int, staleness 
 	return res.StatusCode, res.Header.Get("Nacre-Staleness-Ms")
 }
 
-func TestConfigReadsReportStaleness(t *testing.T) {
-	t.Parallel()
-	alone := Start(t)
-	alone.mustPublish(t, "a", "x")
-	shared := settings.IsExternal(os.Getenv(StorageEnv)) // other servers may write to its database
-	c := Cluster(t, 3, QuickElections(), Hasty())
+// clusterWithKnownStaleness starts three nodes, and waits until each has the configuration "a" and knows its staleness.
+func clusterWithKnownStaleness(t *testing.T, opts ...Option) *Nodes {
+	t.Helper()
+	c := Cluster(t, 3, opts...)
 	c.Nodes[0].mustPublish(t, "a", "x")
 	waitContent(t, c, "a", "x")
 	for _, s := range c.Nodes { // staleness is first measured after the node becomes ready
@@ -159,6 +164,15 @@ func TestConfigReadsReportStaleness(t *testing.T) {
 			return nil
 		})
 	}
+	return c
+}
+
+func TestConfigReadsReportStaleness(t *testing.T) {
+	t.Parallel()
+	alone := Start(t)
+	alone.mustPublish(t, "a", "x")
+	shared := settings.IsExternal(os.Getenv(StorageEnv)) // other servers may write to its database
+	c := clusterWithKnownStaleness(t)
 	for i, r := range configReads {
 		if status, stale := alone.reads(t, i, true); status != http.StatusOK || shared != (stale != "") {
 			t.Errorf("%s of a node that runs alone: %d, %q", r.path, status, stale)
@@ -173,7 +187,11 @@ func TestConfigReadsReportStaleness(t *testing.T) {
 			}
 		}
 	}
+}
 
+func TestConfigReadsAreStaleOrRefusedWithoutQuorum(t *testing.T) {
+	t.Parallel()
+	c := clusterWithKnownStaleness(t, QuickElections(), Hasty())
 	lead := c.Leader()
 	for _, i := range []int{(lead + 1) % 3, lead} {
 		if err := c.Nodes[i].Stop(); err != nil {

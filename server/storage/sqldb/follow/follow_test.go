@@ -55,9 +55,20 @@ func (c *configs) Load(ctx context.Context, db *sqldb.DB) (func(), sqldb.Place, 
 
 func node(t *testing.T, dsn string) (*Node, *configs) {
 	t.Helper()
+	return nodeWithTimeout(t, dsn, await.Limit)
+}
+
+// hastyNode is a node with the default timeouts, for tests that wait until one of them expires.
+func hastyNode(t *testing.T, dsn string) (*Node, *configs) {
+	t.Helper()
+	return nodeWithTimeout(t, dsn, 0)
+}
+
+func nodeWithTimeout(t *testing.T, dsn string, timeout time.Duration) (*Node, *configs) {
+	t.Helper()
 	m := &configs{State: config.NewState(nil)}
 	n, err := New(t.Context(), Config{
-		Dir: t.TempDir(), Node: fmt.Sprintf("%032d", len(dsn)), DSN: dsn, Memory: m, Save: m.save, ReconcileEvery: 50 * time.Millisecond,
+		Dir: t.TempDir(), Node: fmt.Sprintf("%032d", len(dsn)), DSN: dsn, Memory: m, Save: m.save, ReconcileEvery: 50 * time.Millisecond, Timeout: timeout,
 		Held: sqldb.Held{Config: m.Get, EachConfig: m.Each, Namespaces: func() []*namespace.Namespace { return nil }, Users: func() []*auth.User { return nil },
 			Permissions: func() []auth.Permission { return nil }},
 	})
@@ -334,7 +345,7 @@ func TestDatabaseHangDuringFollowIsDetected(t *testing.T) {
 	t.Parallel()
 	server := dbtest.New(t)
 	dsn := server.Database(t)
-	n, m := node(t, dsn)
+	n, m := hastyNode(t, dsn)
 	mustPublish(t, n, "kept")
 	run(t, n)
 	db, unlock := lockConfigs(t, dsn)
@@ -363,7 +374,7 @@ func TestDatabaseHangDuringFollowIsDetected(t *testing.T) {
 func TestQueryEndsWhenDatabaseFallsSilent(t *testing.T) {
 	t.Parallel()
 	server := dbtest.New(t)
-	n, _ := node(t, server.Database(t))
+	n, _ := hastyNode(t, server.Database(t))
 	mustPublish(t, n, "kept")
 	if _, err := n.Queries().HistoryEnds(t.Context(), key); err != nil {
 		t.Fatal(err)

@@ -105,7 +105,7 @@ func TestNodeThatIsBehindNamesTheLockThatStopsIt(t *testing.T) {
 			t.Parallel()
 			dsn := dbtest.Shared(t).Database(t)
 			writer, _ := node(t, dsn)
-			behind, memory := node(t, dsn)
+			behind, memory := hastyNode(t, dsn)
 			mustPublish(t, writer, "missed")
 			_, unlock := lockTable(t, dsn, table)
 			ctx, cancel := context.WithTimeout(t.Context(), 2*askTimeout) // instead of the long limit of a query
@@ -126,7 +126,7 @@ func TestLockedTableMakesNodeUnready(t *testing.T) {
 		t.Run(table, func(t *testing.T) {
 			t.Parallel()
 			dsn := dbtest.Shared(t).Database(t)
-			n, _ := node(t, dsn)
+			n, _ := hastyNode(t, dsn)
 			mustPublish(t, n, "before")
 			_, unlock := lockTable(t, dsn, table)
 			want := lockOn(table)

@@ -13,7 +13,7 @@ import (
 func TestNoCallWaitsForSilentDatabase(t *testing.T) {
 	t.Parallel()
 	server := dbtest.New(t)
-	n, m := node(t, server.Database(t))
+	n, m := hastyNode(t, server.Database(t))
 	mustPublish(t, n, "before")
 	run(t, n)
 	server.Pause(t)
