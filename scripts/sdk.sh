@@ -71,7 +71,8 @@ run() {
 
 one() {
 	local log=$cache/$1.log from=$SECONDS
-	timeout -k 10 540 bash -c "$(declare -f run); cache=$cache; run $1" >"$log" 2>&1
+	# The limit only detects a hang.
+	timeout -k 10 32m bash -c "$(declare -f run); cache=$cache; run $1" >"$log" 2>&1
 	local code=$?
 	grep -hE '^(ok|FAILED) ' "$log" | sed "s/^/$1: /"
 	if [ $code -ne 0 ]; then

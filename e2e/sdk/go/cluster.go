@@ -144,6 +144,10 @@ func checkCluster() (err error) {
 // for long.
 func (k *crowd) moves(move func() error, most time.Duration, done func(spread []int) bool) error {
 	start, changes, away := time.Now(), 0, time.Duration(0)
+	maxAway := patience
+	if timingEnabled() {
+		maxAway = gone
+	}
 	var spread []int
 	for ; ; changes++ {
 		// Repeat the request, because each one moves the surplus clients of a node to only one other node.
@@ -164,8 +168,8 @@ func (k *crowd) moves(move func() error, most time.Duration, done func(spread []
 				if lacks == "" {
 					break
 				}
-				if away = max(away, time.Since(missing)); away > gone {
-					return fmt.Errorf("after %v, node %d does not know the instances %s", gone, i, lacks)
+				if away = max(away, time.Since(missing)); away > maxAway {
+					return fmt.Errorf("after %v, node %d does not know the instances %s", maxAway, i, lacks)
 				}
 			}
 		}

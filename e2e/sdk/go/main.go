@@ -29,6 +29,13 @@ const group = "sdk"
 // listens to all its configurations again.
 const patience = time.Minute
 
+// runLimit is the limit of all checks together. It only detects a hang, and is below the limit in scripts/sdk.sh.
+const runLimit = 30 * time.Minute
+
+// timingEnabled reports whether checks of elapsed time are on. They need an idle machine, so only "make test-extended"
+// turns them on.
+func timingEnabled() bool { return os.Getenv("NACRE_TEST_TIMING") == "1" }
+
 // poll calls try until it returns nil. After the limit, it returns the last error.
 func poll(limit time.Duration, try func() error) error {
 	end := time.Now().Add(limit)
@@ -68,8 +75,8 @@ func main() {
 		fmt.Println(registerAndWait(os.Args[2], os.Args[3]))
 		os.Exit(1)
 	}
-	time.AfterFunc(8*time.Minute, func() {
-		fmt.Println("FAILED: took longer than 8 minutes")
+	time.AfterFunc(runLimit, func() {
+		fmt.Println("FAILED: took longer than", runLimit)
 		os.Exit(1)
 	})
 	if err := run(); err != nil {

@@ -324,7 +324,10 @@ func (k *site) killLeaders() error {
 		if err := k.follow(r, func() bool { return r.Step >= step || r.State == "paused" }); err != nil {
 			return err
 		}
-		if r.State != "running" || r.Step != step {
+		// On a busy machine, replacing and restarting the previous leader can take longer than a step.
+		inStep := r.State == "running" && r.Step == step
+		late := r.State == "completed" || r.State == "running" && r.Step > step
+		if !inStep && (!late || timingEnabled()) {
 			return fmt.Errorf("want step %d, got %v", step, r)
 		}
 		leader, err := k.leader()

@@ -12,7 +12,7 @@ one() {
 	local home=$cache/home-$name
 	rm -rf "$home"
 	mkdir -p "$home"
-	timeout -k 5 500 java -Xmx256m -Duser.home="$home" -DJM.LOG.PATH="$home/log" -DJM.SNAPSHOT.PATH="$home" \
+	timeout -k 5 31m java -Xmx256m -Duser.home="$home" -DJM.LOG.PATH="$home/log" -DJM.SNAPSHOT.PATH="$home" \
 		"$@" -cp "$cache/$version/classes:$cache/$version/lib/*" nacre.sdk.Check "$version" 2>&1 | grep -E --line-buffered '^(ok|FAILED) |Exception|	at ' | sed -u "s/^\(ok    \|FAILED\)/\1 $name:/"
 	return "${PIPESTATUS[0]}"
 }

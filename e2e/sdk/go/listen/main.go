@@ -53,7 +53,7 @@ func run(args []string) error {
 
 func listen(port uint64, dir, app, namespace, group, id string) error {
 	cc := constant.ClientConfig{
-		AppName: app, NamespaceId: namespace, TimeoutMs: 5000, NotLoadCacheAtStart: true, LogDir: dir, CacheDir: dir, LogLevel: "error", DisableUseSnapShot: true,
+		AppName: app, NamespaceId: namespace, TimeoutMs: 60_000, NotLoadCacheAtStart: true, LogDir: dir, CacheDir: dir, LogLevel: "error", DisableUseSnapShot: true,
 	}
 	c, err := clients.NewConfigClient(vo.NacosClientParam{ClientConfig: &cc, ServerConfigs: []constant.ServerConfig{{IpAddr: "127.0.0.1", Port: port}}})
 	if err != nil {

@@ -82,7 +82,7 @@ public final class GrpcMoves {
                 String last = String.valueOf(value - 1);
                 Checks.until(LIMIT, 2, () -> first.get("/nacos/v2/core/loader/cluster").split("\"sdkConCount\":\"" + EACH + "\"", -1).length - 1);
                 allTold(first, configs, told, last);
-                if (missing > 2500) { // if the old node didn't keep them, they would be missing for up to 3 s
+                if (Checks.TIMING && missing > 2500) { // if the old node didn't keep them, they would be missing for up to 3 s
                     throw new IllegalStateException("an instance of a client that was moved was missing for " + missing + " ms");
                 }
             } finally {

@@ -38,7 +38,7 @@ public final class Check {
     public static void main(String[] args) throws Exception {
         String version = args[0];
         boolean quick = Boolean.getBoolean("check.short");
-        limit(480);
+        limit();
         try (Server server = new Server()) {
             Check c = new Check(version, server, connect(server.address(), ""));
             // Not before: two first clients of a process at once may make version 3.1.1 find no "server list provider".

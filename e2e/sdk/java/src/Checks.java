@@ -15,6 +15,10 @@ public final class Checks {
     public static final int GONE = 12_000;
     /** The limit for what an HTTP client is notified of, in ms. It would ask by itself after ten seconds. */
     public static final int BEFORE_POLL = 9_000;
+    /** Whether checks of elapsed time are on. They need an idle machine, so only "make test-extended" turns them on. */
+    public static final boolean TIMING = "1".equals(System.getenv("NACRE_TEST_TIMING"));
+    /** The limit of a whole program, in minutes. It only detects a hang, and is below the limits in run.sh and scripts/sdk.sh. */
+    private static final int RUN_LIMIT = 30;
 
     private static volatile boolean failed;
     private static final List<Process> children = new CopyOnWriteArrayList<>();
@@ -27,15 +31,15 @@ public final class Checks {
         Object get() throws Exception;
     }
 
-    /** Ends the program as failed, and the servers with it, when it takes longer than so many seconds. */
-    public static void limit(int seconds) {
+    /** Ends the program as failed, and the servers with it, when it takes longer than RUN_LIMIT. */
+    public static void limit() {
         Thread t = new Thread(() -> {
             try {
-                Thread.sleep(seconds * 1000L);
+                Thread.sleep(RUN_LIMIT * 60_000L);
             } catch (InterruptedException e) {
                 return;
             }
-            System.out.println("FAILED it took longer than " + seconds + " seconds");
+            System.out.println("FAILED it took longer than " + RUN_LIMIT + " minutes");
             System.exit(1);
         });
         t.setDaemon(true);

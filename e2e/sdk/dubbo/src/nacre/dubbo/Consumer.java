@@ -35,7 +35,7 @@ public final class Consumer {
     }
 
     public static void main(String[] args) throws Exception {
-        limit(480);
+        limit();
         try (Server server = new Server()) {
             server.publish("dubbo.properties", "dubbo.consumer.timeout=4321\n", "&type=properties");
             Consumer c = new Consumer(server);

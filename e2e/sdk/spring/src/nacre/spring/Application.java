@@ -58,7 +58,7 @@ public class Application {
     }
 
     public static void main(String[] args) throws Exception {
-        limit(480);
+        limit();
         try (Server server = new Server()) {
             server.publish("shop.properties", "shop.currency=EUR\nshop.limit=5\n", "&type=properties");
             server.publish("shop.yml", "greeting: gr\u00fcezi\n", "&type=yaml");

@@ -49,7 +49,7 @@ public final class Consumer {
     }
 
     public static void main(String[] args) throws Exception {
-        limit(480);
+        limit();
         try (Server server = new Server()) {
             Process a = provider(server, "a", 1);
             Process b = provider(server, "b", 4);
