@@ -303,6 +303,7 @@ func (s *service) supersede(entries []*entry) (remaining, unreplicated []*entry)
 		}
 	}
 	if len(removed) > 0 {
+		s.noteTakeover(removed)
 		s.removeSorted(removed)
 		s.registry.unpublishOrphaned(removed)
 		s.registry.counts.instances.Add(-int64(len(removed)))
