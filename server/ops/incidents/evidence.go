@@ -86,10 +86,10 @@ func (t *tracker) noteTurnover(nowMs int64, c *naming.Turnover) {
 }
 
 // notePasses marks the instances that have passed. Call it before noteTurnover.
-func (t *tracker) notePasses(nowMs int64) {
+func (t *tracker) notePasses(nowMs int64, u unconfirmed) {
 	for address, r := range t.runs.recent {
 		ageMs := nowMs - r.arrivedMs
-		if !r.passed && ageMs >= health.FailAfter.Milliseconds() && !t.hasVerdict(address) {
+		if !r.passed && ageMs >= health.FailAfter.Milliseconds() && !t.hasVerdict(address) && !u.has(address) {
 			r.passed = true
 			t.runs.recent[address] = r
 			if t.loss == nil || r.arrivedMs < t.loss.StartMs { // a later one may have started with the undo

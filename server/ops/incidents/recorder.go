@@ -74,6 +74,8 @@ type Recorder struct {
 	unwell   map[naming.Key]unwell
 	pending  []sample
 	crashes  map[naming.Key][]Crash
+	// unconfirmed has the unconfirmed instances of the last sample.
+	unconfirmed map[naming.Key]unconfirmed
 	// sinceMs is the time from which this node has observed without interruption, 0 before the first sample.
 	sinceMs int64
 	missed  int // consecutive samples
@@ -83,6 +85,8 @@ type Recorder struct {
 	failing  bool
 	apps     appCensus
 	asked    int // instances of watched services in the last sample
+	// silentMs has since when each node hasn't responded to this leader, unless it is down.
+	silentMs map[string]int64
 }
 
 // sample has the events that were seen at one time. `healthy` is nil if it hasn't changed.
@@ -97,7 +101,7 @@ func NewRecorder(c RecorderConfig) *Recorder {
 	c.Interval = cmp.Or(c.Interval, 10*time.Second)
 	return &Recorder{
 		cfg: c, services: make(map[naming.Key]*tracker), healthy: make(map[string]int),
-		unwell: make(map[naming.Key]unwell), crashes: make(map[naming.Key][]Crash),
+		unwell: make(map[naming.Key]unwell), crashes: make(map[naming.Key][]Crash), silentMs: make(map[string]int64),
 	}
 }
 
@@ -138,10 +142,13 @@ func (r *Recorder) Sample() {
 	if !r.cfg.Leads() {
 		r.ranFrom, r.apps = time.Time{}, appCensus{}
 		clear(r.unwell)
+		clear(r.silentMs)
 	} else if r.ranFrom.IsZero() {
 		r.ranFrom, r.leaderMs = clock.Mono(), now
 		r.inheritUnwell()
 	}
+	// This comes before the census, so that an instance is still in r.unconfirmed when a census reports its loss.
+	unconfirmed := r.findUnconfirmed()
 	changes := make(map[naming.Key]*naming.Turnover)
 	for _, c := range r.census.Take(r.cfg.Naming) {
 		if r.services[c.Key] == nil {
@@ -154,6 +161,7 @@ func (r *Recorder) Sample() {
 	}
 	r.dropStored(now)
 	r.track(now, changes)
+	r.unconfirmed = unconfirmed
 	r.noteCrashes(now, changes)
 	s := sample{atMs: now}
 	if !first {
@@ -172,7 +180,7 @@ func (r *Recorder) track(nowMs int64, changes map[naming.Key]*naming.Turnover) {
 	asked := 0
 	for k, t := range r.services {
 		c := changes[k]
-		t.notePasses(nowMs)
+		t.notePasses(nowMs, r.unconfirmed[k])
 		if c != nil {
 			t.noteTurnover(nowMs, c)
 		}
@@ -184,6 +192,9 @@ func (r *Recorder) track(nowMs int64, changes map[naming.Key]*naming.Turnover) {
 			t.examination = nil
 			t.change(nowMs, c.After, 0, len(c.Withdrawn))
 			t.low = t.healthy() // a follower has no batches
+		}
+		if c != nil {
+			t.dropLosses(nowMs, r.unconfirmed[k].countInIncident(c.Lost))
 		}
 		t.check(nowMs, k)
 		if t.isIdle(nowMs) && open[k] == nil {
@@ -302,6 +313,8 @@ type batch struct {
 	timeline.Batch
 	nowMs  int64
 	events []timeline.Event
+	// staleCopies means that a node may have ended without the registry knowing it yet.
+	staleCopies bool
 }
 
 // addNodes adds the differences between the members and those of the last batch.
@@ -314,6 +327,9 @@ func (r *Recorder) addNodes(ctx context.Context, b *batch) {
 		n, was := &nodes[i], timeline.Node{}
 		if at := slices.IndexFunc(before, func(x timeline.Node) bool { return x.ID == n.ID }); at >= 0 {
 			was = before[at]
+		}
+		if len(nodes) > 1 && r.mayHaveEnded(b.nowMs, n, &was) {
+			b.staleCopies = true
 		}
 		if n.StartedMs == 0 {
 			n.StartedMs, n.HoldMs = was.StartedMs, was.HoldMs
@@ -372,7 +388,7 @@ func (r *Recorder) updateIncidents(b *batch) {
 		if r.sinceMs < b.nowMs-health.ReconnectTime.Milliseconds() && t.loss == nil && stored == open[i.Key] {
 			i.Lost = max(i.Lost, i.Before-t.low)
 		}
-		t.end(b.nowMs, r.sinceMs, &i)
+		t.end(b.nowMs, r.sinceMs, &i, r.countConfirmed(b, i.Key))
 		if i != *stored && (detailed || !i.Expired) && len(b.Incidents) < maxRows {
 			b.Incidents = append(b.Incidents, &i)
 		}

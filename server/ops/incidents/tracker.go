@@ -42,6 +42,8 @@ type tracker struct {
 	lost, left steps
 	// roseMs and movedMs are when the healthy instances last became more, and last changed.
 	roseMs, movedMs int64
+	// doubtedMs is when an incident last stayed open while instances were unconfirmed.
+	doubtedMs int64
 	// changedMs is when one of its configurations last changed, as far as the leader has looked.
 	changedMs int64
 
@@ -120,6 +122,17 @@ func (t *tracker) change(nowMs int64, serving, failing, left int) {
 	t.left.add(nowMs, left)
 	t.lost.add(nowMs, -gained)
 	t.left.take(t.lost.take(gained))
+}
+
+// dropLosses takes back up to n of the losses that change has just recorded.
+func (t *tracker) dropLosses(nowMs int64, n int) {
+	last := len(t.lost) - 1
+	if last < 0 || t.lost[last].atMs != nowMs {
+		return
+	}
+	rest := t.lost[last].n - n
+	t.lost = t.lost[:last]
+	t.lost.add(nowMs, rest)
 }
 
 // isStarting reports whether the first instances are still arriving, so that their number was never usual.
@@ -265,19 +278,28 @@ func (t *tracker) isRelapse(i *timeline.Incident) bool {
 }
 
 func (t *tracker) hasRecovered(i *timeline.Incident) bool {
-	return 100*t.healthy() >= recoveredPercent*i.Before
+	return isRecovery(t.healthy(), i)
 }
 
-// end ends an open incident if it is over. sinceMs is when this node began to observe.
-func (t *tracker) end(nowMs, sinceMs int64, i *timeline.Incident) {
+func isRecovery(healthy int, i *timeline.Incident) bool {
+	return 100*healthy >= recoveredPercent*i.Before
+}
+
+// end ends an open incident if it is over. sinceMs is when this node began to observe. `confirmed` of the serving
+// instances are known to be alive.
+func (t *tracker) end(nowMs, sinceMs int64, i *timeline.Incident, confirmed int) {
 	stableMs := nowMs - max(t.movedMs, sinceMs, i.StartMs)
+	isAbandoned := nowMs-i.StartMs >= abandonedTime.Milliseconds()
+	inDoubt := confirmed < t.serving && !isRecovery(confirmed-t.failing, i)
 	switch {
-	case t.examination != nil && t.undecided && nowMs-i.StartMs < abandonedTime.Milliseconds():
-	case t.hasRecovered(i):
+	case inDoubt && !isAbandoned:
+		t.doubtedMs = nowMs
+	case t.examination != nil && t.undecided && !isAbandoned:
+	case t.hasRecovered(i) && !inDoubt:
 		if !t.isRelapse(i) || nowMs-t.roseMs >= relapseWindow.Milliseconds() {
-			i.EndMs = max(t.roseMs, i.StartMs)
+			i.EndMs = max(t.roseMs, t.doubtedMs, i.StartMs)
 		}
-	case t.serving > 0 && t.failing == 0 && stableMs >= stableTime.Milliseconds(), nowMs-i.StartMs >= abandonedTime.Milliseconds():
+	case t.serving > 0 && t.failing == 0 && stableMs >= stableTime.Milliseconds(), isAbandoned:
 		i.EndMs = nowMs
 		i.Expired = true
 	}
