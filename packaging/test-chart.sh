@@ -42,7 +42,8 @@ kubectl config set-cluster test --server "https://127.0.0.1:$port" --insecure-sk
 kubectl config set-credentials test --token test >/dev/null
 kubectl config set-context test --cluster test --user test >/dev/null
 kubectl config use-context test >/dev/null
-for _ in $(seq 120); do
+deadline=$((SECONDS + 300)) # only detects a hang
+while [ $SECONDS -lt $deadline ]; do
 	if kubectl get --raw /readyz >"$work/ready" 2>&1 && kubectl get namespace default >/dev/null 2>&1; then break; fi
 	kill -0 "${pids[@]}" 2>/dev/null || break
 	sleep 0.5

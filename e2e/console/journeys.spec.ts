@@ -425,7 +425,7 @@ test("filters search without waiting for a pause in typing", async ({ page }) =>
   for (const list of lists) {
     await page.goto(`/console/${list}`);
     await keysBound(page);
-    await page.clock.pauseAt(await page.evaluate(() => Date.now() + 5_000));
+    await page.clock.pauseAt(await page.evaluate(() => Date.now() + 60_000)); // must still be in the future when it arrives
     const response = page.waitForResponse(new RegExp(`/console/${list.split("?")[0]}\\?.*=zq`));
     await page.locator("main .filters [type=search]").first().fill("zq");
     await page.clock.runFor(1);

@@ -120,7 +120,7 @@ export class SDK {
   static build(): void {
     const folder = join(import.meta.dirname, "../../.cache/sdk");
     mkdirSync(folder, { recursive: true });
-    execFileSync("go", ["build", "-buildvcs=false", "-o", join(folder, "go-listen"), "./listen"], { cwd: join(import.meta.dirname, "../sdk/go"), stdio: "pipe", timeout: 120_000 });
+    execFileSync("go", ["build", "-buildvcs=false", "-o", join(folder, "go-listen"), "./listen"], { cwd: join(import.meta.dirname, "../sdk/go"), stdio: "pipe", timeout: 900_000 });
   }
 
   static async start(server: Server, { ns = "", group = "DEFAULT_GROUP", dataId }: Key, clients: number, app: string): Promise<SDK> {

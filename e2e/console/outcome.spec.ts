@@ -11,7 +11,6 @@ const server = new Server({ "probe-networks": "127.0.0.0/8" });
 const test = testOn(server);
 
 test("a bad change is followed from its publish to the recovery", async ({ page, context }) => {
-  test.setTimeout(240_000); // no incident starts in the first minute of a server
   await server.addNamespace("prod", "Production");
   await server.publish(orderService, pool(20), { type: "yaml", operator: "alice" });
   const clients = await startClients(server, orderService, "order-service", 1, 3);
@@ -29,7 +28,7 @@ test("a bad change is followed from its publish to the recovery", async ({ page,
     const query = new URLSearchParams({ namespaceId: "prod", serviceName: "order-service", ip, port: String((endpoints[i]!.address() as AddressInfo).port), metadata });
     expect(await (await fetchFrom(ip, `${server.url}/nacos/v1/ns/instance?${query}`, { method: "POST" })).text()).toBe("ok");
   }
-  const slow = { timeout: 120_000 };
+  const slow = { timeout: 120_000 }; // no incident starts in the first minute of a server
   const outcome = page.locator(".outcome-long");
   const passed = "[title*='passed a health check']";
   await page.goto(configPath(orderService));

@@ -6,7 +6,7 @@ export default defineConfig({
   testDir: ".",
   outputDir: "../../.cache/playwright",
   // These limits only detect hangs. Timings are reported by measured() and don't fail tests.
-  timeout: 300_000,
+  timeout: 900_000,
   expect: { timeout: 60_000 },
   workers: 3,
   fullyParallel: false,

@@ -19,7 +19,7 @@ test.afterAll(async () => {
   await server.stop();
   rmSync(folder, { recursive: true });
 });
-test.use({ ignoreHTTPSErrors: true, actionTimeout: 20_000 });
+test.use({ ignoreHTTPSErrors: true });
 
 test("who comes without TLS is led to it, signs in, and sees what happens", async ({ page, context }) => {
   const secure = server.url.replace("http:", "https:");

@@ -15,7 +15,8 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
-	"time"
+
+	"github.com/nacre-server/nacre/internal/testutil/await"
 )
 
 type object = map[string]any
@@ -34,7 +35,7 @@ func (s *site) newClient() *http.Client {
 			return new(net.Dialer).DialContext(ctx, network, strings.Replace(addr, "nacre.example.com", proxyIP, 1))
 		},
 	}
-	return &http.Client{Transport: transport, Timeout: 30 * time.Second}
+	return &http.Client{Transport: transport, Timeout: await.Limit}
 }
 
 // bodyOf returns the body of a successful response.
