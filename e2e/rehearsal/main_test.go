@@ -21,7 +21,7 @@ import (
 const (
 	// insideEnv marks the test process that runs in namespaces of its own.
 	insideEnv   = "NACRE_TEST_REHEARSAL"
-	lastRelease = "fa693571b84b4d2e4a3f11381c1fe0498499df52"
+	lastRelease = "af9413f3e7176c59322af09548172b34f0c653da"
 	// waitLimit only detects hangs. It is longer than the delays of alerts and incidents.
 	waitLimit = 3 * time.Minute
 )

@@ -13,7 +13,7 @@ import (
 type release struct {
 	commit string
 	// level is its journal.Level. Level 1 has owners, API tokens, approvals and encryption. Level 2 has rollouts.
-	// Level 4 has PostgreSQL.
+	// Level 4 has PostgreSQL. Level 5 has the likely causes of incidents and the comparisons of rollouts.
 	level int
 	// forgetsOnStop is set if a stopping node leaves the instances of its disconnected clients out of its last
 	// responses. See TestStoppingNodeListsItsInstances.
@@ -26,6 +26,7 @@ var releases = []release{
 	{commit: "9e6d9cbeecae38970f269d1d1a131ede453c32a5", level: 2},
 	{commit: "bd94f984fab27a5999c1f9a416f038ed920bc79a", level: 3},
 	{commit: "fa693571b84b4d2e4a3f11381c1fe0498499df52", level: 4},
+	{commit: "af9413f3e7176c59322af09548172b34f0c653da", level: 5},
 }
 
 var binary string
