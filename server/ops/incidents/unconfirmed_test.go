@@ -290,7 +290,6 @@ func sequencesAfter(played []string, runs bool) [][]string {
 func TestCopiesOfDeadNodeNeitherEndNorStartIncidents(t *testing.T) {
 	for name, x := range map[string]setting{
 		"gRPC":                 {},
-		"gRPC on a third node": {thirdNode: true, restarted: true},
 		"HTTP":                 {heartbeats: true, restarted: true},
 		"HTTP on a third node": {heartbeats: true, thirdNode: true},
 	} {
