@@ -92,24 +92,33 @@ type Result struct {
 	Paused time.Duration
 }
 
-// all lists the checks with the names of their invariants.
-var all = []struct {
+// rule is a check with the name of its invariant.
+type rule struct {
 	name string
 	find func(*indexedHistory) []string
-}{
+}
+
+// safetyRules hold on a machine of any speed. So does linearizability, which registers checks.
+var safetyRules = []rule{
 	{"I1 no lost writes", lostWrites},
 	{"I2 total order of changes", order},
 	{"I3 monotonic reads", monotonic},
 	{"I3 read your writes", ownWrites},
-	{"I3 bounded staleness", stale},
 	{"I4 listener notifications", listeners},
-	{"I5 live instances are listed", live},
-	{"I6 dead instances expire", dead},
+	{"I6 subscriber notifications", subscribers},
 	{"I7 all nodes converge", converged},
 	{"I8 complete history", completeHistory},
 	{"I10 authors in the history", historyAuthors},
 	{"I9 no acknowledgement without a quorum", minority},
 	{"P1 durable before acknowledged", durable},
+}
+
+// timedRules depend on elapsed time, so a correct cluster can break them on a slow or busy machine.
+var timedRules = []rule{
+	{"I3 bounded staleness", stale},
+	{"I4 timely notifications", lateListeners},
+	{"I5 live instances are listed", live},
+	{"I6 dead instances expire", dead},
 	{"P5 timely rejection", refused},
 	{"P5 writes resume", writesResume},
 	{"P5 full recovery", fullRecovery},
@@ -120,7 +129,22 @@ var all = []struct {
 	{"S5 failing writes are reported", greenWithoutWrites},
 }
 
-// Run runs all checks.
+// eventualRules replace the timed rules about instances if only safety is judged. Only such an episode waits for
+// the instances of all dead clients to expire.
+var eventualRules = []rule{
+	{"I5 live instances are listed in the end", missingInTheEnd},
+	{"I6 dead instances expire in the end", listedInTheEnd},
+}
+
+// TimedRules returns the names of the rules that are not judged if history.Run.SafetyOnly is set.
+func TimedRules() (names []string) {
+	for _, r := range timedRules {
+		names = append(names, r.name)
+	}
+	return names
+}
+
+// Run runs the checks. It leaves out those that depend on elapsed time if h.Run.SafetyOnly is set.
 func Run(h *history.History, l Limits) *Result {
 	if h.Run.Storage != "" {
 		l = l.withDatabase()
@@ -130,7 +154,11 @@ func Run(h *history.History, l Limits) *Result {
 	for _, x := range h.Broken {
 		r.Violations = append(r.Violations, Violation{"harness", x.What})
 	}
-	for _, c := range all {
+	rules := slices.Concat(safetyRules, timedRules)
+	if h.Run.SafetyOnly {
+		rules = slices.Concat(safetyRules, eventualRules)
+	}
+	for _, c := range rules {
 		for _, text := range first(c.find(b), 5) {
 			r.Violations = append(r.Violations, Violation{c.name, text})
 		}

@@ -121,157 +121,161 @@ func without(held map[string]history.Held, key string) map[string]history.Held {
 	return out
 }
 
+// violations lists changes to validHistory, each with the start of the name of the invariant that it breaks.
+var violations = []struct {
+	name, invariant string
+	breaks          func(h *history.History)
+}{
+	{"an added configuration is gone from one node", "I1", func(h *history.History) { h.Finals[1].Configs = without(h.Finals[1].Configs, "set") }},
+	{"a register is gone from all nodes", "I1", func(h *history.History) {
+		for _, f := range h.Finals {
+			f.Configs = without(f.Configs, "k")
+		}
+	}},
+	{"a node holds an older revision", "I1", func(h *history.History) {
+		h.Finals[2].Configs = map[string]history.Held{"k": {MD5: history.MD5("b"), Revision: 3}, "set": {MD5: history.MD5("s"), Revision: 5}}
+	}},
+	{"an added configuration has another content", "I1", func(h *history.History) {
+		for _, f := range h.Finals {
+			f.Configs["set"] = history.Held{MD5: history.MD5("other"), Revision: 5}
+		}
+	}},
+	{"what was refused is there", "I1", func(h *history.History) { h.Ops[7].Outcome = history.Refused }},
+	{"a content that nobody sent", "I1", func(h *history.History) { h.Finals[0].Configs["k"] = history.Held{MD5: history.MD5("?"), Revision: 8} }},
+	{"two changes have one revision", "I2 total order", func(h *history.History) { h.Ops[3].Revision = 1 }},
+	{"a later change has an older revision", "I2 total order", func(h *history.History) { h.Ops[10].Revision = 2 }},
+	{"a strong read does not see the last change", "I2 lin", func(h *history.History) { h.Ops[11].Value, h.Ops[11].Revision = "b", 3 }},
+	{"a strong read does not see a removal", "I2 lin", func(h *history.History) { h.Ops[6].Value, h.Ops[6].Revision = "b", 3 }},
+	{"a strong read sees what was refused", "I2 lin", func(h *history.History) { h.Ops[11].Value, h.Ops[11].Revision = "y", 8 }},
+	{"a change on a condition that did not hold", "I2 lin", func(h *history.History) { h.Ops[3].Expect = 2 }},
+	{"a condition that held was said not to", "I2 lin", func(h *history.History) {
+		h.Ops[3].Outcome, h.Ops[3].Revision = history.No, 0
+	}},
+	{"a creation of what was there", "I2 lin", func(h *history.History) { h.Ops[10].Kind = history.Create; h.Ops[8].Outcome = history.OK }},
+	{"a session sees older after newer", "I3 monotonic", func(h *history.History) {
+		h.Ops[4].Value, h.Ops[4].Revision, h.Ops[2].Value, h.Ops[2].Revision = "a", 1, "b", 3
+	}},
+	{"a node does not show what it acknowledged", "I3 read your", func(h *history.History) { h.Ops[4].Value, h.Ops[4].Revision = "a", 1 }},
+	{"a local read is far behind", "I3 bounded", func(h *history.History) { h.Ops[12].Value, h.Ops[12].Revision = "b", 3 }},
+	{"a listener was not told of the last change", "I4 listener", func(h *history.History) { h.Notifications = h.Notifications[:3] }},
+	{"a listener was told late", "I4 timely", func(h *history.History) { h.Notifications[3].At = 59 * second }},
+	{"a listener was told of what nobody wrote", "I4 listener", func(h *history.History) { h.Notifications[0].Value = "?" }},
+	{"a listener was told of older after newer", "I4 listener", func(h *history.History) { h.Notifications[0].Value, h.Notifications[1].Value = "b", "a" }},
+	{"a live instance is missing on one node", "I5", func(h *history.History) {
+		for _, s := range h.Samples {
+			if s.Node == 2 && s.Call > 13*second && s.Call < 18*second {
+				s.Present = []string{"10.0.0.9:9"}
+			}
+		}
+	}},
+	{"a live instance is missing for long after a fault", "I5", func(h *history.History) {
+		for _, s := range h.Samples {
+			if s.Node == 1 && s.Call > 22*second && s.Call < 32*second {
+				s.Present = nil
+			}
+		}
+	}},
+	{"an instance whose heartbeats are answered is missing for a moment, while another node is away", "I5", func(h *history.History) {
+		for _, s := range h.Samples {
+			if s.Node == 1 && (s.Call == 22*second || s.Call == 23*second) {
+				s.Present = []string{"10.0.0.1:1"}
+			}
+		}
+	}},
+	{"an instance whose heartbeats go to a node that this one lost is missing, though a third knows it", "I5", func(h *history.History) {
+		h.Faults = []*history.Fault{{Name: "pair", Nodes: []int{1, 2}, Begin: 20 * second, Healed: 30 * second, End: 30 * second}}
+		for _, s := range h.Samples {
+			if s.Node == 2 && (s.Call == 22*second || s.Call == 23*second) {
+				s.Present = []string{"10.0.0.1:1"}
+			}
+		}
+	}},
+	{"an instance with a short timeout is missing, though only another node's peer port is closed", "I5", func(h *history.History) {
+		closePeerPort(h, 3)
+		for _, s := range h.Samples {
+			if s.Node == 2 && s.Call >= 24*second && s.Call <= 26*second {
+				s.Present = []string{"10.0.0.1:1"}
+			}
+		}
+	}},
+	{"a dead instance is still there", "I6 dead", func(h *history.History) {
+		for _, s := range h.Samples {
+			if s.Node == 3 && s.Call > 12*second && s.Call < 19*second {
+				s.Present = []string{"10.0.0.1:1", "10.0.0.2:2", "10.0.0.9:9"}
+			}
+		}
+	}},
+	{"a client that stopped its heartbeats is still there", "I6 dead", func(h *history.History) {
+		h.Lives = append(h.Lives, &history.Life{Instance: "10.0.0.9:9", Service: "svc", Client: 9, What: history.Silent, At: 5 * second})
+		h.Faults = nil
+	}},
+	{"a subscriber was not told of the last change", "I6 subscriber", func(h *history.History) { h.Samples[len(h.Samples)-1].Present = nil }},
+	{"nodes hold different contents", "I7", func(h *history.History) {
+		h.Finals[1].Configs = map[string]history.Held{"k": {MD5: history.MD5("c"), Revision: 8}, "set": {MD5: history.MD5("s"), Revision: 5}}
+	}},
+	{"nodes hold different instances", "I7", func(h *history.History) {
+		h.Finals[2].Instances = map[string][]string{"svc": {"10.0.0.1:1"}}
+	}},
+	{"nodes have different histories", "I7", func(h *history.History) { h.Pasts[1].Versions = h.Pasts[1].Versions[:4] }},
+	{"the history has lost a change", "I8", func(h *history.History) {
+		for _, p := range h.Pasts {
+			p.Versions = append(p.Versions[:3:3], p.Versions[4:]...)
+		}
+	}},
+	{"the history has lost a removal", "I8", func(h *history.History) {
+		for _, p := range h.Pasts {
+			p.Versions = append(p.Versions[:2:2], p.Versions[3:]...)
+		}
+	}},
+	{"the history has a change twice", "I8", func(h *history.History) {
+		for _, p := range h.Pasts {
+			p.Versions = append([]history.Version{{Revision: 9, Op: "U", MD5: history.MD5("a"), Operator: "1"}}, p.Versions...)
+		}
+	}},
+	{"the history has what was refused", "I8", func(h *history.History) {
+		for _, p := range h.Pasts {
+			p.Versions = append([]history.Version{{Revision: 9, Op: "U", MD5: history.MD5("y"), Operator: "1"}}, p.Versions...)
+		}
+	}},
+	{"the history does not say who", "I10", func(h *history.History) { h.Pasts[0].Versions[1].Operator = "" }},
+	{"the history names another", "I10", func(h *history.History) { h.Pasts[0].Versions[3].Operator = "1" }},
+	{"the history names another of a removal", "I10", func(h *history.History) { h.Pasts[1].Versions[2].Operator = "1" }},
+	{"a node without a majority acknowledges", "I9", func(h *history.History) { h.Ops[9].Outcome = history.OK }},
+	{"a node without a majority reads strongly", "I9", func(h *history.History) {
+		h.Ops = append(h.Ops, read(history.Strong, 3, 27*second, "x", 0))
+	}},
+	{"an acknowledgement faster than the disk", "P1", func(h *history.History) {
+		h.Faults = append(h.Faults, &history.Fault{Name: "slow", Begin: 39 * second, End: 45 * second, CutFrom: 39 * second, CutUntil: 45 * second, Delay: second / 2})
+	}},
+	{"nobody acknowledges while one node is away", "P5 writes resume", func(h *history.History) {
+		h.Ops = slices.DeleteFunc(h.Ops, func(o *history.Op) bool { return o.Call > 21*second && o.Call < 29*second })
+	}},
+	{"nobody acknowledges until the end", "P5 writes resume", func(h *history.History) {
+		late := write(history.Put, 1, 55*second, "z", 0)
+		late.Outcome = history.Refused
+		h.Ops = append(h.Ops, late)
+	}},
+	{"a node has no vote for long", "P5 full", func(h *history.History) { h.Faults[0].Healed = 20*second + 1 }},
+	{"a refusal takes long", "P5 timely", func(h *history.History) { h.Ops[9].Call, h.Ops[9].Return = 23*second+1, 29*second }},
+	{"a refusal takes longer than a node without its database may take", "P5 timely", func(h *history.History) {
+		h.Run.Storage = "mysql"
+		h.Ops[9].Call, h.Ops[9].Return = 21*second, 25*second+second/2
+	}},
+}
+
+// reports returns whether the result has a violation of an invariant whose name starts with the prefix.
+func reports(r *Result, prefix string) bool {
+	return slices.ContainsFunc(r.Violations, func(v Violation) bool { return strings.HasPrefix(v.Invariant, prefix) })
+}
+
 func TestEachViolationIsDetected(t *testing.T) {
-	for _, c := range []struct {
-		name, invariant string
-		breaks          func(h *history.History)
-	}{
-		{"an added configuration is gone from one node", "I1", func(h *history.History) { h.Finals[1].Configs = without(h.Finals[1].Configs, "set") }},
-		{"a register is gone from all nodes", "I1", func(h *history.History) {
-			for _, f := range h.Finals {
-				f.Configs = without(f.Configs, "k")
-			}
-		}},
-		{"a node holds an older revision", "I1", func(h *history.History) {
-			h.Finals[2].Configs = map[string]history.Held{"k": {MD5: history.MD5("b"), Revision: 3}, "set": {MD5: history.MD5("s"), Revision: 5}}
-		}},
-		{"an added configuration has another content", "I1", func(h *history.History) {
-			for _, f := range h.Finals {
-				f.Configs["set"] = history.Held{MD5: history.MD5("other"), Revision: 5}
-			}
-		}},
-		{"what was refused is there", "I1", func(h *history.History) { h.Ops[7].Outcome = history.Refused }},
-		{"a content that nobody sent", "I1", func(h *history.History) { h.Finals[0].Configs["k"] = history.Held{MD5: history.MD5("?"), Revision: 8} }},
-		{"two changes have one revision", "I2 total order", func(h *history.History) { h.Ops[3].Revision = 1 }},
-		{"a later change has an older revision", "I2 total order", func(h *history.History) { h.Ops[10].Revision = 2 }},
-		{"a strong read does not see the last change", "I2 lin", func(h *history.History) { h.Ops[11].Value, h.Ops[11].Revision = "b", 3 }},
-		{"a strong read does not see a removal", "I2 lin", func(h *history.History) { h.Ops[6].Value, h.Ops[6].Revision = "b", 3 }},
-		{"a strong read sees what was refused", "I2 lin", func(h *history.History) { h.Ops[11].Value, h.Ops[11].Revision = "y", 8 }},
-		{"a change on a condition that did not hold", "I2 lin", func(h *history.History) { h.Ops[3].Expect = 2 }},
-		{"a condition that held was said not to", "I2 lin", func(h *history.History) {
-			h.Ops[3].Outcome, h.Ops[3].Revision = history.No, 0
-		}},
-		{"a creation of what was there", "I2 lin", func(h *history.History) { h.Ops[10].Kind = history.Create; h.Ops[8].Outcome = history.OK }},
-		{"a session sees older after newer", "I3 monotonic", func(h *history.History) {
-			h.Ops[4].Value, h.Ops[4].Revision, h.Ops[2].Value, h.Ops[2].Revision = "a", 1, "b", 3
-		}},
-		{"a node does not show what it acknowledged", "I3 read your", func(h *history.History) { h.Ops[4].Value, h.Ops[4].Revision = "a", 1 }},
-		{"a local read is far behind", "I3 bounded", func(h *history.History) { h.Ops[12].Value, h.Ops[12].Revision = "b", 3 }},
-		{"a listener was not told of the last change", "I4", func(h *history.History) { h.Notifications = h.Notifications[:3] }},
-		{"a listener was told late", "I4", func(h *history.History) { h.Notifications[3].At = 59 * second }},
-		{"a listener was told of what nobody wrote", "I4", func(h *history.History) { h.Notifications[0].Value = "?" }},
-		{"a listener was told of older after newer", "I4", func(h *history.History) { h.Notifications[0].Value, h.Notifications[1].Value = "b", "a" }},
-		{"a live instance is missing on one node", "I5", func(h *history.History) {
-			for _, s := range h.Samples {
-				if s.Node == 2 && s.Call > 13*second && s.Call < 18*second {
-					s.Present = []string{"10.0.0.9:9"}
-				}
-			}
-		}},
-		{"a live instance is missing for long after a fault", "I5", func(h *history.History) {
-			for _, s := range h.Samples {
-				if s.Node == 1 && s.Call > 22*second && s.Call < 32*second {
-					s.Present = nil
-				}
-			}
-		}},
-		{"an instance whose heartbeats are answered is missing for a moment, while another node is away", "I5", func(h *history.History) {
-			for _, s := range h.Samples {
-				if s.Node == 1 && (s.Call == 22*second || s.Call == 23*second) {
-					s.Present = []string{"10.0.0.1:1"}
-				}
-			}
-		}},
-		{"an instance whose heartbeats go to a node that this one lost is missing, though a third knows it", "I5", func(h *history.History) {
-			h.Faults = []*history.Fault{{Name: "pair", Nodes: []int{1, 2}, Begin: 20 * second, Healed: 30 * second, End: 30 * second}}
-			for _, s := range h.Samples {
-				if s.Node == 2 && (s.Call == 22*second || s.Call == 23*second) {
-					s.Present = []string{"10.0.0.1:1"}
-				}
-			}
-		}},
-		{"an instance with a short timeout is missing, though only another node's peer port is closed", "I5", func(h *history.History) {
-			closePeerPort(h, 3)
-			for _, s := range h.Samples {
-				if s.Node == 2 && s.Call >= 24*second && s.Call <= 26*second {
-					s.Present = []string{"10.0.0.1:1"}
-				}
-			}
-		}},
-		{"a dead instance is still there", "I6", func(h *history.History) {
-			for _, s := range h.Samples {
-				if s.Node == 3 && s.Call > 12*second && s.Call < 19*second {
-					s.Present = []string{"10.0.0.1:1", "10.0.0.2:2", "10.0.0.9:9"}
-				}
-			}
-		}},
-		{"a client that stopped its heartbeats is still there", "I6", func(h *history.History) {
-			h.Lives = append(h.Lives, &history.Life{Instance: "10.0.0.9:9", Service: "svc", Client: 9, What: history.Silent, At: 5 * second})
-			h.Faults = nil
-		}},
-		{"a subscriber was not told of the last change", "I6", func(h *history.History) { h.Samples[len(h.Samples)-1].Present = nil }},
-		{"nodes hold different contents", "I7", func(h *history.History) {
-			h.Finals[1].Configs = map[string]history.Held{"k": {MD5: history.MD5("c"), Revision: 8}, "set": {MD5: history.MD5("s"), Revision: 5}}
-		}},
-		{"nodes hold different instances", "I7", func(h *history.History) {
-			h.Finals[2].Instances = map[string][]string{"svc": {"10.0.0.1:1"}}
-		}},
-		{"nodes have different histories", "I7", func(h *history.History) { h.Pasts[1].Versions = h.Pasts[1].Versions[:4] }},
-		{"the history has lost a change", "I8", func(h *history.History) {
-			for _, p := range h.Pasts {
-				p.Versions = append(p.Versions[:3:3], p.Versions[4:]...)
-			}
-		}},
-		{"the history has lost a removal", "I8", func(h *history.History) {
-			for _, p := range h.Pasts {
-				p.Versions = append(p.Versions[:2:2], p.Versions[3:]...)
-			}
-		}},
-		{"the history has a change twice", "I8", func(h *history.History) {
-			for _, p := range h.Pasts {
-				p.Versions = append([]history.Version{{Revision: 9, Op: "U", MD5: history.MD5("a"), Operator: "1"}}, p.Versions...)
-			}
-		}},
-		{"the history has what was refused", "I8", func(h *history.History) {
-			for _, p := range h.Pasts {
-				p.Versions = append([]history.Version{{Revision: 9, Op: "U", MD5: history.MD5("y"), Operator: "1"}}, p.Versions...)
-			}
-		}},
-		{"the history does not say who", "I10", func(h *history.History) { h.Pasts[0].Versions[1].Operator = "" }},
-		{"the history names another", "I10", func(h *history.History) { h.Pasts[0].Versions[3].Operator = "1" }},
-		{"the history names another of a removal", "I10", func(h *history.History) { h.Pasts[1].Versions[2].Operator = "1" }},
-		{"a node without a majority acknowledges", "I9", func(h *history.History) { h.Ops[9].Outcome = history.OK }},
-		{"a node without a majority reads strongly", "I9", func(h *history.History) {
-			h.Ops = append(h.Ops, read(history.Strong, 3, 27*second, "x", 0))
-		}},
-		{"an acknowledgement faster than the disk", "P1", func(h *history.History) {
-			h.Faults = append(h.Faults, &history.Fault{Name: "slow", Begin: 39 * second, End: 45 * second, CutFrom: 39 * second, CutUntil: 45 * second, Delay: second / 2})
-		}},
-		{"nobody acknowledges while one node is away", "P5 writes resume", func(h *history.History) {
-			h.Ops = slices.DeleteFunc(h.Ops, func(o *history.Op) bool { return o.Call > 21*second && o.Call < 29*second })
-		}},
-		{"nobody acknowledges until the end", "P5 writes resume", func(h *history.History) {
-			late := write(history.Put, 1, 55*second, "z", 0)
-			late.Outcome = history.Refused
-			h.Ops = append(h.Ops, late)
-		}},
-		{"a node has no vote for long", "P5 full", func(h *history.History) { h.Faults[0].Healed = 20*second + 1 }},
-		{"a refusal takes long", "P5 timely", func(h *history.History) { h.Ops[9].Call, h.Ops[9].Return = 23*second+1, 29*second }},
-		{"a refusal takes longer than a node without its database may take", "P5", func(h *history.History) {
-			h.Run.Storage = "mysql"
-			h.Ops[9].Call, h.Ops[9].Return = 21*second, 25*second+second/2
-		}},
-	} {
+	for _, c := range violations {
 		t.Run(c.name, func(t *testing.T) {
 			h := validHistory()
 			c.breaks(h)
-			r := Run(h, limits())
-			for _, v := range r.Violations {
-				if strings.HasPrefix(v.Invariant, c.invariant) {
-					return
-				}
+			if r := Run(h, limits()); !reports(r, c.invariant) {
+				t.Errorf("not found; found was %q", r.Violations)
 			}
-			t.Errorf("not found; found was %q", r.Violations)
 		})
 	}
 }

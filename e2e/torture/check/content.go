@@ -201,22 +201,30 @@ func completeHistory(b *indexedHistory) (bad []string) {
 	return bad
 }
 
+// listening identifies a listener and one of its keys.
+type listening struct {
+	listener int
+	key      string
+}
+
+// lastNotifications returns what each listener last received for each key.
+func (b *indexedHistory) lastNotifications() map[listening]*history.Notification {
+	last := map[listening]*history.Notification{}
+	for _, t := range b.Notifications {
+		last[listening{t.Listener, t.Key}] = t
+	}
+	return last
+}
+
 // listeners checks which values listeners received: only values that clients wrote, never an older value
-// after a newer one on the same connection, and the final value in time.
+// after a newer one on the same connection, and the final value in the end.
 func listeners(b *indexedHistory) (bad []string) {
 	if len(b.Finals) == 0 {
 		return nil
 	}
-	final := b.Finals[0]
-	type place struct {
-		listener int
-		key      string
-	}
-	last := map[place]*history.Notification{}
-	newest := map[place]*history.Notification{} // the last value that wasn't a removal
+	newest := map[listening]*history.Notification{} // the last value that wasn't a removal
 	for _, t := range b.Notifications {
-		p := place{t.Listener, t.Key}
-		last[p] = t
+		p := listening{t.Listener, t.Key}
 		if t.Value == "" {
 			continue
 		}
@@ -229,18 +237,28 @@ func listeners(b *indexedHistory) (bad []string) {
 		}
 		newest[p] = t
 	}
+	for p, t := range b.lastNotifications() {
+		if final := b.Finals[0].Configs[p.key]; history.MD5(t.Value) != final.MD5 {
+			bad = append(bad, fmt.Sprintf("listener %d on node %d still has value %q of %s, received at %s, instead of revision %d", p.listener, t.Node, t.Value, p.key, at(t.At), final.Revision))
+		}
+	}
+	slices.Sort(bad)
+	return bad
+}
+
+// lateListeners checks that listeners received their last values within Limits.Notify.
+func lateListeners(b *indexedHistory) (bad []string) {
+	if len(b.Finals) == 0 {
+		return nil
+	}
 	changed := map[string]int64{}
 	for _, o := range b.Ops {
 		if o.Writes() && o.Outcome == history.OK {
 			changed[o.Key] = max(changed[o.Key], o.Return)
 		}
 	}
-	for p, t := range last {
-		due := max(changed[p.key], b.lastFault(b.end)) + int64(b.limits.Notify)
-		switch {
-		case history.MD5(t.Value) != final.Configs[p.key].MD5:
-			bad = append(bad, fmt.Sprintf("listener %d on node %d still has value %q of %s, received at %s, instead of revision %d", p.listener, t.Node, t.Value, p.key, at(t.At), final.Configs[p.key].Revision))
-		case t.At > due:
+	for p, t := range b.lastNotifications() {
+		if due := max(changed[p.key], b.lastFault(b.end)) + int64(b.limits.Notify); t.At > due {
 			bad = append(bad, fmt.Sprintf("listener %d on node %d received the last value of %s at %s, after the deadline %s", p.listener, t.Node, p.key, at(t.At), at(due)))
 		}
 	}

@@ -19,6 +19,8 @@ type life struct {
 	heard             []*history.Life
 }
 
+func (x *life) endedBy(at int64) bool { return x.end > 0 && x.end <= at }
+
 // isHeard reports whether a node must list the instance at the given time. A connection-based instance must always
 // be listed. A heartbeat-based instance must be listed if its client recently sent a heartbeat to a node whose
 // updates reach the listing node, as reported by `reaches`.
@@ -143,8 +145,7 @@ func (b *indexedHistory) mayHaveMissedEnd(x *life) bool {
 	})
 }
 
-// dead checks that the instances of dead clients disappear in time, and that subscribers have the final
-// instances.
+// dead checks that the instances of dead clients disappear in time.
 func dead(b *indexedHistory) (bad []string) {
 	lives := b.lives()
 	reported := map[string]bool{}
@@ -176,9 +177,39 @@ func dead(b *indexedHistory) (bad []string) {
 			}
 		}
 	}
-	// The last push to each subscriber must match the final instances.
+	return bad
+}
+
+// missingInTheEnd checks that the final state of each node has the instances of all live clients.
+func missingInTheEnd(b *indexedHistory) (bad []string) {
+	for _, x := range b.lives() {
+		for _, f := range b.Finals {
+			if x.up <= f.At && !x.endedBy(f.At) && !slices.Contains(f.Instances[x.service], x.instance) {
+				bad = append(bad, fmt.Sprintf("instance %s of %s, registered on nodes %v since %s, is missing on node %d at %s", x.instance, x.service, x.nodes, at(x.up), f.Node, at(f.At)))
+			}
+		}
+	}
+	slices.Sort(bad)
+	return bad
+}
+
+// listedInTheEnd checks that the final state of no node has an instance of a dead client.
+func listedInTheEnd(b *indexedHistory) (bad []string) {
+	for _, x := range b.lives() {
+		for _, f := range b.Finals {
+			if x.endedBy(f.At) && slices.Contains(f.Instances[x.service], x.instance) {
+				bad = append(bad, fmt.Sprintf("instance %s of %s died at %s (%s), but node %d still listed it at %s", x.instance, x.service, at(x.end), x.how, f.Node, at(f.At)))
+			}
+		}
+	}
+	slices.Sort(bad)
+	return bad
+}
+
+// subscribers checks that the last push to each subscriber matches the final instances.
+func subscribers(b *indexedHistory) (bad []string) {
 	if len(b.Finals) == 0 {
-		return bad
+		return nil
 	}
 	type place struct {
 		subscriber int

@@ -68,6 +68,7 @@ func (b *indexedHistory) reads() []*history.Op {
 func monotonic(b *indexedHistory) (bad []string) {
 	type session struct {
 		client, node, session int
+		start                 int // an idle client doesn't notice that a restart closed its connection
 		key                   string
 	}
 	last := map[session]*history.Op{}
@@ -75,7 +76,7 @@ func monotonic(b *indexedHistory) (bad []string) {
 		if !b.sent[o.Key+"\x00"+o.Value] {
 			bad = append(bad, describe(o)+" returned a value that was never written")
 		}
-		s := session{o.Client, o.Node, o.Session, o.Key}
+		s := session{o.Client, o.Node, o.Session, o.Start, o.Key}
 		if before := last[s]; before != nil && o.Revision < before.Revision {
 			bad = append(bad, fmt.Sprintf("%s returned an older value than %s", describe(o), describe(before)))
 		}

@@ -44,6 +44,8 @@ type Run struct {
 	Seconds  int      `json:"seconds"`
 	Keys     []string `json:"keys"`     // configurations that all clients read and change
 	Services []string `json:"services"` // services with test instances
+	// SafetyOnly is set if no verdict may depend on elapsed time.
+	SafetyOnly bool `json:"safetyOnly,omitempty"`
 }
 
 // Outcomes of an operation.
