@@ -75,7 +75,7 @@ func (e *episode) run() (o outcome) {
 		o.err = err
 		return o
 	}
-	r := history.Run{Seed: e.seed, Nodes: e.nodes, Faults: e.names(), Bug: e.bug, Points: e.points, Seconds: int(e.duration.Seconds())}
+	r := history.Run{Seed: e.seed, Nodes: e.nodes, Faults: e.names(), Bug: e.bug, Points: e.points, Seconds: int(e.duration.Seconds()), SafetyOnly: e.safetyOnly}
 	if settings.IsExternal(e.storage) {
 		r.Storage = e.storage
 	}
@@ -116,7 +116,8 @@ func (e *episode) work(dir string, rec *history.Recorder, r *history.Run, rnd *r
 			return "", err
 		}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	n := &nemesis.Nemesis{Lab: l, Rec: rec, Rnd: rnd, Say: e.say, SafetyOnly: e.safetyOnly}
+	ctx, cancel := context.WithTimeout(context.Background(), n.Limit(30*time.Second))
 	defer cancel()
 	for _, id := range l.IDs() {
 		if err := l.Node(id).WaitReady(ctx); err != nil {
@@ -124,8 +125,10 @@ func (e *episode) work(dir string, rec *history.Recorder, r *history.Run, rnd *r
 		}
 	}
 	clients := load.Config{Keys: r.Keys, Services: r.Services, Writers: 10, Adders: 24, Listeners: 2 * e.nodes}
-	// Each write takes longer with a database, so more clients are needed for the same load.
-	if l.Database != nil {
+	switch {
+	case e.safetyOnly:
+		clients.SafetyOnly, clients.Adders = true, 2*e.nodes
+	case l.Database != nil: // each write takes longer, so more clients are needed for the same load
 		clients.Adders = 30
 	}
 	if e.naming {
@@ -133,16 +136,20 @@ func (e *episode) work(dir string, rec *history.Recorder, r *history.Run, rnd *r
 	}
 	w := load.Start(l, rec, clients)
 	defer w.End()
-	if err := w.ReceiveAlarms(); err != nil {
-		return "", err
+	n.World = w
+	required := 1
+	if !e.safetyOnly {
+		required = minWriteRate
+		if err := w.ReceiveAlarms(); err != nil {
+			return "", err
+		}
 	}
-	rate, ok := waitForLoad(rec)
+	rate, ok := waitForLoad(rec, required, n.Limit(warmUp))
 	if !ok {
-		return fmt.Sprintf("only %d writes/s were acknowledged before the first fault, %d are required", rate, minWriteRate), nil
+		return fmt.Sprintf("only %d writes/s were acknowledged before the first fault, %d are required", rate, required), nil
 	}
 	e.say("%d writes/s before the first fault; faults %v", rate, e.names())
 	begin := time.Now()
-	n := &nemesis.Nemesis{Lab: l, World: w, Rec: rec, Rnd: rnd, Say: e.say}
 	for _, f := range e.faults {
 		n.Do(context.Background(), f)
 		time.Sleep(1500 * time.Millisecond)
@@ -151,9 +158,11 @@ func (e *episode) work(dir string, rec *history.Recorder, r *history.Run, rnd *r
 	w.Pause()
 	n.WaitRecovered(context.Background())
 	if l.Database != nil {
-		w.FinalWrite(context.Background())
+		if err := w.FinalWrite(context.Background()); err != nil {
+			rec.Record(history.Entry{Broken: &history.Broken{What: err.Error(), At: rec.Now()}})
+		}
 	}
-	quiet, done := context.WithTimeout(context.Background(), settleTimeout)
+	quiet, done := context.WithTimeout(context.Background(), n.Limit(settleTimeout))
 	defer done()
 	if err := w.RecordFinalState(quiet); err != nil {
 		rec.Record(history.Entry{Broken: &history.Broken{What: err.Error(), At: rec.Now()}})
@@ -169,14 +178,14 @@ func (e *episode) network(rnd *rand.Rand) (*lab.Network, error) {
 	return lab.NewNetwork(e.namespaces, port)
 }
 
-// waitForLoad waits until at least minWriteRate writes per second are acknowledged over two seconds.
-func waitForLoad(rec *history.Recorder) (rate int, ok bool) {
+// waitForLoad waits until the required number of writes per second is acknowledged over two seconds.
+func waitForLoad(rec *history.Recorder, required int, limit time.Duration) (rate int, ok bool) {
 	const window = 2 * time.Second
-	for begin := time.Now(); time.Since(begin) < warmUp; {
+	for begin := time.Now(); time.Since(begin) < limit; {
 		before, from := rec.Acks(), time.Now()
 		time.Sleep(window)
 		rate = int(float64(rec.Acks()-before) / time.Since(from).Seconds())
-		if rate >= minWriteRate {
+		if rate >= required {
 			return rate, true
 		}
 	}
@@ -193,16 +202,24 @@ func report(h *history.History, r *check.Result, out io.Writer) int {
 	}
 	fmt.Fprintf(out, "seed %d: %d operations in %.0f s: %d succeeded, %d with a failed condition, %d rejected, %d with an unknown outcome; %d in linearizability checks\n",
 		h.Run.Seed, len(h.Ops), float64(end)/1e9, counts[history.OK], counts[history.No], counts[history.Refused], counts[history.Unknown], r.Checked)
-	fmt.Fprintf(out, "seed %d: %d listener notifications, %d samples of services, %d instance events; local reads at most %v behind; longest time without an acknowledgement %v\n",
-		h.Run.Seed, len(h.Notifications), len(h.Samples), len(h.Lives), r.Stalest.Round(time.Millisecond), r.Paused.Round(time.Millisecond))
-	fmt.Fprintf(out, "seed %d: %d statuses, %d alarms\n", h.Run.Seed, len(h.Claims), len(h.Alarms))
+	fmt.Fprintf(out, "seed %d: %d listener notifications, %d samples of services, %d instance events\n", h.Run.Seed, len(h.Notifications), len(h.Samples), len(h.Lives))
+	if !h.Run.SafetyOnly {
+		fmt.Fprintf(out, "seed %d: local reads at most %v behind; longest time without an acknowledgement %v; %d statuses, %d alarms\n",
+			h.Run.Seed, r.Stalest.Round(time.Millisecond), r.Paused.Round(time.Millisecond), len(h.Claims), len(h.Alarms))
+	}
 	for _, v := range r.Violations {
 		fmt.Fprintf(out, "seed %d: VIOLATION %s\n", h.Run.Seed, v)
 	}
+	failed := len(r.Violations) > 0
 	for _, key := range r.Undecided {
+		if h.Run.SafetyOnly {
+			fmt.Fprintf(out, "not tested: linearizability of %s in seed %d: the search timed out\n", key, h.Run.Seed)
+			continue
+		}
 		fmt.Fprintf(out, "seed %d: UNDECIDED: the linearizability check of %s timed out\n", h.Run.Seed, key)
+		failed = true
 	}
-	if len(r.Violations)+len(r.Undecided) > 0 {
+	if failed {
 		return 1
 	}
 	return 0

@@ -39,6 +39,8 @@ type options struct {
 	naming   bool
 	bugs     string
 	storage  string
+	// safetyOnly leaves out all verdicts that depend on elapsed time.
+	safetyOnly bool
 }
 
 func main() {
@@ -64,6 +66,7 @@ func run(noNamespaces string) int {
 	flag.BoolVar(&o.naming, "naming", true, "include clients of the service registry")
 	flag.StringVar(&o.bugs, "bugs", "", "enable known bugs, each of which must be detected: all, or comma-separated names")
 	flag.StringVar(&o.storage, "storage", "sqlite", "sqlite for a database per node, or mysql or postgres for a shared database with additional faults")
+	flag.BoolVar(&o.safetyOnly, "safety-only", false, "pace the load, and judge only the rules that also hold on a slow or busy machine")
 	list := flag.Bool("list", false, "list the faults, bugs and stored schedules")
 	flag.Parse()
 
@@ -74,6 +77,10 @@ func run(noNamespaces string) int {
 		h, err := history.Read(*recheck)
 		if err != nil {
 			return fail(err)
+		}
+		h.Run.SafetyOnly = h.Run.SafetyOnly || o.safetyOnly
+		if h.Run.SafetyOnly {
+			printNotJudged()
 		}
 		return report(h, check.Run(h, check.Default), os.Stdout)
 	}
@@ -98,6 +105,14 @@ func run(noNamespaces string) int {
 	}
 	if !namespaces {
 		fmt.Printf("*** NO NAMESPACES: %s.\n*** Nodes run on loopback addresses; network partitions and full disks are not tested.\n", noNamespaces)
+		release, err := lab.AwaitLoopback()
+		if err != nil {
+			return fail(err)
+		}
+		defer func() { _ = release() }()
+	}
+	if o.safetyOnly {
+		printNotJudged()
 	}
 	built, err := o.build()
 	defer func() { _ = os.RemoveAll(built) }()
@@ -119,6 +134,12 @@ func run(noNamespaces string) int {
 		episodes = append(episodes, o.replay(s, namespaces))
 	}
 	return o.episodes(episodes)
+}
+
+// printNotJudged lists what --safety-only leaves out.
+func printNotJudged() {
+	rules := append(check.TimedRules(), "the rate of writes", "the time limits within faults")
+	fmt.Printf("not judged, because they depend on elapsed time: %s\n", strings.Join(rules, ", "))
 }
 
 func printList() int {
@@ -155,12 +176,13 @@ func (o *options) bySeed(namespaces bool) (list []*episode) {
 	for _, name := range slices.Sorted(maps.Keys(not)) {
 		fmt.Printf("not tested: %s: %s\n", name, not[name])
 	}
+	possible := slices.DeleteFunc(slices.Clone(o.faults), func(f nemesis.Step) bool { return not[f.Name] != "" })
 	for _, seed := range o.seeds {
-		e := &episode{options: o, namespaces: namespaces, seed: seed, faults: o.faults}
+		e := &episode{options: o, namespaces: namespaces, seed: seed, faults: possible}
 		if seed%2 == 0 { // every second episode trims the log all the time
 			e.points = smallLog
 		}
-		if len(e.faults) == 0 {
+		if len(o.faults) == 0 {
 			e.faults = pick(can, seed, o.each)
 		}
 		list = append(list, e)
@@ -194,8 +216,12 @@ func (o *options) episodes(list []*episode) int {
 		sum.faults += len(r.history.Faults)
 		if code := report(r.history, r.result, os.Stdout); code != 0 {
 			sum.found++
-			fmt.Printf("seed %d: history and logs are in %s; replay with: make torture ARGS=\"--replay '%s'\"\n",
-				e.seed, filepath.Dir(r.file), strings.ReplaceAll(scheduleOf(r.history).line(), `"`, `\"`))
+			flags := "--replay"
+			if o.safetyOnly {
+				flags = "--safety-only --replay"
+			}
+			fmt.Printf("seed %d: history and logs are in %s; replay with: make torture ARGS=\"%s '%s'\"\n",
+				e.seed, filepath.Dir(r.file), flags, strings.ReplaceAll(scheduleOf(r.history).line(), `"`, `\"`))
 		} else if !o.keep {
 			_ = os.RemoveAll(filepath.Dir(r.file))
 		}

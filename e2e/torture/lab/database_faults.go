@@ -11,8 +11,8 @@ import (
 	"github.com/nacre-server/nacre/server/storage/dbtest"
 )
 
-// statementTimeout is how long a statement of the administrator may take.
-const statementTimeout = 20 * time.Second
+// statementTimeout is how long a statement of the administrator may take. It only detects hangs.
+const statementTimeout = time.Minute
 
 // session runs statements in one session of the administrator, which lasts until end is called.
 func (d *Database) session(statements ...string) (end func() error, err error) {

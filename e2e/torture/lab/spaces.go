@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"path/filepath"
 	"strconv"
 	"syscall"
 )
@@ -70,6 +71,20 @@ func Enter() (code int, inner bool, reason string) {
 		return 1, false, ""
 	}
 	return 0, false, ""
+}
+
+// AwaitLoopback waits until no other run without namespaces uses the loopback addresses, and reserves them until
+// release is called.
+func AwaitLoopback() (release func() error, err error) {
+	path := filepath.Join(os.TempDir(), fmt.Sprintf("nacre-torture-%d.lock", os.Getuid()))
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	if err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX); err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return file.Close, nil
 }
 
 // run runs a program. If it fails, the error contains its output.

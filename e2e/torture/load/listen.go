@@ -39,9 +39,13 @@ func call(ctx context.Context, conn *rpctest.Client, typ string, body any) (rpct
 
 // sessionsOf runs one session after another until ctx ends. Each uses the next node.
 func (c *client) sessionsOf(ctx context.Context, session func(ctx context.Context, i int) error) {
+	backoff := 100 * time.Millisecond
+	if c.w.cfg.SafetyOnly {
+		backoff = pace
+	}
 	for i := 0; ctx.Err() == nil; i++ {
 		if err := session(ctx, i); err != nil {
-			pause(ctx, 100*time.Millisecond)
+			pause(ctx, backoff)
 		}
 	}
 }
@@ -51,6 +55,16 @@ func (c *client) sessionsOf(ctx context.Context, session func(ctx context.Contex
 func (c *client) watchedKeys() []string {
 	keys := c.w.cfg.Keys
 	return append([]string{keys[c.home%Hot], keys[(c.home+Hot/2)%Hot]}, keys[Hot:]...)
+}
+
+// noValues records that a listener starts without values, so that the checks also notice if it misses the first
+// change of a key.
+func (c *client) noValues() map[string]string {
+	values := map[string]string{}
+	for _, key := range c.watchedKeys() {
+		c.learn(c.nth(0), key, "", values)
+	}
+	return values
 }
 
 // notified holds the keys that a listener was notified about but hasn't fetched yet.
@@ -85,7 +99,7 @@ func (n *notified) take() []string {
 // Half of the clients stay connected until their stream ends, even if the node fails health checks. Only these
 // clients are still connected when a partitioned node catches up and delivers the changes that it missed.
 func (c *client) runListener(ctx context.Context) {
-	values := map[string]string{}
+	values := c.noValues()
 	sticky := c.home%2 == 0
 	c.sessionsOf(ctx, func(ctx context.Context, i int) error {
 		pending := &notified{keys: map[string]bool{}, wake: make(chan struct{}, 1)}
@@ -159,7 +173,7 @@ func (c *client) learn(node int, key, value string, values map[string]string) {
 
 // runPoller behaves like a 1.x SDK: it sends long polls and fetches the keys listed in the responses.
 func (c *client) runPoller(ctx context.Context) {
-	values := map[string]string{}
+	values := c.noValues()
 	c.sessionsOf(ctx, func(ctx context.Context, i int) error {
 		c.sessions[0]++
 		for node := c.nth(i); ctx.Err() == nil; {

@@ -30,6 +30,9 @@ type Config struct {
 	Publishers int // gRPC clients with one instance each
 	Beaters    int // HTTP heartbeat clients with one instance each
 	Watchers   int // subscribers of all services
+	// SafetyOnly paces the writes, and leaves out the clients that only rules about time need. Checks repeat their
+	// requests if the machine is too slow to answer them.
+	SafetyOnly bool
 }
 
 // World is a cluster with its clients.
@@ -39,6 +42,11 @@ type World struct {
 	cfg          Config
 	nodes        atomic.Pointer[[]int] // IDs of the nodes that clients use
 	lastReceived sync.Map              // subscriberID → last received MD5 or addresses
+
+	// observing is locked while a client records the instances that it received, or an event of its own instance.
+	// RecordFinalState thus compares the same records as the checks do later.
+	observing sync.Mutex
+	alive     map[instanceID]bool // false for the instances of dead clients
 
 	// `silent` holds the connections that clients left open after they stopped sending. The keys have the type
 	// *silenceableConn.
@@ -64,10 +72,13 @@ type subscriberID struct {
 	name    string
 }
 
+// instanceID identifies an instance by its service and its ip:port.
+type instanceID struct{ service, address string }
+
 // Start starts all clients. Writers and adders run until Pause is called, and the other clients run until End is
 // called.
 func Start(l *lab.Lab, rec *history.Recorder, cfg Config) *World {
-	w := &World{lab: l, rec: rec, cfg: cfg}
+	w := &World{lab: l, rec: rec, cfg: cfg, alive: map[instanceID]bool{}}
 	w.SetNodes(l.IDs())
 	writing, stop := context.WithCancel(context.Background())
 	life, end := context.WithCancel(context.Background())
@@ -110,6 +121,9 @@ func Start(l *lab.Lab, rec *history.Recorder, cfg Config) *World {
 		c := w.client()
 		c.home = i
 		w.watching.Go(func() { c.runSubscriber(life, i+1) })
+	}
+	if cfg.SafetyOnly {
+		return w
 	}
 	for i := range l.IDs() {
 		c := w.client()
@@ -224,9 +238,14 @@ type known struct {
 // runSharedWrites reads and changes shared configurations on all nodes.
 func (c *client) runSharedWrites(ctx context.Context) {
 	last := map[string]known{}
+	// One in this many operations uses a key that isn't hot.
+	oneIn := 100
+	if c.w.cfg.SafetyOnly {
+		oneIn = 10
+	}
 	for ctx.Err() == nil {
 		node, key := c.anyNode(), c.w.cfg.Keys[c.rnd.IntN(Hot)]
-		if c.rnd.IntN(100) == 0 {
+		if c.rnd.IntN(oneIn) == 0 {
 			key = c.w.cfg.Keys[Hot+c.rnd.IntN(len(c.w.cfg.Keys)-Hot)]
 		}
 		o := &history.Op{Key: key}
@@ -261,14 +280,30 @@ func (c *client) runSharedWrites(ctx context.Context) {
 		case history.Refused, history.Unknown:
 			pause(ctx, 100*time.Millisecond)
 		}
-		pause(ctx, time.Duration(10+c.rnd.IntN(15))*time.Millisecond)
+		pause(ctx, c.writerPause())
 	}
+}
+
+// pace is the interval between the operations of a writer or an adder if Config.SafetyOnly is set.
+const pace = 500 * time.Millisecond
+
+// writerPause returns how long a writer waits after an operation. Paced writers all wake at the same time, so that their
+// operations still compete.
+func (c *client) writerPause() time.Duration {
+	if c.w.cfg.SafetyOnly {
+		return pace - time.Duration(c.w.rec.Now())%pace
+	}
+	return time.Duration(10+c.rnd.IntN(15)) * time.Millisecond
 }
 
 // runOwnWrites publishes configurations that no other client changes, through all versions of Nacos' API.
 func (c *client) runOwnWrites(ctx context.Context) {
 	// The interval includes the duration of the request, so that a slower disk doesn't reduce the load.
-	const each = 50 * time.Millisecond
+	each := 50 * time.Millisecond
+	if c.w.cfg.SafetyOnly {
+		each = pace
+		pause(ctx, time.Duration(c.rnd.Int64N(int64(pace)))) // so that adders write between the writers' bursts
+	}
 	for i := 0; ctx.Err() == nil; i++ {
 		begin := time.Now()
 		o := &history.Op{Kind: history.Add, Key: fmt.Sprintf("set.%d.%d", c.id, i), Value: c.value()}
@@ -288,21 +323,29 @@ func (w *World) RecordFinalState(ctx context.Context) error {
 	// The checks ignore pushes after this time, because instances can still expire after the final state was
 	// read.
 	var at int64
-	finals, err := w.finals(ctx)
-	for err == nil {
-		if at = w.rec.Now(); w.agreed(finals) || ctx.Err() != nil {
+	var finals []*history.Final
+	interval := 300 * time.Millisecond
+	if w.cfg.SafetyOnly {
+		interval = 2 * time.Second // instances take many seconds to expire, and each comparison lists all configurations
+	}
+	for {
+		err := w.Insist(func() (err error) {
+			finals, err = w.finals(context.Background())
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		w.observing.Lock()
+		at = w.rec.Now()
+		agreed := w.agreed(finals)
+		w.observing.Unlock()
+		if agreed || ctx.Err() != nil {
 			break
 		}
-		pause(ctx, 300*time.Millisecond)
-		var next []*history.Final
-		if next, err = w.finals(context.Background()); err == nil {
-			finals = next
-		}
+		pause(ctx, interval)
 	}
-	if err == nil {
-		err = w.readAllFromMemory(context.Background(), finals)
-	}
-	if err != nil {
+	if err := w.Insist(func() error { return w.readAllFromMemory(context.Background(), finals) }); err != nil {
 		return err
 	}
 	for _, f := range finals {
@@ -310,6 +353,20 @@ func (w *World) RecordFinalState(ctx context.Context) error {
 		w.rec.Record(history.Entry{Final: f})
 	}
 	return w.recordDetails(context.Background())
+}
+
+// Hang is what each time limit is extended by if Config.SafetyOnly is set, so that only a hang exceeds it.
+const Hang = time.Minute
+
+// Insist makes requests that a cluster must answer at once. If Config.SafetyOnly is set, it repeats them until they
+// succeed or Hang has passed.
+func (w *World) Insist(requests func() error) error {
+	for end := time.Now().Add(Hang); ; time.Sleep(200 * time.Millisecond) {
+		err := requests()
+		if err == nil || !w.cfg.SafetyOnly || time.Now().After(end) {
+			return err
+		}
+	}
 }
 
 // finals returns the current state of all nodes.
@@ -335,11 +392,17 @@ func (w *World) finals(ctx context.Context) ([]*history.Final, error) {
 	return out, nil
 }
 
-// agreed reports whether all nodes have the same state, and all listeners and subscribers know it.
+// agreed reports whether all nodes have the same state, and all listeners and subscribers know it. If
+// Config.SafetyOnly is set, that state must also have exactly the live instances. The caller locks w.observing.
 func (w *World) agreed(finals []*history.Final) bool {
 	one := finals[0]
 	for _, f := range finals[1:] {
 		if !maps.Equal(one.Configs, f.Configs) || !maps.EqualFunc(one.Instances, f.Instances, slices.Equal) {
+			return false
+		}
+	}
+	for id, alive := range w.alive {
+		if w.cfg.SafetyOnly && slices.Contains(one.Instances[id.service], id.address) != alive {
 			return false
 		}
 	}
@@ -361,14 +424,24 @@ func (w *World) recordDetails(ctx context.Context) error {
 	for _, node := range w.lab.IDs() {
 		c := w.client()
 		for _, key := range w.cfg.Keys {
-			o := &history.Op{Kind: history.Strong, Key: key}
-			c.op(node, o, func(a *api) answer { return a.read(ctx, o) })
-			if o.Outcome != history.OK {
-				return fmt.Errorf("node %d does not answer strong reads at the end: %s", node, o.Text)
+			err := w.Insist(func() error {
+				o := &history.Op{Kind: history.Strong, Key: key}
+				c.op(node, o, func(a *api) answer { return a.read(ctx, o) })
+				if o.Outcome != history.OK {
+					return fmt.Errorf("node %d does not answer strong reads at the end: %s", node, o.Text)
+				}
+				return nil
+			})
+			if err != nil {
+				return err
 			}
 		}
 		for _, key := range w.cfg.Keys {
-			versions, err := c.api(node).versions(ctx, key)
+			var versions []history.Version
+			err := w.Insist(func() (err error) {
+				versions, err = c.api(node).versions(ctx, key)
+				return err
+			})
 			if err != nil {
 				return fmt.Errorf("node %d: %w", node, err)
 			}

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -31,7 +32,16 @@ func (w *World) newAddress() (ip string, port int) {
 }
 
 func (c *client) recordLife(event, service, ip string, port, node int) {
-	c.w.rec.Record(history.Entry{Life: &history.Life{Instance: fmt.Sprintf("%s:%d", ip, port), Service: service, Client: c.id, Node: node, What: event, At: c.w.rec.Now()}})
+	c.w.recordLife(&history.Life{Instance: fmt.Sprintf("%s:%d", ip, port), Service: service, Client: c.id, Node: node, What: event})
+}
+
+// recordLife records an event of an instance. If the event has no time, it happens now.
+func (w *World) recordLife(l *history.Life) {
+	w.observing.Lock()
+	defer w.observing.Unlock()
+	l.At = cmp.Or(l.At, w.rec.Now())
+	w.alive[instanceID{l.Service, l.Instance}] = l.What == history.Up || l.What == history.Heard
+	w.rec.Record(history.Entry{Life: l})
 }
 
 // runPublisher registers an instance and keeps it alive, switching to another node if a connection fails. Until the
@@ -185,7 +195,7 @@ func (c *client) runHeartbeats(ctx context.Context, service string, r heartbeatT
 	ip, port := c.w.newAddress()
 	registered, start := false, c.w.rec.Now()
 	record := func(event string, node int, at int64) {
-		c.w.rec.Record(history.Entry{Life: &history.Life{Instance: fmt.Sprintf("%s:%d", ip, port), Service: service, Client: c.id, Node: node, Patience: int64(r.unhealthy), What: event, At: at}})
+		c.w.recordLife(&history.Life{Instance: fmt.Sprintf("%s:%d", ip, port), Service: service, Client: c.id, Node: node, Patience: int64(r.unhealthy), What: event, At: at})
 	}
 	for i := 0; ctx.Err() == nil; {
 		node := c.nth(i)
@@ -210,11 +220,11 @@ func (c *client) runHeartbeats(ctx context.Context, service string, r heartbeatT
 			continue
 		case !registered:
 			registered = true
-			record(history.Up, node, c.w.rec.Now())
+			record(history.Up, node, 0)
 		}
 		record(history.Heard, node, sent)
 		if stops && sent-start > int64(3*time.Second) {
-			record(history.Silent, node, c.w.rec.Now())
+			record(history.Silent, node, 0)
 			return
 		}
 		pause(ctx, r.interval)
@@ -229,11 +239,18 @@ func (c *client) runSubscriber(ctx context.Context, number int) {
 		if n := c.w.lab.Node(node); n != nil {
 			start = n.Starts()
 		}
-		note := func(service string, info []byte) {
+		pushed := map[string]bool{} // by service, guarded by c.w.observing
+		note := func(service string, info []byte, isPush bool) {
 			present, err := hosts(info)
 			if err != nil {
 				return
 			}
+			c.w.observing.Lock()
+			defer c.w.observing.Unlock()
+			if pushed[service] && !isPush {
+				return // a push has overtaken the response to the subscription
+			}
+			pushed[service] = isPush
 			now := c.w.rec.Now()
 			c.w.lastReceived.Store(subscriberID{c.id, true, service}, present)
 			c.w.rec.Record(history.Entry{Sample: &history.Sample{Node: node, Start: start, Service: service, Call: now, Return: now, Present: present, Subscriber: number}})
@@ -245,7 +262,7 @@ func (c *client) runSubscriber(ctx context.Context, number int) {
 				}
 				var name struct{ Name string }
 				if json.Unmarshal(m.Body, &body) == nil && json.Unmarshal(body.ServiceInfo, &name) == nil {
-					note(name.Name, body.ServiceInfo)
+					note(name.Name, body.ServiceInfo, true)
 				}
 			}
 			return true
@@ -263,7 +280,7 @@ func (c *client) runSubscriber(ctx context.Context, number int) {
 			if err := json.Unmarshal(m.Body, &body); err != nil {
 				return err
 			}
-			note(s, body.ServiceInfo)
+			note(s, body.ServiceInfo, false)
 		}
 		for {
 			select {

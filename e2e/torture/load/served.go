@@ -18,6 +18,10 @@ import (
 // clients if it has missed a change and can't read it from the database. In that case, another node must accept
 // them.
 func (w *World) CheckReads(ctx context.Context, node int) error {
+	return w.Insist(func() error { return w.checkReads(ctx, node) })
+}
+
+func (w *World) checkReads(ctx context.Context, node int) error {
 	c := w.client()
 	o := &history.Op{Kind: history.Local, Key: w.cfg.Keys[0]}
 	if c.api(node).read(ctx, o); o.Outcome != history.OK {
@@ -57,10 +61,17 @@ func (w *World) queried(ctx context.Context, node int) error {
 // FinalWrite changes a configuration on one node after all other writes have ended. Nodes that share a database
 // pick up each other's changes whenever they write. So only a final change, with no writes after it, shows whether
 // idle nodes also detect changes.
-func (w *World) FinalWrite(ctx context.Context) {
+func (w *World) FinalWrite(ctx context.Context) error {
 	c := w.client()
-	o := &history.Op{Kind: history.Put, Key: w.cfg.Keys[0], Value: c.value()}
-	c.op(c.nodes()[c.id%len(c.nodes())], o, func(a *api) answer { return a.write(ctx, o) })
+	node := c.nodes()[c.id%len(c.nodes())]
+	return w.Insist(func() error {
+		o := &history.Op{Kind: history.Put, Key: w.cfg.Keys[0], Value: c.value()}
+		c.op(node, o, func(a *api) answer { return a.write(ctx, o) })
+		if o.Outcome != history.OK {
+			return fmt.Errorf("node %d does not accept the final write: %s", node, o.Text)
+		}
+		return nil
+	})
 }
 
 // readFromMemory replaces the configurations in f, which come from the node's list API, with the ones that the node

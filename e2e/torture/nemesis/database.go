@@ -73,7 +73,7 @@ const reportTimeout = 5 * time.Second
 
 // withoutDatabase checks that a node without its database reports the given reason, and still answers reads.
 func (n *Nemesis) withoutDatabase(id int, reason string) error {
-	ctx, cancel := within(reportTimeout)
+	ctx, cancel := within(n.Limit(reportTimeout))
 	defer cancel()
 	for {
 		err := n.Lab.Node(id).Ready(ctx)
@@ -81,11 +81,11 @@ func (n *Nemesis) withoutDatabase(id int, reason string) error {
 			break
 		}
 		if ctx.Err() != nil {
-			return fmt.Errorf("node %d has had no database for %s, but reports: %v", id, reportTimeout, err)
+			return fmt.Errorf("node %d has had no database for %s, but reports: %v", id, n.Limit(reportTimeout), err)
 		}
 		sleep(50 * time.Millisecond)
 	}
-	reads, done := within(2 * time.Second)
+	reads, done := within(n.Limit(2 * time.Second))
 	defer done()
 	return n.World.CheckReads(reads, id)
 }
@@ -160,7 +160,7 @@ func (n *Nemesis) databaseEmpty(f *history.Fault) error {
 		if err := started.Start(); err != nil {
 			return errors.Join(err, restore())
 		}
-		refused := ended(started, 10*time.Second)
+		refused := ended(started, n.Limit(10*time.Second))
 		if output := started.Tail(1); refused == nil && !strings.Contains(output, "is a new one") {
 			refused = fmt.Errorf("node %d exits with an empty database: %s", started.ID, output)
 		}
@@ -171,13 +171,13 @@ func (n *Nemesis) databaseEmpty(f *history.Fault) error {
 // commitExit makes a node exit between a commit and the steps that follow it, under load.
 func (n *Nemesis) commitExit(f *history.Fault) error {
 	node := n.pick(f)
-	at := 20 + n.choose(f, 100)
+	at := n.writes(20 + n.choose(f, 100))
 	f.Text = fmt.Sprintf("at commit %d", at)
 	node.Kill()
 	if err := node.Start(fmt.Sprintf("external/after-commit=exit@%d", at)); err != nil {
 		return err
 	}
-	if err := ended(node, 20*time.Second); err != nil {
+	if err := ended(node, n.Limit(20*time.Second)); err != nil {
 		return err
 	}
 	sleep(n.seconds(f, 0, 2))

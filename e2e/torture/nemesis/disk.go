@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/nacre-server/nacre/e2e/torture/history"
 	"github.com/nacre-server/nacre/e2e/torture/lab"
+	"github.com/nacre-server/nacre/e2e/torture/load"
 )
 
 // The Raft log and the SQLite database in a node's data folder.
@@ -36,15 +38,22 @@ func trace(node *lab.Node, inject string) (detach func(), err error) {
 		_ = cmd.Process.Signal(os.Interrupt)
 		_ = cmd.Wait()
 	}
-	for range 500 {
-		status, err := os.ReadFile("/proc/" + pid + "/status")
-		if err != nil || !strings.Contains(string(status), "TracerPid:\t0\n") {
-			return detach, nil
-		}
-		sleep(10 * time.Millisecond)
+	if err := eventually(load.Hang, func(context.Context) error { return traced(pid) }); err != nil {
+		detach()
+		return nil, err
 	}
-	detach()
-	return nil, errors.New("strace can't attach to the node")
+	return detach, nil
+}
+
+// traced returns nil if strace has attached to all threads of a process, or the process has ended.
+func traced(pid string) error {
+	threads, _ := filepath.Glob("/proc/" + pid + "/task/*/status") // fails only for a bad pattern
+	for _, path := range threads {
+		if status, err := os.ReadFile(path); err == nil && strings.Contains(string(status), "TracerPid:\t0\n") {
+			return errors.New("strace can't attach to the node")
+		}
+	}
+	return nil
 }
 
 // fsyncError makes fsync fail on a node. The node must then exit.
@@ -53,18 +62,18 @@ func (n *Nemesis) fsyncError(f *history.Fault) error {
 	if _, err := exec.LookPath("strace"); err != nil {
 		f.Text = "by a failpoint, because strace is not installed"
 		node.Kill()
-		if err := node.Start(fmt.Sprintf("replica/before-log-write=error@%d", 50+n.choose(f, 150))); err != nil {
+		if err := node.Start(fmt.Sprintf("replica/before-log-write=error@%d", n.writes(50+n.choose(f, 150)))); err != nil {
 			return err
 		}
 	} else {
 		f.Text = "EIO"
-		detach, err := trace(node, fmt.Sprintf("error=EIO:when=%d+", 1+n.choose(f, 50)))
+		detach, err := trace(node, fmt.Sprintf("error=EIO:when=%d+", n.writes(1+n.choose(f, 50))))
 		if err != nil {
 			return err
 		}
 		defer detach()
 	}
-	if err := ended(node, 20*time.Second); err != nil {
+	if err := ended(node, n.Limit(20*time.Second)); err != nil {
 		return fmt.Errorf("node %d after a failed fsync: %w", node.ID, err)
 	}
 	return node.Start()
@@ -199,7 +208,7 @@ func (n *Nemesis) oldCopy(f *history.Fault) error {
 	if err := node.Start(); err != nil {
 		return err
 	}
-	ctx, cancel := within(recovery)
+	ctx, cancel := within(n.Limit(recovery))
 	err := node.WaitReady(ctx)
 	cancel()
 	if err != nil {
@@ -243,7 +252,7 @@ func (n *Nemesis) refuses(node *lab.Node) (bool, error) {
 	if err := node.Start(); err != nil {
 		return false, err
 	}
-	ctx, cancel := within(recovery)
+	ctx, cancel := within(n.Limit(recovery))
 	defer cancel()
 	err := node.WaitReady(ctx)
 	switch {

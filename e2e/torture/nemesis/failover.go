@@ -24,19 +24,19 @@ func (n *Nemesis) databaseFailover(f *history.Fault) error {
 	}
 	var err error
 	for _, id := range f.Nodes {
-		err = errors.Join(err, eventually(reportTimeout, func(ctx context.Context) error { return n.names(ctx, id, "lagging") }))
+		err = errors.Join(err, eventually(n.Limit(reportTimeout), func(ctx context.Context) error { return n.names(ctx, id, "lagging") }))
 	}
 	first := f.Nodes[n.choose(f, len(f.Nodes))]
 	f.Text = fmt.Sprintf("node %d restarted first", first)
-	err = errors.Join(err, stopAndStart(n.Lab.Node(first)))
+	err = errors.Join(err, n.stopAndStart(n.Lab.Node(first)))
 	sleep(n.seconds(f, 2, 4))
 	for _, id := range n.others(first) {
 		if node := n.Lab.Node(id); node.Ready(context.Background()) != nil {
-			err = errors.Join(err, stopAndStart(node))
+			err = errors.Join(err, n.stopAndStart(node))
 		}
 	}
 	for _, id := range f.Nodes {
-		err = errors.Join(err, hasSaved(n.Lab.Node(id), key))
+		err = errors.Join(err, n.World.Insist(func() error { return hasSaved(n.Lab.Node(id), key) }))
 	}
 	return err
 }
@@ -51,9 +51,9 @@ func (n *Nemesis) loseWrite(key string) error {
 		return err
 	}
 	ids := n.Lab.IDs()
-	err = eventually(recovery, func(ctx context.Context) error { return n.World.PublishUnrecorded(ctx, ids[0], key) })
+	err = eventually(n.Limit(recovery), func(ctx context.Context) error { return n.World.PublishUnrecorded(ctx, ids[0], key) })
 	for _, id := range ids {
-		err = errors.Join(err, eventually(reportTimeout, func(ctx context.Context) error {
+		err = errors.Join(err, eventually(n.Limit(reportTimeout), func(ctx context.Context) error {
 			if !n.World.Serves(ctx, id, key) {
 				return fmt.Errorf("node %d does not get %s", id, key)
 			}

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"syscall"
@@ -22,13 +23,36 @@ func (n *Nemesis) impair(f *history.Fault, id int, during func()) {
 	f.Text = fmt.Sprintf("for %.1f s", time.Duration(f.CutUntil-f.CutFrom).Seconds())
 }
 
+// briefImpairment replaces impairment if only safety is judged. It is long enough for an election.
+const briefImpairment = 7 * time.Second
+
+// endure waits while a node is impaired. If only safety is judged, the node may take any time to fail /readyz, so the
+// fault lasts until it does.
+func (n *Nemesis) endure(id int) error {
+	if !n.SafetyOnly {
+		sleep(impairment)
+		return nil
+	}
+	sleep(briefImpairment)
+	return eventually(n.Limit(impairment), func(ctx context.Context) error {
+		if n.Lab.Node(id).Ready(ctx) == nil {
+			return fmt.Errorf("node %d is still ready", id)
+		}
+		return nil
+	})
+}
+
 // stall freezes a node again and again, as a machine that swaps does.
 func (n *Nemesis) stall(f *history.Fault) error {
 	const frozen, running = 2 * time.Second, 1500 * time.Millisecond
 	node := n.pick(f)
 	f.Stalls = true
+	d := impairment
+	if n.SafetyOnly {
+		d = briefImpairment
+	}
 	n.impair(f, node.ID, func() {
-		for range impairment / (frozen + running) {
+		for range d / (frozen + running) {
 			node.Signal(syscall.SIGSTOP)
 			sleep(frozen)
 			node.Signal(syscall.SIGCONT)
@@ -46,10 +70,10 @@ func (n *Nemesis) peerPort(f *history.Fault) error {
 	for _, other := range n.others(id) {
 		err = errors.Join(err, n.Lab.DropPeerPort(other, id))
 	}
-	n.impair(f, id, func() { sleep(impairment) })
+	n.impair(f, id, func() { err = errors.Join(err, n.endure(id)) })
 	for _, other := range n.others(id) {
-		ctx, cancel := within(recovery)
-		err = errors.Join(err, n.World.CheckWrite(ctx, other))
+		ctx, cancel := within(n.Limit(recovery))
+		err = errors.Join(err, n.World.Insist(func() error { return n.World.CheckWrite(ctx, other) }))
 		cancel()
 	}
 	for _, other := range n.others(id) {
@@ -65,6 +89,7 @@ func (n *Nemesis) folderLost(f *history.Fault) error {
 		return err
 	}
 	f.Refuses = true
-	n.impair(f, node.ID, func() { sleep(impairment) })
-	return syscall.Unmount(node.Dir, syscall.MNT_DETACH)
+	var err error
+	n.impair(f, node.ID, func() { err = n.endure(node.ID) })
+	return errors.Join(err, syscall.Unmount(node.Dir, syscall.MNT_DETACH))
 }

@@ -26,6 +26,8 @@ type Nemesis struct {
 	Rnd *rand.Rand
 	// Say prints progress messages.
 	Say func(format string, args ...any)
+	// SafetyOnly extends all time limits so that they only detect hangs, and adapts the faults to a paced load.
+	SafetyOnly bool
 
 	choices []int // Choices of the current Step
 }
@@ -124,6 +126,22 @@ func find(name string) *kind {
 // recovery is how long nodes may take after a fault to be ready and accept writes.
 const recovery = 30 * time.Second
 
+// Limit returns how long to wait for something that must take at most d on an idle machine.
+func (n *Nemesis) Limit(d time.Duration) time.Duration {
+	if n.SafetyOnly {
+		return d + load.Hang
+	}
+	return d
+}
+
+// writes returns after how many writes a fault strikes, given the number for the full load.
+func (n *Nemesis) writes(count int) int {
+	if n.SafetyOnly {
+		return 1 + count/5
+	}
+	return count
+}
+
 // Do injects a fault and returns when all nodes have recovered or the time limit has passed.
 func (n *Nemesis) Do(ctx context.Context, s Step) {
 	k := find(s.Name)
@@ -146,7 +164,7 @@ func (n *Nemesis) Do(ctx context.Context, s Step) {
 // WaitRecovered waits until all nodes are ready, accept writes and are voters. It records a problem for each node
 // that takes too long.
 func (n *Nemesis) WaitRecovered(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, recovery)
+	ctx, cancel := context.WithTimeout(ctx, n.Limit(recovery))
 	defer cancel()
 	for _, id := range n.Lab.IDs() {
 		node := n.Lab.Node(id)

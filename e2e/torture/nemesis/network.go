@@ -123,7 +123,7 @@ func (n *Nemesis) replace(f *history.Fault) error {
 		return err
 	}
 	n.World.SetNodes(n.Lab.IDs())
-	return n.removeMember(node.ID)
+	return n.World.Insist(func() error { return n.removeMember(node.ID) })
 }
 
 // removeMember removes a member from the cluster with the command that operators use.
@@ -131,7 +131,7 @@ func (n *Nemesis) removeMember(id int) error {
 	var err error
 	for range 20 {
 		for _, other := range n.others(id) {
-			ctx, cancel := within(5 * time.Second)
+			ctx, cancel := within(n.Limit(5 * time.Second))
 			var out []byte
 			cmd := exec.CommandContext(ctx, n.Lab.Binary(), "cluster", "remove", "--server", n.Lab.URL(other), n.Lab.Address(id))
 			out, err = cmd.CombinedOutput()

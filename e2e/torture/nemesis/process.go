@@ -66,7 +66,7 @@ func (n *Nemesis) clockIsReported(id int) error {
 	if len(n.Lab.IDs()) < 3 {
 		return nil
 	}
-	return eventually(impairment, func(ctx context.Context) error {
+	return eventually(n.Limit(impairment), func(ctx context.Context) error {
 		if !n.World.Reports(ctx, id, history.Subject{What: history.WrongClock, Node: id}) {
 			return fmt.Errorf("no finding names the clock of node %d", id)
 		}
@@ -78,13 +78,13 @@ func (n *Nemesis) clockIsReported(id int) error {
 func (n *Nemesis) exit(f *history.Fault) error {
 	node := n.pick(f)
 	point := []string{"replica/before-log-write", "replica/after-log-write", "replica/before-image-write"}[n.choose(f, 3)]
-	at := 50 + n.choose(f, 150)
+	at := n.writes(50 + n.choose(f, 150))
 	f.Text = fmt.Sprintf("%s, the %dth time", point, at)
 	node.Kill()
 	if err := node.Start(fmt.Sprintf("%s=exit@%d", point, at)); err != nil {
 		return err
 	}
-	if err := ended(node, 20*time.Second); err != nil {
+	if err := ended(node, n.Limit(20*time.Second)); err != nil {
 		return err
 	}
 	return node.Start()
@@ -94,7 +94,7 @@ func (n *Nemesis) exit(f *history.Fault) error {
 func (n *Nemesis) restart(f *history.Fault) error {
 	f.Nodes, f.Text = n.Lab.IDs(), "in turn"
 	for _, id := range f.Nodes {
-		if err := stopAndStart(n.Lab.Node(id)); err != nil {
+		if err := n.stopAndStart(n.Lab.Node(id)); err != nil {
 			return err
 		}
 	}
@@ -102,15 +102,15 @@ func (n *Nemesis) restart(f *history.Fault) error {
 }
 
 // stopAndStart restarts a node as an operator does, and waits until it is ready.
-func stopAndStart(node *lab.Node) error {
+func (n *Nemesis) stopAndStart(node *lab.Node) error {
 	node.Signal(syscall.SIGTERM)
-	if err := ended(node, 15*time.Second); err != nil {
+	if err := ended(node, n.Limit(15*time.Second)); err != nil {
 		return fmt.Errorf("node %d after SIGTERM: %w", node.ID, err)
 	}
 	if err := node.Start(); err != nil {
 		return err
 	}
-	ctx, cancel := within(recovery)
+	ctx, cancel := within(n.Limit(recovery))
 	defer cancel()
 	return node.WaitReady(ctx)
 }

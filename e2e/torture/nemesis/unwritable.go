@@ -25,7 +25,7 @@ func (n *Nemesis) unwritable(f *history.Fault, cause func() (undo func() error, 
 	}
 	begin := time.Now()
 	for _, id := range f.Nodes {
-		err = errors.Join(err, eventually(unreported-time.Since(begin), func(ctx context.Context) error { return n.names(ctx, id, causes...) }))
+		err = errors.Join(err, eventually(n.Limit(unreported)-time.Since(begin), func(ctx context.Context) error { return n.names(ctx, id, causes...) }))
 	}
 	f.Text = fmt.Sprintf("reported within %.1f s", time.Since(begin).Seconds())
 	for _, id := range f.Nodes {
@@ -90,7 +90,7 @@ func (n *Nemesis) databaseReadOnly(f *history.Fault) error {
 		if err := node.Start(); err != nil {
 			return err
 		}
-		if err := eventually(10*time.Second, node.Readable); err != nil {
+		if err := eventually(n.Limit(10*time.Second), node.Readable); err != nil {
 			return fmt.Errorf("node %d serves no reads after a start on a read-only database: %w", node.ID, err)
 		}
 		return errors.Join(n.World.CheckReads(context.Background(), node.ID), n.noneIsReady())
