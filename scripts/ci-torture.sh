@@ -1,19 +1,71 @@
 #!/bin/bash
-# The torture runs that must pass before a merge. Run nothing beside them: they check time limits while they saturate the machine.
+# Runs the torture episodes. Usage: ci-torture.sh [all]
+#
+# Without an argument, it judges only the rules about safety, under a paced load. These runs must pass before a merge,
+# and may share the machine. With "all", it also judges time limits while it saturates the machine: run nothing beside it.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
+case "$*" in
+"" | all) ;;
+*)
+	echo "usage: $0 [all]" >&2
+	exit 2
+	;;
+esac
+
 mkdir -p .cache
-: >.cache/torture.log
+log=.cache/torture.log
+: >$log
+make torture ARGS=--list >/dev/null || exit 1 # builds both programs
+# The system tests may rebuild the server while nodes restart, so the nodes use a copy.
+binary=.cache/bin/nacre-torture
+cp --remove-destination .cache/bin/nacre-failpoint $binary || exit 1
 failed=0
-torture() { make torture ARGS="$*" 2>&1 | tee -a .cache/torture.log || failed=1; }
 
-# Together, these seeds cause every fault. Each episode ends with its last one.
-torture --seed 1-8 --duration 0s
-# The checker must find what was broken on purpose. To try all such bugs: make torture ARGS='--bugs all'
-torture --duration 10s --bugs bug/stale-strong-read,bug/dropped-push
-# Nodes that share a database have faults of their own. These seeds cause most of them, on one of the two databases.
-torture --storage mysql --seed 1-2 --duration 0s
-torture --storage postgres --seed 3-6 --duration 0s
+torture() { bin/torture --binary $binary "$@" 2>&1; }
 
-grep -e '^not tested' -e '^\*\*\*' .cache/torture.log | sort -u >.cache/torture-skipped.txt
+# start NAME FLAGS starts a run that judges only safety. Runs don't meet, because each has its own namespaces.
+started=()
+start() {
+	local name=$1
+	shift
+	(torture --safety-only "$@" | sed -u "s/\$/  [$name]/" | tee -a $log) &
+	started+=($!)
+}
+
+safety() {
+	# Together, these seeds cause every fault of the embedded storage. Each episode ends with its last one.
+	# Even seeds trim the log, so that nodes also catch up from snapshots.
+	start "sqlite 2" --duration 0s --each 8 --seed 2
+	start "sqlite 3" --duration 0s --each 8 --seed 3
+	start "sqlite 4" --duration 0s --each 8 --seed 4
+	# Nodes that share a database have faults of their own. Each of them occurs on one of the two databases.
+	start mysql --duration 0s --storage mysql --faults db-kill,db-lost,db-lock,commit-exit,db-slow,db-read-only,partition
+	start postgres --duration 0s --storage postgres --faults db-pause,db-refused,db-standby,db-empty,db-full,db-cut,db-failover,kill-all
+	# The checker must find what was broken on purpose.
+	start "stale read" --duration 10s --bugs bug/stale-strong-read
+	start "dropped push" --duration 10s --bugs bug/dropped-push
+	for pid in "${started[@]}"; do
+		wait "$pid" || failed=1
+	done
+}
+
+timed() { torture "$@" | tee -a $log || failed=1; }
+
+all() {
+	# Together, these seeds cause every fault of the embedded storage.
+	timed --seed 1-8 --duration 0s
+	# These seeds cause most faults of a shared database, on one of the two databases.
+	timed --storage mysql --seed 1-2 --duration 0s
+	timed --storage postgres --seed 3-6 --duration 0s
+	timed --replay all
+	timed --bugs all
+}
+
+if [ $# = 0 ]; then
+	safety
+else
+	all
+fi
+grep -e '^not tested' -e '^\*\*\*' $log | sed 's/  \[.*\]$//' | sort -u >.cache/torture-skipped.txt
 exit $failed

@@ -6,15 +6,18 @@ import (
 	"maps"
 	"os"
 	"reflect"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/nacre-server/nacre/e2e/torture/history"
 	"github.com/nacre-server/nacre/e2e/torture/nemesis"
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
-// TestEightSeedsCoverAllFaults fails when scripts/ci-torture.sh needs more seeds.
+// TestEightSeedsCoverAllFaults fails when "scripts/ci-torture.sh all" needs more seeds.
 func TestEightSeedsCoverAllFaults(t *testing.T) {
 	names, missing := nemesis.Names(3, true)
 	names = slices.AppendSeq(names, maps.Keys(missing))
@@ -33,6 +36,40 @@ func TestEightSeedsCoverAllFaults(t *testing.T) {
 			if !done[name] {
 				t.Errorf("seeds %d to %d never do %s", first, first+7, name)
 			}
+		}
+	}
+}
+
+// TestGateCausesAllFaults fails when the runs of scripts/ci-torture.sh that judge only safety lack a fault.
+func TestGateCausesAllFaults(t *testing.T) {
+	script, err := os.ReadFile("../../scripts/ci-torture.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	names, missing := nemesis.Names(3, true)
+	names = slices.AppendSeq(names, maps.Keys(missing))
+	caused := map[string]bool{}
+	for _, m := range regexp.MustCompile(`--each (\d+) --seed (\d+)`).FindAllStringSubmatch(string(script), -1) {
+		each, _ := strconv.Atoi(m[1])
+		seed, _ := strconv.ParseUint(m[2], 10, 32)
+		for _, f := range pick(names, seed, each) {
+			caused[f.Name] = true
+		}
+	}
+	for _, name := range names {
+		if !caused[name] {
+			t.Errorf("no run on the embedded storage causes %s", name)
+		}
+	}
+	for _, m := range regexp.MustCompile(`--faults (\S+)`).FindAllStringSubmatch(string(script), -1) {
+		for name := range strings.SplitSeq(m[1], ",") {
+			caused[name] = true
+		}
+	}
+	shared, _ := nemesis.DatabaseNames(settings.StoragePostgres, 3, true)
+	for _, name := range shared {
+		if !caused[name] {
+			t.Errorf("no run on a shared database causes %s", name)
 		}
 	}
 }
