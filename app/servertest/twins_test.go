@@ -273,6 +273,7 @@ var randomTexts = regexp.MustCompile(strings.Join([]string{
 	`(\b|%3D)[A-Z2-7]{26}\b`,                          // IDs of uploads
 	`\b([A-Z2-7]{32}|[A-Z2-7]{4}( [A-Z2-7]{4}){7})\b`, // a new second factor
 	` d="M4 4h1v1h[^"]+"`,                             // and its QR code
+	`\b[0-9.]+ [KMGT]iB free\b`,                       // the disk, which other tests write to
 }, "|"))
 
 // normal returns a line of a response without what is random.
