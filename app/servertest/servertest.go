@@ -223,6 +223,7 @@ func start(t testing.TB, opts ...Option) *Server {
 		if err := s.Stop(); err != nil {
 			t.Errorf("the server ended with: %v", err)
 		}
+		s.srv = nil // package testing keeps the cleanups of a parallel test, and thus s, until all tests have ended
 	})
 	return s
 }

@@ -265,14 +265,15 @@ func (b *browser) send(method, path, contentType string, body io.Reader, header 
 		b.t.Fatal(err)
 	}
 	defer res.Body.Close()
-	content, err := io.ReadAll(res.Body)
-	if err != nil {
+	var content strings.Builder
+	content.Grow(int(max(res.ContentLength, 0)))
+	if _, err := io.CopyBuffer(&content, res.Body, make([]byte, 8<<10)); err != nil {
 		b.t.Fatal(err)
 	}
 	if to := res.Header.Get("Location"); method == "POST" && keptForm.MatchString(to) {
 		return b.get(to, header...)
 	}
-	return answer{Response: res, body: string(content), t: b.t}
+	return answer{Response: res, body: content.String(), t: b.t}
 }
 
 // follow follows a redirect.
