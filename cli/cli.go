@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"context"
 	"reflect"
+	"strings"
 
 	"github.com/alecthomas/kong"
 
@@ -98,6 +99,30 @@ var groups = []kong.Group{
 	{Key: "server", Title: "Servers:"},
 }
 
+// unusedCommands returns patterns for the fields of root that a call doesn't need. Kong would take ten milliseconds to
+// read the flags of all commands.
+func unusedCommands(args []string) []string {
+	if len(args) == 0 || args[0] == "man" {
+		return nil
+	}
+	var unused []string
+	isKnown := false
+	for field := range reflect.TypeFor[root]().Fields() {
+		_, isCommand := field.Tag.Lookup("cmd")
+		switch {
+		case !isCommand:
+		case strings.ToLower(field.Name) == args[0]:
+			isKnown = true
+		default:
+			unused = append(unused, field.Name)
+		}
+	}
+	if !isKnown {
+		return nil
+	}
+	return []string{`^root\.(` + strings.Join(unused, "|") + `)$`}
+}
+
 // kongExit is a panic value. It passes the exit code that kong requests, for example after --help, to Main.
 type kongExit int
 
@@ -120,6 +145,7 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 		kong.Help(help),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.Exit(func(code int) { panic(kongExit(code)) }),
+		kong.IgnoreFields(unusedCommands(args)...),
 	)
 	if err != nil {
 		panic(err) // a bug in the struct above, not a user error
