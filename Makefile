@@ -2,10 +2,10 @@
 # The same flags in all targets, so that they share the build cache. They leave out the debug information, which takes
 # a quarter of the compiler's time. For a debugger, use go build.
 export GOFLAGS := -trimpath -gcflags=github.com/nacre-server/nacre/...=-dwarf=false $(GOFLAGS)
-# Garbage collection takes another quarter. The targets that compile the most trade it for memory.
-test test-system soak lint precompile torture: export GOFLAGS += '-toolexec=env GOGC=off GOMEMLIMIT=1500MiB'
+# Garbage collection takes another quarter. The targets that compile the most trade some of it for memory.
+test test-system soak lint torture: export GOFLAGS += '-toolexec=env GOGC=400'
 
-.PHONY: ci precompile ci-torture ci-rehearsal check-generated smoke vulncheck help quick generate build install uninstall dist release test-packages test-chart test-windows run demo pictures test test-system soak test-http2 lint e2e sdk rehearsal long-run torture bench bench-peers bench-console clean
+.PHONY: ci test-extended extended-timing extended-databases extended-torture ci-torture ci-rehearsal check-generated smoke vulncheck help quick generate build install uninstall dist release test-packages test-chart test-windows run demo pictures test test-system soak test-http2 lint e2e sdk rehearsal long-run torture bench bench-peers bench-console clean
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -80,7 +80,7 @@ test-http2: ## test the HTTP/2 server with h2spec and fuzz it; FUZZTIME=10m fuzz
 	scripts/http2.sh $(FUZZTIME)
 
 lint: ## check format and types, and lint new lines
-	scripts/setup.sh run
+	scripts/setup.sh generate
 	scripts/lint.sh
 
 vulncheck: ## look for known vulnerabilities in dependencies; needs the internet
@@ -93,19 +93,31 @@ smoke: build ## start bin/nacre, publish and read; also on macOS and Windows
 ci: ## run everything that must pass before a merge
 	.ci/run
 
-precompile: ## fill the build cache for the tests
-	scripts/setup.sh run
-	scripts/precompile.sh
+test-extended: ## run what CI leaves out, on an idle machine and as root: limits on elapsed time, further databases and seeds
+	$(MAKE) -k -j1 extended-timing extended-databases extended-torture
+	@echo "passed: limits on elapsed time, repeats on further databases, and all rules of torture"
+
+extended-timing: build
+	scripts/setup.sh test test-system sdk
+	scripts/test.sh timing
+	NACRE_TEST_TIMING=1 scripts/sdk.sh go java rollout
+
+extended-databases:
+	scripts/setup.sh test test-system
+	scripts/test.sh repeats
+	$(MAKE) rehearsal ARGS='-run Installation -storage postgres'
+
+extended-torture:
+	scripts/ci-torture.sh all
 
 check-generated: generate ## fail if committed generated code is out of date
 	scripts/check-generated.sh
 
-ci-torture: ## run the torture seeds that must pass before a merge
+ci-torture: ## cause each fault of torture once, and judge its rules about safety
 	scripts/ci-torture.sh
 
 ci-rehearsal: ## run the scenes of the rehearsal that must pass before a merge, as root
 	$(MAKE) rehearsal ARGS='-run Installation'
-	$(MAKE) rehearsal ARGS='-run Installation -storage postgres'
 
 e2e: build ## test the console of bin/nacre in a browser
 	scripts/setup.sh e2e

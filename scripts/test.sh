@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs a tier of the Go tests. CONTRIBUTING.md describes the tiers, and the //nacre:test directives that select them.
-# Usage: test.sh plain|race|system|soak [flags of go test]
+# Usage: test.sh plain|race|system|repeats|timing|soak [flags of go test]
 # test.sh list prints the tier of each package, and test.sh failpoints the packages that have files with that build tag.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
@@ -55,6 +55,8 @@ others=$(without system $all)
 failed=0
 run() { scripts/gotest.sh "$@" || failed=1; }
 
+plain() { run -skip "$databases" "$@" $others; }
+
 race() {
 	local reduced
 	reduced=$(mktemp)
@@ -71,17 +73,22 @@ race() {
 # give_way lowers the priority of the current subshell.
 give_way() { renice -n 5 -p $BASHPID >/dev/null; }
 
-system() {
+build_binary() {
 	export NACRE_TEST_BINARY=$PWD/.cache/bin/nacre-failpoint
 	go build -tags failpoint -o "$NACRE_TEST_BINARY" . || exit 1
-	# The processes that these tests start must tune their garbage collector as in production.
-	GOGC='' run "$@" $(without priority $systems)
+}
+
+# with_processes is run for tests that start the binary. It must tune its garbage collector as in production.
+with_processes() { GOGC='' run "$@"; }
+
+system() {
+	build_binary
+	with_processes "$@" $(without priority $systems)
 
 	# The remaining tests often wait, so they run in two lanes.
 	(
-		GOGC='' run "$@" $(with priority $systems)
-		give_way
-		again_on_postgres "$@"
+		with_processes "$@" $(with priority $systems)
+		on postgres -short "$@" -skip "$databases|$(pattern nopostgres)" $(with postgres-short $all)
 		exit $failed
 	) &
 	local lane=$!
@@ -89,48 +96,65 @@ system() {
 		give_way
 		run -tags failpoint -run "^($(sed -n 's/^func \(Test[^(]*\)(.*/\1/p' $tagged | paste -sd '|'))\$" "$@" $failpoints
 		run -run "$databases" "$@" $(for dir in $others; do grep -Eqs '^func Test.*On(MySQL|Postgres)\(' "$dir"/*_test.go && echo "$dir"; done)
-		again_on_mysql "$@"
+		on_mysqld "$@"
 		exit $failed
 	) || failed=1
 	wait $lane || failed=1
+	tests nopostgres | sed 's/^/left out on postgres: /'
 }
 
 # on STORAGE FLAGS... runs tests with an external database.
-on() { NACRE_TEST_STORAGE=$1 scripts/gotest.sh "${@:2}" | sed -uE "/^(ok|FAIL)\s/s/\$/ on $1/" || failed=1; }
+on() { NACRE_TEST_STORAGE=$1 scripts/gotest.sh "${@:2}" | sed -uE "/^(ok|FAIL) /s/\$/ on $1/" || failed=1; }
 
-# again WORD prints the packages that have the directive, with the end-to-end tests last.
-again() {
-	with "$1" $all | grep -v '^./e2e/'
-	with "$1" $all | grep '^./e2e/'
-}
-
-again_on_postgres() {
-	local skip="$databases|$(pattern nopostgres)"
-	tests nopostgres | sed 's/^/left out on postgres: /'
-	on postgres -skip "$skip" "$@" $(again postgres)
-	on postgres -short "$@" -skip "$skip" $(again postgres-short)
-}
-
-again_on_mysql() {
-	on mysql -skip "$databases" "$@" $(again mysql)
-	on mysql -run "$(pattern mysql)" -skip "$databases" "$@" $(tests mysql | cut -d ' ' -f 1 | uniq)
-
-	# All other tests use MariaDB.
+# on_mysqld runs tests on MySQL itself. All other tests use MariaDB.
+on_mysqld() {
 	local mysqld
 	if mysqld=$(scripts/mysqld.sh); then
 		tests nomysqld | sed 's/^/left out on mysqld: /'
-		NACRE_TEST_MYSQLD=$mysqld on mysql -short "$@" -skip "OnPostgres\$|$(pattern nomysqld)" $(again mysqld)
+		NACRE_TEST_MYSQLD=$mysqld on mysql -short "$@" -skip "OnPostgres\$|$(pattern nomysqld)" $(with mysqld $all)
 	else
 		echo "SKIPPED the storage was not tested on MySQL: scripts/setup.sh found no mysqld and no micromamba" | tee -a "$SKIPPED"
 	fi
 }
 
+# repeats runs tests on a database that the other tiers run on a data folder.
+repeats() {
+	build_binary
+	tests nopostgres | sed 's/^/left out on postgres: /'
+	on postgres -skip "$databases|$(pattern nopostgres)" "$@" $(with postgres $all)
+	on mysql -skip "$databases" "$@" $(with mysql $all)
+	on mysql -run "$(pattern mysql)" -skip "$databases" "$@" $(tests mysql | cut -d ' ' -f 1 | uniq)
+	with_processes -run "$databases" "$@" ./e2e/upgrade -args -all-releases
+}
+
+# timing runs the packages that check elapsed time, one after another.
+timing() {
+	build_binary
+	export NACRE_TEST_TIMING=1
+	with_processes -p 1 "$@" $(for dir in $all; do grep -qs '/internal/testutil/timing"' "$dir"/*_test.go && echo "$dir"; done)
+}
+
 soak() {
+	local busy=()
 	for _ in $(seq "$(getconf _NPROCESSORS_ONLN)"); do
-		while :; do :; done &
+		while kill -0 $$ 2>/dev/null; do :; done &
+		busy+=($!)
 	done
-	trap 'kill $(jobs -p)' EXIT
 	run -skip "$databases" -count=20 -shuffle=on -timeout 0 "$@" $others
+	kill "${busy[@]}"
+}
+
+# use_memory_for_files lets the tests create their temporary folders in memory, if the machine has room there.
+# Most of the time that a test server needs to start is otherwise spent in fsync.
+use_memory_for_files() {
+	local free_kb
+	free_kb=$(findmnt -nb -o AVAIL -t tmpfs -O nonoexec /dev/shm 2>/dev/null | awk 'END { printf "%d", $1 / 1024 }')
+	[ -z "${TMPDIR:-}" ] && [ "$free_kb" -ge $((2 << 20)) ] && [ -w /dev/shm ] || return 0
+	memory=$(mktemp -d /dev/shm/nacre.XXXX) || return 0
+	trap 'rm -rf "$memory"' EXIT
+	chmod 755 "$memory" # database servers may run as another user
+	GOFLAGS="${GOFLAGS:-} '-exec=env TMPDIR=$memory'"
+	export GOFLAGS
 }
 
 if [ "$tier" = list ]; then
@@ -143,22 +167,34 @@ fi
 
 # Property tests use the same inputs in every run. For 0, rapid draws seeds, and prints that of a failure.
 [ "$tier" = soak ] && seed=0 || seed=1
-export RAPID_SEED=${RAPID_SEED:-$seed} SKIPPED=.cache/$tier-skipped.txt
+export RAPID_SEED=${RAPID_SEED:-$seed} SKIPPED=.cache/$tier-skipped.txt PASSED=.cache/$tier-passed.txt
 echo "RAPID_SEED=$RAPID_SEED"
 # Without GOGC, each server in a test tunes the garbage collector for a small heap, and it takes up to 44% of the CPU time.
-export GOGC=${GOGC:-400}
+# A higher value costs gigabytes, because the pools of a stopped server keep it in memory for two more collections.
+export GOGC=${GOGC:-200}
 mkdir -p .cache
 : >"$SKIPPED"
+: >"$PASSED"
 case $tier in
-plain) run -skip "$databases" "$@" $others ;;
-race | system | soak) $tier "$@" ;;
-*) echo "there is no tier $tier, only plain, race, system and soak" >&2 && exit 2 ;;
-esac
-if [ "$tier" = system ]; then
-	echo "left to make test: the other tests of $(grep -c . <<<"$others") packages"
-else
+plain | race)
+	use_memory_for_files
+	$tier "$@"
 	echo "left to make test-system: $(grep -c . <<<"$systems") packages, failpoint tests, and tests named ...OnMySQL or ...OnPostgres"
+	echo "left to make rehearsal:" $rehearsals
+	;;
+system)
+	system "$@"
+	echo "left to make test: the other tests of $(grep -c . <<<"$others") packages"
+	echo "left to make test-extended: limits on elapsed time, and repeats on further databases"
+	;;
+repeats | timing | soak) $tier "$@" ;;
+*) echo "there is no tier $tier, only plain, race, system, repeats, timing and soak" >&2 && exit 2 ;;
+esac
+
+took="$((SECONDS / 60)) min $((SECONDS % 60)) s"
+if [ $failed != 0 ]; then
+	echo "FAILED after $took: see the lines with FAIL above"
+	exit 1
 fi
-echo "left to make rehearsal:" $rehearsals
-[ $failed = 0 ] && echo "passed in $SECONDS s" || echo "FAILED after $SECONDS s"
-exit $failed
+passed=$(awk '{ tests += $2; packages += !seen[$1]++ } END { print tests + 0, "tests of", packages + 0, "packages" }' "$PASSED")
+echo "passed in $took: $passed; skipped: $(grep -c . "$SKIPPED")"

@@ -46,8 +46,6 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - if: matrix.target == 'lint'
-        run: scripts/setup.sh generate # installs the checkers of TypeScript
       - run: make ${{ matrix.target }}
 
   start-and-publish:

@@ -3,6 +3,7 @@
 package upgrade
 
 import (
+	"flag"
 	"os"
 	"testing"
 
@@ -41,6 +42,19 @@ func forEachRelease(t *testing.T, test func(*testing.T, release)) {
 			test(t, r)
 		})
 	}
+}
+
+var allReleases = flag.Bool("all-releases", false, "upgrade from every release on the databases, too, as make test-extended does")
+
+// forReleasesOnDatabase runs a test for the last release, or with -all-releases for all of them. e2e/released always
+// opens the tables of every release.
+func forReleasesOnDatabase(t *testing.T, test func(*testing.T, release)) {
+	if *allReleases {
+		forEachRelease(t, test)
+		return
+	}
+	last := releases[len(releases)-1]
+	t.Run(last.commit[:8], func(t *testing.T) { test(t, last) })
 }
 
 func (r release) build(t *testing.T) string { return process.Release(t, r.commit, binary) }

@@ -1,4 +1,3 @@
-//nacre:test first
 //nacre:test mysql
 
 package rpc_test
