@@ -23,7 +23,7 @@ func (s *site) pod(ip, app string, labels map[string]string, dataID string) cana
 	}
 	c := delivery.Client{ID: ip, Transport: delivery.GRPC, IP: ip, Remote: ip + ":1", App: app, SDK: "test:v1", Labels: all}
 	session := s.Delivery().Open(c, noopNotifier{})
-	s.t.Cleanup(session.Close)
+	atEnd(s.t, session.Close)
 	if _, err := session.Listen([]delivery.Watch{{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: dataID}, MD5: "-"}}); err != nil {
 		s.t.Fatal(err)
 	}

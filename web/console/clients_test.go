@@ -34,7 +34,7 @@ func (s *site) connectListener(c delivery.Client) *listener {
 	c.Transport, c.ConnectedMs = delivery.GRPC, s.clock.Now().UnixMilli()
 	l := &listener{t: s.t, owed: make(chan struct{}, 1)}
 	l.Session = s.Delivery().Open(c, l)
-	s.t.Cleanup(l.Close)
+	atEnd(s.t, l.Close)
 	return l
 }
 

@@ -36,7 +36,7 @@ func siteWithHiddenNamespace(t *testing.T) *site {
 	}
 	client := s.connectListener(delivery.Client{ID: "c1", IP: "127.0.0.9", App: "cart", Tenant: hiddenID})
 	provider := s.Naming().Open(naming.Client{ID: "c1", IP: "127.0.0.9", App: "cart", Tenant: hiddenID}, nil)
-	t.Cleanup(func() { provider.Close("the test has ended") })
+	atEnd(t, func() { provider.Close("the test has ended") })
 	var together []ops.Change
 	for _, ns := range []string{hiddenID, "dev"} {
 		k := config.Key{Namespace: ns, Group: "shop", DataID: "app.yml"}

@@ -151,7 +151,7 @@ func TestPageNumberPastEndShowsLastPage(t *testing.T) {
 	s, _, _ := siteWithTwoClients(t)
 	s.register("orders", "10.0.0.1", 80)
 	c := s.Naming().Open(naming.Client{ID: "c-1", IP: "10.0.0.7", Remote: "10.0.0.7:5000"}, &watcher{owed: make(chan struct{}, 1)})
-	t.Cleanup(func() { c.Close("the test ended") })
+	atEnd(t, func() { c.Close("the test ended") })
 	if _, err := c.Subscribe(ordersKey, ""); err != nil {
 		t.Fatal(err)
 	}

@@ -330,7 +330,7 @@ func (silentClient) Notify() {}
 func (s *site) listenWithMD5(id, ns, group, dataID, md5 string) {
 	s.t.Helper()
 	session := s.Delivery().Open(delivery.Client{ID: id, Transport: delivery.GRPC, IP: "10.0.0.1", App: "shop", SDK: "test"}, silentClient{})
-	s.t.Cleanup(session.Close)
+	atEnd(s.t, session.Close)
 	if _, err := session.Listen([]delivery.Watch{{Key: config.Key{Namespace: ns, Group: group, DataID: dataID}, MD5: md5}}); err != nil {
 		s.t.Fatal(err)
 	}

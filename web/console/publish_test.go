@@ -32,7 +32,7 @@ func (noopNotifier) Notify() {}
 func (s *site) listen(id, ip, app, dataID string) {
 	s.t.Helper()
 	session := s.Delivery().Open(delivery.Client{ID: id, Transport: delivery.GRPC, IP: ip, Remote: ip + ":1", App: app, SDK: "test:v1"}, noopNotifier{})
-	s.t.Cleanup(session.Close)
+	atEnd(s.t, session.Close)
 	if _, err := session.Listen([]delivery.Watch{{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: dataID}, MD5: "-"}}); err != nil {
 		s.t.Fatal(err)
 	}

@@ -28,7 +28,7 @@ func members(t *testing.T) (s *site, reader, writer, shop *browser) {
 func (s *site) connection(id string, k naming.Key, ip string) *naming.Session {
 	s.t.Helper()
 	c := s.Naming().Open(naming.Client{ID: id, IP: ip, Remote: ip + ":5000", ConnectedMs: s.clock.Now().UnixMilli()}, &watcher{owed: make(chan struct{}, 1)})
-	s.t.Cleanup(func() { c.Close("the test ended") })
+	atEnd(s.t, func() { c.Close("the test ended") })
 	if err := c.Register(k, naming.Instance{IP: ip, Port: 80, Weight: 1, Enabled: true, Healthy: true}); err != nil {
 		s.t.Fatal(err)
 	}

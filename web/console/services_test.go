@@ -348,7 +348,7 @@ func TestSubscriberListAndClientPage(t *testing.T) {
 	n := &watcher{owed: make(chan struct{}, 1)}
 	s.connectListener(delivery.Client{ID: "c-1", IP: "10.0.0.7", Remote: "10.0.0.7:5000", App: "shop", SDK: "Nacos-Go-Client:v2.2.7"})
 	c := s.Naming().Open(naming.Client{ID: "c-1", IP: "10.0.0.7", Remote: "10.0.0.7:5000", App: "shop", SDK: "Nacos-Go-Client:v2.2.7", ConnectedMs: s.clock.Now().UnixMilli()}, n)
-	t.Cleanup(func() { c.Close("the test ended") })
+	atEnd(t, func() { c.Close("the test ended") })
 	if _, err := c.Subscribe(ordersKey, "DEFAULT"); err != nil {
 		t.Fatal(err)
 	}
@@ -383,7 +383,7 @@ func TestServicePagesEscapeClientInput(t *testing.T) {
 	k := naming.Key{Namespace: "public", Group: "DEFAULT_GROUP", Name: evil + `"><script>`}
 	s.register(k.Name, evil, 80, "metadata", `{"<img src=x onerror=alert(1)>":"\"><svg/onload=alert(1)>"}`)
 	c := s.Naming().Open(naming.Client{ID: `"><script>`, IP: evil, Remote: evil, App: `<img src=x>`, SDK: `"><svg/onload=alert(1)>`}, &watcher{owed: make(chan struct{}, 1)})
-	t.Cleanup(func() { c.Close("the test ended") })
+	atEnd(t, func() { c.Close("the test ended") })
 	if _, err := c.Subscribe(k, ""); err != nil {
 		t.Fatal(err)
 	}

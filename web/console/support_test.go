@@ -89,6 +89,10 @@ func signedIn(t *testing.T, opts ...servertest.Option) *site {
 	return s
 }
 
+// atEnd is t.Cleanup for a function that refers to a part of a server. Package testing keeps the cleanups of a parallel
+// test until all tests have ended, but sync.OnceFunc lets go of its function after the call.
+func atEnd(t *testing.T, f func()) { t.Cleanup(sync.OnceFunc(f)) }
+
 // newBrowser returns a new browser with its own cookies.
 func (s *site) newBrowser(t *testing.T) *browser {
 	jar, err := cookiejar.New(nil)

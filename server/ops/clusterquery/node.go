@@ -235,6 +235,7 @@ func (r *reachability) pingAll(ctx context.Context, n *Nodes) {
 // Run does the background work until ctx ends: it checks connections to the other nodes, compares
 // configurations, follows the other nodes' feeds and time series, and balances clients. A standalone node only watches for stalls.
 func (n *Nodes) Run(ctx context.Context) error {
+	defer n.stash.clear()
 	if n.Others == nil {
 		n.watchStalls(ctx)
 		return nil

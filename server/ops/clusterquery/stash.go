@@ -97,6 +97,16 @@ func (s *stash) removeLocked(matches func(*stashed) bool) {
 	}
 }
 
+// clear removes all values, whose timers would otherwise keep a stopped server in memory.
+func (s *stash) clear() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, v := range s.values {
+		v.timer.Stop()
+	}
+	s.values = nil
+}
+
 func (s *stash) isOverfullLocked() bool {
 	var total, largest int
 	for _, v := range s.values {
