@@ -87,6 +87,8 @@ type Recorder struct {
 	asked    int // instances of watched services in the last sample
 	// silentMs has since when each node hasn't responded to this leader, unless it is down.
 	silentMs map[string]int64
+	// staleCopies means that, as of this leader's latest batch, a node may have ended without the registry knowing it yet.
+	staleCopies bool
 }
 
 // sample has the events that were seen at one time. `healthy` is nil if it hasn't changed.
@@ -143,6 +145,7 @@ func (r *Recorder) Sample() {
 		r.ranFrom, r.apps = time.Time{}, appCensus{}
 		clear(r.unwell)
 		clear(r.silentMs)
+		r.staleCopies = false
 	} else if r.ranFrom.IsZero() {
 		r.ranFrom, r.leaderMs = clock.Mono(), now
 		r.inheritUnwell()
@@ -258,7 +261,7 @@ func (r *Recorder) dropStored(nowMs int64) {
 		}
 	}
 	for _, t := range r.services {
-		if t.confirmed && t.roseMs < storedMs && t.hasRecovered(t.loss) {
+		if t.confirmed && t.roseMs < storedMs && r.hasConfirmedRecovery(t, t.loss) {
 			t.settle(t.roseMs)
 		}
 	}
@@ -313,8 +316,6 @@ type batch struct {
 	timeline.Batch
 	nowMs  int64
 	events []timeline.Event
-	// staleCopies means that a node may have ended without the registry knowing it yet.
-	staleCopies bool
 }
 
 // addNodes adds the differences between the members and those of the last batch.
@@ -323,13 +324,14 @@ func (r *Recorder) addNodes(ctx context.Context, b *batch) {
 	add := func(kind timeline.Kind, n *timeline.Node, atMs int64) {
 		b.events = append(b.events, timeline.Event{Kind: kind, AtMs: min(atMs, b.nowMs), Key: naming.Key{Name: n.Name}})
 	}
+	r.staleCopies = false
 	for i := range nodes {
 		n, was := &nodes[i], timeline.Node{}
 		if at := slices.IndexFunc(before, func(x timeline.Node) bool { return x.ID == n.ID }); at >= 0 {
 			was = before[at]
 		}
 		if len(nodes) > 1 && r.mayHaveEnded(b.nowMs, n, &was) {
-			b.staleCopies = true
+			r.staleCopies = true
 		}
 		if n.StartedMs == 0 {
 			n.StartedMs, n.HoldMs = was.StartedMs, was.HoldMs
@@ -388,7 +390,7 @@ func (r *Recorder) updateIncidents(b *batch) {
 		if r.sinceMs < b.nowMs-health.ReconnectTime.Milliseconds() && t.loss == nil && stored == open[i.Key] {
 			i.Lost = max(i.Lost, i.Before-t.low)
 		}
-		t.end(b.nowMs, r.sinceMs, &i, r.countConfirmed(b, i.Key))
+		t.end(b.nowMs, r.sinceMs, &i, r.countConfirmed(i.Key))
 		if i != *stored && (detailed || !i.Expired) && len(b.Incidents) < maxRows {
 			b.Incidents = append(b.Incidents, &i)
 		}
@@ -415,7 +417,7 @@ func (r *Recorder) startIncidents(ctx context.Context, b *batch) error {
 			continue
 		}
 		isAwaited := i.Blame != nil && awaited[i.Blame.Change]
-		if isAwaited && !t.hasRecovered(i) { // the next batch would settle it
+		if isAwaited && !t.hasRecovered(i) { // dropStored could settle a loss that has recovered, even if that is confirmed only later
 			continue
 		}
 		i.Cause = ""
@@ -425,7 +427,7 @@ func (r *Recorder) startIncidents(ctx context.Context, b *batch) error {
 		if i.Cause == timeline.FailedStarts && r.cfg.Timeline.StoresLastStart() {
 			i.LastStartMs = t.roseMs
 		}
-		if t.hasRecovered(i) && !t.isRelapse(i) {
+		if r.hasConfirmedRecovery(t, i) && !t.isRelapse(i) {
 			i.EndMs = max(t.roseMs, i.StartMs)
 		}
 		b.Incidents = append(b.Incidents, i)

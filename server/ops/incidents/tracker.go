@@ -277,8 +277,14 @@ func (t *tracker) isRelapse(i *timeline.Incident) bool {
 	return t.endedMs != 0 && pauseMs >= 0 && pauseMs < relapseWindow.Milliseconds() && t.changedMs < t.endedMs
 }
 
+// hasRecovered counts unconfirmed instances too, so it can't end an incident without isInDoubt.
 func (t *tracker) hasRecovered(i *timeline.Incident) bool {
 	return isRecovery(t.healthy(), i)
+}
+
+// isInDoubt reports whether some instances are unconfirmed, and the `confirmed` ones are too few for a recovery.
+func (t *tracker) isInDoubt(i *timeline.Incident, confirmed int) bool {
+	return confirmed < t.serving && !isRecovery(confirmed-t.failing, i)
 }
 
 func isRecovery(healthy int, i *timeline.Incident) bool {
@@ -290,7 +296,7 @@ func isRecovery(healthy int, i *timeline.Incident) bool {
 func (t *tracker) end(nowMs, sinceMs int64, i *timeline.Incident, confirmed int) {
 	stableMs := nowMs - max(t.movedMs, sinceMs, i.StartMs)
 	isAbandoned := nowMs-i.StartMs >= abandonedTime.Milliseconds()
-	inDoubt := confirmed < t.serving && !isRecovery(confirmed-t.failing, i)
+	inDoubt := t.isInDoubt(i, confirmed)
 	switch {
 	case inDoubt && !isAbandoned:
 		t.doubtedMs = nowMs

@@ -56,12 +56,17 @@ func (r *Recorder) findUnconfirmed() map[naming.Key]unconfirmed {
 }
 
 // countConfirmed returns how many serving instances of a service are known to be alive.
-func (r *Recorder) countConfirmed(b *batch, k naming.Key) int {
-	if b.staleCopies {
+func (r *Recorder) countConfirmed(k naming.Key) int {
+	if r.staleCopies {
 		return 0
 	}
 	confirmed, _ := r.cfg.Naming.Confirmed(k)
 	return confirmed
+}
+
+// hasConfirmedRecovery reports whether enough confirmed instances are healthy to end a loss that isn't stored yet.
+func (r *Recorder) hasConfirmedRecovery(t *tracker, i *timeline.Incident) bool {
+	return t.hasRecovered(i) && !t.isInDoubt(i, r.countConfirmed(i.Key))
 }
 
 // mayHaveEnded reports whether a node may have ended so recently that the registry still takes its clients for confirmed.

@@ -191,8 +191,8 @@ func (f *failover) restart() {
 	f.detect()
 }
 
-// batch lets ten seconds pass, and checks what must hold at all times.
-func (f *failover) batch() {
+// advance lets ten seconds pass, and stores a batch.
+func (f *failover) advance() {
 	for range 2 {
 		f.home.Copies().RebalanceClients(func(string) int { return 0 })
 		f.beat()
@@ -211,6 +211,11 @@ func (f *failover) batch() {
 	for _, i := range f.recorder.cfg.Timeline.Incidents() {
 		f.seen[i.StartMs] = *i
 	}
+}
+
+// batch advances, and checks what must hold at all times.
+func (f *failover) batch() {
+	f.advance()
 	first := f.seen[f.first.StartMs]
 	if first.EndMs != 0 && (f.startedMs == 0 || first.EndMs < f.startedMs) {
 		f.t.Fatalf("the incident ended before the application started: %+v", first)
@@ -318,6 +323,69 @@ func TestNodeThatStaysSilentDelaysRecoveryForOneMinute(t *testing.T) {
 			f.t.Errorf("the incident is open: %+v", open[ordersService])
 		}
 	})
+}
+
+// newDelayedLoss returns a cluster in which the application on n1 has just crashed. The leader n2 stores no incident for
+// six batches, because n3 has just started.
+func newDelayedLoss(t *testing.T) *failover {
+	f := &failover{shop: newShop(t), seen: make(map[int64]timeline.Incident)}
+	f.registry.UseNode("n2", 0)
+	f.nodes = map[string]*naming.Registry{"n2": f.registry}
+	f.members = []timeline.Node{{ID: "n1", StartedMs: 1}, {ID: "n2", StartedMs: 1}, {ID: "n3", StartedMs: 1}}
+	f.recorder.cfg.Nodes = func(context.Context) []timeline.Node { return slices.Clone(f.members) }
+	f.home = f.addNode("n1")
+	f.startAt("127.0.1.")
+	f.advanceBy(12)
+	f.members[2].StartedMs = clock.Millis(f.clock)
+	f.crash()
+	return f
+}
+
+func (f *failover) advanceBy(batches int) {
+	for range batches {
+		f.advance()
+	}
+}
+
+func TestOnlyConfirmedInstancesEndLossThatIsNotStored(t *testing.T) {
+	die := func(f *failover) {
+		delete(f.nodes, "n1")
+		f.members[0].StartedMs = 0
+		f.home = f.registry
+	}
+	for name, x := range map[string]struct {
+		play   func(*failover)
+		isDown bool
+	}{
+		"node dies":                 {func(f *failover) { die(f); f.advance(); f.detect() }, true},
+		"node is found down":        {func(f *failover) { die(f); f.detect() }, true},
+		"application moves":         {func(f *failover) { die(f); f.detect(); f.advanceBy(2); f.startAt("127.0.1.") }, false},
+		"application is replaced":   {func(f *failover) { die(f); f.detect(); f.advanceBy(2); f.startAt("127.0.2.") }, false},
+		"node is silent for a time": {func(f *failover) { f.members[0].StartedMs = 0; f.advance(); f.members[0].StartedMs = 1 }, false},
+		"node stays silent":         {func(f *failover) { f.members[0].StartedMs = 0 }, false},
+		"node stays up":             {func(*failover) {}, false},
+	} {
+		// The application registers again before the last batch that can't store the incident, or before the first that can.
+		for _, batches := range []int{4, 5} {
+			t.Run(fmt.Sprint(name, " after ", batches), func(t *testing.T) {
+				t.Parallel()
+				synctest.Test(t, func(t *testing.T) {
+					f := newDelayedLoss(t)
+					crashedMs := clock.Millis(f.clock)
+					f.advanceBy(batches)
+					f.startAt("127.0.1.")
+					f.replicate()
+					x.play(f)
+					f.advanceBy(16)
+					i, isStored := f.seen[crashedMs]
+					isOpen := isStored && i.EndMs == 0
+					if isOpen != x.isDown || len(f.seen) > 1 || len(f.seen) == 1 && !isStored {
+						t.Errorf("the crash at %d has these incidents: %+v", crashedMs, f.seen)
+					}
+				})
+			})
+		}
+	}
 }
 
 func TestUnconfirmedInstanceDoesNotPassItsStart(t *testing.T) {
