@@ -29,7 +29,7 @@ func poll(t *testing.T, s *Server, content string) (status int, body string) {
 // would never learn of changes.
 func TestNodeWithoutQuorumRejectsLongPolls(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, QuickElections(), Hasty())
+	c := Cluster(t, 3, Hasty())
 	last := c.Nodes[2]
 	last.mustPublish(t, "a", "before")
 	held := make(chan string, 1)

@@ -128,7 +128,7 @@ func TestBackupKeepSeparatesServersWithSameAddress(t *testing.T) {
 
 func TestBackupFailsWithoutQuorum(t *testing.T) {
 	t.Parallel()
-	c, dir := Cluster(t, 3, QuickElections(), AdminPassword(loginPassword)), t.TempDir()
+	c, dir := Cluster(t, 3, AdminPassword(loginPassword)), t.TempDir()
 	s := c.Nodes[0]
 	s.waitAdmin(t)
 	if out, code := nacre(t, s, admin, "backup", filepath.Join(dir, "good.gz")); code != 0 {

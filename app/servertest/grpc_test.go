@@ -48,7 +48,7 @@ func checkServesFromMemory(t *testing.T, when string, clients map[string]*rpctes
 
 func TestNodeWithoutQuorumRedirectsClientsAndServesReads(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, QuickElections(), Hasty(), rejectPeriod(100*time.Millisecond))
+	c := Cluster(t, 3, Hasty(), rejectPeriod(100*time.Millisecond))
 	last := c.Nodes[2]
 	last.mustPublish(t, "a", "before")
 	clients := grpcClients(t, last)

@@ -106,7 +106,7 @@ func useNewCredentials(t *testing.T, opts ...Option) {
 
 func TestNodeWithoutQuorumDoesNotCallUnknownTokenInvalid(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 2, QuickElections(), OnOwnHost(), AdminPassword(loginPassword), withAuth(true))
+	c := Cluster(t, 2, OnOwnHost(), AdminPassword(loginPassword), withAuth(true))
 	s := c.Nodes[0]
 	known := s.login(t, loginForm).Token
 	_, unknown, _ := apitoken.NewSecret()

@@ -56,7 +56,7 @@ func wantOutput(t *testing.T, s *Server, code int, text string, args ...string) 
 
 func TestSurvivorOfLostQuorumNotifiesAndServes(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, QuickElections(), OnOwnHost(), AdminPassword(loginPassword), outageDelay(5*time.Second))
+	c := Cluster(t, 3, OnOwnHost(), AdminPassword(loginPassword), outageDelay(5*time.Second))
 	h, s := hookForOutages(t, c), c.Nodes[0]
 	succeed(t, publish(s, "kept", "v"))
 	whole := rowsOf(t, export(t, s, admin))
@@ -190,7 +190,7 @@ func TestNodeWithoutDataDoesNotBlameThePassword(t *testing.T) {
 func TestLDAPSignInWithoutQuorum(t *testing.T) {
 	t.Parallel()
 	d := ldaptest.Start(t)
-	c := Cluster(t, 2, QuickElections(), AdminPassword(loginPassword), withLDAP(d))
+	c := Cluster(t, 2, AdminPassword(loginPassword), withLDAP(d))
 	s := c.Nodes[0]
 	signIn := func(name, password string) error {
 		token, err := s.Users().Logins.WithPassword(t.Context(), name, password, "127.0.0.1", "")

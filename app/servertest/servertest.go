@@ -126,11 +126,6 @@ func AwaitNodes() Option {
 	return func(o *options) { o.server.QueryTimeout = await.Limit }
 }
 
-// QuickElections gives a cluster raft's real timeouts, for tests in which it loses its leader or its quorum.
-func QuickElections() Option {
-	return func(o *options) { o.server.HeartbeatTimeout = 0 }
-}
-
 // LogTo sends the server's log to h.
 func LogTo(h slog.Handler) Option {
 	return func(o *options) { o.server.Log = slog.New(h) }

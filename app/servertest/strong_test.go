@@ -93,7 +93,7 @@ func TestDeleteOverrideIsStronglyConsistent(t *testing.T) {
 
 func TestDeleteOverrideIsRefusedWithoutQuorum(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, QuickElections(), Hasty())
+	c := Cluster(t, 3, Hasty())
 	for _, s := range c.Nodes[:2] {
 		if err := s.Stop(); err != nil {
 			t.Fatal(err)
@@ -191,7 +191,7 @@ func TestConfigReadsReportStaleness(t *testing.T) {
 
 func TestConfigReadsAreStaleOrRefusedWithoutQuorum(t *testing.T) {
 	t.Parallel()
-	c := clusterWithKnownStaleness(t, QuickElections(), Hasty())
+	c := clusterWithKnownStaleness(t, Hasty())
 	lead := c.Leader()
 	for _, i := range []int{(lead + 1) % 3, lead} {
 		if err := c.Nodes[i].Stop(); err != nil {
