@@ -244,7 +244,7 @@ function query(key: Key | string): URLSearchParams {
  */
 async function freePort(steps: number[]): Promise<number> {
   for (;;) {
-    const port = 10_000 + Math.floor(Math.random() * 21_000);
+    const port = 10_100 + Math.floor(Math.random() * 20_900); // browsers refuse the port 10080
     const free = await Promise.all([0, ...steps].map((step) => isFree(port + step)));
     if (!free.includes(false)) return port;
   }
