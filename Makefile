@@ -80,7 +80,7 @@ test-http2: ## test the HTTP/2 server with h2spec and fuzz it; FUZZTIME=10m fuzz
 	scripts/http2.sh $(FUZZTIME)
 
 lint: ## check format and types, and lint new lines
-	scripts/setup.sh generate
+	scripts/setup.sh lint
 	scripts/lint.sh
 
 vulncheck: ## look for known vulnerabilities in dependencies; needs the internet
@@ -96,6 +96,9 @@ ci: ## run everything that must pass before a merge
 test-extended: ## run what CI leaves out, on an idle machine and as root: limits on elapsed time, further databases and seeds
 	$(MAKE) -k -j1 extended-timing extended-databases extended-torture
 	@echo "passed: limits on elapsed time, repeats on further databases, and all rules of torture"
+
+# These targets fail if a program is missing, as on a hosted runner.
+extended-timing extended-databases extended-torture: export CI := true
 
 extended-timing: build
 	scripts/setup.sh test test-system sdk

@@ -68,4 +68,9 @@ else
 	all
 fi
 grep -e '^not tested' -e '^\*\*\*' $log | sed 's/  \[.*\]$//' | sort -u >.cache/torture-skipped.txt
+# A search for a linear order that timed out is no missing fault: it depends on the speed of the machine.
+if [ "${CI:-}" = true ] && grep -v '^not tested: linearizability' .cache/torture-skipped.txt; then
+	echo "FAILED: with CI=true, no fault may be left out"
+	failed=1
+fi
 exit $failed

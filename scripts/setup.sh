@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what a target of the Makefile needs and is missing, on Debian. Usage: setup.sh run|test|test-system|test-http2|dist|release|test-packages|test-chart|test-windows|generate|e2e|sdk|rehearsal|torture ...
+# Installs what a target of the Makefile needs and is missing, on Debian. Usage: setup.sh run|test|test-system|test-http2|dist|release|test-packages|test-chart|test-windows|generate|lint|e2e|sdk|rehearsal|torture ...
 #
 # As root, or where sudo asks for no password, packages are installed by apt-get. Elsewhere, and
 # where apt-get fails, the script names what is missing. Only what nothing works without ends it
@@ -247,8 +247,8 @@ for target in "$@"; do
 		want "nodes that share a database will not be tested" mariadbd mariadb-server-core mariadb-client-core
 		postgres || lose "nodes that share a PostgreSQL will not be tested"
 		;;
-	generate)
-		need protoc protobuf-compiler
+	generate | lint)
+		[ "$target" = lint ] || need protoc protobuf-compiler
 		need node nodejs
 		need npm npm
 		modules || exit 1
@@ -273,7 +273,7 @@ for target in "$@"; do
 		venv || lose "tests with the SDKs that need python3-venv will be skipped"
 		;;
 	*)
-		echo "setup: nothing is called $target; there are run, test, test-system, test-http2, dist, release, test-packages, test-chart, test-windows, rehearsal, torture, generate, e2e and sdk" >&2
+		echo "setup: nothing is called $target; there are run, test, test-system, test-http2, dist, release, test-packages, test-chart, test-windows, rehearsal, torture, generate, lint, e2e and sdk" >&2
 		exit 2
 		;;
 	esac
