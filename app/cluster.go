@@ -342,7 +342,9 @@ func (n *clusterNode) reportAvailability(ctx context.Context, onReady func()) er
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	err := n.backend.WaitReady(ctx)
-	for err == nil && n.checkCluster() != nil {
+	// The journal can arrive before the ID of the cluster, without which a setup link works only on this node.
+	lacksID := func() bool { return n.bootstrapper != nil && n.backend.ClusterID() == "" }
+	for err == nil && (lacksID() || n.checkCluster() != nil) {
 		select {
 		case <-ctx.Done():
 			err = ctx.Err()

@@ -24,6 +24,8 @@ type Group interface {
 	ClusterID() string
 	// Bootstrap creates a cluster with the given voters.
 	Bootstrap(clusterID string, voters []string) error
+	// Campaign starts the first election of the cluster that this node has created.
+	Campaign() error
 	// Adopt sets the ID of the cluster that a fresh node is about to join.
 	Adopt(clusterID string) error
 	// Join adds a node to the group. It does nothing if the node is already a member.
@@ -41,6 +43,7 @@ const (
 	grantUseTimeout     = 5 * time.Second
 	grantRequestTimeout = 2 * time.Second
 	joinTimeout         = 5 * time.Second
+	adoptionTimeout     = 3 * time.Second
 )
 
 // Bootstrapper makes a node join a cluster or bootstrap a new one.
@@ -217,7 +220,28 @@ func (f *Bootstrapper) bootstrap(ctx context.Context) error {
 		return fmt.Errorf("bootstrap cluster: %w", err)
 	}
 	f.m.cfg.Log.Info("cluster bootstrapped", "cluster", cluster, "voters", len(voters))
-	return nil
+	f.setWaiting("")
+	if !f.awaitAdoption(ctx, cluster, voters) {
+		return nil // raft starts the election by itself
+	}
+	return f.group.Campaign()
+}
+
+// awaitAdoption reports whether all voters learn the ID of a new cluster within adoptionTimeout. They should have it
+// before a leader sends them its journal.
+func (f *Bootstrapper) awaitAdoption(ctx context.Context, cluster string, voters []string) bool {
+	ctx, cancel := context.WithTimeout(ctx, adoptionTimeout)
+	defer cancel()
+	lacksID := func(o Member) bool { return !o.Self && slices.Contains(voters, o.ID) && o.Cluster != cluster }
+	for slices.ContainsFunc(f.m.All(), lacksID) {
+		f.m.triggerRefresh()
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(bootstrapInterval / 2):
+		}
+	}
+	return true
 }
 
 // initialVoters returns the IDs of the initial voters, or the reason why this node can't bootstrap a cluster

@@ -65,6 +65,18 @@ func (g *fakeGroup) Bootstrap(id string, voters []string) error {
 	return nil
 }
 
+func (g *fakeGroup) Campaign() error {
+	g.mu.Lock()
+	voters := g.voters
+	g.mu.Unlock()
+	for _, id := range voters {
+		if n := g.cluster.node(id); n != nil && n.group.ClusterID() == "" {
+			return fmt.Errorf("the election began before %s knew the ID of the cluster", id)
+		}
+	}
+	return nil
+}
+
 func (g *fakeGroup) Adopt(id string) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()

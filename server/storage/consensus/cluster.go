@@ -208,12 +208,13 @@ func (n *Node) Bootstrap(clusterID string, voters []string) error {
 		return err
 	}
 	n.leaderChanged.notify()
-	return campaign(n.raft.Load())
+	return nil
 }
 
-// campaign starts an election on a node that has never had a leader. Raft would first wait for one or two heartbeat
-// timeouts, but ends that wait when the timeout is lowered.
-func campaign(r *raft.Raft) error {
+// Campaign starts the first election after Bootstrap, unless there is a leader already. Raft would first wait for one or
+// two heartbeat timeouts, but ends that wait when the timeout is lowered.
+func (n *Node) Campaign() error {
+	r := n.raft.Load()
 	usual := r.ReloadableConfig()
 	raised := usual
 	raised.HeartbeatTimeout++
