@@ -115,6 +115,8 @@ type Options struct {
 	QueryTimeout time.Duration
 	// PageTimeout is the minimum time that a page waits for a part that it can do without.
 	PageTimeout time.Duration
+	// BeatGrace delays the expiry of instances with the default timeouts of heartbeats.
+	BeatGrace time.Duration
 	// RejectPeriod is how long a partitioned node rejects new gRPC clients. Default 10 s.
 	RejectPeriod time.Duration
 	// StallThreshold is how long the process must not run to count as stalled. Default 1 s.

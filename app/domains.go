@@ -128,7 +128,7 @@ func (s *Server) buildDomains() *domainStates {
 		MaxInstances: int64(set.MaxInstances), MaxPerService: int64(set.MaxInstancesPerService), MaxServices: int64(set.MaxServices),
 		MaxPublished: set.MaxServicesPerClient, MaxSubscriptions: int64(set.MaxSubscriptions), MaxSubscribed: set.MaxSubscriptionsPerClient,
 		MaxMetadata: set.MaxMetadata, Clock: s.opts.Clock, Events: s.events.NamingChanged,
-		Hold: set.InstanceHold, Log: s.opts.Log,
+		Hold: set.InstanceHold, Log: s.opts.Log, BeatGrace: s.opts.BeatGrace,
 		Refuses: func(ctx context.Context, address string) bool {
 			_, _, refused := s.networks.Reaches(ctx, address)
 			return refused

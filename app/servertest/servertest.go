@@ -178,6 +178,7 @@ func start(t testing.TB, opts ...Option) *Server {
 	o.settings.ProbeNetworks = []string{"127.0.0.0/8", "::1"} // tests register made-up addresses
 	o.server.ActivityInterval = 24 * time.Hour                // tests count commands; see app.Server.Recorder
 	o.server.StallThreshold = await.Limit                     // parallel tests starve each other
+	o.server.BeatGrace = time.Hour                            // tests register instances, and send no heartbeats
 	o.server.PasswordCost = passwords.MinCost
 	o.server.Level = new(slog.LevelVar)
 	o.server.Level.Set(slog.LevelWarn)

@@ -351,9 +351,9 @@ func (p *publication) resetHeartbeatTimer() {
 		return
 	}
 	e, b, r := p.entries[0], p.heartbeat, p.service.registry
-	times := &DefaultBeatSettings
+	times, grace := &DefaultBeatSettings, r.cfg.BeatGrace
 	if settings := BeatSettingsOf(e.shown.Metadata); settings != DefaultBeatSettings {
-		times = &settings
+		times, grace = &settings, 0
 	}
 	b.settings.Store(times)
 	b.unhealthy.Store(!e.registered.Healthy)
@@ -364,7 +364,7 @@ func (p *publication) resetHeartbeatTimer() {
 		r.wheel.remove(&b.timer)
 		return
 	}
-	r.wheel.set(&b.timer, max(b.last.Load(), r.HTTP.graceUntil.Load())+wait*int64(time.Millisecond))
+	r.wheel.set(&b.timer, max(b.last.Load(), r.HTTP.graceUntil.Load())+wait*int64(time.Millisecond)+int64(grace))
 }
 
 // checkHeartbeat is called when the heartbeat timer of p is due. If heartbeats are missing, it marks the

@@ -35,6 +35,8 @@ type Config struct {
 	OverrideRetention time.Duration
 	// NoExpiry keeps instances whose heartbeats stopped. They are marked as unhealthy, but not removed.
 	NoExpiry bool
+	// BeatGrace delays the expiry of instances that don't set timeouts of their own. Only tests set it.
+	BeatGrace time.Duration
 	// Hold is how long instances are kept at most if many fall silent at once; see the type Hold. 0 turns this off.
 	Hold time.Duration
 	// SubmitTimeout is the timeout of a write to the journal. Default 10 s.
