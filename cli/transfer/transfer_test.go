@@ -73,6 +73,7 @@ func newBackend(t *testing.T) *backend {
 		if err := app.ShutdownWithTimeout(await.Limit); err != nil {
 			t.Error(err)
 		}
+		_ = l.Close() // Shutdown does nothing if the server has not started yet
 		<-served
 	})
 	b.url = "http://" + l.Addr().String()

@@ -69,6 +69,7 @@ func (h *testFeed) serve(t *testing.T) string {
 		if err := app.ShutdownWithTimeout(await.Limit); err != nil {
 			t.Error(err)
 		}
+		_ = l.Close() // Shutdown does nothing if the server has not started yet
 		<-done
 	})
 	return l.Addr().String()

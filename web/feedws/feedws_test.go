@@ -61,6 +61,7 @@ func start(t *testing.T, size int, change ...func(*feedws.Deps)) *rig {
 		if err := app.ShutdownWithTimeout(await.Limit); err != nil {
 			t.Error(err)
 		}
+		_ = ln.Close() // Shutdown does nothing if the server has not started yet
 		<-done
 	})
 	return r
