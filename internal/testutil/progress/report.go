@@ -60,6 +60,8 @@ func (r *report) read(line string) {
 		r.running[name] = p
 	}
 	switch e.Action {
+	case "run":
+		p.output[e.Test] = nil
 	case "output":
 		p.addOutput(e.Test, e.Output)
 	case "pass", "fail", "skip":
@@ -92,6 +94,8 @@ func (r *report) finishTest(p *packageRun, e event) {
 		if e.Test == topLevel(e.Test) {
 			p.passed++
 		}
+		// go test attributes what follows a result to that test, even if it is the stack dump of a hang in another one.
+		p.output[""] = append(p.output[""], lines[slices.IndexFunc(lines, isResult)+1:]...)
 	case "fail":
 		p.failures = append(p.failures, resultFirst(lines)...)
 	case "skip":
