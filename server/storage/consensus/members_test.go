@@ -103,7 +103,10 @@ func TestLaggingNodeCatchesUpViaSnapshot(t *testing.T) {
 	late.stop()
 	leader.publish(t, 10, 700, largeCommand)
 	await.Until(t, func() error {
-		if s := leader.Stats(); s.FirstIndex < 30 || s.LogBytes > 700*largeCommand/2 {
+		s := leader.Stats()
+		// If raft has already tried to send the stopped node a snapshot, the entries after that are rightly kept.
+		isTooLarge := s.LogBytes > 700*largeCommand/2 && leader.ledger.copied() == 0
+		if s.FirstIndex < 30 || isTooLarge {
 			return fmt.Errorf("the log still begins with entry %d and has %d bytes", s.FirstIndex, s.LogBytes)
 		}
 		return nil
