@@ -101,6 +101,9 @@ type Options struct {
 	// Trimmed, if not nil, is called after each attempt to trim the history. The first attempt happens right after
 	// startup.
 	Trimmed func()
+	// Sampled, if not nil, is called after the first sample of the registry, and the server takes no further ones.
+	// Tests take them with Recorder.
+	Sampled func()
 	// PasswordCost is the bcrypt cost of new password hashes. Only tests and the demo lower it.
 	PasswordCost int
 	// ReadyTimeout is how long the server waits for the journal before it serves requests. After that, a node

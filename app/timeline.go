@@ -21,7 +21,12 @@ type observer struct{ *Server }
 // run records from when the `serving` channel is closed until ctx ends.
 func (s observer) run(ctx context.Context, serving <-chan struct{}) error {
 	<-serving
-	return s.Recorder().Run(ctx)
+	if s.opts.Sampled == nil {
+		return s.Recorder().Run(ctx)
+	}
+	s.Recorder().Sample()
+	s.opts.Sampled()
+	return nil
 }
 
 // Recorder returns a new recorder of the timeline. Tests use it to take samples at times of their choice.

@@ -149,6 +149,9 @@ type Server struct {
 	// finds rows, it records their age, which uses one revision on MySQL. Tests that count revisions must not race
 	// with it.
 	trimmed chan struct{}
+	// The `sampled` channel is closed after the server's only sample of its registry, which must not overwrite the
+	// results of a test's samples.
+	sampled chan struct{}
 }
 
 // Start starts a server on a free loopback port and waits until it is ready. It runs until the test ends. If
@@ -159,6 +162,7 @@ func Start(t testing.TB, opts ...Option) *Server {
 	if err := s.waitReady(); err != nil {
 		t.Fatal(err)
 	}
+	await.Receive(t, "the first sample of the registry", s.sampled)
 	if s.trimmed != nil {
 		await.Receive(t, "the first trim of the history", s.trimmed)
 	}
@@ -204,6 +208,8 @@ func start(t testing.TB, opts ...Option) *Server {
 		trimmed = make(chan struct{})
 		o.server.Trimmed = sync.OnceFunc(func() { close(trimmed) })
 	}
+	sampled := make(chan struct{})
+	o.server.Sampled = func() { close(sampled) }
 	ctx, stop := context.WithCancel(context.Background())
 	srv, err := app.New(ctx, o.settings, o.server)
 	if err != nil {
@@ -212,7 +218,7 @@ func start(t testing.TB, opts ...Option) *Server {
 	}
 	s := &Server{
 		URL: "http://" + srv.Addr(), GRPC: srv.GRPCAddr(), DNS: srv.DNSAddr(), Dir: o.settings.DataDir,
-		srv: srv, stop: stop, done: make(chan error, 1), trimmed: trimmed,
+		srv: srv, stop: stop, done: make(chan error, 1), trimmed: trimmed, sampled: sampled,
 	}
 	go func() { s.done <- srv.Run(ctx) }()
 	t.Cleanup(func() {
