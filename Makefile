@@ -5,7 +5,7 @@ export GOFLAGS := -trimpath -gcflags=github.com/nacre-server/nacre/...=-dwarf=fa
 # Garbage collection takes another quarter. The targets that compile the most trade some of it for memory.
 test test-system soak lint torture: export GOFLAGS += '-toolexec=env GOGC=400'
 
-.PHONY: ci test-extended extended-timing extended-databases extended-torture ci-torture ci-rehearsal check-generated smoke vulncheck help quick generate build install uninstall dist release test-packages test-chart test-windows run demo pictures test test-system soak test-http2 lint e2e sdk rehearsal long-run torture bench bench-peers bench-console clean
+.PHONY: ci test-extended extended-timing extended-repeats extended-torture ci-torture ci-rehearsal check-generated smoke vulncheck help quick generate build install uninstall dist release test-packages test-chart test-windows run demo pictures test test-system soak test-http2 lint e2e sdk rehearsal long-run torture bench bench-peers bench-console clean
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -94,18 +94,18 @@ ci: ## run everything that must pass before a merge
 	.ci/run
 
 test-extended: ## run what CI leaves out, on an idle machine and as root: limits on elapsed time, further databases and seeds
-	$(MAKE) -k -j1 extended-timing extended-databases extended-torture
-	@echo "passed: limits on elapsed time, repeats on further databases, and all rules of torture"
+	$(MAKE) -k -j1 extended-timing extended-repeats extended-torture
+	@echo "passed: limits on elapsed time, repeats on further databases and with the race detector, and all rules of torture"
 
 # These targets fail if a program is missing, as on a hosted runner.
-extended-timing extended-databases extended-torture: export CI := true
+extended-timing extended-repeats extended-torture: export CI := true
 
 extended-timing: build
 	scripts/setup.sh test test-system sdk
 	scripts/test.sh timing
 	NACRE_TEST_TIMING=1 scripts/sdk.sh go java rollout
 
-extended-databases:
+extended-repeats:
 	scripts/setup.sh test test-system
 	scripts/test.sh repeats
 	$(MAKE) rehearsal ARGS='-run Installation -storage postgres'

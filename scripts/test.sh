@@ -18,7 +18,7 @@ databases='On(MySQL|Postgres)$'
 all=$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | sed "s|^$(go list -m)|.|") || exit 1
 
 # Each directive becomes a line "WORD PACKAGE", or "WORD PACKAGE TEST" if it is above a test.
-directives=$(awk -v of_package='system rehearsal norace first priority mysql postgres postgres-short mysqld' -v of_test='mysql nopostgres nomysqld' '
+directives=$(awk -v of_package='system rehearsal norace race-extended first priority mysql postgres postgres-short mysqld' -v of_test='mysql nopostgres nomysqld' '
 	function fail(at, text) { print at ": " text >"/dev/stderr"; failed = 1 }
 	function misplaced() { fail(at, "a directive must be above the package clause or directly above a test"); words = "" }
 	FNR == 1 { if (words) misplaced(); header = 1; dir = FILENAME; sub(/\/[^\/]*$/, "", dir) }
@@ -117,9 +117,10 @@ on_mysqld() {
 	fi
 }
 
-# repeats runs tests on a database that the other tiers run on a data folder.
+# repeats runs tests on a database that the other tiers run on a data folder, and slow packages with the race detector.
 repeats() {
 	build_binary
+	GORACE=atexit_sleep_ms=0 run -race -skip "$databases" "$@" $(with race-extended $others)
 	tests nopostgres | sed 's/^/left out on postgres: /'
 	on postgres -skip "$databases|$(pattern nopostgres)" "$@" $(with postgres $all)
 	on mysql -skip "$databases" "$@" $(with mysql $all)

@@ -1,4 +1,6 @@
 //nacre:test first
+//nacre:test norace // hundreds of whole servers take four times as long with the detector
+//nacre:test race-extended
 
 package console_test
 
