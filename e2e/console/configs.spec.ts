@@ -55,7 +55,7 @@ test("a search over all namespaces finds a key by its path, in any case, as one 
   await expect(page).toHaveURL(/#l3$/);
   await expect(page.locator("#l3")).toContainText("Redis.Example.COM");
   await page.goBack();
-  expect(new URL(page.url()).search).toBe(held);
+  await expect.poll(() => new URL(page.url()).search).toBe(held);
   await expect(search(page)).toHaveValue("SPRING.redis.host");
   await expect(rows(page)).toHaveCount(1);
 });
