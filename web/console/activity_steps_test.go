@@ -36,6 +36,7 @@ func (b *browser) wantRows(path string, want ...string) {
 func TestFailureUndoAndRecoveryAreNested(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t)
+	f.clock.stop() // the rows show seconds
 	f.set("timeout: 2", "alice")
 	crash := f.start("cart", "orders")
 	f.pass(2 * time.Minute)

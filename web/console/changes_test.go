@@ -15,6 +15,7 @@ var nextPage = regexp.MustCompile(`rel="next" href="([^"]+)"`)
 func TestChangeCanBeUndoneFromDiffPage(t *testing.T) {
 	t.Parallel()
 	s := teams(t)
+	s.clock.stop() // the page must show the current hour
 	k := config.Key{Namespace: "dev", Group: "shop", DataID: "app.yml"}
 	s.publish(k.Namespace, k.Group, k.DataID, "port: 3\n", "bob")
 	link := func(a answer, name string) string {
