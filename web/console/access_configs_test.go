@@ -36,7 +36,7 @@ func withTeams(t *testing.T) (*site, func(resource, action string) *browser) {
 		s.post("/console/settings/users/permit", fields("role", name, "resource", resource, "action", action)).is(303)
 		b := s.newBrowser(t)
 		b.tryLogin(name, password).is(303)
-		b.csrf = first(csrfField, b.get("/console/account").body)
+		b.csrf = b.get("/console/account").csrfToken()
 		return b
 	}
 }

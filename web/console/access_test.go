@@ -63,7 +63,7 @@ func TestUsersWithoutPermissionsSeeNothing(t *testing.T) {
 		}
 	}
 	shop.get("/console/configs", "Accept", "application/json").is(403, "No access")
-	shop.csrf = first(csrfField, shop.get("/").body)
+	shop.csrf = shop.get("/").csrfToken()
 	shop.post("/console/check", fields("content", "a: 1", "type", "yaml")).is(403, "No access")
 	const next = "battery staple horse 9"
 	shop.get("/console/account").is(200, "Active sessions")

@@ -80,7 +80,7 @@ func TestAuditPageRequiresAdmin(t *testing.T) {
 	}
 	s.get("/console/activity/audit").is(403, "Administrators only")
 	s.get("/nacre/v1/audit").is(403)
-	s.csrf = first(csrfField, s.get("/").body)
+	s.csrf = s.get("/").csrfToken()
 	s.post("/console/settings/namespaces", url.Values{"id": {"x"}, "name": {"x"}}).is(403)
 	page, err := s.Audit().Find(t.Context(), audit.Filter{Action: "access.denied"}, 0, 10)
 	if err != nil || len(page.Entries) != 3 || page.Entries[0].User != "reader" || page.Entries[0].Part != "POST /console/settings/namespaces" {

@@ -89,7 +89,7 @@ func TestChangesRequireAdmin(t *testing.T) {
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	s.publish(k.Namespace, k.Group, k.DataID, "x", "")
 	s.tryLogin(s.reader(t), password).is(303)
-	s.csrf = first(csrfField, s.get("/console/account").body)
+	s.csrf = s.get("/console/account").csrfToken()
 	s.get("/console/config?ns=public&group=g&dataId=a").is(200)
 	fields := url.Values{"ns": {k.Namespace}, "group": {k.Group}, "dataId": {k.DataID}, "name": {"a"}, "content": {"y"}}
 	for _, path := range []string{"config/publish", "config/delete", "draft", "services/new", "transfer/import"} {

@@ -17,7 +17,7 @@ func (s *site) member(t *testing.T, name, resource, action string) *browser {
 	s.post("/console/settings/users/permit", fields("role", name+"s", "resource", resource, "action", action)).is(303)
 	b := s.newBrowser(t)
 	b.tryLogin(name, password).is(303)
-	if b.csrf = first(csrfField, b.get("/console/account").body); b.csrf == "" {
+	if b.csrf = b.get("/console/account").csrfToken(); b.csrf == "" {
 		t.Fatal("the page has no CSRF token")
 	}
 	return b

@@ -29,7 +29,7 @@ func TestSetupLinkCreatesFirstAdminOnce(t *testing.T) {
 	link := s.log.wait(t, setUpLink)
 	s.get("/").is(200, "No administrator exists yet").hides(link)
 	page := s.get(link).is(200)
-	form := url.Values{"entry": {first(entryField, page.body)}, "username": {"root"}, "password": {password}, "again": {password}}
+	form := url.Values{"entry": {page.entryToken()}, "username": {"root"}, "password": {password}, "again": {password}}
 	for name, tc := range map[string]struct {
 		field, value, says string
 		status             int
@@ -63,7 +63,7 @@ func TestSetupLinkCreatesFirstAdminOnce(t *testing.T) {
 	s.get(link).is(410)
 	s.newBrowser(t).get(link).is(410)
 	other := s.newBrowser(t)
-	entry := first(entryField, other.get("/console/login").body)
+	entry := other.get("/console/login").entryToken()
 	other.post(link, url.Values{"entry": {entry}, "username": {"eve"}, "password": {password}, "again": {password}}).is(410)
 }
 
@@ -94,7 +94,7 @@ func TestLoginRedirectsOnlyToLocalPages(t *testing.T) {
 		"/console/configs?ns=dev": "/console/configs?ns=dev", "https://evil.example/": "/", "//evil.example": "/", `/\evil.example`: "/", "javascript:alert(1)": "/", "": "/",
 	} {
 		b := s.newBrowser(t)
-		entry := first(entryField, b.get("/console/login").body)
+		entry := b.get("/console/login").entryToken()
 		a := b.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {entry}, "back": {back}}).is(303)
 		if got := a.Header.Get("Location"); got != want {
 			t.Errorf("%q leads to %s, want %s", back, got, want)
@@ -196,7 +196,7 @@ func TestCrossSiteLoginIsRejected(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
 	s.post("/console/login", url.Values{"username": {admin}, "password": {password}}).is(403)
-	entry := first(entryField, s.get("/console/login").body)
+	entry := s.get("/console/login").entryToken()
 	form := url.Values{"username": {admin}, "password": {password}, "entry": {entry}}
 	s.newBrowser(t).post("/console/login", form).is(403)
 	s.post("/console/login", form, "Origin", "https://evil.example").is(403)

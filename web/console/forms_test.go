@@ -14,7 +14,7 @@ var (
 // formValues returns the values that a browser would submit for the page's unmodified forms.
 func formValues(a answer) url.Values {
 	f := url.Values{}
-	for _, m := range inputs.FindAllStringSubmatch(a.body, -1) {
+	for _, m := range inputs.FindAllStringSubmatch(a.raw, -1) {
 		if m[1] == "hidden" || regexp.MustCompile(`\bchecked\b`).MatchString(m[4]) {
 			f.Add(m[2], html.UnescapeString(m[3]))
 		}

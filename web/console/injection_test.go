@@ -206,7 +206,7 @@ func TestHTMLInStoredFieldsStaysText(t *testing.T) {
 	}
 	// The User-Agent is shown on the sessions page.
 	b := s.newBrowser(t)
-	entry := first(entryField, b.get("/console/login").body)
+	entry := b.get("/console/login").entryToken()
 	b.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {entry}}, "User-Agent", markupPayloads[0]).is(303)
 	s.get("/console/account").is(200, markupPayloads[0]).wantNoInjection()
 }

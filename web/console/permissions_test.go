@@ -43,7 +43,7 @@ func TestPermissionCheckAgreesWithConsole(t *testing.T) {
 				s.post("/console/settings/users/permit", fields("role", user+"-role", "resource", resource, "action", action)).is(303)
 				b := s.newBrowser(t)
 				b.tryLogin(user, password).is(303)
-				b.csrf = first(csrfField, b.get("/console/account").body)
+				b.csrf = b.get("/console/account").csrfToken()
 				for _, ns := range []string{"dev", "test"} {
 					published := s.publish(ns, "shop", "app", "a: "+user, admin)
 					for _, r := range all {

@@ -20,7 +20,7 @@ func TestChangesKeepSecrets(t *testing.T) {
 	s.post("/console/settings/users", fields("name", "vera", "password", password, "access-dev", "vw", "access-test", "rw")).is(303)
 	vera := s.newBrowser(t)
 	vera.tryLogin("vera", password).is(303)
-	vera.csrf = first(csrfField, vera.get("/console/account").body)
+	vera.csrf = vera.get("/console/account").csrfToken()
 	key := func(dataID string) config.Key { return config.Key{Namespace: "dev", Group: "g", DataID: dataID} }
 	edit := func(dataID string, base uint64, content string, more ...string) url.Values {
 		return fields(append(more, "ns", "dev", "group", "g", "dataId", dataID, "type", "yaml", "base", revision(base), "content", content)...)

@@ -30,7 +30,7 @@ func TestPagesHideSecrets(t *testing.T) {
 	s.post("/console/settings/users", fields("name", "vera", "password", password, "access-dev", "vw", "access-test", "rw")).is(303)
 	vera := s.newBrowser(t)
 	vera.tryLogin("vera", password).is(303)
-	vera.csrf = first(csrfField, vera.get("/console/account").body)
+	vera.csrf = vera.get("/console/account").csrfToken()
 
 	const secret = "hunter2"
 	k := config.Key{Namespace: "dev", Group: "shop", DataID: "app.yml"}

@@ -177,7 +177,7 @@ func TestSessionCookieNameDependsOnPortAndScheme(t *testing.T) {
 				sent = append(sent, k.Name+"="+k.Value)
 			}
 			header = append(header, "Cookie", strings.Join(sent, "; "))
-			a := b.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {first(entryField, page.body)}}, header...).is(303)
+			a := b.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {page.entryToken()}}, header...).is(303)
 			k := sessionOf(a)
 			if k == nil || k.Name != tc.cookie || k.Secure != tc.secure || !k.HttpOnly || k.SameSite != http.SameSiteStrictMode || k.Path != "/" || k.Domain != "" {
 				t.Fatalf("%+v", k)
@@ -198,7 +198,7 @@ func TestServersOnSameHostKeepSeparateSessions(t *testing.T) {
 	a, b := newSite(t), newSite(t)
 	b.client.Jar = a.client.Jar // cookies go to all ports of a host
 	form := func(s *site) url.Values {
-		return url.Values{"username": {admin}, "password": {password}, "entry": {first(entryField, s.get("/console/login").body)}}
+		return url.Values{"username": {admin}, "password": {password}, "entry": {s.get("/console/login").entryToken()}}
 	}
 	one, two := form(a), form(b)
 	a.post("/console/login", one).is(303)
@@ -213,7 +213,7 @@ func TestLoginReplacesPreviousSession(t *testing.T) {
 	fixed := strings.Repeat("A", 26)
 	name := "nacre_session_" + port(s.url)
 	entry := s.get("/console/login", "Cookie", name+"="+fixed)
-	a := s.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {first(entryField, entry.body)}}).is(303)
+	a := s.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {entry.entryToken()}}).is(303)
 	before := sessionOf(a)
 	if before.Value == fixed || len(before.Value) < 26 {
 		t.Fatalf("the session is %q", before.Value)
@@ -221,7 +221,7 @@ func TestLoginReplacesPreviousSession(t *testing.T) {
 	// A second tab still shows the login.
 	stranger := s.newBrowser(t)
 	page := stranger.get("/console/login")
-	a = stranger.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {first(entryField, page.body)}},
+	a = stranger.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {page.entryToken()}},
 		"Cookie", stranger.cookies()+"; "+before.Name+"="+before.Value).is(303)
 	after := sessionOf(a)
 	if after == nil || after.Value == before.Value {
@@ -241,7 +241,7 @@ func TestSetupLinkWorksForOnlyOneBrowser(t *testing.T) {
 	begin := make(chan struct{})
 	for i := range n {
 		b := s.newBrowser(t)
-		entry := first(entryField, b.get(link).is(200).body)
+		entry := b.get(link).is(200).entryToken()
 		all.Go(func() {
 			<-begin
 			answers[i] = b.post(link, url.Values{"entry": {entry}, "username": {fmt.Sprintf("root%d", i)}, "password": {password}, "again": {password}})
@@ -317,7 +317,7 @@ func TestFlashMessageIsBoundToSession(t *testing.T) {
 // hiddenFields returns the hidden fields in the page's main element.
 func (a answer) hiddenFields() url.Values {
 	out := url.Values{}
-	for _, m := range regexp.MustCompile(`<input type="hidden" name="([^"]+)" value="([^"]*)"`).FindAllStringSubmatch(a.body[strings.Index(a.body, "<main"):], -1) {
+	for _, m := range regexp.MustCompile(`<input type="hidden" name="([^"]+)" value="([^"]*)"`).FindAllStringSubmatch(a.raw[strings.Index(a.raw, "<main"):], -1) {
 		out.Add(html.UnescapeString(m[1]), html.UnescapeString(m[2]))
 	}
 	return out
@@ -402,7 +402,7 @@ func TestFormFromPreviousSessionIsOfferedOnlyToSameOrigin(t *testing.T) {
 	s.login()
 	form := url.Values{"csrf": {stale}, "id": {"kept-id"}, "name": {"kept name"}}
 	a := s.post("/console/settings/namespaces", form, "Origin", s.url).is(403, "Submit again", "kept name")
-	if first(csrfField, a.body) == stale {
+	if a.csrfToken() == stale {
 		t.Error("the form has no token of its own")
 	}
 	s.post("/console/settings/namespaces", form).is(403).hides("Submit again")
@@ -415,7 +415,7 @@ func TestFormFromPreviousSessionIsOfferedOnlyToSameOrigin(t *testing.T) {
 		"https://evil.example/console/": stale, "//evil/console/": stale, "/nacos/v1/cs/configs": stale, "/console": stale, "/console/settings/namespaces": "", "/console/configs": stale[:len(stale)-1], "/console/config": "." + stale,
 	} {
 		b := s.newBrowser(t)
-		entry := first(entryField, b.get("/console/login").body)
+		entry := b.get("/console/login").entryToken()
 		b.post("/console/login", url.Values{"username": {admin}, "password": {password}, "entry": {entry}, "carried": {to}, "carriedToken": {token}, "carried.a": {"b"}}).is(303)
 	}
 	b := s.newBrowser(t)
@@ -433,7 +433,7 @@ func TestFormFromPreviousSessionIsOfferedOnlyToSameOrigin(t *testing.T) {
 		if name == "a form" {
 			path = "/console/settings/namespaces"
 		} else {
-			form.Set("entry", first(entryField, b.get(path).body))
+			form.Set("entry", b.get(path).entryToken())
 		}
 		if a := b.post(path, form).is(401); len(a.body) > 64<<10 {
 			t.Errorf("%s of a stranger makes %d bytes", name, len(a.body))
@@ -446,7 +446,7 @@ func TestCSRFTokenVariesPerPageAndWorksOnAll(t *testing.T) {
 	s := signedIn(t)
 	seen := map[string]bool{}
 	for i := range 5 {
-		token := first(csrfField, s.get("/console/account").body)
+		token := s.get("/console/account").csrfToken()
 		if seen[token] {
 			t.Errorf("%s again", token)
 		}
@@ -529,6 +529,7 @@ func TestErrorsDoNotLeakInternals(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
 	inside := regexp.MustCompile(`(?i)goroutine|\.go:\d|sqlite|gorm|` + regexp.QuoteMeta(s.Dir) + `|panic|fiber|fasthttp|/root/|/home/`)
+	nonce := regexp.MustCompile(`'nonce-[A-Z2-7]{26}'`) // random, so it can contain GORM
 	for _, a := range []answer{
 		s.get("/console/nothing"), s.get("/console/config?group=g&dataId=%00"), s.get("/console/config/version?group=g&dataId=a&v=18446744073709551615"),
 		s.get("/console/transfer/import?id=x"), s.post("/console/undo", url.Values{"group": {"g"}, "dataId": {"a"}, "revision": {"18446744073709551615"}}),
@@ -538,8 +539,21 @@ func TestErrorsDoNotLeakInternals(t *testing.T) {
 		if a.StatusCode < 400 || a.StatusCode >= 500 {
 			t.Errorf("%s %s: %d", a.Request.Method, a.Request.URL, a.StatusCode)
 		}
-		if m := inside.FindString(a.body + fmt.Sprint(a.Header)); m != "" {
+		if m := inside.FindString(a.body + nonce.ReplaceAllString(fmt.Sprint(a.Header), "")); m != "" {
 			t.Errorf("%s %s tells %q", a.Request.Method, a.Request.URL, m)
+		}
+	}
+}
+
+// If this test fails, randomToken misses a value, and searches in pages can match it by chance.
+func TestAnswerBodyOmitsRandomTokens(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	token := regexp.MustCompile(`[A-Z2-7]{26}|[\w-]{43}`)
+	login := s.newBrowser(t).post("/console/settings/namespaces", url.Values{"csrf": {s.csrf}, "id": {"a"}}, "Origin", s.url).is(401)
+	for _, a := range []answer{s.get("/console/nothing"), login} {
+		if left := token.FindString(a.body); left != "" || !token.MatchString(a.raw) {
+			t.Errorf("%s: want tokens only in the raw body, but the body has %q", a.Request.URL, left)
 		}
 	}
 }

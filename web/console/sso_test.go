@@ -20,6 +20,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/internal/testutil/porttest"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -233,8 +234,8 @@ func TestSSORejectsInvalidLogins(t *testing.T) {
 	to, _ = url.Parse(s.get(sso).is(303).Header.Get("Location")) // parsed successfully above
 	s.get("/console/login/sso/return?error=access_denied&error_description=not+today&state="+to.Query().Get("state")).is(403, "access_denied not today")
 	s.get(sso + "?back=https://elsewhere.example/").is(303)
-	p.Close()
-	siteWithSSO(t, p).get(sso).is(503, "is unreachable or its response is invalid")
+	down := &provider{Server: &httptest.Server{URL: "http://" + porttest.Refusing(t)}}
+	siteWithSSO(t, down).get(sso).is(503, "is unreachable or its response is invalid")
 }
 
 func TestSSOLoginCompletesInTwoTabs(t *testing.T) {
@@ -276,7 +277,7 @@ func TestFormSurvivesSSOLoginInAnotherTab(t *testing.T) {
 	p.claims = jwt.MapClaims{"preferred_username": "ann", "groups": "operators"}
 	s := siteWithSSO(t, p)
 	s.followRefresh(s.loginViaProvider(t, p, "/console/login/sso"))
-	s.csrf = first(csrfField, s.get("/console/account").is(200).body)
+	s.csrf = s.get("/console/account").is(200).csrfToken()
 	if _, err := s.Users().Sessions.EndAll(t.Context(), auth.Actor{User: admin}, "ann", ""); err != nil {
 		t.Fatal(err)
 	}

@@ -153,15 +153,24 @@ type browser struct {
 // answer is a response with its body.
 type answer struct {
 	*http.Response
+	// body omits the values of a page's random tokens, which can contain any short text that a test searches for.
 	body string
-	t    *testing.T
+	// raw is the body as it was sent. Use it to submit a form with its tokens.
+	raw string
+	t   *testing.T
 }
 
 var (
 	keptForm   = regexp.MustCompile(`[?&]form=`)
 	entryField = regexp.MustCompile(`name="entry" value="([^"]+)"`)
 	csrfField  = regexp.MustCompile(`name="csrf" (?:value|content)="([^"]+)"`)
+	// randomToken matches only the exact formats of the nonce, the login token and the CSRF token, so that tests still
+	// find any other text in these fields.
+	randomToken = regexp.MustCompile(`name="((?:csp-nonce|entry|csrf|carriedToken)" (?:value|content))="(?:[A-Z2-7]{26}|[\w-]{43}|[\w-]{115}\.[\w-]{43})"`)
 )
+
+func (a answer) csrfToken() string  { return first(csrfField, a.raw) }
+func (a answer) entryToken() string { return first(entryField, a.raw) }
 
 func first(re *regexp.Regexp, s string) string {
 	if m := re.FindStringSubmatch(s); m != nil {
@@ -173,7 +182,7 @@ func first(re *regexp.Regexp, s string) string {
 // tryLogin loads and submits the login form.
 func (b *browser) tryLogin(user, pw string) answer {
 	b.t.Helper()
-	entry := first(entryField, b.get("/console/login").body)
+	entry := b.get("/console/login").entryToken()
 	return b.send("POST", "/console/login", "application/x-www-form-urlencoded", strings.NewReader(url.Values{"username": {user}, "password": {pw}, "entry": {entry}, "back": {"/"}}.Encode()))
 }
 
@@ -183,7 +192,7 @@ func (b *browser) login() {
 	if a := b.tryLogin(admin, password); a.StatusCode != http.StatusSeeOther {
 		b.t.Fatalf("login: %d %s", a.StatusCode, text(a.body))
 	}
-	if b.csrf = first(csrfField, b.get("/console/account").body); b.csrf == "" {
+	if b.csrf = b.get("/console/account").csrfToken(); b.csrf == "" {
 		b.t.Fatal("the page has no CSRF token")
 	}
 }
@@ -279,7 +288,11 @@ func (b *browser) send(method, path, contentType string, body io.Reader, header 
 	if to := res.Header.Get("Location"); method == "POST" && keptForm.MatchString(to) {
 		return b.get(to, header...)
 	}
-	return answer{Response: res, body: content.String(), t: b.t}
+	a := answer{Response: res, body: content.String(), raw: content.String(), t: b.t}
+	if strings.HasPrefix(res.Header.Get("Content-Type"), "text/html") {
+		a.body = randomToken.ReplaceAllString(a.raw, `name="$1=""`)
+	}
+	return a
 }
 
 // follow follows a redirect.

@@ -39,7 +39,7 @@ func TestTwoFactorLoginCanBeRequired(t *testing.T) {
 	b.get("/console/configs").is(303) // changing the policy doesn't unlock the session
 	s.get("/console/configs").is(200)
 	setUp := b.get("/console/account/two-factor").is(200, "requires two-factor login").hides("/console/configs")
-	b.csrf = first(csrfField, setUp.body)
+	b.csrf = setUp.csrfToken()
 	b.post("/console/settings/namespaces", fields("id", "x", "name", "kept name")).is(403, "Submit again?", "kept name", "Set up two-factor login")
 	b.post("/nacos/v1/auth/login", fields("username", "nacos", "password", password)).is(200, "accessToken")
 

@@ -19,7 +19,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	a := s.post("/console/settings/users", fields("name", "anna", "access-*", "", "access-dev", "r", "access-live", "")).is(200, "Password of anna", "dev-reader")
 	anna := s.newBrowser(t)
 	anna.tryLogin("anna", first(madeUp, a.body)).is(303)
-	anna.csrf = first(csrfField, anna.get("/console/account").body)
+	anna.csrf = anna.get("/console/account").csrfToken()
 	anna.get("/console/configs?ns=dev").is(200, "dev.yaml")
 	anna.get("/console/config?ns=live&group=g&dataId=live.yaml").is(403)
 	change := fields("ns", "dev", "group", "g", "dataId", "dev.yaml")

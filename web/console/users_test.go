@@ -215,7 +215,7 @@ func TestDraftsAreDeletedWithTheirUser(t *testing.T) {
 		s.post("/console/settings/users", fields("name", "alice", "password", password, "roles", auth.RoleAdmin)).is(303)
 		b := s.newBrowser(t)
 		b.tryLogin("alice", password).is(303)
-		b.csrf = first(csrfField, b.get("/console/account").body)
+		b.csrf = b.get("/console/account").csrfToken()
 		return b
 	}
 	const at = "?ns=public&group=DEFAULT_GROUP&dataId="
