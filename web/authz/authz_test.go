@@ -17,8 +17,8 @@ import (
 
 const password = "correct horse battery staple"
 
-func start(t *testing.T) *servertest.Server {
-	return servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }))
+func start(t *testing.T, opts ...servertest.Option) *servertest.Server {
+	return servertest.Start(t, append(opts, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }))...)
 }
 
 // open lists the routes that need no login. The rule table gives the reason for each.

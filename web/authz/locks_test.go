@@ -5,13 +5,18 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/auth"
 )
 
 func TestLocksBelongToTheUserThatAcquiredThem(t *testing.T) {
 	t.Parallel()
-	s, _, _ := startWithDevUser(t)
+	// The token is the time in milliseconds, and other users see that time in whole seconds. The two must differ.
+	now := clock.NewFixed(time.Now().Truncate(time.Second).Add(time.Millisecond))
+	s, _, _ := startWithDevUser(t, servertest.OnClock(now))
 	if err := s.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "guest", password); err != nil {
 		t.Fatal(err)
 	}

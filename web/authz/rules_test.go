@@ -21,8 +21,8 @@ const secret = "nobody of dev may see this"
 
 // startWithDevUser starts a server with a user who has full access to the namespace dev only. The namespaces prod and
 // public each contain a configuration and a service.
-func startWithDevUser(t *testing.T) (s *servertest.Server, prod config.Key, service naming.Key) {
-	s = start(t)
+func startWithDevUser(t *testing.T, opts ...servertest.Option) (s *servertest.Server, prod config.Key, service naming.Key) {
+	s = start(t, opts...)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
 	if err := s.Users().Accounts.AddUser(ctx, by, "dev", password, "devs"); err != nil {
 		t.Fatal(err)

@@ -2,6 +2,7 @@ package authz_test
 
 import (
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -9,6 +10,9 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
+
+// tokenID matches the random ID of a token, which can contain any short word.
+var tokenID = regexp.MustCompile(`"id":"[a-z2-7]{10}"`)
 
 // TestTokensAreLimitedToTheirScope sends the requests for the namespace dev with an administrator's API tokens.
 func TestTokensAreLimitedToTheirScope(t *testing.T) {
@@ -63,7 +67,7 @@ func TestTokensAreLimitedToTheirScope(t *testing.T) {
 		{"reader", "GET /console/settings/users", "", 303},
 	} {
 		method, target, _ := strings.Cut(tt.request, " ")
-		if status, body := send(t, s, logins[tt.token], method, target, tt.body); status != tt.status || strings.HasSuffix(target, "/tokens") && strings.Contains(body, "prod") {
+		if status, body := send(t, s, logins[tt.token], method, target, tt.body); status != tt.status || strings.HasSuffix(target, "/tokens") && strings.Contains(tokenID.ReplaceAllString(body, ""), "prod") {
 			t.Errorf("%s answers the token %s %d %.300s", tt.request, tt.token, status, body)
 		}
 	}
