@@ -274,6 +274,7 @@ func TestSlowReaderIsClosedWithStatusCode(t *testing.T) {
 		d.Config = feedws.Config{Unread: 64 << 10, UnreadTimeout: 300 * time.Millisecond}
 	})
 	c := r.dial(t, "")
+	c.SetPingHandler(func(string) error { return nil }) // a late pong would fail, as the server closes the socket after a second
 	other := r.dial(t, "?text=last")
 	for range 5000 {
 		r.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: strings.Repeat("x", 200)})

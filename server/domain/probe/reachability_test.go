@@ -7,10 +7,7 @@ import (
 )
 
 func TestReachesDistinguishesOpenAndClosedPorts(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := listenOnStablePort(t)
 	address := l.Addr().String()
 	if answers, known, refused := (Networks{}).Reaches(t.Context(), address); !answers || !known || refused {
 		t.Errorf("%s listens: answers %t, known %t", address, answers, known)
