@@ -29,9 +29,10 @@ func poll(t *testing.T, s *Server, content string) (status int, body string) {
 // would never learn of changes.
 func TestNodeWithoutQuorumRejectsLongPolls(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, Hasty())
+	c := Cluster(t, 3, hastyExceptFirst())
 	last := c.Nodes[2]
-	last.mustPublish(t, "a", "before")
+	c.Nodes[0].mustPublish(t, "a", "before")
+	waitContent(t, c, "a", "before")
 	held := make(chan string, 1)
 	go func() {
 		status, body := poll(t, last, "before")
@@ -142,7 +143,7 @@ func TestNodeWithoutDatabaseRedirectsClientsOnMySQL(t *testing.T) {
 	_, rest, _ := strings.Cut(dsn, "@tcp(")
 	addr, _, _ := strings.Cut(rest, ")")
 	cable := newDBProxy(t, addr)
-	c := Cluster(t, 1, OnMySQL(dsn), Hasty())
+	c := Cluster(t, 1, OnMySQL(dsn))
 	well := c.Nodes[0]
 	cut := c.start(OnMySQL(strings.Replace(dsn, addr, cable.Addr().String(), 1)), Hasty(), rejectPeriod(time.Hour))
 	c.Nodes = append(c.Nodes, cut)

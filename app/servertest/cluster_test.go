@@ -19,6 +19,17 @@ func readyTimeout(d time.Duration) Option { return func(o *options) { o.server.R
 
 func rejectPeriod(d time.Duration) Option { return func(o *options) { o.server.RejectPeriod = d } }
 
+// hastyExceptFirst is Hasty for all nodes of a cluster but the first, which takes the writes that must succeed.
+func hastyExceptFirst() Option {
+	isFirst := true
+	return func(o *options) {
+		if !isFirst {
+			Hasty()(o)
+		}
+		isFirst = false
+	}
+}
+
 // proxyTo returns a reverse proxy for the server at target.
 func proxyTo(target *url.URL) *httputil.ReverseProxy {
 	proxy := httputil.NewSingleHostReverseProxy(target)

@@ -48,9 +48,10 @@ func checkServesFromMemory(t *testing.T, when string, clients map[string]*rpctes
 
 func TestNodeWithoutQuorumRedirectsClientsAndServesReads(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, Hasty(), rejectPeriod(100*time.Millisecond))
+	c := Cluster(t, 3, hastyExceptFirst(), rejectPeriod(100*time.Millisecond))
 	last := c.Nodes[2]
-	last.mustPublish(t, "a", "before")
+	c.Nodes[0].mustPublish(t, "a", "before")
+	waitContent(t, c, "a", "before")
 	clients := grpcClients(t, last)
 	for _, s := range c.Nodes[:2] {
 		if err := s.Stop(); err != nil {

@@ -198,7 +198,7 @@ func TestServerWaitsForDatabaseAtStartupOnMySQL(t *testing.T) {
 	t.Parallel()
 	db := mariadbtest.New(t)
 	dsn := db.Database(t)
-	s := Start(t, OnMySQL(dsn), Hasty())
+	s := Start(t, OnMySQL(dsn))
 	s.mustPublish(t, "a", "one")
 	db.Kill(t)
 	late := start(t, OnMySQL(dsn), Hasty())

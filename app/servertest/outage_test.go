@@ -110,7 +110,7 @@ func TestMemoryHasAllOfABackupExceptHistoryOnMySQL(t *testing.T) {
 	db := mariadbtest.New(t)
 	key, _ := nacre(t, &Server{}, admin, "secrets", "new-key")
 	encrypted := With(func(s *settings.Settings) { s.MasterKey = strings.TrimSpace(key) })
-	s := startWithData(t, OnMySQL(db.Database(t)), Hasty(), encrypted)
+	s := startWithData(t, OnMySQL(db.Database(t)), encrypted)
 	history := regexp.MustCompile(`(?m)^\{"kind":"history".*\n`)
 	whole := history.ReplaceAllString(rowsOf(t, export(t, s, admin)), "")
 	db.Kill(t)

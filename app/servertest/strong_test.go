@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -191,14 +192,15 @@ func TestConfigReadsReportStaleness(t *testing.T) {
 
 func TestConfigReadsAreStaleOrRefusedWithoutQuorum(t *testing.T) {
 	t.Parallel()
-	c := clusterWithKnownStaleness(t, Hasty())
+	c := clusterWithKnownStaleness(t, hastyExceptFirst())
 	lead := c.Leader()
-	for _, i := range []int{(lead + 1) % 3, lead} {
+	followers := slices.Delete([]int{0, 1, 2}, lead, lead+1)
+	for _, i := range []int{followers[0], lead} {
 		if err := c.Nodes[i].Stop(); err != nil {
 			t.Fatal(err)
 		}
 	}
-	left := c.Nodes[(lead+2)%3]
+	left := c.Nodes[followers[1]] // never the first node
 	await.Until(t, func() error {
 		_, stale := left.reads(t, 0, false)
 		if ms, err := strconv.Atoi(stale); err != nil || ms < 2_000 {
