@@ -9,9 +9,11 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -94,6 +96,15 @@ func awaitEncryption(t *testing.T, s *Server) {
 	})
 }
 
+// withoutTempFiles hides the files that a running server is about to rename.
+type withoutTempFiles struct{ fs.FS }
+
+// ReadDir implements fs.ReadDirFS.
+func (f withoutTempFiles) ReadDir(name string) ([]fs.DirEntry, error) {
+	entries, err := fs.ReadDir(f.FS, name)
+	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return filepath.Ext(e.Name()) == ".new" }), err
+}
+
 // TestExistingSecretsAreEncrypted turns encryption on for a data folder, and rotates its key just before a
 // power failure.
 func TestExistingSecretsAreEncrypted(t *testing.T) {
@@ -142,7 +153,7 @@ func TestExistingSecretsAreEncrypted(t *testing.T) {
 	_ = res.Body.Close()
 	// After a power failure, the log is complete, but the last writes to the database may be lost.
 	lost := t.TempDir()
-	if err := os.CopyFS(lost, os.DirFS(dir)); err != nil {
+	if err := os.CopyFS(lost, withoutTempFiles{os.DirFS(dir)}); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"nacre.db-wal", "nacre.db-shm"} {

@@ -209,7 +209,9 @@ func TestStoppingServerSavesDataOfLostFolder(t *testing.T) {
 	parent := t.TempDir()
 	s := Start(t, InDir(filepath.Join(parent, "data")))
 	s.mustPublish(t, "a", "last copy")
-	succeed(t, os.RemoveAll(s.Dir))
+	// Move the folder first: RemoveAll fails if the server creates a file meanwhile.
+	moved := filepath.Join(parent, "moved")
+	succeed(t, os.Rename(s.Dir, moved), os.RemoveAll(moved))
 	succeed(t, s.Stop())
 	files, err := filepath.Glob(filepath.Join(parent, "nacre-*-rescued-*.gz"))
 	if err != nil || len(files) != 1 {
