@@ -403,6 +403,21 @@ func TestEverythingSurvivesRoundTripOnMySQL(t *testing.T) {
 	}
 }
 
+// withFlippedBit damages a copy of an archive near its middle. Not every bit does that: some only make gzip copy the
+// same text from another place.
+func withFlippedBit(t *testing.T, archive []byte) []byte {
+	t.Helper()
+	for i := len(archive) / 2; ; i++ {
+		flipped := bytes.Clone(archive)
+		flipped[i] ^= 1
+		z, err := gzip.NewReader(bytes.NewReader(flipped))
+		succeed(t, err)
+		if _, err := io.ReadAll(z); err != nil {
+			return flipped
+		}
+	}
+}
+
 //nacre:test mysql
 func TestImportEverythingExplainsErrors(t *testing.T) {
 	t.Parallel()
@@ -426,11 +441,9 @@ func TestImportEverythingExplainsErrors(t *testing.T) {
 		z.Close()
 		return file(b.Bytes())
 	}
-	flipped := bytes.Clone(whole)
-	flipped[len(flipped)/2] ^= 1
 	for _, c := range []struct{ name, path, secret, says string }{
 		{"a file that is cut off", file(whole[:len(whole)*2/3]), secret, "truncated after"},
-		{"a flipped bit", file(flipped), secret, "export it again"},
+		{"a flipped bit", file(withFlippedBit(t, whole)), secret, "export it again"},
 		{"another file", file([]byte("a: 1\n")), secret, "not an archive"},
 		{"a ZIP", file([]byte("PK\x03\x04")), secret, "without --everything"},
 		{"something behind it", file(append(bytes.Clone(whole), "x"...)), secret, "after the end"},
