@@ -18,8 +18,9 @@ func TestPromotionsDontDependOnSecrets(t *testing.T) {
 	t.Parallel()
 	const content = "password: %s\nurl: redis://shop:%[1]s@cache/%d\nusers:\n  - name: ann\n    token: %[1]s\nx: %[2]d\n"
 	changeSet := regexp.MustCompile(`"set":"[^"]*"`)
+	today := time.Now().Truncate(24 * time.Hour)
 	answers := func(prodSecret string) (all []string) {
-		s := newStages(t, servertest.OnClock(clock.NewFixed(time.Now().Truncate(24*time.Hour))), servertest.With(func(s *settings.Settings) { s.Auth = true }))
+		s := newStages(t, servertest.OnClock(clock.NewFixed(today)), servertest.With(func(s *settings.Settings) { s.Auth = true }))
 		root := auth.Actor{User: "nacos"}
 		if err := s.server.Users().Accounts.AddUser(t.Context(), root, "editor", stagePassword, "editor"); err != nil {
 			t.Fatal(err)

@@ -3,6 +3,7 @@ package client
 import (
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/internal/testutil/porttest"
 )
 
 func TestParseNodes(t *testing.T) {
@@ -36,11 +38,27 @@ func TestLoginIsSentOnlyToItsOwnNodes(t *testing.T) {
 	}
 }
 
+// serveOnReservedPort starts a server whose port no other test takes after it is closed.
+func serveOnReservedPort(t *testing.T, h http.Handler) *httptest.Server {
+	t.Helper()
+	port, err := porttest.Free()
+	if err != nil {
+		t.Fatal(err)
+	}
+	ln, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &httptest.Server{Listener: ln, Config: &http.Server{Handler: h}}
+	s.Start()
+	return s
+}
+
 func TestRequestsGoToTheFittestNode(t *testing.T) {
 	c := &Client{Transport: &http.Transport{DisableKeepAlives: true}, hintTimeout: await.Limit, current: new(atomic.Pointer[string])}
 	var servers []*httptest.Server
 	for _, f := range []fitness{responds, servesReads, servesWrites} {
-		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		s := serveOnReservedPort(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if f < map[string]fitness{"/readyz": servesWrites, "/readyz?for=reads": servesReads}[r.RequestURI] {
 				w.WriteHeader(http.StatusServiceUnavailable)
 			}
