@@ -19,6 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/internal/testutil/porttest"
 	"github.com/nacre-server/nacre/server/cluster/link"
 	"github.com/nacre-server/nacre/server/cluster/peer"
 )
@@ -175,11 +176,14 @@ func (w *testCluster) start(t *testing.T, id string, o options) *node {
 	n := &node{id: id, dir: o.dir, conf: filepath.Join(o.dir, "cluster.conf"), log: &logBuffer{}}
 	n.group = &fakeGroup{fresh: o.cluster == "", id: o.cluster, cluster: w}
 	to := slog.New(slog.NewTextHandler(io.MultiWriter(n.log, t.Output()), &slog.HandlerOptions{Level: slog.LevelInfo}))
-	ln, err := net.Listen("tcp", w.host+":0")
+	port, err := porttest.Free() // a restarted node must get another port
 	if err != nil {
 		t.Fatal(err)
 	}
-	port := ln.Addr().(*net.TCPAddr).Port
+	ln, err := net.Listen("tcp", fmt.Sprint(w.host, ":", port))
+	if err != nil {
+		t.Fatal(err)
+	}
 	l, err := link.New(link.Config{Key: []byte(o.key), Log: to,
 		Self: func() link.Identity { return link.Identity{Node: id, Cluster: n.group.ClusterID()} }})
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/internal/testutil/porttest"
 	"github.com/nacre-server/nacre/server/base/fault"
 	peercall "github.com/nacre-server/nacre/server/cluster/peer"
 )
@@ -170,7 +171,11 @@ const testID = 32
 
 func (w *network) listen(t testing.TB, id string) *testStream {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	port, err := porttest.Free() // peers keep dialing a stopped node, so no node of another test may get its port
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
 	if err != nil {
 		t.Fatal(err)
 	}
