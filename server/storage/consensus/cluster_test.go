@@ -35,6 +35,18 @@ func useProductionTimeouts(c *Config) { c.EnqueueTimeout, c.ConfirmTimeout = 0, 
 // neverTimeOut makes a call that waits for the enqueue or confirm timeout hang.
 func neverTimeOut(c *Config) { c.EnqueueTimeout, c.ConfirmTimeout = time.Hour, time.Hour }
 
+// newStableCluster returns three nodes that keep their leader on a busy machine. Tests that wait for a failover use
+// newCluster.
+func newStableCluster(t testing.TB, adjust func(*Config)) *testCluster {
+	t.Helper()
+	return newCluster(t, 3, func(c *Config) {
+		c.HeartbeatTimeout = 5 * time.Second
+		if adjust != nil {
+			adjust(c)
+		}
+	})
+}
+
 func newCluster(t testing.TB, nodes int, adjust func(*Config)) *testCluster {
 	t.Helper()
 	c := &testCluster{t: t, network: newNetwork(), adjust: adjust}
@@ -53,6 +65,9 @@ func newCluster(t testing.TB, nodes int, adjust func(*Config)) *testCluster {
 			if err := m.Adopt("one"); err != nil {
 				t.Fatal(err)
 			}
+		}
+		if err := c.members[0].Campaign(); err != nil {
+			t.Fatal(err)
 		}
 		c.ready(c.members...)
 	}

@@ -117,7 +117,7 @@ func TestFollowerWithStalledDiskIsNotReady(t *testing.T) {
 }
 
 func followerHangs(t *testing.T, image bool) {
-	c := newCluster(t, 3, nil)
+	c := newStableCluster(t, nil)
 	leader := c.leader(c.members...)
 	m := c.followers(leader)[0]
 	release := m.blockDisk(t, image)
@@ -189,8 +189,11 @@ func TestNewLeaderStopsWhenDatabaseDiskIsFull(t *testing.T) {
 			if m.raft.Load().State() == raft.Leader {
 				return nil
 			}
-			err := leader.raft.Load().LeadershipTransferToServer(id, raft.ServerAddress(id)).Error()
-			return errors.Join(err, errors.New("it does not lead"))
+			err := errors.New("it does not lead")
+			for _, other := range c.followers(m) { // either may have won an election meanwhile
+				err = errors.Join(err, other.raft.Load().LeadershipTransferToServer(id, raft.ServerAddress(id)).Error())
+			}
+			return err
 		})
 		m.awaitStop(t)
 		for _, other := range c.members {
@@ -227,7 +230,7 @@ func TestNodeStopsDuringReplayOnFullDisk(t *testing.T) {
 
 func TestTransferRejectsDownNode(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newStableCluster(t, nil)
 	leader := c.leader(c.members...)
 	down := c.followers(leader)[0]
 	c.kill(down)
@@ -270,12 +273,12 @@ func TestTransferOutlastsAnElectionTimeout(t *testing.T) {
 
 func TestTransferToLaggingNodeDoesNotStopWrites(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newStableCluster(t, nil)
 	leader := c.leader(c.members...)
 	lagging := c.followers(leader)[0]
 	c.network.cut(leader.id, lagging.id+onlyRaft, true)
 	leader.publish(t, 0, 1, 10)
-	ctx, cancel := context.WithTimeout(t.Context(), 4*leader.cfg.HeartbeatTimeout) // time for several attempts
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second) // an attempt would still be blocking writes after this
 	defer cancel()
 	if err := leader.Transfer(ctx, lagging.id); err == nil {
 		t.Fatal("the transfer succeeded")
@@ -305,7 +308,7 @@ func TestTransferFailsIfAnotherNodeWins(t *testing.T) {
 
 func TestLeaderCanRemoveItself(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newStableCluster(t, nil)
 	leader := c.leader(c.members...)
 	if err := leader.Remove(t.Context(), leader.id, false); err != nil {
 		t.Fatal(err)
@@ -338,7 +341,7 @@ func TestWritesWithoutLeaderDoNotQueueTimeouts(t *testing.T) {
 
 func TestDownMemberIsKeptWhenPeerTakesItsAddress(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newStableCluster(t, nil)
 	leader := c.leader(c.members...)
 	others := c.followers(leader)
 	late, moved := others[0], others[1]

@@ -96,7 +96,7 @@ func TestEmptyNodeJoinsViaSnapshotAndBecomesVoter(t *testing.T) {
 
 func TestLaggingNodeCatchesUpViaSnapshot(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, smallLog)
+	c := newStableCluster(t, smallLog)
 	leader := c.leader(c.members...)
 	late := c.followers(leader)[0]
 	leader.publish(t, 0, 10, 10)
@@ -122,7 +122,7 @@ func TestLaggingNodeCatchesUpViaSnapshot(t *testing.T) {
 
 func TestLeadershipTransfersOnRequestAndOnStop(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, neverTimeOut)
+	c := newStableCluster(t, neverTimeOut)
 	w := c.write(c.members...)
 	leader := c.leader(c.members...)
 	others := c.followers(leader)
@@ -181,7 +181,7 @@ func TestClusterRestartsWithNewAddresses(t *testing.T) {
 
 func TestRemoveRejectsLossOfQuorum(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newStableCluster(t, nil)
 	leader := c.leader(c.members...)
 	others := c.followers(leader)
 	reached := func(id string, want bool) func() error {
@@ -228,7 +228,7 @@ func TestRemoveRejectsLossOfQuorum(t *testing.T) {
 
 func TestWipedNodeReplacesItsOldMember(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newStableCluster(t, nil)
 	leader := c.leader(c.members...)
 	gone := c.followers(leader)[0]
 	leader.publish(t, 0, 10, 10)

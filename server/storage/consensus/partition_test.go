@@ -125,7 +125,7 @@ func (c *testCluster) cutOneWay(w *writers, back bool) error {
 // A lost response must not cause a duplicate write, and a lost request must not be reported as written.
 func TestForwardedWriteIsAppliedAtMostOnce(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, useProductionTimeouts)
+	c := newStableCluster(t, useProductionTimeouts)
 	leader := c.leader(c.members...)
 	from := c.followers(leader)[0]
 	for name, tt := range map[string]struct {
@@ -162,7 +162,7 @@ func TestForwardedWriteIsAppliedAtMostOnce(t *testing.T) {
 // A connection to the leader can fail while raft's own connections work, so that no election follows.
 func TestCallThatDidNotReachLeaderIsRepeated(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newStableCluster(t, nil)
 	from := c.followers(c.leader(c.members...))[0]
 	c.network.disconnect(methodApply, 3)
 	from.publish(t, 1, 2, 10)
@@ -267,7 +267,7 @@ func TestPausedLeaderIgnoresStaleResponses(t *testing.T) {
 // that it resumes as soon as the node is back. The wait also ends if the node is removed or the term is over.
 func TestReplicationWaitsForUnreachableNode(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, nil)
+	c := newStableCluster(t, nil)
 	leader := c.leader(c.members...)
 	away := c.followers(leader)[0]
 	wait := func() chan struct{} {

@@ -47,7 +47,7 @@ func TestLeaderThatMostVotersCannotReachHandsOver(t *testing.T) {
 // The node still gets the entries that others write, so only its calls show the fault.
 func TestFollowerThatCannotReachLeaderSaysSo(t *testing.T) {
 	t.Parallel()
-	c := newCluster(t, 3, useProductionTimeouts)
+	c := newStableCluster(t, useProductionTimeouts)
 	leader := c.leader(c.members...)
 	cut := c.followers(leader)[0]
 	c.network.closePeerPort(leader, cut)
