@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"os"
@@ -318,10 +319,21 @@ func TestIdleConnectionIsReleasedReusedAndClosed(t *testing.T) {
 			return nil
 		})
 	}
-	s = start(t, func(c *Config) { c.IdleRelease = 20 * time.Millisecond; c.IdleTimeout = 2 * time.Second })
+	// The timeout also applies before the first request, so it is long, and the test backdates the connection.
+	const idleSeconds = 30
+	s = start(t, func(c *Config) { c.IdleRelease = 20 * time.Millisecond; c.IdleTimeout = idleSeconds * time.Second })
 	c, r = dial(t, s.addr)
 	_, _ = io.WriteString(c, req)
 	readResponse(t, r)
+	await.True(t, "the connection is idle", func() bool { return s.Stats().Active == 0 })
+	s.mu.Lock()
+	conns := maps.Clone(s.conns)
+	s.mu.Unlock()
+	s.waiter.mu.Lock()
+	for conn := range conns {
+		conn.since -= idleSeconds
+	}
+	s.waiter.mu.Unlock()
 	if _, err := r.ReadByte(); err != io.EOF {
 		t.Fatalf("not closed: %v", err)
 	}
@@ -407,7 +419,10 @@ func TestShutdownAbortsStuckRequests(t *testing.T) {
 
 func TestSlowHeaderReturns408(t *testing.T) {
 	t.Parallel()
-	s := start(t, func(c *Config) { c.HeadTimeout = 2 * time.Second }) // also limits the TLS handshake
+	s := start(t, func(c *Config) { c.HeadTimeout = 2 * time.Second })
+	s.mu.Lock()
+	s.cfg.HeadTimeout = await.Limit // after New, this limits only the TLS handshake
+	s.mu.Unlock()
 	c, r := dial(t, s.addr)
 	go func() {
 		for { // until the server closes
