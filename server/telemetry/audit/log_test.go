@@ -482,6 +482,15 @@ func TestCheckDetectsTamperingWhileRunning(t *testing.T) {
 	if c := check(); c.Wrong != nil || c.Last < 200 || c.Files < 3 {
 		t.Fatalf("a log that is whole: %+v", c)
 	}
+	// Check trusts a file with the same size and time, and quick writes can get the same time from the file system.
+	modified := time.Now()
+	rewrite := func(path string, content []byte) {
+		t.Helper()
+		modified = modified.Add(time.Minute)
+		if err := errors.Join(os.WriteFile(path, content, 0o600), os.Chtimes(path, modified, modified)); err != nil {
+			t.Fatal(err)
+		}
+	}
 	found, _ := segments(l.opts.Dir)
 	for _, i := range []int{0, len(found) - 1} {
 		path := found[i].path
@@ -492,15 +501,11 @@ func TestCheckDetectsTamperingWhileRunning(t *testing.T) {
 		for name, bad := range map[string][]byte{
 			"altered": bytes.Replace(b, []byte("uu"), []byte("ux"), 1), "cut off": b[:bytes.LastIndexByte(b[:len(b)-1], '\n')+1],
 		} {
-			if err := os.WriteFile(path, bad, 0o600); err != nil {
-				t.Fatal(err)
-			}
+			rewrite(path, bad)
 			if c := check(); c.Wrong == nil {
 				t.Errorf("file %d was %s, and nothing is found", i, name)
 			}
-			if err := os.WriteFile(path, b, 0o600); err != nil {
-				t.Fatal(err)
-			}
+			rewrite(path, b)
 			if c := check(); c.Wrong != nil {
 				t.Errorf("all is as it was, and found is %v", c.Wrong)
 			}
