@@ -11,6 +11,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/platform"
 )
 
 // ReadPassword prompts for a password without echoing it. Without a terminal, it reads the first line of standard
@@ -60,6 +61,10 @@ func (e *Env) typedPassword(prompt string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read password: %w", err)
 	}
+	// ReadPassword would turn echo off too late for a program that types as soon as it sees the prompt.
+	if err := platform.DisableEcho(fd); err != nil {
+		return "", fmt.Errorf("read password: %w", err)
+	}
 	fmt.Fprintf(e.Stderr, "%s: ", prompt)
 	defer fmt.Fprintln(e.Stderr)
 	type result struct {
@@ -76,7 +81,7 @@ func (e *Env) typedPassword(prompt string) (string, error) {
 		if r.err == io.EOF {
 			r.err = errors.New("no password entered")
 		}
-		return string(r.text), r.err
+		return string(r.text), errors.Join(r.err, term.Restore(fd, before))
 	case <-e.ctx.Done():
 		return "", errors.Join(errors.New("interrupted"), term.Restore(fd, before))
 	}

@@ -6,6 +6,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// These requests of ioctl read and change the state of a terminal.
+const (
+	getTermios = unix.TIOCGETA
+	setTermios = unix.TIOCSETA
+)
+
 func networkName(st *unix.Statfs_t) string {
 	if st.Flags&unix.MNT_LOCAL != 0 {
 		return ""

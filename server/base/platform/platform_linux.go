@@ -8,6 +8,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// These requests of ioctl read and change the state of a terminal.
+const (
+	getTermios = unix.TCGETS
+	setTermios = unix.TCSETS
+)
+
 // networkFileSystems maps the magic numbers of network file systems to their names.
 var networkFileSystems = map[uint32]string{0x6969: "NFS", 0xff534d42: "CIFS", 0xfe534d42: "SMB", 0x517b: "SMB"}
 
