@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/nacre-server/nacre/internal/testutil/trials"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops/backup"
@@ -128,8 +129,7 @@ func setMD5(c journal.Change, md5Of func([]byte) string) {
 
 func TestBackupOfOddRowsIsRestoredOnMySQL(t *testing.T) {
 	t.Parallel()
-	seed, _ := strconv.Atoi(os.Getenv("RAPID_SEED"))
-	seed = max(seed, 1)
+	seed := int(trials.Seed(t))
 	for i := range 3 {
 		t.Run(strconv.Itoa(seed+i), func(t *testing.T) { restoreOddRows(t, seed+i) })
 	}

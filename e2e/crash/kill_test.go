@@ -13,6 +13,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"github.com/nacre-server/nacre/internal/testutil/trials"
 )
 
 // rounds returns how many times to kill the server. NACRE_CRASH_ROUNDS overrides the default.
@@ -157,7 +159,7 @@ func getJSON(t *testing.T, c *http.Client, target string, to any) {
 func TestKillUnderLoadLosesNoAcknowledgedWrite(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	seed, _ := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
+	seed := trials.Seed(t)
 	var writers []*writer
 	for id := range 8 {
 		w := &writer{id: id, client: newClient(), random: rand.New(rand.NewPCG(seed, uint64(id))), held: map[string]string{}, past: map[string][]string{}}

@@ -21,6 +21,7 @@ import (
 
 	"github.com/nacre-server/nacre/e2e/process"
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/internal/testutil/trials"
 )
 
 var binary string
@@ -210,7 +211,7 @@ func TestAllClientsConvergeDespiteFaults(t *testing.T) {
 	s := settings(t)
 	dir := t.TempDir()
 	p := process.Start(t, process.Config{Binary: binary, Dir: dir})
-	seed, _ := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
+	seed := trials.Seed(t)
 	w := &testRun{t: t, http: p.URL, grpc: p.GRPC, random: rand.New(rand.NewPCG(seed, 1))}
 	for i := range s.keys {
 		w.keys = append(w.keys, newKey(i))

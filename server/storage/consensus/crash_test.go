@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/internal/testutil/trials"
 	"github.com/nacre-server/nacre/server/base/journal"
 )
 
@@ -124,7 +125,7 @@ func recoverCommands(t *testing.T, dir string, acknowledged map[uint64]bool) (la
 
 func TestAcknowledgedWritesSurviveKill(t *testing.T) {
 	t.Parallel()
-	dir, acknowledged, last, rounds := fastDir(t), map[uint64]bool{}, uint64(0), repetitions(t, 60)
+	dir, acknowledged, last, rounds := fastDir(t), map[uint64]bool{}, uint64(0), trials.Count(t, 60)
 	r := rand.New(rand.NewPCG(3, 4))
 	for range rounds {
 		ids, said := crash(t, dir, last+1, 1+r.IntN(400))

@@ -16,6 +16,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/nacre-server/nacre/internal/testutil/race"
+	"github.com/nacre-server/nacre/internal/testutil/trials"
 )
 
 // sample is a log file and its expected contents.
@@ -218,10 +219,10 @@ func (c *sample) mutate(r *rand.Rand) ([]byte, string) {
 func TestCorruptLogIsRejectedOrIntact(t *testing.T) {
 	t.Parallel()
 	race.SkipSequential(t)
-	each := repetitions(t, 1000)
+	each := trials.Count(t, 1000)
 	for _, c := range samples(t) {
 		t.Run(c.name, func(t *testing.T) {
-			dir, r, refused := fastDir(t), rand.New(rand.NewPCG(seed(), 1)), 0
+			dir, r, refused := fastDir(t), rand.New(rand.NewPCG(trials.Seed(t), 1)), 0
 			for range each {
 				b, what := c.mutate(r)
 				no, err := c.check(dir, b)
@@ -247,7 +248,7 @@ func TestVerifyCatchesEveryHarmfulBitFlip(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := slices.Clone(c.file)
-	refused, bits := 0, repetitions(t, 8)
+	refused, bits := 0, trials.Count(t, 8)
 	for _, page := range c.live {
 		for n := page; n < page+4096; n++ {
 			for bit := range bits {
@@ -277,7 +278,7 @@ func TestTornWriteIsRolledBack(t *testing.T) {
 	c := sample{first: 1, stable: map[string][]byte{}}
 	before := usedPages(t, s)
 	torn := fastDir(t)
-	for round := range repetitions(t, 120) {
+	for round := range trials.Count(t, 120) {
 		was := c
 		was.want, was.stable = slices.Clone(c.want), maps.Clone(c.stable)
 		next := c.first + uint64(len(c.want))

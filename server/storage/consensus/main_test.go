@@ -11,7 +11,6 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -19,7 +18,6 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
-	"github.com/nacre-server/nacre/internal/testutil/race"
 	"github.com/nacre-server/nacre/server/base/atomicfile"
 	"github.com/nacre-server/nacre/server/base/journal"
 )
@@ -290,20 +288,6 @@ func start(t testing.TB, dir string, adjust func(*Config)) *running {
 		t.Fatal(err)
 	}
 	return r
-}
-
-// repetitions returns the given count, or an eighth of it with the race detector.
-func repetitions(t *testing.T, times int) int {
-	if race.Enabled(t) {
-		return times / 8
-	}
-	return times
-}
-
-// seed returns RAPID_SEED, or 1. Runs with other seeds try other kinds of damage.
-func seed() uint64 {
-	n, _ := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
-	return max(n, 1)
 }
 
 // awaitStop stops the node and fails the test if that hangs.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/internal/testutil/race"
+	"github.com/nacre-server/nacre/internal/testutil/trials"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/authpb"
@@ -247,9 +248,10 @@ func TestCorruptDatabaseIsRejectedOrIntact(t *testing.T) {
 	if refused, failure := w.try(path, w.file, w.wal); refused != nil || failure != nil {
 		t.Fatalf("undamaged: refused %v, failure %v", refused, failure)
 	}
-	times, refusals := repetitions(t, 48)*len(mutations), 0
+	times, refusals := trials.Count(t, 48)*len(mutations), 0
+	seed := trials.Seed(t)
 	for n := range times {
-		r := rand.New(rand.NewPCG(uint64(n), seed()))
+		r := rand.New(rand.NewPCG(uint64(n), seed))
 		what, file, wal := mutations[n%len(mutations)](r, w, bytes.Clone(w.file), bytes.Clone(w.wal))
 		refused, failure := w.try(path, file, wal)
 		var corrupt *CorruptError

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/internal/testutil/trials"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -77,7 +78,7 @@ func TestFailedWriteLeavesOnlyCompleteTransactions(t *testing.T) {
 	whole := openDB(t, Config{})
 	m, states := newMachine(), map[uint64][32]byte{0: dumpHash(t, whole)}
 	var log [][]journal.Change
-	for n := range repetitions(t, 40) {
+	for n := range trials.Count(t, 40) {
 		i, d := openFaulty(t, Config{CheckpointPages: 30})
 		d.Fail(diskfault.Write, n*5)
 		var durable uint64
@@ -180,7 +181,7 @@ func TestSyncedWritesSurvivePowerLoss(t *testing.T) {
 	t.Parallel()
 	lost := filepath.Join(fastDir(t), "lost")
 	older := 0
-	for run := range repetitions(t, 12) {
+	for run := range trials.Count(t, 12) {
 		r := rand.New(rand.NewPCG(uint64(run), 3))
 		i, d := openFaulty(t, Config{CheckpointPages: int64(5 + r.IntN(60))})
 		m, states := newMachine(), map[uint64][32]byte{0: dumpHash(t, i)}

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
 	"sync"
 	"testing"
 
@@ -18,7 +17,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
-	"github.com/nacre-server/nacre/internal/testutil/race"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/authpb"
@@ -217,20 +215,6 @@ func anyUserCommand(t *rapid.T, at int64) journal.Command {
 	d := draft.Draft{Content: []byte(anyContent.Draw(t, "content")), Desc: valid(anyText.Draw(t, "desc"))}
 	return command(draft.KindSave, &draftpb.Save{Of: of, Content: d.Content, Desc: d.Desc, Digest: d.Digest(), AtMs: at,
 		IfVersion: rapid.SampledFrom([]uint64{0, 1, 2}).Draw(t, "version")})
-}
-
-// repetitions returns the given count, or an eighth of it with the race detector.
-func repetitions(t *testing.T, times int) int {
-	if race.Enabled(t) {
-		return times / 8
-	}
-	return times
-}
-
-// seed returns RAPID_SEED, or 1. Runs with other seeds try other kinds of damage.
-func seed() uint64 {
-	n, _ := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64)
-	return max(n, 1)
 }
 
 // emptyFile returns the file of a new database.
