@@ -103,16 +103,17 @@ func TestNodeThatCannotCatchUpIsUnavailable(t *testing.T) {
 
 func TestGuessesOnOutdatedNodeLockTheAddressWhichThenGetsNoWait(t *testing.T) {
 	race.SkipSequential(t)
-	forEachWayToSignIn(t, func(t *testing.T, n *laggingNode, signIn func() error) {
-		n.err = errors.New("no quorum")
-		for i := range maxGuesses {
-			_, _ = n.Clients.Check(t.Context(), "admin", fmt.Sprint("guess ", i), clientIP)
-		}
+	n, ways := waysToSignIn(t)
+	n.err = errors.New("no quorum")
+	for i := range maxGuesses {
+		_, _ = n.Clients.Check(t.Context(), "admin", fmt.Sprint("guess ", i), clientIP)
+	}
+	for name, signIn := range ways {
 		n.waits = 0
 		if err := signIn(); err == nil || fault.KindOf(err) == fault.Unavailable || n.waits != 0 {
-			t.Errorf("got %v after %d waits", err, n.waits)
+			t.Errorf("%s: got %v after %d waits", name, err, n.waits)
 		}
-	})
+	}
 }
 
 func TestOnlyMissesWait(t *testing.T) {
