@@ -55,7 +55,10 @@ others=$(without system $all)
 failed=0
 run() { scripts/gotest.sh "$@" || failed=1; }
 
-plain() { run -skip "$databases" "$@" $others; }
+plain() {
+	run -short -skip "$databases" "$@" $others
+	echo "left to make test RACE=1: the race detector, and more inputs for the tests that generate them"
+}
 
 race() {
 	local reduced
@@ -141,7 +144,7 @@ soak() {
 		while kill -0 $$ 2>/dev/null; do :; done &
 		busy+=($!)
 	done
-	run -skip "$databases" -count=20 -shuffle=on -timeout 0 "$@" $others
+	run -short -skip "$databases" -count=20 -shuffle=on -timeout 0 "$@" $others
 	kill "${busy[@]}"
 }
 

@@ -470,8 +470,8 @@ func TestImportEverythingExplainsErrors(t *testing.T) {
 //nacre:test mysql
 func TestEverythingMovesInSeveralRequests(t *testing.T) {
 	t.Parallel()
-	if testing.Short() || race.Enabled(t) {
-		t.Skip("too slow for -short and the race detector")
+	if race.Enabled(t) {
+		t.Skip("too slow for the race detector")
 	}
 	moveConfigs(t, 2_100, 2)
 }

@@ -116,7 +116,7 @@ func TestHostileParametersCauseNoInjectionOrServerError(t *testing.T) {
 		return q
 	}
 	inside := regexp.MustCompile(`^/($|[a-z])`)
-	brief := race.Enabled(t)
+	brief := race.Enabled(t) || testing.Short()
 	for _, path := range routes(t, "GET") {
 		t.Run(path, func(t *testing.T) {
 			eachHostileQuery(names, brief || path == supportPath, with, func(name, value string, q url.Values) {
@@ -148,7 +148,7 @@ func TestHostileFormFieldsCauseNoInjectionOrServerError(t *testing.T) {
 		f.Set("base", fmt.Sprint(revision))
 		return f
 	}
-	brief := race.Enabled(t)
+	brief := race.Enabled(t) || testing.Short()
 	for _, path := range routes(t, "POST") {
 		if path == "/console/logout" || path == "/console/account/end" || path == "/console/login" {
 			continue
@@ -166,7 +166,7 @@ func TestHTMLInStoredFieldsStaysText(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
 	paths, payloads := append(routes(t, "GET"), "/"), markupPayloads
-	if race.Enabled(t) {
+	if race.Enabled(t) || testing.Short() {
 		payloads = payloads[:1]
 	}
 	for i, trick := range payloads {

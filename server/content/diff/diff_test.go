@@ -267,7 +267,10 @@ func TestLargeTextsAreCompared(t *testing.T) {
 	if race.Enabled(t) {
 		t.Skip("slow with the race detector, and not concurrent")
 	}
-	const size = 3 << 20
+	size := 3 << 20
+	if testing.Short() {
+		size /= 8
+	}
 	text := func(line func(i int) string) []byte {
 		var b strings.Builder
 		for i := 0; b.Len() < size; i++ {

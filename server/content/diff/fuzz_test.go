@@ -51,7 +51,11 @@ func TestLargeTextsAreMerged(t *testing.T) {
 	if race.Enabled(t) {
 		t.Skip("slow with the race detector, and not concurrent")
 	}
-	lines := strings.SplitAfter(strings.Repeat("some.key: a value of some length\n", 10<<20/33), "\n")
+	size := 10 << 20
+	if testing.Short() {
+		size /= 8
+	}
+	lines := strings.SplitAfter(strings.Repeat("some.key: a value of some length\n", size/33), "\n")
 	for i := range lines {
 		lines[i] = strings.Replace(lines[i], "key", "key"+string(rune('a'+i%26))+string(rune('a'+i/26%26))+string(rune('a'+i/676%26)), 1)
 	}
@@ -63,7 +67,7 @@ func TestLargeTextsAreMerged(t *testing.T) {
 		return []byte(strings.Join(out, ""))
 	}
 	base := []byte(strings.Join(lines, ""))
-	for name, theirs := range map[string][]byte{"each tenth line": edit(5), "all lines": []byte(strings.Repeat("other\n", 10<<20/6))} {
+	for name, theirs := range map[string][]byte{"each tenth line": edit(5), "all lines": []byte(strings.Repeat("other\n", size/6))} {
 		m := mergeText(base, edit(0), theirs)
 		if name != "all lines" && len(m.Conflicts) > 0 {
 			t.Errorf("%s: %d conflicts", name, len(m.Conflicts))

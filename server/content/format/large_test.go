@@ -10,13 +10,16 @@ import (
 	"github.com/nacre-server/nacre/internal/testutil/race"
 )
 
-// largeContent returns 3 MiB of lines, or 1 MiB if the lines are very short.
+// largeContent returns 3 MiB of lines, or 1 MiB if the lines are very short. With -short, it returns an eighth.
 func largeContent(head string, line func(i int) string, tail string) []byte {
 	var b strings.Builder
 	b.WriteString(head)
 	size := 3 << 20
 	if len(line(0)) < 20 {
 		size = 1 << 20
+	}
+	if testing.Short() {
+		size /= 8
 	}
 	for i := 0; b.Len() < size; i++ {
 		b.WriteString(line(i))

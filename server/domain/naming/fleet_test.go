@@ -53,7 +53,7 @@ func (p *ackingClient) inSync(latest map[Key]uint64) error {
 func TestSubscribersOfChangingFleetGetLastChange(t *testing.T) {
 	const steps, pause = 100, 10 * time.Millisecond
 	clients := 10_000
-	if race.Enabled(t) {
+	if race.Enabled(t) || testing.Short() {
 		clients = 1_000
 	}
 	// With the default timeouts, instances would become unhealthy while a slow machine runs the test.

@@ -13,7 +13,7 @@ import (
 // services and a batch of a million instances. It logs the duration of each step.
 func TestLargeServicesAndClients(t *testing.T) {
 	size := 100_000
-	if race.Enabled(t) {
+	if race.Enabled(t) || testing.Short() {
 		size = 10_000
 	}
 	w := newTestRegistry(t, Config{})

@@ -62,7 +62,7 @@ func TestConcurrentSubscribersEndInSync(t *testing.T) {
 		keys[i] = key(fmt.Sprint("s", i))
 	}
 	steps := 1500
-	if race.Enabled(t) {
+	if race.Enabled(t) || testing.Short() {
 		steps = 500
 	}
 	ctx, cancel := context.WithCancel(t.Context())

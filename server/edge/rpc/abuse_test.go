@@ -282,7 +282,7 @@ func TestOneClientReceivesThousandsOfPushes(t *testing.T) {
 	t.Parallel()
 	_, addr := startServer(t)
 	n := 3000 // the Java SDK's maximum per connection
-	if race.Enabled(t) {
+	if race.Enabled(t) || testing.Short() {
 		n = 600
 	}
 	told := make(map[string]bool)

@@ -560,7 +560,7 @@ func TestLargeUnicodeContentRoundTrips(t *testing.T) {
 	t.Parallel()
 	c := connect(t, servertest.Start(t), "10.1.2.3", nil)
 	lines := 40_000
-	if race.Enabled(t) {
+	if race.Enabled(t) || testing.Short() {
 		lines = 4000
 	}
 	content := strings.Repeat("key\t\"v\\alue\" \u00e9\u4e2d\U0001f600 \u2028\u0001\x7f\n", lines)

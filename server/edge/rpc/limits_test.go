@@ -131,7 +131,7 @@ func TestUnreadResponsesAreBounded(t *testing.T) {
 	s, addr := startServer(t)
 	good := connectClient(t, addr, false, rpctest.Options{})
 	size := 5 << 20
-	if race.Enabled(t) {
+	if race.Enabled(t) || testing.Short() {
 		size = 1 << 19
 	}
 	good.call("ConfigPublishRequest", `{"dataId":"a","group":"g","content":"`+strings.Repeat("x", size)+`"}`)

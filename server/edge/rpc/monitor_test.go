@@ -547,7 +547,7 @@ func TestThousandDisconnectedClientsLeakNothing(t *testing.T) {
 	waitRegistered(t, s, 0)
 	before := goleak.IgnoreCurrent()
 	each := 125
-	if race.Enabled(t) {
+	if race.Enabled(t) || testing.Short() {
 		each = 25
 	}
 	var all sync.WaitGroup

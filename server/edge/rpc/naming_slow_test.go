@@ -21,7 +21,7 @@ func TestSubscribersThatNeverReadDoNotBlockOthers(t *testing.T) {
 	rpc.Simulate(t, func(t *testing.T, s rpc.Simulated) {
 		const slow, hosts = 4, 200
 		changes := 30
-		if race.Enabled(t) {
+		if race.Enabled(t) || testing.Short() {
 			changes = 5
 		}
 		read := make(chan struct{})
@@ -95,7 +95,7 @@ func TestManyLargePushesArriveWithoutResends(t *testing.T) {
 	rpc.Simulate(t, func(t *testing.T, s rpc.Simulated) {
 		const hosts = 80 // about 25 KiB
 		services := 40
-		if race.Enabled(t) {
+		if race.Enabled(t) || testing.Short() {
 			services = 8
 		}
 		sub, told := simulatedClient(t, s, true)
