@@ -14,7 +14,7 @@ import (
 func TestAuditAPIMergesLogsOfAllNodes(t *testing.T) {
 	t.Parallel()
 	const password = "correct horse battery staple"
-	c := Cluster(t, 3, AwaitNodes())
+	c := Cluster(t, 3)
 	await.Until(t, func() error {
 		_, err := c.Nodes[c.Leader()].Users().Setup.AddFirst(t.Context(), "nacos", password)
 		return err

@@ -64,7 +64,7 @@ func awaitInstances(t *testing.T, c *Nodes, want int) {
 func TestBlameSurvivesChangeOfLeaderAndRestart(t *testing.T) {
 	t.Parallel()
 	now := clock.NewFixed(time.Now())
-	c := Cluster(t, 3, OnClock(now), AwaitNodes(), AdminPassword(loginPassword))
+	c := Cluster(t, 3, OnClock(now), AdminPassword(loginPassword))
 	lead := func() *scene {
 		s := &scene{Server: c.Nodes[c.Leader()], t: t, clock: now}
 		s.recorder = s.Recorder()

@@ -46,9 +46,11 @@ func Cluster(t testing.TB, n int, opts ...Option) *Nodes {
 
 // patient prevents elections on a busy machine, and makes writes outlast those that happen. The write timeout stays
 // below the limit of Stop, because a node waits for a write that began before the others stopped.
+// Queries wait for the answers of slow nodes, too.
 func patient(o *options) {
 	o.server.HeartbeatTimeout = 3 * time.Second
 	o.server.WriteTimeout = await.Limit / 3
+	o.server.QueryTimeout = await.Limit
 }
 
 func (c *Nodes) start(opts ...Option) *Server {

@@ -80,7 +80,7 @@ func checkChecksums(t *testing.T, opts ...Option) {
 
 func TestPublishWaitsForListenersOnAllNodes(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, AwaitNodes())
+	c := Cluster(t, 3)
 	await.Until(t, c.allUp)
 	k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
 	var acknowledge []func()

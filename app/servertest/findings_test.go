@@ -63,7 +63,7 @@ func TestFindingsCoverKeyFilesOfAllNodes(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "cluster.key")
 	succeed(t, os.WriteFile(file, []byte("the key of this cluster"), 0o600))
-	c := Cluster(t, 3, AwaitNodes(), With(func(o *settings.Settings) { o.ClusterKey, o.ClusterKeyFile = "", file }))
+	c := Cluster(t, 3, With(func(o *settings.Settings) { o.ClusterKey, o.ClusterKeyFile = "", file }))
 	c.Nodes[0].awaitAnswer(t, "/nacre/v1/findings", `"findings":\[\]`)
 	succeed(t, os.WriteFile(file, []byte("the key of another cluster"), 0o600))
 	c.Nodes[0].awaitAnswer(t, "/nacre/v1/findings", "(cluster-key-changed.*){3}")
@@ -174,7 +174,7 @@ func TestCommandsListRevokedTokens(t *testing.T) {
 
 func TestNodeWithWrongClockIsReportedAndAcceptsTokens(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 2, AwaitNodes(), withAuth(true), AdminPassword(loginPassword), NotifyInterval(100*time.Millisecond))
+	c := Cluster(t, 2, withAuth(true), AdminPassword(loginPassword), NotifyInterval(100*time.Millisecond))
 	c.Nodes[0].waitAdmin(t)
 	ahead := c.start(OnClock(lateClock(-8 * time.Hour)))
 	c.Nodes = append(c.Nodes, ahead)

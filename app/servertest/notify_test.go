@@ -87,7 +87,7 @@ func (silentClient) Notify() {}
 func TestClusterSendsEachNotificationOnce(t *testing.T) {
 	t.Parallel()
 	ctx, h := t.Context(), newHook(t)
-	c := Cluster(t, 3, NotifyInterval(200*time.Millisecond), OnOwnHost(), AwaitNodes())
+	c := Cluster(t, 3, NotifyInterval(200*time.Millisecond), OnOwnHost())
 	led := c.Leader()
 	one, other := c.Nodes[(led+1)%3], c.Nodes[(led+2)%3]
 	// Unhealthy instances are selected later, once all exist. Otherwise, they could be reported in several messages.

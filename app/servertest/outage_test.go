@@ -86,7 +86,7 @@ func TestSurvivorOfLostQuorumNotifiesAndServes(t *testing.T) {
 func TestSessionOfAnOutageWorksOnAllNodesOnMySQL(t *testing.T) {
 	t.Parallel()
 	db := mariadbtest.New(t)
-	c := Cluster(t, 2, OnMySQL(db.Database(t)), AdminPassword(loginPassword), outageDelay(3*time.Second), AwaitNodes())
+	c := Cluster(t, 2, OnMySQL(db.Database(t)), AdminPassword(loginPassword), outageDelay(3*time.Second))
 	h := hookForOutages(t, c)
 	await.True(t, "the nodes know each other", func() bool {
 		_, known := c.Nodes[0].Members().Get(c.Nodes[1].Members().Self().ID)

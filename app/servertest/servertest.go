@@ -121,11 +121,6 @@ func NotifyInterval(d time.Duration) Option {
 	return func(o *options) { o.server.NotifyInterval = d }
 }
 
-// AwaitNodes makes queries wait for the answers of all nodes on a slow machine.
-func AwaitNodes() Option {
-	return func(o *options) { o.server.QueryTimeout = await.Limit }
-}
-
 // LogTo sends the server's log to h.
 func LogTo(h slog.Handler) Option {
 	return func(o *options) { o.server.Log = slog.New(h) }

@@ -25,7 +25,7 @@ func loseLog(t *testing.T, s *Server) (restore func()) {
 
 func TestNodeThatStoresNothingIsNotUp(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, OnOwnHost(), AwaitNodes(), AdminPassword(loginPassword), outageDelay(3*time.Second), NotifyInterval(500*time.Millisecond))
+	c := Cluster(t, 3, OnOwnHost(), AdminPassword(loginPassword), outageDelay(3*time.Second), NotifyInterval(500*time.Millisecond))
 	h, at := hookForOutages(t, c), c.Leader()
 	leader, broken, other := c.Nodes[at], c.Nodes[(at+1)%3], c.Nodes[(at+2)%3]
 	members := func(want ...string) {

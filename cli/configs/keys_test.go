@@ -103,7 +103,7 @@ func TestSetStillPublishesWholeContents(t *testing.T) {
 func TestConcurrentSetsOnSeveralNodesAllSucceed(t *testing.T) {
 	t.Parallel()
 	const scripts = 20
-	nodes := servertest.Cluster(t, 3, servertest.AwaitNodes()).Nodes
+	nodes := servertest.Cluster(t, 3).Nodes
 	s := clitest.NewShell(t, nodes[0].URL)
 	s.Want(0, clitest.Words("put app.properties --content first=1"))
 	var running sync.WaitGroup

@@ -23,7 +23,7 @@ import (
 // nodes starts a cluster of three nodes. It also returns a site for each node, in which the administrator is signed in.
 func nodes(t *testing.T, opts ...servertest.Option) (*servertest.Nodes, []*site) {
 	t.Helper()
-	c := servertest.Cluster(t, 3, append(opts, servertest.AdminPassword(password), servertest.AwaitNodes())...)
+	c := servertest.Cluster(t, 3, append(opts, servertest.AdminPassword(password))...)
 	var sites []*site
 	for _, s := range c.Nodes {
 		one := &site{Server: s, clock: &testClock{}}
