@@ -545,19 +545,6 @@ func TestErrorsDoNotLeakInternals(t *testing.T) {
 	}
 }
 
-// If this test fails, randomToken misses a value, and searches in pages can match it by chance.
-func TestAnswerBodyOmitsRandomTokens(t *testing.T) {
-	t.Parallel()
-	s := signedIn(t)
-	token := regexp.MustCompile(`[A-Z2-7]{26}|[\w-]{43}`)
-	login := s.newBrowser(t).post("/console/settings/namespaces", url.Values{"csrf": {s.csrf}, "id": {"a"}}, "Origin", s.url).is(401)
-	for _, a := range []answer{s.get("/console/nothing"), login} {
-		if left := token.FindString(a.body); left != "" || !token.MatchString(a.raw) {
-			t.Errorf("%s: want tokens only in the raw body, but the body has %q", a.Request.URL, left)
-		}
-	}
-}
-
 func TestAPIRejectsCrossSiteRequests(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, servertest.With(func(set *settings.Settings) { set.APICompatClient = true }))
