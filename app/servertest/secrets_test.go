@@ -295,10 +295,12 @@ func (w twins) probe(route, user string, console bool, probes []string) (differ 
 }
 
 // sweep sends the probes to routes with both kinds of login. The editor has the permissions of both other users.
+// With -short, it sends only the first probes, as the editor.
 func (w twins) sweep(routes []string) {
 	for _, route := range routes {
 		for _, console := range []bool{false, true} {
-			if w.probe(route, "editor", console, probes[:firstProbes]) {
+			differ := w.probe(route, "editor", console, probes[:firstProbes])
+			if differ && !testing.Short() {
 				w.probe(route, "editor", console, probes[firstProbes:])
 				w.probe(route, "viewer", console, probes[:firstProbes])
 				w.probe(route, "writer", console, probes[:firstProbes])

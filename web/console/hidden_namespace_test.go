@@ -116,7 +116,11 @@ func TestNoPageNamesAHiddenNamespace(t *testing.T) {
 	s.get("/console/find?q=take").is(200, hiddenName)
 	gets, posts := routes(t, "GET"), routes(t, "POST")
 	const object = "group=shop&dataId=app.yml&name=cart&id=1&key=port"
-	for _, action := range []string{"v", "rw"} {
+	actions := []string{"v", "rw"}
+	if testing.Short() {
+		actions = actions[1:]
+	}
+	for _, action := range actions {
 		user := s.member(t, "user-"+action, "dev:*:*", action)
 
 		// What the user didn't type must not appear at all.
