@@ -77,5 +77,12 @@ func TestNodeWithoutQuorumRedirectsClientsAndServesReads(t *testing.T) {
 		}
 		return err
 	})
+	// While the node still knows a leader, the outcome of a write is unknown.
+	await.Until(t, func() error {
+		if _, body := last.readyz(t); !strings.Contains(body, "no quorum") {
+			return fmt.Errorf("readiness is %s", body)
+		}
+		return nil
+	})
 	checkServesFromMemory(t, "clients that reconnected for lack of another node", grpcClients(t, last), "no quorum")
 }
