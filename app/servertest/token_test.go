@@ -17,7 +17,7 @@ import (
 // TestRevokedTokenIsRejectedOnAllNodes uses a token on each node, over HTTP, gRPC and the feed, and revokes it on
 // another node.
 func TestRevokedTokenIsRejectedOnAllNodes(t *testing.T) {
-	t.Parallel()
+	// Not parallel: a node that other tests starve for seconds loses its leader, and then rightly answers 503.
 	c := Cluster(t, 3, With(func(s *settings.Settings) { s.Auth = true }))
 	users, ctx := c.Nodes[0].Users(), t.Context()
 	if _, err := users.Setup.AddFirst(ctx, "nacos", "correct horse battery staple"); err != nil {
