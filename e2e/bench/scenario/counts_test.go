@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/e2e/bench/peer"
 	"github.com/nacre-server/nacre/e2e/process"
 	"github.com/nacre-server/nacre/internal/testutil/race"
+	"github.com/nacre-server/nacre/internal/testutil/timing"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
@@ -52,6 +53,11 @@ func TestCountAllocations(t *testing.T) {
 				limit := row.open
 				if logins {
 					limit = row.logins
+				}
+				// On a slow machine, every batch of publishes or pushes can include deferred work.
+				isLong := strings.HasPrefix(row.operation, "publish") || strings.HasPrefix(row.operation, "push")
+				if isLong && !timing.Enabled() {
+					limit *= 1.25
 				}
 				d.check(row.operation, "allocations", limit, allocations)
 			}
