@@ -77,10 +77,10 @@ func TestNodeWithoutQuorumRedirectsClientsAndServesReads(t *testing.T) {
 		}
 		return err
 	})
-	// While the node still knows a leader, the outcome of a write is unknown.
+	// The node may have been handed the leadership. Until it steps down, the outcome of a write is unknown.
 	await.Until(t, func() error {
-		if _, body := last.readyz(t); !strings.Contains(body, "no quorum") {
-			return fmt.Errorf("readiness is %s", body)
+		if _, body := httpDo(t, http.MethodGet, last.URL+"/nacre/v1/cluster", ""); !strings.Contains(body, `"leader":""`) {
+			return fmt.Errorf("the cluster is %s", body)
 		}
 		return nil
 	})
