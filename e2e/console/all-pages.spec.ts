@@ -4,6 +4,7 @@ import type { Browser, Page } from "@playwright/test";
 import { violations } from "./axe.ts";
 import { accessible, configPath, expect, hard, Server, shoot, testOn, type Watch, within } from "./fixture.ts";
 import { Polls } from "./listeners.ts";
+import { noHeartbeats } from "./server.ts";
 
 const server = new Server({ "console-gallery": "on" });
 const test = testOn(server);
@@ -32,7 +33,7 @@ test.beforeAll(async () => {
   await server.publish({ ns: "hard", dataId: "gone" }, "x");
   await server.remove({ ns: "hard", dataId: "gone" });
   for (const [of, ip, more] of [[service, "10.0.0.1", {}], [service, "10.0.0.2", { clusterName: "HZ", enabled: "false" }], [hardService, "host-of-a-long-name.".repeat(5), {}]] as const) {
-    const metadata = JSON.stringify({ zone: hard.emoji, "<img src=x onerror=alert(1)>": `${hard.markup} ${hard.arabic}`, long: "no-place-to-break".repeat(20), "preserved.heart.beat.timeout": "900000", "preserved.ip.delete.timeout": "900000" });
+    const metadata = JSON.stringify({ zone: hard.emoji, "<img src=x onerror=alert(1)>": `${hard.markup} ${hard.arabic}`, long: "no-place-to-break".repeat(20), ...noHeartbeats });
     const res = await fetch(`${server.url}/nacos/v1/ns/instance`, { method: "POST", body: new URLSearchParams({ namespaceId: of.ns, groupName: of.group, serviceName: of.name, ip, port: "8080", metadata, ...more }) });
     expect(await res.text()).toBe("ok");
   }

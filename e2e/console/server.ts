@@ -257,3 +257,6 @@ function isFree(port: number): Promise<boolean> {
     server.listen(port, "127.0.0.1", () => server.close(() => done(true)));
   });
 }
+
+/** The metadata of an instance that stays healthy for a day without heartbeats. */
+export const noHeartbeats = { "preserved.heart.beat.timeout": "86400000", "preserved.ip.delete.timeout": "86400000" };
