@@ -81,8 +81,8 @@ test("signing in takes a code of the app, once", async ({ page, browser, watch }
     await other.getByLabel("Code").fill(code);
     await other.getByRole("button", { name: "Sign in" }).click();
   };
-  const next = codeOf(secret, 30);
-  for (const code of [next, recovery[0]!]) {
+  let next = "";
+  for (const usesApp of [true, false]) {
     await within(browser, watch, server, { storageState: nobody }, async (other) => {
       watch.allow(/401/);
       await other.goto("/console/login?back=%2Fconsole%2Flocks");
@@ -90,12 +90,14 @@ test("signing in takes a code of the app, once", async ({ page, browser, watch }
       await other.getByLabel("Password").fill(password);
       await other.getByRole("button", { name: "Sign in" }).click();
       await expect(other.getByRole("heading", { level: 1 })).toHaveText("Enter code");
-      if (code === next) await shootBoth(other, "enter-code");
-      else {
+      if (usesApp) {
+        await shootBoth(other, "enter-code");
+        next = codeOf(secret, 30); // only now, because it can expire after a minute
+      } else {
         await enter(other, next);
         await expect(other.getByRole("alert")).toContainText("Incorrect code");
       }
-      await enter(other, code);
+      await enter(other, usesApp ? next : recovery[0]!);
       await expect(other).toHaveURL(/\/console\/services\/locks/);
     });
   }

@@ -43,6 +43,7 @@ test("fifty that listen receive it after a publish, without a reload; who is sto
   await expect(page.locator(rows).filter({ hasText: "orders-svc" })).toHaveCount(13);
   await expect(page.locator(rows).filter({ hasText: /Go \d/ })).toHaveCount(15);
 
+  // Frozen clients are dropped after 20 s, so each freeze covers as few steps as possible.
   frozen.freeze(true);
   const from = Date.now();
   const revision = await server.publish(key, "a: 2\n", { type: "yaml" });
@@ -55,11 +56,6 @@ test("fifty that listen receive it after a publish, without a reload; who is sto
   const first = await seconds();
   await expect.poll(seconds).toBeGreaterThan(first);
   await expect(page.locator("progress")).toHaveAttribute("value", "48");
-  await page.getByRole("combobox").first().selectOption({ label: "Not received" });
-  await expect(page.locator(rows)).toHaveCount(2);
-  await expect(page).toHaveURL(/state=/);
-  await page.getByRole("button", { name: /Notify 2 clients/ }).click();
-  await expect(page.locator("#toasts")).toContainText("Notified 2 clients");
 
   frozen.freeze(false);
   const back = Date.now();
@@ -67,8 +63,17 @@ test("fifty that listen receive it after a publish, without a reload; who is sto
   await expect(page.locator(".sync-count")).toContainText("All 50 received after");
   measured("from going on to all received on screen", Date.now() - back, 5_000);
 
-  // Frozen clients are dropped after 20 s. So use clients that ignore notifications instead: they stay out of sync
-  // for as long as axe runs.
+  await page.getByRole("combobox").first().selectOption({ label: "Not received" });
+  await expect(page).toHaveURL(/state=/);
+  frozen.freeze(true);
+  await server.publish(key, "a: 3\n", { type: "yaml" });
+  await expect(page.locator(rows)).toHaveCount(2);
+  const notified = page.waitForResponse((r) => r.request().method() === "POST").then(() => frozen.freeze(false));
+  await Promise.all([notified, page.getByRole("button", { name: /Notify 2 clients/ }).click()]);
+  await expect(page.locator("#toasts")).toContainText("Notified 2 clients");
+  await expect(page.locator(".sync-count")).toContainText("All 50 received");
+
+  // Clients that ignore notifications aren't dropped: they stay out of sync for as long as axe runs.
   polls.stuck = true;
   await server.publish(key, "a: 2\nb: 1\n", { type: "yaml" });
   await page.goto(configPath(key, "clients"));

@@ -1,7 +1,7 @@
 // Tests the configuration list and the configuration page on a server with 100,000 configurations.
 import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
-import { accessible, configPath, expect, hard, keysBound, measured, Server, testOn } from "./fixture.ts";
+import { accessible, configPath, expect, hard, keysBound, measured, pauseClock, Server, testOn } from "./fixture.ts";
 
 const server = new Server();
 const test = testOn(server);
@@ -242,6 +242,7 @@ test("several are exported, cloned and deleted, and one deletion is undone", asy
 
   await rows(page).first().getByRole("rowheader").getByRole("link").first().click();
   const name = (await page.getByRole("heading", { level: 1 }).textContent())!;
+  await keysBound(page); // Escape needs the page's script
   await page.getByLabel("More actions").click();
   await page.locator("details.sure summary").click();
   await expect(page.getByRole("dialog")).toBeVisible();
@@ -275,7 +276,9 @@ test("each part of a configuration's page has an address and a key", async ({ pa
 test("content and MD5 are copied, where the browser forbids it by a selection", async ({ browser, page, context }) => {
   const key = { ns: "other", group: "pay", dataId: "redis.yaml" };
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  await page.clock.install();
   await page.goto(configPath(key));
+  await pauseClock(page); // "Copied" disappears after 1.6 s
   await page.getByRole("button", { name: "Copy", exact: true }).click();
   await expect(page.locator("#said")).toHaveText("Copied");
   expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(await server.content(key));
@@ -285,7 +288,9 @@ test("content and MD5 are copied, where the browser forbids it by a selection", 
     navigator.clipboard.writeText = () => Promise.reject(new DOMException("denied", "NotAllowedError"));
     document.addEventListener("copy", () => ((window as unknown as { copied: string }).copied = getSelection()?.toString() || (document.activeElement as HTMLTextAreaElement).value));
   });
+  await other.clock.install();
   await other.goto(configPath(key));
+  await pauseClock(other);
   await other.getByRole("button", { name: "Copy", exact: true }).click();
   await expect(other.locator("#said")).toHaveText("Copied");
   expect(await other.evaluate(() => (window as unknown as { copied: string }).copied)).toBe(await server.content(key));

@@ -89,6 +89,7 @@ test("a change goes from test to production", async ({ browser, watch }) => {
     await page.locator("tr.add .comment-link").click();
     await page.locator(".line-comments").getByLabel("Comment").fill("The database allows 100.");
     await page.locator(".line-comments").getByRole("button", { name: "Add comment" }).click();
+    await expect(page.locator(".line-comments")).toContainText("The database allows 100."); // the page sends one form at a time
     await page.getByRole("button", { name: "Approve", exact: true }).click();
     await expect(page.getByText("Approved by bob.")).toBeVisible();
     await page.getByRole("button", { name: "Publish now" }).click();

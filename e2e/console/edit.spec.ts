@@ -1,6 +1,6 @@
 // Tests editing a configuration.
 import type { Page } from "@playwright/test";
-import { accessible, configPath, expect, hard, keysBound, measured, Server, sinceInput, testOn, within } from "./fixture.ts";
+import { accessible, configPath, expect, hard, keysBound, measured, pauseClock, Server, sinceInput, testOn, within } from "./fixture.ts";
 
 const server = new Server();
 const test = testOn(server);
@@ -140,7 +140,7 @@ test("the draft isn't called saved after a further change, nor saved beside the 
   await page.goto(configPath("further.yaml", "edit"));
   await write(page, "a: 2\n");
   await saved(page);
-  await page.clock.pauseAt(Date.now() + 3_600_000);
+  await pauseClock(page);
   await paste(page, "b: 3\n");
   await expect(page.locator("[data-draft-state]")).toHaveText("");
 

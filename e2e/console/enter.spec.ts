@@ -131,7 +131,7 @@ test.describe("a server with an administrator", () => {
         heard.push((await page.getByRole("alert").textContent())?.trim().replace(/\d+/, "N") ?? "");
       }
       said.push(heard);
-      await accessible(page);
+      if (name !== user) await accessible(page);
     }
     expect(said[0]!.slice(0, 5)).toEqual(Array(5).fill("Incorrect user name or password."));
     expect(said[0]![5]).toMatch(/Too many failed attempts. Try again in N s/);
@@ -141,6 +141,7 @@ test.describe("a server with an administrator", () => {
     await page.getByLabel("Password").fill(password);
     await page.getByRole("button", { name: "Sign in" }).click();
     await expect(page.getByRole("alert")).toContainText("Too many failed attempts");
+    await accessible(page); // only now, because the lockout ends after a minute
     await server.restart(); // resets the in-memory login failure counters
   });
 

@@ -142,6 +142,24 @@ export async function keysBound(page: Page): Promise<void> {
   await expect(page.locator("html.script")).toBeAttached();
 }
 
+/** Presses G and then a key that leads to another page. The 1.5 s that the page allows between them can't expire. */
+export async function goByKey(page: Page, key: string): Promise<void> {
+  await keysBound(page);
+  await page.evaluate(() => {
+    const now = performance.now();
+    performance.now = () => now;
+  });
+  await page.keyboard.press("g");
+  await page.keyboard.press(key);
+}
+
+/** Pauses the clock of page.clock.install() without a jump ahead, which would time out the requests in flight. */
+export async function pauseClock(page: Page): Promise<void> {
+  const now = Date.now();
+  await page.clock.setFixedTime(now); // pauseAt refuses a time that has passed
+  await page.clock.pauseAt(now);
+}
+
 /** Returns the URL of a tab on a configuration's page. */
 export function configPath(key: Key | string, tab = "", more: Record<string, string> = {}): string {
   const { ns = "public", group = "DEFAULT_GROUP", dataId } = typeof key === "string" ? { dataId: key } : key;

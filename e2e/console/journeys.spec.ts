@@ -1,9 +1,9 @@
 // Tests complete user journeys: without JavaScript, with only the keyboard, over a slow connection, with a wrong
 // clock, and while the server is down.
 import type { Page } from "@playwright/test";
-import { configPath, expect, keysBound, measured, Server, testOn, within } from "./fixture.ts";
+import { configPath, expect, goByKey, keysBound, measured, pauseClock, Server, testOn, within } from "./fixture.ts";
 import { Polls } from "./listeners.ts";
-import { password, user } from "./server.ts";
+import { noHeartbeats, password, user } from "./server.ts";
 
 const server = new Server();
 const test = testOn(server);
@@ -58,7 +58,7 @@ test("a user with two namespaces rolls back a change, copies a key and takes an 
   await server.publish({ ns: "shop-live", group, dataId: "rollback.yml" }, "port: 1\n", { type: "yaml" });
   await server.publish({ ns: "shop-live", group, dataId: "rollback.yml" }, "port: 2\n", { type: "yaml", comment: "A mistake" });
   for (const ip of ["127.0.0.1", "127.0.0.2"]) {
-    const instance = { namespaceId: "shop-live", serviceName: "cart", ip, port: "8080", metadata: '{"preserved.heart.beat.timeout":"600000","preserved.ip.delete.timeout":"600000"}' };
+    const instance = { namespaceId: "shop-live", serviceName: "cart", ip, port: "8080", metadata: JSON.stringify(noHeartbeats) };
     expect(await (await fetch(`${server.url}/nacos/v1/ns/instance`, { method: "POST", body: new URLSearchParams(instance) })).text()).toBe("ok");
   }
   await server.send("/console/settings/users", { name: "erin", password: "battery staple horse", role: "shop-team" });
@@ -178,6 +178,7 @@ test("by keyboard alone: twelve tasks, each answered at once", async ({ browser,
     };
     // Task 1: sign in.
     await page.goto("/");
+    await expect(page.getByLabel("User name")).toBeFocused(); // autofocus waits for the first frame
     await page.keyboard.type(user);
     await press("Tab");
     await page.keyboard.type(password);
@@ -189,7 +190,7 @@ test("by keyboard alone: twelve tasks, each answered at once", async ({ browser,
     await press("Enter");
     await expect(page.locator("main")).toBeFocused();
     // Tasks 3 to 5: go to the list, search, and open a configuration.
-    await press("g", "c");
+    await goByKey(page, "c");
     await expect(page).toHaveURL(/configs/);
     await press("/");
     await page.keyboard.type("keyboard.yaml");
@@ -364,15 +365,18 @@ test("a viewer's clock that is two days off does not matter", async ({ page }) =
   });
   await page.goto("/console/activity");
   await expect(page.locator("[data-state]")).toHaveText("Live");
+  const started = new Date();
   await server.publish("clock.yaml", "a: 1");
   const row = page.locator(".timeline-row").filter({ hasText: "clock.yaml" }).first();
   await expect(row.locator("time")).toHaveText(/^\d\d:\d\d$/);
-  await expect(page.locator(".timeline-day").first()).toContainText("Today");
+  const day = await page.locator(".timeline-day").first().textContent();
+  const passedMidnight = new Date().getDate() !== started.getDate();
+  expect(day).toMatch(passedMidnight ? /Today|Yesterday/ : /Today/);
   await page.goto("/console/configs?q=clock.yaml");
   await expect(page.locator("table.configs time").first()).toHaveText("just now");
   await keysBound(page);
   await page.locator("main time").first().hover();
-  await expect(page.locator("main time").first()).toHaveAttribute("title", new RegExp(`^${new Date().getFullYear()}-\\d\\d-\\d\\d .* UTC$`));
+  await expect(page.locator("main time").first()).toHaveAttribute("title", new RegExp(`^(${started.getFullYear()}|${new Date().getFullYear()})-\\d\\d-\\d\\d .* UTC$`));
 });
 
 // Short lists of users and namespaces have a filter only while it is in use.
@@ -425,7 +429,7 @@ test("filters search without waiting for a pause in typing", async ({ page }) =>
   for (const list of lists) {
     await page.goto(`/console/${list}`);
     await keysBound(page);
-    await page.clock.pauseAt(await page.evaluate(() => Date.now() + 60_000)); // must still be in the future when it arrives
+    await pauseClock(page);
     const response = page.waitForResponse(new RegExp(`/console/${list.split("?")[0]}\\?.*=zq`));
     await page.locator("main .filters [type=search]").first().fill("zq");
     await page.clock.runFor(1);

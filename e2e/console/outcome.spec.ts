@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { accessible, configPath, expect, measured, Server, shoot, testOn, withoutSidewaysScroll } from "./fixture.ts";
 import { fetchFrom } from "./listeners.ts";
+import { noHeartbeats } from "./server.ts";
 import { orderService, pool, startClients, stopClients } from "./shop.ts";
 
 const server = new Server({ "probe-networks": "127.0.0.0/8" });
@@ -24,7 +25,7 @@ test("a bad change is followed from its publish to the recovery", async ({ page,
   );
   for (const [i, { ip }] of clients.entries()) {
     await once(endpoints[i]!.listen(0, ip), "listening");
-    const metadata = JSON.stringify({ "nacre.health.path": "/health", "preserved.heart.beat.timeout": "600000", "preserved.ip.delete.timeout": "600000" });
+    const metadata = JSON.stringify({ "nacre.health.path": "/health", ...noHeartbeats });
     const query = new URLSearchParams({ namespaceId: "prod", serviceName: "order-service", ip, port: String((endpoints[i]!.address() as AddressInfo).port), metadata });
     expect(await (await fetchFrom(ip, `${server.url}/nacos/v1/ns/instance?${query}`, { method: "POST" })).text()).toBe("ok");
   }

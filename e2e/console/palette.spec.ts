@@ -1,5 +1,5 @@
 // Tests the command palette and keyboard shortcuts.
-import { accessible, expect, keysBound, Server, testOn } from "./fixture.ts";
+import { accessible, expect, goByKey, keysBound, Server, testOn } from "./fixture.ts";
 
 const server = new Server();
 const test = testOn(server);
@@ -64,8 +64,7 @@ test("the keys are listed, and each of them works", async ({ page }) => {
   await accessible(page);
   await page.keyboard.press("Escape");
   for (const [key, path] of [["c", "/console/configs"], ["s", "/console/services"], ["a", "/console/activity"], ["p", "/console/applications"], ["r", "/console/requests"], ["t", "/console/settings/namespaces"], ["n", "/console/cluster"], ["o", "/"]] as const) {
-    await page.keyboard.press("g");
-    await page.keyboard.press(key);
+    await goByKey(page, key);
     await expect(page).toHaveURL(new RegExp(`${path === "/" ? `${server.port}/(\\?all=1)?$` : path}`));
     await keysBound(page);
   }

@@ -11,6 +11,7 @@ const test = testOn(server);
 const ns = "xss";
 
 test("sixty payloads in every field are text on every page", async ({ page, watch }) => {
+  test.slow(); // it loads over a hundred pages
   watch.allow(/40[04]/, /409/);
   expect(payloads.length).toBeGreaterThanOrEqual(60);
   await page.addInitScript(() => {

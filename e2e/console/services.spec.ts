@@ -1,12 +1,13 @@
 // Tests services and their instances. Instances are registered through the v1 API.
 import type { Page } from "@playwright/test";
-import { accessible, expect, keysBound, measured, refreshWasDue, Server, testOn, within } from "./fixture.ts";
+import { accessible, expect, goByKey, keysBound, measured, refreshWasDue, Server, testOn, within } from "./fixture.ts";
+import { noHeartbeats } from "./server.ts";
 
 const server = new Server();
 const test = testOn(server);
 const page = (name: string, part = "") => `/console/service${part}?${new URLSearchParams({ ns: "public", group: "DEFAULT_GROUP", name })}`;
 /** Instance metadata with timeouts that outlast all tests in this file, because the tests send no heartbeats. */
-const lasting = JSON.stringify({ zone: "east", "preserved.heart.beat.timeout": "600000", "preserved.ip.delete.timeout": "900000" });
+const lasting = JSON.stringify({ zone: "east", ...noHeartbeats });
 
 async function register(serviceName: string, ip: string, more: Record<string, string> = {}): Promise<void> {
   const res = await fetch(`${server.url}/nacos/v1/ns/instance`, { method: "POST", body: new URLSearchParams({ serviceName, ip, port: "8080", metadata: lasting, ...more }) });
@@ -38,10 +39,14 @@ test("an instance that is taken offline is not found any more and stays so throu
   await p.getByRole("button", { name: "Take offline: 10.0.0.1:8080" }).click();
   await expect.poll(() => found("orders"), { intervals: [50] }).toEqual(["10.0.0.2"]);
   measured("from the click on Take offline until no client finds the instance", Date.now() - from, 1_000);
+  const undo = p.getByRole("button", { name: "Undo" });
+  await expect(undo).toBeVisible();
+  await keysBound(p);
+  await undo.focus(); // otherwise the message disappears after 10 s
   for (let i = 0; i < 10; i++) await register("orders", "10.0.0.1");
   expect(await found("orders")).toEqual(["10.0.0.2"]);
   await expect(p.locator("main")).toContainText("Offline · nacos");
-  await p.getByRole("button", { name: "Undo" }).click(); // before the message disappears
+  await undo.click();
   await expect(p.getByRole("button", { name: "Take offline: 10.0.0.1:8080" })).toBeVisible();
   expect(await found("orders")).toEqual(["10.0.0.1", "10.0.0.2"]);
   await accessible(p);
@@ -150,8 +155,7 @@ test("without script a persistent instance is added, its service's cluster descr
 test("G S and the palette lead to services", async ({ page: p }) => {
   await register("reached", "10.0.0.1");
   await p.goto("/console/configs");
-  await p.keyboard.press("g");
-  await p.keyboard.press("s");
+  await goByKey(p, "s");
   await p.waitForURL(/\/console\/services/);
   await p.keyboard.press("Control+k");
   await p.keyboard.type("reached");
@@ -161,6 +165,9 @@ test("G S and the palette lead to services", async ({ page: p }) => {
 });
 
 test("who sends heartbeats is among the clients, with a page that leads to what it registers; who is told over UDP, too", async ({ page: p }) => {
+  // The UDP client polls only once, and is dropped after two of these intervals.
+  const interval = await fetch(`${server.url}/nacos/v1/ns/operator/switches?entry=pushCacheMillis&value=3600000`, { method: "PUT" });
+  expect(await interval.text()).toBe("ok");
   await register("of-a-client", "10.8.0.1");
   await register("of-a-client-too", "10.8.0.1");
   const list = await fetch(`${server.url}/nacos/v1/ns/instance/list?serviceName=of-a-client&clientIP=10.8.0.1&udpPort=50001`, { headers: { "User-Agent": "Nacos-Java-Client:v1.4.8" } });

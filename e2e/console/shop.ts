@@ -2,7 +2,7 @@
 import { request } from "@playwright/test";
 import { expect } from "./fixture.ts";
 import { fetchFrom, Polls } from "./listeners.ts";
-import { type Key, pause, type Server } from "./server.ts";
+import { type Key, noHeartbeats, pause, type Server } from "./server.ts";
 
 /** Returns the key of a configuration in Production. */
 export const inProduction = (dataId: string) => ({ ns: "prod", group: "DEFAULT_GROUP", dataId });
@@ -38,7 +38,7 @@ export async function stopClients(clients: Client[]): Promise<void> {
 export async function causeIncident(server: Server): Promise<Date> {
   await server.publish(orderService, pool(20), { type: "yaml", operator: "alice", comment: "First version" });
   const clients = await startClients(server, orderService, "order-service", 1, 20);
-  const metadata = '{"preserved.heart.beat.timeout":"600000","preserved.ip.delete.timeout":"600000"}';
+  const metadata = JSON.stringify(noHeartbeats);
   const instances = async (healthy: boolean) => {
     for (const { ip } of clients) {
       const query = new URLSearchParams({ namespaceId: "prod", serviceName: "order-service", ip, port: "8080", healthy: String(healthy), metadata });

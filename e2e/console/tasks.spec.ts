@@ -2,7 +2,7 @@
 // Production.
 import type { Page } from "@playwright/test";
 import { accessible, configPath, expect, keysBound, Server, shoot, testOn, withoutSidewaysScroll } from "./fixture.ts";
-import { user } from "./server.ts";
+import { noHeartbeats, user } from "./server.ts";
 import { causeIncident, inProduction, orderService, pool, startClients, stopClients } from "./shop.ts";
 
 const server = new Server();
@@ -119,6 +119,7 @@ test("roll out in three steps, from the review", async ({ page }) => {
   await task(page, 2, [() => page.getByRole("radio", { name: /Guarded rollout/ }).check(), button(page, "Start rollout in Production")], "");
   await expect(page.locator(".canary")).toContainText("Rollout running");
   await expect(page.locator(".canary li")).toHaveText([/Step 1.*client.*\d:\d\d left/, /Step 2.*client/, /Step 3.*client/]);
+  await accessible(page);
 
   await task(page, 4, [...palette(page, "stop canary cart"), () => page.getByRole("dialog").getByRole("button", { name: "Roll back" }).click()]);
   await expect(page.locator("#toasts")).toContainText("Rolled back the rollout");
@@ -143,7 +144,7 @@ test("stop a failing canary", async ({ page }) => {
 });
 
 test("drain a host", async ({ page }) => {
-  const metadata = '{"preserved.heart.beat.timeout":"600000","preserved.ip.delete.timeout":"600000"}';
+  const metadata = JSON.stringify(noHeartbeats);
   for (const serviceName of ["search", "mail"]) {
     for (const ip of ["127.0.9.1", "127.0.9.2"]) {
       const body = new URLSearchParams({ namespaceId: "prod", serviceName, ip, port: "8080", metadata });
