@@ -40,8 +40,10 @@ test.beforeAll(async () => {
   await server.api("POST", "/locks?operator=alice", { key: "orders/nightly", owner: "worker-3", leaseMs: 1_800_000 });
   await server.api("POST", "/locks", { key: `${hard.markup}${"no-place-to-break".repeat(20)}`, owner: `${hard.arabic} ${"long-".repeat(30)}`, leaseMs: 1_800_000 });
   await server.api("PUT", "/notifications/operations", { kind: "webhook", url: `${server.url}/refuses-post`, events: ["config.changed", "node.down"] });
-  await server.api("PUT", `/notifications/${encodeURIComponent(`${hard.arabic} <b> ${"long-".repeat(20)}`.slice(0, 60).trim())}`, { kind: "mail", recipients: [`${"long-".repeat(12)}@example.com`], events: ["instance.unhealthy"], language: "zh" });
+  const mailTarget = `/notifications/${encodeURIComponent(`${hard.arabic} <b> ${"long-".repeat(20)}`.slice(0, 60).trim())}`;
+  await server.api("PUT", mailTarget, { kind: "mail", recipients: [`${"long-".repeat(12)}@example.com`], events: ["instance.unhealthy"], language: "zh" });
   await server.api("POST", "/notifications/operations/test");
+  await server.api("POST", `${mailTarget}/test`); // fails, because there is no SMTP server
   const hardName = { user: `إعدادات.${"long-".repeat(20)}`.slice(0, 50), role: `订单.${"no-place-to-break".repeat(3)}`.slice(0, 50) };
   await server.send("/console/settings/users", { name: "shop", role: "shop-reader" });
   await server.send("/console/settings/users", { name: hardName.user, role: hardName.role });

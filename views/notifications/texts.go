@@ -41,6 +41,7 @@ type Texts struct {
 	Delivered, Pending, Failed         string
 	Attempts                           string // number of attempts, duration
 	NextAttempt                        string // duration
+	Reason                             string // the error text of the server or the receiver
 	Test, Retry                        string
 	TestQueued                         string // name
 	RetryQueued                        string
@@ -90,7 +91,7 @@ var english = Texts{
 	InstanceUnhealthy: "Instance unhealthy", ServiceIncident: "Incident", InstanceHeld: "Instances held", NodeDown: "Node down or check failed", ServerFinding: "Check failed", Outage: "Outage", CertificateExpiring: "TLS certificate expires",
 	InstanceCrashed: "Instance crashed", RolloutPaused: "Rollout paused", RolloutEnded: "Rollout ended",
 	Delivered: "Delivered", Pending: "Pending", Failed: "Failed",
-	Attempts: "%s attempt{|s}, %s", NextAttempt: "Next attempt in %s.",
+	Attempts: "%s attempt{|s}, %s", NextAttempt: "Next attempt in %s.", Reason: "Reason: %s",
 	Test: "Send test message", Retry: "Retry", TestQueued: "Sending a test message to %s.", RetryQueued: "Sending the message again.",
 	Saved: "Saved %s.", Added: "Created %s.", Removed: "Deleted %s.",
 	RemoveTitle: "Delete %s?", RemoveText: "Pending messages are not sent, and the delivery log is deleted.", RemoveStays: "Other targets still receive messages.",
@@ -133,7 +134,7 @@ var chinese = Texts{
 	InstanceUnhealthy: "实例不健康", ServiceIncident: "异常事件", InstanceHeld: "实例保留", NodeDown: "节点宕机或检查未通过", ServerFinding: "检查未通过", Outage: "服务中断", CertificateExpiring: "TLS 证书即将到期",
 	InstanceCrashed: "实例异常退出", RolloutPaused: "分批发布暂停", RolloutEnded: "分批发布结束",
 	Delivered: "已送达", Pending: "等待中", Failed: "失败",
-	Attempts: "尝试 %s 次，用时 %s", NextAttempt: "%s后重试。",
+	Attempts: "尝试 %s 次，用时 %s", NextAttempt: "%s后重试。", Reason: "原因：%s",
 	Test: "发送测试消息", Retry: "重试", TestQueued: "正在向 %s 发送测试消息。", RetryQueued: "正在重新发送消息。",
 	Saved: "已保存 %s。", Added: "已创建 %s。", Removed: "已删除 %s。",
 	RemoveTitle: "删除 %s？", RemoveText: "等待中的消息不会发送，发送记录将被删除。", RemoveStays: "其他通知目标不受影响。",

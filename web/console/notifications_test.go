@@ -73,7 +73,7 @@ func TestNotificationTargetsAreManaged(t *testing.T) {
 		return d
 	}
 	d := wait(notify.Failed)
-	s.get(target).is(200, "Failed", "refused the message with status 410", "Retry")
+	s.get(target).is(200, "Failed", "Reason: the receiver refused the message with status 410", "Retry")
 	has(s.get("/console/settings/notifications").is(200, "Messages to ops <b> fail.", hook.URL, "Failed"))
 	status.Store(http.StatusOK)
 	has(s.follow(s.post("/console/settings/notifications/retry", url.Values{"name": {"ops <b>"}, "id": {d.ID}})), "Sending the message again.")

@@ -157,7 +157,7 @@ func eventName(w *views.Texts, t notify.Type) string {
 func (v *view) delivery(d *notify.Delivery) views.Delivery {
 	w := views.TextsIn(v.Words)
 	r := views.Delivery{
-		ID: d.ID, At: v.Moment(d.Message.AtMs), Note: d.Reason, MayRetry: d.Status == notify.Failed,
+		ID: d.ID, At: v.Moment(d.Message.AtMs), MayRetry: d.Status == notify.Failed,
 		Title: format.Of(&d.Message, v.language(), "").Title,
 		State: map[notify.Status]components.State{
 			notify.Delivered: {Kind: "good", Text: w.Delivered}, notify.Pending: {Kind: "wait", Text: w.Pending}, notify.Failed: {Kind: "bad", Text: w.Failed},
@@ -165,6 +165,9 @@ func (v *view) delivery(d *notify.Delivery) views.Delivery {
 	}
 	if d.Attempts > 0 {
 		r.Detail = i18n.Fill(w.Attempts, v.Count(d.Attempts), v.Words.Number(d.TookMs)+" ms")
+	}
+	if d.Reason != "" {
+		r.Note = i18n.Fill(w.Reason, d.Reason)
 	}
 	if wait := time.UnixMilli(d.NextMs).Sub(v.Now); d.NextMs > 0 && wait > time.Second {
 		r.Note = strings.TrimSpace(r.Note + ". " + i18n.Fill(w.NextAttempt, v.Words.Time.For(wait.Round(time.Second))))
