@@ -17,7 +17,8 @@ import (
 func TestActivityIsFiltered(t *testing.T) {
 	t.Parallel()
 	s := teams(t)
-	earlier := s.clock.Now().UnixMilli()
+	earlier := s.Configs().Item(config.Key{Namespace: "dev", Group: "pay", DataID: "app.yml"}).ChangedMs()
+	s.clock.still.Store(new(time.UnixMilli(earlier))) // otherwise midnight could pass twice
 	s.later(24 * time.Hour)
 	s.login()
 	s.get("/console/activity?ns=dev").is(200, "Yesterday", "alice app.yml shop Published")
