@@ -114,6 +114,8 @@ type Options struct {
 	WriteTimeout time.Duration
 	// HeartbeatTimeout is how long nodes wait for each other before an election. Default: see consensus.Config.
 	HeartbeatTimeout time.Duration
+	// SnapshotEntries is the number of new journal entries that cause a snapshot. Default: see consensus.Config.
+	SnapshotEntries uint64
 	// QueryTimeout is the minimum time that other nodes get to answer a query. Default: see package clusterquery.
 	QueryTimeout time.Duration
 	// PageTimeout is the minimum time that a page waits for a part that it can do without.

@@ -22,6 +22,9 @@ import (
 // nodeStatus describes this node to the other nodes, the APIs and support.
 type nodeStatus struct{ *Server }
 
+// NodeState returns the state of this node, for tests.
+func (s *Server) NodeState() clusterquery.Node { return nodeStatus{s}.node() }
+
 // node returns the state of this node.
 func (s nodeStatus) node() clusterquery.Node {
 	st := s.backend.Stats()

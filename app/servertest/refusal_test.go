@@ -2,7 +2,6 @@ package servertest
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
 	"database/sql"
 	"io/fs"
@@ -104,10 +103,13 @@ func TestRefusedStartWritesNothing(t *testing.T) {
 	s.mustPublish(t, "a", "early")
 	succeed(t, s.Stop())
 	older := copyOfFolder(t, s.Dir)
-	s = Start(t, withMaster(masterA), InDir(s.Dir))
-	for range 10 { // enough for a snapshot at the stop
-		succeed(t, publish(s, "large", strings.Repeat("x", 1<<20)+rand.Text()))
-	}
+	// Without a snapshot, the journal is complete, and a start rightly rebuilds an older database from it.
+	s = Start(t, withMaster(masterA), InDir(s.Dir), func(o *options) { o.server.SnapshotEntries = 1 })
+	s.mustPublish(t, "a", "late")
+	late := s.srv.NodeState().LastLog
+	s.mustPublish(t, "a", "later")
+	s.mustPublish(t, "a", "latest")
+	await.True(t, "a snapshot is newer than the copy", func() bool { return s.srv.NodeState().SnapshotIndex >= late })
 	succeed(t, s.Stop())
 	stranger := Start(t)
 	succeed(t, stranger.Stop())

@@ -55,6 +55,21 @@ func TestNodeRestartsFromTrimmedLog(t *testing.T) {
 	checkSequence(t, start(t, dir, smallLog).ledger.applied(), 0, next)
 }
 
+func TestStoppingNodeTakesSnapshotOfLargeLog(t *testing.T) {
+	t.Parallel()
+	dir := fastDir(t)
+	n := start(t, dir, nil)
+	n.publish(t, 0, 10, stopSnapshotBytes/8)
+	before := n.Stats()
+	if before.SnapshotIndex != 0 {
+		t.Fatalf("there is a snapshot before the stop: %+v", before)
+	}
+	n.stop()
+	if got := start(t, dir, nil).Stats().SnapshotIndex; got != before.LastIndex {
+		t.Errorf("the snapshot is at entry %d, want %d", got, before.LastIndex)
+	}
+}
+
 func TestReplaySkipsEntriesAlreadyInDatabase(t *testing.T) {
 	t.Parallel()
 	dir := fastDir(t)
