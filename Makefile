@@ -63,7 +63,7 @@ pictures: build ## retake the pictures in docs/console from the demo; takes abou
 	scripts/setup.sh e2e
 	PICTURES=1 node_modules/.bin/playwright test -c e2e/console pictures
 
-test: ## run the Go tests of all packages; RACE=1 adds the race detector and more generated inputs
+test: ## run the Go tests, except those of test-system; RACE=1 adds the race detector and more generated inputs
 	scripts/setup.sh test
 	scripts/test.sh $(if $(RACE),race,plain) $(ARGS)
 
