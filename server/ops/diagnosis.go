@@ -55,10 +55,12 @@ func (o Clients) NoteTokenRequest(client diagnosis.Client, err error) {
 	}
 }
 
-// NoteInvalidRegistration remembers for Diagnose that Nacos' parameter check refused a registration with this message.
+// NoteInvalidRegistration records that an instance's registration in the service k failed the Nacos-compatible validation
+// of request parameters, so that Diagnose can report it. `message` is the validation's error text.
 func (o Clients) NoteInvalidRegistration(c Caller, k resource.ServiceKey, message string) {
 	if err := resource.CheckServiceKey(k); err != nil {
-		message = err.Error() // it also says which characters are allowed
+		// Prefer Nacre's own error text, because it also says which characters are allowed.
+		message = err.Error()
 	}
 	o.d.Diagnosis.RegistrationRefused(c.client(), k, message)
 }
@@ -122,7 +124,8 @@ type Problem struct {
 // is zero if there is no suggestion.
 type ServiceMatch struct {
 	Wanted, Found naming.Key
-	// WantedClusters and FoundClusters are comma-separated. They are set if only the cluster differs.
+	// WantedClusters has the clusters that the consumer subscribes to, and FoundClusters has those in which the providers
+	// run, both comma-separated. They are set only if the consumer asks for the right service in the wrong cluster.
 	WantedClusters, FoundClusters string
 	// Unusable means that Wanted has instances, but that all are offline, unhealthy or have the weight 0.
 	Unusable bool
@@ -291,7 +294,9 @@ func (d *diagnoser) addRegistration(r *diagnosis.RefusedRegistration) {
 	if !isProgram || !d.covers(r.Service.Namespace) || !d.caller.May(auth.View, auth.OfService(r.Service)) {
 		return
 	}
-	app := cmp.Or(r.App, r.Service.Name) // an unnamed application would have been named after this service
+	// If the client sent no application name, list the problem under the service's name, which Nacre would have given the
+	// application after a successful registration.
+	app := cmp.Or(r.App, r.Service.Name)
 	p := Problem{Kind: RefusedRegistration, Reason: r.Reason, IP: r.IP, AtMs: r.LastMs, Service: ServiceMatch{Wanted: r.Service}}
 	d.problems[app] = append(d.problems[app], p)
 }

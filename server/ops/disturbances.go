@@ -29,8 +29,9 @@ type Disturbance struct {
 	// EndedMs and Namespace are when and where a rollout was rolled back. For OfIncident, it is when the version was published.
 	EndedMs   int64
 	Namespace string
-	// Failed counts the clients that failed in the rolled-back rollout. Keys has the keys that the change removes, or the keys for
-	// which it repeats values that did harm before. Keys is empty if the change repeats the whole content.
+	// Failed is set if the change repeats a rollout that was rolled back, and counts the clients that failed in that
+	// rollout. Keys has the keys that the change removes or, for the effect Repeated, the keys that it sets to values that
+	// did harm before. Keys is empty if the change repeats the whole content of the harmful version.
 	Failed rollout.Tally
 	Keys   []string
 	// Deletes means that the keys are removed because their whole file is deleted.

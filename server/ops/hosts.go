@@ -132,7 +132,9 @@ func (s Services) changeHost(ctx context.Context, c Caller, ip string, list []Ho
 			return nil, err
 		}
 		state, offlineMs := w.stateOf(x.ID)
-		if kind == timeline.Drained || state == kind { // Record nothing for an instance that stays offline for another reason.
+		// Always record a drain. Record the end of a drain only if the instance is online afterwards, because it may also
+		// be offline for another reason.
+		if kind == timeline.Drained || state == kind {
 			a.OfHost, a.OfflineMs = true, offlineMs
 			done = append(done, a)
 		}

@@ -141,9 +141,9 @@ func (o Activity) Related(ctx context.Context, c Caller, i *timeline.Incident) (
 	return withoutImplied(summariesOf(c, list)), err
 }
 
-// LastChanged returns the most recently changed configuration that an incident's service uses, no matter how long before the incident it
-// was changed. atMs is 0 if the caller may view none of the service's configurations, or if one of them was changed after the incident
-// began.
+// LastChanged returns the most recently changed configuration that an incident's service uses, and the time of that
+// change, however long ago. It ignores configurations that the caller may not view. It returns zero values if none is
+// left, if the latest change came after the incident began, or if the caller may not view the service.
 func (o Activity) LastChanged(c Caller, i *timeline.Incident) (last config.Key, atMs int64) {
 	for _, k := range o.filesOf(i) {
 		if ms := o.d.Configs.Item(k).ChangedMs(); ms > atMs && c.views(k) {

@@ -13,14 +13,15 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 )
 
-// ConfigClients counts the clients of a configuration, including those that it has lost.
+// ConfigClients counts the clients of a configuration: the connected ones, and the lost ones, which disconnected after a
+// change and haven't returned.
 type ConfigClients struct {
 	Key config.Key
 	delivery.SyncCounts
 	// Lost is the total of Clients.Lost. It is not counted if Incomplete is set, because a node did not respond.
 	Lost       int
 	Incomplete bool
-	// LostAfterChange is the number of lost clients that a change had reached; see Loss.AfterChange.
+	// LostAfterChange is the part of Lost that was served a change before disconnecting; see Loss.AfterChange.
 	LostAfterChange int
 }
 

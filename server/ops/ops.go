@@ -55,7 +55,8 @@ type Deps struct {
 	Requests *review.Service
 
 	Rollouts *rollout.Service
-	// Observe is clusterquery.Nodes.Observe.
+	// Observe returns the clients on all nodes that subscribe to the configurations, with their service instances; see
+	// clusterquery.Nodes.Observe.
 	Observe func(context.Context, []config.Key, *config.GrayTarget) *rollout.Observation
 
 	Naming *naming.Registry
@@ -88,8 +89,8 @@ type Deps struct {
 	// CatchUp waits for the changes that other nodes have acknowledged, as Strong does. But in an outage, it gives up before a client's
 	// request would time out. It is nil on a standalone server.
 	CatchUp func(context.Context)
-	// CheckConfirmed returns an error if no leader has confirmed this node's data since the node started; see Configs.CheckConfirmed. It
-	// may be nil.
+	// CheckConfirmed returns an error if this node's data may be arbitrarily old, because no leader has confirmed since
+	// the node's start that the data is up to date. The field may be nil.
 	CheckConfirmed func() error
 	// Audit records an action that is no command of the journal, with the reason if it was refused.
 	Audit func(via string, r journal.AuditRecord, err error)

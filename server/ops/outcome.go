@@ -37,7 +37,8 @@ const (
 	HealthFailed   ChangeHealth = "failed"
 )
 
-// healthOrder lists the values from best to worst.
+// healthOrder lists the values of ChangeHealth from best to worst. A change of several files gets the worst of their
+// values.
 var healthOrder = []ChangeHealth{"", HealthNotChecked, HealthPassed, HealthChecking, HealthUnknown, HealthDegraded, HealthFailed}
 
 // ChangeStart says whether a running process has started with a change, and so has tested the values that are read only once.
@@ -76,9 +77,11 @@ type Outcome struct {
 	Failure *Failure
 	// Failures has one for each service that failed in the same way, including Failure.
 	Failures Story
-	// SuspectOf is an open failure without a likely cause that has the change among its suspects, nil for none.
+	// SuspectOf is an ongoing failure of a service that this change may have caused, or nil if there is none. Only
+	// failures for which no change has been identified as the likely cause count.
 	SuspectOf *Failure
-	// UndoConflicts means that later changes prevent the undo. It is only set for a change that has failed or is a suspect.
+	// UndoConflicts means that the change can't be undone, because later edits conflict with the undo. It is computed only
+	// if the change has caused a failure or is suspected of one.
 	UndoConflicts bool
 	// DeletesUsedFile means that undoing the change would delete a file that a running process has started with. For a failed
 	// change, it is enough that a process may have started with the file.
@@ -111,7 +114,8 @@ func (x *Outcome) IsBroken() bool {
 	return x.Health == HealthFailed && (x.Failure == nil || x.Failure.EndMs == 0)
 }
 
-// IsSuspect reports whether the change is a suspect of an open failure, or has lost clients without counting as failed.
+// IsSuspect reports whether the change may have done harm, although that isn't established. Either it is a possible cause
+// of an ongoing failure, or clients disconnected after it while its Health isn't HealthFailed.
 func (x *Outcome) IsSuspect() bool {
 	return x.SuspectOf != nil || x.Lost > 0 && x.Health != HealthFailed
 }
@@ -225,9 +229,11 @@ type outcomeBatch struct {
 	c       Caller
 	nowMs   int64
 	readers map[config.Key]*historyReader
-	// blamed has the results of traceBlamed, by history row.
+	// blamed caches the results of traceBlamed: the history of each change that is blamed for a failure or suspected of
+	// one. The key is the ID of the change's history row.
 	blamed map[int64]*fileTrace
-	// createsUsed and conflicts have the results of createdUsedFile and undoConflicts, by change set.
+	// These maps cache two answers for each change set: createsUsed says whether the set created a file that a running
+	// process may have started with, and conflicts says whether later changes prevent undoing the set.
 	createsUsed, conflicts map[string]bool
 	// later has the stages after each namespace. It is nil until it is needed.
 	later        map[string][]StageInfo
@@ -256,7 +262,8 @@ func (b *outcomeBatch) history(k config.Key) *historyReader {
 	return b.readers[k]
 }
 
-// outcomes combines the history of each change with what the nodes and the timeline know.
+// outcomes returns an Outcome for each change in `parts`. It combines the history of the change's files with the nodes'
+// client counts and the timeline's incidents.
 func (b *outcomeBatch) outcomes(ctx context.Context, parts []changeFiles) ([]Outcome, error) {
 	var all []*fileTrace
 	for _, files := range parts {
@@ -320,7 +327,8 @@ func (b *outcomeBatch) undoConflicts(ctx context.Context, v *config.Version) (bo
 		return row.GrayName != "" || configs.isLatest(&row) || b.c.allowReversal(auth.OfConfig(row.Key)) != nil
 	})
 	conflicts := slices.ContainsFunc(rows[:min(len(rows), maxTraced)], func(row config.Version) bool {
-		step, _ := configs.undoStep(ctx, b.c, &row) // the review of the undo explains an error, such as an expired version
+		// Ignore an error, such as an expired version. The user sees it later, in the preview of the undo.
+		step, _ := configs.undoStep(ctx, b.c, &row)
 		return step.Conflict
 	})
 	if v.Set != "" {
@@ -392,7 +400,8 @@ func (b *outcomeBatch) startOf(f *fileTrace) ChangeStart {
 	return ""
 }
 
-// phaseOrder ranks the phases. A change of several files gets the one that comes last here.
+// phaseOrder ranks the phases. If the files of a change are in different phases, the whole change gets the phase that
+// comes last in this list.
 var phaseOrder = []Phase{PhaseUnknown, PhaseUndone, PhaseStopped, PhaseRolledBack, PhaseSuperseded, PhasePublished, PhaseCanary, PhaseRollingOut, PhasePaused}
 
 // add merges the outcome of another file of the same change into x. Afterwards, x.Failures may list a service twice.

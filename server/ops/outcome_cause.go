@@ -91,13 +91,16 @@ func (o Outcomes) Kept(ctx context.Context, c Caller, change health.Blame) (bool
 	return true, nil
 }
 
-// hasValuesOf reports whether making the edits of a history row again would change nothing. It is false if that is unknown.
+// hasValuesOf reports whether the file's current content still contains the edits of the history row v. It tests this by
+// applying the edits again, which must change nothing. It returns false if it can't tell, for example because a version
+// has expired.
 func (o Outcomes) hasValuesOf(ctx context.Context, c Caller, v *config.Version) bool {
 	configs := Configs(o)
 	if configs.isLatest(v) {
 		return true
 	}
-	before, _ := configs.versionBefore(ctx, c, v) // it may have expired
+	// A version that can't be read, for example because it has expired from the history, is nil and handled below.
+	before, _ := configs.versionBefore(ctx, c, v)
 	after, _ := configs.readVersion(ctx, c, o.d.Configs.Versions.At, v.Key, v.GrayName, v.Revision)
 	if before == nil || after == nil || after.After == nil {
 		return false
@@ -140,7 +143,9 @@ func (o Outcomes) Undone(ctx context.Context, c Caller, change health.Blame) (bo
 	if err != nil || isPublishedAgain {
 		return false, err
 	}
-	counts, _ := o.d.Nodes.SyncCounts(ctx, keys) // the clients of a node that is down move to the others
+	// Ignore nodes that don't respond: the clients of a node that is down reconnect to the other nodes, and are counted
+	// there.
+	counts, _ := o.d.Nodes.SyncCounts(ctx, keys)
 	clients, received := 0, 0
 	for _, n := range counts {
 		clients += n.Listeners
@@ -189,7 +194,8 @@ type suspect struct {
 	rule canary.Rule
 }
 
-// received returns the newest row of each change that the failing instances got after they had been healthy without it.
+// received returns the changes that reached the failing instances between the time when they were known to work and their
+// failure, newest first. A change with several history rows, such as a rollout, is listed once, with its newest row.
 func (b suspectFinder) received(ctx context.Context, e *incidents.Evidence) (list []incidents.Change, _ error) {
 	sinceMs := e.RunningMs
 	if e.GoodStartMs != 0 {
@@ -279,7 +285,10 @@ func (b suspectFinder) inEffect(ctx context.Context, p filePeriod) (list []suspe
 		if err != nil {
 			return nil, err
 		}
-		isUndo := cancelled[v.NID] // the row that takes an undo back makes the change again
+		// The loop visits the oldest row first, so a row that is already marked as cancelled is the undo of an earlier
+		// change. If this undo was itself undone, the second undo makes the original change again, and must stay in the
+		// list.
+		isUndo := cancelled[v.NID]
 		if undo := traces[n].undo; undo != nil && undo.AtMs <= p.toMs && !isUndo {
 			cancelled[v.NID] = true
 			cancelled[undo.NID] = true
@@ -330,7 +339,8 @@ func (b suspectFinder) suspectOf(ctx context.Context, v, first *config.Version) 
 	return s, err
 }
 
-// traceBlamed calls trace for a change that is the likely cause or a suspect of a failure, and caches the result.
+// traceBlamed looks up in the history what became of a change that is blamed for a failure or suspected of one, such as
+// whether it was undone. It caches the result.
 func (b *outcomeBatch) traceBlamed(ctx context.Context, blame *health.Blame) (*fileTrace, error) {
 	if f := b.blamed[blame.NID]; f != nil {
 		return f, nil
@@ -396,12 +406,14 @@ func (o Outcomes) Suspects(ctx context.Context, c Caller, i *timeline.Incident) 
 
 // blamedRow returns the history row of a blamed change, nil if it has expired.
 func (o Outcomes) blamedRow(ctx context.Context, blame *health.Blame) (*config.Version, error) {
-	rows, err := o.d.Configs.Queries.HistoryAfter(ctx, blame.NID-1, 1) // unlike HistoryRow, it reads no content
+	// Use HistoryAfter to read this one row, because HistoryRow would also load the file's content.
+	rows, err := o.d.Configs.Queries.HistoryAfter(ctx, blame.NID-1, 1)
 	if len(rows) == 0 {
 		return nil, err
 	}
 	v := rows[0].Version()
-	if v.NID != blame.NID || v.Key != blame.Key { // an external database can reuse IDs
+	// Compare the key, too, because an external database can reuse the ID of a deleted row for another file.
+	if v.NID != blame.NID || v.Key != blame.Key {
 		return nil, err
 	}
 	return &v, nil

@@ -11,13 +11,15 @@ import (
 // changeClients collects the files of a change that have clients, so that a client of several files can be counted once.
 type changeClients struct {
 	versions []delivery.FileVersion
-	// lost has the disconnected clients whose process is known. mostMissing is the largest number of disconnected clients of any one
-	// file. Both are needed because the nodes count only connected clients.
+	// lost and mostMissing are two lower bounds for the number of the change's clients that have disconnected;
+	// countClientsOnce uses the larger. lost has the disconnected clients, of all files, that could be identified.
+	// mostMissing is the largest number of disconnected clients of any one file.
 	lost        map[process.ID]bool
 	mostMissing int
 }
 
-// add includes the outcome of one file.
+// add records the version and the disconnected clients of one file of the change, whose outcome is x. It skips a file
+// without clients.
 func (c *changeClients) add(x *Outcome, d *clusterquery.Delivery) {
 	if x.Clients+x.OnCanary == 0 {
 		return
@@ -25,7 +27,9 @@ func (c *changeClients) add(x *Outcome, d *clusterquery.Delivery) {
 	c.versions = append(c.versions, delivery.FileVersion{Key: x.Last.Key, Canary: x.Last.GrayName})
 	missing := x.Clients - d.Versions[x.Last.GrayName].Listeners
 	c.mostMissing = max(c.mostMissing, missing)
-	if missing < len(d.LostClients) { // some of them were served another version
+	// If d.LostClients has more clients than this version is missing, some of them were served another version of the
+	// file. The list doesn't say which, so don't use it.
+	if missing < len(d.LostClients) {
 		return
 	}
 	if c.lost == nil {

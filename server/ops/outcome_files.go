@@ -6,21 +6,23 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
-// maxTraced limits the number of files of one change for which each kind of history lookup is made, such as the search for
-// promotions.
+// maxTraced limits the history lookups for a change of many files. Each kind of lookup, such as the search for promotions,
+// is made for at most this many of the files.
 const maxTraced = 20
 
 // changeFiles has the files of one change that the caller may view. An import can have thousands, so the files that
 // can't affect its outcome are only counted.
 type changeFiles struct {
 	read []*fileTrace
-	// unread has the files that readFiles skipped. Their version is still the published one, so they affect the outcome only if
-	// clients use them.
+	// unread has the files whose history readFiles didn't read, to save time. They haven't been changed again since, so
+	// they affect the change's outcome only if clients use them.
 	unread []*Version
 }
 
-// readFiles traces enough of `versions`, the files of one change, to find the change's phase and promotions. Of the versions that
-// are canaries or no longer current, it ignores all but the first maxTraced.
+// readFiles reads the history of the files of one change, to find the change's phase and the stages to which it was
+// promoted. `versions` has the version that the change created in each file. For a large change, it saves work in two
+// ways. Once the result is clear, it puts the versions that are still current into files.unread. Of the canaries and the
+// replaced versions, it reads the first maxTraced and omits the others.
 func (b *outcomeBatch) readFiles(ctx context.Context, versions []Version) (files changeFiles, _ error) {
 	traced := 0
 	isPublished, isPromoted := false, false
@@ -53,8 +55,8 @@ func (b *outcomeBatch) readFiles(ctx context.Context, versions []Version) (files
 	return files, b.dropPartialPromotions(ctx, files.read)
 }
 
-// readUsedFiles traces the files in files.unread that clients may use, and moves them to files.read. b.effects must already be
-// set.
+// readUsedFiles reads the history of each file in files.unread that may have clients, and moves the file to files.read.
+// b.effects, which says which files have clients, must already be set.
 func (b *outcomeBatch) readUsedFiles(ctx context.Context, files *changeFiles) error {
 	unused := files.unread[:0]
 	for _, v := range files.unread {
@@ -81,7 +83,7 @@ func (b *outcomeBatch) mayBeUsed(k config.Key) bool {
 	return mayHaveClients || hadClients || hasCanary
 }
 
-// keysOfChanges returns the key of each file once.
+// keysOfChanges returns the configuration keys of all files in the changes, without duplicates.
 func keysOfChanges(changes []changeFiles) []config.Key {
 	size := 0
 	for _, files := range changes {

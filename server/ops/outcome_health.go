@@ -117,7 +117,9 @@ func (b *outcomeBatch) failuresNaming(ctx context.Context, f *fileTrace) (caused
 				continue
 			}
 			revision, canary := blame.Revision, blame.Canary
-			if canary != "" { // it may have had further stages since
+			// The blamed canary may since have been widened or published to all clients, so compare f with its latest
+			// step.
+			if canary != "" {
 				course, err := b.traceBlamed(ctx, &blame)
 				if err != nil {
 					return nil, nil, err
@@ -170,7 +172,9 @@ func (f *Failure) outlasts(other *Failure) bool {
 func (b *outcomeBatch) addHealth(ctx context.Context, x *Outcome, f *fileTrace) (err error) {
 	x.Failures, x.SuspectOf, err = b.failuresNaming(ctx, f)
 	if x.Failures == nil && f.last.GrayName == "" && x.Lost <= b.lostInIncidents(&f.last) {
-		x.Lost = 0 // incidents account for these clients, and don't name this change as their likely cause
+		// Don't count the disconnected clients against this change. Incidents explain all of them, and none of these
+		// incidents has this change as its likely cause.
+		x.Lost = 0
 	}
 	for _, failure := range x.Failures {
 		if x.Failure == nil || failure.outlasts(x.Failure) {
@@ -179,7 +183,9 @@ func (b *outcomeBatch) addHealth(ctx context.Context, x *Outcome, f *fileTrace) 
 	}
 	othersRunWithIt := x.Received > 0 && x.Phase == PhasePublished
 	switch {
-	case x.Lost > 0 && othersRunWithIt && x.Failure == nil && !f.failed: // the lost clients may have been killed
+	case x.Lost > 0 && othersRunWithIt && x.Failure == nil && !f.failed:
+		// Some clients have disconnected, but others still run with the change, and no failure is blamed on it. The
+		// disconnected clients may have been killed for an unrelated reason.
 		x.Health = HealthUnknown
 	case x.Lost > 0 && x.Failure != nil && x.Failure.EndMs != 0:
 		x.Health, x.Failure, x.Failures = HealthFailed, nil, nil

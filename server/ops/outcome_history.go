@@ -15,7 +15,8 @@ type fileTrace struct {
 	firstMs int64
 	first   *config.Version
 	last    config.Version
-	// nids has the IDs of the change's history rows, as far as they were read.
+	// nids has the IDs of the change's history rows that trace has read. A rollout, for example, has one row for each
+	// step.
 	nids  []int64
 	phase Phase
 	// undo is the history row that reverted the change or ended its canary, or nil.
@@ -25,8 +26,9 @@ type fileTrace struct {
 	promoted []config.Version
 }
 
-// trace follows a change through the history of its file. It queries the database only for a stage of a canary, a
-// deletion, or a version that is no longer current.
+// trace finds out from a file's history what became of the change v: when it began, which phase it is in, and whether it
+// was undone. It queries the database only if v is a step of a canary release, a deletion, or a version that has been
+// replaced.
 func (b *outcomeBatch) trace(ctx context.Context, v config.Version) (*fileTrace, error) {
 	f := &fileTrace{firstMs: v.AtMs, first: &v, last: v, nids: []int64{v.NID}, phase: PhasePublished}
 	if r := b.rolloutOfCurrent(&v); r != nil {
@@ -58,8 +60,9 @@ func (b *outcomeBatch) trace(ctx context.Context, v config.Version) (*fileTrace,
 	return f, nil
 }
 
-// rolloutOfCurrent returns the rollout that published v, if v comes from Outcomes.Current and a service uses its file. Otherwise
-// it returns nil. Such a version lacks the ID of its history row, so only the rollout says when the change began.
+// rolloutOfCurrent returns the rollout that published v, or nil. It is meant for the versions from Outcomes.Current, which
+// have no history row ID, so that only their rollout can say when the change began. It returns nil if v has such an ID, or
+// if no service uses the file.
 func (b *outcomeBatch) rolloutOfCurrent(v *config.Version) *rollout.Record {
 	if v.NID != 0 || len(b.d.Timeline.Users(v.Key)) == 0 {
 		return nil
@@ -170,8 +173,9 @@ func (b *outcomeBatch) addPromotions(ctx context.Context, f *fileTrace) error {
 	return nil
 }
 
-// dropPartialPromotions removes a promotion from the `promoted` lists of `files` if some key of the change still awaits promotion
-// to that stage. All files must belong to one change.
+// dropPartialPromotions makes a change count as promoted to a stage only if all of it was promoted. For example, if the
+// change edited two keys and one still awaits promotion to Production, it removes Production from each file's `promoted`
+// list. All files must belong to one change.
 func (b *outcomeBatch) dropPartialPromotions(ctx context.Context, files []*fileTrace) error {
 	if !slices.ContainsFunc(files, func(f *fileTrace) bool { return f.promoted != nil }) {
 		return nil

@@ -143,8 +143,9 @@ func overlapWith(file config.Key, settings []format.Setting, before, after map[s
 	return overlap
 }
 
-// spelledLike filters the old and the new values of a property down to the values whose key is spelled exactly like the key of s. If either
-// version lacks that spelling, it returns both lists unfiltered.
+// spelledLike handles a property that a file spells in several ways, such as max-size and maxSize. `before` and `after`
+// have the property's entries in the old and the new content. It returns only the entries whose key is spelled like that
+// of s, or both lists unfiltered if either lacks that spelling.
 func spelledLike(s format.Setting, before, after []format.Setting) (old, now []format.Setting) {
 	isOther := func(own format.Setting) bool { return own.Field != s.Field }
 	old, now = slices.DeleteFunc(slices.Clone(before), isOther), slices.DeleteFunc(slices.Clone(after), isOther)

@@ -56,8 +56,9 @@ func (o Configs) OwnEdits(ctx context.Context, c Caller, most int) (list []OwnEd
 	if unsearchedMs == 0 || len(list) == most {
 		return list
 	}
-	// The search reads all configurations, so its result is cached for the current minute. It is repeated sooner only if edits from within
-	// this minute are needed.
+	// The history query didn't reach the edits before unsearchedMs, so get these from singleEdits. That reads all
+	// configurations, so its result is cached for the current minute. If unsearchedMs is within this minute, it is part of
+	// the cache key, because an earlier result could lack the edits up to that time.
 	minuteMs := o.d.Clock.Now().Truncate(time.Minute).UnixMilli()
 	search := func() []OwnEdit { return o.singleEdits(user) }
 	for _, edit := range o.d.oldEdits.get(uint64(minuteMs), search, user, max(unsearchedMs, minuteMs)) {

@@ -203,7 +203,9 @@ func (o Clients) peaks(ctx context.Context, wanted func(naming.Key) bool) (map[n
 	peaks := map[naming.Key]int{}
 	lastMs := map[naming.Key]int64{}
 	isNew := map[naming.Key]bool{}
-	countedMs := cmp.Or(o.CountedMs(), endOfTime) // Ignore clients that are newer than the cached list, or they would seem to have vanished.
+	// The list of current clients may be cached. Ignore events after it was collected, or the peak would include new
+	// clients that the list lacks, and these would seem to have disconnected.
+	countedMs := cmp.Or(o.CountedMs(), endOfTime)
 	for _, m := range minutes {
 		for i := range m.Events {
 			e := &m.Events[i]
@@ -229,8 +231,8 @@ func (o Clients) peaks(ctx context.Context, wanted func(naming.Key) bool) (map[n
 // Peak is the highest number of clients that an application had in one namespace within the last hour.
 type Peak struct {
 	Clients int
-	// WasIdle means that the clients used no configuration or service in this namespace. They were counted here only until they subscribed
-	// in another namespace.
+	// WasIdle means that the application's clients were connected, but used no configuration or service in this namespace.
+	// That happens, for example, before they first subscribe in another namespace.
 	WasIdle bool
 }
 

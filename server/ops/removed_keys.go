@@ -22,8 +22,8 @@ import (
 // laterDocument matches the prefix, such as "---[1].", that a flattened key has if it isn't in the first document of its file.
 var laterDocument = regexp.MustCompile(`^---\[\d+\]\.?`)
 
-// removedKeys returns the keys that `before` has and `after` lacks, or nil if either content can't be parsed. A list is one key, because
-// Spring replaces it as a whole.
+// removedKeys returns the keys that have a non-empty value in `before` and are missing from `after`. It returns nil if
+// either content is secret or can't be parsed. A list is one key, because Spring replaces it as a whole.
 func removedKeys(before, after Content) (keys []string) {
 	if before.v == nil || before.IsSecret() || after.IsSecret() {
 		return nil
@@ -64,7 +64,8 @@ func isJava(c delivery.Client) bool {
 // old values. It gives no warning for a restore, a step of a rollout, or a request through the APIs of Nacos.
 func (o Configs) keptValues(ctx context.Context, by *authority, ch *candidate) []Disturbance {
 	c := by.caller
-	isUnread := by.rollout != nil || c.usesNacosAPI() // No person would see the warning.
+	// No person would see a warning about a step of a rollout, or about a request through the APIs of Nacos.
+	isUnread := by.rollout != nil || c.usesNacosAPI()
 	isNoEdit := ch.restores || ch.continues != ""
 	if isUnread || isNoEdit || o.d.Nodes == nil {
 		return nil
@@ -73,7 +74,8 @@ func (o Configs) keptValues(ctx context.Context, by *authority, ch *candidate) [
 	if ch.promotes || o.current(ch.Key, receivers).v == nil {
 		receivers = ""
 	}
-	if ch.StopsCanary() && receivers == "" { // The canary has already ended.
+	// Stopping a canary that has already ended removes no keys.
+	if ch.StopsCanary() && receivers == "" {
 		return nil
 	}
 	var after Content
@@ -90,7 +92,8 @@ func (o Configs) keptValues(ctx context.Context, by *authority, ch *candidate) [
 	startsCanary := !ch.changesPublished() && ch.Rollout == nil && receivers == ""
 	ctx, cancel := context.WithTimeout(ctx, recallTimeout) // An unresponsive node must not delay an undo.
 	defer cancel()
-	deletes := ch.Remove && !ch.StopsCanary() // a deletion also ends the canaries
+	// Deleting a file also ends its canaries, so a deletion affects the clients of all versions.
+	deletes := ch.Remove && !ch.StopsCanary()
 	var addresses []string
 	for _, l := range o.d.Nodes.OfConfig(ctx, ch.Key) {
 		isSkipped := startsCanary && !ch.Gray.Rule.Matches(canary.Client{IP: l.Client.IP, Tag: l.Client.Tag, Labels: l.Client.Labels})

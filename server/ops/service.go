@@ -261,7 +261,9 @@ func (w ServiceWriter) SetOverride(ctx context.Context, id naming.InstanceID, p 
 	}
 	done, err := w.observe(id, set)
 	done.Limit = programLimit
-	if w.by.IP == id.IP { // The application changes its own instance, as before a shutdown. That is no operator's action.
+	// A request from the instance's own IP address presumably comes from the application itself, for example before it
+	// shuts down. Don't record it in the timeline as an operator's action.
+	if w.by.IP == id.IP {
 		done.List = nil
 	}
 	Activity{w.d}.store(ctx, done)

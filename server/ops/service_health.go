@@ -57,7 +57,7 @@ func (l ServiceList) Health(ctx context.Context) map[naming.Key]ServiceHealth {
 	return all
 }
 
-// Passed returns the services in the list that have passed a health check.
+// Passed returns the services that the caller may read and that have instances that pass their health checks.
 func (l ServiceList) Passed(ctx context.Context) map[naming.Key]bool {
 	passed := l.d.Nodes.Passed(ctx)
 	if keep := l.readable("", nil); keep != nil {

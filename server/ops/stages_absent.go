@@ -16,8 +16,9 @@ import (
 // system that the archive comes from, or the archive is incomplete; Nacre can't tell which. So the file isn't deleted, but the import's
 // result lists it, and a promotion asks before it creates the file in the next stage.
 
-// absences returns a digest (see absenceMark) for each file that was missing from the latest import into a namespace. The digests share
-// their storage with the Keep decisions of promotions, under an empty data ID, which no real file can have.
+// absences returns a digest (see absenceMark) for each file that was missing from the latest import into a namespace. The
+// digests reuse the store for the differences between stages that users chose to keep. They are stored there under an
+// empty data ID, which no real file can have.
 func (o Stages) absences(namespace string) review.Kept {
 	whole := config.Key{Namespace: namespace}
 	return o.d.Requests.Kept(whole, whole)
@@ -74,7 +75,8 @@ func (o Stages) FinishImport(ctx context.Context, c Caller, namespace string, ar
 	if !o.IsSource(Caller{d: o.d, mode: system}, namespace) { // Check as the system, because the importing user may not see the next stage.
 		return nil, nil
 	}
-	if err := o.d.Strong(ctx); err != nil { // other nodes may have received parts of the import
+	// Other nodes may have handled parts of the import, so wait until this node has applied their writes.
+	if err := o.d.Strong(ctx); err != nil {
 		return nil, err
 	}
 	return o.Absent(c, namespace, archive), o.storeAbsences(ctx, c, namespace, o.filesOutside(c, namespace, archive))

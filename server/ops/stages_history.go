@@ -27,7 +27,7 @@ type MaskedHistory struct {
 	// Changes[i] is the change that created Texts[i], without its MD5, or the zero value if that change is unknown. Pass a change through
 	// Caller.Shown before a user sees it.
 	Changes []Version
-	// Oldest is the oldest history row that was used, 0 for none.
+	// Oldest is the ID of the oldest history row that was read, or 0 if the file has no history.
 	Oldest int64
 	// CutMs is set if the history was too long to read completely: the versions before this time were left out. Otherwise it is 0.
 	CutMs int64
@@ -68,7 +68,9 @@ type heldVersion struct {
 // heldVersions returns the distinct contents that history rows have, oldest first, and then the current one. The row of
 // an insert has the content after it, and all others the one before.
 func heldVersions(now *Config, newestFirst []config.Revision) (list []heldVersion) {
-	var change Version // the change that created the next content to be added
+	// `change` describes who created the content that the next call of `add` appends, and when. It is zero if that is
+	// unknown.
+	var change Version
 	add := func(row *config.Revision, md5 string) {
 		if len(list) == 0 || md5 == "" || list[len(list)-1].md5 != md5 {
 			list = append(list, heldVersion{md5: md5, change: change})

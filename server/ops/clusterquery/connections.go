@@ -43,7 +43,8 @@ type Connections struct {
 	List    []Connection
 	Usages  []Usage
 	Missing []MissingNode
-	// KeptMs is when the connections were collected, if there are so many that the result is cached for later calls. Otherwise it is 0.
+	// KeptMs is 0 unless this result is cached for later calls, which happens only if there are very many connections. It
+	// is then the time at which they were collected.
 	KeptMs int64
 }
 

@@ -75,7 +75,8 @@ type effectsRequest struct {
 	List bool
 	// AllPasses asks which instances pass their health checks in all services, rather than only in the services that use Keys.
 	AllPasses bool `json:",omitzero"`
-	// Audiences asks for the clients of each list of versions. Nodes of earlier releases ignore it.
+	// Audiences has lists of file versions, such as the files of one change. For each list, the node counts the distinct
+	// clients that it serves any of these versions. Nodes that run an earlier release of Nacre ignore this field.
 	Audiences [][]delivery.FileVersion `json:",omitzero"`
 	// Revision is the last revision on the requesting node.
 	Revision uint64
@@ -110,7 +111,8 @@ func (n *Nodes) Passed(ctx context.Context) map[naming.Key]bool {
 	return passed
 }
 
-// Audiences counts the clients of each list of versions. It returns nil unless all nodes have counted theirs.
+// Audiences counts, for each list of file versions, the clients in the cluster that are served any version in the list. A
+// client that subscribes to several of the files counts once. The result is nil if any node doesn't send its counts.
 func (n *Nodes) Audiences(ctx context.Context, lists [][]delivery.FileVersion) []delivery.Audience {
 	if len(lists) == 0 {
 		return nil

@@ -18,7 +18,8 @@ type healthQuestions struct {
 	departures Question[empty, []delivery.Departures]
 	exchange   Question[health.Instance, *health.Exchange]
 	delay      Question[string, rollout.Delay]
-	// latest and delays are nil unless this node is the leader.
+	// latest has the newest health reports of the services, and delays has the reasons why rollouts are late, by rollout
+	// ID. Both are nil unless this node is the leader.
 	latest atomic.Pointer[[]health.Report]
 	delays atomic.Pointer[map[string]rollout.Delay]
 }

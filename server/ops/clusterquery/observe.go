@@ -180,7 +180,8 @@ type Delivery struct {
 	// LostOf counts them by the version that they were served, and LostClients names them.
 	LostOf      map[string]int
 	LostClients []process.ID
-	// LostSpared counts the lost listeners that the last change didn't affect, because it only concerned a canary for other clients.
+	// LostSpared is the part of Lost that the last change can't have caused: the change was to a canary, and these
+	// listeners weren't in that canary.
 	LostSpared int
 	// LostEarlier is the number of listeners that the change before the last one has lost, of which Back have returned.
 	LostEarlier, Back int

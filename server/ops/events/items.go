@@ -67,7 +67,8 @@ type Describer struct {
 	Exists    func(config.Key) bool
 	// Request returns nil for an unknown number.
 	Request func(uint64) *review.Request
-	// Related sets the fields LikelyCause, Suspects and Related of an incident's item.
+	// Related adds to the notification item of an incident the configuration changes that may have caused the incident. It
+	// sets the item's fields LikelyCause, Suspects and Related.
 	Related func(context.Context, *timeline.Incident, *notify.Item) error
 }
 

@@ -456,9 +456,10 @@ func (w *Watcher) catchUp(ctx context.Context) error {
 	return nil
 }
 
-// queueEvents queues one message to a target for each type of event. Failed requests get a separate message. Changes that skipped an
-// approval get as many separate messages as are needed to show each user and reason. Each item with advice also gets its own message,
-// because a chat service would cut off the advice of later items.
+// queueEvents groups the events that the target t has selected into messages, and queues these. Events of the same type
+// and phase share a message, with three exceptions. Change requests that failed are grouped separately. So are changes
+// that skipped an approval, which get as many messages as are needed to show each user and reason. An event with advice
+// for the operator gets its own message, because a chat service would cut the advice off in a long one.
 func (w *Watcher) queueEvents(ctx context.Context, u *notify.Update, t *notify.Target, events []event) error {
 	var all []*notify.Message
 	type class struct {

@@ -16,12 +16,15 @@ import (
 // which checks the service's instances normally pass.
 func (r *Recorder) inheritBaseline(k naming.Key, t *tracker, open *timeline.Incident) {
 	stored := r.cfg.Timeline.Subject(k).Baseline
-	if t.endedMs > r.cfg.Timeline.Head().AtMs { // A user has dismissed the incident since the baseline was stored.
+	// Ignore the stored baseline if a user has dismissed the service's incident since the baseline was stored.
+	if t.endedMs > r.cfg.Timeline.Head().AtMs {
 		stored = timeline.Baseline{}
 	}
 	t.examination = &examination{baseline: stored.Checks, exceptions: maps.Clone(stored.Exceptions)}
 	t.baseline.Query = cmp.Or(t.baseline.Query, health.Down)
-	if open != nil && open.Cause == timeline.FailedChecks { // The incident shows that the checks once passed under an earlier leader.
+	// Failed health checks start an incident only if they passed before. So such an incident shows that the service's
+	// health endpoint is normally up.
+	if open != nil && open.Cause == timeline.FailedChecks {
 		t.baseline = health.Checks{Endpoint: health.Up}
 		t.wasReported = true
 	}
@@ -52,7 +55,9 @@ func (r *Recorder) newExamined(nowMs int64, t *tracker, i *health.Instance, isFi
 // instances must not start a new incident.
 func (t *tracker) baselineToStore(nowMs int64, hasIncident bool) (b timeline.Baseline) {
 	b.Checks.Learn(t.baseline)
-	if t.baseline.Query == health.Unusable { // This is normal: a Prometheus query for errors has no data until the first error.
+	// Store that the service's Prometheus query returns no usable data. That is a normal state, because a query for errors
+	// has no data until the first error occurs.
+	if t.baseline.Query == health.Unusable {
 		b.Checks.Query = health.Unusable
 	}
 	anyPassed := b.Checks != health.Checks{}

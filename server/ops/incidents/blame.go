@@ -44,7 +44,9 @@ func (r *Recorder) findSuspects(ctx context.Context, failures []*failure, eviden
 				f.undos = append(f.undos, change.Blame)
 			}
 		}
-		if len(f.undos) == len(f.suspects) { // All suspects are undos, and blaming them would suggest republishing an undone change.
+		// If every suspected change only undid an earlier change, suspect none. Blaming an undo would suggest that the
+		// user should publish the undone change again.
+		if len(f.undos) == len(f.suspects) {
 			f.suspects, f.undos = nil, nil
 		}
 	}
@@ -253,7 +255,8 @@ func (r *Recorder) awaitGoodStart(ctx context.Context, nowMs int64, t *tracker, 
 type archivedIncident struct {
 	timeline.Incident
 	atMs int64
-	// comparedMs is the time of the last successful instance start for which the suspects were already reviewed.
+	// comparedMs is the registration time of the last successfully started instance that clearArchived has used to rule
+	// out suspects of this incident. It prevents repeating that work for the same instance.
 	comparedMs int64
 }
 
@@ -324,8 +327,9 @@ func (r *Recorder) awaitedStories(nowMs int64, list []*timeline.Incident) map[st
 		if story == "" || ageMs >= 2*health.FailAfter.Milliseconds() {
 			awaited[story] = false
 		} else if _, known := awaited[story]; !known {
-			// Wait if the incident has no likely cause and is younger than promptTime, which a short RecorderConfig.Delay
-			// allows. Another service may still fail, and so show which suspected change is the cause.
+			// Delay an incident that has no likely cause and is younger than promptTime: another service may still fail,
+			// and so show which suspected change is the cause. An incident can only be this young if RecorderConfig.Delay
+			// is short.
 			isUndecided := i.Blame == nil && ageMs < promptTime.Milliseconds()
 			awaited[story] = isUndecided || slices.ContainsFunc(i.Named(), hasFailingUser)
 		}

@@ -13,8 +13,8 @@ import (
 type Evidence struct {
 	Service  naming.Key
 	FailedMs int64
-	// RunningMs is the start of the period in which to look for changes. It is when the oldest failing instance registered, but
-	// at most suspectTime before the failure.
+	// RunningMs is when the oldest failing instance registered, but at most suspectTime before the failure. The search for
+	// changes starts at this time, or at GoodStartMs if that is set and earlier.
 	RunningMs int64
 	// GoodStartMs is set if the instances fail during startup. It is the time of the service's last successful start. Otherwise it is 0.
 	GoodStartMs int64
@@ -68,7 +68,9 @@ type runs struct {
 	// failed has the latest instances that failed, and `withdrawn` has the latest instances that deregistered cleanly. Both lists have the
 	// oldest first.
 	failed, withdrawn []endedRun
-	// goodStartMs is the registration time of the latest instance that started successfully, or 0 if there is none.
+	// goodStartMs is the registration time of the latest instance that started successfully, or 0 if there is none. While
+	// the service has a failure that isn't stored as an incident yet, instances that registered after it began don't
+	// count.
 	goodStartMs int64
 	// lastPassed is the latest instance that started successfully. Unlike goodStartMs, it also counts instances that registered after the
 	// current failure began.
@@ -93,7 +95,9 @@ func (t *tracker) noteTurnover(nowMs int64, c *naming.Turnover) {
 			if t.examination != nil && t.instances[address] != nil {
 				x = t.instances[address]
 			}
-			if x.failingMs == 0 { // An instance that was failing its checks has already been recorded.
+			// Skip an instance that was failing its health checks, because it was recorded as failed when the checks began
+			// to fail.
+			if x.failingMs == 0 {
 				r := t.runs.ended(nowMs, address, i.IP, x)
 				r.deregistered = deregistered
 				r.passedLastCheck = t.examination != nil && t.baseline.Endpoint == health.Up && !t.hasVerdict(address)
@@ -124,7 +128,9 @@ func (t *tracker) notePasses(nowMs int64, u unconfirmed) {
 			if r.arrivedMs > t.runs.lastPassed.arrivedMs {
 				t.runs.lastPassed = r
 			}
-			if t.loss == nil || r.arrivedMs < t.loss.StartMs { // An instance that started after the failure may have got the reverted content.
+			// Changes before goodStartMs count as harmless, so don't advance it for an instance that registered after the
+			// failure began. That instance may be healthy only because the harmful change was undone in the meantime.
+			if t.loss == nil || r.arrivedMs < t.loss.StartMs {
 				t.runs.goodStartMs = max(t.runs.goodStartMs, r.arrivedMs)
 			}
 		}

@@ -49,7 +49,8 @@ type examination struct {
 	// hasInherited means that an earlier leader has seen the service pass a health check. wasReported means that an earlier leader opened
 	// an incident for failed checks, which was still open when this leader took over.
 	hasInherited, wasReported bool
-	// exceptions has the entries of the stored timeline.Baseline whose instances this leader hasn't seen yet.
+	// exceptions has the expected check results, by address, of the instances whose failed checks an earlier leader had
+	// already accepted; see timeline.Baseline. An entry is removed when this leader first sees its instance.
 	exceptions map[string]health.Checks
 	// undecided means that an instance whose check is needed has no answer.
 	undecided bool

@@ -10,8 +10,8 @@ import (
 // This file decides which changes are blamed for a failure. Its functions depend only on their arguments.
 
 const (
-	// promptTime is the longest time between a change and the failure of a running instance for which the timing can make the
-	// change the likely cause. Services that fail within this time of each other count as failing together.
+	// promptTime is how soon after a change a running instance must fail for the timing to count as evidence that the
+	// change caused the failure. Also, services that fail within promptTime of each other count as failing together.
 	promptTime = health.FailAfter
 	// suspectTime is the longest time between a change and the failure of a running instance for which the change can be
 	// suspected as the cause.
@@ -58,7 +58,9 @@ func (f *failure) isSuspect(change health.Blame) bool {
 // followsPromptly reports whether an instance that was running when `change` was made failed within promptTime after it.
 func (f *failure) followsPromptly(change health.Blame) bool {
 	return slices.ContainsFunc(f.instances, func(r endedRun) bool {
-		wasRestarted := r.deregistered && f.cannotStart // A person stopped the instance, so the timing says nothing about the change.
+		// If the instance shut down cleanly and new ones can't start, it was presumably restarted on purpose. The time of
+		// its shutdown is then no evidence against the change.
+		wasRestarted := r.deregistered && f.cannotStart
 		return !wasRestarted && r.endedWithin(promptTime, change.AtMs)
 	})
 }
@@ -128,7 +130,9 @@ func likelyCauses(failures []*failure) []*health.Blame {
 			isLikely[c.Change] = true
 		case f.cannotStart && first == nil:
 			firstFailedStart[c.Change] = f
-		case f.cannotStart: // Two different applications can't start, which a broken build of one of them wouldn't explain.
+		case f.cannotStart:
+			// A second service can't start after the same change. Blame the change, unless the two services share an IP
+			// address: they may then be one application, whose build could be broken.
 			isLikely[c.Change] = !f.sharesAddressWith(first)
 		}
 	}
@@ -165,8 +169,10 @@ func bestSuspects(failures []*failure) []*health.Blame {
 	return best
 }
 
-// bestSuspect returns the suspected change that fits the failure best, or nil if none stands out. It considers only the changes that would
-// explain the largest number of failing services. `explains` returns that number for a change.
+// bestSuspect returns the suspected change that fits the failure best, or nil if none stands out. The candidates are the
+// suspects, other than undos, that would explain the most failing services; `explains` returns that number for a change. A
+// candidate wins if it is the only one made right before an instance failed. If instances can't start, a sole candidate
+// wins no matter how long before the failure it was made.
 func (f *failure) bestSuspect(explains func(health.Blame) int) *health.Blame {
 	best := slices.DeleteFunc(slices.Clone(f.suspects), func(s health.Blame) bool { return slices.Contains(f.undos, s) })
 	most := 0

@@ -209,7 +209,9 @@ func (r *Recorder) track(nowMs int64, changes map[naming.Key]*naming.Turnover) {
 			asked += t.asked
 		} else {
 			c = cmp.Or(c, &naming.Turnover{After: t.serving})
-			if t.failing > 0 { // This node no longer runs the checks. Forget the loss, or it would look like a recovery.
+			// This node isn't the leader anymore, so it stops running health checks, and the failing instances will look
+			// healthy to it. Forget their failure, so that this isn't mistaken for a recovery.
+			if t.failing > 0 {
 				t.loss, t.confirmed = nil, false
 			}
 			t.examination = nil
@@ -460,7 +462,9 @@ func (r *Recorder) startIncidents(ctx context.Context, b *batch) error {
 			t.settle(b.nowMs)
 			continue
 		}
-		if awaited[i.Story()] && !t.hasRecovered(i) { // Don't delay a loss that seems to have recovered, or dropStored might discard it unrecorded.
+		// Delay the incident while more services may fail for the same cause, but not if its service seems to have
+		// recovered. dropStored forgets recovered failures, so the incident might never be stored.
+		if awaited[i.Story()] && !t.hasRecovered(i) {
 			continue
 		}
 		i.StartMs = t.shownStart(i)

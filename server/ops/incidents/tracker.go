@@ -125,7 +125,8 @@ func (t *tracker) change(nowMs int64, serving, failing, left int) {
 	t.left.take(t.lost.take(gained))
 }
 
-// dropLosses removes up to n lost instances from the count that tracker.change has just recorded for the time nowMs.
+// dropLosses subtracts up to n from the number of instances that were recorded as lost at nowMs. It is used for instances
+// that an incident has already counted, so that they don't start a second incident.
 func (t *tracker) dropLosses(nowMs int64, n int) {
 	last := len(t.lost) - 1
 	if last < 0 || t.lost[last].atMs != nowMs {
@@ -264,7 +265,9 @@ func (t *tracker) noteStored(nowMs int64, i *timeline.Incident) {
 // isNew reports whether the loss of instances `next` is a separate outage, rather than a fluctuation within the incident that is already
 // open.
 func (t *tracker) isNew(open, next *timeline.Incident) bool {
-	if next.StartMs-open.StartMs < health.FailureWindow.Milliseconds() { // Failures this close are one incident, unless a newer change caused the second.
+	// Two failures that begin within health.FailureWindow are one incident, unless the second is blamed on another change
+	// that was made after the first began.
+	if next.StartMs-open.StartMs < health.FailureWindow.Milliseconds() {
 		return next.Blame != nil && next.Blame.AtMs > open.StartMs && !next.SharesCause(open)
 	}
 	deeper := t.loss.Before-t.loss.Lost < open.Before-open.Lost
@@ -273,9 +276,10 @@ func (t *tracker) isNew(open, next *timeline.Incident) bool {
 	return deeper || changed || wasSteady && !t.isRelapse(open)
 }
 
-// shownStart returns the start time to store for a new incident. If a health check began to fail at most promptTime before
-// loss.StartMs, it returns that time, which the console has already shown. It returns loss.StartMs otherwise, and also if
-// another incident or a suspected change came after that check.
+// shownStart returns the start time to store for a new incident. That is normally loss.StartMs. But if the first instance
+// began to fail its health checks up to promptTime earlier, it returns that earlier time, because the console has already
+// shown it as the failure's start. The earlier time isn't used if, since then, a suspected change was made or another
+// incident has started or ended.
 func (t *tracker) shownStart(loss *timeline.Incident) int64 {
 	firstMs, n := t.firstFailingCheck()
 	isSameFailure := n > 0 && firstMs > max(t.startedMs, t.endedMs) && loss.StartMs-firstMs <= promptTime.Milliseconds()
