@@ -72,9 +72,14 @@ type (
 type Session struct {
 	registry *Registry
 	client   *Client
-	named    atomic.Pointer[Client] // a copy of `client` with a newer App and SDK, or nil; see setApplication
-	table    *runCopies             // set for the copy of another node's client, nil for clients of this node
-	notifier Notifier               // nil when the client receives no pushes
+	// named is a copy of `client` with the application name and SDK version that the client reported later, or nil; see
+	// setApplication.
+	named atomic.Pointer[Client]
+	// table is set if this session is a replica of another node's client, and has all replicas from that node. It is nil
+	// for the clients of this node.
+	table *runCopies
+	// notifier is nil if the client receives no pushes.
+	notifier Notifier
 	lastSeen atomic.Int64
 	// These flags apply to clients whose node is down, and to clients that moved to another node. `probed` is set
 	// once probing of the client's instances has started. `responds` is set while the instances are considered

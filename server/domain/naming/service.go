@@ -37,7 +37,8 @@ type service struct {
 	emptiedAt int64  // when the last instance was removed, in registry time; see mono
 	timer     *timer // resets the service when it has been empty for Config.EmptyServiceTTL
 	drain     *timer // applies the next step of a drain
-	// takenOverAt is when a node last took over a heartbeat client of this service from a failed node, in registry time. It is 0 for never.
+	// takenOverAt is when a heartbeat client of this service last moved from a failed node to a running one, in
+	// nanoseconds since the registry was created. It is 0 if that has never happened.
 	takenOverAt int64
 	// previous has the views from before the last change. Views whose content is still the same are reused.
 	previous *cache

@@ -108,9 +108,9 @@ func (h *Hold) Silence() Silence {
 	return s
 }
 
-// countSilent counts this node's clients that have stopped responding in `out`, and the ephemeral instances of all nodes
-// in `registered`. If `orphans` is set, `out` includes the clients of nodes that are down, which every node counts for
-// itself.
+// countSilent returns two counts. `out` counts this node's clients that have stopped responding, and `registered` counts
+// the ephemeral instances of the whole cluster. If `orphans` is set, `out` also includes the clients of nodes that are
+// down, which this node knows from its replicated copies.
 func (r *Registry) countSilent(orphans bool) (out Silence, registered Tally) {
 	now, recent, missing := r.mono(), make(map[*Session]bool), make(map[*Session]bool)
 	for _, k := range r.Queries.keys() {

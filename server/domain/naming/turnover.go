@@ -2,8 +2,9 @@ package naming
 
 import "github.com/nacre-server/nacre/server/base/health"
 
-// TurnoverTracker reports how the serving instances have changed since it last looked. An instance serves if it is healthy and
-// neither offline nor draining. The zero value has seen nothing. It is not safe for concurrent use.
+// TurnoverTracker finds the instances that have started or stopped serving between two calls of Changes. An instance
+// serves if it is healthy and neither offline nor draining. The zero value is ready to use, and at first reports all
+// serving instances as new. It is not safe for concurrent use.
 type TurnoverTracker struct {
 	seen  map[Key]*counted
 	round uint64

@@ -35,8 +35,8 @@ func (q *Queries) Confirmed(k Key) (confirmed int, unconfirmed []*Instance) {
 	return confirmed, unconfirmed
 }
 
-// noteTakeover sets takenOverAt if one of the replaced entries belongs to a heartbeat client. `replaced` has the registrations of a failed
-// node that new registrations have just replaced. The caller holds s.mu.
+// noteTakeover records the current time in takenOverAt if a heartbeat client has just been taken over from a failed node.
+// `replaced` has the registrations of the failed node that new registrations have replaced. The caller holds s.mu.
 func (s *service) noteTakeover(replaced []*entry) {
 	if slices.ContainsFunc(replaced, (*entry).hasHeartbeats) {
 		s.takenOverAt = s.registry.mono()

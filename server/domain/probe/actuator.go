@@ -79,7 +79,8 @@ func (a *Apps) count(ctx context.Context, k endpointKey, history *counterHistory
 	source := a.cfg.Known.update(k, func(*endpointState) {}).metrics
 	if source == nil {
 		source = r.discover(ctx)
-		*history = counterHistory{} // The earlier readings may come from another process.
+		// Forget the earlier readings, because another process may have had this address when they were taken.
+		*history = counterHistory{}
 	}
 	var total health.Counts
 	switch {
@@ -117,7 +118,9 @@ func (a *Apps) count(ctx context.Context, k endpointKey, history *counterHistory
 func (r *actuator) isCapped() bool {
 	slices.Sort(r.uris)
 	r.uris = slices.Compact(r.uris)
-	openTakesOne := r.hasOpen && !slices.Contains(r.uris, "UNKNOWN") // Requests in progress have this URI, which counts toward the limit.
+	// Spring Boot records requests in progress under the URI "UNKNOWN", which uses up one of the uriLimit URIs even if
+	// r.uris doesn't list it.
+	openTakesOne := r.hasOpen && !slices.Contains(r.uris, "UNKNOWN")
 	return len(r.uris) == uriLimit || openTakesOne && len(r.uris) == uriLimit-1
 }
 

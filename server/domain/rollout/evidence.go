@@ -38,7 +38,8 @@ type Evidence struct {
 	Early bool `json:"early,omitzero"`
 	// ChangedAgain means that clients in Event.Broken got a later change before they had time to recover.
 	ChangedAgain bool `json:"changedAgain,omitzero"`
-	// Only earlier versions of Nacre set OnlyStarted and Unrelated. Keeping old fields keeps old records the same on all nodes.
+	// OnlyStarted and Unrelated are only set in events that earlier versions of Nacre stored. Without these fields, an
+	// upgraded node would drop their values, and its copy of a record would differ from that of an older node.
 	OnlyStarted bool `json:"onlyStarted,omitzero"`
 	Unrelated   bool `json:"unrelated,omitzero"`
 }
@@ -65,9 +66,9 @@ func (w *Watch) evidence(starts int) *Evidence {
 	return e
 }
 
-// isTested reports whether the step that ended with e really tested the change. If e has comparisons of request metrics,
-// one of them must have passed. Otherwise, it is enough that a canary client passed the Prometheus query, or that
-// Evidence.Compared isn't 0. A passed health check is enough only if no canary client reported request metrics.
+// isTested reports whether the step that ended with e has shown that the change works. If e has comparisons of request
+// metrics, one of them must have passed. If it has none, a canary client must have passed the Prometheus query, or have
+// had enough traffic for a comparison. A passed health check is enough only if no canary client reported request metrics.
 func (e *Event) isTested() bool {
 	facts := e.Facts()
 	if facts.Results != nil {

@@ -28,7 +28,8 @@ type Member struct {
 	Shared int `json:"shared,omitzero"`
 	// Baseline has its answers before it received the canary.
 	Baseline health.Checks `json:"baseline,omitzero"`
-	// Carried is only set by earlier versions of Nacre. Keeping old fields keeps old records the same on all nodes.
+	// Carried is only set in records that earlier versions of Nacre stored. Without this field, an upgraded node would
+	// drop its value, and its copy of a record would differ from that of an older node.
 	Carried bool `json:"carried,omitzero"`
 	// Reading has the process's request counters: their totals at the start of the step, and their increase in the period before the
 	// process received the canary.
@@ -316,7 +317,8 @@ const confirmTime = 250 * time.Millisecond
 // so on another node, a cached result dates from the last time that a user viewed the rollout. Processes that seem to have
 // started failing are therefore checked again.
 func (c *Observation) refreshChecks(members []Member, maxAsked int) {
-	_ = c.Checker.Check(c.toAsk(members, maxAsked, 0), health.CheckInterval) // The leader's regular check reports a failed Prometheus query.
+	// The error, a failed Prometheus query, can be ignored here, because the leader's regular check reports it.
+	_ = c.Checker.Check(c.toAsk(members, maxAsked, 0), health.CheckInterval)
 	var failed []*health.Instance
 	for n := range members {
 		if i := c.askable(&members[n]); i != nil && i.Checks.IsDown() && i.Checks != members[n].Baseline {

@@ -31,9 +31,12 @@ func (w *Watch) noteReading(t *track, now time.Time) {
 	w.readings[t.group()] = readingTimes{cmp.Or(w.readings[t.group()].first, now), now}
 }
 
-// lateMembers returns the processes whose group's readings cover less than three quarters of the step's time, counted from
-// the later of the first readings of the canary and the control group. It considers only healthy processes that should
-// report metrics and didn't join during the step. It omits applications in which none of these has the canary.
+// lateMembers returns the processes whose request metrics haven't been read for long enough to end the step. An
+// application's canary and control group each need readings that span three quarters of the step's length, such as 45 of
+// 60 seconds. The span begins at the later of the two groups' first readings.
+//
+// Only healthy processes that should report metrics and were present when the step began can be late. An application is
+// skipped if it has no such process with the canary.
 func (w *Watch) lateMembers() []*track {
 	var expected []*track
 	hasCanary := make(map[string]bool)

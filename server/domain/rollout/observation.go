@@ -171,9 +171,10 @@ func (c *Observation) signals(m *Member, sinceMs int64) health.Signals {
 	if i := c.instanceOf(m); i != nil && !isPredecessor(i) {
 		s.Registration = i.Registration
 	}
-	// Treat a lost instance as deregistered if its subscriber has disconnected, and another matching instance on the host has
-	// deregistered. The subscriber may have belonged to that other instance. The observation omits the running instances of a
-	// host without subscribers, so m's instance may only seem to be lost.
+	// When a host runs several instances, the rollout may have paired m's subscriber with the wrong one. If the
+	// subscriber has disconnected and another instance that could belong to it has deregistered, assume a clean shutdown
+	// rather than a crash. m's instance may well be running: an observation omits the running instances of a host that
+	// has no subscribers left.
 	neighborLeft := func(i *health.Instance) bool {
 		return i.Registration == health.Deregistered && i.DeregisteredMs >= sinceMs && c.affinity(m.id(), i) > 0
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/health"
 )
 
-// These phrases in Event.Reason tell a user what to do. Event.Explanation omits them. Event.Reason keeps them, because
-// released versions have them in the API's field "reason".
+// These are the phrases in Event.Reason that tell a user what to do. Event.Explanation removes them. They stay in
+// Event.Reason for compatibility, because released versions of Nacre return them in the API's field "reason".
 const (
 	askDecision = "The comparison of responses needs your decision."
 	askAccept   = " Roll back, or resume to accept this."

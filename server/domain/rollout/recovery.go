@@ -71,9 +71,10 @@ func (w *Watch) Recheck(c *Observation, r *Record) *Event {
 	return &e
 }
 
-// followRollback tracks the delivery of the rollback made at rollbackMs. isPending means that a connected member hasn't
-// received it yet. In that case, hadTime means that health.ReconnectTime has passed since the rollback. Otherwise, hadTime
-// means that the members have had health.FailAfter to recover since they all received it.
+// followRollback checks whether the given processes have received the rollback that was made at rollbackMs. isPending
+// means that a connected process hasn't received it yet. hadTime means that the caller has waited long enough to judge
+// their health. That wait is health.ReconnectTime from the rollback while delivery is pending, and otherwise
+// health.FailAfter from when they had all received it.
 func (w *Watch) followRollback(c *Observation, members []Member, rollbackMs int64) (isPending, hadTime bool) {
 	isBehind := func(m Member) bool {
 		client := c.Clients[m.id()]

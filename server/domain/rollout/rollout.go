@@ -129,8 +129,9 @@ type Event struct {
 	Percent int `json:"percent"`
 	// Tallies are the failures that caused the event. For Started, ByUser and Merged, they are the sizes of new groups.
 	Tallies Tallies `json:"tallies,omitzero"`
-	// User is "" for the server. Detail is the newer revision, the names of nodes or clients, the refusal, or the
-	// comment of the user who paused the rollout.
+	// User is the user who caused the event, or "" if the server did. Detail is a text that depends on Cause. It may be
+	// the number of a revision that was published during the rollout, the names of unresponsive nodes or clients, the
+	// error that keeps the rollout from continuing, or the comment of the user who paused it.
 	User   string `json:"user,omitzero"`
 	Detail string `json:"detail,omitzero"`
 	// Checked is the number of canary clients with a working health check.

@@ -43,8 +43,9 @@ type cohort struct {
 	// failed counts the processes that have been failing long enough to matter. `unsettled` also counts the canary processes whose outcome
 	// is still open, for example because they are starting.
 	failed, unsettled Tallies
-	// certain counts the canary processes that have definitely failed. `crashed` counts those of them that have exited, gone
-	// offline or keep restarting, which an outage of a dependency is less likely to cause.
+	// certain counts the canary processes that have definitely failed. `crashed` counts those of them that have exited,
+	// gone offline or keep restarting. Crashes are stronger evidence against the change than failed health checks, which
+	// the outage of a database could also cause.
 	certain, crashed Tally
 	// prompt counts the processes that failed right after they received the canary, out of all processes that received it in this step.
 	prompt Tally
@@ -55,7 +56,9 @@ type cohort struct {
 
 func (c *cohort) add(t *track, f failure, unsettled bool) {
 	if t.state == health.Left {
-		c.prompt.Of += count(t.canary && !t.Proven) // A clean exit stays in the total, because it suggests a deployment that may stop the others, too.
+		// A process that received the canary in this step and shut down cleanly counts as one that didn't fail. This
+		// makes a rollback less likely during a deployment, which may also be why other processes have stopped.
+		c.prompt.Of += count(t.canary && !t.Proven)
 		return
 	}
 	if !t.canary || t.Proven {

@@ -87,9 +87,9 @@ func (r *Record) StepSizes() []int {
 	return nil
 }
 
-// ShareAt returns the percentage of the clients that had the canary when the step of r.Events[event] began, such as 33 for
-// one of three. The result is never rounded to 0 or 100. If the record doesn't store the numbers of clients, it returns
-// the planned percentage.
+// ShareAt returns the percentage of the clients that had the canary when the step of r.Events[event] began, such as 33
+// for one of three. Unless all clients had it, the result is between 1 and 99. If the record doesn't store the numbers of
+// clients, ShareAt returns the planned percentage.
 func (r *Record) ShareAt(event int) int {
 	e := &r.Events[event]
 	if e.State == Completed {

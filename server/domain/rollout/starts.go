@@ -33,7 +33,9 @@ func (p *processes) isJob(v health.Visitor) bool {
 
 // visitPeriod returns the time in which visits are attempts to start with this rollout's content.
 func (p *processes) visitPeriod(c *Observation) health.Period {
-	if p.plan.AwaitStart { // The rollout waits for a start, so a failed start keeps counting even if it isn't retried.
+	// The plan requires a process to start with the canary, so even an old failed start that was never retried still
+	// counts.
+	if p.plan.AwaitStart {
 		return health.Period{SinceMs: p.contentMs}
 	}
 	backoff := max(p.plan.scaled(health.Backoff), restartTime)
@@ -56,9 +58,10 @@ type starts struct {
 	// group or namespace than usual, where callers won't find them.
 	working []*track
 	moved   []Member
-	// failed has the processes that keep exiting during startup. One exit before subscribing is enough if a process was
-	// expected to start, and none has started successfully. mayRetry means that another process has exited only once so far,
-	// so it may be either a script or a failed start that will be retried.
+	// failed has the processes that repeatedly read the canary and then exit. A process that has exited just once, before
+	// subscribing, is included only if the rollout expected it to start and no process has started successfully.
+	// Otherwise, such a single exit sets mayRetry: the process may be a script that has finished, or may try to start
+	// again.
 	failed   []Member
 	mayRetry bool
 	// others counts the processes that have tried to start with the published version instead of the canary, for comparison.
@@ -67,8 +70,9 @@ type starts struct {
 
 func (p *processes) starts(c *Observation) (s starts) {
 	registers := slices.ContainsFunc(p.tracks, func(t *track) bool { return t.Instances > 0 })
-	// isJudged marks the tracked processes that the loop over c.Visitors skips, because processes.survey counts their
-	// failures. A process isn't marked if it has left, or if it is so new that it may still exit during startup.
+	// isJudged is true for the processes whose failures processes.survey already counts, so that they aren't counted
+	// again below as failed starts. It is false for a process that has left, or is so new that it may still exit during
+	// startup.
 	isJudged := make(map[process.ID]bool)
 	for _, t := range p.tracks {
 		isVisit := t.joined && t.Instances == 0 && c.AtMs-t.client.NewestMs <= health.FailAfter.Milliseconds()
@@ -86,7 +90,9 @@ func (p *processes) starts(c *Observation) (s starts) {
 	for id := range c.Visitors {
 		v := p.visitsOf(c, id)
 		judged, isMember := isJudged[id]
-		_, wasMember := p.cameUpMs[id] // A process is missing from the groups if they were formed again while it restarted.
+		// Also expect a start from a process that was healthy earlier in the rollout. It is in neither the canary nor the
+		// control group if it was restarting just when these groups were chosen.
+		_, wasMember := p.cameUpMs[id]
 		isAwaited := (isMember || wasMember || p.plan.AwaitStart) && s.working == nil
 		switch {
 		case judged, p.isJob(v), !v.All().MayRetry(p.visitPeriod(c), c.Instances[id.IP]):

@@ -121,7 +121,9 @@ func (p *processes) countRestarts(t *track, now time.Time) {
 	switch {
 	case !t.client.Polling:
 		sinceMs, newestMs = t.client.OldestMs, t.client.NewestMs
-	case t.client.Shared+p.groups.Shared == 0: // If processes share an address, aborted polls may come from different processes.
+	case t.client.Shared+p.groups.Shared == 0:
+		// A polling client's aborted poll indicates a restart, but only if no processes share an address. Otherwise, the
+		// poll may have been that of another process.
 		sinceMs = t.client.LeftMs
 	}
 	if t.instance != nil {
@@ -174,7 +176,8 @@ func (p *processes) failureOf(t *track) failure {
 	lasted := func(d time.Duration) bool { return t.downFor > p.plan.scaled(d) }
 	isSilent := t.state == health.Unknown && t.isAsked() && t.instance.Checks.Endpoint == health.Silent
 	hangs := isSilent && t.instance.Registration == health.Serving && t.downFor > health.FailAfter
-	// A process needs time to shut down and reconnect even if the rollout's steps are short, so this wait has a lower limit.
+	// Allow time for a restart before the failure counts as certain. Plan.allowed keeps this time above a minimum,
+	// because short steps don't make a process restart faster.
 	needsTime := (!t.exited || p.interrupted) && t.downFor <= p.plan.allowed(restartTime)
 	switch {
 	case t.state == health.FailedStart, t.restarts >= crashLoop, hangs, !t.away && p.plan.stale(t.client):

@@ -57,8 +57,8 @@ type responses struct {
 type meter struct {
 	// startedMs is 0 unless the process started during the step.
 	startedMs int64
-	// seen is the latest reading of the process's counters. `step` is their increase during this step, up to the reading `last`. Both
-	// readings may be nil.
+	// seen is the latest reading of the process's request counters, kept to recognize a new one. `last` is the reading
+	// from which the next increase is measured. Both may be nil. `step` is the sum of the increases in this step.
 	seen, last *health.Reading
 	step       health.Counts
 }
@@ -198,7 +198,9 @@ func (t *track) addTo(s *health.Sample, subject Subject) {
 		s.Canary = append(s.Canary, p)
 		s.Capped = s.Capped || latest.Capped
 		s.LacksOpen = s.LacksOpen || !latest.HasOpen
-	default: // This canary process is compared separately, so only its counts from before the change are used here.
+	default:
+		// Canary processes that started during the step are compared separately from those that kept running. This
+		// process isn't of the kind that `subject` selects, so it contributes only its counts from before the change.
 		s.Canary = append(s.Canary, health.Process{Before: t.Reading})
 	}
 }
@@ -216,7 +218,8 @@ func withOutcome(results []Result, o health.Outcome) []Result {
 	return slices.DeleteFunc(slices.Clone(results), func(r Result) bool { return r.Outcome != o })
 }
 
-// found adds the given comparison results to an event, and lists the canary clients whose metrics caused these results as failed.
+// found returns e with the given comparisons of request metrics as its evidence. It adds to e.Failed the canary clients
+// whose own metrics show the problem that a comparison has found.
 func (w *Watch) found(e Event, results []Result) *Event {
 	e.Evidence.Results = results
 	for _, t := range w.tracks {

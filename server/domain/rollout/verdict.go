@@ -31,7 +31,9 @@ func (w *Watch) judge(c *Observation, last *Event, now time.Time) *Event {
 	isRetired := len(c.Clients) == 0 && s.failed == nil && w.step.Step > 0
 	needsClients := !isRetired || !isStepRunning
 	isEmpty := s.healthy == 0 && !s.wait && needsClients
-	silence := max(w.plan.scaled(restartTime), 2*health.CheckInterval) // long enough for two health checks to time out
+	// silence is how long health results may be missing before the rollout pauses. It is at least long enough for two
+	// health checks to time out.
+	silence := max(w.plan.scaled(restartTime), 2*health.CheckInterval)
 	switch start := starts.event(); {
 	case start != nil && start.Cause == Moved:
 		return start
@@ -112,8 +114,9 @@ func (w *Watch) conclude(e Event, starts *starts, now time.Time) *Event {
 	stepsLeft := len(w.plan.Steps) - 1 - w.step.Step
 	needsStart := w.plan.AwaitStart && !starts.isTest(w.responses.results, now.Add(-w.plan.Step()/2))
 	needsTest := w.MustTest && !w.wasTested && !e.isTested()
-	// A required test is due at the end of the last step but one, if there is still a control group to compare with.
-	// Otherwise, it is due at the end of the last step.
+	// If the rollout must show that the change works (MustTest) and hasn't yet, it pauses at the end of the
+	// second-to-last step, while clients without the change remain to compare with. If there are no such clients, it
+	// pauses at the end of the last step.
 	isTestDue := stepsLeft == 0 || stepsLeft == 1 && len(w.groups.Control) > 0
 	switch {
 	case needsStart && stepsLeft == 0:
@@ -134,7 +137,9 @@ func (w *Watch) withoutCanary(c *Observation, s *survey) *Event {
 	switch n := len(gone); {
 	case len(c.onlyFit(w.plan).Clients) == 0:
 		return &Event{State: Paused, Cause: NoClients}
-	case w.step.Cause == Regrouped && !s.turnover: // The groups were already formed again once, and again just the canary's clients shut down.
+	case w.step.Cause == Regrouped && !s.turnover:
+		// This step has already chosen new canary clients, because the previous ones had all shut down. The new ones have
+		// shut down too, and no process has started as it would in a deployment, so suspect the change.
 		return &Event{State: Paused, Cause: Failures, Tallies: Tallies{Tally{n, n}, s.all.failed.Control}, Failed: firstNamed(gone)}
 	}
 	return &Event{State: Running, Cause: Regrouped, Step: w.step.Step}

@@ -37,8 +37,8 @@ type Watch struct {
 	// finding is the reason to pause or resume that every observation since foundAt has found, or "" if there is none; see Watch.after.
 	finding Cause
 	foundAt time.Time
-	// missing names the unresponsive nodes of Nacre without which the step goes on. lastMissing names the nodes that didn't respond in the
-	// last observation.
+	// missing names the nodes of Nacre that count as down, because they didn't respond in two observations in a row. The
+	// step continues without them. lastMissing names the nodes that didn't respond in the last observation.
 	missing, lastMissing string
 
 	// rechecked has the counts from which Recheck judges a member.
@@ -122,7 +122,10 @@ func (w *Watch) Check(c *Observation, r *Record, records Selector, now time.Time
 		return e
 	case e.State == Running, e.Cause == last.Cause && e.LacksMetrics() == last.LacksMetrics():
 		return nil
-	case last.EndsByItself(), last.Cause == Published && e.Cause.IsFailure(): // Record the failure, or merging a hot fix would resume the rollout.
+	case last.EndsByItself(), last.Cause == Published && e.Cause.IsFailure():
+		// Replace the reason for the pause. For example, if the rollout paused because a user published a hot fix, a
+		// later failure of clients must be recorded. Otherwise, merging the fix into the canary would resume the rollout
+		// despite the failure.
 		return e
 	}
 	return nil

@@ -108,8 +108,8 @@ type Page struct {
 	RanMs   int64  `json:"ranMs"`
 	// SinceMs is the earliest start of its ended incidents, gaps and outages, 0 if it has none.
 	SinceMs int64 `json:"sinceMs,omitzero"`
-	// Size is the number of events, ended incidents, actions and operations in the minute. Low is the sum of Level.Low over
-	// the minute's levels.
+	// Size is the number of events, ended incidents, actions and operations in the minute. Low is each namespace's lowest
+	// number of healthy instances in the minute, summed over all namespaces.
 	Size      int  `json:"size"`
 	Low       int  `json:"low,omitzero"`
 	HasLevels bool `json:"hasLevels,omitzero"`

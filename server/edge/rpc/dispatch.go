@@ -176,7 +176,10 @@ func (s *Server) handleRequest(ctx context.Context, l *link, m *payload.Message)
 	l.recordActivity()
 	if c.limit != nil && !c.limit.Allow() {
 		s.failed.Add(1)
-		if m.Blocking { // a blocking call may have taken the last token since mayBlock
+		// Delay the refusal to slow the client down, but only if the request has its own goroutine. A request on the
+		// connection's goroutine must not sleep. It gets here if a concurrent request used up the rate limit after
+		// mayBlock had checked it.
+		if m.Blocking {
 			sleep(ctx, rateLimitDelay)
 		}
 		return typedFailure(string(m.Type), codeRateLimited, "more than "+strconv.Itoa(s.cfg.Limits.Rate)+" requests a second on one connection (setting grpc-max-rate)")

@@ -107,8 +107,8 @@ type Server struct {
 	callContext context.Context
 	ids         atomic.Uint64
 
-	stopping     atomic.Bool     // Shutdown was called; set under mu
-	closed       context.Context // ends when Shutdown closes the connections
+	stopping     atomic.Bool     // true once Shutdown has been called; written with mu held
+	closed       context.Context // a context that is canceled when Shutdown closes the connections
 	markClosed   context.CancelFunc
 	accepting    sync.WaitGroup // connections that were accepted but not yet started
 	handshakes   atomic.Int64   // their number

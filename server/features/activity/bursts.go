@@ -13,7 +13,7 @@ import (
 // several files were imported, copied or deleted at once.
 const (
 	minRewrites = 5
-	// BurstGapMs is the longest pause between the rewrites of a burst.
+	// BurstGapMs is the longest time between two changes of one file that still lets the feed merge them into one row.
 	BurstGapMs = timeline.MinuteMs
 	// batchGapMs is the longest pause between the batches of an import or a copy.
 	batchGapMs = 5000
@@ -24,8 +24,9 @@ func isBulk(v *ops.Version) bool {
 	return v.Kind == config.NoteImport || v.Kind == config.NoteClone || v.Op == config.OpDelete
 }
 
-// isRoutine reports whether a change may share one row of the feed with others, as part of a burst. It is false for the changes
-// in `failed`, and for change sets, canaries, promotions, undos, restores, approved changes and emergency edits.
+// isRoutine reports whether a change may share one row of the feed with others, as part of a burst. It is false for the
+// changes in `failed`, which may have caused an incident. It is also false for change sets, canaries, promotions, undos,
+// restores and approved changes, and for emergency changes other than imports, copies and deletions.
 func isRoutine(r *ops.ActivityRow, failed map[int64]bool) bool {
 	v := &r.Changes[0]
 	_, isBlamed := failed[v.NID]
@@ -35,7 +36,8 @@ func isRoutine(r *ops.ActivityRow, failed map[int64]bool) bool {
 	return len(r.Changes) == 1 && !isBlamed && !goesBack && !isStaged && !isGuarded
 }
 
-// burstKeyOf returns what the changes of a burst have in common.
+// burstKeyOf returns a key that changes must share to be merged into one row of the feed. It consists of the namespace,
+// the author, the API token and the file. For an import, a copy or a deletion, the kind of action replaces the file.
 func burstKeyOf(v *ops.Version) string {
 	object := v.Key.Group + "/" + v.Key.DataID
 	if isBulk(v) {
@@ -59,7 +61,8 @@ func unfoldNearest(rows []ops.ActivityRow, atMs int64) {
 	}
 }
 
-// run is a series of changes that may become a burst.
+// run is a series of changes that seem to come from one action, such as an import. If it has enough changes (see
+// isBurst), the feed shows it as one row.
 type run struct {
 	ops.Burst
 	// first is the index of the run's newest row. files has the run's newest change of each configuration.
@@ -67,8 +70,8 @@ type run struct {
 	files []*ops.Version
 }
 
-// takes reports whether v, an older change with the same burst key, belongs to the run. `next` is the run that contains the next
-// newer change of v's file, or nil.
+// takes reports whether the change v continues the series x. v must be older than the changes in x, and have the same
+// burst key. `next` is the series that contains the next newer change of v's file, or nil.
 func (x *run) takes(v *ops.Version, next *run) bool {
 	pauseMs := x.Oldest.Ms - v.AtMs
 	switch {
@@ -76,7 +79,9 @@ func (x *run) takes(v *ops.Version, next *run) bool {
 		return false
 	case !isBulk(v):
 		return next == x && pauseMs <= BurstGapMs
-	case next == x: // an action changes each file once
+	case next == x:
+		// The run already has this file. An import, copy or deletion changes each file only once, so v comes from another
+		// action.
 		return false
 	case v.Op == config.OpDelete:
 		return pauseMs == 0
@@ -87,11 +92,14 @@ func (x *run) takes(v *ops.Version, next *run) bool {
 // isBurst reports whether a run has enough changes to be shown as one row. It is false for nil.
 func (x *run) isBurst() bool { return x != nil && (len(x.files) > 1 || x.Count >= minRewrites) }
 
-// runFinder assigns rows to runs, newest first. It looks at each row once, so a page can add one batch after another.
+// runFinder groups the feed's rows, newest first, into runs: series of changes that seem to come from one action. It
+// keeps its state between calls of add, so that the history can be read in batches.
 type runFinder struct {
-	// runs has the run of each row that was added, or nil for a row without a burst key.
+	// runs[i] is the series of changes to which the i-th added row belongs, or nil if that row must not be merged with
+	// others.
 	runs []*run
-	// byKey maps a burst key to the run of the oldest row with that key that was added so far. byFile does the same for a file.
+	// byKey and byFile have the series of changes that the next, older row may continue. For each burst key and each
+	// file, that is the series to which such a row was last added.
 	byKey  map[string]*run
 	byFile map[config.Key]*run
 }
@@ -100,7 +108,8 @@ func newRunFinder(rows int) *runFinder {
 	return &runFinder{runs: make([]*run, 0, rows), byKey: make(map[string]*run), byFile: make(map[config.Key]*run, rows)}
 }
 
-// add assigns `rows` to runs. The rows must be older than all rows added before.
+// add puts each row that has a burst key into the series of changes that it continues, or starts a new series. The rows
+// must be older than all rows added before.
 func (f *runFinder) add(rows []ops.ActivityRow) {
 	for i := range rows {
 		r := &rows[i]
@@ -124,7 +133,7 @@ func (f *runFinder) add(rows []ops.ActivityRow) {
 	}
 }
 
-// countFolded returns the number of rows that foldBursts would leave.
+// countFolded returns how many of the added rows remain once each burst of changes is merged into one row.
 func (f *runFinder) countFolded() (n int) {
 	for i, x := range f.runs {
 		if !x.isBurst() || x.first == i {

@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 )
 
-// deploymentGapMs is the longest pause within a deployment.
+// deploymentGapMs is the longest time between two starts or stops that the feed still shows as one deployment.
 const deploymentGapMs = 3 * timeline.MinuteMs
 
 // foldDeployments replaces each series of planned starts and stops (see quietRows) by one row at the newest of them. A
@@ -19,7 +19,9 @@ func foldDeployments(rows []ops.ActivityRow) (folded []ops.ActivityRow) {
 		namespace string
 		kind      ops.RowKind
 	}
-	open := make(map[place]int) // the index in `folded`
+	// open has, for each namespace and kind of row, the index in `folded` of the deployment that older rows may still
+	// join.
+	open := make(map[place]int)
 	isQuiet := quietRows(rows)
 	for i, r := range rows {
 		if !isQuiet[i] {
@@ -73,7 +75,9 @@ func withoutClientsOfInstances(rows []ops.ActivityRow) []ops.ActivityRow {
 	return slices.DeleteFunc(rows, func(r ops.ActivityRow) bool {
 		clients := r.Event
 		return r.Kind == ops.RowClients && clients != nil && slices.ContainsFunc(instances[clients.Key], func(e *timeline.Event) bool {
-			sameTime := max(clients.AtMs-e.AtMs, e.AtMs-clients.AtMs) < 2*timeline.MinuteMs // clients are counted up to a minute later
+			// The two events' times may differ, because a change in the number of clients is noticed up to a minute
+			// later.
+			sameTime := max(clients.AtMs-e.AtMs, e.AtMs-clients.AtMs) < 2*timeline.MinuteMs
 			return sameTime && clients.Up <= e.Up && clients.Down <= e.Down+e.Offline
 		})
 	})

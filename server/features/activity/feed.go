@@ -20,13 +20,15 @@ type Query struct {
 	Burst string
 	// ShownMs, if set, gives the change nearest to this time its own row, even if the change is part of a burst.
 	ShownMs int64
-	// Brief is for pages that only mention the newest rows. It reads less of a long burst.
+	// Brief is for pages that show only a short list of recent activity. The feed then reads less history, so a merged
+	// row may lack its older changes. It also omits minor rows, such as the submission of a change request that has been
+	// published.
 	Brief bool
 }
 
-// To build a page, the feed reads about firstBatch history rows, then laterBatch rows at a time, until the page is full or
-// pageRead rows have been read. With Query.Brief, it stops after two batches or briefRead rows, which is more than the largest
-// change set has.
+// These constants limit how many history rows the feed reads for one page. It reads about firstBatch rows, then
+// laterBatch rows at a time, until the page is full or it has read pageRead rows. With Query.Brief, it stops after two
+// batches or briefRead rows. briefRead is large enough for a whole change set.
 const (
 	firstBatch = 64
 	laterBatch = 256
@@ -59,18 +61,23 @@ func Feed(ctx context.Context, o *ops.Ops, c ops.Caller, q Query, most int) (ops
 		return ops.ActivityPage{}, err
 	}
 	all.Rows = withoutClientsOfInstances(all.Rows)
-	if q.Brief { // the steps of one published request would fill a brief list
+	// A change request has a row for each step of its review, which would fill a short list. Once the request is
+	// published, keep only the approvals.
+	if q.Brief {
 		all.Rows = slices.DeleteFunc(all.Rows, isMinorStep)
 	}
 	if q.Brief && q.App != "" {
 		all.Rows = slices.DeleteFunc(all.Rows, func(x ops.ActivityRow) bool { return x.Kind == ops.RowNode })
 	}
 	p := r.cut(all, most)
-	p.Rows = source.FoldStories(p.Rows) // after the cut, so that a story keeps its row if its cause is on an older page
+	// Move incidents into the row of the change that likely caused them. This happens after the rows are cut to one page,
+	// so that the incidents stay on this page if the change is on an older one.
+	p.Rows = source.FoldStories(p.Rows)
 	return p, nil
 }
 
-// isMinorStep reports whether a row is a step of a published request, other than its approval.
+// isMinorStep reports whether a row shows a review step, such as the submission, of a change request that has since been
+// published. It is false for approvals.
 func isMinorStep(x ops.ActivityRow) bool {
 	return x.Kind == ops.RowRequest && x.Step.Status == review.Published && x.Step.Action != review.ActApprove
 }
@@ -81,7 +88,7 @@ type feedReader struct {
 	source   ops.RowReader
 	outcomes ops.Outcomes
 	caller   ops.Caller
-	// finder has the runs of the changes that have been read.
+	// finder groups the changes that have been read so far into series that may be merged into one row.
 	finder *runFinder
 	// failed has an entry for each history row that is a likely cause (true) or a suspect (false) of an incident. It is nil until
 	// the first change has been read.
@@ -92,7 +99,8 @@ func (r *feedReader) fold(rows []ops.ActivityRow) []ops.ActivityRow {
 	if r.Burst != "" {
 		return rows
 	}
-	if r.Kinds != nil || r.Search != nil { // a filter finds the single events of a deployment
+	// A user who filters or searches is looking for individual starts and stops, so don't merge them into deployments.
+	if r.Kinds != nil || r.Search != nil {
 		return foldBursts(rows)
 	}
 	return foldDeployments(foldBursts(rows))
@@ -120,7 +128,9 @@ func (r *feedReader) changes(ctx context.Context, most int) (_ []ops.ActivityRow
 		batches = append(batches, batch)
 		r.finder.add(batch)
 		at = next
-		mostlyFiltered := n < size/2 // the queries have reached their own limits
+		// A batch that is less than half full means that the history query gave up after skipping many rows that don't
+		// match.
+		mostlyFiltered := n < size/2
 		briefEnds := r.Brief && size == laterBatch
 		limitReached := read >= limit || briefEnds || mostlyFiltered || r.Search != nil && r.Search.LimitReached()
 		if at == (config.ChangePosition{}) || limitReached || r.countRows() > most {
@@ -156,7 +166,8 @@ func (r *feedReader) batch(ctx context.Context, at config.ChangePosition, size, 
 	return rows, next, read, nil
 }
 
-// unfoldFailing gives a change its own row if it has failed or is a suspect, but no incident names it yet.
+// unfoldFailing keeps a change from being merged into a burst if current health data shows that it has made clients fail,
+// or may have. This covers the failures for which no incident has been stored yet.
 func (r *feedReader) unfoldFailing(ctx context.Context, rows []ops.ActivityRow) error {
 	if r.Burst == "" && !slices.ContainsFunc(r.finder.runs, (*run).isBurst) {
 		return nil

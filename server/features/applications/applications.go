@@ -117,7 +117,10 @@ func List(ctx context.Context, o *ops.Ops, c ops.Caller, namespace string, probl
 	if len(missing) == 0 {
 		countVanished(ctx, o, c, namespace, apps)
 	}
-	markShared(apps) // This must follow countVanished, or an application whose services another one took over would count vanished clients.
+	// markShared must run after countVanished, because it can remove all services from a stopped application.
+	// countVanished would then mistake that application for one that never registers instances, and report its clients as
+	// lost.
+	markShared(apps)
 	joinNamesakes(apps, Unprovided(services, namespace, all, problems))
 	tallies := NewTallies(ctx, services, problems, all)
 	for _, a := range apps {
@@ -168,9 +171,9 @@ func Unprovided(l ops.ServiceList, namespace string, apps []*Application, proble
 	return slices.Compact(keys)
 }
 
-// joinNamesakes gives each application that registers no instances the first service in `unprovided` that has the application's
-// name. Another program, such as a sidecar, probably registers those instances. If the application uses any configurations or
-// services, one of them must be in the service's namespace.
+// joinNamesakes treats an application that registers no instances as the provider of the first service in `unprovided`
+// with the same name. For example, a sidecar probably registers the service "orders" for the application "orders". If the
+// application uses any configurations or services, one of them must be in that service's namespace.
 func joinNamesakes(apps map[string]*Application, unprovided []naming.Key) {
 	for _, k := range unprovided {
 		a := apps[k.Name]
@@ -258,7 +261,8 @@ func countVanished(ctx context.Context, o *ops.Ops, c ops.Caller, namespace stri
 				missing--
 			}
 		}
-		a.Vanished = max(a.Vanished, missing) // A sum over the namespaces would count a client twice if it uses two of them.
+		// Take the largest loss in any namespace. A sum would count a client twice if it uses two namespaces.
+		a.Vanished = max(a.Vanished, missing)
 	}
 }
 

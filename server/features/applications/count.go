@@ -15,7 +15,8 @@ import (
 // belong to no application, and the applications that are known only from a configuration. Unlike calling List for each namespace, it reads
 // the clients only once.
 func Count(ctx context.Context, o *ops.Ops, c ops.Caller, namespaces []string) map[string]int {
-	clients, _ := o.Clients.Processes(ctx, c, "") // If a node doesn't respond, addVanished still finds its applications.
+	// Nodes that don't respond can be ignored, because addVanished adds their applications from the recorded activity.
+	clients, _ := o.Clients.Processes(ctx, c, "")
 	parts := splitByNamespace(clients)
 	services := o.Services.Visible(c)
 	problems := services.Health(ctx)

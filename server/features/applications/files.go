@@ -15,12 +15,13 @@ import (
 
 // FileTable has the configurations of an application, with their stages side by side.
 type FileTable struct {
-	// Stages has the columns of the table. Chains of namespaces, such as Test followed by Production, come first, each in the order
-	// of promotion. The namespaces outside any chain follow, with the stages within them.
+	// Stages has the columns of the table. Namespaces that are linked for promotion come first, in that order, such as
+	// Test and then Production. The other namespaces follow. Such a namespace has several columns if its files are named
+	// after stages, such as orders-test.yml and orders-prod.yml.
 	Stages []ops.StageInfo
 	// Rows has one row for each file. Rows[i][j] is that file in Stages[j], or nil if the stage lacks it.
 	Rows [][]*ops.Config
-	// OmittedStages is the number of stages that didn't fit.
+	// OmittedStages is the number of stages that were left out, because the table has at most maxTableStages columns.
 	OmittedStages int
 }
 
@@ -95,7 +96,8 @@ func (r fileReader) filesByNamespace(keys []config.Key) map[string][]config.Key 
 	return files
 }
 
-// stagesWith returns the stages for FileTable.Stages.
+// stagesWith returns the columns of a FileTable: the stages that contain any of `files`, and the namespaces that are
+// linked to them for promotion. `files` is grouped by namespace.
 func (r fileReader) stagesWith(files map[string][]config.Key) (list []ops.StageInfo) {
 	chains := r.ops.Stages.List(r.caller)
 	listed := make(map[string]bool)
@@ -125,8 +127,9 @@ func (r fileReader) stagesWith(files map[string][]config.Key) (list []ops.StageI
 	return list
 }
 
-// inStage returns those of `files` that belong to the stage s. All files must be in the namespace of s. If s is the whole
-// namespace, it gets the files whose names match no other stage in `all`.
+// inStage returns those of `files` that belong to the stage s, such as orders-prod.yml for the stage "prod". All files
+// must be in the namespace of s. If s stands for the namespace itself, the result has the files whose names match no
+// other stage in `all`, such as orders.yml.
 func inStage(all []ops.StageInfo, s stages.Stage, files []config.Key) []config.Key {
 	isShared := slices.ContainsFunc(all, func(other ops.StageInfo) bool { return other.Namespace == s.Namespace && other.Word != "" })
 	if !isShared {
@@ -177,7 +180,9 @@ func (r fileReader) fillColumn(all []ops.StageInfo, rows [][]config.Key, column 
 			}
 		}
 		from, to := all[earlier], all[column]
-		if from.Namespace == to.Namespace && from.Word == "" { // files without a stage apply to all
+		// A file without a stage in its name, such as orders.yml, applies to all stages of its namespace. So it doesn't
+		// share a row with orders-prod.yml.
+		if from.Namespace == to.Namespace && from.Word == "" {
 			continue
 		}
 		pairs := stages.Pairs(r.named(from.Stage), r.named(to.Stage), sources, files)

@@ -27,9 +27,9 @@ type Text struct {
 // MaxLines is the maximum number of items in a text.
 const MaxLines = 10
 
-// maxDetailed is the maximum number of items in a notification that gives the reason of every rollout in full. This many
-// usually fit into one message of any chat service. In a longer notification, only the items with advice are sure to keep
-// their full reason.
+// maxDetailed is the number of items up to which a notification quotes the full reason of each rollout event, such as why
+// the rollout paused. This many usually fit into one chat message. With more items, the reasons are truncated, except in
+// the items that ask the reader to act (Item.Advice).
 const maxDetailed = 3
 
 // maxPart is the maximum length of a name or comment in characters, maxLine that of a line in bytes. Feishu accepts
@@ -111,10 +111,10 @@ type language struct {
 	afterTitle                                string // takes a duration
 	held                                      string // takes the number of instances
 	lost                                      string // takes the numbers of lost and earlier instances
-	suspect, nextSuspect, moreSuspects        string // suspect and nextSuspect take the arguments of likelyCause; moreSuspects takes a count
+	suspect, nextSuspect, moreSuspects        string // the first two formats take a suspected change's data ID, time and author; the third a count
 	likelyCause, lastChange                   string // both formats take a data ID, a time and the author
 	revision                                  string // a format that takes a data ID and a revision number
-	undoneInVain, mayNeedRestart              string // undoneInVain is a format that takes a data ID
+	undoneInVain, mayNeedRestart              string // sentences for an undo that didn't end an incident; the first takes the data ID
 	services                                  string // a format that takes the names of the affected services
 	test                                      string // takes a user name
 	more                                      string // takes the number of omitted items

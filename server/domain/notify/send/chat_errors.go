@@ -13,9 +13,13 @@ import (
 // contentCodes are the error codes with which a chat service refuses the content of a message, so that a retry can't succeed. Other errors,
 // such as a wrong key or a rate limit, don't depend on the message and may go away, so the message is retried.
 var contentCodes = map[notify.Kind][]int{
-	notify.DingTalk: {430101, 430102, 430103, 430104, 460101}, // unsafe link; unsuitable text, picture or content; too long
-	notify.WeCom:    {40058, 45002},                           // the message is invalid; it is too long
-	notify.Feishu:   {19002, 19024, 230028},                   // the message is invalid; lacks the robot's keyword; has sensitive data
+	// DingTalk's codes mean, in order: unsafe link, unsuitable text, unsuitable picture, unsuitable content, message too
+	// long.
+	notify.DingTalk: {430101, 430102, 430103, 430104, 460101},
+	// WeCom's codes mean, in order: invalid message, message too long.
+	notify.WeCom: {40058, 45002},
+	// Feishu's codes mean, in order: invalid message, the keyword that the chat bot requires is missing, sensitive data.
+	notify.Feishu: {19002, 19024, 230028},
 }
 
 // dingTalkSecurity is DingTalk's code for a failed security check: a wrong signature, an IP address that isn't allowed, or
