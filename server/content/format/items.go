@@ -16,8 +16,9 @@ type Item struct {
 	leaves []leaf
 }
 
-// Items returns the items of a list, or nil if f is nil or has no items. Each text of an item passes through `plain`, which removes the
-// parts that comparisons should ignore.
+// Items returns the items of the list f, or nil if f is nil or has no items. The function `plain` is applied to each
+// item's Text, Value and Name. It removes what comparisons should ignore, such as the numbers in the placeholders of
+// hidden secrets.
 func (f *Field) Items(plain func(string) string) (items []Item) {
 	if f == nil {
 		return nil
@@ -168,9 +169,10 @@ func (x itemIndex) counterpart(source itemIndex, i int) int {
 	return -1
 }
 
-// placeFor returns where the source's items [first:end] belong in the target list x, or -1 if the position is uncertain. The order matters
-// for items with keys, such as gateway routes. Their position is therefore uncertain if the target has an item of its own at that place,
-// because the new items could go before or after it.
+// placeFor returns the index in the target list x at which to insert the source's items [first:end], so that they keep
+// their neighbors. It returns -1 if the position is uncertain. For example, if the source is [A, new, B] and the target
+// is [A, C, B], the new item could go before or after C. A single value is then put after A, but an object, such as a
+// gateway route, gets -1, because the order of objects may matter.
 func (x itemIndex) placeFor(source itemIndex, first, end int) int {
 	if len(x.items) == 0 && end-first == len(source.items) {
 		return 0

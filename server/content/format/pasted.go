@@ -11,7 +11,8 @@ import (
 // This file explains syntax errors that are caused by pasted characters, which are invisible or only look like ASCII. They come
 // from web pages, word processors or Chinese keyboards. The usual error message is no help there, because the text looks right.
 
-// PastedCharacter returns the message of the first problem that names an invisible or full-width character, or "".
+// PastedCharacter checks the syntax of a content, and returns the message of the first problem that is caused by an
+// invisible or full-width character. It returns "" if there is no such problem.
 func PastedCharacter(t Type, content []byte) string {
 	for _, p := range Check(t, content) {
 		if slices.Contains([]string{"invisible", "lookAlike", "hidden", "yamlWideColon"}, p.Code) {

@@ -44,8 +44,9 @@ func (p KeyPath) IsIn(section KeyPath) bool {
 	return true
 }
 
-// Among returns p, a path that a user typed, adapted to a file with the given keys. As far as one of the keys starts with
-// exactly the typed spelling, the result matches only that spelling. So zh-CN doesn't select zh_CN in a file that has both.
+// Among returns a copy of p, a path that a user typed, for searching a file with the given keys. The leading parts of p
+// that occur in the file exactly as typed then match no other spelling. For example, zh-CN doesn't select zh_CN in a file
+// that has both, but does select it in a file that has only zh_CN.
 func (p KeyPath) Among(keys []string) KeyPath {
 	for _, key := range keys {
 		steps, n := splitKey(key), 0

@@ -72,8 +72,9 @@ type Respelling struct {
 	Names Spellings
 }
 
-// Respell changes the spelling of keys in place. Call it after all other edits were verified. It returns an Invalid fault if a key can't be
-// given its new spelling, or if respelling a section would affect a key that is in neither `all` nor `edited`.
+// Respell changes the spelling of the keys in `all`, such as from maxSize to max-size. Call it after all other edits were
+// verified; `edited` has the keys of those edits. It returns an Invalid fault if a key can't be given its new spelling,
+// or if a section's new spelling would also change a key that is in neither list.
 func (e *FieldEditor) Respell(all []Respelling, edited []*Field) error {
 	if len(all) == 0 {
 		return nil

@@ -61,7 +61,8 @@ func (f *Field) setting(below, value string) Setting {
 	return s
 }
 
-// FullKey returns the field's key with a prefix that names its document; see DocumentPath.
+// FullKey returns the field's key. In a content with several documents, keys after the first document get a prefix, such
+// as ---[1] for the second document.
 func (f *Field) FullKey() string { return JoinKey(DocumentPath(f.document-1), f.Key) }
 
 // JoinKey returns the key of a value in a section or list item. Either part may be empty.

@@ -157,5 +157,5 @@ func wording(code string, args []any) string {
 func shown[T ~string | ~[]byte](s T) string {
 	const most = 40
 	clean := strings.ToValidUTF8(string(s[:min(len(s), 4*most+4)]), "\ufffd")
-	return excerpt.Shorten(clean, most+1) // the ellipsis comes on top
+	return excerpt.Shorten(clean, most+1) // The limit has one extra character for the ellipsis.
 }

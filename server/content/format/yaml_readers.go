@@ -215,7 +215,7 @@ func javaText(s string) (string, bool) {
 	return "", false
 }
 
-// springText returns the text that an application gets for the unquoted scalar s.
+// springText returns the string that a Spring application gets for the unquoted YAML scalar s, such as 1000 for 1_000.
 func springText(s string) string {
 	if text, changed := javaText(s); changed {
 		return text

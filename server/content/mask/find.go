@@ -34,7 +34,8 @@ type finder struct {
 	depth   int    // how often the text was unescaped
 	openKey string // the key of the list or comment in which a key block has begun and not ended
 	option  level  // of the previous value, if that is an option such as --password
-	// knowsLists means that, in this content, a value's key is enough to tell whether the value is inside a list item.
+	// knowsLists means that a value's key, such as hosts[0], reliably shows whether the value is inside a list item. It
+	// is false if the content may have YAML aliases, which can reuse a value elsewhere.
 	knowsLists bool
 	// `known` has the byte ranges of all values. A comment can't start inside one.
 	known []span

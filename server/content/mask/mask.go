@@ -25,11 +25,12 @@ var (
 	placeholders     = regexp.MustCompile(`\(\(hidden(?:-(\d+|changed))?\)\)`)
 )
 
-// Type says how a content is searched for secrets. Types can be compared. The functions Either and Named copy their strings,
-// because a cache may keep a Type for longer than the request that the strings came from.
+// Type says how a content is searched for secrets. Two Types can be compared with ==. The constructors Either and Named
+// copy their string arguments, because a cache may keep a Type for longer than the request that the strings came from.
 type Type struct {
 	declared format.Type
-	// alsoDetected means that the content is also parsed in the format that it appears to have.
+	// alsoDetected means that the content is parsed both in the declared format and in the format that is detected from
+	// its text.
 	alsoDetected bool
 	// name is the key to assume if the whole content is a single value, such as the data ID store.db.password; see Named. It is
 	// "" if there is none.
@@ -190,7 +191,7 @@ func (r *Rules) findEither(t format.Type, content []byte) (spans []span, parsed 
 	}
 	spans = merge(append(more, spans...))
 	for i := range spans {
-		spans[i].unlisted = false // Read in the other format, the secret may be inside a list.
+		spans[i].unlisted = false // The content was parsed in two formats, and either may put the secret in a list.
 	}
 	return spans, parsed || ownParsed
 }

@@ -11,8 +11,9 @@ import (
 
 // Some programs, such as Seata, store each key as a configuration of its own: the data ID is the key, and the content its value.
 
-// Named returns a type that treats a one-line content without keys as the value of its data ID. For example, the content of
-// store.db.password is then a secret. The name of a structured file, such as secret.yml, isn't treated as a key.
+// Named returns a copy of t that uses the data ID as the key if the content is just one line with a bare value. For
+// example, the whole content of the configuration store.db.password is then a secret. The name of a structured file, such
+// as secret.yml, isn't used as a key.
 func Named(t Type, dataID string) Type {
 	byExtension, hasExtension := format.Named("", dataID)
 	switch {

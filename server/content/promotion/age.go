@@ -4,7 +4,8 @@ package promotion
 // undid it. If the retained history begins between these two edits, the undo looks like a real change. So a change is promoted
 // without a decision only while it lies in the newer half of the history, both by time and by the number of versions.
 
-// AskIfOlder makes a difference need a decision if it would otherwise promote a change that was made before limitMs.
+// AskIfOlder stops an old change from being promoted by default: if the difference's oldest pending change was made
+// before the time limitMs, its answer changes from Carry to Decide, so that the user is asked.
 func (d *Difference) AskIfOlder(limitMs int64) {
 	if d.Answer == Carry && d.firstChangeMs < limitMs {
 		d.Ask(Old)

@@ -195,8 +195,8 @@ func newEditor(t format.Type, source, target []byte) (*editor, error) {
 	return e, nil
 }
 
-// edit applies the picked differences to the target, and returns its new text. It checks the result with both FieldEditor.Verify and
-// FieldEditor.Confirm.
+// edit applies the picked differences to the target, and returns its new text. It returns an error unless the picked keys
+// end up with their intended values and all other keys are unchanged.
 func (e *editor) edit(picks []Pick) ([]byte, error) {
 	var intents []format.Intent
 	var respellings []format.Respelling
@@ -204,7 +204,7 @@ func (e *editor) edit(picks []Pick) ([]byte, error) {
 	parses := 0
 	for _, p := range picks {
 		in := e.intentOf(p)
-		if in.At == nil { // The key's name contained the placeholder of a secret, which `transferable` has removed.
+		if in.At == nil { // The key can't be found, because a part of its name is a hidden secret.
 			return nil, fault.New(fault.Invalid, "the key %s has a hidden part; skip it, and edit it in the target", p.Key)
 		}
 		intents, edited = append(intents, in), append(edited, in.At)
@@ -228,7 +228,8 @@ func (e *editor) edit(picks []Pick) ([]byte, error) {
 	return e.Content(), nil
 }
 
-// intentOf translates a picked difference into the edit to make: copy a value, set a typed value, or remove the key.
+// intentOf translates a picked difference into the edit to make: copy a value, set a value that the user entered, or
+// remove the key.
 func (e *editor) intentOf(p Pick) format.Intent {
 	in := format.Intent{At: e.known[p.ID], Typed: p.Value}
 	old := e.known[p.movedID]
@@ -254,7 +255,7 @@ func (e *editor) steps(intents []format.Intent) []func() error {
 	for _, in := range intents {
 		switch {
 		case in.Typed != nil:
-			if own, _ := e.target.Match(in.At); own == nil { // The target lacks the key, so copy it from the source before setting the typed value.
+			if own, _ := e.target.Match(in.At); own == nil { // The target lacks the key, so add it before setting the user's value.
 				assigned = append(assigned, format.Assignment{At: in.At, From: in.At})
 			}
 			last = append(last, func() error { return e.Set(in.At, *in.Typed) })

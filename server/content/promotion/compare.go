@@ -99,7 +99,7 @@ func withSecrets(list, secrets []Difference) []Difference {
 // together. `secretChanges` has the source's versions that changed a secret in the key's value.
 func (k *key) addEdits(source *File, secretChanges []int) {
 	versions := k.missingEdits()
-	if k.insertions != nil { // The target's list has its own items, so comparing whole values can't show which edits it lacks.
+	if k.insertions != nil { // The target's list has other items, too, so count only the edits whose items are merged.
 		versions = k.Changes
 	}
 	k.partOf = source.unitsOf(slices.Concat(versions, secretChanges))
@@ -166,7 +166,7 @@ func (k *key) answer(j *judge, a format.Aligned) {
 		k.State = Pending
 		k.Ask(Reversal)
 	case !v.open:
-	case isStageValue && v.doubt == Conflict && wasAnswered: // The target has since set its own stage-specific value, so don't ask.
+	case isStageValue && v.doubt == Conflict && wasAnswered: // The target set its own value after the source's change, so don't ask.
 		v.doubt = ""
 	case v.doubt == Conflict:
 		k.Answer, k.Caution = Decide, Conflict
@@ -202,7 +202,7 @@ func (k *key) mergeList(v verdict, id string) verdict {
 		return v
 	}
 	all, ok := format.Insertions(base.field.Items(plain), source, target)
-	ok = ok && base.value != unclear // The base version's bracketed numbers may have been map keys rather than list indexes.
+	ok = ok && base.value != unclear // Don't merge if the key was ambiguous in the earlier version that the merge starts from.
 	if ok && len(all) > 0 {
 		k.insert(all, source, target)
 		k.MergedMarks = k.marksAfter(v.since, id)
@@ -325,8 +325,9 @@ func sectionsOf(name string) (sections []string) {
 	return sections
 }
 
-// New returns the differences of a file that the target lacks, one for each key, or a single one if the file has no keys. It
-// sets cautions, such as for secrets and hosts, but leaves Difference.State to the caller.
+// New returns the differences for a source file that doesn't exist in the target stage: one for each key, or one for the
+// whole content if the file has no keys. It sets Difference.Caution on risky values, such as secrets and hosts. The
+// caller must set Difference.State.
 func New(source *File) (list []Difference) {
 	versions := make([]int, len(source.Versions))
 	for i := range versions {

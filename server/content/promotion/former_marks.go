@@ -8,17 +8,19 @@ import (
 )
 
 var (
-	// fromFirstNumber matches the end of a key, from its first number in brackets.
+	// fromFirstNumber matches a key from its first number in brackets to its end, such as [1001].quota in
+	// tenants[1001].quota.
 	fromFirstNumber = regexp.MustCompile(`\[\d+\].*`)
-	// readOtherwise matches the parts of a list's text that data format version 6 may have read differently: bracketed numbers, and numbers
-	// such as 22:00 or 1_000.
+	// readOtherwise matches text in a list that releases with data format version 6 may have parsed differently. They
+	// read every number in brackets as a list index, and read 22:00 and 1_000 as strings.
 	readOtherwise = regexp.MustCompile(`\[\d+\]|\b[\d.]+[:_]\d`)
 	// unusualNumber matches a value that starts like a number, but has other characters than digits, such as 22:00 or 1_000.
 	unusualNumber = regexp.MustCompile(`^[-+.\d]\d*\D`)
 )
 
-// addFormerMarks sets Difference.FormerMark, the digest that a key had under data format version 6, so that Keep decisions stored by that
-// version still apply. If the target lacks the file, pass the source as `target`, too.
+// addFormerMarks sets Difference.FormerMark, so that a user's decision to keep a difference survives an upgrade. Such
+// decisions are stored under a digest of the key and its value, and releases with data format version 6 computed other
+// digests for some keys. If the target lacks the file, pass the source as `target`, too.
 func addFormerMarks(list []Difference, source, target *File) {
 	mayDiffer := func(d Difference) bool {
 		inList := d.Source.List && readOtherwise.MatchString(d.Source.Text)

@@ -38,9 +38,10 @@ type lines struct {
 	source, target *File
 }
 
-// follows reports whether p.targetSteps[j], a content of the target, contains all changes that the source made between the last
-// common version and p.sourceSteps[i]. That source content must have been promoted, or have been current when the target's
-// content was published. After a promotion, conflicting lines are accepted, because the user may have edited them.
+// follows reports whether the target's content p.targetSteps[j] has adopted the source's content p.sourceSteps[i]: it
+// contains all changes that the source made from the last common version up to that content. The source's content counts
+// only if it was promoted, or was current when the target's content was published. If it was promoted, conflicting lines
+// count as adopted, because the user may have edited them in the promotion.
 func (l *lines) follows(p *past, i, j int) bool {
 	promoted := isPromoted(p, i, j)
 	wasCurrent := i == len(p.sourceSteps)-1 || p.sourceSteps[i+1].isAfter(p.targetSteps[j].Version)
@@ -72,9 +73,9 @@ func compareLines(source, target *File) []Difference {
 	return []Difference{d}
 }
 
-// addContentEdits records which edits of the source caused the difference of a file that is compared by lines. If one of these
-// edits also changed a secret, a difference that is offered for promotion needs a decision, because the promoted lines may
-// depend on that secret, which isn't copied.
+// addContentEdits records which of the source's edits caused d, the difference of a file that is compared by lines. If d
+// is offered for promotion and one of these edits also changed a secret, the user must decide: secrets aren't copied, and
+// the promoted lines may need the new secret. The user must also decide if the edits are old; see checkAge.
 func (d *Difference) addContentEdits(source, target *File) {
 	d.partOf = source.unitsOf(d.Changes)
 	d.SecretChanged = source.changesSecret(d.Changes)
@@ -101,9 +102,9 @@ func (l *lines) answer() Difference {
 	return d
 }
 
-// withLastEdit returns d, a difference that wouldn't be promoted, marked as changed if the source's last edit hasn't reached
-// the target. If an older version of the target had the edit's lines, and the edit can be merged, the user is asked about it:
-// it may be a second attempt at a change that was rolled back.
+// withLastEdit takes a difference that isn't offered for promotion, and sets its field Changed if the source's last edit
+// hasn't reached the target. If the target had the same edit in the past, and the edit merges cleanly, the result also
+// asks the user whether to promote it, because the source may be retrying a change that was rolled back.
 func (l *lines) withLastEdit(d Difference) Difference {
 	before, last := l.edits[len(l.edits)-2], l.edits.last()
 	hasEdit := func(s step) bool {
@@ -130,7 +131,7 @@ func (l *lines) change() Difference {
 	if merged == nil && !conflicts {
 		return l.difference(Lasting, len(l.sourceSteps)-1, nil)
 	}
-	for merged == nil && since < len(l.sourceSteps)-2 { // The changes conflict as a whole, so try again without the oldest.
+	for merged == nil && since < len(l.sourceSteps)-2 { // The merge failed, so retry without the source's oldest change.
 		since++
 		merged, _ = l.mergeSince(since)
 	}
@@ -189,7 +190,8 @@ func (l *lines) difference(state State, since int, merged []byte) Difference {
 	return d
 }
 
-// Narrow recomputes the difference of two files that are compared by lines, so that it promotes only the given subset of whole.Changes.
+// Narrow recomputes `whole`, the difference of two files that are compared by lines, so that only some of the source's
+// edits are promoted. `changes` selects these edits as indexes into source.Versions, and is a subset of whole.Changes.
 func Narrow(source, target *File, whole *Difference, changes []int) Difference {
 	merged := target.text()
 	var doubt Caution

@@ -87,7 +87,8 @@ func (t timeline) withoutTrials(other timeline) (kept timeline) {
 	return kept
 }
 
-// since returns the end of a value's history, starting with the value that was current when the other stage published the version v.
+// since returns the history t without the values that had already been replaced when the version v was published. v is a
+// version of the other stage's file.
 func (t timeline) since(v *Version) timeline {
 	for len(t) > 1 && v.isAfter(t[1].Version) {
 		t = t[1:]
@@ -157,8 +158,9 @@ type past struct {
 	base  base
 }
 
-// follows reports whether the target's value p.targetSteps[j] was derived from the source's different value p.sourceSteps[i],
-// as in a promotion with an edit. When it is called, p.bases has only the points of agreement before j.
+// follows is a callback that reports whether the target's value p.targetSteps[j] was derived from the source's value
+// p.sourceSteps[i], although the two differ. This happens if a user edits the value while promoting it. The callback runs
+// while p is being built, so p.bases covers only the target's values before j.
 type follows func(p *past, i, j int) bool
 
 func isPromoted(p *past, i, j int) bool { return p.targetSteps[j].includes(p.sourceSteps[i].Version) }
@@ -184,9 +186,9 @@ func (p *past) agree(b base) {
 	p.bases = append(p.bases, b)
 }
 
-// sourceStep replays the source's edit p.sourceSteps[i], at whose time the target had had the values p.targetSteps[:j]. If
-// the edit's value equals the last of these, it records that the stages agreed. For the source's first value, a match with
-// any of them counts.
+// sourceStep records that the stages agreed if the source's value p.sourceSteps[i] equals the value that the target had
+// when the source set it. j is the number of values that the target had had by then. The source's first value may also
+// match an earlier value of the target.
 func (p *past) sourceStep(i, j int) {
 	at := p.targetSteps[:j].lastIndex(p.sourceSteps[i].value)
 	if at >= 0 && (i == 0 || at == j-1) {
@@ -220,8 +222,8 @@ func (p *past) isShared(b base) bool {
 	return p.sourceSteps[b.source].value == p.targetSteps[b.target].value
 }
 
-// beforeBase returns the index in sourceSteps of the last value on which the stages agreed before the value of p.base, their
-// latest agreement. It returns 0 if there is none.
+// beforeBase returns the index in sourceSteps of the second most recent value on which both stages agreed, or 0 if there
+// is none. For example, if they agreed on A and later on B, it returns the index of A.
 func (p *past) beforeBase() int {
 	for _, b := range slices.Backward(p.bases) {
 		if b.source < p.base.source {
@@ -239,18 +241,20 @@ func (p *past) gotOwnValue() bool {
 	return p.targetSteps[p.base.target+1].isAfter(p.sourceSteps[p.base.source+1].Version)
 }
 
-// isReversal reports whether the source's change may only restore an earlier value, rather than be a new change to promote.
+// isReversal reports whether the source's change might just be a return to an earlier value that isn't meant for the
+// target, such as the end of a test or the import of an outdated export.
 func (p *past) isReversal() bool { return p.mayEndTrial() || p.mayBeOutdatedImport() }
 
-// mayEndTrial reports whether the source may only have tried out the target's value: the stages last agreed because the source took that
-// value, and the source has since returned to one of its earlier values.
+// mayEndTrial reports whether the source's last edit might just end a test of the target's value. For example, the source
+// had A, switched to B, which the target already had, and then went back to A.
 func (p *past) mayEndTrial() bool {
 	taken := p.sourceSteps[p.base.source]
 	isEarlier := func(s step) bool { return s.index < taken.index && s.value == p.edits.last().value }
 	return taken.isAfter(p.targetSteps[p.base.target].Version) && slices.ContainsFunc(p.edits, isEarlier)
 }
 
-// mayBeOutdatedImport reports whether an import has given the source an earlier value again, as an outdated export would.
+// mayBeOutdatedImport reports whether the source's last edit was an import that brought back an earlier value. The user
+// may have imported an outdated export by mistake.
 func (p *past) mayBeOutdatedImport() bool {
 	if len(p.edits) < 2 || !p.edits.last().Imported {
 		return false
@@ -269,8 +273,9 @@ func (p *past) missesLastEdit() bool {
 	return len(p.edits) > 1 && !p.targetSteps.since(last.Version).has(last.value)
 }
 
-// returnsToSharedValue reports whether the source's last edit went from the target's current value to a value that the target had earlier.
-// The edit may end a test of the target's value, or repeat a change that both stages rolled back. The history doesn't show which.
+// returnsToSharedValue reports whether the source's last edit changed the value from A to B, where A is the target's
+// current value, and the target had B only before that edit. Such an edit is ambiguous: the source may have finished
+// testing A, or may be retrying B after both stages rolled it back.
 func (p *past) returnsToSharedValue() bool {
 	if !p.missesLastEdit() {
 		return false
@@ -293,7 +298,8 @@ func (p *past) marksAfter(since int, id string) (marks []string) {
 	return marks
 }
 
-// verdict is the conclusion from a key's history in both stages alone, before its values are checked for secrets, hosts and stage names.
+// verdict says whether a key should be promoted, judging only by its history in both stages. The checks for secrets,
+// hosts and stage names in its value come later.
 type verdict struct {
 	state State
 	// open means that the source has a change to offer to the target. If `doubt` is set, too, the change needs a decision for that reason.

@@ -68,13 +68,13 @@ const (
 	Invalid Caution = "invalid"
 	// Failed means that an internal error has stopped the comparison of the file.
 	Failed Caution = "failed"
-	// ChangedAgain means that the key was changed again after the change that the user selected, or after the value for which the user
-	// chose Keep.
+	// ChangedAgain means that the source changed the key again, either after the change that the user selected for
+	// promotion, or after the user decided to keep the target's value.
 	ChangedAgain Caution = "changedAgain"
 	// Partial means that the key belongs together with another key, such as one from the same edit, that wouldn't be promoted.
 	Partial Caution = "partial"
-	// Old means that the change lies in the older half of the retained history. It may only undo an earlier edit that is no longer in the
-	// history.
+	// Old means that the change lies in the older half of the retained history. Such a change might just be the undo of
+	// an experiment whose start has dropped out of the history, so the user must confirm it.
 	Old Caution = "old"
 )
 
@@ -177,11 +177,13 @@ type Difference struct {
 	TargetChanges []int
 	// SourceMark and TargetMark identify the key together with its value on one side.
 	SourceMark, TargetMark string
-	// FormerMark is the SourceMark under which data format version 6 stored a Keep decision for this key, or for the whole map that
-	// contains the key. It may be "" if it equals SourceMark.
+	// FormerMark is the SourceMark that releases with data format version 6 computed for this key, or for the whole map
+	// that contains the key. It is needed to find the decisions to keep a difference that those releases stored. It may
+	// be "" if it equals SourceMark.
 	FormerMark string
-	// MergedMarks has the SourceMark of each earlier value of the source whose lines or list items would be promoted along with the current
-	// value.
+	// MergedMarks identifies the source's intermediate values whose lines or list items would be promoted, too, by
+	// digests like SourceMark. For example, if a list grew from [a] to [a, b] to [a, b, c] and the target has [a], it has
+	// the digest of [a, b].
 	MergedMarks []string
 
 	// movedWith is set if only the target has the key, and the source has renamed the key's section. It describes that rename.

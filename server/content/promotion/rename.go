@@ -100,9 +100,10 @@ func (r *renames) votes() map[sectionRename][]*key {
 	return votes
 }
 
-// renamedSections returns the section renames that are likely enough to propose, by the old section. At least half of the keys
-// that the source removed from the section must reappear with the same values, and no other rename of either section may fit
-// equally well. A single key is enough only if the names differ just in their nesting, as redis and data.redis do.
+// renamedSections returns the section renames that are likely enough to propose, keyed by the old section. At least half
+// of the keys that the source removed from the old section must reappear in the new one with the same values. Every
+// competing rename of either section must have fewer such keys. If only one key reappears, the sections' names must
+// differ just by added levels, as redis and data.redis do.
 func (r *renames) renamedSections(votes map[sectionRename][]*key) map[section]sectionRename {
 	sizes := make(map[section]int)
 	for _, keys := range r.removed {
@@ -165,8 +166,9 @@ func (r *renames) moveSections(keys []*key) (own []*key) {
 	return own
 }
 
-// succeed records that the added key k replaces the key `old` of a renamed section. It does nothing if the source has also
-// changed the value, and that change needs a decision of its own.
+// succeed records that the added key k is the new name of the key `old` in a renamed section. It does nothing if the
+// source has also changed the value and that change is risky, for example because it involves a secret or a new host. The
+// user then decides about k separately from the rename.
 func (k *key) succeed(old *key) {
 	hasOtherValue := old.State == Pending && canonical(k.sourceField) != canonical(old.targetField)
 	switch {
@@ -179,14 +181,16 @@ func (k *key) succeed(old *key) {
 	old.goWith(k)
 }
 
-// takeValueOf proposes the value that the target has under a key's old name.
+// takeValueOf proposes to give the renamed key k the value that the target has under the old name, instead of the
+// source's value. The user must confirm this.
 func (k *key) takeValueOf(old *key) {
 	k.MovedFrom, k.Proposed, k.movedID = old.Key, old.Target, old.ID
 	k.Answer, k.Caution = Decide, Moved
 	k.StageWord, k.NeedsValue = "", false
 }
 
-// goWith makes a key that wouldn't be offered for promotion by itself a part of another key's change. The key then needs a decision.
+// goWith offers k for promotion as a part of the change of `other`, such as the rename of their section, and makes k need
+// the user's decision. It does nothing if k is already offered.
 func (k *key) goWith(other *key) {
 	if !k.IsOpen() {
 		k.Answer, k.State, k.Changed = Decide, Pending, true

@@ -55,7 +55,8 @@ func (h secretHistory) changesOf(key *format.Field) (versions []int) {
 	return versions
 }
 
-// answers reports whether this file got a new secret for a key in a promotion that included the given change of the other stage.
+// answers reports whether a key's secret in this file was set or changed while `change`, a version of the other stage's
+// file, was promoted to this file. The promotion of a later version counts, too.
 func (h secretHistory) answers(key *format.Field, change *Version) bool {
 	return slices.ContainsFunc(h.changesOf(key), func(i int) bool { return h.file.Versions[i].includes(change) })
 }
@@ -79,7 +80,8 @@ func unansweredChanges(source, target secretHistory, a format.Aligned) []int {
 	return versions
 }
 
-// changedSecret returns the difference of a key that looks the same in both files, but whose secret the source has changed.
+// changedSecret builds the Difference for a key whose secret the source has changed. Because secrets are hidden, the
+// key's value looks the same in both files.
 func changedSecret(source *File, a format.Aligned, versions []int) Difference {
 	d := differenceOf(a)
 	d.State, d.Caution = OwnValue, Secret

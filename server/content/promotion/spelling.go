@@ -41,8 +41,9 @@ func newSpellings(a format.Aligned, versions []*format.Fields) (names format.Spe
 	return names, version
 }
 
-// findSpellings makes each candidate key whose spelling the source has changed need a decision. It returns `keys` plus the respelled keys
-// that weren't listed yet because their values are equal.
+// findSpellings finds the keys among `candidates` whose spelling the source has changed, such as from maxSize to
+// max-size, and marks them as needing the user's decision. `keys` has only keys whose values differ, so the result is
+// `keys` plus the respelled keys whose values are equal.
 func findSpellings(keys []*key, candidates []format.Aligned, source *File, versions []*format.Fields) []*key {
 	if len(candidates) == 0 {
 		return keys
@@ -105,8 +106,8 @@ func (k *key) respell(names format.Spellings, source *File, version int) {
 	k.provides = append(k.provides, unit{referenceUnit, source.Name, format.Canonical(k.Key)})
 }
 
-// IsRename reports whether a difference gives a key another name or spelling. A user who includes the renamed section needn't
-// decide about such a key separately.
+// IsRename reports whether a difference gives a key another name or spelling. If the user makes a decision for a whole
+// section, that decision also covers the renamed keys in it.
 func (d *Difference) IsRename() bool {
 	return d.Replaces != "" && d.Caution != Blocked || d.spellings != nil && d.Caution == Moved
 }

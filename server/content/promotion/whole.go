@@ -91,7 +91,7 @@ func (d *Difference) Sets() (ids []string) {
 	return ids
 }
 
-// AddSet records that a change set has made the difference.
+// AddSet records that the difference was caused by an edit in the change set with the given ID.
 func (d *Difference) AddSet(id string) {
 	d.partOf = append(slices.Clip(d.partOf), unit{editUnit, "", id})
 }
@@ -99,8 +99,8 @@ func (d *Difference) AddSet(id string) {
 // maxPartners is the maximum number of names that Behind.PartnersOf returns.
 const maxPartners = 5
 
-// Behind collects the differences that a promotion leaves out, across files. It lists their names under each group of differences, such as
-// an edit, that is incomplete without them.
+// Behind collects the differences that a promotion leaves out, across files. It maps each group of differences that
+// belong together, such as the keys of one edit, to the names of the first few that are left out.
 type Behind map[unit][]string
 
 // Add records that a difference isn't promoted. `name` is how messages refer to the difference.
@@ -121,7 +121,9 @@ func (d *Difference) completes() []unit {
 	return units
 }
 
-// Needs is the set of the edits, sections and referenced keys that must be promoted completely along with some differences.
+// Needs collects what a selection of differences depends on: the edits that they are part of, their new sections, and the
+// keys that their ${placeholders} refer to. Use it to find the other differences that must be promoted with the
+// selection.
 type Needs map[unit]bool
 
 // Add records the edits that a difference is part of, and the sections and keys that it depends on.

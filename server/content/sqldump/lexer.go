@@ -236,7 +236,7 @@ func (l *lexer) comment() {
 		l.foreign("this comment")
 		return
 	}
-	if isExecutable && !l.skip("99999") { // A comment for MySQL version 99999 is never executed.
+	if isExecutable && !l.skip("99999") { // MySQL runs /*!N ... */ from version N on, so 99999 means never.
 		for b := l.peek(1); l.err == nil && len(b) > 0 && isDigit(b[0]); b = l.peek(1) {
 			l.read()
 		}

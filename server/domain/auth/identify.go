@@ -15,21 +15,22 @@ type Credentials struct {
 	IP string
 	// Inline means that the request is handled on a goroutine that must not wait. It must be false if the credentials have a password.
 	Inline bool
-	// AllowNetwork lets a request without a login act as the user that is configured for its IP range. FromProxy means that IP
-	// is the address of a proxy. Such a request is never admitted by its address, because the real client is unknown.
+	// AllowNetwork lets a request without a login act as the user that is configured for its IP range. FromProxy means
+	// that IP is the address of a proxy. A request with FromProxy is never admitted by its address, because the real
+	// client is unknown.
 	AllowNetwork, FromProxy bool
 }
 
-// PlaceholderToken is what a failed login returns while authentication is off, as in Nacos. SDKs with a configured user
-// and password can therefore start, too.
+// PlaceholderToken is the token that a login with wrong credentials gets while authentication is off, as in Nacos. It
+// lets an SDK start even if it is configured with a user that the server doesn't know.
 const PlaceholderToken = "AUTH_DISABLED"
 
 // ErrNoLogin is the fault for a request without credentials.
 var ErrNoLogin = fault.New(fault.Denied, "login required: send a user name and password, or an access token").WithCode(CodeLogin)
 
-// Identify authenticates an application and returns its user. It accepts a valid token or, without one, a correct password. If both fail,
-// it returns the fault of AccessTokens.Check for the token. If there is no token, it returns the fault of Clients.Check. Without any
-// credentials, it returns the user that is configured for the client's IP range, or else a Denied fault with code CodeLogin.
+// Identify authenticates an application and returns its user. It tries the token first, and then the password. If both
+// are wrong, it returns the token's fault. A request with neither acts as the user that is configured for its IP range,
+// if there is one and c.AllowNetwork is set. Otherwise, such a request gets ErrNoLogin.
 func (s *Service) Identify(ctx context.Context, c Credentials) (*User, error) {
 	u, err := s.identify(ctx, c)
 	if err != nil && !errors.Is(err, ErrMustWait) {

@@ -53,7 +53,7 @@ func newNetworks(st *store, log *SecurityLog, users map[netip.Prefix]string) *Ne
 
 // find parses an address, and returns the smallest listed network that contains it, or nil.
 func (ns *Networks) find(ip string) (*network, netip.Addr) {
-	address, _ := netip.ParseAddr(ip) // no network contains an invalid address
+	address, _ := netip.ParseAddr(ip) // An invalid address matches no network, so the error can be ignored.
 	address = address.Unmap().WithZone("")
 	for _, n := range ns.list {
 		if n.prefix.Contains(address) {
@@ -63,7 +63,8 @@ func (ns *Networks) find(ip string) (*network, netip.Addr) {
 	return nil, address
 }
 
-// userOf returns the user of a network with its current roles, or a Denied fault that says why it can't be used.
+// userOf returns the user that is configured for a network, with its current roles. It returns a Denied fault if that
+// user doesn't exist, is disabled or is an administrator.
 func (ns *Networks) userOf(n *network) (*User, error) {
 	owner := ns.state.User(n.user)
 	switch {

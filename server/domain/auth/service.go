@@ -43,7 +43,7 @@ type Options struct {
 	TwoFactor string
 	// Directory is the LDAP directory whose users can log in, nil for none.
 	Directory *ldap.Directory
-	// NetworkUsers names the users that applications in these networks act as if they send no login.
+	// NetworkUsers maps IP ranges to user names. An application that sends no login acts as the user of its IP range.
 	NetworkUsers map[netip.Prefix]string
 	// Log receives rejected logins and changes by administrators. Default: nothing is logged.
 	Log *slog.Logger

@@ -78,8 +78,9 @@ func (s *Sessions) find(token string, used bool) (*User, *Session, bool) {
 	return s.outage.find(id[:], used)
 }
 
-// Await waits for the cluster's latest changes if this node doesn't know the session of a token, since another node may have just opened
-// the session. It returns the fault of Service.CatchUp. During an outage it returns nil instead, so that the user can sign in again.
+// Await waits for the cluster's latest changes if this node doesn't know the session of a token, since another node may
+// have just opened the session. If the wait fails, it returns the fault of Service.CatchUp. While an outage makes the
+// node read-only, it ignores that fault, so that the user can sign in again.
 func (s *Sessions) Await(ctx context.Context, token, ip string) error {
 	if _, _, known := s.Find(token); known || token == "" {
 		return nil

@@ -85,8 +85,9 @@ type sums struct {
 	mu    sync.Mutex
 	now   Sum
 	marks []Sum
-	// inLog[n] is the checksum at the latest log index that ends in exactly n zero bits. This keeps many recent checksums and few old ones.
-	// Two nodes that are d entries apart then both have a checksum for one of the slower node's last 2d entries.
+	// inLog[n] is the checksum at the latest raft log index that ends in exactly n zero bits. At index 13, for example,
+	// it has the checksums at 13, 10, 12 and 8: many recent ones and few old ones. So even if one node lags d entries
+	// behind another, both have a checksum to compare at one of the slower node's last 2d entries.
 	inLog [65]LogSum
 }
 
@@ -116,7 +117,8 @@ func (s *sums) reset(revision uint64, nextID int64) {
 	clear(s.inLog[:])
 }
 
-// ReachedIndex records the checksum after an entry of the raft log. Only the applying goroutine may call it.
+// ReachedIndex records the current checksum as the one for the raft log entry with the given index. Only the goroutine
+// that applies log entries may call it, after it has applied that entry.
 func (s *State) ReachedIndex(index uint64) {
 	s.sums.mu.Lock()
 	defer s.sums.mu.Unlock()
@@ -139,11 +141,12 @@ func (s *State) Sums() Sums {
 // Sums returns the current and earlier checksums.
 func (s *Service) Sums() Sums { return s.state.Sums() }
 
-// fingerprint returns the fingerprint of one item, 0 for none. It must be the same on every node, regardless
-// of the Go version and the processor. It excludes times, because nodes may read a shared database in
-// different time zones.
+// fingerprint returns the hash that one configuration adds to the node's checksum, or 0 if the item is nil or empty. It
+// must be the same on every node, regardless of the Go version and the processor. It excludes times, because nodes may
+// read a shared database in different time zones.
 //
-// A node whose checksum differs stops serving. So a release that changes the fingerprint must rename the JSON fields of Sums.
+// A node stops serving if its checksum differs from those of its peers. So a release that changes this hash must rename
+// the JSON fields of Sums, to keep old and new nodes from comparing their checksums during an upgrade.
 func fingerprint(k Key, it *Item) uint64 {
 	if it == nil || it.Formal == nil && len(it.Grays) == 0 {
 		return 0

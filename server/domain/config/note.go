@@ -98,8 +98,9 @@ func (n Note) check() error {
 // the note of a file's creation.
 func (n Note) IsFirstImport() bool { return n.Kind == NoteImport && n.LaterImportAt == 0 }
 
-// StoredRevision returns the value of the field "from" in commands and history rows. These released formats have one field
-// for two revisions: LaterImportAt for an import, and From for all other kinds.
+// StoredRevision returns the revision to store in the field "from" of commands and history rows: LaterImportAt for an
+// import, and From for all other changes. The two share that field because the storage formats must stay compatible with
+// earlier releases.
 func (n Note) StoredRevision() uint64 { return cmp.Or(n.LaterImportAt, n.From) }
 
 // withStoredRevision reads the stored field "from" back into a note: into LaterImportAt for an import, and otherwise into From.

@@ -81,7 +81,7 @@ func formatOf(k Key, typ string, content []byte) mask.Type {
 	if !t.Valid() || t == format.Text {
 		t = format.Detect(k.DataID, content)
 	}
-	if apprecords.Is(k) { // The data ID of such a record is a class name, and says nothing about secrets.
+	if apprecords.Is(k) { // Dubbo's records are named after Java classes, so a word like "token" there implies no secret.
 		return mask.Either(t)
 	}
 	return mask.Named(mask.Either(t), k.DataID)

@@ -22,9 +22,9 @@ func (c *Session) setApplication(app, sdk string) {
 	c.bumpRevision("")
 }
 
-// impliedApplication infers the application's name for a registration request that doesn't state it, or returns "". Dubbo puts the name
-// into the metadata of each interface that it registers. Dubbo may also register a service with the application's name on the same port, in
-// which case the client keeps that name.
+// impliedApplication infers the application's name for a registration request that doesn't state it. If the registered
+// service has the same name as the client's known application, it returns that name. Otherwise, it returns the name that
+// Dubbo has put into the instance's metadata, or "" if there is none.
 func (c *Session) impliedApplication(k Key, i *Instance) string {
 	if app := c.Client().App; app == k.Name {
 		return app
@@ -49,14 +49,15 @@ func (e *entry) reportedApp() string {
 	return process.AppName(c.App)
 }
 
-// Stopped returns the processes that deregistered an instance on any node no longer ago than `within`, and have no
-// ephemeral instance left. If a process or an instance has no application name, only their addresses are compared.
+// Stopped returns those of the given processes that have shut down cleanly: they deregistered an instance on any node no
+// longer ago than `within`, and have no ephemeral instance left. Instances are matched to processes by IP address and
+// application name, or by the address alone if either has no name.
 func (q *Queries) Stopped(processes []process.ID, within time.Duration) map[process.ID]bool {
 	mayBe := func(p process.ID, app string) bool {
 		own := process.AppName(p.App)
 		return own == "" || app == "" || own == app
 	}
-	departed := make(map[string][]string) // applications by address
+	departed := make(map[string][]string) // application names of the deregistered instances, by client IP address
 	for _, i := range q.departedSince(q.r.wall() - within.Milliseconds()) {
 		departed[i.ClientIP] = append(departed[i.ClientIP], i.App)
 	}

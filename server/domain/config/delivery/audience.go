@@ -8,15 +8,18 @@ type FileVersion struct {
 	Canary string `json:",omitzero"`
 }
 
-// Audience counts the clients of several files. A client counts once, however many of them it listens to.
+// Audience has the numbers of clients that listen to a set of FileVersions. A client counts once, even if it listens to
+// several of the files.
 type Audience struct {
-	// Clients are served at least one of the versions. Received counts those that have all the versions they are served.
+	// Clients is the number of clients that should get at least one of the file versions. Received is the number of these
+	// clients that have received every one of the versions that they should get.
 	Clients, Received int
-	// OnCanary get a canary instead of at least one of the published versions.
+	// OnCanary is the number of clients that get a canary release instead of the published version, for at least one file
+	// whose published version is being counted.
 	OnCanary int
 }
 
-// Audience counts the clients of some versions on this node.
+// Audience counts this node's clients that should get the given file versions, and how many have received them.
 func (l *Ledger) Audience(versions []FileVersion) Audience {
 	served, stale, onCanary := make(map[*Session]bool), make(map[*Session]bool), make(map[*Session]bool)
 	for _, v := range versions {
@@ -34,7 +37,8 @@ func (l *Ledger) Audience(versions []FileVersion) Audience {
 	return Audience{Clients: len(served), Received: len(served) - len(stale), OnCanary: len(onCanary)}
 }
 
-// visitListeners calls visit for each listener of k, with the canary that it is served. It holds the lock of k's shard.
+// visitListeners calls visit for each listener of the configuration k, with the name of the canary that selects the
+// listener, or "" if none does. The lock of k's shard is held during the calls.
 func (l *Ledger) visitListeners(k config.Key, visit func(s *Session, canary string, state State)) {
 	now := l.wall()
 	sh, hash := l.shard(k)

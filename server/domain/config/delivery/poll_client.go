@@ -72,7 +72,8 @@ type pollClientTable struct {
 	idle          []*PollClient
 	byPort        map[portKey]*PollClient
 	byKeySet      map[setKey]*PollClient // head of a list linked by nextSet
-	// nextStopCheck is when Config.Stopped may be asked again, on the clock of Ledger.mono. Only expire uses it.
+	// nextStopCheck is the earliest time, on the clock of Ledger.mono, at which Config.Stopped may be called again to
+	// find clients that have shut down. Only the method expire uses this field.
 	nextStopCheck int64
 }
 

@@ -312,8 +312,8 @@ func (l *Ledger) use(e *entry, nowMs int64) (_ Use, ok bool) {
 	return Use{Key: t.key, State: e.state(nowMs), Canary: t.item != nil && t.item.Match(s.ruleClient()) != nil}, true
 }
 
-// AllClients returns all clients with their subscriptions, both in no particular order. The list of subscriptions is
-// overwritten for the next client.
+// AllClients iterates over all clients with their subscriptions, both in no particular order. The slice of subscriptions
+// is reused for the next client, so the caller must copy it to keep it.
 func (l *Ledger) AllClients() iter.Seq2[Client, []Use] {
 	return func(yield func(Client, []Use) bool) {
 		var entries []*entry

@@ -88,7 +88,7 @@ func OpenDump(r io.ReaderAt, size int64, dialect sqldump.Dialect, limits Limits)
 	o := sqldump.Options{Dialect: dialect, Tables: dumpTables, MaxRows: limits.MaxEntries, MaxBytes: min(limits.MaxUnpacked, maxInMemory), MaxValue: maxValue}
 	d, err := readDump(text, o, limits)
 	e, inText := errors.AsType[*sqldump.Error](err)
-	if inText && !e.TooLarge || errors.Is(err, errDialect) { // The dump may be in GBK, where a character can contain a backslash byte.
+	if inText && !e.TooLarge || errors.Is(err, errDialect) { // Retry as GBK, in which a character's second byte can look like a backslash.
 		if converted, from := convertDump(r, size, limits.MaxUnpacked); from != "" {
 			o.FromGBK = from == "GBK"
 			d, err = readDump(converted, o, limits)

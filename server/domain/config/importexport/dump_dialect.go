@@ -84,8 +84,9 @@ func likelierError(my, pg *sqldump.Error) error {
 	return my
 }
 
-// despite decides whether to trust the successful reading r, given that parsing in the other SQL dialect failed. It returns errDialect if
-// the script may still be written in that other dialect, and would have different values in it.
+// despite decides whether to trust r, the result of parsing a script in one SQL dialect, after the other dialect failed
+// with the error `other`. It accepts r if `other` is a syntax error, if both dialects read the script's strings alike, or
+// if every content matches its column md5. Otherwise the dialect is uncertain, and it returns errDialect.
 func (r reading) despite(other *sqldump.Error) (reading, error) {
 	if other.Syntax || !r.Ambiguous {
 		return r, nil
@@ -148,8 +149,9 @@ func hasMD5(content, md5 string) bool {
 	return len(md5) == 32 && strings.EqualFold(config.MD5([]byte(content)), md5)
 }
 
-// withStoredLineEnds restores the CRLF line ends of a content if the row's md5 matches only with them. Dump tools on Windows end the
-// script's own lines with CRLF, too. The parser therefore assumes that the whole file was converted, and reads every CRLF as LF.
+// withStoredLineEnds returns a content with CRLF line ends if only that form matches the row's md5, and otherwise returns
+// it unchanged. This repairs contents from PostgreSQL dumps that were made on Windows, in which the parser reads every
+// CRLF as LF, even one that was really stored in the database.
 func withStoredLineEnds(content string, r *sqldump.Row) string {
 	md5, _ := r.Text("md5")
 	if !strings.Contains(content, "\n") || hasMD5(content, md5) {

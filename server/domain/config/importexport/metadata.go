@@ -171,7 +171,8 @@ func withPastedCharacter(err error, text []byte) error {
 	return err
 }
 
-// readDocument parses metadata in any YAML notation.
+// readDocument parses an archive's metadata file with a full YAML parser, so it also accepts layouts other than the block
+// list that Nacos writes.
 func readDocument(whole []byte) ([]Description, error) {
 	var doc struct {
 		Metadata []yaml.Node `yaml:"metadata"`

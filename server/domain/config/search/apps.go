@@ -50,9 +50,9 @@ func appRow(k config.Key, it *config.Item) row {
 	return r
 }
 
-// FilesOf returns the configurations for which AppOf returns `app`, ordered by namespace. If the application's name ends with a stage's
-// name, as shop-online does, files with exactly that name, such as shop-online.yml, come last. The cost doesn't depend on the total number
-// of configurations.
+// FilesOf returns the configurations that belong to an application according to AppOf, ordered by namespace. If `app`
+// ends with a stage's name, as shop-online does, they are followed by files such as shop-online.yml, which AppOf assigns
+// to the application shop. The cost doesn't depend on the total number of configurations.
 func (x *Index) FilesOf(app string) iter.Seq[config.Key] {
 	return func(yield func(config.Key) bool) {
 		for r := range x.rowsOf(app) {
