@@ -53,7 +53,8 @@ type Proposal struct {
 	Destinations []components.Option
 	Inputs       []components.Field
 	// Options are checkboxes below the review's input fields. Choices renders any other form fields that affect what is
-	// published. Both require the field Live to be set, and Choices also requires Tally.
+	// published. A page that uses either must set Live, which updates the review as the user fills in the form. A page
+	// that uses Choices must also set Tally, the summary beside the submit button.
 	Options []components.Check
 	Choices templ.Component
 	// Tally is shown beside the submit button, and sums up the effect of the user's choices. Its element must have the ID
@@ -163,8 +164,8 @@ type Guarded struct {
 	AwaitStart Option
 	// Sizes has the number of clients in each step.
 	Sizes []Step
-	// Required is a hint that the namespace requires a rollout, or "" if it doesn't. The hint is shown at the option that
-	// publishes to all clients at once.
+	// Required is a text that says that changes in this namespace must be published with a gradual rollout. It is shown
+	// beside the option that publishes to all clients at once, and is "" if the namespace has no such rule.
 	Required string
 
 	Selected    bool

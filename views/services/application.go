@@ -114,8 +114,8 @@ type FileCell struct {
 	clients.Link
 	Changed components.Moment
 	Outcome outcome.Model
-	// Pending has links to the changes of this file that a neighboring stage lacks. A link with Current set opens the
-	// promotion of these changes.
+	// Pending has links to the changes of this file that the next or the previous stage doesn't have yet. If a link's
+	// field Current is true, the link opens the review that promotes the changes. Other links only list them.
 	Pending []components.Tab
 }
 

@@ -55,8 +55,9 @@ type Result struct {
 	Next []NextStage
 }
 
-// NextStage says how many keys await promotion to a following stage after an import. Promotes means that Link opens the
-// review of that promotion, and not the list of pending changes.
+// NextStage is an entry on the result page of an import. It says how many keys can be promoted from the imported
+// namespace to a following stage. Link opens the review of that promotion if Promotes is true, and otherwise the list of
+// pending changes.
 type NextStage struct {
 	Text     string
 	Link     components.Tab

@@ -37,7 +37,7 @@ type Config struct {
 	// CanServe returns an error while the node has no data to serve.
 	CanServe func() error
 	// HidesClient reports whether ClientIP returns only a proxy's address, so that the real client is unknown. If
-	// HidesClient is nil, the setting network-users admits no request.
+	// HidesClient is nil, no client is admitted without a login because of its IP address (the setting network-users).
 	HidesClient func(*fiber.Ctx) bool
 }
 
@@ -110,7 +110,8 @@ func (g *Guard) serveIfRequest(c *fiber.Ctx) error {
 	return c.Next()
 }
 
-// loginIgnored is the warning for credentials that had no effect. The command line recognizes its first five words.
+// loginIgnored warns a client that its credentials were ignored, because authentication is off. Don't change the first
+// five words: the command line recognizes the warning by them.
 const loginIgnored = "this server requires no login, so it ignores your login and its permissions when you read or publish; " +
 	"to enforce permissions, start the server with --auth on"
 
@@ -135,8 +136,9 @@ func (g *Guard) serveOpen(c *fiber.Ctx) error {
 	return err
 }
 
-// claimsAdmin reports whether a request has an administrator's token, or the default name of the first administrator.
-// It checks no password, because failed checks would lock the user out. The result must not grant access.
+// claimsAdmin guesses whether a request comes from an administrator: it has an administrator's token, or uses basic
+// authentication with the default user name "nacos". The password isn't checked, because failed checks would lock the
+// user out. Never use the result to grant access.
 func (g *Guard) claimsAdmin(c *fiber.Ctx) bool {
 	if encoded, ok := strings.CutPrefix(c.Get(fiber.HeaderAuthorization), "Basic "); ok {
 		pair, _ := base64.StdEncoding.DecodeString(encoded)

@@ -66,7 +66,7 @@ func isForwarded(h *fasthttp.RequestHeader, overTLS bool) bool {
 	return hasProxyHeaders(h, overTLS) || isRemoteAddress(h.Host())
 }
 
-// HasProxyHeaders reports whether a request has headers that proxies add, whether or not the server listens on a loopback address.
+// HasProxyHeaders reports whether a request has a header that proxies add, such as X-Forwarded-For or Via.
 func HasProxyHeaders(c *fiber.Ctx) bool { return hasProxyHeaders(&c.Request().Header, isTLS(c)) }
 
 func hasProxyHeaders(h *fasthttp.RequestHeader, overTLS bool) bool {

@@ -162,7 +162,8 @@ func (p Paths) resolve(path, prefix string) (string, location) {
 	if route, ok := aliases[path]; ok {
 		return route, at
 	}
-	// The console of Nacos 3 is at /index.html, without a context path, so this address leads to the home page.
+	// Nacos 3 serves its console at /index.html, without a prefix such as /nacos. Nacre shows its own home page at that
+	// address.
 	if path == "/index.html" {
 		return "/", at
 	}

@@ -25,8 +25,8 @@ func LibraryOf(c *fiber.Ctx) string {
 	case version == "" || strings.HasPrefix(agent, "Nacos-"):
 		return agent
 	case !strings.HasPrefix(agent, "Java/"):
-		// A request without the JDK's default User-Agent is identified by its header Client-Version as it is. The remaining
-		// cases are for nacos-client 1.x, which sends that User-Agent when it requests configurations.
+		// The header Client-Version is used unchanged, unless the User-Agent is the JDK's default, "Java/...". The cases
+		// below handle that User-Agent, which nacos-client 1.x sends when it requests configurations.
 		return version
 	case version == "${project.version}" || version == "unknown":
 		return unnumberedJava

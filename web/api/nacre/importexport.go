@@ -164,8 +164,9 @@ func (a *api) importMany(c *fiber.Ctx, in *importIn) (*apitypes.ImportAnswer, er
 	return a.finishImport(c, in, archive, rows)
 }
 
-// archiveOf returns the keys of all configurations in the imported archive, which may be sent in several requests. It
-// returns nil if this request doesn't list them.
+// archiveOf parses body.Archive, which names every configuration of the imported archive as GROUP/DATAID. The list is
+// needed because an import can be split into several requests, each with only some of the files. archiveOf returns nil if
+// the request has no such list.
 func archiveOf(namespace string, body *apitypes.ImportBody) (keys []config.Key, _ error) {
 	for _, name := range body.Archive {
 		group, dataID, ok := strings.Cut(name, "/")
@@ -177,8 +178,9 @@ func archiveOf(namespace string, body *apitypes.ImportBody) (keys []config.Key, 
 	return keys, nil
 }
 
-// finishImport builds the response to an import from the results in `rows`. It adds the files that exist in the stage but
-// are missing from the archive and, except in a dry run, records them for later promotions.
+// finishImport builds the response to an import from the results in `rows`. If `archive` lists the archive's files, the
+// response also names the files that exist in the stage but not in the archive. Except in a dry run, these missing files
+// are recorded for later promotions.
 func (a *api) finishImport(c *fiber.Ctx, in *importIn, archive []config.Key, rows []apitypes.ImportRow) (_ *apitypes.ImportAnswer, err error) {
 	ns, by := nacos.Namespace(in.Namespace), a.CallerAs(c, in.Operator)
 	out := a.countImport(rows)

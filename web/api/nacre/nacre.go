@@ -37,7 +37,8 @@ type Deps struct {
 	Version string
 	// ServerID identifies this cluster or standalone server.
 	ServerID func() string
-	// Access describes from where applications can use this node.
+	// Access returns how applications can reach this node: for example, whether it only listens on a loopback address,
+	// and which networks need no login.
 	Access func() apitypes.Access
 	// Node returns the state of this node. It must not block.
 	Node func() Node

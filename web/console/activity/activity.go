@@ -58,8 +58,8 @@ func show(r *page.Request) error {
 }
 
 // unreachableText names up to eight services whose callers find no usable instance, or returns "" if there are none. The
-// wall screen shows this text permanently, because the feed's row about the last instance going offline doesn't mention the
-// callers, and scrolls away.
+// activity page's mode for wall-mounted screens keeps this text visible. The feed alone isn't enough: its row about the
+// last instance going offline doesn't mention the callers, and scrolls away.
 func unreachableText(r *page.Request) string {
 	const most = 8
 	keys := applications.Unreachable(r.Ctx.UserContext(), r.Ops, r.Caller(), r.Scope())

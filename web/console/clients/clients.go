@@ -98,7 +98,8 @@ func (v *view) detail() error {
 		who, ip = clientview.Registered(v.Request, &known.Client), known.IP
 		who.Node = v.Ops.Nodes.WithNames(known.Node)
 		c.Tenant, c.Remote = known.Tenant, known.Remote
-		// Only the client's own node knows its subscriptions, so the page doesn't warn of other nodes that didn't respond.
+		// Only the node that the client is connected to knows the client's subscriptions. The page therefore warns if
+		// that node didn't respond, and ignores all other unresponsive nodes.
 		gone = slices.DeleteFunc(gone, func(n clusterquery.MissingNode) bool { return n.ID != known.Node })
 		m.Live.MissingNodes = v.AbsentNodes(gone)
 	case listens:

@@ -35,8 +35,8 @@ type metric struct {
 }
 
 // metrics returns the definitions of all charts, the most important first. The charts at the end are spares, which fill
-// the grid if an earlier chart doesn't apply to this server. A chart with one line per node shows the worst node's value
-// as its number, because a sum would be higher than every line.
+// the grid if an earlier chart doesn't apply to this server. Each chart has a summary number beside it. For a chart with
+// one line per node, that number is the worst node's value, such as the highest CPU usage, and not the sum.
 func metrics(w *cluster.ChartTexts) []metric {
 	type chart = cluster.Chart
 	sum, highest, lowest := series.Values.Sum, series.Values.Max, series.Values.Min

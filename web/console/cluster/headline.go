@@ -44,7 +44,7 @@ func headline(f *page.Format, c page.Condition) cluster.Headline {
 }
 
 // tolerance returns the sentence that says how many more nodes can fail before writes stop. It returns "" if fewer nodes
-// than the quorum are up, because the findings then say whether writes still work.
+// than the quorum are up, because the page's list of cluster problems then says whether writes still work.
 func tolerance(f *page.Format, c page.Condition) string {
 	w := cluster.TextsIn(f.Words)
 	switch spare := c.Up - c.Quorum; {

@@ -70,8 +70,9 @@ func (v *view) refresh() error {
 	}
 	switch {
 	case tab == page.TabKeys, tab == page.TabSnippets:
-		// These tabs of a configuration only refresh through this handler while they show that the configuration doesn't
-		// exist. Any change therefore requires a reload of the whole page.
+		// The tabs for keys and snippets only poll this handler while they show that the configuration doesn't exist. The
+		// configuration has changed since the page was loaded, so the browser must reload the page to get the tab's
+		// content.
 		return v.reload()
 	case tab == page.TabHistory && v.Ctx.Query("v") != "":
 		return v.version()

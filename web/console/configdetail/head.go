@@ -165,7 +165,8 @@ func hasKeys(e *ops.Config) bool {
 	case e == nil:
 		return false
 	case format.Type(e.Type).HasTree(), e.Content.Size() > maxChecked:
-		// A large content is assumed to have keys, because detecting its format on every refresh would cost too much.
+		// A large configuration is assumed to be in a format with keys, such as YAML, because detecting its format on
+		// every page refresh would cost too much.
 		return true
 	}
 	return format.TypeOf(e.Type, e.Key.DataID, e.Content.Masked()).HasTree()

@@ -88,7 +88,7 @@ func (v *view) showAction(r *activity.Row) {
 	case r.Restore != "":
 		r.Action = activity.Link{Href: r.Restore, Text: history.TextsIn(v.Words).RestoreShort}
 	case r.Undo != "" && !r.Urgent:
-		// A row that is marked as urgent already shows its own Undo button.
+		// Rows that are marked as urgent are excluded here, because they already show an Undo button.
 		r.Action = activity.Link{Href: r.Undo, Text: v.Words.Frame.Undo}
 	}
 }

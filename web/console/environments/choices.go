@@ -24,7 +24,8 @@ type choiceForm struct {
 	// named means that the user has asked to promote specific files. listsAll means that the review also lists the
 	// differences between the stages that don't come from a change in the source stage.
 	named, listsAll bool
-	// seen is a digest of the differences that the review lists. The method `choose` extends it for each file.
+	// seen is a hash of all differences between the stages that the review lists. The method `choose` adds each file's
+	// differences to it. When the form is submitted, the hash reveals whether they have changed since the user saw them.
 	seen string
 	// listed maps each difference that the review shows to a copy from before the user's choices were applied. Rows are
 	// built from these copies, so that a choice doesn't move a row or change its ID in the form.
@@ -40,8 +41,9 @@ func newChoiceForm(sent url.Values, s *scope) *choiceForm {
 	}
 }
 
-// isAlwaysListed reports whether a key appears even in a review that doesn't list all differences: the key is to be
-// promoted or decided, has changed in the source stage, or belongs together with a pending key.
+// isAlwaysListed reports whether the review of a promotion shows a key even if it hides other differences between the
+// stages. That is the case if the key is offered for promotion, belongs together with a key that is offered, or has
+// changed in the source stage.
 func isAlwaysListed(k promote.KeyDifference) bool {
 	return k.IsOpen() || k.IsLeftChange() || k.IsPartner
 }
@@ -63,8 +65,9 @@ func (f *choiceForm) choose(to stages.Stage, file *promote.FileDifferences) (cho
 		}
 		f.listed[k] = new(*k)
 		f.seen = review.Token(f.seen, file.TargetKey, file.Source.Revision, file.Target.Stamp().Revision, k.ID, k.Answer, k.State, k.Caution, k.Proposed)
-		// For a file without keys, the number of source changes is part of the digest, because these changes determine
-		// which lines are merged.
+		// A file without keys, such as plain text, is promoted by merging the lines that were changed in the source
+		// stage. The number of these changes affects the result, so it is added to the hash that detects an outdated
+		// review.
 		if k.ID == "" {
 			f.seen = review.Token(f.seen, len(k.Changes))
 		}
@@ -121,8 +124,8 @@ func (f *choiceForm) answer(id string) promote.Decision {
 	return ""
 }
 
-// overrules reports whether the user has excluded the whole section with this form ID, which overrides the choices for the
-// section's keys.
+// overrules reports whether the user has excluded a whole section of keys from the promotion, by choosing Skip or Keep
+// for it. That choice overrides the choices for the individual keys. `id` identifies the section in the form.
 func (f *choiceForm) overrules(id string) bool {
 	return id != "" && (f.answer(id) == promote.Skip || f.answer(id) == promote.Keep)
 }
@@ -148,9 +151,9 @@ func (f *choiceForm) typed(id string, file *promote.FileDifferences, k *promote.
 	return new(string(now))
 }
 
-// fieldID returns the ID of a key's fields in the form. Target stages in which the key differs in the same way share one ID,
-// and so one decision. A key that needs its own value in every stage gets one ID per stage. All keys of a removed section
-// also share one ID.
+// fieldID returns the ID of the form fields in which the user decides whether to promote a key. Rows with the same ID are
+// shown as one row, with one decision. A key has the same ID for all target stages in which it differs in the same way,
+// unless it needs its own value in every stage. All keys of a removed section also share one ID.
 func (f *choiceForm) fieldID(file *promote.FileDifferences, k *promote.KeyDifference, to stages.Stage) string {
 	if section := f.removedSection(file, k); section != "" {
 		return review.Token(file.Source.Key, k.Profile, k.Caution, section)
@@ -163,7 +166,8 @@ func (f *choiceForm) fieldID(file *promote.FileDifferences, k *promote.KeyDiffer
 }
 
 // removedSection returns the outermost section that was removed from the source together with a key. For cache.redis.ttl,
-// that is "cache" if the source has no key below cache any more. It returns "" if no whole section was removed.
+// that is "cache" if the source has no key below cache any more. It returns "" if no whole section was removed, or if the
+// key's removal needs no decision by the user.
 func (f *choiceForm) removedSection(file *promote.FileDifferences, k *promote.KeyDifference) string {
 	isRemoved := k.Caution == promotion.Removal && !k.Source.Exists
 	if !isRemoved || k.Answer != promotion.Decide {
@@ -213,8 +217,9 @@ func belongsToStage(k *promote.KeyDifference) bool {
 	return k.NeedsValue || k.Caution == promotion.NamesStage || k.Caution == promotion.Address
 }
 
-// sectionOf returns the name and the form ID of the section that contains a key, if the target lacks that whole section. A
-// file that the target lacks counts as one section with an empty name. The ID is "" if the key isn't in a new section.
+// sectionOf returns the name and the form ID of the new section that promoting the key `k` would add to the target: for
+// example, "cache" for cache.ttl if the target has no key below cache. A file that the target lacks counts as one section
+// with an empty name. In an existing file, the ID is "" if the section isn't new or the key isn't offered for promotion.
 func sectionOf(file *promote.FileDifferences, k *promote.KeyDifference) (name, id string) {
 	switch {
 	case file.Target == nil && k.ID != "":

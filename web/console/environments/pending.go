@@ -225,8 +225,9 @@ func (v *view) addFolds(m *views.Pending, s *stageview.Step, d *promote.Differen
 	v.addFold(m, only, total)
 }
 
-// isQuiet reports whether a promotion leaves a key alone, and the page doesn't already list the key as a hot fix or as an
-// undone change.
+// isQuiet reports whether a key's difference between two stages belongs in the collapsible lists that need no action.
+// That is true of keys that aren't offered for promotion, except for hot fixes and undone changes in the target stage,
+// which the page lists separately.
 func isQuiet(k *promote.KeyDifference) bool {
 	return !k.IsOpen() && k.State != promotion.HotFix && k.State != promotion.Undone
 }

@@ -50,8 +50,8 @@ type releaseView struct {
 	form    *choiceForm
 	targets int
 	files   map[part][]*fileRows
-	// bySource finds the rows that one source file has in one part of the review page, such as the part with the keys that
-	// need a decision. It points to the same entries as the field `files`.
+	// bySource indexes the entries of the field `files` by source file and by list of the review page. For example, it
+	// finds the rows of app.yml in the list of keys that need a decision.
 	bySource map[filePart]*fileRows
 	byID     map[string]*row
 	// others counts the differences that don't come from a change in the source stage. A file that the target lacks counts once.
@@ -90,7 +90,8 @@ func newReleaseView(v *view, form *choiceForm, targets int) *releaseView {
 	}
 }
 
-// newSection sums up the keys of a section or a file that the target lacks.
+// newSection describes a group of keys that the target stage lacks entirely: either a section, such as all keys below
+// spring.redis, or a whole file. The review can offer one decision for the whole group.
 type newSection struct {
 	keys int
 	// part says in which list of the review page the section's own row appears. If the section's keys are spread over
@@ -143,8 +144,9 @@ func (r *releaseView) add(p *promote.PromotedFile, to stages.Stage) (isListed bo
 	return isListed
 }
 
-// asListed returns a key's difference as it was before the user's choices were applied, so that its row stays in place. It returns
-// the current difference instead if the key now waits for a decision, or if the choices have made it part of the promotion.
+// asListed returns the state of a key from which the key's row in the review is built. Normally, that is the state before
+// the user's choices were applied, so that a choice doesn't move the row to another list. It is `planned`, the state
+// after the choices, if the key waits for a decision, or is only offered for promotion because of the choices.
 func (r *releaseView) asListed(planned *promote.KeyDifference) *promote.KeyDifference {
 	before := r.form.listed[planned]
 	if before == nil || planned.Waits() || planned.IsOpen() && !before.IsOpen() {
@@ -228,9 +230,9 @@ func (r *releaseView) keyRow(id string, file *promote.FileDifferences, k *promot
 	return c
 }
 
-// answersOf returns the options Include, Skip and Keep for a row. If the promotion includes the row by default, Include is
-// preselected but submits no explicit decision. An explicit decision could also apply to a related key, on which the user
-// has yet to decide.
+// answersOf returns the options Include, Skip and Keep for a row in the review of a promotion. If the row is promoted by
+// default, the preselected Include submits the value "default", which doesn't count as a decision by the user. Otherwise,
+// submitting the untouched form could also include a related key on which the user has yet to decide.
 func (r *releaseView) answersOf(chosen promote.Decision, isIncluded bool) []views.Answer {
 	include := views.Answer{Value: string(promote.Take), Text: r.w.Include, Title: r.w.IncludeHint, Selected: chosen == promote.Take}
 	if isIncluded && chosen != promote.Take {
@@ -275,8 +277,9 @@ func (r *releaseView) model() views.Release {
 	return m
 }
 
-// count counts rows in the list `in` of the review page. `keys` is the number of rows that ask for a decision, plus, in the
-// list partCarry, the keys that are promoted by default. `waiting` is the number of rows whose decision is still missing.
+// count returns two totals for `in`, one of the lists on the review page. `keys` counts the rows that ask the user for a
+// decision, answered or not. In the list of keys that are promoted by default, it counts every key's row. `waiting`
+// counts the rows that the user still has to answer.
 func (r *releaseView) count(in part) (keys, waiting int) {
 	for _, file := range r.files[in] {
 		for _, c := range file.rows {

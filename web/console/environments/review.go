@@ -68,8 +68,9 @@ func (r *promotionReview) plan(s *scope) (err error) {
 			}
 		}
 	}
-	// Files that the promotion won't change are only added if the review has no other files. Otherwise, they would make
-	// the form ask the user to confirm a change of several files.
+	// `left` has the files that differ between the stages, but that the promotion won't change. They only count as files
+	// of the review if there are no others. If they always counted, the form could ask the user to confirm a change of
+	// several files although only one file changes.
 	if len(r.Files) == 0 {
 		r.Files = left
 	}
@@ -136,7 +137,8 @@ func (r *promotionReview) count(waiting []string) {
 	files := r.published
 	published := w.WillPublish
 	isDirect := func(f review.File) bool { return !r.Ops.Requests.Requires(f.Change.Key.Namespace) }
-	// The summary mentions approval only if all files need it. If only some do, another part of the form says so.
+	// The summary says that the files will be submitted for approval only if all of them need approval. Otherwise it says
+	// that they will be published, and the form mentions any approval separately.
 	if len(files) > 0 && !slices.ContainsFunc(files, isDirect) {
 		published = w.WillRequest
 	}
@@ -168,7 +170,8 @@ func (r *promotionReview) submit() error {
 	if r.seen == "" || r.Value("seen") != r.seen {
 		return r.ShowStale()
 	}
-	// The user's last input has caused refusals that the page hasn't shown yet, so show them before anything is published.
+	// With the submitted choices, some files can't be promoted, and the user hasn't seen this list of refused files yet.
+	// Show the review again with the list before anything is published.
 	if r.tally.Shown != "" && r.Value("refusals") != r.tally.Shown {
 		return r.Show(fiber.StatusBadRequest, r.tally.Refused)
 	}

@@ -10,9 +10,9 @@ import (
 	views "github.com/nacre-server/nacre/views/transfer"
 )
 
-// finishIfUnchanged completes an import into a stage at once if every file in the archive is unchanged, because the review
-// would have nothing to confirm. Completing it records which files the archive lacks, which matters if the archive's only
-// change is a removed file.
+// finishIfUnchanged handles an import into a stage in which every file of the archive equals the published file. The user
+// has nothing to confirm then, so it records right away which of the stage's files are missing from the archive. Without
+// this, the removal of a file would go unnoticed if it is the archive's only change.
 func (v *view) finishIfUnchanged(namespace string, changes []ops.Change) error {
 	if len(changes) == 0 || !v.Ops.Stages.IsSource(v.Caller(), namespace) {
 		return nil

@@ -178,7 +178,8 @@ func (v *view) inspect(u *upload) (string, error) {
 	u.Dump = dumpPart{Home: u.Namespace, Dialect: u.Dump.Dialect}
 	dump, err := v.openDump(u)
 	isOnlyHere := err == nil && len(dump.Namespaces) == 1 && dump.Namespaces[0].ID == u.Namespace
-	// The page for choosing a namespace is skipped if the dump has only the current namespace, and no unread parts to warn about.
+	// The page for choosing a namespace is skipped if the SQL dump has only the current namespace. The page is still
+	// shown if it must warn that the dump has tables which won't be imported, such as users.
 	if isOnlyHere && len(dump.Unread) == 0 {
 		u.Dump.Source = u.Namespace
 		return importURL(u), nil

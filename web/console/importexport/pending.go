@@ -25,7 +25,8 @@ func (v *view) nextStages(namespace string) (list []views.NextStage) {
 		m := views.NextStage{Text: i18n.Fill(w.PendingUnknown, source, target)}
 		m.Link = components.Tab{Text: links.ViewPending, Href: page.PendingURL(from, to)}
 		d, err := v.Promotions.Compare(v.Ctx.UserContext(), v.Caller(), promote.PendingQuery{From: from, To: to})
-		// If the comparison has failed, the link stays on the page of pending changes, which shows the error.
+		// If the stages couldn't be compared, the link keeps its default target, the page of pending changes, where the
+		// user can see the error.
 		if err == nil {
 			pending := d.Pending()
 			m.Text = i18n.Fill(w.Pending, source, target, v.Count(pending))

@@ -10,11 +10,12 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// maxWriters is the number of names to which a long list of users with write access is cut in a namespace's row. A list with
-// just one more name is shown in full.
+// maxWriters limits how many users with write access a namespace's row names. Further users are only counted, except that
+// a single further user is named too, instead of being shown as "1 more".
 const maxWriters = 4
 
-// user is a user, or all administrators, with the functions that check their permissions.
+// user is a candidate for the list of users who may write to a namespace, with the functions that check the write
+// permissions. It stands either for one account or for all administrators together.
 type user struct {
 	link                  components.Tab
 	writesAll, writesSome func(auth.Resource) bool

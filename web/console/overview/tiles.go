@@ -190,7 +190,9 @@ func (v *view) addConfigs(ctx context.Context) {
 	for i := range found.Items {
 		keys[i] = found.Items[i].Key
 	}
-	syncCounts, _ := v.Ops.Clients.SyncCountsWithLost(ctx, v.Caller(), keys) // each says whether it is incomplete
+	// The second result isn't needed, because each count has its own flag Incomplete, which is set if a node didn't
+	// respond.
+	syncCounts, _ := v.Ops.Clients.SyncCountsWithLost(ctx, v.Caller(), keys)
 	for _, s := range syncCounts {
 		t := home.Tile{Name: s.Key.DataID, Href: page.ConfigURL(s.Key, page.TabContent), Note: configview.SyncStateWithLost(v.Request, s)}
 		if v.Scope() == "" {

@@ -220,7 +220,8 @@ func (v *instanceView) writerOf(k naming.Key) (*instanceView, error) {
 	return other, other.change()
 }
 
-// target has the instances that the user has selected in one service, with the view that changes them.
+// target has the instances that the user has selected in one service. The embedded instanceView applies actions to that
+// service.
 type target struct {
 	*instanceView
 	ids []naming.InstanceID
@@ -299,8 +300,8 @@ func (v *instanceView) changeInstances() error {
 		left, emptied := leftServing(targets)
 		stays, typed := v.servingText(left), ""
 		done.Text += " " + stays + " " + v.Words.Services.CallersCache
-		// A single instance needs no typed confirmation even without Undo, because its row has a button that takes it
-		// online again.
+		// If the data for Undo doesn't fit into a cookie, the user must confirm by typing the number of instances. A
+		// single instance is exempt, because its row has a button that takes it online again.
 		if len(ids) > 1 && !done.Fits() {
 			typed = strconv.Itoa(len(ids))
 		}

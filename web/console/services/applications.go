@@ -131,8 +131,8 @@ func (v *view) entries(f *fleet) (list []entry) {
 	}
 	for _, k := range applications.Unprovided(v.Ops.Services.Visible(v.Caller()), v.Scope(), f.apps, v.problems()) {
 		list = append(list, f.service(k, ""))
-		// An application with the same name as this service gets no row of its own, because that row would wrongly say
-		// that nothing is running.
+		// An application that is only known from a configuration, and has the same name as this service, gets no row of
+		// its own unless it has a problem. That row would wrongly say that nothing is running.
 		if !serviceview.NeedsAttention(problems[k.Name]) {
 			delete(others, k.Name)
 		}
@@ -187,7 +187,8 @@ func (v *view) search(f *fleet, all []entry, filter naming.Filter) (found []entr
 
 // list shows the applications and services of a namespace or of all namespaces.
 func (v *view) list() error {
-	// The list is also served at PathServices, so the path is normalized for the links on the page.
+	// This handler serves both PathServices and PathApplications. Setting the path makes the links on the page always use
+	// PathApplications.
 	v.Ctx.Path(page.PathApplications)
 	w, f := views.TextsIn(v.Words), v.fleet()
 	text, show, app := strings.TrimSpace(v.Ctx.Query("text")), v.Ctx.Query("show"), v.Ctx.Query("app")

@@ -154,7 +154,8 @@ func (t *instanceTable) addForm(m *views.Application) (changeable map[string]boo
 }
 
 func (v *view) readerOf(i *applications.Instance) ops.Service {
-	// The permission check is ignored, because the listed instances come only from services that the user may read.
+	// The second result, which says whether the user may read the service, is ignored. The listed instances come only
+	// from services that the user may read.
 	service, _ := v.Ops.Services.Visible(v.Caller()).Service(i.Key)
 	return service
 }

@@ -44,7 +44,7 @@ func (s *stateList) add(applies bool, kind, text string) {
 func (s *stateList) count(n int, kind, text string) { s.add(n > 0, kind, i18n.Fill(text, s.Count(n))) }
 
 // troubles returns status labels for the problems of an application or service, such as an open incident. It leaves out
-// failing instances and undelivered changes, which the callers describe themselves.
+// failing instances and undelivered changes, for which the methods `states` and `answer` add their own labels.
 func (v *view) troubles(e entry) []components.State {
 	w, s := views.TextsIn(v.Words), stateList{Request: v.Request}
 	s.add(e.Incident, "bad", w.Incident)

@@ -13,8 +13,8 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// These constants limit the page that shows a form's input again after the session has expired: the number of labels that
-// it takes from the form, and the bytes of each text.
+// If a form is submitted after the session has expired, the console shows the input again after the login. On that page,
+// maxLabels limits the number of field labels taken from the form, and maxTextShown the bytes of each label and value.
 const (
 	maxLabels    = 50
 	maxTextShown = 400
@@ -43,8 +43,9 @@ func (f *keptForm) wording() (own wording) {
 	return own
 }
 
-// commonLabels returns the labels of the fields that identify a form's subject, such as the namespace and the data ID.
-// These fields are shown after a new login even if they were hidden or unchanged in the form.
+// commonLabels returns the labels of fields that many forms have, such as the namespace, the data ID and the content.
+// When a form's input is shown again after an expired session, these fields appear if they have a value, even if they
+// were hidden or unchanged in the form.
 func (v *view) commonLabels() []fieldLabel {
 	p, w := &v.Words.Parts, login.TextsIn(v.Words)
 	return []fieldLabel{

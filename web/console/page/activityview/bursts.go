@@ -24,7 +24,9 @@ func (b builder) burst(x *ops.ActivityRow) views.Row {
 	}
 	r.Author, r.Comment = rollout.Signature(b.Request, &newest)
 	if len(x.Changes) > 1 {
-		newest.From = 0 // each file has its own revision
+		// The row stands for several files, so its text must not name the revision from which just one of them was
+		// copied.
+		newest.From = 0
 		r.Name = i18n.Fill(b.w.Configs, b.Count(of.Count))
 		r.Icon, r.Text = ChangeKind(b.Request, &newest)
 	}

@@ -22,8 +22,9 @@ import (
 // maxSummarizedFiles is the size up to which a change set shows its keys.
 const maxSummarizedFiles = 5
 
-// authored returns the history rows that have the contents which the author of the change `x` wrote. For a canary with
-// several steps, it returns only the first step's row, because later steps don't change the content.
+// authored returns the versions whose diffs show what the author of the change `x` has edited. Normally, these are
+// x.Changes. For a change that is still a canary, it is only the canary's first version, because later steps of a canary
+// don't change the content.
 func authored(x *ops.ActivityRow) []ops.Version {
 	if x.Stages != nil && x.Changes[0].GrayName != "" {
 		return x.Stages[:1]
@@ -38,7 +39,9 @@ func (b builder) change(x *ops.ActivityRow) views.Row {
 	if x.Stages != nil {
 		first = &x.Stages[0]
 		author, comment := rollout.Signature(b.Request, first)
-		if w := history.TextsIn(b.Words); r.Text == w.Promoted && x.Changes[0].User != first.User { // that step has its own line
+		// The row names the canary's author. If another user has promoted the canary to all clients, the row says
+		// "changed" instead of "promoted", because the promotion is shown as a separate step with that user's name.
+		if w := history.TextsIn(b.Words); r.Text == w.Promoted && x.Changes[0].User != first.User {
 			r.Text = w.Changed
 		}
 		r.Author = author

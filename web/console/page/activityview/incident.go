@@ -223,7 +223,9 @@ func (c *card) describe(x *ops.ActivityRow) (outcome.Suspect, error) {
 	row := c.outline(x)
 	err := c.summarize(&row, authored(x))
 	when := i18n.Fill(c.texts.Earlier, c.lead(x.Ms))
-	if x.Ms > c.sum.StartMs { // it was made between a stop and the failed start
+	// A suspected change can be newer than the incident's start, if it was made after the application stopped and before
+	// it failed to start again. Show the time of day then, instead of how long before the incident the change was made.
+	if x.Ms > c.sum.StartMs {
 		when = c.Moment(x.Ms).Clock
 	} else if len(x.Stages) > 0 && c.lead(x.Stages[0].AtMs) != c.lead(x.Ms) {
 		when = i18n.Fill(c.texts.InSteps, c.lead(x.Stages[0].AtMs), c.lead(x.Ms))
@@ -290,8 +292,8 @@ func (c *card) followUp(ctx context.Context, change *ops.ActivityRow, x *ops.Out
 	return e, nil
 }
 
-// firstWithSameKey returns the first version in `edits` that modifies a key which `change` has modified too, or nil. An edit
-// also matches if its own list of changed keys, or that of `change`, is incomplete.
+// firstWithSameKey returns the first version in `edits` that modifies a key which `change` has modified too, or nil. If
+// not all changed keys of an edit or of `change` are known, the two are assumed to have a key in common.
 func (c *card) firstWithSameKey(change *ops.ActivityRow, edits []ops.Version) (*ops.Version, error) {
 	var own views.Row
 	if err := c.summarize(&own, authored(change)); err != nil {
@@ -328,9 +330,10 @@ func (c *card) passed() outcome.Evidence {
 	return e
 }
 
-// received returns the entry on an incident's card that says how far the likely cause was delivered. If all clients are
-// known to have received the change, the entry says so with the number of instances, because the clients may include other
-// applications. Otherwise, as after an undo, it only says that the change was published or has reached a canary.
+// received returns the line on an incident's card that says who received the change that likely caused the incident. If
+// every client is known to have received it, the line says that all N instances did. It counts the affected instances,
+// because the file's clients may include other applications. In all other cases, the line only says that the change was
+// published or has reached a canary.
 func (c *card) received(x *ops.Outcome) outcome.Evidence {
 	w := c.texts
 	e := outcome.Evidence{Pearl: components.Healthy, Time: c.Moment(c.sum.Blame.AtMs), Text: w.TheChange, Detail: w.Published}

@@ -49,7 +49,9 @@ func (b builder) addOutcomes(out []views.Row, rows []ops.ActivityRow) ([]ops.Out
 		if len(files) > maxMembers { // each refresh would read the whole set, so its line is only renewed with the list
 			models[i].ID = ""
 		}
-		if len(files) > 1 && rows[i].Burst != nil { // no ID stands for all files of an import
+		// The browser refreshes an outcome by its ID. No ID covers all files of a bulk change such as an import, so this
+		// row's outcome gets none, and is only refreshed together with the whole feed.
+		if len(files) > 1 && rows[i].Burst != nil {
 			models[i].ID = ""
 		}
 		r.Outcome, r.OutcomeText = outcome.Line(models[i]), models[i].Text()

@@ -166,11 +166,14 @@ func Recent(ctx context.Context, r *page.Request, q ops.ActivityQuery, filter st
 	if !r.Caller().MaySome(auth.View, auth.Resource{Namespace: q.Namespace}) {
 		return m
 	}
-	found, err := activity.Feed(ctx, r.Ops, r.Caller(), activity.Query{ActivityQuery: q, Brief: true}, recentRows+1) // a story can join two rows
+	// One more row than the list shows is loaded, because two related rows may be merged into one.
+	found, err := activity.Feed(ctx, r.Ops, r.Caller(), activity.Query{ActivityQuery: q, Brief: true}, recentRows+1)
 	b := builder{r, m.Texts}
 	if err == nil && len(found.Rows) > 0 {
 		var joined []bool
-		m.Rows, _, joined, err = b.flatRows(q, found, m.Href, 0) // this list shows no steps, so an undo keeps its row
+		// This short list can't show nested steps, so an undo stays a separate row instead of moving below the undone
+		// change.
+		m.Rows, _, joined, err = b.flatRows(q, found, m.Href, 0)
 		m.Rows = without(m.Rows, joined)
 	}
 	m.Rows = m.Rows[:min(len(m.Rows), recentRows)]

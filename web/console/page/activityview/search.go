@@ -55,8 +55,9 @@ func (b builder) parseSearch(text string, q *ops.ActivityQuery) (*rowSearch, err
 	}, nil
 }
 
-// LimitReached reports whether searching older rows is pointless: an error has occurred, or a match requires the changed
-// keys, and the limit for reading them is used up. It implements ops.RowSearch.
+// LimitReached reports whether the search should stop instead of reading older rows. It stops after an error. It also
+// stops if the search text can only be matched against the keys that a change has modified, and the search has used up
+// its budget for loading these keys. It implements ops.RowSearch.
 func (s *rowSearch) LimitReached() bool { return s.isPartial && s.needsKeys || s.err != nil }
 
 // Keep implements ops.RowSearch. It reads keys and outcomes only for the changes that may match because of them.

@@ -140,8 +140,9 @@ func (b builder) addEnd(r *views.Row, i *timeline.Incident) {
 	}
 }
 
-// addStagesOfOthers adds a nested step to a canary's row `r` for each later version in `stages` that someone other than the
-// canary's author has published. It does nothing for a guarded rollout, whose steps have their own rows.
+// addStagesOfOthers shows what other users did to a canary, such as promoting it, as nested steps below the canary's row
+// `r`. `stages` has the canary's versions, oldest first. Versions by the canary's author get no step. The function does
+// nothing for a guarded rollout, whose steps have their own rows.
 func (b builder) addStagesOfOthers(r *views.Row, stages []ops.Version) {
 	if len(stages) < 2 || b.Ops.Rollouts.Made(&stages[0]) {
 		return
@@ -151,7 +152,9 @@ func (b builder) addStagesOfOthers(r *views.Row, stages []ops.Version) {
 			continue
 		}
 		step := views.Row{Name: v.Key.DataID}
-		v.From = 0 // only the history of a configuration has revisions
+		// Leave the source revision out of the step's text. Revision numbers are only shown on a configuration's history
+		// page.
+		v.From = 0
 		_, step.Text = ChangeKind(b.Request, &v)
 		step.Author, step.Comment = rollout.Signature(b.Request, &v)
 		b.addStep(r, v.AtMs, step)

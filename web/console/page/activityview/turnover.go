@@ -47,7 +47,8 @@ func (b builder) deployment(x *ops.ActivityRow) views.Row {
 		events = append(events, *m.Event)
 	}
 	var sum timeline.Minute
-	sum.Add(events) // it merges the events of each service
+	// Add merges the events of each service, so that sum.Events has one event per service.
+	sum.Add(events)
 	r := b.turnover(&sum.Events[0])
 	if len(sum.Events) > 1 {
 		r = b.combined(x)

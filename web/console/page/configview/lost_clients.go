@@ -8,9 +8,9 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// SyncStateWithLost returns the label that says how many clients have a configuration's current version. Unlike in
-// SyncState, the total includes lost clients. The label's kind is "wait" if a node didn't respond, and otherwise "bad" if
-// clients were lost.
+// SyncStateWithLost returns the label that says how many of a configuration's clients have its current version. Unlike in
+// SyncState, the total includes lost clients, which used the configuration and have disappeared. The label has the style
+// "wait" if a node didn't respond, and otherwise "bad" if clients were lost.
 func SyncStateWithLost(r *page.Request, s ops.ConfigClients) components.State {
 	state := SyncState(r, s.InSync, s.Listeners+s.Lost)
 	if s.Incomplete {
@@ -21,8 +21,8 @@ func SyncStateWithLost(r *page.Request, s ops.ConfigClients) components.State {
 	return state
 }
 
-// DescribeLoss says how many clients a configuration has lost after a change. The text is meant to be shown after the
-// configuration's name.
+// DescribeLoss returns a text that says how many of a configuration's clients have disappeared after they received a
+// change. The text is meant to be shown after the configuration's name.
 func DescribeLoss(r *page.Request, s ops.ConfigClients) string {
 	return i18n.Fill(activity.TextsIn(r.Words).LostClients, r.Count(s.LostAfterChange), r.Count(s.Listeners+s.Lost))
 }

@@ -63,7 +63,9 @@ func (b *builder) addDetail(text string) *views.Part {
 
 func (b *builder) addDelivery() {
 	x := b.x
-	if (x.IsBroken() || x.IsSuspect()) && x.Received < x.Clients { // clients that it has ended would look as if it never reached them
+	// If the change has caused a failure or is suspected of it, don't show a partial count such as "3/5 received".
+	// Clients that crashed because of the change would look as if they had never received it.
+	if (x.IsBroken() || x.IsSuspect()) && x.Received < x.Clients {
 		return
 	}
 	count := b.Count(x.Received) + "/" + b.Count(x.Clients)
@@ -73,7 +75,9 @@ func (b *builder) addDelivery() {
 	case x.Incomplete:
 		p = b.add("off", b.w.Unknown)
 		p.Title = b.w.UncountedHint
-		if x.Received < x.Clients { // the nodes that responded have clients without the change
+		// Although some nodes didn't respond, the count is shown if the other nodes report clients that haven't received
+		// the change.
+		if x.Received < x.Clients {
 			p = b.add("wait", received)
 		}
 	case x.Clients == 0 && x.OnCanary > 0:
@@ -124,7 +128,9 @@ func (b *builder) addHealth() {
 	switch health := b.x.Health; {
 	case b.x.Incomplete: // the delivery says so
 		return
-	case b.x.IsSuspect(): // addFailure says so
+	case b.x.IsSuspect():
+		// A change that is suspected of causing a failure gets no health label here, because addFailure labels it as a
+		// suspect.
 		return
 	case health == ops.HealthChecking:
 		p = b.add("off", b.w.Checking)

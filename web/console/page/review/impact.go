@@ -20,8 +20,9 @@ const (
 	maxSurveyed = 20
 )
 
-// answer returns the sentence at the top of a review that says how much will change. It counts keys if the review is certain
-// to change just one file, and only keys in that file, and otherwise counts files.
+// answer returns the sentence at the top of a review that says how much will change. Normally, the sentence gives the
+// number of files. It gives the number of keys if exactly one file will change, and nothing but keys changes in that
+// file.
 func (r *Review) answer(files []File) string {
 	w, words := publish.TextsIn(r.Words), environments.TextsIn(r.Words)
 	files = slices.DeleteFunc(slices.Clone(files), func(f File) bool { return f.Plan.State == ops.Same })

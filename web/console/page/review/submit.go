@@ -166,8 +166,10 @@ func (r *Review) Together(done func(written []File) (to, message string)) Writer
 	}}
 }
 
-// Finish redirects the user after a write in one namespace. Each file has its result in Plan, and err is the error that
-// stopped the write halfway, if any. `done` gets the written files, and returns the next page and its message.
+// Finish redirects the user after files were written to one namespace. The field Plan of each file must have the result
+// of writing it, and err is the error that stopped the write halfway, if any. The callback `done` receives the written
+// files, and returns the URL to redirect to and the message to show there. If a rollout has started, the user is sent to
+// that configuration's page instead.
 func (r *Review) Finish(files []File, set string, err error, done func(written []File) (to, message string)) error {
 	var written, rolling []File
 	for _, f := range files {

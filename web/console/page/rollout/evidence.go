@@ -82,8 +82,9 @@ func wording(r *page.Request) guarded.Wording {
 	return guarded.Chinese()
 }
 
-// comparisons describes how the canary's responses compared with the baseline, for each application. Rollout events that
-// an earlier release has stored only have totals for all applications together.
+// comparisons returns a text that compares the responses of the instances on the canary with the usual responses, for
+// each application. For a rollout event that an older version of Nacre has stored, the text only has totals for all
+// applications together.
 func comparisons(r *page.Request, e guarded.Evidence) string {
 	w := publish.EvidenceTextsIn(r.Words)
 	number := r.Words.Number

@@ -13,8 +13,9 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// NeedsAttention reports whether an application has a real problem, and not only the hint that a configuration is
-// published elsewhere. `problems` must be sorted with the most important first.
+// NeedsAttention reports whether an application has a problem other than PublishedElsewhere. That kind is only a hint:
+// the application requests a missing configuration that may be optional, and a similar one exists. `problems` must be
+// sorted with the most important first.
 func NeedsAttention(problems []ops.Problem) bool {
 	return len(problems) > 0 && problems[0].Kind != ops.PublishedElsewhere
 }

@@ -17,8 +17,9 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// OfApplication returns, for each file of an application, links to the file's changes that a neighboring stage lacks.
-// Links that open a promotion have the field Current set.
+// OfApplication returns links for each of an application's files that has changes to promote to the next stage, or a hot
+// fix that the previous stage lacks. A link's field Current is true if it opens the review of a promotion, and false if
+// it only lists the changes. isComplete is false if a comparison of stages has failed or timed out.
 func OfApplication(ctx context.Context, r *page.Request, app string, files applications.FileTable) (links map[config.Key][]components.Tab, isComplete bool) {
 	ctx, cancel := r.WithTimeout(ctx, noticeTimeout)
 	defer cancel()

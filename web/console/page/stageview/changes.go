@@ -133,7 +133,8 @@ func (s *Step) key(f *promote.FileDifferences, d *promote.KeyDifference) views.K
 		k.Before, k.After = Values(w, d)
 		k.Note = addedOrRemoved(w, d.Target, d.Source)
 	case d.State == promotion.HotFix, d.State == promotion.Undone:
-		// Here the change was made in the target stage, so the source's value is shown as the old value.
+		// A hot fix or an undo was made in the target stage, so the source's value is shown as the old value, and the
+		// target's value as the new one.
 		k.Before, k.After = Shown(d.Source, d.Target)
 		k.Note = addedOrRemoved(w, d.Source, d.Target)
 	default:

@@ -64,10 +64,12 @@ func whyAsked(r *page.Request, file *promote.FileDifferences, k *promote.KeyDiff
 	case k.Caution == promotion.Conflict && c != nil:
 		return i18n.Fill(w.ConflictBy, r.Ops.Stages.Name(to), r.Subject(c.User, c.IP), r.Moment(c.AtMs).Relative)
 	case k.Caution == promotion.Removal && k.Removed != nil:
-		// No text is needed here, because the function Reason lists the removed items.
+		// The promotion removes items from a list. The caller, Reason, adds a note that names them, so no text is needed
+		// here.
 		return ""
 	case k.Caution == promotion.Partial && len(k.Partners) > 0:
-		// No text is needed here, because the function Reason lists the related keys that aren't promoted.
+		// The key belongs together with other keys that aren't promoted. The caller, Reason, adds a note that names them,
+		// so no text is needed here.
 		return ""
 	case k.Caution == promotion.Blocked && k.InTheWay != "":
 		return i18n.Fill(w.InTheWay, textview.Short(k.InTheWay))
