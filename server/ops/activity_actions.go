@@ -18,12 +18,14 @@ const (
 	// storeAttempts is the maximum number of attempts to store actions. An attempt can conflict with the leader, which writes to the
 	// same part of the timeline.
 	storeAttempts = 5
-	// storeTimeout limits the wait for storing an action in the timeline. The shorter outageTimeout is for actions that write no
-	// other data, because they must also work while the cluster can't accept writes.
+	// storeTimeout limits the wait for recording an operator's action in the timeline. The shorter outageTimeout applies
+	// to actions that don't themselves write to the database. Those actions still work while the cluster can't accept
+	// writes, and recording them must not delay the response for long.
 	storeTimeout  = 10 * time.Second
 	outageTimeout = 2 * time.Second
-	// programLimit is the timeline.Actions.Limit for actions taken through the APIs of Nacos. Without it, a program that keeps
-	// adjusting weights could keep the leader from storing incidents.
+	// programLimit caps the recording of actions taken through the APIs of Nacos: they aren't recorded once the timeline
+	// has this many actions in the current minute. Otherwise, a program that keeps adjusting weights would write to the
+	// timeline constantly, and the leader's writes of incidents could keep failing with conflicts.
 	programLimit = 30
 	// actionGapMs is the longest pause between the instances of one action.
 	actionGapMs = 10_000
@@ -132,7 +134,8 @@ func (o Activity) storeWithin(ctx context.Context, timeout time.Duration, done t
 	}
 }
 
-// actionRows is the rowSource of what operators did, other than changing configurations. Only the feed has these rows.
+// actionRows is the rowSource for operators' actions other than configuration changes, such as draining an instance or
+// creating a user. It returns rows only for the activity feed.
 func (o Activity) actionRows(ctx context.Context, s *activityScope, _ int) (rows []ActivityRow, horizon config.ChangePosition, _ error) {
 	if !s.isFeed || !s.wants(RowInstances) && !s.wants(RowNode) {
 		return nil, horizon, nil
@@ -202,8 +205,8 @@ func (s *activityScope) wasCutShort(drain timeline.Action) bool {
 	})
 }
 
-// eventSigns maps a kind of action to the character that precedes the instance's address in the resulting event; see
-// timeline.Event.Addresses.
+// eventSigns maps an operator's action to the prefix that the instance's address gets in timeline.Event.Addresses as a
+// result: '+' for up, '-' for down, and '~' for offline.
 var eventSigns = map[timeline.ActionKind]byte{
 	timeline.Drained: '~', timeline.TakenOffline: '~', timeline.BroughtOnline: '+', timeline.MarkedHealthy: '+', timeline.MarkedUnhealthy: '-',
 }

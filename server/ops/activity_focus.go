@@ -55,8 +55,9 @@ func newestRowFirst(a, b ActivityRow) int {
 	return ComparePositions(b.ChangePosition, a.ChangePosition)
 }
 
-// ChangesOf returns the changes related to an incident as rows of the feed. `named` has the likely cause or, if there is none,
-// the suspects. `others` has the remaining changes.
+// ChangesOf returns the configuration changes related to an incident as rows of the activity feed. `named` has the change
+// that likely caused the incident or, if there is none, the changes that are suspected of it. `others` has the remaining
+// changes.
 func (o Activity) ChangesOf(ctx context.Context, c Caller, i *timeline.Incident) (named, others []ActivityRow, _ error) {
 	blamed, err := Outcomes(o).Suspects(ctx, c, i)
 	if err != nil {
@@ -76,7 +77,9 @@ func (o Activity) ChangesOf(ctx context.Context, c Caller, i *timeline.Incident)
 	isBlamed := func(nid int64) bool { return slices.ContainsFunc(blamed, func(v Version) bool { return v.NID == nid }) }
 	related = slices.DeleteFunc(related, func(v Version) bool { return isBlamed(v.NID) })
 	var rows []ActivityRow
-	for _, v := range slices.Concat(blamed, related) { // in this order, the other stages of a blamed change fold into its row
+	// The blamed changes come first, because foldStages merges all steps of a canary release into the first row that it
+	// sees.
+	for _, v := range slices.Concat(blamed, related) {
 		rows = append(rows, ActivityRow{Kind: RowChange, ChangePosition: config.ChangePosition{Ms: v.AtMs, NID: v.NID}, Changes: []Version{v}})
 	}
 	rows, err = o.foldStages(ctx, o.scope(c, ActivityQuery{}), rows)

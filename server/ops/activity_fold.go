@@ -8,8 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/domain/review"
 )
 
-// foldStages merges the rows of a change that went through a canary into the newest of them, and lists the canary's steps in that
-// row's Stages. It overwrites `rows`.
+// foldStages shows each canary release as one row, although each of its steps has a history row. It keeps the release's
+// first row in `rows`, normally the newest, and lists all steps in that row's Stages. It overwrites `rows`.
 func (o Activity) foldStages(ctx context.Context, s *activityScope, rows []ActivityRow) ([]ActivityRow, error) {
 	readers := make(map[config.Key]*historyReader)
 	shown := make(map[any]int) // the index in `folded`, by the first row of a change or by its set
@@ -79,7 +79,7 @@ func (o Activity) isPartOfChange(s *activityScope, row *ActivityRow) bool {
 	if row.Step == nil || filtered || s.Config.DataID != "" {
 		return false
 	}
-	if s.isFeed && row.Step.User != "" { // the feed has a row for each action of a person
+	if s.isFeed && row.Step.User != "" { // In the activity feed, a step that a person took always keeps its own row.
 		return false
 	}
 	if row.Kind == RowRollout { // only a pause that still lasts needs attention

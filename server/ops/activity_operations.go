@@ -62,8 +62,8 @@ func IsOperation(action string) bool { return audiences[action] != 0 }
 // IsOperatorInterface reports whether an interface, such as journal.ByConsole, is one that people use and applications don't.
 func IsOperatorInterface(via string) bool { return via == journal.ByConsole || via == journal.ByOwnAPI }
 
-// RecordOperations stores the operations among the audit records of a command that has succeeded. It does nothing unless
-// the caller is the server itself.
+// RecordOperations takes the audit records of a successful command, and stores in the timeline those that the activity
+// feed shows, such as "user.create"; see IsOperation. It does nothing unless the caller is the server itself.
 func (o Activity) RecordOperations(ctx context.Context, c Caller, records []journal.AuditRecord) {
 	if c.mode == system {
 		o.store(ctx, o.operationsOf(journal.TokenOf(ctx), records...))
@@ -73,7 +73,8 @@ func (o Activity) RecordOperations(ctx context.Context, c Caller, records []jour
 func (o Activity) operationsOf(token string, records ...journal.AuditRecord) (done timeline.Actions) {
 	for _, r := range records {
 		isFirstUser := r.Action == "user.create" && r.Name == cmp.Or(r.User, r.Name)
-		isPartOfImport := r.Action == "config.keep" && r.Name == "" // an import into a stage notes the files that it lacks
+		// An import writes a "config.keep" record without a name when it notes which files were missing from its archive.
+		isPartOfImport := r.Action == "config.keep" && r.Name == ""
 		isImplied := isFirstUser || isPartOfImport
 		if r.Err != nil || !IsOperation(r.Action) || isImplied {
 			continue
@@ -83,7 +84,8 @@ func (o Activity) operationsOf(token string, records ...journal.AuditRecord) (do
 			Action: r.Action, AtMs: done.AtMs, User: r.User, From: r.IP, Token: token,
 			Key: naming.Key{Namespace: r.Namespace, Group: r.Group, Name: r.Name},
 		}
-		// Keep the record's part only for these audiences. For the others, it could reveal what they may not view, such as the name of
+		// r.Part has details, such as an instance's address. Store it only for operations on services, and for those that
+		// only administrators see. Elsewhere, it could reveal something that the reader may not view, such as the name of
 		// another namespace.
 		if who := audiences[r.Action]; who == viewersOfService || who == administrators {
 			op.Part = r.Part

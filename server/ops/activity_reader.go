@@ -65,8 +65,9 @@ func (r RowReader) Blamed(ctx context.Context) (map[int64]bool, error) {
 	return Outcomes(r.o).blamedIn(ctx, r.s.c, r.s.FromMs, endOfTime)
 }
 
-// Complete adds incidents, events and the other kinds of rows to `changes`, which must have all changes back to the position
-// `horizon`. The returned page has every row back to its position Next, which may be more than `most` rows.
+// Complete builds a page of the feed by adding incidents, events and the other kinds of rows to `changes`. The caller must
+// have read all changes from Start back to the position `horizon`. `most` is only a hint for how much to read: the page
+// isn't cut to that size, and has every row back to ActivityPage.Next.
 func (r RowReader) Complete(ctx context.Context, changes []ActivityRow, horizon config.ChangePosition, most int) (ActivityPage, error) {
 	rows, horizon, err := r.o.gather(ctx, r.s, changes, horizon, most)
 	return ActivityPage{Rows: rows, Next: horizon, EventsFromMs: r.s.eventsFromMs}, err
@@ -117,8 +118,9 @@ func (r *ActivityRow) IsPlanned() bool {
 	}
 }
 
-// Place returns the namespace and group that a row is about. A deployment has only a namespace. Both results are "" for other
-// rows with Members, for a node, and for actions in several namespaces.
+// Place returns the namespace and group that a row is about. For a deployment, the group is "". Both results are "" if the
+// row combines many services or applications without being a deployment, is about a cluster node, or has actions in
+// several namespaces.
 func (r *ActivityRow) Place() (namespace, group string) {
 	switch {
 	case r.Changes != nil:
@@ -142,7 +144,8 @@ func (r *ActivityRow) Place() (namespace, group string) {
 	return subject.Namespace, subject.Group
 }
 
-// NodeIsDown returns the last recorded state of a node. Both results are false if the caller may view nothing.
+// NodeIsDown reports whether the named node was down when its state was last recorded, and whether it is a cluster member.
+// Both results are false if the caller has no permission to view anything.
 func (o Activity) NodeIsDown(c Caller, name string) (isDown, isMember bool) {
 	for _, n := range o.d.Timeline.Head().Nodes {
 		if n.Name == name && c.MaySome(auth.View, auth.Resource{}) {

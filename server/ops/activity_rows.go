@@ -33,7 +33,7 @@ const (
 	RowSetting RowKind = "setting"
 )
 
-// RowKinds has the kinds by which rows can be selected.
+// RowKinds lists the kinds of rows that an ActivityQuery can filter by.
 var RowKinds = []RowKind{RowChange, RowIncident, RowInstances, RowClients, RowRequest, RowRollout, RowNode}
 
 // ActivityRow is one thing that happened.
@@ -50,8 +50,8 @@ type ActivityRow struct {
 	// Incident has started or, if Ended is set, ended.
 	Incident *timeline.Incident
 	Ended    bool
-	// Story has the incidents that share a likely cause. It is set only in the feed and by History, either on the row of the change
-	// that caused them, or on a row of their own. In the second case, Incident summarizes them; see Story.Sum.
+	// Story has incidents that share a likely cause. If this row is a change, that change is the cause. Otherwise, the row
+	// stands for the incidents themselves, and Incident summarizes them. Activity.Rows never sets Story.
 	Story Story
 	// Event is about instances, clients or a node, or is a gap.
 	Event *timeline.Event
@@ -64,7 +64,8 @@ type ActivityRow struct {
 	Operations []timeline.Operation
 	// Members are what this row combines, because many services or applications were affected at once.
 	Members []Occurrence
-	// Deployment means that Members has planned starts and stops of instances or clients, all in one namespace.
+	// Deployment means that this row combines orderly starts and stops of instances or clients in one namespace. Members
+	// lists them.
 	Deployment bool
 	// BurstKey is the same for changes that Feed can fold together, and "" for all other rows. Burst is set if it has.
 	BurstKey string
@@ -100,8 +101,9 @@ type ActivityPage struct {
 // and then returns the position down to which it is complete.
 type rowSource func(o Activity, ctx context.Context, s *activityScope, most int) ([]ActivityRow, config.ChangePosition, error)
 
-// rowSources has all sources except the changes. Each checks the kinds and permissions of its rows. eventRows comes last,
-// because it leaves out the events that a story or an action already shows.
+// rowSources lists the functions that produce all activity rows other than configuration changes. Each function itself
+// applies the query's filter by kind and the caller's permissions. eventRows must come last, because it omits the events
+// that the rows of incidents and of operators' actions already show.
 var rowSources = []rowSource{Activity.requestRows, Activity.rolloutRows, Activity.incidentRows, Activity.actionRows, Activity.eventRows}
 
 // ComparePositions orders the positions of rows, the oldest first.
@@ -173,7 +175,8 @@ func (o Activity) History(ctx context.Context, c Caller, k config.Key, versions 
 // maxOtherRows limits the rows of History that are not versions.
 const maxOtherRows = 100
 
-// complete is like gather, but returns one page of about `most` rows.
+// complete adds the other kinds of rows to the changes in `rows`, as gather does, and cuts the result to a page of about
+// `most` rows.
 func (o Activity) complete(ctx context.Context, s *activityScope, rows []ActivityRow, horizon config.ChangePosition, most int) (ActivityPage, error) {
 	rows, horizon, err := o.gather(ctx, s, rows, horizon, most)
 	if err != nil {
@@ -189,9 +192,9 @@ func (o Activity) complete(ctx context.Context, s *activityScope, rows []Activit
 	return p, o.markRelated(ctx, s, p.Rows)
 }
 
-// gather adds the rows of the other sources to `rows`, which must have all changes back to the position `horizon`. A
-// source may stop earlier, so gather returns the position that all sources have reached, and the rows back to it, newest
-// first.
+// gather adds the rows of all rowSources, such as incidents, to the configuration changes in `rows`. The caller must have
+// read all changes back to the position `horizon`. If a source can't read that far back, gather moves the horizon forward
+// and drops all older rows, so that the result has no gaps. It returns the rows, newest first, and the final horizon.
 func (o Activity) gather(ctx context.Context, s *activityScope, rows []ActivityRow, horizon config.ChangePosition, most int) ([]ActivityRow, config.ChangePosition, error) {
 	for _, source := range rowSources {
 		s.floorMs = max(s.FromMs, horizon.Ms)
@@ -216,8 +219,8 @@ func (o Activity) gather(ctx context.Context, s *activityScope, rows []ActivityR
 	return rows, horizon, nil
 }
 
-// WholeRows returns how many of `rows` go on a page. That is up to `most` rows, plus any further rows at the same position as the
-// last one, because a page can't end within a position.
+// WholeRows returns how many of `rows` go on a page: up to `most`, plus any further rows with the same position (time and
+// history row ID) as the last one. The next page has only older positions, so those rows would otherwise be skipped.
 func WholeRows(rows []ActivityRow, most int) int {
 	n := min(most, len(rows))
 	for n > 0 && n < len(rows) && rows[n].ChangePosition == rows[n-1].ChangePosition {

@@ -119,7 +119,8 @@ func withoutImplied(list []Version) []Version {
 	})
 }
 
-// decisions are the actions on requests that have their own row. Publishing a request appears as the change itself.
+// decisions lists the actions on approval requests that get their own activity row. Publishing isn't listed, because the
+// row of the resulting configuration change shows it.
 var decisions = []string{review.ActOpen, review.ActApprove, review.ActReject, review.ActWithdraw, review.ActFailed, review.ActBlocked}
 
 // minorSteps are the actions on approval requests that get a row in the feed, in addition to those in `decisions`.
@@ -134,7 +135,9 @@ func (o Activity) requestRows(_ context.Context, s *activityScope, _ int) (rows 
 		onPage := e.AtMs >= s.floorMs && e.AtMs <= s.Before.Ms
 		opensDirect := r.Direct && e.Action == review.ActOpen
 		isDecision := !opensDirect && slices.Contains(decisions, e.Action)
-		isByOther := e.User != "" && e.User != r.Author // the row of the published change names only its author
+		// If a user other than the author publishes a request, that step needs its own row, because the change's row names
+		// only the author.
+		isByOther := e.User != "" && e.User != r.Author
 		isMinor := slices.Contains(minorSteps, e.Action) || e.Action == review.ActPublished && isByOther
 		hasRow := isDecision || s.isFeed && isMinor
 		if !onPage || !hasRow {
@@ -168,9 +171,9 @@ func (o Activity) requestRows(_ context.Context, s *activityScope, _ int) (rows 
 	return s.found(rows), config.ChangePosition{}, nil
 }
 
-// rolloutRows returns rows for the steps of guarded rollouts. If the query also selects changes, the row of the change already
-// shows most steps. Then only pauses get their own row. In the feed, so do the steps with which a person continued or completed a
-// rollout.
+// rolloutRows returns rows for the steps of guarded rollouts. If the query also selects configuration changes, most steps
+// are omitted, because the change's row already shows them. The steps that remain are pauses and, in the activity feed,
+// the steps with which a person continued or completed a rollout.
 func (o Activity) rolloutRows(_ context.Context, s *activityScope, _ int) (rows []ActivityRow, _ config.ChangePosition, _ error) {
 	if !s.wants(RowRollout) {
 		return nil, config.ChangePosition{}, nil
@@ -255,14 +258,17 @@ func (o Activity) eventRows(ctx context.Context, s *activityScope, most int) (ro
 	if len(pages) == 0 {
 		horizon.Ms = 0
 	}
-	if s.search != nil && s.wants(RowChange) && len(rows) <= most { // many events must not stop the search of older changes
+	// If there were too many events to read them all, don't end the page there, so that the search still finds older
+	// configuration changes. Only note how far back the events were read.
+	if s.search != nil && s.wants(RowChange) && len(rows) <= most {
 		s.eventsFromMs, horizon.Ms = horizon.Ms, 0
 	}
 	return rows, horizon, nil
 }
 
-// countUnfolded counts the rows that fill up a page. In a feed without a search or a filter by kind, planned starts and stops
-// don't count, because they are later merged into one row for each deployment.
+// countUnfolded returns how many of `rows` count toward the page size. In a feed without a search or a filter by kind,
+// orderly starts and stops of instances and clients don't count, because they are later merged into one row for each
+// deployment.
 func (s *activityScope) countUnfolded(rows []ActivityRow) (n int) {
 	folds := s.isFeed && s.Kinds == nil && s.search == nil
 	for i := range rows {
@@ -279,7 +285,8 @@ func (s *activityScope) inPeriod(ms int64) bool {
 
 func (o Activity) incidentRows(ctx context.Context, s *activityScope, _ int) (_ []ActivityRow, horizon config.ChangePosition, err error) {
 	if !s.wants(RowIncident) {
-		if s.isFeed && s.wants(RowChange) { // the rows of changes still show their stories
+		// Read the incidents anyway, because the row of a change shows the incidents that the change caused.
+		if s.isFeed && s.wants(RowChange) {
 			_, err = o.readStories(ctx, s)
 		}
 		return nil, horizon, err

@@ -11,8 +11,9 @@ import (
 	"github.com/nacre-server/nacre/server/domain/timeline"
 )
 
-// Story is a list of failures with the same likely cause, ordered by their start. cardsOf also groups failures that have no
-// likely cause but the same suspects. Any other failure is a story by itself.
+// Story is a group of service failures that were likely caused by the same change, ordered by their start. A failure
+// without a likely cause is a story by itself, except that cardsOf groups such failures if the same changes are suspected
+// of them.
 type Story []*Failure
 
 // storiesOf groups failures by their likely cause, for the feed.
@@ -25,7 +26,8 @@ func storiesOf(failures []*Failure) []Story {
 	})
 }
 
-// cardsOf groups failures by their likely cause or, without one, by their suspects.
+// cardsOf groups failures by the change that likely caused them. Failures without a likely cause are grouped if the same
+// changes are suspected of them.
 func cardsOf(failures []*Failure) []Story { return groupFailures(failures, (*Failure).Story) }
 
 // groupFailures groups the failures for which keyOf returns the same key. A failure with the key "" stays alone. The groups are
@@ -120,10 +122,12 @@ func (o Activity) Uses(c Caller, s Story, k config.Key) bool {
 	return c.views(k) && slices.ContainsFunc(s, func(f *Failure) bool { return slices.Contains(o.filesOf(&f.Incident), k) })
 }
 
-// storyIndex has the stories in and near the period of a page.
+// storyIndex has the stories (groups of failures with one likely cause) in and near the period that a page of activity
+// covers.
 type storyIndex struct {
 	list []Story
-	// shown has the failures of each service whose story begins in the period of the page.
+	// shown has, by service, the failures of the stories that begin within the query's period. isInStory uses it to hide
+	// the events that these stories already show. It is empty during a search.
 	shown map[naming.Key][]*Failure
 }
 
@@ -150,9 +154,9 @@ func (o Activity) readStories(ctx context.Context, s *activityScope) (complete i
 	return complete, err
 }
 
-// storyRows is like startsAndEnds, but returns one row for all incidents with the same likely cause. The row has the time of
-// their start, or of their end if they began before the query's period. In the activity feed (s.isFeed), it has the time of
-// their end whenever that is within the period.
+// storyRows returns one row for each group of incidents with the same likely cause; otherwise it is like startsAndEnds. A
+// row is normally dated at the start of its incidents. It is dated at their end in two cases: they began before the
+// query's period, or the row is for the activity feed and they ended within the period.
 func (o Activity) storyRows(ctx context.Context, s *activityScope) (rows []ActivityRow, complete int64, _ error) {
 	complete, err := o.readStories(ctx, s)
 	var single []Occurrence

@@ -28,8 +28,9 @@ func (o Configs) filesOf(c Caller, namespace, app string) iter.Seq[config.Key] {
 	}
 }
 
-// OfApp returns up to 2,000 configurations in a namespace ("" for all) that name an application by their attribute or
-// data ID, and that the caller may view.
+// OfApp returns up to 2,000 configurations of an application in a namespace ("" for all) that the caller may view. A
+// configuration matches by its application attribute or by its data ID, such as orders-prod.yml for the application
+// orders.
 func (o Configs) OfApp(c Caller, namespace, app string) (keys []config.Key) {
 	for k := range o.filesOf(c, namespace, app) {
 		if len(keys) == maxOwnFiles {
@@ -78,8 +79,8 @@ func (o Configs) LastChanged(c Caller, namespace, app string) (last config.Key, 
 	return last, atMs
 }
 
-// LastUsedBy returns what the clients of an application subscribed to when they were last counted, in all namespaces, as
-// far as the caller may view it.
+// LastUsedBy returns the configurations, in all namespaces, that an application's clients were subscribed to when the
+// timeline last recorded these clients. It omits configurations that the caller may not view.
 func (o Configs) LastUsedBy(c Caller, app string) (keys []config.Key) {
 	for _, s := range o.d.Timeline.Subjects() {
 		if !s.IsApp() || s.Key.Name != app {

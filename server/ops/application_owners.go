@@ -6,7 +6,8 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
-// OwnersOf returns the owners of an application's own configurations, as far as the caller may view these.
+// OwnersOf returns the distinct values of the owner attribute of the configurations that belong to an application. It
+// ignores configurations that the caller may not view.
 func (o Configs) OwnersOf(c Caller, app string) (owners []string) {
 	for _, k := range o.OfApp(c, "", app) {
 		e := o.formal(k)

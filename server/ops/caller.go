@@ -21,7 +21,8 @@ type Caller struct {
 	mode mode
 	user *auth.User
 	from Origin
-	// arrived is when the request arrived, from clock.Mono. It is zero unless the caller is signed in.
+	// arrived is when the request arrived, from clock.Mono. It is zero unless the caller is signed in and Origin.Request
+	// is set.
 	arrived time.Time
 	// standIn is set only within the operations of AI.
 	standIn *standIn
@@ -56,8 +57,8 @@ type Origin struct {
 	Forwarded bool
 	// Inline means that the request is handled on a goroutine that must not wait; see auth.Miss.
 	Inline bool
-	// Request is the request being served, or nil. If it is set, the node waits for the cluster's latest changes before it denies a
-	// permission.
+	// Request is the request being served, or nil. If it is set, the node waits for the cluster's latest changes before it
+	// denies a signed-in user a permission, because another node may have just granted that permission.
 	Request Request
 	// Translator translates warnings into the user's language. It may be nil.
 	Translator interface{ Translate(Disturbance) string }

@@ -29,7 +29,9 @@ func (o Rollouts) recordAfter(ctx context.Context, a *admitted) (*rollout.Record
 		}
 		pause := was.Last()
 		namesClients := pause.Cause == rollout.Doubtful || pause.Cause == rollout.Failures
-		if namesClients && !first.promotes { // The clients that caused the pause are checked again.
+		// The user stops a rollout that was paused because of certain clients. Copy these clients into the stop event, so
+		// that their health can be checked again afterward.
+		if namesClients && !first.promotes {
 			e.Failed = pause.Failed
 			e.Evidence = &rollout.Evidence{Results: pause.Facts().Results}
 		}
@@ -109,8 +111,9 @@ func (o Rollouts) begin(ctx context.Context, plan *rollout.Plan, files []rollout
 	})
 }
 
-// firstStep returns the record of a new rollout at its first step. Unlike `begin`, it doesn't consider other canaries. A dry run passes a
-// nil `sleep`, and so doesn't wait to measure the current traffic.
+// firstStep returns the record of a new rollout at its first step. Unlike `begin`, it doesn't check whether the files
+// already have other canaries. `sleep` is used to wait while the clients' current traffic is measured; a dry run passes
+// nil to skip that wait.
 func (o Rollouts) firstStep(ctx context.Context, plan *rollout.Plan, files []rollout.File, as rollout.Authority, sleep func(time.Duration)) (*rollout.Record, error) {
 	r := &rollout.Record{ID: rollout.NewID(), Name: canary.GrayPercent, Plan: plan, Authority: as}
 	r.SetFiles(files)

@@ -31,8 +31,9 @@ func (o Configs) CatchUp(ctx context.Context) error {
 	return o.CheckConfirmed()
 }
 
-// CheckConfirmed returns an Unavailable fault if no leader has confirmed this node's data since its start. The data may
-// be of any age then, so the node must neither replace what a client has, nor say that a configuration doesn't exist.
+// CheckConfirmed returns an Unavailable fault if, since this node started, no leader has confirmed that the node's data is
+// up to date. The data may then be very old, so the node must neither replace the content that a client has, nor respond
+// that a configuration doesn't exist.
 func (o Configs) CheckConfirmed() error {
 	if o.d.CheckConfirmed == nil {
 		return nil

@@ -37,9 +37,9 @@ func (t *Tally) IsFailing() bool {
 
 // Instance is one IP address and port of an application in one namespace. It may be registered in several services.
 type Instance struct {
-	// Instance and State describe the registration in the service Key. If the address is registered in several services, Key is the service
-	// in which its state is worst; in a tie, the service with the application's name wins. State is health.Left if the instance is offline
-	// in all services.
+	// Instance and State describe how the address is registered in one service, and Key names that service. If the address
+	// has several services, the one where its state is worst is used; in a tie, the one with the application's name. State
+	// is health.Left if the instance is offline in all services.
 	*naming.Instance
 	Key   naming.Key
 	State health.State
@@ -67,8 +67,8 @@ type Tallies struct {
 	passed, unreachable func() map[naming.Key]bool
 }
 
-// NewTallies returns the Tallies for a list of services. `problems` is the result of l.Health, and `callers` has the applications from
-// List, which may subscribe to these services.
+// NewTallies returns the Tallies for the services in l. `problems` is the result of l.Health. `callers` is the result of
+// the function List: the applications whose subscriptions are checked for Tally.Unreachable.
 func NewTallies(ctx context.Context, l ops.ServiceList, problems map[naming.Key]ops.ServiceHealth, callers []*Application) Tallies {
 	passed := sync.OnceValue(func() map[naming.Key]bool { return l.Passed(ctx) })
 	unreachable := sync.OnceValue(func() map[naming.Key]bool { return calledInVain(ctx, l, callers) })
@@ -157,8 +157,8 @@ func (t Tallies) registered(a *Application, k naming.Key) []*naming.Instance {
 	return slices.DeleteFunc(slices.Clone(all), func(i *naming.Instance) bool { return !own[i.Of()] })
 }
 
-// count counts the instances of an application by their state. Lost instances count only in services that no other application provides,
-// because it is unknown whose they were in a shared service.
+// count counts the instances of an application by their state. It ignores the lost instances of a service that several
+// applications provide, because it is unknown to which application those instances belonged.
 func (t Tallies) count(a *Application) (n Tally) {
 	list, counts := t.instances(a)
 	for _, i := range list {

@@ -11,8 +11,9 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 )
 
-// dubboInterface returns the interface in a Dubbo service name of the form providers:INTERFACE:VERSION:GROUP, or "" for any other name.
-// Dubbo's consumers also subscribe to shorter forms of the name, but only providers before Dubbo 2.7.4 register under those forms.
+// dubboInterface returns the interface in a Dubbo service name of the form providers:INTERFACE:VERSION:GROUP, or "" for
+// any other name. It also returns "" for the shorter forms that Dubbo's consumers subscribe to as well. Those are normally
+// empty, because only providers before Dubbo 2.7.4 register under them.
 func dubboInterface(service string) string {
 	parts := strings.Split(service, ":")
 	if len(parts) != 4 || parts[0] != "providers" {
@@ -66,8 +67,8 @@ func (n *nearServices) nearest(wanted naming.Key) (naming.Key, bool) {
 	return slices.MinFunc(others, func(a, b naming.Key) int { return cmp.Compare(serviceDistance(wanted, a), serviceDistance(wanted, b)) }), true
 }
 
-// Nearest suggests the service that a subscriber of k probably means: one that has instances, and has a similar name or is in
-// another group or namespace.
+// Nearest suggests the service that a subscriber of k probably means. The suggestion is another service that has instances
+// and the same or a similar name, such as order-service for Order_Service. It may be in any group or namespace.
 func Nearest(l ops.ServiceList, k naming.Key) (naming.Key, bool) {
 	return (&nearServices{list: l}).nearest(k)
 }
@@ -181,7 +182,9 @@ func (c *ProviderCheck) matchFor(u naming.ServiceUse) (m ops.ServiceMatch, isMis
 		slices.Sort(clusters)
 		return ops.ServiceMatch{Wanted: u.Key, Found: u.Key, WantedClusters: u.Clusters, FoundClusters: strings.Join(slices.Compact(clusters), ",")}, true
 	}
-	if service.Exists() { // An empty service that no operator created had instances a moment ago, as in a deployment. Don't report it.
+	// A service that exists but is empty is reported only if an operator has created or configured it. Any other such
+	// service had instances a moment ago, and is probably being redeployed.
+	if service.Exists() {
 		return m, service.Settings() != nil
 	}
 	m.Found, _ = c.near.nearest(u.Key)

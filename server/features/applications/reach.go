@@ -10,8 +10,9 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 )
 
-// IsReachable reports whether consumers of a service get at least one healthy instance with a weight above 0 in the given clusters ("" for
-// all). If the share of healthy instances is below the service's protection threshold, consumers get all online instances as healthy.
+// IsReachable reports whether consumers of a service get at least one healthy instance with a weight above 0 in the given
+// clusters ("" for all). Unhealthy instances count, too, while the share of healthy ones is at or below the service's
+// protection threshold, because the server then presents all online instances to consumers as healthy.
 func IsReachable(s ops.Service, clusters string) bool {
 	isUsable := func(i *naming.Instance) bool { return i.Healthy && i.Weight > 0 }
 	return slices.ContainsFunc(s.Lookup(naming.Query{Clusters: clusters}).Hosts, isUsable)

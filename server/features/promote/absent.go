@@ -8,8 +8,9 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 )
 
-// NotImported is the reason for asking about a file that the target lacks, if an earlier import brought the file into the source, but the
-// latest import no longer contained it. Including the whole file answers the question for all its keys.
+// NotImported warns that a file may be obsolete: it was once imported into the source stage, but the latest import didn't
+// contain it. If the target stage lacks such a file, the user must decide whether to promote it. One decision for the
+// whole file is enough.
 const NotImported promotion.Caution = "notImported"
 
 // askIfAbsent makes a file that the target lacks need a decision, if the file was imported into the source but is missing from the latest

@@ -42,8 +42,9 @@ func (s *stageComparison) stateOfNew(p ops.FilePair, compared *comparedPair) (pr
 // promotion.
 const newFileMark = "file"
 
-// keysOf turns the cached differences between two files into the result for one query. It applies the users' Keep decisions and the query's
-// filters, and adds the changes as the caller may see them.
+// keysOf turns the cached differences between two files into the result for one query. It applies the users' Keep
+// decisions and the query's filters. It also attaches to each key its last changes, without the details that the caller
+// may not see.
 func (s *stageComparison) keysOf(ctx context.Context, p ops.FilePair, compared *comparedPair) (keys []KeyDifference, _ error) {
 	if len(compared.differences) == 0 {
 		return nil, nil
@@ -98,8 +99,9 @@ func (s *stageComparison) answerNew(p ops.FilePair, compared *comparedPair, keys
 	}
 }
 
-// leaveKept excludes a key from the promotion if a user has chosen Keep for the source's current value. If the user chose Keep
-// for an earlier value whose lines or list items would now be promoted, the key needs a decision.
+// leaveKept excludes a key from the promotion if a user has rejected the source's current value by choosing Keep. A key
+// needs a new decision if promoting it would bring along part of an earlier rejected value. For example, the user rejected
+// the list [a, b], and the source then changed it to [a, b, c].
 func (s *stageComparison) leaveKept(p ops.FilePair, keys []KeyDifference) {
 	there := s.ops.Stages.Kept(s.c, p.Source.Key, p.TargetKey)
 	here := s.ops.Stages.Kept(s.c, p.TargetKey, p.Source.Key)
@@ -116,8 +118,8 @@ func (s *stageComparison) leaveKept(p ops.FilePair, keys []KeyDifference) {
 	}
 }
 
-// addChanges sets each key's SourceChange and TargetChange to the last of its Changes and TargetChanges, and sets Change to the
-// one that explains the key's state.
+// addChanges attaches to each key its last change in the source (SourceChange) and in the target (TargetChange). It sets
+// Change to the target's change for a hot fix or an undone value, and otherwise to the source's change.
 func (s *stageComparison) addChanges(keys []KeyDifference, compared *comparedPair) {
 	shown := make(map[*ops.Version]*ops.StageChange)
 	lastOf := func(changes []*ops.Version, indexes []int) *ops.StageChange {
@@ -152,8 +154,8 @@ func (s *stageComparison) filter(p ops.FilePair, keys []KeyDifference) []KeyDiff
 	return slices.DeleteFunc(slices.Clone(keys), func(k KeyDifference) bool { return !contains(k.Key) })
 }
 
-// chosen filters the indexes of a file's versions, and returns the versions that were created by PendingQuery.Changes. `nids` has the ID of
-// each version's history row.
+// chosen returns those of `versions` that were created by a change that the query names in PendingQuery.Changes. Each
+// version is an index into the file's history, and nids[i] is the history row ID of version i.
 func (s *stageComparison) chosen(versions []int, nids []int64) []int {
 	return slices.DeleteFunc(slices.Clone(versions), func(i int) bool { return !s.rows[nids[i]] })
 }
@@ -189,8 +191,8 @@ func (s *stageComparison) selectChanged(p ops.FilePair, keys []KeyDifference, co
 	return selected
 }
 
-// narrow handles a file that is compared by lines rather than keys, when the query selects only some of its changes. It merges the lines of
-// just these changes, because the cached comparison has merged all changes.
+// narrow handles a file that is compared by lines rather than keys, when the query selects only some of its changes. The
+// cached result would promote the lines of all changes, so narrow recomputes it with only the selected changes.
 func (s *stageComparison) narrow(ctx context.Context, p ops.FilePair, keys []KeyDifference, compared *comparedPair) error {
 	hasLines := len(keys) == 1 && keys[0].ID == "" && p.Target != nil && p.IsReadable()
 	if !hasLines || s.rows == nil || s.Again {

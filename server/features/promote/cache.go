@@ -34,8 +34,8 @@ type comparedPair struct {
 	hasFailed bool
 	// source and target have the changes in the histories of the two files. `differences` and `cells` refer to them by index.
 	source, target []*ops.Version
-	// nids has the history row ID of each change in `source` (nids[0]) and `target` (nids[1]). An ID stays when dropUnshown
-	// sets its change to nil.
+	// nids[0][i] is the history row ID of source[i], and nids[1][i] that of target[i]. The IDs remain available even after
+	// dropUnshown has set entries of those two lists to nil.
 	nids          [2][]int64
 	oldest, cutMs int64
 	// sets maps each change set that has changed the source file to the ID of one of its history rows.
@@ -63,8 +63,8 @@ func (p *comparedPair) dropUnshown() {
 	}
 }
 
-// pairStamp identifies the inputs of a comparison, apart from the history: the state of both files, and the words that name
-// their stages. A cached result is used only if its stamp still matches.
+// pairStamp identifies the inputs of a comparison, apart from the history: the state of both files, and the names of their
+// stages (see stageWords). A cached result is used only if its stamp still matches.
 type pairStamp struct {
 	files [2]ops.FileStamp
 	words unique.Handle[string]
@@ -112,8 +112,8 @@ const (
 	largeContent = 256 << 10
 	// maxUnfinished limits the queue of comparisons that Service.Run finishes in the background.
 	maxUnfinished = 16
-	// After each background comparison of the stages, Service.Run waits for warmInterval plus warmPause times the duration of that
-	// comparison.
+	// After each background comparison of the stages, Service.Run waits for warmInterval + warmPause * d, where d is how
+	// long the comparison took.
 	warmInterval = time.Minute
 	warmPause    = 20
 )
@@ -121,7 +121,7 @@ const (
 // comparedPairs caches comparisons by source and target, because each reads and parses the history of two files.
 type comparedPairs struct {
 	turns, largeTurn chan struct{}
-	// unfinished has comparisons whose callers stopped waiting; see Service.Run.
+	// unfinished queues the comparisons that a request couldn't wait for. Service.Run completes them in the background.
 	unfinished chan func(context.Context, ops.Caller)
 
 	mu    sync.Mutex
@@ -183,7 +183,7 @@ func (c *comparedPairs) put(keys [2]config.Key, p *comparedPair) {
 	limit := comparedBytes + comparedBytesEach*int(c.configs)
 	c.removeLocked(keys)
 	c.size += p.size()
-	for other := range c.pairs { // any one
+	for other := range c.pairs { // Evict arbitrary entries until the new entry fits.
 		if c.size <= limit {
 			break
 		}
@@ -229,7 +229,8 @@ func (c *comparedPairs) refresh(ctx context.Context, history ops.Stages) error {
 	return nil
 }
 
-// stageWords has the words that name a source's and a target's stage.
+// stageWords has the words that stand for the source stage and for the target stage, such as "test" and "prod". A
+// comparison uses them to warn about values that name the source stage, such as db-test.
 type stageWords struct{ source, target []string }
 
 func (w stageWords) String() string {
@@ -241,7 +242,7 @@ func stampOf(p ops.FilePair, words stageWords) pairStamp {
 }
 
 // comparePair compares two files, neither of which is secret or encrypted as a whole, and caches the result. If the target
-// lacks the file, the caller must set the state of the differences.
+// lacks the file, the result lists all keys of the source file, and the caller must still set their State with answerNew.
 func (o *Service) comparePair(ctx context.Context, c ops.Caller, p ops.FilePair, words stageWords) (result *comparedPair, _ error) {
 	cache := o.compared
 	leave, err := cache.enter(ctx, p.Source, p.Target)
@@ -251,7 +252,8 @@ func (o *Service) comparePair(ctx context.Context, c ops.Caller, p ops.FilePair,
 	defer leave()
 	keys := [2]config.Key{p.Source.Key, p.TargetKey}
 	result = &comparedPair{stamp: stampOf(p, words)}
-	if known := cache.get(keys, result.stamp); known != nil { // another request came first
+	// Another request may have compared these files while this one was waiting.
+	if known := cache.get(keys, result.stamp); known != nil {
 		return known, nil
 	}
 	defer func() {
@@ -382,7 +384,7 @@ func (o *Service) warm(ctx context.Context, c ops.Caller) error {
 func (o *Service) Run(ctx context.Context, c ops.Caller) error {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
-	var warmed uint64 // revision
+	var warmed uint64 // the revision of the configurations for which the cache was last filled
 	for {
 		select {
 		case finish := <-o.compared.unfinished:

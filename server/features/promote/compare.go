@@ -31,8 +31,8 @@ type PendingQuery struct {
 	// Changes limits the comparison to the keys that these changes of the source have set. Each is the ID of a history row. A row that
 	// belongs to a change set selects the whole set.
 	Changes []int64
-	// Again selects the keys whose new values the target had and then undid, and offers them for promotion again. In that case, Changes
-	// names history rows of the target.
+	// Again selects only the keys whose change reached the target and was then undone there, and offers them for promotion
+	// again. If Again is set, the IDs in Changes refer to the target's history instead of the source's.
 	Again bool
 	// Filter is a search text. If a file's name contains the text, all its keys are selected; otherwise only the keys that contain the
 	// text. A file that the target lacks is selected as a whole if any key matches.
@@ -59,13 +59,14 @@ type KeyDifference struct {
 	// SourceChange and TargetChange are the key's last changes in the source and in the target. Change is TargetChange for a hot fix or an
 	// undone value, and otherwise SourceChange. Each may be nil.
 	Change, SourceChange, TargetChange *ops.StageChange
-	// Selected means that the key is to be promoted. In a comparison, it is set if the key's answer is Carry. In a plan, it also reflects
-	// the user's decision, but the key isn't published while its file waits for other decisions.
+	// Selected means that the key is to be promoted. Compare sets it for the keys that can be promoted without asking the
+	// user. In a ReleasePlan, the user's decision overrides that default. A selected key still isn't published while
+	// another key of its file needs a decision.
 	Selected bool
 	// Decision is what the user has chosen for the key in a plan: Take, Skip or Keep. It is "" if no choice applies.
 	Decision Decision
-	// Partners names a few keys, as FILE:KEY, that belong together with this key, for example because one edit changed them all, but that
-	// wouldn't be promoted.
+	// Partners names a few related keys, as FILE:KEY, that would be left behind if this key were promoted. Keys are
+	// related if, for example, one edit changed them all.
 	Partners []string
 	// IsPartner means that this key isn't offered for promotion, although it belongs together with a key that is offered.
 	IsPartner bool
@@ -84,13 +85,14 @@ type FileDifferences struct {
 	Keys []KeyDifference
 	// Request is the number of an open approval request that would change the target file, or 0 if there is none.
 	Request uint64
-	// Canary means that the target has a canary or a rollout.
+	// Canary means that the target file has a canary release or a rollout in progress.
 	Canary bool
 	// SinceMs is the time from which the file's history was compared. It is later than Differences.SinceMs if the file has too many
 	// versions to read them all.
 	SinceMs int64
 
-	// keyType is the file's format, which decides whether a key that a user types may be spelled differently than in the file.
+	// keyType is the file's format, which decides how a key name that a user types is matched. In YAML, for example,
+	// maxSize also matches max-size.
 	keyType format.Type
 	// sets maps each change set that has changed the source file to the ID of one of its history rows.
 	sets map[string]int64
@@ -264,7 +266,8 @@ func (s *stageComparison) sinceMs(pairs []ops.FilePair) int64 {
 	return max(firstMs, s.ops.Configs.HistoryStartMs())
 }
 
-// markIncidents marks each change after which an incident began. It doesn't read the incidents if no difference has a known change.
+// markIncidents links each change in d to the incident that the change likely caused, if any. It doesn't read the
+// incidents if no difference has a known change.
 func (s *stageComparison) markIncidents(ctx context.Context, d *Differences) (err error) {
 	most := ops.MaxStageIncidents
 	if s.Quick { // A quick query shows only the newest changes, so fewer incidents are enough.
@@ -370,7 +373,9 @@ func (s *stageComparison) addRow(file config.Key, nid int64) {
 
 func (o *Service) wordsOf(from, to stages.Stage) stageWords {
 	words := stageWords{o.ops.Stages.Words(from), o.ops.Stages.Words(to)}
-	if slices.Equal(slices.Sorted(slices.Values(words.source)), slices.Sorted(slices.Values(words.target))) { // Stages of one kind, such as two production regions, have the same words.
+	// Two stages of one kind, such as two production regions, share words such as "prod". A value with such a word suits
+	// both stages, so return no words to warn about.
+	if slices.Equal(slices.Sorted(slices.Values(words.source)), slices.Sorted(slices.Values(words.target))) {
 		return stageWords{}
 	}
 	return words
@@ -412,9 +417,10 @@ func (s *stageComparison) compareAll(ctx context.Context, pairs []ops.FilePair) 
 	return results, err
 }
 
-// unreadable handles a pair of files that can't be compared because a content is secret or encrypted as a whole. The result has
-// one difference with the state Unknown if the source was edited after the target's last change, and otherwise none. A file
-// that the target lacks gets this difference if it was created after the target stage's first file.
+// unreadable handles a pair of files that can't be compared because a content is secret or encrypted as a whole. It
+// guesses from timestamps instead: the files count as different if the source file was edited after the target file's last
+// change. If the target lacks the file, they count as different if the source file was created after the target stage got
+// its first file. The result then has one difference with the state Unknown, and otherwise none.
 func (s *stageComparison) unreadable(p ops.FilePair) *comparedPair {
 	result := &comparedPair{source: []*ops.Version{new(p.Source.LastChange())}}
 	changedLater := p.Source.CreatedMs > s.targetBegan()

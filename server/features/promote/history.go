@@ -70,9 +70,9 @@ func (h *fileHistory) sets() map[string]int64 {
 	return rows
 }
 
-// setOf returns an ID that is shared by changes that were made together, or "" for a change that was made alone. Normally it is the ID of
-// the change set. An import has no change set, so its files are grouped by their timestamp, which is the same within one batch. With an
-// external database, all imports within one second form one group.
+// setOf returns an ID that is shared by changes that were made together, or "" for a change that was made alone. Normally
+// it is the ID of the change set. An import has no change set, so its files are grouped by their common timestamp, which
+// an external database stores only to the second. The files created by the first import into a namespace aren't grouped.
 func setOf(change *ops.Version) string {
 	isBaseline := change.Op == config.OpInsert && change.IsFirstImport()
 	if change.Set == "" && change.Kind == config.NoteImport && !isBaseline {

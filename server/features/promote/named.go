@@ -75,9 +75,11 @@ func (r *nameResolver) resolve(d *Differences) (choices []Choice, _ error) {
 	return choices, nil
 }
 
-// find returns the choices for the keys that the name n matches. Unless n or the query names a single file, n doesn't match the
-// target's unrelated own values, so that it can't overwrite one in an unexpected file. If such a name matches in several files,
-// it counts as an individual decision to promote only for the keys in the state Pending.
+// find returns the choices for the keys that n matches. Two rules keep a key name without a file from overwriting values
+// in unexpected files. First, unless the query selects a single file, such a name can promote only keys that are offered
+// for promotion, or that belong together with an offered key. Second, if the name matches in several files, a key that
+// isn't in the state Pending is treated as if only its section had been chosen. A conflict, for example, then still needs
+// its own decision.
 func (r *nameResolver) find(d *Differences, n *NamedChoice) (choices []Choice, _ error) {
 	if n.File == "" && n.Key == "" {
 		return nil, fault.New(fault.Invalid, "a choice needs a key or a file")
@@ -117,8 +119,9 @@ func (r *nameResolver) find(d *Differences, n *NamedChoice) (choices []Choice, _
 	return choices, nil
 }
 
-// keysOf returns the differing keys of a file that n selects, by their own name or by their section's. A key that isn't offered
-// for promotion can be included only by its own name. If a key is spelled exactly like n.Key, other spellings don't match.
+// keysOf returns the differing keys of a file that n.Key selects. n.Key is either a full key, such as db.url, or a
+// section, such as db. To promote a key that isn't offered for promotion, the user must give the full key. An exact
+// spelling wins: zh-CN doesn't select zh_CN if both keys differ.
 func (r *nameResolver) keysOf(f *FileDifferences, n *NamedChoice) (keys []*KeyDifference) {
 	named := f.pathOf(n.Key)
 	isFileKnown := r.oneFile || n.File != ""

@@ -27,14 +27,14 @@ const (
 	Keep Decision = "keep"
 )
 
-// Choice is a user's decision about a key, a section or a file. The most specific choice wins: key, then section, then file. Among equally
-// specific choices, the last wins. Including a section or a file doesn't decide a key that needs a decision because of its value, such as a
-// password or a host.
+// Choice is a user's decision about a key, a section or a file. The most specific choice wins: key, then section, then
+// file. Among equally specific choices, the last wins. A key with a risky value, such as a password or a host, must be
+// chosen individually to be promoted; choosing Take for its section or file isn't enough.
 type Choice struct {
 	// File is the file of the source.
 	File config.Key
-	// ID selects one key. Section selects all keys in a section. If both are set, only the key with that ID is selected, and it
-	// is treated as if the user had chosen it through its section rather than individually.
+	// ID selects one key. Section selects all keys in a section. If both are set, only the key with that ID is selected,
+	// but the choice counts as one for the section. It is then not enough to promote a risky value, such as a password.
 	ID, Section string
 	Decision    Decision
 	// Value, if not nil, is written to the target instead of the proposed value. In a choice without an ID, Value is the file's whole
@@ -42,7 +42,8 @@ type Choice struct {
 	Value *string
 }
 
-// pathOf returns the path of a name that a user typed for a key or section of the file.
+// pathOf parses a key or section name that a user typed, such as db.url, so that it can be matched against the file's
+// keys.
 func (f *FileDifferences) pathOf(name string) format.KeyPath {
 	keys := make([]string, len(f.Keys))
 	for i := range f.Keys {
@@ -55,7 +56,7 @@ func (f *FileDifferences) pathOf(name string) format.KeyPath {
 type fileChoices struct {
 	// own has the choices for single keys, by the key's ID. The choice for the whole file is stored under "".
 	own      map[string]Choice
-	sections map[string][]Choice       // the choices for sections, by Choice.ID, which may be ""
+	sections map[string][]Choice       // the choices that name a section, by their key's ID ("" for a whole section)
 	paths    map[string]format.KeyPath // the parsed path of each chosen section, by its name
 }
 
@@ -110,8 +111,9 @@ type PromotedFile struct {
 	keeps map[string]Decision
 }
 
-// decide sets each key's Decision from the user's choices. If `only` is set, the offered keys without a choice are skipped. In
-// a file that is being created, keys such as hosts and secrets stay undecided instead.
+// decide sets each key's Decision from the user's choices. If `only` is set, a key that is offered for promotion but has
+// no choice gets the decision Skip. The exception is a file that the promotion creates: its risky keys, such as hosts and
+// secrets, stay undecided, so that the user is asked about them.
 func (f *PromotedFile) decide(all []Choice, only bool) {
 	choices := f.choicesOf(all)
 	whole := choices.own[""]
@@ -141,8 +143,9 @@ func (f *PromotedFile) decide(all []Choice, only bool) {
 	f.removeOldNames(choices)
 }
 
-// removeOldNames completes the promotion of renamed keys, by also including the removal of their old names. It does so if the user included
-// a section under its new name, or a secret that moves to a new key. An explicit Skip or Keep for the old key wins.
+// removeOldNames makes the promotion of a renamed key also remove the key's old name from the target. It does so in two
+// cases: the user chose Take for a renamed section, or for a key to which one of the target's secrets moves. The old key
+// stays if the user chose Skip or Keep for it.
 func (f *PromotedFile) removeOldNames(choices fileChoices) {
 	isReplaced := make(map[string]bool)
 	for i := range f.Keys {
@@ -200,8 +203,9 @@ func pickOf(k *KeyDifference, typed *string) promotion.Pick {
 	return promotion.Pick{Difference: &k.Difference, Value: typed}
 }
 
-// askForValues drops each choice that includes a secret without supplying a value for it, and marks that key as needing a decision. It
-// returns the remaining choices.
+// askForValues handles secrets, whose values are hidden and can't be copied from the source. If the user chose Take for
+// such a key without typing a value, it drops that choice and marks the key as needing a decision. It returns the
+// remaining choices.
 func (f *FileDifferences) askForValues(all []Choice) []Choice {
 	lacksValue := make(map[string]bool)
 	choices := f.choicesOf(all)

@@ -27,12 +27,12 @@ type Release struct {
 	PendingQuery
 	// Targets are the stages to promote to. If the list is empty, they are the stages that follow From.
 	Targets []stages.Stage
-	// Choose, if not nil, returns the user's choices for a file that differs. If a choice includes a secret without supplying the value
-	// that it needs, the key stays undecided.
+	// Choose, if not nil, returns the user's choices for a file that differs. A secret can't be copied from the source, so
+	// a choice to promote one must supply a Value. Otherwise, the key stays undecided.
 	Choose  func(to stages.Stage, f *FileDifferences) []Choice
 	Choices []NamedChoice
-	// Only promotes nothing but the keys that the choices include. Otherwise, the keys that need no decision are promoted, too, unless a
-	// choice excludes them.
+	// Only limits the promotion to the keys for which the user has chosen Take. If Only is false, the pending keys that
+	// need no decision are promoted, too, unless the user has chosen Skip or Keep for them.
 	Only    bool
 	Comment string
 	Rollout *rollout.Plan
@@ -186,7 +186,8 @@ func (t *ReleaseTarget) decide(r *Release, named []Choice) {
 		}
 		f.decide(byFile[file], r.Only)
 	}
-	t.askAboutParts() // Check again, because a key that the user has now decided no longer holds back related keys.
+	// Recompute which keys must wait for a related key, because the user's choices may have settled that related key.
+	t.askAboutParts()
 	for i := range t.Planned {
 		f := &t.Planned[i]
 		f.pick(byFile[f.Source.Key])
@@ -221,12 +222,16 @@ func (t *ReleaseTarget) identify(w io.Writer) {
 		fmt.Fprintln(w, f.Source.Key.String(), f.TargetKey.String(), []uint64{f.Source.Revision, f.Target.Stamp().Revision})
 		for _, p := range f.picks {
 			fmt.Fprintln(w, p.ID, p.SourceMark, p.TargetMark, p.Proposed.Text)
-			if p.ID == "" { // For a content without keys, the selected changes determine which lines are merged.
+			// The file is compared by lines. Which lines are promoted depends on the selected changes, so their number is
+			// part of the plan's ID.
+			if p.ID == "" {
 				fmt.Fprintln(w, len(p.Changes))
 			}
 			switch {
 			case p.Value == nil:
-			case p.Source.Text == mask.Placeholder: // Leave a typed password out, or the printed plan ID could be used to check guesses.
+			// Don't hash a password that the user typed. The plan's ID is printed, and could be used to test guesses of
+			// the password.
+			case p.Source.Text == mask.Placeholder:
 				fmt.Fprintln(w, mask.Placeholder)
 			default:
 				fmt.Fprintf(w, "%q\n", *p.Value)

@@ -115,8 +115,9 @@ func (s *stageComparison) findHiddenPartners(ctx context.Context, d *Differences
 	return nil
 }
 
-// askAboutParts makes a key need a decision, with the caution Partial, if it belongs together with a key that wouldn't be promoted and that
-// the user hasn't decided about. It removes this caution from the keys to which it no longer applies.
+// askAboutParts keeps a change from being promoted in part by accident. If promoting key A would leave a related key B
+// behind, and the user hasn't decided about B, then A gets the warning promotion.Partial and needs a decision. A later
+// call removes the warning once the user has decided about B.
 func (d *Differences) askAboutParts() {
 	behind := d.partnersBehind()
 	for _, k := range keysIn(d.Files) {
@@ -134,9 +135,10 @@ func (d *Differences) askAboutParts() {
 	}
 }
 
-// partnersBehind sets IsPartner on each key that isn't offered for promotion but belongs together with a key that is. It
-// returns the marked keys that the user hasn't decided about, and all keys that the query hasn't selected. The result is empty
-// if no offered key depends on anything.
+// partnersBehind returns the keys that a promotion might leave behind by accident. These are the keys that the query has
+// filtered out, and the partners that the user hasn't decided about. A partner is a key that isn't offered for promotion,
+// but belongs together with an offered key; partnersBehind sets IsPartner on each. The result is empty if no offered key
+// can have partners.
 func (d *Differences) partnersBehind() promotion.Behind {
 	needs := make(promotion.Needs)
 	for _, k := range keysIn(d.Files) {
@@ -180,7 +182,8 @@ func (t *ReleaseTarget) waitTogether() {
 	}
 }
 
-// addOpenKeys adds the file's selected and undecided keys to `waiting`. They aren't published as long as the file waits for a decision.
+// addOpenKeys is called for a file that is held back. It adds to `waiting` each key of the file that is selected for
+// promotion or still needs a decision.
 func (f *PromotedFile) addOpenKeys(waiting promotion.Behind) {
 	for i := range f.Keys {
 		if k := &f.Keys[i]; k.Selected || k.Waits() {

@@ -244,7 +244,9 @@ func (a *Reader) Next() (Line, journal.Change, error) {
 	if isNewer(err) && a.isRestIntact() {
 		return Line{}, nil, err
 	}
-	if isNewer(err) { // An unknown name usually means a newer format, but here the checksum shows damage.
+	// The row looks as if a newer version of Nacre wrote it, but gzip's checksum doesn't match, so the real cause is
+	// damage.
+	if isNewer(err) {
 		return Line{}, nil, fault.New(fault.Invalid, "the archive is damaged after %d rows; export it again", a.counts.Total())
 	}
 	if err != nil {

@@ -127,7 +127,9 @@ func (s *Service) Open(ctx context.Context, c Credentials, ip string) (_ string,
 	if err != nil {
 		return "", err
 	}
-	if !u.HasRole(auth.RoleAdmin) && c.Token != "" { // For a password, the login has already waited for the latest roles.
+	// The user may have just become an administrator on another node, so wait for the cluster's latest changes and check
+	// the token again. A login with a password has already waited for them.
+	if !u.HasRole(auth.RoleAdmin) && c.Token != "" {
 		if err := s.cfg.Users.CatchUp(ctx, auth.Miss{IP: ip}); err != nil {
 			return "", err
 		}

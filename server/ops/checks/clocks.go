@@ -8,8 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 )
 
-// harmfulSkew is the difference between nodes' clocks from which the finding is an error, because histories, schedules and backups get
-// wrong times.
+// If nodes' clocks differ by harmfulSkew or more, the check reports an error, because histories, schedules and backups
+// then get wrong times.
 const harmfulSkew = time.Minute
 
 // checkClocks reports the nodes whose clock differs from the clocks of the majority. If no majority agrees on the time, it reports every
@@ -33,12 +33,15 @@ func (r *Report) checkClocks() {
 		}
 		r.add(a.Member, kind.New("", skew, r.nameOf(link.ID)))
 	}
-	if isHarmful { // With a wrong clock, fresh tokens can look expired, so the finding about unrenewed logins would mislead.
+	// A wrong clock can make fresh tokens look expired, so drop the finding that blames clients for not renewing their
+	// tokens.
+	if isHarmful {
 		r.Findings = slices.DeleteFunc(r.Findings, func(f finding.Finding) bool { return f.ID == finding.LoginNotRenewed.ID })
 	}
 }
 
-// wrongClock reports whether a node's clock is wrong, given its links to the other nodes. If so, it returns a link that shows the time
+// wrongClock reports whether a node's clock is wrong. `links` has the results of that node's connection checks to the
+// other nodes, including their clock differences. If the clock is wrong, it also returns a result that shows the
 // difference.
 func wrongClock(links []clusterquery.Reach) (_ clusterquery.Reach, isWrong bool) {
 	aheadMs, hasMajority := clusterquery.MajorityAhead(links)

@@ -15,16 +15,17 @@ func (r Reach) ClockDiffers() bool { return differ(r.AheadMs, 0) }
 
 func differ(aMs, bMs int64) bool { return max(aMs-bMs, bMs-aMs) >= MaxClockSkew.Milliseconds() }
 
-// leastAhead returns how far a peer's clock is at least ahead of the local clock, or behind it if the result is negative. The peer read
-// peerMs at some moment between the local times sentMs and receivedMs. Any time in that range gives 0, so that a slow response never looks
-// like a wrong clock.
+// leastAhead returns the minimum by which a peer's clock is ahead of the local clock, in ms; a negative result means
+// behind. peerMs is the time in the peer's response to a request, and sentMs and receivedMs are the local times around
+// that request. The result is 0 if peerMs lies between these two, so that a slow response never looks like a wrong clock.
 func leastAhead(peerMs, sentMs, receivedMs int64) int64 {
 	first, last := min(sentMs, receivedMs), max(sentMs, receivedMs)
 	return peerMs - min(max(peerMs, first), last)
 }
 
-// MajorityAhead returns how far the clocks of the majority are ahead of one node's clock, given that node's links to the other nodes. The
-// result is 0 if the node belongs to the majority. ok is false unless a majority of at least two clocks agree.
+// MajorityAhead returns how far the clocks of most nodes are ahead of one node's clock. `links` has the clock differences
+// that this node has measured to the others. The result is 0 if the node agrees with the majority. ok is true only if more
+// than half of the known clocks, and at least two, agree.
 func MajorityAhead(links []Reach) (ms int64, ok bool) {
 	offsets := []int64{0}
 	for _, link := range links {
