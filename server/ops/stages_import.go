@@ -10,16 +10,18 @@ import (
 )
 
 const (
-	// baselineTime is how long after the first import into a namespace further archives can still count as part of that import.
+	// baselineTime is how long the first import into a namespace may take if it consists of several archives. Once a file
+	// in the namespace is older than this, each further archive counts as a later import.
 	baselineTime = time.Hour
 	// baselineSample is the maximum number of files that isInUse looks at. The check must be cheap, because it runs for each batch of an
 	// import.
 	baselineSample = 1000
 )
 
-// MarkLaterImport marks the files that an import creates as new in their stage, so that they are offered for promotion. It marks nothing
-// during the first import into a namespace, which may consist of several archives. `repeats` means that another batch of this import
-// contains files that already exist, so it isn't the first import.
+// MarkLaterImport marks the files that an import creates as new in their stage, so that they are offered for promotion.
+// It marks nothing during the first import into a namespace, which may consist of several archives. For an import in
+// several batches, pass true for `repeats` if another batch contains files that already exist, which shows that the
+// import isn't the first.
 func (o Stages) MarkLaterImport(namespace string, changes []Change, repeats bool) {
 	exists := func(ch Change) bool { return Configs(o).formal(ch.Key) != nil && !apprecords.Is(ch.Key) }
 	if !repeats && !slices.ContainsFunc(changes, exists) && !o.isInUse(namespace) {
@@ -57,9 +59,10 @@ func (o Stages) isInUse(namespace string) bool {
 	return false
 }
 
-// AfterImport returns the stages to which files imported into a namespace can be promoted: the stages that follow the namespace. If no such
-// stage is known, but the namespace has the name of a stage before production, such as "test", it returns the default namespace, where a
-// production server often has its files.
+// AfterImport returns the stages to which files imported into a namespace can be promoted: the stages that follow the
+// namespace. If no order is known, but the namespace has the name of a stage before production, such as "test", it
+// assumes that the default namespace is production. It then returns the default namespace, unless that is empty or hidden
+// from the caller.
 func (o Stages) AfterImport(c Caller, namespace string) []stages.Stage {
 	if o.d.Requests == nil {
 		return nil

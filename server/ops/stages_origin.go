@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
-// StageChange is a change in one stage.
+// StageChange is a change to a configuration in one stage, such as Test, with the incident that it likely caused there.
 type StageChange struct {
 	Version
 	// Incident is the ID of an incident that this change likely caused, or "" if there is none.
@@ -25,12 +25,12 @@ const MaxStageIncidents = 50
 type StageIncidents struct {
 	// ids maps the history row of a change to the ID of the incident that the change likely caused.
 	ids map[int64]string
-	// sinceMs is the time from which all incidents were read. Older incidents may be missing.
+	// sinceMs is the start of the period for which `ids` is complete. Incidents that began earlier may be missing.
 	sinceMs int64
 }
 
-// Mark sets c.Incident to the incident that the change c likely caused. If it knows of none, and c is older than the period whose
-// incidents were all read, it sets c.Unchecked.
+// Mark sets c.Incident to the incident that the change c likely caused. If it finds none, but c is so old that its
+// incident could be among those that weren't read, it sets c.Unchecked.
 func (in *StageIncidents) Mark(c *StageChange) {
 	c.Incident = in.ids[c.NID]
 	c.Unchecked = c.Incident == "" && c.AtMs < in.sinceMs

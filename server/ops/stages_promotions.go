@@ -14,8 +14,8 @@ import (
 	"github.com/nacre-server/nacre/server/domain/review"
 )
 
-// PrepareComparison checks that two stages exist and that the caller may compare them. It then waits briefly for what other
-// nodes have published.
+// PrepareComparison checks that two stages exist and that the caller may compare them. It then waits briefly until this
+// node has the latest changes made through other nodes, so that the comparison is up to date.
 func (o Stages) PrepareComparison(ctx context.Context, c Caller, from, to stages.Stage) error {
 	for _, stage := range []stages.Stage{from, to} {
 		if stage.Namespace == "" {
@@ -177,7 +177,7 @@ func (o Stages) HidesPartOf(ctx context.Context, c Caller, nid int64, from, to s
 		if v.Key.Namespace != row.Key.Namespace {
 			return false
 		}
-		counterpart := v.Key // a deleted file has no pair
+		counterpart := v.Key // This default applies to a deleted file, for which pairNames finds no target.
 		counterpart.Namespace = to.Namespace
 		for p := range o.pairNames(from, to, slices.Values([]config.Key{v.Key})) {
 			counterpart = p.Target
@@ -187,8 +187,8 @@ func (o Stages) HidesPartOf(ctx context.Context, c Caller, nid int64, from, to s
 	return slices.ContainsFunc(whole.rows, isHidden), err
 }
 
-// Kept returns the digests of the differences between two files that users chose to keep rather than promote. The result is empty unless
-// the caller may view both files.
+// Kept returns the digests of the source file's values that users decided not to promote, so that the target file keeps
+// its own values. The result is empty unless the caller may view both files.
 func (o Stages) Kept(c Caller, source, target config.Key) review.Kept {
 	if !c.views(source) || !c.views(target) {
 		return review.Kept{}
@@ -196,14 +196,14 @@ func (o Stages) Kept(c Caller, source, target config.Key) review.Kept {
 	return o.d.Requests.Kept(source, target)
 }
 
-// AllowKeep returns a Denied fault unless the caller may store Keep decisions for a target file, which needs the permission to change that
-// file.
+// AllowKeep returns a Denied fault unless the caller may decide that a target file keeps its own values in promotions.
+// That decision requires the permission to change the file.
 func (o Stages) AllowKeep(c Caller, target config.Key) error {
 	return c.allow(auth.Write, auth.OfConfig(target))
 }
 
-// StoreKept stores the Keep decisions in `added`, and deletes the decisions whose digests are in `removed`. `summary` describes the update
-// for the audit log.
+// StoreKept updates the decisions that a target file keeps its own values in promotions. It stores the decisions in
+// `added`, and deletes those whose digests are in `removed`. `summary` describes the update for the audit log.
 func (o Stages) StoreKept(ctx context.Context, c Caller, added review.Kept, removed []string, summary string) error {
 	if err := c.allow(auth.View, auth.OfConfig(config.Key(added.Source))); err != nil {
 		return err
@@ -230,7 +230,8 @@ func (o Configs) DryRun(ctx context.Context, c Caller, want []Change, opts Optio
 	return rows, nil, err
 }
 
-// WarnOfUntested warns the caller of the changes that the target's rollout can't test.
+// WarnOfUntested gives the caller one warning for each planned change that a guarded rollout in the target stage can't
+// test on some clients first. The warning includes the reason from Row.Untested.
 func (o Stages) WarnOfUntested(c Caller, target stages.Stage, rows ...Row) {
 	for i := range rows {
 		if reason := rows[i].Untested; reason != "" {
@@ -239,11 +240,12 @@ func (o Stages) WarnOfUntested(c Caller, target stages.Stage, rows ...Row) {
 	}
 }
 
-// Promotions lets the outcome of a change show whether the change still has to be promoted. It is an interface because its implementation
-// is in package promote, which imports this package.
+// Promotions finds out whether a change still has to be promoted to the next stage, which is shown with the change's
+// outcome. It is an interface because its implementation is in package promote, which imports this package.
 type Promotions interface {
-	// HasOpenKeys reports whether any key that a change has set still awaits promotion, or a decision, from the stage of the file `source`
-	// to the stage of the file `counterpart`. `change` maps the change's history rows to their files.
+	// HasOpenKeys reports whether a change has set a key that still has to be promoted, or for which a user must still
+	// decide whether to promote it. The promotion leads from the stage of the file `source` to the stage of the file
+	// `counterpart`. `change` maps the IDs of the change's history rows to their files.
 	HasOpenKeys(ctx context.Context, c Caller, change map[int64]config.Key, source, counterpart config.Key) (bool, error)
 }
 

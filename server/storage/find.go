@@ -57,7 +57,8 @@ func nullable[T any](to *T) scanner {
 	}
 }
 
-// scalar is like nullable, but allocates nothing if the driver's value needs no conversion.
+// scalar returns a scanner that stores a column's value in `to`, or the zero value for NULL. Unlike the function
+// nullable, it allocates nothing if the driver's value already has the type T.
 func scalar[T int64 | string](to *T) scanner {
 	return func(v any) error {
 		if same, ok := v.(T); ok || v == nil {

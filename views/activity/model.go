@@ -84,7 +84,8 @@ func byDay(rows []Row) (days [][]Row) {
 	return days
 }
 
-// These constants say how many bytes of text fit into the activity feed's columns for the author and for the name.
+// These constants are text lengths in bytes. Each time that the longest author or name in the activity feed exceeds one
+// of them, the feed gets a further CSS class, which widens that column.
 const (
 	shortAuthor = 6
 	shortName   = 18

@@ -22,7 +22,7 @@ type Model struct {
 }
 
 // Headline is the summary at the top of the cluster page: Title names the cluster's state, and Text explains the
-// consequences. Kind has the same values as Health.Kind.
+// consequences. Kind is Healthy, Degraded or Down.
 type Headline struct{ Kind, Title, Text string }
 
 // Problem is a finding, with the steps that fix it.

@@ -87,7 +87,8 @@ type Empty struct {
 	Title, Text  string
 	Href, Action string
 	Icon         string
-	// Creates means that the button of this empty state does the same as the page's Create button, which the page then omits.
+	// Creates means that the button shown in place of an empty list creates the first item. The page then hides its usual
+	// Create button, so that the action isn't offered twice.
 	Creates bool
 }
 

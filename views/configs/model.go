@@ -20,7 +20,8 @@ type List struct {
 	NamespaceID, Text  string
 	Group, Owner, Sort string
 	All                bool
-	// Types has the options of the filter by format, such as YAML. It is nil if the list doesn't need that filter.
+	// Types has the options of the filter by format, such as YAML. It is nil, which hides the filter, if the unfiltered
+	// list fits on one page and has no column for the format.
 	Types []components.Option
 	// Groups and Owners are the suggestions in the search form.
 	Groups, Owners []string

@@ -18,7 +18,7 @@ type Model struct {
 	PortWarning string
 	// Connected describes the currently connected clients. ClientsHref links to their list.
 	Connected, ClientsHref string
-	// Missing names the nodes that didn't respond, so that their clients aren't counted.
+	// Missing names the nodes that didn't respond. The count of connected clients doesn't include their clients.
 	Missing string
 	Checks  []Check
 	// Group and DataID are the input fields for the configuration that the snippets use.

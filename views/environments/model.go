@@ -69,8 +69,9 @@ type Key struct {
 	Note string
 	// Reason says why the user must decide whether to promote the key. It is "" if no decision is needed.
 	Reason string
-	// Button is the text of the button that keeps, or stops keeping, the target's own value of the key; "" means no
-	// button. It submits the form field Field with Value. ButtonLabel is the button's name for screen readers.
+	// Button is the text of the button with which the user decides that the target stage keeps its own value of the key,
+	// or revokes that decision. It is "" if there is no button. Field and Value are the name and the value that the
+	// button submits, and ButtonLabel is its name for screen readers.
 	Button, ButtonLabel, Field, Value string
 }
 

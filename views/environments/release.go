@@ -22,8 +22,8 @@ type Release struct {
 	LeftTitle          string
 	// Open is the text that counts the decisions that the user has yet to make. Carried counts the keys in the list Carry.
 	Open, Carried string
-	// Left is the text that counts the differences between the stages that don't come from a change in the source stage, or
-	// "" if there are none. LeftHref links to a page that lists these differences.
+	// Left is a text such as "3 other differences stay as they are". It counts the differences between the stages that
+	// don't come from a change in the source stage, and is "" if there are none. LeftHref links to a list of them.
 	Left, LeftHref string
 }
 
@@ -75,14 +75,15 @@ func (c Choice) rows() int {
 	return 1 + strings.Count(c.Value, "\n") + len(c.Value)/charactersPerRow
 }
 
-// Answer is one option for a key in the review of a promotion: Include, Skip or Keep.
+// Answer is one option for a key in the review of a promotion. Include copies the change to the target stage, Skip leaves
+// it out this time, and Keep leaves it out until the key changes again in the source stage.
 type Answer struct {
 	Value, Text, Title string
 	Selected, Disabled bool
 }
 
-// Tally has the sentences that count the files which a promotion publishes, which wait for a decision, and which are
-// refused. Sentences that don't apply are "".
+// Tally summarizes a promotion in three sentences: how many files will be published, how many wait for a decision, and
+// how many are refused. Sentences that don't apply are "".
 type Tally struct {
 	Published, Waiting, Refused string
 	// Shown is a digest of the refused files. The form sends it back, so that the server knows which refusals the user has seen.

@@ -22,7 +22,8 @@ type Model struct {
 	IsCalm    bool
 	Cards     []outcome.Incident
 	MoreCards components.Tab
-	// Welcome has the first steps for a new user. It is nil unless the server has no data yet.
+	// Welcome has the first steps for a new user. It is only set if the user sees no configurations or services yet, and
+	// may create a configuration.
 	Welcome                        *Welcome
 	Attention, Waiting, InProgress []Item
 	Configs, Applications          Tiles

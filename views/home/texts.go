@@ -6,8 +6,8 @@ import "github.com/nacre-server/nacre/views/i18n"
 type Texts struct {
 	Title, Welcome, WelcomeText, Start, StartText, New, Connect string
 	Move, MoveText, MoveAction, Import, Demo, DemoText          string
-	// These texts form the headline of the home page and the details below it. Texts that are shown in color have no final
-	// period, because the text AfterChange or Stop is appended to them.
+	// These texts form the headline of the home page and the details below it. The colored beginning of a headline, such
+	// as "2 applications are failing", has no period, because the page appends either " after one change." or ".".
 	Failing, HaveFailing, Open, MoreOpen, Problems, Delivering string // number
 	AllOnline, Online, Offline, Unchecked                      string // number
 	Instances, Nodes, Received, NoClients                      string // number

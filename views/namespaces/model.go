@@ -12,7 +12,8 @@ type List struct {
 	Texts  *Texts
 	Answer []components.State
 	Rows   []Row
-	// HasStages means that some namespaces are stages. IsOpen means that the APIs require no login.
+	// HasStages means that some namespaces are stages, such as Test and Production, between which changes are promoted.
+	// IsOpen means that the APIs require no login.
 	HasStages, IsOpen bool
 	// Form creates a namespace. It is nil if the user isn't an administrator.
 	Form *Form
@@ -43,8 +44,9 @@ type Row struct {
 	Writers []Writers
 }
 
-// Writers are the users who may change the configurations or the services of a namespace. Kind is the label that says which
-// of the two, and is "" if the same users may change both.
+// Writers is one line in the list of users with write access to a namespace. Kind is the line's label, and says whether
+// these users may change configurations or services. If the same users may change both, there is only one line, and Kind
+// is "".
 type Writers struct {
 	Kind  string
 	Users []components.Tab

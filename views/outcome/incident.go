@@ -41,8 +41,8 @@ type ChangedKey struct{ Name, Before, After string }
 type Evidence struct {
 	Pearl, Label, Text, Detail string
 	Time                       components.Moment
-	// Delivery is a link to the clients of the configuration. Its text says how many of them have received the undo or the
-	// later edit that this entry describes.
+	// Delivery is set if this entry describes an undo or a later edit. It links to the clients of the configuration, and
+	// says how many of them have that version, as in "3 of 5 received it".
 	Delivery components.Tab
 }
 

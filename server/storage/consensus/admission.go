@@ -18,9 +18,9 @@ const (
 	// admissionInterval is how often a starting node repeats its request to take part in raft, while too few members have
 	// answered.
 	admissionInterval = 100 * time.Millisecond
-	// admissionWait is the longest time for which CheckStart keeps asking other members whether this node's data folder is
-	// current, because their addresses may not be known at once. After this time, the node starts without raft connections, so
-	// that it can serve reads, and keeps asking in the background.
+	// admissionWait limits how long CheckStart asks other members whether this node's data folder is current. CheckStart
+	// asks repeatedly, because the members' addresses may not be known at once. If too few have answered by then, the
+	// node starts without raft connections, so that it can serve reads, and keeps asking in the background.
 	admissionWait = 2 * time.Second
 )
 
@@ -69,8 +69,8 @@ type admissionRequest struct {
 	UpTo *position `json:"upTo,omitempty"`
 }
 
-// admissionAnswer is the answer to an admissionRequest. Nodes of earlier releases send and expect a peerState instead,
-// in which only CallerWrites is set.
+// admissionAnswer is the answer to an admissionRequest. Nodes of earlier releases use a peerState as the answer, and set
+// only its JSON field "writes", which is read here as CallerWrites.
 type admissionAnswer struct {
 	// CallerWrites is the highest count of durable log writes that the answering node has ever seen from the starting
 	// node. A starting node with a lower count has an outdated copy of its data folder.
@@ -106,7 +106,8 @@ func (m *memberManager) askForAdmission(ctx context.Context, members []raft.Serv
 		return nil
 	}
 	witnesses := append([]witness{self}, m.askWitnesses(ctx, self.Voters)...)
-	// A leader that has polled this node since its start may already have reported how many writes it has seen from this node.
+	// Start with the write count that the leader remembers for this node. The leader sends that count when it polls its
+	// members, so this node may know it even if no node has answered the admission request.
 	seen := m.peers.seenOf(n.id)
 	for _, w := range witnesses {
 		seen = max(seen, w.CallerWrites)
@@ -164,8 +165,8 @@ func (m *memberManager) askWitnesses(ctx context.Context, voters []string) (witn
 
 // askWitness sends the admission request to one node, and compares that node's log with this node's log.
 func (m *memberManager) askWitness(ctx context.Context, id string) (witness, error) {
-	// The other node's known write count is read before the call. A count that is read later could exceed the count in the
-	// answer, and make that node look like an outdated copy.
+	// Look up the highest write count seen from the other node before asking that node for its current count. In the
+	// opposite order, the node could write in between, and its answer would seem too low, as if its data were outdated.
 	seen := m.peers.seenOf(id)
 	answer, err := m.ask(ctx, id, nil)
 	if err != nil {

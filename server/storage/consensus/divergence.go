@@ -81,7 +81,7 @@ func (s *logStore) entryID(index uint64) *entryID {
 	return id
 }
 
-// logView gives access to the entries of a log from the index `first` to `last`.
+// logView gives access to the entries of a raft log whose indexes are between `first` and `last`, inclusive.
 type logView struct {
 	first, last uint64
 	entryID     func(index uint64) *entryID
@@ -131,6 +131,6 @@ func compareLogs(own logView, theirs func(limit position) (*entryID, error), bot
 	return 0, false, errNotCompared
 }
 
-// appliedInLog returns the index of the last applied entry that the log has. After a received snapshot, the log may end
-// before the applied index.
+// appliedInLog returns the index of the last applied entry, or the log's last index if that is lower. The log can end
+// earlier after this node has installed a snapshot from the leader.
 func (n *Node) appliedInLog() uint64 { return min(n.AppliedIndex(), n.log.tail.Load().last) }

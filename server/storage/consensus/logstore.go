@@ -71,7 +71,7 @@ type logStore struct {
 	failure            atomic.Pointer[error]
 	full               atomic.Bool   // the last entries were refused for lack of space
 	durable            atomic.Uint64 // the database is durable up to this index and doesn't need older log entries
-	deletedFrom        atomic.Uint64 // first index that was deleted for a new leader's entries, until these are stored; otherwise 0
+	deletedFrom        atomic.Uint64 // while a new leader's entries replace old ones, the first deleted index; otherwise 0
 	bytesSinceSnapshot atomic.Uint64 // bytes of records stored since the last snapshot
 	growth             chan struct{} // signals that bytesSinceSnapshot grew; capacity 1
 	stored             broadcaster   // notifies when entries are stored

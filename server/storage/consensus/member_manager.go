@@ -107,8 +107,8 @@ func (m *memberManager) serveState(_ context.Context, from string, body []byte) 
 	t := m.node.log.tail.Load()
 	if seen := s.Seen[m.node.id]; seen > t.tx {
 		err := m.staleLogError(seen, t.tx)
-		// Only a running node exits here. A node that is still starting is stopped by CheckStart, which leaves no new
-		// files behind.
+		// This node's log is an outdated copy, so the process exits if raft is already running. If the node is still
+		// starting, CheckStart returns the error instead, so that the failed start leaves no new files behind.
 		if m.node.raft.Load() != nil {
 			m.node.cfg.Fatal(err)
 		}

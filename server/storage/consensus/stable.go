@@ -8,9 +8,9 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// Set stores a value durably, but skips the write if the value is unchanged. Raft stores its term again whenever it opens
-// the log. That write would raise the write count by which other nodes recognize an outdated data folder, even if the
-// start is then refused.
+// Set stores a value durably, but skips the write if the value is unchanged. This matters because raft stores its term
+// again at each start, and other nodes recognize an outdated data folder by its low write count. If each refused start
+// raised that count, an outdated folder would eventually be accepted.
 func (s *logStore) Set(key, value []byte) error {
 	stored, ok := s.values.Load(string(key))
 	if ok && bytes.Equal(stored.([]byte), value) && s.failure.Load() == nil {

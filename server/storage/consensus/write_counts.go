@@ -21,8 +21,8 @@ const (
 	writesFile = "writes.json"
 	// writesInterval is how often writesFile is saved while the counts change.
 	writesInterval = time.Second
-	// keySeen, followed by a node ID, is the key under which older releases (format version 6) stored the write count of a
-	// node whose outdated log they had refused.
+	// keySeen, followed by a node ID, is a key in the log store that only older releases (format version 6) write. When
+	// they refused a node because its log was outdated, they stored the write count seen from that node under this key.
 	keySeen = "nacre/seen/"
 )
 

@@ -212,8 +212,8 @@ const (
 	Absent
 )
 
-// Has reports whether the database still contains the change at the position p of the change log. It can return the same
-// faults as the method Place.
+// Has reports whether the database still contains the change at the position p of the change log. It returns an
+// Unavailable fault if the database can't be read, with CodeOtherDatabase if it was replaced or reset to an older state.
 func (m *DB) Has(ctx context.Context, p Place) (has Presence, err error) {
 	err = m.readLog(ctx, func(ctx context.Context) error {
 		return m.snapshot(ctx, reading, func(t *transaction) (err error) {

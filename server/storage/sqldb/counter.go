@@ -83,7 +83,8 @@ func (m *DB) readCounter(tx *gorm.DB, seen uint64, lock bool) (c counter, err er
 	return c, nil
 }
 
-// isOn interprets MySQL's read_only, which is a number, or since MariaDB 12 a word such as NO_LOCK.
+// isOn reports whether a value of MySQL's variable read_only means that the server is read-only. Every value but "", "0"
+// and "off" does, including the words that MariaDB 12 uses, such as NO_LOCK.
 func isOn(setting string) bool {
 	return !slices.Contains([]string{"", "0", "off"}, strings.ToLower(setting))
 }

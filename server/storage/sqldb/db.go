@@ -172,7 +172,8 @@ func (m *DB) prepare(ctx context.Context) error {
 	if err := m.chooseTenant(ctx); err != nil {
 		return err
 	}
-	// A read-only database isn't an error here, because each scan for external changes tries again to advance the ID sequences.
+	// Move the ID sequences past the IDs that other programs have inserted. If the database is read-only, the node starts
+	// anyway, because each scan for external changes repeats this step.
 	if err := m.dialect.advanceIDs(ctx); err != nil && causeOf(err) != causeReadOnly {
 		return err
 	}

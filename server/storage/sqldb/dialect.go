@@ -100,7 +100,8 @@ type schema interface {
 	completeKeys(db *gorm.DB, table string, ids []int64, tenant string) error
 	// advanceIDs makes sure that new rows get higher ids than those that other programs inserted with an id.
 	advanceIDs(ctx context.Context) error
-	// tableFile returns the SQL expression whose value is stored in tableStats.file.
+	// tableFile returns the SQL expression that identifies the file in which PostgreSQL stores config_info. TRUNCATE
+	// replaces that file, so a changed value helps to detect a truncation. For MySQL, the expression is always 0.
 	tableFile() string
 	// truncated reports whether config_info was truncated between two readings of its statistics.
 	truncated(tx *gorm.DB, was, is tableStats) (bool, error)

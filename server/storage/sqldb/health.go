@@ -23,7 +23,8 @@ const (
 	manyRows = 10
 )
 
-// tableStats describes config_info at one moment: its number of rows, its highest id, and the history's highest nid.
+// tableStats has the statistics by which a loss of configurations is detected: the number of rows in config_info, the
+// highest row ID there, and the highest row ID (nid) in the history table.
 type tableStats struct {
 	rows, lastID, lastNID int64
 	// file identifies the table's file if TRUNCATE replaces it, and is otherwise 0.
@@ -34,8 +35,9 @@ func (c tableStats) String() string {
 	return strings.TrimSuffix(fmt.Sprintf("%d %d %d %d", c.rows, c.lastID, c.lastNID, c.file), " 0")
 }
 
-// checkLoss returns a fault with CodeLost if rows have vanished from config_info since the table statistics were stored, in a way
-// that deleting single configurations doesn't explain. It also returns the stored and the current table statistics.
+// checkLoss compares config_info with its stored statistics. It returns a fault with CodeLost if rows have vanished
+// without a deletion in the history, and the loss is large or the table was truncated. A loss is large if it is all of
+// several rows, or more than half and at least manyRows. It also returns the stored and the current statistics.
 func (m *DB) checkLoss(tx *gorm.DB) (was, is tableStats, err error) {
 	var row struct {
 		Configs, LastID, LastNid, TableFile int64

@@ -26,10 +26,10 @@ var forgetReplacedTable = []string{
 	"UPDATE nacre_revision SET default_tenant = NULL WHERE id = 1",
 }
 
-// checkContents refuses a database that has lost configurations. It tolerates a loss after a dump of Nacos was restored,
-// because configurations may have been added after the dump was taken. Even then, it refuses the database if all
-// configurations are missing, or more than half and at least manyRows: the empty schema of Nacos may have been loaded by
-// mistake.
+// checkContents refuses a database that has lost configurations. After a dump of Nacos was restored, it tolerates a small
+// loss, because the dump lacks the configurations that were created later. It still refuses a large loss, which suggests
+// that the empty schema of Nacos was loaded by mistake. A loss is large if all configurations are missing, or more than
+// half of them and at least manyRows.
 func (m *DB) checkContents(ctx context.Context, c *catalog) error {
 	was, is, err := m.checkLoss(m.db.WithContext(ctx))
 	missing := was.rows - is.rows

@@ -36,8 +36,9 @@ const (
 	commitError = 1180
 )
 
-// errReadOnly refuses a write to a server with read_only. MySQL would accept it from a privileged account, and the
-// replica would then have a transaction that its primary lacks.
+// errReadOnly is the error with which Nacre itself refuses to write to a MySQL server that has read_only on, which is
+// usually a replica. MySQL would accept the write from a privileged account, and the replica would then have a
+// transaction that its primary lacks.
 var errReadOnly = errors.New("read_only is on")
 
 func mysqlErrorOf(err error) *serverError {

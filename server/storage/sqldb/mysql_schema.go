@@ -319,8 +319,8 @@ func (m *mysqlDialect) checkPrivileges(ctx context.Context, db *sql.DB, c *catal
 	}
 	slices.Sort(probes)
 	for _, probe := range slices.Compact(probes) {
-		// These statements name an invalid column on purpose. MySQL checks privileges first, so an error about the column
-		// means that the account has the privilege.
+		// The statements only test privileges: they match no rows, or name an invalid column on purpose. MySQL checks
+		// privileges first, so an error about the column means that the account has the privilege.
 		if _, err := db.ExecContext(ctx, probe); m.denied(err) != nil || causeOf(err) != causeOther && causeOf(err) != causeMissing {
 			return err
 		}

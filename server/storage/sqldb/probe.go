@@ -13,7 +13,8 @@ func (m *DB) Probe(ctx context.Context) error {
 	return m.refusedWrites(err)
 }
 
-// probe changes a value and changes it back, because MySQL neither logs nor replicates an update to the same value.
+// probe makes the test write: it increments a counter and decrements it again. Setting the counter to its current value
+// wouldn't be a full test, because MySQL neither logs nor replicates such an update.
 func (t *transaction) probe() error {
 	t.probes = true
 	if err := t.exec("UPDATE nacre_revision SET instances = instances + 1 WHERE id = 1"); err != nil {

@@ -18,7 +18,8 @@ import (
 )
 
 const (
-	// roomEvery is how often a full disk is checked for space. A write is retried after at most maxRoomChecks checks.
+	// roomEvery is how often a full disk is checked for free space. After maxRoomChecks checks at the latest, the failed
+	// write is retried even if the free space hasn't grown.
 	roomEvery     = 250 * time.Millisecond
 	maxRoomChecks = 120
 	// fullBacklog is how many times Config.MaxBehindBytes may be unwritten while the disk is full. Until then,

@@ -19,8 +19,8 @@ type Entry struct {
 	// Ms is when the result was known, in ms since 1970.
 	Ms   int64  `json:"ms"`
 	User string `json:"user,omitempty"`
-	// Token is the name of the request's API token, or the network in the setting network-users that admitted the request.
-	// It is "" if neither applies.
+	// Token is the name of the request's API token. If the request needed no login because it came from a network in the
+	// setting network-users, Token names that network instead. Otherwise it is "".
 	Token string `json:"token,omitempty"`
 	IP    string `json:"ip,omitempty"`
 	// Via is the API through which the request arrived: v1, v2, v3, nacre, grpc or console.

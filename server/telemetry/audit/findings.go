@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// failureGrace is how long writes to the audit log must fail before a finding reports it. If the cause is a full disk,
-	// the finding about the disk has appeared by then.
+	// failureGrace is how long writes to the audit log must fail before the server reports a finding to operators. If the
+	// cause is a full disk, this delay lets the finding about the disk appear first.
 	failureGrace = 30 * time.Second
 	// lostFileMemory is how long a finding reports that a file of the audit log was deleted, moved or truncated. The time
 	// is long enough for an alert to fire.

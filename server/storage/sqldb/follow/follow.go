@@ -84,7 +84,7 @@ type Node struct {
 	loaded  atomic.Bool
 	silence *silence
 	saver   saver
-	behind  atomic.Bool // set while this node can't read the database and a ready node has other data
+	behind  atomic.Bool // set while this node can't read the database and a ready node has newer data; see Behind
 
 	peers   Peers // nil for a single node
 	others  func() []string

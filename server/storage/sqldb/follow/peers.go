@@ -60,8 +60,8 @@ func (n *Node) serveRevision(context.Context, string, []byte) ([]byte, error) {
 }
 
 // Behind reports whether this node can't read the database while another node is ready and has a higher revision. If this
-// node rejects the database (see Refuses), any ready node is enough. Because it requires a ready node, Behind is never
-// true for all nodes at once.
+// node rejects the database (see Refuses), revisions can't be compared, and any ready node counts as being ahead. Because
+// it requires a ready node, Behind is never true for all nodes at once.
 func (n *Node) Behind() bool { return n.behind.Load() && n.lastHealth().reading != nil }
 
 // Refuses reports whether this node rejects the database because the database was replaced or has lost changes. The

@@ -127,8 +127,8 @@ func (n *Node) saveIfLost(ctx context.Context, err error) error {
 	f := rescueFile{lost: true, at: n.at()}
 	switch code := fault.CodeOf(err); {
 	case code == sqldb.CodeLost:
-		// The change ID is dropped so that the file is never deleted automatically: the change log still lists the change,
-		// although the configurations are gone.
+		// Save the backup without a change ID, so that it is never deleted automatically. Otherwise verifyRescueFiles
+		// would find the ID in the change log and delete the backup, although the database has lost the configurations.
 		f.at.Change = ""
 	case code != sqldb.CodeOtherDatabase:
 		return err
@@ -155,9 +155,9 @@ func (n *Node) saveBeforeReload(ctx context.Context) error {
 	return nil
 }
 
-// saveBeforeStop writes the in-memory data to a backup file at shutdown, unless the database confirms that it has all of
-// that data. It also writes no file if the database passes its check, and this node's position in the change log has no
-// change ID to look for. The context `stopped` is already canceled.
+// saveBeforeStop writes the in-memory data to a backup file at shutdown, unless the database confirms that it has this
+// node's last change, and shows no loss of configurations. If the last change has no ID and so can't be looked up, it is
+// enough that the database answers and shows no loss. The context `stopped` is already canceled.
 func (n *Node) saveBeforeStop(stopped context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(stopped), n.limit(lastCheckTimeout))
 	defer cancel()

@@ -18,15 +18,15 @@ const (
 	// probeEvery is how often a node without real writes makes a test write to the database. Config.ReconcileEvery applies
 	// if it is shorter.
 	probeEvery = 10 * time.Second
-	// The node reports a write outage when all publishes have failed for the duration outageAfter. The report ends by
-	// itself when outageLasts has passed since the last failure, because a load balancer may send an unready node no
-	// further publish that could succeed.
+	// The node reports a write outage, and so becomes unready, when all publishes have failed for the duration
+	// outageAfter. The outage ends by itself when no publish has failed for the duration outageLasts. Waiting for a
+	// successful publish could take forever, because a load balancer sends no requests to an unready node.
 	outageAfter, outageLasts = 5 * time.Second, 15 * time.Second
 )
 
 // writes has the results of recent test writes (probes) and real writes to the database. Its times are from clock.Mono.
 type writes struct {
-	triedAt      time.Time // time of the last test write or commit
+	triedAt      time.Time // time of the last test write or successful commit
 	failedSince  bool      // whether a write has failed since triedAt
 	failedProbes int       // number of test writes that have failed in a row since the last commit
 	probeErr     error
