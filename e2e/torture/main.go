@@ -41,7 +41,7 @@ type options struct {
 	bugs     string
 	machines string
 	storage  string
-	// safetyOnly leaves out all verdicts that depend on elapsed time.
+	// safetyOnly slows the load down, and skips the checks that depend on elapsed time, which a busy machine could fail.
 	safetyOnly bool
 }
 
@@ -142,7 +142,7 @@ func run(noNamespaces string) int {
 	return o.episodes(episodes)
 }
 
-// printNotJudged lists what --safety-only leaves out.
+// printNotJudged prints the checks that --safety-only skips because they depend on elapsed time.
 func printNotJudged() {
 	rules := append(check.TimedRules(), "the rate of writes", "the time limits within faults")
 	fmt.Printf("not judged, because they depend on elapsed time: %s\n", strings.Join(rules, ", "))

@@ -222,7 +222,7 @@ func (f *Bootstrapper) bootstrap(ctx context.Context) error {
 	f.m.cfg.Log.Info("cluster bootstrapped", "cluster", cluster, "voters", len(voters))
 	f.setWaiting("")
 	if !f.awaitAdoption(ctx, cluster, voters) {
-		return nil // raft starts the election by itself
+		return nil // Without a call of Campaign, raft starts the first election after its own timeout.
 	}
 	return f.group.Campaign()
 }

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// codeCopy tells a node that another process with its ID runs in the cluster.
+	// codeCopy is the error code with which a joining node is refused because a running member has the same node ID.
 	codeCopy fault.Code = "copyOfNode"
 	// originalTimeout limits the request that checks whether a member's known process still runs, after a new process has
 	// appeared with the same node ID.
@@ -19,7 +19,7 @@ const (
 
 // checkNotCopy returns an error if a joining process has the ID of a member that is still running, as happens when a
 // machine is cloned with its data folder. It also returns an error if the member may still be running: its known address
-// differs from the newcomer's, and a request to it times out.
+// differs from the newcomer's, a request to it times out, and gossip doesn't report it as down.
 func (m *Members) checkNotCopy(ctx context.Context, newcomer wireMember) error {
 	known, ok := m.Get(newcomer.ID)
 	if !ok || known.inherited || known.Run == newcomer.Run {
@@ -42,7 +42,8 @@ func (m *Members) checkNotCopy(ctx context.Context, newcomer wireMember) error {
 	return nil
 }
 
-// hasEnded reports whether ctx is canceled or past its deadline. A connection can time out before ctx.Err is set.
+// hasEnded reports whether ctx is canceled or past its deadline. It checks the deadline itself, because a connection
+// with the same deadline can time out just before ctx.Err is set.
 func hasEnded(ctx context.Context) bool {
 	deadline, ok := ctx.Deadline()
 	return ctx.Err() != nil || ok && !clock.Mono().Before(deadline)

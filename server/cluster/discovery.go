@@ -292,8 +292,8 @@ func (m *Members) saveRemembered(before []byte) []byte {
 	if m.cfg.Dir == "" {
 		return nil
 	}
-	// The member list isn't saved yet: the cluster may still refuse this node, and a refused start must leave the data
-	// folder unchanged.
+	// Don't save the member list while the cluster may still refuse this node, because a refused start must leave the
+	// data folder unchanged.
 	if m.cfg.Closed != nil && m.cfg.Closed() {
 		return before
 	}

@@ -63,9 +63,9 @@ type Member struct {
 	Seen time.Time
 
 	startedMs int64 // when its process started, in ms since 1970, by its own clock
-	// inherited means that this node saved the member's addresses while it had a different address itself. This node may
-	// then be a clone, and the saved addresses may belong to the original cluster. They are only contacted if the
-	// configured member list has them.
+	// inherited means that the member was loaded from the saved member list, and that this node's own address has
+	// changed since it last saw the member. This node may then be a clone, and the member may belong to the original
+	// cluster. The member is therefore only contacted if the configured member list has its address.
 	inherited bool
 }
 
@@ -151,7 +151,7 @@ type wireMember struct {
 	Removed bool   `json:"x,omitempty"`
 	Name    string `json:"n,omitempty"`
 	Closed  bool   `json:"z,omitempty"`
-	// The remaining fields are only used in the file of remembered members.
+	// The remaining fields are only used in the file in which a node saves the members that it has seen.
 	Moved bool `json:"m,omitempty"`
 	// SeenFrom is the address that this node had when it last saw the member.
 	SeenFrom string `json:"s,omitempty"`

@@ -66,9 +66,9 @@ type Members struct {
 	// Changes publishes every change of a member.
 	Changes event.Topic[Change]
 
-	wake          chan struct{}               // triggers a refresh
+	wake          chan struct{}               // triggers a refresh of the members' states
 	firstSeekDone chan struct{}               // closed after the first search for other members
-	decided       atomic.Bool                 // backs the method Undecided
+	decided       atomic.Bool                 // set if the last search for members ended without a timeout; see Undecided
 	startAddr     string                      // the address of this node at its start
 	copyErr       atomic.Pointer[fault.Error] // set if this node is a copy of a running node
 
@@ -213,8 +213,9 @@ func (m *Members) member(id string) Member {
 	return out
 }
 
-// newestProcess returns the newest process with a node's ID that gossip reports as alive. A newer process at a different
-// address may be a clone, so it is returned only when the node's known process no longer answers.
+// newestProcess returns the most recently started of the processes that have the node ID `id` and that gossip reports as
+// alive. There is one exception: if that process has a different address than the process already known under this ID,
+// it may be a clone, so the known process is returned for as long as it answers probes.
 func (m *Members) newestProcess(id string) (best wireMember, ok bool) {
 	for _, w := range m.alive {
 		if w.ID == id && m.sameCluster(w) && (!ok || w.Began > best.Began || w.Began == best.Began && w.Run > best.Run) {

@@ -21,7 +21,8 @@ import (
 // Nodes is the size of the cluster that the faults need.
 const Nodes = 3
 
-// These are the rules, which DESIGN.md in the parent folder explains.
+// These are the names of the rules that a cluster must satisfy during and after a fault. Each reported violation starts
+// with one of these names. DESIGN.md in the parent folder explains the rules.
 const (
 	ruleSameContents  = "M1 same contents or an alarm"
 	ruleCloneIsolated = "M2 no change from a clone"
@@ -34,13 +35,14 @@ const (
 const (
 	// recoveryTimeout is how long nodes may take to become ready, to commit a write or to stop.
 	recoveryTimeout = 30 * time.Second
-	// verdictWait is how long a node with doubtful data gets to join or to exit. It may also do neither.
+	// verdictWait is how long the test waits for a node with doubtful data, such as a restored disk, to become ready or
+	// to exit. If the node does neither in that time, the test continues without reporting a violation.
 	verdictWait = 12 * time.Second
-	// retryInterval is the pause between two attempts or samples.
+	// retryInterval is the pause before a failed check or a background action is repeated.
 	retryInterval = 250 * time.Millisecond
 )
 
-// Fault is a fault of whole machines.
+// Fault is a test scenario in which something happens to whole machines, such as a power cut or a restored snapshot.
 type Fault struct {
 	Name, Description string
 
@@ -72,11 +74,12 @@ func Select(names string) ([]Fault, error) {
 	return selected, nil
 }
 
-// Options are the options of one episode.
+// Options configure one episode, which is the run of one fault on a new cluster.
 type Options struct {
 	// Seed determines the affected nodes, the order of booting and the number of writes.
 	Seed uint64
-	// SafetyOnly extends all time limits so that they only detect hangs, and plays only the first round of a fault.
+	// SafetyOnly is for slow or busy machines. It extends the time limits so that they only detect hangs. A fault that
+	// has several rounds, such as one for each order of booting, runs only its first round.
 	SafetyOnly bool
 	// Say prints progress messages.
 	Say func(format string, args ...any)
@@ -87,15 +90,16 @@ type episode struct {
 
 	lab *lab.Lab
 	rnd *rand.Rand
-	// committed has the last committed content of each configuration. A content is the number of its write.
+	// committed has the last committed content of each configuration. The test numbers its writes and publishes that
+	// number as the content, so the seventh write publishes "7".
 	committed map[string]string
 	writes    int
 
 	mu         sync.Mutex
-	violations map[string]error // the first one of each rule
+	violations map[string]error // the first violation of each rule, by the rule's name
 }
 
-// Run starts the nodes of a new lab, injects the fault, and returns the first violation of each rule.
+// Run starts the nodes of the new test cluster l, injects the fault, and returns the first violation of each rule.
 func (f Fault) Run(ctx context.Context, l *lab.Lab, o Options) []error {
 	e := &episode{Options: o, lab: l, rnd: rand.New(rand.NewPCG(o.Seed, 0)), committed: map[string]string{}, violations: map[string]error{}}
 	err := e.bootstrap(ctx)
@@ -128,7 +132,8 @@ func (e *episode) failed() bool {
 	return len(e.violations) > 0
 }
 
-// limit returns how long to wait for something that must take at most d on an idle machine.
+// limit returns the timeout for an operation that must take at most d on an idle machine. The timeout is d itself,
+// unless SafetyOnly extends it so that it only detects a hang.
 func (e *episode) limit(d time.Duration) time.Duration {
 	if e.SafetyOnly {
 		return d + load.Hang

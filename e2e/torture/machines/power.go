@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// aloneTime is how long the first node serves applications without a quorum. It is longer than a long poll.
+// aloneTime is how long the first node that boots after a power cut runs alone, without a quorum. It is longer than the
+// test's long polls, so that the node has to answer a poll in that time.
 const aloneTime = 6 * time.Second
 
 // These are the roles of the nodes at the time of a power cut.
@@ -19,7 +20,8 @@ const (
 	wasFollower
 )
 
-// bootOrders has each order of booting, the most dangerous one first.
+// bootOrders lists all orders in which the three nodes can boot after a power cut. The most dangerous order comes first:
+// it starts with the node that was off and missed writes, and ends with the former leader.
 var bootOrders = [][Nodes]int{
 	{wasOff, wasFollower, wasLeader},
 	{wasOff, wasLeader, wasFollower},
@@ -30,7 +32,8 @@ var bootOrders = [][Nodes]int{
 }
 
 func (e *episode) powerCuts(ctx context.Context) error {
-	// After an orderly stop, each node has mainKey in its database, and can serve it without a leader.
+	// Restart the cluster cleanly first. Each node then has the configuration mainKey in its database on disk, and can
+	// serve it after a power cut even without a leader.
 	if err := e.shutDown(ctx, e.lab.IDs()...); err != nil {
 		return err
 	}
@@ -59,7 +62,8 @@ func (e *episode) powerCuts(ctx context.Context) error {
 	return nil
 }
 
-// bootWithListeners boots the nodes one by one, while applications that have the newest contents listen on each.
+// bootWithListeners boots the nodes one by one, while applications that already have the newest contents listen on every
+// node. It records a violation if, for example, an application receives an older content than it has.
 func (e *episode) bootWithListeners(ctx context.Context, order []int) error {
 	listeners := make([]*listener, 0, 2*len(order))
 	for _, id := range order {
@@ -100,7 +104,8 @@ func (e *episode) bootWithListeners(ctx context.Context, order []int) error {
 	return nil
 }
 
-// checkServesNewClients returns an error unless a client without a content gets one, however old, over both protocols.
+// checkServesNewClients returns an error unless a newly started client can read the configuration mainKey from the node,
+// over both HTTP and gRPC. The content may be stale.
 func (e *episode) checkServesNewClients(ctx context.Context, id int) error {
 	for _, read := range []reader{e.application(id).Get, e.application(id).Query} {
 		if _, err := read(ctx, mainKey); err != nil {
@@ -126,11 +131,12 @@ func (e *episode) checkDeniesNothing(ctx context.Context, id int) error {
 // listener is a running application that keeps reconnecting to one node.
 type listener struct {
 	name     string
-	received atomic.Int64 // the number of the write that it received last
+	received atomic.Int64 // the sequence number of the write that the application received last
 	stop     func()
 }
 
-// session listens over one protocol until the connection fails.
+// session is a function that listens for configuration changes, by long polling or over gRPC, until its connection
+// fails. It calls `receive` for each change.
 type session func(ctx context.Context, contents map[string]string, receive func(key, content string)) error
 
 func (e *episode) startListener(ctx context.Context, name string, listen session) *listener {

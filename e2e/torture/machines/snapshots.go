@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// snapshots plays two rounds. In the first, the two older snapshots boot first, and may elect a leader for a term that
-// the newest snapshot already has. In the second, the seed selects the nodes and the order of booting.
+// snapshots restores nodes from disk snapshots that were taken at different moments, in two rounds. In the first round,
+// the two nodes with older snapshots boot first. They may then elect a leader for a raft term that, in the third node's
+// newer snapshot, already had a leader. In the second round, the seed selects the nodes and the order of booting.
 func (e *episode) snapshots(ctx context.Context) error {
 	ids := e.shuffled(e.lab.IDs())
 	if err := e.snapshotAroundElection(ctx, ids); err != nil {
@@ -38,7 +39,8 @@ func (e *episode) snapshots(ctx context.Context) error {
 	return e.restore(ctx, e.shuffled(ids), newest)
 }
 
-// snapshotAroundElection takes snapshots of two nodes, changes the leader and some contents, and takes the third.
+// snapshotAroundElection takes snapshots of two nodes, then changes the leader and some configurations, and then takes a
+// snapshot of the third node.
 func (e *episode) snapshotAroundElection(ctx context.Context, ids []int) error {
 	if err := e.snapshot(ctx, ids[:Nodes-1]...); err != nil {
 		return err
@@ -76,7 +78,8 @@ func (e *episode) restore(ctx context.Context, order []int, newest int) error {
 		return err
 	}
 	if early := e.except(last); e.becomeReady(ctx, early...) {
-		// These writes outnumber those that only the last node has, so that its log looks like a part of the new one.
+		// The node that boots last may have log entries that the running nodes lack. Write more entries than that, so
+		// that its log is the shorter one, and the node looks merely stale although its entries differ.
 		if err := e.change(ctx, early[0], created); err != nil {
 			return err
 		}
@@ -96,7 +99,8 @@ func (e *episode) restore(ctx context.Context, order []int, newest int) error {
 		e.checkNoLostWrite(ctx, last)
 		return e.awaitHealthy(ctx)
 	}
-	// Restoring a majority loses writes, so the episode continues with the contents that are left.
+	// Restoring a majority of the nodes from snapshots can lose acknowledged writes. Later checks therefore expect the
+	// contents that the cluster has after the restore.
 	left, err := e.readCommitted(ctx, last)
 	if err != nil {
 		return err
@@ -105,8 +109,9 @@ func (e *episode) restore(ctx context.Context, order []int, newest int) error {
 	return e.awaitHealthy(ctx)
 }
 
-// repair does what an operator does after an alarm. If a quorum is ready and agrees, the other node rejoins with an empty
-// folder. Otherwise the cluster is recovered from the node `newest`.
+// repair does what an operator would do after a restore. If a majority of the nodes is ready, and all ready nodes have
+// the same contents, any remaining node rejoins with an empty data folder. Otherwise, the cluster is recovered from the
+// node `newest`, and both other nodes rejoin with empty data folders.
 func (e *episode) repair(ctx context.Context, s sample, newest int) error {
 	keep := slices.Sorted(maps.Keys(s))
 	e.Say("nodes %v are ready", keep)
@@ -146,8 +151,9 @@ func (e *episode) checkNoLostWrite(ctx context.Context, id int) {
 	e.judge(ruleNoLostWrite, err)
 }
 
-// oldDisk commits a write on two nodes, and shuts the cluster down. One of the two gets an old disk, and boots together
-// with the node that missed the write. If these two form a quorum, the write is lost.
+// oldDisk checks that restoring one node from an old snapshot loses no write. It commits a write on nodes A and B while
+// C is off, and shuts the cluster down. Then it restores A from a snapshot older than the write, and boots A and C
+// before B. A and C must not form a quorum, because neither has the write.
 func (e *episode) oldDisk(ctx context.Context) error {
 	ids := e.shuffled(e.lab.IDs())
 	restored, stale, intact := ids[0], ids[1], ids[2]
@@ -188,8 +194,9 @@ func (e *episode) oldDisk(ctx context.Context) error {
 	return e.awaitHealthy(ctx)
 }
 
-// takeOldSnapshot takes a snapshot of a node, and lets the whole cluster work for some seconds. Its peers can only
-// recognize the snapshot as old if they have learned of later writes of that node.
+// takeOldSnapshot takes a snapshot of a node's disk, and then keeps the cluster writing for some seconds. In that time,
+// the other nodes learn that the node has stored later writes. Only with that knowledge can they notice when the node
+// comes back with the old snapshot.
 func (e *episode) takeOldSnapshot(ctx context.Context, id, leader int) error {
 	const seconds = 5
 	if err := e.snapshot(ctx, id); err != nil {

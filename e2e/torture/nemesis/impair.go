@@ -23,11 +23,13 @@ func (n *Nemesis) impair(f *history.Fault, id int, during func()) {
 	f.Text = fmt.Sprintf("for %.1f s", time.Duration(f.CutUntil-f.CutFrom).Seconds())
 }
 
-// briefImpairment replaces impairment if only safety is judged. It is long enough for an election.
+// briefImpairment is how long a node is impaired, for example repeatedly frozen, if SafetyOnly is set. It is shorter
+// than the usual duration, the constant `impairment`, but long enough for an election.
 const briefImpairment = 7 * time.Second
 
-// endure waits while a node is impaired. If only safety is judged, the node may take any time to fail /readyz, so the
-// fault lasts until it does.
+// endure waits for as long as a fault should impair a node, which is normally a fixed time. With SafetyOnly, the machine
+// may be slow, so endure waits for briefImpairment and then until the node fails /readyz. It returns an error if the
+// node stays ready.
 func (n *Nemesis) endure(id int) error {
 	if !n.SafetyOnly {
 		sleep(impairment)

@@ -26,7 +26,8 @@ type Nemesis struct {
 	Rnd *rand.Rand
 	// Say prints progress messages.
 	Say func(format string, args ...any)
-	// SafetyOnly extends all time limits so that they only detect hangs, and adapts the faults to a paced load.
+	// SafetyOnly is for slow or busy machines. It extends the time limits so that they only detect hangs. Clients write
+	// less often in this mode, so faults that are triggered by a number of writes need fewer writes.
 	SafetyOnly bool
 
 	choices []int // Choices of the current Step
@@ -126,7 +127,8 @@ func find(name string) *kind {
 // recovery is how long nodes may take after a fault to be ready and accept writes.
 const recovery = 30 * time.Second
 
-// Limit returns how long to wait for something that must take at most d on an idle machine.
+// Limit returns the timeout for an operation that must take at most d on an idle machine. The timeout is d itself,
+// unless SafetyOnly extends it so that it only detects a hang.
 func (n *Nemesis) Limit(d time.Duration) time.Duration {
 	if n.SafetyOnly {
 		return d + load.Hang
@@ -134,7 +136,8 @@ func (n *Nemesis) Limit(d time.Duration) time.Duration {
 	return d
 }
 
-// writes returns after how many writes a fault strikes, given the number for the full load.
+// writes returns the number of writes after which a fault is triggered. That is normally `count`, but about a fifth of
+// it with SafetyOnly, because clients then write less often.
 func (n *Nemesis) writes(count int) int {
 	if n.SafetyOnly {
 		return 1 + count/5

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// waitingInterval is the longest time without a line.
+// waitingInterval is how often the command prints a progress line while no package finishes.
 const waitingInterval = 20 * time.Second
 
 func main() {

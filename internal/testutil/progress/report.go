@@ -17,25 +17,27 @@ type event struct {
 	Elapsed                       float64 // seconds
 }
 
-// report collects the results of one go test.
+// report collects the results of one run of `go test`.
 type report struct {
 	out io.Writer
-	// expected and finished count packages.
+	// expected is the number of packages to test, and finished is the number of packages whose tests have ended.
 	expected, finished int
 	running            map[string]*packageRun
-	// These are the lines of the files that the flags of the same names select.
+	// These fields collect the lines to append to the files that the flags -skipped, -reduced and -passed name.
 	skipped, reduced, passed []string
 }
 
 // packageRun is a package whose tests are running.
 type packageRun struct {
 	name   string
-	passed int // tests, without subtests
-	// output has the lines of each test that has not finished. Those outside of tests have the name "".
+	passed int // the number of passed tests, not counting subtests
+	// output maps the name of each unfinished test to the lines that it has printed. Lines that belong to no test are
+	// stored under "".
 	output map[string][]string
-	// failures has the lines of the tests that have failed.
+	// failures has the output lines of the tests that have failed.
 	failures []string
-	// reduced has the tests that run again without the race detector, so their skips are no loss.
+	// reduced has the tests that did less work, or skipped themselves, because the race detector is on. They aren't
+	// reported as skipped, because scripts/test.sh runs them again without the detector.
 	reduced map[string]bool
 }
 
@@ -46,11 +48,11 @@ func newReport(out io.Writer) *report {
 func (r *report) read(line string) {
 	var e event
 	if err := json.Unmarshal([]byte(line), &e); err != nil {
-		fmt.Fprint(r.out, line) // a message of the go command
+		fmt.Fprint(r.out, line) // A line that isn't JSON is a message of the go command.
 		return
 	}
 	if e.Package == "" {
-		fmt.Fprint(r.out, e.Output) // a message of the compiler
+		fmt.Fprint(r.out, e.Output) // An event without a package is a message of the compiler.
 		return
 	}
 	name := strings.TrimPrefix(e.Package, module)
@@ -94,7 +96,8 @@ func (r *report) finishTest(p *packageRun, e event) {
 		if e.Test == topLevel(e.Test) {
 			p.passed++
 		}
-		// go test attributes what follows a result to that test, even if it is the stack dump of a hang in another one.
+		// Keep the lines after "--- PASS" as output of the package. go test attributes them to the passed test, but they
+		// can be the stack dump of another test that hangs.
 		p.output[""] = append(p.output[""], lines[slices.IndexFunc(lines, isResult)+1:]...)
 	case "fail":
 		p.failures = append(p.failures, resultFirst(lines)...)
@@ -142,7 +145,8 @@ func (r *report) finishPackage(p *packageRun, e event) {
 	fmt.Fprintf(r.out, "%s %3d/%d %s (%.1f s)\n", result, r.finished, r.expected, p.name, e.Elapsed)
 }
 
-// printFailures includes the tests that never finished, because a panic or a timeout is in their output.
+// printFailures prints the output of the failed tests. It also prints the output of the tests that never finished,
+// because the message of a panic or a timeout appears there.
 func (p *packageRun) printFailures(out io.Writer) {
 	fmt.Fprint(out, strings.Join(p.failures, ""))
 	for _, test := range slices.Sorted(maps.Keys(p.output)) {

@@ -1,4 +1,5 @@
-// Package trials gives seeds and counts to tests that draw random inputs without package rapid.
+// Package trials provides the random seed and the number of iterations for randomized tests that don't use the
+// property-testing library rapid.
 package trials
 
 import (
@@ -10,7 +11,8 @@ import (
 	"github.com/nacre-server/nacre/internal/testutil/race"
 )
 
-// Seed returns RAPID_SEED, or 1 if that isn't set. For 0, it draws a seed as rapid does, and logs it.
+// Seed returns the random seed in the environment variable RAPID_SEED, or 1 if the variable isn't set. If the variable
+// is 0, Seed picks a seed at random and logs it, so that the run can be repeated.
 func Seed(t testing.TB) uint64 {
 	t.Helper()
 	text := os.Getenv("RAPID_SEED")
@@ -28,7 +30,8 @@ func Seed(t testing.TB) uint64 {
 	return seed
 }
 
-// Count returns n, or an eighth of it with -short or the race detector.
+// Count returns how many random inputs a test should try: normally n, but n/8 (at least 1) with -short or the race
+// detector.
 func Count(t testing.TB, n int) int {
 	if race.Enabled(t) || testing.Short() {
 		return max(n/8, 1)

@@ -11,8 +11,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 )
 
-// writeDockerFolder writes the files of an archive for docker load. It doesn't call tarball.MultiWrite, which takes the
-// tags in a map, because their order must be the same in each build.
+// writeDockerFolder writes the files of an archive for `docker load`. It avoids tarball.MultiWrite, because that
+// function takes the image's tags in a map, and a reproducible build needs the tags in a fixed order.
 func writeDockerFolder(folder string, image v1.Image) error {
 	manifest, err := image.Manifest()
 	if err != nil {

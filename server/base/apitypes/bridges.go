@@ -20,7 +20,7 @@ type Bridges struct {
 	Access  Access   `json:"access"`
 }
 
-// Access describes from where applications can use a node.
+// Access describes whether applications on other machines can reach a node, and which of them need a login.
 type Access struct {
 	LocalHTTP  bool     `json:"localHttp" doc:"HTTP is served only on a loopback address, and no proxy is known"`
 	LocalGRPC  bool     `json:"localGrpc" doc:"the same for gRPC"`

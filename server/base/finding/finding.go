@@ -86,7 +86,7 @@ type Passed struct {
 }
 
 const (
-	// NotChecked is the phrase by which the result text of a check says that the check skipped something.
+	// NotChecked is the phrase that appears in the result text of a diagnostic check if a part of the check was skipped.
 	NotChecked = "not checked"
 	// NotCheckedOn starts the list of skipped nodes at the end of a check's result text, as in " (not checked on 10.0.0.2:8848)".
 	NotCheckedOn = " (" + NotChecked + " on "

@@ -88,8 +88,9 @@ type Slot struct {
 
 // Process has the counters of one application process in the canary or in the control group.
 type Process struct {
-	// Before is the baseline of the process: Before.Total has its counters at the start of the rollout step, and the other
-	// fields date from before it received the change. Before is zero if the baseline is unknown.
+	// Before has the earlier counters of the process, for comparison. Before.Total was read at the start of the rollout
+	// step. Before.Recent and Before.Streak date from before the process received the change. Before is zero if the
+	// earlier counters are unknown.
 	Before Reading
 	Step   Counts
 }
@@ -106,8 +107,8 @@ func sumBefore(group []Process) (sum Reading) {
 type Sample struct {
 	Slots           []Slot
 	Canary, Control []Process
-	// Capped means that a canary process doesn't count the requests to all of its endpoints. LacksOpen means that a canary
-	// process doesn't report its open requests.
+	// Capped means that a canary process has reached its limit of URIs in metrics, so the requests to some endpoints
+	// aren't counted. LacksOpen means that a canary process doesn't report how many requests are in progress.
 	Capped, LacksOpen bool
 	// NoControl means that there is no control group. The canary is then compared with its own counts from just before the change.
 	NoControl bool
@@ -133,8 +134,9 @@ type Comparison struct {
 	Before bool `json:"before,omitzero"`
 	// Gaps lists what the comparison could not test. It is only set for the outcomes Passed and Untested.
 	Gaps []Gap `json:"gaps,omitzero"`
-	// Urgent means that a rise has been proven, so the outcome Doubtful can be acted on before the rollout step ends. Open
-	// means that a rise may still be a short burst, which the next readings of the metrics can confirm or rule out.
+	// Urgent means that a symptom, such as more 5xx responses, is statistically proven, so a rollout can act on the
+	// outcome Doubtful before its step ends. Slower responses and warnings are never urgent. Open means that the outcome
+	// is Doubtful, but that every symptom may still turn out to be a short burst in the next readings of the metrics.
 	Urgent bool `json:"-"`
 	Open   bool `json:"-"`
 }
@@ -191,8 +193,9 @@ func (s Sample) sums() (c Comparison) {
 // coverage decides between Passed and Untested for a comparison that has found no new symptom. It also returns the aspects
 // that the comparison could not test.
 func (s Sample) coverage(c Comparison) (_ Outcome, gaps []Gap) {
-	// A canary with no 5xx, and with few 4xx and redirects, needs no baseline. Without a control group, it can therefore
-	// pass even if too few responses were counted just before the change.
+	// Without a control group, the canary is compared with its own responses from just before the change. If there were
+	// too few of those, the canary can still pass, provided that it has no 5xx, has few 4xx and redirects, and served at
+	// least MinRequests requests in total before this rollout step.
 	hasFewOthers := max(c.Canary.Rate(ClientErrors), c.Canary.Rate(Redirects)) < largeRise
 	isClean := c.Canary.Of(ServerErrors) == 0 && hasFewOthers && sumBefore(s.Canary).Total.IsEnough()
 	switch {
@@ -248,8 +251,8 @@ func (p Process) wasFreeOf(signal Signal, control Counts) bool {
 	neverHadAny := p.Before.Total != Counts{} && p.Before.Total.Of(signal) == 0
 	hadLongStreak := math.Exp(-rate*float64(p.Before.Streak.without(signal))) <= certain
 	hadFarFewer := rarerFactor*recent.Rate(signal) < rate && signal.chance(p.Step, recent, 1) <= certain
-	// Errors that began just before the change also have a low rate in the counts from before the change. To rule them
-	// out, that earlier rate must not be much higher than the control group's rate.
+	// A low earlier error rate isn't enough: errors that began seconds before the change also give a low average. The
+	// earlier rate must therefore also be at most twice the control group's rate.
 	wasLikeOthers := recent.Rate(signal) <= factor*control.Rate(signal)
 	return neverHadAny || hadLongStreak || hadFarFewer && wasLikeOthers
 }
@@ -284,7 +287,8 @@ func (s Sample) isSteady(signal Signal, canary Counts) bool {
 // notably since then.
 func (s Sample) accepts(signal Signal, canary Counts) bool {
 	return slices.ContainsFunc(s.Accepted, func(shown Comparison) bool {
-		// While the cluster has nodes of an older release, some counts aren't stored, so the accepted rate can be unknown.
+		// While the cluster has nodes of an older release, some counts aren't stored, so the rate that the user accepted
+		// can be unknown. The signal then stays accepted, however high its rate is.
 		isRate := slices.Contains(measured, signal) && shown.Canary.Of(signal) > 0
 		return slices.Contains(shown.Signals, signal) && !(isRate && signal.exceeds(canary, shown.Canary))
 	})
@@ -304,8 +308,9 @@ func (c Comparison) Implicates(own Counts) bool {
 // Persists checks whether a process still shows the symptoms that the comparison found. It returns Down if the counts in
 // `later` show them, Up if the symptoms are gone, and Unusable if there were too few requests to tell.
 func (c Comparison) Persists(later Counts) Answer {
-	// A process can only be judged once it has served so many requests that the canary's error rate would produce `telling`
-	// errors. A lasting failure is then missed by chance in only about 1 of 100 cases.
+	// `telling` is the number of errors that must be expected before their absence shows a recovery. For example, if 10%
+	// of the canary's requests failed, a process is judged after 80 requests. A lasting failure is then missed by chance
+	// in only about 1 of 100 cases.
 	const telling = 8
 	answer := Up
 	for _, s := range c.Signals {

@@ -18,7 +18,8 @@ type Counts struct {
 	Warnings  int64 `json:"warnings,omitzero"`
 }
 
-// MinRequests is the smallest number of requests from which a comparison counts as a test of the canary.
+// MinRequests is the number of requests that a group of clients must have served for a meaningful comparison. A canary
+// with fewer requests can't pass.
 const MinRequests = 20
 
 // Plus returns the sum.
@@ -87,7 +88,8 @@ type Reading struct {
 	Streak Streak `json:"streak,omitzero"`
 	// HasOpen means that the process reports its open requests, which Spring Boot 2 doesn't.
 	HasOpen bool `json:"-"`
-	// Capped means that the process has reached its limit of URIs, and doesn't count requests to further ones.
+	// Capped means that the process has reached Spring's limit on the number of different URIs in its metrics. Requests
+	// to further URIs aren't counted.
 	Capped bool `json:"-"`
 }
 

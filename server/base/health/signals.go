@@ -6,8 +6,8 @@ import (
 )
 
 const (
-	// factor is the multiple of the baseline's rate that the canary's rate must exceed to count as a rise; see largeRise for
-	// the exception. Healthy replicas differ from each other by less.
+	// factor defines a rise: the canary's rate, such as its share of 5xx, must be more than `factor` times the
+	// baseline's rate. Smaller differences also occur between healthy replicas. See largeRise for the exception.
 	factor = 2
 	// largeRise is an increase in the share of redirects, 4xx or 5xx that matters even if the share has not doubled, as
 	// from 50% to 75%.
@@ -156,8 +156,8 @@ func (s Signal) chance(a, b Counts, burst float64) float64 {
 		return sum
 	}
 	sum := surprise(func(c Counts) int64 { return c.Of(s) })
-	// The responses without the signal are compared too. When a share such as that of 5xx nears 100%, the strongest
-	// evidence is that successful responses have disappeared.
+	// Also compare the numbers of the remaining responses, such as those that aren't 5xx. When the share of 5xx nears
+	// 100%, the strongest evidence is that successful responses have disappeared.
 	if s.isShare() && b.IsEnough() {
 		sum += surprise(func(c Counts) int64 { return max(c.Requests-c.Of(s), 0) })
 	}

@@ -16,7 +16,7 @@ type Wording struct {
 	Gaps                                             map[Gap]string
 	StatusesPassed, TimesPassed                      string
 	Passed, Untested, OtherCause, NoBefore           string
-	Accepted                                         string // takes the accepted findings
+	Accepted                                         string // takes the sentences about the symptoms that a user accepted by resuming
 	Canary, Control, Before                          string // each takes the formatted counts of a group
 	Responses                                        string // takes the numbers of all, 5xx and 4xx responses
 	Logged, Mean, Open, Redirected, Warned           string // each takes one number

@@ -79,8 +79,8 @@ type host struct {
 	apps, services []string
 	// dubboApps are the applications whose Dubbo overrides an unnamed connection subscribes to.
 	dubboApps []string
-	// subscribers are the applications at this address that have a connection which states the application's name, but
-	// registers no instance.
+	// subscribers has the names of the applications at this address that have a connection which only subscribes: the
+	// connection reports its application's name, but registers no service instance.
 	subscribers []string
 	// appRegisters is set by a named connection, and unnamedSubscribes by an unnamed one.
 	appRegisters, unnamedSubscribes bool

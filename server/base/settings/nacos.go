@@ -169,7 +169,8 @@ func (n *nacosEnv) readCluster() {
 
 func (n *nacosEnv) mode() string { return cmp.Or(n.own("mode"), n.values["mode"], ModeStandalone) }
 
-// mysqlVariable returns the value and name of a variable MYSQL_SERVICE_*, which old images call MYSQL_MASTER_SERVICE_*.
+// mysqlVariable returns the value and name of the environment variable MYSQL_SERVICE_<suffix>. It falls back to
+// MYSQL_MASTER_SERVICE_<suffix>, the name that old Docker images of Nacos use.
 func (n *nacosEnv) mysqlVariable(suffix string) (value, name string) {
 	return n.first("MYSQL_SERVICE_"+suffix, "MYSQL_MASTER_SERVICE_"+suffix)
 }

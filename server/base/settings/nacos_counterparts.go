@@ -22,8 +22,9 @@ var limitProperties = []struct{ key, setting string }{
 	{"defaultMaxSize", "quota-max-size"},
 }
 
-// untranslated lists the properties of Nacos that aren't translated automatically, so the operator must set the matching setting
-// of Nacre. No warning is needed if a property has the value `neutral`, with which Nacos behaves as Nacre does by default.
+// untranslated lists the properties of Nacos that Nacre doesn't apply. Each causes a warning that names the setting of
+// Nacre to use instead. There is no warning if the property has the value in the field `neutral`, such as "false" for
+// server.ssl.enabled, because Nacre behaves that way by default.
 var untranslated = []struct{ key, neutral, setting, consequence string }{
 	{"server.address", "0.0.0.0", "http-addr", "the server listens on all addresses"},
 	{"server.ssl.enabled", "false", "tls-cert-file", "HTTP is served without TLS"},

@@ -95,8 +95,8 @@ func (f *nacosFiles) readTokenKey() {
 	switch given := f.env[variable]; {
 	case given == "", value == "", given == value:
 	case len(given) < minKey:
-		// A key that is too short is taken for a dummy: the Docker image of Nacos 3 requires the variable even if the
-		// properties file doesn't use it.
+		// A key in NACOS_AUTH_TOKEN that is too short is treated as a dummy, and the key in the properties is used.
+		// Operators set such dummies because the Docker image of Nacos 3 requires the variable even if it is unused.
 		f.note("no effect of %s: %s takes precedence", variable, origin)
 		delete(f.env, variable)
 	default:
@@ -279,8 +279,9 @@ func (f *nacosFiles) readDatabase() {
 	} else if platform != "mysql" {
 		return
 	}
-	// If neither a file nor the environment has a JDBC URL, earlier versions of Nacre used the variables MYSQL_SERVICE_*.
-	// Keep using them, and only check that the properties agree.
+	// If the variables MYSQL_SERVICE_* name a database, and neither a file nor the environment has a JDBC URL, use these
+	// variables, so that an upgrade of Nacre doesn't switch databases. Properties, such as a URL in a Java option, must
+	// agree with the variables.
 	if name != "" && !hadURL {
 		f.compareDatabase()
 		return

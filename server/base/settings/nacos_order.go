@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-// placedValue is a value with a description of the place that sets it.
+// placedValue is the value of a setting together with its source for messages, such as "server.port in JAVA_OPT".
 type placedValue struct{ value, origin string }
 
 // nacosSetting lists the environment variables and the properties that configure one setting of Nacos.
@@ -50,7 +50,8 @@ var (
 	databasePassword = nacosSetting{own: "mysql-dsn", keys: passwordKeys, secret: true}
 )
 
-// normalize returns one spelling for all values that mean the same.
+// normalize converts a value of the setting to a form in which equivalent values are equal. For example, the context
+// paths "/nacos/" and "nacos" both become "nacos".
 func (s nacosSetting) normalize(value string) string {
 	switch s.own {
 	case "context-path":
@@ -114,7 +115,7 @@ func (f *nacosFiles) outsideFiles(key string) placedValue {
 		return found
 	}
 	for _, name := range springNames(key) {
-		// Kubernetes sets SERVER_PORT=tcp://… for a service called server.
+		// Ignore values that start with tcp://. Kubernetes sets SERVER_PORT=tcp://… if a service is called "server".
 		if value := f.env[name]; value != "" && !strings.HasPrefix(value, "tcp://") {
 			f.isRead[name] = true
 			found = cmp.Or(found, placedValue{value, name + " in the environment"})
@@ -147,7 +148,8 @@ func (f *nacosFiles) loadOverride(s nacosSetting) {
 			f.properties[key] = override.value
 		}
 	}
-	// If a variable of the Docker image is set too, readOrdered checks the value against that variable instead of the files.
+	// The override must agree with the value in the files, unless a variable of the Docker image, such as
+	// NACOS_APPLICATION_PORT, is set too. In that case, readOrdered compares the override with that variable.
 	if earlier.value != "" && !hasVariable {
 		f.checkAgreement(s, f.peek(s.keys...), earlier)
 	}
@@ -165,8 +167,8 @@ func (f *nacosFiles) readOrdered(s nacosSetting) {
 	}
 }
 
-// compareDatabase checks that the properties name the same database and account as the variables MYSQL_SERVICE_*.
-// The properties supply a user or password that has no variable.
+// compareDatabase checks that the properties of Nacos name the same database and account as the variables
+// MYSQL_SERVICE_*. If the variable for the user or the password isn't set, it gets the value of the property.
 func (f *nacosFiles) compareDatabase() {
 	if address := f.peek(urlKeys...); address.value != "" {
 		f.compareURL(address)
@@ -194,8 +196,8 @@ func (f *nacosFiles) compareURL(address placedValue) {
 	port, _ := f.port("MYSQL_SERVICE_PORT", "MYSQL_MASTER_SERVICE_PORT")
 	given := placedValue{mysqlAddress(host, port) + "/" + name, "MYSQL_SERVICE_HOST with MYSQL_SERVICE_PORT and MYSQL_SERVICE_DB_NAME"}
 	url := jdbcURL.FindStringSubmatch(address.value)
-	// The pattern doesn't match every JDBC URL. For example, a URL can list several hosts, and MYSQL_SERVICE_HOST may then
-	// name one of them.
+	// The pattern jdbcURL can't parse every URL, for example one with several hosts. Such a URL is accepted if it
+	// contains MYSQL_SERVICE_HOST and names the database MYSQL_SERVICE_DB_NAME.
 	if url == nil {
 		location, _, _ := strings.Cut(address.value, "?")
 		_, location, _ = strings.Cut(location, "//")

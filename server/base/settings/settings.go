@@ -219,7 +219,8 @@ type Settings struct {
 	// TrustedProxies are the addresses and networks of proxies whose X-Forwarded-For and X-Forwarded-Prefix
 	// are trusted.
 	TrustedProxies []string
-	// NetworkUsers has entries of the form NETWORK=USER; see UsersByNetwork.
+	// NetworkUsers has entries such as 10.1.0.0/16=legacy, which lets applications in that network act as the user
+	// "legacy" without a login. UsersByNetwork parses the entries.
 	NetworkUsers []string
 	// HTTPIdleTimeout is the idle timeout of HTTP connections.
 	HTTPIdleTimeout time.Duration

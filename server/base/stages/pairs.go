@@ -125,7 +125,7 @@ func (p *pairing) suggestNames(list []Pair, source, target Named) {
 		return
 	}
 	becomes := make(map[string]string) // "" if the pairs disagree
-	stays := make(map[string]bool)     // stage words in names that are the same in the source and the target
+	stays := make(map[string]bool)     // words such as "test" in names that both stages share unchanged
 	learn := func(source, target string) {
 		if source == target {
 			n, _ := p.source.surest(source)

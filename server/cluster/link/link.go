@@ -43,7 +43,9 @@ type Identity struct {
 	ClusterStatus
 }
 
-// ClusterStatus lets nodes of different clusters decide which of them may serve. It is zero for earlier releases.
+// ClusterStatus is what a node reports about its cluster when it connects to another node. If the two nodes belong to
+// different clusters, they use it to decide which cluster may serve clients. Nodes of earlier releases don't send it, so
+// their status is the zero value.
 type ClusterStatus struct {
 	Voters int `json:"voters,omitempty"`
 	// Waiting means that the node doesn't serve, because of another cluster or before it has looked for one.

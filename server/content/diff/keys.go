@@ -49,7 +49,8 @@ func fieldsOf(t format.Type, content []byte, versions ...[]byte) (*format.Fields
 	return format.AllFields(t, content, versions...)
 }
 
-// maxListDepth limits the time that comparing nested lists takes. A list that is nested deeper is compared as one value, not item by item.
+// maxListDepth is the number of levels of nested lists that are compared item by item. To save time, a list that is
+// nested deeper is compared as one value.
 const maxListDepth = 6
 
 // comparer collects the changes between two contents. While its methods compare the fields inside a list item, their argument `parent` is

@@ -71,7 +71,7 @@ type keysOfMerge [4]*format.Fields
 // the number of lists around the keys.
 func (m keysOfMerge) hasBoth(lists listRule, depth int) bool {
 	for i := range m {
-		m[i] = m[i].Like(m[:3]...) // The result is left out, so that a gap in its list indexes is a conflict, and isn't read as a map.
+		m[i] = m[i].Like(m[:3]...) // Only the three inputs decide what is a map, so a list that the merge left with a gap is a conflict.
 	}
 	checked := make(map[*format.Field]bool)
 	for _, side := range m {

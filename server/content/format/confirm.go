@@ -12,8 +12,8 @@ import (
 // properties that a Spring application would get. It must not use Match, Items or Field.Value: the editor relies on them, so a bug in them
 // would affect the edit and the check alike.
 
-// Intent is the expected effect of an edit on the key of the field At. The key must get the value of the field From, or the text that a
-// user Typed. If both are nil, the key must be removed.
+// Intent describes what an edit should do to one key, which At identifies. The key must get either the value of From, a
+// field that is copied, or Typed, a text that a user entered. If From and Typed are nil, the key must be removed.
 type Intent struct {
 	At, From *Field
 	Typed    *string

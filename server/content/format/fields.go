@@ -69,7 +69,8 @@ type Fields struct {
 	knownSections sectionIndex
 }
 
-// Estimates of the memory that a value and each step of its path take, in bytes.
+// These are estimates of memory use, in bytes: fieldSize for each value, and stepSize for each part of the value's key.
+// For example, server.port has two parts.
 const (
 	fieldSize = 400
 	stepSize  = 24
@@ -93,9 +94,10 @@ func ReadFields(t Type, content []byte) (*Fields, error) {
 	return o.Fields()
 }
 
-// ReadFieldsAsFormat6 reads the fields of a content by the rules of data format version 6. It is needed to recognize the values for which
-// users chose Keep in a promotion under that version. By those rules, every number in brackets is the index of a list, and 22:00 and 1_000
-// are strings rather than numbers.
+// ReadFieldsAsFormat6 reads the fields of a content by the older rules of Nacre's data format 6: every number in
+// brackets is the index of a list, and 22:00 and 1_000 are strings rather than numbers. When users promote a
+// configuration to another stage, they can choose to keep a value that differs. Such choices that were stored under
+// format 6 can only be recognized with these rules.
 func ReadFieldsAsFormat6(t Type, content []byte) (*Fields, error) {
 	o, err := NewOutline(t, content)
 	if err != nil {
@@ -115,7 +117,8 @@ func (o *Outline) Fields() (*Fields, error) {
 	return o.fields(false)
 }
 
-// fields implements Outline.Fields if `whole` is false, and AllFields if it is true.
+// fields collects the fields of all documents. With `whole`, as AllFields needs it, the keys that restrict a document to
+// a Spring profile are included, and Field.Profile is set even if the content has only one document.
 func (o *Outline) fields(whole bool) (*Fields, error) {
 	return o.readFields(func(w *fieldWalker) (*Fields, error) { return w.allDocuments(whole) }, nil)
 }
@@ -285,7 +288,7 @@ func (w *fieldWalker) walk(e *entry, path keyPath, item int, inherited bool) {
 	}
 }
 
-// text returns the text of a single value, or the text that stands for an empty section or list.
+// text returns the text of a single value. It returns "{}" for a section and "[]" for a list.
 func (e *entry) text() string {
 	if e.isSection() {
 		return emptySection(e.kind)

@@ -21,7 +21,8 @@ type FieldEditor struct {
 	plain func(string) string
 	// wanted maps the exact spelling of each edited key to the value that Verify expects, or to "" if the key was removed.
 	wanted map[string]string
-	// maps has the names of the keys that must still be read as maps if an edit leaves only the entries [0] to [n], which look like a list.
+	// maps has the keys that must be read as maps even if an edit makes them look like lists. For example, tenants stays
+	// a map if tenants[1001] is removed and only tenants[0] is left.
 	maps nameSet
 }
 
@@ -38,8 +39,9 @@ func NewFieldEditor(t Type, content []byte, plain func(string) string) (*FieldEd
 	return &FieldEditor{o, fields, fields, plain, make(map[string]string), fields.maps}, nil
 }
 
-// keepMapsOf prepares the edit of a field that is inside a map, such as tenants[1001]. From then on, every key that is a map in the field's
-// own content is also read as a map, rather than as a list, in the edited content.
+// keepMapsOf prepares the edit of a field f that is inside a map, such as tenants[1001]. The field may come from another
+// content. The editor then treats all maps of that content as maps in the edited content too, so that tenants[0] isn't
+// mistaken for the item of a list.
 func (e *FieldEditor) keepMapsOf(f *Field) {
 	for i, s := range f.path {
 		if s.inBrackets() && !e.maps[f.in.nameOf(f.path[:i])] {
@@ -246,7 +248,7 @@ func (e *FieldEditor) removeEmptySections(f *Field, source *Fields, arriving []*
 	for n := len(f.path) - 1; n > 0 && e.isEmptySection(f.path[:n], f.document); n-- {
 		stays := source != nil && slices.ContainsFunc(source.byName[f.sectionName(n)], func(s *Field) bool { return s.Kind == Object })
 		stays = stays || slices.ContainsFunc(arriving, func(a *Field) bool { return a.isNestedIn(f.sectionName(n)) })
-		if stays || e.apply(Edit{Key: e.keyOf(f.path[:n], f.document), Remove: true}) != nil { // Removing fails if an alias needs the section.
+		if stays || e.apply(Edit{Key: e.keyOf(f.path[:n], f.document), Remove: true}) != nil { // Removal fails if a YAML alias refers to the section.
 			return
 		}
 	}

@@ -36,8 +36,9 @@ type bracketOwner struct {
 	name     string
 }
 
-// firstItem returns the position of the first list index in a path, searching from the position `from`, or -1 if there is none. It also
-// records the bracketed steps, from which readFields later tells lists from maps.
+// firstItem returns the position of the first list index in a path, searching from the position `from`, or -1 if there
+// is none. It also records the parts in brackets, such as [0] or [1001], so that readFields can later decide which keys
+// are lists and which are maps.
 func (w *fieldWalker) firstItem(path keyPath, from int) int {
 	item := -1
 	for i := from; i < len(path) && w.overLimit() == nil; i++ {
@@ -117,7 +118,7 @@ func (fs *Fields) withMaps(names nameSet) *Fields {
 		return fs
 	}
 	view, err := fs.in.readFields(fs.read, fs.maps.with(names))
-	if err != nil { // The keys stay lists, and Match will report them as ambiguous.
+	if err != nil { // If the keys can't be read as maps, they stay lists, and Match reports them as ambiguous.
 		return fs
 	}
 	return view
@@ -145,8 +146,9 @@ func withMapKeys(edit Edit, parent *entry, path keyPath) keyPath {
 	return path
 }
 
-// wasList reports whether numbered properties, such as hosts[0] and hosts[1], formed a list without gaps before `item` was
-// added to them or removed from them. If there were no such properties, it returns true only for the item [1].
+// wasList reports whether numbered properties, such as hosts[0] and hosts[1], formed a list without gaps before an edit
+// added or removed `item`. The caller warns about a gap only in such a list. If `item` is the first numbered property to
+// be added, hosts[1] counts as a list that lacks hosts[0], but a higher number counts as the key of a map.
 func (o *Outline) wasList(list keyPath, item step, document int) bool {
 	found, err := o.find(Key{Path: list.String(), Document: document})
 	if err != nil {

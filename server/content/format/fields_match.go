@@ -103,7 +103,8 @@ func (s sectionIndex) addAround(f *Field) {
 	}
 }
 
-// sectionName returns the name of the section that the first n steps of a field's path lead to, in the normalized form of Field.relaxed.
+// sectionName returns the name of the section that consists of the first n parts of a field's key, such as a.b for a.b.c
+// and n = 2. Like Field.relaxed, the name is normalized and starts with the profile.
 func (f *Field) sectionName(n int) string { return f.Profile + "\x00" + f.in.nameOf(f.path[:n]) }
 
 // distinctPath returns the path of a field for looking it up. If the field's content spells a name of the path in several ways, such as
@@ -119,8 +120,9 @@ func (f *Field) distinctPath() keyPath {
 
 // Aligned pairs the fields that two contents have for the same key.
 type Aligned struct {
-	// ID is unique among the keys of both contents. Like Field.ID, it includes the key's exact spelling only if another key
-	// differs from it in nothing but spelling.
+	// ID is unique among the keys of both contents. Like Field.ID, it consists of the profile and the normalized key. If
+	// two separate keys have the same normalized form, such as zh-CN and zh_CN, their IDs also include the exact
+	// spelling.
 	ID string
 	// A and B are the key's fields in the first and the second content. A field is nil if its content lacks the key.
 	A, B *Field
