@@ -161,7 +161,7 @@ type Server struct {
 	timeline    *timeline.Service
 	nodes       *clusterquery.Nodes
 	fresh       *freshness // nil unless all nodes share a database
-	catchUp     *catchUp   // nil whenever the field `fresh` is nil
+	catchUp     *catchUp   // nil for a single server with embedded storage, which is always up to date
 	namespaces  *namespace.Service
 	notify      *notify.Service
 	outages     *outage.Monitor

@@ -51,8 +51,8 @@ type operationJournal struct {
 	s *Server
 }
 
-// Submit passes `cmd` to the wrapped journal. If the command succeeds and came through an interface for operators, Submit
-// also records it for the activity feed.
+// Submit passes `cmd` to the wrapped journal. If the command succeeds and came through the console or Nacre's own API,
+// Submit also records it for the activity feed.
 func (j operationJournal) Submit(ctx context.Context, cmd journal.Command) (journal.Result, error) {
 	res, err := j.Journal.Submit(ctx, cmd)
 	via := journal.SourceOf(ctx)

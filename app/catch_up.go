@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// catchUpPatience is how long a request waits for the node to confirm that it is up to date before an unready node, or
-	// an earlier failed check, becomes a reason to give up. The time is longer than an election, and shorter than the 3 s
-	// that SDKs wait for a response.
+	// catchUpPatience is how long a request waits for the node to confirm that it is up to date. After this time, the
+	// request fails if the node is unready or its last check has failed, and otherwise keeps waiting. The time is longer
+	// than an election, and shorter than the 3 s that SDKs wait for a response.
 	catchUpPatience = 2500 * time.Millisecond
 	// catchUpTimeout is the longest time that a request waits for the node to catch up. It only guards against a hang,
 	// because the storage already limits each check to about 3 s.
@@ -45,7 +45,7 @@ type catchUp struct {
 type finishedCheck struct {
 	began time.Time
 	err   error
-	// next is closed when the following check has finished.
+	// next is closed when the check after this one has finished, which wakes the waiting requests.
 	next chan struct{}
 }
 

@@ -141,8 +141,9 @@ func (b *sqlBackend) Outdated() bool { return b.Behind() }
 // Files implements backend.
 func (*sqlBackend) Files() datadir.Databases { return nil }
 
-// Current implements backend. It returns false, so that drains use this node's clock. That is accurate enough,
-// because a node doesn't start while its clock differs too much from the database's.
+// Current implements backend. It always returns false, which means that this node may apply commands with a delay. The
+// progress of draining an instance is then computed with this node's wall clock. That clock is accurate enough, because a node
+// doesn't start while its clock differs too much from the database's.
 func (*sqlBackend) Current() bool { return false }
 
 // Stats implements backend. The state is "leader" unless another node runs the tasks for the whole cluster.

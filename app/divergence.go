@@ -59,7 +59,7 @@ func (s *Server) checkConfirmed() error {
 	if !ok || !e.clustered || e.WasReady() {
 		return nil
 	}
-	// The node may have become ready just now.
+	// Check the current readiness too, because the node may have just become ready, before WasReady reports it.
 	if e.Ready() == nil {
 		return nil
 	}

@@ -164,8 +164,8 @@ func (s *Server) clusterQueries() *clusterquery.Nodes {
 	return n
 }
 
-// loginClock is the clock for access tokens and console sessions. These must be valid on all nodes, even if the system
-// clock of one node is wrong.
+// loginClock is the clock for access tokens and console sessions. It follows the time of the majority of the nodes, so
+// that tokens and sessions are valid on all nodes even if the system clock of one node is wrong.
 type loginClock struct{ *Server }
 
 func (c loginClock) Now() time.Time { return c.nodes.MajorityTime() }

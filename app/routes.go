@@ -38,7 +38,8 @@ func (s *Server) buildServers() (err error) {
 	set := s.settings
 	var catchUp func(context.Context)
 	if s.fresh != nil {
-		// A failure to catch up is ignored, because the requests that wait here must also be answered during an outage.
+		// If the node can't confirm that it is up to date, the request continues with the data that the node has. The
+		// error is ignored, because these requests must also be answered during an outage.
 		catchUp = func(ctx context.Context) { _ = s.catchUp.Wait(ctx, clock.Mono()) }
 	}
 	s.ops = ops.New(ops.Deps{

@@ -266,7 +266,8 @@ func (c *completion) names(kind, current string) []string {
 	return configNames(ctx, server, namespace, c.flags["group"], current)
 }
 
-// plainKey matches the keys that need no quotes in a shell. Bash inserts a candidate into the command line as it is.
+// plainKey matches the configuration keys that need no quotes in a shell. Only such keys are suggested, because Bash
+// inserts a suggestion into the command line without quoting it.
 var plainKey = regexp.MustCompile(`^[\pL\pN_][\pL\pN_./@:-]*$`)
 
 // keyNames returns the keys of the configuration that the first argument names, each followed by the suffix.
@@ -321,7 +322,7 @@ func (c *completion) differingKeys(ctx context.Context, server *client.Client, c
 			keys = append(keys, file.Keys...)
 		}
 	}
-	// A key with a colon would be read as FILE:KEY.
+	// Keys that contain a colon aren't suggested, because `nacre promote` would read them as FILE:KEY.
 	keys = slices.DeleteFunc(keys, func(k apitypes.StageKey) bool { return !plainKey.MatchString(k.Key) || strings.Contains(k.Key, ":") })
 	return namesOf(keys, func(k *apitypes.StageKey) string { return prefix + k.Key })
 }

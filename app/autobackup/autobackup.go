@@ -269,7 +269,7 @@ func (s *Schedule) Summary() string {
 	s.mu.Unlock()
 	switch {
 	case wasEmpty && s.cfg.IsEmpty():
-		// The server may have received data since the schedule last found it empty, so check again.
+		// IsEmpty is called again, because the server may have received data since the schedule last found it empty.
 		return "not checked: the server takes none while it is empty"
 	case newest.IsZero():
 		return "the first backup in " + s.cfg.Folder.Dir() + " is pending"

@@ -98,9 +98,9 @@ func (s *Schedule) room() (int64, error) {
 	return int64(min(d.Free, unlimited)) - int64(min(maxReserve, d.Total/5)), nil
 }
 
-// withoutLastResort returns `files`, which are sorted newest first, without the older backups that must not be deleted. One
-// is a backup with changes that the server has lost. The other is the newest backup that may contain configurations, if all
-// later backups contain none. The newest file always stays in the result.
+// withoutLastResort protects up to two backups from deletion, by returning `files` without them. One is a backup with
+// changes that the server has lost. The other is the newest backup that may contain configurations, if all later backups
+// contain none. `files` is sorted newest first, and its first entry is never left out.
 func (s *Schedule) withoutLastResort(ctx context.Context, files []file) []file {
 	if i := slices.IndexFunc(files, s.isNewerBackup); i > 0 {
 		files = slices.Concat(files[:i], files[i+1:])

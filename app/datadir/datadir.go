@@ -96,7 +96,8 @@ func Open(dir, storage string, log *slog.Logger) (*Folder, error) {
 
 func absentFiles(dir string) (paths []string) {
 	names := []string{tokenKeyFile}
-	// If the snapshot folder exists, a received snapshot may become the database file, which a failed start must not delete.
+	// A failed start deletes the database file that it has created, unless the snapshot folder exists. In that case, the
+	// start may have turned a snapshot from another node into the database file, and this data must be kept.
 	if !has(dir, snapshotFolder) {
 		names = append(names, databaseFile)
 	}

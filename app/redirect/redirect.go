@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// partitionGrace is how long a node must have been partitioned before its clients are redirected. The period restarts
-	// as long as the nodes are known to be electing a leader.
+	// partitionGrace is how long a node must have been partitioned before its clients are redirected to other nodes. The
+	// period starts over each time the node learns that the cluster is electing a leader.
 	partitionGrace = 1500 * time.Millisecond
 	// clientRejectPeriod is the default of Redirector.RejectPeriod.
 	clientRejectPeriod = 10 * time.Second

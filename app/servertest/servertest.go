@@ -178,7 +178,7 @@ func start(t testing.TB, opts ...Option) *Server {
 	o.settings.ProbeNetworks = []string{"127.0.0.0/8", "::1"} // tests register made-up addresses
 	o.server.ActivityInterval = 24 * time.Hour                // tests count commands; see app.Server.Recorder
 	o.server.StallThreshold = await.Limit                     // parallel tests starve each other
-	o.server.BeatGrace = time.Hour                            // tests register instances, and send no heartbeats
+	o.server.BeatGrace = time.Hour                            // keeps instances from expiring, because tests send no heartbeats
 	o.server.PasswordCost = passwords.MinCost
 	o.server.Level = new(slog.LevelVar)
 	o.server.Level.Set(slog.LevelWarn)
@@ -221,7 +221,9 @@ func start(t testing.TB, opts ...Option) *Server {
 		if err := s.Stop(); err != nil {
 			t.Errorf("the server ended with: %v", err)
 		}
-		s.srv = nil // package testing keeps the cleanups of a parallel test, and thus s, until all tests have ended
+		// Let the garbage collector free the stopped server. Package testing keeps the cleanup functions of a parallel
+		// test, which refer to `s`, until all tests have ended.
+		s.srv = nil
 	})
 	return s
 }

@@ -111,7 +111,8 @@ func (c *NamespacesRmCmd) Run(env *command.Env, server *client.Client) error {
 	if err != nil {
 		return err
 	}
-	// Only an empty namespace is deleted. The server would keep the configurations, and therefore still list the namespace.
+	// Refuse to delete a namespace that has configurations. The server wouldn't delete them with the namespace, and would
+	// therefore still list the namespace.
 	if count > 0 {
 		return command.Exit(command.ExitConflict, fmt.Errorf("namespace %s still has %s\nList its configurations with `nacre ls -q -n %[1]s`, and delete them with `nacre rm`.",
 			id, output.Plural(count, "configuration", "configurations")))

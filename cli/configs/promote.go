@@ -83,8 +83,8 @@ func (c *PromoteCmd) Run(env *command.Env, server *client.Client) error {
 	case c.Unkeep != nil:
 		err = c.keep(env, server)
 	case onlyKeeps && !canConsent:
-		// In a script without --yes, --keep alone records the kept keys and promotes nothing. Older scripts rely
-		// on that.
+		// In a script without --yes, --keep alone promotes nothing. It only records that the target stage keeps its own
+		// values for the given keys. Existing scripts rely on this behavior.
 		if err = c.keep(env, server); err == nil {
 			fmt.Fprintln(env.Stderr, "Nothing was promoted. To promote any other pending keys, add --yes.")
 		}
@@ -251,8 +251,9 @@ func (c *PromoteCmd) check(env *command.Env, server *client.Client, body apitype
 	}
 	err = c.Print(env.Stdout, a, func() error { return c.preview(env, env.Stdout, &a) })
 	for _, t := range a.Targets {
-		// A refused target stage counts as an error in two cases: it has no pending keys, as when the server couldn't
-		// compare it, or the user has passed choices for keys, which may have caused the refusal.
+		// If the server would refuse the promotion to a target stage, --check reports an error in two cases. Either the
+		// stage has no pending keys, as when the server couldn't compare it, or the user has passed flags such as --set
+		// or --skip, which may have caused the refusal.
 		if t.Result == "refused" && (t.Pending == 0 || body.Choices != nil) {
 			err = errors.Join(err, fmt.Errorf("%s: %s", t.Name, t.Error))
 		}

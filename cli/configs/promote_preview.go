@@ -232,7 +232,7 @@ func actionOn(f *apitypes.StageFile, k *apitypes.StageKey) string {
 	case k.LeftChange:
 		return "leave: " + cmp.Or(leftChangeTexts[k.State], stateTexts[k.State], k.State)
 	case k.Answer == "leave" || k.Answer == "" && k.State != "pending":
-		// An older server leaves the field Answer empty, so the key's state decides.
+		// An older server leaves the field Answer empty. Every key whose state isn't "pending" is then shown as "leave".
 		return "leave: " + cmp.Or(stateTexts[k.State], k.State)
 	case k.State == "unknown" && k.Caution == "secret":
 		return "decide: " + stateTexts[k.State]
@@ -243,7 +243,8 @@ func actionOn(f *apitypes.StageFile, k *apitypes.StageKey) string {
 	case k.Caution == "blocked" && k.InTheWay != "":
 		return "decide: " + k.InTheWay + " is in the way"
 	case k.Caution == "removal" && k.Removed != nil:
-		// No reason is added here, because describeRemoved lists the items that would be removed.
+		// The table shows "decide" without a reason, because describeRemoved supplies it: the list items that the
+		// promotion would remove.
 		return "decide"
 	}
 	return "decide: " + cmp.Or(cautionTexts[k.Caution], k.Caution)

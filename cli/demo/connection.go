@@ -16,8 +16,8 @@ import (
 
 const (
 	callTimeout = 10 * time.Second
-	// syncInterval is how often an idle connection sends a request. The server probes connections that have been silent
-	// for 20 seconds.
+	// syncInterval is how often an idle connection sends a request. It is shorter than the 20 seconds of silence after
+	// which the server probes whether a client is still alive.
 	syncInterval = 15 * time.Second
 	// maxMessage leaves room for the largest configuration as JSON.
 	maxMessage = 64 << 20

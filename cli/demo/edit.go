@@ -51,8 +51,8 @@ func (e edit) query(namespace string) url.Values {
 	return query
 }
 
-// send makes the edit in one namespace after the other, and returns the server's last answer. If the edit is published to
-// all instances at once, send waits until they have received it.
+// send makes the edit in one namespace after the other, and returns the server's last answer. It waits until the
+// instances have received the edit, unless the edit starts a rollout or needs an approval.
 func (e edit) send(ctx context.Context, c *cluster, namespaces ...string) (answer apitypes.KeysAnswer, err error) {
 	for _, namespace := range namespaces {
 		body := apitypes.KeysBody{Keys: e.keys, Rollout: e.rollout}

@@ -217,7 +217,8 @@ func (p *past) crash(apps []*app) {
 	}
 	p.observe(apps)
 	p.after(time.Minute)
-	// This second sample shows the nodes that the failure has lasted long enough for an incident.
+	// Make the nodes check the instances a second time, so that they see that the failure has lasted long enough to open
+	// an incident.
 	p.observe(apps)
 }
 

@@ -52,8 +52,8 @@ func (s *script) repair(ctx context.Context) error {
 	return s.undoOutage(ctx)
 }
 
-// giftCards returns a harmless edit for an application that never fails in the tour. If the application failed in a step
-// soon afterwards, the edit would be listed as a suspect of that incident.
+// giftCards returns a harmless edit of the limit for gift cards. It edits the checkout application, which never fails in
+// the tour, so that Nacre doesn't list the edit as a suspected cause of a later incident.
 func giftCards(upTo int) edit {
 	limit := strconv.Itoa(upTo)
 	return edit{user: "alice", file: checkoutFile, comment: "Gift cards up to " + limit, keys: set("checkout.gift-card-limit", limit)}

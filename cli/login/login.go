@@ -90,8 +90,9 @@ func (c *Cmd) logIn(env *command.Env, server *client.Client, saved *client.Conte
 	return c.authenticate(env, server, saved)
 }
 
-// logInIfWanted logs in to a server that requires a login only for administration and approvals. Unless a person typed
-// the credentials, a failure is only a warning: scripts rely on getting a context for such a server with any credentials.
+// logInIfWanted logs in to a server that requires a login only for administration and approvals. Without credentials, it
+// skips the login. A failed login is an error if a person typed the credentials at the prompt. Otherwise it is only a
+// warning, because scripts rely on `nacre login` saving such a server as a context even with wrong credentials.
 func (c *Cmd) logInIfWanted(env *command.Env, server *client.Client, saved *client.Context) error {
 	secret := env.Getenv("NACRE_PASSWORD")
 	if c.Token {
@@ -209,7 +210,9 @@ func (c *Cmd) report(env *command.Env, name string, saved *client.Context) error
 	if saved.Token == "" {
 		text = "No login was stored. For administration and approvals, log in with --user and a password, or set NACRE_PASSWORD.\n"
 	}
-	if saved.LoginOptional { // Scripts get the same standard output with and without a login.
+	// If the login is optional, its result goes to standard error, so that scripts get the same standard output with and
+	// without a login.
+	if saved.LoginOptional {
 		fmt.Fprint(env.Stderr, text)
 		text = fmt.Sprintf("Connected to %s, which requires no login.\n", saved.URL)
 	}

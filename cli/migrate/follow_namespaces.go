@@ -26,7 +26,9 @@ func (f *follower) sourceNamespaces(ctx context.Context) ([]sourceNamespace, err
 		case err == nil:
 			f.lastSearch = found
 		case isRefusal(err) && !hasStatus(err, http.StatusOK) && f.lastSearch.namespaces == nil:
-			f.lastSearch.refused = true // users with permissions for single namespaces can still copy these
+			// Nacos has refused the search across all namespaces. Continue without it, so that a user who may read only
+			// some namespaces can still copy those namespaces.
+			f.lastSearch.refused = true
 			f.warn("warning: only the namespaces that Nacos lists are compared: %s", err)
 		default:
 			return nil, err

@@ -29,7 +29,8 @@ type link struct {
 	readOnly bool
 	// serverID is the Nacre that the record belongs to. Only refresh changes it, which must not run concurrently.
 	serverID string
-	// access says from where applications can use the Nacre server, as that server reported together with its ID.
+	// access is the Nacre server's report of how applications can reach it, such as whether it listens only on a loopback
+	// address.
 	access apitypes.Access
 
 	mu     sync.Mutex

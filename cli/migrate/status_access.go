@@ -82,7 +82,8 @@ func (s *survey) nacreRequiresLogin(ctx context.Context) (bool, error) {
 	return s.registries[atNacre].requiresLogin(ctx)
 }
 
-// compareNetworks reports the applications without a login that the setting network-users won't admit.
+// compareNetworks reports the applications that need no login at Nacos, but that Nacre would refuse without one, because
+// their addresses are outside the networks in the setting network-users.
 func (s *survey) compareNetworks(ctx context.Context) error {
 	if outside := clientsOutside(s.uses, s.link.access.Networks); len(outside) > 0 {
 		s.report.addLogin("applications at %s need no login at Nacos, but Nacre refuses them without one; give each a user, or add their networks to network-users", brief(outside))

@@ -86,8 +86,8 @@ func (c *CheckCmd) Run(env *command.Env) error {
 	return wrong
 }
 
-// showsDefaults reports whether settings that have their default value are printed too. Unless --all decides, they are
-// printed in a pipe and in JSON or YAML, because scripts rely on the full list.
+// showsDefaults reports whether settings that have their default value are printed too. If --all is given, its value is
+// the answer. Otherwise, they are left out only of text on a terminal, because scripts rely on the full list.
 func (c *CheckCmd) showsDefaults(out io.Writer) bool {
 	if c.All != nil {
 		return *c.All

@@ -10,9 +10,9 @@ import (
 	"github.com/nacre-server/nacre/server/base/apitypes"
 )
 
-// sendNames sends the names of all imported files to the server. If the namespace is a stage, the server answers with the
-// files that exist there but are missing from the import. Except in a dry run, the server remembers these missing files
-// for later promotions.
+// sendNames sends the names of all imported files to the server. If the namespace is a stage that another stage follows,
+// the server answers with the files that exist there but are missing from the import. Except in a dry run, the server
+// remembers these files, so that a promotion asks before it creates them in the next stage.
 func (r *importer) sendNames(dryRun bool) error {
 	if !r.namespaceExists || len(r.src.Items) == 0 {
 		return nil

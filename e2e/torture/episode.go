@@ -128,7 +128,7 @@ func (e *episode) work(dir string, rec *history.Recorder, r *history.Run, rnd *r
 	switch {
 	case e.safetyOnly:
 		clients.SafetyOnly, clients.Adders = true, 2*e.nodes
-	case l.Database != nil: // each write takes longer, so more clients are needed for the same load
+	case l.Database != nil: // an external database slows writes down, so the same load needs more clients
 		clients.Adders = 30
 	}
 	if e.naming {
@@ -178,7 +178,8 @@ func (e *episode) network(rnd *rand.Rand) (*lab.Network, error) {
 	return lab.NewNetwork(e.namespaces, port)
 }
 
-// waitForLoad waits until the required number of writes per second is acknowledged over two seconds.
+// waitForLoad waits until the cluster acknowledges at least `required` writes per second, measured over two seconds. It
+// returns the last measured rate, and false if `limit` passes first.
 func waitForLoad(rec *history.Recorder, required int, limit time.Duration) (rate int, ok bool) {
 	const window = 2 * time.Second
 	for begin := time.Now(); time.Since(begin) < limit; {

@@ -14,7 +14,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
-// machineEpisodes runs an episode for each seed and each selected fault of whole machines. It returns the exit code.
+// machineEpisodes tests the faults that --machines selects, which affect whole machines, such as cloning them. It runs
+// each fault once per random seed, each time on a new cluster, and returns the program's exit code.
 func (o *options) machineEpisodes(namespaces bool) int {
 	faults, err := machines.Select(o.machines)
 	if err != nil {

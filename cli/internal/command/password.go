@@ -64,8 +64,8 @@ func (e *Env) typedPassword(prompt string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read password: %w", err)
 	}
-	// Echo is turned off before the prompt is printed. ReadPassword would turn it off too late for a program that types the
-	// password as soon as it sees the prompt.
+	// Echo is turned off before the prompt is printed. term.ReadPassword would turn it off too late for a program that
+	// types the password as soon as it sees the prompt.
 	if err := platform.DisableEcho(fd); err != nil {
 		return "", fmt.Errorf("read password: %w", err)
 	}

@@ -72,7 +72,7 @@ func textOf(res *http.Response, err error) (string, error) {
 		return "", refusal{fmt.Errorf("%s is a stream", res.Request.URL)}
 	}
 	body, err := io.ReadAll(res.Body)
-	// A live part of a page answers without content if it has not changed.
+	// The status 204 is no error: the console sends it when a self-refreshing part of a page hasn't changed.
 	if res.StatusCode != http.StatusOK && res.StatusCode != http.StatusNoContent {
 		err = fmt.Errorf("%s: %s: %.200s", res.Request.URL, res.Status, body)
 	}

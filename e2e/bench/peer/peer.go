@@ -62,7 +62,7 @@ type Server struct {
 	TLS   *tls.Config // trusts the certificate of the server; nil without Options.TLS
 	Nodes []Node      // the leader first; nil without Options.Cluster
 	Stop  func()      // kills the server and deletes its data
-	// CertFile has the certificate that TLS trusts.
+	// CertFile is the path of the server's certificate, which the client configuration in the field TLS trusts.
 	CertFile string
 	// Restart stops a single server with SIGTERM, starts it with the same data and ports, and updates PID.
 	Restart func() error
@@ -70,9 +70,9 @@ type Server struct {
 	ReadyAfter time.Duration
 }
 
-// Start starts the program at the path binary and waits until the server is ready. If the server can't run with
-// these options, Start starts nothing and returns an error that wraps openapi.ErrUnsupported. For Nacos, the path is
-// the folder of an installation.
+// Start runs the server program at the path `binary`, and waits until the server is ready. For Nacos, `binary` is the
+// folder of an installation. If the server can't run with these options, Start starts nothing and returns an error that
+// wraps openapi.ErrUnsupported.
 func Start(ctx context.Context, name, binary string, opts Options) (*Server, error) {
 	dir, err := os.MkdirTemp("", "nacre-bench")
 	if err != nil {

@@ -17,8 +17,8 @@ import (
 // with them after it has responded.
 const overviewLoads = "config-query-grpc,config-get-http,config-publish-grpc"
 
-// overview measures the start, the memory, deliveries, reads and publishes of one server process. Unlike a list of
-// scenarios, it starts the server only once, so a JVM keeps the code that it has compiled.
+// overview measures a server's start time and memory, and how fast it delivers, reads and publishes configurations. All
+// measurements use the same server process, so that a Java server such as Nacos stays warmed up between them.
 func overview(e *Env, res *report.Result) error {
 	s, err := e.startSite(peer.Options{}, 3*e.opts.Apps)
 	if err != nil {
@@ -75,7 +75,8 @@ func (s *site) measureFleet(res *report.Result) error {
 	for version := 1; len(times) < max(s.opts.Repeats, 1); version++ {
 		measured := !time.Now().Before(warm)
 		if measured {
-			// The applications must have renewed their listeners after the previous change.
+			// Pause before a measured change, so that the applications can renew their listeners after the previous
+			// change.
 			apps.Sleep(s.ctx, min(s.opts.Settle, time.Second))
 		}
 		content := payload.Of(shared.ID, version, s.opts.Size)
@@ -96,7 +97,8 @@ func (s *site) measureFleet(res *report.Result) error {
 	return nil
 }
 
-// measureLoads runs overviewLoads, and adds their main figures with the scenario's name as a prefix.
+// measureLoads runs the scenarios in overviewLoads, and adds their throughput, p99 latency and CPU time to `res`. Each
+// figure's name starts with its scenario, as in config_get_http_p99_ms.
 func (s *site) measureLoads(res *report.Result) error {
 	target, err := NewTarget(s.target.Name, s.server.Addr, s.server.PID, s.user+":"+peer.Password)
 	if err != nil {

@@ -90,7 +90,8 @@ func (s *site) stop() {
 func (s *site) prepare() error {
 	client := openapi.New(s.server.Addr, contextPath, 1)
 	defer client.Close()
-	if s.target.Name != peer.RNacos && s.target.Name != peer.Nacos { // These two lack the user API of Nacos 3.
+	// No user is created on r-nacos and Nacos 2.5, because they lack the user API of Nacos 3.
+	if s.target.Name != peer.RNacos && s.target.Name != peer.Nacos {
 		s.user = "applications"
 		if err := s.eventually(func() error { return client.Login(peer.Admin, peer.Password) }); err != nil {
 			return err

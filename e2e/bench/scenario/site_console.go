@@ -25,7 +25,8 @@ import (
 // clickPause is the time between two pages that the operator opens.
 const clickPause = 500 * time.Millisecond
 
-// operatorVariable is the environment variable that makes this program the browser of an operator, which it has as JSON.
+// operatorVariable names an environment variable. If it is set, this program runs no benchmark, but simulates an operator
+// who browses the console. The value is an `operator` as JSON, with the console's URL and the session cookies.
 const operatorVariable = "BENCH_OPERATOR"
 
 var (
@@ -58,7 +59,7 @@ func (s *site) newOperator(node int) (*operator, error) {
 	}
 	client := s.newHTTPClient()
 	defer client.CloseIdleConnections()
-	client.Jar, _ = cookiejar.New(nil) // never fails
+	client.Jar, _ = cookiejar.New(nil) // cookiejar.New never returns an error
 	login := address.String() + "/console/login"
 	page, err := fetchPage(s.ctx, client, login, nil)
 	if err != nil {
@@ -73,8 +74,9 @@ func (s *site) newOperator(node int) (*operator, error) {
 	return &operator{URL: address, Cookies: client.Jar.Cookies(address), CertFile: s.server.CertFile, Timeout: s.opts.Timeout}, err
 }
 
-// browse opens pages until stop is called, which adds the slowest response and all errors to the result. The browser is
-// another process, because in this one a response would wait for seconds behind the simulated applications.
+// browse keeps opening console pages until `stop` is called. `stop` adds the slowest response time and all errors to
+// `res`. A child process opens the pages, because the simulated applications keep this process so busy that they would
+// add seconds to the measured times.
 func (o *operator) browse(ctx context.Context, res *report.Result) (stop func()) {
 	if o == nil {
 		return func() {}
@@ -126,8 +128,9 @@ func (o *operator) startBrowser(ctx context.Context) (finish func() ([]visit, er
 	}, cmd.Start()
 }
 
-// RunIfBrowser must be called first by a program that runs the scenarios of fleets. If a scenario has started this process
-// as a browser, it opens pages until its standard input ends, prints the results and exits.
+// RunIfBrowser returns at once, unless a scenario has started this process to simulate an operator's browser. In that
+// case, it opens console pages until standard input ends, prints the results and exits. A program that runs such
+// scenarios must call RunIfBrowser first, because they start a copy of the program as the browser.
 func RunIfBrowser() {
 	text := os.Getenv(operatorVariable)
 	if text == "" {
@@ -167,7 +170,8 @@ func runBrowser(text string) error {
 	return json.NewEncoder(os.Stdout).Encode(visits)
 }
 
-// newClient returns a client with the operator's session, for which a redirect to the login is an error.
+// newClient returns an HTTP client with the operator's session cookies. The client follows no redirects, so that a
+// redirect to the login page doesn't count as a loaded page.
 func (o *operator) newClient() (*http.Client, error) {
 	roots := x509.NewCertPool()
 	if o.CertFile != "" {
@@ -177,7 +181,7 @@ func (o *operator) newClient() (*http.Client, error) {
 		}
 		roots.AppendCertsFromPEM(certificate)
 	}
-	jar, _ := cookiejar.New(nil) // never fails
+	jar, _ := cookiejar.New(nil) // cookiejar.New never returns an error
 	jar.SetCookies(o.URL, o.Cookies)
 	return &http.Client{
 		Jar: jar, Timeout: o.Timeout, Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}},

@@ -29,7 +29,8 @@ const group = "sdk"
 // listens to all its configurations again.
 const patience = time.Minute
 
-// runLimit is the limit of all checks together. It only detects a hang, and is below the limit in scripts/sdk.sh.
+// runLimit is the timeout for all checks together. It only detects a hang, and is shorter than the timeout in
+// scripts/sdk.sh.
 const runLimit = 30 * time.Minute
 
 // timingEnabled reports whether checks of elapsed time are on. They need an idle machine, so only "make test-extended"

@@ -324,7 +324,8 @@ func (k *site) killLeaders() error {
 		if err := k.follow(r, func() bool { return r.Step >= step || r.State == "paused" }); err != nil {
 			return err
 		}
-		// On a busy machine, replacing and restarting the previous leader can take longer than a step.
+		// The rollout may already be past the expected step, because replacing and restarting the previous leader can
+		// take longer than a step on a busy machine. Being past the step is an error only if timing checks are enabled.
 		inStep := r.State == "running" && r.Step == step
 		late := r.State == "completed" || r.State == "running" && r.Step > step
 		if !inStep && (!late || timingEnabled()) {

@@ -92,13 +92,14 @@ type Result struct {
 	Paused time.Duration
 }
 
-// rule is a check with the name of its invariant.
+// rule is an invariant of the cluster: its name, and a function that finds its violations in the recorded history.
 type rule struct {
 	name string
 	find func(*indexedHistory) []string
 }
 
-// safetyRules hold on a machine of any speed. So does linearizability, which registers checks.
+// safetyRules are the invariants that a correct cluster satisfies however slow the machine is. Linearizability is such an
+// invariant too, but the function `registers` checks it separately.
 var safetyRules = []rule{
 	{"I1 no lost writes", lostWrites},
 	{"I2 total order of changes", order},
@@ -129,8 +130,9 @@ var timedRules = []rule{
 	{"S5 failing writes are reported", greenWithoutWrites},
 }
 
-// eventualRules replace the timed rules about instances if only safety is judged. Only such an episode waits for
-// the instances of all dead clients to expire.
+// eventualRules check which instances are listed at the end of a test run. They replace the timed rules about instances
+// if history.Run.SafetyOnly is set. Other runs can't use them, because those runs don't wait until the instances of all
+// dead clients have expired.
 var eventualRules = []rule{
 	{"I5 live instances are listed in the end", missingInTheEnd},
 	{"I6 dead instances expire in the end", listedInTheEnd},

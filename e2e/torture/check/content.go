@@ -246,7 +246,8 @@ func listeners(b *indexedHistory) (bad []string) {
 	return bad
 }
 
-// lateListeners checks that listeners received their last values within Limits.Notify.
+// lateListeners checks that each listener received its last value of a key in time. The deadline is Limits.Notify after
+// the key's last successful write or after the last fault, whichever is later.
 func lateListeners(b *indexedHistory) (bad []string) {
 	if len(b.Finals) == 0 {
 		return nil

@@ -145,7 +145,8 @@ func (b *indexedHistory) mayHaveMissedEnd(x *life) bool {
 	})
 }
 
-// dead checks that the instances of dead clients disappear in time.
+// The function `dead` checks that nodes stop listing an instance in time after its client has died. The time limit
+// depends on the kind of client and on how it died.
 func dead(b *indexedHistory) (bad []string) {
 	lives := b.lives()
 	reported := map[string]bool{}
@@ -193,7 +194,7 @@ func missingInTheEnd(b *indexedHistory) (bad []string) {
 	return bad
 }
 
-// listedInTheEnd checks that the final state of no node has an instance of a dead client.
+// listedInTheEnd reports each instance of a dead client that a node still lists at the end of the test run.
 func listedInTheEnd(b *indexedHistory) (bad []string) {
 	for _, x := range b.lives() {
 		for _, f := range b.Finals {

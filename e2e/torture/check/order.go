@@ -68,8 +68,10 @@ func (b *indexedHistory) reads() []*history.Op {
 func monotonic(b *indexedHistory) (bad []string) {
 	type session struct {
 		client, node, session int
-		start                 int // an idle client doesn't notice that a restart closed its connection
-		key                   string
+		// start tells the runs of the node apart. Reads before and after a restart must not count as one connection, even
+		// if an idle client hasn't noticed that the restart closed its connection.
+		start int
+		key   string
 	}
 	last := map[session]*history.Op{}
 	for _, o := range b.reads() {

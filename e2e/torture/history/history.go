@@ -44,7 +44,7 @@ type Run struct {
 	Seconds  int      `json:"seconds"`
 	Keys     []string `json:"keys"`     // configurations that all clients read and change
 	Services []string `json:"services"` // services with test instances
-	// SafetyOnly is set if no verdict may depend on elapsed time.
+	// SafetyOnly means that the checks skip all rules with time limits, so that a slow machine can't fail the test run.
 	SafetyOnly bool `json:"safetyOnly,omitempty"`
 }
 

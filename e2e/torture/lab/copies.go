@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// Snapshot is like Save, but the node may be running. Its process is frozen meanwhile, so that all files are from the
-// same moment, as in the snapshot of a disk.
+// Snapshot copies the node's data folder like Save, but the node may be running. Its process is frozen during the copy,
+// so that all files are from the same moment, as in the snapshot of a disk.
 func (n *Node) Snapshot(ctx context.Context) error {
 	n.Signal(syscall.SIGSTOP)
 	defer n.Signal(syscall.SIGCONT)
@@ -25,7 +25,8 @@ func (n *Node) Snapshot(ctx context.Context) error {
 	return n.Save()
 }
 
-// isFrozen reports whether all threads of the node have stopped. A thread finishes its current write first.
+// isFrozen reports whether all threads of the node's process have stopped after SIGSTOP. Stopping can take a while,
+// because a thread that is writing to a file finishes the write first.
 func (n *Node) isFrozen() bool {
 	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/status", n.PID())) // fails only for a bad pattern
 	for _, path := range threads {
@@ -37,7 +38,7 @@ func (n *Node) isFrozen() bool {
 	return true
 }
 
-// cloneOffset is the difference between the IDs of a clone and its original.
+// cloneOffset is added to a node's ID to get the ID of its clone: the clone of node 1 is node 11.
 const cloneOffset = 10
 
 // Clone creates a second cluster from the last snapshot of each node, without starting it. The clones have the same

@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/dbtest"
 )
 
-// statementTimeout is how long a statement of the administrator may take. It only detects hangs.
+// statementTimeout limits the SQL statements that the test runs as the database's administrator. It only detects hangs.
 const statementTimeout = time.Minute
 
 // session runs statements in one session of the administrator, which lasts until end is called.

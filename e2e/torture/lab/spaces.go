@@ -73,8 +73,8 @@ func Enter() (code int, inner bool, reason string) {
 	return 0, false, ""
 }
 
-// AwaitLoopback waits until no other run without namespaces uses the loopback addresses, and reserves them until
-// release is called.
+// AwaitLoopback waits for a file lock that reserves the loopback addresses for this test run until `release` is called.
+// Runs without Linux network namespaces need the lock, because they all use the same addresses.
 func AwaitLoopback() (release func() error, err error) {
 	path := filepath.Join(os.TempDir(), fmt.Sprintf("nacre-torture-%d.lock", os.Getuid()))
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)

@@ -13,8 +13,8 @@ import (
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
-// Application is a client of one node that records no history. Its caller judges the results.
-// An empty content stands for a configuration that doesn't exist.
+// Application is a test client that talks to one node. Unlike the other clients, it doesn't record its operations for
+// later checks, so the caller must check the results. Its methods return "" for a configuration that doesn't exist.
 type Application struct {
 	api  *api
 	grpc string
@@ -27,8 +27,8 @@ func NewApplication(l *lab.Lab, node int) *Application {
 	return &Application{api: a, grpc: l.GRPC(node)}
 }
 
-// Publish returns nil if the cluster has committed the content. The write is conditional, so an attempt that timed
-// out can't overwrite a later content.
+// Publish writes a configuration, and returns nil if the cluster has committed the content. The write is a
+// compare-and-swap, so an attempt that timed out and arrives late can't overwrite newer content.
 func (a *Application) Publish(ctx context.Context, key, content string) error {
 	current, err := a.readStrong(ctx, key)
 	if err != nil || current.Value == content {
@@ -45,7 +45,7 @@ func (a *Application) Publish(ctx context.Context, key, content string) error {
 	return nil
 }
 
-// Committed returns the content that a quorum confirms.
+// Committed returns the latest committed content of a configuration, using a read that a quorum of the nodes confirms.
 func (a *Application) Committed(ctx context.Context, key string) (string, error) {
 	o, err := a.readStrong(ctx, key)
 	return o.Value, err
@@ -88,8 +88,8 @@ func (a *Application) dial(ctx context.Context, o rpctest.Options) (*rpctest.Cli
 	return rpctest.Dial(ctx, a.grpc, o)
 }
 
-// Poll sends long polls for the keys of contents until a request fails. It passes each change to receive, which must
-// update contents.
+// Poll watches configurations with HTTP long polls until a request fails. `contents` maps each key to watch to its last
+// known content. Poll passes each change to `receive`, which must store the new content in `contents`.
 func (a *Application) Poll(ctx context.Context, contents map[string]string, receive func(key, content string)) error {
 	for {
 		changed, err := a.api.poll(ctx, slices.Sorted(maps.Keys(contents)), contents)

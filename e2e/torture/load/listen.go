@@ -28,7 +28,7 @@ func (c *client) dial(ctx context.Context, i int, o rpctest.Options) (*rpctest.C
 }
 
 const (
-	// callTimeout is the timeout of gRPC requests under load.
+	// callTimeout is the timeout for the gRPC requests of the clients that generate the test's load.
 	callTimeout = 2 * time.Second
 	// sdkTimeout is how long Nacos' SDKs wait for the answer to a gRPC request.
 	sdkTimeout = 3 * time.Second
@@ -68,8 +68,8 @@ func (c *client) watchedKeys() []string {
 	return append([]string{keys[c.home%Hot], keys[(c.home+Hot/2)%Hot]}, keys[Hot:]...)
 }
 
-// noValues records that a listener starts without values, so that the checks also notice if it misses the first
-// change of a key.
+// noValues returns the initial values of a listener, which are empty for all watched keys. It also records them in the
+// history, so that the checks notice a listener that never receives any value for a key.
 func (c *client) noValues() map[string]string {
 	values := map[string]string{}
 	for _, key := range c.watchedKeys() {
@@ -154,8 +154,8 @@ func (c *client) listen(ctx context.Context, conn *rpctest.Client, node int, val
 	return listen(ctx, conn, callTimeout, values, keys, func(key, value string) { c.learn(node, key, value, values) })
 }
 
-// listen asks the node which of the keys have changed, and passes their values to receive, which must update values.
-// It repeats this until none has changed.
+// listen asks the node over gRPC which of the keys have a different value than in the map `values`. It passes each new
+// value to `receive`, which must store it in `values`. It repeats these steps until no key differs.
 func listen(ctx context.Context, conn *rpctest.Client, timeout time.Duration, values map[string]string, keys []string, receive func(key, value string)) error {
 	for len(keys) > 0 {
 		contexts := make([]map[string]any, 0, len(keys))

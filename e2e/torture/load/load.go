@@ -30,8 +30,8 @@ type Config struct {
 	Publishers int // gRPC clients with one instance each
 	Beaters    int // HTTP heartbeat clients with one instance each
 	Watchers   int // subscribers of all services
-	// SafetyOnly paces the writes, and leaves out the clients that only rules about time need. Checks repeat their
-	// requests if the machine is too slow to answer them.
+	// SafetyOnly adapts the load to a slow machine, on which rules with time limits aren't checked. Clients write less
+	// often, the clients that only those rules need aren't started, and checks retry their failed requests.
 	SafetyOnly bool
 }
 
@@ -43,8 +43,9 @@ type World struct {
 	nodes        atomic.Pointer[[]int] // IDs of the nodes that clients use
 	lastReceived sync.Map              // subscriberID → last received MD5 or addresses
 
-	// observing is locked while a client records the instances that it received, or an event of its own instance.
-	// RecordFinalState thus compares the same records as the checks do later.
+	// observing is locked while a client records a list of instances that it received, or an event of its own instance.
+	// RecordFinalState takes the lock too, so that it decides whether clients and nodes agree from the same records that
+	// the checks later read from the history.
 	observing sync.Mutex
 	alive     map[instanceID]bool // false for the instances of dead clients
 
@@ -238,7 +239,7 @@ type known struct {
 // runSharedWrites reads and changes shared configurations on all nodes.
 func (c *client) runSharedWrites(ctx context.Context) {
 	last := map[string]known{}
-	// One in this many operations uses a key that isn't hot.
+	// Most operations compete for the first `Hot` keys. On average, one in `oneIn` operations uses one of the other keys.
 	oneIn := 100
 	if c.w.cfg.SafetyOnly {
 		oneIn = 10
@@ -284,11 +285,11 @@ func (c *client) runSharedWrites(ctx context.Context) {
 	}
 }
 
-// pace is the interval between the operations of a writer or an adder if Config.SafetyOnly is set.
+// pace is the interval between the operations of each writing client if Config.SafetyOnly is set.
 const pace = 500 * time.Millisecond
 
-// writerPause returns how long a writer waits after an operation. Paced writers all wake at the same time, so that their
-// operations still compete.
+// writerPause returns how long a writer waits after an operation. If Config.SafetyOnly is set, all writers wait until the
+// next multiple of `pace`, so that their infrequent operations still run concurrently.
 func (c *client) writerPause() time.Duration {
 	if c.w.cfg.SafetyOnly {
 		return pace - time.Duration(c.w.rec.Now())%pace
@@ -302,7 +303,9 @@ func (c *client) runOwnWrites(ctx context.Context) {
 	each := 50 * time.Millisecond
 	if c.w.cfg.SafetyOnly {
 		each = pace
-		pause(ctx, time.Duration(c.rnd.Int64N(int64(pace)))) // so that adders write between the writers' bursts
+		// Start after a random delay, so that this client's writes fall between those of the clients that change shared
+		// keys, which all write at the same moments.
+		pause(ctx, time.Duration(c.rnd.Int64N(int64(pace))))
 	}
 	for i := 0; ctx.Err() == nil; i++ {
 		begin := time.Now()
@@ -326,7 +329,9 @@ func (w *World) RecordFinalState(ctx context.Context) error {
 	var finals []*history.Final
 	interval := 300 * time.Millisecond
 	if w.cfg.SafetyOnly {
-		interval = 2 * time.Second // instances take many seconds to expire, and each comparison lists all configurations
+		// Compare the nodes less often. This mode waits many seconds for dead instances to expire, and each comparison is
+		// expensive, because it lists all configurations.
+		interval = 2 * time.Second
 	}
 	for {
 		err := w.Insist(func() (err error) {
@@ -355,11 +360,12 @@ func (w *World) RecordFinalState(ctx context.Context) error {
 	return w.recordDetails(context.Background())
 }
 
-// Hang is what each time limit is extended by if Config.SafetyOnly is set, so that only a hang exceeds it.
+// Hang is the extra time that is added to timeouts if Config.SafetyOnly is set, so that they expire only if the cluster
+// hangs, and not because the machine is slow.
 const Hang = time.Minute
 
-// Insist makes requests that a cluster must answer at once. If Config.SafetyOnly is set, it repeats them until they
-// succeed or Hang has passed.
+// Insist calls `requests` and returns its error. Normally, it makes only one attempt. If Config.SafetyOnly is set, the
+// machine may be slow, so Insist retries until the call succeeds or the duration Hang has passed.
 func (w *World) Insist(requests func() error) error {
 	for end := time.Now().Add(Hang); ; time.Sleep(200 * time.Millisecond) {
 		err := requests()

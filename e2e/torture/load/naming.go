@@ -35,7 +35,8 @@ func (c *client) recordLife(event, service, ip string, port, node int) {
 	c.w.recordLife(&history.Life{Instance: fmt.Sprintf("%s:%d", ip, port), Service: service, Client: c.id, Node: node, What: event})
 }
 
-// recordLife records an event of an instance. If the event has no time, it happens now.
+// recordLife adds an event of an instance, such as its registration, to the history, and notes whether the instance is
+// alive. An event without a time gets the current time.
 func (w *World) recordLife(l *history.Life) {
 	w.observing.Lock()
 	defer w.observing.Unlock()
@@ -239,7 +240,7 @@ func (c *client) runSubscriber(ctx context.Context, number int) {
 		if n := c.w.lab.Node(node); n != nil {
 			start = n.Starts()
 		}
-		pushed := map[string]bool{} // by service, guarded by c.w.observing
+		pushed := map[string]bool{} // the services for which a push has arrived; guarded by c.w.observing
 		note := func(service string, info []byte, isPush bool) {
 			present, err := hosts(info)
 			if err != nil {
@@ -248,7 +249,7 @@ func (c *client) runSubscriber(ctx context.Context, number int) {
 			c.w.observing.Lock()
 			defer c.w.observing.Unlock()
 			if pushed[service] && !isPush {
-				return // a push has overtaken the response to the subscription
+				return // ignore the response to the subscription, because a push that may be newer arrived first
 			}
 			pushed[service] = isPush
 			now := c.w.rec.Now()

@@ -11,10 +11,11 @@ import (
 )
 
 const (
-	// alarmTimeout is how long ready nodes may serve different contents without an alarm.
+	// alarmTimeout is how long ready nodes may serve different contents before `nacre doctor` must report the difference.
 	alarmTimeout = time.Minute
-	// steadySamples is the number of consecutive samples that must satisfy the rule. A single one could pass only
-	// because a node is still starting.
+	// steadySamples is how many times in a row the test must find that the nodes serve the same contents, or that `nacre
+	// doctor` reports the problem. A single sample could pass merely because a node with other contents is still
+	// starting.
 	steadySamples = 3
 )
 
@@ -43,14 +44,15 @@ func (e *episode) doctor(id int) ([]doctorCheck, error) {
 	return report.Checks, nil
 }
 
-// sample has the contents that each ready node serves.
+// sample maps the ID of each ready node to the contents of the configurations that the node serves, by key.
 type sample map[int]map[string]string
 
 func (s sample) agrees() bool {
 	return len(slices.CompactFunc(slices.Collect(maps.Values(s)), maps.Equal)) <= 1
 }
 
-// verify returns an error if the checks of doctor don't report what is wrong with the sample.
+// verify returns an error if the sample shows a problem that `checks`, the output of `nacre doctor`, doesn't report:
+// nodes serve different contents, or a node isn't ready.
 func (s sample) verify(checks []doctorCheck) error {
 	switch {
 	case !s.agrees() && !slices.ContainsFunc(checks, doctorCheck.reportsDifference):
@@ -61,7 +63,8 @@ func (s sample) verify(checks []doctorCheck) error {
 	return nil
 }
 
-// takeSample reads from all ready nodes, and returns an error if a problem has no alarm.
+// takeSample reads all configurations from each ready node. It returns an error if a read fails, or if `nacre doctor`
+// fails to report that nodes serve different contents or that a node isn't ready.
 func (e *episode) takeSample(ctx context.Context) (sample, error) {
 	s, ready := sample{}, e.readyNodes(ctx)
 	for _, id := range ready {
@@ -82,7 +85,8 @@ func (e *episode) takeSample(ctx context.Context) (sample, error) {
 	return s, s.verify(checks)
 }
 
-// awaitAgreementOrAlarm judges ruleSameContents, and returns the last sample.
+// awaitAgreementOrAlarm waits until all nodes are ready and serve the same contents, or `nacre doctor` reports what is
+// wrong. After a timeout, it records a violation of ruleSameContents. It returns what the ready nodes served last.
 func (e *episode) awaitAgreementOrAlarm(ctx context.Context) (last sample) {
 	e.judge(ruleSameContents, eventually(e.limit(alarmTimeout), func() (err error) {
 		for i := 0; i < steadySamples && err == nil; i++ {
@@ -94,8 +98,8 @@ func (e *episode) awaitAgreementOrAlarm(ctx context.Context) (last sample) {
 	return last
 }
 
-// awaitNoAlarm waits until doctor confirms that a healthy cluster is consistent. Without this check, an alarm that
-// never ends would satisfy ruleSameContents.
+// awaitNoAlarm waits until `nacre doctor` reports a healthy cluster as consistent. This catches a doctor that always
+// reports a difference, which would pass the rule that nodes must agree or the doctor must report it (ruleSameContents).
 func (e *episode) awaitNoAlarm(ctx context.Context) error {
 	return eventually(e.limit(alarmTimeout), func() error {
 		if err := e.awaitReady(ctx, e.lab.IDs()...); err != nil {

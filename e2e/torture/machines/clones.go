@@ -12,9 +12,11 @@ import (
 )
 
 const (
-	// cloneKey is the configuration that is only ever published on clones.
+	// cloneKey names a configuration that is published only on the cloned cluster, so it must never appear on the
+	// original nodes.
 	cloneKey = "rehearsal"
-	// rehearsalSeconds is how long the clones get writes while the originals are idle, so that the clones' logs are longer.
+	// rehearsalSeconds is how long the test writes to the cloned nodes while the original nodes are idle. The aim is to
+	// make the raft logs of the clones longer than those of the originals.
 	rehearsalSeconds = 6
 )
 
@@ -27,7 +29,8 @@ func (e *episode) cloneStopped(ctx context.Context) error {
 
 func (e *episode) cloneRunning(ctx context.Context) error { return e.clone(ctx, nil) }
 
-// clone copies all machines, and boots the clones and the stopped originals in a random order.
+// clone copies all nodes, and starts the copies and the original nodes in `stopped` in a random order. It then checks
+// that the original cluster keeps working, and receives none of the writes to the copies.
 func (e *episode) clone(ctx context.Context, stopped []int) error {
 	if err := e.snapshot(ctx, e.shuffled(e.lab.IDs())...); err != nil {
 		return err
@@ -58,7 +61,8 @@ func (e *episode) clone(ctx context.Context, stopped []int) error {
 	return nil
 }
 
-// rehearse publishes on the clones, which may refuse that. Like a supervisor, it restarts those that have exited.
+// rehearse repeatedly tries to publish a configuration on each cloned node. A refused write is no error. It restarts
+// clones that have exited, as a process supervisor would.
 func (e *episode) rehearse(ctx context.Context, clones *lab.Lab) error {
 	accepted := 0
 	for second := range rehearsalSeconds {
@@ -80,8 +84,8 @@ func (e *episode) rehearse(ctx context.Context, clones *lab.Lab) error {
 	return nil
 }
 
-// operateBesideClones restarts one original, whose clone could take its place meanwhile. All originals must work before
-// and after that.
+// operateBesideClones restarts one node of the original cluster while the cloned nodes run, to test that its clone
+// doesn't take its place. It returns an error unless all original nodes are healthy before and after the restart.
 func (e *episode) operateBesideClones(ctx context.Context) error {
 	if err := e.awaitHealthy(ctx); err != nil {
 		return err

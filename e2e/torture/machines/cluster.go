@@ -13,7 +13,8 @@ import (
 	"github.com/nacre-server/nacre/e2e/torture/load"
 )
 
-// mainKey is the configuration that exists from the start, and that each change updates.
+// mainKey names the configuration that the test publishes when it sets up the cluster, and updates in each call of
+// `change`.
 const mainKey = "main"
 
 func (e *episode) application(id int) *load.Application { return load.NewApplication(e.lab, id) }
@@ -68,7 +69,7 @@ func (e *episode) snapshot(ctx context.Context, ids ...int) error {
 	return nil
 }
 
-// rejoinEmpty empties the data folders of the nodes, and starts them again.
+// rejoinEmpty kills the nodes, empties their data folders, and starts them again.
 func (e *episode) rejoinEmpty(ids ...int) error {
 	e.cutPower(ids...)
 	for _, id := range ids {
@@ -79,7 +80,7 @@ func (e *episode) rejoinEmpty(ids ...int) error {
 	return e.boot(ids...)
 }
 
-// except returns the IDs of all other nodes.
+// except returns the IDs of the cluster's nodes that aren't in `ids`.
 func (e *episode) except(ids ...int) []int {
 	return slices.DeleteFunc(e.lab.IDs(), func(id int) bool { return slices.Contains(ids, id) })
 }
@@ -146,7 +147,7 @@ func (e *episode) awaitHealthy(ctx context.Context) error {
 	})
 }
 
-// reader is one of the methods with which an application reads a content.
+// reader is a function that reads the content of a configuration, such as the method Get or Query of load.Application.
 type reader func(ctx context.Context, key string) (string, error)
 
 // readAll reads each configuration that the episode has ever written.
@@ -162,7 +163,8 @@ func (e *episode) readAll(ctx context.Context, read reader) (map[string]string, 
 	return contents, nil
 }
 
-// publish commits a new content through a node.
+// publish writes a unique content to the configuration `key` through node `id`, and retries until the write is committed
+// or times out. It remembers the committed content for later checks.
 func (e *episode) publish(ctx context.Context, id int, key string) error {
 	e.writes++
 	content := strconv.Itoa(e.writes)
@@ -173,7 +175,7 @@ func (e *episode) publish(ctx context.Context, id int, key string) error {
 	return nil
 }
 
-// change updates mainKey through a node, and creates a number of new configurations.
+// change publishes `created` new configurations through node `id`, and then updates the configuration mainKey.
 func (e *episode) change(ctx context.Context, id, created int) error {
 	for range created {
 		if err := e.publish(ctx, id, "new-"+strconv.Itoa(e.writes+1)); err != nil {
