@@ -330,10 +330,40 @@ func shortfallsOf(a *apitypes.PromotionAnswer) (err error) {
 			left += fmt.Sprintf(" and %d more", len(t.Left)-most)
 			fallthrough
 		case left != "":
-			err = errors.Join(err, fmt.Errorf("%s: not promoted: %s; decide with --set, --include, --skip or --keep", t.Name, output.Printable(left)))
+			err = errors.Join(err, fmt.Errorf("%s: not promoted: %s; %s", t.Name, output.Printable(left), decisionAdvice(&t)))
 		}
 	}
 	return err
+}
+
+// decisionAdvice names the flags that decide the waiting keys of a target. Secrets get their own advice, because --include
+// doesn't work for them.
+func decisionAdvice(t *apitypes.PromotionTarget) string {
+	var hasPlainKey, hasSecretKey, hasSecretFile bool
+	for _, f := range t.Files {
+		for _, k := range f.Keys {
+			switch {
+			case k.Answer != "decide" || k.Decision != "":
+			case k.State == "unknown" && k.Caution == "secret":
+				hasSecretFile = true
+			case k.NeedsValue:
+				hasSecretKey = true
+			default:
+				hasPlainKey = true
+			}
+		}
+	}
+	var advice []string
+	if hasPlainKey || !hasSecretKey && !hasSecretFile {
+		advice = append(advice, "decide with --set, --include, --skip or --keep")
+	}
+	if hasSecretKey {
+		advice = append(advice, "secrets are never copied: give the target its own with --set or --from-file, or use --skip or --keep")
+	}
+	if hasSecretFile {
+		advice = append(advice, "a secret file can't be promoted: change it in the target, or use --skip FILE: or --keep FILE:")
+	}
+	return strings.Join(advice, "; ")
 }
 
 func printResults(w io.Writer, a *apitypes.PromotionAnswer) (err error) {

@@ -160,7 +160,8 @@ func TestPromoteChecksPreviewsAndNamesWhatItLeaves(t *testing.T) {
 	want(1, "--include sms.password --skip sms.url", "enter the target's value")
 	s.has("prod", "a.yaml", "x: 3\nz: 9\n")
 
-	want(1, "", "a.yaml waits", "not promoted: a.yaml:sms.password, a.yaml:sms.url")
+	want(1, "", "a.yaml waits", "not promoted: a.yaml:sms.password, a.yaml:sms.url; decide with --set, --include", "secrets are never copied")
+	want(1, "--include sms.url", "not promoted: a.yaml:sms.password; secrets are never copied")
 	want(1, "--key x --key sms", "a.yaml waits")
 	s.has("prod", "a.yaml", "x: 3\nz: 9\n")
 	want(0, "--skip sms", "published 1 configuration")
@@ -231,6 +232,8 @@ func TestPromoteFilesThatAreNewSecretOrWithoutKeys(t *testing.T) {
 	s.do("put -n prod key.pem --content one --tag secret, put -n test key.pem --content two --tag secret, put -n test key.pem --content three")
 	want(4, "--check", "the content is secret")
 	want(1, "--include key.pem:", "can't be promoted")
+	want(1, "", "not promoted: key.pem; a secret file can't be promoted")
+	want(0, "--skip key.pem:")
 	want(0, "--keep key.pem:")
 	want(0, "--check")
 	want(0, "--unkeep key.pem:")
