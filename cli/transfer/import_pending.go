@@ -20,7 +20,10 @@ func (r *importer) showPending() {
 	for _, to := range r.next {
 		var a apitypes.PromotionAnswer
 		err := r.server.Get(r.env.Context(), "/promotions", url.Values{"from": {r.Namespace}, "to": {to}}, &a)
-		if err != nil || len(a.Targets) != 1 {
+		if err == nil && len(a.Targets) != 1 {
+			err = fmt.Errorf("the server compared %d stages instead of one", len(a.Targets))
+		}
+		if err != nil {
 			r.server.Warn(fmt.Sprintf("pending changes for %s are unknown: %v", to, err))
 			continue
 		}
