@@ -196,7 +196,7 @@ func (m *memberManager) ask(ctx context.Context, id string, upTo *position) (ans
 	if err != nil {
 		return answer, err
 	}
-	b, err := m.node.cfg.Cluster.Peers.Call(ctx, id, methodSeen, body)
+	b, err := m.node.cfg.Cluster.Peers.Call(ctx, id, methodAdmission, body)
 	if err != nil {
 		return answer, err
 	}
@@ -231,8 +231,8 @@ func (n *Node) isAdmitted() bool {
 	}
 }
 
-// serveSeen answers the admission request of a starting node with the write counts and the log position that this node knows.
-func (m *memberManager) serveSeen(_ context.Context, from string, body []byte) ([]byte, error) {
+// serveAdmission answers the admission request of a starting node with the write counts and the log position that this node knows.
+func (m *memberManager) serveAdmission(_ context.Context, from string, body []byte) ([]byte, error) {
 	n := m.node
 	if err := n.Diverged(); err != nil {
 		return nil, err

@@ -118,8 +118,8 @@ func TestOlderCopyHasNoRaftConnectionsUntilMembersAnswer(t *testing.T) {
 	died := make(chan error, 1)
 	c.adjust = func(cfg *Config) { cfg.Fatal = func(err error) { died <- err } }
 	old := c.start(older)
-	asked := c.network.count(methodSeen)
-	await.True(t, "it has asked ten more times", func() bool { return c.network.count(methodSeen) >= asked+20 })
+	asked := c.network.count(methodAdmission)
+	await.True(t, "it has asked ten more times", func() bool { return c.network.count(methodAdmission) >= asked+20 })
 	if leader := old.Leader(); leader != "" {
 		t.Errorf("it follows %s", leader)
 	}

@@ -45,16 +45,16 @@ func (c *Cluster) validate() error {
 
 // Names of the methods that nodes call on each other.
 const (
-	methodApply    = "replica/apply"
-	methodIndex    = "replica/index"
-	methodTerm     = "replica/term"
-	methodState    = "replica/state"
-	methodSeen     = "replica/seen"
-	methodSnapshot = "replica/snapshot"
-	methodJoin     = "replica/join"
-	methodRemove   = "replica/remove"
-	methodTransfer = "replica/transfer"
-	methodServers  = "replica/servers"
+	methodApply     = "replica/apply"
+	methodIndex     = "replica/index"
+	methodTerm      = "replica/term"
+	methodState     = "replica/state"
+	methodAdmission = "replica/seen"
+	methodSnapshot  = "replica/snapshot"
+	methodJoin      = "replica/join"
+	methodRemove    = "replica/remove"
+	methodTransfer  = "replica/transfer"
+	methodServers   = "replica/servers"
 )
 
 const (
@@ -141,16 +141,16 @@ func newClusterID() string {
 // Handlers returns the methods that other nodes can call on this one, by name.
 func (n *Node) Handlers() map[string]Handler {
 	return map[string]Handler{
-		methodApply:    n.serveApply,
-		methodIndex:    n.reads.serveIndex,
-		methodTerm:     n.reads.serveTerm,
-		methodState:    n.members.serveState,
-		methodSeen:     n.members.serveSeen,
-		methodSnapshot: n.incoming.serveSnapshot,
-		methodJoin:     n.members.serveJoin,
-		methodRemove:   n.members.serveRemove,
-		methodTransfer: n.members.serveTransfer,
-		methodServers:  n.members.serveServers,
+		methodApply:     n.serveApply,
+		methodIndex:     n.reads.serveIndex,
+		methodTerm:      n.reads.serveTerm,
+		methodState:     n.members.serveState,
+		methodAdmission: n.members.serveAdmission,
+		methodSnapshot:  n.incoming.serveSnapshot,
+		methodJoin:      n.members.serveJoin,
+		methodRemove:    n.members.serveRemove,
+		methodTransfer:  n.members.serveTransfer,
+		methodServers:   n.members.serveServers,
 	}
 }
 

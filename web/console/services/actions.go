@@ -81,11 +81,11 @@ func (v *view) servingText(count int) string {
 
 // override contains the values an operator sets for an instance. A nil field keeps the registered value.
 type override struct {
-	enabled  *bool
-	weight   *float64
-	metadata naming.Metadata
-	drain    *naming.Drain
-	less     bool // the override expires soon after the instance is removed
+	enabled   *bool
+	weight    *float64
+	metadata  naming.Metadata
+	drain     *naming.Drain
+	temporary bool // the override expires soon after the instance is removed
 }
 
 func overrideOf(o *naming.Override) override {
@@ -102,7 +102,7 @@ func (v *instanceView) setOverride(id naming.InstanceID, want override, stopDrai
 		return nil
 	}
 	return v.writer.SetOverride(v.Ctx.UserContext(), id, naming.Patch{
-		Exact: true, StopDrain: stopDrain, Enabled: want.enabled, Weight: want.weight, Metadata: want.metadata, Drain: want.drain, Temporary: want.less,
+		Exact: true, StopDrain: stopDrain, Enabled: want.enabled, Weight: want.weight, Metadata: want.metadata, Drain: want.drain, Temporary: want.temporary,
 	})
 }
 
@@ -177,7 +177,7 @@ func (v *instanceView) undo() error {
 		if len(wrong) > 0 {
 			return fault.New(fault.Invalid, "invalid form data")
 		}
-		want.less = q.Has("brief")
+		want.temporary = q.Has("brief")
 		if want.drain, err = parseDrain(q.Get("drain")); err != nil {
 			return err
 		}
@@ -424,10 +424,10 @@ func (v *instanceView) apply(id naming.InstanceID, do string, over, wait time.Du
 // new override makes it online.
 func (v *instanceView) takeOnline(id naming.InstanceID) error {
 	want := overrideOf(v.reader.Override(id))
-	want.enabled, want.less = nil, true
+	want.enabled, want.temporary = nil, true
 	if own := v.reader.Registered(id); own != nil && !own.Enabled {
 		on := true
-		want.enabled, want.less = &on, false
+		want.enabled, want.temporary = &on, false
 	}
 	return v.setOverride(id, want, true)
 }

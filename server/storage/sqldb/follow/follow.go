@@ -195,12 +195,12 @@ func (n *Node) begin(ctx context.Context) error {
 			n.probe(ctx)
 		}
 		n.loaded.Store(true)
-		n.judge(&n.health.reading, nil)
+		n.setHealth(&n.health.reading, nil)
 		close(n.ready)
 		return nil
 	}
 	if !refused(err) {
-		n.judge(&n.health.reading, err)
+		n.setHealth(&n.health.reading, err)
 	}
 	return err
 }
@@ -524,7 +524,7 @@ func (n *Node) tail(ctx context.Context) error {
 				return fmt.Errorf("open database: %w", err)
 			}
 		} else if err := n.look(ctx); ctx.Err() == nil {
-			n.judge(&n.health.reading, n.saveIfLost(ctx, err))
+			n.setHealth(&n.health.reading, n.saveIfLost(ctx, err))
 			if errors.Is(err, errSilent) {
 				n.silence.begin(n.Ready())
 			}

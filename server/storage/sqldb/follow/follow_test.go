@@ -312,10 +312,10 @@ func TestNodeIsBehindOnlyWhileNewerPeerIsReady(t *testing.T) {
 	defer watching.Wait()
 	defer stop()
 	down := fault.New(fault.Unavailable, "down")
-	b.judge(&b.health.reading, down)
+	b.setHealth(&b.health.reading, down)
 	mustPublish(t, a, "new")
 	await.True(t, "the node yields to its peer", b.Behind)
-	a.judge(&a.health.reading, down)
+	a.setHealth(&a.health.reading, down)
 	await.True(t, "the node serves, as no other does", func() bool { return !b.Behind() })
 }
 

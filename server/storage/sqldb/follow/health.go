@@ -52,9 +52,9 @@ func (h *health) why(loaded bool) string {
 	return why
 }
 
-// judge stores the result of a read or a check in one field of n.health, and then updates whether the node reports the
+// setHealth stores the result of a read or a check in one field of n.health, and then updates whether the node reports the
 // database as available.
-func (n *Node) judge(field *error, err error) {
+func (n *Node) setHealth(field *error, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	*field = err
@@ -117,7 +117,7 @@ func (n *Node) check(ctx context.Context) {
 	defer cancel()
 	problem, err := n.db.Load().Check(ctx)
 	if err == nil {
-		n.judge(&n.health.contents, n.saveIfLost(ctx, problem))
+		n.setHealth(&n.health.contents, n.saveIfLost(ctx, problem))
 	}
 	if err == nil && problem == nil {
 		err = n.verifyRescueFiles(ctx)
