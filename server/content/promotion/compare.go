@@ -316,9 +316,14 @@ func findBlocked(keys []*key) {
 }
 
 // sectionsOf returns the names of the sections that contain a key, outermost first: a and a.b for the key a.b.c.
+// Unlike in format.KeyPath, only a dot outside brackets ends a section: a[b.c].d is in the section a[b.c].
 func sectionsOf(name string) (sections []string) {
-	for i := range len(name) {
-		if name[i] == '.' {
+	inBrackets := false
+	for i, c := range name {
+		switch {
+		case c == '[' || c == ']':
+			inBrackets = c == '['
+		case c == '.' && !inBrackets:
 			sections = append(sections, name[:i])
 		}
 	}

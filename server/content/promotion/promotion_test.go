@@ -268,6 +268,13 @@ func TestSectionIsTheOutermostThatTheTargetLacks(t *testing.T) {
 	}
 }
 
+func TestDotInBracketsEndsNoSection(t *testing.T) {
+	list := Compare(play(format.Properties, "S:a=1", "T:a=1", "S:a=1\nlimits[shop.example].rate=5"))
+	if len(list) != 1 || list[0].Section != "limits[shop.example]" {
+		t.Errorf("got %+v, want one key in the section limits[shop.example]", list)
+	}
+}
+
 // TestCarry promotes all that is pending, and compares the bytes.
 func TestCarry(t *testing.T) {
 	for _, c := range []struct {
