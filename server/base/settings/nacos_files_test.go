@@ -63,6 +63,10 @@ func TestMountedSettingsOfNacos(t *testing.T) {
 		"Oracle":              {file: main, content: "spring.sql.init.platform=oracle", refusal: "not supported"},
 		"folder":              {file: main + "/x", refusal: "can't read"},
 		"YAML":                {file: "conf/application.yml", content: "db: {}", refusal: "only application.properties"},
+		"LDAP passwords that differ in case": {
+			file: main, content: "nacos.core.auth.system.type=ldap\nnacos.core.auth.ldap.url=ldap://directory\nnacos.core.auth.ldap.password=Hunter2",
+			env: "JAVA_OPT=-Dnacos.core.auth.ldap.password=hunter2", refusal: "two settings disagree",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			home := t.TempDir()

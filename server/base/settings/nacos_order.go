@@ -51,8 +51,11 @@ var (
 )
 
 // normalize converts a value of the setting to a form in which equivalent values are equal. For example, the context
-// paths "/nacos/" and "nacos" both become "nacos".
+// paths "/nacos/" and "nacos" both become "nacos". Passwords must match exactly.
 func (s nacosSetting) normalize(value string) string {
+	if s.secret {
+		return value
+	}
 	switch s.own {
 	case "context-path":
 		return strings.Trim(value, "/")
