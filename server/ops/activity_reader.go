@@ -118,9 +118,10 @@ func (r *ActivityRow) IsPlanned() bool {
 	}
 }
 
-// Place returns the namespace and group that a row is about. For a deployment, the group is "". Both results are "" if the
-// row combines many services or applications without being a deployment, is about a cluster node, or has actions in
-// several namespaces.
+// Place returns the namespace and group that a row is about. For a deployment, the group is "". Both results are "" if
+// the row combines many services or applications without being a deployment, is about a cluster node, or has actions in
+// several namespaces. For a row with several changes or operations, it returns the namespace and group of the first
+// one.
 func (r *ActivityRow) Place() (namespace, group string) {
 	switch {
 	case r.Changes != nil:

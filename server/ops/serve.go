@@ -99,9 +99,11 @@ func (o Configs) CheckRead(namespace, dataID, group string) string {
 
 var errNoneReadable = fault.New(fault.Denied, "permission denied: none of the configurations may be read").WithCode(auth.CodeMayNot)
 
-// listen subscribes to the configurations that the caller may read, and returns the indexes in ws of those that have changed. It skips
-// forbidden configurations, so that one missing permission doesn't stop all notifications, and fails only if all are forbidden. It also
-// skips invalid names, which can never have a content, because Dubbo listens for data IDs with commas and asterisks.
+// listen subscribes to the configurations that the caller may read, and returns the indexes in ws of those that have
+// changed. It skips forbidden configurations, so that one missing permission doesn't stop all notifications. It also
+// skips invalid names, because Dubbo listens for data IDs with commas and asterisks. It fails if all configurations are
+// forbidden or if `subscribe` fails. It returns auth.ErrMustWait if a request that must not block would have to wait
+// for the latest permissions.
 func listen(c Caller, ws []delivery.Watch, subscribe func([]delivery.Watch) ([]int, error)) ([]int, error) {
 	if !slices.ContainsFunc(ws, func(w delivery.Watch) bool { return !c.reads(w.Key) }) {
 		for _, w := range ws {

@@ -44,15 +44,15 @@ type Texts struct {
 	Expired                        string
 	LostClients                    string // lost, before
 
-	Burst, BurstAtLeast, MoreKeys                       string // number, duration; number; number
-	WeightChanged, MetadataChanged                      string // before, after; nothing
-	New                                                 string // number
+	Burst, BurstAtLeast, MoreKeys                       string // placeholders: a count; Burst also has a duration
+	WeightChanged, MetadataChanged                      string // placeholders of WeightChanged: old weight, new weight
+	New                                                 string // placeholder: number
 	Wall, LeaveWall, NoListener                         string
 	DownNow                                             string
 	NoMatch, OnlyNames, Closed                          string
-	Cause                                               string // configuration, author, time
+	Cause                                               string // placeholders: configuration, author, time
 	DownAndUp, UpAndDown, StoppedAndUp, ClientsBothWays string
-	HealthyLevel, ConnectedLevel                        string // numbers
+	HealthyLevel, ConnectedLevel                        string // placeholders: numbers
 
 	Weekdays                                                              [7]string
 	Date, DateWithYear, ShortDate                                         string // layouts of package time

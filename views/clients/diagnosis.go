@@ -21,7 +21,7 @@ type Diagnosis struct {
 	UserRefused                               string // user, address, reason
 	RegistrationRefused, FixNetwork           string
 	OutsideNetworks                           string // address, namespace
-	InstanceRefused                           string // service, address, reason
+	InstanceRefused                           string // placeholders: service, address, reason
 	FixInstance, FixOldSDK                    string
 	OtherName                                 string // wanted, found
 	OtherGroup, OtherNamespace                string // wanted and its place, found and its place
@@ -31,8 +31,8 @@ type Diagnosis struct {
 	ViewUser, ViewConfig                      string
 
 	NoProvider, ViewService                               string
-	NoInstances, NoneUsable                               string // service, its place
-	CalledInVain                                          string // services
+	NoInstances, NoneUsable                               string // placeholders: service, its namespace and group
+	CalledInVain                                          string // placeholder: services
 	Unreachable, FixUnusable, FixProvider                 string
 	OtherService                                          string // wanted and its place, found and its place
 	OtherCluster                                          string // service, wanted, found

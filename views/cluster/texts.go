@@ -6,7 +6,7 @@ import "github.com/nacre-server/nacre/views/i18n"
 // their values.
 type Texts struct {
 	Title                                   string
-	ClientsCounted                          string // time
+	ClientsCounted                          string // placeholder: time
 	Nodes, Node, ThisNode                   string
 	ID, Addresses, State                    string
 	Leader, Follower, Candidate, Starting   string

@@ -12,7 +12,7 @@ type Texts struct {
 	Undone, OnlyIn                            string // target
 	More, MoreFiles, Keys, Files              string // number
 	MoreChoices                               string
-	MoreStages                                string // number
+	MoreStages                                string // placeholder: number
 	Incident, NoIncident                      string
 	NewFile, Content, Removed, Added          string
 	DeletedIn                                 string // target
@@ -21,8 +21,8 @@ type Texts struct {
 
 	PromoteChange, PromoteAgain, PromoteAllAgain      string
 	Promote, PromoteMore, PromoteAll, PromoteSelected string
-	KeepOut                                           string // target, data ID
-	PromoteTo, Keep, KeptDone                         string // target
+	KeepOut                                           string // placeholders: target stage, data ID
+	PromoteTo, Keep, KeptDone                         string // placeholder: name of the target stage
 	Unkeep, UnkeptDone                                string
 
 	NoticeNext, NoticePrevious string // stage
@@ -42,15 +42,15 @@ type Texts struct {
 	Promoted                            string // number, target
 
 	Decisions, Ready, Leave         string
-	OpenDecisions                   string // open, all
-	Left, WillPublish, WillRequest  string // number
-	Waiting, Refused                string // number, names
+	OpenDecisions                   string // placeholders: number of open decisions, number of all decisions
+	Left, WillPublish, WillRequest  string // placeholder: number
+	Waiting, Refused                string // placeholders: number, names
 	Include, Skip, KeepValue        string
 	IncludeHint, SkipHint, KeepHint string
-	LeftChanges                     string // source
-	Together                        string // keys
+	LeftChanges                     string // placeholder: name of the source stage
+	Together                        string // placeholder: keys
 	NewSection, KeptOnly            string
-	AddedItems                      string // items
+	AddedItems                      string // placeholder: items
 	Notes                           ChoiceTexts
 
 	Tab, Key, KeyFilter, AllKeys, Differences string
@@ -85,9 +85,9 @@ type ChoiceTexts struct {
 	NotImported                                               string
 	Invalid, Conflict, List, Ambiguous, NoBase, Reversal      string
 	ConflictBy                                                string // target, user, time
-	Moved, Respelled                                          string // old key
+	Moved, Respelled                                          string // placeholder: old key
 	Partial, Old, SecretChanged, Failed                       string
-	Partners, InTheWay                                        string // keys
+	Partners, InTheWay                                        string // placeholder: keys
 }
 
 var texts = i18n.Add(&english, &chinese)

@@ -9,7 +9,7 @@ type Texts struct {
 	// These texts form the headline of the home page and the details below it. The colored beginning of a headline, such
 	// as "2 applications are failing", has no period, because the page appends either " after one change." or ".".
 	Failing, HaveFailing, Open, MoreOpen, Problems, Delivering string // number
-	AllOnline, Online, Offline, Unchecked                      string // number
+	AllOnline, Online, Offline, Unchecked                      string // placeholder: number
 	Instances, Nodes, Received, NoClients                      string // number
 	InstancesFailing, InstancesOffline                         string // two numbers
 	OpenIn                                                     string // number, namespaces

@@ -9,10 +9,10 @@ type Texts struct {
 	Name, ID, Configs                 string
 	New, NewButton                    string
 	NewText, NewWithConfig            string
-	Total, Order                      string // number of namespaces; names of the stages
+	Total, Order                      string // placeholders: number of namespaces in the first text, names of the stages in the second
 	Previous, Applications, Writers   string
 	OfConfigs, OfServices             string
-	You, Administrators, Partly       string // Partly: user
+	You, Administrators, Partly       string // placeholder of Partly: user name
 	ViewOnly, NoLogins                string
 	NameHint, IDHint                  string
 	Production, ProductionText        string

@@ -41,7 +41,7 @@ type Texts struct {
 	Delivered, Pending, Failed         string
 	Attempts                           string // number of attempts, duration
 	NextAttempt                        string // duration
-	Reason                             string // the error text of the server or the receiver
+	Reason                             string // placeholder: the error text of the server or the receiver
 	Test, Retry                        string
 	TestQueued                         string // name
 	RetryQueued                        string

@@ -56,25 +56,25 @@ type Suspect struct {
 
 // IncidentTexts contains the texts of an incident's card. Comments list the values of placeholders.
 type IncidentTexts struct {
-	Count, Others, Instances, Clients, All        string // number
+	Count, Others, Instances, Clients, All        string // placeholder: number
 	LikelyCause, NoCause, CauseUnknown            string
 	HiddenCause, HistoryFailed, Early             string
-	Changed, Created, Deleted                     string // user, Data ID
-	LastChange                                    string // Data ID, duration
-	Earlier                                       string // duration
-	InSteps                                       string // duration, duration
-	UndoneInVain                                  string // Data ID
+	Changed, Created, Deleted                     string // placeholders: user, Data ID
+	LastChange                                    string // placeholders: Data ID, duration
+	Earlier                                       string // placeholder: duration
+	InSteps                                       string // placeholders: duration, duration
+	UndoneInVain                                  string // placeholder: Data ID
 	ReachedCanary                                 string
 	MayNeedRestart                                string
-	Undone, ChangedAgain                          string // user
-	Delivered                                     string // number, number
-	Suspects                                      string // number
-	Suspected                                     string // Data IDs
+	Undone, ChangedAgain                          string // placeholder: user
+	Delivered                                     string // placeholders: number, number
+	Suspects                                      string // placeholder: number
+	Suspected                                     string // placeholder: Data IDs
 	SinceLastStart, BeforeFailure, HiddenSuspects string
 	Before, WereHealthy, WereRunning              string
 	TheChange, Published, Received                string
-	Failed                                        string // number, duration
-	In, InAndCannotStart                          string // names
+	Failed                                        string // placeholders: number, duration
+	In, InAndCannotStart                          string // placeholder: names
 }
 
 var incidentTexts = i18n.Add(&IncidentTexts{

@@ -16,7 +16,7 @@ type EvidenceTexts struct {
 	Together                            string // responses, failed ones, usual failed ones, usual responses
 	Queried, Starts, Logging, AddedKeys string // number
 	Rivals, Missing                     string // names
-	Moved, NoMetrics                    string // addresses
+	Moved, NoMetrics                    string // placeholder: addresses
 	Uncompared, Uncounted, NotStarted   string
 	NoStart, Untested, AwaitStart       string
 	WaitsForStart, OnlyStarted, Skipped string

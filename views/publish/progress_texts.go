@@ -17,7 +17,7 @@ type ProgressTexts struct {
 	Keep                                                        string // number, addresses
 	More                                                        string // number
 	Kept                                                        string // data ID, keys
-	KeptAfterDeletion                                           string // data ID, addresses, keys
+	KeptAfterDeletion                                           string // placeholders: data ID, addresses, keys
 	SetValue                                                    string
 	CannotRun, Missed, Server                                   string
 	Stages                                                      StageNames

@@ -15,9 +15,9 @@ type Texts struct {
 	Revision, EarlierRevision, Canary                               string
 	Promote, PromoteKeys, PendingKeys, HotFix, PendingUnknown       string
 	Missing, Unpublished, MoreFiles, MoreStages                     string
-	NothingSince                                                    string // time
-	WhyUnknown                                                      string // names, sentence
-	ServicesOf, Edit, Service, Group                                string // name
+	NothingSince                                                    string // placeholder: time
+	WhyUnknown                                                      string // placeholders: names, sentence
+	ServicesOf, Edit, Service, Group                                string // placeholder: name
 	// Sentence is the template that turns a phrase into a sentence, by adding the language's period.
 	Sentence string
 }

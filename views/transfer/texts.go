@@ -21,7 +21,7 @@ type Texts struct {
 	Import, Nothing                              string
 	DoneTitle, DoneText                          string // DoneText: number of configurations, file, namespace
 	Pending, PendingUnknown                      string // source, target; Pending also has the number
-	Absent                                       string // data IDs
+	Absent                                       string // placeholder: data IDs
 	StageHint                                    string
 	Skipped, Failed, Existing                    string
 	DumpText, BadDump, Namespace, MoreNamespaces string

@@ -59,8 +59,8 @@ func cutExtension(dataID string) (name, extension string) {
 var inheriting = strings.Fields("dev develop development local test testing ci int integration sit qa uat stage staging pre preprod " +
 	"prod prd production live demo")
 
-// BaseOf returns the configuration that Spring loads before a profile's file, such as app.yml for app-dev.yml. A suffix
-// that equals the ID of the file's namespace also counts as a profile.
+// BaseOf returns the configuration that Spring loads before a profile's file, such as app.yml for app-dev.yml. Only the
+// names in `inheriting` and the ID of the file's namespace count as profiles.
 func BaseOf(k resource.ConfigKey) (base resource.ConfigKey, ok bool) {
 	name, extension := cutExtension(k.DataID)
 	for _, word := range append([]string{k.Namespace}, inheriting...) {

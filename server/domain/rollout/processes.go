@@ -18,7 +18,8 @@ type processes struct {
 	groups Groups
 	// contentMs is when the canary got its content, or when a user last resumed the rollout.
 	contentMs int64
-	// interrupted means that this node hasn't watched the step from its beginning, for example after a change of the leader.
+	// interrupted means that the observation of the step was restarted, because this node took over the rollout, or
+	// because another node stopped or resumed responding.
 	interrupted bool
 
 	// last is the time of the last observation.

@@ -7,8 +7,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/health"
 )
 
-// judge decides from the latest observation whether the rollout must roll back, pause or advance. It returns that event, or nil if nothing
-// must happen. `last` is the rollout's latest event.
+// judge decides from the latest observation whether the rollout must roll back, pause, resume or advance. It returns
+// that event, or nil if nothing needs to happen. `last` is the rollout's latest event.
 func (w *Watch) judge(c *Observation, last *Event, now time.Time) *Event {
 	s := w.survey(now, w.end())
 	starts := w.starts(c)

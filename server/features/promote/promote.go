@@ -55,8 +55,10 @@ func (f *FileDifferences) pathOf(name string) format.KeyPath {
 // fileChoices are the choices for one file.
 type fileChoices struct {
 	// own has the choices for single keys, by the key's ID. The choice for the whole file is stored under "".
-	own      map[string]Choice
-	sections map[string][]Choice       // the choices that name a section, by their key's ID ("" for a whole section)
+	own map[string]Choice
+	// sections has the choices whose Section is set, by Choice.ID. A choice stored under "" applies to every key in its
+	// section. A choice that has both a section and an ID applies only to the key with that ID.
+	sections map[string][]Choice
 	paths    map[string]format.KeyPath // the parsed path of each chosen section, by its name
 }
 

@@ -101,7 +101,8 @@ type DB struct {
 	namespaces *storage.Table[namespace.Namespace]
 	// seen is the highest revision seen so far.
 	seen atomic.Uint64
-	// readOnly is true if MySQL's variable read_only was on when it was last read. Writes are then refused with errReadOnly.
+	// readOnly is true if MySQL's variable read_only was on when it was last read. Schema changes are then refused, and
+	// repairs are skipped. An ordinary write reads the variable again, and fails with errReadOnly if it is on.
 	readOnly atomic.Bool
 	// clockAhead is how many seconds the database's clock was ahead of this machine's clock at the last check.
 	clockAhead atomic.Int64

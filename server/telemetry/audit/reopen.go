@@ -42,7 +42,7 @@ func (w *writer) checkPath() {
 		return
 	}
 	w.sync()
-	// An error of Close is ignored, because the file has just been synced.
+	// An error of Close is ignored, because sync has already flushed the file or logged its failure.
 	_ = w.file.Close()
 	w.file = nil
 	w.unclean = false

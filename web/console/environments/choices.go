@@ -102,8 +102,9 @@ func isLeftNewFile(file *promote.FileDifferences) bool {
 	return file.Target == nil && !isQuestion && !slices.ContainsFunc(file.Keys, func(k promote.KeyDifference) bool { return k.IsOpen() })
 }
 
-// choiceOf returns the decision and the value that the user has entered for one key. Typing a value counts as including
-// the key. The decision is empty if the user has entered nothing.
+// choiceOf returns the decision and the value that the user has entered for one key. Changing the proposed value
+// without choosing a decision counts as including the key. With Skip or Keep, the value is ignored. The decision is
+// empty if the user has entered nothing.
 func (f *choiceForm) choiceOf(id string, file *promote.FileDifferences, k *promote.KeyDifference) promote.Choice {
 	choice := promote.Choice{File: file.Source.Key, ID: k.ID, Decision: f.answer(id)}
 	typed := f.typed(id, file, k)

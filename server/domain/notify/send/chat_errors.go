@@ -10,8 +10,9 @@ import (
 	"github.com/nacre-server/nacre/server/domain/notify"
 )
 
-// contentCodes are the error codes with which a chat service refuses the content of a message, so that a retry can't succeed. Other errors,
-// such as a wrong key or a rate limit, don't depend on the message and may go away, so the message is retried.
+// contentCodes are the error codes with which a chat service refuses the content of a message, so that a retry can't
+// succeed. Other codes, such as for a wrong key or a rate limit, are retried, except for dingTalkSecurity if it reports
+// a missing keyword.
 var contentCodes = map[notify.Kind][]int{
 	// DingTalk's codes mean, in order: unsafe link, unsuitable text, unsuitable picture, unsuitable content, message too
 	// long.
