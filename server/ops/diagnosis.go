@@ -131,7 +131,8 @@ type ServiceMatch struct {
 	Unusable bool
 }
 
-// AppUsage is what the clients of an application subscribe to.
+// AppUsage has an application's clients, the configurations that they subscribe to, and the subscribed services that
+// have no usable provider.
 type AppUsage struct {
 	Name    string
 	Clients []*Process

@@ -53,8 +53,8 @@ type Proposal struct {
 	Destinations []components.Option
 	Inputs       []components.Field
 	// Options are checkboxes below the review's input fields. Choices renders any other form fields that affect what is
-	// published. A page that uses either must set Live, which updates the review as the user fills in the form. A page
-	// that uses Choices must also set Tally, the summary beside the submit button.
+	// published. Set Live to update the review when the user changes these fields, and Tally to summarize the choices
+	// beside the submit button.
 	Options []components.Check
 	Choices templ.Component
 	// Tally is shown beside the submit button, and sums up the effect of the user's choices. Its element must have the ID

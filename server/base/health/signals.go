@@ -34,8 +34,8 @@ const (
 	retryGap = 15 * time.Second
 )
 
-// margins has, for each signal, the smallest absolute increase of its rate that counts as a rise. The margin of Slower is
-// in milliseconds.
+// margins has, for each signal, the minimum absolute increase that a rate needs to count as a rise. Signal.exceeds has
+// the further conditions. The margin of Slower is in milliseconds.
 var margins = map[Signal]float64{ServerErrors: 0.001, LoggedErrors: 0.001, ClientErrors: 0.005, Slower: 20, Redirects: 0.1, LoggedWarnings: 0.1}
 
 // strength grades the evidence that a rate, such as the share of 5xx, has risen in the canary.

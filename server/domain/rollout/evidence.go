@@ -18,7 +18,8 @@ type Evidence struct {
 	// Results has the comparisons of request metrics that caused the event. If the event is a passed step, it has the comparisons of all
 	// applications.
 	Results []Result `json:"results,omitzero"`
-	// Canary, Usual and Logging are only set in events that earlier versions of Nacre stored. Results has replaced them.
+	// Canary, Usual and Logging are what earlier versions of Nacre store instead of Results. This version stores Canary
+	// and Usual, too, as long as the cluster has a node that can't read Results; see evidenceAt.
 	Canary  health.Counts `json:"canary,omitzero"`
 	Usual   health.Counts `json:"usual,omitzero"`
 	Logging int           `json:"logging,omitzero"`

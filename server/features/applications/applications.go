@@ -17,7 +17,9 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 )
 
-// Application groups the clients that report the same application name. All clients without a name form the application "".
+// Application groups the clients that have the same application name. If a client reports no name, process.Group infers
+// one, for example from the service that the client registers. Clients whose name can't be inferred form the
+// application "".
 type Application struct {
 	Name    string
 	Clients []*ops.Process

@@ -270,7 +270,9 @@ func (s *stageComparison) sinceMs(pairs []ops.FilePair) int64 {
 // incidents if no difference has a known change.
 func (s *stageComparison) markIncidents(ctx context.Context, d *Differences) (err error) {
 	most := ops.MaxStageIncidents
-	if s.Quick { // A quick query shows only the newest changes, so fewer incidents are enough.
+	if s.Quick {
+		// A quick query reads fewer incidents to save time. Older changes are still returned, but may not be marked
+		// with their incidents.
 		most = ops.MaxStageIncidents / 5
 	}
 	incidents := make(map[string]*ops.StageIncidents) // by namespace, because a change can belong to the source or to the target

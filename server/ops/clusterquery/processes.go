@@ -26,7 +26,9 @@ const (
 	rankListens
 )
 
-// placement is the node and the rank of a connection, which decide where its process is counted. The zero value has the lowest rank.
+// placement has a connection's node and its rank, such as rankListens, which depends on what the connection is used
+// for. A process with several connections is counted on the node of its highest-ranking connection. The zero value
+// ranks below every connection.
 type placement struct {
 	rank    int
 	node    string
