@@ -201,6 +201,11 @@ func (c *completion) value(v *kong.Value, placeholder, prefix, current string) {
 	if v.Flag != nil {
 		kind = cmp.Or(kind, flagNames[v.Name])
 	}
+	// In a list such as --to a,b, only the last item is completed.
+	if v.Flag != nil && v.IsSlice() && v.Tag.Sep == ',' {
+		start := strings.LastIndexByte(current, ',') + 1
+		prefix, current = prefix+current[:start], current[start:]
+	}
 	switch {
 	case kind != "":
 		words = c.names(kind, current)
@@ -238,7 +243,12 @@ func (c *completion) names(kind, current string) []string {
 	case "key=value":
 		return c.keyNames(ctx, server, "=")
 	case "differing-key":
-		return c.differingKeys(ctx, server, current)
+		return c.differingKeys(ctx, server, current, "")
+	case "differing-key=value":
+		if strings.Contains(current, "=") {
+			return nil // The value may be a secret, so it must not be sent as the name of a file.
+		}
+		return c.differingKeys(ctx, server, current, "=")
 	case "stage":
 		if shared, _, ok := strings.Cut(current, "/"); ok {
 			return stagesIn(ctx, server, shared)
@@ -297,8 +307,8 @@ func (c *completion) keyNames(ctx context.Context, server *client.Client, suffix
 }
 
 // differingKeys returns the keys that differ between the stages of a promotion. If the current word starts with "FILE:", it
-// returns only the keys of that file, with the same prefix.
-func (c *completion) differingKeys(ctx context.Context, server *client.Client, current string) []string {
+// returns only the keys of that file, with the same prefix. Each key is followed by the suffix.
+func (c *completion) differingKeys(ctx context.Context, server *client.Client, current, suffix string) []string {
 	query := url.Values{"all": {"true"}, "file": c.args}
 	for _, name := range []string{"from", "app", "change"} {
 		if value := c.flags[name]; value != "" {
@@ -324,7 +334,7 @@ func (c *completion) differingKeys(ctx context.Context, server *client.Client, c
 	}
 	// Keys that contain a colon aren't suggested, because `nacre promote` would read them as FILE:KEY.
 	keys = slices.DeleteFunc(keys, func(k apitypes.StageKey) bool { return !plainKey.MatchString(k.Key) || strings.Contains(k.Key, ":") })
-	return namesOf(keys, func(k *apitypes.StageKey) string { return prefix + k.Key })
+	return namesOf(keys, func(k *apitypes.StageKey) string { return prefix + k.Key + suffix })
 }
 
 // stagesIn returns the IDs of the stages inside one namespace. They have the form NAMESPACE/WORD, such as shop/prod.

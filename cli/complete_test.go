@@ -44,6 +44,8 @@ func TestCompletion(t *testing.T) {
 		"unset -n shop db-test.yml url p": "pool.idle pool.size",
 		"get missing.yml ":                "",
 		"promote --to ":                   "public shop",
+		"promote --to public,sh":          "public,shop",
+		"promote --to=public,shop/p":      "--to=public,shop/prod",
 		"promote --from shop/":            "shop/prod shop/test",
 		"rollback app.yaml --to ":         "",
 		"namespaces rm s":                 "shop",
@@ -65,6 +67,9 @@ func TestCompletion(t *testing.T) {
 		"promote --from shop/test --skip=p":           "--skip=pool.size",
 		"promote pay-test.yml --to shop/prod --skip ": "fee",
 		"promote --to shop/prod --keep db-test.yml:":  "db-test.yml:pool.size db-test.yml:url",
+		"promote --to shop/prod --set ":               "fee= pool.size= url=",
+		"promote --to shop/prod --from-file p":        "pool.size=",
+		"promote --to shop/prod --set url=http:":      "",
 		"promote --key ":                              "",
 	} {
 		code, out, stderr := s.Run(append([]string{"__complete"}, strings.Split(line, " ")...)...)

@@ -29,8 +29,8 @@ type PromoteCmd struct {
 	Key       []string `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Promote only these keys or sections, and those of --set."`
 	Include   []string `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Also promote a key that needs a decision or would be left."`
 	Skip      []string `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Leave out a key or section this time."`
-	Set       []string `placeholder:"[FILE:]KEY=VALUE" sep:"none" help:"Promote a key with a value for the target."`
-	FromFile  []string `placeholder:"[FILE:]KEY=PATH" sep:"none" help:"Like --set, with the value from a file, or from standard input with -."`
+	Set       []string `placeholder:"[FILE:]KEY=VALUE" complete:"differing-key=value" sep:"none" help:"Promote a key with a value for the target."`
+	FromFile  []string `placeholder:"[FILE:]KEY=PATH" complete:"differing-key=value" sep:"none" help:"Like --set, with the value from a file, or from standard input with -."`
 	Overwrite bool     `help:"Replace an included content whose lines can't be merged."`
 	Keep      []string `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Keep the target's value until the source changes the key again. In a script, this alone promotes nothing: add --yes."`
 	Unkeep    []string `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Promote nothing, and stop keeping the target's value."`
