@@ -212,7 +212,7 @@ func (o Configs) planLast(ctx context.Context, c Caller, k config.Key) (*Reversa
 	case err != nil:
 		return nil, err
 	case len(r.Steps) > 0:
-		if last.GrayName == "" && (last.Kind == config.NoteUndo || last.Kind == config.NoteRestore) {
+		if last.GrayName == "" && isRollback(&last) {
 			c.warn("this undoes an undo: revision %d of %s was itself a rollback or restore, so the version that it replaced comes back; "+
 				"to go back further, name a revision from nacre history with --to", last.Revision, k.DataID)
 		}
@@ -223,6 +223,11 @@ func (o Configs) planLast(ctx context.Context, c Caller, k config.Key) (*Reversa
 	return nil, fault.New(fault.Invalid, "undoing the last change of %s would change nothing; to go back further, name a revision", k)
 }
 
+// isRollback reports whether a version was written by an undo or a restore.
+func isRollback(v *config.Version) bool {
+	return v.Kind == config.NoteUndo || v.Kind == config.NoteRestore
+}
+
 // planLastPublish undoes the last change of a configuration, which was no canary.
 func (o Configs) planLastPublish(ctx context.Context, c Caller, last *config.Version) (*Reversal, error) {
 	k := last.Key
@@ -231,7 +236,8 @@ func (o Configs) planLastPublish(ctx context.Context, c Caller, last *config.Ver
 		return nil, err
 	}
 	if slices.ContainsFunc(set, func(v config.Version) bool { return v.Key != k }) {
-		c.warn("%s was changed together with other configurations, which stay as they are; nacre rollback --change %d undoes all", k.DataID, last.NID)
+		c.warn("%s was changed together with other configurations, which stay as they are; nacre rollback -n %s --change %d undoes all",
+			k.DataID, k.Namespace, last.NID)
 	}
 	if last.Op == config.OpDelete {
 		return o.planDeletion(ctx, c, k, last.Revision, config.NoteRestore)
@@ -240,8 +246,12 @@ func (o Configs) planLastPublish(ctx context.Context, c Caller, last *config.Ver
 	if err != nil {
 		return nil, err
 	}
+	if before == nil && isRollback(last) {
+		return nil, fault.New(fault.Invalid, "this would undo an undo: revision %d brought %s back after its deletion; nacre rm %[2]s deletes it again; "+
+			"to go back further, name a revision from nacre history with --to", last.Revision, k)
+	}
 	if before == nil {
-		return nil, fault.New(fault.Invalid, "%s did not exist on this server before its last change, so it has no earlier version; nacre rm deletes it", k)
+		return nil, fault.New(fault.Invalid, "%s did not exist on this server just before its last change, which created it; nacre rm %[1]s deletes it", k)
 	}
 	s := o.stepTo(c, k, "", before, config.NoteRestore)
 	if s.changesNothing() {
