@@ -33,6 +33,8 @@ import (
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*workerPool).Start.func2"),
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"),
+		// memberlist doesn't cancel a probe when it shuts down. The probe ends with its timeout, up to 4 seconds later.
+		goleak.IgnoreTopFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"),
 		goleak.IgnoreTopFunction("github.com/hashicorp/raft.(*deferError).Error")) // raft never answers what was pending when it shut down
 }
 
