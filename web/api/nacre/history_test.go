@@ -1,6 +1,8 @@
 package nacre_test
 
 import (
+	"encoding/json"
+	"fmt"
 	"net/http"
 	"testing"
 
@@ -24,13 +26,19 @@ func TestFeedReportsNamespaceChangesAndComments(t *testing.T) {
 		}},
 		{"DELETE", "/namespaces/dev", "", feed.Event{Kind: feed.NamespaceRemoved, Namespace: "dev", Text: "Development"}},
 	} {
-		if status, body := call(t, one.method, s.URL+"/nacre/v1"+one.path, one.body); status != http.StatusOK {
+		status, body := call(t, one.method, s.URL+"/nacre/v1"+one.path, one.body)
+		if status != http.StatusOK {
 			t.Fatalf("%s %s: %d %s", one.method, one.path, status, body)
 		}
 		got := f.next().event(t)
 		one.want.Seq, one.want.AtMs, one.want.IP = got.Seq, got.AtMs, "127.0.0.1"
-		if settings.IsExternal(storage()) && got.Revision > 0 {
-			one.want.Revision, one.want.MD5 = 3, "00000000000000000000000000000003" // on MySQL, namespace changes increase the revision too
+		if settings.IsExternal(storage()) && one.want.Revision > 0 {
+			// With an external database, every write increases the revision, including those of namespaces and activity.
+			var published struct{ Revision uint64 }
+			if err := json.Unmarshal(body, &published); err != nil || published.Revision == 0 {
+				t.Fatalf("no revision in %s: %v", body, err)
+			}
+			one.want.Revision, one.want.MD5 = published.Revision, fmt.Sprintf("%032x", published.Revision)
 		}
 		if got != one.want {
 			t.Errorf("%s %s: told %+v, want %+v", one.method, one.path, got, one.want)
