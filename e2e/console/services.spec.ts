@@ -140,7 +140,7 @@ test("without script a persistent instance is added, its service's cluster descr
   await p.getByRole("button", { name: "Save" }).click();
   await expect(p.locator("main")).toContainText("None: set manually");
   await p.goto(page("by-hand"));
-  await p.getByRole("link", { name: "10.9.0.1:3306" }).click();
+  await p.getByRole("link", { name: "10.9.0.1:3306", exact: true }).click();
   await more(p);
   await p.locator("#remove summary").click();
   await p.locator("#remove button[type=submit]").click();
@@ -161,7 +161,7 @@ test("G S and the palette lead to services", async ({ page: p }) => {
   await p.keyboard.type("reached");
   await expect(p.getByRole("option", { name: /^reached/ })).toBeVisible();
   await p.keyboard.press("Enter");
-  await expect(p.getByRole("link", { name: "10.0.0.1:8080" })).toBeVisible();
+  await expect(p.getByRole("link", { name: "10.0.0.1:8080", exact: true })).toBeVisible();
 });
 
 test("who sends heartbeats is among the clients, with a page that leads to what it registers; who is told over UDP, too", async ({ page: p }) => {
