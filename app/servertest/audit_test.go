@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"testing"
+	"time"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
 )
@@ -23,6 +24,9 @@ func TestAuditAPIMergesLogsOfAllNodes(t *testing.T) {
 		if err := publish(s, fmt.Sprint("by-", i), "x"); err != nil {
 			t.Fatal(err)
 		}
+		// The logs are merged by their times in milliseconds, so each publish needs a millisecond of its own.
+		publishedMs := time.Now().UnixMilli()
+		await.True(t, "the next millisecond has begun", func() bool { return time.Now().UnixMilli() > publishedMs })
 	}
 	type answer struct {
 		Lines []struct{ Node, Name, Via string }
