@@ -151,7 +151,7 @@ type Server struct {
 	state       journal.Domains
 	configs     *config.Service
 	ledger      *delivery.Ledger
-	configIndex *fuzzy.Index[config.Key]
+	configIndex fuzzy.Index[config.Key]
 	search      *search.Index
 	catalog     *ai.Catalog
 	machine     *machine.Meter

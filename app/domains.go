@@ -85,7 +85,7 @@ func (m *domainStates) checkKeys(loaded journal.Domains) error {
 func (s *Server) buildDomains() *domainStates {
 	set := s.settings
 	m := &domainStates{keyring: s.encryption.ring()}
-	s.configIndex, s.machine = fuzzy.NewIndex[config.Key](), new(machine.Meter)
+	s.configIndex, s.machine = fuzzy.NewIndex[config.Key](fuzzy.Options{}), new(machine.Meter)
 	s.feed = feed.New(s.opts.Clock, feed.DefaultEvents)
 	s.events = events.NewPublisher(s.feed, s.nodeName)
 	s.ledger = delivery.New(delivery.Config{

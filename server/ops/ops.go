@@ -43,7 +43,7 @@ type Deps struct {
 	Delivery *delivery.Ledger
 	Drafts   *draft.Service
 	// ConfigNames is the index for fuzzy watches.
-	ConfigNames *fuzzy.Index[config.Key]
+	ConfigNames fuzzy.Index[config.Key]
 	// WholeSeconds means that the times in the history have no fractions, as in Nacos' MySQL tables.
 	WholeSeconds bool
 	// Limits restrict the archives of imports.

@@ -61,7 +61,7 @@ func (o Configs) OwnEdits(ctx context.Context, c Caller, most int) (list []OwnEd
 	// the cache key, because an earlier result could lack the edits up to that time.
 	minuteMs := o.d.Clock.Now().Truncate(time.Minute).UnixMilli()
 	search := func() []OwnEdit { return o.singleEdits(user) }
-	for _, edit := range o.d.oldEdits.get(uint64(minuteMs), search, user, max(unsearchedMs, minuteMs)) {
+	for _, edit := range cached(o.d.oldEdits, uint64(minuteMs), search, user, max(unsearchedMs, minuteMs)) {
 		if edit.AtMs < unsearchedMs {
 			add(edit)
 		}

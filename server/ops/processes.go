@@ -107,7 +107,7 @@ func (o Clients) Processes(ctx context.Context, c Caller, namespace string) (lis
 		return o.group(c, namespace, all), all.Missing
 	}
 	group := func() []Process { return slices.Clone(o.group(c, namespace, all)) } // Cloning drops the spare capacity before the list is cached.
-	return slices.Clone(o.d.processes.get(uint64(all.KeptMs), group, namespace)), all.Missing
+	return slices.Clone(cached(o.d.processes, uint64(all.KeptMs), group, namespace)), all.Missing
 }
 
 // CountedMs returns when the latest result of Processes was collected, if there are so many clients that the result is cached for some

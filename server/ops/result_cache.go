@@ -17,9 +17,9 @@ type resultCache[V any] struct {
 // maxCachedResults limits the entries of a resultCache.
 const maxCachedResults = 64
 
-// get returns the cached result for the arguments, and calls `compute` if there is none. The caller must not modify the result. If
+// cached returns the cached result for the arguments, and calls `compute` if there is none. The caller must not modify the result. If
 // `generation` differs from that of the previous call, the cache is emptied first.
-func (c *resultCache[V]) get(generation uint64, compute func() V, arguments ...any) V {
+func cached[V any](c *resultCache[V], generation uint64, compute func() V, arguments ...any) V {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.entries == nil || c.generation != generation || len(c.entries) > maxCachedResults {

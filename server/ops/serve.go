@@ -242,7 +242,7 @@ func (o Configs) PollAnswer(c Caller, encode func(config.Key) []byte) func(confi
 
 // Watch starts a fuzzy watch for the names of configurations; see fuzzy.Index.Watch. It needs the permission to read
 // all that can match.
-func (o Configs) Watch(c Caller, p fuzzy.Pattern, known []config.Key, initial bool, notify func()) (*fuzzy.Watch[config.Key], bool, error) {
+func (o Configs) Watch(c Caller, p fuzzy.Pattern, known []config.Key, initial bool, notify func()) (fuzzy.Watch[config.Key], bool, error) {
 	if err := c.allow(auth.Read, auth.OfPattern(auth.Configs, p.String())); err != nil {
 		return nil, false, err
 	}

@@ -74,7 +74,7 @@ func (w ServiceWriter) DeregisterIn(session ServiceSession, i naming.Instance) {
 }
 
 // Watch starts a fuzzy watch for the names of services. It needs the permission to read all that can match.
-func (s Services) Watch(c Caller, p fuzzy.Pattern, known []naming.Key, initial bool, notify func()) (*fuzzy.Watch[naming.Key], bool, error) {
+func (s Services) Watch(c Caller, p fuzzy.Pattern, known []naming.Key, initial bool, notify func()) (fuzzy.Watch[naming.Key], bool, error) {
 	if err := c.allow(auth.Read, auth.OfPattern(auth.Services, p.String())); err != nil {
 		return nil, false, err
 	}

@@ -12,7 +12,7 @@ import (
 
 // wordsWithin returns the words of the stages that share a namespace, as far as the caller may view their files.
 func (o Stages) wordsWithin(c Caller, namespace string) []string {
-	all := o.d.stageWords.get(o.d.Search.Generation(), func() []string { return stages.Within(o.keysIn(namespace)) }, namespace)
+	all := cached(o.d.stageWords, o.d.Search.Generation(), func() []string { return stages.Within(o.keysIn(namespace)) }, namespace)
 	keep := c.configs(auth.View, namespace)
 	if len(all) == 0 || keep == nil {
 		return all
@@ -29,7 +29,7 @@ type irregularNames struct {
 
 func (o Stages) irregularNames(from, to stages.Stage) *irregularNames {
 	source, target := o.named(from), o.named(to)
-	return o.d.stagePairs.get(o.d.Search.Generation(), func() *irregularNames {
+	return cached(o.d.stagePairs, o.d.Search.Generation(), func() *irregularNames {
 		names := &irregularNames{pairs: make(map[config.Key]stages.Pair)}
 		for _, p := range stages.Pairs(source, target, o.keysIn(from.Namespace), o.keysIn(to.Namespace)) {
 			isRegular := !p.Missing && from.Word+to.Word == "" && p.Source.Group == p.Target.Group && p.Source.DataID == p.Target.DataID

@@ -89,7 +89,7 @@ func (o Configs) FirstCreatedMs(c Caller, namespace string) int64 {
 	}
 	var first config.Key
 	if c.ViewsAllIn(namespace) {
-		first = o.d.firstFiles.get(o.d.Search.Generation(), find, namespace)
+		first = cached(o.d.firstFiles, o.d.Search.Generation(), find, namespace)
 	} else {
 		first = find()
 	}

@@ -46,13 +46,35 @@ const (
 	maxWatches = 50_000
 )
 
-// Index has the watches of a node. It is safe for concurrent use. Locks are taken in the order group.scanMu,
-// Index.mu, group.mu, Watch.mu. While notifications are sent and names are scanned, no lock except group.scanMu
-// is held.
-type Index[K Name] struct {
-	// RepeatRemovals means that the removals in an initial sync are sent again as normal changes. Set it before the
-	// first watch.
+// Index has the watches of a node. It is safe for concurrent use.
+//
+// Index and Watch are interfaces so that the packages that can reach one don't compile its methods again.
+type Index[K Name] interface {
+	// Changed notifies the matching watches that a name now exists, or no longer does. It does not block. Calls
+	// for the same name must be in the order of its changes. If there are no watches, it returns at once.
+	Changed(k K, exists bool)
+
+	// Watch starts watching a pattern. `over` is true if more than MaxMatches names match. Watch returns a Limited
+	// fault if there are too many watches or patterns.
+	//
+	// `known` lists the names that the client already knows. If `initial` is set, the client expects a message at the
+	// end of the initial sync. `notify` is called, on any goroutine, when Next has a message. It must not block.
+	//
+	// The first watch of a pattern scans all names by calling `each`. So that this scan misses nothing, a change must
+	// be visible to `each` before Changed is called for it.
+	Watch(p Pattern, known []K, initial bool, each Each[K], notify func()) (w Watch[K], over bool, err error)
+}
+
+// Options are the settings of an Index.
+type Options struct {
+	// RepeatRemovals means that the removals in an initial sync are sent again as normal changes.
 	RepeatRemovals bool
+}
+
+// index implements Index. Locks are taken in the order group.scanMu, index.mu, group.mu, watch.mu. While notifications
+// are sent and names are scanned, no lock except group.scanMu is held.
+type index[K Name] struct {
+	Options
 
 	watches atomic.Int64
 
@@ -62,17 +84,17 @@ type Index[K Name] struct {
 }
 
 // NewIndex returns an index without watches.
-func NewIndex[K Name]() *Index[K] { return &Index[K]{byNS: make(map[string]map[string]*group[K])} }
+func NewIndex[K Name](o Options) Index[K] {
+	return &index[K]{Options: o, byNS: make(map[string]map[string]*group[K])}
+}
 
-// Changed notifies the matching watches that a name now exists, or no longer does. It does not block. Calls
-// for the same name must be in the order of its changes. If there are no watches, it returns at once.
-func (x *Index[K]) Changed(k K, exists bool) {
+func (x *index[K]) Changed(k K, exists bool) {
 	if x.watches.Load() == 0 {
 		return
 	}
 	namespace, _, _ := k.Parts()
 	x.mu.RLock()
-	var toNotify []*Watch[K]
+	var toNotify []*watch[K]
 	for _, g := range x.byNS[namespace] {
 		if Matches(&g.pattern, k) {
 			toNotify = g.change(k, exists, toNotify)
@@ -87,26 +109,18 @@ func (x *Index[K]) Changed(k K, exists bool) {
 // Each calls f for each existing name, until f returns false.
 type Each[K Name] func(f func(K) bool)
 
-// Watch starts watching a pattern. `over` is true if more than MaxMatches names match. Watch returns a Limited
-// fault if there are too many watches or patterns.
-//
-// `known` lists the names that the client already knows. If `initial` is set, the client expects a message at the
-// end of the initial sync. `notify` is called, on any goroutine, when Next has a message. It must not block.
-//
-// The first watch of a pattern scans all names by calling `each`. So that this scan misses nothing, a change must
-// be visible to `each` before Changed is called for it.
-func (x *Index[K]) Watch(p Pattern, known []K, initial bool, each Each[K], notify func()) (w *Watch[K], over bool, err error) {
+func (x *index[K]) Watch(p Pattern, known []K, initial bool, each Each[K], notify func()) (w Watch[K], over bool, err error) {
 	g, err := x.acquireGroup(p)
 	if err != nil {
 		return nil, false, err
 	}
 	g.scanNames(each)
-	w = &Watch[K]{Pattern: p, index: x, group: g, notify: notify}
-	return w, g.add(w, known, initial), nil
+	added := &watch[K]{pattern: p, index: x, group: g, notify: notify}
+	return added, g.add(added, known, initial), nil
 }
 
 // acquireGroup returns the group of a pattern, and adds one to its number of users.
-func (x *Index[K]) acquireGroup(p Pattern) (*group[K], error) {
+func (x *index[K]) acquireGroup(p Pattern) (*group[K], error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.watches.Load() >= maxWatches {
@@ -130,7 +144,7 @@ func (x *Index[K]) acquireGroup(p Pattern) (*group[K], error) {
 }
 
 // releaseGroup subtracts one from a group's number of users, and deletes the group if none is left.
-func (x *Index[K]) releaseGroup(g *group[K]) {
+func (x *index[K]) releaseGroup(g *group[K]) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.watches.Add(-1)
@@ -147,7 +161,7 @@ func (x *Index[K]) releaseGroup(g *group[K]) {
 // group is a pattern with its watches.
 type group[K Name] struct {
 	pattern Pattern
-	users   int // number of watches, including those that are being added; guarded by Index.mu
+	users   int // number of watches, including those that are being added; guarded by index.mu
 
 	scanMu sync.Mutex // held while all names are scanned
 
@@ -156,12 +170,12 @@ type group[K Name] struct {
 	over        bool           // more names match than fit in `matched`
 	matched     map[K]struct{} // at most MaxMatches
 	scanChanges map[K]bool     // during a scan, the last state of each name that changed
-	watches     []*Watch[K]
+	watches     []*watch[K]
 }
 
 // change records whether a key exists. It appends the watches that must be notified to toNotify, and returns
 // the extended list.
-func (g *group[K]) change(k K, exists bool, toNotify []*Watch[K]) []*Watch[K] {
+func (g *group[K]) change(k K, exists bool, toNotify []*watch[K]) []*watch[K] {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.scanChanges != nil {
@@ -175,7 +189,7 @@ func (g *group[K]) change(k K, exists bool, toNotify []*Watch[K]) []*Watch[K] {
 
 // set adds a key to the matches or removes it, and queues the change for all watches of the group. It appends
 // the watches that must be notified to toNotify, and returns the extended list.
-func (g *group[K]) set(k K, exists bool, toNotify []*Watch[K]) []*Watch[K] {
+func (g *group[K]) set(k K, exists bool, toNotify []*watch[K]) []*watch[K] {
 	if _, matched := g.matched[k]; matched == exists {
 		return toNotify
 	}
@@ -222,7 +236,7 @@ func (g *group[K]) scanNames(each Each[K]) {
 	})
 
 	g.mu.Lock()
-	var toNotify []*Watch[K]
+	var toNotify []*watch[K]
 	g.over = over
 	for _, k := range found {
 		if exists, changed := g.scanChanges[k]; !changed || exists {
@@ -243,7 +257,7 @@ func (g *group[K]) scanNames(each Each[K]) {
 
 // add adds a watch. Its first messages are the difference between the matches and the names that the client
 // knows.
-func (g *group[K]) add(w *Watch[K], known []K, initial bool) (over bool) {
+func (g *group[K]) add(w *watch[K], known []K, initial bool) (over bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	knows := make(map[K]struct{}, len(known))
@@ -272,7 +286,7 @@ func (g *group[K]) add(w *Watch[K], known []K, initial bool) (over bool) {
 	return g.over
 }
 
-func (g *group[K]) remove(w *Watch[K]) {
+func (g *group[K]) remove(w *watch[K]) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if i := slices.Index(g.watches, w); i >= 0 {

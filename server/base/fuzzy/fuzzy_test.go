@@ -109,8 +109,10 @@ func FuzzParse(f *testing.F) {
 type nameSet struct {
 	mu    sync.Mutex
 	held  map[key]bool
-	index *Index[key]
+	index *index[key]
 }
+
+func newIndex() *index[key] { return NewIndex[key](Options{}).(*index[key]) }
 
 func (w *nameSet) set(k key, exists bool) {
 	w.mu.Lock()
@@ -142,7 +144,7 @@ func numbered(i int) key {
 // TestClientConvergesDespiteLostMessages drops messages at random and compares the client's view with a plain map.
 func TestClientConvergesDespiteLostMessages(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		w := &nameSet{held: map[key]bool{}, index: NewIndex[key]()}
+		w := &nameSet{held: map[key]bool{}, index: newIndex()}
 		for i := range 60 {
 			w.held[numbered(i)] = rapid.Bool().Draw(t, "held")
 		}
@@ -213,7 +215,7 @@ func TestClientConvergesDespiteLostMessages(t *testing.T) {
 }
 
 func TestPatternOverMatchLimitSendsNoRemovals(t *testing.T) {
-	w := &nameSet{held: map[key]bool{}, index: NewIndex[key]()}
+	w := &nameSet{held: map[key]bool{}, index: newIndex()}
 	for i := range MaxMatches + 10 {
 		w.held[numbered(i)] = true
 	}
@@ -241,7 +243,7 @@ func TestPatternOverMatchLimitSendsNoRemovals(t *testing.T) {
 }
 
 func TestNoChangeIsMissedWhileWatchesStart(t *testing.T) {
-	w := &nameSet{held: map[key]bool{}, index: NewIndex[key]()}
+	w := &nameSet{held: map[key]bool{}, index: newIndex()}
 	var all sync.WaitGroup
 	stop := make(chan struct{})
 	all.Go(func() {
@@ -254,7 +256,7 @@ func TestNoChangeIsMissedWhileWatchesStart(t *testing.T) {
 			}
 		}
 	})
-	var watches []*Watch[key]
+	var watches []Watch[key]
 	for range 200 {
 		x, _, err := w.index.Watch(mustParse(t, "public>>g>>k*"), nil, true, w.each, func() {})
 		if err != nil {
@@ -287,14 +289,15 @@ func TestNoChangeIsMissedWhileWatchesStart(t *testing.T) {
 
 // TestPendingChangesAreBounded keeps adding and removing names while the client acknowledges nothing.
 func TestPendingChangesAreBounded(t *testing.T) {
-	w := &nameSet{held: map[key]bool{}, index: NewIndex[key]()}
+	w := &nameSet{held: map[key]bool{}, index: newIndex()}
 	for i := range 20 {
 		w.held[numbered(i)] = true
 	}
-	watch, _, err := w.index.Watch(mustParse(t, "public>>g>>k*"), nil, false, w.each, func() {})
+	started, _, err := w.index.Watch(mustParse(t, "public>>g>>k*"), nil, false, w.each, func() {})
 	if err != nil {
 		t.Fatal(err)
 	}
+	watch := started.(*watch[key])
 	for i := range 20_000 {
 		w.set(numbered(i), true)
 		if i >= 10 {
@@ -317,8 +320,7 @@ func TestPendingChangesAreBounded(t *testing.T) {
 }
 
 func TestRepeatRemovalsSendsRemovalsTwice(t *testing.T) {
-	x := NewIndex[key]()
-	x.RepeatRemovals = true
+	x := NewIndex[key](Options{RepeatRemovals: true})
 	w, _, err := x.Watch(mustParse(t, "public>>g>>k*"), []key{numbered(1), numbered(2)}, false, func(f func(key) bool) { f(numbered(2)) }, func() {})
 	if err != nil {
 		t.Fatal(err)
@@ -337,7 +339,7 @@ func TestRepeatRemovalsSendsRemovalsTwice(t *testing.T) {
 }
 
 func TestWatchCatchesUpWhenBelowMatchLimit(t *testing.T) {
-	w := &nameSet{held: map[key]bool{}, index: NewIndex[key]()}
+	w := &nameSet{held: map[key]bool{}, index: newIndex()}
 	for i := range MaxMatches + 10 {
 		w.held[numbered(i)] = true
 	}
@@ -379,7 +381,7 @@ func TestWatchCatchesUpWhenBelowMatchLimit(t *testing.T) {
 }
 
 func TestPatternLimitCountsDistinctPatterns(t *testing.T) {
-	x := NewIndex[key]()
+	x := newIndex()
 	none := func(func(key) bool) {}
 	for i := range maxPatterns {
 		if _, _, err := x.Watch(mustParse(t, fmt.Sprintf("public>>g>>p%d", i)), nil, true, none, func() {}); err != nil {
@@ -395,7 +397,7 @@ func TestPatternLimitCountsDistinctPatterns(t *testing.T) {
 }
 
 func TestWatchesOfSamePatternShareOneScan(t *testing.T) {
-	w := &nameSet{held: map[key]bool{numbered(1): true}, index: NewIndex[key]()}
+	w := &nameSet{held: map[key]bool{numbered(1): true}, index: newIndex()}
 	walks := 0
 	each := func(f func(key) bool) { walks++; w.each(f) }
 	told := 0
@@ -417,7 +419,7 @@ func TestWatchesOfSamePatternShareOneScan(t *testing.T) {
 
 // BenchmarkChangedWith5000Watches measures one change that 5,000 watches of the same pattern are notified of.
 func BenchmarkChangedWith5000Watches(b *testing.B) {
-	x := NewIndex[key]()
+	x := newIndex()
 	for range 5000 {
 		w, _, err := x.Watch(mustParse(b, "public>>g>>k*"), nil, false, func(func(key) bool) {}, func() {})
 		if err != nil {
@@ -435,7 +437,7 @@ func BenchmarkChangedWith5000Watches(b *testing.B) {
 
 // TestConcurrentWatchesAndChangesLeakNothing mainly exercises the race detector.
 func TestConcurrentWatchesAndChangesLeakNothing(t *testing.T) {
-	w := &nameSet{held: map[key]bool{}, index: NewIndex[key]()}
+	w := &nameSet{held: map[key]bool{}, index: newIndex()}
 	stop := make(chan struct{})
 	var changes, clients sync.WaitGroup
 	changes.Go(func() {
@@ -492,7 +494,7 @@ func BenchmarkWatchWith100000Names(b *testing.B) {
 			}
 		}
 	}
-	x := NewIndex[key]()
+	x := newIndex()
 	p := mustParse(b, "public>>g>>*99")
 	b.ReportAllocs()
 	for b.Loop() {
@@ -505,7 +507,7 @@ func BenchmarkWatchWith100000Names(b *testing.B) {
 }
 
 func BenchmarkChangedWith20Patterns(b *testing.B) {
-	x := NewIndex[key]()
+	x := newIndex()
 	for i := range 20 {
 		w, _, err := x.Watch(mustParse(b, fmt.Sprintf("public>>g>>other%d*", i)), nil, false, func(func(key) bool) {}, func() {})
 		if err != nil {

@@ -14,11 +14,11 @@ import (
 func TestAllWatchesConverge(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		type client struct {
-			watch *Watch[key]
+			watch Watch[key]
 			knows map[key]bool
 			told  int
 		}
-		x := NewIndex[key]()
+		x := newIndex()
 		exist := make(map[key]bool)
 		each := func(f func(key) bool) {
 			for _, k := range slices.SortedFunc(maps.Keys(exist), key.Compare) {
@@ -95,12 +95,12 @@ func TestAllWatchesConverge(t *testing.T) {
 			}
 			for _, k := range slices.Collect(maps.Keys(c.knows)) {
 				if !exist[k] {
-					t.Errorf("%s: knows %s, which is gone", c.watch.Pattern.String(), k)
+					t.Errorf("%s: knows %s, which is gone", c.watch.Pattern().String(), k)
 				}
 			}
 			for k := range exist {
-				if Matches(&c.watch.Pattern, k) != c.knows[k] {
-					t.Errorf("%s: knows %s: %t", c.watch.Pattern.String(), k, c.knows[k])
+				if Matches(c.watch.Pattern(), k) != c.knows[k] {
+					t.Errorf("%s: knows %s: %t", c.watch.Pattern().String(), k, c.knows[k])
 				}
 			}
 			c.watch.Cancel()

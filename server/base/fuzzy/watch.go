@@ -10,12 +10,27 @@ import (
 // Its memory use is bounded. When a name returns to the state that the client knows, its pending change is
 // dropped. So changes are pending only for names that match now and for names that were sent to the client,
 // at most MaxMatches each.
-type Watch[K Name] struct {
-	Pattern Pattern
+type Watch[K Name] interface {
+	// Pattern returns the pattern that is watched. The caller must not modify it.
+	Pattern() *Pattern
 
-	index  *Index[K]
-	group  *group[K]
-	notify func()
+	// Next returns the next message for the client. It returns false if there is no message, or if the caller has
+	// not called Done for the previous one yet.
+	Next() (Message[K], bool)
+
+	// Done records whether the message that Next returned was delivered. If not, Next returns it again. A message
+	// about a change then has the latest state of its key.
+	Done(ok bool)
+
+	// Cancel ends the watch. It may be called more than once.
+	Cancel()
+}
+
+type watch[K Name] struct {
+	pattern Pattern
+	index   *index[K]
+	group   *group[K]
+	notify  func()
 
 	mu       sync.Mutex
 	first    []Message[K] // messages of the initial sync, including the one in flight
@@ -61,8 +76,10 @@ type Message[K Name] struct {
 	Batch, Batches int
 }
 
+func (w *watch[K]) Pattern() *Pattern { return &w.pattern }
+
 // begin prepares the messages of the initial sync.
-func (w *Watch[K]) begin(diff []Change[K], initial bool) {
+func (w *watch[K]) begin(diff []Change[K], initial bool) {
 	kind := SyncDiff
 	if initial {
 		kind = SyncInit
@@ -77,7 +94,7 @@ func (w *Watch[K]) begin(diff []Change[K], initial bool) {
 }
 
 // repeat queues the removals of the initial sync, to be sent once more as changes.
-func (w *Watch[K]) repeat(removals []Change[K]) {
+func (w *watch[K]) repeat(removals []Change[K]) {
 	if len(removals) == 0 {
 		return
 	}
@@ -89,7 +106,7 @@ func (w *Watch[K]) repeat(removals []Change[K]) {
 }
 
 // mark records the state of a key, and reports whether the client must be notified.
-func (w *Watch[K]) mark(k K, exists bool) bool {
+func (w *watch[K]) mark(k K, exists bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.ended {
@@ -115,15 +132,13 @@ func (w *Watch[K]) mark(k K, exists bool) bool {
 	return true
 }
 
-func (w *Watch[K]) dequeue(k K) {
+func (w *watch[K]) dequeue(k K) {
 	if i := slices.Index(w.order, k); i >= 0 {
 		w.order = slices.Delete(w.order, i, i+1)
 	}
 }
 
-// Next returns the next message for the client. It returns false if there is no message, or if the caller has
-// not called Done for the previous one yet.
-func (w *Watch[K]) Next() (Message[K], bool) {
+func (w *watch[K]) Next() (Message[K], bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {
@@ -143,9 +158,7 @@ func (w *Watch[K]) Next() (Message[K], bool) {
 	return *w.inFlight, true
 }
 
-// Done records whether the message that Next returned was delivered. If not, Next returns it again. A message
-// about a change then has the latest state of its key.
-func (w *Watch[K]) Done(ok bool) {
+func (w *watch[K]) Done(ok bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	m := w.inFlight
@@ -170,8 +183,7 @@ func (w *Watch[K]) Done(ok bool) {
 	}
 }
 
-// Cancel ends the watch. It may be called more than once.
-func (w *Watch[K]) Cancel() {
+func (w *watch[K]) Cancel() {
 	w.mu.Lock()
 	ended := w.ended
 	w.ended, w.first, w.pending, w.order = true, nil, nil, nil

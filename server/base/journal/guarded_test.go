@@ -13,7 +13,7 @@ import (
 
 // names is a domain whose commands each add their body as a row. It refuses a name that exists.
 type names struct {
-	*Records[string]
+	Records[string]
 	kind Kind
 }
 

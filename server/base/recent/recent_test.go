@@ -8,15 +8,15 @@ import (
 func TestMapKeepsRecentEntries(t *testing.T) {
 	var m Map[int, bool]
 	for i := range 5 * generation {
-		m.Put(i, true)
-		m.Put(-1, true)
+		Put(&m, i, true)
+		Put(&m, -1, true)
 	}
-	m.Delete(5*generation - 1)
-	if n := len(maps.Collect(m.All)); n < generation || n > 2*generation {
+	Delete(&m, 5*generation-1)
+	if n := len(maps.Collect(All(&m))); n < generation || n > 2*generation {
 		t.Errorf("%d entries", n)
 	}
 	for key, want := range map[int]bool{-1: true, 0: false, 4*generation + 1: true, 5*generation - 1: false} {
-		if m.Get(key) != want {
+		if Get(&m, key) != want {
 			t.Errorf("key %d: want %v", key, want)
 		}
 	}

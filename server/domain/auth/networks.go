@@ -126,10 +126,10 @@ func (ns *Networks) auditDue(address netip.Addr) bool {
 	now := ns.clock.Now()
 	ns.mu.Lock()
 	defer ns.mu.Unlock()
-	if now.Sub(ns.audited.Get(address)).Abs() < networkAuditInterval {
+	if now.Sub(recent.Get(&ns.audited, address)).Abs() < networkAuditInterval {
 		return false
 	}
-	ns.audited.Put(address, now)
+	recent.Put(&ns.audited, address, now)
 	return true
 }
 
@@ -140,7 +140,7 @@ func (ns *Networks) AdmittedRecently(ip string) bool {
 	now := ns.clock.Now()
 	ns.mu.Lock()
 	defer ns.mu.Unlock()
-	return now.Sub(ns.audited.Get(address)).Abs() < networkAuditInterval
+	return now.Sub(recent.Get(&ns.audited, address)).Abs() < networkAuditInterval
 }
 
 // Findings reports each network in the setting network-users whose user is missing, disabled or an administrator. It reports nothing until

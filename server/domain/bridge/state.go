@@ -40,7 +40,7 @@ func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // State holds the rows. Only one goroutine may write; reads are safe at any time.
 type State struct {
-	*journal.Records[Row]
+	journal.Records[Row]
 
 	mu   sync.Mutex
 	runs map[string]observedRun // by row

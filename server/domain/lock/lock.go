@@ -107,7 +107,7 @@ const (
 // State holds all locks in memory and executes commands on them. Only one goroutine may write; reads are safe
 // at any time.
 type State struct {
-	rows *journal.Records[Lock] // the row with the empty key has the last assigned token
+	rows journal.Records[Lock] // the row with the empty key has the last assigned token
 
 	// Both callbacks run on the goroutine that applies commands. onEvent is called for each committed change.
 	// `changed` is called for each lock that is added, renewed or removed, including during loading.

@@ -78,7 +78,7 @@ func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 // State holds all created namespaces in memory and decides commands on them. Only one goroutine may write;
 // reads are safe at any time.
 type State struct {
-	*journal.Records[Namespace]
+	journal.Records[Namespace]
 	others int
 
 	onEvent func(Event) // called by the goroutine that applies commands

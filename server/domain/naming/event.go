@@ -103,6 +103,6 @@ func (q *eventQueue) flush(r *Registry) {
 }
 
 // Watch starts a watch of the services that have instances and match a pattern; see fuzzy.Index.
-func (r *Registry) Watch(p fuzzy.Pattern, known []Key, initial bool, notify func()) (w *fuzzy.Watch[Key], over bool, err error) {
+func (r *Registry) Watch(p fuzzy.Pattern, known []Key, initial bool, notify func()) (w fuzzy.Watch[Key], over bool, err error) {
 	return r.fuzzy.Watch(p, known, initial, r.Queries.Each, notify)
 }

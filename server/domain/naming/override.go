@@ -454,7 +454,7 @@ type absences[K comparable] map[K]int64
 
 // missingFor updates the record with the keys that are absent now. It returns the keys that have been absent for at
 // least `minimum`.
-func (a absences[K]) missingFor(minimum time.Duration, now int64, absent []K) (expired []K) {
+func missingFor[K comparable](a absences[K], minimum time.Duration, now int64, absent []K) (expired []K) {
 	current := make(map[K]bool, len(absent))
 	for _, k := range absent {
 		current[k] = true
@@ -502,7 +502,7 @@ func (ov *Overrides) tidy(ctx context.Context, overrides []*Override, retention 
 		}
 	}
 	var expired []*Override
-	for _, name := range record.missingFor(retention, ov.r.mono(), absent) {
+	for _, name := range missingFor(record, retention, ov.r.mono(), absent) {
 		if o := ov.r.state.Override(name.key, name.id); o != nil {
 			expired = append(expired, o)
 		}
@@ -518,7 +518,7 @@ func (ov *Overrides) tidy(ctx context.Context, overrides []*Override, retention 
 // have been missing for Config.OverrideRetention.
 func (ov *Overrides) tidyClusters(ctx context.Context, record absences[Key]) {
 	absent := slices.DeleteFunc(ov.r.state.onlyClusters(), ov.r.Exists)
-	for _, k := range record.missingFor(ov.r.cfg.OverrideRetention, ov.r.mono(), absent) {
+	for _, k := range missingFor(record, ov.r.cfg.OverrideRetention, ov.r.mono(), absent) {
 		// The journal refuses the removal if a persistent instance was registered in the meantime.
 		if _, err := ov.r.Commands.submit(ctx, KindRemove, &namingpb.Remove{Key: keyPB(k), AtMs: ov.r.wall()}); fault.KindOf(err) == fault.Unavailable {
 			return

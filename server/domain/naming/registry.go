@@ -145,7 +145,7 @@ type Registry struct {
 	history         history
 	departures      departures
 	events          eventQueue
-	fuzzy           *fuzzy.Index[Key]
+	fuzzy           fuzzy.Index[Key]
 	switches        switches.Table
 	wake            chan struct{}
 	// localRefMs is the highest lastRefMs of the services on this node. remoteRefMs is the highest that another
@@ -219,10 +219,10 @@ type clientAddr struct {
 // New returns an empty registry and its state. The caller loads the state, makes it a domain of the journal,
 // calls Use before the first write, and runs Run.
 func New(c Config) (*Registry, *State) {
-	r := &Registry{cfg: c.withDefaults(), state: NewState(), interner: newInterner(), fuzzy: fuzzy.NewIndex[Key](), seed: maphash.MakeSeed(), epoch: clock.Mono(), wake: make(chan struct{}, 1)}
+	r := &Registry{cfg: c.withDefaults(), state: NewState(), interner: newInterner(), seed: maphash.MakeSeed(), epoch: clock.Mono(), wake: make(chan struct{}, 1)}
 	r.Queries.r, r.Commands.r, r.Overrides.r, r.HTTP.r = r, r, r, r
 	// Nacos' Java client ignores removals in the initial sync of a watch, so send them again as changes.
-	r.fuzzy.RepeatRemovals = true
+	r.fuzzy = fuzzy.NewIndex[Key](fuzzy.Options{RepeatRemovals: true})
 	r.incarnation = uint64(r.wall())<<16 | rand.Uint64()&0xffff
 	for i := range shardCount {
 		r.services[i].m = make(map[Key]*service)

@@ -36,11 +36,11 @@ func (s *service) noteDeparture(e *entry, reason string) {
 	defer d.mu.Unlock()
 	if reason != reasonDeregistered && reason != reasonReplaced && s.registration(e.shown).IsOnline() {
 		s.trace(e, "vanishes")
-		d.last.Delete(name)
+		recent.Delete(&d.last, name)
 		return
 	}
 	s.trace(e, "deregisters")
-	d.last.Put(name, departure{e.pub.session.client.IP, e.reportedApp(), s.registry.wall()})
+	recent.Put(&d.last, name, departure{e.pub.session.client.IP, e.reportedApp(), s.registry.wall()})
 }
 
 // possibleDepartures returns what would be recorded if the client deregistered all its instances now.
@@ -64,7 +64,7 @@ func (d *departures) add(more map[instanceName]departure) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for name, x := range more {
-		d.last.Put(name, x)
+		recent.Put(&d.last, name, x)
 	}
 }
 
@@ -72,7 +72,7 @@ func (d *departures) add(more map[instanceName]departure) {
 func (r *Registry) removal(k Key, i *Instance) health.Registration {
 	r.departures.mu.Lock()
 	defer r.departures.mu.Unlock()
-	if r.departures.last.Get(instanceName{k, i.Of()}).atMs != 0 {
+	if recent.Get(&r.departures.last, instanceName{k, i.Of()}).atMs != 0 {
 		return health.Deregistered
 	}
 	return health.Lost
@@ -159,9 +159,9 @@ func (q *Queries) departedSince(sinceMs int64) (list []*health.Instance) {
 	all := &q.r.departures
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	for name, d := range all.last.All {
+	for name, d := range recent.All(&all.last) {
 		if d.atMs < oldestMs {
-			all.last.Delete(name)
+			recent.Delete(&all.last, name)
 		} else if d.atMs >= sinceMs {
 			list = append(list, &health.Instance{
 				Service: name.key, IP: name.id.IP, Port: name.id.Port, ClientIP: d.clientIP, App: d.app,

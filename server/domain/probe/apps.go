@@ -206,7 +206,7 @@ func (r *round) checkEndpoint(i *health.Instance) {
 
 // latest returns the last reply of a target, and asks again if that is due.
 func (r *round) latest(t appTarget, minPause time.Duration) reply {
-	q := r.requests.Get(t)
+	q := recent.Get(&r.requests, t)
 	if q == nil {
 		q = &request{target: t}
 	}
@@ -233,7 +233,7 @@ func (a *Apps) enqueue(r *request, now time.Time) {
 	case a.queue <- r:
 		r.asked = now
 		r.done = make(chan struct{})
-		a.requests.Put(r.target, r)
+		recent.Put(&a.requests, r.target, r)
 	default:
 	}
 }

@@ -47,10 +47,10 @@ func (e *Endpoints) of(i *health.Instance) endpointState {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	k := endpointKey{i.IP, i.Endpoint}
-	s := e.known.Get(k)
+	s := recent.Get(&e.known, k)
 	if i.ConnectedMs > s.connectedMs {
 		s = endpointState{connectedMs: i.ConnectedMs, last: s.last}
-		e.known.Put(k, s)
+		recent.Put(&e.known, k, s)
 	}
 	return s
 }
@@ -58,9 +58,9 @@ func (e *Endpoints) of(i *health.Instance) endpointState {
 func (e *Endpoints) update(k endpointKey, change func(*endpointState)) endpointState {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	s := e.known.Get(k)
+	s := recent.Get(&e.known, k)
 	change(&s)
-	e.known.Put(k, s)
+	recent.Put(&e.known, k, s)
 	return s
 }
 
@@ -69,7 +69,7 @@ func (a *Apps) LastExchange(i *health.Instance) *health.Exchange {
 	e := a.cfg.Known
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.known.Get(endpointKey{i.IP, i.Endpoint}).last
+	return recent.Get(&e.known, endpointKey{i.IP, i.Endpoint}).last
 }
 
 // response is the start of an instance's response.

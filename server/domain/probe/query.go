@@ -19,6 +19,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/base/health"
+	"github.com/nacre-server/nacre/server/base/recent"
 )
 
 // maxQueryAnswer is enough for 100,000 series.
@@ -46,7 +47,7 @@ func (a *Apps) Findings() []finding.Finding {
 	defer a.mu.Unlock()
 	r := round{Apps: a, now: clock.Mono(), every: queryCheckInterval}
 	r.latest(appTarget{}, minAppPause)
-	q := a.requests.Get(appTarget{})
+	q := recent.Get(&a.requests, appTarget{})
 	if q == nil || q.err == nil {
 		return nil
 	}

@@ -254,7 +254,7 @@ func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 // State holds all requests and policies in memory, without contents. Only one goroutine may write; reads are safe at any
 // time.
 type State struct {
-	*journal.Records[Row]
+	journal.Records[Row]
 	onEvent func(Event)
 	pending pendingIndex
 }

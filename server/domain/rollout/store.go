@@ -55,7 +55,7 @@ func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // Store holds all records in memory. Only one goroutine may write; reads are safe at any time.
 type Store struct {
-	*journal.Records[Row]
+	journal.Records[Row]
 
 	mu sync.Mutex
 	// ended has the results of Ended, by data ID and newest first. It is nil after a change.

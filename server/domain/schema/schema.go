@@ -113,7 +113,7 @@ type active struct {
 // State holds all rules in memory and executes commands on them. Only one goroutine may write; reads are safe at any
 // time.
 type State struct {
-	*journal.Records[Rule]
+	journal.Records[Rule]
 	mu    sync.Mutex // locked before that of Records
 	list  []active   // all rules sorted by name, unless stale
 	stale bool

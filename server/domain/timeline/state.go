@@ -66,7 +66,7 @@ func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // State holds the rows and decides commands. Only one goroutine may write; reads are safe at any time.
 type State struct {
-	*journal.Records[Row]
+	journal.Records[Row]
 
 	mu        sync.RWMutex
 	pages     []*Page // oldest first

@@ -43,7 +43,7 @@ type fuzzyHandler[K fuzzy.Name] struct {
 	// strict reports whether unknown watch types are rejected. Nacos rejects them for services only.
 	strict     bool
 	patternsOf func(*Conn) *patterns[K]
-	watch      func(by ops.Caller, p fuzzy.Pattern, known []K, initial bool, notify func()) (*fuzzy.Watch[K], bool, error)
+	watch      func(by ops.Caller, p fuzzy.Pattern, known []K, initial bool, notify func()) (fuzzy.Watch[K], bool, error)
 	parse      func(text string) (K, bool)
 	encode     func(id uint64, pattern string, m fuzzy.Message[K]) []byte
 }
@@ -64,7 +64,7 @@ type patterns[K fuzzy.Name] struct {
 
 // patternWatch is one fuzzy watch of a connection.
 type patternWatch[K fuzzy.Name] struct {
-	*fuzzy.Watch[K]
+	fuzzy.Watch[K]
 	unacknowledged int  // consecutive notifications that were not acknowledged; guarded by patterns.mu
 	retryPending   bool // waiting for the retry delay; guarded by patterns.mu
 }
@@ -156,7 +156,7 @@ func (p *patterns[K]) hasRoom() bool {
 	return len(p.watches) < maxPatterns
 }
 
-func (p *patterns[K]) add(w *fuzzy.Watch[K]) bool {
+func (p *patterns[K]) add(w fuzzy.Watch[K]) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.ended {
@@ -166,10 +166,10 @@ func (p *patterns[K]) add(w *fuzzy.Watch[K]) bool {
 		p.watches = make(map[string]*patternWatch[K])
 	}
 	// A concurrent request has started a watch for the same pattern.
-	if before := p.watches[w.Pattern.String()]; before != nil {
+	if before := p.watches[w.Pattern().String()]; before != nil {
 		before.Cancel()
 	}
-	p.watches[w.Pattern.String()] = &patternWatch[K]{Watch: w}
+	p.watches[w.Pattern().String()] = &patternWatch[K]{Watch: w}
 	return true
 }
 
@@ -251,11 +251,11 @@ func (k *fuzzyHandler[K]) push(s *Server, c *Conn) {
 				s.pushes.add(c)
 			})
 		}
-		if s.cfg.Ops.CheckPush(c.latestCaller(), k.kind, w.Pattern) != nil {
+		if s.cfg.Ops.CheckPush(c.latestCaller(), k.kind, *w.Pattern()) != nil {
 			complete(false) // not permitted now; retried in case the permission is granted again
 			continue
 		}
-		if !c.ask(id, k.encode(id, w.Pattern.String(), m), fuzzyTimeout, complete) {
+		if !c.ask(id, k.encode(id, w.Pattern().String(), m), fuzzyTimeout, complete) {
 			complete(false)
 		}
 	}

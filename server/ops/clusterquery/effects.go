@@ -66,7 +66,7 @@ func (n *Nodes) NoteChecks(list []*health.Instance) {
 	}
 	n.passes.mu.Lock()
 	defer n.passes.mu.Unlock()
-	n.passes.last.Put(p.Service, p)
+	recent.Put(&n.passes.last, p.Service, p)
 }
 
 type effectsRequest struct {
@@ -213,12 +213,12 @@ func (n *Nodes) localEffects(ctx context.Context, q effectsRequest) (a effectsAn
 	n.passes.mu.Lock()
 	defer n.passes.mu.Unlock()
 	if q.AllPasses {
-		for service := range n.passes.last.All {
+		for service := range recent.All(&n.passes.last) {
 			services[service] = true
 		}
 	}
 	for service := range services {
-		if p := n.passes.last.Get(service); p.Instances > 0 && p.notedMs >= oldestMs {
+		if p := recent.Get(&n.passes.last, service); p.Instances > 0 && p.notedMs >= oldestMs {
 			a.Passes = append(a.Passes, p)
 		}
 	}

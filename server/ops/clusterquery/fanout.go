@@ -63,17 +63,19 @@ type Question[Q, A any] struct {
 // Handler handles a request from another node.
 type Handler func(ctx context.Context, from string, body []byte) ([]byte, error)
 
-// Serve is the Handler for the question.
-func (q *Question[Q, A]) Serve(ctx context.Context, _ string, body []byte) ([]byte, error) {
-	var in Q
-	if err := json.Unmarshal(body, &in); err != nil {
-		return nil, fault.Wrap(fault.Invalid, err, "invalid request from another node, which may run another version")
+// addHandler adds the Handler that answers q for other nodes.
+func addHandler[Q, A any](handlers map[string]Handler, q *Question[Q, A]) {
+	handlers[q.Method] = func(ctx context.Context, _ string, body []byte) ([]byte, error) {
+		var in Q
+		if err := json.Unmarshal(body, &in); err != nil {
+			return nil, fault.Wrap(fault.Invalid, err, "invalid request from another node, which may run another version")
+		}
+		a, err := q.Local(ctx, in)
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(a)
 	}
-	a, err := q.Local(ctx, in)
-	if err != nil {
-		return nil, err
-	}
-	return json.Marshal(a)
 }
 
 // Answer is a node's answer or error.

@@ -195,29 +195,53 @@ func New(c Config) *Nodes {
 
 // Handlers returns the methods that other nodes can call, by name.
 func (n *Nodes) Handlers() map[string]Handler {
-	return map[string]Handler{
-		n.listeners.Method: n.listeners.Serve, n.syncCounts.Method: n.syncCounts.Serve, n.clients.Method: n.clients.Serve, n.userClients.Method: n.userClients.Serve, n.client.Method: n.client.Serve,
-		n.subscriptionsByIP.Method: n.subscriptionsByIP.Serve, n.summary.Method: n.summary.Serve, n.longBehind.Method: n.longBehind.Serve, n.stale.Method: n.stale.Serve, n.renotify.Method: n.renotify.Serve, n.synced.Method: n.synced.Serve,
-		n.subscribers.Method: n.subscribers.Serve, n.subscriberCounts.Method: n.subscriberCounts.Serve, n.instanceDiagnostics.Method: n.instanceDiagnostics.Serve, n.ownedClient.Method: n.ownedClient.Serve, n.node.Method: n.node.Serve, n.sums.Method: n.sums.Serve, n.load.Method: n.load.Serve,
-		n.keep.Method: n.keep.Serve, n.ping.Method: n.ping.Serve, n.feed.Method: n.feed.Serve, n.series.Method: n.series.Serve, n.report.Method: n.report.Serve,
-		n.masterKeys.Method: n.masterKeys.Serve, n.rootKeys.Method: n.rootKeys.Serve, n.audit.Method: n.audit.Serve, n.auditCheck.Method: n.auditCheck.Serve,
-		n.recentQuestion().Method:     n.recentQuestion().Serve,
-		n.health.reports.Method:       n.health.reports.Serve,
-		n.health.departures.Method:    n.health.departures.Serve,
-		n.health.exchange.Method:      n.health.exchange.Serve,
-		n.health.delay.Method:         n.health.delay.Serve,
-		n.health.visitors.Method:      n.health.visitors.Serve,
-		n.callersQuestion().Method:    n.callersQuestion().Serve,
-		n.usage.Method:                n.usage.Serve,
-		n.stash.put.Method:            n.stash.put.Serve,
-		n.stash.get.Method:            n.stash.get.Serve,
-		n.remembered.Method:           n.remembered.Serve,
-		n.rollCall.Method:             n.rollCall.Serve,
-		n.effects.Method:              n.effects.Serve,
-		n.listened.Method:             n.listened.Serve,
-		n.connections.question.Method: n.connections.question.Serve,
-		n.hold.silence.Method:         n.hold.silence.Serve, n.hold.state.Method: n.hold.state.Serve, n.hold.end.Method: n.hold.end.Serve,
-	}
+	all := make(map[string]Handler)
+	addHandler(all, &n.listeners)
+	addHandler(all, &n.syncCounts)
+	addHandler(all, &n.clients)
+	addHandler(all, &n.userClients)
+	addHandler(all, &n.client)
+	addHandler(all, &n.subscriptionsByIP)
+	addHandler(all, &n.summary)
+	addHandler(all, &n.longBehind)
+	addHandler(all, &n.stale)
+	addHandler(all, &n.renotify)
+	addHandler(all, &n.synced)
+	addHandler(all, &n.subscribers)
+	addHandler(all, &n.subscriberCounts)
+	addHandler(all, &n.instanceDiagnostics)
+	addHandler(all, &n.ownedClient)
+	addHandler(all, &n.node)
+	addHandler(all, &n.sums)
+	addHandler(all, &n.load)
+	addHandler(all, &n.keep)
+	addHandler(all, &n.ping)
+	addHandler(all, &n.feed)
+	addHandler(all, &n.series)
+	addHandler(all, &n.report)
+	addHandler(all, &n.masterKeys)
+	addHandler(all, &n.rootKeys)
+	addHandler(all, &n.audit)
+	addHandler(all, &n.auditCheck)
+	addHandler(all, n.recentQuestion())
+	addHandler(all, &n.health.reports)
+	addHandler(all, &n.health.departures)
+	addHandler(all, &n.health.exchange)
+	addHandler(all, &n.health.delay)
+	addHandler(all, &n.health.visitors)
+	addHandler(all, n.callersQuestion())
+	addHandler(all, &n.usage)
+	addHandler(all, &n.stash.put)
+	addHandler(all, &n.stash.get)
+	addHandler(all, &n.remembered)
+	addHandler(all, &n.rollCall)
+	addHandler(all, &n.effects)
+	addHandler(all, &n.listened)
+	addHandler(all, &n.connections.question)
+	addHandler(all, &n.hold.silence)
+	addHandler(all, &n.hold.state)
+	addHandler(all, &n.hold.end)
+	return all
 }
 
 // LocalMember returns this node.

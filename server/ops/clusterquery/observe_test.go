@@ -25,7 +25,8 @@ type listening struct {
 }
 
 func (l *listening) Call(ctx context.Context, to, _ string, body []byte) ([]byte, error) {
-	return l.nodes[to[0]-'0'].rollCall.Serve(ctx, "", body)
+	node := l.nodes[to[0]-'0']
+	return node.Handlers()[node.rollCall.Method](ctx, "", body)
 }
 
 func (*listening) Notify() {}

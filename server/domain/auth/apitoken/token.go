@@ -80,7 +80,7 @@ func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 // State holds all tokens in memory and executes commands on them. Only one goroutine may write; reads are safe at any
 // time.
 type State struct {
-	*journal.Records[Token]
+	journal.Records[Token]
 	mu     sync.Mutex
 	usedMs map[string]int64 // last use on this node, by id
 }

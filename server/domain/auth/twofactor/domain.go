@@ -64,7 +64,7 @@ func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 
 // State holds all second factors in memory and executes commands on them. Only one goroutine may write; reads are safe at
 // any time.
-type State struct{ *journal.Records[Factor] }
+type State struct{ journal.Records[Factor] }
 
 // NewState returns an empty state.
 func NewState() *State {

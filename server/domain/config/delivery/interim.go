@@ -32,13 +32,13 @@ type earlierContents struct {
 func (c *earlierContents) get(id uint64) earlierContent {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.contents.Get(id)
+	return recent.Get(&c.contents, id)
 }
 
 func (c *earlierContents) put(id uint64, e earlierContent) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.contents.Put(id, e)
+	recent.Put(&c.contents, id, e)
 }
 
 func (l *Ledger) contentID(keyHash uint64, md5 string) uint64 {

@@ -144,7 +144,7 @@ func (s *Session) recordVisit() {
 			v = health.Visitor{Canary: visit}
 		}
 		k := visitKey{r.hash, process.ID{IP: s.ip, App: process.AppName(s.client.App)}}
-		log.visitors.Put(k, log.visitors.Get(k).Merge(v))
+		recent.Put(&log.visitors, k, recent.Get(&log.visitors, k).Merge(v))
 	}
 }
 
@@ -164,9 +164,9 @@ func (l *Ledger) Visitors(keys []config.Key) [][]Visitor {
 	found := make([][]Visitor, len(keys))
 	oldestMs := l.wall() - visitsKept.Milliseconds()
 	l.visits.mu.Lock()
-	for k, v := range l.visits.visitors.All {
+	for k, v := range recent.All(&l.visits.visitors) {
 		if v.All().LastMs < oldestMs {
-			l.visits.visitors.Delete(k)
+			recent.Delete(&l.visits.visitors, k)
 		} else if i, wanted := index[k.hash]; wanted {
 			found[i] = append(found[i], Visitor{k.id, v})
 		}
