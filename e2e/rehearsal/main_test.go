@@ -21,7 +21,7 @@ import (
 const (
 	// insideEnv marks the test process that runs in namespaces of its own.
 	insideEnv   = "NACRE_TEST_REHEARSAL"
-	lastRelease = "af9413f3e7176c59322af09548172b34f0c653da"
+	lastRelease = "ecd2c472d4c04b87e9dae251296774730e14ecd9"
 	// waitLimit only detects hangs. It is longer than the delays of alerts and incidents.
 	waitLimit = 3 * time.Minute
 )

@@ -15,6 +15,7 @@ type release struct {
 	commit string
 	// level is its journal.Level. Level 1 has owners, API tokens, approvals and encryption. Level 2 has rollouts.
 	// Level 4 has PostgreSQL. Level 5 has the likely causes of incidents and the comparisons of rollouts.
+	// Level 6 has the suspects of incidents.
 	level int
 	// forgetsOnStop is set if a stopping node leaves the instances of its disconnected clients out of its last
 	// responses. See TestStoppingNodeListsItsInstances.
@@ -28,33 +29,28 @@ var releases = []release{
 	{commit: "bd94f984fab27a5999c1f9a416f038ed920bc79a", level: 3},
 	{commit: "fa693571b84b4d2e4a3f11381c1fe0498499df52", level: 4},
 	{commit: "af9413f3e7176c59322af09548172b34f0c653da", level: 5},
+	{commit: "ecd2c472d4c04b87e9dae251296774730e14ecd9", level: 6},
 }
 
 var binary string
 
 func TestMain(m *testing.M) { os.Exit(process.Main(m, &binary)) }
 
-// forEachRelease runs a test for all releases in parallel.
+var allReleases = flag.Bool("all-releases", false, "upgrade from every release, as make test-extended does")
+
+// forEachRelease runs a test for the last release, or with -all-releases for all of them in parallel. Building one takes
+// minutes. e2e/released always opens the data of every release.
 func forEachRelease(t *testing.T, test func(*testing.T, release)) {
-	for _, r := range releases {
+	selected := releases[len(releases)-1:]
+	if *allReleases {
+		selected = releases
+	}
+	for _, r := range selected {
 		t.Run(r.commit[:8], func(t *testing.T) {
 			t.Parallel()
 			test(t, r)
 		})
 	}
-}
-
-var allReleases = flag.Bool("all-releases", false, "upgrade from every release on the databases, too, as make test-extended does")
-
-// forReleasesOnDatabase runs a test for the last release, or with -all-releases for all of them. e2e/released always
-// opens the tables of every release.
-func forReleasesOnDatabase(t *testing.T, test func(*testing.T, release)) {
-	if *allReleases {
-		forEachRelease(t, test)
-		return
-	}
-	last := releases[len(releases)-1]
-	t.Run(last.commit[:8], func(t *testing.T) { test(t, last) })
 }
 
 func (r release) build(t *testing.T) string { return process.Release(t, r.commit, binary) }

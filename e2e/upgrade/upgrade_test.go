@@ -29,13 +29,13 @@ func TestRollingUpgrade(t *testing.T) {
 func TestRollingUpgradeOnMySQL(t *testing.T) {
 	t.Parallel()
 	db := mariadbtest.New(t)
-	forReleasesOnDatabase(t, func(t *testing.T, r release) { testRollingUpgrade(t, r, db.Database(t)) })
+	forEachRelease(t, func(t *testing.T, r release) { testRollingUpgrade(t, r, db.Database(t)) })
 }
 
 func TestRollingUpgradeOnPostgres(t *testing.T) {
 	t.Parallel()
 	db := postgrestest.New(t)
-	forReleasesOnDatabase(t, func(t *testing.T, r release) {
+	forEachRelease(t, func(t *testing.T, r release) {
 		if r.level >= 4 {
 			testRollingUpgrade(t, r, db.Database(t))
 		}
