@@ -120,14 +120,14 @@ type notification struct {
 	body   []byte
 }
 
-// startWebhook returns the URL of a receiver at an IP address, and the first notification that it gets.
+// startWebhook returns the URL of a receiver at an IP address, and the first 100 notifications that it gets.
 func startWebhook(t *testing.T, ip string) (string, <-chan notification) {
 	t.Helper()
 	ln, err := net.Listen("tcp", ip+":0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	received := make(chan notification, 1)
+	received := make(chan notification, 100)
 	s := &httptest.Server{Listener: ln, Config: &http.Server{Handler: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // an incomplete body has a wrong signature
 		select {

@@ -21,13 +21,17 @@ import (
 )
 
 // To add a release, append it to `releases`, create its folder in testdata, and store and use its new kinds of data as
-// version6_test.go does. Then run, at its commit:
+// version7_test.go does. Then run, at its commit:
 //
 //	go test ./e2e/released -run Interfaces -record-offer testdata/NAME/offer.txt
 //	go test ./e2e/released -run Record -parallel 3 -record-data /path/to/its/nacre
 //
 // Never record an earlier release again to make a test pass.
 var recordData = flag.String("record-data", "", "binary of the last release, which writes that release's test data")
+
+// A recording server may connect only to recordingNetwork, so that it doesn't probe the made-up addresses of persistent
+// instances. The replicas run in that network, and the receivers of notifications at recordingIP.
+const recordingNetwork, recordingIP = "127.1.0.0/16", "127.1.0.1"
 
 // psqlCommand matches the lines of pg_dump that aren't SQL.
 var psqlCommand = regexp.MustCompile(`(?m)^\\(un)?restrict .*\n`)
@@ -69,6 +73,7 @@ func (r release) record(t *testing.T, storage string) {
 	more = append(more, storeVersion4(admin)...)
 	more = append(more, storeVersion5(admin)...)
 	more = append(more, storeVersion6(admin, &f)...)
+	more = append(more, storeVersion7(admin, &f)...)
 	f.StoredMs = time.Now().UnixMilli()
 	var answers []exchange
 	for _, path := range append(paths, more...) {
@@ -95,7 +100,7 @@ func (r release) record(t *testing.T, storage string) {
 // startRecording starts the release's binary on a data folder, and logs in as its administrator.
 func (r release) startRecording(t *testing.T, dir string, args ...string) (*process.Process, client) {
 	t.Helper()
-	args = append([]string{"--auth", "on", "--master-key-file", r.path("master.key")}, args...)
+	args = append([]string{"--auth", "on", "--master-key-file", r.path("master.key"), "--probe-networks", recordingNetwork}, args...)
 	p := process.Start(t, process.Config{Binary: *recordData, Dir: dir, Args: args, Env: []string{"NACRE_ADMIN_PASSWORD=" + password}})
 	return p, clientOf(t, p.URL, "nacos")
 }
@@ -220,7 +225,7 @@ func storeVersion2(admin client) (f facts, paths []string) {
 	}
 	admin.ok("PUT /nacre/v1/config?namespace=prod&dataId=emergency&comment=outage", `{"content":"without approval"}`)
 
-	address, _ := startWebhook(t, "127.0.0.1")
+	address, _ := startWebhook(t, recordingIP)
 	f.WebhookKey = admin.find(admin.ok("PUT /nacre/v1/notifications/hook",
 		`{"kind":"webhook","events":["node.down"],"namespaces":["prod"],"language":"zh","url":"`+address+`"}`), `"key":"(whsec_[^"]+)"`)
 	admin.ok("POST /nacre/v1/notifications/hook/test", "")

@@ -29,7 +29,7 @@ type release struct {
 	format int
 }
 
-var releases = []release{{"1caef9e", 1}, {"a9ef104b", 2}, {"9e6d9cbe", 3}, {"bd94f984", 4}, {"fa693571", 5}, {"af9413f3", 6}}
+var releases = []release{{"1caef9e", 1}, {"a9ef104b", 2}, {"9e6d9cbe", 3}, {"bd94f984", 4}, {"fa693571", 5}, {"af9413f3", 6}, {"ecd2c472", 7}}
 
 // password is the administrator's password in the stored data.
 const password = "correct horse battery 7"
@@ -74,6 +74,8 @@ type facts struct {
 	Rollout string
 	// WorseRollout was rolled back because of its responses, and DoubtfulRollout was paused because of them.
 	WorseRollout, DoubtfulRollout string
+	// StuckRollout was rolled back, but its canary clients didn't recover.
+	StuckRollout string
 }
 
 // recording is what a release reported about the data in one storage.

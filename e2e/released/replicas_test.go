@@ -1,6 +1,7 @@
 package released
 
 import (
+	"cmp"
 	"context"
 	"crypto/md5" //nolint:gosec // part of the protocol
 	"fmt"
@@ -19,7 +20,12 @@ import (
 const replicas = 4
 
 // replica imitates a Spring application with an actuator. It registers an instance, subscribes to one configuration,
-// and misbehaves as that says: "health: down" fails its check, and "status: 500" or "status: 403" half of its requests.
+// and misbehaves as that says:
+//
+//   - "health: down" fails its health check. After "health: stuck", the check keeps failing with any later content.
+//   - "status: 403" gives half of its responses that status.
+//   - "failures: 50", "warnings: 50" and "hanging: 50" add that many responses with status 500, logged warnings and open
+//     requests to each reading of its counters. Without "hanging", it doesn't report open requests.
 type replica struct {
 	admin           client
 	service, dataID string
@@ -27,15 +33,17 @@ type replica struct {
 
 	mu      sync.Mutex
 	content string
+	isStuck bool
 	// responses counts by status.
-	responses map[int]int
+	responses      map[int]int
+	warnings, open int
 }
 
-// startReplicas runs a service at the addresses 127.0.NETWORK.1 and up, until the test ends.
+// startReplicas runs a service at the addresses 127.1.NETWORK.1 and up, until the test ends.
 func startReplicas(admin client, network byte, service, dataID string) {
 	for i := range byte(replicas) {
 		r := &replica{admin: admin, service: service, dataID: dataID, responses: make(map[int]int)}
-		r.start(admin.t, net.IPv4(127, 0, network, i+1))
+		r.start(admin.t, net.IPv4(127, 1, network, i+1))
 	}
 }
 
@@ -68,6 +76,7 @@ func (r *replica) start(t *testing.T, ip net.IP) {
 			content := r.call(ctx, "GET /nacos/v1/cs/configs?group=DEFAULT_GROUP&dataId="+r.dataID, nil)
 			r.mu.Lock()
 			r.content = content
+			r.isStuck = r.isStuck || strings.Contains(content, "health: stuck")
 			r.mu.Unlock()
 			listening := fmt.Sprintf("%s\x02DEFAULT_GROUP\x02%x\x01", r.dataID, md5.Sum([]byte(content)))
 			r.call(ctx, "POST /nacos/v1/cs/configs/listener", url.Values{"Listening-Configs": {listening}})
@@ -104,17 +113,20 @@ func (r *replica) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		fmt.Fprint(w, `{"_links":{"prometheus":{}}}`)
 	case "/actuator/health":
 		status := "UP"
-		if strings.Contains(r.content, "health: down") {
+		if r.isStuck || strings.Contains(r.content, "health: down") {
 			status = "DOWN"
 		}
 		fmt.Fprintf(w, `{"status":%q}`, status)
 	case "/actuator/prometheus":
-		status := http.StatusOK
-		if _, value, ok := strings.Cut(r.content, "status: "); ok {
-			_, _ = fmt.Sscan(value, &status) // the test writes a number
-		}
 		r.responses[http.StatusOK] += 100
-		r.responses[status] += 100
+		r.responses[cmp.Or(r.number("status"), http.StatusOK)] += 100
+		r.responses[http.StatusInternalServerError] += r.number("failures")
+		r.warnings += r.number("warnings")
+		r.open += r.number("hanging")
+		fmt.Fprintf(w, "logback_events_total{level=\"warn\"} %d\n", r.warnings)
+		if strings.Contains(r.content, "hanging: ") {
+			fmt.Fprintf(w, "http_server_requests_active_seconds_count{uri=\"UNKNOWN\"} %d\n", r.open)
+		}
 		for status, n := range r.responses {
 			fmt.Fprintf(w, "http_server_requests_seconds_count{status=\"%d\",uri=\"/\"} %d\n", status, n)
 			fmt.Fprintf(w, "http_server_requests_seconds_sum{status=\"%d\",uri=\"/\"} %d\n", status, n/100)
@@ -122,4 +134,12 @@ func (r *replica) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	default:
 		http.NotFound(w, req)
 	}
+}
+
+// number returns the value of a key in the configuration, or 0 if the key is missing. The caller must hold r.mu.
+func (r *replica) number(key string) (n int) {
+	if _, value, ok := strings.Cut(r.content, key+": "); ok {
+		_, _ = fmt.Sscan(value, &n) // the test writes a number
+	}
+	return n
 }

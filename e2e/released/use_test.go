@@ -37,6 +37,9 @@ func (r release) use(t *testing.T, base string, rec recording, whole bool) {
 	if r.format >= 6 {
 		useVersion6(t, base, rec, whole)
 	}
+	if r.format >= 7 {
+		useVersion7(t, base, rec, whole)
+	}
 }
 
 func useVersion2(t *testing.T, base string, rec recording) {
