@@ -1,4 +1,5 @@
 //nacre:test norace
+//nacre:test first
 
 package cli_test
 

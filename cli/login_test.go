@@ -1,6 +1,4 @@
-//nacre:test norace
-
-package login_test
+package cli_test
 
 import (
 	"net/http"

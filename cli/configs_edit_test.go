@@ -1,4 +1,4 @@
-package configs_test
+package cli_test
 
 import (
 	"bytes"
@@ -193,5 +193,3 @@ func TestGetEscapesControlCharactersInATerminal(t *testing.T) {
 	x.Await(`\x1b[31mred\u202e`+"\r\n", "")
 	x.Exit(0)
 }
-
-func TestMain(m *testing.M) { clitest.Main(m) }

@@ -1,4 +1,4 @@
-package configs_test
+package cli_test
 
 import (
 	"fmt"

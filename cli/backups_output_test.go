@@ -1,4 +1,4 @@
-package backups_test
+package cli_test
 
 import (
 	"os"

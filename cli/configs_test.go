@@ -1,7 +1,4 @@
-//nacre:test norace
-//nacre:test first
-
-package configs_test
+package cli_test
 
 import (
 	"os"
