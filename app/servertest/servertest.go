@@ -288,6 +288,9 @@ func (s *Server) Audit() *audit.Log { return s.srv.Audit() }
 // Routes returns the method and path of each route of the server.
 func (s *Server) Routes() []string { return s.srv.Routes() }
 
+// RequestTypes returns the types of the gRPC requests that the server handles.
+func (s *Server) RequestTypes() []string { return s.srv.RequestTypes() }
+
 // Stop shuts the server down gracefully and returns the error of its Run. Further calls return nil.
 func (s *Server) Stop() error {
 	if s.stop == nil {

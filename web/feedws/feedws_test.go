@@ -404,3 +404,21 @@ func FuzzMessages(f *testing.F) {
 		}
 	})
 }
+
+// FuzzBytes sends arbitrary bytes over an upgraded WebSocket connection.
+func FuzzBytes(f *testing.F) {
+	f.Add([]byte("\x81\x85\x00\x00\x00\x00{\"a\":"))
+	f.Add([]byte("\x88\x80\x00\x00\x00\x00"))
+	f.Add([]byte("\x8a\x83\x00\x00\x00\x00999"))
+	f.Add([]byte("\x09\xff\xff"))
+	f.Add([]byte("\xff\xff\xff\xff\xff\xff\xff\xff\xff"))
+	f.Fuzz(func(t *testing.T, b []byte) {
+		r := start(t, 10)
+		c := r.dial(t, "")
+		if _, err := c.UnderlyingConn().Write(b); err != nil {
+			t.Fatal(err)
+		}
+		c.Close()
+		r.awaitReaders(t, 0)
+	})
+}

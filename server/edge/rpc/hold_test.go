@@ -15,7 +15,7 @@ func TestInstancesOfManySilentClientsAreHeld(t *testing.T) {
 	rpc.Simulate(t, func(t *testing.T, s rpc.Simulated) {
 		const clients = 12
 		for n := range clients { // their last messages are spread over 6 s
-			c := dial(t, "pipe", rpctest.Options{Setup: namingSetup, Dial: s.Dial, Push: func(rpctest.Message) bool { return false }})
+			c := dial(t, "pipe", rpctest.Options{Setup: rpctest.NamingSetup, Dial: s.Dial, Push: func(rpctest.Message) bool { return false }})
 			call(t, c, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(80, fields{"ip": fmt.Sprint("127.0.1.", n+1)})}))
 			time.Sleep(500 * time.Millisecond) // not a wait: simulated time
 		}

@@ -3,9 +3,7 @@ package rpc
 import (
 	"context"
 	"log/slog"
-	"maps"
 	"net"
-	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -50,9 +48,6 @@ func serverOn(d ops.Deps, changes ...func(*Config)) *Server {
 
 // inMemory is serverOn with new memoryDomains.
 func inMemory() *Server { return serverOn(memoryDomains()) }
-
-// RequestTypes returns all types of requests that have a handler.
-func RequestTypes() []string { return slices.Sorted(maps.Keys(inMemory().handlers)) }
 
 // sink is a stream that accepts every message and keeps the last one.
 type sink struct{ last []byte }

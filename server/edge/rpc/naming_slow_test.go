@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/internal/testutil/race"
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -28,15 +27,15 @@ func TestSubscribersThatNeverReadDoNotBlockOthers(t *testing.T) {
 		var once sync.Once
 		release := func() { once.Do(func() { close(read) }) }
 		defer release() // closing a client waits for its push handler
-		var told [slow]chan info
+		var told [slow]chan rpctest.ServiceInfo
 		for n := range slow {
-			told[n] = make(chan info, 10*changes)
-			sub := dial(t, "pipe", rpctest.Options{Dial: s.Dial, Setup: namingSetup, Window: 64 << 10, Push: func(m rpctest.Message) bool {
+			told[n] = make(chan rpctest.ServiceInfo, 10*changes)
+			sub := dial(t, "pipe", rpctest.Options{Dial: s.Dial, Setup: rpctest.NamingSetup, Window: 64 << 10, Push: func(m rpctest.Message) bool {
 				if m.Type != "NotifySubscriberRequest" {
 					return true
 				}
 				<-read
-				told[n] <- infoOf(t, m)
+				told[n] <- rpctest.InfoOf(t, m)
 				return true
 			}})
 			call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true}))
@@ -56,7 +55,7 @@ func TestSubscribersThatNeverReadDoNotBlockOthers(t *testing.T) {
 			if m := call(t, pub, "BatchInstanceRequest", service("s", fields{"type": "batchRegisterInstance", "instances": instances})); m.Int("resultCode") != 200 {
 				t.Fatal(m)
 			}
-			waitForPorts(t, seen, last)
+			rpctest.WaitForPorts(t, seen, last)
 		}
 		for _, x := range s.Registry.Queries.Subscribers(naming.Key{Namespace: "public", Group: "g", Name: "s"}) {
 			if quick := x.Client.ID == quick.ConnectionID; !quick && x.InSync {
@@ -65,27 +64,9 @@ func TestSubscribersThatNeverReadDoNotBlockOthers(t *testing.T) {
 		}
 		release()
 		for n := range slow {
-			waitForPorts(t, told[n], last)
+			rpctest.WaitForPorts(t, told[n], last)
 		}
 	})
-}
-
-// The Java SDK never acknowledges the SetupAckRequest, which must not block a large first push.
-func TestFirstPushMayBeLarge(t *testing.T) {
-	t.Parallel()
-	s := servertest.Start(t)
-	sub, told := namingClient(t, s.GRPC, true)
-	pub, _ := namingClient(t, s.GRPC, true)
-	instances, want := make([]fields, 1000), "" // more than 300 KiB
-	for i := range instances {
-		instances[i] = instanceAt(i+1, nil)
-		want += fmt.Sprint(i+1, " ")
-	}
-	call(t, pub, "BatchInstanceRequest", service("s", fields{"type": "batchRegisterInstance", "instances": instances}))
-	call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true})) // also causes a push
-	waitForPorts(t, told, want)
-	call(t, pub, "BatchInstanceRequest", service("s", fields{"type": "batchRegisterInstance", "instances": instances[:1]}))
-	waitForPorts(t, told, "1 ")
 }
 
 // A client that reads promptly gets large pushes as fast as it acknowledges them. Pushes that have to wait
@@ -134,16 +115,17 @@ func TestManyLargePushesArriveWithoutResends(t *testing.T) {
 	})
 }
 
-func TestCacheMillisFollowsSwitch(t *testing.T) {
+func TestUnacknowledgedServicePushIsResent(t *testing.T) {
 	t.Parallel()
-	s := servertest.Start(t)
-	c, _ := namingClient(t, s.GRPC, true)
-	for _, want := range []string{"10000", "30000", "10000"} {
-		if err := s.Naming().SetSwitch(t.Context(), naming.Actor{User: "alice"}, "pushCacheMillis", want, false); err != nil {
-			t.Fatal(err)
+	rpc.Simulate(t, func(t *testing.T, s rpc.Simulated) {
+		sub, told := simulatedClient(t, s, false)
+		call(t, sub, "SubscribeServiceRequest", service("s", fields{"subscribe": true}))
+		pub, _ := simulatedClient(t, s, true)
+		call(t, pub, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(80, nil)}))
+		first := rpctest.WaitForPorts(t, told, "80 ")
+		again := rpctest.WaitForPorts(t, told, "80 ") // resent after the 5 s timeout and a 1 s delay
+		if again.LastRefTime != first.LastRefTime {
+			t.Errorf("the second push has another state: %d, then %d", first.LastRefTime, again.LastRefTime)
 		}
-		if got := infoOf(t, call(t, c, "ServiceQueryRequest", service("s", nil))); fmt.Sprint(got.CacheMillis) != want {
-			t.Errorf("clients are to ask again after %d ms, not %s", got.CacheMillis, want)
-		}
-	}
+	})
 }

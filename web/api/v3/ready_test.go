@@ -1,3 +1,5 @@
+//nacre:test norace
+
 package v3
 
 import (
