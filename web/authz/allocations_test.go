@@ -1,3 +1,5 @@
+//nacre:test norace
+
 package authz_test
 
 import (
@@ -20,6 +22,8 @@ import (
 	v3 "github.com/nacre-server/nacre/web/api/v3"
 	"github.com/nacre-server/nacre/web/authz"
 )
+
+const password = "correct horse battery staple"
 
 // hotPaths are the requests that applications send most often, with their limits of allocations.
 var hotPaths = []struct {

@@ -1,5 +1,5 @@
 // Package apitest runs tables of requests against a server and checks the responses and the resulting
-// changes.
+// changes. It also validates JSON values against an OpenAPI document.
 package apitest
 
 import (

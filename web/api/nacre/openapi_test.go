@@ -1,3 +1,5 @@
+//nacre:test norace
+
 package nacre
 
 import (
@@ -14,11 +16,13 @@ import (
 	"testing"
 
 	"github.com/gofiber/fiber/v2"
+
+	"github.com/nacre-server/nacre/web/api/apitest"
 )
 
 func openAPIDocument(t *testing.T) map[string]any {
 	t.Helper()
-	doc, err := Decoded(Document("test"))
+	doc, err := apitest.Decoded(Document("test"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,7 +95,7 @@ func TestOpenAPIDocumentIsValid(t *testing.T) {
 			}
 			if s := p["schema"].(map[string]any); s["default"] != nil {
 				n, isNumber := s["default"].(float64)
-				if err := Validate(doc, s, s["default"]); err != nil {
+				if err := apitest.Validate(doc, s, s["default"]); err != nil {
 					t.Errorf("%s: default of %v: %v", name, p["name"], err)
 				} else if low, bounded := s["minimum"].(float64); isNumber && bounded && (n < low || n > s["maximum"].(float64)) {
 					t.Errorf("%s: default of %v is out of bounds", name, p["name"])
@@ -114,7 +118,7 @@ func checkRefs(t *testing.T, doc map[string]any, at any) {
 	switch at := at.(type) {
 	case map[string]any:
 		if ref, ok := at["$ref"].(string); ok {
-			if _, err := resolve(doc, ref); err != nil {
+			if _, err := apitest.Resolve(doc, ref); err != nil {
 				t.Error(err)
 			}
 		}
@@ -141,7 +145,7 @@ func TestExamplesMatchSchemas(t *testing.T) {
 			t.Errorf("%s has no example", where)
 			return
 		}
-		if err := Validate(doc, media["schema"].(map[string]any), media["example"]); err != nil {
+		if err := apitest.Validate(doc, media["schema"].(map[string]any), media["example"]); err != nil {
 			t.Errorf("%s: %v", where, err)
 		}
 		n++
