@@ -1,5 +1,5 @@
-// Package golden replays HTTP exchanges recorded with a real Nacos server, including those of real SDKs,
-// against Nacre and compares the responses.
+// Package golden replays HTTP exchanges and gRPC traffic recorded with a real Nacos server, from SDKs and from
+// raw calls, against Nacre and compares the responses and pushes.
 package golden
 
 import (
@@ -57,6 +57,9 @@ func start(t *testing.T, tl *tally, change func(*settings.Settings)) *replay {
 }
 
 // TestRecordedExchanges replays all recordings, except for the APIs that Nacre doesn't implement.
+//
+//nacre:test mysql
+//nacre:test nopostgres // runs on MariaDB instead
 func TestRecordedExchanges(t *testing.T) {
 	tl := newTally()
 	t.Cleanup(func() { tl.report(t) }) // after the parallel subtests

@@ -58,7 +58,7 @@ const (
 
 	wrongPassword = "a wrong password is no failure of the server; 403, as up to 2.5"
 	saidSo        = "what is refused is answered with the reason, not with 200 and nothing"
-	closed        = "it is for those who logged in"
+	needsLogin    = "it is for those who logged in"
 	byAdmin       = "an administrator may set the passwords of others"
 	byToken       = "a token is not enough to change a password"
 	noHashes      = "hashes of passwords are not shown"
@@ -98,7 +98,7 @@ var loginExceptions = slices.Concat([]exception{
 	each(readableOnly, 200, fmt.Sprintf(readableV1, "gpv3"), "as userv3: search default namespace"),
 	each(readableOnly, 200, fmt.Sprintf(readableV3, "gpv1"), "as userv1: v3 console config list of default namespace"),
 	each(readableOnly, 200, fmt.Sprintf(readableV3, "gpv3"), "as userv3: v3 console config list of default namespace"),
-	each(closed, 403, forbidden, "no identity: capacity", "no identity: capacity set", "no identity: switches", "no identity, console: v1 namespaces", "no identity, console: v2 namespaces"),
+	each(needsLogin, 403, forbidden, "no identity: capacity", "no identity: capacity set", "no identity: switches", "no identity, console: v1 namespaces", "no identity, console: v2 namespaces"),
 	each(saidSo, 400, badArgument,
 		"v1 user create again", "v1 user create password of 73 characters", "v1 role add again", "v1 role add unknown user", "v1 role add ROLE_ADMIN", "v1 user delete admin",
 		"v3 user create again", "v3 user create nacos", "v3 user create password of 73 characters", "v3 role add again", "v3 role add unknown user", "v3 role add ROLE_ADMIN", "v3 user delete admin",
@@ -139,6 +139,9 @@ func withoutHashes(v any) any {
 }
 
 // Tools that delete a user first and its roles afterwards work with Nacos.
+//
+//nacre:test mysql
+//nacre:test nopostgres // runs on MariaDB instead
 func TestRoleOfDeletedUserCanBeRemoved(t *testing.T) {
 	t.Parallel()
 	srv := servertest.Start(t, servertest.AdminPassword("correct horse battery"))

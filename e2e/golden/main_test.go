@@ -1,5 +1,5 @@
 //nacre:test norace
-//nacre:test mysql
+//nacre:test postgres // for gRPC; the HTTP tests run again on MariaDB
 
 package golden
 
@@ -10,5 +10,5 @@ import (
 	"github.com/nacre-server/nacre/server/storage/dbtest"
 )
 
-// TestMain removes the database server that the tests share if servertest.StorageEnv selects MySQL.
+// TestMain removes the database server that the tests share if servertest.StorageEnv selects one.
 func TestMain(m *testing.M) { os.Exit(dbtest.Main(m)) }

@@ -1,4 +1,4 @@
-package goldengrpc
+package golden
 
 import (
 	"os"
@@ -32,7 +32,7 @@ func TestRecordedTranscriptsWithAuth(t *testing.T) {
 			if _, err := users.Accounts.Permit(ctx, by, false, auth.Permission{Role: "readers", Resource: "public:*:*", Action: auth.Read}); err != nil {
 				t.Fatal(err)
 			}
-			r := newReplay(t, name, s.GRPC)
+			r := newGRPCReplay(t, name, s.GRPC)
 			r.secrets = strings.NewReplacer("<password>", password, "<token:nacos>", token(t, s, "nacos"), "<token:reader>", token(t, s, "reader"), "<token:nacos:expired>", expired(t, key))
 			r.run(nil)
 		})

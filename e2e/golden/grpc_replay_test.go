@@ -1,4 +1,4 @@
-package goldengrpc
+package golden
 
 import (
 	"bytes"
@@ -26,8 +26,8 @@ const (
 	reminder   = 700 * time.Millisecond // after a listen response
 )
 
-// replay is the state of one transcript being replayed.
-type replay struct {
+// grpcReplay is the state of one transcript being replayed.
+type grpcReplay struct {
 	t     *testing.T
 	name  string
 	addr  string
@@ -83,10 +83,8 @@ func (c *conn) take(want *record) (rpctest.Message, bool) {
 	return rpctest.Message{}, false
 }
 
-func now() time.Time { return clock.System{}.Now() }
-
-func newReplay(t *testing.T, name, addr string) *replay {
-	r := &replay{
+func newGRPCReplay(t *testing.T, name, addr string) *grpcReplay {
+	r := &grpcReplay{
 		t: t, name: name, addr: addr, conns: map[int]*conn{}, oversize: 10 << 20,
 		excepted: map[string]int{}, left: map[string]int{},
 	}
@@ -99,7 +97,7 @@ func newReplay(t *testing.T, name, addr string) *replay {
 }
 
 // conn returns connection n, dialing it on first use.
-func (r *replay) conn(n int) *conn {
+func (r *grpcReplay) conn(n int) *conn {
 	if c := r.conns[n]; c != nil {
 		return c
 	}
@@ -118,8 +116,8 @@ func (r *replay) conn(n int) *conn {
 }
 
 // run replays the whole transcript. The `before` callback, if not nil, is called before each record.
-func (r *replay) run(before func(rest []record)) {
-	list := load(r.t, r.name)
+func (r *grpcReplay) run(before func(rest []record)) {
+	list := loadTranscript(r.t, r.name)
 	step := ""
 	for i := range list {
 		if before != nil {
@@ -147,7 +145,7 @@ func (r *replay) run(before func(rest []record)) {
 }
 
 // call sends a unary request and compares the response.
-func (r *replay) call(rec *record, rest []record, step string) {
+func (r *grpcReplay) call(rec *record, rest []record, step string) {
 	at := slices.IndexFunc(rest, func(x record) bool {
 		return x.Conn == rec.Conn && x.Stream == rec.Stream && x.Call == "unary" && !x.fromClient()
 	})
@@ -163,7 +161,7 @@ func (r *replay) call(rec *record, rest []record, step string) {
 	got, err := c.CallWith(ctx, rec.Type, r.headers(rec), body(rec))
 	if probeDependent[id] {
 		_ = await.Poll(func() error { // a remaining difference is reported below
-			if got, err = c.CallWith(ctx, rec.Type, r.headers(rec), body(rec)); err == nil && len(differences(&rest[at], got, c.ConnectionID)) > 0 {
+			if got, err = c.CallWith(ctx, rec.Type, r.headers(rec), body(rec)); err == nil && len(messageDifferences(&rest[at], got, c.ConnectionID)) > 0 {
 				return errors.New("not probed yet")
 			}
 			return nil
@@ -211,7 +209,7 @@ func configKeys(body []byte, field string) (keys []string) {
 }
 
 // headers returns the headers of a recorded client message with the secrets filled in.
-func (r *replay) headers(rec *record) map[string]string {
+func (r *grpcReplay) headers(rec *record) map[string]string {
 	if r.secrets == nil {
 		return rec.Headers
 	}
@@ -230,16 +228,16 @@ func body(rec *record) []byte {
 	return append([]byte{}, rec.Body...) // nil would be marshalled
 }
 
-func (r *replay) compare(want *record, id string, got rpctest.Message, c *conn, step string) {
+func (r *grpcReplay) compare(want *record, id string, got rpctest.Message, c *conn, step string) {
 	want = r.expected(want, id)
-	if d := differences(want, got, c.ConnectionID); len(d) > 0 {
+	if d := messageDifferences(want, got, c.ConnectionID); len(d) > 0 {
 		r.t.Errorf("%s (%s): %s\n got %s\nwant %s %s", step, id, strings.Join(d, "; "), got, want.Type, want.Body)
 	}
 }
 
 // expected returns the record with its exception applied, if it has one.
-func (r *replay) expected(want *record, id string) *record {
-	e, ok := exceptions[id]
+func (r *grpcReplay) expected(want *record, id string) *record {
+	e, ok := grpcExceptions[id]
 	if !ok {
 		return want
 	}
@@ -252,7 +250,7 @@ func (r *replay) expected(want *record, id string) *record {
 }
 
 // say sends a recorded client message on the stream.
-func (r *replay) say(rec *record, step string) {
+func (r *grpcReplay) say(rec *record, step string) {
 	c := r.conn(rec.Conn)
 	b := body(rec)
 	if id := rec.field("requestId"); id != "" && strings.HasSuffix(rec.Type, "Response") {
@@ -275,7 +273,7 @@ func (r *replay) say(rec *record, step string) {
 }
 
 // registered waits until the server has processed a connection setup that it doesn't acknowledge.
-func (r *replay) registered(c *conn, step string) {
+func (r *grpcReplay) registered(c *conn, step string) {
 	ctx, cancel := context.WithTimeout(r.t.Context(), await.Limit)
 	defer cancel()
 	for {
@@ -290,7 +288,7 @@ func (r *replay) registered(c *conn, step string) {
 }
 
 // expectPush waits for a push and compares it.
-func (r *replay) expectPush(rec *record, step string) {
+func (r *grpcReplay) expectPush(rec *record, step string) {
 	id := rec.field("requestId")
 	why := ""
 	switch rec.Type {
@@ -315,7 +313,7 @@ func (r *replay) expectPush(rec *record, step string) {
 	var wrong []string
 	for {
 		if m, ok := c.take(rec); ok {
-			d := differences(want, m, c.ConnectionID)
+			d := messageDifferences(want, m, c.ConnectionID)
 			if rec.Type == "NotifySubscriberRequest" && len(d) > 0 { // merging depends on timing, so only the final state must match
 				r.between++
 				wrong = append(d, m.String())
@@ -343,7 +341,7 @@ func (r *replay) expectPush(rec *record, step string) {
 }
 
 // acknowledge confirms a push that is not in the transcript.
-func (r *replay) acknowledge(c *conn, m rpctest.Message) {
+func (r *grpcReplay) acknowledge(c *conn, m rpctest.Message) {
 	body := []byte(`{"resultCode":200,"requestId":"` + m.Text("requestId") + `"}`)
 	if err := c.SendAs("NotifySubscriberResponse", nil, body); err != nil {
 		r.t.Error(err)
@@ -369,7 +367,7 @@ func subject(body []byte) string {
 }
 
 // event replays a client transport event, or waits for a server transport event.
-func (r *replay) event(rec *record, step string) {
+func (r *grpcReplay) event(rec *record, step string) {
 	switch {
 	case rec.Event == "tcp open":
 		r.conn(rec.Conn)
@@ -409,7 +407,7 @@ func (r *replay) event(rec *record, step string) {
 }
 
 // tooLarge sends a request above the size limit. The transcript omits that request.
-func (r *replay) tooLarge(c *conn, step string) {
+func (r *grpcReplay) tooLarge(c *conn, step string) {
 	ctx, cancel := context.WithTimeout(r.t.Context(), await.Limit)
 	defer cancel()
 	b := `{"dataId":"large","group":"G","content":"` + strings.Repeat("x", r.oversize) + `"}`
@@ -419,14 +417,14 @@ func (r *replay) tooLarge(c *conn, step string) {
 }
 
 // leftOver checks that every unmatched push is a repetition or listed in extraPushes.
-func (r *replay) leftOver() {
+func (r *grpcReplay) leftOver() {
 	for n, c := range r.conns {
 		c.mu.Lock()
 		for _, m := range c.queue {
 			told, ok := c.told[keyOf(m)]
 			switch {
 			case extraPushes[fmt.Sprintf("%s %d %s", r.name, n, keyOf(m))]:
-			case m.Type == "NotifySubscriberRequest" && c.last[keyOf(m)] != nil && len(differences(c.last[keyOf(m)], m, c.ConnectionID)) == 0:
+			case m.Type == "NotifySubscriberRequest" && c.last[keyOf(m)] != nil && len(messageDifferences(c.last[keyOf(m)], m, c.ConnectionID)) == 0:
 				r.repeated++ // repeats the last recorded push
 			case ok && m.Type != "NotifySubscriberRequest" && clock.Since(clock.System{}, told) >= repetition, m.Type == "ClientDetectionRequest", c.mayBeReminded(keyOf(m)):
 				r.repeated++
@@ -438,8 +436,8 @@ func (r *replay) leftOver() {
 	}
 }
 
-func (r *replay) report(records int) {
-	for id := range exceptions {
+func (r *grpcReplay) report(records int) {
+	for id := range grpcExceptions {
 		if strings.HasPrefix(id, r.name+" ") && r.excepted[id] == 0 {
 			r.t.Errorf("the exception %s was not used", id)
 		}

@@ -1,4 +1,4 @@
-package goldengrpc
+package golden
 
 import (
 	"context"
@@ -6,7 +6,6 @@ import (
 	"io"
 	"log/slog"
 	"net"
-	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -19,10 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/edge/rpc"
 	"github.com/nacre-server/nacre/server/ops"
-	"github.com/nacre-server/nacre/server/storage/dbtest"
 )
-
-func TestMain(m *testing.M) { os.Exit(dbtest.Main(m)) }
 
 func TestRecordedTranscripts(t *testing.T) {
 	t.Parallel()
@@ -30,11 +26,11 @@ func TestRecordedTranscripts(t *testing.T) {
 	for _, name := range []string{"raw", "java3", "java2", "go", "python"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			newReplay(t, name, servertest.Start(t, asNacos).GRPC).run(nil)
+			newGRPCReplay(t, name, servertest.Start(t, asNacos).GRPC).run(nil)
 		})
 		t.Run(name+" on the port of HTTP", func(t *testing.T) {
 			t.Parallel()
-			newReplay(t, name, strings.TrimPrefix(servertest.Start(t, asNacos).URL, "http://")).run(nil)
+			newGRPCReplay(t, name, strings.TrimPrefix(servertest.Start(t, asNacos).URL, "http://")).run(nil)
 		})
 	}
 }
@@ -44,7 +40,7 @@ func TestRecordedTranscriptDuringStartup(t *testing.T) {
 	t.Parallel()
 	var ready atomic.Bool
 	addr := startBareServer(t, &ready)
-	newReplay(t, "starting", addr).run(func(rest []record) {
+	newGRPCReplay(t, "starting", addr).run(func(rest []record) {
 		if ready.Load() || rest[0].Call != "unary" || !rest[0].fromClient() {
 			return
 		}

@@ -1,4 +1,4 @@
-package goldengrpc
+package golden
 
 import (
 	"encoding/json"
@@ -23,8 +23,8 @@ func isExactMessage(message string) bool {
 	return strings.HasPrefix(message, "Param check invalid:") || slices.Contains(exactMessages, message)
 }
 
-// differences lists how a response or push differs from the recording. connection is the expected connection ID.
-func differences(want *record, got rpctest.Message, connection string) []string {
+// messageDifferences lists how a response or push differs from the recording. connection is the expected connection ID.
+func messageDifferences(want *record, got rpctest.Message, connection string) []string {
 	var out []string
 	differ := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
 	if got.Type != want.Type {

@@ -1,9 +1,4 @@
-//nacre:test norace
-//nacre:test postgres
-
-// Package goldengrpc replays gRPC traffic recorded with a real Nacos server, from SDKs and from raw calls,
-// against Nacre and compares the responses and pushes.
-package goldengrpc
+package golden
 
 import (
 	"bufio"
@@ -40,8 +35,8 @@ func (r *record) field(name string) string {
 	return s
 }
 
-func load(t *testing.T, name string) []record {
-	f, err := os.Open(filepath.Join("testdata", name+".jsonl"))
+func loadTranscript(t *testing.T, name string) []record {
+	f, err := os.Open(filepath.Join("testdata", "grpc", name+".jsonl"))
 	if err != nil {
 		t.Fatal(err)
 	}

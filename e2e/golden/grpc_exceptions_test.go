@@ -1,4 +1,4 @@
-package goldengrpc
+package golden
 
 import (
 	"fmt"
@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// exception describes how a response or push deliberately differs from the recording.
-type exception struct {
+// grpcException describes how a response or push deliberately differs from the recording.
+type grpcException struct {
 	why string
 	// `is` overrides fields of the body. A nil value removes the field.
 	is map[string]any
@@ -32,9 +32,9 @@ const (
 	partly   = "deregistering one instance of a batch keeps the others"
 )
 
-// exceptions is keyed by "transcript connection/stream" for responses and by "transcript
+// grpcExceptions is keyed by "transcript connection/stream" for responses and by "transcript
 // connection#requestId" for pushes.
-var exceptions = map[string]exception{
+var grpcExceptions = map[string]grpcException{
 	"raw 2/41":    {why: outlived, is: map[string]any{"resultCode": 500.0, "errorCode": 404.0, "success": false, "message": "there is no gray version beta of raw.a"}},
 	"raw 8/19":    {why: outlived, is: map[string]any{"resultCode": 500.0, "errorCode": 404.0, "success": false, "message": "there is no gray version beta of raw.b"}},
 	"raw 1#58":    {why: spelled, is: map[string]any{"tenant": "public"}},
@@ -98,7 +98,7 @@ func host(service, ip string, port float64, more map[string]any) any {
 		"clusterName": "DEFAULT", "serviceName": service, "metadata": map[string]any{}, "instanceHeartBeatInterval": 5000.0,
 		"instanceHeartBeatTimeOut": 15000.0, "ipDeleteTimeout": 30000.0, "instanceIdGenerator": "simple",
 	}
-	exception{is: more}.apply(h)
+	grpcException{is: more}.apply(h)
 	return h
 }
 
@@ -141,7 +141,7 @@ func found(content, md5 string) map[string]any {
 	}
 }
 
-func (e exception) apply(body map[string]any) {
+func (e grpcException) apply(body map[string]any) {
 	for name, v := range e.is {
 		if v == nil {
 			delete(body, name)
