@@ -1,6 +1,6 @@
 //nacre:test norace
 
-// Package repotest checks the repository as a whole: imports, tests, documents and the generated reference.
+// Package repotest checks the repository as a whole: imports, tests and documents.
 package repotest
 
 import (

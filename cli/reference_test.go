@@ -1,4 +1,4 @@
-package repotest
+package cli_test
 
 import (
 	"encoding/json"
@@ -24,7 +24,7 @@ import (
 var update = flag.Bool("update", false, "rewrite the generated parts of docs/reference")
 
 // generatedMark is an invisible line of Markdown. The rest of the page is generated.
-const generatedMark = "[//]: # (Generated from here on by: go test ./internal/repotest -run Reference -update)\n"
+const generatedMark = "[//]: # (Generated from here on by: go test ./cli -run Reference -update)\n"
 
 func TestReferenceMatchesCode(t *testing.T) {
 	s := servertest.Start(t)
@@ -32,7 +32,7 @@ func TestReferenceMatchesCode(t *testing.T) {
 		"settings": listSettings(t), "commands": listCommands(t), "metrics": listMetrics(t), "api": listRequests(t, s), "nacos": listNacosPaths(s),
 	} {
 		page := "docs/reference/" + name + ".md"
-		b, err := os.ReadFile(page)
+		b, err := os.ReadFile("../" + page)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -40,9 +40,9 @@ func TestReferenceMatchesCode(t *testing.T) {
 		switch want := text + generatedMark + "\n" + list; {
 		case want == string(b):
 		case !*update:
-			t.Errorf("%s is out of date; run go test ./internal/repotest -run Reference -update", page)
+			t.Errorf("%s is out of date; run go test ./cli -run Reference -update", page)
 		default:
-			if err := os.WriteFile(page, []byte(want), 0o644); err != nil {
+			if err := os.WriteFile("../"+page, []byte(want), 0o644); err != nil {
 				t.Fatal(err)
 			}
 		}
