@@ -21,5 +21,8 @@ else
 	echo "lint: the types of static/src were not checked, as node modules are not installed (scripts/setup.sh generate installs them)" >&2
 	failed=1
 fi
-scripts/lintnew.sh || failed=1
-exit $failed
+if [ $failed != 0 ]; then
+	echo "lint: fix these errors first; staticcheck and oxlint, which take longest, were not run" >&2
+	exit 1
+fi
+scripts/lintnew.sh

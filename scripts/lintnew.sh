@@ -19,7 +19,8 @@ git diff -U0 -M -l0 --no-color "$since" -- '*.go' '*.ts' | awk '
 		for (i = 0; i < n; i++) print file ":" at[1] + i
 	}' >.cache/newlines
 staticcheck() {
-	go tool staticcheck "$@" >>.cache/staticcheck.txt
+	# With the defaults, staticcheck spends much of its time collecting garbage.
+	GOGC=400 GOMEMLIMIT=3GiB go tool staticcheck "$@" >>.cache/staticcheck.txt
 	[ $? -le 1 ] || { cat .cache/staticcheck.txt; exit 1; } # 1 means that it found something
 }
 : >.cache/staticcheck.txt

@@ -28,6 +28,7 @@ jobs:
         target:
           - check-generated
           - lint
+          - compile-tests
           - test RACE=1
           - test-system
           - test-http2
