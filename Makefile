@@ -1,11 +1,21 @@
 .DEFAULT_GOAL := help
-# The same flags in all targets, so that they share the build cache. They leave out the debug information, which takes
-# a quarter of the compiler's time. For a debugger, use go build.
-export GOFLAGS := -trimpath -gcflags=github.com/nacre-server/nacre/...=-dwarf=false $(GOFLAGS)
-# Garbage collection takes another quarter. The targets that compile the most trade some of it for memory.
-test test-system soak lint torture: export GOFLAGS += '-toolexec=env GOGC=400'
 
-.PHONY: ci test-extended extended-timing extended-repeats extended-torture ci-torture ci-rehearsal check-generated smoke vulncheck help quick generate build install uninstall dist release test-packages test-chart test-windows run demo pictures test test-system soak test-http2 lint e2e sdk rehearsal long-run torture bench bench-peers bench-console clean
+# Published figures are measured with all optimizations. Releases have them, too: see scripts/build.sh.
+ifneq ($(filter bench% long-run,$(MAKECMDGOALS)),)
+export OPTIMIZE := 1
+endif
+
+# All other targets use the same flags, so that they share the build cache. CONTRIBUTING.md gives the reasons.
+ifeq ($(OPTIMIZE),1)
+export CGO_CFLAGS ?= -O2
+else
+export CGO_CFLAGS ?= -O1
+no_inlining := $(foreach dir,views web/console cli,'-gcflags=github.com/nacre-server/nacre/$(dir)/...=-dwarf=false -l')
+endif
+late_gc := '-toolexec=env GOGC=off GOMEMLIMIT=768MiB'
+export GOFLAGS := -trimpath -gcflags=all=-dwarf=false $(no_inlining) $(late_gc) $(GOFLAGS)
+
+.PHONY: ci test-extended extended-timing extended-repeats extended-torture ci-torture ci-rehearsal check-generated compile-tests smoke vulncheck help quick generate build install uninstall dist release test-packages test-chart test-windows run demo pictures test test-system soak test-http2 lint e2e sdk rehearsal long-run torture bench bench-peers bench-console clean
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -17,7 +27,7 @@ generate: ## regenerate protobuf code, templates and assets, which are committed
 	scripts/setup.sh generate
 	scripts/generate.sh
 
-build: ## build bin/nacre
+build: ## build bin/nacre; OPTIMIZE=1 takes longer, and optimizes as a release does
 	scripts/setup.sh run
 	@test -e bin/nacre || echo "The first build compiles SQLite and takes a few minutes."
 	go build -ldflags=-w -o bin/nacre$$(go env GOEXE) .
@@ -63,7 +73,7 @@ pictures: build ## retake the pictures in docs/console from the demo; takes abou
 	scripts/setup.sh e2e
 	PICTURES=1 node_modules/.bin/playwright test -c e2e/console pictures
 
-test: ## run the Go tests, except those of test-system; RACE=1 adds the race detector and more generated inputs
+test: ## run the Go tests that a change can affect, except those of test-system; ARGS=-count=1 runs all; RACE=1 adds the race detector and more generated inputs
 	scripts/setup.sh test
 	scripts/test.sh $(if $(RACE),race,plain) $(ARGS)
 
@@ -93,9 +103,9 @@ smoke: build ## start bin/nacre, publish and read; also on macOS and Windows
 ci: ## run everything that must pass before a merge
 	.ci/run
 
-test-extended: ## run what CI leaves out, on an idle machine and as root: limits on elapsed time, further databases and seeds
+test-extended: ## run what CI leaves out, on an idle machine and as root: limits on elapsed time, further databases, releases and seeds
 	$(MAKE) -k -j1 extended-timing extended-repeats extended-torture
-	@echo "passed: limits on elapsed time, repeats on further databases and with the race detector, and all rules of torture"
+	@echo "passed: limits on elapsed time, repeats on further databases and with the race detector, upgrades from all releases, and all rules of torture"
 
 # These targets fail if a program is missing, as on a hosted runner.
 extended-timing extended-repeats extended-torture: export CI := true
@@ -115,6 +125,10 @@ extended-torture:
 
 check-generated: generate ## fail if committed generated code is out of date
 	scripts/check-generated.sh
+
+compile-tests: ## compile all Go tests and load those of the browser, without running them
+	scripts/setup.sh lint
+	scripts/compile-tests.sh
 
 ci-torture: ## cause each fault of torture once, and judge its rules about safety
 	scripts/ci-torture.sh
@@ -141,8 +155,8 @@ long-run: build ## run three nodes from the deb with real applications for DURAT
 
 torture: ## test clusters under load and faults; ARGS=--help lists the options
 	scripts/setup.sh torture
-	go build -o bin/torture ./e2e/torture
-	go build -tags failpoint -o .cache/bin/nacre-failpoint .
+	go build -ldflags=-w -o bin/torture ./e2e/torture
+	go build -ldflags=-w -tags failpoint -o .cache/bin/nacre-failpoint .
 	bin/torture --binary .cache/bin/nacre-failpoint $(ARGS)
 
 bench: ## run the Go benchmarks

@@ -56,5 +56,6 @@ linux/*) tags=netgo,osusergo,$tags link='-static -Wl,--build-id=none' ;;
 darwin/*) link= ;;
 windows/*) link=-static ;;
 esac
-GOOS=${target%/*} GOARCH=${target#*/} CGO_ENABLED=1 CC=$cc go build -trimpath -tags "$tags" -gcflags "$(go list -m)/...=-dwarf=false" \
+# CGO_CFLAGS and -gcflags replace the Makefile's flags, which optimize less.
+GOOS=${target%/*} GOARCH=${target#*/} CGO_ENABLED=1 CC=$cc CGO_CFLAGS=-O2 go build -trimpath -tags "$tags" -gcflags all=-dwarf=false \
 	-ldflags "-s -w -linkmode external -extldflags '$link'" "$@"

@@ -16,7 +16,7 @@ commit=$(git rev-parse HEAD)
 [ -z "$(git status --porcelain)" ] || echo "dist: uncommitted changes are left out" >&2
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
 export SOURCE_DATE_EPOCH
-export LC_ALL=C TZ=UTC GOFLAGS=-trimpath
+export LC_ALL=C TZ=UTC GOFLAGS='-trimpath -gcflags=all=-dwarf=false'
 umask 022
 
 work=$(mktemp -d)
@@ -30,7 +30,7 @@ cd "$work/src"
 [[ $REPOSITORY =~ ^([A-Za-z0-9-]+/[A-Za-z0-9._-]+)?$ ]] || { echo "dist: REPOSITORY in packaging/release.env must be OWNER/NAME, not $REPOSITORY" >&2 && exit 2; }
 export HOMEPAGE
 
-go build -C packaging/tools -buildvcs=false -o "$cache/bin/" tool
+go build -C packaging/tools -buildvcs=false -ldflags=-w -o "$cache/bin/" tool
 
 build() { CACHE=$cache scripts/build.sh "$1" -o "$2" .; }
 # pack FOLDER NAMES... writes a tar file that doesn't depend on who makes it, or when.

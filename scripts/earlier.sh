@@ -18,7 +18,7 @@ if [ ! -e "$built" ]; then
 	sources=$(mktemp -d)
 	trap 'rm -rf "$sources"' EXIT
 	git archive "$commit" | tar -x -C "$sources"
-	make -C "$sources" build >&2
+	make -C "$sources" build OPTIMIZE=1 >&2
 	mkdir -p .cache/earlier
 	mv "$sources/bin/nacre" "$built.$$"
 	mv "$built.$$" "$built"
