@@ -272,9 +272,24 @@ type source struct {
 	set *token.FileSet
 }
 
-// sources parses the Go files accepted by `want`. The result is keyed by path, relative to the repository root.
+// sources returns the Go files accepted by `want`. The result is keyed by path, relative to the repository root.
 func sources(t *testing.T, want func(path string) bool) map[string]source {
 	t.Helper()
+	all, err := allSources()
+	if err != nil {
+		t.Fatal(err)
+	}
+	files := make(map[string]source)
+	for path, file := range all {
+		if want(path) {
+			files[path] = file
+		}
+	}
+	return files
+}
+
+// allSources parses each Go file once, for all tests.
+var allSources = sync.OnceValues(func() (map[string]source, error) {
 	files := make(map[string]source)
 	err := filepath.WalkDir(".", func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
@@ -283,22 +298,19 @@ func sources(t *testing.T, want func(path string) bool) map[string]source {
 		if d.IsDir() && path != "." && (strings.HasPrefix(d.Name(), ".") || slices.Contains([]string{"node_modules", "data", "bin"}, d.Name())) {
 			return filepath.SkipDir
 		}
-		if d.IsDir() || !strings.HasSuffix(path, ".go") || !want(filepath.ToSlash(path)) {
+		if d.IsDir() || !strings.HasSuffix(path, ".go") {
 			return nil
 		}
 		set := token.NewFileSet()
-		f, err := parser.ParseFile(set, path, nil, parser.ParseComments)
+		f, err := parser.ParseFile(set, path, nil, parser.ParseComments|parser.SkipObjectResolution)
 		if err != nil {
 			return err
 		}
 		files[filepath.ToSlash(path)] = source{f, set}
 		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return files
-}
+	return files, err
+})
 
 // importName returns the name under which f imports a package, or "" if it doesn't import it.
 func importName(f *ast.File, path string) string {
