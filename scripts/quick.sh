@@ -26,8 +26,16 @@ packages=$(
 				}
 			}' | grep -vE "$slow"
 )
+# The edges are tested through whole servers, by packages that don't import them.
+if grep -qE '^(web/api|web/feedws|server/edge/rpc|e2e/protocols)/' <<<"$files"; then
+	packages+=$'\n'./e2e/protocols
+fi
+if grep -qE '^(web/api/nacre|web/authz|e2e/api)/' <<<"$files"; then
+	packages+=$'\n'./e2e/api
+fi
 export GOGC=${GOGC:-400} RAPID_SEED=${RAPID_SEED:-1}
 go test -count=1 ./internal/repotest || failed=1
+go test -vet=off -run Reference ./cli || failed=1
 packages=$(grep -v /internal/repotest <<<"$packages")
 if [ -n "$packages" ]; then
 	go vet $packages || failed=1

@@ -97,7 +97,7 @@ func TestNamespaceAcceptsInstancesOnlyFromItsNetworks(t *testing.T) {
 	}
 }
 
-//nacre:test nopostgres // fails there: the name stops resolving after a publish uses it as an ID
+//nacre:test nopostgres // Nacos' tables have whole seconds, so the publish looks older than the namespace
 func TestApplicationCannotTakeOverNameOfNamespace(t *testing.T) {
 	t.Parallel()
 	s, _, _ := startWithDevUser(t)
