@@ -85,6 +85,8 @@ func TestCompletion(t *testing.T) {
 }
 
 // TestCompletionScripts completes words in the shells that are installed.
+//
+//nacre:test programs
 func TestCompletionScripts(t *testing.T) {
 	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)

@@ -31,6 +31,7 @@ func editor(t *testing.T, script string) []string {
 	return []string{"PATH=" + os.Getenv("PATH"), "TERM=xterm", "EDITOR='" + path + "'"}
 }
 
+//nacre:test programs
 func TestEditShowsDiffAndPublishes(t *testing.T) {
 	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)
@@ -50,6 +51,7 @@ func TestEditShowsDiffAndPublishes(t *testing.T) {
 	s.Want(0, clitest.Words("edit faulty.app.yaml"), "Updated", "warning", "line 2")
 }
 
+//nacre:test programs
 func TestEditKeepsTextOnFailure(t *testing.T) {
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	t.Setenv("TMPDIR", t.TempDir())
@@ -95,6 +97,7 @@ type closedOutput struct{}
 
 func (closedOutput) Write([]byte) (int, error) { return 0, io.ErrClosedPipe }
 
+//nacre:test programs
 func TestEditRemovesTempFileAfterPublish(t *testing.T) {
 	s, dir := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir()
 	t.Setenv("TMPDIR", dir)
@@ -109,6 +112,8 @@ func TestEditRemovesTempFileAfterPublish(t *testing.T) {
 
 // TestEditLeavesInterruptsToEditor runs nacre in a separate process, because Ctrl+C in a terminal interrupts both nacre
 // and the editor.
+//
+//nacre:test programs
 func TestEditLeavesInterruptsToEditor(t *testing.T) {
 	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)
@@ -132,6 +137,7 @@ func TestEditLeavesInterruptsToEditor(t *testing.T) {
 	x.Exit(0)
 }
 
+//nacre:test programs
 func TestEditMergesConcurrentChanges(t *testing.T) {
 	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)

@@ -18,7 +18,7 @@ databases='On(MySQL|Postgres)$'
 all=$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | sed "s|^$(go list -m)|.|") || exit 1
 
 # Each directive becomes a line "WORD PACKAGE", or "WORD PACKAGE TEST" if it is above a test.
-directives=$(awk -v of_package='system rehearsal norace race-extended first priority mysql postgres postgres-short mysqld' -v of_test='mysql nopostgres nomysqld' '
+directives=$(awk -v of_package='system rehearsal norace race-extended first priority mysql postgres postgres-short mysqld' -v of_test='programs mysql nopostgres nomysqld' '
 	function fail(at, text) { print at ": " text >"/dev/stderr"; failed = 1 }
 	function misplaced() { fail(at, "a directive must be above the package clause or directly above a test"); words = "" }
 	FNR == 1 { if (words) misplaced(); header = 1; dir = FILENAME; sub(/\/[^\/]*$/, "", dir) }
@@ -55,8 +55,23 @@ others=$(without system $all)
 failed=0
 run() { scripts/gotest.sh "$@" || failed=1; }
 
+# run_changed PACKAGES FLAGS... is run with Go's test cache. Tests with the directive "programs" run separately, because
+# they would keep their whole package out of the cache.
+run_changed() {
+	local packages=$1 with_programs
+	shift
+	if [ -z "$may_cache" ]; then
+		run -skip "$databases" "$@" $packages
+		return
+	fi
+	CACHED=1 run -skip "$databases|$(pattern programs)" "$@" $packages
+	with_programs=$(tests programs | cut -d ' ' -f 1 | uniq | grep -xFf <(echo "$packages")) || return 0
+	echo "never cached: the tests of these packages that use other programs"
+	run -run "$(pattern programs)" "$@" $with_programs
+}
+
 plain() {
-	run -short -skip "$databases" "$@" $others
+	run_changed "$others" -short "$@"
 	echo "left to make test RACE=1: the race detector, and more inputs for the tests that generate them"
 }
 
@@ -64,11 +79,11 @@ race() {
 	local reduced
 	reduced=$(mktemp)
 	echo "without the race detector: $(with norace $others | grep -c .) packages"
-	GORACE=atexit_sleep_ms=0 REDUCED=$reduced run -race -skip "$databases" "$@" $(without norace $others)
-	run -skip "$databases" "$@" $(with norace $others)
+	GORACE=atexit_sleep_ms=0 REDUCED=$reduced run_changed "$(without norace $others)" -race "$@"
+	run_changed "$(with norace $others)" "$@"
 	if [ -s "$reduced" ]; then
 		echo "again without the race detector: $(wc -l <"$reduced") tests that it had reduced"
-		run -run "^($(cut -d ' ' -f 2 "$reduced" | sort -u | paste -sd '|'))\$" "$@" $(cut -d ' ' -f 1 "$reduced" | sort -u)
+		CACHED=$may_cache run -run "^($(cut -d ' ' -f 2 "$reduced" | sort -u | paste -sd '|'))\$" "$@" $(cut -d ' ' -f 1 "$reduced" | sort -u)
 	fi
 	rm "$reduced"
 }
@@ -78,7 +93,7 @@ give_way() { renice -n 5 -p $BASHPID >/dev/null; }
 
 build_binary() {
 	export NACRE_TEST_BINARY=$PWD/.cache/bin/nacre-failpoint
-	go build -tags failpoint -o "$NACRE_TEST_BINARY" . || exit 1
+	go build -ldflags=-w -tags failpoint -o "$NACRE_TEST_BINARY" . || exit 1
 }
 
 # with_processes is run for tests that start the binary. It must tune its garbage collector as in production.
@@ -121,6 +136,7 @@ on_mysqld() {
 }
 
 # repeats runs tests on a database that the other tiers run on a data folder, and slow packages with the race detector.
+# It also upgrades from every release.
 repeats() {
 	build_binary
 	GORACE=atexit_sleep_ms=0 run -race -skip "$databases" "$@" $(with race-extended $others)
@@ -128,7 +144,7 @@ repeats() {
 	on postgres -skip "$databases|$(pattern nopostgres)" "$@" $(with postgres $all)
 	on mysql -skip "$databases" "$@" $(with mysql $all)
 	on mysql -run "$(pattern mysql)" -skip "$databases" "$@" $(tests mysql | cut -d ' ' -f 1 | uniq)
-	with_processes -run "$databases" "$@" ./e2e/upgrade -args -all-releases
+	with_processes -run RollingUpgrade "$@" ./e2e/upgrade -args -all-releases
 }
 
 # timing runs the packages that check elapsed time, one after another.
@@ -154,11 +170,22 @@ use_memory_for_files() {
 	local free_kb
 	free_kb=$(findmnt -nb -o AVAIL -t tmpfs -O nonoexec /dev/shm 2>/dev/null | awk 'END { printf "%d", $1 / 1024 }')
 	[ -z "${TMPDIR:-}" ] && [ "$free_kb" -ge $((2 << 20)) ] && [ -w /dev/shm ] || return 0
-	memory=$(mktemp -d /dev/shm/nacre.XXXX) || return 0
-	trap 'rm -rf "$memory"' EXIT
-	chmod 755 "$memory" # database servers may run as another user
-	GOFLAGS="${GOFLAGS:-} '-exec=env TMPDIR=$memory'"
-	export GOFLAGS
+
+	# Cached results are valid for one TMPDIR, so a user's runs share the folder. The last one to end empties it.
+	memory=/dev/shm/nacre.$UID
+	mkdir -p -m 755 $memory # database servers may run as another user
+	[ -O $memory ] && [ ! -L $memory ] || return 0
+	exec 9<$memory
+	flock --shared 9
+	trap 'flock --nonblock --exclusive 9 && find $memory -mindepth 1 -delete' EXIT
+
+	# The compiler's files stay on the disk. GOTMPDIR is set in a file, because as a variable it applies to tests, too.
+	local settings=$memory/goenv.$$
+	{
+		echo GOTMPDIR=/tmp
+		cat "$(go env GOENV)" 2>/dev/null
+	} >$settings
+	export TMPDIR=$memory GOENV=$settings
 }
 
 if [ "$tier" = list ]; then
@@ -167,6 +194,12 @@ if [ "$tier" = list ]; then
 	with norace $others | sed 's/^/plain /'
 	without norace $others | sed 's/^/race /'
 	exit
+fi
+
+# Nothing is cached in a run with extra flags, or with variables of rapid, which Go's cache doesn't see.
+may_cache=1
+if [ $# != 0 ] || compgen -e RAPID_ >/dev/null; then
+	may_cache=
 fi
 
 # Property tests use the same inputs in every run. For 0, rapid draws seeds, and prints that of a failure.
@@ -201,4 +234,5 @@ if [ $failed != 0 ]; then
 	exit 1
 fi
 passed=$(awk '{ tests += $2; packages += !seen[$1]++ } END { print tests + 0, "tests of", packages + 0, "packages" }' "$PASSED")
-echo "passed in $took: $passed; skipped: $(grep -c . "$SKIPPED")"
+cached=$(awk '$3 == "cached" { tests += $2 } END { print tests + 0 }' "$PASSED")
+echo "passed in $took: $passed; cached: $cached; skipped: $(grep -c . "$SKIPPED")"

@@ -50,6 +50,7 @@ func (s *Server) lists(t *testing.T, token, namespace string) int {
 	return status
 }
 
+//nacre:test programs
 func TestLDAPUsersLogIn(t *testing.T) {
 	t.Parallel()
 	d := ldaptest.Start(t)
@@ -252,6 +253,7 @@ func TestLDAPUsersOfNacosKeepRolesAndTokensOnMySQL(t *testing.T) {
 	}
 }
 
+//nacre:test programs
 func TestLDAPTokensWorkOnAllNodes(t *testing.T) {
 	t.Parallel()
 	c := Cluster(t, 3, AdminPassword(loginPassword), withLDAP(ldaptest.Start(t)))

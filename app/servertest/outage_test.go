@@ -187,6 +187,7 @@ func TestNodeWithoutDataDoesNotBlameThePassword(t *testing.T) {
 	}
 }
 
+//nacre:test programs
 func TestLDAPSignInWithoutQuorum(t *testing.T) {
 	t.Parallel()
 	d := ldaptest.Start(t)

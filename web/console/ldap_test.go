@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
+//nacre:test programs
 func TestDirectoryUsersSignIn(t *testing.T) {
 	t.Parallel()
 	d := ldaptest.Start(t)

@@ -37,6 +37,8 @@ func settingsFromCommand(t *testing.T, command, environ string) (got settings.Se
 }
 
 // The test is not parallel, because the commands replace the default logger.
+//
+//nacre:test programs
 func TestAddNodeCommandsKeepServerSettings(t *testing.T) {
 	const key = "the key of a cluster in a test"
 	files := securetest.Files(t, 365*24*time.Hour)

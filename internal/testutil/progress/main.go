@@ -20,7 +20,7 @@ func main() {
 	flag.IntVar(&r.expected, "packages", 0, "number of packages that are tested")
 	skipped := flag.String("skipped", os.DevNull, "file to which the skipped tests are appended")
 	reduced := flag.String("reduced", os.DevNull, "file to which the tests that race.Enabled reduced are appended")
-	passed := flag.String("passed", os.DevNull, "file to which each passed package is appended, with its number of tests")
+	passed := flag.String("passed", os.DevNull, "file to which each passed package is appended, with its number of tests and whether it was cached")
 	flag.Parse()
 
 	follow(r, bufio.NewReader(os.Stdin))

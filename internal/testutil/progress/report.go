@@ -31,6 +31,8 @@ type report struct {
 type packageRun struct {
 	name   string
 	passed int // the number of passed tests, not counting subtests
+	// cached means that go test repeats the output of an earlier run.
+	cached bool
 	// output maps the name of each unfinished test to the lines that it has printed. Lines that belong to no test are
 	// stored under "".
 	output map[string][]string
@@ -76,6 +78,9 @@ func (r *report) read(line string) {
 }
 
 func (p *packageRun) addOutput(test, text string) {
+	if test == "" && strings.HasPrefix(text, "ok  \t") {
+		p.cached = strings.Contains(text, "\t(cached)")
+	}
 	if _, name, found := strings.Cut(text, ": reduced for the race detector: "); found {
 		p.reduced[topLevel(strings.TrimSpace(name))] = true
 	} else if !strings.HasPrefix(text, "=== ") {
@@ -136,13 +141,19 @@ func (r *report) finishPackage(p *packageRun, e event) {
 		r.reduced = append(r.reduced, fmt.Sprintf("./%s %s", p.name, test))
 	}
 	result := "ok  "
+	took := fmt.Sprintf("%.1f s", e.Elapsed)
+	passed := fmt.Sprintf("%s %d", p.name, p.passed)
+	if p.cached {
+		took = "cached"
+		passed += " cached"
+	}
 	if e.Action == "fail" {
 		result = "FAIL"
 		p.printFailures(r.out)
 	} else {
-		r.passed = append(r.passed, fmt.Sprintf("%s %d", p.name, p.passed))
+		r.passed = append(r.passed, passed)
 	}
-	fmt.Fprintf(r.out, "%s %3d/%d %s (%.1f s)\n", result, r.finished, r.expected, p.name, e.Elapsed)
+	fmt.Fprintf(r.out, "%s %3d/%d %s (%s)\n", result, r.finished, r.expected, p.name, took)
 }
 
 // printFailures prints the output of the failed tests. It also prints the output of the tests that never finished,

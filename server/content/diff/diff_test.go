@@ -190,6 +190,7 @@ func samplePairs() [][2]string {
 	return out
 }
 
+//nacre:test programs
 func TestUnifiedMatchesDiffAndPatch(t *testing.T) {
 	dir := t.TempDir()
 	same, pairs := 0, samplePairs()

@@ -71,6 +71,8 @@ func TestMergeWritesConflictMarkers(t *testing.T) {
 }
 
 // TestMergeAgreesWithDiff3 compares merges without conflicts with those of diff3.
+//
+//nacre:test programs
 func TestMergeAgreesWithDiff3(t *testing.T) {
 	dir := t.TempDir()
 	agreed := 0

@@ -40,6 +40,8 @@ public class Read {
 
 // TestPropertiesMatchJava compares with java.util.Properties on random special characters. Unlike Java,
 // this package rejects a \u escape that continues on the next line.
+//
+//nacre:test programs
 func TestPropertiesMatchJava(t *testing.T) {
 	java, err := exec.LookPath("java")
 	if err != nil {

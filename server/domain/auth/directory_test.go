@@ -17,6 +17,8 @@ import (
 
 // TestLDAPLoginRequiresSecondFactor covers an LDAP user that Nacos created. The user later got a local password and
 // enabled two-factor login.
+//
+//nacre:test programs
 func TestLDAPLoginRequiresSecondFactor(t *testing.T) {
 	d := ldaptest.Start(t)
 	s, _, now := withAdmin(t)
@@ -46,6 +48,8 @@ func TestLDAPLoginRequiresSecondFactor(t *testing.T) {
 
 // TestLDAPUserHasOneAccount logs in with each of a user's two names, and as a user whose uid equals
 // another user's.
+//
+//nacre:test programs
 func TestLDAPUserHasOneAccount(t *testing.T) {
 	d := ldaptest.Start(t)
 	d.Modify(`dn: cn=Eva,ou=people,dc=example,dc=com
@@ -84,6 +88,8 @@ userPassword: ` + ldaptest.Password + `
 
 // TestAnonymousSyncKeepsRolesOfHiddenGroups uses a directory that, like FreeIPA, shows the members of a group only
 // after a login.
+//
+//nacre:test programs
 func TestAnonymousSyncKeepsRolesOfHiddenGroups(t *testing.T) {
 	d := ldaptest.Start(t, "access to attrs=member,memberOf by users read by * none", "access to * by * read")
 	const change = "dn: cn=unix,ou=groups," + ldaptest.Base + "\nchangetype: modify\n%s: memberUid\nmemberUid: anna\n"
