@@ -75,7 +75,7 @@ func (s *scratch) store(v any) (block, error) {
 	if err := gob.NewEncoder(&s.encoded).Encode(v); err != nil {
 		return block{}, err
 	}
-	s.packed = s2.Encode(s.packed[:cap(s.packed)], s.encoded.Bytes())
+	s.packed = s2.Encode(s.packed[:cap(s.packed)], s.encoded.Bytes()) //lint:ignore SA1019 a temporary file needs no further library
 	return s.add(s.packed)
 }
 
