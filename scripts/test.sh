@@ -6,6 +6,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
 tier=$1
 shift
+unset CACHED # each tier decides what gotest.sh may cache
 
 # Only the system tier has this tag, because it makes Go compile most of the product a second time.
 tagged=$(grep -rlx --include '*.go' '//go:build failpoint' ./{app,cli,server,web})
@@ -44,8 +45,12 @@ with() { printf '%s\n' "${@:2}" | grep -xFf <(sed -n "s/^$1 //p" <<<"$directives
 without() { printf '%s\n' "${@:2}" | grep -vxFf <(sed -n "s/^$1 //p" <<<"$directives"); }
 # tests WORD prints "PACKAGE TEST" for each test that has the directive.
 tests() { awk -v word="$1" '$1 == word && NF == 3 { print $2, $3 }' <<<"$directives"; }
-# pattern WORD prints a pattern for -run or -skip that matches exactly these tests.
-pattern() { echo "^($(tests "$1" | cut -d ' ' -f 2 | paste -sd '|' -))\$"; }
+# names WORD prints the names of these tests, separated by "|".
+names() { tests "$1" | cut -d ' ' -f 2 | paste -sd '|' -; }
+# having NAMES PACKAGE... prints the packages that have a test whose name matches the expression NAMES.
+having() { for dir in "${@:2}"; do grep -Eqs "^func ($1)\(" "$dir"/*_test.go && echo "$dir"; done; }
+# pattern WORD prints a pattern for -run or -skip that matches exactly the tests with the directive.
+pattern() { echo "^($(names "$1"))\$"; }
 
 rehearsals=$(with rehearsal $all)
 all=$(without rehearsal $(with first $all) $(without first $all))
@@ -65,7 +70,9 @@ run_changed() {
 		return
 	fi
 	CACHED=1 run -skip "$databases|$(pattern programs)" "$@" $packages
-	with_programs=$(tests programs | cut -d ' ' -f 1 | uniq | grep -xFf <(echo "$packages")) || return 0
+	# -skip has also left out the tests of the same name in packages without the directive.
+	with_programs=$(having "$(names programs)" $packages)
+	[ -n "$with_programs" ] || return 0
 	echo "never cached: the tests of these packages that use other programs"
 	run -run "$(pattern programs)" "$@" $with_programs
 }
@@ -113,7 +120,7 @@ system() {
 	(
 		give_way
 		run -tags failpoint -run "^($(sed -n 's/^func \(Test[^(]*\)(.*/\1/p' $tagged | paste -sd '|'))\$" "$@" $failpoints
-		run -run "$databases" "$@" $(for dir in $others; do grep -Eqs '^func Test.*On(MySQL|Postgres)\(' "$dir"/*_test.go && echo "$dir"; done)
+		run -run "$databases" "$@" $(having 'Test.*On(MySQL|Postgres)' $others)
 		on_mysqld "$@"
 		exit $failed
 	) || failed=1
