@@ -39,7 +39,8 @@ type Records[T any] interface {
 	byKey() map[string]*T
 }
 
-type records[T any] struct {
+// RecordMap implements Records. Embed it instead if a hot path builds keys, which the interface would move to the heap.
+type RecordMap[T any] struct {
 	key     func(*T) string
 	changed func(key string, after *T)
 
@@ -48,36 +49,41 @@ type records[T any] struct {
 }
 
 // NewRecords returns empty Records. `changed` may be nil. It is called after each change, also during loading.
-func NewRecords[T any](key func(*T) string, changed func(key string, after *T)) Records[T] {
+func NewRecords[T any](key func(*T) string, changed func(key string, after *T)) *RecordMap[T] {
 	if changed == nil {
 		changed = func(string, *T) {}
 	}
-	return &records[T]{key: key, changed: changed, rows: make(map[string]*T)}
+	return &RecordMap[T]{key: key, changed: changed, rows: make(map[string]*T)}
 }
 
-func (r *records[T]) Get(key string) *T {
+// Get implements Records.
+func (r *RecordMap[T]) Get(key string) *T {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return r.rows[key]
 }
 
-func (r *records[T]) Len() int {
+// Len implements Records.
+func (r *RecordMap[T]) Len() int {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return len(r.rows)
 }
 
-func (r *records[T]) Each(yield func(*T) bool) {
+// Each implements Records.
+func (r *RecordMap[T]) Each(yield func(*T) bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	maps.Values(r.rows)(yield)
 }
 
-func (r *records[T]) All() []*T {
+// All implements Records.
+func (r *RecordMap[T]) All() []*T {
 	return slices.SortedFunc(r.Each, func(a, b *T) int { return cmp.Compare(r.key(a), r.key(b)) })
 }
 
-func (r *records[T]) Put(key string, after *T) RecordChange[T] {
+// Put implements Records.
+func (r *RecordMap[T]) Put(key string, after *T) RecordChange[T] {
 	r.mu.Lock()
 	before := r.rows[key]
 	if r.rows[key] = after; after == nil {
@@ -88,9 +94,11 @@ func (r *records[T]) Put(key string, after *T) RecordChange[T] {
 	return RecordChange[T]{before, after}
 }
 
-func (r *records[T]) Load(c Change) { r.ApplyExternal(c) }
+// Load implements Records.
+func (r *RecordMap[T]) Load(c Change) { r.ApplyExternal(c) }
 
-func (r *records[T]) ApplyExternal(changes ...Change) {
+// ApplyExternal implements Records.
+func (r *RecordMap[T]) ApplyExternal(changes ...Change) {
 	for _, c := range changes {
 		if c, ok := c.(RecordChange[T]); ok {
 			r.Put(r.key(cmp.Or(c.After, c.Before)), c.After)
@@ -98,7 +106,8 @@ func (r *records[T]) ApplyExternal(changes ...Change) {
 	}
 }
 
-func (r *records[T]) Replace(loaded Domain) {
+// Replace implements Records.
+func (r *RecordMap[T]) Replace(loaded Domain) {
 	touched, rows := r.rows, loaded.(interface{ byKey() map[string]*T }).byKey()
 	r.mu.Lock()
 	r.rows = rows
@@ -109,4 +118,4 @@ func (r *records[T]) Replace(loaded Domain) {
 	}
 }
 
-func (r *records[T]) byKey() map[string]*T { return r.rows }
+func (r *RecordMap[T]) byKey() map[string]*T { return r.rows }

@@ -254,7 +254,7 @@ func (o Outcome) Err() error { return journal.ErrOf(o.Fault) }
 // State holds all requests and policies in memory, without contents. Only one goroutine may write; reads are safe at any
 // time.
 type State struct {
-	journal.Records[Row]
+	*journal.RecordMap[Row]
 	onEvent func(Event)
 	pending pendingIndex
 }
@@ -262,15 +262,15 @@ type State struct {
 // NewState returns an empty state.
 func NewState() *State {
 	s := &State{pending: pendingIndex{byName: make(map[string]*Request), byKey: make(map[resource.ConfigKey][]*Request)}}
-	s.Records = journal.NewRecords(func(r *Row) string { return r.Name }, s.pending.update)
+	s.RecordMap = journal.NewRecords(func(r *Row) string { return r.Name }, s.pending.update)
 	return s
 }
 
 // row returns the row with this name, or nil.
-func (s *State) row(name string) *Row { return s.Records.Get(name) }
+func (s *State) row(name string) *Row { return s.RecordMap.Get(name) }
 
 // Rows returns all rows, sorted by name.
-func (s *State) Rows() []*Row { return s.Records.All() }
+func (s *State) Rows() []*Row { return s.RecordMap.All() }
 
 // Get returns the request with this number, or nil.
 func (s *State) Get(id uint64) *Request {
