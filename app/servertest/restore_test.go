@@ -56,6 +56,7 @@ func wantEmergency(t *testing.T, s *Server, k config.Key) {
 	}
 }
 
+//nacre:test programs
 func TestRestoreRevertsAccountsAndRequests(t *testing.T) {
 	t.Parallel()
 	t.Run("embedded", func(t *testing.T) { revertAccountsAndRequests(t, startWithData(t)) })
