@@ -20,7 +20,7 @@ count=(-count=1)
 if [ "${CACHED:-}" = 1 ]; then
 	count=()
 	# Go doesn't notice when another program changes, but it repeats a package that has read a changed variable.
-	# With a PATH of its own, each run repeats all packages that look for a program, also if they don't find it.
+	# With a PATH of its own, each run repeats all packages that look for a program, even if they don't find it.
 	export PATH=$PATH:/nonexistent/$(date +%s).$$
 fi
 

@@ -60,7 +60,7 @@ others=$(without system $all)
 failed=0
 run() { scripts/gotest.sh "$@" || failed=1; }
 
-# run_changed PACKAGES FLAGS... is run with Go's test cache. Tests with the directive "programs" run separately, because
+# run_changed PACKAGES FLAGS... runs tests with Go's cache. Tests with the directive "programs" run separately, because
 # they would keep their whole package out of the cache.
 run_changed() {
 	local packages=$1 with_programs

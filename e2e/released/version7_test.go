@@ -59,7 +59,7 @@ func startReceiver(t *testing.T, statusOf func(body string) int) string {
 		t.Fatal(err)
 	}
 	s := &httptest.Server{Listener: ln, Config: &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body) // only fails if the sender is gone
+		body, _ := io.ReadAll(r.Body) // fails only if the sender has disconnected
 		w.WriteHeader(statusOf(string(body)))
 	})}}
 	s.Start()

@@ -61,28 +61,28 @@ var NamingSetup = map[string]any{"clientVersion": "Nacos-Java-Client:v3.1.1", "t
 // NamingOptions returns the options of a naming client and a channel of its service pushes.
 // The client acknowledges these pushes only if acks is true.
 func NamingOptions(t *testing.T, acks bool) (Options, chan ServiceInfo) {
-	told := make(chan ServiceInfo, 1000)
+	pushes := make(chan ServiceInfo, 1000)
 	return Options{Setup: NamingSetup, Push: func(m Message) bool {
 		if m.Type == "NotifySubscriberRequest" {
-			told <- InfoOf(t, m)
+			pushes <- InfoOf(t, m)
 			return acks
 		}
 		return true
-	}}, told
+	}}, pushes
 }
 
 // WaitForPorts reads pushes until one has exactly the wanted ports.
-func WaitForPorts(t *testing.T, told chan ServiceInfo, want string) ServiceInfo {
+func WaitForPorts(t *testing.T, pushes chan ServiceInfo, want string) ServiceInfo {
 	t.Helper()
 	last := ""
 	for end := time.After(await.Limit); ; {
 		select {
-		case i := <-told:
+		case i := <-pushes:
 			if last = i.Ports(); last == want {
 				return i
 			}
 		case <-end:
-			t.Fatalf("told of %q last, want %q", last, want)
+			t.Fatalf("the last push had the ports %q, want %q", last, want)
 		}
 	}
 }
