@@ -129,7 +129,10 @@ func TestDisconnectedLongPollsAreRemoved(t *testing.T) {
 // A client that never reads must cost no more memory than its socket buffers.
 func TestLongPollClientsThatNeverReadUseBoundedMemory(t *testing.T) {
 	a := startTarget(t, 900<<20)
-	body := url.Values{"Listening-Configs": {listening(5000, "differs")}}.Encode()
+	// Long names fill the sockets with little work for the server, which may get only a small share of a processor.
+	const keys = 600
+	longNames := strings.ReplaceAll(listening(keys, "differs"), "poll-", strings.Repeat("p", 240))
+	body := url.Values{"Listening-Configs": {longNames}}.Encode()
 	request := fmt.Sprintf("POST /nacos/v1/cs/configs/listener HTTP/1.1\r\nHost: h\r\nLong-Pulling-Timeout: "+pollTimeout+"\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
 	var group sync.WaitGroup
 	stuck := make(chan struct{}, 60)
@@ -156,7 +159,7 @@ func TestLongPollClientsThatNeverReadUseBoundedMemory(t *testing.T) {
 	c := a.dial()
 	go func() { _, _ = io.WriteString(c, request) }()
 	status, text, err := readResponse(bufio.NewReader(c))
-	if err == nil && (status != 200 || strings.Count(text, "%01") != 5000) {
+	if err == nil && (status != 200 || strings.Count(text, "%01") != keys) {
 		err = errors.New("not all keys were told")
 	}
 	if err != nil {

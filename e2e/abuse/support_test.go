@@ -17,6 +17,7 @@ import (
 	"net/http"
 	"net/url"
 	"runtime"
+	"runtime/metrics"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -108,11 +109,14 @@ func (a *target) neighbour(ctx context.Context, served *atomic.Int64) {
 func (a *target) watchMemory(ctx context.Context, most uint64) {
 	tick := time.NewTicker(25 * time.Millisecond)
 	defer tick.Stop()
-	var m runtime.MemStats
+	// Unlike runtime.ReadMemStats, this doesn't stop all threads, which takes long on a busy machine.
+	inUse := []metrics.Sample{
+		{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/unused:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"},
+	}
 	var peak uint64
 	for {
-		runtime.ReadMemStats(&m)
-		peak = max(peak, m.HeapInuse+m.StackInuse)
+		metrics.Read(inUse)
+		peak = max(peak, inUse[0].Value.Uint64()+inUse[1].Value.Uint64()+inUse[2].Value.Uint64())
 		select {
 		case <-ctx.Done():
 			a.t.Logf("peak of heap and stacks: %d MiB", peak>>20)
