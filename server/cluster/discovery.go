@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -44,6 +45,7 @@ type candidate struct {
 	// rejected the other.
 	unavailableReason string
 	refused           bool
+	refusal           fault.Code
 	// remembered is set for a previously seen member that is not listed.
 	remembered bool
 }
@@ -61,6 +63,7 @@ func (c candidate) member() Member {
 	}
 	if c.refused {
 		m.State = Isolation
+		m.Refusal = c.refusal
 	}
 	if m.Reason == "" {
 		m.Reason = "not reached yet"
@@ -100,11 +103,15 @@ func (m *Members) seek(ctx context.Context) {
 // several candidates.
 func (m *Members) updateCandidates(ctx context.Context) {
 	var entries []Entry
+	var unresolved []string
 	for _, e := range m.cfg.Lookup.Entries() {
 		if net.ParseIP(e.Host) == nil {
 			limit, cancel := context.WithTimeout(ctx, identifyTimeout)
 			addrs, err := net.DefaultResolver.LookupHost(limit, e.Host)
 			cancel()
+			if err != nil {
+				unresolved = append(unresolved, e.Host)
+			}
 			if err == nil && len(addrs) > 1 && !allLoopback(addrs) {
 				for _, a := range addrs {
 					entries = append(entries, Entry{a, e.Port, e.PeerPort})
@@ -128,6 +135,17 @@ func (m *Members) updateCandidates(ctx context.Context) {
 		fresh = append(fresh, c)
 	}
 	m.list = fresh
+	m.unresolved = ""
+	if len(unresolved) == len(entries) {
+		m.unresolved = strings.Join(unresolved, ", ")
+	}
+}
+
+// Unresolved returns the listed host names if the list has only names, and none of them resolves. Otherwise, it returns "".
+func (m *Members) Unresolved() string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.unresolved
 }
 
 // allLoopback reports whether all addresses are loopback addresses, as for localhost with 127.0.0.1 and ::1.
@@ -184,6 +202,7 @@ func (m *Members) identify(ctx context.Context, c candidate) {
 		return
 	default:
 		c.unavailableReason, c.refused = "not responding", fault.KindOf(err) == fault.Denied
+		c.refusal = fault.CodeOf(err)
 		if fault.KindOf(err) != fault.Internal {
 			c.unavailableReason = fault.TextOf(err)
 		}

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // State is the state of a member. The values are those of Nacos.
@@ -53,6 +55,8 @@ type Member struct {
 	// Reason says why the member is not up. It is "" if the member is up.
 	Reason       string
 	Self, Listed bool
+	// Refusal is the cause of the state Isolation, if package link has a code for it.
+	Refusal fault.Code
 	// Moved is set if the member previously had another address.
 	Moved bool
 	// Removed is set if the member still runs, but was removed from the cluster.

@@ -72,14 +72,15 @@ type Members struct {
 	startAddr     string                      // the address of this node at its start
 	copyErr       atomic.Pointer[fault.Error] // set if this node is a copy of a running node
 
-	mu        sync.Mutex
-	self      Member
-	alive     map[string]wireMember // by gossip name: ID and run
-	acked     map[string]time.Time  // time of the last answer to a probe, by gossip name
-	known     map[string]Member     // members seen so far, by ID; last state while alive
-	published map[string]Member     // last published state, by ID
-	list      []candidate
-	order     []string // sorted keys of `known`, so that Owner needn't sort
+	mu         sync.Mutex
+	self       Member
+	alive      map[string]wireMember // by gossip name: ID and run
+	acked      map[string]time.Time  // time of the last answer to a probe, by gossip name
+	known      map[string]Member     // members seen so far, by ID; last state while alive
+	published  map[string]Member     // last published state, by ID
+	list       []candidate
+	unresolved string   // see Unresolved
+	order      []string // sorted keys of `known`, so that Owner needn't sort
 }
 
 // New creates Members and starts to listen for gossip. Call Run to start it, or Close if it is not run.

@@ -96,6 +96,12 @@ func New(cfg Config) (*Link, error) {
 	return l, err
 }
 
+// Codes of the Denied faults of Dial.
+const (
+	CodeOtherKey     fault.Code = "other-cluster-key"
+	CodeOtherCluster fault.Code = "other-cluster"
+)
+
 // ErrSelf is returned by Dial for an address of this process.
 var ErrSelf = errors.New("address of this node")
 
@@ -138,7 +144,7 @@ func (l *Link) refused(addr string, err error) error {
 	if !errors.Is(err, ErrSelf) {
 		l.warnLimited("connection to node failed", addr, reason)
 	}
-	return fault.Wrap(fault.Denied, err, "node at %s: %s", addr, reason)
+	return fault.Wrap(fault.Denied, err, "node at %s: %s", addr, reason).WithCode(codeOf(err))
 }
 
 // handshake runs the handshake on the dialing side.
@@ -166,7 +172,7 @@ func (l *Link) handshake(ctx context.Context, addr string, nc net.Conn) (*Conn, 
 		l.cfg.Met(addr, Identity{Node: h.Node, Cluster: h.Cluster, ClusterStatus: h.ClusterStatus})
 	}
 	if h.Refused != "" {
-		return nil, &refusal{text: h.Refused, self: h.Run == l.run}
+		return nil, &refusal{text: h.Refused, self: h.Run == l.run, otherCluster: h.isOtherCluster(me)}
 	}
 	if reason := l.checkHello(h); reason != nil {
 		return nil, reason
@@ -221,8 +227,9 @@ func (l *Link) accept(nc net.Conn) (*Conn, error) {
 
 // refusal is the reason why one side rejected the handshake.
 type refusal struct {
-	text string
-	self bool
+	text         string
+	self         bool
+	otherCluster bool
 }
 
 func (r *refusal) Error() string { return r.text }
@@ -240,27 +247,48 @@ func (l *Link) checkHello(h hello) *refusal {
 		return &refusal{text: ErrSelf.Error(), self: true}
 	case h.Node == me.Node:
 		return &refusal{text: fmt.Sprintf("duplicate node ID %s: a data folder was copied; start one of the nodes with an empty folder", h.Node)}
-	case h.Cluster != "" && me.Cluster != "" && h.Cluster != me.Cluster:
-		return &refusal{text: fmt.Sprintf("node %s belongs to cluster %s, node %s to cluster %s", h.Node, h.Cluster, me.Node, me.Cluster)}
+	case h.isOtherCluster(me):
+		return &refusal{otherCluster: true, text: fmt.Sprintf("node %s belongs to cluster %s, node %s to cluster %s", h.Node, h.Cluster, me.Node, me.Cluster)}
 	}
 	return nil
 }
 
+func (h hello) isOtherCluster(me Identity) bool {
+	return h.Cluster != "" && me.Cluster != "" && h.Cluster != me.Cluster
+}
+
+// codeOf returns the code for a failed handshake, or "" if it has another cause.
+func codeOf(err error) fault.Code {
+	if reason, ok := errors.AsType[*refusal](err); ok && reason.otherCluster {
+		return CodeOtherCluster
+	}
+	if isForeignCertificate(err) || isRejectedCertificate(err) {
+		return CodeOtherKey
+	}
+	return ""
+}
+
+func isForeignCertificate(err error) bool {
+	var verify *tls.CertificateVerificationError
+	return errors.As(err, &verify) || errors.Is(err, errForeign)
+}
+
+func isRejectedCertificate(err error) bool {
+	var alert tls.AlertError
+	var remote *net.OpError
+	return errors.As(err, &alert) || errors.As(err, &remote) && remote.Op == "remote error"
+}
+
 // explain describes why a handshake failed. It returns "" if the connection was merely lost.
 func (l *Link) explain(err error) string {
-	var (
-		reason *refusal
-		verify *tls.CertificateVerificationError
-		alert  tls.AlertError
-		record tls.RecordHeaderError
-		remote *net.OpError
-	)
+	var reason *refusal
+	var record tls.RecordHeaderError
 	switch {
 	case errors.As(err, &reason):
 		return reason.text
-	case errors.As(err, &verify), errors.Is(err, errForeign):
+	case isForeignCertificate(err):
 		return "different cluster key"
-	case errors.As(err, &alert), errors.As(err, &remote) && remote.Op == "remote error":
+	case isRejectedCertificate(err):
 		return "certificate rejected: the cluster keys differ"
 	case errors.As(err, &record):
 		return "no TLS: the other node has no cluster key, or is not a Nacre node"
