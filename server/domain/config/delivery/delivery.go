@@ -67,6 +67,9 @@ type Config struct {
 	Item func(config.Key) *config.Item
 	// Revision returns the revision of the last change; it must not block.
 	Revision func() uint64
+	// IsConfirmedSince reports whether this node has every change from before a time of clock.Mono. It must not block, and
+	// is only needed for Watch.Withheld.
+	IsConfirmedSince func(time.Time) bool
 	// Events, if not nil, receives events for operators, one at a time and in order. It must not block.
 	Events func(Event)
 	// Acked, if not nil, receives the time between a push and its acknowledgment, in whole milliseconds. It
@@ -103,6 +106,7 @@ type Ledger struct {
 	listenings, behind        atomic.Int64
 	waitingPolls, waitingKeys atomic.Int64
 	counts                    outbox.Counters
+	withheldAt                atomic.Int64 // when a change was last withheld, on the clock of mono
 }
 
 // New returns an empty ledger. The caller must call Changed for every change, and Run once.

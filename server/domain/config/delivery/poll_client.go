@@ -110,7 +110,7 @@ func (l *Ledger) Poll(p Poller, ws []Watch) (client *PollClient, changed []int, 
 		l.events.add(l, Event{Kind: ClientConnected, Client: s.describe()})
 	}
 	for i := range ws {
-		differs, err := s.listen(ws[i].Key, ws[i].MD5, 0)
+		differs, err := s.listen(&ws[i])
 		if err != nil {
 			s.Close()
 			return nil, nil, err

@@ -20,6 +20,9 @@ type Watch struct {
 	// NoMD5 means that the client sent no MD5. The key is then always reported as changed, even if the
 	// configuration doesn't exist.
 	NoMD5 bool
+	// Withheld means that the client's content may be newer than this node's. The key isn't reported as changed, and gets
+	// no push until Config.IsConfirmedSince allows it.
+	Withheld bool
 	// Spelling is a code for how the client writes the key's namespace. The ledger returns it in each Push.
 	Spelling uint8
 }
@@ -60,6 +63,7 @@ const (
 	reported                    // reported as out of date
 	sawChange                   // was subscribed at the last change
 	spared                      // the last change only concerned a canary that doesn't select this client
+	withheld                    // see Watch.Withheld
 )
 
 // entry is the subscription of one client to one key. Its delivery is pending until the client is confirmed to
@@ -118,7 +122,7 @@ func (s *Session) ruleClient() canary.Client {
 func (s *Session) Listen(ws []Watch) (changed []int, err error) {
 	for i := range ws {
 		w := &ws[i]
-		differs, err := s.listen(w.Key, w.MD5, w.Spelling)
+		differs, err := s.listen(w)
 		if err != nil {
 			return changed, err
 		}
@@ -130,8 +134,8 @@ func (s *Session) Listen(ws []Watch) (changed []int, err error) {
 	return changed, nil
 }
 
-func (s *Session) listen(k config.Key, md5 string, spelling uint8) (differs bool, err error) {
-	l := s.ledger
+func (s *Session) listen(w *Watch) (differs bool, err error) {
+	l, k := s.ledger, w.Key
 	sh, hash := l.shard(k)
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
@@ -147,9 +151,16 @@ func (s *Session) listen(k config.Key, md5 string, spelling uint8) (differs bool
 			return false, err
 		}
 	}
-	e.spelling = spelling
-	s.trace("has", k.DataID, shortMD5(md5))
-	return s.recordListen(e, md5, t.item.MD5For(s.ruleClient())), nil
+	e.spelling = w.Spelling
+	s.trace("has", k.DataID, shortMD5(w.MD5))
+	differs = s.recordListen(e, w.MD5, t.item.MD5For(s.ruleClient()))
+	e.flags &^= withheld
+	if differs && w.Withheld {
+		e.flags = e.flags&^notified | withheld
+		l.noteWithheld()
+		return false, nil
+	}
+	return differs, nil
 }
 
 // addListening subscribes the client to t. The shard and the session must be locked.
@@ -314,7 +325,8 @@ func (s *Session) TakePending(dst []Push, most int) []Push {
 	}
 	now, wall := l.mono(), l.wall()
 	for e := s.outbox.Next(); e != nil && most > 0; e = s.outbox.Next() {
-		if s.canRead != nil && !s.canRead(e.topic.key) {
+		isForbidden := s.canRead != nil && !s.canRead(e.topic.key)
+		if isForbidden || l.withholds(e) {
 			s.outbox.Postpone(e, now+int64(permissionRetryDelay))
 			continue
 		}
