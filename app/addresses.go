@@ -6,6 +6,7 @@ import (
 	"net"
 	"strings"
 
+	"github.com/nacre-server/nacre/app/serving"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/edge/dns"
@@ -13,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/web/udp"
 )
 
-// listen opens all ports. Clients can connect, but their requests wait until Run.
+// listen opens all ports. Clients are refused until the server has started.
 func (s *Server) listen() (err error) {
 	if s.listener, err = web.Listen(s.settings.HTTPAddr); err != nil {
 		return fmt.Errorf("%w; change http-addr, for example with --http-addr 127.0.0.1:18848 to run beside Nacos", err)
@@ -26,6 +27,11 @@ func (s *Server) listen() (err error) {
 	}
 	if s.grpc, err = web.Listen(s.settings.ClientGRPCAddr(s.port)); err != nil {
 		return fmt.Errorf("%w; SDKs expect gRPC on this port, change it with grpc-addr", err)
+	}
+	cfg := web.Config{Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, TLS: s.certificate.tlsConfig(), Storage: s.storage()}
+	ports := web.Ports{HTTP: s.listener, Console: s.console, GRPC: s.grpc}
+	if s.stopRefusing, err = web.RefuseWhileStarting(cfg, ports, serving.ErrStarting); err != nil {
+		return err
 	}
 	if s.settings.DNSAddr != "" {
 		if s.dnsAddr, err = dns.Reserve(s.settings.DNSAddr); err != nil { // the DNS server listens later

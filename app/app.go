@@ -23,6 +23,7 @@ import (
 	"github.com/nacre-server/nacre/app/emptyguard"
 	"github.com/nacre-server/nacre/app/memory"
 	"github.com/nacre-server/nacre/app/redirect"
+	"github.com/nacre-server/nacre/app/serving"
 	"github.com/nacre-server/nacre/server/base/capacity"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -145,7 +146,7 @@ type Server struct {
 	lock        *consensus.Lock
 	folder      *datadir.Folder
 	backend     backend
-	readiness   *readiness
+	life        lifecycle
 	redirector  *redirect.Redirector
 	group       *journal.Group
 	state       journal.Domains
@@ -160,8 +161,7 @@ type Server struct {
 	activity    *events.Reader
 	timeline    *timeline.Service
 	nodes       *clusterquery.Nodes
-	fresh       *freshness // nil unless all nodes share a database
-	catchUp     *catchUp   // nil for a single server with embedded storage, which is always up to date
+	confirmer   *serving.Confirmer // nil for a single server with embedded storage, which is always up to date
 	namespaces  *namespace.Service
 	notify      *notify.Service
 	outages     *outage.Monitor
@@ -216,7 +216,8 @@ type Server struct {
 	emptyGuard    *emptyguard.Guard
 	configChanges atomic.Int64 // since the start
 
-	closing sync.Once
+	stopRefusing func() // nil until the ports are open; see web.RefuseWhileStarting
+	closing      sync.Once
 }
 
 // Run runs a server with the given settings. It returns after ctx has ended and the server has stopped.
@@ -241,7 +242,7 @@ func Run(ctx context.Context, s settings.Settings, o Options) error {
 	release.Go(func() {
 		defer stopServing()
 		<-ctx.Done()
-		srv.readiness.stopping.Store(true)
+		srv.life.stopping.Store(true)
 		select {
 		case <-serving.Done():
 		case <-time.After(s.ShutdownDelay): // load balancers need time to notice
@@ -251,7 +252,7 @@ func Run(ctx context.Context, s settings.Settings, o Options) error {
 }
 
 // New creates a server: it locks the data folder, verifies and loads the data, and opens the ports. Requests
-// are not served before Run. If New fails, it releases everything. Otherwise, the caller must call Run or
+// are refused until Run serves them. If New fails, it releases everything. Otherwise, the caller must call Run or
 // Close.
 func New(ctx context.Context, s settings.Settings, o Options) (*Server, error) {
 	if o.Log == nil {
@@ -325,11 +326,9 @@ func (s *Server) build(ctx context.Context) (err error) {
 		}
 	}
 	s.connectJournal()
-	s.readiness = &readiness{backend: s.backend, cluster: s.cluster, admin: s.admin, folder: s.folder, checked: &s.checked, unchanged: s.folder.LastReady() == releaseOf(s.settings)}
-	s.readiness.othersWork = func() bool { return s.outages.OthersWork() }
+	s.life.unchanged = s.folder.LastReady() == releaseOf(s.settings)
 	if s.backend.Shared() {
-		s.fresh = newFreshness(s.backend.Strong)
-		s.catchUp = newCatchUp(s.fresh, s.backend.Ready)
+		s.confirmer = serving.NewConfirmer(serving.Config{Check: s.backend.Strong, Ready: s.backend.Ready, PeerConfirmed: s.isPeerConfirmed})
 	}
 	s.sender = notifications{s}.newSender()
 	s.prepareBackups()
@@ -342,7 +341,7 @@ func (s *Server) build(ctx context.Context) (err error) {
 // connectJournal connects all domains to the journal. The journal groups and audits their commands, and
 // measures how long configuration changes take.
 func (s *Server) connectJournal() {
-	s.group = journal.NewGroup(guardedCommitter{s.backend, s.folder, s.cluster}, journal.GroupConfig{OnGroup: func(n int) { s.metrics.GroupSize().Observe(float64(n)) }})
+	s.group = journal.NewGroup(guardedCommitter{s.backend, s.folder, s.cluster, s.checkWrites}, journal.GroupConfig{OnGroup: func(n int) { s.metrics.GroupSize().Observe(float64(n)) }})
 	audited := s.audit.Around(s.group)
 	s.configs.Use(journal.Mixed{Journal: timedJournal{audited, s.observeChange}, Older: s.cluster.olderNodes}, s.backend.Queries())
 	audited = journal.Mixed{Journal: operationJournal{audited, s}, Older: s.cluster.olderNodes}
@@ -437,6 +436,9 @@ func (s *Server) serve(ctx context.Context, serving chan<- struct{}) error {
 		s.opts.Log.Warn("node started but is not ready", "why", fault.TextOf(err))
 	}
 	s.cluster.waitForClients(ctx)
+	if err == nil {
+		_ = s.awaitConfirmation(ctx, clock.Mono()) // after a failure, the node serves as in an outage
+	}
 	s.emptyGuard.Check(ctx)
 	if s.emptyGuard.IsWaiting() {
 		s.autoBackup.AcceptData()
@@ -450,6 +452,8 @@ func (s *Server) serve(ctx context.Context, serving chan<- struct{}) error {
 		s.admin.Run(ctx, s.opts.AdminPassword)
 	}
 	s.openFeed(ctx)
+	s.stopRefusing()
+	s.life.started.Store(true)
 	close(serving)
 	servers := []func() error{
 		func() error { return s.web.Serve(s.listener) },
@@ -496,6 +500,9 @@ func (s *Server) shutdown(ctx context.Context) error {
 // not run.
 func (s *Server) Close() (err error) {
 	s.closing.Do(func() {
+		if s.stopRefusing != nil {
+			s.stopRefusing()
+		}
 		if s.web != nil {
 			err = errors.Join(err, s.shutdown(context.Background()))
 		}
@@ -524,6 +531,3 @@ func (s *Server) Close() (err error) {
 	})
 	return err
 }
-
-// Ready returns nil if this server accepts requests, and otherwise an Unavailable fault with the reason.
-func (s *Server) Ready() error { return s.readiness.ready() }

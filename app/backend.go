@@ -46,16 +46,13 @@ type backend interface {
 	Sync(ctx context.Context) error
 	// Start waits until the node is ready, but no longer than clients should wait for the server to start.
 	Start(ctx context.Context) error
-	// CanServe reports whether clients can be served from memory even though the node is not ready. If `settled` is
-	// also true, the answer is final: it doesn't change until the node stops.
-	CanServe() (can, settled bool)
-	// Partitioned reports whether other nodes may be making changes that this node does not receive.
-	Partitioned() bool
-	// Outdated reports whether a node that is not ready knows of another node that accepts writes.
-	Outdated() bool
-	// Current reports whether this node applies commands as soon as they are submitted. It returns false while the
+	// WasReady reports whether the node has had the current data at some time since its start.
+	WasReady() bool
+	// Loading returns the reason while a node that was never ready has no data, or is receiving newer data.
+	Loading() error
+	// AppliesPromptly reports whether this node applies commands as soon as they are submitted. It returns false while the
 	// node is catching up on older commands.
-	Current() bool
+	AppliesPromptly() bool
 
 	// Stats returns the journal's statistics. Written returns the last index in the database and how many bytes
 	// the database lags behind.

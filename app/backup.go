@@ -39,7 +39,6 @@ func (s *Server) prepareBackups() {
 		DataDir: s.settings.DataDir, Backups: folder, WasReady: s.folder.LastReady() != "", Log: s.opts.Log,
 		Loaded: s.knowsDataAndPeers, IsEmpty: s.isEmpty, Peers: s.restoreReports,
 	})
-	s.readiness.empty = s.emptyGuard
 	s.backups = s.newBackups(folder)
 	s.autoBackup = s.scheduleBackups(folder)
 	if s.cluster != nil {
@@ -75,7 +74,7 @@ func (s *Server) peerRestores(ctx context.Context) (all []time.Time) {
 
 // confirmedRevision waits until this node has every change that any node has acknowledged, and then returns its revision.
 func (s *Server) confirmedRevision(ctx context.Context) (uint64, error) {
-	if err := s.fresh.Strong(ctx); err != nil {
+	if err := s.confirmer.Strong(ctx); err != nil {
 		return 0, err
 	}
 	revision := s.configs.Revision()
@@ -95,7 +94,8 @@ func (s *Server) knowsDataAndPeers() bool {
 			return false
 		}
 	}
-	return s.readiness.hasData() == nil
+	data := s.dataFacts()
+	return cmp.Or(data.Excluded, data.Loading) == nil
 }
 
 // isEmpty reports whether a backup would be empty.
@@ -150,7 +150,7 @@ func (s *Server) readAll(ctx context.Context, visit func(journal.Change)) (uint6
 
 // readLocal is readAll without a quorum or the external database: it reads this node's own database, or else its memory.
 func (s *Server) readLocal(ctx context.Context, visit func(journal.Change)) (uint64, error) {
-	if err := s.readiness.canServe(); err != nil && fault.CodeOf(err) != backup.CodeDiverged {
+	if err := s.checkOpen(); err != nil && !backup.AllowsRescue(err) {
 		return 0, err
 	}
 	if e, ok := s.backend.(*embedded); ok {

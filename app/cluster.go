@@ -58,6 +58,7 @@ type clusterNode struct {
 
 	isEmpty         func() bool // reports whether there are no configurations
 	databaseChecked atomic.Bool // see checkDatabase
+	joined          atomic.Bool // see shutOut
 	rivals          rivals
 	established     bool // the node was ready with the same version and settings before it started
 }

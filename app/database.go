@@ -129,22 +129,19 @@ func (*sqlBackend) Sync(context.Context) error { return nil }
 // may stay unavailable for long.
 func (b *sqlBackend) Start(context.Context) error { return b.Ready() }
 
-// CanServe implements backend.
-func (b *sqlBackend) CanServe() (can, settled bool) { return b.Loaded(), true }
+// WasReady implements backend.
+func (b *sqlBackend) WasReady() bool { return b.Loaded() }
 
-// Partitioned implements backend. It returns true only while another node is ready and has newer data.
-func (b *sqlBackend) Partitioned() bool { return b.Behind() }
-
-// Outdated implements backend.
-func (b *sqlBackend) Outdated() bool { return b.Behind() }
+// Loading implements backend.
+func (b *sqlBackend) Loading() error { return b.Ready() }
 
 // Files implements backend.
 func (*sqlBackend) Files() datadir.Databases { return nil }
 
-// Current implements backend. It always returns false, which means that this node may apply commands with a delay. The
+// AppliesPromptly implements backend. It always returns false, which means that this node may apply commands with a delay. The
 // progress of draining an instance is then computed with this node's wall clock. That clock is accurate enough, because a node
 // doesn't start while its clock differs too much from the database's.
-func (*sqlBackend) Current() bool { return false }
+func (*sqlBackend) AppliesPromptly() bool { return false }
 
 // Stats implements backend. The state is "leader" unless another node runs the tasks for the whole cluster.
 func (b *sqlBackend) Stats() consensus.Stats {

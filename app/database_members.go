@@ -5,6 +5,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/cluster"
+	"github.com/nacre-server/nacre/server/cluster/link"
 )
 
 // checkDatabase returns an Unavailable fault while a starting node can't rule out that its DSN names another
@@ -13,7 +14,7 @@ func (n *clusterNode) checkDatabase() error {
 	if !n.settings.External() || n.databaseChecked.Load() {
 		return nil
 	}
-	if loaded, _ := n.backend.CanServe(); !loaded {
+	if !n.backend.WasReady() {
 		if err := n.backend.Ready(); err != nil {
 			return err
 		}
@@ -39,7 +40,7 @@ func wrongDatabase(id string, members []cluster.Member, empty bool) error {
 		case m.Self || m.State == cluster.Down:
 		case m.State == cluster.Up && m.Cluster == id:
 			return nil
-		case m.Listed && (m.Cluster != "" && m.Cluster != id || m.State == cluster.Isolation && strings.Contains(m.Reason, "belongs to cluster")):
+		case m.Listed && (m.Cluster != "" && m.Cluster != id || m.Refusal == link.CodeOtherCluster):
 			foreign = append(foreign, m.Addr())
 		}
 	}

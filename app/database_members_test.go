@@ -4,11 +4,12 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/cluster"
+	"github.com/nacre-server/nacre/server/cluster/link"
 )
 
 func TestNodeWithAnotherDatabaseThanItsMembersWaits(t *testing.T) {
 	t.Parallel()
-	refused := cluster.Member{Listed: true, State: cluster.Isolation, Reason: "node a belongs to cluster 1, node b to cluster 2"}
+	refused := cluster.Member{Listed: true, State: cluster.Isolation, Refusal: link.CodeOtherCluster}
 	other := cluster.Member{Listed: true, State: cluster.Up, Cluster: "1"}
 	own := cluster.Member{Listed: true, State: cluster.Up, Cluster: "2"}
 	down := cluster.Member{Listed: true, State: cluster.Down}

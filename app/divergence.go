@@ -49,19 +49,3 @@ func (s *Server) markOutvoted(revision uint64) {
 		e.MarkDiverged(fmt.Sprintf("its configurations differ from those of most nodes at revision %d", revision))
 	}
 }
-
-var errUnconfirmed = fault.New(fault.Unavailable, "this node has had no leader since its start, and may be out of date; try again or use another node")
-
-// checkConfirmed returns an error if this cluster node hasn't been ready since it started, because its data may be outdated.
-// Only embedded storage needs the check: with an external database, a node loads the current data at its start.
-func (s *Server) checkConfirmed() error {
-	e, ok := s.backend.(*embedded)
-	if !ok || !e.clustered || e.WasReady() {
-		return nil
-	}
-	// Check the current readiness too, because the node may have just become ready, before WasReady reports it.
-	if e.Ready() == nil {
-		return nil
-	}
-	return errUnconfirmed
-}

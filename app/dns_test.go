@@ -13,9 +13,8 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 )
 
-// loadingBackend is a backend that reports "loading" until its `ready` field is set.
+// loadingBackend reports "loading" until its `ready` field is set.
 type loadingBackend struct {
-	backend
 	ready  atomic.Bool
 	checks atomic.Int64 // calls of Ready
 }
@@ -28,9 +27,6 @@ func (k *loadingBackend) Ready() error {
 	return fault.New(fault.Unavailable, "loading")
 }
 
-func (*loadingBackend) Removed() bool                 { return false }
-func (*loadingBackend) CanServe() (can, settled bool) { return false, false }
-
 // A closed port makes resolvers try another node; a SERVFAIL response would not.
 func TestDNSPortIsClosedWhileLoading(t *testing.T) {
 	t.Parallel()
@@ -39,7 +35,7 @@ func TestDNSPortIsClosedWhileLoading(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := dns.New(ops.ServiceList{}, (&readiness{backend: k}).canServe, slog.New(slog.DiscardHandler))
+	d := dns.New(ops.ServiceList{}, k.Ready, slog.New(slog.DiscardHandler))
 	ctx, stop := context.WithCancel(t.Context())
 	serving, ended := make(chan struct{}), make(chan error, 1)
 	close(serving)

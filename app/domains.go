@@ -97,6 +97,7 @@ func (s *Server) buildDomains() *domainStates {
 		Stopped: func(silent []process.ID, within time.Duration) map[process.ID]bool {
 			return s.naming.Queries.Stopped(silent, within)
 		},
+		IsConfirmedSince: func(t time.Time) bool { return s.confirmer.IsConfirmedSince(t) },
 	})
 	stored := search.Source{
 		Get:  func(k config.Key) *config.Item { return m.configs.Get(k) },
@@ -138,8 +139,8 @@ func (s *Server) buildDomains() *domainStates {
 			return refused
 		},
 		OtherNodes:        func(ctx context.Context) []naming.Silence { return s.nodes.OtherSilences(ctx) },
-		Strong:            func(ctx context.Context) error { return s.fresh.Strong(ctx) },
-		IsCurrent:         func() bool { return s.backend != nil && s.backend.Current() },
+		Strong:            func(ctx context.Context) error { return s.confirmer.Strong(ctx) },
+		IsCurrent:         func() bool { return s.backend != nil && s.backend.AppliesPromptly() },
 		PersistentChanged: func(before, after *naming.Persistent) { s.probes.Changed(before, after) },
 		ClusterChanged:    func(k naming.Key, cluster string) { s.probes.ClusterChanged(k, cluster) },
 	})
@@ -175,7 +176,7 @@ func (s *Server) buildDomains() *domainStates {
 	var drafts *draft.State
 	s.drafts, drafts = draft.New(s.opts.Clock, draft.Options{Keyring: s.encryption.ring(), MaxContent: int(set.MaxConfigSize)})
 	var locks *lock.State
-	s.locks, locks = lock.New(s.opts.Clock, lock.Options{Leads: s.Leads, OnEvent: s.events.LockChanged, Strong: func(ctx context.Context) error { return s.fresh.Strong(ctx) }})
+	s.locks, locks = lock.New(s.opts.Clock, lock.Options{Leads: s.Leads, OnEvent: s.events.LockChanged, Strong: func(ctx context.Context) error { return s.confirmer.Strong(ctx) }})
 	roots := rootkey.NewState(s.encryption.ring())
 	if s.encryption != nil {
 		s.encryption.roots = roots

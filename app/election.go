@@ -3,12 +3,13 @@ package app
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
 )
 
-// methodHadLeader is the call that asks another node whether a leader has recently confirmed that the node is up to date.
+// methodHadLeader is the call that asks another node whether it serves, and was recently confirmed to be up to date.
 // The request says how far to look back.
 const methodHadLeader = "election/had-leader"
 
@@ -30,10 +31,21 @@ func (s *Server) isElecting(ctx context.Context, since time.Time) bool {
 	return needed > 1 && 1+len(answers) >= needed
 }
 
+// isPeerConfirmed implements serving.Config.PeerConfirmed.
+func (s *Server) isPeerConfirmed(ctx context.Context, since time.Time) bool {
+	ctx, cancel := context.WithTimeout(ctx, broadcastTimeout)
+	defer cancel()
+	question, _ := json.Marshal(clock.Mono().Sub(since)) // encoding a number can't fail
+	return slices.ContainsFunc(s.callPeers(ctx, methodHadLeader, question), func(answer []byte) bool {
+		var isConfirmed bool
+		return json.Unmarshal(answer, &isConfirmed) == nil && isConfirmed
+	})
+}
+
 func (s *Server) handleHadLeader(_ context.Context, _ string, question []byte) ([]byte, error) {
 	var within time.Duration
 	if err := json.Unmarshal(question, &within); err != nil {
 		return nil, err
 	}
-	return json.Marshal(s.fresh.isConfirmedSince(clock.Mono().Add(-within)))
+	return json.Marshal(s.checkOpen() == nil && s.confirmer.IsConfirmedSince(clock.Mono().Add(-within)))
 }

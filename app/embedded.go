@@ -161,21 +161,16 @@ func (e *embedded) Start(ctx context.Context) error {
 	return e.WaitReady(ctx)
 }
 
-// CanServe implements backend. It returns true if the node has data and there is no leader, because then
-// there may be no other node that can answer.
-func (e *embedded) CanServe() (can, settled bool) { return e.hadState && e.Leader() == "", false }
-
-// Partitioned implements backend.
-func (e *embedded) Partitioned() bool { return e.Ready() != nil }
-
-// Outdated implements backend.
-func (e *embedded) Outdated() bool {
-	leader := e.Leader()
-	return leader != "" && leader != e.ID()
+// Loading implements backend. Without a leader, there is nothing to receive.
+func (e *embedded) Loading() error {
+	if e.hadState && e.Leader() == "" {
+		return nil
+	}
+	return e.Ready()
 }
 
-// Current implements backend.
-func (e *embedded) Current() bool { return e.Node != nil && e.Ready() == nil }
+// AppliesPromptly implements backend.
+func (e *embedded) AppliesPromptly() bool { return e.Node != nil && e.Ready() == nil }
 
 // Written implements backend.
 func (e *embedded) Written() (index, behind uint64) {

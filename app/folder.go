@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/app/datadir"
+	"github.com/nacre-server/nacre/app/serving"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/platform"
@@ -44,11 +46,12 @@ func ensureTempDir(dataDir string) error {
 }
 
 // guardedCommitter refuses commands while the data folder is lost or its disk is full, and on a node whose data
-// conflicts with another cluster.
+// conflicts with another cluster or may be out of date.
 type guardedCommitter struct {
 	journal.Committer
-	folder  *datadir.Folder
-	cluster *clusterNode
+	folder      *datadir.Folder
+	cluster     *clusterNode
+	checkWrites func() error
 }
 
 // Commit implements journal.Committer.
@@ -56,7 +59,7 @@ func (g guardedCommitter) Commit(ctx context.Context, group []journal.Command) (
 	if err := g.folder.Check(); err != nil {
 		return nil, fault.New(fault.Unavailable, "nothing was written: %s", fault.TextOf(err))
 	}
-	if err := g.cluster.conflict(); err != nil {
+	if err := cmp.Or(g.cluster.conflict(), g.checkWrites()); err != nil {
 		return nil, fault.New(fault.Unavailable, "nothing was written: %s", fault.TextOf(err))
 	}
 	return g.Committer.Commit(ctx, group)
@@ -71,7 +74,9 @@ func (s *Server) watchFolder(ctx context.Context) error {
 	defer tick.Stop()
 	for release := releaseOf(s.settings); ; {
 		ready := ""
-		if s.Ready() == nil {
+		facts := s.facts()
+		facts.Stopping = false // a server that stops right after its start was ready, too
+		if serving.Decide(facts).Ready == nil {
 			ready = release
 		}
 		s.folder.Maintain(ready)

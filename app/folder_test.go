@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/app/adminsetup"
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -42,7 +41,7 @@ func TestServerKnowsItsDataFolder(t *testing.T) {
 		t.Errorf("a write without the folder: %v", err)
 	}
 	await.True(t, "the server is not ready", func() bool { return s.Ready() != nil })
-	must(s.readiness.readyForReads())
+	must(s.readyForReads())
 	archive, _, err := s.backups.Create(ctx, backup.CreateOptions{})
 	must(err)
 	if n, err := io.Copy(io.Discard, archive); n == 0 || err != nil {
@@ -70,37 +69,4 @@ func TestServerKnowsItsDataFolder(t *testing.T) {
 	must(os.Remove(filepath.Join(set.DataDir, "raft.db")))
 	must(os.Remove(filepath.Join(set.DataDir, databaseFile)))
 	refused(set, "raft.db is missing")
-}
-
-// unreadyBackend is the backend of a node that has data, but refuses writes.
-type unreadyBackend struct {
-	backend
-	hasLeader bool
-}
-
-func (unreadyBackend) Ready() error                    { return fault.New(fault.Unavailable, "not ready") }
-func (unreadyBackend) Removed() bool                   { return false }
-func (unreadyBackend) Partitioned() bool               { return true }
-func (b unreadyBackend) Outdated() bool                { return b.hasLeader }
-func (b unreadyBackend) CanServe() (can, settled bool) { return !b.hasLeader, false }
-
-func TestReadyForReads(t *testing.T) {
-	for _, c := range []struct {
-		name                                             string
-		hasLeader, othersWork, wasReady, unchanged, want bool
-	}{
-		{name: "lost its quorum", wasReady: true, want: true},
-		{name: "restarted without a quorum", unchanged: true, want: true},
-		{name: "updated, and finds no leader"},
-		{name: "restarted, and catches up", hasLeader: true, unchanged: true},
-		{name: "fell behind the leader", hasLeader: true, wasReady: true},
-		{name: "is cut off from the others", othersWork: true, wasReady: true},
-	} {
-		r := &readiness{backend: unreadyBackend{hasLeader: c.hasLeader}, admin: new(adminsetup.Setup), unchanged: c.unchanged}
-		r.othersWork = func() bool { return c.othersWork }
-		r.loaded.Store(c.wasReady)
-		if err := r.readyForReads(); (err == nil) != c.want {
-			t.Errorf("%s: %v", c.name, err)
-		}
-	}
 }

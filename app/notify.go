@@ -50,7 +50,7 @@ func (s notifications) watch(ctx context.Context) error {
 	down := &downMembers{grace: graceChecks * s.opts.NotifyInterval}
 	conditions := func(ctx context.Context, wanted events.Wanted) events.Found { return s.conditions(ctx, wanted, down) }
 	return events.NewWatcher(events.WatcherConfig{
-		Service: s.notify, Feed: s.feed, Clock: s.opts.Clock, Log: s.opts.Log, Reader: s.activity, Strong: s.fresh.Strong,
+		Service: s.notify, Feed: s.feed, Clock: s.opts.Clock, Log: s.opts.Log, Reader: s.activity, Strong: s.confirmer.Strong,
 		Items: s.describer().Items, Conditions: conditions, Pause: s.opts.NotifyInterval / 5, Interval: s.opts.NotifyInterval,
 	}).Run(ctx)
 }

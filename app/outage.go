@@ -29,7 +29,7 @@ const (
 func (s *Server) prepareForOutages() {
 	s.outages = outage.New(outage.Config{
 		ID: s.backend.ID(), Name: func() string { return s.nodes.LocalMember().Name },
-		Status: s.storageStatus, Peers: s.outageReports, Size: s.size, Strong: s.fresh.Strong,
+		Status: s.storageStatus, Peers: s.outageReports, Size: s.size, Strong: s.confirmer.Strong,
 		Send: s.sender.SendNow, Notify: s.notify, Timeline: s.timeline,
 		Delay: cmp.Or(s.opts.OutageDelay, outageDelay), File: filepath.Join(s.settings.DataDir, "outage.json"),
 		Clock: s.opts.Clock, Log: s.opts.Log,
@@ -53,7 +53,7 @@ func (s *Server) prepareForOutages() {
 
 // isReadOnly reports whether this node serves clients, but refuses writes.
 func (s *Server) isReadOnly() bool {
-	return !s.storageStatus().Writable && s.readiness.canServe() == nil
+	return !s.storageStatus().Writable && s.checkOpen() == nil
 }
 
 func (s *Server) storageStatus() outage.Status {

@@ -1,185 +1,141 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 	"time"
 
 	"github.com/nacre-server/nacre/app/adminsetup"
-	"github.com/nacre-server/nacre/app/datadir"
-	"github.com/nacre-server/nacre/app/emptyguard"
+	"github.com/nacre-server/nacre/app/serving"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
-// readiness decides whether a node accepts requests and whether it can serve clients.
-type readiness struct {
-	backend backend
-	cluster *clusterNode // nil for a standalone server
-	admin   *adminsetup.Setup
-	folder  *datadir.Folder
-	empty   *emptyguard.Guard
-	checked *checked
-	// othersWork reports whether this node has an outage that the rest of the cluster doesn't have.
-	othersWork func() bool
+// lifecycle says how far a server has come.
+type lifecycle struct {
 	// `unchanged` is set if the node was ready with the same version and settings before it started.
 	unchanged bool
-	// `loaded` is set once all data is in memory. From then on, clients are served even if the node isn't ready.
+	// `loaded` is set once all data is in memory, and has been up to date.
 	loaded atomic.Bool
-	// `stopping` is set during shutdown-delay, in which the node still serves, but wants no new clients.
+	// `started` is set once the server accepts requests.
+	started atomic.Bool
+	// `stopping` is set during shutdown-delay.
 	stopping atomic.Bool
 }
 
-var errStopping = fault.New(fault.Unavailable, "the server is stopping")
-
-// ready returns nil if this node accepts requests, and otherwise an Unavailable fault with the reason.
-func (r *readiness) ready() error {
-	if err := r.folder.Err(); err != nil {
-		return err
+// dataFacts runs for each request, and takes no lock on a node that has joined its cluster.
+func (s *Server) dataFacts() serving.Data {
+	d := serving.Data{
+		Starting: !s.life.started.Load(),
+		Excluded: s.cluster.conflict(),
+		Loading:  s.loading(),
+		ShutOut:  s.cluster.shutOut(),
+		Restore:  s.emptyGuard.Err(),
+		Single:   s.cluster == nil,
 	}
-	if err := r.cluster.waiting(); err != nil {
-		return err
+	if d.Excluded == nil && s.backend.Removed() {
+		d.Excluded = s.backend.Ready()
 	}
-	if err := r.backend.Ready(); err != nil {
-		return err
-	}
-	r.loaded.Store(true)
-	if err := r.cluster.joining(); err != nil {
-		return err
-	}
-	if r.admin.Pending() {
-		return adminsetup.ErrNoAdministrator
-	}
-	if err := r.empty.Err(); err != nil {
-		return err
-	}
-	if err := r.checked.storageQuorum(); err != nil {
-		return err
-	}
-	return r.backend.Err()
+	return d
 }
 
-// reasons returns why this node doesn't accept requests, or nil if it does.
-func (r *readiness) reasons() []string {
-	if r.stopping.Load() {
-		return []string{errStopping.Text}
-	}
-	err := r.ready()
-	switch {
-	case err == nil:
-		return nil
-	case r.isCutOff():
-		return []string{fault.TextOf(err) + "; the other nodes accept writes"}
-	}
-	return []string{fault.TextOf(err)}
-}
-
-// isCutOff reports whether the other nodes accept changes that this node doesn't receive. A node that is cut off may not
-// know any leader.
-func (r *readiness) isCutOff() bool { return r.othersWork() && r.backend.Partitioned() }
-
-// canServe returns nil if clients can be served from this node's memory, even if the node isn't ready. Otherwise it
-// returns the reason. Serving too early is harmful: a client that gets "not found" from an empty node treats the
-// configuration as deleted, and a client that starts while the node is catching up gets stale configurations.
-func (r *readiness) canServe() error {
-	if err := r.hasData(); err != nil {
-		return err
-	}
-	return r.empty.Err()
-}
-
-// hasData returns nil if this node's memory has the data of its storage, which may be none.
-func (r *readiness) hasData() error {
-	if r.backend.Removed() {
-		return r.backend.Ready() // a removed node gets no changes, so its data goes stale
-	}
-	if err := r.cluster.conflict(); err != nil {
-		return err
-	}
-	if r.loaded.Load() {
+// loading returns what the node still has to load before it can serve.
+func (s *Server) loading() error {
+	if s.life.loaded.Load() {
 		return nil
 	}
-	if err := r.cluster.waiting(); err != nil {
+	if err := s.cluster.waiting(); err != nil {
 		return err
 	}
-	err := r.backend.Ready()
-	ok, settled := r.backend.CanServe()
-	if err == nil || ok && settled {
-		r.loaded.Store(true)
+	if s.backend.WasReady() {
+		s.life.loaded.Store(true)
+		return nil
 	}
-	if ok {
-		return nil // r.loaded isn't set, so a later call may still fail
-	}
-	return err
+	return s.backend.Loading()
 }
 
-// readyForReads returns nil if a load balancer should send clients to this node, even if it refuses writes. After an
-// update, the node must have caught up once. Otherwise, a rolling update would go on to stop the next node.
-func (r *readiness) readyForReads() error {
-	if err := r.canServe(); err != nil {
-		return err
+// facts returns everything that this node knows about itself.
+func (s *Server) facts() serving.Facts {
+	h := serving.Health{
+		Stopping:   s.life.stopping.Load(),
+		Folder:     s.folder.Err(),
+		Storage:    s.backend.Ready(),
+		Pending:    s.cluster.joining(),
+		Unwritable: cmp.Or(s.checked.storageQuorum(), s.backend.Err()),
+		UsesRaft:   !s.settings.External(),
+		OthersWork: s.outages.OthersWork(),
+		Unchanged:  s.life.unchanged,
 	}
-	err := r.backend.Ready()
-	switch {
-	case r.stopping.Load():
-		return errStopping
-	case err == nil && r.admin.Pending():
-		return adminsetup.ErrNoAdministrator
-	case err != nil && (r.backend.Outdated() || r.isCutOff()):
-		return err
-	case err != nil && !r.loaded.Load() && !r.unchanged:
-		return err
-	case err == nil:
-		return r.cluster.joining()
+	if h.Pending == nil && s.admin.Pending() {
+		h.Pending = adminsetup.ErrNoAdministrator
+	}
+	return serving.Facts{Data: s.dataFacts(), Confirmation: s.confirmer.Facts(), Health: h}
+}
+
+// verdict returns what this node serves now.
+func (s *Server) verdict() serving.Verdict { return serving.Decide(s.facts()) }
+
+// readVerdict is a cheaper verdict for each request. Only its State, Clients, Reads and Missing are valid.
+func (s *Server) readVerdict() serving.Verdict {
+	return serving.Decide(serving.Facts{Data: s.dataFacts(), Confirmation: s.confirmer.Facts()})
+}
+
+// Ready returns nil if this server accepts requests, and otherwise an Unavailable fault with the reason.
+func (s *Server) Ready() error { return s.verdict().Ready }
+
+func (s *Server) readyForReads() error { return s.verdict().ReadyForReads }
+
+// checkOpen returns the reason while this node serves no clients at all.
+func (s *Server) checkOpen() error { return s.readVerdict().Clients }
+
+// checkWrites returns the reason while this node doesn't even try to write.
+func (s *Server) checkWrites() error {
+	if s.readVerdict().State == serving.Current {
+		return nil
+	}
+	return s.verdict().Writes
+}
+
+// notReadyReasons returns the reasons for /readyz.
+func (s *Server) notReadyReasons() []string {
+	if err := s.Ready(); err != nil {
+		return []string{fault.TextOf(err)}
 	}
 	return nil
 }
 
-// freshness tracks how stale this node's data can be. A heartbeat from the leader is not sufficient: entries
-// may lag behind it, and the leader may already have been replaced. So the node uses the same check as strong
-// reads, and measures the staleness from the start of the last successful check.
-type freshness struct {
-	check     func(context.Context) error // backend.Strong
-	started   time.Time
-	confirmed atomic.Int64 // last successful check's start, ns after `started`; 0 if none
+// awaitConfirmation waits until this node has everything that was acknowledged before `since`, a time of clock.Mono.
+func (s *Server) awaitConfirmation(ctx context.Context, since time.Time) error {
+	if s.cluster != nil {
+		return s.confirmer.Wait(ctx, since)
+	}
+	ctx, cancel := context.WithTimeout(ctx, serving.Patience-clock.Mono().Sub(since))
+	defer cancel()
+	// The error is ignored, because a single server has the latest data in memory even while its database is down.
+	_ = s.confirmer.Wait(ctx, since)
+	return nil
 }
 
-func newFreshness(check func(context.Context) error) *freshness {
-	return &freshness{check: check, started: clock.Mono()}
-}
-
-// Strong waits until this node has everything that was acknowledged before the call. For a nil freshness, it
-// returns immediately, because no other node writes.
-func (f *freshness) Strong(ctx context.Context) error {
-	if f == nil {
+// catchUpForLogins returns the function with which authentication waits until this node has the latest users and
+// permissions. It returns nil for a single server with embedded storage, which is always up to date.
+func (s *Server) catchUpForLogins() func(context.Context, time.Time) error {
+	if s.cluster == nil && !s.settings.External() {
 		return nil
 	}
-	start := clock.Mono().Sub(f.started)
-	err := f.check(ctx)
-	if err != nil {
-		return err
-	}
-	for {
-		before := f.confirmed.Load()
-		if before >= int64(start) || f.confirmed.CompareAndSwap(before, int64(start)) {
-			return nil
-		}
-	}
+	return s.awaitConfirmation
 }
 
-// isConfirmedSince reports whether a check that began at t or later has confirmed that this node is up to date. t is a
-// time of clock.Mono.
-func (f *freshness) isConfirmedSince(t time.Time) bool {
-	confirmed := f.confirmed.Load()
-	return confirmed != 0 && confirmed >= int64(t.Sub(f.started))
+// freshness implements ops.Freshness.
+type freshness struct{ *Server }
+
+func (s freshness) Trust() ops.Trust {
+	v := s.readVerdict()
+	isCurrent := v.State == serving.Current
+	return ops.Trust{Reads: v.Reads, Missing: v.Missing, IsCurrent: isCurrent, WasPaused: !isCurrent && s.confirmer.WasPaused()}
 }
 
-// Staleness returns the time since this node was last confirmed to be up to date. It is negative if there has been
-// no confirmation since startup.
-func (f *freshness) Staleness() time.Duration {
-	confirmed := f.confirmed.Load()
-	if confirmed == 0 {
-		return -1
-	}
-	return clock.Mono().Sub(f.started) - time.Duration(confirmed)
-}
+func (s freshness) AwaitCheck() { s.confirmer.AwaitCheck() }
+
+func (s freshness) Confirm(ctx context.Context) error { return s.awaitConfirmation(ctx, clock.Mono()) }

@@ -1,15 +1,14 @@
 package app
 
 import (
-	"context"
 	"net"
 	"net/http"
 	"strings"
 
 	"github.com/nacre-server/nacre/app/memory"
 	"github.com/nacre-server/nacre/app/redirect"
+	"github.com/nacre-server/nacre/app/serving"
 	"github.com/nacre-server/nacre/server/base/capacity"
-	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/version"
@@ -36,11 +35,9 @@ import (
 // buildServers creates the HTTP and gRPC servers and registers all routes.
 func (s *Server) buildServers() (err error) {
 	set := s.settings
-	var catchUp func(context.Context)
-	if s.fresh != nil {
-		// If the node can't confirm that it is up to date, the request continues with the data that the node has. The
-		// error is ignored, because these requests must also be answered during an outage.
-		catchUp = func(ctx context.Context) { _ = s.catchUp.Wait(ctx, clock.Mono()) }
+	var fresh ops.Freshness
+	if s.confirmer != nil {
+		fresh = freshness{s}
 	}
 	s.ops = ops.New(ops.Deps{
 		Auth: set.Auth, Users: s.users,
@@ -55,30 +52,33 @@ func (s *Server) buildServers() (err error) {
 		Notify: s.notify, Feed: s.feed, Timeline: s.timeline,
 		Connections: clients{s}, Members: s.membership(), SetLogLevel: s.setLogLevel,
 		Backups: s.backups, Encryption: s.encryption, Check: s.checkStates, Diagnosis: s.diagnosis,
-		Clock: s.opts.Clock, Log: s.opts.Log, Strong: s.fresh.Strong, CatchUp: catchUp, CheckConfirmed: s.checkConfirmed, Audit: s.recordAction,
+		Clock: s.opts.Clock, Log: s.opts.Log, Strong: s.confirmer.Strong, Freshness: fresh, Audit: s.recordAction,
 	})
 	s.promotions = promote.New(s.ops, s.opts.Clock, s.opts.Log)
 	s.ops.Connect(s.promotions)
 	s.redirector = &redirect.Redirector{
-		Partitioned: s.backend.Partitioned, OthersWork: s.outages.OthersWork, Electing: s.isElecting,
-		Log: s.opts.Log, RejectPeriod: s.opts.RejectPeriod,
+		MissesChanges: func() bool { return s.verdict().Redirect },
+		OthersWork:    func() bool { return s.outages.OthersWork() || s.readVerdict().State == serving.Behind },
+		Electing:      s.isElecting,
+		Log:           s.opts.Log, RejectPeriod: s.opts.RejectPeriod,
 		Disconnect: func() int { return s.rpc.Reload(0, "", "") + s.web.Parker().Release() },
+		Evict:      s.evictListeners,
 	}
 	acceptClients := func(client string, viaProxy bool) error {
 		if err := s.redirector.AcceptClient(client, viaProxy); err != nil {
 			return err
 		}
-		return s.readiness.canServe()
+		return s.checkOpen()
 	}
 	s.capacity = capacity.New(s.opts.Log, memory.Usage)
 	s.readLimits()
 	s.rpc = rpc.New(rpc.Config{
-		Ops: s.ops, Clock: s.opts.Clock, Log: s.opts.Log, Ready: s.readiness.canServe, AcceptsClients: acceptClients, Count: s.metrics.Reads("grpc"),
+		Ops: s.ops, Clock: s.opts.Clock, Log: s.opts.Log, Ready: s.checkOpen, AcceptsClients: acceptClients, Count: s.metrics.Reads("grpc"),
 		Callers: s.callers,
 		TLS:     s.certificate.tlsConfig(), TLSOnly: set.TLSOnly, Capacity: s.capacity, IsProxy: func(ip string) bool { return s.web.IsProxy(ip) },
 		Limits: rpc.Limits{Message: int(set.GRPCMaxMessage), Connections: set.GRPCMaxConnections, PerIP: set.GRPCMaxConnectionsPerIP, Rate: set.GRPCMaxRate},
 	})
-	cfg := web.Config{Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, Requests: s.requestLog, Ready: s.readiness.reasons, CanServe: s.readiness.canServe, ReadyForReads: s.readiness.readyForReads, Storage: s.storage(),
+	cfg := web.Config{Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, Requests: s.requestLog, Ready: s.notReadyReasons, CheckOpen: s.checkOpen, ReadyForReads: s.readyForReads, Storage: s.storage(),
 		TLS: s.certificate.tlsConfig(), HTTP2: s.rpc.Handle, Capacity: s.capacity,
 		OnShutdown: s.feed.Drained,
 		PollHeader: v1.PollHeader, Count: s.metrics.Requests().Count, Callers: s.callers}
@@ -113,7 +113,7 @@ func (s *Server) buildServers() (err error) {
 	}
 	own := s.deps("nacre")
 	guard := authz.Config{Ops: s.ops, Clock: s.opts.Clock, ClientIP: s.web.ClientIP, Person: page.SignedInUser(s.ops.Logins)}
-	guard.CanServe = s.readiness.canServe
+	guard.CheckOpen = s.checkOpen
 	guard.HidesClient = s.web.HidesClient
 	nacre.RefuseOwnBridge(app, s.registryID)
 	authz.Add(app, set.Auth, guard)
@@ -144,6 +144,14 @@ func (s *Server) buildServers() (err error) {
 	return nil
 }
 
+// evictListeners disconnects the listeners of a node that refuses their reads. In an outage, they are better off staying.
+func (s *Server) evictListeners() {
+	if s.readVerdict().Reads != nil {
+		s.rpc.CloseConfigClients()
+		s.web.Parker().Release()
+	}
+}
+
 // deps returns the dependencies of the API with the given name.
 func (s *Server) deps(api string) nacos.Deps {
 	set := s.settings
@@ -158,12 +166,12 @@ func (s *Server) deps(api string) nacos.Deps {
 			QuotaMaxSize: set.QuotaMaxSize, MaxContent: set.MaxConfigSize, AnnouncementFile: set.AnnouncementFile,
 		},
 	}
-	deps.CanServe = s.readiness.canServe
+	deps.CheckOpen = s.checkOpen
 	if api != "nacre" { // probes of Nacos deployments must not take a read-only node out of service
-		deps.Ready = s.readiness.readyForReads
+		deps.Ready = s.readyForReads
 	}
-	if s.fresh != nil {
-		deps.Strong, deps.Staleness = s.fresh.Strong, s.fresh.Staleness
+	if s.confirmer != nil {
+		deps.Strong, deps.Staleness = s.confirmer.Strong, s.confirmer.Staleness
 	}
 	if s.datagrams != nil {
 		deps.Subscribed = s.datagrams.Subscribed

@@ -4,10 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
+	"net"
+	"net/http"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/crypto/bcrypt"
 
@@ -72,5 +76,59 @@ func TestWeakAdminPasswordRefusesOnlyTheFirstStart(t *testing.T) {
 		if err := await.Receive(t, "the end of Run", ended); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+// A publish that waited for the start could overwrite what its sender has since published on another node.
+func TestStartingServerRefusesRequests(t *testing.T) {
+	t.Parallel()
+	s, err := New(t.Context(), testSettings(t), Options{Log: slog.New(slog.DiscardHandler), WriteTimeout: await.Limit})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	client := &http.Client{Timeout: await.Limit, Transport: &http.Transport{DisableKeepAlives: true}}
+	expect := func(method, path string, status int, text string) {
+		t.Helper()
+		req, _ := http.NewRequestWithContext(t.Context(), method, "http://"+s.Addr()+path, nil)
+		res, err := client.Do(req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer res.Body.Close()
+		body, _ := io.ReadAll(res.Body)
+		if res.StatusCode != status || !strings.Contains(string(body), text) {
+			t.Errorf("%s %s: %d %s", method, path, res.StatusCode, body)
+		}
+	}
+	const file, reason = "/nacos/v1/cs/configs?dataId=a&group=g", "the server is starting"
+	expect("POST", file+"&content=abandoned", http.StatusServiceUnavailable, reason)
+	for _, path := range []string{file, "/", "/readyz", "/readyz?for=reads"} {
+		expect("GET", path, http.StatusServiceUnavailable, reason)
+	}
+	expect("GET", "/livez", http.StatusOK, "ok")
+	began := time.Now()
+	expect("POST", "/nacos/v1/cs/configs/listener", http.StatusServiceUnavailable, reason)
+	if took := time.Since(began); took < time.Second {
+		t.Errorf("a poll was refused after only %v", took)
+	}
+	grpc, err := net.Dial("tcp", s.GRPCAddr())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer grpc.Close()
+	_ = grpc.SetDeadline(time.Now().Add(await.Limit))
+	if _, err := grpc.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
+		t.Errorf("the gRPC connection wasn't closed: %v", err)
+	}
+
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan error, 1)
+	go func() { ended <- s.Run(ctx) }()
+	await.Until(t, s.Ready)
+	expect("GET", file, http.StatusNotFound, "")
+	stop()
+	if err := await.Receive(t, "the end of Run", ended); err != nil {
+		t.Fatal(err)
 	}
 }

@@ -58,7 +58,7 @@ func (s *Server) tasks(serving <-chan struct{}) []task {
 		{"deliveries", always, s.ledger.Run},
 		{"search index", onceReady, s.search.Run},
 		{"stage comparisons", onceReady, func(ctx context.Context) error { return s.promotions.Run(ctx, s.ops.System()) }},
-		{"fresh reads", onceReady, s.catchUp.Run},
+		{"fresh reads", always, s.confirmer.Run},
 		{"history retention", whileLeading, s.trimHistory},
 		{"scheduled requests", whileLeading, s.publishRequests},
 		{"rollouts", whileLeading, s.steerRollouts},
@@ -203,7 +203,7 @@ func (s *Server) reportReadiness(ctx context.Context, serving <-chan struct{}) e
 
 func (s *Server) serveDNS(ctx context.Context, serving <-chan struct{}) error {
 	all := s.ops.Services.Visible(s.ops.System()) // DNS has no logins
-	return dns.New(all, s.readiness.canServe, s.opts.Log).ServeWhileReady(ctx, s.dnsAddr, serving)
+	return dns.New(all, s.checkOpen, s.opts.Log).ServeWhileReady(ctx, s.dnsAddr, serving)
 }
 
 func (s *Server) serveUDP(ctx context.Context) error {

@@ -36,7 +36,7 @@ func (s *Server) Recorder() *incidents.Recorder {
 		Timeline: s.timeline, Naming: &s.naming.Queries, Clock: s.opts.Clock, Log: s.opts.Log,
 		Interval: s.opts.ActivityInterval, Retention: time.Duration(s.settings.HistoryRetention) * 24 * time.Hour,
 		Delay: s.opts.IncidentDelay, Requests: s.opts.Record,
-		Ready: func() bool { return s.backend.Ready() == nil }, Leads: s.Leads, Strong: s.fresh.Strong,
+		Ready: func() bool { return s.backend.Ready() == nil }, Leads: s.Leads, Strong: s.confirmer.Strong,
 		Item: s.configs.Item, Checker: notingChecker{s.incidentChecks, s.nodes}, Visitors: s.nodes.Visitors, Report: s.nodes.SetHealth,
 		Nodes: o.members, Usage: o.usage, Crashed: s.crashes.Store, Changes: o.changesBefore, Served: o.served, Undone: o.undone, Kept: o.kept,
 		Notified: func(i *timeline.Incident, ended bool) bool { return events.Notified(s.notify, i, ended) },

@@ -10,7 +10,7 @@ import (
 func TestDataRoutesReturn503UntilStateIsLoaded(t *testing.T) {
 	t.Parallel()
 	r := start(t, func(c *Config) {
-		c.CanServe = func() error { return fault.New(fault.Unavailable, "the storage was not read yet") }
+		c.CheckOpen = func() error { return fault.New(fault.Unavailable, "the storage was not read yet") }
 	})
 	status := func(path string) int {
 		res, _ := r.do(t, http.MethodGet, path, nil)

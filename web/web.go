@@ -49,10 +49,10 @@ type Config struct {
 	Requests *slog.Logger
 	// Ready returns the reasons why the server is not ready, or none if it is. It must not block.
 	Ready func() []string
-	// CanServe returns an error while the server has no data to serve. Requests that need data are then
+	// CheckOpen returns an error while the server has no data to serve. Requests that need data are then
 	// rejected, because some clients never check the readiness endpoint. It is called for each request, and
 	// may be nil.
-	CanServe func() error
+	CheckOpen func() error
 	// ReadyForReads answers /readyz?for=reads. It must not block, and may be nil.
 	ReadyForReads func() error
 	// Storage is the name of the storage backend, for /readyz.
@@ -92,6 +92,7 @@ type Server struct {
 	access       *accessLog
 	uploads      *uploads
 	parked       atomic.Int64
+	starting     string // why all requests are refused; see RefuseWhileStarting
 
 	draining context.Context
 	drain    context.CancelFunc
@@ -254,6 +255,23 @@ func (s *Server) serve(ctx *fasthttp.RequestCtx) {
 	s.handle(ctx)
 	s.paths.RewriteResponse(ctx)
 	unchunk(ctx)
+	if delay := refusalDelay(ctx); delay > 0 {
+		s.parker.DelayRefusal(ctx, delay)
+	}
+}
+
+// refusalDelay returns how long to hold back a response. Some SDKs repeat a refused poll or read without a pause. The
+// delay of reads is short, because Java 1.x allows 3 s for trying all nodes.
+func refusalDelay(ctx *fasthttp.RequestCtx) time.Duration {
+	switch {
+	case ctx.Response.StatusCode() != fiber.StatusServiceUnavailable:
+		return 0
+	case ctx.IsPost() && bytes.HasSuffix(ctx.Path(), []byte("/v1/cs/configs/listener")):
+		return time.Second
+	case ctx.IsGet() && bytes.HasSuffix(ctx.Path(), []byte("/v1/cs/configs")):
+		return 250 * time.Millisecond
+	}
+	return 0
 }
 
 // serveConsole handles a request to the console's own address, console-addr.
@@ -295,7 +313,7 @@ func (s *Server) handle(ctx *fasthttp.RequestCtx) {
 		}
 		s.handler(ctx)
 	}
-	if s.stopping.Load() {
+	if s.stopping.Load() || s.starting != "" {
 		ctx.SetConnectionClose()
 	}
 	s.uploads.release(ctx)
@@ -306,10 +324,13 @@ func (s *Server) handle(ctx *fasthttp.RequestCtx) {
 // rejected while the server has none. Otherwise clients would conclude that all their configurations and
 // services were removed.
 func (s *Server) unavailableReason(ctx *fasthttp.RequestCtx, family family) string {
-	if s.cfg.CanServe == nil || family == familyOther {
+	if s.starting != "" && !health(ctx.Path()) {
+		return s.starting
+	}
+	if s.cfg.CheckOpen == nil || family == familyOther {
 		return ""
 	}
-	err := s.cfg.CanServe()
+	err := s.cfg.CheckOpen()
 	if err == nil {
 		return ""
 	}
@@ -328,11 +349,11 @@ func isPartOfRestore(path []byte, err error) bool {
 	return fault.CodeOf(err) == backup.CodeAwaited && hasAny(path, "/archive/tickets", "/archive/parts", "/archive/restore", "/archive/backups")
 }
 
-// isPartOfRescue reports whether a request is for a backup, and err says that this node has diverged from its cluster.
+// isPartOfRescue reports whether a request is for a backup, and err says that this node has data that it must not serve.
 // Such a request is served in spite of the error, so that the operator can save the node's data.
 func isPartOfRescue(path []byte, err error) bool {
 	isBackup := bytes.HasSuffix(path, []byte("/archive")) || hasAny(path, "/archive/tickets")
-	return isBackup && fault.CodeOf(err) == backup.CodeDiverged
+	return isBackup && backup.AllowsRescue(err)
 }
 
 func hasAny(path []byte, parts ...string) bool {

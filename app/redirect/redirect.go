@@ -25,6 +25,8 @@ const (
 	// redirectInterval is the pause before clients are redirected again. This affects clients that found no
 	// other node and came back.
 	redirectInterval = 30 * time.Second
+	// evictInterval is the time between calls of Redirector.Evict.
+	evictInterval = 3 * time.Second
 	// bounces is how often in a row a client that may have an alternative is rejected. SDKs try three times before
 	// their first request fails.
 	bounces = 2
@@ -36,10 +38,11 @@ const (
 
 var errPartitioned = fault.New(fault.Unavailable, "this node is disconnected from the cluster and may be out of date; try another node")
 
-// Redirector sends clients to other nodes while this node is partitioned, or alone in refusing writes. This node still answers from
-// memory, because there may be no other node, but it misses changes made elsewhere.
+// Redirector sends clients to other nodes while this node is partitioned, or alone in refusing writes. Nothing else
+// moves gRPC clients: they stay connected even if their requests are refused.
 type Redirector struct {
-	Partitioned func() bool
+	// MissesChanges returns serving.Verdict.Redirect.
+	MissesChanges func() bool
 	// OthersWork reports whether the other nodes are known to accept writes without this one.
 	OthersWork func() bool
 	// Electing asks the other nodes whether a quorum has been without a leader since `since`, a time of clock.Mono.
@@ -47,7 +50,9 @@ type Redirector struct {
 	Electing func(ctx context.Context, since time.Time) bool
 	// Disconnect asks all clients to reconnect to another node and returns their number.
 	Disconnect func() int
-	Log        *slog.Logger
+	// Evict, if not nil, is called regularly after a redirect, for the clients that have stayed or come back.
+	Evict func()
+	Log   *slog.Logger
 	// RejectPeriod is how long new clients are rejected after the first redirect, so that each of them tries the
 	// other nodes. Default 10 s.
 	RejectPeriod time.Duration
@@ -128,6 +133,7 @@ func (r *Redirector) Run(ctx context.Context, serving <-chan struct{}) error {
 	defer tick.Stop()
 	connected := clock.Mono()
 	next := connected.Add(partitionGrace)
+	var nextEviction time.Time
 	for {
 		select {
 		case <-ctx.Done():
@@ -138,7 +144,7 @@ func (r *Redirector) Run(ctx context.Context, serving <-chan struct{}) error {
 		now := clock.Mono()
 		r.forgetAttempts(now)
 		switch {
-		case !r.Partitioned() && !r.OthersWork():
+		case !r.MissesChanges() && !r.OthersWork():
 			connected, next = now, now.Add(partitionGrace)
 			r.since.Store(nil)
 			r.last.Store(nil)
@@ -151,6 +157,10 @@ func (r *Redirector) Run(ctx context.Context, serving <-chan struct{}) error {
 				r.Log.Warn("node disconnected from the cluster, redirecting clients", "clients", n)
 			}
 			next = now.Add(redirectInterval)
+			nextEviction = now.Add(evictInterval)
+		case r.Evict != nil && r.since.Load() != nil && !now.Before(nextEviction):
+			r.Evict()
+			nextEviction = now.Add(evictInterval)
 		}
 	}
 }
@@ -159,7 +169,7 @@ func (r *Redirector) Run(ctx context.Context, serving <-chan struct{}) error {
 // redirected then: they would find no better node, and their reconnections would slow the election down.
 func (r *Redirector) awaitsElection(ctx context.Context, since time.Time) bool {
 	isRedirecting := r.since.Load() != nil
-	if r.Electing == nil || isRedirecting || !r.Partitioned() {
+	if r.Electing == nil || isRedirecting || !r.MissesChanges() {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, partitionGrace)

@@ -13,7 +13,7 @@ func TestClientsAreRedirectedWhilePartitioned(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var partitioned atomic.Bool
 		var redirects atomic.Int64
-		r := &Redirector{Partitioned: partitioned.Load, Disconnect: func() int { return int(redirects.Add(1)) }, Log: slog.New(slog.DiscardHandler)}
+		r := &Redirector{MissesChanges: partitioned.Load, Disconnect: func() int { return int(redirects.Add(1)) }, Log: slog.New(slog.DiscardHandler)}
 		r.OthersWork = func() bool { return false }
 		serving := make(chan struct{})
 		close(serving)
@@ -59,7 +59,7 @@ func TestClientsStayDuringALongElection(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var redirects atomic.Int64
 			r := &Redirector{
-				Partitioned: func() bool { return true }, OthersWork: func() bool { return false },
+				MissesChanges: func() bool { return true }, OthersWork: func() bool { return false },
 				Electing:   func(ctx context.Context, _ time.Time) bool { return c.electing(ctx) },
 				Disconnect: func() int { return int(redirects.Add(1)) }, Log: slog.New(slog.DiscardHandler),
 			}
@@ -90,7 +90,7 @@ func TestClientsWithAnAlternativeAreRejected(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			r := &Redirector{
-				Partitioned: func() bool { return c.partitioned }, OthersWork: func() bool { return c.othersWork },
+				MissesChanges: func() bool { return c.partitioned }, OthersWork: func() bool { return c.othersWork },
 				Disconnect: func() int { return 0 },
 			}
 			serving := make(chan struct{})
@@ -111,4 +111,25 @@ func TestClientsWithAnAlternativeAreRejected(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestClientsThatStayAreEvictedOnlyAfterRedirect(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var partitioned atomic.Bool
+		var evictions atomic.Int64
+		r := &Redirector{
+			MissesChanges: partitioned.Load, OthersWork: partitioned.Load,
+			Disconnect: func() int { return 0 }, Evict: func() { evictions.Add(1) },
+		}
+		serving := make(chan struct{})
+		close(serving)
+		go func() { _ = r.Run(t.Context(), serving) }()
+		for _, want := range []int64{0, 2, 0} {
+			partitioned.Store(want > 0)
+			time.Sleep(10 * time.Second)
+			if got := evictions.Swap(0); got != want {
+				t.Errorf("%d evictions, want %d", got, want)
+			}
+		}
+	})
 }

@@ -63,12 +63,42 @@ func TestNodeWithoutQuorumRejectsLongPolls(t *testing.T) {
 	if err := last.holds(t, "a", "before"); err != nil {
 		t.Error(err)
 	}
-	await.Until(t, func() error { // polls work again later, as there may be no other node
-		if status, body := poll(t, last, "other"); status != http.StatusOK || !strings.Contains(body, "a%02g") {
+	// Polls work again later, as there may be no other node. But only a client without a content is notified.
+	both := fmt.Sprintf("Listening-Configs=newer%%02g%%02%x%%01a%%02g%%02%%01", md5.Sum([]byte("1")))
+	await.Until(t, func() error {
+		status, body := httpDo(t, "POST", last.URL+"/nacos/v1/cs/configs/listener", both,
+			"Content-Type", "application/x-www-form-urlencoded", "Long-Pulling-Timeout", "60000")
+		if status != http.StatusOK || strings.TrimSpace(body) != "a%02g%01" {
 			return fmt.Errorf("%d %s", status, body)
 		}
 		return nil
 	})
+	if status, body := poll(t, last, "newer"); status != http.StatusServiceUnavailable {
+		t.Errorf("a client with a newer content got %d %s", status, body)
+	}
+	wantStatus(t, last, http.StatusNotFound, "", "/nacos/v1/cs/configs?group=g&dataId=optional")
+	wantStatus(t, last, http.StatusOK, "", "/readyz?for=reads", pathOfInstances)
+}
+
+const pathOfInstances = "/nacos/v1/ns/instance/list?serviceName=a"
+
+// readsOfA are the ways in which programs read the configuration "a".
+var readsOfA = []string{
+	"/nacos/v1/cs/configs?group=g&dataId=a", "/nacos/v1/cs/configs?group=g&dataId=a&show=all", "/nacos/v2/cs/config?group=g&dataId=a",
+	"/nacos/v3/client/cs/config?groupName=g&dataId=a", "/nacos/v3/admin/cs/config?groupName=g&dataId=a", "/nacre/v1/config?group=g&dataId=a",
+}
+
+// wantStatus waits until each path is answered with this status and text.
+func wantStatus(t *testing.T, s *Server, want int, text string, paths ...string) {
+	t.Helper()
+	for _, path := range paths {
+		await.Until(t, func() error {
+			if status, body := httpDo(t, "GET", s.URL+path, ""); status != want || !strings.Contains(body, text) {
+				return fmt.Errorf("%s: %d %s", path, status, body)
+			}
+			return nil
+		})
+	}
 }
 
 // dbProxy is a TCP proxy for a database. It forwards connections until Cut is called.
@@ -135,8 +165,7 @@ func (c *dbProxy) Cut() {
 	}
 }
 
-// A node that lost its database connection redirects its clients, but only after it has missed a change committed
-// by another node.
+// A node that lost its database connection redirects its clients and refuses reads, but only while another node has one.
 func TestNodeWithoutDatabaseRedirectsClientsOnMySQL(t *testing.T) {
 	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
@@ -165,14 +194,10 @@ func TestNodeWithoutDatabaseRedirectsClientsOnMySQL(t *testing.T) {
 		}
 		return nil
 	})
-	for module, client := range clients {
-		select {
-		case <-client.Ended():
-			t.Errorf("the client for %s was sent away while nobody had anything newer: %v", module, client.Err())
-		default:
-		}
-	}
 	well.mustPublish(t, "a", "after")
+	if status, body := poll(t, cut, "after"); status != http.StatusServiceUnavailable {
+		t.Errorf("a client with the newer content got %d %s", status, body)
+	}
 	for module, client := range clients {
 		await.Receive(t, "the redirect of the client for "+module, client.Ended())
 		if err := client.Err(); err == nil || !strings.Contains(err.Error(), "asked the client to go") {
@@ -183,4 +208,13 @@ func TestNodeWithoutDatabaseRedirectsClientsOnMySQL(t *testing.T) {
 		client.Close()
 		t.Error("it takes new clients at once")
 	}
+	const reason = "another node is up to date"
+	wantStatus(t, cut, http.StatusServiceUnavailable, reason, readsOfA...)
+	wantStatus(t, cut, http.StatusServiceUnavailable, reason, "/readyz", "/readyz?for=reads")
+	wantStatus(t, cut, http.StatusOK, "", pathOfInstances)
+	wantStatus(t, well, http.StatusOK, reason, "/nacre/v1/findings", "/nacre/v1/cluster")
+
+	succeed(t, well.Stop())
+	wantStatus(t, cut, http.StatusOK, "before", readsOfA...)
+	wantStatus(t, cut, http.StatusOK, "", "/readyz?for=reads")
 }

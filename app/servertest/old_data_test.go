@@ -11,7 +11,9 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
+	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
 func TestNodeThatBootsFirstMovesNoListenerBack(t *testing.T) {
@@ -29,7 +31,7 @@ func TestNodeThatBootsFirstMovesNoListenerBack(t *testing.T) {
 	c.Nodes[off] = s
 	waitContent(t, c, "a", "old") // for a client that has nothing
 
-	const refusal = "no leader since its start"
+	const refusal = "not caught up since its start"
 	for _, path := range []string{"/nacos/v1/cs/configs?group", "/nacos/v2/cs/config?group", "/nacos/v3/client/cs/config?groupName", "/nacre/v1/config?group"} {
 		if status, body := httpDo(t, "GET", s.URL+path+"=g&dataId=later", ""); status != http.StatusServiceUnavailable {
 			t.Errorf("%s: %d %s", path, status, body)
@@ -43,6 +45,7 @@ func TestNodeThatBootsFirstMovesNoListenerBack(t *testing.T) {
 		return strings.Contains(body, refusal)
 	})
 	name := map[string]any{"dataId": "later", "group": "g", "md5": fmt.Sprintf("%x", md5.Sum([]byte("new")))}
+	want := map[string]string{"ConfigQueryRequest": refusal, "ConfigBatchListenRequest": `"changedConfigs":[],"success":true`}
 	for typ, body := range map[string]any{
 		"ConfigQueryRequest":       name,
 		"ConfigBatchListenRequest": map[string]any{"listen": true, "configListenContexts": []any{name}},
@@ -54,7 +57,7 @@ func TestNodeThatBootsFirstMovesNoListenerBack(t *testing.T) {
 			}
 			defer client.Close()
 			answer, err := client.Call(t.Context(), typ, body)
-			if err == nil && !strings.Contains(answer.Text("message"), refusal) {
+			if err == nil && !strings.Contains(answer.String(), want[typ]) {
 				return fmt.Errorf("%s got %s", typ, answer)
 			}
 			return err
@@ -68,6 +71,29 @@ func TestNodeThatBootsFirstMovesNoListenerBack(t *testing.T) {
 		t.Errorf("with a leader: %d %s", status, body)
 	}
 	waitContent(t, c, "a", "new")
+}
+
+func TestNodeWithChangedKeyServesNoClients(t *testing.T) {
+	t.Parallel()
+	restartWithChangedKey(t, Cluster(t, 3))
+}
+
+func TestNodeWithChangedKeyServesNoClientsOnMySQL(t *testing.T) {
+	t.Parallel()
+	restartWithChangedKey(t, Cluster(t, 2, OnMySQL(mariadbtest.Shared(t).Database(t))))
+}
+
+func restartWithChangedKey(t *testing.T, c *Nodes) {
+	c.Nodes[0].mustPublish(t, "a", "old")
+	waitContent(t, c, "a", "old")
+	succeed(t, c.Nodes[1].Stop())
+	newKey := With(func(s *settings.Settings) { s.ClusterKey += " that has changed" })
+	s := c.start(InDir(c.Nodes[1].Dir), newKey, readyTimeout(100*time.Millisecond))
+	c.Nodes[1] = s
+	c.List()
+	wantStatus(t, s, http.StatusServiceUnavailable, "rejects it", "/readyz", "/readyz?for=reads", readsOfA[0], pathOfInstances)
+	wantOutput(t, s, 0, "", "backup", "--stale", filepath.Join(t.TempDir(), "rescue.nacre"))
+	wantStatus(t, c.Nodes[0], http.StatusOK, "", "/readyz")
 }
 
 // The node's log is right, so only the checksums show that its database is that of another server.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -162,9 +163,14 @@ func (m *machine) start(env ...string) error {
 			return nil
 		default:
 		}
-		res, err := m.systemd.Client().Get("http://" + m.address + "/livez")
-		if err == nil {
-			res.Body.Close()
+		res, err := m.systemd.Client().Get("http://" + m.address + "/readyz")
+		if err != nil {
+			return err
+		}
+		defer res.Body.Close()
+		body, err := io.ReadAll(res.Body)
+		if strings.Contains(string(body), "the server is starting") {
+			return errors.New("the server is starting")
 		}
 		return err
 	})

@@ -86,12 +86,8 @@ type Deps struct {
 	Log   *slog.Logger
 	// Strong blocks until this node has applied everything that any node acknowledged before the call.
 	Strong func(context.Context) error
-	// CatchUp waits for the changes that other nodes have acknowledged, as Strong does. But in an outage, it gives up before a client's
-	// request would time out. It is nil on a standalone server.
-	CatchUp func(context.Context)
-	// CheckConfirmed returns an error if this node's data may be arbitrarily old, because no leader has confirmed since
-	// the node's start that the data is up to date. The field may be nil.
-	CheckConfirmed func() error
+	// Freshness is nil on a single server with embedded storage, which is always up to date.
+	Freshness Freshness
 	// Audit records an action that is no command of the journal, with the reason if it was refused.
 	Audit func(via string, r journal.AuditRecord, err error)
 

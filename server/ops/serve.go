@@ -2,6 +2,7 @@ package ops
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"slices"
 
@@ -57,21 +58,25 @@ func (s *Served) Digest() string {
 }
 
 // Serve returns the version that the application at the caller's address gets, in clear text. It needs the permission
-// to read. It doesn't block, allocate, or retain its arguments.
+// to read. It doesn't allocate or retain its arguments, and blocks only after the process was paused.
 func (o Configs) Serve(c Caller, k config.Key, to canary.Client) (s Served, _ error) {
 	if err := c.allow(auth.Read, auth.OfConfig(k)); err != nil {
 		return s, err
 	}
+	trust := o.d.trustForRead(c)
+	if trust.Reads != nil {
+		return s, trust.Reads
+	}
 	it := o.d.Configs.Item(k)
 	s.Exists = it != nil
 	if !s.Exists {
-		return s, o.CheckConfirmed()
+		return s, trust.Missing
 	}
 	to.IP = c.from.IP
 	e, g := it.Formal, it.Match(to)
 	s.Found = e != nil || g != nil
 	if !s.Found {
-		return s, o.CheckConfirmed()
+		return s, trust.Missing
 	}
 	s.Stamp = Stamp{e, g}
 	if e != nil {
@@ -195,45 +200,65 @@ func (l *Listener) Interim(s *Served) bool {
 // `caller`, which must not block, may not read them.
 func (o Configs) Connect(client delivery.Client, n delivery.Notifier, caller func() Caller) *Listener {
 	s := o.d.Delivery.Open(client, n)
-	if o.d.Auth {
-		s.SetReadCheck(func(k config.Key) bool { return caller().reads(k) })
+	if d := o.d; d.Auth || d.Freshness != nil {
+		s.SetReadCheck(func(k config.Key) bool { return d.mayNotify() && (!d.Auth || caller().reads(k)) })
 	}
 	return &Listener{s, s}
 }
 
 // Listen subscribes to those configurations that the caller may read, and fails if there are only others. It returns
-// the indexes of those that the client must read again.
-func (l *Listener) Listen(c Caller, ws []delivery.Watch) ([]int, error) {
-	return listen(c, ws, l.session.Listen)
+// the indexes of those that the client must read again. A node that can't confirm that it is up to date accepts the
+// subscriptions, but replaces no content until it can. Listen modifies ws.
+func (l *Listener) Listen(ctx context.Context, c Caller, to canary.Client, ws []delivery.Watch) ([]int, error) {
+	return listen(c, ws, func(ws []delivery.Watch) ([]int, error) {
+		if _, err := c.d.withhold(ctx, c, to, l.session, ws); err != nil {
+			return nil, err
+		}
+		return l.session.Listen(ws)
+	})
 }
 
-// Poll is like Listener.Listen for a polling client, which must call EndPoll. It modifies ws.
-func (o Configs) Poll(c Caller, p delivery.Poller, ws []delivery.Watch) (client *delivery.PollClient, changed []int, err error) {
+// Poll is like Listener.Listen for a polling client, which must call EndPoll. If all its changes are withheld, Poll fails, so
+// that the client tries another node.
+func (o Configs) Poll(ctx context.Context, c Caller, p delivery.Poller, ws []delivery.Watch) (client *delivery.PollClient, changed []int, err error) {
+	to := canary.Client{IP: p.IP, Tag: p.Tag}
 	changed, err = listen(c, ws, func(ws []delivery.Watch) (changed []int, err error) {
 		for i, w := range ws {
 			if !aescipher.Applies(w.Key.DataID) {
 				continue
 			}
 			// Polling clients get as clear text what SDKs get encrypted.
-			if v, ok := o.d.Configs.Read(w.Key, canary.Client{IP: p.IP, Tag: p.Tag}); ok && v.Digest() == w.MD5 {
+			if v, ok := o.d.Configs.Read(w.Key, to); ok && v.Digest() == w.MD5 {
 				ws[i].MD5 = v.MD5
 			}
 		}
+		withheld, err := o.d.withhold(ctx, c, to, nil, ws)
+		if err != nil {
+			return nil, err
+		}
+		isPermitted := func(w delivery.Watch) bool { return !w.Withheld && o.d.differs(w, to) }
+		if withheld != nil && !slices.ContainsFunc(ws, isPermitted) {
+			return nil, withheld
+		}
 		client, changed, err = o.d.Delivery.Poll(p, ws)
+		if err == nil && withheld != nil && len(changed) == 0 { // the permitted change was undone meanwhile
+			client.EndPoll(false)
+			return nil, withheld
+		}
 		return changed, err
 	})
 	return client, changed, err
 }
 
 // PollAnswer returns the function that makes the response to a waiting poll. That is nil, as if nothing had changed,
-// for a configuration that the caller may no longer read.
+// for a configuration that the caller may no longer read, or that this node wouldn't serve.
 func (o Configs) PollAnswer(c Caller, encode func(config.Key) []byte) func(config.Key) []byte {
-	if c.mode == anonymous {
+	if c.mode == anonymous && c.d.Freshness == nil {
 		return encode
 	}
 	d, mode, user := c.d, c.mode, c.user // less than c, because many polls wait
 	return func(k config.Key) []byte {
-		if !(Caller{d: d, mode: mode, user: user}).reads(k) {
+		if !d.mayNotify() || !(Caller{d: d, mode: mode, user: user}).reads(k) {
 			return nil
 		}
 		return encode(k)
@@ -246,8 +271,13 @@ func (o Configs) Watch(c Caller, p fuzzy.Pattern, known []config.Key, initial bo
 	if err := c.allow(auth.Read, auth.OfPattern(auth.Configs, p.String())); err != nil {
 		return nil, false, err
 	}
-	if err := o.CheckConfirmed(); err != nil && len(known) > 0 {
+	if err := o.d.trust().Reads; err != nil {
 		return nil, false, err
+	}
+	if o.d.Freshness != nil && len(known) > 0 { // known names that this node lacks are reported as deleted
+		if err := o.d.Freshness.Confirm(context.Background()); err != nil {
+			return nil, false, err
+		}
 	}
 	return o.d.ConfigNames.Watch(p, known, initial, o.d.Configs.EachName, notify)
 }

@@ -39,8 +39,8 @@ func (o Stages) PrepareComparison(ctx context.Context, c Caller, from, to stages
 	if to.Word != "" && stages.WordOf(config.Key{DataID: to.Word}) != to.Word {
 		return fault.New(fault.Invalid, "%q is not the name of a stage, such as test or prod", to.Word)
 	}
-	if o.d.CatchUp != nil {
-		o.d.CatchUp(ctx)
+	if o.d.Freshness != nil {
+		_ = o.d.Freshness.Confirm(ctx) // in an outage, the request continues with the data that the node has
 	}
 	return nil
 }

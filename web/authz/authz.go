@@ -25,7 +25,7 @@ import (
 	"github.com/nacre-server/nacre/web/mount"
 )
 
-// Config configures a Guard. All fields except Person, CanServe and HidesClient are required.
+// Config configures a Guard. All fields except Person, CheckOpen and HidesClient are required.
 type Config struct {
 	Ops      *ops.Ops
 	Clock    clock.Clock
@@ -34,8 +34,8 @@ type Config struct {
 	// console pages send. Changes require other credentials, because browsers also send the session cookie with
 	// cross-site form submissions.
 	Person func(*fiber.Ctx) (*auth.User, *auth.Session)
-	// CanServe returns an error while the node has no data to serve.
-	CanServe func() error
+	// CheckOpen returns an error while the node has no data to serve.
+	CheckOpen func() error
 	// HidesClient reports whether ClientIP returns only a proxy's address, so that the real client is unknown. If
 	// HidesClient is nil, no client is admitted without a login because of its IP address (the setting network-users).
 	HidesClient func(*fiber.Ctx) bool
@@ -252,8 +252,8 @@ func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (*nacos.Login, error) {
 			return nil, err
 		}
 	}
-	if g.CanServe != nil && g.Ops.Logins.Setup.Needed() {
-		if err := g.CanServe(); err != nil { // the users aren't loaded, so the credentials may be right
+	if g.CheckOpen != nil && g.Ops.Logins.Setup.Needed() {
+		if err := g.CheckOpen(); err != nil { // the users aren't loaded, so the credentials may be right
 			return nil, err
 		}
 	}

@@ -168,6 +168,7 @@ type Poll struct {
 	heapIndex int32 // index in `holds` plus 1, or 0 if not in the heap
 	state     uint8
 	close     bool // the client wants the connection closed
+	isRefusal bool // `encode` returns the whole response; see DelayRefusal
 }
 
 // New returns a poll, which may be fired before it is parked. `encode` returns the response body for the changed
@@ -208,6 +209,7 @@ func (p *Parker) Park(ctx *fasthttp.RequestCtx, q *Poll, hold time.Duration, onE
 	if n > int64(p.cfg.MaxWaiting) {
 		p.waiting.Add(-1)
 		p.refused.Add(1)
+		ctx.SetUserValue(noRoom{}, true)
 		onEnd()
 		return fault.New(fault.Unavailable, "too many long polls, the limit of %d is reached", p.cfg.MaxWaiting)
 	}
@@ -220,11 +222,12 @@ func (p *Parker) Park(ctx *fasthttp.RequestCtx, q *Poll, hold time.Duration, onE
 	if err := c.Admit(); err != nil {
 		p.waiting.Add(-1)
 		p.refused.Add(1)
+		ctx.SetUserValue(noRoom{}, true)
 		onEnd()
 		return err
 	}
 	q.conn, q.onEnd = c, onEnd
-	q.close = ctx.Request.Header.ConnectionClose() || !ctx.Request.Header.IsHTTP11()
+	q.close = ctx.Request.Header.ConnectionClose() || !ctx.Request.Header.IsHTTP11() || ctx.Response.ConnectionClose()
 	q.deadline = p.now() + int64(hold)
 	httpconn.Detach(ctx, q)
 	return nil
@@ -248,6 +251,9 @@ func (p *Parker) addWaiting(q *Poll) int64 {
 
 // reply sends a normal response to a poll that ended before it was parked.
 func (p *Parker) reply(ctx *fasthttp.RequestCtx, q *Poll) {
+	if q.isRefusal {
+		return
+	}
 	for line := range strings.Lines(p.cfg.Header) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		ctx.Response.Header.Set(name, value)
@@ -335,9 +341,11 @@ func (p *Parker) write() {
 	}
 }
 
-// answer sends the response for q, using buf. Then it returns the connection to its server or, if `shut` is true,
-// closes it.
-func (p *Parker) answer(w *httpconn.Writer, q *Poll, buf []byte, shut bool) []byte {
+// appendResponse appends the response for q to buf.
+func (p *Parker) appendResponse(buf []byte, q *Poll, shut bool) []byte {
+	if q.isRefusal {
+		return append(buf, q.encode(q.key)...)
+	}
 	var body []byte
 	if q.state == stateAnswering {
 		p.answered.Add(1)
@@ -345,7 +353,6 @@ func (p *Parker) answer(w *httpconn.Writer, q *Poll, buf []byte, shut bool) []by
 	} else {
 		p.timedOut.Add(1)
 	}
-	c := q.conn
 	buf = append(buf, "HTTP/1.1 200 OK\r\nDate: "...)
 	buf = fasthttp.AppendHTTPDate(buf, clock.Mono())
 	buf = append(buf, "\r\n"...)
@@ -356,7 +363,14 @@ func (p *Parker) answer(w *httpconn.Writer, q *Poll, buf []byte, shut bool) []by
 	buf = append(buf, "Content-Length: "...)
 	buf = strconv.AppendInt(buf, int64(len(body)), 10)
 	buf = append(buf, "\r\n\r\n"...)
-	buf = append(buf, body...)
+	return append(buf, body...)
+}
+
+// answer sends the response for q, using buf. Then it returns the connection to its server or, if `shut` is true,
+// closes it.
+func (p *Parker) answer(w *httpconn.Writer, q *Poll, buf []byte, shut bool) []byte {
+	c := q.conn
+	buf = p.appendResponse(buf, q, shut)
 	// The next poll may arrive at once on another connection. Until this one has ended, it would count as a second client.
 	q.onEnd()
 	rest, err := w.TryWrite(c, buf)

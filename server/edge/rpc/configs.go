@@ -320,16 +320,7 @@ func (s *Server) listen(ctx context.Context, c *Conn, m *payload.Message) reply 
 		c.Session.Unlisten(keys)
 		return unknownWatch
 	}
-	by := c.sender(ctx, m, typ)
-	if s.cfg.Ops.Configs.MayBeAhead(by, c.configClient(), c.Session, watches) {
-		if !m.Blocking {
-			return mustBlock
-		}
-		if err := s.cfg.Ops.Configs.CatchUp(ctx); err != nil {
-			return s.fault(typ, err)
-		}
-	}
-	changed, err := c.Session.Listen(by, watches)
+	changed, err := c.Session.Listen(ctx, c.sender(ctx, m, typ), c.configClient(), watches)
 	switch {
 	case err != nil:
 		return s.fault(typ, err)

@@ -151,8 +151,8 @@ func (s *Server) handleRequest(ctx context.Context, l *link, m *payload.Message)
 		return s.refuse(codeFail, "the server is stopping")
 	}
 	if string(m.Type) == "ServerCheckRequest" && l.registered.Load() == nil {
-		if s.acceptsClient(l, m.ClientIP) != nil {
-			return s.refuseUnready()
+		if l.refusing.Swap(false) || s.acceptsClient(l, m.ClientIP) != nil {
+			return s.refuseClient(ctx, l, m)
 		}
 		return serverCheck(l)
 	}
@@ -232,12 +232,28 @@ func (s *Server) acceptsClient(l *link, reported []byte) error {
 	client := cmp.Or(string(reported[:min(len(reported), maxAddress)]), l.ip)
 	err := s.open(func() error { return s.cfg.AcceptsClients(client, l.fromProxy) })
 	l.accepted.Store(err == nil)
+	return err
+}
+
+// refusalDelay slows down the Java SDK, which otherwise opens connections without a pause while no node accepts it.
+const refusalDelay = 250 * time.Millisecond
+
+// refuseClient answers the first request of a client that isn't accepted.
+func (s *Server) refuseClient(ctx context.Context, l *link, m *payload.Message) reply {
+	switch {
+	case s.stopping.Load():
+	case m.Blocking:
+		sleep(ctx, refusalDelay)
+	default:
+		l.refusing.Store(true)
+		return mustBlock
+	}
 	// A refused connection through a proxy is closed shortly afterwards. Otherwise, the Go SDK would keep retrying on this
 	// connection, and never reach another node.
-	if err != nil && l.fromProxy {
+	if l.fromProxy {
 		time.AfterFunc(rejectLinger, l.conn.HangUp)
 	}
-	return err
+	return s.refuseUnready()
 }
 
 func (s *Server) open(ready func() error) error {

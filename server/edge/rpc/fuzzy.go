@@ -132,7 +132,7 @@ func (k *fuzzyHandler[K]) startWatch(s *Server, c *Conn, by ops.Caller, p fuzzy.
 		return s.fail(typedFailure(k.request, codeTooManyPatterns, "fuzzy watch pattern over limit: a client may watch "+strconv.Itoa(maxPatterns)))
 	}
 	w, over, err := k.watch(by, p, r.known, r.initial, func() { s.pushes.add(c) })
-	if fault.KindOf(err) == fault.Denied {
+	if kind := fault.KindOf(err); kind == fault.Denied || kind == fault.Unavailable {
 		return s.fault(k.request, err)
 	}
 	if err != nil {

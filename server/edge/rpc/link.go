@@ -29,6 +29,7 @@ type link struct {
 	active              atomic.Int64 // time of the client's last activity, in ns of Server.mono
 	calledWithoutClient atomic.Bool  // received a request before its client was set up
 	accepted            atomic.Bool  // Config.AcceptsClients has agreed
+	refusing            atomic.Bool  // a client was refused, and its request is repeated on a goroutine that may wait
 	takingOver          atomic.Bool  // a new stream waits for the registered client to respond
 	fromProxy           bool         // the field `ip` is a trusted proxy's address, so the client's address is unknown
 

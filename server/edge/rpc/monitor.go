@@ -158,3 +158,13 @@ func (s *Server) Reload(keep int, ip, port string) int {
 	}
 	return n
 }
+
+// CloseConfigClients closes the connections over which SDKs read configurations. The Go and Python SDKs ignore Reload while
+// their connection works, even if all their reads are refused.
+func (s *Server) CloseConfigClients() {
+	for _, c := range s.Conns() {
+		if c.sdk && c.Client.Labels["module"] == "config" {
+			c.close()
+		}
+	}
+}

@@ -14,6 +14,15 @@ const CodeAwaited fault.Code = "restoreAwaited"
 // administrator back up its data.
 const CodeDiverged fault.Code = "diverged"
 
+// CodeShutOut is the fault code of a node that refuses clients, because it can't join its cluster.
+const CodeShutOut fault.Code = "shutOut"
+
+// AllowsRescue reports whether a node that refuses clients with err has data that an administrator may back up.
+func AllowsRescue(err error) bool {
+	code := fault.CodeOf(err)
+	return code == CodeDiverged || code == CodeShutOut
+}
+
 // Guard keeps an empty server from serving clients while backup-dir has its earlier data.
 type Guard interface {
 	// IsWaiting reports whether the server waits for a restore.

@@ -30,9 +30,9 @@ type Deps struct {
 	ClientIP func(*fiber.Ctx) string
 	// Ready returns nil if the server is ready, otherwise the reason why it is not.
 	Ready func() error
-	// CanServe returns nil while reads and discovery work, even if writes don't. It may be nil.
-	CanServe func() error
-	Info     ServerInfo
+	// CheckOpen returns nil while reads and discovery work, even if writes don't. It may be nil.
+	CheckOpen func() error
+	Info      ServerInfo
 	// Strong blocks until this node has applied all writes that any node acknowledged before the call. It
 	// returns an Unavailable fault if this fails. It is nil on a standalone server.
 	Strong func(context.Context) error

@@ -214,7 +214,7 @@ func (d Services) NamingStatus() string {
 	if s := d.Ops.Services.Switches().OverriddenServerStatus; s != "" {
 		return s
 	}
-	if d.CanServe != nil && d.CanServe() != nil {
+	if d.CheckOpen != nil && d.CheckOpen() != nil {
 		return "DOWN"
 	}
 	return "UP"

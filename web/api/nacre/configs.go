@@ -143,14 +143,11 @@ type getIn struct {
 func (a *api) get(c *fiber.Ctx, in *getIn) (*configBody, error) {
 	k, by := in.key(), a.Caller(c)
 	a.CountRead()
-	it, err := a.Ops.Configs.Get(by, k)
+	it, err := a.Ops.Configs.Trusted(by, k, a.Ops.Configs.Get)
 	if err != nil {
 		return nil, err
 	}
 	if it == nil {
-		if err := a.Ops.Configs.CheckConfirmed(); err != nil {
-			return nil, err
-		}
 		return nil, fault.New(fault.NotFound, "configuration %s not found", k)
 	}
 	if err := nacos.AllotForItem(c, it); err != nil {

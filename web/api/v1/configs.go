@@ -189,7 +189,7 @@ func (a *api) read(c *fiber.Ctx, p *nacos.Params) (*ops.Item, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.Ops.Configs.Read(a.Caller(c), k)
+	return a.Ops.Configs.Trusted(a.Caller(c), k, a.Ops.Configs.Read)
 }
 
 // show responds with a configuration and all its attributes, or with an empty body if it doesn't exist.

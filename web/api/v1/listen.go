@@ -11,7 +11,6 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
@@ -49,13 +48,7 @@ func (a *api) listen(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return caused(fiber.StatusBadRequest, err.Error())
 	}
-	by, poller := a.Caller(c), a.poller(c)
-	if a.Ops.Configs.MayBeAhead(by, canary.Client{Tag: poller.Tag}, nil, set.watches) {
-		if err := a.Ops.Configs.CatchUp(c.UserContext()); err != nil {
-			return err
-		}
-	}
-	slot, changed, err := a.Ops.Configs.Poll(by, poller, set.watches)
+	slot, changed, err := a.Ops.Configs.Poll(c.UserContext(), a.Caller(c), a.poller(c), set.watches)
 	if err != nil {
 		return err
 	}

@@ -71,7 +71,7 @@ func (a *api) getConfig(c *fiber.Ctx, p *nacos.Params, s side) error {
 	if err != nil {
 		return err
 	}
-	it, err := a.Ops.Configs.Read(a.Caller(c), k)
+	it, err := a.Ops.Configs.Trusted(a.Caller(c), k, a.Ops.Configs.Read)
 	switch e := it.Published(); {
 	case err != nil:
 		return err

@@ -84,7 +84,6 @@ type Node struct {
 	loaded  atomic.Bool
 	silence *silence
 	saver   saver
-	behind  atomic.Bool // set while this node can't read the database and a ready node has newer data; see Behind
 
 	peers   Peers // nil for a single node
 	others  func() []string
@@ -466,7 +465,6 @@ func (n *Node) Run(ctx context.Context) error {
 	defer close(n.done)
 	all, ctx := errgroup.WithContext(ctx)
 	all.Go(func() error { return n.watchWrites(ctx) })
-	all.Go(func() error { return n.watchPeers(ctx) })
 	all.Go(func() error { return n.tail(ctx) })
 	all.Go(func() error { return n.reconcile(ctx) })
 	all.Go(func() error { return n.watch(ctx) })

@@ -293,32 +293,6 @@ func TestPeersAreNotifiedOfCommitBeforeLocalCatchUp(t *testing.T) {
 	}
 }
 
-// directPeer is a peer client that calls the handlers of one node.
-type directPeer struct{ *Node }
-
-func (p directPeer) Call(ctx context.Context, from, method string, body []byte) ([]byte, error) {
-	return p.Handlers()[method](ctx, from, body)
-}
-
-func TestNodeIsBehindOnlyWhileNewerPeerIsReady(t *testing.T) {
-	t.Parallel()
-	dsn := dbtest.Shared(t).Database(t)
-	a, _ := node(t, dsn)
-	b, _ := node(t, dsn)
-	b.UsePeers(directPeer{a}, func() []string { return []string{"a"} })
-	ctx, stop := context.WithCancel(t.Context())
-	var watching sync.WaitGroup
-	watching.Go(func() { _ = b.watchPeers(ctx) })
-	defer watching.Wait()
-	defer stop()
-	down := fault.New(fault.Unavailable, "down")
-	b.setHealth(&b.health.reading, down)
-	mustPublish(t, a, "new")
-	await.True(t, "the node yields to its peer", b.Behind)
-	a.setHealth(&a.health.reading, down)
-	await.True(t, "the node serves, as no other does", func() bool { return !b.Behind() })
-}
-
 func TestEmptiedDatabaseRejectsWrites(t *testing.T) {
 	t.Parallel()
 	dsn := dbtest.Shared(t).Database(t)

@@ -77,7 +77,7 @@ func TestLostConfigurationsAreKeptAndRefuseStart(t *testing.T) {
 	}
 	run(t, n)
 	await.True(t, "the node reports the loss", func() bool { return strings.Contains(n.State().Why, "has lost configurations") })
-	if _, err := n.Queries().List(t.Context(), config.Filter{PageSize: 10}); !isLost(err) || m.content() != "kept" || n.Behind() {
+	if _, err := n.Queries().List(t.Context(), config.Filter{PageSize: 10}); !isLost(err) || m.content() != "kept" {
 		t.Errorf("it has %q, and lists: %v", m.content(), err)
 	}
 	checkSaved(t, n, "kept")

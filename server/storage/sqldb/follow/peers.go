@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -21,16 +20,13 @@ const (
 	// methodChanged notifies another node of a new revision in the database.
 	methodChanged = "external/changed"
 	// methodRevision is the call that asks another node for the revision of its in-memory data. The call fails unless that
-	// node is ready.
+	// node is ready. Only nodes of release ecd2c472 and earlier make it, during a rolling upgrade.
 	methodRevision = "external/revision"
 )
 
 // notifyTimeout limits the notification of other nodes. A node that misses it finds the change within
 // tailEvery by polling the database.
 const notifyTimeout = 300 * time.Millisecond
-
-// peerTimeout limits asking other nodes for their revision.
-const peerTimeout = time.Second
 
 // UsePeers makes the node notify other nodes of its commits. The `others` function returns their ids. Call UsePeers
 // before Run.
@@ -59,38 +55,9 @@ func (n *Node) serveRevision(context.Context, string, []byte) ([]byte, error) {
 	return binary.AppendUvarint(nil, n.at().Revision), nil
 }
 
-// Behind reports whether this node can't read the database while another node is ready and has a higher revision. If this
-// node rejects the database (see Refuses), revisions can't be compared, and any ready node counts as being ahead. Because
-// it requires a ready node, Behind is never true for all nodes at once.
-func (n *Node) Behind() bool { return n.behind.Load() && n.lastHealth().reading != nil }
-
 // Refuses reports whether this node rejects the database because the database was replaced or has lost changes. The
 // database's revisions then can't be compared with this node's revisions.
 func (n *Node) Refuses() bool { return fault.CodeOf(n.lastHealth().reading) == sqldb.CodeOtherDatabase }
-
-// watchPeers runs until ctx ends. While this node can't read the database, it asks the other nodes for their revisions,
-// and stores the result for the method Behind.
-func (n *Node) watchPeers(ctx context.Context) error {
-	if n.peers == nil {
-		return nil
-	}
-	return n.every(ctx, tailEvery/2, func() {
-		if n.lastHealth().reading == nil {
-			n.behind.Store(false)
-			return
-		}
-		var behind atomic.Bool
-		n.callOthers(ctx, peerTimeout, methodRevision, nil, func(answer []byte) {
-			if revision, _ := binary.Uvarint(answer); n.Refuses() || revision > n.at().Revision {
-				behind.Store(true)
-				// Mark this node as behind as soon as one answer shows it, because callOthers may still wait for nodes that don't answer.
-				// The mark is only cleared after all calls have ended.
-				n.behind.Store(true)
-			}
-		})
-		n.behind.Store(behind.Load())
-	})
-}
 
 // ring signals a channel with a buffer of one. It does not block.
 func ring(bell chan struct{}) {
@@ -117,22 +84,18 @@ func (n *Node) notify(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-n.changed:
-			n.callOthers(ctx, notifyTimeout, methodChanged, binary.AppendUvarint(nil, n.committedLast()), func([]byte) {})
+			n.notifyOthers(ctx, binary.AppendUvarint(nil, n.committedLast()))
 		}
 	}
 }
 
-// callOthers calls a method on all other nodes at once, and passes the successful answers to f concurrently.
-func (n *Node) callOthers(ctx context.Context, timeout time.Duration, method string, body []byte, f func(answer []byte)) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+// notifyOthers sends a revision to all other nodes at once.
+func (n *Node) notifyOthers(ctx context.Context, revision []byte) {
+	ctx, cancel := context.WithTimeout(ctx, notifyTimeout)
 	defer cancel()
 	var all sync.WaitGroup
 	for _, id := range n.others() {
-		all.Go(func() {
-			if answer, err := n.peers.Call(ctx, id, method, body); err == nil {
-				f(answer)
-			}
-		})
+		all.Go(func() { _, _ = n.peers.Call(ctx, id, methodChanged, revision) })
 	}
 	all.Wait()
 }

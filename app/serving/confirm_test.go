@@ -1,4 +1,4 @@
-package app
+package serving
 
 import (
 	"context"
@@ -18,9 +18,9 @@ import (
 
 var errNoQuorum = errors.New("no quorum")
 
-// runCatchUp runs a catchUp until the test ends.
-func runCatchUp(t *testing.T, check func(context.Context) error, ready func() error) *catchUp {
-	c := newCatchUp(newFreshness(check), ready)
+// runConfirmer runs a Confirmer until the test ends.
+func runConfirmer(t *testing.T, check func(context.Context) error, ready func() error) *Confirmer {
+	c := NewConfirmer(Config{Check: check, Ready: ready, PeerConfirmed: noPeer})
 	time.Sleep(time.Millisecond) // a real server never checks at the moment of its start
 	var running sync.WaitGroup
 	running.Go(func() { _ = c.Run(t.Context()) })
@@ -29,6 +29,8 @@ func runCatchUp(t *testing.T, check func(context.Context) error, ready func() er
 	return c
 }
 
+func noPeer(context.Context, time.Time) bool { return false }
+
 func alwaysReady() error { return nil }
 
 func TestCatchUpLimitsItsChecks(t *testing.T) {
@@ -36,7 +38,7 @@ func TestCatchUpLimitsItsChecks(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var checks atomic.Int64
-				c := runCatchUp(t, func(context.Context) error {
+				c := runConfirmer(t, func(context.Context) error {
 					checks.Add(1)
 					return result
 				}, alwaysReady)
@@ -50,7 +52,7 @@ func TestCatchUpLimitsItsChecks(t *testing.T) {
 					})
 				}
 				clients.Wait()
-				if n, most := checks.Load(), int64(time.Second/catchUpSpacing)+1; n < most/2 || n > most {
+				if n, most := checks.Load(), int64(time.Second/checkSpacing)+1; n < most/2 || n > most {
 					t.Errorf("%d checks in a second, want about %d", n, most)
 				}
 			})
@@ -61,7 +63,7 @@ func TestCatchUpLimitsItsChecks(t *testing.T) {
 func TestCatchUpNeedsCheckThatBeganAfterTheRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		checks := 0
-		c := runCatchUp(t, func(context.Context) error {
+		c := runConfirmer(t, func(context.Context) error {
 			checks++
 			return nil
 		}, alwaysReady)
@@ -78,7 +80,7 @@ func TestCatchUpNeedsCheckThatBeganAfterTheRequest(t *testing.T) {
 
 func TestCatchUpDoesNotWaitInVain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		refusedAtOnce := func(when string, c *catchUp, want error) {
+		refusedAtOnce := func(when string, c *Confirmer, want error) {
 			t.Helper()
 			arrived := clock.Mono()
 			if err := c.Wait(t.Context(), arrived); !errors.Is(err, want) || clock.Mono() != arrived {
@@ -86,16 +88,16 @@ func TestCatchUpDoesNotWaitInVain(t *testing.T) {
 			}
 		}
 		notReady := func() error { return errNoQuorum }
-		refusedAtOnce("before the node was ever ready", newCatchUp(newFreshness(nil), notReady), errNoQuorum)
+		refusedAtOnce("before the node was ever ready", NewConfirmer(Config{Ready: notReady}), errNoQuorum)
 
 		for when, ready := range map[string]func() error{"without a leader": notReady, "with a leader that doesn't answer": alwaysReady} {
 			storage := playedStorage{script: []playedCheck{{}, {2900 * time.Millisecond, errNoQuorum}}}
-			c := runCatchUp(t, storage.check, ready)
-			time.Sleep(outageAfter + time.Millisecond)
+			c := runConfirmer(t, storage.check, ready)
+			time.Sleep(recentPeriod + time.Millisecond)
 			refusedAtOnce(when, c, errNoQuorum)
 		}
 
-		stopped := newCatchUp(newFreshness(context.Cause), alwaysReady)
+		stopped := NewConfirmer(Config{Check: context.Cause, Ready: alwaysReady, PeerConfirmed: noPeer})
 		ended, end := context.WithCancel(t.Context())
 		end()
 		_ = stopped.Run(ended)
@@ -143,7 +145,7 @@ func TestCatchUpGivesUpOnlyAfterFailure(t *testing.T) {
 	kinds := []playedCheck{
 		{takes: time.Millisecond},
 		{takes: 2 * time.Second},
-		{takes: 2 * outageAfter}, // the process stalled
+		{takes: 2 * recentPeriod}, // the process stalled
 		{takes: time.Millisecond, err: errNoQuorum},
 		{takes: 2900 * time.Millisecond, err: errNoQuorum},
 	}
@@ -158,7 +160,7 @@ func TestCatchUpGivesUpOnlyAfterFailure(t *testing.T) {
 func playCatchUp(t *testing.T, script []playedCheck, readiness error) {
 	const sdkTimeout = 3 * time.Second
 	storage := playedStorage{script: script}
-	c := runCatchUp(t, storage.check, func() error { return readiness })
+	c := runConfirmer(t, storage.check, func() error { return readiness })
 	isSlowSuccess := func(c playedCheck) bool { return c.err == nil && c.takes > time.Second }
 	mustBePrompt := readiness != nil || !slices.ContainsFunc(script, isSlowSuccess)
 	var requests sync.WaitGroup
