@@ -34,6 +34,7 @@ var guarded = map[string]string{
 	"server/domain/rollout":         "Service Store",
 	"server/domain/schema":          "Service State",
 	"server/domain/timeline":        "Service State",
+	"server/domain/timeline/facts":  "Store",
 	"server/ops":                    "Deps",
 	"server/ops/ai":                 "Catalog Index View",
 	"server/ops/backup":             "Service",

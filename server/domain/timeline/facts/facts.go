@@ -1,0 +1,72 @@
+// Package facts stores decisions that must hold on every node of a cluster, also on one that starts later.
+//
+// A fact is a row of the timeline that has only a name. Such a row never expires and isn't part of a backup. Every
+// release that has the timeline stores it unchanged, so facts can be written during a rolling upgrade.
+package facts
+
+import (
+	"context"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/timeline"
+	"github.com/nacre-server/nacre/server/domain/timeline/timelinepb"
+)
+
+// Level is the journal.Level that all nodes must support before a fact can be written.
+const Level = 2
+
+// Fact is the name of a row, with at most 64 characters.
+type Fact string
+
+const (
+	// Waited means that a node of the empty cluster has refused clients, so any data may be from an incomplete restore.
+	Waited Fact = "fact/waited"
+	// Opened means that the cluster was restored or has started empty. It overrides Waited.
+	Opened Fact = "fact/opened"
+)
+
+// Removed returns the fact that the node with this ID was removed from a cluster on an external database.
+func Removed(id string) Fact { return Fact("fact/removed/" + id) }
+
+const (
+	submitTimeout = 10 * time.Second
+	// maxAttempts limits the retries of a write that conflicts with batches of the timeline.
+	maxAttempts = 10
+)
+
+// Store reads and writes facts. It is safe for concurrent use. All fields are required.
+type Store struct {
+	State   *timeline.State
+	Journal journal.Journal
+	// CatchUp waits until State has all changes that were acknowledged before the call.
+	CatchUp func(context.Context) error
+}
+
+// Has reports whether this node has received a fact.
+func (s Store) Has(f Fact) bool { return s.State.Get(string(f)) != nil }
+
+// Add stores a fact.
+func (s Store) Add(ctx context.Context, f Fact) error {
+	return s.write(ctx, &timelinepb.Row{Name: string(f), Body: []byte("{}")})
+}
+
+// Delete deletes a fact if it exists.
+func (s Store) Delete(ctx context.Context, f Fact) error {
+	return s.write(ctx, &timelinepb.Row{Name: string(f)})
+}
+
+// write leaves the timeline's head unchanged, so that the leader's next batch doesn't conflict with it.
+func (s Store) write(ctx context.Context, row *timelinepb.Row) error {
+	for attempt := 1; ; attempt++ {
+		record := &timelinepb.Record{IfVersion: s.State.Head().Version, Rows: []*timelinepb.Row{row}}
+		_, err := journal.SubmitMessage[timeline.Outcome](ctx, s.Journal, submitTimeout, timeline.KindRecord, record)
+		if fault.KindOf(err) != fault.Conflict || attempt == maxAttempts {
+			return err
+		}
+		if err := s.CatchUp(ctx); err != nil {
+			return err
+		}
+	}
+}
