@@ -29,6 +29,7 @@ import (
 	"github.com/nacre-server/nacre/server/cluster/peer"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/probe"
+	"github.com/nacre-server/nacre/server/domain/timeline/facts"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/storage/consensus"
 	"github.com/nacre-server/nacre/web"
@@ -213,6 +214,7 @@ func (n *clusterNode) join(s *Server) (err error) {
 	for method, h := range s.nodes.Handlers() {
 		n.peers.Handle(method, peer.Handler(h))
 	}
+	n.peers.Handle(methodMemberRemoved, n.serveMemberRemoved)
 	s.nodes.Peers = n.peers
 	s.nodes.Self = func() clusterquery.Member {
 		return clusterquery.Member{ID: n.backend.ID(), Name: n.members.Self().Addr()}
@@ -309,17 +311,38 @@ func (n *clusterNode) forgetFormerMembers(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 		}
-		if n.backend.Ready() != nil {
-			continue // the members may not be known yet
-		}
-		all := n.members.All()
-		for _, m := range all {
-			if m.ID != "" && !m.Self && m.State == cluster.Down && n.backend.IsFormerMember(m, all) {
-				n.log.Info("removed former member", "node", m.ID, "addr", m.Addr())
-				n.members.Forget(m.ID)
-			}
+		n.forgetFormerMembersNow()
+	}
+}
+
+func (n *clusterNode) forgetFormerMembersNow() {
+	if n.backend.Ready() != nil {
+		return // the members may not be known yet
+	}
+	all := n.members.All()
+	for _, m := range all {
+		if m.ID != "" && !m.Self && m.State == cluster.Down && n.backend.IsFormerMember(m, all) {
+			n.log.Info("removed former member", "node", m.ID, "addr", m.Addr())
+			n.members.Forget(m.ID)
 		}
 	}
+}
+
+// methodMemberRemoved makes a node read a removal from the shared data at once. A node that misses the call reads it within
+// forgetInterval.
+const methodMemberRemoved = "cluster/member-removed"
+
+func (n *clusterNode) serveMemberRemoved(ctx context.Context, _ string, _ []byte) ([]byte, error) {
+	if err := n.backend.Strong(ctx); err != nil {
+		return nil, err
+	}
+	n.forgetFormerMembersNow()
+	return nil, nil
+}
+
+// sharedFacts returns the facts that hold on all nodes. It must not be called before connectJournal.
+func (s *Server) sharedFacts() facts.Store {
+	return facts.Store{State: s.timeline.State, Journal: journal.Mixed{Journal: s.group, Older: s.cluster.olderNodes}, CatchUp: s.backend.Strong}
 }
 
 // replicateClients replicates the clients of other nodes until ctx ends. It starts when this node has joined

@@ -77,6 +77,7 @@ func (o clusterOperator) Remove(ctx context.Context, member string, force bool) 
 		return err
 	}
 	o.cluster.members.Forget(id)
+	o.broadcast(ctx, methodMemberRemoved, nil)
 	return nil
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/timeline/facts"
 	"github.com/nacre-server/nacre/server/storage"
 	"github.com/nacre-server/nacre/server/storage/consensus"
 	"github.com/nacre-server/nacre/server/storage/sqldb"
@@ -34,6 +35,7 @@ type sqlBackend struct {
 	started time.Time
 	cluster *clusterNode // nil for a standalone server
 	product string
+	facts   func() facts.Store
 }
 
 var _ backend = (*sqlBackend)(nil)
@@ -53,7 +55,7 @@ func (s *Server) openDatabase(ctx context.Context, m *domainStates) error {
 	if err != nil {
 		return dsnError(s.settings, err)
 	}
-	s.backend = &sqlBackend{node, s.opts.Clock, s.started, s.cluster, s.settings.Database().Product}
+	s.backend = &sqlBackend{node, s.opts.Clock, s.started, s.cluster, s.settings.Database().Product, s.sharedFacts}
 	return nil
 }
 
@@ -193,8 +195,23 @@ func (b *sqlBackend) Leader() string { return b.cluster.members.Owner(leaderKey)
 // Removed implements members.
 func (*sqlBackend) Removed() bool { return false }
 
-// WatchMembership implements members.
-func (*sqlBackend) WatchMembership(context.Context, *clusterNode) {}
+// WatchMembership implements members. Every node that runs on the database is a member, so a removed node that is started
+// again deletes the record of its removal.
+func (b *sqlBackend) WatchMembership(ctx context.Context, n *clusterNode) {
+	tick := time.NewTicker(membershipInterval)
+	defer tick.Stop()
+	shared, removed := b.facts(), facts.Removed(b.ID())
+	for {
+		if shared.Has(removed) && b.Ready() == nil && shared.Delete(ctx, removed) == nil {
+			n.log.Info("removed node is running again, rejoining cluster")
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+	}
+}
 
 // memberExpiry is how long a node must be down before it is forgotten, unless it is in the configured member
 // list. With a shared database, every node that runs is a member, and operators don't have to remove nodes.
@@ -213,7 +230,8 @@ func (b *sqlBackend) IsFormerMember(m cluster.Member, all []cluster.Member) bool
 	if seen.IsZero() {
 		seen = b.started
 	}
-	return replaced || !m.Listed && clock.Since(b.clock, seen) > memberExpiry
+	expired := !m.Listed && clock.Since(b.clock, seen) > memberExpiry
+	return replaced || expired || b.facts().Has(facts.Removed(m.ID))
 }
 
 // CanSweep implements members. An unreachable member may still write and have clients that this node doesn't
@@ -234,11 +252,14 @@ func (*sqlBackend) Servers() []consensus.ServerState { return nil }
 func (*sqlBackend) Role() string { return "member" }
 
 // Remove implements members.
-func (b *sqlBackend) Remove(_ context.Context, id string, _ bool) error {
+func (b *sqlBackend) Remove(ctx context.Context, id string, _ bool) error {
 	if m, ok := b.cluster.members.Get(id); ok && m.State != cluster.Down {
 		return fault.New(fault.Conflict, "node %s is running; stop it first", id)
 	}
-	return nil
+	if b.cluster.olderNodes(facts.Level) != "" {
+		return nil // the member to remove may be the one that blocks the upgrade
+	}
+	return b.facts().Add(ctx, facts.Removed(id))
 }
 
 // errNoRaft is returned for operations on the raft group, which doesn't exist with an external database.
