@@ -5,9 +5,12 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/nacre-server/nacre/app/autobackup"
@@ -37,7 +40,8 @@ func (s *Server) prepareBackups() {
 	folder.Clock = s.opts.Clock
 	s.emptyGuard = emptyguard.New(emptyguard.Config{
 		DataDir: s.settings.DataDir, Backups: folder, WasReady: s.folder.LastReady() != "", Log: s.opts.Log,
-		Loaded: s.knowsDataAndPeers, IsEmpty: s.isEmpty, Peers: s.restoreReports,
+		Loaded: s.knowsDataAndPeers, IsEmpty: s.isEmpty, Peers: s.restoreReports, Facts: s.sharedFacts(), Clustered: s.cluster != nil,
+		HadClients: func() bool { return len(s.timeline.Subjects()) > 0 },
 	})
 	s.backups = s.newBackups(folder)
 	s.autoBackup = s.scheduleBackups(folder)
@@ -51,14 +55,58 @@ func (s *Server) prepareBackups() {
 	}
 }
 
-func (s *Server) restoreReports(ctx context.Context) (all []emptyguard.Report) {
-	for _, answer := range s.broadcast(ctx, methodRestoreReport, nil) {
-		var r emptyguard.Report
-		if json.Unmarshal(answer, &r) == nil {
-			all = append(all, r)
-		}
+// restoreReports implements emptyguard.Config.Peers.
+func (s *Server) restoreReports(ctx context.Context) (reports []emptyguard.Report, missing []string) {
+	if s.cluster == nil {
+		return nil, nil
 	}
-	return all
+	ctx, cancel := context.WithTimeout(ctx, max(broadcastTimeout, s.opts.QueryTimeout))
+	defer cancel()
+	members := slices.DeleteFunc(s.cluster.members.All(), func(m cluster.Member) bool { return !m.Listed && m.State == cluster.Down })
+	var mu sync.Mutex
+	var calls sync.WaitGroup
+	for _, m := range members {
+		if m.Self {
+			continue
+		}
+		calls.Go(func() {
+			report, err := s.restoreReport(ctx, m)
+			mu.Lock()
+			defer mu.Unlock()
+			if err != nil {
+				missing = append(missing, fmt.Sprintf("%s (%s)", m.Addr(), fault.TextOf(err)))
+			} else {
+				reports = append(reports, report)
+			}
+		})
+	}
+	calls.Wait()
+	slices.Sort(missing)
+	// A list from DNS or an address server can be incomplete at first.
+	lacksList := !s.cluster.lookup.Empty() && !slices.ContainsFunc(members, func(m cluster.Member) bool { return m.Listed })
+	switch size := s.settings.ClusterSize; {
+	case len(members) < size:
+		missing = append(missing, fmt.Sprintf("only %d of %d members are known (cluster-size)", len(members), size))
+	case lacksList && size == 0:
+		missing = append(missing, "the member list is empty")
+	}
+	return reports, missing
+}
+
+// restoreReportLevel is the journal level from which all releases have methodRestoreReport.
+const restoreReportLevel = 4
+
+func (s *Server) restoreReport(ctx context.Context, m cluster.Member) (report emptyguard.Report, _ error) {
+	if m.ID == "" || m.State == cluster.Down {
+		return report, fault.New(fault.Unavailable, "%s", m.Reason)
+	}
+	answer, err := s.cluster.peers.Call(ctx, m.ID, methodRestoreReport, nil)
+	if err == nil {
+		err = json.Unmarshal(answer, &report)
+	} else if m.Level < restoreReportLevel {
+		err = nil
+	}
+	return report, err
 }
 
 // peerRestores asks the other nodes when a backup was last restored through them, and returns the times that they answer.

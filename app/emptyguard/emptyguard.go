@@ -1,11 +1,16 @@
 // Package emptyguard keeps a server that has lost its data from serving clients. SDKs take "not found" for a deleted
 // configuration and drop their local copy, whereas they keep it while the server is unavailable.
 //
-// A server waits if it has never had data, and backup-dir of any node has a backup that isn't known to be empty. The wait
-// ends with a restore or an operator's decision on any node. The state is a file of each node, which nodes ask each other for.
+// A server waits if it has never had data, and backup-dir of any node has a backup that isn't known to be empty. A new
+// cluster also waits until every member has reported that it has no such backup. A restore or an operator's decision on
+// any node ends the wait.
+//
+// The wait and its end are stored in the shared data. Each node also keeps its own state in a file, so that a node that
+// has served never needs its peers or its storage to decide again.
 package emptyguard
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"os"
@@ -17,6 +22,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/atomicfile"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/timeline/facts"
 	"github.com/nacre-server/nacre/server/ops/backup"
 )
 
@@ -28,7 +34,7 @@ const (
 	unused = "unused"
 	// waiting outlasts a restart, because an interrupted restore leaves a part of the data.
 	waiting = "waiting"
-	// settled nodes have had data, or were started empty on purpose. They never wait again.
+	// settled nodes have had data, or know of the decision to start empty. They never wait again.
 	settled = "settled"
 )
 
@@ -46,8 +52,13 @@ type Config struct {
 	WasReady bool
 	// Loaded reports whether memory has the data of the server or cluster, and IsEmpty whether there is none.
 	Loaded, IsEmpty func() bool
-	// Peers returns the reports of the other nodes that respond.
-	Peers func(context.Context) []Report
+	// HadClients reports whether the shared data shows that clients have used the cluster, if only for discovery.
+	HadClients func() bool
+	Facts      facts.Store
+	// Clustered is false for a standalone server.
+	Clustered bool
+	// Peers returns the reports of the other nodes, and describes the members whose reports are missing.
+	Peers func(context.Context) (reports []Report, missing []string)
 	Log   *slog.Logger
 }
 
@@ -63,10 +74,14 @@ type Guard struct {
 	cfg     Config
 	refusal atomic.Pointer[fault.Error] // nil once the node serves
 	settled atomic.Bool
+	// hasFile is set if stateFile existed at the start, and wasSettled if there was nothing to decide then.
+	hasFile, wasSettled bool
 
 	mu     sync.Mutex
 	state  string
 	onOpen func(waited bool)
+	// sawBackup is set once this process has found a backup on any node.
+	sawBackup bool
 }
 
 var errUndecided = fault.New(fault.Unavailable, "the server is looking for earlier backups")
@@ -76,15 +91,19 @@ func New(c Config) *Guard {
 	g := &Guard{cfg: c}
 	b, err := os.ReadFile(filepath.Join(c.DataDir, stateFile))
 	g.state = strings.TrimSpace(string(b))
-	if os.IsNotExist(err) && c.WasReady { // an upgrade or a new backup-dir must not stop a server that is in use
+	g.hasFile = !os.IsNotExist(err)
+	if !g.hasFile && c.WasReady { // an upgrade or a new backup-dir must not stop a server that is in use
 		g.record(settled)
 	}
-	g.settled.Store(g.state == settled)
-	if g.state != settled && c.Backups.Dir() != "" {
+	g.wasSettled = g.state == settled
+	g.settled.Store(g.wasSettled)
+	if !g.wasSettled && (g.hasBackupDir() || c.Clustered) {
 		g.refusal.Store(errUndecided)
 	}
 	return g
 }
+
+func (g *Guard) hasBackupDir() bool { return g.cfg.Backups.Dir() != "" }
 
 // Err returns an Unavailable fault while clients must be refused. It doesn't block. A nil Guard refuses none.
 func (g *Guard) Err() error {
@@ -101,10 +120,10 @@ func (g *Guard) Err() error {
 func (g *Guard) IsWaiting() bool { return fault.CodeOf(g.Err()) == backup.CodeAwaited }
 
 // Release implements backup.Guard.
-func (g *Guard) Release(context.Context) error {
+func (g *Guard) Release(ctx context.Context) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if err := g.save(settled); err != nil {
+	if err := g.shareOpening(ctx); err != nil {
 		return fault.Wrap(fault.Unavailable, err, "end the wait for a restore: %v", err)
 	}
 	g.open(settled)
@@ -145,10 +164,16 @@ func (g *Guard) newestBackup(ctx context.Context) (path string, err error) {
 	return path, err
 }
 
-// Run checks until the node is settled or ctx ends.
+// Run checks until the node is settled and the shared data says so, or ctx ends.
 func (g *Guard) Run(ctx context.Context) error {
-	for !g.settled.Load() {
+	if g.wasSettled {
+		return nil
+	}
+	for {
 		g.Check(ctx)
+		if g.settled.Load() && g.shareOpening(ctx) == nil {
+			return nil
+		}
 		wait := checkInterval
 		if g.refusal.Load() == errUndecided {
 			wait = loadInterval
@@ -159,7 +184,6 @@ func (g *Guard) Run(ctx context.Context) error {
 		case <-time.After(wait):
 		}
 	}
-	return nil
 }
 
 // Check decides whether the node serves or waits, as soon as that is possible.
@@ -167,45 +191,105 @@ func (g *Guard) Check(ctx context.Context) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	serving := g.Err() == nil
-	loaded := g.cfg.Loaded() // first, so that data that arrives in between isn't missed
+	if g.state == settled || !serving && !g.cfg.Loaded() {
+		return
+	}
+	hasData := !g.cfg.IsEmpty() // first, because the wait is stored before a restore writes any data
 	switch {
-	case g.state == settled:
-	case (serving || g.state != waiting) && !g.cfg.IsEmpty():
+	case g.cfg.Facts.Has(facts.Opened), hasData && !g.hasWaited():
 		g.open(settled)
-	case !serving && loaded:
+	case !serving:
 		g.decide(ctx)
 	}
 }
 
+// hasWaited reports whether this node or another one has begun to wait.
+func (g *Guard) hasWaited() bool { return g.state == waiting || g.cfg.Facts.Has(facts.Waited) }
+
 func (g *Guard) decide(ctx context.Context) {
 	own, err := g.newestBackup(ctx)
 	found := own
-	for _, peer := range g.cfg.Peers(ctx) {
+	reports, missing := g.cfg.Peers(ctx)
+	for _, peer := range reports {
 		if peer.Settled {
-			g.open(settled)
+			// A restore through the peer may not have arrived here in full.
+			if !g.hasWaited() || g.cfg.Facts.CatchUp(ctx) == nil {
+				g.open(settled)
+			}
 			return
 		}
-		if found == "" {
-			found = peer.Backup
-		}
+		found = cmp.Or(found, peer.Backup)
 	}
+	// Only a restart notices that the backups were removed: a peer or a mount may be away for a moment.
+	mustWait := found != "" || g.sawBackup || len(missing) > 0 && g.needsAllReports()
 	switch {
 	case ctx.Err() != nil:
-	case found != "":
-		g.wait(found, own == "")
-	case g.IsWaiting(): // only a restart notices that the backups were removed: a peer or a mount may be away for a moment
+	case mustWait:
+		_ = g.share(ctx, facts.Waited) // the next check retries, and readiness reports a storage that can't be written
+		g.wait(found, own == "", missing)
 	case err != nil:
 		g.cfg.Log.Warn("looking for earlier backups failed, starting empty", "error", err)
 		fallthrough
 	default:
+		g.startEmpty()
+	}
+}
+
+// needsAllReports reports whether a member that doesn't respond keeps this node from serving. It never stops a cluster
+// that is in use, or one that takes no backups.
+func (g *Guard) needsAllReports() bool {
+	if g.cfg.WasReady {
+		return g.state == waiting
+	}
+	return g.hasWaited() || g.hasBackupDir() && !g.cfg.HadClients()
+}
+
+// startEmpty serves because no backup was found. A cluster decides only once, because its nodes restart at different
+// times. A node without backup-dir hasn't waited for all reports, so it doesn't decide for its cluster.
+func (g *Guard) startEmpty() {
+	if g.cfg.Clustered && g.hasBackupDir() || g.cfg.Facts.Has(facts.Waited) {
+		g.open(settled)
+	} else {
 		g.open(unused)
 	}
 }
 
-func (g *Guard) wait(found string, onPeer bool) {
-	if g.IsWaiting() {
-		return
+// shareOpening stores that the cluster serves, if a new node could otherwise wait.
+func (g *Guard) shareOpening(ctx context.Context) error {
+	if g.IsWaiting() || g.cfg.Facts.Has(facts.Waited) || g.hasBackupDir() && g.cfg.IsEmpty() {
+		return g.share(ctx, facts.Opened)
 	}
+	return nil
+}
+
+func (g *Guard) share(ctx context.Context, f facts.Fact) error {
+	if g.cfg.Facts.Has(f) {
+		return nil
+	}
+	return g.cfg.Facts.Add(ctx, f)
+}
+
+// wait refuses clients because of the backup `found` or, if that is "", because of the missing members.
+func (g *Guard) wait(found string, onPeer bool, missing []string) {
+	switch {
+	case g.sawBackup:
+	case found != "":
+		g.waitForRestore(found, onPeer)
+	default:
+		g.waitForMembers(strings.Join(missing, "; "))
+	}
+}
+
+func (g *Guard) waitForMembers(missing string) {
+	refusal := fault.New(fault.Unavailable, "the cluster started without data, and waits for members that may have earlier backups: %s. "+
+		"Start them, or correct the member list. To continue without them, run `nacre restore FILE` or `nacre restore --start-empty`", missing).WithCode(backup.CodeAwaited)
+	if before := g.refusal.Swap(refusal); before.Text != refusal.Text {
+		g.cfg.Log.Info("new cluster waits for its members, refusing clients", "why", refusal.Text)
+	}
+}
+
+func (g *Guard) waitForRestore(found string, onPeer bool) {
+	g.sawBackup = true
 	g.record(waiting)
 	dir, where := filepath.Dir(found), ""
 	if onPeer {
@@ -224,12 +308,11 @@ func (g *Guard) open(state string) {
 	if g.Err() == nil {
 		return
 	}
-	waited := g.IsWaiting()
 	if g.onOpen != nil {
-		g.onOpen(waited)
+		g.onOpen(g.IsWaiting())
 	}
 	g.refusal.Store(nil)
-	if waited {
+	if g.sawBackup {
 		g.cfg.Log.Info("wait for a restore ended, serving clients")
 	}
 }
@@ -243,7 +326,7 @@ func (g *Guard) record(state string) {
 }
 
 func (g *Guard) save(state string) error {
-	isUnguarded := g.cfg.Backups.Dir() == "" && g.state == ""
+	isUnguarded := !g.hasBackupDir() && !g.hasFile
 	if state == g.state || isUnguarded {
 		return nil
 	}

@@ -2,6 +2,7 @@ package servertest
 
 import (
 	"fmt"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -168,6 +169,56 @@ func TestEmptyClusterWaitsAndWipedNodeJoins(t *testing.T) {
 
 	c.opts = backupsIn(dir)
 	c.Add().awaitAnswer(t, pathOfApp7, "a: 7")
+}
+
+// newOnDatabase returns a cluster on an empty database, in which no node runs yet. It also returns the address of the only
+// listed member, which never responds.
+func newOnDatabase(t *testing.T) (c *Nodes, absent string) {
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	succeed(t, err)
+	t.Cleanup(func() { ln.Close() })
+	go func() {
+		for conn, err := ln.Accept(); err == nil; conn, err = ln.Accept() {
+			conn.Close()
+		}
+	}()
+	c = &Nodes{t: t, conf: filepath.Join(t.TempDir(), "cluster.conf"), key: "the key of a new cluster in " + t.Name()}
+	c.opts = []Option{OnMySQL(mariadbtest.Shared(t).Database(t))}
+	succeed(t, os.WriteFile(c.conf, fmt.Appendf(nil, "%s?peer_port=%d", ln.Addr(), ln.Addr().(*net.TCPAddr).Port), 0o600))
+	return c, ln.Addr().String()
+}
+
+func TestNewNodeWaitsForMemberWithBackupOnMySQL(t *testing.T) {
+	t.Parallel()
+	dir, file := lostServer(t)
+	c, absent := newOnDatabase(t)
+	first := c.start(backupsIn(t.TempDir())...)
+	first.awaitAnswer(t, pathOfApp7, "waits for members.*"+absent+".*--start-empty")
+
+	c.Nodes = []*Server{first, c.start(backupsIn(dir)...)}
+	c.List()
+	wantWaiting(t, first)
+	first.waitAdmin(t)
+	wantCommand(t, first, 0, "restore --yes --namespace dev "+file, "still refuses clients")
+	wantWaiting(t, c.Add()) // it finds a part of the data, and has no backup-dir
+
+	wantCommand(t, first, 0, "restore --yes "+file, "now serves clients")
+	for _, s := range c.Nodes {
+		s.awaitAnswer(t, pathOfApp7, "a: 7")
+	}
+}
+
+func TestDecisionToStartEmptyOutlastsItsNodeOnMySQL(t *testing.T) {
+	t.Parallel()
+	dir, _ := lostServer(t)
+	c, absent := newOnDatabase(t)
+	first := c.start(backupsIn(t.TempDir())...)
+	first.awaitAnswer(t, "/readyz", absent)
+	first.waitAdmin(t)
+	wantCommand(t, first, 0, "restore --start-empty", "now serves clients")
+	succeed(t, first.Stop())
+
+	succeed(t, c.start(backupsIn(dir)...).waitReady())
 }
 
 func TestEncryptedBackupHasNoReadableCredential(t *testing.T) {

@@ -1,0 +1,124 @@
+package emptyguard
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/nacre-server/nacre/server/base/journal/journaltest"
+	"github.com/nacre-server/nacre/server/domain/timeline"
+	"github.com/nacre-server/nacre/server/domain/timeline/facts"
+	"github.com/nacre-server/nacre/server/ops/backup"
+)
+
+const (
+	serves     = ""
+	forMember  = "waits for members that may have earlier backups: 10.0.0.3:8848"
+	forRestore = "waits for a restore"
+)
+
+// situation is what a node of a cluster finds at its start.
+type situation struct {
+	file                                       string
+	stored                                     facts.Fact
+	noBackupDir, wasReady, hadClients, hasData bool
+	peer                                       Report
+	memberIsSilent                             bool
+	catchUpErr                                 error
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (s *situation) start(t *testing.T) *Guard {
+	state, dir, backups := timeline.NewState(), t.TempDir(), t.TempDir()
+	shared := facts.Store{State: state, Journal: journaltest.New(state), CatchUp: func(context.Context) error { return s.catchUpErr }}
+	if s.stored != "" {
+		must(t, shared.Add(t.Context(), s.stored))
+	}
+	if s.file != "" {
+		must(t, os.WriteFile(filepath.Join(dir, stateFile), []byte(s.file), 0o600))
+	}
+	if s.noBackupDir {
+		backups = ""
+	}
+	return New(Config{
+		DataDir: dir, Backups: backup.NewFolder(backups), WasReady: s.wasReady, Facts: shared, Clustered: true, Log: slog.New(slog.DiscardHandler),
+		Loaded: func() bool { return true }, IsEmpty: func() bool { return !s.hasData }, HadClients: func() bool { return s.hadClients },
+		Peers: func(context.Context) (_ []Report, missing []string) {
+			if s.memberIsSilent {
+				missing = []string{"10.0.0.3:8848"}
+			}
+			return []Report{s.peer}, missing
+		},
+	})
+}
+
+func wantDecision(t *testing.T, g *Guard, want string) {
+	t.Helper()
+	g.Check(t.Context())
+	if want == serves {
+		must(t, g.Err())
+	} else if !g.IsWaiting() || !strings.Contains(g.Err().Error(), want) || !g.cfg.Facts.Has(facts.Waited) {
+		t.Fatalf("got %v, want a stored wait with %q", g.Err(), want)
+	}
+}
+
+func TestDecisionWhileMemberIsSilent(t *testing.T) {
+	hasBackup := Report{Backup: "/backups/a.gz"}
+	for name, c := range map[string]struct {
+		situation
+		want string
+	}{
+		"new cluster":                   {situation{}, forMember},
+		"unused server of a package":    {situation{file: unused}, forMember},
+		"restart during the wait":       {situation{file: waiting, wasReady: true}, forMember},
+		"incomplete restore":            {situation{stored: facts.Waited, hasData: true, hadClients: true}, forMember},
+		"no backup-dir, cluster waits":  {situation{noBackupDir: true, stored: facts.Waited}, forMember},
+		"no backup-dir, backup on peer": {situation{noBackupDir: true, peer: hasBackup}, forRestore},
+		"no backup-dir":                 {situation{noBackupDir: true}, serves},
+		"cluster has data":              {situation{hasData: true, peer: hasBackup}, serves},
+		"cluster had clients":           {situation{hadClients: true}, serves},
+		"cluster has started empty":     {situation{stored: facts.Opened, file: waiting, peer: hasBackup}, serves},
+		"peer has served":               {situation{peer: Report{Settled: true}}, serves},
+		"upgraded empty node":           {situation{file: unused, wasReady: true, stored: facts.Waited}, serves},
+		"new backup-dir":                {situation{wasReady: true, peer: hasBackup}, serves},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.memberIsSilent = true
+			wantDecision(t, c.start(t), c.want)
+		})
+	}
+}
+
+func TestLastReportOpensNewCluster(t *testing.T) {
+	s := &situation{memberIsSilent: true}
+	g := s.start(t)
+	wantDecision(t, g, forMember)
+	s.memberIsSilent = false
+	wantDecision(t, g, serves)
+	must(t, g.Run(t.Context()))
+	if !g.cfg.Facts.Has(facts.Opened) {
+		t.Error("the decision was not stored")
+	}
+}
+
+func TestNodeServesOnlyAfterReceivingTheRestore(t *testing.T) {
+	s := &situation{peer: Report{Backup: "/backups/a.gz"}}
+	g := s.start(t)
+	wantDecision(t, g, forRestore)
+	s.peer = Report{} // the peer has lost its mount
+	wantDecision(t, g, forRestore)
+	s.peer, s.catchUpErr = Report{Settled: true}, errors.New("timeout")
+	wantDecision(t, g, forRestore)
+	s.catchUpErr = nil
+	wantDecision(t, g, serves)
+}
