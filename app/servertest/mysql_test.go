@@ -152,6 +152,15 @@ func (s *Server) readyz(t *testing.T) (int, string) {
 	return httpDo(t, "GET", s.URL+"/readyz", "")
 }
 
+// waitStarted waits until the server handles requests, even if it isn't ready.
+func (s *Server) waitStarted(t *testing.T) {
+	t.Helper()
+	await.True(t, "the server has started", func() bool {
+		_, body := s.readyz(t)
+		return !strings.Contains(body, "the server is starting")
+	})
+}
+
 func TestDatabaseOutageFailsOnlyWritesOnMySQL(t *testing.T) {
 	t.Parallel()
 	db := mariadbtest.New(t)
@@ -207,6 +216,7 @@ func TestServerWaitsForDatabaseAtStartupOnMySQL(t *testing.T) {
 			t.Error(err)
 		}
 	}()
+	late.waitStarted(t)
 	if err := late.srv.Ready(); err == nil || !strings.Contains(err.Error(), "waiting for its database") {
 		t.Errorf("it says %v", err)
 	}
@@ -266,7 +276,9 @@ func TestPartitionedNodesDoNotSweepOverridesOnMySQL(t *testing.T) {
 	c := Cluster(t, 1, OnMySQL(dsn))
 	a := c.Nodes[0]
 	await.Until(t, func() error { return checkSweeps(a, true) })
+	succeed(t, os.Truncate(c.conf, 0)) // a node that is rejected during its start would not serve
 	b := c.start(With(func(s *settings.Settings) { s.ClusterKey = "the key of another cluster" }))
+	succeed(t, b.waitReady())
 	c.Nodes = append(c.Nodes, b)
 	c.List()
 	c.WaitReady()

@@ -75,12 +75,12 @@ func TestNodeThatBootsFirstMovesNoListenerBack(t *testing.T) {
 
 func TestNodeWithChangedKeyServesNoClients(t *testing.T) {
 	t.Parallel()
-	restartWithChangedKey(t, Cluster(t, 3))
+	restartWithChangedKey(t, Cluster(t, 3, AdminPassword(loginPassword)))
 }
 
 func TestNodeWithChangedKeyServesNoClientsOnMySQL(t *testing.T) {
 	t.Parallel()
-	restartWithChangedKey(t, Cluster(t, 2, OnMySQL(mariadbtest.Shared(t).Database(t))))
+	restartWithChangedKey(t, Cluster(t, 2, AdminPassword(loginPassword), OnMySQL(mariadbtest.Shared(t).Database(t))))
 }
 
 func restartWithChangedKey(t *testing.T, c *Nodes) {

@@ -178,6 +178,7 @@ func TestNodeWithoutDataDoesNotBlameThePassword(t *testing.T) {
 	// A leader that hasn't yet noticed the loss of its quorum would still send its data to the new node.
 	succeed(t, c.Nodes[0].Stop(), c.Nodes[1].Stop())
 	s := c.start()
+	s.waitStarted(t)
 	wantOutput(t, s, 1, "can't check logins", "doctor")
 	if status, body := httpDo(t, "GET", s.URL+"/nacre/v1/cluster", "", "username", "nacos", "password", loginPassword); status != http.StatusServiceUnavailable {
 		t.Errorf("%d %s", status, body)
