@@ -30,6 +30,8 @@ type Group interface {
 	Adopt(clusterID string) error
 	// Join adds a node to the group. It does nothing if the node is already a member.
 	Join(ctx context.Context, id string) error
+	// CheckRaftPort returns an error if the leader can't reach the raft port of this node.
+	CheckRaftPort() error
 }
 
 const (
@@ -150,6 +152,10 @@ func (f *Bootstrapper) adopt() bool {
 
 // join asks the members of the cluster, one after another, to add this node.
 func (f *Bootstrapper) join(ctx context.Context, cluster string) {
+	if err := f.group.CheckRaftPort(); err != nil {
+		f.setWaiting("joined cluster %s, but %s", cluster, fault.TextOf(err))
+		return
+	}
 	reason := "no member is reachable"
 	for _, o := range f.m.All() {
 		if o.Self || o.Cluster != cluster || o.State == Down || !f.group.Fresh() {

@@ -78,6 +78,8 @@ func (g *fakeGroup) Campaign() error {
 	return nil
 }
 
+func (*fakeGroup) CheckRaftPort() error { return nil }
+
 func (g *fakeGroup) Adopt(id string) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -33,6 +34,8 @@ const (
 type memberManager struct {
 	node  *Node
 	peers peers
+	// raftFailures is nil unless the leader has reported that it can't reach this node's raft port.
+	raftFailures atomic.Pointer[raftFailures]
 }
 
 // peerState is what a node reports to the leader about itself.
@@ -43,6 +46,8 @@ type peerState struct {
 	Hangs   bool   `json:"hangs,omitempty"` // its disk is not responding
 	// CutOff means that all of the node's calls to the leader have failed for at least cutOffTimeout.
 	CutOff bool `json:"cutOff,omitempty"`
+	// RaftClosed means that the node's CheckRaftPort fails.
+	RaftClosed bool `json:"raftClosed,omitempty"`
 }
 
 // peer is what this node knows about another one.
@@ -51,6 +56,7 @@ type peer struct {
 	lastAnswer     time.Time // time of its last answer
 	reachableSince time.Time // start of its current run of answered requests
 	firstContact   time.Time // first request; start of the outage if lastAnswer is zero
+	joinIndex      uint64    // last entry of this node's log at firstContact; not before the entry that added the peer
 	newVoter       bool      // it became a voter while this node was the leader
 }
 
@@ -92,6 +98,8 @@ func (p *peers) merge(seen map[string]uint64) {
 // stateRequest is the leader's request for a member's state.
 type stateRequest struct {
 	Seen map[string]uint64 `json:"seen"`
+	// Unreached has the raft addresses at which the leader gets no answer, by node ID.
+	Unreached map[string]string `json:"unreached,omitempty"`
 }
 
 // serveState reports this node's state to the leader.
@@ -104,6 +112,7 @@ func (m *memberManager) serveState(_ context.Context, from string, body []byte) 
 		return nil, fault.Wrap(fault.Invalid, err, "unexpected request")
 	}
 	m.peers.merge(s.Seen)
+	m.noteRaftFailure(s.Unreached[m.node.id])
 	t := m.node.log.tail.Load()
 	if seen := s.Seen[m.node.id]; seen > t.tx {
 		err := m.staleLogError(seen, t.tx)
@@ -116,7 +125,7 @@ func (m *memberManager) serveState(_ context.Context, from string, body []byte) 
 	}
 	return json.Marshal(peerState{
 		Last: t.last, Applied: m.node.AppliedIndex(), Writes: t.tx,
-		Hangs: m.node.diskHangs(), CutOff: m.node.reads.isCutOffFrom(from),
+		Hangs: m.node.diskHangs(), CutOff: m.node.reads.isCutOffFrom(from), RaftClosed: m.node.CheckRaftPort() != nil,
 	})
 }
 
@@ -190,9 +199,10 @@ func (m *memberManager) pollMembers(ctx context.Context) {
 // stateRequest returns the body of the request for a member's state.
 func (m *memberManager) stateRequest() ([]byte, error) {
 	m.peers.merge(map[string]uint64{m.node.id: m.node.log.tail.Load().tx})
+	unreached := m.unreachedRaftPorts()
 	m.peers.mu.Lock()
 	defer m.peers.mu.Unlock()
-	return json.Marshal(stateRequest{Seen: m.peers.seen})
+	return json.Marshal(stateRequest{Seen: m.peers.seen, Unreached: unreached})
 }
 
 func (m *memberManager) pollMember(ctx context.Context, id string, body []byte) {
@@ -201,12 +211,15 @@ func (m *memberManager) pollMember(ctx context.Context, id string, body []byte) 
 	if err == nil {
 		err = json.Unmarshal(b, &state)
 	}
+	if before, _ := m.peers.get(id); state.RaftClosed && !before.state.RaftClosed {
+		m.node.cfg.Logger.Warn("raft port of a member is unreachable, check the firewall and raft-addr", "member", id, "address", m.addressOf(id))
+	}
 	now := clock.Mono()
 	m.peers.mu.Lock()
 	defer m.peers.mu.Unlock()
 	p, ok := m.peers.known[id]
 	if !ok {
-		p.firstContact = now
+		p.firstContact, p.joinIndex = now, m.node.log.tail.Load().last
 	}
 	if err != nil {
 		p.reachableSince = time.Time{}
@@ -221,15 +234,24 @@ func (m *memberManager) pollMember(ctx context.Context, id string, body []byte) 
 	m.peers.seen[id] = max(m.peers.seen[id], state.Writes)
 }
 
-// promote makes a node a voter after it has caught up and been reachable for a while.
+// mayVote reports whether a node has caught up and been reachable for a while. A small lag isn't enough: the whole log of a
+// young cluster is short, and states and snapshots use the peer port. So the node must also have acknowledged the entry that
+// added it, on its raft port.
+func (m *memberManager) mayVote(id raft.ServerID, p peer) bool {
+	isStable := !p.reachableSince.IsZero() && elapsed(p.reachableSince) >= promotionDelay
+	receivesLog := m.node.net.hasAcked(id, p.joinIndex) && !m.node.net.isUnreachable(id)
+	hasCaughtUp := min(p.state.Last, p.state.Applied)+maxPromotionLag >= m.node.log.tail.Load().last
+	return isStable && receivesLog && hasCaughtUp
+}
+
+// promote makes one node a voter, if mayVote allows it.
 func (m *memberManager) promote(ctx context.Context, r *raft.Raft) {
-	last := m.node.log.tail.Load().last
 	for _, s := range m.node.configuration() {
 		if s.Suffrage == raft.Voter {
 			continue
 		}
 		p, ok := m.peers.get(string(s.ID))
-		if !ok || p.reachableSince.IsZero() || elapsed(p.reachableSince) < promotionDelay || p.state.Last+maxPromotionLag < last || p.state.Applied+maxPromotionLag < last {
+		if !ok || !m.mayVote(s.ID, p) {
 			continue
 		}
 		if err := m.removePredecessors(ctx, r, string(s.ID)); err != nil {

@@ -203,6 +203,9 @@ func (m *memberManager) join(ctx context.Context, r *raft.Raft, c memberChange) 
 		return nil
 	}
 	m.node.cfg.Logger.Info("node joining", "joining", c.ID)
+	m.peers.mu.Lock()
+	delete(m.peers.known, c.ID) // a node that rejoins must catch up again
+	m.peers.mu.Unlock()
 	return m.awaitChange(ctx, r.AddNonvoter(raft.ServerID(c.ID), raft.ServerAddress(c.ID), 0, changeTimeout))
 }
 

@@ -27,6 +27,9 @@ const (
 	stopTransferTime = 2 * time.Second
 )
 
+// notJoined is the reason why a fresh node isn't ready.
+const notJoined = "not part of a cluster yet, waiting to bootstrap or join"
+
 // runClustered is Run for a cluster node.
 func (n *Node) runClustered(ctx context.Context, stopWork func()) error {
 	r, err := n.startClustered()
@@ -36,7 +39,7 @@ func (n *Node) runClustered(ctx context.Context, stopWork func()) error {
 	n.raft.Store(r)
 	close(n.started)
 	if n.Fresh() {
-		n.notReady("not part of a cluster yet, waiting to bootstrap or join")
+		n.notReady(notJoined)
 	} else {
 		n.notReady("no leader is known yet")
 	}
@@ -173,7 +176,7 @@ func (n *Node) trackClusterReadiness(ctx context.Context, r *raft.Raft) {
 	begin, first, led := n.cfg.Clock.Now(), true, ""
 	for {
 		leaderChange := n.leaderChanged.wait()
-		stuck := n.stuck.Load()
+		stuck, portErr := n.stuck.Load(), n.CheckRaftPort()
 		switch leader := n.leaderOf(r); {
 		case ctx.Err() != nil:
 			return
@@ -182,7 +185,11 @@ func (n *Node) trackClusterReadiness(ctx context.Context, r *raft.Raft) {
 		case n.diskHangs():
 			n.notReady(errDiskHangs.Error())
 			led = ""
+		case portErr != nil:
+			n.notReady(fault.TextOf(portErr))
+			led = ""
 		case n.Fresh():
+			n.notReady(notJoined)
 		case len(n.configuration()) == 0: // the snapshot with the members is not loaded yet
 			n.notReady("joined the cluster, loading data from the leader")
 		case !n.IsMember(n.id): // briefly true for a node that just joined, if its snapshot predates the join
