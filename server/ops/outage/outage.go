@@ -182,7 +182,7 @@ func (m *Monitor) check(ctx context.Context) {
 		m.writableMs = 0
 		m.shared = streak{}
 		m.compare(ctx, true)
-		m.cfg.Log.Warn("outage started, refusing writes", "why", status.Reason, "only_this_node", m.Last.Own)
+		m.cfg.Log.Warn("outage started, writes are failing", "why", status.Reason, "only_this_node", m.Last.Own)
 	case !open && m.writableMs == 0:
 		m.writableMs = m.working.sinceMs
 	}
