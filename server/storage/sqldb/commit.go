@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"gorm.io/gorm"
-	"gorm.io/gorm/clause"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/failpoint"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -29,11 +29,12 @@ const (
 
 // Commit implements journal.Committer: it executes the group and writes its changes in one transaction. After a
 // deadlock or a lost connection, the rolled-back transaction is retried until the write timeout. If the tables
-// can't store a command's values, only that command fails, and the others are committed. If the transaction fails,
-// Commit returns an Unavailable fault, which has fault.CodeUnconfirmed if the group may have taken effect.
+// can't store a command's values, or one of its rows stays locked, only that command fails, and the others are committed.
+// If the transaction fails, Commit returns an Unavailable fault, which has fault.CodeUnconfirmed if the group may have
+// taken effect.
 func (m *DB) Commit(ctx context.Context, group []journal.Command) (results []journal.Result, err error) {
 	err = m.exclusively(ctx, func(ctx context.Context) (err error) {
-		results, err = m.commit(ctx, group)
+		results, err = m.commit(ctx, group, m.rowLockTimeout())
 		return err
 	})
 	return results, m.writeFault(err)
@@ -56,11 +57,17 @@ func (m *DB) exclusively(ctx context.Context, write func(context.Context) error)
 	})
 }
 
-// commit writes a group of commands in one transaction. If the database refuses a value or the access to a table, commit
-// splits the group in halves until it has isolated the affected commands, and fails only these commands. A returned error
-// is the database's own, not yet converted to a fault.
-func (m *DB) commit(ctx context.Context, group []journal.Command) ([]journal.Result, error) {
-	results, err := m.try(ctx, func(t *transaction) error { return t.commit(group, m.opts.Node) })
+// commit writes a group of commands in one transaction. If the database refuses a value or the access to a table, or a row
+// is still locked after lockTimeout, commit splits the group in halves until it has isolated the affected commands, and fails
+// only these commands. A returned error is the database's own, not yet converted to a fault.
+func (m *DB) commit(ctx context.Context, group []journal.Command, lockTimeout time.Duration) ([]journal.Result, error) {
+	results, err := m.try(ctx, lockTimeout, func(t *transaction) error {
+		write := func() error { return t.commit(group, m.opts.Node) }
+		if lockTimeout == 0 {
+			return t.withoutLockWaits(write)
+		}
+		return write()
+	})
 	if err == nil || !mayAcceptPart(group, err) {
 		return results, err
 	}
@@ -70,8 +77,11 @@ func (m *DB) commit(ctx context.Context, group []journal.Command) ([]journal.Res
 		outcome, err := m.refusal(group[0], m.writeFault(err))
 		return []journal.Result{{Outcome: outcome}}, err
 	}
+	if IsLockedRow(err) {
+		lockTimeout = 0
+	}
 	for _, half := range [][]journal.Command{group[:len(group)/2], group[len(group)/2:]} {
-		part, err := m.commit(ctx, half)
+		part, err := m.commit(ctx, half, lockTimeout)
 		if err != nil {
 			// The first half may be committed, so its callers must get their results.
 			if part, err = m.refusals(half, m.writeFault(err)); err != nil {
@@ -84,11 +94,14 @@ func (m *DB) commit(ctx context.Context, group []journal.Command) ([]journal.Res
 }
 
 // mayAcceptPart reports whether the database may accept some commands of a group that has failed as a whole. That is
-// possible if it refused a value, or if it returned a permanent error for commands of different kinds, which may use
-// different tables.
+// possible if it refused a value, if a row is locked, or if it returned a permanent error for commands of different kinds,
+// which may use different tables.
 func mayAcceptPart(group []journal.Command, err error) bool {
 	if causeOf(err).ofValue() {
 		return true
+	}
+	if IsLockedRow(err) {
+		return len(group) > 1
 	}
 	isRolledBack := fault.KindOf(err) == fault.Internal && serverErrorOf(err) != nil
 	isMixed := slices.ContainsFunc(group, func(cmd journal.Command) bool { return cmd.Kind != group[0].Kind })
@@ -122,10 +135,10 @@ func (m *DB) refusals(group []journal.Command, err error) ([]journal.Result, err
 	return results, nil
 }
 
-// try retries a transaction that the database rolled back, until ctx ends. It returns the database's own
-// error.
-func (m *DB) try(ctx context.Context, work func(*transaction) error) ([]journal.Result, error) {
-	backoff := firstBackoff
+// try retries a transaction that the database rolled back, until ctx ends, or until lockTimeout has passed if a row is
+// locked. It returns the database's own error.
+func (m *DB) try(ctx context.Context, lockTimeout time.Duration, work func(*transaction) error) ([]journal.Result, error) {
+	backoff, begun := firstBackoff, clock.Mono()
 	var conflict error // the last conflict between transactions, kept to explain a later timeout
 	for attempt := 1; ; attempt++ {
 		results, err := m.transact(ctx, work)
@@ -139,7 +152,8 @@ func (m *DB) try(ctx context.Context, work func(*transaction) error) ([]journal.
 		}
 		isFinal := err == nil || fault.KindOf(err) != fault.Internal || c.permanent()
 		isLastAttempt := attempt >= maxAttempts && c != causeBusy || ctx.Err() != nil
-		if isFinal || isLastAttempt {
+		staysLocked := IsLockedRow(err) && clock.Mono().Sub(begun) >= lockTimeout
+		if isFinal || isLastAttempt || staysLocked {
 			return results, err
 		}
 		if c == causeDuplicate && attempt > 2 {
@@ -184,7 +198,7 @@ func (m *DB) transact(ctx context.Context, work func(*transaction) error) ([]jou
 		return nil, err
 	}
 	t := c.transaction(tx, m, false)
-	if err = work(t); err == nil && t.changed() {
+	if err = markLockedRow(work(t)); err == nil && t.changed() {
 		err = m.trim(t)
 	}
 	if err == nil {
@@ -280,6 +294,8 @@ type transaction struct {
 	external, stored int
 	// authors has the rows of a scan as they were in memory before it, to recognize those that were renamed.
 	authors map[rowAuthor]bool
+	// deletions is nil unless the transaction belongs to a scan.
+	deletions *deletions
 	// repaired means that the transaction must be committed even without changes.
 	repaired bool
 	// probes marks a transaction that only tests whether the database accepts writes. It is committed without a new revision.
@@ -382,5 +398,5 @@ func (t *transaction) rows() *gorm.DB {
 	if t.reads {
 		return t.tx
 	}
-	return t.tx.Clauses(clause.Locking{Strength: "UPDATE"})
+	return t.db.dialect.lockRows(t.tx)
 }

@@ -138,8 +138,13 @@ func whereKeys(tx *gorm.DB, keys []config.Key) *gorm.DB {
 	return tx.Where(where)
 }
 
+// rowsOf is rows for some configurations in a table.
+func (t *transaction) rowsOf(table string, keys []config.Key) *gorm.DB {
+	return t.db.dialect.useKeyIndex(whereKeys(t.rows(), keys), table)
+}
+
 func (p *configPart) loadEntries(keys []config.Key) error {
-	rows, err := storage.Find(whereKeys(p.t.rows(), keys).Order("data_id, group_id, tenant_id"), &storage.ConfigTable)
+	rows, err := storage.Find(p.t.rowsOf(storage.ConfigTable.Name, keys).Order("data_id, group_id, tenant_id"), &storage.ConfigTable)
 	if err != nil {
 		return err
 	}
@@ -167,7 +172,7 @@ func (p *configPart) loadEntries(keys []config.Key) error {
 
 func (p *configPart) findGrays(keys []config.Key) ([]*config.Gray, error) {
 	find := func() ([]*config.Gray, error) {
-		return storage.Find(whereKeys(p.t.rows(), keys).Order("data_id, group_id, tenant_id, gray_name"), &storage.GrayTable)
+		return storage.Find(p.t.rowsOf(storage.GrayTable.Name, keys).Order("data_id, group_id, tenant_id, gray_name"), &storage.GrayTable)
 	}
 	rows, err := find()
 	if err != nil || !p.pullsOld {

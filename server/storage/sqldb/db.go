@@ -29,6 +29,9 @@ type Options struct {
 	ReadTimeout time.Duration
 	// ConnectTimeout limits opening one connection. Default 2 s.
 	ConnectTimeout time.Duration
+	// SettleTime is how long config_info must keep its size after a loss before it counts as restored. By default, two
+	// readings with the same size are enough.
+	SettleTime time.Duration
 	// MaxConns is the maximum number of open connections. Default 16.
 	MaxConns int
 	// Node is this node's id, recorded in the change log.
@@ -93,10 +96,16 @@ type DB struct {
 	batchBytes int
 	// baseline is the highest nid that the history had at the takeover.
 	baseline atomic.Int64
+	// missing has the rows whose deletion the last scan has postponed. It is nil after a failed scan or a loss.
+	missing atomic.Pointer[missingRows]
+	// loss is the loss of configurations that this node has detected, or nil if there is none or it has ended.
+	loss atomic.Pointer[loss]
 	// old has the tables of canary releases that Nacos used up to 2.4, if they exist.
 	old []oldTable
 	// columns describes the columns of all tables.
 	columns map[[2]string]column
+	// indexes has the indexes that existed at the start, by table and name.
+	indexes map[[2]string]bool
 	// namespaces is storage.NamespaceTable, with the type that its times have here.
 	namespaces *storage.Table[namespace.Namespace]
 	// seen is the highest revision seen so far.
@@ -159,7 +168,7 @@ func (m *DB) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	m.columns = c.columns
+	m.columns, m.indexes = c.columns, c.indexes
 	m.namespaces = c.namespaceTable()
 	if err := m.identify(ctx); err != nil {
 		return err

@@ -33,6 +33,13 @@ type connections interface {
 	begin(transactionKind) []string
 	// lockCounter locks the row of nacre_revision, or returns the clause with which the query of that row does.
 	lockCounter(tx *gorm.DB) (clause string, err error)
+	// lockRows starts a query that locks its rows. It waits for a locked table, but fails if a row is locked.
+	lockRows(tx *gorm.DB) *gorm.DB
+	// useKeyIndex keeps a query by the keys of configurations from locking other rows of the table.
+	useKeyIndex(query *gorm.DB, table string) *gorm.DB
+	// disableLockWaits returns the statement after which a transaction waits for locked rows as briefly as the database allows.
+	// `restore` undoes it, and is "" if the end of the transaction does.
+	disableLockWaits() (disable, restore string)
 	// survive calls write. If that fails, the transaction goes on without the failed statement.
 	survive(t *transaction, write func() error) error
 }

@@ -59,6 +59,8 @@ type serverError struct {
 	code, message string // code is "" if the driver answered in the database's place
 	// fix says what to do about causeData.
 	fix string
+	// isRowLock means that the statement gave up on a locked row.
+	isRowLock bool
 }
 
 // serverErrorOf returns nil if err is not an answer of the database.
@@ -130,6 +132,8 @@ func (m *DB) refusedWrites(err error) error {
 	}
 	state := "refuses writes"
 	switch c, wait := causeOf(err), WaitOf(err); {
+	case IsLockedRow(err):
+		state = "has an open transaction that locks a row which this write needs"
 	case wait != "" && (c == causeLost || c == causeBusy):
 		state = "did not finish a write in time" + wait
 	case c == causeLost:

@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -186,7 +187,7 @@ func (t *transaction) recordExternal(have Held, since uint64, keys []config.Key)
 	}
 	for _, k := range keys {
 		for _, p := range pairsOf(k, have.Config(k), t.configs.Get(k)) {
-			if _, late := logged[p.logKey]; late {
+			if _, late := logged[p.logKey]; late || t.postpones(&p, unseen[p.key]) {
 				delete(unseen, p.key) // left for the next scan
 			} else if err := t.recordPair(&p, unseen[p.key]); err != nil {
 				return err
@@ -194,6 +195,12 @@ func (t *transaction) recordExternal(have Held, since uint64, keys []config.Key)
 		}
 	}
 	return t.markSeen(unseen)
+}
+
+// postpones reports whether a row is missing without a deletion in the history, and must be left to a later scan.
+func (t *transaction) postpones(p *rowPair, unseen []unseenRow) bool {
+	isDeletion := func(h unseenRow) bool { return strings.HasPrefix(h.OpType, config.OpDelete) && !h.Superseded }
+	return p.is == nil && !slices.ContainsFunc(unseen, isDeletion) && t.deletions.postpone(p.logKey, p.key.Key)
 }
 
 // recordPair gives a changed row a revision and, unless its writer did, a history row.

@@ -6,9 +6,11 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"gorm.io/gorm"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -35,10 +37,47 @@ func (c tableStats) String() string {
 	return strings.TrimSuffix(fmt.Sprintf("%d %d %d %d", c.rows, c.lastID, c.lastNID, c.file), " 0")
 }
 
-// checkLoss compares config_info with its stored statistics. It returns a fault with CodeLost if rows have vanished
+// acceptLoss is the statement with which an operator accepts a loss.
+const acceptLoss = "DELETE FROM nacre_secret WHERE name = '" + tableStatsName + "'"
+
+// loss tracks config_info from a loss of configurations until the table is restored.
+type loss struct {
+	stored tableStats // the stored statistics that revealed the loss
+	rows   int64      // the last size of the table
+	since  time.Time  // when that size was first seen, from clock.Mono
+}
+
+// checkLoss is compareStats, but keeps returning a fault with CodeLost after a loss until the table has stopped growing. A
+// dump that is loaded row by row would otherwise count as restored when half of it is there.
+func (m *DB) checkLoss(tx *gorm.DB) (was, is tableStats, err error) {
+	last := m.loss.Load()
+	was, is, err = m.compareStats(tx)
+	current := &loss{stored: was, rows: is.rows, since: clock.Mono()}
+	if fault.CodeOf(err) == CodeLost {
+		m.loss.Store(current)
+		m.missing.Store(nil)
+	}
+	if err != nil || last == nil {
+		return was, is, err
+	}
+	isAccepted := was != last.stored // by an operator, or by another node
+	isComplete := is.rows == was.rows && is.lastID == was.lastID
+	hasSettled := is.rows == last.rows && current.since.Sub(last.since) >= m.opts.SettleTime
+	if isAccepted || isComplete || hasSettled {
+		m.loss.CompareAndSwap(last, nil)
+		return was, is, nil
+	}
+	if is.rows != last.rows {
+		m.loss.CompareAndSwap(last, current)
+	}
+	return was, is, fault.New(fault.Unavailable, "the database %s has lost configurations, and they are being restored: waiting until the table "+
+		"config_info has kept its size for %s. To stop waiting, execute %s", m.name, m.opts.SettleTime, acceptLoss).WithCode(CodeLost)
+}
+
+// compareStats compares config_info with its stored statistics. It returns a fault with CodeLost if rows have vanished
 // without a deletion in the history, and the loss is large or the table was truncated. A loss is large if it is all of
 // several rows, or more than half and at least manyRows. It also returns the stored and the current statistics.
-func (m *DB) checkLoss(tx *gorm.DB) (was, is tableStats, err error) {
+func (m *DB) compareStats(tx *gorm.DB) (was, is tableStats, err error) {
 	var row struct {
 		Configs, LastID, LastNid, TableFile int64
 		LastStats                           string
@@ -69,8 +108,8 @@ func (m *DB) checkLoss(tx *gorm.DB) (was, is tableStats, err error) {
 		return was, is, nil
 	}
 	return was, is, fault.New(fault.Unavailable, "the database %s has lost configurations: the table config_info had %d rows and has %d, and the history doesn't show their deletion. "+
-		"Restore the table. To accept the loss instead, for example before `nacre restore`, execute DELETE FROM nacre_secret WHERE name = '%s'",
-		m.name, was.rows, is.rows, tableStatsName).WithCode(CodeLost)
+		"Restore the table. To accept the loss instead, for example before `nacre restore`, execute %s",
+		m.name, was.rows, is.rows, acceptLoss).WithCode(CodeLost)
 }
 
 // Check returns an Unavailable fault in `problem` if the database answers, but has lost its configurations or a table, or

@@ -22,7 +22,7 @@ func (c *catalog) wasRestored() bool {
 // replaced that table. They run before Nacre's columns are added to the table again, so that an interrupted start still
 // detects the restore and repeats them.
 var forgetReplacedTable = []string{
-	"DELETE FROM nacre_secret WHERE name = '" + tableStatsName + "'",
+	acceptLoss,
 	"UPDATE nacre_revision SET default_tenant = NULL WHERE id = 1",
 }
 
@@ -31,7 +31,7 @@ var forgetReplacedTable = []string{
 // that the empty schema of Nacos was loaded by mistake. A loss is large if all configurations are missing, or more than
 // half of them and at least manyRows.
 func (m *DB) checkContents(ctx context.Context, c *catalog) error {
-	was, is, err := m.checkLoss(m.db.WithContext(ctx))
+	was, is, err := m.compareStats(m.db.WithContext(ctx))
 	missing := was.rows - is.rows
 	lostMost := is.rows == 0 || missing >= manyRows && missing > was.rows/2
 	if fault.CodeOf(err) == CodeLost && c.wasRestored() && !lostMost {

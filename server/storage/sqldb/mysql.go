@@ -15,6 +15,7 @@ import (
 	driversql "github.com/go-sql-driver/mysql"
 	gormsql "gorm.io/driver/mysql"
 	"gorm.io/gorm"
+	"gorm.io/gorm/clause"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -109,6 +110,42 @@ func (*mysqlDialect) begin(kind transactionKind) []string {
 
 func (*mysqlDialect) lockCounter(*gorm.DB) (string, error) { return " FOR UPDATE", nil }
 
+// lockRows uses comments that only MySQL 8 or only MariaDB executes, because MariaDB's NOWAIT would also apply to locked
+// tables. MySQL 5.7 executes neither, and waits.
+func (*mysqlDialect) lockRows(tx *gorm.DB) *gorm.DB {
+	tx = tx.Clauses(clause.Locking{Strength: "UPDATE", Options: "/*!80001 NOWAIT */"})
+	tx.Statement.Clauses["SELECT"] = clause.Clause{
+		BeforeExpression: clause.Expr{SQL: "/*M!100300 SET STATEMENT innodb_lock_wait_timeout = 0 FOR */"},
+	}
+	return tx
+}
+
+// keyIndexes has the names that Nacos gives to the unique indexes of its tables.
+var keyIndexes = map[string]string{
+	"config_info":      "uk_configinfo_datagrouptenant",
+	"config_info_gray": "uk_configinfogray_datagrouptenantgray",
+	"config_info_beta": "uk_configinfobeta_datagrouptenant",
+	"config_info_tag":  "uk_configinfotag_datagrouptenanttag",
+}
+
+// useKeyIndex names the index, because InnoDB locks each row that it examines, and would scan a small table or namespace.
+func (m *mysqlDialect) useKeyIndex(query *gorm.DB, table string) *gorm.DB {
+	query = query.Table(table)
+	if index := keyIndexes[table]; m.indexes[[2]string{table, index}] {
+		query.Statement.Clauses["FROM"] = clause.Clause{AfterExpression: clause.Expr{SQL: "FORCE INDEX (" + index + ")"}}
+	}
+	return query
+}
+
+// disableLockWaits sets the lowest timeout, which is one second in MySQL and zero in MariaDB.
+func (m *mysqlDialect) disableLockWaits() (disable, restore string) {
+	const set = "SET SESSION innodb_lock_wait_timeout = "
+	return set + "1 /*M!100300 - 1 */", set + strconv.Itoa(m.opts.lockWaitSeconds())
+}
+
+// lockWaitSeconds is the usual innodb_lock_wait_timeout. The server stops waiting for a lock before the caller's deadline.
+func (o Options) lockWaitSeconds() int { return max(1, int(o.WriteTimeout/(2*time.Second))) }
+
 func (*mysqlDialect) survive(_ *transaction, write func() error) error { return write() }
 
 // configureSession sets the driver options that Nacre relies on, whatever the DSN says.
@@ -165,8 +202,7 @@ func (o Options) sessionSettings(has map[string]string) []string {
 	set := "SET SESSION autocommit = 1, completion_type = 0, sql_safe_updates = 0, sql_big_selects = 1, sql_select_limit = 18446744073709551615" +
 		// Strict mode: data that doesn't fit is an error and never truncated.
 		", sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION'" +
-		// The server stops waiting for a lock before the caller's deadline.
-		fmt.Sprintf(", innodb_lock_wait_timeout = %d", max(1, int(o.WriteTimeout/(2*time.Second)))) +
+		fmt.Sprintf(", innodb_lock_wait_timeout = %d", o.lockWaitSeconds()) +
 		// A node that is disconnected or paused during a transaction keeps the row of nacre_revision locked.
 		// This blocks all other nodes until the server closes the connection.
 		fmt.Sprintf(", wait_timeout = %d", int(silentTime/time.Second))

@@ -34,6 +34,8 @@ const (
 	unknownError = 1105
 	// commitError is the number of InnoDB errors during COMMIT. The message contains InnoDB's own number.
 	commitError = 1180
+	// lockWaitTimeout and lockNoWait are the errors of a statement that gave up on a lock.
+	lockWaitTimeout, lockNoWait = 1205, 3572
 )
 
 // errReadOnly is the error with which Nacre itself refuses to write to a MySQL server that has read_only on, which is
@@ -57,6 +59,8 @@ func mysqlErrorOf(err error) *serverError {
 	}
 	found := &serverError{cause: causesByNumber[e.Number], code: strconv.Itoa(int(e.Number)), message: e.Message, fix: fix}
 	switch {
+	case e.Number == lockWaitTimeout, e.Number == lockNoWait:
+		found.isRowLock = true // a write waits for a locked table until its own deadline
 	case e.Number == unknownError && strings.Contains(e.Message, "max_allowed_packet"):
 		// The driver sends values larger than one packet as prepared statement parameters. This value is too long
 		// even for that.

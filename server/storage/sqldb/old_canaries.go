@@ -70,7 +70,7 @@ func (m *DB) oldRows(query *gorm.DB) (map[grayKey]oldRow, error) {
 	for i := range m.old {
 		o := &m.old[i]
 		var rows []oldRow
-		err := query.Table(o.table).Where("NOT (" + incompleteKey + ")").Order("id").
+		err := m.dialect.useKeyIndex(query.Table(o.table), o.table).Where("NOT (" + incompleteKey + ")").Order("id").
 			Select("id, data_id, group_id, tenant_id, " + o.name + " AS gray_name, " + o.exprColumn + " AS expr, CRC32(content) AS content_sum, " +
 				"CONCAT_WS(' ', id, CRC32(content), CRC32(" + o.exprColumn + "), gmt_modified + 0) AS digest").Find(&rows).Error
 		if causeOf(err) == causeMissing {

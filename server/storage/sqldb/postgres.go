@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	gormpg "gorm.io/driver/postgres"
 	"gorm.io/gorm"
+	"gorm.io/gorm/clause"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -238,6 +239,16 @@ func (m *postgresDialect) begin(kind transactionKind) []string {
 // entry of the change log.
 func (*postgresDialect) lockCounter(tx *gorm.DB) (string, error) {
 	return "", tx.Exec("SELECT FROM nacre_revision WHERE id = 1 FOR UPDATE").Error
+}
+
+func (*postgresDialect) lockRows(tx *gorm.DB) *gorm.DB {
+	return tx.Clauses(clause.Locking{Strength: "UPDATE", Options: "NOWAIT"})
+}
+
+func (*postgresDialect) useKeyIndex(query *gorm.DB, _ string) *gorm.DB { return query }
+
+func (*postgresDialect) disableLockWaits() (disable, restore string) {
+	return "SET LOCAL lock_timeout = '5ms'", "" // 0 would mean no limit
 }
 
 func (*postgresDialect) survive(t *transaction, write func() error) error {

@@ -29,6 +29,9 @@ var causesByState = map[string]cause{
 // invalidCharacter is the SQLSTATE of a text that isn't UTF-8, or has a NUL.
 const invalidCharacter = "22021"
 
+// lockNotAvailable is the SQLSTATE of NOWAIT and lock_timeout.
+const lockNotAvailable = "55P03"
+
 func postgresErrorOf(err error) *serverError {
 	e, ok := errors.AsType[*pgconn.PgError](err)
 	if !ok {
@@ -39,6 +42,11 @@ func postgresErrorOf(err error) *serverError {
 	// PgBouncer reports its connection limit with this code and message.
 	if e.Code == "08P01" && strings.Contains(e.Message, "no more connections allowed") {
 		found.cause = causeCrowded
+	}
+	if e.Code == lockNotAvailable {
+		// NOWAIT applies only to rows. A timeout has a context, such as "while updating tuple", unless a table is locked.
+		isTimeout := e.Routine == "ProcessInterrupts"
+		found.isRowLock = !isTimeout || e.Where != ""
 	}
 	if e.Code == invalidCharacter {
 		found.fix = "PostgreSQL stores only UTF-8 text without NUL characters"

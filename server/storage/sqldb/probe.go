@@ -7,7 +7,7 @@ import "context"
 // another table doesn't make the test fail.
 func (m *DB) Probe(ctx context.Context) error {
 	err := m.exclusively(ctx, func(ctx context.Context) error {
-		_, err := m.try(ctx, (*transaction).probe)
+		_, err := m.try(ctx, m.rowLockTimeout(), (*transaction).probe)
 		return err
 	})
 	return m.refusedWrites(err)

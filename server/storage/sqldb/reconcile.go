@@ -33,6 +33,7 @@ type Held struct {
 // apply the changes in the same order. The replaced version of a configuration is kept. Reconcile returns the
 // number of rows found, or an Unavailable fault if the database can't be used.
 //
+// A deletion without a history entry takes two calls, between which the caller must pause; see missing_rows.go.
 // Several nodes may run Reconcile at once: the change log tells each node what another one has already recorded.
 func (m *DB) Reconcile(ctx context.Context, have Held) (found int, err error) {
 	found, err = m.reconcile(ctx, have)
@@ -40,6 +41,7 @@ func (m *DB) Reconcile(ctx context.Context, have Held) (found int, err error) {
 }
 
 func (m *DB) reconcile(ctx context.Context, have Held) (found int, err error) {
+	previous := m.missing.Swap(nil)
 	if _, err := m.Place(ctx); err != nil {
 		return 0, err // for example, the DSN now leads to another database
 	}
@@ -67,17 +69,36 @@ func (m *DB) reconcile(ctx context.Context, have Held) (found int, err error) {
 	if err := m.suspectOldCanaries(db, have, suspects); err != nil {
 		return 0, err
 	}
+	d := &deletions{postponed: missingRows{}}
+	if found, err = m.adoptAll(ctx, have, since, suspects, d); err != nil {
+		return found, err
+	}
+	if previous != nil && d.confirm(*previous) {
+		n, err := m.adoptAll(ctx, have, since, previous.configs(), d)
+		if found += n; err != nil {
+			return found, err
+		}
+	}
+	m.missing.Store(&d.postponed)
+	return found, nil
+}
+
+// adoptAll records the changes of some configurations, and of all namespaces, users and permissions.
+func (m *DB) adoptAll(ctx context.Context, have Held, since uint64, suspects map[config.Key]struct{}, d *deletions) (found int, err error) {
 	authors := authorsOf(have, suspects)
 	for part := range slices.Chunk(sortedKeys(suspects), adoptAtOnce) {
 		n, err := m.adopt(ctx, func(t *transaction) error {
-			t.authors = authors
+			t.authors, t.deletions = authors, d
 			return t.compareConfigs(have, since, part)
 		})
 		if found += n; err != nil {
 			return found, err
 		}
 	}
-	n, err := m.adopt(ctx, func(t *transaction) error { return t.compareOthers(have, since) })
+	n, err := m.adopt(ctx, func(t *transaction) error {
+		t.deletions = d
+		return t.compareOthers(have, since)
+	})
 	return found + n, err
 }
 
@@ -107,7 +128,7 @@ func (m *DB) adopt(ctx context.Context, compare func(*transaction) error) (int, 
 		return t.logChanges(m.opts.Node)
 	}
 	err = m.exclusively(ctx, func(ctx context.Context) error {
-		_, err := m.try(ctx, record)
+		_, err := m.try(ctx, m.rowLockTimeout(), record)
 		return err
 	})
 	if err != nil {
@@ -191,9 +212,26 @@ func compareRows[T any](t *transaction, table *storage.Table[T], changed map[sto
 		}
 	}
 	for k, c := range differ {
-		if _, late := changed[k]; !late {
-			t.changes = append(t.changes, c)
-			t.external++
+		if _, late := changed[k]; late {
+			continue
 		}
+		_, after, _ := table.Rows(c)
+		if after == nil && t.deletions.postpone(k, config.Key{}) {
+			continue
+		}
+		if removesRole(c) && t.deletions.postpone(storage.LogKey{"roles", k[1]}, config.Key{}) {
+			continue
+		}
+		t.changes = append(t.changes, c)
+		t.external++
 	}
+}
+
+// removesRole reports whether a user loses a role by a change, which means that a row of the table roles is missing.
+func removesRole(c journal.Change) bool {
+	u, ok := c.(auth.UserChange)
+	if !ok || u.Before == nil || u.After == nil {
+		return false
+	}
+	return slices.ContainsFunc(u.Before.Roles, func(role string) bool { return !slices.Contains(u.After.Roles, role) })
 }

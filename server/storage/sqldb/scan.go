@@ -234,6 +234,9 @@ func (t *scannedTable) rows(db *gorm.DB, have Held, buckets []int64, hidden map[
 	memory := make(map[int64]known)
 	t.each(have, func(id int64, digest uint64, k config.Key) {
 		if _, in := slices.BinarySearch(buckets, id/idsInBucket); in {
+			if other, ok := memory[id]; ok && other.key != k {
+				suspects[other.key] = struct{}{} // a renamed row has both names until the old one's deletion is recorded
+			}
 			memory[id] = known{digestSum{id, memory[id].Total, memory[id].Digest}.plus(digest), k}
 		}
 	})

@@ -75,6 +75,16 @@ func (s *sharedDB) scan(want int) {
 	}
 }
 
+// change executes a statement, and expects one external change. A deletion takes two scans.
+func (s *sharedDB) change(statement string) {
+	s.t.Helper()
+	s.exec(statement)
+	if strings.HasPrefix(statement, "DELETE") {
+		reconcile(s.t, s.db, s.held, 0)
+	}
+	s.scan(1)
+}
+
 // has compares the values of an SQL expression, joined by commas.
 func (s *sharedDB) has(expression, from, want string) {
 	s.t.Helper()
@@ -142,10 +152,12 @@ func TestRenameBySQLIsNotCreditedToPreviousAuthor(t *testing.T) {
 	t.Parallel()
 	s := shareDB(t)
 	s.exec("UPDATE config_info SET data_id = 'b'")
-	s.scan(2)
+	reconcile(t, s.db, s.held, 1)
+	s.scan(1)
 	s.has("src_user", "config_info", "(database)")
 	s.exec("UPDATE config_info SET data_id = 'c', src_user = 'dba'")
-	s.scan(2)
+	reconcile(t, s.db, s.held, 1)
+	s.scan(1)
 	s.has(historyLine, "his_config_info WHERE op_type = 'I'", "I first (database),I first dba")
 }
 
@@ -156,8 +168,7 @@ func TestExternalChangesGetOneHistoryRow(t *testing.T) {
 		publishAtNacos, "UPDATE config_info SET content = 'first'", "UPDATE config_info SET content = 'named', src_user = 'dba'",
 		"DELETE FROM config_info", insertConfig("a", "", "again", "2021-01-01 00:00:00", "1.4"),
 	} {
-		s.exec(statement)
-		s.scan(1)
+		s.change(statement)
 	}
 	s.has(historyLine, "his_config_info", "U first nacos,U theirs (database),U first dba,D named (database),I again old")
 	list, err := s.Versions.List(t.Context(), public("a"), 0, 10)
@@ -227,8 +238,7 @@ func TestBetasAreSharedWithOldTables(t *testing.T) {
 	for _, step := range [][2]string{
 		{"UPDATE config_info_beta SET content = 'fixed'", "fixed"}, {"DELETE FROM config_info_beta", "first"}, {insertBeta, "beta"},
 	} {
-		s.exec(step[0])
-		s.scan(1)
+		s.change(step[0])
 		if s.Item(public("a")).MD5For(canary.Client{IP: "127.0.0.9"}) != digest(step[1]) {
 			t.Errorf("after %s, the client doesn't get %q", step[0], step[1])
 		}

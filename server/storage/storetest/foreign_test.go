@@ -85,7 +85,9 @@ func TestReconcileDetectsExternalChanges(t *testing.T) {
 				"INSERT INTO roles VALUES ('carol', 'ROLE_ADMIN')",
 				"INSERT INTO permissions VALUES ('reader', ':g:config/*', 'r')", "DELETE FROM permissions WHERE resource = 'bye:*:*'", "UPDATE permissions SET action = 'rw' WHERE role = 'writer'")
 			const configs, grays, spaces, users, permissions = 8, 3, 3, 2, 4 // a rename counts twice
-			reconcile(t, m, have, configs+grays+spaces+users+permissions)
+			const deletions = 6
+			reconcile(t, m, have, configs+grays+spaces+users+permissions-deletions)
+			reconcile(t, m, have, deletions)
 			// The changes aren't reported again, even though memory hasn't applied them yet.
 			reconcile(t, m, have, 0)
 			reconcile(t, m, loadState(t, m), 0)

@@ -2,10 +2,8 @@ package storetest
 
 import (
 	"database/sql"
-	"errors"
 	"fmt"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -319,14 +317,14 @@ func TestCommitTimesOutOnExternalRowLock(t *testing.T) {
 func TestCompareAndSetSeesConcurrentExternalInsert(t *testing.T) {
 	t.Parallel()
 	dsn := mariadbtest.Shared(t).Database(t)
-	m := open(t, dsn, sqldb.Options{})
-	db := openSQL(t, dsn)
-	other, err := db.Begin()
+	retried := make(retryLog, 1)
+	m := open(t, dsn, sqldb.Options{Log: retried.logger()})
+	other, err := openSQL(t, dsn).Begin()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer other.Rollback()
-	// The row is uncommitted: the node's lookup doesn't see it, and its insert blocks on it.
+	// The row is uncommitted: the node can neither lock it nor insert its own.
 	if _, err := other.Exec(insertConfig("a", "public", "theirs", "2021-01-01 00:00:00", "")); err != nil {
 		t.Fatal(err)
 	}
@@ -340,16 +338,7 @@ func TestCompareAndSetSeesConcurrentExternalInsert(t *testing.T) {
 		}
 		got <- results[0].Outcome.(config.Outcome)
 	}()
-	// Unlike the status, information_schema.innodb_trx is not refreshed while it is polled.
-	waiting := regexp.MustCompile("TRX HAS BEEN WAITING.*\n.* of table `" + databaseOf.FindStringSubmatch(dsn)[1] + "`")
-	await.Until(t, func() error {
-		var status string
-		err := db.QueryRow("SHOW ENGINE INNODB STATUS").Scan(new(string), new(string), &status)
-		if err == nil && !waiting.MatchString(status) {
-			err = errors.New("no transaction waits for a lock")
-		}
-		return err
-	})
+	await.Receive(t, "a retry of the write", retried)
 	if err := other.Commit(); err != nil {
 		t.Fatal(err)
 	}

@@ -210,7 +210,7 @@ func (n *Node) open(ctx context.Context) error {
 	}
 	db, err := sqldb.Open(ctx, n.cfg.DSN, sqldb.Options{
 		Node: n.cfg.Node, Database: n.known, WriteTimeout: n.limit(commitTimeout), Committed: n.committed, Clock: n.cfg.Clock, Log: n.cfg.Log,
-		Held: n.cfg.Held, CurrentDSN: n.cfg.CurrentDSN,
+		Held: n.cfg.Held, CurrentDSN: n.cfg.CurrentDSN, SettleTime: n.cfg.ReconcileEvery,
 	})
 	if err != nil {
 		return err
@@ -315,6 +315,9 @@ func (n *Node) Commit(ctx context.Context, group []journal.Command) ([]journal.R
 	reached := uint64(0)
 	for _, r := range results {
 		reached = max(reached, r.Index)
+		if r.Index == 0 && sqldb.IsLockedRow(r.Outcome.Err()) {
+			n.noteWrites(func(w *writes, now time.Time) { w.refused.add(now, r.Outcome.Err()) })
+		}
 	}
 	n.mu.Lock()
 	n.state.Commits++
@@ -492,6 +495,7 @@ func (n *Node) reconcile(ctx context.Context) error {
 	for turn := 0; ; turn++ { // the first scan records what changed while no node was running
 		if n.Ready() == nil && (turn%elsewhereEvery == 0 || n.cfg.Duties()) {
 			n.scan(ctx)
+			tick.Reset(n.cfg.ReconcileEvery) // two scans without a pause would take a half-loaded table for complete
 		}
 		select {
 		case <-ctx.Done():

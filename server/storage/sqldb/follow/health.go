@@ -75,11 +75,14 @@ func (n *Node) updateStateLocked() {
 		n.state.Since = n.cfg.Clock.Now()
 	}
 	n.state.Why = why
-	if why != "" {
+	switch {
+	case why == "":
+		n.cfg.Log.Info("database available", "database", n.state.Name, "revision", n.position.Revision)
+	case n.health.refusal() != nil:
 		n.cfg.Log.Warn("database unavailable, serving reads from memory and refusing writes", "why", why)
-		return
+	default:
+		n.cfg.Log.Warn("database unavailable, serving reads from memory and still trying writes", "why", why)
 	}
-	n.cfg.Log.Info("database available", "database", n.state.Name, "revision", n.position.Revision)
 }
 
 func (n *Node) lastHealth() health {

@@ -70,6 +70,9 @@ func (w *writes) failed(now time.Time, group []journal.Command, err error) {
 		return
 	}
 	w.refused.add(now, err)
+	if sqldb.IsLockedRow(err) {
+		return // other configurations can still be published
+	}
 	if slices.ContainsFunc(group, func(cmd journal.Command) bool { return cmd.Kind == config.KindPublish }) {
 		w.publishes.add(now, err)
 	}

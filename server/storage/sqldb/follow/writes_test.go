@@ -3,17 +3,20 @@ package follow
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/storage/dbtest"
+	"github.com/nacre-server/nacre/server/storage/sqldb"
 )
 
 var errRefused = errors.New("refused")
@@ -167,5 +170,27 @@ func TestProbeAfterFailedPublishNeedsNoOtherTable(t *testing.T) {
 	err := dbtest.Open(t, dsn).QueryRowContext(t.Context(), "SELECT revision + instances FROM nacre_revision").Scan(&sum)
 	if err != nil || sum != 0 {
 		t.Errorf("the probes changed the counters by %d: %v", sum, err)
+	}
+}
+
+func TestLockedRowIsReportedButNoOutage(t *testing.T) {
+	t.Parallel()
+	dsn := dbtest.Shared(t).Database(t)
+	writer, _ := node(t, dsn)
+	mustPublish(t, writer, "before")
+	n, _ := hastyNode(t, dsn)
+	tx, err := dbtest.Open(t, dsn).BeginTx(t.Context(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer tx.Rollback()
+	if _, err := tx.ExecContext(t.Context(), "UPDATE config_info SET c_desc = 'by hand'"); err != nil {
+		t.Fatal(err)
+	}
+	await.True(t, "the node names the lock", func() bool {
+		return publish(t, n, "locked") != nil && strings.Contains(fmt.Sprint(n.RefusedWrite()), "locks a row")
+	})
+	if err := n.lastHealth().writes.publishes.err; sqldb.IsLockedRow(err) {
+		t.Errorf("the failure counts toward an outage: %v", err)
 	}
 }
