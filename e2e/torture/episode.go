@@ -124,7 +124,7 @@ func (e *episode) work(dir string, rec *history.Recorder, r *history.Run, rnd *r
 			return "", err
 		}
 	}
-	clients := load.Config{Keys: r.Keys, Services: r.Services, Writers: 10, Adders: 24, Listeners: 2 * e.nodes}
+	clients := load.Config{Keys: r.Keys, Services: r.Services, Writers: 10, Adders: 24, Listeners: 2 * e.nodes, Roamers: e.nodes - 1}
 	switch {
 	case e.safetyOnly:
 		clients.SafetyOnly, clients.Adders = true, 2*e.nodes

@@ -106,6 +106,7 @@ var safetyRules = []rule{
 	{"I3 monotonic reads", monotonic},
 	{"I3 read your writes", ownWrites},
 	{"I4 listener notifications", listeners},
+	{"I4 no step backwards", stepsBackwards},
 	{"I6 subscriber notifications", subscribers},
 	{"I7 all nodes converge", converged},
 	{"I8 complete history", completeHistory},

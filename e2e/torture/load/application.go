@@ -62,7 +62,11 @@ func (a *Application) readStrong(ctx context.Context, key string) (*history.Op, 
 
 // Get reads a content over HTTP, as a 1.x SDK does.
 func (a *Application) Get(ctx context.Context, key string) (string, error) {
-	r := a.api.do(ctx, http.MethodGet, "/nacos/v1/cs/configs", keyQuery(key), nil, "")
+	return a.api.get(ctx, key)
+}
+
+func (a *api) get(ctx context.Context, key string) (string, error) {
+	r := a.do(ctx, http.MethodGet, "/nacos/v1/cs/configs", keyQuery(key), nil, "")
 	switch {
 	case r.err != nil || r.status == http.StatusNotFound:
 		return "", r.err

@@ -236,17 +236,27 @@ func (a *api) poll(ctx context.Context, keys []string, values map[string]string)
 	return changed, nil
 }
 
+// poll sends one long poll, and reads the changed keys from the same process. A node that has restarted in between
+// doesn't know what the client has, and may return older values.
 func (c *client) poll(ctx context.Context, node int, values map[string]string) error {
+	n := c.w.lab.Node(node)
+	if n == nil {
+		return errors.New("the node was removed")
+	}
+	start := n.Starts()
 	changed, err := c.api(node).poll(ctx, c.watchedKeys(), values)
 	if err != nil {
 		return err
 	}
 	for _, key := range changed {
-		o := &history.Op{Kind: history.Local, Key: key}
-		if r := c.api(node).read(ctx, o); o.Outcome != history.OK {
-			return errors.Join(r.err, fmt.Errorf("%d %s", r.status, r.body))
+		value, err := c.api(node).get(ctx, key)
+		if err != nil {
+			return err
 		}
-		c.learn(node, key, o.Value, values)
+		if n.Starts() != start {
+			return errors.New("the node has restarted")
+		}
+		c.learn(node, key, value, values)
 	}
 	return nil
 }

@@ -27,6 +27,7 @@ type Config struct {
 	Writers    int // clients that read and change Keys
 	Adders     int // clients that publish their own configurations
 	Listeners  int // gRPC listeners; in addition, half as many clients use long polls
+	Roamers    int // gRPC listeners that keep moving between nodes; as many do so with long polls
 	Publishers int // gRPC clients with one instance each
 	Beaters    int // HTTP heartbeat clients with one instance each
 	Watchers   int // subscribers of all services
@@ -103,6 +104,12 @@ func Start(l *lab.Lab, rec *history.Recorder, cfg Config) *World {
 			c.home = i / 2
 			w.watching.Go(func() { c.runPoller(life) })
 		}
+	}
+	for i := range cfg.Roamers {
+		listener, poller := w.client(), w.client()
+		listener.home, poller.home = i, i
+		w.watching.Go(func() { listener.runRoamer(life, listener.visitWithGRPC) })
+		w.watching.Go(func() { poller.runRoamer(life, poller.visitWithPoll) })
 	}
 	for i := range cfg.Publishers {
 		c := w.client()
