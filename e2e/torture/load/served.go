@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"sync"
 
@@ -19,6 +20,31 @@ import (
 // them.
 func (w *World) CheckReads(ctx context.Context, node int) error {
 	return w.Insist(func() error { return w.checkReads(ctx, node) })
+}
+
+// CheckReadsOrRefusal is CheckReads for a node that alone has lost the database. That node may answer with 503
+// instead, if all other nodes serve reads.
+func (w *World) CheckReadsOrRefusal(ctx context.Context, node int) error {
+	return w.Insist(func() error {
+		err := w.checkReads(ctx, node)
+		if err == nil || !w.refusesReads(ctx, node) {
+			return err
+		}
+		var failed error
+		for _, other := range w.lab.IDs() {
+			if other != node {
+				failed = errors.Join(failed, w.checkReads(ctx, other))
+			}
+		}
+		return failed
+	})
+}
+
+func (w *World) refusesReads(ctx context.Context, node int) bool {
+	a := w.client().api(node)
+	defer a.client.CloseIdleConnections()
+	r := a.do(ctx, http.MethodGet, "/nacos/v1/cs/configs", keyQuery(w.cfg.Keys[0]), nil, "")
+	return r.status == http.StatusServiceUnavailable
 }
 
 func (w *World) checkReads(ctx context.Context, node int) error {

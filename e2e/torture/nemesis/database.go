@@ -61,7 +61,7 @@ func (n *Nemesis) databaseOutage(f *history.Fault, d time.Duration, reason strin
 	until := time.Now().Add(d)
 	var wrong error
 	for _, id := range ids {
-		wrong = errors.Join(wrong, n.withoutDatabase(id, reason))
+		wrong = errors.Join(wrong, n.withoutDatabase(id, reason, len(ids) < len(n.Lab.IDs())))
 	}
 	sleep(time.Until(until))
 	f.CutUntil = n.Rec.Now()
@@ -72,7 +72,8 @@ func (n *Nemesis) databaseOutage(f *history.Fault, d time.Duration, reason strin
 const reportTimeout = 5 * time.Second
 
 // withoutDatabase checks that a node without its database reports the given reason, and still answers reads.
-func (n *Nemesis) withoutDatabase(id int, reason string) error {
+// If other nodes have the database, it may leave the reads to them.
+func (n *Nemesis) withoutDatabase(id int, reason string, othersWork bool) error {
 	ctx, cancel := within(n.Limit(reportTimeout))
 	defer cancel()
 	for {
@@ -87,6 +88,9 @@ func (n *Nemesis) withoutDatabase(id int, reason string) error {
 	}
 	reads, done := within(n.Limit(2 * time.Second))
 	defer done()
+	if othersWork {
+		return n.World.CheckReadsOrRefusal(reads, id)
+	}
 	return n.World.CheckReads(reads, id)
 }
 
