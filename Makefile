@@ -15,7 +15,7 @@ endif
 late_gc := '-toolexec=env GOGC=off GOMEMLIMIT=768MiB'
 export GOFLAGS := -trimpath -gcflags=all=-dwarf=false $(no_inlining) $(late_gc) $(GOFLAGS)
 
-.PHONY: ci test-extended extended-timing extended-repeats extended-torture ci-torture ci-rehearsal check-generated compile-tests smoke vulncheck help quick generate build install uninstall dist release test-packages test-chart test-windows run demo pictures test test-system soak test-http2 lint e2e sdk rehearsal long-run torture bench bench-peers bench-console clean
+.PHONY: ci test-extended extended-timing extended-repeats extended-torture extended-sdk ci-torture ci-rehearsal check-generated compile-tests smoke vulncheck help quick generate build install uninstall dist release test-packages test-chart test-windows run demo pictures test test-system soak test-http2 lint e2e sdk rehearsal long-run torture bench bench-peers bench-console clean
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -104,11 +104,11 @@ ci: ## run everything that must pass before a merge
 	.ci/run
 
 test-extended: ## run what CI leaves out, on an idle machine and as root: limits on elapsed time, further databases, releases and seeds
-	$(MAKE) -k -j1 extended-timing extended-repeats extended-torture
-	@echo "passed: limits on elapsed time, repeats on further databases and with the race detector, upgrades from all releases, and all rules of torture"
+	$(MAKE) -k -j1 extended-timing extended-repeats extended-torture extended-sdk
+	@echo "passed: limits on elapsed time, repeats on further databases and with the race detector, upgrades from all releases, all rules of torture, and real SDKs in outages"
 
 # These targets fail if a program is missing, as on a hosted runner.
-extended-timing extended-repeats extended-torture: export CI := true
+extended-timing extended-repeats extended-torture extended-sdk: export CI := true
 
 extended-timing: build
 	scripts/setup.sh test test-system sdk
@@ -122,6 +122,10 @@ extended-repeats:
 
 extended-torture:
 	scripts/ci-torture.sh all
+
+extended-sdk: build
+	scripts/setup.sh sdk torture
+	scripts/sdk.sh outages
 
 check-generated: generate ## fail if committed generated code is out of date
 	scripts/check-generated.sh

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Checks bin/nacre with the SDKs that applications use, each in a process of its own with servers of its own.
-# Usage: sdk.sh [go|python|python-http|node|java|spring|spring-cloud|dubbo|legacy|ai|rollout ...]; without names all of them. SDK_AT_ONCE (4) run at a time, as they mostly wait.
+# Usage: sdk.sh [go|python|python-http|node|java|spring|spring-cloud|dubbo|legacy|ai|rollout|outages ...]; without names all except outages. SDK_AT_ONCE (4) run at a time, as they mostly wait.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 root=$PWD
@@ -22,7 +22,7 @@ names=("$@")
 failed=0
 for name in "${names[@]}"; do
 	case $name in
-	go | python | python-http | node | java | spring | spring-cloud | dubbo | legacy | ai | rollout) ;;
+	go | python | python-http | node | java | spring | spring-cloud | dubbo | legacy | ai | rollout | outages) ;;
 	*)
 		echo "there is no SDK test $name" >&2
 		exit 2
@@ -59,6 +59,13 @@ prepare() {
 			[[ " ${names[*]} " == *" $sdk "* ]] || prepare "$sdk" || return
 		done
 		;;
+	outages)
+		local sdk
+		for sdk in go python python-http java node; do
+			prepare "$sdk" || return
+		done
+		go build -ldflags=-w -o "$cache/torture" ./e2e/torture || return 2
+		;;
 	esac
 }
 
@@ -66,6 +73,14 @@ run() {
 	case $1 in
 	go) "$cache/go-check" ;;
 	rollout) "$cache/go-check" rollout ;;
+	outages)
+		local storage code=0
+		unset NACRE_ADMIN_PASSWORD NACRE_CLUSTER_KEY # torture configures its own nodes
+		for storage in sqlite mysql; do
+			"$cache/torture" --sdks --binary "$NACRE" --storage $storage || code=1
+		done
+		return $code
+		;;
 	python) "$cache/python/bin/python" e2e/sdk/python/grpc_sdk.py ;;
 	python-http) "$cache/python-http/bin/python" e2e/sdk/python/http_sdk.py ;;
 	ai) PYTHONPATH=e2e/sdk/python "$cache/ai/bin/python" e2e/sdk/ai/check.py ;;
@@ -119,7 +134,7 @@ finish() {
 : >"$cache/summary"
 declare -A pids
 for name in "${names[@]}"; do
-	[ "$name" != rollout ] || continue
+	[[ $name != rollout && $name != outages ]] || continue
 	while [ "$(jobs -rp | wc -l)" -ge "${SDK_AT_ONCE:-4}" ]; do sleep 0.5; done
 	job "$name" &
 	pids[$name]=$!
@@ -128,6 +143,8 @@ done
 finish go python python-http java
 [[ " ${names[*]} " != *" rollout "* ]] || job rollout || failed=1
 finish "${!pids[@]}"
+# It runs alone, because its SDKs keep their default timeouts.
+[[ " ${names[*]} " != *" outages "* ]] || job outages || failed=1
 echo
 cat "$cache/summary" "$root/.cache/sdk-skipped.txt"
 exit $failed

@@ -70,6 +70,7 @@ func run(noNamespaces string) int {
 	flag.StringVar(&o.machines, "machines", "", "run episodes with faults of whole machines instead: all, or comma-separated names")
 	flag.StringVar(&o.storage, "storage", "sqlite", "sqlite for a database per node, or mysql or postgres for a shared database with additional faults")
 	flag.BoolVar(&o.safetyOnly, "safety-only", false, "pace the load, and judge only the rules that also hold on a slow or busy machine")
+	withSDKs := flag.Bool("sdks", false, "run the episode with real SDKs instead; scripts/sdk.sh outages installs them")
 	list := flag.Bool("list", false, "list the faults, bugs and stored schedules")
 	flag.Parse()
 
@@ -125,6 +126,9 @@ func run(noNamespaces string) int {
 	o.out = filepath.Join(o.out, strconv.Itoa(os.Getpid()))
 	if err := os.MkdirAll(o.out, 0o755); err != nil {
 		return fail(err)
+	}
+	if *withSDKs {
+		return o.sdkEpisode(namespaces)
 	}
 	if o.machines != "" {
 		return o.machineEpisodes(namespaces)

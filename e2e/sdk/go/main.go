@@ -53,7 +53,7 @@ func poll(limit time.Duration, try func() error) error {
 }
 
 func main() {
-	commands := map[string]func([]string) error{"repeat": repeat, "rollout": checkRollouts, orderService: runOrderService}
+	commands := map[string]func([]string) error{"repeat": repeat, "rollout": checkRollouts, orderService: runOrderService, "outage-app": runOutageApp}
 	if len(os.Args) >= 2 && commands[os.Args[1]] != nil {
 		if err := commands[os.Args[1]](os.Args[2:]); err != nil {
 			fmt.Println("FAILED:", err)

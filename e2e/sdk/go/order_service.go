@@ -46,15 +46,11 @@ func runOrderService(args []string) error {
 	if cc.AppName, cc.NamespaceId, cc.DisableUseSnapShot = orderService, strings.Join(args[4:], ""), true; password != "" {
 		cc.Username, cc.Password = user, password
 	}
-	param := vo.NacosClientParam{ClientConfig: &cc}
-	for address := range strings.SplitSeq(args[0], ",") {
-		host, port, _ := strings.Cut(address, ":")
-		number, err := strconv.ParseUint(port, 10, 16)
-		if err != nil {
-			return err
-		}
-		param.ServerConfigs = append(param.ServerConfigs, constant.ServerConfig{IpAddr: host, Port: number})
+	servers, err := parseServers(args[0])
+	if err != nil {
+		return err
 	}
+	param := vo.NacosClientParam{ClientConfig: &cc, ServerConfigs: servers}
 	configs, err := clients.NewConfigClient(param)
 	if err != nil {
 		return err
@@ -87,4 +83,17 @@ func runOrderService(args []string) error {
 	}
 	_, err = io.Copy(io.Discard, os.Stdin)
 	return err
+}
+
+// parseServers parses a comma-separated list of host:port.
+func parseServers(list string) (servers []constant.ServerConfig, err error) {
+	for address := range strings.SplitSeq(list, ",") {
+		host, port, _ := strings.Cut(address, ":")
+		number, err := strconv.ParseUint(port, 10, 16)
+		if err != nil {
+			return nil, err
+		}
+		servers = append(servers, constant.ServerConfig{IpAddr: host, Port: number})
+	}
+	return servers, nil
 }

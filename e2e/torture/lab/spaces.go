@@ -298,6 +298,13 @@ func (n *Network) Harness() string {
 	return "10.78.0.254"
 }
 
+// AddClient gives this program a further address, from which a client can connect to the nodes. It needs namespaces,
+// and a number below 100.
+func (n *Network) AddClient(number int) (address string, err error) {
+	address = fmt.Sprint("10.78.0.", 100+number)
+	return address, ip("addr", "add", address+"/24", "dev", "control")
+}
+
 // Move changes the address at which other nodes reach the node.
 func (n *Network) Move(node int) error {
 	p := n.nodes[node]
