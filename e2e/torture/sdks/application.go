@@ -26,25 +26,28 @@ const (
 type sdk struct {
 	name    string
 	command []string
+	// ignoresRedirect is set if the SDK only moves to another node when its connection ends.
+	ignoresRedirect bool
 }
 
 var allSDKs = []sdk{
 	java("1.4.8"),
 	java("2.5.1"),
-	{"go", []string{".cache/sdk/go-check", "outage-app"}},
-	{"python-grpc", []string{".cache/sdk/python/bin/python", "e2e/sdk/python/outage_app.py", "grpc"}},
-	{"python-http", []string{".cache/sdk/python-http/bin/python", "e2e/sdk/python/outage_app.py", "http"}},
-	{"node", []string{"node", "e2e/sdk/node/outage_app.mjs"}},
+	{name: "go", command: []string{".cache/sdk/go-check", "outage-app"}, ignoresRedirect: true},
+	{name: "python-grpc", command: []string{".cache/sdk/python/bin/python", "e2e/sdk/python/outage_app.py", "grpc"}, ignoresRedirect: true},
+	{name: "python-http", command: []string{".cache/sdk/python-http/bin/python", "e2e/sdk/python/outage_app.py", "http"}},
+	{name: "node", command: []string{"node", "e2e/sdk/node/outage_app.mjs"}},
 }
 
 func java(version string) sdk {
 	dir := ".cache/sdk/java/" + version
-	return sdk{"java-" + version, []string{"java", "-Xmx96m", "-cp", dir + "/classes:" + dir + "/lib/*", "nacre.sdk.OutageApp"}}
+	return sdk{name: "java-" + version, command: []string{"java", "-Xmx96m", "-cp", dir + "/classes:" + dir + "/lib/*", "nacre.sdk.OutageApp"}}
 }
 
 // application is a running process with an SDK.
 type application struct {
 	name  string
+	sdk   sdk
 	proxy *proxy
 	cmd   *exec.Cmd
 	input io.Writer
@@ -82,7 +85,7 @@ func startApplication(s sdk, name, dir string, p *proxy) (*application, error) {
 	if err := cmd.Start(); err != nil {
 		return nil, errors.Join(err, log.Close())
 	}
-	a := &application{name: name, proxy: p, cmd: cmd, input: input, ended: make(chan struct{}), reported: map[string]string{}}
+	a := &application{name: name, sdk: s, proxy: p, cmd: cmd, input: input, ended: make(chan struct{}), reported: map[string]string{}}
 	go func() {
 		defer close(a.ended)
 		defer log.Close()
