@@ -163,6 +163,15 @@ func TestOnlyAnUnusedStandaloneServerJoins(t *testing.T) {
 	waitContent(t, c, "kept", "v")
 }
 
+func TestDoctorDoesNotBlameThePortOfStartingNode(t *testing.T) {
+	t.Parallel()
+	c := Cluster(t, 1)
+	succeed(t, c.Nodes[0].Stop())
+	c.size = 2
+	s := c.start(readyTimeout(time.Hour), With(func(s *settings.Settings) { s.HTTPAddr = ownHost() + ":18848" }))
+	wantCommand(t, s, 1, "doctor", "the server is starting", "warning +gRPC .* is open")
+}
+
 func TestDoctorNamesTheConsolePort(t *testing.T) {
 	t.Parallel()
 	s := Start(t, With(func(s *settings.Settings) { s.ConsoleAddr = "127.0.0.1:0" }))

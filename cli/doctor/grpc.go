@@ -24,7 +24,11 @@ func (e *checker) gRPC(host string, port int) {
 	if strings.HasPrefix(e.server.URL, "https:") {
 		secure = e.server.Transport.TLSClientConfig
 	}
-	if err := e.checkHTTP2(at, secure); err != nil {
+	switch err := e.checkHTTP2(at, secure); {
+	case err != nil && !isDialError(err) && e.hasProblem("ready"): // a starting server closes each connection
+		e.add(stateWarning, "gRPC", "%s is open, but accepted no client; check again when the server is ready", at)
+		return
+	case err != nil:
 		e.add(stateError, "gRPC", "SDK 2.x and 3.x clients connect to %s (server port + %d), which failed: %v. Open this port, or see Ports in docs/server.md", at, settings.GRPCOffset, err)
 		return
 	}
@@ -36,6 +40,11 @@ func (e *checker) gRPC(host string, port int) {
 	default:
 		e.add(stateOK, "gRPC", "reachable at %s, the default port of SDKs", at)
 	}
+}
+
+func isDialError(err error) bool {
+	failed, ok := errors.AsType[*net.OpError](err)
+	return ok && failed.Op == "dial"
 }
 
 // checkHTTP2 sends the HTTP/2 preface, over TLS unless secure is nil, and checks the response.
