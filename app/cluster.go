@@ -57,9 +57,10 @@ type clusterNode struct {
 	level        atomic.Int64 // journal level that all members have reached; see olderNodes
 	gossipAddr   string       // address to gossip on
 
-	isEmpty         func() bool // reports whether there are no configurations
-	databaseChecked atomic.Bool // see checkDatabase
-	joined          atomic.Bool // see shutOut
+	isEmpty         func() bool                 // reports whether there are no configurations
+	databaseChecked atomic.Bool                 // see checkDatabase
+	joined          atomic.Bool                 // see shutOut
+	rejection       atomic.Pointer[fault.Error] // the last one by a listed member; see whyShutOut
 	rivals          rivals
 	established     bool // the node was ready with the same version and settings before it started
 }

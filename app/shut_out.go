@@ -1,6 +1,8 @@
 package app
 
 import (
+	"slices"
+
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/cluster/link"
@@ -23,35 +25,46 @@ func (n *clusterNode) shutOut() error {
 	default:
 		return errNotContacted
 	}
-	if f := whyShutOut(n.members.All(), n.members.Unresolved(), onDatabase); f != nil {
+	members := n.members.All()
+	if f := rejectionBy(members, onDatabase); f != nil {
+		n.rejection.Store(f)
+	}
+	if f := whyShutOut(members, n.members.Unresolved(), n.rejection.Load(), onDatabase); f != nil {
 		return f.WithCode(backup.CodeShutOut)
 	}
+	n.rejection.Store(nil)
 	if onDatabase { // there is no group to join
 		n.joined.Store(true)
 	}
 	return nil
 }
 
-// whyShutOut returns why a node can't join these members, or nil. `unresolved` is the result of Members.Unresolved.
-func whyShutOut(members []cluster.Member, unresolved string, onDatabase bool) *fault.Error {
-	var rejection *fault.Error
-	hasPeer := false
+// rejectionBy returns a fault if a listed member rejects this node.
+func rejectionBy(members []cluster.Member, onDatabase bool) *fault.Error {
 	for _, m := range members {
-		switch {
-		case m.Self || m.State == cluster.Down:
-		case m.State != cluster.Isolation:
-			hasPeer = true
 		// Nacos may share a database and its member list during a takeover, and checkDatabase deals with other databases.
-		case m.Listed && (!onDatabase || m.Refusal == link.CodeOtherKey):
-			rejection = fault.New(fault.Unavailable, "this node has not joined its cluster, because the listed member %s rejects it (%s); "+
-				"correct the cluster key, the member list or the data folder", m.Addr(), m.Reason)
+		counts := !onDatabase || m.Refusal == link.CodeOtherKey
+		if m.Listed && m.State == cluster.Isolation && counts {
+			return fault.New(fault.Unavailable, "this node has not joined its cluster, because the listed member %s rejects it (%s); "+
+				"correct the cluster key, the member list or the data folder, and restart", m.Addr(), m.Reason)
 		}
 	}
+	return nil
+}
+
+// whyShutOut returns why a node can't join these members, or nil. `unresolved` is the result of Members.Unresolved.
+// The last rejection counts until a member accepts the node, because a member that falls silent hasn't changed its answer.
+func whyShutOut(members []cluster.Member, unresolved string, lastRejection *fault.Error, onDatabase bool) *fault.Error {
+	hasPeer := slices.ContainsFunc(members, func(m cluster.Member) bool {
+		return !m.Self && m.State != cluster.Down && m.State != cluster.Isolation
+	})
 	switch {
 	case hasPeer && onDatabase:
 		return nil
-	case !hasPeer && unresolved != "":
+	case hasPeer: // both may be left over from a former cluster
+		return rejectionBy(members, onDatabase)
+	case unresolved != "":
 		return fault.New(fault.Unavailable, "this node has not joined its cluster, because no name in its member list resolves (%s); check DNS", unresolved)
 	}
-	return rejection
+	return lastRejection
 }

@@ -28,7 +28,7 @@ func TestOnlyNodeThatCannotJoinIsShutOut(t *testing.T) {
 		"no DNS, a remembered peer": {[]cluster.Member{down, peer}, "nodes", false, false},
 	} {
 		for onDatabase, want := range map[bool]bool{false: c.embedded, true: c.database} {
-			if f := whyShutOut(c.members, c.unresolved, onDatabase); (f != nil) != want {
+			if f := whyShutOut(c.members, c.unresolved, rejectionBy(c.members, onDatabase), onDatabase); (f != nil) != want {
 				t.Errorf("%s, on a database %t: %v", name, onDatabase, f)
 			}
 		}

@@ -6,12 +6,14 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
@@ -94,6 +96,16 @@ func restartWithChangedKey(t *testing.T, c *Nodes) {
 	wantStatus(t, s, http.StatusServiceUnavailable, "rejects it", "/readyz", "/readyz?for=reads", readsOfA[0], pathOfInstances)
 	wantOutput(t, s, 0, "", "backup", "--stale", filepath.Join(t.TempDir(), "rescue.nacre"))
 	wantStatus(t, c.Nodes[0], http.StatusOK, "", "/readyz")
+
+	for _, other := range c.Nodes {
+		if other != s {
+			succeed(t, other.Stop())
+		}
+	}
+	await.True(t, "the other members are silent", func() bool {
+		return !slices.ContainsFunc(s.Members().All(), func(m cluster.Member) bool { return m.State == cluster.Isolation })
+	})
+	wantStatus(t, s, http.StatusServiceUnavailable, "rejects it", "/readyz?for=reads", pathOfInstances)
 }
 
 // The node's log is right, so only the checksums show that its database is that of another server.

@@ -73,7 +73,7 @@ func (c candidate) member() Member {
 
 // seek contacts all listed and previously seen members that are not alive.
 func (m *Members) seek(ctx context.Context) {
-	m.updateCandidates(ctx)
+	unresolved := m.updateCandidates(ctx)
 	m.mu.Lock()
 	list := slices.Clone(m.list)
 	list = append(list, m.missingMembers()...)
@@ -97,13 +97,15 @@ func (m *Members) seek(ctx context.Context) {
 	}
 	all.Wait()
 	m.decided.Store(!timedOut.Load())
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.unresolved = strings.Join(unresolved, ", ") // only now, when the members behind new addresses have answered
 }
 
 // updateCandidates updates the candidates from the member list. A host name with several addresses becomes
-// several candidates.
-func (m *Members) updateCandidates(ctx context.Context) {
+// several candidates. If no entry has an address, it returns their host names.
+func (m *Members) updateCandidates(ctx context.Context) (unresolved []string) {
 	var entries []Entry
-	var unresolved []string
 	for _, e := range m.cfg.Lookup.Entries() {
 		if net.ParseIP(e.Host) == nil {
 			limit, cancel := context.WithTimeout(ctx, identifyTimeout)
@@ -121,8 +123,11 @@ func (m *Members) updateCandidates(ctx context.Context) {
 		}
 		entries = append(entries, e)
 	}
+	if len(unresolved) < len(entries) {
+		unresolved = nil
+	}
 	if ctx.Err() != nil {
-		return
+		return unresolved
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -135,10 +140,7 @@ func (m *Members) updateCandidates(ctx context.Context) {
 		fresh = append(fresh, c)
 	}
 	m.list = fresh
-	m.unresolved = ""
-	if len(unresolved) == len(entries) {
-		m.unresolved = strings.Join(unresolved, ", ")
-	}
+	return unresolved
 }
 
 // Unresolved returns the listed host names if the list has only names, and none of them resolves. Otherwise, it returns "".
