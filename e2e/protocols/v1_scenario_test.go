@@ -40,6 +40,7 @@ func get(name, path, want string) scenario {
 	return scenario{Name: name, Method: "GET", Path: configs + path, Want: want}
 }
 
+//nacre:test nopostgres // PostgreSQL can't store a NUL character
 func TestReading(t *testing.T) {
 	t.Parallel()
 	s := start(t, nil)
