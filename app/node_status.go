@@ -40,6 +40,7 @@ func (s nodeStatus) node() clusterquery.Node {
 	if err := s.Ready(); err != nil {
 		n.NotReady = fault.TextOf(err)
 		n.ReadOnly = s.isReadOnly()
+		n.RefusesReads = s.refusesReads()
 	}
 	if db := s.backend.Database(); db != nil {
 		n.Database, n.DatabaseDown, n.DatabaseSinceMs = db.name, db.down, db.sinceMs

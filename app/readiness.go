@@ -90,6 +90,8 @@ func (s *Server) readyForReads() error { return s.verdict().ReadyForReads }
 // checkOpen returns the reason while this node serves no clients at all.
 func (s *Server) checkOpen() error { return s.readVerdict().Clients }
 
+func (s *Server) refusesReads() bool { return s.readVerdict().Reads != nil }
+
 // checkWrites returns the reason while this node doesn't even try to write.
 func (s *Server) checkWrites() error {
 	if s.readVerdict().State == serving.Current {

@@ -101,6 +101,7 @@ func (s *Server) buildServers() (err error) {
 		Port: s.port, GRPCPort: s.grpc.Addr().(*net.TCPAddr).Port, Ready: s.Ready, ClientIP: s.web.ClientIP, Draining: s.web.Draining(),
 	}
 	pages.ReadOnly = s.isReadOnly
+	pages.RefusesReads = s.refusesReads
 	pages.MinTimeout = s.opts.PageTimeout
 	if s.cluster != nil {
 		pages.Members = s.cluster.members.All
@@ -146,7 +147,7 @@ func (s *Server) buildServers() (err error) {
 
 // evictListeners disconnects the listeners of a node that refuses their reads. In an outage, they are better off staying.
 func (s *Server) evictListeners() {
-	if s.readVerdict().Reads != nil {
+	if s.refusesReads() {
 		s.rpc.CloseConfigClients()
 		s.web.Parker().Release()
 	}

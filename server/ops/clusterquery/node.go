@@ -27,6 +27,8 @@ type Node struct {
 	NotReady string `json:"notReady,omitempty"`
 	// ReadOnly means that it serves reads and discovery all the same.
 	ReadOnly bool `json:"readOnly,omitempty"`
+	// RefusesReads means that it serves no configurations. It overrides ReadOnly.
+	RefusesReads bool `json:"refusesReads,omitempty"`
 	// Stalls is how often an unstable node stalled in the last minute. It is 0 for a stable node.
 	Stalls int `json:"stalls,omitempty"`
 	// Leader is set if the node is the leader. LeaderID is the ID of the leader that the node knows, or "".

@@ -23,6 +23,8 @@ func headline(f *page.Format, c page.Condition) cluster.Headline {
 		up = i18n.Fill(w.OneNodeUp, f.Count(c.Members))
 	}
 	switch {
+	case c.RefusesReads:
+		return say(w.IsNotReady, asSentence(c.NotReady))
 	case c.Leaderless && c.Up < c.Quorum:
 		return say(w.HasNoQuorum, up, i18n.Fill(w.WritesNeed, f.Count(c.Quorum)), health.Text)
 	case c.Leaderless:

@@ -25,6 +25,9 @@ func TestHeadline(t *testing.T) {
 		"good The cluster is healthy. 2 of 2 nodes are up. Writes continue while one of them reaches the database.": {
 			Members: 2, Up: 2, Quorum: 1, Database: "db",
 		},
+		"bad This node is not ready. A member rejects it.": {
+			Members: 3, Up: 1, Quorum: 2, Leaderless: true, NotReady: "a member rejects it", ReadOnly: true, RefusesReads: true,
+		},
 		"bad This node is read-only. The disk is full. Discovery and reads still work. Data may be out of date.": {
 			Members: 1, Quorum: 1, NotReady: "the disk is full", ReadOnly: true,
 		},

@@ -17,6 +17,8 @@ type Condition struct {
 	NotReady string
 	// ReadOnly means that it serves reads and discovery all the same.
 	ReadOnly bool
+	// RefusesReads means that it serves no configurations. It overrides ReadOnly and Leaderless.
+	RefusesReads bool
 	// Members is the number of voting members, 1 for a standalone server. Up is the number of those that can
 	// store, vote and serve. Quorum is the number of members that writes need.
 	Members, Up, Quorum int
@@ -35,6 +37,9 @@ func (f *Format) Health(c Condition) cluster.Health {
 	h := cluster.Health{Kind: cluster.Degraded, State: w.Degraded, Separator: w.Separator}
 	members := i18n.Fill(w.MembersUp, f.Count(c.Up), f.Count(c.Members))
 	switch {
+	case c.RefusesReads:
+		h.Kind, h.State, h.Cause = cluster.Down, w.Down, c.NotReady
+		return h
 	case c.Leaderless && c.Up < c.Quorum:
 		h.Kind, h.State = cluster.Down, w.Down
 		h.Cause, h.Text = i18n.Fill(w.NoQuorum, members, f.Count(c.Quorum)), w.NoQuorumText
@@ -65,6 +70,7 @@ func (d *Deps) condition() Condition {
 	if err := d.Ready(); err != nil {
 		c.NotReady = fault.TextOf(err)
 		c.ReadOnly = d.ReadOnly()
+		c.RefusesReads = d.RefusesReads()
 	}
 	if !d.Ops.Nodes.Clustered() {
 		return c

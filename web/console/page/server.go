@@ -39,6 +39,8 @@ type Deps struct {
 	Ready func() error
 	// ReadOnly reports whether the server refuses writes, but serves reads and discovery.
 	ReadOnly func() bool
+	// RefusesReads reports whether the server serves no configurations.
+	RefusesReads func() bool
 	// SSO is the OpenID Connect provider, nil if SSO isn't configured.
 	SSO *sso.Provider
 	// ClientIP returns the IP address of a request's client.

@@ -66,6 +66,7 @@ func Health(r *page.Request, s *State) cluster.Health { return r.Health(Conditio
 func ConditionOf(r *page.Request, s *State) page.Condition {
 	c := page.Condition{NotReady: s.Here.NotReady, Members: len(s.Voters), Up: s.Up, Quorum: s.Needed, Database: s.Here.Database}
 	c.ReadOnly = s.Here.ReadOnly
+	c.RefusesReads = s.Here.RefusesReads
 	c.Leaderless = r.Ops.Nodes.Clustered() && c.Database == "" && s.Leader == nil && s.Here.LeaderID == ""
 	for _, f := range s.Findings {
 		if !f.External {

@@ -50,7 +50,7 @@ func member(r *page.Request, s *State, a *answer) cluster.Member {
 	case a.Err != nil:
 		m.State = components.State{Kind: cluster.Down, Text: w.Down}
 		m.SinceMs = s.unreachableSince(a.ID)
-	case n.ReadOnly && !joining:
+	case n.ReadOnly && !n.RefusesReads && !joining:
 		m.State.Text = w.RunningReadOnly
 		m.Reason = reason
 		m.SinceMs = history.RoseMs("outage")
