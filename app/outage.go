@@ -12,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/timeline"
+	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/ops/outage"
 )
 
@@ -51,9 +52,12 @@ func (s *Server) prepareForOutages() {
 	s.cluster.peers.Handle(methodHadLeader, s.handleHadLeader)
 }
 
-// isReadOnly reports whether this node serves clients, but refuses writes.
+// isReadOnly reports whether this node has its data, but refuses writes. That includes a node that can't join, so that
+// operators can sign in there.
 func (s *Server) isReadOnly() bool {
-	return !s.storageStatus().Writable && s.checkOpen() == nil
+	closed := s.checkOpen()
+	isUsable := closed == nil || fault.CodeOf(closed) == backup.CodeShutOut
+	return isUsable && !s.storageStatus().Writable
 }
 
 func (s *Server) storageStatus() outage.Status {
