@@ -86,8 +86,9 @@ func (f *Flash) encode() string {
 	return base64.RawURLEncoding.EncodeToString(b)
 }
 
-// Fits reports whether the message fits into a cookie. Browsers drop cookies larger than 4 KiB.
-func (f *Flash) Fits() bool { return len(f.encode()) < 3500 }
+// Fits reports whether the message fits into a cookie. By default, nginx answers 502 if the headers of a response
+// exceed 4 KiB together.
+func (f *Flash) Fits() bool { return len(f.encode()) < 2700 }
 
 // seal signs text with the session's secret. The signature proves that this server created the undo form,
 // because other servers on the same host can set cookies too.
