@@ -128,6 +128,9 @@ test("it is said that a server stands still, and that it is back", async ({ page
   const from = Date.now();
   await expect(page.locator("#connection")).toContainText("Connection to the server lost");
   measured("until it is said that the server stands still", Date.now() - from, 12_000);
+  await expect(page.locator("h1")).toHaveText("Status unknown.");
+  expect(await page.locator("main").innerText()).not.toMatch(/healthy/i);
   server.freeze(false);
   await expect(page.locator("#connection")).toContainText("Reconnected");
+  await expect(page.locator("h1")).toContainText("The server");
 });

@@ -302,25 +302,6 @@ test("the server is restarted while one types: a banner, then all goes on, and t
   await expect(text(page)).toContainText("typed: while away"); // the user is still signed in
 });
 
-test("a session that ends while one types costs nothing that was typed", async ({ browser, watch }) => {
-  watch.allow(/401/);
-  await server.publish("ended.yaml", "a: 1\n", { type: "yaml" });
-  await within(browser, watch, server, { storageState: await server.signIn() }, async (page) => {
-    await page.goto(configPath("ended.yaml", "edit"));
-    await text(page).click();
-    await page.keyboard.press("Control+End");
-    await page.keyboard.type("b: 2\n");
-    await expect(page.locator("[data-draft-state]")).toHaveText("Draft saved");
-    await page.context().clearCookies();
-    await page.keyboard.type("c: 3\n");
-    await page.getByRole("button", { name: "Review and publish" }).click();
-    await page.getByLabel("User name").fill(user);
-    await page.getByLabel("Password").fill(password);
-    await page.getByRole("button", { name: "Sign in" }).click();
-    await expect(page.locator("main")).toContainText("c: 3");
-  });
-});
-
 test("a slow line: pages come, a form is sent once, and says that it is busy", async ({ page }) => {
   await server.publish("slow.yaml", "a: 1\n", { type: "yaml" });
   const client = await page.context().newCDPSession(page);

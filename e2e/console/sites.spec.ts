@@ -4,7 +4,6 @@ import { createServer, type Server as Site } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { BrowserContext, Page } from "@playwright/test";
 import { expect, Server, testOn } from "./fixture.ts";
-import { password, user } from "./server.ts";
 
 const server = new Server();
 const test = testOn(server);
@@ -84,27 +83,4 @@ test.describe("a page of another site", () => {
     expect(opened).toBe("refused");
     await expect(page.frameLocator("iframe >> nth=0").locator("input[type=password]")).toHaveCount(0);
   });
-});
-
-test("what was typed goes along through the login when the session has ended", async ({ page, context, watch }) => {
-  watch.allow(/401/);
-  await page.goto("/console/config/new?ns=public");
-  await page.getByLabel("Data ID").fill("typed.txt");
-  await page.locator(".cm-content").click();
-  await page.keyboard.type("one\ntwo <b>");
-  const cookies = await context.cookies();
-  await context.clearCookies();
-  await context.addCookies(cookies.filter((c) => !c.name.includes("session")));
-  await page.getByRole("button", { name: "Review" }).click();
-  await expect(page.locator("main")).toContainText("your input is kept on this page");
-  await page.getByLabel("User name").fill(user);
-  await page.getByLabel("Password").fill(password);
-  await page.getByRole("button", { name: "Sign in" }).click();
-  await expect(page.getByRole("heading", { level: 1 })).toHaveText("Submit again?");
-  await expect(page.locator("main")).toContainText("two <b>");
-  await expect(page.locator("main dt")).toContainText(["Namespace", "Data ID"]);
-  await expect(page.locator("main")).not.toContainText(/base|draft/);
-  await page.getByRole("button", { name: "Review and publish", exact: true }).click();
-  await expect(page.getByRole("heading", { level: 1 })).toContainText("typed.txt");
-  await expect(page.locator(".diff")).toContainText("two <b>");
 });

@@ -7,7 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 )
 
-// Stash keeps a value for the caller's console session; see clusterquery.Nodes.Stash.
+// Stash keeps a value for a caller who is signed in to the console; see clusterquery.Nodes.Stash.
 func (o Drafts) Stash(ctx context.Context, c Caller, name string, value []byte, life time.Duration) error {
 	if c.user == nil || c.from.Session == "" {
 		return errLogin
@@ -16,7 +16,7 @@ func (o Drafts) Stash(ctx context.Context, c Caller, name string, value []byte, 
 	return nil
 }
 
-// Stashed returns a value that the same session has stashed, nil if there is none.
+// Stashed returns a value that the same user has stashed, nil if there is none.
 func (o Drafts) Stashed(ctx context.Context, c Caller, name string) ([]byte, error) {
 	if c.user == nil || c.from.Session == "" {
 		return nil, errLogin
@@ -25,5 +25,5 @@ func (o Drafts) Stashed(ctx context.Context, c Caller, name string) ([]byte, err
 }
 
 func stashKey(c Caller, name string) clusterquery.StashKey {
-	return clusterquery.StashKey{Owner: c.user.Name, Name: c.from.Session + "/" + name}
+	return clusterquery.StashKey{Owner: c.user.Name, Name: name}
 }

@@ -110,6 +110,9 @@ function isInUse(region: HTMLElement): boolean {
   return scrollY > 40 || selected || hovered || region.querySelector("details[open], :focus-visible") !== null;
 }
 
+/** Whether the WebSocket works. Many proxies don't pass it on. */
+let isListening = false;
+
 /** Calls `notify` for each message of the feed, and when it connects or closes. */
 function listen(address: string, notify: () => void, failures = 0): void {
   const url = new URL(address, location.href);
@@ -117,9 +120,11 @@ function listen(address: string, notify: () => void, failures = 0): void {
   const socket = new WebSocket(url);
   socket.addEventListener("message", (message) => {
     failures = 0;
+    isListening = true;
     if (!(message.data as string).startsWith('{"type":"at"')) notify();
   });
   socket.addEventListener("close", () => {
+    isListening = false;
     if (failures === 0) notify();
     setTimeout(() => listen(address, notify, failures + 1), Math.min(500 * 2 ** failures, 10_000) * (0.75 + Math.random() / 2));
   });
@@ -158,7 +163,8 @@ function follow(box: HTMLElement, region: HTMLElement): void {
 
   async function refresh(): Promise<void> {
     const now = performance.now();
-    const wait = lastEvent >= asked ? pace.busy : now - lastEvent < recent ? pace.recent : pace.quiet;
+    const isQuiet = isListening && now - lastEvent >= recent;
+    const wait = lastEvent >= asked ? pace.busy : isQuiet ? pace.quiet : pace.recent;
     if (busy || document.hidden || now < asked + wait || now < restUntil) return;
     const url = location.href;
     busy = true;

@@ -1,6 +1,7 @@
-// Shows a banner while the server doesn't respond, and a message when it responds again. The response
-// contains the reason if the server isn't ready.
-import { root, word } from "./page.ts";
+// Shows a banner while the server doesn't respond or the page's user isn't signed in, and a message when both are back.
+// The server's response contains the reason if it isn't ready.
+import { meta, root, word } from "./page.ts";
+import { adoptToken, ownOrigin, ownerOf } from "./token.ts";
 
 const every = 4_000;
 
@@ -21,37 +22,99 @@ function showCounts(counts: string): void {
   }
 }
 
-let lost = false;
+/** The names are those of the banner's texts. */
+type State = "back" | "offline" | "ended" | "otherUser";
 
-/** Asks the server, and updates the banners. */
-export async function serverResponds(timeoutMs: number): Promise<boolean> {
-  const standing = document.querySelector<HTMLElement>("#standing .banner");
-  const address = `${root}console/standing?${new URLSearchParams({ lang: document.documentElement.lang, scope: word("scope") })}`;
-  let answers = true;
-  try {
-    const answer = await fetch(address, { cache: "no-store", signal: AbortSignal.timeout(timeoutMs) });
-    answers = answer.ok;
-    showCounts(answer.headers.get("Nacre-Menu-Counts") ?? "");
-    if (answers && standing) tell(standing, await answer.text());
-  } catch {
-    answers = false;
-  }
-  const banner = document.getElementById("connection");
-  if (!banner || answers === !lost) return answers;
-  lost = !answers;
+let state: State = "back";
+/** The numbers of the newest question, and of the newest one whose answer is shown. */
+let asked = 0;
+let answered = 0;
+
+/** Reports whether the server has last responded with a session of this page's user. */
+export function isConnected(): boolean {
+  return state === "back";
+}
+
+/** Shows one of the body's texts in the banner, and returns the banner. */
+export function showBanner(name: string): HTMLElement {
+  const banner = document.getElementById("connection")!;
+  banner.dataset.shows = name;
+  banner.textContent = word(name);
   banner.hidden = false;
-  banner.classList.toggle("good", answers);
-  banner.textContent = word(answers ? "back" : "offline");
-  document.dispatchEvent(new CustomEvent(answers ? "nacre:back" : "nacre:lost"));
-  if (answers) setTimeout(() => (banner.hidden = !lost), 4_000);
-  return answers;
+  return banner;
+}
+
+/** Hides the banner if it shows this text. */
+export function hideBanner(name: string): void {
+  const banner = document.getElementById("connection")!;
+  if (banner.dataset.shows === name) banner.hidden = true;
+}
+
+function enter(next: State): void {
+  if (next === state) return;
+  state = next;
+  const banner = showBanner(state);
+  if (state === "ended") {
+    const link = { href: `${root}console/login`, target: "_blank", textContent: word("signIn") };
+    banner.append(" ", Object.assign(document.createElement("a"), link));
+  }
+  if (state === "otherUser") document.documentElement.classList.add("of-other-user");
+  if (state === "back") {
+    document.documentElement.classList.remove("of-other-user");
+    setTimeout(() => hideBanner("back"), 4_000);
+  }
+  document.dispatchEvent(new CustomEvent(isConnected() ? "nacre:back" : "nacre:lost"));
+}
+
+/** Asks for the server's state and the browser's session. Returns undefined if the server doesn't respond. */
+export async function askServer(timeoutMs: number): Promise<{ text: string; headers: Headers } | undefined> {
+  const address = `${root}console/standing?${new URLSearchParams({ lang: document.documentElement.lang, scope: word("scope") })}`;
+  try {
+    const answer = await fetch(address, { cache: "no-store", headers: ownOrigin, signal: AbortSignal.timeout(timeoutMs) });
+    return answer.ok ? { text: await answer.text(), headers: answer.headers } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function stateOf(token: string | null): State {
+  if (token === null) return state === "offline" ? "back" : state; // the node can't tell
+  if (token === "none") return "ended";
+  return ownerOf(token) === ownerOf(meta("csrf")) ? "back" : "otherUser";
+}
+
+/** Asks the server, updates the banners and the page's token, and returns isConnected(). */
+export async function checkConnection(timeoutMs = 3_000): Promise<boolean> {
+  const question = ++asked;
+  const answer = await askServer(timeoutMs);
+  // A late failure says nothing if a later question was answered.
+  if (question < answered && (!answer || state !== "offline")) return isConnected();
+  answered = Math.max(answered, question);
+  if (!answer) {
+    enter("offline");
+    return false;
+  }
+  const standing = document.querySelector<HTMLElement>("#standing .banner");
+  if (standing) tell(standing, answer.text);
+  showCounts(answer.headers.get("Nacre-Menu-Counts") ?? "");
+  const token = answer.headers.get("Nacre-Form-Token");
+  const next = stateOf(token);
+  if (token && next === "back") adoptToken(token);
+  enter(next);
+  return isConnected();
 }
 
 /** Checks regularly whether the server responds, while the page is visible. */
 export function watchConnection(): void {
   if (!document.body.classList.contains("app")) return;
-  const look = () => document.hidden || serverResponds(3_000);
+  const look = () => document.hidden || checkConnection();
   setInterval(look, every);
   addEventListener("online", look);
   document.addEventListener("visibilitychange", look);
+  document.addEventListener("nacre:posted", (event) => {
+    const answer = (event as CustomEvent<Response>).detail;
+    if (answer.status === 401 || answer.status === 403) void checkConnection();
+    // The server's own refusal is JSON.
+    if (answer.status === 413 && !answer.headers.get("Content-Type")?.includes("json")) showBanner("proxyLimit");
+  });
 }

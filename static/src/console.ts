@@ -1,6 +1,7 @@
 // The entry point of the console's scripts. Without scripts, users can still read pages and submit forms.
 import htmx from "htmx.org";
 import { watchAnnouncement } from "./announcement.ts";
+import { followBookmarks } from "./bookmarks.ts";
 import { watchConnection } from "./connection.ts";
 import { bindKeys } from "./keys.ts";
 import { bindPalette } from "./palette.ts";
@@ -8,14 +9,16 @@ import { bindConfirmations } from "./confirm.ts";
 import { enhance } from "./enhance.ts";
 import { bindEnvironments } from "./environments.ts";
 import { watchLive } from "./live.ts";
+import { bindLogin } from "./login.ts";
 import { watchOutcomes } from "./outcomes.ts";
 import { replayInput } from "./page.ts";
 import { bindReview } from "./review.ts";
 import { bindShortcuts } from "./shortcuts.ts";
 import { reportZone } from "./times.ts";
-import { sendWording } from "./wording.ts";
 
 reportZone();
+followBookmarks();
+bindLogin();
 bindReview();
 document.documentElement.classList.add("script");
 enhance(document);
@@ -24,7 +27,6 @@ bindKeys();
 bindEnvironments();
 bindPalette();
 bindShortcuts();
-sendWording();
 watchAnnouncement();
 watchConnection();
 watchLive();

@@ -1,5 +1,6 @@
 // Keeps what the server has no draft of: the text of a canary, or whatever was typed while the server was absent.
 import type { EditorView } from "@codemirror/view";
+import { isConnected } from "./connection.ts";
 import type { Drafts } from "./editor-draft.ts";
 import { type Fields, here, isReturning, keep, readFields, take, writeFields } from "./kept.ts";
 
@@ -21,7 +22,7 @@ export function keepUnsaved(form: HTMLFormElement, box: HTMLElement, view: Edito
   const draft = field("draft");
   addEventListener("pagehide", () => {
     if (!drafts.unsaved) return;
-    const state: Unsaved = { text: view.state.doc.toString(), fields: readFields(form), base: base.value, draft: draft.value, sent: drafts.leaving, failed: drafts.failing };
+    const state: Unsaved = { text: view.state.doc.toString(), fields: readFields(form), base: base.value, draft: draft.value, sent: drafts.leaving, failed: drafts.failing || !isConnected() };
     keep(here(), state);
   }, { signal });
 

@@ -1,16 +1,18 @@
 // Keeps typed text in the tab while its page is reloaded or left. Browsers write that storage to disk, and the text may
-// contain secrets, so it is encrypted with a key that only the pages of the current session have.
+// contain secrets, so it is encrypted with a key that only the pages of the same user have.
 // The browser's own ciphers need HTTPS and are asynchronous, which is too late for a page that is closing.
 import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { meta } from "./page.ts";
+import { inputKey, ownerOf } from "./token.ts";
 
 const prefix = "nacre-left ";
+const loginNote = "nacre-login";
 const nonceSize = 12;
 /** Browsers store about 5 million characters. */
 const most = 5 << 20;
 
 const bytesOf = (text: string) => Uint8Array.from(text, (c) => c.charCodeAt(0));
-const decode = (base64url: string) => bytesOf(atob(base64url.replaceAll("-", "+").replaceAll("_", "/")));
+const slotOf = (name: string) => `${prefix}${ownerOf(meta("csrf"))} ${name}`;
 
 function textOf(bytes: Uint8Array): string {
   let text = "";
@@ -18,57 +20,60 @@ function textOf(bytes: Uint8Array): string {
   return text;
 }
 
-/** Returns the session's CSRF secret without the mask of this page. */
-function sessionKey(): Uint8Array {
-  const masked = decode(meta("csrf").split(".")[0] ?? "");
-  const half = masked.length / 2;
-  return decode(textOf(masked.subarray(half).map((byte, i) => byte ^ masked[i]!)));
-}
-
 /** Stores a value, unless it is too large or the browser allows no storage. */
 export function keep(name: string, value: object): void {
   const data = new TextEncoder().encode(JSON.stringify(value));
   if (data.length > most || !meta("csrf")) return;
   const nonce = crypto.getRandomValues(new Uint8Array(nonceSize));
-  const sealed = chacha20poly1305(sessionKey(), nonce).encrypt(data);
+  const sealed = chacha20poly1305(inputKey(), nonce).encrypt(data);
   try {
-    sessionStorage.setItem(prefix + name, textOf(nonce) + textOf(sealed));
+    sessionStorage.setItem(slotOf(name), textOf(nonce) + textOf(sealed));
   } catch {
     // An editor has asked before it was left.
   }
 }
 
-/** Returns and deletes a value that this session has stored. */
+/** Returns and deletes a value that this user has stored. */
 export function take<T>(name: string): T | undefined {
   try {
-    const stored = bytesOf(sessionStorage.getItem(prefix + name) ?? "");
-    sessionStorage.removeItem(prefix + name);
-    const data = chacha20poly1305(sessionKey(), stored.subarray(0, nonceSize)).decrypt(stored.subarray(nonceSize));
+    const stored = bytesOf(sessionStorage.getItem(slotOf(name)) ?? "");
+    sessionStorage.removeItem(slotOf(name));
+    const data = chacha20poly1305(inputKey(), stored.subarray(0, nonceSize)).decrypt(stored.subarray(nonceSize));
     return JSON.parse(new TextDecoder().decode(data)) as T;
   } catch {
     return undefined;
   }
 }
 
-/** Deletes all values if nobody is signed in. */
-export function forgetAfterSignOut(): void {
-  if (meta("csrf")) return;
+let followsLogin = false;
+
+/** Deletes all values if the user has signed out in this tab, and notes whether a login has led to this page. */
+export function trackLogin(): void {
   try {
-    for (const name of Object.keys(sessionStorage)) if (name.startsWith(prefix)) sessionStorage.removeItem(name);
+    if (meta("csrf")) {
+      followsLogin = sessionStorage.getItem(loginNote) !== null;
+      sessionStorage.removeItem(loginNote);
+    } else if (new URLSearchParams(location.search).has("left")) {
+      for (const name of Object.keys(sessionStorage)) if (name.startsWith(prefix)) sessionStorage.removeItem(name);
+    } else {
+      sessionStorage.setItem(loginNote, "");
+    }
   } catch {
     // The browser allows no storage.
   }
 }
 
-/** Returns the address of the page, as a name for its values. */
+/** Returns the address of the page, as a name for its values. A login changes the order of the parameters. */
 export function here(): string {
-  return location.pathname + location.search;
+  const query = new URLSearchParams(location.search);
+  query.sort();
+  return `${location.pathname}?${query}`;
 }
 
-/** Reports whether the user came to this page with Back, Forward or reload. */
+/** Reports whether the user came to this page with Back, Forward or reload, or through a login. */
 export function isReturning(): boolean {
   const [visit] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
-  return visit?.type === "back_forward" || visit?.type === "reload";
+  return followsLogin || visit?.type === "back_forward" || visit?.type === "reload";
 }
 
 /** The values of a form's visible fields. */

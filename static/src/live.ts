@@ -1,4 +1,5 @@
 // Decides when htmx refreshes the parts of a page that show live data.
+import { checkConnection, hideBanner, isConnected, showBanner } from "./connection.ts";
 import { root, word } from "./page.ts";
 
 interface Detail {
@@ -14,6 +15,14 @@ function held(region: HTMLElement): boolean {
   return region.querySelector("input[name=row]:checked, details.sure[open]") !== null;
 }
 
+/** Takes back what the page says about health, until a refresh replaces it. */
+function withdrawClaims(): void {
+  document.documentElement.classList.add("outdated");
+  for (const headline of document.querySelectorAll("#now h1, #notices h1")) {
+    if (headline.textContent !== word("unknown")) headline.textContent = word("unknown");
+  }
+}
+
 const last = new WeakMap<Element, number>();
 
 /**
@@ -21,12 +30,15 @@ const last = new WeakMap<Element, number>();
  * stays.
  */
 export function watchLive(): void {
+  document.addEventListener("nacre:lost", withdrawClaims);
+  document.addEventListener("nacre:back", () => document.documentElement.classList.remove("outdated"));
   document.addEventListener("htmx:before:request", (event) => {
     const region = event.target;
     if (!(region instanceof HTMLElement) || !region.dataset.pace) return;
     const now = performance.now();
     const early = now - (last.get(region) ?? 0) < Number(region.dataset.pace) - 50;
-    if (document.hidden || early || held(region)) event.preventDefault();
+    const unseen = document.hidden || document.documentElement.classList.contains("of-other-user");
+    if (unseen || early || held(region)) event.preventDefault();
     else last.set(region, now);
   });
   document.addEventListener("htmx:before:swap", (event) => {
@@ -39,19 +51,20 @@ export function watchLive(): void {
     // An expanded row of the activity stays while the rest of the region is refreshed.
     const reading = region?.querySelector(".timeline:has(details[open])");
     if (reading) for (const task of tasks ?? []) task.fragment.querySelector(".timeline")?.replaceWith(reading.cloneNode(true));
-    const banner = document.getElementById("connection");
     if (tasks?.some((task) => task.fragment.childNodes.length > 0)) {
-      // The server's response is complete again, for example because the user has signed in again in another
-      // tab.
-      if (banner?.textContent === word("ended") || banner?.textContent === word("stale")) banner.hidden = true;
+      hideBanner("stale");
+      document.documentElement.classList.remove("outdated");
+      if (!isConnected()) void checkConnection();
       return;
     }
     event.preventDefault(); // an error, or the login page
-    if (!banner || !ctx.response) return;
-    const ended = new URL(ctx.response.raw.url).pathname === `${root}console/login`;
-    if (!ended && ctx.response.raw.ok) return;
-    banner.textContent = word(ended ? "ended" : "stale");
-    banner.classList.remove("good");
-    banner.hidden = false;
+    if (!ctx.response || !isConnected()) return;
+    const { url, ok, status } = ctx.response.raw;
+    if (status === 401 || new URL(url).pathname === `${root}console/login`) {
+      void checkConnection();
+    } else if (!ok) {
+      showBanner("stale");
+      withdrawClaims();
+    }
   });
 }

@@ -44,12 +44,14 @@ const encodedAtOnce = 1 << 18;
 /** Sends a POST request with this page's CSRF token. Throws if there is no response. */
 export async function post(url: string, fields: Record<string, string>, init: RequestInit = {}): Promise<Response> {
   const large = Object.values(fields).some((value) => value.length > encodedAtOnce);
-  return fetch(url, {
+  const answer = await fetch(url, {
     method: "POST",
     headers: { Accept: "application/json", "X-CSRF-Token": meta("csrf") },
     body: large ? await encodeInSteps(fields) : new URLSearchParams(fields),
     ...init,
   });
+  document.dispatchEvent(new CustomEvent("nacre:posted", { detail: answer }));
+  return answer;
 }
 
 /** Encodes a form in several tasks, so that the user can type while a draft of 10 MB is saved. */

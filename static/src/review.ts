@@ -1,13 +1,13 @@
 // The review, and what keeps the input of forms through Back, reload and an absent server.
-import { serverResponds } from "./connection.ts";
-import { type Fields, forgetAfterSignOut, here, isReturning, keep, readFields, take, writeFields } from "./kept.ts";
+import { checkConnection, isConnected } from "./connection.ts";
+import { type Fields, here, isReturning, keep, readFields, take, trackLogin, writeFields } from "./kept.ts";
 import { root } from "./page.ts";
 
 export function bindReview(): void {
-  forgetAfterSignOut();
+  trackLogin();
   replacePost();
   document.querySelectorAll<HTMLFormElement>("form[data-keep]").forEach(keepFields);
-  sendOnlyToRunningServer();
+  sendOnlyWhileConnected();
   const form = document.querySelector<HTMLFormElement>("form#review");
   if (!form) return;
   // Autofocus would scroll past the diff on a narrow screen.
@@ -66,21 +66,27 @@ function keepFields(form: HTMLFormElement, index: number): void {
   addEventListener("pagehide", () => keep(name, { fields: readFields(form), address: here(), sent }));
 }
 
-/** Holds a form back if the server doesn't respond, because the browser would replace the page with its error. */
-function sendOnlyToRunningServer(): void {
+/** Reports whether to ask the server before a form is sent: always for long texts, and otherwise if there is doubt. */
+function needsCheck(form: HTMLFormElement): boolean {
+  if (form.matches("[data-keep], #edit")) return true;
+  return !isConnected() && form.matches(':has(input[name=csrf]):not([action$="/logout"])');
+}
+
+/** Holds a form back without a server or a session, because the browser would replace the page with an error. */
+function sendOnlyWhileConnected(): void {
   let state: "idle" | "asking" | "sending" = "idle";
   document.addEventListener("submit", async (event) => {
     const { target: form, submitter } = event;
-    if (state === "sending" || !(form instanceof HTMLFormElement) || !form.matches("[data-keep], #edit")) return;
+    if (state === "sending" || !(form instanceof HTMLFormElement) || !needsCheck(form)) return;
     event.preventDefault();
     event.stopImmediatePropagation();
     if (state === "asking" || form.hasAttribute("aria-busy")) return;
     state = "asking";
     submitter?.setAttribute("aria-busy", "true");
     try {
-      const responds = await serverResponds(30_000);
+      const responds = await checkConnection(30_000);
       submitter?.removeAttribute("aria-busy");
-      if (!responds) return document.getElementById("connection")?.scrollIntoView({ block: "center" });
+      if (!responds) return form.closest("dialog")?.close(); // it would cover the banner
       if (submitter && !submitter.isConnected) return; // a refresh has removed the action
       state = "sending";
       form.requestSubmit(submitter);

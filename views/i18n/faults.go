@@ -6,6 +6,9 @@ type Faults struct {
 	NotFound, Denied, Conflict, Limited string
 	Invalid, Unavailable, Internal      string
 	Unconfirmed                         string
+	OtherHost                           string // origin, host
+	DownloadTitle, DownloadText         string
+	Download                            string
 	Forged, Expired                     string
 	PageMissing                         string
 	Home                                string
@@ -22,8 +25,13 @@ var englishFaults = Faults{
 	Unconfirmed: "The change was not confirmed and may have taken effect. Check before you try again.",
 	Internal:    "Internal server error. See the server log for details.",
 	Forged:      "The form has expired or came from another site. Nothing was changed. Reload the page and submit it again.",
-	Expired:     "Your session has expired.",
-	Home:        "Go to overview", PageMissing: "There is no page at this address.",
+	OtherHost: "The form came from %s, but the Host header names %s. Nothing was changed. " +
+		"If a proxy replaces that header, enable JavaScript, or add this line in nginx: proxy_set_header Host $http_host;",
+	DownloadTitle: "Download this file?",
+	DownloadText:  "A link on another site leads to a file with data of this server.",
+	Download:      "Download",
+	Expired:       "Your session has expired.",
+	Home:          "Go to overview", PageMissing: "There is no page at this address.",
 	Detail:           "Server response: %s",
 	NamespaceUnknown: "Namespace %s not found.", DidYouMean: "Did you mean %s?",
 	NamespaceShadows: "The ID %s exists only because clients use it. The namespace with this name has the ID %s.",
@@ -37,8 +45,13 @@ var chineseFaults = Faults{
 	Unconfirmed: "修改未得到确认，可能已经生效。请先检查，再重试。",
 	Internal:    "服务器内部错误，详情请查看服务器日志。",
 	Forged:      "表单已失效或来自其他站点，未做任何修改。请刷新页面后重新提交。",
-	Expired:     "会话已过期。",
-	Home:        "返回概览", PageMissing: "该地址没有对应的页面。",
+	OtherHost: "表单来自 %s，但 Host 请求头是 %s，未做任何修改。" +
+		"如果代理替换了该请求头，请启用 JavaScript，或在 nginx 中添加：proxy_set_header Host $http_host;",
+	DownloadTitle: "下载此文件？",
+	DownloadText:  "其他站点上的链接指向一个包含本服务器数据的文件。",
+	Download:      "下载",
+	Expired:       "会话已过期。",
+	Home:          "返回概览", PageMissing: "该地址没有对应的页面。",
 	Detail:           "服务器返回：%s",
 	NamespaceUnknown: "未找到命名空间 %s。", DidYouMean: "是否要找 %s？",
 	NamespaceShadows: "ID %s 仅因客户端使用而存在。同名命名空间的 ID 是 %s。",

@@ -14,6 +14,8 @@ type Frame struct {
 	Namespace, FilterNamespaces, AllNamespaces            string
 	Insecure, InsecureText                                string // InsecureText: address
 	Offline, Back                                         string
+	NoAnswer, OtherUser, SignInElsewhere                  string
+	StatusUnknown, ProxyLimit, OldBrowser                 string
 	SessionEnded, PageStale                               string
 	PaletteNone, PaletteRecent, PaletteActions            string
 	PalettePages, PaletteConfigs, PaletteNamespaces       string
@@ -40,9 +42,15 @@ var englishFrame = Frame{
 	Insecure:     "Anonymous API access is enabled",
 	InsecureText: "The server runs with --insecure: anyone who can reach %s can read and change all configurations. Bind it to a loopback address or restrict network access.",
 	Offline:      "Connection to the server lost. Your input is kept. Reconnecting…", Back: "Reconnected.",
-	PageStale:    "This page may be out of date: the server returned an error. Retrying…",
-	SessionEnded: "Your session has expired. Sign in again in another tab; your input is kept here.",
-	PaletteNone:  "No matches", Star: "Star", Starred: "Starred", PaletteRecent: "Recent", PaletteActions: "Actions",
+	PageStale:       "This page may be out of date: the server returned an error. Retrying…",
+	SessionEnded:    "Your session has expired. Your input is kept, and this page continues after you sign in.",
+	SignInElsewhere: "Sign in in a new tab",
+	OtherUser:       "Another user has signed in. This page continues when its own user signs in again. Reload it to continue as the other user.",
+	NoAnswer:        "The server did not respond. Try again.",
+	StatusUnknown:   "Status unknown.",
+	ProxyLimit:      "A proxy refuses requests of this size. In nginx, add: client_max_body_size 0;",
+	OldBrowser:      "This browser is too old for the console. Use Chrome or Edge 123, Firefox 120, Safari 17.5, or later.",
+	PaletteNone:     "No matches", Star: "Star", Starred: "Starred", PaletteRecent: "Recent", PaletteActions: "Actions",
 	PalettePages: "Pages", PaletteConfigs: "Configurations", PaletteNamespaces: "Switch namespace",
 	PaletteNew: "New configuration", PaletteTheme: "Theme: %s", PaletteLanguage: "Language: %s",
 	PaletteClients: "Clients", PaletteServices: "Services",
@@ -68,9 +76,15 @@ var chineseFrame = Frame{
 	Insecure:     "已允许匿名访问 API",
 	InsecureText: "服务器以 --insecure 启动，任何能访问 %s 的人都可以读取和修改所有配置。请改为监听回环地址，或限制网络访问。",
 	Offline:      "与服务器的连接已断开。您输入的内容已保留，正在重新连接…", Back: "已重新连接。",
-	PageStale:    "页面内容可能已过时：服务器返回错误，正在重试…",
-	SessionEnded: "会话已过期。请在另一个标签页中重新登录，您输入的内容已保留。",
-	PaletteNone:  "无匹配结果", Star: "收藏", Starred: "已收藏", PaletteRecent: "最近使用", PaletteActions: "操作",
+	PageStale:       "页面内容可能已过时：服务器返回错误，正在重试…",
+	SessionEnded:    "会话已过期。您输入的内容已保留，登录后可在本页继续。",
+	SignInElsewhere: "在新标签页中登录",
+	OtherUser:       "另一位用户已登录。原用户重新登录后可在本页继续；刷新页面则以新用户的身份继续。",
+	NoAnswer:        "服务器没有响应，请重试。",
+	StatusUnknown:   "状态未知。",
+	ProxyLimit:      "代理拒绝了这么大的请求。请在 nginx 中添加：client_max_body_size 0;",
+	OldBrowser:      "浏览器版本过低，无法正常显示控制台。请使用 Chrome 或 Edge 123、Firefox 120、Safari 17.5 或更高版本。",
+	PaletteNone:     "无匹配结果", Star: "收藏", Starred: "已收藏", PaletteRecent: "最近使用", PaletteActions: "操作",
 	PalettePages: "页面", PaletteConfigs: "配置", PaletteNamespaces: "切换命名空间",
 	PaletteNew: "新建配置", PaletteTheme: "主题：%s", PaletteLanguage: "语言：%s",
 	PaletteClients: "客户端", PaletteServices: "服务",

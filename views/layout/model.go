@@ -21,6 +21,8 @@ type Page struct {
 	// Nonce is the nonce of the content security policy, which the editor's styles need. CSRF is the token
 	// for forms and scripts.
 	Nonce, CSRF string
+	// InputKey encrypts the typed text that the browser stores. It is masked like CSRF.
+	InputKey string
 	// ServerMs is the server's time in ms since 1970. Scripts use it to calculate relative times
 	// independently of the browser's clock.
 	ServerMs string

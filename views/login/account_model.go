@@ -11,8 +11,6 @@ type Code struct {
 	Texts                       *AccountTexts
 	Problem                     string
 	Back, EntryToken, Challenge string
-	// KeptFields contains the fields of a form that can be submitted again after the login.
-	KeptFields []layout.Field
 }
 
 // TwoFactor is the page for two-factor login.

@@ -2,8 +2,6 @@
 package login
 
 import (
-	"github.com/a-h/templ"
-
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/layout"
 )
@@ -23,24 +21,8 @@ type Login struct {
 	Directory bool
 	// SSOURL is the URL of the SSO login, "" if SSO isn't configured.
 	SSOURL string
-	// KeptFields contains the fields of a form that can be submitted again after the login.
-	KeptFields []layout.Field
-}
-
-// Resubmit is the page that offers to resubmit a form that the server didn't process.
-type Resubmit struct {
-	layout.Page
-	Title, Text string
-	Texts       *Texts
-	Action      string
-	Fields      []layout.Field
-	// FormTitle is the heading of the form that the user submitted after the session had expired, or "" if it is unknown.
-	// Button is the text of that form's submit button.
-	FormTitle, Button string
-	// Facts lists the form's fields and their values, so that the user can check them.
-	Facts []components.Fact
-	// NeedsTwoFactor means that the user must set up a second factor before submitting the form.
-	NeedsTwoFactor bool
+	// SSOReturn is the URL to which the provider sends the user back.
+	SSOReturn string
 }
 
 // NoAccess is shown to users who can't view the console. It names the required permission.
@@ -84,13 +66,4 @@ type Session struct {
 	Agent           string
 	Since, LastSeen components.Moment
 	Current         bool
-}
-
-// formEncoding returns the encoding of the login form. It is multipart if the login form carries the fields of
-// another form, because those can be large.
-func formEncoding(carried []layout.Field) templ.Attributes {
-	if len(carried) == 0 {
-		return nil
-	}
-	return templ.Attributes{"enctype": "multipart/form-data"}
 }

@@ -7,7 +7,7 @@ import "github.com/nacre-server/nacre/views/i18n"
 type Texts struct {
 	Title, SignIn, User, Password            string
 	SSO, SSOPassword                         string
-	SSOOtherTab, SSOContinue                 string
+	SSONeedsHost                             string
 	SSOFailed, SSORefused, SSOTimeout        string // SSOFailed: reason; SSORefused: error of the provider
 	SSOScopes                                string // SSORefused, the requested scopes
 	SSORolesKept                             string // reason
@@ -35,11 +35,8 @@ type Texts struct {
 	SessionsEnded                            string // number of sessions
 	ChangePassword, OldPassword, NewPassword string
 	PasswordChanged, OldPasswordWrong        string
-	SessionExpired, SessionExpiredLost       string
-	ResubmitTitle, ResubmitText              string
-	ResubmitStale, ResubmitButton            string
-	ResubmitName, ResubmitComment            string
-	ResubmitTwoFactor, SetUpTwoFactor        string
+	NotProcessed, SessionExpired, OthersForm string
+	TwoFactorFirst, SetUpTwoFactor           string
 	ApplicationTitle, ApplicationNeeds       string
 	ApplicationText                          string // user
 }
@@ -52,8 +49,8 @@ func TextsIn(w *i18n.Words) *Texts { return texts.In(w) }
 var english = Texts{
 	Title: "Sign in", SignIn: "Sign in", User: "User name", Password: "Password",
 	SSO: "Single sign-on", SSOPassword: "You sign in through single sign-on and have no password here.",
-	SSOOtherTab: "Or sign in through single sign-on in another tab, then continue here:", SSOContinue: "Continue",
-	SSOFailed: "Single sign-on failed: %s", SSORefused: "identity provider returned: %s", SSOTimeout: "the sign-in timed out or was started in another browser; try again",
+	SSONeedsHost: "Single sign-on needs this page's address, which a proxy has replaced. In nginx, add:",
+	SSOFailed:    "Single sign-on failed: %s", SSORefused: "identity provider returned: %s", SSOTimeout: "the sign-in timed out or was started in another browser; try again",
 	SSOScopes:     "%s. Allow this client the scopes %s, or set oidc-scopes",
 	SSORolesKept:  "Could not read your groups from the identity provider. Your roles are unchanged: %s",
 	DirectoryHint: "Sign in with your directory account.", DirectoryPassword: "You sign in with the password of your directory account. Change it there.",
@@ -81,12 +78,11 @@ var english = Texts{
 	SessionsEnded:  "Signed out %s session{|s}.",
 	ChangePassword: "Change password", OldPassword: "Current password", NewPassword: "New password",
 	PasswordChanged: "Password changed. All other sessions were signed out.", OldPasswordWrong: "Incorrect current password.",
-	SessionExpired:     "Your session has expired, so nothing was changed. Sign in to continue; your input is kept on this page.",
-	SessionExpiredLost: "You are not signed in, so nothing was changed. Your input could not be kept; try your browser's Back button.",
-	ResubmitTitle:      "Submit again?", ResubmitText: "You are signed in. Your earlier request was not executed:",
-	ResubmitStale: "The page belonged to an expired session, so nothing was changed. Check your request before you submit it again:", ResubmitButton: "Submit again",
-	ResubmitName: "Name", ResubmitComment: "Comment",
-	ResubmitTwoFactor: "This server requires two-factor login. Set it up in a new tab, then submit again here.", SetUpTwoFactor: "Set up two-factor login",
+	NotProcessed:     "Nothing was changed",
+	SessionExpired:   "Your session has expired. Sign in in a new tab, then reload this page to send your input again.",
+	OthersForm:       "The form belongs to another user. Sign in as that user in a new tab, then reload this page to send it again.",
+	TwoFactorFirst:   "This server requires two-factor login. Set it up in a new tab, then reload this page to send your input again.",
+	SetUpTwoFactor:   "Set up two-factor login",
 	ApplicationTitle: "No access", ApplicationText: "%s has no permission for any namespace.",
 	ApplicationNeeds: "To grant access, an administrator must assign a role with permissions, for example:",
 }
@@ -94,8 +90,8 @@ var english = Texts{
 var chinese = Texts{
 	Title: "登录", SignIn: "登录", User: "用户名", Password: "密码",
 	SSO: "单点登录", SSOPassword: "您使用单点登录，此处没有密码。",
-	SSOOtherTab: "或在新标签页中完成单点登录，然后在此继续：", SSOContinue: "继续",
-	SSOFailed: "单点登录失败：%s", SSORefused: "身份提供方返回：%s", SSOTimeout: "登录超时，或是在其他浏览器中发起的，请重试",
+	SSONeedsHost: "单点登录需要本页的地址，但代理替换了它。请在 nginx 中添加：",
+	SSOFailed:    "单点登录失败：%s", SSORefused: "身份提供方返回：%s", SSOTimeout: "登录超时，或是在其他浏览器中发起的，请重试",
 	SSOScopes:     "%s。请允许该客户端使用这些 scope：%s，或设置 oidc-scopes",
 	SSORolesKept:  "无法从身份提供方读取您的用户组，角色保持不变：%s",
 	DirectoryHint: "请使用企业目录账号登录。", DirectoryPassword: "您使用企业目录账号的密码登录，请在企业目录中修改密码。",
@@ -123,12 +119,11 @@ var chinese = Texts{
 	SessionsEnded:  "已退出 %s 个会话。",
 	ChangePassword: "修改密码", OldPassword: "当前密码", NewPassword: "新密码",
 	PasswordChanged: "密码已修改，其他会话均已退出。", OldPasswordWrong: "当前密码错误。",
-	SessionExpired:     "会话已过期，未做任何修改。请登录后继续，您填写的内容保留在本页。",
-	SessionExpiredLost: "您尚未登录，未做任何修改。填写的内容未能保留，请尝试浏览器的后退按钮。",
-	ResubmitTitle:      "重新提交？", ResubmitText: "您已登录。之前的请求没有执行：",
-	ResubmitStale: "该页面属于已过期的会话，未做任何修改。请确认后重新提交：", ResubmitButton: "重新提交",
-	ResubmitName: "名称", ResubmitComment: "备注",
-	ResubmitTwoFactor: "此服务器要求使用两步验证。请在新标签页中完成设置，然后在此重新提交。", SetUpTwoFactor: "设置两步验证",
+	NotProcessed:     "未做任何修改",
+	SessionExpired:   "会话已过期。请在新标签页中登录，然后刷新本页，重新发送您填写的内容。",
+	OthersForm:       "该表单属于另一位用户。请在新标签页中以该用户登录，然后刷新本页重新发送。",
+	TwoFactorFirst:   "此服务器要求使用两步验证。请在新标签页中完成设置，然后刷新本页，重新发送您填写的内容。",
+	SetUpTwoFactor:   "设置两步验证",
 	ApplicationTitle: "无访问权限", ApplicationText: "%s 没有任何命名空间的权限。",
 	ApplicationNeeds: "如需访问，请联系管理员绑定具有权限的角色，例如：",
 }

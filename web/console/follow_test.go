@@ -49,19 +49,3 @@ func TestOpenTabsFollowAPublish(t *testing.T) {
 		t.Error("the keys stay after the deletion")
 	}
 }
-
-func TestEditedKeyReturnsInItsOwnWordsAfterLogin(t *testing.T) {
-	t.Parallel()
-	s := signedIn(t)
-	k := config.Key{Namespace: "public", Group: "g", DataID: "a.yml"}
-	s.publish(k.Namespace, k.Group, k.DataID, "color: crimson\n", "ann")
-	cell := html.UnescapeString(first(regexp.MustCompile(`name="(cell [^"]+)"`), s.get(page.ConfigURL(k, page.TabKeys)).raw))
-	wording := `{"title":"<b>Keys","button":"Review changes","fields":[{"name":` + strconv.Quote(cell) + `,"label":"color in public"}]}`
-	form := keyOf(k, cell, "indigo", page.FieldWording, wording, "csrf", s.csrf)
-	s.post("/console/logout", nil).is(303)
-	login := s.post("/console/config/keys/review", form, "Origin", s.url).is(401).hiddenFields()
-	login.Set("username", admin)
-	login.Set("password", password)
-	offer := s.postParts("/console/login", login, nil).is(200, "<b>Keys", "Data ID a.yml", "color in public indigo", "Review changes").hides(cell)
-	s.postParts("/console/config/keys/review", offer.hiddenFields(), nil).is(200, "crimson", "indigo")
-}

@@ -29,7 +29,8 @@ func TestReviewHasAnAddressOnEveryNode(t *testing.T) {
 
 	address := s.editAndReview("a.txt", "content", "unpublished").Request.URL.RequestURI()
 	form := balanced[1].get(address).is(200, "Review a.txt", "unpublished").form(publishPath)
-	sites[1].get(address).is(303) // another session
+	sites[1].get(address).is(200, "unpublished") // another session of the user
+	sites[1].otherAdmin(t).get(address).is(303)
 	balanced[2].postParts(publishPath, form, nil).is(303)
 	s.shows(address, "Already published")
 

@@ -22,11 +22,11 @@ func TestNameAndGroupsComeFromUserInfo(t *testing.T) {
 		status int
 		roles  string
 	}{
-		{"both", nil, p.info, 200, "shop-reader"},
-		{"groups only", jwt.MapClaims{"preferred_username": "ann"}, map[string]any{"sub": "1", "preferred_username": "eve", "groups": "operators"}, 200, "ROLE_ADMIN"},
-		{"nothing, as the ID token has all", jwt.MapClaims{"preferred_username": "ann", "groups": []string{"shop"}}, map[string]any{"sub": "1", "groups": "operators"}, 200, "shop-reader"},
+		{"both", nil, p.info, 303, "shop-reader"},
+		{"groups only", jwt.MapClaims{"preferred_username": "ann"}, map[string]any{"sub": "1", "preferred_username": "eve", "groups": "operators"}, 303, "ROLE_ADMIN"},
+		{"nothing, as the ID token has all", jwt.MapClaims{"preferred_username": "ann", "groups": []string{"shop"}}, map[string]any{"sub": "1", "groups": "operators"}, 303, "shop-reader"},
 		{"another account", nil, map[string]any{"sub": "2", "preferred_username": "ann", "groups": "operators"}, 403, "shop-reader"},
-		{"no groups", nil, map[string]any{"sub": "1", "preferred_username": "ann"}, 200, ""},
+		{"no groups", nil, map[string]any{"sub": "1", "preferred_username": "ann"}, 303, ""},
 		{"no answer", nil, map[string]any{}, 403, ""},
 	} {
 		p.claims, p.info = tt.claims, tt.info
@@ -58,10 +58,10 @@ func TestSSOKeepsRolesWhenProviderOmitsGroups(t *testing.T) {
 		{"UserInfo fails", jwt.MapClaims{"preferred_username": "ann"}, "503"},
 	} {
 		p.claims = jwt.MapClaims{"preferred_username": "ann", "groups": []string{"operators", "shop"}}
-		s.newBrowser(t).loginViaProvider(t, p, "/console/login/sso").is(200)
+		s.newBrowser(t).loginViaProvider(t, p, "/console/login/sso").is(303)
 		p.claims = tt.claims
 		ann := s.newBrowser(t)
-		if page := ann.followRefresh(ann.loginViaProvider(t, p, "/console/login/sso")).is(200).body; !strings.Contains(page, "Your roles are unchanged") || !strings.Contains(page, tt.reason) {
+		if page := ann.follow(ann.loginViaProvider(t, p, "/console/login/sso")).is(200).body; !strings.Contains(page, "Your roles are unchanged") || !strings.Contains(page, tt.reason) {
 			t.Errorf("%s: the console doesn't say why", tt.name)
 		}
 		if got := strings.Join(s.Users().User("ann").Roles, " "); got != auth.RoleAdmin+" shop-reader" {

@@ -26,7 +26,7 @@ func TestSSOGivesEachPersonOneUser(t *testing.T) {
 	for _, renamed := range []string{"", " married"} {
 		for i, name := range names {
 			p.claims = jwt.MapClaims{"sub": fmt.Sprint(i), "preferred_username": name + renamed}
-			s.newBrowser(t).loginViaProvider(t, p, "/console/login/sso").is(200)
+			s.newBrowser(t).loginViaProvider(t, p, "/console/login/sso").is(303)
 		}
 		if added := len(s.Users().Accounts.Users()) - before; added != len(names) {
 			t.Errorf("%d people have %d users", len(names), added)
@@ -55,7 +55,7 @@ func TestSSOExplainsRolesOfGroupPaths(t *testing.T) {
 		"cal": {nil, nil, "no groups in the claim"},
 	} {
 		p.claims = jwt.MapClaims{"sub": name, "preferred_username": name, "groups": c.groups}
-		s.newBrowser(t).loginViaProvider(t, p, "/console/login/sso").is(200)
+		s.newBrowser(t).loginViaProvider(t, p, "/console/login/sso").is(303)
 		if got := s.Users().User(name).Roles; !slices.Equal(got, c.roles) {
 			t.Errorf("%s has the roles %v", name, got)
 		}
@@ -74,7 +74,7 @@ func TestSSOFindsRealmRolesInAccessToken(t *testing.T) {
 	}))
 	p.claims = jwt.MapClaims{"preferred_username": "ann"}
 	p.access = jwt.MapClaims{"aud": "account", "realm_access": map[string]any{"roles": []string{"offline_access", "shop"}}}
-	s.loginViaProvider(t, p, "/console/login/sso").is(200)
+	s.loginViaProvider(t, p, "/console/login/sso").is(303)
 	if !s.Users().User("ann").HasRole("shop-reader") {
 		t.Error("the realm role gave no role")
 	}

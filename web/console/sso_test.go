@@ -143,16 +143,6 @@ func (b *browser) visitProvider(t *testing.T, redirect answer) answer {
 	return b.get(back.RequestURI())
 }
 
-// followRefresh follows the Refresh header of a response.
-func (b *browser) followRefresh(a answer) answer {
-	b.t.Helper()
-	_, to, ok := strings.Cut(a.is(200).Header.Get("Refresh"), "url=")
-	if !ok {
-		b.t.Fatalf("it leads nowhere: %s", a.body)
-	}
-	return b.get(to)
-}
-
 func TestSSOWithRefusedScopes(t *testing.T) {
 	t.Parallel()
 	const start = "/console/login/sso?back=/console/settings/users"
@@ -160,7 +150,7 @@ func TestSSOWithRefusedScopes(t *testing.T) {
 	p.claims = jwt.MapClaims{"preferred_username": "ann", "groups": []string{"operators"}}
 	s := siteWithSSO(t, p)
 	p.refused = "groups" // it is listed, but belongs to another application
-	s.followRefresh(s.visitProvider(t, s.loginViaProvider(t, p, start))).is(200, "ann", "ROLE_ADMIN")
+	s.follow(s.visitProvider(t, s.loginViaProvider(t, p, start))).is(200, "ann", "ROLE_ADMIN")
 
 	p.refused = "email"
 	b := s.newBrowser(t)
@@ -170,7 +160,7 @@ func TestSSOWithRefusedScopes(t *testing.T) {
 		s.OIDCIssuer, s.OIDCClientID, s.OIDCRoles = p.URL, "nacre", []string{"operators=ROLE_ADMIN"}
 		s.OIDCScopes = []string{"profile openid", "teams"}
 	}))
-	s.followRefresh(s.loginViaProvider(t, p, start)).is(200, "ann", "ROLE_ADMIN")
+	s.follow(s.loginViaProvider(t, p, start)).is(200, "ann", "ROLE_ADMIN")
 	if got := p.asked.Get("scope"); got != "openid profile teams" {
 		t.Errorf("requested %q", got)
 	}
@@ -183,7 +173,7 @@ func TestSSOLoginMapsGroupsToRoles(t *testing.T) {
 	s.get("/console/login?back=/console/settings/users").is(200, "Single sign-on")
 	p.claims = jwt.MapClaims{"preferred_username": "ann@example.com", "groups": []string{"operators", "all"}}
 	const sso = "/console/login/sso?back=/console/settings/users"
-	s.followRefresh(s.loginViaProvider(t, p, sso)).is(200, "ann@example.com", "ROLE_ADMIN")
+	s.follow(s.loginViaProvider(t, p, sso)).is(200, "ann@example.com", "ROLE_ADMIN")
 	s.get("/console/account").is(200, "have no password here")
 	if scope := p.asked.Get("scope"); !strings.Contains(scope, "groups") {
 		t.Errorf("asked is for %q", scope)
@@ -196,7 +186,7 @@ func TestSSOLoginMapsGroupsToRoles(t *testing.T) {
 	}
 	p.claims["groups"] = []string{"shop"}
 	reader := s.newBrowser(t)
-	reader.loginViaProvider(t, p, sso).is(200)
+	reader.loginViaProvider(t, p, sso).is(303)
 	reader.get("/").is(403, "has no permission for any namespace")
 	if got := strings.Join(s.Users().User("ann@example.com").Roles, " "); got != "given-here shop-reader" {
 		t.Errorf("the roles are %s", got)
@@ -222,7 +212,7 @@ func TestSSORejectsInvalidLogins(t *testing.T) {
 		s.loginViaProvider(t, p, sso).is(403, "Single sign-on failed")
 	}
 	p.broken = ""
-	s.newBrowser(t).loginViaProvider(t, p, sso).is(200)
+	s.newBrowser(t).loginViaProvider(t, p, sso).is(303)
 
 	s.get("/console/login/sso/return?code=x&state=y").is(403, "started in another browser")
 	to, err := url.Parse(s.get(sso).is(303).Header.Get("Location"))
@@ -244,14 +234,14 @@ func TestSSOLoginCompletesInTwoTabs(t *testing.T) {
 	p.claims = jwt.MapClaims{"preferred_username": "ann"}
 	s := siteWithSSO(t, p)
 	first := s.get("/console/login/sso?back=/console/" + strings.Repeat("x", 3000)).is(303)
-	s.loginViaProvider(t, p, "/console/login/sso").is(200)
+	s.loginViaProvider(t, p, "/console/login/sso").is(303)
 	to, err := url.Parse(first.Header.Get("Location"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.asked = to.Query()
-	if a := s.get("/console/login/sso/return?code=the+code&state=" + p.asked.Get("state")).is(200); a.Header.Get("Refresh") != "0; url=/" {
-		t.Errorf("it goes on to %s", a.Header.Get("Refresh"))
+	if a := s.get("/console/login/sso/return?code=the+code&state=" + p.asked.Get("state")).is(303); a.Header.Get("Location") != "/" {
+		t.Errorf("it goes on to %s", a.Header.Get("Location"))
 	}
 }
 
@@ -261,7 +251,7 @@ func TestSSOUserHasNoPasswordAndCanBeSignedOut(t *testing.T) {
 	p.claims = jwt.MapClaims{"preferred_username": "ann", "groups": "operators"}
 	s := siteWithSSO(t, p)
 	ann := s.newBrowser(t)
-	ann.loginViaProvider(t, p, "/console/login/sso").is(200)
+	ann.loginViaProvider(t, p, "/console/login/sso").is(303)
 	s.login()
 	s.get("/console/settings/users/user?user=ann").is(200, "signs in through single sign-on", "Sign out everywhere").hides("Set password")
 	if err := s.Users().Accounts.ResetPassword(t.Context(), auth.Actor{User: admin}, "ann", password); fault.CodeOf(err) != auth.CodeForeign {
@@ -276,14 +266,13 @@ func TestFormSurvivesSSOLoginInAnotherTab(t *testing.T) {
 	p := newProvider(t)
 	p.claims = jwt.MapClaims{"preferred_username": "ann", "groups": "operators"}
 	s := siteWithSSO(t, p)
-	s.followRefresh(s.loginViaProvider(t, p, "/console/login/sso"))
+	s.follow(s.loginViaProvider(t, p, "/console/login/sso"))
 	s.csrf = s.get("/console/account").is(200).csrfToken()
 	if _, err := s.Users().Sessions.EndAll(t.Context(), auth.Actor{User: admin}, "ann", ""); err != nil {
 		t.Fatal(err)
 	}
-	page := s.post("/console/settings/namespaces", url.Values{"name": {"what was typed"}}, "Origin", s.URL).is(401, "Continue")
-	s.loginViaProvider(t, p, "/console/login/sso").is(200) // in another tab
-	form := formValues(page)
-	form.Set("do", "on")
-	s.post("/console/login", form, "Origin", s.URL).is(200, "what was typed")
+	form := fields("id", "typed", "name", "what was typed", "csrf", s.csrf)
+	s.post("/console/settings/namespaces", form, "Origin", s.URL).is(401, "reload this page")
+	s.loginViaProvider(t, p, "/console/login/sso").is(303) // in another tab
+	s.follow(s.post("/console/settings/namespaces", form, "Origin", s.URL)).is(200, "what was typed")
 }

@@ -168,7 +168,7 @@ var (
 	csrfField  = regexp.MustCompile(`name="csrf" (?:value|content)="([^"]+)"`)
 	// randomToken matches only the exact formats of the nonce, the login token and the CSRF token, so that tests still
 	// find any other text in these fields.
-	randomToken = regexp.MustCompile(`name="((?:csp-nonce|entry|csrf|carriedToken)" (?:value|content))="(?:[A-Z2-7]{26}|[\w-]{43}|[\w-]{115}\.[\w-]{43})"`)
+	randomToken = regexp.MustCompile(`name="((?:csp-nonce|entry|csrf|input-key)" (?:value|content))="(?:[A-Z2-7]{26}|[\w-]{43}|[\w-]{115}(?:\.[\w-]{43})?)"`)
 )
 
 func (a answer) csrfToken() string  { return first(csrfField, a.raw) }

@@ -152,9 +152,7 @@ func TestInvalidImportFilesShowError(t *testing.T) {
 	s.post("/console/transfer/confirm", url.Values{"id": {"x"}}).is(410)
 	where := s.upload("public", ok).is(303).Header.Get("Location")
 	s.get(where).is(200)
-	other := s.newBrowser(t)
-	other.login()
-	other.get(where).is(410) // only the session that uploaded the file can see the import
+	s.otherAdmin(t).get(where).is(410) // only the user that uploaded the file can see the import
 	s.later(16 * time.Minute)
 	s.get(where).is(410)
 }

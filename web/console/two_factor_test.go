@@ -40,7 +40,7 @@ func TestTwoFactorLoginCanBeRequired(t *testing.T) {
 	s.get("/console/configs").is(200)
 	setUp := b.get("/console/account/two-factor").is(200, "requires two-factor login").hides("/console/configs")
 	b.csrf = setUp.csrfToken()
-	b.post("/console/settings/namespaces", fields("id", "x", "name", "kept name")).is(403, "Submit again?", "kept name", "Set up two-factor login")
+	b.post("/console/settings/namespaces", fields("id", "x", "name", "kept name")).is(403, "reload this page", "Set up two-factor login")
 	b.post("/nacos/v1/auth/login", fields("username", "nacos", "password", password)).is(200, "accessToken")
 
 	secret := first(regexp.MustCompile(`name="secret" value="([A-Z2-7]+)"`), setUp.body)

@@ -190,23 +190,6 @@ func TestUsersAndRolesArePaginated(t *testing.T) {
 	}
 }
 
-func TestPasswordMustBeReenteredAfterSessionExpiry(t *testing.T) {
-	t.Parallel()
-	s := signedIn(t)
-	s.post("/console/settings/users", fields("name", "shop", "password", password)).is(303)
-	before := s.Users().User("shop").Hash
-	form := fields("user", "shop", "password", "what the application has already", "csrf", s.csrf)
-	s.post("/console/logout", nil).is(303)
-	login := s.post("/console/settings/users/password", form, "Origin", s.url).is(401, "Sign in").hides("what the application has").hiddenFields()
-	login.Set("username", admin)
-	login.Set("password", password)
-	again := s.postParts("/console/login", login, nil).is(200, "Submit again?").hides("passwordTyped").hiddenFields()
-	s.postParts("/console/settings/users/password", again, nil).is(400, "Enter the password again")
-	if s.Users().User("shop").Hash != before {
-		t.Error("it has a password that nobody chose")
-	}
-}
-
 func TestDraftsAreDeletedWithTheirUser(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)

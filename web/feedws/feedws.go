@@ -33,6 +33,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
+	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/console/page/cookie"
 	"github.com/nacre-server/nacre/web/origin"
 )
 
@@ -109,7 +111,11 @@ func (d *Deps) enter(c *fiber.Ctx) error {
 		c.Set(fiber.HeaderUpgrade, "websocket")
 		return refuse(c, fiber.StatusUpgradeRequired, "this endpoint requires a WebSocket; scripts can use GET /nacre/v1/feed")
 	}
-	if !origin.OwnOrigin(&c.Request().Header) {
+	var known origin.Evidence
+	if nacos.LoginOf(c).Session != "" { // a neighbouring host can invent a session's cookies
+		known.Address = cookie.Address(c)
+	}
+	if !origin.Own(&c.Request().Header, known) {
 		return refuse(c, fiber.StatusForbidden, "pages of "+strconv.Quote(clip(c.Get(fiber.HeaderOrigin)))+" must not read the feed of this server")
 	}
 	sub, err := d.Subscribe(c)

@@ -272,9 +272,6 @@ func (p Paths) RewriteResponse(ctx *fasthttp.RequestCtx) {
 			h.Set(name, base+to)
 		}
 	}
-	if wait, to, ok := strings.Cut(string(h.Peek("Refresh")), "url="); ok && local(to) {
-		h.Set("Refresh", wait+"url="+base+to)
-	}
 }
 
 func local(to string) bool { return strings.HasPrefix(to, "/") && !strings.HasPrefix(to, "//") }

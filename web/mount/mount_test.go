@@ -103,7 +103,6 @@ func TestRedirectHeadersGetPrefix(t *testing.T) {
 	for name, tc := range map[string]struct{ value, want string }{
 		"Location":       {"/console/login?back=%2Fconsole", "/a/console/login?back=%2Fconsole"},
 		"HX-Replace-Url": {"/console/configs", "/a/console/configs"},
-		"Refresh":        {"0; url=/console", "0; url=/a/console"},
 		"location":       {"https://login.example/authorize", "https://login.example/authorize"},
 	} {
 		var ctx fasthttp.RequestCtx

@@ -38,7 +38,7 @@ func TestCrossSiteRequestsAreDetected(t *testing.T) {
 					h.SetMethod(v)
 				}
 			}
-			if own, harmless := Own(&h), Harmless(&h); own != tc.own || harmless != tc.harmless {
+			if own, harmless := Own(&h, Evidence{}), Harmless(&h); own != tc.own || harmless != tc.harmless {
 				t.Errorf("own %v, harmless %v", own, harmless)
 			}
 		})

@@ -2,7 +2,10 @@ package auth
 
 import (
 	"context"
+	"crypto/hmac"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"strings"
 	"sync"
 	"time"
@@ -76,6 +79,17 @@ func (at *AccessTokens) Issue(u *User) (string, error) {
 	t := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": u.Name, "exp": at.clock.Now().Add(TokenLife).Unix(), "created": u.CreatedMs})
 	delete(t.Header, "typ")
 	return t.SignedString(keys[0])
+}
+
+// SecretOf returns a secret for u alone, which lasts as long as the signing key. It is nil while that key isn't loaded.
+func (at *AccessTokens) SecretOf(u *User) []byte {
+	keys := at.keys()
+	if len(keys) == 0 {
+		return nil
+	}
+	mac := hmac.New(sha256.New, keys[0])
+	mac.Write(fmt.Appendf(nil, "secret of user %d %s", u.CreatedMs, u.Name))
+	return mac.Sum(nil)
 }
 
 // These refusals can come from a node that hasn't received a new token or user yet.

@@ -30,8 +30,8 @@ func routes(r *page.Router) {
 	bundling := &sync.Mutex{}
 	on := page.With(func(r *page.Request) *view { return &view{r, bundling} })
 	r.Get(page.PathBackup, on((*view).show))
-	r.Get(pathBackup, on((*view).backup))
-	r.Get(pathSupport, on((*view).support))
+	r.Get(pathBackup, page.Download(on((*view).backup)))
+	r.Get(pathSupport, page.Download(on((*view).support)))
 	r.Post(pathRotateKey, on((*view).rotateKey))
 }
 

@@ -160,7 +160,7 @@ func (v *view) raw() error {
 	v.Ctx.Set(fiber.HeaderCacheControl, "no-store")
 	v.Ctx.Set(fiber.HeaderContentType, "text/plain; charset=utf-8")
 	if v.Ctx.Query("get") != "" || !utf8.Valid(content) {
-		v.Attach(k.DataID)
+		return v.SendFile(&page.File{Name: k.DataID, Content: content})
 	}
 	return page.Send(v.Ctx, content)
 }

@@ -50,7 +50,7 @@ func routes(r *page.Router) {
 	r.Get(page.PathVersion, on((*view).version))
 	r.Get(pathCompare, on((*view).compare))
 	r.Get(page.PathConfig+"/"+page.TabClients, on((*view).listeners))
-	r.Get(pathListenersCSV, on((*view).listenersCSV))
+	r.Get(pathListenersCSV, page.Download(on((*view).listenersCSV)))
 	r.Post(pathAgain, on((*view).retry))
 	r.Get(page.PathConfig+"/"+page.TabCanary, func(r *page.Request) error { // a tab of earlier releases
 		return r.Ctx.Redirect(page.AddQuery(page.PathConfig, r.Ctx.Context().QueryArgs().String()))

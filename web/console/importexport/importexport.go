@@ -32,7 +32,7 @@ var Section = page.Section{
 func routes(r *page.Router) {
 	on := page.With(func(r *page.Request) *view { return &view{r} })
 	r.Get(page.PathImportExport, on((*view).start))
-	r.Get(pathExport, on((*view).export))
+	r.Get(pathExport, page.Download(on((*view).export)))
 	r.Post(pathImport, on((*view).upload))
 	r.Get(pathImport, on((*view).serveImport))
 	r.Get(pathDump, on((*view).listDump))

@@ -12,7 +12,7 @@ import (
 // uploadLife is how long an uploaded file and the result of its import are kept.
 const uploadLife = 15 * time.Minute
 
-// Prefixes of the names in the session's stash. The ID of an upload or of its file follows.
+// Prefixes of the names in the user's stash. The ID of an upload or of its file follows.
 const (
 	stashUpload   = "upload/"
 	stashResult   = "result/"

@@ -18,7 +18,6 @@ import (
 	"github.com/nacre-server/nacre/views/login"
 	"github.com/nacre-server/nacre/views/users"
 	"github.com/nacre-server/nacre/web/console/page/cookie"
-	"github.com/nacre-server/nacre/web/origin"
 )
 
 // Access defines who can use a page.
@@ -52,18 +51,18 @@ func (s *Server) handler(access Access, serve Handler) fiber.Handler {
 		switch {
 		case outOfDate != nil:
 			return r.answer(outOfDate)
-		case write && !origin.Own(&r.Ctx.Request().Header): // without an origin, only the CSRF token is checked
+		case write && access == Public && !r.IsFromOwnPage():
 			return r.RejectForm()
 		case access == Public:
 			return r.answer(serve(r))
-		case r.User == nil, write && !r.HasFormToken(), access != Users && !r.IsMember(r.User):
+		case r.User == nil, write && !r.IsOwnForm(), access != Users && !r.IsMember(r.User):
 			return s.SignIn(r)
 		case r.NeedsTwoFactor() && !strings.HasPrefix(c.Path(), PathTwoFactor) && c.Path() != PathLogout:
 			if r.WantsJSON() {
 				return r.answer(fault.New(fault.Denied, "%s", login.AccountTextsIn(r.Words).Required))
 			}
 			if write {
-				return s.SignIn(r) // preserves the submitted form
+				return s.SignIn(r)
 			}
 			return r.Redirect(PathTwoFactor)
 		}

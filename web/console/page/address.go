@@ -8,7 +8,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/nacre-server/nacre/web/console/page/cookie"
 	"github.com/nacre-server/nacre/web/mount"
+	"github.com/nacre-server/nacre/web/origin"
 )
 
 // Here returns the path and query of the current page. For write requests it returns the address from KeepForm or
@@ -47,11 +49,37 @@ func (r *Request) BackOr(path string) string {
 }
 
 // PlainHost matches hosts that need no quoting in a shell command.
-var PlainHost = regexp.MustCompile(`^[A-Za-z0-9.-]+(:[0-9]{1,5})?$|^\[[0-9A-Fa-f:.]+\](:[0-9]{1,5})?$`)
+var PlainHost = regexp.MustCompile(`^[A-Za-z0-9._-]+(:[0-9]{1,5})?$|^\[[0-9A-Fa-f:.]+\](:[0-9]{1,5})?$`)
 
-// Origin returns the base URL that the browser used to reach this server, including any proxy path prefix. Clients
-// control the Host header, so if it doesn't match PlainHost, the http-addr setting is used instead.
+// maxAddress is the maximum length of an origin in bytes.
+const maxAddress = 300
+
+// BrowserAddress returns the origin in the browser's address bar, as the console's script has reported it. It is "" if
+// it is unknown.
+func (r *Request) BrowserAddress() string {
+	address := origin.OfScript(&r.Ctx.Request().Header)
+	if address == "" && r.User != nil {
+		address = cookie.Address(r.Ctx)
+	}
+	scheme, host, _ := strings.Cut(address, "://")
+	isWeb := scheme == "http" || scheme == "https"
+	if !isWeb || len(address) > maxAddress || !PlainHost.MatchString(host) {
+		return ""
+	}
+	return address
+}
+
+// Origin returns the base URL that the browser used to reach this server, including any proxy path prefix.
 func (r *Request) Origin() string {
+	if address := r.BrowserAddress(); address != "" {
+		return address + mount.Root(r.Ctx.Context())
+	}
+	return r.RequestedOrigin()
+}
+
+// RequestedOrigin is like Origin, but goes by the Host header, which a proxy may have replaced. Clients control that
+// header, so if it doesn't match PlainHost, the http-addr setting is used instead.
+func (r *Request) RequestedOrigin() string {
 	host, scheme := r.Ctx.Hostname(), "http"
 	if !PlainHost.MatchString(host) {
 		host = r.Settings.HTTPAddr

@@ -3,9 +3,11 @@ package page
 import (
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/views/errorpage"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/web/origin"
 )
 
 // answer renders the error of a handler. It does nothing if err is nil.
@@ -44,9 +46,19 @@ func (r *Request) NotFound() error {
 	return r.ErrorPage(fiber.StatusNotFound, r.Words.Faults.PageMissing)
 }
 
-// RejectForm responds to a form whose CSRF token is invalid.
+// RejectForm responds to a form that may come from another site. If a proxy can be the cause, it names the remedy.
 func (r *Request) RejectForm() error {
-	return r.ErrorPage(fiber.StatusForbidden, r.Words.Faults.Forged)
+	text := r.Words.Faults.Forged
+	if r.MayBeBehindProxy() {
+		from := excerpt.LimitBytes(r.Ctx.Get(fiber.HeaderOrigin), maxAddress)
+		text = i18n.Fill(r.Words.Faults.OtherHost, from, excerpt.LimitBytes(r.Ctx.Hostname(), maxAddress))
+	}
+	return r.ErrorPage(fiber.StatusForbidden, text)
+}
+
+// MayBeBehindProxy reports whether only its Host header speaks against a request.
+func (r *Request) MayBeBehindProxy() bool {
+	return !r.IsFromOwnPage() && origin.Own(&r.Ctx.Request().Header, origin.Evidence{Token: true})
 }
 
 // StatusOf returns the HTTP status for an error.

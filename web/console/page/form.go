@@ -13,15 +13,10 @@ import (
 
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/login"
-	"github.com/nacre-server/nacre/views/users"
 )
 
 // FieldReason is the form field with the reason for publishing without an approval.
 const FieldReason = "reason"
-
-// FieldWording is the form field in which the console's JavaScript sends a form's labels. If the session has expired, the
-// labels are used to show the user's input again after the login.
-const FieldWording = "wording"
 
 // Value returns a value from the form, or from the query if the form doesn't have it.
 func (r *Request) Value(name string) string {
@@ -44,8 +39,7 @@ func (r *Request) Values(name string) (list []string) {
 	return list
 }
 
-// Fields returns the names and values of all form fields. The fields of a multipart form are sorted by name. Every form
-// that is resubmitted after a login arrives as multipart.
+// Fields returns the names and values of all form fields. The fields of a multipart form are sorted by name.
 func (r *Request) Fields() iter.Seq2[string, string] {
 	return func(yield func(name, value string) bool) {
 		for name, value := range r.Ctx.Context().PostArgs().All() {
@@ -106,10 +100,6 @@ func FormTime(c *fiber.Ctx, name string) int64 {
 	return at.UnixMilli()
 }
 
-// PasswordTyped is a hidden form field. It is set when a form is resubmitted after a login and the typed password
-// was discarded. It lets the server distinguish a discarded password from a field that the user left empty.
-const PasswordTyped = "passwordTyped"
-
 // PasswordField returns a field for a new password.
 func PasswordField(r *Request, name, label, problem string) components.Field {
 	return components.Field{Name: name, Label: label, Type: "password", Required: true, Autocomplete: "new-password",
@@ -119,8 +109,6 @@ func PasswordField(r *Request, name, label, problem string) components.Field {
 // PasswordProblem explains why a new password was rejected.
 func PasswordProblem(r *Request, password string) string {
 	switch w := login.TextsIn(r.Words); {
-	case password == "" && r.Ctx.FormValue(PasswordTyped) != "":
-		return users.TextsIn(r.Words).PasswordAgain
 	case utf8.RuneCountInString(password) < 12:
 		return w.PasswordShort
 	case len(password) > 72:

@@ -35,6 +35,7 @@ func (r *Request) Frame(title, section string) layout.Page {
 		return p
 	}
 	p.CSRF, p.Toast = r.CSRF(), r.toast()
+	p.InputKey = mask(Derive(r.inputKey(), "browser"))
 	if !r.IsMember(r.User) {
 		return p // users without permissions must not see the names of namespaces
 	}

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/gofiber/fiber/v2"
-
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -96,14 +94,4 @@ func (r *Request) notReady() string {
 		return h.Title() + ". " + h.Text
 	}
 	return ""
-}
-
-// serveStatus responds with the text of notReady, which open pages poll every few seconds. It needs no
-// session: the text reveals no more than /readyz.
-func (s *Server) serveStatus(c *fiber.Ctx) error {
-	SetSecurityHeaders(c, "")
-	c.Set(fiber.HeaderCacheControl, "no-store")
-	r := &Request{Server: s, Ctx: c, Format: Format{Words: i18n.For(c.Query("lang"), c.Get(fiber.HeaderAcceptLanguage))}}
-	r.sendMenuCounts(c.Query("scope"))
-	return c.SendString(r.notReady())
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/layout"
-	"github.com/nacre-server/nacre/web/console/page/cookie"
 )
 
 // Settings is the menu item for the server's settings. It has only tabs.
@@ -122,16 +121,9 @@ func (r *Request) waiting(s *Section, scope string) string {
 	return ""
 }
 
-// sendMenuCounts sets a header with the numbers of the menu by the keys of its items, if a member is signed in. It
-// doesn't extend the session.
+// sendMenuCounts sets a header with the numbers of the menu by the keys of its items, if a member is signed in.
 func (r *Request) sendMenuCounts(scope string) {
-	token := cookie.Session(r.Ctx)
-	user, session, ok := r.Ops.Logins.Sessions.Find(token)
-	if !ok {
-		return
-	}
-	r.SetSession(user, session, token)
-	if !r.IsMember(user) || r.NeedsTwoFactor() {
+	if !r.IsMember(r.User) || r.NeedsTwoFactor() {
 		return
 	}
 	counts := url.Values{}

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"io"
-	"net/url"
-	"strings"
 	"sync"
 
 	"github.com/a-h/templ"
@@ -31,23 +29,10 @@ func SetSecurityHeaders(c *fiber.Ctx, nonce string) {
 	c.Set("Cross-Origin-Resource-Policy", "same-origin")
 }
 
-// File is a download.
-type File struct {
-	Name    string
-	Content []byte
-}
-
-// Attach makes the response a download with this name.
-func (r *Request) Attach(name string) {
-	r.Ctx.Set(fiber.HeaderContentType, fiber.MIMEOctetStream)
-	r.Ctx.Set(fiber.HeaderContentDisposition, "attachment; filename*=UTF-8''"+url.PathEscape(strings.ReplaceAll(name, "/", "_")))
-}
-
 // Render responds with a page, or with File if it is set.
 func (r *Request) Render(view templ.Component) error {
 	if r.File != nil {
-		r.Attach(r.File.Name)
-		return Send(r.Ctx.Status(fiber.StatusOK), r.File.Content)
+		return r.SendFile(r.File)
 	}
 	var b bytes.Buffer
 	if err := view.Render(layout.WithNotices(r.Ctx.UserContext(), r.Notices), &b); err != nil {

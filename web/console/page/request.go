@@ -111,7 +111,13 @@ func (r *Request) Caller() ops.Caller {
 }
 
 // SignedInUser returns a function that looks up the signed-in user of a request, or returns nil if there is none.
-// The lookup doesn't extend the session.
+// The lookup doesn't extend the session. A link on another site opens pages, but gets no user here, because the APIs show secrets.
 func SignedInUser(logins *ops.Logins) func(*fiber.Ctx) (*auth.User, *auth.Session) {
-	return func(c *fiber.Ctx) (*auth.User, *auth.Session) { return logins.UserOfSession(cookie.Session(c)) }
+	return func(c *fiber.Ctx) (*auth.User, *auth.Session) {
+		token := cookie.Session(c)
+		if token == "" || cookie.CrossSite(c) {
+			return nil, nil
+		}
+		return logins.UserOfSession(token)
+	}
 }

@@ -6,18 +6,37 @@ import (
 	"crypto/sha256"
 	"crypto/subtle"
 	"encoding/base64"
+	"strconv"
 	"strings"
+
+	"github.com/nacre-server/nacre/web/origin"
 )
 
-// CSRF returns the CSRF token for forms. Its signature lets the server recognize its own tokens after the
-// session has expired. The token is masked differently for each page. Otherwise, attackers could guess it
-// from the length of compressed responses that also contain text from the URL.
+// CSRF returns the token for forms: a secret of the session, a dot, and the mark of its user. The secret is masked
+// differently for each page. Otherwise, attackers could guess it from the length of compressed responses that also
+// contain text from the URL.
 func (r *Request) CSRF() string {
 	if r.formToken == "" {
-		token := Derive(r.Token, "csrf")
-		r.formToken = mask(token) + "." + Derive(formKey, token)
+		r.formToken = mask(Derive(r.Token, "csrf")) + "." + r.userMark()
 	}
 	return r.formToken
+}
+
+// userMark tells the signed-in user from all others, including earlier ones of the same name. It is no secret.
+func (r *Request) userMark() string {
+	return Derive(r.User.Name, strconv.FormatInt(r.User.CreatedMs, 10))
+}
+
+// inputKey returns the key that encrypts what the user has typed or uploaded. It outlives the session if the nodes
+// share a key.
+func (r *Request) inputKey() string {
+	hasClusterKey := r.Settings.ClusterKey != "" || r.Settings.ClusterKeyFile != ""
+	sharesKey := hasClusterKey || r.Settings.External() || !r.Ops.Nodes.Clustered()
+	secret := r.Ops.Logins.AccessTokens.SecretOf(r.User)
+	if secret == nil || !sharesKey {
+		return Derive(r.Token, "input")
+	}
+	return Derive(string(secret), "input")
 }
 
 // mask returns random bytes followed by text XORed with them, as base64.
@@ -39,30 +58,38 @@ func unmask(text string) string {
 	return string(b[:n])
 }
 
-// formKey signs the CSRF tokens of this process.
-var formKey = NewSecret()
-
-// FormToken returns the CSRF token of the request. `issued` reports whether this process created the token, even if
-// it belongs to another session.
-func (r *Request) FormToken() (token string, issued bool) {
+// sentToken returns the two parts of the request's CSRF token.
+func (r *Request) sentToken() (secret, userMark string) {
 	sent := r.Ctx.Get("X-CSRF-Token")
 	if sent == "" {
 		sent = r.Ctx.FormValue("csrf")
 	}
-	return ParseFormToken(sent)
+	masked, userMark, _ := strings.Cut(sent, ".")
+	return unmask(masked), userMark
 }
 
-// ParseFormToken is like FormToken, but checks the given text instead of reading the token from the request.
-func ParseFormToken(sent string) (token string, issued bool) {
-	sent, signature, _ := strings.Cut(sent, ".")
-	token = unmask(sent)
-	return token, Equal(signature, Derive(formKey, token))
+func (r *Request) hasSessionToken() bool {
+	secret, _ := r.sentToken()
+	return r.User != nil && Equal(secret, Derive(r.Token, "csrf"))
 }
 
-// HasFormToken reports whether the request contains the CSRF token of its session.
-func (r *Request) HasFormToken() bool {
-	token, _ := r.FormToken()
-	return Equal(token, Derive(r.Token, "csrf"))
+// IsFromOwnPage reports whether nothing suggests that a page of another origin has sent the request.
+func (r *Request) IsFromOwnPage() bool {
+	return origin.Own(&r.Ctx.Request().Header, origin.Evidence{Token: r.hasSessionToken(), Address: r.BrowserAddress()})
+}
+
+// IsOwnForm reports whether a form comes from a page that was shown to the signed-in user. If the page belongs to an
+// earlier session, the browser must vouch for its origin.
+func (r *Request) IsOwnForm() bool {
+	_, mark := r.sentToken()
+	isVouched := mark == r.userMark() && origin.IsStated(&r.Ctx.Request().Header)
+	return r.IsFromOwnPage() && (r.hasSessionToken() || isVouched)
+}
+
+// IsOthersForm reports whether a form comes from a page that was shown to another user than the signed-in one.
+func (r *Request) IsOthersForm() bool {
+	secret, mark := r.sentToken()
+	return secret != "" && mark != "" && mark != r.userMark()
 }
 
 // Equal compares secrets in constant time.

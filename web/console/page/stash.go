@@ -22,10 +22,9 @@ const (
 	largeForm     = 1 << 20
 )
 
-// sessionCipher returns a cipher that depends on the session's token. Only the browser stores that, so what it has
-// encrypted is unreadable after a sign-out.
-func (r *Request) sessionCipher() (cipher.AEAD, error) {
-	key := sha256.Sum256([]byte(Derive(r.Token, "stash")))
+// stashCipher returns the cipher for the signed-in user's values.
+func (r *Request) stashCipher() (cipher.AEAD, error) {
+	key := sha256.Sum256([]byte(Derive(r.inputKey(), "stash")))
 	block, err := aes.NewCipher(key[:])
 	if err != nil {
 		return nil, err
@@ -33,32 +32,35 @@ func (r *Request) sessionCipher() (cipher.AEAD, error) {
 	return cipher.NewGCMWithRandomNonce(block)
 }
 
-// Stash keeps a value in memory for later requests of this session to any node. A nil value deletes.
+// stashName depends on the key, so that a value with another key counts as expired.
+func (r *Request) stashName(name string) string { return Derive(r.inputKey(), "name "+name) }
+
+// Stash keeps a value in memory for later requests of this user to any node. A nil value deletes.
 func (r *Request) Stash(name string, value []byte, life time.Duration) error {
-	c, err := r.sessionCipher()
+	c, err := r.stashCipher()
 	if err != nil {
 		return err
 	}
 	if value != nil {
 		value = c.Seal(nil, nil, value, []byte(name))
 	}
-	return r.Ops.Drafts.Stash(r.Ctx.UserContext(), r.Caller(), name, value, life)
+	return r.Ops.Drafts.Stash(r.Ctx.UserContext(), r.Caller(), r.stashName(name), value, life)
 }
 
 // Stashed returns a value of Stash, nil if it has expired.
 func (r *Request) Stashed(name string) ([]byte, error) {
-	sealed, err := r.Ops.Drafts.Stashed(r.Ctx.UserContext(), r.Caller(), name)
+	sealed, err := r.Ops.Drafts.Stashed(r.Ctx.UserContext(), r.Caller(), r.stashName(name))
 	if sealed == nil {
 		return nil, err
 	}
-	c, err := r.sessionCipher()
+	c, err := r.stashCipher()
 	if err != nil {
 		return nil, err
 	}
 	return c.Open(nil, nil, sealed, []byte(name))
 }
 
-// Form returns a copy of the submitted fields, without the CSRF token and without the field that carries the form's labels.
+// Form returns a copy of the submitted fields, without the CSRF token.
 func (r *Request) Form() url.Values {
 	fields := url.Values{}
 	for name, value := range r.Ctx.Context().PostArgs().All() {
@@ -68,7 +70,6 @@ func (r *Request) Form() url.Values {
 		maps.Copy(fields, form.Value)
 	}
 	fields.Del("csrf")
-	fields.Del(FieldWording)
 	return fields
 }
 
@@ -86,7 +87,7 @@ func (r *Request) KeepForm(address string, fields url.Values) error {
 }
 
 // LoadForm makes the kept form that the address names the form of this request. The request stays read-only: see IsWrite.
-// `expired` means that the address names a form that this session doesn't have.
+// `expired` means that the address names a form that this user doesn't have.
 func (r *Request) LoadForm() (expired bool, _ error) {
 	id := r.Ctx.Query(paramForm)
 	if id == "" || r.IsWrite() {

@@ -1,7 +1,6 @@
 package signin
 
 import (
-	"cmp"
 	"net/url"
 	"strconv"
 	"time"
@@ -24,7 +23,7 @@ const (
 )
 
 // entryToken returns the CSRF token for forms without a session. It must match a cookie, so that other sites
-// can't sign a user in.
+// can't sign a user in. Neighbouring hosts can set that cookie, so the form's origin is checked, too.
 func (v *view) entryToken() string {
 	token := cookie.Get(v.Ctx, cookieEntry)
 	if len(token) != len(page.NewSecret()) {
@@ -55,7 +54,7 @@ func (v *view) askLogin(status int, problem, said string) error {
 	w := login.TextsIn(v.Words)
 	elsewhere := ""
 	if v.SSO != nil {
-		elsewhere = pathSSO + "?" + url.Values{"back": {cmp.Or(v.back, page.LocalPath(v.Value("back")))}}.Encode()
+		elsewhere = pathSSO + "?" + url.Values{"back": {page.LocalPath(v.Value("back"))}}.Encode()
 	}
 	noUsers := v.Ops.Logins.Setup.Needed()
 	if err := v.Ready(); err != nil && noUsers { // the cluster may have users that this node hasn't loaded
@@ -65,17 +64,13 @@ func (v *view) askLogin(status int, problem, said string) error {
 	return v.Render(login.LoginPage(login.Login{
 		SSOURL: elsewhere, Directory: v.Ops.Logins.Directory.Configured(),
 		Page: v.Frame(w.Title, ""), Texts: w, NoUsers: noUsers, Example: v.Origin() + SetUpPath("…"),
-		Problem: problem, Notice: said, Back: cmp.Or(v.back, page.LocalPath(v.Value("back"))), EntryToken: v.entryToken(),
-		User: textview.Short(v.Ctx.FormValue("username")), KeptFields: v.kept.encode(),
+		Problem: problem, Notice: said, Back: page.LocalPath(v.Value("back")), EntryToken: v.entryToken(),
+		User: textview.Short(v.Ctx.FormValue("username")), SSOReturn: v.returnURL(),
 	}))
 }
 
 func (v *view) login() error {
 	w := login.TextsIn(v.Words)
-	v.kept = v.readKeptForm()
-	if v.kept != nil && v.User != nil && v.Ctx.FormValue("do") == "on" { // the user has meanwhile signed in from another tab
-		return v.offerForm(fiber.StatusOK, v.kept, w.ResubmitText)
-	}
 	if !v.hasEntryToken() {
 		return v.askLogin(fiber.StatusForbidden, v.Words.Faults.Forged, "")
 	}
@@ -96,9 +91,6 @@ func (v *view) login() error {
 	}
 	if err != nil {
 		return err
-	}
-	if v.kept != nil {
-		return v.resumeForm(token)
 	}
 	return v.startSessionAt(token, page.LocalPath(v.Ctx.FormValue("back")))
 }
@@ -127,7 +119,7 @@ func (v *view) startSession(token string) {
 			v.Log.Warn("end previous session failed", "user", v.User.Name, "error", err)
 		}
 	}
-	cookie.SetSession(v.Ctx, token)
+	cookie.SetSession(v.Ctx, token, v.BrowserAddress())
 	cookie.Set(v.Ctx, cookieEntry, "", -1)
 }
 
@@ -135,7 +127,7 @@ func (v *view) logout() error {
 	if err := v.Ops.Logins.Sessions.Logout(v.Ctx.UserContext(), v.Token); err != nil {
 		return err
 	}
-	cookie.SetSession(v.Ctx, "")
+	cookie.DeleteSession(v.Ctx)
 	return v.Redirect(page.PathLogin + "?left=1")
 }
 

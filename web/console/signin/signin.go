@@ -41,9 +41,7 @@ func routes(r *page.Router) {
 
 type view struct {
 	*page.Request
-	back string       // page to open after the login, "" for the page named in the form
-	kept *keptForm    // form to submit again after the login, nil for none
-	own  *ops.Account // only on the account pages
+	own *ops.Account // only on the account pages
 }
 
 func newView(r *page.Request) *view { return &view{Request: r} }
@@ -59,18 +57,12 @@ func Require(r *page.Request) error {
 	v := newView(r)
 	home := !v.IsWrite() && slices.Contains(page.HomePaths, v.Ctx.Path())
 	switch {
-	case v.User != nil && v.IsWrite() && !v.HasFormToken():
-		return v.rejectStaleForm()
-	case v.User != nil && v.IsWrite() && v.NeedsTwoFactor():
-		return v.offerForm(fiber.StatusForbidden, v.keepForm(), login.TextsIn(v.Words).ResubmitText)
+	case v.IsWrite():
+		return v.refuseForm()
 	case v.User != nil:
 		return v.showNoAccess()
 	case v.WantsJSON() && !home:
 		return v.JSON(fiber.StatusUnauthorized, fiber.Map{"error": v.Words.Faults.Expired})
-	case v.IsWrite():
-		return v.askLoginForForm()
-	case v.isCrossSite():
-		return v.reloadFromHere()
 	case !home:
 		return v.Redirect(page.PathLogin + "?" + url.Values{"back": {v.Here()}}.Encode())
 	case v.Ctx.Get("HX-Request") != "": // live.ts recognizes an expired session by the path of the login page
@@ -88,20 +80,4 @@ func (v *view) showNoAccess() error {
 	return v.RenderStatus(fiber.StatusForbidden, login.NoAccessPage(login.NoAccess{
 		Page: v.Frame(w.ApplicationTitle, ""), Texts: w, Text: i18n.Fill(w.ApplicationText, v.User.Name), Resource: auth.Resource{}.String(), Action: auth.Read,
 	}))
-}
-
-// isCrossSite reports whether the user followed a link from another site. Browsers then omit the session
-// cookie.
-func (v *view) isCrossSite() bool {
-	from := v.Ctx.Get("Sec-Fetch-Site")
-	return !v.IsWrite() && !v.WantsJSON() && (from == "cross-site" || from == "same-site")
-}
-
-// reloadFromHere shows the login page and makes the browser reload the requested page. The second request
-// comes from this site and includes the session cookie.
-func (v *view) reloadFromHere() error {
-	to := page.LocalPath(string(v.Ctx.Request().RequestURI()))
-	v.Ctx.Set("Refresh", "0; url="+to)
-	v.back = to
-	return v.askLogin(fiber.StatusOK, "", "")
 }

@@ -30,7 +30,7 @@ const (
 )
 
 // returnURL returns the URL to which the provider redirects the user after the login.
-func (v *view) returnURL() string { return v.Origin() + pathSSOReturn }
+func (v *view) returnURL() string { return v.RequestedOrigin() + pathSSOReturn }
 
 // redirectToProvider redirects the user to the SSO provider. A cookie stores the state of the login attempt.
 func (v *view) redirectToProvider() error {
@@ -49,7 +49,7 @@ func (v *view) beginAttempt(back string, isRetry bool) error {
 	if err != nil {
 		return v.showSSOError(err)
 	}
-	cookie.SetLax(v.Ctx, attemptCookie(attempt.State), base64.RawURLEncoding.EncodeToString([]byte(back))+"."+attempt.String(), ssoTimeout)
+	cookie.Set(v.Ctx, attemptCookie(attempt.State), base64.RawURLEncoding.EncodeToString([]byte(back))+"."+attempt.String(), ssoTimeout)
 	return v.Redirect(to)
 }
 
@@ -68,7 +68,7 @@ func (v *view) returnFromProvider() error {
 	}
 	name := attemptCookie(v.Ctx.Query("state"))
 	held := cookie.Get(v.Ctx, name)
-	cookie.SetLax(v.Ctx, name, "", -1)
+	cookie.Set(v.Ctx, name, "", -1)
 	back, text, _ := strings.Cut(held, ".")
 	attempt, ok := sso.ParseAttempt(text)
 	to, err := base64.RawURLEncoding.DecodeString(back)
@@ -87,15 +87,12 @@ func (v *view) returnFromProvider() error {
 	if err != nil {
 		return v.showSSOError(err)
 	}
-	// Browsers don't send the new session cookie after a redirect from another site. Therefore this response
-	// is a page that loads the next page itself.
 	v.startSession(token)
 	if who.GroupsMissing != "" {
 		v.Token = token
 		v.SetFlash(page.Flash{Text: i18n.Fill(login.TextsIn(v.Words).SSORolesKept, textview.Short(who.GroupsMissing)), Bad: true})
 	}
-	v.Ctx.Set("Refresh", "0; url="+page.LocalPath(string(to)))
-	return v.Ctx.SendStatus(fiber.StatusOK)
+	return v.Redirect(page.LocalPath(string(to)))
 }
 
 // handleRefusal tries again with fewer scopes if that can help, and otherwise shows the provider's error.

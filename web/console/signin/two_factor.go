@@ -49,13 +49,12 @@ func (v *view) askCode(status int, challenge, problem string) error {
 	w := login.AccountTextsIn(v.Words)
 	return v.RenderStatus(status, login.CodePage(login.Code{
 		Page: v.Frame(w.EnterCode, ""), Texts: w, Problem: problem, Challenge: challenge, EntryToken: v.entryToken(),
-		Back: page.LocalPath(v.Ctx.FormValue("back")), KeptFields: v.kept.encode(),
+		Back: page.LocalPath(v.Ctx.FormValue("back")),
 	}))
 }
 
 // enterCode completes a login with a code.
 func (v *view) enterCode() error {
-	v.kept = v.readKeptForm()
 	if !v.hasEntryToken() {
 		return v.askLogin(fiber.StatusForbidden, v.Words.Faults.Forged, "")
 	}
@@ -69,11 +68,8 @@ func (v *view) enterCode() error {
 	case auth.CodeLocked, auth.CodeBusy:
 		return v.askCode(fiber.StatusTooManyRequests, challenge, v.limitError(err))
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case v.kept != nil:
-		return v.resumeForm(token)
 	}
 	return v.startSessionAt(token, page.LocalPath(v.Ctx.FormValue("back")))
 }

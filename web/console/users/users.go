@@ -178,10 +178,9 @@ func (v *view) otherPassword(problem string) components.Field {
 	return f
 }
 
-// readPassword returns the password from the form, or generates one if the field is empty. If the user had to log
-// in again and the typed password was discarded, it returns an empty password, which the caller rejects.
+// readPassword returns the password from the form, or generates one if the field is empty.
 func (v *view) readPassword(user string) (password string, made *views.Secret) {
-	if password = v.Ctx.FormValue("password"); password != "" || v.Ctx.FormValue(page.PasswordTyped) != "" {
+	if password = v.Ctx.FormValue("password"); password != "" {
 		return password, nil
 	}
 	password = passwords.Generate()

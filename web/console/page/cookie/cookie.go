@@ -32,20 +32,14 @@ func nameOf(c *fiber.Ctx, name string) string {
 func Get(c *fiber.Ctx, name string) string { return c.Cookies(nameOf(c, name)) }
 
 // Set writes a cookie that only this server reads. If `life` is 0, the cookie expires with the browser session; if
-// it is negative, the cookie is deleted.
+// it is negative, the cookie is deleted. Browsers also send it when the user follows a link from another site.
 func Set(c *fiber.Ctx, name, value string, life time.Duration) {
-	set(c, fiber.CookieSameSiteStrictMode, nameOf(c, name), value, life)
-}
-
-// SetLax is like Set, but browsers also send the cookie when the user follows a link from another
-// site.
-func SetLax(c *fiber.Ctx, name, value string, life time.Duration) {
 	set(c, fiber.CookieSameSiteLaxMode, nameOf(c, name), value, life)
 }
 
 // SetShared stores a preference for a year. It is shared by all servers on the same host.
 func SetShared(c *fiber.Ctx, name, value string) {
-	set(c, fiber.CookieSameSiteStrictMode, name, value, 365*24*time.Hour)
+	set(c, fiber.CookieSameSiteLaxMode, name, value, 365*24*time.Hour)
 }
 
 func set(c *fiber.Ctx, site, name, value string, life time.Duration) {
@@ -58,17 +52,3 @@ func set(c *fiber.Ctx, site, name, value string, life time.Duration) {
 	}
 	c.Cookie(k)
 }
-
-const sessionName = "nacre_session"
-
-// SetSession stores the session token in the browser. An empty token deletes the cookie.
-func SetSession(c *fiber.Ctx, token string) {
-	life := time.Duration(0)
-	if token == "" {
-		life = -1
-	}
-	Set(c, sessionName, token, life)
-}
-
-// Session returns the session token of a request, "" if there is none.
-func Session(c *fiber.Ctx) string { return c.Cookies(nameOf(c, sessionName)) }

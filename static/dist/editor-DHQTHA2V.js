@@ -1,1 +1,0 @@
-import{b as a,c as b}from"./chunk-4L2H2EFR.js";import"./chunk-IOKULPCH.js";import"./chunk-WVBKZ33N.js";import"./chunk-LLUH2YVS.js";import"./chunk-FBN2F2Q4.js";import"./chunk-ZHHJFCLI.js";export{a as editorOf,b as mountEditor};

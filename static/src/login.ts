@@ -1,0 +1,57 @@
+// Sends the forms that start a session. They have no secret of a session yet, and a neighbouring host can set cookies.
+// So behind a proxy that replaces Host, only a header can prove that they come from this page.
+import { askServer, hideBanner, showBanner } from "./connection.ts";
+import { root } from "./page.ts";
+import { ownOrigin } from "./token.ts";
+
+const entryForm = "form:has(input[name=entry])";
+
+export function bindLogin(): void {
+  if (!document.querySelector(entryForm)) return;
+  checkSingleSignOn();
+  document.addEventListener("submit", (event) => {
+    const form = event.target;
+    if (!(form instanceof HTMLFormElement) || !form.matches(entryForm)) return;
+    event.preventDefault();
+    if (!form.hasAttribute("aria-busy")) void send(form, event.submitter);
+  }, { capture: true });
+  // The user may have signed in in another tab.
+  document.addEventListener("visibilitychange", async () => {
+    if (document.hidden) return;
+    const token = (await askServer(3_000))?.headers.get("Nacre-Form-Token");
+    if (token && token !== "none") proceed();
+  });
+}
+
+/** Opens the page that the user had asked for. The login page redirects there, and checks the address. */
+function proceed(): void {
+  const back = document.querySelector<HTMLInputElement>("input[name=back]")?.value ?? "/";
+  // With an unchanged query, the browser would only scroll to the fragment.
+  location.replace(`${root}console/login?${new URLSearchParams({ back, done: String(Date.now()) })}${location.hash}`);
+}
+
+async function send(form: HTMLFormElement, button: HTMLElement | null): Promise<void> {
+  const body = new URLSearchParams([...form.querySelectorAll("input")].map(({ name, value }) => [name, value]));
+  for (const element of [form, button]) element?.setAttribute("aria-busy", "true");
+  const answer = await fetch(form.action, { method: "POST", headers: ownOrigin, body, redirect: "manual" }).catch(() => undefined);
+  if (answer?.type === "opaqueredirect") return proceed();
+
+  const next = document.createElement("template");
+  next.innerHTML = (await answer?.text().catch(() => "")) ?? "";
+  for (const element of [form, button]) element?.removeAttribute("aria-busy");
+  const main = next.content.querySelector("main#content");
+  if (!main) return void showBanner("noAnswer");
+  hideBanner("noAnswer");
+  document.title = next.content.querySelector("title")?.text ?? document.title;
+  document.getElementById("content")!.replaceWith(main);
+  main.querySelector<HTMLElement>("[autofocus]")?.focus();
+  checkSingleSignOn();
+}
+
+/** Says what a proxy lacks if the identity provider would send the user back to another host. */
+function checkSingleSignOn(): void {
+  const advice = document.querySelector<HTMLElement>("[data-sso-return]");
+  if (!advice) return;
+  const address = advice.dataset.ssoReturn!;
+  advice.hidden = URL.canParse(address) && new URL(address).host === location.host;
+}
