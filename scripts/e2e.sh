@@ -37,5 +37,6 @@ else
 	echo "== browser"
 	CHROMIUM=$chromium node_modules/.bin/playwright test -c e2e/console || failed=1
 	[ -x /usr/sbin/slapd ] || skip "the browser test of LDAP" "slapd is not there (apt-get install slapd)"
+	[ -x .cache/nginx/usr/sbin/nginx ] || skip "the browser tests behind a proxy" "nginx is not there (scripts/setup.sh e2e)"
 fi
 exit $failed

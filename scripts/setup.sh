@@ -129,6 +129,11 @@ unpack() {
 	)
 }
 
+# proxy makes sure that there is an nginx, without installing its service.
+proxy() {
+	have .cache/nginx/usr/sbin/nginx || unpack nginx nginx-common libnginx-mod-stream
+}
+
 # prometheus makes sure that there are prometheus and promtool.
 prometheus() {
 	{ have prometheus && have promtool; } || have .cache/prometheus/usr/bin/promtool || unpack prometheus
@@ -251,7 +256,7 @@ for target in "$@"; do
 		need mvn maven
 		need mariadbd mariadb-server-core mariadb-client-core
 		postgres || exit 1
-		if ! prometheus || ! { have .cache/nginx/usr/sbin/nginx || unpack nginx nginx-common libnginx-mod-stream; }; then
+		if ! prometheus || ! proxy; then
 			echo "setup: *** the rehearsal needs Debian's packages of prometheus and nginx, which could not be downloaded" >&2
 			exit 1
 		fi
@@ -273,6 +278,7 @@ for target in "$@"; do
 		need curl curl ca-certificates
 		want "the console can't be tested over TLS" openssl openssl
 		want "browser tests will be skipped" chromium-headless-shell chromium-headless-shell fonts-wqy-zenhei
+		proxy || lose "nginx could not be downloaded: the console will not be tested behind a proxy"
 		ldap
 		if install node nodejs && install npm npm; then
 			modules || lose "node modules could not be installed: browser tests will be skipped"

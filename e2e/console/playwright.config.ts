@@ -25,6 +25,8 @@ export default defineConfig({
         "--disable-background-networking",
         "--disable-component-update",
         "--disable-sync",
+        "--host-resolver-rules=MAP *.test 127.0.0.1",
+        "--no-proxy-server",
       ],
     },
   },

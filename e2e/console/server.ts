@@ -242,7 +242,7 @@ function query(key: Key | string): URLSearchParams {
  * Finds a free port such that the ports at the offsets in `steps` are free, too. All of them are below the
  * ephemeral port range.
  */
-async function freePort(steps: number[]): Promise<number> {
+export async function freePort(steps: number[]): Promise<number> {
   for (;;) {
     const port = 10_100 + Math.floor(Math.random() * 20_900); // browsers refuse the port 10080
     const free = await Promise.all([0, ...steps].map((step) => isFree(port + step)));
