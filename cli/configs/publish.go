@@ -92,8 +92,12 @@ func (p *publication) validate(w io.Writer) error {
 	if importexport.IsEncrypted(p.key.DataID) || p.before != nil && p.before.Content == p.content {
 		return nil
 	}
+	var published []byte
+	if p.before != nil {
+		published = []byte(p.before.Content)
+	}
 	var wrong []string
-	for _, problem := range format.CheckConfig(p.storedType(), p.key.DataID, []byte(p.content)) {
+	for _, problem := range format.CheckChange(p.storedType(), p.key.DataID, published, []byte(p.content)) {
 		line := fmt.Sprintf("line %d: %s", problem.Line, problem.Text)
 		if problem.Severity == format.Error && p.keepFaults && p.wasPublished(problem) {
 			fmt.Fprintf(w, "nacre: warning: %s: %s\nnacre: The published content has this error, too. The lines after it were not checked.\n", p.key, output.Printable(line))

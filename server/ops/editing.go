@@ -170,3 +170,15 @@ func (o Configs) Substitute(in *Config, find, with string) (_ Change, matches in
 	}
 	return ch, matches, nil
 }
+
+// CheckChange returns the syntax problems of a content that would replace e, which is nil for a new file.
+func (e *Config) CheckChange(typ, dataID string, content []byte) []format.Problem {
+	var published []byte
+	if e != nil && format.TypeOf(typ, dataID, content) == format.JSON {
+		published = e.Content.Masked()
+	}
+	if IsPlaceholder(published) { // the result must not depend on a content that is secret as a whole
+		return format.CheckConfig(typ, dataID, content)
+	}
+	return format.CheckChange(typ, dataID, published, content)
+}

@@ -1,11 +1,11 @@
 // Maps a Nacos content type to an editor language.
-import { json } from "@codemirror/lang-json";
 import { xml } from "@codemirror/lang-xml";
 import { yaml } from "@codemirror/lang-yaml";
 import { indentUnit, type Language, type LanguageSupport, StreamLanguage } from "@codemirror/language";
 import { properties } from "@codemirror/legacy-modes/mode/properties";
 import { toml } from "@codemirror/legacy-modes/mode/toml";
 import type { Extension } from "@codemirror/state";
+import { json } from "./editor-json.ts";
 
 const languages: Record<string, () => LanguageSupport | Language> = {
   yaml,

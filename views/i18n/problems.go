@@ -115,10 +115,13 @@ var chineseProblems = map[string]string{
 	"jsonTrailing":    "这个逗号之后没有值，请删除该逗号",
 	"jsonMismatch":    "此处不应出现 %s：%s（第 %d 行）尚未闭合",
 	"jsonSingleQuote": "JSON 的字符串不能使用单引号，请使用双引号",
-	"jsonComment":     "JSON 不支持注释，请删除",
-	"jsonEscape":      "%s 不是有效的 JSON 转义，反斜杠请写成 \\\\",
-	"jsonControl":     "字符串中不能有该控制字符（%d），请写成 %s",
-	"jsonDuplicate":   "键 %s 重复（另见第 %d 行），多数解析器以最后一个为准",
+	"jsonComment":     "JSON 不支持 # 注释，请改用 // 或删除",
+
+	"jsonOpenComment":  "注释未闭合，请用 */ 结束",
+	"jsonFirstComment": "这是该文件的第一条注释，严格的 JSON 解析器不接受注释，请确认应用支持",
+	"jsonEscape":       "%s 不是有效的 JSON 转义，反斜杠请写成 \\\\",
+	"jsonControl":      "字符串中不能有该控制字符（%d），请写成 %s",
+	"jsonDuplicate":    "键 %s 重复（另见第 %d 行），多数解析器以最后一个为准",
 
 	"yamlSyntax":       "不是有效的 YAML：%s",
 	"yamlTab":          "此处有制表符，Spring 等解析器会拒绝，请使用空格",

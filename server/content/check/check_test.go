@@ -103,7 +103,7 @@ func TestCheckSpring(t *testing.T) {
 func TestProblemPositions(t *testing.T) {
 	s := mustCompile(t, `{"properties":{"größe":{"type":"integer","maximum":1},"b":{"const":1}}}`)
 	for typ, content := range map[format.Type]string{
-		format.YAML: "# 𝄞\n{größe: 17}", format.JSON: "\n{\"größe\":17}", format.TOML: "\n\"größe\" = 17", format.Properties: "\ngröße = 17",
+		format.YAML: "# 𝄞\n{größe: 17}", format.JSON: "// 𝄞\n{\"größe\":17}", format.TOML: "\n\"größe\" = 17", format.Properties: "\ngröße = 17",
 	} {
 		doc, err := format.Parse(typ, []byte(content))
 		if err != nil {
@@ -127,6 +127,7 @@ func TestCompileReportsSchemaProblems(t *testing.T) {
 		`{"pattern":"(?!a)b"}`:             "1: pattern: expected a valid value of the format regex",
 		`{"$ref":"https://example.org/a"}`: "1: $ref to https://example.org/a: only references within the schema are allowed, such as #/$defs/port",
 		`{"$ref":"file:///etc/hostname"}`:  "1: $ref to file:///etc/hostname: only references within the schema are allowed, such as #/$defs/port",
+		"{\n// why\n}":                     "2: comments are not allowed in a schema: use the keyword $comment",
 		`{"$ref":"other.json"}`:            "1: $ref to nacre:///other.json: only references within the schema are allowed, such as #/$defs/port",
 		`{"a":1,}`:                         "1: trailing comma: delete it",
 		`[]`:                               "1: expected boolean or object, found array",
@@ -234,6 +235,9 @@ func TestComplete(t *testing.T) {
 		{format.JSON, `{"server": {"shutdown": `, `"immediate"|"graceful"`, ""},
 		{format.JSON, `{"endpoints": [{"host": "a"}, {"`, `host": |port": |timeout": `, ""},
 		{format.JSON, `{"server": {"port": 8080 }`, "", ""},
+		{format.JSON, `{/* "x": { */ "server": {"shutdown": `, `"immediate"|"graceful"`, ""},
+		{format.JSON, `{"server": { // `, "", ""},
+		{format.JSON, `{"server": { /* `, "", ""},
 		{format.JSON, `{"server"`, "", ""},
 
 		{format.Properties, "a=b\nserver.c", "server.compression.enabled=|server.compression.mime-types=|server.port=|server.shutdown=", "server.c"},

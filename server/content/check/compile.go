@@ -61,6 +61,11 @@ func Compile(text string) (*Schema, []format.Problem) {
 	if problems := format.Check(format.JSON, content); len(problems) > 0 && hasError(problems) {
 		return nil, problems
 	}
+	// Schemas are replicated, and nodes of earlier releases can't compile one with comments.
+	if p, ok := format.FirstJSONComment(content); ok {
+		p.Severity, p.Code, p.Text = format.Error, "", "comments are not allowed in a schema: use the keyword $comment"
+		return nil, []format.Problem{p}
+	}
 	doc, err := format.Parse(format.JSON, content)
 	if err != nil {
 		return nil, general("%s", fault.TextOf(err))

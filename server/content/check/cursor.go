@@ -131,6 +131,12 @@ func jsonCursor(text string) (c cursor, ok bool) {
 	}
 	var levels []level
 	text = strings.TrimPrefix(text, "\ufeff")
+	for _, end := range format.JSONComments([]byte(text + " */")) {
+		if end > len(text) { // the cursor is in this comment
+			return c, false
+		}
+	}
+	text = string(format.BlankJSONComments([]byte(text)))
 	bare, start := "", 0 // a number or word that is not in quotes, and its offset
 	s := fastjson.Scanner{Text: []byte(text), SingleLine: true}
 	for kind, from, token := s.Next(); kind != fastjson.End; kind, from, token = s.Next() {

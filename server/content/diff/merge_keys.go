@@ -170,7 +170,7 @@ func editsOf(base, changed []byte) []lineEdit {
 func mergeAdjacent(t format.Type, base, mine, theirs []byte) (_ []byte, ok bool) {
 	plain := func(text []byte) []byte { // without what only depends on the next line
 		if t == format.JSON {
-			text = bytes.ReplaceAll(text, []byte(",\n"), []byte("\n"))
+			text = withoutFinalCommas(text)
 		}
 		return withFinalNewline(text)
 	}

@@ -193,23 +193,36 @@ func (p *parents) known(lines []Line) []string {
 // leaves others unchanged.
 func Commas(text []byte) []byte {
 	lines := strings.Split(string(text), "\n")
-	last := -1 // index of the last non-blank line
-	for i, line := range lines {
+	code := strings.Split(string(format.BlankJSONComments(text)), "\n")
+	last := -1 // index of the last line with more than comments
+	for i, line := range code {
 		now := strings.TrimSpace(line)
 		if now == "" {
 			continue
 		}
 		if last >= 0 {
-			before := strings.TrimRight(lines[last], " \t\r")
+			before := strings.TrimRight(code[last], " \t\r")
+			comment := lines[last][len(before):]
 			closes := strings.ContainsRune("}]", rune(now[0]))
 			switch ends := before[len(before)-1]; {
 			case closes && ends == ',':
-				lines[last] = before[:len(before)-1]
+				lines[last] = lines[last][:len(before)-1] + comment
 			case !closes && ends != ',' && !strings.ContainsRune("{[:", rune(ends)) && strings.ContainsRune("\"{[", rune(now[0])):
-				lines[last] = before + ","
+				lines[last] = lines[last][:len(before)] + "," + comment
 			}
 		}
 		last = i
+	}
+	return []byte(strings.Join(lines, "\n"))
+}
+
+// withoutFinalCommas removes the commas that end lines of JSON, also before a comment.
+func withoutFinalCommas(text []byte) []byte {
+	lines := strings.Split(string(text), "\n")
+	for i, code := range strings.Split(string(format.BlankJSONComments(text)), "\n") {
+		if before, ok := strings.CutSuffix(strings.TrimRight(code, " \t"), ","); ok {
+			lines[i] = lines[i][:len(before)] + lines[i][len(before)+1:]
+		}
 	}
 	return []byte(strings.Join(lines, "\n"))
 }

@@ -57,15 +57,21 @@ func Detect(dataID string, content []byte) Type {
 		return HTML
 	case text[0] == '<':
 		return XML
-	case text[0] == '{', text[0] == '[' && looksLikeJSONArray(text):
+	case looksLikeJSON(text):
 		return JSON
 	}
 	return detectLines(text)
 }
 
+// looksLikeJSON reports whether text starts with an object or array, apart from comments.
+func looksLikeJSON(text []byte) bool {
+	text = text[nextJSONToken(text, 0):]
+	return bytes.HasPrefix(text, []byte("{")) || bytes.HasPrefix(text, []byte("[")) && looksLikeJSONArray(text)
+}
+
 // looksLikeJSONArray reports whether text is probably a JSON array, not the header of a TOML table.
 func looksLikeJSONArray(text []byte) bool {
-	rest := bytes.TrimSpace(text[1:])
+	rest := bytes.TrimSpace(text[nextJSONToken(text, 1):])
 	return len(rest) > 0 && (bytes.IndexByte([]byte(`{["]-`), rest[0]) >= 0 && !bytes.HasPrefix(rest, []byte("[")) || rest[0] >= '0' && rest[0] <= '9')
 }
 

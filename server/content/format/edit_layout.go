@@ -49,7 +49,12 @@ func (o *Outline) lineBreakNear(at int) string {
 func (o *Outline) startsLine(at int) bool { return o.skipBlanks(o.startOfLine(at)) >= at }
 
 // endsLine reports whether at most a comment follows an offset.
-func (o *Outline) endsLine(at int) bool { return o.nextToken(at) >= o.endOfLine(at) }
+func (o *Outline) endsLine(at int) bool {
+	if o.typ == JSON {
+		return o.endsJSONLine(at)
+	}
+	return o.nextToken(at) >= o.endOfLine(at)
+}
 
 // indent returns the white space that aligns a new line with an entry.
 func (o *Outline) indent(e *entry) string {
@@ -343,10 +348,13 @@ func (o *Outline) inlineRemoval(e *entry) (p patch) {
 	from, to := e.start, e.to
 	siblings := e.parent.children
 	if comma := o.nextToken(to); o.byteAt(comma) == ',' {
+		if o.line(comma) > o.line(to) && o.hasJSONComment(to, comma) {
+			return patch{{from, to, ""}, {comma, comma + 1, ""}}
+		}
 		to = o.skipBlanks(comma + 1)
 	} else if len(siblings) > 1 {
 		comma = o.nextToken(siblings[len(siblings)-2].to)
-		if o.line(comma) == o.line(from) {
+		if o.line(comma) == o.line(from) && !o.hasJSONComment(comma, from) {
 			from = comma
 		} else {
 			p = patch{{comma, min(comma+1, len(o.text)), ""}}

@@ -397,7 +397,10 @@ func (e *FieldEditor) documentFor(at *Field) (int, error) {
 // comments returns the patch that copies the comments of a key, and those of the sections that were added with it from
 // the offset `added` on.
 func (e *FieldEditor) comments(own, like *Field, added int) (p patch) {
-	if like.in.typ != e.o.typ || e.o.typ == JSON || own.entry == nil || like.entry == nil {
+	if like.in.typ != e.o.typ || own.entry == nil || like.entry == nil {
+		return nil
+	}
+	if e.o.typ == JSON && !e.o.acceptsJSONComments() {
 		return nil
 	}
 	source := like.in
@@ -409,6 +412,14 @@ func (e *FieldEditor) comments(own, like *Field, added int) (p patch) {
 			p = append(p, insertAt(e.o.startOfLine(to.start), e.o.indent(to)+line+"\n"))
 		}
 	}
+	if e.o.typ == JSON {
+		comment, _ := source.jsonCommentAfter(like.entry)
+		existing, endsLine := e.o.jsonCommentAfter(own.entry)
+		if comment != "" && endsLine && existing == "" {
+			p = append(p, insertAt(e.o.endOfLine(own.entry.to), comment))
+		}
+		return p
+	}
 	end := like.entry.to
 	if after := source.text[end:source.endOfLine(end)]; e.o.typ != Properties && source.endsLine(end) && bytes.Contains(after, []byte("#")) {
 		p = append(p, insertAt(e.o.endOfLine(own.entry.to), string(after)))
@@ -418,6 +429,9 @@ func (e *FieldEditor) comments(own, like *Field, added int) (p patch) {
 
 // commentsAbove returns the comment lines directly above an entry, without their indentation.
 func (o *Outline) commentsAbove(e *entry) (lines []string) {
+	if o.typ == JSON {
+		return o.jsonCommentsAbove(e)
+	}
 	for line := o.line(e.start) - 1; line > 0; line-- {
 		start := o.startOfLine(o.lineStarts()[line-1])
 		text := string(o.text[o.skipBlanks(start):max(o.skipBlanks(start), o.lineEnd(line))])
@@ -442,7 +456,7 @@ func (e *FieldEditor) transplant(own, from *Field) patch {
 		return nil
 	}
 	to, value := own.entry, from.entry
-	if source.isTable(value) {
+	if source.isTable(value) || !o.canCopy(source, value) {
 		return patch{{to.from, to.to, from.Text}}
 	}
 	if own.isBlockList() && from.isBlockList() {

@@ -104,9 +104,12 @@ func FuzzJSON(f *testing.F) {
 	for _, s := range []string{`{"a": [1, -2.5e+3, true, null, "\u00e9\n"]}`, `[01]`, "{'a'}", `{"a":1,}`, `"\ud800"`, "[1 2]", `{"a":{"a":1},"a":2}`} {
 		f.Add([]byte(s))
 	}
+	for _, s := range []string{"// a\r[1/**/,\"//\"]//", "[1/**/2]", "/*/", "/**/", `["\\"/*"*/]`, "1/"} {
+		f.Add([]byte(s))
+	}
 	f.Fuzz(func(t *testing.T, content []byte) {
 		valid := checkInvariants(t, JSON, content)
-		if want := json.Valid(bytes.TrimPrefix(content, bom)) && utf8.Valid(content); valid != want && bytes.Count(content, []byte{'['})+bytes.Count(content, []byte{'{'}) < MostDepth {
+		if want := json.Valid(withoutComments(bytes.TrimPrefix(content, bom))) && utf8.Valid(content); valid != want && bytes.Count(content, []byte{'['})+bytes.Count(content, []byte{'{'}) < MostDepth {
 			t.Fatalf("%q: %v, but %v", content, Check(JSON, content), want)
 		}
 		checkPrettyKeepsPairs(t, JSON, content)

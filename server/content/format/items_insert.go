@@ -104,7 +104,7 @@ func (in *inserter) blockItems(at int, added []int, copyText bool) (p patch) {
 // inlineText returns the text of the source's item i in a form that is valid in an inline list, such as [a, b].
 func (in *inserter) inlineText(i int, indent string, copyText bool) string {
 	source := in.from.in
-	if !copyText || !in.from.entry.inline {
+	if !copyText || !in.from.entry.inline || !in.canCopy(source, in.from.entry.children[i]) {
 		return source.listText(in.source[i].leaves, 1, false)
 	}
 	item := in.from.entry.children[i]

@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fastjson"
 )
 
-// jsonParser parses JSON according to RFC 8259 and stops at the first error.
+// jsonParser parses JSON according to RFC 8259, but with comments, and stops at the first error.
 type jsonParser struct {
 	*report
 	fastjson.Scanner
@@ -18,12 +18,13 @@ type jsonParser struct {
 }
 
 func parseJSON(r *report, s *pairs) {
-	text, from := r.body()
-	if len(bytes.TrimSpace(text)) == 0 {
+	_, from := r.body()
+	text := BlankJSONComments(r.text)
+	if len(bytes.TrimSpace(text[from:])) == 0 {
 		r.fail("jsonEmpty", len(r.text), len(r.text))
 		return
 	}
-	p := &jsonParser{report: r, Scanner: fastjson.Scanner{Text: r.text, At: from}, s: s}
+	p := &jsonParser{report: r, Scanner: fastjson.Scanner{Text: text, At: from}, s: s}
 	var root *Value
 	if r.tree != nil {
 		root = new(Value)
@@ -41,7 +42,7 @@ func (p *jsonParser) start() int {
 }
 
 // unexpected reports an error at the current position and returns false, so that callers can return its result. If
-// the cause is known, such as a comment or an unclosed bracket, it reports that cause instead of `code`.
+// the cause is known, such as an unclosed comment or bracket, it reports that cause instead of `code`.
 func (p *jsonParser) unexpected(code string, args ...any) bool {
 	if p.At >= len(p.text) && len(p.opens) > 0 {
 		o := p.opens[len(p.opens)-1]
@@ -50,7 +51,9 @@ func (p *jsonParser) unexpected(code string, args ...any) bool {
 	}
 	_, size := utf8.DecodeRune(p.text[p.At:])
 	switch rest := p.text[p.At:]; {
-	case bytes.HasPrefix(rest, []byte("//")), bytes.HasPrefix(rest, []byte("/*")), p.Peek() == '#':
+	case bytes.HasPrefix(rest, []byte("/*")):
+		p.fail("jsonOpenComment", p.At, p.At+2)
+	case p.Peek() == '#':
 		p.fail("jsonComment", p.At, p.lineEnd(p.line(p.At)))
 	case p.Peek() == '\'':
 		p.fail("jsonSingleQuote", p.At, p.At+1)

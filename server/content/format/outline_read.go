@@ -26,6 +26,7 @@ func (o *Outline) read(s *pairs) {
 			o.readYAML(documents)
 		}
 	case JSON:
+		o.isJSON = true
 		parseJSON(o.report, s)
 		if len(o.list) == 0 {
 			o.readJSON(o.addDocument(o.nextToken(base)))
@@ -56,6 +57,9 @@ func (r *report) skipBlanks(at int) int {
 
 // nextToken returns the offset after the white space and comments at an offset.
 func (r *report) nextToken(at int) int {
+	if r.isJSON {
+		return nextJSONToken(r.text, at)
+	}
 	for at < len(r.text) {
 		switch c := r.text[at]; {
 		case c == '#':

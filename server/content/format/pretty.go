@@ -2,7 +2,6 @@ package format
 
 import (
 	"bytes"
-	"encoding/json"
 	"encoding/xml"
 	"io"
 	"slices"
@@ -13,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
-// Pretty formats json, yaml (keeping comments) and xml with an indent of two spaces. Keys and values stay the
+// Pretty formats json, yaml and xml with an indent of two spaces. Keys, values and comments stay the
 // same. It returns an Invalid fault for all other formats, if the content has an error, and if formatting
 // would change keys or values.
 func Pretty(t Type, content []byte) ([]byte, error) {
@@ -37,15 +36,6 @@ func Pretty(t Type, content []byte) ([]byte, error) {
 
 // samePair reports whether two pairs are equal except for their lines.
 func samePair(a, b Pair) bool { return a.Key == b.Key && a.Value == b.Value && a.Quoted == b.Quoted }
-
-func prettyJSON(content []byte) ([]byte, error) {
-	var b bytes.Buffer
-	if err := json.Indent(&b, bytes.TrimSpace(content), "", "  "); err != nil {
-		return nil, err
-	}
-	b.WriteByte('\n')
-	return b.Bytes(), nil
-}
 
 func prettyYAML(content []byte) ([]byte, error) {
 	docs, err := loadYAML(content)

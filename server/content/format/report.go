@@ -13,6 +13,7 @@ type report struct {
 	text       []byte
 	most       int
 	errorsOnly bool
+	isJSON     bool // comments start with a slash instead of #
 	list       []found
 	lines      []int     // offsets of line starts, computed on first use
 	tree       *Document // receives the values, nil if they aren't needed

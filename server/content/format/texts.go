@@ -35,10 +35,13 @@ var texts = map[string]string{
 	"jsonTrailing":    "trailing comma: delete it",
 	"jsonMismatch":    "unexpected %s: the %s in line %d is still open",
 	"jsonSingleQuote": "single quotes are not allowed in JSON: use \"",
-	"jsonComment":     "comments are not allowed in JSON: delete it",
-	"jsonEscape":      "unknown escape %s: write \\\\ for a backslash",
-	"jsonControl":     "control character %d in a string: write it as %s",
-	"jsonDuplicate":   "duplicate key %s, also in line %d: most parsers use the last one",
+	"jsonComment":     "# does not start a comment in JSON: use // or delete it",
+
+	"jsonOpenComment":  "unclosed comment: end it with */",
+	"jsonFirstComment": "this is the file's first comment, and strict JSON parsers reject comments: check that your applications accept them",
+	"jsonEscape":       "unknown escape %s: write \\\\ for a backslash",
+	"jsonControl":      "control character %d in a string: write it as %s",
+	"jsonDuplicate":    "duplicate key %s, also in line %d: most parsers use the last one",
 
 	"yamlSyntax":       "invalid YAML: %s",
 	"yamlTab":          "tab: Spring and other parsers refuse it here; use spaces",

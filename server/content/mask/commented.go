@@ -44,7 +44,10 @@ type settingReader struct {
 // commentedSettings returns the settings in comment lines, and the active ones that may name them, as in
 // "name: DB_PASSWORD". `values` are the sorted ranges of the active values.
 func commentedSettings(t format.Type, text []byte, values []span) []setting {
-	if !t.HasTree() || t == format.JSON || !bytes.ContainsAny(text, markers(t)) {
+	if t == format.JSON {
+		return readJSONComments(text).settings
+	}
+	if !t.HasTree() || !bytes.ContainsAny(text, markers(t)) {
 		return nil
 	}
 	root := &section{column: -1}

@@ -226,6 +226,7 @@ func (f *finder) inside(s span) {
 // comments finds secrets in the comments, which are between the values.
 func (f *finder) comments(t format.Type) {
 	if t == format.JSON {
+		f.jsonComments()
 		return
 	}
 	f.known = merge(f.known)

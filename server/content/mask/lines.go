@@ -36,17 +36,22 @@ type parent struct {
 // lines finds the secrets in text[from:to] without knowing its syntax. It understands name=value, name: value,
 // XML elements, indentation, URLs and private keys.
 func (f *finder) lines(from, to int, prefix string) {
-	s := &scan{finder: f, to: to, prefix: prefix}
-	if prefix != "" && f.openKey == prefix {
+	(&scan{finder: f, prefix: prefix}).run(from, to)
+}
+
+// run searches a range, which may have key blocks.
+func (s *scan) run(from, to int) {
+	s.to = to
+	if s.prefix != "" && s.openKey == s.prefix {
 		from = s.keyBlock(from)
 	}
-	blocks := bytes.Contains(f.text[from:to], []byte("BEGIN ")) || bytes.Contains(f.text[from:to], []byte("Private-Lines"))
+	blocks := bytes.Contains(s.text[from:to], []byte("BEGIN ")) || bytes.Contains(s.text[from:to], []byte("Private-Lines"))
 	for blocks {
-		m := keyStart.FindIndex(f.text[from:to])
+		m := keyStart.FindIndex(s.text[from:to])
 		if m == nil {
 			break
 		}
-		s.search(from, from+len(bytes.TrimRight(f.text[from:from+m[0]], "\"'\\")))
+		s.search(from, from+len(bytes.TrimRight(s.text[from:from+m[0]], "\"'\\")))
 		s.to = to
 		from = s.keyBlock(from + m[1])
 	}

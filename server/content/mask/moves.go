@@ -213,7 +213,7 @@ func (x *resolver) pair(lost []*secret, like func(*secret) likeness, among func(
 func (x *resolver) textFor(was, s *secret) []byte {
 	lines := bytes.Split(was.raw, []byte("\n"))
 	t := x.edited.syntax
-	if len(lines) == 1 || !t.HasTree() {
+	if len(lines) == 1 || !t.HasTree() || t == format.JSON {
 		return was.raw
 	}
 	shift := 0

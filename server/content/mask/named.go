@@ -40,7 +40,7 @@ func (r *Rules) findNamed(name string, text []byte) (_ span, ok bool) {
 	if !m.level(name).hides(string(line)) || isHarmless(string(line)) {
 		return span{}, false
 	}
-	if startsWithKey.Match(line) || line[0] == '{' && json.Valid(line) {
+	if startsWithKey.Match(line) || line[0] == '{' && json.Valid(format.BlankJSONComments(line)) {
 		return span{}, false
 	}
 	from := bytes.Index(text, line)

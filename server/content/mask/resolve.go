@@ -266,8 +266,12 @@ func (x *resolver) fill(marks []*secret) ([]byte, error) {
 		at = s.to
 	}
 	out = append(out, x.Text[at:]...)
-	spans, _ := x.find(x.Type, out)
+	spans, parsed := x.find(x.Type, out)
+	breaksJSON := x.edited.syntax == format.JSON && !parsed
 	for i, p := range placed {
+		if breaksJSON && (marks[i].commented || x.sources[marks[i]].commented) {
+			return nil, x.refuseMark(marks[i], problem("stands for a hidden value, which would make the JSON invalid here"))
+		}
 		if !isCovered(out, spans, p) {
 			return nil, x.refuseMark(marks[i], problem("stands for a hidden value, which would be visible here"))
 		}

@@ -74,6 +74,7 @@ func TestUpdateKeepsTheLayout(t *testing.T) {
 		{"the only key of a section is replaced", format.YAML, "# pool\na:\n  b: 1\nz: 1\n", "# pool\na:\n  c: 2\nz: 1\n"},
 		{"the only key becomes a section", format.YAML, "a:\n  b: 1\nz: 1\n", "a:\n  b:\n    c: 2\nz: 1\n"},
 		{"JSON", format.JSON, "{\"a\": {\n  \"b\": 1\n}, \"z\": 1}", "{\"a\": {\n  \"c\": 2\n}, \"z\": 1}"},
+		{"JSON with comments", format.JSON, "{\n  \"a\": 1 // x\n}", "{\n  \"a\": 2, // x\n  /* one\n     two */\n  // three\n  \"b\": 2, // y\n  \"c\": [1 /* z */]\n}"},
 		{"TOML", format.TOML, "[a]\nb = 1\n[z]\nb = 1\n", "[a]\nc = 2\n[z]\nb = 1\n"},
 		{"quotes", format.YAML, "at: 22:00\n", "at: '22:00'\n"},
 		{"a map in an item", format.Properties, "l[0].id=a\nl[0].t[5]=1\n", "l[0].id=a\nl[0].t[6]=1\n"},
@@ -96,5 +97,14 @@ func TestNewQuotesAreShown(t *testing.T) {
 	d := Compare(play(format.YAML, "S:at: 22:00", "T:at: 22:00", "S:at: '22:00'"))[0]
 	if d.Answer != Carry || d.Target.Text != "22:00" || d.Source.Text != `"22:00"` {
 		t.Errorf("%s: %s becomes %s", d.Answer, d.Target.Text, d.Source.Text)
+	}
+}
+
+func TestUpdateGivesJSONNoFirstComment(t *testing.T) {
+	const before = "{\n\"l\": [{\"a\": 1}]\n}"
+	const after = "{\n\"l\": [{\"a\": 1}, {\"a\": 2 /* w */}],\n// x\n\"b\": [1 /* y */] // z\n}"
+	const want = "{\n\"l\": [{\"a\": 1}, {\"a\": 2}],\n\"b\": [1]\n}"
+	if got := takeOpen(format.JSON, "S:"+before, "T:"+before, "S:"+after); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -16,6 +16,7 @@ func TestFindReadsLikeApplications(t *testing.T) {
 		"overridden.yml":     "base: &base {max-size: 20}\norders.pool:\n  <<: *base\n  max-size: 30\n",
 		"untyped":            "a=1\n#---\norders.pool.max_size=20\n",
 		"inline.toml":        "[orders]\npool = {max_size = 20}\n",
+		"commented":          "// a 5\" disk\n{\"disk\": { /* \"old\": { */ \"inches\": 5// why\n}}",
 		"other.yml":          "stock:\n  pool:\n    max-size: 20\n",
 		"notes.txt":          "orders.pool.maxSize=20\n",
 		"escaped.properties": "title=\\u914d\\u7f6e\nurl=jdbc\\:mysql\\://\\\n  db\n",
@@ -39,6 +40,8 @@ func TestFindReadsLikeApplications(t *testing.T) {
 			"value:jdbc:mysql://db":            "escaped.properties",
 			"value:it's":                       "escaped.yml",
 			"value:small":                      "",
+			"key:disk.inches value:5":          "commented",
+			"key:disk.old":                     "",
 			"key:test":                         "",
 		} {
 			q, err := Parse(text, nowMs)

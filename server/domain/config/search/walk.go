@@ -85,7 +85,7 @@ func walk(t syntax, content []byte, f visit) {
 	case toml:
 		w.toml()
 	case jsonText:
-		w.json(&fastjson.Scanner{Text: content}, false)
+		w.json(&fastjson.Scanner{Text: format.BlankJSONComments(content)}, false)
 	case xmlText:
 		walkParsed(format.XML, content, f)
 	case plain, unnamed:

@@ -24,7 +24,7 @@ func ProblemText(r *page.Request, p format.Problem) string {
 	return fmt.Sprintf(text, p.Args...)
 }
 
-// Problems validates the content of the configuration k, as format.CheckConfig does. If it contains unresolved
+// Problems validates the content of the configuration k, as format.CheckChange does. If it contains unresolved
 // conflicts of the editor's merge, only these are returned.
 func Problems(r *page.Request, typ string, k config.Key, content []byte) []format.Problem {
 	if left := ConflictMarks(content); len(left) > 0 {
@@ -35,7 +35,7 @@ func Problems(r *page.Request, typ string, k config.Key, content []byte) []forma
 		}
 		return list
 	}
-	return format.CheckConfig(typ, k.DataID, content)
+	return r.Published(k).CheckChange(typ, k.DataID, content)
 }
 
 // HasErrors reports whether list contains errors and not just warnings.
