@@ -29,6 +29,8 @@ type SearchCmd struct {
 func (*SearchCmd) Help() string {
 	return `Searches names, descriptions, contents and key paths, ignoring case. Prints one line per match: NAMESPACE/GROUP/DATAID:LINE: TEXT. Put -- in front of terms that start with a minus.
 
+A word with a star, such as 'order-*', also matches whole data IDs.
+
 Exit codes: 0 found, 3 nothing found, 1 failed or incomplete, 2 invalid usage.`
 }
 

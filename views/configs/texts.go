@@ -23,7 +23,7 @@ type Texts struct {
 	FilterBy                                    string // search of the link
 	FindIn                                      string // search text
 
-	HelpTitle, HelpWords, HelpQuotes, HelpNot               string
+	HelpTitle, HelpWords, HelpStar, HelpQuotes, HelpNot     string
 	HelpGroup, HelpNamespace, HelpType, HelpTag             string
 	HelpApp, HelpOwner, HelpBy, HelpKey, HelpValue, HelpAge string
 	HelpListener                                            string
@@ -81,9 +81,9 @@ var english = Texts{
 	Variants: "%s canar{y|ies}", VariantsOnly: "Canary only",
 	FilterBy: "Filter by %s", FindIn: "Search for “%s” in names and contents",
 
-	HelpTitle:  "Search syntax",
-	HelpWords:  "Matches names, groups, descriptions, contents and key paths, ignoring case. All words must match.",
-	HelpQuotes: "Exact phrase; also escapes colons", HelpNot: "Excludes a word",
+	HelpTitle: "Search syntax",
+	HelpWords: "Matches names, groups, descriptions, contents and key paths, ignoring case. All words must match.",
+	HelpStar:  "Data IDs; * matches any text", HelpQuotes: "Exact phrase; also escapes colons and stars", HelpNot: "Excludes a word",
 	HelpGroup: "Part of the group name", HelpNamespace: "Namespace name or ID", HelpType: "Format: yaml, json, properties, toml, xml, html, text", HelpTag: "Tag",
 	HelpApp: "Part of the application name", HelpOwner: "Part of the owning team's name", HelpBy: "Last modified by", HelpKey: "Part of a key path", HelpValue: "Part of a value; combined with key:, both must match the same line",
 	HelpAge: "Modified in the last 7 days; use > for earlier; units m, h, d, w", HelpListener: "Clients: none, any, or behind (one has not received the last change)",
@@ -139,9 +139,9 @@ var chinese = Texts{
 	Variants: "%s 个灰度版本", VariantsOnly: "仅有灰度版本",
 	FilterBy: "按 %s 筛选", FindIn: "在名称和内容中搜索“%s”",
 
-	HelpTitle:  "搜索语法",
-	HelpWords:  "匹配名称、Group、描述、内容和键路径，不区分大小写；多个词须全部匹配。",
-	HelpQuotes: "精确匹配短语；其中的冒号按普通字符处理", HelpNot: "排除某个词",
+	HelpTitle: "搜索语法",
+	HelpWords: "匹配名称、Group、描述、内容和键路径，不区分大小写；多个词须全部匹配。",
+	HelpStar:  "匹配 Data ID，* 表示任意文本", HelpQuotes: "精确匹配短语；其中的冒号和星号按普通字符处理", HelpNot: "排除某个词",
 	HelpGroup: "Group，模糊匹配", HelpNamespace: "命名空间的名称或 ID", HelpType: "格式：yaml、json、properties、toml、xml、html、text", HelpTag: "标签",
 	HelpApp: "归属应用，模糊匹配", HelpOwner: "负责团队，模糊匹配", HelpBy: "最后修改人", HelpKey: "键路径，模糊匹配", HelpValue: "值，模糊匹配；与 key: 同用时须在同一行",
 	HelpAge: "最近 7 天内修改；用 > 表示更早；单位 m、h、d、w（分、时、天、周）", HelpListener: "客户端：none（无）、any（有）、behind（至少一个未收到）",

@@ -72,3 +72,14 @@ func TestPagePreparesSearchIndex(t *testing.T) {
 		t.Errorf("the first search made %d reads for 1 result among %d configurations", n, configs)
 	}
 }
+
+func TestStarFindsDataIDs(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "g", "logback.xml", "<a/>", "alice")
+	s.publish("public", "g", "shop.yml", "mappers: sql/*.xml", "alice")
+	s.get(page.ListURL("public", "*.xml", false)).is(200, "logback").hides("shop.yml")
+	s.get(page.ListURL("public", `"*.xml"`, false)).is(200, "shop.yml").hides("logback")
+	s.get("/console/find?q=*.xml").is(200, "logback.xml").hides("shop.yml")
+	s.get("/console/activity?ns=public&q=log*.xml").is(200, "logback.xml")
+}

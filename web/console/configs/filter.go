@@ -70,6 +70,7 @@ func (f filter) String() string {
 func (f filter) query(nowMs int64) (search.Query, error) {
 	q, err := search.Parse(f.String(), nowMs)
 	q.Order, q.Descending = orders[strings.TrimPrefix(f.sort, "-")], strings.HasPrefix(f.sort, "-")
+	q.PatternsOnly = true // "select all" must not include a file for its content
 	return q, err
 }
 
@@ -104,11 +105,12 @@ func (v *view) sortable(f filter, column, text string) components.Column {
 
 // searchedText returns the text in the contents that a query looks for, "" if there is not exactly one.
 func searchedText(q search.Query) string {
+	words := slices.DeleteFunc(slices.Clone(q.Terms.Words), func(w string) bool { return slices.Contains(q.Terms.Patterns, w) })
 	switch {
 	case q.Value != "":
 		return q.Value
-	case len(q.Terms.Words) == 1:
-		return q.Terms.Words[0]
+	case len(words) == 1:
+		return words[0]
 	}
 	return ""
 }

@@ -473,6 +473,7 @@ func highlight(h *search.Hit) (list []configs.TextPart) {
 func (v *view) searchHelp(all bool) (list []configs.Example) {
 	w := configs.TextsIn(v.Words)
 	for _, e := range [][2]string{
+		{"order-*", w.HelpStar},
 		{`"read timeout"`, w.HelpQuotes}, {"-test", w.HelpNot}, {"group:order", w.HelpGroup}, {"ns:dev", w.HelpNamespace}, {"type:yaml", w.HelpType}, {"tag:core", w.HelpTag}, {"app:shop", w.HelpApp},
 		{"owner:payments", w.HelpOwner},
 		{"by:" + page.QuoteSearch(v.User.Name), w.HelpBy}, {"key:redis.host", w.HelpKey},

@@ -73,6 +73,11 @@ func (m *matcher) hits(k config.Key, it *config.Item) []Hit {
 
 // hitName returns the match in the names or the description.
 func (w *word) hitName(k config.Key, it *config.Item) (Hit, bool) {
+	if from, to, ok := w.pattern.find([]byte(k.DataID)); ok {
+		h := Hit{Field: FieldDataID}
+		h.Text, h.From, h.To = cutText([]byte(k.DataID), from, to-from)
+		return h, true
+	}
 	names := []Hit{{Field: FieldDataID, Text: k.DataID}, {Field: FieldGroup, Text: k.Group}}
 	if it.Formal != nil && it.Formal.Desc != nil {
 		names = append(names, Hit{Field: FieldDesc, Text: *it.Formal.Desc})

@@ -48,8 +48,10 @@ func (p parts) fit(s string) bool {
 // word is a search word, which may also be the path of a key.
 type word struct {
 	*needle
-	path      *keyName // nil if the word can't be a path
-	escapable bool     // it has characters that contents write as escapes
+	path       *keyName // nil if the word can't be a path
+	escapable  bool     // it has characters that contents write as escapes
+	pattern    pattern  // nil if the word is only text
+	onlyDataID bool     // only the pattern counts
 }
 
 // pair is a key and a value to search for. One of them may be nil.
@@ -59,7 +61,7 @@ type pair struct {
 }
 
 func newMatcher(q Query) *matcher {
-	m := &matcher{q: q, words: newWords(q.Terms.Words), not: newWords(q.Not.Words)}
+	m := &matcher{q: q, words: q.wordsOf(&q.Terms), not: q.wordsOf(&q.Not)}
 	m.groups = newParts(q.Terms.Groups, q.Not.Groups)
 	for _, f := range config.AttributeFields {
 		if any, none := q.Terms.Attributes[f.ID], q.Not.Attributes[f.ID]; len(any)+len(none) > 0 {
@@ -78,6 +80,16 @@ func newMatcher(q Query) *matcher {
 	m.attributes = m.attributes || q.ChangedAfterMs != 0 || q.ChangedBeforeMs != 0
 	m.all = !m.attributes && len(m.words)+len(m.not) == 0 && m.pair == nil && q.Listener == ""
 	return m
+}
+
+func (q *Query) wordsOf(t *Terms) []word {
+	words := newWords(t.Words)
+	for i, text := range t.Words {
+		if slices.Contains(t.Patterns, text) {
+			words[i].pattern, words[i].onlyDataID = newPattern(text), q.PatternsOnly
+		}
+	}
+	return words
 }
 
 func newWords(texts []string) []word {
@@ -118,7 +130,7 @@ func (m *matcher) fitsByName(names []byte) bool {
 		return false
 	}
 	for i := range m.words {
-		if m.words[i].index(names) < 0 {
+		if !m.words[i].inNames(names) {
 			return false
 		}
 	}
@@ -149,7 +161,7 @@ func (m *matcher) fits(k config.Key, source *Source, s *scratch) bool {
 	// Hiding secrets is slow, so search the unmasked content first.
 	check := m.q.shown != nil && m.pair != nil
 	for i := range m.words {
-		if w := &m.words[i]; w.index(names) < 0 {
+		if w := &m.words[i]; !w.inNames(names) {
 			if !w.inContents(k, it) {
 				return false
 			}
@@ -158,7 +170,7 @@ func (m *matcher) fits(k config.Key, source *Source, s *scratch) bool {
 	}
 	for i := range m.not {
 		w := &m.not[i]
-		if w.index(names) >= 0 {
+		if w.inNames(names) {
 			return false
 		}
 		if m.q.shown != nil {
@@ -206,7 +218,7 @@ func withoutPlaceholders(it *config.Item) *config.Item {
 // fitsShown reports whether the configuration as the user may see it matches the words and the pair.
 func (m *matcher) fitsShown(k config.Key, it *config.Item, names []byte) bool {
 	for i := range m.words {
-		if w := &m.words[i]; w.index(names) < 0 && !w.inContents(k, it) {
+		if w := &m.words[i]; !w.inNames(names) && !w.inContents(k, it) {
 			return false
 		}
 	}
@@ -220,6 +232,9 @@ func (m *matcher) fitsShown(k config.Key, it *config.Item, names []byte) bool {
 
 // mayBeShown reports whether the word can occur in the contents after their secrets were hidden.
 func (w *word) mayBeShown(k config.Key, it *config.Item) bool {
+	if w.onlyDataID {
+		return false
+	}
 	return w.inText(it) || (w.path != nil || w.escapable) && contents(k, it, func(_ string, t syntax, content []byte) bool {
 		return w.path != nil && w.path.mayBeIn(content) || w.findDecoded(t, content).found
 	})
@@ -300,6 +315,9 @@ func (w *word) inText(it *config.Item) bool {
 }
 
 func (w *word) inContents(k config.Key, it *config.Item) bool {
+	if w.onlyDataID {
+		return false
+	}
 	return w.inText(it) || (w.path != nil || w.escapable) && contents(k, it, func(_ string, t syntax, content []byte) bool {
 		return w.findDecoded(t, content).found
 	})

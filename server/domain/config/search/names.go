@@ -34,11 +34,16 @@ const MaxMatches = 100
 
 // Names returns up to `most` configurations whose names match `text`, best first. Each word must occur in the
 // dataId, the group or the namespace, or its letters must occur in the dataId in the same order. Case is ignored.
+// A word with a star must match the whole dataId.
 // `keep` is like Query.Keep. Names returns the same faults as Find.
 func (x *Index) Names(ctx context.Context, text string, keep func(config.Key) bool, most int) ([]Match, error) {
-	var words []*needle
+	var words []word
 	for _, w := range strings.Fields(text[:min(len(text), maxQuery)]) {
-		words = append(words, newNeedle(w))
+		one := word{needle: newNeedle(w)}
+		if isPattern(w) {
+			one.pattern = newPattern(w)
+		}
+		words = append(words, one)
 	}
 	if most = min(most, MaxMatches); len(words) == 0 || len(words) > maxTerms || most <= 0 {
 		return nil, nil
@@ -122,7 +127,7 @@ type outerMatch struct {
 
 // liker compares names with search words. It belongs to one goroutine.
 type liker struct {
-	words []*needle
+	words []word
 	name  []byte // a buffer
 	// outer caches the positions of the words in the group and namespace of the previous name, because many names
 	// share both.
@@ -138,8 +143,14 @@ func (l *liker) like(k *config.Key, marks *[]Mark) int {
 		l.findOuter(k)
 	}
 	sum := 0
-	for i, w := range l.words {
-		if at := w.index(l.name); at >= 0 {
+	for i := range l.words {
+		w := &l.words[i]
+		if from, to, ok := w.pattern.find(l.name); ok {
+			sum += whole
+			if marks != nil && from < to {
+				*marks = append(*marks, Mark{FieldDataID, from, to})
+			}
+		} else if at := w.index(l.name); at >= 0 {
 			sum += wholeWordScore(l.name, at, len(w.lower))
 			if marks != nil {
 				*marks = append(*marks, Mark{FieldDataID, at, at + len(w.lower)})

@@ -16,6 +16,8 @@ import (
 type Query struct {
 	// All conditions in Terms must match, and none of those in Not.
 	Terms, Not Terms
+	// PatternsOnly keeps patterns from also matching as text. Without it, *.xml finds a content with mapper/*.xml, too.
+	PatternsOnly bool
 	// Within is the ID of the only namespace to search. "" means all namespaces.
 	Within string
 	// Keep, if set, reports whether a configuration may be returned. It must not block.
@@ -88,6 +90,8 @@ type Terms struct {
 	// Words must occur in the dataId, the group, the description, the formal content, the content of a
 	// canary, or the path of a key.
 	Words []string
+	// Patterns are those of the Words that also match a whole data ID, with * for any text.
+	Patterns []string
 	// Namespaces, Types and Tags must match exactly. Groups and By match substrings. By is the author of the last
 	// change.
 	Namespaces, Groups, Types, Tags, By []string
@@ -112,7 +116,7 @@ const (
 )
 
 // Parse parses a search text, which consists of words and of operators such as group:order. A minus excludes
-// a term. "Quotation marks" keep spaces together and make operators plain text. nowMs is the current time,
+// a term. "Quotation marks" keep spaces together and make operators and stars plain text. nowMs is the current time,
 // which conditions such as changed:<7d need. If text is invalid, Parse returns an Invalid fault that
 // describes the expected form.
 func Parse(text string, nowMs int64) (Query, error) { return ParseWith(text, nowMs, nil) }
@@ -144,6 +148,7 @@ func ParseWith(text string, nowMs int64, own map[string]*string) (Query, error) 
 
 type term struct {
 	not         bool
+	isPattern   bool
 	name, value string // name is empty for a word
 }
 
@@ -175,6 +180,7 @@ func nextTerm(text string, own map[string]*string) (t term, rest string, err err
 	if t.value, rest, err = cutValue(text); err != nil {
 		return t, "", err
 	}
+	t.isPattern = t.name == "" && isPattern(t.value) && text[0] != '"'
 	if t.value == "" && (t.name != "" || rest != "" || t.not) {
 		if t.name == "" {
 			return t, "", fault.New(fault.Invalid, "empty quotation marks")
@@ -269,6 +275,9 @@ func (q *Query) add(t term, nowMs int64, own map[string]*string) error {
 	to := &q.Terms
 	if t.not {
 		to = &q.Not
+	}
+	if t.isPattern {
+		to.Patterns = append(to.Patterns, t.value)
 	}
 	lists := map[string]*[]string{"": &to.Words, "ns": &to.Namespaces, "group": &to.Groups, "type": &to.Types, "tag": &to.Tags, "by": &to.By}
 	if list := lists[t.name]; list != nil {

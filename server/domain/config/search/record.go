@@ -16,6 +16,8 @@ type Record struct {
 	// Texts and Settings are what words match. Key and Value match only Settings.
 	Texts    []string
 	Settings []Setting
+	// DataIDs are what patterns match.
+	DataIDs []string
 }
 
 // Setting is a key with a value.
@@ -49,6 +51,9 @@ func (x RecordMatcher) Match(r *Record) Verdict {
 }
 
 func (r *Record) has(w word) bool {
+	if w.pattern != nil && slices.ContainsFunc(r.DataIDs, func(id string) bool { return w.pattern.matches([]byte(id)) }) {
+		return true
+	}
 	return slices.ContainsFunc(r.Texts, w.in) || slices.ContainsFunc(r.Settings, func(s Setting) bool {
 		return w.in(s.Key) || w.in(s.Value) || w.path != nil && w.path.inPath([]byte(s.Key))
 	})

@@ -112,7 +112,10 @@ func appendFolded(dst, text []byte) []byte {
 
 // grams returns the grams that every match must contain. Texts shorter than three bytes have none.
 func (q *Query) grams() (all []gram) {
-	texts := append([]string{q.Key, q.Value}, q.Terms.Words...)
+	texts := []string{q.Key, q.Value}
+	for _, word := range q.Terms.Words {
+		texts = append(texts, strings.Split(word, "*")...) // it may be a pattern
+	}
 	// The values in a list are alternatives, so a value is required only if it is the only one.
 	for _, list := range [][]string{q.Terms.Types, q.Terms.Tags} {
 		if len(list) == 1 {

@@ -115,8 +115,9 @@ func (s *rowSearch) record(x *ops.ActivityRow, row *views.Row) *search.Record {
 	if x.Changes != nil {
 		r.Texts = append(r.Texts, x.Changes[0].IP)
 		for i := range x.Changes { // a row lists only the first
-			r.Texts = append(r.Texts, x.Changes[i].Key.DataID)
+			r.DataIDs = append(r.DataIDs, x.Changes[i].Key.DataID)
 		}
+		r.Texts = append(r.Texts, r.DataIDs...)
 		if now := s.Published(x.Changes[0].Key); now != nil {
 			r.Attributes = now.Attributes
 		}
