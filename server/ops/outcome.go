@@ -80,6 +80,9 @@ type Outcome struct {
 	// SuspectOf is an ongoing failure of a service that this change may have caused, or nil if there is none. Only
 	// failures for which no change has been identified as the likely cause count.
 	SuspectOf *Failure
+	// FailedEarlier is the newest earlier version of the file that has caused a failure that hasn't ended, or nil. It is
+	// set only for a current change.
+	FailedEarlier *Version
 	// UndoConflicts means that the change can't be undone, because later edits conflict with the undo. It is computed only
 	// if the change has caused a failure or is suspected of one.
 	UndoConflicts bool
@@ -301,6 +304,9 @@ func (b *outcomeBatch) outcomeOf(ctx context.Context, f *fileTrace) (Outcome, er
 		x.DeletesUsedFile = x.Start == StartSeen && isCreation(&f.last)
 	}
 	err := b.addHealth(ctx, &x, f)
+	if err == nil && x.IsCurrent() {
+		x.FailedEarlier, err = b.failedEarlier(ctx, &f.last)
+	}
 	isBlamed := x.Health == HealthFailed || x.IsSuspect()
 	if err != nil || !isBlamed || !x.CanBeUndone() {
 		return x, err
@@ -424,6 +430,7 @@ func (x *Outcome) add(other *Outcome) {
 	}
 	x.Files++
 	x.SuspectOf = cmp.Or(x.SuspectOf, other.SuspectOf)
+	x.FailedEarlier = cmp.Or(x.FailedEarlier, other.FailedEarlier)
 	x.UndoConflicts = x.UndoConflicts || other.UndoConflicts
 	x.DeletesUsedFile = x.DeletesUsedFile || other.DeletesUsedFile
 	x.Clients += other.Clients

@@ -138,6 +138,27 @@ func (b *outcomeBatch) failuresNaming(ctx context.Context, f *fileTrace) (caused
 	return Story(caused).longestOfEach(), suspecting, nil
 }
 
+// failedEarlier returns the newest published version of a file, other than `current`, that is the likely cause of an open
+// failure, or nil.
+func (b *outcomeBatch) failedEarlier(ctx context.Context, current *config.Version) (newest *Version, _ error) {
+	for _, failure := range b.failuresOf(current.Key) {
+		blame := failure.Blame
+		if failure.EndMs != 0 || blame == nil || blame.Key != current.Key {
+			continue
+		}
+		cause, err := b.traceBlamed(ctx, blame)
+		if err != nil {
+			return nil, err
+		}
+		v := &cause.last
+		isEarlier := v.GrayName == "" && v.Revision != current.Revision
+		if isEarlier && (newest == nil || v.NID > newest.NID) {
+			newest = new(summaryOf(b.c, v))
+		}
+	}
+	return newest, nil
+}
+
 // lostInIncidents counts the instances that the services using v's file have lost in incidents that began at or after the change
 // v.
 func (b *outcomeBatch) lostInIncidents(v *config.Version) (n int) {

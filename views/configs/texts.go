@@ -8,7 +8,7 @@ type Texts struct {
 	Title, SearchLabel, SearchHint, New         string
 	Total                                       string // number of configurations
 	Behind                                      string // number
-	Broken                                      string
+	Broken, BrokenEarlier                       string
 	Found                                       string // found, total
 	FoundMore                                   string // found so far, total
 	AllTypes                                    string
@@ -70,8 +70,8 @@ func TextsIn(w *i18n.Words) *Texts { return texts.In(w) }
 var english = Texts{
 	Title: "Configurations", SearchLabel: "Search configurations", SearchHint: "Data ID, content or key", New: "New configuration",
 	Total: "%s configuration{|s}", Found: "%s of %s configuration{|s}", FoundMore: "At least %s of %s configuration{|s}",
-	Behind:   "has not reached %s client{|s} for over a minute",
-	Broken:   "failed after its last change",
+	Behind: "has not reached %s client{|s} for over a minute",
+	Broken: "failed after its last change", BrokenEarlier: "failed after an earlier change",
 	AllTypes: "All types",
 	ByApp:    "Group by application", NoApplication: "No application", ColumnDesc: "Description", ColumnListeners: "Received",
 	Compare:   "Compare namespaces",
@@ -128,8 +128,8 @@ var english = Texts{
 var chinese = Texts{
 	Title: "配置列表", SearchLabel: "搜索配置", SearchHint: "Data ID、内容或键", New: "新建配置",
 	Total: "共 %s 个配置", Found: "找到 %s 个，共 %s 个配置", FoundMore: "至少找到 %s 个，共 %s 个配置",
-	Behind:   "超过 1 分钟仍有 %s 个客户端未收到",
-	Broken:   "在最近一次变更后出现故障",
+	Behind: "超过 1 分钟仍有 %s 个客户端未收到",
+	Broken: "在最近一次变更后出现故障", BrokenEarlier: "在较早的一次变更后出现故障",
 	AllTypes: "全部格式",
 	ByApp:    "按应用分组", NoApplication: "不属于应用", ColumnDesc: "描述", ColumnListeners: "已收到",
 	Compare:   "对比命名空间",

@@ -22,6 +22,7 @@ type Texts struct {
 	Undo, Investigate                           string
 
 	CheckFailed, CheckPassed string
+	RevisionFailed           string // revision
 }
 
 var texts = i18n.Add(&Texts{
@@ -48,6 +49,7 @@ var texts = i18n.Add(&Texts{
 	Problem:        "%s %s, %s after this change.",
 	Undo:           "Undo change", Investigate: "Investigate",
 	CheckFailed: "Failed its health check", CheckPassed: "Passed its health check again",
+	RevisionFailed: "Revision %s failed",
 }, &Texts{
 	Title:    "变更结果",
 	Received: "%s 已收到", NoClients: "没有客户端",
@@ -72,6 +74,7 @@ var texts = i18n.Add(&Texts{
 	Problem:        "%s %s，发生在此变更 %s之后。",
 	Undo:           "撤销变更", Investigate: "排查",
 	CheckFailed: "健康检查失败", CheckPassed: "健康检查恢复通过",
+	RevisionFailed: "版本 %s 故障",
 })
 
 // TextsIn returns the texts in the language of w.

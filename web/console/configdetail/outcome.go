@@ -53,6 +53,12 @@ func (v *view) addOutcomes(h *views.Head) {
 	} else {
 		models, list = outcomeview.OfChanges(v.Request, v.Ops.Outcomes.Current(v.Caller(), []config.Key{v.key}))
 	}
+	cause := list[0].FailedEarlier
+	isCause := func(x ops.Outcome) bool { return x.Last.NID == cause.NID }
+	if cause != nil && !slices.ContainsFunc(list, isCause) {
+		olderModels, older := outcomeview.OfChanges(v.Request, [][]ops.Version{{*cause}})
+		models, list = append(models, olderModels...), append(list, older...)
+	}
 	now, m := &list[0], &models[0]
 	isDeleted := now.Last.Op == config.OpDelete
 	if v.Item(v.key) == nil && (changes == nil || isDeleted && now.Clients == 0 && now.Failure == nil) {
@@ -71,6 +77,9 @@ func (v *view) addOutcomes(h *views.Head) {
 		m.Undo = outcomeview.UndoLink(v.Request, now)
 	}
 	for i := 1; i < len(list) && !v.broken; i++ {
+		if cause != nil && !isCause(list[i]) {
+			continue
+		}
 		if earlier := &models[i]; v.addAftermath(earlier, &list[i], i == 1) {
 			m.Investigate = components.Tab{}
 			h.Outcomes = []outcome.Model{*m, *earlier}

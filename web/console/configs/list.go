@@ -135,7 +135,7 @@ func (v *view) list() error {
 	for i := range found.Items {
 		keys[i] = found.Items[i].Key
 	}
-	models, outcomes := outcomeview.OfChanges(v.Request, v.Ops.Outcomes.Current(v.Caller(), keys))
+	models, outcomes := outcomeview.OfFiles(v.Request, keys)
 	m.MissingNodes = v.AbsentNodes(v.missing)
 	if slices.ContainsFunc(outcomes, func(x ops.Outcome) bool { return x.Incomplete }) {
 		m.MissingNodes = cmp.Or(m.MissingNodes, outcome.TextsIn(v.Words).UncountedHint)
@@ -146,7 +146,9 @@ func (v *view) list() error {
 	for i := range found.Items {
 		row := v.row(&found.Items[i], f)
 		row.Outcome = models[i]
-		if x := &outcomes[i]; x.Clients+x.OnCanary > 0 || x.Health != "" || x.Phase != ops.PhasePublished {
+		x := &outcomes[i]
+		hasHealth := x.Health != "" || x.FailedEarlier != nil
+		if x.Clients+x.OnCanary > 0 || hasHealth || x.Phase != ops.PhasePublished {
 			row.OutcomeHref = cmp.Or(models[i].Investigate.Href, page.ConfigURL(keys[i], page.TabClients))
 		}
 		m.Rows = append(m.Rows, row)
@@ -189,7 +191,7 @@ func (v *view) addHeadings(rows []configs.Row, keys []config.Key) {
 }
 
 // troubles returns the configurations that need attention: configurations that have lost clients, configurations on this
-// page whose last change has failed, and up to maxStale configurations whose clients are out of date.
+// page with a change that has failed, and up to maxStale configurations whose clients are out of date.
 func (v *view) troubles(keys []config.Key, outcomes []ops.Outcome) (list []configs.Trouble) {
 	w, ctx := configs.TextsIn(v.Words), v.Ctx.UserContext()
 	named := make(map[config.Key]bool)
@@ -208,6 +210,8 @@ func (v *view) troubles(keys []config.Key, outcomes []ops.Outcome) (list []confi
 	for i := range outcomes {
 		if outcomes[i].IsBroken() {
 			add(keys[i], w.Broken, true)
+		} else if outcomes[i].FailedEarlier != nil {
+			add(keys[i], w.BrokenEarlier, true)
 		}
 	}
 	stale := v.Ops.Clients.Stale(ctx, v.Caller(), v.Scope(), time.Minute).Configs

@@ -135,7 +135,7 @@ func (v *view) addUnpublished(m *views.Files, a *applications.Application) {
 
 // outcomes returns what became of the last change of each file.
 func (v *view) outcomes(keys []config.Key) map[config.Key]outcome.Model {
-	models, _ := outcomeview.OfChanges(v.Request, v.Ops.Outcomes.Current(v.Caller(), keys))
+	models, _ := outcomeview.OfFiles(v.Request, keys)
 	all := make(map[config.Key]outcome.Model, len(keys))
 	for i, k := range keys {
 		all[k] = models[i]
