@@ -19,6 +19,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/diff"
 	"github.com/nacre-server/nacre/server/content/format"
+	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -92,12 +93,8 @@ func (p *publication) validate(w io.Writer) error {
 	if importexport.IsEncrypted(p.key.DataID) || p.before != nil && p.before.Content == p.content {
 		return nil
 	}
-	var published []byte
-	if p.before != nil {
-		published = []byte(p.before.Content)
-	}
 	var wrong []string
-	for _, problem := range format.CheckChange(p.storedType(), p.key.DataID, published, []byte(p.content)) {
+	for _, problem := range p.problems() {
 		line := fmt.Sprintf("line %d: %s", problem.Line, problem.Text)
 		if problem.Severity == format.Error && p.keepFaults && p.wasPublished(problem) {
 			fmt.Fprintf(w, "nacre: warning: %s: %s\nnacre: The published content has this error, too. The lines after it were not checked.\n", p.key, output.Printable(line))
@@ -111,6 +108,18 @@ func (p *publication) validate(w io.Writer) error {
 		return nil
 	}
 	return fmt.Errorf("%s is not valid %s\n%s", p.key, p.contentType(), printableLines(wrong))
+}
+
+// problems returns the syntax errors and warnings of the content.
+func (p *publication) problems() []format.Problem {
+	published := ""
+	if p.before != nil {
+		published = p.before.Content
+	}
+	if published == mask.Placeholder { // the whole content is hidden, so it can't be compared
+		return format.CheckConfig(p.storedType(), p.key.DataID, []byte(p.content))
+	}
+	return format.CheckChange(p.storedType(), p.key.DataID, []byte(published), []byte(p.content))
 }
 
 func printableLines(lines []string) string {

@@ -117,3 +117,15 @@ func TestSnippetsUseServerAddresses(t *testing.T) {
 	off.publish("public", "g", "a", "x", "")
 	off.get("/console/config/snippets?group=g&dataId=a").is(200, "/nacos/v3/client/cs/config?").hides("/nacos/v1/", "namespace=")
 }
+
+func TestEditorWarnsOfFirstJSONComment(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	const check = "/console/check?ns=public&group=g&dataId=a.json"
+	form := fields("type", "json", "content", "[1] // new")
+	s.post(check, form).is(200, "first comment")
+	s.publish("public", "g", "a.json", "[1]", "alice")
+	s.post(check, form).is(200, "first comment")
+	s.publish("public", "g", "a.json", "[1] // old", "alice")
+	s.post(check, form).is(200).hides("first comment")
+}

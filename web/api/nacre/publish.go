@@ -9,6 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -185,7 +186,7 @@ func (a *api) validate(c *fiber.Ctx, in *validateIn) (*validateAnswer, error) {
 		t = requested
 	}
 	out := &validateAnswer{Type: string(t), Detected: string(detected), Valid: true, Problems: []problemBody{}}
-	for _, p := range format.CheckConfig(string(t), in.Body.DataID, content) {
+	for _, p := range a.publishedFor(c, in).CheckChange(string(t), in.Body.DataID, content) {
 		out.Valid = out.Valid && p.Severity != format.Error
 		out.Problems = append(out.Problems, problemBody{Line: p.Line, Column: p.Column, EndColumn: p.EndColumn, Severity: p.Severity, Code: p.Code, Text: p.Text})
 	}
@@ -193,4 +194,17 @@ func (a *api) validate(c *fiber.Ctx, in *validateIn) (*validateAnswer, error) {
 		return out, nil
 	}
 	return out, a.applyRules(c, in, out)
+}
+
+// publishedFor returns the configuration that a validation names, or nil if the caller can view none.
+func (a *api) publishedFor(c *fiber.Ctx, in *validateIn) *ops.Config {
+	if in.Body.Namespace == "" {
+		return nil
+	}
+	ns, err := a.FindNamespace(c, in.Body.Namespace)
+	if err != nil { // applyRules reports it
+		return nil
+	}
+	k := config.Key{Namespace: ns.ID, Group: cmp.Or(in.Body.Group, resource.DefaultGroup), DataID: in.Body.DataID}
+	return a.Ops.Configs.Find(a.Caller(c), k).Published()
 }
