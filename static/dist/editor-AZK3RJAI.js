@@ -1,1 +1,0 @@
-import{b as a,c as b}from"./chunk-ZAMEF7RU.js";import"./chunk-IOKULPCH.js";import"./chunk-RAMNZA52.js";import"./chunk-GUFWQ65X.js";import"./chunk-FBN2F2Q4.js";import"./chunk-ZHHJFCLI.js";export{a as editorOf,b as mountEditor};
