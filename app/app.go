@@ -215,6 +215,7 @@ type Server struct {
 	autoBackup    *autobackup.Schedule // nil without backup-dir
 	emptyGuard    *emptyguard.Guard
 	configChanges atomic.Int64 // since the start
+	rewrites      config.Rewrites
 
 	stopRefusing func() // nil until the ports are open; see web.RefuseWhileStarting
 	closing      sync.Once

@@ -35,6 +35,7 @@ func (s *Server) localChecks() []func() []finding.Finding {
 		s.cluster.rivalFindings,
 		s.checkDiverged,
 		s.checkBridges,
+		s.checkRewrites,
 		s.incidentChecks.Findings,
 		s.checkOpenFiles,
 		s.capacity.Findings,
@@ -192,6 +193,17 @@ func (s *Server) checkBridges() []finding.Finding {
 		return nil
 	}
 	return s.bridges.Findings()
+}
+
+// shortRetentionDays is the retention that finding.HistoryFilling recommends for a program that can't be changed.
+const shortRetentionDays = 3
+
+func (s *Server) checkRewrites() []finding.Finding {
+	found := s.rewrites.Findings(s.opts.Clock.Now()) // also frees memory
+	if s.settings.HistoryRetention <= shortRetentionDays {
+		return nil
+	}
+	return found
 }
 
 func (s *Server) checkFolder() []finding.Finding {

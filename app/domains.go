@@ -121,6 +121,7 @@ func (s *Server) buildDomains() *domainStates {
 		Stored: func(k config.Key, before, after *config.Item) {
 			s.search.Changed(k, before, after)
 			s.catalog.Changed(k)
+			s.rewrites.Changed(k, before, after)
 			s.configChanges.Add(1)
 		},
 		OnEvent: s.events.ConfigChanged,
