@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -154,4 +155,48 @@ func (o Activity) NodeIsDown(c Caller, name string) (isDown, isMember bool) {
 		}
 	}
 	return false, false
+}
+
+// maxOtherFiles is the number of files whose changes OtherChanges looks up.
+const maxOtherFiles = 64
+
+// OtherChanges returns the latest changes before `at`, newest first, of recently changed or deleted files other than the
+// skipped ones. It looks them up by file, so its cost doesn't depend on how many changes the skipped files have.
+func (r RowReader) OtherChanges(ctx context.Context, at config.ChangePosition, skipped map[config.Key]bool) ([]Version, error) {
+	type file struct {
+		key  config.Key
+		atMs int64
+	}
+	var latest []file // newest first
+	add := func(k config.Key, atMs int64) {
+		isOlder := len(latest) == maxOtherFiles && atMs <= latest[maxOtherFiles-1].atMs
+		if isOlder || skipped[k] || !r.s.hasConfig(k, atMs) {
+			return
+		}
+		i, _ := slices.BinarySearchFunc(latest, atMs, func(f file, ms int64) int { return cmp.Compare(ms, f.atMs) })
+		latest = slices.Insert(latest[:min(len(latest), maxOtherFiles-1)], i, file{k, atMs})
+	}
+	configs := r.o.d.Configs
+	configs.Each(func(k config.Key, it *config.Item) bool {
+		if it.Formal != nil {
+			add(k, it.Formal.ModifiedMs)
+		}
+		for _, g := range it.Grays {
+			add(k, g.ModifiedMs)
+		}
+		return true
+	})
+	deleted, err := configs.Queries.Deleted(ctx, config.DeletedFilter{Namespace: r.s.Namespace}, 1, maxOtherFiles)
+	for _, h := range deleted.Items {
+		add(h.Key, h.ModifiedMs)
+	}
+	if err != nil || len(latest) == 0 {
+		return nil, err
+	}
+	filter := config.ChangeFilter{SinceMs: r.s.FromMs, Before: at}
+	for _, f := range latest {
+		filter.Keys = append(filter.Keys, f.key)
+	}
+	found, _, err := configs.Versions.Recent(ctx, filter, func(k config.Key) bool { return slices.Contains(filter.Keys, k) }, maxOtherFiles)
+	return summariesOf(r.s.c, found), err
 }

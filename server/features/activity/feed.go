@@ -22,7 +22,7 @@ type Query struct {
 	ShownMs int64
 	// Brief is for pages that show only a short list of recent activity. The feed then reads less history, so a merged
 	// row may lack its older changes. It also omits minor rows, such as the submission of a change request that has been
-	// published.
+	// published, and most changes of files that a program keeps rewriting.
 	Brief bool
 }
 
@@ -53,6 +53,12 @@ func Feed(ctx context.Context, o *ops.Ops, c ops.Caller, q Query, most int) (ops
 	}
 	if err := r.unfoldFailing(ctx, rows); err != nil {
 		return ops.ActivityPage{}, err
+	}
+	if q.Brief {
+		rows, horizon, err = r.skipFlood(ctx, rows, horizon, most)
+		if err != nil {
+			return ops.ActivityPage{}, err
+		}
 	}
 	rows = slices.DeleteFunc(rows, r.isOutsideBurst)
 	unfoldNearest(rows, q.ShownMs)
@@ -133,7 +139,9 @@ func (r *feedReader) changes(ctx context.Context, most int) (_ []ops.ActivityRow
 		mostlyFiltered := n < size/2
 		briefEnds := r.Brief && size == laterBatch
 		limitReached := read >= limit || briefEnds || mostlyFiltered || r.Search != nil && r.Search.LimitReached()
-		if at == (config.ChangePosition{}) || limitReached || r.countRows() > most {
+		mayLoseRows := r.Brief && mayBeFlood(batch)
+		isFull := r.countRows() > most && !mayLoseRows
+		if at == (config.ChangePosition{}) || limitReached || isFull {
 			return slices.Concat(batches...), at, nil
 		}
 	}
