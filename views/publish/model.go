@@ -144,6 +144,8 @@ type Impact struct{ Text, Canaries string }
 type Target struct {
 	Fixed, FixedRule bool
 	Canary           bool
+	// Folded hides the choice until the user asks for it, because the file has no clients.
+	Folded bool
 	// Attributes is a notice that the canary won't include the changed attributes, "" if no attribute
 	// changed.
 	Attributes string

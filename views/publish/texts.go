@@ -14,6 +14,7 @@ type Texts struct {
 	NoApp                                       string
 	Comment                                     string
 	For, ForAll, ForSome, ForSomeHint           string
+	MoreOptions                                 string
 	ForSomeAttributes, ForSomeReplaces          string // ForSomeReplaces: clients
 	SelectBy, ByPercent, ByLabel, ByAddress     string
 	Percent, PercentHint, PercentWrong          string
@@ -104,7 +105,7 @@ var english = Texts{
 	NoApp:   "unnamed",
 	Comment: "Comment",
 	For:     "Rollout", ForAll: "All clients",
-	ForSome: "Canary release", ForSomeHint: "Only for the selected clients, until you publish it to all.",
+	MoreOptions: "More options", ForSome: "Canary release", ForSomeHint: "Only for the selected clients, until you publish it to all.",
 	ForSomeAttributes: "A canary does not change type, description, tags, application or owner.",
 	ForSomeReplaces:   "Replaces the current canary: %s.",
 	SelectBy:          "Select clients by", ByPercent: "Percentage", ByLabel: "Label", ByAddress: "IP address",
@@ -194,7 +195,7 @@ var chinese = Texts{
 	NoApp:   "未命名",
 	Comment: "备注",
 	For:     "发布方式", ForAll: "全量发布",
-	ForSome: "灰度发布", ForSomeHint: "仅发布给所选客户端，直到您执行全量发布。",
+	MoreOptions: "更多选项", ForSome: "灰度发布", ForSomeHint: "仅发布给所选客户端，直到您执行全量发布。",
 	ForSomeAttributes: "灰度发布不会修改格式、描述、标签、归属应用和负责团队。",
 	ForSomeReplaces:   "将替换当前的灰度版本：%s。",
 	SelectBy:          "灰度规则", ByPercent: "比例", ByLabel: "标签", ByAddress: "IP 地址",

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
@@ -36,5 +37,19 @@ func (v *view) target(wk *form, h *published, p decision) publish.Target {
 	c := rollout.Canary{Key: wk.key, Item: it, Gray: wk.gray, Listeners: v.Ops.Clients.Affected(v.Ctx.UserContext(), v.Caller(), wk.key)}
 	t.Clients = c.Form(v.Request, &p.target, p.wrongTarget, true)
 	t.Clients.ShowURL = pathReview
+	isChosen := p.canary || p.guarded // by the user, by the namespace's default, or because the change has failed before
+	if len(c.Listeners) == 0 && !isChosen && !v.mayNeedRollout(wk.key) {
+		t.Folded, t.Guarded = true, nil
+	}
 	return t
+}
+
+// mayNeedRollout reports whether the ways to publish matter for a file without known clients: it has a canary, its namespace
+// requires rollouts, or it may have clients that are not listed.
+func (v *view) mayNeedRollout(k config.Key) bool {
+	if rollout.Latest(v.Item(k)) != 0 || v.Ops.Namespaces.Access(v.Caller(), k.Namespace).RequireRollout {
+		return true
+	}
+	listeners, err := v.Ops.Clients.Listeners(v.Ctx.UserContext(), v.Caller(), k, delivery.ListenerFilter{}, 1, 1)
+	return err != nil || len(listeners.Missing) > 0
 }
