@@ -1,5 +1,6 @@
 // Tests the command palette and keyboard shortcuts.
 import { accessible, expect, goByKey, keysBound, Server, testOn } from "./fixture.ts";
+import { password, user } from "./server.ts";
 
 const server = new Server();
 const test = testOn(server);
@@ -58,6 +59,10 @@ test("letters that an input method still composes are not searched for, and its 
 });
 
 test("the keys are listed, and each of them works", async ({ page }) => {
+  // Approvals have a menu item and a key only once they are used.
+  await server.addNamespace("reviewed", "Reviewed");
+  const administrator = { Authorization: `Basic ${btoa(`${user}:${password}`)}` };
+  expect((await fetch(`${server.url}/nacre/v1/approvals?namespace=reviewed&required=true`, { method: "PUT", headers: administrator })).status).toBe(200);
   await page.goto("/");
   await page.keyboard.press("?");
   await expect(page.getByRole("dialog", { name: "Keyboard shortcuts" })).toBeVisible();

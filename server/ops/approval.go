@@ -49,6 +49,12 @@ func (o Requests) Policies(c Caller) []string {
 	return slices.DeleteFunc(o.d.Requests.Policies(), func(id string) bool { return !c.SeesNamespace(id) })
 }
 
+// IsUsed reports whether the caller can see a namespace that requires approvals, a request, or a scheduled change.
+func (o Requests) IsUsed(c Caller) bool {
+	mayView := func(r *review.Request) bool { return c.mayAll(auth.View, r) }
+	return slices.ContainsFunc(o.d.Requests.All(), mayView) || len(o.Policies(c)) > 0
+}
+
 // SetPolicy is for administrators; see review.Service.SetPolicy. A policy outlasts its namespace.
 func (o Requests) SetPolicy(ctx context.Context, c Caller, namespace string, required bool, reason string) error {
 	if c.mode == anonymous {

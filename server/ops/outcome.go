@@ -70,6 +70,10 @@ type Outcome struct {
 	Incomplete                        bool
 	Start                             ChangeStart
 
+	// HasInstances means that a service uses a file of the change, or that an instance is registered in the file's namespace.
+	// Otherwise there is nothing that could be checked.
+	HasInstances bool
+
 	Health ChangeHealth
 	// Checked counts the instances that passed a check after the change, and Unchecked the services without any.
 	Checked, Unchecked int
@@ -241,6 +245,8 @@ type outcomeBatch struct {
 	// later has the stages after each namespace. It is nil until it is needed.
 	later        map[string][]StageInfo
 	viewsService func(naming.Key) bool
+	// withInstances has the namespaces in which instances are registered. It is nil until it is needed.
+	withInstances []string
 
 	effects clusterquery.Effects
 	// failures has those of the services that the caller may view, and failuresOfFile those of the services that use a file.
@@ -301,6 +307,7 @@ func (b *outcomeBatch) outcomeOf(ctx context.Context, f *fileTrace) (Outcome, er
 	if x.IsCurrent() {
 		b.addDelivery(ctx, &x)
 		x.Start = b.startOf(f)
+		x.HasInstances = b.hasInstances(f.last.Key)
 		x.DeletesUsedFile = x.Start == StartSeen && isCreation(&f.last)
 	}
 	err := b.addHealth(ctx, &x, f)
@@ -429,6 +436,7 @@ func (x *Outcome) add(other *Outcome) {
 		x.Start = other.Start
 	}
 	x.Files++
+	x.HasInstances = x.HasInstances || other.HasInstances
 	x.SuspectOf = cmp.Or(x.SuspectOf, other.SuspectOf)
 	x.FailedEarlier = cmp.Or(x.FailedEarlier, other.FailedEarlier)
 	x.UndoConflicts = x.UndoConflicts || other.UndoConflicts

@@ -189,6 +189,18 @@ func (f *Failure) outlasts(other *Failure) bool {
 	return other.EndMs != 0 && (f.EndMs == 0 || f.EndMs > other.EndMs)
 }
 
+// hasInstances returns Outcome.HasInstances for one file.
+func (b *outcomeBatch) hasInstances(k config.Key) bool {
+	isService := func(user naming.Key) bool { return user.Group != "" } // the others are applications that only have clients
+	if slices.ContainsFunc(b.d.Timeline.Users(k), isService) {
+		return true
+	}
+	if b.withInstances == nil {
+		b.withInstances = append([]string{}, b.d.Naming.Queries.Namespaces()...)
+	}
+	return slices.Contains(b.withInstances, k.Namespace)
+}
+
 // addHealth sets the health of a change. Call it after addDelivery has counted the clients.
 func (b *outcomeBatch) addHealth(ctx context.Context, x *Outcome, f *fileTrace) (err error) {
 	x.Failures, x.SuspectOf, err = b.failuresNaming(ctx, f)

@@ -345,6 +345,8 @@ func TestListShowsSubscriberSyncState(t *testing.T) {
 	s.listenWithMD5("one", "public", "g", "fresh", config.MD5([]byte("x")))
 	s.listenWithMD5("two", "public", "g", "stale", config.MD5([]byte("x")))
 	s.listenWithMD5("three", "public", "g", "stale", config.MD5([]byte("old")))
+	s.get("/console/configs").is(200, "1/1").hides("Not checked")
+	s.register("other", "127.0.0.9", 80)
 	s.get("/console/configs").is(200, "idle", "No clients", "1/1 · Not checked", "1/2 received")
 	s.get("/console/configs?q=listener:behind").is(200, "1 of 3", "stale")
 	s.get("/console/configs?q=listener:none").is(200, "1 of 3", "idle")

@@ -11,6 +11,12 @@ import (
 func TestMenu(t *testing.T) {
 	t.Parallel()
 	s, reader, _, _ := members(t)
+	if strings.Contains(s.get("/").body, `data-go="r"`) {
+		t.Error("the menu has Approvals before they are used")
+	}
+	if err := s.Ops().Requests.SetPolicy(t.Context(), s.Ops().System(), "public", true, ""); err != nil {
+		t.Fatal(err)
+	}
 	t.Run("items and tabs", func(t *testing.T) {
 		if n := len(regexp.MustCompile(`<li><a [^>]*data-go="[a-z]"`).FindAllString(s.get("/").body, -1)); n != 7 {
 			t.Errorf("the menu has %d items", n)

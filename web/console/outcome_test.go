@@ -298,6 +298,7 @@ func TestOutcomeSaysWhetherAProcessHasStarted(t *testing.T) {
 		}
 		s.get(fmt.Sprint(page.PathOutcomes, "?ids=", x.Change)).is(200).hides("has started")
 	}
+	s.register("other", "127.0.0.9", 80, "ephemeral", "false")
 	publish("1", nil)
 	want("without clients", "")
 	old := s.startProcess("127.0.0.1", k, "1")
@@ -384,6 +385,7 @@ func TestOutcomeIsTheSameOnAllNodes(t *testing.T) {
 		s.shows(file, "Published")
 		s.connectListener(delivery.Client{ID: fmt.Sprint("c", i), IP: "127.0.0.1"}).listen(k, "content")
 	}
+	first.register("other", "127.0.0.9", 80, "ephemeral", "false")
 	for _, s := range sites {
 		s.shows(file, "3/3 received Not checked")
 		s.get(file).hides("has started with")

@@ -20,6 +20,7 @@ import (
 var Section = page.Section{
 	Path: page.PathRequests, Title: func(w *i18n.Words) string { return views.TextsIn(w).Title },
 	Icon: "check", Key: "r", Scoped: true, Access: page.Members, Routes: routes,
+	Shown:   func(r *page.Request) bool { return r.Ops.Requests.IsUsed(r.Caller()) },
 	Waiting: func(r *page.Request, scope string) int { return len((&view{Request: r}).waiting(scope)) },
 }
 

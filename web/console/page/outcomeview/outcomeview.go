@@ -135,7 +135,7 @@ func (b *builder) addHealth() {
 	case health == ops.HealthChecking:
 		p = b.add("off", b.w.Checking)
 		p.Title = b.w.CheckingHint
-	case health == ops.HealthNotChecked:
+	case health == ops.HealthNotChecked && b.x.HasInstances:
 		p = b.add("off", b.w.NotChecked)
 		p.Title = b.w.NotCheckedHint
 	case health == ops.HealthUnknown:
@@ -178,10 +178,10 @@ func (b *builder) addFailure() (p *views.Part) {
 	return p
 }
 
-// addStart says nothing if that is unknown, or would distract from a failure.
+// addStart says nothing if that is unknown or would distract from a failure, or where no instance is registered.
 func (b *builder) addStart() {
 	switch {
-	case b.x.IsBroken():
+	case b.x.IsBroken(), !b.x.HasInstances:
 	case b.x.Start == ops.StartSeen:
 		b.Start = b.w.Started
 	case b.x.Start == ops.StartNotYet:
