@@ -111,7 +111,7 @@ func (s *Server) buildDomains() *domainStates {
 	})
 	s.configs, m.configs = config.New(s.opts.Clock, config.Options{
 		Keyring:    s.encryption.ring(),
-		MaxContent: int(set.MaxConfigSize), Retention: time.Duration(set.HistoryRetention) * 24 * time.Hour,
+		MaxContent: int(set.MaxConfigSize), Retention: time.Duration(set.HistoryRetention) * 24 * time.Hour, KeptVersions: set.HistoryVersions,
 		Quota: config.Quota{
 			Check: set.CapacityCheck, Cluster: int64(set.QuotaCluster), Group: int64(set.QuotaGroup),
 			Namespace: int64(set.QuotaNamespace), MaxSize: set.QuotaMaxSize,

@@ -47,6 +47,7 @@ func TestOlderNodesGetOnlyWhatTheyUnderstand(t *testing.T) {
 		"owner in batch": {&configpb.PublishMany{Items: []*configpb.Publish{{}, {Attributes: attributes(proto.String("team-a"), 0)}}}, nil},
 		"change set":     {&configpb.ChangeSet{Items: []*configpb.ChangeSet_Item{{}}}, nil},
 		"age of history": {&configpb.TrimHistory{BeforeMs: 7, RanMs: 5, Marks: []int64{1, 2}}, &configpb.TrimHistory{BeforeMs: 7}},
+		"kept versions":  {&configpb.TrimHistory{Expiry: &configpb.TrimHistory_Expiry{DeletedNids: []int64{1}}}, nil},
 		"single sign-on": {&authpb.Admit{Hash: "h", RolesKept: "timeout"}, &authpb.Admit{Hash: "h"}},
 		"empty command":  {&reviewpb.Reserve{}, nil},
 		"rotation":       {&rootkeypb.Rotate{Fresh: &rootkeypb.Root{Id: "1"}}, nil},

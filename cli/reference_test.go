@@ -81,7 +81,7 @@ var settingGroups = []struct{ title, names string }{
 	{"Proxies and clients", `.*-path|path-prefix|trusted-proxies|http-idle-timeout|udp-push|probe-networks|instance-hold|api-compat-.*`},
 	{"Health of applications", `health-.*`},
 	{"Notifications", `console-url|announcement-file|smtp-.*`},
-	{"Logs, metrics and retention", `.*log.*|metrics|history-retention|audit.*`},
+	{"Logs, metrics and retention", `.*log.*|metrics|history-.*|audit.*`},
 	{"Quotas", `capacity-check|quota-.*`},
 	{"Limits", `.*max-.*`},
 	{"Development", `console-gallery`},

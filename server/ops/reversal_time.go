@@ -49,7 +49,7 @@ func (o Configs) planTime(ctx context.Context, c Caller, namespace string, atMs 
 	case atMs > clock.Millis(o.d.Clock):
 		return nil, fault.New(fault.Invalid, "%s is in the future", utcTime(atMs))
 	case atMs < start && older == 0:
-		return nil, fault.New(fault.Invalid, "history starts at %s; choose a later time", utcTime(start)).WithCode(CodeHistory)
+		return nil, beforeHistory(start)
 	}
 	var unclear error
 	r, err := o.rollBack(ctx, c, Version{Key: k, AtMs: atMs}, k, func(h *config.History) bool {
@@ -68,6 +68,19 @@ func (o Configs) planTime(ctx context.Context, c Caller, namespace string, atMs 
 
 // HistoryStartMs returns the time since which the history is complete.
 func (o Configs) HistoryStartMs() int64 { return o.d.Configs.HistoryStartMs() }
+
+func beforeHistory(startMs int64) error {
+	return fault.New(fault.Invalid, "history starts at %s; choose a later time", utcTime(startMs)).WithCode(CodeHistory)
+}
+
+// requireAllChanges refuses a time since which some changes have expired, even if files have kept versions from then.
+func (o Configs) requireAllChanges(ctx context.Context, sinceMs int64) error {
+	expiry, err := o.d.Configs.Queries.HistoryExpiry(ctx)
+	if err == nil && sinceMs < expiry.BeforeMs {
+		return beforeHistory(max(expiry.BeforeMs, o.HistoryStartMs()))
+	}
+	return err
+}
 
 func utcTime(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339) }
 
@@ -104,6 +117,9 @@ func (o Configs) rollBack(ctx context.Context, c Caller, of Version, k config.Ke
 			changes[h.Key] = append(changes[h.Key], summaryOf(c, &v))
 		}
 	})
+	if err == nil && k.DataID == "" {
+		err = o.requireAllChanges(ctx, of.AtMs)
+	}
 	if err != nil {
 		return nil, err
 	}

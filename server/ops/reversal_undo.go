@@ -70,6 +70,9 @@ func (o Configs) planRow(ctx context.Context, c Caller, v config.Version) (*Reve
 			return nil, err
 		}
 	}
+	if err := o.requireAllFiles(ctx, &w); err != nil {
+		return nil, err
+	}
 	first := &w.rows[0]
 	deletion := first.Op == config.OpDelete && first.GrayName == ""
 	oneFile := first.Key == w.rows[len(w.rows)-1].Key
@@ -82,6 +85,28 @@ func (o Configs) planRow(ctx context.Context, c Caller, v config.Version) (*Reve
 	}
 	r.Steps = slices.DeleteFunc(r.Steps, func(s Reverse) bool { return !s.Conflict && s.changesNothing() })
 	return r, nil
+}
+
+// isOfExpiredSet reports whether a row belongs to a change set whose other files are no longer known.
+func (o Configs) isOfExpiredSet(ctx context.Context, v *config.Version) (bool, error) {
+	if v.Set == "" {
+		return false, nil
+	}
+	return o.d.Configs.Versions.HasExpired(ctx, v)
+}
+
+// requireAllFiles refuses a change of which the history may have only some files.
+func (o Configs) requireAllFiles(ctx context.Context, w *wholeChange) error {
+	v, instead := &w.first, "stop the canary"
+	if w.isPublished() {
+		v, instead = &w.rows[0], "restore an earlier version"
+	}
+	expired, err := o.isOfExpiredSet(ctx, v)
+	if expired {
+		return fault.New(fault.Invalid, "this change is older than the history's retention, and may have included other files, so it can't be undone as a whole; "+
+			"%s of %s instead", instead, v.Key)
+	}
+	return err
 }
 
 // undo returns the steps that take a change back: they revert what is published, and stop what is still a canary.
@@ -201,7 +226,14 @@ func (o Configs) planLast(ctx context.Context, c Caller, k config.Key) (*Reversa
 		return nil, fault.New(fault.NotFound, "configuration %s not found", k)
 	}
 	last := h.rows[i]
-	rolledOutTogether := last.Kind == config.NotePromote && last.Set != ""
+	setHasExpired, err := o.isOfExpiredSet(ctx, &last)
+	if err != nil {
+		return nil, err
+	}
+	if setHasExpired && last.GrayName == "" {
+		c.warn("the last change of %s is older than the history's retention; any configurations that were changed together with it stay as they are", k.DataID)
+	}
+	rolledOutTogether := last.Kind == config.NotePromote && last.Set != "" && !setHasExpired
 	var r *Reversal
 	if last.GrayName != "" || rolledOutTogether {
 		r, err = o.planRow(ctx, c, last)

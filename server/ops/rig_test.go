@@ -38,7 +38,10 @@ type rig struct {
 	restart func()
 }
 
-func newRig(t *testing.T) *rig {
+func newRig(t *testing.T) *rig { return newRigKeeping(t, 0) }
+
+// newRigKeeping returns a rig in which some versions of each file outlive the retention.
+func newRigKeeping(t *testing.T, versions int) *rig {
 	t.Helper()
 	r := &rig{t: t, now: clock.NewFixed(time.UnixMilli(1_800_000_000_000))}
 	path := filepath.Join(t.TempDir(), "nacre.db")
@@ -49,7 +52,7 @@ func newRig(t *testing.T) *rig {
 
 	var catalog *ai.Catalog
 	var names *search.Index
-	configs, configState := config.New(r.now, config.Options{Stored: func(k config.Key, before, after *config.Item) {
+	configs, configState := config.New(r.now, config.Options{KeptVersions: versions, Stored: func(k config.Key, before, after *config.Item) {
 		names.Changed(k, before, after)
 		catalog.Changed(k)
 	}})

@@ -27,8 +27,8 @@ type MaskedHistory struct {
 	// Changes[i] is the change that created Texts[i], without its MD5, or the zero value if that change is unknown. Pass a change through
 	// Caller.Shown before a user sees it.
 	Changes []Version
-	// Oldest is the ID of the oldest history row that was read, or 0 if the file has no history.
-	Oldest int64
+	// Oldest is the ID of the oldest history row that was read, or 0 if the file has no history. OldestMs is its time.
+	Oldest, OldestMs int64
 	// CutMs is set if the history was too long to read completely: the versions before this time were left out. Otherwise it is 0.
 	CutMs int64
 }
@@ -114,13 +114,24 @@ func heldVersions(now *Config, newestFirst []config.Revision) (list []heldVersio
 	return list
 }
 
+// unexpiredRows returns a file's newest history rows, without those that have outlived the retention. The files of two
+// stages keep versions from different times, so a comparison would see a change in one and miss it in the other.
+func (o Stages) unexpiredRows(ctx context.Context, k config.Key, most int) ([]config.Revision, error) {
+	rows, err := o.d.Configs.Queries.Revisions(ctx, k, 0, most)
+	if err != nil || len(rows) == 0 {
+		return nil, err
+	}
+	expiry, err := o.d.Configs.Queries.HistoryExpiry(ctx)
+	return slices.DeleteFunc(rows, func(r config.Revision) bool { return expiry.Covers(r.NID, r.ModifiedMs) }), err
+}
+
 // MaskedVersions returns the most recent published versions of the file `now`, with their secrets hidden. Versions that are
 // secret as a whole are left out.
 func (o Stages) MaskedVersions(ctx context.Context, c Caller, now *Config) (*MaskedHistory, error) {
 	if !c.views(now.Key) {
 		return nil, errHidden
 	}
-	rows, err := o.d.Configs.Queries.Revisions(ctx, now.Key, 0, maxStageRows)
+	rows, err := o.unexpiredRows(ctx, now.Key, maxStageRows)
 	if err != nil {
 		return nil, err
 	}
@@ -137,7 +148,7 @@ func (o Stages) MaskedVersions(ctx context.Context, c Caller, now *Config) (*Mas
 		h.MaxVersions = len(all)
 	}
 	if len(rows) > 0 {
-		h.Oldest = rows[len(rows)-1].NID
+		h.Oldest, h.OldestMs = rows[len(rows)-1].NID, rows[len(rows)-1].ModifiedMs
 	}
 	held, err := o.heldRows(ctx, all)
 	if err != nil {
@@ -251,7 +262,7 @@ func (o Stages) LastRow(ctx context.Context, c Caller, k config.Key) (*Version, 
 	if !c.views(k) {
 		return nil, errHidden
 	}
-	rows, err := o.d.Configs.Queries.Revisions(ctx, k, 0, 1)
+	rows, err := o.unexpiredRows(ctx, k, 1)
 	if err != nil || len(rows) == 0 {
 		return nil, err
 	}
@@ -263,6 +274,8 @@ func (o Stages) LastRow(ctx context.Context, c Caller, k config.Key) (*Version, 
 type HistoryGrowth struct {
 	// Oldest and Newest are the IDs of the first and the last row of the history. Oldest is 0 if the history is empty.
 	Oldest, Newest int64
+	// Expiry covers the rows that comparisons must no longer use.
+	Expiry config.Expiry
 	// Configs is the number of configurations on the server.
 	Configs int64
 
@@ -290,6 +303,10 @@ func (o Stages) HistorySince(ctx context.Context, seen int64) (*HistoryGrowth, e
 		return nil, err
 	}
 	g := &HistoryGrowth{Newest: newest, Configs: o.d.Configs.Stats().Configs, all: seen < 0 || newest-seen > mostRows}
+	g.Expiry, err = queries.HistoryExpiry(ctx)
+	if err != nil {
+		return nil, err
+	}
 	if len(first) > 0 {
 		g.Oldest = first[0].NID
 	}

@@ -88,6 +88,9 @@ func (o Stages) Origin(ctx context.Context, c Caller, of config.Origin) (*Promot
 	if err != nil || row == nil || row.Key != of.Key() { // After a restore from a backup, the ID may belong to another file's row.
 		return origin, err
 	}
+	if expired, err := o.d.Configs.Versions.HasExpired(ctx, new(row.Version())); expired || err != nil { // so have its incidents
+		return origin, err
+	}
 	whole, err := Configs(o).wholeChangeOf(ctx, row.Version())
 	if err != nil {
 		return nil, err

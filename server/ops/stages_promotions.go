@@ -147,6 +147,13 @@ func (o Stages) RowsOfChange(ctx context.Context, c Caller, stage stages.Stage, 
 	if row.Key.Namespace != stage.Namespace {
 		return nil, fault.New(fault.Invalid, "change %d was not made in %s", nid, o.Name(stage))
 	}
+	expired, err := o.d.Configs.Versions.HasExpired(ctx, new(row.Version()))
+	if err != nil {
+		return nil, err
+	}
+	if expired {
+		return nil, fault.New(fault.NotFound, "change %d is older than the history's retention; promote its keys by name instead", nid)
+	}
 	whole, err := Configs(o).wholeChangeOf(ctx, row.Version())
 	if err != nil {
 		return nil, err

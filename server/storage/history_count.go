@@ -28,17 +28,23 @@ type HistoryCounts struct {
 type historyCount struct {
 	rows   int
 	newest int64 // the nid up to which rows are counted
-	oldest int64 // the nid of the oldest row of all configurations, which any trim deletes
+	// oldest has the nids of the oldest row of all configurations, and of this one. A trim of its rows deletes one of them.
+	oldest [2]int64
 	at     time.Time
 }
 
 // count returns the number of rows in r, which has those of a key and an application.
 func (c *HistoryCounts) count(tx *gorm.DB, key config.Key, appName string, r historyRange) (int, error) {
 	of := fmt.Sprintf("%q", []string{key.Namespace, key.Group, key.DataID, appName}) // a copy, because requests reuse their memory
-	var oldest int64
-	if err := tx.Model(&HistoryRow{}).Select("nid").Order("gmt_modified, nid").Limit(1).Scan(&oldest).Error; err != nil {
+	var oldest [2]int64
+	if err := tx.Model(&HistoryRow{}).Select("nid").Order("gmt_modified, nid").Limit(1).Scan(&oldest[0]).Error; err != nil {
 		return 0, err
 	}
+	own, err := rangeOfKey(tx, key).rows("nid", oldestRow, 1)
+	if err != nil || len(own) == 0 {
+		return 0, err
+	}
+	oldest[1] = own[0].Row.NID
 	c.mu.Lock()
 	known := c.counts[of]
 	c.mu.Unlock()

@@ -27,6 +27,55 @@ func EachAge(a *clock.Age, f func(name string, value *int64) error) error {
 	return nil
 }
 
+// A config.Expiry is stored in the same way as the age.
+const expiryPrefix = "history_expiry."
+
+// EachExpiry is like EachAge for a config.Expiry.
+func EachExpiry(e *config.Expiry, f func(name string, value *int64) error) error {
+	if err := f(expiryPrefix+"before", &e.BeforeMs); err != nil {
+		return err
+	}
+	if err := f(expiryPrefix+"nid", &e.NID); err != nil {
+		return err
+	}
+	return f(expiryPrefix+"pruned", &e.PrunedTo)
+}
+
+// storedNumbers has the fields of an age or an expiry by name.
+type storedNumbers map[string]string
+
+func (n storedNumbers) parse(name string, value *int64) (err error) {
+	*value, err = strconv.ParseInt(n[name], 10, 64)
+	return err
+}
+
+func readNumbers(tx *gorm.DB, prefix string) (storedNumbers, error) {
+	table := "nacre_meta"
+	if isExternal(tx) {
+		table = "nacre_secret"
+	}
+	var rows []struct{ Name, Value string }
+	err := tx.Table(table).Select("name, value").Where("name LIKE ?", prefix+"%").Find(&rows).Error
+	values := make(storedNumbers, len(rows))
+	for _, r := range rows {
+		values[r.Name] = r.Value
+	}
+	return values, err
+}
+
+// HistoryExpiry implements config.Queries.
+func (q Queries) HistoryExpiry(ctx context.Context) (e config.Expiry, _ error) {
+	db, done, err := q.Session(ctx, false)
+	if err != nil {
+		return e, err
+	}
+	values, err := readNumbers(db, expiryPrefix)
+	if err == nil && len(values) > 0 {
+		err = EachExpiry(&e, values.parse)
+	}
+	return e, done(err)
+}
+
 // HistoryAge implements config.Queries.
 func (q Queries) HistoryAge(ctx context.Context) (age *clock.Age, newest int64, err error) {
 	db, done, err := q.Session(ctx, false)
@@ -34,24 +83,13 @@ func (q Queries) HistoryAge(ctx context.Context) (age *clock.Age, newest int64, 
 		return nil, 0, err
 	}
 	err = db.Transaction(func(tx *gorm.DB) error {
-		table := "nacre_meta"
-		if isExternal(tx) {
-			table = "nacre_secret"
-		}
-		var rows []struct{ Name, Value string }
-		if err := tx.Table(table).Select("name, value").Where("name LIKE ?", agePrefix+"%").Find(&rows).Error; err != nil {
+		values, err := readNumbers(tx, agePrefix)
+		if err != nil {
 			return err
 		}
-		if len(rows) > 0 {
-			values := make(map[string]string, len(rows))
-			for _, r := range rows {
-				values[r.Name] = r.Value
-			}
+		if len(values) > 0 {
 			age = &clock.Age{}
-			if err := EachAge(age, func(name string, value *int64) (err error) {
-				*value, err = strconv.ParseInt(values[name], 10, 64)
-				return err
-			}); err != nil {
+			if err := EachAge(age, values.parse); err != nil {
 				return err
 			}
 		}

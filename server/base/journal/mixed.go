@@ -8,7 +8,7 @@ import (
 
 // Level is the compatibility level that this node announces to other nodes. The node understands all commands up to
 // this level. The first command or field that is added after a release increases it by one.
-const Level = 6
+const Level = 7
 
 // BlameLevel is the journal Level that all nodes must support before incidents store their likely cause. Incidents are
 // stored as JSON, so the new field can't be listed in laterFields like a protobuf field.
@@ -81,6 +81,7 @@ var laterFields = additions{
 	"nacre.review.SetAccess.require_rollout": {4, "required rollouts"},
 	"nacre.review.SetAccess.require_test":    {4, "required rollouts"},
 	"nacre.review.Act.blocked":               {3, "notices of blocked schedules"},
+	"nacre.config.TrimHistory.expiry":        {7, "versions that outlive the retention"},
 
 	"nacre.config.Attributes.keep_secret":       {2, ""},
 	"nacre.config.ChangeSet.Item.stop_canaries": {2, "rollbacks that stop canaries"},

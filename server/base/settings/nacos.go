@@ -35,6 +35,8 @@ type nacosEnv struct {
 	postgresURL   string   // from the properties
 	notes         []string // warnings for the user
 	errs          []error
+	// hasRetention means that a property sets the retention of the history, even if its value is too low to be applied.
+	hasRetention bool
 }
 
 // The ports at which Nacos serves clients and its console.

@@ -164,6 +164,8 @@ var options = []option{
 		func(s *Settings) *string { return &s.SecretKeys }),
 	number("history-retention", "30", "Retention of the configuration history in days (Nacos: nacos.config.retention.days).",
 		func(s *Settings) *int { return &s.HistoryRetention }),
+	number("history-versions", "10", "Versions of each configuration that outlive history-retention. If you set a retention, the default is 0.",
+		func(s *Settings) *int { return &s.HistoryVersions }),
 	boolean("audit", "on", "Record changes and denied access on this node in an audit log.",
 		func(s *Settings) *bool { return &s.Audit }),
 	number("audit-retention", "30", "Retention of the audit log in days.",

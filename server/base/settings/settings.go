@@ -176,6 +176,8 @@ type Settings struct {
 	SecretKeys string
 	// HistoryRetention is the retention of the configuration history in days.
 	HistoryRetention int
+	// HistoryVersions is how many versions of each configuration outlive that retention.
+	HistoryVersions int
 	// Audit reports whether the node keeps an audit log. AuditRetention is the retention of this log in days.
 	// AuditMaxSize is its maximum size in bytes.
 	Audit          bool

@@ -23,7 +23,7 @@ func TestDefaultsAreValidAndShown(t *testing.T) {
 		Mode: "standalone", DataDir: "./data", BackupInterval: time.Hour, HTTPAddr: "127.0.0.1:8848", TwoFactor: "off", UDPPush: "source", Storage: "sqlite", OIDCNameClaim: "preferred_username", OIDCGroupsClaim: "groups",
 		LDAPUserFilter: "(|(uid={name})(sAMAccountName={name}))", LDAPGroupFilter: "(|(member={dn})(uniqueMember={dn})(memberUid={name}))", LDAPTimeout: 5 * time.Second,
 		LogFormat: "text", LogLevel: slog.LevelInfo, AccessLog: "sampled", AccessLogRate: 10, Metrics: true,
-		MaxConfigSize: 10 << 20, SMTPTLS: "starttls", SecretKeys: DefaultSecretKeys, HistoryRetention: 30, Audit: true, AuditRetention: 30, AuditMaxSize: 256 << 20,
+		MaxConfigSize: 10 << 20, SMTPTLS: "starttls", SecretKeys: DefaultSecretKeys, HistoryRetention: 30, HistoryVersions: 10, Audit: true, AuditRetention: 30, AuditMaxSize: 256 << 20,
 		QuotaCluster: 100000, QuotaGroup: 200, QuotaNamespace: 200, QuotaMaxSize: 102400, MaxNamespaces: 100000,
 		MaxInstances: 1000000, MaxInstancesPerService: 100000, MaxServices: 200000, MaxServicesPerClient: 10000, MaxSubscriptions: 5000000, MaxSubscriptionsPerClient: 10000, MaxMetadata: 65536,
 		APICompatClient: true, APICompatAdmin: true, APICompatConsole: true, ContextPath: "/nacos", HTTPIdleTimeout: 15 * time.Minute,
@@ -354,5 +354,22 @@ func TestSecretsListsValuesToRedact(t *testing.T) {
 	s.MySQLDSN = "nacre:a@tcp(db)/nacre"
 	if slices.Contains(s.Secrets(), "a") {
 		t.Error("a letter would be blotted out everywhere, which shows it")
+	}
+}
+
+func TestExplicitRetentionKeepsNoVersions(t *testing.T) {
+	for name, c := range map[string]struct {
+		in   Input
+		want int
+	}{
+		"default":     {Input{}, 10},
+		"flag":        {Input{Flags: map[string]string{"history-retention": "30"}}, 0},
+		"environment": {Input{Environ: []string{"NACRE_HISTORY_RETENTION=30"}}, 0},
+		"file":        {Input{Flags: map[string]string{"config": write(t, "history-retention: 30")}}, 0},
+		"both set":    {Input{Environ: []string{"NACRE_HISTORY_RETENTION=7", "NACRE_HISTORY_VERSIONS=10"}}, 10},
+	} {
+		if s, _, err := Load(c.in); err != nil || s.HistoryVersions != c.want {
+			t.Errorf("%s: %d versions, %v; want %d", name, s.HistoryVersions, err, c.want)
+		}
 	}
 }

@@ -258,6 +258,7 @@ var ranges = []struct {
 	{"max-config-size", func(s *Settings) int64 { return s.MaxConfigSize }, 1 << 10, 64 << 20, FormatSize},
 	{"cluster-size", func(s *Settings) int64 { return int64(s.ClusterSize) }, 0, 1000, plain},
 	{"history-retention", func(s *Settings) int64 { return int64(s.HistoryRetention) }, 1, 36500, plain},
+	{"history-versions", func(s *Settings) int64 { return int64(s.HistoryVersions) }, 0, 100, plain},
 	{"audit-retention", func(s *Settings) int64 { return int64(s.AuditRetention) }, 1, 36500, plain},
 	{"audit-max-size", func(s *Settings) int64 { return s.AuditMaxSize }, 1 << 20, 1 << 40, FormatSize},
 	{"quota-cluster", func(s *Settings) int64 { return int64(s.QuotaCluster) }, 1, 1e9, plain},

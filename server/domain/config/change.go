@@ -29,6 +29,10 @@ type (
 		Limit    int64
 		// Age, if not nil, replaces the recorded age of the history, which tracks how long rows have existed.
 		Age *clock.Age
+		// NIDs lists further rows to delete. Rows that don't exist are skipped.
+		NIDs []int64
+		// Expiry, if not nil, replaces the recorded one.
+		Expiry *Expiry
 	}
 	// CapacityChange is a new or changed quota row.
 	CapacityChange struct{ Before, After *Capacity }

@@ -266,10 +266,18 @@ func (vs *Versions) OfSet(ctx context.Context, id string) ([]Version, error) {
 	if err != nil || atMs <= 0 {
 		return nil, nil
 	}
-	return vs.setBetween(ctx, id, atMs-setTimeRounding, atMs+setTimeRounding)
+	list, err := vs.setBetween(ctx, id, atMs-setTimeRounding, atMs+setTimeRounding)
+	if err != nil || len(list) == 0 {
+		return nil, err
+	}
+	if expired, err := vs.HasExpired(ctx, &list[0]); expired || err != nil { // some of its rows may be missing
+		return nil, err
+	}
+	return list, nil
 }
 
-// SetOf is like OfSet for the set of a history row. It reads no rows of other times.
+// SetOf is like OfSet for the set of a history row. It reads no rows of other times. Of an expired set, it returns the
+// rows that remain.
 func (vs *Versions) SetOf(ctx context.Context, row *Version) ([]Version, error) {
 	return vs.setBetween(ctx, row.Set, row.AtMs, row.AtMs)
 }

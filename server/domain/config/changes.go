@@ -40,6 +40,11 @@ const unreadablePages = 20
 // so a page can be short even if there are older changes. For the next page, set f.Before to the result `next`,
 // which is zero at the end of the history. If the database can't be read, Recent returns an Unavailable fault.
 func (vs *Versions) Recent(ctx context.Context, f ChangeFilter, readable func(Key) bool, most int) (list []Version, next ChangePosition, err error) {
+	expiry, err := vs.queries.HistoryExpiry(ctx)
+	if err != nil {
+		return nil, next, err
+	}
+	f.SinceMs = max(f.SinceMs, expiry.BeforeMs) // the versions that files keep are only some of the changes of their time
 	for range unreadablePages {
 		found, err := vs.queries.Changes(ctx, f, most)
 		if err != nil {

@@ -142,6 +142,10 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 			trimmed.Age = &clock.Age{RanMs: m.RanMs}
 			copy(trimmed.Age.Marks[:], m.Marks)
 		}
+		if e := m.Expiry; e != nil {
+			trimmed.NIDs = e.DeletedNids
+			trimmed.Expiry = &Expiry{BeforeMs: e.BeforeMs, NID: e.Nid, PrunedTo: e.PrunedTo}
+		}
 		d.changes = append(d.changes, trimmed)
 	}
 	s.sums.record(s.Revision(), s.nextRowID())

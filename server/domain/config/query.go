@@ -108,6 +108,9 @@ type Queries interface {
 	// HistoryAge returns the recorded age of the history, nil if none was recorded, and the NID of the newest
 	// row, 0 if there is none.
 	HistoryAge(ctx context.Context) (age *clock.Age, newest int64, err error)
+	// HistoryExpiry returns the recorded Expiry, which is zero if none was recorded. Call it after reading the rows that it
+	// is applied to, so that it accounts for every row that was missing.
+	HistoryExpiry(ctx context.Context) (Expiry, error)
 	// HistoryUntil returns the NID and the time of the last row modified at ms or earlier, 0 if there is
 	// none.
 	HistoryUntil(ctx context.Context, ms int64) (nid, modifiedMs int64, err error)

@@ -57,10 +57,12 @@ func (s *Service) RunRetention(ctx context.Context, every time.Duration, report 
 
 // Retention trims the history and remembers its age between calls of Trim. It is not safe for concurrent use.
 type Retention struct {
-	service    *Service
-	age        clock.Age     // last known recorded age
-	unrecorded time.Duration // running time not yet recorded
-	newest     int64         // NID of the newest row at the last trim
+	service      *Service
+	age          clock.Age     // last known recorded age
+	unrecorded   time.Duration // running time not yet recorded
+	newest       int64         // NID of the newest row at the last trim
+	pruned       Expiry        // the limit of the last prune
+	prunedNewest int64         // NID of the newest row at the last prune, 0 before the first
 }
 
 // HistoryStartMs returns the time since which the history is complete.
@@ -78,7 +80,7 @@ func (s *Service) Retention() *Retention { return &Retention{service: s} }
 // Trim deletes a history row if its date is older than the retention and a server has been running for at
 // least that long since the row was written. Because of the second condition, neither a wrong clock nor a
 // long downtime deletes history too early. elapsed is the time since the last call, 0 for the first
-// one. Measure it with a monotonic clock.
+// one. Measure it with a monotonic clock. The last Options.KeptVersions versions of each file stay.
 func (r *Retention) Trim(ctx context.Context, elapsed time.Duration) (t TrimResult, err error) {
 	s := r.service
 	if s.historyHolds.Load() > 0 {
@@ -88,6 +90,9 @@ func (r *Retention) Trim(ctx context.Context, elapsed time.Duration) (t TrimResu
 		return t, err
 	}
 	before := s.HistoryStartMs()
+	if s.opts.KeptVersions > 0 {
+		return r.prune(ctx, Expiry{BeforeMs: before, NID: r.age.Expired()})
+	}
 	for {
 		found, err := s.Queries.HistoryExpired(ctx, before, r.age.Expired())
 		t.Kept = found.Kept

@@ -78,6 +78,8 @@ type Options struct {
 	SubmitTimeout time.Duration
 	// Retention is how long history is kept. Default 30 days.
 	Retention time.Duration
+	// KeptVersions is how many versions of each file outlive the retention.
+	KeptVersions int
 	// Quota has the default quotas and enables their enforcement.
 	Quota Quota
 	// Keyring encrypts stored contents. Nil stores them unencrypted.

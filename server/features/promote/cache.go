@@ -36,8 +36,8 @@ type comparedPair struct {
 	source, target []*ops.Version
 	// nids[0][i] is the history row ID of source[i], and nids[1][i] that of target[i]. The IDs remain available even after
 	// dropUnshown has set entries of those two lists to nil.
-	nids          [2][]int64
-	oldest, cutMs int64
+	nids                    [2][]int64
+	oldest, oldestMs, cutMs int64
 	// sets maps each change set that has changed the source file to the ID of one of its history rows.
 	sets map[string]int64
 }
@@ -92,7 +92,7 @@ func (p *comparedPair) size() int {
 // history rows.
 func (p *comparedPair) use(h *fileHistory) (changes []*ops.Version, nids []int64) {
 	if p.oldest == 0 || h.oldest != 0 && h.oldest < p.oldest {
-		p.oldest = h.oldest
+		p.oldest, p.oldestMs = h.oldest, h.oldestMs
 	}
 	p.cutMs = max(p.cutMs, h.cutMs)
 	for _, v := range h.changes {
@@ -129,6 +129,7 @@ type comparedPairs struct {
 	size  int
 	// oldest and newest are the IDs of the first and the last row of the configuration history, as of the last call of refresh.
 	oldest, newest int64
+	expiry         config.Expiry
 	// configs is the number of configurations that the server had when `oldest` and `newest` were read.
 	configs int64
 }
@@ -161,7 +162,11 @@ func (c *comparedPairs) get(keys [2]config.Key, stamp pairStamp) *comparedPair {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p := c.pairs[keys]
-	if p == nil || p.stamp != stamp || p.oldest != 0 && p.oldest < c.oldest {
+	if p == nil || p.stamp != stamp {
+		return nil
+	}
+	usesDeletedRow := p.oldest != 0 && p.oldest < c.oldest
+	if usesDeletedRow || c.expiry.Covers(p.oldest, p.oldestMs) {
 		return nil
 	}
 	return p
@@ -218,6 +223,7 @@ func (c *comparedPairs) refresh(ctx context.Context, history ops.Stages) error {
 	c.oldest = cmp.Or(growth.Oldest, c.newest+1)
 	c.newest = max(c.newest, growth.Newest)
 	c.configs = growth.Configs
+	c.expiry = growth.Expiry
 	if !growth.AffectsAny() {
 		return nil
 	}
@@ -298,7 +304,7 @@ func (o *Service) compareHistories(ctx context.Context, c ops.Caller, p ops.File
 		// Read the target file's last history row, which shows whether the file was deleted.
 		row, err := o.ops.Stages.LastRow(ctx, c, p.TargetKey)
 		if row != nil {
-			result.target, result.nids[1] = result.use(&fileHistory{changes: []ops.Version{*row}, oldest: row.NID})
+			result.target, result.nids[1] = result.use(&fileHistory{changes: []ops.Version{*row}, oldest: row.NID, oldestMs: row.AtMs})
 		}
 		result.differences = promotion.New(&source.File)
 		return err

@@ -15,8 +15,8 @@ type fileHistory struct {
 	promotion.File
 	// changes[i] is the change that created version i of the file, or the zero value if that change is unknown.
 	changes []ops.Version
-	// oldest is the ID of the oldest history row from which a version was read, or 0 if there is none.
-	oldest int64
+	// oldest is the ID of the oldest history row from which a version was read, or 0 if there is none. oldestMs is its time.
+	oldest, oldestMs int64
 	// cutMs is set if the history was too long to read completely: the versions before this time were left out. Otherwise it is 0.
 	cutMs int64
 }
@@ -52,7 +52,7 @@ func (o *Service) readHistory(ctx context.Context, c ops.Caller, now *ops.Config
 		return nil, err
 	}
 	file := promotion.File{Name: now.Key.String(), Type: stageType(now), Words: words, MaxVersions: masked.MaxVersions}
-	h := &fileHistory{File: file, oldest: masked.Oldest, cutMs: masked.CutMs}
+	h := &fileHistory{File: file, oldest: masked.Oldest, oldestMs: masked.OldestMs, cutMs: masked.CutMs}
 	for i, text := range masked.Texts {
 		h.add(text, masked.MarkedSecrets[i], masked.Changes[i], counterpart)
 	}

@@ -8,12 +8,13 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 func TestCreateNeedsNoWritableFolder(t *testing.T) {
 	missing := filepath.Join(t.TempDir(), "missing")
 	t.Setenv("TMPDIR", missing)
-	s := New(Config{Clock: clock.System{}, Dir: missing, Read: func(context.Context, func(journal.Change)) (uint64, error) { return 1, nil }})
+	s := New(Config{Clock: clock.System{}, Dir: missing, Configs: &config.Service{Queries: completeHistory{}}, Read: func(context.Context, func(journal.Change)) (uint64, error) { return 1, nil }})
 	archive, size, err := s.Create(t.Context(), CreateOptions{})
 	if err != nil {
 		t.Fatal(err)
@@ -22,4 +23,11 @@ func TestCreateNeedsNoWritableFolder(t *testing.T) {
 	if n, err := io.Copy(io.Discard, archive); err != nil || n != size || n == 0 {
 		t.Errorf("read %d of %d bytes: %v", n, size, err)
 	}
+}
+
+// completeHistory is a history of which nothing has expired.
+type completeHistory struct{ config.Queries }
+
+func (completeHistory) HistoryExpiry(context.Context) (config.Expiry, error) {
+	return config.Expiry{}, nil
 }

@@ -42,6 +42,8 @@ type Header struct {
 	Server  string `json:"server"` // version of the server that wrote it
 	// Stale means that the archive has the data of one node during an outage, and may be out of date.
 	Stale bool `json:"stale,omitempty"`
+	// ExpiredMs is the time before which the history may have only the last versions of each file; see config.Expiry.
+	ExpiredMs int64 `json:"expiredMs,omitempty"`
 }
 
 // Count is the number of rows of a kind and their digest.

@@ -259,6 +259,9 @@ func (r *restore) write() error {
 	if err := r.writeHistory(); err != nil {
 		return err
 	}
+	if err := r.adoptExpiry(); err != nil {
+		return err
+	}
 	if err := r.deleteExtras(false); err != nil {
 		return err
 	}

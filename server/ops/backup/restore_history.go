@@ -11,11 +11,12 @@ import (
 
 // storedHistory is the history of a backup in a scratch file, decrypted and checked.
 type storedHistory struct {
-	file    *scratch
-	batches []historyBatch
-	slots   map[int64]int // the number of rows in each slot of time
-	count   Count
-	refused []*step
+	file      *scratch
+	batches   []historyBatch
+	slots     map[int64]int // the number of rows in each slot of time
+	count     Count
+	refused   []*step
+	expiredMs int64 // see Header.ExpiredMs
 
 	// The batch that is being collected:
 	rows  []storedRow
@@ -248,6 +249,19 @@ func (r *restore) writeHistory() error {
 		}
 	}
 	return nil
+}
+
+// adoptExpiry keeps the expired part of the backup's history from counting as complete on this server.
+func (r *restore) adoptExpiry() error {
+	if !r.hasHistory() {
+		return nil
+	}
+	h := r.upload.unpacked.history
+	hasExpiredRows := slices.ContainsFunc(h.batches, func(b historyBatch) bool { return b.period.first*slotMs < h.expiredMs })
+	if !hasExpiredRows {
+		return nil
+	}
+	return r.cfg.Configs.AdoptExpiry(r.ctx, h.expiredMs)
 }
 
 func (r *restore) verifyHistory() (err error) {

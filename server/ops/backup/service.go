@@ -264,11 +264,21 @@ func (s *Service) createIn(ctx context.Context, dir string, o CreateOptions) (_ 
 	return tempArchive{f}, size, nil
 }
 
+// expiredMs returns Header.ExpiredMs. During an outage, it assumes that everything older than the retention has expired.
+func (s *Service) expiredMs(ctx context.Context, o CreateOptions) int64 {
+	if !o.Stale {
+		if expiry, err := s.cfg.Configs.Queries.HistoryExpiry(ctx); err == nil {
+			return expiry.BeforeMs
+		}
+	}
+	return s.cfg.Configs.HistoryStartMs()
+}
+
 // write writes an archive to f.
 func (s *Service) write(ctx context.Context, f io.Writer, o CreateOptions) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	header := Header{MadeMs: clock.Millis(s.cfg.Clock), Server: s.cfg.Version, Stale: o.Stale}
+	header := Header{MadeMs: clock.Millis(s.cfg.Clock), Server: s.cfg.Version, Stale: o.Stale, ExpiredMs: s.expiredMs(ctx, o)}
 	if s.cfg.Keyring.Active() && !o.ClearRows {
 		header.Version = Version
 	}

@@ -84,8 +84,25 @@ func (s *Service) Import(ctx context.Context, o ImportOptions, lines []Line) (*I
 		if err := t.write(); err != nil {
 			return nil, err
 		}
+		if err := t.adoptExpiry(); err != nil {
+			return nil, err
+		}
 	}
 	return t.out, t.count()
+}
+
+// adoptExpiry treats imported history that Nacre wrote before the retention as expired, because it may have only the last
+// versions of each file. Unlike a restore, an import doesn't get the header of its archive.
+func (t *importRun) adoptExpiry() error {
+	startMs := t.cfg.Configs.HistoryStartMs()
+	mayBeKeptVersion := func(c journal.Change) bool {
+		h, ok := c.(config.HistoryAdded)
+		return ok && h.Row.Revision != 0 && h.Row.ModifiedMs < startMs
+	}
+	if !slices.ContainsFunc(t.rows, mayBeKeptVersion) {
+		return nil
+	}
+	return t.cfg.Configs.AdoptExpiry(t.ctx, startMs)
 }
 
 type importRun struct {

@@ -42,7 +42,7 @@ func (r *restore) unpack() error {
 	if err != nil {
 		return err
 	}
-	history := &storedHistory{file: archive.scratch, slots: make(map[int64]int)}
+	history := &storedHistory{file: archive.scratch, slots: make(map[int64]int), expiredMs: in.Header.ExpiredMs}
 	run := r.newRun(r.ctx, ImportOptions{}, 0)
 	for n := 0; ; n++ {
 		if n%commandRows == 0 {

@@ -40,6 +40,7 @@ type Event struct {
 type History interface {
 	HistoryAfter(ctx context.Context, nid int64, most int) ([]*config.History, error)
 	HistoryAge(ctx context.Context) (age *clock.Age, newest int64, err error)
+	HistoryExpiry(ctx context.Context) (config.Expiry, error)
 	HistoryUntil(ctx context.Context, ms int64) (nid, modifiedMs int64, err error)
 }
 
@@ -129,8 +130,17 @@ func OfHistory(c config.Event, at config.ChangePosition) Event {
 
 // Overtaken reports whether history rows after a position were deleted before they were read.
 func (a *Reader) Overtaken(ctx context.Context, at Cursor) (bool, error) {
-	rows, err := a.stores.History.HistoryAfter(ctx, at.HistoryNID-1, 1)
-	return at.HistoryNID > 0 && len(rows) > 0 && rows[0].NID > at.HistoryNID+1, err
+	rows, err := a.stores.History.HistoryAfter(ctx, at.HistoryNID-1, 2)
+	if err != nil || at.HistoryNID == 0 || len(rows) == 0 {
+		return false, err
+	}
+	if rows[0].NID > at.HistoryNID+1 {
+		return true, nil
+	}
+	// The first rows may remain only because they are among the last versions of their files.
+	expiry, err := a.stores.History.HistoryExpiry(ctx)
+	next := rows[len(rows)-1]
+	return at.HistoryNID < expiry.NID && !next.IsImported() && expiry.Covers(rows[0].NID, rows[0].ModifiedMs), err
 }
 
 // latest returns the newest events of history and requests, up to `most` of each.

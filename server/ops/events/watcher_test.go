@@ -89,6 +89,8 @@ func (s *sources) HistoryAge(context.Context) (*clock.Age, int64, error) {
 	return nil, int64(len(s.history)), nil
 }
 
+func (*sources) HistoryExpiry(context.Context) (config.Expiry, error) { return config.Expiry{}, nil }
+
 func (*sources) HistoryUntil(context.Context, int64) (nid, modifiedMs int64, err error) {
 	return 0, 0, nil
 }

@@ -495,7 +495,7 @@ func (p *configPart) flushCapacities() error {
 	return nil
 }
 
-// trimHistory deletes the rows that c covers, and stores c.Age if it is set.
+// trimHistory deletes the rows that c covers, and stores c.Age and c.Expiry if they are set.
 func (t *transaction) trimHistory(c *config.HistoryTrimmed) error {
 	if c.Limit > 0 {
 		err := t.tx.Exec(t.db.dialect.deleteFirst("his_config_info", "gmt_modified < ?", "gmt_modified, nid"), storage.Millis(c.BeforeMs), c.Limit).Error
@@ -503,13 +503,24 @@ func (t *transaction) trimHistory(c *config.HistoryTrimmed) error {
 			return err
 		}
 	}
-	if c.Age == nil {
-		return nil
+	if len(c.NIDs) > 0 {
+		if err := t.tx.Exec("DELETE FROM his_config_info WHERE nid IN " + storage.IDList(c.NIDs)).Error; err != nil {
+			return err
+		}
 	}
 	var args []any
-	_ = storage.EachAge(c.Age, func(name string, value *int64) error {
+	add := func(name string, value *int64) error {
 		args = append(args, name, strconv.FormatInt(*value, 10))
 		return nil
-	})
+	}
+	if c.Age != nil {
+		_ = storage.EachAge(c.Age, add)
+	}
+	if c.Expiry != nil {
+		_ = storage.EachExpiry(c.Expiry, add)
+	}
+	if args == nil {
+		return nil
+	}
 	return t.tx.Exec(t.db.setSecrets(len(args)/2), args...).Error
 }

@@ -329,16 +329,31 @@ func (h *history) at(w *writer, t *total, how statement, rows []*config.History)
 const oldestHistory = "FROM his_config_info WHERE gmt_modified < ? ORDER BY gmt_modified, nid LIMIT ?"
 
 func (h *history) trim(w *writer, t *total, c *config.HistoryTrimmed) error {
-	err := w.query(context.Background(), "SELECT row_sum "+oldestHistory, func(row []driver.Value) error {
+	for _, nid := range c.NIDs {
+		if err := h.deleteRows(w, t, "FROM his_config_info WHERE nid = ?", nid); err != nil {
+			return err
+		}
+	}
+	if c.Expiry != nil {
+		if err := storage.EachExpiry(c.Expiry, w.putMeta); err != nil {
+			return err
+		}
+	}
+	return h.deleteRows(w, t, oldestHistory, c.BeforeMs, c.Limit)
+}
+
+// deleteRows deletes the rows that a query selects. `from` is the query without its SELECT clause.
+func (h *history) deleteRows(w *writer, t *total, from string, args ...driver.Value) error {
+	err := w.query(context.Background(), "SELECT row_sum "+from, func(row []driver.Value) error {
 		sum, _ := row[0].(int64)
 		t.remove(uint64(sum))
 		w.rows++
 		return nil
-	}, c.BeforeMs, c.Limit)
+	}, args...)
 	if err != nil {
 		return err
 	}
-	return w.exec("DELETE FROM his_config_info WHERE nid IN (SELECT nid "+oldestHistory+")", c.BeforeMs, c.Limit)
+	return w.exec("DELETE FROM his_config_info WHERE nid IN (SELECT nid "+from+")", args...)
 }
 
 // seal replaces the content of a row by its encrypted form. A row that was trimmed meanwhile is skipped.

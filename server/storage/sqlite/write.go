@@ -113,11 +113,14 @@ func (w *writer) writeMeta() error {
 	if err != nil || w.next.age == w.meta.age {
 		return err
 	}
-	return storage.EachAge(&w.next.age, func(name string, value *int64) error {
-		w.rows++
-		return w.exec("INSERT INTO nacre_meta (name, value, row_sum) VALUES (?,?,?) ON CONFLICT (name) DO UPDATE SET value=excluded.value, row_sum=excluded.row_sum",
-			name, *value, int64(metaSum(&w.sum, name, *value)))
-	})
+	return storage.EachAge(&w.next.age, w.putMeta)
+}
+
+// putMeta adds or replaces an optional value of nacre_meta.
+func (w *writer) putMeta(name string, value *int64) error {
+	w.rows++
+	return w.exec("INSERT INTO nacre_meta (name, value, row_sum) VALUES (?,?,?) ON CONFLICT (name) DO UPDATE SET value=excluded.value, row_sum=excluded.row_sum",
+		name, *value, int64(metaSum(&w.sum, name, *value)))
 }
 
 // group has the changes of one journal group.

@@ -66,16 +66,20 @@ func (n *node) goBack(ctx context.Context, by journal.Actor, to ops.Target, ifRe
 	return config.Outcome{Revision: plan.Rows[0].Revision, NotRestored: plan.Rows[0].NotRestored}, nil
 }
 
-func newNode() (*node, *config.State) {
+func newNode(with ...func(*config.Options)) (*node, *config.State) {
 	now := clock.NewFixed(time.UnixMilli(1_700_000_000_000))
-	s, state := config.New(now, config.Options{Retention: time.Hour, Quota: config.Quota{Check: true}})
+	o := config.Options{Retention: time.Hour, Quota: config.Quota{Check: true}}
+	for _, set := range with {
+		set(&o)
+	}
+	s, state := config.New(now, o)
 	return &node{s, now}, state
 }
 
 // openSQLiteNode returns a node on SQLite and a function that closes it.
-func openSQLiteNode(t testing.TB, path string) (*node, func()) {
+func openSQLiteNode(t testing.TB, path string, with ...func(*config.Options)) (*node, func()) {
 	image := openSQLite(t, path)
-	n, state := newNode()
+	n, state := newNode(with...)
 	m := &memory{configs: state, namespaces: namespace.NewState()}
 	m.Domains = journal.Domains{m.configs, m.namespaces}
 	n.Use(journaltest.Func(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
@@ -93,8 +97,8 @@ func openSQLiteNode(t testing.TB, path string) (*node, func()) {
 }
 
 // mysqlNode returns a node on MySQL that reloads its memory after each command.
-func mysqlNode(t testing.TB, m *sqldb.DB) *node {
-	n, state := newNode()
+func mysqlNode(t testing.TB, m *sqldb.DB, with ...func(*config.Options)) *node {
+	n, state := newNode(with...)
 	n.Use(journaltest.Func(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
 		ctx = context.WithoutCancel(ctx) // on a busy machine, loading everything takes longer than a write may
 		results, err := m.Commit(ctx, []journal.Command{cmd})
@@ -115,14 +119,14 @@ func mysqlNode(t testing.TB, m *sqldb.DB) *node {
 const emptyHistory = "DELETE FROM config_info; DELETE FROM config_info_gray; DELETE FROM config_tags_relation; DELETE FROM his_config_info"
 
 // onBoth runs a test on both databases.
-func onBoth(t *testing.T, test func(t *testing.T, n *node)) {
+func onBoth(t *testing.T, test func(t *testing.T, n *node), with ...func(*config.Options)) {
 	t.Run("SQLite", func(t *testing.T) {
-		n, done := openSQLiteNode(t, filepath.Join(t.TempDir(), "image.db"))
+		n, done := openSQLiteNode(t, filepath.Join(t.TempDir(), "image.db"), with...)
 		defer done()
 		test(t, n)
 	})
 	t.Run("external", func(t *testing.T) {
-		test(t, mysqlNode(t, open(t, dbtest.Shared(t).Database(t), sqldb.Options{})))
+		test(t, mysqlNode(t, open(t, dbtest.Shared(t).Database(t), sqldb.Options{}), with...))
 	})
 }
 

@@ -1204,8 +1204,9 @@ type TrimHistory struct {
 	BeforeMs int64                  `protobuf:"varint,1,opt,name=before_ms,json=beforeMs,proto3" json:"before_ms,omitempty"`
 	Limit    int64                  `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
 	// The history age to record, in the format of clock.Age. If `marks` is empty, no age is recorded.
-	RanMs         int64   `protobuf:"varint,3,opt,name=ran_ms,json=ranMs,proto3" json:"ran_ms,omitempty"`
-	Marks         []int64 `protobuf:"varint,4,rep,packed,name=marks,proto3" json:"marks,omitempty"`
+	RanMs         int64               `protobuf:"varint,3,opt,name=ran_ms,json=ranMs,proto3" json:"ran_ms,omitempty"`
+	Marks         []int64             `protobuf:"varint,4,rep,packed,name=marks,proto3" json:"marks,omitempty"`
+	Expiry        *TrimHistory_Expiry `protobuf:"bytes,5,opt,name=expiry,proto3" json:"expiry,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1264,6 +1265,13 @@ func (x *TrimHistory) GetRanMs() int64 {
 func (x *TrimHistory) GetMarks() []int64 {
 	if x != nil {
 		return x.Marks
+	}
+	return nil
+}
+
+func (x *TrimHistory) GetExpiry() *TrimHistory_Expiry {
+	if x != nil {
+		return x.Expiry
 	}
 	return nil
 }
@@ -1678,6 +1686,75 @@ func (x *Seal_Past) GetRow() *Adopt_Past {
 	return nil
 }
 
+// Expiry deletes single rows, and records a config.Expiry.
+type TrimHistory_Expiry struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	BeforeMs      int64                  `protobuf:"varint,1,opt,name=before_ms,json=beforeMs,proto3" json:"before_ms,omitempty"`
+	Nid           int64                  `protobuf:"varint,2,opt,name=nid,proto3" json:"nid,omitempty"`
+	PrunedTo      int64                  `protobuf:"varint,3,opt,name=pruned_to,json=prunedTo,proto3" json:"pruned_to,omitempty"`
+	DeletedNids   []int64                `protobuf:"varint,4,rep,packed,name=deleted_nids,json=deletedNids,proto3" json:"deleted_nids,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TrimHistory_Expiry) Reset() {
+	*x = TrimHistory_Expiry{}
+	mi := &file_server_domain_config_configpb_config_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TrimHistory_Expiry) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TrimHistory_Expiry) ProtoMessage() {}
+
+func (x *TrimHistory_Expiry) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_config_configpb_config_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TrimHistory_Expiry.ProtoReflect.Descriptor instead.
+func (*TrimHistory_Expiry) Descriptor() ([]byte, []int) {
+	return file_server_domain_config_configpb_config_proto_rawDescGZIP(), []int{14, 0}
+}
+
+func (x *TrimHistory_Expiry) GetBeforeMs() int64 {
+	if x != nil {
+		return x.BeforeMs
+	}
+	return 0
+}
+
+func (x *TrimHistory_Expiry) GetNid() int64 {
+	if x != nil {
+		return x.Nid
+	}
+	return 0
+}
+
+func (x *TrimHistory_Expiry) GetPrunedTo() int64 {
+	if x != nil {
+		return x.PrunedTo
+	}
+	return 0
+}
+
+func (x *TrimHistory_Expiry) GetDeletedNids() []int64 {
+	if x != nil {
+		return x.DeletedNids
+	}
+	return nil
+}
+
 // Content is a formal content or a canary, in the form of the Publish that would create it.
 type Adopt_Content struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1690,7 +1767,7 @@ type Adopt_Content struct {
 
 func (x *Adopt_Content) Reset() {
 	*x = Adopt_Content{}
-	mi := &file_server_domain_config_configpb_config_proto_msgTypes[20]
+	mi := &file_server_domain_config_configpb_config_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1702,7 +1779,7 @@ func (x *Adopt_Content) String() string {
 func (*Adopt_Content) ProtoMessage() {}
 
 func (x *Adopt_Content) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_config_configpb_config_proto_msgTypes[20]
+	mi := &file_server_domain_config_configpb_config_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1749,7 +1826,7 @@ type Adopt_Limits struct {
 
 func (x *Adopt_Limits) Reset() {
 	*x = Adopt_Limits{}
-	mi := &file_server_domain_config_configpb_config_proto_msgTypes[21]
+	mi := &file_server_domain_config_configpb_config_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1761,7 +1838,7 @@ func (x *Adopt_Limits) String() string {
 func (*Adopt_Limits) ProtoMessage() {}
 
 func (x *Adopt_Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_config_configpb_config_proto_msgTypes[21]
+	mi := &file_server_domain_config_configpb_config_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1813,7 +1890,7 @@ type Adopt_Past struct {
 
 func (x *Adopt_Past) Reset() {
 	*x = Adopt_Past{}
-	mi := &file_server_domain_config_configpb_config_proto_msgTypes[22]
+	mi := &file_server_domain_config_configpb_config_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1825,7 +1902,7 @@ func (x *Adopt_Past) String() string {
 func (*Adopt_Past) ProtoMessage() {}
 
 func (x *Adopt_Past) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_config_configpb_config_proto_msgTypes[22]
+	mi := &file_server_domain_config_configpb_config_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1953,7 +2030,7 @@ type Adopt_Row struct {
 
 func (x *Adopt_Row) Reset() {
 	*x = Adopt_Row{}
-	mi := &file_server_domain_config_configpb_config_proto_msgTypes[23]
+	mi := &file_server_domain_config_configpb_config_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1965,7 +2042,7 @@ func (x *Adopt_Row) String() string {
 func (*Adopt_Row) ProtoMessage() {}
 
 func (x *Adopt_Row) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_config_configpb_config_proto_msgTypes[23]
+	mi := &file_server_domain_config_configpb_config_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2167,12 +2244,18 @@ const file_server_domain_config_configpb_config_proto_rawDesc = "" +
 	"\x06_quotaB\v\n" +
 	"\t_max_sizeB\x11\n" +
 	"\x0f_max_aggr_countB\x10\n" +
-	"\x0e_max_aggr_size\"m\n" +
+	"\x0e_max_aggr_size\"\xa0\x02\n" +
 	"\vTrimHistory\x12\x1b\n" +
 	"\tbefore_ms\x18\x01 \x01(\x03R\bbeforeMs\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\x03R\x05limit\x12\x15\n" +
 	"\x06ran_ms\x18\x03 \x01(\x03R\x05ranMs\x12\x14\n" +
-	"\x05marks\x18\x04 \x03(\x03R\x05marks\"\xff\x01\n" +
+	"\x05marks\x18\x04 \x03(\x03R\x05marks\x128\n" +
+	"\x06expiry\x18\x05 \x01(\v2 .nacre.config.TrimHistory.ExpiryR\x06expiry\x1aw\n" +
+	"\x06Expiry\x12\x1b\n" +
+	"\tbefore_ms\x18\x01 \x01(\x03R\bbeforeMs\x12\x10\n" +
+	"\x03nid\x18\x02 \x01(\x03R\x03nid\x12\x1b\n" +
+	"\tpruned_to\x18\x03 \x01(\x03R\bprunedTo\x12!\n" +
+	"\fdeleted_nids\x18\x04 \x03(\x03R\vdeletedNids\"\xff\x01\n" +
 	"\aPromote\x12#\n" +
 	"\x03key\x18\x01 \x01(\v2\x11.nacre.config.KeyR\x03key\x12\x1b\n" +
 	"\tgray_name\x18\x02 \x01(\tR\bgrayName\x12\x1f\n" +
@@ -2242,33 +2325,34 @@ func file_server_domain_config_configpb_config_proto_rawDescGZIP() []byte {
 }
 
 var file_server_domain_config_configpb_config_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_server_domain_config_configpb_config_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_server_domain_config_configpb_config_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
 var file_server_domain_config_configpb_config_proto_goTypes = []any{
-	(IfPresent)(0),         // 0: nacre.config.IfPresent
-	(*Key)(nil),            // 1: nacre.config.Key
-	(*Actor)(nil),          // 2: nacre.config.Actor
-	(*Note)(nil),           // 3: nacre.config.Note
-	(*Origin)(nil),         // 4: nacre.config.Origin
-	(*Attributes)(nil),     // 5: nacre.config.Attributes
-	(*Gray)(nil),           // 6: nacre.config.Gray
-	(*Quota)(nil),          // 7: nacre.config.Quota
-	(*Publish)(nil),        // 8: nacre.config.Publish
-	(*PublishMany)(nil),    // 9: nacre.config.PublishMany
-	(*Remove)(nil),         // 10: nacre.config.Remove
-	(*RemoveMany)(nil),     // 11: nacre.config.RemoveMany
-	(*ChangeSet)(nil),      // 12: nacre.config.ChangeSet
-	(*Seal)(nil),           // 13: nacre.config.Seal
-	(*SetCapacity)(nil),    // 14: nacre.config.SetCapacity
-	(*TrimHistory)(nil),    // 15: nacre.config.TrimHistory
-	(*Promote)(nil),        // 16: nacre.config.Promote
-	(*Adopt)(nil),          // 17: nacre.config.Adopt
-	(*ChangeSet_Item)(nil), // 18: nacre.config.ChangeSet.Item
-	(*Seal_Content)(nil),   // 19: nacre.config.Seal.Content
-	(*Seal_Past)(nil),      // 20: nacre.config.Seal.Past
-	(*Adopt_Content)(nil),  // 21: nacre.config.Adopt.Content
-	(*Adopt_Limits)(nil),   // 22: nacre.config.Adopt.Limits
-	(*Adopt_Past)(nil),     // 23: nacre.config.Adopt.Past
-	(*Adopt_Row)(nil),      // 24: nacre.config.Adopt.Row
+	(IfPresent)(0),             // 0: nacre.config.IfPresent
+	(*Key)(nil),                // 1: nacre.config.Key
+	(*Actor)(nil),              // 2: nacre.config.Actor
+	(*Note)(nil),               // 3: nacre.config.Note
+	(*Origin)(nil),             // 4: nacre.config.Origin
+	(*Attributes)(nil),         // 5: nacre.config.Attributes
+	(*Gray)(nil),               // 6: nacre.config.Gray
+	(*Quota)(nil),              // 7: nacre.config.Quota
+	(*Publish)(nil),            // 8: nacre.config.Publish
+	(*PublishMany)(nil),        // 9: nacre.config.PublishMany
+	(*Remove)(nil),             // 10: nacre.config.Remove
+	(*RemoveMany)(nil),         // 11: nacre.config.RemoveMany
+	(*ChangeSet)(nil),          // 12: nacre.config.ChangeSet
+	(*Seal)(nil),               // 13: nacre.config.Seal
+	(*SetCapacity)(nil),        // 14: nacre.config.SetCapacity
+	(*TrimHistory)(nil),        // 15: nacre.config.TrimHistory
+	(*Promote)(nil),            // 16: nacre.config.Promote
+	(*Adopt)(nil),              // 17: nacre.config.Adopt
+	(*ChangeSet_Item)(nil),     // 18: nacre.config.ChangeSet.Item
+	(*Seal_Content)(nil),       // 19: nacre.config.Seal.Content
+	(*Seal_Past)(nil),          // 20: nacre.config.Seal.Past
+	(*TrimHistory_Expiry)(nil), // 21: nacre.config.TrimHistory.Expiry
+	(*Adopt_Content)(nil),      // 22: nacre.config.Adopt.Content
+	(*Adopt_Limits)(nil),       // 23: nacre.config.Adopt.Limits
+	(*Adopt_Past)(nil),         // 24: nacre.config.Adopt.Past
+	(*Adopt_Row)(nil),          // 25: nacre.config.Adopt.Row
 }
 var file_server_domain_config_configpb_config_proto_depIdxs = []int32{
 	4,  // 0: nacre.config.Note.origin:type_name -> nacre.config.Origin
@@ -2288,29 +2372,30 @@ var file_server_domain_config_configpb_config_proto_depIdxs = []int32{
 	19, // 14: nacre.config.Seal.contents:type_name -> nacre.config.Seal.Content
 	20, // 15: nacre.config.Seal.history:type_name -> nacre.config.Seal.Past
 	2,  // 16: nacre.config.SetCapacity.actor:type_name -> nacre.config.Actor
-	1,  // 17: nacre.config.Promote.key:type_name -> nacre.config.Key
-	2,  // 18: nacre.config.Promote.actor:type_name -> nacre.config.Actor
-	7,  // 19: nacre.config.Promote.quota:type_name -> nacre.config.Quota
-	3,  // 20: nacre.config.Promote.note:type_name -> nacre.config.Note
-	24, // 21: nacre.config.Adopt.rows:type_name -> nacre.config.Adopt.Row
-	2,  // 22: nacre.config.Adopt.actor:type_name -> nacre.config.Actor
-	8,  // 23: nacre.config.ChangeSet.Item.publish:type_name -> nacre.config.Publish
-	10, // 24: nacre.config.ChangeSet.Item.remove:type_name -> nacre.config.Remove
-	16, // 25: nacre.config.ChangeSet.Item.promote:type_name -> nacre.config.Promote
-	1,  // 26: nacre.config.Seal.Content.key:type_name -> nacre.config.Key
-	23, // 27: nacre.config.Seal.Past.row:type_name -> nacre.config.Adopt.Past
-	8,  // 28: nacre.config.Adopt.Content.publish:type_name -> nacre.config.Publish
-	14, // 29: nacre.config.Adopt.Limits.set:type_name -> nacre.config.SetCapacity
-	1,  // 30: nacre.config.Adopt.Past.key:type_name -> nacre.config.Key
-	2,  // 31: nacre.config.Adopt.Past.actor:type_name -> nacre.config.Actor
-	21, // 32: nacre.config.Adopt.Row.content:type_name -> nacre.config.Adopt.Content
-	22, // 33: nacre.config.Adopt.Row.limits:type_name -> nacre.config.Adopt.Limits
-	23, // 34: nacre.config.Adopt.Row.past:type_name -> nacre.config.Adopt.Past
-	35, // [35:35] is the sub-list for method output_type
-	35, // [35:35] is the sub-list for method input_type
-	35, // [35:35] is the sub-list for extension type_name
-	35, // [35:35] is the sub-list for extension extendee
-	0,  // [0:35] is the sub-list for field type_name
+	21, // 17: nacre.config.TrimHistory.expiry:type_name -> nacre.config.TrimHistory.Expiry
+	1,  // 18: nacre.config.Promote.key:type_name -> nacre.config.Key
+	2,  // 19: nacre.config.Promote.actor:type_name -> nacre.config.Actor
+	7,  // 20: nacre.config.Promote.quota:type_name -> nacre.config.Quota
+	3,  // 21: nacre.config.Promote.note:type_name -> nacre.config.Note
+	25, // 22: nacre.config.Adopt.rows:type_name -> nacre.config.Adopt.Row
+	2,  // 23: nacre.config.Adopt.actor:type_name -> nacre.config.Actor
+	8,  // 24: nacre.config.ChangeSet.Item.publish:type_name -> nacre.config.Publish
+	10, // 25: nacre.config.ChangeSet.Item.remove:type_name -> nacre.config.Remove
+	16, // 26: nacre.config.ChangeSet.Item.promote:type_name -> nacre.config.Promote
+	1,  // 27: nacre.config.Seal.Content.key:type_name -> nacre.config.Key
+	24, // 28: nacre.config.Seal.Past.row:type_name -> nacre.config.Adopt.Past
+	8,  // 29: nacre.config.Adopt.Content.publish:type_name -> nacre.config.Publish
+	14, // 30: nacre.config.Adopt.Limits.set:type_name -> nacre.config.SetCapacity
+	1,  // 31: nacre.config.Adopt.Past.key:type_name -> nacre.config.Key
+	2,  // 32: nacre.config.Adopt.Past.actor:type_name -> nacre.config.Actor
+	22, // 33: nacre.config.Adopt.Row.content:type_name -> nacre.config.Adopt.Content
+	23, // 34: nacre.config.Adopt.Row.limits:type_name -> nacre.config.Adopt.Limits
+	24, // 35: nacre.config.Adopt.Row.past:type_name -> nacre.config.Adopt.Past
+	36, // [36:36] is the sub-list for method output_type
+	36, // [36:36] is the sub-list for method input_type
+	36, // [36:36] is the sub-list for extension type_name
+	36, // [36:36] is the sub-list for extension extendee
+	0,  // [0:36] is the sub-list for field type_name
 }
 
 func init() { file_server_domain_config_configpb_config_proto_init() }
@@ -2323,7 +2408,7 @@ func file_server_domain_config_configpb_config_proto_init() {
 		(*SetCapacity_Namespace)(nil),
 		(*SetCapacity_Group)(nil),
 	}
-	file_server_domain_config_configpb_config_proto_msgTypes[23].OneofWrappers = []any{
+	file_server_domain_config_configpb_config_proto_msgTypes[24].OneofWrappers = []any{
 		(*Adopt_Row_Content)(nil),
 		(*Adopt_Row_Limits)(nil),
 		(*Adopt_Row_Past)(nil),
@@ -2334,7 +2419,7 @@ func file_server_domain_config_configpb_config_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_server_domain_config_configpb_config_proto_rawDesc), len(file_server_domain_config_configpb_config_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   24,
+			NumMessages:   25,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -202,6 +202,13 @@ func (q *queries) HistoryAge(ctx context.Context) (age *clock.Age, newest int64,
 	return age, newest, err
 }
 
+// HistoryExpiry implements config.Queries.
+func (q *queries) HistoryExpiry(ctx context.Context) (config.Expiry, error) {
+	return with(ctx, q, func(ctx context.Context, to config.Queries) (config.Expiry, error) {
+		return to.HistoryExpiry(ctx)
+	})
+}
+
 // HistoryUntil implements config.Queries.
 func (q *queries) HistoryUntil(ctx context.Context, ms int64) (nid, modifiedMs int64, err error) {
 	_, err = with(ctx, q, func(ctx context.Context, to config.Queries) (_ struct{}, err error) {
