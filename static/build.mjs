@@ -36,7 +36,7 @@ const { metafile } = await build({
   splitting: true,
   minify: true,
   format: "esm",
-  target: ["chrome123", "firefox120", "safari17.5"],
+  target: ["chrome123", "firefox121", "safari17.5"],
   charset: "utf8",
   legalComments: "none", // licenses.txt has all of them
   loader: { ".svg": "copy", ".woff2": "copy" },

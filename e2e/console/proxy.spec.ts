@@ -166,7 +166,7 @@ test("a form that meets an ended session is sent again by a reload", async ({ pa
   await context.clearCookies();
   expect(await submit(page, `${nginx.bare}/console/settings/namespaces`, { csrf, id: "resent", name: "Sent again" })).toBe(401);
   const tab = context.waitForEvent("page");
-  await page.getByRole("link", { name: "Sign in in a new tab" }).click();
+  await page.getByRole("link", { name: "Sign in again" }).click();
   await signIn(await tab);
   await page.reload();
   await expect(page.locator("main")).toContainText("Sent again");

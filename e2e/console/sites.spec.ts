@@ -84,3 +84,15 @@ test.describe("a page of another site", () => {
     await expect(page.frameLocator("iframe >> nth=0").locator("input[type=password]")).toHaveCount(0);
   });
 });
+
+test("only a browser that lacks a needed feature is called too old", async ({ page }) => {
+  await page.goto("/");
+  await expect(page.locator("#old-browser")).toBeHidden();
+  await page.route("**/*.css", async (route) => {
+    const styles = await (await route.fetch()).text();
+    await route.fulfill({ contentType: "text/css", body: styles.replaceAll("light-dark(", "unknown-function(") });
+  });
+  await page.reload();
+  await expect(page.locator("#old-browser")).toBeVisible();
+  expect(await page.locator("#old-browser").ariaSnapshot()).toContain("This browser is too old");
+});

@@ -4,14 +4,14 @@ import { askServer, hideBanner, showBanner } from "./connection.ts";
 import { root } from "./page.ts";
 import { ownOrigin } from "./token.ts";
 
-const entryForm = "form:has(input[name=entry])";
+const entryToken = "input[name=entry]";
 
 export function bindLogin(): void {
-  if (!document.querySelector(entryForm)) return;
+  if (!document.querySelector(entryToken)) return;
   checkSingleSignOn();
   document.addEventListener("submit", (event) => {
     const form = event.target;
-    if (!(form instanceof HTMLFormElement) || !form.matches(entryForm)) return;
+    if (!(form instanceof HTMLFormElement) || !form.querySelector(entryToken)) return;
     event.preventDefault();
     if (!form.hasAttribute("aria-busy")) void send(form, event.submitter);
   }, { capture: true });

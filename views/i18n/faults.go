@@ -28,7 +28,7 @@ var englishFaults = Faults{
 	OtherHost: "The form came from %s, but the Host header names %s. Nothing was changed. " +
 		"If a proxy replaces that header, enable JavaScript, or add this line in nginx: proxy_set_header Host $http_host;",
 	DownloadTitle: "Download this file?",
-	DownloadText:  "A link on another site leads to a file with data of this server.",
+	DownloadText:  "A link on another site leads to a file with data of this server: %s",
 	Download:      "Download",
 	Expired:       "Your session has expired.",
 	Home:          "Go to overview", PageMissing: "There is no page at this address.",
@@ -48,7 +48,7 @@ var chineseFaults = Faults{
 	OtherHost: "表单来自 %s，但 Host 请求头是 %s，未做任何修改。" +
 		"如果代理替换了该请求头，请启用 JavaScript，或在 nginx 中添加：proxy_set_header Host $http_host;",
 	DownloadTitle: "下载此文件？",
-	DownloadText:  "其他站点上的链接指向一个包含本服务器数据的文件。",
+	DownloadText:  "其他站点上的链接指向一个包含本服务器数据的文件：%s",
 	Download:      "下载",
 	Expired:       "会话已过期。",
 	Home:          "返回概览", PageMissing: "该地址没有对应的页面。",

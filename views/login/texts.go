@@ -79,7 +79,7 @@ var english = Texts{
 	ChangePassword: "Change password", OldPassword: "Current password", NewPassword: "New password",
 	PasswordChanged: "Password changed. All other sessions were signed out.", OldPasswordWrong: "Incorrect current password.",
 	NotProcessed:     "Nothing was changed",
-	SessionExpired:   "Your session has expired. Sign in in a new tab, then reload this page to send your input again.",
+	SessionExpired:   "Your session has expired. Sign in again in a new tab, then reload this page to send your input again.",
 	OthersForm:       "The form belongs to another user. Sign in as that user in a new tab, then reload this page to send it again.",
 	TwoFactorFirst:   "This server requires two-factor login. Set it up in a new tab, then reload this page to send your input again.",
 	SetUpTwoFactor:   "Set up two-factor login",

@@ -7,6 +7,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/views/errorpage"
+	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page/cookie"
 )
 
@@ -34,7 +35,8 @@ func Download(serve Handler) Handler {
 		}
 		w := &r.Words.Faults
 		SetSecurityHeaders(r.Ctx, r.nonce)
+		text := i18n.Fill(w.DownloadText, r.Ctx.Path())
 		next := errorpage.Link{Href: r.Here(), Text: w.Download}
-		return r.Render(errorpage.Page(errorpage.Model{Page: r.Frame(w.DownloadTitle, ""), Text: w.DownloadText, Next: next}))
+		return r.Render(errorpage.Page(errorpage.Model{Page: r.Frame(w.DownloadTitle, ""), Text: text, Next: next}))
 	}
 }
