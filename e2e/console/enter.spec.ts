@@ -55,6 +55,7 @@ test.describe("a server without an administrator", () => {
       await page.getByLabel("Password", { exact: true }).fill(choice!);
       await page.getByLabel("Confirm password").fill(again!);
       await page.getByRole("button", { name: "Create administrator" }).click();
+      await expect(page.getByLabel("Confirm password")).toHaveValue("");
       await expect(page.locator(".error")).toContainText(said!);
       await expect(page.locator("[aria-invalid=true]")).toHaveCount(1);
     }
@@ -85,7 +86,7 @@ test.describe("a server with an administrator", () => {
   test.use({ baseURL: async ({}, use) => use(server.url), storageState: nobody });
   test.beforeEach(({ watch }) => watch.allow(/\/\/127\.0\.0\.1:\d+/));
 
-  test("signs in by paste, with a cookie that scripts and other sites don't get, and goes where one wanted to", async ({ page, context }) => {
+  test("signs in by paste, with a cookie that scripts don't get, and goes where one wanted to", async ({ page, context }) => {
     await page.goto("/console/settings/namespaces?lang=en");
     await expect(page).toHaveURL(/console\/login/);
     await expect(page.getByLabel("User name")).toBeFocused();
@@ -101,7 +102,7 @@ test.describe("a server with an administrator", () => {
     await page.keyboard.press("Enter");
     await expect(page).toHaveURL(/settings\/namespaces/);
     const cookie = (await context.cookies()).find((c) => c.name.includes("nacre_session"));
-    expect(cookie).toMatchObject({ httpOnly: true, sameSite: "Strict", secure: false, path: "/" });
+    expect(cookie).toMatchObject({ httpOnly: true, sameSite: "Lax", secure: false, path: "/" });
     expect(cookie?.value.length).toBeGreaterThanOrEqual(26);
     expect(page.url()).not.toContain(cookie?.value);
     const kept = await page.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }, document.cookie, document.documentElement.outerHTML]));
@@ -113,7 +114,7 @@ test.describe("a server with an administrator", () => {
     const entry = /name="entry" value="([^"]+)"/.exec(await (await context.get("/console/login")).text())?.[1] ?? "";
     const answer = await context.post("/console/login", { form: { entry, username: user, password }, maxRedirects: 0 });
     const cookies = answer.headersArray().filter((h) => h.name.toLowerCase() === "set-cookie").map((h) => h.value);
-    expect(cookies.find((c) => c.startsWith("__Host-nacre_session"))).toMatch(/path=\/; HttpOnly; secure; SameSite=Strict$/);
+    expect(cookies.find((c) => c.startsWith("__Host-nacre_session"))).toMatch(/path=\/; HttpOnly; secure; SameSite=Lax$/);
     await context.dispose();
   });
 
@@ -140,6 +141,7 @@ test.describe("a server with an administrator", () => {
     await page.getByLabel("User name").fill(user);
     await page.getByLabel("Password").fill(password);
     await page.getByRole("button", { name: "Sign in" }).click();
+    await expect(page.getByLabel("Password")).toHaveValue("");
     await expect(page.getByRole("alert")).toContainText("Too many failed attempts");
     await accessible(page); // only now, because the lockout ends after a minute
     await server.restart(); // resets the in-memory login failure counters
