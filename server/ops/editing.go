@@ -2,6 +2,7 @@ package ops
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 
@@ -54,6 +55,39 @@ func (o Configs) Filled(ctx context.Context, c Caller, ch Change) (Content, erro
 		return Content{}, err
 	}
 	return o.AsContent(ch.Key, ch.Type, ch.Content), nil
+}
+
+// PartlyFilled is like Filled, but leaves the placeholders in the text that can't be replaced.
+func (o Configs) PartlyFilled(ctx context.Context, c Caller, ch Change) (Content, error) {
+	filled, err := o.Filled(ctx, c, ch)
+	if fault.CodeOf(err) != mask.CodeHidden {
+		return filled, err
+	}
+	base := cmp.Or(o.current(ch.Key, ch.gray()), o.current(ch.Key, ""))
+	text, _, err := o.d.Configs.Secrets.Rules().ResolvePartly(o.editOf(ctx, c, &ch, base))
+	return o.AsContent(ch.Key, ch.Type, text), err
+}
+
+// RefusedPlaceholders returns the placeholders in an editor's text that stand for no secret of the version that the user started from.
+// It returns none if that version is no longer available, or if the caller may not edit the configuration.
+func (o Configs) RefusedPlaceholders(ctx context.Context, c Caller, ch Change) ([]mask.Refusal, error) {
+	mayEdit := c.views(ch.Key) && c.May(auth.Write, auth.OfConfig(ch.Key))
+	if !mayEdit || !mask.Suspect(ch.Content) {
+		return nil, nil
+	}
+	base := cmp.Or(o.current(ch.Key, ch.gray()), o.current(ch.Key, ""))
+	if ch.IfRevision != 0 && ch.IfRevision != base.Revision() {
+		past, err := o.Version(ctx, c, ch.Key, ch.gray(), ch.IfRevision)
+		if err != nil || past == nil || past.After == nil {
+			return nil, err
+		}
+		base = past.After.Content
+	}
+	if base.IsSecret() && IsPlaceholder(ch.Content) {
+		return nil, nil
+	}
+	_, refusals, err := o.d.Configs.Secrets.Rules().ResolvePartly(o.editOf(ctx, c, &ch, base))
+	return refusals, err
 }
 
 // Concealed returns an editor's text with placeholders for the secrets that are as in the version that the user started

@@ -47,26 +47,15 @@ func (o Configs) fillSecrets(ctx context.Context, c Caller, ch *Change) (known [
 // those of the configuration. If the change has no condition, it gets one, so that it fails if the values change first.
 func (o Configs) resolve(ctx context.Context, c Caller, ch *Change) (err error) {
 	k := ch.Key
-	now := o.current(ch.Key, ch.gray())
-	typ := ch.Type
-	formal := o.current(k, "")
-	if formal.v != nil && (ch.Gray != nil || ch.Keep&config.FieldType != 0) {
-		typ = formal.v.typ
-	}
-	base := cmp.Or(now, formal)
+	now := o.current(k, ch.gray())
+	base := cmp.Or(now, o.current(k, ""))
 	content := base.clear()
 	switch whole := base.IsSecret(); {
 	case whole && IsPlaceholder(ch.Content):
 	case whole && !c.reads(k) && mask.Has(ch.Content):
 		return placeholderFault(mask.Placeholder + " stands for the whole content, which is secret; enter a new content, or leave it as it is")
 	default:
-		if whole && !c.reads(k) {
-			base = Content{}
-		}
-		content, err = o.d.Configs.Secrets.Rules().Resolve(mask.Edit{
-			Version: config.MaskVersion(k, "", 0, typ, ch.Content), Now: base.version(), Reads: c.reads(k),
-			Past: func(n mask.Ref) (mask.Version, error) { return o.referenced(ctx, k, ch.gray(), n) },
-		})
+		content, err = o.d.Configs.Secrets.Rules().Resolve(o.editOf(ctx, c, ch, base))
 		if err != nil || bytes.Equal(content, ch.Content) {
 			return err
 		}
@@ -76,6 +65,21 @@ func (o Configs) resolve(ctx context.Context, c Caller, ch *Change) (err error) 
 		ch.IfRevision = now.v.revision
 	}
 	return nil
+}
+
+// editOf returns a change as an edit whose placeholders stand for the secrets of `base`.
+func (o Configs) editOf(ctx context.Context, c Caller, ch *Change, base Content) mask.Edit {
+	k, typ := ch.Key, ch.Type
+	if formal := o.current(k, ""); formal.v != nil && (ch.Gray != nil || ch.Keep&config.FieldType != 0) {
+		typ = formal.v.typ
+	}
+	if base.IsSecret() && !c.reads(k) {
+		base = Content{}
+	}
+	return mask.Edit{
+		Version: config.MaskVersion(k, "", 0, typ, ch.Content), Now: base.version(), Reads: c.reads(k),
+		Past: func(n mask.Ref) (mask.Version, error) { return o.referenced(ctx, k, ch.gray(), n) },
+	}
 }
 
 // referenced returns the version that a placeholder names: one of k, of the canary `gray`, or of a current canary.

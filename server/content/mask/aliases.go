@@ -128,6 +128,7 @@ func (x *resolver) checkAliases() error {
 	}
 	uses, err := x.openUses(x.Text)
 	if fault.KindOf(err) == fault.Limited && x.edited.syntax == format.YAML {
+		x.refuseLine(1, "can't be checked, because the content has aliases and too many keys")
 		return problem("the content has too many keys to check its aliases for hidden values; enter the values")
 	}
 	if len(uses) == 0 {
@@ -148,6 +149,7 @@ func (x *resolver) checkAliases() error {
 		if name := lastName(p.Key); known[name] > 0 {
 			known[name]--
 		} else if !x.Reads || Has([]byte(p.Key)) {
+			x.refuseLine(p.Line, "would give a hidden value through an alias to "+p.Key+", which is not a secret key")
 			return fault.New(fault.Invalid, "line %d: an alias would give a hidden value to %s, which is not a secret key; "+
 				"use it only for keys such as password", p.Line, p.Key).WithCode(CodeHidden)
 		}

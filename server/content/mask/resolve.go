@@ -154,16 +154,27 @@ type resolver struct {
 	// sources has the stored secret for each placeholder, and `used` those that no other key can get.
 	sources map[*secret]*secret
 	used    map[*secret]bool
+	// isPartial means that the resolver continues after a placeholder that it refuses.
+	isPartial bool
+	refusals  []Refusal
 }
 
 // Resolve returns the text with the current values in place of its placeholders. It returns an Invalid fault with
 // CodeHidden if a placeholder is damaged, if it is uncertain which value it stands for, or if the value would move to
 // another key or list item without its block, change, or be visible.
 func (r *Rules) Resolve(e Edit) ([]byte, error) {
-	x := &resolver{
+	return r.newResolver(e).resolve()
+}
+
+func (r *Rules) newResolver(e Edit) *resolver {
+	return &resolver{
 		Rules: r, Edit: e, edited: r.read(e.Version), now: r.read(e.Now),
 		past: make(map[string]*sheet), sources: make(map[*secret]*secret), used: make(map[*secret]bool),
 	}
+}
+
+func (x *resolver) resolve() ([]byte, error) {
+	e := x.Edit
 	if e.Reads && bytes.Equal(e.Text, e.Now.Text) || e.Type == e.Now.Type && bytes.Equal(e.Text, x.now.masked) {
 		return e.Now.Text, nil
 	}
@@ -178,21 +189,24 @@ func (r *Rules) Resolve(e Edit) ([]byte, error) {
 	for _, m := range x.edited.words() {
 		word := e.Text[m[0]:m[1]]
 		if words[string(word)]--; words[string(word)] < 0 {
-			return nil, x.refuse(m[0], word, errMisplaced)
+			if err := x.refuse(m[0], word, errMisplaced); x.stopsAt(err) {
+				return nil, err
+			}
 		}
 	}
-	r.align(x.edited, x.now)
+	x.align(x.edited, x.now)
 	var marks []*secret
 	for i := range x.edited.secrets {
 		if s := &x.edited.secrets[i]; isMark(s.raw) && !x.isStored(s) {
 			marks = append(marks, s)
 		}
 	}
-	if len(marks) == 0 {
-		return e.Text, nil
-	}
 	if err := x.findSources(marks); err != nil {
 		return nil, err
+	}
+	marks = slices.DeleteFunc(marks, func(s *secret) bool { return x.sources[s] == nil })
+	if len(marks) == 0 {
+		return e.Text, nil
 	}
 	if x.edited.syntax != x.now.syntax && format.Detect("", x.edited.masked) != format.Detect("", x.now.masked) {
 		return nil, x.refuseMark(marks[0], problem("stands for a hidden value, which can't be converted to another format"))
@@ -215,12 +229,16 @@ func (x *resolver) findSources(marks []*secret) error {
 			lost = append(lost, s)
 			problems[s] = err
 		case err != nil:
-			return x.refuseMark(s, err)
+			if err := x.refuseMark(s, err); x.stopsAt(err) {
+				return err
+			}
 		case plain && s.commented && was.hasNamesake: // it may be the namesake, commented out just now
 			lost = append(lost, s)
 			problems[s] = errUncertain
 		case x.used[was] && !s.commented:
-			return x.refuseMark(s, errRepeated)
+			if err := x.refuseMark(s, errRepeated); x.stopsAt(err) {
+				return err
+			}
 		default:
 			x.take(was, s)
 		}
@@ -228,7 +246,9 @@ func (x *resolver) findSources(marks []*secret) error {
 	x.followMoves(lost)
 	for _, s := range lost {
 		if x.sources[s] == nil {
-			return x.refuseMark(s, problems[s])
+			if err := x.refuseMark(s, problems[s]); x.stopsAt(err) {
+				return err
+			}
 		}
 	}
 	return nil
@@ -359,6 +379,8 @@ func (x *resolver) refuse(at int, mark []byte, err error) error {
 	if fault.CodeOf(err) != CodeHidden {
 		return err
 	}
+	from := at + max(0, bytes.Index(x.Text[at:], mark))
+	x.refusals = append(x.refusals, Refusal{From: from, To: from + len(mark), Reason: fault.TextOf(err)})
 	if mark == nil {
 		mark = []byte("the value")
 	}
