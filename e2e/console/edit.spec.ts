@@ -36,7 +36,7 @@ test("a new configuration is written, reviewed and published, by keyboard alone"
   await page.keyboard.type("server:\n");
   await page.keyboard.press("Tab");
   await page.keyboard.type("port: 8080");
-  await expect(page.locator("#problems")).toContainText("No problems found");
+  await expect(page.locator("#problems")).toContainText("No problems");
   await page.keyboard.press("Escape");
   await page.keyboard.press("Tab"); // leaves the editor
   await expect(text(page)).not.toBeFocused();
@@ -62,10 +62,11 @@ test("broken YAML is marked at its line within 500 ms, and is not taken", async 
   const shown = sinceInput(page, "#problems li.problem-error");
   await write(page, "server:\n  port: 8080\n bad: [1, 2\nlast: x\n");
   const problem = page.locator("#problems li.problem-error").first();
+  await page.locator("#problems summary").click();
   await expect(problem).toBeVisible();
   measured("from the last key to the error of broken YAML", await shown, 500);
   await expect(problem).toContainText(/Line [345], column/);
-  await expect(page.locator(".cm-lint-marker-error")).toHaveCount(1);
+  await expect(page.locator(".line-error .line-reason")).toHaveCount(1);
   await problem.getByRole("button").click();
   await expect(text(page)).toBeFocused();
   await accessible(page);
@@ -74,6 +75,7 @@ test("broken YAML is marked at its line within 500 ms, and is not taken", async 
   await expect(page.locator("#problems li.problem-error").first()).toBeVisible();
   await expect(text(page)).toContainText("bad: [1, 2"); // the typed text is preserved
   expect(await server.content("broken.yaml")).toBe("a: 1\n");
+  await page.getByRole("button", { name: "Attributes" }).click();
   await page.getByLabel("Type").selectOption("text");
   await review(page).click();
   await expect(page).toHaveURL(/review/);
@@ -106,17 +108,18 @@ test("a draft is kept on the server: after a reload, on another device, until it
   await saved(page);
   await page.reload();
   await expect(text(page)).toContainText(hard.chinese);
-  await expect(page.locator("#draft")).toContainText("Draft saved");
+  await expect(page.locator("[data-draft-state]")).toContainText("Draft saved");
   await within(browser, watch, server, { storageState: await server.signIn() }, async (other) => {
     await other.goto(configPath(key));
     await expect(other.locator("main")).toContainText("You have an unpublished draft");
     await other.goto(configPath(key, "edit"));
     await expect(text(other)).toContainText(hard.chinese);
   });
+  await page.locator(".edit-head summary").click();
   await page.getByRole("button", { name: "Discard draft" }).click();
   await expect(page.locator("#toasts")).toContainText("Draft discarded");
   await page.goto(configPath(key, "edit"));
-  await expect(page.locator("#draft")).toHaveCount(0);
+  await expect(page.locator("[data-draft-state]")).toBeEmpty();
   await expect(text(page)).not.toContainText(hard.chinese);
 });
 
@@ -189,7 +192,7 @@ test("two who edit the same: the second gets the merge, and nothing is lost", as
   await review(page).click();
   await expect(page.getByRole("heading", { name: "Edit conflict" })).toBeVisible();
   await expect(page.locator(".merge")).toContainText("bob");
-  await expect(page.locator(".merge .diff").first()).toContainText("theirs");
+  await expect(page.locator("#merge-diffs .diff").first()).toContainText("theirs");
   await expect(text(page)).toContainText("second: theirs");
   await expect(text(page)).toContainText("fifth: mine");
   await accessible(page);
@@ -220,6 +223,7 @@ test("the same line changed by two is decided by hand; marks that are left are r
   await page.getByRole("button", { name: "Take both" }).click();
   await expect(text(page)).not.toContainText("<<<<<<<");
   await write(page, "a: 1\nb: decided\nc: 3\n");
+  await expect(page.locator("main")).not.toContainText("unresolved");
   await review(page).click();
   await page.getByRole("button", { name: "Publish", exact: true }).click();
   await expect(page).toHaveURL(/published=/);
@@ -283,15 +287,16 @@ test("ten megabytes are pasted, kept responsive, and arrive whole", async ({ pag
 test("find and replace, laying out, line ends and letters of any script", async ({ page }) => {
   await server.publish("tools.json", '{"b":1,"a":[1,2,3],"name":"x"}', { type: "json" });
   await page.goto(configPath("tools.json", "edit"));
+  await page.locator(".edit-head summary").click();
   await page.getByRole("button", { name: "Format" }).click();
   await expect(page.locator(".cm-line")).not.toHaveCount(1);
   await text(page).focus();
   await page.keyboard.press("Control+f");
-  const find = page.locator(".cm-search input[name=search]");
+  const find = page.getByRole("textbox", { name: "Find" });
   await expect(find).toBeFocused();
   await find.fill('"x"');
-  await page.locator(".cm-search input[name=replace]").fill(`"${hard.arabic}"`);
-  await page.locator(".cm-search button[name=replaceAll]").click();
+  await page.getByLabel("Replace with").fill(`"${hard.arabic}"`);
+  await page.getByRole("button", { name: "Replace all" }).click();
   await expect(text(page)).toContainText(hard.arabic);
   await accessible(page);
   await review(page).click();
@@ -372,6 +377,7 @@ test("the text can be read and changed before the editor has loaded", async ({ p
   await expect(area).toBeVisible();
   await expect(area).toBeFocused();
   await page.keyboard.press("Control+End");
+  await page.getByRole("button", { name: "Attributes" }).click();
   await page.getByLabel("Description").fill("typed early");
   await area.focus();
   await page.keyboard.type("b: 2");
@@ -407,6 +413,7 @@ test("the editor fills the window, and nothing hides the problems", async ({ pag
     await page.setViewportSize({ width, height });
     await page.goto(configPath("fill.json", "edit"));
     await write(page, `{${'"a": 1,\n'.repeat(30)}`);
+    await page.locator("#problems summary").click();
     const isLastProblemVisible = () =>
       page.evaluate(() => {
         const last = [...document.querySelectorAll("#problems li.problem-error, #problems li.problem-warning")].at(-1);

@@ -8,6 +8,7 @@ test("a changed owner is saved with the draft", async ({ page }) => {
   await server.publish("draft.yaml", "a: 1\n", { type: "yaml", owner: "payments" });
   await page.goto(configPath("draft.yaml", "edit"));
   await expect(page.locator(".cm-content")).toBeVisible(); // changes are detected once the editor is visible
+  await page.getByRole("button", { name: "Attributes" }).click();
   await page.getByLabel("Owner").fill("search");
   await expect(page.locator("[data-draft-state]")).toHaveText("Draft saved");
   await page.reload();

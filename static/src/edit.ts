@@ -1,20 +1,22 @@
 // The page of the configuration editor: validation, draft, type, and the names of a new configuration.
-import type { Checked, Problem } from "./editor-check.ts";
+import { closeSearchPanel, openSearchPanel, searchPanelOpen } from "@codemirror/search";
+import { bindStatus } from "./edit-status.ts";
+import type { Checked } from "./editor-check.ts";
+import { setText } from "./editor-dom.ts";
 import type { DraftEvent } from "./editor-draft.ts";
 import { type Editor, mountEditor } from "./editor.ts";
 import { nextConflict } from "./merge.ts";
 import { post } from "./page.ts";
 
-/** Above this length in UTF-16 units, the content is only validated on request. */
-const big = 2 << 20;
-
-interface Page {
+export interface Page {
   form: HTMLFormElement;
   box: HTMLElement;
   editor: Editor;
   words: Record<string, string>;
-  /** Shows a status text next to the buttons. */
-  tell(text: string): void;
+  /** Shows a status text in the header. */
+  tell(text?: string, isFailure?: boolean): void;
+  /** Returns the fields that say which version of which configuration is edited. */
+  target(): URLSearchParams;
 }
 
 /** Binds the editor's form. The data-edit attribute of `part` contains the form's selector. */
@@ -28,15 +30,18 @@ export function bindEdit(part: HTMLElement): void {
     box,
     editor: mountEditor(box),
     words: JSON.parse(form.dataset.says || "{}") as Record<string, string>,
-    tell(text) {
-      if (state && state.textContent !== text) state.textContent = text;
+    tell(text, isFailure = false) {
+      setText(state, text);
+      state?.classList.toggle("failure", isFailure);
     },
+    target: () => new URLSearchParams(["ns", "group", "dataId", "gray", "base", "eol"].map((name) => [name, input(form, name)?.value.trim() ?? ""])),
   };
   bindDraft(page);
-  bindProblems(page);
+  bindStatus(page);
   bindType(page);
   bindNames(page);
-  bindLayOut(page);
+  bindTools(page);
+  bindRewrites(page);
   nextConflict(page.editor.view);
   // Links from a line of the content open the editor at this line.
   const line = /^#l(\d+)$/.exec(location.hash)?.[1];
@@ -57,15 +62,17 @@ function input(form: HTMLFormElement, name: string): HTMLInputElement | undefine
 /**
  * Shows the state of the draft. If another tab has changed the draft, the user chooses which version to keep.
  */
-function bindDraft({ form, box, editor, words, tell }: Page): void {
+function bindDraft({ form, box, editor, words, tell, target }: Page): void {
+  const discard = form.querySelector<HTMLButtonElement>("[form=discard]");
   const elsewhere = form.querySelector<HTMLElement>("[data-elsewhere]");
   let held = 0;
   let saving = false;
   box.addEventListener("nacre:draft", (event) => {
-    const { state, version } = (event as CustomEvent<DraftEvent>).detail;
+    const { state, version, status } = (event as CustomEvent<DraftEvent>).detail;
     saving = state === "saving";
     held = version;
-    tell((state === "conflict" ? "" : words[state]) ?? "");
+    tell(status === 401 ? words.draftLoginEnded : words[state], state === "failed");
+    if (state === "saved" && discard) discard.hidden = version === 0;
     if (elsewhere) elsewhere.hidden = state !== "conflict";
     const field = input(form, "draft");
     if (state === "saved" && field) field.value = String(version);
@@ -89,55 +96,28 @@ function bindDraft({ form, box, editor, words, tell }: Page): void {
     const { submitter } = event;
     void editor.saveDraft().then(() => form.requestSubmit(submitter));
   }, { capture: true });
-  document.getElementById("draft")?.addEventListener("submit", () => editor.settled());
-}
-
-/** Lists the problems that the server found. Each has a button that moves the cursor to its position. */
-function bindProblems({ box, editor, words }: Page): void {
-  const list = document.querySelector("#problems ul");
-  if (!list) return;
-  const tell = (text = "") => {
-    const item = document.createElement("li");
-    item.className = "soft";
-    item.textContent = text;
-    list.replaceChildren(item);
-  };
-  const icon = list.querySelector(".icon") ?? document.querySelector(".icon-warning");
-  const show = (problem: Problem): HTMLElement => {
-    const item = document.createElement("li");
-    item.className = `problem-${problem.severity}`;
-    const place = document.createElement("button");
-    place.type = "button";
-    place.className = "problem-place";
-    place.textContent = (words.place ?? "").replace("%s", String(problem.line)).replace("%s", String(problem.column));
-    place.addEventListener("click", () => editor.goTo(problem.line, problem.column));
-    const kind = document.createElement("span");
-    kind.className = "unseen";
-    kind.textContent = words[problem.severity] ?? "";
-    const text = document.createElement("span");
-    text.textContent = problem.text;
-    item.append(...(icon ? [icon.cloneNode(true)] : []), kind, place, text);
-    return item;
-  };
-  box.addEventListener("nacre:checked", (event) => {
-    const { ok, problems } = (event as CustomEvent<Checked>).detail;
-    if (!ok) tell(words.notChecked);
-    else if (problems.length === 0) tell(words.none);
-    else list.replaceChildren(...problems.map(show));
+  form.querySelector("[data-save]")?.addEventListener("click", () => void editor.saveDraft());
+  discard?.addEventListener("click", async (event) => {
+    event.preventDefault();
+    if (saving) await editor.saveDraft(); // otherwise the request in flight could recreate the draft
+    editor.settled();
+    // The names of a new configuration may have changed since the page was loaded.
+    for (const [name, value] of target()) discard.form?.querySelector(`[name=${name}]`)?.setAttribute("value", value);
+    discard.form?.requestSubmit();
   });
-  if (editor.view.state.doc.length > big) tell(words.big);
 }
 
 /** Changes the type for highlighting and validation. If the user selects none, the detected type is used. */
-function bindType({ form, box, editor, words }: Page): void {
+function bindType({ form, box, editor, words, target }: Page): void {
   const select = form.elements.namedItem("type");
   if (!(select instanceof HTMLSelectElement)) return;
   const options = [...select.options];
   const auto = options.find((o) => o.value === "");
   const address = () => {
-    const query = new URLSearchParams(["ns", "group", "dataId"].map((name) => [name, input(form, name)?.value ?? ""]));
+    const query = target();
     if (!select.value) query.set("auto", "1");
     box.dataset.check = `${box.dataset.check?.split("?")[0]}?${query}`;
+    setText(form.querySelector("[data-type-name]"), select.selectedOptions[0]?.text);
   };
   select.addEventListener("change", () => {
     address();
@@ -183,19 +163,46 @@ function bindNames({ form, box, editor }: Page): void {
   if (!box.dataset.draft) rename(); // the user may have entered names before this script was loaded
 }
 
-/** Formats the content. The user can undo this. */
-function bindLayOut({ form, box, editor, tell }: Page): void {
-  const select = form.elements.namedItem("type") as HTMLSelectElement | null;
-  let type = box.dataset.type ?? "";
-  box.addEventListener("nacre:checked", (event) => {
-    type = (event as CustomEvent<Checked>).detail.type;
+/** Binds Find, Wrap lines and the menu. */
+function bindTools({ form, editor }: Page): void {
+  const { view } = editor;
+  const find = form.querySelector("[data-find]");
+  find?.addEventListener("click", () => (searchPanelOpen(view.state) ? closeSearchPanel(view) : openSearchPanel(view)));
+  editor.onUpdate(({ state }) => find?.setAttribute("aria-expanded", String(searchPanelOpen(state))));
+  const wrap = form.querySelector("[data-wrap]");
+  wrap?.setAttribute("aria-pressed", String(editor.wraps()));
+  wrap?.addEventListener("click", () => {
+    editor.setWraps(!editor.wraps());
+    wrap.setAttribute("aria-pressed", String(editor.wraps()));
   });
-  form.querySelector("[data-lay]")?.addEventListener("click", async (event) => {
+  const menu = form.querySelector<HTMLDetailsElement>(".edit-head .menu");
+  menu?.querySelector(".menu-items")?.addEventListener("click", () => {
+    menu.open = false;
+    view.focus();
+  });
+}
+
+/** Binds Format and Reveal, for which the server rewrites the text. The user can undo both. */
+function bindRewrites({ form, box, editor, words, tell, target }: Page): void {
+  const rewrite = async (url: string, fields: Record<string, string>): Promise<void> => {
+    const content = editor.text();
+    const answer = await post(url, { ...fields, type: editor.type(), content }).catch(() => undefined);
+    const body = (await answer?.json().catch(() => undefined)) as { content?: string; original?: string; error?: string } | undefined;
+    if (answer?.status === 401) return tell(words.loginEnded, true);
+    if (body?.content === undefined) return tell(body?.error ?? words.requestFailed, true);
+    if (content !== editor.text()) return rewrite(url, fields); // the user has continued typing
+    if (body.original) box.dataset.original = body.original;
+    if (body.content !== content) editor.replace(body.content);
+    if (editor.view.state.readOnly) editor.settled();
+  };
+  form.querySelector("[data-lay]")?.addEventListener("click", (event) => {
     event.preventDefault();
-    const answer = await post(form.dataset.layOut ?? "", { type: select?.value || type, content: editor.text() }).catch(() => undefined);
-    const body = (await answer?.json().catch(() => undefined)) as { content?: string; error?: string } | undefined;
-    if (body?.content !== undefined && body.content !== editor.text()) editor.replace(body.content);
-    tell(body?.error ?? "");
+    void rewrite(form.dataset.layOut ?? "", {});
+  });
+  const reveal = form.querySelector<HTMLButtonElement>("[data-reveal]");
+  reveal?.addEventListener("click", (event) => {
+    event.preventDefault();
     editor.view.focus();
+    void rewrite(reveal.form?.action ?? "", Object.fromEntries(target()));
   });
 }

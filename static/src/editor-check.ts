@@ -25,6 +25,8 @@ export interface Checked {
   problems: Problem[];
   /** Whether validation rules apply, so that the server can suggest keys. */
   completes?: boolean;
+  /** The HTTP status of a failed request. */
+  status?: number;
 }
 
 const pause = 150; // ms after the last keystroke
@@ -59,8 +61,10 @@ export class Checker {
     if (!url) return [];
     this.end();
     const { signal } = (this.#asking = new AbortController());
+    let status: number | undefined;
     try {
       const answer = await post(url, { type: this.type(), content: this.view.state.doc.toString() }, { signal });
+      status = answer.status;
       if (!answer.ok) throw new Error(answer.statusText);
       const { type, problems, completes } = (await answer.json()) as Checked;
       if (signal.aborted) return null;
@@ -69,7 +73,7 @@ export class Checker {
       return problems;
     } catch {
       if (signal.aborted) return null;
-      this.#unknown();
+      this.#unknown(status);
       this.#plan(again);
       return null;
     }
@@ -84,9 +88,9 @@ export class Checker {
     this.#timer = window.setTimeout(() => void this.check(), ms);
   }
 
-  #unknown(): void {
+  #unknown(status?: number): void {
     this.#show([]);
-    this.#tell({ ok: false, type: this.type(), problems: [] });
+    this.#tell({ ok: false, type: this.type(), problems: [], status });
   }
 
   #tell(detail: Checked): void {

@@ -57,6 +57,7 @@ export class Drafts {
     addEventListener("beforeunload", (e) => this.box.isConnected && this.unsaved && !this.#leaving && e.preventDefault(), { signal });
     addEventListener("pagehide", () => this.#part(), { signal });
     addEventListener("online", () => this.#failures && void this.save(), { signal });
+    document.addEventListener("nacre:back", () => void this.save(), { signal });
     document.addEventListener("visibilitychange", () => document.hidden && void this.save(), { signal });
     box.closest("form")?.addEventListener("input", (e) => {
       if (e.target instanceof HTMLInputElement && this.#names().includes(e.target.name)) this.changed();

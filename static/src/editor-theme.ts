@@ -16,30 +16,31 @@ export const colours = tagHighlighter([
 
 const look = EditorView.theme({
   "&": { height: "100%", backgroundColor: "var(--surface)", color: "var(--ink)", fontSize: "0.8125rem" },
-  "&.cm-focused": { outline: "none" }, // the frame around it shows the focus
-  ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "1.6" },
-  ".cm-content": { caretColor: "var(--ink)" },
+  "&.cm-focused": { outline: "none" }, // the cursor shows the focus
+  ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "var(--code-line)", scrollbarWidth: "thin" },
+  ".cm-content": { padding: "0.375rem 0 var(--s7)", caretColor: "var(--ink)" },
+  ".cm-line": { padding: "0 var(--s2) 0 calc(2px + var(--hang, 0px))" },
+  ".cm-lineWrapping": { wordBreak: "break-all" },
+  ".cm-lineNumbers .cm-gutterElement": { minWidth: "var(--code-numbers)", padding: "0 0 0 var(--s1)", fontSize: "var(--text-1)" },
   ".cm-cursor": { borderLeftColor: "var(--ink)", borderLeftWidth: "2px" },
   ".cm-gutters": { backgroundColor: "var(--surface)", color: "var(--soft)", border: "0" },
-  ".cm-activeLine": { backgroundColor: "color-mix(in srgb, var(--accent) 6%, transparent)" },
-  ".cm-activeLineGutter": { backgroundColor: "transparent", color: "var(--ink)" },
+  ".cm-activeLine": { backgroundColor: "var(--tint, var(--code-here))" },
+  ".cm-activeLineGutter": { backgroundColor: "var(--tint, var(--code-here))", color: "var(--reason, var(--ink))" },
   "&.cm-focused > .cm-scroller > .cm-selectionLayer .cm-selectionBackground, .cm-selectionBackground": {
     background: "var(--code-selected)",
   },
   ".cm-selectionMatch, &.cm-focused .cm-matchingBracket": { backgroundColor: "var(--accent-soft)", outline: "1px solid var(--accent)" },
   "&.cm-focused .cm-nonmatchingBracket": { backgroundColor: "var(--bad-soft)" },
-  ".cm-searchMatch": { backgroundColor: "var(--code-found)", outline: "1px solid var(--wait)" },
-  ".cm-searchMatch-selected": { backgroundColor: "var(--accent-soft)", outline: "2px solid var(--accent)" },
+  ".cm-searchMatch": { backgroundColor: "var(--code-selected)", borderRadius: "3px" },
+  ".cm-searchMatch-selected": { outline: "1px solid var(--accent)" },
+  "&:has(.cm-searchMatch) .cm-selectionMatch": { backgroundColor: "transparent", outline: "none" },
   ".cm-specialChar": { color: "var(--bad)" },
   ".cm-foldPlaceholder": { backgroundColor: "var(--sunken)", border: "1px solid var(--line)", color: "var(--soft)", padding: "0 0.4em" },
+  ".cm-foldGutter": { width: "var(--code-folds)", textAlign: "center" },
   ".cm-foldGutter span": { color: "var(--soft)" },
-  ".cm-panels": { backgroundColor: "var(--sunken)", color: "var(--ink)" },
+  ".cm-panels": { backgroundColor: "var(--surface)", color: "var(--ink)" },
   ".cm-panels-top": { borderBottom: "1px solid var(--line)" },
   ".cm-panels-bottom": { borderTop: "1px solid var(--line)" },
-  ".cm-panel.cm-search": { padding: "0.4rem 2.25rem 0.4rem 0.5rem", fontFamily: "var(--sans)", fontSize: "0.8125rem" },
-  ".cm-panel.cm-search label": {
-    display: "inline-flex", alignItems: "center", gap: "0.25rem", minHeight: "1.75rem", fontSize: "inherit", fontWeight: "normal",
-  },
   ".cm-textfield": {
     width: "min(20rem, 100%)", minHeight: "1.75rem", padding: "0 0.4rem",
     backgroundColor: "var(--surface)", border: "1px solid var(--edge)", borderRadius: "4px", color: "var(--ink)", fontSize: "inherit",
@@ -49,7 +50,7 @@ const look = EditorView.theme({
     color: "var(--ink)", fontSize: "inherit", fontWeight: "normal",
   },
   ".cm-button:active": { background: "var(--accent-soft)" },
-  ".cm-panel.cm-search [name=close], .cm-panel.cm-panel-lint [name=close]": {
+  ".cm-panel.cm-panel-lint [name=close]": {
     top: "0.3rem", right: "0.3rem", width: "1.75rem", height: "1.75rem", color: "var(--soft)", fontSize: "1.1rem", cursor: "pointer",
   },
   ".cm-tooltip": {
@@ -73,9 +74,6 @@ const look = EditorView.theme({
   },
   ".cm-lintRange-warning": { textDecorationColor: "var(--wait)" },
   ".cm-lintRange-active": { backgroundColor: "var(--bad-soft)" },
-  ".cm-lint-marker": { width: "0.7em", height: "0.7em", margin: "0.45em auto" },
-  ".cm-lint-marker-error": { content: "none", borderRadius: "50%", backgroundColor: "var(--bad)" },
-  ".cm-lint-marker-warning": { content: "none", clipPath: "polygon(50% 0, 100% 100%, 0 100%)", backgroundColor: "var(--wait)" },
   ".cm-panel.cm-panel-lint ul": { maxHeight: "9rem" },
   ".cm-panel.cm-panel-lint ul [aria-selected], .cm-panel.cm-panel-lint ul:focus [aria-selected]": {
     backgroundColor: "var(--accent-soft)", color: "var(--ink)",

@@ -3,17 +3,22 @@
 import { closeBrackets, closeBracketsKeymap, completionStatus } from "@codemirror/autocomplete";
 import { defaultKeymap, history, historyKeymap, indentWithTab } from "@codemirror/commands";
 import { bracketMatching, foldGutter, foldKeymap, indentOnInput } from "@codemirror/language";
-import { lintGutter, lintKeymap, nextDiagnostic } from "@codemirror/lint";
-import { highlightSelectionMatches, openSearchPanel, search, searchKeymap } from "@codemirror/search";
+import { lintKeymap } from "@codemirror/lint";
+import { highlightSelectionMatches, search, searchKeymap } from "@codemirror/search";
 import { Compartment, EditorState, Prec, type Extension, type Text } from "@codemirror/state";
 import {
-  drawSelection, EditorView, highlightActiveLine, highlightActiveLineGutter, highlightSpecialChars, keymap, lineNumbers,
+  drawSelection, EditorView, highlightActiveLine, highlightActiveLineGutter, highlightSpecialChars, keymap, lineNumbers, type ViewUpdate,
 } from "@codemirror/view";
+import { changeMarks, changesTo } from "./editor-changes.ts";
 import { Checker, type Problem } from "./editor-check.ts";
 import { ruleHelp } from "./editor-complete.ts";
+import { element } from "./editor-dom.ts";
 import { Drafts } from "./editor-draft.ts";
+import { findPanel } from "./editor-find.ts";
 import { keepUnsaved } from "./editor-keep.ts";
 import { languageOf } from "./editor-language.ts";
+import { indentation, lineProblems } from "./editor-lines.ts";
+import { lockMarks } from "./editor-secrets.ts";
 import { theme } from "./editor-theme.ts";
 import { conflictCount, conflicts, nextConflict } from "./merge.ts";
 import { meta } from "./page.ts";
@@ -24,6 +29,8 @@ import { meta } from "./page.ts";
  */
 const big = 2 << 20;
 
+const leaveHintID = "editor-help";
+
 /** The methods of an editor for the page that contains it. */
 export interface Editor {
   readonly view: EditorView;
@@ -31,7 +38,13 @@ export interface Editor {
   text(): string;
   /** Replaces the whole content. The user can undo this. */
   replace(text: string): void;
+  type(): string;
   setType(type: string): void;
+  /** Reports whether the content is only validated on request. */
+  isBig(): boolean;
+  wraps(): boolean;
+  setWraps(wanted: boolean): void;
+  onUpdate(listener: (update: ViewUpdate) => void): void;
   /**
    * Moves the cursor to a line and column and focuses the editor. Both start at 1, and columns are in UTF-16
    * units.
@@ -81,6 +94,9 @@ function make(box: HTMLElement, area: HTMLTextAreaElement): Editor {
   const isBig = (doc: Text): boolean => doc.length > big;
   let type = box.dataset.type ?? "text";
   let wraps = localStorage.getItem("wrap") !== "no";
+  const listeners: ((update: ViewUpdate) => void)[] = [];
+  // The server leaves the original empty if it equals the content.
+  const original = () => (box.dataset.original === "" ? area.defaultValue : box.dataset.original);
 
   // When a content becomes too large, turn off highlighting in the same step, so that 10 MB of pasted text
   // are never highlighted.
@@ -101,11 +117,13 @@ function make(box: HTMLElement, area: HTMLTextAreaElement): Editor {
         EditorView.cspNonce.of(meta("csp-nonce")),
         EditorState.phrases.of(phrases),
         EditorState.readOnly.of(area.readOnly),
+        EditorState.allowMultipleSelections.of(true),
         EditorState.tabSize.of(4),
         EditorView.contentAttributes.of(named(area)),
-        lineNumbers(), lintGutter(), foldGutter(), highlightSpecialChars(), history(), drawSelection(), indentOnInput(),
+        lineNumbers(), changeMarks(original), foldGutter(), highlightSpecialChars(), history(), drawSelection(), indentOnInput(),
         bracketMatching(), closeBrackets(), highlightActiveLine(), highlightActiveLineGutter(),
-        highlightSelectionMatches({ minSelectionLength: 2 }), search({ top: true }),
+        highlightSelectionMatches({ minSelectionLength: 2 }), search({ createPanel: findPanel }),
+        indentation, lineProblems, lockMarks(box.dataset.secretHint ?? ""),
         keymap.of([
           { key: "Mod-s", run: () => (void drafts.save(), true) },
           { key: "Mod-Enter", run: () => (area.readOnly || area.form?.requestSubmit(), true) },
@@ -120,7 +138,7 @@ function make(box: HTMLElement, area: HTMLTextAreaElement): Editor {
             drafts.changed();
             checker.changed(isBig(update.state.doc));
           }
-          if (update.docChanged || update.selectionSet) bar.show();
+          for (const listener of listeners) listener(update);
         }),
       ],
     }),
@@ -134,16 +152,9 @@ function make(box: HTMLElement, area: HTMLTextAreaElement): Editor {
   // The user may have changed the text and the other fields before this script loaded.
   const loaded = area.value === area.defaultValue ? doc : EditorState.create({ doc: area.defaultValue }).doc;
   const drafts = new Drafts(box, view, () => type, toArea, loaded);
-  const bar = makeBar(view, {
-    wraps: () => wraps,
-    setWraps(wanted) {
-      wraps = wanted;
-      localStorage.setItem("wrap", wraps ? "yes" : "no");
-      again();
-    },
-    check: () => void checker.check(),
-    checksItself: () => !box.dataset.check || !isBig(view.state.doc),
-  });
+  const leaveHint = element("small", "editor-help", view.state.phrase("Esc, then Tab leaves the editor"));
+  leaveHint.id = leaveHintID;
+  leaveHint.hidden = true;
 
   if (area.form) keepUnsaved(area.form, box, view, drafts, ending.signal);
 
@@ -154,16 +165,17 @@ function make(box: HTMLElement, area: HTMLTextAreaElement): Editor {
   area.hidden = true;
   area.autocomplete = "off"; // after a reload, show the draft instead of the value that the browser remembers
   area.required = false; // browsers can't show validation messages for hidden fields
-  box.append(view.dom, bar.dom);
+  box.append(view.dom, leaveHint);
   const { signal } = ending;
   for (const label of area.labels) label.addEventListener("click", () => view.focus(), { signal });
   view.contentDOM.addEventListener("blur", () => isBig(view.state.doc) || toArea(), { signal });
   area.form?.addEventListener("submit", toArea, { signal, capture: true });
   area.form?.addEventListener("formdata", (e) => e.formData.set(area.name, text()), { signal });
-  box.addEventListener("nacre:checked", bar.show, { signal });
+  view.contentDOM.addEventListener("keyup", ({ key }) => (leaveHint.hidden = key !== "Tab"), { signal });
+  view.contentDOM.addEventListener("blur", () => (leaveHint.hidden = true), { signal });
+  document.addEventListener("nacre:back", () => isBig(view.state.doc) || void checker.check(), { signal });
   if (!isBig(doc)) checker.changed(false);
   if (drafts.unsaved) drafts.changed();
-  bar.show();
   if (typing) {
     const end = view.state.doc.length;
     view.dispatch({ selection: { anchor: Math.min(selectionStart, end), head: Math.min(selectionEnd, end) } });
@@ -174,7 +186,16 @@ function make(box: HTMLElement, area: HTMLTextAreaElement): Editor {
   return {
     view,
     text,
-    replace: (insert) => view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert }, userEvent: "input" }),
+    replace: (insert) => view.dispatch({ changes: changesTo(view.state.doc, insert), userEvent: "input" }),
+    isBig: () => isBig(view.state.doc),
+    wraps: () => wraps,
+    setWraps(wanted) {
+      wraps = wanted;
+      localStorage.setItem("wrap", wraps ? "yes" : "no");
+      again();
+    },
+    onUpdate: (listener) => void listeners.push(listener),
+    type: () => type,
     setType(wanted) {
       if (wanted === type) return;
       type = wanted;
@@ -201,7 +222,7 @@ function make(box: HTMLElement, area: HTMLTextAreaElement): Editor {
       drafts.end();
       mounted.delete(box);
       view.destroy();
-      bar.dom.remove();
+      leaveHint.remove();
       area.hidden = false;
     },
   };
@@ -236,62 +257,6 @@ const leavesWithTab = Prec.highest(EditorView.domEventHandlers({
 /** Returns attributes that give the editor the accessible name and description of the textarea. */
 function named(area: HTMLTextAreaElement): Record<string, string> {
   const label = area.getAttribute("aria-label") ?? area.labels[0]?.textContent?.trim() ?? area.name;
-  const described = area.getAttribute("aria-describedby");
-  return { "aria-label": label, dir: "ltr", tabindex: "0", ...(described && { "aria-describedby": described }) };
-}
-
-/** Creates the bar below the content: problems, cursor position, search and line wrapping. */
-function makeBar(view: EditorView, of: { wraps(): boolean; setWraps(wanted: boolean): void; check(): void; checksItself(): boolean }) {
-  const word = (phrase: string, ...values: unknown[]): string => view.state.phrase(phrase, ...values);
-  const dom = document.createElement("div");
-  dom.className = "editor-bar";
-  const button = (label: string, run: () => void): HTMLButtonElement => {
-    const made = document.createElement("button");
-    made.type = "button";
-    made.textContent = label;
-    made.addEventListener("click", run);
-    return made;
-  };
-  const found = document.createElement("span");
-  found.setAttribute("role", "status");
-  const problems = button("", () => (view.focus(), nextDiagnostic(view)));
-  const merges = button("", () => void nextConflict(view));
-  found.append(merges, problems);
-  const at = document.createElement("span");
-  at.className = "editor-at";
-  const wrap = button(word("Wrap lines"), () => {
-    of.setWraps(!of.wraps());
-    wrap.setAttribute("aria-pressed", String(of.wraps()));
-  });
-  wrap.setAttribute("aria-pressed", String(of.wraps()));
-  const find = button(word("Find and replace"), () => void openSearchPanel(view));
-  const help = document.createElement("span");
-  help.className = "editor-help";
-  help.textContent = word("Esc, then Tab leaves the editor");
-  const check = button(word("Check now"), of.check);
-  dom.append(found, at, help, check, find, wrap);
-  let last: Problem[] = [];
-  return {
-    dom,
-    show(e?: Event) {
-      if (e instanceof CustomEvent) last = e.detail.problems;
-      problems.classList.toggle("mild", last.every((p) => p.severity !== "error"));
-      check.hidden = of.checksItself();
-      setText(problems, last.length ? word(last.length === 1 ? "1 problem" : "$ problems", last.length) : "");
-      const left = conflictCount(view.state);
-      setText(merges, left ? word(left === 1 ? "1 conflict" : "$ conflicts", left) : "");
-      const { head } = view.state.selection.main;
-      const line = view.state.doc.lineAt(head);
-      at.textContent = word("Line $1, column $2", line.number, head - line.from + 1);
-    },
-  };
-}
-
-/**
- * Sets a text and hides the element if the text is empty. An unchanged text is not set again, because screen
- * readers would repeat it.
- */
-function setText(of: HTMLElement, text: string): void {
-  of.hidden = !text;
-  if (of.textContent !== text) of.textContent = text;
+  const described = `${area.getAttribute("aria-describedby") ?? ""} ${leaveHintID}`;
+  return { "aria-label": label, dir: "ltr", tabindex: "0", "aria-describedby": described };
 }

@@ -1,6 +1,7 @@
 // Enhances server-rendered pages with copy buttons, filters, toasts and lazily loaded modules.
 import { bindFilters, bindSearch } from "./list.ts";
 import { say, when, word } from "./page.ts";
+import { bindPanel } from "./panels.ts";
 
 const menus = "details.switcher, details.account, details.menu";
 
@@ -18,6 +19,7 @@ export function enhance(root: ParentNode): void {
   for (const form of fresh<HTMLFormElement>(root, "form[data-live-search]")) bindSearch(form);
   for (const menu of fresh<HTMLDetailsElement>(root, menus)) bindMenu(menu);
   for (const confirm of fresh<HTMLDetailsElement>(root, "details.sure")) bindConfirm(confirm);
+  for (const panel of fresh<HTMLElement>(root, ".edit-panel")) bindPanel(panel);
   for (const box of fresh<HTMLElement>(root, "[data-editor]")) void import("./editor.ts").then((m) => m.mountEditor(box), () => box.classList.add("plain"));
   for (const part of fresh<HTMLElement>(root, "[data-edit]")) void import("./edit.ts").then((m) => m.bindEdit(part));
   // Select only pre elements, because the editor has the same attribute.
@@ -67,12 +69,13 @@ function bindCopy(button: HTMLButtonElement): void {
   button.addEventListener("click", async () => {
     const of = document.querySelector<HTMLElement>(button.dataset.copies || "none");
     if (!(await copy(button.dataset.copyText ?? of?.textContent ?? "", of))) return;
-    button.textContent = word("copied");
-    say(word("copied"));
+    const warning = of?.textContent?.includes("((hidden") ? button.dataset.copiedHidden : undefined;
+    button.textContent = warning ?? word("copied");
+    say(button.textContent);
     setTimeout(() => {
       button.textContent = label;
       say("");
-    }, 1600);
+    }, warning ? 8000 : 1600);
   });
 }
 

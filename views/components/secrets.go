@@ -17,7 +17,7 @@ type SecretTexts struct {
 	Edit, ReadOnly string
 	// Notes for pages that compare, copy or search contents with hidden values.
 	Differ, NotCompared, NotCopied, NotSearched string
-	DraftHidden                                 string
+	DraftHidden, Copied                         string
 }
 
 var secretTexts = i18n.Add(&SecretTexts{
@@ -27,6 +27,7 @@ var secretTexts = i18n.Add(&SecretTexts{
 	Differ:   "Hidden values differ.", NotCompared: "Hidden values are not compared.", NotCopied: "Hidden values are not copied.",
 	NotSearched: "Hidden values are not searched.",
 	DraftHidden: "Your draft is hidden because it contains secrets.",
+	Copied:      "Copied with placeholders for hidden values",
 }, &SecretTexts{
 	Reveal: "显示敏感值", Download: "下载", RevealOne: "显示 %s",
 	Edit:     "敏感值已隐藏。保留 ((hidden)) 等占位符则原值不变，也可将其替换为新值。",
@@ -34,6 +35,7 @@ var secretTexts = i18n.Add(&SecretTexts{
 	Differ:   "隐藏的敏感值不同。", NotCompared: "不对比隐藏的敏感值。", NotCopied: "不复制隐藏的敏感值。",
 	NotSearched: "不查找隐藏的敏感值。",
 	DraftHidden: "您的草稿包含敏感值，已被隐藏。",
+	Copied:      "已复制，隐藏的敏感值为占位符",
 })
 
 // SecretTextsIn returns the texts in the language of w.

@@ -2,6 +2,7 @@
 package edit
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/views/components"
@@ -14,18 +15,21 @@ type Model struct {
 	// Select is the range of the content to select, as "from-to" in UTF-16 units, or "".
 	Select  string
 	Heading string
-	Crumbs  []components.Crumb
-	Chips   []string
-	Live    Concurrent
+	// Group links to the configurations of the same group. It is empty for a new configuration.
+	Group components.Crumb
+	Chips []string
+	Live  Concurrent
 	// ReadOnly is the reason why the user can't change the content, "" if the user can change it.
 	ReadOnly string
 	// Problem is the reason why the content can't be published. Notes are hints about the content.
 	Problem string
 	Notes   []string
-	// DraftNotice is the notice that a draft was loaded, "" for none. DiscardURL is the target of the form
-	// that discards the draft, and DiscardFields contains the form's hidden fields.
-	DraftNotice, DiscardURL string
-	DiscardFields           [][2]string
+	// DraftState says when the loaded draft was saved. HiddenDraft says why the user's draft wasn't loaded.
+	DraftState, HiddenDraft string
+	HasDraft                bool
+	// DiscardURL is the target of the form that discards the draft, "" for a canary. DiscardFields contains the form's hidden fields.
+	DiscardURL    string
+	DiscardFields [][2]string
 	// SecretsNotice explains the placeholders for secrets, "" if there are none. Reveal is the form that replaces
 	// the placeholders with the secrets; it is nil if the user may not see secrets.
 	SecretsNotice string
@@ -45,6 +49,8 @@ type Model struct {
 	Types []components.Option
 	// Type is the type used for syntax highlighting.
 	Type         string
+	TypeName     string
+	IsCRLF       bool
 	Attributes   []components.Field
 	Content      string
 	ContentError string
@@ -55,6 +61,13 @@ type Model struct {
 	// instead.
 	CheckURL, FormatURL, DraftURL, NewDraftURL, ReloadURL string
 	DraftVersion                                          string
+	// ReceiversURL counts the instances and clients that will receive the change.
+	ReceiversURL string
+	// IsStored means that the server has the content, as a draft or a version, so that the page can be loaded again.
+	IsStored bool
+	// `original` is the text against which changed lines are marked, "" if it equals Content.
+	original     string
+	marksChanges bool
 	// Phrases and ScriptTexts are texts for scripts, as JSON.
 	Phrases, ScriptTexts string
 }
@@ -63,6 +76,44 @@ type Model struct {
 func (m *Model) SetReadOnly(heading, why string) {
 	m.ReadOnly, m.Heading, m.Page.Title = why, heading, heading
 	m.DraftURL, m.NewDraftURL = "", ""
+}
+
+// SetOriginal sets the text against which changed lines are marked, "" for none. Content must be set first.
+func (m *Model) SetOriginal(text string) {
+	m.marksChanges = text != ""
+	if text != m.Content {
+		m.original = text
+	}
+}
+
+func (m *Model) isNew() bool { return len(m.Names) > 0 }
+
+func (m *Model) hasAttributes() bool { return len(m.Types) > 0 && m.ReadOnly == "" }
+
+func (m *Model) hasAttributeError() bool {
+	return slices.ContainsFunc(m.Attributes, func(f components.Field) bool { return f.Error != "" })
+}
+
+func (m *Model) hasDiffs() bool { return m.Merge != nil && m.Merge.Theirs != nil }
+
+// allProblems returns the problems in the content, and all other reasons why the review refused the form.
+func (m *Model) allProblems() []Problem {
+	list := WithRefusal(slices.Clone(m.Problems), m.Problem)
+	content := components.Field{Name: "content", Label: m.Words.Parts.Content, Error: m.ContentError}
+	for _, f := range slices.Concat(m.Names, m.Attributes, []components.Field{content}) {
+		if f.Error != "" {
+			list = append(list, Problem{Kind: "error", Place: f.Label, Text: f.Error, Field: f.Name, IsRefusal: true})
+		}
+	}
+	return list
+}
+
+// WithRefusal adds the reason why a form was refused to its problems, unless these already have an error.
+func WithRefusal(list []Problem, reason string) []Problem {
+	if reason == "" || slices.ContainsFunc(list, func(p Problem) bool { return p.Kind == "error" }) {
+		return list
+	}
+	return append(list, Problem{Kind: "error", Text: reason, IsRefusal: true})
 }
 
 // isLarge reports whether a browser would need seconds to display the content in a textarea. In that case,
@@ -85,12 +136,17 @@ type DraftLink struct {
 	When             components.Moment
 }
 
-// Problem is an error or warning in the content.
-type Problem struct{ Kind, Label, Place, Text string }
+// Problem is an error or warning in the status bar.
+type Problem struct {
+	Kind, Label, Place, Text string
+	// IsRefusal means that only submitting the form finds the problem. It is listed until the user changes the field with the name Field.
+	IsRefusal bool
+	Field     string
+}
 
 // Concurrent shows who else is editing and whether a newer version was published. The page refreshes this
 // notice from URL.
-type Concurrent struct{ URL, Editing, Newer string }
+type Concurrent struct{ URL, Editing, Newer, Advice string }
 
 // Merge describes how the user's changes were merged with a concurrent change.
 type Merge struct {

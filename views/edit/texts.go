@@ -13,7 +13,7 @@ type Texts struct {
 	Review, Format, Back                                    string
 	DraftSaved, DraftSaving, DraftSaveFailed, DraftConflict string
 	KeepThisVersion, LoadOtherVersion                       string
-	DraftLoaded, Discard, Discarded, Drafts                 string // DraftLoaded: time ago
+	DraftLoaded, Discard, Discarded, Drafts                 string // DraftLoaded: time ago; Drafts: number
 
 	Newer                                                    string // user, time ago
 	Deleted                                                  string
@@ -39,6 +39,14 @@ type Texts struct {
 	MergeYours                                               string
 	FormatFailed, FormatUnavailable                          string
 	ReadOnly, TextKept, AskOwner                             string // ReadOnly: user, resource; AskOwner: team
+
+	ReviewShort, Find, FindAndReplace, WrapLines, SaveDraft string
+	CheckNow, ChangeType, ValidSchema, ShowChanges          string
+	NewerAdvice, DeletedAdvice                              string
+	DraftLoginEnded, LoginEnded, RequestFailed              string
+	SecretsHidden, Reveal, TypeSecret                       string
+	ProblemCount, Instances, Clients                        string // number
+	And, WillReceive, NoClients                             string
 }
 
 var texts = i18n.Add(&english, &chinese)
@@ -46,9 +54,18 @@ var texts = i18n.Add(&english, &chinese)
 // TextsIn returns the texts in the language of w.
 func TextsIn(w *i18n.Words) *Texts { return texts.In(w) }
 
+// ForScript returns the texts that the editor's script needs.
+func (w *Texts) ForScript() map[string]string {
+	return map[string]string{
+		"none": w.NoProblems, "notChecked": w.NotChecked, "big": w.TooLargeToCheck, "auto": w.TypeAutoIs, "error": w.Error, "warning": w.Warning,
+		"saved": w.DraftSaved, "saving": w.DraftSaving, "failed": w.DraftSaveFailed,
+		"draftLoginEnded": w.DraftLoginEnded, "loginEnded": w.LoginEnded, "requestFailed": w.RequestFailed,
+	}
+}
+
 var english = Texts{
 	Title: "Edit %s", NewTitle: "New configuration", Variant: "canary %s",
-	DataIDHint: "An extension such as .yaml sets the format.",
+	DataIDHint: "An extension such as .yaml sets the type",
 	TypeAuto:   "Detect automatically", TypeAutoIs: "Detected: %s", TypeText: "Text",
 	TagsHint:   "Up to %s, separated by commas.",
 	Attributes: "Attributes",
@@ -56,10 +73,10 @@ var english = Texts{
 	DraftSaved: "Draft saved", DraftSaving: "Saving the draft…", DraftSaveFailed: "Could not save the draft. Retrying; keep this page open.",
 	DraftConflict:   "This draft was changed in another tab or on another device. Choose a version to continue saving.",
 	KeepThisVersion: "Keep this version", LoadOtherVersion: "Load other version",
-	DraftLoaded: "Draft saved %s.", Discard: "Discard draft", Discarded: "Draft discarded.", Drafts: "Unpublished drafts",
-	Newer:    "%s published a newer version %s. Both versions are merged when you review.",
-	Deleted:  "This configuration has been deleted. Publishing recreates it.",
-	Problems: "Problems", NoProblems: "No problems found.", Place: "Line %s, column %s", NotChecked: "Validation failed: the server did not respond.", TooLargeToCheck: "Large content is validated on review.",
+	DraftLoaded: "Draft saved %s", Discard: "Discard draft", Discarded: "Draft discarded.", Drafts: "%s unpublished draft{|s}",
+	Newer: "%s published a newer version %s.", NewerAdvice: "Both versions are merged when you review.",
+	Deleted: "This configuration has been deleted.", DeletedAdvice: "Publishing recreates it.",
+	Problems: "Problems", NoProblems: "No problems", Place: "Line %s, column %s", NotChecked: "Validation failed: the server did not respond.", TooLargeToCheck: "Large content is validated on review.",
 	Error: "error", Warning: "warning", ChangeWarning: "Warning: %s.",
 
 	ValuesKept:    "%s: set a value, or restart the Java processes, because they may keep the old value of %s",
@@ -90,11 +107,20 @@ var english = Texts{
 	MergeTheirs:    "Their changes", MergeMine: "Your changes",
 	MergeBase: "Original (revision %s)", MergeNow: "Published (revision %s)", MergeYours: "Your version",
 	FormatFailed: "Could not format the content: fix the errors first.", FormatUnavailable: "Formatting is not available for this type.",
+
+	ReviewShort: "Review", Find: "Find", FindAndReplace: "Find and replace", WrapLines: "Wrap lines", SaveDraft: "Save draft",
+	CheckNow: "Check now", ChangeType: "Change the type", ValidSchema: "Valid schema", ShowChanges: "Compare",
+	DraftLoginEnded: "Your login has ended. Sign in again to save the draft.", LoginEnded: "Your login has ended.",
+	RequestFailed: "The request failed. Try again.",
+	SecretsHidden: "Secrets hidden", Reveal: "Reveal",
+	TypeSecret:   "Type the value here.",
+	ProblemCount: "%s problem{|s}", Instances: "%s instance{|s}", Clients: "%s client{|s}",
+	And: " and ", WillReceive: "will receive it", NoClients: "No clients",
 }
 
 var chinese = Texts{
 	Title: "编辑 %s", NewTitle: "新建配置", Variant: "灰度版本 %s",
-	DataIDHint: ".yaml 等后缀决定格式。",
+	DataIDHint: ".yaml 等后缀决定格式",
 	TypeAuto:   "自动识别", TypeAutoIs: "自动识别：%s", TypeText: "文本",
 	TagsHint:   "最多 %s 个，用逗号分隔。",
 	Attributes: "属性",
@@ -102,10 +128,10 @@ var chinese = Texts{
 	DraftSaved: "草稿已保存", DraftSaving: "正在保存草稿…", DraftSaveFailed: "草稿保存失败，正在重试，请勿关闭此页面。",
 	DraftConflict:   "该草稿已在其他标签页或设备上修改。请选择一个版本以继续保存。",
 	KeepThisVersion: "保留此版本", LoadOtherVersion: "加载另一版本",
-	DraftLoaded: "草稿保存于%s。", Discard: "丢弃草稿", Discarded: "草稿已丢弃。", Drafts: "尚未发布的草稿",
-	Newer:    "已有新版本发布（%s，%s）。预览时会合并两个版本。",
-	Deleted:  "该配置已被删除，发布后会重新创建。",
-	Problems: "问题", NoProblems: "没有发现问题。", Place: "第 %s 行，第 %s 列", NotChecked: "校验失败：服务器没有响应。", TooLargeToCheck: "内容较大，将在预览时校验。",
+	DraftLoaded: "草稿保存于%s", Discard: "丢弃草稿", Discarded: "草稿已丢弃。", Drafts: "%s 份未发布的草稿",
+	Newer: "已有新版本发布（%s，%s）。", NewerAdvice: "预览时会合并两个版本。",
+	Deleted: "该配置已被删除。", DeletedAdvice: "发布后会重新创建。",
+	Problems: "问题", NoProblems: "没有问题", Place: "第 %s 行，第 %s 列", NotChecked: "校验失败：服务器没有响应。", TooLargeToCheck: "内容较大，将在预览时校验。",
 	Error: "错误", Warning: "警告", ChangeWarning: "警告：%s。",
 
 	ValuesKept:    "%s：请设置一个值，或重启 Java 进程，因为它们可能保留 %s 的原值",
@@ -136,4 +162,13 @@ var chinese = Texts{
 	MergeTheirs:    "对方的修改", MergeMine: "您的修改",
 	MergeBase: "原始内容（版本 %s）", MergeNow: "已发布（版本 %s）", MergeYours: "您的版本",
 	FormatFailed: "无法格式化，请先修正错误。", FormatUnavailable: "该格式不支持格式化。",
+
+	ReviewShort: "预览", Find: "查找", FindAndReplace: "查找和替换", WrapLines: "自动换行", SaveDraft: "保存草稿",
+	CheckNow: "立即检查", ChangeType: "修改格式", ValidSchema: "Schema 有效", ShowChanges: "对比",
+	DraftLoginEnded: "登录已失效，重新登录后将保存草稿。", LoginEnded: "登录已失效。",
+	RequestFailed: "请求失败，请重试。",
+	SecretsHidden: "敏感值已隐藏", Reveal: "显示",
+	TypeSecret:   "此处不能使用隐藏的敏感值，请输入实际的值。",
+	ProblemCount: "%s 个问题", Instances: "%s 个实例", Clients: "%s 个客户端",
+	And: "和 ", WillReceive: "将收到此配置", NoClients: "没有客户端",
 }

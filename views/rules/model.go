@@ -3,6 +3,7 @@ package rules
 
 import (
 	"github.com/nacre-server/nacre/views/components"
+	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/views/layout"
 )
 
@@ -47,7 +48,7 @@ type Form struct {
 	Anyway bool
 	// CheckURL validates the schema. Phrases and ScriptTexts are the texts of the editor as JSON.
 	CheckURL, Phrases, ScriptTexts string
-	Problems                       []Finding
+	Problems                       []edit.Problem
 	Report                         *Report
 	Remove                         *components.Confirm
 }

@@ -13,7 +13,7 @@ type Texts struct {
 	None, NoneText                    string
 	Namespaces, NamespacesHint        string
 	Group, DataID, PatternHint        string
-	Schema, Problems, Settings        string
+	Schema, Settings                  string
 	Enforce, EnforceHint              string
 	OwnSchema, OwnSchemaHint          string
 	Check                             string
@@ -48,7 +48,7 @@ var english = Texts{
 	None: "No validation rules", NoneText: "A rule checks configurations against a JSON Schema before they are published, and completes keys in the editor.",
 	Namespaces: "Namespaces", NamespacesHint: "IDs, separated by commas. * for all.",
 	Group: "Group", DataID: "Data ID", PatternHint: "* stands for any text, for example application*.yml.",
-	Schema: "JSON Schema", Problems: "Problems in the schema", Settings: "Settings",
+	Schema: "JSON Schema", Settings: "Settings",
 	Enforce: "Refuse invalid contents", EnforceHint: "In the console and all APIs. Otherwise the editor only warns.",
 	OwnSchema: "Use the schema of each configuration", OwnSchemaHint: "From its attribute “schema”, if that contains a JSON Schema.",
 	Check: "Check configurations", SaveAnyway: "Enforce anyway",
@@ -74,7 +74,7 @@ var chinese = Texts{
 	None: "没有校验规则", NoneText: "规则在发布前使用 JSON Schema 校验配置，并在编辑器中补全键。",
 	Namespaces: "命名空间", NamespacesHint: "命名空间 ID，以逗号分隔，* 表示全部。",
 	Group: "Group", DataID: "Data ID", PatternHint: "* 表示任意文本，例如 application*.yml。",
-	Schema: "JSON Schema", Problems: "Schema 中的问题", Settings: "设置",
+	Schema: "JSON Schema", Settings: "设置",
 	Enforce: "拒绝不符合规则的内容", EnforceHint: "对控制台和所有 API 生效。不勾选时编辑器仅显示警告。",
 	OwnSchema: "使用各配置自己的 Schema", OwnSchemaHint: "取自配置的 schema 属性（内容为 JSON Schema 时）。",
 	Check: "检查现有配置", SaveAnyway: "仍然强制",

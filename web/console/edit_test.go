@@ -135,7 +135,7 @@ func TestEditReviewAndPublishWithoutJavaScript(t *testing.T) {
 	if err != nil || len(list) != 1 || list[0].Comment != "the first" {
 		t.Errorf("history is %+v, %v", list, err)
 	}
-	s.get(editPath+keyQuery("a.yaml")).is(http.StatusOK, "Edit a.yaml").hides("Draft saved")
+	s.get(editPath+keyQuery("a.yaml")).is(http.StatusOK, "a.yaml", "Review and publish").hides("Draft saved")
 }
 
 func TestEditorShowsFieldErrorsAndKeepsInput(t *testing.T) {
@@ -313,9 +313,9 @@ func TestDraftsAreSavedOfferedAndDiscarded(t *testing.T) {
 
 	s.post("/console/draft"+keyQuery("new.yaml"), url.Values{"content": {""}, "version": {"0"}}).is(http.StatusOK, `"version":0`)
 	s.post("/console/draft"+keyQuery("new.yaml"), url.Values{"content": {"y: 1\n"}, "version": {"0"}}).is(http.StatusOK)
-	s.get(newPath+"?ns=public").is(http.StatusOK, "Unpublished drafts", "new.yaml").hides("a.yaml")
+	s.get(newPath+"?ns=public").is(http.StatusOK, "1 unpublished draft", "new.yaml").hides("a.yaml")
 	s.editAndPublish("new.yaml")
-	s.get(newPath+"?ns=public").hides("Unpublished drafts", "new.yaml")
+	s.get(newPath+"?ns=public").hides("unpublished draft", "new.yaml")
 }
 
 func TestDraftEqualToPublishedContentIsDiscarded(t *testing.T) {

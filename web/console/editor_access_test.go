@@ -62,8 +62,11 @@ func TestReadersSeeConfigurationsWithoutButtons(t *testing.T) {
 	reader.get("/console/config?ns=prod&group=shop&dataId=app.yml").is(403, `user "reader" may not view prod:shop:config/app.yml`)
 	reader.get("/console/config"+"?ns=dev&group=shop&dataId=missing.yml").is(404, "View history").hides("Create configuration")
 
-	page := reader.get("/console/config/edit"+shopKey).is(200, "port: 2", "Read-only: user reader may not change dev:shop:config/app.yml.", "Back to configuration")
+	page := reader.get("/console/config/edit"+shopKey).is(200, "port: 2", "Read-only: user reader may not change dev:shop:config/app.yml.")
 	page.hides("Review and publish", "Format")
+	if !strings.Contains(page.body, `aria-label="Back to configuration"`) {
+		t.Error("the page has no link to the configuration")
+	}
 	if !strings.Contains(page.body, "readonly") {
 		t.Error("the content can be edited")
 	}

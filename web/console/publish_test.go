@@ -66,7 +66,7 @@ func TestReviewShowsChangesAndAffectedClients(t *testing.T) {
 	if !strings.Contains(split.body, `class="diff split"`) {
 		t.Error("it is not shown side by side")
 	}
-	back := s.postParts(reviewPath, split.form(publishPath, "do", "back"), nil).is(http.StatusOK, "Edit a.properties").form(reviewPath)
+	back := s.postParts(reviewPath, split.form(publishPath, "do", "back"), nil).is(http.StatusOK, "a.properties", "Review and publish").form(reviewPath)
 	if back.Get("content") != change[1] || back.Get("type") != "properties" {
 		t.Errorf("back in the editor: %v", back)
 	}

@@ -164,3 +164,32 @@ func TestChangesKeepSecrets(t *testing.T) {
 		s.post("/console/configs/delete?seen="+seen[:strings.IndexByte(seen, '"')], form).is(409, "changed in the meantime")
 	})
 }
+
+func TestEditorMarksCopiedPlaceholderAndRevealsTheOthers(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t, servertest.With(withAuth))
+	const block = "main:\n  password: ((hidden))\n"
+	const copied = block + "副本: {password: ((hidden))}\n"
+	const marked = `"line":3,"column":16,"endColumn":26,"severity":"error"`
+	base := s.publish("public", "DEFAULT_GROUP", "db.yml", "main:\n  password: Tulip-1\n", "")
+	query := keyQuery("db.yml", "base", revision(base))
+	send := func(path, content string) answer { return s.post(path, fields("type", "yaml", "content", content)) }
+
+	send("/console/check"+query, block).is(200, `"problems":[]`)
+	send("/console/check"+query, copied).is(200, marked).hides("Tulip", `"line":2`)
+	send("/console/check"+query, " ").is(200, "must not be empty")
+	send("/console/check"+keyQuery("new.yml"), block).is(200, "Type the value here")
+	send(reviewPath+query, copied).is(400, "1 problem", "Line 3, column 16", "Reveal secrets").hides("Tulip")
+	send(editPath+"/reveal"+query, copied).is(200, "password: Tulip-1", "{password: ((hidden))}")
+
+	s.post("/console/settings/users", fields("name", "vera", "password", password, "access-public", "vw")).is(303)
+	vera := s.newBrowser(t)
+	vera.tryLogin("vera", password).is(303)
+	vera.csrf = vera.get("/console/account").csrfToken()
+	vera.post("/console/check"+query, fields("type", "yaml", "content", copied)).is(200, marked)
+	vera.post(editPath+"/reveal"+query, fields("type", "yaml", "content", copied)).is(403).hides("Tulip")
+
+	// The review will merge a colleague's removal of the secret, so the placeholder is no problem.
+	s.publish("public", "DEFAULT_GROUP", "db.yml", "main: {}\n", "bob")
+	send("/console/check"+query, copied).is(200, marked).hides(`"line":2`)
+}

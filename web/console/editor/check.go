@@ -42,8 +42,20 @@ func (v *view) check() error {
 	}
 	k := v.checkedKey()
 	list := textview.Problems(v.Request, typ, k, content)
-	if !textview.HasErrors(list) {
+	isParsed := !textview.HasErrors(list)
+	if ops.IsPlaceholder(content) { // the whole content is secret
+		list, isParsed = nil, true
+	} else if isParsed {
 		list = append(list, textview.RuleProblems(v.Request, k, typ, textview.SchemaOf(v.Request, k), content)...)
+	}
+	wk := form{key: k, gray: v.Ctx.Query("gray"), base: v.Revision("base"), crlf: v.Ctx.Query("eol") == "crlf", content: content}
+	wk.Type = typ
+	if isParsed { // after a syntax error, the keys of the placeholders are uncertain
+		list = append(list, v.placeholderProblems(&wk)...)
+	}
+	isUntouched := wk.isNew() && len(content) == 0
+	if text := v.contentError(&wk); text != "" && !isUntouched {
+		list = []format.Problem{{Line: 1, Column: 1, EndColumn: 1, Severity: format.Error, Text: text}}
 	}
 	return v.JSON(fiber.StatusOK, fiber.Map{
 		"type": typ, "name": v.typeName(typ), "problems": textview.ScriptProblems(v.Request, list), "completes": v.Ops.Rules.Apply(v.Caller(), k),
@@ -114,14 +126,9 @@ func (v *view) validate(wk *form) (m formErrors, ok bool) {
 			m.attributes[config.FieldTags] = i18n.Fill(w.TagLong, number(config.MaxTagLength))
 		}
 	}
-	size := len(wk.publishedContent())
+	m.content = v.contentError(wk)
 	switch {
-	case len(bytes.TrimSpace(wk.content)) == 0:
-		m.content = w.ContentEmpty
-	case size > v.Ops.Configs.MaxContent():
-		m.content = i18n.Fill(w.ContentTooLarge, v.Words.Size(int64(size)), v.Words.Size(int64(v.Ops.Configs.MaxContent())))
-	case !utf8.Valid(wk.content):
-		m.content = w.NotTextText
+	case m.content != "":
 	case ops.IsPlaceholder(wk.content): // the whole content is secret
 	default:
 		m.problems = textview.Problems(v.Request, wk.Type, wk.key, wk.content)
@@ -137,6 +144,21 @@ func (v *view) validate(wk *form) (m formErrors, ok bool) {
 		}
 	}
 	return m, m.problem+m.dataID+m.group+m.content == "" && len(m.attributes) == 0
+}
+
+// contentError says why the content can't be published in any format. It returns "" if it can.
+func (v *view) contentError(wk *form) string {
+	w := edit.TextsIn(v.Words)
+	size, limit := len(wk.publishedContent()), v.Ops.Configs.MaxContent()
+	switch {
+	case len(bytes.TrimSpace(wk.content)) == 0:
+		return w.ContentEmpty
+	case size > limit:
+		return i18n.Fill(w.ContentTooLarge, v.Words.Size(int64(size)), v.Words.Size(int64(limit)))
+	case !utf8.Valid(wk.content):
+		return w.NotTextText
+	}
+	return ""
 }
 
 const (

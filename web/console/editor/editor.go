@@ -40,6 +40,7 @@ func routes(r *page.Router) {
 	one.Get(page.PathEdit, on((*view).editPage))
 	members.Get(page.PathMerge, on((*view).mergePage))
 	one.Get(pathOthers, on((*view).others))
+	members.Get(pathReceivers, on((*view).receivers))
 	one.Get(pathReview, on((*view).keptReview))
 	members.Post(pathReveal, on((*view).revealSecrets))
 	// These handlers check permissions themselves, so that users don't lose the text they typed if their
@@ -244,15 +245,16 @@ func (v *view) editPage() error {
 	}
 	m := v.editor(w, formErrors{})
 	if saved != nil {
-		notice := components.SecretTextsIn(v.Words).DraftHidden
+		m.HiddenDraft = components.SecretTextsIn(v.Words).DraftHidden
 		if text, ok := saved.Text(v.Lens); ok {
 			w.Attributes, w.content, w.base, w.draft, w.detect = saved.Attributes, text, saved.Base, saved.Version, saved.Type == ""
 			v.hideUnchanged(&w)
-			m, notice = v.editor(w, formErrors{}), i18n.Fill(edit.TextsIn(v.Words).DraftLoaded, v.Moment(saved.SavedMs).Relative)
+			m = v.editor(w, formErrors{})
+			m.DraftState = i18n.Fill(edit.TextsIn(v.Words).DraftLoaded, v.Moment(saved.SavedMs).Relative)
 		}
-		m.DraftNotice, m.DiscardURL, m.DiscardFields = notice, pathDrop, page.KeyFields(k)
+		m.HasDraft = true
 	}
-	v.addSecretsNotice(&m, &w)
+	m.IsStored = true
 	m.Select = valueRange(&w, v.Ctx.Query("key"))
 	if readOnly {
 		m.SetReadOnly(k.DataID, i18n.Fill(edit.TextsIn(v.Words).ReadOnly, v.User.Name, auth.OfConfig(k).String())+v.askOwner(h))
@@ -277,9 +279,32 @@ func (v *view) crumbs(k config.Key) []components.Crumb {
 	if k.DataID == "" {
 		return append(list, components.Crumb{Text: edit.TextsIn(v.Words).NewTitle})
 	}
-	return append(list,
-		components.Crumb{Href: page.PathConfigs + "?" + url.Values{"ns": {k.Namespace}, "q": {"group:" + page.QuoteSearch(k.Group)}}.Encode(), Text: k.Group},
-		components.Crumb{Href: page.ConfigURL(k, page.TabContent), Text: k.DataID})
+	return append(list, v.groupLink(k), components.Crumb{Href: page.ConfigURL(k, page.TabContent), Text: k.DataID})
+}
+
+func (v *view) groupLink(k config.Key) components.Crumb {
+	return components.Crumb{Href: page.PathConfigs + "?" + url.Values{"ns": {k.Namespace}, "q": {"group:" + page.QuoteSearch(k.Group)}}.Encode(), Text: k.Group}
+}
+
+// maxCompared is the size in bytes up to which the editor marks changed lines.
+const maxCompared = 1 << 20
+
+// original returns the text that the user started from, nil if there is none or if it is too large to compare.
+func (v *view) original(wk *form) (text []byte) {
+	h := v.publishedOf(wk.key, wk.gray)
+	if h == nil {
+		return nil
+	}
+	if !wk.isStale(h) {
+		text = h.content
+	} else if base := v.baseVersion(v.Ctx.UserContext(), wk); base != nil {
+		text = base.Content.Masked() // only the secrets of the current version are revealed
+	}
+	if len(text) > maxCompared {
+		return nil
+	}
+	text, _ = ops.UnixLines(text)
+	return text
 }
 
 // editor returns the model of the editor page.
@@ -293,10 +318,12 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 	m := edit.Model{
 		Page: v.ConfigFrame(title, wk.key, page.TabContent), Heading: title, Problem: wrong.problem, Problems: v.problemList(wrong.problems),
 		Preloads: static.Preloads("edit.js"), Review: pathReview, Type: wk.Type, Content: string(wk.content), ContentError: wrong.content,
-		DraftVersion: strconv.FormatUint(wk.draft, 10), FormatURL: pathFormat, Phrases: asJSON(v.Words.EditorPhrases()), ScriptTexts: v.scriptTexts(),
+		DraftVersion: strconv.FormatUint(wk.draft, 10), FormatURL: pathFormat, Phrases: asJSON(v.Words.EditorPhrases()), ScriptTexts: asJSON(w.ForScript()),
 		Back: page.PathConfigs + "?" + url.Values{"ns": {wk.key.Namespace}}.Encode(),
 	}
-	m.Crumbs = v.crumbs(wk.key)
+	m.ReceiversURL, m.TypeName = pathReceivers, v.typeName(wk.Type)
+	m.SetOriginal(string(v.original(&wk)))
+	v.addSecretsNotice(&m, &wk)
 	m.Hidden = [][2]string{{"ns", wk.key.Namespace}, {"base", strconv.FormatUint(wk.base, 10)}}
 	if wk.request != 0 {
 		m.Hidden = append(m.Hidden, [2]string{fieldRequest, strconv.FormatUint(wk.request, 10)})
@@ -306,7 +333,7 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 	}
 	if wk.crlf {
 		m.Hidden = append(m.Hidden, [2]string{"eol", "crlf"})
-		m.Notes = append(m.Notes, w.CRLF)
+		m.IsCRLF = true
 	} else if h != nil && wk.base == h.revision && bytes.IndexByte(h.content, '\r') >= 0 {
 		m.Notes = append(m.Notes, w.MixedLineEndings)
 	}
@@ -317,12 +344,12 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 		m.Notes = append(m.Notes, w.Encrypted)
 	}
 	if wk.isNew() {
-		m.Crumbs = v.crumbs(config.Key{Namespace: wk.key.Namespace})
 		m.Names = []components.Field{
-			{Name: "dataId", Label: v.Words.Parts.DataID, Value: wk.key.DataID, Hint: w.DataIDHint, Error: wrong.dataID, Required: true, MaxLength: strconv.Itoa(resource.MaxDataID), Autofocus: wk.key.DataID == "", Autocomplete: "off"},
+			{Name: "dataId", Label: v.Words.Parts.DataID, Value: wk.key.DataID, Placeholder: w.DataIDHint, Error: wrong.dataID, Required: true, MaxLength: strconv.Itoa(resource.MaxDataID), Autofocus: wk.key.DataID == "", Autocomplete: "off"},
 			{Name: "group", Label: v.Words.Parts.Group, Value: wk.key.Group, Error: wrong.group, Required: true, MaxLength: strconv.Itoa(resource.MaxGroup), Autocomplete: "off"},
 		}
 	} else {
+		m.Heading, m.Group = wk.key.DataID, v.groupLink(wk.key)
 		m.Back = page.ConfigURL(wk.key, page.TabContent)
 		m.Hidden = append(m.Hidden, [2]string{"group", wk.key.Group}, [2]string{"dataId", wk.key.DataID})
 		if v.Caller().May(auth.View, auth.OfConfig(wk.key)) {
@@ -337,12 +364,13 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 	if wk.detect {
 		m.Type = string(format.Detect(wk.key.DataID, wk.content))
 	}
-	m.CheckURL = pathCheck + "?" + url.Values{"ns": {wk.key.Namespace}, "group": {wk.key.Group}, "dataId": {wk.key.DataID}}.Encode()
+	m.CheckURL = pathCheck + page.KeyQuery(wk.key, "base", strconv.FormatUint(wk.base, 10), "gray", wk.gray)
 	m.NewDraftURL, m.ReloadURL = pathDraft, page.PathEdit+page.KeyQuery(wk.key)
 	if wk.gray != "" {
 		m.Hidden = append(m.Hidden, [2]string{"type", wk.Type})
 		return m
 	}
+	m.HasDraft, m.DiscardURL, m.DiscardFields = wk.draft != 0, pathDrop, page.KeyFields(wk.key)
 	m.Types = v.typeOptions(wk)
 	m.Attributes = v.attributeFields(&wk, wrong)
 	if resource.CheckKey(wk.key) == nil {
@@ -390,9 +418,10 @@ func (v *view) liveState(wk form) edit.Concurrent {
 	l := edit.Concurrent{URL: pathOthers + page.KeyQuery(wk.key, "base", strconv.FormatUint(wk.base, 10), "gray", wk.gray), Editing: configview.OtherEditors(v.Request, wk.key)}
 	switch h := v.publishedOf(wk.key, wk.gray); {
 	case h == nil && wk.base != 0:
-		l.Newer = w.Deleted
+		l.Newer, l.Advice = w.Deleted, w.DeletedAdvice
 	case h != nil && h.revision != wk.base:
 		l.Newer = i18n.Fill(w.Newer, h.by, v.Moment(h.ms).Relative)
+		l.Advice = w.NewerAdvice
 	}
 	return l
 }
@@ -403,15 +432,6 @@ func (v *view) others() error {
 		return err
 	}
 	return v.Render(edit.ConcurrentEdits(v.liveState(form{key: k, gray: v.Ctx.Query("gray"), base: v.Revision("base")})))
-}
-
-// scriptTexts returns the texts of the editor's script as JSON.
-func (v *view) scriptTexts() string {
-	w := edit.TextsIn(v.Words)
-	return asJSON(map[string]string{
-		"place": w.Place, "none": w.NoProblems, "notChecked": w.NotChecked, "big": w.TooLargeToCheck, "auto": w.TypeAutoIs, "error": w.Error, "warning": w.Warning,
-		"saved": w.DraftSaved, "saving": w.DraftSaving, "failed": w.DraftSaveFailed,
-	})
 }
 
 // asJSON encodes texts for an HTML attribute.

@@ -148,7 +148,8 @@ func (v *view) ifValid(wk *form, next func(*published, []format.Problem) error) 
 	if !wk.isStale(h) {
 		// Check the secrets now, so that the user gets the error in the editor and not after the review.
 		if _, err := v.Ops.Configs.Filled(v.Ctx.UserContext(), v.Caller(), wk.toPublish()); err != nil {
-			wrong.content = v.ErrorText(err)
+			wrong.problem = v.ErrorText(err)
+			wrong.problems = append(wrong.problems, v.placeholderProblems(wk)...)
 			return v.showEditor(fiber.StatusBadRequest, *wk, wrong)
 		}
 	}

@@ -166,7 +166,7 @@ func (v *view) show(status int, r *schema.Rule, problem string, report *schema.R
 	m.Desc = components.Field{Name: "desc", Label: parts.Desc, Value: r.Desc, ReadOnly: m.ReadOnly, MaxLength: strconv.Itoa(schema.MaxDesc), Autocomplete: "off"}
 	if !r.OwnSchema {
 		for _, p := range v.schemaProblems(r.Schema) {
-			m.Problems = append(m.Problems, views.Finding{Place: i18n.Fill(w.Line, v.Count(p.Line)), Text: textview.ProblemText(v.Request, p)})
+			m.Problems = append(m.Problems, edit.Problem{Kind: p.Severity, Place: i18n.Fill(w.Line, v.Count(p.Line)), Text: textview.ProblemText(v.Request, p)})
 		}
 	}
 	if report != nil {
@@ -220,8 +220,9 @@ func (v *view) report(r *schema.Rule, found schema.Report) *views.Report {
 
 // scriptTexts returns the texts of the editor's script.
 func (v *view) scriptTexts() string {
-	w := edit.TextsIn(v.Words)
-	return encode(map[string]string{"place": w.Place, "none": w.NoProblems, "notChecked": w.NotChecked, "big": w.TooLargeToCheck, "error": w.Error, "warning": w.Warning})
+	texts := edit.TextsIn(v.Words).ForScript()
+	texts["none"] = edit.TextsIn(v.Words).ValidSchema // the page may list configurations that break the rule
+	return encode(texts)
 }
 
 func encode(texts map[string]string) string {

@@ -1,1 +1,0 @@
-import{b as a,c as b}from"./chunk-O2XJTAZE.js";import"./chunk-QAPGV46G.js";import"./chunk-RAMNZA52.js";import"./chunk-GUFWQ65X.js";import"./chunk-63OQALMB.js";import"./chunk-732HQYBA.js";export{a as editorOf,b as mountEditor};
