@@ -46,7 +46,7 @@ type Texts struct {
 	DraftLoginEnded, LoginEnded, RequestFailed              string
 	SecretsHidden, Reveal, TypeSecret                       string
 	ProblemCount, Instances, Clients                        string // number
-	And, WillReceive, NoClients                             string
+	And, WillReceive, NoClients, UnknownClients             string
 }
 
 var texts = i18n.Add(&english, &chinese)
@@ -115,7 +115,7 @@ var english = Texts{
 	SecretsHidden: "Secrets hidden", Reveal: "Reveal",
 	TypeSecret:   "Type the value here.",
 	ProblemCount: "%s problem{|s}", Instances: "%s instance{|s}", Clients: "%s client{|s}",
-	And: " and ", WillReceive: "will receive it", NoClients: "No clients",
+	And: " and ", WillReceive: "will receive it", NoClients: "No clients", UnknownClients: "Clients unknown",
 }
 
 var chinese = Texts{
@@ -170,5 +170,5 @@ var chinese = Texts{
 	SecretsHidden: "敏感值已隐藏", Reveal: "显示",
 	TypeSecret:   "此处不能使用隐藏的敏感值，请输入实际的值。",
 	ProblemCount: "%s 个问题", Instances: "%s 个实例", Clients: "%s 个客户端",
-	And: "和 ", WillReceive: "将收到此配置", NoClients: "没有客户端",
+	And: "和 ", WillReceive: "将收到此配置", NoClients: "没有客户端", UnknownClients: "客户端未知",
 }

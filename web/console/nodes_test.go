@@ -213,6 +213,7 @@ func TestNamingPagesReportUnreachableNodesAndFailedWrites(t *testing.T) {
 		}
 	}
 	s.shows("/console/client?id=far", "Client not found", "Some nodes did not respond", strings.TrimPrefix(sites[1].URL, "http://"))
+	s.shows("/console/config/edit/receivers?ns=public&group=g&dataId=a", "Clients unknown")
 	for _, path := range []string{"/console/services?ns=public", pageOf("/console/service", serviceParams(k))} {
 		s.shows(path, "Some nodes did not respond. Their data is not included")
 	}

@@ -26,7 +26,11 @@ func (v *view) receivers() error {
 		counts = append(counts, i18n.Fill(w.Clients, v.Count(clients)))
 	}
 	text := w.WillReceive
-	if len(counts) == 0 {
+	switch {
+	case len(counts) > 0:
+	case v.mayHaveUnknownClients(v.checkedKey()):
+		text = w.UnknownClients
+	default:
 		text = w.NoClients
 	}
 	return v.JSON(fiber.StatusOK, fiber.Map{"count": strings.Join(counts, w.And), "text": text})

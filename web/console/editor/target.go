@@ -50,6 +50,11 @@ func (v *view) mayNeedRollout(k config.Key) bool {
 	if rollout.Latest(v.Item(k)) != 0 || v.Ops.Namespaces.Access(v.Caller(), k.Namespace).RequireRollout {
 		return true
 	}
+	return v.mayHaveUnknownClients(k)
+}
+
+// mayHaveUnknownClients reports whether a node hasn't reported its listeners.
+func (v *view) mayHaveUnknownClients(k config.Key) bool {
 	listeners, err := v.Ops.Clients.Listeners(v.Ctx.UserContext(), v.Caller(), k, delivery.ListenerFilter{}, 1, 1)
 	return err != nil || len(listeners.Missing) > 0
 }
