@@ -122,31 +122,3 @@ secrets:
   types: «abcdef»
 `)
 }
-
-func TestSettingsOfSecretsAreVisible(t *testing.T) {
-	checkMarked(t, Default(), Only(format.YAML), `credentials:
-  enabled: ${TLS_CREDENTIALS_ENABLED:false}
-  type: "${TLS_CREDENTIALS_TYPE:PEM}"
-  cert_file: /etc/tls/shop.crt
-  key_file: ${TLS_KEY:shop_key.pem}
-  store_file: ${TLS_STORE:classpath:tls/shop.p12}
-  key_alias: ${TLS_KEY_ALIAS:shop}
-  key_password: «${TLS_KEY_PASSWORD:shop.pem}»
-  ca_file: «https://u:p@h/ca.pem»
-  file: «${FILE:hunter2}»
-  alias: «hunter2»
-  db: «${DB:123456}»
-  mq: «my.key»
-tokenLifetime: ${TOKEN_LIFETIME:604800}
-token-ttl: ${TTL:-30m}
-token-expire: «${EXPIRE:abc}»
-token-max: «${DB_PASSWORD:123456}»
-password_resets: ${PASSWORD_RATE_LIMIT:3:600}
-password: «${PASSWORD_MAX:123456}»
-`)
-	r, err := ParseRules("+key_file")
-	if err != nil {
-		t.Fatal(err)
-	}
-	checkMarked(t, r, Only(format.YAML), "key_file: «shop.pem»\n")
-}

@@ -117,7 +117,7 @@ var (
 	indexes = regexp.MustCompile(`\[\d+\]`)
 	// harmless matches values that are never secret, whatever their key: variable references, message placeholders,
 	// and on/off words.
-	harmless = regexp.MustCompile(`^(?:(?:\$\{[\w.\-]+:-?)*\$\{[\w.\-]+(?::-?(?:true|false)?|:?\?[^}]*)?\}+|@[a-z]+\.[a-z.\-]+@|\{\d?\}|\{\{ ?[\w.]+ ?\}\}|%[sdv]|true|false|null|none|~|yes|no|on|off)?$`)
+	harmless = regexp.MustCompile(`^(?:(?:\$\{[\w.\-]+:-?)*\$\{[\w.\-]+(?::-?|:?\?[^}]*)?\}+|@[a-z]+\.[a-z.\-]+@|\{\d?\}|\{\{ ?[\w.]+ ?\}\}|%[sdv]|true|false|null|none|~|yes|no|on|off)?$`)
 	keyLike  = regexp.MustCompile(`^[\pL\w.:\-]+$`)
 )
 
@@ -173,9 +173,6 @@ func (f *finder) visit(p format.Pair, from, to int) {
 	}
 	hidden := l.hides(p.Value)
 	if !hidden && !holdsValue(name) && !f.mayHoldSecret(p.Value) || isHarmless(p.Value) { // the common case
-		return
-	}
-	if !holdsValue(name) && f.describesSecret(name, p.Value, l) {
 		return
 	}
 	s := span{from, to, KeyOf(p.Key), f.quotes, f.knowsLists && !isItem(p.Key)}
