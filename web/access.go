@@ -45,6 +45,19 @@ func familyOf(path []byte) family {
 	return familyNacos
 }
 
+// isProbe reports whether a path is one of the server's own health checks, including those that Nacos has.
+func isProbe(path []byte) bool {
+	switch string(path) {
+	case "/livez", "/readyz", "/nacos/actuator/health",
+		"/nacos/v1/console/health/liveness", "/nacos/v1/console/health/readiness",
+		"/nacos/v2/console/health/liveness", "/nacos/v2/console/health/readiness",
+		"/nacos/v3/console/health/liveness", "/nacos/v3/console/health/readiness",
+		"/nacos/v3/admin/core/state/liveness", "/nacos/v3/admin/core/state/readiness":
+		return true
+	}
+	return false
+}
+
 // accessLog logs requests. In sampled mode, it logs at most `rate` requests per second and reserves half of that
 // for errors. It also logs how many requests it omitted.
 type accessLog struct {

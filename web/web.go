@@ -406,6 +406,9 @@ func (s *Server) recordRequest(ctx *fasthttp.RequestCtx, family family) {
 		s.cfg.Count(familyNames[family], status)
 		s.cfg.Callers.Count(callOf(ctx), family != familyOther && status >= fiber.StatusInternalServerError)
 	}
+	if status == fiber.StatusOK && isProbe(ctx.Path()) {
+		return
+	}
 	if start := ctx.Time(); s.access.wants(start, status) {
 		duration := time.Duration(0)
 		if !start.IsZero() {

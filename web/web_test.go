@@ -427,6 +427,19 @@ func TestRequestsAreLoggedWithoutTheirQueryAndCounted(t *testing.T) {
 	}
 }
 
+func TestOnlyFailedProbesAreLogged(t *testing.T) {
+	t.Parallel()
+	r := start(t, func(c *Config) { c.Settings.AccessLog = settings.AccessOn })
+	for _, path := range []string{"/livez", "/readyz?for=reads", "/actuator/health/liveness"} {
+		r.do(t, "GET", path, nil)
+	}
+	r.do(t, "DELETE", "/readyz", nil)
+	await.True(t, "the failed probe is logged", func() bool { return strings.Contains(r.logs.String(), "method=DELETE path=/readyz") })
+	if log := r.logs.String(); strings.Contains(log, "status=200") {
+		t.Error(log)
+	}
+}
+
 // The test is not parallel, because another server could take the closed port.
 func TestShutdownAnswersPollsAndLeaksNothing(t *testing.T) {
 	r := start(t, nil)
