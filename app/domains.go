@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/process"
 	"github.com/nacre-server/nacre/server/base/secret"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
@@ -171,7 +172,8 @@ func (s *Server) buildDomains() *domainStates {
 	})
 	s.admin = adminsetup.New(adminsetup.Config{
 		Password: s.opts.AdminPassword, DataDir: set.DataDir, Users: s.users, Log: s.opts.Log,
-		URL: func(token string) string { return s.consoleURL() + signin.SetUpPath(token) },
+		NeedsQuorum: set.Mode == settings.ModeCluster && !set.External(),
+		URL:         func(token string) string { return s.consoleURL() + signin.SetUpPath(token) },
 	})
 	s.nodes = s.clusterQueries()
 	var drafts *draft.State

@@ -30,6 +30,8 @@ type Config struct {
 	DataDir  string
 	Users    *auth.Service
 	Log      *slog.Logger
+	// NeedsQuorum means that a write can fail just because of an election. Run then retries until the administrator exists.
+	NeedsQuorum bool
 	// URL returns the setup link with this token.
 	URL func(token string) string
 }
@@ -75,7 +77,7 @@ func (a *Setup) Run(ctx context.Context, password string) {
 	defer a.attempted.Store(true)
 	a.applyReset(ctx)
 	if password != "" {
-		switch created, err := a.Users.Setup.AddFirst(ctx, firstUser, password); {
+		switch created, err := a.create(ctx, password); {
 		case err != nil:
 			a.Log.Error("create administrator failed", "user", firstUser, "error", err)
 		case created:
@@ -88,6 +90,21 @@ func (a *Setup) Run(ctx context.Context, password string) {
 		// This is a warning because the link appears only in the log, and nobody can log in without it.
 		a.Log.Warn("no administrator yet, open this one-time link to set a password",
 			"url", a.URL(token))
+	}
+}
+
+func (a *Setup) create(ctx context.Context, password string) (created bool, err error) {
+	for {
+		created, err = a.Users.Setup.AddFirst(ctx, firstUser, password)
+		if err == nil || !a.NeedsQuorum || fault.KindOf(err) != fault.Unavailable {
+			return created, err
+		}
+		a.Log.Warn("create administrator failed, retrying", "user", firstUser, "error", err)
+		select {
+		case <-ctx.Done():
+			return false, err
+		case <-time.After(retryInterval):
+		}
 	}
 }
 
