@@ -64,7 +64,7 @@ func (s *Server) checkNode() (found []finding.Finding, passed []finding.Passed) 
 		{Check: finding.CheckApplications, Text: "none is locked out"},
 		{Check: finding.CheckCapacity, Text: "there is room for new clients"},
 		{Check: finding.CheckKeys, Text: "none is missing for the next start"},
-		{Check: finding.CheckBackup, Text: s.autoBackup.Summary()},
+		{Check: finding.CheckBackup, Text: s.backupSummary()},
 	}
 	if s.settings.Config != "" {
 		passed = append(passed, finding.Passed{Check: finding.CheckSettings, Text: "the file is valid"})
@@ -79,6 +79,17 @@ func (s *Server) checkNode() (found []finding.Finding, passed []finding.Passed) 
 		passed = append(passed, finding.Passed{Check: finding.CheckFiles, Text: "limit is sufficient"})
 	}
 	return found, passed
+}
+
+// backupSummary describes the backups, with a hint if one volume has all copies of the data. The hint is no finding,
+// because the operator may copy the files elsewhere.
+func (s *Server) backupSummary() string {
+	text := s.autoBackup.Summary()
+	hasOnlyCopy := s.nodes.SingleNode() && !s.settings.External()
+	if hasOnlyCopy && s.autoBackup.OnDataVolume() {
+		text += ". The backups share the data's volume and would be lost with it: copy them elsewhere, or put backup-dir on another volume"
+	}
+	return text
 }
 
 // check runs the checks on all nodes. It takes at most two seconds.

@@ -72,6 +72,8 @@ type Schedule struct {
 
 	accepted atomic.Bool // set by AcceptData: data that is older than the backups is no longer a problem
 
+	onDataVolume atomic.Bool // set by Run, because a network file system can block
+
 	// filesAtStart has the names of the files that were in the backup folder when the server started. Only these backups
 	// are compared with the data at the start, because other nodes may add backups with later revisions afterwards.
 	filesAtStart  []string
@@ -124,6 +126,7 @@ func (s *Schedule) Run(ctx context.Context) error {
 			wait = time.Second
 		}
 		s.step(ctx, ready)
+		s.onDataVolume.Store(platform.SameVolume(s.cfg.Folder.Dir(), s.cfg.DataDir))
 		select {
 		case <-ctx.Done():
 			return nil
@@ -258,6 +261,9 @@ func (s *Schedule) Findings() (list []finding.Finding) {
 	}
 	return list
 }
+
+// OnDataVolume reports whether the backups are on the volume of the data folder. It doesn't block.
+func (s *Schedule) OnDataVolume() bool { return s != nil && s.onDataVolume.Load() }
 
 // Summary describes the backups while there are no findings.
 func (s *Schedule) Summary() string {

@@ -46,6 +46,12 @@ func DiskOf(dir string) (Disk, error) {
 	return d, nil
 }
 
+// SameVolume reports whether two folders are known to be on the same file system.
+func SameVolume(a, b string) bool {
+	var first, second unix.Stat_t
+	return unix.Stat(a, &first) == nil && unix.Stat(b, &second) == nil && first.Dev == second.Dev
+}
+
 // IsFull reports whether a write failed because the disk or quota is full.
 func IsFull(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) }
 

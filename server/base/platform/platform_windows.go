@@ -44,6 +44,13 @@ func DiskOf(dir string) (d Disk, err error) {
 	return d, err
 }
 
+// SameVolume reports whether two folders are known to be on the same drive.
+func SameVolume(a, b string) bool {
+	a, errA := filepath.Abs(a)
+	b, errB := filepath.Abs(b)
+	return errA == nil && errB == nil && strings.EqualFold(filepath.VolumeName(a), filepath.VolumeName(b))
+}
+
 // IsFull reports whether a write failed because the disk or quota is full.
 func IsFull(err error) bool {
 	return errors.Is(err, windows.ERROR_DISK_FULL) || errors.Is(err, windows.ERROR_HANDLE_DISK_FULL) || errors.Is(err, windows.ERROR_DISK_QUOTA_EXCEEDED)
