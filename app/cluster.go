@@ -61,6 +61,7 @@ type clusterNode struct {
 	databaseChecked atomic.Bool                 // see checkDatabase
 	joined          atomic.Bool                 // see shutOut
 	rejection       atomic.Pointer[fault.Error] // the last one by a listed member; see whyShutOut
+	outnumbered     atomic.Bool                 // see watchKeys
 	rivals          rivals
 	established     bool // the node was ready with the same version and settings before it started
 }
@@ -265,6 +266,7 @@ func (n *clusterNode) run(ctx context.Context) error {
 		start("cluster creation", n.bootstrapper.Run)
 	}
 	start("former members", n.forgetFormerMembers)
+	start("comparing cluster keys", n.watchKeys)
 	start("scaling down", n.removeScaledAway)
 	if e, ok := n.backend.(*embedded); ok {
 		start("rival clusters", func(ctx context.Context) error {

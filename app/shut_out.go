@@ -10,8 +10,12 @@ import (
 )
 
 // shutOut returns an Unavailable fault if this node hasn't joined its cluster since its start, and can't. The other
-// nodes may then work without it. Once a node has joined, a wrong member or a failure of DNS never stops it.
+// nodes may then work without it. Once a node has joined, a wrong member or a failure of DNS never stops it: only a majority
+// that serves with another key does.
 func (n *clusterNode) shutOut() error {
+	if n != nil && n.outnumbered.Load() && n.joined.Load() {
+		return errOutnumbered
+	}
 	if n == nil || n.joined.Load() {
 		return nil
 	}
@@ -45,8 +49,11 @@ func rejectionBy(members []cluster.Member, onDatabase bool) *fault.Error {
 		// Nacos may share a database and its member list during a takeover, and checkDatabase deals with other databases.
 		counts := !onDatabase || m.Refusal == link.CodeOtherKey
 		if m.Listed && m.State == cluster.Isolation && counts {
-			return fault.New(fault.Unavailable, "this node has not joined its cluster, because the listed member %s rejects it (%s); "+
-				"correct the cluster key, the member list or the data folder, and restart", m.Addr(), m.Reason)
+			fix := "correct the cluster key, the member list or the data folder, and restart"
+			if m.Refusal == link.CodeOtherKey {
+				fix = fixOtherKey
+			}
+			return fault.New(fault.Unavailable, "this node has not joined its cluster, because the listed member %s rejects it (%s); %s", m.Addr(), m.Reason, fix)
 		}
 	}
 	return nil

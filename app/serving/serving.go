@@ -44,6 +44,7 @@ type Data struct {
 	// Loading means that the node's memory doesn't have the stored data or the clients of the other nodes yet.
 	Loading error
 	// ShutOut means that the node hasn't joined since its start, and that it is rejected or can't look up its members.
+	// It is also set while most members serve with another cluster key.
 	ShutOut error
 	// Restore means that the node is empty, and may have to wait for a restore.
 	Restore error
@@ -136,7 +137,8 @@ func Decide(f Facts) Verdict {
 		v.ReadyForReads = v.Ready
 	}
 	// A node without a leader can't know whether the others have one. Nodes on a database usually lose it together.
-	v.Redirect = f.PeerIsCurrent || f.UsesRaft && f.Storage != nil
+	hasNoLeader := f.UsesRaft && f.Storage != nil
+	v.Redirect = f.PeerIsCurrent || hasNoLeader || f.ShutOut != nil
 	return v
 }
 

@@ -70,7 +70,7 @@ func brokenPromise(f Facts) string {
 		return "both checks give the same reason"
 	case v.Ready != nil && fault.KindOf(v.Ready) != fault.Unavailable:
 		return "each reason is shown to users"
-	case knowsBetter && !v.Redirect, v.Redirect && f.Storage == nil && !f.PeerIsCurrent:
+	case (knowsBetter || f.ShutOut != nil) && !v.Redirect, v.Redirect && !anyOf(f.Storage, f.ShutOut) && !f.PeerIsCurrent:
 		return "clients leave a node that is behind, and stay on a healthy one"
 	case cheap.State != v.State || !errors.Is(cheap.Reads, v.Reads) || !errors.Is(cheap.Missing, v.Missing):
 		return "reads don't depend on Health"

@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/atomicfile"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/cluster/link"
 )
 
 const (
@@ -150,6 +151,24 @@ func (m *Members) Unresolved() string {
 	return m.unresolved
 }
 
+// WithOtherKey returns the HTTP addresses of the listed members that have another cluster key, and whether they are more
+// than half of the cluster.
+func (m *Members) WithOtherKey() (addrs []string, areMajority bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	total := 1
+	for _, c := range m.list {
+		if c.self {
+			continue
+		}
+		total++
+		if c.refused && c.refusal == link.CodeOtherKey && !m.isAliveLocked(c) {
+			addrs = append(addrs, c.entry.Addr())
+		}
+	}
+	return addrs, 2*len(addrs) > total
+}
+
 // allLoopback reports whether all addresses are loopback addresses, as for localhost with 127.0.0.1 and ::1.
 func allLoopback(addrs []string) bool {
 	return !slices.ContainsFunc(addrs, func(a string) bool { return !net.ParseIP(a).IsLoopback() })
@@ -172,6 +191,10 @@ func (m *Members) missingMembers() []candidate {
 func (m *Members) isAlive(c candidate) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	return m.isAliveLocked(c)
+}
+
+func (m *Members) isAliveLocked(c candidate) bool {
 	for _, id := range m.order {
 		if w, alive := m.newestProcess(id); alive && c.matches(w.member()) {
 			return true

@@ -1,0 +1,41 @@
+package servertest
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/storage/mariadbtest"
+)
+
+func TestLastNodeWithFormerKeyStopsServing(t *testing.T) {
+	t.Parallel()
+	changeKeyNodeByNode(t, Cluster(t, 3))
+}
+
+func TestLastNodeWithFormerKeyStopsServingOnMySQL(t *testing.T) {
+	t.Parallel()
+	changeKeyNodeByNode(t, Cluster(t, 3, OnMySQL(mariadbtest.Shared(t).Database(t))))
+}
+
+func changeKeyNodeByNode(t *testing.T, c *Nodes) {
+	c.Nodes[0].mustPublish(t, "a", "old")
+	waitContent(t, c, "a", "old")
+	restart := func(i int, suffix string) {
+		succeed(t, c.Nodes[i].Stop())
+		key := With(func(s *settings.Settings) { s.ClusterKey += suffix })
+		c.Nodes[i] = c.start(InDir(c.Nodes[i].Dir), key, readyTimeout(100*time.Millisecond))
+		c.List()
+	}
+	restart(1, "second")
+	restart(2, "second")
+	wantStatus(t, c.Nodes[1], http.StatusOK, "", "/readyz")
+	wantStatus(t, c.Nodes[0], http.StatusServiceUnavailable, "restart this node with the cluster key", "/readyz?for=reads", readsOfA[0], pathOfInstances)
+
+	succeed(t, c.Nodes[2].Stop())
+	restart(1, "third")
+	restart(2, "fourth")
+	wantStatus(t, c.Nodes[2], http.StatusServiceUnavailable, "rejects it", "/readyz?for=reads")
+	wantStatus(t, c.Nodes[0], http.StatusOK, "", "/readyz?for=reads", readsOfA[0])
+}
