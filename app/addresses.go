@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net"
+	"os"
 	"strings"
 
 	"github.com/nacre-server/nacre/app/serving"
@@ -52,6 +53,16 @@ func (s *Server) listen() (err error) {
 
 // Addr returns the server's HTTP address.
 func (s *Server) Addr() string { return s.listener.Addr().String() }
+
+// withHost names this machine in an address that stands for all interfaces, such as [::]:8848.
+func (s *Server) withHost(addr string) string {
+	host, port, _ := net.SplitHostPort(addr)
+	if !net.ParseIP(host).IsUnspecified() {
+		return addr
+	}
+	name, _ := os.Hostname() // "" if it is unknown
+	return net.JoinHostPort(cmp.Or(s.settings.AdvertiseAddr, name, "localhost"), port)
+}
 
 // ConsoleAddr returns the address of the console.
 func (s *Server) ConsoleAddr() string {

@@ -219,13 +219,13 @@ func (n *clusterNode) join(s *Server) (err error) {
 	n.peers.Handle(methodMemberRemoved, n.serveMemberRemoved)
 	s.nodes.Peers = n.peers
 	s.nodes.Self = func() clusterquery.Member {
-		return clusterquery.Member{ID: n.backend.ID(), Name: n.members.Self().Addr()}
+		return clusterquery.Member{ID: n.backend.ID(), Name: n.members.Self().Addr(), NodeName: n.settings.NodeName}
 	}
 	s.nodes.Others = func() []clusterquery.Member {
 		var others []clusterquery.Member
 		for _, m := range n.members.All() {
 			if m.ID != "" && !m.Self {
-				others = append(others, clusterquery.Member{ID: m.ID, Name: m.Addr()})
+				others = append(others, clusterquery.Member{ID: m.ID, Name: m.Addr(), NodeName: m.Name})
 			}
 		}
 		return others

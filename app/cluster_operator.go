@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -31,7 +32,7 @@ func (o clusterOperator) State() nacre.ClusterState {
 		}
 		state, why := shownState(m, report)
 		st.Members = append(st.Members, nacre.ClusterMember{
-			ID: m.ID, Address: m.Addr(), GRPCPort: m.GRPCPort, PeerPort: m.PeerPort, RaftPort: m.RaftPort, GossipPort: m.GossipPort, Version: m.Version,
+			ID: m.ID, Name: m.Name, Address: m.Addr(), GRPCPort: m.GRPCPort, PeerPort: m.PeerPort, RaftPort: m.RaftPort, GossipPort: m.GossipPort, Version: m.Version,
 			State: string(state), Why: why, Listed: m.Listed, Role: o.backend.Role(), ContactMs: -1,
 		})
 	}
@@ -96,11 +97,13 @@ func (o clusterOperator) Transfer(ctx context.Context, member string) error {
 	return o.backend.Transfer(ctx, id)
 }
 
-// find returns the ID of the member with the given ID, ID prefix or address.
+// find returns the ID of the member with the given ID, ID prefix, node-name or address.
 func (o clusterOperator) find(name string) (string, error) {
 	var found []string
 	for _, m := range o.State().Members {
-		if m.ID != "" && (m.ID == name || m.Address == name || len(name) >= 4 && strings.HasPrefix(m.ID, name)) {
+		isExact := name != "" && slices.Contains([]string{m.ID, m.Name, m.Address}, name)
+		isPrefix := len(name) >= 4 && strings.HasPrefix(m.ID, name)
+		if m.ID != "" && (isExact || isPrefix) {
 			found = append(found, m.ID)
 		}
 	}
@@ -108,7 +111,7 @@ func (o clusterOperator) find(name string) (string, error) {
 	case 1:
 		return found[0], nil
 	case 0:
-		return "", fault.New(fault.NotFound, "no member with the ID or address %s", name)
+		return "", fault.New(fault.NotFound, "no member with the ID, name or address %s", name)
 	}
 	return "", fault.New(fault.Conflict, "%d members match %s: %s; use the full ID", len(found), name, strings.Join(found, ", "))
 }

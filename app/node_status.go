@@ -31,7 +31,7 @@ func (s nodeStatus) node() clusterquery.Node {
 	written, _ := s.backend.Written()
 	_, commands := s.group.Stats()
 	n := clusterquery.Node{
-		ID: s.backend.ID(), Version: version.String(), StartedMs: s.started.UnixMilli(), Configs: s.configs.Stats().Configs, Revision: s.configs.Revision(), HTTPAddr: s.Addr(), GRPCAddr: s.GRPCAddr(), Leader: st.State == "leader", State: st.State, Term: st.Term,
+		ID: s.backend.ID(), Version: version.String(), StartedMs: s.started.UnixMilli(), Configs: s.configs.Stats().Configs, Revision: s.configs.Revision(), HTTPAddr: s.withHost(s.Addr()), GRPCAddr: s.withHost(s.GRPCAddr()), Leader: st.State == "leader", State: st.State, Term: st.Term,
 		CommitIndex: st.CommitIndex, AppliedIndex: st.AppliedIndex, WrittenIndex: written, LastLog: st.LastIndex, SnapshotIndex: st.SnapshotIndex, SnapshotMs: st.SnapshotMs,
 		Fsyncs: st.Fsyncs, LogBytes: st.LogBytes, Commands: commands,
 	}
@@ -161,7 +161,9 @@ func (s *Server) clusterQueries() *clusterquery.Nodes {
 		Audit: s.audit, Apps: s.rolloutChecks, Users: func(k config.Key) []naming.Key { return s.timeline.Users(k) }, StallThreshold: s.opts.StallThreshold,
 	})
 	n.MinTimeout = s.opts.QueryTimeout
-	n.Self = func() clusterquery.Member { return clusterquery.Member{ID: s.backend.ID(), Name: s.Addr()} }
+	n.Self = func() clusterquery.Member {
+		return clusterquery.Member{ID: s.backend.ID(), Name: s.withHost(s.Addr()), NodeName: s.settings.NodeName}
+	}
 	return n
 }
 
@@ -182,7 +184,7 @@ func peerMetrics(nodes *clusterquery.Nodes) (o metrics.Others) {
 	return o
 }
 
-// nodeName returns the display name of this node, or "" for a standalone node.
+// nodeName returns the address of this node, or "" for a standalone node.
 func (s *Server) nodeName() string {
 	if s.cluster == nil {
 		return ""

@@ -75,7 +75,7 @@ func (s observer) members(ctx context.Context) (all []timeline.Node) {
 	report := s.check(ctx)
 	upgraded := s.cluster.olderNodes(stallsLevel) == ""
 	for _, a := range report.Answers {
-		n := timeline.Node{ID: a.ID, Name: a.Name, StartedMs: a.Value.StartedMs, Leader: a.Local && s.cluster != nil}
+		n := timeline.Node{ID: a.ID, Name: a.DisplayName(), StartedMs: a.Value.StartedMs, Leader: a.Local && s.cluster != nil}
 		if s.cluster == nil {
 			n.ID, n.Name = "", ""
 		}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"slices"
 	"text/tabwriter"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
@@ -59,10 +60,17 @@ func (c *MembersCmd) Run(env *command.Env, server *client.Client) error {
 
 func showMembers(out io.Writer, s *client.ClusterState) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	hasNames := slices.ContainsFunc(s.Members, func(m client.ClusterMember) bool { return m.Name != "" })
+	if hasNames {
+		fmt.Fprint(w, "NAME\t")
+	}
 	fmt.Fprintln(w, "ADDRESS\tSTATE\tROLE\tLAG\tVERSION\tID\tWHY")
 	for _, m := range s.Members {
 		if m.Role == "member" && m.ID != "" && m.ID == s.Leader {
 			m.Role = "leader" // with MySQL, the node that runs the shared tasks
+		}
+		if hasNames {
+			fmt.Fprint(w, output.OrDash(m.Name), "\t")
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%s\n", output.OrDash(m.Address), m.State, m.Role, m.Lag, output.OrDash(m.Version), output.OrDash(m.ID), output.OrDash(m.Why))
 	}
@@ -78,7 +86,7 @@ func showMembers(out io.Writer, s *client.ClusterState) error {
 
 // RemoveCmd removes a member from the cluster.
 type RemoveCmd struct {
-	Member string `arg:"" help:"Node ID, a prefix of it, or host:port."`
+	Member string `arg:"" help:"Node ID, a prefix of it, node-name, or host:port."`
 	Force  bool   `help:"Remove the member even if this breaks the quorum. The cluster may stop accepting writes."`
 	client.ServerFlags
 }
@@ -97,17 +105,17 @@ func (c *RemoveCmd) Run(env *command.Env, server *client.Client) error {
 
 // TransferCmd transfers leadership to another member.
 type TransferCmd struct {
-	To string `arg:"" optional:"" help:"Node ID, a prefix of it, or host:port of the new leader (default: a member that is up to date)."`
+	To string `arg:"" optional:"" help:"Node ID, a prefix of it, node-name, or host:port of the new leader (default: a member that is up to date)."`
 	client.ServerFlags
 }
 
 // Run implements the command.
 func (c *TransferCmd) Run(env *command.Env, server *client.Client) error {
 	return changeCluster(env, server, "/cluster/transfer", apitypes.TransferBody{To: c.To}, func(s *client.ClusterState) string {
-		if s.LeaderAddress() == "" {
+		if s.LeaderName() == "" {
 			return "Leadership transferred.\n"
 		}
-		return s.LeaderAddress() + " is now the leader.\n"
+		return s.LeaderName() + " is now the leader.\n"
 	})
 }
 
@@ -161,6 +169,7 @@ func (c *RecoverCmd) Run(env *command.Env) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(env.Stdout, "The node in %s is now the only member of cluster %s. Start it with --mode cluster, and the other nodes with empty data folders.\n", c.DataDir, id)
+	_, err = fmt.Fprintf(env.Stdout, "The node in %s is now the only member of cluster %s. Start it with --mode cluster, or in a container with nacre maintenance off.\n"+
+		"The other nodes join it once their data folders are empty. Don't empty a node that has joined.\n", c.DataDir, id)
 	return err
 }

@@ -256,7 +256,7 @@ func (e *checker) login() bool {
 	case e.server.Token != "":
 		return e.canReadAll()
 	case e.server.Password == "":
-		e.add(stateError, "login", "login required: set --user and the password in NACRE_PASSWORD, or NACRE_TOKEN; the remaining checks were skipped")
+		e.add(stateError, "login", "login required: run `%s`, or set --user and the password in NACRE_PASSWORD, or NACRE_TOKEN; the remaining checks were skipped", e.server.LoginCommand())
 		return false
 	}
 	ctx, cancel := context.WithTimeout(e.ctx, e.timeout)

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"net/http"
@@ -31,11 +32,12 @@ func (e *checker) serverChecks() {
 func (e *checker) addFindings(list []apitypes.Finding) {
 	var distinct []apitypes.Finding
 	for _, f := range list {
+		f.NodeName = cmp.Or(f.NodeName, f.Node)
 		// The doctor reports an unreachable or unready node as an error. The server only warns of such a node while writes
 		// still work, because both states are normal during a restart.
 		if f.ID == checks.Unreachable.ID || f.ID == checks.NotReady.ID {
 			f.Severity = stateError
-			e.down[f.Node] = true
+			e.down[f.NodeName] = true
 		}
 		isGiven := f.Node == "" || e.isGiven("//"+f.Node)
 		if f.ID == checks.NotReady.ID && isGiven && e.hasProblem("ready") {
@@ -43,12 +45,13 @@ func (e *checker) addFindings(list []apitypes.Finding) {
 		}
 		i := slices.IndexFunc(distinct, func(known apitypes.Finding) bool {
 			known.Node = f.Node
+			known.NodeName = f.NodeName
 			return known == f
 		})
 		if i < 0 {
 			distinct = append(distinct, f)
-		} else if distinct[i].Node != f.Node {
-			distinct[i].Node += ", " + f.Node
+		} else if distinct[i].NodeName != f.NodeName {
+			distinct[i].NodeName += ", " + f.NodeName
 		}
 	}
 	for _, f := range distinct {

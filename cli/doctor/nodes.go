@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"net/http"
@@ -26,7 +27,7 @@ func (e *checker) members(s *client.ClusterState) (list []node) {
 			c := *e.server
 			scheme, _, _ := strings.Cut(c.URL, "://")
 			c.URL = scheme + "://" + m.Address
-			list = append(list, node{name: m.Address, client: &c})
+			list = append(list, node{name: cmp.Or(m.Name, m.Address), client: &c})
 		}
 	}
 	return list

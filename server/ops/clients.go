@@ -122,7 +122,7 @@ func (o Clients) Stale(ctx context.Context, c Caller, namespace string, d time.D
 	seen := map[clusterquery.StaleListener]bool{}
 	for _, a := range o.d.Nodes.Stale(ctx, d.Milliseconds()) {
 		if a.Err != nil {
-			out.Missing = append(out.Missing, o.d.Nodes.NameOf(a.ID))
+			out.Missing = append(out.Missing, o.d.Nodes.MemberOf(a.ID).Name)
 		}
 		out.Truncated = out.Truncated || len(a.Value) >= clusterquery.MaxStale
 		for _, l := range a.Value {

@@ -20,7 +20,7 @@ import (
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 )
 
-// Membership changes the cluster. A member is given by its ID, a prefix of it, or its address.
+// Membership changes the cluster. A member is given by its ID, a prefix of it, its node-name or its address.
 type Membership interface {
 	// Remove returns a Conflict fault if the remaining members would have no quorum, unless force is set.
 	Remove(ctx context.Context, member string, force bool) error
@@ -44,7 +44,7 @@ func (o Nodes) LocalMember() clusterquery.Member { return o.d.Nodes.LocalMember(
 func (o Nodes) WithNames(text string) string {
 	if o.Clustered() {
 		for _, m := range append(o.d.Nodes.Others(), o.d.Nodes.Self()) {
-			text = strings.ReplaceAll(text, m.ID, cmp.Or(m.Name, m.ID))
+			text = strings.ReplaceAll(text, m.ID, cmp.Or(m.DisplayName(), m.ID))
 		}
 	}
 	return text
@@ -88,7 +88,7 @@ func (o Nodes) check(ctx context.Context, c Caller, states func(context.Context)
 	r.Findings = slices.DeleteFunc(r.Findings, func(f finding.Finding) bool { return f.External })
 	for i, f := range r.Findings {
 		if !isAboutHealth(f) {
-			r.Findings[i] = finding.Finding{Kind: finding.Restricted, NodeID: f.NodeID, Node: f.Node}
+			r.Findings[i] = finding.Finding{Kind: finding.Restricted, NodeID: f.NodeID, Node: f.Node, NodeName: f.NodeName}
 			r.Findings[i].Severity = f.Severity
 		}
 	}

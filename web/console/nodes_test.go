@@ -12,6 +12,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -256,4 +257,13 @@ func TestListenerSearchIncludesAllNodes(t *testing.T) {
 	}
 	s.shows("/console/configs?q=listener:none", "2 of 3", "Some nodes did not respond")
 	s.shows("/nacre/v1/search?q=listener:none", `"total":2`, `"unreached"`)
+}
+
+func TestDashboardShowsNodeName(t *testing.T) {
+	t.Parallel()
+	name := servertest.With(func(s *settings.Settings) { s.NodeName = "nacre-7" })
+	s := &site{Server: servertest.Start(t, name, servertest.AdminPassword(password)), clock: &testClock{}}
+	s.browser = s.newBrowser(t)
+	s.login()
+	s.shows("/console/cluster", "nacre-7")
 }

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/nacre-server/nacre/cli/internal/output"
@@ -22,6 +23,7 @@ type ClusterState struct {
 // ClusterMember is a node of a cluster. The field Why gives the reason if its state is not UP.
 type ClusterMember struct {
 	ID      string `json:"id"`
+	Name    string `json:"name,omitempty"`
 	Address string `json:"address"`
 	Version string `json:"version"`
 	State   string `json:"state"`
@@ -52,11 +54,11 @@ func (s *ClusterState) QuorumText() string {
 		output.Plural(s.Reached-s.Needed, "more failure", "more failures"))
 }
 
-// LeaderAddress returns the address of the leader, or "" if there is none.
-func (s *ClusterState) LeaderAddress() string {
+// LeaderName returns the node-name or else the address of the leader, or "" if there is none.
+func (s *ClusterState) LeaderName() string {
 	for _, m := range s.Members {
 		if m.ID != "" && m.ID == s.Leader {
-			return m.Address
+			return cmp.Or(m.Name, m.Address)
 		}
 	}
 	return ""

@@ -1,5 +1,7 @@
 package apitypes
 
+import "cmp"
+
 // Findings is the result of the server's checks on all nodes.
 type Findings struct {
 	Findings []Finding     `json:"findings" doc:"errors first"`
@@ -12,6 +14,7 @@ type Finding struct {
 	Check    string `json:"check"`
 	Severity string `json:"severity" enum:"warning,error"`
 	Node     string `json:"node,omitempty" doc:"address of the affected node of a cluster"`
+	NodeName string `json:"nodeName,omitempty" doc:"node-name of that node, such as the name of its pod"`
 	Problem  string `json:"problem"`
 	Fix      string `json:"fix"`
 }
@@ -21,7 +24,7 @@ func (f Finding) String() string {
 	if f.Node == "" {
 		return f.Problem + " " + f.Fix
 	}
-	return f.Node + ": " + f.Problem + " " + f.Fix
+	return cmp.Or(f.NodeName, f.Node) + ": " + f.Problem + " " + f.Fix
 }
 
 // PassedCheck is a check that found no problem.

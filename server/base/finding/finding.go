@@ -3,6 +3,7 @@
 package finding
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -48,7 +49,12 @@ type Finding struct {
 	// only an ID.
 	NodeID string `json:"nodeId,omitempty"`
 	Node   string `json:"node,omitempty"`
+	// NodeName is the setting node-name of that node, or "".
+	NodeName string `json:"nodeName,omitempty"`
 }
+
+// DisplayName returns the node-name of the affected node, or else its address.
+func (f Finding) DisplayName() string { return cmp.Or(f.NodeName, f.Node) }
 
 // New returns a finding of this kind. Arguments of the type time.Time are printed in UTC.
 func (k Kind) New(subject string, args ...any) Finding {

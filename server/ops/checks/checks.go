@@ -81,6 +81,7 @@ func (r *Report) add(on clusterquery.Member, list ...finding.Finding) {
 			f.NodeID = on.ID
 			if r.Clustered {
 				f.Node = on.Name
+				f.NodeName = on.NodeName
 			}
 		}
 		if !slices.ContainsFunc(r.Findings, func(known finding.Finding) bool { return known.Key() == f.Key() }) {
@@ -135,7 +136,7 @@ func (r *Report) Passed() []finding.Passed {
 	for i := range r.Answers {
 		a := &r.Answers[i]
 		if a.Err != nil || len(a.Value.Passed) == 0 { // earlier versions run no checks
-			unchecked = append(unchecked, a.Name)
+			unchecked = append(unchecked, a.DisplayName())
 			continue
 		}
 		free = min(free, a.Value.DiskFree)

@@ -65,7 +65,7 @@ func (r *Report) untimedNodes() (names []string) {
 
 func (r *Report) nameOf(id string) string {
 	if a := r.answerOf(id); a != nil {
-		return a.Name
+		return a.DisplayName()
 	}
 	return id
 }

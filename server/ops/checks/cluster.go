@@ -143,7 +143,7 @@ func (r *Report) checkAgreement() {
 		if d.Sure {
 			r.add(d.Member, finding.Damaged.New("", d.Revision))
 		} else {
-			r.add(d.Member, finding.Differs.New("", d.Revision, r.Answers[0].Name))
+			r.add(d.Member, finding.Differs.New("", d.Revision, r.Answers[0].DisplayName()))
 		}
 	}
 	if len(r.Differences) > 0 {
@@ -155,7 +155,7 @@ func (r *Report) checkAgreement() {
 		a := &r.Answers[i]
 		revision, same, found := here.Value.Sums.Compare(a.Value.Sums)
 		if r.usesRaft() && isCurrent(a) && found && !same {
-			r.add(a.Member, finding.Differs.New("", revision, here.Name))
+			r.add(a.Member, finding.Differs.New("", revision, here.DisplayName()))
 		}
 	}
 }
@@ -172,7 +172,7 @@ func (r *Report) uncompared() (names []string) {
 			same = slices.Contains(r.Agreeing, a.ID)
 		}
 		if !isCurrent(a) || !same {
-			names = append(names, a.Name)
+			names = append(names, a.DisplayName())
 		}
 	}
 	return names

@@ -72,14 +72,14 @@ func (r *Report) checkLinks(up []answer) {
 		failing := slices.DeleteFunc(slices.Clone(up), func(from answer) bool { return !r.isLinkDown(&from, to.ID) })
 		var names []string
 		for _, from := range failing {
-			names = append(names, from.Name)
+			names = append(names, from.DisplayName())
 		}
 		if 2*len(failing) >= len(r.Answers) {
 			r.add(to.Member, finding.Blocked.New("", strings.Join(names, ", ")))
 			continue
 		}
 		for _, from := range failing {
-			unreached[from.ID] = append(unreached[from.ID], to.Name)
+			unreached[from.ID] = append(unreached[from.ID], to.DisplayName())
 		}
 	}
 	for i := range up {

@@ -183,7 +183,7 @@ func (n *Nodes) Connections(ctx context.Context) Connections {
 	var copies connectionList
 	for c, uses := range n.cfg.Naming.Queries.Uses(naming.ClientFilter{Keep: func(c *naming.Client) bool { return !seen[c.ID] }}, true) {
 		x := registryConnection(&c)
-		x.Node = Member{c.Node, n.NameOf(c.Node)}
+		x.Node = n.MemberOf(c.Node)
 		x.Unknown = isConnection(&c) && slices.ContainsFunc(all.Missing, func(m MissingNode) bool { return m.ID == c.Node })
 		copies.add(x, Usage{Services: uses})
 	}

@@ -21,11 +21,17 @@ type Peers interface {
 	Call(ctx context.Context, to, method string, body []byte) ([]byte, error)
 }
 
-// Member is a node with its ID and its address, which is used as its display name.
+// Member identifies a node.
 type Member struct {
-	ID   string `json:"id"`
+	ID string `json:"id"`
+	// Name is the node's HTTP address.
 	Name string `json:"name"`
+	// NodeName is the node's setting node-name, such as the name of its pod, or "".
+	NodeName string `json:"nodeName,omitempty"`
 }
+
+// DisplayName returns what operators call the node: its node-name, or else its address.
+func (m Member) DisplayName() string { return cmp.Or(m.NodeName, m.Name) }
 
 const (
 	// responseTimeout is the timeout for a node's response.
@@ -93,18 +99,23 @@ func (f *Fanout) others() []Member {
 		return nil
 	}
 	list := slices.Clone(f.Others())
-	slices.SortFunc(list, func(a, b Member) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(list, func(a, b Member) int {
+		return cmp.Or(cmp.Compare(a.DisplayName(), b.DisplayName()), cmp.Compare(a.ID, b.ID))
+	})
 	return list
 }
 
-// NameOf returns the name of a node, or its ID if the node is not a member.
-func (f *Fanout) NameOf(id string) string {
+// NameOf returns the display name of a node, or its ID if the node is not a member.
+func (f *Fanout) NameOf(id string) string { return f.MemberOf(id).DisplayName() }
+
+// MemberOf returns the node with this ID. For a node that is not a member, the ID stands in for the address.
+func (f *Fanout) MemberOf(id string) Member {
 	for _, m := range append(f.others(), f.self()) {
 		if m.ID == id && m.Name != "" {
-			return m.Name
+			return m
 		}
 	}
-	return id
+	return Member{ID: id, Name: id}
 }
 
 // SingleNode reports whether there are no other nodes.

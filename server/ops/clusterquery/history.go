@@ -64,7 +64,9 @@ func (n *Nodes) Histories() []NodeHistory {
 	own.Day, _ = n.cfg.Series(series.Cursor{}, series.Day, nil)
 	members, former := n.copiedHistories()
 	members = append(members, own)
-	slices.SortFunc(members, func(a, b NodeHistory) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(members, func(a, b NodeHistory) int {
+		return cmp.Or(cmp.Compare(a.DisplayName(), b.DisplayName()), cmp.Compare(a.ID, b.ID))
+	})
 	return append(members, former...)
 }
 

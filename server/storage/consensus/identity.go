@@ -40,7 +40,7 @@ func LockDir(dir string) (*Lock, error) {
 			return nil, fmt.Errorf("lock %s: %w", f.Name(), err)
 		}
 		return nil, fault.Wrap(fault.Unavailable, err,
-			"the data folder %s is in use by another process%s; stop that process, or set another data-dir", dir, holder(f))
+			"the data folder %s is in use by another process%s; stop that process, or set another data-dir. In a container, nacre maintenance on stops the server", dir, holder(f))
 	}
 	if err := errors.Join(f.Truncate(0), writeAt(f, fmt.Sprintln(os.Getpid()))); err != nil && !platform.IsFull(err) { // the number is only for messages
 		f.Close()

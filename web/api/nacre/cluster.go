@@ -29,6 +29,7 @@ type ClusterState struct {
 // ClusterMember is a node of the cluster.
 type ClusterMember struct {
 	ID         string `json:"id" doc:"empty for listed members that were never reached"`
+	Name       string `json:"name,omitempty" doc:"the setting node-name, such as the name of a pod"`
 	Address    string `json:"address" doc:"HTTP address (host:port)"`
 	GRPCPort   int    `json:"grpcPort"`
 	PeerPort   int    `json:"peerPort"`

@@ -42,5 +42,5 @@ func (a *api) findings(c *fiber.Ctx, _ *findingsIn) (*apitypes.Findings, error) 
 }
 
 func findingOf(f finding.Finding) apitypes.Finding {
-	return apitypes.Finding{ID: f.ID, Check: f.Check, Severity: string(f.Severity), Node: f.Node, Problem: f.EN.Problem, Fix: f.EN.Fix}
+	return apitypes.Finding{ID: f.ID, Check: f.Check, Severity: string(f.Severity), Node: f.Node, NodeName: f.NodeName, Problem: f.EN.Problem, Fix: f.EN.Fix}
 }

@@ -180,7 +180,7 @@ func (v *view) logState(a clusterquery.Answer[audit.Checked]) views.Log {
 	w := views.TextsIn(v.Words)
 	l := views.Log{}
 	if !v.Ops.Nodes.SingleNode() {
-		l.Node = cmp.Or(a.Name, a.ID)
+		l.Node = cmp.Or(a.DisplayName(), a.ID)
 	}
 	c := &a.Value
 	switch {
@@ -202,7 +202,7 @@ func (v *view) row(e *clusterquery.AuditEntry) views.Row {
 	r := views.Row{
 		ID: "line-" + e.Chain[:min(len(e.Chain), hashShown)], At: v.Moment(e.Ms),
 		Actor: page.WithToken(e.User, e.Token), Source: e.IP, ActionText: w.ActionNames.Of(e.Action),
-		Object: views.Link{Text: cmp.Or(e.Name, e.Group)}, Scope: e.Group, Part: e.Part, Reason: e.Why, Node: cmp.Or(e.Node.Name, e.Node.ID),
+		Object: views.Link{Text: cmp.Or(e.Name, e.Group)}, Scope: e.Group, Part: e.Part, Reason: e.Why, Node: cmp.Or(e.Node.DisplayName(), e.Node.ID),
 		State: map[string]components.State{audit.Done: {Kind: "good", Text: w.Success}, audit.Refused: {Kind: "bad", Text: w.DeniedResult}}[e.Result],
 	}
 	if strings.HasPrefix(e.Action, "emergency.") && e.Result == audit.Done {

@@ -40,7 +40,7 @@ var byClient = map[string]func(a, b *client) int{
 	"sdk":       func(a, b *client) int { return strings.Compare(a.first.SDK, b.first.SDK) },
 	"transport": func(a, b *client) int { return strings.Compare(a.first.Transport, b.first.Transport) },
 	"connected": func(a, b *client) int { return cmp.Compare(a.first.ConnectedMs, b.first.ConnectedMs) },
-	"node":      func(a, b *client) int { return strings.Compare(a.first.Node.Name, b.first.Node.Name) },
+	"node":      func(a, b *client) int { return strings.Compare(a.first.Node.DisplayName(), b.first.Node.DisplayName()) },
 	"state":     func(a, b *client) int { return cmp.Compare(b.Behind, a.Behind) },
 }
 

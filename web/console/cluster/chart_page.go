@@ -121,7 +121,7 @@ func (v *view) coverage(q callers.Query, found clusterquery.Callers) string {
 	var late []string
 	for _, n := range found.Nodes {
 		if min(found.From, q.From)-n.Value.From > countingSlack {
-			late = append(late, cmp.Or(n.Name, n.ID))
+			late = append(late, cmp.Or(n.DisplayName(), n.ID))
 		}
 	}
 	if len(late) > 0 {

@@ -119,7 +119,7 @@ func (v *view) series() error {
 	axis := series.NewAxis(shown.Period, v.Now.UnixMilli())
 	data := chartData{Period: axis.Period, StepMs: axis.StepMs()}
 	for i := range nodes {
-		n := chartNode{Name: nodes[i].Name}
+		n := chartNode{Name: nodes[i].DisplayName()}
 		if !nodes[i].Former {
 			n.Number = i + 1
 		}

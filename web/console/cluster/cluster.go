@@ -83,8 +83,8 @@ func (v *view) problems(s *clusterview.State) (list []cluster.Problem) {
 		switch i := slices.IndexFunc(distinct, func(x finding.Finding) bool { return x.EN == f.EN }); {
 		case i < 0:
 			distinct = append(distinct, f)
-		case !slices.Contains(strings.Split(distinct[i].Node, ", "), f.Node):
-			distinct[i].Node += ", " + f.Node
+		case !slices.Contains(strings.Split(distinct[i].DisplayName(), ", "), f.DisplayName()):
+			distinct[i].NodeName = distinct[i].DisplayName() + ", " + f.DisplayName()
 		}
 	}
 	for _, f := range distinct {
@@ -158,7 +158,7 @@ func (v *view) memberActions(s *clusterview.State, a *clusterquery.Answer[cluste
 	if slices.Contains(s.Voters, a.ID) && s.IsUp(a.ID) && !a.Value.Leader && s.Leader != nil {
 		list = append(list, components.Confirm{
 			ID: "transfer-" + a.ID, NonDestructive: true, Action: pathTransferLeader, Button: w.Transfer,
-			Title: i18n.Fill(w.TransferTitle, a.Name), Text: w.TransferText, Unaffected: w.TransferStays,
+			Title: i18n.Fill(w.TransferTitle, a.DisplayName()), Text: w.TransferText, Unaffected: w.TransferStays,
 			Hidden: [][2]string{{"id", a.ID}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 		})
 	}
@@ -173,13 +173,13 @@ func (v *view) removal(s *clusterview.State, a *clusterquery.Answer[clusterquery
 	w := cluster.TextsIn(v.Words)
 	left, there, needed := s.Without(a.ID)
 	r := components.Confirm{
-		ID: "remove-" + a.ID, Action: pathRemoveMember, Button: w.Remove, Title: i18n.Fill(w.RemoveTitle, a.Name),
+		ID: "remove-" + a.ID, Action: pathRemoveMember, Button: w.Remove, Title: i18n.Fill(w.RemoveTitle, a.DisplayName()),
 		Text: i18n.Fill(w.RemoveText, v.Count(left), v.Count(needed), v.Count(left-needed)), Unaffected: w.RemoveStays,
 		Hidden: [][2]string{{"id", a.ID}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 	}
 	if there < needed {
 		r.Text += " " + i18n.Fill(w.RemoveBelow, v.Count(there), v.Count(needed))
-		r.RequiredText = a.Name
+		r.RequiredText = a.DisplayName()
 	}
 	return r
 }
@@ -203,7 +203,7 @@ func (v *view) member() (id, name string, s *clusterview.State, err error) {
 	if i < 0 {
 		return "", "", nil, fault.New(fault.NotFound, "%s", cluster.TextsIn(v.Words).RemoveUnknown)
 	}
-	return id, s.Answers[i].Name, s, nil
+	return id, s.Answers[i].DisplayName(), s, nil
 }
 
 func (v *view) transferLeader() error {

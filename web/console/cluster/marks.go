@@ -107,10 +107,10 @@ func (v *view) eventMark(e *timeline.Event) mark {
 func (v *view) nodeMarks(h *clusterquery.NodeHistory, nowMs int64) (list []mark) {
 	w := cluster.ChartTextsIn(v.Words)
 	for _, ms := range h.RestartsMs() {
-		list = append(list, newMark("restart", i18n.Fill(w.Restarted, h.Name), ms, ms))
+		list = append(list, newMark("restart", i18n.Fill(w.Restarted, h.DisplayName()), ms, ms))
 	}
 	if endMs := h.Hour.EndMs(); !h.Current && endMs != 0 {
-		list = append(list, newMark("down", i18n.Fill(w.LastSeen, h.Name), endMs, endMs))
+		list = append(list, newMark("down", i18n.Fill(w.LastSeen, h.DisplayName()), endMs, endMs))
 	}
 	// An outage is stored only when it has ended.
 	if sinceMs := h.RoseMs("outage"); sinceMs != 0 && h.ID == v.Ops.Nodes.LocalMember().ID {

@@ -79,7 +79,7 @@ func (v *view) roundTrips(s *clusterview.State, from *clusterquery.Node) (facts 
 		case known:
 			text = w.NotReached + " " + i18n.Fill(w.DownFor, v.Words.Time.For(time.Duration(from.NowMs-r.SinceMs)*time.Millisecond))
 		}
-		facts = append(facts, components.Fact{Name: w.RoundTrip, Value: i18n.Fill(w.ProblemOf, to.Name, text)})
+		facts = append(facts, components.Fact{Name: w.RoundTrip, Value: i18n.Fill(w.ProblemOf, to.DisplayName(), text)})
 	}
 	return facts
 }

@@ -105,7 +105,7 @@ func (f *Format) AbsentNodes(list []clusterquery.MissingNode) string {
 	}
 	names := make([]string, len(list))
 	for i, a := range list {
-		names[i] = a.Name
+		names[i] = a.DisplayName()
 	}
 	return i18n.Fill(f.Words.Clients.MissingNodes, strings.Join(names, ", "))
 }

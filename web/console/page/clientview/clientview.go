@@ -37,7 +37,7 @@ func NodeName(r *page.Request, m clusterquery.Member) string {
 	if !r.Ops.Nodes.Clustered() {
 		return ""
 	}
-	return m.Name
+	return m.DisplayName()
 }
 
 // Listener describes a client that listens to configurations.

@@ -77,11 +77,11 @@ func ConditionOf(r *page.Request, s *State) page.Condition {
 	return c
 }
 
-// Describe returns a finding in the user's language, with the address of its node.
+// Describe returns a finding in the user's language, with the name of its node.
 func Describe(r *page.Request, f finding.Finding) finding.Text {
 	text := f.In(r.Words.Tag)
 	if f.Node != "" {
-		text.Problem = i18n.Fill(cluster.TextsIn(r.Words).ProblemOf, f.Node, text.Problem)
+		text.Problem = i18n.Fill(cluster.TextsIn(r.Words).ProblemOf, f.DisplayName(), text.Problem)
 	}
 	return text
 }

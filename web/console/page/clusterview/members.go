@@ -30,7 +30,7 @@ type answer = clusterquery.Answer[clusterquery.Node]
 func member(r *page.Request, s *State, a *answer) cluster.Member {
 	w, n := cluster.TextsIn(r.Words), &a.Value
 	history, number := s.History(a.ID)
-	m := cluster.Member{ID: a.ID, Name: a.Name, Number: number, Leader: s.Leader != nil && s.Leader.ID == a.ID}
+	m := cluster.Member{ID: a.ID, Name: a.DisplayName(), Number: number, Leader: s.Leader != nil && s.Leader.ID == a.ID}
 	joining := a.Err == nil && n.Database == "" && !slices.Contains(s.Voters, a.ID)
 	switch {
 	case joining:
