@@ -91,7 +91,7 @@ func (v *view) hasInstances() bool {
 func (v *view) readApplications(ctx context.Context) {
 	apps, missing := applications.List(v.Ctx.UserContext(), v.Ops, v.Caller(), v.Scope(), v.health)
 	for _, node := range missing {
-		v.silent = append(v.silent, node.Name)
+		v.silent = append(v.silent, node.DisplayName())
 	}
 	v.problems = applications.Diagnose(ctx, v.Ops, v.Caller(), v.Scope(), apps, func(string) bool { return true })
 	v.apps = make([]application, len(apps))
