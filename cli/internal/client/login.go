@@ -101,6 +101,11 @@ func (c *Client) OpenTicket(env *command.Env) error {
 	return err
 }
 
+func (c *Client) isUnready(ctx context.Context) bool {
+	status, _, _ := c.Probe(ctx, "/readyz") // the status is 0 after an error
+	return status == http.StatusServiceUnavailable
+}
+
 func (c *Client) openTicket(env *command.Env, setUp string) error {
 	in := map[string]string{"user": c.User, "password": c.Password}
 	switch {
@@ -108,6 +113,9 @@ func (c *Client) openTicket(env *command.Env, setUp string) error {
 		in = map[string]string{"setUp": setUp}
 	case c.Password == "" && c.Token != "":
 		in = map[string]string{"token": c.Token}
+	case c.Password == "" && env.Getenv("NACRE_ADMIN_PASSWORD") != "" && c.isUnready(env.Context()):
+		// In a pod that waits for a restore, nacre login is refused, and kubectl exec can't set a variable.
+		in["password"] = env.Getenv("NACRE_ADMIN_PASSWORD")
 	case c.Password == "":
 		return command.Usage("this requires an administrator: run `%s`, set NACRE_TOKEN to an API token with the access admin, or set --user and the password in NACRE_PASSWORD. If no administrator exists yet, set NACRE_SETUP_TOKEN to the secret at the end of the setup link in the server log", c.LoginCommand())
 	}
