@@ -64,6 +64,21 @@ expect() {
 	[ "$got" = "$3" ] || fail "$1 has $2 $got instead of $3"
 }
 
+cmp packaging/prometheus/alerts.yml $chart/files/alerts.yml || fail "copy packaging/prometheus/alerts.yml to $chart/files"
+# Stand-ins for the kinds of the Prometheus Operator, which accept any field.
+for kind in PodMonitor PrometheusRule; do
+	kubectl create -f - >/dev/null <<KIND
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: ${kind,,}s.monitoring.coreos.com}
+spec:
+  group: monitoring.coreos.com
+  scope: Namespaced
+  names: {kind: $kind, plural: ${kind,,}s}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
+KIND
+done
+
 helm lint --strict --quiet "$chart" || fail "helm lint"
 install one --set replicas=1
 expect statefulset/one-nacre .spec.replicas 1
@@ -103,17 +118,30 @@ extraVolumeMounts: [{name: tls, mountPath: /tls, readOnly: true}]
 nodeSelector: {disk: ssd}
 tolerations: [{key: dedicated, operator: Exists}]
 affinity: {nodeAffinity: {}}
+backups: {size: 5Gi, storageClass: slow}
+podMonitor: {enabled: true, existingSecret: metrics, labels: {release: prometheus}, tlsConfig: {serverName: nacre.example.com}}
+prometheusRule: {enabled: true, labels: {release: prometheus}}
+serviceAccountName: shop
+topologySpreadConstraints: [{maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule}]
 VALUES
+kubectl wait --for condition=Established --timeout 5m crd --all >/dev/null
 install all -f "$work/values.yaml"
 expect statefulset/all-nacre '.spec.template.spec.containers[0].env[?(@.name=="NACRE_MAX_CONFIG_SIZE")].value' 10000000
 expect statefulset/all-nacre .spec.template.metadata.labels.team shop
 expect statefulset/all-nacre .spec.template.spec.securityContext.runAsUser 1000680000
 expect statefulset/three-nacre .spec.template.spec.securityContext.runAsUser 65532
-expect statefulset/all-nacre '.spec.template.spec.containers[0].volumeMounts[1].mountPath' /tls
+expect statefulset/all-nacre '.spec.template.spec.containers[0].volumeMounts[*].mountPath' '/data /backups /tls'
 expect statefulset/all-nacre '.spec.template.spec.containers[0].env[?(@.name=="NACRE_CONSOLE_URL")].value' https://nacre.example.com/nacre
 expect statefulset/all-nacre '.spec.template.spec.containers[0].env[?(@.name=="NACRE_TRUSTED_PROXIES")].value' 10.244.0.0/16,fd00::/64
 expect ingress/all-nacre '.spec.rules[0].host' nacre.example.com
-install pg --set postgres.enabled=true,postgres.existingSecret=db
+expect statefulset/all-nacre '.spec.volumeClaimTemplates[*].spec.storageClassName' 'fast slow'
+expect statefulset/all-nacre .spec.template.spec.serviceAccountName shop
+expect statefulset/all-nacre '.spec.template.spec.topologySpreadConstraints[0].labelSelector.matchLabels.app\.kubernetes\.io/instance' all
+expect podmonitor/all-nacre '.spec.podMetricsEndpoints[0].authorization.credentials.name' metrics
+expect prometheusrule/all-nacre '.spec.groups[0].rules[0].alert' NacreDown
+install pg --set postgres.enabled=true,postgres.existingSecret=db,backups.existingClaim=shared
+expect statefulset/pg-nacre '.spec.template.spec.volumes[0].persistentVolumeClaim.claimName' shared
+expect statefulset/pg-nacre '.spec.template.spec.containers[0].env[?(@.name=="NACRE_BACKUP_DIR")].value' /backups
 expect statefulset/pg-nacre '.spec.template.spec.containers[0].env[?(@.name=="NACRE_POSTGRES_URL")].valueFrom.secretKeyRef.key' url
 ok "an API server accepts the chart with one node, three nodes, and all values set"
 
@@ -132,8 +160,14 @@ refuse settings.http-addr=0.0.0.0:80 "remove settings.http-addr"
 refuse mysql.enabled=true mysql.existingSecret
 refuse postgres.enabled=true postgres.existingSecret
 refuse postgres.enabled=true,mysql.enabled=true,mysql.existingSecret=db "either mysql.enabled or postgres.enabled"
+refuse podMonitor.enabled=true podMonitor.existingSecret
+refuse backups.size=1Gi,backups.existingClaim=shared "either backups.size or backups.existingClaim"
 ok "wrong values are refused by name"
 
 helm template x "$chart" --set ingress.enabled=true,cluster.existingSecret=key >"$work/out"
 grep -qF 'Warning: set ingress.trustedProxies' "$work/out" || fail "no warning for an ingress without trustedProxies"
 ok "an ingress without trustedProxies is rendered with a warning"
+
+render() { helm template x "$chart" -f "$work/values.yaml" --namespace "$1"; }
+diff <(render one) <(render two) || fail "the manifests differ between runs or namespaces"
+ok "with cluster.existingSecret, the manifests are the same in each run and namespace"

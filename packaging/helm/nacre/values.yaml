@@ -44,8 +44,16 @@ postgres:
   secretKey: url
 
 persistence:
-  size: 10Gi
+  size: 10Gi # to raise it later, see docs/kubernetes.md#enlarge-a-volume
   storageClass: "" # default: that of the cluster
+
+# A separate volume for scheduled backups, mounted at /backups. Without one, they are lost with the data's volume.
+backups:
+  # Gives each pod a second volume of this size, such as 10Gi. To add it later, see docs/kubernetes.md#backup-volume
+  size: ""
+  storageClass: ""
+  # Or a claim that all pods share. Pods on several machines need the access mode ReadWriteMany.
+  existingClaim: ""
 
 service:
   type: ClusterIP
@@ -70,7 +78,20 @@ resources:
   requests: {cpu: 250m, memory: 512Mi}
   limits: {memory: 2Gi}
 
-# Prometheus needs an API token for /metrics, which annotations can't provide: see docs/monitoring.md#metrics
+# These two need the Prometheus Operator. Set the labels that your Prometheus selects, such as {release: prometheus}.
+podMonitor:
+  enabled: false
+  # Secret with an API token under the name "token": see docs/kubernetes.md#monitor
+  existingSecret: ""
+  labels: {}
+  tlsConfig: {} # scrapes over HTTPS, which the setting tls-only requires
+prometheusRule:
+  # The alert rules cover all Nacre servers that a Prometheus scrapes, so enable them in one release only.
+  enabled: false
+  labels: {}
+
+# An existing service account. Nacre doesn't use the Kubernetes API, so the token isn't mounted.
+serviceAccountName: ""
 podAnnotations: {}
 podLabels: {}
 # Default: runAsUser, runAsGroup and fsGroup 65532. With {runAsNonRoot: true}, the platform chooses them, as OpenShift requires.
@@ -79,3 +100,6 @@ nodeSelector: {}
 tolerations: []
 # Default: nodes on different machines if possible
 affinity: {}
+# Without a labelSelector, a constraint applies to this release's pods. For example:
+# - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule}
+topologySpreadConstraints: []

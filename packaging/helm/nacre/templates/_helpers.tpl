@@ -30,6 +30,9 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- /* The operator's settings, with the chart's defaults for those that neither settings nor extraEnv has. */ -}}
 {{- define "nacre.settings" -}}
 {{- $all := dict "shutdown-delay" "5s" "backup-dir" "/data/backups" }}
+{{- if or (.Values.backups).size (.Values.backups).existingClaim }}
+{{- $_ := set $all "backup-dir" "/backups" }}
+{{- end }}
 {{- with .Values.ingress }}
 {{- if and .enabled .host (not (contains "*" .host)) }}
 {{- $_ := set $all "console-url" (printf "%s://%s%s" (empty .tlsSecret | ternary "http" "https") .host (get $.Values.settings "path-prefix")) }}

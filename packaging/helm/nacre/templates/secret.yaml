@@ -1,6 +1,7 @@
 {{- if not .Values.cluster.existingSecret }}
 {{- $name := include "nacre.keySecret" . }}
 {{- $old := lookup "v1" "Secret" .Release.Namespace $name }}
+# "helm template" generates another key each time. In a pipeline, set cluster.existingSecret: see docs/kubernetes.md#pipelines-and-gitops
 apiVersion: v1
 kind: Secret
 metadata:

@@ -1,5 +1,11 @@
 {{- $name := include "nacre.name" . }}
 {{- $replicas := int .Values.replicas }}
+{{- $backups := .Values.backups | default dict }}
+{{- if and $backups.size $backups.existingClaim }}{{ fail "set either backups.size or backups.existingClaim" }}{{ end }}
+{{- $volumes := .Values.extraVolumes | default list }}
+{{- with $backups.existingClaim }}
+{{- $volumes = append $volumes (dict "name" "backups" "persistentVolumeClaim" (dict "claimName" .)) }}
+{{- end }}
 {{- range list "data-dir" "http-addr" "grpc-addr" "peer-addr" "raft-addr" "gossip-addr" "mode" "members" "cluster-size" "node-name" }}
 {{- if hasKey $.Values.settings . }}
 {{- fail (printf "remove settings.%s: the chart sets it" .) }}
@@ -25,6 +31,9 @@ spec:
       labels: {{- merge (include "nacre.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
       annotations: {{- merge (dict) (.Values.podAnnotations | default dict) (include "nacre.meshAnnotations" . | fromYaml) | toYaml | nindent 8 }}
     spec:
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
@@ -45,7 +54,8 @@ spec:
             - {name: NACRE_DATA_DIR, value: /data}
             - {name: NACRE_HTTP_ADDR, value: "0.0.0.0:8848"}
             - {name: NACRE_MODE, value: cluster}
-            - {name: NACRE_MEMBERS, value: "{{ $name }}-nodes.{{ .Release.Namespace }}.svc:8848"}
+            # The short name resolves in the namespace that the manifests are applied to.
+            - {name: NACRE_MEMBERS, value: "{{ $name }}-nodes:8848"}
             # The same from three pods on, so that scaling restarts no pod.
             - {name: NACRE_CLUSTER_SIZE, value: {{ min $replicas 3 | quote }}}
             - name: NACRE_NODE_NAME
@@ -74,6 +84,10 @@ spec:
             {{- range $setting, $value := include "nacre.settings" . | fromYaml }}
             - {name: NACRE_{{ $setting | upper | replace "-" "_" }}, value: {{ include "nacre.text" $value | quote }}}
             {{- end }}
+            {{- if not (contains "XDG_CONFIG_HOME" (toJson .Values.extraEnv)) }}
+            # "nacre login" keeps its token in the pod's memory, because the root file system is read-only.
+            - {name: XDG_CONFIG_HOME, value: /dev/shm}
+            {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -101,7 +115,9 @@ spec:
             httpGet:
               path: /readyz?for=reads
               port: http
-            periodSeconds: 5
+            # A pod that enters maintenance must leave the Service within its shutdown-delay.
+            periodSeconds: 2
+            failureThreshold: 2
             timeoutSeconds: 5
           resources: {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
@@ -110,10 +126,13 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
+            {{- if or $backups.size $backups.existingClaim }}
+            - {name: backups, mountPath: /backups}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-      {{- with .Values.extraVolumes }}
+      {{- with $volumes }}
       volumes: {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- with .Values.nodeSelector }}
@@ -121,6 +140,13 @@ spec:
       {{- end }}
       {{- with .Values.tolerations }}
       tolerations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.topologySpreadConstraints }}
+      {{- $ownPods := dict "matchLabels" (include "nacre.selector" $ | fromYaml) }}
+      topologySpreadConstraints:
+        {{- range . }}
+        - {{ set (deepCopy .) "labelSelector" (.labelSelector | default $ownPods) | toJson }}
+        {{- end }}
       {{- end }}
       affinity:
         {{- if .Values.affinity }}
@@ -144,3 +170,14 @@ spec:
         {{- end }}
         resources:
           requests: {storage: {{ .Values.persistence.size }}}
+    {{- if $backups.size }}
+    - metadata:
+        name: backups
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with $backups.storageClass }}
+        storageClassName: {{ . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ $backups.size }}}
+    {{- end }}
