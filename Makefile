@@ -15,7 +15,7 @@ endif
 late_gc := '-toolexec=env GOGC=off GOMEMLIMIT=768MiB'
 export GOFLAGS := -trimpath -gcflags=all=-dwarf=false $(no_inlining) $(late_gc) $(GOFLAGS)
 
-.PHONY: ci test-extended extended-timing extended-repeats extended-torture extended-sdk ci-torture ci-rehearsal check-generated compile-tests smoke vulncheck help quick generate build install uninstall dist release test-packages test-chart test-windows run demo pictures test test-system soak test-http2 lint e2e sdk rehearsal long-run torture bench bench-peers bench-console clean
+.PHONY: ci test-extended extended-timing extended-repeats extended-torture extended-sdk ci-torture ci-rehearsal check-generated compile-tests smoke vulncheck help quick generate build install uninstall dist release test-packages test-chart test-kubernetes test-windows run demo pictures test test-system soak test-http2 lint e2e sdk rehearsal long-run torture bench bench-peers bench-console clean
 
 help: ## list these targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -58,6 +58,10 @@ test-packages: ## make release for this machine's architecture only, in .cache/p
 test-chart: ## install the Helm chart in an API server of Kubernetes without nodes
 	scripts/setup.sh test-chart
 	packaging/test-chart.sh
+
+test-kubernetes: build ## follow docs/kubernetes.md in the cluster that NACRE_TEST_KUBE_CONTEXT names; see e2e/kubelet/README.md
+	scripts/setup.sh test-chart
+	PATH="$$PWD/bin:$$PATH:$$PWD/.cache/kubernetes/bin" go test -tags kubelet ./e2e/kubelet -v -vet=off -count=1 -parallel 2 -timeout 90m $(ARGS)
 
 test-windows: ## build bin/nacre.exe and test it under Wine
 	scripts/setup.sh test-windows

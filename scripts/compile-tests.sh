@@ -6,6 +6,7 @@ compile() { go list -test -export "$@" >/dev/null; }
 
 compile ./...
 compile -tags failpoint $(scripts/test.sh failpoints)
+compile -tags kubelet ./e2e/kubelet
 compile -tags h2spec ./server/edge/rpc/transport
 (cd e2e/sdk/go && compile ./...)
 

@@ -178,7 +178,7 @@ func TestScalingUpAndDown(t *testing.T) {
 			t.Error("scaling restarted a pod")
 		}
 		for n := 3; n > 0; n-- {
-			c.execute("nacre cluster remove " + c.pods[n].addr("8848"))
+			c.execute(fmt.Sprint("nacre cluster remove nacre-", n))
 		}
 		c.follow("Scale", "replicas=5", "replicas=1")
 		c.publish("alone")
@@ -214,6 +214,7 @@ func TestRunbookForRestore(t *testing.T) {
 				t.Error("before the restore, the cluster must be empty and out of the Service")
 			}
 			c.execute(line)
+			c.settle()
 		}
 		c.publish("restored")
 		if n := len(c.endpoints()); n != 3 {

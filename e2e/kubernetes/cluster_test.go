@@ -207,6 +207,8 @@ func (c *cluster) start(n int) {
 			e.Value = secret
 		case e.ValueFrom != nil:
 			e.Value = fields[e.ValueFrom["fieldRef"]["fieldPath"]]
+		case e.Value == "/dev/shm": // a real pod has its own
+			e.Value = c.dir
 		case strings.HasPrefix(e.Value, "/data"):
 			e.Value = c.volume(n) + strings.TrimPrefix(e.Value, "/data")
 		}
@@ -234,7 +236,7 @@ func (c *cluster) setPod(n int, p *pod) {
 	}
 	var hosts []byte
 	for _, p := range c.pods {
-		hosts = fmt.Appendf(hosts, "%s %s.apps.svc\n", p.ip, c.set.Spec.ServiceName)
+		hosts = fmt.Appendf(hosts, "%s %s\n", p.ip, c.set.Spec.ServiceName)
 	}
 	if err := os.WriteFile(c.dir+"/hosts", hosts, 0o600); err != nil {
 		c.t.Fatal(err)
@@ -260,6 +262,11 @@ func (c *cluster) deleteVolumes(numbers ...int) {
 			c.t.Fatal(err)
 		}
 	}
+}
+
+func (p *pod) live() error {
+	_, err := p.request(p.template.Spec.Containers[0].Liveness.HTTPGet.Path, nil)
+	return err
 }
 
 func (p *pod) ready() error {
@@ -305,6 +312,20 @@ func (c *cluster) follow(heading string, replacements ...string) {
 	c.t.Helper()
 	for _, line := range c.commands(heading) {
 		c.execute(strings.NewReplacer(replacements...).Replace(line))
+		c.settle()
+	}
+}
+
+// settle waits for what the pods do by themselves while a person reads the next step: they start and, unless one is in
+// maintenance, they join and vote.
+func (c *cluster) settle() {
+	c.t.Helper()
+	inMaintenance, _ := filepath.Glob(c.dir + "/nacre-*/maintenance") // the pattern is valid
+	for _, p := range c.pods {
+		await.Until(c.t, p.live)
+		if len(inMaintenance) == 0 {
+			await.Until(c.t, p.ready)
+		}
 	}
 }
 
@@ -337,10 +358,7 @@ func (c *cluster) execute(line string) {
 	case "kubectl exec":
 		p := c.pods[numbers(words, "nacre-")[0]]
 		_, args, _ := strings.Cut(line, " -- nacre ")
-		await.Until(c.t, func() error {
-			_, err := p.request(p.template.Spec.Containers[0].Liveness.HTTPGet.Path, nil)
-			return err
-		})
+		await.Until(c.t, p.live)
 		cmd := exec.Command("nsenter", append([]string{"-n", "-t", strconv.Itoa(p.process.Process.Pid), binary}, strings.Fields(args)...)...)
 		cmd.Env = p.env
 		cmd.Stdin = strings.NewReader(c.stdin)
