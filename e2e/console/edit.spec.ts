@@ -241,6 +241,8 @@ test("one's own two tabs: the second is told, and one chooses", async ({ page, c
   await write(other, "a: from the second tab\n");
   await expect(other.locator("[data-elsewhere]")).toBeVisible();
   await expect(other.locator("[data-elsewhere]")).toContainText("changed in another tab");
+  await other.reload(); // a reload is no choice
+  await expect(other.locator("[data-elsewhere]")).toBeVisible();
   await other.getByRole("button", { name: "Keep this version" }).click();
   await saved(other);
   await page.reload();

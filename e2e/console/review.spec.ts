@@ -56,6 +56,14 @@ test("an absent server loses no text", async ({ page, watch }) => {
   await expect(text(page)).toContainText("b: typed");
   await press(page, "Review and publish");
   await expect(page.locator(".diff")).toContainText("b: typed");
+
+  await keysBound(page);
+  await page.getByLabel("Comment").fill("my reason");
+  await server.restart();
+  await page.reload(); // the server has forgotten the review, and shows the draft
+  await expect(text(page)).toContainText("b: typed");
+  await press(page, "Review and publish");
+  await expect(page.getByLabel("Comment")).toHaveValue("my reason");
 });
 
 test("the browser keeps text encrypted, and not after a sign-out", async ({ browser, watch }) => {

@@ -37,4 +37,9 @@ export function keepUnsaved(form: HTMLFormElement, box: HTMLElement, view: Edito
   base.value = left.base;
   if (box.dataset.draft) box.dataset.draft = box.dataset.draft.replace(/([?&]base=)\d+/, (_, name: string) => name + left.base);
   view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: left.text } });
+  // Another tab has saved a draft meanwhile. With the earlier version, the server refuses to replace it, and the user chooses.
+  if (Number(draft.value) > 0 && left.draft !== draft.value) {
+    draft.value = left.draft;
+    drafts.over(Number(left.draft));
+  }
 }
