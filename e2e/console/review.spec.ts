@@ -40,6 +40,25 @@ test("Back, Forward and reload show console pages, with what was typed", async (
   await expect(page.getByRole("heading", { name: "Already published" })).toBeVisible();
 });
 
+test("the choice of a canary stays in sight through a reload and another review", async ({ page }) => {
+  await server.publish("chosen.yml", "a: 1\n", { type: "yaml" });
+  await page.goto(configPath("chosen.yml", "edit"));
+  await append(page, "b: 2\n");
+  await press(page, "Review and publish");
+  await expect(page.getByLabel("Comment")).toBeFocused();
+  await page.locator("summary", { hasText: "More options" }).click();
+  const canary = page.getByRole("radio", { name: /^Canary release/ });
+  await canary.check();
+  await page.reload();
+  await expect(canary).toBeVisible();
+  await expect(canary).toBeChecked();
+  await page.goBack();
+  await append(page, "c: 3\n");
+  await press(page, "Review and publish");
+  await expect(canary).toBeVisible();
+  await expect(canary).toBeChecked();
+});
+
 test("an absent server loses no text", async ({ page, watch }) => {
   watch.allow(/ERR_/, /Failed to fetch/, /chrome-error/);
   await server.publish("absent.yml", "a: 1\n", { type: "yaml" });

@@ -85,17 +85,19 @@ const isChoice = (field: Field): field is HTMLInputElement => field.type === "ch
 const nameOf = (field: Field) => (isChoice(field) ? `${field.name}=${field.value}` : field.name);
 
 /** A confirmation must be typed again. */
-const fieldsOf = (form: HTMLFormElement) => form.querySelectorAll<Field>(":is(input, textarea, select)[name]:not([type=hidden], [hidden], [name=typed], [name=content])");
+const fieldsOf = (form: Element) => form.querySelectorAll<Field>(":is(input, textarea, select)[name]:not([type=hidden], [hidden], [name=typed], [name=content])");
 
 export function readFields(form: HTMLFormElement): Fields {
   return Object.fromEntries([...fieldsOf(form)].map((field) => [nameOf(field), isChoice(field) ? field.checked : field.value]));
 }
 
-export function writeFields(form: HTMLFormElement, values: Fields): void {
+/** Sets the fields of a form or of a part of it, and unfolds a choice that differs from the default. */
+export function writeFields(form: Element, values: Fields): void {
   for (const field of fieldsOf(form)) {
     const value = values[nameOf(field)];
     if (value === undefined) continue;
     if (isChoice(field)) field.checked = value === true;
     else field.value = String(value);
+    if (isChoice(field) && field.checked !== field.defaultChecked) field.closest("details.unfold")?.setAttribute("open", "");
   }
 }

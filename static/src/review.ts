@@ -55,12 +55,20 @@ function replacePost(): void {
 /** The comments of an author and of a reviewer. */
 const commentFields = ["comment", "text"];
 
-/** Restores the fields when the user returns. The comment also stays while the user edits and reviews again. */
+/** Takes over the comment of an earlier review, and its canary or rollout, which must not silently become a publish to all. */
+function continueReview(form: HTMLFormElement, earlier: Fields): void {
+  writeFields(form, Object.fromEntries(Object.entries(earlier).filter(([field, value]) => value && commentFields.includes(field))));
+  const way = ["some", "guarded"].find((name) => earlier[`for=${name}`]);
+  const target = way && form.querySelector(`.target:has([name=for][value=${way}])`);
+  if (target) writeFields(target, earlier);
+}
+
+/** Restores the fields when the user returns, and some of them when the user edits and reviews again. */
 function keepFields(form: HTMLFormElement, index: number): void {
   const name = form.dataset.keep || `${here()} ${index}`;
   const left = take<{ fields: Fields; address: string; sent: boolean }>(name);
   if (left?.address === here() && isReturning()) writeFields(form, left.fields);
-  else if (left && !left.sent) writeFields(form, Object.fromEntries(Object.entries(left.fields).filter(([field, value]) => value && commentFields.includes(field))));
+  else if (left && !left.sent) continueReview(form, left.fields);
   let sent = false;
   form.addEventListener("submit", (event) => (sent = !event.submitter?.hasAttribute("formaction")));
   addEventListener("pagehide", () => keep(name, { fields: readFields(form), address: here(), sent }));
