@@ -127,6 +127,9 @@ func (a *accessLog) write(ctx *fasthttp.RequestCtx, status int, duration time.Du
 	if ctx.Hijacked() {
 		attrs = append(attrs, slog.Bool("waits", true))
 	}
+	if status == fiber.StatusServiceUnavailable && string(ctx.Path()) == "/readyz" { // such lines fill the end of an unready pod's log
+		attrs = append(attrs, slog.String("answer", string(ctx.Response.Body())))
+	}
 	a.log.LogAttrs(context.Background(), slog.LevelInfo, "request", attrs...)
 }
 

@@ -440,6 +440,16 @@ func TestOnlyFailedProbesAreLogged(t *testing.T) {
 	}
 }
 
+func TestFailedProbeIsLoggedWithItsReason(t *testing.T) {
+	t.Parallel()
+	r := start(t, func(c *Config) {
+		c.Settings.AccessLog = settings.AccessOn
+		c.Ready = func() []string { return []string{"the key differs"} }
+	})
+	r.do(t, "GET", "/readyz", nil)
+	await.True(t, "the reason is logged", func() bool { return strings.Contains(r.logs.String(), "the key differs") })
+}
+
 // The test is not parallel, because another server could take the closed port.
 func TestShutdownAnswersPollsAndLeaksNothing(t *testing.T) {
 	r := start(t, nil)

@@ -43,7 +43,9 @@ func (c *HealthCmd) Run(env *command.Env) error {
 		return err
 	}
 	if !ready {
-		return fmt.Errorf("not ready: %s", output.Printable(strings.TrimSpace(text)))
+		reasons := strings.TrimPrefix(strings.TrimSpace(text), "not ready\n- ")
+		oneLine := strings.NewReplacer("\n- ", "; ", "\n", "; ").Replace(reasons)
+		return fmt.Errorf("not ready: %s", output.Printable(oneLine))
 	}
 	_, err = fmt.Fprintln(env.Stdout, "ready")
 	return err

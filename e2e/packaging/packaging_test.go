@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -227,6 +228,13 @@ func TestImageHealthCheck(t *testing.T) {
 		if code, out := health(host + ":" + port); code != cli.ExitOK || out != "ready\n" {
 			t.Errorf("%s: %d %s", host, code, out)
 		}
+	}
+	unready := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "not ready\n- no quorum\n- disk full\nstorage: embedded", http.StatusServiceUnavailable)
+	}))
+	defer unready.Close()
+	if code, out := health(unready.Listener.Addr().String()); code != cli.ExitFail || !strings.Contains(out, "not ready: no quorum; disk full; storage") {
+		t.Errorf("with reasons: %d %s", code, out)
 	}
 	if code, out := health(porttest.Refusing(t)); code != cli.ExitFail || !strings.Contains(out, "doesn't answer") {
 		t.Errorf("without a server: %d %s", code, out)

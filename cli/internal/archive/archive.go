@@ -59,7 +59,7 @@ func Save(env *command.Env, server *client.Client, out string, move func(from, t
 func CreateTemp(dir string) (*os.File, error) {
 	f, err := os.CreateTemp(dir, ".nacre-export-*")
 	if err != nil {
-		return nil, fmt.Errorf("write export: %w", err)
+		return nil, fmt.Errorf("write export: %w; choose a path in a writable folder", err)
 	}
 	return f, nil
 }
