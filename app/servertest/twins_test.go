@@ -267,6 +267,8 @@ func (s *twin) send(method, target string, header http.Header, body []byte) (*ht
 
 var randomTexts = regexp.MustCompile(strings.Join([]string{
 	`name="(csrf|entry)" value="[^"]+"`,               // tokens against forged forms
+	`name="input-key" content="[^"]+"`,                // masked with random bytes
+	`Nacre-Form-Token: [\w-]+\.[\w-]+`,                // the same
 	`nacre_(flash|entry)=[^;]+`,                       // their cookie, and a message signed with the session, which the next page shows
 	`-[0-9a-f]{12}\b`,                                 // IDs of change sets
 	`_127\.0\.0\.1_\d+`,                               // ports in the IDs of connections
