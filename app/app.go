@@ -434,7 +434,7 @@ func (s *Server) Run(ctx context.Context) error {
 func (s *Server) serve(ctx context.Context, serving chan<- struct{}) error {
 	err := s.backend.Start(ctx)
 	if err != nil && ctx.Err() == nil {
-		s.opts.Log.Warn("node started but is not ready", "why", fault.TextOf(err))
+		s.opts.Log.Warn("node started but is not ready", "why", fault.TextOf(cmp.Or(s.cluster.shutOut(), err)))
 	}
 	s.cluster.waitForClients(ctx)
 	if err == nil {

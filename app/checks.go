@@ -87,7 +87,7 @@ func (s *Server) backupSummary() string {
 	text := s.autoBackup.Summary()
 	hasOnlyCopy := s.nodes.SingleNode() && !s.settings.External()
 	if hasOnlyCopy && s.autoBackup.OnDataVolume() {
-		text += ". The backups share the data's volume and would be lost with it: copy them elsewhere, or put backup-dir on another volume"
+		text += ". The backups share the data's file system and would be lost with it: copy them elsewhere, or put backup-dir on another disk (Helm: backups.size)"
 	}
 	return text
 }

@@ -12,7 +12,7 @@ import (
 func TestDoctorHintsAtBackupsOnTheDataVolume(t *testing.T) {
 	t.Parallel()
 	s := Start(t, AdminPassword(loginPassword), With(func(s *settings.Settings) { s.BackupDir = t.TempDir() }))
-	awaitPrinted(t, s, "share the data's volume", "doctor")
+	awaitPrinted(t, s, "share the data's file system", "doctor")
 }
 
 func TestWaitingServerIsRestoredWithItsOwnVariables(t *testing.T) {

@@ -58,7 +58,7 @@ func TestFirstSteps(t *testing.T) {
 	wantTexts(t, open("/console/cluster", "", nil), ">nacre-0<")
 
 	c.must("nacre put g/kept --content kept --server " + local)
-	wantTexts(t, c.follow("Run commands"), "nacre-0 ", "share the data's volume")
+	wantTexts(t, c.follow("Run commands"), "nacre-0 ", "share the data's file system")
 	if probes := regexp.MustCompile(`path=/(live|ready)z status=200`).FindAllString(c.must("kubectl logs nacre-0"), -1); probes != nil {
 		t.Errorf("successful probes are logged: %q", probes)
 	}
