@@ -108,7 +108,7 @@ func (f *Fanout) others() []Member {
 // NameOf returns the display name of a node, or its ID if the node is not a member.
 func (f *Fanout) NameOf(id string) string { return f.MemberOf(id).DisplayName() }
 
-// MemberOf returns the node with this ID. For a node that is not a member, the ID stands in for the address.
+// MemberOf returns the node with this ID. For a node that is not a member, the ID is used as the address.
 func (f *Fanout) MemberOf(id string) Member {
 	for _, m := range append(f.others(), f.self()) {
 		if m.ID == id && m.Name != "" {
