@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"regexp"
 	"slices"
+	"strconv"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
@@ -38,6 +40,42 @@ func (w *World) CheckReadsOrRefusal(ctx context.Context, node int) error {
 		}
 		return failed
 	})
+}
+
+// CheckReadsUnlessBehind is CheckReads while the database answers, but a table may be locked. A node then can't read a
+// change that another node committed just before the lock. It may answer with 503 if a node with that change serves reads.
+func (w *World) CheckReadsUnlessBehind(ctx context.Context, node int) error {
+	return w.Insist(func() error {
+		err := w.checkReads(ctx, node)
+		if err == nil || !w.refusesReads(ctx, node) {
+			return err
+		}
+		own, unknown := w.revision(ctx, node)
+		if unknown != nil {
+			return errors.Join(err, unknown)
+		}
+		for _, other := range w.lab.IDs() {
+			revision, unknown := w.revision(ctx, other)
+			if unknown == nil && revision > own && w.checkReads(ctx, other) == nil {
+				return nil
+			}
+		}
+		return fmt.Errorf("%w, and no node serves a later revision than its %.0f", err, own)
+	})
+}
+
+var revisionMetric = regexp.MustCompile(`(?m)^nacre_database_revision (\S+)$`)
+
+// revision returns the last revision that a node has read from the database.
+func (w *World) revision(ctx context.Context, node int) (float64, error) {
+	a := w.client().api(node)
+	defer a.client.CloseIdleConnections()
+	r := a.do(ctx, http.MethodGet, "/metrics", nil, nil, "")
+	found := revisionMetric.FindSubmatch(r.body)
+	if found == nil {
+		return 0, errors.Join(fmt.Errorf("node %d reports no revision: status %d", node, r.status), r.err)
+	}
+	return strconv.ParseFloat(string(found[1]), 64)
 }
 
 func (w *World) refusesReads(ctx context.Context, node int) bool {

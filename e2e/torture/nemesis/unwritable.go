@@ -29,7 +29,7 @@ func (n *Nemesis) unwritable(f *history.Fault, cause func() (undo func() error, 
 	}
 	f.Text = fmt.Sprintf("reported within %.1f s", time.Since(begin).Seconds())
 	for _, id := range f.Nodes {
-		err = errors.Join(err, n.World.CheckReads(context.Background(), id))
+		err = errors.Join(err, n.World.CheckReadsUnlessBehind(context.Background(), id))
 	}
 	return errors.Join(err, meanwhile(), undo())
 }
