@@ -26,6 +26,7 @@ func (s *Server) localChecks() []func() []finding.Finding {
 	return []func() []finding.Finding{
 		s.checkAccess,
 		s.users.Networks.Findings,
+		s.users.DefaultUser.Findings,
 		s.checkSecretKeys,
 		s.keyFiles.check,
 		s.encryption.check,
@@ -58,6 +59,9 @@ func (s *Server) checkNode() (found []finding.Finding, passed []finding.Passed) 
 	}
 	if len(s.settings.NetworkUsers) > 0 {
 		access += ", except from the networks in network-users"
+	}
+	if s.settings.HasPublicDNS() {
+		access += "; DNS answers anyone who reaches " + s.settings.DNSAddr
 	}
 	passed = []finding.Passed{
 		{Check: finding.CheckAccess, Text: access},
@@ -129,6 +133,7 @@ func (s *Server) watchFindings(ctx context.Context) error {
 		if round%roundsPerFileCount == 0 {
 			s.readLimits()
 		}
+		s.users.DefaultUser.Check()
 		report := s.check(ctx)
 		if ctx.Err() != nil {
 			return nil

@@ -187,11 +187,11 @@ func (s *Server) ClientIP(c *fiber.Ctx) string { return s.proxies.Of(c) }
 // IsProxy reports whether an IP address is that of a trusted proxy.
 func (s *Server) IsProxy(ip string) bool { return s.proxies.Trusts(ip) }
 
-// HidesClient reports whether ClientIP returns a proxy's address instead of the client's. This happens if a trusted proxy
-// doesn't forward the client's address, or if the proxy isn't trusted.
+// HidesClient reports whether ClientIP is too uncertain to grant access. That is so if a trusted proxy doesn't forward the
+// client's address, if the proxy isn't trusted, or if it is trusted only as a part of a range, such as that of all pods.
 func (s *Server) HidesClient(c *fiber.Ctx) bool {
 	if s.proxies.Via(c.Context()) {
-		return s.IsProxy(s.ClientIP(c))
+		return s.IsProxy(s.proxies.Singles().Of(c))
 	}
 	return forwarded.HasProxyHeaders(c)
 }

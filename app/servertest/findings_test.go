@@ -59,6 +59,12 @@ func TestLostMasterKeyIsReportedEverywhere(t *testing.T) {
 	h.find(t, notify.ServerFinding, notify.Ended)
 }
 
+func TestExampleKeyIsFinding(t *testing.T) {
+	t.Parallel()
+	s := Start(t, With(func(o *settings.Settings) { o.ClusterKey = "SecretKey" + strings.Repeat("0123456789", 6) }))
+	s.awaitAnswer(t, "/nacre/v1/findings", "known-key")
+}
+
 func TestFindingsCoverKeyFilesOfAllNodes(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "cluster.key")

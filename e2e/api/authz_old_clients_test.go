@@ -116,6 +116,18 @@ func TestNetworkFollowsTrustedProxies(t *testing.T) {
 	dialWithoutLogin(t, s)("ConfigQueryRequest", queryDev, "User not found")
 }
 
+func TestRangeOfProxiesCannotPoseAsNetwork(t *testing.T) {
+	t.Parallel()
+	inRange := startWithNetworks(t, "127.0.0.0/30")
+	for _, header := range []string{"X-Forwarded-For", "X-Real-IP"} {
+		expectStatus(t, inRange, "GET "+readDev, header, "127.0.0.9", 403)
+	}
+	listed := startWithNetworks(t, "127.0.0.0/30", "127.0.0.1")
+	expectStatus(t, listed, "GET "+readDev, "X-Forwarded-For", "127.0.0.9", 404)
+	// A member of the range sends a false header through the real proxy.
+	expectStatus(t, listed, "GET "+readDev, "X-Forwarded-For", "127.0.0.9, 127.0.0.2", 403)
+}
+
 func TestOldClientsAreNamedAndTheirRefusalsExplained(t *testing.T) {
 	t.Parallel()
 	s := start(t)

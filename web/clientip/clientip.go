@@ -57,6 +57,11 @@ func (p Proxies) Of(c *fiber.Ctx) string {
 	return peer
 }
 
+// Singles returns the proxies that are listed by their own address, and not as a part of a range.
+func (p Proxies) Singles() Proxies {
+	return Proxies{slices.DeleteFunc(slices.Clone(p.nets), func(n netip.Prefix) bool { return !n.IsSingleIP() })}
+}
+
 // Via reports whether a request comes from a trusted proxy.
 func (p Proxies) Via(ctx *fasthttp.RequestCtx) bool {
 	return len(p.nets) > 0 && p.Trusts(peerOf(ctx))

@@ -209,6 +209,25 @@ var (
 		},
 		ZH: Text{"任何能访问 {1} 的人都无需登录即可读取和修改全部数据。", "请为应用创建用户，然后将 auth 设为 on。"},
 	}
+	KnownKey = Kind{
+		ID: "known-key", Check: CheckAccess, Severity: Warning,
+		EN: Text{
+			"The cluster key is an example of Nacos that everybody knows. It signs logins, so anyone can read and change everything.",
+			"Create a key with `nacre cluster new-key`, set it as NACRE_CLUSTER_KEY or in the cluster-key-file, and restart all nodes together. Applications must then log in again.",
+		},
+		ZH: Text{
+			"集群密钥是众所周知的 Nacos 示例值。它用于签发登录凭证，因此任何人都能读取和修改全部数据。",
+			"请用 `nacre cluster new-key` 生成密钥，设为 NACRE_CLUSTER_KEY 或写入 cluster-key-file，然后同时重启所有节点。之后应用需要重新登录。",
+		},
+	}
+	KnownPassword = Kind{
+		ID: "known-password", Check: CheckAccess, Severity: Warning,
+		EN: Text{
+			"The user nacos has the default password of Nacos, which everybody knows.",
+			"Give your applications a user of their own, then change this password in the console.",
+		},
+		ZH: Text{"用户 nacos 仍在使用众所周知的 Nacos 默认密码。", "请先为应用创建单独的用户，然后在控制台中修改此密码。"},
+	}
 	OpenProxy = Kind{
 		ID: "open-proxy", Check: CheckAccess, Severity: Warning,
 		EN: Text{

@@ -147,6 +147,7 @@ func Load(in Input) (s Settings, warnings []string, err error) {
 	if len(errs) > 0 {
 		return s, nil, errors.Join(errs...)
 	}
+	warnings = slices.Concat(warnings, s.dnsWarnings(), s.networkWarnings())
 	return s, slices.Concat(warnings, s.literalWarnings(env), s.directoryWarnings(), s.secretKeysWarnings(), unknownEnv(env)), s.Validate()
 }
 

@@ -23,6 +23,9 @@ func isKnownNacosKey(text string) bool {
 	})
 }
 
+// IsKnownKey reports whether a cluster key is one of Nacos' examples.
+func IsKnownKey(key []byte) bool { return isKnownNacosKey(string(key)) }
+
 // decodeNacosKey decodes a Base64 key as Nacos does: it ignores missing padding and a trailing character that
 // doesn't complete a byte.
 func decodeNacosKey(text string) ([]byte, error) {

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"fmt"
 	"net/netip"
 	"strings"
 )
@@ -18,6 +19,21 @@ func (s Settings) checkNetworkUsers() *Error {
 	}
 	_, err := parseNetworkUsers(s.NetworkUsers)
 	return err
+}
+
+// networkWarnings names the entries of trusted-proxies that keep network-users from admitting clients.
+func (s Settings) networkWarnings() (warnings []string) {
+	for _, text := range s.TrustedProxies {
+		proxies := parseNetwork(text)
+		if len(s.NetworkUsers) > 0 && !proxies.IsSingleIP() {
+			warnings = append(warnings, fmt.Sprintf("network-users admits nobody from or through the range %s in trusted-proxies; "+
+				"if clients without a login use a proxy, list its single address", text))
+		}
+		if proxies.IsSingleIP() && s.UsersByNetwork()[proxies] != "" {
+			warnings = append(warnings, fmt.Sprintf("network-users never admits %s, because it is in trusted-proxies", text))
+		}
+	}
+	return warnings
 }
 
 func parseNetworkUsers(entries []string) (map[netip.Prefix]string, *Error) {

@@ -131,7 +131,6 @@ func TestInvalidSettingErrorNamesValueSourceAndFix(t *testing.T) {
 		{name: "a port that is none", flags: map[string]string{"http-addr": "127.0.0.1:99999"}, want: `with a port up to 65535`},
 		{name: "an HTTP port so high that gRPC finds none", flags: map[string]string{"http-addr": "127.0.0.1:65000"}, want: `leaves no port for gRPC`},
 		{name: "gRPC on an open address", flags: map[string]string{"grpc-addr": "0.0.0.0:9848", "auth": "off"}, want: `use a loopback address such as 127.0.0.1:9848, or set --insecure`},
-		{name: "DNS on an open address", flags: map[string]string{"dns-addr": "0.0.0.0:53"}, want: `to keep authentication for applications); use a loopback address such as 127.0.0.1:53, or set --insecure`},
 		{name: "UDP to nowhere", flags: map[string]string{"udp-push": "everywhere"}, want: `udp-push "everywhere" (flag --udp-push): must be source, claimed or off`},
 		{name: "a certificate without its key", flags: map[string]string{"tls-cert-file": "c.pem"}, want: `tls-key-file "": is required with tls-cert-file`},
 		{name: "TLS alone without a certificate", flags: map[string]string{"tls-only": "on"}, want: `requires a certificate`},

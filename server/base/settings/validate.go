@@ -2,6 +2,7 @@ package settings
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"net/netip"
 	"net/url"
@@ -59,7 +60,8 @@ func (s Settings) Validate() error {
 		}
 	}
 	if s.DNSAddr != "" {
-		add(s.checkAddr("dns-addr", s.DNSAddr, "127.0.0.1:8853", false, "DNS has no authentication, so anyone who can reach this address could query the addresses of all services (if you set --insecure, also set --auth on to keep authentication for applications)"))
+		// DNS can't have a login, and resolvers usually run on other machines. See dnsWarnings.
+		add(s.checkAddr("dns-addr", s.DNSAddr, "127.0.0.1:8853", true, ""))
 	}
 	if s.ConsoleAddr != "" {
 		// The console always requires a login, so any address is allowed.
@@ -228,6 +230,19 @@ func (s Settings) checkAddr(name, addr, example string, guarded bool, why string
 		return wrong(name, addr, "%s; use a loopback address such as 127.0.0.1:%s, or set --insecure to accept the risk", why, port)
 	}
 	return nil
+}
+
+// HasPublicDNS reports whether other machines can query services by DNS.
+func (s Settings) HasPublicDNS() bool {
+	host, _, err := net.SplitHostPort(s.DNSAddr)
+	return err == nil && !loopback(host)
+}
+
+func (s Settings) dnsWarnings() []string {
+	if !s.HasPublicDNS() {
+		return nil
+	}
+	return []string{fmt.Sprintf("DNS needs no login: whoever reaches dns-addr %s can query the addresses of all services, so open it only to your resolvers", s.DNSAddr)}
 }
 
 func loopback(host string) bool {

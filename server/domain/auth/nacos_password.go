@@ -2,7 +2,9 @@ package auth
 
 import (
 	"strings"
+	"sync/atomic"
 
+	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/domain/auth/passwords"
 )
 
@@ -40,4 +42,36 @@ func (s *State) hasPlaceholder(u *User, password string) bool {
 
 func isLDAPUser(name string) bool {
 	return len(name) >= len(ldapPrefix) && strings.EqualFold(name[:len(ldapPrefix)], ldapPrefix)
+}
+
+// DefaultUser finds out whether the user nacos still has the password that Nacos gave it. No other user can log in with
+// that password; see hasPlaceholder.
+type DefaultUser struct {
+	*store
+	last atomic.Pointer[comparedHash]
+}
+
+type comparedHash struct {
+	hash      string
+	isDefault bool
+}
+
+// Check compares the user's hash with the default password if the hash has changed. That takes as long as a login.
+func (d *DefaultUser) Check() {
+	u := d.state.User(defaultPassword)
+	if last := d.last.Load(); u != nil && (last == nil || last.hash != u.Hash) {
+		d.last.Store(&comparedHash{u.Hash, passwords.Matches(u.Hash, defaultPassword)})
+	}
+}
+
+// Findings reports the default password from the Check that found it until it is changed. It doesn't block.
+func (d *DefaultUser) Findings() []finding.Finding {
+	u, last := d.state.User(defaultPassword), d.last.Load()
+	if u == nil || u.Disabled() || last == nil {
+		return nil
+	}
+	if last.isDefault && last.hash == u.Hash {
+		return []finding.Finding{finding.KnownPassword.New("")}
+	}
+	return nil
 }

@@ -96,3 +96,23 @@ func TestLongPasswordsOfNacosUsers(t *testing.T) {
 		}
 	}
 }
+
+func TestDefaultPasswordIsFindingUntilChanged(t *testing.T) {
+	s, j, _ := start(t)
+	expect := func(when string, want int) {
+		t.Helper()
+		if found := s.DefaultUser.Findings(); len(found) != want {
+			t.Errorf("%s: %v", when, found)
+		}
+	}
+	j.state.LoadUser(&User{Name: "LDAP_anna", Hash: hashOf(t, "nacos")})
+	s.DefaultUser.Check()
+	expect("with a placeholder", 0)
+	j.state.LoadUser(&User{Name: "nacos", Hash: hashOf(t, "nacos")})
+	s.DefaultUser.Check()
+	expect("with the default password", 1)
+	j.state.LoadUser(&User{Name: "nacos", Hash: hashOf(t, right)})
+	expect("right after the change", 0)
+	s.DefaultUser.Check()
+	expect("after the next check", 0)
+}

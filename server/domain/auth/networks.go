@@ -97,7 +97,8 @@ func (ns *Networks) currentUser(u *User) *User {
 	return nil
 }
 
-var errProxyAddress = fault.New(fault.Denied, "login required: network-users does not apply to the address of a proxy").WithCode(CodeLogin)
+var errProxyAddress = fault.New(fault.Denied, "login required: network-users does not apply to the address of a proxy, "+
+	"and applies to its clients only if trusted-proxies lists its single address").WithCode(CodeLogin)
 
 // admit returns the user for a request without a login. Both results are nil if the request's IP address is in none of the configured
 // networks.

@@ -85,6 +85,7 @@ type Service struct {
 	TwoFactor    *TwoFactor
 	Directory    *Directory
 	Networks     *Networks
+	DefaultUser  *DefaultUser
 	Outage       *Outage
 	Log          *SecurityLog
 
@@ -103,6 +104,7 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 
 	s := &Service{store: st, Log: log, onRejected: o.Refused}
 	s.Networks = newNetworks(st, log, o.NetworkUsers)
+	s.DefaultUser = &DefaultUser{store: st}
 	s.APITokens = &APITokens{store: st, log: log, tokens: o.Tokens, expired: make(clock.Durations[string])}
 	s.AccessTokens = &AccessTokens{store: st, apiTokens: s.APITokens, keys: o.TokenKeys, nacosKey: o.NacosKey}
 	s.TwoFactor = &TwoFactor{
