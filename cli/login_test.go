@@ -164,7 +164,7 @@ func TestAdvisedLoginWorksOnOpenServer(t *testing.T) {
 	s.Want(1, clitest.Words("user ls"), advice)
 }
 
-func TestOpenServerSaysThatItIgnoresLogin(t *testing.T) {
+func TestLoginOnOpenServerOnlyAddsRights(t *testing.T) {
 	t.Parallel()
 	server := servertest.Start(t, servertest.AdminPassword(password))
 	with := func(variable string) *clitest.Shell {
@@ -189,20 +189,30 @@ func TestOpenServerSaysThatItIgnoresLogin(t *testing.T) {
 	check(person, "token ls --user viewer", 0, 0)
 	check(person, "get a", 0, 0)
 	check(admin, "get a", 0, 0)
+	check(with("NACRE_PASSWORD=wrong"), "get a", 0, 1)
 
-	req, err := http.NewRequestWithContext(t.Context(), http.MethodPut, server.URL+"/nacre/v1/approvals?namespace=public&required=true", nil)
-	if err != nil {
-		t.Fatal(err)
+	for _, path := range []string{"rollout-default?namespace=public&guarded=true", "approvals?namespace=public&required=true"} {
+		for user, want := range map[string]int{"viewer": http.StatusForbidden, "nacos": http.StatusOK} {
+			req, err := http.NewRequestWithContext(t.Context(), http.MethodPut, server.URL+"/nacre/v1/"+path, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			req.SetBasicAuth(user, password)
+			req.Close = true
+			resp, err := http.DefaultClient.Do(req)
+			if err != nil {
+				t.Fatal(err)
+			}
+			resp.Body.Close()
+			if resp.StatusCode != want {
+				t.Errorf("%s as %s: %s, want %d", path, user, resp.Status, want)
+			}
+		}
 	}
-	req.SetBasicAuth("nacos", password)
-	req.Close = true
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
-	resp.Body.Close()
 	check(anonymous, "put a --content 3", 1, 0)
-	check(person, "put a --content 3", 1, 1)
+	person.Want(1, clitest.Words("put a --content 3"))
+	person.Want(1, clitest.Words("put a --content 3 -m urgent --user viewer"))
+	check(person, "put a --content 3 -m urgent", 0, 0)
 	anonymous.Want(1, clitest.Words("rollback a --request"), "nacre login")
 	person.Want(0, clitest.Words("rollback a --request"), "Opened request")
 }

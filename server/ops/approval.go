@@ -107,6 +107,9 @@ func (o Configs) checkApproval(ctx context.Context, c Caller, ch *candidate) err
 	switch {
 	case reason == "" && c.from.Via == journal.ByConsole:
 		return fault.New(fault.Invalid, "changes in namespace %s require an approval; to publish without it, enter the reason", k.Namespace).WithCode(CodeReason)
+	case reason == "" && c.from.OptionalLogin: // scripts rely on the refusal that they get without a login
+		return fault.New(fault.Denied, "changes in namespace %s require an approval: request one, as with --request; "+
+			"to publish without it, give the reason as the comment or in the header %s", k.Namespace, HeaderReason).WithCode(CodeApproval)
 	case reason == "" && requests.RequiresReason(k.Namespace):
 		return fault.New(fault.Invalid, "changes in namespace %s require an approval; to publish without it, give the reason as the comment or in the header %s",
 			k.Namespace, HeaderReason).WithCode(CodeReason)

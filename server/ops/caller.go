@@ -55,6 +55,9 @@ type Origin struct {
 	SDK bool
 	// Forwarded means that a proxy forwarded the request, which is then treated as if authentication were on.
 	Forwarded bool
+	// OptionalLogin means that the request would have been served without its login. The user then has the rights of an
+	// anonymous caller in addition to their own.
+	OptionalLogin bool
 	// Inline means that the request is handled on a goroutine that must not wait; see auth.Miss.
 	Inline bool
 	// Request is the request being served, or nil. If it is set, the node waits for the cluster's latest changes before it
@@ -91,13 +94,21 @@ func (o *Ops) CallerOf(u *auth.User, from Origin) Caller {
 // isOpen reports whether the request needs no login.
 func (c Caller) isOpen() bool { return !c.d.Auth && !c.from.Forwarded }
 
+// hasOpenRights reports whether the caller may do all that needs no login while authentication is off.
+func (c Caller) hasOpenRights() bool {
+	return c.mode == anonymous || c.from.OptionalLogin && c.isOpen()
+}
+
 // System returns the caller for the server's own work. It has every permission.
 func (o *Ops) System() Caller { return Caller{d: o.d, mode: system} }
 
 // Lasting returns a copy of c that can be kept after its request has ended, as for a subscription.
 func (c Caller) Lasting() Caller {
 	c.arrived = time.Time{}
-	c.from = Origin{IP: c.from.IP, Peer: c.from.Peer, Via: c.from.Via, Session: c.from.Session, Forwarded: c.from.Forwarded, Operator: strings.Clone(c.from.Operator)}
+	c.from = Origin{
+		IP: c.from.IP, Peer: c.from.Peer, Via: c.from.Via, Session: c.from.Session,
+		Forwarded: c.from.Forwarded, OptionalLogin: c.from.OptionalLogin, Operator: strings.Clone(c.from.Operator),
+	}
 	return c
 }
 
@@ -119,6 +130,9 @@ func (c Caller) access(action string) (auth.Access, bool) {
 	case anonymous:
 		return auth.Access{}, action != auth.Emergency
 	case signedIn:
+		if c.hasOpenRights() && action != auth.Emergency {
+			return auth.Access{}, true
+		}
 		// Without authentication, local users may read what everybody may. A provider of single sign-on may admit anyone.
 		onlyReads := action == auth.Read || action == auth.View
 		if c.isOpen() && onlyReads && !c.user.Foreign() {
@@ -258,7 +272,7 @@ func (c Caller) allowAdmin() error {
 
 // allowOperator is like allowAdmin, but also admits anonymous callers while authentication is off.
 func (c Caller) allowOperator() error {
-	if c.mode == anonymous {
+	if c.hasOpenRights() {
 		return nil
 	}
 	return c.allowAdmin()

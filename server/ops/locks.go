@@ -73,6 +73,9 @@ type LockHolder struct {
 
 // Holder returns the holder for a caller. Every user may acquire locks, except with a read-only API token.
 func (s Locks) Holder(c Caller) (LockHolder, error) {
+	if c.hasOpenRights() { // with the user, it could release fewer locks
+		c.mode, c.user = anonymous, nil
+	}
 	if c.mode == nobody || c.mode == signedIn && s.d.Users.Current(c.user) == nil {
 		return LockHolder{}, errLogin
 	}

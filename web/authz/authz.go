@@ -21,7 +21,6 @@ import (
 	"github.com/nacre-server/nacre/server/ops/diagnosis"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page/cookie"
-	"github.com/nacre-server/nacre/web/forwarded"
 	"github.com/nacre-server/nacre/web/mount"
 )
 
@@ -44,8 +43,8 @@ type Config struct {
 // Guard checks requests.
 type Guard struct{ Config }
 
-// Add installs the guard in front of all routes that are added to r later. If authentication is off, it only
-// protects forwarded requests and the APIs for users, permissions, API tokens, approvals and the audit log.
+// Add installs the guard in front of all routes that are added to r later. If authentication is off, it requires a
+// login only for forwarded requests and the APIs for users, permissions, API tokens, approvals and the audit log.
 func Add(r fiber.Router, on bool, cfg Config) {
 	g := &Guard{cfg}
 	if !on {
@@ -110,44 +109,6 @@ func (g *Guard) serveIfRequest(c *fiber.Ctx) error {
 	return c.Next()
 }
 
-// loginIgnored warns a client that its credentials were ignored, because authentication is off. Don't change the first
-// five words: the command line recognizes the warning by them.
-const loginIgnored = "this server requires no login, so it ignores your login and its permissions when you read or publish; " +
-	"to enforce permissions, start the server with --auth on"
-
-// serveOpen handles a request while authentication is off. A request that came through a proxy may still need a login. If
-// Nacre's own API ignores the credentials of a request, the response can get the warning loginIgnored.
-func (g *Guard) serveOpen(c *fiber.Ctx) error {
-	if forwarded.NeedsLogin(c) {
-		return g.serve(c)
-	}
-	if !strings.HasPrefix(c.Path(), "/nacre/v1/") || c.Get(fiber.HeaderAuthorization) == "" || gateOf(c.Path()) == open {
-		return c.Next()
-	}
-	err := c.Next()
-	if nacos.LoginOf(c).User != nil {
-		return err
-	}
-	// Administrators are warned that their login was ignored only if the request is refused. A successful request would
-	// have succeeded with their permissions too.
-	if status := c.Response().StatusCode(); status == fiber.StatusForbidden || status == fiber.StatusOK && !g.claimsAdmin(c) {
-		nacos.Exchange{Ctx: c}.Warn(loginIgnored)
-	}
-	return err
-}
-
-// claimsAdmin guesses whether a request comes from an administrator: it has an administrator's token, or uses basic
-// authentication with the default user name "nacos". The password isn't checked, because failed checks would lock the
-// user out. Never use the result to grant access.
-func (g *Guard) claimsAdmin(c *fiber.Ctx) bool {
-	if encoded, ok := strings.CutPrefix(c.Get(fiber.HeaderAuthorization), "Basic "); ok {
-		pair, _ := base64.StdEncoding.DecodeString(encoded)
-		return strings.HasPrefix(string(pair), "nacos:")
-	}
-	u, err := g.Ops.Logins.AccessTokens.Verify(nacos.AccessToken(c))
-	return err == nil && g.Ops.CallerOf(u, ops.Origin{}).IsAdmin()
-}
-
 // admit returns nil if a request may proceed to its handler.
 func (g *Guard) admit(c *fiber.Ctx) error {
 	p, err := nacos.ParamsOf(c)
@@ -179,14 +140,25 @@ func (g *Guard) admit(c *fiber.Ctx) error {
 		return err
 	}
 	u := login.User
-	nacos.SetLogin(c, login)
-	if name := u.CredentialName(); name != "" {
-		c.SetUserContext(journal.WithToken(c.UserContext(), name))
-	}
+	setLogin(c, login)
 	if err = g.require(c, u, who); err == nil {
 		return nil
 	}
 	return g.Ops.Logins.RecordRejection(c.UserContext(), auth.Attempt{Name: u.Name, IP: g.ClientIP(c), Request: c.Method() + " " + c.Path()}, err)
+}
+
+func setLogin(c *fiber.Ctx, login *nacos.Login) {
+	nacos.SetLogin(c, login)
+	if name := login.User.CredentialName(); name != "" {
+		c.SetUserContext(journal.WithToken(c.UserContext(), name))
+	}
+}
+
+// decodeBasic returns the user and the password of basic authentication.
+func decodeBasic(encoded string) (name, password string) {
+	pair, _ := base64.StdEncoding.DecodeString(strings.TrimSpace(encoded))
+	name, password, _ = strings.Cut(string(pair), ":")
+	return name, password
 }
 
 func (g *Guard) require(c *fiber.Ctx, u *auth.User, who ops.Audience) error {
@@ -231,8 +203,7 @@ func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (*nacos.Login, error) {
 	case strings.EqualFold(scheme, "Bearer"):
 		bearer = strings.TrimSpace(rest)
 	case strings.EqualFold(scheme, "Basic"):
-		b, _ := base64.StdEncoding.DecodeString(strings.TrimSpace(rest))
-		said.Name, said.Password, _ = strings.Cut(string(b), ":")
+		said.Name, said.Password = decodeBasic(rest)
 	case said.Token == "":
 		said.Name, said.Password = either(c, p, "username"), either(c, p, "password")
 	}

@@ -31,6 +31,8 @@ func AddToFeed(r fiber.Router, path string, cfg Config) {
 			err = outOfDate
 		} else if cookie.Session(c) != "" || mount.IsConsole(c.Context()) {
 			err = fault.New(fault.Denied, "sign in to see the live feed").WithCode(auth.CodeMayNot)
+		} else {
+			return c.Next()
 		}
 		switch {
 		case err == nil:

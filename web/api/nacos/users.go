@@ -29,6 +29,8 @@ type Login struct {
 	Session string
 	// Password means that the request contained the user's password, not only a token or a session.
 	Password bool
+	// Optional means that the request would have been served without credentials, too.
+	Optional bool
 }
 
 // SetLogin stores how a request was authenticated.
@@ -55,7 +57,7 @@ func (d *Deps) CallerAs(c *fiber.Ctx, operator string) ops.Caller {
 	reason := string(c.Request().Header.PeekCanonical([]byte(ops.HeaderReason)))
 	return d.Ops.CallerOf(l.User, ops.Origin{
 		IP: client.IP, App: client.App, SDK: client.SDK, Via: via, Session: l.Session,
-		Operator: operator, Reason: reason, Forwarded: forwarded.NeedsLogin(c), Request: Exchange{c},
+		Operator: operator, Reason: reason, Forwarded: forwarded.NeedsLogin(c), OptionalLogin: l.Optional, Request: Exchange{c},
 	})
 }
 

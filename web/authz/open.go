@@ -1,0 +1,69 @@
+package authz
+
+import (
+	"strings"
+
+	"github.com/gofiber/fiber/v2"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/web/api/nacos"
+	"github.com/nacre-server/nacre/web/forwarded"
+)
+
+// These warnings are for clients that send credentials while authentication is off. Don't change their first five words:
+// the command line recognizes them by these.
+const (
+	limitsIgnored = "this server requires no login, so it ignores your login's limits when you read or publish; " +
+		"to enforce permissions, start the server with --auth on"
+	loginIgnored = "this server requires no login, so it ignores your login, which it could not accept: "
+)
+
+// serveOpen handles a request while authentication is off. A request that came through a proxy may still need a login.
+// Otherwise, valid credentials add the rights of their user to those that everybody has, and others cause a warning.
+func (g *Guard) serveOpen(c *fiber.Ctx) error {
+	if forwarded.NeedsLogin(c) {
+		return g.serve(c)
+	}
+	if !mayUseLogin(c) {
+		return c.Next()
+	}
+	u, rejection := g.optionalUser(c)
+	if u != nil {
+		setLogin(c, &nacos.Login{User: u, Optional: true})
+	}
+	err := c.Next()
+	login, status := nacos.LoginOf(c), c.Response().StatusCode()
+	isServed := status == fiber.StatusOK
+	switch {
+	case login.User != nil && !login.Optional: // the route has required a login
+	case rejection != nil && (isServed || status == fiber.StatusForbidden):
+		nacos.Exchange{Ctx: c}.Warn(loginIgnored + fault.TextOf(rejection))
+	case login.Optional && isServed && !g.Ops.CallerOf(u, ops.Origin{}).IsAdmin():
+		nacos.Exchange{Ctx: c}.Warn(limitsIgnored)
+	}
+	return err
+}
+
+// mayUseLogin reports whether a login can make a difference for a request. In the open APIs of Nacos, it can only permit
+// skipping an approval, which needs a reason.
+func mayUseLogin(c *fiber.Ctx) bool {
+	if strings.HasPrefix(c.Path(), "/nacre/v1/") {
+		return gateOf(c.Path()) != open
+	}
+	return !reads(c) && c.Get(ops.HeaderReason) != ""
+}
+
+// optionalUser returns the user of a request's token or password. Both results are nil if it has neither.
+func (g *Guard) optionalUser(c *fiber.Ctx) (*auth.User, error) {
+	if token := nacos.AccessToken(c); token != "" {
+		return g.Ops.Logins.AccessTokens.Check(c.UserContext(), token, auth.Miss{IP: g.ClientIP(c)})
+	}
+	scheme, rest, _ := strings.Cut(c.Get(fiber.HeaderAuthorization), " ")
+	if !strings.EqualFold(scheme, "Basic") || g.Ops.Logins.Setup.Needed() {
+		return nil, nil
+	}
+	name, password := decodeBasic(rest)
+	return g.Ops.Logins.Clients.Check(c.UserContext(), name, password, g.ClientIP(c))
+}
