@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/cli/demo"
 	"github.com/nacre-server/nacre/cli/doctor"
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/login"
 	"github.com/nacre-server/nacre/cli/migrate"
 	"github.com/nacre-server/nacre/cli/serve"
@@ -133,6 +134,7 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 	help, args := helpPrinter(normalize(args))
 	env.Start(ctx)
 	env.CheckStdout()
+	env.GuardTerminal()
 	env.LogJSON = serve.LogsJSON(args, &env)
 	commands := &root{}
 	commands.Serve.Init()
@@ -140,7 +142,7 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 	parser, err := kong.New(commands,
 		kong.Name("nacre"),
 		kong.Description("Nacre is a configuration and service-discovery server that is compatible with Nacos."),
-		kong.Writers(env.Stdout, env.Stderr),
+		kong.Writers(output.Unguarded(env.Stdout), env.Stderr), // the help asks the terminal for its width
 		kong.ExplicitGroups(groups),
 		kong.KindMapper(reflect.Bool, switchMapper{}),
 		kong.Help(help),

@@ -302,6 +302,6 @@ func writeDiff(env *command.Env, out io.Writer, text string) error {
 		}
 		fmt.Fprintf(&b, "\x1b[%sm%s\x1b[m\n", color, strings.TrimRight(line, "\r\n"))
 	}
-	_, err := io.WriteString(out, b.String())
+	_, err := io.WriteString(output.Unguarded(out), b.String())
 	return err
 }

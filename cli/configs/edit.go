@@ -12,6 +12,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/platform"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/diff"
@@ -252,7 +253,7 @@ func (e *editSession) editAgain(problem error) (again bool, err error) {
 func (e *editSession) openEditor() error {
 	editor := cmp.Or(e.env.Getenv("VISUAL"), e.env.Getenv("EDITOR"), platform.DefaultEditor)
 	cmd := platform.Editor(editor, e.path)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env = e.env.Stdin, e.env.ChildStdout(), e.env.Stderr, e.env.Environ
+	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env = e.env.Stdin, e.env.ChildStdout(), output.Unguarded(e.env.Stderr), e.env.Environ
 	interrupts := make(chan os.Signal, 1)
 	signal.Notify(interrupts, os.Interrupt)
 	defer signal.Stop(interrupts)

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"strings"
 
+	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
@@ -57,7 +58,7 @@ func (e *Env) Report(err error) int {
 		NewLogger(settings.LogJSON, nil, e.Stderr).Error("server failed", "error", text)
 	} else {
 		for line := range strings.SplitSeq(text, "\n") {
-			fmt.Fprintf(e.Stderr, "nacre: %s\n", line)
+			fmt.Fprintf(e.Stderr, "nacre: %s\n", output.EscapeControl(line))
 		}
 	}
 	return ExitCode(err)

@@ -17,6 +17,7 @@ func (e *Env) IsInteractive() bool { return output.IsTerminal(e.Stdin) }
 // of standard input, so that the command doesn't seem to hang. This extra write fails silently if the terminal is open
 // only for reading.
 func (e *Env) ask(question string) {
+	question = output.EscapeControl(question)
 	terminal, ok := e.Stdin.(io.Writer)
 	if ok && e.IsInteractive() && !output.IsTerminal(e.Stderr) {
 		fmt.Fprint(terminal, question)

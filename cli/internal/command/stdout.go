@@ -34,12 +34,15 @@ func (e *Env) CheckStdout() {
 	}
 }
 
+// GuardTerminal escapes the control characters in everything that the command prints to a terminal.
+func (e *Env) GuardTerminal() { e.Stdout, e.Stderr = output.Guard(e.Stdout), output.Guard(e.Stderr) }
+
 // ChildStdout returns standard output for a child process, which needs the file itself.
 func (e *Env) ChildStdout() io.Writer {
 	if c, ok := e.Stdout.(*checkedOutput); ok {
 		return c.to
 	}
-	return e.Stdout
+	return output.Unguarded(e.Stdout)
 }
 
 // PrintSecret prints a line. If standard output is a new file that all users can read, it restricts that to its owner first.

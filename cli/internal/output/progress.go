@@ -17,9 +17,9 @@ type ProgressBar struct {
 
 // NewProgressBar draws a bar for total steps, if out is a terminal.
 func NewProgressBar(out io.Writer, label string, total int) *ProgressBar {
-	b := &ProgressBar{label: label, total: total, shown: -1}
+	b := &ProgressBar{label: Printable(label), total: total, shown: -1}
 	if IsTerminal(out) && total > 0 {
-		b.out = out
+		b.out = Unguarded(out)
 		b.draw()
 	}
 	return b

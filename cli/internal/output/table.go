@@ -34,7 +34,7 @@ func (t *Table) Row(cells ...any) {
 	for len(cells) > 0 && cells[len(cells)-1] == "" {
 		cells = cells[:len(cells)-1]
 	}
-	fmt.Fprintf(t.w, strings.Repeat("\t%v", len(cells))+"\n", cells...)
+	fmt.Fprint(t.w, EscapeControl(fmt.Sprintf(strings.Repeat("\t%v", len(cells))+"\n", cells...)))
 }
 
 // Flush writes the rows. Later rows are aligned separately.

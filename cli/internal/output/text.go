@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"unicode"
 
 	"golang.org/x/term"
 )
@@ -31,13 +32,19 @@ func EscapeControl(text string) string {
 			b.WriteRune(r)
 		case r < ' ' || r == 0x7f:
 			fmt.Fprintf(&b, `\x%02x`, r)
-		case r >= 0x80 && r < 0xa0 || r >= 0x202a && r <= 0x202e || r >= 0x2066 && r <= 0x2069:
+		case isControl(r):
 			fmt.Fprintf(&b, `\u%04x`, r)
 		default:
 			b.WriteRune(r)
 		}
 	}
 	return b.String()
+}
+
+func isControl(r rune) bool {
+	overridesDirection := r >= 0x202a && r <= 0x202e
+	isolatesDirection := r >= 0x2066 && r <= 0x2069
+	return unicode.IsControl(r) || overridesDirection || isolatesDirection
 }
 
 // Plural returns n followed by the singular or the plural text.
@@ -51,7 +58,7 @@ func Plural(n int, one, many string) string {
 // Printable returns text for printing. It replaces control characters, which file names can contain.
 func Printable(text string) string {
 	return strings.Map(func(r rune) rune {
-		if r < ' ' || r == 0x7f {
+		if isControl(r) {
 			return '\uFFFD'
 		}
 		return r
@@ -60,6 +67,9 @@ func Printable(text string) string {
 
 // IsTerminal reports whether f is a terminal.
 func IsTerminal(f any) bool {
+	if _, ok := f.(guarded); ok {
+		return true
+	}
 	file, ok := f.(*os.File)
 	if !ok {
 		return false
