@@ -27,7 +27,7 @@ func (s *Server) listen() (err error) {
 		}
 	}
 	if s.grpc, err = web.Listen(s.settings.ClientGRPCAddr(s.port)); err != nil {
-		return fmt.Errorf("%w; SDKs expect gRPC on this port, change it with grpc-addr", err)
+		return withPortAdvice(err, "grpc-addr", s.settings.GRPCAddr)
 	}
 	cfg := web.Config{Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, TLS: s.certificate.tlsConfig(), Storage: s.storage()}
 	ports := web.Ports{HTTP: s.listener, Console: s.console, GRPC: s.grpc}
@@ -49,6 +49,16 @@ func (s *Server) listen() (err error) {
 	}
 	s.cluster = &clusterNode{settings: s.settings, clock: s.opts.Clock, log: s.opts.Log}
 	return s.cluster.listen(s.port)
+}
+
+// withPortAdvice adds the fix to the error of opening the port of a setting. If the setting has no value, the port is at
+// the offset from the HTTP port where SDKs or other nodes expect it, so the advice is to move all ports together.
+func withPortAdvice(err error, setting, value string) error {
+	if value != "" {
+		return fmt.Errorf("%w; change %s", err, setting)
+	}
+	return fmt.Errorf("%w; the port of %s follows from the HTTP port, so change http-addr; "+
+		"nodes on one machine need HTTP ports at least 2 apart, such as 8850, 8860 and 8870", err, setting)
 }
 
 // Addr returns the server's HTTP address.

@@ -90,7 +90,7 @@ func (n *clusterNode) listen(httpPort int) (err error) {
 		AddressOf: func(id string) (string, bool) { return n.members.PeerAddr(id) }})
 	peerAddr, raftAddr, gossipAddr := n.settings.NodeAddrs(httpPort)
 	if n.peerListener, err = web.Listen(peerAddr); err != nil {
-		return fmt.Errorf("%w; other nodes expect this node on this port, change it with peer-addr", err)
+		return withPortAdvice(err, "peer-addr", n.settings.PeerAddr)
 	}
 	n.gossipAddr = gossipAddr
 	if n.settings.External() {
@@ -98,7 +98,7 @@ func (n *clusterNode) listen(httpPort int) (err error) {
 	}
 	ln, err := web.Listen(raftAddr)
 	if err != nil {
-		return fmt.Errorf("%w; change the raft address with raft-addr", err)
+		return withPortAdvice(err, "raft-addr", n.settings.RaftAddr)
 	}
 	n.raftTransport = &raftTransport{Listener: ln, link: n.link, members: func() *cluster.Members { return n.members }}
 	n.raftTransport.accepting = sync.OnceValue(func() *link.Listener { return n.link.Listen(ln) })
