@@ -53,7 +53,7 @@ type root struct {
 	Search     configs.SearchCmd     `cmd:"" group:"configs" help:"Search names, contents and keys of configurations."`
 	History    configs.HistoryCmd    `cmd:"" group:"configs" help:"List the changes of a configuration."`
 	Diff       configs.DiffCmd       `cmd:"" group:"configs" help:"Compare revisions, namespaces, or a file and the server."`
-	Promote    configs.PromoteCmd    `cmd:"" group:"configs" help:"Carry changed keys to the next environment, or check what is pending."`
+	Promote    configs.PromoteCmd    `cmd:"" group:"configs" help:"Carry changed keys to the next stage, or check what is pending."`
 	Rollback   configs.RollbackCmd   `cmd:"" group:"configs" help:"Restore an earlier version of a configuration or namespace."`
 	Rm         configs.RmCmd         `cmd:"" group:"configs" help:"Delete configurations."`
 	Apply      configs.ApplyCmd      `cmd:"" group:"configs" help:"Make a namespace match a folder, for example of a git repository."`

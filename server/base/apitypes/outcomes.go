@@ -24,7 +24,7 @@ type Outcome struct {
 	Failures []Failure `json:"failures,omitempty" doc:"all failing services, if there are several"`
 
 	Undo     *ChangeRef  `json:"undo,omitempty" doc:"change that took this one back, or ended its canary"`
-	Promoted []ChangeRef `json:"promoted,omitempty" doc:"changes that carried this one to other environments"`
+	Promoted []ChangeRef `json:"promoted,omitempty" doc:"changes that carried this one to other stages"`
 }
 
 // Failure is an incident, or instances that fail their checks before one has started.

@@ -39,7 +39,7 @@ type RequestChange struct {
 	Old *RequestSide `json:"old,omitempty" doc:"with contents=true: what the change replaces"`
 	New *RequestSide `json:"new,omitempty" doc:"with contents=true: the result"`
 
-	Origin *Origin `json:"origin,omitempty" doc:"with contents=true: the version in another environment from which it is promoted"`
+	Origin *Origin `json:"origin,omitempty" doc:"with contents=true: the version in another stage from which it is promoted"`
 }
 
 // RequestSide is the old or the new version in a RequestChange.

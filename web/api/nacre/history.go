@@ -124,7 +124,7 @@ type versionBody struct {
 	MD5      string `json:"md5" doc:"MD5 of the content after the change, empty for a delete"`
 	Size     int64  `json:"size" doc:"size of that content in bytes"`
 
-	Origin *apitypes.Origin `json:"origin,omitempty" doc:"version in another environment from which the change was promoted"`
+	Origin *apitypes.Origin `json:"origin,omitempty" doc:"version in another stage from which the change was promoted"`
 }
 
 type versionPage struct {

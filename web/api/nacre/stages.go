@@ -428,23 +428,23 @@ func (a stagesAPI) operations() []endpoint {
 	faults := []int{http.StatusForbidden, http.StatusNotFound, http.StatusServiceUnavailable}
 	return []endpoint{
 		jsonEndpoint(openapi.Operation{
-			ID: "listStages", Method: http.MethodGet, Path: "/stages", Summary: "List environments in their order.", Example: list,
+			ID: "listStages", Method: http.MethodGet, Path: "/stages", Summary: "List stages in their order.", Example: list,
 		}, a.listStages),
 		jsonEndpoint(openapi.Operation{
 			ID: "setStage", Method: http.MethodPut, Path: "/stages", Summary: "Set the namespace that comes before another.",
 			Text: "Needs an administrator, even if the API doesn't require a login.", Faults: faults, Example: list,
 		}, a.setPrevious),
 		jsonEndpoint(openapi.Operation{
-			ID: "getStageKeys", Method: http.MethodGet, Path: "/stages/keys", Summary: "Get the keys of a configuration in all its environments.",
+			ID: "getStageKeys", Method: http.MethodGet, Path: "/stages/keys", Summary: "Get the keys of a configuration in all its stages.",
 			Faults: faults, Example: table,
 		}, a.keys),
 		jsonEndpoint(openapi.Operation{
-			ID: "listPending", Method: http.MethodGet, Path: "/promotions", Summary: "List the changes that haven't reached the next environment.",
+			ID: "listPending", Method: http.MethodGet, Path: "/promotions", Summary: "List the changes that haven't reached the next stage.",
 			Text:   "Also lists hot fixes of the target. Hidden values are never compared. Needs the permission to view both sides.",
 			Faults: faults, Example: examplePromotion("planned"),
 		}, a.pending),
 		jsonEndpoint(openapi.Operation{
-			ID: "promoteKeys", Method: http.MethodPost, Path: "/promotions", Summary: "Promote changed keys to other environments.",
+			ID: "promoteKeys", Method: http.MethodPost, Path: "/promotions", Summary: "Promote changed keys to other stages.",
 			Text: "A file with a key that needs a decision waits. Each target gets all other changes or none, under its own permissions and rules. One that requires an approval gets a request. " +
 				"With a rollout, each target gets its own. " +
 				"The status is 200 even if a target is refused: check the result of each.",
