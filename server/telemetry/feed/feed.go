@@ -103,56 +103,43 @@ var Kinds = []Kind{
 
 // Event is an entry of the feed. Fields that its kind does not use are zero.
 type Event struct {
-	// Seq is the number of the event. The numbers of a feed are consecutive.
-	Seq uint64 `json:"seq"`
-	// AtMs is when the event happened, in ms since 1970.
-	AtMs int64 `json:"atMs"`
-	Kind Kind  `json:"kind"`
+	Seq  uint64 `json:"seq" doc:"number of the event; consecutive in the feed of one node"`
+	AtMs int64  `json:"atMs" doc:"time of the event, in ms since 1970"`
+	Kind Kind   `json:"kind" doc:"name of the event, such as config.published"`
 
-	Namespace string `json:"namespace,omitempty"`
+	Namespace string `json:"namespace,omitempty" doc:"namespace ID"`
 	Group     string `json:"group,omitempty"`
 	DataID    string `json:"dataId,omitempty"`
 	Revision  uint64 `json:"revision,omitempty"`
-	// MD5 is the revision as 32 hex digits. The digest of the content would confirm a guess of a secret.
-	MD5 string `json:"md5,omitempty"`
-	// Emergency means that the change or request skipped a required approval.
-	Emergency bool `json:"emergency,omitempty"`
-	// Gray is the name of a canary release.
-	Gray string `json:"gray,omitempty"`
+	// MD5 isn't the digest of the content, because that would confirm a guess of a secret.
+	MD5       string `json:"md5,omitempty" doc:"the revision as 32 hex digits, not the MD5 of the content"`
+	Emergency bool   `json:"emergency,omitempty" doc:"the change or request skipped a required approval"`
+	Gray      string `json:"gray,omitempty" doc:"name of a canary release"`
 
-	Service string `json:"service,omitempty"`
-	// Instance is address:port of an instance, Cluster its cluster.
-	Instance string `json:"instance,omitempty"`
-	Cluster  string `json:"cluster,omitempty"`
+	Service  string `json:"service,omitempty"`
+	Instance string `json:"instance,omitempty" doc:"address:port of an instance"`
+	Cluster  string `json:"cluster,omitempty" doc:"cluster of the instance"`
 
-	// Lock is the key of a lock, Token the token of its holder.
-	Lock  string `json:"lock,omitempty"`
-	Token uint64 `json:"token,omitempty"`
+	Lock  string `json:"lock,omitempty" doc:"key of a lock"`
+	Token uint64 `json:"token,omitempty" doc:"token of the lock's holder"`
 
-	// Request is the number of a request for approval, Author its author.
-	Request uint64 `json:"request,omitempty"`
-	Author  string `json:"author,omitempty"`
-	// Rollout is the ID of a guarded rollout.
-	Rollout string `json:"rollout,omitempty"`
+	Request uint64 `json:"request,omitempty" doc:"number of a request for approval"`
+	Author  string `json:"author,omitempty" doc:"author of the request for approval"`
+	Rollout string `json:"rollout,omitempty" doc:"ID of a guarded rollout"`
 
-	// Node is the address of the node where the event happened. It is "" for cluster-wide events and on a
-	// standalone node.
-	Node string `json:"node,omitempty"`
+	Node string `json:"node,omitempty" doc:"node where the event happened; none for cluster-wide events and on a standalone node"`
 
-	// User and IP are those of the request that caused the event.
-	User string `json:"user,omitempty"`
-	IP   string `json:"ip,omitempty"`
+	User string `json:"user,omitempty" doc:"user who caused the event"`
+	IP   string `json:"ip,omitempty" doc:"address of the request that caused the event"`
 
 	ClientID string `json:"clientId,omitempty"`
 	ClientIP string `json:"clientIp,omitempty"`
 	App      string `json:"app,omitempty"`
 	SDK      string `json:"sdk,omitempty"`
 
-	// InSync is how many of the Listeners have the published version.
-	InSync    int `json:"inSync,omitempty"`
-	Listeners int `json:"listeners,omitempty"`
-	// Text has further details in words.
-	Text string `json:"text,omitempty"`
+	InSync    int    `json:"inSync,omitempty" doc:"number of listeners that have the published version"`
+	Listeners int    `json:"listeners,omitempty" doc:"number of listeners of the configuration"`
+	Text      string `json:"text,omitempty" doc:"further details in words, such as a comment"`
 	// Owner is the owner of a removed configuration. Only notifications use it.
 	Owner string `json:"-"`
 	// Transient means that a change or an action on a request may have no history row or step.

@@ -94,8 +94,7 @@ func (a *api) audit(c *fiber.Ctx, in *auditIn) error {
 func auditOperations(a *api) []endpoint {
 	o := rawEndpoint(openapi.Operation{
 		ID: "getAudit", Method: http.MethodGet, Path: "/audit", Summary: "List audit log entries. Requires an administrator.",
-		Text:   "Every node has its own log; the entries of all nodes are merged by time. See `nacre audit verify` for the hash chain.",
-		Faults: []int{http.StatusUnauthorized, http.StatusForbidden},
+		Text: "Every node has its own log; the entries of all nodes are merged by time. See `nacre audit verify` for the hash chain.",
 		Example: auditPage{
 			Lines: []auditLine{{
 				Node: "10.0.0.1:8848", Seq: 4711, AtMs: exampleMs, User: "alice", From: "10.0.0.7", Via: "console", Action: "config.publish", Namespace: "dev", Group: "DEFAULT_GROUP", Name: "app.yaml",

@@ -26,7 +26,7 @@ type errorBody struct {
 // errorResponses describes the error responses for the OpenAPI document.
 var errorResponses = map[int]openapi.ErrorResponse{
 	http.StatusBadRequest:            {Text: "The request is invalid.", Example: errorAnswer{errorBody{Kind: "invalid", Message: `parameter "page" is "x", must be an integer`}}},
-	http.StatusUnauthorized:          {Text: "Login required.", Example: errorAnswer{errorBody{Kind: "denied", Message: "login required: send a user name and password, or an access token"}}},
+	http.StatusUnauthorized:          {Text: "The login is missing, wrong or expired.", Example: errorAnswer{errorBody{Kind: "denied", Message: "login required: send a user name and password, or an access token"}}},
 	http.StatusForbidden:             {Text: "Permission denied, or quota exceeded.", Example: errorAnswer{errorBody{Kind: "limited", Message: "namespace dev has reached its quota of 200 configurations"}}},
 	http.StatusNotFound:              {Text: "Resource not found.", Example: errorAnswer{errorBody{Kind: "notFound", Message: "configuration dev/DEFAULT_GROUP/app.yaml not found"}}},
 	http.StatusConflict:              {Text: "A precondition failed; nothing was changed.", Example: errorAnswer{errorBody{Kind: "conflict", Message: "dev/DEFAULT_GROUP/app.yaml has the MD5 5eb63bbbe01eeed093cb22bb8f5acdc3, which does not match If-Match"}}},

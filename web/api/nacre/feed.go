@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"reflect"
 	"runtime/debug"
 	"strconv"
 	"time"
@@ -15,16 +16,37 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
+	"github.com/nacre-server/nacre/web/api/openapi"
 	"github.com/nacre-server/nacre/web/httpconn"
 )
 
 // feedInput selects the events of a stream.
 type feedInput struct {
 	Since     string   `query:"since" doc:"number of the last event received; 0 returns all available events. Default: only new events"`
-	LastID    string   `header:"Last-Event-ID" doc:"same as since, which takes precedence; browsers send it when they reconnect"`
+	LastID    string   `header:"Last-Event-ID" doc:"same as since, and overrides it; browsers send it when they reconnect"`
 	Namespace string   `query:"namespace" doc:"only events of this namespace and of the server"`
 	Kind      []string `query:"kind" doc:"only these event types: config, gray, client, server, namespace, service, instance, lock, request, rollout, incident, or a full name such as config.published"`
 	Text      string   `query:"text" doc:"only events that contain this text, such as a data ID, group, canary, user, application or address"`
+}
+
+// feedEvent gives the schema of an event its name in the OpenAPI document.
+type feedEvent feed.Event
+
+// feedGap is the data of the event gap.
+type feedGap struct {
+	Missed uint64 `json:"missed" doc:"minimum number of missed events"`
+}
+
+// feedEvents describes the events that stream writes.
+func feedEvents() []openapi.Events {
+	var kinds []string
+	for _, kind := range feed.Kinds {
+		kinds = append(kinds, string(kind))
+	}
+	return []openapi.Events{
+		{Names: kinds, Data: reflect.TypeFor[feedEvent]()},
+		{Names: []string{"gap"}, Data: reflect.TypeFor[feedGap]()},
+	}
 }
 
 const (

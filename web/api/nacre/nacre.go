@@ -97,13 +97,21 @@ const apiText = "The API of Nacre, with JSON requests and responses. Failed requ
 	"for programs and a `message` for people. Every change of a configuration has a `revision`; " +
 	"revisions increase with each change on the server. Times are in milliseconds since 1970. " +
 	"Namespaces are accepted by ID or name; reads in an unknown one return 404, and changes the header Nacre-Warning. " +
-	"If the server requires a login, send a user name and password (Basic) or an access token (Bearer). Requests without a login return 401, and requests without permission return 403."
+	"If the server requires a login, send a user name and password (Basic) or an access token (Bearer). " +
+	"Requests without a valid login return 401, and requests without permission return 403. " +
+	"The operations under /archive take a ticket from openArchive instead."
+
+var logins = []openapi.Login{
+	{Scheme: "bearer", Text: "An API token, or the accessToken that POST /nacos/v1/auth/login returns."},
+	{Scheme: "basic", Text: "A user name and password. After too many failed logins, the server returns 503 with the kind limited."},
+}
 
 // Document returns the OpenAPI document of this API for a server of the given version.
 func Document(version string) []byte {
 	spec := openapi.API{
 		Title: "Nacre", Version: version, Text: apiText, Prefix: Prefix, Errors: errorResponses, OtherTag: "configurations",
-		Tags: []string{"namespaces", "history", "imports", "status", "export", "delivery", "naming", "sd", "audit", "archive", "cluster", "locks", "bridges"},
+		Logins: logins,
+		Tags:   []string{"namespaces", "history", "imports", "status", "export", "delivery", "naming", "sd", "audit", "archive", "cluster", "locks", "bridges"},
 	}
 	for _, o := range operations(&api{}) {
 		spec.Operations = append(spec.Operations, o.Operation)

@@ -226,9 +226,9 @@ func configOperations(a *api) []endpoint {
 		}, a.deliverySummary),
 		rawEndpoint(openapi.Operation{
 			ID: "readFeed", Method: http.MethodGet, Path: "/feed", Summary: "Stream events as server-sent events.",
-			Text: "Event IDs are consecutive. To receive each event once, reconnect with the last ID (since, or Last-Event-ID). " +
-				"An event named gap reports the number of missed events that are no longer available.",
-			Media: mediaEvents, Faults: []int{http.StatusTooManyRequests, http.StatusServiceUnavailable},
+			Text: "Each node numbers its events. To receive each event once, reconnect to that node with the last ID (since, or Last-Event-ID). " +
+				"An event named gap means that events were missed and are no longer available.",
+			Media: mediaEvents, Events: feedEvents(), Faults: []int{http.StatusTooManyRequests, http.StatusServiceUnavailable},
 		}, a.feed),
 		jsonEndpoint(openapi.Operation{
 			ID: "readSeries", Method: http.MethodGet, Path: "/series", Summary: "Get metrics of a node over time, for charts.",
@@ -250,7 +250,7 @@ func configOperations(a *api) []endpoint {
 
 func archiveOperations(a *api) []endpoint {
 	faults := []int{http.StatusForbidden, http.StatusTooManyRequests, http.StatusServiceUnavailable}
-	return []endpoint{
+	all := []endpoint{
 		jsonEndpoint(openapi.Operation{
 			ID: "openArchive", Method: http.MethodPost, Path: "/archive/tickets", Summary: "Open an archive session for a full export or import. Requires an administrator.",
 			Faults: faults, Example: ticketAnswer{"VQ3RJ5X2KDLJXQ2SRPW4M7FMUA", "5eb63bbbe01eeed093cb22bb8f5acdc3"},
@@ -295,6 +295,10 @@ func archiveOperations(a *api) []endpoint {
 			Text: "Applications then find that their configurations don't exist. The backups are kept.", Faults: faults, Example: startEmptyAnswer{Waited: true},
 		}, a.startEmpty),
 	}
+	for i := range all {
+		all[i].NoLogin = true // a ticket replaces the login
+	}
+	return all
 }
 
 var exampleCluster = ClusterState{

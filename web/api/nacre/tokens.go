@@ -126,19 +126,19 @@ func (a tokensAPI) operations() []endpoint {
 	return []endpoint{
 		jsonEndpoint(openapi.Operation{
 			ID: "listTokens", Method: http.MethodGet, Path: "/tokens", Summary: "List API tokens.",
-			Text:   "Returns your own tokens, for administrators all. A request with an API token that doesn't permit administration gets only that token.",
-			Faults: []int{http.StatusUnauthorized}, Example: tokenPage{Total: 1, Page: 1, Pages: 1, Tokens: []tokenBody{example}},
+			Text:    "Returns your own tokens, for administrators all. A request with an API token that doesn't permit administration gets only that token.",
+			Example: tokenPage{Total: 1, Page: 1, Pages: 1, Tokens: []tokenBody{example}},
 		}, a.tokens),
 		jsonEndpoint(openapi.Operation{
 			ID: "createToken", Method: http.MethodPost, Path: "/tokens", Summary: "Create an API token.",
 			Text: "The token is only in this response. Requires a login, or an API token that permits administration. " +
 				"A token that another one created expires and is revoked with it. A login that is older than 15 minutes can't create a token that outlives it.",
-			Faults:  []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests, http.StatusServiceUnavailable},
+			Faults:  []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests, http.StatusServiceUnavailable},
 			Example: createdToken{example, "nacre_k3v9q2xw7a5tq7bzmxw4h2nd6rjy3kfpvea20o8tc1v"},
 		}, a.createToken),
 		jsonEndpoint(openapi.Operation{
 			ID: "revokeToken", Method: http.MethodDelete, Path: "/tokens/{id}", Summary: "Revoke an API token on all nodes.",
-			Faults: []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound, http.StatusServiceUnavailable}, Example: apitypes.RevokedToken{Revoked: true},
+			Faults: []int{http.StatusNotFound, http.StatusServiceUnavailable}, Example: apitypes.RevokedToken{Revoked: true},
 		}, a.revokeToken),
 	}
 }

@@ -16,6 +16,7 @@ type document struct {
 	OpenAPI    string                          `json:"openapi"`
 	Info       info                            `json:"info"`
 	Servers    []server                        `json:"servers"`
+	Security   []requirement                   `json:"security"`
 	Paths      map[string]map[string]*openPath `json:"paths"`
 	Components components                      `json:"components"`
 }
@@ -36,9 +37,19 @@ type server struct {
 	URL string `json:"url"`
 }
 
+// requirement has the name of a login as its only key. A request must meet one requirement of a list.
+type requirement map[string][]string
+
+type securityScheme struct {
+	Type        string `json:"type"`
+	Scheme      string `json:"scheme"`
+	Description string `json:"description"`
+}
+
 type components struct {
-	Schemas   map[string]*schema      `json:"schemas"`
-	Responses map[string]openResponse `json:"responses"`
+	SecuritySchemes map[string]securityScheme `json:"securitySchemes"`
+	Schemas         map[string]*schema        `json:"schemas"`
+	Responses       map[string]openResponse   `json:"responses"`
 }
 
 type openPath struct {
@@ -46,6 +57,7 @@ type openPath struct {
 	Summary     string                  `json:"summary"`
 	Description string                  `json:"description,omitempty"`
 	Tags        []string                `json:"tags"`
+	Security    []requirement           `json:"security,omitzero"` // nil inherits the document's list
 	Parameters  []parameter             `json:"parameters,omitempty"`
 	RequestBody *requestBody            `json:"requestBody,omitempty"`
 	Responses   map[string]openResponse `json:"responses"`
@@ -87,9 +99,22 @@ type API struct {
 	// OtherTag.
 	Tags     []string
 	OtherTag string
+	// Logins are the ways in which a request can authenticate.
+	Logins []Login
 	// Errors are the error responses by status.
 	Errors     map[int]ErrorResponse
 	Operations []Operation
+}
+
+// Login describes a scheme of the header Authorization, such as "bearer".
+type Login struct {
+	Scheme, Text string
+}
+
+// Events describes server-sent events whose data is the JSON of one type.
+type Events struct {
+	Names []string
+	Data  reflect.Type
 }
 
 // ErrorResponse describes the response for an error status. All examples must have the same type.
@@ -109,7 +134,17 @@ type Operation struct {
 	Out     reflect.Type // nil if the response is not JSON
 	Media   string       // content type of a response that is not JSON
 	Example any          // example of the response
-	Faults  []int        // error statuses besides 400, 500 and 503
+	Faults  []int        // error statuses besides 400, 500, 503 and those of a refused login
+	Events  []Events     // what the response streams, if it consists of server-sent events
+	NoLogin bool         // the operation ignores the logins of the API
+}
+
+func (o *Operation) errorStatuses() []int {
+	statuses := []int{http.StatusBadRequest, http.StatusInternalServerError, http.StatusServiceUnavailable}
+	if !o.NoLogin {
+		statuses = append(statuses, http.StatusUnauthorized, http.StatusForbidden)
+	}
+	return append(statuses, o.Faults...)
 }
 
 // Document returns the OpenAPI document of an API, as JSON.
@@ -120,14 +155,22 @@ func (a *API) Document() ([]byte, error) {
 		Servers: []server{{URL: "/"}},
 		Paths:   make(map[string]map[string]*openPath),
 		Components: components{
-			Schemas:   make(map[string]*schema),
-			Responses: make(map[string]openResponse),
+			SecuritySchemes: make(map[string]securityScheme),
+			Schemas:         make(map[string]*schema),
+			Responses:       make(map[string]openResponse),
 		},
+	}
+	for _, login := range a.Logins {
+		d.Security = append(d.Security, requirement{login.Scheme: {}})
+		d.Components.SecuritySchemes[login.Scheme] = securityScheme{Type: "http", Scheme: login.Scheme, Description: login.Text}
 	}
 	named := d.Components.Schemas
 	for i := range a.Operations {
 		o := &a.Operations[i]
 		p := &openPath{OperationID: o.ID, Summary: o.Summary, Description: o.Text, Tags: []string{a.tagOf(o)}, Responses: make(map[string]openResponse)}
+		if o.NoLogin {
+			p.Security = []requirement{}
+		}
 		for _, f := range fieldsOf(o.In) {
 			if f.source == "body" {
 				p.RequestBody = &requestBody{Required: true, Content: map[string]mediaType{"application/json": {Schema: schemaOf(f.typ, named)}}}
@@ -141,7 +184,7 @@ func (a *API) Document() ([]byte, error) {
 			p.Parameters = append(p.Parameters, q)
 		}
 		p.Responses["200"] = o.success(named)
-		for _, status := range append([]int{http.StatusBadRequest, http.StatusInternalServerError, http.StatusServiceUnavailable}, o.Faults...) {
+		for _, status := range o.errorStatuses() {
 			key := strconv.Itoa(status)
 			e := a.Errors[status]
 			d.Components.Responses[key] = openResponse{
@@ -160,6 +203,9 @@ func (a *API) Document() ([]byte, error) {
 }
 
 func (o *Operation) success(named map[string]*schema) openResponse {
+	if o.Events != nil {
+		return openResponse{Description: o.Summary, Content: map[string]mediaType{o.Media: {Schema: eventSchema(o.Events, named)}}}
+	}
 	if o.Out == nil {
 		return openResponse{Description: o.Summary, Content: map[string]mediaType{o.Media: {Schema: &schema{Type: "string", Format: "binary"}}}}
 	}

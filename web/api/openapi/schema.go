@@ -76,7 +76,9 @@ func structSchema(t reflect.Type, named map[string]*schema) *schema {
 	s := &schema{Type: "object", Properties: make(map[string]*schema), Additional: false}
 	for _, sf := range reflect.VisibleFields(t) {
 		name, opts, _ := strings.Cut(sf.Tag.Get("json"), ",")
-		if sf.Anonymous && name == "" || name == "-" {
+		isInlined := sf.Anonymous && name == ""
+		isPrivate := !sf.Anonymous && !sf.IsExported()
+		if isInlined || isPrivate || name == "-" {
 			continue
 		}
 		p := schemaOf(sf.Type, named)
@@ -97,6 +99,23 @@ func structSchema(t reflect.Type, named map[string]*schema) *schema {
 		if !optional {
 			s.Required = append(s.Required, name)
 		}
+	}
+	return s
+}
+
+// eventSchema describes a single server-sent event, because OpenAPI 3.1 has no notation for a stream.
+func eventSchema(all []Events, named map[string]*schema) *schema {
+	s := &schema{Description: "One event of the stream, with its data parsed as JSON."}
+	for _, events := range all {
+		s.AnyOf = append(s.AnyOf, &schema{
+			Type:     "object",
+			Required: []string{"id", "event", "data"},
+			Properties: map[string]*schema{
+				"id":    {Type: "string"},
+				"event": {Type: "string", Enum: events.Names},
+				"data":  schemaOf(events.Data, named),
+			},
+		})
 	}
 	return s
 }
