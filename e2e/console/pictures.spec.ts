@@ -38,13 +38,12 @@ function setKey(origin: string, dataId: string, key: string, value: string, comm
   return api(origin, path, { method: "PATCH", body: JSON.stringify({ keys: [{ key, value }] }) });
 }
 
-/** Replaces the value of a key in the open editor, and opens the review. */
-async function review(page: Page, key: string, value: string): Promise<void> {
+/** Replaces the value of a key in the open editor. */
+async function edit(page: Page, key: string, value: string): Promise<void> {
   await page.locator(".cm-line", { hasText: `${key}:` }).click();
   await page.keyboard.press("End");
   await page.keyboard.press("Shift+Home");
   await page.keyboard.insertText(`${key}: ${value}`);
-  await page.getByRole("button", { name: /^Review/ }).click();
 }
 
 async function take(page: Page, name: string): Promise<void> {
@@ -58,9 +57,14 @@ test("the console's pages for the documentation", async ({ page }) => {
   await expect(page.getByRole("link", { name: "End tour" })).toBeHidden();
   const { origin } = new URL(page.url());
   const orders = file("orders.yml");
+  const review = page.getByRole("button", { name: /^Review/ });
 
   await page.goto(`${origin}/console/config/edit${orders}`);
-  await review(page, "free-above", "75");
+  await edit(page, "free-above", "75");
+  await expect(page.getByText(/Draft saved/).first()).toBeVisible();
+  await take(page, "editor");
+
+  await review.click();
   await page.getByLabel("Comment").fill("Free shipping above 75");
   await take(page, "review");
 
@@ -80,13 +84,22 @@ test("the console's pages for the documentation", async ({ page }) => {
 
   await page.goto(`${origin}/console/config/edit${file("catalog.yml")}`);
   await setKey(origin, "catalog.yml", "catalog.page-size", "36", "Smaller product pages");
-  await review(page, "page-size", "60");
+  await edit(page, "page-size", "60");
+  await review.click();
   await expect(page.getByText("Edit conflict").first()).toBeVisible();
   await take(page, "merge");
 
+  page.on("dialog", (dialog) => dialog.accept()); // leaves the editor
+  await page.goto(`${origin}/console/activity?ns=prod`);
+  await expect(page.getByText("Live", { exact: true })).toBeVisible();
+  await take(page, "activity");
+
+  await page.goto(`${origin}/console/cluster`);
+  await expect(page.locator("[data-name=rss] .chart-figure")).toContainText("MiB");
+  await take(page, "cluster");
+
   await setKey(origin, "shared-db.yml", "spring.datasource.hikari.maximum-pool-size", "4", "Reduce idle connections");
   await expect.poll(() => api(origin, "/incidents?ns=prod"), { timeout: 60_000 }).toMatchObject({ total: 3 });
-  page.on("dialog", (dialog) => dialog.accept()); // leaves the editor
   await page.emulateMedia({ colorScheme: "dark" });
   await page.goto(`${origin}/?ns=prod`);
   await take(page, "overview");
