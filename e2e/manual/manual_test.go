@@ -13,7 +13,7 @@
 // Blocks marked ```sh check need other programs or machines. The tests don't run them, but check that their commands,
 // flags and paths exist.
 //
-// The runbooks and the block marked ```sh trial have tests of their own. e2e/rehearsal runs the blocks
+// The runbooks and the blocks marked ```sh trial or ```sh quickstart have tests of their own. e2e/rehearsal runs the blocks
 // marked ```sh production.
 package manual
 
@@ -205,6 +205,16 @@ func (s *shell) run(t *testing.T, script string) (string, error) {
 		return stdout.String() + stderr.String(), err
 	}
 	return stdout.String(), nil
+}
+
+// must is like run, but ends the test if the script fails.
+func (s *shell) must(t *testing.T, script string) string {
+	t.Helper()
+	out, err := s.run(t, script)
+	if err != nil {
+		t.Fatalf("%v\n%s\n%s", err, script, out)
+	}
+	return out
 }
 
 // productionAddress is the address of the second server in the examples for environments.

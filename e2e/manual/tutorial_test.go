@@ -24,21 +24,13 @@ var (
 // followTutorial runs the commands of the tutorial, and then stops its application. It compares each ```text block with
 // the server's log, the output of the application, or that of the previous command.
 func followTutorial(t *testing.T, s *shell) {
-	run := func(script string) string {
-		t.Helper()
-		out, err := s.run(t, script)
-		if err != nil {
-			t.Fatalf("%v\n%s\n%s", err, script, out)
-		}
-		return out
-	}
 	var output, appOutput, appPID string
 	for _, m := range fencedBlock.FindAllStringSubmatch(read(t, tutorial), -1) {
 		switch info, text := m[1], m[2]; {
 		case text == "sh app.sh":
-			appPID = run(text + " >app.log 2>&1 & echo $!") // after a failure, it ends with the server
+			appPID = s.must(t, text+" >app.log 2>&1 & echo $!") // after a failure, it ends with the server
 		case info == "sh":
-			output = run(text)
+			output = s.must(t, text)
 		case info != "text":
 			t.Errorf("no test runs this block:\n%s", text)
 		case strings.Contains(text, "/console/setup/"):
@@ -52,7 +44,7 @@ func followTutorial(t *testing.T, s *shell) {
 			})
 			// A reader is slower than the application, which listens again before the next command.
 			eventually(t, fmt.Sprintf("…%x…", md5.Sum([]byte(strings.TrimPrefix(text, "app uses ")))), func() string {
-				return run("curl -fsS 'http://127.0.0.1:8848/nacos/v1/cs/configs/listener?dataId=orders.yml&group=DEFAULT_GROUP'")
+				return s.must(t, "curl -fsS 'http://127.0.0.1:8848/nacos/v1/cs/configs/listener?dataId=orders.yml&group=DEFAULT_GROUP'")
 			})
 		case !matches(padding.ReplaceAllString(text, " "), padding.ReplaceAllString(output, " ")):
 			t.Errorf("the output is\n%s\nthe tutorial shows\n%s", output, text)
@@ -61,15 +53,15 @@ func followTutorial(t *testing.T, s *shell) {
 	if appOutput == "" {
 		t.Error("the tutorial shows no output of the application")
 	}
-	run("kill " + appPID)
+	s.must(t, "kill "+appPID)
 }
 
-// eventually waits until the output matches a text of the tutorial.
+// eventually waits until the output matches a text of a page.
 func eventually(t *testing.T, text string, output func() string) {
 	t.Helper()
 	await.Until(t, func() error {
 		if got := output(); !matches(text, got) {
-			return fmt.Errorf("the output is\n%s\nthe tutorial shows\n%s", got, text)
+			return fmt.Errorf("the output is\n%s\nthe page shows\n%s", got, text)
 		}
 		return nil
 	})

@@ -18,7 +18,7 @@ var parts = [...][]string{
 	{"tutorial", "concepts", "install", "migrate-from-nacos", "connect", "production"},
 	{"console", "changes", "environments", "validation", "import", "services", "health", "ai", "cli", "api"},
 	{"server", "clustering", "upgrade-notes", "kubernetes", "database", "backup", "monitoring", "notifications", "users", "login", "security", "encryption", "runbooks"},
-	{"troubleshooting", "compatibility", "performance", "architecture"},
+	{"troubleshooting", "comparison", "compatibility", "performance", "architecture"},
 	{"reference/settings", "reference/commands", "reference/metrics", "reference/changes", "reference/rollouts", "reference/promotion", "reference/console", "reference/api", "reference/nacos"},
 }
 
