@@ -5,7 +5,7 @@ ifneq ($(filter bench% long-run,$(MAKECMDGOALS)),)
 export OPTIMIZE := 1
 endif
 
-# All other targets use the same flags, so that they share the build cache. CONTRIBUTING.md gives the reasons.
+# All other targets use the same flags, so that they share the build cache. TESTING.md gives the reasons.
 ifeq ($(OPTIMIZE),1)
 export CGO_CFLAGS ?= -O2
 else

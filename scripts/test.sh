@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs a tier of the Go tests. CONTRIBUTING.md describes the tiers, and the //nacre:test directives that select them.
+# Runs a tier of the Go tests. TESTING.md describes the tiers, and the //nacre:test directives that select them.
 # Usage: test.sh plain|race|system|repeats|timing|soak [flags of go test]
 # test.sh list prints the tier of each package, and test.sh failpoints the packages that have files with that build tag.
 set -uo pipefail
