@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -18,13 +19,18 @@ type dialect struct {
 	lower string
 	// unindexed is the format of a column of text, or in SQLite any, whose index the query must not use.
 	unindexed string
+	// exact is the format of a column of text that is compared with its case. It is "" if all comparisons are.
+	exact string
 	// hint returns the clause that selects an index of the history. It is nil if the database takes no hints.
 	hint func(historyIndex) string
 }
 
 var dialects = map[string]dialect{
 	"sqlite": {position: "instr(%s, %s)", lower: "lower(%s)", unindexed: "+%s", hint: func(i historyIndex) string { return " INDEXED BY " + i.sqlite }},
-	"mysql":  {position: "instr(%s, %s)", lower: "lower(%s)", unindexed: "+%s", hint: func(i historyIndex) string { return " FORCE INDEX (" + i.mysql + ")" }},
+	"mysql": {
+		position: "instr(%s, %s)", lower: "lower(%s)", unindexed: "+%s", exact: "CONVERT(%s USING utf8mb4) COLLATE utf8mb4_bin",
+		hint: func(i historyIndex) string { return " FORCE INDEX (" + i.mysql + ")" },
+	},
 	// The collation keeps the locale from changing ASCII letters, as a Turkish one would.
 	"postgres": {position: "strpos(%s, %s)", lower: `lower(%s COLLATE "C")`, unindexed: "%s || ''"},
 }
@@ -39,6 +45,9 @@ func (d dialect) indexed(alias string, i historyIndex) string {
 	}
 	return table + d.hint(i)
 }
+
+// withCase returns a column of text so that comparisons respect its case, whatever the table's collation is.
+func (d dialect) withCase(column string) string { return fmt.Sprintf(cmp.Or(d.exact, "%s"), column) }
 
 // has returns the condition that a column contains a text.
 func (d dialect) has(column, text string) string {

@@ -567,7 +567,8 @@ func markAllShared(tx *gorm.DB, list []*config.History) error {
 // formal content.
 func deletedIDs(tx *gorm.DB, f config.DeletedFilter) *gorm.DB {
 	tenant, same := "h.tenant_id", "c.tenant_id = h.tenant_id"
-	table := dialectOf(tx).indexed("h", byRemoval) // which has all columns that are needed
+	d := dialectOf(tx)
+	table := d.indexed("h", byRemoval) // which has all columns that are needed
 	if isExternal(tx) {
 		table = "his_config_info h"
 		tenant = "CASE h.tenant_id WHEN '' THEN '" + TenantNew + "' ELSE h.tenant_id END"
@@ -576,13 +577,13 @@ func deletedIDs(tx *gorm.DB, f config.DeletedFilter) *gorm.DB {
 	db := tx.Table(table).Select("max(h.nid) AS nid").
 		Where(isRemoval).
 		Where("NOT EXISTS (SELECT 1 FROM config_info c WHERE c.data_id = h.data_id AND c.group_id = h.group_id AND " + same + ")").
-		Group(tenant + ", h.group_id, h.data_id")
+		Group(d.withCase(tenant) + ", " + d.withCase("h.group_id") + ", " + d.withCase("h.data_id"))
 	if f.Namespace != "" {
 		db = db.Where("h.tenant_id IN ?", TenantsOf(f.Namespace))
 	}
 	if f.Text != "" {
 		piece := strings.ToLower(f.Text)
-		db = db.Where(dialectOf(tx).hasLower("?", "h.data_id", "h.group_id"), piece, piece)
+		db = db.Where(d.hasLower("?", "h.data_id", "h.group_id"), piece, piece)
 	}
 	return db
 }

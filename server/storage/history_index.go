@@ -51,6 +51,10 @@ func ofKey(db *gorm.DB, key config.Key, tenants ...string) *gorm.DB {
 		var s Checksum
 		db = db.Where("key_hash = ?", s.KeyHash(key))
 	}
+	if d := dialectOf(db); d.exact != "" { // the index needs the plain condition, too
+		same := d.withCase("data_id") + " = ? AND " + d.withCase("group_id") + " = ? AND " + d.withCase("tenant_id") + " IN ?"
+		db = db.Where(same, key.DataID, key.Group, tenants)
+	}
 	return db.Where("data_id = ? AND group_id = ? AND tenant_id IN ?", key.DataID, key.Group, tenants)
 }
 
