@@ -22,16 +22,16 @@ func main() {
 	platform.EnableEscapes(os.Stdout)
 	platform.EnableEscapes(os.Stderr)
 	os.Exit(cli.Main(ctx, os.Args[1:], cli.Env{
-		Stdin:     os.Stdin,
-		Stdout:    os.Stdout,
-		Stderr:    os.Stderr,
-		Environ:   os.Environ(),
-		Serve:     hangUps.Serve,
-		ServeDemo: app.RunDemo,
-		LastEntry: app.LastEntry,
-		Recover:   app.RecoverSingle,
-		Plan:      app.PlanDatabase,
-		CheckDSN:  app.CheckDSN,
+		Stdin:        os.Stdin,
+		Stdout:       os.Stdout,
+		Stderr:       os.Stderr,
+		Environ:      os.Environ(),
+		Serve:        hangUps.Serve,
+		ServeDemo:    app.RunDemo,
+		LastEntry:    app.LastEntry,
+		Recover:      app.RecoverSingle,
+		Plan:         app.PlanDatabase,
+		CheckStorage: app.CheckStorage,
 
 		ResetPassword: app.ResetPassword,
 	}))

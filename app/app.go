@@ -275,6 +275,9 @@ func New(ctx context.Context, s settings.Settings, o Options) (*Server, error) {
 
 // build opens the ports, loads the data, connects the parts and creates the servers, in this order.
 func (s *Server) build(ctx context.Context) (err error) {
+	if err = s.checkFirstStart(); err != nil {
+		return err
+	}
 	if s.certificate, err = loadCertificate(s.settings, s.opts.Clock, s.opts.Log); err != nil {
 		return err
 	}

@@ -43,6 +43,7 @@ func (s *Server) localChecks() []func() []finding.Finding {
 		s.autoBackup.Findings,
 		s.checkFsyncs,
 		s.checkSettings,
+		s.checkTakeover,
 		s.checkAudit,
 		s.notify.Findings,
 	}

@@ -49,7 +49,7 @@ func (s *Server) openDatabase(ctx context.Context, m *domainStates) error {
 	dsn, _ := s.settings.DSN()
 	node, err := follow.New(ctx, follow.Config{
 		Dir: s.settings.DataDir, Node: id, DSN: dsn, Memory: sqlMemory{m, s.opts.Log}, Clock: s.opts.Clock, Log: s.opts.Log, Duties: s.Leads,
-		Timeout: s.opts.WriteTimeout, CurrentDSN: s.settings.CurrentDSN, Save: s.saveMemory,
+		Timeout: s.opts.WriteTimeout, CurrentDSN: s.settings.CurrentDSN, Save: s.saveMemory, Takeover: s.settings.Takeover(),
 		Held: sqldb.Held{Config: m.configs.Get, EachConfig: m.configs.Each, Namespaces: m.namespaces.All, Users: m.users.Users, Permissions: m.users.Permissions},
 	})
 	if err != nil {
@@ -286,17 +286,8 @@ func dsnError(set settings.Settings, err error) error {
 // database schema.
 func PlanDatabase(ctx context.Context, set settings.Settings) ([]string, error) {
 	dsn, _ := set.DSN()
-	plan, err := sqldb.Plan(ctx, dsn, sqldb.Options{})
+	plan, err := sqldb.Plan(ctx, dsn, sqldb.Options{Takeover: set.Takeover()})
 	return plan, dsnError(set, err)
-}
-
-// CheckDSN reports a DSN that the server would refuse before it connects.
-func CheckDSN(set settings.Settings) error {
-	dsn, _ := set.DSN()
-	if dsn == "" {
-		return nil
-	}
-	return dsnError(set, sqldb.CheckDSN(dsn))
 }
 
 // bootstrapDatabaseAdmin creates the first administrator of a standalone server once it is known whether the

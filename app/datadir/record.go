@@ -123,6 +123,12 @@ func Verify(dir, storage string) error {
 		"or start with an empty data folder: a cluster node then loads the data from the others, a standalone server needs `nacre restore`", dir, logFile)
 }
 
+// WasUsed reports whether a server has opened any storage with the folder. `storage` is the configured one.
+func WasUsed(dir, storage string) bool {
+	r, found, _ := readRecord(dir) // Verify reports an unreadable record
+	return r.Storage != "" || inferStorage(dir, storage, found) != ""
+}
+
 // inferStorage returns the storage that the files of a folder show, or "" if they show none. Earlier releases wrote
 // no record, and let a folder change its storage: then the wanted one counts.
 func inferStorage(dir, want string, hasRecord bool) string {

@@ -1,6 +1,7 @@
 package serve
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -34,6 +35,8 @@ type settingsReport struct {
 	Settings []settingLine `json:"settings"`
 	Warnings []string      `json:"warnings"`
 	Errors   []string      `json:"errors"`
+	// Database is nil with embedded storage.
+	Database *settings.DatabaseSummary `json:"database,omitempty"`
 }
 
 // settingLine is one setting in the report. From is "default", or the flag, variable or file that sets it. Secrets
@@ -54,10 +57,14 @@ func (c *CheckCmd) Run(env *command.Env) error {
 		more, wrong = checkFiles(env.Context(), s)
 		warnings = append(warnings, more...)
 	}
-	if wrong == nil && s.External() {
-		wrong = env.CheckDSN(s)
+	var database *settings.DatabaseSummary
+	if wrong == nil {
+		database, wrong = env.CheckStorage(s)
 	}
-	all := settingsReport{Valid: wrong == nil, Settings: []settingLine{}, Warnings: append([]string{}, warnings...), Errors: []string{}}
+	if wrong == nil {
+		warnings = append(warnings, s.Takeover().Conflicts...)
+	}
+	all := settingsReport{Valid: wrong == nil, Database: database, Settings: []settingLine{}, Warnings: append([]string{}, warnings...), Errors: []string{}}
 	showsDefaults := c.showsDefaults(env.Stdout)
 	omitted := 0
 	for _, l := range s.Describe() {
@@ -70,7 +77,7 @@ func (c *CheckCmd) Run(env *command.Env) error {
 	if wrong != nil {
 		all.Errors = strings.Split(wrong.Error(), "\n")
 	}
-	err := c.Print(env.Stdout, all, func() error { return printSettings(env.Stdout, all.Settings) })
+	err := c.Print(env.Stdout, all, func() error { return printSettings(env.Stdout, append(all.Settings, databaseLines(database)...)) })
 	if err != nil {
 		return err
 	}
@@ -82,8 +89,24 @@ func (c *CheckCmd) Run(env *command.Env) error {
 	}
 	if wrong == nil {
 		fmt.Fprintln(env.Stderr, "The settings are valid. Ports, databases and other nodes were not tried.")
+		if s.Takeover().JDBCParams != "" {
+			fmt.Fprintln(env.Stderr, "To compare the time zone with the history of Nacos, run `nacre migrate plan` with the same settings.")
+		}
 	}
 	return wrong
+}
+
+// databaseLines returns the rows that show the parts of the masked DSN.
+func databaseLines(d *settings.DatabaseSummary) []settingLine {
+	if d == nil {
+		return nil
+	}
+	return []settingLine{
+		{"database.host", d.Host.Value, d.Host.From},
+		{"database.name", d.Name.Value, d.Name.From},
+		{"database.time-zone", cmp.Or(d.TimeZone.Value, "known at the start"), d.TimeZone.From},
+		{"database.encryption", d.Encryption.Value, d.Encryption.From},
+	}
 }
 
 // showsDefaults reports whether settings that have their default value are printed too. If --all is given, its value is

@@ -200,14 +200,30 @@ func run(t *testing.T, serve func(context.Context, settings.Settings) error, env
 		Serve: func(ctx context.Context, s settings.Settings, _ *slog.Logger, _ *slog.LevelVar) error {
 			return serve(ctx, s)
 		},
-		CheckDSN: func(s settings.Settings) error {
+		CheckStorage: func(s settings.Settings) (*settings.DatabaseSummary, error) {
 			if s.MySQLDSN == "malformed" {
-				return &settings.Error{Setting: "mysql-dsn", Want: "invalid MySQL DSN"}
+				return nil, &settings.Error{Setting: "mysql-dsn", Want: "invalid MySQL DSN"}
 			}
-			return nil
+			if !s.External() {
+				return nil, nil
+			}
+			return &settings.DatabaseSummary{Host: settings.SourcedValue{Value: "db:3306", From: s.Takeover().HostFrom}}, nil
 		},
 	})
 	return code, out.String(), errOut.String()
+}
+
+func TestConfigCheckShowsTheDatabase(t *testing.T) {
+	environ := []string{"NACRE_STORAGE=mysql", "NACRE_MYSQL_DSN=u:hunter2@tcp(db)/n"}
+	for format, want := range map[string]string{
+		"table": "database.host db:3306 environment NACRE_MYSQL_DSN",
+		"json":  `"host": { "value": "db:3306", "from": "environment NACRE_MYSQL_DSN" }`,
+	} {
+		_, out, stderr := run(t, nil, environ, "config", "check", "--all=off", "-o", format)
+		if !strings.Contains(strings.Join(strings.Fields(out), " "), want) {
+			t.Errorf("%s: %s%s", format, out, stderr)
+		}
+	}
 }
 
 func TestConfigCheckReadsTheServiceEnvironment(t *testing.T) {

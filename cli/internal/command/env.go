@@ -40,8 +40,9 @@ type Env struct {
 	// Plan returns the SQL statements that the server would execute at startup to update the tables of the
 	// external database.
 	Plan func(ctx context.Context, s settings.Settings) ([]string, error)
-	// CheckDSN reports a malformed address of the external database, without connecting.
-	CheckDSN func(s settings.Settings) error
+	// CheckStorage reports a malformed DSN, and conflicts that stop a first start, without connecting. The summary is nil
+	// unless there is a valid DSN.
+	CheckStorage func(s settings.Settings) (*settings.DatabaseSummary, error)
 
 	// ResetPassword sets a user's password while no server is running, and returns a message to print. An empty
 	// name selects the only administrator. `admin` makes the user an administrator, creating the user if necessary.

@@ -1,6 +1,6 @@
 package finding
 
-// Findings about an external database.
+// Findings about an external database, and about the takeover from Nacos.
 var (
 	DatabaseLostChanges = Kind{
 		ID: "database-lost-changes", Check: CheckConsistency, Severity: Error,
@@ -25,6 +25,30 @@ var (
 			"Synchronize both machines with the same time server.",
 		},
 		ZH: Text{"节点与数据库的时钟相差 {1}。重启后，节点会一直等待，直到相差不超过 {2}。", "请让两台机器与同一个时间服务器同步。"},
+	}
+	DatabaseTimeZone = Kind{
+		ID: "database-time-zone", Check: CheckSettings, Severity: Warning,
+		EN: Text{
+			"Changes made in Nacos have wrong times, so a rollback to a time can select the wrong ones: {1}.",
+			"Correct the times, then restart the nodes; see Time zone in Move from Nacos.",
+		},
+		ZH: Text{"在 Nacos 中所做变更的时间有误，按时间回滚可能选错变更：{1}。", "请更正时间后重启各节点；参见迁移指南的“时区”。"},
+	}
+	DatabaseUnencrypted = Kind{
+		ID: "database-unencrypted", Check: CheckSettings, Severity: Warning,
+		EN: Text{
+			"The connection to the database isn't encrypted, because the TLS handshake failed: {1}.",
+			"Enable TLS 1.2 or later in the database, or add useSSL=false to the JDBC parameters. Then restart the node.",
+		},
+		ZH: Text{"TLS 握手失败，数据库连接未加密：{1}。", "请在数据库中启用 TLS 1.2 或更高版本，或在 JDBC 参数中加上 useSSL=false，然后重启节点。"},
+	}
+	TakeoverConflict = Kind{
+		ID: "takeover-conflict", Check: CheckSettings, Severity: Warning,
+		EN: Text{
+			"The node may serve other data than Nacos did: {1}.",
+			"Check which data applications need, correct the settings, and restart the node.",
+		},
+		ZH: Text{"节点提供的数据可能与 Nacos 不同：{1}。", "请确认应用需要哪份数据，更正设置后重启节点。"},
 	}
 	DatabaseCrowded = Kind{
 		ID: "database-connections", Check: CheckCapacity, Severity: Warning,

@@ -22,6 +22,21 @@ type Database struct {
 	fields func(*Settings) (dsn, file *string)
 }
 
+// DatabaseSummary describes the connection that a DSN selects. It has no password.
+type DatabaseSummary struct {
+	Host SourcedValue `json:"host"`
+	Name SourcedValue `json:"name"`
+	// TimeZone has the value "" if the database's own zone is used.
+	TimeZone   SourcedValue `json:"timeZone"`
+	Encryption SourcedValue `json:"encryption"`
+}
+
+// SourcedValue is a value with the flag, variable or property that it came from.
+type SourcedValue struct {
+	Value string `json:"value"`
+	From  string `json:"from"`
+}
+
 // FileSetting returns the name of the setting with the file that has the DSN.
 func (d Database) FileSetting() string { return d.Setting + "-file" }
 

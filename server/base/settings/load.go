@@ -111,6 +111,7 @@ func Load(in Input) (s Settings, warnings []string, err error) {
 	nacos := &nacosEnv{}
 	if on := own("nacos-env"); on != "" && find("nacos-env").set(&s, on) == nil && s.NacosEnv {
 		nacos = readNacosEnv(in.Environ, own)
+		s.takeover = nacos.takeover
 		errs, warnings = nacos.errs, append(warnings, nacos.notes...)
 	} else if on == "" {
 		warnings = append(warnings, imageWarnings(in.Environ)...)

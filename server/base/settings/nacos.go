@@ -6,6 +6,8 @@ import (
 	"maps"
 	"net"
 	"net/url"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -37,6 +39,13 @@ type nacosEnv struct {
 	errs          []error
 	// hasRetention means that a property sets the retention of the history, even if its value is too low to be applied.
 	hasRetention bool
+
+	takeover Takeover
+	// mysqlURL is the JDBC URL in the properties, if there is one. unreadURLs are those in sources that Nacre doesn't apply.
+	mysqlURL   placedValue
+	unreadURLs []placedValue
+	// embeddedOption is the place of the Java option that made Nacos use Derby, and javaZone the value of user.timezone.
+	embeddedOption, javaZone string
 }
 
 // The ports at which Nacos serves clients and its console.
@@ -48,6 +57,16 @@ const (
 // readNacosEnv derives settings from the variables of the image nacos/nacos-server. Its notes name each variable
 // that has no effect, with the reason.
 func readNacosEnv(environ []string, own func(name string) string) *nacosEnv {
+	files := []string{"conf/application.properties", "conf/application.yml", "conf/application.yaml"}
+	n := resolveNacosEnv(environ, own, append(files, customFile))
+	if _, err := os.Stat(filepath.Join(n.home(), customFile)); err == nil {
+		n.checkCustomFile(resolveNacosEnv(environ, own, files))
+	}
+	return n
+}
+
+// resolveNacosEnv derives settings from the environment and from these files in the home folder of Nacos.
+func resolveNacosEnv(environ []string, own func(name string) string, files []string) *nacosEnv {
 	n := &nacosEnv{
 		env: make(map[string]string), own: own, values: make(map[string]string), from: make(map[string]string),
 		origins: make(map[string]string), isRead: make(map[string]bool),
@@ -57,7 +76,7 @@ func readNacosEnv(environ []string, own func(name string) string) *nacosEnv {
 			n.env[name] = strings.TrimSpace(value)
 		}
 	}
-	n.readFiles(environ)
+	n.readFiles(environ, files)
 	n.readAddresses()
 	n.readCluster()
 	n.readStorage()
@@ -103,9 +122,10 @@ func (n *nacosEnv) fail(variable, value, want string, args ...any) {
 func (n *nacosEnv) nameOf(variable string) string { return cmp.Or(n.origins[variable], variable) }
 
 // source returns where a derived setting comes from.
-func (n *nacosEnv) source(setting string) Source {
-	variable := n.from[setting]
-	return Source(cmp.Or(n.origins[variable], "environment "+variable))
+func (n *nacosEnv) source(setting string) Source { return Source(n.sourceOf(n.from[setting])) }
+
+func (n *nacosEnv) sourceOf(variable string) string {
+	return cmp.Or(n.origins[variable], "environment "+variable)
 }
 
 func (n *nacosEnv) ownsDSN() bool {
@@ -188,7 +208,7 @@ func (n *nacosEnv) readStorage() {
 	}
 	host, hostVariable := n.mysqlVariable("HOST")
 	port, _ := n.port("MYSQL_SERVICE_PORT", "MYSQL_MASTER_SERVICE_PORT")
-	name, _ := n.mysqlVariable("DB_NAME")
+	name, nameVariable := n.mysqlVariable("DB_NAME")
 	user, _ := n.mysqlVariable("USER")
 	password, _ := n.mysqlVariable("PASSWORD")
 	platform, variable := n.first("SPRING_DATASOURCE_PLATFORM")
@@ -220,10 +240,11 @@ func (n *nacosEnv) readStorage() {
 		return
 	}
 	dsn := fmt.Sprintf("%s:%s@tcp(%s)/%s", user, password, mysqlAddress(host, port), url.PathEscape(name))
-	if params := n.mysqlParams(n.env["MYSQL_SERVICE_DB_PARAM"], "MYSQL_SERVICE_DB_PARAM"); len(params) > 0 {
+	if params := n.resolveMySQLParams(); len(params) > 0 {
 		dsn += "?" + params.Encode()
 	}
 	n.set("mysql-dsn", dsn, hostVariable)
+	n.takeover.NameFrom = n.sourceOf(nameVariable)
 }
 
 // jdbcParams returns the parameters of a JDBC URL by their names in lower case.

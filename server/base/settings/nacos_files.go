@@ -50,7 +50,7 @@ func (n *nacosEnv) home() string { return cmp.Or(n.env["NACOS_HOME"], "/home/nac
 
 // readFiles reads the properties of Nacos from its files, Java options and environment, and translates them into the
 // equivalent variables of the Docker image of Nacos.
-func (n *nacosEnv) readFiles(environ []string) {
+func (n *nacosEnv) readFiles(environ, files []string) {
 	f := &nacosFiles{
 		nacosEnv: n, environ: map[string]string{}, properties: map[string]string{}, fileOf: map[string]string{},
 		javaOptions: map[string]placedValue{}, overrides: map[string]placedValue{},
@@ -59,7 +59,7 @@ func (n *nacosEnv) readFiles(environ []string) {
 		name, value, _ := strings.Cut(pair, "=")
 		f.environ[name] = value
 	}
-	for _, name := range []string{"conf/application.properties", "init.d/custom.properties", "conf/application.yml", "conf/application.yaml"} {
+	for _, name := range files {
 		f.load(filepath.Join(n.home(), name))
 	}
 	f.loadEnvironment()
@@ -71,12 +71,15 @@ func (n *nacosEnv) readFiles(environ []string) {
 		value, origin := f.read(names[1:]...)
 		f.derive(names[0], value, origin)
 	}
+	n.embeddedOption = f.findEmbeddedOption()
+	n.javaZone = f.javaOptions["user.timezone"].value
 	n.wasStandalone = strings.EqualFold(f.take("nacos.standalone").value, "true")
 	f.readTokenKey()
 	f.readLDAPProperties()
 	f.readCounterparts()
 	f.readDatabase()
 	n.namedDatabase = f.findDatabase()
+	n.unreadURLs = f.findUnreadURLs()
 	f.noteJavaOptions()
 	unread := make(map[string][]string)
 	for _, key := range slices.Sorted(maps.Keys(f.fileOf)) {
@@ -251,6 +254,7 @@ func (f *nacosFiles) readDatabase() {
 	for _, s := range []nacosSetting{databaseURL, databaseUser, databasePassword} {
 		f.loadOverride(s)
 	}
+	f.mysqlURL = f.peek(urlKeys...)
 	i := slices.IndexFunc(urlKeys, isSet)
 	name, _ := f.mysqlVariable("DB_NAME")
 	platform := strings.ToLower(f.env["SPRING_DATASOURCE_PLATFORM"])
@@ -335,21 +339,4 @@ func (f *nacosFiles) findDatabase() string {
 func externalJDBC(text string) bool {
 	text = strings.ToLower(text)
 	return strings.Contains(text, "jdbc:") && !strings.Contains(text, "jdbc:derby:")
-}
-
-// checkUnreadData refuses to start with embedded storage by default while the settings of Nacos name a database:
-// the server would be ready and empty. It also warns of Derby's files.
-func (n *nacosEnv) checkUnreadData() {
-	hasStorage := cmp.Or(n.own("storage"), n.values["storage"]) != ""
-	if hasStorage || len(n.errs) > 0 {
-		return
-	}
-	if n.namedDatabase != "" {
-		n.fail(n.namedDatabase, masked, "names a database that would not be used; to use it, set %s and its DSN; to keep the data in the data folder, set %s=%s",
-			Env("storage"), Env("storage"), StorageSQLite)
-	}
-	derby := filepath.Join(n.home(), "data", "derby-data")
-	if _, err := os.Stat(derby); err == nil {
-		n.note("no effect of %s: the embedded database of Nacos can't be read; copy its data with `nacre migrate follow`", derby)
-	}
 }

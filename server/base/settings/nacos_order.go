@@ -9,6 +9,7 @@ package settings
 import (
 	"cmp"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -89,6 +90,11 @@ func (f *nacosFiles) checkAgreement(s nacosSetting, ofNacos, other placedValue) 
 		return
 	}
 	f.hasConflict = true
+	if strings.HasSuffix(filepath.ToSlash(ofNacos.origin), customFile) {
+		f.fail("nacos-env", "on", "two settings disagree: %s has %s, but %s has %s; remove the property from %s, because %s",
+			ofNacos.origin, s.show(ofNacos.value), other.origin, s.show(other.value), customFile, customFileCaveat)
+		return
+	}
 	f.fail("nacos-env", "on", "two settings disagree: %s has %s, which Nacos uses, but %s has %s; give both the right value, or remove the wrong one",
 		ofNacos.origin, s.show(ofNacos.value), other.origin, s.show(other.value))
 }
@@ -215,9 +221,12 @@ func (f *nacosFiles) compareURL(address placedValue) {
 		return
 	}
 	f.checkAgreement(databaseURL, placedValue{mysqlAddress(url[1], url[2]) + "/" + url[3], address.origin}, given)
-	const variable = "MYSQL_SERVICE_DB_PARAM"
-	if f.mysqlParams(url[4], address.origin).Encode() != f.mysqlParams(f.env[variable], variable).Encode() {
-		f.checkAgreement(databaseURL, placedValue{translatedParams(url[4]), address.origin}, placedValue{translatedParams(f.env[variable]), variable})
+	hasPlaceholder := slices.ContainsFunc(urlKeys, func(key string) bool { return strings.Contains(f.properties[key], paramsVariable) })
+	if !hasPlaceholder {
+		f.takeover.JDBCParams = address.origin + " and " + paramsVariable // they must agree
+	}
+	if f.mysqlParams(url[4], address.origin).Encode() != f.mysqlParams(f.env[paramsVariable], paramsVariable).Encode() {
+		f.checkAgreement(databaseURL, placedValue{translatedParams(url[4]), address.origin}, placedValue{translatedParams(f.env[paramsVariable]), paramsVariable})
 	}
 }
 

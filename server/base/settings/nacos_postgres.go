@@ -35,9 +35,13 @@ func (f *nacosFiles) readPostgres() {
 		}
 	}
 	// The Java driver gives its sessions the zone of the JVM, in which Nacos has written all times.
-	if zone, ok := timeZone(cmp.Or(f.env["TZ"], f.env["TIME_ZONE"])); ok && zone != "" {
+	givenZone, zoneVariable := f.first("TZ", "TIME_ZONE")
+	if zone, ok := timeZone(givenZone); ok && zone != "" {
 		params.Set("timezone", zone)
 	}
+	f.takeover.ZoneFrom = f.sourceOf(zoneVariable)
+	f.takeover.LikelyZone = f.likelyZone("")
+	f.takeover.JDBCParams = origin
 	login := url.UserPassword(cmp.Or(given["user"], user), cmp.Or(given["password"], password))
 	query := strings.ReplaceAll(params.Encode(), "+", "%20") // libpq knows no + for a space
 	f.postgresURL = strings.TrimSuffix("postgres://"+login.String()+"@"+parts[1]+"/"+parts[2]+"?"+query, "?")

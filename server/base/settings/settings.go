@@ -258,8 +258,9 @@ type Settings struct {
 	// Config is the path of the configuration file that was read, "" for none.
 	Config string
 
-	from   map[string]Source
-	origin *origin // nil if no settings file was loaded
+	from     map[string]Source
+	takeover Takeover
+	origin   *origin // nil if no settings file was loaded
 }
 
 // Default returns the default settings.

@@ -16,7 +16,9 @@ import (
 	"gorm.io/gorm/logger"
 
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/storage"
 )
@@ -45,6 +47,8 @@ type Options struct {
 	Held Held
 	// CurrentDSN, if set, is called for each new connection, which then uses its user and password.
 	CurrentDSN func() string
+	// Takeover has the sources of the DSN, and the conflicts that stop a first start.
+	Takeover settings.Takeover
 	// Clock is this machine's clock, which is compared with the database's. Default clock.System.
 	Clock clock.Clock
 	// Log receives refused writes and retries. Default slog.Default().
@@ -120,6 +124,11 @@ type DB struct {
 	crowding atomic.Pointer[crowding]
 	// zone is the time zone of the database's datetimes.
 	zone *time.Location
+	// summary describes the DSN. usedTLS reports whether a connection was encrypted.
+	summary settings.DatabaseSummary
+	usedTLS atomic.Bool
+	// problems doesn't change after Open.
+	problems TakeoverProblems
 	// writing is a semaphore that allows only one writing transaction at a time.
 	writing chan struct{}
 	// sinceTrim is the number of groups committed since the change log was last trimmed, and `trimmed` is the time
@@ -141,8 +150,12 @@ func Open(ctx context.Context, dsn string, opts Options) (*DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := m.prepare(ctx); err != nil {
-		return nil, errors.Join(m.readFault(ctx, err), m.Close())
+	err = m.readFault(ctx, m.prepare(ctx))
+	if err == nil || fault.KindOf(err) != fault.Unavailable { // otherwise the caller retries
+		m.logConnection()
+	}
+	if err != nil {
+		return nil, errors.Join(err, m.Close())
 	}
 	return m, nil
 }
@@ -206,6 +219,9 @@ func (m *DB) Close() error {
 
 func connect(ctx context.Context, dsn string, opts Options) (m *DB, err error) {
 	m = &DB{opts: opts.withDefaults(), writing: make(chan struct{}, 1)}
+	if m.summary, err = Describe(dsn, opts.Takeover); err != nil {
+		return nil, err
+	}
 	connectDialect := connectMySQL
 	if isPostgresURL(dsn) {
 		connectDialect = connectPostgres

@@ -130,7 +130,10 @@ func (m *DB) migrate(ctx context.Context) error {
 		}
 	}
 	steps, err := m.neededSteps(ctx, c)
-	if err != nil || len(steps) == 0 {
+	if err != nil {
+		return err
+	}
+	if err := m.checkTakeover(ctx, c); err != nil || len(steps) == 0 {
 		return err
 	}
 	notes, err := m.takeoverNotes(ctx, c, steps)
@@ -214,11 +217,9 @@ func (m *DB) checkTables(ctx context.Context, c *catalog) error {
 	if err != nil {
 		return err
 	}
-	used := false // a database gets its id after the first migration, which may have lost its record
-	if c.hasColumn("nacre_revision", "database_id") {
-		if used, err = hasRows(ctx, m.pool, "SELECT 1 FROM nacre_revision WHERE database_id IS NOT NULL"); err != nil {
-			return err
-		}
+	used, err := m.hasID(ctx, c)
+	if err != nil {
+		return err
 	}
 	lostIn := func(c *catalog) (lost []string, err error) {
 		steps, err := m.steps(ctx, m.pool, c)
@@ -245,6 +246,14 @@ func (m *DB) checkTables(ctx context.Context, c *catalog) error {
 	}
 	return fault.New(fault.Invalid, "the database %s was used before, but has lost the tables %s; nothing was changed there. "+
 		"Restore the whole database, or start with an empty database and an empty data folder, and run `nacre restore`", m.name, strings.Join(lost, ", "))
+}
+
+// hasID reports whether the database has its id. It gets one after the first migration, which may have lost its record.
+func (m *DB) hasID(ctx context.Context, c *catalog) (bool, error) {
+	if !c.hasColumn("nacre_revision", "database_id") {
+		return false, nil
+	}
+	return hasRows(ctx, m.pool, "SELECT 1 FROM nacre_revision WHERE database_id IS NOT NULL")
 }
 
 func appliedSteps(ctx context.Context, db querier, c *catalog) (versions []int64, err error) {
@@ -384,6 +393,9 @@ func (m *DB) plan(ctx context.Context) ([]string, error) {
 	}
 	steps, err := m.neededSteps(ctx, c)
 	if err != nil {
+		return nil, err
+	}
+	if err := m.checkTakeover(ctx, c); err != nil {
 		return nil, err
 	}
 	var all []string

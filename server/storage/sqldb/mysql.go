@@ -2,14 +2,17 @@ package sqldb
 
 import (
 	"context"
+	"crypto/tls"
 	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"fmt"
+	"io"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	driversql "github.com/go-sql-driver/mysql"
@@ -67,13 +70,49 @@ func connectMySQL(ctx context.Context, m *DB, dsn string) (dialect, error) {
 		return nil, err
 	}
 	d := &mysqlDialect{DB: m, cfg: cfg}
-	packet, err := d.probe(ctx, cfg, strings.Contains(dsn, "loc="))
+	if cfg.TLS != nil {
+		cfg.TLS.VerifyConnection = func(tls.ConnectionState) error {
+			m.usedTLS.Store(true)
+			return nil
+		}
+	}
+	packet, err := d.probe(ctx, cfg, setsLocation(dsn))
+	if m.opts.Takeover.ImpliedTLS && mayBeHandshakeError(err) {
+		packet, err = d.probeWithoutTLS(ctx, setsLocation(dsn))
+	}
 	if err != nil {
 		return nil, err
 	}
-	m.zone = cfg.Loc
+	m.zone = d.cfg.Loc
 	m.batchBytes = int(min(packet/3, maxBatchBytes))
 	return d, nil
+}
+
+// mayBeHandshakeError reports whether a TLS handshake can fail with err. Package tls has no types for most of its errors,
+// and old servers just close the connection.
+func mayBeHandshakeError(err error) bool {
+	if err == nil {
+		return false
+	}
+	wasClosed := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET)
+	return wasClosed || strings.Contains(err.Error(), "tls: ")
+}
+
+// probeWithoutTLS turns TLS off if only unencrypted connections work, as with a MySQL that has nothing newer than TLS 1.1.
+// A server that has always connected without TLS must still start; checkTakeover refuses a first start.
+func (m *mysqlDialect) probeWithoutTLS(ctx context.Context, keepLoc bool) (packet int64, err error) {
+	plain := m.cfg.Clone()
+	plain.TLS, plain.TLSConfig = nil, ""
+	_, plainErr := m.probe(ctx, plain, keepLoc)
+	// The database may have been restarting, so TLS gets a second attempt.
+	packet, err = m.probe(ctx, m.cfg, keepLoc)
+	if plainErr != nil || !mayBeHandshakeError(err) {
+		return packet, err
+	}
+	m.cfg = plain
+	m.problems.TLS = err.Error()
+	m.usedTLS.Store(false)
+	return m.probe(ctx, plain, keepLoc)
 }
 
 func (m *mysqlDialect) openPool(conns int, lockWait time.Duration) (*sql.DB, error) {

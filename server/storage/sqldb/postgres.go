@@ -92,12 +92,7 @@ func connectPostgres(ctx context.Context, m *DB, dsn string) (dialect, error) {
 	params["application_name"] = cmp.Or(params["application_name"], "nacre")
 	cfg.ConnectTimeout = cmp.Or(cfg.ConnectTimeout, m.opts.ConnectTimeout)
 	d.hosts = hostsOf(cfg)
-	var addresses []string
-	for _, h := range d.hosts {
-		_, address := pgconn.NetworkAddress(h.Host, h.Port)
-		addresses = append(addresses, address)
-	}
-	m.name = cfg.Database + " at " + strings.Join(addresses, ",")
+	m.name = cfg.Database + " at " + addressesOf(d.hosts)
 	m.database = cfg.Database
 	m.batchBytes = maxBatchBytes
 	return d, d.probe(ctx)

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/tls"
 	"database/sql/driver"
 	"errors"
 	"fmt"
@@ -75,6 +76,8 @@ func (p postgresConnector) Connect(ctx context.Context) (driver.Conn, error) {
 		c, err := m.connectTo(ctx, *m.hosts[i], p.lockWait)
 		if err == nil {
 			m.first.Store(int64(i))
+			_, isTLS := c.pg.Conn().(*tls.Conn)
+			m.usedTLS.Store(isTLS)
 			return c, nil
 		}
 		m.first.Store(int64(i + 1))

@@ -82,7 +82,7 @@ func TestTakeoverNamesDisabledUsers(t *testing.T) {
 	notes := strings.Join(slices.DeleteFunc(plan, func(s string) bool { return !strings.HasPrefix(s, "-- ") }), "\n") + "\n"
 	var log bytes.Buffer
 	for range 2 { // only the first start takes over
-		open(t, dsn, sqldb.Options{Log: slog.New(slog.NewTextHandler(&log, nil))})
+		open(t, dsn, sqldb.Options{Log: slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))})
 	}
 	for _, text := range []string{notes, log.String()} {
 		named := strings.Contains(text, "orders") && strings.Contains(text, "lines") && strings.Contains(text, "SET enabled = TRUE")

@@ -26,6 +26,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/failpoint"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/storage"
 	"github.com/nacre-server/nacre/server/storage/sqldb"
@@ -56,6 +57,8 @@ type Config struct {
 	Save func(context.Context, io.Writer) error
 	// CurrentDSN is sqldb.Options.CurrentDSN.
 	CurrentDSN func() string
+	// Takeover is sqldb.Options.Takeover.
+	Takeover settings.Takeover
 	// Held gives access to the in-memory state, which is compared with the database to find changes by other
 	// programs. The node sets Held.Revision itself.
 	Held sqldb.Held
@@ -210,7 +213,7 @@ func (n *Node) open(ctx context.Context) error {
 	}
 	db, err := sqldb.Open(ctx, n.cfg.DSN, sqldb.Options{
 		Node: n.cfg.Node, Database: n.known, WriteTimeout: n.limit(commitTimeout), Committed: n.committed, Clock: n.cfg.Clock, Log: n.cfg.Log,
-		Held: n.cfg.Held, CurrentDSN: n.cfg.CurrentDSN, SettleTime: n.cfg.ReconcileEvery,
+		Held: n.cfg.Held, CurrentDSN: n.cfg.CurrentDSN, SettleTime: n.cfg.ReconcileEvery, Takeover: n.cfg.Takeover,
 	})
 	if err != nil {
 		return err
@@ -244,6 +247,14 @@ func (n *Node) TokenKey() []byte {
 		return db.TokenKey()
 	}
 	return nil
+}
+
+// TakeoverProblems is sqldb.DB.TakeoverProblems. Before the first connection, there are none.
+func (n *Node) TakeoverProblems() sqldb.TakeoverProblems {
+	if db := n.db.Load(); db != nil {
+		return db.TakeoverProblems()
+	}
+	return sqldb.TakeoverProblems{}
 }
 
 // Storable is sqldb.DB.Storable. Before the first connection, it returns the fault of Ready.
