@@ -207,7 +207,10 @@ func (s Sample) coverage(c Comparison) (_ Outcome, gaps []Gap) {
 		return Untested, []Gap{GapBefore}
 	}
 	isUnexplained := func(signal Signal) bool {
-		isHigher := signal.exceeds(c.Canary, c.Control) && signal.chance(c.Canary, c.Control, 1) <= likely
+		// A rise that chance could explain doesn't show that the change is safe either. A single error is ignored.
+		isRepeated := c.Canary.Of(signal) > 1 && c.Control.IsEnough()
+		isSignificant := signal.chance(c.Canary, c.Control, 1) <= likely
+		isHigher := signal.exceeds(c.Canary, c.Control) && (isRepeated || isSignificant)
 		return isHigher && !s.wasUneven(signal, c) && !slices.Contains(c.Signals, signal)
 	}
 	if slices.ContainsFunc([]Signal{ServerErrors, LoggedErrors, ClientErrors}, isUnexplained) {
@@ -292,6 +295,11 @@ func (s Sample) accepts(signal Signal, canary Counts) bool {
 		isRate := slices.Contains(measured, signal) && shown.Canary.Of(signal) > 0
 		return slices.Contains(shown.Signals, signal) && !(isRate && signal.exceeds(canary, shown.Canary))
 	})
+}
+
+// ErrorsPassed reports whether the comparison has passed, and its errors are not inconclusive.
+func (c Comparison) ErrorsPassed() bool {
+	return c.Outcome == Passed && !slices.Contains(c.Gaps, GapBurst)
 }
 
 // IsOnlyAboutControl reports whether the comparison has found failures of the control group, and nothing that is worse in the canary.

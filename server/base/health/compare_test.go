@@ -211,3 +211,22 @@ func TestOnlyWhatWasComparedHasPassed(t *testing.T) {
 		}
 	}
 }
+
+func TestSmallSampleWithMoreErrorsIsInconclusive(t *testing.T) {
+	for _, tc := range []struct {
+		canary, control Counts
+		want            bool
+	}{
+		{with4xx(55, 8), with4xx(72, 2), true},
+		{with4xx(63, 8), with4xx(46, 1), true},
+		{with5xx(50, 2), ok(100), true},
+		{logging(50, 2), ok(100), true},
+		{with4xx(50, 1), ok(100), false},
+		{with4xx(50, 3), with4xx(100, 4), false},
+	} {
+		s := step(slots(1, tc.canary, tc.control), slots(10, ok(1), ok(1)))
+		if got := Compare(s).Describe(English(), false); strings.Contains(got, "Errors inconclusive") != tc.want {
+			t.Errorf("%s\nwant inconclusive: %t", got, tc.want)
+		}
+	}
+}

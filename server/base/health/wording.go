@@ -61,9 +61,9 @@ func English() Wording {
 		Gaps: map[Gap]string{
 			GapEndpoints: "Responses partly untested: Spring counts only 100 endpoints. Raise management.metrics.web.server.max-uri-tags.",
 			GapBefore:    "Responses untested: too few were counted just before the change.",
-			GapBurst:     "Errors inconclusive: the canary had more, but not steadily.",
+			GapBurst:     "Errors inconclusive: the canary had more, which may be chance or a short burst.",
 			GapTimes:     "Response times untested: too few were measured for a comparison.",
-			GapSlowBurst: "Response times inconclusive: the canary was slower, but not steadily.",
+			GapSlowBurst: "Response times inconclusive: the canary was slower, which may be chance or a short burst.",
 			GapBacklog:   "Response times inconclusive: many requests have not ended.",
 			GapHanging:   "Hanging requests untested: the application doesn't report open requests.",
 			GapCold:      "Response times and hanging requests are untested in new processes.",
@@ -108,9 +108,9 @@ func Chinese() Wording {
 		Gaps: map[Gap]string{
 			GapEndpoints: "部分响应未经验证：Spring 只统计 100 个接口。请调大 management.metrics.web.server.max-uri-tags。",
 			GapBefore:    "响应未经验证：变更前统计到的响应太少。",
-			GapBurst:     "错误对比无定论：灰度客户端的错误更多，但并不持续。",
+			GapBurst:     "错误对比无定论：灰度客户端的错误更多，但可能只是偶然或短暂波动。",
 			GapTimes:     "响应时间未经验证：可供对比的数据太少。",
-			GapSlowBurst: "响应时间对比无定论：灰度客户端更慢，但并不持续。",
+			GapSlowBurst: "响应时间对比无定论：灰度客户端更慢，但可能只是偶然或短暂波动。",
 			GapBacklog:   "响应时间对比无定论：许多请求尚未结束。",
 			GapHanging:   "请求是否挂起未经验证：应用不上报未结束的请求。",
 			GapCold:      "新进程的响应时间和请求是否挂起未经验证。",

@@ -1,6 +1,10 @@
 package rollout
 
-import "github.com/nacre-server/nacre/server/base/health"
+import (
+	"slices"
+
+	"github.com/nacre-server/nacre/server/base/health"
+)
 
 // Evidence is what an event rests on. It is immutable.
 type Evidence struct {
@@ -73,7 +77,7 @@ func (w *Watch) evidence(starts int) *Evidence {
 func (e *Event) isTested() bool {
 	facts := e.Facts()
 	if facts.Results != nil {
-		return len(withOutcome(facts.Results, health.Passed)) > 0
+		return slices.ContainsFunc(facts.Results, Result.ErrorsPassed)
 	}
 	hasOnlyChecks := e.Checked > 0 && facts.Counted == 0
 	return facts.Compared > 0 || facts.Queried > 0 || hasOnlyChecks

@@ -228,6 +228,16 @@ func TestOnlyAPassedComparisonIsATest(t *testing.T) {
 	}
 }
 
+func TestInconclusiveErrorsAreNoTest(t *testing.T) {
+	for gap, want := range map[health.Gap]bool{health.GapBurst: false, health.GapHanging: true} {
+		result := Result{Comparison: health.Comparison{Outcome: health.Passed, Gaps: []health.Gap{gap}}}
+		e := Event{Evidence: &Evidence{Results: []Result{result}}}
+		if e.isTested() != want {
+			t.Errorf("gap %s: want tested: %t", gap, want)
+		}
+	}
+}
+
 func TestRolloutSaysWhatItCanSee(t *testing.T) {
 	answers := func(status int, problem health.Problem) func(*app) {
 		return func(a *app) {

@@ -123,7 +123,9 @@ func (w *Watch) conclude(e Event, starts *starts, now time.Time) *Event {
 		return &Event{State: Paused, Cause: NoStart}
 	case needsTest && isTestDue:
 		pause := &Event{State: Paused, Cause: Untested}
-		if untested := withOutcome(w.responses.results, health.Untested); len(untested) > 0 {
+		// No comparison counts as a test, so those with the outcome Passed have inconclusive errors.
+		inconclusive := withOutcome(w.responses.results, health.Passed)
+		if untested := slices.Concat(withOutcome(w.responses.results, health.Untested), inconclusive); len(untested) > 0 {
 			pause.Evidence = &Evidence{Results: untested}
 		}
 		return pause
