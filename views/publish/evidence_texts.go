@@ -5,6 +5,8 @@ import "github.com/nacre-server/nacre/views/i18n"
 // EvidenceTexts say what a rollout can see, and what it has seen. Comments list the placeholders.
 type EvidenceTexts struct {
 	SeesLittle                     string // application
+	SeesLittlePolling              string // application
+	SeesPolling                    string // application, signals
 	AndMore                        string // number
 	Sees                           string // application, signals
 	Endpoint, Counts, Query, Comma string
@@ -59,6 +61,9 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 		Metrics:  "To see failed responses and logged errors, expose the actuator's metrics or set health-query.",
 		Unread:   "Its metrics have not been read yet. Each step waits for them.",
 	},
+	SeesLittlePolling: "%s: the rollout sees only crashes.",
+	SeesPolling:       "%s: the rollout sees crashes, %s.",
+
 	Failed:        "%s of %s canary clients failed.",
 	Together:      "Of %s responses, %s were 4xx or 5xx (usually %s of %s).",
 	AddedKeys:     "The rollback removed %s key{|s}. Spring can keep a removed key's value.",
@@ -106,6 +111,9 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 		Metrics:  "如需观察失败的响应和错误日志，请暴露 Actuator 的 metrics 接口，或设置 health-query。",
 		Unread:   "尚未读到该应用的指标。每一批都会等待指标。",
 	},
+	SeesLittlePolling: "%s：分批发布只能发现崩溃。",
+	SeesPolling:       "%s：分批发布可观察崩溃、%s。",
+
 	Failed:        "灰度客户端故障 %s / %s。",
 	Together:      "%s 个响应中 %s 个为 4xx 或 5xx（通常为 %s / %s）。",
 	AddedKeys:     "回滚删除了 %s 个键。Spring 可能仍保留被删除键的值。",

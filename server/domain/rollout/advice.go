@@ -48,7 +48,7 @@ func adviceForPause(c Cause) Advice {
 			"请查看故障客户端的日志；如由该变更引起，请回滚。",
 		}
 	case NoStart:
-		return Advice{"Restart one client, of any application.", "请重启任一应用的一个实例。"}
+		return Advice{"Restart one client, of any application with an SDK of version 2 or later.", "请重启任一应用的一个实例，其 SDK 须为 2.x 或更高版本。"}
 	case Untested:
 		return Advice{"Give the canary what it needs for a test, or roll back.", "请为灰度提供验证所需的条件，或回滚。"}
 	case Published:

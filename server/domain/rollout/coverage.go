@@ -9,8 +9,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/health"
 )
 
-// Coverage says which health signals a rollout gets from one application, such as a health endpoint or request metrics. Crashes and failed
-// starts are always detected.
+// Coverage says which health signals a rollout gets from one application, such as a health endpoint or request metrics. Crashes are always
+// detected.
 type Coverage struct {
 	// Clients names the application or, if it has no name, one of its clients.
 	Clients string `json:"clients"`
@@ -19,6 +19,8 @@ type Coverage struct {
 	Endpoint bool `json:"endpoint,omitzero"`
 	Counts   bool `json:"counts,omitzero"`
 	Query    bool `json:"query,omitzero"`
+	// Polling means that at least one of its clients long-polls. The starts of such a client can't be seen.
+	Polling bool `json:"polling,omitzero"`
 	// NoSeries means that the query works, but has no result for it.
 	NoSeries bool `json:"noSeries,omitzero"`
 	// Gap is why it sees no more, and Request the request that showed it, if there was one.
@@ -70,9 +72,16 @@ func (s Coverage) String() string {
 	if s.More > 0 {
 		name += " and " + plural(s.More, "more client")
 	}
-	text := name + ": the rollout sees only crashes and failed starts."
-	if signals != nil {
-		text = name + ": the rollout sees crashes, failed starts, " + strings.Join(signals, ", ") + "."
+	text := name + ": the rollout sees "
+	switch {
+	case s.Polling && signals == nil:
+		text += "only crashes."
+	case s.Polling:
+		text += "crashes, " + strings.Join(signals, ", ") + "."
+	case signals == nil:
+		text += "only crashes and failed starts."
+	default:
+		text += "crashes, failed starts, " + strings.Join(signals, ", ") + "."
 	}
 	if s.NoSeries {
 		text += " The Prometheus query has no result for it; check its traffic and the scrape interval."
@@ -95,8 +104,11 @@ func (c *Observation) coverageByApp(g *Groups) []Coverage {
 	index := make(map[string]int)
 	sizes := make(map[string]int)
 	members := slices.Concat(g.Canary, g.Control)
+	polls := make(map[string]bool)
 	for i := range members {
-		sizes[members[i].application()]++
+		m := &members[i]
+		sizes[m.application()]++
+		polls[m.application()] = polls[m.application()] || c.Clients[m.id()].Polling
 	}
 	for i := range members {
 		m := &members[i]
@@ -104,6 +116,7 @@ func (c *Observation) coverageByApp(g *Groups) []Coverage {
 		if !known {
 			continue
 		}
+		s.Polling = polls[m.application()]
 		s.Clients = fmt.Sprintf("%.80s", cmp.Or(m.App, m.Name()))
 		if m.App == "" {
 			s.More = sizes[m.application()] - 1

@@ -159,6 +159,10 @@ func (r *Record) Begin(e Event, c *Observation, proven int) (*Record, error) {
 	if len(fit.Clients) == 0 && (e.Cause != Passed || len(c.Clients) > 0) {
 		return nil, fault.New(fault.Conflict, "a rollout needs a healthy client, and %s has none", r.Key.DataID).WithCode(CodeClients)
 	}
+	if len(r.Events) == 0 && r.Plan.AwaitStart && !c.maySeeStarts() {
+		return nil, fault.New(fault.Invalid, "a rollout can't see the start of a client that long-polls, as 1.x SDKs and all clients of %s do; "+
+			"roll it out without waiting for a start", r.Key.DataID)
+	}
 	floor := 1
 	if len(r.Events) > 0 {
 		floor = r.Last().Percent

@@ -10,12 +10,14 @@ import (
 
 // Each of these constants is the journal.Level that all nodes must support before a rollout's record may store one kind of
 // data. healthLevel is for the results of health checks, and evidenceLevel for Evidence. resultLevel is for the
-// comparisons of request metrics, and gapLevel for the reasons why a comparison was incomplete.
+// comparisons of request metrics, and gapLevel for the reasons why a comparison was incomplete. pollingLevel is for
+// Coverage.Polling.
 const (
 	healthLevel   = 3
 	evidenceLevel = 4
 	resultLevel   = 5
 	gapLevel      = 6
+	pollingLevel  = 7
 )
 
 // Traffic marks a process whose request metrics show a failure. This version sets only Failing. The other fields come from earlier versions
@@ -48,11 +50,11 @@ func (s *Service) CanFollow(p *Plan) error {
 
 // storable returns r without the fields that some nodes would drop, which would make their data differ.
 func (s *Service) storable(r *Record) *Record {
-	level := gapLevel
+	level := pollingLevel
 	for level >= healthLevel && s.olderThan(level) != "" {
 		level--
 	}
-	if level == gapLevel {
+	if level == pollingLevel {
 		return r
 	}
 	old := *r
@@ -80,6 +82,9 @@ func countsAtResultLevel(c health.Counts) health.Counts {
 }
 
 func membersAt(level int, members []Member) (list []Member) {
+	if level >= gapLevel {
+		return members
+	}
 	for _, m := range members {
 		m.Reading.Total = countsAtResultLevel(m.Reading.Total)
 		m.Reading.Recent = countsAtResultLevel(m.Reading.Recent)
@@ -103,6 +108,13 @@ func evidenceAt(level int, e *Evidence) *Evidence {
 		return nil
 	}
 	old := *e
+	old.Sees = slices.Clone(e.Sees)
+	for i := range old.Sees {
+		old.Sees[i].Polling = false
+	}
+	if level == gapLevel {
+		return &old
+	}
 	old.Early = false
 	old.ChangedAgain = false
 	old.Symptoms = nil

@@ -14,7 +14,7 @@ const (
 	askDecision = "The comparison of responses needs your decision."
 	askAccept   = " Roll back, or resume to accept this."
 	askIntended = " Roll back, or resume if that is intended."
-	askStart    = " Restart one client, of any application."
+	askStart    = " Restart one client, of any application with an SDK of version 2 or later."
 	askRestart  = " Restart these clients: they may have kept a value of the change."
 	askSetValue = " until you set one, or restart the canary's clients"
 )

@@ -15,12 +15,25 @@ func (p *processes) hasStarted(t *track) bool {
 	return t.canary && t.client.Started && t.client.NewestMs > p.contentMs
 }
 
+// maySeeStarts is false if all clients are known to long-poll.
+func (c *Observation) maySeeStarts() bool {
+	for _, client := range c.Clients {
+		if !client.Polling {
+			return true
+		}
+	}
+	return len(c.Missing) > 0
+}
+
 // visitsOf returns the visits of the client `id`: the times at which it read the configuration and then exited. It omits
 // the visits from before the rollout if the client registered successfully after them. Those visits were failed starts,
-// and would make the client look like a short-lived job.
+// and would make the client look like a short-lived job. If the rollout waits for a start, a single earlier visit is omitted,
+// too, because it may have been an interrupted start.
 func (p *processes) visitsOf(c *Observation, id process.ID) health.Visitor {
 	v := c.Visitors[id]
-	if v.Published.LastMs < min(p.cameUpMs[id], p.contentMs) {
+	cameUpSince := v.Published.LastMs < p.cameUpMs[id]
+	mayBeInterrupted := p.plan.AwaitStart && v.Published.PreviousMs == 0
+	if v.Published.LastMs < p.contentMs && (cameUpSince || mayBeInterrupted) {
 		v.Published = health.Visits{}
 	}
 	return v

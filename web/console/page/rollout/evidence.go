@@ -21,9 +21,13 @@ func DescribeCoverage(r *page.Request, list []guarded.Coverage) (texts []string)
 	}
 	for _, s := range list {
 		name := s.Clients + when(s.More > 0, i18n.Fill(w.AndMore, r.Count(s.More)))
-		text := i18n.Fill(w.SeesLittle, name)
+		sees, seesLittle := w.Sees, w.SeesLittle
+		if s.Polling {
+			sees, seesLittle = w.SeesPolling, w.SeesLittlePolling
+		}
+		text := i18n.Fill(seesLittle, name)
 		if signals := join(w.Comma, when(s.Endpoint, w.Endpoint), when(s.Counts, w.Counts), when(s.Query, w.Query)); signals != "" {
-			text = i18n.Fill(w.Sees, name, signals)
+			text = i18n.Fill(sees, name, signals)
 		}
 		texts = append(texts, join(" ", text, when(s.NoSeries, w.NoSeries), when(s.Request != "", i18n.Fill(w.Request, s.Request)), advice[s.Gap]))
 	}
