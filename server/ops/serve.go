@@ -166,6 +166,7 @@ func (d *Deps) subscribeValid(ws []delivery.Watch, subscribe func([]delivery.Wat
 type Subscriptions interface {
 	Listens(config.Key) bool
 	Unlisten([]config.Key)
+	Served(k config.Key, md5 string)
 	TakePending(dst []delivery.Push, most int) []delivery.Push
 	Acked(k config.Key, revision uint64)
 	PushFailed(k config.Key, revision uint64)

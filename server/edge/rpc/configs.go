@@ -147,6 +147,9 @@ func (s *Server) query(ctx context.Context, c *Conn, m *payload.Message) reply {
 	}
 	if c.Session != nil {
 		c.Session.Fetched(k, v.Rule != nil)
+		if tag == "" {
+			c.Session.Served(k, v.MD5)
+		}
 	}
 	switch {
 	case tag == "" && c.Session != nil && c.Session.Interim(&v):

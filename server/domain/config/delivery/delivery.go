@@ -4,7 +4,8 @@
 //
 // A change is pending until the client was notified and its next listen request has the expected MD5. Until
 // then, the client is notified again at increasing intervals. Only the latest revision is pending, once per
-// client and key, so memory is bounded by the number of subscriptions.
+// client and key, so memory is bounded by the number of subscriptions. For clients that never listen again,
+// see Session.Served.
 //
 // # Locks
 //
