@@ -29,6 +29,9 @@ func (f *Field) Path() KeyPath { return f.in.typ.Path(f.Key) }
 // and node-11-1 are not.
 func (p KeyPath) Is(other KeyPath) bool { return len(p.steps) == len(other.steps) && p.IsIn(other) }
 
+// Depth returns the number of steps in the path, such as 2 for db.pool.
+func (p KeyPath) Depth() int { return len(p.steps) }
+
 // IsIn reports whether p names the given section itself, or a key inside that section.
 func (p KeyPath) IsIn(section KeyPath) bool {
 	if len(p.steps) < len(section.steps) {
