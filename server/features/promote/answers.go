@@ -1,6 +1,7 @@
 package promote
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -60,6 +61,9 @@ func (s *stageComparison) keysOf(ctx context.Context, p ops.FilePair, compared *
 	}
 	if p.Target == nil && p.Source.IsReadable() {
 		s.answerNew(p, compared, keys)
+		if err := s.askAboutLaterEdits(ctx, p, keys, compared); err != nil {
+			return nil, err
+		}
 		s.askIfAbsent(p, compared, keys)
 	}
 	if !p.IsReadable() {
@@ -203,20 +207,62 @@ func (s *stageComparison) narrow(ctx context.Context, p ops.FilePair, keys []Key
 	if len(chosen) == len(k.Changes) {
 		return nil
 	}
-	words := s.wordsOf(s.From, s.To)
-	source, err := s.readHistory(ctx, s.c, p.Source, p.TargetKey, words.source)
+	source, err := s.rereadSource(ctx, p, compared)
 	if err != nil {
 		return err
-	}
-	sameRow := func(v ops.Version, nid int64) bool { return v.NID == nid }
-	if !slices.EqualFunc(source.changes, compared.nids[0], sameRow) {
-		return conflict("the history of %s has just changed; try again", p.Source.Key.DataID)
 	}
 	target := &promotion.File{Type: stageType(p.Target), Versions: []promotion.Version{{Text: p.Target.Content.Masked()}}}
 	k.Difference = promotion.Narrow(&source.File, target, &k.Difference, chosen)
 	k.SourceChange = &ops.StageChange{Version: s.c.Shown(&source.changes[chosen[len(chosen)-1]])}
 	if k.IsOpen() {
 		k.Change = k.SourceChange
+	}
+	return nil
+}
+
+// rereadSource returns the versions of the source from which a cached comparison was made.
+func (s *stageComparison) rereadSource(ctx context.Context, p ops.FilePair, compared *comparedPair) (*fileHistory, error) {
+	source, err := s.readHistory(ctx, s.c, p.Source, p.TargetKey, s.wordsOf(s.From, s.To).source)
+	if err != nil {
+		return nil, err
+	}
+	sameRow := func(v ops.Version, nid int64) bool { return v.NID == nid }
+	if !slices.EqualFunc(source.changes, compared.nids[0], sameRow) {
+		return nil, conflict("the history of %s has just changed; try again", p.Source.Key.DataID)
+	}
+	return source, nil
+}
+
+// askAboutLaterEdits handles a file that the target lacks, when the query selects changes. The file would be created from
+// its current version, so each key that was edited after the selected changes needs a decision.
+func (s *stageComparison) askAboutLaterEdits(ctx context.Context, p ops.FilePair, keys []KeyDifference, compared *comparedPair) error {
+	if s.rows == nil || s.Again {
+		return nil
+	}
+	chosen := -1
+	for i, nid := range compared.nids[0] {
+		if s.rows[nid] {
+			chosen = i
+		}
+	}
+	if chosen == len(compared.nids[0])-1 {
+		return nil
+	}
+	source, err := s.rereadSource(ctx, p, compared)
+	if err != nil {
+		return err
+	}
+	isUnchanged := source.unchangedSince(chosen)
+	for i := range keys {
+		k := &keys[i]
+		if isUnchanged[k.ID] {
+			continue
+		}
+		// A key that is left gets the caution, too, because including its file offers it.
+		k.Caution = cmp.Or(k.Caution, promotion.ChangedAgain)
+		if k.IsOpen() {
+			k.Offer()
+		}
 	}
 	return nil
 }

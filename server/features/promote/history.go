@@ -1,6 +1,7 @@
 package promote
 
 import (
+	"bytes"
 	"context"
 	"strconv"
 
@@ -57,6 +58,34 @@ func (o *Service) readHistory(ctx context.Context, c ops.Caller, now *ops.Config
 		h.add(text, masked.MarkedSecrets[i], masked.Changes[i], counterpart)
 	}
 	return h, nil
+}
+
+// unchangedSince returns the IDs of the keys that have the same value now as in an earlier version, or "" for an unchanged
+// content without keys. It returns none if the version is -1, or if a key has been removed since: a removed key has no
+// difference of its own about which a user could be asked.
+func (h *fileHistory) unchangedSince(version int) map[string]bool {
+	if version < 0 {
+		return nil
+	}
+	marksIn := func(v promotion.Version) map[string]string {
+		cells, _ := promotion.Cells(&promotion.File{Type: h.Type, Versions: []promotion.Version{v}})
+		marks := make(map[string]string)
+		for _, cell := range cells {
+			marks[cell.ID] = cell.Mark
+		}
+		return marks
+	}
+	earlier, current := h.Versions[version], h.Versions[len(h.Versions)-1]
+	isUnchanged := map[string]bool{"": bytes.Equal(earlier.Text, current.Text)}
+	currentMarks := marksIn(current)
+	for id, mark := range marksIn(earlier) {
+		currentMark, exists := currentMarks[id]
+		if !exists {
+			return nil
+		}
+		isUnchanged[id] = mark == currentMark
+	}
+	return isUnchanged
 }
 
 // sets maps each change set that has changed the file to the ID of the file's history row in that set.

@@ -63,16 +63,22 @@ func (r *nameResolver) unmatched() error {
 	return fault.New(fault.NotFound, "%.200s is not pending; if it differs in another way, name its file as in FILE:KEY", r.names[i].String())
 }
 
-func (r *nameResolver) resolve(d *Differences) (choices []Choice, _ error) {
+// resolve returns the choices for one target. Those that name their file come last, so that FILE:KEY wins over KEY.
+func (r *nameResolver) resolve(d *Differences) ([]Choice, error) {
+	var inAnyFile, inOneFile []Choice
 	for i := range r.names {
 		found, err := r.find(d, &r.names[i])
 		if err != nil {
 			return nil, err
 		}
 		r.matched[i] = r.matched[i] || found != nil
-		choices = append(choices, found...)
+		if r.names[i].File == "" {
+			inAnyFile = append(inAnyFile, found...)
+		} else {
+			inOneFile = append(inOneFile, found...)
+		}
 	}
-	return choices, nil
+	return append(inAnyFile, inOneFile...), nil
 }
 
 // find returns the choices for the keys that n matches. Two rules keep a key name without a file from overwriting values
@@ -102,9 +108,10 @@ func (r *nameResolver) find(d *Differences, n *NamedChoice) (choices []Choice, _
 		}
 		for _, k := range r.keysOf(f, n) {
 			choice.ID, choice.Section = k.ID, ""
-			if !f.keyType.Path(k.Key).Is(f.keyType.Path(n.Key)) && (k.Caution != promotion.Removal || choice.Decision != Take) {
+			if !f.keyType.Path(k.Key).Is(f.keyType.Path(n.Key)) {
 				choice.Section = n.Key
 			}
+			choice.settlesKey = k.Caution == promotion.Removal && choice.Decision == Take
 			if k.State != promotion.Pending && choice.Decision == Take {
 				overwriting = append(overwriting, len(choices))
 			}
@@ -114,6 +121,7 @@ func (r *nameResolver) find(d *Differences, n *NamedChoice) (choices []Choice, _
 	if n.File == "" && len(choices) > 0 && choices[0].File != choices[len(choices)-1].File {
 		for _, i := range overwriting {
 			choices[i].Section, choices[i].Value = n.Key, nil
+			choices[i].settlesKey = false
 		}
 	}
 	return choices, nil

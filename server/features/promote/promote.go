@@ -27,8 +27,8 @@ const (
 	Keep Decision = "keep"
 )
 
-// Choice is a user's decision about a key, a section or a file. The most specific choice wins: key, then section, then
-// file. Among equally specific choices, the last wins. A key with a risky value, such as a password or a host, must be
+// Choice is a user's decision about a key, a section or a file. The most specific choice wins: key, then the innermost section,
+// then file. Among equally specific choices, the last wins. A key with a risky value, such as a password or a host, must be
 // chosen individually to be promoted; choosing Take for its section or file isn't enough.
 type Choice struct {
 	// File is the file of the source.
@@ -40,6 +40,9 @@ type Choice struct {
 	// Value, if not nil, is written to the target instead of the proposed value. In a choice without an ID, Value is the file's whole
 	// content.
 	Value *string
+
+	// settlesKey makes a choice for a section count as an individual decision about the key with this ID.
+	settlesKey bool
 }
 
 // pathOf parses a key or section name that a user typed, such as db.url, so that it can be matched against the file's
@@ -85,12 +88,15 @@ func (f *FileDifferences) choiceOf(k *KeyDifference, c fileChoices) (_ Choice, i
 	if choice, ok := c.own[k.ID]; ok {
 		return choice, true
 	}
-	for _, choice := range slices.Backward(slices.Concat(c.sections[""], c.sections[k.ID])) {
-		if f.keyType.Path(k.Key).IsIn(c.paths[choice.Section]) {
-			return choice, false
+	best := c.own[""]
+	for _, choice := range slices.Concat(c.sections[""], c.sections[k.ID]) {
+		section := c.paths[choice.Section]
+		isAsSpecific := best.Section == "" || section.Depth() >= c.paths[best.Section].Depth()
+		if isAsSpecific && f.keyType.Path(k.Key).IsIn(section) {
+			best = choice
 		}
 	}
-	return c.own[""], false
+	return best, best.settlesKey
 }
 
 // PromotedFile is the plan for one file.
