@@ -50,6 +50,8 @@ type Client struct {
 	// warnings receives warnings for the user, and `warned` has those that it has received.
 	warnings io.Writer
 	warned   *sync.Map
+	// collected, if not nil, receives the warnings instead; see CollectWarnings.
+	collected *[]string
 	// hintTimeout is command.Env.HintTimeout.
 	hintTimeout time.Duration
 
@@ -60,6 +62,10 @@ type Client struct {
 
 // Warn prints a warning, unless it was already printed.
 func (c *Client) Warn(text string) {
+	if c.collected != nil {
+		*c.collected = append(*c.collected, text)
+		return
+	}
 	if c.warned == nil {
 		return
 	}
@@ -71,6 +77,14 @@ func (c *Client) Warn(text string) {
 		}
 		fmt.Fprintf(c.warnings, "nacre: warning: %s\n", strings.Join(lines, "\nnacre: "))
 	}
+}
+
+// CollectWarnings returns a copy of c that appends warnings to a list instead of printing them. The copy is not safe for
+// concurrent use.
+func (c *Client) CollectWarnings(list *[]string) *Client {
+	collector := *c
+	collector.collected = list
+	return &collector
 }
 
 // Mute keeps Warn from printing a text that the command has shown in another way.
