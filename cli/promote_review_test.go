@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/review"
 )
 
 // promote runs the command for prod, and checks its exit code and output.
@@ -17,8 +19,8 @@ func (s *stage) promote(code int, flags string, has ...string) string {
 	return s.shell.Want(code, clitest.Words("promote --to prod "+flags), has...)
 }
 
-func TestPlanPublishesWhatAViewerHasReadOrNothing(t *testing.T) {
-	t.Parallel()
+// newStagesWithViewer returns stages that require a login, and have the user viewer. Commands run as the administrator.
+func newStagesWithViewer(t *testing.T) *stage {
 	s := newStages(t, servertest.With(func(s *settings.Settings) { s.Auth = true }))
 	s.shell.Environ = append(s.shell.Environ, "NACRE_USER=nacos")
 	root := auth.Actor{User: "nacos"}
@@ -28,6 +30,12 @@ func TestPlanPublishesWhatAViewerHasReadOrNothing(t *testing.T) {
 	if _, err := s.server.Users().Accounts.Permit(t.Context(), root, false, auth.Permission{Role: "viewer", Resource: "*:*:*", Action: "v"}); err != nil {
 		t.Fatal(err)
 	}
+	return s
+}
+
+func TestPlanPublishesWhatAViewerHasReadOrNothing(t *testing.T) {
+	t.Parallel()
+	s := newStagesWithViewer(t)
 	review := func(code int, flags string) string {
 		t.Helper()
 		return regexp.MustCompile(`[0-9a-f]{24}`).FindString(s.promote(code, "--check --user viewer "+flags, "Plan: "))
@@ -88,4 +96,61 @@ func TestReviewNamesWhatStaysBehind(t *testing.T) {
 	s.shell.Want(0, []string{"apply", dir, "-n", "test"})
 	s.promote(1, "", "c.yaml belongs with b.yaml:token")
 	s.has("prod", "c.yaml", "-")
+}
+
+func TestSavedReviewHasTheWarningsOfALargeRelease(t *testing.T) {
+	t.Parallel()
+	s := newStagesWithViewer(t)
+	expectWarning := func(text string) {
+		t.Helper()
+		for _, mode := range []string{"--check --user viewer", "--dry-run"} {
+			_, review, errs := s.shell.Run(clitest.Words("promote --to prod " + mode)...)
+			if strings.Count(review, text) != 1 || errs != "" {
+				t.Errorf("%s: want %q once in the review:\n%s\nstandard error: %s", mode, text, review, errs)
+			}
+		}
+	}
+	s.do("set -n test a.yaml x=5, promote --to prod --rollout 20,100 --step 1h")
+	expectWarning("Warning: a.yaml: a rollout of this file is still in progress")
+	s.do("rollout rollback -n prod a.yaml")
+
+	startApps(s.server, 0, 4)
+	s.do("put g/a --content good, put -n test g/a --content good, put -n test g/a --content fatal")
+	s.shell.Want(1, clitest.Words("promote g/a --from test --to public --rollout 50,100 --step 3s --wait 1m"), "is rolled back")
+	for i := range 21 {
+		s.publish("test", fmt.Sprintf("f%d.yaml", i), "n: 1\n")
+	}
+	expectWarning("was rolled back in namespace public")
+}
+
+func TestPromoteWaitsForAllTargets(t *testing.T) {
+	t.Parallel()
+	s := newStagesWithViewer(t)
+	s.do("set -n test a.yaml x=5")
+	s.promote(2, "--wait 1m", "--wait needs --rollout")
+	s.promote(0, "--to prod-eu --rollout 50,100 --step 1s --wait 1m", "completed at 100%")
+	s.has("prod", "a.yaml", "x: 5\nz: 1\n")
+	s.has("prod-eu", "a.yaml", "x: 5\nz: 1\n")
+
+	s.do("set -n test a.yaml x=6")
+	s.promote(1, "--rollout 50,100 --step 1h --wait 1ms", "stopped waiting")
+	s.promote(1, "--rollout 50,100 --step 1h --wait 1ms", "still in progress", "refused")
+	s.do("rollout rollback -n prod a.yaml")
+	if err := s.server.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "prod", true, ""); err != nil {
+		t.Fatal(err)
+	}
+	s.promote(1, "--rollout 50,100 --wait 1m", "request 1 needs an approval")
+}
+
+func TestReviewListsArrivalsFirstAndNamesASyntaxError(t *testing.T) {
+	t.Parallel()
+	s := newStages(t)
+	s.do("set -n prod a.yaml x=9, set -n test a.yaml z=2")
+	if out := s.promote(4, "--check", "carry", "leave:"); strings.Index(out, "leave:") < strings.Index(out, "carry") {
+		t.Error(out)
+	}
+	s.publish("test", "a.yaml", ownLines("test")+"token: n3w-secret\nx: [\n")
+	if out := s.promote(1, "", "fix the syntax error"); strings.Contains(out, "secrets are never copied") {
+		t.Error(out)
+	}
 }

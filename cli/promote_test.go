@@ -460,9 +460,9 @@ func TestRolloutOfAPromotionLeavesNewFilesOut(t *testing.T) {
 			}
 		},
 		"CLI": func(s *stage) {
-			_, _, stderr := s.shell.Run(clitest.Words("promote --to prod --rollout 20,100 --step 1h")...)
-			if !strings.Contains(stderr, "untested in prod: new.yaml is new") {
-				s.t.Errorf("no warning: %s", stderr)
+			_, stdout, _ := s.shell.Run(clitest.Words("promote --to prod --rollout 20,100 --step 1h")...)
+			if !strings.Contains(stdout, "untested in prod: new.yaml is new") {
+				s.t.Errorf("no warning: %s", stdout)
 			}
 		},
 	} {

@@ -10,12 +10,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/apitypes"
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // PromoteCmd carries changed keys from one environment to the next.
@@ -43,6 +45,7 @@ type PromoteCmd struct {
 	Yes     bool    `short:"y" help:"Promote without confirmation."`
 	Comment string  `short:"m" placeholder:"TEXT" help:"Reason, for the history and for requests."`
 	rolloutFlags
+	Wait time.Duration `placeholder:"DURATION" help:"With --rollout: wait up to this long for the rollouts; fail unless all complete, or if a target needs an approval."`
 	output.Flags
 	client.ServerFlags
 }
@@ -57,7 +60,7 @@ Each preview prints the ID of its plan. In a pipeline, review the output of --ch
 A file with an open decision waits, and so do the files that were changed together with it. Each target gets all other changes or none. One that requires an approval gets a request.
 
 Exit codes: 0 done or nothing pending, 4 --check or --dry-run found something, 3 not found, 5 changed since the preview, ` +
-		`1 a target was refused or a file waits for a decision, 2 invalid usage.`
+		`1 a target was refused, a file waits for a decision or --wait failed, 2 invalid usage.`
 }
 
 const promotionsPath = "/promotions"
@@ -80,6 +83,8 @@ func (c *PromoteCmd) Run(env *command.Env, server *client.Client) error {
 	case c.Plan != nil && *c.Plan == "":
 		// An empty --plan, as from an unset shell variable, must not turn off the comparison with the previewed plan.
 		return command.Usage("--plan is empty; pass the ID that --check or --dry-run printed")
+	case c.Wait < 0, c.Wait > 0 && c.Rollout == nil:
+		return command.Usage("--wait needs --rollout and a positive duration, such as 30m")
 	case c.Unkeep != nil:
 		err = c.keep(env, server)
 	case onlyKeeps && !canConsent:
@@ -218,7 +223,7 @@ func (c *PromoteCmd) comparePlan(a *apitypes.PromotionAnswer) error {
 }
 
 // listPending requests a preview of the promotion in a way that requires only the permission to view configurations.
-func (c *PromoteCmd) listPending(env *command.Env, server *client.Client, body apitypes.PromotionBody, diffs bool) (a apitypes.PromotionAnswer, err error) {
+func (c *PromoteCmd) listPending(env *command.Env, server *client.Client, body apitypes.PromotionBody) (a apitypes.PromotionAnswer, err error) {
 	query := c.query()
 	query.Set("all", strconv.FormatBool(c.listsAll()))
 	if body.Choices != nil {
@@ -228,28 +233,20 @@ func (c *PromoteCmd) listPending(env *command.Env, server *client.Client, body a
 		err = server.Call(env.Context(), http.MethodPost, promotionsPath, query, body, &a)
 		return a, err
 	}
-	if diffs {
-		query.Set("diff", "true")
-	}
+	// Without this parameter, a long list lacks its warnings, and the changed lines of files without keys.
+	query.Set("diff", "true")
 	err = server.Get(env.Context(), promotionsPath, query, &a)
 	return a, err
 }
 
-// lacksLines reports whether the preview of target `t` has no diff for a selected file without keys. Such a file is promoted
-// as a whole, so only its diff shows the change. The server leaves diffs out of long lists.
-func lacksLines(t apitypes.PromotionTarget) bool {
-	return slices.ContainsFunc(t.Files, func(f apitypes.StageFile) bool { return f.Keys[0].Key == "" && f.Keys[0].Selected && f.Diff == "" })
-}
-
 func (c *PromoteCmd) check(env *command.Env, server *client.Client, body apitypes.PromotionBody) error {
-	a, err := c.listPending(env, server, body, c.Diff)
-	if err == nil && slices.ContainsFunc(a.Targets, lacksLines) {
-		a, err = c.listPending(env, server, body, true)
-	}
+	warnings := &reviewWarnings{server: server}
+	defer warnings.flush()
+	a, err := c.listPending(env, warnings.collector(), body)
 	if err != nil {
 		return err
 	}
-	err = c.Print(env.Stdout, a, func() error { return c.preview(env, env.Stdout, &a) })
+	err = c.Print(env.Stdout, a, func() error { return c.preview(env, env.Stdout, &a, warnings) })
 	for _, t := range a.Targets {
 		// If the server would refuse the promotion to a target stage, --check reports an error in two cases. Either the
 		// stage has no pending keys, as when the server couldn't compare it, or the user has passed flags such as --set
@@ -275,14 +272,16 @@ func (c *PromoteCmd) promote(env *command.Env, server *client.Client, body apity
 	query.Set("all", strconv.FormatBool(c.listsAll()))
 	(&changeFlags{Comment: c.Comment}).addTo(query, env)
 	query.Set("dryRun", "true")
+	warnings := &reviewWarnings{server: server}
+	defer warnings.flush()
 	var a apitypes.PromotionAnswer
-	if err := server.Call(ctx, http.MethodPost, promotionsPath, query, body, &a); err != nil {
+	if err := warnings.collector().Call(ctx, http.MethodPost, promotionsPath, query, body, &a); err != nil {
 		return err
 	}
 	if c.Keep != nil && slices.ContainsFunc(a.Targets, lacksAnswers) {
 		return fmt.Errorf("%s is too old for --keep in a promotion; upgrade it, or keep the value in its console", server.URL)
 	}
-	if err := c.preview(env, progressTo(env, &c.Flags), &a); err != nil {
+	if err := c.preview(env, progressTo(env, &c.Flags), &a, warnings); err != nil {
 		return err
 	}
 	if err := c.comparePlan(&a); err != nil {
@@ -310,7 +309,35 @@ func (c *PromoteCmd) promote(env *command.Env, server *client.Client, body apity
 	if err := server.Call(ctx, http.MethodPost, promotionsPath, query, body, &a); err != nil {
 		return err
 	}
-	return errors.Join(c.Print(env.Stdout, a, func() error { return printResults(env.Stdout, &a) }), shortfallsOf(&a))
+	err = errors.Join(c.Print(env.Stdout, a, func() error { return printResults(env.Stdout, &a) }), shortfallsOf(&a))
+	if c.Wait > 0 {
+		err = errors.Join(err, c.awaitTargets(env, server, &a))
+	}
+	return err
+}
+
+// awaitTargets waits for the rollouts of a promotion, which share the time of --wait. It returns an error for each rollout
+// that doesn't complete, and for each target that only got a request.
+func (c *PromoteCmd) awaitTargets(env *command.Env, server *client.Client, a *apitypes.PromotionAnswer) (err error) {
+	// minWait is enough to read the state of a rollout after an earlier one has used up the time.
+	const minWait = 2 * time.Second
+	end := clock.Mono().Add(c.Wait)
+	isAwaited := make(map[string]bool)
+	for _, t := range a.Targets {
+		if t.Result == "requested" {
+			err = errors.Join(err, fmt.Errorf("%s: not published yet: request %d needs an approval", t.Name, t.Request))
+		}
+		for _, f := range t.Files {
+			if f.Rollout == "" || isAwaited[f.Rollout] {
+				continue
+			}
+			isAwaited[f.Rollout] = true
+			limit := max(end.Sub(clock.Mono()), min(minWait, c.Wait))
+			_, failure := awaitRollout(env, server, f.Rollout, limit, progressTo(env, &c.Flags))
+			err = errors.Join(err, failure)
+		}
+	}
+	return err
 }
 
 // lacksAnswers reports whether the preview of a target comes from an older server, which doesn't say for each key whether
@@ -339,13 +366,15 @@ func shortfallsOf(a *apitypes.PromotionAnswer) (err error) {
 // decisionAdvice names the flags that decide the waiting keys of a target. Secrets get their own advice, because --include
 // doesn't work for them.
 func decisionAdvice(t *apitypes.PromotionTarget) string {
-	var hasPlainKey, hasSecretKey, hasSecretFile bool
+	var hasPlainKey, hasSecretKey, hasSecretFile, hasSyntaxError bool
 	for _, f := range t.Files {
 		for _, k := range f.Keys {
 			switch {
 			case k.Answer != "decide" || k.Decision != "":
 			case k.State == "unknown" && k.Caution == "secret":
 				hasSecretFile = true
+			case k.Caution == "invalid":
+				hasSyntaxError = true
 			case k.NeedsValue:
 				hasSecretKey = true
 			default:
@@ -354,14 +383,17 @@ func decisionAdvice(t *apitypes.PromotionTarget) string {
 		}
 	}
 	var advice []string
-	if hasPlainKey || !hasSecretKey && !hasSecretFile {
-		advice = append(advice, "decide with --set, --include, --skip or --keep")
+	if hasSyntaxError {
+		advice = append(advice, "fix the syntax error, or use --skip FILE:")
 	}
 	if hasSecretKey {
 		advice = append(advice, "secrets are never copied: give the target its own with --set or --from-file, or use --skip or --keep")
 	}
 	if hasSecretFile {
 		advice = append(advice, "a secret file can't be promoted: change it in the target, or use --skip FILE: or --keep FILE:")
+	}
+	if hasPlainKey || advice == nil {
+		advice = slices.Insert(advice, 0, "decide with --set, --include, --skip or --keep")
 	}
 	return strings.Join(advice, "; ")
 }

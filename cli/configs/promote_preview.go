@@ -13,8 +13,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/excerpt"
 )
 
-// preview prints the pending changes for each target stage of a promotion, followed by the ID of the plan.
-func (c *PromoteCmd) preview(env *command.Env, w io.Writer, a *apitypes.PromotionAnswer) error {
+// preview prints the pending changes and the warnings for each target stage of a promotion, followed by the ID of the plan.
+func (c *PromoteCmd) preview(env *command.Env, w io.Writer, a *apitypes.PromotionAnswer, warnings *reviewWarnings) error {
 	for _, t := range a.Targets {
 		title := output.Printable(a.Name + " → " + t.Name)
 		switch {
@@ -30,7 +30,9 @@ func (c *PromoteCmd) preview(env *command.Env, w io.Writer, a *apitypes.Promotio
 		if err := c.printFiles(env, w, t.Files); err != nil {
 			return err
 		}
+		warnings.print(w, t.Warnings...)
 	}
+	warnings.printRest(w)
 	_, err := fmt.Fprintf(w, "Plan: %s\n", output.Printable(a.Plan))
 	return err
 }
@@ -70,6 +72,7 @@ func (c *PromoteCmd) printFiles(env *command.Env, w io.Writer, files []apitypes.
 	}
 	table := output.NewColumns(w, "FILE", "KEY", "TARGET", "SOURCE", "CHANGED", "ACTION")
 	var details, partners []string
+	var leftRows [][]any // They come last, so that they don't hide what arrives.
 	for _, f := range files {
 		name := strings.TrimPrefix(f.Group+"/"+f.DataID, "DEFAULT_GROUP/")
 		if f.New {
@@ -90,7 +93,12 @@ func (c *PromoteCmd) printFiles(env *command.Env, w io.Writer, files []apitypes.
 			if k.Selected && c.setsValueOf(&f, &k) {
 				action = "carry with your value"
 			}
-			table.Row(name, key, excerpt.Shorten(target, valueWidth), excerpt.Shorten(source, valueWidth), describeStageChange(k.Change), action)
+			row := []any{name, key, excerpt.Shorten(target, valueWidth), excerpt.Shorten(source, valueWidth), describeStageChange(k.Change), action}
+			if isLeft {
+				leftRows = append(leftRows, row)
+			} else {
+				table.Row(row...)
+			}
 			if k.Partners != nil && slices.Equal(k.Partners, partners) {
 				// The same related keys were already printed for an earlier key, so don't repeat them.
 				k.Partners = nil
@@ -101,6 +109,9 @@ func (c *PromoteCmd) printFiles(env *command.Env, w io.Writer, files []apitypes.
 				details = append(details, detailsOf(name+":"+key, &k)...)
 			}
 		}
+	}
+	for _, row := range leftRows {
+		table.Row(row...)
 	}
 	if err := table.Flush(); err != nil {
 		return err

@@ -110,14 +110,26 @@ func (o Rollouts) rolledBack(c Caller, ch *candidate) *rollout.Record {
 	return nil
 }
 
-// WarnOfRepeat warns the caller if a change repeats an earlier change that was rolled back or probably caused an incident. Use it in
-// previews that don't create a Plan.
-func (o Rollouts) WarnOfRepeat(ctx context.Context, c Caller, want Change) {
-	for _, d := range Configs(o).Disturbs(ctx, c, want).Disturbs {
-		if d.Effect == Repeated {
-			c.warn("%s", d.String())
-		}
+// WarningsOf returns the warnings for the review of a publish, such as that the same value was rolled back before. It needs
+// only the permission to view. Repeats are also warnings of the request, where earlier versions of the CLI expect them.
+func (o Rollouts) WarningsOf(ctx context.Context, c Caller, want Change) (warnings []string) {
+	configs, ch := Configs(o), &candidate{Change: want}
+	if !c.May(auth.View, auth.OfConfig(ch.Key)) || configs.fill(ctx, c, ch) != nil {
+		return nil
 	}
+	for _, warning := range ch.warnings {
+		warnings = append(warnings, ch.Key.DataID+" "+warning)
+	}
+	for _, d := range configs.recall(ctx, c, ch, configs.previewDisturbances(ctx, &authority{caller: c}, ch)) {
+		text := d.String()
+		if d.Effect == Repeated {
+			c.warn("%s", text)
+		} else if d.Kind == OfRollout { // The effect depends on how the change is published, which a review may not know.
+			text = ch.Key.DataID + ": a rollout of this file is still in progress"
+		}
+		warnings = append(warnings, text)
+	}
+	return warnings
 }
 
 // repeatOf describes the repeat of a rollout that was rolled back. `keys` is nil if the whole content is the same.

@@ -238,13 +238,16 @@ func (o Configs) DryRun(ctx context.Context, c Caller, want []Change, opts Optio
 }
 
 // WarnOfUntested gives the caller one warning for each planned change that a guarded rollout in the target stage can't
-// test on some clients first. The warning includes the reason from Row.Untested.
-func (o Stages) WarnOfUntested(c Caller, target stages.Stage, rows ...Row) {
+// test on some clients first. The warning includes the reason from Row.Untested. It also returns the warnings.
+func (o Stages) WarnOfUntested(c Caller, target stages.Stage, rows ...Row) (warnings []string) {
 	for i := range rows {
 		if reason := rows[i].Untested; reason != "" {
-			c.warn("untested in %s: %s", target, reason)
+			text := "untested in " + target.String() + ": " + reason
+			c.warn("%s", text)
+			warnings = append(warnings, text)
 		}
 	}
+	return warnings
 }
 
 // Promotions finds out whether a change still has to be promoted to the next stage, which is shown with the change's

@@ -88,6 +88,7 @@ type PromotionTarget struct {
 	Pending  int         `json:"pending" doc:"number of keys to carry or to decide before the promotion; a new file counts once"`
 	HotFixes int         `json:"hotFixes"`
 	Left     []string    `json:"left" doc:"keys that wait for a decision, as FILE:KEY"`
+	Warnings []string    `json:"warnings,omitempty" doc:"what a reviewer should know, such as that a value was rolled back before"`
 	LeftOut  LeftOut     `json:"leftOut"`
 	Files    []StageFile `json:"files"`
 }

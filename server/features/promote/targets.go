@@ -48,6 +48,8 @@ type ReleaseTarget struct {
 	Planned []PromotedFile
 	// Left names the keys that wait for a decision, as FILE:KEY or, for a whole file, FILE.
 	Left []string
+	// Warnings has what a reviewer should know about the new contents. It is empty if those were not computed.
+	Warnings []string
 	// Partial means that the caller may not view all files of the two stages.
 	Partial bool
 	// Approval means that the target's changes need an approval.
@@ -258,7 +260,7 @@ func (o *Service) addChanges(ctx context.Context, c ops.Caller, plan *ReleasePla
 				continue
 			}
 			f.Change.Note.Comment, f.Change.Rollout = r.Comment, r.Rollout
-			o.ops.Rollouts.WarnOfRepeat(ctx, c, f.Change)
+			t.Warnings = append(t.Warnings, o.ops.Rollouts.WarningsOf(ctx, c, f.Change)...)
 		}
 	}
 	return nil
@@ -291,7 +293,7 @@ func (o *Service) CheckRelease(ctx context.Context, c ops.Caller, r Release) (*R
 		if err != nil {
 			return nil, err
 		}
-		o.ops.Stages.WarnOfUntested(c, t.To, rows...)
+		t.Warnings = append(t.Warnings, o.ops.Stages.WarnOfUntested(c, t.To, rows...)...)
 		if refusal != nil {
 			t.State, t.Err = ops.TargetRefused, refusal
 		}
@@ -387,7 +389,7 @@ func (o *Service) publish(ctx context.Context, c ops.Caller, plan *ReleasePlan, 
 				t.Results = make(map[config.Key]ops.Result)
 			}
 			t.Results[spread.Changes[at].Key] = result.Rows[at].Result
-			o.ops.Stages.WarnOfUntested(c, t.To, result.Rows[at])
+			t.Warnings = append(t.Warnings, o.ops.Stages.WarnOfUntested(c, t.To, result.Rows[at])...)
 		}
 	}
 	return nil

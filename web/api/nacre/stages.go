@@ -139,7 +139,7 @@ type pendingIn struct {
 
 type listPendingIn struct {
 	pendingIn
-	Diff bool `query:"diff" doc:"include diffs even if more than 20 files would change"`
+	Diff bool `query:"diff" doc:"include diffs and warnings even if more than 20 files would change"`
 }
 
 func (a stagesAPI) pending(c *fiber.Ctx, in *listPendingIn) (*apitypes.PromotionAnswer, error) {
@@ -225,7 +225,7 @@ func (a stagesAPI) answerOf(ctx context.Context, c *fiber.Ctx, plan *promote.Rel
 		target := apitypes.PromotionTarget{
 			Stage: t.To.String(), Name: t.To.String(), Approval: t.Approval, Request: t.Request,
 			Pending: t.Pending(), LeftOut: leftOutOf(t), HotFixes: t.Count(promotion.HotFix),
-			Left: append([]string{}, t.Left...), Files: []apitypes.StageFile{},
+			Left: append([]string{}, t.Left...), Files: []apitypes.StageFile{}, Warnings: t.Warnings,
 		}
 		if a.Caller(c).SeesNamespace(t.To.Namespace) {
 			target.Name = a.Ops.Stages.Name(t.To)
