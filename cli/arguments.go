@@ -78,8 +78,8 @@ func setsContent(args []string) bool {
 
 // foreignFlags maps flags of consul kv and nacos-cli to what nacre has instead.
 var foreignFlags = map[string]string{
-	"recurse":      "nacre ls GROUP/ lists a group, nacre export writes it to files, and nacre rm deletes the names that nacre ls -q prints",
-	"keys":         "nacre ls -q GROUP/ lists the names",
+	"recurse":      "the command ls GROUP/ lists a group, export writes it to files, and rm deletes the names that ls -q prints",
+	"keys":         "the command ls -q GROUP/ lists the names",
 	"detailed":     "-o json prints the attributes",
 	"cas":          "--if-revision N publishes only over that revision, and --create only if there is none",
 	"modify-index": "--if-revision N publishes only over that revision, and --create only if there is none",
@@ -87,9 +87,9 @@ var foreignFlags = map[string]string{
 	"http-addr":    "use --server http://HOST:PORT",
 	"host":         "use --server http://HOST:PORT",
 	"port":         "use --server http://HOST:PORT",
-	"token":        "set NACRE_TOKEN, or run nacre login --token",
+	"token":        "set NACRE_TOKEN, or log in with --token first",
 	"username":     "use --user NAME",
-	"password":     "set NACRE_PASSWORD, or run nacre login",
+	"password":     "set NACRE_PASSWORD, or log in first",
 	"ca-file":      "use --ca-cert FILE",
 }
 
@@ -114,7 +114,7 @@ func foreignFlagHint(args []string, err error) string {
 func flagOrderHint(commands *kong.Node, args []string) string {
 	for i, arg := range args {
 		if childOf(commands, arg) != nil && i > 0 && strings.HasPrefix(args[0], "-") {
-			return fmt.Sprintf("\nFlags follow the command: nacre %s %s", arg, strings.Join(args[:i], " "))
+			return fmt.Sprintf("\nFlags follow the command: move %s to the end.", strings.Join(args[:i], " "))
 		}
 	}
 	return ""

@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"context"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
@@ -100,6 +101,11 @@ var groups = []kong.Group{
 	{Key: "server", Title: "Servers:"},
 }
 
+// readingCommands are the last words of the commands that connect to a server, but don't change it.
+var readingCommands = []string{
+	"backup", "backups", "diff", "doctor", "export", "get", "history", "login", "ls", "members", "search", "services", "show", "status", "use", "watch",
+}
+
 // unusedCommands returns patterns that match all commands except the command in args, so that the parser Kong can skip them.
 // It returns nil if args names no known command, or the command `man`. Kong would take ten milliseconds to read the flags of
 // all commands.
@@ -176,5 +182,7 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 		hints := subcommandHint(tree, args) + flagOrderHint(tree, args) + foreignFlagHint(args, err) + "\n" + usageHint(tree, args)
 		return env.Report(command.Usage("%w%s", clarifyError(err), hints))
 	}
+	env.Args = args
+	env.Writes = !slices.Contains(readingCommands, call.Selected().Name)
 	return env.Report(call.Run(&env))
 }

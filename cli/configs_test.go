@@ -83,7 +83,7 @@ func TestConfigCommandErrors(t *testing.T) {
 		{"put app.yaml --if-revision 9", 5, "revision"},
 		{"put new.yaml --if-revision 9", 5, "not found"},
 		{"put app.yaml /nowhere", 2, "cannot read /nowhere"},
-		{"-n dev get app.yaml", 2, "Flags follow the command: nacre get -n dev"},
+		{"-n dev get app.yaml", 2, "Flags follow the command: move -n dev to the end"},
 		{"put bad.json --content {", 1, "not valid json"},
 		{"put bad.json --content { --no-validate", 0, "Created"},
 		{"put x --content x --type yamll", 1, "yamll"},

@@ -120,9 +120,9 @@ func TestAdvisedLoginWorksOnOpenServer(t *testing.T) {
 	home := t.TempDir()
 	s := &clitest.Shell{T: t, Environ: []string{"HOME=" + home, "NACRE_SERVER=" + server.URL}}
 	backup := []string{"backup", filepath.Join(home, "backup.gz")}
-	advice := "`nacre login " + server.URL + "`"
+	advice := "`nacre login " + server.URL + " --keep-current`"
 	s.Want(2, backup, advice)
-	s.Want(1, clitest.Words("user ls --user anna"), "`nacre login "+server.URL+" --user anna`")
+	s.Want(1, clitest.Words("user ls --user anna"), "`nacre login "+server.URL+" --keep-current --user anna`")
 
 	typePassword := func(typed, answer string, code int) {
 		x := s.InTerminal("login", server.URL)
@@ -133,7 +133,7 @@ func TestAdvisedLoginWorksOnOpenServer(t *testing.T) {
 	}
 	typePassword("wrong", "incorrect user name or password", 1)
 	typePassword("\n", "No login was stored", 0)
-	s.Want(1, clitest.Words("user ls"), advice)
+	s.Want(1, clitest.Words("user ls"), strings.Replace(advice, "http://", "", 1)) // the name of the context
 	typePassword(password, "Logged in to", 0)
 	s.Want(0, backup)
 	s.Want(0, clitest.Words("user ls"), "nacos")
@@ -161,7 +161,7 @@ func TestAdvisedLoginWorksOnOpenServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Want(0, clitest.Words("ls"))
-	s.Want(1, clitest.Words("user ls"), advice)
+	s.Want(1, clitest.Words("user ls"), "`nacre login ci --keep-current`")
 }
 
 func TestLoginOnOpenServerOnlyAddsRights(t *testing.T) {

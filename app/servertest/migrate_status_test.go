@@ -35,7 +35,7 @@ func TestStatusSaysThatApplicationsNeedLogins(t *testing.T) {
 	t.Parallel()
 	m := newMove(t)
 	m.to = Start(t, AdminPassword(loginPassword), withAuth(true))
-	m.migrate("follow --once", cli.ExitOK, "`nacre migrate status` checks")
+	m.migrate("follow --once", cli.ExitOK, "`nacre migrate status http://", "/nacos --server http://", "` checks")
 	m.migrate("status", cli.ExitDiffers, cannotSwitch, "need no login at Nacos")
 	m.migrate("status --ignore logins", cli.ExitOK, canSwitch)
 

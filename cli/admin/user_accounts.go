@@ -148,7 +148,7 @@ func (c *UserRevokeCmd) Run(env *command.Env, server *client.Client) error {
 		return command.Usage("name a namespace or a resource, or a role with --role")
 	}
 	if slices.ContainsFunc(c.Resources, func(text string) bool { return strings.Contains(text, "=") }) {
-		return command.Usage("name the namespace or resource without actions; to keep some, use nacre user grant with these")
+		return command.Usage("name the namespace or resource without actions; to keep some, grant these with `%s`", server.Command("user", "grant", c.Name, "RESOURCE=ACTIONS"))
 	}
 	ch := apitypes.UserChange{RemoveRoles: c.Role}
 	for _, text := range c.Resources {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 )
 
@@ -16,10 +17,10 @@ var lostName = regexp.MustCompile(`^lost-(\d{1,19})(-[0-9a-f]+)?\.gz$`)
 
 // chooseFile returns the file to restore. A node may have saved its memory several times, so of several files
 // lost-*.gz, it returns the one with the highest revision, and among these the one that was written last.
-func chooseFile(files []string) (chosen string, _ error) {
+func chooseFile(files []string, target client.Target) (chosen string, _ error) {
 	switch {
 	case len(files) == 0 || files[0] == "":
-		return "", command.Usage("name the file to restore; nacre backups lists them")
+		return "", command.Usage("name the file to restore; `%s` lists them", target.Command("backups"))
 	case len(files) == 1:
 		return files[0], nil
 	}
@@ -28,7 +29,7 @@ func chooseFile(files []string) (chosen string, _ error) {
 	for _, file := range files {
 		parts := lostName.FindStringSubmatch(filepath.Base(file))
 		if parts == nil {
-			return "", command.Usage("name one file to restore, not %d; nacre backups lists them", len(files))
+			return "", command.Usage("name one file to restore, not %d; `%s` lists them", len(files), target.Command("backups"))
 		}
 		info, err := os.Stat(file)
 		if err != nil {

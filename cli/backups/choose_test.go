@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
 )
 
 func TestRestoreChoosesNewestSavedMemory(t *testing.T) {
@@ -30,7 +32,7 @@ func TestRestoreChoosesNewestSavedMemory(t *testing.T) {
 		for name := range strings.FieldsSeq(names) {
 			files = append(files, filepath.Join(dir, name))
 		}
-		chosen, err := chooseFile(files)
+		chosen, err := chooseFile(files, client.Target{})
 		if _, got := filepath.Split(chosen); got != want || (err != nil) != (want == "") {
 			t.Errorf("%q: got %q, %v", names, got, err)
 		}

@@ -56,7 +56,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	if c.StartEmpty {
 		return c.startEmpty(env)
 	}
-	file, err := chooseFile(c.Files)
+	file, err := chooseFile(c.Files, c.Target(env))
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 		}
 		defer f.Close()
 		if info, err := f.Stat(); err != nil || info.IsDir() {
-			return command.Usage("%s is a folder, not an archive written by nacre backup; choose a file with nacre backups %[1]s", file)
+			return command.Usage("%s is a folder, not an archive written by nacre backup; choose a file with `%s`", file, client.Target{}.Command("backups", file))
 		}
 		in, name = f, file
 	} else if in == nil || output.IsTerminal(in) {
@@ -104,7 +104,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	}
 	contents := preview.Contents()
 	if preview.Namespace == "" && contents.IsEmpty() && !c.AllowEmpty {
-		return fmt.Errorf("%s is empty: it has %s; nothing was changed\nChoose a backup with data from nacre backups, or add --allow-empty.", name, describe(contents))
+		return fmt.Errorf("%s is empty: it has %s; nothing was changed\nChoose a backup with data from `%s`, or add --allow-empty.", name, describe(contents), server.Command("backups"))
 	}
 	target := server.URL
 	if preview.Namespace != "" {
@@ -121,7 +121,11 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	isDone := preview.History == 0 && !preview.Waiting // only a restore that runs ends the wait
 	switch n := c.show(env.Stdout, &preview); {
 	case n[backup.StateRefused] > 0:
-		return fmt.Errorf("%s restored, see the reasons above; nothing was changed\nTo import the others, run nacre import --everything --policy overwrite.", output.Plural(n[backup.StateRefused], "row cannot be", "rows cannot be"))
+		err := fmt.Errorf("%s restored, see the reasons above; nothing was changed", output.Plural(n[backup.StateRefused], "row cannot be", "rows cannot be"))
+		if c.Namespace != nil { // an import would overwrite the other namespaces, too
+			return err
+		}
+		return fmt.Errorf("%w\nTo import the others, run `%s`.", err, server.Command("import", "--everything", "--policy", "overwrite", file))
 	case len(preview.Rows) == 0 && isDone:
 		fmt.Fprintln(env.Stdout, "\nThe server already matches the backup.")
 		return nil
@@ -161,7 +165,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 		n[backup.StateNew], n[backup.StateReplaced], n[backup.StateDeleted], n[backup.StateWithdrawn], n[backup.StateKept])
 	switch {
 	case result.Waiting:
-		fmt.Fprintln(env.Stdout, "The server still refuses clients. Restore a whole backup, or run nacre restore --start-empty to serve what it has.")
+		fmt.Fprintf(env.Stdout, "The server still refuses clients. Restore a whole backup, or run `%s` to serve what it has.\n", server.Command("restore", "--start-empty"))
 	case preview.Waiting:
 		fmt.Fprintln(env.Stdout, "The server now serves clients.")
 	}
@@ -219,7 +223,7 @@ func upload(ctx context.Context, server *client.Client, in io.Reader) error {
 			err = server.Call(ctx, http.MethodPost, "/archive/parts", nil, map[string]any{"offset": sent.Size, "data": part}, &sent)
 		}
 		if client.HasKind(err, fault.NotFound) {
-			return errors.New("the server is too old for this command: upgrade it, or run nacre restore of the server's version; nothing was changed")
+			return errors.New("the server is too old for this command: upgrade it, or use the command line of the server's version; nothing was changed")
 		}
 		if err != nil || len(part) < partSize {
 			return err

@@ -115,7 +115,8 @@ func (r *applier) addChange(i int, attributes apitypes.GivenAttributes, row *api
 			p.attributes.EncryptedDataKey = p.before.EncryptedDataKey
 		}
 		if p.before.EncryptedDataKey != "" && p.attributes.EncryptedDataKey == "" {
-			r.refuse(it.Path, "encrypted", "%s is encrypted: applications cannot decrypt new content without its key; publish it with nacre put --data-key", p.key)
+			r.refuse(it.Path, "encrypted", "%s is encrypted: applications cannot decrypt new content without its key; publish it with `%s`",
+				p.key, r.server.Command("put", p.key.String(), "FILE", "--data-key", "KEY"))
 			return nil
 		}
 	}

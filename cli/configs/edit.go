@@ -79,7 +79,11 @@ func (c *EditCmd) Run(env *command.Env, server *client.Client) error {
 	if !kept {
 		return errors.Join(err, os.Remove(e.path))
 	}
-	return fmt.Errorf("%w\nYour text is in %s. To publish it: nacre put %s %s", err, e.path, e.key, e.path)
+	put := []string{"put", e.key.String(), e.path}
+	if c.Comment != "" {
+		put = append(put, "--comment="+c.Comment)
+	}
+	return fmt.Errorf("%w\nYour text is in %s. To publish it: %s", err, e.path, server.Command(put...))
 }
 
 // base returns the content that the text is based on.

@@ -63,7 +63,7 @@ func (c *SetCmd) Run(env *command.Env, server *client.Client) error {
 	for i, pair := range append(c.Pairs, c.FromFile...) {
 		key, value, ok := cutPair(pair)
 		if !ok { // the argument may be a password
-			return command.Usage("argument %d after the name is not KEY=VALUE, such as pool.size=20; to publish a file, use nacre put", i+1)
+			return command.Usage("argument %d after the name is not KEY=VALUE, such as pool.size=20; to publish a file, use the command put instead of set", i+1)
 		}
 		if i >= len(c.Pairs) {
 			if value == "-" && readStdin {
@@ -216,7 +216,7 @@ func (c *GetCmd) printKey(env *command.Env, server *client.Client, k resource.Co
 func keyError(ctx context.Context, server *client.Client, k resource.ConfigKey, err error) error {
 	switch text := err.Error(); {
 	case strings.HasPrefix(text, "unknown path"):
-		return fmt.Errorf("%s is too old for single keys; upgrade it, or use nacre edit%s", server.URL, server.PathHint())
+		return fmt.Errorf("%s is too old for single keys; upgrade it, or use `%s`%s", server.URL, server.Command("edit", k.String()), server.PathHint())
 	case strings.HasSuffix(text, "choose a document"):
 		return fmt.Errorf("%w with --document", err)
 	case strings.HasSuffix(text, "choose another type"):

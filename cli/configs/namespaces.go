@@ -114,8 +114,8 @@ func (c *NamespacesRmCmd) Run(env *command.Env, server *client.Client) error {
 	// Refuse to delete a namespace that has configurations. The server wouldn't delete them with the namespace, and would
 	// therefore still list the namespace.
 	if count > 0 {
-		return command.Exit(command.ExitConflict, fmt.Errorf("namespace %s still has %s\nList its configurations with `nacre ls -q -n %[1]s`, and delete them with `nacre rm -n %[1]s NAME`.",
-			id, output.Plural(count, "configuration", "configurations")))
+		return command.Exit(command.ExitConflict, fmt.Errorf("namespace %s still has %s\nList its configurations with `%s`, and delete them with `%s`.",
+			id, output.Plural(count, "configuration", "configurations"), server.Command("ls", "-q", "-n", id), server.Command("rm", "-n", id, "NAME")))
 	}
 	if !c.Yes && !env.Confirm(fmt.Sprintf("Delete namespace %s?", id)) {
 		return errors.New("nothing was deleted")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
@@ -135,7 +136,9 @@ func (c *PutCmd) read(env *command.Env) (string, error) {
 		}
 	case env.Stdin == nil || output.IsTerminal(env.Stdin):
 		if info, err := os.Stat(c.Name); err == nil && info.Mode().IsRegular() {
-			return "", command.Usage("no content: to publish the file %s, run `nacre put %[1]s %[1]s`", c.Name)
+			// All flags are repeated: without --request or --rollout, the command would publish to all clients at once.
+			again := c.Target(env).Command(append(slices.Clone(env.Args), c.Name)...)
+			return "", command.Usage("no content: to publish the file %s, run `%s`", c.Name, again)
 		}
 		return "", command.Usage("no content: pass a file, --content or standard input")
 	default:

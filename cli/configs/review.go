@@ -237,7 +237,7 @@ func (c *RequestPublishCmd) Run(env *command.Env, server *client.Client) error {
 	switch {
 	case c.Wait <= 0:
 	case r.Progress == nil:
-		err = fmt.Errorf("the request is published, but its progress is unknown; see nacre request show %d", c.ID)
+		err = fmt.Errorf("the request is published, but its progress is unknown; see `%s`", server.Command("request", "show", fmt.Sprint(c.ID)))
 	case r.Progress.Rollout != "":
 		_, err = awaitRollout(env, server, r.Progress.Rollout, c.Wait, progressTo(env, &c.Flags))
 		err = errors.Join(err, server.ReadLatest(env.Context(), c.path(), url.Values{}, r))

@@ -185,13 +185,13 @@ func (c *RollbackCmd) restoreOnOlderServer(env *command.Env, server *client.Clie
 		return fmt.Errorf("%s is too old for --dry-run and --request without --at", server.URL)
 	case c.To != 0:
 	case all[0].Revision != current.Revision:
-		return fmt.Errorf("the last change of %s is a canary, which %s is too old to undo; use nacre rollout stop %[1]s, or --to", k, server.URL)
+		return fmt.Errorf("the last change of %s is a canary, which %s is too old to undo; use `%s`, or --to", k, server.URL, server.Command("rollout", "stop", k.String()))
 	case current.Op == "D":
 		row.Action = "recreate"
 		row.Restores = current.Revision
 		query.Set("deleted", "true")
 	case len(list) == 1 || list[1].Op == "D":
-		return fmt.Errorf("%s did not exist before its last change; delete it with nacre rm %[1]s", k)
+		return fmt.Errorf("%s did not exist before its last change; delete it with `%s`", k, server.Command("rm", k.String()))
 	default:
 		row.Restores = list[1].Revision
 	}

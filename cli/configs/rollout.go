@@ -62,7 +62,7 @@ func warnOfRollouts(env *command.Env, server *client.Client, namespace string, u
 		}
 		if j := slices.IndexFunc(keys, unchanged); j >= 0 {
 			k := keys[j]
-			server.Warn(fmt.Sprintf("%s is unchanged, but a rollout is replacing this content; to keep it, run nacre rollout rollback %[1]s", k))
+			server.Warn(fmt.Sprintf("%s is unchanged, but a rollout is replacing this content; to keep it, run `%s`", k, server.Command("rollout", "rollback", k.String())))
 		}
 	}
 }
@@ -147,7 +147,7 @@ func awaitRollout(env *command.Env, server *client.Client, id string, limit time
 		}
 		select {
 		case <-ctx.Done():
-			return last, fmt.Errorf("stopped waiting for rollout %s, which may still complete; see nacre rollout ls", id)
+			return last, fmt.Errorf("stopped waiting for rollout %s, which may still complete; see `%s`", id, server.Command("rollout", "ls"))
 		case <-time.After(500 * time.Millisecond):
 		}
 	}

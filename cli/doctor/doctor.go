@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
@@ -206,7 +207,7 @@ func (e *checker) reachable() bool {
 	var reasons []string
 	for line := range strings.Lines(text) {
 		if reason, ok := strings.CutPrefix(strings.TrimSpace(line), "- "); ok {
-			reasons = append(reasons, reason)
+			reasons = append(reasons, advice.InStatus(reason, e.server.Command))
 		}
 	}
 	e.add(stateError, "ready", "not accepting requests: %s", strings.Join(reasons, "; "))

@@ -20,7 +20,7 @@ func (e *checker) serverChecks() {
 	var result apitypes.Findings
 	switch err := e.server.Get(ctx, "/findings", nil, &result); {
 	case client.StatusCode(err) == http.StatusNotFound:
-		e.add(stateError, "server checks", "skipped, because the server is older than this command: upgrade it, or run nacre doctor of its version")
+		e.add(stateError, "server checks", "skipped, because the server is older than this command: upgrade it, or use the command line of its version")
 	case err != nil:
 		e.add(stateError, "server checks", "skipped: %s", firstLine(err))
 	}
@@ -55,7 +55,7 @@ func (e *checker) addFindings(list []apitypes.Finding) {
 		}
 	}
 	for _, f := range distinct {
-		e.add(f.Severity, f.Check, "%s", f)
+		e.add(f.Severity, f.Check, "%s", e.server.FindingText(f))
 	}
 }
 

@@ -26,6 +26,8 @@ type Cmd struct {
 	Namespace string `short:"n" placeholder:"ID" help:"Default namespace of the context."`
 	CACert    string `name:"ca-cert" placeholder:"FILE" help:"PEM file with additional CA certificates to trust. Must stay in place."`
 	Token     bool   `help:"Log in with an API token, which is read from NACRE_TOKEN or asked for, instead of a password."`
+
+	KeepCurrent bool `help:"Don't make this context the current one."`
 }
 
 // Help implements kong.HelpProvider.
@@ -34,7 +36,7 @@ func (*Cmd) Help() string {
 
 A server that requires no login from applications still needs one for administration and approvals. There, an empty password saves the server without a login, and a script reads standard input only with --user or --token.
 
-All commands then use this server. Use another one with --server NAME, NACRE_SERVER or nacre context use NAME.`
+All commands then use this server, unless you add --keep-current. Use another one with --server NAME, NACRE_SERVER or nacre context use NAME.`
 }
 
 // Run implements the command.
@@ -51,6 +53,9 @@ func (c *Cmd) Run(env *command.Env) error {
 	server, err := flags.Connect(env, "the server", saved.URL)
 	if err != nil {
 		return err
+	}
+	if slices.ContainsFunc(all.Names(), func(other string) bool { return other != name }) {
+		env.NameServer(server.Label(name))
 	}
 	saved.URL = strings.Join(server.Nodes, ",")
 	if saved.LoginOptional, err = server.IsOpen(env.Context()); err != nil {
@@ -74,7 +79,10 @@ func (c *Cmd) Run(env *command.Env) error {
 		}
 	}
 	err = client.UpdateContexts(env, func(all *client.Contexts) error {
-		all.Servers[name], all.Current = saved, name
+		all.Servers[name] = saved
+		if !c.KeepCurrent {
+			all.Current = name
+		}
 		return nil
 	})
 	if err != nil {
@@ -152,6 +160,9 @@ func (c *Cmd) target(all *client.Contexts) (name string, saved client.Context, e
 	if strings.Contains(name, "://") {
 		return "", saved, command.Usage("--name is %q, must not be an address", name)
 	}
+	if c.KeepCurrent && name == all.Current && all.FindURL(saved.URL) != name {
+		return "", saved, command.Usage("the current context %s has another address; choose a name for this server with --name", name)
+	}
 	if c.CACert != "" {
 		if saved.CACert, err = filepath.Abs(c.CACert); err != nil {
 			return "", saved, err
@@ -216,7 +227,11 @@ func (c *Cmd) report(env *command.Env, name string, saved *client.Context) error
 		fmt.Fprint(env.Stderr, text)
 		text = fmt.Sprintf("Connected to %s, which requires no login.\n", saved.URL)
 	}
-	_, err := fmt.Fprintf(env.Stdout, "%sContext %s is now the current one.\n", text, name)
+	state := "is now the current one"
+	if c.KeepCurrent {
+		state = "is saved. The default server is unchanged"
+	}
+	_, err := fmt.Fprintf(env.Stdout, "%sContext %s %s.\n", text, name, state)
 	return err
 }
 
@@ -271,7 +286,7 @@ func (c *Cmd) logInWithToken(env *command.Env, server *client.Client, saved *cli
 	}
 	i := slices.IndexFunc(all, func(t apiToken) bool { return t.Current })
 	if i < 0 {
-		return command.Usage("this is not an API token; create one with `nacre token create`, or in the console under your account")
+		return command.Usage("this is not an API token; create one with `%s`, or in the console under your account", server.Command("token", "create", "NAME"))
 	}
 	saved.User, saved.Token, saved.ExpiresMs = all[i].Owner, server.Token, all[i].ExpiresMs
 	return nil

@@ -162,7 +162,7 @@ func (c *TokenRevokeCmd) Run(env *command.Env, server *client.Client) error {
 		return command.Exit(command.ExitNotFound, fmt.Errorf("API token %q not found", c.Token))
 	case 1:
 	default:
-		return command.Usage("%d users have a token named %q: add --owner, or use the ID from nacre token ls", len(found), c.Token)
+		return command.Usage("%d users have a token named %q: add --owner, or use the ID from `%s`", len(found), c.Token, server.Command("token", "ls"))
 	}
 	var done apitypes.RevokedToken
 	if err := server.Call(env.Context(), http.MethodDelete, "/tokens/"+url.PathEscape(found[0].ID), nil, nil, &done); err != nil {

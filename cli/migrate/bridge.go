@@ -357,7 +357,7 @@ func (f *follower) showBridge(report *bridgeReport) error {
 		printLines(f.env.Stdout, "differs  ", report.Problems, f.Verbose)
 		hint := ""
 		if report.Instances.Nacos+report.Instances.MirroredToNacre == 0 && len(report.Problems) == 0 {
-			hint = "; `nacre migrate status` shows whether Nacos can be switched off"
+			hint = "; `" + f.link.command("status") + "` shows whether Nacos can be switched off"
 		}
 		_, err := fmt.Fprintf(f.env.Stdout, "%s %s%s\n", clock.System{}.Now().Format(time.TimeOnly), report.Instances, hint)
 		return err

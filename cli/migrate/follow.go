@@ -68,7 +68,8 @@ func (c *FollowCmd) Run(env *command.Env) error {
 		return command.Usage("--everything requires --once or --dry-run; after one run with --once, follow keeps everything up to date without this flag")
 	}
 	if c.Instances && (c.Once || c.DryRun) {
-		return command.Usage("--instances must keep running and can't be used with --once or --dry-run; `nacre migrate status` counts the instances without changing anything")
+		return command.Usage("--instances must keep running and can't be used with --once or --dry-run; `%s` counts the instances without changing anything",
+			c.Target(env).Command("migrate", "status", c.Source, "--source-user", c.SourceUser))
 	}
 	if c.Once || c.DryRun {
 		l, err := c.open(env, &c.ServerFlags, c.DryRun)

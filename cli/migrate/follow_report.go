@@ -148,7 +148,7 @@ func (f *follower) show(out io.Writer, report *followReport) error {
 			fmt.Fprint(out, f.link.notCopied())
 		}
 		if f.Once {
-			fmt.Fprintln(out, "`nacre migrate status` checks whether applications can switch, including their logins.")
+			fmt.Fprintf(out, "`%s` checks whether applications can switch, including their logins.\n", f.link.command("status"))
 		}
 		return err
 	})

@@ -104,8 +104,9 @@ func (l *link) findIn(ctx context.Context, records []apitypes.Bridge, members []
 		}
 	}
 	if len(twins) > 0 {
+		twin := twins[len(twins)-1]
 		l.server.Warn(fmt.Sprintf("%s has data of %s but other nodes, so it counts as another server. "+
-			"If it replaces that one, run `nacre migrate forget %[2]s`, and follow it once with --overwrite", s.base, twins[len(twins)-1]))
+			"If it replaces that one, run `%s`, and follow it once with --overwrite", s.base, twin, l.server.Command("migrate", "forget", twin)))
 	}
 	return apitypes.Bridge{ID: fmt.Sprintf("%.6x", sha256.Sum256([]byte(s.base)))}, false, nil
 }
@@ -150,7 +151,7 @@ func (l *link) verify(ctx context.Context) error {
 		return err
 	}
 	return fmt.Errorf("%s is another server than the one that was followed there, or has lost its data. "+
-		"To let its configurations replace the copies, run `nacre migrate forget %[1]s`", l.source.base)
+		"To let its configurations replace the copies, run `%s`", l.source.base, l.server.Command("migrate", "forget", l.source.base))
 }
 
 // updateSamples replaces the samples that are no longer among the source's configurations, and adds missing ones.

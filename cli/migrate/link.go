@@ -25,6 +25,8 @@ const maxNames = 32
 type link struct {
 	source *nacosSource
 	server *client.Client
+	// sourceUser is the value of --source-user.
+	sourceUser string
 	// readOnly means that nothing is recorded, as in a dry run.
 	readOnly bool
 	// serverID is the Nacre that the record belongs to. Only refresh changes it, which must not run concurrently.
@@ -37,6 +39,15 @@ type link struct {
 	record apitypes.Bridge
 	// recorded is false if Nacre has no record, because it is too old or the link is read-only.
 	recorded bool
+}
+
+// command returns the command line of a subcommand of nacre migrate for the same two servers.
+func (l *link) command(name string, flags ...string) string {
+	args := append([]string{"migrate", name, l.source.base}, flags...)
+	if l.sourceUser != client.DefaultUser {
+		args = append(args, "--source-user", l.sourceUser)
+	}
+	return l.server.Command(args...)
 }
 
 // state returns the record, and whether Nacre has it.

@@ -55,7 +55,7 @@ func (f *SourceFlags) open(env *command.Env, target *client.ServerFlags, readOnl
 	if source.base == server.URL+"/nacos" {
 		return nil, command.Usage("%s is also the target; set the address of Nacre with --server", f.Source)
 	}
-	l := &link{source: source, server: server, readOnly: readOnly}
+	l := &link{source: source, server: server, readOnly: readOnly, sourceUser: f.SourceUser}
 	return l, f.startup.try(ctx, func() error { return l.refresh(ctx) })
 }
 

@@ -96,7 +96,7 @@ func (c *StatusCmd) Run(env *command.Env) error {
 	if err := s.run(ctx, c.Ignore); err != nil {
 		return err
 	}
-	if err := c.Print(env.Stdout, report, func() error { return report.show(env.Stdout, c.Verbose) }); err != nil {
+	if err := c.Print(env.Stdout, report, func() error { return report.show(env.Stdout, l, c.Verbose) }); err != nil {
 		return err
 	}
 	if c.BeforeSwitch {

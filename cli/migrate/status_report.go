@@ -114,7 +114,7 @@ func (r *statusReport) toSwitchOff() answer {
 	return a
 }
 
-func (r *statusReport) show(out io.Writer, verbose bool) error {
+func (r *statusReport) show(out io.Writer, l *link, verbose bool) error {
 	if len(r.Applications) > 0 {
 		table := output.NewColumns(out, "APPLICATION", "ADDRESSES", "PROVIDES", "SUBSCRIBES TO", "LISTENS TO")
 		for _, a := range r.Applications {
@@ -140,11 +140,11 @@ func (r *statusReport) show(out io.Writer, verbose bool) error {
 	_, err := fmt.Fprintf(out, "Can Nacos be switched off?  %s\n", r.toSwitchOff())
 	switch {
 	case r.CanSwitchOff:
-		_, err = fmt.Fprintln(out, "Stop `nacre migrate follow`, run it with --once for a last comparison, and switch Nacos off.")
+		_, err = fmt.Fprintf(out, "Stop following Nacos, run `%s` for a last comparison, and switch Nacos off.\n", l.command("follow", "--once"))
 	case len(r.Pending) > 0:
-		_, err = fmt.Fprintln(out, "`nacre migrate follow --once` copies changes; with --overwrite, it also replaces what was changed in Nacre.")
+		_, err = fmt.Fprintf(out, "`%s` copies changes; with --overwrite, it also replaces what was changed in Nacre.\n", l.command("follow", "--once"))
 	case r.Instances.Nacos > r.Instances.MirroredToNacre:
-		_, err = fmt.Fprintln(out, "Switch the applications that call each other together, or run `nacre migrate follow --instances`.")
+		_, err = fmt.Fprintf(out, "Switch the applications that call each other together, or run `%s`.\n", l.command("follow", "--instances"))
 	}
 	return err
 }

@@ -152,12 +152,14 @@ func (s *survey) compareAccounts(ctx context.Context) error {
 		s.report.addLogin("Nacos returns no password hash of %s, so these can't be copied or compared; give them the same passwords on Nacre", brief(withoutHash))
 	}
 	if len(missing) > 0 {
-		s.report.addLogin("not on Nacre: %s; %s", brief(missing), copyEverything)
+		s.report.addLogin("not on Nacre: %s; %s", brief(missing), s.copyEverything())
 	}
 	return nil
 }
 
-const copyEverything = "run `nacre migrate follow --once --everything`"
+func (s *survey) copyEverything() string {
+	return "run `" + s.link.command("follow", "--once", "--everything") + "`"
+}
 
 // ownUserText explains the risk of a user that exists on both servers, and wasn't copied.
 func ownUserText(name string) string {
@@ -177,7 +179,7 @@ func (s *survey) findCanaries(ctx context.Context) error {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		for _, row := range state.rows {
-			s.report.Pending = append(s.report.Pending, row.Key.String()+": not copied; "+copyEverything)
+			s.report.Pending = append(s.report.Pending, row.Key.String()+": not copied; "+s.copyEverything())
 		}
 		return err
 	})

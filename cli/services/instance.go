@@ -52,7 +52,8 @@ func (c *InstanceCmd) Run(env *command.Env, server *client.Client) error {
 		return client.AsNotFound(cmp.Or(server.UnknownNamespace(namespace), err))
 	}
 	if len(found) == 0 {
-		return command.Exit(command.ExitNotFound, fmt.Errorf("%s has no instance at %s; list them with nacre services", c.Service, c.Address))
+		list := server.Command("services", service.Get("group")+"/"+service.Get("service"), "-n", namespace)
+		return command.Exit(command.ExitNotFound, fmt.Errorf("%s has no instance at %s; list them with `%s`", c.Service, c.Address, list))
 	}
 	for _, i := range found {
 		if err := c.set(ctx, server, service, i); err != nil {

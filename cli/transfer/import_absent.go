@@ -51,5 +51,6 @@ func (r *importer) listAbsent() {
 		t.Row(output.Printable(name))
 	}
 	r.end(t, len(r.absent)-len(shown))
-	fmt.Fprintf(r.env.Stdout, "Delete those that were withdrawn with nacre rm -n %s. The import keeps them, and a promotion asks before it creates an imported one.\n", r.Namespace)
+	fmt.Fprintf(r.env.Stdout, "Delete those that were withdrawn with `%s`. The import keeps them, and a promotion asks before it creates an imported one.\n",
+		r.server.Command("rm", "-n", r.Namespace, "NAME"))
 }

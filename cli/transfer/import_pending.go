@@ -30,10 +30,7 @@ func (r *importer) showPending() {
 		t := &a.Targets[0]
 		r.pending = append(r.pending, pendingCount{to, t.Pending})
 		title := output.Printable(a.Name + " → " + t.Name)
-		command := fmt.Sprintf("nacre promote --from %s --to %s", r.Namespace, to)
-		if r.Server != "" {
-			command += " --server " + r.Server
-		}
+		command := r.server.Command("promote", "--from", r.Namespace, "--to", to)
 		if t.Pending == 0 {
 			fmt.Fprintf(r.env.Stdout, "\n%s: 0 pending. To list other differences, run: %s --check --all\n", title, command)
 			continue

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/content/diff"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -245,8 +246,7 @@ func (o Configs) planLast(ctx context.Context, c Caller, k config.Key) (*Reversa
 		return nil, err
 	case len(r.Steps) > 0:
 		if last.GrayName == "" && isRollback(&last) {
-			c.warn("this undoes an undo: revision %d of %s was itself a rollback or restore, so the version that it replaced comes back; "+
-				"to go back further, name a revision from nacre history with --to", last.Revision, k.DataID)
+			c.warn(advice.UndoesUndo, last.Revision, k)
 		}
 		return r, nil
 	case last.GrayName != "":
@@ -268,8 +268,7 @@ func (o Configs) planLastPublish(ctx context.Context, c Caller, last *config.Ver
 		return nil, err
 	}
 	if slices.ContainsFunc(set, func(v config.Version) bool { return v.Key != k }) {
-		c.warn("%s was changed together with other configurations, which stay as they are; nacre rollback -n %s --change %d undoes all",
-			k.DataID, k.Namespace, last.NID)
+		c.warn(advice.ChangedTogether, k.DataID, k.Namespace, last.NID)
 	}
 	if last.Op == config.OpDelete {
 		return o.planDeletion(ctx, c, k, last.Revision, config.NoteRestore)
@@ -279,11 +278,10 @@ func (o Configs) planLastPublish(ctx context.Context, c Caller, last *config.Ver
 		return nil, err
 	}
 	if before == nil && isRollback(last) {
-		return nil, fault.New(fault.Invalid, "this would undo an undo: revision %d brought %s back after its deletion; nacre rm %[2]s deletes it again; "+
-			"to go back further, name a revision from nacre history with --to", last.Revision, k)
+		return nil, fault.New(fault.Invalid, advice.Recreated, last.Revision, k)
 	}
 	if before == nil {
-		return nil, fault.New(fault.Invalid, "%s did not exist on this server just before its last change, which created it; nacre rm %[1]s deletes it", k)
+		return nil, fault.New(fault.Invalid, advice.Created, k)
 	}
 	s := o.stepTo(c, k, "", before, config.NoteRestore)
 	if s.changesNothing() {

@@ -17,10 +17,12 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/advice"
 )
 
 // Client calls the API of one server under /nacre/v1.
 type Client struct {
+	Target
 	// URL is the address of the server, without a trailing slash.
 	URL string
 	// Nodes has all addresses that the user listed, of which URL is the chosen one.
@@ -43,8 +45,8 @@ type Client struct {
 	current *atomic.Pointer[string]
 	// context is the name of the saved context that Token comes from, or "" if it comes from NACRE_TOKEN.
 	context string
-	// caCert is the value of --ca-cert.
-	caCert string
+	// savedAs is the name of the server's context, even if the credentials come from elsewhere, or "".
+	savedAs string
 	// ticket authorizes exporting and importing all data. It is empty until OpenTicket requests one.
 	ticket string
 	// warnings receives warnings for the user, and `warned` has those that it has received.
@@ -254,7 +256,7 @@ func (c *Client) send(
 		return nil, c.ConnectionError(ctx, err)
 	case resp.StatusCode == http.StatusOK:
 		for _, text := range resp.Header.Values("Nacre-Warning") {
-			c.Warn(text)
+			c.Warn(advice.InMessage(text, c.Command))
 		}
 		return resp.Body, nil
 	}

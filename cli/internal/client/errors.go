@@ -15,6 +15,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -63,6 +64,11 @@ func (c *Client) responseError(resp *http.Response, request string, write bool) 
 	status := resp.StatusCode
 	fromNacre := api.Message != "" && api.Kind != "" || body.Message != "" && body.Timestamp != ""
 	message := output.EscapeControl(cmp.Or(api.Message, body.Message))
+	if status == http.StatusServiceUnavailable {
+		message = advice.InStatus(message, c.Command)
+	} else {
+		message = advice.InMessage(message, c.Command)
+	}
 	switch {
 	case status >= 500 && !fromNacre:
 		message = fmt.Sprintf("%s returned status %d: a proxy got no answer from the server, or the server is not Nacre", c.URL, status)
@@ -114,6 +120,8 @@ func (c *Client) loginHint(resp *http.Response) string {
 		return ""
 	case c.Password != "" && status == http.StatusForbidden:
 		return fmt.Sprintf("\nThe command ran as --user %s.", c.User)
+	case c.Password != "" && c.savedAs != "":
+		return fmt.Sprintf("\nTried to log in as --user %s with the password in NACRE_PASSWORD. Unset it to use your login to %s.", c.User, c.savedAs)
 	case c.Password != "":
 		return fmt.Sprintf("\nTried to log in as --user %s with the password in NACRE_PASSWORD.", c.User)
 	case c.Token == "" && status == http.StatusForbidden:
@@ -127,7 +135,7 @@ func (c *Client) loginHint(resp *http.Response) string {
 	case status == http.StatusForbidden:
 		return fmt.Sprintf("\nYou are logged in to %s as %s.", c.context, c.User)
 	}
-	return fmt.Sprintf("\nYour login to %s has expired. Log in again with `nacre login %s`.", c.context, c.context)
+	return fmt.Sprintf("\nYour login to %s has expired. Log in again with `%s`.", c.context, c.LoginCommand())
 }
 
 // ConnectionError converts a connection error to a message with advice for the user.

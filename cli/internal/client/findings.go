@@ -21,7 +21,7 @@ func (c *Client) WarnOfLostKey(env *command.Env) {
 	}
 	for _, f := range result.Findings {
 		if f.ID == finding.MasterKeyLost.ID {
-			fmt.Fprintf(env.Stderr, "warning: %s\n", output.Printable(f.String()))
+			fmt.Fprintf(env.Stderr, "warning: %s\n", output.Printable(c.FindingText(f)))
 		}
 	}
 }

@@ -44,15 +44,18 @@ func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	if f.CACert == "" {
-		f.CACert = found.CACert
-	}
-	c, err := f.Connect(env, from, found.URL)
+	trust := ServerFlags{CACert: cmp.Or(f.CACert, found.CACert)}
+	c, err := trust.Connect(env, from, found.URL)
 	if err != nil {
 		return nil, err
 	}
 	if server == "" && name == "" {
 		c.useLocalTLS(settings.ServiceFile)
+	}
+	c.Target, c.savedAs = f.Target(env), name
+	all, err := ReadContexts(env)
+	if err == nil && len(all.Servers) > 1 {
+		env.NameServer(c.Label(name))
 	}
 	c.Namespace = cmp.Or(found.Namespace, resource.DefaultNamespace)
 	c.User, c.Password = f.User, env.Getenv("NACRE_PASSWORD")
@@ -87,7 +90,8 @@ func (f *ServerFlags) Connect(env *command.Env, from, server string) (*Client, e
 		MaxIdleConnsPerHost:   4,
 	}
 	env.OnClose(t.CloseIdleConnections)
-	c := &Client{URL: nodes[0], Nodes: nodes, Transport: t, caCert: f.CACert, warnings: env.Stderr, warned: &sync.Map{}, hintTimeout: env.HintTimeout}
+	c := &Client{URL: nodes[0], Nodes: nodes, Transport: t, warnings: env.Stderr, warned: &sync.Map{}, hintTimeout: env.HintTimeout}
+	c.Target = Target{server: server, caCert: f.CACert}
 	if len(nodes) == 1 {
 		return c, nil
 	}

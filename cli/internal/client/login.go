@@ -27,18 +27,6 @@ func (c *Client) IsOpen(ctx context.Context) (bool, error) {
 	return err == nil, err
 }
 
-// LoginCommand returns a `nacre login` command line with this client's nodes, user and CA certificate, for use in hints.
-func (c *Client) LoginCommand() string {
-	line := "nacre login " + strings.Join(c.Nodes, ",")
-	if c.User != "" && c.User != DefaultUser {
-		line += " --user " + c.User
-	}
-	if c.caCert != "" {
-		line += " --ca-cert " + c.caCert
-	}
-	return line
-}
-
 // ErrNeedsCode means that the user also needs a code of an authenticator app.
 var ErrNeedsCode = errors.New("enter a code of your authenticator app")
 

@@ -55,6 +55,13 @@ type Env struct {
 	// tests set it.
 	HintTimeout time.Duration
 
+	// Args are the arguments of the call, without the name of the program.
+	Args []string
+	// Writes means that the command can change a server.
+	Writes bool
+	// server is what NameServer was called with.
+	server string
+
 	ctx context.Context
 	// cleanups are the functions that Close calls. Copies of an Env share them.
 	cleanups *[]func()

@@ -69,7 +69,7 @@ func (e *Env) typedPassword(prompt string) (string, error) {
 	if err := platform.DisableEcho(fd); err != nil {
 		return "", fmt.Errorf("read password: %w", err)
 	}
-	e.ask(prompt + ": ")
+	e.ask(e.withServer(prompt + ": "))
 	defer e.ask("\n")
 	type result struct {
 		text []byte

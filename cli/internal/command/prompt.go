@@ -13,6 +13,25 @@ import (
 // redirected.
 func (e *Env) IsInteractive() bool { return output.IsTerminal(e.Stdin) }
 
+// NameServer makes all questions name the server, for a user who has several. A command that writes also names it at once,
+// on standard error, so that standard output is the same for all users.
+func (e *Env) NameServer(label string) {
+	isFirst := e.server == ""
+	e.server = output.Printable(label)
+	if isFirst && e.Writes {
+		fmt.Fprintf(e.Stderr, "Server: %s\n", e.server)
+	}
+}
+
+// withServer puts the name of the server in front of a question, after its leading blank lines.
+func (e *Env) withServer(question string) string {
+	if e.server == "" {
+		return question
+	}
+	text := strings.TrimLeft(question, "\n")
+	return strings.TrimSuffix(question, text) + "On " + e.server + ": " + text
+}
+
 // ask prints a question to standard error. If standard error is redirected, the question is also written to the terminal
 // of standard input, so that the command doesn't seem to hang. This extra write fails silently if the terminal is open
 // only for reading.
@@ -37,7 +56,7 @@ func (e *Env) Confirm(question string) bool {
 
 // Prompt prints a question and returns the line that the user types, without surrounding blanks.
 func (e *Env) Prompt(question string) (string, error) {
-	e.ask(question)
+	e.ask(e.withServer(question))
 	type result struct {
 		line string
 		err  error
