@@ -1,6 +1,7 @@
 package command
 
 import (
+	"os"
 	"testing"
 
 	"github.com/creack/pty"
@@ -31,7 +32,13 @@ func TestEchoIsOffFromPromptUntilPasswordIsRead(t *testing.T) {
 		}
 		return state.Lflag&unix.ECHO != 0
 	}
-	env := &Env{ctx: t.Context(), Stdin: tty, Stderr: onPrompt(func() {
+	// The prompt goes to standard error if it can't be written to the terminal.
+	readOnly, err := os.OpenFile(tty.Name(), os.O_RDONLY|unix.O_NOCTTY, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer readOnly.Close()
+	env := &Env{ctx: t.Context(), Stdin: readOnly, Stderr: onPrompt(func() {
 		if echoes() {
 			t.Error("echo is on when the prompt appears")
 		}

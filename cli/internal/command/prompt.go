@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/output"
 )
@@ -32,14 +33,19 @@ func (e *Env) withServer(question string) string {
 	return strings.TrimSuffix(question, text) + "On " + e.server + ": " + text
 }
 
-// ask prints a question to standard error. If standard error is redirected, the question is also written to the terminal
-// of standard input, so that the command doesn't seem to hang. This extra write fails silently if the terminal is open
-// only for reading.
+// pipeDelay is the time that a program such as tee gets to show the preview that a question is about.
+const pipeDelay = 100 * time.Millisecond
+
+// ask prints a question to standard error. If that is redirected, the question goes to the terminal of standard input
+// instead, so that the command doesn't seem to hang, unless the terminal is open only for reading.
 func (e *Env) ask(question string) {
 	question = output.EscapeControl(question)
 	terminal, ok := e.Stdin.(io.Writer)
 	if ok && e.IsInteractive() && !output.IsTerminal(e.Stderr) {
-		fmt.Fprint(terminal, question)
+		time.Sleep(pipeDelay)
+		if _, err := fmt.Fprint(terminal, question); err == nil {
+			return
+		}
 	}
 	fmt.Fprint(e.Stderr, question)
 }

@@ -17,9 +17,13 @@ func TestPersonIsAskedDespiteRedirectedOutput(t *testing.T) {
 	if _, err := keys.WriteString("n\ny\n"); err != nil {
 		t.Fatal(err)
 	}
-	env := &Env{ctx: t.Context(), Stdin: tty, Stdout: io.Discard, Stderr: io.Discard}
+	var log strings.Builder
+	env := &Env{ctx: t.Context(), Stdin: tty, Stdout: io.Discard, Stderr: &log}
 	if env.Confirm("Delete?") || !env.Confirm("Replace?") {
 		t.Error("the answers were ignored")
+	}
+	if log.Len() > 0 {
+		t.Errorf("tee would repeat %q", log.String())
 	}
 	tty.Close()
 	if screen, _ := io.ReadAll(keys); !strings.Contains(string(screen), "Delete? [y/N]") {
