@@ -93,14 +93,24 @@ var foreignFlags = map[string]string{
 	"ca-file":      "use --ca-cert FILE",
 }
 
+// foreignServeFlags is like foreignFlags, for the flags of other servers.
+var foreignServeFlags = map[string]string{
+	"port": "use --http-addr HOST:PORT, such as 127.0.0.1:8848",
+	"host": "use --http-addr HOST:PORT, such as 127.0.0.1:8848",
+}
+
 // foreignFlagHint returns advice if err is about an unknown flag and args have a flag of another tool, otherwise "".
 func foreignFlagHint(args []string, err error) string {
-	if len(args) == 0 || args[0] == "serve" || strings.HasPrefix(args[0], "-") {
+	if len(args) == 0 {
 		return ""
+	}
+	known := foreignFlags
+	if args[0] == "serve" || strings.HasPrefix(args[0], "-") {
+		known = foreignServeFlags
 	}
 	for _, arg := range args {
 		flag, _, _ := strings.Cut(arg, "=")
-		advice := foreignFlags[strings.TrimLeft(flag, "-")]
+		advice := known[strings.TrimLeft(flag, "-")]
 		// kong reads -recurse as a list of short flags, so its error doesn't have the name.
 		if advice != "" && flag[0] == '-' && (flag[1] != '-' || strings.Contains(err.Error(), "unknown flag "+flag)) {
 			return fmt.Sprintf("\nInstead of %s: %s.", flag, advice)

@@ -3,8 +3,11 @@ package serve
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -57,10 +60,29 @@ func (c *Cmd) Run(env *command.Env) error {
 		err = serveOutsideMaintenance(env.Context(), s, log, serve)
 	}
 	if err != nil {
-		return err
+		return explainPermission(err, dataDir)
 	}
 	log.Info("stopped")
 	return nil
+}
+
+// explainPermission adds the fix to an error about a missing permission for the data folder, a file in it or a folder above it.
+func explainPermission(err error, dataDir string) error {
+	denied, ok := errors.AsType[*fs.PathError](err)
+	if !ok || !errors.Is(denied, fs.ErrPermission) {
+		return err
+	}
+	const separator = string(filepath.Separator)
+	path, failed := filepath.Abs(denied.Path)
+	isRelated := strings.HasPrefix(path+separator, dataDir+separator) || strings.HasPrefix(dataDir, path+separator)
+	if failed != nil || !isRelated {
+		return err
+	}
+	user := "the server's user"
+	if id := os.Getuid(); id >= 0 { // Windows has none
+		user += fmt.Sprintf(" (ID %d)", id)
+	}
+	return fmt.Errorf("%w\nMake %s the owner of the data folder %s and its files, or set data-dir to a folder that this user can write.", err, user, dataDir)
 }
 
 // LogsJSON reports whether args start a server that logs JSON. It also works if args or the environment

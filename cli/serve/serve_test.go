@@ -272,3 +272,17 @@ func TestConfigCheckOpensTheFilesOfTheServer(t *testing.T) {
 		}
 	}
 }
+
+func TestDeniedDataFolderNamesTheFix(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "data")
+	for path, want := range map[string]bool{dir: true, filepath.Dir(dir): true, filepath.Join(dir, "lock"): true, dir + ".pem": false} {
+		var out bytes.Buffer
+		serve := func(context.Context, settings.Settings, *slog.Logger, *slog.LevelVar) error {
+			return &os.PathError{Op: "open", Path: path, Err: os.ErrPermission}
+		}
+		cli.Main(t.Context(), []string{"serve", "--data-dir", dir}, cli.Env{Stdout: &out, Stderr: &out, Serve: serve})
+		if strings.Contains(out.String(), "the owner of the data folder") != want {
+			t.Errorf("%s: %s", path, &out)
+		}
+	}
+}
