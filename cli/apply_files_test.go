@@ -115,3 +115,17 @@ func TestCommandsResolveNamespacesAndDryRunsReportRefusals(t *testing.T) {
 		t.Errorf("after the dry runs, the namespace has %d configurations", n)
 	}
 }
+
+func TestDocumentsOfGitRepositoryAreIgnored(t *testing.T) {
+	t.Parallel()
+	s, dir := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir()
+	write(t, dir, map[string]string{"README.md": "1", "license.txt": "1", "g/README.md": "1"})
+	s.Want(0, []string{"apply", dir, "--name", "git"})
+	write(t, dir, map[string]string{".git/HEAD": "1", "LICENSE": "2", "README.md": "2", "license.txt": "2", "g/README.md": "2"})
+	s.Want(0, []string{"apply", dir, "--name", "git", "--prune"})
+	s.Want(0, []string{"import", dir, "-n", "public"}, "LICENSE (documentation)")
+	s.Want(3, clitest.Words("get LICENSE"))
+	for name, want := range map[string]string{"README.md": "1", "license.txt": "2", "g/README.md": "2"} {
+		s.Want(0, []string{"get", name}, want)
+	}
+}

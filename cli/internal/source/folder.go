@@ -175,8 +175,10 @@ func (r *folderScan) add(p string) {
 		return
 	}
 	name, err := r.layout.Key(strings.TrimPrefix(p, r.top))
+	isExported := r.metadata != nil && r.metadata.Has(name)
+	isBesideGroups := err != nil && r.layout.RootGroup == "" && path.Dir(p) == path.Clean(r.top)
 	switch {
-	case err != nil && r.layout.RootGroup == "" && path.Dir(p) == path.Clean(r.top) && importexport.IsReadme(p):
+	case isBesideGroups && importexport.IsReadme(p), !isExported && r.describesRepository(p):
 		r.Ignored = append(r.Ignored, importexport.Ignored{Path: p, Rule: importexport.RuleReadme})
 		return
 	case err != nil:
@@ -184,7 +186,6 @@ func (r *folderScan) add(p string) {
 		return
 	}
 	content, encoding, reason := readText(r.root, p)
-	isExported := r.metadata != nil && r.metadata.Has(name)
 	if !isExported && importexport.IsDumpContent(content) {
 		reason = &SkippedFile{p, kindDump, importexport.DumpText}
 	}
@@ -200,6 +201,17 @@ func (r *folderScan) add(p string) {
 		r.metadata.Describe(&it.Description)
 	}
 	r.Items = append(r.Items, it)
+}
+
+// describesRepository reports whether p is a file such as README.md or LICENSE at the top of a git repository. A name such
+// as license.txt may well be a configuration, so it must start with a word in capitals, or end in .md.
+func (r *folderScan) describesRepository(p string) bool {
+	if strings.Contains(p, "/") || !importexport.IsReadme(p) {
+		return false
+	}
+	start := p[:len("README")]
+	isDocument := start == strings.ToUpper(start) || path.Ext(p) == ".md"
+	return isDocument && slices.ContainsFunc(r.Ignored, func(i importexport.Ignored) bool { return i.Path == ".git" })
 }
 
 // readText reads a file as UTF-8, and returns the encoding from which it was converted, if any. It returns a reason if
