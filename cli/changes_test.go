@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 
@@ -48,6 +49,40 @@ func TestSecondRollbackSaysThatItUndoesAnUndo(t *testing.T) {
 	} {
 		if code, _, stderr := s.Run(clitest.Words(step.line)...); code != 0 || strings.Count(stderr, "undoes an undo") != step.warnings {
 			t.Errorf("step %d, %s: exit %d, want %d warnings\n%s", i, step.line, code, step.warnings, stderr)
+		}
+	}
+}
+
+func TestRequestedDeletion(t *testing.T) {
+	t.Parallel()
+	_, run := startWithLogins(t)
+	run(0, "put dev/g/a --content 1")
+	run(0, "put dev/g/b --content 1")
+	run(0, "user add anna dev=rw")
+	run(2, "rm dev/g/a public/g/a --request", "one namespace")
+	run(2, "rm dev/g/a --request --canary beta", "cannot be combined")
+	run(3, "rm dev/g/a dev/g/c --request", "No request was opened")
+	run(0, "rm dev/g/a --request --user anna", "Opened request 1 for dev/g/a")
+	run(5, "request publish 1", "another user must approve it")
+	run(0, "put dev/g/a --content 2", "Updated")
+	run(5, "request publish 1", "request 1 is stale")
+	run(0, "rm dev/g/a dev/g/b dev/g/c --force --request --user anna -o json", `"request": 2`)
+	run(0, "request approve 2")
+	run(0, "request publish 2")
+	run(3, "get dev/g/b")
+	run(3, "namespaces rm dev", "disappears with its last configuration")
+}
+
+func TestFileWithOnlyACanaryIsExplained(t *testing.T) {
+	t.Parallel()
+	s := newServer(t)
+	s.browser = http.DefaultClient
+	s.send("POST", "/nacos/v1/cs/configs", "application/x-www-form-urlencoded", "dataId=pay&group=g&content=1&tag=blue")
+	s.shell.Want(3, clitest.Words("get g/pay"), "only a canary")
+	for line, want := range map[string]bool{"ls": true, "ls -A g/pa": true, "ls other": false, "ls h/": false} {
+		_, stdout, stderr := s.shell.Run(clitest.Words(line)...)
+		if stdout != "" || strings.Contains(stderr, "public/g/pay is not listed") != want {
+			t.Errorf("%s: %s%s", line, stdout, stderr)
 		}
 	}
 }

@@ -41,6 +41,7 @@ func (c *LsCmd) Run(env *command.Env, server *client.Client) error {
 			}
 			return nil
 		}
+		defer noteCanaries(env, server, query)
 		if len(all) == 0 {
 			fmt.Fprintf(env.Stderr, "No configurations found in namespace %s.\n", query.Get("namespace"))
 			return nil

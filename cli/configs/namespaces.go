@@ -101,8 +101,11 @@ func (c *NamespacesRmCmd) Run(env *command.Env, server *client.Client) error {
 		return command.Usage("the namespace ID is empty")
 	}
 	id, err := server.ExistingNamespace(env.Context(), c.Namespace)
+	if client.HasKind(err, fault.NotFound) { // a similar name is no good suggestion for a deletion
+		return command.Exit(command.ExitNotFound, fmt.Errorf("namespace %s not found; one that was created by publishing disappears with its last configuration", c.Namespace))
+	}
 	if err != nil {
-		return client.AsNotFound(err)
+		return err
 	}
 	if id == resource.DefaultNamespace {
 		return command.Usage("the default namespace cannot be deleted")

@@ -235,15 +235,21 @@ func (p *publication) change() apitypes.ChangeBody {
 
 // ask opens a request for the publish, or finds an open one with the same change.
 func (p *publication) ask(env *command.Env, server *client.Client, done *changeResult) (*changeResult, error) {
-	query := url.Values{"namespace": {p.key.Namespace}, "comment": {p.Comment}, "reuse": {"true"}}
-	var opened apitypes.ApprovalBody
-	err := server.Call(env.Context(), http.MethodPost, "/requests", query, apitypes.ChangesBody{Changes: []apitypes.ChangeBody{p.change()}}, &opened)
+	id, err := p.openRequest(env, server, p.key.Namespace, p.change())
 	if err != nil {
-		return nil, client.AsConflict(err)
+		return nil, err
 	}
 	done.Result = resultRequested
-	done.Request = opened.ID
+	done.Request = id
 	return done, nil
+}
+
+// openRequest returns the number of a new request for the changes, or of an open one that has the same.
+func (f *changeFlags) openRequest(env *command.Env, server *client.Client, namespace string, changes ...apitypes.ChangeBody) (uint64, error) {
+	query := url.Values{"namespace": {namespace}, "comment": {f.Comment}, "reuse": {"true"}}
+	var opened apitypes.ApprovalBody
+	err := server.Call(env.Context(), http.MethodPost, "/requests", query, apitypes.ChangesBody{Changes: changes}, &opened)
+	return opened.ID, client.AsConflict(err)
 }
 
 // findOutTimeout limits how long a command tries to find out the result of an unconfirmed publish.

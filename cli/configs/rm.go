@@ -12,15 +12,17 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/apitypes"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // RmCmd deletes configurations.
 type RmCmd struct {
-	Names  []string `arg:"" name:"name" complete:"config" help:"Configurations: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
-	Canary string   `placeholder:"NAME" help:"Delete only this canary release."`
-	Force  bool     `short:"f" help:"Ignore missing configurations, and delete without confirmation."`
-	Yes    bool     `short:"y" help:"Delete without confirmation."`
+	Names   []string `arg:"" name:"name" complete:"config" help:"Configurations: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
+	Canary  string   `placeholder:"NAME" help:"Delete only this canary release."`
+	Force   bool     `short:"f" help:"Ignore missing configurations, and delete without confirmation."`
+	Yes     bool     `short:"y" help:"Delete without confirmation."`
+	Request bool     `help:"Request an approval instead of deleting; another user must approve it."`
 	changeFlags
 	output.Flags
 	client.ConfigFlags
@@ -41,6 +43,9 @@ func (c *RmCmd) Run(env *command.Env, server *client.Client) error {
 		if keys[i], err = c.Key(env.Context(), server, name); err != nil {
 			return err
 		}
+	}
+	if c.Request {
+		return c.request(env, server, keys)
 	}
 	what := keys[0].String()
 	if len(keys) > 1 {
@@ -93,6 +98,44 @@ func (c *RmCmd) Run(env *command.Env, server *client.Client) error {
 		return command.Exit(command.ExitNotFound, errors.Join(missing...))
 	}
 	return late
+}
+
+// request opens one request for all deletions, or finds an open one with the same changes.
+func (c *RmCmd) request(env *command.Env, server *client.Client, keys []resource.ConfigKey) error {
+	if c.Wait != 0 || c.Canary != "" {
+		return command.Usage("--wait and --canary cannot be combined with --request")
+	}
+	namespace := keys[0].Namespace
+	var changes []apitypes.ChangeBody
+	all := []*changeResult{}
+	for _, k := range keys {
+		if k.Namespace != namespace {
+			return command.Usage("a request belongs to one namespace, but the names are in %s and %s", namespace, k.Namespace)
+		}
+		err := client.AsNotFound(server.ReadLatest(env.Context(), "/config", client.KeyQuery(k), &struct{}{}))
+		if c.Force && client.HasKind(err, fault.NotFound) {
+			continue
+		}
+		if err != nil {
+			return fmt.Errorf("%w\nNo request was opened.", err)
+		}
+		changes = append(changes, apitypes.ChangeBody{Group: k.Group, DataID: k.DataID, Delete: true})
+		all = append(all, &changeResult{Result: resultRequested, Namespace: namespace, Group: k.Group, DataID: k.DataID, Changes: []string{}})
+	}
+	if len(changes) == 0 {
+		return c.PrintData(env.Stdout, all)
+	}
+	id, err := c.openRequest(env, server, namespace, changes...)
+	if err != nil {
+		return err
+	}
+	for _, done := range all {
+		done.Request = id
+		if err := done.writeText(env.Progress(c.Flags).Stdout); err != nil {
+			return err
+		}
+	}
+	return c.PrintData(env.Stdout, all)
 }
 
 // warnInAdvance prints warnings about what deleting the configurations would affect, such as a running rollout. It ignores

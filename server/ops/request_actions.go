@@ -252,6 +252,13 @@ func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) erro
 		_, err := Configs(o).promote(ctx, c, ch, false)
 		return err
 	}
+	if r.Status == review.Open {
+		state := "open: another user must approve it first"
+		if changed := o.changed(r, nil); changed != nil {
+			state = "stale: " + changed.Text + "; update it in the console, or withdraw it and open a new one"
+		}
+		return fault.New(fault.Conflict, "request %d is %s", r.ID, state).WithCode(review.CodeState)
+	}
 	if r.Status != review.Approved && r.Status != review.Scheduled {
 		return fault.New(fault.Conflict, "request %d is %s", r.ID, r.Status).WithCode(review.CodeState)
 	}

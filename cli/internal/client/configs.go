@@ -96,6 +96,10 @@ func (c *Client) NotFoundError(ctx context.Context, k resource.ConfigKey) error 
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.hintTimeout, 2*time.Second))
 	defer cancel()
+	var found Config
+	if c.CallOnce(ctx, nil, http.MethodGet, "/config", KeyQuery(k), nil, &found) == nil && !found.Published && len(found.Grays) > 0 {
+		return command.Exit(command.ExitNotFound, fmt.Errorf("%s: it has only a canary, which the console shows; other clients get no content", text))
+	}
 	elsewhere, _, err := OnePage[ConfigRow](ctx, c, "/configs", url.Values{"namespace": {"*"}, "dataId": {k.DataID}, "size": {"5"}}, "configs")
 	if err != nil {
 		return command.Exit(command.ExitNotFound, errors.New(text))
