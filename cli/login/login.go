@@ -199,6 +199,9 @@ func (c *Cmd) authenticate(env *command.Env, server *client.Client, saved *clien
 		if code, err = secondFactor(env, user); err == nil {
 			token, ttl, err = server.LogIn(env.Context(), user, password, code)
 		}
+	} else if err != nil && env.Getenv("NACRE_PASSWORD") != "" {
+		// Asking instead wouldn't help, because later commands would send the variable's password, too.
+		err = fmt.Errorf("%w\nThe password came from NACRE_PASSWORD, which also overrides stored logins. To type another one, unset the variable.", err)
 	}
 	if err != nil {
 		return err
