@@ -71,10 +71,13 @@ func waitForRestore(t *testing.T, opts ...Option) {
 	opts = append(backupsIn(dir), opts...)
 	s := start(t, opts...)
 	wantWaiting(t, s)
-	wantCommand(t, s, 1, "doctor", waitsForRestore, "nacre backups "+dir, "--start-empty")
+	startEmpty := "`nacre restore --start-empty --server " + s.URL + "`"
+	wantCommand(t, s, 1, "doctor", waitsForRestore, "`nacre backups "+dir+"`", startEmpty)
+	wantCommand(t, s, 1, "ls", startEmpty)
+	wantCommand(t, s, 2, "restore", "`nacre backups --server "+s.URL+"`")
 	wantCommand(t, s, 0, "backups", `ok +32 .*rescue.gz`)
 
-	wantCommand(t, s, 0, "restore --yes --namespace dev "+file, "still refuses clients")
+	wantCommand(t, s, 0, "restore --yes --namespace dev "+file, "still refuses clients", startEmpty)
 	succeed(t, s.Stop())
 	s = start(t, append(opts, InDir(s.Dir))...) // a part of the data is no reason to serve
 	wantWaiting(t, s)

@@ -73,7 +73,7 @@ func open(env *command.Env, server *client.Client) (io.ReadCloser, error) {
 	}
 	body, err := server.Open(env.Context(), "/archive", nil)
 	if client.HasKind(err, fault.Unavailable) {
-		return nil, fmt.Errorf("%w\nTo save what this node still serves, run `%s`.", err, server.Command("backup", "--stale", "FILE"))
+		return nil, fmt.Errorf("%w\nTo save what this node still serves, run `%s`.", err, server.Command("backup", "--stale"))
 	}
 	return body, err
 }
