@@ -37,8 +37,8 @@ func (o Rollouts) mergeCanary(ctx context.Context, it *config.Item, g *config.Gr
 	ch.From.v.md5 = ""
 	encrypted := g.Opaque() || it.Formal != nil && it.Formal.Opaque()
 	merges := !encrypted && mergeInto(ch.From.v, base, own, newer)
-	wasValid := own.syntaxError() == nil && newer.syntaxError() == nil
-	if !merges || wasValid && ch.From.syntaxError() != nil {
+	breaksSyntax := ch.From.syntaxError() != nil && own.syntaxError() == nil && newer.syntaxError() == nil
+	if !merges || breaksSyntax {
 		return Change{}, fault.New(fault.Conflict, "revision %d of %s conflicts with the canary; edit the canary and publish it with that base revision",
 			newer.Revision(), g.Key).WithCode(CodeCanaryConflict)
 	}

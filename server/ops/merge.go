@@ -77,7 +77,7 @@ func mergeInto(into *stored, base, mine, theirs Content) bool {
 }
 
 func (c Content) hasSecretInList() bool {
-	return slices.ContainsFunc(c.settings(), func(s format.Setting) bool {
+	return mask.Has(c.Masked()) && slices.ContainsFunc(c.settings(), func(s format.Setting) bool {
 		return strings.Contains(s.Name, "[") && mask.Has([]byte(s.Value))
 	})
 }
@@ -87,6 +87,9 @@ func (c Content) hasSecretInList() bool {
 func (c Content) hasRetiredSecret(before, after Content) bool {
 	rules := c.v.secrets.Rules()
 	had := rules.Values(before.version())
+	if len(had) == 0 {
+		return false
+	}
 	has := rules.Values(after.version())
 	for value, presence := range rules.Values(c.version()) {
 		retired := has[value] < had[value]

@@ -52,7 +52,7 @@ func TestConfirmAcceptsValidResults(t *testing.T) {
 				e := mustEdit(t, typ, target)
 				edit := func() error { return e.Assign([]Assignment{{k.A, k.A}}) }
 				if k.A == nil {
-					edit = func() error { return e.Remove(k.B, source) }
+					edit = func() error { return e.Remove([]*Field{k.B}, source) }
 				}
 				if edit() != nil || e.Verify() != nil {
 					continue

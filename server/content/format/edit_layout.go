@@ -21,6 +21,14 @@ func insertAt(at int, text string) splice { return splice{at, at, text} }
 
 // patched returns the outline of the content with a patch, nil if that isn't valid.
 func (o *Outline) patched(p patch) *Outline {
+	next, err := NewOutline(o.typ, o.textWith(p))
+	if err != nil {
+		return nil
+	}
+	return next
+}
+
+func (o *Outline) textWith(p patch) []byte {
 	slices.SortStableFunc(p, func(a, b splice) int { return a.from - b.from })
 	out := make([]byte, 0, len(o.text)+len(p[0].text))
 	at := 0
@@ -29,11 +37,7 @@ func (o *Outline) patched(p patch) *Outline {
 		out = append(out, strings.ReplaceAll(s.text, "\n", o.lineBreakNear(s.from))...)
 		at = max(at, s.to)
 	}
-	next, err := NewOutline(o.typ, append(out, o.text[at:]...))
-	if err != nil {
-		return nil
-	}
-	return next
+	return append(out, o.text[at:]...)
 }
 
 func (o *Outline) lineBreakNear(at int) string {

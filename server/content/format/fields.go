@@ -87,7 +87,7 @@ type documentInfo struct {
 
 // ReadFields returns the Fields of a content, or the faults of NewOutline and Outline.Fields.
 func ReadFields(t Type, content []byte) (*Fields, error) {
-	o, err := NewOutline(t, content)
+	o, err := sharedOutline(t, content)
 	if err != nil {
 		return nil, err
 	}

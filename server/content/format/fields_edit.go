@@ -24,11 +24,19 @@ type FieldEditor struct {
 	// maps has the keys that must be read as maps even if an edit makes them look like lists. For example, tenants stays
 	// a map if tenants[1001] is removed and only tenants[0] is left.
 	maps nameSet
+	// rounds counts the times that edits were applied.
+	rounds int
 }
+
+// Each round of edits parses the whole content. maxWork limits the sum of its sizes, but minRounds are always allowed.
+const (
+	maxWork   = 32 << 20
+	minRounds = 8
+)
 
 // NewFieldEditor parses a content. Two values are the same if `plain` returns the same text for them.
 func NewFieldEditor(t Type, content []byte, plain func(string) string) (*FieldEditor, error) {
-	o, err := NewOutline(t, content)
+	o, err := sharedOutline(t, content)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +44,7 @@ func NewFieldEditor(t Type, content []byte, plain func(string) string) (*FieldEd
 	if err != nil {
 		return nil, err
 	}
-	return &FieldEditor{o, fields, fields, plain, make(map[string]string), fields.maps}, nil
+	return &FieldEditor{o: o, Fields: fields, original: fields, plain: plain, wanted: make(map[string]string), maps: fields.maps}, nil
 }
 
 // keepMapsOf prepares the edit of a field f that is inside a map, such as tenants[1001]. The field may come from another
@@ -124,8 +132,8 @@ func (e *FieldEditor) tryIf(p patch, accepts func(*Fields) bool) bool {
 	if p == nil {
 		return false
 	}
-	next := e.o.patched(p)
-	if next == nil {
+	next, err := sharedOutline(e.o.typ, e.o.textWith(p))
+	if err != nil {
 		return false
 	}
 	fields, err := e.fieldsOf(next)
@@ -137,12 +145,18 @@ func (e *FieldEditor) tryIf(p patch, accepts func(*Fields) bool) bool {
 }
 
 // apply makes edits. It leaves the earlier outline, to which fields refer, as it is.
-func (e *FieldEditor) apply(edits ...Edit) error {
+func (e *FieldEditor) apply(edits ...Edit) error { return e.applyWith((*Outline).ApplyAll, edits) }
+
+func (e *FieldEditor) applyWith(applyAll func(*Outline, []Edit) ([]Edited, error), edits []Edit) error {
+	e.rounds++
+	if e.rounds > minRounds && e.rounds*len(e.o.text) > maxWork {
+		return fault.New(fault.Limited, "too many of the keys must be edited one by one for a content of this size; select fewer")
+	}
 	next, err := NewOutline(e.o.typ, bytes.Clone(e.o.text))
 	if err != nil {
 		return err
 	}
-	if _, err := next.ApplyAll(edits); err != nil {
+	if _, err := applyAll(next, edits); err != nil {
 		return err
 	}
 	fields, err := e.fieldsOf(next)
@@ -164,6 +178,9 @@ func (e *FieldEditor) Assign(all []Assignment) error {
 		}
 	}
 	e.try(together, made...) // one parse instead of one for each key
+	if err := inBatches(e, all, e.addMissing); err != nil {
+		return err
+	}
 	for _, a := range all {
 		if err := e.assign(a); err != nil {
 			return err
@@ -176,7 +193,7 @@ func (e *FieldEditor) Assign(all []Assignment) error {
 func (e *FieldEditor) assign(a Assignment) error {
 	own, err := e.Fields.Match(a.At)
 	if err == nil && own == nil {
-		err = e.add(a)
+		err = e.addMissing([]Assignment{a})
 	}
 	if err != nil {
 		return err
@@ -224,35 +241,6 @@ func (e *FieldEditor) set(at *Field, text string) error {
 }
 
 func (f *Field) isSection() bool { return f.Kind == List || f.Kind == Object }
-
-// Remove removes a field, and the sections that become empty as a result. An empty section stays if the content `source`, which may be nil,
-// has the same empty section, or if one of the `arriving` keys is about to be added to the section.
-func (e *FieldEditor) Remove(at *Field, source *Fields, arriving ...*Field) error {
-	e.keepMapsOf(at)
-	f, err := e.Fields.Match(at)
-	if err != nil {
-		return err
-	}
-	for ; f != nil; f = e.Fields.bySpelling[f.spelled] { // An earlier document of the content may have the same key.
-		if err := e.apply(Edit{Key: e.keyOf(f.path, f.document), Remove: true}); err != nil {
-			return err
-		}
-		e.wanted[f.spelled] = ""
-		e.removeEmptySections(f, source, arriving)
-	}
-	return nil
-}
-
-// removeEmptySections removes the sections that contained a removed field and are now empty, with the exceptions that Remove describes.
-func (e *FieldEditor) removeEmptySections(f *Field, source *Fields, arriving []*Field) {
-	for n := len(f.path) - 1; n > 0 && e.isEmptySection(f.path[:n], f.document); n-- {
-		stays := source != nil && slices.ContainsFunc(source.byName[f.sectionName(n)], func(s *Field) bool { return s.Kind == Object })
-		stays = stays || slices.ContainsFunc(arriving, func(a *Field) bool { return a.isNestedIn(f.sectionName(n)) })
-		if stays || e.apply(Edit{Key: e.keyOf(f.path[:n], f.document), Remove: true}) != nil { // Removal fails if a YAML alias refers to the section.
-			return
-		}
-	}
-}
 
 func (e *FieldEditor) isEmptySection(path keyPath, document int) bool {
 	found, err := e.o.find(e.keyOf(path, document))
@@ -316,46 +304,18 @@ func (l leaf) writtenAs() Kind {
 	return String
 }
 
-// add adds the key of an assignment with its comments, and with the value or a part of it.
-func (e *FieldEditor) add(a Assignment) error {
-	document, err := e.documentFor(a.At)
-	if err != nil {
-		return err
-	}
-	before := e.o.text
-	first := leaf{kind: String, text: "x"}
-	if e.o.typ == Properties && len(a.From.singleValues()) > 0 {
-		values := a.From.singleValues() // Add item [0] first, because another index on its own would look like the key of a map.
-		first = values[max(0, slices.IndexFunc(values, func(l leaf) bool { return len(l.path) > 0 && l.path[0].index() == 0 }))]
-	}
-	key := e.keyOf(slices.Concat(a.At.distinctPath(), first.path), document)
-	if !e.addEmptyTable(a) {
-		if err := e.apply(Edit{Key: key, Value: first.text, As: String, inMap: true, plainNames: a.At.plainNames()}); err != nil {
-			if others := e.Fields.InTheWay(a.At); others != nil {
-				return fault.New(fault.Invalid, "can't add %s, because %s is in the way; select its removal too, or edit the content", a.At.Key, others[0].Key)
-			}
-			return err
-		}
-	}
-	own := e.Fields.match(a.At)
-	if own == nil {
-		return e.o.entangled(key)
-	}
-	comments := e.comments(own, a.At, commonPrefix(before, e.o.text))
-	if value := e.transplant(own, a.From); value == nil || !e.try(append(value, comments...), a) {
-		e.try(comments)
-	}
-	return nil
-}
-
 // addEmptyTable adds a TOML header such as [pool], if the copied value is an empty table that its source writes with a header. It reports
 // whether it added the header.
 func (e *FieldEditor) addEmptyTable(a Assignment) bool {
-	if e.o.typ != TOML || a.From.entry == nil || !a.From.in.isTable(a.From.entry) {
+	if !e.isEmptyTable(a) {
 		return false
 	}
 	header := e.o.endOfDocument(e.o.documents[0], "\n["+e.o.dottedKey(a.At.path)+"]")
 	return e.tryIf(header, func(fields *Fields) bool { return e.has(fields, a) })
+}
+
+func (e *FieldEditor) isEmptyTable(a Assignment) bool {
+	return e.o.typ == TOML && a.From.entry != nil && a.From.in.isTable(a.From.entry)
 }
 
 func commonPrefix(a, b []byte) (n int) {
@@ -369,6 +329,9 @@ func commonPrefix(a, b []byte) (n int) {
 // adds a document if there is none.
 func (e *FieldEditor) documentFor(at *Field) (int, error) {
 	best := 1 + slices.IndexFunc(e.Fields.about, func(d documentInfo) bool { return d.profile == at.Profile })
+	if best > 0 && len(e.Fields.about) == 1 {
+		return best, nil
+	}
 	most := 0
 	for _, f := range e.Fields.All {
 		shared := strings.Count(at.relaxed[:commonPrefix([]byte(at.relaxed), []byte(f.relaxed))], ".")
@@ -394,9 +357,9 @@ func (e *FieldEditor) documentFor(at *Field) (int, error) {
 	return len(next.documents), e.apply(edits...)
 }
 
-// comments returns the patch that copies the comments of a key, and those of the sections that were added with it from
-// the offset `added` on.
-func (e *FieldEditor) comments(own, like *Field, added int) (p patch) {
+// comments returns the patch that copies the comments of a key, and those of the sections that were added for it to the
+// content `before`.
+func (e *FieldEditor) comments(own, like *Field, before *Outline) (p patch) {
 	if like.in.typ != e.o.typ || own.entry == nil || like.entry == nil {
 		return nil
 	}
@@ -405,7 +368,8 @@ func (e *FieldEditor) comments(own, like *Field, added int) (p patch) {
 	}
 	source := like.in
 	for to, from := own.entry, like.entry; to.parent != nil && from.parent != nil; to, from = to.parent, from.parent {
-		if to.start < added && to != own.entry || !e.o.startsLine(to.start) || !source.startsLine(from.start) {
+		isNew := to == own.entry || e.isAddedFor(own, to, before)
+		if !isNew || !e.o.startsLine(to.start) || !source.startsLine(from.start) {
 			break
 		}
 		for _, line := range source.commentsAbove(from) {

@@ -125,7 +125,7 @@ func carryAll(e *FieldEditor, source *Fields) (err error) {
 	for _, k := range Align(source, e.Fields) {
 		switch {
 		case k.A == nil:
-			err = e.Remove(k.B, source)
+			err = e.Remove([]*Field{k.B}, source)
 		case k.B == nil || k.A.Value != k.B.Value:
 			err = e.Assign([]Assignment{{k.A, k.A}})
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/content/memo"
 )
 
 // Codes of faults about a key.
@@ -116,6 +117,19 @@ func newOutline(t Type, content []byte, mostValues int) (*Outline, error) {
 		return nil, fault.New(fault.Limited, "single keys work for contents with up to %d values, and this one has more", mostValues)
 	}
 	return o, nil
+}
+
+var outlines memo.Of[Type, *Outline]
+
+// sharedOutline is NewOutline for callers that need its Fields, and apply no edits to it.
+func sharedOutline(t Type, content []byte) (*Outline, error) {
+	return outlines.Get(t, content, func(content []byte) (*Outline, error) {
+		o, err := newOutline(t, content, MostPairs)
+		if err == nil {
+			o.lineStarts() // or readers would compute them concurrently
+		}
+		return o, err
+	})
 }
 
 func (o *Outline) addDocument(at int) *entry {

@@ -1,6 +1,11 @@
 package format
 
-import "strings"
+import (
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/content/memo"
+)
 
 // AllFields is a variant of ReadFields for comparing the versions of one content. Unlike ReadFields, it keeps the keys that restrict a
 // document to a profile, sets Field.Profile even if there is only one document, and also reads XML. A list or single value at the top level
@@ -10,7 +15,7 @@ func AllFields(t Type, content []byte, versions ...[]byte) (_ *Fields, err error
 	if t == XML {
 		o, err = xmlOutline(content, versions)
 	} else {
-		o, err = newOutline(t, content, MostPairs)
+		o, err = sharedOutline(t, content)
 	}
 	if err != nil {
 		return nil, err
@@ -30,7 +35,14 @@ type Setting struct {
 }
 
 // Settings returns every single value of a content with its key, including the values inside lists. It returns the errors of AllFields.
-func Settings(t Type, content []byte) (all []Setting, _ error) {
+func Settings(t Type, content []byte) ([]Setting, error) {
+	all, err := recentSettings.Get(t, content, func(content []byte) ([]Setting, error) { return readSettings(t, content) })
+	return slices.Clone(all), err
+}
+
+var recentSettings memo.Of[Type, []Setting]
+
+func readSettings(t Type, content []byte) (all []Setting, _ error) {
 	fields, err := AllFields(t, content)
 	if err != nil {
 		return nil, err

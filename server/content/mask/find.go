@@ -60,13 +60,28 @@ func (r *Rules) find(t Type, text []byte) (spans []span, parsed bool) {
 	if t.alsoDetected {
 		return r.findEither(t.declared, text)
 	}
-	f, parsed := r.findValues(t.declared, text)
+	found, _ := r.searches.Get(t.declared, text, func(text []byte) (s search, _ error) {
+		s.spans, s.parsed = r.findAs(t.declared, text)
+		return s, nil
+	})
+	return slices.Clone(found.spans), found.parsed
+}
+
+// search has the results of findAs.
+type search struct {
+	spans  []span
+	parsed bool
+}
+
+// findAs is find for one format.
+func (r *Rules) findAs(t format.Type, text []byte) (spans []span, parsed bool) {
+	f, parsed := r.findValues(t, text)
 	if !parsed {
 		return r.findLines(text), false
 	}
 	f.whole = false
-	f.comments(t.declared)
-	if t.declared == format.YAML {
+	f.comments(t)
+	if t == format.YAML {
 		f.spans = followAliases(text, f.spans)
 	}
 	return merge(f.spans), true

@@ -11,12 +11,16 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/content/format"
+	"github.com/nacre-server/nacre/server/content/memo"
 )
 
 // Rules decide which keys have secret values. They are immutable.
 type Rules struct {
 	marks, except [][]string // the parts of each key, normalized
 	builtIn       bool       // keys are also judged by their words
+
+	searches memo.Of[format.Type, search]
 }
 
 // ParseRules parses a comma-separated list of keys, such as "*password, jwt.key, !*.token.ttl". A key matches the

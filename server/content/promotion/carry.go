@@ -16,9 +16,6 @@ type Pick struct {
 	Value *string
 }
 
-// maxWork limits the bytes that one file's edits parse, apart from those that only replace a value.
-const maxWork = 16 << 20
-
 // Update returns the target's text with the picked differences applied. The text of all other keys stays exactly the same, including the
 // placeholders of hidden secrets. Update returns an Invalid fault if such an edit is impossible.
 func Update(t format.Type, source, target []byte, picks []Pick) ([]byte, error) {
@@ -139,6 +136,9 @@ func carryLines(source, target []byte, p Pick) []byte {
 // the placeholders in its comments.
 func transferable(t format.Type, text []byte) []byte {
 	text = mask.Plain(text)
+	if len(placeholdersIn(text)) == 0 {
+		return text
+	}
 	inValue := make(map[int]bool)
 	err := format.Locate(t, text, func(_ format.Pair, from, to int) {
 		for _, at := range placeholdersIn(text[from:to]) {
@@ -201,7 +201,6 @@ func (e *editor) edit(picks []Pick) ([]byte, error) {
 	var intents []format.Intent
 	var respellings []format.Respelling
 	var edited []*format.Field
-	parses := 0
 	for _, p := range picks {
 		in := e.intentOf(p)
 		if in.At == nil { // The key can't be found, because a part of its name is a hidden secret.
@@ -211,12 +210,6 @@ func (e *editor) edit(picks []Pick) ([]byte, error) {
 		if p.spellings != nil {
 			respellings = append(respellings, format.Respelling{At: in.At, Names: p.spellings})
 		}
-		if in.From == nil || !p.Target.Exists {
-			parses++
-		}
-	}
-	if most := max(1, maxWork/(len(e.Content())+40*parses+1)); parses > most {
-		return nil, fault.New(fault.Limited, "%d keys are added, removed or edited, at most %d can be in a content of this size; select fewer", parses, most)
 	}
 	confirm := func() error { return e.Confirm(intents) }
 	respell := func() error { return e.Respell(respellings, edited) }
@@ -249,7 +242,7 @@ func (e *editor) intentOf(p Pick) format.Intent {
 // steps returns the edits in the order in which they must run. Keys are removed last, so that a section doesn't become empty in between and
 // lose its position and layout. Only a key that blocks the addition of another key is removed first.
 func (e *editor) steps(intents []format.Intent) []func() error {
-	var first, last []func() error
+	var edits []func() error
 	var assigned []format.Assignment
 	var removed []*format.Field
 	for _, in := range intents {
@@ -258,25 +251,28 @@ func (e *editor) steps(intents []format.Intent) []func() error {
 			if own, _ := e.target.Match(in.At); own == nil { // The target lacks the key, so add it before setting the user's value.
 				assigned = append(assigned, format.Assignment{At: in.At, From: in.At})
 			}
-			last = append(last, func() error { return e.Set(in.At, *in.Typed) })
+			edits = append(edits, func() error { return e.Set(in.At, *in.Typed) })
 		case in.From == nil:
 			removed = append(removed, in.At)
 		case in.Insertions != nil:
-			last = append(last, func() error { return e.Insert(in.At, in.Insertions) })
+			edits = append(edits, func() error { return e.Insert(in.At, in.Insertions) })
 		default:
 			assigned = append(assigned, format.Assignment{At: in.At, From: in.From})
 		}
 	}
 	added, inTheWay := e.additions(assigned)
+	var first, last []*format.Field
 	for _, f := range removed {
 		if own, _ := e.target.Match(f); inTheWay[own] {
-			first = append(first, func() error { return e.Remove(f, e.source, added...) })
+			first = append(first, f)
 		} else {
-			last = append(last, func() error { return e.Remove(f, e.source) })
+			last = append(last, f)
 		}
 	}
+	makeRoom := func() error { return e.Remove(first, e.source, added...) }
 	assign := func() error { return e.Assign(assigned) }
-	return slices.Concat(first, []func() error{assign}, last)
+	remove := func() error { return e.Remove(last, e.source) }
+	return slices.Concat([]func() error{makeRoom, assign}, edits, []func() error{remove})
 }
 
 // additions returns the assigned keys that the target lacks, and the keys of the target that must be removed before these can be added.

@@ -108,3 +108,37 @@ func TestUpdateGivesJSONNoFirstComment(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+// Allocations stand for the work, because they don't depend on the machine.
+func TestManyKeysCostLittleMoreThanOne(t *testing.T) {
+	for typ, section := range map[format.Type]string{
+		format.YAML:       "# page N\npageN:\n  # title N\n  title: 'a N' # short\n  sizes:\n    - 1\n    - N\n",
+		format.Properties: "# title N\npageN.title=a N\npageN.sizes[0]=1\npageN.sizes[1]=N\n",
+		format.TOML:       "\n# page N\n[pageN]\n# title N\ntitle = 'a N' # short\nsizes = [1, N]\n",
+		format.JSON:       ",\n  \"pageN\": {\"title\": \"a N\", \"sizes\": [1, N]}",
+	} {
+		write := func(pages int) string {
+			var text strings.Builder
+			for i := range pages {
+				text.WriteString(strings.ReplaceAll(section, "N", fmt.Sprint(i)))
+			}
+			if typ == format.JSON {
+				return "{" + text.String()[1:] + "\n}\n"
+			}
+			return text.String()
+		}
+		cost := func(from, to int) float64 {
+			return testing.AllocsPerRun(1, func() {
+				got := takeOpen(typ, "S:"+write(from), "T:"+write(from), "S:"+write(to))
+				// The comments above removed keys stay.
+				if !strings.HasPrefix(got, write(to)) || strings.Contains(got, fmt.Sprint("page", to)) {
+					t.Fatalf("%s, from %d to %d pages: ends with %s", typ, from, to, got[max(0, len(got)-200):])
+				}
+			})
+		}
+		one := cost(300, 301)
+		if added, removed := cost(200, 300), cost(300, 200); max(added, removed) > 5*one {
+			t.Errorf("%s: %.0f allocations for one new page, %.0f for 100, and %.0f to remove 100", typ, one, added, removed)
+		}
+	}
+}
