@@ -410,7 +410,7 @@ func (s *Server) Run(ctx context.Context) error {
 		case <-runCtx.Done():
 			return nil
 		case <-nodeEnded:
-			return errors.New("the Raft log has stopped, writes are not possible")
+			return errors.New("the storage has stopped, writes are not possible")
 		case <-clusterEnded:
 			return errors.New("connections to other nodes have stopped")
 		case <-s.backend.Failed():
