@@ -213,11 +213,12 @@ var (
 		ID: "known-key", Check: CheckAccess, Severity: Warning,
 		EN: Text{
 			"The cluster key is an example of Nacos that everybody knows. It signs logins, so anyone can read and change everything.",
-			"Create a key with `nacre cluster new-key`, set it as NACRE_CLUSTER_KEY or in the cluster-key-file, and restart all nodes together. Applications must then log in again.",
+			"Create a key with `nacre cluster new-key`, and put it where the example is: in NACOS_AUTH_TOKEN, NACRE_CLUSTER_KEY or a file. " +
+				"Restart all nodes together. Applications must then log in again.",
 		},
 		ZH: Text{
 			"集群密钥是众所周知的 Nacos 示例值。它用于签发登录凭证，因此任何人都能读取和修改全部数据。",
-			"请用 `nacre cluster new-key` 生成密钥，设为 NACRE_CLUSTER_KEY 或写入 cluster-key-file，然后同时重启所有节点。之后应用需要重新登录。",
+			"请用 `nacre cluster new-key` 生成密钥，替换 NACOS_AUTH_TOKEN、NACRE_CLUSTER_KEY 或文件中的示例值，然后同时重启所有节点。之后应用需要重新登录。",
 		},
 	}
 	KnownPassword = Kind{
