@@ -2,6 +2,7 @@ package configs
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -9,6 +10,7 @@ import (
 	"os/signal"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
@@ -49,6 +51,8 @@ type editSession struct {
 	path string
 	// published means that the server has the text, even if the command fails afterwards.
 	published bool
+	// unmerged means that the file lacks a change that someone else made during the edit.
+	unmerged bool
 }
 
 // Run implements the command.
@@ -79,11 +83,46 @@ func (c *EditCmd) Run(env *command.Env, server *client.Client) error {
 	if !kept {
 		return errors.Join(err, os.Remove(e.path))
 	}
+	return fmt.Errorf("%w\nYour text is in %s. %s", err, e.path, e.advice())
+}
+
+// advice says how to publish the kept file. The advised command fails if the configuration changes again.
+func (e *editSession) advice() string {
 	put := []string{"put", e.key.String(), e.path}
-	if c.Comment != "" {
-		put = append(put, "--comment="+c.Comment)
+	if e.before == nil {
+		put = append(put, "--create")
+	} else {
+		put = append(put, fmt.Sprint("--if-revision=", e.before.Revision))
 	}
-	return fmt.Errorf("%w\nYour text is in %s. To publish it: %s", err, e.path, server.Command(put...))
+	if e.Comment != "" {
+		put = append(put, "--comment="+e.Comment)
+	}
+	purpose := "To publish it: "
+	if e.requiresApproval() {
+		purpose = "To request an approval: "
+		put = append(put, "--request")
+	}
+	warning := ""
+	switch {
+	case e.unmerged && e.before == nil:
+		warning = "Someone else deleted the configuration, and publishing creates it again.\n"
+	case e.unmerged:
+		warning = fmt.Sprintf("Publishing it as it is would overwrite the other change.\nFirst compare with `%s`, and copy that change into your file.\n",
+			e.server.Command("diff", e.key.String(), e.path))
+	}
+	return warning + purpose + e.server.Command(put...)
+}
+
+// approvalLookupTimeout limits how long a failed edit waits for the server before it prints its advice.
+const approvalLookupTimeout = 3 * time.Second
+
+// requiresApproval reports whether the namespace requires an approval. It is false if the server doesn't answer.
+func (e *editSession) requiresApproval() bool {
+	ctx, cancel := context.WithTimeout(e.env.Context(), cmp.Or(e.env.HintTimeout, approvalLookupTimeout))
+	defer cancel()
+	var policies struct{ Namespaces []string }
+	err := e.server.Get(ctx, "/approvals", nil, &policies)
+	return err == nil && slices.Contains(policies.Namespaces, e.key.Namespace)
 }
 
 // base returns the content that the text is based on.
@@ -218,6 +257,7 @@ func (e *editSession) merge(text string, conflict error) (merged string, again b
 	}
 	base := e.base()
 	e.before = theirs
+	e.unmerged = theirs == nil
 	if theirs == nil {
 		if !e.env.IsInteractive() {
 			return text, false, conflict
@@ -236,6 +276,7 @@ func (e *editSession) merge(text string, conflict error) (merged string, again b
 	if again, err = e.editAgain(conflict); again {
 		err = os.WriteFile(e.path, result.Text, 0o600) // the text includes conflict markers
 	}
+	e.unmerged = !again
 	return text, again, err
 }
 

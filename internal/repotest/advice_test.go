@@ -24,7 +24,7 @@ var mentions = []string{
 	"name it: nacre backups /var", "`nacre backups %[1]s`", // they list a local folder
 	"nacre export --server TEST", "nacre import --server PROD", "nacre promote --server PROD",
 	"use nacre import --everything for archives of nacre export", "use nacre backup and nacre restore",
-	"with nacre apply --request (", "remove some with `nacre migrate forget`", "replace them with nacre token create:",
+	"remove some with `nacre migrate forget`", "replace them with nacre token create:",
 	"nacre doctor lists them with their fixes", "nacre secrets rotate --help",
 }
 

@@ -100,7 +100,8 @@ func (o Configs) checkApproval(ctx context.Context, c Caller, ch *candidate) err
 			return notExempt(k.Namespace, writer)
 		}
 		return fault.New(fault.Denied, "changes in namespace %s require an approval: request one in the console, "+
-			"with POST /nacre/v1/requests or with nacre apply --request (also for put, set, rm and rollback); only users with the permission e can publish without it", k.Namespace).
+			"with POST /nacre/v1/requests, or by adding --request to your put, set, rm, apply or rollback command; "+
+			"only users with the permission e can publish without it", k.Namespace).
 			WithCode(CodeApproval)
 	}
 	reason := cmp.Or(strings.TrimSpace(ch.Note.Comment), strings.TrimSpace(c.from.Reason))
