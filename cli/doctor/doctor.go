@@ -285,6 +285,8 @@ func (e *checker) canReadAll() bool {
 	who, rejected := e.server.User, "login expired: run `"+e.server.LoginCommand()+"`"
 	if e.server.UsesEnvToken() {
 		who, rejected = "the user of NACRE_TOKEN", "the token in NACRE_TOKEN is invalid, expired or revoked"
+	} else if e.server.HasSavedAPIToken() {
+		rejected = "the API token is no longer valid: run `" + e.server.LoginCommand() + "` with a new one"
 	}
 	switch {
 	case err != nil:

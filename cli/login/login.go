@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"net"
 	"net/url"
 	"path/filepath"
 	"slices"
@@ -176,7 +175,7 @@ const tokenLife = 5 * time.Hour
 
 // authenticate asks for the user and the password, and exchanges them for an access token.
 func (c *Cmd) authenticate(env *command.Env, server *client.Client, saved *client.Context) error {
-	if u, err := url.Parse(server.URL); err == nil && u.Scheme == "http" && !isLoopback(u.Hostname()) {
+	if u, err := url.Parse(server.URL); err == nil && u.Scheme == "http" && !client.IsLoopback(server.URL) {
 		fmt.Fprintf(env.Stderr, "nacre: warning: the connection to %s is not encrypted; others on the network can read the password\n", server.URL)
 	}
 	user, password := cmp.Or(c.User, saved.User, client.DefaultUser), env.Getenv("NACRE_PASSWORD")
@@ -212,11 +211,6 @@ func (c *Cmd) authenticate(env *command.Env, server *client.Client, saved *clien
 	}
 	saved.User, saved.Token, saved.ExpiresMs = user, token, clock.Millis(clock.System{})+ttl.Milliseconds()
 	return nil
-}
-
-func isLoopback(host string) bool {
-	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
 }
 
 func (c *Cmd) report(env *command.Env, name string, saved *client.Context) error {

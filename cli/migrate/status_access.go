@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"net/url"
 	"slices"
 
+	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/server/base/finding"
 )
 
@@ -20,7 +20,7 @@ var loopbackNetworks = []string{"127.0.0.0/8", "::1/128"}
 func (s *survey) findUnreachable(context.Context) error {
 	setting, uses := "http-addr", s.uses
 	switch access := s.link.access; {
-	case !isLoopbackURL(s.link.server.URL):
+	case !client.IsLoopback(s.link.server.URL):
 		// This command reached Nacre at an address other than loopback, perhaps through a proxy, so applications may reach it too.
 		return nil
 	case access.LocalHTTP:
@@ -36,11 +36,6 @@ func (s *survey) findUnreachable(context.Context) error {
 		s.report.Unreachable = append(s.report.Unreachable, fmt.Sprintf(text, brief(remote), setting))
 	}
 	return nil
-}
-
-func isLoopbackURL(address string) bool {
-	u, err := url.Parse(address)
-	return err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback())
 }
 
 // ownNetworks returns networks that contain only the addresses of this machine.

@@ -47,6 +47,8 @@ type Client struct {
 	context string
 	// savedAs is the name of the server's context, even if the credentials come from elsewhere, or "".
 	savedAs string
+	// savedAPIToken means that the user has logged in to that context with an API token.
+	savedAPIToken bool
 	// ticket authorizes exporting and importing all data. It is empty until OpenTicket requests one.
 	ticket string
 	// warnings receives warnings for the user, and `warned` has those that it has received.

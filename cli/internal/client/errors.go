@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -134,6 +135,8 @@ func (c *Client) loginHint(resp *http.Response) string {
 		return "\nThe token in NACRE_TOKEN was used."
 	case status == http.StatusForbidden:
 		return fmt.Sprintf("\nYou are logged in to %s as %s.", c.context, c.User)
+	case c.savedAPIToken:
+		return fmt.Sprintf("\nYour API token for %s is no longer valid. Log in with a new one: `%s`.", c.context, c.LoginCommand())
 	}
 	return fmt.Sprintf("\nYour login to %s has expired. Log in again with `%s`.", c.context, c.LoginCommand())
 }
@@ -152,7 +155,17 @@ func (c *Client) ConnectionError(ctx context.Context, err error) error {
 	if mistake := AddressMistake(c.URL, err); mistake != "" {
 		return errors.New(mistake)
 	}
-	return fmt.Errorf("cannot connect to the server at %s: %w%s\nStart a server with `nacre serve`, or set another address with --server or NACRE_SERVER.", c.URL, err, portHint(c.URL))
+	fix := "Check that the server is running and that this machine can reach it"
+	if c.savedAs == "" && IsLoopback(c.URL) {
+		fix = "Start a server with `nacre serve`"
+	}
+	return fmt.Errorf("cannot connect to the server at %s: %w%s\n%s, or set another address with --server or NACRE_SERVER.", c.URL, err, portHint(c.URL), fix)
+}
+
+// IsLoopback reports whether a server's address is on this machine.
+func IsLoopback(address string) bool {
+	u, err := url.Parse(address)
+	return err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback())
 }
 
 // AddressMistake describes the mistake in a server's address that caused a connection error, or returns "".

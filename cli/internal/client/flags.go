@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 )
 
 // ServerFlags select the server that a command connects to.
@@ -53,6 +54,8 @@ func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
 		c.useLocalTLS(settings.ServiceFile)
 	}
 	c.Target, c.savedAs = f.Target(env), name
+	isSavedUser := f.User == DefaultUser || f.User == found.User
+	c.savedAPIToken = isSavedUser && strings.HasPrefix(found.Token, apitoken.Prefix)
 	all, err := ReadContexts(env)
 	if err == nil && len(all.Servers) > 1 {
 		env.NameServer(c.Label(name))
@@ -65,7 +68,7 @@ func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
 		c.Token = strings.TrimSpace(env.Getenv("NACRE_TOKEN")) // secrets from files often end with a newline
 	case found.LoginOptional && found.ExpiresMs != 0 && found.ExpiresMs <= clock.Millis(clock.System{}):
 		// The expired token is left out, so that commands that need no login keep working.
-	case name != "" && (f.User == DefaultUser || f.User == found.User):
+	case name != "" && isSavedUser:
 		c.context, c.User, c.Token = name, found.User, found.Token
 	}
 	return c, nil

@@ -73,11 +73,17 @@ func quote(word, system string) string {
 // LoginCommand returns the command line that logs in to this client's server, and doesn't change the default server.
 func (c *Client) LoginCommand() string {
 	args := []string{"login", cmp.Or(c.savedAs, strings.Join(c.Nodes, ","))}
+	if c.savedAPIToken { // a password could give more permissions than the token had
+		args = append(args, "--token")
+	}
 	if c.server != "" {
 		args = append(args, "--keep-current")
 	}
 	return Target{user: c.user, caCert: c.caCert}.Command(args...)
 }
+
+// HasSavedAPIToken reports whether the user has logged in to the server with an API token.
+func (c *Client) HasSavedAPIToken() bool { return c.savedAPIToken }
 
 // FindingText returns a finding as one line, with commands that act on the target.
 func (t Target) FindingText(f apitypes.Finding) string {
