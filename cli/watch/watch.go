@@ -259,7 +259,11 @@ func describeEvent(e *feed.Event) string {
 		}
 	}
 	part(e.DataID != "", "%s/%s/%s", e.Namespace, e.Group, e.DataID)
-	part(e.Kind == feed.IncidentStarted || e.Kind == feed.IncidentEnded, "%s/%s/%s", e.Namespace, e.Group, e.Service)
+	part(e.Service != "", "%s/%s/%s", e.Namespace, e.Group, e.Service)
+	part(e.Namespace != "" && e.DataID == "" && e.Service == "", "namespace %s", e.Namespace)
+	part(e.Instance != "", "instance %s", e.Instance)
+	part(e.Lock != "", "lock %s", e.Lock)
+	part(e.Request > 0, "request %d", e.Request)
 	part(e.Gray != "", "canary %s", e.Gray)
 	part(e.Revision > 0, "revision %d", e.Revision)
 	part(e.Kind == feed.ConfigInSync, "%d of %d in sync", e.InSync, e.Listeners)

@@ -337,3 +337,17 @@ func TestServerSentEventsAreParsed(t *testing.T) {
 		t.Errorf("a long line ended with %v", err)
 	}
 }
+
+func TestEventsNameTheirSubject(t *testing.T) {
+	for want, e := range map[string]feed.Event{
+		"dev/g/orders":                       {Kind: feed.ServiceAppeared, Namespace: "dev", Group: "g", Service: "orders"},
+		"dev/g/orders  instance 10.0.0.1:80": {Kind: feed.InstanceUp, Namespace: "dev", Group: "g", Service: "orders", Instance: "10.0.0.1:80"},
+		"namespace dev":                      {Kind: feed.NamespaceCreated, Namespace: "dev"},
+		"lock nightly":                       {Kind: feed.LockAcquired, Lock: "nightly"},
+		"request 7":                          {Kind: feed.RequestOpened, Request: 7},
+	} {
+		if got := describeEvent(&e); !strings.HasSuffix(got, want) {
+			t.Errorf("%q does not end with %q", got, want)
+		}
+	}
+}
