@@ -393,3 +393,14 @@ func TestUndoOfOneChangeNamesNoRevision(t *testing.T) {
 	shell.Want(0, clitest.Words("rollback --change 2"), "later changes stay")
 	shell.Want(0, clitest.Words("get app.yaml"), "a: 1\nb: 2\n")
 }
+
+func TestRollbackDuringARolloutWarnsOnce(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{"g/a.yaml --to 1", "g/a.yaml --to 1 --yes", "--change " + firstChange} {
+		s := newStage(t)
+		s.play("put 21, put 23 slowly")
+		if said := s.run(clitest.Words("rollback " + line)...); strings.Count(said, "the rollout") != 1 {
+			t.Errorf("rollback %s:\n%s", line, said)
+		}
+	}
+}

@@ -95,12 +95,12 @@ func (c *RollbackCmd) rollBackConfig(env *command.Env, server *client.Client) er
 	case err != nil:
 		return err
 	case c.DryRun:
-		return errors.Join(r.print(progressTo(env, &c.Flags), title), c.PrintData(env.Stdout, r))
+		return errors.Join(r.print(server, progressTo(env, &c.Flags), title), c.PrintData(env.Stdout, r))
 	case len(r.Changes) == 0:
 		return c.reportUnchanged(env, server, k)
 	}
 	if !c.Yes {
-		if err := r.print(env.Stderr, title); err != nil {
+		if err := r.print(server, env.Stderr, title); err != nil {
 			return err
 		}
 		if !env.Confirm(title + "?") {

@@ -74,7 +74,7 @@ func (c *RollbackCmd) rollBackSeveral(env *command.Env, server *client.Client, q
 		return fmt.Errorf("%w\nIf it was deleted, pass its ID instead of its name, and a time at which it had configurations.", unknown)
 	}
 	preview := progressTo(env, &c.Flags)
-	refused := r.print(preview, title)
+	refused := r.print(server, preview, title)
 	n := 0
 	for _, row := range r.Changes {
 		if row.Action != "keep" {
@@ -125,7 +125,7 @@ func (r *rollbackResult) shortfalls() error {
 }
 
 // print writes the preview, and returns why any changes are refused.
-func (r *rollbackResult) print(out io.Writer, title string) (refused error) {
+func (r *rollbackResult) print(server *client.Client, out io.Writer, title string) (refused error) {
 	fmt.Fprintln(out, title)
 	if len(r.Changes) == 0 && r.At != "" {
 		fmt.Fprintln(out, "Nothing has changed since then.")
@@ -147,6 +147,7 @@ func (r *rollbackResult) print(out io.Writer, title string) (refused error) {
 	for _, x := range r.Changes {
 		for _, d := range x.Disturbs {
 			fmt.Fprintln(out, output.Printable(d.Text))
+			server.Mute(d.Text) // the rollback itself returns the same text as a warning
 		}
 	}
 	return refused
