@@ -105,7 +105,7 @@ func (n *nacosEnv) first(names ...string) (value, name string) {
 // service called nacos-server, nacos-console or mysql-service.
 func (n *nacosEnv) port(names ...string) (value, name string) {
 	if value, name = n.first(names...); strings.Contains(value, "://") {
-		value = ""
+		return "", ""
 	}
 	return value, name
 }
@@ -122,7 +122,13 @@ func (n *nacosEnv) fail(variable, value, want string, args ...any) {
 func (n *nacosEnv) nameOf(variable string) string { return cmp.Or(n.origins[variable], variable) }
 
 // source returns where a derived setting comes from.
-func (n *nacosEnv) source(setting string) Source { return Source(n.sourceOf(n.from[setting])) }
+func (n *nacosEnv) source(setting string) Source {
+	variable := n.from[setting]
+	if n.env[variable] == "" && n.origins[variable] == "" {
+		return "default of Nacos"
+	}
+	return Source(n.sourceOf(variable))
+}
 
 func (n *nacosEnv) sourceOf(variable string) string {
 	return cmp.Or(n.origins[variable], "environment "+variable)

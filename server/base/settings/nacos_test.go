@@ -193,3 +193,21 @@ func TestNacosEnvIsOffByDefault(t *testing.T) {
 		t.Errorf("%v %+v", err, s)
 	}
 }
+
+func TestDefaultsOfNacosNameNoVariable(t *testing.T) {
+	for _, c := range []struct {
+		env, setting string
+		want         Source
+	}{
+		{"", "http-addr", "default of Nacos"},
+		{"", "console-addr", "default of Nacos"},
+		{"NACOS_CONSOLE_PORT=tcp://10.0.0.8:8080", "console-addr", "default of Nacos"},
+		{"NACOS_CONSOLE_PORT=8080", "console-addr", "environment NACOS_CONSOLE_PORT"},
+		{"NACOS_AUTH_SYSTEM_TYPE=ldap", "ldap-base-dn", "default of Nacos"},
+	} {
+		n := readNacosEnv([]string{c.env}, func(string) string { return "" })
+		if got := n.source(c.setting); got != c.want || n.values[c.setting] == "" {
+			t.Errorf("with %q, %s is %q from %q, want it from %q", c.env, c.setting, n.values[c.setting], got, c.want)
+		}
+	}
+}
