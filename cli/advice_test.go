@@ -11,6 +11,8 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli/internal/clitest"
+	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // twoServers is a user with the contexts test and production. The latter is current, and any request to it fails the test.
@@ -49,6 +51,13 @@ func (u *twoServers) onTest(line string) string {
 // paste runs the advised command that begins with `start`, and expects a text in its output.
 func (u *twoServers) paste(output, start, want string) {
 	u.T.Helper()
+	u.Want(0, u.advised(output, start), want)
+	u.Want(0, clitest.Words("context"), "*  production")
+}
+
+// advised returns the arguments of the advised command that begins with `start`.
+func (u *twoServers) advised(output, start string) []string {
+	u.T.Helper()
 	found := regexp.MustCompile("nacre (" + start + ".*?)(`|\n| deletes it| undoes all| with --to)").FindStringSubmatch(output)
 	if found == nil {
 		u.T.Fatalf("no advice to run %s in\n%s", start, output)
@@ -57,8 +66,7 @@ func (u *twoServers) paste(output, start, want string) {
 	for i := range args {
 		args[i] = strings.NewReplacer(`\'`, "'", "'", "").Replace(args[i])
 	}
-	u.Want(0, args, want)
-	u.Want(0, clitest.Words("context"), "*  production")
+	return args
 }
 
 func TestAdviceLeavesTheOtherServerUntouched(t *testing.T) {
@@ -141,4 +149,70 @@ func TestQuestionsAndWritesNameTheirServer(t *testing.T) {
 	u.Environ = append(u.Environ, "NACRE_PASSWORD=of production")
 	u.Want(1, clitest.Words("login test"), "came from NACRE_PASSWORD")
 	u.Want(1, clitest.Words("ls"), "Unset it to use your login to test")
+}
+
+func TestAdviceForAdministratorsKeepsItsServer(t *testing.T) {
+	t.Parallel()
+	backupDir := servertest.With(func(s *settings.Settings) { s.BackupDir = t.TempDir() })
+	server := servertest.Start(t, append(withLogin(), backupDir)...)
+	u := newTwoServers(t, server.URL)
+	u.paste(u.onTest("doctor"), "login", "Logged in to "+server.URL)
+	u.Want(3, u.advised(u.onTest("restore a b"), "backups"), "no backups found")
+
+	u.Want(0, clitest.Words("user add anna --server test"))
+	u.paste(strings.Replace(u.onTest("user revoke anna public=w"), "RESOURCE=ACTIONS", "public=r", 1), "user grant", "anna")
+
+	source := servertest.Start(t)
+	status := u.advised(u.onTest("migrate follow --instances --once "+source.URL), "migrate status")
+	u.Want(4, status, "Nacre refuses them without one") // only Test requires a login
+
+	newToken := func(name string) string {
+		return regexp.MustCompile(`nacre_\w+`).FindString(u.onTest("token create --access admin " + name))
+	}
+	first, second := newToken("first"), newToken("second")
+	u.variables = []string{"NACRE_PASSWORD=" + password}
+	u.onTest("token create first --user anna -n public")
+	u.paste(u.onTest("token revoke first"), "token ls", "anna")
+
+	u.Stdin = first
+	u.Want(0, clitest.Words("login test --token --keep-current"))
+	u.onTest("token revoke first --owner nacos")
+	u.variables, u.Stdin = nil, second
+	for _, refusal := range []string{u.onTest("ls"), u.onTest("doctor")} {
+		if !strings.Contains(refusal, "no longer valid") {
+			t.Errorf("a revoked token is reported as:\n%s", refusal)
+		}
+		u.paste(refusal, "login test --token", "Logged in to "+server.URL)
+	}
+}
+
+//nacre:test programs
+func TestAdviceOfEditRespectsOtherChangesAndApprovals(t *testing.T) {
+	t.Parallel()
+	server := servertest.Start(t, withLogin()...)
+	u := newTwoServers(t, server.URL)
+	u.paste(u.onTest("ls"), "login", "Logged in")
+	u.onTest("put a --content base")
+	colleague := clitest.AsNacre + "=1 '" + clitest.Executable(t) + "' put a --content theirs --server test"
+	u.Environ = append(u.Environ, editor(t, `echo mine >"$1"; `+colleague)...)
+	conflict := u.onTest("edit a")
+	if !strings.Contains(conflict, "would overwrite the other change") {
+		t.Errorf("no warning in\n%s", conflict)
+	}
+	u.Want(4, u.advised(conflict, "diff"), "-theirs", "+mine")
+	u.onTest("put a --content later")
+	u.Want(5, u.advised(conflict, "put"))
+	u.paste(u.onTest("edit a"), "put", "Updated")
+
+	u.onTest("put a --content theirs")
+	o := server.Ops()
+	admin := o.CallerOf(server.Users().User("nacos"), ops.Origin{})
+	if err := o.Requests.SetPolicy(t.Context(), admin, "public", true, ""); err != nil {
+		t.Fatal(err)
+	}
+	for _, line := range []string{"user add anna --server test", "user grant anna public=rw --server test", "login test --user anna --keep-current"} {
+		u.Want(0, clitest.Words(line))
+	}
+	u.Want(1, clitest.Words("put a --content mine --server test"), "by adding --request to your put")
+	u.paste(u.onTest("edit a"), "put", "Opened request 1")
 }
