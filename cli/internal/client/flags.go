@@ -18,7 +18,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 )
 
 // ServerFlags select the server that a command connects to.
@@ -55,7 +54,7 @@ func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
 	}
 	c.Target, c.savedAs = f.Target(env), name
 	isSavedUser := f.User == DefaultUser || f.User == found.User
-	c.savedAPIToken = isSavedUser && strings.HasPrefix(found.Token, apitoken.Prefix)
+	c.savedAPIToken = isSavedUser && strings.HasPrefix(found.Token, apiTokenPrefix)
 	all, err := ReadContexts(env)
 	if err == nil && len(all.Servers) > 1 {
 		env.NameServer(c.Label(name))
