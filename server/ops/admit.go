@@ -85,6 +85,9 @@ func (o Configs) admit(ctx context.Context, by authority, want ...Change) (admit
 		if err := o.vet(ctx, &by, &changes[i], together); err != nil {
 			return admitted{}, by.caller.refused(auth.OfConfig(changes[i].Key), err)
 		}
+		if changes[i].Note.Emergency && by.caller.mode == signedIn { // only the login permits this, so its name counts
+			by.caller.from.Operator = ""
+		}
 	}
 	return admitted{by: by, changes: changes}, nil
 }

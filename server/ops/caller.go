@@ -120,7 +120,13 @@ func (c Caller) Name() string {
 	return c.from.Operator
 }
 
-func (c Caller) actor() journal.Actor { return journal.Actor{User: c.Name(), IP: c.from.IP} }
+// actor returns whom the history names. A caller who needs no login may claim any name, also with one.
+func (c Caller) actor() journal.Actor {
+	if c.hasOpenRights() && c.from.Operator != "" {
+		return journal.Actor{User: c.from.Operator, IP: c.from.IP}
+	}
+	return journal.Actor{User: c.Name(), IP: c.from.IP}
+}
 
 // access returns the permissions that decide an action. The result is false if the caller has none.
 func (c Caller) access(action string) (auth.Access, bool) {

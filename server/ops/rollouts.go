@@ -317,7 +317,7 @@ func (o Rollouts) pause(ctx context.Context, c Caller, r *rollout.Record, commen
 	if last.State == rollout.Paused && !mayResume {
 		return nil // keeps the reason
 	}
-	e := rollout.Event{AtMs: clock.Millis(o.d.Clock), State: rollout.Paused, Cause: rollout.ByUser, User: c.Name(), Detail: comment}
+	e := rollout.Event{AtMs: clock.Millis(o.d.Clock), State: rollout.Paused, Cause: rollout.ByUser, User: c.actor().User, Detail: comment}
 	return o.d.Rollouts.Save(ctx, c.actor(), r.After(e))
 }
 

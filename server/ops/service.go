@@ -147,7 +147,7 @@ func (s Services) Change(c Caller, k naming.Key) (ServiceWriter, error) {
 
 func (s Service) writerFor(c Caller) ServiceWriter {
 	return ServiceWriter{
-		Service: s, by: naming.Actor{User: c.Name(), IP: c.from.IP}, peer: cmp.Or(c.from.Peer, c.from.IP), sender: c.client(),
+		Service: s, by: naming.Actor{User: c.actor().User, IP: c.from.IP}, peer: cmp.Or(c.from.Peer, c.from.IP), sender: c.client(),
 		token: c.token(), byConsole: c.from.Via == journal.ByConsole,
 	}
 }

@@ -27,7 +27,7 @@ func (s Services) SetSwitch(ctx context.Context, c Caller, entry, value string, 
 	if err := c.allowOperator(); err != nil {
 		return err
 	}
-	err := s.d.Naming.SetSwitch(ctx, naming.Actor{User: c.Name(), IP: c.from.IP}, entry, value, hereOnly)
+	err := s.d.Naming.SetSwitch(ctx, naming.Actor{User: c.actor().User, IP: c.from.IP}, entry, value, hereOnly)
 	if hereOnly && (err == nil || fault.KindOf(err) != fault.Invalid) { // the journal records all other changes
 		c.audit(journal.AuditRecord{Action: "naming.switch", Name: entry}, err)
 	}
