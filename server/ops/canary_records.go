@@ -89,7 +89,8 @@ func (a *admitted) rolloutAuthority() rollout.Authority {
 	if r := a.approval(); r != nil {
 		as.Request = r.ID
 	}
-	if account := a.by.caller.reviewActor().As; account != nil && a.by.request == nil {
+	needsLogin := note.Emergency || !a.by.caller.hasOpenRights()
+	if account := a.by.caller.reviewActor().As; account != nil && needsLogin && a.by.request == nil {
 		as.AccountMs = account.CreatedMs
 		as.Token = account.Token
 	}

@@ -281,3 +281,17 @@ func TestStepSizesAreRecorded(t *testing.T) {
 		}
 	}
 }
+
+func TestRolloutDoesNotDependOnOptionalLogin(t *testing.T) {
+	r := newTrial(t)
+	r.d.Auth = false
+	c := r.as("rw")
+	c.from.OptionalLogin, c.from.Operator = true, "pipeline"
+	ch := put(r.k, threeKeys("211"))
+	guardedRollout(&ch)
+	_, err := r.Configs.Write(t.Context(), c, ch)
+	r.must(err)
+	if f := r.Rollouts.lapsed(r.d.Rollouts.Select((*rollout.Record).IsActive)[0]); f != nil {
+		t.Error(f)
+	}
+}
