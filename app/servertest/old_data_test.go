@@ -20,7 +20,7 @@ import (
 
 func TestNodeThatBootsFirstMovesNoListenerBack(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3)
+	c := Cluster(t, 3, OnOwnHost())
 	c.Nodes[0].mustPublish(t, "a", "old")
 	waitContent(t, c, "a", "old")
 	leader := c.Leader()
@@ -77,12 +77,12 @@ func TestNodeThatBootsFirstMovesNoListenerBack(t *testing.T) {
 
 func TestNodeWithChangedKeyServesNoClients(t *testing.T) {
 	t.Parallel()
-	restartWithChangedKey(t, Cluster(t, 3, AdminPassword(loginPassword)))
+	restartWithChangedKey(t, Cluster(t, 3, OnOwnHost(), AdminPassword(loginPassword)))
 }
 
 func TestNodeWithChangedKeyServesNoClientsOnMySQL(t *testing.T) {
 	t.Parallel()
-	restartWithChangedKey(t, Cluster(t, 2, AdminPassword(loginPassword), OnMySQL(mariadbtest.Shared(t).Database(t))))
+	restartWithChangedKey(t, Cluster(t, 2, OnOwnHost(), AdminPassword(loginPassword), OnMySQL(mariadbtest.Shared(t).Database(t))))
 }
 
 func restartWithChangedKey(t *testing.T, c *Nodes) {
@@ -116,7 +116,7 @@ func TestNodeThatDiffersFromMajorityStopsServing(t *testing.T) {
 	succeed(t, foreign.Stop())
 	database, err := os.ReadFile(filepath.Join(foreign.Dir, "nacre.db"))
 	succeed(t, err)
-	c := Cluster(t, 3)
+	c := Cluster(t, 3, OnOwnHost())
 	for i := range 20 {
 		c.Nodes[0].mustPublish(t, "a", fmt.Sprint(i))
 	}

@@ -11,12 +11,12 @@ import (
 
 func TestLastNodeWithFormerKeyStopsServing(t *testing.T) {
 	t.Parallel()
-	changeKeyNodeByNode(t, Cluster(t, 3))
+	changeKeyNodeByNode(t, Cluster(t, 3, OnOwnHost()))
 }
 
 func TestLastNodeWithFormerKeyStopsServingOnMySQL(t *testing.T) {
 	t.Parallel()
-	changeKeyNodeByNode(t, Cluster(t, 3, OnMySQL(mariadbtest.Shared(t).Database(t))))
+	changeKeyNodeByNode(t, Cluster(t, 3, OnOwnHost(), OnMySQL(mariadbtest.Shared(t).Database(t))))
 }
 
 func changeKeyNodeByNode(t *testing.T, c *Nodes) {

@@ -52,7 +52,7 @@ func TestWipedNodeReplacesItsOldMember(t *testing.T) {
 
 func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3)
+	c := Cluster(t, 3, OnOwnHost())
 	if err := publish(c.Nodes[0], "kept", "v"); err != nil {
 		t.Fatal(err)
 	}
@@ -97,7 +97,7 @@ func TestRecoverSingleAfterQuorumLoss(t *testing.T) {
 
 func TestRemovedNodeStopsServing(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3)
+	c := Cluster(t, 3, OnOwnHost())
 	if err := publish(c.Nodes[0], "kept", "v"); err != nil {
 		t.Fatal(err)
 	}
@@ -127,7 +127,7 @@ func TestRemovedNodeStopsServing(t *testing.T) {
 // Raft sends a removed node no further entries, and doesn't ensure that it gets the entry that removes it.
 func TestNodeThatMissedItsRemovalStopsServing(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3)
+	c := Cluster(t, 3, OnOwnHost())
 	c.Nodes[0].mustPublish(t, "kept", "v")
 	waitContent(t, c, "kept", "v")
 	gone := (c.Leader() + 1) % 3
@@ -151,7 +151,7 @@ func TestNodeThatMissedItsRemovalStopsServing(t *testing.T) {
 // as they stay connected.
 func TestNodeStartedWithoutQuorumRedirectsClients(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3)
+	c := Cluster(t, 3, OnOwnHost())
 	c.Nodes[0].mustPublish(t, "a", "before")
 	waitContent(t, c, "a", "before")
 	c.stopAll()
@@ -159,7 +159,7 @@ func TestNodeStartedWithoutQuorumRedirectsClients(t *testing.T) {
 	await.Until(t, func() error {
 		client, err := rpctest.Dial(t.Context(), s.GRPC, rpctest.Options{DisconnectOnReset: true})
 		if err != nil {
-			return err
+			return errors.Join(err, s.srv.Ready())
 		}
 		defer client.Close()
 		await.Receive(t, "the redirect", client.Ended())

@@ -57,6 +57,7 @@ func InDir(dir string) Option {
 
 // OnOwnHost makes a server, or all nodes of a cluster, listen on a loopback address that no other test uses. Use it
 // if a port must stay unused: on 127.0.0.1, another test may take the port of a stopped server.
+// A node that starts without a quorum would take that test's node for a member with another key, and serve nothing.
 func OnOwnHost() Option {
 	addr := ownHost() + ":0"
 	return With(func(s *settings.Settings) { s.HTTPAddr = addr })
