@@ -120,7 +120,7 @@ func (c Caller) Name() string {
 	return c.from.Operator
 }
 
-// actor returns whom the history names. A caller who needs no login may claim any name, also with one.
+// actor returns the author for the history. If the login is optional, the claimed name takes precedence over it.
 func (c Caller) actor() journal.Actor {
 	if c.hasOpenRights() && c.from.Operator != "" {
 		return journal.Actor{User: c.from.Operator, IP: c.from.IP}
