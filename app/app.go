@@ -321,6 +321,7 @@ func (s *Server) build(ctx context.Context) (err error) {
 	if err = open(ctx, states); err != nil {
 		return err
 	}
+	s.feed.NumberFor(s.backend.ID())
 	if err = s.folder.Watch(s.backend.Files()); err != nil {
 		return err
 	}

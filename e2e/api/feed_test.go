@@ -15,6 +15,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -244,6 +245,38 @@ func TestFeedReportsGapAfterRestart(t *testing.T) {
 	put(t, s, "dataId=b", "x")
 	if e := f.next().event(t); e.DataID != "b" {
 		t.Errorf("then came %+v", e)
+	}
+}
+
+// A load balancer can send a reader to a node that started in the same millisecond as its previous one.
+func TestFeedReportsGapOnAnotherNode(t *testing.T) {
+	t.Parallel()
+	together := servertest.OnClock(clock.NewFixed(time.Now()))
+	previous, other := servertest.Start(t, together), servertest.Start(t, together)
+	put(t, previous, "dataId=a", "x")
+	last := follow(t, previous.URL, "?kind=config&since=0").next().id
+	put(t, other, "dataId=b", "x")
+	put(t, other, "dataId=c", "x")
+
+	gap := follow(t, other.URL, "?kind=config&since="+strconv.FormatUint(last, 10)).next()
+	if gap.name != "gap" {
+		t.Fatalf("the first event is %+v, want a gap", gap)
+	}
+	if gap.id >= 1<<53 {
+		t.Errorf("JavaScript would round the number %d", gap.id)
+	}
+}
+
+func TestFeedResumesAfterGap(t *testing.T) {
+	t.Parallel()
+	s := servertest.Start(t)
+	put(t, s, "dataId=before", "x")
+	gap := follow(t, s.URL, "?kind=config&since=1").next()
+	put(t, s, "dataId=after", "x")
+
+	resumed := follow(t, s.URL, "?kind=config&since="+strconv.FormatUint(gap.id, 10))
+	if e := resumed.next().event(t); e.DataID != "before" {
+		t.Errorf("the event after %+v is %+v, want that of the file before", gap, e)
 	}
 }
 

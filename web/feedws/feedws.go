@@ -428,10 +428,10 @@ func (r *reader) catchUp() error {
 			return err
 		}
 		if b.Missed > 0 {
-			if err := r.send(message{Type: "gap", Missed: b.Missed, Next: b.Next}); err != nil {
+			if err := r.send(message{Type: "gap", Missed: b.Missed, Next: b.AfterGap()}); err != nil {
 				return err
 			}
-			r.reportedNext = b.Next
+			r.reportedNext = b.AfterGap()
 		}
 		if len(b.Events) > 0 {
 			if err := r.send(message{Type: "events", Events: b.Events, Next: b.Next}); err != nil {

@@ -235,7 +235,7 @@ func TestLateReaderReceivesMissedCount(t *testing.T) {
 		r.feed.Append(feed.Event{Kind: feed.ServerState})
 	}
 	c := r.dial(t, fmt.Sprintf("?since=%d", at))
-	if m := read(t, c); m.Type != "gap" || m.Missed != 15 {
+	if m := read(t, c); m.Type != "gap" || m.Missed != 15 || m.Next != at+15 {
 		t.Fatalf("%+v", m)
 	}
 	if m := read(t, c); len(m.Events) != 10 || m.Events[0].Seq != at+16 {

@@ -4,6 +4,7 @@ package feed
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
 	"strings"
@@ -288,6 +289,19 @@ func New(c clock.Clock, size int) *Feed {
 	return &Feed{clock: c, size: size, first: first, next: first, start: first, wake: make(chan struct{}), noWaiters: true}
 }
 
+// nodeOffsets limits the offset of a node. With it, numbers stay exact in JavaScript, below 2^53, until the year 2112.
+const nodeOffsets = 1 << 52
+
+// NumberFor adds an offset to all numbers that depends only on the node's ID. Without it, nodes that start together
+// would take each other's numbers for their own, and report no missed events. Call it once, before Open.
+func (f *Feed) NumberFor(nodeID string) {
+	sum := sha256.Sum256([]byte(nodeID))
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.start += binary.BigEndian.Uint64(sum[:]) % nodeOffsets
+	f.first, f.next = f.start, f.start
+}
+
 // Open makes the feed accept events. Earlier events are ignored, because a starting node replays old changes
 // from its journal. The feed begins with `past`, the events from before the start, oldest first.
 func (f *Feed) Open(past ...Event) {
@@ -389,8 +403,16 @@ type Batch struct {
 	// of Since.
 	Next uint64
 	// Missed is how many events after the requested number are no longer available. If the number comes from
-	// a previous process of this server, only events of this process are counted, and Missed is at least 1.
+	// another process or node, only events of this process are counted, and Missed is at least 1.
 	Missed uint64
+}
+
+// AfterGap returns the number from which a reader resumes if it has received Missed, but none of the events.
+func (b *Batch) AfterGap() uint64 {
+	if len(b.Events) == 0 {
+		return b.Next
+	}
+	return b.Events[0].Seq - 1
 }
 
 // maxScanned is the maximum number of events that one call of Since examines.
@@ -420,7 +442,7 @@ func (f *Feed) scanBatch(after uint64) (Batch, []record) {
 	defer f.mu.RUnlock()
 	b := Batch{Next: after}
 	switch {
-	case after >= f.next || after < f.start-f.filled-1: // from another process, whose clock was ahead or behind
+	case after >= f.next || after < f.start-f.filled-1: // from another process or node
 		first := max(f.first, f.start) // the reader may have received the events from before the start
 		b.Missed, b.Next = max(first-f.start, 1), first-1
 	case after < f.first-1:
@@ -449,7 +471,11 @@ func (f *Feed) Before(ms int64) uint64 {
 }
 
 // Epoch returns the number of the first event of this process, which identifies the process.
-func (f *Feed) Epoch() uint64 { return f.start }
+func (f *Feed) Epoch() uint64 {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	return f.start
+}
 
 // First returns the number of the oldest available event. If the feed is empty, this is the number of the
 // next event.

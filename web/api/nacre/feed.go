@@ -132,7 +132,7 @@ func stream(ctx context.Context, w *bufio.Writer, sub *ops.Subscription, filter 
 			return
 		}
 		if b.Missed > 0 {
-			w.WriteString("id: " + strconv.FormatUint(b.Next, 10) + "\nevent: gap\ndata: {\"missed\":" + strconv.FormatUint(b.Missed, 10) + "}\n\n")
+			w.WriteString("id: " + strconv.FormatUint(b.AfterGap(), 10) + "\nevent: gap\ndata: {\"missed\":" + strconv.FormatUint(b.Missed, 10) + "}\n\n")
 		}
 		for i := range b.Events {
 			e := &b.Events[i]

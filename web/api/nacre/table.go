@@ -227,7 +227,7 @@ func configOperations(a *api) []endpoint {
 		rawEndpoint(openapi.Operation{
 			ID: "readFeed", Method: http.MethodGet, Path: "/feed", Summary: "Stream events as server-sent events.",
 			Text: "Each node numbers its events. To receive each event once, reconnect to that node with the last ID (since, or Last-Event-ID). " +
-				"An event named gap means that events were missed and are no longer available.",
+				"An event named gap means that you may have missed events: they were dropped, or the ID is from another node or an earlier start.",
 			Media: mediaEvents, Events: feedEvents(), Faults: []int{http.StatusTooManyRequests, http.StatusServiceUnavailable},
 		}, a.feed),
 		jsonEndpoint(openapi.Operation{
