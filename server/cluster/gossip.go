@@ -24,6 +24,10 @@ const (
 	probeInterval = 500 * time.Millisecond
 	// probeTimeout is how long a probe may take before other nodes are asked to probe.
 	probeTimeout = 300 * time.Millisecond
+	// unconfirmedFactor is how many times longer a silent node is given if no other node confirms the silence. Memberlist also
+	// expects confirmations from processes that ended in the last 30 seconds. With its default of 6, a failure soon after
+	// a restart would be declared almost four seconds later.
+	unconfirmedFactor = 2
 	// leaveTimeout limits leaving the gossip group and announcing changes.
 	leaveTimeout = time.Second
 )
@@ -77,6 +81,7 @@ func newGossip(m *Members) (*gossip, error) {
 	c.Transport, c.BindAddr, c.BindPort = transport, bind, m.self.GossipPort
 	c.AdvertiseAddr, c.AdvertisePort = advertise, m.self.GossipPort
 	c.ProbeInterval, c.ProbeTimeout = probeInterval, probeTimeout
+	c.SuspicionMaxTimeoutMult = unconfirmedFactor
 	c.TCPTimeout = 3 * time.Second
 	c.GossipInterval = 100 * time.Millisecond
 	c.PushPullInterval = 10 * time.Second
