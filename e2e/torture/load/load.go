@@ -292,6 +292,26 @@ func (c *client) runSharedWrites(ctx context.Context) {
 	}
 }
 
+// WriteThrough changes shared configurations through one node until ctx ends. It begins with a few keys that rarely change.
+// While another node is paused, most writers soon wait for it, so it would otherwise miss too little to need a snapshot.
+func (w *World) WriteThrough(ctx context.Context, node int) {
+	const rareChanges = 3
+	c := w.client()
+	w.writing.Go(func() {
+		for changed := 0; ctx.Err() == nil; pause(ctx, c.writerPause()) {
+			keys := w.cfg.Keys[:Hot]
+			if changed < rareChanges {
+				keys = w.cfg.Keys[Hot:]
+			}
+			o := &history.Op{Kind: history.Put, Key: keys[c.rnd.IntN(len(keys))], Value: c.value()}
+			c.op(node, o, func(a *api) answer { return a.write(context.Background(), o) })
+			if o.Outcome == history.OK {
+				changed++
+			}
+		}
+	})
+}
+
 // pace is the interval between the operations of each writing client if Config.SafetyOnly is set.
 const pace = 500 * time.Millisecond
 

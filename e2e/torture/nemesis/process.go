@@ -42,7 +42,12 @@ func (n *Nemesis) pause(f *history.Fault) error {
 	f.Text = fmt.Sprintf("for %.1f s", d.Seconds())
 	f.Stalls = true
 	node.Signal(syscall.SIGSTOP)
-	sleep(d)
+	paused, cancel := within(d)
+	defer cancel()
+	if others := n.others(node.ID); len(others) > 0 {
+		n.World.WriteThrough(paused, others[0])
+	}
+	<-paused.Done()
 	node.Signal(syscall.SIGCONT)
 	return nil
 }
