@@ -61,7 +61,7 @@ func (s *Server) buildServers() (err error) {
 		OthersWork:    func() bool { return s.outages.OthersWork() || s.readVerdict().State == serving.Behind },
 		Electing:      s.isElecting,
 		Log:           s.opts.Log, RejectPeriod: s.opts.RejectPeriod,
-		Disconnect: func() int { return s.rpc.Reload(0, "", "") + s.web.Parker().Release() },
+		Disconnect: func() int { return s.rpc.RedirectAll() + s.web.Parker().Release() },
 		Evict:      s.evictListeners,
 	}
 	acceptClients := func(client string, viaProxy bool) error {

@@ -222,10 +222,12 @@ func (s *Server) refuse(code int, message string) reply {
 // checkReady returns nil when requests can be handled.
 func (s *Server) checkReady() error { return s.open(s.cfg.Ready) }
 
-// acceptsClient returns nil if a new client is accepted, and decides that once per connection. `reported` is the address
-// that the client gives, if any.
+// acceptsClient returns nil if a new client is accepted, and decides that once per connection, or again after RedirectAll.
+// `reported` is the address that the client gives, if any.
 func (s *Server) acceptsClient(l *link, reported []byte) error {
-	if s.cfg.AcceptsClients == nil || l.accepted.Load() {
+	redirects := s.redirects.Load()
+	isCurrent := l.redirectsSeen.Swap(redirects) == redirects
+	if s.cfg.AcceptsClients == nil || l.accepted.Load() && isCurrent {
 		return s.checkReady()
 	}
 	const maxAddress = 64 // bytes; a client may report any text

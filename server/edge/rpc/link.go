@@ -26,12 +26,13 @@ type link struct {
 	seat  capacity.Seat
 
 	registered          atomic.Pointer[Conn]
-	active              atomic.Int64 // time of the client's last activity, in ns of Server.mono
-	calledWithoutClient atomic.Bool  // received a request before its client was set up
-	accepted            atomic.Bool  // Config.AcceptsClients has agreed
-	refusing            atomic.Bool  // a client was refused, and its request is repeated on a goroutine that may wait
-	takingOver          atomic.Bool  // a new stream waits for the registered client to respond
-	fromProxy           bool         // the field `ip` is a trusted proxy's address, so the client's address is unknown
+	active              atomic.Int64  // time of the client's last activity, in ns of Server.mono
+	calledWithoutClient atomic.Bool   // received a request before its client was set up
+	accepted            atomic.Bool   // Config.AcceptsClients has agreed
+	redirectsSeen       atomic.Uint32 // Server.redirects when Config.AcceptsClients was asked
+	refusing            atomic.Bool   // a client was refused, and its request is repeated on a goroutine that may wait
+	takingOver          atomic.Bool   // a new stream waits for the registered client to respond
+	fromProxy           bool          // the field `ip` is a trusted proxy's address, so the client's address is unknown
 
 	request payload.Message // the request in Call, kept here to save an allocation
 }

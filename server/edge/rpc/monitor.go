@@ -159,6 +159,19 @@ func (s *Server) Reload(keep int, ip, port string) int {
 	return n
 }
 
+// RedirectAll asks all SDK clients to move to another server, and returns their number. For those that are still connecting,
+// Config.AcceptsClients is asked again.
+func (s *Server) RedirectAll() (asked int) {
+	s.redirects.Add(1)
+	for _, c := range s.Conns() {
+		if c.sdk {
+			c.Redirect("", "")
+			asked++
+		}
+	}
+	return asked
+}
+
 // CloseConfigClients closes the connections over which SDKs read configurations. The Go and Python SDKs ignore Reload while
 // their connection works, even if all their reads are refused.
 func (s *Server) CloseConfigClients() {

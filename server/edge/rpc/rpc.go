@@ -125,6 +125,7 @@ type Server struct {
 	accepted, refused, requests, failed atomic.Uint64
 	serverErrors                        atomic.Uint64
 	timedOut                            atomic.Uint64
+	redirects                           atomic.Uint32 // calls of RedirectAll
 }
 
 // New returns a server. Call Run and Serve to start it.

@@ -110,6 +110,8 @@ func (l *link) setUp(c *Conn, stream *transport.Stream, m *payload.Message) {
 			c.reject(err)
 		} else if c.acknowledgeSetup(set.abilities); stream.Ended() {
 			c.end() // the stream ended during a takeover, before it had a client
+		} else if c.sdk && l.redirectsSeen.Load() != s.redirects.Load() {
+			c.Redirect("", "") // RedirectAll ran during the registration, and may have missed this client
 		}
 	}
 	switch previous := l.registered.Load(); {
