@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -306,7 +307,7 @@ func (s *twin) feeds(user string, console bool) string {
 	}
 	defer refusal.Body.Close()
 	if text.WriteString(refusal.Status + "\n"); err != nil {
-		return text.String()
+		return s.renumbered(text.String())
 	}
 	defer socket.Close()
 	succeed(s.t, socket.SetReadDeadline(time.Now().Add(await.Limit)))
@@ -315,7 +316,20 @@ func (s *twin) feeds(user string, console bool) string {
 		succeed(s.t, err)
 		text.WriteString(strings.ReplaceAll(string(message), "},{", "}\n{") + "\n")
 	}
-	return text.String()
+	return s.renumbered(text.String())
+}
+
+var eventNumber = regexp.MustCompile(`\b\d{16}\b`)
+
+// renumbered counts the events of a feed from its first number, which depends on the node's random ID.
+func (s *twin) renumbered(events string) string {
+	first, err := strconv.ParseInt(eventNumber.FindString(events), 10, 64)
+	succeed(s.t, err)
+	return eventNumber.ReplaceAllStringFunc(events, func(text string) string {
+		number, err := strconv.ParseInt(text, 10, 64)
+		succeed(s.t, err)
+		return strconv.FormatInt(number-first, 10)
+	})
 }
 
 // webhook adds a target for all notifications, and returns the bodies that it receives.
