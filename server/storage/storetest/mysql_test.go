@@ -380,7 +380,9 @@ func TestRowsAreLockedByIndex(t *testing.T) {
 		for i := range 9000 {
 			all = append(all, publish(t, config.Key{Namespace: []string{"public", "dev"}[i%2], Group: fmt.Sprint("g", i%7), DataID: fmt.Sprint("id", i)}, "x", ""))
 		}
-		mustCommit(t, m, all...)
+		for group := range slices.Chunk(all, 500) { // on a busy machine, one write of all would time out
+			mustCommit(t, m, group...)
+		}
 		mustExec(t, db, "ANALYZE TABLE config_info")
 		read := func() int {
 			return statusSum(t, db, "Handler_read_rnd_next", "Handler_read_next", "Handler_read_first")
