@@ -46,7 +46,7 @@ type timing struct {
 
 // Help implements kong.HelpProvider.
 func (*Cmd) Help() string {
-	return `Prints one line per event until interrupted. After a lost connection it resumes with the next event, so each event is printed once and in order. If the server no longer has some of them, their number is printed to standard error, or with --json as a line of the kind gap.
+	return `Prints one line per event until interrupted. After a lost connection it resumes with the next event, so each event is printed once and in order. That is not possible if the node has restarted or dropped events, or if another node answers. It then warns on standard error that events may be missing, or with --json prints a line of the kind gap.
 
 With --outcomes, a line of the kind change.outcome follows whenever the outcome of one of the last 100 changes differs. These lines have no number, and --count ignores them.
 
@@ -114,7 +114,9 @@ type watcher struct {
 	server *client.Client
 	// lastID is the event number to resume after, or "" if unknown.
 	lastID string
-	seen   int
+	// changedNode is set from a change of node until its gap is printed.
+	changedNode bool
+	seen        int
 	// connected reports whether the last connection attempt succeeded. everConnected reports whether any attempt did.
 	connected, everConnected bool
 
@@ -174,8 +176,7 @@ func (w *watcher) stream(ctx context.Context) error {
 		if err == nil {
 			body.Close()
 		}
-		w.lastID = ""
-		w.server.Warn("events during the change of node may be missing")
+		w.lastID, w.changedNode = "", true
 		return w.stream(ctx)
 	}
 	if err != nil {
@@ -204,11 +205,22 @@ func (w *watcher) stream(ctx context.Context) error {
 }
 
 func (w *watcher) print(e sseEvent) error {
+	if w.changedNode {
+		// Only now, with the new node's first number: a script that reads its files after the gap misses no later change.
+		w.changedNode = false
+		if err := w.printGap(missedUnknown); err != nil {
+			return err
+		}
+	}
 	switch {
 	case e.Data == "":
 		return nil // an event without data only sets the event number
 	case e.Name == "gap":
-		return w.printGap(e.Data)
+		var gap struct{ Missed int }
+		if err := json.Unmarshal([]byte(e.Data), &gap); err != nil {
+			return fmt.Errorf("invalid event from %s: %w", w.server.URL, err)
+		}
+		return w.printGap(gap.Missed)
 	}
 	w.seen++
 	if w.JSON && !w.Outcomes {
@@ -228,15 +240,18 @@ func (w *watcher) print(e sseEvent) error {
 	return w.line(describeEvent(&ev))
 }
 
-func (w *watcher) printGap(data string) error {
-	var gap struct{ Missed int }
-	if err := json.Unmarshal([]byte(data), &gap); err != nil {
-		return fmt.Errorf("invalid event from %s: %w", w.server.URL, err)
-	}
+// missedUnknown is the count of a gap whose size is unknown. Servers send it, too.
+const missedUnknown = 1
+
+func (w *watcher) printGap(missed int) error {
 	if w.JSON {
-		return w.line(fmt.Sprintf(`{"kind":"gap","missed":%d}`, gap.Missed))
+		return w.line(fmt.Sprintf(`{"kind":"gap","missed":%d}`, missed))
 	}
-	fmt.Fprintf(w.env.Stderr, "missed at least %s that the server no longer has\n", output.Plural(gap.Missed, "event", "events"))
+	if missed == missedUnknown {
+		fmt.Fprintln(w.env.Stderr, "events may be missing or repeated: another node has answered, or the node has restarted or dropped an event")
+	} else {
+		fmt.Fprintf(w.env.Stderr, "events may be missing: the node has dropped %d events\n", missed)
+	}
 	return nil
 }
 

@@ -37,18 +37,20 @@ import (
 type testFeed struct {
 	*feed.Feed
 	Addr string
+	// stop ends the server before the test ends.
+	stop func()
 }
 
 func NewTestFeed(t *testing.T, size int) *testFeed {
 	t.Helper()
 	h := &testFeed{Feed: feed.New(clock.System{}, size)}
 	h.Open()
-	h.Addr = h.serve(t)
+	h.serve(t)
 	return h
 }
 
-// serve opens one more port for the feed, until the test ends.
-func (h *testFeed) serve(t *testing.T) string {
+// serve opens a port for the feed, until the test ends.
+func (h *testFeed) serve(t *testing.T) {
 	t.Helper()
 	draining, drain := context.WithCancel(context.Background())
 	app := fiber.New(fiber.Config{Immutable: true, DisableStartupMessage: true})
@@ -64,7 +66,8 @@ func (h *testFeed) serve(t *testing.T) string {
 	}
 	done := make(chan error, 1)
 	go func() { done <- app.Listener(l) }()
-	t.Cleanup(func() {
+	h.Addr = l.Addr().String()
+	h.stop = sync.OnceFunc(func() {
 		drain()
 		if err := app.ShutdownWithTimeout(await.Limit); err != nil {
 			t.Error(err)
@@ -72,7 +75,7 @@ func (h *testFeed) serve(t *testing.T) string {
 		_ = l.Close() // Shutdown does nothing if the server has not started yet
 		<-done
 	})
-	return l.Addr().String()
+	t.Cleanup(h.stop)
 }
 
 // cuttingProxy proxies connections to addr and cuts each one mid-line after the given number of response bytes.
@@ -248,12 +251,60 @@ func TestWatchFiltersAndReportsGaps(t *testing.T) {
 	if !strings.Contains(out, "dev/g/App28") || strings.Count(out, "\n") != 1 {
 		t.Errorf("stdout:\n%s", out)
 	}
-	if !strings.Contains(stderr, "missed at least 50 events") {
+	if !strings.Contains(stderr, "the node has dropped 50 events") {
 		t.Errorf("stderr:\n%s", stderr)
 	}
 	out, _ = runWatch(t, 2, Cmd{Since: since, Text: "aPP28", JSON: true, ServerFlags: server}, nil)
 	if !strings.HasPrefix(out, `{"kind":"gap","missed":50}`) {
 		t.Errorf("stdout with --json:\n%s", out)
+	}
+}
+
+// A script that reads its files again after each line must get a line for what happened between two nodes.
+func TestWatchReportsGapWhenItChangesNodes(t *testing.T) {
+	t.Parallel()
+	first, second := NewTestFeed(t, 0), NewTestFeed(t, 0)
+	first.Append(feed.Event{Kind: feed.ConfigPublished, DataID: "received"})
+	second.Append(feed.Event{Kind: feed.ConfigPublished, DataID: "missed"})
+	ctx, cancel := context.WithCancel(t.Context())
+	out := newLineCounter(0)
+	env := &command.Env{Stdout: out, Stderr: io.Discard}
+	env.Start(ctx)
+	defer env.Close()
+	c := Cmd{Since: "0", JSON: true, ServerFlags: client.ServerFlags{Server: "http://" + first.Addr + "," + second.Addr}}
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer cancel()
+	running.Go(func() {
+		if err := c.Run(env); err != nil {
+			t.Error(err)
+		}
+	})
+	awaitOutput := func(text string) {
+		t.Helper()
+		await.True(t, "the output has "+text, func() bool { return strings.Contains(out.String(), text) })
+	}
+
+	awaitOutput(`"received"`)
+	first.stop()
+	awaitOutput(`{"kind":"gap","missed":1}`)
+	second.Append(feed.Event{Kind: feed.ConfigPublished, DataID: "after"})
+	awaitOutput(`"after"`)
+
+	if strings.Count(out.String(), "\n") != 3 {
+		t.Errorf("want two events and one gap, got:\n%s", out)
+	}
+}
+
+func TestWatchGivesNoCountForAnotherNodesNumber(t *testing.T) {
+	t.Parallel()
+	h := NewTestFeed(t, 0)
+	h.Append(feed.Event{Kind: feed.ServerState, Text: "ready"})
+
+	_, stderr := runWatch(t, 1, Cmd{Since: "1", ServerFlags: client.ServerFlags{Server: "http://" + h.Addr}}, nil)
+
+	if !strings.Contains(stderr, "events may be missing or repeated") || strings.Contains(stderr, "1 event") {
+		t.Errorf("stderr:\n%s", stderr)
 	}
 }
 
