@@ -49,6 +49,8 @@ func TestInstallation(t *testing.T) {
 	s.publish("db.yml", "password: wrong")
 	s.nodes[0].must("nacre restore backup.gz --namespace prod --yes")
 	s.workstation.await("nacre get -n prod db.yml", secret)
+
+	s.expectProxyUsesReturnedNodes()
 }
 
 func TestOrdinaryDay(t *testing.T) {
