@@ -157,6 +157,7 @@ type Server struct {
 	catalog     *ai.Catalog
 	machine     *machine.Meter
 	feed        *feed.Feed
+	feedPast    *events.Past
 	events      *events.Publisher
 	activity    *events.Reader
 	timeline    *timeline.Service
@@ -365,6 +366,7 @@ func (s *Server) connectJournal() {
 	s.activity = events.NewReader(events.Stores{
 		History: s.configs.Queries, Requests: s.requests.State, Rollouts: s.rollouts.Store, Timeline: s.timeline.State, Clock: s.opts.Clock,
 	})
+	s.feedPast = events.NewPast(events.PastConfig{Feed: s.feed, Versions: &s.configs.Versions, ServerID: s.registryID, Confirm: freshness{s}.Confirm})
 	s.notify.End, s.notify.InUse = s.activity.End, notifications{s}.inUse
 }
 

@@ -125,7 +125,7 @@ func (s *Server) buildDomains() *domainStates {
 			s.rewrites.Changed(k, before, after)
 			s.configChanges.Add(1)
 		},
-		OnEvent: s.events.ConfigChanged,
+		OnEvent: s.events.ConfigChanged, OnUnrecorded: s.feed.AppendUnrecorded, OnReplace: s.feed.Reset,
 	})
 	s.namespaces, m.namespaces = namespace.New(s.opts.Clock, namespace.Options{
 		MaxCount: int64(set.MaxNamespaces), OnEvent: s.events.NamespaceChanged,

@@ -84,7 +84,7 @@ func (s *Server) openFeed(ctx context.Context) {
 // followFeed adds rollouts and incidents to the feed, from when the `serving` channel is closed until ctx ends.
 func (s *Server) followFeed(ctx context.Context, serving <-chan struct{}) error {
 	<-serving
-	return s.events.Follow(ctx, s.activity, time.Second)
+	return s.events.Follow(ctx, s.activity, s.feedPast, time.Second)
 }
 
 func (s notifications) namespaceItem(id string) notify.Item {

@@ -49,7 +49,7 @@ func (s *Server) buildServers() (err error) {
 		Bridges:  s.bridges,
 		Rollouts: s.rollouts, Observe: s.nodes.Observe,
 		Naming: s.naming, Locks: s.locks, AI: s.catalog, Nodes: s.nodes,
-		Notify: s.notify, Feed: s.feed, Timeline: s.timeline,
+		Notify: s.notify, Feed: s.feed, FeedPast: s.feedPast, Timeline: s.timeline,
 		Connections: clients{s}, Members: s.membership(), SetLogLevel: s.setLogLevel,
 		Backups: s.backups, Encryption: s.encryption, Check: s.checkStates, Diagnosis: s.diagnosis,
 		Clock: s.opts.Clock, Log: s.opts.Log, Strong: s.confirmer.Strong, Freshness: fresh, Audit: s.recordAction,

@@ -318,6 +318,7 @@ func (s *Server) handle(ctx *fasthttp.RequestCtx) {
 	}
 	s.uploads.release(ctx)
 	s.recordRequest(ctx, family)
+	keepEventSourceAlive(ctx)
 }
 
 // unavailableReason returns why a request can't be served yet, or "" if it can. Requests that need data are

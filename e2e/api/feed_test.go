@@ -147,7 +147,10 @@ func TestFeedStreamsEvents(t *testing.T) {
 		if got.AtMs == 0 || strings.HasPrefix(string(got.Kind), "config") && got.Revision == 0 {
 			t.Errorf("%+v", got)
 		}
-		want.Seq, want.AtMs, want.Revision = got.Seq, got.AtMs, got.Revision
+		if hasPosition := got.Position != ""; hasPosition != got.Kind.IsChange() {
+			t.Errorf("%s has the position %q, want one for changes only", got.Kind, got.Position)
+		}
+		want.Seq, want.AtMs, want.Revision, want.Position = got.Seq, got.AtMs, got.Revision, got.Position
 		if want.MD5 != "" {
 			want.MD5 = fmt.Sprintf("%032x", got.Revision)
 		}
@@ -284,6 +287,7 @@ func TestFeedRejectsInvalidParameters(t *testing.T) {
 	t.Parallel()
 	s := servertest.Start(t)
 	for query, part := range map[string]string{
+		"?after=x": "position", "?after=12": "position", "?after=1.0-ABCDEF00": "position", "?after=now&since=1": "combined", "?since=1.0-abcdef00": "parameter after",
 		"?since=x": "since", "?since=-1": "since", "?kind=confg": "confg", "?kinds=config": "kinds", "?text=" + strings.Repeat("x", 300): "text",
 	} {
 		if status, body := call(t, "GET", s.URL+"/nacre/v1/feed"+query, ""); status != http.StatusBadRequest || !strings.Contains(string(body), part) {

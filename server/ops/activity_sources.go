@@ -94,7 +94,7 @@ func appendChanges(rows []ActivityRow, list []Version) []ActivityRow {
 
 // event returns the change as the feed and notifications describe it.
 func (v *Version) event() events.Event {
-	c := config.Event{Key: v.Key, Op: v.Op, Gray: v.GrayName, Revision: v.Revision, User: v.User, IP: v.IP, Owner: v.Owner, Note: v.Note, Recorded: v.NID != 0}
+	c := config.Event{Key: v.Key, Op: v.Op, Gray: v.GrayName, Revision: v.Revision, User: v.User, IP: v.IP, Owner: v.Owner, Note: v.Note}
 	return events.OfHistory(c, config.ChangePosition{Ms: v.AtMs, NID: v.NID})
 }
 

@@ -8,13 +8,16 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
+	"github.com/nacre-server/nacre/server/ops/events"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
-// Subscription reads the events of the live feed that a caller may view. It can outlive its request.
+// Subscription reads the events of the live feed that a caller may view. It can outlive its request. A copy reads on
+// independently.
 type Subscription struct {
 	feedPositions
-	c Caller
+	c      Caller
+	stream events.Stream
 }
 
 // feedPositions has the methods of the feed that return no events.
@@ -33,7 +36,7 @@ func (o Feed) Subscribe(c Caller) (*Subscription, error) {
 	if !c.MaySome(auth.View, auth.Resource{}) {
 		return nil, c.allow(auth.Read, auth.Resource{})
 	}
-	return &Subscription{o.d.Feed, c.Lasting()}, nil
+	return &Subscription{feedPositions: o.d.Feed, c: c.Lasting()}, nil
 }
 
 // OfClient returns up to `most` events of a client that match f and that the caller may view, newest first.
@@ -42,16 +45,37 @@ func (o Feed) OfClient(c Caller, id string, f feed.Filter, most int) []feed.Even
 	return o.d.Feed.OfClient(id, &f, most)
 }
 
-// Since is like feed.Feed.Since. It returns a Denied fault once the caller's session or token has ended, or the caller
-// may view nothing.
-func (s *Subscription) Since(after uint64, f feed.Filter, most int) (feed.Batch, error) {
+// Open sets where the subscription begins. Call it before Read. It returns an Unavailable fault if this node can't deliver.
+func (s *Subscription) Open(ctx context.Context, start events.Start) (err error) {
+	d := s.c.d
+	if err := d.trust().Reads; err != nil {
+		return err
+	}
+	s.stream, err = events.OpenStream(ctx, d.Feed, d.FeedPast, start)
+	return err
+}
+
+// Read is like events.Stream.Read. It returns a Denied fault once the caller's session or token has ended, or the caller
+// may view nothing. If the node refuses reads, it returns the remaining events, which have the reason, and then an
+// Unavailable fault.
+func (s *Subscription) Read(ctx context.Context, f feed.Filter, most int) (events.Batch, error) {
 	c := s.c
 	if c.loginEnded() || !c.MaySome(auth.View, auth.Resource{}) {
-		return feed.Batch{}, fault.New(fault.Denied, "the session has expired or its user has no read access")
+		return events.Batch{}, fault.New(fault.Denied, "the session has expired or its user has no read access")
 	}
 	f.Show = c.seesEvent
-	return c.d.Feed.Since(after, &f, most), nil
+	b, err := s.stream.Read(ctx, &f, most)
+	if err == nil && b.IsLast {
+		err = c.d.trust().Reads
+	}
+	return b, err
 }
+
+// Seq is events.Stream.Seq.
+func (s *Subscription) Seq() uint64 { return s.stream.Seq() }
+
+// Position is events.Stream.Position.
+func (s *Subscription) Position() string { return s.stream.Position() }
 
 // seesEvent reports whether the caller may view an event, and removes the token of another user's lock from it.
 func (c Caller) seesEvent(e *feed.Event) bool {

@@ -7,6 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/ops/events"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
@@ -53,10 +54,11 @@ func TestSubscriptionEndsWithItsLogin(t *testing.T) {
 	} {
 		sub, err := r.Feed.Subscribe(tc.c)
 		r.must(err)
-		_, err = sub.Since(sub.Last(), feed.Filter{}, 1)
+		r.must(sub.Open(t.Context(), events.Start{}))
+		_, err = sub.Read(t.Context(), feed.Filter{}, 1)
 		r.must(err)
 		tc.end()
-		if _, err := sub.Since(sub.Last(), feed.Filter{}, 1); fault.KindOf(err) != fault.Denied {
+		if _, err := sub.Read(t.Context(), feed.Filter{}, 1); fault.KindOf(err) != fault.Denied {
 			t.Errorf("after the end of the %s: %v", tc.name, err)
 		}
 	}

@@ -29,6 +29,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops/checks"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/ops/diagnosis"
+	"github.com/nacre-server/nacre/server/ops/events"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
@@ -72,6 +73,7 @@ type Deps struct {
 
 	Notify   *notify.Service
 	Feed     *feed.Feed
+	FeedPast *events.Past
 	Timeline *timeline.Service
 
 	Backups    *backup.Service

@@ -12,13 +12,18 @@ import (
 // becomes a zero value. Text that can't be decoded also becomes a zero value, because another program may have
 // written it.
 func Find[T any](query *gorm.DB, t *Table[T], without ...string) ([]*T, error) {
+	return findIn(query.Table(t.Name), t, without...)
+}
+
+// findIn is Find for a query that names the table itself, for example with an index.
+func findIn[T any](query *gorm.DB, t *Table[T], without ...string) ([]*T, error) {
 	var columns []string
 	for _, name := range Names(t.Columns) {
 		if !slices.Contains(without, name) {
 			columns = append(columns, name)
 		}
 	}
-	found, err := query.Table(t.Name).Select(columns).Rows()
+	found, err := query.Select(columns).Rows()
 	if err != nil {
 		return nil, err
 	}

@@ -12,9 +12,13 @@
 // To continue after a disconnect, clients reconnect with the last value of next (?since=). Clients may send
 // the types filter {namespace, kinds, text}, pause and resume. Namespace, kind and text may also be URL
 // parameters.
+//
+// With ?after=, messages have a position instead of the numbers epoch, first, last and next. It resumes the changes of
+// configurations on any node.
 package feedws
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -32,6 +36,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/ops/events"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page/cookie"
@@ -41,7 +46,7 @@ import (
 // Path is the path of the feed.
 const Path = "/ws/feed"
 
-// Close codes, in addition to 1001 when the server stops (RFC 6455 §7.4).
+// Close codes, in addition to 1001 when the server stops and 1013 when it can't deliver (RFC 6455 §7.4).
 const (
 	// CloseInvalid means that the client sent an invalid message or filter.
 	CloseInvalid = 4000
@@ -126,11 +131,16 @@ func (d *Deps) enter(c *fiber.Ctx) error {
 	if d.Draining.Err() != nil {
 		return refuse(c, fiber.StatusServiceUnavailable, "the server is stopping")
 	}
-	if _, _, err := parse(c.Query); err != nil {
+	_, err = parseFilter(c.Query)
+	start, startErr := events.ParseStart(c.Query("after"), c.Query("since"), "")
+	if err := cmp.Or(err, startErr); err != nil {
 		return refuse(c, fiber.StatusBadRequest, fault.TextOf(err))
 	}
 	if sub.Full() {
 		return refuse(c, fiber.StatusServiceUnavailable, "too many clients read the feed; try again later")
+	}
+	if err := sub.Open(d.Draining, start); err != nil {
+		return refuse(c, fiber.StatusServiceUnavailable, fault.TextOf(err))
 	}
 	c.Locals(localConn, c.Context().Conn())
 	if err := c.Next(); err != nil {
@@ -146,22 +156,9 @@ func refuse(c *fiber.Ctx, status int, text string) error {
 // clip shortens a text so that it fits into a close message.
 func clip(s string) string { return excerpt.LimitBytes(s, 100) }
 
-// parse reads the filter and the resume position (an event number) from the URL parameters. The position is nil if
-// there is none.
-func parse(query func(key string, fallback ...string) string) (feed.Filter, *uint64, error) {
-	f, err := feed.ParseFilter(query("namespace"), query("kind"), query("text"))
-	if err != nil {
-		return feed.Filter{}, nil, err
-	}
-	text := query("since")
-	if text == "" {
-		return f, nil, nil
-	}
-	since, err := strconv.ParseUint(text, 10, 64)
-	if err != nil {
-		return feed.Filter{}, nil, fault.New(fault.Invalid, "since is %.40q, must be the number of an event", text)
-	}
-	return f, &since, nil
+// parseFilter reads the filter from the URL parameters.
+func parseFilter(query func(key string, fallback ...string) string) (feed.Filter, error) {
+	return feed.ParseFilter(query("namespace"), query("kind"), query("text"))
 }
 
 // clientRequest is a message from the client.
@@ -179,10 +176,16 @@ type message struct {
 	First  uint64       `json:"first,omitempty"`
 	Last   uint64       `json:"last,omitempty"`
 	Events []feed.Event `json:"events,omitempty"`
-	Next   uint64       `json:"next,omitempty"`
-	Missed uint64       `json:"missed,omitempty"`
-	Count  int          `json:"count,omitempty"`
-	More   bool         `json:"more,omitempty"`
+	cursor
+	Missed uint64 `json:"missed,omitempty"`
+	Count  int    `json:"count,omitempty"`
+	More   bool   `json:"more,omitempty"`
+}
+
+// cursor says where a client resumes. Only one field is set.
+type cursor struct {
+	Next     uint64 `json:"next,omitempty"`
+	Position string `json:"position,omitempty"`
 }
 
 // closeError is an error that closes the connection with a code and a reason.
@@ -197,20 +200,19 @@ func (f closeError) Error() string { return f.reason }
 // reader is a connected client.
 type reader struct {
 	*Deps
-	conn         *websocket.Conn
-	ctx          context.Context
-	filter       feed.Filter
-	at           uint64
-	reportedNext uint64 // last `next` value sent to the client
-	sub          *ops.Subscription
-	paused       bool
-	held         heldEvents
-	requests     chan clientRequest
-	pongs        chan int64
-	ended        chan struct{} // closed when receive has returned
-	err          error         // result of receive; valid once ended is closed
-	sent         int64         // total bytes sent
-	acked        int64         // bytes that the client has acknowledged
+	conn     *websocket.Conn
+	ctx      context.Context
+	filter   feed.Filter
+	reported cursor // the last one sent to the client
+	sub      *ops.Subscription
+	paused   bool
+	held     heldEvents
+	requests chan clientRequest
+	pongs    chan int64
+	ended    chan struct{} // closed when receive has returned
+	err      error         // result of receive; valid once ended is closed
+	sent     int64         // total bytes sent
+	acked    int64         // bytes that the client has acknowledged
 }
 
 func (d *Deps) serve(c *websocket.Conn) {
@@ -228,17 +230,11 @@ func (d *Deps) serve(c *websocket.Conn) {
 	defer leave()
 	ctx, cancel := context.WithCancel(d.Draining)
 	defer cancel()
-	filter, since, err := parse(c.Query)
+	filter, err := parseFilter(c.Query)
 	if err != nil {
 		return // can't happen: `enter` has already validated it
 	}
-	r := &reader{Deps: d, sub: sub, conn: c, ctx: ctx, filter: filter, at: sub.Last(), requests: make(chan clientRequest), pongs: make(chan int64, 1), ended: make(chan struct{})}
-	if since != nil {
-		r.at = *since
-		if r.at == 0 {
-			r.at = sub.First() - 1
-		}
-	}
+	r := &reader{Deps: d, sub: sub, conn: c, ctx: ctx, filter: filter, requests: make(chan clientRequest), pongs: make(chan int64, 1), ended: make(chan struct{})}
 	go func() {
 		defer close(r.ended)
 		r.err = r.receive()
@@ -336,10 +332,13 @@ func parseRequest(b []byte) (clientRequest, error) {
 
 // write sends messages until the connection should be closed, and returns the reason.
 func (r *reader) write() error {
-	if err := r.send(message{Type: "hello", Epoch: r.sub.Epoch(), First: r.sub.First(), Last: r.sub.Last(), Next: r.at}); err != nil {
+	hello := message{Type: "hello"}
+	if r.sub.Position() == "" {
+		hello.Epoch, hello.First, hello.Last = r.sub.Epoch(), r.sub.First(), r.sub.Last()
+	}
+	if err := r.sendWithCursor(hello); err != nil {
 		return err
 	}
-	r.reportedNext = r.at
 	news := make(chan struct{}, 1)
 	ping := time.NewTicker(r.Config.PingEvery)
 	defer ping.Stop()
@@ -348,9 +347,12 @@ func (r *reader) write() error {
 	defer r.held.tick.Stop()
 	ctx, stop := context.WithCancel(r.ctx)
 	waiting := make(chan struct{})
-	go r.wait(ctx, r.at, news, waiting)
+	go r.wait(ctx, r.sub.Last(), news, waiting)
 	defer func() { stop(); <-waiting }()
 	for {
+		if err := r.catchUp(); err != nil {
+			return err
+		}
 		select {
 		case <-r.ctx.Done():
 			return nil
@@ -375,19 +377,20 @@ func (r *reader) write() error {
 			}
 		case <-news:
 		}
-		if err := r.catchUp(); err != nil {
-			return err
-		}
 	}
 }
 
-// since returns the matching events after a number, or a closeError if the user may no longer read the feed.
-func (r *reader) since(at uint64) (feed.Batch, error) {
-	b, err := r.sub.Since(at, r.filter, maxBatch)
-	if err != nil {
+// read returns the next matching events of sub. It returns a closeError if the user may no longer read the feed, or the node
+// can't deliver.
+func (r *reader) read(sub *ops.Subscription) (events.Batch, error) {
+	b, err := sub.Read(r.ctx, r.filter, maxBatch)
+	switch {
+	case err == nil:
+		return b, nil
+	case fault.KindOf(err) == fault.Denied:
 		return b, closeError{CloseEnded, fault.TextOf(err)}
 	}
-	return b, nil
+	return b, closeError{websocket.CloseTryAgainLater, clip(fault.TextOf(err))}
 }
 
 // wait signals the `news` channel whenever there are new events.
@@ -423,29 +426,18 @@ func (r *reader) apply(w clientRequest) error {
 // catchUp sends all events that the client has not received yet.
 func (r *reader) catchUp() error {
 	for r.ctx.Err() == nil && !r.paused {
-		b, err := r.since(r.at)
-		if err != nil {
+		b, err := r.read(r.sub)
+		if err != nil || b.IsLast {
 			return err
 		}
-		if b.Missed > 0 {
-			if err := r.send(message{Type: "gap", Missed: b.Missed, Next: b.AfterGap()}); err != nil {
-				return err
-			}
-			r.reportedNext = b.AfterGap()
+		if err := r.sendBatch(b); err != nil {
+			return err
 		}
 		if len(b.Events) > 0 {
-			if err := r.send(message{Type: "events", Events: b.Events, Next: b.Next}); err != nil {
-				return err
-			}
-			r.reportedNext = b.Next
 			if err := r.ping(); err != nil {
 				return err
 			}
 		}
-		if b.Next == r.at && b.Missed == 0 {
-			return nil
-		}
-		r.at = b.Next
 		if err := r.room(); err != nil {
 			return err
 		}
@@ -453,14 +445,36 @@ func (r *reader) catchUp() error {
 	return nil
 }
 
-// place sends the current event number to a client that received no events recently. Otherwise it might
-// reconnect with a number whose events are no longer available.
+func (r *reader) sendBatch(b events.Batch) error {
+	switch {
+	case b.Missed > 0:
+		return r.sendWithCursor(message{Type: "gap", Missed: b.Missed})
+	case len(b.Events) > 0:
+		return r.sendWithCursor(message{Type: "events", Events: b.Events})
+	}
+	return nil
+}
+
+func (r *reader) cursor() cursor {
+	if position := r.sub.Position(); position != "" {
+		return cursor{Position: position}
+	}
+	return cursor{Next: r.sub.Seq()}
+}
+
+func (r *reader) sendWithCursor(m message) error {
+	m.cursor = r.cursor()
+	r.reported = m.cursor
+	return r.send(m)
+}
+
+// place sends the current cursor to a client that received no events recently. Otherwise it might reconnect with one
+// whose events are no longer available.
 func (r *reader) place() error {
-	if r.at == r.reportedNext {
+	if r.cursor() == r.reported {
 		return nil
 	}
-	r.reportedNext = r.at
-	return r.send(message{Type: "at", Next: r.at})
+	return r.sendWithCursor(message{Type: "at"})
 }
 
 // finish sends the last events before the shutdown, unless the client is far behind.
@@ -468,8 +482,8 @@ func (r *reader) finish() {
 	if r.paused || r.sent-r.acked > int64(r.Config.Unread)/2 {
 		return
 	}
-	if b, err := r.since(r.at); err == nil && len(b.Events) > 0 && b.Missed == 0 {
-		_ = r.send(message{Type: "events", Events: b.Events, Next: b.Next}) // errors don't matter, as the connection is closed next
+	if b, err := r.read(r.sub); err == nil {
+		_ = r.sendBatch(b) // errors don't matter, as the connection is closed next
 	}
 }
 
@@ -495,7 +509,7 @@ func (r *reader) room() error {
 			return nil
 		case <-late.C:
 			r.sub.CutOff()
-			return closeError{CloseSlow, "too slow: reconnect with since, or use a narrower filter"}
+			return closeError{CloseSlow, "too slow: reconnect with after or since, or use a narrower filter"}
 		}
 	}
 	return nil

@@ -1,6 +1,10 @@
 package feedws
 
-import "time"
+import (
+	"time"
+
+	"github.com/nacre-server/nacre/server/ops"
+)
 
 const (
 	// heldReportInterval is how often a paused client is sent the number of held-back events. Unchanged counts
@@ -12,8 +16,8 @@ const (
 
 // heldEvents counts the events that are held back during a pause.
 type heldEvents struct {
-	tick     *time.Ticker // stopped unless the client has paused
-	last     uint64       // number of the last event that was counted
+	tick     *time.Ticker     // stopped unless the client has paused
+	ahead    ops.Subscription // reads on, to count
 	count    int
 	reported int
 }
@@ -21,7 +25,7 @@ type heldEvents struct {
 // pause starts or ends a pause. It resets the count.
 func (r *reader) pause(on bool) {
 	r.paused = on
-	r.held.last, r.held.count, r.held.reported = r.at, 0, 0
+	r.held.ahead, r.held.count, r.held.reported = *r.sub, 0, 0
 	if on {
 		r.held.tick.Reset(heldReportInterval)
 	} else {
@@ -33,18 +37,16 @@ func (r *reader) pause(on bool) {
 func (r *reader) reportHeld() error {
 	h := &r.held
 	for {
-		b, err := r.since(h.last)
+		ahead := h.ahead
+		b, err := r.read(&ahead)
 		if err != nil {
 			return err
 		}
-		if h.count >= maxHeld {
+		if h.count >= maxHeld || b.IsLast {
 			break
 		}
 		h.count += len(b.Events)
-		if b.Next == h.last {
-			break
-		}
-		h.last = b.Next
+		h.ahead = ahead
 	}
 	if h.count == h.reported {
 		return nil

@@ -32,7 +32,7 @@ func WhileConnected(parent context.Context, request *fasthttp.RequestCtx) (_ con
 				return
 			case <-ticker.C:
 			}
-			if c.hasEnded() {
+			if c.HasEnded() {
 				cancel()
 			}
 		}
@@ -43,8 +43,8 @@ func WhileConnected(parent context.Context, request *fasthttp.RequestCtx) (_ con
 	}
 }
 
-// hasEnded reports whether the client has closed the connection. It reads nothing.
-func (c *Conn) hasEnded() (ended bool) {
+// HasEnded reports whether the client has closed the connection. It reads nothing.
+func (c *Conn) HasEnded() (ended bool) {
 	raw, err := c.tcp.SyscallConn()
 	if err == nil {
 		err = raw.Control(func(fd uintptr) {

@@ -17,7 +17,7 @@ func TestContextEndsWhenTheClientLeaves(t *testing.T) {
 			ctx, stop := WhileConnected(t.Context(), request)
 			defer stop()
 			c, _ := Of(request)
-			started.Store(!c.hasEnded())
+			started.Store(!c.HasEnded())
 			<-ctx.Done()
 			ended.Store(true)
 		}

@@ -25,9 +25,9 @@ func (s *Service) Adopt(ctx context.Context, by journal.Actor, rows []journal.Ch
 	return s.adopt(ctx, by, rows, &configpb.Adopt{Replace: replace, Unapproved: unapproved})
 }
 
-// Restore is like Adopt with `replace`, but new configurations and canaries also get a new revision and a history row.
-func (s *Service) Restore(ctx context.Context, by journal.Actor, rows []journal.Change, unapproved ...string) ([]journal.Adopted, error) {
-	return s.adopt(ctx, by, rows, &configpb.Adopt{Replace: true, Record: true, Unapproved: unapproved})
+// Record is like Adopt, but new configurations and canaries also get a new revision and a history row.
+func (s *Service) Record(ctx context.Context, by journal.Actor, rows []journal.Change, replace bool, unapproved ...string) ([]journal.Adopted, error) {
+	return s.adopt(ctx, by, rows, &configpb.Adopt{Replace: replace, Record: true, Unapproved: unapproved})
 }
 
 func (s *Service) adopt(ctx context.Context, by journal.Actor, rows []journal.Change, m *configpb.Adopt) ([]journal.Adopted, error) {
@@ -158,20 +158,20 @@ func capacityPB(c *Capacity) *configpb.Adopt_Limits {
 	return &configpb.Adopt_Limits{Set: m, CreatedMs: c.CreatedMs}
 }
 
-// importMark ends the ext_info of imported history rows. It is white space, so that Nacos and earlier versions read
+// ImportMark ends the ext_info of imported history rows. It is white space, so that Nacos and earlier versions read
 // the column as before.
-const importMark = "\t"
+const ImportMark = "\t"
 
 // IsImported reports whether the row records a change that was made on another server.
-func (h *History) IsImported() bool { return strings.HasSuffix(h.ExtInfo, importMark) }
+func (h *History) IsImported() bool { return strings.HasSuffix(h.ExtInfo, ImportMark) }
 
 // Info returns ExtInfo as APIs and backups show it, without the mark of imported rows.
-func (h *History) Info() string { return strings.TrimSuffix(h.ExtInfo, importMark) }
+func (h *History) Info() string { return strings.TrimSuffix(h.ExtInfo, ImportMark) }
 
 func historyPB(h *History) *configpb.Adopt_Past {
 	return &configpb.Adopt_Past{
 		Key: keyPB(h.Key), Revision: h.Revision, Content: h.Content, Md5: h.MD5, AppName: h.AppName, EncryptedDataKey: h.EncryptedDataKey,
-		Actor: actorPB(journal.Actor{User: h.SrcUser, IP: h.SrcIP}), Op: h.Op, PublishType: h.PublishType, GrayName: h.GrayName, ExtInfo: h.Info() + importMark,
+		Actor: actorPB(journal.Actor{User: h.SrcUser, IP: h.SrcIP}), Op: h.Op, PublishType: h.PublishType, GrayName: h.GrayName, ExtInfo: h.Info() + ImportMark,
 		CreatedMs: h.CreatedMs, ModifiedMs: h.ModifiedMs, Held: h.ConfigID != 0,
 	}
 }
@@ -232,14 +232,6 @@ func (d *decision) raiseRevision(r uint64) {
 	}
 }
 
-// emitImported emits the event for an imported configuration or canary that didn't exist before. It adds no
-// history row, because the import includes the history.
-func (d *decision) emitImported(k Key, gray string, revision uint64, md5 string, by changeInfo) {
-	if d.onEvent != nil {
-		d.onEvent(Event{Key: k, Op: OpInsert, Gray: gray, Revision: revision, MD5: md5, User: by.actor.GetUser(), IP: by.actor.GetIp(), Note: by.note})
-	}
-}
-
 func (d *decision) adoptEntry(c *configpb.Adopt_Content, m *configpb.Adopt, by changeInfo) journal.Adopted {
 	e := d.openEntry(entryOf(c.Publish, nil))
 	e.CreatedMs = c.CreatedMs
@@ -268,7 +260,7 @@ func (d *decision) adoptEntry(c *configpb.Adopt_Content, m *configpb.Adopt, by c
 		return became
 	}
 	d.changes = append(d.changes, EntryChange{After: e})
-	d.emitImported(e.Key, "", e.Revision, e.MD5, by)
+	d.reportUnrecorded()
 	return became
 }
 
@@ -297,11 +289,11 @@ func (d *decision) adoptGray(c *configpb.Adopt_Content, m *configpb.Adopt, by ch
 	d.changes = append(d.changes, GrayChange{Before: before, After: g})
 	switch {
 	case before != nil:
-		d.addHistory(before.history(OpUpdate, before.ID, by.note), by, g.Revision, g.MD5)
+		d.addHistory(before.history(OpUpdate, before.ID, by.note), by, g.Revision)
 	case m.Record:
-		d.addHistory(g.history(OpInsert, 0, by.note), by, g.Revision, g.MD5)
+		d.addHistory(g.history(OpInsert, 0, by.note), by, g.Revision)
 	default:
-		d.emitImported(k, g.Name, g.Revision, g.MD5, by)
+		d.reportUnrecorded()
 	}
 	return became
 }

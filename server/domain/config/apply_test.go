@@ -15,12 +15,17 @@ type recordingState struct {
 	*State
 	told    []Event
 	changed map[Key]string
+	gaps    int // calls of onUnrecorded
 }
 
 func newRecordingState() *recordingState {
 	h := &recordingState{changed: map[Key]string{}}
 	h.State = NewState(func(k Key, _, after *Item) { h.changed[k] = after.MD5For(canary.Client{}) })
-	h.onEvent = func(x Event) { h.told = append(h.told, x) }
+	h.onEvent = func(x Event) {
+		x.NID = 0 // only events from the database have it
+		h.told = append(h.told, x)
+	}
+	h.onUnrecorded = func(uint64) { h.gaps++ }
 	return h
 }
 
@@ -52,13 +57,19 @@ func currentRows(s *State, changes []journal.Change) []journal.Change {
 
 // TestApplyExternalMatchesDecide decides commands on one state. A second state applies each
 // command's changes immediately and must emit the same events. A third only catches up occasionally from the
-// current rows, and sees some of them twice.
+// current rows, and sees some of them twice. It gets each history row once, and must emit the same events, too.
 func TestApplyExternalMatchesDecide(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		a, near, far := newRecordingState(), newRecordingState(), newRecordingState()
 		var owed, last []journal.Change
 		catchUp := func() {
-			far.ApplyExternal(append(last, currentRows(a.State, owed)...)...)
+			rows := append(last, currentRows(a.State, owed)...)
+			for _, c := range owed {
+				if h, ok := c.(HistoryAdded); ok && !h.Whole {
+					rows = append(rows, h)
+				}
+			}
+			far.ApplyExternal(rows...)
 			far.Reach(a.Revision())
 			last, owed = currentRows(a.State, owed), nil
 		}
@@ -87,9 +98,12 @@ func TestApplyExternalMatchesDecide(t *testing.T) {
 				}
 			}
 			checkCounts(rt, s.State)
-		}
-		if !reflect.DeepEqual(a.told, near.told) {
-			rt.Fatalf("told\n%+v, not\n%+v", near.told, a.told)
+			if !reflect.DeepEqual(a.told, s.told) {
+				rt.Fatalf("events of %s =\n%+v, want\n%+v", name, s.told, a.told)
+			}
+			if a.gaps == 0 && s.gaps > 0 {
+				rt.Fatalf("%s reported %d unrecorded changes, want none", name, s.gaps)
+			}
 		}
 	})
 }
@@ -118,28 +132,38 @@ func TestApplyExternalAcceptsRecreatedConfigWithOlderRevision(t *testing.T) {
 	anew.ID, anew.Revision, anew.Content, anew.MD5 = held.ID+1, 1, []byte("old"), MD5([]byte("old"))
 	s.told = nil
 	s.ApplyExternal(EntryChange{After: &anew})
-	if got := s.Get(held.Key).Formal; string(got.Content) != "old" || len(s.told) != 1 {
-		t.Errorf("held is %+v, told was %+v", got, s.told)
+	s.Reach(3)
+	if got := s.Get(held.Key).Formal; string(got.Content) != "old" || s.gaps != 1 {
+		t.Errorf("content = %q after %d unrecorded changes, want the old one after 1", got.Content, s.gaps)
 	}
 }
 
-// TestExternalChangeWithoutHistoryEmitsOneEvent covers a row that was edited directly in the database.
-func TestExternalChangeWithoutHistoryEmitsOneEvent(t *testing.T) {
-	s := newRecordingState()
-	e := &Entry{Key: testKey, ID: 7, Revision: 3, MD5: "m", SrcUser: "alice", SrcIP: "10.0.0.1"}
-	changed := *e
-	changed.MD5 = "n" // a direct edit doesn't change the revision
-	for range 2 {
-		s.ApplyExternal(EntryChange{After: e})
-	}
-	s.ApplyExternal(EntryChange{After: &changed})
-	for range 2 {
-		s.ApplyExternal(EntryChange{Before: &Entry{Key: testKey}})
-	}
-	by := Event{Key: testKey, Revision: 3, User: "alice", IP: "10.0.0.1"}
-	inserted, updated, removed := by, by, Event{Key: testKey, Op: OpDelete, Revision: 3}
-	inserted.Op, inserted.MD5, updated.Op, updated.MD5 = OpInsert, "m", OpUpdate, "n"
-	if want := []Event{inserted, updated, removed}; !reflect.DeepEqual(s.told, want) {
-		t.Errorf("told %+v, want %+v", s.told, want)
+func TestOnlyHistoryRowsCauseEvents(t *testing.T) {
+	entry := &Entry{Key: testKey, ID: 7, Revision: 3, MD5: "m"}
+	edited, resealed := *entry, *entry
+	edited.MD5 = "n"
+	resealed.EncryptedDataKey = "another key"
+	row := HistoryAdded{Row: &History{Key: testKey, Op: OpUpdate, Revision: 4}}
+	for name, tt := range map[string]struct {
+		parts        [][]journal.Change
+		events, gaps int
+	}{
+		"edit without a row":          {[][]journal.Change{{EntryChange{After: &edited}}}, 0, 1},
+		"deletion without a row":      {[][]journal.Change{{EntryChange{Before: entry}}}, 0, 1},
+		"edit with an imported row":   {[][]journal.Change{{EntryChange{After: &edited}, HistoryAdded{Row: row.Row, Whole: true}}}, 0, 1},
+		"edit with its row":           {[][]journal.Change{{EntryChange{After: &edited}, row}}, 1, 0},
+		"edit whose row comes later":  {[][]journal.Change{{EntryChange{After: &edited}}, {EntryChange{After: &edited}, row}}, 1, 0},
+		"only the stored form is new": {[][]journal.Change{{EntryChange{After: &resealed}}}, 0, 0},
+	} {
+		s := newRecordingState()
+		s.LoadEntry(entry)
+		for _, part := range tt.parts {
+			s.ApplyExternal(part...)
+		}
+		s.Reach(4)
+		s.Reach(5)
+		if len(s.told) != tt.events || s.gaps != tt.gaps {
+			t.Errorf("%s: %d events and %d gaps, want %d and %d", name, len(s.told), s.gaps, tt.events, tt.gaps)
+		}
 	}
 }

@@ -74,51 +74,87 @@ type Event struct {
 	// Gray is the name of the canary, "" for the formal content.
 	Gray     string
 	Revision uint64
-	// MD5 is the digest of the new content, "" after a removal.
-	MD5 string
-	// User and IP identify the author of the change.
+	// Position is the place of the change in the feed. History.Event leaves it zero.
+	Position Position
+	// NID is the ID of the history row if the event was read from there, and otherwise 0.
+	NID int64
+	// User and IP identify the author of the change. AtMs is its time.
 	User, IP string
+	AtMs     int64
 	// Note is the reason for the change.
 	Note Note
 	// Owner is the owner of a removed configuration. For other changes, look the owner up in the State.
 	Owner string
-	// Recorded means that the change is known to have a history row.
-	Recorded bool
 }
 
-// Event returns the event of the row's change, without its MD5. Its Owner is the one that the row stores.
+// Event returns the event of the row's change. Its Owner is the one that the row stores.
 func (h *History) Event() Event {
+	e := h.change(Position{})
+	e.Revision, e.Owner = max(h.Revision, ExternalRevision), h.body().Get(FieldOwner)
+	return e
+}
+
+// change returns the event of a row at its position in the feed.
+func (h *History) change(at Position) Event {
+	e := h.changeWithNote(at, h.Note())
+	e.NID = h.NID
+	return e
+}
+
+// changeWithNote is change for a caller that knows the note, which is expensive to decode.
+func (h *History) changeWithNote(at Position, n Note) Event {
 	return Event{
-		Key: h.Key, Op: h.Op, Gray: h.GrayName, Revision: max(h.Revision, ExternalRevision), User: h.SrcUser, IP: h.SrcIP, Note: h.Note(),
-		Owner: h.body().Get(FieldOwner), Recorded: true,
+		Key: h.Key, Op: h.Op, Gray: h.GrayName, Revision: h.Revision, Position: at, User: h.SrcUser, IP: h.SrcIP, AtMs: h.ModifiedMs,
+		Note: n, Owner: h.removedOwner(),
 	}
+}
+
+// variant is the formal content of a configuration, or one of its canaries.
+type variant struct {
+	key  Key
+	gray string
 }
 
 // ApplyExternal applies changes that another node decided, in order, and calls the same callbacks as Decide. A
 // change's After field is the row as read from the database, so it may be newer than the change. Rows that are
-// older than those in memory are ignored. The author in an event comes from the change's history row or, if there
-// is none, from the configuration's row.
+// older than those in memory are ignored. Only history rows cause events, once memory has all contents. They need no
+// content, and must come once and in order.
 //
 // Only the goroutine that applies the journal may call ApplyExternal. It must call Reach after a series of calls.
 func (s *State) ApplyExternal(all ...journal.Change) {
-	changes := make([]journal.Change, 0, len(all))
+	var contents []journal.Change
+	var rows []*History
+	deleted := make(map[Key]bool)
 	for _, c := range all {
-		switch c.(type) {
-		case EntryChange, GrayChange, HistoryAdded, CapacityChange:
-			changes = append(changes, s.openRow(c))
-		}
-	}
-	for len(changes) > 0 {
-		k, n := sameKeyRun(changes)
-		if n > 0 {
-			s.applyToKey(k, changes[:n])
-		} else {
-			n = 1
-			if c, ok := changes[0].(CapacityChange); ok {
-				s.applyCapacity(c)
+		switch c := c.(type) {
+		case EntryChange, GrayChange:
+			contents = append(contents, s.openRow(c))
+		case CapacityChange:
+			s.applyCapacity(c)
+		case HistoryAdded:
+			if c.Row.deletesSecret() {
+				s.deleted.add(c.Row.Key)
+			}
+			if c.Whole { // imported from another server
+				continue
+			}
+			rows = append(rows, c.Row)
+			if c.Row.Op == OpDelete && c.Row.GrayName == "" {
+				deleted[c.Row.Key] = true
 			}
 		}
-		changes = changes[n:]
+	}
+	for len(contents) > 0 {
+		k, n := sameKeyRun(contents)
+		s.applyToKey(k, contents[:n], deleted[k])
+		contents = contents[n:]
+	}
+	for _, h := range rows {
+		delete(s.unrecorded, variant{h.Key, h.GrayName})
+		if s.onEvent != nil {
+			s.position = s.position.next(h)
+			s.onEvent(h.change(s.position))
+		}
 	}
 }
 
@@ -127,10 +163,21 @@ func (s *State) ApplyExternal(all ...journal.Change) {
 func (s *State) Reach(revision uint64) {
 	s.revision.Store(revision)
 	s.sums.record(revision, s.nextRowID())
+	if len(s.unrecorded) > 0 {
+		s.reportUnrecorded()
+	}
 }
 
-// sameKeyRun returns the key of the first change and the number of consecutive changes with that key; n is 0
-// if the first change has no key.
+// reportUnrecorded reports that a content has changed without a history row.
+func (s *State) reportUnrecorded() {
+	clear(s.unrecorded)
+	if s.onUnrecorded != nil {
+		s.onUnrecorded(s.Revision())
+	}
+}
+
+// sameKeyRun returns the key of the first change and the number of consecutive changes with that key. Each change is an
+// EntryChange or a GrayChange.
 func sameKeyRun(changes []journal.Change) (k Key, n int) {
 	for _, c := range changes {
 		var of Key
@@ -139,10 +186,6 @@ func sameKeyRun(changes []journal.Change) (k Key, n int) {
 			of = afterOrBefore(c.Before, c.After).Key
 		case GrayChange:
 			of = afterOrBefore(c.Before, c.After).Key
-		case HistoryAdded:
-			of = c.Row.Key
-		default:
-			return k, n
 		}
 		if n > 0 && of != k {
 			return k, n
@@ -160,46 +203,33 @@ func afterOrBefore[T any](before, after *T) *T {
 	return before
 }
 
-func (s *State) applyToKey(k Key, changes []journal.Change) {
+// applyToKey applies the changes of one configuration. hasDeletion means that the history row of a deletion came with them.
+func (s *State) applyToKey(k Key, changes []journal.Change, hasDeletion bool) {
 	before := s.Get(k)
 	after := before
-	var events []Event
-	recorded, removed, secret := false, false, false
 	for _, c := range changes {
+		of, isChanged := variant{key: k}, false
 		switch c := c.(type) {
 		case EntryChange:
-			removed = removed || c.After == nil
-			var h Event
-			if after, h = applyEntry(after, c); h.Op != "" {
-				events = append(events, h)
+			if c.After == nil && !hasDeletion { // the tag may have been added and deleted between two reads
+				s.deleted.add(k)
 			}
+			after, isChanged = applyEntry(after, c)
 		case GrayChange:
-			var h Event
-			if after, h = applyGray(after, c); h.Op != "" {
-				events = append(events, h)
-			}
-		case HistoryAdded:
-			recorded = recorded || !c.Whole // rows imported from another server cause no events
-			secret = secret || c.Row.deletesSecret()
+			of.gray = afterOrBefore(c.Before, c.After).Name
+			after, isChanged = applyGray(after, c)
 		}
-	}
-	if secret || removed && !recorded { // the tag may have been added and deleted between two reads
-		s.deleted.add(k)
+		if isChanged {
+			s.unrecorded[of] = true
+		}
 	}
 	if after != before {
 		s.set(k, after)
 	}
-	if recorded {
-		events = historyEvents(s.Revision(), changes)
-	}
-	for _, h := range events {
-		if s.onEvent != nil {
-			s.onEvent(h)
-		}
-	}
 }
 
-func applyEntry(it *Item, c EntryChange) (*Item, Event) {
+// applyEntry returns the item after a change. isChanged is false if at most the stored form differs.
+func applyEntry(it *Item, c EntryChange) (_ *Item, isChanged bool) {
 	var current *Entry
 	n := &Item{}
 	if it != nil {
@@ -207,64 +237,33 @@ func applyEntry(it *Item, c EntryChange) (*Item, Event) {
 	}
 	switch {
 	case c.After == nil && current == nil:
-		return it, Event{}
+		return it, false
 	case c.After == nil:
-		return n, Event{Key: current.Key, Op: OpDelete, Revision: current.Revision, Owner: current.Get(FieldOwner)}
+		return n, true
 	case current != nil && (c.After.ID == current.ID && c.After.Revision < current.Revision || c.After.Revision == current.Revision && reflect.DeepEqual(c.After, current)):
-		return it, Event{}
+		return it, false
 	}
 	e := *c.After
-	h := Event{Key: e.Key, Op: OpInsert, Revision: e.Revision, MD5: e.MD5, User: e.SrcUser, IP: e.SrcIP}
 	if current != nil {
-		e.Key, h.Op = current.Key, OpUpdate // reuse the strings of the old key to save memory
+		e.Key = current.Key // reuse the strings of the old key to save memory
 	}
 	n.Formal = &e
-	if current != nil && current.Revision == e.Revision && current.MD5 == e.MD5 {
-		return n, Event{} // only its stored form changed
-	}
-	return n, h
+	return n, current == nil || current.Revision != e.Revision || current.MD5 != e.MD5
 }
 
-func applyGray(it *Item, c GrayChange) (*Item, Event) {
+// applyGray is applyEntry for a canary.
+func applyGray(it *Item, c GrayChange) (_ *Item, isChanged bool) {
 	current := it.Gray(afterOrBefore(c.Before, c.After).Name)
 	switch {
 	case c.After == nil && current == nil:
-		return it, Event{}
+		return it, false
 	case c.After == nil:
-		return withoutGray(it, current.Name), Event{Key: current.Key, Op: OpDelete, Gray: current.Name, Revision: current.Revision}
+		return withoutGray(it, current.Name), true
 	case current != nil && (c.After.ID == current.ID && c.After.Revision < current.Revision || c.After.Revision == current.Revision && reflect.DeepEqual(c.After, current)):
-		return it, Event{}
+		return it, false
 	}
 	g := c.After
-	h := Event{Key: g.Key, Op: OpInsert, Gray: g.Name, Revision: g.Revision, MD5: g.MD5, User: g.SrcUser, IP: g.SrcIP}
-	if current != nil {
-		h.Op = OpUpdate
-	}
-	if current != nil && current.Revision == g.Revision && current.MD5 == g.MD5 && current.Rule == g.Rule {
-		h = Event{} // only its stored form changed
-	}
-	return withGray(it, g), h
-}
-
-// historyEvents returns one event for each history row in `changes` with a revision higher than `after`. Each event
-// gets the MD5 of the last content change that precedes its history row.
-func historyEvents(after uint64, changes []journal.Change) (events []Event) {
-	md5 := ""
-	for _, c := range changes {
-		switch c := c.(type) {
-		case EntryChange:
-			md5 = c.After.md5()
-		case GrayChange:
-			if md5 = ""; c.After != nil {
-				md5 = c.After.MD5
-			}
-		case HistoryAdded:
-			if h := c.Row; h.Revision > after && !c.Whole {
-				events = append(events, Event{Key: h.Key, Op: h.Op, Gray: h.GrayName, Revision: h.Revision, MD5: md5, User: h.SrcUser, IP: h.SrcIP, Note: h.Note(), Owner: h.removedOwner(), Recorded: true})
-			}
-		}
-	}
-	return events
+	return withGray(it, g), current == nil || current.Revision != g.Revision || current.MD5 != g.MD5 || current.Rule != g.Rule
 }
 
 func (s *State) applyCapacity(c CapacityChange) {

@@ -326,7 +326,7 @@ func (d *decision) publishGray(p *configpb.Publish) Outcome {
 	if before != nil {
 		h = before.history(OpUpdate, before.ID, by.note)
 	}
-	d.addHistory(h, by, g.Revision, g.MD5)
+	d.addHistory(h, by, g.Revision)
 	return Outcome{Revision: g.Revision, ID: g.ID, MD5: g.MD5, Existed: before != nil}
 }
 
@@ -357,7 +357,7 @@ func (d *decision) remove(r *configpb.Remove) Outcome {
 	out := Outcome{Revision: rev}
 	if e := it.Formal; e != nil {
 		d.changes = append(d.changes, EntryChange{Before: e})
-		d.addHistory(e.history(OpDelete, e.ID, by.note), by, rev, "")
+		d.addHistory(e.history(OpDelete, e.ID, by.note), by, rev)
 		out.ID, out.Existed = e.ID, true
 	}
 	for _, g := range it.Grays {
@@ -368,7 +368,7 @@ func (d *decision) remove(r *configpb.Remove) Outcome {
 
 func (d *decision) removeGray(g *Gray, by changeInfo, rev uint64) {
 	d.changes = append(d.changes, GrayChange{Before: g})
-	d.addHistory(g.history(OpDelete, g.ID, by.note), by, rev, "")
+	d.addHistory(g.history(OpDelete, g.ID, by.note), by, rev)
 }
 
 // changeInfo is the author, time and reason of a change.
@@ -378,9 +378,8 @@ type changeInfo struct {
 	note  Note
 }
 
-// addHistory adds h as the history row of the change with revision rev, and emits the event. md5 is the MD5
-// of the new content, "" after a removal.
-func (d *decision) addHistory(h *History, by changeInfo, rev uint64, md5 string) {
+// addHistory adds h as the history row of the change with revision rev, and emits the event.
+func (d *decision) addHistory(h *History, by changeInfo, rev uint64) {
 	h.SrcUser, h.SrcIP, h.Revision = by.actor.GetUser(), by.actor.GetIp(), rev
 	if failpoint.Inject("bug/nameless-history") != nil {
 		h.SrcUser = ""
@@ -392,7 +391,8 @@ func (d *decision) addHistory(h *History, by changeInfo, rev uint64, md5 string)
 	}
 	d.changes = append(d.changes, HistoryAdded{Row: h})
 	if d.onEvent != nil {
-		d.onEvent(Event{Key: h.Key, Op: h.Op, Gray: h.GrayName, Revision: rev, MD5: md5, User: h.SrcUser, IP: h.SrcIP, Note: by.note, Owner: h.removedOwner(), Recorded: true})
+		d.position = d.position.next(h)
+		d.onEvent(h.changeWithNote(d.position, by.note))
 	}
 }
 

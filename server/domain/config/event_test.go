@@ -28,16 +28,15 @@ func TestEachChangeEmitsOneEvent(t *testing.T) {
 	}))
 	mustDecide(t, s, KindRemove, &configpb.Remove{Key: keyPB(testKey), Actor: actor, AtMs: 5})
 	mustDecide(t, s, KindRemove, &configpb.Remove{Key: keyPB(testKey), Actor: actor, AtMs: 6})
-	what := func(op, gray string, revision uint64, content string) Event {
-		h := Event{Key: testKey, Op: op, Gray: gray, Revision: revision, User: "alice", IP: "10.0.0.1", Recorded: true}
-		if content != "" {
-			h.MD5 = MD5([]byte(content))
-		}
-		return h
+	what := func(op, gray string, revision, index uint64) Event {
+		return Event{Key: testKey, Op: op, Gray: gray, Revision: revision, Position: Position{Revision: revision, index: index}, User: "alice", IP: "10.0.0.1"}
 	}
 	want := []Event{
-		what(OpInsert, "", 1, "one"), what(OpUpdate, "", 2, "one"), what(OpInsert, canary.GrayBeta, 3, "gray"),
-		what(OpDelete, "", 4, ""), what(OpDelete, canary.GrayBeta, 4, ""),
+		what(OpInsert, "", 1, 0), what(OpUpdate, "", 2, 0), what(OpInsert, canary.GrayBeta, 3, 0),
+		what(OpDelete, "", 4, 0), what(OpDelete, canary.GrayBeta, 4, 1),
+	}
+	for i := range told {
+		told[i].AtMs, told[i].Position.digest = 0, 0
 	}
 	if !reflect.DeepEqual(told, want) {
 		t.Errorf("told\n%+v, want\n%+v", told, want)

@@ -88,5 +88,5 @@ func (d *decision) changeEntry(before, after *Entry, by changeInfo) {
 	if before != nil {
 		h = before.history(OpUpdate, before.ID, by.note)
 	}
-	d.addHistory(h, by, after.Revision, after.MD5)
+	d.addHistory(h, by, after.Revision)
 }

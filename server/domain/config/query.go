@@ -102,6 +102,11 @@ type Queries interface {
 	HistoryBetween(ctx context.Context, fromMs, untilMs int64, f func(*History)) error
 	// HistoryAfter returns up to `most` rows with an NID above nid, ordered by NID and without contents.
 	HistoryAfter(ctx context.Context, nid int64, most int) ([]*History, error)
+	// ChangesBetween returns up to `most` of the rows that are changes (see Position), with revisions from `first` to
+	// `last`. They are in the order of positions, and have no contents.
+	ChangesBetween(ctx context.Context, first, last uint64, most int) ([]*History, error)
+	// LastChanges is like ChangesBetween for the highest revision up to `last` that has changes.
+	LastChanges(ctx context.Context, last uint64) ([]*History, error)
 	// HistoryInClear returns the next batch of unencrypted history rows with an NID above nid, in their stored form
 	// and ordered by NID. The batch includes all such rows up to the NID upTo. It is empty if none are left.
 	HistoryInClear(ctx context.Context, nid int64) (rows []*History, upTo int64, err error)

@@ -91,9 +91,13 @@ type Options struct {
 	Changed []func(key Key, before, after *Item)
 	// Stored is called like Changed, but for every change, even if only attributes changed. It may be nil.
 	Stored func(key Key, before, after *Item)
-	// OnEvent, if not nil, is called for each publish and removal. It runs on the goroutine that applies
-	// commands, and must not block.
+	// OnEvent is called for the history row of each publish and removal, in the order of positions. Like the next two, it
+	// may be nil, runs on the goroutine that applies commands, and must not block.
 	OnEvent func(Event)
+	// OnUnrecorded is called instead if a content has changed without a history row, at this revision or before.
+	OnUnrecorded func(revision uint64)
+	// OnReplace is called after memory was replaced by a snapshot or a reload, whose changes cause no events.
+	OnReplace func()
 }
 
 // Quota holds the limits for a namespace, a group of the default namespace, and the cluster. Capacity rows override
@@ -151,7 +155,8 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 			f(k, before, after)
 		}
 	})
-	s.state.onEvent, s.state.stored, s.state.keys = o.OnEvent, o.Stored, o.Keyring
+	s.state.stored, s.state.keys = o.Stored, o.Keyring
+	s.state.onEvent, s.state.onUnrecorded, s.state.onReplace = o.OnEvent, o.OnUnrecorded, o.OnReplace
 	s.Versions.state = s.state
 	return s, s.state
 }

@@ -32,9 +32,15 @@ type State struct {
 	databaseIDs bool
 	changed     func(Key, *Item, *Item)
 	stored      func(Key, *Item, *Item) // like `changed`, but for every change; may be nil
-	onEvent     func(Event)
 	sums        sums
 	locked      lockedRows
+
+	// The callbacks of Options, which may be nil, and what they need. Only the applying goroutine uses these fields, too.
+	onEvent      func(Event)
+	onUnrecorded func(revision uint64)
+	onReplace    func()
+	position     Position         // of the last event
+	unrecorded   map[variant]bool // changed by ApplyExternal, whose history rows may still come
 
 	deleted deletedSecrets
 
@@ -74,6 +80,7 @@ func NewState(changed func(key Key, before, after *Item)) *State {
 	s := &State{
 		seed: maphash.MakeSeed(), nextID: 1, nextHistory: 1, changed: changed, deleted: deletedSecrets{keys: make(map[Key]bool)},
 		perNS: make(map[string]int64), perGroup: make(map[string]int64), capacity: make(map[capacityKey]*Capacity),
+		unrecorded: make(map[variant]bool),
 	}
 	for i := range s.shards {
 		s.shards[i].items = make(map[Key]*Item)
@@ -256,6 +263,11 @@ func (s *State) Replace(loaded journal.Domain) {
 	s.capacity = from.capacity
 	s.mu.Unlock()
 	s.SetCounters(from.Counters())
+	s.position = Position{}
+	clear(s.unrecorded)
+	if s.onReplace != nil {
+		s.onReplace()
+	}
 }
 
 // set replaces the item of k and calls the `changed` callback if the MD5 may differ for any client.

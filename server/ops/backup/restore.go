@@ -228,12 +228,10 @@ func (s *step) isLast() bool {
 }
 
 // write carries out the plan: it adds and replaces data, then deletes, and then writes accounts and required approvals.
-func (r *restore) write() error {
-	_, newest, err := r.cfg.Configs.Queries.HistoryAge(r.ctx)
-	if err != nil {
+func (r *restore) write() (err error) {
+	if r.record, err = r.recordsNewFiles(r.ctx); err != nil {
 		return err
 	}
-	r.record = newest > 0 || len(r.cfg.Notify.Targets()) > 0 // a new server gets exactly the history of the backup
 	if err := r.deleteExtras(true); err != nil {
 		return err
 	}

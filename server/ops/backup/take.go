@@ -49,7 +49,7 @@ type ImportOptions struct {
 	Write   bool // false for a dry run
 	Replace bool // replace rows that differ
 	By      journal.Actor
-	record  bool // see config.Service.Restore
+	record  bool // see Service.recordsNewFiles
 }
 
 func (o ImportOptions) account() auth.Actor { return auth.Actor{User: o.By.User, IP: o.By.IP} }
@@ -81,6 +81,10 @@ func (s *Service) Import(ctx context.Context, o ImportOptions, lines []Line) (*I
 		return nil, err
 	}
 	if o.Write {
+		var err error
+		if t.options.record, err = s.recordsNewFiles(ctx); err != nil {
+			return nil, err
+		}
 		if err := t.write(); err != nil {
 			return nil, err
 		}
@@ -89,6 +93,13 @@ func (s *Service) Import(ctx context.Context, o ImportOptions, lines []Line) (*I
 		}
 	}
 	return t.out, t.count()
+}
+
+// recordsNewFiles reports whether the configurations that an import or restore creates get a history row, so that the feed
+// and notifications report them. A new server instead gets exactly the history of the source.
+func (s *Service) recordsNewFiles(ctx context.Context) (bool, error) {
+	_, newest, err := s.cfg.Configs.Queries.HistoryAge(ctx)
+	return newest > 0 || len(s.cfg.Notify.Targets()) > 0, err
 }
 
 // adoptExpiry treats imported history that Nacre wrote before the retention as expired, because it may have only the last
@@ -382,7 +393,7 @@ func (t *importRun) adopt(part []int) ([]journal.Adopted, error) {
 		unapproved := t.unapproved(rows)
 		t.out.SkipsApproval = append(t.out.SkipsApproval, unapproved...)
 		if o.record {
-			return t.cfg.Configs.Restore(t.ctx, o.By, rows, unapproved...)
+			return t.cfg.Configs.Record(t.ctx, o.By, rows, o.Replace, unapproved...)
 		}
 		return t.cfg.Configs.Adopt(t.ctx, o.By, rows, o.Replace, unapproved...)
 	case ofNamespaces:

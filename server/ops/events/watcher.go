@@ -10,7 +10,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/notify/format"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
@@ -75,9 +74,8 @@ type Watcher struct {
 	next     uint64           // number of the last event read from the feed
 	began    uint64           // number of the last event before this node became the leader
 	nextMs   int64            // time up to which the feed was read
-	// `recorded` has the times when history rows were read, until the feed reports their changes. With MySQL, the feed
-	// doesn't know whether the changes of other nodes and programs have a row.
-	recorded map[changeID]time.Time
+	// `recorded` has the times when history rows were read, by their IDs, until the feed reports their changes.
+	recorded map[int64]time.Time
 
 	events      []event
 	first, last time.Time // when the first and last collected events were read, zero for none
@@ -158,7 +156,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 func (w *Watcher) start(ctx context.Context) (err error) {
 	*w = Watcher{
 		cfg: w.cfg, progress: w.cfg.Service.Progress(), began: w.cfg.Feed.Last(), next: w.cfg.Feed.Before(overlap.Milliseconds()),
-		marks: make(map[notify.Mark]bool), recorded: make(map[changeID]time.Time), conditions: conditions{seen: make(map[string]int)},
+		marks: make(map[notify.Mark]bool), recorded: make(map[int64]time.Time), conditions: conditions{seen: make(map[string]int)},
 	}
 	w.nextMs, w.revision = w.progress.FeedMs, w.progress.Revision
 	targets := w.enabled()
@@ -235,7 +233,7 @@ func (w *Watcher) read(ctx context.Context) error {
 	}
 	from := earliest(w.targets)
 	w.at = Cursor{HistoryNID: max(w.at.HistoryNID, from.HistoryNID), RequestStep: max(w.at.RequestStep, from.RequestStep)}
-	maps.DeleteFunc(w.recorded, func(_ changeID, at time.Time) bool { return clock.Mono().Sub(at) > overlap })
+	maps.DeleteFunc(w.recorded, func(_ int64, at time.Time) bool { return clock.Mono().Sub(at) > overlap })
 	if err := w.readStored(ctx); err != nil {
 		return err
 	}
@@ -298,8 +296,8 @@ func (w *Watcher) readStored(ctx context.Context) error {
 }
 
 func (w *Watcher) addStored(e *Event) {
-	if e.Request == 0 {
-		w.recorded[idOf(&e.Event)] = clock.Mono()
+	if e.At.HistoryNID != 0 {
+		w.recorded[e.At.HistoryNID] = clock.Mono()
 	}
 	sentByOlderVersion := w.progress.Cursor == nil && e.Revision != 0 && e.Revision <= w.progress.Revision
 	if !sentByOlderVersion {
@@ -308,7 +306,7 @@ func (w *Watcher) addStored(e *Event) {
 	}
 }
 
-// readTransient collects the events of the feed, up to a number, that have no stored record.
+// readTransient collects the events of the feed, up to a number, that the cursor doesn't find.
 func (w *Watcher) readTransient(last uint64) {
 	for w.next < last && len(w.events) < maxEvents {
 		b := w.cfg.Feed.Since(w.next, &feed.Filter{Kinds: kinds}, maxEvents)
@@ -319,13 +317,8 @@ func (w *Watcher) readTransient(last uint64) {
 			if e.Seq > last {
 				break
 			}
-			id := idOf(&e)
-			if _, known := w.recorded[id]; !known && e.Transient {
-				id.revision = config.ExternalRevision // the history rows of other programs have no revision
-			}
-			if _, known := w.recorded[id]; known {
-				delete(w.recorded, id)
-			} else if e.Transient && (e.Seq > w.began || e.AtMs > w.progress.FeedMs) {
+			isNew := e.Seq > w.began || e.AtMs > w.progress.FeedMs
+			if isNew && (e.Transient || w.wasSkipped(e.Row)) {
 				w.add(&Event{Event: e})
 			}
 		}
@@ -333,23 +326,16 @@ func (w *Watcher) readTransient(last uint64) {
 	}
 }
 
-// kinds are the kinds of events that can be transient.
+// wasSkipped reports whether the cursor has passed a history row without reading it. That happens if another program
+// commits the row after one with a higher ID.
+func (w *Watcher) wasSkipped(nid int64) bool {
+	_, wasRead := w.recorded[nid]
+	delete(w.recorded, nid)
+	return nid != 0 && nid <= w.at.HistoryNID && !wasRead
+}
+
+// kinds are the kinds of events that the cursor can miss.
 var kinds = []string{string(feed.ConfigPublished), string(feed.ConfigRemoved), "gray", "request"}
-
-// changeID is the same for a change in the feed and in the history.
-type changeID struct {
-	key               config.Key
-	gray              string
-	revision, request uint64
-}
-
-func idOf(e *feed.Event) changeID {
-	id := changeID{config.Key{Namespace: e.Namespace, Group: e.Group, DataID: e.DataID}, e.Gray, e.Revision, e.Request}
-	if e.Kind == feed.ConfigRemoved || e.Kind == feed.GrayEnded {
-		id.revision = 0 // other nodes don't know it
-	}
-	return id
-}
 
 func (w *Watcher) describe(e *Event) event {
 	found := event{at: e.At, atMs: e.AtMs, marked: e.Step != nil || e.Incident != nil}

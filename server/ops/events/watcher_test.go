@@ -300,14 +300,14 @@ func TestEachEventIsNotifiedOnce(t *testing.T) {
 			}
 		}, []string{changed + "60", changed + "10", changed + "1"}},
 		"other nodes and programs": {func(_ *testing.T, s *sources) {
-			h := s.add("")
-			h.Revision = 0
-			for _, id := range []string{h.Key.DataID, "without history"} {
-				s.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: id, Revision: 5, Transient: true})
+			for range 2 {
+				h := s.add("")
+				s.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: h.Key.DataID, Revision: h.Revision, Row: h.NID})
 			}
-			h = s.add("{}")
-			s.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: h.Key.DataID, Revision: h.Revision, Transient: true})
-		}, []string{changed + "3"}},
+			h := s.add("{}")
+			s.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: h.Key.DataID, Revision: h.Revision})
+			s.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: "committed behind the cursor", Revision: 5, Row: 2})
+		}, []string{changed + "4"}},
 		"older member": {func(t *testing.T, s *sources) {
 			s.requests.Use(journal.Mixed{Journal: journaltest.New(s.requests.State), Older: func(level int) string { return map[bool]string{true: "n1"}[level >= 2] }}, nil)
 			s.request(t)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/storage"
 )
 
@@ -132,7 +133,7 @@ func (m *DB) readLog(ctx context.Context, read func(context.Context) error) erro
 type Part struct {
 	// Changes contains each changed row once, ordered by its last change. An existing row is in After, and
 	// Before is nil. For a deleted row, Before has only the key. For a draft, AfterInfo is complete and After
-	// lacks the text.
+	// lacks the text. The history rows of the changes up to At follow, in order and without contents.
 	Changes []journal.Change
 	// At is the position after the last group included.
 	At Place
@@ -196,7 +197,23 @@ func (t *transaction) tail(after Place, max int) (Part, error) {
 	for _, k := range lastOfEach(order) {
 		part.Changes = append(part.Changes, found[k])
 	}
-	return part, nil
+	if !slices.ContainsFunc(part.Changes, isContent) {
+		return part, nil
+	}
+	rows, err := storage.ChangesBetween(t.tx, after.Revision+1, at.Revision, storage.AllRows)
+	for _, h := range rows {
+		part.Changes = append(part.Changes, config.HistoryAdded{Row: h})
+	}
+	return part, err
+}
+
+// isContent reports whether c changes a configuration or a canary.
+func isContent(c journal.Change) bool {
+	switch c.(type) {
+	case config.EntryChange, config.GrayChange:
+		return true
+	}
+	return false
 }
 
 // Presence says whether the database contains a given change. A database that contains a change also contains all earlier changes.

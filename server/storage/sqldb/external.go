@@ -8,7 +8,6 @@ import (
 	"cmp"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -186,7 +185,8 @@ func (t *transaction) recordExternal(have Held, since uint64, keys []config.Key)
 		return err
 	}
 	for _, k := range keys {
-		for _, p := range pairsOf(k, have.Config(k), t.configs.Get(k)) {
+		pairs := pairsOf(k, have.Config(k), t.configs.Get(k))
+		for _, p := range append(pairs, vanishedPairs(k, pairs, unseen)...) {
 			if _, late := logged[p.logKey]; late || t.postpones(&p, unseen[p.key]) {
 				delete(unseen, p.key) // left for the next scan
 			} else if err := t.recordPair(&p, unseen[p.key]); err != nil {
@@ -197,15 +197,45 @@ func (t *transaction) recordExternal(have Held, since uint64, keys []config.Key)
 	return t.markSeen(unseen)
 }
 
+// vanishedPairs returns a pair without rows for each variant of k that only the history knows: another program has deleted
+// it while no node was running, or has created and deleted it between two scans.
+func vanishedPairs(k config.Key, known []rowPair, unseen map[grayKey][]unseenRow) (pairs []rowPair) {
+	for key, rows := range unseen {
+		if key.Key != k || slices.ContainsFunc(known, func(p rowPair) bool { return p.key == key }) {
+			continue
+		}
+		entry, gray := &config.Entry{Key: k}, &config.Gray{Key: k, Name: key.name}
+		p := rowPair{key: key, logKey: storage.ConfigTable.Log(entry), change: config.EntryChange{Before: entry}}
+		if key.name != "" {
+			p.logKey, p.change = storage.GrayTable.Log(gray), config.GrayChange{Before: gray}
+		}
+		if len(p.explainedBy(rows)) > 0 {
+			pairs = append(pairs, p)
+		}
+	}
+	return pairs
+}
+
+// explainedBy returns the history rows of the changes that led to the pair's row in the database, oldest first. It returns
+// none if the last one doesn't match the result.
+func (p *rowPair) explainedBy(unseen []unseenRow) []unseenRow {
+	rows := slices.DeleteFunc(slices.Clone(unseen), func(h unseenRow) bool { return h.Superseded })
+	if len(rows) == 0 || rows[len(rows)-1].isDeletion() != (p.is == nil) {
+		return nil
+	}
+	return rows
+}
+
 // postpones reports whether a row is missing without a deletion in the history, and must be left to a later scan.
 func (t *transaction) postpones(p *rowPair, unseen []unseenRow) bool {
-	isDeletion := func(h unseenRow) bool { return strings.HasPrefix(h.OpType, config.OpDelete) && !h.Superseded }
+	isDeletion := func(h unseenRow) bool { return h.isDeletion() && !h.Superseded }
 	return p.is == nil && !slices.ContainsFunc(unseen, isDeletion) && t.deletions.postpone(p.logKey, p.key.Key)
 }
 
-// recordPair gives a changed row a revision and, unless its writer did, a history row.
+// recordPair gives each change that another program has recorded a revision. If these don't account for the changed row,
+// it adds a change of its own. The row gets the last revision.
 func (t *transaction) recordPair(p *rowPair, unseen []unseenRow) error {
-	if !p.edited {
+	if !p.edited && p.is != nil {
 		// Memory has a change already if it was made before the node started. Only its traces show it.
 		hasTraces := t.configs.stale[p.logKey] || slices.ContainsFunc(unseen, func(h unseenRow) bool { return !h.Superseded })
 		if *p.is.md5 != *p.was.md5 { // an encrypted content
@@ -219,16 +249,24 @@ func (t *transaction) recordPair(p *rowPair, unseen []unseenRow) error {
 			return nil
 		}
 	}
-	t.revision++
 	t.external++
 	t.changes = append(t.changes, p.change)
 	if t.reads {
 		return nil
 	}
-	if p.edited && !p.isRecordedBy(t.db.dialect, unseen) {
+	theirs := p.explainedBy(unseen)
+	if err := t.giveRevisions(theirs); err != nil {
+		return err
+	}
+	switch isRecorded := len(theirs) > 0 && (!p.edited || p.isRecordedBy(t.db.dialect, unseen)); {
+	case isRecorded:
+	case p.edited:
+		t.revision++
 		if err := t.addExternalHistory(p); err != nil {
 			return err
 		}
+	default: // the replaced content is unknown, or the same
+		t.revision++
 	}
 	if p.is == nil {
 		return nil

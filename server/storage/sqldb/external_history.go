@@ -1,10 +1,13 @@
 package sqldb
 
-// The history rows of other programs have the revision NULL. It becomes 0 once their change has been recorded, which
-// reads the same. Rows up to DB.baseline are from before the takeover, and stay as they are.
+// The history rows of other programs have the revision NULL. When their change is recorded, they get a revision, and so
+// become changes of the feed. Those that describe nothing that Nacre serves get 0, which reads like NULL. Rows up to
+// DB.baseline are from before the takeover, and stay as they are.
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"gorm.io/gorm"
 
@@ -20,6 +23,8 @@ type unseenRow struct {
 	// Superseded means that Nacre has changed the configuration since.
 	Superseded bool
 }
+
+func (h unseenRow) isDeletion() bool { return strings.HasPrefix(h.OpType, config.OpDelete) }
 
 func (m *DB) unseen(db *gorm.DB) *gorm.DB {
 	return db.Table("his_config_info h").Where("h.revision IS NULL AND h.nid > ?", m.baseline.Load())
@@ -38,7 +43,7 @@ func (m *DB) suspectUnseen(db *gorm.DB, suspects map[config.Key]struct{}) error 
 	return err
 }
 
-// unseenHistory returns the unseen history rows of configurations and their canaries. The keys must be in index order.
+// unseenHistory returns the unseen history rows of configurations and their canaries, oldest first. The keys must be in index order.
 func (t *transaction) unseenHistory(keys []config.Key) (map[grayKey][]unseenRow, error) {
 	const superseded = "EXISTS (SELECT 1 FROM his_config_info l WHERE l.data_id = h.data_id AND l.nid > h.nid AND l.revision > 0 AND l.group_id = h.group_id " +
 		"AND l.tenant_id = h.tenant_id AND COALESCE(l.gray_name, '') = COALESCE(h.gray_name, ''))"
@@ -48,7 +53,8 @@ func (t *transaction) unseenHistory(keys []config.Key) (map[grayKey][]unseenRow,
 	}
 	var rows []unseenRow
 	err := t.db.unseen(t.tx).Where("h.data_id IN ?", ids).
-		Select("nid AS id, data_id, group_id, tenant_id, gray_name, op_type, " + t.db.dialect.contentSum() + " AS content_sum, " + superseded + " AS superseded").Find(&rows).Error
+		Select("nid AS id, data_id, group_id, tenant_id, gray_name, op_type, " + t.db.dialect.contentSum() + " AS content_sum, " + superseded + " AS superseded").
+		Order("nid + 0").Find(&rows).Error // the sum keeps the planner from reading the whole table by its primary key
 	found := make(map[grayKey][]unseenRow)
 	for _, r := range rows {
 		k := grayKey{r.Row.key(), r.Row.GrayName}
@@ -59,6 +65,33 @@ func (t *transaction) unseenHistory(keys []config.Key) (map[grayKey][]unseenRow,
 	return found, err
 }
 
+// giveRevisions gives each row the next revision, and adds it to the changes of the transaction.
+func (t *transaction) giveRevisions(rows []unseenRow) error {
+	for part := range slices.Chunk(rows, storage.RowsAtATime) {
+		first := t.revision + 1
+		var cases strings.Builder
+		nids := make([]int64, len(part))
+		for i, r := range part {
+			t.revision++
+			nids[i] = r.Row.ID
+			fmt.Fprintf(&cases, " WHEN %d THEN %d", r.Row.ID, t.revision)
+		}
+		err := t.exec("UPDATE his_config_info SET revision = CASE nid" + cases.String() + " END, gmt_modified = gmt_modified WHERE nid IN " + storage.IDList(nids))
+		if err != nil {
+			return err
+		}
+		changes, err := storage.ChangesBetween(t.tx, first, t.revision, storage.AllRows)
+		if err != nil {
+			return err
+		}
+		for _, h := range changes {
+			t.changes = append(t.changes, config.HistoryAdded{Row: h})
+		}
+	}
+	return nil
+}
+
+// markSeen marks those of the rows that got no revision.
 func (t *transaction) markSeen(unseen map[grayKey][]unseenRow) error {
 	var nids []int64
 	for _, rows := range unseen {
@@ -69,5 +102,5 @@ func (t *transaction) markSeen(unseen map[grayKey][]unseenRow) error {
 	if len(nids) == 0 {
 		return nil
 	}
-	return t.repair("UPDATE his_config_info SET revision = 0, gmt_modified = gmt_modified WHERE nid IN " + storage.IDList(nids))
+	return t.repair("UPDATE his_config_info SET revision = 0, gmt_modified = gmt_modified WHERE revision IS NULL AND nid IN " + storage.IDList(nids))
 }

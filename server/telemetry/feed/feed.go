@@ -3,17 +3,16 @@
 package feed
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // Kind is the kind of an event.
@@ -104,7 +103,7 @@ var Kinds = []Kind{
 
 // Event is an entry of the feed. Fields that its kind does not use are zero.
 type Event struct {
-	Seq  uint64 `json:"seq" doc:"number of the event; consecutive in the feed of one node"`
+	Seq  uint64 `json:"seq" doc:"number of the event; consecutive in the feed of one node, and 1 for a change that is read from the history"`
 	AtMs int64  `json:"atMs" doc:"time of the event, in ms since 1970"`
 	Kind Kind   `json:"kind" doc:"name of the event, such as config.published"`
 
@@ -112,6 +111,7 @@ type Event struct {
 	Group     string `json:"group,omitempty"`
 	DataID    string `json:"dataId,omitempty"`
 	Revision  uint64 `json:"revision,omitempty"`
+	Position  string `json:"position,omitempty" doc:"place of a change of a configuration in the feed, the same on all nodes"`
 	// MD5 isn't the digest of the content, because that would confirm a guess of a secret.
 	MD5       string `json:"md5,omitempty" doc:"the revision as 32 hex digits, not the MD5 of the content"`
 	Emergency bool   `json:"emergency,omitempty" doc:"the change or request skipped a required approval"`
@@ -143,7 +143,9 @@ type Event struct {
 	Text      string `json:"text,omitempty" doc:"further details in words, such as a comment"`
 	// Owner is the owner of a removed configuration. Only notifications use it.
 	Owner string `json:"-"`
-	// Transient means that a change or an action on a request may have no history row or step.
+	// Row is the ID of a change's history row, if the node has read the change from there. Only notifications use it.
+	Row int64 `json:"-"`
+	// Transient means that an action on a request has no stored step.
 	Transient bool `json:"-"`
 
 	replicated bool
@@ -151,104 +153,6 @@ type Event struct {
 
 // IsReplicated reports whether the event came from another node.
 func (e *Event) IsReplicated() bool { return e.replicated }
-
-// Filter selects events. Zero values select all.
-type Filter struct {
-	// Namespace selects the events of one namespace, and ServerState events.
-	Namespace string
-	// Kinds selects by kind, or by the part before its dot: "config" selects all events of configurations.
-	Kinds []string
-	// Text is a case-insensitive substring of the data ID, group, canary release, lock, user, application, an
-	// address or the event's Text.
-	Text string
-	// Show, when not nil, reports whether the reader may see an event, and clears those fields that the reader
-	// must not see.
-	Show func(*Event) bool
-
-	lower string
-}
-
-// Limits on a filter.
-const (
-	maxFilterText  = 256
-	maxFilterKinds = 32
-)
-
-// ParseFilter returns the filter for a reader's request. The parameter kinds is a comma-separated list. It
-// returns an Invalid fault if the filter is too long or a kind is unknown.
-func ParseFilter(namespace, kinds, text string) (Filter, error) {
-	f := Filter{Namespace: strings.TrimSpace(namespace), Text: strings.TrimSpace(text)}
-	f.lower = strings.ToLower(f.Text)
-	if len(f.Text) > maxFilterText || len(f.Namespace) > maxFilterText {
-		return Filter{}, fault.New(fault.Invalid, "the filter text must not exceed %d bytes", maxFilterText)
-	}
-	for k := range strings.SplitSeq(kinds, ",") {
-		if k = strings.TrimSpace(k); k == "" {
-			continue
-		}
-		if !isKnownKind(k) {
-			return Filter{}, fault.New(fault.Invalid, "unknown event type %.40q, must be config, gray, client, server, namespace, service, instance, lock, request, rollout, incident or one of %s", k, join(Kinds))
-		}
-		if f.Kinds = append(f.Kinds, k); len(f.Kinds) > maxFilterKinds {
-			return Filter{}, fault.New(fault.Invalid, "the filter must not exceed %d event types", maxFilterKinds)
-		}
-	}
-	return f, nil
-}
-
-func join(kinds []Kind) string {
-	var b strings.Builder
-	for i, k := range kinds {
-		if i > 0 {
-			b.WriteString(", ")
-		}
-		b.WriteString(string(k))
-	}
-	return b.String()
-}
-
-func isKnownKind(kind string) bool {
-	for _, k := range Kinds {
-		if matchesKind(k, kind) {
-			return true
-		}
-	}
-	return false
-}
-
-func matchesKind(k Kind, want string) bool {
-	group, _, _ := strings.Cut(string(k), ".")
-	return string(k) == want || group == want
-}
-
-// Selects reports whether the filter selects e. It does not call Show.
-func (f *Filter) Selects(e *Event) bool {
-	if f.Namespace != "" && e.Namespace != f.Namespace && e.Kind != ServerState {
-		return false
-	}
-	if len(f.Kinds) > 0 {
-		found := false
-		for _, k := range f.Kinds {
-			if found = matchesKind(e.Kind, k); found {
-				break
-			}
-		}
-		if !found {
-			return false
-		}
-	}
-	if f.lower == "" {
-		return true
-	}
-	for _, s := range [...]string{e.DataID, e.Group, e.Gray, e.User, e.IP, e.App, e.ClientIP, e.ClientID, e.Service, e.Instance, e.Cluster, e.Node, e.Lock, e.Text} {
-		if strings.Contains(strings.ToLower(s), f.lower) {
-			return true
-		}
-	}
-	return false
-}
-
-func (f *Filter) isVisible(e *Event) bool { return f.Show == nil || f.Show(e) }
 
 // Limits of the ring. DefaultEvents is the default number of events, maxBytes their maximum memory in bytes.
 const (
@@ -271,11 +175,13 @@ type Feed struct {
 	ring      []record // grows up to size; event n is at index n % len
 	first     uint64   // the number of the oldest event in the ring
 	next      uint64   // the number of the next event
-	start     uint64   // the number of the first event of this process
+	start     uint64   // the number of the first event of this epoch
 	filled    uint64   // how many events precede start; see Open
+	earlier   uint64   // how many events the earlier epochs of this process had
 	bytes     int
 	wake      chan struct{} // closed and replaced when something is appended
 	noWaiters bool          // no reader is waiting, so wake need not be closed
+	positions
 }
 
 // New returns a feed that keeps size events, or fewer if they are large. The first event's number is the
@@ -306,12 +212,13 @@ func (f *Feed) NumberFor(nodeID string) {
 // from its journal. The feed begins with `past`, the events from before the start, oldest first.
 func (f *Feed) Open(past ...Event) {
 	f.mu.Lock()
+	defer f.mu.Unlock()
 	f.filled = uint64(len(past))
 	f.first, f.next = f.first-f.filled, f.next-f.filled
 	for i := range past {
 		f.put(pack(past[i].blinded()))
 	}
-	f.mu.Unlock()
+	f.base, f.baseSeq = f.newest, f.next-1
 	f.opened.Store(clock.Millis(f.clock))
 	f.open.Store(true)
 }
@@ -325,7 +232,7 @@ func (f *Feed) Age() (ms int64, open bool) {
 }
 
 // Append adds e to the feed, with the next number and the current time. It never waits for a reader. Before
-// Open, it does nothing.
+// Open, it only notes the position of a change.
 func (f *Feed) Append(e Event) {
 	e.AtMs = clock.Millis(f.clock)
 	f.add(e)
@@ -338,13 +245,18 @@ func (f *Feed) Take(e Event) {
 }
 
 func (f *Feed) add(e Event) {
-	if !f.open.Load() {
+	if !f.open.Load() && e.Position == "" {
 		return
 	}
 	r := pack(e.blinded())
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.put(r)
+	if e.Position != "" {
+		f.setNewest(e.Position)
+	}
+	if f.open.Load() {
+		f.put(r)
+	}
 }
 
 // blinded replaces the MD5 of e, and returns e.
@@ -365,6 +277,10 @@ func (f *Feed) put(r record) {
 	for f.bytes += r.size(); f.bytes > maxBytes && f.next-f.first > 1; {
 		f.dropOldest()
 	}
+	f.wakeReaders()
+}
+
+func (f *Feed) wakeReaders() {
 	if !f.noWaiters {
 		close(f.wake)
 		f.wake, f.noWaiters = make(chan struct{}), true
@@ -405,6 +321,10 @@ type Batch struct {
 	// Missed is how many events after the requested number are no longer available. If the number comes from
 	// another process or node, only events of this process are counted, and Missed is at least 1.
 	Missed uint64
+	// Position is that of the last examined change, "" if there was none.
+	Position string
+	// Unrecorded means that Next is the number of a change without a history row. Such a batch has no events.
+	Unrecorded bool
 }
 
 // AfterGap returns the number from which a reader resumes if it has received Missed, but none of the events.
@@ -428,8 +348,16 @@ func (f *Feed) Since(after uint64, fl *Filter, most int) Batch {
 		if len(b.Events) >= most {
 			break
 		}
+		r.unpack(b.Next+1, &e)
+		isUnrecorded := e.Kind == unrecordedKind
+		if isUnrecorded && len(b.Events) > 0 || b.Unrecorded && !isUnrecorded {
+			break
+		}
 		b.Next++
-		if r.unpack(b.Next, &e); fl.Selects(&e) && fl.isVisible(&e) {
+		b.Position = cmp.Or(e.Position, b.Position)
+		if isUnrecorded {
+			b.Unrecorded = fl.SelectsChanges()
+		} else if fl.Selects(&e) && fl.isVisible(&e) {
 			b.Events = append(b.Events, e)
 		}
 	}
@@ -470,7 +398,7 @@ func (f *Feed) Before(ms int64) uint64 {
 	return at
 }
 
-// Epoch returns the number of the first event of this process, which identifies the process.
+// Epoch returns the number of the first event since the start or the last Reset.
 func (f *Feed) Epoch() uint64 {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
@@ -496,7 +424,7 @@ func (f *Feed) Last() uint64 {
 func (f *Feed) Count() uint64 {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
-	return f.next - f.start
+	return f.earlier + f.next - f.start
 }
 
 // coalesceDelay is how long Wait waits after the first event, so that events that happen together are sent
@@ -546,7 +474,7 @@ func (f *Feed) withClientHash(hash uint32) (seqs []uint64, records []record) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	for end := f.next; end > f.first; end-- {
-		if r := f.slot(end - 1); r.client == hash {
+		if r := f.slot(end - 1); r.key == hash {
 			seqs = append(seqs, end-1)
 			records = append(records, *r)
 		}

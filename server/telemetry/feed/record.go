@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"encoding/binary"
 	"hash/maphash"
 )
@@ -10,7 +11,7 @@ import (
 type record struct {
 	atMs   int64
 	fields string // the other fields: numbers as uvarints, then each text after its length
-	client uint32 // hashOf(ClientID), to find the events of a client without unpacking the others
+	key    uint32 // hashOf the position or ClientID, to find events without unpacking the others
 
 	replicated, emergency, transient bool
 }
@@ -22,25 +23,25 @@ func (r record) size() int { return recordOverhead + len(r.fields) }
 
 var hashSeed = maphash.MakeSeed()
 
-func hashOf(clientID string) uint32 { return uint32(maphash.String(hashSeed, clientID)) }
+func hashOf(key string) uint32 { return uint32(maphash.String(hashSeed, key)) }
 
-func (e *Event) texts() [21]*string {
+func (e *Event) texts() [22]*string {
 	return [...]*string{
 		(*string)(&e.Kind), &e.Namespace, &e.Group, &e.DataID, &e.MD5, &e.Gray, &e.Service, &e.Instance, &e.Cluster, &e.Lock,
-		&e.Author, &e.Node, &e.User, &e.IP, &e.ClientID, &e.ClientIP, &e.App, &e.SDK, &e.Text, &e.Owner, &e.Rollout,
+		&e.Author, &e.Node, &e.User, &e.IP, &e.ClientID, &e.ClientIP, &e.App, &e.SDK, &e.Text, &e.Owner, &e.Rollout, &e.Position,
 	}
 }
 
 // pack returns the record of e. The sequence number follows from its position in the ring.
 func pack(e *Event) record {
 	b := make([]byte, 0, 512)
-	for _, n := range [...]uint64{e.Revision, e.Token, e.Request, uint64(e.InSync), uint64(e.Listeners)} {
+	for _, n := range [...]uint64{e.Revision, e.Token, e.Request, uint64(e.InSync), uint64(e.Listeners), uint64(e.Row)} {
 		b = binary.AppendUvarint(b, n)
 	}
 	for _, text := range e.texts() {
 		b = append(binary.AppendUvarint(b, uint64(len(*text))), *text...)
 	}
-	return record{atMs: e.AtMs, fields: string(b), client: hashOf(e.ClientID), replicated: e.replicated, emergency: e.Emergency, transient: e.Transient}
+	return record{atMs: e.AtMs, fields: string(b), key: hashOf(cmp.Or(e.Position, e.ClientID)), replicated: e.replicated, emergency: e.Emergency, transient: e.Transient}
 }
 
 // unpack sets e to the event of a record, without copying its texts.
@@ -53,6 +54,7 @@ func (r record) unpack(seq uint64, e *Event) {
 	}
 	e.Seq, e.AtMs, e.replicated, e.Emergency, e.Transient = seq, r.atMs, r.replicated, r.emergency, r.transient
 	e.Revision, e.Token, e.Request, e.InSync, e.Listeners = number(), number(), number(), int(number()), int(number())
+	e.Row = int64(number())
 	for _, text := range e.texts() {
 		n := number()
 		*text, rest = rest[:n], rest[n:]

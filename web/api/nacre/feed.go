@@ -2,6 +2,7 @@ package nacre
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/server/ops/events"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 	"github.com/nacre-server/nacre/web/api/openapi"
 	"github.com/nacre-server/nacre/web/httpconn"
@@ -22,8 +24,9 @@ import (
 
 // feedInput selects the events of a stream.
 type feedInput struct {
-	Since     string   `query:"since" doc:"number of the last event received; 0 returns all available events. Default: only new events"`
-	LastID    string   `header:"Last-Event-ID" doc:"same as since, and overrides it; browsers send it when they reconnect"`
+	After     string   `query:"after" doc:"position of the last event received, or now for only new events. Each change of a configuration then arrives once and in order, on any node"`
+	Since     string   `query:"since" doc:"without after: this node's number of the last event received; 0 returns all available events. Default: only new events"`
+	LastID    string   `header:"Last-Event-ID" doc:"overrides the value of after or since; browsers send it when they reconnect"`
 	Namespace string   `query:"namespace" doc:"only events of this namespace and of the server"`
 	Kind      []string `query:"kind" doc:"only these event types: config, gray, client, server, namespace, service, instance, lock, request, rollout, incident, or a full name such as config.published"`
 	Text      string   `query:"text" doc:"only events that contain this text, such as a data ID, group, canary, user, application or address"`
@@ -34,7 +37,8 @@ type feedEvent feed.Event
 
 // feedGap is the data of the event gap.
 type feedGap struct {
-	Missed uint64 `json:"missed" doc:"minimum number of missed events"`
+	Missed   uint64 `json:"missed" doc:"minimum number of missed events"`
+	Position string `json:"position,omitempty" doc:"with after: the position at which the stream continues"`
 }
 
 // feedEvents describes the events that stream writes.
@@ -51,8 +55,7 @@ func feedEvents() []openapi.Events {
 
 const (
 	mediaEvents = "text/event-stream"
-	// heartbeat is the interval of keep-alive messages on an idle stream. They also reveal disconnected
-	// clients.
+	// heartbeat is the interval of keep-alive messages, and of the checks that the client is still connected.
 	heartbeat = 15 * time.Second
 	feedBatch = 200
 	// shutdownWriteTimeout is the write timeout for the last events when the server stops.
@@ -73,18 +76,9 @@ func (a *api) feed(c *fiber.Ctx, in *feedInput) error {
 	if err != nil {
 		return err
 	}
-	name, from := "Last-Event-ID", in.LastID
-	if from == "" {
-		name, from = "since", in.Since
-	}
-	at := sub.Last()
-	if from != "" {
-		if at, err = strconv.ParseUint(from, 10, 64); err != nil {
-			return fault.New(fault.Invalid, "%s is %.40q, must be an event number", name, from)
-		}
-		if at == 0 {
-			at = sub.First() - 1
-		}
+	start, err := events.ParseStart(in.After, in.Since, in.LastID)
+	if err != nil {
+		return err
 	}
 	if a.Draining.Err() != nil {
 		return fault.New(fault.Unavailable, "the server is stopping")
@@ -93,14 +87,20 @@ func (a *api) feed(c *fiber.Ctx, in *feedInput) error {
 	if err != nil {
 		return err
 	}
+	if err := sub.Open(a.Draining, start); err != nil {
+		leave()
+		return err
+	}
 	c.Status(http.StatusOK)
 	c.Set(fiber.HeaderContentType, mediaEvents)
 	c.Set(fiber.HeaderCacheControl, "no-cache")
 	c.Set("X-Accel-Buffering", "no")
 	draining, log := a.Draining, a.Log // the writer runs after the handler has returned
 	hurried := func() bool { return true }
+	hasLeft := func() bool { return false }
 	if nc, ok := httpconn.Of(c.Context()); ok {
 		hurried = context.AfterFunc(draining, func() { nc.LimitWriteTime(shutdownWriteTimeout) })
+		hasLeft = nc.HasEnded
 	}
 	c.Context().SetBodyStreamWriter(func(w *bufio.Writer) {
 		defer leave()
@@ -110,61 +110,88 @@ func (a *api) feed(c *fiber.Ctx, in *feedInput) error {
 				log.Error("live feed panicked", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 			}
 		}()
-		stream(draining, w, sub, filter, at)
+		s := eventStream{w: w, json: json.NewEncoder(w), sub: sub, filter: filter}
+		s.run(draining, hasLeft)
 	})
 	return nil
 }
 
-// stream writes events until ctx ends, the client disconnects, or its login or permission ends.
-func stream(ctx context.Context, w *bufio.Writer, sub *ops.Subscription, filter feed.Filter, at uint64) {
-	// The current event ID is sent first, and again with each heartbeat. A client that reconnects continues
-	// from this ID, even if it has received no events because its filter excluded them.
-	writePosition := func() { w.WriteString("id: " + strconv.FormatUint(at, 10) + "\n\n") }
-	w.WriteString("retry: 1000\n")
-	writePosition()
-	if w.Flush() != nil {
-		return
-	}
+// eventStream writes server-sent events. Its writer keeps the first error, which Flush returns.
+type eventStream struct {
+	w      *bufio.Writer
+	json   *json.Encoder
+	sub    *ops.Subscription
+	filter feed.Filter
+}
+
+// run writes events until ctx ends, the client disconnects, its login or permission ends, or the node can't deliver.
+func (s *eventStream) run(ctx context.Context, hasLeft func() bool) {
+	// The current ID is sent first, and again with each heartbeat. A client that reconnects continues from this ID, even
+	// if it has received no events because its filter excluded them.
+	s.w.WriteString("retry: 1000\n")
 	for {
-		last := ctx.Err() != nil // events about the shutdown are still sent
-		b, err := sub.Since(at, filter, feedBatch)
-		if err != nil {
+		s.w.WriteString("id: " + s.id() + "\n\n")
+		if s.w.Flush() != nil || !s.runUntilHeartbeat(ctx) || hasLeft() {
 			return
 		}
-		if b.Missed > 0 {
-			w.WriteString("id: " + strconv.FormatUint(b.AfterGap(), 10) + "\nevent: gap\ndata: {\"missed\":" + strconv.FormatUint(b.Missed, 10) + "}\n\n")
+		s.w.WriteString(": nothing new\n")
+	}
+}
+
+// runUntilHeartbeat writes events until a heartbeat is due. It returns false if the stream must end.
+func (s *eventStream) runUntilHeartbeat(ctx context.Context) bool {
+	due, cancel := context.WithTimeout(ctx, heartbeat)
+	defer cancel()
+	for {
+		isStopping := ctx.Err() != nil // events about the shutdown are still sent
+		position := s.sub.Position()
+		b, err := s.sub.Read(ctx, s.filter, feedBatch)
+		if err != nil || s.write(b, position) != nil || isStopping {
+			return false
 		}
-		for i := range b.Events {
-			e := &b.Events[i]
-			data, err := json.Marshal(e)
-			if err != nil {
-				return
-			}
-			w.WriteString("id: " + strconv.FormatUint(e.Seq, 10) + "\nevent: " + string(e.Kind) + "\ndata: ")
-			w.Write(data)
-			w.WriteString("\n\n")
+		if b.IsLast {
+			_ = s.sub.Wait(due, s.sub.Seq()) // fails only if `due` has ended
 		}
-		if b.Missed > 0 || len(b.Events) > 0 {
-			if w.Flush() != nil {
-				return
-			}
-		}
-		if last {
-			return
-		}
-		if b.Next != at || b.Missed > 0 {
-			at = b.Next
-			continue
-		}
-		wait, cancel := context.WithTimeout(ctx, heartbeat)
-		err = sub.Wait(wait, at)
-		cancel()
-		if err != nil && ctx.Err() == nil {
-			w.WriteString(": nothing new\n")
-			writePosition()
-			if w.Flush() != nil {
-				return
-			}
+		if due.Err() != nil && ctx.Err() == nil {
+			return true
 		}
 	}
+}
+
+// id returns the ID from which the stream resumes after the last batch.
+func (s *eventStream) id() string {
+	return cmp.Or(s.sub.Position(), strconv.FormatUint(s.sub.Seq(), 10))
+}
+
+// write sends a batch. `position` is that of the stream before it, "" if the stream has numbers.
+func (s *eventStream) write(b events.Batch, position string) error {
+	if b.Missed > 0 {
+		if err := s.writeEvent(s.id(), "gap", feedGap{Missed: b.Missed, Position: s.sub.Position()}); err != nil {
+			return err
+		}
+	}
+	for i := range b.Events {
+		e := &b.Events[i]
+		var id string
+		if position == "" {
+			id = strconv.FormatUint(e.Seq, 10)
+		} else {
+			position = cmp.Or(e.Position, position)
+			id = position
+		}
+		if err := s.writeEvent(id, string(e.Kind), e); err != nil {
+			return err
+		}
+	}
+	return s.w.Flush()
+}
+
+func (s *eventStream) writeEvent(id, name string, data any) error {
+	for _, text := range [...]string{"id: ", id, "\nevent: ", name, "\ndata: "} {
+		s.w.WriteString(text)
+	}
+	if err := s.json.Encode(data); err != nil { // it ends the line
+		return err
+	}
+	return s.w.WriteByte('\n')
 }

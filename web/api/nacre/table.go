@@ -226,8 +226,10 @@ func configOperations(a *api) []endpoint {
 		}, a.deliverySummary),
 		rawEndpoint(openapi.Operation{
 			ID: "readFeed", Method: http.MethodGet, Path: "/feed", Summary: "Stream events as server-sent events.",
-			Text: "Each node numbers its events. To receive each event once, reconnect to that node with the last ID (since, or Last-Event-ID). " +
-				"An event named gap means that you may have missed events: they were dropped, or the ID is from another node or an earlier start.",
+			Text: "Open the stream with after=now, and resume on any node with the last ID (after, or Last-Event-ID). " +
+				"Each change of a configuration then arrives once and in order, or else an event named gap, after which you must list your configurations again. " +
+				"Other events are not resumed. Without after, IDs are the numbers of one node. " +
+				"A request that accepts text/event-stream gets an empty stream instead of the status 503, so that an EventSource reconnects.",
 			Media: mediaEvents, Events: feedEvents(), Faults: []int{http.StatusTooManyRequests, http.StatusServiceUnavailable},
 		}, a.feed),
 		jsonEndpoint(openapi.Operation{

@@ -184,6 +184,20 @@ func (q *queries) HistoryAfter(ctx context.Context, nid int64, most int) ([]*con
 	})
 }
 
+// ChangesBetween implements config.Queries.
+func (q *queries) ChangesBetween(ctx context.Context, first, last uint64, most int) ([]*config.History, error) {
+	return with(ctx, q, func(ctx context.Context, to config.Queries) ([]*config.History, error) {
+		return to.ChangesBetween(ctx, first, last, most)
+	})
+}
+
+// LastChanges implements config.Queries.
+func (q *queries) LastChanges(ctx context.Context, last uint64) ([]*config.History, error) {
+	return with(ctx, q, func(ctx context.Context, to config.Queries) ([]*config.History, error) {
+		return to.LastChanges(ctx, last)
+	})
+}
+
 // HistoryInClear implements config.Queries.
 func (q *queries) HistoryInClear(ctx context.Context, nid int64) (rows []*config.History, upTo int64, err error) {
 	_, err = with(ctx, q, func(ctx context.Context, to config.Queries) (_ struct{}, err error) {
