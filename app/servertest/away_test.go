@@ -186,7 +186,7 @@ func TestNodeWithoutDatabaseRedirectsClientsOnMySQL(t *testing.T) {
 		}
 		return nil
 	})
-	clients := grpcClients(t, cut)
+	clients, changes := grpcClients(t, cut), openChanges(t, cut, "now")
 	cable.Cut()
 	await.Until(t, func() error {
 		if status, body := cut.readyz(t); status != http.StatusServiceUnavailable {
@@ -211,10 +211,17 @@ func TestNodeWithoutDatabaseRedirectsClientsOnMySQL(t *testing.T) {
 	const reason = "another node is up to date"
 	wantStatus(t, cut, http.StatusServiceUnavailable, reason, readsOfA...)
 	wantStatus(t, cut, http.StatusServiceUnavailable, reason, "/readyz", "/readyz?for=reads")
+	if c, isOpen := changes.next(); isOpen {
+		t.Errorf("the feed sent %+v, want it to end", c)
+	}
+	wantFeedRefused(t, cut, reason)
 	wantStatus(t, cut, http.StatusOK, "", pathOfInstances)
 	wantStatus(t, well, http.StatusOK, reason, "/nacre/v1/findings", "/nacre/v1/cluster")
 
 	succeed(t, well.Stop())
 	wantStatus(t, cut, http.StatusOK, "before", readsOfA...)
 	wantStatus(t, cut, http.StatusOK, "", "/readyz?for=reads")
+	if id := openChanges(t, cut, changes.id).id; id != changes.id {
+		t.Errorf("in a full outage, the feed resumed at %q, want %s", id, changes.id)
+	}
 }

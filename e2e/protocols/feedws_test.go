@@ -23,9 +23,10 @@ import (
 
 // feedMessage is a message of the WebSocket feed.
 type feedMessage struct {
-	Type   string
-	Events []feed.Event
-	Next   uint64
+	Type     string
+	Events   []feed.Event
+	Next     uint64
+	Position string
 }
 
 // dialFeed connects to the feed of a server and reads its greeting.
@@ -164,4 +165,38 @@ func rawStatusLine(t *testing.T, host, request string) string {
 		t.Fatal(err)
 	}
 	return line
+}
+
+func TestWebSocketResumesByPositionAfterRestart(t *testing.T) {
+	t.Parallel()
+	s := servertest.Start(t)
+	publish := func(dataID string) {
+		t.Helper()
+		r := config.PublishRequest{Key: config.Key{Namespace: "public", Group: "g", DataID: dataID}, Content: []byte("x")}
+		if _, err := s.Configs().Publish(t.Context(), journal.Actor{}, r); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantOnly := func(c *websocket.Conn, dataID string) (position string) {
+		t.Helper()
+		m := readFeed(t, c)
+		if len(m.Events) != 1 || m.Events[0].DataID != dataID || m.Position != m.Events[0].Position || m.Next != 0 {
+			t.Fatalf("got %+v, want only the change of %s, with its position and no number", m, dataID)
+		}
+		return m.Position
+	}
+	c := dialFeed(t, s, "?kind=config&after=now")
+	publish("received")
+	position := wantOnly(c, "received")
+	c.Close()
+	publish("missed")
+	if err := s.Stop(); err != nil {
+		t.Fatal(err)
+	}
+
+	s = servertest.Start(t, servertest.InDir(s.Dir))
+	newest := wantOnly(dialFeed(t, s, "?kind=config&after="+position), "missed")
+	if m := readFeed(t, dialFeed(t, s, "?kind=config&after=1.0-00000000")); m.Type != "gap" || m.Position != newest {
+		t.Errorf("another server's position got %+v, want a gap with the position %s", m, newest)
+	}
 }

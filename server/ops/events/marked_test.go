@@ -195,7 +195,7 @@ func TestRolloutsAndIncidentsReachTheFeedOnce(t *testing.T) {
 		s.incident(timeline.Incident{StartMs: atMs + 1, EndMs: atMs + 2})
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		if err := p.Follow(ctx, s.view, time.Second); err != nil {
+		if err := p.Follow(ctx, s.view, newFeedNode(&sharedHistory{}).past, time.Second); err != nil {
 			t.Fatal(err)
 		}
 		var got []string

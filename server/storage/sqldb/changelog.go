@@ -133,8 +133,10 @@ func (m *DB) readLog(ctx context.Context, read func(context.Context) error) erro
 type Part struct {
 	// Changes contains each changed row once, ordered by its last change. An existing row is in After, and
 	// Before is nil. For a deleted row, Before has only the key. For a draft, AfterInfo is complete and After
-	// lacks the text. The history rows of the changes up to At follow, in order and without contents.
+	// lacks the text.
 	Changes []journal.Change
+	// History has the rows of the changes of configurations up to At, in the order of the feed and without contents.
+	History []*config.History
 	// At is the position after the last group included.
 	At Place
 	// Last is true if there are no further changes. Otherwise, some rows may already be newer than At. Changes then
@@ -197,12 +199,9 @@ func (t *transaction) tail(after Place, max int) (Part, error) {
 	for _, k := range lastOfEach(order) {
 		part.Changes = append(part.Changes, found[k])
 	}
-	if !slices.ContainsFunc(part.Changes, isContent) {
-		return part, nil
-	}
-	rows, err := storage.ChangesBetween(t.tx, after.Revision+1, at.Revision, storage.AllRows)
-	for _, h := range rows {
-		part.Changes = append(part.Changes, config.HistoryAdded{Row: h})
+	var err error
+	if slices.ContainsFunc(part.Changes, isContent) {
+		part.History, err = storage.ChangesBetween(t.tx, after.Revision+1, at.Revision, storage.AllRows)
 	}
 	return part, err
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/storage/dbtest"
@@ -131,7 +132,9 @@ func TestMySQLImportExportRoundTrip(t *testing.T) {
 	users.Use(group)
 	registry.Use(group)
 	requests, _ := review.New(clock.System{}, review.Options{})
+	notifications, _ := notify.New(clock.System{})
 	s := backup.New(backup.Config{
+		Notify:  notifications,
 		Configs: configs, Namespaces: spaces, Users: users, Naming: registry, Requests: requests, Clock: clock.System{}, Dir: t.TempDir(),
 		Read: func(ctx context.Context, visit func(journal.Change)) (uint64, error) {
 			loaded, err := m.LoadAll(ctx, visit)

@@ -283,6 +283,9 @@ func TestTailReturnsLargeGroupAtomically(t *testing.T) {
 		if whole := max > 5000; err != nil || len(part.Changes) != 5000 || at != 5000 && !whole || at != 5001 && whole || part.Last != whole {
 			t.Errorf("of at most %d there are %d up to %d, %v", max, len(part.Changes), at, err)
 		}
+		if uint64(len(part.History)) != at {
+			t.Errorf("a part of at most %d rows has %d history rows, want one for each of its %d revisions", max, len(part.History), at)
+		}
 	}
 	mustExec(t, openSQL(t, dsn), "DELETE FROM nacre_change WHERE revision = 5000 AND part = 0")
 	if _, err := m.Tail(t.Context(), sqldb.Place{}, 10); !errors.Is(err, sqldb.ErrTrimmed) {

@@ -130,7 +130,7 @@ func (s *eventStream) run(ctx context.Context, hasLeft func() bool) {
 	// if it has received no events because its filter excluded them.
 	s.w.WriteString("retry: 1000\n")
 	for {
-		s.w.WriteString("id: " + s.id() + "\n\n")
+		s.w.WriteString("id: " + s.resumeID() + "\n\n")
 		if s.w.Flush() != nil || !s.runUntilHeartbeat(ctx) || hasLeft() {
 			return
 		}
@@ -158,15 +158,15 @@ func (s *eventStream) runUntilHeartbeat(ctx context.Context) bool {
 	}
 }
 
-// id returns the ID from which the stream resumes after the last batch.
-func (s *eventStream) id() string {
+// resumeID returns the ID from which the stream resumes after the last batch.
+func (s *eventStream) resumeID() string {
 	return cmp.Or(s.sub.Position(), strconv.FormatUint(s.sub.Seq(), 10))
 }
 
 // write sends a batch. `position` is that of the stream before it, "" if the stream has numbers.
 func (s *eventStream) write(b events.Batch, position string) error {
 	if b.Missed > 0 {
-		if err := s.writeEvent(s.id(), "gap", feedGap{Missed: b.Missed, Position: s.sub.Position()}); err != nil {
+		if err := s.writeEvent(s.resumeID(), "gap", feedGap{Missed: b.Missed, Position: s.sub.Position()}); err != nil {
 			return err
 		}
 	}

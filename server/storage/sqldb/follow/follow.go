@@ -390,6 +390,9 @@ func (n *Node) follow(ctx context.Context, until sqldb.Place) error {
 		if err != nil {
 			return err
 		}
+		for _, h := range part.History {
+			part.Changes = append(part.Changes, config.HistoryAdded{Row: h})
+		}
 		n.mu.Lock()
 		// If this node has committed meanwhile, these rows may be older than those in memory.
 		if n.position == at {
