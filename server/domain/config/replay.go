@@ -103,7 +103,7 @@ func (vs *Versions) Replay(serverID string, from, newest Position, unrecorded ui
 func (r *Replay) Position() Position { return r.at }
 
 // Next returns the next changes, and whether they are the last ones. It returns ErrGap if some may be missing, or if the
-// position is not from this history.
+// position is not from this history. It may return no changes for a moment, because memory has them before the database.
 func (r *Replay) Next(ctx context.Context) (changes []Event, isLast bool, _ error) {
 	if r.hasGap {
 		return nil, false, ErrGap
@@ -129,13 +129,13 @@ func (r *Replay) Next(ctx context.Context) (changes []Event, isLast bool, _ erro
 	if err := r.checkPosition(ctx, known); err != nil {
 		return nil, false, err
 	}
-	isLast = len(rows) < replayRows || len(changes) == 0
 	for _, c := range changes {
 		for len(r.expected) > 0 && r.expected[0] == c.Revision {
 			r.expected = r.expected[1:]
 		}
 		r.at = c.Position
 	}
+	isLast = !r.end.Follows(r.at) || r.end.isBare && len(rows) < replayRows
 	if len(r.expected) > 0 && (isLast || r.expected[0] < r.at.Revision) {
 		return nil, false, ErrGap
 	}

@@ -32,15 +32,15 @@ func NewPast(c PastConfig) *Past { return &Past{cfg: c, turn: make(chan struct{}
 // turnTimeout is how long a reader waits for its turn. Meanwhile, it gets no heartbeats.
 const turnTimeout = 10 * time.Second
 
-func (p *Past) inTurn(ctx context.Context, read func() error) error {
-	ctx, cancel := context.WithTimeout(ctx, turnTimeout)
+func (p *Past) inTurn(ctx context.Context, read func(context.Context) error) error {
+	wait, cancel := context.WithTimeout(ctx, turnTimeout)
 	defer cancel()
 	select {
 	case p.turn <- struct{}{}:
 		defer func() { <-p.turn }()
-		return read()
-	case <-ctx.Done():
-		return fault.Wrap(fault.Unavailable, ctx.Err(), "timed out waiting to read the history")
+		return read(ctx)
+	case <-wait.Done():
+		return fault.Wrap(fault.Unavailable, wait.Err(), "timed out waiting to read the history")
 	}
 }
 
@@ -50,7 +50,7 @@ func (p *Past) Head(ctx context.Context) (feed.Head, error) {
 		if head := p.cfg.Feed.Head(); head.Position != "" {
 			return head, nil
 		}
-		if err := p.inTurn(ctx, func() error { return p.readPosition(ctx) }); err != nil {
+		if err := p.inTurn(ctx, p.readPosition); err != nil {
 			return feed.Head{}, err
 		}
 	}
@@ -73,10 +73,25 @@ func (p *Past) readPosition(ctx context.Context) error {
 	return err
 }
 
+// A stream waits this long for rows that memory already has, and asks again after each pause.
+const writeTimeout, writePause = 5 * time.Second, 20 * time.Millisecond
+
+// next is like config.Replay.Next, but waits until there are changes, unless it has reached the end.
 func (p *Past) next(ctx context.Context, r *config.Replay) (changes []config.Event, isLast bool, err error) {
-	err = p.inTurn(ctx, func() (err error) {
-		changes, isLast, err = r.Next(ctx)
-		return err
-	})
-	return changes, isLast, err
+	wait, cancel := context.WithTimeout(ctx, writeTimeout)
+	defer cancel()
+	for {
+		err = p.inTurn(ctx, func(ctx context.Context) (err error) {
+			changes, isLast, err = r.Next(ctx)
+			return err
+		})
+		if err != nil || isLast || len(changes) > 0 {
+			return changes, isLast, err
+		}
+		select {
+		case <-time.After(writePause):
+		case <-wait.Done():
+			return nil, false, fault.New(fault.Unavailable, "the history lacks the newest change of this node")
+		}
+	}
 }

@@ -20,6 +20,8 @@ import (
 type sharedHistory struct {
 	config.Queries
 	rows []*config.History
+	// lateQueries is how many further queries don't see the last row, which memory has before the database.
+	lateQueries int
 }
 
 // add commits a change of n rows with one revision.
@@ -32,7 +34,12 @@ func (h *sharedHistory) add(namespace string, n int) {
 }
 
 func (h *sharedHistory) ChangesBetween(_ context.Context, first, last uint64, most int) ([]*config.History, error) {
-	rows := slices.DeleteFunc(slices.Clone(h.rows), func(r *config.History) bool { return r.Revision < first || r.Revision > last })
+	rows := slices.Clone(h.rows)
+	if h.lateQueries > 0 {
+		h.lateQueries--
+		rows = rows[:len(rows)-1]
+	}
+	rows = slices.DeleteFunc(rows, func(r *config.History) bool { return r.Revision < first || r.Revision > last })
 	return rows[:min(len(rows), most)], nil
 }
 
@@ -167,6 +174,32 @@ func TestStreamGetsEachChangeOnceAndInOrder(t *testing.T) {
 			rt.Fatalf("received %q, want %q", got, want)
 		}
 	})
+}
+
+func TestStreamWaitsForRowsThatAreNotWrittenYet(t *testing.T) {
+	history := &sharedHistory{}
+	n := newFeedNode(history)
+	stream, err := n.open("now", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const changes = 10 // more than the ring holds
+	for range changes {
+		history.add("public", 1)
+	}
+	_ = n.catchUp(t.Context())
+	history.lateQueries = 3
+	received := 0
+	for isLast := false; !isLast; {
+		b, err := stream.Read(t.Context(), &feed.Filter{}, changes)
+		if err != nil || b.Missed > 0 {
+			t.Fatalf("got %+v and %v, want neither a gap nor an error", b, err)
+		}
+		received, isLast = received+len(b.Events), b.IsLast
+	}
+	if received != changes {
+		t.Errorf("received %d changes, want %d", received, changes)
+	}
 }
 
 func TestNoReaderMissesAChangeSilently(t *testing.T) {
