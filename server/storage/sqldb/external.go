@@ -187,7 +187,9 @@ func (t *transaction) recordExternal(have Held, since uint64, keys []config.Key)
 	for _, k := range keys {
 		pairs := pairsOf(k, have.Config(k), t.configs.Get(k))
 		for _, p := range append(pairs, vanishedPairs(k, pairs, unseen)...) {
-			if _, late := logged[p.logKey]; late || t.postpones(&p, unseen[p.key]) {
+			_, late := logged[p.logKey]
+			othersKnowMore := have.IsNew && !p.edited && len(p.explainedBy(unseen[p.key])) == 0
+			if late || othersKnowMore || t.postpones(&p, unseen[p.key]) {
 				delete(unseen, p.key) // left for the next scan
 			} else if err := t.recordPair(&p, unseen[p.key]); err != nil {
 				return err

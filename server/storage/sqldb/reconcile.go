@@ -25,6 +25,9 @@ type Held struct {
 	Namespaces  func() []*namespace.Namespace
 	Users       func() []*auth.User
 	Permissions func() []auth.Permission
+	// IsNew means that memory was loaded so recently that other nodes may still have the contents that an edit by SQL has
+	// replaced. Reconcile then leaves such edits to them, because only they can add the history row.
+	IsNew bool
 }
 
 // Reconcile finds changes by other programs, such as Nacos or manual SQL, which don't increment the revision in

@@ -148,6 +148,18 @@ func TestStaleMD5OfEncryptedRowIsCorrected(t *testing.T) {
 	s.has("md5", "his_config_info WHERE content <> 'first'", digest("first"))
 }
 
+func TestRestartedNodeLeavesAnEditToNodesThatHaveTheOldContent(t *testing.T) {
+	t.Parallel()
+	running := shareDB(t)
+	running.exec(editBySQL)
+	restarted := *running
+	restarted.restart()
+	restarted.held.IsNew = true
+	restarted.scan(0)
+	running.scan(1)
+	running.has(historyLine, "his_config_info", "U first (database)")
+}
+
 func TestRenameBySQLIsNotCreditedToPreviousAuthor(t *testing.T) {
 	t.Parallel()
 	s := shareDB(t)

@@ -508,7 +508,7 @@ func (n *Node) reconcile(ctx context.Context) error {
 	defer tick.Stop()
 	for turn := 0; ; turn++ { // the first scan records what changed while no node was running
 		if n.Ready() == nil && (turn%elsewhereEvery == 0 || n.cfg.Duties()) {
-			n.scan(ctx)
+			n.scan(ctx, n.peers != nil && turn <= elsewhereEvery) // by then, each other node has scanned
 			tick.Reset(n.cfg.ReconcileEvery) // two scans without a pause would take a half-loaded table for complete
 		}
 		select {
@@ -519,8 +519,10 @@ func (n *Node) reconcile(ctx context.Context) error {
 	}
 }
 
-func (n *Node) scan(ctx context.Context) {
-	found, err := n.db.Load().Reconcile(ctx, n.cfg.Held)
+func (n *Node) scan(ctx context.Context, isNew bool) {
+	held := n.cfg.Held
+	held.IsNew = isNew
+	found, err := n.db.Load().Reconcile(ctx, held)
 	switch {
 	case ctx.Err() != nil:
 	case err != nil:
