@@ -89,7 +89,7 @@ func (w *watcher) findRows(ctx context.Context, changes []*followedChange) error
 		rows, known := versions[c.key]
 		if !known {
 			var err error
-			rows, err = w.server.Versions(ctx, c.key, 0, maxFollowed)
+			rows, err = w.server.Load().Versions(ctx, c.key, 0, maxFollowed)
 			if err != nil {
 				return err
 			}
@@ -119,7 +119,7 @@ func (w *watcher) printOutcomes(ctx context.Context) error {
 		query.Add("change", strconv.FormatInt(c.nid, 10))
 	}
 	var answer apitypes.Outcomes
-	if err := w.server.Get(ctx, "/outcomes", query, &answer); err != nil {
+	if err := w.server.Load().Get(ctx, "/outcomes", query, &answer); err != nil {
 		return err
 	}
 	seen := make(map[string]bool)

@@ -7,26 +7,31 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 // Cmd prints the change feed of a server.
 type Cmd struct {
-	Since     string `placeholder:"N" help:"Start after this event number; 0 prints all events that the server still has. Default: only new events."`
+	After     string `placeholder:"POSITION" help:"Start after the change with this position, on any node. Default: only new events."`
+	Since     string `placeholder:"N" help:"Start after this event number of one node; 0 prints all events that the node still has."`
 	Namespace string `short:"n" placeholder:"ID" help:"Only events of this namespace (public is the default namespace) and of the server."`
 	Kind      string `placeholder:"KIND,…" help:"Only these event types: config, gray, client, server, namespace, service, instance, lock, request, rollout, incident, or a full name such as config.published."`
 	Text      string `help:"Only events that contain this text, such as a data ID, group, canary, user, application or address."`
-	JSON      bool   `name:"json" help:"Print each event as a line of JSON; seq is its number."`
+	JSON      bool   `name:"json" help:"Print each event as a line of JSON; changes and gaps have a position for --after."`
 	Outcomes  bool   `help:"Also print what becomes of each change: its delivery, health, undo and promotion."`
 	Count     int    `placeholder:"N" help:"Exit after this many events."`
 	client.ServerFlags
@@ -46,7 +51,11 @@ type timing struct {
 
 // Help implements kong.HelpProvider.
 func (*Cmd) Help() string {
-	return `Prints one line per event until interrupted. After a lost connection it resumes with the next event, so each event is printed once and in order. That is not possible if the node has restarted or dropped events, or if another node answers. It then warns on standard error that events may be missing, or with --json prints a line of the kind gap.
+	return `Prints one line per event until interrupted. Changes of configurations and canaries are printed once and in order, also if a node restarts or another one answers. Other events are printed only while the command is connected. To continue where an earlier command stopped, pass its last position to --after.
+
+If changes may be missing, for example because they have left the history, the command warns on standard error, or with --json prints a line of the kind gap.
+
+With --since, with a --kind that selects no changes, and on a node that is too old for positions, it continues by the event numbers of one node. That includes all kinds of events, but a restart or another node causes a gap, after which events can repeat.
 
 With --outcomes, a line of the kind change.outcome follows whenever the outcome of one of the last 100 changes differs. These lines have no number, and --count ignores them.
 
@@ -55,11 +64,12 @@ Exit codes: 0 interrupted or --count reached, 1 failed, 2 invalid usage.`
 
 // Run implements the command.
 func (c *Cmd) Run(env *command.Env) error {
-	if _, err := strconv.ParseUint(c.Since, 10, 64); c.Since != "" && err != nil {
-		return command.Usage("--since is %q, must be an event number", c.Since)
-	}
-	if _, err := feed.ParseFilter(c.Namespace, c.Kind, c.Text); err != nil {
+	filter, err := feed.ParseFilter(c.Namespace, c.Kind, c.Text)
+	if err != nil {
 		return command.Usage("%v", err)
+	}
+	if err := c.checkStart(&filter); err != nil {
+		return err
 	}
 	if c.timing == (timing{}) {
 		c.timing = timing{minBackoff: 500 * time.Millisecond, maxBackoff: 5 * time.Second, idleTimeout: 45 * time.Second}
@@ -75,7 +85,9 @@ func (c *Cmd) Run(env *command.Env) error {
 		server.WarnIfUnknown(c.Namespace, "waiting for events of this namespace anyway")
 	}
 	server.Transport.ResponseHeaderTimeout = 30 * time.Second
-	w := &watcher{Cmd: c, env: env, server: server, lastID: c.Since}
+	w := &watcher{Cmd: c, env: env, position: c.After, number: c.Since}
+	w.usesPositions = c.Since == "" && filter.SelectsChanges()
+	w.server.Store(server.OnNode(server.Node()))
 	ctx, stop := context.WithCancel(env.Context())
 	var outcomes sync.WaitGroup
 	var outcomesErr error
@@ -89,13 +101,33 @@ func (c *Cmd) Run(env *command.Env) error {
 	stop()
 	outcomes.Wait()
 	err = cmp.Or(outcomesErr, err)
-	if w.lastID != "" && w.lastID != c.Since && !c.JSON {
-		fmt.Fprintf(env.Stderr, "to continue from here: --since %s\n", w.lastID)
+	if flag := w.resumeFlag(); flag != "" && !c.JSON {
+		fmt.Fprintf(env.Stderr, "to continue from here: %s\n", flag)
 	}
 	if errors.Is(err, errCountReached) {
 		return nil
 	}
 	return err
+}
+
+// checkStart returns a usage error if --since or --after is invalid.
+func (c *Cmd) checkStart(filter *feed.Filter) error {
+	if _, err := strconv.ParseUint(c.Since, 10, 64); c.Since != "" && err != nil {
+		return command.Usage("--since is %q, must be an event number", c.Since)
+	}
+	if c.After == "" {
+		return nil
+	}
+	if c.Since != "" {
+		return command.Usage("--after and --since can't be used together")
+	}
+	if !filter.SelectsChanges() {
+		return command.Usage("--after continues only changes of configurations, and --kind %s selects none; use --since", c.Kind)
+	}
+	if _, err := config.ParsePosition(c.After); err != nil {
+		return command.Usage("--after is %q, must be the position of a change", c.After)
+	}
+	return nil
 }
 
 // errCountReached ends a watch after --count events.
@@ -110,13 +142,16 @@ func (e *outputError) Unwrap() error { return e.error }
 // watcher is a running watch.
 type watcher struct {
 	*Cmd
-	env    *command.Env
-	server *client.Client
-	// lastID is the event number to resume after, or "" if unknown.
-	lastID string
-	// changedNode is set from a change of node until its gap is printed.
-	changedNode bool
-	seen        int
+	env *command.Env
+	// server is the node that gets the requests.
+	server atomic.Pointer[client.Client]
+	// usesPositions is false if the flags ask for event numbers.
+	usesPositions bool
+	// position is where any node can continue without repeating or skipping a change, or "" if unknown.
+	position string
+	// number is where the node of the last stream can continue, or "" if that stream had positions.
+	number string
+	seen   int
 	// connected reports whether the last connection attempt succeeded. everConnected reports whether any attempt did.
 	connected, everConnected bool
 
@@ -125,23 +160,36 @@ type watcher struct {
 	printing sync.Mutex
 }
 
-// run reads the event stream and reconnects when it breaks. It returns nil when ctx ends, and an error if
-// reconnecting can't help.
+// resumeFlag returns the flag with which another watch continues this one, or "" if this one has not advanced.
+func (w *watcher) resumeFlag() string {
+	switch {
+	case w.usesPositions && w.position != "" && w.position != w.After:
+		return "--after " + w.position
+	case w.number != "" && w.number != w.Since:
+		return "--since " + w.number
+	}
+	return ""
+}
+
+// run reads the event stream, and reconnects to the next address when it breaks. It returns nil when ctx ends, and an
+// error if reconnecting can't help, or if no address accepts the first stream.
 func (w *watcher) run(ctx context.Context) error {
 	pause := w.timing.minBackoff
-	for {
+	for attempt := 1; ; attempt++ {
+		server := w.server.Load()
 		w.connected = false
-		err := w.stream(ctx)
+		err := w.stream(ctx, server)
 		if ctx.Err() != nil {
 			return nil
 		}
-		if !w.everConnected || isPermanent(err) {
+		if isPermanent(err) || !w.everConnected && attempt >= len(server.Nodes) {
 			return err
 		}
 		if w.connected {
 			pause = w.timing.minBackoff
-			fmt.Fprintf(w.env.Stderr, "connection to %s lost, reconnecting\n", w.server.URL)
+			fmt.Fprintf(w.env.Stderr, "connection to %s lost, reconnecting\n", server.URL)
 		}
+		w.server.Store(nextNode(server))
 		select {
 		case <-ctx.Done():
 			return nil
@@ -149,6 +197,15 @@ func (w *watcher) run(ctx context.Context) error {
 		}
 		pause = min(2*pause, w.timing.maxBackoff)
 	}
+}
+
+// nextNode returns a client for the next of the addresses that the user listed.
+func nextNode(server *client.Client) *client.Client {
+	if len(server.Nodes) < 2 {
+		return server
+	}
+	next := slices.Index(server.Nodes, server.URL) + 1
+	return server.OnNode(server.Nodes[next%len(server.Nodes)])
 }
 
 // isPermanent reports whether an error is permanent, so that reconnecting can't help.
@@ -160,25 +217,34 @@ func isPermanent(err error) bool {
 	return isOutput || errors.Is(err, errCountReached)
 }
 
-// stream connects and prints events until the connection breaks.
-func (w *watcher) stream(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+// open opens a stream with positions if it can, and else one with event numbers.
+func (w *watcher) open(ctx context.Context, server *client.Client) (body io.ReadCloser, hasPositions bool, err error) {
+	if w.usesPositions {
+		body, err = server.Open(ctx, "/feed", w.query("after", cmp.Or(w.position, "now")))
+		if client.StatusCode(err) != http.StatusBadRequest { // the answer of a node that is too old for positions
+			return body, true, err
+		}
+	}
+	body, err = server.Open(ctx, "/feed", w.query("since", w.number))
+	return body, false, err
+}
+
+// query returns the filter, and the parameter that says where the stream starts.
+func (w *watcher) query(parameter, start string) url.Values {
 	query := url.Values{}
-	for name, value := range map[string]string{"since": w.lastID, "namespace": w.Namespace, "kind": w.Kind, "text": w.Text} {
+	for name, value := range map[string]string{parameter: start, "namespace": w.Namespace, "kind": w.Kind, "text": w.Text} {
 		if value != "" {
 			query.Set(name, value)
 		}
 	}
-	node := w.server.Node()
-	body, err := w.server.Open(ctx, "/feed", query)
-	if w.server.Node() != node && w.lastID != "" { // each node numbers its own events
-		if err == nil {
-			body.Close()
-		}
-		w.lastID, w.changedNode = "", true
-		return w.stream(ctx)
-	}
+	return query
+}
+
+// stream connects and prints events until the connection breaks.
+func (w *watcher) stream(ctx context.Context, server *client.Client) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	body, hasPositions, err := w.open(ctx, server)
 	if err != nil {
 		return err
 	}
@@ -187,16 +253,17 @@ func (w *watcher) stream(ctx context.Context) error {
 	silent := time.AfterFunc(w.timing.idleTimeout, cancel)
 	defer silent.Stop()
 	in := newSSEReader(body, func() { silent.Reset(w.timing.idleTimeout) })
+	receive := w.receiveNumbered
+	if hasPositions {
+		receive = w.receivePositioned
+	}
 	for {
 		e, err := in.next()
 		if err != nil {
 			return err
 		}
-		if err := w.print(e); err != nil {
+		if err := receive(e); err != nil {
 			return err
-		}
-		if e.ID != "" {
-			w.lastID = e.ID
 		}
 		if w.Count > 0 && w.seen >= w.Count {
 			return errCountReached
@@ -204,53 +271,102 @@ func (w *watcher) stream(ctx context.Context) error {
 	}
 }
 
-func (w *watcher) print(e sseEvent) error {
-	if w.changedNode {
-		// Only now, with the new node's first number: a script that reads its files after the gap misses no later change.
-		w.changedNode = false
-		if err := w.printGap(missedUnknown); err != nil {
+// receivePositioned handles an event whose ID is a position.
+//
+// If only a number was known, the stream has skipped to the newest change. The gap is printed with the stream's first
+// ID and no earlier, so that a script that reads its files after the gap misses no later change.
+func (w *watcher) receivePositioned(e sseEvent) error {
+	if w.position == "" && w.number != "" {
+		if err := w.printGap(gap{Missed: missedUnknown, Position: e.ID}); err != nil {
 			return err
 		}
 	}
+	if _, err := w.print(e); err != nil {
+		return err
+	}
+	w.position = e.ID
+	w.number = ""
+	return nil
+}
+
+// receiveNumbered handles an event whose ID is a number. If only a position was known, the stream has skipped to the
+// newest event.
+func (w *watcher) receiveNumbered(e sseEvent) error {
+	if w.number == "" && w.position != "" {
+		if err := w.printGap(gap{Missed: missedUnknown}); err != nil {
+			return err
+		}
+	}
+	printed, err := w.print(e)
+	if err != nil {
+		return err
+	}
+	if printed.Kind.IsChange() {
+		w.position = printed.Position // "" from an older node: the previous position would repeat this change
+	}
+	w.number = e.ID
+	return nil
+}
+
+// print prints an event and returns it. For a gap, and for an ID without data, it returns the zero Event.
+func (w *watcher) print(e sseEvent) (ev feed.Event, _ error) {
 	switch {
 	case e.Data == "":
-		return nil // an event without data only sets the event number
-	case e.Name == "gap":
-		var gap struct{ Missed int }
-		if err := json.Unmarshal([]byte(e.Data), &gap); err != nil {
-			return fmt.Errorf("invalid event from %s: %w", w.server.URL, err)
+		return ev, nil
+	case e.Name == kindGap:
+		var g gap
+		if err := w.decode(e, &g); err != nil {
+			return ev, err
 		}
-		return w.printGap(gap.Missed)
+		return ev, w.printGap(g)
+	}
+	if err := w.decode(e, &ev); err != nil {
+		return ev, err
 	}
 	w.seen++
-	if w.JSON && !w.Outcomes {
-		return w.line(e.Data)
-	}
-	var ev feed.Event
-	if err := json.Unmarshal([]byte(e.Data), &ev); err != nil {
-		return fmt.Errorf("invalid event from %s: %w", w.server.URL, err)
-	}
-	isChange := ev.Kind == feed.ConfigPublished || ev.Kind == feed.ConfigRemoved || ev.Kind == feed.GrayStarted || ev.Kind == feed.GrayChanged
-	if w.Outcomes && isChange {
+	hasOutcome := ev.Kind.IsChange() && ev.Kind != feed.GrayEnded
+	if w.Outcomes && hasOutcome {
 		defer w.followed.add(&ev) // its line comes first
 	}
 	if w.JSON {
-		return w.line(e.Data)
+		return ev, w.line(e.Data)
 	}
-	return w.line(describeEvent(&ev))
+	return ev, w.line(describeEvent(&ev))
 }
 
-// missedUnknown is the count of a gap whose size is unknown. Servers send it, too.
-const missedUnknown = 1
-
-func (w *watcher) printGap(missed int) error {
-	if w.JSON {
-		return w.line(fmt.Sprintf(`{"kind":"gap","missed":%d}`, missed))
+func (w *watcher) decode(e sseEvent, data any) error {
+	if err := json.Unmarshal([]byte(e.Data), data); err != nil {
+		return fmt.Errorf("invalid event from %s: %w", w.server.Load().URL, err)
 	}
-	if missed == missedUnknown {
+	return nil
+}
+
+const (
+	kindGap = "gap"
+	// missedUnknown is the count of a gap whose size is unknown. Servers send it, too.
+	missedUnknown = 1
+)
+
+// gap is the data of the event gap, and its line with --json.
+type gap struct {
+	Kind   string `json:"kind"`
+	Missed int    `json:"missed"`
+	// Position is where the stream continues, or "" in a stream with event numbers.
+	Position string `json:"position,omitempty"`
+}
+
+func (w *watcher) printGap(g gap) error {
+	switch {
+	case w.JSON:
+		g.Kind = kindGap
+		line, _ := json.Marshal(g) // has only numbers and texts
+		return w.line(string(line))
+	case g.Position != "":
+		fmt.Fprintln(w.env.Stderr, "events may be missing: the server can't continue after the last change that was printed")
+	case g.Missed == missedUnknown:
 		fmt.Fprintln(w.env.Stderr, "events may be missing or repeated: another node has answered, or the node has restarted or dropped an event")
-	} else {
-		fmt.Fprintf(w.env.Stderr, "events may be missing: the node has dropped %d events\n", missed)
+	default:
+		fmt.Fprintf(w.env.Stderr, "events may be missing: the node has dropped %d events\n", g.Missed)
 	}
 	return nil
 }

@@ -261,7 +261,7 @@ func TestWatchFiltersAndReportsGaps(t *testing.T) {
 }
 
 // A script that reads its files again after each line must get a line for what happened between two nodes.
-func TestWatchReportsGapWhenItChangesNodes(t *testing.T) {
+func TestWatchWithNumbersReportsGapWhenItChangesNodes(t *testing.T) {
 	t.Parallel()
 	first, second := NewTestFeed(t, 0), NewTestFeed(t, 0)
 	first.Append(feed.Event{Kind: feed.ConfigPublished, DataID: "received"})
@@ -291,8 +291,9 @@ func TestWatchReportsGapWhenItChangesNodes(t *testing.T) {
 	second.Append(feed.Event{Kind: feed.ConfigPublished, DataID: "after"})
 	awaitOutput(`"after"`)
 
-	if strings.Count(out.String(), "\n") != 3 {
-		t.Errorf("want two events and one gap, got:\n%s", out)
+	lines := strings.Split(strings.TrimSpace(out.String()), "\n")
+	if len(lines) != 4 || !strings.Contains(lines[1], `"gap"`) || !strings.Contains(lines[2], `"dataId":"missed"`) {
+		t.Errorf("want the first node's event, a gap, and the second node's two events, got:\n%s", out)
 	}
 }
 
@@ -308,7 +309,8 @@ func TestWatchGivesNoCountForAnotherNodesNumber(t *testing.T) {
 	}
 }
 
-// The first connection delivers the starting sequence number, so no event is missed before the reconnect.
+// The first connection delivers the starting sequence number, so no event is missed before the reconnect. A filter that
+// selects no changes uses numbers, because positions wouldn't resume its events.
 func TestWatchReconnectsAfterIdleTimeout(t *testing.T) {
 	t.Parallel()
 	h := NewTestFeed(t, 0)
@@ -348,7 +350,7 @@ func TestWatchReconnectsAfterIdleTimeout(t *testing.T) {
 			})
 		}
 	})
-	c := Cmd{ServerFlags: client.ServerFlags{Server: "http://" + stuck.Addr().String()}, timing: timing{minBackoff: time.Millisecond, maxBackoff: time.Millisecond, idleTimeout: 200 * time.Millisecond}}
+	c := Cmd{Kind: "server", ServerFlags: client.ServerFlags{Server: "http://" + stuck.Addr().String()}, timing: timing{minBackoff: time.Millisecond, maxBackoff: time.Millisecond, idleTimeout: 200 * time.Millisecond}}
 	out, stderr := runWatch(t, 1, c, nil)
 	if !strings.Contains(out, "there") || !strings.Contains(stderr, "reconnecting") {
 		t.Errorf("stdout:\n%s\nstderr:\n%s", out, stderr)

@@ -152,3 +152,11 @@ func (c *Client) Node() string {
 	}
 	return *c.current.Load()
 }
+
+// OnNode returns a copy of c that sends all requests to one of the nodes, and doesn't fail over.
+func (c *Client) OnNode(node string) *Client {
+	other := *c
+	other.URL = node
+	other.chosen = ""
+	return &other
+}
