@@ -202,6 +202,7 @@ for target in "$@"; do
 		;;
 	test-system)
 		want "the commands in the documentation will not be tested" curl curl ca-certificates
+		want "the mirror program in the documentation will not be tested" python3 python3
 		mysql
 		postgres || lose "tests on PostgreSQL will be skipped"
 		prometheus || lose "alert rules and dashboard will not be tested: prometheus could not be downloaded"
