@@ -21,7 +21,7 @@ const publish = (dataId: string) => api("PUT", `/config?namespace=accounting&dat
 
 /** Runs the example. The returned functions say how often it has loaded everything, and which files it has loaded singly. */
 async function follow(page: Page) {
-  await page.evaluate(`${example}; window.loads = 0; window.files = []; follow(() => loads++, (change) => files.push(change.dataId));`);
+  await page.evaluate(`window.loads = 0; window.files = []; ${example} follow(() => loads++, (change) => files.push(change.dataId));`);
   const loads = () => page.evaluate<number>("loads");
   await expect.poll(loads).toBe(1);
   return { loads, files: () => page.evaluate<string[]>("files") };

@@ -18,14 +18,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/nacre-server/nacre/e2e/process"
 	"github.com/nacre-server/nacre/internal/testutil/await"
 )
-
-// withLogins returns the configuration of a server that requires logins.
-func withLogins(t *testing.T, binary string) process.Config {
-	return process.Config{Binary: binary, Dir: t.TempDir(), Args: []string{"--auth", "on"}, Env: []string{"NACRE_ADMIN_PASSWORD=" + password}}
-}
 
 // roundRobin returns a proxy that takes turns among servers. It answers 502 for one that is down.
 func roundRobin(servers ...string) http.Handler {

@@ -21,6 +21,11 @@ import (
 // mirrorBlocks matches the mirror program, and the commands that start it.
 var mirrorBlocks = regexp.MustCompile("(?s)```python\n(.*?)```.*?```sh mirror\n(.*?)```")
 
+// withLogins returns the configuration of a server that requires logins.
+func withLogins(t *testing.T) process.Config {
+	return process.Config{Binary: binary, Dir: t.TempDir(), Args: []string{"--auth", "on"}, Env: []string{"NACRE_ADMIN_PASSWORD=" + password}}
+}
+
 // mirror is the manual's mirror of the namespace accounting.
 type mirror struct {
 	program
@@ -89,7 +94,7 @@ func (m *mirror) awaitEqual(when string) {
 
 func TestMirrorFollowsAClusterThroughRestartsAndAnOutage(t *testing.T) {
 	t.Parallel()
-	cluster := process.StartCluster(t, 3, withLogins(t, binary))
+	cluster := process.StartCluster(t, 3, withLogins(t))
 	m := newMirror(t, cluster.URL(0))
 	m.publish(cluster.URL(0), "shop/tax.yml", "rate: 19")
 	balancer := roundRobin(cluster.URL(0), cluster.URL(1), cluster.URL(2))
@@ -130,7 +135,7 @@ func TestMirrorFollowsAClusterThroughRestartsAndAnOutage(t *testing.T) {
 func TestMirrorListsAllPagesWhileFilesAreDeleted(t *testing.T) {
 	t.Parallel()
 	const files, deleted = 520, 3
-	server := process.Start(t, withLogins(t, binary)).URL
+	server := process.Start(t, withLogins(t)).URL
 	m := newMirror(t, server)
 	var configs []map[string]string
 	for i := range files {
@@ -167,7 +172,7 @@ func TestMirrorListsAllPagesWhileFilesAreDeleted(t *testing.T) {
 
 func TestMirrorWritesOnlyPublishedContentsInItsFolder(t *testing.T) {
 	t.Parallel()
-	server := process.Start(t, withLogins(t, binary)).URL
+	server := process.Start(t, withLogins(t)).URL
 	m := newMirror(t, server)
 	m.publish(server, "shop/.env", "A=1")
 	m.publish(server, "商店/税率:1.yml", "rate: 19")
@@ -188,7 +193,7 @@ func TestMirrorWritesOnlyPublishedContentsInItsFolder(t *testing.T) {
 
 func TestMirrorListsAgainAfterAGap(t *testing.T) {
 	t.Parallel()
-	config := withLogins(t, binary)
+	config := withLogins(t)
 	server := process.Start(t, config)
 	config.HTTP, config.GRPC = strings.TrimPrefix(server.URL, "http://"), server.GRPC
 	m := newMirror(t, server.URL)

@@ -26,7 +26,7 @@ type watch struct {
 
 // startWatch starts the command of a binary, and returns when it prints changes.
 func startWatch(t *testing.T, binary, addresses, server string) *watch {
-	script := fmt.Sprintf("NACRE_PASSWORD='%s' '%s' watch --json --kind config.published --server %s", password, binary, addresses)
+	script := fmt.Sprintf("HOME=$PWD '%s' watch --json --kind config.published --server %s", binary, addresses)
 	w := &watch{program: startProgram(t, t.TempDir(), server, script), t: t}
 	w.awaitStream(server)
 	return w
@@ -108,7 +108,7 @@ func TestWatchMissesNothingSilentlyInAnUpgradeAndThenUsesPositions(t *testing.T)
 		"a balancer":        func(t *testing.T, nodes ...string) string { return serve(t, roundRobin(nodes...)) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			cluster := process.StartCluster(t, 3, withLogins(t, old))
+			cluster := process.StartCluster(t, 3, process.Config{Binary: old, Dir: t.TempDir()})
 			server := cluster.URL(0)
 			w := startWatch(t, binary, addresses(t, cluster.URL(0), cluster.URL(1), cluster.URL(2)), server)
 
@@ -129,10 +129,37 @@ func TestWatchMissesNothingSilentlyInAnUpgradeAndThenUsesPositions(t *testing.T)
 	}
 }
 
+func TestWatchPrintsAGapWhenItSwitchesBetweenPositionsAndNumbers(t *testing.T) {
+	t.Parallel()
+	old := process.Start(t, process.Config{Binary: process.Release(t, lastReleaseWithoutPositions, binary), Dir: t.TempDir()})
+	config := process.Config{Binary: binary, Dir: t.TempDir()}
+	current := process.Start(t, config)
+	config.HTTP, config.GRPC = strings.TrimPrefix(current.URL, "http://"), current.GRPC
+	w := startWatch(t, binary, current.URL+","+old.URL, current.URL)
+	want := w.lines()
+	expect := func(line string) {
+		t.Helper()
+		want = append(want, line)
+		eventually(t, strings.Join(want, " "), func() string { return strings.Join(w.lines(), " ") })
+	}
+
+	current.Terminate(t)
+	expect("gap")
+	expect(w.publish(old.URL))
+
+	process.Start(t, config)
+	old.Terminate(t)
+	expect("gap")
+	expect(w.publish(current.URL))
+	if gap := `{"kind":"gap","missed":1,"position":"`; strings.Count(w.read("stdout"), gap) != 1 {
+		t.Errorf("want a position in the second gap only, got:\n%s", w.read("stdout"))
+	}
+}
+
 func TestReleasedWatchMissesNothingSilently(t *testing.T) {
 	t.Parallel()
 	old := process.Release(t, lastReleaseWithoutPositions, binary)
-	cluster := process.StartCluster(t, 3, withLogins(t, binary))
+	cluster := process.StartCluster(t, 3, process.Config{Binary: binary, Dir: t.TempDir()})
 	w := startWatch(t, old, serve(t, roundRobin(cluster.URL(0), cluster.URL(1), cluster.URL(2))), cluster.URL(0))
 
 	w.restartAll(cluster)
