@@ -20,7 +20,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
@@ -110,7 +109,8 @@ func (c *Cmd) Run(env *command.Env) error {
 	return err
 }
 
-// checkStart returns a usage error if --since or --after is invalid.
+// checkStart returns a usage error if --since is invalid, or --after doesn't fit the other flags. Only the server can read a
+// position.
 func (c *Cmd) checkStart(filter *feed.Filter) error {
 	if _, err := strconv.ParseUint(c.Since, 10, 64); c.Since != "" && err != nil {
 		return command.Usage("--since is %q, must be an event number", c.Since)
@@ -123,9 +123,6 @@ func (c *Cmd) checkStart(filter *feed.Filter) error {
 	}
 	if !filter.SelectsChanges() {
 		return command.Usage("--after continues only changes of configurations, and --kind %s selects none; use --since", c.Kind)
-	}
-	if _, err := config.ParsePosition(c.After); err != nil {
-		return command.Usage("--after is %q, must be the position of a change", c.After)
 	}
 	return nil
 }
@@ -221,12 +218,17 @@ func isPermanent(err error) bool {
 func (w *watcher) open(ctx context.Context, server *client.Client) (body io.ReadCloser, hasPositions bool, err error) {
 	if w.usesPositions {
 		body, err = server.Open(ctx, "/feed", w.query("after", cmp.Or(w.position, "now")))
-		if client.StatusCode(err) != http.StatusBadRequest { // the answer of a node that is too old for positions
+		if !lacksPositions(err) {
 			return body, true, err
 		}
 	}
 	body, err = server.Open(ctx, "/feed", w.query("since", w.number))
 	return body, false, err
+}
+
+// lacksPositions reports whether err is an older node's refusal of the parameter `after`. Releases word it differently.
+func lacksPositions(err error) bool {
+	return client.StatusCode(err) == http.StatusBadRequest && strings.Contains(err.Error(), `parameter "after"`)
 }
 
 // query returns the filter, and the parameter that says where the stream starts.
