@@ -377,6 +377,11 @@ func (w *Watcher) send(ctx context.Context) error {
 			from, deferred = *w.progress.Cursor, true
 			w.cfg.Log.Warn("notification queue is full, deferring messages", "target", t.Name)
 		}
+		// Each webhook gets all of a burst, which for many webhooks is too much for one command. catchUp sends the rest.
+		isTooLarge := t.Kind == notify.Webhook && len(events) > notify.MaxItems && len(u.Deliveries) >= notify.MaxPending/2
+		if !deferred && w.progress.Cursor != nil && isTooLarge {
+			from, deferred = *w.progress.Cursor, true
+		}
 		if deferred {
 			next.Deferred[t.Name] = from
 			events = slices.DeleteFunc(slices.Clone(events), func(e event) bool { return e.at != Cursor{} })
@@ -446,6 +451,8 @@ func (w *Watcher) catchUp(ctx context.Context) error {
 // and phase share a message, with three exceptions. Change requests that failed are grouped separately. So are changes
 // that skipped an approval, which get as many messages as are needed to show each user and reason. An event with advice
 // for the operator gets its own message, because a chat service would cut the advice off in a long one.
+//
+// A webhook gets as many messages as are needed to list every event. Other targets get a summary.
 func (w *Watcher) queueEvents(ctx context.Context, u *notify.Update, t *notify.Target, events []event) error {
 	var all []*notify.Message
 	type class struct {
@@ -453,9 +460,14 @@ func (w *Watcher) queueEvents(ctx context.Context, u *notify.Update, t *notify.T
 		phase             string
 		emergency, failed bool
 	}
-	shown := format.MaxLines
-	if t.Kind == notify.Webhook {
-		shown = notify.MaxItems
+	hasRoom := func(m *notify.Message, x *Item) bool {
+		if t.Kind == notify.Webhook {
+			return m.Total < notify.MaxItems
+		}
+		if !x.Emergency || m.Total < format.MaxLines {
+			return true
+		}
+		return slices.ContainsFunc(m.Items[:format.MaxLines], func(y notify.Item) bool { return y.User == x.User && y.Comment == x.Comment })
 	}
 	open := make(map[class]*notify.Message)
 	for i := range events {
@@ -469,8 +481,7 @@ func (w *Watcher) queueEvents(ctx context.Context, u *notify.Update, t *notify.T
 		}
 		of := class{x.Type, x.Phase, x.Emergency, x.Action == notify.ActionFailed}
 		m := open[of]
-		if m == nil || x.Emergency && m.Total >= shown &&
-			!slices.ContainsFunc(m.Items[:shown], func(y notify.Item) bool { return y.User == x.User && y.Comment == x.Comment }) {
+		if m == nil || !hasRoom(m, x) {
 			m = &notify.Message{Type: x.Type, Phase: x.Phase, AtMs: clock.Millis(w.cfg.Clock)}
 			open[of], all = m, append(all, m)
 		}

@@ -355,6 +355,50 @@ func TestMissingStepIsAwaited(t *testing.T) {
 	})
 }
 
+func TestWebhooksGetEveryChangeOfABurst(t *testing.T) {
+	for _, changes := range []int{66, 2000, 20_000} {
+		t.Run(fmt.Sprint(changes), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) { testBurst(t, changes) })
+		})
+	}
+}
+
+func testBurst(t *testing.T, changes int) {
+	s := newSources()
+	received := map[string][]string{"first": nil, "second": nil}
+	for name := range received {
+		notifytest.Save(t, s.service, name, notify.Webhook, notify.Secrets{URL: "http://127.0.0.1:1"}, nil)
+	}
+	defer s.lead(t)()
+	s.publish(changes)
+	for range 10 {
+		time.Sleep(time.Second)
+		for name := range received {
+			list := s.service.Deliveries(name)
+			for _, d := range list {
+				if d.Status != notify.Pending || d.Message.Total != len(d.Message.Items) {
+					t.Fatalf("a message is %s and lists %d of %d changes, want it pending with all", d.Status, len(d.Message.Items), d.Message.Total)
+				}
+				for _, x := range d.Message.Items {
+					received[name] = append(received[name], x.DataID)
+				}
+			}
+			if err := s.service.Record(t.Context(), notify.Update{Dropped: list}); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	var want []string
+	for _, h := range s.history {
+		want = append(want, h.Key.DataID)
+	}
+	for name, got := range received {
+		if !slices.Equal(got, want) {
+			t.Errorf("the %s webhook got %d changes, want all %d in order", name, len(got), changes)
+		}
+	}
+}
+
 func TestFullQueueDefersEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSources()
