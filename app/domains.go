@@ -99,6 +99,7 @@ func (s *Server) buildDomains() *domainStates {
 			return s.naming.Queries.Stopped(silent, within)
 		},
 		IsConfirmedSince: func(t time.Time) bool { return s.confirmer.IsConfirmedSince(t) },
+		ComparePolls:     func(ctx context.Context) { s.nodes.ComparePolls(ctx) },
 	})
 	stored := search.Source{
 		Get:  func(k config.Key) *config.Item { return m.configs.Get(k) },

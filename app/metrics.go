@@ -72,6 +72,9 @@ func (s *Server) metricSources() metrics.Sources {
 			return metrics.GRPC{Open: g.Open, Registered: g.Registered, Accepted: g.Accepted, Refused: g.Refused, Requests: g.Requests, Failed: g.Failed, Silent: g.TimedOut}
 		},
 		Delivery: func() metrics.Delivery {
+			if len(s.ledger.IdleSenders()) > 0 { // only these may have moved, and would be counted twice in a sum of all nodes
+				s.nodes.ComparePolls(context.Background())
+			}
 			d := s.ledger.Summary()
 			return metrics.Delivery{
 				GRPCClients: int64(d.GRPCClients), HTTPClients: int64(d.HTTPClients), Listeners: int64(d.Listenings),

@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/notify/send"
@@ -143,9 +144,13 @@ func (s notifications) conditions(ctx context.Context, wanted events.Wanted, dow
 			for _, c := range a.Value {
 				x := s.configItem(c.Key)
 				x.Client, x.ClientIP, x.App, x.Node, x.SinceMs = c.ClientID, c.IP, c.App, a.Name, now-c.BehindMs
+				client := c.ClientID
+				if delivery.IsPollClient(client) { // it has another ID on each node that its polls reach
+					client = c.IP + " " + c.App
+				}
 				for _, after := range limits {
 					if c.BehindMs >= after {
-						add(notify.ClientStale, strings.Join([]string{c.ClientID, c.Key.Namespace, c.Key.Group, c.Key.DataID}, "\x00"), after, x)
+						add(notify.ClientStale, strings.Join([]string{client, c.Key.Namespace, c.Key.Group, c.Key.DataID}, "\x00"), after, x)
 					}
 				}
 			}

@@ -30,7 +30,12 @@ type network struct {
 	nodes map[string]*node
 	// `cut` contains the IDs of unreachable nodes. `hung` contains the IDs of nodes that never respond.
 	cut, hung map[string]bool
-	calls     map[string]int
+	// older contains the IDs of nodes whose version doesn't compare polls.
+	older map[string]bool
+	calls map[string]int
+	// events and latencies are those of all ledgers.
+	events    []delivery.Event
+	latencies []time.Duration
 }
 
 type node struct {
@@ -59,6 +64,7 @@ func (w *network) Call(ctx context.Context, to, method string, body []byte) ([]b
 	w.mu.Lock()
 	w.calls[method]++
 	n, cut, hung := w.nodes[to], w.cut[to], w.hung[to]
+	isUnknown := w.older[to] && strings.Contains(method, "poll")
 	w.mu.Unlock()
 	switch {
 	case n == nil || cut:
@@ -68,7 +74,7 @@ func (w *network) Call(ctx context.Context, to, method string, body []byte) ([]b
 		return nil, ctx.Err()
 	}
 	h := n.Handlers()[method]
-	if h == nil {
+	if h == nil || isUnknown {
 		return nil, fault.New(fault.NotFound, "no method %s", method)
 	}
 	return h(ctx, "test", body)
@@ -83,7 +89,11 @@ func newNodes(t *testing.T, count int) (*network, []*node) {
 	for i := range count {
 		n := &node{item: &config.Item{Formal: &config.Entry{Key: aKey, MD5: "new", Revision: 5}}}
 		n.ledger = delivery.New(delivery.Config{
-			Clock: clock.System{}, Item: func(config.Key) *config.Item { return n.item }, Revision: func() uint64 { return 5 },
+			Clock: clock.System{}, Revision: func() uint64 { return 5 },
+			Item:         func(k config.Key) *config.Item { return map[config.Key]*config.Item{aKey: n.item}[k] },
+			ComparePolls: func(ctx context.Context) { n.ComparePolls(ctx) },
+			Events:       func(e delivery.Event) { w.mu.Lock(); defer w.mu.Unlock(); w.events = append(w.events, e) },
+			Acked:        func(d time.Duration) { w.mu.Lock(); defer w.mu.Unlock(); w.latencies = append(w.latencies, d) },
 		})
 		n.revision.Store(5)
 		n.naming, _ = naming.New(naming.Config{Clock: clock.System{}})

@@ -155,7 +155,7 @@ func (n *Nodes) Connections(ctx context.Context) Connections {
 		return s.last
 	}
 	beganMs := clock.Millis(n.cfg.Clock)
-	answers := Ask(ctx, &n.Fanout, &s.question, empty{})
+	answers := askListeners(ctx, n, &s.question, empty{})
 	count := 0
 	for i := range answers {
 		count += len(answers[i].Value.all.List)

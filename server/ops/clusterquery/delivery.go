@@ -43,7 +43,7 @@ func (n *Nodes) Listeners(ctx context.Context, k config.Key, w delivery.Listener
 		x := n.cfg.Ledger.Listeners(k, w, page, size)
 		return Listeners{Listeners: x, Rows: listeningRows(n.LocalMember(), &x)}
 	}
-	answers := Ask(ctx, &n.Fanout, &n.listeners, pageRequest[listenersRequest]{request, 1, rowsPerNode(page, size)})
+	answers := askListeners(ctx, n, &n.listeners, pageRequest[listenersRequest]{request, 1, rowsPerNode(page, size)})
 	out := Listeners{Missing: absent(answers)}
 	var sources []*source[Listening]
 	var syncTime int64
@@ -104,6 +104,9 @@ const unlimitedPage = 1 << 31
 func (n *Nodes) SyncCounts(ctx context.Context, keys []config.Key) ([]delivery.SyncCounts, []MissingNode) {
 	out := make([]delivery.SyncCounts, len(keys))
 	var missing []MissingNode
+	if len(keys) > 0 {
+		n.ComparePolls(ctx)
+	}
 	for from := 0; from < len(keys); from += maxRows {
 		part := keys[from:min(from+maxRows, len(keys))]
 		answers := Ask(ctx, &n.Fanout, &n.syncCounts, part)
@@ -182,7 +185,7 @@ func clientsOf[Q any](ctx context.Context, n *Nodes, q *Question[pageRequest[Q],
 		here, _ := q.Local(ctx, pageRequest[Q]{of, page, size}) // reads memory, so it can't fail
 		return clientRows(n.LocalMember(), &here), here.Total, nil
 	}
-	answers := Ask(ctx, &n.Fanout, q, pageRequest[Q]{of, 1, rowsPerNode(page, size)})
+	answers := askListeners(ctx, n, q, pageRequest[Q]{of, 1, rowsPerNode(page, size)})
 	var sources []*source[Client]
 	total := 0
 	for i := range answers {
@@ -223,6 +226,9 @@ type clientResponse struct {
 // clients are only unique per node. `missing` lists the nodes that did not respond. If the client is not found, it
 // may be connected to one of them.
 func (n *Nodes) Client(ctx context.Context, node, id string) (c ClientDetails, found bool, missing []MissingNode) {
+	if delivery.IsPollClient(id) {
+		n.ComparePolls(ctx)
+	}
 	if s, keys, ok := n.cfg.Ledger.ListeningsOfClient(id); ok && (node == "" || node == n.LocalMember().ID) {
 		return ClientDetails{Client{ClientState: s, Node: n.LocalMember()}, keys}, true, nil
 	}
@@ -261,7 +267,7 @@ func (n *Nodes) SubscriptionsByIP(ctx context.Context, ip string) (out []deliver
 	if n.SingleNode() {
 		return n.cfg.Ledger.ListeningsOfIP(ip)
 	}
-	answers := Ask(ctx, &n.Fanout, &n.subscriptionsByIP, pageRequest[string]{ip, 1, maxRows})
+	answers := askListeners(ctx, n, &n.subscriptionsByIP, pageRequest[string]{ip, 1, maxRows})
 	for _, a := range answers {
 		s := remainingRows(ctx, &n.Fanout, &n.subscriptionsByIP, a.ID, ip, a.Value, func(_ Member, rows *[]delivery.Listening) []delivery.Listening { return *rows }, a.Member)
 		for x := s.first(); x != nil; x = s.first() {
@@ -287,7 +293,7 @@ type Summary struct {
 
 // Summary returns the totals of all nodes and the nodes that did not respond.
 func (n *Nodes) Summary(ctx context.Context) (all Summary, missing []MissingNode) {
-	answers := Ask(ctx, &n.Fanout, &n.summary, empty{})
+	answers := askListeners(ctx, n, &n.summary, empty{})
 	for i := range answers {
 		x := &answers[i].Value
 		all.GRPCClients += x.GRPCClients

@@ -90,9 +90,12 @@ type effectsAnswer struct {
 	Audiences []delivery.Audience `json:",omitzero"`
 }
 
-// Effects asks all nodes once, and a second time if any of the configurations has lost clients. The keys must differ.
+// Effects asks all nodes once after ComparePolls, and a second time if any of the configurations has lost clients. The keys must differ.
 func (n *Nodes) Effects(ctx context.Context, keys []config.Key) Effects {
 	out := Effects{Deliveries: make(map[config.Key]*Delivery, len(keys)), Reports: make(map[naming.Key]*health.Report), Passes: make(map[naming.Key]Pass)}
+	if len(keys) > 0 {
+		n.ComparePolls(ctx)
+	}
 	for part := range slices.Chunk(keys, maxRows) {
 		n.addEffects(ctx, &out, effectsRequest{Keys: part})
 	}
@@ -118,7 +121,7 @@ func (n *Nodes) Audiences(ctx context.Context, lists [][]delivery.FileVersion) [
 		return nil
 	}
 	sums := make([]delivery.Audience, len(lists))
-	for _, a := range Ask(ctx, &n.Fanout, &n.effects, effectsRequest{Audiences: lists}) {
+	for _, a := range askListeners(ctx, n, &n.effects, effectsRequest{Audiences: lists}) {
 		if len(a.Value.Audiences) != len(lists) {
 			return nil
 		}

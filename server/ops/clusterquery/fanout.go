@@ -139,6 +139,20 @@ func AskWithin[Q, A any](ctx context.Context, f *Fanout, q *Question[Q, A], in Q
 	return ask(ctx, f, q, in, func(string) time.Duration { return timeout })
 }
 
+// askExcept is Ask without the nodes that have just failed to respond. Their answers are errors.
+func askExcept[Q, A any](ctx context.Context, f *Fanout, q *Question[Q, A], in Q, skipped []MissingNode) []Answer[A] {
+	return ask(ctx, f, q, in, func(id string) time.Duration {
+		if hasNode(skipped, id) {
+			return 0
+		}
+		return f.timeoutFor(id)
+	})
+}
+
+func hasNode(list []MissingNode, id string) bool {
+	return slices.ContainsFunc(list, func(m MissingNode) bool { return m.ID == id })
+}
+
 func ask[Q, A any](ctx context.Context, f *Fanout, q *Question[Q, A], in Q, timeout func(id string) time.Duration) []Answer[A] {
 	others := f.others()
 	out := make([]Answer[A], 1+len(others))
@@ -225,11 +239,23 @@ func (f *Fanout) recordResponse(id string, inTime bool) {
 		delete(f.silent, id)
 		return
 	}
+	f.lowerTimeout(id, silentNodeTimeout)
+}
+
+// recordDelay deducts the time for which a node has not responded from the timeout of the next request.
+func (f *Fanout) recordDelay(id string, waited time.Duration) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.lowerTimeout(id, responseTimeout-waited)
+}
+
+// lowerTimeout must be called with mu locked.
+func (f *Fanout) lowerTimeout(id string, timeout time.Duration) {
 	if f.silent == nil {
 		f.silent = make(map[string]time.Duration)
 	}
-	if _, isSilent := f.silent[id]; !isSilent {
-		f.silent[id] = silentNodeTimeout
+	if current, isSilent := f.silent[id]; !isSilent || timeout < current {
+		f.silent[id] = timeout
 	}
 }
 

@@ -16,7 +16,7 @@ const keyHashSize = 8
 // nodes that did not respond. If behindOnly is true, only out-of-date listeners count. The function is safe for
 // concurrent use and doesn't reflect later changes.
 func (n *Nodes) Listened(ctx context.Context, behindOnly bool) (func(config.Key) bool, []MissingNode) {
-	answers := Ask(ctx, &n.Fanout, &n.listened, behindOnly)
+	answers := askListeners(ctx, n, &n.listened, behindOnly)
 	hashes := make(map[uint64]bool, len(answers[0].Value)/keyHashSize)
 	for _, a := range answers {
 		for rest := a.Value; len(rest) >= keyHashSize; rest = rest[keyHashSize:] {

@@ -117,6 +117,7 @@ type Nodes struct {
 	auditCheck Question[empty, audit.Checked]
 
 	connections  connections
+	polls        pollQuestions
 	health       healthQuestions
 	passes       passes
 	histories    histories
@@ -140,6 +141,7 @@ func New(c Config) *Nodes {
 	l := c.Ledger
 	n.health.init(l, n.cfg.Apps)
 	n.stash.init(c.Clock)
+	n.polls = n.newPollQuestions()
 	n.listeners = Question[pageRequest[listenersRequest], delivery.Listeners]{"view/listeners", func(ctx context.Context, q pageRequest[listenersRequest]) (delivery.Listeners, error) {
 		// Answer even if this node can't get the requested revision in time. The APIs of Nacos must still list this node's clients, each
 		// with the MD5 of the content that it has.
@@ -207,6 +209,9 @@ func (n *Nodes) Handlers() map[string]Handler {
 	addHandler(all, &n.stale)
 	addHandler(all, &n.renotify)
 	addHandler(all, &n.synced)
+	addHandler(all, &n.polls.idle)
+	addHandler(all, &n.polls.records)
+	addHandler(all, &n.polls.verdicts)
 	addHandler(all, &n.subscribers)
 	addHandler(all, &n.subscriberCounts)
 	addHandler(all, &n.instanceDiagnostics)

@@ -198,6 +198,7 @@ func (d *Delivery) Total() (all delivery.SyncCounts) {
 
 // Delivery counts the listeners of k by version.
 func (n *Nodes) Delivery(ctx context.Context, k config.Key) Delivery {
+	n.ComparePolls(ctx)
 	list := func() []Answer[rollAnswer] { return n.roll(ctx, delivery.RollCall{Key: k, List: true}) }
 	return n.deliveryOf(n.roll(ctx, delivery.RollCall{Key: k}), list)
 }
@@ -210,8 +211,9 @@ func (n *Nodes) deliveryOf(answers []Answer[rollAnswer], list func() []Answer[ro
 	canaryOf := make(map[process.ID]string)
 	spared := make(map[process.ID]int)
 	var earlier []process.ID
+	pollers, earlierPollers := make(departedPollers), make(departedPollers)
 	for _, a := range answers {
-		for _, d := range a.Value.DepartedEarlier {
+		for _, d := range earlierPollers.distinct(a.Value.DepartedEarlier) {
 			if !d.Spared {
 				earlier = append(earlier, d.ID)
 			}
@@ -220,7 +222,7 @@ func (n *Nodes) deliveryOf(answers []Answer[rollAnswer], list func() []Answer[ro
 			out.Versions[name] = sumCounts(out.Versions[name], counts)
 			out.Starts[name] = out.Starts[name].Merge(a.Value.Starts[name])
 		}
-		for _, d := range a.Value.Departed {
+		for _, d := range pollers.distinct(a.Value.Departed) {
 			lost[d.ID]++
 			if d.Spared {
 				spared[d.ID]++
@@ -279,6 +281,23 @@ func (n *Nodes) deliveryOf(answers []Answer[rollAnswer], list func() []Answer[ro
 	return out
 }
 
+// departedPollers has, for each address and application, the highest number of polling clients that left one node.
+type departedPollers map[process.ID]int
+
+// distinct returns the departures of one more node, without the polling clients that may also have left earlier nodes.
+func (most departedPollers) distinct(list []delivery.Departure) []delivery.Departure {
+	here := make(map[process.ID]int)
+	return slices.DeleteFunc(slices.Clone(list), func(d delivery.Departure) bool {
+		if !d.Polling {
+			return false
+		}
+		here[d.ID]++
+		isKnown := here[d.ID] <= most[d.ID]
+		most[d.ID] = max(most[d.ID], here[d.ID])
+		return isKnown
+	})
+}
+
 // countReturns counts the departed listeners, and those that are back. A new listener of the same application stands in
 // for one, because a restarted pod has a new address.
 func countReturns(departed []process.ID, present []delivery.Presence) (lost, back int) {
@@ -292,7 +311,7 @@ func countReturns(departed []process.ID, present []delivery.Presence) (lost, bac
 		if p.Polling && byID[id] > 1 { // it has left several nodes
 			byID[id] = 1
 		}
-		if p.Joined || byID[id] > 0 {
+		if !p.Superseded && (p.Joined || byID[id] > 0) {
 			returned[p.App]++
 		}
 	}

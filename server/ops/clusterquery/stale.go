@@ -21,7 +21,7 @@ type StaleListener struct {
 // Stale returns the subscriptions that have been out of date for at least ms milliseconds, by node. Nodes that did not
 // respond have an error.
 func (n *Nodes) Stale(ctx context.Context, ms int64) []Answer[[]StaleListener] {
-	return Ask(ctx, &n.Fanout, &n.stale, ms)
+	return askListeners(ctx, n, &n.stale, ms)
 }
 
 func (n *Nodes) localStale(_ context.Context, ms int64) ([]StaleListener, error) {

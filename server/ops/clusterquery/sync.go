@@ -2,7 +2,6 @@ package clusterquery
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
@@ -13,6 +12,9 @@ const (
 	// syncPollTimeout is how long another node may wait for its clients before it responds. The node is then
 	// asked again.
 	syncPollTimeout = time.Second
+	// firstSyncPause is how long WaitSync first waits before it looks for polling clients that have moved. Later
+	// pauses double, up to syncPollTimeout.
+	firstSyncPause = 20 * time.Millisecond
 	// catchUpInterval is how often a lagging node checks whether it has caught up.
 	catchUpInterval = 5 * time.Millisecond
 	// catchUpTimeout is how long a query for listeners waits for the node to catch up.
@@ -43,39 +45,54 @@ func (a *syncResponse) done() bool { return a.Caught && a.InSync == a.Listeners 
 
 // WaitSync blocks until all listeners of k on all nodes have the change with that revision, or until the timeout
 // `wait` expires. It does not wait for nodes that don't respond.
-func (n *Nodes) WaitSync(ctx context.Context, k config.Key, revision uint64, wait time.Duration) Sync {
+func (n *Nodes) WaitSync(ctx context.Context, k config.Key, revision uint64, wait time.Duration) (out Sync) {
+	if n.SingleNode() {
+		ctx, cancel := context.WithTimeout(ctx, wait)
+		defer cancel()
+		out.InSync, out.Listeners = n.cfg.Ledger.WaitSync(ctx, k)
+		return out
+	}
 	end := clock.Mono().Add(wait)
-	answers := make([]Answer[syncResponse], 1)
-	for _, m := range n.others() {
-		answers = append(answers, Answer[syncResponse]{Member: m})
+	q := syncRequest{Key: k, Revision: revision}
+	for pause := firstSyncPause; ; pause = min(2*pause, syncPollTimeout) {
+		// All nodes are counted at the same moment. A polling client could otherwise move to one that has already answered.
+		n.ComparePolls(ctx)
+		answers := askExcept(ctx, &n.Fanout, &n.synced, q, out.Missing)
+		out = Sync{Missing: withAbsent(out.Missing, answers)}
+		isDone := true
+		for _, a := range answers {
+			out.InSync += a.Value.InSync
+			out.Listeners += a.Value.Listeners
+			isDone = isDone && (a.Err != nil || a.Value.done())
+		}
+		left := end.Sub(clock.Mono())
+		if isDone || left < time.Millisecond || ctx.Err() != nil {
+			return out
+		}
+		out.Missing = n.awaitNodes(ctx, q, min(left, pause), out.Missing)
 	}
-	var all sync.WaitGroup
-	for i := range answers[1:] {
-		a := &answers[1+i]
-		all.Go(func() { a.Value, a.Err = n.remoteSync(ctx, a.ID, syncRequest{Key: k, Revision: revision}, end) })
-	}
-	localCtx, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
-	answers[0].Value.InSync, answers[0].Value.Listeners = n.cfg.Ledger.WaitSync(localCtx, k)
-	all.Wait()
-	out := Sync{Missing: absent(answers)}
-	for i := range answers {
-		out.InSync, out.Listeners = out.InSync+answers[i].Value.InSync, out.Listeners+answers[i].Value.Listeners
-	}
-	return out
 }
 
-// remoteSync polls another node until its clients have the change or the deadline `end` passes. It asks at least
-// once.
-func (n *Nodes) remoteSync(ctx context.Context, id string, q syncRequest, end time.Time) (syncResponse, error) {
-	for {
-		a, err := AskOneWithin(ctx, &n.Fanout, &n.synced, id, q, time.Duration(q.WaitMs)*time.Millisecond+n.timeoutFor(id))
-		left := end.Sub(clock.Mono())
-		if err != nil || a.done() || left < time.Millisecond {
-			return a, err
+// awaitNodes waits for at most `limit` until the clients of each node have the change. It skips the missing nodes, and
+// returns them along with those that have failed since.
+func (n *Nodes) awaitNodes(ctx context.Context, q syncRequest, limit time.Duration, missing []MissingNode) []MissingNode {
+	q.WaitMs = limit.Milliseconds()
+	return withAbsent(missing, ask(ctx, &n.Fanout, &n.synced, q, func(id string) time.Duration {
+		if hasNode(missing, id) {
+			return 0
 		}
-		q.WaitMs = min(left, syncPollTimeout).Milliseconds()
+		return limit + n.timeoutFor(id)
+	}))
+}
+
+// withAbsent adds the nodes that did not respond to a list, which keeps the first reason for each.
+func withAbsent(list []MissingNode, answers []Answer[syncResponse]) []MissingNode {
+	for _, m := range absent(answers) {
+		if !hasNode(list, m.ID) {
+			list = append(list, m)
+		}
 	}
+	return list
 }
 
 // localSync waits for the clients of this node.

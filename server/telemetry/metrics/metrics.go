@@ -71,7 +71,7 @@ func New(s Sources) *Registry {
 		Buckets: latencyBuckets,
 	})
 	pushes := prometheus.NewHistogram(prometheus.HistogramOpts{
-		Name: "nacre_push_ack_seconds", Help: "Time from a push to a gRPC client until its acknowledgment.",
+		Name: "nacre_push_ack_seconds", Help: "Time until a client acknowledges a push, or confirms the response to a long poll with its next poll.",
 		Buckets: latencyBuckets,
 	})
 	r.groups, r.fsync, r.changes, r.pushes = groups, fsync, changes, pushes

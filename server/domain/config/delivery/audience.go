@@ -51,7 +51,10 @@ func (l *Ledger) visitListeners(k config.Key, visit func(s *Session, canary stri
 	for _, e := range t.entries {
 		e.session.mu.Lock()
 		client, state := e.session.ruleClient(), e.state(now)
+		counts := !e.isSuperseded()
 		e.session.mu.Unlock()
-		visit(e.session, canaryOf(t.item, client), state)
+		if counts {
+			visit(e.session, canaryOf(t.item, client), state)
+		}
 	}
 }

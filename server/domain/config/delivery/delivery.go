@@ -7,6 +7,9 @@
 // client and key, so memory is bounded by the number of subscriptions. For clients that never listen again,
 // see Session.Served.
 //
+// A process whose polls reach several nodes has a PollClient on each of them. Only the newest counts: see
+// CompareRecords.
+//
 // # Locks
 //
 // Acquire locks in this order: first the lock of a shard or of the table of idle polling clients, then that
@@ -73,9 +76,12 @@ type Config struct {
 	IsConfirmedSince func(time.Time) bool
 	// Events, if not nil, receives events for operators, one at a time and in order. It must not block.
 	Events func(Event)
-	// Acked, if not nil, receives the time between a push and its acknowledgment, in whole milliseconds. It
-	// must not block.
+	// Acked, if not nil, receives the time between a push and its acknowledgment, in whole milliseconds. A
+	// change that ends a waiting poll is acknowledged by the next poll with the new MD5. Acked must not block.
 	Acked func(time.Duration)
+	// ComparePolls, if not nil, finds the polling clients that have moved to other nodes, and calls ApplyVerdicts.
+	// Run calls it before it reports an idle polling client as out of date.
+	ComparePolls func(context.Context)
 	// Stopped returns those of the `silent` clients, which no longer poll, that have shut down cleanly: they deregistered
 	// their last instance no longer ago than `within`. The field may be nil.
 	Stopped func(silent []process.ID, within time.Duration) map[process.ID]bool
@@ -99,12 +105,16 @@ type Ledger struct {
 	pollClients pollClientTable
 	events      eventQueue
 	visits      visitLog
+	comparison  comparison
 	earlier     earlierContents
 	scratch     atomic.Pointer[[]*Session]
 	wake        chan struct{}
 	stopped     chan struct{} // closed when Run ends
 
-	listenings, behind        atomic.Int64
+	// listenings includes the superseded ones, and behind doesn't.
+	listenings, behind                      atomic.Int64
+	supersededClients, supersededListenings atomic.Int64
+
 	waitingPolls, waitingKeys atomic.Int64
 	counts                    outbox.Counters
 	withheldAt                atomic.Int64 // when a change was last withheld, on the clock of mono
@@ -123,6 +133,7 @@ func New(c Config) *Ledger {
 		l.shards[i].topics = make(map[uint64]*topic)
 	}
 	l.pollClients.init(l)
+	l.comparison.wanted = make(chan struct{}, 1)
 	return l
 }
 
@@ -209,7 +220,11 @@ func (l *Ledger) updateListeners(t *topic, before, after *config.Item, toNotify 
 		case failpoint.Inject("bug/dropped-push") != nil:
 		default:
 			s.markPending(e, t.revision, now)
-			if s.notifier != nil || s.pollClient.waiter != nil {
+			wakesPoll := s.pollClient != nil && s.pollClient.waiter != nil
+			if wakesPoll {
+				e.flags |= wokePoll
+			}
+			if wakesPoll || s.notifier != nil {
 				toNotify = append(toNotify, s)
 			}
 		}
@@ -253,7 +268,7 @@ func (l *Ledger) WaitSync(ctx context.Context, k config.Key) (inSync, listeners 
 			sh.mu.Unlock()
 			return 0, 0
 		}
-		listeners, inSync = len(t.entries), len(t.entries)-t.behind
+		listeners, inSync = t.listeners(), t.listeners()-t.behind
 		if t.behind == 0 || stop || ctx.Err() != nil {
 			sh.mu.Unlock()
 			return inSync, listeners

@@ -59,6 +59,10 @@ func (l *Ledger) Listeners(k config.Key, w ListenerFilter, page, size int) Liste
 	}
 	for _, e := range t.entries {
 		e.session.mu.Lock()
+		if e.isSuperseded() {
+			e.session.mu.Unlock()
+			continue
+		}
 		st := e.state(wall)
 		if w.selects(e, st) {
 			chosen = append(chosen, entryWithState{e, st == InSync})

@@ -44,24 +44,29 @@ func IsPollClient(id string) bool { return strings.HasPrefix(id, pollIDPrefix) }
 // keys. If few clients are idle, one shared key is enough.
 type PollClient struct {
 	Session
-	waiter           Waiter // the waiting poll; guarded by the session
-	number           uint64
-	connectedMs      int64
-	identity, keySet uint64
-	port             uint16 // written with the table and the session locked
+	waiter      Waiter // the waiting poll; guarded by the session
+	number      uint64
+	connectedMs int64
+	keySet      uint64
+	// earlier is a recent poll before the last one, which can show that another process polled at the same time. It is
+	// guarded by the table.
+	earlier struct{ began, ended stamp }
+	port    uint16 // written with the table and the session locked
 	// The low bits of two times, which fit beside the port: the end of the last poll, in units of endedUnitMs, and that of
 	// the last poll that the client broke off, in ms and 0 for none. They are guarded by the session.
 	ended uint16
 	left  uint32
-	idle  *idleState // guarded by the table, like identity and keySet
+	idle  *idleState // guarded by the table, like keySet
 }
 
 // idleState is the state that a PollClient has only between two polls: its positions in pollClientTable, and
 // when it expires.
 type idleState struct {
 	index            int // index in pollClientTable.idle
+	identity         uint64
 	prevSet, nextSet *PollClient
 	since, expiresAt int64 // when the client became idle and when it expires, on the clock of Ledger.mono
+	processes        int   // see Verdict.Processes
 }
 
 type pollClientTable struct {
@@ -99,7 +104,7 @@ type Waiter interface{ Fire(key config.Key) }
 // and must call EndPoll when the poll ends. If there are too many subscriptions, Poll returns a Limited
 // fault.
 func (l *Ledger) Poll(p Poller, ws []Watch) (client *PollClient, changed []int, err error) {
-	ident := maphash.Comparable(l.seed, Poller{IP: p.IP, App: p.App, SDK: p.SDK, Tag: p.Tag, Tenant: p.Tenant})
+	ident := l.identityOf(p)
 	set := uint64(0)
 	for i := range ws {
 		set += maphash.Comparable(l.seed, ws[i].Key)
@@ -124,6 +129,17 @@ func (l *Ledger) Poll(p Poller, ws []Watch) (client *PollClient, changed []int, 
 	}
 	l.events.flush(l)
 	return s, changed, nil
+}
+
+// identityOf returns a hash of all that describes a poller, except its port.
+func (l *Ledger) identityOf(p Poller) uint64 {
+	p.Port = 0
+	return maphash.Comparable(l.seed, p)
+}
+
+// poller returns the sender of the client's polls, without a port.
+func (s *PollClient) poller() Poller {
+	return Poller{IP: s.ip, App: s.client.App, SDK: s.client.SDK, Tag: s.client.Tag, Tenant: s.client.Tenant}
 }
 
 // retainKeys stops listening for all keys that are not in ws.
@@ -211,7 +227,7 @@ func (t *pollClientTable) acquire(p Poller, ident, set uint64, ws []Watch) (s *P
 	}
 	if s == nil && len(t.idle) <= maxKeyComparisons {
 		for _, x := range t.idle {
-			if x.identity == ident && x.listensForAny(ws) {
+			if x.idle.identity == ident && x.listensForAny(ws) {
 				s = x
 				break
 			}
@@ -219,14 +235,17 @@ func (t *pollClientTable) acquire(p Poller, ident, set uint64, ws []Watch) (s *P
 	}
 	if made = s == nil; made {
 		t.lastNumber++
-		s = &PollClient{number: t.lastNumber, connectedMs: t.ledger.wall(), identity: ident}
+		s = &PollClient{number: t.lastNumber, connectedMs: t.ledger.wall()}
 		s.Session = Session{ledger: t.ledger, client: t.sharedClient(p), ip: p.IP, pollClient: s}
 	} else {
+		s.rememberPoll()
 		t.removeIdle(s)
 	}
 	s.keySet = set
 	s.mu.Lock()
 	s.port, s.polling = p.Port, true
+	s.pollBegan = stampOf(t.ledger.mono()) + 1 // rounded up, so that no poll seems longer than it was
+	s.setSuperseded(false)
 	s.mu.Unlock()
 	return s, made
 }
@@ -262,12 +281,13 @@ func (s *PollClient) listensForAny(ws []Watch) bool {
 
 // addIdle makes s available for the next poll of its client. expiry is a time of Ledger.mono.
 func (t *pollClientTable) addIdle(s *PollClient, expiry int64) {
+	identity := t.ledger.identityOf(s.poller())
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	s.idle = &idleState{index: len(t.idle), since: t.ledger.mono(), expiresAt: expiry}
+	s.idle = &idleState{index: len(t.idle), identity: identity, since: t.ledger.mono(), expiresAt: expiry}
 	t.idle = append(t.idle, s)
-	t.byPort[portKey{s.identity, s.port}] = s
-	key := setKey{s.identity, s.keySet}
+	t.byPort[portKey{identity, s.port}] = s
+	key := setKey{identity, s.keySet}
 	if first := t.byKeySet[key]; first != nil {
 		s.idle.nextSet, first.idle.prevSet = first, s
 	}
@@ -285,13 +305,13 @@ func (t *pollClientTable) removeIdle(s *PollClient) {
 	}
 	t.idle[last] = nil
 	t.idle = t.idle[:last]
-	if k := (portKey{s.identity, s.port}); t.byPort[k] == s {
+	if k := (portKey{f.identity, s.port}); t.byPort[k] == s {
 		delete(t.byPort, k)
 	}
 	if f.nextSet != nil {
 		f.nextSet.idle.prevSet = f.prevSet
 	}
-	switch key := (setKey{s.identity, s.keySet}); {
+	switch key := (setKey{f.identity, s.keySet}); {
 	case f.prevSet != nil:
 		f.prevSet.idle.nextSet = f.nextSet
 	case f.nextSet != nil:

@@ -24,6 +24,8 @@ type Departure struct {
 	// Spared means that the configuration change before this client's departure didn't affect the client, because the change
 	// only concerned a canary that selects other clients.
 	Spared bool `json:",omitzero"`
+	// Polling means that the same process may also have left other nodes.
+	Polling bool `json:",omitzero"`
 }
 
 // changesOnlyCanaries reports whether a change starts, changes or stops a canary, and keeps the published content.
@@ -70,7 +72,10 @@ func (sh *shard) recordDeparture(e *entry, nowMs int64) {
 	d := sh.departed[t.key]
 	d.changedMs = t.changedMs
 	s := e.session
-	d.list = append(d.list, Departure{process.ID{IP: s.ip, App: s.client.App}, canaryOf(t.item, s.ruleClient()), e.flags&spared != 0})
+	d.list = append(d.list, Departure{
+		ID: process.ID{IP: s.ip, App: s.client.App}, Canary: canaryOf(t.item, s.ruleClient()),
+		Spared: e.flags&spared != 0, Polling: s.pollClient != nil,
+	})
 	sh.departed[t.key] = d
 }
 
@@ -106,6 +111,8 @@ type Presence struct {
 	Polling     bool  `json:"h,omitzero"`
 	IdleMs      int64 `json:"d,omitzero"`
 	LeftMs      int64 `json:"l,omitzero"`
+	// Superseded means that its process has polled elsewhere since, and is counted there.
+	Superseded bool `json:"x,omitzero"`
 	// Behind means that the client has been out of date for BehindMs.
 	Behind   bool  `json:"b,omitzero"`
 	BehindMs int64 `json:"m,omitzero"`
@@ -171,6 +178,7 @@ func (l *Ledger) Roll(q RollCall) Roll {
 		p := Presence{IP: s.ip, App: s.client.App, ConnectedMs: s.client.ConnectedMs, Behind: state != InSync, Joined: e.flags&sawChange == 0}
 		read := s.firstReadOf(hash)
 		p.Started = read.canary
+		p.Superseded = e.isSuperseded()
 		if p.Behind {
 			p.BehindMs = now - e.sinceMs
 		}
@@ -183,7 +191,9 @@ func (l *Ledger) Roll(q RollCall) Roll {
 		name := canaryOf(t.item, client)
 		out.Starts[name] = out.Starts[name].Merge(l.startOf(&p, read, t.item, client))
 		counts := out.Versions[name]
-		counts.add(state)
+		if !p.Superseded {
+			counts.add(state)
+		}
 		p.Selected = name != ""
 		if out.Versions[name] = counts; proposed != nil {
 			p.Percentile, p.Selected = client.Percentile(), canaryOf(proposed, client) == q.Canary.Name

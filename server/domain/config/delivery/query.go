@@ -99,7 +99,9 @@ func (l *Ledger) SyncCounts(k config.Key) (all SyncCounts) {
 	}
 	for _, e := range t.entries {
 		e.session.mu.Lock()
-		all.add(e.state(wall))
+		if !e.isSuperseded() {
+			all.add(e.state(wall))
+		}
 		e.session.mu.Unlock()
 	}
 	return all
@@ -113,7 +115,7 @@ func (l *Ledger) ListenedKeys(behindOnly bool) (keys []config.Key) {
 		sh.mu.Lock()
 		for _, t := range sh.topics {
 			for ; t != nil; t = t.next {
-				if t.item != nil && len(t.entries) > 0 && (!behindOnly || t.behind > 0) {
+				if t.item != nil && t.listeners() > 0 && (!behindOnly || t.behind > 0) {
 					keys = append(keys, t.key)
 				}
 			}
@@ -140,7 +142,7 @@ func (l *Ledger) ListeningsPage(k config.Key, state State, page, size int) (rows
 	return x.Rows, x.Total, x.All
 }
 
-// listening returns e as a Listening. ok is false if the client no longer listens for the key.
+// listening returns e as a Listening. ok is false if the client no longer listens for the key on this node.
 func (l *Ledger) listening(e *entry) (x Listening, ok bool) {
 	s := e.session
 	sh, _ := l.shard(e.topic.key)
@@ -148,7 +150,7 @@ func (l *Ledger) listening(e *entry) (x Listening, ok bool) {
 	defer sh.mu.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if current, _ := s.entries.Find(e.topic); current != e || s.closed {
+	if current, _ := s.entries.Find(e.topic); current != e || s.closed || e.isSuperseded() {
 		return Listening{}, false
 	}
 	return s.listening(e), true
@@ -205,7 +207,7 @@ func (l *Ledger) listeningsOf(s *Session) []Listening {
 }
 
 // ListeningsOfClient returns a client and its subscriptions, ordered by key. It returns false if the ID is
-// unknown.
+// unknown or superseded.
 func (l *Ledger) ListeningsOfClient(id string) (ClientState, []Listening, bool) {
 	number, err := strconv.ParseUint(strings.TrimPrefix(id, pollIDPrefix), 10, 64)
 	polls := err == nil && strings.HasPrefix(id, pollIDPrefix)
@@ -221,7 +223,7 @@ func (l *Ledger) ListeningsOfClient(id string) (ClientState, []Listening, bool) 
 		s = l.sessions.list[i]
 	}
 	l.sessions.mu.RUnlock()
-	if s == nil {
+	if s == nil || s.isSuperseded() {
 		return ClientState{}, nil, false
 	}
 	return s.state(nil), l.listeningsOf(s), true
@@ -306,7 +308,7 @@ func (l *Ledger) use(e *entry, nowMs int64) (_ Use, ok bool) {
 	defer sh.mu.Unlock()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if current, _ := s.entries.Find(t); current != e || s.closed {
+	if current, _ := s.entries.Find(t); current != e || s.closed || e.isSuperseded() {
 		return Use{}, false
 	}
 	return Use{Key: t.key, State: e.state(nowMs), Canary: t.item != nil && t.item.Match(s.ruleClient()) != nil}, true
@@ -345,7 +347,7 @@ func (l *Ledger) selected(scope Scope, f ClientFilter, pendingServices map[strin
 			continue
 		}
 		s.mu.Lock()
-		ok := !s.closed && (!f.Behind || pendingServices[s.client.ID] || !s.outbox.Empty())
+		ok := !s.closed && !s.superseded && (!f.Behind || pendingServices[s.client.ID] || !s.outbox.Empty())
 		if ok && want != "" {
 			c := s.describe()
 			ok = c.Contains(want)
@@ -424,7 +426,7 @@ type Summary struct {
 // Summary returns the current totals.
 func (l *Ledger) Summary() Summary {
 	x := Summary{
-		Listenings: int(l.listenings.Load()), Behind: int(l.behind.Load()),
+		Listenings: int(l.listenings.Load() - l.supersededListenings.Load()), Behind: int(l.behind.Load()),
 		Pushes: l.counts.Pushes.Load(), Acks: l.counts.Acks.Load(), Resent: l.counts.Resent.Load(),
 	}
 	l.sessions.mu.RLock()
@@ -435,11 +437,15 @@ func (l *Ledger) Summary() Summary {
 			x.HTTPClients++
 		}
 	}
+	x.HTTPClients -= int(l.supersededClients.Load())
 	l.sessions.mu.RUnlock()
 	wall := l.wall()
 	for _, s := range l.pending.AppendTo(nil) {
 		s.mu.Lock()
 		for e := range s.outbox.All {
+			if e.isSuperseded() {
+				continue
+			}
 			switch e.state(wall) {
 			case Looping:
 				x.Looping++

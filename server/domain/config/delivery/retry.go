@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"context"
+	"sync"
 	"time"
 )
 
@@ -25,6 +26,9 @@ const (
 // polling client is idle.
 func (l *Ledger) Run(ctx context.Context) error {
 	defer close(l.stopped)
+	var comparing sync.WaitGroup
+	defer comparing.Wait()
+	comparing.Go(func() { l.compareOnDemand(ctx) })
 	timer := time.NewTimer(scanInterval)
 	defer timer.Stop()
 	var batch []*Session
@@ -97,7 +101,13 @@ func (s *Session) reportBehind(e *entry, wall int64) {
 	if e.flags&wasInSync != 0 {
 		after = behindReportDelayMs
 	}
-	if e.flags&reported != 0 || wall-e.sinceMs < after {
+	if e.isSuperseded() || wall-e.sinceMs < after {
+		return
+	}
+	if s.pollClient != nil && !s.polling && s.ledger.awaitsComparison(e.sinceMs+after) {
+		return
+	}
+	if e.flags&reported != 0 {
 		return
 	}
 	e.flags |= reported

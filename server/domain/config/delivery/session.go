@@ -58,12 +58,14 @@ const (
 
 // Flags of an entry.
 const (
-	notified  uint8 = 1 << iota // was notified since its last listen request, so its content is unknown
-	wasInSync                   // was in sync at least once
-	reported                    // reported as out of date
-	sawChange                   // was subscribed at the last change
-	spared                      // the last change only concerned a canary that doesn't select this client
-	withheld                    // see Watch.Withheld
+	notified   uint8 = 1 << iota // was notified since its last listen request, so its content is unknown
+	wasInSync                    // was in sync at least once
+	reported                     // reported as out of date
+	sawChange                    // was subscribed at the last change
+	spared                       // the last change only concerned a canary that doesn't select this client
+	withheld                     // see Watch.Withheld
+	superseded                   // counts nowhere, because its process has polled elsewhere since; see Verdict.Superseded
+	wokePoll                     // its pending change ended a waiting poll
 )
 
 // entry is the subscription of one client to one key. Its delivery is pending until the client is confirmed to
@@ -88,6 +90,9 @@ type entry struct {
 // Key returns the key of e in Session.entries.
 func (e *entry) Key() *topic { return e.topic }
 
+// isBehind reports whether e counts as out of date.
+func (e *entry) isBehind() bool { return e.Pending() && !e.isSuperseded() }
+
 // maxScannedEntries is the largest number of subscriptions for which lockAndFind uses a linear search.
 const maxScannedEntries = 16
 
@@ -109,6 +114,8 @@ type Session struct {
 	event.Place       // in Ledger.pending
 	closed      bool
 	polling     bool // a poll is being processed or is waiting
+	superseded  bool // see Verdict.Superseded
+	pollBegan   stamp
 }
 
 func (s *Session) ruleClient() canary.Client {
@@ -153,6 +160,9 @@ func (s *Session) listen(w *Watch) (differs bool, err error) {
 	}
 	e.spelling = w.Spelling
 	s.trace("has", k.DataID, shortMD5(w.MD5))
+	if e.isSuperseded() {
+		l.reinstate(e, w.MD5)
+	}
 	differs = s.recordListen(e, w.MD5, t.item.MD5For(s.ruleClient()))
 	e.flags &^= withheld
 	if differs && w.Withheld {
@@ -190,8 +200,9 @@ func (s *Session) recordListen(e *entry, md5, want string) (differs bool) {
 	e.listenedMs = now
 	if md5 == want {
 		e.md5 = want // save memory by sharing the string with the in-memory state
+		s.ledger.observeDelivery(e, now)
 		s.markInSync(e)
-		e.loops, e.flags = 0, e.flags&^(notified|reported)|wasInSync
+		e.loops, e.flags = 0, e.flags&^(notified|reported|wokePoll)|wasInSync
 		return false
 	}
 	if same := e.md5 == truncateMD5(md5); same && e.revision == t.revision && e.flags&notified != 0 && now-last < loopMaxGapMs {
@@ -222,8 +233,9 @@ func (s *Session) markPending(e *entry, revision uint64, nowMs int64) {
 	l := s.ledger
 	if !e.Pending() {
 		e.sinceMs = nowMs
-		e.topic.behind++
-		l.behind.Add(1)
+		if !e.isSuperseded() {
+			l.addBehind(e.topic, 1)
+		}
 		if l.pending.Add(s) {
 			l.wakeRun()
 		}
@@ -250,14 +262,12 @@ func (s *Session) markInSync(e *entry) {
 	}
 	s.removePending(e)
 	t := e.topic
-	t.behind--
-	s.ledger.behind.Add(-1)
 	if e.flags&reported != 0 {
 		e.flags &^= reported
 		s.ledger.events.add(s.ledger, Event{Kind: ClientInSync, Client: s.describe(), Key: t.key, Revision: e.revision, MD5: e.md5})
 	}
-	if t.behind == 0 {
-		s.ledger.topicInSync(t)
+	if !e.isSuperseded() {
+		s.ledger.addBehind(t, -1)
 	}
 }
 
@@ -284,7 +294,7 @@ func (s *Session) Unlisten(keys []config.Key) {
 			}
 			was := false
 			if e != nil {
-				if was = e.Pending(); was {
+				if was = e.isBehind(); e.Pending() {
 					s.removePending(e)
 				}
 				s.entries.Remove(t)
@@ -414,6 +424,7 @@ func (s *Session) Close() {
 		return
 	}
 	s.closed = true
+	s.setSuperseded(false)
 	s.trace("disconnects", "", "")
 	s.recordVisit()
 	l.pending.Remove(s)
@@ -422,7 +433,7 @@ func (s *Session) Close() {
 	for _, e := range s.entries.Items() {
 		sh, hash := l.shard(e.topic.key)
 		sh.mu.Lock()
-		sh.removeEntry(l, hash, e, e.Pending())
+		sh.removeEntry(l, hash, e, e.isBehind())
 		sh.mu.Unlock()
 	}
 	s.mu.Lock()

@@ -15,7 +15,7 @@ func (s *Session) behindSince(ms int64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for e := range s.outbox.All {
-		if e.sinceMs <= ms {
+		if e.isBehind() && e.sinceMs <= ms {
 			return true
 		}
 	}

@@ -30,10 +30,23 @@ type topic struct {
 	entries    []*entry
 	waiters    chan struct{} // closed when all listeners are in sync; nil if no goroutine waits
 	behind     int
-	reportSync bool // emit ConfigInSync when all listeners have the last change
+	superseded int32 // the number of entries that don't count
+	reportSync bool  // emit ConfigInSync when all listeners have the last change
 	// changedMs is when the key last changed while it had listeners. syncedMs is when all listeners had received
 	// that change. Both are in ms since 1970, or 0 if it hasn't happened.
 	changedMs, syncedMs int64
+}
+
+// listeners returns the number of subscriptions that count.
+func (t *topic) listeners() int { return len(t.entries) - int(t.superseded) }
+
+// addBehind changes the number of t's listeners that are out of date. The shard must be locked.
+func (l *Ledger) addBehind(t *topic, n int) {
+	t.behind += n
+	l.behind.Add(int64(n))
+	if t.behind == 0 {
+		l.topicInSync(t)
+	}
 }
 
 func (l *Ledger) shard(k config.Key) (*shard, uint64) {
@@ -84,12 +97,11 @@ func (sh *shard) removeEntry(l *Ledger, hash uint64, e *entry, wasBehind bool) {
 		t.entries = append(make([]*entry, 0, last*2), t.entries...)
 	}
 	l.listenings.Add(-1)
+	if e.isSuperseded() {
+		l.addSuperseded(t, -1)
+	}
 	if wasBehind {
-		t.behind--
-		l.behind.Add(-1)
-		if t.behind == 0 {
-			l.topicInSync(t)
-		}
+		l.addBehind(t, -1)
 	}
 	if last == 0 {
 		sh.removeTopic(hash, t)
@@ -121,9 +133,9 @@ func (l *Ledger) topicInSync(t *topic) {
 	}
 	if t.reportSync {
 		t.reportSync, t.syncedMs = false, l.wall()
-		if len(t.entries) > 0 {
+		if t.listeners() > 0 {
 			l.events.add(l, Event{Kind: ConfigInSync, Key: t.key, Revision: t.revision, MD5: t.item.MD5For(canary.Client{}),
-				InSync: len(t.entries), Listeners: len(t.entries)})
+				InSync: t.listeners(), Listeners: t.listeners()})
 		}
 	}
 }
