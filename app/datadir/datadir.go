@@ -183,7 +183,7 @@ func (f *Folder) lost() *fault.Error {
 const lostText = "the data folder or one of its databases was deleted, replaced or unmounted"
 
 func (f *Folder) errFull() *fault.Error {
-	return fault.New(fault.Unavailable, "the disk of the data folder is full; free up space")
+	return fault.New(fault.Unavailable, "%s; free up space", finding.DiskFull)
 }
 
 // Check returns an Unavailable fault if writes must be refused, because the folder is lost or the disk of embedded

@@ -33,6 +33,7 @@ test("charts are drawn, and their range stands in the address", async ({ page })
   await page.goto("/console/cluster");
   await expect(page.locator(".chart svg")).toHaveCount(12);
   await expect(page.locator(".chart").last()).toBeInViewport({ ratio: 0.99 });
+  await expect(page.locator(".chart-small .chart-times").first().getByText(/\d\d:\d\d/).first()).toBeVisible();
   await expect(page.locator("[data-name=rss] .chart-figure")).toContainText("MiB");
   await page.locator(".chart").first().hover();
   await expect(page.locator(".chart-tip")).toContainText(new URL(server.url).host);

@@ -29,6 +29,8 @@ type Headline struct{ Kind, Title, Text string }
 type Problem struct {
 	Text, Fix string
 	IsError   bool
+	// Runbook links to the instructions that Fix refers to, if any.
+	Runbook components.Tab
 }
 
 // Backups is the page with the backups, the support bundle and the encryption.

@@ -38,7 +38,7 @@ type Texts struct {
 	ServerNeedsAttention               string
 	HasNoQuorum                        string
 	HasNoLeader                        string
-	IsReadOnly                         string
+	IsReadOnly, HasNoDatabase          string
 	IsNotReady                         string
 	OnlyNode                           string
 	NodesUp                            string // nodes up, nodes
@@ -108,6 +108,7 @@ var english = Texts{
 	HasNoQuorum:          "This node has no quorum.",
 	HasNoLeader:          "This node has no leader.",
 	IsReadOnly:           "This node is read-only.",
+	HasNoDatabase:        "No node reaches the database.",
 	IsNotReady:           "This node is not ready.",
 	OnlyNode:             "It is a single node. If it fails, changes stop until it is back.",
 	NodesUp:              "%s of %s nodes are up.",
@@ -181,6 +182,7 @@ var chinese = Texts{
 	HasNoQuorum:          "本节点无法连接过半节点。",
 	HasNoLeader:          "本节点没有 Leader。",
 	IsReadOnly:           "本节点只读。",
+	HasNoDatabase:        "所有节点都无法连接数据库。",
 	IsNotReady:           "本节点未就绪。",
 	OnlyNode:             "当前为单节点。如果它发生故障，恢复之前将无法变更。",
 	NodesUp:              "%s/%s 个节点在线。",

@@ -91,6 +91,9 @@ type Passed struct {
 	Text  string `json:"text"`
 }
 
+// DiskFull starts the reason in a FolderUnusable finding if the folder is intact, but has no space.
+const DiskFull = "the disk of the data folder is full"
+
 const (
 	// NotChecked is the phrase that appears in the result text of a diagnostic check if a part of the check was skipped.
 	NotChecked = "not checked"

@@ -63,7 +63,7 @@ func (v *view) show() error {
 	}
 	m.Page.ShowsHealth = true
 	if m.Headline.Kind == cluster.Down {
-		m.Runbook = components.Tab{Href: v.ManualLink(runbookFor(s)).Href, Text: w.Runbook}
+		m.Runbook = clusterview.RunbookLink(v.Request, runbookFor(s))
 	}
 	if v.IsAdmin() {
 		if m.Add = (components.Tab{Href: pathAddNode, Text: cluster.AddTextsIn(v.Words).Add}); v.Members == nil {
@@ -76,7 +76,7 @@ func (v *view) show() error {
 // problems returns the findings that the headline doesn't state. Nodes with the same finding share a line.
 func (v *view) problems(s *clusterview.State) (list []cluster.Problem) {
 	var distinct []finding.Finding
-	for _, f := range s.Findings {
+	for _, f := range s.Causes() {
 		if f.External || isInHeadline(s, f) {
 			continue
 		}
@@ -89,7 +89,10 @@ func (v *view) problems(s *clusterview.State) (list []cluster.Problem) {
 	}
 	for _, f := range distinct {
 		text := clusterview.Describe(v.Request, f)
-		list = append(list, cluster.Problem{Text: text.Problem, Fix: text.Fix, IsError: f.Severity == finding.Error})
+		list = append(list, cluster.Problem{
+			Text: text.Problem, Fix: text.Fix, IsError: f.Severity == finding.Error,
+			Runbook: clusterview.RunbookLink(v.Request, clusterview.Runbook(f)),
+		})
 	}
 	return list
 }
@@ -102,12 +105,22 @@ func isInHeadline(s *clusterview.State, f finding.Finding) bool {
 		return s.Responding < s.Needed
 	case finding.NotReady.ID:
 		return f.NodeID == s.Here.ID || s.Here.DatabaseDown != ""
+	case finding.FolderUnusable.ID:
+		return isWhyNotReady(s, f) && !s.IsLeaderless()
 	}
 	return false
 }
 
+// isWhyNotReady reports whether a finding has the reason why this node isn't ready.
+func isWhyNotReady(s *clusterview.State, f finding.Finding) bool {
+	return f.NodeID == s.Here.ID && s.Here.NotReady != "" && strings.Contains(f.EN.Problem, s.Here.NotReady)
+}
+
 // runbookFor returns the part of the manual for a node that refuses writes.
 func runbookFor(s *clusterview.State) string {
+	if f, found := s.FolderProblem(s.Here.ID); found && isWhyNotReady(s, f) {
+		return clusterview.Runbook(f)
+	}
 	switch {
 	case s.Here.DatabaseDown != "":
 		return page.HelpDatabase

@@ -12,7 +12,7 @@ import (
 
 // headline returns the summary at the top of the cluster page: the cluster's state and, for a working cluster, how many more
 // node failures it tolerates. If this node is unready for a reason other than a missing leader, the headline describes only
-// this node, because the other nodes may still work.
+// this node, because the other nodes may still work, unless all of them lack the database.
 func headline(f *page.Format, c page.Condition) cluster.Headline {
 	w, health := cluster.TextsIn(f.Words), f.Health(c)
 	say := func(title string, sentences ...string) cluster.Headline {
@@ -29,6 +29,8 @@ func headline(f *page.Format, c page.Condition) cluster.Headline {
 		return say(w.HasNoQuorum, up, i18n.Fill(w.WritesNeed, f.Count(c.Quorum)), health.Text)
 	case c.Leaderless:
 		return say(w.HasNoLeader, up, health.Text)
+	case c.NotReady != "" && c.ReadOnly && c.DatabaseLost && c.Members > 1:
+		return say(w.HasNoDatabase, asSentence(c.NotReady), health.Text)
 	case c.NotReady != "" && c.ReadOnly:
 		return say(w.IsReadOnly, asSentence(c.NotReady), health.Text)
 	case c.NotReady != "":

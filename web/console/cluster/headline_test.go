@@ -31,6 +31,12 @@ func TestHeadline(t *testing.T) {
 		"bad This node is read-only. The disk is full. Discovery and reads still work. Data may be out of date.": {
 			Members: 1, Quorum: 1, NotReady: "the disk is full", ReadOnly: true,
 		},
+		"bad No node reaches the database. The database db is down. Discovery and reads still work. Data may be out of date.": {
+			Members: 3, Quorum: 1, Database: "db", DatabaseLost: true, NotReady: "the database db is down", ReadOnly: true,
+		},
+		"bad This node is read-only. The database db is down. Discovery and reads still work. Data may be out of date.": {
+			Members: 3, Up: 2, Quorum: 1, Database: "db", NotReady: "the database db is down", ReadOnly: true,
+		},
 		"bad This node has no quorum. 1 of 3 nodes is up. Writes need 2. Discovery and reads still work. Data may be out of date.": {
 			Members: 3, Up: 1, Quorum: 2, Leaderless: true, NotReady: "no quorum", ReadOnly: true,
 		},

@@ -75,7 +75,7 @@ func (v *view) findings() []finding.Finding {
 	if !v.Caller().ViewsAll() {
 		return nil
 	}
-	return v.cluster.Findings
+	return v.cluster.Causes()
 }
 
 func (v *view) addFindings(severity finding.Severity) {
@@ -90,7 +90,9 @@ func (v *view) addFindings(severity finding.Severity) {
 		if severity == finding.Error {
 			item.Tone = "bad"
 		}
-		switch {
+		switch runbook := clusterview.Runbook(f); {
+		case runbook != "":
+			item.Action = clusterview.RunbookLink(v.Request, runbook)
 		case f.Check == finding.CheckApplications:
 			item.Action = v.viewLink(page.PathApplications + "?all=1")
 		case f.Node != "", f.Check == finding.CheckCluster:

@@ -24,6 +24,8 @@ type Condition struct {
 	Leaderless bool
 	// Database is the name of the MySQL database, "" with embedded storage.
 	Database string
+	// DatabaseLost means that every node responds, and none reaches the database.
+	DatabaseLost bool
 	// Problems lists problems that an operator should fix, but that don't stop writes.
 	Problems []string
 }

@@ -55,17 +55,21 @@ var helpPages = map[string]string{
 
 // Parts of the manual that cards on console pages link to.
 const (
-	HelpMove       = "migrate-from-nacos.md"
-	HelpTLS        = "connect.md#use-tls"
-	HelpHistory    = "changes.md#undo-and-roll-back"
-	HelpRunbooks   = "runbooks.md"
-	HelpQuorum     = "runbooks.md#lost-quorum"
-	HelpDatabase   = "runbooks.md#lost-database"
-	HelpBackup     = "backup.md"
-	HelpSupport    = "monitoring.md#support-bundle"
-	HelpEncryption = "encryption.md"
-	HelpApproval   = "changes.md#approvals"
-	HelpTwoFactor  = "login.md#two-factor-login"
+	HelpMove        = "migrate-from-nacos.md"
+	HelpTLS         = "connect.md#use-tls"
+	HelpHistory     = "changes.md#undo-and-roll-back"
+	HelpRunbooks    = "runbooks.md"
+	HelpQuorum      = "runbooks.md#lost-quorum"
+	HelpDatabase    = "runbooks.md#lost-database"
+	HelpFullDisk    = "runbooks.md#full-disk"
+	HelpLostFolder  = "runbooks.md#lost-data-folder"
+	HelpLostChanges = "runbooks.md#lost-changes"
+	HelpDiverged    = "runbooks.md#diverged-node"
+	HelpBackup      = "backup.md"
+	HelpSupport     = "monitoring.md#support-bundle"
+	HelpEncryption  = "encryption.md"
+	HelpApproval    = "changes.md#approvals"
+	HelpTwoFactor   = "login.md#two-factor-login"
 )
 
 // ManualLink returns a link to a part of the manual.

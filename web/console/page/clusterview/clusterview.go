@@ -59,6 +59,11 @@ func (s *State) History(id string) (_ *clusterquery.NodeHistory, number int) {
 	return &clusterquery.NodeHistory{}, 0
 }
 
+// IsLeaderless reports whether this node belongs to a raft cluster, and knows of no leader.
+func (s *State) IsLeaderless() bool {
+	return s.Clustered && s.Here.Database == "" && s.Leader == nil && s.Here.LeaderID == ""
+}
+
 // Health returns the health of the server.
 func Health(r *page.Request, s *State) cluster.Health { return r.Health(ConditionOf(r, s)) }
 
@@ -67,8 +72,9 @@ func ConditionOf(r *page.Request, s *State) page.Condition {
 	c := page.Condition{NotReady: s.Here.NotReady, Members: len(s.Voters), Up: s.Up, Quorum: s.Needed, Database: s.Here.Database}
 	c.ReadOnly = s.Here.ReadOnly
 	c.RefusesReads = s.Here.RefusesReads
-	c.Leaderless = r.Ops.Nodes.Clustered() && c.Database == "" && s.Leader == nil && s.Here.LeaderID == ""
-	for _, f := range s.Findings {
+	c.Leaderless = s.IsLeaderless()
+	c.DatabaseLost = !slices.ContainsFunc(s.Answers, func(a clusterquery.Answer[clusterquery.Node]) bool { return a.Value.DatabaseDown == "" })
+	for _, f := range s.Causes() {
 		if !f.External {
 			text := Describe(r, f)
 			c.Problems = append(c.Problems, text.Problem+" "+text.Fix)

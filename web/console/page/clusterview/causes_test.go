@@ -1,0 +1,26 @@
+package clusterview
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/nacre-server/nacre/server/base/finding"
+	"github.com/nacre-server/nacre/server/ops/checks"
+	"github.com/nacre-server/nacre/web/console/page"
+)
+
+func TestFullDiskIsOneCause(t *testing.T) {
+	on := func(node string, f finding.Finding) finding.Finding {
+		f.NodeID = node
+		return f
+	}
+	full := on("a", finding.FolderUnusable.New("", finding.DiskFull))
+	low, notReady := finding.DiskLow.New("", "0 MiB"), finding.NotReady.New("", finding.DiskFull)
+	s := State{Report: &checks.Report{Findings: []finding.Finding{full, on("a", low), on("a", notReady), on("b", low)}}}
+	if got, want := s.Causes(), []finding.Finding{full, on("b", low)}; !slices.Equal(got, want) {
+		t.Errorf("causes %+v, want %+v", got, want)
+	}
+	if got := Runbook(full); got != page.HelpFullDisk {
+		t.Errorf("runbook %q, want %q", got, page.HelpFullDisk)
+	}
+}
