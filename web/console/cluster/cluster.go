@@ -75,19 +75,8 @@ func (v *view) show() error {
 
 // problems returns the findings that the headline doesn't state. Nodes with the same finding share a line.
 func (v *view) problems(s *clusterview.State) (list []cluster.Problem) {
-	var distinct []finding.Finding
-	for _, f := range s.Causes() {
-		if f.External || isInHeadline(s, f) {
-			continue
-		}
-		switch i := slices.IndexFunc(distinct, func(x finding.Finding) bool { return x.EN == f.EN }); {
-		case i < 0:
-			distinct = append(distinct, f)
-		case !slices.Contains(strings.Split(distinct[i].DisplayName(), ", "), f.DisplayName()):
-			distinct[i].NodeName = distinct[i].DisplayName() + ", " + f.DisplayName()
-		}
-	}
-	for _, f := range distinct {
+	causes := slices.DeleteFunc(s.Causes(), func(f finding.Finding) bool { return f.External || isInHeadline(s, f) })
+	for _, f := range clusterview.MergeNodes(causes) {
 		text := clusterview.Describe(v.Request, f)
 		list = append(list, cluster.Problem{
 			Text: text.Problem, Fix: text.Fix, IsError: f.Severity == finding.Error,

@@ -75,7 +75,7 @@ func (v *view) findings() []finding.Finding {
 	if !v.Caller().ViewsAll() {
 		return nil
 	}
-	return v.cluster.Causes()
+	return clusterview.MergeNodes(v.cluster.Causes())
 }
 
 func (v *view) addFindings(severity finding.Severity) {

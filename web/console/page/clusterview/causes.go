@@ -25,6 +25,19 @@ func (s *State) Causes() []finding.Finding {
 	})
 }
 
+// MergeNodes joins the findings that several nodes have with the same text into one, which names all these nodes.
+func MergeNodes(list []finding.Finding) (distinct []finding.Finding) {
+	for _, f := range list {
+		switch i := slices.IndexFunc(distinct, func(x finding.Finding) bool { return x.EN == f.EN }); {
+		case i < 0:
+			distinct = append(distinct, f)
+		case !slices.Contains(strings.Split(distinct[i].DisplayName(), ", "), f.DisplayName()):
+			distinct[i].NodeName = distinct[i].DisplayName() + ", " + f.DisplayName()
+		}
+	}
+	return distinct
+}
+
 // FolderProblem returns the finding of a node that can't write to its data folder.
 func (s *State) FolderProblem(nodeID string) (_ finding.Finding, found bool) {
 	for _, f := range s.Findings {

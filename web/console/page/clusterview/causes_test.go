@@ -24,3 +24,15 @@ func TestFullDiskIsOneCause(t *testing.T) {
 		t.Errorf("runbook %q, want %q", got, page.HelpFullDisk)
 	}
 }
+
+func TestNodesWithTheSameFindingShareALine(t *testing.T) {
+	var list []finding.Finding
+	for _, node := range []string{"a", "b", "c"} {
+		f := finding.NotReady.New("", "the database can't be reached")
+		f.Node = node
+		list = append(list, f)
+	}
+	if got := MergeNodes(list); len(got) != 1 || got[0].DisplayName() != "a, b, c" {
+		t.Errorf("%+v, want one finding that names all nodes", got)
+	}
+}
