@@ -509,7 +509,7 @@ func (n *Node) reconcile(ctx context.Context) error {
 	for turn := 0; ; turn++ { // the first scan records what changed while no node was running
 		if n.Ready() == nil && (turn%elsewhereEvery == 0 || n.cfg.Duties()) {
 			n.scan(ctx, n.peers != nil && turn <= elsewhereEvery) // by then, each other node has scanned
-			tick.Reset(n.cfg.ReconcileEvery) // two scans without a pause would take a half-loaded table for complete
+			tick.Reset(n.cfg.ReconcileEvery)                      // two scans without a pause would take a half-loaded table for complete
 		}
 		select {
 		case <-ctx.Done():
