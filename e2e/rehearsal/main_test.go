@@ -21,7 +21,7 @@ import (
 const (
 	// insideEnv marks the test process that runs in namespaces of its own.
 	insideEnv   = "NACRE_TEST_REHEARSAL"
-	lastRelease = "ecd2c472d4c04b87e9dae251296774730e14ecd9"
+	lastRelease = "d0f0a6d476e238e89324d80f23702d94b553a8ad"
 	// waitLimit only detects hangs. It is longer than the delays of alerts and incidents.
 	waitLimit = 3 * time.Minute
 )

@@ -21,7 +21,7 @@ import (
 )
 
 // To add a release, append it to `releases`, create its folder in testdata, and store and use its new kinds of data as
-// version7_test.go does. Then run, at its commit:
+// version8_test.go does. Then run, at its commit:
 //
 //	go test ./e2e/released -run Interfaces -record-offer testdata/NAME/offer.txt
 //	go test ./e2e/released -run Record -parallel 3 -record-data /path/to/its/nacre
@@ -45,6 +45,7 @@ func TestRecordInEachStorage(t *testing.T) {
 	// These come first, because tests open them at a time that the other recordings set.
 	r.recordOlderFolder(t)
 	r.recordLostChanges(t)
+	r.recordRestoredFolder(t)
 	for name, storage := range map[string]string{"folder": ofFolder, "mysql": ofMySQL, "postgres": ofPostgres} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -74,6 +75,7 @@ func (r release) record(t *testing.T, storage string) {
 	more = append(more, storeVersion5(admin)...)
 	more = append(more, storeVersion6(admin, &f)...)
 	more = append(more, storeVersion7(admin, &f)...)
+	more = append(more, storeVersion8(admin, &f)...)
 	f.StoredMs = time.Now().UnixMilli()
 	var answers []exchange
 	for _, path := range append(paths, more...) {

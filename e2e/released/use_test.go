@@ -40,6 +40,9 @@ func (r release) use(t *testing.T, base string, rec recording, whole bool) {
 	if r.format >= 7 {
 		useVersion7(t, base, rec, whole)
 	}
+	if r.format >= 8 {
+		useVersion8(t, base, rec)
+	}
 }
 
 func useVersion2(t *testing.T, base string, rec recording) {

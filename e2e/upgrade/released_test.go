@@ -15,7 +15,7 @@ type release struct {
 	commit string
 	// level is its journal.Level. Level 1 has owners, API tokens, approvals and encryption. Level 2 has rollouts.
 	// Level 4 has PostgreSQL. Level 5 has the likely causes of incidents and the comparisons of rollouts.
-	// Level 6 has the suspects of incidents.
+	// Level 6 has the suspects of incidents. Level 7 has versions that outlive the retention.
 	level int
 	// forgetsOnStop is set if a stopping node leaves the instances of its disconnected clients out of its last
 	// responses. See TestStoppingNodeListsItsInstances.
@@ -30,6 +30,7 @@ var releases = []release{
 	{commit: "fa693571b84b4d2e4a3f11381c1fe0498499df52", level: 4},
 	{commit: "af9413f3e7176c59322af09548172b34f0c653da", level: 5},
 	{commit: "ecd2c472d4c04b87e9dae251296774730e14ecd9", level: 6},
+	{commit: "d0f0a6d476e238e89324d80f23702d94b553a8ad", level: 7},
 }
 
 var binary string
