@@ -58,8 +58,8 @@ const (
 )
 
 const (
-	// commitTimeout is the maximum delay before followers learn the commit index when no further entries
-	// follow.
+	// commitTimeout is how long raft waits for further entries before it sends the commit index alone. It adds up to
+	// the same time at random. A quiet leader doesn't wait; see announceCommit.
 	commitTimeout = 15 * time.Millisecond
 	// proposeTimeout is how long a group of commands may wait for raft's main loop to accept it.
 	proposeTimeout = time.Second

@@ -72,6 +72,9 @@ type Config struct {
 	OnFsync func(time.Duration)
 	// OnApplied, if set, is called with each log index that the in-memory state reaches, before the next entry is applied.
 	OnApplied func(index uint64)
+
+	// commitTimeout replaces the constant of that name in tests.
+	commitTimeout time.Duration
 }
 
 // Validate returns an error that names the first missing required field.

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -88,7 +89,7 @@ func (n *Node) startClustered() (*raft.Raft, error) {
 	c := n.raftConfig()
 	timeout := n.cfg.HeartbeatTimeout
 	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = timeout, timeout, timeout
-	c.CommitTimeout = commitTimeout
+	c.CommitTimeout = cmp.Or(n.cfg.commitTimeout, commitTimeout)
 	c.MaxAppendEntries = clusterAppend
 	c.TrailingLogs = max(c.TrailingLogs, minTrailing)
 	c.BatchApplyCh = true // lets runRounds queue a whole round before raft takes it

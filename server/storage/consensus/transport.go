@@ -52,11 +52,14 @@ type transport struct {
 	stop   chan struct{}
 	once   sync.Once
 
+	announcements sync.WaitGroup // running calls of announceCommit
+
 	heartbeats sync.RWMutex // held for reading while raft handles a heartbeat
 	closed     bool         // guarded by heartbeats
 
 	mu          sync.Mutex                      // guards the maps
 	acked       map[raft.ServerID]uint64        // the last entry that each node acknowledged
+	lastEntries map[raft.ServerID]time.Time     // when each node last acknowledged entries
 	unreachable map[raft.ServerID]bool          // nodes that did not answer the last request
 	declined    map[raft.ServerID]declinedOffer // nodes that did not accept a snapshot
 	reconnected broadcaster                     // notifies when an unreachable node answers again
@@ -74,6 +77,7 @@ func (n *Node) newTransport(log *logger) *transport {
 	s := &stream{Stream: n.cfg.Cluster.Stream, node: n, stop: stop, dialTimeout: 2 * n.cfg.HeartbeatTimeout, open: map[net.Conn]bool{}}
 	t := &transport{node: n, stream: s, rpcs: make(chan raft.RPC), stop: stop}
 	t.acked, t.unreachable, t.declined = map[raft.ServerID]uint64{}, map[raft.ServerID]bool{}, map[raft.ServerID]declinedOffer{}
+	t.lastEntries = map[raft.ServerID]time.Time{}
 	t.NetworkTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		ServerAddressProvider: n, Logger: log, Stream: s, MaxPool: pooledConns, Timeout: ioTimeout,
 		// No pipelining: after a rejected or late response, raft's pipeline can block forever. That would stop the
@@ -180,12 +184,20 @@ func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, args 
 	if t.node.diskHangs() {
 		return errDiskHangs
 	}
+	sent := clock.Mono()
 	err := t.NetworkTransport.AppendEntries(id, to, args, resp)
 	t.mu.Lock()
 	was := t.unreachable[id]
 	t.unreachable[id] = err != nil
 	if !beat && err == nil && resp.Success {
 		t.acked[id] = args.PrevLogEntry + uint64(len(args.Entries))
+	}
+	if len(args.Entries) > 0 && err == nil && resp.Success {
+		if t.wasQuiet(id, sent) {
+			announcement := announcementOf(args) // raft reuses args
+			t.announcements.Go(func() { t.announceCommit(id, to, announcement) })
+		}
+		t.lastEntries[id] = clock.Mono()
 	}
 	t.mu.Unlock()
 	if was && err == nil {
@@ -256,6 +268,7 @@ func (t *transport) SetHeartbeatHandler(handle func(raft.RPC)) {
 // Close implements raft.WithClose.
 func (t *transport) Close() error {
 	t.closeConnections()
+	t.announcements.Wait()
 	t.heartbeats.Lock()
 	t.closed = true
 	t.heartbeats.Unlock()
