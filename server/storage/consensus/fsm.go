@@ -54,6 +54,7 @@ type fsm struct {
 	// pendingGroups tracks this node's pending groups; nil for a standalone node.
 	pendingGroups *pendingGroups
 
+	begun    atomic.Uint64  // index of the entry that is being applied, or of the last one
 	applied  atomic.Uint64  // highest index applied in memory and passed to the database
 	term     atomic.Uint64  // term of the last entry applied since the start
 	advanced broadcaster    // notifies when `applied` or `term` increases
@@ -94,6 +95,7 @@ func (f *fsm) Apply(l *raft.Log) any {
 	if l.Index <= f.applied.Load() {
 		return nil // already applied: memory was loaded from the database
 	}
+	f.begun.Store(l.Index)
 	results, err := f.apply(l)
 	if err != nil {
 		f.failPermanently(err)

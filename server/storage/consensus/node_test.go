@@ -6,9 +6,11 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 )
@@ -135,4 +137,28 @@ func TestWaitReadyIgnoresCanceledContextWhenReady(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+}
+
+// Events are emitted while an entry is applied, so a reader can ask for a change that the database hasn't received yet.
+func TestStandaloneStrongReadWaitsForTheEntryBeingApplied(t *testing.T) {
+	t.Parallel()
+	n := start(t, fastDir(t), nil)
+	space := make(chan struct{})
+	n.ledger.mu.Lock()
+	n.ledger.full = space
+	n.ledger.mu.Unlock()
+	var writer sync.WaitGroup
+	writer.Go(func() { n.publish(t, 0, 1, 8) })
+	await.True(t, "memory has the command", func() bool { return len(n.ledger.applied()) == 1 })
+
+	ended, end := context.WithCancel(t.Context())
+	end()
+	if err := n.Strong(ended); fault.KindOf(err) != fault.Unavailable {
+		t.Errorf("before the database has the entry: %v, want an Unavailable fault", err)
+	}
+	close(space)
+	if err := n.Strong(t.Context()); err != nil {
+		t.Errorf("after the database has the entry: %v, want no error", err)
+	}
+	writer.Wait()
 }

@@ -17,7 +17,8 @@ import (
 
 // Strong returns when this node has applied everything that was acknowledged on any node before the call.
 // Data read from memory afterwards is not stale. It returns an Unavailable fault if there is no leader or no
-// majority can be reached.
+// majority can be reached. On a standalone node, it only waits for the entry that is being applied, whose events may
+// already be visible.
 //
 // The leader asks a majority of the voters whether they know a later term than its own. It relies neither on
 // clocks nor on responses to requests sent before the read began, because a process that was suspended may
@@ -27,14 +28,17 @@ func (n *Node) Strong(ctx context.Context) error {
 	if r == nil {
 		return fault.New(fault.Unavailable, "the server is starting; try again in a moment")
 	}
-	if n.cfg.Cluster == nil || failpoint.Inject("bug/stale-strong-read") != nil {
-		return nil // acknowledged writes are already applied here
+	if failpoint.Inject("bug/stale-strong-read") != nil {
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.ConfirmTimeout)
 	defer cancel()
-	index, err := n.reads.nextRound(ctx)
-	if err != nil {
-		return err
+	index := n.fsm.begun.Load()
+	if n.cfg.Cluster != nil {
+		var err error
+		if index, err = n.reads.nextRound(ctx); err != nil {
+			return err
+		}
 	}
 	for {
 		advanced := n.fsm.advanced.wait()
@@ -44,6 +48,9 @@ func (n *Node) Strong(ctx context.Context) error {
 		select {
 		case <-advanced:
 		case <-ctx.Done():
+			if n.cfg.Cluster == nil {
+				return fault.Wrap(fault.Unavailable, ctx.Err(), "the server is still storing the last change; try again in a moment")
+			}
 			if n.LogFull() {
 				return fault.Wrap(fault.Unavailable, ctx.Err(), "this node cannot catch up with the leader: the disk of its data folder is full")
 			}
