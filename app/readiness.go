@@ -129,6 +129,27 @@ func (s *Server) catchUpForLogins() func(context.Context, time.Time) error {
 	return s.awaitConfirmation
 }
 
+// readConfirmation returns the function with which a read of Nacre's API waits for the latest state by default. It
+// returns nil for a single server on a database, which serves its memory without asking the database.
+func (s *Server) readConfirmation() func(context.Context) bool {
+	switch {
+	case s.cluster != nil:
+		return s.confirmer.ConfirmRead
+	case s.settings.External():
+		return nil
+	}
+	return s.awaitLastChange
+}
+
+// awaitLastChange makes a single server finish the change whose events it is emitting, because lists come from SQLite.
+// It always reports true: the server can't have missed a change.
+func (s *Server) awaitLastChange(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, serving.ReadPatience)
+	defer cancel()
+	_ = s.backend.Strong(ctx) // fails if the disk hangs. Memory has the change by then, and lists report the disk
+	return true
+}
+
 // freshness implements ops.Freshness.
 type freshness struct{ *Server }
 

@@ -137,6 +137,7 @@ func (s *Server) buildServers() (err error) {
 	if s.cluster != nil {
 		nacreDeps.Members = clusterOperator{s}
 	}
+	nacreDeps.ConfirmRead = s.readConfirmation()
 	nacreDeps.ServerID = s.registryID
 	nacreDeps.Access = s.applicationAccess
 	nacre.Register(app, nacreDeps)

@@ -118,5 +118,11 @@ func TestReadsFollowWritesOnOtherNodes(t *testing.T) {
 	for _, i := range []int{0, 2} {
 		nodes.Nodes[i].Stop()
 	}
-	reader.Want(0, clitest.Words("get x"), strings.Repeat("x", 20), "the cluster cannot confirm that this is the latest state")
+	reader.Want(0, clitest.Words("get x"), strings.Repeat("x", 20))
+	for _, command := range []string{"get x", "ls", "history x"} {
+		code, _, warnings := reader.Run(clitest.Words(command)...)
+		if code != 0 || strings.Count(warnings, "warning:") != 1 || !strings.Contains(warnings, "the cluster cannot confirm that this is the latest state") {
+			t.Errorf("%s without a quorum: exit %d, want 0 and one warning about the latest state:\n%s", command, code, warnings)
+		}
+	}
 }

@@ -23,6 +23,7 @@ const (
 	readinessInterval = 100 * time.Millisecond
 	// checkSpacing is the shortest time between the starts of two checks that the node is up to date. Requests with wrong
 	// credentials trigger such checks, so the spacing limits the load that they cause on the leader or in the database.
+	// Only ConfirmRead starts a check sooner.
 	checkSpacing = 10 * time.Millisecond
 	// checkInterval is how often the node checks that it is up to date while no request is waiting for such a check.
 	// After a failure, retryInterval applies.
@@ -59,6 +60,7 @@ type Confirmer struct {
 	peer      atomic.Pointer[peerReports] // nil until another node is found to be up to date
 
 	wanted  chan struct{} // holds a token if a request waits for the next check
+	urgent  chan struct{} // the same for a read, whose check doesn't wait for checkSpacing
 	stopped chan struct{} // closed when Run returns
 }
 
@@ -81,7 +83,8 @@ func newFinishedCheck(began time.Time, err error) *finishedCheck {
 
 // NewConfirmer returns a Confirmer that checks once Run is called.
 func NewConfirmer(cfg Config) *Confirmer {
-	c := &Confirmer{cfg: cfg, started: clock.Mono(), wanted: make(chan struct{}, 1), stopped: make(chan struct{})}
+	c := &Confirmer{cfg: cfg, started: clock.Mono(), stopped: make(chan struct{})}
+	c.wanted, c.urgent = make(chan struct{}, 1), make(chan struct{}, 1)
 	c.last.Store(newFinishedCheck(c.started, nil))
 	return c
 }
@@ -96,19 +99,28 @@ func (c *Confirmer) Run(ctx context.Context) error {
 	defer asking.Wait()
 	defer close(c.stopped)
 	asking.Go(func() { c.watchPeers(ctx) })
-	for {
-		check := c.check(ctx)
-		interval := checkInterval
-		if check.err != nil {
-			interval = retryInterval
-		}
+	for ctx.Err() == nil {
+		c.pauseAfter(ctx, c.check(ctx))
+	}
+	return nil
+}
+
+// pauseAfter waits until the next check is due, or ctx ends.
+func (c *Confirmer) pauseAfter(ctx context.Context, check *finishedCheck) {
+	interval := checkInterval
+	if check.err != nil {
+		interval = retryInterval
+		time.Sleep(checkSpacing - age(check.began)) // also for reads, because a failure may take no time at all
+	}
+	select {
+	case <-ctx.Done():
+	case <-time.After(interval - age(check.began)):
+	case <-c.urgent:
+	case <-c.wanted:
 		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(interval - age(check.began)):
-		case <-c.wanted:
+		case <-time.After(checkSpacing - age(check.began)):
+		case <-c.urgent:
 		}
-		time.Sleep(checkSpacing - age(check.began))
 	}
 }
 
@@ -192,6 +204,11 @@ func (c *Confirmer) Wait(ctx context.Context, since time.Time) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
+	return c.wait(ctx, since, c.wanted)
+}
+
+// wait is Wait without waitTimeout. It asks for checks on the channel `request`.
+func (c *Confirmer) wait(ctx context.Context, since time.Time, request chan<- struct{}) error {
 	for {
 		last := c.last.Load()
 		if c.IsConfirmedSince(since) {
@@ -201,7 +218,7 @@ func (c *Confirmer) Wait(ctx context.Context, since time.Time) error {
 			return err
 		}
 		select {
-		case c.wanted <- struct{}{}:
+		case request <- struct{}{}:
 		default:
 		}
 		patience := Patience - age(since)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/suggest"
@@ -55,9 +56,9 @@ func (c *Client) ReadLatest(ctx context.Context, path string, query url.Values, 
 	if StatusCode(err) != http.StatusServiceUnavailable {
 		return err
 	}
-	query.Del("consistency")
+	query.Set("consistency", "local") // by default, the node would wait for another confirmation
 	if err = c.Get(ctx, path, query, out); err == nil {
-		fmt.Fprintln(c.warnings, "nacre: warning: the cluster cannot confirm that this is the latest state")
+		c.Warn(apitypes.UnconfirmedRead)
 	}
 	return err
 }

@@ -84,3 +84,6 @@ type NotRestored struct {
 	Gray   string `json:"gray" doc:"canary name"`
 	Reason string `json:"reason"`
 }
+
+// UnconfirmedRead is the warning for a read that a node has answered without knowing that it is up to date.
+const UnconfirmedRead = "the cluster cannot confirm that this is the latest state, so it may be out of date"

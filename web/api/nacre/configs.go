@@ -75,7 +75,7 @@ func (a *api) list(c *fiber.Ctx, in *listIn) (*configPage, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.warnIfStale(c)
+	a.warnIfReadOnly(c, in.readIn)
 	out := &configPage{Revision: a.Ops.Configs.Revision(), Total: p.Total, Page: in.Page, Pages: p.Pages(), Configs: make([]configRow, 0, len(p.Items))}
 	for _, e := range p.Items {
 		out.Configs = append(out.Configs, configRowOf(e))
@@ -123,16 +123,6 @@ type configBody struct {
 	ModifiedBy   string     `json:"modifiedBy"`
 	ModifiedFrom string     `json:"modifiedFrom" doc:"IP address of the last change"`
 	Grays        []grayBody `json:"grays" doc:"canaries"`
-}
-
-// readIn is the consistency parameter for reads of configurations.
-type readIn struct {
-	Consistency string `query:"consistency" enum:"local,strong" doc:"strong: returns the latest acknowledged write of any node. Default: returns the state of this node, which may be slightly stale; in a cluster, the header Nacre-Staleness-Ms gives the maximum delay"`
-}
-
-// fresh enforces the requested read consistency. It is called before the read.
-func (in *readIn) fresh(a *api, c *fiber.Ctx) error {
-	return a.Fresh(c, in.Consistency == nacos.Strong)
 }
 
 type getIn struct {
@@ -218,11 +208,4 @@ func valuesOf(g *apitypes.GivenAttributes) (a config.Attributes, fields config.F
 		fields |= config.FieldTags
 	}
 	return a, fields
-}
-
-// warnIfStale adds a warning to the response of a node that may have missed changes.
-func (a *api) warnIfStale(c *fiber.Ctx) {
-	if a.Strong != nil && a.Ready() != nil {
-		nacos.Exchange{Ctx: c}.Warn("this node is read-only, and its data may be out of date")
-	}
 }

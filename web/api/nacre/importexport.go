@@ -241,7 +241,7 @@ func (a *api) export(c *fiber.Ctx, in *exportIn) error {
 	if ns, _ := a.ResolveNamespace(c); ns.Unknown && len(in.IDs) == 0 { // serve has resolved it
 		return fault.New(fault.NotFound, "nothing to export")
 	}
-	a.warnIfStale(c)
+	a.warnIfReadOnly(c, in.readIn)
 	return nacos.SendZIP(c, a.Clock, mediaZIP, a.Ops.Configs.Export(a.Caller(c), list, importexport.FormV2))
 }
 

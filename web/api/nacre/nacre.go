@@ -44,6 +44,9 @@ type Deps struct {
 	Node func() Node
 	// Draining is canceled when the server starts to shut down, which ends all event streams.
 	Draining context.Context
+	// ConfirmRead waits briefly until this node has every change that was acknowledged or sent as an event before the call,
+	// and reports whether it has. If it is nil, reads are local by default.
+	ConfirmRead func(context.Context) bool
 	// Members gives access to the cluster. It is nil on a standalone server.
 	Members Cluster
 }
