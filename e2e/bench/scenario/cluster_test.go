@@ -40,7 +40,12 @@ func clusterOf(servers ...*servertest.Server) Target {
 
 func TestClusterScenariosOnNacre(t *testing.T) {
 	t.Parallel()
-	runClusterScenarios(t, clusterOf(servertest.Cluster(t, 3).Nodes...))
+	cluster := clusterOf(servertest.Cluster(t, 3).Nodes...)
+	runClusterScenarios(t, cluster)
+	res := runSpec(t, cluster, "cluster-notify")
+	if want := int64(3 * testOptions().Repeats); res.Errors > 0 || res.Ops != want {
+		t.Errorf("cluster-notify: %d notifications and the errors %v, want %d and none", res.Ops, res.ErrorSamples, want)
+	}
 }
 
 func TestClusterScenariosOnEtcd(t *testing.T) {

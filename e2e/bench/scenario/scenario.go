@@ -50,6 +50,7 @@ func Scenarios() []Scenario {
 		{"age-restore", "only restore and back up -history rows: CPU and memory", ownServers, 1, ageRestore},
 		{"cluster-publish", "write to three nodes of Nacre or etcd over gRPC", onCluster, 1, clusterPublish},
 		{"cluster-fanout", "deliver a new content to all listeners on three nodes of Nacre or etcd", onCluster, 1, clusterFanout},
+		{"cluster-notify", "notify one listener of single publishes, on the leader and on the followers", onCluster, 1, clusterNotify},
 		{"overview", "start, memory, delivery to -apps applications, reads and publishes, all in one process", ownServers, 1, overview},
 		{"storm", "-apps applications return at once after a restart; with -cold, they also log in and read", ownServers, 1, storm},
 		{"failover", "the same fleet on three nodes, of which a follower is killed, or the -leader", ownServers, 1, failover},

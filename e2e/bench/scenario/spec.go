@@ -40,6 +40,7 @@ var baseline = []string{
 	"grpc-idle?concurrency=5000",
 	"grpc-clients?concurrency=5000",
 	"scale-load?total=10000",
+	"cluster-notify?repeats=50&settle=50ms",
 	"cluster-publish?concurrency=32",
 	"cluster-publish?concurrency=256",
 	"cluster-fanout?concurrency=1000",
