@@ -25,6 +25,9 @@ const Group = "torture"
 // patience is the timeout of a request.
 const patience = 5 * time.Second
 
+// local is the consistency of a read that shows what a node has. By default, the node would catch up first.
+const local = "local"
+
 // api calls the HTTP API of one node.
 type api struct {
 	base   string
@@ -159,7 +162,10 @@ func (a *api) remove(ctx context.Context, o *history.Op) answer {
 
 func (a *api) read(ctx context.Context, o *history.Op) answer {
 	q := keyQuery(o.Key)
-	if o.Kind == history.Strong && a.strong != "" {
+	switch {
+	case o.Kind == history.Local:
+		q.Set("consistency", local)
+	case a.strong != "":
 		q.Set("consistency", a.strong)
 	}
 	r := a.do(ctx, http.MethodGet, "/nacre/v1/config", q, nil, "")
@@ -209,7 +215,8 @@ func (a *api) nacos(ctx context.Context, o *history.Op, version int) answer {
 func (a *api) configs(ctx context.Context) (map[string]history.Held, error) {
 	out := map[string]history.Held{}
 	for page := 1; ; page++ {
-		r := a.do(ctx, http.MethodGet, "/nacre/v1/configs", url.Values{"group": {Group}, "size": {"500"}, "page": {strconv.Itoa(page)}}, nil, "")
+		q := url.Values{"group": {Group}, "size": {"500"}, "page": {strconv.Itoa(page)}, "consistency": {local}}
+		r := a.do(ctx, http.MethodGet, "/nacre/v1/configs", q, nil, "")
 		if r.err != nil || r.status != http.StatusOK {
 			return nil, fmt.Errorf("listing configurations: %d %s %w", r.status, r.body, r.err)
 		}
@@ -237,7 +244,7 @@ func (a *api) versions(ctx context.Context, key string) ([]history.Version, erro
 	var out []history.Version
 	before := uint64(0)
 	for {
-		q := keyQuery(key, "size", "500")
+		q := keyQuery(key, "size", "500", "consistency", local)
 		if before > 0 {
 			q.Set("before", strconv.FormatUint(before, 10))
 		}
