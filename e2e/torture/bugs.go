@@ -58,6 +58,7 @@ var bugs = []bug{
 	{"bug/lease-read", "a leader does not confirm its leadership before a strong read", "error", 3, random("partition", "blackhole", "partition", "blackhole"), 0, []string{"I2 linearizable", "I9"}},
 	{"bug/retry-in-doubt", "a write with an unknown outcome is retried", "error", 3, leaderKills, 0, []string{"I1", "I2", "I8"}},
 	{"bug/snapshot-without-wake", "listeners are not notified of changes from a snapshot", "error", 3, longPauses, 0, []string{"I4"}},
+	{"bug/feed-skips-history", "a reader that is behind the node's memory continues at the newest change", "error", 1, random("kill"), 0, []string{"F1"}},
 	{"bug/unfenced-owner", "a node removes a client that another node owns by now", "error", 3, random("kill", "kill", "kill"), 25 * time.Second, []string{"I5"}},
 	{"bug/dropped-update", "a subscriber is not notified of a change", "error%3", 1, random("pause"), 0, []string{"I6"}},
 	{"bug/up-if-responding", "a node that stores nothing counts as up", "error", 3, random("folder-lost"), 0, []string{"S1"}},

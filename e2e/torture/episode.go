@@ -76,6 +76,7 @@ func (e *episode) run() (o outcome) {
 		return o
 	}
 	r := history.Run{Seed: e.seed, Nodes: e.nodes, Faults: e.names(), Bug: e.bug, Points: e.points, Seconds: int(e.duration.Seconds()), SafetyOnly: e.safetyOnly}
+	r.Readers = load.Readers
 	if settings.IsExternal(e.storage) {
 		r.Storage = e.storage
 	}
@@ -124,6 +125,10 @@ func (e *episode) work(dir string, rec *history.Recorder, r *history.Run, rnd *r
 			return "", err
 		}
 	}
+	first, err := firstPosition(l, n.Limit(settleTimeout))
+	if err != nil {
+		return "", err
+	}
 	clients := load.Config{Keys: r.Keys, Services: r.Services, Writers: 10, Adders: 24, Listeners: 2 * e.nodes, Roamers: e.nodes - 1}
 	switch {
 	case e.safetyOnly:
@@ -136,6 +141,7 @@ func (e *episode) work(dir string, rec *history.Recorder, r *history.Run, rnd *r
 	}
 	w := load.Start(l, rec, clients)
 	defer w.End()
+	w.StartReaders(first)
 	n.World = w
 	required := 1
 	if !e.safetyOnly {
@@ -150,24 +156,38 @@ func (e *episode) work(dir string, rec *history.Recorder, r *history.Run, rnd *r
 	}
 	e.say("%d writes/s before the first fault; faults %v", rate, e.names())
 	begin := time.Now()
-	for _, f := range e.faults {
+	record := func(problem error) {
+		if problem != nil {
+			rec.Record(history.Entry{Broken: &history.Broken{What: problem.Error(), At: rec.Now()}})
+		}
+	}
+	for round, f := range e.faults {
+		record(w.MakeOtherChanges(context.Background(), round))
 		n.Do(context.Background(), f)
 		time.Sleep(1500 * time.Millisecond)
 	}
 	time.Sleep(max(0, e.duration-time.Since(begin)))
 	w.Pause()
 	n.WaitRecovered(context.Background())
+	// The readers end first, because their reads make nodes catch up, which would hide a node that doesn't do so itself.
+	record(w.EndReaders(context.Background(), n.Limit(settleTimeout)))
 	if l.Database != nil {
-		if err := w.FinalWrite(context.Background()); err != nil {
-			rec.Record(history.Entry{Broken: &history.Broken{What: err.Error(), At: rec.Now()}})
-		}
+		record(w.FinalWrite(context.Background()))
 	}
 	quiet, done := context.WithTimeout(context.Background(), n.Limit(settleTimeout))
 	defer done()
-	if err := w.RecordFinalState(quiet); err != nil {
-		rec.Record(history.Entry{Broken: &history.Broken{What: err.Error(), At: rec.Now()}})
-	}
+	record(w.RecordFinalState(quiet))
 	return "", nil
+}
+
+// firstPosition returns the feed's position in a cluster without changes.
+func firstPosition(l *lab.Lab, limit time.Duration) (string, error) {
+	for end := time.Now().Add(limit); ; time.Sleep(100 * time.Millisecond) {
+		position, err := load.FeedPosition(context.Background(), l, l.IDs()[0])
+		if err == nil || time.Now().After(end) {
+			return position, err
+		}
+	}
 }
 
 func (e *episode) network(rnd *rand.Rand) (*lab.Network, error) {
@@ -193,6 +213,22 @@ func waitForLoad(rec *history.Recorder, required int, limit time.Duration) (rate
 	return rate, false
 }
 
+// feedSummary says how much the readers of the feed have checked.
+func feedSummary(h *history.History) string {
+	kinds := map[string]int{}
+	opened := map[int]int64{} // reader → its last stream
+	resumptions := 0
+	for _, r := range h.Received {
+		kinds[r.Kind]++
+		if last, ok := opened[r.Reader]; ok && last != r.Opened {
+			resumptions++
+		}
+		opened[r.Reader] = r.Opened
+	}
+	changes := len(h.Received) - kinds[history.Gap] - kinds[history.Joined]
+	return fmt.Sprintf("%d readers of the feed received %d changes and %d gaps, and resumed %d times", h.Run.Readers, changes, kinds[history.Gap], resumptions)
+}
+
 // report prints the findings and returns the exit code.
 func report(h *history.History, r *check.Result, out io.Writer) int {
 	counts := map[string]int{}
@@ -204,6 +240,7 @@ func report(h *history.History, r *check.Result, out io.Writer) int {
 	fmt.Fprintf(out, "seed %d: %d operations in %.0f s: %d succeeded, %d with a failed condition, %d rejected, %d with an unknown outcome; %d in linearizability checks\n",
 		h.Run.Seed, len(h.Ops), float64(end)/1e9, counts[history.OK], counts[history.No], counts[history.Refused], counts[history.Unknown], r.Checked)
 	fmt.Fprintf(out, "seed %d: %d listener notifications, %d samples of services, %d instance events\n", h.Run.Seed, len(h.Notifications), len(h.Samples), len(h.Lives))
+	fmt.Fprintf(out, "seed %d: %s\n", h.Run.Seed, feedSummary(h))
 	if !h.Run.SafetyOnly {
 		fmt.Fprintf(out, "seed %d: local reads at most %v behind; longest time without an acknowledgement %v; %d statuses, %d alarms\n",
 			h.Run.Seed, r.Stalest.Round(time.Millisecond), r.Paused.Round(time.Millisecond), len(h.Claims), len(h.Alarms))

@@ -113,6 +113,10 @@ var safetyRules = []rule{
 	{"I10 authors in the history", historyAuthors},
 	{"I9 no acknowledgement without a quorum", minority},
 	{"P1 durable before acknowledged", durable},
+	{"F1 the feed equals the history", feedEqualsHistory},
+	{"F2 one position for each change", feedPositions},
+	{"F3 no gap without a loss", feedGaps},
+	{"F4 mirrors equal the server", mirrors},
 }
 
 // timedRules depend on elapsed time, so a correct cluster can break them on a slow or busy machine.

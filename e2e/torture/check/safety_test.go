@@ -33,6 +33,9 @@ func slowDown(h *history.History) {
 	for _, f := range h.Finals {
 		stretch(&f.At)
 	}
+	for _, r := range h.Received {
+		stretch(&r.Opened, &r.At)
+	}
 }
 
 func safetyOf(h *history.History) *Result {

@@ -31,6 +31,9 @@ type Entry struct {
 	Claim        *Claim        `json:"claim,omitempty"`
 	Alarm        *Alarm        `json:"alarm,omitempty"`
 	Probe        *Probe        `json:"probe,omitempty"`
+	Received     *Received     `json:"received,omitempty"`
+	ReaderEnd    *ReaderEnd    `json:"readerEnd,omitempty"`
+	Stored       *Stored       `json:"stored,omitempty"`
 }
 
 // Run describes the run. It is the first line.
@@ -42,8 +45,9 @@ type Run struct {
 	Points   string   `json:"points,omitempty"`  // failpoints of all nodes
 	Storage  string   `json:"storage,omitempty"` // "mysql" or "postgres" if all nodes share a database
 	Seconds  int      `json:"seconds"`
-	Keys     []string `json:"keys"`     // configurations that all clients read and change
-	Services []string `json:"services"` // services with test instances
+	Keys     []string `json:"keys"`              // configurations that all clients read and change
+	Services []string `json:"services"`          // services with test instances
+	Readers  int      `json:"readers,omitempty"` // readers of the feed, numbered from 1
 	// SafetyOnly means that the checks skip all rules with time limits, so that a slow machine can't fail the test run.
 	SafetyOnly bool `json:"safetyOnly,omitempty"`
 }
@@ -119,6 +123,8 @@ type Fault struct {
 	Refuses bool `json:"refuses,omitempty"`
 	// Unwritable is set if the database of all nodes answered, but stored nothing.
 	Unwritable bool `json:"unwritable,omitempty"`
+	// Loses is set if acknowledged writes were lost.
+	Loses bool `json:"loses,omitempty"`
 	// Delay is the minimum duration of each fsync on a majority of the nodes, from CutFrom to CutUntil.
 	Delay int64  `json:"delay,omitempty"`
 	Text  string `json:"text,omitempty"`
@@ -217,6 +223,9 @@ type History struct {
 	Claims        []*Claim
 	Alarms        []*Alarm
 	Probes        []*Probe
+	Received      []*Received
+	ReaderEnds    []*ReaderEnd
+	Stored        *Stored
 }
 
 // Add adds an entry to the list of its type.
@@ -246,6 +255,12 @@ func (h *History) Add(e Entry) {
 		h.Alarms = append(h.Alarms, e.Alarm)
 	case e.Probe != nil:
 		h.Probes = append(h.Probes, e.Probe)
+	case e.Received != nil:
+		h.Received = append(h.Received, e.Received)
+	case e.ReaderEnd != nil:
+		h.ReaderEnds = append(h.ReaderEnds, e.ReaderEnd)
+	case e.Stored != nil:
+		h.Stored = e.Stored
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"time"
 
@@ -41,6 +42,35 @@ func (d *Database) exec(statements ...string) error {
 		return err
 	}
 	return end()
+}
+
+// Transact runs statements in one transaction, as another program would.
+func (d *Database) Transact(statements ...string) error {
+	return d.exec(slices.Concat([]string{"BEGIN"}, statements, []string{"COMMIT"})...)
+}
+
+// Column returns the results of a query for one column.
+func (d *Database) Column(query string) (values []string, _ error) {
+	db, err := dbtest.Connect(d.DSN(d.lab.Control(DatabaseID), databaseName))
+	if err != nil {
+		return nil, err
+	}
+	defer db.Close()
+	ctx, cancel := context.WithTimeout(context.Background(), statementTimeout)
+	defer cancel()
+	rows, err := db.QueryContext(ctx, query)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	for rows.Next() {
+		var value string
+		if err := rows.Scan(&value); err != nil {
+			return nil, err
+		}
+		values = append(values, value)
+	}
+	return values, rows.Err()
 }
 
 // set changes a setting of PostgreSQL until undo is called.

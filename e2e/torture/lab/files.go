@@ -3,11 +3,13 @@ package lab
 import (
 	"bytes"
 	"compress/gzip"
+	"fmt"
 	"hash/crc32"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 )
 
 // eachFile calls visit with the path and the content of each file in the node's data folder.
@@ -42,4 +44,19 @@ func (n *Node) BackupsWith(text string) (paths []string, err error) {
 		}
 	})
 	return paths, err
+}
+
+var setupLink = regexp.MustCompile(`no administrator yet.*/([\w-]+)"?\n`)
+
+// SetupToken returns the secret of the last setup link in the node's log.
+func (n *Node) SetupToken() (string, error) {
+	log, err := os.ReadFile(n.LogPath())
+	if err != nil {
+		return "", err
+	}
+	links := setupLink.FindAllSubmatch(log, -1)
+	if len(links) == 0 {
+		return "", fmt.Errorf("node %d has logged no setup link", n.ID)
+	}
+	return string(links[len(links)-1][1]), nil
 }

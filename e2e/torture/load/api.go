@@ -47,9 +47,10 @@ func newAPI(base string, cluster bool) *api {
 
 // answer is the response to a request, or the error if there was none.
 type answer struct {
-	status int
-	body   []byte
-	err    error
+	status  int
+	body    []byte
+	err     error
+	warning string // the header Nacre-Warning
 }
 
 func (a *api) do(ctx context.Context, method, path string, query url.Values, header http.Header, body string) answer {
@@ -69,7 +70,7 @@ func (a *api) do(ctx context.Context, method, path string, query url.Values, hea
 	}
 	defer res.Body.Close()
 	b, err := io.ReadAll(res.Body)
-	return answer{res.StatusCode, b, err}
+	return answer{res.StatusCode, b, err, res.Header.Get("Nacre-Warning")}
 }
 
 // unsent reports whether the request certainly did not reach the server.

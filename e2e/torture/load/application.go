@@ -131,3 +131,15 @@ func (a *Application) Listen(ctx context.Context, contents map[string]string, re
 		}
 	}
 }
+
+// PositionOf returns the position of a configuration's first change after another position.
+func (a *Application) PositionOf(ctx context.Context, key, after string) (string, error) {
+	m, err := firstMessage(ctx, a.api.base, after, func(m message) bool { return m.File == fileName(Group, key) })
+	return m.position, err
+}
+
+// NextEvent resumes the feed at a position, and returns the name of the first event.
+func (a *Application) NextEvent(ctx context.Context, after string) (string, error) {
+	m, err := firstMessage(ctx, a.api.base, after, func(m message) bool { return m.Kind != "" })
+	return m.Kind, err
+}

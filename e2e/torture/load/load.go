@@ -57,6 +57,10 @@ type World struct {
 	// holdWrites is locked for reading during each write, so that HoldWrites can wait for them.
 	holdWrites sync.RWMutex
 
+	readers []*reader
+	// rewritten has the files of MakeOtherChanges that can have several changes.
+	rewritten []string
+
 	clients  atomic.Int64
 	values   atomic.Int64
 	address  atomic.Int64
@@ -192,10 +196,14 @@ func (c *client) nodes() []int { return *c.w.nodes.Load() }
 // anyNode usually returns the client's own node, and sometimes a random one. If the choice was always random,
 // all clients would soon be waiting for a paused node.
 func (c *client) anyNode() int {
-	ids := c.nodes()
 	if c.rnd.IntN(10) > 0 {
 		return c.nth(0)
 	}
+	return c.randomNode()
+}
+
+func (c *client) randomNode() int {
+	ids := c.nodes()
 	return ids[c.rnd.IntN(len(ids))]
 }
 
@@ -324,6 +332,9 @@ func (c *client) writerPause() time.Duration {
 	return time.Duration(10+c.rnd.IntN(15)) * time.Millisecond
 }
 
+// addedPrefix starts the data IDs of runOwnWrites.
+const addedPrefix = "set."
+
 // runOwnWrites publishes configurations that no other client changes, through all versions of Nacos' API.
 func (c *client) runOwnWrites(ctx context.Context) {
 	// The interval includes the duration of the request, so that a slower disk doesn't reduce the load.
@@ -336,7 +347,7 @@ func (c *client) runOwnWrites(ctx context.Context) {
 	}
 	for i := 0; ctx.Err() == nil; i++ {
 		begin := time.Now()
-		o := &history.Op{Kind: history.Add, Key: fmt.Sprintf("set.%d.%d", c.id, i), Value: c.value()}
+		o := &history.Op{Kind: history.Add, Key: fmt.Sprintf("%s%d.%d", addedPrefix, c.id, i), Value: c.value()}
 		version := 1 + i%3
 		c.op(c.anyNode(), o, func(a *api) answer { return a.nacos(context.Background(), o, version) })
 		if o.Outcome != history.OK {
@@ -486,8 +497,13 @@ func (w *World) recordDetails(ctx context.Context) error {
 
 // CheckWrite publishes a configuration on the node, and returns nil if the node acknowledges it.
 func (w *World) CheckWrite(ctx context.Context, node int) error {
+	return w.addKey(ctx, node, "probe.")
+}
+
+// addKey publishes a new configuration whose data ID has a prefix.
+func (w *World) addKey(ctx context.Context, node int, prefix string) error {
 	c := w.client()
-	o := &history.Op{Kind: history.Add, Key: fmt.Sprintf("probe.%d", c.id), Value: c.value()}
+	o := &history.Op{Kind: history.Add, Key: fmt.Sprint(prefix, c.id), Value: c.value()}
 	c.op(node, o, func(a *api) answer { return a.nacos(ctx, o, 1) })
 	if o.Outcome != history.OK {
 		return fmt.Errorf("node %d does not accept writes: %s %s", node, o.Outcome, o.Text)

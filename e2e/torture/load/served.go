@@ -195,9 +195,14 @@ func (w *World) PublishUnrecorded(ctx context.Context, node int, key string) err
 
 // Serves reports whether a node serves a configuration from its memory.
 func (w *World) Serves(ctx context.Context, node int, key string) bool {
+	return w.servedRevision(ctx, node, key) > 0
+}
+
+// servedRevision returns the revision of a configuration in a node's memory, or 0 if the node doesn't serve it.
+func (w *World) servedRevision(ctx context.Context, node int, key string) uint64 {
 	a := w.client().api(node)
 	defer a.client.CloseIdleConnections()
 	o := &history.Op{Kind: history.Local, Key: key}
 	a.read(ctx, o)
-	return o.Outcome == history.OK && o.Revision > 0
+	return o.Revision
 }

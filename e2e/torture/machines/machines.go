@@ -29,6 +29,7 @@ const (
 	ruleOriginalWorks = "M3 originals accept writes"
 	ruleBootOrder     = "M4 boot order harms no application"
 	ruleNoLostWrite   = "M5 one old disk loses no write"
+	ruleGap           = "M6 a gap exactly after a loss"
 	ruleRecovery      = "recovery"
 )
 

@@ -66,6 +66,11 @@ func (e *episode) electAndChange(ctx context.Context, leader int) error {
 // restore boots nodes from their snapshots in the given order, judges the result, and repairs the cluster.
 // The node `newest` has the most recent data after the restore.
 func (e *episode) restore(ctx context.Context, order []int, newest int) error {
+	last, created := order[len(order)-1], 8+e.rnd.IntN(4)
+	received, err := e.publishForReader(ctx, last)
+	if err != nil {
+		return err
+	}
 	e.Say("restoring nodes %v", order)
 	e.cutPower(order...)
 	for _, id := range order {
@@ -73,7 +78,6 @@ func (e *episode) restore(ctx context.Context, order []int, newest int) error {
 			return err
 		}
 	}
-	last, created := order[len(order)-1], 8+e.rnd.IntN(4)
 	if err := e.boot(order[:len(order)-1]...); err != nil {
 		return err
 	}
@@ -97,7 +101,7 @@ func (e *episode) restore(ctx context.Context, order []int, newest int) error {
 	}
 	if len(order) == 1 {
 		e.checkNoLostWrite(ctx, last)
-		return e.awaitHealthy(ctx)
+		return e.recoverAndResume(ctx, received)
 	}
 	// Restoring a majority of the nodes from snapshots can lose acknowledged writes. Later checks therefore expect the
 	// contents that the cluster has after the restore.
@@ -106,7 +110,7 @@ func (e *episode) restore(ctx context.Context, order []int, newest int) error {
 		return err
 	}
 	e.committed = left
-	return e.awaitHealthy(ctx)
+	return e.recoverAndResume(ctx, received)
 }
 
 // repair does what an operator would do after a restore. If a majority of the nodes is ready, and all ready nodes have
@@ -168,6 +172,10 @@ func (e *episode) oldDisk(ctx context.Context) error {
 	if err := e.change(ctx, intact, 1); err != nil {
 		return err
 	}
+	received, err := e.publishForReader(ctx, intact)
+	if err != nil {
+		return err
+	}
 	if err := e.shutDown(ctx, e.shuffled(e.except(stale))...); err != nil {
 		return err
 	}
@@ -191,7 +199,7 @@ func (e *episode) oldDisk(ctx context.Context) error {
 			return err
 		}
 	}
-	return e.awaitHealthy(ctx)
+	return e.recoverAndResume(ctx, received)
 }
 
 // takeOldSnapshot takes a snapshot of a node's disk, and then keeps the cluster writing for some seconds. In that time,

@@ -17,7 +17,7 @@ import (
 // databaseFailover replaces the database with a copy that lacks an acknowledged write. The operator then restarts the
 // nodes one by one, and the first of them gets the load. Each must have saved the write, and named the file.
 func (n *Nemesis) databaseFailover(f *history.Fault) error {
-	f.Nodes, f.Unwritable = n.Lab.IDs(), true
+	f.Nodes, f.Unwritable, f.Loses = n.Lab.IDs(), true, true
 	key := fmt.Sprint("lost.", f.Begin)
 	if err := n.loseWrite(key); err != nil {
 		return err
@@ -41,8 +41,8 @@ func (n *Nemesis) databaseFailover(f *history.Fault) error {
 	return err
 }
 
-// loseWrite publishes a configuration, and fails over to a database without it. The clients' writes wait meanwhile,
-// because the rules for histories allow no loss.
+// loseWrite publishes a configuration, and fails over to a database without it once all nodes and a reader of the feed
+// have it. The clients' writes wait meanwhile, because the rules for histories allow no loss.
 func (n *Nemesis) loseWrite(key string) error {
 	defer n.World.HoldWrites()()
 	sleep(1500 * time.Millisecond) // MariaDB writes its log once a second
@@ -60,6 +60,12 @@ func (n *Nemesis) loseWrite(key string) error {
 			return nil
 		}))
 	}
+	err = errors.Join(err, eventually(n.Limit(reportTimeout), func(ctx context.Context) error {
+		if !n.World.ReaderHas(ctx, ids[0], key) {
+			return fmt.Errorf("no reader of the feed gets %s", key)
+		}
+		return nil
+	}))
 	return errors.Join(err, failOver())
 }
 
