@@ -48,6 +48,7 @@ safety() {
 	# The checker must find what was broken on purpose.
 	start "stale read" --duration 10s --bugs bug/stale-strong-read
 	start "dropped push" --duration 10s --bugs bug/dropped-push
+	start "skipped history" --duration 0s --naming=false --bugs bug/feed-skips-history
 	for pid in "${started[@]}"; do
 		wait "$pid" || failed=1
 	done

@@ -187,9 +187,9 @@ func (c *client) editBySQL(_ context.Context, round int) error {
 	return c.w.lab.Database.Transact(created.insert(c.value(), "NULL"), update+changed.where())
 }
 
-// unscannedFiles finds the edits of other programs that no scan has recorded.
+// unscannedFiles finds the edits of other programs that have no revision yet.
 const unscannedFiles = "SELECT data_id FROM config_info WHERE group_id = '" + otherGroup + "' AND COALESCE(md5, '') <> MD5(content) " +
-	"UNION SELECT data_id FROM his_config_info WHERE group_id = '" + otherGroup + "' AND revision IS NULL"
+	"UNION SELECT data_id FROM his_config_info WHERE group_id = '" + otherGroup + "' AND COALESCE(revision, 0) = 0"
 
 // scanInterval is the longest time between two scans of a node for the edits of other programs.
 const scanInterval = 30 * time.Second
@@ -205,7 +205,7 @@ func (w *World) awaitScans(ctx context.Context, limit time.Duration) error {
 			return nil
 		}
 		if time.Now().After(end) {
-			return errors.Join(fmt.Errorf("no scan has recorded the edits of %s", strings.Join(files, ", ")), err)
+			return errors.Join(fmt.Errorf("no scan has given a revision to the edits of %s", strings.Join(files, ", ")), err)
 		}
 		// The rule that writes resume would take this wait for an outage. It also judges a failure of this write.
 		_ = w.CheckWrite(ctx, w.client().randomNode())
