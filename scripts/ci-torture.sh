@@ -40,8 +40,9 @@ safety() {
 	start "sqlite 3" --duration 0s --each 8 --seed 3
 	start "sqlite 4" --duration 0s --each 8 --seed 4
 	# Nodes that share a database have faults of their own. Each of them occurs on one of the two databases.
-	start mysql --duration 0s --storage mysql --faults db-kill,db-lost,db-lock,commit-exit,db-slow,db-read-only,partition
-	start postgres --duration 0s --storage postgres --faults db-pause,db-refused,db-standby,db-empty,db-full,db-cut,db-failover,kill-all
+	# Those that restart nodes come first, because edits by plain SQL begin after the last restart.
+	start mysql --duration 0s --storage mysql --faults commit-exit,db-read-only,db-kill,db-lost,db-lock,db-slow,partition
+	start postgres --duration 0s --storage postgres --faults db-empty,db-failover,kill-all,db-pause,db-refused,db-standby,db-full,db-cut
 	# Each fault of whole machines gets a new cluster, which is idle most of the time. With this seed, the node that
 	# must recognize the old disk is the leader, so that it learns of later writes directly.
 	start machines --machines snapshots,old-disk,clone-running,power-cut --seed 1

@@ -162,7 +162,7 @@ func (e *episode) work(dir string, rec *history.Recorder, r *history.Run, rnd *r
 		}
 	}
 	for round, f := range e.faults {
-		record(w.MakeOtherChanges(context.Background(), round))
+		record(w.MakeOtherChanges(context.Background(), round, nemesis.MayRestart(e.faults[round:])))
 		n.Do(context.Background(), f)
 		time.Sleep(1500 * time.Millisecond)
 	}

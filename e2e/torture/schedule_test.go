@@ -74,6 +74,23 @@ func TestGateCausesAllFaults(t *testing.T) {
 	}
 }
 
+// TestGateEditsByPlainSQL fails when a run on a database ends with a restart, so that it makes no edit by plain SQL.
+func TestGateEditsByPlainSQL(t *testing.T) {
+	script, err := os.ReadFile("../../scripts/ci-torture.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, storage := range []string{settings.StorageMySQL, settings.StoragePostgres} {
+		last := regexp.MustCompile(`--storage ` + storage + ` --faults \S+,(\S+)`).FindSubmatch(script)
+		if last == nil {
+			t.Fatalf("the script has no run with a list of faults on %s", storage)
+		}
+		if nemesis.MayRestart([]nemesis.Step{{Name: string(last[1])}}) {
+			t.Errorf("the last fault on %s is %s, want one that restarts no node", storage, last[1])
+		}
+	}
+}
+
 func TestStoredSchedulesLoadAndAreDocumented(t *testing.T) {
 	all, err := schedules("all")
 	if err != nil {

@@ -19,11 +19,17 @@ const otherGroup = "other"
 
 // MakeOtherChanges makes each kind of change that the clients don't make. The cluster must be healthy. The files of a round
 // are changed again in later rounds.
-func (w *World) MakeOtherChanges(ctx context.Context, round int) error {
+//
+// Only a node that has kept running knows the content that plain SQL has replaced, and can add the history row. So there
+// are no such edits if a node will restart.
+func (w *World) MakeOtherChanges(ctx context.Context, round int, willRestart bool) error {
 	c := w.client()
 	steps := []func(context.Context, int) error{c.releaseCanaries, c.importFiles, c.importArchive}
 	if w.lab.Database != nil {
-		steps = append(steps, c.editLikeNacos, c.editBySQL)
+		steps = append(steps, c.editLikeNacos)
+		if !willRestart {
+			steps = append(steps, c.editBySQL)
+		}
 	}
 	var err error
 	for _, step := range steps {
@@ -179,12 +185,31 @@ func (c *client) editLikeNacos(_ context.Context, round int) error {
 	return c.w.lab.Database.Transact(statements...)
 }
 
-// editBySQL creates a file and changes that of the last round, without a history row and without setting the MD5.
-func (c *client) editBySQL(_ context.Context, round int) error {
-	created, changed := sqlFile{"sql", round}, sqlFile{"sql", round - 1}
+// editBySQL creates a file and changes another, without a history row and without setting the MD5.
+func (c *client) editBySQL(ctx context.Context, round int) error {
+	created, changed := sqlFile{"sql-created", round}, sqlFile{"sql-changed", round}
 	c.w.willRewrite(created.dataID())
+	c.w.willRewrite(changed.dataID())
+	if err := c.publishOnAllNodes(ctx, fileName(otherGroup, changed.dataID())); err != nil {
+		return err
+	}
 	update := fmt.Sprintf("UPDATE config_info SET content = '%s'", c.value())
 	return c.w.lab.Database.Transact(created.insert(c.value(), "NULL"), update+changed.where())
+}
+
+// publishOnAllNodes publishes a file, and makes each node load it with a strong read.
+func (c *client) publishOnAllNodes(ctx context.Context, file string) error {
+	query := fileQuery(file)
+	if err := c.api(c.randomNode()).send(ctx, http.MethodPut, "/config", query, jsonHeader(), object{"content": c.value()}, &object{}); err != nil {
+		return err
+	}
+	query.Set("consistency", "strong")
+	for _, node := range c.nodes() {
+		if err := c.api(node).send(ctx, http.MethodGet, "/config", query, nil, nil, &object{}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // unscannedFiles finds the edits of other programs that have no revision yet.

@@ -34,6 +34,17 @@ var databaseKinds = []kind{
 // sharedKinds are the general faults that nodes with a shared database must survive, too.
 var sharedKinds = []string{"kill", "pause", "clock", "restart", "kill-all", "partition", "pair", "one-way", "wipe"}
 
+// withoutRestart are the faults of a shared database through which all nodes keep running.
+var withoutRestart = []string{
+	"pause", "clock", "partition", "pair", "one-way",
+	"db-kill", "db-pause", "db-slow", "db-cut", "db-lost", "db-refused", "db-standby", "db-full", "db-lock",
+}
+
+// MayRestart reports whether one of the faults may restart a node that shares a database.
+func MayRestart(faults []Step) bool {
+	return slices.ContainsFunc(faults, func(s Step) bool { return !slices.Contains(withoutRestart, s.Name) })
+}
+
 // DatabaseNames is like Names, but for nodes that share a database.
 func DatabaseNames(storage string, nodes int, namespaces bool) (can []string, not map[string]string) {
 	can, not = Names(nodes, namespaces)
