@@ -43,7 +43,8 @@ func (p *poller) poll(n *node, md5 string) {
 	}
 	client, changed, err := n.ledger.Poll(p.Poller, watches)
 	if err != nil {
-		p.t.Fatal(err)
+		p.t.Error(err) // a poll may run in a goroutine of its own
+		return
 	}
 	if p.client = client; len(changed) > 0 || len(client.Wait(p)) > 0 {
 		p.end(false)
