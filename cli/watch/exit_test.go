@@ -26,7 +26,7 @@ func TestWatchExitsOnPermanentErrors(t *testing.T) {
 	}{
 		{"no server", []string{"--server", "http://" + porttest.Refusing(t)}, command.ExitFail, "cannot connect"},
 		{"a number that is none", []string{"--since", "x"}, command.ExitUsage, `--since is "x"`},
-		{"a position that is none", []string{"--server", "http://" + h.Addr, "--after", "x y"}, command.ExitFail, `after is "x y"`},
+		{"a position that is none", []string{"--server", "http://" + h.Addr, "--after", "x y"}, command.ExitUsage, `after is "x y"`},
 		{"a position and a number", []string{"--after", "1.0-9f3c1a2b", "--since", "0"}, command.ExitUsage, "can't be used together"},
 		{"a position without changes", []string{"--after", "1.0-9f3c1a2b", "--kind", "instance"}, command.ExitUsage, "use --since"},
 		{"an unknown kind", []string{"--kind", "confg"}, command.ExitUsage, "confg"},

@@ -218,7 +218,11 @@ func isPermanent(err error) bool {
 func (w *watcher) open(ctx context.Context, server *client.Client) (body io.ReadCloser, hasPositions bool, err error) {
 	if w.usesPositions {
 		body, err = server.Open(ctx, "/feed", w.query("after", cmp.Or(w.position, "now")))
-		if !lacksPositions(err) {
+		switch {
+		case lacksPositions(err):
+		case client.StatusCode(err) == http.StatusBadRequest && w.After != "" && !w.everConnected:
+			return nil, true, command.Exit(command.ExitUsage, err)
+		default:
 			return body, true, err
 		}
 	}

@@ -287,7 +287,7 @@ func TestFeedRejectsInvalidParameters(t *testing.T) {
 	t.Parallel()
 	s := servertest.Start(t)
 	for query, part := range map[string]string{
-		"?after=x": "position", "?after=12": "position", "?after=1.0-ABCDEF00": "position", "?after=now&since=1": "combined", "?since=1.0-abcdef00": "parameter after",
+		"?after=": "position", "?after=x": "position", "?after=12": "position", "?after=1.0-ABCDEF00": "position", "?after=now&since=1": "combined", "?since=1.0-abcdef00": "parameter after",
 		"?since=x": "since", "?since=-1": "since", "?kind=confg": "confg", "?kinds=config": "kinds", "?text=" + strings.Repeat("x", 300): "text",
 	} {
 		if status, body := call(t, "GET", s.URL+"/nacre/v1/feed"+query, ""); status != http.StatusBadRequest || !strings.Contains(string(body), part) {

@@ -132,7 +132,7 @@ func (d *Deps) enter(c *fiber.Ctx) error {
 		return refuse(c, fiber.StatusServiceUnavailable, "the server is stopping")
 	}
 	_, err = parseFilter(c.Query)
-	start, startErr := events.ParseStart(c.Query("after"), c.Query("since"), "")
+	start, startErr := events.ParseStart(c.Query("after"), c.Context().QueryArgs().Has("after"), c.Query("since"), "")
 	if err := cmp.Or(err, startErr); err != nil {
 		return refuse(c, fiber.StatusBadRequest, fault.TextOf(err))
 	}

@@ -23,20 +23,21 @@ type Start struct {
 }
 
 // ParseStart reads the parameters `after` and `since`, and the header Last-Event-ID, which overrides both. Each may be "".
-func ParseStart(after, since, lastID string) (Start, error) {
+// hasAfter means that the request has `after`. It must not be empty then, because its sender has lost its position.
+func ParseStart(after string, hasAfter bool, since, lastID string) (Start, error) {
 	name, from := "after", after
-	if after == "" {
+	if !hasAfter {
 		name, from = "since", since
 	}
 	if lastID != "" {
 		name, from = "Last-Event-ID", lastID
 	}
 	switch {
-	case after != "" && since != "":
+	case hasAfter && since != "":
 		return Start{}, fault.New(fault.Invalid, "after and since can't be combined; use only after")
-	case from == "":
+	case !hasAfter && from == "":
 		return Start{}, nil
-	case after == "":
+	case !hasAfter:
 		seq, err := strconv.ParseUint(from, 10, 64)
 		if err != nil {
 			return Start{}, fault.New(fault.Invalid, "%s is %.40q, must be an event number; a position needs the parameter after", name, from)

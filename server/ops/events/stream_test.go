@@ -103,7 +103,7 @@ func (n *feedNode) loadSnapshot() {
 }
 
 func (n *feedNode) open(after, since string) (events.Stream, error) {
-	start, err := events.ParseStart(after, since, "")
+	start, err := events.ParseStart(after, after != "", since, "")
 	if err != nil {
 		return events.Stream{}, err
 	}

@@ -76,7 +76,7 @@ func (a *api) feed(c *fiber.Ctx, in *feedInput) error {
 	if err != nil {
 		return err
 	}
-	start, err := events.ParseStart(in.After, in.Since, in.LastID)
+	start, err := events.ParseStart(in.After, c.Context().QueryArgs().Has("after"), in.Since, in.LastID)
 	if err != nil {
 		return err
 	}
