@@ -80,12 +80,12 @@ func (p Position) next(h *History) Position {
 // zoneStepMs divides the offsets of all time zones.
 const zoneStepMs = 15 * 60 * 1000
 
-// digest tells a change from another one with the same revision, in another cluster or after a loss of writes. It omits the
-// content and its MD5, because positions are shown to all readers. It also omits what an external database doesn't return as
-// it was written: the NID, and the hour if the clocks go back.
+// digest tells a change from another one with the same revision, in another cluster or after a loss of writes. All readers
+// see it, so it omits the content, its MD5 and ExtInfo, which can name a hidden namespace. It also omits what an external
+// database doesn't return as it was written: the NID, and the hour if the clocks go back.
 func (h *History) digest() uint32 {
 	b := binary.AppendVarint(make([]byte, 0, 512), h.ModifiedMs%zoneStepMs)
-	for _, text := range [...]string{h.Key.Namespace, h.Key.Group, h.Key.DataID, h.GrayName, h.Op, h.SrcUser, h.SrcIP, h.ExtInfo} {
+	for _, text := range [...]string{h.Key.Namespace, h.Key.Group, h.Key.DataID, h.GrayName, h.Op, h.SrcUser, h.SrcIP} {
 		b = append(append(b, text...), 0)
 	}
 	return uint32(xxhash.Sum64(b))
