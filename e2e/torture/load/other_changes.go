@@ -67,6 +67,7 @@ func (c *client) releaseCanaries(ctx context.Context, _ int) error {
 	file := fileQuery(fileName(otherGroup, dataID))
 	promotion := fileQuery(fileName(otherGroup, dataID))
 	promotion.Set("gray", "tag_a")
+	promotion.Set("force", "true") // an attempt that timed out may have left a canary that is older than the file
 	canary := func(tag string) object { return object{"content": c.value(), "gray": object{"tag": tag}} }
 	a := c.api(c.randomNode())
 	for _, step := range []struct {
