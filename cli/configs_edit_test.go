@@ -120,7 +120,8 @@ func TestEditLeavesInterruptsToEditor(t *testing.T) {
 	s.Want(0, []string{"put", "app.yaml", "--content", "port: 80\n"})
 	cmd := exec.Command(clitest.Executable(t), "edit", "app.yaml")
 	cmd.Env = append(append(os.Environ(), s.Environ...), clitest.AsNacre+"=1")
-	cmd.Env = append(cmd.Env, editor(t, `trap "interrupted=1" INT; echo opened; while [ -z "$interrupted" ]; do sleep 0.01; done; sed -i s/80/81/ "$1"`)...)
+	cmd.Env = append(cmd.Env, editor(t, `trap "interrupted=1" INT; echo opened; while [ -z "$interrupted" ]; do sleep 0.01; done
+		echo "New port?"; read port; sed -i "s/80/$port/" "$1"`)...)
 	keys, err := pty.Start(cmd)
 	if err != nil {
 		t.Skipf("start a command in a terminal: %v", err)
@@ -132,6 +133,7 @@ func TestEditLeavesInterruptsToEditor(t *testing.T) {
 	if _, err := keys.WriteString("\x03"); err != nil {
 		t.Fatal(err)
 	}
+	x.Await("New port?", "81")
 	x.Await("Publish public/DEFAULT_GROUP/app.yaml?", "y")
 	x.Await("Updated", "")
 	x.Exit(0)

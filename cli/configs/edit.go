@@ -301,8 +301,8 @@ func (e *editSession) openEditor() error {
 	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env = e.env.Stdin, e.env.ChildStdout(), output.Unguarded(e.env.Stderr), e.env.Environ
 	interrupts := make(chan os.Signal, 1)
 	signal.Notify(interrupts, os.Interrupt)
-	defer signal.Stop(interrupts)
 	err := cmd.Run()
+	signal.Stop(interrupts) // waits for a signal that has arrived, but isn't in the channel yet
 	select {
 	case <-interrupts:
 		// Ctrl+C in the editor also reaches this process and cancels its context. Continue with a new context.
