@@ -221,7 +221,7 @@ func (q *Queries) Summary(k Key) (Summary, bool) {
 
 func (s *service) summary() Summary {
 	out := Summary{
-		Key: s.key, Ephemeral: s.shownKind() != persistentKind, Settings: s.settings, Subscribers: len(s.subs), Revision: s.revision, ChangedMs: s.lastRefMs,
+		Key: s.key, Ephemeral: s.shownKind() != persistentKind, Settings: s.settings, Subscribers: len(s.subs), Revision: s.revision, ChangedMs: s.changedMs,
 	}
 	clusters := map[string]struct{}{}
 	for _, i := range s.view(viewKey{disabled: true}).Hosts {

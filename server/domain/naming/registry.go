@@ -319,6 +319,7 @@ func (r *Registry) getOrCreateLocked(k *Key, always bool) (*service, error) {
 			return nil, fault.New(fault.Limited, "limit of %d services reached (setting max-services)", n-1).WithCode(CodeLimit)
 		}
 		s := &service{registry: r, key: r.interner.key(*k), lastRefMs: r.localRefMs.Load()}
+		s.changedMs = s.lastRefMs
 		s.mu.Lock()
 		sh := r.shard(k)
 		sh.mu.Lock()

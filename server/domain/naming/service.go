@@ -31,9 +31,10 @@ type service struct {
 	settings  *Service
 	selector  []string // names of the labels in its selector
 	overrides map[InstanceID]*Override
-	// revision and lastRefMs grow with each change. lastRefMs is the approximate time of the last change.
+	// revision and lastRefMs grow with each change, and lastRefMs also with new subscribers; see viewNewerThan.
 	revision  uint64
 	lastRefMs int64
+	changedMs int64  // the lastRefMs of the last change
 	emptiedAt int64  // when the last instance was removed, in registry time; see mono
 	timer     *timer // resets the service when it has been empty for Config.EmptyServiceTTL
 	drain     *timer // applies the next step of a drain
@@ -122,6 +123,7 @@ func (s *service) changed() {
 	s.revision++
 	s.registry.changes.Add(1)
 	s.lastRefMs = max(s.lastRefMs+1, s.registry.remoteRefMs.Load()+1, s.registry.wall())
+	s.changedMs = s.lastRefMs
 	raiseTo(&s.registry.localRefMs, s.lastRefMs)
 	if old := s.cache.Swap(nil); old != nil {
 		s.previous = nil

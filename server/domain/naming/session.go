@@ -66,7 +66,9 @@ func (c *Session) Subscribe(k Key, clusters string) (*View, error) {
 		return nil, err
 	}
 	defer r.release(s)
-	v := s.view(viewKey{clusters: clusters, labels: s.labels(c.client.Labels)})
+	// The client may have a list of another node from before it connected.
+	seenMs := max(c.client.ConnectedMs, r.remoteRefMs.Load())
+	v := s.viewNewerThan(seenMs, viewKey{clusters: clusters, labels: s.labels(c.client.Labels)})
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {

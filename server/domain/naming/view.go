@@ -34,8 +34,8 @@ type View struct {
 	Hosts []*Instance
 	// Protected means that all hosts are shown as healthy, because too few of them are healthy.
 	Protected bool
-	// LastRefMs is the approximate time of the change that led to this view, in ms since 1970. When the
-	// content of the view changes, both LastRefMs and Revision increase.
+	// LastRefMs is the approximate time of the change or subscription that led to this view, in ms since 1970. When
+	// the content of the view changes, both LastRefMs and Revision increase.
 	LastRefMs int64
 	Revision  uint64
 
@@ -116,6 +116,17 @@ func (c *cache) with(q viewKey, v *View) *cache {
 		views = c.views
 	}
 	return &cache{views: append(slices.Clip(views), cachedView{q, v})}
+}
+
+// replacing returns a cache that has v instead of old.
+func (c *cache) replacing(old, v *View) *cache {
+	views := slices.Clone(c.views)
+	for i := range views {
+		if views[i].view == old {
+			views[i].view = v
+		}
+	}
+	return &cache{views: views}
 }
 
 // Lookup returns the view of a service, never nil. If the service does not exist, the view has no hosts. The
@@ -205,6 +216,23 @@ func (s *service) view(a viewKey) *View {
 	}
 	a.clusters = v.Clusters // a copy, so that the cache doesn't keep the caller's string in memory
 	s.cache.Store(cached.with(a, v))
+	return v
+}
+
+// viewNewerThan returns the view for a query, with a LastRefMs above ms, because SDKs discard a view that isn't newer
+// than their cached one. Its Revision stays, so other subscribers aren't notified. The caller holds s.mu.
+func (s *service) viewNewerThan(ms int64, a viewKey) *View {
+	old := s.view(a)
+	if old.LastRefMs > ms {
+		return old
+	}
+	s.lastRefMs = max(s.lastRefMs, ms+1, s.registry.wall())
+	raiseTo(&s.registry.localRefMs, s.lastRefMs)
+	v := &View{
+		Key: old.Key, Clusters: old.Clusters, HealthyOnly: old.HealthyOnly, Exists: old.Exists, Hosts: old.Hosts,
+		Protected: old.Protected, LastRefMs: s.lastRefMs, Revision: old.Revision,
+	}
+	s.cache.Store(s.cache.Load().replacing(old, v))
 	return v
 }
 
