@@ -292,7 +292,7 @@ func (c *Session) setPublication(k Key, list []*Instance, by string, decided, ba
 		return err
 	}
 	defer r.release(s)
-	if !decided && s.kind == persistentKind {
+	if !decided && s.presentKind() == persistentKind {
 		return kindMismatch(k, false)
 	}
 	p, err := c.getOrCreatePublication(s, len(list), decided)

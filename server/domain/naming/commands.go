@@ -35,7 +35,7 @@ func (r *Registry) RegisterPersistent(ctx context.Context, by Actor, k Key, i In
 	if err != nil {
 		return err
 	}
-	if r.serviceKind(k) == ephemeralKind {
+	if r.hasEphemeralInstances(k) {
 		return kindMismatch(k, true)
 	}
 	m := &namingpb.Register{
@@ -79,6 +79,15 @@ func (r *Registry) DeregisterEither(ctx context.Context, by Actor, k Key, ip str
 		return existed, err
 	}
 	return r.DeregisterPersistent(ctx, by, k, ip, port)
+}
+
+func (r *Registry) hasEphemeralInstances(k Key) bool {
+	s := r.lock(&k)
+	if s == nil {
+		return false
+	}
+	defer s.mu.Unlock()
+	return s.presentKind() == ephemeralKind
 }
 
 func (r *Registry) serviceKind(k Key) kind {

@@ -21,8 +21,8 @@ type service struct {
 	dirty bool
 	// pausedUntil is the earliest time of the next push, in registry time; see pausePerInstance.
 	pausedUntil int64
-	// kind is ephemeral or persistent, and matches all instances of the service. It is reset to anyKind when the
-	// service has been empty for Config.EmptyServiceTTL.
+	// kind is that of the instances that the service has, or had last. It is reset to anyKind when the service has
+	// been empty for Config.EmptyServiceTTL. See also presentKind.
 	kind kind
 	// sorted has the instances of all publications, sorted by name, which is the address, port and cluster.
 	// Among instances with the same name, the latest registration comes first; see compareEntries.
@@ -107,6 +107,14 @@ func compareIDs(a, b *Instance) int {
 		return cmp.Compare(a.Port, b.Port)
 	}
 	return cmp.Compare(a.Cluster, b.Cluster)
+}
+
+// presentKind returns the kind that a new instance must have. A service without instances accepts either.
+func (s *service) presentKind() kind {
+	if len(s.sorted) == 0 {
+		return anyKind
+	}
+	return s.kind
 }
 
 // shownKind returns the kind that users see: ephemeral or persistent. If the service accepts either kind,
