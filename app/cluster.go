@@ -197,9 +197,7 @@ func (n *clusterNode) join(s *Server) (err error) {
 		return err
 	}
 	n.distro = distro.New(distro.Config{
-		Source: s.naming.Copies(), Clients: &s.naming.HTTP, Peers: n.peers, Members: distro.MembersOf(n.members), Log: n.log, Probe: func(ctx context.Context, address string) distro.Reachability {
-			return probeAddress(ctx, s.networks, address)
-		},
+		Source: s.naming.Copies(), Clients: &s.naming.HTTP, Peers: n.peers, Members: distro.MembersOf(n.members), Log: n.log,
 		OthersRun: func() bool {
 			if n.settings.External() {
 				return n.members.Undecided()
@@ -231,19 +229,6 @@ func (n *clusterNode) join(s *Server) (err error) {
 		return others
 	}
 	return nil
-}
-
-// probeAddress tests whether an instance accepts connections.
-func probeAddress(ctx context.Context, networks probe.Networks, address string) distro.Reachability {
-	switch answers, known, refused := networks.Reaches(ctx, address); {
-	case answers:
-		return distro.Reachable
-	case refused:
-		return distro.Refused
-	case known:
-		return distro.Unreachable
-	}
-	return distro.Unknown
 }
 
 // run serves other nodes and keeps the member list up to date until ctx ends. If n is nil, it just waits for ctx to

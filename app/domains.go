@@ -137,10 +137,8 @@ func (s *Server) buildDomains() *domainStates {
 		MaxPublished: set.MaxServicesPerClient, MaxSubscriptions: int64(set.MaxSubscriptions), MaxSubscribed: set.MaxSubscriptionsPerClient,
 		MaxMetadata: set.MaxMetadata, Clock: s.opts.Clock, Events: s.events.NamingChanged,
 		Hold: set.InstanceHold, Log: s.opts.Log, BeatGrace: s.opts.BeatGrace,
-		Refuses: func(ctx context.Context, address string) bool {
-			_, _, refused := s.networks.Reaches(ctx, address)
-			return refused
-		},
+		Probe:             s.probeInstance,
+		AdmitsClients:     func() bool { return s.checkOpen() == nil },
 		OtherNodes:        func(ctx context.Context) []naming.Silence { return s.nodes.OtherSilences(ctx) },
 		Strong:            func(ctx context.Context) error { return s.confirmer.Strong(ctx) },
 		IsCurrent:         func() bool { return s.backend != nil && s.backend.AppliesPromptly() },
@@ -195,6 +193,19 @@ func (s *Server) buildDomains() *domainStates {
 	m.Domains = storage.InOrder(s.bridges.State, s.timeline.State, roots, s.rollouts.Store, m.configs, m.namespaces, m.users, drafts, m.naming, notifications, locks, rules, tokens, factors, requests)
 	s.state = m.Domains
 	return m
+}
+
+// probeInstance tests whether an instance accepts connections.
+func (s *Server) probeInstance(ctx context.Context, address string) naming.Answer {
+	switch answers, known, refused := s.networks.Reaches(ctx, address); {
+	case answers:
+		return naming.Accepts
+	case refused:
+		return naming.Refuses
+	case known:
+		return naming.NoAnswer
+	}
+	return naming.Unprobeable
 }
 
 // secretRules parses the secret-keys setting, which was already validated at startup.

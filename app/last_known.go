@@ -3,23 +3,20 @@ package app
 import (
 	"context"
 	"sync"
-	"time"
 
-	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/cluster"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/naming/lastknown"
 )
 
 // keepLastKnown restores the ephemeral instances of the previous run, and saves the current ones until stop is called.
 // On a server that waits for a restore, both begin when clients are admitted.
 func (s *Server) keepLastKnown(ctx context.Context) (stop func()) {
-	file := lastknown.New(s.settings.DataDir, s.naming, s.opts.Clock, s.opts.Log)
+	file := lastknown.New(s.settings.DataDir, s.naming, lastKnownPeers{s}, s.opts.Clock, s.opts.Log)
 	restored := make(chan struct{})
 	s.emptyGuard.BeforeServing(func(waited bool) {
 		defer close(restored)
-		if !file.Restore(func(ms int64) bool { return !waited && s.hasPeerSince(ms) }) {
-			s.rememberLikePeers(ctx)
-		}
+		file.Restore(ctx, !waited)
 	})
 	running, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	var saving sync.WaitGroup
@@ -36,11 +33,12 @@ func (s *Server) keepLastKnown(ctx context.Context) (stop func()) {
 	}
 }
 
-// rememberLikePeers takes over the instances that a restarted peer is still waiting for. An empty node that joins it
-// would otherwise tell consumers that there are no providers.
-func (s *Server) rememberLikePeers(ctx context.Context) {
+// lastKnownPeers implements lastknown.Peers.
+type lastKnownPeers struct{ *Server }
+
+func (s lastKnownPeers) Remembered(ctx context.Context) []naming.ServiceInstances {
 	if s.cluster == nil {
-		return
+		return nil
 	}
 	for _, m := range s.cluster.members.All() {
 		responds := m.State == cluster.Up || m.State == cluster.Starting
@@ -49,18 +47,16 @@ func (s *Server) rememberLikePeers(ctx context.Context) {
 		}
 		// A peer of an earlier release returns an error.
 		if services, err := s.nodes.Remembered(ctx, m.ID); err == nil && len(services) > 0 {
-			s.naming.Remember(services)
-			return
+			return services
 		}
 	}
+	return nil
 }
 
-// hasPeerSince reports whether another member has been running since a time, or long enough for all clients to register.
-func (s *Server) hasPeerSince(ms int64) bool {
+func (s lastKnownPeers) RunSince(ms int64) bool {
 	if s.cluster == nil {
 		return false
 	}
-	ms = max(ms, clock.Millis(s.opts.Clock)-time.Minute.Milliseconds())
 	for _, m := range s.cluster.members.All() {
 		if !m.Self && m.State == cluster.Up && m.StartedBefore(ms) {
 			return true

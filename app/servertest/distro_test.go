@@ -123,7 +123,7 @@ func TestInstancesReplicateToAllNodes(t *testing.T) {
 	}
 	await.True(t, "the other nodes have noticed the stop", func() bool {
 		noticed := !slices.ContainsFunc([]*Server{c.Nodes[0], c.Nodes[2]}, func(s *Server) bool {
-			return !slices.ContainsFunc(s.Naming().Copies().CopiedRuns(), func(r naming.CopiedRun) bool { return r.Node == stopped && r.ExpiresIn > 0 })
+			return !slices.ContainsFunc(s.Naming().Copies().CopiedRuns(), func(r naming.CopiedRun) bool { return r.Node == stopped && r.DownFor > 0 })
 		})
 		if err := checkPorts(c, 2, 3, 5, 6, 7, 8); err != nil {
 			t.Fatal(err)

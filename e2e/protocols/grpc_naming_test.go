@@ -134,7 +134,7 @@ func TestInstancesStayWhileRedirectedClientReconnects(t *testing.T) {
 	}
 	provide(80) // the client returns on a new connection
 	for {
-		i := await.Receive(t, "a push", told) // await.Limit is below naming.ReturnTime
+		i := await.Receive(t, "a push", told)
 		if i.Ports() == "80 81 " {
 			continue
 		}

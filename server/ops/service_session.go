@@ -23,8 +23,7 @@ type ServiceSession interface {
 	DropPending(v *naming.View)
 
 	MarkMoving()
-	HasUnmovedInstances() bool
-	AcceptsConnections() bool
+	Disconnect()
 	Close(reason string)
 	CloseSilent()
 }

@@ -122,6 +122,7 @@ type InstanceDetails struct {
 	Reconnected                               string
 	OwnerChanged                              string // node
 	SwitchedServer, StoppedPolling            string
+	AddressReused                             string
 }
 
 var englishServices = Services{
@@ -203,6 +204,7 @@ var englishServices = Services{
 		OneRegistrationEnded: "one of two registrations ended (%s); showing the one by %s", NodeDown: "node %s went down, and the client did not reconnect",
 		Unknown: "client no longer connected to its node", DeregisteredElsewhere: "deregistered on another node", Reconnected: "client reconnected",
 		OwnerChanged: "client moved to node %s", SwitchedServer: "client switched to another server", StoppedPolling: "client stopped polling",
+		AddressReused: "another service registered at its address",
 	},
 }
 
@@ -285,5 +287,6 @@ var chineseServices = Services{
 		OneRegistrationEnded: "两个注册之一已结束（%s），现显示 %s 的注册", NodeDown: "节点 %s 已宕机，且客户端没有重新连接",
 		Unknown: "客户端已不在原节点上", DeregisteredElsewhere: "已在其他节点注销", Reconnected: "客户端重新连接",
 		OwnerChanged: "客户端已迁移到节点 %s", SwitchedServer: "客户端已切换到其他服务器", StoppedPolling: "客户端停止轮询",
+		AddressReused: "其他服务已在该地址注册",
 	},
 }

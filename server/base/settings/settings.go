@@ -68,7 +68,7 @@ type Settings struct {
 	// UDPPush selects where UDP pushes to Nacos 1.x clients go: UDPSource (the source address of the client's
 	// request), UDPClaimed (the address that the client specifies) or UDPOff.
 	UDPPush string
-	// InstanceHold is how long instances are kept if many fall silent at once, 0 for not at all.
+	// InstanceHold is how long instances are kept at most if their clients are out of sight, 0 for not at all.
 	InstanceHold time.Duration
 	// TLSCertFile and TLSKeyFile are the paths of the server's certificate and its key, "" for no TLS.
 	TLSCertFile, TLSKeyFile string

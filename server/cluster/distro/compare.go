@@ -89,8 +89,8 @@ func (s *Sync) compare(ctx context.Context, peer, node string, incarnation uint6
 			covered[b] = true
 		}
 		src.RemoveMissing(node, now, out.GetAsOf(), func(id string) bool { return covered[bucketOf(hashOf(id))] }, listed)
-		if left := out.GetLeftMs(); left > 0 {
-			src.MarkRunDown(node, now, time.Duration(left)*time.Millisecond)
+		if left := out.GetLeftMs(); left != 0 {
+			src.MarkRunDown(node, now, naming.UnprobedGrace-time.Duration(left)*time.Millisecond)
 		}
 		if out.GetWhole() {
 			src.MarkComplete(node, now, out.GetAsOf())

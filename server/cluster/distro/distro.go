@@ -56,12 +56,10 @@ type Source interface {
 	RemoveMissing(node string, incarnation, asOf uint64, covered func(id string) bool, listed []naming.Version)
 	MarkComplete(node string, incarnation, asOf uint64)
 	CopiedRuns() []naming.CopiedRun
-	MarkDown(node string, left time.Duration)
-	MarkRunDown(node string, incarnation uint64, left time.Duration)
+	MarkDown(node string)
+	MarkRunDown(node string, incarnation uint64, downFor time.Duration)
 	MarkAlive(node string, incarnation uint64, newestRefMs int64)
 	Expire()
-	Orphans() []naming.Orphan
-	SetOrphanAlive(o naming.Orphan, alive bool)
 	RebalanceClients(compared func(node string) int) (taken, left int)
 }
 
@@ -78,10 +76,6 @@ type Config struct {
 	Peers   Peers
 	Members Members
 	Log     *slog.Logger
-	// Probe, when not nil, checks whether an instance accepts connections. It is called for instances of
-	// clients whose node is down. If an instance responds, its client is kept for longer. Probe must return
-	// soon.
-	Probe func(ctx context.Context, address string) Reachability
 	// OthersRun, when not nil, reports whether other nodes are known to run, even if Members lists none yet. A
 	// starting node then waits for them.
 	OthersRun func() bool
@@ -191,9 +185,6 @@ func (s *Sync) Run(ctx context.Context) error {
 	checkTicker, rebalanceTicker := time.NewTicker(checkInterval), time.NewTicker(rebalanceInterval)
 	defer checkTicker.Stop()
 	defer rebalanceTicker.Stop()
-	if s.cfg.Probe != nil {
-		all.Go(func() { s.probeOrphans(ctx) })
-	}
 	s.checkMembers(ctx, &all)
 	s.rebalance()
 	for {
@@ -252,10 +243,10 @@ func (s *Sync) checkMembers(ctx context.Context, all *sync.WaitGroup) {
 	}
 	s.mu.Unlock()
 	for _, h := range s.cfg.Source.CopiedRuns() {
-		if h.ExpiresIn == 0 && !alive[h.Node] {
+		if h.DownFor == 0 && !alive[h.Node] {
 			s.cfg.Log.Info("node down, keeping its clients until they register on another node", "node", h.Node, "clients", h.Clients,
-				"timeout", naming.Grace, "timeout_if_reachable", naming.ReturnTime)
-			s.cfg.Source.MarkDown(h.Node, naming.ReturnTime)
+				"timeout", naming.Grace)
+			s.cfg.Source.MarkDown(h.Node)
 		}
 	}
 	s.cfg.Source.Expire()

@@ -1,6 +1,7 @@
 package distro
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -45,8 +46,8 @@ func (s *Sync) handleCompare(_ context.Context, _ string, body []byte) ([]byte, 
 		return proto.Marshal(new(distropb.Compared))
 	}
 	out := &distropb.Compared{Known: true, Incarnation: local.Incarnation, AsOf: local.AsOf, Whole: true, NewestRefMs: local.NewestRefMs}
-	if h, ok := s.copiedRun(node, local.Incarnation); ok {
-		out.LeftMs = h.ExpiresIn.Milliseconds()
+	if h, ok := s.copiedRun(node, local.Incarnation); ok && h.DownFor > 0 {
+		out.LeftMs = cmp.Or((naming.UnprobedGrace - h.DownFor).Milliseconds(), -1)
 	}
 	remoteSums := m.GetSums()
 	if len(remoteSums) != buckets || m.GetHeld() != local.Incarnation {

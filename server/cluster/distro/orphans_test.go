@@ -9,66 +9,80 @@ import (
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
+// testHold is the naming.Config.Hold of nodes that probe.
+const testHold = 5 * time.Minute
+
 func TestOrphanedInstancesStayWhileReachable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newTestCluster(t, "n1", "n2", "n3")
-		g.reach = make(map[string]Reachability)
+		g.reach = make(map[string]naming.Answer)
 		g.startAll()
 		defer g.end()
 		k := key("orders")
-		const late, dead, hidden, dies, never = 1, 2, 3, 4, 5
-		for port, r := range map[int]Reachability{late: Reachable, dead: Unreachable, hidden: Unknown, dies: Reachable, never: Reachable} {
-			g.setReachability(port, r)
+		const late, dead, hidden, dies, never, withoutPort = 1, 2, 3, 4, 5, 0
+		for port, answer := range map[int]naming.Answer{
+			late: naming.Accepts, dead: naming.NoAnswer, hidden: naming.Unprobeable, dies: naming.Accepts, never: naming.Accepts,
+			withoutPort: naming.Refuses, // it isn't probed
+		} {
+			g.setReachability(port, answer)
 			g.nodes["n1"].register(g.nodes["n1"].connect(fmt.Sprint("c", port)), k, port)
 		}
 		time.Sleep(time.Second)
 		g.kill("n1")
 		g.setVisible("n1", false, "n2", "n3")
-		time.Sleep(naming.Grace - 2*time.Second)
-		g.expect(k, "1 2 3 4 5 ")
-		time.Sleep(4 * time.Second)
-		g.expect(k, "1 3 4 5 ")
-		g.setReachability(dies, Unreachable)
-		time.Sleep(probeOrphansInterval + 2*checkInterval)
-		g.expect(k, "1 3 5 ")
-		g.kill("n2") // a node that restarts in the meantime keeps them too
-		<-g.start("n2").sync.Ready()
-		time.Sleep(10 * time.Second)
-		g.expect(k, "1 3 5 ")
+		killed := time.Now()
+		expectAfter := func(d time.Duration, want string) {
+			t.Helper()
+			time.Sleep(time.Until(killed.Add(d)))
+			g.expect(k, want)
+		}
+		// A node that restarts keeps the instances for the rest of their time.
+		restart := func(id string) {
+			g.kill(id)
+			<-g.start(id).sync.Ready()
+		}
+		const margin = 2 * time.Second
+		expectAfter(naming.Grace-margin, "0 1 2 3 4 5 ")
+		expectAfter(naming.Grace+margin, "0 1 3 4 5 ")
+		g.setReachability(dies, naming.NoAnswer)
+		expectAfter(25*time.Second, "0 1 3 5 ")
+		restart("n2")
+		expectAfter(naming.UnprobedGrace-margin, "0 1 3 5 ")
+		expectAfter(naming.UnprobedGrace+margin, "1 5 ")
+		restart("n3")
+		expectAfter(2*time.Minute, "1 5 ")
+		restart("n2")
+		expectAfter(testHold-margin, "1 5 ")
 		g.nodes["n2"].register(g.nodes["n2"].connect("late"), k, late)
-		g.nodes["n3"].register(g.nodes["n3"].connect("hidden"), k, hidden)
-		time.Sleep(naming.ReturnTime)
-		g.expect(k, "1 3 ")
+		expectAfter(testHold+margin, "1 ")
 	})
 }
 
-func TestOrphanProbeSamplesFewAddressesPerClient(t *testing.T) {
+func TestPartitionCostsNoLiveProvider(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		g := newTestCluster(t, "n1", "n2")
-		g.reach = make(map[string]Reachability)
+		g := newTestCluster(t, "n1", "n2", "n3")
+		g.reach = make(map[string]naming.Answer)
 		g.startAll()
 		defer g.end()
-		batch := make([]naming.Instance, 1000)
-		for n := range batch {
-			batch[n] = instanceAt(n) // the first instance has port 0
+		k := key("orders")
+		for n, id := range g.order {
+			g.setReachability(n+1, naming.Accepts)
+			g.nodes[id].register(g.nodes[id].connect("on "+id), k, n+1)
 		}
-		if err := g.nodes["n1"].connect("gateway").RegisterBatch(key("orders"), batch); err != nil {
-			t.Fatal(err)
-		}
-		consumer := g.nodes["n1"].connect("consumer")
-		g.nodes["n1"].register(consumer, key("consumers"), 0)
 		time.Sleep(time.Second)
-		g.kill("n1")
-		g.setVisible("n1", false, "n2")
-		time.Sleep(probeOrphansInterval)
-		for _, o := range g.nodes["n2"].Copies().Orphans() {
-			if n := len(o.Addresses); n > 3 {
-				t.Errorf("%d addresses of one client", n)
-			}
+		g.split("n3")
+		g.setVisible("n3", false, "n1", "n2")
+		g.setVisible("n1", false, "n3")
+		g.setVisible("n2", false, "n3")
+		for range 4 * 60 {
+			time.Sleep(time.Second)
+			g.expect(k, "1 2 3 ")
 		}
-		time.Sleep(naming.Grace)
-		if s := g.nodes["n2"].Stats(); s.Instances != 1 {
-			t.Errorf("%d instances are left, want the one without a port, which can't be asked", s.Instances)
+		g.split()
+		for _, id := range g.order {
+			g.setVisible(id, true, g.order...)
 		}
+		time.Sleep(2 * testHold)
+		g.expect(k, "1 2 3 ")
 	})
 }

@@ -37,7 +37,7 @@ type testCluster struct {
 	largest int
 	calls   int
 	late    sync.WaitGroup
-	reach   map[string]Reachability // probe results by address; nil disables probing
+	reach   map[string]naming.Answer // probe results by address; nil disables probing
 }
 
 // node is a member of a testCluster. setVisible controls which peers it considers up.
@@ -75,16 +75,17 @@ func newTestCluster(t testing.TB, ids ...string) *testCluster {
 func (g *testCluster) start(id string) *node {
 	g.t.Helper()
 	n := &node{cluster: g, id: id, up: true, alive: make(map[string]bool), changed: make(chan struct{}, 1)}
-	n.Registry, _ = naming.New(naming.Config{Node: id})
-	c := Config{Source: n.Copies(), Clients: &n.HTTP, Peers: n, Members: n, Log: slog.New(slog.DiscardHandler)}
+	c := naming.Config{Node: id}
 	if g.reach != nil {
-		c.Probe = func(_ context.Context, address string) Reachability {
+		c.Hold = testHold
+		c.Probe = func(_ context.Context, address string) naming.Answer {
 			g.mu.Lock()
 			defer g.mu.Unlock()
 			return g.reach[address]
 		}
 	}
-	n.sync = New(c)
+	n.Registry, _ = naming.New(c)
+	n.sync = New(Config{Source: n.Copies(), Clients: &n.HTTP, Peers: n, Members: n, Log: slog.New(slog.DiscardHandler)})
 	n.HTTP.UseOwners(n.sync)
 	g.mu.Lock()
 	for _, o := range g.nodes {
@@ -142,7 +143,7 @@ func (g *testCluster) setVisible(id string, up bool, by ...string) {
 }
 
 // setReachability sets the probe result for the instance with this port.
-func (g *testCluster) setReachability(port int, r Reachability) {
+func (g *testCluster) setReachability(port int, r naming.Answer) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.reach[fmt.Sprint("10.0.0.1:", port)] = r

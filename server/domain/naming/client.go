@@ -81,16 +81,14 @@ type Session struct {
 	// notifier is nil if the client receives no pushes.
 	notifier Notifier
 	lastSeen atomic.Int64
-	// These flags apply to clients whose node is down, and to clients that moved to another node. `probed` is set
-	// once probing of the client's instances has started. `responds` is set while the instances are considered
-	// alive.
-	probed, responds atomic.Bool
-	moved            atomic.Bool // the client moved to another node; see MarkMoving
-	// `accepts` and `refuses` are the last result of probing. Both are false if there was no answer.
-	accepts, refuses atomic.Bool
-	silent           atomic.Bool  // see SetSilent
-	local            atomic.Bool  // see isLocal
-	heldAt           atomic.Int64 // when the client was offered to the Hold, in registry time; 0 if it is not held
+	// move is set once the client is moving to another node; see MarkMoving.
+	move atomic.Pointer[move]
+	// returnedAt is when the client last took over an instance that it had elsewhere, in registry time; 0 if it never did.
+	returnedAt atomic.Int64
+	answer     atomic.Uint32 // see lastAnswer
+	silent     atomic.Bool   // see SetSilent
+	local      atomic.Bool   // see isLocal
+	heldAt     atomic.Int64  // when the client was offered to the Hold, in registry time; 0 if it is not held
 
 	mu        sync.Mutex
 	revision  uint64 // grows with each change of its publications; see bumpRevision
@@ -119,13 +117,22 @@ func (c *Session) Publishes() bool {
 	return c.pubs.Len() > 0
 }
 
+// publications returns a copy of the list of the client's publications.
+func (c *Session) publications() []*publication {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clone(c.pubs.Items())
+}
+
 // publication is the set of instances that one client registered in one service. The service's lock guards
 // it.
 type publication struct {
-	session   *Session
-	service   *service
-	entries   []*entry
-	sinceMs   int64
+	session *Session
+	service *service
+	entries []*entry
+	sinceMs int64
+	// arrivedAt is when the client registered, in registry time. It is 0 if the instances were known before.
+	arrivedAt int64
 	removed   bool
 	batch     bool       // registered with RegisterBatch
 	heartbeat *heartbeat // set for a client that sends heartbeats
@@ -415,16 +422,6 @@ func (s *service) unpublishLocked(p *publication, reason, by string) {
 		s.remove(p.entries, reason, by)
 		p.entries = nil
 		s.changed()
-	}
-}
-
-// MarkMoving marks a client that is moving to another server, where it will register again. This server sends
-// the client no more pushes. The client's instances stay registered here until the client has registered them
-// on the other server, or until Close. MarkMoving may be called more than once.
-func (c *Session) MarkMoving() {
-	if !c.isClosed() {
-		c.unsubscribeAll()
-		c.registry.copies.addMoved(c)
 	}
 }
 

@@ -28,8 +28,9 @@ type Copies struct {
 
 	mu   sync.Mutex
 	runs map[run]*runCopies
+	// lostAt has the nodes that are down, and since when, in registry time. It outlasts the copies of their clients.
+	lostAt map[string]int64
 
-	moved           []*Session // clients of this node that moved to another one; see Session.MarkMoving
 	superseded      supersededEntries
 	deregistrations map[deregistration]int64 // when the instance was deregistered, in registry time
 
@@ -45,6 +46,7 @@ type run struct {
 func (c *Copies) init(r *Registry) {
 	c.registry, c.wake = r, make(chan struct{}, 1)
 	c.changed, c.handovers, c.runs = make(map[string]string), make(map[*Session]handover), make(map[run]*runCopies)
+	c.lostAt = make(map[string]int64)
 	c.deregistrations = make(map[deregistration]int64)
 }
 

@@ -219,7 +219,7 @@ func TestCopiesConvergeInAnyOrder(t *testing.T) {
 			})
 			// Until it expires, the state of an ended run depends on the order of messages.
 			for _, t := range w.copies.runs {
-				t.expiresAt = 0
+				t.downAt.Add(-int64(time.Hour))
 			}
 			w.Copies().Expire()
 		}
@@ -246,7 +246,7 @@ func TestPeerMessagesDoNotChangeLocalClients(t *testing.T) {
 	a.must(c.Register(k, at(2)))
 	a.merge(messages...)
 	a.Copies().RemoveMissing("n1", a.incarnation, 1<<60, func(string) bool { return true }, nil)
-	a.Copies().MarkDown("n1", 0)
+	a.Copies().MarkRunDown("n1", a.incarnation, time.Hour)
 	a.Copies().Expire()
 	a.expect(k, Query{}, "2 ")
 	// A client with the same ID on another node is a different client.
@@ -303,7 +303,7 @@ func TestClientsOfDownNodeStayUntilGraceEndsOrTheyReconnect(t *testing.T) {
 		b.merge(messages...)
 		c.merge(messages...)
 		for _, n := range []*testRegistry{b, c} {
-			n.Copies().MarkDown("n1", Grace)
+			n.Copies().MarkDown("n1")
 			n.expect(k, Query{}, "0 1 2 ")
 		}
 		again, _ := b.connect("again")
@@ -350,7 +350,7 @@ func TestSupersededCopyFromDownNodeIsRequestedAgain(t *testing.T) {
 	k := key("orders")
 	a.must(a.HTTP.Register(alice, k, at(1)))
 	b.merge(a.pendingMessages()...)
-	b.Copies().MarkDown("n1", Grace)
+	b.Copies().MarkDown("n1")
 	c.must(c.HTTP.Register(alice, k, at(1)))
 	b.merge(c.pendingMessages()...)
 	again := at(1)
@@ -386,7 +386,7 @@ func TestReconnectedClientIsRemovedOnClose(t *testing.T) {
 			}
 			c.merge(b.pendingMessages()...)
 			c.Copies().MarkAlive("n1", a.incarnation, 0)
-			c.Copies().MarkDown("n1", Grace)
+			c.Copies().MarkDown("n1")
 			c.merge(messages...)
 			c.expect(k, Query{}, "1 ")
 			again.Close("test")
@@ -433,7 +433,7 @@ func TestReconnectedClientLeavesBeforeNodeFailureIsDetected(t *testing.T) {
 				time.Sleep(tt.wait)
 				for _, n := range []*testRegistry{b, c} {
 					n.Copies().Expire()
-					n.Copies().MarkDown("n1", Grace)
+					n.Copies().MarkDown("n1")
 					n.expect(k, Query{}, tt.want)
 					n.checkCounters(t)
 				}
@@ -474,7 +474,7 @@ func TestRestartedNodeReplacesItsPreviousRun(t *testing.T) {
 		b.Copies().Expire()
 		b.expect(k, Query{}, "1 ")
 		b.checkCounters(t)
-		if h := b.Copies().CopiedRuns(); len(h) != 1 || h[0].Incarnation != next.incarnation || h[0].ExpiresIn != 0 {
+		if h := b.Copies().CopiedRuns(); len(h) != 1 || h[0].Incarnation != next.incarnation || h[0].DownFor != 0 {
 			t.Errorf("%+v", h)
 		}
 	})

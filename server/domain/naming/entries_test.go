@@ -60,7 +60,7 @@ func TestBulkChangesNeedFewListPasses(t *testing.T) {
 		{"node down, then registered on another", func(_, b *testRegistry, _ *Session, count func(func())) (*testRegistry, int) {
 			again, _ := b.connect("again")
 			count(func() {
-				b.Copies().MarkDown("n1", Grace)
+				b.Copies().MarkDown("n1")
 				b.must(again.RegisterBatch(k, batch(0, true)))
 			})
 			return b, size
@@ -69,7 +69,7 @@ func TestBulkChangesNeedFewListPasses(t *testing.T) {
 			again, _ := b.connect("again")
 			count(func() {
 				b.must(again.RegisterBatch(k, batch(0, true)))
-				b.Copies().MarkDown("n1", Grace)
+				b.Copies().MarkDown("n1")
 			})
 			return b, size
 		}},
@@ -78,7 +78,7 @@ func TestBulkChangesNeedFewListPasses(t *testing.T) {
 			count(func() {
 				b.must(again.RegisterBatch(k, batch(0, true)))
 				again.Close("test")
-				b.Copies().MarkDown("n1", Grace)
+				b.Copies().MarkDown("n1")
 			})
 			return b, 0
 		}},

@@ -149,6 +149,7 @@ func (h *HTTPClients) registerLocally(by Actor, k Key, i Instance) error {
 	if err != nil {
 		return err
 	}
+	h.awaitKindChange(k)
 	for {
 		c := h.r.getOrCreateSession(clientAddr{addr{instance.IP, instance.Port}, true})
 		instance.IP = c.client.IP // shares the string
@@ -166,24 +167,37 @@ func (h *HTTPClients) registerLocally(by Actor, k Key, i Instance) error {
 	}
 }
 
-// Deregister removes the instance that an address and port registered in a service over HTTP, and reports
-// whether there was one. As in Nacos, the cluster of the instance doesn't matter. It may wait for other
+// awaitKindChange waits for the journal if a service seems to be persistent. Another node may just have acknowledged
+// the removal of its last instance.
+func (h *HTTPClients) awaitKindChange(k Key) {
+	if h.r.cfg.Strong == nil || h.r.serviceKind(k) != persistentKind {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), secondHopTimeout)
+	defer cancel()
+	_ = h.r.cfg.Strong(ctx) // without a quorum or database, this node's instances decide
+}
+
+// Deregister removes the instance that an address and port registered in a service over HTTP, or an absent one,
+// and reports whether there was one. As in Nacos, the cluster of the instance doesn't matter. It may wait for other
 // nodes. It returns an Unavailable fault if a node that owns the instance does not respond. The instance may
 // then stay registered until its heartbeats time out.
 func (h *HTTPClients) Deregister(by Actor, k Key, ip string, port int) (bool, error) {
-	h.r.forgetAddress(k, ip, port)
+	wasAbsent := h.r.deregisterAbsent(k, addr{ip, port}, by.String())
 	if node := h.remoteOwner(addr{ip, port}); node != "" {
 		if out, ok := h.forward(node, newForwardRequest(namingpb.Asked_DEREGISTER, by, k, &Instance{IP: ip, Port: port})); ok {
-			return out.GetKnown(), faultOf(out)
+			return wasAbsent || out.GetKnown(), faultOf(out)
 		}
 	}
-	return h.deregisterLocally(by, k, ip, port, true)
+	existed, err := h.deregisterLocally(by, k, ip, port, true)
+	return wasAbsent || existed, err
 }
 
 // deregisterLocally removes an instance from this node, and from this node's copies of clients whose node is down.
 // If `all` is set, it also removes the instance from the other nodes.
 func (h *HTTPClients) deregisterLocally(by Actor, k Key, ip string, port int, all bool) (existed bool, err error) {
 	a := clientAddr{addr{ip, port}, true}
+	h.r.forgetAddress(k, a.addr) // this node may have missed that the instance had returned
 	if h.owners != nil {
 		h.r.copies.recordDeregistration(a.id(true), k)
 	}

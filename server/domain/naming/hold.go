@@ -5,7 +5,6 @@ import (
 	"context"
 	"maps"
 	"sync"
-	"sync/atomic"
 	"time"
 )
 
@@ -26,8 +25,6 @@ const (
 type Hold struct {
 	r    *Registry
 	wake chan struct{}
-	// used is set once a gRPC client was held. From then on, new registrations must replace those of held clients.
-	used atomic.Bool
 
 	// reviewing serializes reviews and End, and guards the two times. It is acquired before all other locks.
 	reviewing   sync.Mutex
@@ -251,19 +248,19 @@ func (h *Hold) End() (expired HoldState) {
 	return expired
 }
 
-// reasonSilent is the reason given for the removal of a gRPC client that stopped responding.
-const reasonSilent = "the connection ended"
+// reasonConnectionEnded is the reason given for the removal of a gRPC client that disconnected or stopped responding.
+const reasonConnectionEnded = "the connection ended"
 
 // CloseSilent is Close for a client that stopped responding. If many others did so at the same time, its instances
 // stay until it registers them again on any node, or until the hold ends.
 func (c *Session) CloseSilent() {
 	r := c.registry
 	if !c.Publishes() || !r.Hold.possible() {
-		c.Close(reasonSilent)
+		c.Close(reasonConnectionEnded)
 		return
 	}
 	c.unsubscribeAll()
-	r.Hold.used.Store(true)
+	r.hadOrphans.Store(true)
 	c.heldAt.Store(r.mono())
 	r.copies.dropSuperseded(c)
 	r.Hold.offer(heldClient{c})
@@ -275,7 +272,7 @@ type heldClient struct{ *Session }
 func (c heldClient) offeredAt() int64 { return c.heldAt.Load() }
 func (c heldClient) keep()            { c.markHeld(c.offeredAt()) }
 func (c heldClient) missing() int     { return c.countInstances() }
-func (c heldClient) release()         { c.Close(reasonSilent) }
+func (c heldClient) release()         { c.Close(reasonConnectionEnded) }
 
 // heldOrphan is the copy of a gRPC client whose node is down, or cut off together with its clients.
 type heldOrphan struct {
@@ -287,7 +284,7 @@ func (c heldOrphan) offeredAt() int64 { return c.heldAt.Load() }
 func (c heldOrphan) keep()            { c.markHeld(c.offeredAt()) }
 
 func (c heldOrphan) missing() int {
-	if !c.table.orphaned.Load() || c.refuses.Load() && !c.inherited {
+	if !c.table.orphaned.Load() || c.lastAnswer() == Refuses && !c.inherited {
 		return 0
 	}
 	return c.countInstances()

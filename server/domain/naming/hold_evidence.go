@@ -23,8 +23,8 @@ func isLocal(client, instance string) bool {
 // processesEnded reports whether most of the new candidates are HTTP clients whose machines refuse connections. The
 // network then works.
 func (h *Hold) processesEnded(ctx context.Context, candidates map[candidate]bool) bool {
-	refuses := h.r.cfg.Refuses
-	if refuses == nil {
+	probe := h.r.cfg.Probe
+	if probe == nil {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, silenceTimeout)
@@ -39,7 +39,7 @@ func (h *Hold) processesEnded(ctx context.Context, candidates map[candidate]bool
 		sampled++
 		if p, ok := c.(heldHeartbeat); ok {
 			probes.Go(func() {
-				if address := p.address(); address != "" && refuses(ctx, address) {
+				if address := p.address(); address != "" && probe(ctx, address) == Refuses {
 					refused.Add(1)
 				}
 			})

@@ -1,7 +1,6 @@
 package naming
 
 import (
-	"context"
 	"fmt"
 	"testing"
 	"testing/synctest"
@@ -23,7 +22,11 @@ func TestHoldNeedsEvidenceOfNetworkFault(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := newTestRegistry(t, Config{Hold: testHold, Refuses: func(context.Context, string) bool { return c.refuses }})
+				answer := NoAnswer
+				if c.refuses {
+					answer = Refuses
+				}
+				w := newTestRegistry(t, Config{Hold: testHold, Probe: always(answer)})
 				t.Cleanup(w.run())
 				for n := range c.others {
 					session, _ := w.connect(fmt.Sprint(n))

@@ -273,7 +273,7 @@ func TestHoldContinuesWhenNodeIsLost(t *testing.T) {
 				f.pass(40)
 				f.down[0].Store(true)
 				for _, w := range f.nodes[1:] {
-					w.Copies().MarkDown("n0", ReturnTime)
+					w.Copies().MarkDown("n0")
 				}
 				f.cut(32, 33)
 				f.pass(20)
@@ -290,10 +290,12 @@ func TestClientsThatAreCutOffWithTheirNodeAreHeld(t *testing.T) {
 			f := newHoldFleet(t, GRPCClient, time.Minute, 3, 30, 30)
 			f.down[0].Store(true)
 			for _, w := range f.nodes[1:] {
-				w.Copies().MarkDown("n0", ReturnTime)
-				for _, o := range w.Copies().Orphans() {
-					o.SetAnswer(false, refuses)
-					w.Copies().SetOrphanAlive(o, false)
+				w.Copies().MarkDown("n0")
+				for _, c := range w.copies.orphans() {
+					c.setAnswer(NoAnswer)
+					if refuses {
+						c.setAnswer(Refuses)
+					}
 				}
 			}
 			f.pass(20)

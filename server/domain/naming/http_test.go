@@ -203,7 +203,7 @@ func TestInstanceStaysListedWhenOwnerChanges(t *testing.T) {
 		// The owner fails. The next owner takes over, at the latest with the first heartbeat.
 		x.down["n2"], x.owner = true, "n3"
 		for _, w := range []*testRegistry{a, c} {
-			w.Copies().MarkDown("n2", Grace)
+			w.Copies().MarkDown("n2")
 		}
 		if out, err := a.HTTP.Beat(alice, k, at(1), false); err != nil || !out.Known {
 			t.Error(out, err)
@@ -264,7 +264,7 @@ func TestInstanceStaysWhenItsNewOwnerFailsBeforeTheRelease(t *testing.T) {
 		x.rebalanceNode(a)
 		x.replicate()
 		time.Sleep(14 * time.Second)
-		b.Copies().MarkDown("n1", ReturnTime)
+		b.Copies().MarkDown("n1")
 		time.Sleep(14 * time.Second)
 		b.expect(k, Query{}, "1 ")
 		time.Sleep(2 * time.Second)
@@ -353,7 +353,7 @@ func TestDeregistrationDuringOwnerChangeIsKept(t *testing.T) {
 	b.must(b.HTTP.Register(alice, k, at(1)))
 	x.replicate()
 	x.down["n2"], x.owner = true, "n1"
-	a.Copies().MarkDown("n2", Grace)
+	a.Copies().MarkDown("n2")
 	a.HTTP.Deregister(alice, k, "10.0.0.1", 1)
 	x.rebalanceNode(a)
 	a.expect(k, Query{}, "")

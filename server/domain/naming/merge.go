@@ -13,12 +13,6 @@ import (
 )
 
 const (
-	// Grace is how long clients are kept after their node went down or restarted, so that they can register
-	// on another node.
-	Grace = 15 * time.Second
-	// ReturnTime replaces Grace for clients whose instances still respond. nacos-sdk-python registers again
-	// only every 30 s, and skips a round in which it has no connection.
-	ReturnTime = 65 * time.Second
 	// removalRetention is how long the removal of a client is remembered. Older messages that still arrive in
 	// that time don't restore the client.
 	removalRetention = time.Minute
@@ -29,12 +23,10 @@ const (
 // runCopies has the copies of the clients of one run of a node. Copies.mu guards all fields except the atomic ones.
 type runCopies struct {
 	run
-	// orphaned means that the run has ended or its node is down. Its clients are then dropped at expiresAt,
-	// or at expiresAtLatest if their instances still respond. Both are in registry time.
-	orphaned                   atomic.Bool
-	expiresAt, expiresAtLatest int64
-	// silentAt is when orphaned clients begin to count as silent, in registry time.
-	silentAt atomic.Int64
+	// orphaned means that the run has ended or its node is down, since downAt. heardAt is when this node last heard
+	// of the run. Both are in registry time.
+	orphaned        atomic.Bool
+	downAt, heardAt atomic.Int64
 	// asOf is the revision up to which all changes of the run have been received.
 	asOf    uint64
 	clients map[string]*Session
@@ -93,7 +85,7 @@ func (c *Copies) getOrCreateRun(key run) *runCopies {
 	}
 	for _, t := range c.runs {
 		if t.node == key.node && t.incarnation != last {
-			c.orphanRun(t, ReturnTime)
+			c.orphanRun(t, 0)
 		}
 	}
 	return t
@@ -121,6 +113,7 @@ func (c *Copies) merge(m *namingpb.Copy) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t := c.getOrCreateRun(key)
+	defer func() { t.heardAt.Store(c.registry.mono()) }() // after the arrival of the instances in m
 	if m.GetGone() && m.GetWhy() == reasonDeregistered {
 		c.registry.departures.add(t.removed[m.GetId()].unexplained)
 	}

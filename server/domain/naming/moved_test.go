@@ -13,7 +13,7 @@ func TestMovedClientDeregistersInstanceOnOldNode(t *testing.T) {
 	for name, move := range map[string]func(c *Session, others ...*testRegistry){
 		"its node is down": func(_ *Session, others ...*testRegistry) {
 			for _, w := range others {
-				w.Copies().MarkDown("n1", ReturnTime)
+				w.Copies().MarkDown("n1")
 			}
 		},
 		"its node redirected it": func(c *Session, _ ...*testRegistry) { c.MarkMoving() },
@@ -64,7 +64,7 @@ func TestDeregistrationAppliesWhenNodeFailureIsDetectedLater(t *testing.T) {
 		after, _ := b.connect("after")
 		after.DeregisterInstance(k, at(1))
 		for _, w := range []*testRegistry{b, c} {
-			w.Copies().MarkDown("n1", ReturnTime)
+			w.Copies().MarkDown("n1")
 			w.expect(k, Query{}, "")
 		}
 	})
@@ -103,9 +103,6 @@ func TestMovingClientIsKeptUntilItRegistersElsewhere(t *testing.T) {
 		a.must(c.Register(k, at(1)))
 		b.merge(a.pendingMessages()...)
 		c.MarkMoving()
-		if list := a.Copies().Orphans(); len(list) != 1 || !c.HasUnmovedInstances() {
-			t.Errorf("orphans %v, has unmoved instances: %t", list, c.HasUnmovedInstances())
-		}
 		a.expect(k, Query{}, "1 ")
 		again, _ := b.connect("again")
 		b.must(again.Register(k, at(1)))
@@ -116,13 +113,9 @@ func TestMovingClientIsKeptUntilItRegistersElsewhere(t *testing.T) {
 		b.merge(a.pendingMessages()...)
 		a.expect(k, Query{}, "")
 		b.expect(k, Query{}, "")
-		if list := a.Copies().Orphans(); len(list) != 0 || c.HasUnmovedInstances() {
-			t.Errorf("orphans %v, has unmoved instances: %t", list, c.HasUnmovedInstances())
-		}
-		c.Close("test")
-		a.Copies().Expire()
-		if len(a.copies.moved) != 0 {
-			t.Error("a closed session is kept")
+		a.expireMoved()
+		if !c.isClosed() || len(a.moved.all()) != 0 {
+			t.Error("the session of a client that has moved all its instances is kept")
 		}
 		a.checkCounters(t)
 		b.checkCounters(t)
@@ -145,10 +138,10 @@ func TestExpiredOrphansStayOnOtherNodes(t *testing.T) {
 		c.merge(messages...)
 		own, _ := a.Copies().ClientsOfRun("n1", 0)
 		b.Copies().MarkComplete("n1", own.Incarnation, own.AsOf)
-		b.Copies().MarkDown("n1", ReturnTime)
-		for _, o := range b.Copies().Orphans() {
-			b.Copies().SetOrphanAlive(o, o.session.client.ID == "c1")
-		}
+		b.Copies().MarkDown("n1")
+		b.cfg.Probe = always(NoAnswer)
+		b.copies.findCopy("c1").setAnswer(Accepts)
+		b.copies.findCopy("c2").setAnswer(NoAnswer)
 		time.Sleep(Grace)
 		b.Copies().Expire()
 		b.expect(k, Query{}, "1 ")
@@ -170,7 +163,7 @@ func TestMovedInstancesStayRemovedWhenTheirOldCopyArrivesAgain(t *testing.T) {
 		messages := a.pendingMessages()
 		b.merge(messages...)
 		c.merge(messages...)
-		b.Copies().MarkDown("n1", ReturnTime)
+		b.Copies().MarkDown("n1")
 		after, _ := b.connect("after")
 		b.must(after.Register(k, at(1)))
 		time.Sleep(2 * replicationDelay)

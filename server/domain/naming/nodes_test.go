@@ -86,8 +86,8 @@ func TestDeregisterFailsWhileOwnerIsUnreachable(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	c := x.nodes[2]
-	b.Copies().MarkDown("n1", Grace)
-	c.Copies().MarkDown("n1", Grace)
+	b.Copies().MarkDown("n1")
+	c.Copies().MarkDown("n1")
 	x.owner = "n2"
 	if !b.deregister(k, 1) {
 		t.Error("the instance was not found")
@@ -133,7 +133,7 @@ func TestCopyRecreatesDroppedService(t *testing.T) {
 		c, _ := a.connect("c1")
 		a.must(c.Register(k, at(1)))
 		b.merge(a.pendingMessages()...)
-		b.Copies().MarkDown("n1", Grace)
+		b.Copies().MarkDown("n1")
 		again, _ := b.connect("again")
 		b.must(again.Register(k, at(1)))
 		again.Deregister(k)

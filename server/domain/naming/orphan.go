@@ -2,13 +2,9 @@ package naming
 
 import (
 	"maps"
-	"math"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
-
-	"github.com/nacre-server/nacre/server/domain/naming/namingpb"
 )
 
 // RemoveMissing drops copies of clients that no longer exist on their node. `listed` has the clients of the given
@@ -46,9 +42,8 @@ type CopiedRun struct {
 	Node        string
 	Incarnation uint64
 	Clients     int
-	// ExpiresIn is the maximum remaining time before the clients are dropped, if their run has ended or their node
-	// is down. It is 0 while the run is alive.
-	ExpiresIn time.Duration
+	// DownFor is how long ago the run ended or its node went down. It is 0 while the run is alive.
+	DownFor time.Duration
 }
 
 // CopiedRuns returns the runs of other nodes whose clients are copied here.
@@ -60,29 +55,48 @@ func (c *Copies) CopiedRuns() []CopiedRun {
 	for _, t := range c.runs {
 		h := CopiedRun{Node: t.node, Incarnation: t.incarnation, Clients: len(t.clients)}
 		if t.orphaned.Load() {
-			h.ExpiresIn = max(time.Duration(t.expiresAtLatest-now), time.Millisecond)
+			h.DownFor = max(t.downFor(now), time.Nanosecond)
 		}
 		list = append(list, h)
 	}
 	return list
 }
 
-// MarkDown marks a node as down. Its clients have ReturnTime to reconnect to another node, or only Grace if
-// their instances no longer respond. maxWait shortens both periods if another node noticed the failure
-// earlier.
-func (c *Copies) MarkDown(node string, maxWait time.Duration) {
-	c.MarkRunDown(node, math.MaxUint64, maxWait)
+// MarkDown marks a node as down. The instances of its clients are absent from now on.
+func (c *Copies) MarkDown(node string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, t := range c.runs {
+		if t.node == node {
+			c.orphanRun(t, 0)
+			c.lostAt[node] = t.downAt.Load()
+		}
+	}
 }
 
-// MarkRunDown is like MarkDown, but doesn't affect the runs after the given one.
-func (c *Copies) MarkRunDown(node string, incarnation uint64, maxWait time.Duration) {
+// MarkRunDown records what another node has just reported: the runs of a node up to the given one have been down for
+// some time.
+func (c *Copies) MarkRunDown(node string, incarnation uint64, downFor time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, t := range c.runs {
 		if t.node == node && t.incarnation <= incarnation {
-			c.orphanRun(t, maxWait)
+			c.orphanRun(t, downFor)
+			t.heardAt.Store(c.registry.mono()) // a starting node loads clients in any order
 		}
 	}
+	if t := c.findRun(run{node: node}); t != nil && t.orphaned.Load() && node != c.registry.node() {
+		c.lostAt[node] = t.downAt.Load()
+	}
+}
+
+// lostNodeWithin reports whether a node is down, and has been for less than d.
+func (c *Copies) lostNodeWithin(d time.Duration) bool {
+	now := c.registry.mono()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	maps.DeleteFunc(c.lostAt, func(_ string, at int64) bool { return time.Duration(now-at) >= d })
+	return len(c.lostAt) > 0
 }
 
 // MarkAlive records that a run of a node is alive, so that its clients are kept. The parameter newestRefMs is the
@@ -94,31 +108,30 @@ func (c *Copies) MarkAlive(node string, incarnation uint64, newestRefMs int64) {
 	if key := (run{node, incarnation}); key.node != c.registry.node() {
 		if t := c.getOrCreateRun(key); t == c.findRun(run{node: node}) {
 			t.orphaned.Store(false)
+			t.heardAt.Store(c.registry.mono())
+			delete(c.lostAt, node)
 		}
 	}
 }
 
-// orphanRun makes the clients of a run expire, as described at MarkDown. If a client has registered an instance
-// again on another node, the old registration is dropped at once, even if the client has since deregistered it
-// there.
-func (c *Copies) orphanRun(t *runCopies, left time.Duration) {
-	now := c.registry.mono()
-	until, last := now+int64(min(left, Grace)), now+int64(min(left, ReturnTime))
-	if at := until - int64(SilenceNotice); !t.orphaned.Load() || at < t.silentAt.Load() {
-		t.silentAt.Store(at)
-	}
-	if t.orphaned.Swap(true) {
-		t.expiresAt, t.expiresAtLatest = min(t.expiresAt, until), min(t.expiresAtLatest, last)
+// orphanRun records that a run has been down for some time. If a client has registered an instance again on another
+// node, the old registration is dropped at once, even if the client has since deregistered it there.
+func (c *Copies) orphanRun(t *runCopies, downFor time.Duration) {
+	at := c.registry.mono() - int64(downFor)
+	if t.orphaned.Load() {
+		t.downAt.Store(min(t.downAt.Load(), at))
 		return
 	}
-	t.expiresAt, t.expiresAtLatest = until, last
+	t.downAt.Store(at)
+	t.orphaned.Store(true)
 	for _, s := range t.clients {
-		s.probed.Store(false)
-		s.responds.Store(false)
-		s.refuses.Store(false)
+		s.setAnswer(notProbed)
 		c.dropSuperseded(s)
 	}
 }
+
+// downFor returns how long an orphaned run has been down.
+func (t *runCopies) downFor(now int64) time.Duration { return time.Duration(now - t.downAt.Load()) }
 
 // dropSuperseded drops an orphaned client's instances if they were registered again on another node, even if they
 // have since been deregistered there.
@@ -140,21 +153,20 @@ func (c *Copies) dropSuperseded(s *Session) {
 	}
 }
 
-// Expire drops the clients of nodes that have been down for too long. It also deletes records of removed and
-// moved clients that are no longer needed.
+// Expire drops the clients of nodes that have been down for too long. It also deletes records of removed
+// clients that are no longer needed.
 func (c *Copies) Expire() {
 	now := c.registry.mono()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.superseded.trim(now)
-	c.moved = slices.DeleteFunc(c.moved, (*Session).isClosed)
 	for key, t := range c.runs {
 		c.inheritHeld(t)
-		if t.orphaned.Load() && t.expiresAt <= now {
+		if t.orphaned.Load() && t.downFor(now) >= Grace {
 			for id, s := range t.clients {
 				switch {
 				case !t.expired(s, now) || s.heldAt.Load() != 0:
-				case s.client.Kind == GRPCClient && !s.refuses.Load() && c.registry.Hold.possible():
+				case s.mayBeCutOff() && c.registry.Hold.possible():
 					s.heldAt.Store(now)
 					c.registry.Hold.offer(heldOrphan{Session: s})
 				default:
@@ -177,7 +189,17 @@ func (c *Copies) Expire() {
 // expired reports whether a client of the run has had enough time to register on another node. The caller holds
 // Copies.mu.
 func (t *runCopies) expired(s *Session, now int64) bool {
-	return t.orphaned.Load() && t.expiresAt <= now && (t.expiresAtLatest <= now || !s.responds.Load())
+	limit := Grace // another node takes over a client with heartbeats
+	if s.client.Kind == GRPCClient {
+		limit = s.registry.absenceLimit(afterNodeLoss, s.lastAnswer())
+	}
+	return t.orphaned.Load() && t.downFor(now) >= limit
+}
+
+// mayBeCutOff reports whether an orphaned gRPC client may have lost its network, because probes say nothing about it.
+func (c *Session) mayBeCutOff() bool {
+	answer := c.lastAnswer()
+	return c.client.Kind == GRPCClient && answer != Accepts && answer != Refuses
 }
 
 // dropOrphan drops an expired client. The caller holds c.mu.
@@ -186,21 +208,8 @@ func (c *Copies) dropOrphan(t *runCopies, id string) {
 	t.asOf = 0 // incomplete now; nodes that still reach it must keep its clients
 }
 
-// Orphan is a client whose node is down, or a client of this node that moved to another one. The client may
-// need some time to register again, so its instances are kept if they respond.
-type Orphan struct {
-	session *Session
-	// Addresses are the host:port of some of its instances. The list is empty if no instance has a port.
-	Addresses []string
-}
-
-// maxOrphanAddresses is the maximum number of addresses of an Orphan. Even if a client has thousands of
-// instances, a few are enough to tell whether it is alive.
-const maxOrphanAddresses = 3
-
-// Orphans returns the gRPC clients whose node is down, and those that this node asked to move elsewhere. Each is
-// kept for up to ReturnTime, unless SetOrphanAlive reports that it doesn't respond.
-func (c *Copies) Orphans() (list []Orphan) {
+// orphans returns the gRPC clients whose node is down. For the other clients, heartbeats show whether they are alive.
+func (c *Copies) orphans() (list []*Session) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, t := range c.runs {
@@ -208,51 +217,9 @@ func (c *Copies) Orphans() (list []Orphan) {
 			continue
 		}
 		for _, s := range t.clients {
-			if s.client.Kind != GRPCClient {
-				continue // heartbeats show whether such a client is alive
+			if s.client.Kind == GRPCClient {
+				list = append(list, s)
 			}
-			if !s.probed.Swap(true) {
-				s.responds.Store(true) // the client counts as alive until SetOrphanAlive is called
-			}
-			list = append(list, Orphan{s, s.addresses()})
-		}
-	}
-	for _, s := range c.moved {
-		if s.Publishes() {
-			list = append(list, Orphan{s, s.addresses()})
-		} else {
-			s.responds.Store(false)
-		}
-	}
-	return list
-}
-
-// SetOrphanAlive records whether an orphaned client is considered alive.
-func (c *Copies) SetOrphanAlive(o Orphan, alive bool) { o.session.responds.Store(alive) }
-
-// SetAnswer records whether one of the instances accepts connections, or else whether they refuse them. Only a
-// refusal shows that the client is dead: without an answer, the network may be at fault.
-func (o Orphan) SetAnswer(accepts, refuses bool) {
-	o.session.accepts.Store(accepts)
-	o.session.refuses.Store(refuses)
-}
-
-// addresses returns up to maxOrphanAddresses different addresses of instances that the client published.
-func (c *Session) addresses() (list []string) {
-	c.mu.Lock()
-	pubs := slices.Clone(c.pubs.Items())
-	c.mu.Unlock()
-	for _, p := range pubs {
-		p.service.mu.Lock()
-		step := max(len(p.entries)/maxOrphanAddresses, 1)
-		for n := 0; n < len(p.entries) && len(list) < maxOrphanAddresses; n += step {
-			if id := p.entries[n].registered.Of(); id.Port != 0 && !slices.Contains(list, id.Address()) {
-				list = append(list, id.Address())
-			}
-		}
-		p.service.mu.Unlock()
-		if len(list) == maxOrphanAddresses {
-			break
 		}
 	}
 	return list
@@ -265,7 +232,13 @@ func (e *entry) orphaned() bool {
 	if c.table != nil {
 		return c.table.orphaned.Load()
 	}
-	return c.moved.Load() || c.heldAt.Load() != 0
+	return c.move.Load() != nil || c.heldAt.Load() != 0
+}
+
+// hasMovedFrom reports whether e belongs to a client that is moving on, and had come from the node of o. That node is
+// about to remove o, so e must stay.
+func (e *entry) hasMovedFrom(o *entry) bool {
+	return e.pub.session.move.Load() != nil && o.pub.session.table != nil && o.seq < e.seq
 }
 
 // involvesCopy reports whether a or b belongs to a client of another node.
@@ -287,7 +260,7 @@ func (s *service) supersede(entries []*entry) (remaining, unreplicated []*entry)
 			replicated = replicated || involvesCopy(e, o) && o.registered.same(e.registered)
 			if was := o.orphaned(); was && !orphaned {
 				removed = append(removed, o)
-			} else if orphaned && !was {
+			} else if orphaned && !was && !e.hasMovedFrom(o) {
 				if o.pub.heartbeat != nil && e.registered.Healthy {
 					o.pub.recordHeartbeat() // the other node has received the latest heartbeats
 				}
@@ -427,103 +400,4 @@ func (o *supersededEntries) trim(now int64) {
 	if maps.DeleteFunc(o.until, func(_ *entry, until int64) bool { return until <= now }); len(o.until) == 0 {
 		o.until = nil // maps never shrink
 	}
-}
-
-// Clients move to another node when their node fails or asks them to. Some SDKs register again only after
-// half a minute. Until then their instances stay on the old node, unless the client deregisters them or no
-// longer responds.
-
-// addMoved records that a client of this node has moved to another node.
-func (c *Copies) addMoved(s *Session) {
-	if s.moved.Swap(true) || !c.enabled.Load() {
-		return
-	}
-	s.responds.Store(true) // the client counts as alive until SetOrphanAlive is called
-	c.mu.Lock()
-	c.moved = append(c.moved, s)
-	c.mu.Unlock()
-	c.dropSuperseded(s)
-}
-
-// HasUnmovedInstances reports whether a client that moved to another node is alive, and still has instances
-// that it has not registered there yet.
-func (c *Session) HasUnmovedInstances() bool { return c.responds.Load() }
-
-// AcceptsConnections reports whether the last probe of a moved client reached one of its instances.
-func (c *Session) AcceptsConnections() bool { return c.accepts.Load() }
-
-func (c *Session) isClosed() bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.closed
-}
-
-// replicationDelay is how long it may take until other nodes know of a new registration.
-const replicationDelay = time.Second
-
-// DeregisterInstance does the same as Deregister, except that it removes only the given instance of a batch. It also
-// finds an instance that the client registered on another node before it moved to this one. It may wait for other
-// nodes.
-func (c *Session) DeregisterInstance(k Key, i Instance) bool {
-	r := c.registry
-	r.forgetAddress(k, i.IP, i.Port)
-	c.mu.Lock()
-	p, exists := c.pubs.Find(k)
-	replicated := exists && r.wall()-p.sinceMs > replicationDelay.Milliseconds()
-	c.mu.Unlock()
-	existed, batch := c.deregisterFromBatch(k, &i)
-	if !batch {
-		existed = c.Deregister(k)
-	}
-	own, err := r.validatedCopy(Instance{IP: i.IP, Port: i.Port, Cluster: i.Cluster}, true)
-	if replicated || err != nil {
-		return existed
-	}
-	existed = r.deregisterMoved(k, own, c.client.ID) || existed
-	if r.HTTP.owners == nil {
-		return existed
-	}
-	var requests sync.WaitGroup
-	var found atomic.Bool
-	q := newForwardRequest(namingpb.Asked_DEREGISTER_MOVED, Actor{Client: c.client.ID}, k, own)
-	for _, node := range r.HTTP.owners.Others() {
-		requests.Go(func() {
-			// If a node can't be reached, the instance is removed once it no longer responds.
-			if out, ok := r.HTTP.forward(node, q); ok && out.GetKnown() {
-				found.Store(true)
-			}
-		})
-	}
-	requests.Wait()
-	return existed || found.Load()
-}
-
-// deregisterMoved drops an instance of a client that is moving between nodes, and reports whether there was
-// one.
-func (r *Registry) deregisterMoved(k Key, i *Instance, by string) bool {
-	s := r.lock(&k)
-	if s == nil {
-		return false
-	}
-	defer r.release(s)
-	var removed []*entry
-	for _, e := range s.entriesNamed(i) {
-		if e.orphaned() {
-			removed = append(removed, e)
-		} else if e.pub.session.client.Kind == GRPCClient {
-			r.copies.superseded.add(e, r.mono()) // the client's node may be down but not yet detected
-		}
-	}
-	s.dropMoved(removed, reasonDeregistered, by)
-	return len(removed) > 0
-}
-
-// dropMoved removes instances of orphaned clients. The caller holds s.mu.
-func (s *service) dropMoved(removed []*entry, reason, by string) {
-	if len(removed) == 0 {
-		return
-	}
-	s.registry.unpublishOrphaned(removed)
-	s.remove(removed, reason, by)
-	s.changed()
 }

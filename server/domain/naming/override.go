@@ -497,7 +497,7 @@ func (ov *Overrides) Tidy(ctx context.Context) error {
 func (ov *Overrides) tidy(ctx context.Context, overrides []*Override, retention time.Duration, record absences[instanceName]) {
 	var absent []instanceName
 	for _, o := range overrides {
-		if ov.r.Instance(o.Key, o.Of) == nil {
+		if ov.r.Instance(o.Key, o.Of) == nil && !ov.r.remembered.has(o.Key, o.Of) {
 			absent = append(absent, instanceName{o.Key, o.Of})
 		}
 	}

@@ -37,7 +37,8 @@ type Config struct {
 	NoExpiry bool
 	// BeatGrace delays the expiry of instances that don't set timeouts of their own. Only tests set it.
 	BeatGrace time.Duration
-	// Hold is how long instances are kept at most if many fall silent at once; see the type Hold. 0 turns this off.
+	// Hold is how long instances are kept at most if they are absent but accept connections, or if many fall silent
+	// at once; see absence.go and the type Hold. 0 turns both off.
 	Hold time.Duration
 	// SubmitTimeout is the timeout of a write to the journal. Default 10 s.
 	SubmitTimeout time.Duration
@@ -81,8 +82,10 @@ type Config struct {
 	// OtherNodes, when not nil, returns the result of Hold.Silence from each other node that responds before ctx
 	// ends.
 	OtherNodes func(ctx context.Context) []Silence
-	// Refuses, when not nil, reports whether the machine at an address refuses a connection before ctx ends.
-	Refuses func(ctx context.Context, address string) bool
+	// Probe, when not nil, connects to the host:port of an instance. It must return within about a second.
+	Probe func(ctx context.Context, address string) Answer
+	// AdmitsClients, when not nil, reports whether clients can register on this node now.
+	AdmitsClients func() bool
 	// Strong, when not nil, waits until this node has applied all commands that any node has acknowledged.
 	Strong func(ctx context.Context) error
 }
@@ -163,8 +166,14 @@ type Registry struct {
 	revisions atomic.Uint64
 	stopping  atomic.Bool // see KeepInstances
 
+	moved      movedClients
 	remembered remembered
-	changes    atomic.Uint64 // of all services
+	// hadOrphans is set once a gRPC client of this node was held or has moved. From then on, new registrations must
+	// replace those of such clients.
+	hadOrphans atomic.Bool
+	closedFor  atomic.Int64 // how long this node has admitted no clients, in ns
+
+	changes atomic.Uint64 // of all services
 
 	counts counters
 }

@@ -9,22 +9,15 @@ import (
 	"time"
 )
 
-const (
-	// rememberFor is how long remembered instances are listed. SDKs reconnect and register within 10 seconds.
-	rememberFor = 30 * time.Second
-	// rememberAfterFirst is how long they are listed once another instance of their service has registered.
-	rememberAfterFirst = 10 * time.Second
-	// A large fleet takes longer. Both times are extended by up to maxExtension, until no remembered instance of any
-	// service has returned for returnGap.
-	returnGap    = 5 * time.Second
-	maxExtension = time.Minute
-)
+// rememberFor is how long remembered instances are listed if probes say nothing about them.
+const rememberFor = 30 * time.Second
 
 // ServiceInstances has instances of one service.
 type ServiceInstances struct {
 	Key       Key
 	Instances []*Instance
-	// TimeLeft is how much longer another node remembers them. It is 0 in the file, which stands for rememberFor.
+	// TimeLeft is how much of rememberFor is left on another node, and negative once that has passed. It is 0 in the
+	// file, which stands for all of it.
 	TimeLeft time.Duration `json:",omitzero"`
 }
 
@@ -34,41 +27,66 @@ type remembered struct {
 	active   atomic.Bool
 	mu       sync.Mutex
 	services map[Key]*rememberedService
-	// returningUntil is returnGap after the latest return, in registry time.
-	returningUntil int64
+	answers  map[addr]Answer
+	// since is when the instances became absent, as a result of Registry.servedFor.
+	since time.Duration
 }
 
 type rememberedService struct {
 	instances map[InstanceID]*Instance
-	until     int64 // in registry time
 }
 
-// Remember lists instances to consumers until they register again or time out. Call it once, before serving.
+// Remember lists instances to consumers until they register again or time out. They replace those of an earlier call.
 func (r *Registry) Remember(all []ServiceInstances) {
 	m := &r.remembered
+	previous := make(map[Key]bool)
+	for _, k := range m.keys() {
+		previous[k] = true
+	}
 	m.mu.Lock()
-	m.services = make(map[Key]*rememberedService)
+	m.answers = make(map[addr]Answer)
+	m.since = r.servedFor()
+	if len(all) > 0 {
+		m.since -= rememberFor - cmp.Or(all[0].TimeLeft, rememberFor)
+	}
 	m.mu.Unlock()
 	for _, known := range all {
 		s, err := r.getOrCreateLocked(&known.Key, false)
 		if err != nil {
 			break // the limit of services was lowered
 		}
-		until := r.mono() + int64(cmp.Or(known.TimeLeft, rememberFor))
-		x := &rememberedService{instances: make(map[InstanceID]*Instance), until: until}
-		for _, i := range known.Instances {
-			if i != nil && s.get(i.Of()) == nil {
-				x.instances[i.Of()] = i
-			}
-		}
-		m.mu.Lock()
-		m.services[s.key] = x
-		m.active.Store(true)
-		m.mu.Unlock()
-		s.changed()
+		s.remember(known.Instances)
+		delete(previous, s.key)
 		r.release(s)
 	}
-	r.wakeRun()
+	for k := range previous {
+		m.with(k, func(x *rememberedService) { clear(x.instances) })
+		r.forgotten(k)
+	}
+}
+
+// remember makes the given instances the remembered ones, unless they have returned already. The caller holds s.mu.
+func (s *service) remember(instances []*Instance) {
+	x := &rememberedService{instances: make(map[InstanceID]*Instance)}
+	for _, i := range instances {
+		if i == nil {
+			continue
+		}
+		if e := s.get(i.Of()); e != nil {
+			e.pub.noteReturn()
+		} else {
+			x.instances[i.Of()] = i
+		}
+	}
+	m := &s.registry.remembered
+	m.mu.Lock()
+	if m.services == nil {
+		m.services = make(map[Key]*rememberedService)
+	}
+	m.services[s.key] = x
+	m.active.Store(true)
+	m.mu.Unlock()
+	s.changed()
 }
 
 // Remembered returns the instances that haven't registered again, for a node that starts without any.
@@ -76,29 +94,45 @@ func (r *Registry) Remembered() (all []ServiceInstances) {
 	m := &r.remembered
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	left := cmp.Or(rememberFor-(r.servedFor()-m.since), -time.Nanosecond)
 	for k, x := range m.services {
-		left := time.Duration(m.deadline(x) - r.mono())
-		if left > 0 && len(x.instances) > 0 {
+		if len(x.instances) > 0 {
 			all = append(all, ServiceInstances{Key: k, Instances: slices.Collect(maps.Values(x.instances)), TimeLeft: left})
 		}
 	}
 	return all
 }
 
-// deadline returns when the instances of a service time out, in registry time. The caller holds m.mu.
-func (m *remembered) deadline(x *rememberedService) int64 {
-	extended := min(m.returningUntil, x.until+int64(maxExtension))
-	return max(x.until, extended)
+// has reports whether an instance is remembered.
+func (m *remembered) has(k Key, id InstanceID) (found bool) {
+	m.with(k, func(x *rememberedService) { found = x.instances[id] != nil })
+	return found
 }
 
-// ForgetRemembered lets all remembered instances time out now.
-func (r *Registry) ForgetRemembered() {
-	r.remembered.mu.Lock()
-	defer r.remembered.mu.Unlock()
-	for _, x := range r.remembered.services {
-		x.until = -int64(maxExtension)
+// probeTargets returns each address of the remembered instances once.
+func (m *remembered) probeTargets() (targets []probeTarget) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	answers, listed := m.answers, make(map[addr]bool)
+	for _, x := range m.services {
+		for id := range x.instances {
+			a := addr{id.IP, id.Port}
+			if listed[a] {
+				continue
+			}
+			listed[a] = true
+			target := probeTarget{record: func(answer Answer) {
+				m.mu.Lock()
+				defer m.mu.Unlock()
+				answers[a] = answer
+			}}
+			if id.Port != 0 {
+				target.addresses = []string{id.Address()}
+			}
+			targets = append(targets, target)
+		}
 	}
-	r.wakeRun()
+	return targets
 }
 
 // remembers reports whether a service has instances from before the restart that may still register.
@@ -216,22 +250,29 @@ func (s *service) replaceRemembered(added []*entry) {
 		for _, e := range added {
 			if id := e.registered.Of(); x.instances[id] != nil {
 				delete(x.instances, id)
-				s.registry.remembered.returningUntil = s.registry.mono() + int64(returnGap)
+				e.pub.noteReturn()
 			}
 		}
-		x.until = min(x.until, s.registry.mono()+int64(rememberAfterFirst))
 	})
 }
 
-// forgetAddress drops a remembered instance that deregisters without having registered again.
-func (r *Registry) forgetAddress(k Key, ip string, port int) {
-	if !r.remembers(k) {
-		return
-	}
+// forgetAddress drops a remembered instance that deregisters without having registered again, and reports whether
+// there was one.
+func (r *Registry) forgetAddress(k Key, a addr) (found bool) {
 	r.remembered.with(k, func(x *rememberedService) {
-		maps.DeleteFunc(x.instances, func(id InstanceID, _ *Instance) bool { return id.IP == ip && id.Port == port })
+		found = x.deleteIf(func(at addr) bool { return at == a })
 	})
-	r.forgotten(k)
+	if found {
+		r.forgotten(k)
+	}
+	return found
+}
+
+// deleteIf deletes the instances at some addresses, and reports whether there were any.
+func (x *rememberedService) deleteIf(matches func(addr) bool) bool {
+	before := len(x.instances)
+	maps.DeleteFunc(x.instances, func(id InstanceID, _ *Instance) bool { return matches(addr{id.IP, id.Port}) })
+	return len(x.instances) < before
 }
 
 // forgotten notifies the subscribers of a service that has lost remembered instances, and its watches if none is left.
@@ -248,26 +289,33 @@ func (r *Registry) forgotten(k Key) {
 }
 
 // expireRemembered drops the remembered instances that have timed out.
-func (w *runLoop) expireRemembered(now int64) int64 {
-	m := &w.registry.remembered
+func (r *Registry) expireRemembered() {
+	m, now := &r.remembered, r.servedFor()
+	r.forgetIf(func(a addr) bool { return now-m.since >= r.absenceLimit(afterRestart, m.answers[a]) })
+}
+
+// forgetIf drops the remembered instances at some addresses. It calls `matches` with the lock of r.remembered held.
+func (r *Registry) forgetIf(matches func(addr) bool) {
+	m := &r.remembered
 	if !m.active.Load() {
-		return never
+		return
 	}
-	var expired []Key
+	var changed []Key
 	m.mu.Lock()
 	for k, x := range m.services {
-		if now < m.deadline(x) {
-			continue
+		if x.deleteIf(matches) {
+			changed = append(changed, k)
 		}
-		delete(m.services, k)
-		if len(x.instances) > 0 {
-			expired = append(expired, k)
+		if len(x.instances) == 0 {
+			delete(m.services, k)
 		}
 	}
-	m.active.Store(len(m.services) > 0)
+	if len(m.services) == 0 {
+		m.active.Store(false)
+		m.services, m.answers = nil, make(map[addr]Answer) // maps never shrink
+	}
 	m.mu.Unlock()
-	for _, k := range expired {
-		w.registry.forgotten(k)
+	for _, k := range changed {
+		r.forgotten(k)
 	}
-	return now + int64(tick)
 }

@@ -2,7 +2,6 @@ package naming
 
 import (
 	"slices"
-	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -44,10 +43,11 @@ func TestRememberedInstancesAreListedUntilTheyReturnOrTimeOut(t *testing.T) {
 		lists(busy, 1, 2, 3)
 		w.Open(Client{ID: "stopping"}, nil).DeregisterInstance(busy, *at(3))
 		lists(busy, 1, 2)
-		time.Sleep(rememberAfterFirst + time.Second)
-		lists(busy, 2)
+		time.Sleep(rememberFor - time.Second)
+		lists(busy, 1, 2)
 		lists(silent, 4)
-		time.Sleep(rememberFor - rememberAfterFirst)
+		time.Sleep(2 * time.Second)
+		lists(busy, 2)
 		lists(silent)
 		if n := w.counts.services.Load(); n != 1 {
 			t.Errorf("%d services are left in memory", n)
@@ -91,31 +91,13 @@ func TestWatchLearnsThatARememberedServiceDidNotReturn(t *testing.T) {
 	})
 }
 
-func TestRememberedInstancesStayWhileTheFleetReturns(t *testing.T) {
-	for _, tt := range []struct{ returning, listedFor int }{{40, 44}, {100, 70}} { // one returns each second
-		synctest.Test(t, func(t *testing.T) {
-			w := newTestRegistry(t, Config{})
-			defer w.run()()
-			known := ServiceInstances{Key: key("orders")}
-			for port := range tt.returning + 1 {
-				i := at(port)
-				i.Cluster = "DEFAULT"
-				known.Instances = append(known.Instances, &i)
-			}
-			w.Remember([]ServiceInstances{known})
-			for second := range tt.listedFor + 2 {
-				if second < tt.returning {
-					c, _ := w.connect(strconv.Itoa(second))
-					w.must(c.Register(known.Key, at(second)))
-				}
-				complete := len(w.Lookup(known.Key, Query{}).Hosts) == len(known.Instances)
-				if second != tt.listedFor && complete != (second < tt.listedFor) {
-					t.Fatalf("%+v: after %d s, complete is %v", tt, second, complete)
-				}
-				time.Sleep(time.Second)
-			}
-		})
-	}
+func TestOverrideAppliesToARememberedInstance(t *testing.T) {
+	w := newTestRegistry(t, Config{})
+	k := key("orders")
+	w.remember(k, 1, 2)
+	w.expect(k, Query{}, "1 2 ")
+	w.applyOverride(k, at(1).withCluster().Of(), &Override{Key: k, Enabled: new(bool)}, alice)
+	w.expect(k, Query{}, "2 ")
 }
 
 func TestRememberedInstancesTimeOutTogetherOnAllNodes(t *testing.T) {

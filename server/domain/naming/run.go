@@ -18,17 +18,21 @@ const (
 )
 
 // Run pushes changes to subscribers, repeats pushes that were not acknowledged, checks for missed heartbeats
-// and cleans up empty services, until ctx ends. Call it once.
+// and absent instances, and cleans up empty services, until ctx ends. Call it once.
 func (r *Registry) Run(ctx context.Context) error {
-	var hold sync.WaitGroup
-	defer hold.Wait()
-	hold.Go(func() { r.Hold.run(ctx) })
+	var tasks sync.WaitGroup
+	defer tasks.Wait()
+	tasks.Go(func() { r.Hold.run(ctx) })
+	tasks.Go(func() { r.expireAbsent(ctx) })
+	if r.cfg.Probe != nil {
+		tasks.Go(func() { r.probeAbsent(ctx) })
+	}
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	w := runLoop{registry: r, sweepAt: r.mono() + int64(sweepInterval)}
 	for {
 		now := r.mono()
-		next := min(w.expireRemembered(now), w.notifySubscribers(now), w.runTimers(now), w.resendUnacknowledged(now), w.dropHistories(now))
+		next := min(w.notifySubscribers(now), w.runTimers(now), w.resendUnacknowledged(now), w.dropHistories(now))
 		r.events.flush(r)
 		timer.Reset(time.Duration(max(next-r.mono(), 0)))
 		select {

@@ -250,8 +250,9 @@ func (s *service) insert(added []*entry, by string) {
 	}
 	r.counts.instances.Add(int64(len(added)))
 	s.insertSorted(added)
+	s.noteArrival(added)
 	s.replaceRemembered(added)
-	if r.copies.enabled.Load() || r.Hold.used.Load() {
+	if r.copies.enabled.Load() || r.hadOrphans.Load() {
 		_, added = s.supersede(added)
 	}
 	for _, e := range added {

@@ -151,7 +151,8 @@ func (e *entry) silence(now int64) (silent bool, heldAt int64) {
 	case c.table != nil && since != 0:
 		return c.table.orphaned.Load(), since
 	case c.table != nil:
-		return c.client.Kind == GRPCClient && c.table.orphaned.Load() && now >= c.table.silentAt.Load() && !c.refuses.Load(), c.heldAt.Load()
+		isOverdue := c.table.orphaned.Load() && c.table.downFor(now) >= Grace-SilenceNotice
+		return isOverdue && c.mayBeCutOff(), c.heldAt.Load()
 	case b == nil:
 		heldAt = c.heldAt.Load()
 		return heldAt != 0 || c.silent.Load(), heldAt

@@ -7,7 +7,7 @@ import (
 
 func TestInstanceIsUnconfirmedUntilItsClientIsBack(t *testing.T) {
 	for name, loseContact := range map[string]func(client *Session, observer *testRegistry){
-		"its node is down": func(_ *Session, observer *testRegistry) { observer.Copies().MarkDown("n1", ReturnTime) },
+		"its node is down": func(_ *Session, observer *testRegistry) { observer.Copies().MarkDown("n1") },
 		"it is held":       func(client *Session, _ *testRegistry) { client.markHeld(-1) },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -343,8 +343,10 @@ func (c *Conn) end() {
 	case c.naming == nil:
 	case c.timedOut.Load(): // even if it was asked to move: a client that moves closes its connection
 		c.naming.CloseSilent()
-	case !c.srv.moved.retain(c):
-		c.naming.Close("the connection ended")
+	case c.wasAskedToMove():
+		c.naming.MarkMoving()
+	default:
+		c.naming.Disconnect()
 	}
 	if c.Session != nil {
 		c.Session.Close()

@@ -31,7 +31,6 @@ func (s *Server) monitor(ctx context.Context) {
 		if last = now; now < resumeAt {
 			continue
 		}
-		s.moved.closeExpired(now)
 		links = s.appendLinks(links[:0])
 		s.checkLinks(links, now)
 		clear(links)

@@ -98,7 +98,6 @@ type Server struct {
 	pushes     *pusher
 	bodies     *bodyCache
 	size       sizeGuard
-	moved      movedClients
 
 	configFuzzy  *fuzzyHandler[config.Key]
 	serviceFuzzy *fuzzyHandler[naming.Key]

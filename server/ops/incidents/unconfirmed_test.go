@@ -115,7 +115,8 @@ func newFailover(t *testing.T, x setting) *failover {
 }
 
 func (f *failover) addNode(id string) *naming.Registry {
-	r, _ := naming.New(naming.Config{Node: id, Clock: f.clock})
+	unprobeable := func(context.Context, string) naming.Answer { return naming.Unprobeable }
+	r, _ := naming.New(naming.Config{Node: id, Clock: f.clock, Probe: unprobeable})
 	r.Copies()
 	f.nodes[id] = r
 	return r
@@ -180,8 +181,7 @@ func (f *failover) detect() {
 		f.members[0].DownMs = clock.Millis(f.clock)
 	}
 	for _, r := range f.nodes {
-		r.Copies().MarkDown("n1", naming.ReturnTime)
-		r.Copies().Orphans() // as if the instances can't be probed, which keeps them longest
+		r.Copies().MarkDown("n1")
 	}
 }
 

@@ -18,6 +18,7 @@ func TestInstanceDetailsAreTranslated(t *testing.T) {
 		"the client came again":                                     "客户端重新连接",
 		"its node no longer knows the client":                       "客户端已不在原节点上",
 		"deregistered on another node":                              "已在其他节点注销",
+		"another service registered at its address":                 "其他服务已在该地址注册",
 		"its node n2 is down, and it did not come to another":       "节点 n2 已宕机，且客户端没有重新连接",
 		"one of two registrations ended (its node n2 is down, and it did not come to another); that of 1_10.0.0.1_5 is shown": "两个注册之一已结束（节点 n2 已宕机，且客户端没有重新连接），现显示 1_10.0.0.1_5 的注册",
 		"one of two registrations ended (no heartbeat for 30 s); that of c is shown":                                          "两个注册之一已结束（30 秒没有心跳），现显示 c 的注册",

@@ -353,6 +353,7 @@ var parts = []phrase{
 	{regexp.MustCompile(`^the client came again$`), func(d *i18n.InstanceDetails) string { return d.Reconnected }},
 	{regexp.MustCompile(`^node (.+) owns the client now$`), func(d *i18n.InstanceDetails) string { return d.OwnerChanged }},
 	{regexp.MustCompile(`^the client went to another server$`), func(d *i18n.InstanceDetails) string { return d.SwitchedServer }},
+	{regexp.MustCompile(`^another service registered at its address$`), func(d *i18n.InstanceDetails) string { return d.AddressReused }},
 	{regexp.MustCompile(`^the client stopped polling$`), func(d *i18n.InstanceDetails) string { return d.StoppedPolling }},
 }
 

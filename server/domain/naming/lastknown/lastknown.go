@@ -28,18 +28,29 @@ const (
 	maxAge = time.Hour
 	// refreshInterval keeps the file of an unchanging fleet young, in case the server crashes.
 	refreshInterval = time.Minute
+	// returnTime is how long a peer must have been running for its instances to be better than the saved ones.
+	returnTime = time.Minute
 )
+
+// Peers are the other members of the cluster, if there are any.
+type Peers interface {
+	// RunSince reports whether one of them has been running since a time, in ms since 1970.
+	RunSince(ms int64) bool
+	// Remembered returns the instances that one of them is still waiting for.
+	Remembered(ctx context.Context) []naming.ServiceInstances
+}
 
 // File is the file in the data folder. Its methods must not run concurrently.
 type File struct {
 	path    string
 	naming  *naming.Registry
+	peers   Peers
 	clock   clock.Clock
 	log     *slog.Logger
 	version uint64 // of the registry, when it was last written
 	savedMs int64
-	// isObsolete reports whether a peer knows better than the restored instances. It is nil if there are none.
-	isObsolete func() bool
+	// restoredMs is when the restored instances were saved. It is 0 if there are none, or if a peer's have replaced them.
+	restoredMs int64
 }
 
 type content struct {
@@ -48,26 +59,30 @@ type content struct {
 }
 
 // New returns the file in the folder dir.
-func New(dir string, registry *naming.Registry, c clock.Clock, log *slog.Logger) *File {
-	return &File{path: filepath.Join(dir, fileName), naming: registry, clock: c, log: log}
+func New(dir string, registry *naming.Registry, peers Peers, c clock.Clock, log *slog.Logger) *File {
+	return &File{path: filepath.Join(dir, fileName), naming: registry, peers: peers, clock: c, log: log}
 }
 
-// Restore passes the instances to the registry, unless they have expired, or a peer that has been running since the file
-// was written knows the current ones. It reports whether it did.
-func (f *File) Restore(hasPeerSince func(ms int64) bool) (restored bool) {
+// Restore passes the saved instances to the registry. If there are none, or a running peer knows the current ones, it
+// passes those that the peers are waiting for, so that consumers get the same list from each node. The argument
+// peersHadClients is false if the whole cluster has had no clients since its start.
+func (f *File) Restore(ctx context.Context, peersHadClients bool) {
 	saved, err := f.read()
+	knownSince := max(saved.SavedMs, clock.Millis(f.clock)-returnTime.Milliseconds())
 	switch {
 	case errors.Is(err, os.ErrNotExist):
 	case err != nil:
 		f.log.Warn("read last known instances failed", "file", f.path, "error", err)
-	case f.ageOf(saved.SavedMs) > maxAge, hasPeerSince(saved.SavedMs):
+	case f.ageOf(saved.SavedMs) > maxAge, peersHadClients && f.peers.RunSince(knownSince):
 		_ = os.Remove(f.path) // it is out of date; Run reports a folder that can't be written
 	default:
 		f.naming.Remember(saved.Services)
-		f.isObsolete = func() bool { return hasPeerSince(saved.SavedMs) }
-		return true
+		if peersHadClients {
+			f.restoredMs = saved.SavedMs
+		}
+		return
 	}
-	return false
+	f.naming.Remember(f.peers.Remembered(ctx))
 }
 
 // ageOf also counts a time in the future as old, because the clock was wrong then or is now.
@@ -97,9 +112,9 @@ func (f *File) Run(ctx context.Context) {
 			f.version = 0 // also record when this node stopped
 		case <-time.After(pause):
 		}
-		if f.isObsolete != nil && f.isObsolete() { // the peer was unreachable at the start
-			f.naming.ForgetRemembered()
-			f.isObsolete = nil
+		if !stopping && f.restoredMs != 0 && f.peers.RunSince(f.restoredMs) { // the peer was unreachable at the start
+			f.naming.Remember(f.peers.Remembered(ctx))
+			f.restoredMs = 0
 		}
 		instances, err := f.save()
 		if err != nil && !failing {

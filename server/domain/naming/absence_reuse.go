@@ -1,0 +1,122 @@
+package naming
+
+import (
+	"math"
+	"slices"
+)
+
+// Addresses of pods are reused. If an unknown instance registers at the address of an absent one, a probe would reach
+// the new process, so the absent instance is removed. A client that returns doesn't count: it may have several services
+// at its address, and registers them one after the other.
+
+const reasonAddressReused = "another service registered at its address"
+
+// noteArrival records whether new entries of one publication are unknown instances, or take over registrations that
+// this node knows. It must be called before the previous registrations are removed. The caller holds s.mu.
+func (s *service) noteArrival(added []*entry) {
+	p := added[0].pub
+	if len(added) == len(p.entries) {
+		p.arrivedAt = s.registry.mono()
+	}
+	for _, e := range added {
+		others := s.entriesNamed(e.registered)
+		if len(others) > 1 {
+			p.arrivedAt = 0
+		}
+		hasMoved := slices.ContainsFunc(others, func(o *entry) bool { return o != e && (o.orphaned() || involvesCopy(e, o)) })
+		if hasMoved {
+			p.noteReturn()
+			return
+		}
+	}
+}
+
+// noteReturn records that the client of p has registered an instance again, which it had on another node or before a
+// restart. The caller holds the service's lock.
+func (p *publication) noteReturn() {
+	p.arrivedAt = 0
+	if c := p.session; c.client.Kind == GRPCClient {
+		c.returnedAt.Store(c.registry.mono() + 1) // 0 would mean never
+	}
+}
+
+// newcomers has the addresses at which unknown instances have registered, with the latest registry time.
+type newcomers map[addr]int64
+
+// tookAddress reports whether an instance has registered at an address since its previous client was last seen.
+func (n newcomers) tookAddress(a addr, lastSeen int64) bool {
+	at, found := n[a]
+	return found && at > lastSeen
+}
+
+// newcomersSince passes over all instances, and returns those that have arrived after a registry time.
+func (r *Registry) newcomersSince(since int64) newcomers {
+	found := make(newcomers)
+	for _, k := range r.Queries.keys() {
+		s := r.lock(&k)
+		if s == nil {
+			continue
+		}
+		for _, e := range s.sorted {
+			if at := e.pub.arrivedAt; at > since && e.isNewcomer() {
+				a := addrOfInstance(e.registered)
+				found[a] = max(found[a], at)
+			}
+		}
+		s.mu.Unlock()
+	}
+	return found
+}
+
+// isNewcomer reports whether e shows that a new process listens at its address. The caller holds the service's lock.
+func (e *entry) isNewcomer() bool {
+	if !e.registered.Ephemeral || e.registered.Port == 0 || e.orphaned() {
+		return false
+	}
+	return e.pub.session.returnedAt.Load() == 0
+}
+
+// lastContact returns the registry time at which an absent client was last known to be connected.
+func (c *Session) lastContact() int64 {
+	if c.table != nil {
+		return c.table.heardAt.Load()
+	}
+	return c.move.Load().at
+}
+
+// dropReusedAddresses removes the absent instances whose addresses belong to new processes.
+func (r *Registry) dropReusedAddresses() {
+	absent := r.absentSessions()
+	earliest := int64(math.MaxInt64)
+	for _, c := range absent {
+		earliest = min(earliest, c.lastContact())
+	}
+	if r.remembered.active.Load() {
+		earliest = 0
+	} else if len(absent) == 0 {
+		return
+	}
+	found := r.newcomersSince(earliest)
+	if len(found) == 0 {
+		return
+	}
+	r.forgetIf(func(a addr) bool { return found.tookAddress(a, 0) })
+	for _, c := range absent {
+		for _, p := range c.publications() {
+			p.dropReused(found)
+		}
+	}
+}
+
+func (p *publication) dropReused(found newcomers) {
+	s, c := p.service, p.session
+	s.mu.Lock()
+	defer s.registry.release(s)
+	var reused []*entry
+	for _, e := range p.entries {
+		if e.orphaned() && found.tookAddress(addrOfInstance(e.registered), c.lastContact()) {
+			reused = append(reused, e)
+		}
+	}
+	s.dropMoved(reused, reasonAddressReused, c.client.ID)
+}

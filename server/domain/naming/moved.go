@@ -1,0 +1,200 @@
+package naming
+
+import (
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/nacre-server/nacre/server/domain/naming/namingpb"
+)
+
+// Clients move to another node when their node fails or asks them to. Some SDKs register again only after
+// half a minute. Until then their instances are absent, and stay on the old node unless the client deregisters them.
+
+// settleTime is how long after its return a client may abandon its new connection, because its SDK reconnects twice.
+const settleTime = 5 * time.Second
+
+// move is the departure of a client from this node.
+type move struct {
+	at        int64         // in registry time
+	servedFor time.Duration // the result of Registry.servedFor at that time
+}
+
+// movedClients has the clients of this node that are moving to another one. Its lock is a leaf lock.
+type movedClients struct {
+	mu      sync.Mutex
+	clients []*Session
+}
+
+func (m *movedClients) all() []*Session {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.Clone(m.clients)
+}
+
+func (m *movedClients) add(c *Session) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.clients = append(m.clients, c)
+}
+
+func (m *movedClients) remove(clients map[*Session]bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.clients = slices.DeleteFunc(m.clients, func(c *Session) bool { return clients[c] })
+}
+
+// MarkMoving marks a client that is moving to another server, where it will register again. This server sends
+// the client no more pushes. Its instances are absent until the client has registered them on the other server. The
+// registry closes the session in the end. MarkMoving may be called more than once.
+func (c *Session) MarkMoving() {
+	r := c.registry
+	if c.isClosed() || !c.move.CompareAndSwap(nil, &move{at: r.mono(), servedFor: r.servedFor()}) {
+		return
+	}
+	c.unsubscribeAll()
+	r.hadOrphans.Store(true)
+	r.moved.add(c)
+	r.copies.dropSuperseded(c)
+}
+
+// Disconnect is Close for a client that has closed its connection. If the client has only just returned, its SDK may
+// be reconnecting once more, so it counts as moving.
+func (c *Session) Disconnect() {
+	returnedAt := c.returnedAt.Load()
+	if returnedAt != 0 && c.registry.mono()-returnedAt < int64(settleTime) {
+		c.MarkMoving()
+		return
+	}
+	c.Close(reasonConnectionEnded)
+}
+
+// expireMoved closes the sessions of clients that have moved, or have had enough time for it.
+func (r *Registry) expireMoved() {
+	expired := make(map[*Session]bool)
+	for _, c := range r.moved.all() {
+		p := afterMove
+		if strings.HasPrefix(c.client.SDK, "Nacos-Python-Client:") {
+			p = afterSlowMove
+		}
+		absentFor := r.servedFor() - c.move.Load().servedFor
+		if !c.Publishes() || absentFor >= r.absenceLimit(p, c.lastAnswer()) {
+			c.Close("the client went to another server")
+			expired[c] = true
+		}
+	}
+	r.moved.remove(expired)
+}
+
+func (c *Session) isClosed() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.closed
+}
+
+// replicationDelay is how long it may take until other nodes know of a new registration.
+const replicationDelay = time.Second
+
+// DeregisterInstance does the same as Deregister, except that it removes only the given instance of a batch. It also
+// finds an instance that the client registered on another node before it moved to this one. It may wait for other
+// nodes.
+func (c *Session) DeregisterInstance(k Key, i Instance) bool {
+	r := c.registry
+	c.mu.Lock()
+	p, exists := c.pubs.Find(k)
+	replicated := exists && r.wall()-p.sinceMs > replicationDelay.Milliseconds()
+	c.mu.Unlock()
+	existed, batch := c.deregisterFromBatch(k, &i)
+	if !batch {
+		existed = c.Deregister(k)
+	}
+	own, err := r.validatedCopy(Instance{IP: i.IP, Port: i.Port, Cluster: i.Cluster}, true)
+	if replicated || err != nil {
+		return existed
+	}
+	return r.deregisterMovedEverywhere(k, own, c.client.ID) || existed
+}
+
+// deregisterAbsent removes the absent instances at an address from all nodes, and reports whether there were any.
+func (r *Registry) deregisterAbsent(k Key, a addr, by string) (existed bool) {
+	for _, i := range r.absentAt(k, a) {
+		existed = r.deregisterMovedEverywhere(k, i, by) || existed
+	}
+	return existed
+}
+
+// absentAt returns the instances at an address that are remembered, or whose gRPC client is absent.
+func (r *Registry) absentAt(k Key, a addr) []*Instance {
+	s := r.lock(&k)
+	if s == nil {
+		return nil
+	}
+	defer s.mu.Unlock()
+	list := slices.DeleteFunc(r.remembered.instances(k), func(i *Instance) bool { return addrOfInstance(i) != a })
+	first := &Instance{IP: a.ip, Port: a.port}
+	from, _ := slices.BinarySearchFunc(s.sorted, first, func(e *entry, i *Instance) int { return compareIDs(e.registered, i) })
+	for _, e := range s.sorted[from:] {
+		if addrOfInstance(e.registered) != a {
+			break
+		}
+		if e.orphaned() && !e.hasHeartbeats() {
+			list = append(list, e.registered)
+		}
+	}
+	return list
+}
+
+// deregisterMovedEverywhere calls deregisterMoved on all nodes, and reports whether one of them had the instance.
+func (r *Registry) deregisterMovedEverywhere(k Key, i *Instance, by string) bool {
+	existed := r.deregisterMoved(k, i, by)
+	if r.HTTP.owners == nil {
+		return existed
+	}
+	var requests sync.WaitGroup
+	var found atomic.Bool
+	q := newForwardRequest(namingpb.Asked_DEREGISTER_MOVED, Actor{Client: by}, k, i)
+	for _, node := range r.HTTP.owners.Others() {
+		requests.Go(func() {
+			// If a node can't be reached, the instance is removed once it no longer responds.
+			if out, ok := r.HTTP.forward(node, q); ok && out.GetKnown() {
+				found.Store(true)
+			}
+		})
+	}
+	requests.Wait()
+	return existed || found.Load()
+}
+
+// deregisterMoved drops an absent instance, and reports whether there was one.
+func (r *Registry) deregisterMoved(k Key, i *Instance, by string) bool {
+	wasRemembered := r.forgetAddress(k, addrOfInstance(i))
+	s := r.lock(&k)
+	if s == nil {
+		return wasRemembered
+	}
+	defer r.release(s)
+	var removed []*entry
+	for _, e := range s.entriesNamed(i) {
+		if e.orphaned() {
+			removed = append(removed, e)
+		} else if e.pub.session.client.Kind == GRPCClient {
+			r.copies.superseded.add(e, r.mono()) // the client's node may be down but not yet detected
+		}
+	}
+	s.dropMoved(removed, reasonDeregistered, by)
+	return wasRemembered || len(removed) > 0
+}
+
+// dropMoved removes instances of orphaned clients. The caller holds s.mu.
+func (s *service) dropMoved(removed []*entry, reason, by string) {
+	if len(removed) == 0 {
+		return
+	}
+	s.registry.unpublishOrphaned(removed)
+	s.remove(removed, reason, by)
+	s.changed()
+}
+
+func addrOfInstance(i *Instance) addr { return addr{i.IP, i.Port} }
