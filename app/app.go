@@ -127,8 +127,8 @@ type Options struct {
 	// BeatGrace is extra time before an instance without heartbeats expires. It applies only to instances that use the
 	// default heartbeat timeouts.
 	BeatGrace time.Duration
-	// RejectPeriod is how long a partitioned node rejects new gRPC clients. Default 10 s.
-	RejectPeriod time.Duration
+	// RedirectInterval is how often a partitioned node disconnects new clients. Default 30 s.
+	RedirectInterval time.Duration
 	// StallThreshold is how long the process must not run to count as stalled. Default 1 s.
 	StallThreshold time.Duration
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/nacre-server/nacre/app/memory"
 	"github.com/nacre-server/nacre/app/redirect"
-	"github.com/nacre-server/nacre/app/serving"
 	"github.com/nacre-server/nacre/server/base/capacity"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -57,25 +56,15 @@ func (s *Server) buildServers() (err error) {
 	s.promotions = promote.New(s.ops, s.opts.Clock, s.opts.Log)
 	s.ops.Connect(s.promotions)
 	s.redirector = &redirect.Redirector{
-		MissesChanges: func() bool { return s.verdict().Redirect },
-		OthersWork:    func() bool { return s.outages.OthersWork() || s.readVerdict().State == serving.Behind },
-		Electing:      s.isElecting,
-		Log:           s.opts.Log, RejectPeriod: s.opts.RejectPeriod,
-		Disconnect: func() int { return s.rpc.RedirectAll() + s.web.Parker().Release() },
-		Evict:      s.evictListeners,
-	}
-	acceptClients := func(client string, viaProxy bool) error {
-		if err := s.redirector.AcceptClient(client, viaProxy); err != nil {
-			return err
-		}
-		return s.checkOpen()
+		Verdict: s.verdict, Electing: s.isElecting, Connections: s.sdkConnections, Log: s.opts.Log, Interval: s.opts.RedirectInterval,
+		ReleasePolls: func() int { return s.web.Parker().Release() },
 	}
 	s.capacity = capacity.New(s.opts.Log, memory.Usage)
 	s.readLimits()
 	s.rpc = rpc.New(rpc.Config{
-		Ops: s.ops, Clock: s.opts.Clock, Log: s.opts.Log, Ready: s.checkOpen, AcceptsClients: acceptClients, Count: s.metrics.Reads("grpc"),
-		Callers: s.callers,
-		TLS:     s.certificate.tlsConfig(), TLSOnly: set.TLSOnly, Capacity: s.capacity, IsProxy: func(ip string) bool { return s.web.IsProxy(ip) },
+		Ops: s.ops, Clock: s.opts.Clock, Log: s.opts.Log, Ready: s.checkOpen, AcceptsClients: s.acceptClient, Peer: s.randomPeer,
+		Count: s.metrics.Reads("grpc"), Callers: s.callers,
+		TLS: s.certificate.tlsConfig(), TLSOnly: set.TLSOnly, Capacity: s.capacity, IsProxy: func(ip string) bool { return s.web.IsProxy(ip) },
 		Limits: rpc.Limits{Message: int(set.GRPCMaxMessage), Connections: set.GRPCMaxConnections, PerIP: set.GRPCMaxConnectionsPerIP, Rate: set.GRPCMaxRate},
 	})
 	cfg := web.Config{Settings: s.settings, Clock: s.opts.Clock, Log: s.opts.Log, Requests: s.requestLog, Ready: s.notReadyReasons, CheckOpen: s.checkOpen, ReadyForReads: s.readyForReads, Storage: s.storage(),
@@ -144,14 +133,6 @@ func (s *Server) buildServers() (err error) {
 	console.Register(app, pages)
 	feedws.Register(app, feedws.Deps{Log: s.opts.Log, Subscribe: own.Subscribe, Draining: s.web.Draining()})
 	return nil
-}
-
-// evictListeners disconnects the listeners of a node that refuses their reads. In an outage, they are better off staying.
-func (s *Server) evictListeners() {
-	if s.refusesReads() {
-		s.rpc.CloseConfigClients()
-		s.web.Parker().Release()
-	}
 }
 
 // deps returns the dependencies of the API with the given name.

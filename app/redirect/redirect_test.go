@@ -3,133 +3,206 @@ package redirect
 import (
 	"context"
 	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/nacre-server/nacre/app/serving"
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
-func TestClientsAreRedirectedWhilePartitioned(t *testing.T) {
+var (
+	healthy  = serving.Verdict{}
+	noLeader = serving.Verdict{Redirect: true}
+	behind   = serving.Verdict{Redirect: true, Reads: errPartitioned}
+)
+
+// node runs a Redirector in simulated time.
+type node struct {
+	*Redirector
+	t        *testing.T
+	releases atomic.Int64
+
+	mu      sync.Mutex
+	verdict serving.Verdict
+	conns   map[string]Connection // by name
+}
+
+func startNode(t *testing.T, electing func(context.Context) bool) *node {
+	n := &node{t: t, conns: map[string]Connection{}}
+	n.Redirector = &Redirector{
+		Verdict: func() serving.Verdict {
+			n.mu.Lock()
+			defer n.mu.Unlock()
+			return n.verdict
+		},
+		Electing: func(ctx context.Context, _ time.Time) bool { return electing(ctx) },
+		Connections: func() []Connection {
+			n.mu.Lock()
+			defer n.mu.Unlock()
+			return slices.Collect(maps.Values(n.conns))
+		},
+		ReleasePolls: func() int { return int(n.releases.Add(1)) },
+		Log:          slog.New(slog.DiscardHandler),
+	}
+	started := make(chan struct{})
+	close(started)
+	go func() { _ = n.Run(t.Context(), started) }()
+	return n
+}
+
+func notElecting(context.Context) bool { return false }
+
+func (n *node) become(v serving.Verdict) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.verdict = v
+}
+
+// connect adds a connection. Its address is the name up to the first slash.
+func (n *node) connect(name string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	address, _, _ := strings.Cut(name, "/")
+	n.conns[name] = Connection{Address: address, Since: clock.Mono(), Disconnect: func() {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		delete(n.conns, name)
+	}}
+}
+
+// wantAfter lets time pass, and checks which connections are left.
+func (n *node) wantAfter(d time.Duration, want ...string) {
+	n.t.Helper()
+	time.Sleep(d)
+	synctest.Wait()
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if got := slices.Sorted(maps.Keys(n.conns)); !slices.Equal(got, want) {
+		n.t.Errorf("after another %s, the connections are %q, want %q", d, got, want)
+	}
+}
+
+func TestNodeWithoutLeaderDisconnectsClientsOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var partitioned atomic.Bool
-		var redirects atomic.Int64
-		r := &Redirector{MissesChanges: partitioned.Load, Disconnect: func() int { return int(redirects.Add(1)) }, Log: slog.New(slog.DiscardHandler)}
-		r.OthersWork = func() bool { return false }
-		serving := make(chan struct{})
-		close(serving)
-		go func() { _ = r.Run(t.Context(), serving) }()
+		n := startNode(t, notElecting)
+		n.connect("a")
+		n.connect("slow")
+		n.wantAfter(time.Minute, "a", "slow")
+		n.become(noLeader)
+		n.wantAfter(time.Second, "a", "slow")
+		n.wantAfter(time.Second)
+		time.Sleep(rejectPeriod)
+		n.connect("a")
+		time.Sleep(20 * time.Second)
+		n.connect("slow")
+		n.wantAfter(time.Hour, "a", "slow")
+
+		n.become(healthy)
+		n.wantAfter(time.Second, "a", "slow")
+		n.become(noLeader)
+		n.wantAfter(2 * time.Second)
+	})
+}
+
+func TestNewApplicationIsDisconnectedOnceAfterItsStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, notElecting)
+		n.connect("a/old")
+		n.become(noLeader)
+		n.wantAfter(5 * time.Second)
+		n.connect("a/old")
+		time.Sleep(40 * time.Second)
+		n.connect("a/new")
+		n.connect("b/config")
+		n.wantAfter(29*time.Second, "a/new", "a/old", "b/config")
+		n.connect("b/naming")
+		n.wantAfter(20*time.Second, "a/old")
+		n.connect("b/config")
+		n.connect("b/naming")
+		n.wantAfter(time.Hour, "a/old", "b/config", "b/naming")
+	})
+}
+
+func TestOnlyDisconnectedClientsAreRejectedBriefly(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, notElecting)
+		n.connect("old")
 		for _, step := range []struct {
-			name           string
-			partitioned    bool
-			lasts          time.Duration
-			redirects      int64
-			clients, polls bool // are accepted
+			name       string
+			verdict    serving.Verdict
+			lasts      time.Duration
+			releases   int64
+			old, polls bool // are accepted
 		}{
-			{"connected", false, time.Minute, 0, true, true},
-			{"an election", true, time.Second, 0, true, true},
-			{"a partition", true, time.Second, 1, false, false},
-			{"3 s later", true, 3 * time.Second, 1, false, true},
-			{"9 s later", true, 6 * time.Second, 1, false, true},
-			{"10 s later", true, time.Second, 1, true, true},
-			{"30 s later", true, 20 * time.Second, 2, true, false},
-			{"connected again", false, time.Second, 2, true, true},
-			{"another partition", true, 2 * time.Second, 3, false, false},
+			{"connected", healthy, time.Minute, 0, true, true},
+			{"an election", noLeader, time.Second, 0, true, true},
+			{"a partition", noLeader, time.Second, 1, false, false},
+			{"2 s later", noLeader, 2 * time.Second, 1, true, true},
+			{"30 s later", noLeader, 28 * time.Second, 2, true, false},
+			{"connected again", healthy, time.Second / 2, 2, true, true},
 		} {
-			partitioned.Store(step.partitioned)
+			n.become(step.verdict)
 			time.Sleep(step.lasts)
 			synctest.Wait()
-			if n, clients, polls := redirects.Load(), r.AcceptClient("a", false) == nil, r.AcceptPolls() == nil; n != step.redirects || clients != step.clients || polls != step.polls {
-				t.Errorf("%s: %d redirects, accepts clients: %t, polls: %t; want %d, %t, %t", step.name, n, clients, polls, step.redirects, step.clients, step.polls)
+			if got := n.releases.Load(); got != step.releases {
+				t.Errorf("%s: polls were released %d times, want %d", step.name, got, step.releases)
+			}
+			if got := n.AcceptPolls() == nil; got != step.polls {
+				t.Errorf("%s: accepts polls: %t, want %t", step.name, got, step.polls)
+			}
+			if got := n.AcceptClient("old") == nil; got != step.old {
+				t.Errorf("%s: accepts its former client: %t, want %t", step.name, got, step.old)
+			}
+			if err := n.AcceptClient("new"); err != nil {
+				t.Errorf("%s: a new client got %q, want it to be accepted", step.name, err)
 			}
 		}
+	})
+}
+
+func TestNodeThatRefusesReadsKeepsNoClient(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, notElecting)
+		n.connect("a")
+		n.become(behind)
+		n.wantAfter(time.Second, "a")
+		n.wantAfter(time.Second)
+
+		n.connect("a")
+		n.become(noLeader)
+		n.wantAfter(5 * time.Second)
+		n.connect("a")
+		n.wantAfter(time.Minute, "a")
+		n.become(behind)
+		n.wantAfter(time.Second)
 	})
 }
 
 func TestClientsStayDuringALongElection(t *testing.T) {
 	for _, c := range []struct {
-		name      string
-		electing  func(ctx context.Context) bool
-		redirects int64
+		name     string
+		electing func(ctx context.Context) bool
+		left     []string
 	}{
-		{"the others have no leader either", func(context.Context) bool { return true }, 0},
-		{"one of the others hangs", func(ctx context.Context) bool { <-ctx.Done(); return true }, 0},
-		{"the others have a leader", func(context.Context) bool { return false }, 1},
-		{"nobody responds", func(ctx context.Context) bool { <-ctx.Done(); return false }, 1},
+		{"the others have no leader either", func(context.Context) bool { return true }, []string{"a"}},
+		{"one of the others hangs", func(ctx context.Context) bool { <-ctx.Done(); return true }, []string{"a"}},
+		{"the others have a leader", notElecting, nil},
+		{"no peer responds", func(ctx context.Context) bool { <-ctx.Done(); return false }, nil},
 	} {
-		synctest.Test(t, func(t *testing.T) {
-			var redirects atomic.Int64
-			r := &Redirector{
-				MissesChanges: func() bool { return true }, OthersWork: func() bool { return false },
-				Electing:   func(ctx context.Context, _ time.Time) bool { return c.electing(ctx) },
-				Disconnect: func() int { return int(redirects.Add(1)) }, Log: slog.New(slog.DiscardHandler),
-			}
-			serving := make(chan struct{})
-			close(serving)
-			go func() { _ = r.Run(t.Context(), serving) }()
-			for _, wait := range []time.Duration{2 * time.Second, 20 * time.Second} {
-				time.Sleep(wait)
-				if n := redirects.Load(); n != c.redirects {
-					t.Errorf("%s: %d redirects after another %s, want %d", c.name, n, wait, c.redirects)
-				}
-			}
+		t.Run(c.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := startNode(t, c.electing)
+				n.connect("a")
+				n.become(noLeader)
+				n.wantAfter(2*time.Second, c.left...)
+				n.wantAfter(20*time.Second, c.left...)
+			})
 		})
 	}
-}
-
-func TestClientsWithAnAlternativeAreRejected(t *testing.T) {
-	for _, c := range []struct {
-		name                              string
-		partitioned, othersWork, viaProxy bool
-		accepted                          string // for each attempt in a row
-	}{
-		{"healthy", false, false, true, "yyyy"},
-		{"no quorum", true, false, false, "yyyy"},
-		{"no quorum or cut off, behind a proxy", true, false, true, "nnyy"},
-		{"full disk", false, true, false, "nnyy"},
-		{"full disk, behind a proxy", false, true, true, "nnnn"},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			r := &Redirector{
-				MissesChanges: func() bool { return c.partitioned }, OthersWork: func() bool { return c.othersWork },
-				Disconnect: func() int { return 0 },
-			}
-			serving := make(chan struct{})
-			close(serving)
-			go func() { _ = r.Run(t.Context(), serving) }()
-			for range 2 {
-				time.Sleep(15 * time.Second)
-				for _, client := range []string{"a", "b"} {
-					got := ""
-					for range len(c.accepted) {
-						got += map[bool]string{true: "y", false: "n"}[r.AcceptClient(client, c.viaProxy) == nil]
-						time.Sleep(time.Second)
-					}
-					if got != c.accepted {
-						t.Errorf("%s: client %s got %s, want %s", c.name, client, got, c.accepted)
-					}
-				}
-			}
-		})
-	}
-}
-
-func TestClientsThatStayAreEvictedOnlyAfterRedirect(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var partitioned atomic.Bool
-		var evictions atomic.Int64
-		r := &Redirector{
-			MissesChanges: partitioned.Load, OthersWork: partitioned.Load,
-			Disconnect: func() int { return 0 }, Evict: func() { evictions.Add(1) },
-		}
-		serving := make(chan struct{})
-		close(serving)
-		go func() { _ = r.Run(t.Context(), serving) }()
-		for _, want := range []int64{0, 2, 0} {
-			partitioned.Store(want > 0)
-			time.Sleep(10 * time.Second)
-			if got := evictions.Swap(0); got != want {
-				t.Errorf("%d evictions, want %d", got, want)
-			}
-		}
-	})
 }

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -174,7 +173,7 @@ func TestNodeWithoutDatabaseRedirectsClientsOnMySQL(t *testing.T) {
 	cable := newDBProxy(t, addr)
 	c := Cluster(t, 1, OnMySQL(dsn))
 	well := c.Nodes[0]
-	cut := c.start(OnMySQL(strings.Replace(dsn, addr, cable.Addr().String(), 1)), Hasty(), rejectPeriod(time.Hour))
+	cut := c.start(OnMySQL(strings.Replace(dsn, addr, cable.Addr().String(), 1)), Hasty())
 	c.Nodes = append(c.Nodes, cut)
 	c.List()
 	c.WaitReady()
@@ -200,17 +199,16 @@ func TestNodeWithoutDatabaseRedirectsClientsOnMySQL(t *testing.T) {
 	}
 	for module, client := range clients {
 		await.Receive(t, "the redirect of the client for "+module, client.Ended())
-		if err := client.Err(); err == nil || !strings.Contains(err.Error(), "asked the client to go") {
-			t.Errorf("the client for %s ended with %v", module, err)
-		}
-	}
-	if client, err := rpctest.Dial(t.Context(), cut.GRPC, rpctest.Options{}); err == nil {
-		client.Close()
-		t.Error("it takes new clients at once")
 	}
 	const reason = "another node is up to date"
 	wantStatus(t, cut, http.StatusServiceUnavailable, reason, readsOfA...)
 	wantStatus(t, cut, http.StatusServiceUnavailable, reason, "/readyz", "/readyz?for=reads")
+	for attempt := range 4 { // the Go SDK makes three attempts
+		if client, err := rpctest.Dial(t.Context(), cut.GRPC, rpctest.Options{IP: "127.0.0.2"}); err == nil {
+			client.Close()
+			t.Errorf("attempt %d of a new client was accepted, want all to be refused", attempt+1)
+		}
+	}
 	if c, isOpen := changes.next(); isOpen {
 		t.Errorf("the feed sent %+v, want it to end", c)
 	}

@@ -17,7 +17,9 @@ var client = &http.Client{Timeout: await.Limit, Transport: &http.Transport{Disab
 
 func readyTimeout(d time.Duration) Option { return func(o *options) { o.server.ReadyTimeout = d } }
 
-func rejectPeriod(d time.Duration) Option { return func(o *options) { o.server.RejectPeriod = d } }
+func redirectInterval(d time.Duration) Option {
+	return func(o *options) { o.server.RedirectInterval = d }
+}
 
 // hastyExceptFirst is Hasty for all nodes of a cluster but the first, which takes the writes that must succeed.
 func hastyExceptFirst() Option {

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
@@ -19,7 +18,7 @@ func grpcClients(t *testing.T, s *Server) map[string]*rpctest.Client {
 	for _, module := range []string{"config", "naming"} {
 		setup := rpctest.JavaSetup("test")
 		setup["labels"] = map[string]string{"source": "sdk", "module": module, "AppName": "test"}
-		client, err := rpctest.Dial(t.Context(), s.GRPC, rpctest.Options{Setup: setup, DisconnectOnReset: true})
+		client, err := rpctest.Dial(t.Context(), s.GRPC, rpctest.Options{Setup: setup})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -48,7 +47,7 @@ func checkServesFromMemory(t *testing.T, when string, clients map[string]*rpctes
 
 func TestNodeWithoutQuorumRedirectsClientsAndServesReads(t *testing.T) {
 	t.Parallel()
-	c := Cluster(t, 3, hastyExceptFirst(), rejectPeriod(100*time.Millisecond))
+	c := Cluster(t, 3, hastyExceptFirst())
 	last := c.Nodes[2]
 	c.Nodes[0].mustPublish(t, "a", "before")
 	waitContent(t, c, "a", "before")
@@ -66,9 +65,6 @@ func TestNodeWithoutQuorumRedirectsClientsAndServesReads(t *testing.T) {
 	})
 	for module, client := range clients {
 		await.Receive(t, "the redirect of the client for "+module, client.Ended())
-		if err := client.Err(); err == nil || !strings.Contains(err.Error(), "asked the client to go") {
-			t.Errorf("the client for %s ended with %v", module, err)
-		}
 	}
 	await.Until(t, func() error { // clients are rejected at first, so that they try another node
 		client, err := rpctest.Dial(t.Context(), last.GRPC, rpctest.Options{})

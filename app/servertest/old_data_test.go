@@ -29,7 +29,7 @@ func TestNodeThatBootsFirstMovesNoListenerBack(t *testing.T) {
 	c.Nodes[leader].mustPublish(t, "a", "new")
 	c.Nodes[leader].mustPublish(t, "later", "new")
 	c.stopAll()
-	s := c.start(InDir(c.Nodes[off].Dir), rejectPeriod(time.Millisecond), readyTimeout(100*time.Millisecond))
+	s := c.start(InDir(c.Nodes[off].Dir), readyTimeout(100*time.Millisecond))
 	c.Nodes[off] = s
 	waitContent(t, c, "a", "old") // for a client that has nothing
 

@@ -155,17 +155,14 @@ func TestNodeStartedWithoutQuorumRedirectsClients(t *testing.T) {
 	c.Nodes[0].mustPublish(t, "a", "before")
 	waitContent(t, c, "a", "before")
 	c.stopAll()
-	s := c.start(InDir(c.Nodes[1].Dir), rejectPeriod(100*time.Millisecond), readyTimeout(100*time.Millisecond))
+	s := c.start(InDir(c.Nodes[1].Dir), redirectInterval(time.Second), readyTimeout(100*time.Millisecond))
 	await.Until(t, func() error {
-		client, err := rpctest.Dial(t.Context(), s.GRPC, rpctest.Options{DisconnectOnReset: true})
+		client, err := rpctest.Dial(t.Context(), s.GRPC, rpctest.Options{})
 		if err != nil {
 			return errors.Join(err, s.srv.Ready())
 		}
 		defer client.Close()
 		await.Receive(t, "the redirect", client.Ended())
-		if err := client.Err(); err == nil || !strings.Contains(err.Error(), "asked the client to go") {
-			return fmt.Errorf("it ended with %v", err)
-		}
 		return nil
 	})
 }

@@ -85,9 +85,9 @@ type Health struct {
 // Verdict says what a node serves. Each error is nil if the node serves that kind of request, and otherwise the reason.
 type Verdict struct {
 	State State
-	// Clients applies to all requests that need data. It is the only condition of service discovery.
+	// Clients applies to all requests that need data. It is the only condition of requests for service discovery.
 	Clients error
-	// Reads applies to reads of configurations, listen requests and notifications.
+	// Reads applies to reads of configurations, listen requests and notifications, and to the admission of gRPC clients.
 	Reads error
 	// Missing applies to the answer that a configuration doesn't exist, which applications take for a deletion.
 	Missing error
@@ -97,7 +97,7 @@ type Verdict struct {
 	Ready error
 	// ReadyForReads is the result of /readyz?for=reads. It is either nil or equal to Ready.
 	ReadyForReads error
-	// Redirect is set if connected clients may miss changes here, and should try other nodes.
+	// Redirect is set if connected clients may miss changes here, or can only write elsewhere, and should try other nodes.
 	Redirect bool
 }
 
@@ -138,7 +138,7 @@ func Decide(f Facts) Verdict {
 	}
 	// A node without a leader can't know whether the others have one. Nodes on a database usually lose it together.
 	hasNoLeader := f.UsesRaft && f.Storage != nil
-	v.Redirect = f.PeerIsCurrent || hasNoLeader || f.ShutOut != nil
+	v.Redirect = f.PeerIsCurrent || hasNoLeader || f.ShutOut != nil || f.OthersWork
 	return v
 }
 

@@ -70,8 +70,10 @@ func brokenPromise(f Facts) string {
 		return "both checks give the same reason"
 	case v.Ready != nil && fault.KindOf(v.Ready) != fault.Unavailable:
 		return "each reason is shown to users"
-	case (knowsBetter || f.ShutOut != nil) && !v.Redirect, v.Redirect && !anyOf(f.Storage, f.ShutOut) && !f.PeerIsCurrent:
-		return "clients leave a node that is behind, and stay on a healthy one"
+	case (knowsBetter || f.ShutOut != nil || f.OthersWork) && !v.Redirect:
+		return "clients leave a node that is behind, or alone in refusing writes"
+	case v.Redirect && !anyOf(f.Storage, f.ShutOut) && !f.PeerIsCurrent && !f.OthersWork:
+		return "clients stay on a healthy node"
 	case cheap.State != v.State || !errors.Is(cheap.Reads, v.Reads) || !errors.Is(cheap.Missing, v.Missing):
 		return "reads don't depend on Health"
 	}

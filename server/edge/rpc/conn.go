@@ -9,13 +9,11 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/edge/rpc/payload"
 	"github.com/nacre-server/nacre/server/ops"
 )
 
@@ -41,6 +39,7 @@ type Conn struct {
 
 	link          *link
 	srv           *Server
+	connectedAt   int64        // in ns of Server.mono
 	askedToMoveAt atomic.Int64 // when the client was asked to move to another server, in ns of Server.mono; 0 for never
 	// sdk reports whether the client identifies as an SDK. Connection limits and redirects apply only to SDKs.
 	sdk   bool
@@ -113,6 +112,9 @@ func (c *Conn) LastActiveMs() int64 {
 	ago := time.Duration(c.srv.mono() - c.link.active.Load())
 	return clock.Millis(c.srv.cfg.Clock) - ago.Milliseconds()
 }
+
+// ConnectedAt returns when the client completed its setup, as a time of clock.Mono.
+func (c *Conn) ConnectedAt() time.Time { return c.srv.epoch.Add(time.Duration(c.connectedAt)) }
 
 // Open reports whether the connection is still open.
 func (c *Conn) Open() bool {
@@ -364,24 +366,3 @@ func (c *Conn) close() { c.link.conn.HangUp() }
 
 // Notify implements delivery.Notifier.
 func (c *Conn) Notify() { c.srv.pushes.add(c) }
-
-// Reset asks the client to connect to the server whose main port is ip:port. If ip is "", the client chooses the
-// next server in its list. Java clients open the new connection before they close the old one. The `done` callback,
-// if not nil, is called with true if the client agrees, otherwise with false.
-func (c *Conn) Reset(ip, port string, done func(ok bool)) {
-	if done == nil {
-		done = func(bool) {}
-	}
-	id := c.srv.nextID()
-	b := append(requestBody(id), `,"module":"internal"`...)
-	if ip != "" {
-		b = append(b, `,"serverIp":`...)
-		b = fastjson.AppendString(b, ip)
-		b = append(b, `,"serverPort":`...)
-		b = fastjson.AppendString(b, port)
-	}
-	b = append(b, '}')
-	if !c.ask(id, payload.Encode("ConnectResetRequest", "", b), resetTimeout, done) {
-		done(false)
-	}
-}

@@ -1,7 +1,6 @@
 package rpc
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -82,6 +81,11 @@ func (l *link) mayBlock(m *payload.Message) bool {
 // respond handles one request. Business errors are responses with gRPC status 0.
 func (l *link) respond(ctx context.Context, m *payload.Message) ([]byte, error) {
 	s := l.srv
+	if s.stopping.Load() {
+		// The call fails as if the connection had already ended. An error response would be a second reason to reconnect,
+		// and the Go SDK would take one with code 300 for a server that recovers.
+		return nil, transport.Errorf(transport.Unavailable, "the server is stopping")
+	}
 	if string(m.Type) == "ServerCheckRequest" {
 		if err := l.admit(); err != nil {
 			time.AfterFunc(rejectLinger, l.conn.HangUp)
@@ -94,12 +98,6 @@ func (l *link) respond(ctx context.Context, m *payload.Message) ([]byte, error) 
 		return nil, transport.ErrWouldBlock
 	}
 	l.count(m.Type, r.serverError)
-	if c := l.registered.Load(); c != nil && c.ignoresReset && s.stopping.Load() {
-		// Return a gRPC error instead of an error response. After an error response, nacos-sdk-python
-		// reconnects twice: once because of the error, and once because the connection ended. The first new
-		// connection is then closed, which can stop the client's listeners for good.
-		return nil, transport.Errorf(transport.Unavailable, "the server is stopping")
-	}
 	if size := len(r.b); size >= transport.LargeMessage {
 		if typ := string(m.Type); !s.fitsClients(size, typ, l.remote) {
 			r = s.tooLarge(typ, size)
@@ -144,19 +142,13 @@ func (s *Server) handleRequest(ctx context.Context, l *link, m *payload.Message)
 	if clusterTypes[string(m.Type)] {
 		return s.refuse(codeBadGateway, "the type "+string(m.Type)+" is taken from other servers only, not on this port")
 	}
-	if s.stopping.Load() && string(m.Type) == "HealthCheckRequest" {
-		// Don't return code 300, which tells SDKs that the server becomes healthy soon. The Go SDK sends a
-		// health check before it follows a reset. After code 300, the Go SDK would keep this connection,
-		// repeat its registrations on it and deadlock when the connection ends.
-		return s.refuse(codeFail, "the server is stopping")
-	}
 	if string(m.Type) == "ServerCheckRequest" && l.registered.Load() == nil {
-		if l.refusing.Swap(false) || s.acceptsClient(l, m.ClientIP) != nil {
+		if s.acceptsClient(l.clientIP(m)) != nil {
 			return s.refuseClient(ctx, l, m)
 		}
 		return serverCheck(l)
 	}
-	if err := s.checkReady(); err != nil {
+	if err := s.cfg.Ready(); err != nil {
 		return s.refuseUnready()
 	}
 	if string(m.Type) == "ServerCheckRequest" {
@@ -196,9 +188,6 @@ func (s *Server) handleRequest(ctx context.Context, l *link, m *payload.Message)
 
 // refuseUnready answers a request that this node can't serve now. SDKs act on the code, and only log the text.
 func (s *Server) refuseUnready() reply {
-	if s.stopping.Load() {
-		return s.refuse(codeStarting, "the server is stopping")
-	}
 	return s.refuse(codeStarting, "Server is starting,please try later.")
 }
 
@@ -219,22 +208,12 @@ func (s *Server) refuse(code int, message string) reply {
 	return errorResponse(code, message)
 }
 
-// checkReady returns nil when requests can be handled.
-func (s *Server) checkReady() error { return s.open(s.cfg.Ready) }
-
-// acceptsClient returns nil if a new client is accepted, and decides that once per connection, or again after RedirectAll.
-// `reported` is the address that the client gives, if any.
-func (s *Server) acceptsClient(l *link, reported []byte) error {
-	redirects := s.redirects.Load()
-	isCurrent := l.redirectsSeen.Swap(redirects) == redirects
-	if s.cfg.AcceptsClients == nil || l.accepted.Load() && isCurrent {
-		return s.checkReady()
+// acceptsClient returns nil if a new client is accepted. It is asked for the server check, and again for the setup.
+func (s *Server) acceptsClient(address string) error {
+	if s.cfg.AcceptsClients == nil {
+		return s.cfg.Ready()
 	}
-	const maxAddress = 64 // bytes; a client may report any text
-	client := cmp.Or(string(reported[:min(len(reported), maxAddress)]), l.ip)
-	err := s.open(func() error { return s.cfg.AcceptsClients(client, l.fromProxy) })
-	l.accepted.Store(err == nil)
-	return err
+	return s.cfg.AcceptsClients(address)
 }
 
 // refusalDelay slows down the Java SDK, which otherwise opens connections without a pause while no node accepts it.
@@ -242,27 +221,15 @@ const refusalDelay = 250 * time.Millisecond
 
 // refuseClient answers the first request of a client that isn't accepted.
 func (s *Server) refuseClient(ctx context.Context, l *link, m *payload.Message) reply {
-	switch {
-	case s.stopping.Load():
-	case m.Blocking:
-		sleep(ctx, refusalDelay)
-	default:
-		l.refusing.Store(true)
+	if !m.Blocking {
 		return mustBlock
 	}
-	// A refused connection through a proxy is closed shortly afterwards. Otherwise, the Go SDK would keep retrying on this
-	// connection, and never reach another node.
-	if l.fromProxy {
+	sleep(ctx, refusalDelay)
+	// The Go SDK repeats its check on the same connection, so behind a proxy it would never reach another node.
+	if s.cfg.AcceptsClients != nil {
 		time.AfterFunc(rejectLinger, l.conn.HangUp)
 	}
 	return s.refuseUnready()
-}
-
-func (s *Server) open(ready func() error) error {
-	if s.stopping.Load() {
-		return fault.New(fault.Unavailable, "the server is stopping")
-	}
-	return ready()
 }
 
 func serverCheck(l *link) reply {

@@ -26,13 +26,10 @@ type link struct {
 	seat  capacity.Seat
 
 	registered          atomic.Pointer[Conn]
-	active              atomic.Int64  // time of the client's last activity, in ns of Server.mono
-	calledWithoutClient atomic.Bool   // received a request before its client was set up
-	accepted            atomic.Bool   // Config.AcceptsClients has agreed
-	redirectsSeen       atomic.Uint32 // Server.redirects when Config.AcceptsClients was asked
-	refusing            atomic.Bool   // a client was refused, and its request is repeated on a goroutine that may wait
-	takingOver          atomic.Bool   // a new stream waits for the registered client to respond
-	fromProxy           bool          // the field `ip` is a trusted proxy's address, so the client's address is unknown
+	active              atomic.Int64 // time of the client's last activity, in ns of Server.mono
+	calledWithoutClient atomic.Bool  // received a request before its client was set up
+	takingOver          atomic.Bool  // a new stream waits for the registered client to respond
+	fromProxy           bool         // the field `ip` is a trusted proxy's address, so the client's address is unknown
 
 	request payload.Message // the request in Call, kept here to save an allocation
 }
@@ -49,6 +46,15 @@ func (s *Server) newLink(nc net.Conn) *link {
 	l.conn = s.transport.NewConn(nc, l)
 	l.recordActivity()
 	return l
+}
+
+// clientIP returns the address that the client reports in a message, or else that of the connection.
+func (l *link) clientIP(m *payload.Message) string {
+	const maxAddress = 64 // bytes; a client may report any text
+	if len(m.ClientIP) == 0 || len(m.ClientIP) > maxAddress {
+		return l.ip
+	}
+	return string(m.ClientIP)
 }
 
 func (l *link) recordActivity() { l.active.Store(l.srv.mono()) }

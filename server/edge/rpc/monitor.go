@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -114,69 +113,4 @@ func (s *Server) drop(c *Conn, reason string) {
 	s.cfg.Log.Info("gRPC client disconnected by the server", "client", c.Client.ID, "app", c.Client.App, "why", reason)
 	c.end()
 	c.close()
-}
-
-// resetAll asks all clients to move to another server, and disconnects SDKs that mishandle that request. It
-// waits until all clients have answered, Config.ShutdownWait has passed or ctx ends.
-func (s *Server) resetAll(ctx context.Context) {
-	var resets sync.WaitGroup
-	for _, c := range s.Conns() {
-		if c.closesAtShutdown() {
-			c.close()
-			continue
-		}
-		resets.Add(1)
-		c.Reset("", "", func(bool) { resets.Done() })
-	}
-	all := make(chan struct{})
-	go func() { resets.Wait(); close(all) }()
-	// The goroutine ends at the latest when Shutdown closes the connections, because that completes the
-	// unanswered questions.
-	limit := time.NewTimer(s.cfg.ShutdownWait)
-	defer limit.Stop()
-	select {
-	case <-all:
-	case <-ctx.Done():
-	case <-limit.C:
-	}
-}
-
-// Reload asks SDK clients to move to another server until only `keep` of them remain on this one. If ip is "", the
-// clients choose the server. It returns the number of clients that were asked.
-func (s *Server) Reload(keep int, ip, port string) int {
-	surplus := int(s.sdks.Load()) - keep
-	n := 0
-	for _, c := range s.Conns() {
-		if n >= surplus {
-			break
-		}
-		if c.sdk {
-			c.Redirect(ip, port)
-			n++
-		}
-	}
-	return n
-}
-
-// RedirectAll asks all SDK clients to move to another server, and returns their number. For those that are still connecting,
-// Config.AcceptsClients is asked again.
-func (s *Server) RedirectAll() (asked int) {
-	s.redirects.Add(1)
-	for _, c := range s.Conns() {
-		if c.sdk {
-			c.Redirect("", "")
-			asked++
-		}
-	}
-	return asked
-}
-
-// CloseConfigClients closes the connections over which SDKs read configurations. The Go and Python SDKs ignore Reload while
-// their connection works, even if all their reads are refused.
-func (s *Server) CloseConfigClients() {
-	for _, c := range s.Conns() {
-		if c.sdk && c.Client.Labels["module"] == "config" {
-			c.close()
-		}
-	}
 }

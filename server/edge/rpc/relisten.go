@@ -9,7 +9,7 @@ import (
 
 // SDKs mark configurations as in sync at the end of a listening round, even if they have changed connections during
 // that round. They then don't listen to them on the new connection, and miss all changes until their full renewal
-// minutes later. The code in this file keeps rounds from spanning two connections, or repairs the result.
+// minutes later. The code in this file repairs that for the Python SDK.
 
 const (
 	// reminderWindow is how long after its setup the reads of a connection may belong to an earlier round.
@@ -21,11 +21,6 @@ const (
 	// maxReminders is the number of configurations that an SDK listens to on one connection.
 	maxReminders = 3000
 )
-
-// closesAtShutdown reports whether a stopping server must close the connection without a ConnectResetRequest.
-// The Go and Java SDKs would reconnect twice: for the request, and for the end of the connection. Their first
-// listening round would then begin on a connection that they abandon at once.
-func (c *Conn) closesAtShutdown() bool { return c.ignoresReset || c.naming == nil }
 
 // reminders holds the configurations that the Python SDK has read on a new connection without listening to them.
 // That SDK marks a configuration as in sync when it has read it, even if the listen request went to its previous

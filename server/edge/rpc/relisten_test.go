@@ -79,23 +79,6 @@ func (p *sdkClient) notifiedOf() (ids []string) {
 	}
 }
 
-func TestShutdownDoesNotResetConfigClients(t *testing.T) {
-	t.Parallel()
-	for _, tt := range []struct {
-		version, module string
-		closes          bool
-	}{{goVersion, "config", true}, {pythonVersion, "config", true}, {goVersion, "naming", false}, {javaVersion, "config", true}, {javaVersion, "naming", false}} {
-		s, p := connectSDK(t, tt.version, tt.module)
-		if err := s.Shutdown(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		await.Receive(t, "the end of the stream", p.Ended())
-		if closes := len(p.requests) == 0; closes != tt.closes {
-			t.Errorf("%s, %s: closed without a request: %t, want %t", tt.version, tt.module, closes, tt.closes)
-		}
-	}
-}
-
 func TestPythonClientIsRemindedOfWhatItReadsWithoutListening(t *testing.T) {
 	t.Parallel()
 	s, p := connectSDK(t, pythonVersion, "config")

@@ -53,9 +53,11 @@ type Config struct {
 	TLSOnly bool
 	// Ready returns nil when requests can be handled.
 	Ready func() error
-	// AcceptsClients returns nil when a new client is accepted. It gets the address that the client reports. The
-	// default is Ready.
-	AcceptsClients func(client string, viaProxy bool) error
+	// AcceptsClients returns nil when a new client is accepted. It gets the address that the client reports. The server
+	// hangs up on a client that it refuses. If AcceptsClients is nil, Ready decides, and the connection stays open.
+	AcceptsClients func(address string) error
+	// Peer returns the host and main port of another server that accepts clients, or "" if none is known. It may be nil.
+	Peer func() (host, port string)
 	// IsProxy reports whether an IP address is that of a trusted proxy. It may be nil if there are none.
 	IsProxy func(ip string) bool
 	Limits  Limits
@@ -65,9 +67,6 @@ type Config struct {
 	Count interface{ Inc() }
 	// Callers counts requests by application and type. It may be nil.
 	Callers *callers.Counter
-	// ShutdownWait is how long clients have to acknowledge a reset before Shutdown closes their connections.
-	// Default 1 s.
-	ShutdownWait time.Duration
 }
 
 // Intervals and timeouts of connections.
@@ -124,7 +123,6 @@ type Server struct {
 	accepted, refused, requests, failed atomic.Uint64
 	serverErrors                        atomic.Uint64
 	timedOut                            atomic.Uint64
-	redirects                           atomic.Uint32 // calls of RedirectAll
 }
 
 // New returns a server. Call Run and Serve to start it.
@@ -136,9 +134,6 @@ func New(cfg Config) *Server {
 	}
 	set(&cfg.Limits.Message, 10<<20)
 	set(&cfg.Limits.Connections, 200_000)
-	if cfg.ShutdownWait <= 0 {
-		cfg.ShutdownWait = time.Second
-	}
 	if cfg.Capacity == nil {
 		cfg.Capacity = capacity.New(cfg.Log, nil)
 	}
@@ -187,14 +182,16 @@ func (s *Server) Run(ctx context.Context) error {
 	return nil
 }
 
-// Shutdown closes the ports, asks discovery clients to connect to another server, waits briefly for their answers or
-// until ctx ends, and closes all connections. Further calls return nil immediately.
+// Shutdown closes the ports and hangs up on all connections, as a crash would. It waits briefly for them to end, or until
+// ctx ends. Further calls return nil immediately.
 func (s *Server) Shutdown(ctx context.Context) error {
 	// The ports are closed before the connections, because a gRPC client reconnects as soon as its connection ends.
 	if !s.stopAccepting() {
 		return nil
 	}
-	s.resetAll(ctx)
+	for _, c := range s.Conns() {
+		c.Disconnect()
+	}
 	s.closeAll(ctx)
 	return nil
 }

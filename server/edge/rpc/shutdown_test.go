@@ -5,81 +5,67 @@ import (
 	"io"
 	"net"
 	"testing"
-	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
-	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
-// discoverySetup returns the setup of a Java client for discovery.
-func discoverySetup() map[string]any {
-	setup := rpctest.JavaSetup("test")
-	setup["labels"] = map[string]string{"source": "sdk", "module": moduleNaming}
-	return setup
+const registration = `{"type":"registerInstance","namespace":"public","groupName":"g","serviceName":"s","instance":{"ip":"127.0.0.1","port":1}}`
+
+func (p *sdkClient) instances() int {
+	return len(p.registry.Instances(naming.Key{Namespace: "public", Group: "g", Name: "s"}, ""))
 }
 
-func TestShutdownResetsAndDisconnectsDiscoveryClients(t *testing.T) {
+// A reset would make the Go and Java SDKs reconnect twice: for the request, and for the end of the connection.
+func TestShutdownHangsUpWithoutReset(t *testing.T) {
 	t.Parallel()
-	Simulate(t, func(t *testing.T, s Simulated) {
-		clients := []*testClient{
-			connectClient(t, "pipe", false, rpctest.Options{Dial: s.Dial, Setup: discoverySetup()}),
-			connectClient(t, "pipe", true, rpctest.Options{Dial: s.Dial, Setup: discoverySetup()}),
-			connectClient(t, "pipe", false, rpctest.Options{Dial: s.Dial, Setup: map[string]any{"clientVersion": "Nacos-Java-Client:v2.1.0", "labels": discoverySetup()["labels"]}}),
+	for _, version := range []string{goVersion, javaVersion, pythonVersion} {
+		for _, module := range []string{"config", moduleNaming} {
+			s, p := connectSDK(t, version, module)
+			shutDown(t, s)
+			await.Receive(t, "the end of the stream", p.Ended())
+			if len(p.requests) > 0 {
+				t.Errorf("%s, %s: received a %s, want only the end of the connection", version, module, (<-p.requests).Type)
+			}
+			if st := s.Stats(); st.Open != 0 || st.Registered != 0 {
+				t.Errorf("%s, %s: %+v, want no connections", version, module, st)
+			}
 		}
-		began := clock.Mono()
-		shutDown(t, s.Server)
-		if took := clock.Mono().Sub(began); took < time.Second || took > 2*time.Second {
-			t.Errorf("a client that doesn't answer delayed the shutdown by %v of simulated time", took)
-		}
-		for _, p := range clients {
-			p.next("ConnectResetRequest")
-			_ = p.waitEnd()
-		}
-		if st := s.Stats(); st.Open != 0 || st.Registered != 0 {
-			t.Errorf("%+v", st)
-		}
-	})
-}
-
-// The Go SDK sends a health check before it follows a reset, and treats the codes 300 to 399 as healthy.
-func TestHealthCheckFailsDuringShutdown(t *testing.T) {
-	t.Parallel()
-	s, addr := startOn(t, withNaming(), func(cfg *Config) { cfg.ShutdownWait = time.Hour })
-	p := connectClient(t, addr, true, rpctest.Options{Setup: discoverySetup()})
-	ended := make(chan error, 1)
-	go func() { ended <- s.Shutdown(t.Context()) }()
-	reset := p.next("ConnectResetRequest")
-	if m := p.call("HealthCheckRequest", `{}`); m.Int("resultCode") != 500 || m.Int("errorCode") != 500 {
-		t.Error(m)
-	}
-	if m := p.call("ServerCheckRequest", `{}`); m.Int("resultCode") != 500 || m.Int("errorCode") != 300 {
-		t.Errorf("server check: %s", m) // the Go SDK would treat 500 as success and then wait in vain
-	}
-	for _, typ := range []string{"ServerCheckRequest", "ServiceListRequest"} {
-		if m := p.call(typ, `{}`); m.Text("message") != "the server is stopping" {
-			t.Errorf("%s: %s", typ, m)
-		}
-	}
-	if err := errors.Join(p.Ack(reset), await.Receive(t, "the end of the shutdown", ended)); err != nil {
-		t.Fatal(err)
-	}
-	_ = p.waitEnd()
-	waitOpen(t, s, 0)
-	if err := s.listeners[0].Close(); !errors.Is(err, net.ErrClosed) {
-		t.Errorf("it still listens: %v", err)
 	}
 }
 
-// gRPC dials again as soon as its connection ends, which may be long before the last client has left.
-func TestShutdownAcceptsNoConnectionWhileClientsLeave(t *testing.T) {
+func TestShutdownKeepsInstances(t *testing.T) {
 	t.Parallel()
-	s, addr := startOn(t, withNaming(), func(cfg *Config) { cfg.ShutdownWait = time.Hour })
-	p := connectClient(t, addr, true, rpctest.Options{Setup: discoverySetup()})
-	ended := make(chan error, 1)
-	go func() { ended <- s.Shutdown(t.Context()) }()
-	reset := p.next("ConnectResetRequest")
+	s, p := connectSDK(t, javaVersion, moduleNaming)
+	p.send("InstanceRequest", registration)
+	shutDown(t, s)
+	if n := p.instances(); n != 1 {
+		t.Errorf("%d instances are left, want 1", n)
+	}
+}
 
+// An error response is a reason to reconnect, and the Go SDK takes a health check's code 300 for success.
+func TestCallsFailWithoutResponseDuringShutdown(t *testing.T) {
+	t.Parallel()
+	s, p := connectSDK(t, goVersion, moduleNaming)
+	s.stopAccepting()
+	defer s.closeAll(t.Context())
+	for _, typ := range []string{"HealthCheckRequest", "ServerCheckRequest", "ServiceListRequest"} {
+		if m, err := p.Call(t.Context(), typ, []byte(`{}`)); status.Code(err) != codes.Unavailable {
+			t.Errorf("%s: %s, %v; want the gRPC status Unavailable", typ, m, err)
+		}
+	}
+}
+
+// gRPC dials again as soon as its connection ends.
+func TestShutdownAcceptsNoConnection(t *testing.T) {
+	t.Parallel()
+	s, _ := connectSDK(t, javaVersion, moduleNaming)
+	shutDown(t, s)
 	if err := s.listeners[0].Close(); !errors.Is(err, net.ErrClosed) {
 		t.Errorf("the gRPC port is still open: %v", err)
 	}
@@ -89,16 +75,10 @@ func TestShutdownAcceptsNoConnectionWhileClientsLeave(t *testing.T) {
 	if _, err := client.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
 		t.Errorf("a connection from the HTTP port is served: %v", err)
 	}
-
-	if err := errors.Join(p.Ack(reset), await.Receive(t, "the end of the shutdown", ended)); err != nil {
-		t.Fatal(err)
-	}
-	_ = p.waitEnd()
 }
 
-// nacos-sdk-python can't read a ConnectResetRequest. If its requests are refused before the connection ends, it
-// connects twice, and may never listen again.
-func TestShutdownDisconnectsClientsThatIgnoreResets(t *testing.T) {
+// If requests of nacos-sdk-python are refused before the connection ends, it connects twice, and may never listen again.
+func TestShutdownRefusesNoRequestOfBusyClient(t *testing.T) {
 	t.Parallel()
 	s, addr := startServer(t)
 	setup := rpctest.JavaSetup("test")

@@ -110,8 +110,6 @@ func (l *link) setUp(c *Conn, stream *transport.Stream, m *payload.Message) {
 			c.reject(err)
 		} else if c.acknowledgeSetup(set.abilities); stream.Ended() {
 			c.end() // the stream ended during a takeover, before it had a client
-		} else if c.sdk && l.redirectsSeen.Load() != s.redirects.Load() {
-			c.Redirect("", "") // RedirectAll ran during the registration, and may have missed this client
 		}
 	}
 	switch previous := l.registered.Load(); {
@@ -152,7 +150,7 @@ func (c *Conn) reject(err error) {
 func (c *Conn) register() error {
 	s := c.srv
 	if c.sdk {
-		if err := s.acceptsClient(c.link, nil); err != nil {
+		if err := s.acceptsClient(c.Client.IP); err != nil {
 			return err
 		}
 	}
@@ -216,12 +214,10 @@ func detectionRequest(id uint64) []byte {
 
 func (s *Server) newConn(l *link, stream pushStream, m *payload.Message, set *setup) *Conn {
 	c := &Conn{link: l, srv: s, stream: stream, Client: delivery.Client{
-		ID: l.id, Transport: delivery.GRPC, IP: string(m.ClientIP), Remote: l.remote,
+		ID: l.id, Transport: delivery.GRPC, IP: l.clientIP(m), Remote: l.remote,
 		SDK: excerpt.LimitBytes(set.clientVersion, maxLabel), Tenant: excerpt.LimitBytes(set.tenant, maxLabel), Labels: set.labels, ConnectedMs: clock.Millis(s.cfg.Clock),
 	}}
-	if c.Client.IP == "" || len(c.Client.IP) > 64 {
-		c.Client.IP = l.ip
-	}
+	c.connectedAt = s.mono()
 	labels := c.Client.Labels
 	c.sdk = labels["source"] == "sdk"
 	python := strings.HasPrefix(c.Client.SDK, "Nacos-Python-Client:")

@@ -1,0 +1,49 @@
+package redirect
+
+import "time"
+
+// round is one occasion on which a node that still serves reads disconnects clients. It is immutable.
+type round struct {
+	at time.Time
+	// disconnected says when the clients of an address were last disconnected. It only has addresses that were connected at
+	// this round.
+	disconnected map[string]time.Time
+}
+
+// nextRound returns the round after `last`, and the connections that it ends. The first round, whose `last` is nil, ends
+// all of them. Later ones end those of applications that have started since, which may have picked an isolated node.
+func nextRound(last *round, conns []Connection, now time.Time, interval time.Duration) (next *round, due []Connection) {
+	next = &round{at: now, disconnected: make(map[string]time.Time)}
+	if last == nil {
+		for _, c := range conns {
+			next.disconnected[c.Address] = now
+		}
+		return next, conns
+	}
+	var arrivals []Connection
+	for _, c := range conns {
+		if last.cameBack(c, interval) {
+			next.disconnected[c.Address] = last.disconnected[c.Address]
+		} else {
+			arrivals = append(arrivals, c)
+		}
+	}
+	for _, c := range arrivals {
+		if hasStarted := now.Sub(c.Since) >= interval; hasStarted {
+			next.disconnected[c.Address] = now
+		}
+	}
+	// An application's younger connections go with its first, or they would later seem to have come back.
+	for _, c := range arrivals {
+		if next.disconnected[c.Address].Equal(now) {
+			due = append(due, c)
+		}
+	}
+	return next, due
+}
+
+// cameBack reports whether a connection belongs to a client that was disconnected before, and found no other node.
+func (r *round) cameBack(c Connection, within time.Duration) bool {
+	at, ok := r.disconnected[c.Address]
+	return ok && c.Since.Sub(at) < within
+}
