@@ -46,11 +46,8 @@ type Conn struct {
 	noTag bool // the SDK parses the tag in a response as a boolean and fails on a string
 	// hyperf is set for the PHP client, which fails on an unknown field of a subscription, and logs each detection request as an
 	// error. It sends a health check every 10 seconds.
-	hyperf bool
-	// ignoresReset is set for SDKs that can't decode a ConnectResetRequest. Such a client moves to another
-	// server only when its connection is closed.
-	ignoresReset bool
-	reminders    *reminders // nil for SDKs that need none
+	hyperf    bool
+	reminders *reminders // nil for SDKs that need none
 
 	stream pushStream
 	limit  *rate.Limiter             // nil when requests are not limited

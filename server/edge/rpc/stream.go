@@ -224,7 +224,7 @@ func (s *Server) newConn(l *link, stream pushStream, m *payload.Message, set *se
 	c.noTag = python || strings.HasPrefix(c.Client.SDK, "Nacos-Go-Client:")
 	c.hyperf = strings.HasPrefix(c.Client.SDK, "Nacos-Hyperf-Client:")
 	if python {
-		c.ignoresReset, c.reminders = true, &reminders{until: s.mono() + int64(reminderWindow)}
+		c.reminders = &reminders{until: s.mono() + int64(reminderWindow)}
 	}
 	// Labels that were set by the application have the prefix app_.
 	c.Client.App, c.Client.Tag = labels["AppName"], labels["app_Vipserver-Tag"]
