@@ -18,8 +18,8 @@ const (
 	// period starts over each time the node learns that the cluster is electing a leader.
 	partitionGrace = 1500 * time.Millisecond
 	// rejectPeriod is how long the clients of a round are rejected, so that a load balancer can't bring them straight back.
-	// It is shorter than the Go SDK's three server checks.
-	rejectPeriod = 2 * time.Second
+	// The Go SDK makes five attempts in that time, and each may reach this node again.
+	rejectPeriod = 5 * time.Second
 	// roundInterval is the default of Redirector.Interval.
 	roundInterval = 30 * time.Second
 )

@@ -143,8 +143,9 @@ func TestOnlyDisconnectedClientsAreRejectedBriefly(t *testing.T) {
 			{"connected", healthy, time.Minute, 0, true, true},
 			{"an election", noLeader, time.Second, 0, true, true},
 			{"a partition", noLeader, time.Second, 1, false, false},
-			{"2 s later", noLeader, 2 * time.Second, 1, true, true},
-			{"30 s later", noLeader, 28 * time.Second, 2, true, false},
+			{"4 s later", noLeader, 4 * time.Second, 1, false, false},
+			{"5 s later", noLeader, time.Second, 1, true, true},
+			{"30 s later", noLeader, 25 * time.Second, 2, true, false},
 			{"connected again", healthy, time.Second / 2, 2, true, true},
 		} {
 			n.become(step.verdict)
