@@ -1,11 +1,13 @@
 #!/bin/bash
 # Runs the checks with each generation of the Java client, and with gRPC on the HTTP port. NACRE names the server's binary.
+# "run.sh rolling PROVIDERS RESTARTS [VERSION]" runs only the rolling restart.
 set -u
 cd "$(dirname "$0")"
 cache=$(cd ../../.. && pwd)/.cache/sdk/java
 pids=()
 names=()
-one() {
+# program NAME VERSION ARGUMENTS... runs java with the arguments.
+program() {
 	local name=$1 version=$2
 	shift 2
 	# Each client keeps its files in a home of its own.
@@ -13,9 +15,19 @@ one() {
 	rm -rf "$home"
 	mkdir -p "$home"
 	timeout -k 5 31m java -Xmx256m -Duser.home="$home" -DJM.LOG.PATH="$home/log" -DJM.SNAPSHOT.PATH="$home" \
-		"$@" -cp "$cache/$version/classes:$cache/$version/lib/*" nacre.sdk.Check "$version" 2>&1 | grep -E --line-buffered '^(ok|FAILED) |Exception|	at ' | sed -u "s/^\(ok    \|FAILED\)/\1 $name:/"
+		-cp "$cache/$version/classes:$cache/$version/lib/*" "$@" 2>&1 | grep -E --line-buffered '^(ok|FAILED) |Exception|	at ' | sed -u "s/^\(ok    \|FAILED\)/\1 $name:/"
 	return "${PIPESTATUS[0]}"
 }
+one() {
+	program "$@" nacre.sdk.Check "$2"
+}
+rolling() {
+	program rolling "${3:-3.1.1}" nacre.sdk.RollingRestart "$1" "$2"
+}
+if [ "${1:-}" = rolling ]; then
+	rolling "${@:2}"
+	exit
+fi
 start() {
 	one "$@" &
 	pids+=($!)
@@ -37,6 +49,9 @@ encrypted &
 pids+=($!)
 names+=(3.1.1-tls)
 start 3.1.1-one-port 3.1.1 -Dnacos.server.grpc.port.offset=0 -Dcheck.short=true
+rolling 12 1 &
+pids+=($!)
+names+=(rolling)
 failed=0
 for i in "${!pids[@]}"; do
 	wait "${pids[$i]}" || { echo "FAILED ${names[$i]}: it ended with $?"; failed=1; }
