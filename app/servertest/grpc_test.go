@@ -82,3 +82,29 @@ func TestNodeWithoutQuorumRedirectsClientsAndServesReads(t *testing.T) {
 	})
 	checkServesFromMemory(t, "clients that reconnected for lack of another node", grpcClients(t, last), "no quorum")
 }
+
+// The Go SDK ignores a reset that names no server.
+func TestReloadWithoutAddressNamesAnotherNode(t *testing.T) {
+	t.Parallel()
+	c := Cluster(t, 2)
+	resets := make(chan rpctest.Message, 1)
+	client, err := rpctest.Dial(t.Context(), c.Nodes[0].GRPC, rpctest.Options{Push: func(m rpctest.Message) bool {
+		if m.Type == "ConnectResetRequest" {
+			resets <- m
+		}
+		return true
+	}})
+	succeed(t, err)
+	defer client.Close()
+	await.Until(t, func() error { // only a member that is known to be up is named
+		if _, body := httpDo(t, http.MethodGet, c.Nodes[0].URL+"/nacre/v1/cluster", ""); strings.Count(body, `"UP"`) != 2 {
+			return fmt.Errorf("the cluster is %s", body)
+		}
+		return nil
+	})
+	httpDo(t, http.MethodGet, c.Nodes[0].URL+"/nacos/v2/core/loader/reloadCurrent?count=0", "")
+	m := await.Receive(t, "the reset", resets)
+	if got := "http://" + m.Text("serverIp") + ":" + m.Text("serverPort"); got != c.Nodes[1].URL {
+		t.Errorf("the reset names %s, want %s", got, c.Nodes[1].URL)
+	}
+}
