@@ -79,8 +79,11 @@ func (w ServiceWriter) withAction(ctx context.Context, id naming.InstanceID, cha
 }
 
 // observe calls `change`, and returns timeline entries for what it changed in the state, weight and metadata of the instance
-// `id`.
+// `id`. There are none if the instance doesn't exist, because its override then affects no consumer.
 func (w ServiceWriter) observe(id naming.InstanceID, change func() error) (done timeline.Actions, _ error) {
+	if !w.hasInstance(id) {
+		return done, change()
+	}
 	oldState, _ := w.stateOf(id)
 	oldWeight, oldMetadata := w.settingsOf(id)
 	a := w.action("", id)

@@ -131,6 +131,9 @@ func (s Services) changeHost(ctx context.Context, c Caller, ip string, list []Ho
 		if err := change(w.by, x); err != nil {
 			return nil, err
 		}
+		if !w.hasInstance(x.ID) {
+			continue
+		}
 		state, offlineMs := w.stateOf(x.ID)
 		// Always record a drain. Record the end of a drain only if the instance is online afterwards, because it may also
 		// be offline for another reason.

@@ -237,8 +237,13 @@ func (w ServiceWriter) Beat(i naming.Instance, full bool) (naming.BeatResponse, 
 	return response, w.noteRegistration(err)
 }
 
-// SetHealth sets the health of a persistent instance without a health check.
+// SetHealth sets the health of a persistent instance without a health check. It ignores an unknown instance.
 func (w ServiceWriter) SetHealth(ctx context.Context, id naming.InstanceID, healthy bool) error {
+	if len(w.Find(ctx, id)) == 0 {
+		if summary, _ := w.Summary(); !summary.Ephemeral { // an ephemeral service is refused below
+			return nil
+		}
+	}
 	a := w.action(timeline.MarkedUnhealthy, id)
 	if healthy {
 		a.Kind = timeline.MarkedHealthy
@@ -250,8 +255,18 @@ func (w ServiceWriter) SetHealth(ctx context.Context, id naming.InstanceID, heal
 	return err
 }
 
-// SetOverride changes the override of an instance.
+// SetOverride changes the override of an instance, which need not be registered yet. An ID without a cluster stands for
+// everything at its address; see overrideTargets.
 func (w ServiceWriter) SetOverride(ctx context.Context, id naming.InstanceID, p naming.Patch) error {
+	for _, target := range w.overrideTargets(ctx, id) {
+		if err := w.setOverride(ctx, target, p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w ServiceWriter) setOverride(ctx context.Context, id naming.InstanceID, p naming.Patch) error {
 	set := func() error { return w.d.Naming.Overrides.Set(ctx, w.by, w.key, id, p) }
 	switch {
 	case !p.Temporary || w.byConsole:
@@ -270,13 +285,12 @@ func (w ServiceWriter) SetOverride(ctx context.Context, id naming.InstanceID, p 
 	return err
 }
 
-// ClearOverride removes the override of an instance, and reports whether it had one.
+// ClearOverride removes the override of an instance, and reports whether it had one. An ID without a cluster stands for
+// all overrides at its address.
 func (w ServiceWriter) ClearOverride(ctx context.Context, id naming.InstanceID) (existed bool, _ error) {
-	err := w.withAction(ctx, id, func() (err error) {
-		existed, err = w.d.Naming.Overrides.Clear(ctx, w.by, w.key, id)
-		return err
+	return w.undoOverrides(ctx, id, func(o *naming.Override) (bool, error) {
+		return w.d.Naming.Overrides.Clear(ctx, w.by, w.key, o.Of)
 	})
-	return existed, err
 }
 
 // Drain reduces the weight of an instance to 0 within `over`, and takes it offline `wait` later.
@@ -284,11 +298,31 @@ func (w ServiceWriter) Drain(ctx context.Context, id naming.InstanceID, over, wa
 	return w.withAction(ctx, id, func() error { return w.d.Naming.Overrides.Drain(ctx, w.by, w.key, id, over, wait) })
 }
 
-// StopDrain undoes Drain, and reports whether the instance was draining.
+// StopDrain undoes Drain, and reports whether the instance was draining. An ID without a cluster stands for all drains at
+// its address.
 func (w ServiceWriter) StopDrain(ctx context.Context, id naming.InstanceID) (existed bool, _ error) {
-	err := w.withAction(ctx, id, func() (err error) {
-		existed, err = w.d.Naming.Overrides.StopDrain(ctx, w.by, w.key, id)
-		return err
+	return w.undoOverrides(ctx, id, func(o *naming.Override) (bool, error) {
+		if !hasDrain(o) {
+			return false, nil
+		}
+		return w.d.Naming.Overrides.StopDrain(ctx, w.by, w.key, o.Of)
 	})
-	return existed, err
+}
+
+// undoOverrides calls `undo` for each override at `id`, and reports whether any call has removed something.
+func (w ServiceWriter) undoOverrides(ctx context.Context, id naming.InstanceID, undo func(*naming.Override) (bool, error)) (existed bool, _ error) {
+	if err := w.d.Strong(ctx); err != nil { // another node may just have set the override
+		return false, err
+	}
+	for _, o := range w.OverridesAt(id) {
+		err := w.withAction(ctx, o.Of, func() error {
+			removed, err := undo(o)
+			existed = existed || removed
+			return err
+		})
+		if err != nil {
+			return existed, err
+		}
+	}
+	return existed, nil
 }

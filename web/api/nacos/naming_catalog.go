@@ -1,12 +1,14 @@
 package nacos
 
 import (
+	"cmp"
 	"encoding/json"
 	"strconv"
 	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
 )
@@ -101,6 +103,10 @@ func (d Services) InstancesOf(s ops.Service, cluster string) ([]*naming.Instance
 
 // SetHealth sets the health of a persistent instance. It fails if the cluster has a health check.
 func (d Services) SetHealth(c *fiber.Ctx, w ops.ServiceWriter, id naming.InstanceID, healthy bool) error {
+	if found := w.Find(Context(c), id); len(found) > 0 {
+		id = found[0].Of()
+	}
+	id.Cluster = cmp.Or(id.Cluster, resource.DefaultCluster)
 	if w.Cluster(id.Cluster).Checker.Type != naming.CheckNone {
 		return Refuse(fiber.StatusBadRequest, ServerError, "health check is still working, service: "+w.Key().Grouped()+", cluster: "+id.Cluster)
 	}

@@ -1,6 +1,7 @@
 package nacos
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -133,7 +134,7 @@ func (p *Params) KeyOf(name string) (naming.Key, error) {
 	return k, nil
 }
 
-// IDField returns the ID of the instance that a form names.
+// IDField returns the ID of the instance that a form names. Its cluster is "" if the form names none.
 func (p *Params) IDField() (id naming.InstanceID, err error) {
 	if id.IP = p.Field("ip", ""); id.IP == "" {
 		return id, MissingField("ip", "String")
@@ -141,7 +142,7 @@ func (p *Params) IDField() (id naming.InstanceID, err error) {
 	if p.Field("port", "") == "" {
 		return id, MissingField("port", "Integer")
 	}
-	id.Cluster = p.Field("clusterName", resource.DefaultCluster)
+	id.Cluster = p.Field("clusterName", "")
 	id.Port, err = p.NumberField("port", 0)
 	return id, err
 }
@@ -157,7 +158,7 @@ func (d Services) InstanceForm(c *fiber.Ctx, p *Params, f *InstanceForm, ephemer
 		return err
 	}
 	i := &f.Instance
-	i.IP, i.Port, i.Cluster = id.IP, id.Port, id.Cluster
+	i.IP, i.Port, i.Cluster = id.IP, id.Port, cmp.Or(id.Cluster, resource.DefaultCluster)
 	for _, one := range [...]struct {
 		name      string
 		to        *bool

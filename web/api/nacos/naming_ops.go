@@ -1,6 +1,7 @@
 package nacos
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -101,7 +102,11 @@ func (d Services) UpdateInstance(c *fiber.Ctx, p *Params, f *InstanceForm) error
 	if p.Field("weight", "") != "" {
 		patch.Weight = &i.Weight
 	}
-	err := f.Service.SetOverride(Context(c), i.Of(), patch)
+	id := i.Of()
+	if p.Field("clusterName", "") == "" {
+		id.Cluster = ""
+	}
+	err := f.Service.SetOverride(Context(c), id, patch)
 	if fault.CodeOf(err) == naming.CodeServiceAbsent {
 		k := f.Service.Key()
 		return Refuse(fiber.StatusBadRequest, InstanceError, "service not found, namespace: "+k.Namespace+", service: Service{namespace='"+k.Namespace+
@@ -113,25 +118,24 @@ func (d Services) UpdateInstance(c *fiber.Ctx, p *Params, f *InstanceForm) error
 // FindInstance returns an instance with its overrides applied, even if it is disabled. If the service or
 // the instance doesn't exist, it returns a Refusal.
 func (d Services) FindInstance(s ops.Service, id naming.InstanceID) (*naming.Instance, error) {
-	if id.Cluster == "" {
-		id.Cluster = resource.DefaultCluster
-	}
 	if i := s.Instance(id); i != nil {
 		return i, nil
 	}
+	return nil, instanceNotFound(s, id)
+}
+
+func instanceNotFound(s ops.Service, id naming.InstanceID) error {
 	if len(s.Instances("")) == 0 {
-		return nil, Refuse(fiber.StatusNotFound, ResourceNotFound, "no ips found for cluster "+id.Cluster+" in service "+s.Key().Grouped())
+		cluster := cmp.Or(id.Cluster, resource.DefaultCluster)
+		return Refuse(fiber.StatusNotFound, ResourceNotFound, "no ips found for cluster "+cluster+" in service "+s.Key().Grouped())
 	}
-	return nil, Refuse(fiber.StatusNotFound, ResourceNotFound, "no matched ip found!")
+	return Refuse(fiber.StatusNotFound, ResourceNotFound, "no matched ip found!")
 }
 
 // PatchInstance overrides attributes of an existing instance.
 func (d Services) PatchInstance(c *fiber.Ctx, w ops.ServiceWriter, id naming.InstanceID, patch naming.Patch) error {
-	if w.Instance(id) == nil {
-		w.CatchUp(Context(c), id.IP, id.Port)
-	}
-	if _, err := d.FindInstance(w.Service, id); err != nil {
-		return err
+	if len(w.Find(Context(c), id)) == 0 {
+		return instanceNotFound(w.Service, id)
 	}
 	patch.Temporary = true
 	return w.SetOverride(Context(c), id, patch)
@@ -252,9 +256,7 @@ func (d Services) ChangeMetadata(c *fiber.Ctx, w ops.ServiceWriter, chosen strin
 		all = nil
 		for _, one := range list {
 			port, _ := strconv.Atoi(one.Port.String()) // 0 if it is missing
-			if i, err := d.FindInstance(w.Service, naming.InstanceID{IP: one.IP, Port: port, Cluster: one.ClusterName}); err == nil {
-				all = append(all, i)
-			}
+			all = append(all, w.InstancesAt(naming.InstanceID{IP: one.IP, Port: port, Cluster: one.ClusterName})...)
 		}
 	}
 	if len(all) > maxBatch {

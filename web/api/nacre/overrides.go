@@ -111,6 +111,7 @@ func (a servicesAPI) setOverride(c *fiber.Ctx, in *setOverrideIn) (*overrideRow,
 
 // currentOverride returns the override of an instance after a change.
 func (a servicesAPI) currentOverride(s ops.Service, id naming.InstanceID) *overrideRow {
+	id = s.Resolve(id)
 	o := s.Override(id)
 	if o == nil { // the change cleared the override, or another request removed it
 		o = &naming.Override{Key: s.Key(), Of: id}
@@ -155,11 +156,14 @@ func (a servicesAPI) drain(c *fiber.Ctx, in *drainIn) (*overrideRow, error) {
 	if err != nil {
 		return nil, err
 	}
-	if w.Instance(id) == nil {
-		return nil, noInstance(w.Key(), id)
+	instances := w.Find(c.UserContext(), id)
+	if len(instances) == 0 {
+		return nil, noInstance(w.Key(), w.Resolve(id))
 	}
-	if err := w.Drain(c.UserContext(), id, over, wait); err != nil {
-		return nil, err
+	for _, i := range instances {
+		if err := w.Drain(c.UserContext(), i.Of(), over, wait); err != nil {
+			return nil, err
+		}
 	}
 	return a.currentOverride(w.Service, id), nil
 }
@@ -179,12 +183,14 @@ func (a servicesAPI) drainState(c *fiber.Ctx, in *drainStateIn) (*overrideRow, e
 	if err != nil {
 		return nil, err
 	}
-	o := service.Override(in.instanceID())
-	if o == nil || o.Drain == (naming.Drain{}) {
-		return nil, fault.New(fault.NotFound, "instance %s of %s is not draining", in.instanceID(), service.Key())
+	id := in.instanceID()
+	for _, o := range service.OverridesAt(id) {
+		if o.Drain != (naming.Drain{}) {
+			row := a.overrideRowOf(service, o)
+			return &row, nil
+		}
 	}
-	row := a.overrideRowOf(service, o)
-	return &row, nil
+	return nil, fault.New(fault.NotFound, "instance %s of %s is not draining", service.Resolve(id), service.Key())
 }
 
 type stopDrainIn struct {

@@ -30,7 +30,7 @@ type instanceIn struct {
 	serviceIn
 	IP      string `query:"ip" required:"true" doc:"IP address or host name" example:"10.0.0.7"`
 	Port    int    `query:"port" required:"true" min:"0" max:"65535" doc:"port" example:"8080"`
-	Cluster string `query:"cluster" default:"DEFAULT" doc:"cluster name" example:"DEFAULT"`
+	Cluster string `query:"cluster" doc:"cluster name (default: any cluster)" example:"DEFAULT"`
 }
 
 func (in *instanceIn) instanceID() naming.InstanceID {
@@ -242,9 +242,10 @@ func (a servicesAPI) events(c *fiber.Ctx, in *eventsIn) (*whyBody, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := service.Diagnose(nacos.Context(c), in.instanceID())[0]
+	id := service.Resolve(in.instanceID())
+	w := service.Diagnose(nacos.Context(c), id)[0]
 	if w.Shown == nil && w.Override == nil && len(w.Notes) == 0 {
-		return nil, noInstance(service.Key(), in.instanceID())
+		return nil, noInstance(service.Key(), id)
 	}
 	out := &whyBody{
 		ClientID: w.ClientID, SinceMs: w.SinceMs, LastBeatMs: w.LastBeatMs, GoneMs: w.GoneMs, Others: notNil(w.Others), Events: make([]noteBody, len(w.Notes)),

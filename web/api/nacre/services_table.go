@@ -74,7 +74,8 @@ func (a servicesAPI) operations() []endpoint {
 		}, a.overrides),
 		jsonEndpoint(openapi.Operation{
 			ID: "setOverride", Method: http.MethodPatch, Path: "/naming/override", Summary: "Override the registered values of an instance.",
-			Text:   "Overrides survive re-registration. Omitted fields keep their current override. The instance need not be registered.",
+			Text: "Overrides survive re-registration. Omitted fields keep their current override. The instance need not be registered. " +
+				"Without a cluster, the change applies to all instances and overrides at the address.",
 			Faults: limits, Example: exampleOverrideRow,
 		}, a.setOverride),
 		jsonEndpoint(openapi.Operation{

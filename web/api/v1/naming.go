@@ -218,9 +218,9 @@ func address(p *nacos.Params) (ip string, port int, err error) {
 	return ip, port, err
 }
 
-// instanceID returns the ID of the instance that a request names.
+// instanceID returns the ID of the instance that a request names. Its cluster is "" if the request names none.
 func instanceID(p *nacos.Params) (id naming.InstanceID, err error) {
-	id.Cluster = clusterOf(p)
+	id.Cluster = optional(p, "clusterName", "")
 	id.IP, id.Port, err = address(p)
 	return id, err
 }

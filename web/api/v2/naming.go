@@ -80,7 +80,7 @@ func (a *servicesAPI) patchInstance(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	id := naming.InstanceID{IP: p.Field("ip", ""), Cluster: p.Field("cluster", resource.DefaultCluster)}
+	id := naming.InstanceID{IP: p.Field("ip", ""), Cluster: p.Field("cluster", "")}
 	if id.Port, err = p.NumberField("port", 0); err != nil {
 		return err
 	}
