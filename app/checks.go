@@ -13,7 +13,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/base/platform"
 	"github.com/nacre-server/nacre/server/base/settings"
-	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/ops/checks"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/metrics"
@@ -106,10 +105,9 @@ func (s *Server) checkStates(states []clusterquery.Answer[clusterquery.Node]) *c
 		Clustered: s.cluster != nil, SingleNodeWanted: s.settings.ClusterSize == 1,
 	}
 	if f.Clustered {
-		for _, m := range s.cluster.members.All() {
-			refused := m.State == cluster.Isolation
-			if m.Listed && !m.Self && (m.ID == "" || refused) {
-				f.Outsiders = append(f.Outsiders, checks.Outsider{Address: m.Addr(), Reason: m.Reason, Refused: refused})
+		for _, m := range s.cluster.members.Shown() {
+			if m.ID == "" || m.Refused {
+				f.Outsiders = append(f.Outsiders, checks.Outsider{ID: m.ID, Address: m.Addr(), Reason: m.Reason, Refused: m.Refused})
 			}
 		}
 	}

@@ -215,7 +215,7 @@ func (n *clusterNode) join(s *Server) (err error) {
 		n.peers.Handle(method, peer.Handler(h))
 	}
 	n.peers.Handle(methodMemberRemoved, n.serveMemberRemoved)
-	s.nodes.Peers = n.peers
+	s.nodes.Peers = queriedPeers{n.peers, n.members}
 	s.nodes.Self = func() clusterquery.Member {
 		return clusterquery.Member{ID: n.backend.ID(), Name: n.members.Self().Addr(), NodeName: n.settings.NodeName}
 	}

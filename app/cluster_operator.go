@@ -26,7 +26,7 @@ func (o clusterOperator) State() nacre.ClusterState {
 	}
 	report := o.check(context.Background())
 	at := map[string]int{}
-	for _, m := range o.cluster.members.All() {
+	for _, m := range o.cluster.members.Shown() {
 		if m.ID != "" {
 			at[m.ID] = len(st.Members)
 		}

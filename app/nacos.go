@@ -32,7 +32,7 @@ var _ nacos.Cluster = clusterMembers{}
 
 // Members implements nacos.Cluster.
 func (s clusterMembers) Members() []nacos.Member {
-	all, voters, term := s.cluster.members.All(), s.backend.Voters(), s.backend.Stats().Term
+	all, voters, term := s.cluster.members.Shown(), s.backend.Voters(), s.backend.Stats().Term
 	leaderID, leader := s.backend.Leader(), ""
 	var raftMembers []string
 	for _, m := range all {

@@ -161,7 +161,11 @@ func (s notifications) conditions(ctx context.Context, wanted events.Wanted, dow
 	if len(wanted[notify.NodeDown]) > 0 && s.cluster != nil {
 		members := s.cluster.members.All()
 		for _, m := range down.update(members, s.opts.Clock.Now()) {
-			add(notify.NodeDown, memberKey(m), 0, notify.Item{Node: m.Addr(), SinceMs: max(m.Seen.UnixMilli(), 0)})
+			item := notify.Item{Node: m.Addr(), SinceMs: max(m.Seen.UnixMilli(), 0)}
+			if m.Refused {
+				item.Reason = m.Reason
+			}
+			add(notify.NodeDown, memberKey(m), 0, item)
 		}
 		for _, m := range down.updateRunning(members, report()) {
 			add(notify.NodeDown, memberKey(m), 0, notify.Item{Node: m.Addr(), Reason: m.Reason, SinceMs: now - down.grace.Milliseconds()})

@@ -93,7 +93,7 @@ func (s *Server) buildServers() (err error) {
 	pages.RefusesReads = s.refusesReads
 	pages.MinTimeout = s.opts.PageTimeout
 	if s.cluster != nil {
-		pages.Members = s.cluster.members.All
+		pages.Members = s.cluster.members.Shown
 	}
 	if !set.Auth && set.PublicAddr() == "" {
 		app.Use(s.proxy.Handle)

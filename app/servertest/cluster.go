@@ -109,6 +109,24 @@ func (c *Nodes) Restart(i int) *Server {
 	return c.Nodes[i]
 }
 
+// RestartWithKey stops node i, and starts it at the same addresses with a cluster key. It doesn't wait until the node is
+// ready. Use OnOwnHost, so that no other test takes the ports meanwhile.
+func (c *Nodes) RestartWithKey(i int, key string) {
+	c.t.Helper()
+	self := c.Nodes[i].Members().Self()
+	if err := c.Nodes[i].Stop(); err != nil {
+		c.t.Fatal(err)
+	}
+	c.Nodes[i] = c.start(InDir(c.Nodes[i].Dir), func(o *options) {
+		o.server.ReadyTimeout = 100 * time.Millisecond
+		o.settings.ClusterKey = key
+		o.settings.HTTPAddr = self.Addr()
+		o.settings.GRPCAddr = fmt.Sprint(self.Host, ":", self.GRPCPort)
+		o.settings.GossipAddr = fmt.Sprint(self.Host, ":", self.GossipPort)
+		o.settings.PeerAddr, o.settings.RaftAddr = self.PeerAddr(), self.RaftAddr()
+	})
+}
+
 // Leader waits until the cluster has a leader and returns its index.
 func (c *Nodes) Leader() int {
 	c.t.Helper()

@@ -56,6 +56,11 @@ func (c candidate) matches(o Member) bool {
 	return !c.remembered && (o.Host == c.entry.Host && o.Port == c.entry.Port && !c.refused || c.id != "" && c.id == o.ID)
 }
 
+// isAt reports whether the candidate has the address of member o, or had it under another name when it last answered.
+func (c candidate) isAt(o Member) bool {
+	return c.entry.Addr() == o.Addr() || c.id == o.ID
+}
+
 // member returns the Member to show for a candidate that was never reached.
 func (c candidate) member() Member {
 	m := Member{
@@ -64,7 +69,7 @@ func (c candidate) member() Member {
 	}
 	if c.refused {
 		m.State = Isolation
-		m.Refusal = c.refusal
+		m.Refused, m.Refusal = true, c.refusal
 	}
 	if m.Reason == "" {
 		m.Reason = "not reached yet"
@@ -82,7 +87,8 @@ func (m *Members) seek(ctx context.Context) {
 	var all sync.WaitGroup
 	var timedOut atomic.Bool
 	slots := make(chan struct{}, maxConcurrentRequests)
-	for _, c := range list {
+	results := make([]candidate, len(list))
+	for i, c := range list {
 		if c.self || m.isAlive(c) || m.CopyErr() != nil {
 			continue
 		}
@@ -91,7 +97,8 @@ func (m *Members) seek(ctx context.Context) {
 			defer func() { <-slots }()
 			start := clock.Mono()
 			// Connecting and joining have timeouts of their own, so the duration is the only common sign.
-			if m.identify(ctx, c); clock.Mono().Sub(start) >= identifyTimeout/2 {
+			results[i] = m.identify(ctx, c)
+			if clock.Mono().Sub(start) >= identifyTimeout/2 {
 				timedOut.Store(true)
 			}
 		})
@@ -100,6 +107,7 @@ func (m *Members) seek(ctx context.Context) {
 	m.decided.Store(!timedOut.Load())
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.refused = slices.DeleteFunc(results, func(c candidate) bool { return !c.refused })
 	m.unresolved = strings.Join(unresolved, ", ") // only now, when the members behind new addresses have answered
 }
 
@@ -203,8 +211,8 @@ func (m *Members) isAliveLocked(c candidate) bool {
 	return false
 }
 
-// identify requests a candidate's identity and joins its gossip group.
-func (m *Members) identify(ctx context.Context, c candidate) {
+// identify requests a candidate's identity and joins its gossip group. It returns the candidate with the result.
+func (m *Members) identify(ctx context.Context, c candidate) candidate {
 	ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
 	defer cancel()
 	w, err := m.hello(ctx, c.entry.PeerAddr(), m.describeSelf())
@@ -224,7 +232,7 @@ func (m *Members) identify(ctx context.Context, c candidate) {
 	case isSelf(err):
 		c.self = true
 	case ctx.Err() != nil && errors.Is(ctx.Err(), context.Canceled):
-		return
+		return c
 	default:
 		c.unavailableReason, c.refused = "not responding", fault.KindOf(err) == fault.Denied
 		c.refusal = fault.CodeOf(err)
@@ -233,6 +241,7 @@ func (m *Members) identify(ctx context.Context, c candidate) {
 		}
 	}
 	m.storeResult(c)
+	return c
 }
 
 // joinResolved returns host:port with the host resolved, because memberlist should not resolve names.

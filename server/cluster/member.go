@@ -55,6 +55,9 @@ type Member struct {
 	// Reason says why the member is not up. It is "" if the member is up.
 	Reason       string
 	Self, Listed bool
+	// Refused is set if the node at the member's address responds, but one of the two nodes rejects the other. A known
+	// member then has the state Down, because it takes no part in the cluster, and any other the state Isolation.
+	Refused bool
 	// Refusal is the cause of the state Isolation, if package link has a code for it.
 	Refusal fault.Code
 	// Moved is set if the member previously had another address.
@@ -80,9 +83,10 @@ func (m Member) StartedBefore(ms int64) bool { return m.startedMs < ms }
 const reasonRemoved = "it was removed from the cluster"
 
 // ShownState returns the state that operators see. A removed member hands its clients over like one that is starting
-// or stopping, but it won't come up.
+// or stopping, but it won't come up. A refused member counts as down, but starting it doesn't help.
 func (m Member) ShownState() State {
-	if m.Removed && m.State == Starting {
+	isRemoved := m.Removed && m.State == Starting
+	if isRemoved || m.Refused {
 		return Isolation
 	}
 	return m.State

@@ -79,8 +79,9 @@ type Members struct {
 	known      map[string]Member     // members seen so far, by ID; last state while alive
 	published  map[string]Member     // last published state, by ID
 	list       []candidate
-	unresolved string   // see Unresolved
-	order      []string // sorted keys of `known`, so that Owner needn't sort
+	refused    []candidate // those that were refused in the last round of discovery
+	unresolved string      // see Unresolved
+	order      []string    // sorted keys of `known`, so that Owner needn't sort
 }
 
 // New creates Members and starts to listen for gossip. Call Run to start it, or Close if it is not run.
@@ -180,6 +181,22 @@ func (m *Members) all() []Member {
 	return out
 }
 
+// Shown returns the members as operators see them. All has a refused member twice if this node hasn't reached it since its
+// own start: as a known member, and as an entry of the member list. Shown has it once.
+func (m *Members) Shown() []Member {
+	var shown []Member
+	for _, o := range slices.Backward(m.All()) { // at each address, an entry without an ID is now the last
+		i := slices.IndexFunc(shown, func(known Member) bool { return known.Refused && known.Addr() == o.Addr() })
+		if o.ID == "" && i >= 0 {
+			shown[i].Listed = true
+		} else {
+			shown = append(shown, o)
+		}
+	}
+	slices.Reverse(shown)
+	return shown
+}
+
 // Get returns a member by its id.
 func (m *Members) Get(id string) (Member, bool) {
 	m.mu.Lock()
@@ -200,6 +217,9 @@ func (m *Members) member(id string) Member {
 		k := m.known[id]
 		k.State, k.Reason = Down, "not responding"
 		k.Listed = m.listed(k)
+		if i := slices.IndexFunc(m.refused, func(c candidate) bool { return c.isAt(k) }); i >= 0 {
+			k.Refused, k.Reason = true, m.refused[i].unavailableReason
+		}
 		return k
 	}
 	out := w.member()

@@ -57,6 +57,7 @@ type Texts struct {
 	// Short causes of a node's state.
 	Slow, SlowDisk, DiskLow, DiskUnusable, Lagging string
 	Unstable                                       string
+	Refused                                        string
 	CutOff, LinkDown, NoDatabase, NotReady, Full   string
 
 	Since string // time
@@ -142,7 +143,7 @@ var english = Texts{
 	Revision: "Revision", Configs: "Configurations",
 
 	Slow: "Slow", SlowDisk: "Slow disk", DiskLow: "Disk almost full", DiskUnusable: "Disk full or lost", Lagging: "Lagging", Unstable: "Unstable",
-	CutOff: "Cut off", LinkDown: "Link down", NoDatabase: "No database", NotReady: "Not ready", Full: "Refuses new clients",
+	Refused: "Refused", CutOff: "Cut off", LinkDown: "Link down", NoDatabase: "No database", NotReady: "Not ready", Full: "Refuses new clients",
 
 	Since: "since %s",
 
@@ -216,7 +217,7 @@ var chinese = Texts{
 	Revision: "版本号", Configs: "配置数",
 
 	Slow: "响应缓慢", SlowDisk: "磁盘缓慢", DiskLow: "磁盘将满", DiskUnusable: "磁盘已满或丢失", Lagging: "复制落后", Unstable: "不稳定",
-	CutOff: "已隔离", LinkDown: "链路中断", NoDatabase: "数据库不可用", NotReady: "未就绪", Full: "拒绝新客户端",
+	Refused: "被拒绝", CutOff: "已隔离", LinkDown: "链路中断", NoDatabase: "数据库不可用", NotReady: "未就绪", Full: "拒绝新客户端",
 
 	Since: "自 %s 起",
 

@@ -151,6 +151,15 @@ func TestRemovingMemberBelowQuorumRequiresConfirmation(t *testing.T) {
 	s.shows("/console/cluster", "2 of 2 nodes are up. Writes stop if one fails.")
 }
 
+func TestClusterPageNamesWrongKeyOfMember(t *testing.T) {
+	t.Parallel()
+	c, sites := nodes(t, servertest.OnOwnHost())
+	name := sites[2].Members().Self().Addr()
+	c.RestartWithKey(2, "another key that is long enough")
+	sites[0].shows("/console/cluster", name+" Down Refused", "different cluster key Node ID", "Compare the cluster keys")
+	sites[0].shows("/", name+": Listed as a member, but runs apart from this cluster")
+}
+
 func TestClusterPageOmitsLogOnMySQL(t *testing.T) {
 	t.Parallel()
 	c, sites := nodes(t, servertest.OnMySQL(mariadbtest.New(t).Database(t)))

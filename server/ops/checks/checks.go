@@ -31,6 +31,8 @@ type Facts struct {
 
 // Outsider is a listed member that is not in the cluster. If it is Refused, it runs with another key or cluster.
 type Outsider struct {
+	// ID is "" unless the member was in the cluster before. It then has one of the Answers, too.
+	ID              string
 	Address, Reason string
 	Refused         bool
 }

@@ -72,7 +72,11 @@ func TestFindings(t *testing.T) {
 			joining := clusterquery.Node{Version: "1", NotReady: "joining"}
 			f.Answers = append(f.Answers, answer{Member: clusterquery.Member{ID: "new", Name: "n1"}, Value: joining})
 		}, "error node-emptied n1, error no-quorum, warning node-unreachable n2"},
-		{"another cluster", 3, func(f *Facts) { f.Outsiders = []Outsider{{"x", "other key", true}} }, "error member-refused x"},
+		{"another cluster", 3, func(f *Facts) { f.Outsiders = []Outsider{{Address: "x", Reason: "other key", Refused: true}} }, "error member-refused x"},
+		{"one of three refused", 3, func(f *Facts) {
+			down(2)(f)
+			f.Outsiders = []Outsider{{ID: f.Answers[2].ID, Address: "n2", Reason: "other key", Refused: true}}
+		}, "error member-refused n2, warning quorum-at-risk"},
 		{"small empty disk", 3, disk(900<<20, 1<<30), ""},
 		{"disk of unknown size", 3, disk(0, 0), ""},
 		{"low disk", 3, disk(1<<30, 20<<30), "warning disk-low n1"},

@@ -17,6 +17,11 @@ func (r *Report) Responds(id string) bool {
 	return slices.ContainsFunc(r.Answers, func(a answer) bool { return a.ID == id && a.Err == nil })
 }
 
+// IsRefused reports whether the node with this ID runs, but with another key or cluster.
+func (r *Report) IsRefused(id string) bool {
+	return slices.ContainsFunc(r.Outsiders, func(o Outsider) bool { return o.ID == id && o.Refused })
+}
+
 // Lag returns how many log entries a node is behind the leader.
 func (r *Report) Lag(n *clusterquery.Node) uint64 {
 	if r.Leader == nil || n.AppliedIndex >= r.Leader.CommitIndex {
@@ -73,7 +78,7 @@ func (r *Report) checkMembers() {
 		if o.Refused {
 			kind = finding.Refused
 		}
-		add(clusterquery.Member{Name: o.Address}, kind, o.Reason)
+		add(clusterquery.Member{ID: o.ID, Name: o.Address}, kind, o.Reason)
 	}
 	for i := range r.Answers {
 		switch a := &r.Answers[i]; {
@@ -115,7 +120,13 @@ func (r *Report) checkTolerance() {
 	if r.usesRaft() {
 		enough = 3
 	}
-	members := max(len(r.Voters), len(r.Answers)+len(r.Outsiders))
+	members := len(r.Answers)
+	for _, o := range r.Outsiders {
+		if o.ID == "" {
+			members++
+		}
+	}
+	members = max(members, len(r.Voters))
 	switch {
 	case len(r.Voters) == 0, r.Up > r.Needed: // without voters, the node is still joining
 	case r.Responding < r.Needed:

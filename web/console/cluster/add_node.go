@@ -312,6 +312,8 @@ func (v *view) nodeProgress(s *clusterview.State, a *clusterquery.Answer[cluster
 	w, n := views.AddTextsIn(v.Words), &a.Value
 	voter := s.Here.Database == "" && slices.Contains(s.Voters, a.ID)
 	switch {
+	case s.IsRefused(a.ID):
+		return components.State{Kind: "bad", Text: w.Refused}, "", false
 	case a.Err != nil:
 		return components.State{Kind: "bad", Text: w.Offline}, "", false
 	case voter:

@@ -41,6 +41,10 @@ func member(r *page.Request, s *State, a *answer) cluster.Member {
 	m.State = components.State{Kind: cluster.Degraded, Text: w.Degraded}
 	reason, hasFinding := s.reason(w, a)
 	switch {
+	case s.IsRefused(a.ID):
+		m.State = components.State{Kind: cluster.Down, Text: w.Down}
+		m.Reason = w.Refused
+		m.SinceMs = s.unreachableSince(a.ID)
 	case s.Stalls(a.ID) > 0:
 		m.Reason = w.Unstable
 		m.SinceMs = history.RoseMs("findings")
