@@ -1,6 +1,7 @@
 #!/bin/bash
 # Checks bin/nacre with the SDKs that applications use, each in a process of its own with servers of its own.
 # Usage: sdk.sh [go|python|python-http|node|java|spring|spring-cloud|dubbo|legacy|ai|rollout|outages ...]; without names all except outages. SDK_AT_ONCE (4) run at a time, as they mostly wait.
+# OUTAGE_SCENES, OUTAGE_WAYS and OUTAGE_PARTITION select parts of outages; see e2e/sdk/README.md.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 root=$PWD
@@ -64,6 +65,7 @@ prepare() {
 		for sdk in go python python-http java node; do
 			prepare "$sdk" || return
 		done
+		scripts/setup.sh nginx || return 1
 		go build -ldflags=-w -o "$cache/torture" ./e2e/torture || return 2
 		;;
 	esac
@@ -74,10 +76,14 @@ run() {
 	go) "$cache/go-check" ;;
 	rollout) "$cache/go-check" rollout ;;
 	outages)
-		local storage code=0
+		local way ways=() code=0
 		unset NACRE_ADMIN_PASSWORD NACRE_CLUSTER_KEY # torture configures its own nodes
-		for storage in sqlite mysql; do
-			"$cache/torture" --sdks --binary "$NACRE" --storage $storage || code=1
+		for way in ${OUTAGE_WAYS:-direct nginx}; do
+			"$cache/torture" --sdks --binary "$NACRE" --way "$way" --scenes "${OUTAGE_SCENES:-}" --partition "${OUTAGE_PARTITION:-4m}" &
+			ways+=($!)
+		done
+		for way in "${ways[@]}"; do
+			wait "$way" || code=1
 		done
 		return $code
 		;;
@@ -90,9 +96,10 @@ run() {
 }
 
 one() {
-	local log=$cache/$1.log from=$SECONDS
+	local log=$cache/$1.log from=$SECONDS limit=32m
+	[ "$1" != outages ] || limit=60m
 	# The limit only detects a hang.
-	timeout -k 10 32m bash -c "$(declare -f run); cache=$cache; run $1" >"$log" 2>&1
+	timeout -k 10 $limit bash -c "$(declare -f run); cache=$cache; run $1" >"$log" 2>&1
 	local code=$?
 	grep -hE '^(ok|FAILED) ' "$log" | sed "s/^/$1: /"
 	if [ $code -ne 0 ]; then

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what a target of the Makefile needs and is missing, on Debian. Usage: setup.sh run|test|test-system|test-http2|dist|release|compose|test-packages|test-chart|test-windows|generate|lint|e2e|sdk|rehearsal|torture ...
+# Installs what a target of the Makefile needs and is missing, on Debian. Usage: setup.sh run|test|test-system|test-http2|dist|release|compose|test-packages|test-chart|test-windows|generate|lint|e2e|sdk|rehearsal|torture|nginx ...
 #
 # As root, or where sudo asks for no password, packages are installed by apt-get. Elsewhere, and
 # where apt-get fails, the script names what is missing. Only what nothing works without ends it
@@ -262,6 +262,12 @@ for target in "$@"; do
 			exit 1
 		fi
 		;;
+	nginx)
+		if ! proxy; then
+			echo "setup: *** Debian's packages of nginx could not be downloaded" >&2
+			exit 1
+		fi
+		;;
 	torture)
 		want "nodes will run without network namespaces, and no partition will be tested" ip iproute2
 		want "nodes will run without network namespaces, and no partition will be tested" nsenter util-linux
@@ -296,7 +302,7 @@ for target in "$@"; do
 		venv || lose "tests with the SDKs that need python3-venv will be skipped"
 		;;
 	*)
-		echo "setup: nothing is called $target; there are run, test, test-system, test-http2, dist, release, test-packages, test-chart, test-windows, rehearsal, torture, generate, lint, e2e and sdk" >&2
+		echo "setup: nothing is called $target; there are run, test, test-system, test-http2, dist, release, test-packages, test-chart, test-windows, rehearsal, torture, nginx, generate, lint, e2e and sdk" >&2
 		exit 2
 		;;
 	esac

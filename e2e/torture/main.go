@@ -24,6 +24,7 @@ import (
 	"github.com/nacre-server/nacre/e2e/torture/lab"
 	"github.com/nacre-server/nacre/e2e/torture/machines"
 	"github.com/nacre-server/nacre/e2e/torture/nemesis"
+	"github.com/nacre-server/nacre/e2e/torture/sdks"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
@@ -43,6 +44,10 @@ type options struct {
 	storage  string
 	// safetyOnly slows the load down, and skips the checks that depend on elapsed time, which a busy machine could fail.
 	safetyOnly bool
+
+	// These apply to the scenes with real SDKs.
+	scenes, way string
+	partition   time.Duration
 }
 
 func main() {
@@ -70,7 +75,10 @@ func run(noNamespaces string) int {
 	flag.StringVar(&o.machines, "machines", "", "run episodes with faults of whole machines instead: all, or comma-separated names")
 	flag.StringVar(&o.storage, "storage", "sqlite", "sqlite for a database per node, or mysql or postgres for a shared database with additional faults")
 	flag.BoolVar(&o.safetyOnly, "safety-only", false, "pace the load, and judge only the rules that also hold on a slow or busy machine")
-	withSDKs := flag.Bool("sdks", false, "run the episode with real SDKs instead; scripts/sdk.sh outages installs them")
+	withSDKs := flag.Bool("sdks", false, "run the scenes with real SDKs instead; scripts/sdk.sh outages installs them")
+	flag.StringVar(&o.scenes, "scenes", "", "with --sdks: comma-separated scenes (default: all): "+strings.Join(sdks.SceneNames(), ", "))
+	flag.StringVar(&o.way, "way", sdks.Direct, "with --sdks: how applications reach the nodes, direct or nginx")
+	flag.DurationVar(&o.partition, "partition", 4*time.Minute, "with --sdks: duration of the partition")
 	list := flag.Bool("list", false, "list the faults, bugs and stored schedules")
 	flag.Parse()
 

@@ -5,17 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 
-	"github.com/nacre-server/nacre/e2e/torture/lab"
 	"github.com/nacre-server/nacre/e2e/torture/sdks"
 )
 
-// sdkEpisode runs the episode with real SDKs, and returns the exit code.
+// sdkEpisode runs the scenes with real SDKs, and returns the exit code.
 func (o *options) sdkEpisode(namespaces bool) int {
 	if !namespaces {
 		return fail(errors.New("--sdks needs network namespaces"))
 	}
-	passed, err := sdks.Run(context.Background(), lab.Config{Binary: o.binary, Dir: o.out, Storage: o.storage})
+	scenes := strings.Fields(strings.ReplaceAll(o.scenes, ",", " "))
+	passed, err := sdks.Run(context.Background(), sdks.Options{Binary: o.binary, Dir: o.out, Scenes: scenes, Way: o.way, Partition: o.partition})
 	switch {
 	case err != nil:
 		return fail(err)

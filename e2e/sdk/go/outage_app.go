@@ -18,6 +18,9 @@ import (
 // each line of its input, and exits when the input ends. OutageApp.java, outage_app.py and outage_app.mjs do the same.
 func runOutageApp(args []string) error {
 	const configGroup, service = "torture", "shop"
+	if len(args) > 0 && args[0] == "discovery" {
+		return runDiscoveryApp(args[1:])
+	}
 	if len(args) != 3 {
 		return errors.New("usage: outage-app SERVERS IP DIR")
 	}

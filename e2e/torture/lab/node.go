@@ -31,6 +31,8 @@ type Config struct {
 	Storage string
 	// Points are the failpoints to set on every node.
 	Points string
+	// Env has further environment variables for every node, as NAME=VALUE.
+	Env []string
 }
 
 // Lab is a cluster under test.
@@ -186,7 +188,7 @@ func (n *Node) Start(points ...string) error {
 	}
 	defer log.Close()
 	cmd := l.Command(n.ID, l.cfg.Binary, args...)
-	cmd.Env = slices.Concat(withoutOwn(os.Environ()), []string{"NACRE_TEST_CLOCK_OFFSET=" + n.ClockPath(), "NACRE_FAILPOINTS=" + strings.Join(append(points, l.cfg.Points), ",")})
+	cmd.Env = slices.Concat(withoutOwn(os.Environ()), l.cfg.Env, []string{"NACRE_TEST_CLOCK_OFFSET=" + n.ClockPath(), "NACRE_FAILPOINTS=" + strings.Join(append(points, l.cfg.Points), ",")})
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	n.mu.Lock()

@@ -98,6 +98,9 @@ func run(name string, args ...string) error {
 // ip runs the ip command from iproute2.
 func ip(args ...string) error { return run("ip", args...) }
 
+// Networks are the address ranges of all hosts, if they have namespaces.
+const Networks = "10.77.0.0/24,10.78.0.0/24"
+
 // Network is the network between the nodes, whose IDs start at 1.
 type Network struct {
 	namespaces bool

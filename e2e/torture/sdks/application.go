@@ -1,17 +1,13 @@
 package sdks
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
-	"syscall"
 )
 
 // The configurations that the applications use. Each content is a version number.
@@ -26,110 +22,56 @@ const (
 type sdk struct {
 	name    string
 	command []string
-	// ignoresRedirect is set if the SDK only moves to another node when its connection ends.
-	ignoresRedirect bool
 }
 
 var allSDKs = []sdk{
 	java("1.4.8"),
 	java("2.5.1"),
-	{name: "go", command: []string{".cache/sdk/go-check", "outage-app"}, ignoresRedirect: true},
-	{name: "python-grpc", command: []string{".cache/sdk/python/bin/python", "e2e/sdk/python/outage_app.py", "grpc"}, ignoresRedirect: true},
+	{name: "go", command: []string{".cache/sdk/go-check", "outage-app"}},
+	{name: "python-grpc", command: []string{".cache/sdk/python/bin/python", "e2e/sdk/python/outage_app.py", "grpc"}},
 	{name: "python-http", command: []string{".cache/sdk/python-http/bin/python", "e2e/sdk/python/outage_app.py", "http"}},
 	{name: "node", command: []string{"node", "e2e/sdk/node/outage_app.mjs"}},
 }
 
 func java(version string) sdk {
-	dir := ".cache/sdk/java/" + version
-	return sdk{name: "java-" + version, command: []string{"java", "-Xmx96m", "-cp", dir + "/classes:" + dir + "/lib/*", "nacre.sdk.OutageApp"}}
+	return sdk{name: "java-" + version, command: javaCommand(version, "OutageApp")}
 }
 
-// application is a running process with an SDK.
-type application struct {
-	name  string
-	sdk   sdk
-	proxy *proxy
-	cmd   *exec.Cmd
-	input io.Writer
-	ended chan struct{}
+func javaCommand(version, class string, args ...string) []string {
+	dir := ".cache/sdk/java/" + version
+	return append([]string{"java", "-Xmx96m", "-cp", dir + "/classes:" + dir + "/lib/*", "nacre.sdk." + class}, args...)
+}
 
-	mu        sync.Mutex
-	reported  map[string]string // the last value of each subject, such as "holds changing"
-	backwards []error
+// application is a process of the episode about configurations.
+type application struct {
+	process
+	name      string
+	proxy     *proxy
+	backwards []error // guarded by mu
 }
 
 // startApplication starts a process whose output, snapshots and SDK logs are in a new folder in dir.
 func startApplication(s sdk, name, dir string, p *proxy) (*application, error) {
 	dir = filepath.Join(dir, name)
-	if err := os.Mkdir(dir, 0o755); err != nil {
-		return nil, err
-	}
 	cmd := exec.Command(s.command[0], s.command[1:]...)
 	cmd.Args = append(cmd.Args, p.serverList(), p.source, dir)
 	// Without a port of its own, a process with the Node SDK would use the client of another process.
-	cmd.Env = append(os.Environ(), "no_proxy=*", "http_proxy=", "https_proxy=", fmt.Sprint("NODE_CLUSTER_CLIENT_PORT=", 7000+p.number))
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Python 0.1 starts a second process
-	input, err := cmd.StdinPipe()
-	if err != nil {
-		return nil, err
-	}
-	output, err := cmd.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	log, err := os.Create(filepath.Join(dir, "output"))
-	if err != nil {
-		return nil, err
-	}
-	cmd.Stderr = log
-	if err := cmd.Start(); err != nil {
-		return nil, errors.Join(err, log.Close())
-	}
-	a := &application{name: name, sdk: s, proxy: p, cmd: cmd, input: input, ended: make(chan struct{}), reported: map[string]string{}}
-	go func() {
-		defer close(a.ended)
-		defer log.Close()
-		for lines := bufio.NewScanner(io.TeeReader(output, log)); lines.Scan(); {
-			a.record(lines.Text())
-		}
-	}()
-	return a, nil
+	cmd.Env = append(os.Environ(), fmt.Sprint("NODE_CLUSTER_CLIENT_PORT=", 7000+p.number))
+	a := &application{name: name, proxy: p}
+	return a, a.start(cmd, dir, a.record)
 }
 
-func (a *application) record(line string) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	subject, value, _ := strings.Cut(line, "=")
+func (a *application) record(subject, value string) {
 	file, isContent := strings.CutPrefix(subject, "holds ")
 	if isContent && number(value) < number(a.reported[subject]) {
 		a.backwards = append(a.backwards, fmt.Errorf("went backwards from %q to %q in the file %q", a.reported[subject], value, file))
 	}
-	a.reported[subject] = value
 }
 
 // number returns 0 for a missing content or an error message.
 func number(value string) int {
 	n, _ := strconv.Atoi(value)
 	return n
-}
-
-// last returns the last value of a subject, or an error if there is none yet.
-func (a *application) last(subject string) (string, error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	value, ok := a.reported[subject]
-	if !ok {
-		return "", fmt.Errorf("has not reported %q", subject)
-	}
-	return value, nil
-}
-
-func (a *application) expect(subject, want string) error {
-	got, err := a.last(subject)
-	if err == nil && got != want {
-		return fmt.Errorf("%s: got %q, want %q", subject, got, want)
-	}
-	return err
 }
 
 // requestReads makes the application read constantFile and optionalFile again.
@@ -165,8 +107,6 @@ func (a *application) takeViolations() error {
 }
 
 func (a *application) stop() {
-	_ = syscall.Kill(-a.cmd.Process.Pid, syscall.SIGKILL)
-	<-a.ended
-	_ = a.cmd.Wait()
+	a.kill()
 	a.proxy.close()
 }

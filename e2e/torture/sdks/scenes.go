@@ -58,12 +58,6 @@ func (e *episode) cutOff(ctx context.Context) (err error) {
 	}
 	if e.lab.Database == nil {
 		err = e.lab.Unplug(cutOffNode)
-		// An isolated node closes no connections, because it can't know whether another node works.
-		for _, a := range e.apps {
-			if a.sdk.ignoresRedirect {
-				a.proxy.pin(healthyNode)
-			}
-		}
 	} else {
 		err = e.lab.DropPackets(cutOffNode, lab.DatabaseID)
 	}

@@ -1,5 +1,3 @@
-// Package sdks runs applications with real SDKs through a cut-off node and a full outage of one cluster.
-// "scripts/sdk.sh outages" installs the SDKs and starts it.
 package sdks
 
 import (
@@ -7,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/e2e/torture/lab"
@@ -33,18 +30,8 @@ type episode struct {
 	version int // of the last write
 }
 
-// Run plays all scenes, prints a line for each, and reports whether all passed. It needs network namespaces.
-func Run(ctx context.Context, cfg lab.Config) (passed bool, err error) {
-	network, err := lab.NewNetwork(true, httpPort)
-	if err != nil {
-		return false, err
-	}
-	l, err := lab.New(network, nodes, cfg)
-	if err != nil {
-		network.Close()
-		return false, err
-	}
-	defer l.Close()
+// playConfigs plays the scenes about configurations, prints a line for each, and reports whether all passed.
+func playConfigs(ctx context.Context, l *lab.Lab, cfg lab.Config) (passed bool) {
 	e := &episode{lab: l, dir: cfg.Dir}
 	defer func() {
 		for _, a := range e.apps {
@@ -56,14 +43,10 @@ func Run(ctx context.Context, cfg lab.Config) (passed bool, err error) {
 		begin := time.Now()
 		err := errors.Join(s.play(ctx), each(e.apps, (*application).takeViolations))
 		title := fmt.Sprintf("%s: %s (%.1f s)", cfg.Storage, s.name, time.Since(begin).Seconds())
-		if err != nil {
-			passed = false
-			fmt.Printf("FAILED %s: %s\n", title, strings.ReplaceAll(err.Error(), "\n", "; "))
-		} else {
-			fmt.Println("ok    ", title)
-		}
+		printResult(title, "", err)
+		passed = passed && err == nil
 	}
-	return passed, nil
+	return passed
 }
 
 // each calls f for all applications, and adds their names to the errors.
@@ -104,21 +87,10 @@ func (e *episode) awaitAll(check func(*application) error) error {
 
 // startNodes starts the nodes that don't run, and waits until all are ready.
 func (e *episode) startNodes(ctx context.Context) error {
-	for _, id := range e.lab.IDs() {
-		if e.lab.Node(id).Running() {
-			continue
-		}
-		if err := e.lab.Node(id).Start(); err != nil {
-			return err
-		}
+	if err := startNodes(e.lab); err != nil {
+		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	err := e.syncPorts()
-	for _, id := range e.lab.IDs() {
-		err = errors.Join(err, e.lab.Node(id).WaitReady(ctx))
-	}
-	return errors.Join(err, e.lab.WaitRecovered(ctx))
+	return errors.Join(e.syncPorts(), awaitNodes(ctx, e.lab))
 }
 
 func (e *episode) syncPorts() error {

@@ -1,0 +1,234 @@
+package sdks
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"syscall"
+	"time"
+)
+
+const (
+	// returnTime is how long SDKs get to register again. Python 3 needs up to 30 s.
+	returnTime = 35 * time.Second
+	// restartPause is the time between two nodes of a rolling restart.
+	restartPause  = 5 * time.Second
+	restartRounds = 3
+	databaseDelay = 45 * time.Second
+)
+
+// The manual's times until a dead provider leaves the lists.
+const (
+	// pushTime is the second in which subscribers are notified, and a margin.
+	pushTime      = 3 * time.Second
+	heartbeatTime = 15 * time.Second
+	// nodeFailureTime is the 15 s for which the instances of a lost node stay, and the time to detect the loss.
+	nodeFailureTime = 19 * time.Second
+)
+
+func (f *fleet) rollingRestart(ctx context.Context) error {
+	for range restartRounds {
+		for _, id := range f.lab.IDs() {
+			if err := f.stopNodes(ctx, id); err != nil {
+				return err
+			}
+			if err := f.startNodes(ctx); err != nil {
+				return err
+			}
+			time.Sleep(restartPause)
+		}
+	}
+	return f.checkAllStayed()
+}
+
+func (f *fleet) fullRestart(ctx context.Context) error {
+	if err := f.stopNodes(ctx, f.lab.IDs()...); err != nil {
+		return err
+	}
+	if err := f.startNodes(ctx); err != nil {
+		return err
+	}
+	return f.checkAllStayed()
+}
+
+// lateDatabase is a power cut of the servers, after which the database starts last.
+func (f *fleet) lateDatabase(ctx context.Context) error {
+	time.Sleep(pushTime) // the nodes save their last known instances about once a second
+	f.note("killing all nodes and the database")
+	for _, id := range f.lab.IDs() {
+		f.lab.Node(id).Signal(syscall.SIGKILL)
+	}
+	for _, id := range f.lab.IDs() {
+		f.lab.Node(id).Kill()
+	}
+	if err := errors.Join(f.lab.Database.Stop(syscall.SIGKILL), startNodes(f.lab)); err != nil {
+		return err
+	}
+	time.Sleep(databaseDelay)
+	f.note("starting the database")
+	if err := f.lab.Database.Start(); err != nil {
+		return err
+	}
+	if err := awaitNodes(ctx, f.lab); err != nil {
+		return err
+	}
+	return f.checkAllStayed()
+}
+
+// partition cuts a node off from its peers, while the clients still reach all nodes.
+func (f *fleet) partition(ctx context.Context) error {
+	if f.checkNoClients(cutOffNode) == nil {
+		return fmt.Errorf("node %d must have gRPC clients before the partition", cutOffNode)
+	}
+	if err := f.changeLinks("cutting off", f.lab.DropPackets); err != nil {
+		return err
+	}
+	end := time.Now().Add(f.options.Partition)
+	for time.Now().Before(end) {
+		if f.checkNoClients(cutOffNode) == nil {
+			f.note("all gRPC clients have left node %d", cutOffNode)
+			break
+		}
+		time.Sleep(time.Second)
+	}
+	time.Sleep(time.Until(end))
+	stayed := f.checkNoClients(cutOffNode)
+	if err := f.changeLinks("reconnecting", f.lab.StopDropping); err != nil {
+		return err
+	}
+	return errors.Join(stayed, awaitNodes(ctx, f.lab), f.checkAllStayed())
+}
+
+// staleList keeps consumers on a cut-off node that misses a new provider, and whose list changes later than the right
+// one. They must accept the right list when that node stops. Until then, no list can be complete on both sides.
+func (f *fleet) staleList(ctx context.Context) error {
+	if err := f.changeLinks("cutting off", f.lab.DropPackets); err != nil {
+		return err
+	}
+	confined := f.membersFrom(cutOffNode)
+	if f.nginx == nil { // nginx can't confine them while the new provider starts on another node
+		if err := f.confine(confined, cutOffNode); err != nil {
+			return err
+		}
+	}
+	if _, err := f.startMembers("new-", healthyNode, goDiscovery); err != nil {
+		return err
+	}
+	if f.nginx != nil {
+		if err := f.confine(confined, cutOffNode); err != nil {
+			return err
+		}
+	}
+	time.Sleep(faultTime + returnTime) // the node sends its clients away, and they subscribe to it again
+	for _, method := range []string{http.MethodPost, http.MethodDelete} {
+		if err := f.changeInstance(ctx, method); err != nil {
+			return err
+		}
+		time.Sleep(pushTime)
+	}
+	if err := errors.Join(f.release(confined, cutOffNode), f.stopNodes(ctx, cutOffNode)); err != nil {
+		return err
+	}
+	return eventually(f.checkLists)
+}
+
+// changeInstance registers or deregisters a further instance of localService on cutOffNode.
+func (f *fleet) changeInstance(ctx context.Context, method string) error {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	url := fmt.Sprintf("%s/nacos/v1/ns/instance?serviceName=%s&ip=%s&port=%d", f.lab.URL(cutOffNode), localService, f.lab.Harness(), firstPort)
+	req, err := http.NewRequestWithContext(ctx, method, url, nil)
+	if err != nil {
+		return err
+	}
+	res, err := new(http.Transport).RoundTrip(req)
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	if res.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s %s: got %s, want 200", method, url, res.Status)
+	}
+	return nil
+}
+
+func (f *fleet) killedProvider(context.Context) error {
+	f.crash(f.membersFrom(cutOffNode))
+	return f.checkOnlyDeadLeft(func(provider, consumer *member) time.Duration {
+		limit := pushTime + consumer.sdk.pollInterval
+		if provider.sdk.heartbeats {
+			limit += heartbeatTime
+		}
+		return limit
+	})
+}
+
+// killedNode kills a node together with half of its providers.
+func (f *fleet) killedNode(context.Context) error {
+	victims, err := f.startMembers("killed-", cutOffNode, discoverySDKs...)
+	if err != nil {
+		return err
+	}
+	if err := f.beginJudging(); err != nil {
+		return err
+	}
+	f.note("killing node %d", cutOffNode)
+	f.lab.Node(cutOffNode).Kill()
+	f.crash(victims)
+	return f.checkOnlyDeadLeft(func(_, consumer *member) time.Duration {
+		limit := nodeFailureTime
+		if consumer.home == cutOffNode {
+			limit = max(limit, consumer.sdk.resubscribeDelay+pushTime)
+		}
+		return limit + pushTime + consumer.sdk.pollInterval
+	})
+}
+
+func (f *fleet) crash(victims []*member) {
+	f.note("killing %d applications", len(victims))
+	for _, m := range victims {
+		m.crash()
+	}
+}
+
+// stopNodes stops nodes in an orderly way, all at once.
+func (f *fleet) stopNodes(ctx context.Context, ids ...int) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	f.note("stopping nodes %v", ids)
+	for _, id := range ids {
+		f.lab.Node(id).Signal(syscall.SIGTERM)
+	}
+	for _, id := range ids {
+		exitErr, timeoutErr := f.lab.Node(id).Ended(ctx)
+		err = errors.Join(err, exitErr, timeoutErr)
+	}
+	return err
+}
+
+// changeLinks changes both directions between cutOffNode and each of its peers.
+func (f *fleet) changeLinks(action string, change func(from, to int) error) (err error) {
+	f.note("%s node %d", action, cutOffNode)
+	for _, peer := range f.otherNodes(cutOffNode) {
+		err = errors.Join(err, change(cutOffNode, peer), change(peer, cutOffNode))
+	}
+	return err
+}
+
+// checkAllStayed waits until the providers have registered again, and checks that no list has lacked one. It closes
+// their ports first, because the nodes also keep an instance without a client while its port accepts connections.
+func (f *fleet) checkAllStayed() (err error) {
+	time.Sleep(returnTime)
+	f.note("closing the providers' ports")
+	for _, m := range f.liveMembers() {
+		_, writeErr := fmt.Fprintln(m.input)
+		err = errors.Join(err, writeErr, eventually(func() error { return m.expect("closed", "true") }))
+	}
+	time.Sleep(nodeFailureTime + pushTime)
+	return errors.Join(err, f.checkLists(), f.measure().checkNoneMissing())
+}
+
+func (f *fleet) checkOnlyDeadLeft(limit func(provider, consumer *member) time.Duration) error {
+	return errors.Join(f.checkAllStayed(), f.measure().checkDeadRemoved(limit))
+}

@@ -1,0 +1,247 @@
+package sdks
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/nacre-server/nacre/e2e/torture/lab"
+)
+
+// fleet is a cluster with providers and consumers. Without a proxy, they use the nodes' advertised addresses. Behind
+// nginx, they can't reach those.
+type fleet struct {
+	lab     *lab.Lab
+	dir     string
+	options Options
+	nginx   *nginx // nil with the way Direct
+	members []*member
+	begin   time.Time // of the time in which lists are judged
+	notes   strings.Builder
+}
+
+// play starts a member with each SDK on two of the nodes, plays a scene, and prints the figures.
+func (f *fleet) play(ctx context.Context, p plan) (passed bool) {
+	title := f.options.Way + ": " + p.name
+	if err := f.start(ctx); err != nil {
+		printResult(title, "", fmt.Errorf("start: %w", err))
+		return false
+	}
+	err := p.discovery(f, ctx)
+	result := f.measure()
+	details := fmt.Sprintf("       %s\n%s%s", title, f.notes.String(), result.details())
+	printResult(fmt.Sprintf("%s (%.0f s; %s)", title, result.during.length().Seconds(), result.summary()), details, err)
+	return err == nil
+}
+
+func (f *fleet) start(ctx context.Context) (err error) {
+	if err := f.startNodes(ctx); err != nil {
+		return err
+	}
+	if f.options.Way == Nginx {
+		if f.nginx, err = startNginx(f.lab, f.dir); err != nil {
+			return err
+		}
+	}
+	for _, node := range []int{healthyNode, cutOffNode} {
+		if _, err := f.startMembers("", node, discoverySDKs...); err != nil {
+			return err
+		}
+	}
+	return f.beginJudging()
+}
+
+// beginJudging waits until all lists are right, and discards the earlier ones.
+func (f *fleet) beginJudging() error {
+	err := eventually(f.checkLists)
+	f.begin = time.Now()
+	return err
+}
+
+func (f *fleet) measure() figures { return measure(f.members, period{f.begin, time.Now()}) }
+
+// note adds an event with its time to the details of the result.
+func (f *fleet) note(format string, args ...any) {
+	fmt.Fprintf(&f.notes, "       %s %s\n", time.Now().Format("15:04:05.000"), fmt.Sprintf(format, args...))
+}
+
+func (f *fleet) startNodes(ctx context.Context) error {
+	if err := startNodes(f.lab); err != nil {
+		return err
+	}
+	return awaitNodes(ctx, f.lab)
+}
+
+// startMembers starts a member for each SDK on one node. They start one after another, because SDKs that compete for
+// the processors exceed their own timeouts.
+func (f *fleet) startMembers(prefix string, node int, sdks ...discoverySDK) (started []*member, err error) {
+	for _, s := range sdks {
+		m := &member{name: fmt.Sprintf("%s%s@%d", prefix, s.name, node), sdk: s, host: nginxID + 1 + len(f.members) + len(started), home: node}
+		if err := f.addHost(m); err != nil {
+			return nil, err
+		}
+		started = append(started, m)
+	}
+	if err := f.confine(started, node); err != nil {
+		return nil, err
+	}
+	for _, m := range started {
+		if err := f.startMember(m); err != nil {
+			return nil, fmt.Errorf("%s: %w", m.name, err)
+		}
+	}
+	return started, f.release(started, node)
+}
+
+func (f *fleet) addHost(m *member) error {
+	if err := f.lab.Add(m.host); err != nil {
+		return err
+	}
+	if f.nginx == nil {
+		m.ip = f.lab.Peer(m.host)
+		return nil
+	}
+	m.ip = f.lab.Control(m.host)
+	return f.lab.Unplug(m.host)
+}
+
+func (f *fleet) startMember(m *member) error {
+	dir := filepath.Join(f.dir, m.name)
+	args := slices.Concat(m.sdk.command[1:], []string{f.serverList(m), m.ip, dir, strings.Join(m.providedServices(), ","), strings.Join(services, ",")})
+	if err := m.start(f.lab.Command(m.host, m.sdk.command[0], args...), dir, m.record); err != nil {
+		return err
+	}
+	f.members = append(f.members, m)
+	err := eventually(func() error {
+		if m.hasEnded() {
+			return nil
+		}
+		return m.expect("started", "true")
+	})
+	if m.hasEnded() {
+		return fmt.Errorf("exited, see %s", dir)
+	}
+	m.registered = time.Now()
+	return err
+}
+
+// serverList starts with the member's own node, on which Python's HTTP SDK then stays.
+func (f *fleet) serverList(m *member) string {
+	if f.nginx != nil {
+		return fmt.Sprintf("%s:%d", f.lab.Control(nginxID), httpPort)
+	}
+	list := []string{f.lab.Address(m.home)}
+	for _, node := range f.otherNodes(m.home) {
+		list = append(list, f.lab.Address(node))
+	}
+	return strings.Join(list, ",")
+}
+
+func (f *fleet) otherNodes(node int) []int {
+	return slices.DeleteFunc(f.lab.IDs(), func(id int) bool { return id == node })
+}
+
+// confine lets the members open gRPC connections to only one node, until release is called. Behind nginx, that applies
+// to all members.
+func (f *fleet) confine(members []*member, node int) error {
+	if f.nginx != nil {
+		return f.nginx.confine(node)
+	}
+	return f.changeRoutes(members, node, f.lab.RejectPackets)
+}
+
+func (f *fleet) release(members []*member, node int) error {
+	if f.nginx != nil {
+		return f.nginx.confine(0)
+	}
+	return f.changeRoutes(members, node, f.lab.StopRejecting)
+}
+
+func (f *fleet) changeRoutes(members []*member, except int, change func(from, to int) error) (err error) {
+	for _, m := range members {
+		if m.sdk.heartbeats {
+			continue
+		}
+		for _, node := range f.otherNodes(except) {
+			err = errors.Join(err, change(m.host, node))
+		}
+	}
+	return err
+}
+
+// membersFrom returns the members that started on a node.
+func (f *fleet) membersFrom(node int) []*member {
+	return slices.DeleteFunc(slices.Clone(f.members), func(m *member) bool { return m.home != node })
+}
+
+func (f *fleet) liveMembers() []*member {
+	return slices.DeleteFunc(slices.Clone(f.members), func(m *member) bool { return !m.isAlive() })
+}
+
+// checkLists checks that each live consumer now holds exactly the live providers.
+func (f *fleet) checkLists() (err error) {
+	for _, consumer := range f.liveMembers() {
+		if consumer.hasEnded() {
+			err = errors.Join(err, fmt.Errorf("%s has exited", consumer.name))
+		}
+		for _, service := range services {
+			err = errors.Join(err, f.checkList(consumer, service))
+		}
+	}
+	return err
+}
+
+func (f *fleet) checkList(consumer *member, service string) error {
+	lists := consumer.listsOf(service)
+	if len(lists) == 0 {
+		return fmt.Errorf("%s has no list of %s", consumer.name, service)
+	}
+	var want []string
+	for _, provider := range f.liveMembers() {
+		want = append(want, provider.addressesIn(service)...)
+	}
+	got := lists[len(lists)-1].addresses
+	missing, extra := without(want, got), without(got, want)
+	if len(missing)+len(extra) > 0 {
+		return fmt.Errorf("%s holds a wrong list of %s: missing %v, unexpected %v", consumer.name, service, missing, extra)
+	}
+	return nil
+}
+
+func without(list, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return slices.Contains(others, s) })
+}
+
+// checkNoClients checks that a node has no gRPC connection.
+func (f *fleet) checkNoClients(node int) error {
+	out, err := f.lab.Command(node, "ss", "-Htn", "state", "established", fmt.Sprint("sport = :", grpcPort)).Output()
+	if err != nil {
+		return fmt.Errorf("list connections: %w", err)
+	}
+	if len(out) == 0 {
+		return nil
+	}
+	var names []string
+	for _, m := range f.members {
+		if strings.Contains(strings.ReplaceAll(string(out), "]", ""), m.ip+":") {
+			names = append(names, m.name)
+		}
+	}
+	if f.nginx != nil {
+		names = []string{"nginx"}
+	}
+	return fmt.Errorf("all gRPC clients must leave node %d, but it has %d connections from %s", node, strings.Count(string(out), "\n"), strings.Join(names, ", "))
+}
+
+func (f *fleet) close() {
+	for _, m := range f.members {
+		m.kill()
+	}
+	if f.nginx != nil {
+		f.nginx.stop()
+	}
+}
