@@ -207,7 +207,7 @@ func listedInTheEnd(b *indexedHistory) (bad []string) {
 	return bad
 }
 
-// subscribers checks that the last push to each subscriber matches the final instances.
+// subscribers checks that the last list that each subscriber accepted matches the final instances.
 func subscribers(b *indexedHistory) (bad []string) {
 	if len(b.Finals) == 0 {
 		return nil

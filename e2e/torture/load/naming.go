@@ -232,26 +232,28 @@ func (c *client) runHeartbeats(ctx context.Context, service string, r heartbeatT
 	}
 }
 
-// runSubscriber subscribes to all services and records the instances that it receives.
+// runSubscriber subscribes to all services and records the instances that it accepts. Like the SDKs for Go
+// and Python, it discards a list whose lastRefTime is not higher than that of its cached one, also from another node.
 func (c *client) runSubscriber(ctx context.Context, number int) {
+	stamps := map[string]int64{} // of the cached lists, by service; guarded by c.w.observing
 	c.sessionsOf(ctx, func(ctx context.Context, i int) error {
 		node := c.nth(i)
 		start := 0
 		if n := c.w.lab.Node(node); n != nil {
 			start = n.Starts()
 		}
-		pushed := map[string]bool{} // the services for which a push has arrived; guarded by c.w.observing
-		note := func(service string, info []byte, isPush bool) {
+		note := func(service string, info []byte) {
 			present, err := hosts(info)
-			if err != nil {
+			var list struct{ LastRefTime int64 }
+			if err != nil || json.Unmarshal(info, &list) != nil {
 				return
 			}
 			c.w.observing.Lock()
 			defer c.w.observing.Unlock()
-			if pushed[service] && !isPush {
-				return // ignore the response to the subscription, because a push that may be newer arrived first
+			if cached, ok := stamps[service]; ok && list.LastRefTime <= cached {
+				return
 			}
-			pushed[service] = isPush
+			stamps[service] = list.LastRefTime
 			now := c.w.rec.Now()
 			c.w.lastReceived.Store(subscriberID{c.id, true, service}, present)
 			c.w.rec.Record(history.Entry{Sample: &history.Sample{Node: node, Start: start, Service: service, Call: now, Return: now, Present: present, Subscriber: number}})
@@ -263,7 +265,7 @@ func (c *client) runSubscriber(ctx context.Context, number int) {
 				}
 				var name struct{ Name string }
 				if json.Unmarshal(m.Body, &body) == nil && json.Unmarshal(body.ServiceInfo, &name) == nil {
-					note(name.Name, body.ServiceInfo, true)
+					note(name.Name, body.ServiceInfo)
 				}
 			}
 			return true
@@ -281,7 +283,7 @@ func (c *client) runSubscriber(ctx context.Context, number int) {
 			if err := json.Unmarshal(m.Body, &body); err != nil {
 				return err
 			}
-			note(s, body.ServiceInfo, false)
+			note(s, body.ServiceInfo)
 		}
 		for {
 			select {
