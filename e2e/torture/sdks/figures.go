@@ -8,6 +8,9 @@ import (
 	"time"
 )
 
+// clockFormat makes the times of events and gaps easy to find in the logs.
+const clockFormat = "15:04:05.000"
+
 // period is the time from `from` until just before `until`.
 type period struct{ from, until time.Time }
 
@@ -157,14 +160,29 @@ func (f figures) details() string {
 			dead = append(dead, v.dead[provider]...)
 		}
 		for _, gap := range missing.merged() {
-			fmt.Fprintf(&out, "       provider %-20s (%s) missing %6.2f s from %s, %.1f s into the scene\n",
-				provider.name, provider.ip, gap.length().Seconds(), gap.from.Format("15:04:05.000"), gap.from.Sub(f.during.from).Seconds())
+			lengths := f.lengthsOf(gap, provider)
+			fmt.Fprintf(&out, "       provider %-20s (%s) missing from %s for %d consumers, %.2f to %.2f s\n",
+				provider.name, provider.ip, gap.from.Format(clockFormat), len(lengths), slices.Min(lengths).Seconds(), slices.Max(lengths).Seconds())
 		}
 		if !provider.isAlive() {
 			fmt.Fprintf(&out, "       provider %-20s (%s) listed %.1f s after it was killed\n", provider.name, provider.ip, dead.total().Seconds())
 		}
 	}
 	return out.String()
+}
+
+// lengthsOf returns how long a gap lasted for each consumer that had it.
+func (f figures) lengthsOf(gap period, provider *member) (lengths []time.Duration) {
+	for _, v := range f.views {
+		var within periods
+		for _, p := range v.missing[provider] {
+			within = within.with(p.after(gap.from).before(gap.until))
+		}
+		if len(within) > 0 {
+			lengths = append(lengths, within.total())
+		}
+	}
+	return lengths
 }
 
 // checkNoneMissing fails if any list lacked a live provider.

@@ -66,7 +66,7 @@ func (f *fleet) measure() figures { return measure(f.members, period{f.begin, ti
 
 // note adds an event with its time to the details of the result.
 func (f *fleet) note(format string, args ...any) {
-	fmt.Fprintf(&f.notes, "       %s %s\n", time.Now().Format("15:04:05.000"), fmt.Sprintf(format, args...))
+	fmt.Fprintf(&f.notes, "       %s %s\n", time.Now().Format(clockFormat), fmt.Sprintf(format, args...))
 }
 
 func (f *fleet) startNodes(ctx context.Context) error {
@@ -109,24 +109,25 @@ func (f *fleet) addHost(m *member) error {
 	return f.lab.Unplug(m.host)
 }
 
+// startMember restarts a process that exits during its start, as a supervisor does. An SDK gives up if its first
+// connection takes more than a few seconds.
 func (f *fleet) startMember(m *member) error {
+	const attempts = 3
 	dir := filepath.Join(f.dir, m.name)
 	args := slices.Concat(m.sdk.command[1:], []string{f.serverList(m), m.ip, dir, strings.Join(m.providedServices(), ","), strings.Join(services, ",")})
-	if err := m.start(f.lab.Command(m.host, m.sdk.command[0], args...), dir, m.record); err != nil {
-		return err
-	}
-	f.members = append(f.members, m)
-	err := eventually(func() error {
-		if m.hasEnded() {
+	for range attempts {
+		if err := m.start(f.lab.Command(m.host, m.sdk.command[0], args...), dir, m.record); err != nil {
+			return err
+		}
+		if m.awaitStart() {
+			m.registered = time.Now()
+			f.members = append(f.members, m)
 			return nil
 		}
-		return m.expect("started", "true")
-	})
-	if m.hasEnded() {
-		return fmt.Errorf("exited, see %s", dir)
+		m.kill()
+		f.note("%s did not start", m.name)
 	}
-	m.registered = time.Now()
-	return err
+	return fmt.Errorf("did not start in %d attempts, see %s", attempts, dir)
 }
 
 // serverList starts with the member's own node, on which Python's HTTP SDK then stays.

@@ -85,6 +85,17 @@ func (m *member) record(subject, value string) {
 	}
 }
 
+// awaitStart reports whether the process has registered and subscribed, instead of exiting or hanging.
+func (m *member) awaitStart() bool {
+	err := eventually(func() error {
+		if m.hasEnded() {
+			return nil
+		}
+		return m.expect("started", "true")
+	})
+	return err == nil && !m.hasEnded()
+}
+
 // listsOf returns the lists that the consumer has held of a service, oldest first.
 func (m *member) listsOf(service string) []list {
 	m.mu.Lock()
