@@ -153,7 +153,7 @@ func (r *Registry) noteOverride(k Key, id InstanceID, after *Override, by Actor)
 const ProbeUser = "probe"
 
 // AuditRecords implements journal.Domain. Results of probes and automatic cleanup are not audited.
-func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) []journal.AuditRecord {
+func (*State) AuditRecords(_ string, cmd journal.Command, outcome journal.Outcome) []journal.AuditRecord {
 	m, err := messages.Decode(cmd)
 	if err != nil {
 		return nil // Execute returns the same error, which stops the node
@@ -166,6 +166,9 @@ func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) []j
 	case *namingpb.Register:
 		return auditEntry("instance.register", by.GetActor(), m.Key, m.Instance.GetOf())
 	case *namingpb.Deregister:
+		if out, ok := outcome.(Outcome); ok && !out.Existed {
+			return nil
+		}
 		return auditEntry("instance.remove", by.GetActor(), m.Key, m.Of)
 	case *namingpb.Health:
 		var all []journal.AuditRecord
