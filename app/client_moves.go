@@ -16,6 +16,12 @@ func (s *Server) acceptClient(address string) error {
 	return s.redirector.AcceptClient(address)
 }
 
+// admitsClients implements naming.Config.AdmitsClients. A node that only refuses reads counts as admitting them, because
+// its clients can register on the node that is up to date.
+func (s *Server) admitsClients() bool {
+	return s.checkOpen() == nil && !s.redirector.RejectsClients()
+}
+
 // sdkConnections implements redirect.Redirector.Connections.
 func (s *Server) sdkConnections() (sdks []redirect.Connection) {
 	for _, c := range s.rpc.Conns() {

@@ -138,7 +138,7 @@ func (s *Server) buildDomains() *domainStates {
 		MaxMetadata: set.MaxMetadata, Clock: s.opts.Clock, Events: s.events.NamingChanged,
 		Hold: set.InstanceHold, Log: s.opts.Log, BeatGrace: s.opts.BeatGrace,
 		Probe:             s.probeInstance,
-		AdmitsClients:     func() bool { return s.checkOpen() == nil },
+		AdmitsClients:     s.admitsClients,
 		OtherNodes:        func(ctx context.Context) []naming.Silence { return s.nodes.OtherSilences(ctx) },
 		Strong:            func(ctx context.Context) error { return s.confirmer.Strong(ctx) },
 		IsCurrent:         func() bool { return s.backend != nil && s.backend.AppliesPromptly() },

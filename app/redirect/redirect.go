@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"maps"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -64,6 +66,12 @@ func (r *Redirector) AcceptClient(address string) error {
 		return errPartitioned
 	}
 	return nil
+}
+
+// RejectsClients reports whether AcceptClient rejects any address now.
+func (r *Redirector) RejectsClients() bool {
+	last := r.last.Load()
+	return last != nil && slices.ContainsFunc(slices.Collect(maps.Values(last.disconnected)), isRecent)
 }
 
 // AcceptPolls returns nil if new long polls are accepted. Polling clients only switch to another node when

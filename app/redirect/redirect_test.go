@@ -160,6 +160,9 @@ func TestOnlyDisconnectedClientsAreRejectedBriefly(t *testing.T) {
 			if got := n.AcceptClient("old") == nil; got != step.old {
 				t.Errorf("%s: accepts its former client: %t, want %t", step.name, got, step.old)
 			}
+			if got := n.RejectsClients(); got == step.old {
+				t.Errorf("%s: rejects clients: %t, want %t", step.name, got, !step.old)
+			}
 			if err := n.AcceptClient("new"); err != nil {
 				t.Errorf("%s: a new client got %q, want it to be accepted", step.name, err)
 			}
