@@ -51,8 +51,8 @@ type Redirector struct {
 	// ReleasePolls answers all long polls, and returns their number.
 	ReleasePolls func() int
 	Log          *slog.Logger
-	// Interval is the time between rounds. It is also the time that a client has to come back, and that a new application
-	// has to start before it is disconnected. Default 30 s.
+	// Interval is the time between rounds. A new application has at least that long to start before it is disconnected,
+	// and a client has twice as long to come back. Default 30 s.
 	Interval time.Duration
 
 	last atomic.Pointer[round] // nil if this node isn't redirecting

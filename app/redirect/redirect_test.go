@@ -99,7 +99,7 @@ func TestNodeWithoutLeaderDisconnectsClientsOnce(t *testing.T) {
 		n.wantAfter(time.Second)
 		time.Sleep(rejectPeriod)
 		n.connect("a")
-		time.Sleep(20 * time.Second)
+		time.Sleep(45 * time.Second)
 		n.connect("slow")
 		n.wantAfter(time.Hour, "a", "slow")
 
@@ -117,7 +117,7 @@ func TestNewApplicationIsDisconnectedOnceAfterItsStart(t *testing.T) {
 		n.become(noLeader)
 		n.wantAfter(5 * time.Second)
 		n.connect("a/old")
-		time.Sleep(40 * time.Second)
+		time.Sleep(70 * time.Second)
 		n.connect("a/new")
 		n.connect("b/config")
 		n.wantAfter(29*time.Second, "a/new", "a/old", "b/config")

@@ -5,8 +5,8 @@ import "time"
 // round is one occasion on which a node that still serves reads disconnects clients. It is immutable.
 type round struct {
 	at time.Time
-	// disconnected says when the clients of an address were last disconnected. It only has addresses that were connected at
-	// this round.
+	// disconnected says when the clients of an address were last disconnected. It only has addresses that are connected, or
+	// may still come back.
 	disconnected map[string]time.Time
 }
 
@@ -20,9 +20,16 @@ func nextRound(last *round, conns []Connection, now time.Time, interval time.Dur
 		}
 		return next, conns
 	}
+	// The Python SDK waits for each node that is down before it tries the next.
+	returnTime := 2 * interval
+	for address, at := range last.disconnected {
+		if now.Sub(at) < returnTime {
+			next.disconnected[address] = at
+		}
+	}
 	var arrivals []Connection
 	for _, c := range conns {
-		if last.cameBack(c, interval) {
+		if last.cameBack(c, returnTime) {
 			next.disconnected[c.Address] = last.disconnected[c.Address]
 		} else {
 			arrivals = append(arrivals, c)
