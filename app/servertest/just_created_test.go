@@ -37,9 +37,15 @@ func useNewCredentials(t *testing.T, opts ...Option) {
 	c.Nodes[leader].waitAdmin(t)
 	ctx, by := t.Context(), auth.Actor{User: "nacos"}
 	adminToken := other.login(t, loginForm).Token
-	conn, err := rpctest.Dial(ctx, other.GRPC, rpctest.Options{})
-	succeed(t, err)
-	defer conn.Close()
+	var conn *rpctest.Client
+	connect := func() {
+		await.Until(t, func() (err error) {
+			conn, err = rpctest.Dial(ctx, other.GRPC, rpctest.Options{})
+			return err
+		})
+		t.Cleanup(conn.Close)
+	}
+	connect()
 
 	want := func(status int, method, path string, header ...string) {
 		t.Helper()
@@ -49,6 +55,11 @@ func useNewCredentials(t *testing.T, opts ...Option) {
 	}
 	call := func(token, typ string, body map[string]any) {
 		t.Helper()
+		select {
+		case <-conn.Ended(): // on a busy machine, the follower may lose its leader and disconnect its clients
+			connect()
+		default:
+		}
 		m, err := conn.CallWith(ctx, typ, map[string]string{"accessToken": token}, body)
 		if code := m.Int("errorCode"); err != nil || code != 0 && code != 300 { // 300: the configuration doesn't exist
 			t.Fatalf("%s: %s %v", typ, m, err)
