@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"syscall"
 	"time"
 )
@@ -78,22 +79,28 @@ func (f *fleet) lateDatabase(ctx context.Context) error {
 
 // partition cuts a node off from its peers, while the clients still reach all nodes.
 func (f *fleet) partition(ctx context.Context) error {
-	if f.checkNoClients(cutOffNode) == nil {
-		return fmt.Errorf("node %d must have gRPC clients before the partition", cutOffNode)
+	names, err := f.clientsOf(ctx, cutOffNode)
+	if err != nil {
+		return err
+	}
+	for _, m := range f.membersFrom(cutOffNode) {
+		if !m.sdk.heartbeats && !slices.Contains(names, m.name) {
+			return fmt.Errorf("%s must use node %d before the partition, which has only %v", m.name, cutOffNode, names)
+		}
 	}
 	if err := f.changeLinks("cutting off", f.lab.DropPackets); err != nil {
 		return err
 	}
 	end := time.Now().Add(f.options.Partition)
 	for time.Now().Before(end) {
-		if f.checkNoClients(cutOffNode) == nil {
+		if f.checkNoClients(ctx, cutOffNode) == nil {
 			f.note("all gRPC clients have left node %d", cutOffNode)
 			break
 		}
 		time.Sleep(time.Second)
 	}
 	time.Sleep(time.Until(end))
-	stayed := f.checkNoClients(cutOffNode)
+	stayed := f.checkNoClients(ctx, cutOffNode)
 	if err := f.changeLinks("reconnecting", f.lab.StopDropping); err != nil {
 		return err
 	}
@@ -121,8 +128,9 @@ func (f *fleet) staleList(ctx context.Context) error {
 		}
 	}
 	time.Sleep(faultTime + returnTime) // the node sends its clients away, and they subscribe to it again
+	path := fmt.Sprintf("/nacos/v1/ns/instance?serviceName=%s&ip=%s&port=%d", localService, f.lab.Harness(), firstPort)
 	for _, method := range []string{http.MethodPost, http.MethodDelete} {
-		if err := f.changeInstance(ctx, method); err != nil {
+		if _, err := f.request(ctx, cutOffNode, method, path); err != nil {
 			return err
 		}
 		time.Sleep(pushTime)
@@ -131,26 +139,6 @@ func (f *fleet) staleList(ctx context.Context) error {
 		return err
 	}
 	return eventually(f.checkLists)
-}
-
-// changeInstance registers or deregisters a further instance of localService on cutOffNode.
-func (f *fleet) changeInstance(ctx context.Context, method string) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	url := fmt.Sprintf("%s/nacos/v1/ns/instance?serviceName=%s&ip=%s&port=%d", f.lab.URL(cutOffNode), localService, f.lab.Harness(), firstPort)
-	req, err := http.NewRequestWithContext(ctx, method, url, nil)
-	if err != nil {
-		return err
-	}
-	res, err := new(http.Transport).RoundTrip(req)
-	if err != nil {
-		return err
-	}
-	defer res.Body.Close()
-	if res.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s %s: got %s, want 200", method, url, res.Status)
-	}
-	return nil
 }
 
 func (f *fleet) killedProvider(context.Context) error {

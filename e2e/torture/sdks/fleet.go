@@ -2,8 +2,11 @@ package sdks
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -217,25 +220,53 @@ func without(list, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return slices.Contains(others, s) })
 }
 
-// checkNoClients checks that a node has no gRPC connection.
-func (f *fleet) checkNoClients(node int) error {
-	out, err := f.lab.Command(node, "ss", "-Htn", "state", "established", fmt.Sprint("sport = :", grpcPort)).Output()
+// clientsOf returns the name of a member for each gRPC connection of a node.
+func (f *fleet) clientsOf(ctx context.Context, node int) (names []string, _ error) {
+	body, err := f.request(ctx, node, http.MethodGet, "/nacos/v2/core/loader/current")
 	if err != nil {
-		return fmt.Errorf("list connections: %w", err)
+		return nil, err
 	}
-	if len(out) == 0 {
-		return nil
+	var connections map[string]struct{ MetaInfo struct{ ClientIP string } }
+	if err := json.Unmarshal(body, &connections); err != nil {
+		return nil, fmt.Errorf("decode connections: %w", err)
 	}
-	var names []string
-	for _, m := range f.members {
-		if strings.Contains(strings.ReplaceAll(string(out), "]", ""), m.ip+":") {
-			names = append(names, m.name)
+	for _, c := range connections {
+		name := c.MetaInfo.ClientIP
+		if i := slices.IndexFunc(f.members, func(m *member) bool { return m.ip == name }); i >= 0 {
+			name = f.members[i].name
 		}
+		names = append(names, name)
 	}
-	if f.nginx != nil {
-		names = []string{"nginx"}
+	slices.Sort(names)
+	return names, nil
+}
+
+func (f *fleet) checkNoClients(ctx context.Context, node int) error {
+	names, err := f.clientsOf(ctx, node)
+	if len(names) > 0 {
+		return fmt.Errorf("all gRPC clients must leave node %d, but it still has %v", node, names)
 	}
-	return fmt.Errorf("all gRPC clients must leave node %d, but it has %d connections from %s", node, strings.Count(string(out), "\n"), strings.Join(names, ", "))
+	return err
+}
+
+// request returns the body of a node's successful response.
+func (f *fleet) request(ctx context.Context, node int, method, path string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, method, f.lab.URL(node)+path, nil)
+	if err != nil {
+		return nil, err
+	}
+	transport := &http.Transport{DisableKeepAlives: true}
+	res, err := transport.RoundTrip(req)
+	if err != nil {
+		return nil, err
+	}
+	defer res.Body.Close()
+	if res.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("node %d: %s %s: got %s, want 200", node, method, path, res.Status)
+	}
+	return io.ReadAll(res.Body)
 }
 
 func (f *fleet) close() {
