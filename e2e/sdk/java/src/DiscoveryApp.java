@@ -34,11 +34,15 @@ public final class DiscoveryApp {
         return socket;
     }
 
-    private static NamingService connect(String servers) throws NacosException {
+    private static NamingService connect(String servers) throws NacosException, InterruptedException {
         Properties settings = new Properties();
         settings.setProperty("serverAddr", servers);
         settings.setProperty("namingPushEmptyProtection", "false");
-        return NacosFactory.createNamingService(settings);
+        NamingService client = NacosFactory.createNamingService(settings);
+        while (!"UP".equals(client.getServerStatus())) { // if its first attempts fail, it connects in the background
+            Thread.sleep(100);
+        }
+        return client;
     }
 
     private static void report(String service, List<Instance> list) {
