@@ -108,7 +108,7 @@ func (f *fleet) partition(ctx context.Context) error {
 }
 
 // staleList keeps consumers on a cut-off node that misses a new provider, and whose list changes later than the right
-// one. They must accept the right list when that node stops. Until then, no list can be complete on both sides.
+// one. They must accept the right list when that node stops. The figures start then, because no list can be complete before.
 func (f *fleet) staleList(ctx context.Context) error {
 	if err := f.changeLinks("cutting off", f.lab.DropPackets); err != nil {
 		return err
@@ -135,6 +135,7 @@ func (f *fleet) staleList(ctx context.Context) error {
 		}
 		time.Sleep(pushTime)
 	}
+	f.begin = time.Now()
 	if err := errors.Join(f.release(confined, cutOffNode), f.stopNodes(ctx, cutOffNode)); err != nil {
 		return err
 	}
