@@ -31,6 +31,8 @@ var (
 	// clients register up to three seconds after they have connected to the next node.
 	afterMove     = patience{refused: 5 * time.Second, unanswered: Grace, unprobeable: Grace}
 	afterSlowMove = patience{refused: 5 * time.Second, unanswered: UnprobedGrace, unprobeable: UnprobedGrace}
+	// A client that closes its new connection may as well have crashed, and must then leave the lists soon.
+	afterReturn = patience{refused: 0, unanswered: 3 * time.Second, unprobeable: 3 * time.Second}
 	// After a restart, all clients return at once, which takes longer.
 	afterRestart = patience{refused: 10 * time.Second, unanswered: rememberFor, unprobeable: rememberFor}
 )

@@ -40,35 +40,47 @@ type probeTarget struct {
 	record    func(Answer)
 }
 
-// probeAbsent probes the absent instances regularly until ctx ends.
+// probeAbsent probes the absent instances regularly until ctx ends. A client that has just left this node is probed
+// without waiting for the next round.
 func (r *Registry) probeAbsent(ctx context.Context) {
+	nextRound := r.mono() + int64(probeInterval)
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(probeInterval):
+		case <-time.After(absenceInterval):
 		}
-		var probes sync.WaitGroup
-		slots := make(chan struct{}, maxProbes)
-		for _, target := range r.probeTargets() {
-			slots <- struct{}{}
-			probes.Go(func() {
-				defer func() { <-slots }()
-				if answer := r.probe(ctx, target.addresses); ctx.Err() == nil {
-					target.record(answer)
-				}
-			})
+		if r.mono() < nextRound {
+			wasProbed := func(c *Session) bool { return c.lastAnswer() != notProbed }
+			r.probeAll(ctx, targetsOf(slices.DeleteFunc(r.moved.all(), wasProbed)))
+			continue
 		}
-		probes.Wait()
+		r.probeAll(ctx, slices.Concat(r.HTTP.probeTargets(), r.remembered.probeTargets(), targetsOf(r.absentSessions())))
+		nextRound = r.mono() + int64(probeInterval)
 	}
 }
 
-func (r *Registry) probeTargets() []probeTarget {
-	targets := slices.Concat(r.HTTP.probeTargets(), r.remembered.probeTargets())
-	for _, c := range r.absentSessions() {
+func targetsOf(clients []*Session) (targets []probeTarget) {
+	for _, c := range clients {
 		targets = append(targets, probeTarget{c.addresses(), c.setAnswer})
 	}
 	return targets
+}
+
+// probeAll probes the targets, and returns when it has recorded all answers.
+func (r *Registry) probeAll(ctx context.Context, targets []probeTarget) {
+	var probes sync.WaitGroup
+	slots := make(chan struct{}, maxProbes)
+	for _, target := range targets {
+		slots <- struct{}{}
+		probes.Go(func() {
+			defer func() { <-slots }()
+			if answer := r.probe(ctx, target.addresses); ctx.Err() == nil {
+				target.record(answer)
+			}
+		})
+	}
+	probes.Wait()
 }
 
 // probe returns Accepts if one of the addresses does, and Unprobeable if none of them can be probed. Each is tried

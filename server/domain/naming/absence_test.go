@@ -237,6 +237,17 @@ func TestSecondReconnectionLeavesNoGap(t *testing.T) {
 	}, k)
 }
 
+func TestCrashRightAfterAReturnIsNoticedSoon(t *testing.T) {
+	k := key("orders")
+	forEachAbsence(t, func(w *testRegistry, dead *atomic.Bool) {
+		c, _ := w.connect("after")
+		w.must(c.Register(k, at(1)))
+		dead.Store(true)
+		c.Disconnect()
+		w.expectListedFor(k, 0)
+	}, k)
+}
+
 func TestDisconnectRemovesInstancesThatDidNotMove(t *testing.T) {
 	k := key("orders")
 	forEachAbsence(t, func(w *testRegistry, _ *atomic.Bool) {

@@ -20,6 +20,8 @@ const settleTime = 5 * time.Second
 type move struct {
 	at        int64         // in registry time
 	servedFor time.Duration // the result of Registry.servedFor at that time
+	patience  patience
+	reason    string // for the removal of the instances that are left in the end
 }
 
 // movedClients has the clients of this node that are moving to another one. Its lock is a leaf lock.
@@ -50,8 +52,17 @@ func (m *movedClients) remove(clients map[*Session]bool) {
 // the client no more pushes. Its instances are absent until the client has registered them on the other server. The
 // registry closes the session in the end. MarkMoving may be called more than once.
 func (c *Session) MarkMoving() {
+	p := afterMove
+	if strings.HasPrefix(c.client.SDK, "Nacos-Python-Client:") {
+		p = afterSlowMove
+	}
+	c.beginMove(p, "the client went to another server")
+}
+
+func (c *Session) beginMove(p patience, reason string) {
 	r := c.registry
-	if c.isClosed() || !c.move.CompareAndSwap(nil, &move{at: r.mono(), servedFor: r.servedFor()}) {
+	m := &move{at: r.mono(), servedFor: r.servedFor(), patience: p, reason: reason}
+	if c.isClosed() || !c.move.CompareAndSwap(nil, m) {
 		return
 	}
 	c.unsubscribeAll()
@@ -65,7 +76,7 @@ func (c *Session) MarkMoving() {
 func (c *Session) Disconnect() {
 	returnedAt := c.returnedAt.Load()
 	if returnedAt != 0 && c.registry.mono()-returnedAt < int64(settleTime) {
-		c.MarkMoving()
+		c.beginMove(afterReturn, reasonConnectionEnded)
 		return
 	}
 	c.Close(reasonConnectionEnded)
@@ -75,13 +86,9 @@ func (c *Session) Disconnect() {
 func (r *Registry) expireMoved() {
 	expired := make(map[*Session]bool)
 	for _, c := range r.moved.all() {
-		p := afterMove
-		if strings.HasPrefix(c.client.SDK, "Nacos-Python-Client:") {
-			p = afterSlowMove
-		}
-		absentFor := r.servedFor() - c.move.Load().servedFor
-		if !c.Publishes() || absentFor >= r.absenceLimit(p, c.lastAnswer()) {
-			c.Close("the client went to another server")
+		m := c.move.Load()
+		if !c.Publishes() || r.servedFor()-m.servedFor >= r.absenceLimit(m.patience, c.lastAnswer()) {
+			c.Close(m.reason)
 			expired[c] = true
 		}
 	}
