@@ -242,6 +242,7 @@ func TestCrashRightAfterAReturnIsNoticedSoon(t *testing.T) {
 	forEachAbsence(t, func(w *testRegistry, dead *atomic.Bool) {
 		c, _ := w.connect("after")
 		w.must(c.Register(k, at(1)))
+		time.Sleep(absenceInterval / 2)
 		dead.Store(true)
 		c.Disconnect()
 		w.expectListedFor(k, 0)
