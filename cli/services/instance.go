@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -80,8 +81,14 @@ const callersCache = "Calls may continue for 35 seconds, the default cache time 
 
 func (i instance) address() string { return net.JoinHostPort(i.IP, strconv.Itoa(i.Port)) }
 
+// find returns the instances at the address, including those that consumers still get after a restart of the server.
 func (c *InstanceCmd) find(ctx context.Context, server *client.Client, service url.Values) ([]instance, error) {
-	all, err := client.AllPages[instance](ctx, server, "/naming/instances", service, "instances")
+	query := maps.Clone(service)
+	query.Set("lastKnown", "true")
+	all, err := client.AllPages[instance](ctx, server, "/naming/instances", query, "instances")
+	if client.StatusCode(err) == http.StatusBadRequest { // an older server doesn't know the parameter
+		all, err = client.AllPages[instance](ctx, server, "/naming/instances", service, "instances")
+	}
 	return slices.DeleteFunc(all, func(i instance) bool { return c.Address != i.IP && c.Address != i.address() }), err
 }
 

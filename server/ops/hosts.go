@@ -38,7 +38,7 @@ type HostInstance struct {
 // Host lists the instances at an address in the services that the caller may read, in all namespaces.
 func (s Services) Host(c Caller, ip string) (list []HostInstance) {
 	for service := range s.Visible(c).All() {
-		instances := service.Instances("")
+		instances := service.KnownInstances()
 		servesElsewhere := func(i *naming.Instance) bool { return i.IP != ip && i.Healthy && stateOnHost(service, i) == HostOnline }
 		for _, i := range instances {
 			if i.IP != ip {
@@ -51,7 +51,7 @@ func (s Services) Host(c Caller, ip string) (list []HostInstance) {
 		}
 	}
 	for _, o := range s.d.Naming.State().OverridesAt(ip) {
-		if hasHostDrain(o) && c.May(auth.Read, auth.OfService(o.Key)) && s.d.Naming.Instance(o.Key, o.Of) == nil {
+		if hasHostDrain(o) && c.May(auth.Read, auth.OfService(o.Key)) && !(Service{s.d, o.Key}).hasInstance(o.Of) {
 			list = append(list, HostInstance{Key: o.Key, ID: o.Of, State: HostDrained, WithHost: true})
 		}
 	}

@@ -246,7 +246,9 @@ func (ov *Overrides) submit(ctx context.Context, by Actor, k Key, id InstanceID,
 	}
 	// Submit a removal even if this node knows no override. It may not have applied the override yet.
 	removes := m.Clear || m.StopDrain && !m.Exact
-	if !removes && !(m.Exact && ov.r.state.Override(k, id) != nil) && !ov.r.ExistsAnywhere(ctx, k) {
+	replaces := m.Exact && ov.r.state.Override(k, id) != nil
+	needsService := !removes && !replaces
+	if needsService && !ov.r.remembers(k) && !ov.r.ExistsAnywhere(ctx, k) {
 		return false, serviceNotFound(k)
 	}
 	m.Key, m.Of, m.Actor, m.AtMs = keyPB(k), idPB(id), by.pb(), ov.r.wall()
@@ -336,7 +338,7 @@ func (s *service) scheduleDrain(o *Override, nowMs int64) {
 // stepDrains applies the next step of all drains in the service.
 func (s *service) stepDrains() {
 	s.drain = nil
-	changed := false
+	changed := s.registry.remembers(s.key) // the next view applies the drains of remembered instances
 	for _, e := range s.sorted {
 		o := s.overrides[e.registered.Of()]
 		if o == nil || (o.Drain == Drain{}) {

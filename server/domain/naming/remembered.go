@@ -214,30 +214,25 @@ func (m *remembered) keys() (keys []Key) {
 // KnownInstances returns all instances of a service, including disabled instances and the instances that are remembered from before a
 // restart of the server.
 func (r *Registry) KnownInstances(k Key) []*Instance {
-	s := r.lock(&k)
-	if s == nil {
-		return nil
-	}
-	defer s.mu.Unlock()
-	list := slices.Clip(s.view(viewKey{disabled: true}).Hosts)
-	remembered := r.remembered.instances(k)
-	slices.SortFunc(remembered, compareIDs)
-	for _, i := range remembered {
-		list = append(list, s.withOverride(i))
-	}
-	return list
+	return r.Lookup(k, Query{Disabled: true, Remembered: true}).Hosts
 }
 
-// addRemembered adds the remembered instances of some clusters to a view. The caller holds s.mu.
-func (s *service) addRemembered(v *View, clusters []string) {
+// addRemembered adds the remembered instances of some clusters to a view: as consumers get them or, with `disabled`, as
+// operators see them. The caller holds s.mu.
+func (s *service) addRemembered(v *View, clusters []string, disabled bool) {
 	list := s.registry.remembered.instances(s.key)
 	if len(list) == 0 {
 		return
 	}
 	v.Exists = true
 	for _, i := range list {
-		shown := s.withOverride(i)
-		if shown.Enabled && (len(clusters) == 0 || slices.Contains(clusters, i.Cluster)) {
+		if len(clusters) > 0 && !slices.Contains(clusters, i.Cluster) {
+			continue
+		}
+		switch shown := s.withOverride(i); {
+		case disabled:
+			v.Hosts = append(v.Hosts, shown)
+		case shown.Enabled:
 			v.Hosts = append(v.Hosts, forConsumers(shown, i))
 		}
 	}

@@ -100,6 +100,20 @@ func TestOverrideAppliesToARememberedInstance(t *testing.T) {
 	w.expect(k, Query{}, "2 ")
 }
 
+func TestDrainOfARememberedInstanceEndsOffline(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestRegistry(t, Config{})
+		defer w.run()()
+		k := key("orders")
+		w.remember(k, 1, 2)
+		w.must(w.Overrides.Drain(t.Context(), alice, k, at(1).withCluster().Of(), time.Second, time.Second))
+		w.expect(k, Query{}, "1 2 ")
+		time.Sleep(3 * time.Second)
+		w.expect(k, Query{}, "2 ")
+		w.expect(k, Query{Disabled: true, Remembered: true}, "1x 2 ")
+	})
+}
+
 func TestRememberedInstancesTimeOutTogetherOnAllNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		first, joined := newTestRegistry(t, Config{}), newTestRegistry(t, Config{})

@@ -14,6 +14,8 @@ type Query struct {
 	Clusters string
 	// HealthyOnly excludes unhealthy instances. Disabled includes disabled ones, as operators see them.
 	HealthyOnly, Disabled bool
+	// Remembered adds the instances from before a restart to a query with Disabled. Other queries always have them.
+	Remembered bool
 	// Labels are the client's labels, for services with a label selector; sorted.
 	Labels Metadata
 }
@@ -88,6 +90,7 @@ type viewKey struct {
 	clusters              string
 	labels                string // the client's values for the labels in the selector, each followed by a NUL
 	healthyOnly, disabled bool
+	remembered            bool
 }
 
 const (
@@ -135,7 +138,7 @@ func (r *Registry) Lookup(k Key, q Query) *View {
 	if len(q.Clusters) > maxClusterList {
 		return r.lookupClusters(k, q)
 	}
-	a := viewKey{clusters: q.Clusters, healthyOnly: q.HealthyOnly, disabled: q.Disabled}
+	a := viewKey{clusters: q.Clusters, healthyOnly: q.HealthyOnly, disabled: q.Disabled, remembered: q.Remembered}
 	s := r.find(&k)
 	if s != nil && len(q.Labels) == 0 {
 		if v := s.cache.Load().get(a); v != nil {
@@ -268,8 +271,8 @@ func (s *service) compute(a viewKey) *View {
 			v.Hosts = append(v.Hosts, i)
 		}
 	}
-	if !a.disabled {
-		s.addRemembered(v, clusters)
+	if !a.disabled || a.remembered {
+		s.addRemembered(v, clusters, a.disabled)
 	}
 	if s.settings != nil {
 		s.selectByLabels(v, a.labels)

@@ -171,9 +171,10 @@ func (a servicesAPI) instanceOf(i *naming.Instance, o *naming.Override) instance
 
 type instancesIn struct {
 	serviceIn
-	Clusters []string `query:"clusters" max:"100" doc:"only instances of these clusters" example:"DEFAULT"`
-	Healthy  bool     `query:"healthy" doc:"only healthy instances"`
-	Enabled  bool     `query:"enabled" doc:"only enabled instances, with the protection threshold applied as for applications"`
+	Clusters  []string `query:"clusters" max:"100" doc:"only instances of these clusters" example:"DEFAULT"`
+	Healthy   bool     `query:"healthy" doc:"only healthy instances"`
+	Enabled   bool     `query:"enabled" doc:"only enabled instances, with the protection threshold applied as for applications"`
+	LastKnown bool     `query:"lastKnown" doc:"also instances from before a restart of the server that haven't registered again; enabled implies this"`
 	pageIn
 }
 
@@ -199,7 +200,7 @@ func (a servicesAPI) instances(c *fiber.Ctx, in *instancesIn) (*instancePage, er
 			return nil, fault.Wrap(fault.Invalid, err, "%s", err.Error())
 		}
 	}
-	v := service.Lookup(naming.Query{Clusters: strings.Join(in.Clusters, ","), HealthyOnly: in.Healthy, Disabled: !in.Enabled})
+	v := service.Lookup(naming.Query{Clusters: strings.Join(in.Clusters, ","), HealthyOnly: in.Healthy, Disabled: !in.Enabled, Remembered: in.LastKnown})
 	if !v.Exists {
 		return nil, noService(k)
 	}
