@@ -9,7 +9,7 @@ import "time"
 // probeTargets returns the instances of this node that may be sending their heartbeats to a node that is down.
 func (h *HTTPClients) probeTargets() (targets []probeTarget) {
 	r := h.r
-	if !r.copies.lostNodeWithin(r.cfg.Hold) {
+	if _, isNodeDown := r.copies.lastNodeLoss(); !isNodeDown {
 		return nil
 	}
 	now := r.mono()

@@ -41,20 +41,24 @@ type probeTarget struct {
 }
 
 // probeAbsent probes the absent instances regularly until ctx ends. A client that has just left this node is probed
-// without waiting for the next round.
+// without waiting for the next round. The loss of a node starts a round, because heartbeats may be about to time out.
 func (r *Registry) probeAbsent(ctx context.Context) {
-	nextRound := r.mono() + int64(probeInterval)
+	lastRound := r.mono()
+	nextRound := lastRound + int64(probeInterval)
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-time.After(absenceInterval):
 		}
-		if r.mono() < nextRound {
+		lostAt, isNodeDown := r.copies.lastNodeLoss()
+		isNewLoss := isNodeDown && lostAt >= lastRound
+		if r.mono() < nextRound && !isNewLoss {
 			wasProbed := func(c *Session) bool { return c.lastAnswer() != notProbed }
 			r.probeAll(ctx, targetsOf(slices.DeleteFunc(r.moved.all(), wasProbed)))
 			continue
 		}
+		lastRound = r.mono()
 		r.probeAll(ctx, slices.Concat(r.HTTP.probeTargets(), r.remembered.probeTargets(), targetsOf(r.absentSessions())))
 		nextRound = r.mono() + int64(probeInterval)
 	}

@@ -156,7 +156,9 @@ func forEachAbsence(t *testing.T, test func(w *testRegistry, dead *atomic.Bool),
 func TestAbsentInstanceLeavesWhenItDies(t *testing.T) {
 	forEachAbsence(t, func(w *testRegistry, dead *atomic.Bool) {
 		dead.Store(true)
-		w.expectListedFor(key("orders"), probeInterval-time.Second)
+		time.Sleep(probeInterval + absenceInterval)
+		synctest.Wait()
+		w.expect(key("orders"), Query{}, "")
 	}, key("orders"))
 }
 
@@ -341,6 +343,26 @@ func TestProbesReplaceHeartbeatsWhileANodeIsDown(t *testing.T) {
 					t.Errorf("the instance was healthy for %s, want %s to %s", healthyFor, c.least, c.most)
 				}
 			})
+		})
+	}
+}
+
+// The heartbeats may have stopped long before the nodes notice that one of them is cut off.
+func TestLossOfANodeIsFollowedByProbesAtOnce(t *testing.T) {
+	const step = 700 * time.Millisecond
+	for noticedAfter := step; noticedAfter < 14*time.Second; noticedAfter += step {
+		synctest.Test(t, func(t *testing.T) {
+			w := startNode(t, Config{Hold: absenceHold, Probe: always(Accepts)})
+			k := key("orders")
+			w.copyFromPeer(key("others"))
+			time.Sleep(3 * time.Second) // the heartbeat times out between two rounds of probes
+			w.must(w.HTTP.Register(alice, k, at(2)))
+			time.Sleep(noticedAfter)
+			w.Copies().MarkDown("n1")
+			time.Sleep(20 * time.Second)
+			if w.Lookup(k, Query{}).Healthy() != 1 {
+				t.Errorf("the instance must stay healthy if the loss is noticed %s after its last heartbeat", noticedAfter)
+			}
 		})
 	}
 }

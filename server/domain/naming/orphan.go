@@ -90,13 +90,17 @@ func (c *Copies) MarkRunDown(node string, incarnation uint64, downFor time.Durat
 	}
 }
 
-// lostNodeWithin reports whether a node is down, and has been for less than d.
-func (c *Copies) lostNodeWithin(d time.Duration) bool {
+// lastNodeLoss returns the latest registry time at which a node went down. It considers only nodes that are still down,
+// and have been for less than Config.Hold.
+func (c *Copies) lastNodeLoss() (at int64, found bool) {
 	now := c.registry.mono()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	maps.DeleteFunc(c.lostAt, func(_ string, at int64) bool { return time.Duration(now-at) >= d })
-	return len(c.lostAt) > 0
+	maps.DeleteFunc(c.lostAt, func(_ string, at int64) bool { return time.Duration(now-at) >= c.registry.cfg.Hold })
+	if len(c.lostAt) == 0 {
+		return 0, false
+	}
+	return slices.Max(slices.Collect(maps.Values(c.lostAt))), true
 }
 
 // MarkAlive records that a run of a node is alive, so that its clients are kept. The parameter newestRefMs is the
