@@ -40,7 +40,7 @@ type Connection struct {
 
 // Redirector disconnects clients while serving.Verdict.Redirect is set, because they stay connected even if their requests
 // are refused. A node that refuses reads disconnects all of them. Any other node can't tell isolation from a full outage,
-// so it disconnects each gRPC client once, and keeps those that come back.
+// so it disconnects each gRPC client once, and keeps those that come back, unless they are few.
 type Redirector struct {
 	// Verdict returns what the node serves now.
 	Verdict func() serving.Verdict

@@ -110,6 +110,26 @@ func TestNodeWithoutLeaderDisconnectsClientsOnce(t *testing.T) {
 	})
 }
 
+// A round-robin proxy brings back a third of the clients that are too busy to reconnect while they are rejected.
+func TestFewClientsThatComeBackAreDisconnectedAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, notElecting)
+		for _, name := range []string{"a/1", "a/2", "b", "c", "d"} {
+			n.connect(name)
+		}
+		n.become(noLeader)
+		n.wantAfter(8 * time.Second)
+		n.connect("a/1")
+		n.connect("b")
+		n.wantAfter(45*time.Second, "a/1", "b")
+		n.wantAfter(15 * time.Second)
+
+		n.connect("a/1")
+		n.connect("b")
+		n.wantAfter(time.Hour, "a/1", "b")
+	})
+}
+
 func TestNewApplicationIsDisconnectedOnceAfterItsStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := startNode(t, notElecting)

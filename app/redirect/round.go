@@ -5,6 +5,8 @@ import "time"
 // round is one occasion on which a node that still serves reads disconnects clients. It is immutable.
 type round struct {
 	at time.Time
+	// ended is the number of connections that the round has ended.
+	ended int
 	// disconnected says when the clients of an address were last disconnected. It only has addresses that are connected, or
 	// may still come back.
 	disconnected map[string]time.Time
@@ -18,6 +20,7 @@ func nextRound(last *round, conns []Connection, now time.Time, interval time.Dur
 		for _, c := range conns {
 			next.disconnected[c.Address] = now
 		}
+		next.ended = len(conns)
 		return next, conns
 	}
 	// The Python SDK waits for each node that is down before it tries the next.
@@ -27,11 +30,17 @@ func nextRound(last *round, conns []Connection, now time.Time, interval time.Dur
 			next.disconnected[address] = at
 		}
 	}
+	// If most clients have found another node, a load balancer may have brought back the rest. They count as new.
+	mostLeft := 2*len(conns) < last.ended
 	var arrivals []Connection
 	for _, c := range conns {
-		if last.cameBack(c, returnTime) {
+		switch {
+		case mostLeft:
+			delete(next.disconnected, c.Address)
+			arrivals = append(arrivals, c)
+		case last.cameBack(c, returnTime):
 			next.disconnected[c.Address] = last.disconnected[c.Address]
-		} else {
+		default:
 			arrivals = append(arrivals, c)
 		}
 	}
@@ -46,6 +55,7 @@ func nextRound(last *round, conns []Connection, now time.Time, interval time.Dur
 			due = append(due, c)
 		}
 	}
+	next.ended = len(due)
 	return next, due
 }
 
