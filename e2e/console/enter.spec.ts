@@ -1,6 +1,6 @@
 // Tests the initial setup, login and the account page.
 import { request } from "@playwright/test";
-import { accessible, expect, Server, shoot, testOn, within } from "./fixture.ts";
+import { accessible, expect, keysBound, Server, shoot, testOn, within } from "./fixture.ts";
 import { password, user } from "./server.ts";
 
 const fresh = new Server({}, false);
@@ -116,6 +116,18 @@ test.describe("a server with an administrator", () => {
     const cookies = answer.headersArray().filter((h) => h.name.toLowerCase() === "set-cookie").map((h) => h.value);
     expect(cookies.find((c) => c.startsWith("__Host-nacre_session"))).toMatch(/path=\/; HttpOnly; secure; SameSite=Lax$/);
     await context.dispose();
+  });
+
+  test("signs in although another tab has replaced the form's cookie", async ({ page, context, watch }) => {
+    watch.allow(/403/);
+    await page.goto("/console/login");
+    await context.clearCookies(); // as if both tabs had been opened at the same time
+    await context.request.get("/console/login");
+    await keysBound(page);
+    await page.getByLabel("User name").fill(user);
+    await page.getByLabel("Password").fill(password);
+    await page.getByRole("button", { name: "Sign in" }).click();
+    await expect(page.locator(".account summary")).toContainText(user);
   });
 
   test("locks out after five failures, with the same words for a name that nobody has", async ({ page, watch }) => {

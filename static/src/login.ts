@@ -30,14 +30,26 @@ function proceed(): void {
   location.replace(`${root}console/login?${new URLSearchParams({ back, done: String(Date.now()) })}${location.hash}`);
 }
 
+/** Posts a form, and returns the answer with its page. The page is empty if the server doesn't respond. */
+async function post(action: string, body: URLSearchParams): Promise<{ answer: Response | undefined; next: HTMLTemplateElement }> {
+  const answer = await fetch(action, { method: "POST", headers: ownOrigin, body, redirect: "manual" }).catch(() => undefined);
+  const next = document.createElement("template");
+  next.innerHTML = (await answer?.text().catch(() => "")) ?? "";
+  return { answer, next };
+}
+
 async function send(form: HTMLFormElement, button: HTMLElement | null): Promise<void> {
   const body = new URLSearchParams([...form.querySelectorAll("input")].map(({ name, value }) => [name, value]));
   for (const element of [form, button]) element?.setAttribute("aria-busy", "true");
-  const answer = await fetch(form.action, { method: "POST", headers: ownOrigin, body, redirect: "manual" }).catch(() => undefined);
+  let { answer, next } = await post(form.action, body);
+  // The form's cookie has expired, or another tab has replaced it. The refusal has the token of the current one.
+  const current = next.content.querySelector<HTMLInputElement>(entryToken)?.value;
+  if (answer?.status === 403 && current && current !== body.get("entry")) {
+    body.set("entry", current);
+    ({ answer, next } = await post(form.action, body));
+  }
   if (answer?.type === "opaqueredirect") return proceed();
 
-  const next = document.createElement("template");
-  next.innerHTML = (await answer?.text().catch(() => "")) ?? "";
   for (const element of [form, button]) element?.removeAttribute("aria-busy");
   const main = next.content.querySelector("main#content");
   if (!main) return void showBanner("noAnswer");
