@@ -134,7 +134,7 @@ func TestMirrorFollowsAClusterThroughRestartsAndAnOutage(t *testing.T) {
 
 func TestMirrorListsAllPagesWhileFilesAreDeleted(t *testing.T) {
 	t.Parallel()
-	const files, deleted = 520, 3
+	const files, deleted, step = 520, 3, 50
 	server := process.Start(t, withLogins(t)).URL
 	m := newMirror(t, server)
 	var configs []map[string]string
@@ -167,6 +167,10 @@ func TestMirrorListsAllPagesWhileFilesAreDeleted(t *testing.T) {
 		proxy.ServeHTTP(w, r)
 	})))
 
+	// The mirror reads one file at a time. On a busy machine, all of them take longer than one wait may.
+	for want := int64(step); want < files; want += step {
+		await.True(t, fmt.Sprintf("the mirror has sent %d requests", want), func() bool { return requests.Load() >= want })
+	}
 	m.awaitEqual("after its start")
 }
 
