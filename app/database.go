@@ -189,8 +189,14 @@ func (b *sqlBackend) Join(n *clusterNode) []map[string]cluster.Handler {
 // leaderKey determines the leader: the node that owns this key runs the tasks that only one node must run.
 const leaderKey = "nacre/duties"
 
-// Leader implements members.
-func (b *sqlBackend) Leader() string { return b.cluster.members.Owner(leaderKey) }
+// Leader implements members. A node that is shut out knows no leader. It sees only itself, so it would own every key, and
+// run the cluster's tasks beside the real leader.
+func (b *sqlBackend) Leader() string {
+	if b.cluster.shutOut() != nil {
+		return ""
+	}
+	return b.cluster.members.Owner(leaderKey)
+}
 
 // Removed implements members.
 func (*sqlBackend) Removed() bool { return false }

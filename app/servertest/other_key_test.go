@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
@@ -32,10 +33,14 @@ func changeKeyNodeByNode(t *testing.T, c *Nodes) {
 	restart(2, "second")
 	wantStatus(t, c.Nodes[1], http.StatusOK, "", "/readyz")
 	wantStatus(t, c.Nodes[0], http.StatusServiceUnavailable, "restart this node with the cluster key", "/readyz?for=reads", readsOfA[0], pathOfInstances)
+	await.True(t, "the node with the former key doesn't act as the leader", func() bool { return !c.Nodes[0].srv.Leads() })
 
 	succeed(t, c.Nodes[2].Stop())
 	restart(1, "third")
 	restart(2, "fourth")
 	wantStatus(t, c.Nodes[2], http.StatusServiceUnavailable, "rejects it", "/readyz?for=reads")
+	if c.Nodes[2].srv.Leads() {
+		t.Error("the rejected node acts as the leader, want it to run no task of the cluster")
+	}
 	wantStatus(t, c.Nodes[0], http.StatusOK, "", "/readyz?for=reads", readsOfA[0])
 }
