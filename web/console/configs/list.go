@@ -3,7 +3,6 @@ package configs
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"net/url"
 	"slices"
@@ -291,7 +290,7 @@ func (v *view) find(f filter, pageNo, size int) (ops.Found, error) {
 		q.HasListener, v.missing = v.Ops.Clients.Listened(v.Ctx.UserContext(), v.Caller(), q.Listener == search.ListenerBehind)
 	}
 	q.Enough = enoughResults
-	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
+	ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 	defer cancel()
 	return v.Ops.Configs.Search(ctx, v.Caller(), q, pageNo, size)
 }

@@ -3,7 +3,6 @@ package namespaces
 
 import (
 	"cmp"
-	"context"
 	"net/url"
 	"strconv"
 	"strings"
@@ -118,7 +117,7 @@ func (v *view) row(n *namespace.Namespace) (views.Row, error) {
 		ConfigsHref: page.PathConfigs + "?" + url.Values{"ns": {n.ID}}.Encode(),
 	}
 	if r.Count == "" { // the user may view only a part
-		ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
+		ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 		defer cancel()
 		found, err := v.Ops.Configs.Search(ctx, v.Caller(), search.Query{Within: n.ID}, 1, 1)
 		if err != nil {

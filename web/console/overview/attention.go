@@ -31,7 +31,7 @@ const maxItems = 5
 func (v *view) addAttention() {
 	losses := v.Ops.Clients.Losses(v.Ctx.UserContext(), v.Caller(), v.Scope())
 	// A node that hangs delays every question, so they share one limit.
-	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
+	ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 	defer cancel()
 	v.addFindings(finding.Error)
 	covered := v.addCanaries(ctx)

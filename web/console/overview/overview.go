@@ -86,12 +86,12 @@ const lostDatabaseTimeout = 500 * time.Millisecond
 
 // within limits the wait for a part of the page that reads the database.
 func (v *view) within(add func(context.Context)) {
-	limit := page.SearchTimeout
-	if v.cluster.Here.DatabaseDown != "" {
-		limit = lostDatabaseTimeout
-	}
-	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), limit)
+	ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 	defer cancel()
+	if v.cluster.Here.DatabaseDown != "" {
+		ctx, cancel = context.WithTimeout(ctx, lostDatabaseTimeout)
+		defer cancel()
+	}
 	add(ctx)
 }
 

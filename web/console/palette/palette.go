@@ -69,7 +69,7 @@ func (v *view) search() error {
 		v.addEdited(&out)
 		return v.JSON(fiber.StatusOK, out)
 	}
-	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
+	ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 	defer cancel()
 	verbs, err := v.verbs(ctx, text)
 	if err != nil {

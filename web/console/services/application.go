@@ -75,7 +75,7 @@ func activityURL(k naming.Key) string {
 }
 
 func (v *view) showApplication(e entry, f *fleet) error {
-	ctx, cancel := context.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
+	ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), page.SearchTimeout)
 	defer cancel()
 	m := views.Application{Head: v.head(cmp.Or(e.Name, v.Words.Clients.NoApp), f), Owners: v.owners(e.Application)}
 	if e.isService {
