@@ -162,7 +162,7 @@ func (o Clients) group(c Caller, namespace string, all clusterquery.Connections)
 			}
 		}
 		visible = append(visible, x)
-		reported = append(reported, process.Connection{IP: x.IP, App: x.App, Service: u.service, DataIDs: u.dataIDs})
+		reported = append(reported, process.Connection{IP: x.IP, App: x.App, Service: u.service, DataIDs: u.dataIDs, Language: process.LanguageOf(x.SDK)})
 	}
 	at := make(map[process.ID]int, len(visible))
 	list = make([]Process, 0, len(visible))

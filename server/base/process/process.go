@@ -15,6 +15,8 @@ type Connection struct {
 	Service string
 	// DataIDs are the configurations that it subscribes to.
 	DataIDs []string
+	// Language is the result of LanguageOf for its client library.
+	Language string
 }
 
 // ID identifies a process. App is "" if the process is unnamed.
@@ -32,7 +34,8 @@ func AppName(app string) string {
 //
 // Connections with the same IP address and application are one process. An unnamed connection that registers a service
 // takes its name, unless it is the missing half of the only named process at its address. Other unnamed connections join
-// the process whose file they subscribe to, or the only one that they can belong to.
+// the process whose file they subscribe to, or the only one that they can belong to. A connection never gets its name from
+// one in another language.
 func Group(list []Connection) []ID {
 	ids := make([]ID, len(list))
 	// The connections of an address form a list, from its last one through `previous`. Both count from 1.
@@ -43,30 +46,25 @@ func Group(list []Connection) []ID {
 		previous[i], last[c.IP] = last[c.IP], int32(i+1)
 	}
 	var at []int32
+	var languages []string // of the unnamed connections at an address
 	var h host
 	for _, next := range last {
 		for at = at[:0]; next > 0; next = previous[next-1] {
 			at = append(at, next-1)
 		}
-		if !slices.ContainsFunc(at, func(i int32) bool { return ids[i].App == "" }) {
-			continue
-		}
 		slices.Reverse(at)
-		h = host{apps: h.apps[:0], services: h.services[:0], dubboApps: h.dubboApps[:0], subscribers: h.subscribers[:0]}
+		languages = languages[:0]
 		for _, i := range at {
-			h.add(ids[i].App, &list[i])
+			if ids[i].App == "" && len(languages) < maxLanguages && !slices.Contains(languages, list[i].Language) {
+				languages = append(languages, list[i].Language)
+			}
 		}
-		// A service that is named after an application belongs to it.
-		h.services = slices.DeleteFunc(h.services, func(service string) bool { return slices.Contains(h.apps, service) })
-		if h.hasOnlyDubboInterfaces() {
-			h.services = append(h.services, h.dubboApps[0])
-		}
-		if h.hasOneDubboApp() {
-			h.services = slices.DeleteFunc(h.services, IsDubboInterface)
-		}
-		for _, i := range at {
-			if ids[i].App == "" {
-				ids[i].App = h.nameOf(&list[i])
+		for _, language := range languages {
+			h.describe(list, at, language)
+			for _, i := range at {
+				if ids[i].App == "" && list[i].Language == language {
+					ids[i].App = h.nameOf(&list[i])
+				}
 			}
 		}
 	}
@@ -86,8 +84,29 @@ type host struct {
 	appRegisters, unnamedSubscribes bool
 }
 
-// maxNames bounds the work for an address behind which there are very many applications.
-const maxNames = 200
+// These limits bound the work for an address behind which there are very many applications.
+const (
+	maxNames     = 200
+	maxLanguages = 16
+)
+
+// describe fills h from the connections with the indexes `at` that can belong to a program in this language.
+func (h *host) describe(list []Connection, at []int32, language string) {
+	*h = host{apps: h.apps[:0], services: h.services[:0], dubboApps: h.dubboApps[:0], subscribers: h.subscribers[:0]}
+	for _, i := range at {
+		if c := &list[i]; mayShareProcess(c.Language, language) {
+			h.add(AppName(c.App), c)
+		}
+	}
+	// A service that is named after an application belongs to it.
+	h.services = slices.DeleteFunc(h.services, func(service string) bool { return slices.Contains(h.apps, service) })
+	if h.hasOnlyDubboInterfaces() {
+		h.services = append(h.services, h.dubboApps[0])
+	}
+	if h.hasOneDubboApp() {
+		h.services = slices.DeleteFunc(h.services, IsDubboInterface)
+	}
+}
 
 func withName(names []string, name string) []string {
 	if name == "" || len(names) == maxNames || slices.Contains(names, name) {

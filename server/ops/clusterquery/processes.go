@@ -56,7 +56,7 @@ func (n *Nodes) CountProcesses(ctx context.Context) (count ProcessCount) {
 	bare := map[string]placement{} // connections that have neither an application name nor configurations, by IP address
 	for _, a := range n.Usage(ctx) {
 		for _, c := range a.Value.Clients {
-			x := process.Connection{IP: c.IP, App: c.App}
+			x := process.Connection{IP: c.IP, App: c.App, Language: c.Language}
 			if process.AppName(c.App) == "" {
 				for _, i := range c.Keys {
 					x.DataIDs = append(x.DataIDs, a.Value.Keys[i].DataID)
@@ -76,7 +76,7 @@ func (n *Nodes) CountProcesses(ctx context.Context) (count ProcessCount) {
 	}
 	running := naming.ClientFilter{Keep: func(c *naming.Client) bool { return c.Kind != naming.PersistentClient }}
 	for c := range n.cfg.Naming.Queries.Summaries(running) {
-		connections = append(connections, process.Connection{IP: c.IP, App: c.App, Service: c.Service})
+		connections = append(connections, process.Connection{IP: c.IP, App: c.App, Service: c.Service, Language: process.LanguageOf(c.SDK)})
 		at := placement{rankSubscribes, c.Node, !c.Copy}
 		if c.Published > 0 {
 			at.rank = rankRegisters

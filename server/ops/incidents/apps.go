@@ -111,13 +111,15 @@ func subjectsOf(nodes []delivery.Usage, registry *naming.Queries) (_ map[naming.
 				dataIDs[at] = n.Keys[i].DataID
 			}
 			unregistered[c.IP] = append(unregistered[c.IP], u.configs...)
-			connections, uses = append(connections, process.Connection{IP: c.IP, App: c.App, DataIDs: dataIDs}), append(uses, u)
+			connections = append(connections, process.Connection{IP: c.IP, App: c.App, DataIDs: dataIDs, Language: c.Language})
+			uses = append(uses, u)
 		}
 	}
 	registry.EachPublisher(func(c *naming.Client, services []naming.Key) {
 		delete(unregistered, c.IP)
 		first := slices.MinFunc(services, func(a, b naming.Key) int { return cmp.Compare(a.Name, b.Name) })
-		connections, uses = append(connections, process.Connection{IP: c.IP, App: c.App, Service: first.Name}), append(uses, used{services: slices.Clone(services)})
+		connections = append(connections, process.Connection{IP: c.IP, App: c.App, Service: first.Name, Language: process.LanguageOf(c.SDK)})
+		uses = append(uses, used{services: slices.Clone(services)})
 	})
 	processes := make(map[process.ID]used, len(uses))
 	for i, id := range process.Group(connections) {

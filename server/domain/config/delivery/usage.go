@@ -1,6 +1,9 @@
 package delivery
 
-import "github.com/nacre-server/nacre/server/domain/config"
+import (
+	"github.com/nacre-server/nacre/server/base/process"
+	"github.com/nacre-server/nacre/server/domain/config"
+)
 
 // Usage lists the clients of a node with their subscriptions, in a compact form.
 type Usage struct {
@@ -14,6 +17,8 @@ type UsedBy struct {
 	App    string  `json:"a,omitempty"`
 	Tenant string  `json:"t,omitempty"`
 	Keys   []int32 `json:"k,omitempty"`
+	// Language is that of the client's library; see process.LanguageOf.
+	Language string `json:"l,omitempty"`
 }
 
 // Usage returns all clients with their subscriptions.
@@ -22,6 +27,7 @@ func (l *Ledger) Usage() (u Usage) {
 	for _, s := range l.sessions.snapshot() {
 		s.mu.Lock()
 		c := UsedBy{IP: s.ip, App: s.client.App, Tenant: s.client.Tenant, Keys: make([]int32, 0, s.entries.Len())}
+		c.Language = process.LanguageOf(s.client.SDK)
 		for _, e := range s.entries.Items() {
 			i, known := index[e.topic]
 			if !known {
