@@ -83,3 +83,18 @@ func TestStarFindsDataIDs(t *testing.T) {
 	s.get("/console/find?q=*.xml").is(200, "logback.xml").hides("shop.yml")
 	s.get("/console/activity?ns=public&q=log*.xml").is(200, "logback.xml")
 }
+
+func TestSearchListsNamesBeforeContents(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	for i := range 110 {
+		s.publish("public", "g", fmt.Sprintf("gateway-%03d.yml", i), "route: ruoyi-job", admin)
+	}
+	s.publish("public", "g", "ruoyi-job.yml", "port: 1", admin)
+	page := text(s.get("/console/configs?ns=public&q=ruoyi-job").is(200, "of 111").hides("gateway-099.yml").body)
+	if name, content := strings.Index(page, "ruoyi-job.yml"), strings.Index(page, "gateway-000.yml"); name < 0 || name > content {
+		t.Errorf("the file with this name is at %d, want it before the first content at %d", name, content)
+	}
+	s.get("/console/configs?ns=public&q=ruoyi-job&page=2").is(200, "gateway-099.yml", "gateway-109.yml").hides("gateway-098.yml", "ruoyi-job.yml")
+	s.get("/console/configs?ns=public&q=ruoyi-job&sort=name").is(200, "gateway-099.yml").hides("ruoyi-job.yml")
+}

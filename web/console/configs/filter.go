@@ -70,6 +70,7 @@ func (f filter) String() string {
 func (f filter) query(nowMs int64) (search.Query, error) {
 	q, err := search.Parse(f.String(), nowMs)
 	q.Order, q.Descending = orders[strings.TrimPrefix(f.sort, "-")], strings.HasPrefix(f.sort, "-")
+	q.NamesFirst = f.sort == ""
 	q.PatternsOnly = true // "select all" must not include a file for its content
 	return q, err
 }

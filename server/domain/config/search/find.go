@@ -45,7 +45,47 @@ const (
 // groups, its cost doesn't depend on the number of configurations.
 func (x *Index) Find(ctx context.Context, q Query, page, size int) (Result, error) {
 	page, size = max(page, 1), min(max(size, 1), MaxSize)
-	out := Result{Page: config.Page[Row]{Number: page, Size: size}}
+	find := x.find
+	if q.NamesFirst && len(q.Terms.Words) > 0 {
+		find = x.findNamesFirst
+	}
+	out, err := find(ctx, q, (page-1)*size, size)
+	out.Number, out.Size = page, size
+	return out, err
+}
+
+// findNamesFirst is like find, but the configurations that have all words in their data ID come before the others.
+func (x *Index) findNamesFirst(ctx context.Context, q Query, from, size int) (Result, error) {
+	words := q.wordsOf(&q.Terms)
+	only := func(named bool) Query {
+		part := q
+		part.Keep = func(k config.Key) bool {
+			isNamed := !slices.ContainsFunc(words, func(w word) bool { return !w.inDataID(k.DataID) })
+			return isNamed == named && (q.Keep == nil || q.Keep(k))
+		}
+		return part
+	}
+	first, err := x.find(ctx, only(true), from, size)
+	if err != nil || first.More {
+		return first, err
+	}
+	rest, err := x.find(ctx, only(false), max(from-first.Total, 0), size-len(first.Items))
+	if err != nil && ctx.Err() != nil && len(first.Items) > 0 { // the time is up, but the page has results
+		first.More = true
+		return first, nil
+	}
+	rest.Items = append(first.Items, rest.Items...)
+	rest.Total += first.Total
+	return rest, err
+}
+
+// inDataID reports whether a data ID contains the word, or matches it as a pattern.
+func (w *word) inDataID(id string) bool {
+	return w.in(id) || w.pattern != nil && w.pattern.matches([]byte(id))
+}
+
+// find returns up to `size` results, starting at the zero-based position `from`.
+func (x *Index) find(ctx context.Context, q Query, from, size int) (out Result, _ error) {
 	m := newMatcher(q)
 	list, ok := x.prefilter.candidates(&q)
 	if !ok {
@@ -55,11 +95,11 @@ func (x *Index) Find(ctx context.Context, q Query, page, size int) (Result, erro
 	total, counted := countRows(spans), exact && m.all
 	if !counted {
 		// Find one result beyond the page, to know whether there is a next page.
-		least, enough := page*size+1, 0
+		least, enough := from+size+1, 0
 		if total, counted = x.countByGroup(m); counted {
 			enough = least
 		} else if q.Enough > 0 {
-			enough = page*size + q.Enough
+			enough = from + size + q.Enough
 		}
 		var err error
 		if list, spans, out.More, err = x.scan(ctx, m, &list, spans, least, enough); err != nil {
@@ -72,7 +112,7 @@ func (x *Index) Find(ctx context.Context, q Query, page, size int) (Result, erro
 		}
 	}
 	out.Total = total
-	out.Items = x.load(m, q.pick(&list, spans, (page-1)*size, size))
+	out.Items = x.load(m, q.pick(&list, spans, from, size))
 	return out, nil
 }
 

@@ -49,6 +49,8 @@ type Query struct {
 	// Order is the order of the results. Descending reverses it.
 	Order      Order
 	Descending bool
+	// NamesFirst puts the results that have all words in their data ID before the others. Order applies within both parts.
+	NamesFirst bool
 }
 
 // Kept says whether Query.Keep accepts some, none or all of the configurations in a group or namespace.
