@@ -23,12 +23,21 @@ func printUsers(env *command.Env, users ...apitypes.User) error {
 	t := output.NewColumns(env.Stdout, "NAME", "LOGIN", "PERMISSIONS", "ROLES")
 	for _, u := range users {
 		var permissions []string
-		for _, p := range u.Permissions {
+		if u.Effective == nil { // the server is older
+			u.Effective = u.Permissions
+		}
+		for _, p := range u.Effective {
 			permissions = append(permissions, strings.TrimSuffix(p.Resource, ":*:*")+"="+p.Action)
 		}
 		t.Row(u.Name, u.Login, output.OrDash(strings.Join(permissions, " ")), strings.Join(u.Roles, " "))
 	}
-	return t.Flush()
+	if err := t.Flush(); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(users, func(u apitypes.User) bool { return u.ReadsAll }) {
+		fmt.Fprintln(env.Stderr, "Authentication is off, so users with a password can also read everything, including secrets.")
+	}
+	return nil
 }
 
 // change sends a change, and prints the user as it is afterwards.
@@ -80,7 +89,9 @@ const actionsHelp = `The actions are r (read), v (view with secrets hidden), w (
 
 // Help implements kong.HelpProvider.
 func (*UserGrantCmd) Help() string {
-	return actionsHelp + ` They replace the user's actions on that namespace or resource.`
+	return actionsHelp + ` They replace the user's actions on that namespace or resource.
+
+Permissions add up: with '*=rw', granting prod=v takes nothing away. The output shows all actions that the user has on each resource.`
 }
 
 func (c *UserGrantCmd) grants(env *command.Env, server *client.Client) (apitypes.UserChange, error) {

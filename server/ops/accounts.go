@@ -24,6 +24,13 @@ type Administration struct {
 	Directory interface{ Problem() error }
 	// By is the actor for the changes.
 	By auth.Actor
+	d  *Deps
+}
+
+// ReadsAll reports whether a user may read everything without a permission, because authentication is off.
+func (a *Administration) ReadsAll(u *auth.User) bool {
+	access, ok := Caller{d: a.d, mode: signedIn, user: u}.access(auth.Read)
+	return ok && access == auth.Access{}
 }
 
 type accountList interface {
@@ -45,6 +52,9 @@ type userLookup interface {
 	May(u *auth.User, action string, r auth.Resource) bool
 	MaySome(u *auth.User, action string, r auth.Resource) bool
 	GrantingPermissions(u *auth.User, action string, r auth.Resource) []auth.Permission
+	PermissionsOf(u *auth.User) []auth.Permission
+	EffectiveActions(u *auth.User, r auth.Resource) string
+	ActionsThrough(u *auth.User, p auth.Permission, namespace string) string
 }
 
 func (c Caller) authActor() auth.Actor {
@@ -58,7 +68,7 @@ func (o Accounts) Manage(c Caller) (*Administration, error) {
 	}
 	_ = c.catchUp() // The request may name a user or role just created on another node. Ignore errors, so that reads work in an outage.
 	s := o.d.Users
-	return &Administration{s.Accounts, s, s.Sessions, s.TwoFactor, s.Directory, c.authActor()}, nil
+	return &Administration{s.Accounts, s, s.Sessions, s.TwoFactor, s.Directory, c.authActor(), o.d}, nil
 }
 
 // Exists reports whether the caller is an administrator and there is a user with this name.

@@ -6,6 +6,8 @@ type User struct {
 	Login       string       `json:"login" enum:"password,ldap,sso"`
 	Roles       []string     `json:"roles"`
 	Permissions []Permission `json:"permissions" doc:"those of all its roles; ROLE_ADMIN needs none"`
+	Effective   []Permission `json:"effective" doc:"for each resource of its permissions, all actions that the user has there, because permissions add up"`
+	ReadsAll    bool         `json:"readsAll" doc:"the user may also read everything, because authentication is off"`
 }
 
 // Permission allows actions on a resource.

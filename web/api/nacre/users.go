@@ -23,8 +23,25 @@ func permissionsByRole(admin *ops.Administration) map[string][]apitypes.Permissi
 	return byRole
 }
 
-func userOf(u *auth.User, byRole map[string][]apitypes.Permission) apitypes.User {
+// effectiveOf returns each resource of a user's permissions once, with all actions that the user has on it.
+func effectiveOf(admin *ops.Administration, u *auth.User) []apitypes.Permission {
+	list := []apitypes.Permission{}
+	at := make(map[string]int)
+	for _, p := range admin.PermissionsOf(u) {
+		if _, isListed := at[p.Resource]; !isListed {
+			at[p.Resource] = len(list)
+			list = append(list, apitypes.Permission{Resource: p.Resource})
+		}
+		entry := &list[at[p.Resource]]
+		entry.Action = auth.AddActions(entry.Action, admin.ActionsThrough(u, p, ""))
+	}
+	return list
+}
+
+func userOf(admin *ops.Administration, u *auth.User, byRole map[string][]apitypes.Permission) apitypes.User {
 	out := apitypes.User{Name: u.Name, Login: "password", Roles: append([]string{}, u.Roles...), Permissions: []apitypes.Permission{}}
+	out.Effective = effectiveOf(admin, u)
+	out.ReadsAll = admin.ReadsAll(u)
 	switch {
 	case u.InDirectory():
 		out.Login = "ldap"
@@ -52,7 +69,7 @@ func (a usersAPI) listUsers(c *fiber.Ctx, _ *readIn) (*apitypes.UserList, error)
 	}
 	out, byRole := &apitypes.UserList{}, permissionsByRole(admin)
 	for _, u := range admin.Users() {
-		out.Users = append(out.Users, userOf(u, byRole))
+		out.Users = append(out.Users, userOf(admin, u, byRole))
 	}
 	return out, nil
 }
@@ -98,7 +115,7 @@ func grant(c *fiber.Ctx, admin *ops.Administration, name string, g auth.Grants) 
 	if u == nil {
 		return nil, fault.New(fault.NotFound, "user %q was deleted meanwhile", name)
 	}
-	return new(userOf(u, permissionsByRole(admin))), nil
+	return new(userOf(admin, u, permissionsByRole(admin))), nil
 }
 
 type userIn struct {
@@ -135,6 +152,7 @@ func (a usersAPI) deleteUser(c *fiber.Ctx, in *userIn) (*apitypes.DeletedUser, e
 
 func (a usersAPI) operations() []endpoint {
 	example := apitypes.User{Name: "anna", Login: "password", Roles: []string{"dev-editor"}, Permissions: []apitypes.Permission{{Resource: "dev:*:*", Action: "rw"}}}
+	example.Effective = example.Permissions
 	faults := []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusServiceUnavailable}
 	return []endpoint{
 		jsonEndpoint(openapi.Operation{
