@@ -84,6 +84,8 @@ func (c *HistoryCmd) versions(env *command.Env, server *client.Client, k resourc
 func describeChange(v *client.VersionRow) string {
 	text := map[string]string{"I": "created", "U": "updated", "D": "deleted"}[v.Op]
 	switch {
+	case v.Kind == "undo" && v.FromRevision > 0: // that revision is the one it returns to
+		text += fmt.Sprintf(" (undo, back to %d)", v.FromRevision)
 	case v.Kind != "" && v.FromRevision > 0:
 		text += fmt.Sprintf(" (%s of %d)", v.Kind, v.FromRevision)
 	case v.Kind != "":
