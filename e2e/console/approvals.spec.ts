@@ -27,11 +27,13 @@ test("a colleague comments on a line and approves, and the author publishes", as
     await server.send("/console/settings/users/permit", { role: `${name}s`, resource: "prod:*:*", action: "rw" });
   }
   await page.goto("/console/settings/namespaces/edit?id=prod");
-  await page.locator("summary", { hasText: "Require approval" }).click();
+  await page.getByLabel("Require approval by another user").check();
+  await expect(page.locator(".unsaved")).toContainText(/Not saved: Approval.*Another user must approve/);
   await accessible(page);
-  await page.getByRole("dialog").getByRole("button", { name: "Require approval" }).click();
-  await expect(page.locator("#toasts")).toContainText("Changes in Production now require approval.");
-  await expect(page.getByRole("row").filter({ has: page.getByRole("link", { name: "Production", exact: true }) })).toContainText("approval");
+  await page.getByRole("button", { name: "Save changes" }).click();
+  await expect(page.locator(".sentence")).toHaveText("Changes require approval.");
+  await page.goto("/console/settings/namespaces");
+  await expect(page.getByRole("row").filter({ has: page.getByRole("rowheader", { name: /^Production/ }) })).toContainText("Approval");
   await pictures(page, "namespaces");
 
   await within(browser, watch, server, { storageState: await server.signIn("alice", password) }, async (alice) => {

@@ -21,7 +21,7 @@ export async function violations(page: Page, runOnly: Axe.RunOnly, impacts?: Axe
       const { axe } = window as unknown as { axe: typeof Axe };
       const run = async (again: number): Promise<Axe.AxeResults> => {
         try {
-          return await axe.run({ exclude: ["tbody tr:nth-child(n+21), .timeline-row:nth-child(n+21)"] }, { runOnly, resultTypes: ["violations"] });
+          return await axe.run({ exclude: ["tbody tr:nth-child(n+21), .timeline-row:nth-child(n+21), .version-row:nth-child(n+21)"] }, { runOnly, resultTypes: ["violations"] });
         } catch (e) {
           // Axe fails if a live region is replaced during its run.
           if (again === 0 || !String(e).includes("reading 'nthChild'")) throw e;

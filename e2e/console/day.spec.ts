@@ -123,6 +123,6 @@ test("a change goes from test to production", async ({ browser, watch }) => {
     const log = page.locator("main");
     for (const step of [/alice/, /bob/, /Approved a request/, /Published a canary(?! to all)/, /Published a canary to all/]) await expect(log).toContainText(step);
     await page.goto(configPath(live, "history"));
-    await expect(page.locator(".timeline")).toContainText("Canary published to all");
+    await expect(page.locator(".versions")).toContainText("Canary published to all");
   });
 });

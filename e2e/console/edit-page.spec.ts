@@ -1,7 +1,7 @@
 // Tests the editor's layout, its marks in the text, and its status bar.
 import type { Page } from "@playwright/test";
 import { diffLines } from "../../static/src/editor-diff.ts";
-import { accessible, configPath, expect, pauseClock, Server, testOn, withoutSidewaysScroll, within } from "./fixture.ts";
+import { accessible, configPath, expect, keysBound, pauseClock, Server, testOn, withoutSidewaysScroll, within } from "./fixture.ts";
 import { fetchFrom } from "./listeners.ts";
 import { noHeartbeats } from "./server.ts";
 import { startClients, stopClients } from "./shop.ts";
@@ -209,4 +209,98 @@ test("Format and the attributes work without scripts", async ({ browser, watch }
     await expect(page.getByRole("textbox", { name: "Content" })).toHaveValue('{\n  "a": 1\n}\n');
     await expect(page.getByLabel("Description")).toHaveValue("Limits");
   });
+});
+
+for (const way of ["the button", "Escape", "the browser"]) {
+  test(`going back from the review with ${way} keeps cursor, scroll position, undo and comment`, async ({ page }) => {
+    const lines = Array.from({ length: 300 }, (_, i) => `key${i}: ${i}\n`).join("");
+    await open(page, `back-${way.slice(-3)}.yaml`, lines);
+    await append(page, "last: 1");
+    // After a refresh of its own, htmx claims this entry of the history.
+    await expect.poll(() => page.evaluate(() => history.state as unknown)).toEqual({ htmx: true });
+    const loads: string[] = [];
+    page.on("request", (r) => r.url().includes("/config/edit?") && loads.push(r.url()));
+    await page.keyboard.press("Control+Enter");
+    await expect(page.getByLabel("Comment")).toBeFocused();
+    await page.keyboard.type("why");
+    if (way === "the button") await button(page, "Back to editor").click();
+    else if (way === "Escape") await page.keyboard.press("Escape");
+    else await page.goBack();
+    await expect(text(page)).toBeFocused();
+    await expect(text(page).getByText("last")).toBeInViewport();
+    await page.keyboard.press("Control+z");
+    await page.keyboard.insertText("other: 2");
+    await review(page).click();
+    await expect(page.locator(".key-changes li")).toHaveText([/other\s*Added\s*2/]);
+    await expect(page.getByLabel("Comment")).toHaveValue("why");
+    expect(loads, "the editor was loaded again").toEqual([]);
+  });
+}
+
+test("the text of a canary survives Back, Forward, a reload of the review, and Back", async ({ page }) => {
+  await server.publish("forth.yaml", "a: 1\n", { type: "yaml" });
+  await server.publish("forth.yaml", "a: 2\n", { gray: { ips: "10.0.0.1" } });
+  await page.goto(`${configPath("forth.yaml", "edit")}&gray=beta`);
+  await append(page, "typed: 3");
+  await review(page).click();
+  await expect(page.getByLabel("Comment")).toBeFocused();
+  await page.goBack();
+  await expect(text(page)).toBeFocused();
+  await page.goForward();
+  await expect(page.getByLabel("Comment")).toBeFocused();
+  await page.reload();
+  await keysBound(page);
+  await page.evaluate(() => history.back());
+  await expect(text(page)).toContainText("typed: 3");
+});
+
+test("keys that are still held down from the editor don't publish", async ({ page }) => {
+  await open(page, "held.yaml", "a: 1\n");
+  await append(page, "b: 2");
+  await page.keyboard.down("Control");
+  await page.keyboard.down("Enter");
+  await expect(page.getByLabel("Comment")).toBeFocused();
+  await page.keyboard.down("Enter"); // repeats
+  await page.keyboard.up("Enter");
+  await page.keyboard.up("Control");
+  await page.keyboard.type("sent by the second press");
+  await page.keyboard.press("Control+Enter");
+  await expect(page.locator("#toasts")).toContainText("Published held.yaml");
+  await page.goto(configPath("held.yaml", "history"));
+  await expect(page.locator(".version-row").first()).toContainText("sent by the second press");
+});
+
+test("the review has five changed values and its button in sight", async ({ page }) => {
+  const url = "jdbc:mysql://db-1.prod.internal:3306/orders?useUnicode=true&characterEncoding=utf8&zeroDateTimeBehavior=convertToNull&useSSL=true&serverTimezone=GMT%2B8";
+  await open(page, "five.yaml", `url: ${url}\npool: 40\nzone: UTC\nhost: a\n`);
+  await text(page).press("Control+a");
+  await page.keyboard.insertText(`url: ${url.replace("useSSL=true", "useSSL=false")}\npool: 60\nhost: b\nretries: 3\n`);
+  await review(page).click();
+  const marks = page.locator(".key-changes :is(del, ins)");
+  await expect(marks).toHaveText(["UTC", "true", "false", "40", "60", "a", "b", "3"]);
+  for (const part of [...(await marks.all()), button(page, "Publish")]) await expect(part).toBeInViewport({ ratio: 1 });
+});
+
+test("find and replace skip hidden values", async ({ page }) => {
+  await open(page, "replace.yaml", "hidden: true\npassword: Tulip-7\n");
+  await text(page).press("Control+f");
+  await page.getByLabel("Find", { exact: true }).and(page.locator("input")).fill("hidden");
+  await expect(page.locator(".find-bar output")).toHaveText("1 found");
+  await page.getByLabel("Replace with").fill("collapsed");
+  await button(page, "Replace all").click();
+  await review(page).click();
+  await button(page, "Publish").click();
+  await expect(page.locator("#toasts")).toContainText("Published replace.yaml");
+  expect(await server.content("replace.yaml")).toBe("collapsed: true\npassword: Tulip-7\n");
+});
+
+test("a taken name is refused while it is typed", async ({ page, watch }) => {
+  watch.allow(/422/);
+  await server.publish("taken.yaml", "a: 1\n");
+  await page.goto("/console/config/new?ns=public");
+  await page.getByLabel("Data ID").fill("taken.yaml");
+  await expect(page.getByRole("link", { name: "Open taken.yaml" })).toBeVisible();
+  await accessible(page);
+  await page.getByLabel("Data ID").fill("free.yaml");
+  await expect(page.locator("#name-refusal")).toBeHidden();
 });

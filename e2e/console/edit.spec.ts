@@ -147,13 +147,13 @@ test("the draft isn't called saved after a further change, nor saved beside the 
   await paste(page, "b: 3\n");
   await expect(page.locator("[data-draft-state]")).toHaveText("");
 
-  const saves: string[] = [];
-  page.on("request", (r) => r.url().includes("/console/draft?") && saves.push(r.url()));
+  const requests: string[] = [];
+  page.on("request", (r) => r.method() === "POST" && /\/(draft|review)/.test(r.url()) && requests.push(new URL(r.url()).pathname));
   await page.route("**/config/review*", (route) => route.fulfill({ status: 204 })); // the page stays, as while a slow server answers
   await Promise.all([page.waitForResponse(/review/), page.locator("form#edit").evaluate((form: HTMLFormElement) => form.requestSubmit())]);
   await page.clock.runFor(2_000);
   await page.evaluate(() => fetch("/readyz").then(() => null)); // a save would have been sent before this
-  expect(saves).toEqual([]);
+  expect(requests.lastIndexOf("/console/draft"), `the only save comes first in ${requests}`).toBe(0);
 });
 
 test("leaving right after the last key loses nothing", async ({ page }) => {
@@ -190,7 +190,7 @@ test("two who edit the same: the second gets the merge, and nothing is lost", as
   await expect(page.getByRole("status").filter({ hasText: "newer version" })).toContainText("bob published a newer version");
   await write(page, "first: 1\nsecond: 2\nthird: 3\nfourth: 4\nfifth: mine\n");
   await review(page).click();
-  await expect(page.getByRole("heading", { name: "Edit conflict" })).toBeVisible();
+  await expect(page.getByRole("heading", { name: "Newer version" })).toBeVisible();
   await expect(page.locator(".merge")).toContainText("bob");
   await expect(page.locator("#merge-diffs .diff").first()).toContainText("theirs");
   await expect(text(page)).toContainText("second: theirs");

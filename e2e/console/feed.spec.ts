@@ -32,7 +32,7 @@ test("a change appears live and expands to its differences, while new rows wait"
   await accessible(page);
   await news(page).click();
   await expect(row).toContainText("later.yaml");
-  await expect(rows(page).nth(1)).toContainText(/bob.*live\.yaml.*a 2 → 1/);
+  await expect(rows(page).nth(1)).toContainText(/bob.*live\.yaml.*a\s+2 → 1/);
   await expect(state(page)).toHaveText("Live");
 });
 

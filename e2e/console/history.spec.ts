@@ -24,29 +24,30 @@ test.beforeAll(async () => {
 
 test("the time line says what, who, when and why, and never an empty operator", async ({ page }) => {
   await page.goto(configPath(key, "history"));
-  const rows = page.locator(".timeline-row");
+  const rows = page.locator(".version-row");
   await expect(rows).toHaveCount(7);
   await expect(rows.first()).toContainText("Current");
   await expect(rows.first()).toContainText("alice");
-  await expect(rows.nth(1).locator(".timeline-author")).toHaveText("127.0.0.1");
+  await expect(rows.nth(1).locator(".version-author")).toHaveText("127.0.0.1");
   await expect(rows.first().locator(".timeline-key")).toHaveCount(2);
   await expect(rows.last()).toContainText("Published");
-  await expect(rows.nth(2).locator(".timeline-comment")).toHaveText(`${hard.emoji} ${hard.markup}`);
-  for (const who of await page.locator(".timeline-author").allTextContents()) expect(who.trim()).not.toBe("");
+  await expect(rows.nth(2).locator(".version-said > b")).toHaveText(`${hard.emoji} ${hard.markup}`);
+  for (const who of await page.locator(".version-author").allTextContents()) expect(who.trim()).not.toBe("");
   await accessible(page);
 });
 
 test("any two revisions are compared, side by side too, with what happened to keys", async ({ page }) => {
   await page.goto(configPath(key, "history"));
-  await page.getByRole("radio", { name: `Compare from revision ${revisions[2]}` }).check();
-  await page.getByRole("radio", { name: `Compare to revision ${revisions[6]}` }).check();
-  await page.getByRole("button", { name: "Compare selected" }).click();
-  await expect(page.getByRole("heading", { name: "Compare revisions" })).toBeVisible();
+  await page.getByRole("link", { name: `Compare revision ${revisions[3]} with the current version` }).click();
+  await keysBound(page);
+  await page.getByLabel("From").press("ArrowDown");
+  await expect(page.locator(".version-pair")).toContainText(`Revision ${revisions[2]}`);
+  await expect(page.getByLabel("From")).toBeFocused();
   await expect(page.locator(".diff tr.del")).toHaveCount(2);
   await expect(page.locator(".diff tr.add")).toHaveCount(3);
   await expect(page.locator(".diff mark").first()).toHaveText("8003");
-  await expect(page.locator(".key-changes")).toContainText("2 keys changed · 1 key added");
-  await expect(page.locator(".key-added")).toContainText("pool");
+  await expect(page.locator(".part-title").first()).toContainText("2 changed · 1 added");
+  await expect(page.locator(".key-changes li").last()).toContainText(/pool\s*Added/);
   await page.getByRole("link", { name: "Side by side" }).click();
   await expect(page).toHaveURL(/view=split/);
   await expect(page.locator(".diff.split")).toBeVisible();
@@ -57,7 +58,7 @@ test("any two revisions are compared, side by side too, with what happened to ke
 
 test("restoring shows first what it changes, and makes a new revision", async ({ page }) => {
   await page.goto(configPath(key, "history"));
-  await page.locator(".timeline-row summary.timeline-line").last().click();
+  await page.locator(".version-row summary").last().click();
   await page.getByRole("link", { name: "View revision" }).click();
   await expect(page).toHaveURL(/version/);
   await page.getByRole("link", { name: "Restore this version" }).click();
@@ -67,9 +68,9 @@ test("restoring shows first what it changes, and makes a new revision", async ({
   await expect(page.locator("#toasts")).toContainText("Restored");
   expect(await server.content(key)).toContain("port: 8001");
   await page.goto(configPath(key, "history"));
-  await expect(page.locator(".timeline-row")).toHaveCount(8);
-  await expect(page.locator(".timeline-row").first()).toContainText(`Restored, from revision ${revisions[0]}`);
-  await expect(page.locator(".timeline-row").first()).toContainText("back to the start");
+  await expect(page.locator(".version-row")).toHaveCount(8);
+  await expect(page.locator(".version-row").first()).toContainText(`Restored, from revision ${revisions[0]}`);
+  await expect(page.locator(".version-row").first()).toContainText("back to the start");
 });
 
 test("what is deleted is found and comes back with its attributes", async ({ page }) => {
@@ -96,12 +97,12 @@ test("a long history is read page by page", async ({ page }) => {
   const long = { dataId: "long-history" };
   for (let i = 0; i < 70; i++) await server.publish(long, `value ${i}`);
   await page.goto(configPath(long, "history"));
-  await expect(page.locator(".timeline-row")).toHaveCount(30);
+  await expect(page.locator(".version-row")).toHaveCount(30);
   await page.getByRole("link", { name: "Older" }).click();
   await page.getByRole("link", { name: "Older" }).click();
-  await expect(page.locator(".timeline-row")).toHaveCount(10);
+  await expect(page.locator(".version-row")).toHaveCount(10);
   await page.getByRole("link", { name: "Newest" }).click();
-  await expect(page.locator(".timeline-row").first()).toContainText("Current");
+  await expect(page.locator(".version-row").first()).toContainText("Current");
 });
 
 test("two revisions that differ are shown as diff -u shows them", async ({ page }) => {

@@ -79,7 +79,7 @@ test("a user with two namespaces rolls back a change, copies a key and takes an 
     await page.locator("#leave summary").click();
     await page.locator("#leave li", { hasText: "cart-live.yml" }).getByRole("link", { name: "Promote…" }).click();
     await page.getByRole("group", { name: "Decision for timeout" }).getByRole("radio", { name: "Include" }).check();
-    await expect(page.locator("#outcome")).toContainText("1 key added");
+    await expect(page.locator("#outcome")).toContainText("1 added");
     await page.getByRole("button", { name: "Promote", exact: true }).click();
     await expect(page).toHaveURL(/published=/);
     expect(await server.content({ ns: "shop-live", group, dataId: "cart-live.yml" })).toBe("url: live\ntimeout: 3s\n");
@@ -121,11 +121,11 @@ test("without script: login, list, search, view, edit, publish, history, restore
     await expect(page.locator("#toasts")).toContainText("Published plain.yaml");
     expect(await server.content("plain.yaml")).toBe("a: 1\nb: 3\n");
     await page.getByRole("link", { name: "History" }).click();
-    await expect(page.locator(".timeline-row")).toHaveCount(2);
-    await page.getByRole("button", { name: "Compare selected" }).click();
+    await expect(page.locator(".version-row")).toHaveCount(2);
+    await page.getByRole("link", { name: /^Compare revision/ }).click();
     await expect(page.locator(".diff tr.del")).toHaveCount(1);
     await page.goBack();
-    await page.locator("summary.timeline-line").first().click();
+    await page.locator(".version-row summary").first().click();
     await page.getByRole("link", { name: "Undo change", exact: true }).click();
     await page.getByRole("button", { name: "Undo change" }).click();
     expect(await server.content("plain.yaml")).toBe("a: 1\nb: 2\n");
@@ -219,12 +219,12 @@ test("by keyboard alone: twelve tasks, each answered at once", async ({ browser,
     // Tasks 8 and 9: compare versions in the history, then restore one.
     await press("h");
     await expect(page).toHaveURL(/history/);
-    await tabTo(/^Compare selected/);
+    await tabTo(/^Compare/);
     await press("Enter");
     await expect(page.locator(".diff tr.add")).toHaveCount(1);
     await press("h");
-    await expect(page.locator(".timeline-row")).toHaveCount(2);
-    await tabTo(/^\d\d:\d\d.*by keyboard/s);
+    await expect(page.locator(".version-row")).toHaveCount(2);
+    await tabTo(/^by keyboard/);
     await press("Enter");
     await tabTo(/^Undo change$/);
     await press("Enter");

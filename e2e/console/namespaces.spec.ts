@@ -6,6 +6,9 @@ const test = testOn(server);
 
 test("a namespace is made, changed and removed", async ({ page }) => {
   await page.goto("/console/settings/namespaces");
+  await keysBound(page);
+  await page.keyboard.press("c");
+  await expect(page.getByLabel("Name", { exact: true })).toBeFocused();
   await page.getByLabel("Name", { exact: true }).fill("Staging, Frankfurt");
   await page.getByRole("textbox", { name: "ID", exact: true }).fill("staging");
   await page.getByLabel("Description").fill(hard.arabic);
@@ -15,13 +18,15 @@ test("a namespace is made, changed and removed", async ({ page }) => {
   await expect(row).toContainText(hard.arabic);
   expect((await server.api<{ name: string }>("GET", "/namespaces/staging")).name).toBe("Staging, Frankfurt");
 
-  await row.getByRole("link", { name: "Edit: Staging, Frankfurt" }).click();
-  await expect(page.getByRole("textbox", { name: "ID", exact: true })).not.toBeEditable();
+  await row.getByRole("link", { name: "Staging, Frankfurt" }).click();
+  await expect(page.locator(".switcher summary")).toContainText("Staging, Frankfurt");
+  await keysBound(page);
+  await expect(page.getByRole("button", { name: "Save changes" })).toBeHidden();
   await page.getByLabel("Name", { exact: true }).fill("Staging, Dublin");
-  await page.getByRole("button", { name: "Save" }).click();
-  await expect(page.getByRole("row").filter({ hasText: "staging" })).toContainText("Staging, Dublin");
+  await expect(page.locator(".unsaved")).toContainText("Not saved: Name");
+  await page.keyboard.press("Enter");
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText("Staging, Dublin");
 
-  await page.getByRole("link", { name: "Edit: Staging, Dublin" }).click();
   await page.getByLabel("More actions").click();
   await page.locator("#remove > summary").click();
   await page.getByRole("dialog").getByRole("button", { name: "Delete" }).click();
@@ -32,7 +37,7 @@ test("a namespace is made, changed and removed", async ({ page }) => {
 test("what is wrong is said at the field, and what was typed stays", async ({ page, watch }) => {
   watch.allow(/400/, /409/);
   await server.addNamespace("taken");
-  await page.goto("/console/settings/namespaces");
+  await page.goto("/console/settings/namespaces#new");
   for (const [name, id, said, status] of [
     ["A name", "with space", "letters, digits, _ and -", 400],
     ["A name", "taken", "This ID is already in use", 409],

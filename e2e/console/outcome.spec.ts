@@ -50,7 +50,7 @@ test("a bad change is followed from its publish to the recovery", async ({ page,
 
   const feed = await context.newPage();
   await feed.goto(configPath(orderService, "history"));
-  const row = feed.locator(".timeline-row", { hasText: "20 → 0" }).filter({ has: feed.locator("[data-outcome]") }).first();
+  const row = feed.locator(".version-row", { hasText: "20 → 0" }).filter({ has: feed.locator("[data-outcome]") }).first();
   await expect(row).toContainText("Failed");
 
   await page.bringToFront();
@@ -74,7 +74,7 @@ test("a bad change is followed from its publish to the recovery", async ({ page,
   await expect(outcome.first().locator(passed)).toBeVisible(slow);
   await shoot(page, "outcome-recovered", "light");
   await feed.bringToFront();
-  await expect(row.locator("summary .timeline-outcome")).toHaveText("Undone", slow);
+  await expect(row.locator("summary .version-outcome")).toHaveText("Undone", slow);
   await expect(row.getByText("Undo change")).toHaveCount(0);
   await stopClients(clients);
   for (const endpoint of endpoints) endpoint.close();

@@ -86,7 +86,7 @@ test("the console's pages for the documentation", async ({ page }) => {
   await setKey(origin, "catalog.yml", "catalog.page-size", "36", "Smaller product pages");
   await edit(page, "page-size", "60");
   await review.click();
-  await expect(page.getByText("Edit conflict").first()).toBeVisible();
+  await expect(page.getByRole("heading", { name: "Newer version" })).toBeVisible();
   await take(page, "merge");
 
   page.on("dialog", (dialog) => dialog.accept()); // leaves the editor

@@ -210,8 +210,8 @@ test("one change goes to several namespaces, and its request says where it came 
   await page.getByLabel("More actions").click();
   await page.getByRole("link", { name: "Order of stages" }).click();
   await inspect(page, "order");
-  await page.getByLabel("Comes after").selectOption("berlin");
-  await press(page, "Set order");
+  await page.getByRole("combobox", { name: "Comes after" }).selectOption("berlin");
+  await press(page, "Save changes");
   await page.goto("/console/configs/compare?ns=prod&lang=zh-CN");
   await expect(page.locator("#changes")).toHaveAttribute("aria-label", "已在 berlin 变更，尚未同步到 Production");
 });

@@ -26,10 +26,8 @@ test("the review shows what changes by line and by key, both ways, and whom it r
   const polls = new Polls(server, key, 14);
   await expect.poll(async () => (await server.api<{ listeners: number }>("GET", `/delivery?${new URLSearchParams({ group: key.group, dataId: key.dataId })}`)).listeners).toBe(14);
   await change(page, key, `db:\n  url: new ${hard.markup.replaceAll("'", "")}\nport: 2\nkeep: x\nadded: 1\n`);
-  const keys = page.locator(".key-changes").first();
-  await expect(keys).toContainText(/2.*changed.*1.*added.*1.*removed/);
-  await expect(keys.locator(".key-removed")).toContainText("db.pool.max");
-  await expect(keys.locator(".key-changed").first()).toContainText("db.url");
+  await expect(page.locator(".part-title").first()).toContainText("1 removed · 2 changed · 1 added");
+  await expect(page.locator(".key-changes li")).toContainText([/db.pool.max\s*Removed/, "db.url", "port", /added\s*Added/]);
   await expect(page.locator(".diff mark").first()).toBeVisible();
   await expect(page.locator(".diff.split")).toHaveCount(0);
   await page.getByRole("button", { name: "Side by side" }).click();
@@ -37,15 +35,15 @@ test("the review shows what changes by line and by key, both ways, and whom it r
   await page.getByRole("button", { name: "Unified" }).click();
   await expect(page.locator(".diff.split")).toHaveCount(0);
   await expect(page.locator(".sentence")).toHaveText(/4 keys will change\s+in\s+public/);
-  await expect(page.locator("#impact")).toContainText("Used by 14 clients: poll-0 5, poll-1 5, poll-2 4.");
+  await expect(page.locator("#impact")).toContainText("for 14 clients: poll-0 5, poll-1 5, poll-2 4.");
   await accessible(page);
   await page.getByLabel("Comment").fill(hard.emoji);
   await publish(page).click();
   await expect(page).toHaveURL(/config\/clients.*published=/);
   await expect(page.locator(".sync-count")).toContainText("All 14 received");
   await page.goto(configPath(key, "history"));
-  await expect(page.locator(".timeline-row").first()).toContainText(hard.emoji);
-  await expect(page.locator(".timeline-row").first()).toContainText("nacos");
+  await expect(page.locator(".version-row").first()).toContainText(hard.emoji);
+  await expect(page.locator(".version-row").first()).toContainText("nacos");
   await polls.stop();
 });
 
@@ -56,8 +54,8 @@ test("what changes nothing is said, and not published", async ({ page }) => {
   await expect(publish(page)).toHaveCount(0);
   expect((await server.api<{ formal: { revision: number } | null }>("GET", "/config?dataId=same.txt"))).toBeTruthy();
   await page.goto(configPath("same.txt", "history"));
-  await expect(page.locator(".timeline-row")).toHaveCount(1);
-  await expect(page.locator(".timeline-row")).toContainText(String(revision));
+  await expect(page.locator(".version-row")).toHaveCount(1);
+  await expect(page.locator(".version-row")).toContainText(String(revision));
 });
 
 test("the button names production", async ({ page }) => {
@@ -76,7 +74,7 @@ test("a change while one reviews leads to the merge", async ({ page, watch }) =>
   await change(page, "race.yaml", "a: 1\nb: 2\nc: 3\nd: mine\n");
   await server.publish("race.yaml", "a: theirs\nb: 2\nc: 3\nd: 4\n", { type: "yaml" });
   await publish(page).click();
-  await expect(page.getByRole("heading", { name: "Edit conflict" })).toBeVisible();
+  await expect(page.getByRole("heading", { name: "Newer version" })).toBeVisible();
   await page.getByRole("button", { name: "Review and publish" }).click();
   await publish(page).click();
   await expect(page).toHaveURL(/published=/);
@@ -117,7 +115,7 @@ test("a canary reaches the chosen address, is changed, promoted or stopped", asy
   await expect(page.locator("#toasts")).toContainText("to all clients");
   expect(await server.content(key)).toBe("color=green\n");
   await page.goto(configPath(key, "history"));
-  await expect(page.locator(".timeline")).toContainText("Canary published to all");
+  await expect(page.locator(".versions")).toContainText("Canary published to all");
 
   await server.publish(key, "color=red\n", { gray: { ips: "10.0.0.1" } });
   await page.goto(configPath(key));
@@ -138,7 +136,7 @@ test("publishing works once, however often one presses", async ({ page }) => {
   await publish(page).dblclick();
   await expect(page).toHaveURL(/published=/);
   await page.goto(configPath("once.txt", "history"));
-  await expect(page.locator(".timeline-row")).toHaveCount(2);
+  await expect(page.locator(".version-row")).toHaveCount(2);
 });
 
 test("a canary starts with 10 %, is widened and promoted", async ({ page }) => {
@@ -226,7 +224,7 @@ test("a guarded rollout takes two actions, and rolls back when its clients stop"
   await expect(page.locator("#disturbs")).toContainText(/this value of pool was rolled back.*2 of 2 clients failed/);
   await expect(page.getByRole("radio", { name: /Guarded rollout/ })).toBeChecked();
   await page.goto(configPath(key, "history", { lang: "zh-CN" }));
-  await expect(page.locator(".timeline")).toContainText(/Nacre.*分批发布已回滚|分批发布已回滚.*Nacre/s);
-  await expect(page.locator(".timeline")).not.toContainText(/Rolled back|percent/);
+  await expect(page.locator(".versions")).toContainText(/Nacre.*分批发布已回滚|分批发布已回滚.*Nacre/s);
+  await expect(page.locator(".versions")).not.toContainText(/Rolled back|percent/);
   await Promise.all(clients.map((one) => one.polls.stop()));
 });

@@ -46,7 +46,7 @@ test("the choice of a canary stays in sight through a reload and another review"
   await append(page, "b: 2\n");
   await press(page, "Review and publish");
   await expect(page.getByLabel("Comment")).toBeFocused();
-  await page.locator("summary", { hasText: "More options" }).click();
+  await page.locator("summary", { hasText: "Rollout" }).click();
   const canary = page.getByRole("radio", { name: /^Canary release/ });
   await canary.check();
   await page.reload();

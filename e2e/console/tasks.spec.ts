@@ -102,7 +102,7 @@ test("restore an older version, from its file", async ({ page }) => {
   const key = inProduction("voucher.yml");
   const revision = await server.publish(key, pool(9), { type: "yaml" });
   await server.publish(key, pool(10));
-  await task(page, 3, [link(page, "History"), link(page, `Restore: Revision ${revision}`), button(page, "Restore this version in Production")], configPath(key));
+  await task(page, 3, [link(page, "History"), link(page, `Restore revision ${revision}`), button(page, "Restore this version in Production")], configPath(key));
   await expect.poll(() => server.content(key)).toBe(pool(9));
 });
 

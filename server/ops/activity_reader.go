@@ -17,6 +17,9 @@ type RowSearch interface {
 	Keep(rows []ActivityRow) []ActivityRow
 	// LimitReached reports whether the search has done as much work as one page may take.
 	LimitReached() bool
+	// RequiredText returns a text in lower case that a change must have in its name, author or comment, "" for none. The
+	// database skips all other changes.
+	RequiredText() string
 }
 
 // MaxChangeSet is the largest number of configurations in a change set.
@@ -41,7 +44,7 @@ func (o Activity) Read(c Caller, q ActivityQuery, search RowSearch) (RowReader, 
 // Start returns the position to pass to the first call of Changes. All rows of the page are older than this position.
 func (r RowReader) Start() config.ChangePosition { return r.s.Before }
 
-// Changes returns the next batch of configuration changes that are older than `at`, without applying the reader's RowSearch.
+// Changes returns the next batch of configuration changes that are older than `at`, without calling RowSearch.Keep.
 // `size` is the desired size of the batch. `limit` bounds the work: no further database query starts once that many history rows
 // were read.
 //
@@ -49,7 +52,14 @@ func (r RowReader) Start() config.ChangePosition { return r.s.Before }
 func (r RowReader) Changes(ctx context.Context, at config.ChangePosition, size, limit int) (_ []ActivityRow, next config.ChangePosition, read int, _ error) {
 	part := *r.s
 	part.Before, part.readLimit = at, limit
+	if part.search != nil {
+		part.Text = cmp.Or(part.search.RequiredText(), part.Text)
+	}
 	rows, next, err := r.o.changeRows(ctx, &part, size)
+	if err == nil && part.Text != r.s.Text {
+		part.Text = r.s.Text
+		next, err = r.completeSets(ctx, rows, next)
+	}
 	if err != nil {
 		return nil, next, 0, err
 	}
@@ -58,6 +68,31 @@ func (r RowReader) Changes(ctx context.Context, at config.ChangePosition, size, 
 	}
 	rows, err = r.o.foldStages(ctx, &part, rows)
 	return rows, next, read, err
+}
+
+// completeSets adds the changes that lack the required text to the rows of change sets. It returns the position at which
+// reading continues, which is `next` unless a set extends beyond it.
+func (r RowReader) completeSets(ctx context.Context, rows []ActivityRow, next config.ChangePosition) (config.ChangePosition, error) {
+	for i := range rows {
+		row := &rows[i]
+		if row.Changes[0].Set == "" {
+			continue
+		}
+		set, err := r.o.d.Configs.Versions.SetOf(ctx, new(row.Changes[0].stored()))
+		if err != nil {
+			return next, err
+		}
+		slices.Reverse(set)
+		isOutside := func(v Version) bool { return !r.s.hasConfig(v.Key, v.AtMs) }
+		if all := withoutImplied(slices.DeleteFunc(summariesOf(r.s.c, set), isOutside)); len(all) > len(row.Changes) {
+			oldest := &all[len(all)-1]
+			row.Changes, row.ChangePosition = all, config.ChangePosition{Ms: oldest.AtMs, NID: oldest.NID}
+		}
+		if ComparePositions(row.ChangePosition, next) < 0 {
+			next = row.ChangePosition
+		}
+	}
+	return next, nil
 }
 
 // Blamed returns the IDs of the history rows that may have caused an incident since the start of the query's period. The value is

@@ -1,5 +1,6 @@
 // The page of the configuration editor: validation, draft, type, and the names of a new configuration.
 import { closeSearchPanel, openSearchPanel, searchPanelOpen } from "@codemirror/search";
+import { bindReviewInPlace } from "./edit-review.ts";
 import { bindStatus } from "./edit-status.ts";
 import type { Checked } from "./editor-check.ts";
 import { setText } from "./editor-dom.ts";
@@ -7,6 +8,9 @@ import type { DraftEvent } from "./editor-draft.ts";
 import { type Editor, mountEditor } from "./editor.ts";
 import { nextConflict } from "./merge.ts";
 import { post } from "./page.ts";
+
+/** The status with which the server refuses a draft under the name of an existing configuration. */
+const nameTaken = 422;
 
 export interface Page {
   form: HTMLFormElement;
@@ -42,6 +46,7 @@ export function bindEdit(part: HTMLElement): void {
   bindNames(page);
   bindTools(page);
   bindRewrites(page);
+  if ("reviews" in form.dataset) bindReviewInPlace(part, form, page.editor); // the form of a validation rule saves at once
   nextConflict(page.editor.view);
   // Links from a line of the content open the editor at this line.
   const line = /^#l(\d+)$/.exec(location.hash)?.[1];
@@ -71,13 +76,14 @@ function bindDraft({ form, box, editor, words, tell, target }: Page): void {
     const { state, version, status } = (event as CustomEvent<DraftEvent>).detail;
     saving = state === "saving";
     held = version;
-    tell(status === 401 ? words.draftLoginEnded : words[state], state === "failed");
+    if (status === nameTaken) tell(); // its field says so
+    else tell(status === 401 ? words.draftLoginEnded : words[state], state === "failed");
     if (state === "saved" && discard) discard.hidden = version === 0;
     if (elsewhere) elsewhere.hidden = state !== "conflict";
     const field = input(form, "draft");
     if (state === "saved" && field) field.value = String(version);
     // Change the URL, so that the draft is loaded after a reload or a return from the review page.
-    if (state === "saved" && version > 0 && form.dataset.again) history.replaceState(history.state, "", form.dataset.again);
+    if (state === "saved" && version > 0 && form.dataset.again && !history.state?.review) history.replaceState(history.state, "", form.dataset.again);
   });
   form.querySelector("[data-mine]")?.addEventListener("click", () => {
     if (elsewhere) elsewhere.hidden = true;

@@ -65,7 +65,8 @@ export class Drafts {
     // This listener runs after all others. If none of them has canceled the event, the browser sends the form
     // with the content and leaves the page, so no confirmation is needed.
     addEventListener("submit", (e) => {
-      this.#leaving = e.target === box.closest("form") && !e.defaultPrevented;
+      const hasText = e.target === box.closest("form") || e.target === document.getElementById("review");
+      this.#leaving = hasText && !e.defaultPrevented;
     }, { signal });
   }
 

@@ -2,15 +2,24 @@
 import {
   closeSearchPanel, findNext, findPrevious, getSearchQuery, replaceAll, replaceNext, SearchQuery, selectMatches, setSearchQuery,
 } from "@codemirror/search";
-import type { EditorState } from "@codemirror/state";
+import { EditorState, type Extension } from "@codemirror/state";
 import { type Command, type EditorView, type Panel, runScopeHandlers } from "@codemirror/view";
 import { button, element, setText } from "./editor-dom.ts";
+import { touchesPlaceholder } from "./editor-secrets.ts";
 
 /** Matches are counted up to this number, and in texts up to this length. */
 const maxMatches = 1_000;
 const big = 512 << 10;
 
 const options = [["caseSensitive", "Match case", "Aa"], ["wholeWord", "Whole words", "ab"], ["regexp", "Regular expression", ".*"]] as const;
+
+const isVisible: SearchQuery["test"] = (_match, state, from, to) => !touchesPlaceholder(state, from, to);
+
+/** Makes every search skip hidden values, also one that a shortcut starts from the selection. Replacing a match would overwrite the secret. */
+export const skipHiddenValues: Extension = EditorState.transactionExtender.of(({ effects }) => {
+  const query = effects.filter((effect) => effect.is(setSearchQuery)).at(-1)?.value;
+  return query && query.test !== isVisible ? { effects: setSearchQuery.of(new SearchQuery({ ...query, test: isVisible })) } : null;
+});
 
 export function findPanel(view: EditorView): Panel {
   const word = (phrase: string) => view.state.phrase(phrase);

@@ -23,7 +23,7 @@ export function keepUnsaved(form: HTMLFormElement, box: HTMLElement, view: Edito
   addEventListener("pagehide", () => {
     if (!drafts.unsaved) return;
     const state: Unsaved = { text: view.state.doc.toString(), fields: readFields(form), base: base.value, draft: draft.value, sent: drafts.leaving, failed: drafts.failing || !isConnected() };
-    keep(here(), state);
+    keep(form.dataset.address ?? here(), state); // while the review is shown, the page has its address
   }, { signal });
 
   const left = take<Unsaved>(here());

@@ -15,6 +15,11 @@ function placeholderAt(state: EditorState, at: number) {
   return placeholdersIn(state, Math.max(0, at - longestPlaceholder), at + longestPlaceholder).find((p) => p.from === at || p.to === at);
 }
 
+/** Reports whether a range has a part of a placeholder. */
+export function touchesPlaceholder(state: EditorState, from: number, to: number): boolean {
+  return placeholdersIn(state, Math.max(0, from - longestPlaceholder), to + longestPlaceholder).some((p) => p.from < to && from < p.to);
+}
+
 /** Counts the placeholders that the server hasn't refused. */
 export function secretCount(state: EditorState): number {
   const refused = new Map<number, number>();

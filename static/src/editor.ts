@@ -14,7 +14,7 @@ import { Checker, type Problem } from "./editor-check.ts";
 import { ruleHelp } from "./editor-complete.ts";
 import { element } from "./editor-dom.ts";
 import { Drafts } from "./editor-draft.ts";
-import { findPanel } from "./editor-find.ts";
+import { findPanel, skipHiddenValues } from "./editor-find.ts";
 import { keepUnsaved } from "./editor-keep.ts";
 import { languageOf } from "./editor-language.ts";
 import { indentation, lineProblems } from "./editor-lines.ts";
@@ -122,7 +122,7 @@ function make(box: HTMLElement, area: HTMLTextAreaElement): Editor {
         EditorView.contentAttributes.of(named(area)),
         lineNumbers(), changeMarks(original), foldGutter(), highlightSpecialChars(), history(), drawSelection(), indentOnInput(),
         bracketMatching(), closeBrackets(), highlightActiveLine(), highlightActiveLineGutter(),
-        highlightSelectionMatches({ minSelectionLength: 2 }), search({ createPanel: findPanel }),
+        highlightSelectionMatches({ minSelectionLength: 2 }), search({ createPanel: findPanel }), skipHiddenValues,
         indentation, lineProblems, lockMarks(box.dataset.secretHint ?? ""),
         keymap.of([
           { key: "Mod-s", run: () => (void drafts.save(), true) },

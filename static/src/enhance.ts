@@ -1,7 +1,9 @@
 // Enhances server-rendered pages with copy buttons, filters, toasts and lazily loaded modules.
+import { bindAccess } from "./access.ts";
 import { bindFilters, bindSearch } from "./list.ts";
 import { say, when, word } from "./page.ts";
 import { bindPanel } from "./panels.ts";
+import { bindSettings } from "./settings-form.ts";
 
 const menus = "details.switcher, details.account, details.menu";
 
@@ -12,6 +14,8 @@ export function enhance(root: ParentNode): void {
   for (const input of fresh<HTMLInputElement>(root, "input[type=file][data-max]")) bindFile(input);
   for (const slider of fresh<HTMLInputElement>(root, "input[data-slides]")) bindSlider(slider);
   for (const box of fresh<HTMLElement>(root, "[data-new-namespace]")) bindProposedID(box);
+  for (const form of fresh<HTMLFormElement>(root, "form[data-access]")) bindAccess(form);
+  for (const form of fresh<HTMLFormElement>(root, "form[data-settings]")) bindSettings(form);
   for (const toast of fresh<HTMLElement>(root, ".toast")) bindToast(toast);
   for (const form of fresh<HTMLFormElement>(root, "form[method=post]")) bindOnce(form);
   for (const box of fresh<HTMLElement>(root, "[data-select-all]")) bindSelection(box);
@@ -28,10 +32,13 @@ export function enhance(root: ParentNode): void {
   for (const box of fresh<HTMLElement>(root, "[data-activity]")) void import("./activity.ts").then((m) => m.mountActivity(box));
   for (const link of fresh<HTMLAnchorElement>(root, "a[data-rows]")) void import("./activity.ts").then((m) => m.loadBurst(link));
   for (const link of fresh<HTMLAnchorElement>(root, "a[data-diff]")) void import("./activity.ts").then((m) => m.loadDiff(link));
-  // A filter that selects the namespace changes the whole page.
+  // A selection such as that of the namespace changes the whole page.
   for (const select of fresh<HTMLSelectElement>(root, "[data-navigates] select")) {
     select.addEventListener("input", (event) => {
       event.stopPropagation();
+      // With this parameter, the next page gives the focus back.
+      const name = select.form?.dataset.navigates;
+      if (name) select.after(Object.assign(document.createElement("input"), { type: "hidden", name, value: select.name }));
       select.form?.submit();
     });
   }
@@ -65,7 +72,7 @@ function* fresh<E extends HTMLElement>(root: ParentNode, selector: string): Gene
 
 /** Copies the text in data-copy-text, or the text of the element that data-copies selects. */
 function bindCopy(button: HTMLButtonElement): void {
-  const label = button.textContent;
+  const label = [...button.childNodes];
   button.addEventListener("click", async () => {
     const of = document.querySelector<HTMLElement>(button.dataset.copies || "none");
     if (!(await copy(button.dataset.copyText ?? of?.textContent ?? "", of))) return;
@@ -73,7 +80,7 @@ function bindCopy(button: HTMLButtonElement): void {
     button.textContent = warning ?? word("copied");
     say(button.textContent);
     setTimeout(() => {
-      button.textContent = label;
+      button.replaceChildren(...label);
       say("");
     }, warning ? 8000 : 1600);
   });
@@ -251,7 +258,7 @@ function bindConfirm(details: HTMLDetailsElement): void {
   const show = () => {
     if (!details.open || dialog.open) return;
     dialog.showModal();
-    dialog.querySelector<HTMLElement>("input:not([type=hidden]), [data-dismiss]")?.focus();
+    (dialog.querySelector<HTMLElement>("[autofocus]") ?? dialog.querySelector<HTMLElement>("input:not([type=hidden]), [data-dismiss]"))?.focus();
   };
   when(details, "opens", show);
   when(dialog, "closes", () => {

@@ -22,10 +22,10 @@ export function bindKeys(): void {
       switcher.open = !switcher.open;
       return;
     }
-    const form = document.querySelector<HTMLFormElement>("form[data-submit-key]");
+    const form = document.querySelector<HTMLFormElement>("form[data-submit-key]:not([hidden] *)");
     if (form && event.key === "Enter" && (event.ctrlKey || event.metaKey) && !event.altKey && !document.querySelector("dialog[open]")) {
       event.preventDefault();
-      form.requestSubmit();
+      if (!event.repeat) form.requestSubmit(); // keys that are still held down from the editor must not publish
       return;
     }
     if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target) || document.querySelector("dialog[open]")) return;

@@ -9,7 +9,27 @@ export function bindReview(): void {
   document.querySelectorAll<HTMLFormElement>("form[data-keep]").forEach(keepFields);
   sendOnlyWhileConnected();
   const form = document.querySelector<HTMLFormElement>("form#review");
+  // Escape returns to the editor, unless it closes something.
+  document.addEventListener("keydown", (event) => {
+    const isFree = !event.defaultPrevented && !event.repeat && !event.isComposing && !document.querySelector("dialog[open], details.menu[open]");
+    if (event.key === "Escape" && isFree) document.querySelector<HTMLElement>(".review-back")?.click();
+  });
   if (!form) return;
+  // After a reload, the editor's entry in the history belongs to this document, too.
+  const { pathname } = location;
+  addEventListener("popstate", () => location.pathname !== pathname && location.reload());
+  bindForm(form);
+}
+
+/** Binds a review that the editor has put into its own page. The result stores the user's input for the next review. */
+export function bindInsertedReview(form: HTMLFormElement): () => void {
+  const keepInput = keepFields(form, 0);
+  bindForm(form);
+  form.querySelector<HTMLElement>("#comment")?.focus({ preventScroll: true });
+  return keepInput;
+}
+
+function bindForm(form: HTMLFormElement): void {
   // Autofocus would scroll past the diff on a narrow screen.
   if (document.activeElement === document.body && !form.querySelector("[autofocus]")) form.querySelector<HTMLElement>("#comment")?.focus({ preventScroll: true });
   bindSelectAll(form);
@@ -63,15 +83,18 @@ function continueReview(form: HTMLFormElement, earlier: Fields): void {
   if (target) writeFields(target, earlier);
 }
 
-/** Restores the fields when the user returns, and some of them when the user edits and reviews again. */
-function keepFields(form: HTMLFormElement, index: number): void {
+/** Restores the fields when the user returns, and some of them when the user edits and reviews again. The result stores them. */
+function keepFields(form: HTMLFormElement, index: number): () => void {
   const name = form.dataset.keep || `${here()} ${index}`;
   const left = take<{ fields: Fields; address: string; sent: boolean }>(name);
   if (left?.address === here() && isReturning()) writeFields(form, left.fields);
   else if (left && !left.sent) continueReview(form, left.fields);
   let sent = false;
   form.addEventListener("submit", (event) => (sent = !event.submitter?.hasAttribute("formaction")));
-  addEventListener("pagehide", () => keep(name, { fields: readFields(form), address: here(), sent }));
+  const address = here();
+  const keepInput = () => keep(name, { fields: readFields(form), address, sent });
+  addEventListener("pagehide", () => form.isConnected && keepInput());
+  return keepInput;
 }
 
 /** Reports whether to ask the server before a form is sent: always for long texts, and otherwise if there is doubt. */

@@ -15,10 +15,6 @@ import (
 
 // Row is one thing that happened, or one of its steps.
 type Row struct {
-	// Action is a button that is visible while the row is collapsed. Only the rows in the history of a configuration have
-	// such a button.
-	Action Link
-
 	// ID is the same whenever the row is rendered, so that a script can tell new rows from changed ones.
 	ID      string
 	Changes ChangeRange
@@ -34,7 +30,6 @@ type Row struct {
 	// Keys has the first changed keys, and Delta the changed lines of a content without keys. Summary has further details.
 	Keys                    []Key
 	Summary, Delta, Comment string
-	Current                 bool
 	// Outcome is nil for none, and OutcomeText is what it says.
 	Outcome     templ.Component
 	OutcomeText string
@@ -58,8 +53,6 @@ type Row struct {
 	Details, More, Diff string
 	// Burst is the address of the rows that are folded into this one.
 	Burst string
-	// Pick selects a version for a comparison, nil for none.
-	Pick *Pick
 }
 
 func (r *Row) expands() bool {
@@ -126,20 +119,17 @@ type ChangeRange struct {
 // Place is the namespace of a row.
 type Place struct{ Name string }
 
-// Key is a changed key, and Short its last parts. Change has the values Before and After. All three are "" for a secret.
-type Key struct{ Name, Short, Change, Before, After string }
+// Key is a changed key, and Short its last parts. Change is the text of Value, or "" if that has a secret.
+type Key struct {
+	Name, Short, Change string
+	Value               components.Value
+}
 
 // Link is a link with an optional note after it.
 type Link struct{ Href, Text, Note string }
 
 // Dismiss is the form that ends an incident. Back is the page to return to.
 type Dismiss struct{ Action, ID, Back, CSRF string }
-
-// Pick has the radio buttons of a version.
-type Pick struct {
-	ID, FromLabel, ToLabel string
-	From, To               bool
-}
 
 // Panel is the list with its filters.
 type Panel struct {
@@ -158,10 +148,12 @@ type Panel struct {
 	From, To components.Field
 	Problem  string
 	// Socket is the address of the feed, "" if the period doesn't end now.
-	Socket        string
-	Rows          []Row
-	Empty         components.Empty
-	Searched      string
+	Socket   string
+	Rows     []Row
+	Empty    components.Empty
+	Searched string
+	// SearchKeys repeats a search that has left out the keys and outcomes of changes, "" for none.
+	SearchKeys    string
 	Newest, Older string
 	// Focus has the incidents at the time at which the page opens, with their likely causes.
 	Focus []outcome.Incident

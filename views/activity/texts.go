@@ -15,7 +15,7 @@ type Texts struct {
 	Lost, Ended                                        string // time
 	Searched                                           string // time
 	None, Pages, Newest, Older                         string
-	Current, Undo, Restore                             string
+	Undo, Restore                                      string
 	RollBackAll, Dismiss, DismissHint                  string
 	Recent, RecentFailed, ViewAll                      string
 	DismissDone                                        string
@@ -49,6 +49,7 @@ type Texts struct {
 	New                                                 string // placeholder: number
 	Wall, LeaveWall, NoListener                         string
 	DownNow                                             string
+	ByNames, SearchKeys                                 string
 	NoMatch, OnlyNames, Closed                          string
 	Cause                                               string // placeholders: configuration, author, time
 	DownAndUp, UpAndDown, StoppedAndUp, ClientsBothWays string
@@ -79,7 +80,7 @@ var english = Texts{
 	Live: "Live", Paused: "Paused", Lost: "Disconnected since %s. Reconnecting…", Ended: "You are signed out or no longer have access. Last update: %s.",
 	Searched: "Searched back to %s.",
 	None:     "No activity yet", Pages: "Pages", Newest: "Show newest", Older: "Show older",
-	Current: "Current", Undo: "Undo change", Restore: "Restore this version",
+	Undo: "Undo change", Restore: "Restore this version",
 	RollBackAll: "Roll back namespace", Dismiss: "Dismiss", DismissHint: "Ends the incident, for example after a planned scale-down.",
 	Recent: "Latest activity", RecentFailed: "Could not read the activity from the database.", ViewAll: "View all",
 	DismissDone: "Dismissed the incident.",
@@ -107,8 +108,9 @@ var english = Texts{
 	WeightChanged: "Weight %s → %s", MetadataChanged: "Metadata changed",
 	New: "%s new", Wall: "Wall screen", LeaveWall: "Exit wall screen",
 	NoListener: "listener: works only in the list of configurations.",
-	OnlyNames:  "Older changes were searched only by name, author and comment.",
-	NoMatch:    "No matches so far", Closed: "Closed",
+	ByNames:    "Changes were found by name, author and comment.", SearchKeys: "Search changed keys, too",
+	OnlyNames: "Older changes were searched only by name, author and comment.",
+	NoMatch:   "No matches so far", Closed: "Closed",
 	DownNow: "Down now", Cause: "Likely cause: %s, changed by %s at %s",
 	Today:           "Today",
 	Yesterday:       "Yesterday",
@@ -152,7 +154,7 @@ var chinese = Texts{
 	Live: "实时", Paused: "已暂停", Lost: "自 %s 起连接中断，正在重新连接…", Ended: "您已退出登录，或不再有权查看。最后更新：%s。",
 	Searched: "已搜索至 %s。",
 	None:     "还没有动态", Pages: "分页", Newest: "查看最新", Older: "查看更早",
-	Current: "当前", Undo: "撤销变更", Restore: "恢复此版本",
+	Undo: "撤销变更", Restore: "恢复此版本",
 	RollBackAll: "回滚命名空间", Dismiss: "忽略", DismissHint: "结束该异常事件，例如计划内缩容之后。",
 	Recent: "最新动态", RecentFailed: "无法从数据库读取动态。", ViewAll: "查看全部",
 	DismissDone: "已忽略该异常事件。",
@@ -180,8 +182,9 @@ var chinese = Texts{
 	WeightChanged: "权重 %s → %s", MetadataChanged: "修改了元数据",
 	New: "%s 条新动态", Wall: "大屏模式", LeaveWall: "退出大屏",
 	NoListener: "listener: 只能用于配置列表。",
-	OnlyNames:  "更早的变更只按名称、作者和备注搜索。",
-	NoMatch:    "暂未找到匹配项", Closed: "已关闭",
+	ByNames:    "已按名称、作者和备注查找变更。", SearchKeys: "同时搜索变更的配置项",
+	OnlyNames: "更早的变更只按名称、作者和备注搜索。",
+	NoMatch:   "暂未找到匹配项", Closed: "已关闭",
 	DownNow: "当前不可用", Cause: "可能的原因：%s（%s 于 %s 修改）",
 	Today:           "今天",
 	Yesterday:       "昨天",

@@ -6,8 +6,8 @@ type Diff struct {
 	Split bool
 	// Message is shown instead of the diff if the texts are equal or too large to compare.
 	Message string
-	// Added and Removed describe the number of added and removed lines.
-	Added, Removed string
+	// Added and Removed describe the number of added and removed lines. Counts has both, as in "+6 −4".
+	Added, Removed, Counts string
 	// Left and Right are the names of the texts.
 	Left, Right string
 	Sections    []DiffSection
@@ -64,13 +64,6 @@ type Span struct {
 	Highlighted, Annotation bool
 }
 
-// KeyChange is a changed key. Kind is "added", "removed" or "changed", and Label is the translated kind.
-type KeyChange struct {
-	Kind, Label, Key, Before, After string
-	// Reveal is the text of the button that reveals the values, "" for none.
-	Reveal string
-}
-
 // sign returns the character shown before a line of the diff: plus, minus or a space.
 func sign(op string) string {
 	switch op {
@@ -80,12 +73,4 @@ func sign(op string) string {
 		return "−"
 	}
 	return " "
-}
-
-// Beside returns the diff as it is shown next to a list of changed keys, if there is one: without its counts of lines.
-func (d Diff) Beside(keys bool) Diff {
-	if keys {
-		d.Added, d.Removed = "", ""
-	}
-	return d
 }

@@ -103,10 +103,8 @@ type Confirm struct {
 	Unaffected, RequiredText        string
 	// Items are the names of the affected objects, if the title doesn't name them.
 	Items []string
-	// Reason is a field for the reason of the action, nil for none.
+	// Reason is a field that the action needs, such as its reason, nil for none.
 	Reason *Field
-	// Checks are options of the action.
-	Checks []Check
 	Hidden [][2]string
 	CSRF   string
 	Words  *i18n.Parts

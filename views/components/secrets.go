@@ -6,7 +6,11 @@ import "github.com/nacre-server/nacre/views/i18n"
 const RevealForm = "reveal"
 
 // Reveal is the form that shows the secrets of a page.
-type Reveal struct{ Action, CSRF, Text string }
+type Reveal struct {
+	Action, CSRF, Text string
+	// FormID replaces RevealForm on a page with several such forms.
+	FormID string
+}
 
 // SecretTexts contains the texts about hidden values.
 type SecretTexts struct {
@@ -24,7 +28,7 @@ var secretTexts = i18n.Add(&SecretTexts{
 	Reveal: "Reveal secrets", Download: "Download", RevealOne: "Reveal %s",
 	Edit:     "Secrets are hidden. Keep a placeholder such as ((hidden)) to leave its value unchanged, or replace it with a new value.",
 	ReadOnly: "Secrets are hidden.",
-	Differ:   "Hidden values differ.", NotCompared: "Hidden values are not compared.", NotCopied: "Hidden values are not copied.",
+	Differ:   "The newer version has changed a hidden value.", NotCompared: "Hidden values are not compared.", NotCopied: "Hidden values are not copied.",
 	NotSearched: "Hidden values are not searched.",
 	DraftHidden: "Your draft is hidden because it contains secrets.",
 	Copied:      "Copied with placeholders for hidden values",
@@ -32,7 +36,7 @@ var secretTexts = i18n.Add(&SecretTexts{
 	Reveal: "显示敏感值", Download: "下载", RevealOne: "显示 %s",
 	Edit:     "敏感值已隐藏。保留 ((hidden)) 等占位符则原值不变，也可将其替换为新值。",
 	ReadOnly: "敏感值已隐藏。",
-	Differ:   "隐藏的敏感值不同。", NotCompared: "不对比隐藏的敏感值。", NotCopied: "不复制隐藏的敏感值。",
+	Differ:   "新版本修改了隐藏的敏感值。", NotCompared: "不对比隐藏的敏感值。", NotCopied: "不复制隐藏的敏感值。",
 	NotSearched: "不查找隐藏的敏感值。",
 	DraftHidden: "您的草稿包含敏感值，已被隐藏。",
 	Copied:      "已复制，隐藏的敏感值为占位符",

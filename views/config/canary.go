@@ -45,9 +45,7 @@ type Variant struct {
 	// ID is the element ID.
 	ID, Heading, Note string
 	Diff              components.Diff
-	KeySummary        string
-	Keys              []components.KeyChange
-	MoreKeys          string
+	Keys              *components.Keys
 	// Widen is the form that changes which clients receive the canary, nil if the form is closed.
 	Widen *Widen
 }

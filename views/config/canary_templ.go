@@ -586,13 +586,13 @@ func variant(h Head, m Variant) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		if len(m.Keys) > 0 {
-			templ_7745c5c3_Err = components.KeyChanges(&h.Words.Parts, m.KeySummary, m.Keys, m.MoreKeys).Render(ctx, templ_7745c5c3_Buffer)
+		if m.Keys != nil && len(m.Keys.Rows) > 0 {
+			templ_7745c5c3_Err = components.KeysPart(&h.Words.Parts, 3, h.Words.Parts.Keys, *m.Keys).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
 		}
-		templ_7745c5c3_Err = components.DiffView(&h.Words.Parts, m.Diff.Beside(len(m.Keys) > 0)).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = components.LinesPart(&h.Words.Parts, 3, m.Diff).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

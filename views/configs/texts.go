@@ -38,6 +38,7 @@ type Texts struct {
 	DeletedMany, DeletedNone                              string // DeletedMany: number of configurations
 	Omitted                                               string // number of configurations
 
+	CloneInEditor                         string
 	CloneTitle, CloneTitleOne, CloneText  string // CloneTitle: number of configurations
 	CloneNoTarget, CloneButton            string
 	Cloned                                string // Cloned: number, namespace
@@ -102,8 +103,9 @@ var english = Texts{
 
 	CloneTitle: "Copy %s configuration{|s}", CloneTitleOne: "Copy configuration", CloneText: "Copies the content, format, description, tags, application and owner, and the secrets that you may read. Canaries are not copied.",
 	CloneNoTarget: "Select a target namespace.", CloneButton: "Copy",
-	CloneTwice: "Same name as another copy",
-	CloneName:  "Copy %s as", CloneGroup: "Target group", CloneGroupHint: "Same group",
+	CloneInEditor: "Open in editor",
+	CloneTwice:    "Same name as another copy",
+	CloneName:     "Copy %s as", CloneGroup: "Target group", CloneGroupHint: "Same group",
 	Cloned: "Copied %s configuration{|s} to %s.", Stopped: "The other configurations were not changed: %s",
 	ConfirmMismatch: "Type %s to confirm. Nothing was changed.",
 
@@ -160,8 +162,9 @@ var chinese = Texts{
 
 	CloneTitle: "复制 %s 个配置", CloneTitleOne: "复制配置", CloneText: "复制内容（含有权读取的敏感值）、格式、描述、标签、归属应用和负责团队，不复制灰度版本。",
 	CloneNoTarget: "请选择目标命名空间。", CloneButton: "复制",
-	CloneTwice: "与其他复制的配置重名",
-	CloneName:  "将 %s 复制为", CloneGroup: "目标 Group", CloneGroupHint: "与原 Group 相同",
+	CloneInEditor: "在编辑器中打开",
+	CloneTwice:    "与其他复制的配置重名",
+	CloneName:     "将 %s 复制为", CloneGroup: "目标 Group", CloneGroupHint: "与原 Group 相同",
 	Cloned: "已复制 %s 个配置到 %s。", Stopped: "其余配置未更改：%s",
 	ConfirmMismatch: "请输入 %s 以确认。未做任何修改。",
 

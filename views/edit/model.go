@@ -46,7 +46,10 @@ type Model struct {
 	Hidden [][2]string
 	// Names are the fields for data ID and group, which can only be edited in new configurations.
 	Names []components.Field
-	Types []components.Option
+	// Taken refuses these names. NameURL checks them while the user types.
+	Taken   TakenName
+	NameURL string
+	Types   []components.Option
 	// Type is the type used for syntax highlighting.
 	Type         string
 	TypeName     string
@@ -162,4 +165,10 @@ type NotEditable struct {
 	Heading string
 	Crumbs  []components.Crumb
 	Empty   components.Empty
+}
+
+// TakenName says that a configuration with the typed name exists, and links to it. It is zero for a free name.
+type TakenName struct {
+	Text string
+	Link components.Tab
 }

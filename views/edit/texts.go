@@ -31,9 +31,10 @@ type Texts struct {
 	NotText, NotTextText, TooLarge, TooLargeText             string // TooLargeText: size, limit
 	Encrypted, TypeMismatch                                  string // TypeMismatch: detected type, current type
 	UnresolvedConflicts, UnresolvedConflict                  string
-	MergeTitle, MergeNewer, MergeDeleted, MergeExists        string // MergeNewer, MergeDeleted, MergeExists: user, time ago
+	MergeTitle, MergeNewer, MergeDeleted                     string // MergeNewer, MergeDeleted: user, time ago
 	MergeSecret                                              string
 	MergeUndo, MergeRequest                                  string // revision or request, user, time ago
+	NameTaken, OpenTaken                                     string // OpenTaken: data ID
 	MergeClean, MergeConflicts, MergeNoBase                  string // MergeConflicts: number of conflicts
 	MergeTheirs, MergeMine, MergeBase, MergeNow              string // MergeBase, MergeNow: revision
 	MergeYours                                               string
@@ -95,15 +96,15 @@ var english = Texts{
 	Encrypted:           "Clients have encrypted this content. They cannot decrypt it if you change it here.",
 	UnresolvedConflicts: "Some conflicts are unresolved. Choose a side or edit each conflict, then remove the conflict markers.", UnresolvedConflict: "Unresolved conflict: choose a side or edit the text, then remove the conflict markers.",
 	ReadOnly: "Read-only: user %s may not change %s.", TextKept: "Your changes are still here: copy them, or publish again when you have access.", AskOwner: "Ask the owner for access: %s.",
-	MergeTitle: "Edit conflict", MergeNewer: "%s published a newer version %s. Your changes are kept.",
-	MergeUndo:      "You are undoing revision %s, but %s published a newer version %s. “Mine” is the content before that revision.",
-	MergeRequest:   "You are updating request %s, because %s published a newer version %s. “Mine” is the requested content.",
-	MergeDeleted:   "%s deleted this configuration %s. Your changes are kept; publishing recreates it.",
-	MergeExists:    "%s published a configuration with this name %s. The text below contains both versions.",
+	MergeTitle: "Newer version", MergeNewer: "%s published a newer version %s. Your changes are kept.",
+	MergeUndo:    "You are undoing revision %s, but %s published a newer version %s. “Mine” is the content before that revision.",
+	MergeRequest: "You are updating request %s, because %s published a newer version %s. “Mine” is the requested content.",
+	MergeDeleted: "%s deleted this configuration %s. Your changes are kept; publishing recreates it.",
+	NameTaken:    "This name is taken. Enter another one, or edit the existing configuration.", OpenTaken: "Open %s",
 	MergeSecret:    "Both changed a secret. Replace ((hidden-changed)) with its value, or with ((hidden)) to keep the published one.",
 	MergeClean:     "Both sets of changes were merged without conflicts. Check the result and review again.",
 	MergeConflicts: "%s conflict{|s} {is|are} marked below. Resolve {it|them} and review again.",
-	MergeNoBase:    "The version you started from is no longer in the history, so lines removed on either side are still present. Check the text carefully.",
+	MergeNoBase:    "There is no earlier version to compare with, so every difference is marked as a conflict.",
 	MergeTheirs:    "Their changes", MergeMine: "Your changes",
 	MergeBase: "Original (revision %s)", MergeNow: "Published (revision %s)", MergeYours: "Your version",
 	FormatFailed: "Could not format the content: fix the errors first.", FormatUnavailable: "Formatting is not available for this type.",
@@ -150,15 +151,15 @@ var chinese = Texts{
 	Encrypted:           "该内容由客户端加密。在此修改后客户端将无法解密。",
 	UnresolvedConflicts: "仍有未解决的冲突。请选择一方或手动修改，并删除冲突标记。", UnresolvedConflict: "未解决的冲突：请选择一方或手动修改，并删除冲突标记。",
 	ReadOnly: "只读：用户 %s 无权修改 %s。", TextKept: "您的修改仍保留在此页：可以复制，或在获得权限后重新发布。", AskOwner: "如需权限，请联系负责团队：%s。",
-	MergeTitle: "编辑冲突", MergeNewer: "已有新版本发布（%s，%s）。您的修改已保留。",
-	MergeUndo:      "您正在撤销版本 %s，但此后已有新版本发布（%s，%s）。“我的”指该版本之前的内容。",
-	MergeRequest:   "您正在更新审批单 %s，因为此后已有新版本发布（%s，%s）。“我的”指审批单中的内容。",
-	MergeDeleted:   "该配置已被删除（%s，%s）。您的修改已保留，发布后会重新创建该配置。",
-	MergeExists:    "已有同名配置发布（%s，%s）。下面的内容包含两个版本。",
+	MergeTitle: "已有新版本", MergeNewer: "已有新版本发布（%s，%s）。您的修改已保留。",
+	MergeUndo:    "您正在撤销版本 %s，但此后已有新版本发布（%s，%s）。“我的”指该版本之前的内容。",
+	MergeRequest: "您正在更新审批单 %s，因为此后已有新版本发布（%s，%s）。“我的”指审批单中的内容。",
+	MergeDeleted: "该配置已被删除（%s，%s）。您的修改已保留，发布后会重新创建该配置。",
+	NameTaken:    "该名称已被使用。请换一个名称，或编辑已有的配置。", OpenTaken: "打开 %s",
 	MergeSecret:    "双方修改了同一个敏感值。请将 ((hidden-changed)) 替换为所需的值，或改为 ((hidden)) 以保留已发布的值。",
 	MergeClean:     "双方的修改已合并，没有冲突。请确认结果后重新预览。",
 	MergeConflicts: "下面标出了 %s 处冲突，请解决后重新预览。",
-	MergeNoBase:    "您编辑时所基于的版本已不在历史版本中，因此双方删除的行仍保留在文本中，请仔细核对。",
+	MergeNoBase:    "没有可供对比的原始版本，因此每处差异都标记为冲突。",
 	MergeTheirs:    "对方的修改", MergeMine: "您的修改",
 	MergeBase: "原始内容（版本 %s）", MergeNow: "已发布（版本 %s）", MergeYours: "您的版本",
 	FormatFailed: "无法格式化，请先修正错误。", FormatUnavailable: "该格式不支持格式化。",

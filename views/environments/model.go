@@ -60,12 +60,13 @@ type File struct {
 	Promote components.Tab
 }
 
-// Key is one difference. Before is the value that a promotion replaces, and After its new value.
+// Key is one difference. Changed is what a promotion does to its value.
 type Key struct {
-	Name, Profile, Before, After string
-	// Sides replaces them if no promotion is expected.
+	Name, Profile string
+	Changed       components.Value
+	// Sides replaces Changed if no promotion is expected.
 	Sides []Side
-	// Note replaces or qualifies the values, as in "removed".
+	// Note replaces or qualifies the values.
 	Note string
 	// Reason says why the user must decide whether to promote the key. It is "" if no decision is needed.
 	Reason string

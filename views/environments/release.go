@@ -3,6 +3,7 @@ package environments
 import (
 	"strings"
 
+	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/layout"
 )
 
@@ -54,8 +55,9 @@ type Choice struct {
 	// an option.
 	Answers []Answer
 	Asks    bool
-	// Before is the key's value in the target stage. After describes the value that comes from the source stage.
-	Before, After string
+	// Changed is what the promotion does to the value. If FieldIsNew is set, the row shows only Old and the field instead.
+	Changed, Old components.Value
+	FieldIsNew   bool
 	// Value is the value that the promotion writes. The user can edit it unless ValueLabel is "". Lines means that the
 	// value can have several lines.
 	Value, ValueLabel, Placeholder string

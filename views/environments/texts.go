@@ -14,7 +14,7 @@ type Texts struct {
 	MoreChoices                               string
 	MoreStages                                string // placeholder: number
 	Incident, NoIncident                      string
-	NewFile, Content, Removed, Added          string
+	NewFile, Content, NewValue                string
 	DeletedIn                                 string // target
 	Request, InRequest                        string // number
 	Canary                                    string
@@ -69,9 +69,6 @@ type Texts struct {
 	OriginHidden, OriginNoClients, OriginClientsUnknown string
 	OriginClients                                       string // clients that have it, all
 
-	Stage, StageText, ComesAfter, FirstStage, SetOrder string
-	FollowNamesNow                                     string // result
-	FollowNames, NoPrevious                            string
 }
 
 // ChoiceTexts say why a key isn't selected, or what its promotion does.
@@ -105,7 +102,7 @@ var english = Texts{
 	More: "%s more", MoreFiles: "%s more. Filter the list to see them.", Keys: "%s key{|s}",
 	Files: "%s configuration{|s}", MoreStages: "%s more stage{|s} not compared here.", MoreChoices: "The last keys keep their default. Filter Pending to decide them.",
 	Incident: "Followed by an incident", NoIncident: "No incident",
-	NewFile: "New configuration", Content: "Content", Removed: "removed", Added: "added",
+	NewFile: "New configuration", Content: "Content", NewValue: "Value to publish:",
 	DeletedIn: "Deleted in %s",
 	Request:   "Open request %s", InRequest: "In request %s", Canary: "Canary or rollout running",
 
@@ -198,9 +195,6 @@ var english = Texts{
 
 	OriginFrom: "Promoted from %s", OriginState: "In %s: %s", OriginSince: "published there", OriginUnknown: "The change there is unknown: it has expired, or you may not view it.",
 	OriginClients: "%s/%s received", OriginNoClients: "No clients there", OriginClientsUnknown: "Clients unknown", OriginHidden: "Promoted from another stage",
-
-	Stage: "Stage", StageText: "Changes are promoted from a stage to those that come after it.", ComesAfter: "Comes after", FirstStage: "None: a first stage",
-	FollowNames: "Follow the names", FollowNamesNow: "Follow the names (%s)", NoPrevious: "none", SetOrder: "Set order",
 }
 
 var chinese = Texts{
@@ -213,7 +207,7 @@ var chinese = Texts{
 	More: "还有 %s 个", MoreFiles: "还有 %s 个，请筛选后查看。", Keys: "%s 个配置项",
 	Files: "%s 个配置", MoreStages: "另有 %s 个环境未在此对比。", MoreChoices: "靠后的配置项保持默认选择，可在“待同步”中筛选后选择。",
 	Incident: "随后出现异常事件", NoIncident: "无异常事件",
-	NewFile: "新配置", Content: "内容", Removed: "已删除", Added: "新增",
+	NewFile: "新配置", Content: "内容", NewValue: "将发布的值：",
 	DeletedIn: "已在 %s 删除",
 	Request:   "有进行中的审批单 %s", InRequest: "已在审批单 %s 中", Canary: "正在灰度或分批发布",
 
@@ -306,7 +300,4 @@ var chinese = Texts{
 
 	OriginFrom: "同步自 %s", OriginState: "%s：%s", OriginSince: "发布于", OriginUnknown: "源环境的变更未知：历史已过期，或您无权查看。",
 	OriginClients: "%s/%s 已收到", OriginNoClients: "源环境没有客户端", OriginClientsUnknown: "客户端未知", OriginHidden: "同步自其他环境",
-
-	Stage: "环境", StageText: "变更从一个环境同步到其后的环境。", ComesAfter: "上一个环境", FirstStage: "无：作为第一个环境",
-	FollowNames: "按名称判断", FollowNamesNow: "按名称判断（%s）", NoPrevious: "无", SetOrder: "设置顺序",
 }

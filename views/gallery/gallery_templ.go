@@ -741,7 +741,7 @@ func pane(theme string, w *i18n.Parts) templ.Component {
 			}
 			ctx = templ.InitializeContext(ctx)
 			for _, d := range diffs {
-				templ_7745c5c3_Err = components.DiffView(w, d).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = components.LinesPart(w, 3, d).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
@@ -750,7 +750,7 @@ func pane(theme string, w *i18n.Parts) templ.Component {
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = components.KeyChanges(w, "1 key changed, 1 added, 1 removed", keyChanges, "and 12 more").Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = components.KeysPart(w, 3, "Keys", components.Keys{Summary: "1 removed · 2 changed · 1 added", Rows: keyChanges, More: "12 more"}).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

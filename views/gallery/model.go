@@ -146,9 +146,12 @@ var diffs = []components.Diff{
 }
 
 var keyChanges = []components.KeyChange{
-	{Kind: "changed", Label: "changed", Key: "spring.redis.host", Before: "old.example.com", After: "new.example.com"},
-	{Kind: "added", Label: "added", Key: "spring.redis.name", After: markup},
-	{Kind: "removed", Label: "removed", Key: "db.pool.max", Before: "20"},
+	{Key: "db.pool.max", Value: components.Value{Label: "Removed", Parts: []components.ValuePart{{Before: "20"}}}},
+	{Key: "spring.redis.host", Value: components.Value{Parts: []components.ValuePart{{Before: "old.example.com", After: "new.example.com"}}}},
+	{Key: "spring.datasource.url", Value: components.Value{Long: true, Parts: []components.ValuePart{
+		{Same: "jdbc:mysql://db.example.com:3306/orders?useSSL="}, {Before: "false", After: "true"}, {Same: "&password="}, {Notice: "Secret changed"},
+	}}},
+	{Key: "spring.redis.name", Value: components.Value{Label: "Added", Parts: []components.ValuePart{{After: markup}}}},
 }
 
 type row struct {

@@ -15,49 +15,81 @@ import (
 type History struct {
 	config.Head
 	Texts         *Texts
-	Rows          []activity.Row
+	Entries       []Entry
 	Older, Newest string
-	// CanCompare reports whether there are at least two versions to compare. CompareURL is the target of the
-	// form that compares them, and Hidden contains the form's hidden fields.
-	CanCompare bool
-	CompareURL string
-	Hidden     [][2]string
 }
 
-// Comparison is the page that compares two versions, or a version with the published content. If Restore is
-// set, it includes the form that restores the version.
+// days splits the entries where their heading changes.
+func (m *History) days() (days [][]Entry) {
+	start := 0
+	for i := range m.Entries {
+		if i+1 == len(m.Entries) || m.Entries[i+1].Day != m.Entries[i].Day {
+			days = append(days, m.Entries[start:i+1])
+			start = i + 1
+		}
+	}
+	return days
+}
+
+// Entry is a version, or something else that happened to the configuration.
+type Entry struct {
+	activity.Row
+	// Title is the comment or, if IsUncommented is set, what happened. Facts follow the author and the time.
+	Title                    string
+	IsUncommented, IsCurrent bool
+	Facts                    []string
+	// Notes are shown when the entry is open.
+	Notes []string
+	// Compare and Action are buttons, if they have an address. Their notes name them with their revision.
+	Compare, Action activity.Link
+}
+
+// Comparison is the page that compares two versions.
 type Comparison struct {
+	config.Head
+	Texts *Texts
+	// Action and Hidden belong to the form that selects the versions.
+	Action   string
+	Hidden   [][2]string
+	From, To Side
+	// Note says that secrets aren't compared, "" if they are.
+	Note string
+	Difference
+}
+
+// Side selects one of the compared versions. Restore is the address that restores it, "" for none.
+type Side struct {
+	Name, Label          string
+	Options              []components.Option
+	Version              config.Link
+	Restore              string
+	IsCurrent, Autofocus bool
+}
+
+// Version is the page about one version, with its difference from the one before.
+type Version struct {
 	config.Head
 	Texts *Texts
 	Title string
 	Text  string
-	// Time is the time of the change, zero if the page compares two versions.
-	Time components.Moment
+	Time  components.Moment
 	// Steps links to the previous and the next version. Actions links to the pages that undo the change or
 	// restore the version.
 	Steps, Actions []config.Link
 	// Origin says from where the change was promoted, and may be nil.
 	Origin templ.Component
 	Difference
-	// Reveal shows the secrets in the comparison, nil if there are none.
-	Reveal          *components.Reveal
-	Facts           []components.Fact
-	AttributesTitle string
+	Facts []components.Fact
 }
 
 // Difference is the difference between two versions, with links to its other views.
 type Difference struct {
 	Views []components.Tab
-	// Keys contains the changed keys in the content, nil if no key changed. Attributes contains the changed
-	// attributes, nil if no attribute changed.
-	Keys, Attributes *Keys
+	// Keys is nil for a content without keys, and Attributes if none has changed.
+	Keys, Attributes *components.Keys
 	Diff             components.Diff
-}
-
-// Keys contains the changed keys or attributes.
-type Keys struct {
-	Summary, More string
-	Rows          []components.KeyChange
+	// Reveal shows the secrets in the difference, nil if there are none.
+	Reveal *components.Reveal
 }
 
 // Set is the page about configurations that were changed together.

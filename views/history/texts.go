@@ -5,34 +5,36 @@ import "github.com/nacre-server/nacre/views/i18n"
 // Texts contains the texts about the history and deleted configurations. If a text has placeholders, the
 // comment next to it lists their values.
 type Texts struct {
-	Title, Empty, EmptyText                   string
-	Published, Changed, Removed               string
-	Restored, Imported, Cloned, Promoted      string
-	Undone                                    string
-	CanaryStarted, CanaryChanged, CanaryEnded string // name
-	FromRevision                              string // revision
-	Unknown                                   string
-	Revision, ContentUnavailable              string // Revision: revision
-	Compare, CompareTitle                     string
-	CompareFrom, CompareTo, CompareNow        string // CompareFrom, CompareTo: revision
-	ComparePick                               string
-	Restore, RestoreShort                     string
-	Missing                                   string // revision
-	DeletedTitle, DeletedText                 string
-	DeletedEmpty, DeletedEmptyText            string
-	DeletedNone, DeletedFilter, DeletedWhen   string
-	DeletedBy                                 string
-	DeletedDone                               string // name
-	NotRestored                               string // names of canaries
-	LinesPlusMinus                            string // added, removed
-	Attributes                                string
-	From, To, Nothing, Rule                   string
-	OfCanary                                  string // revision, name
-	Undo, Previous, Next                      string // Previous, Next: revision
-	Reverted, SetChanged                      string
-	SetTitle, SetHidden                       string // number of configurations
-	SetRequest                                string // number of the request
-	SetMissing, Unapproved                    string
+	Title, Empty, EmptyText                        string
+	Published, Changed, Removed                    string
+	Restored, Imported, Cloned, Promoted           string
+	Undone                                         string
+	CanaryStarted, CanaryChanged, CanaryEnded      string // name
+	FromRevision                                   string // revision
+	Unknown                                        string
+	Revision, ContentUnavailable                   string // Revision: revision
+	Compare, CompareTitle                          string
+	CompareRevision, RestoreRevision, UndoRevision string // revision
+	Current, UndoHint, RestoreHint                 string
+	PublishedFrom                                  string // IP address
+	Status                                         string // outcome
+	Restore, RestoreShort                          string
+	Missing                                        string // revision
+	DeletedTitle, DeletedText                      string
+	DeletedEmpty, DeletedEmptyText                 string
+	DeletedNone, DeletedFilter, DeletedWhen        string
+	DeletedBy                                      string
+	DeletedDone                                    string // name
+	NotRestored                                    string // names of canaries
+	LinesPlusMinus                                 string // added, removed
+	Attributes                                     string
+	From, To, Nothing, Rule                        string
+	OfCanary                                       string // revision, name
+	Undo, Previous, Next                           string // Previous, Next: revision
+	Reverted, SetChanged                           string
+	SetTitle, SetHidden                            string // number of configurations
+	SetRequest                                     string // number of the request
+	SetMissing, Unapproved                         string
 }
 
 var texts = i18n.Add(&english, &chinese)
@@ -50,9 +52,10 @@ var english = Texts{
 	Unknown:      "unknown",
 	Revision:     "Revision %s", ContentUnavailable: "Content no longer available",
 	Compare: "Compare", CompareTitle: "Compare revisions",
-	CompareFrom: "Compare from revision %s", CompareTo: "Compare to revision %s", CompareNow: "Current",
-	ComparePick: "Compare selected",
-	Restore:     "Restore this version", RestoreShort: "Restore",
+	CompareRevision: "Compare revision %s with the current version", RestoreRevision: "Restore revision %s", UndoRevision: "Undo revision %s",
+	Current: "Current", UndoHint: "Reverts only this change. Later ones stay.", RestoreHint: "Returns the whole file to this version.",
+	PublishedFrom: "Published from %s", Status: "Status: %s",
+	Restore: "Restore this version", RestoreShort: "Restore",
 	Missing:      "Revision %s was not found, or its content is no longer available.",
 	DeletedTitle: "Deleted configurations", DeletedText: "They can be restored until their history expires.",
 	DeletedEmpty: "No deleted configurations", DeletedEmptyText: "Deleted configurations appear here.",
@@ -80,9 +83,10 @@ var chinese = Texts{
 	Unknown:      "未知",
 	Revision:     "版本 %s", ContentUnavailable: "内容已清理",
 	Compare: "对比", CompareTitle: "版本对比",
-	CompareFrom: "对比起点：版本 %s", CompareTo: "对比终点：版本 %s", CompareNow: "当前版本",
-	ComparePick: "对比所选版本",
-	Restore:     "恢复此版本", RestoreShort: "恢复",
+	CompareRevision: "对比版本 %s 与当前版本", RestoreRevision: "恢复版本 %s", UndoRevision: "撤销版本 %s",
+	Current: "当前版本", UndoHint: "只撤销此次变更，保留之后的变更。", RestoreHint: "将整个配置恢复到此版本。",
+	PublishedFrom: "发布来源：%s", Status: "状态：%s",
+	Restore: "恢复此版本", RestoreShort: "恢复",
 	Missing:      "未找到版本 %s，或其内容已清理。",
 	DeletedTitle: "已删除的配置", DeletedText: "历史版本保留期内均可恢复。",
 	DeletedEmpty: "没有已删除的配置", DeletedEmptyText: "删除的配置会显示在这里。",

@@ -5,7 +5,7 @@ package i18n
 type Parts struct {
 	Copy, Copied                            string
 	Previous, Next, PageOf, RowsOf          string // PageOf: page, pages; RowsOf: first, last, total
-	Save, Cancel, Delete, Edit              string
+	Save, Cancel, Discard, Delete, Edit     string
 	None                                    string
 	TypeToConfirm                           string // the text to type
 	InSync, Behind, Looping, NeverAcked     string
@@ -24,7 +24,9 @@ type Parts struct {
 	LinesAdded, LinesRemoved                string // number of lines
 	LineAdded, LineRemoved                  string
 	KeysChanged, KeysAdded, KeysRemoved     string // number of keys
-	KeyAdded, KeyRemoved, KeyChanged        string
+	KeyAdded, KeyRemoved, SecretChanged     string
+	Keys, Lines, Reveal                     string
+	MoreChanges                             string // number
 	MoreKeys                                string // number of keys that aren't shown
 	MoreActions                             string
 	SelectRow                               string // name
@@ -36,7 +38,7 @@ type Parts struct {
 var englishParts = Parts{
 	Copy: "Copy", Copied: "Copied",
 	Previous: "Previous", Next: "Next", PageOf: "Page %s of %s", RowsOf: "%s–%s of %s",
-	Apply: "Apply", Save: "Save", Cancel: "Cancel", Delete: "Delete", Edit: "Edit",
+	Apply: "Apply", Save: "Save", Cancel: "Cancel", Discard: "Discard", Delete: "Delete", Edit: "Edit",
 	None:          "None",
 	TypeToConfirm: "Type %s to confirm",
 	InSync:        "Received", Behind: "Pending", Looping: "Looping", NeverAcked: "Stale",
@@ -52,8 +54,9 @@ var englishParts = Parts{
 	DiffLong:  "Too large to compare here: more than %s line{|s}. Download both versions.",
 	DiffLines: "Long lines are shortened.", DownloadDiff: "Download diff", DownloadOld: "Old version", DownloadNew: "New version",
 	LinesAdded: "%s lines added", LinesRemoved: "%s lines removed", LineAdded: "1 line added", LineRemoved: "1 line removed",
-	KeysChanged: "%s key{|s} changed", KeysAdded: "%s key{|s} added", KeysRemoved: "%s key{|s} removed",
-	KeyAdded: "added", KeyRemoved: "removed", KeyChanged: "changed",
+	KeysChanged: "%s changed", KeysAdded: "%s added", KeysRemoved: "%s removed",
+	KeyAdded: "Added", KeyRemoved: "Removed", SecretChanged: "Secret changed",
+	Keys: "Keys", Lines: "Lines", Reveal: "Reveal", MoreChanges: "%s more",
 	MoreKeys:    "%s more",
 	MoreActions: "More actions",
 	SelectRow:   "Select %s",
@@ -64,7 +67,7 @@ var englishParts = Parts{
 var chineseParts = Parts{
 	Copy: "复制", Copied: "已复制",
 	Previous: "上一页", Next: "下一页", PageOf: "第 %s 页，共 %s 页", RowsOf: "第 %s–%s 条，共 %s 条",
-	Apply: "应用", Save: "保存", Cancel: "取消", Delete: "删除", Edit: "编辑",
+	Apply: "应用", Save: "保存", Cancel: "取消", Discard: "放弃", Delete: "删除", Edit: "编辑",
 	None:          "无",
 	TypeToConfirm: "请输入 %s 以确认",
 	InSync:        "已收到", Behind: "待接收", Looping: "循环拉取", NeverAcked: "长期未收到",
@@ -80,8 +83,9 @@ var chineseParts = Parts{
 	DiffLong:  "总行数超过 %s 行，无法在此对比。请下载两个版本后对比。",
 	DiffLines: "过长的行未全部显示。", DownloadDiff: "下载差异文件", DownloadOld: "旧版本", DownloadNew: "新版本",
 	LinesAdded: "新增 %s 行", LinesRemoved: "删除 %s 行", LineAdded: "新增 1 行", LineRemoved: "删除 1 行",
-	KeysChanged: "修改 %s 个键", KeysAdded: "新增 %s 个键", KeysRemoved: "删除 %s 个键",
-	KeyAdded: "新增", KeyRemoved: "删除", KeyChanged: "修改",
+	KeysChanged: "修改 %s 个", KeysAdded: "新增 %s 个", KeysRemoved: "删除 %s 个",
+	KeyAdded: "新增", KeyRemoved: "删除", SecretChanged: "敏感值已修改",
+	Keys: "配置项", Lines: "行差异", Reveal: "显示", MoreChanges: "另有 %s 处",
 	MoreKeys:    "还有 %s 个",
 	MoreActions: "更多操作",
 	SelectRow:   "选择 %s",

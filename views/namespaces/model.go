@@ -2,6 +2,8 @@
 package namespaces
 
 import (
+	"github.com/a-h/templ"
+
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/layout"
 )
@@ -15,8 +17,9 @@ type List struct {
 	// HasStages means that some namespaces are stages, such as Test and Production, between which changes are promoted.
 	// IsOpen means that the APIs require no login.
 	HasStages, IsOpen bool
-	// Form creates a namespace. It is nil if the user isn't an administrator.
-	Form *Form
+	// Form creates a namespace. It is nil if the user isn't an administrator. ShowsForm opens its dialog.
+	Form      *Form
+	ShowsForm bool
 	// Filter is the search text. Empty is shown if no namespace matches.
 	Filter string
 	// IsLong means that there are so many namespaces that the page shows a search field.
@@ -32,15 +35,14 @@ type Row struct {
 	layout.Namespace
 	Desc        string
 	ConfigsHref string
-	// EditHref is "" if the user can't edit the namespace.
-	EditHref string
-	// RequiresApproval reports whether configuration changes require approval.
-	RequiresApproval bool
+	// OpenHref leads to the settings or, for a user who can't change them, to the configurations.
+	OpenHref string
+	// Requires names what each change needs, "" for nothing.
+	Requires string
 	// Previous links to the stage that precedes this namespace, and has no text if there is none. Applications is a link
 	// whose text is the number of applications in the namespace.
 	Previous, Applications components.Tab
-	// Writers lists who may change the namespace's configurations and services. It is empty if the current user may change
-	// neither.
+	// Writers lists who may change the namespace's configurations and services. It leaves out administrators.
 	Writers []Writers
 }
 
@@ -55,59 +57,62 @@ type Writers struct {
 func (m *List) columns() []components.Column {
 	w := m.Texts
 	return []components.Column{
-		{Text: w.Name}, {Text: w.ID}, {Text: w.Previous, Omitted: !m.HasStages},
+		{Text: w.Name}, {Text: w.ID}, {Text: w.Previous, Omitted: !m.HasStages}, {Text: w.Requires},
 		{Text: w.Configs, Class: "number"}, {Text: w.Applications, Class: "number"}, {Text: w.Writers}, {},
 	}
 }
 
-// Form is the form for a new or existing namespace.
-type Form struct {
-	Action         string
-	Problem        string
-	ID, Name, Desc components.Field
-	Button         string
-	// AndConfig is the text of the button that creates the namespace and then opens the editor for its first
-	// configuration. It is "" for an existing namespace.
-	AndConfig string
+// labelIf returns the attribute that labels a cell on narrow screens, unless the cell is empty.
+func labelIf(hasContent bool, label string) templ.Attributes {
+	if !hasContent {
+		return nil
+	}
+	return templ.Attributes{"data-label": label}
 }
 
-// EditForm is the page that edits a namespace.
-type EditForm struct {
+// Form has the fields that name a namespace.
+type Form struct {
+	Problem        string
+	ID, Name, Desc components.Field
+}
+
+// Settings is the page of a namespace.
+type Settings struct {
 	layout.Page
 	Texts  *Texts
 	Answer []components.State
 	Crumbs []components.Crumb
-	// Default means that it is the default namespace, which can't be renamed.
-	Default   bool
-	Protected bool
+	Row    Row
+	// Address is that of the page. Stored has the stored values of all fields, as a query string.
+	Address, Stored string
+	// Problem is a refusal that belongs to no field.
+	Problem string
+	// Default means that it is the default namespace, which can't be renamed or deleted.
+	Default bool
 	// Remove is the dialog that deletes the namespace, or nil if the namespace can't be deleted. DeleteBlocked says which
 	// contents prevent the deletion, and is "" for an empty namespace.
 	Remove        *components.Confirm
 	DeleteBlocked string
-	// Production is the dialog that marks the namespace as production or not.
-	Production *components.Confirm
-	// Rollout is like Production, for guarded rollouts as the default.
-	Rollout *components.Confirm
-	Form    Form
-	// Approval is the dialog that sets whether configuration changes require approval.
-	Approval       *components.Confirm
-	ApprovalManual components.Tab
-	// Reason is the dialog that sets whether scripts need a reason to skip the approval, nil for none.
-	Reason *components.Confirm
-	Access AccessForm
-	Stage  StageForm
-}
+	Manual        components.Tab
 
-// StageForm sets which stage a namespace comes after. Steps leads to the pending changes into it and out of it.
-type StageForm struct {
-	Action, Title, Text, Label, Button string
-	Options, Namespaces                []components.Option
-	Steps                              []components.Tab
-}
-
-// AccessForm sets what applications may do in a namespace.
-type AccessForm struct {
-	Action   string
-	Checks   []components.Check
+	Production, Approval, Reason, RequireTest, PublicMCP Check
+	Exemptions                                           []Check
+	// Rollouts says whether a guarded rollout is optional, preselected or required.
+	Rollouts []components.Option
+	Stage    StageChoice
 	Networks components.Field
+	Details  Form
+}
+
+// Check is a setting that is on or off. Consequence says what happens if it is changed, and may be "".
+type Check struct {
+	Name, Label, Consequence string
+	Checked                  bool
+}
+
+// StageChoice selects the stage that a namespace comes after. Steps leads to the pending changes into it and out of it.
+type StageChoice struct {
+	Options, Namespaces []components.Option
+	Steps               []components.Tab
+	Error               string
 }

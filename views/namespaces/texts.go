@@ -5,48 +5,43 @@ import "github.com/nacre-server/nacre/views/i18n"
 // Texts contains the texts about namespaces. If a text has placeholders, the comment next to it lists their
 // values.
 type Texts struct {
-	Title, ViewAll                    string
-	Name, ID, Configs                 string
-	New, NewButton                    string
-	NewText, NewWithConfig            string
-	Total, Order                      string // placeholders: number of namespaces in the first text, names of the stages in the second
-	Previous, Applications, Writers   string
-	OfConfigs, OfServices             string
-	You, Administrators, Partly       string // placeholder of Partly: user name
-	ViewOnly, NoLogins                string
-	NameHint, IDHint                  string
-	Production, ProductionText        string
-	Rollouts, RolloutText             string
-	RolloutOn, RolloutOff             string
-	ProductionOn, ProductionOff       string
-	ProductionOnTitle                 string // name
-	ProductionOffTitle                string // name
-	NameBad, IDBad, IDTaken           string
-	TooMany                           string // maximum number of namespaces
-	DefaultDesc                       string
-	Saved, Added, Removed             string // name
-	RemoveTitle                       string // name
-	RemoveText                        string
-	RemoveStays                       string
-	NotEmpty                          string // number of configurations
-	HasServices                       string // number of services, number of instances
-	Filter                            string
-	None                              string
-	DescBad                           string // maximum number of characters
-	Approval, ApprovalOn, ApprovalOff string
-	Approvals, ApprovalIsOn           string
-	ApprovalText                      string
-	Details                           string
-	ApprovalIsOff                     string
-	ApprovalOnTitle, ApprovalOffTitle string // name
-	ApprovalOnText, ApprovalOffText   string
-	ReasonOn, ReasonOnText            string
-	ReasonOff, ReasonOffText          string
-	ApprovalStarted, ApprovalEnded    string // name
-	RequireRollout, RequireTest       string
-	Access, AccessButton, PublicMCP   string
-	ExemptDubbo, ExemptSentinel       string
-	Networks, NetworksHint            string
+	Title, ViewAll                            string
+	Name, ID, Configs                         string
+	New, NewButton, NewWithConfig             string
+	Total                                     string // number of namespaces
+	Order                                     string // names of the stages
+	AdminsWrite                               string
+	Previous, Requires, Applications, Writers string
+	Approval, Rollout, ApprovalAndRollout     string
+	OfConfigs, OfServices                     string
+	You, Administrators, Partly               string // Partly: user name
+	ViewOnly, NoLogins                        string
+	NameHint, IDHint                          string
+	NameBad, IDBad, IDTaken                   string
+	DescBad                                   string // maximum number of characters
+	TooMany                                   string // maximum number of namespaces
+	DefaultDesc, DefaultText                  string
+	Saved, Added, Removed                     string // name
+	SameName                                  string // ID of the other namespace
+	RemoveTitle                               string // name
+	RemoveText, RemoveStays                   string
+	NotEmpty                                  string // number of configurations
+	HasServices                               string // number of services, number of instances
+	Filter, None                              string
+
+	NeedsNothing, NeedsApproval, NeedsRollout, NeedsBoth     string
+	Publishing, OfApplications, Details                      string
+	Save, NotSaved                                           string // NotSaved: names of settings
+	Production, ProductionOn, ProductionText, ProductionEnds string
+	ApprovalOn, ApprovalStarts, ApprovalEnds                 string
+	ReasonOn, ReasonStarts, ReasonEnds                       string
+	Optional, Preselected, Required                          string
+	OptionalNote, PreselectedNote, RequiredNote, RequireTest string
+	Exemptions, ExemptDubbo, ExemptSentinel                  string
+	Detect, NothingDetected, FirstStage, Pending             string
+	Detected                                                 string // name of a stage
+	Networks, NetworksHint                                   string
+	MCPServers, PublicMCP, PublicMCPStarts                   string
 }
 
 var texts = i18n.Add(&english, &chinese)
@@ -58,84 +53,92 @@ var english = Texts{
 	Title: "Namespaces", ViewAll: "View namespaces",
 	Name: "Name", ID: "ID", Configs: "Configurations",
 	New: "New namespace", NewButton: "Create namespace", NewWithConfig: "Create with configuration",
-	NewText: "Each namespace has its own configurations and services. Names such as dev, test and prod make them stages.",
-	Total:   "%s namespace{|s}.", Order: "Stage order: %s.",
-	Previous: "Comes after", Applications: "Applications", Writers: "Write access", OfConfigs: "Configurations:", OfServices: "Services:",
+	Total: "%s namespace{|s}.", Order: "Stage order: %s.", AdminsWrite: "Administrators can write to all of them.",
+	Previous: "Comes after", Requires: "Requires", Applications: "Applications", Writers: "Write access", OfConfigs: "Configurations:", OfServices: "Services:",
+	Approval: "Approval", Rollout: "Guarded rollout", ApprovalAndRollout: "Approval, rollout",
 	You: "You", Administrators: "Administrators", Partly: "%s (partly)", ViewOnly: "You can only view",
 	NoLogins: "The APIs require no login, so applications and scripts can write without a permission.",
-	Rollouts: "Guarded rollouts", RolloutOn: "Preselect rollouts", RolloutOff: "Stop preselecting rollouts",
-	RolloutText: "The review of a change can preselect a guarded rollout. Publishing to all clients then takes a deliberate choice.",
-	Production:  "Production", ProductionOn: "Mark as production", ProductionOff: "Remove production mark",
-	ProductionOnTitle: "Mark %s as production?", ProductionOffTitle: "Remove the production mark of %s?",
-	ProductionText: "In production, changes require confirmation, and only administrators can weaken validation rules.",
-	NameHint:       "A name with “prod” marks the namespace as production by default.",
-	IDHint:         "Used by applications and cannot be changed later. Up to 64 letters, digits, _ and -. Defaults to the name if that fits, or else to a random ID.",
-	NameBad:        "Enter 1 to 256 characters, without @ # $ % ^ & *.",
-	IDBad:          "Enter up to 64 letters, digits, _ and -.", IDTaken: "This ID is already in use.",
+	NameHint: "Names such as dev, test and prod make stages. A name with “prod” marks production.",
+	IDHint:   "Used by applications and cannot be changed later. Up to 64 letters, digits, _ and -. Defaults to the name if that fits, or else to a random ID.",
+	NameBad:  "Enter 1 to 256 characters, without @ # $ % ^ & *.",
+	IDBad:    "Enter up to 64 letters, digits, _ and -.", IDTaken: "This ID is already in use.",
 	TooMany:     "Limit reached: %s namespaces. Raise the setting max-namespaces to add more.",
-	DefaultDesc: "Used by applications that do not set a namespace. Cannot be deleted.",
-	Saved:       "Saved %s.", Added: "Created %s.", Removed: "Deleted %s.",
+	DefaultDesc: "Used if no namespace is set", DefaultText: "Applications that set no namespace use this one. It can't be renamed or deleted.",
+	Saved: "Saved %s.", Added: "Created %s.", Removed: "Deleted %s.",
+	SameName:    "The namespace with the ID %s has the same name.",
 	RemoveTitle: "Delete %s?", RemoveText: "The namespace is empty. Applications that still use its ID will find no configurations or services.",
 	RemoveStays: "Configurations deleted earlier can still be restored: create a namespace with the same ID.",
 	NotEmpty:    "This namespace still has %s configuration{|s}. Delete them first.", HasServices: "This namespace still has %s service{|s} with %s instance{|s}. Delete them first.",
 	Filter: "Filter namespaces",
 	None:   "No matching namespaces.", DescBad: "Must not exceed %s characters.",
-	Approval: "approval", Approvals: "Approvals", ApprovalIsOn: "Another user must approve each change of a configuration.", ApprovalIsOff: "Users with write permission publish changes directly.",
-	ApprovalText: "A second user can be required to approve each change.",
-	Details:      "Details",
-	ApprovalOn:   "Require approval", ApprovalOff: "Stop requiring approval",
-	ApprovalOnTitle: "Require approval in %s?", ApprovalOffTitle: "Stop requiring approval in %s?",
-	ApprovalOnText:  "Another user must approve each change of a configuration, through the console and all APIs. Only users with the permission to publish without approval can bypass this.",
-	ApprovalOffText: "All users with write permission can change configurations directly again. Open requests stay open.",
-	ReasonOn:        "Require reason", ReasonOnText: "Scripts and SDKs must give a reason to publish without approval. Those that give none are refused.",
-	ReasonOff: "Stop requiring reason", ReasonOffText: "Scripts and SDKs with the permission can publish without approval and without a reason.",
-	ApprovalStarted: "Changes in %s now require approval.", ApprovalEnded: "Changes in %s no longer require approval.",
 
-	RequireRollout: "Require guarded rollouts", RequireTest: "Finish rollouts only after a check has confirmed them",
-	Access: "Application access", AccessButton: "Update access", PublicMCP: "List MCP servers without a login, with secrets hidden",
-	ExemptDubbo: "Exempt Dubbo’s mappings and metadata from approval", ExemptSentinel: "Exempt the rules of Sentinel’s dashboard from approval",
+	NeedsNothing: "Users with write permission publish changes directly.", NeedsApproval: "Changes require approval.",
+	NeedsRollout: "Changes require a guarded rollout.", NeedsBoth: "Changes require approval and a guarded rollout.",
+	Publishing: "Publishing", OfApplications: "Applications", Details: "Details",
+	Save: "Save changes", NotSaved: "Not saved: %s",
+	Production: "Production", ProductionOn: "Mark as production",
+	ProductionText: "Only administrators can weaken validation rules. Where no approval is required, users confirm deletions and bulk changes by typing the name.",
+	ProductionEnds: "Deletions and bulk changes will need no confirmation, and Exclude production will not leave this namespace out.",
+	ApprovalOn:     "Require approval by another user",
+	ApprovalStarts: "Another user must approve each change of a configuration, through the console and all APIs. Only users with the permission to publish without approval can bypass this.",
+	ApprovalEnds:   "All users with write permission will publish without approval. Open requests stay open.",
+	ReasonOn:       "Require a reason from scripts and SDKs that publish without approval",
+	ReasonStarts:   "Scripts and SDKs that give no reason will be refused.",
+	ReasonEnds:     "Scripts and SDKs with the permission can publish without approval and without a reason.",
+	Optional:       "Optional", Preselected: "Preselected", Required: "Required",
+	OptionalNote: "The review offers a rollout.", PreselectedNote: "The review preselects a rollout.",
+	RequiredNote: "Changes that reach clients need a rollout. Undo and restore don't.",
+	RequireTest:  "Finish rollouts only after a check has confirmed them",
+	Exemptions:   "Exemptions", ExemptDubbo: "Dubbo’s mappings and metadata need no approval or rollout", ExemptSentinel: "The rules of Sentinel’s dashboard need no approval or rollout",
+	Detect: "Detect from the names", Detected: "Detected: %s", NothingDetected: "Detected: no stage", FirstStage: "None: a first stage", Pending: "Pending changes:",
 	Networks: "Instance networks", NetworksHint: "New instances can register only from these networks. Include your proxies. Empty allows all.",
+	MCPServers: "MCP servers", PublicMCP: "List them without a login, with secrets hidden",
+	PublicMCPStarts: "Anyone who can reach the server will see the MCP servers of this namespace.",
 }
 
 var chinese = Texts{
 	Title: "命名空间", ViewAll: "查看命名空间",
 	Name: "名称", ID: "命名空间 ID", Configs: "配置数",
 	New: "新建命名空间", NewButton: "新建命名空间", NewWithConfig: "创建并添加配置",
-	NewText: "每个命名空间有各自的配置和服务。使用 dev、test、prod 等名称时，它们会按环境排序。",
-	Total:   "共 %s 个命名空间。", Order: "环境顺序：%s。",
-	Previous: "上一个环境", Applications: "应用数", Writers: "写权限", OfConfigs: "配置：", OfServices: "服务：",
+	Total: "共 %s 个命名空间。", Order: "环境顺序：%s。", AdminsWrite: "管理员对全部命名空间都有写权限。",
+	Previous: "上一个环境", Requires: "发布要求", Applications: "应用数", Writers: "写权限", OfConfigs: "配置：", OfServices: "服务：",
+	Approval: "审批", Rollout: "分批发布", ApprovalAndRollout: "审批、分批发布",
 	You: "您", Administrators: "管理员", Partly: "%s（部分）", ViewOnly: "您只能查看",
 	NoLogins: "API 未要求登录，应用和脚本无需权限即可写入。",
-	Rollouts: "分批发布", RolloutOn: "默认分批发布", RolloutOff: "取消默认分批发布",
-	RolloutText: "发布预览可默认选中分批发布，全量发布则需手动选择。",
-	Production:  "生产环境", ProductionOn: "标记为生产环境", ProductionOff: "取消生产环境标记",
-	ProductionOnTitle: "将 %s 标记为生产环境？", ProductionOffTitle: "取消 %s 的生产环境标记？",
-	ProductionText: "在生产环境中，修改时需要确认，且只有管理员可以放宽校验规则。",
-	NameHint:       "名称中含有 prod 或“生产”的命名空间默认为生产环境。",
-	IDHint:         "供应用使用，创建后不能修改。最多 64 个字母、数字、_ 和 -。留空时使用名称，名称不符合要求则随机生成。",
-	NameBad:        "请输入 1 到 256 个字符，不能包含 @ # $ % ^ & *。",
-	IDBad:          "请输入最多 64 个字母、数字、_ 和 -。", IDTaken: "该 ID 已被使用。",
+	NameHint: "使用 dev、test、prod 等名称时会按环境排序。名称中含有 prod 或“生产”即为生产环境。",
+	IDHint:   "供应用使用，创建后不能修改。最多 64 个字母、数字、_ 和 -。留空时使用名称，名称不符合要求则随机生成。",
+	NameBad:  "请输入 1 到 256 个字符，不能包含 @ # $ % ^ & *。",
+	IDBad:    "请输入最多 64 个字母、数字、_ 和 -。", IDTaken: "该 ID 已被使用。",
 	TooMany:     "已达到上限：%s 个命名空间。如需更多，请提高设置项 max-namespaces。",
-	DefaultDesc: "未指定命名空间的应用使用它，不能删除。",
-	Saved:       "已保存 %s。", Added: "已创建 %s。", Removed: "已删除 %s。",
+	DefaultDesc: "未指定命名空间时使用", DefaultText: "未指定命名空间的应用使用它，不能重命名或删除。",
+	Saved: "已保存 %s。", Added: "已创建 %s。", Removed: "已删除 %s。",
+	SameName:    "ID 为 %s 的命名空间与它同名。",
 	RemoveTitle: "删除 %s？", RemoveText: "该命名空间为空。仍在使用该 ID 的应用将读取不到配置和服务。",
 	RemoveStays: "此前删除的配置仍可恢复：重新创建相同 ID 的命名空间即可。",
 	NotEmpty:    "该命名空间还有 %s 个配置，请先删除。", HasServices: "该命名空间还有 %s 个服务、%s 个实例，请先删除。",
 	Filter: "筛选命名空间",
 	None:   "没有匹配的命名空间。", DescBad: "最多 %s 个字符。",
-	Approval: "需审批", Approvals: "审批", ApprovalIsOn: "修改配置需要其他用户批准。", ApprovalIsOff: "具备写权限的用户可以直接发布变更。",
-	ApprovalText: "可以要求每次变更都由其他用户批准。",
-	Details:      "基本信息",
-	ApprovalOn:   "开启审批", ApprovalOff: "关闭审批",
-	ApprovalOnTitle: "在 %s 中开启审批？", ApprovalOffTitle: "在 %s 中关闭审批？",
-	ApprovalOnText:  "通过控制台和所有 API 修改配置都需要其他用户批准。只有具备“免审批发布”权限的用户可以绕过。",
-	ApprovalOffText: "所有具备写权限的用户可以再次直接修改配置。已提交的审批单保持不变。",
-	ReasonOn:        "要求填写原因", ReasonOnText: "脚本和 SDK 免审批发布时必须提供原因，否则将被拒绝。",
-	ReasonOff: "不再要求原因", ReasonOffText: "具备权限的脚本和 SDK 免审批发布时无需提供原因。",
-	ApprovalStarted: "%s 中的变更现在需要审批。", ApprovalEnded: "%s 中的变更不再需要审批。",
 
-	RequireRollout: "必须使用分批发布", RequireTest: "分批发布须经检查确认后才能完成",
-	Access: "应用访问", AccessButton: "更新访问设置", PublicMCP: "无需登录即可列出 MCP 服务（隐藏敏感信息）",
-	ExemptDubbo: "Dubbo 的接口映射和元数据免审批", ExemptSentinel: "Sentinel 控制台的规则免审批",
+	NeedsNothing: "具备写权限的用户可以直接发布变更。", NeedsApproval: "变更需要审批。",
+	NeedsRollout: "变更必须分批发布。", NeedsBoth: "变更需要审批，并且必须分批发布。",
+	Publishing: "发布", OfApplications: "应用", Details: "基本信息",
+	Save: "保存修改", NotSaved: "尚未保存：%s",
+	Production: "生产环境", ProductionOn: "标记为生产环境",
+	ProductionText: "只有管理员可以放宽校验规则。未开启审批时，删除和批量修改需要输入名称确认。",
+	ProductionEnds: "删除和批量修改将不再需要确认，“排除生产环境”也不再排除该命名空间。",
+	ApprovalOn:     "需要其他用户审批",
+	ApprovalStarts: "通过控制台和所有 API 修改配置都需要其他用户批准。只有具备“免审批发布”权限的用户可以绕过。",
+	ApprovalEnds:   "所有具备写权限的用户将无需审批即可发布。已提交的审批单保持不变。",
+	ReasonOn:       "脚本和 SDK 免审批发布时必须提供原因",
+	ReasonStarts:   "未提供原因的脚本和 SDK 将被拒绝。",
+	ReasonEnds:     "具备权限的脚本和 SDK 免审批发布时无需提供原因。",
+	Optional:       "可选", Preselected: "默认选中", Required: "必须",
+	OptionalNote: "发布预览中可以选择分批发布。", PreselectedNote: "发布预览默认选中分批发布。",
+	RequiredNote: "影响客户端的变更必须分批发布，撤销和恢复除外。",
+	RequireTest:  "分批发布须经检查确认后才能完成",
+	Exemptions:   "豁免", ExemptDubbo: "Dubbo 的接口映射和元数据无需审批或分批发布", ExemptSentinel: "Sentinel 控制台的规则无需审批或分批发布",
+	Detect: "按名称识别", Detected: "已识别：%s", NothingDetected: "已识别：无", FirstStage: "无：作为第一个环境", Pending: "待同步的变更：",
 	Networks: "实例网段", NetworksHint: "新实例只能从这些网段注册，请包含代理的地址。留空表示不限制。",
+	MCPServers: "MCP 服务", PublicMCP: "无需登录即可列出（隐藏敏感信息）",
+	PublicMCPStarts: "任何能访问服务器的人都可以看到该命名空间的 MCP 服务。",
 }

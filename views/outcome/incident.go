@@ -34,7 +34,10 @@ type Incident struct {
 }
 
 // ChangedKey is a key with its values. Each is "" if it is missing or secret.
-type ChangedKey struct{ Name, Before, After string }
+type ChangedKey struct {
+	Name  string
+	Value components.Value
+}
 
 // Evidence is one entry in the timeline on an incident's card, such as the delivery of a change, the failure, or the undo.
 // An entry without a Time shows its Label instead.

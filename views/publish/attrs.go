@@ -21,6 +21,14 @@ func (m *Model) hasSelection() bool {
 	return boxes > 1
 }
 
+// isSingle reports whether the review shows the changes of exactly one file, and nothing else has shown them.
+func (m *Model) isSingle() bool {
+	return m.Tally == nil && len(m.Files) == 1 && len(m.Files[0].Same) == 0 && m.Files[0].Open
+}
+
+// isOfEditor reports whether the page's heading names its only file.
+func (m *Model) isOfEditor() bool { return m.Editor != "" && m.isSingle() }
+
 func (f *File) hasCheckbox() bool { return f.Token != "" && f.CanBeWritten() }
 
 // inputAttributes returns the attributes of the element around the fields that determine the changes.

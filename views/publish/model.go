@@ -71,6 +71,8 @@ type Proposal struct {
 	Hidden [][2]string
 	// Content is the text from the editor, and Editor the target that returns there. Without it, Cancel leads to Back.
 	Content, Editor, Back string
+	// Group is that of the editor's file.
+	Group components.Crumb
 	// Keep is the name under which the browser remembers what the user types. The default is the address.
 	Keep string
 }
@@ -93,11 +95,10 @@ type File struct {
 	Reverted []string
 	Overlaps Overlaps
 
-	// Open expands the differences. Keys is nil if no key changes.
-	Open       bool
-	Keys       *Keys
-	Attributes []components.KeyChange
-	Diff       components.Diff
+	// Open expands the differences. Keys and Attributes are nil if none of them changes.
+	Open             bool
+	Keys, Attributes *components.Keys
+	Diff             components.Diff
 	// FoldsLines shows only the keys at first.
 	FoldsLines bool
 	// Same has the other files with this edit, which is shown once.
@@ -129,14 +130,12 @@ type View struct {
 	Option bool
 }
 
-// Keys contains the changed keys.
-type Keys struct {
-	Summary, More string
-	Rows          []components.KeyChange
-}
-
 // Impact describes which clients are affected by the change.
-type Impact struct{ Text, Canaries string }
+type Impact struct {
+	Text, Canaries string
+	// For says the same as Text, as the end of the sentence that says what will change. It may be "".
+	For string
+}
 
 // Target is the choice between publishing to all clients and a canary release. If Fixed is set, the user is editing
 // a canary and can't publish to all clients. If FixedRule is set, the user can't change which clients receive the

@@ -1,6 +1,12 @@
 package publish
 
-import "github.com/nacre-server/nacre/views/i18n"
+import (
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/views/components"
+	"github.com/nacre-server/nacre/views/i18n"
+)
 
 // Overlaps are the other files of an application that set the same keys. Note is "" if there is nothing to say.
 type Overlaps struct {
@@ -15,6 +21,23 @@ type Overlap struct {
 	More              string
 	// Changed means that the change touches one of the keys.
 	Changed bool
+}
+
+// MoveBelow moves each key that is among the rows to its row. A key that the other file spells differently stays.
+func (m *Overlaps) MoveBelow(w *OverlapTexts, rows []components.KeyChange) {
+	for i := range m.Files {
+		f := &m.Files[i]
+		f.Keys = slices.DeleteFunc(f.Keys, func(setting string) bool {
+			for j := range rows {
+				if value, ok := strings.CutPrefix(setting, rows[j].Key+" = "); ok {
+					rows[j].AlsoIn = append(rows[j].AlsoIn, components.OtherFile{Label: w.AlsoIn, Name: f.Name, Href: f.Href, Place: f.Place, Value: "= " + value})
+					return true
+				}
+			}
+			return false
+		})
+	}
+	m.Files = slices.DeleteFunc(m.Files, func(f Overlap) bool { return len(f.Keys) == 0 && f.More == "" })
 }
 
 // OverlapTexts contains the texts of Overlaps.

@@ -14,7 +14,6 @@ type Texts struct {
 	NoApp                                       string
 	Comment                                     string
 	For, ForAll, ForSome, ForSomeHint           string
-	MoreOptions                                 string
 	ForSomeAttributes, ForSomeReplaces          string // ForSomeReplaces: clients
 	SelectBy, ByPercent, ByLabel, ByAddress     string
 	Percent, PercentHint, PercentWrong          string
@@ -69,7 +68,8 @@ type Texts struct {
 	Refresh              string
 	NoChange             string
 	WillDelete           string // configurations
-	MayChange            string // configurations
+	MayChange, MayCreate string // configurations
+	ForClients           string // number of clients, applications
 	WillChange           string // keys or configurations
 	In                   string
 	SelectAll            string
@@ -105,7 +105,7 @@ var english = Texts{
 	NoApp:   "unnamed",
 	Comment: "Comment",
 	For:     "Rollout", ForAll: "All clients",
-	MoreOptions: "More options", ForSome: "Canary release", ForSomeHint: "Only for the selected clients, until you publish it to all.",
+	ForSome: "Canary release", ForSomeHint: "Only for the selected clients, until you publish it to all.",
 	ForSomeAttributes: "A canary does not change type, description, tags, application or owner.",
 	ForSomeReplaces:   "Replaces the current canary: %s.",
 	SelectBy:          "Select clients by", ByPercent: "Percentage", ByLabel: "Label", ByAddress: "IP address",
@@ -165,6 +165,8 @@ var english = Texts{
 	NoChange:             "Nothing will change",
 	WillDelete:           "%s will be deleted",
 	MayChange:            "Up to %s will change",
+	MayCreate:            "Up to %s will be created",
+	ForClients:           "for %s client{|s}: %s.",
 	WillChange:           "%s will change",
 	In:                   "in",
 	SelectAll:            "Select all",
@@ -195,7 +197,7 @@ var chinese = Texts{
 	NoApp:   "未命名",
 	Comment: "备注",
 	For:     "发布方式", ForAll: "全量发布",
-	MoreOptions: "更多选项", ForSome: "灰度发布", ForSomeHint: "仅发布给所选客户端，直到您执行全量发布。",
+	ForSome: "灰度发布", ForSomeHint: "仅发布给所选客户端，直到您执行全量发布。",
 	ForSomeAttributes: "灰度发布不会修改格式、描述、标签、归属应用和负责团队。",
 	ForSomeReplaces:   "将替换当前的灰度版本：%s。",
 	SelectBy:          "灰度规则", ByPercent: "比例", ByLabel: "标签", ByAddress: "IP 地址",
@@ -255,6 +257,8 @@ var chinese = Texts{
 	NoChange:             "没有变更",
 	WillDelete:           "将删除 %s",
 	MayChange:            "最多将变更 %s",
+	MayCreate:            "最多将新建 %s",
+	ForClients:           "· 影响 %s 个客户端：%s。",
 	WillChange:           "将变更 %s",
 	In:                   "· 目标",
 	SelectAll:            "全选",

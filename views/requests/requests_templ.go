@@ -439,7 +439,7 @@ func RequestPage(m Request) templ.Component {
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}
-				templ_7745c5c3_Err = history.DifferenceView(&m.Words.Parts, i.Difference).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = history.DifferenceView(m.Words, 3, i.Difference).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

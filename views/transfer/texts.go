@@ -68,7 +68,7 @@ var english = Texts{
 	DoneTitle: "Import finished", DoneText: "Imported %s configuration{|s} from %s to %s",
 	Pending:        "%s → %s: %s pending",
 	PendingUnknown: "%s → %s: pending changes are unknown",
-	Absent:         "Not in this import: %s. Delete those that were withdrawn. The import keeps them, and a promotion asks before it creates an imported one.",
+	Absent:         "Not in this import: %s. The import doesn't delete them, so delete those that you no longer need. A promotion asks before it creates a file that came from an import.",
 	StageHint:      "Any secrets in the imported files are now on this server, and the history names you as the author.",
 	Skipped:        "Skipped", Failed: "Failed", Existing: "Import stopped: different content exists.",
 	DumpText: "Import the namespaces of this SQL dump one at a time.", BadDump: "This SQL dump can't be read.", Namespace: "Namespace", MoreNamespaces: "Choose next namespace",

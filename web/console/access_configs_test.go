@@ -157,7 +157,7 @@ func TestGroupUsersAreLimitedToTheirGroup(t *testing.T) {
 	shop := user("dev:shop:config/*", "rw")
 	shop.get("/console/configs").is(200, "2 configurations", "orders", "stock", "New configuration").hides("cards")
 	shop.get("/console/configs?q=v").is(200, "2 of 2 configurations")
-	if row := shop.get("/console/settings/namespaces").is(200, "dev-name").hides("prod-name"); !strings.Contains(text(row.body), "dev-name dev Copy 2 ") {
+	if row := shop.get("/console/settings/namespaces").is(200, "dev-name").hides("prod-name"); !strings.Contains(text(row.body), "dev-name dev 2 ") {
 		t.Errorf("the namespace has a wrong number of configurations: %s", text(row.body))
 	}
 

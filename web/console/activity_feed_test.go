@@ -117,7 +117,7 @@ func TestActivityFindsWhatRowsShow(t *testing.T) {
 		Key: config.Key{Namespace: "dev", Group: "shop", DataID: "shop.yml"}, Content: []byte("payment:\n  max-retries: 57\npassword: second-secret\n"),
 		Note: config.Note{Comment: "for the sale"},
 	})
-	const row = "bob dev shop.yml shop payment.max-retries 3 → 57 password for the sale"
+	const row = "bob dev shop.yml shop payment.max-retries 3 → 57 password Secret changed for the sale"
 	search := func(b *browser, q string) answer { return b.get("/console/activity?all=1&q=" + url.QueryEscape(q)) }
 	for q, found := range map[string]bool{
 		"payment.max-retries": true, "key:payment.maxRetries": true, "key:retries value:57": true, "key:password value:57": false, "key:sale": false,
@@ -146,7 +146,8 @@ func TestStoppedSearchGoesOn(t *testing.T) {
 
 	a = s.get("/console/activity?q=needle").is(200, "No matches so far", "Searched back to").hides("Older changes")
 	s.get(first(nextPage, a.body)).is(200, "a.yml").hides("Searched back to")
-	s.get("/console/activity?q=a.yml").is(200, "anna", "Searched back to", "Older changes were searched only by name")
+	s.get("/console/activity?q=a.yml").is(200, "anna", "Search changed keys, too").hides("Searched back to")
+	s.get("/console/activity?q=a.yml&match=all").is(200, "anna", "Searched back to", "Older changes were searched only by name")
 	s.get("/console/activity?q=a.yml+-needle").is(200, "No matches so far")
 }
 
@@ -170,4 +171,36 @@ func TestLargeChangeSetIsNotReadForEachRefresh(t *testing.T) {
 	id := fmt.Sprint("s", x.Last.NID, ",")
 	s.get("/console/activity/outcomes?ids="+id).is(200, "No clients")
 	s.get("/console/activity/outcomes?ids="+strings.Repeat(id, 100)).is(400, "request fewer at once")
+}
+
+func TestCommentIsFoundInWholeHistory(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	for _, comment := range []string{"", "Für OPS-4127 <urgent>"} {
+		s.publishAs("anna", config.PublishRequest{
+			Key: config.Key{Namespace: "public", Group: "g", DataID: "a.yml"}, Content: []byte("note: " + strconv.Itoa(len(comment))), Note: config.Note{Comment: comment},
+		})
+	}
+	for first := 0; first < 3000; first += 500 { // more than a page of the feed reads
+		s.publishFiles(t, "public", "robot", first, 500, config.Note{})
+	}
+	for _, word := range []string{"ops-4127", "FÜR", "<urgent>", "a.yml OPS"} {
+		s.get("/console/activity?q="+url.QueryEscape(word)).is(200, "anna public a.yml", "OPS-4127").hides("robot", "Searched back to")
+	}
+}
+
+func TestSearchByNameShowsWholeChangeSet(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	var items []config.SetItem
+	for _, key := range [][2]string{{"shop", "cart.yml"}, {"shop", "stock.yml"}, {"pay", "cards.yml"}} {
+		k := config.Key{Namespace: "dev", Group: key[0], DataID: key[1]}
+		items = append(items, config.SetItem{Publish: &config.PublishRequest{Key: k, Content: []byte("a: 1")}})
+	}
+	if _, err := s.Configs().ChangeSet(t.Context(), journal.Actor{User: "anna"}, items); err != nil {
+		t.Fatal(err)
+	}
+	const search = "/console/activity?ns=dev&q=stock"
+	s.get(search).is(200, "Search changed keys, too", "3 configurations")
+	s.member(t, "shop", "dev:shop:*", "r").get(search).is(200, "2 configurations").hides("cards.yml")
 }

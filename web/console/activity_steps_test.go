@@ -159,7 +159,7 @@ func TestKeysAreShortAndAnEntryIsOneChange(t *testing.T) {
 	for i, c := range []struct{ before, after, want string }{
 		{routes("a", "c", "d"), routes("a", "b", "c", "d"), "routes 3 → 4 entries"},
 		{routes("a", "b", "c"), routes("b"), "routes 3 → 1 entry"},
-		{"allow: [/a, /c]", "allow: [/a, /b, /c]", "+ allow[1] /b"},
+		{"allow: [/a, /c]", "allow: [/a, /b, /c]", "allow[1] Added /b"},
 		{"a.b.shipping.free-above: 50", "a.b.shipping.free-above: 60", "shipping.free-above 50 → 60"},
 		{"a.a-very-long-section.maximum-pool-size: 4", "a.a-very-long-section.maximum-pool-size: 5", "maximum-pool-size 4 → 5"},
 		{"a.db.url: 1\nb.db.url: 1", "a.db.url: 2\nb.db.url: 3", "a.db.url 1 → 2 b.db.url 1 → 3"},

@@ -81,7 +81,7 @@ func TestPromotionIsOneRow(t *testing.T) {
 	}
 	for path, rows := range map[string]int{"/console/activity": 2, "/console/config/history?" + keyOf(k).Encode(): 3} {
 		a := s.get(path).is(200, "Canary published to all", "Canary started")
-		if strings.Count(a.body, `class="timeline-row`) != rows || strings.Count(text(a.body), "b 2 → 0") != rows-1 {
+		if strings.Count(a.body, `class="timeline-row`)+strings.Count(a.body, `class="version-row`) != rows || strings.Count(text(a.body), "b 2 → 0") != rows-1 {
 			t.Errorf("%s: %s", path, text(a.body))
 		}
 	}

@@ -59,7 +59,7 @@ func TestSpringProfilesAreMatched(t *testing.T) {
 	s.publish("test", "g", "user-service.yml", "a: 1\n", "ann")
 	s.publish("prod", "g", "user-api.yml", "a: 2\n", "ann")
 
-	s.get(page.PathCompare+"?from=test&ns=prod").is(200, "order-service-prod.yml ← order-service-test.yml timeout 3s added").
+	s.get(page.PathCompare+"?from=test&ns=prod").is(200, "order-service-prod.yml ← order-service-test.yml timeout Added 3s").
 		hides("application.yml ←", "pay-prod.yml ←", "user-api.yml ←")
 	s.get(page.PathCompare+"?from=prod&ns=test&q=SERVICE-PROD").is(200, "order-service-test.yml ← order-service-prod.yml")
 	shown := s.get(page.PathCompare + "?ns=prod&q=order")

@@ -51,7 +51,7 @@ func TestDraftsArePublishedTogether(t *testing.T) {
 
 	save("a.yml", "a: 3\n", s.Configs().Item(edited).Formal.Revision, "owner", "payments")
 	save("another.yml", "d: 4\n", 0)
-	form = formValues(s.get(at).is(200, "a: 3", "d: 4", "added Owner payments"))
+	form = formValues(s.get(at).is(200, "a: 3", "d: 4", "Owner Added payments"))
 	s.publish("dev", "g", "a.yml", "a: 9\n", "bob")
 	s.post(at, form).is(409, "Nothing was published")
 	if s.Configs().Item(config.Key{Namespace: "dev", Group: "g", DataID: "another.yml"}) != nil {

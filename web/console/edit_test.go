@@ -123,7 +123,7 @@ func TestEditReviewAndPublishWithoutJavaScript(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
 	form := s.get(newPath+"?ns=public").is(http.StatusOK, "New configuration").form(reviewPath, "dataId", "a.yaml", "content", "x: 1\r\ny: é\r\n", "desc", "what for", "tags", "one, two，three", "app", "shop")
-	review := s.postParts(reviewPath, form, nil).is(http.StatusOK, "Review a.yaml", "2 keys added", "No clients", "YAML").hides("lines added")
+	review := s.postParts(reviewPath, form, nil).is(http.StatusOK, "Review a.yaml", "Keys 2 added", "No clients", "YAML")
 	done := s.postParts(publishPath, review.form(publishPath, "comment", "the first"), nil)
 	revision := s.storedEntry("a.yaml").Revision
 	done.to("/console/config" + keyQuery("a.yaml", "published", uintText(revision)))
@@ -196,7 +196,7 @@ func TestEditorPreservesLineEndingsAndCharacters(t *testing.T) {
 		s.publish("public", "DEFAULT_GROUP", name, tc.before, "alice")
 		page := s.get(editPath+keyQuery(name)).is(http.StatusOK, tc.says)
 		form := page.form(reviewPath)
-		s.postParts(reviewPath, form, nil).is(http.StatusOK, map[bool]string{false: "No changes", true: "Changes"}[name == "mixed.txt"])
+		s.postParts(reviewPath, form, nil).is(http.StatusOK, map[bool]string{false: "No changes", true: "Lines +2 −2"}[name == "mixed.txt"])
 		s.editAndPublish(name, "content", form.Get("content")+"more")
 		if got := string(s.storedEntry(name).Content); got != tc.after {
 			t.Errorf("%s: %q, want %q", name, got, tc.after)
@@ -227,7 +227,7 @@ func TestEditorKeepsAttributesMissingFromForm(t *testing.T) {
 	use, effect, schema := "use", "effect", "schema"
 	s.publishAs("alice", config.PublishRequest{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a"}, Content: []byte("cipher"), Attributes: config.Attributes{Type: "unset", Use: &use, Effect: &effect, Schema: &schema, EncryptedDataKey: "secret"}})
 	s.get(editPath+keyQuery("a")).is(http.StatusOK, "Clients have encrypted this content")
-	s.editAndReview("a", "desc", "new").is(http.StatusOK, "Attributes", "added Description new", "No differences")
+	s.editAndReview("a", "desc", "new").is(http.StatusOK, "Attributes", "Description Added new", "No differences")
 	s.editAndPublish("a", "desc", "new")
 	e := s.storedEntry("a")
 	if *e.Use != use || *e.Effect != effect || *e.Schema != schema || e.EncryptedDataKey != "secret" || e.Type != "unset" || *e.Desc != "new" {

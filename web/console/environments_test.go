@@ -90,7 +90,7 @@ func TestPendingChangeIsPromotedFromTheOverview(t *testing.T) {
 	s.get(page.ConfigURL(staged("prod", "payment.yml"), page.TabContent)).is(200, "Pending from Test: retries")
 	s.get(page.ConfigURL(staged("prod", "order.yml"), page.TabContent)).is(200).hides("Pending from")
 
-	review := s.get(s.get("/?ns=prod").is(200, "Waiting for you payment.yml in Test Not yet in Production").link("Promote")).is(200, "Promote to Production", "1 configuration changed in Test", "1 key changed")
+	review := s.get(s.get("/?ns=prod").is(200, "Waiting for you payment.yml in Test Not yet in Production").link("Promote")).is(200, "Promote to Production", "1 configuration changed in Test", "Keys 1 changed")
 	form := review.form(page.PathPromote)
 	done := s.follow(s.post(page.PathPromote, form)).says("Promoted 1 configuration to Production.")
 	s.wantContent(t, staged("prod", "payment.yml"), payment("prod", 5, 10))
@@ -291,7 +291,7 @@ func TestKeysAreEditedSideBySide(t *testing.T) {
 
 	form := table.form(pathEditKeys, table.field("é in Production"), "21", table.field("db.password in Production"), "Own-2", table.field("é in Test"), "")
 	s.publish("prod", "g", k.DataID, payment("prod", 3, 11), "ann") // not taken back
-	review := s.post(pathEditKeys, form).is(200, "1 key removed", "1 key changed · 1 key added")
+	review := s.post(pathEditKeys, form).is(200, "Keys 1 removed", "Keys 1 changed · 1 added")
 	s.follow(s.post(pathEditKeys, review.form(pathEditKeys, "typed", "Production"))).says("Published 2 configurations.")
 	s.wantContent(t, k, payment("test", 5, 10))
 	s.wantContent(t, staged("prod", k.DataID), strings.Replace(payment("prod", 3, 11), "Secret-prod", "Own-2", 1)+"é: \"21\"\r\n")
@@ -327,7 +327,7 @@ func TestOrderOfStagesCanBeSetAndKeysStaySmall(t *testing.T) {
 		t.Errorf("the page has %d bytes", len(table.body))
 	}
 	s.post(order, fields("id", "ring7", "previous", "*names")).is(303)
-	s.get(page.PathNamespaces+"/edit?id=ring7").is(200, "Follow the names (none)")
+	s.get(page.PathNamespaces+"/edit?id=ring7").is(200, "Detected: no stage")
 }
 
 func TestCopyOverwritesOnlyIfSelected(t *testing.T) {

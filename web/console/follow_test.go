@@ -42,7 +42,7 @@ func TestOpenTabsFollowAPublish(t *testing.T) {
 		keys = s.get(keys).is(200, change[1]).hides("crimson", "shape").refreshURL("key-table")
 	}
 	s.get(version).is(200, "crimson", "Restore this version")
-	s.get(comparison).is(200, "Compare revisions", "indigo")
+	s.get(comparison).is(200, "From", "indigo")
 
 	s.post("/console/config/delete", keyOf(k)).is(303)
 	if !reloads(keys) {

@@ -47,9 +47,9 @@ func TestHistoryShowsChangeUserTimeAndComment(t *testing.T) {
 	s.publish("public", "g", "a.yaml", "a: 1\nb: 2\n", "")
 	s.publishAs("alice", config.PublishRequest{Key: k, Content: []byte("a: 1\nb: 3\nc: 4\n"), Note: config.Note{Comment: "<b>why</b>"}})
 	s.publishAs("", config.PublishRequest{Key: k, Content: []byte("a: 9\n"), Gray: &config.GrayTarget{Name: "beta", Rule: canary.Rule{Type: canary.RuleBeta, Version: "1.0.0", Expr: "10.0.0.1", Priority: 1}}})
-	a := s.get("/console/config/history?"+keyOf(k).Encode()).is(200, "Canary started: beta", "alice Revision 2 Current b 2 → 3 + c 4 <b>why</b>", "10.0.0.9 Revision 1 Published").hides("+2 −1")
-	if strings.Count(a.body, `checked`) != 2 {
-		t.Error("two revisions are not chosen to be compared")
+	a := s.get("/console/config/history?"+keyOf(k).Encode()).is(200, "Canary started: beta", "<b>why</b> alice", "Revision 2 Current b 2 → 3 c Added 4", "Published 10.0.0.9").hides("+2 −1")
+	if n := strings.Count(a.body, "/console/config/compare"); n != 1 {
+		t.Errorf("%d rows offer Compare, want only the version that isn't current", n)
 	}
 	s.get("/console/config/history?"+keyOf(config.Key{Namespace: "public", Group: "g", DataID: "never"}).Encode()).is(200, "No history")
 	s.get("/console/config/history?group=g").is(400)
@@ -62,7 +62,7 @@ func TestHistoryIsPaginated(t *testing.T) {
 	for i := range 61 {
 		s.publish("public", "g", "a", fmt.Sprint(i), "")
 	}
-	rows := regexp.MustCompile(`class="timeline-row`)
+	rows := regexp.MustCompile(`class="version-row`)
 	older := regexp.MustCompile(`rel="next" href="([^"]+)"`)
 	next := "/console/config/history?" + keyOf(k).Encode()
 	for _, want := range []int{30, 30, 1} {
@@ -90,10 +90,10 @@ func TestAnyTwoRevisionsCanBeCompared(t *testing.T) {
 	path := func(from, to uint64, more string) string {
 		return "/console/config/compare?" + keyOf(k, "from", revision(from), "to", revision(to)).Encode() + more
 	}
-	s.get(path(one, two, "")).is(200, "1 key changed · 1 key added · 1 key removed", "new = <y>", "Attributes", "new words", fmt.Sprintf("Revision %d → Revision %d", one, two))
+	s.get(path(one, two, "")).is(200, "1 removed · 1 changed · 1 added", "new = <y>", "Attributes", "new words", fmt.Sprintf("Revision %d Restore this version", one), fmt.Sprintf("Revision %d Current", two))
 	s.get(path(two, one, "&view=split")).is(200, "2 lines removed")
 	s.get(path(two, two, "")).is(200, "No differences").hides("key changed", "keys changed")
-	s.get("/console/config/compare?"+keyOf(k, "from", revision(one)).Encode()).is(200, "→ Current")
+	s.get("/console/config/compare?"+keyOf(k, "from", revision(one)).Encode()).is(200, fmt.Sprintf("Revision %d Current", two))
 	s.get(path(one, 99, "")).is(404, "Revision 99 was not found")
 	s.get("/console/config/version?"+keyOf(k, "v", revision(two)).Encode()).is(200, "Changed", "10.0.0.9", "port= 2", "new words")
 	s.get("/console/config/version?" + keyOf(k, "v", "x").Encode()).is(404)

@@ -246,7 +246,7 @@ func TestCloneShowsPreview(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	form.Set("target", "prod")
-	s.post("/console/configs/clone", form).is(409, "will change in Production")
+	s.post("/console/configs/clone", form).is(409, "will be created in Production")
 	s.preview("/console/configs/clone", form)
 	s.post("/console/configs/clone", form).is(400, "Type Production to confirm")
 }
@@ -351,7 +351,7 @@ func TestListShowsSubscriberSyncState(t *testing.T) {
 	s.get("/console/configs?q=listener:behind").is(200, "1 of 3", "stale")
 	s.get("/console/configs?q=listener:none").is(200, "1 of 3", "idle")
 	s.get("/console/config?group=g&dataId=stale").is(200, "1/2 received")
-	s.post("/console/configs/delete", url.Values{"row": {rowOf("public", "g", "stale"), rowOf("public", "g", "fresh")}, "ns": {"public"}}).is(200, "fresh", "2 configurations will be deleted in public Used by 3 clients")
+	s.post("/console/configs/delete", url.Values{"row": {rowOf("public", "g", "stale"), rowOf("public", "g", "fresh")}, "ns": {"public"}}).is(200, "fresh", "2 configurations will be deleted in public for 3 clients")
 	if a := s.get("/console/find?q=three", "Accept", "application/json"); !strings.Contains(a.body, `/console/client?id=three`) {
 		t.Error(a.body)
 	}

@@ -18,12 +18,12 @@ func TestConcurrentEditsAreMerged(t *testing.T) {
 	s.publish("public", "DEFAULT_GROUP", "a.yaml", theirs, "bob")
 	opened.Set("content", mine)
 	opened.Set("desc", "mine")
-	merged := s.postParts(reviewPath, opened, nil).is(http.StatusConflict, "Edit conflict", "bob published a newer version", "merged without conflicts", "Their changes", "Your changes")
+	merged := s.postParts(reviewPath, opened, nil).is(http.StatusConflict, "Newer version", "bob published a newer version", "merged without conflicts", "Their changes", "Your changes")
 	form := merged.form(reviewPath)
 	if form.Get("content") != "a: 10\r\nb: 2\r\nc: 3\r\nd: 40\r\n" || form.Get("desc") != "mine" {
 		t.Fatalf("brought together: %v", form)
 	}
-	review := s.postParts(reviewPath, form, nil).is(http.StatusOK, "1 key changed")
+	review := s.postParts(reviewPath, form, nil).is(http.StatusOK, "Keys 1 changed")
 	s.postParts(publishPath, review.form(publishPath), nil).is(http.StatusSeeOther)
 	if got := string(s.storedEntry("a.yaml").Content); got != "a: 10\nb: 2\nc: 3\nd: 40\n" {
 		t.Errorf("published %q", got)
@@ -65,10 +65,36 @@ func TestCreateDoesNotOverwriteConcurrentlyCreatedConfig(t *testing.T) {
 	form := s.get(newPath+"?ns=public").form(reviewPath, "dataId", "a.txt", "content", "same\r\nmine\r\n")
 	review := s.postParts(reviewPath, form, nil).form(publishPath)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "same\ntheirs\n", "bob")
-	merged := s.postParts(publishPath, review, nil).is(http.StatusConflict, "bob published a configuration with this name", "1 conflict is marked below.")
-	if got := merged.form(reviewPath).Get("content"); !strings.HasPrefix(got, "same\r\n<<<<<<< mine\r\nmine\r\n") {
-		t.Errorf("%q", got)
+	refused := s.postParts(publishPath, review, nil).is(http.StatusConflict, "This name is taken.", "Open a.txt").hides("theirs")
+	renamed := refused.form(reviewPath, "dataId", "b.txt")
+	s.postParts(publishPath, s.postParts(reviewPath, renamed, nil).form(publishPath), nil).is(http.StatusSeeOther)
+	if a, b := string(s.storedEntry("a.txt").Content), string(s.storedEntry("b.txt").Content); a != "same\ntheirs\n" || b != "same\nmine\n" {
+		t.Errorf("contents = %q and %q, want each author's own", a, b)
 	}
+}
+
+func TestTakenNameIsRefusedWhileTyping(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	const check = "/console/config/edit/name?ns=dev&group=shop&dataId="
+	s.get(check+"+app.yml").is(200, "This name is taken.")
+	s.get(check + "app2.yml").is(200).hides("taken")
+	s.member(t, "pay", "dev:pay:*", "rw").get(check + "app.yml").is(200).hides("taken")
+	s.post("/console/draft"+shopKey, fields("content", "port: 9")).is(http.StatusUnprocessableEntity)
+	s.get("/console/config/edit"+shopKey).is(200, "port: 2").hides("port: 9")
+}
+
+func TestMergeWithoutBaseMarksEveryDifference(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\nsame\ntheirs\n", "bob")
+	form := s.get("/console/config/edit?ns=public&group=DEFAULT_GROUP&dataId=a.txt").form(reviewPath, "base", "999", "content", "same\nmine\n")
+	merged := s.postParts(reviewPath, form, nil).is(http.StatusConflict, "2 conflicts are marked below.").form(reviewPath)
+	const want = "<<<<<<< mine\n=======\none\n>>>>>>> theirs\nsame\n<<<<<<< mine\nmine\n=======\ntheirs\n>>>>>>> theirs\n"
+	if got := strings.ReplaceAll(merged.Get("content"), "\r", ""); got != want {
+		t.Errorf("merged text = %q, want %q", got, want)
+	}
+	s.postParts(reviewPath, merged, nil).is(http.StatusBadRequest, "conflict")
 }
 
 func TestConcurrentlyDeletedConfigCanBeRepublished(t *testing.T) {

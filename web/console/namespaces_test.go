@@ -129,11 +129,11 @@ func TestNamespacesShowStagesCountsAndWriters(t *testing.T) {
 	s.connection("c2", naming.Key{Namespace: "dev", Group: "g", Name: "orders"}, "127.0.0.3")
 
 	const path = "/console/settings/namespaces"
-	s.get(path).is(200, "4 namespaces. Stage order: Development → Production.",
-		"Development dev Copy 2 2 Configurations: Administrators shop (partly) writer Services: Administrators writer Edit"+
-			" Production PROD a1 Copy Development 0 0 Administrators Edit")
+	s.get(path).is(200, "4 namespaces. Administrators can write to all of them. Stage order: Development → Production.",
+		"Development dev 2 2 Configurations: shop (partly) writer Services: writer"+
+			" Production PROD a1 Development 0 0 public")
 	for user, row := range map[*browser]string{reader: "2 2 You can only view", writer: "2 2 You", shop: "1 1 Configurations: You (partly)"} {
-		user.get(path).is(200, "1 namespace.", "Development dev Copy "+row).wantNoMention("Production", "Administrators", "New namespace", "/settings/users")
+		user.get(path).is(200, "1 namespace.", "Development dev "+row).wantNoMention("Production", "Administrators", "New namespace", "/settings/users")
 	}
 }
 

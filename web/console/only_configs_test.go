@@ -14,7 +14,7 @@ func TestFeaturesAppearOnceTheyAreUsed(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a"}
 	s.publish("public", k.Group, "a", "1", "alice")
-	s.editAndReview("a", "content", "2").is(200, "More options", "Canary release").hides("Guarded rollout")
+	s.editAndReview("a", "content", "2").is(200, "Rollout Rollout", "Canary release").hides("Guarded rollout")
 
 	client := s.startProcess("127.0.0.1", k, "1")
 	s.editAndReview("a", "content", "2").is(200, "Guarded rollout").hides("More options")

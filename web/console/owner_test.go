@@ -39,7 +39,7 @@ func TestOwnerIsPublishedShownAndRestored(t *testing.T) {
 		s.get(strings.ReplaceAll(link[1], "&amp;", "&")).is(http.StatusOK, "1 of 1 configuration", "a.yaml")
 	}
 	before := s.storedEntry("a.yaml").Revision
-	s.editAndReview("a.yaml", "owner", "").is(http.StatusOK, "removed Owner")
+	s.editAndReview("a.yaml", "owner", "").is(http.StatusOK, "Owner Removed")
 	s.editAndPublish("a.yaml", "owner", "")
 	if s.storedEntry("a.yaml").Owner != nil {
 		t.Error("an empty field must remove the owner")

@@ -57,7 +57,7 @@ func TestReviewShowsChangesAndAffectedClients(t *testing.T) {
 	s.listen("3", "10.0.0.10", "<b>pay", "a.properties")
 	change := []string{"content", "a=1\r\nb=20\r\nd=4 \r\n", "type", "properties"}
 	review := s.editAndReview("a.properties", change...).is(http.StatusOK,
-		"1 key changed · 1 key added · 1 key removed", "removed c", "changed b", "Used by 3 clients", "shop 2", "<b>pay 1", "trailing white space is part of the value", "changed Type Text → Properties")
+		"1 removed · 1 changed · 1 added", "c Removed 3", "b 2 → 20", "for 3 clients", "shop 2", "<b>pay 1", "trailing white space is part of the value", "Type Text → Properties")
 	if a, b := strings.Index(review.body, "10.0.0.3"), strings.Index(review.body, "10.0.0.10"); a < 0 || b < a {
 		t.Error("addresses are not in their order")
 	}

@@ -116,8 +116,7 @@ func TestReviewShowsEveryValueThatArrives(t *testing.T) {
 	s.publish("prod", "g", "long.yml", "text: "+long+"old"+long+"\n", "ann")
 	s.publish("test", "g", "long.yml", "text: "+long+"old"+long+"\n", "ann")
 	s.publish("test", "g", "long.yml", "text: "+long+"new"+long+"\n", "bob")
-	around := func(word string) string { return "…" + long[:37] + word + long[:38] + "…" }
-	s.get(pathRelease).is(200, "Ready 211 keys", "key0 value0 Include Skip Keep", "key208 value208 key209 value209", around("old")+" → "+around("new"))
+	s.get(pathRelease).is(200, "Ready 211 keys", "key0 value0 Include Skip Keep", "key208 Added value208 key209 Added value209", "text … old → new …")
 }
 
 func TestRefusedFileStopsItsWholeStage(t *testing.T) {
@@ -207,7 +206,7 @@ func TestRemovedSectionIsOneDecision(t *testing.T) {
 			s.publish("prod", "g", "jobs.yml", before+jobs, "ann")
 			s.publish("test", "g", "jobs.yml", before+jobs, "ann")
 			s.publish("test", "g", "jobs.yml", "cache:\n  size: 1\n", "bob")
-			review := s.get(pathRelease).is(200, "3 of 3 open", "jobs.port, jobs.worker.store → Not set")
+			review := s.get(pathRelease).is(200, "3 of 3 open", "jobs Removed jobs.port, jobs.worker.store")
 			form := review.form(page.PathPromote)
 			review.decide(form, "jobs", decision)
 			review.decide(form, "cache.ttl", "take") // its section stays, so each key has its own answer

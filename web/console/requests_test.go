@@ -22,12 +22,14 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	alice, bob := s.member(t, "alice", "prod:*:*", "rw"), s.member(t, "bob", "prod:*:*", "rw")
 	s.get("/console/settings/namespaces/edit?id=prod").is(200, "Require approval")
 	s.get("/console/settings/namespaces/edit?id=public").is(200, "Require approval").hides("Description")
-	s.follow(s.post("/console/settings/namespaces/approval", fields("id", "prod", "required", "1"))).is(200, "approval")
-	s.get("/console/settings/namespaces/edit?id=prod").is(200, "Stop requiring approval")
+	s.follow(s.post("/console/settings/namespaces/approval", fields("id", "prod", "required", "1"))).is(200, "prod dev Approval")
+	s.get("/console/settings/namespaces/edit?id=prod").is(200, "Changes require approval.")
 	alice.post("/console/settings/namespaces/approval", fields("id", "prod")).is(403)
 	s.post("/console/settings/namespaces/approval", fields("id", "prod")).is(400)
 	s.post("/console/settings/namespaces/approval", fields("id", "prod", "required", "1", "scripts", "required")).is(303)
-	s.get("/console/settings/namespaces/edit?id=prod").is(200, "Stop requiring reason")
+	if s.settingsForm(t, "prod").Get("scriptsNeedReason") == "" {
+		t.Error("the page of prod doesn't show that scripts need a reason")
+	}
 
 	k := config.Key{Namespace: "prod", Group: "shop", DataID: "app.yml"}
 	const key = "?ns=prod&group=shop&dataId=app.yml"

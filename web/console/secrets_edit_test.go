@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"fmt"
 	"net/url"
 	"strings"
 	"testing"
@@ -81,7 +82,7 @@ func TestChangesKeepSecrets(t *testing.T) {
 		base := s.publish("dev", "g", "m.yml", "password: Tulip-1\na: 1\nport: 1\n", "")
 		s.publish("dev", "g", "m.yml", "password: Tulip-2\na: 1\nport: 1\n", "")
 		revealed := edit("m.yml", base, "password: Tulip-1\na: 1\nport: 2\n", "tags", "mine")
-		if a := s.post("/console/config/review", revealed).is(409, "Hidden values differ", "port: 2"); strings.Contains(a.body, "Tulip") {
+		if a := s.post("/console/config/review", revealed).is(409, "The newer version has changed a hidden value", "port: 2"); strings.Contains(a.body, "Tulip") {
 			t.Error("the conflict page has a secret")
 		}
 		s.describe("dev", "g", "m.yml", "password: Tulip-2\na: 1\nport: 1\n", "yaml", "", config.TagSecret)
@@ -192,4 +193,35 @@ func TestEditorMarksCopiedPlaceholderAndRevealsTheOthers(t *testing.T) {
 	// The review will merge a colleague's removal of the secret, so the placeholder is no problem.
 	s.publish("public", "DEFAULT_GROUP", "db.yml", "main: {}\n", "bob")
 	send("/console/check"+query, copied).is(200, marked).hides(`"line":2`)
+}
+
+func TestCopyWithHiddenValuesOpensInEditor(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	s.publish("dev", "shop", "db.yml", "host: db-1\npassword: Tulip-7\n", "alice")
+	editor := s.member(t, "masked", "dev:*:*", "vw")
+	copied := editor.post("/console/configs/clone?refresh=1", fields("ns", "dev", "row", rowOf("dev", "shop", "db.yml"), "target", "dev"))
+	form := editor.follow(copied).is(200, "New configuration", "host: db-1", "((hidden))").hides("Tulip").form(reviewPath)
+	editor.postParts(reviewPath, form, nil).is(400)
+	form.Set("content", "host: db-1\npassword: Daisy-8\n")
+	editor.postParts(publishPath, editor.postParts(reviewPath, form, nil).form(publishPath), nil).is(303)
+	s.get("/console/config?ns=dev&group=shop&dataId=db-copy.yml").is(200, "host: db-1")
+}
+
+func TestChangedValueShowsNoPartOfASecret(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	const address = "url: jdbc:mysql://db-1.prod.internal:3306/orders?useSSL=%s&password=%s\napi-token: %s\n"
+	token := strings.Repeat("Tulip7", 12)
+	before := s.publish("dev", "shop", "db.yml", fmt.Sprintf(address, "true", "Tulip-old", token+"a"), "alice")
+	after := s.publish("dev", "shop", "db.yml", fmt.Sprintf(address, "false", "Tulip-new", token+"b"), "alice")
+	const key = "?ns=dev&group=shop&dataId=db.yml"
+	version := fmt.Sprint("/console/config/version", key, "&v=", after)
+	for _, b := range []*browser{s.browser, s.member(t, "viewer", "dev:*:*", "v")} {
+		for _, path := range []string{"/console/config/history" + key, "/console/activity?ns=dev", version, version + "&part=1", fmt.Sprint("/console/config/compare", key, "&from=", before)} {
+			if a := b.get(path).is(200, "useSSL= true → false"); strings.Contains(a.raw, "Tulip") {
+				t.Errorf("%s shows a part of a secret", path)
+			}
+		}
+	}
 }

@@ -57,7 +57,7 @@ func TestHiddenKeyIsSetInSelectedFilesWithOneUndo(t *testing.T) {
 	review := s.post(pathSetKey, searched("key:password", append(keys, other)...)).is(200, "Current value: hidden", "Key not set").hides("Old-1")
 	s.post(pathSetKey, review.form(pathSetKey)).is(400, "Enter a key and its new value")
 	form := review.form(pathSetKey, "value", "New-2")
-	s.post(pathSetKey+"?refresh=1", form).is(200, "db.password", "((hidden-changed))").hides("Old-1", "Keep-1")
+	s.post(pathSetKey+"?refresh=1", form).is(200, "db.password Secret changed").hides("Old-1", "Keep-1")
 	done := s.follow(s.post(pathSetKey, form)).says("Set db.password in 3 configurations.")
 	for i, c := range contents {
 		s.wantContent(t, keys[i], fmt.Sprintf(c[1], "New-2"))
@@ -72,7 +72,7 @@ func TestHiddenKeyIsSetInSelectedFilesWithOneUndo(t *testing.T) {
 	}
 
 	s.post(pathSetKey+"?refresh=1", review.form(pathSetKey, "value", "1", "key", "db")).is(200, "section")
-	s.post(pathSetKey+"?refresh=1", review.form(pathSetKey, "value", "1", "add", "1")).is(200, "1 key added")
+	s.post(pathSetKey+"?refresh=1", review.form(pathSetKey, "value", "1", "add", "1")).is(200, "Keys 1 added")
 }
 
 func TestEachTargetKeepsItsApprovalAndRules(t *testing.T) {

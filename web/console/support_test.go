@@ -348,7 +348,9 @@ func text(page string) string {
 	if from, to := strings.Index(page, "<main"), strings.LastIndex(page, "</main>"); from >= 0 && to > from {
 		page = page[from : to+len("</main>")]
 	}
-	page = strings.ReplaceAll(strings.ReplaceAll(page, "<mark>", ""), "</mark>", "")
+	for _, withinWord := range []string{"<mark>", "</mark>", "<wbr>", `<b class="leaf">`} {
+		page = strings.ReplaceAll(page, withinWord, "")
+	}
 	words := strings.FieldsFunc(html.UnescapeString(replaceMarkup(page, " ")), func(r rune) bool {
 		return r == ' ' || r == '\t' || r == '\n' || r == '\f' || r == '\r' // other spaces are visible
 	})

@@ -135,8 +135,8 @@ func (r *feedReader) changes(ctx context.Context, most int) (_ []ops.ActivityRow
 		r.finder.add(batch)
 		at = next
 		// A batch that is less than half full means that the history query gave up after skipping many rows that don't
-		// match.
-		mostlyFiltered := n < size/2
+		// match. Skipping is quick if the database does it, so a search for a required text reads the whole history.
+		mostlyFiltered := n < size/2 && (r.Search == nil || r.Search.RequiredText() == "")
 		briefEnds := r.Brief && size == laterBatch
 		limitReached := read >= limit || briefEnds || mostlyFiltered || r.Search != nil && r.Search.LimitReached()
 		mayLoseRows := r.Brief && mayBeFlood(batch)

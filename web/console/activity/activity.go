@@ -95,7 +95,7 @@ func changeDiff(r *page.Request) error {
 		textview.Fill(r, &left, &right, before.Content, after.Content)
 		textview.ComparePart(r, &d, left, right, textview.Options{Type: cmp.Or(before.Type, after.Type)})
 	}
-	return r.RenderStatus(fiber.StatusOK, history.DifferenceView(&r.Words.Parts, d))
+	return r.RenderStatus(fiber.StatusOK, history.OpenedDifference(r.Words, d))
 }
 
 func dismiss(r *page.Request) error {

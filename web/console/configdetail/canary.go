@@ -53,9 +53,7 @@ func (v *view) variants(it *ops.Item, open *widening) (list []views.Variant) {
 		m.Diff, _ = textview.DifferenceOf(v.Request, all, own, textview.Options{
 			Files: textview.Files{Address: page.ConfigURL(g.Key, page.TabContent), Name: g.Key.DataID, Number: int(g.ID)},
 		})
-		if keys := textview.KeyDifference(v.Request, textview.TypeOf(typ, g.Key, own.Content), all.Content, own.Content); keys != nil {
-			m.KeySummary, m.Keys, m.MoreKeys = keys.Summary, keys.Rows, keys.More
-		}
+		m.Keys = textview.KeyDifference(v.Request, textview.TypeOf(typ, g.Key, own.Content), all.Content, own.Content)
 		if open != nil && open.gray == g.Name && v.canWrite() && rollout.IsEditable(g.Rule) {
 			m.Widen = v.widenForm(it, v.Ops.Clients.Affected(v.Ctx.UserContext(), v.Caller(), v.key), open)
 		}

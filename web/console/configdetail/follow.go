@@ -35,7 +35,7 @@ func follow(h *views.Head, it *ops.Item) {
 // keeps the selected versions and the layout of the diff.
 func (v *view) followComparison(h *views.Head, it *ops.Item) {
 	follow(h, it)
-	for _, name := range []string{"v", "from", "view", "space"} {
+	for _, name := range []string{"v", "from", "before", "view", "space"} {
 		if value := v.Ctx.Query(name); value != "" {
 			h.StatusURL += "&" + name + "=" + url.QueryEscape(value)
 		}

@@ -19,9 +19,8 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
-const (
-	pathCompare = page.PathConfig + "/compare"
-)
+// paramPart asks for only the difference of a version, for an opened row of the history.
+const paramPart = "part"
 
 func (v *view) versionName(revision uint64, gray string) string {
 	w := history.TextsIn(v.Words)
@@ -49,37 +48,6 @@ func (v *view) versionFor(k config.Key, id string) (*ops.Version, error) {
 	return x, nil
 }
 
-// compare shows the difference between two versions, or between a version and the published content.
-func (v *view) compare() error {
-	k := v.key
-	from, err := v.versionFor(k, v.Ctx.Query("from"))
-	if err != nil {
-		return err
-	}
-	w := history.TextsIn(v.Words)
-	item := v.Item(k)
-	m := history.Comparison{Head: v.head(k, item, page.TabHistory), Texts: w, Title: w.CompareTitle}
-	left := textview.Side{Name: v.versionName(from.Revision, from.GrayName)}
-	right, body := textview.Side{Name: w.CompareNow}, ops.Body{}
-	if id := v.Ctx.Query("to"); id != "" {
-		to, err := v.versionFor(k, id)
-		if err != nil {
-			return err
-		}
-		right.Name, body = v.versionName(to.Revision, to.GrayName), *to.After
-	} else {
-		body, _ = configview.CurrentBody(item, from.GrayName)
-		v.followComparison(&m.Head, item)
-	}
-	m.Attributes = v.changedAttributes(from.After, &body)
-	textview.Fill(v.Request, &left, &right, from.After.Content, body.Content)
-	m.Text = left.Name + " → " + right.Name + v.notCompared(from.After.Content, body.Content)
-	m.Reveal = v.revealComparison(ofCompare, from.After.Content, body.Content)
-	textview.Compare(v.Request, &m.Difference, left, right, pathCompare+page.KeyQuery(k, "from", v.Ctx.Query("from"), "to", v.Ctx.Query("to")), body.Type)
-	v.addKeyButtons(&m, from.After.Content, body.Content)
-	return v.Render(history.ComparisonPage(m))
-}
-
 // version shows the changes and attributes of a version.
 func (v *view) version() error {
 	k := v.key
@@ -89,8 +57,7 @@ func (v *view) version() error {
 	}
 	w := history.TextsIn(v.Words)
 	item := v.Item(k)
-	m := history.Comparison{Head: v.head(k, item, page.TabHistory), Texts: w, Title: v.versionName(x.Revision, x.GrayName), AttributesTitle: w.Attributes}
-	v.followComparison(&m.Head, item)
+	m := history.Version{Texts: w, Title: v.versionName(x.Revision, x.GrayName)}
 	_, what := activityview.ChangeKind(v.Request, x)
 	author, comment := rollout.Signature(v.Request, x)
 	m.Text, m.Time = what+" · "+author, v.Moment(x.AtMs)
@@ -116,38 +83,49 @@ func (v *view) version() error {
 			left.Name, was = w.Published, published.Content
 		}
 	}
-	if err := v.addVersionLinks(&m, x, older); err != nil {
-		return err
-	}
 	textview.Fill(v.Request, &left, &right, was, x.After.Content)
-	m.Text += v.notCompared(was, x.After.Content)
+	if note := v.notCompared(was, x.After.Content); note != "" {
+		m.Text += " · " + note
+	}
 	shown := *x.After
 	if x.GrayName != "" && item != nil && item.Formal != nil {
 		shown.Type = item.Formal.Type // a canary has no type of its own
 	}
-	textview.Compare(v.Request, &m.Difference, left, right, page.PathVersion+page.KeyQuery(k, "v", v.Ctx.Query("v")), shown.Type)
+	textview.Compare(v.Request, &m.Difference, left, right, page.PathVersion+page.KeyQuery(k, "v", v.Ctx.Query("v")), textview.TypeOf(shown.Type, k, right.Content))
+	m.Reveal = v.revealComparison(ofVersion, was, x.After.Content)
+	isPart := v.Ctx.Query(paramPart) != ""
+	if isPart && m.Reveal != nil { // several rows can be open
+		m.Reveal.FormID = components.RevealForm + "-" + v.Ctx.Query("v")
+	}
+	v.addKeyButtons(&m.Difference, was, x.After.Content)
+	if isPart {
+		return v.Render(history.OpenedDifference(v.Words, m.Difference))
+	}
+	m.Head = v.head(k, item, page.TabHistory)
+	v.followComparison(&m.Head, item)
+	if err := v.addVersionLinks(&m, x, older); err != nil {
+		return err
+	}
 	m.Facts = v.attributeFacts(&shown, x.MD5)
 	origin, err := stageview.Origin(v.Request, x.Origin)
 	if err != nil {
 		return err
 	}
 	m.Origin = environments.OriginView(origin)
-	m.Reveal = v.revealComparison(ofVersion, was, x.After.Content)
-	v.addKeyButtons(&m, was, x.After.Content)
-	return v.Render(history.ComparisonPage(m))
+	return v.Render(history.VersionPage(m))
 }
 
-// notCompared returns a note to append if the user may not compare the secrets of two contents, otherwise "".
+// notCompared returns a note if the user may not compare the secrets of two contents, otherwise "".
 func (v *view) notCompared(a, b ops.Content) string {
 	if v.Caller().MayCompare(a, b) {
 		return ""
 	}
-	return " · " + components.SecretTextsIn(v.Words).NotCompared
+	return components.SecretTextsIn(v.Words).NotCompared
 }
 
 // addVersionLinks adds links to the previous and next version, and to the pages that undo the change or restore the
 // version. `older` is the previous version, nil if there is none.
-func (v *view) addVersionLinks(m *history.Comparison, x, older *ops.Version) error {
+func (v *view) addVersionLinks(m *history.Version, x, older *ops.Version) error {
 	w := history.TextsIn(v.Words)
 	at := func(path string, revision uint64) string {
 		return path + page.KeyQuery(v.key, "v", page.VersionID(revision, x.GrayName))
@@ -189,7 +167,7 @@ func (v *view) attributeFacts(b *ops.Body, md5 string) []components.Fact {
 }
 
 // changedAttributes returns the attributes that differ between two versions, nil if there are none.
-func (v *view) changedAttributes(a, b *ops.Body) *history.Keys {
+func (v *view) changedAttributes(a, b *ops.Body) *components.Keys {
 	w := &v.Words.Parts
 	rule := func(r canary.Rule) string {
 		if r == (canary.Rule{}) {
@@ -198,9 +176,5 @@ func (v *view) changedAttributes(a, b *ops.Body) *history.Keys {
 		return rollout.Describe(v.Words, r)
 	}
 	pairs := append([][3]string{{w.Type, a.Type, b.Type}}, configview.AttributePairs(v.Words, &a.Attributes, &b.Attributes)...)
-	rows := textview.Pairs(v.Request, append(pairs, [3]string{history.TextsIn(v.Words).Rule, rule(a.Rule), rule(b.Rule)}))
-	if rows == nil {
-		return nil
-	}
-	return &history.Keys{Summary: history.TextsIn(v.Words).Attributes, Rows: rows}
+	return textview.Pairs(v.Request, append(pairs, [3]string{history.TextsIn(v.Words).Rule, rule(a.Rule), rule(b.Rule)}))
 }

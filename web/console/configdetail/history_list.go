@@ -1,6 +1,7 @@
 package configdetail
 
 import (
+	"cmp"
 	"strconv"
 
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -12,61 +13,28 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/activityview"
 )
 
-// history shows the activity of the configuration, and lets the user select two versions to compare.
+// history shows the versions of the configuration, and what else happened to it.
 func (v *view) history() error {
 	k, ctx, before := v.key, v.Ctx.UserContext(), v.Revision("before")
 	item := v.Item(k) // before the versions, so that the page follows a change between the two
-	list, err := v.Ops.Configs.Versions(ctx, v.Caller(), k, before, activityview.PageSize+1)
+	versions, isLast, err := v.pageOfVersions()
 	if err != nil {
 		return err
 	}
-	shown := wholeChanges(list, activityview.PageSize)
-	rows, err := v.Ops.Activity.History(ctx, v.Caller(), k, list[:shown], int64(v.Revision("to")), shown == len(list))
+	found, err := v.Ops.Activity.History(ctx, v.Caller(), k, versions, int64(v.Revision("to")), isLast)
 	if err != nil {
 		return err
 	}
-	w := history.TextsIn(v.Words)
-	m := history.History{Head: v.head(k, item, page.TabHistory), Texts: w, CompareURL: pathCompare, Hidden: page.KeyFields(k)}
-	if m.Rows, err = activityview.Rows(v.Request, rows); err != nil {
+	rows, err := activityview.Rows(v.Request, found)
+	if err != nil {
 		return err
 	}
-	picked := 0
-	for i := range rows {
-		m.Rows[i].Place = activity.Place{}
-		// The row of an approval request shows the request's number instead of the data ID, which is already in the page's
-		// heading.
-		if rows[i].Kind == ops.RowRequest {
-			m.Rows[i].Name, m.Rows[i].Summary = m.Rows[i].Summary, ""
-		}
-		if rows[i].Changes == nil {
-			continue
-		}
-		r, x := &m.Rows[i], &rows[i].Changes[0]
-		name := page.RevisionName(x.Revision)
-		r.Name, r.Group, r.Current = i18n.Fill(w.Revision, name), "", x.Live
-		if x.From != 0 {
-			_, r.Text = activityview.ChangeKind(v.Request, x)
-		}
-		if x.User != "" && x.IP != "" {
-			r.Addresses = []string{x.IP}
-		}
-		switch {
-		case x.Op == config.OpDelete:
-			r.Links = nil
-		case !x.Known:
-			r.Links, r.Restore, r.Summary = nil, "", w.ContentUnavailable
-		default:
-			r.Pick = &activity.Pick{ID: page.VersionID(x.Revision, x.GrayName), FromLabel: i18n.Fill(w.CompareFrom, name), ToLabel: i18n.Fill(w.CompareTo, name)}
-			if x.GrayName == "" { // preselect the two newest versions
-				r.Pick.To, r.Pick.From = picked == 0, picked == 1
-				picked++
-			}
-		}
-		v.showAction(r)
-	}
-	if m.CanCompare = picked >= 2; !m.CanCompare {
-		for i := range m.Rows {
-			m.Rows[i].Pick = nil
+	m := history.History{Head: v.head(k, item, page.TabHistory), Texts: history.TextsIn(v.Words)}
+	for i := range found {
+		if found[i].Changes == nil {
+			m.Entries = append(m.Entries, v.eventEntry(rows[i]))
+		} else {
+			m.Entries = append(m.Entries, v.versionEntry(rows[i], &found[i].Changes[0]))
 		}
 	}
 	if before != 0 {
@@ -74,23 +42,78 @@ func (v *view) history() error {
 	} else {
 		follow(&m.Head, item)
 	}
-	if shown < len(list) {
-		last := &list[shown-1]
+	if !isLast {
+		last := &versions[len(versions)-1]
 		m.Older = page.ConfigURL(k, page.TabHistory, "before", strconv.FormatUint(last.Revision, 10), "to", strconv.FormatInt(last.AtMs, 10))
 	}
 	return v.Render(history.HistoryPage(m))
 }
 
-// showAction selects the button that a version's row shows while it is collapsed: Restore if that is available, and
-// otherwise Undo.
-func (v *view) showAction(r *activity.Row) {
-	switch {
-	case r.Restore != "":
-		r.Action = activity.Link{Href: r.Restore, Text: history.TextsIn(v.Words).RestoreShort}
-	case r.Undo != "" && !r.Urgent:
-		// Rows that are marked as urgent are excluded here, because they already show an Undo button.
-		r.Action = activity.Link{Href: r.Undo, Text: v.Words.Frame.Undo}
+// pageOfVersions returns the versions of the page that the parameter "before" selects, newest first.
+func (v *view) pageOfVersions() (_ []ops.Version, isLast bool, _ error) {
+	list, err := v.Ops.Configs.Versions(v.Ctx.UserContext(), v.Caller(), v.key, v.Revision("before"), activityview.PageSize+1)
+	shown := wholeChanges(list, activityview.PageSize)
+	return list[:shown], shown == len(list), err
+}
+
+// eventEntry returns the entry of something that made no version, such as a request or an incident.
+func (v *view) eventEntry(r activity.Row) history.Entry {
+	e := history.Entry{Row: r, Title: r.Text, IsUncommented: true}
+	if r.Name != v.key.DataID { // the page's heading has the data ID
+		e.Title = r.Name + " " + r.Text
 	}
+	if e.Title == "" {
+		e.Title, e.Summary = r.Summary, ""
+	}
+	if r.Comment != "" {
+		e.Facts = []string{e.Title}
+		e.Title, e.IsUncommented = r.Comment, false
+	}
+	if r.Details != "" {
+		e.Notes = []string{r.Details}
+	}
+	return e
+}
+
+// versionEntry returns the entry of a version. It leads with the comment or, without one, with the kind of change.
+func (v *view) versionEntry(r activity.Row, x *ops.Version) history.Entry {
+	w := history.TextsIn(v.Words)
+	kind := cmp.Or(r.Text, w.Changed)
+	if x.From != 0 {
+		_, kind = activityview.ChangeKind(v.Request, x)
+	}
+	e := history.Entry{Row: r, Title: cmp.Or(r.Comment, kind), IsUncommented: r.Comment == "", IsCurrent: x.Live}
+	if r.Comment != "" && kind != w.Changed {
+		e.Facts = []string{kind}
+	}
+	revision := page.RevisionName(x.Revision)
+	e.Facts = append(e.Facts, i18n.Fill(w.Revision, revision))
+	if x.User != "" && x.IP != "" {
+		e.Notes = []string{i18n.Fill(w.PublishedFrom, x.IP)}
+	}
+	if r.Details != "" {
+		e.Notes = append(e.Notes, i18n.Fill(w.Status, r.Details))
+	}
+	id := page.VersionID(x.Revision, x.GrayName)
+	switch {
+	case x.Op == config.OpDelete:
+		e.Links = nil
+	case !x.Known:
+		e.Links, e.Restore, e.Summary = nil, "", w.ContentUnavailable
+	default:
+		e.Diff = page.PathVersion + page.KeyQuery(v.key, "v", id, paramPart, "1")
+		if !x.Live {
+			address := pathCompare + page.KeyQuery(v.key, "from", id, "before", v.Ctx.Query("before"))
+			e.Compare = activity.Link{Href: address, Text: w.Compare, Note: i18n.Fill(w.CompareRevision, revision)}
+		}
+	}
+	switch {
+	case e.Restore != "":
+		e.Action = activity.Link{Href: e.Restore, Text: w.RestoreShort, Note: i18n.Fill(w.RestoreRevision, revision)}
+	case e.Undo != "" && !e.Urgent: // the step of the failure has the button
+		e.Action = activity.Link{Href: e.Undo, Text: v.Words.Frame.Undo, Note: i18n.Fill(w.UndoRevision, revision)}
+	}
+	return e
 }
 
 // wholeChanges returns the number of versions to show on a page. It returns `size`, unless that would split

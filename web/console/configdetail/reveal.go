@@ -1,6 +1,7 @@
 package configdetail
 
 import (
+	"cmp"
 	"net/url"
 
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -53,12 +54,13 @@ func (v *view) reveal() error {
 }
 
 // addKeyButtons adds a reveal button to each secret in the list of changed keys.
-func (v *view) addKeyButtons(m *history.Comparison, before, after ops.Content) {
+func (v *view) addKeyButtons(m *history.Difference, before, after ops.Content) {
 	if m.Reveal == nil || m.Keys == nil || before.IsSecret() || after.IsSecret() {
 		return
 	}
+	m.Keys.RevealForm = cmp.Or(m.Reveal.FormID, components.RevealForm)
 	for i := range m.Keys.Rows {
-		if c := &m.Keys.Rows[i]; ops.HasPlaceholders([]byte(c.Before + c.After)) {
+		if c := &m.Keys.Rows[i]; c.HasSecret {
 			c.Reveal = i18n.Fill(components.SecretTextsIn(v.Words).RevealOne, config.SecretKey(c.Key))
 		}
 	}
@@ -89,5 +91,6 @@ func (v *view) revealComparison(of string, before, after ops.Content) *component
 	q.Set("of", of)
 	// The parameter "status" marks a background refresh. It is removed, because submitting the form must load a whole page.
 	q.Del("status")
+	q.Del(paramPart)
 	return v.RevealForm(v.key, pathReveal+"?"+q.Encode(), before.HasSecrets() || after.HasSecrets())
 }

@@ -44,6 +44,9 @@ func (v *view) copySelected(keys []config.Key) error {
 	if err := v.addCopies(r, keys, target); err != nil {
 		return err
 	}
+	if len(keys) == 1 && len(r.Files) == 1 && r.Files[0].Fix.Text == w.CloneInEditor {
+		return v.Redirect(r.Files[0].Fix.Href)
+	}
 	return r.Serve(r.Together(func(written []review.File) (to, message string) {
 		message = i18n.Fill(w.Cloned, v.Count(len(written)), v.NamespaceName(target))
 		if len(keys) == 1 && len(written) == 1 {
@@ -71,7 +74,7 @@ func (v *view) addCopies(r *review.Review, keys []config.Key, target string) err
 			f.Problem = w.CloneTwice
 		}
 		taken[to] = true
-		if from.Content.HasSecrets() && !v.Caller().May(auth.Read, auth.OfConfig(k)) {
+		if v.lacksSecrets(k) {
 			f.Notes = []string{components.SecretTextsIn(v.Words).NotCopied}
 		}
 		r.Files = append(r.Files, f)
@@ -89,6 +92,9 @@ func (v *view) addCopies(r *review.Review, keys []config.Key, target string) err
 		f.Checked = true
 		f.Skipped = f.Plan.State == ops.Same
 		f.NoDiff = f.Skipped
+		if v.lacksSecrets(sources[i]) && v.Item(f.Change.Key) == nil && v.CanWrite(auth.OfConfig(f.Change.Key)) {
+			f.Fix = components.Tab{Text: w.CloneInEditor, Href: editCopyURL(sources[i], f.Change.Key)}
+		}
 		if f.Plan.State == ops.Changed {
 			f.State = components.State{Kind: "warn", Text: publish.TextsIn(v.Words).Overwrites}
 			f.Checked = false
@@ -97,6 +103,17 @@ func (v *view) addCopies(r *review.Review, keys []config.Key, target string) err
 		}
 	}
 	return nil
+}
+
+// lacksSecrets reports whether a configuration has secrets that the user may not read, and must enter for a copy.
+func (v *view) lacksSecrets(k config.Key) bool {
+	e := v.Published(k)
+	return e != nil && e.Content.HasSecrets() && !v.Caller().May(auth.Read, auth.OfConfig(k))
+}
+
+// editCopyURL returns the address of the editor with an unpublished copy.
+func editCopyURL(from, to config.Key) string {
+	return page.PathNew + page.KeyQuery(to, "fromNs", from.Namespace, "fromGroup", from.Group, "fromDataId", from.DataID)
 }
 
 // nameField returns the name of the form field with the data ID for a copy of k.

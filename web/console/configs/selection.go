@@ -143,6 +143,7 @@ func (v *view) askForInput(r *review.Review, keys []config.Key, problem string) 
 		}
 		r.Files = append(r.Files, f)
 	}
+	r.AwaitsInput = true
 	firstEmpty := slices.IndexFunc(r.Inputs, func(f components.Field) bool { return f.Value == "" })
 	r.Inputs[max(firstEmpty, 0)].Autofocus = true
 	if !r.IsRefresh() && !r.IsConfirmed() {

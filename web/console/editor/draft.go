@@ -29,6 +29,9 @@ func (v *view) saveDraft() error {
 	if own == nil && wk.base == 0 && len(wk.content) == 0 {
 		return v.JSON(fiber.StatusOK, fiber.Map{"version": 0})
 	}
+	if (own == nil || own.Base != 0) && v.isTaken(&wk) { // the draft would open in place of the existing configuration
+		return v.JSON(fiber.StatusUnprocessableEntity, fiber.Map{"error": edit.TextsIn(v.Words).NameTaken})
+	}
 	if h := v.publishedOf(wk.key, ""); h != nil && h.revision == wk.base && wk.equals(h) {
 		if own == nil {
 			return v.JSON(fiber.StatusOK, fiber.Map{"version": 0})

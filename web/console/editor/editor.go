@@ -3,6 +3,7 @@ package editor
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"net/url"
 	"strconv"
@@ -39,6 +40,7 @@ func routes(r *page.Router) {
 	members.Get(page.PathNew, on((*view).newPage))
 	one.Get(page.PathEdit, on((*view).editPage))
 	members.Get(page.PathMerge, on((*view).mergePage))
+	members.Get(pathName, on((*view).checkName))
 	one.Get(pathOthers, on((*view).others))
 	members.Get(pathReceivers, on((*view).receivers))
 	one.Get(pathReview, on((*view).keptReview))
@@ -183,15 +185,18 @@ func formOf(k config.Key, gray string, h *published) form {
 	return w
 }
 
+// typedKey returns the key in the editor's fields, which may be invalid.
+func (v *view) typedKey() config.Key {
+	namespace := cmp.Or(v.Value("ns"), resource.DefaultNamespace)
+	return config.Key{Namespace: namespace, Group: strings.TrimSpace(v.Value("group")), DataID: strings.TrimSpace(v.Value("dataId"))}
+}
+
 // readForm reads the editor's form, which the page or its script submits.
 func (v *view) readForm() form {
 	w := form{
-		key:  config.Key{Namespace: v.Value("ns"), Group: strings.TrimSpace(v.Value("group")), DataID: strings.TrimSpace(v.Value("dataId"))},
+		key:  v.typedKey(),
 		gray: v.Value("gray"), crlf: v.Value("eol") == "crlf", base: v.Revision("base"), draft: v.Revision("draft"),
 		Attributes: configview.ReadAttributes(v.Request), request: v.Revision(fieldRequest),
-	}
-	if w.key.Namespace == "" {
-		w.key.Namespace = resource.DefaultNamespace
 	}
 	v.Namespace = w.key.Namespace
 	w.content, _ = ops.UnixLines([]byte(v.Ctx.FormValue("content")))
@@ -208,6 +213,9 @@ func (v *view) newPage() error {
 	}
 	group := v.Ctx.Query("group", resource.DefaultGroup)
 	w := form{key: config.Key{Namespace: v.Namespace, Group: group, DataID: v.Ctx.Query("dataId")}, detect: true}
+	if err := v.copyOf(&w); err != nil {
+		return err
+	}
 	m := v.editor(w, formErrors{})
 	for _, d := range v.Ops.Drafts.All(v.Caller()) {
 		if d.Key.Namespace == v.Namespace && v.publishedOf(d.Key, "") == nil {
@@ -348,6 +356,8 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 			{Name: "dataId", Label: v.Words.Parts.DataID, Value: wk.key.DataID, Placeholder: w.DataIDHint, Error: wrong.dataID, Required: true, MaxLength: strconv.Itoa(resource.MaxDataID), Autofocus: wk.key.DataID == "", Autocomplete: "off"},
 			{Name: "group", Label: v.Words.Parts.Group, Value: wk.key.Group, Error: wrong.group, Required: true, MaxLength: strconv.Itoa(resource.MaxGroup), Autocomplete: "off"},
 		}
+		m.NameURL, m.Taken = pathName+"?"+url.Values{"ns": {wk.key.Namespace}}.Encode(), v.takenName(&wk)
+		m.Names[0].Autofocus = m.Names[0].Autofocus || m.Taken.Text != ""
 	} else {
 		m.Heading, m.Group = wk.key.DataID, v.groupLink(wk.key)
 		m.Back = page.ConfigURL(wk.key, page.TabContent)

@@ -53,21 +53,24 @@ func (v *view) merge(wk *form, h *published) error {
 				}
 			}
 		} else {
-			base = commonLines(mine, theirs)
-			if wk.base != 0 {
-				told.Warning = w.MergeNoBase
-			}
+			told.Warning = w.MergeNoBase
 			told.Theirs = v.typedDifference(now, h.stored, wk)
 		}
 		if h.IsSecret() && !wk.IsSecret() && (began == nil || !began.IsSecret()) { // the user hasn't seen the tag
 			wk.Tags = append(slices.Clip(wk.Tags), config.TagSecret)
 		}
-		result := diff.MergeKeys(format.Type(textview.TypeOf(wk.Type, wk.key, theirs)), base, mine, theirs, false)
-		wk.content, wk.base = result.Text, h.revision
+		conflicts := 0
+		if began == nil {
+			wk.content, conflicts = diff.Conflicts(mine, theirs)
+		} else {
+			result := diff.MergeKeys(format.Type(textview.TypeOf(wk.Type, wk.key, theirs)), base, mine, theirs, false)
+			wk.content, conflicts = result.Text, len(result.Conflicts)
+		}
+		wk.base, wk.detect = h.revision, false
 		told.Result = w.MergeClean
-		if n := len(result.Conflicts); n > 0 {
-			told.Conflict, told.Result = true, i18n.Fill(w.MergeConflicts, v.Count(n))
-		} else if bytes.Contains(result.Text, []byte("((hidden-changed))")) {
+		if conflicts > 0 {
+			told.Conflict, told.Result = true, i18n.Fill(w.MergeConflicts, v.Count(conflicts))
+		} else if bytes.Contains(wk.content, []byte("((hidden-changed))")) {
 			told.Conflict, told.Result = true, w.MergeSecret
 		}
 	}
@@ -84,8 +87,6 @@ func (v *view) mergeReason(wk *form, h *published) string {
 		return i18n.Fill(w.MergeUndo, strconv.FormatUint(wk.undo, 10), h.by, ago)
 	case wk.request != 0:
 		return i18n.Fill(w.MergeRequest, strconv.FormatUint(wk.request, 10), h.by, ago)
-	case wk.base == 0:
-		return i18n.Fill(w.MergeExists, h.by, ago)
 	}
 	return i18n.Fill(w.MergeNewer, h.by, ago)
 }
@@ -111,7 +112,7 @@ func (v *view) baseVersion(ctx context.Context, wk *form) *ops.Body {
 	if wk.base == 0 {
 		return nil
 	}
-	// If the history can't be read, the merge works without a base version and reports more conflicts.
+	// If the history can't be read, every difference becomes a conflict.
 	at, err := v.Ops.Configs.Version(ctx, v.Caller(), wk.key, wk.gray, wk.base)
 	if err != nil || at == nil {
 		return nil
@@ -139,19 +140,4 @@ func (v *view) deletedBy(ctx context.Context, wk *form) (by string, ms int64) {
 func mergeAttributes(base, mine, theirs config.Attributes) config.Attributes {
 	theirs.Copy(mine.Differ(&base)&configview.Edited, &mine)
 	return theirs
-}
-
-// commonLines returns the lines that both texts share. A merge uses them as the base version if the real one
-// is unknown.
-func commonLines(a, b []byte) []byte {
-	var out bytes.Buffer
-	for _, l := range diff.Lines(a, b, diff.Options{}).Lines {
-		if l.Op == ' ' {
-			out.WriteString(l.Text)
-			if !l.NoBreak {
-				out.WriteByte('\n')
-			}
-		}
-	}
-	return out.Bytes()
 }

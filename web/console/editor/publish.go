@@ -157,6 +157,8 @@ func (v *view) ifValid(wk *form, next func(*published, []format.Problem) error) 
 	case wk.gray == "" && wk.equals(h):
 		v.dropPublishedDraft(wk)
 		return v.showNoChange(wk, h)
+	case v.isTaken(wk):
+		return v.showEditor(fiber.StatusConflict, *wk, wrong)
 	case wk.isStale(h):
 		v.keepDraft(v.Ctx.UserContext(), wk)
 		return v.merge(wk, h)
@@ -223,6 +225,9 @@ func (v *view) publish() error {
 		switch {
 		case fault.CodeOf(err) == config.CodeCAS:
 			now := v.publishedOf(wk.key, wk.gray)
+			if v.isTaken(&wk) {
+				return v.showEditor(fiber.StatusConflict, wk, formErrors{})
+			}
 			if wk.isStale(now) {
 				return v.merge(&wk, now)
 			}
@@ -375,7 +380,7 @@ func (v *view) reviewOf(wk *form) *review.Review {
 	w := publish.TextsIn(v.Words)
 	r := &review.Review{Request: v.Request, Verb: w.Publish, Gradual: true, Updates: wk.request != 0, Address: reviewURL(wk)}
 	r.Proposal = publish.Proposal{
-		Heading: i18n.Fill(w.Title, wk.key.DataID), Crumbs: v.crumbs(wk.key),
+		Heading: i18n.Fill(w.Title, wk.key.DataID), Group: v.groupLink(wk.key),
 		Action: pathPublish, Hidden: wk.fields(v.Words), Content: string(wk.content), Editor: pathReview, Keep: review.Token(wk.key, wk.gray),
 	}
 	return r

@@ -182,7 +182,8 @@ func (r *releaseView) rowsOf(in part, source config.Key) *fileRows {
 
 func (r *releaseView) sectionRow(file *promote.FileDifferences, k *promote.KeyDifference, to stages.Stage, s *newSection) views.Choice {
 	name, id := sectionOf(file, k)
-	c := views.Choice{ID: id, IsSection: true, Name: textview.Short(name), Note: r.w.NewSection, After: i18n.Fill(r.w.Keys, r.Count(s.keys))}
+	c := views.Choice{ID: id, IsSection: true, Name: textview.Short(name), Note: r.w.NewSection}
+	c.Changed = textview.AllChanges.Added("", i18n.Fill(r.w.Keys, r.Count(s.keys)))
 	if name == "" {
 		c.Name, c.Note = file.TargetKey.DataID, r.w.NewFile
 		c.Change = r.authorship(k.SourceChange)
@@ -203,10 +204,7 @@ func (r *releaseView) keyRow(id string, file *promote.FileDifferences, k *promot
 	if file.Target != nil || k.ID == "" {
 		c.Change = r.authorship(k.SourceChange)
 	}
-	c.Before, c.After = stageview.Values(r.w, k)
-	if k.ID != "" && !k.Source.Exists && !k.Proposed.Exists {
-		c.After = r.w.NotSet
-	}
+	c.Changed = stageview.Value(r.Words, textview.AllChanges, k)
 	proposed, editable := proposal(file, k)
 	hasValueCaution := k.Caution == promotion.Secret || k.Caution == promotion.List
 	needsField := belongsToStage(k) || hasValueCaution || k.ID == ""
@@ -220,9 +218,11 @@ func (r *releaseView) keyRow(id string, file *promote.FileDifferences, k *promot
 		if typed := r.form.typed(c.ID, file, k); typed != nil {
 			c.Value = *typed
 		}
-		// The new value isn't shown as text if the input field shows the same value, or if the user must enter a value.
-		if c.After == cmp.Or(proposed, `""`) || k.NeedsValue {
-			c.After = ""
+		// The field replaces a new value that it would only repeat, or that the user must enter. A long value keeps its marks.
+		repeats := k.Added == nil && cmp.Or(k.Proposed, k.Source).Text == proposed && !c.Changed.IsInline()
+		c.FieldIsNew = repeats || k.NeedsValue
+		if c.FieldIsNew && k.Target.Exists && k.ID != "" {
+			c.Old = textview.ThreeLines.Removed("", k.Target.Text)
 		}
 	}
 	c.Answers = r.answersOf(r.form.choiceOf(id, file, k).Decision, k.Answer == promotion.Carry)
@@ -307,7 +307,7 @@ func (r *releaseView) list(in part) (list []views.ReleaseFile) {
 		for i, c := range file.rows {
 			shown := r.shown(c)
 			if i >= maxChoices && !c.Asks {
-				shown.Answers, shown.ValueLabel, shown.After = nil, "", cmp.Or(c.After, c.Value)
+				shown.Answers, shown.ValueLabel, shown.FieldIsNew = nil, "", false
 				m.More = r.w.MoreChoices
 			}
 			if len(c.targets) < r.targets {
@@ -335,7 +335,7 @@ func (r *releaseView) shown(c *row) views.Choice {
 	if len(c.removed) < 2 {
 		return m
 	}
-	m.Name, m.Before = textview.Short(c.section), strings.Join(c.removed, ", ")
+	m.Name, m.Changed = textview.Short(c.section), textview.AllChanges.Removed(r.Words.Parts.KeyRemoved, strings.Join(c.removed, ", "))
 	return m
 }
 

@@ -2,92 +2,92 @@ package namespaces
 
 import (
 	"cmp"
-	"slices"
-	"strings"
-	"unicode"
+	"net/url"
+	"strconv"
 
-	"github.com/gofiber/fiber/v2"
-
-	"github.com/nacre-server/nacre/server/base/apprecords"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/review"
-	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/namespaces"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-const pathAccess = page.PathNamespaces + "/access"
-
-func (v *view) access(id string) review.AccessChange {
-	return v.Ops.Namespaces.Access(v.Caller(), id).AsChange()
-}
-
-// exemptions returns a checkbox for each framework that can be exempt from approval.
-func (v *view) exemptions(a review.AccessChange) []components.Check {
-	check := func(writer apprecords.Writer, label string) components.Check {
-		return components.Check{Name: string(writer), Value: "1", Label: label, Checked: slices.Contains(a.Exempt, string(writer))}
+// earlierForms adds the routes of releases that had a form for each setting. Scripts and open pages still post to them.
+func earlierForms(admins *page.Router, on func(func(*view) error) page.Handler) {
+	for path, read := range map[string]func(*view, string) (url.Values, error){
+		"/production": flag("production", fieldProduction),
+		"/rollout":    flag("guarded", fieldPreselect),
+		"/approval":   (*view).readApproval,
+		"/access":     (*view).readAccess,
+		"/stage":      (*view).readStage,
+	} {
+		admins.Post(page.PathNamespaces+path, on(func(v *view) error {
+			id := v.Ctx.FormValue("id")
+			changes, err := read(v, id)
+			if err != nil {
+				return err
+			}
+			if _, err := v.write(id, changes); err != nil {
+				return err
+			}
+			return v.Done(page.PathNamespaces, i18n.Fill(views.TextsIn(v.Words).Saved, v.NamespaceName(id)), "")
+		}))
 	}
-	w := views.TextsIn(v.Words)
-	return []components.Check{check(apprecords.Dubbo, w.ExemptDubbo), check(apprecords.Sentinel, w.ExemptSentinel)}
 }
 
-func (v *view) checkedExemptions() []string {
-	exempt := []string{}
-	for _, writer := range apprecords.Writers() {
-		if v.Ctx.FormValue(string(writer)) != "" {
-			exempt = append(exempt, string(writer))
+// flag reads a form whose only field, `name`, turns a setting on or off.
+func flag(name, setting string) func(*view, string) (url.Values, error) {
+	return func(v *view, _ string) (url.Values, error) {
+		on, err := strconv.ParseBool(v.Ctx.FormValue(name))
+		if err != nil {
+			return nil, fault.New(fault.Invalid, "the field %s must be true or false", name)
+		}
+		return url.Values{setting: {checked(on)}}, nil
+	}
+}
+
+func (v *view) readApproval(id string) (url.Values, error) {
+	required, err := strconv.ParseBool(v.Ctx.FormValue("required"))
+	if err != nil || id == "" {
+		return nil, fault.New(fault.Invalid, "the form needs the fields id and required (1 or 0); reload the page")
+	}
+	changes := url.Values{}
+	if required && !v.Ops.Requests.Requires(id) { // this form offered the exemptions, too
+		changes = v.readChecks(fieldDubbo, fieldSentinel)
+		stored := v.storedAccess(id)
+		for name := range changes {
+			if changes.Get(name) == stored.Get(name) {
+				changes.Del(name)
+			}
 		}
 	}
-	return exempt
+	changes.Set(fieldApproval, checked(required))
+	switch reason := v.Ctx.FormValue("scripts"); {
+	case reason == review.ReasonOptional, reason == review.ReasonRequired && required:
+		changes.Set(fieldReason, checked(reason == review.ReasonRequired))
+	case reason != "":
+		return nil, fault.New(fault.Invalid, "the field scripts must be %s or, if an approval is required, %s", review.ReasonOptional, review.ReasonRequired)
+	}
+	return changes, nil
 }
 
-// saveExemptions stores the exemptions that were offered with the dialog that turns approval on.
-func (v *view) saveExemptions(id string) error {
-	exempt := v.checkedExemptions()
-	if slices.Equal(exempt, v.access(id).Exempt) {
-		return nil
+func (v *view) readAccess(id string) (url.Values, error) {
+	if n, err := v.Ops.Namespaces.Get(v.Caller(), id); n == nil {
+		return nil, cmp.Or(err, notFound(id))
 	}
-	return v.Ops.Namespaces.SetAccess(v.Ctx.UserContext(), v.Caller(), id, review.AccessChange{Exempt: exempt})
+	changes := v.readChecks(fieldDubbo, fieldSentinel, fieldPublicMCP, fieldRequireRollout, fieldRequireTest)
+	changes.Set(fieldNetworks, v.Ctx.FormValue(fieldNetworks))
+	return changes, nil
 }
 
-func (v *view) accessForm(a review.AccessChange) views.AccessForm {
-	w := views.TextsIn(v.Words)
-	f := views.AccessForm{
-		Action:   pathAccess,
-		Checks:   append(v.exemptions(a), components.Check{Name: "publicMcp", Value: "1", Label: w.PublicMCP, Checked: *a.PublicMCP}),
-		Networks: components.Field{Name: "networks", Label: w.Networks, Hint: w.NetworksHint, Value: strings.Join(a.Networks, ", "), Placeholder: "10.1.0.0/16, 10.2.0.0/16"},
-	}
-	f.Checks = append(f.Checks,
-		components.Check{Name: "requireRollout", Value: "1", Label: w.RequireRollout, Checked: *a.RequireRollout},
-		components.Check{Name: "requireTest", Value: "1", Label: w.RequireTest, Checked: *a.RequireTest})
-	if err := a.Check(); err != nil {
-		f.Networks.Error = v.ErrorText(err)
-		f.Networks.Autofocus = true
-	}
-	return f
+func (v *view) readStage(string) (url.Values, error) {
+	return url.Values{fieldPrevious: {v.Ctx.FormValue(fieldPrevious)}}, nil
 }
 
-func isSeparator(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;，；、", r) }
-
-func (v *view) setAccess() error {
-	id := v.Ctx.FormValue("id")
-	n, err := v.Ops.Namespaces.Get(v.Caller(), id)
-	if n == nil {
-		return cmp.Or(err, notFound(id))
+func (v *view) readChecks(names ...string) url.Values {
+	values := url.Values{}
+	for _, name := range names {
+		values.Set(name, checked(v.Ctx.FormValue(name) != ""))
 	}
-	typed := review.AccessChange{
-		Exempt:    v.checkedExemptions(),
-		Networks:  append([]string{}, strings.FieldsFunc(v.Ctx.FormValue("networks"), isSeparator)...),
-		PublicMCP: new(v.Ctx.FormValue("publicMcp") != ""),
-
-		RequireRollout: new(v.Ctx.FormValue("requireRollout") != ""),
-		RequireTest:    new(v.Ctx.FormValue("requireTest") != ""),
-	}
-	if typed.Check() != nil {
-		return v.showEdit(fiber.StatusBadRequest, n, formOf(n), typed)
-	}
-	if err := v.Ops.Namespaces.SetAccess(v.Ctx.UserContext(), v.Caller(), id, typed); err != nil {
-		return err
-	}
-	return v.Done(page.PathNamespaces, i18n.Fill(views.TextsIn(v.Words).Saved, n.Name), "")
+	return values
 }

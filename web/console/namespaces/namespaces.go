@@ -15,7 +15,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config/search"
 	"github.com/nacre-server/nacre/server/domain/namespace"
-	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/features/applications"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
@@ -38,23 +37,15 @@ func routes(r *page.Router) {
 	admins.Post(page.PathNamespaces, on((*view).create))
 	admins.Get(pathEdit, on((*view).editPage))
 	admins.Post(pathEdit, on((*view).save))
-	admins.Post(pathRollout, on((*view).setRolloutDefault))
-	admins.Post(pathProduction, on((*view).setProduction))
-	admins.Post(pathStage, on((*view).setStage))
-	admins.Post(pathAccess, on((*view).setAccess))
 	admins.Post(pathRemove, on((*view).delete))
-	admins.Post(pathApproval, on((*view).setApproval))
+	earlierForms(admins, on)
 }
 
 type view struct{ *page.Request }
 
 const (
-	pathRollout    = page.PathNamespaces + "/rollout"
-	pathProduction = page.PathNamespaces + "/production"
-	pathEdit       = page.PathNamespaces + "/edit"
-	pathRemove     = page.PathNamespaces + "/remove"
-	// pathApproval sets whether changes in a namespace require an approval.
-	pathApproval = page.PathNamespaces + "/approval"
+	pathEdit   = page.PathNamespaces + "/edit"
+	pathRemove = page.PathNamespaces + "/remove"
 )
 
 // maxUnfiltered is the number of namespaces up to which the list has no filter.
@@ -67,10 +58,8 @@ func (v *view) showList(status int, f views.Form, problem string) error {
 	w := views.TextsIn(v.Words)
 	m := views.List{Page: v.Frame(w.Title, page.PathNamespaces), Texts: w, Problem: problem, Filter: v.Ctx.Query("q")}
 	if v.IsAdmin() {
-		form := v.form(f, page.PathNamespaces, w.NewButton)
-		form.Name.Autofocus = v.Ctx.Query("new") != "" || f.Problem != ""
-		form.AndConfig = w.NewWithConfig
-		m.Form = &form
+		m.Form = new(v.form(f))
+		m.ShowsForm = v.Ctx.Query("new") != "" || status != fiber.StatusOK && problem == ""
 	}
 	list := v.FindNamespaces(m.Filter)
 	chains := v.Ops.Stages.List(v.Caller())
@@ -80,17 +69,12 @@ func (v *view) showList(status int, f views.Form, problem string) error {
 	m.IsLong = m.Filter != "" || len(list) > maxUnfiltered
 	pageNo := min(paging.Number(v.Ctx, "page"), max((len(list)+paging.PerPage-1)/paging.PerPage, 1))
 	from := (pageNo - 1) * paging.PerPage
-	shown := list[from:min(from+paging.PerPage, len(list))]
-	apps, users := v.countApplications(shown), v.users()
-	for _, n := range shown {
-		row, err := v.row(n)
-		if err != nil {
-			return err
-		}
-		row.Previous = v.previousStage(n.ID, chains)
-		row.Applications = components.Tab{Text: v.Count(apps[n.ID]), Href: page.PathApplications + "?" + url.Values{"ns": {n.ID}}.Encode()}
-		row.Writers = v.writers(n.ID, users)
-		m.Rows = append(m.Rows, row)
+	var err error
+	if m.Rows, err = v.rows(list[from:min(from+paging.PerPage, len(list))]); err != nil {
+		return err
+	}
+	for i := range m.Rows {
+		m.Rows[i].Previous = v.previousStage(m.Rows[i].ID, chains)
 	}
 	if len(list) == 0 {
 		m.Empty = &components.Empty{Icon: "search", Title: w.None, Text: m.Filter}
@@ -103,12 +87,23 @@ func (v *view) showList(status int, f views.Form, problem string) error {
 	return v.RenderStatus(status, views.ListPage(m))
 }
 
-func (v *view) countApplications(list []*namespace.Namespace) map[string]int {
+// rows describes namespaces with their contents and writers.
+func (v *view) rows(list []*namespace.Namespace) (rows []views.Row, _ error) {
 	ids := make([]string, len(list))
 	for i, n := range list {
 		ids[i] = n.ID
 	}
-	return applications.Count(v.Ctx.UserContext(), v.Ops, v.Caller(), ids)
+	apps, users := applications.Count(v.Ctx.UserContext(), v.Ops, v.Caller(), ids), v.users()
+	for _, n := range list {
+		row, err := v.row(n)
+		if err != nil {
+			return nil, err
+		}
+		row.Applications = components.Tab{Text: v.Count(apps[n.ID]), Href: page.PathApplications + "?" + url.Values{"ns": {n.ID}}.Encode()}
+		row.Writers = v.writers(n.ID, users)
+		rows = append(rows, row)
+	}
+	return rows, nil
 }
 
 func (v *view) row(n *namespace.Namespace) (views.Row, error) {
@@ -125,9 +120,17 @@ func (v *view) row(n *namespace.Namespace) (views.Row, error) {
 		}
 		r.Count = v.Count(found.Total)
 	}
-	r.RequiresApproval = v.Ops.Requests.Requires(n.ID)
-	if v.IsAdmin() {
-		r.EditHref = pathEdit + "?" + url.Values{"id": {n.ID}}.Encode()
+	w := views.TextsIn(v.Words)
+	switch approval, rollout := v.Ops.Requests.Requires(n.ID), v.Ops.Namespaces.Access(v.Caller(), n.ID).RequireRollout; {
+	case approval && rollout:
+		r.Requires = w.ApprovalAndRollout
+	case approval:
+		r.Requires = w.Approval
+	case rollout:
+		r.Requires = w.Rollout
+	}
+	if r.OpenHref = r.ConfigsHref; v.IsAdmin() {
+		r.OpenHref = editURL(n.ID)
 	}
 	return r, nil
 }
@@ -141,34 +144,6 @@ func (v *view) removal(n *namespace.Namespace) *components.Confirm {
 	}
 	if v.IsProtected(n.ID) {
 		c.RequiredText = n.Name
-	}
-	return c
-}
-
-// approval returns the form that sets whether changes in a namespace require an approval.
-func (v *view) approval(n *namespace.Namespace) *components.Confirm {
-	w := views.TextsIn(v.Words)
-	c := &components.Confirm{
-		ID: "approval-" + n.ID, NonDestructive: true, Title: i18n.Fill(w.ApprovalOnTitle, n.Name), Text: w.ApprovalOnText, Action: pathApproval, Button: w.ApprovalOn,
-		Hidden: [][2]string{{"id", n.ID}, {"required", "1"}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
-	}
-	if v.Ops.Requests.Requires(n.ID) {
-		c.Title, c.Text, c.Button, c.Hidden[1][1] = i18n.Fill(w.ApprovalOffTitle, n.Name), w.ApprovalOffText, w.ApprovalOff, "0"
-	} else {
-		c.Checks = v.exemptions(v.access(n.ID))
-	}
-	return c
-}
-
-// reason returns the form that sets whether scripts must give a reason to skip the approval, nil if none is required.
-func (v *view) reason(n *namespace.Namespace) *components.Confirm {
-	if !v.Ops.Requests.Requires(n.ID) {
-		return nil
-	}
-	w, c := views.TextsIn(v.Words), v.approval(n)
-	c.ID, c.Title, c.Text, c.Button = "reason-"+n.ID, n.Name, w.ReasonOnText, w.ReasonOn
-	if c.Hidden = [][2]string{{"id", n.ID}, {"required", "1"}, {"scripts", review.ReasonRequired}}; v.Ops.Requests.RequiresReason(n.ID) {
-		c.Text, c.Button, c.Hidden[2][1] = w.ReasonOffText, w.ReasonOff, review.ReasonOptional
 	}
 	return c
 }
@@ -187,15 +162,11 @@ func (v *view) contentOf(namespace string) string {
 	return strings.Join(held, " ")
 }
 
-// form adds the labels, limits, action URL and button text to f, which contains the submitted values and errors.
-func (v *view) form(f views.Form, action, button string) views.Form {
+// form adds the labels and limits to f, which contains the submitted values and errors.
+func (v *view) form(f views.Form) views.Form {
 	w := views.TextsIn(v.Words)
-	f.Action, f.Button = action, button
 	f.Name.Name, f.Name.Label, f.Name.Hint, f.Name.Required, f.Name.MaxLength = "name", w.Name, w.NameHint, true, strconv.Itoa(namespace.MaxName)
-	f.ID.Name, f.ID.Label, f.ID.Autocomplete = "id", w.ID, "off"
-	if !f.ID.ReadOnly {
-		f.ID.Hint = w.IDHint
-	}
+	f.ID.Name, f.ID.Label, f.ID.Hint, f.ID.Autocomplete = "id", w.ID, w.IDHint, "off"
 	f.Desc.Name, f.Desc.Label, f.Desc.MaxLength = "desc", v.Words.Parts.Desc, strconv.Itoa(namespace.MaxDesc)
 	return f
 }
@@ -259,82 +230,11 @@ func (v *view) create() error {
 	if v.Ctx.FormValue("do") == "config" {
 		next = page.PathNew + "?" + url.Values{"ns": {id}}.Encode()
 	}
-	return v.Done(next, i18n.Fill(views.TextsIn(v.Words).Added, f.Name.Value), "")
+	return v.Done(next, i18n.Fill(views.TextsIn(v.Words).Added, f.Name.Value)+v.sameNameNote(id), "")
 }
 
 func notFound(id string) error {
 	return fault.New(fault.NotFound, "namespace %q not found", id)
-}
-
-func (v *view) editPage() error {
-	n, err := v.Ops.Namespaces.Get(v.Caller(), v.Ctx.Query("id"))
-	if n == nil {
-		return cmp.Or(err, notFound(v.Ctx.Query("id")))
-	}
-	return v.showEdit(fiber.StatusOK, n, formOf(n), v.access(n.ID))
-}
-
-func formOf(n *namespace.Namespace) views.Form {
-	return views.Form{Name: components.Field{Value: n.Name}, Desc: components.Field{Value: n.Desc}}
-}
-
-func (v *view) showEdit(status int, n *namespace.Namespace, f views.Form, access review.AccessChange) error {
-	w := views.TextsIn(v.Words)
-	f.ID.Value, f.ID.ReadOnly = n.ID, true
-	m := views.EditForm{
-		Page: v.Frame(n.Name, page.PathNamespaces), Texts: w, Protected: v.IsProtected(n.ID), Default: n.ID == resource.DefaultNamespace, Production: v.production(n), Rollout: v.rolloutDefault(n),
-		Crumbs: []components.Crumb{{Href: page.PathNamespaces, Text: w.Title}, {Text: n.Name}},
-		Form:   v.form(f, pathEdit, v.Words.Parts.Save), Approval: v.approval(n), Reason: v.reason(n), ApprovalManual: v.ManualLink(page.HelpApproval),
-		Access: v.accessForm(access), Stage: v.stageForm(n.ID), Answer: []components.State{{Text: w.ApprovalIsOff}},
-	}
-	if v.Ops.Requests.Requires(n.ID) {
-		m.Answer[0].Text = w.ApprovalIsOn
-	}
-	if m.DeleteBlocked = v.contentOf(n.ID); m.DeleteBlocked == "" && !m.Default {
-		m.Remove = v.removal(n)
-	}
-	return v.RenderStatus(status, views.EditPage(m))
-}
-
-func (v *view) save() error {
-	f := v.typed()
-	n, _ := v.Ops.Namespaces.Get(v.Caller(), f.ID.Value) // Update returns the fault
-	existed, err := v.Ops.Namespaces.Update(v.Ctx.UserContext(), v.Caller(), changeOf(f.ID.Value, f))
-	if err != nil && n != nil {
-		if status := v.addError(&f, err); status != 0 {
-			return v.showEdit(status, n, f, v.access(n.ID))
-		}
-	}
-	if err != nil {
-		return err
-	}
-	if !existed {
-		return notFound(f.ID.Value)
-	}
-	return v.Done(page.PathNamespaces, i18n.Fill(views.TextsIn(v.Words).Saved, f.Name.Value), "")
-}
-
-func (v *view) setApproval() error {
-	w, id, reason := views.TextsIn(v.Words), v.Ctx.FormValue("id"), v.Ctx.FormValue("scripts")
-	required, err := strconv.ParseBool(v.Ctx.FormValue("required"))
-	if err != nil || id == "" {
-		return fault.New(fault.Invalid, "the form needs the fields id and required (1 or 0); reload the page")
-	}
-	if required && !v.Ops.Requests.Requires(id) {
-		if err := v.saveExemptions(id); err != nil {
-			return err
-		}
-	}
-	if err := v.Ops.Requests.SetPolicy(v.Ctx.UserContext(), v.Caller(), id, required, reason); err != nil {
-		return err
-	}
-	text := w.ApprovalEnded
-	if reason != "" {
-		text = w.Saved
-	} else if required {
-		text = w.ApprovalStarted
-	}
-	return v.Done(page.PathNamespaces, i18n.Fill(text, v.NamespaceName(id)), "")
 }
 
 func (v *view) delete() error {

@@ -9,13 +9,10 @@ import (
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
-	"github.com/nacre-server/nacre/views/environments"
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/namespaces"
 	"github.com/nacre-server/nacre/web/console/page"
 )
-
-const pathStage = page.PathNamespaces + "/stage"
 
 // The values of the field "previous" that name no namespace. No ID has an asterisk.
 const (
@@ -23,10 +20,19 @@ const (
 	firstStage  = "*first"
 )
 
-// stageForm returns the form that sets which stage a namespace comes after.
-func (v *view) stageForm(id string) views.StageForm {
-	w := environments.TextsIn(v.Words)
-	m := views.StageForm{Action: pathStage, Title: w.Stage, Text: w.StageText, Label: w.ComesAfter, Button: w.SetOrder}
+// storedPrevious returns the value of the field "previous" for a namespace.
+func (v *view) storedPrevious(id string) string {
+	for _, s := range v.Ops.Stages.List(v.Caller()) {
+		if s.Namespace == id && s.Stored {
+			return cmp.Or(s.Previous.Namespace, firstStage)
+		}
+	}
+	return followNames
+}
+
+// stageChoice returns the selection of the stage that a namespace comes after.
+func (v *view) stageChoice(id, selected string) (m views.StageChoice) {
+	w := views.TextsIn(v.Words)
 	var own ops.StageInfo
 	for _, s := range v.Ops.Stages.List(v.Caller()) {
 		if s.Namespace == id {
@@ -36,31 +42,31 @@ func (v *view) stageForm(id string) views.StageForm {
 			m.Steps = append(m.Steps, components.Tab{Text: v.NamespaceName(id) + " → " + s.Name, Href: page.PendingURL(s.Previous, s.Stage)})
 		}
 	}
-	previous := w.NoPrevious
+	detected := w.NothingDetected
 	if own.Previous.Namespace != "" {
-		previous = v.Ops.Stages.Name(own.Previous)
+		previous := v.Ops.Stages.Name(own.Previous)
+		detected = i18n.Fill(w.Detected, previous)
 		m.Steps = append([]components.Tab{{Text: previous + " → " + own.Name, Href: page.PendingURL(own.Previous, own.Stage)}}, m.Steps...)
 	}
-	selected := followNames
-	byNames := i18n.Fill(w.FollowNamesNow, previous)
 	if own.Stored {
-		selected = cmp.Or(own.Previous.Namespace, firstStage)
-		byNames = w.FollowNames
+		detected = w.Detect
 	}
-	m.Options = []components.Option{{Value: followNames, Text: byNames}, {Value: firstStage, Text: w.FirstStage}}
+	m.Options = page.Select(selected, components.Option{Value: followNames, Text: detected}, components.Option{Value: firstStage, Text: w.FirstStage})
 	for _, n := range v.FindNamespaces("") {
 		if n.ID != id {
 			m.Namespaces = append(m.Namespaces, components.Option{Value: n.ID, Text: cmp.Or(n.Name, n.ID), Selected: n.ID == selected})
 		}
 	}
-	m.Options = page.Select(selected, m.Options...)
+	isOffered := func(o components.Option) bool { return o.Selected }
+	if !slices.ContainsFunc(slices.Concat(m.Options, m.Namespaces), isOffered) { // otherwise saving any setting would change it
+		m.Namespaces = append(m.Namespaces, components.Option{Value: selected, Text: selected, Selected: true})
+	}
 	return m
 }
 
-func (v *view) setStage() error {
-	id := v.Ctx.FormValue("id")
-	previous := new(v.Ctx.FormValue("previous"))
-	switch *previous {
+func (v *view) setPrevious(id, value string) error {
+	previous := &value
+	switch value {
 	case "":
 		return fault.New(fault.Invalid, "the field previous is missing")
 	case followNames:
@@ -68,10 +74,7 @@ func (v *view) setStage() error {
 	case firstStage:
 		*previous = ""
 	}
-	if err := v.Ops.Stages.SetPrevious(v.Ctx.UserContext(), v.Caller(), id, previous); err != nil {
-		return err
-	}
-	return v.Done(page.PathNamespaces, i18n.Fill(views.TextsIn(v.Words).Saved, v.NamespaceName(id)), "")
+	return v.Ops.Stages.SetPrevious(v.Ctx.UserContext(), v.Caller(), id, previous)
 }
 
 // sortByStage puts the namespaces that are stages first, each after its predecessor.
@@ -100,6 +103,9 @@ func (v *view) previousStage(id string, chains []ops.StageInfo) components.Tab {
 func (v *view) answer(chains []ops.StageInfo) []components.State {
 	w := views.TextsIn(v.Words)
 	answer := []components.State{{Kind: "good", Text: i18n.Fill(w.Total, v.Count(len(v.FindNamespaces(""))))}}
+	if v.IsAdmin() {
+		answer = append(answer, components.State{Text: w.AdminsWrite})
+	}
 	var names []string
 	for i, s := range chains {
 		if i > 0 && s.Previous != chains[i-1].Stage {

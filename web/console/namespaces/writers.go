@@ -2,6 +2,7 @@ package namespaces
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/views/components"
@@ -15,17 +16,19 @@ import (
 const maxWriters = 4
 
 // user is a candidate for the list of users who may write to a namespace, with the functions that check the write
-// permissions. It stands either for one account or for all administrators together.
+// permissions.
 type user struct {
 	link                  components.Tab
 	writesAll, writesSome func(auth.Resource) bool
+	// only has the namespaces that the user's permissions name, so that others need no check. It is nil if any is possible.
+	only map[string]bool
 }
 
-// users returns the users whose write permissions the list of namespaces shows. Administrators see one entry for all
-// administrators, and one for each other enabled user. Other users see only themselves.
+// users returns the users whose write permissions the list of namespaces shows. Administrators see each enabled
+// user who isn't an administrator. Other users see only themselves.
 func (v *view) users() []user {
 	w := views.TextsIn(v.Words)
-	list := []user{{components.Tab{Text: w.You}, v.CanWrite, v.CanWriteSome}}
+	list := []user{{link: components.Tab{Text: w.You}, writesAll: v.CanWrite, writesSome: v.CanWriteSome}}
 	if !v.IsAdmin() {
 		return list
 	}
@@ -34,17 +37,31 @@ func (v *view) users() []user {
 	if err != nil {
 		return list
 	}
-	list[0].link.Text = w.Administrators
+	list = nil
 	for _, u := range admin.Users() {
 		if !u.HasRole(auth.RoleAdmin) && !u.Disabled() {
 			list = append(list, user{
 				link:       components.Tab{Text: u.ShortName(), Href: page.UserURL(u.Name)},
 				writesAll:  func(r auth.Resource) bool { return admin.May(u, auth.Write, r) },
 				writesSome: func(r auth.Resource) bool { return admin.MaySome(u, auth.Write, r) },
+				only:       namedBy(admin.PermissionsOf(u)),
 			})
 		}
 	}
 	return list
+}
+
+// namedBy returns the namespaces of some permissions, or nil if one of them has a pattern instead.
+func namedBy(permissions []auth.Permission) map[string]bool {
+	ids := make(map[string]bool)
+	for _, p := range permissions {
+		id, _, _ := strings.Cut(p.Resource, ":")
+		if id == "" || strings.Contains(id, "*") {
+			return nil
+		}
+		ids[id] = true
+	}
+	return ids
 }
 
 // writers returns the users who may change the configurations of a namespace, and the users who may change its services.
@@ -67,10 +84,14 @@ func (v *view) writers(id string, users []user) []views.Writers {
 
 func (v *view) writersOf(r auth.Resource, users []user) (list []components.Tab) {
 	for _, u := range users {
-		if !u.writesSome(r) {
+		if u.only != nil && !u.only[r.Namespace] {
 			continue
 		}
-		if !u.writesAll(r) {
+		writesAll := u.writesAll(r)
+		if !writesAll && !u.writesSome(r) {
+			continue
+		}
+		if !writesAll {
 			u.link.Text = i18n.Fill(views.TextsIn(v.Words).Partly, u.link.Text)
 		}
 		list = append(list, u.link)

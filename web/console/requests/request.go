@@ -15,7 +15,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
-	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
 	views "github.com/nacre-server/nacre/views/requests"
@@ -105,7 +104,7 @@ func (v *view) render(status int, r *review.Request, problem string) error {
 		}
 		if left <= 0 && item.Diff.Message == "" { // the page is full: show a summary and a link to the diff
 			if item.Keys != nil {
-				item.Keys = &history.Keys{Summary: item.Keys.Summary}
+				item.Keys = &components.Keys{Summary: item.Keys.Summary}
 			}
 			m.Items = append(m.Items, continued(w, r, i+1, 0, item))
 			continue
@@ -254,9 +253,7 @@ func (v *view) item(r *review.Request, i int, p *ops.Proposal, from int) (item v
 	if p.OldRule != nil {
 		pairs = append(pairs, [3]string{w.Clients, rollout.Describe(v.Words, *p.OldRule), rollout.Describe(v.Words, *p.Rule)})
 	}
-	if rows := textview.Pairs(v.Request, pairs); rows != nil {
-		item.Attributes = &history.Keys{Summary: history.TextsIn(v.Words).Attributes, Rows: rows}
-	}
+	item.Attributes = textview.Pairs(v.Request, pairs)
 	if p.Rule != nil {
 		item.Canary = i18n.Fill(w.Canary, rollout.Describe(v.Words, *p.Rule))
 	}

@@ -163,7 +163,7 @@ func (c *card) addCause(ctx context.Context, cause *ops.ActivityRow) error {
 	c.Label, c.Title = c.texts.LikelyCause, i18n.Fill(title, row.Author, v.Key.DataID)
 	c.Href, c.Comment = c.versionLink(v).Href, row.Comment
 	for _, k := range row.Keys {
-		c.Keys = append(c.Keys, outcome.ChangedKey{Name: k.Name, Before: k.Before, After: k.After})
+		c.Keys = append(c.Keys, outcome.ChangedKey{Name: k.Name, Value: k.Value})
 	}
 	c.MoreKeys = cmp.Or(row.Delta, row.Summary)
 	c.Evidence = []outcome.Evidence{c.passed(), c.received(x), c.failed()}

@@ -5,21 +5,21 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/content/diff"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 	views "github.com/nacre-server/nacre/views/activity"
+	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
-// Limits of a summary: the size of the contents in bytes, the length of a value in characters, and the number of keys.
+// Limits of a summary: the size of the contents in bytes, and the number of keys.
 const (
 	maxSummarized = 64 << 10
-	maxValue      = 32
 	maxKeys       = 2
 	// maxShortKey is the length up to which a key keeps its last two parts.
 	maxShortKey = 30
@@ -88,26 +88,26 @@ func (b builder) keys(d *difference) (list []views.Key) {
 	if d.created {
 		return nil
 	}
+	w := &b.Words.Parts
 	for _, k := range d.Changed {
-		before, after := shortChange(k.Before, k.After)
-		list = append(list, keyOf("", k, before, after))
+		list = append(list, keyOf(k, textview.OneLine.Changed(w, k.Before, k.After)))
 	}
 	for _, k := range d.Added {
-		list = b.appendKey(list, d, keyOf("+ ", k, "", short(k.After)), k)
+		list = b.appendKey(list, d, keyOf(k, textview.OneLine.Added(w.KeyAdded, k.After)), k)
 	}
 	for _, k := range d.Removed {
-		list = b.appendKey(list, d, keyOf("− ", k, "", ""), k)
+		list = b.appendKey(list, d, keyOf(k, textview.OneLine.Removed(w.KeyRemoved, k.Before)), k)
 	}
 	return list
 }
 
-func keyOf(sign string, k diff.KeyChange, before, after string) views.Key {
-	key := views.Key{Name: sign + k.Key, Short: sign + lastParts(k.Key, 2)}
+func keyOf(k diff.KeyChange, value components.Value) views.Key {
+	key := views.Key{Name: k.Key, Short: lastParts(k.Key, 2), Value: value}
 	if len(key.Short) > maxShortKey {
-		key.Short = sign + lastParts(k.Key, 1)
+		key.Short = lastParts(k.Key, 1)
 	}
 	if !mask.Has([]byte(k.Before)) && !mask.Has([]byte(k.After)) {
-		key.Before, key.After, key.Change = before, after, strings.TrimPrefix(before+" → "+after, " → ")
+		key.Change = value.Text()
 	}
 	return key
 }
@@ -145,8 +145,8 @@ func (b builder) appendKey(keys []views.Key, d *difference, key views.Key, k dif
 	if before == after || before == 0 || list == "" {
 		return append(keys, key)
 	}
-	key = views.Key{Name: list, Short: lastParts(list, 1), Before: b.Count(before), After: i18n.Fill(b.w.Entries, b.Count(after))}
-	key.Change = key.Before + " → " + key.After
+	value := textview.OneLine.Changed(&b.Words.Parts, b.Count(before), i18n.Fill(b.w.Entries, b.Count(after)))
+	key = views.Key{Name: list, Short: lastParts(list, 1), Value: value, Change: value.Text()}
 	return append(keys, key)
 }
 
@@ -181,7 +181,7 @@ func (b builder) summarize(r *views.Row, changes []ops.Version) error {
 
 func (b builder) addKeys(r *views.Row, changes []ops.Version, way direction) error {
 	var keys []views.Key
-	seen := make(map[views.Key]bool)
+	seen := make(map[[2]string]bool)
 	for i := range changes {
 		if createsFile(&changes[i]) { // a row shows neither the keys nor the lines of a new file
 			continue
@@ -191,8 +191,8 @@ func (b builder) addKeys(r *views.Row, changes []ops.Version, way direction) err
 			return err
 		}
 		for _, k := range b.keys(&d) {
-			if !seen[k] {
-				seen[k] = true
+			if id := [2]string{k.Name, k.Value.Text()}; !seen[id] {
+				seen[id] = true
 				keys = append(keys, k)
 			}
 		}
@@ -208,23 +208,4 @@ func (b builder) addKeys(r *views.Row, changes []ops.Version, way direction) err
 		r.Summary = strings.TrimSuffix(i18n.Fill(b.w.MoreKeys, b.Count(more))+" · "+r.Summary, " · ")
 	}
 	return nil
-}
-
-func short(value string) string {
-	return cmp.Or(excerpt.Shorten(value, maxValue+1), `""`)
-}
-
-// shortChange shows two values from shortly before their first difference, if that would otherwise be cut off.
-func shortChange(before, after string) (_, _ string) {
-	a, b := []rune(before), []rune(after)
-	same := 0
-	for same < min(len(a), len(b)) && a[same] == b[same] {
-		same++
-	}
-	if same >= maxValue && before != after {
-		from := same - maxValue/3
-		before = "…" + string(a[from:])
-		after = "…" + string(b[from:])
-	}
-	return short(before), short(after)
 }

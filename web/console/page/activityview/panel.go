@@ -2,6 +2,7 @@ package activityview
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"net/url"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -140,7 +142,7 @@ func (p *panel) readPeriod() (typed bool) {
 			typed = true
 		}
 		if ms < latestMs/100 || ms > latestMs { // a small number is a typing error
-			p.Problem = i18n.Fill(p.w.BadTime, short(text))
+			p.Problem = i18n.Fill(p.w.BadTime, excerpt.Shorten(text, 32))
 			return 0
 		}
 		p.period.Set(name, strconv.FormatInt(ms, 10))
@@ -208,6 +210,35 @@ func (p *panel) page(q ops.ActivityQuery, most int) (ops.ActivityPage, error) {
 	return found, cmp.Or(err, p.search.err)
 }
 
+// The values of the parameter "match", which says where a search looks for words.
+const (
+	matchNames = "names"
+	matchAll   = "all"
+)
+
+// searchNamesFirst reads the page. A search for words first tries the names, authors and comments of changes, until `names`
+// ends. Only if that finds no change does it compare contents, which is slow and covers less of the history.
+func (p *panel) searchNamesFirst(names context.Context, size int) (ops.ActivityPage, error) {
+	match := p.Ctx.Query("match")
+	wantsChanges := p.query.Kinds == nil || p.query.Kinds[0] == ops.RowChange
+	if p.search == nil || p.search.longestWord == "" || !wantsChanges {
+		return p.page(p.query, size)
+	}
+	if match != matchAll {
+		p.search.names = names
+		found, err := p.page(p.query, size)
+		hasChange := slices.ContainsFunc(found.Rows, func(r ops.ActivityRow) bool { return r.Changes != nil })
+		if err != nil || hasChange || match == matchNames {
+			p.SearchKeys = p.address(p.period, url.Values{"match": {matchAll}})
+			p.period.Set("match", matchNames)
+			return found, err
+		}
+		p.search.names = nil
+	}
+	p.period.Set("match", matchAll)
+	return p.page(p.query, size)
+}
+
 func positionText(at config.ChangePosition) string { return fmt.Sprintf("%d-%d", at.Ms, at.NID) }
 
 func isNewer(a, b config.ChangePosition) bool { return a.Ms > b.Ms || a.Ms == b.Ms && a.NID > b.NID }
@@ -221,7 +252,9 @@ func (p *panel) load() (err error) {
 		size = burstPageSize
 		p.period.Set("burst", p.burst)
 	}
-	found, err := p.page(q, size)
+	names, cancel := p.WithTimeout(p.Ctx.UserContext(), page.SearchTimeout)
+	defer cancel()
+	found, err := p.searchNamesFirst(names, size)
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,9 @@
 package activityview
 
 import (
+	"context"
 	"slices"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/content/mask"
@@ -22,6 +24,11 @@ type rowSearch struct {
 	hasWords bool
 	// needsKeys means that no change can match unless its keys are read.
 	needsKeys bool
+	// longestWord is the longest text that a matching row must contain, in lower case. It is "" if keys are needed.
+	longestWord string
+	// names is set while the search looks only at the names, authors and comments of changes. It ends when that has taken
+	// too long.
+	names context.Context
 	searchProgress
 }
 
@@ -49,16 +56,43 @@ func (b builder) parseSearch(text string, q *ops.ActivityQuery) (*rowSearch, err
 	if terms.MatchesAll() {
 		return nil, nil
 	}
-	return &rowSearch{
+	s := &rowSearch{
 		builder: b, matcher: search.NewRecordMatcher(terms), hasWords: len(terms.Terms.Words)+len(terms.Not.Words) > 0,
 		needsKeys: terms.Key+terms.Value != "" || len(terms.Not.Words) > 0,
-	}, nil
+	}
+	if !s.needsKeys {
+		s.longestWord = longestPart(terms.Terms.Words)
+	}
+	return s, nil
+}
+
+// longestPart returns the longest text without a wildcard in some words, in lower case.
+func longestPart(words []string) (longest string) {
+	for part := range strings.SplitSeq(strings.Join(words, "*"), "*") {
+		if len(part) > len(longest) {
+			longest = part
+		}
+	}
+	return strings.ToLower(longest)
+}
+
+// RequiredText implements ops.RowSearch.
+func (s *rowSearch) RequiredText() string {
+	if s.names == nil {
+		return ""
+	}
+	return s.longestWord
 }
 
 // LimitReached reports whether the search should stop instead of reading older rows. It stops after an error. It also
 // stops if the search text can only be matched against the keys that a change has modified, and the search has used up
 // its budget for loading these keys. It implements ops.RowSearch.
-func (s *rowSearch) LimitReached() bool { return s.isPartial && s.needsKeys || s.err != nil }
+func (s *rowSearch) LimitReached() bool {
+	if s.names != nil {
+		return s.names.Err() != nil
+	}
+	return s.isPartial && s.needsKeys || s.err != nil
+}
 
 // Keep implements ops.RowSearch. It reads keys and outcomes only for the changes that may match because of them.
 func (s *rowSearch) Keep(rows []ops.ActivityRow) (kept []ops.ActivityRow) {
@@ -70,7 +104,7 @@ func (s *rowSearch) Keep(rows []ops.ActivityRow) (kept []ops.ActivityRow) {
 		x := &rows[i]
 		row := s.outline(x)
 		verdict := s.matcher.Match(s.record(x, &row))
-		isDecided := x.Changes == nil || !verdict.IsOpen()
+		isDecided := x.Changes == nil || s.names != nil || !verdict.IsOpen()
 		switch {
 		case isDecided:
 			matches[i] = verdict.Matches()

@@ -131,9 +131,11 @@ func (r *Review) addDiff(f *File, overlaps *ops.OverlapFinder, downloads textvie
 	if keys == nil || len(keys.Rows) == 0 {
 		return nil
 	}
-	f.Keys = (*publish.Keys)(keys)
+	f.Keys = keys
 	if revision == 0 || ch.Remove && ch.Gray == nil { // the diff already lists them all
-		f.Keys = &publish.Keys{Summary: keys.Summary}
+		f.Keys = &components.Keys{Summary: keys.Summary}
+	} else if len(r.Files) == 1 && r.Tally == nil {
+		f.Overlaps.MoveBelow(publish.OverlapTextsIn(r.Words), keys.Rows)
 	}
 	return nil
 }
@@ -145,8 +147,8 @@ func canaryOf(ch *ops.Change) string {
 	return ch.Gray.Name
 }
 
-// ChangedAttributes returns the attributes of the published version that a change replaces.
-func ChangedAttributes(r *page.Request, ch *ops.Change) []components.KeyChange {
+// ChangedAttributes returns the attributes of the published version that a change replaces, nil for none.
+func ChangedAttributes(r *page.Request, ch *ops.Change) *components.Keys {
 	now := r.Published(ch.Key)
 	if now == nil || ch.Remove || ch.Gray != nil {
 		return nil

@@ -33,7 +33,10 @@ func (r *Review) answer(files []File) string {
 	what := i18n.Fill(words.Files, r.Count(total))
 	isOptional := func(f File) bool { return f.Token != "" && (total > 1 || !f.Checked) }
 	stays := func(f File) bool { return !f.Change.Remove || f.Change.Gray != nil }
+	exists := func(f File) bool { return f.Plan.State != ops.Created }
 	switch {
+	case r.Unlisted == 0 && slices.ContainsFunc(files, isOptional) && !slices.ContainsFunc(files, exists):
+		return i18n.Fill(w.MayCreate, what)
 	case r.Unlisted > 0, slices.ContainsFunc(files, isOptional):
 		return i18n.Fill(w.MayChange, what)
 	case !slices.ContainsFunc(files, stays):
@@ -86,6 +89,9 @@ func (r *Review) impact(files []File) publish.Impact {
 		return publish.Impact{Text: none}
 	}
 	m := publish.Impact{Text: i18n.Fill(w.ImpactApps, i18n.Fill(text, r.Count(len(clients))), r.topNames(apps))}
+	if files[0].Change.Gray == nil {
+		m.For = i18n.Fill(w.ForClients, r.Count(len(clients)), r.topNames(apps))
+	}
 	if len(onCanary) > 0 && !r.Reverts { // a rollback may stop the canaries; its disturbances say which
 		m.Canaries = i18n.Fill(w.ImpactCanaries, r.Count(len(onCanary)))
 	}

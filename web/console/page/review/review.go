@@ -36,6 +36,8 @@ type Review struct {
 	Gradual bool
 	// Atomic makes the changes one change set, however large, and offers its undo in the message.
 	Atomic bool
+	// AwaitsInput means that the changes are unknown until the user has filled in the inputs.
+	AwaitsInput bool
 	// Typed is a text that the user must type, if the namespace doesn't require one.
 	Typed string
 	// Unlisted is the number of further changes that Files leaves out.
@@ -116,7 +118,9 @@ func (r *Review) Show(status int, problem string) error {
 		return err
 	}
 	possible := slices.DeleteFunc(slices.Clone(r.Files), func(f File) bool { return !f.CanBeWritten() })
-	m.Answer = r.answer(possible)
+	if !r.AwaitsInput {
+		m.Answer = r.answer(possible)
+	}
 	m.Impact = r.impact(possible)
 	if r.Live { // the form stays while the input changes which files can be written
 		possible = slices.DeleteFunc(slices.Clone(r.Files), func(f File) bool { return !r.CanWrite(auth.OfConfig(f.Change.Key)) })

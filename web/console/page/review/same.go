@@ -23,9 +23,11 @@ func editOf(f *publish.File) string {
 	for _, row := range changedRows(d) {
 		fmt.Fprintf(&b, "%s %#v %#v\n", row.Op, row.Left, row.Right)
 	}
-	fmt.Fprintf(&b, "%q %q %q %q", d.Message, f.State.Text, f.Attributes, f.Reverted)
-	if f.Keys != nil {
-		fmt.Fprintf(&b, "%q", f.Keys.Rows)
+	fmt.Fprintf(&b, "%q %q %q", d.Message, f.State.Text, f.Reverted)
+	for _, keys := range []*components.Keys{f.Attributes, f.Keys} {
+		if b.WriteByte('\n'); keys != nil {
+			fmt.Fprintf(&b, "%#v", keys.Rows)
+		}
 	}
 	return b.String()
 }

@@ -130,21 +130,17 @@ func (s *Step) key(f *promote.FileDifferences, d *promote.KeyDifference) views.K
 	k := views.Key{Name: textview.Short(d.Key), Profile: d.Profile}
 	switch {
 	case d.IsOpen():
-		k.Before, k.After = Values(w, d)
-		k.Note = addedOrRemoved(w, d.Target, d.Source)
+		k.Changed = Value(s.Words, textview.ThreeLines, d)
 	case d.State == promotion.HotFix, d.State == promotion.Undone:
 		// A hot fix or an undo was made in the target stage, so the source's value is shown as the old value, and the
 		// target's value as the new one.
-		k.Before, k.After = Shown(d.Source, d.Target)
-		k.Note = addedOrRemoved(w, d.Source, d.Target)
+		k.Changed = changeOf(s.Words, textview.ThreeLines, d.Source, d.Target)
 	default:
-		source, target := Shown(d.Source, d.Target)
+		source, target := shown(d.Source, d.Target)
 		k.Sides = s.appendSide(k.Sides, s.From, source)
 		k.Sides = s.appendSide(k.Sides, s.To, target)
 		k.Note = whyLeft(&w.Notes, d)
 	}
-	// Long values are cut off in this list. Only the review of a promotion shows a long difference in full.
-	k.Before, k.After = textview.Short(k.Before), textview.Short(k.After)
 	if d.ID == "" {
 		k = views.Key{Note: w.Content}
 	}
@@ -154,14 +150,17 @@ func (s *Step) key(f *promote.FileDifferences, d *promote.KeyDifference) views.K
 	return k
 }
 
-func addedOrRemoved(w *views.Texts, before, after promotion.Value) string {
+func changeOf(words *i18n.Words, room textview.Room, before, after promotion.Value) components.Value {
+	w := &words.Parts
 	switch {
+	case !before.Exists && !after.Exists:
+		return components.Value{}
 	case !after.Exists:
-		return w.Removed
+		return room.Removed(w.KeyRemoved, before.Text)
 	case !before.Exists:
-		return w.Added
+		return room.Added(w.KeyAdded, after.Text)
 	}
-	return ""
+	return room.Changed(w, before.Text, after.Text)
 }
 
 func (s *Step) appendSide(list []views.Side, in stages.Stage, value string) []views.Side {
@@ -171,9 +170,9 @@ func (s *Step) appendSide(list []views.Side, in stages.Stage, value string) []vi
 	return append(list, views.Side{Stage: s.Ops.Stages.Name(in), Value: textview.Short(value)})
 }
 
-// Shown returns two values of a key for display, with a long common prefix or suffix shortened. An empty value is shown as
+// shown returns two values of a key for display, with a long common prefix or suffix shortened. An empty value is shown as
 // two quotes, so a result is empty only if the key isn't set.
-func Shown(a, b promotion.Value) (first, second string) {
+func shown(a, b promotion.Value) (first, second string) {
 	const width = 80
 	first, second = excerpt.Pair(a.Text, b.Text, width)
 	if a.Exists {

@@ -7,6 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/content/promotion"
 	"github.com/nacre-server/nacre/server/features/promote"
+	"github.com/nacre-server/nacre/views/components"
 	views "github.com/nacre-server/nacre/views/environments"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -97,14 +98,13 @@ func whyAsked(r *page.Request, file *promote.FileDifferences, k *promote.KeyDiff
 	}[k.Caution]
 }
 
-// Values returns a key's current value in the target stage, and the value that a promotion writes. If the promotion adds
-// items to a list, Values returns only a text that names these items.
-func Values(w *views.Texts, k *promote.KeyDifference) (before, after string) {
+// Value describes what a promotion does to the value of a key in the target.
+func Value(words *i18n.Words, room textview.Room, k *promote.KeyDifference) components.Value {
 	switch {
 	case k.ID == "":
-		return "", ""
+		return components.Value{}
 	case k.Added != nil:
-		return "", i18n.Fill(w.AddedItems, strings.Join(k.Added, ", "))
+		return room.Added("", i18n.Fill(views.TextsIn(words).AddedItems, strings.Join(k.Added, ", ")))
 	}
-	return Shown(k.Target, cmp.Or(k.Proposed, k.Source))
+	return changeOf(words, room, k.Target, cmp.Or(k.Proposed, k.Source))
 }

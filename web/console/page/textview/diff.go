@@ -10,7 +10,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/content/diff"
-	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/history"
@@ -24,7 +23,6 @@ const (
 	minFoldRows = 2    // longest run of unchanged lines that isn't folded
 	MaxFoldRows = 400  // lines per folded section
 	maxDiffLine = 4000 // bytes per line
-	maxKeyRows  = 40   // changed keys
 )
 
 // MaxCompared is the maximum number of lines in a comparison, counted over both texts. A comparison needs
@@ -93,6 +91,7 @@ func DifferenceOf(r *page.Request, a, b Side, o Options) (d components.Diff, nex
 	if c.Removed != 1 {
 		d.Removed = i18n.Fill(w.LinesRemoved, r.Count(c.Removed))
 	}
+	d.Counts = i18n.Fill(history.TextsIn(r.Words).LinesPlusMinus, r.Count(c.Added), r.Count(c.Removed))
 	rest, at := MaxDiffRows, start
 	for _, h := range c.Hunks {
 		if d.Truncated == "" && slices.ContainsFunc(c.Lines[h.From:h.To], func(l diff.Line) bool { return len(l.Text) > maxDiffLine }) {
@@ -233,69 +232,6 @@ func Spans(r *page.Request, l *diff.Line) []components.Span {
 	return list
 }
 
-// KeyChanges contains the keys that differ between two contents.
-type KeyChanges struct {
-	Summary, More string
-	Rows          []components.KeyChange
-}
-
-// KeyDifference compares two contents by key. It returns nil for types without keys, such as plain text, and
-// for invalid content.
-func KeyDifference(r *page.Request, typ string, a, b []byte) *KeyChanges {
-	changes, err := diff.Keys(format.Type(typ), a, b)
-	if err != nil {
-		return nil
-	}
-	w := &r.Words.Parts
-	var parts []string
-	for _, p := range []struct {
-		text   string
-		number int
-	}{{w.KeysChanged, len(changes.Changed)}, {w.KeysAdded, len(changes.Added)}, {w.KeysRemoved, len(changes.Removed)}} {
-		if p.number > 0 {
-			parts = append(parts, i18n.Fill(p.text, r.Count(p.number)))
-		}
-	}
-	out := &KeyChanges{Summary: cmp.Or(strings.Join(parts, " · "), i18n.Fill(w.KeysChanged, r.Count(0)))}
-	all := 0
-	add := func(kind, word string, list []diff.KeyChange) {
-		all += len(list)
-		for _, c := range list {
-			if len(out.Rows) == maxKeyRows {
-				return
-			}
-			out.Rows = append(out.Rows, components.KeyChange{Kind: kind, Label: word, Key: c.Key, Before: Short(c.Before), After: Short(c.After)})
-		}
-	}
-	add("removed", w.KeyRemoved, changes.Removed)
-	add("changed", w.KeyChanged, changes.Changed)
-	add("added", w.KeyAdded, changes.Added)
-	if all > len(out.Rows) {
-		out.More = i18n.Fill(w.MoreKeys, r.Count(all-len(out.Rows)))
-	}
-	return out
-}
-
-// Pairs returns the values that changed. Each input element consists of a name, the old value and the new
-// value.
-func Pairs(r *page.Request, all [][3]string) []components.KeyChange {
-	w := &r.Words.Parts
-	var list []components.KeyChange
-	for _, x := range all {
-		c := components.KeyChange{Kind: "changed", Label: w.KeyChanged, Key: x[0], Before: Short(x[1]), After: Short(x[2])}
-		switch {
-		case x[1] == x[2]:
-			continue
-		case x[1] == "":
-			c.Kind, c.Label = "added", w.KeyAdded
-		case x[2] == "":
-			c.Kind, c.Label = "removed", w.KeyRemoved
-		}
-		list = append(list, c)
-	}
-	return list
-}
-
 // maxKeyValue is the maximum length of displayed values in bytes.
 const maxKeyValue = 400
 
@@ -331,7 +267,7 @@ func ComparePart(r *page.Request, m *history.Difference, left, right Side, o Opt
 		return 0
 	}
 	if keys := KeyDifference(r, o.Type, left.Content, right.Content); keys != nil && m.Diff.Message == "" {
-		m.Keys = &history.Keys{Summary: keys.Summary, More: keys.More, Rows: keys.Rows}
+		m.Keys = keys
 	}
 	return next
 }
