@@ -47,6 +47,7 @@ func TestScriptManagesUsers(t *testing.T) {
 	}
 	run(1, "user revoke anna dev", "through the role dev-editor")
 	run(0, "user ls", "ROLE_ADMIN", "test=r")
+	run(0, "user grant anna *=rw prod=v", "*=rw", "prod=rw")
 	run(0, "token create ci --owner anna")
 	run(0, "user rm anna", "Revoked API token ci.")
 	run(3, "user rm anna")

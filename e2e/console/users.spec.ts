@@ -19,23 +19,23 @@ test("a colleague may read one namespace after six actions", async ({ page, brow
   await expect(page.getByRole("textbox", { name: "User name" })).toBeFocused();
   await accessible(page);
   await act(page.keyboard.type("anna"));
-  await act(page.getByRole("radiogroup", { name: "Staging" }).getByText("Read, with secrets", { exact: true }).click());
+  await act(page.getByLabel("Access to Staging").selectOption("Read, with secrets"));
   await act(page.getByRole("button", { name: "Create user" }).click());
   await expect(page.getByRole("status").filter({ hasText: "Password of anna" })).toBeVisible();
   expect(actions).toBeLessThanOrEqual(6);
 
-  const staging = page.getByRole("radiogroup", { name: "Staging" });
-  await expect(staging.getByRole("radio", { name: "Read, with secrets", exact: true })).toBeChecked();
+  const staging = page.getByLabel("Access to Staging");
+  await expect(staging).toHaveValue("r");
   await accessible(page);
-  await staging.getByText("Edit", { exact: true }).click();
+  await staging.selectOption("Edit, with secrets");
   await page.getByRole("button", { name: "Save access" }).click();
   await expect(page.locator("#toasts")).toContainText("Changed the access of anna.");
-  await expect(staging.getByRole("radio", { name: "Edit", exact: true })).toBeChecked();
+  await expect(staging).toHaveValue("rw");
   await page.getByRole("button", { name: "Undo" }).click();
-  await expect(staging.getByRole("radio", { name: "Read, with secrets", exact: true })).toBeChecked();
+  await expect(staging).toHaveValue("r");
   await within(browser, watch, server, { javaScriptEnabled: false }, async (plain) => {
     await plain.goto("/console/settings/users/user?user=anna");
-    await plain.getByRole("radiogroup", { name: "Staging" }).getByText("None").click();
+    await plain.getByLabel("Access to Staging").selectOption("None");
     await plain.getByRole("button", { name: "Save access" }).click();
     await expect(plain.locator("main")).toContainText("No roles");
   });
@@ -98,6 +98,7 @@ test("a user gets a role, the role a permission, and the answer who can do what 
   await expect(permission).toHaveCount(1);
 
   await page.getByRole("link", { name: "shop", exact: true }).click();
+  await page.locator("#user-roles > summary").click();
   await page.getByRole("button", { name: "Remove: shop-writer" }).click();
   await expect(page.locator("main")).toContainText("No roles");
   await page.getByLabel("More actions").click();
@@ -170,6 +171,37 @@ test.describe("a server where applications log in", () => {
   const guarded = new Server({ auth: "on" });
   test.beforeAll(() => guarded.start());
   test.afterAll(() => guarded.stop());
+
+  test("gives a contractor everything except production", async ({ browser, watch }) => {
+    watch.allow(/403/, new RegExp(new URL(guarded.url).host));
+    await guarded.send("/console/settings/namespaces", { id: "dev", name: "Development" });
+    await guarded.send("/console/settings/namespaces", { id: "prod", name: "Production" });
+    await guarded.send("/console/settings/users", { name: "carol", password, "access-*": "rw", "access-prod": "v" });
+    await within(browser, watch, guarded, { baseURL: guarded.url, storageState: await guarded.signIn("nacos") }, async (page) => {
+      await page.goto("/console/settings/users/user?user=carol");
+      const production = page.getByLabel("Access to Production");
+      await expect(production).toHaveValue("rw");
+      await expect(production.getByRole("option", { name: "None" })).toBeDisabled();
+      await page.getByRole("button", { name: "Exclude production" }).press("Enter");
+      await expect(production).toBeFocused();
+      await expect(page.locator(".unsaved")).toContainText("Production: View, secrets hidden");
+      await production.selectOption("None");
+      await accessible(page);
+      await page.getByRole("button", { name: "Save access" }).press("Enter");
+      await expect(page.locator(".sentence")).toContainText("Can edit 2 of 3 namespaces, but not production.");
+
+      await page.goto("/console/settings/users/new");
+      await page.getByLabel("Access to public").selectOption("View, secrets hidden");
+      await page.getByText("Roles and permissions").click();
+      await page.getByRole("checkbox", { name: "dev-editor" }).check();
+      await expect(page.getByLabel("Access to Development")).toHaveValue("rw");
+      await expect(page.getByLabel("Access to public")).toHaveValue("v");
+    });
+    await within(browser, watch, guarded, { baseURL: guarded.url, storageState: await guarded.signIn("carol") }, async (page) => {
+      expect((await page.goto("/console/config/new?ns=dev"))?.status()).toBe(200);
+      expect((await page.goto("/console/config/new?ns=prod"))?.status()).toBe(403);
+    });
+  });
 
   test("tells the account of an application what it would take to look around, and takes that away at once", async ({ browser, watch }) => {
     watch.allow(/403/, new RegExp(new URL(guarded.url).host));

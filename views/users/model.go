@@ -2,6 +2,8 @@
 package users
 
 import (
+	"slices"
+
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/layout"
 )
@@ -13,6 +15,8 @@ type Head struct {
 	Heading string
 	// Crumbs are the breadcrumbs of a user's or role's page.
 	Crumbs []components.Crumb
+	// Answer sums up what a user may do.
+	Answer []components.State
 	// Remove is the dialog that deletes the user or role. It is nil if there is nothing to delete or if the
 	// user or role can't be deleted. In the latter case, NotRemovable explains why.
 	Remove       *components.Confirm
@@ -79,19 +83,12 @@ type Form struct {
 	Role           components.Field
 }
 
-// Access is the part of a form that selects the user's access to each namespace.
-type Access struct {
-	Texts *Texts
-	Rows  []AccessRow
-}
-
-// AccessRow selects the access to one namespace. Field is the name of the form field. Roles links to roles
-// that give the user additional access to the namespace or to parts of it, regardless of the selection.
-type AccessRow struct {
-	Field, Name, Hue string
-	Protected        bool
-	Options          []components.Option
-	Roles            []Link
+// AllRoles returns the selected roles, and the one that was typed.
+func (f *Form) AllRoles() []string {
+	if f.Role.Value == "" {
+		return f.SelectedRoles
+	}
+	return append(slices.Clone(f.SelectedRoles), f.Role.Value)
 }
 
 // User is the page of a user.
@@ -99,17 +96,17 @@ type User struct {
 	Head
 	Facts  []components.Fact
 	Secret *Secret
-	// Access selects the user's access to each namespace. It has no rows for administrators, who can access
-	// everything.
-	Access Access
-	Roles  Assignments
-	// PasswordError explains why a new password was rejected, "" if it wasn't.
-	PasswordError string
-	// Password is the field for a new password. It is nil on the user's own page and for SSO users, and NoPassword says why.
-	Password    *components.Field
-	NoPassword  string
-	IsSelf      bool
-	Permissions Permissions
+	// Address is that of the page.
+	Address string
+	// Access is nil for administrators, who can access everything.
+	Access *Access
+	// Roles are folded unless ShowsRoles is set.
+	Roles      Assignments
+	ShowsRoles bool
+	// Password is the dialog for a new password. It is nil on the user's own page and for SSO users, and NoPassword says why.
+	Password   *components.Confirm
+	NoPassword string
+	IsSelf     bool
 	// EndSessionsURL ends all sessions of the user. It is "" if there are no sessions, and on the user's own page.
 	EndSessionsURL string
 	// RemoveTwoFactor is the dialog that disables the user's two-factor login. It is nil if two-factor login is
@@ -135,6 +132,8 @@ type Assignments struct {
 type Assignment struct {
 	Link
 	NotRevocable string
+	// Permissions describes those of a role.
+	Permissions []string
 }
 
 // Permissions is a table of permissions. Users and Roles report whether the table has a column with the user

@@ -15,12 +15,10 @@ type Texts struct {
 	User, Role, Sessions, Created, Self, NoUsers string
 	ActiveSessions                               string // number of sessions
 	New, NewButton                               string
-	NamespaceAccess, AccessHint, AccessSave      string
-	NoAccess, CanRead, CanEdit                   string
-	AllNamespaces, PartOf                        string // PartOf: namespace
-	AccessSaved, AccessOf                        string // AccessSaved: user; AccessOf: namespace, access
-	FilterNamespaces, MoreRoles                  string
-	AdminAccess                                  string
+	NamespaceAccess, Account, MoreRoles          string
+	PartOf                                       string // namespace
+	AccessSaved                                  string // user
+	PasswordRefused                              string // reason
 	PasswordHint, PasswordAgain                  string
 	RoleOther, RoleHint                          string
 	NameTaken, Unknown                           string
@@ -35,9 +33,9 @@ type Texts struct {
 	AdminNotRemovable                            string // role
 	AssignRole, RevokeRole, NoRole, OwnAdminRole string
 	RoleAssigned, RoleRevoked                    string // user, role
-	PasswordTitle, PasswordText, PasswordSet     string
+	PasswordText, PasswordSet                    string
 	PasswordDone                                 string // user
-	PasswordOwn, NoPermissions, All              string
+	PasswordOwn, All                             string
 	PasswordSSO, SignOut                         string
 	PasswordDirectory, Disabled                  string
 	DirectoryProblem                             string // error
@@ -57,7 +55,7 @@ type Texts struct {
 	Resource, Access, Namespace, Group, Name                string
 	Everything, Configs, Services, Locks, AI, CustomPattern string
 	Read, Write, ReadWrite                                  string
-	View, ViewWrite, Emergency, CanView, CanEditMasked      string
+	View, ViewWrite, Emergency                              string
 	PermissionTitle, PermissionButton                       string
 	GroupHint, NameHint                                     string
 	Text, TextTitle, TextHint, TextBad                      string
@@ -88,15 +86,12 @@ var english = Texts{
 	User: "User", Role: "Role", Sessions: "Sessions", Created: "Created", Self: "you", NoUsers: "None",
 	ActiveSessions: "%s active",
 	New:            "New user", NewButton: "Create user",
-	NamespaceAccess: "Access", AccessHint: "Read and Edit include passwords and other secrets. Edit also allows publishing configurations and taking instances offline.", AccessSave: "Save access",
-	NoAccess: "None", CanRead: "Read, with secrets", CanEdit: "Edit",
-	AllNamespaces: "All namespaces", PartOf: "part of %s",
-	AccessSaved: "Changed the access of %s.", AccessOf: "%s: %s",
-	FilterNamespaces: "Filter namespaces", MoreRoles: "Roles and permissions",
-	AdminAccess:   "Administrators can read and change everything.",
-	PasswordHint:  "At least 12 characters. Leave empty to generate one.",
-	PasswordAgain: "Enter the password again, or leave it empty to generate one.",
-	RoleOther:     "Other role", RoleHint: "Enter a new name to create a role.",
+	NamespaceAccess: "Access", Account: "Account", MoreRoles: "Roles and permissions",
+	PartOf: "part of %s", AccessSaved: "Changed the access of %s.",
+	PasswordRefused: "The password was not changed. %s",
+	PasswordHint:    "At least 12 characters. Leave empty to generate one.",
+	PasswordAgain:   "Enter the password again, or leave it empty to generate one.",
+	RoleOther:       "Other role", RoleHint: "Enter a new name to create a role.",
 	NameTaken: "This user name is already taken.", Unknown: "User not found.",
 	Added:       "Created user %s.",
 	SecretTitle: "Password of %s",
@@ -108,7 +103,7 @@ var english = Texts{
 	AdminNotRemovable: "Remove the role %s before you delete this user.",
 	AssignRole:        "Assign role", RevokeRole: "Remove", NoRole: "No roles", OwnAdminRole: "Only another administrator can remove this role from you.",
 	RoleAssigned: "%s now has the role %s.", RoleRevoked: "%s no longer has the role %s.",
-	PasswordTitle: "New password", PasswordText: "Signs the user out everywhere.", PasswordSet: "Set password",
+	PasswordText: "Signs the user out everywhere.", PasswordSet: "Set password",
 	PasswordDone: "Changed the password of %s and signed the user out everywhere.",
 	PasswordSSO:  "This user signs in through single sign-on and has no password here.",
 	ShowTokens:   "Show", RemoveTwoFactor: "Turn off two-factor login", TwoFactorRemoved: "Turned off two-factor login of %s.",
@@ -118,7 +113,7 @@ var english = Texts{
 	Disabled:          "Removed or disabled in the directory (LDAP). The user has no access until the account is back there.",
 	DirectoryProblem:  "Directory users (LDAP) can't sign in: %s",
 	PasswordOwn:       "Change your own password on your account page.",
-	NoPermissions:     "No permissions", All: "All",
+	All:               "All",
 
 	Permissions: "Permissions",
 	RoleNew:     "New role", RoleButton: "Create role", RoleNone: "No permissions", RoleUnknown: "Assign this role to a user before you add permissions.",
@@ -130,7 +125,6 @@ var english = Texts{
 	Everything: "All resources", Configs: "Configurations", Services: "Services", Locks: "Locks", AI: "MCP servers, agents and prompts", CustomPattern: "Custom pattern",
 	Read: "Read", Write: "Write", ReadWrite: "Read and write",
 	View: "View, secrets hidden", ViewWrite: "View and write, secrets hidden", Emergency: "Publish without approval",
-	CanView: "View, secrets hidden", CanEditMasked: "Edit, secrets hidden",
 	PermissionTitle: "New permission", PermissionButton: "Add permission",
 	GroupHint: "Use * as a wildcard, as in shop-*. Empty matches all groups.", NameHint: "Data ID or service name; * is a wildcard. Empty matches all.",
 	Text: "Pattern", TextTitle: "Custom pattern", TextHint: "Nacos syntax: namespace:group:config/dataId or namespace:group:naming/service. Replaces the selection above.",
@@ -157,15 +151,12 @@ var chinese = Texts{
 	User: "用户", Role: "角色", Sessions: "会话", Created: "创建时间", Self: "您", NoUsers: "无",
 	ActiveSessions: "%s 个活动会话",
 	New:            "新建用户", NewButton: "新建用户",
-	NamespaceAccess: "访问权限", AccessHint: "“脱敏查看”和“脱敏编辑”会隐藏敏感值，“读写”包括发布配置和下线实例。", AccessSave: "保存权限",
-	NoAccess: "无", CanRead: "只读", CanEdit: "读写",
-	AllNamespaces: "全部命名空间", PartOf: "%s（部分）",
-	AccessSaved: "已修改 %s 的访问权限。", AccessOf: "%s：%s",
-	FilterNamespaces: "筛选命名空间", MoreRoles: "角色和权限",
-	AdminAccess:   "管理员可以查看和修改所有内容。",
-	PasswordHint:  "至少 12 个字符。留空则自动生成。",
-	PasswordAgain: "请重新输入密码，或留空以自动生成。",
-	RoleOther:     "其他角色", RoleHint: "输入新的名称即可新建角色。",
+	NamespaceAccess: "访问权限", Account: "账号", MoreRoles: "角色和权限",
+	PartOf: "%s（部分）", AccessSaved: "已修改 %s 的访问权限。",
+	PasswordRefused: "密码未修改。%s",
+	PasswordHint:    "至少 12 个字符。留空则自动生成。",
+	PasswordAgain:   "请重新输入密码，或留空以自动生成。",
+	RoleOther:       "其他角色", RoleHint: "输入新的名称即可新建角色。",
 	NameTaken: "该用户名已被使用。", Unknown: "用户不存在。",
 	Added:       "已创建用户 %s。",
 	SecretTitle: "%s 的密码",
@@ -177,7 +168,7 @@ var chinese = Texts{
 	AdminNotRemovable: "删除该用户之前，请先解绑角色 %s。",
 	AssignRole:        "绑定角色", RevokeRole: "解绑", NoRole: "没有角色", OwnAdminRole: "只有其他管理员可以为您解绑该角色。",
 	RoleAssigned: "已为 %s 绑定角色 %s。", RoleRevoked: "已为 %s 解绑角色 %s。",
-	PasswordTitle: "新密码", PasswordText: "该用户的所有会话将结束。", PasswordSet: "设置密码",
+	PasswordText: "该用户的所有会话将结束。", PasswordSet: "设置密码",
 	PasswordDone: "已修改 %s 的密码，并结束其所有会话。",
 	PasswordSSO:  "该用户使用单点登录，此处没有密码。",
 	ShowTokens:   "查看", RemoveTwoFactor: "关闭两步验证", TwoFactorRemoved: "已关闭 %s 的两步验证。",
@@ -187,7 +178,7 @@ var chinese = Texts{
 	Disabled:          "该用户已在企业目录（LDAP）中被删除或禁用，恢复之前没有访问权限。",
 	DirectoryProblem:  "企业目录（LDAP）用户无法登录：%s",
 	PasswordOwn:       "请在账号页面修改您自己的密码。",
-	NoPermissions:     "没有权限", All: "全部",
+	All:               "全部",
 
 	Permissions: "权限",
 	RoleNew:     "新建角色", RoleButton: "新建角色", RoleNone: "没有权限", RoleUnknown: "添加权限之前，请先将该角色绑定到用户。",
@@ -199,7 +190,6 @@ var chinese = Texts{
 	Everything: "全部资源", Configs: "配置", Services: "服务", Locks: "锁", AI: "MCP Server、Agent 和 Prompt", CustomPattern: "自定义匹配规则",
 	Read: "只读", Write: "只写", ReadWrite: "读写",
 	View: "脱敏查看", ViewWrite: "脱敏查看和写入", Emergency: "免审批发布",
-	CanView: "脱敏查看", CanEditMasked: "脱敏编辑",
 	PermissionTitle: "添加权限", PermissionButton: "添加权限",
 	GroupHint: "可用 * 作通配符，例如 shop-*。留空匹配全部 Group。", NameHint: "Data ID 或服务名，可用 * 作通配符。留空匹配全部。",
 	Text: "匹配规则", TextTitle: "自定义匹配规则", TextHint: "Nacos 语法：namespace:group:config/dataId 或 namespace:group:naming/service。填写后忽略上面的选择。",

@@ -30,7 +30,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	if !strings.Contains(edit.body, "Changed the access of anna") {
 		t.Error("the page doesn't say what happened")
 	}
-	s.get("/console/settings/users").is(200, "anna The dev: Edit · The live: Read")
+	s.get("/console/settings/users").is(200, "anna The dev: Edit, with secrets · The live: Read")
 	anna.get("/console/config?ns=live&group=g&dataId=live.yaml").is(200)
 	if s.undo(edit); !slices.Equal(s.Users().User("anna").Roles, []string{"dev-reader"}) {
 		t.Errorf("after undoing it, anna has the roles %v", s.Users().User("anna").Roles)
@@ -40,17 +40,17 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	t.Run("edit without reading secrets", func(t *testing.T) {
 		for _, id := range []string{"dev", "*"} {
 			a := s.follow(s.post("/console/settings/users/access", fields("user", "anna", "access-"+id, "vw"))).is(200, strings.Replace(id, "*", "all", 1)+"-masked-editor")
-			if !strings.Contains(a.body, `name="access-`+id+`" value="vw" checked`) {
+			if accessRow(t, a.raw, id).level != "vw" {
 				t.Errorf("the choice for %s is not shown", id)
 			}
 			s.undo(a)
 		}
-		s.get("/console/settings/users/new?lang=zh-CN").is(200, "脱敏查看 只读 脱敏编辑 读写")
+		s.get("/console/settings/users/new?lang=zh-CN").is(200, "脱敏查看 只读，含敏感值 脱敏编辑 编辑，含敏感值")
 	})
 	t.Run("other roles are named", func(t *testing.T) {
 		s.post("/console/settings/users/user", fields("user", "anna", "role", "shop")).is(303)
 		s.post("/console/settings/users/permit", fields("role", "shop", "resource", "live:shop-*:config/*", "action", "r")).is(303)
-		s.get("/console/settings/users/user?user=anna").is(200, "The live shop None View, secrets hidden Read, with secrets Edit, secrets hidden Edit")
+		s.get("/console/settings/users/user?user=anna").is(200, "The live Partial", "Configurations in group shop-* Read, with secrets Role shop")
 		s.get("/console/settings/users").is(200, "part of The live: Read")
 	})
 	t.Run("refused", func(t *testing.T) {
@@ -59,7 +59,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 		s.post("/console/settings/users/access", fields("user", "nobody", "access-dev", "r")).is(404)
 		anna.post("/console/settings/users/access", fields("user", "anna", "access-dev", "rw")).is(403)
 		a := s.post("/console/settings/users", fields("name", "a b", "access-dev", "rw")).is(400, "starting with a letter")
-		if !strings.Contains(a.body, `name="access-dev" value="rw" checked`) {
+		if accessRow(t, a.raw, "dev").level != "rw" {
 			t.Error("the chosen access is gone")
 		}
 	})

@@ -2,6 +2,7 @@ package users
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -26,88 +27,45 @@ const (
 	maxSummary = 5
 )
 
-// accessTo maps namespace IDs to the user's namespace-wide access, such as auth.Read. The ID "" stands for all
-// namespaces.
-func (v *view) accessTo(u *auth.User) map[string]string {
+// fieldOf returns the name of the field that selects the access to a namespace, or to all for the ID "".
+func fieldOf(id string) string { return accessField + cmp.Or(id, allNamespaces) }
+
+// isNamespaceID reports whether the namespace of a permission is one ID, and no pattern.
+func isNamespaceID(id string) bool { return id != "" && resource.CheckNamespace(id) == nil }
+
+// ownAccess maps namespace IDs to the actions of the user's roles that cover exactly that namespace. The ID "" stands for
+// all namespaces.
+func (v *view) ownAccess(u *auth.User) map[string]string {
 	access := map[string]string{}
 	for _, r := range v.admin.NamespaceRoles(u) {
-		if letters, err := auth.Actions(access[r.Namespace] + r.Action); err == nil {
-			r.Action = letters
-		}
-		access[r.Namespace] = r.Action
+		access[r.Namespace] = auth.AddActions(access[r.Namespace], r.Action)
 	}
 	return access
 }
 
-// accessForm returns the form fields that select the access to each namespace. `chosen` maps namespace IDs to the
-// current access; the ID "" stands for all namespaces. u is nil for a new user.
-func (v *view) accessForm(chosen map[string]string, u *auth.User) views.Access {
-	w := views.TextsIn(v.Words)
-	m := views.Access{Texts: w}
-	others := v.otherPermissions(u)
-	add := func(n layout.Namespace, id string) {
-		r := views.AccessRow{Field: accessField + cmp.Or(id, allNamespaces), Name: n.Name, Hue: n.Hue, Protected: n.Protected}
-		usual := []string{auth.View, auth.Read, auth.ViewWrite, auth.ReadWrite} // a role can have any other combination
-		if chosen[id] != "" && !slices.Contains(usual, chosen[id]) {
-			usual = append(usual, chosen[id])
-		}
-		r.Options = []components.Option{{Text: w.NoAccess, Selected: chosen[id] == ""}}
-		for _, action := range usual {
-			r.Options = append(r.Options, components.Option{Value: action, Text: namespaceAccessText(w, action), Selected: action == chosen[id]})
-		}
-		for _, p := range others {
-			on, ok := p.On()
-			if !ok || id == "" || !auth.Matches(cmp.Or(on.Namespace, "*"), id) {
-				continue
-			}
-			link := roleLink(p.Role)
-			if on == (auth.Resource{Namespace: on.Namespace}) {
-				link.Text = i18n.Fill(w.AccessOf, link.Text, namespaceAccessText(w, p.Action))
-			}
-			if !slices.Contains(r.Roles, link) {
-				r.Roles = append(r.Roles, link)
-			}
-		}
-		m.Rows = append(m.Rows, r)
-	}
-	add(layout.Namespace{Name: w.AllNamespaces, Hue: "10"}, "")
-	menu, _ := v.NamespaceMenu("")
-	for _, n := range menu {
-		add(n, n.ID)
-	}
-	return m
-}
-
-// otherPermissions returns a user's permissions, except for the namespace-wide ones that accessForm shows.
-func (v *view) otherPermissions(u *auth.User) []auth.Permission {
-	if u == nil {
-		return nil
-	}
-	var whole []string
-	for _, r := range v.admin.NamespaceRoles(u) {
-		whole = append(whole, r.Role)
-	}
-	return slices.DeleteFunc(v.admin.Permissions(), func(p auth.Permission) bool { return !u.HasRole(p.Role) || slices.Contains(whole, p.Role) })
-}
-
-// readAccess reads the selected access from the form, by namespace ID. The ID "" stands for all namespaces.
-func (v *view) readAccess() map[string]string {
+// readAccess reads the edited selections from the form, by namespace ID. The ID "" stands for all namespaces. It returns an
+// Invalid fault for an unknown action or an impossible ID.
+func (v *view) readAccess() (map[string]string, error) {
 	access := map[string]string{}
-	read := func(name, value string) {
-		if id, ok := strings.CutPrefix(name, accessField); ok {
-			access[strings.TrimPrefix(id, allNamespaces)] = value
+	fields := v.Form()
+	for name := range fields {
+		id, isAccess := strings.CutPrefix(name, accessField)
+		// The page sends the level that it has shown, and then the selected one.
+		levels := fields[name]
+		actions := levels[len(levels)-1]
+		if !isAccess || len(levels) > 1 && levels[0] == actions {
+			continue
 		}
-	}
-	if form, err := v.Ctx.MultipartForm(); err == nil {
-		for name, values := range form.Value {
-			read(name, values[0])
+		id = strings.TrimPrefix(id, allNamespaces)
+		if err := resource.CheckNamespace(id); err != nil {
+			return nil, fault.Wrap(fault.Invalid, err, "%s", err.Error())
 		}
-		return access
+		if _, err := auth.Actions(actions); err != nil && actions != "" {
+			return nil, err
+		}
+		access[id] = auth.AddActions(actions)
 	}
-	for name, value := range v.Ctx.Context().PostArgs().All() {
-		read(string(name), string(value))
-	}
-	return access
+	return access, nil
 }
 
 // saveAccess changes the user's access to the namespaces in `chosen`. It returns the fields of the undo form, which
@@ -117,32 +75,30 @@ func (v *view) saveAccess(name string, chosen map[string]string) (undo []layout.
 	if u == nil {
 		return nil, fault.New(fault.NotFound, "%s", views.TextsIn(v.Words).Unknown)
 	}
-	before := v.accessTo(u)
-	for id, action := range chosen {
-		if action != "" {
-			letters, err := auth.Actions(action)
-			if err != nil {
-				return undo, err
-			}
-			action = letters
-		}
-		if err := resource.CheckNamespace(id); err != nil {
-			return undo, fault.Wrap(fault.Invalid, err, "%s", err.Error())
-		}
-		if before[id] == action {
+	before := v.ownAccess(u)
+	// Grants come first, so that access which moves between rows is never interrupted.
+	ids := slices.SortedFunc(maps.Keys(chosen), func(a, b string) int {
+		return cmp.Or(len(chosen[b])-len(chosen[a]), strings.Compare(b, a))
+	})
+	for _, id := range ids {
+		if before[id] == chosen[id] {
 			continue
 		}
-		if err := v.admin.SetNamespaceAccess(v.Ctx.UserContext(), v.admin.By, name, id, action); err != nil {
+		if err := v.admin.SetNamespaceAccess(v.Ctx.UserContext(), v.admin.By, name, id, chosen[id]); err != nil {
 			return undo, err
 		}
-		undo = append(undo, layout.Field{Name: accessField + cmp.Or(id, allNamespaces), Value: before[id]})
+		undo = append(undo, layout.Field{Name: fieldOf(id), Value: before[id]})
 	}
 	return undo, nil
 }
 
 // changeAccess saves the access that was chosen on the user's page.
 func (v *view) changeAccess(u *auth.User) error {
-	undo, err := v.saveAccess(u.Name, v.readAccess())
+	var undo []layout.Field
+	chosen, err := v.readAccess()
+	if err == nil {
+		undo, err = v.saveAccess(u.Name, chosen)
+	}
 	switch {
 	case fault.KindOf(err) == fault.Internal && err != nil:
 		return err
@@ -155,52 +111,21 @@ func (v *view) changeAccess(u *auth.User) error {
 	return v.Done(page.UserURL(u.Name), i18n.Fill(views.TextsIn(v.Words).AccessSaved, u.Name), pathAccess, append(undo, layout.Field{Name: "user", Value: u.Name})...)
 }
 
-// accessSummary describes which namespaces a user can access. permissions maps roles to their permissions.
-func (v *view) accessSummary(u *auth.User, permissions map[string][]auth.Permission) string {
-	w := views.TextsIn(v.Words)
-	if u.HasRole(auth.RoleAdmin) {
-		return w.Everything
-	}
-	var parts []string
-	for _, role := range u.Roles {
-		for _, p := range permissions[role] {
-			on, ok := p.On()
-			if !ok {
-				parts = append(parts, p.Resource)
-				continue
-			}
-			name := w.AllNamespaces
-			if on.Namespace != "" {
-				name = v.NamespaceName(on.Namespace)
-			}
-			if on != (auth.Resource{Namespace: on.Namespace}) {
-				name = i18n.Fill(w.PartOf, name)
-			}
-			if text := i18n.Fill(w.AccessOf, name, namespaceAccessText(w, p.Action)); !slices.Contains(parts, text) {
-				parts = append(parts, text)
-			}
-		}
-	}
-	more := ""
-	if len(parts) > maxSummary {
-		more = " · " + i18n.Fill(v.Words.Parts.MoreKeys, v.Count(len(parts)-maxSummary))
-		parts = parts[:maxSummary]
-	}
-	return cmp.Or(strings.Join(parts, " · ")+more, w.NoAccess)
-}
-
 // addUser creates a user with the chosen access.
 func (v *view) addUser() error {
 	w := views.TextsIn(v.Words)
 	f := views.Form{Name: components.Field{Value: strings.TrimSpace(v.Ctx.FormValue("name"))},
 		Role: components.Field{Value: strings.TrimSpace(v.Ctx.FormValue("role"))}, SelectedRoles: v.Values("roles")}
-	name, access := f.Name.Value, v.readAccess()
-	password, made := v.readPassword(name)
-	roles := slices.Clone(f.SelectedRoles)
-	if f.Role.Value != "" {
-		roles = append(roles, f.Role.Value)
+	access, err := v.readAccess()
+	if err != nil {
+		return err
 	}
-	err := v.admin.AddUser(v.Ctx.UserContext(), v.admin.By, name, password, roles...)
+	if v.Ctx.Query("refresh") != "" { // the user has selected other roles
+		return v.Render(views.AccessTable(v.accessOfNew(f.AllRoles(), access)))
+	}
+	name := f.Name.Value
+	password, made := v.readPassword(name)
+	err = v.admin.AddUser(v.Ctx.UserContext(), v.admin.By, name, password, f.AllRoles()...)
 	if err == nil {
 		_, err = v.saveAccess(name, access)
 		switch {
@@ -239,6 +164,6 @@ func (v *view) addUser() error {
 func (v *view) showNew(f views.Form, access map[string]string, problem string) error {
 	w := views.TextsIn(v.Words)
 	m := views.New{Head: v.detailHead(w.New, components.Crumb{Href: page.PathUsers, Text: w.Title}), Form: v.userForm(f)}
-	m.Problem, m.Notice, m.Form.Access = problem, v.authNotice(), v.accessForm(access, nil)
+	m.Problem, m.Notice, m.Form.Access = problem, v.authNotice(), v.accessOfNew(f.AllRoles(), access)
 	return v.Render(views.NewPage(m))
 }

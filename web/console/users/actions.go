@@ -15,14 +15,32 @@ func accessText(w *views.Texts, action string) string {
 	return textOf(w, action, map[string]string{auth.Read: w.Read, auth.Write: w.Write, auth.ReadWrite: w.ReadWrite, auth.View: w.View, auth.ViewWrite: w.ViewWrite})
 }
 
-// namespaceAccessText describes the access to a whole namespace.
-func namespaceAccessText(w *views.Texts, action string) string {
-	return textOf(w, action, map[string]string{auth.Read: w.CanRead, auth.Write: w.Write, auth.ReadWrite: w.CanEdit, auth.View: w.CanView, auth.ViewWrite: w.CanEditMasked})
+// levelOf returns a set of actions without auth.Emergency, which combines with every level.
+func levelOf(actions string) string { return strings.ReplaceAll(actions, auth.Emergency, "") }
+
+// levelName names the access to configurations.
+func levelName(w *views.AccessTexts, level string) string {
+	return map[string]string{"": w.None, auth.View: w.View, auth.Read: w.Read, auth.Write: w.Write, auth.ViewWrite: w.EditHidden, auth.ReadWrite: w.Edit}[level]
+}
+
+// actionsName names a set of actions. For resources without secrets, viewing is the same as reading.
+func (v *view) actionsName(actions string, hasNoSecrets bool) string {
+	w, level := views.TextsIn(v.Words), levelOf(actions)
+	name := levelName(views.AccessTextsIn(v.Words), level)
+	if hasNoSecrets && level != "" {
+		name = accessText(w, strings.Replace(level, auth.View, auth.Read, 1))
+	}
+	return textOf(w, actions, map[string]string{level: name})
+}
+
+// kindName names a kind of resources.
+func kindName(w *views.Texts, kind auth.Kind) string {
+	return map[auth.Kind]string{"": w.Everything, auth.Configs: w.Configs, auth.Services: w.Services, auth.Locks: w.Locks, auth.AI: w.AI}[kind]
 }
 
 // textOf returns the text for an action. auth.Emergency is described separately because it combines with all others.
 func textOf(w *views.Texts, action string, texts map[string]string) string {
-	rest := strings.ReplaceAll(action, auth.Emergency, "")
+	rest := levelOf(action)
 	switch {
 	case rest == action:
 		return cmp.Or(texts[action], action)

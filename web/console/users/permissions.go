@@ -61,7 +61,7 @@ func (v *view) permission(p auth.Permission) views.Permission {
 		r.Kind, r.Custom = w.CustomPattern, true
 		return r
 	}
-	r.Kind = map[auth.Kind]string{"": w.Everything, auth.Configs: w.Configs, auth.Services: w.Services, auth.Locks: w.Locks, auth.AI: w.AI}[on.Kind]
+	r.Kind = kindName(w, on.Kind)
 	r.Name, r.Group = on.Name, on.Group
 	if on.Namespace != "" {
 		r.Namespace = v.NamespaceName(on.Namespace)

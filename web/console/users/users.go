@@ -122,17 +122,13 @@ func (v *view) showUsers() error {
 	}
 	m.Notice = v.directoryNotice()
 	m.TwoFactor = v.twoFactorPolicy()
-	permissions := map[string][]auth.Permission{}
-	for _, p := range v.admin.Permissions() {
-		permissions[p.Role] = append(permissions[p.Role], p)
-	}
 	found := slices.DeleteFunc(v.admin.Users(), func(u *auth.User) bool {
 		return !strings.Contains(strings.ToLower(u.Name+" "+strings.Join(u.Roles, " ")), text)
 	})
 	m.IsLong = text != "" || len(found) > maxUnfiltered
 	m.Pager = paging.ShortLinks(v.Request, page.PathUsers, url.Values{"q": {m.Filter}}, pageNo, len(found))
 	for _, u := range paging.Rows(found, pageNo) {
-		r := views.Row{Link: userLink(u.Name), IsSelf: u.Name == v.User.Name, Roles: roleLinks(u.Roles), Access: v.accessSummary(u, permissions)}
+		r := views.Row{Link: userLink(u.Name), IsSelf: u.Name == v.User.Name, Roles: roleLinks(u.Roles), Access: v.accessSummary(u)}
 		r.Sessions, r.LastSeen = v.sessions(u.Name)
 		m.Rows = append(m.Rows, r)
 	}
@@ -207,12 +203,12 @@ func (v *view) showUser(u *auth.User, problem string, m views.User) error {
 		}
 	}
 	open, seen := v.sessions(u.Name)
-	m.Facts = []components.Fact{{Name: w.Created, Value: v.Moment(u.CreatedMs).Relative, Title: v.Moment(u.CreatedMs).Local},
-		{Name: w.Sessions, Value: cmp.Or(open, v.Words.Parts.None)}}
 	if seen.Absolute != "" {
 		m.Facts = append(m.Facts, components.Fact{Name: login.TextsIn(v.Words).SessionSeen, Value: seen.Relative, Title: seen.Local})
 	}
+	m.Facts = append(m.Facts, components.Fact{Name: w.Sessions, Value: cmp.Or(open, v.Words.Parts.None)})
 	v.addCredentials(&m, u)
+	m.Facts = append(m.Facts, components.Fact{Name: w.Created, Value: v.Moment(u.CreatedMs).Relative, Title: v.Moment(u.CreatedMs).Local})
 	if !own && open != "" {
 		m.EndSessionsURL = pathUserEnd
 	}
@@ -227,20 +223,29 @@ func (v *view) showUser(u *auth.User, problem string, m views.User) error {
 	case own:
 		m.NoPassword = w.PasswordOwn
 	default:
-		f := v.otherPassword(m.PasswordError)
-		f.Hint += " " + w.PasswordText
-		m.Password = &f
+		m.Password = &components.Confirm{
+			ID: "set-password", NonDestructive: true, Title: i18n.Fill(w.SecretTitle, u.Name), Text: w.PasswordText, Reason: new(v.otherPassword("")),
+			Action: pathUserPassword, Button: w.PasswordSet, Hidden: [][2]string{{"user", u.Name}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
+		}
 	}
+	m.Address = page.UserURL(u.Name)
 	if u.HasRole(auth.RoleAdmin) {
-		m.Permissions.None = w.AdminAccess
+		m.Answer = []components.State{{Kind: "good", Text: views.AccessTextsIn(v.Words).Admin}}
 	} else {
-		m.Access = v.accessForm(v.accessTo(u), u)
-		m.Permissions = v.permissions(w.NoPermissions, func(p auth.Permission) bool { return u.HasRole(p.Role) })
-		m.Permissions.Roles = true
+		m.Access = new(v.accessOf(u))
+		m.Answer = v.accessSentence(m.Access)
+	}
+	if u.Disabled() {
+		m.Answer = []components.State{{Kind: "wait", Text: w.Disabled}}
+	}
+	m.ShowsRoles = m.Access == nil || m.Roles.Field.Error != "" || v.Ctx.Query("roles") != ""
+	granted := make(map[string][]string)
+	for _, p := range v.admin.PermissionsOf(&auth.User{Roles: slices.DeleteFunc(slices.Clone(u.Roles), isAdminRole)}) {
+		granted[p.Role] = append(granted[p.Role], p.Resource+" · "+accessText(w, p.Action))
 	}
 	m.Roles.Title, m.Roles.Empty, m.Roles.Button, m.Roles.Action, m.Roles.Owner = w.Roles, w.NoRole, w.AssignRole, pathUser, layout.Field{Name: "user", Value: u.Name}
 	for _, r := range u.Roles {
-		h := views.Assignment{Link: roleLink(r)}
+		h := views.Assignment{Link: roleLink(r), Permissions: granted[r]}
 		if own && r == auth.RoleAdmin {
 			h.NotRevocable = w.OwnAdminRole
 		}
@@ -250,10 +255,12 @@ func (v *view) showUser(u *auth.User, problem string, m views.User) error {
 	return v.Render(views.UserPage(m))
 }
 
+func isAdminRole(role string) bool { return role == auth.RoleAdmin }
+
 // changeRoles assigns a role to a user or revokes it.
 func (v *view) changeRoles(u *auth.User) error {
 	role := strings.TrimSpace(v.Ctx.FormValue("role"))
-	problem, err := v.setRole(u.Name, role, userLink(u.Name).Href, pathUser)
+	problem, err := v.setRole(u.Name, role, page.UserURL(u.Name)+"&roles=1", pathUser)
 	if problem == "" {
 		return err
 	}
@@ -309,7 +316,7 @@ func (v *view) resetPassword(u *auth.User) error {
 		return v.Done(userLink(u.Name).Href, i18n.Fill(views.TextsIn(v.Words).PasswordDone, u.Name), "")
 	case fault.CodeOf(err) == auth.CodePassword:
 		v.Ctx.Status(fiber.StatusBadRequest)
-		return v.showUser(u, "", views.User{PasswordError: page.PasswordProblem(v.Request, password)})
+		return v.showUser(u, i18n.Fill(views.TextsIn(v.Words).PasswordRefused, page.PasswordProblem(v.Request, password)), views.User{})
 	}
 	return err
 }
