@@ -105,12 +105,16 @@ func takeSlowLog(t *testing.T, db *sql.DB) map[string]int {
 }
 
 // compareWork fails for each page that makes the database work harder when its tables are twice as long. The shorter
-// history already exceeds what one search reads. `noise` is the work that doesn't count.
+// history already exceeds what one search reads. `noise` is the work that doesn't count. Only a search for a word must cover the
+// whole history, so its work may double.
 func compareWork(t *testing.T, noise int, create func() database) {
 	limits := make(map[string]int)
 	pages, work, stop := startAged(t, create(), 11_000)
 	for name, address := range pages {
 		total, _ := work(address)
+		if name == "search for text" {
+			total *= 2
+		}
 		limits[name] = total + total/10 + noise
 	}
 	stop()
