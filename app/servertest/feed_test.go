@@ -332,6 +332,41 @@ func reportChangesOfOtherPrograms(t *testing.T, dsn string) {
 	resumed.want("config.removed c")
 }
 
+func TestFeedReportsGapAfterRecordingAChangeAgainOnMySQL(t *testing.T) {
+	t.Parallel()
+	reportGapAfterRecordingAgain(t, mariadbtest.Shared(t).Database(t), mariadbtest.Shared(t).Database(t))
+}
+
+func TestFeedReportsGapAfterRecordingAChangeAgainOnPostgres(t *testing.T) {
+	t.Parallel()
+	reportGapAfterRecordingAgain(t, postgrestest.Shared(t).Database(t), postgrestest.Shared(t).Database(t))
+}
+
+// reportGapAfterRecordingAgain plays a failover to a replica that has a change by Nacos, but not the write of Nacre before it.
+// Another write takes that revision, so the change by Nacos gets the same one in both databases.
+func reportGapAfterRecordingAgain(t *testing.T, primary, replica string) {
+	const byNacos = `BEGIN;
+		INSERT INTO config_info (data_id, group_id, tenant_id, content, md5) VALUES ('by-nacos', 'g', 'public', 'x', MD5('x'));
+		INSERT INTO his_config_info (id, data_id, group_id, tenant_id, content, md5, op_type, src_user, gmt_modified)
+			VALUES (0, 'by-nacos', 'g', 'public', 'x', MD5('x'), 'I', 'nacos', '2100-01-01 00:00:00');
+		COMMIT`
+	recordAfter := func(dsn, dataID string) (*Server, change) {
+		s := Start(t, OnDatabase(dsn))
+		s.mustPublish(t, dataID, "x")
+		published := openChanges(t, s, "now").id
+		succeed(t, onlyError(dbtest.Open(t, dsn).ExecContext(t.Context(), byNacos)))
+		s = restart(t, s, OnDatabase(dsn))
+		return s, openChanges(t, s, published).want("config.published by-nacos")[0]
+	}
+	_, before := recordAfter(primary, "lost")
+	s, after := recordAfter(replica, "same-revision")
+	// The server's own writes may have shifted the revisions.
+	_, rest, _ := strings.Cut(before.position, ".")
+	resumed := openChanges(t, s, fmt.Sprint(after.revision, ".", rest))
+	s.mustPublish(t, "later", "x")
+	resumed.want("gap")
+}
+
 // wantFeedRefused fails unless a node refuses streams, in a way that an EventSource survives.
 func wantFeedRefused(t *testing.T, s *Server, reason string) {
 	t.Helper()

@@ -165,8 +165,10 @@ const ImportMark = "\t"
 // IsImported reports whether the row records a change that was made on another server.
 func (h *History) IsImported() bool { return strings.HasSuffix(h.ExtInfo, ImportMark) }
 
-// Info returns ExtInfo as APIs and backups show it, without the mark of imported rows.
-func (h *History) Info() string { return strings.TrimSuffix(h.ExtInfo, ImportMark) }
+// Info returns ExtInfo as APIs and backups show it, without the mark of an import or a scan.
+func (h *History) Info() string {
+	return strings.TrimSuffix(strings.TrimSuffix(h.ExtInfo, h.scanMark()), ImportMark)
+}
 
 func historyPB(h *History) *configpb.Adopt_Past {
 	return &configpb.Adopt_Past{

@@ -83,12 +83,13 @@ const zoneStepMs = 15 * 60 * 1000
 // digest tells a change from another one with the same revision, in another cluster or after a loss of writes. All readers
 // see it, so it omits the content, its MD5 and ExtInfo, which can name a hidden namespace. It also omits what an external
 // database doesn't return as it was written: the NID, and the hour if the clocks go back.
+// Of ExtInfo, it includes only the mark of a scan.
 func (h *History) digest() uint32 {
 	b := binary.AppendVarint(make([]byte, 0, 512), h.ModifiedMs%zoneStepMs)
 	for _, text := range [...]string{h.Key.Namespace, h.Key.Group, h.Key.DataID, h.GrayName, h.Op, h.SrcUser, h.SrcIP} {
 		b = append(append(b, text...), 0)
 	}
-	return uint32(xxhash.Sum64(b))
+	return uint32(xxhash.Sum64(append(b, h.scanMark()...)))
 }
 
 func serverDigest(serverID string) uint32 { return uint32(xxhash.Sum64String(serverID)) }

@@ -42,3 +42,17 @@ func TestPositionOfARowStaysTheSame(t *testing.T) {
 		}
 	}
 }
+
+func TestScanMarkChangesOnlyThePosition(t *testing.T) {
+	for _, info := range []string{"", `{"type":"yaml"}`, "{}\n"} {
+		plain := History{Key: testKey, Op: OpUpdate, Revision: 7, ExtInfo: info}
+		marked := plain
+		marked.ExtInfo += NewScanMark()
+		if (Position{}).next(&marked) == (Position{}).next(&plain) {
+			t.Errorf("the row with %q has the same position with a mark, want another", info)
+		}
+		if marked.Info() != info || marked.IsImported() {
+			t.Errorf("the marked row shows %q (imported: %t), want %q and not imported", marked.Info(), marked.IsImported(), info)
+		}
+	}
+}

@@ -65,7 +65,7 @@ func (t *transaction) unseenHistory(keys []config.Key) (map[grayKey][]unseenRow,
 	return found, err
 }
 
-// giveRevisions gives each row the next revision, and adds it to the changes of the transaction.
+// giveRevisions gives each row the next revision and the mark of this scan, and adds it to the changes of the transaction.
 func (t *transaction) giveRevisions(rows []unseenRow) error {
 	for part := range slices.Chunk(rows, storage.RowsAtATime) {
 		first := t.revision + 1
@@ -76,7 +76,9 @@ func (t *transaction) giveRevisions(rows []unseenRow) error {
 			nids[i] = r.Row.ID
 			fmt.Fprintf(&cases, " WHEN %d THEN %d", r.Row.ID, t.revision)
 		}
-		err := t.exec("UPDATE his_config_info SET revision = CASE nid" + cases.String() + " END, gmt_modified = gmt_modified WHERE nid IN " + storage.IDList(nids))
+		marked := "CONCAT(COALESCE(ext_info, ''), '" + config.NewScanMark() + "')"
+		err := t.exec("UPDATE his_config_info SET revision = CASE nid" + cases.String() + " END, ext_info = " + marked +
+			", gmt_modified = gmt_modified WHERE nid IN " + storage.IDList(nids))
 		if err != nil {
 			return err
 		}
