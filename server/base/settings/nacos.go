@@ -278,15 +278,32 @@ func (n *nacosEnv) mysqlParams(jdbc, variable string) url.Values {
 			n.fail(variable, "serverTimezone="+zone, "must be a time zone such as Asia/Shanghai or GMT+8")
 		}
 	}
-	switch mode := strings.ToUpper(given["sslmode"]); {
-	case mode == "VERIFY_CA", mode == "VERIFY_IDENTITY", strings.EqualFold(given["verifyservercertificate"], "true"):
+	switch sslMode(given) {
+	case "VERIFY_CA", "VERIFY_IDENTITY":
 		params.Set("tls", "true")
-	case mode == "REQUIRED", mode == "" && strings.EqualFold(given["requiressl"], "true"):
+	case "REQUIRED":
 		params.Set("tls", "skip-verify")
-	case mode == "PREFERRED", mode == "" && strings.EqualFold(given["usessl"], "true"):
+	case "PREFERRED":
 		params.Set("tls", "preferred")
 	}
 	return params
+}
+
+// sslMode returns the sslMode that Connector/J derives from the parameters of a JDBC URL, or "" if none is about TLS.
+func sslMode(given map[string]string) string {
+	switch {
+	case given["sslmode"] != "":
+		return strings.ToUpper(given["sslmode"])
+	case choice(onOff, given["usessl"]) == "off":
+		return "DISABLED"
+	case choice(onOff, given["verifyservercertificate"]) == "on":
+		return "VERIFY_CA"
+	case choice(onOff, given["requiressl"]) == "on":
+		return "REQUIRED"
+	case choice(onOff, given["usessl"]) == "on":
+		return "PREFERRED"
+	}
+	return ""
 }
 
 var zoneOffset = regexp.MustCompile(`^(?:GMT|UTC)?([+-])0?(\d{1,2})(?::?00)?$`)

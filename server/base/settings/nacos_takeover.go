@@ -91,8 +91,5 @@ func (n *nacosEnv) driverPrefersTLS(given map[string]string) bool {
 	if strings.HasPrefix(strings.ToLower(n.mysqlURL.value), "jdbc:mariadb:") {
 		return false
 	}
-	if mode := given["sslmode"]; mode != "" {
-		return !strings.EqualFold(mode, "DISABLED")
-	}
-	return choice(onOff, given["usessl"]) != "off"
+	return sslMode(given) != "DISABLED"
 }

@@ -86,7 +86,7 @@ func IsBusy(err error) bool {
 }
 
 // wordsOf returns the error text of the database or the network as a suffix for a message, such as ": no such host". It
-// returns "" if err has no such text.
+// returns "" if Nacre itself gave up or refused.
 func wordsOf(err error) string {
 	if e := serverErrorOf(err); e != nil && e.code != "" {
 		return ": " + e.message + " (error " + e.code + ")"
@@ -94,10 +94,16 @@ func wordsOf(err error) string {
 	if e, ok := errors.AsType[*net.DNSError](err); ok {
 		return ": " + e.Err
 	}
-	if e, ok := errors.AsType[*net.OpError](err); ok && e.Op == "dial" && !e.Timeout() {
-		return ": " + e.Err.Error()
+	if e, ok := errors.AsType[*net.OpError](err); ok {
+		return ": " + e.Err.Error() // without the addresses, whose ports differ each time
 	}
-	return ""
+	if causeOf(err) != causeLost || errors.Is(err, context.Canceled) {
+		return ""
+	}
+	for errors.Unwrap(err) != nil {
+		err = errors.Unwrap(err)
+	}
+	return ": " + err.Error()
 }
 
 // NothingWritten is the suffix of the error message for a write that had no effect, and can safely be retried.

@@ -5,6 +5,9 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"io"
+	"net"
+	"os"
 	"strings"
 	"testing"
 
@@ -55,5 +58,22 @@ func TestStartWaitsForCertificateToBecomeValid(t *testing.T) {
 	err := (&DB{}).readFault(t.Context(), early)
 	if fault.KindOf(err) != fault.Unavailable || !strings.Contains(fault.TextOf(err), "this machine's clock") {
 		t.Error(err)
+	}
+}
+
+func TestUnreachableDatabaseKeepsTheWordsOfTheDriver(t *testing.T) {
+	m := &DB{name: "nacos at db:3306"}
+	for want, cause := range map[string]error{
+		"tls: handshake failure": &net.OpError{Op: "remote error", Err: errors.New("tls: handshake failure")},
+		"i/o timeout":            &net.OpError{Op: "dial", Err: os.ErrDeadlineExceeded},
+		"invalid connection":     driversql.ErrInvalidConn,
+		"unexpected EOF":         io.ErrUnexpectedEOF,
+	} {
+		err := fmt.Errorf("connect: %w", cause)
+		for _, got := range []error{m.readFault(t.Context(), err), m.refusedWrites(err)} {
+			if text := fault.TextOf(got); !strings.HasSuffix(text, "can't be reached: "+want) {
+				t.Errorf("the message is %q, want the reason %q", text, want)
+			}
+		}
 	}
 }

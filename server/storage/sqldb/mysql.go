@@ -71,6 +71,7 @@ func connectMySQL(ctx context.Context, m *DB, dsn string) (dialect, error) {
 	}
 	d := &mysqlDialect{DB: m, cfg: cfg}
 	if cfg.TLS != nil {
+		cfg.TLS.CipherSuites = mysqlCiphers()
 		cfg.TLS.VerifyConnection = func(tls.ConnectionState) error {
 			m.usedTLS.Store(true)
 			return nil
@@ -86,6 +87,16 @@ func connectMySQL(ctx context.Context, m *DB, dsn string) (dialect, error) {
 	m.zone = d.cfg.Loc
 	m.batchBytes = int(min(packet/3, maxBatchBytes))
 	return d, nil
+}
+
+// mysqlCiphers returns Go's cipher suites, and after them those with RSA key exchange. These lack forward secrecy, but Oracle's
+// builds of MySQL 5.7 have no ECDHE. Package tls orders the suites itself, and offers these last.
+func mysqlCiphers() (ids []uint16) {
+	for _, suite := range tls.CipherSuites() {
+		ids = append(ids, suite.ID)
+	}
+	return append(ids, tls.TLS_RSA_WITH_AES_128_GCM_SHA256, tls.TLS_RSA_WITH_AES_256_GCM_SHA384,
+		tls.TLS_RSA_WITH_AES_128_CBC_SHA, tls.TLS_RSA_WITH_AES_256_CBC_SHA)
 }
 
 // mayBeHandshakeError reports whether a TLS handshake can fail with err. Package tls has no types for most of its errors,

@@ -39,7 +39,7 @@ func (m *DB) checkTakeover(ctx context.Context, c *catalog) error {
 	}
 	if m.problems.TLS != "" {
 		reasons = append(reasons, fmt.Sprintf("it offers TLS, which Nacos uses by default, but the handshake failed (%s); "+
-			"enable TLS 1.2 or later in the database, or add useSSL=false to %s", m.problems.TLS, m.opts.Takeover.JDBCParams))
+			"enable TLS 1.2 or later with an AES-GCM cipher in the database, or add useSSL=false to %s", m.problems.TLS, m.opts.Takeover.JDBCParams))
 	}
 	if len(reasons) == 0 {
 		return nil

@@ -2,8 +2,14 @@ package storetest
 
 import (
 	"bytes"
+	"crypto/rand"
+	"crypto/rsa"
+	"crypto/x509"
+	"encoding/pem"
 	"fmt"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -100,6 +106,39 @@ func TestConflictsRefuseOnlyAnUnusedDatabaseOnMySQL(t *testing.T) {
 	mustRefuse(t, dsn, opts, fault.Invalid, "two files disagree")
 	open(t, dsn, sqldb.Options{})
 	open(t, dsn, opts)
+}
+
+//nacre:test nomysqld
+func TestTLSWorksWithoutECDHEOnMySQL(t *testing.T) {
+	t.Parallel()
+	cert, key := rsaCertificate(t)
+	// These are among the ciphers of Oracle's MySQL 5.7.
+	const ciphers = "--ssl-cipher=DHE-RSA-AES128-GCM-SHA256:AES128-GCM-SHA256:AES256-SHA"
+	dsn := mariadbtest.New(t, "--ssl-cert="+cert, "--ssl-key="+key, "--tls-version=TLSv1.2", ciphers).Database(t)
+	open(t, dsn+"?tls=skip-verify", sqldb.Options{})
+}
+
+// rsaCertificate returns the paths of a self-signed certificate and its key.
+func rsaCertificate(t *testing.T) (cert, key string) {
+	t.Helper()
+	private, err := rsa.GenerateKey(rand.Reader, 2048)
+	if err != nil {
+		t.Fatal(err)
+	}
+	template := &x509.Certificate{NotAfter: time.Now().Add(time.Hour)}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
+	if err != nil {
+		t.Fatal(err)
+	}
+	write := func(name string, block *pem.Block) string {
+		path := filepath.Join(t.TempDir(), name)
+		if err := os.WriteFile(path, pem.EncodeToMemory(block), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return path
+	}
+	return write("cert.pem", &pem.Block{Type: "CERTIFICATE", Bytes: der}),
+		write("key.pem", &pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(private)})
 }
 
 //nacre:test nomysqld
