@@ -97,7 +97,10 @@ func (p *publication) validate(w io.Writer) error {
 	for _, problem := range p.problems() {
 		line := fmt.Sprintf("line %d: %s", problem.Line, problem.Text)
 		if problem.Severity == format.Error && p.keepFaults && p.wasPublished(problem) {
-			fmt.Fprintf(w, "nacre: warning: %s: %s\nnacre: The published content has this error, too. The lines after it were not checked.\n", p.key, output.Printable(line))
+			fmt.Fprintf(w, "nacre: warning: %s: %s\nnacre: The published content has this error, too. The lines after it can't be checked reliably.\n", p.key, output.Printable(line))
+			for _, later := range p.newLaterErrors() {
+				fmt.Fprintf(w, "nacre: warning: %s: line %d may have a new error: %s\n", p.key, later.Line, output.Printable(later.Text))
+			}
 		} else if problem.Severity == format.Error {
 			wrong = append(wrong, line)
 		} else {

@@ -116,7 +116,7 @@ var chineseProblems = map[string]string{
 	"jsonKey":         "此处应为带双引号的键，实际为 %s",
 	"jsonColon":       "键之后缺少冒号",
 	"jsonComma":       "此处之前缺少逗号",
-	"jsonTrailing":    "这个逗号之后没有值，请删除该逗号",
+	"jsonTrailing":    "这个逗号之后没有值：.NET 可以接受，但 Jackson 等严格的 JSON 解析器不接受；请删除该逗号，或确认应用支持",
 	"jsonMismatch":    "此处不应出现 %s：%s（第 %d 行）尚未闭合",
 	"jsonSingleQuote": "JSON 的字符串不能使用单引号，请使用双引号",
 	"jsonComment":     "JSON 不支持 # 注释，请改用 // 或删除",

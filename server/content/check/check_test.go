@@ -129,7 +129,7 @@ func TestCompileReportsSchemaProblems(t *testing.T) {
 		`{"$ref":"file:///etc/hostname"}`:  "1: $ref to file:///etc/hostname: only references within the schema are allowed, such as #/$defs/port",
 		"{\n// why\n}":                     "2: comments are not allowed in a schema: use the keyword $comment",
 		`{"$ref":"other.json"}`:            "1: $ref to nacre:///other.json: only references within the schema are allowed, such as #/$defs/port",
-		`{"a":1,}`:                         "1: trailing comma: delete it",
+		`{"a":1,}`:                         "1: a trailing comma is not allowed in a schema: delete it",
 		`[]`:                               "1: expected boolean or object, found array",
 		`{"pattern":"` + strings.Repeat("a", 5000) + `"}`:                                        "1: pattern: expected a valid value of the format regex",
 		`{"$schema":"http://json-schema.org/draft-04/schema#","minimum":1,"exclusiveMinimum":1}`: "1: exclusiveMinimum: expected boolean, found number",

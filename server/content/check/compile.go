@@ -61,9 +61,13 @@ func Compile(text string) (*Schema, []format.Problem) {
 	if problems := format.Check(format.JSON, content); len(problems) > 0 && hasError(problems) {
 		return nil, problems
 	}
-	// Schemas are replicated, and nodes of earlier releases can't compile one with comments.
+	// Schemas are replicated, and nodes of earlier releases can't compile one with comments or trailing commas.
 	if p, ok := format.FirstJSONComment(content); ok {
 		p.Severity, p.Code, p.Text = format.Error, "", "comments are not allowed in a schema: use the keyword $comment"
+		return nil, []format.Problem{p}
+	}
+	if p, ok := format.FirstTrailingComma(content); ok {
+		p.Severity, p.Code, p.Text = format.Error, "", "a trailing comma is not allowed in a schema: delete it"
 		return nil, []format.Problem{p}
 	}
 	doc, err := format.Parse(format.JSON, content)

@@ -62,7 +62,7 @@ func TestCheckReportsPositions(t *testing.T) {
 
 		{"valid", ` {"a": [1, -2.5e+3, true, null, "\u00e9\n"], "b": {}} `, JSON, ""},
 		{"empty", " \n", JSON, "2:1-1 jsonEmpty"},
-		{"trailing comma", "{\n  \"a\": 1,\n}", JSON, "2:9-10 jsonTrailing"},
+		{"an error after a trailing comma", "{\n  \"a\": [1,],\n  \"b\": 1 2\n}", JSON, "3:10-11 jsonComma"},
 		{"missing comma", "{\"a\": 1\n\"b\": 2}", JSON, "2:1-2 jsonComma"},
 		{"missing colon", `{"a" 1}`, JSON, "1:6-7 jsonColon"},
 		{"single quotes", `{'a': 1}`, JSON, "1:2-3 jsonSingleQuote"},

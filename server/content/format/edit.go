@@ -27,6 +27,8 @@ type Edit struct {
 	// plainNames lists the parts of a new key, such as 404, that must be written without quotes, although YAML then reads them as numbers
 	// or booleans.
 	plainNames []string
+	// isCopy means that the key comes from another content, and wasn't typed.
+	isCopy bool
 }
 
 // Effect is what an Edit did.
@@ -172,6 +174,11 @@ func (o *Outline) inherited(k Key, h hit) error {
 func (o *Outline) insert(edit Edit, found *lookup) (Edited, error) {
 	if o.typ == TOML && len(found.below) > 0 {
 		return Edited{}, o.notSingle(edit.Key, found.below[0])
+	}
+	if !edit.isCopy {
+		if err := o.checkTwin(edit.Key); err != nil {
+			return Edited{}, err
+		}
 	}
 	logger := o.loggerAt(splitKey(edit.Path))
 	if logger > 0 {

@@ -16,8 +16,13 @@ func (o *Outline) hasJSONComment(from, to int) bool {
 // that the file's applications accept them.
 func (o *Outline) acceptsJSONComments() bool { return o.hasJSONComment(0, len(o.text)) }
 
-// canCopy reports whether the text of a value in another content has no comments that this content doesn't accept.
+// canCopy reports whether the text of a value in another content has no comments or trailing commas that this content
+// doesn't accept.
 func (o *Outline) canCopy(source *Outline, e *entry) bool {
+	hasComma := source.typ == JSON && trailingComma(source.text[e.from:e.to]) >= 0
+	if hasComma && trailingComma(o.text) < 0 {
+		return false
+	}
 	return !source.hasJSONComment(e.from, e.to) || o.acceptsJSONComments()
 }
 

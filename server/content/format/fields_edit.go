@@ -150,7 +150,10 @@ func (e *FieldEditor) apply(edits ...Edit) error { return e.applyWith((*Outline)
 func (e *FieldEditor) applyWith(applyAll func(*Outline, []Edit) ([]Edited, error), edits []Edit) error {
 	e.rounds++
 	if e.rounds > minRounds && e.rounds*len(e.o.text) > maxWork {
-		return fault.New(fault.Limited, "too many of the keys must be edited one by one for a content of this size; select fewer")
+		return fault.New(fault.Limited, "too many of the keys must be edited one by one for a content of this size; select at most %d", e.rounds-1)
+	}
+	for i := range edits {
+		edits[i].isCopy = true
 	}
 	next, err := NewOutline(e.o.typ, bytes.Clone(e.o.text))
 	if err != nil {

@@ -195,7 +195,7 @@ func TestTypedKeysPreferTheirSpelling(t *testing.T) {
 		o, _ := NewOutline(c.typ, []byte(c.text))
 		_, err := o.Apply(Edit{Key: Key{Path: c.key}, Value: "9"})
 		got := string(o.Content())
-		if fault.CodeOf(err) == CodeAmbiguousKey {
+		if code := fault.CodeOf(err); code == CodeAmbiguousKey || code == CodeAmbiguousDocument {
 			got = ""
 		}
 		if got != c.want {

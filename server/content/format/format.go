@@ -191,7 +191,7 @@ func (s *pairs) tooDeep() {
 
 func (s *pairs) tooLarge() {
 	if s != nil {
-		s.err = fault.New(fault.Limited, "the content has too many values")
+		s.err = fault.New(fault.Limited, "the content has too many values: about %d are allowed", mostWork)
 	}
 }
 

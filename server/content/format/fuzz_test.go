@@ -109,7 +109,7 @@ func FuzzJSON(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {
 		valid := checkInvariants(t, JSON, content)
-		if want := json.Valid(withoutComments(bytes.TrimPrefix(content, bom))) && utf8.Valid(content); valid != want && bytes.Count(content, []byte{'['})+bytes.Count(content, []byte{'{'}) < MostDepth {
+		if want := json.Valid(strictJSON(bytes.TrimPrefix(content, bom))) && utf8.Valid(content); valid != want && bytes.Count(content, []byte{'['})+bytes.Count(content, []byte{'{'}) < MostDepth {
 			t.Fatalf("%q: %v, but %v", content, Check(JSON, content), want)
 		}
 		checkPrettyKeepsPairs(t, JSON, content)

@@ -8,7 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fastjson"
 )
 
-// jsonParser parses JSON according to RFC 8259, but with comments, and stops at the first error.
+// jsonParser parses JSON according to RFC 8259, but with comments and trailing commas, and stops at the first error.
 type jsonParser struct {
 	*report
 	fastjson.Scanner
@@ -183,11 +183,9 @@ func (p *jsonParser) next(end byte) (more, ok bool) {
 		p.opens = p.opens[:len(p.opens)-1]
 		return false, true
 	case c == ',':
-		comma := p.At
 		p.At++
 		if p.Peek() == end {
-			p.fail("jsonTrailing", comma, comma+1)
-			return false, false
+			return p.next(end)
 		}
 		return true, true
 	case c == ']' || c == '}':

@@ -102,19 +102,20 @@ func FirstJSONComment(content []byte) (_ Problem, ok bool) {
 }
 
 // CheckChange is CheckConfig for a content that replaces `published`, which is empty for a new file. It also warns if
-// JSON gets its first comment, because the file's applications may not accept comments.
+// JSON gets its first comment or trailing comma, because the file's applications may not accept these.
 func CheckChange(stored, dataID string, published, content []byte) []Problem {
 	problems := CheckConfig(stored, dataID, content)
-	if TypeOf(stored, dataID, content) != JSON || len(problems) == MostProblems {
+	if TypeOf(stored, dataID, content) != JSON {
 		return problems
 	}
-	warning, ok := FirstJSONComment(content)
-	if !ok || isCommentedJSON(published) || !isCommentedJSON(content) {
-		return problems
+	if warning, ok := FirstJSONComment(content); ok && !isCommentedJSON(published) && isCommentedJSON(content) {
+		problems = append(problems, warning)
 	}
-	problems = append(problems, warning)
+	if warning, ok := FirstTrailingComma(content); ok && trailingComma(published) < 0 {
+		problems = append(problems, warning)
+	}
 	slices.SortStableFunc(problems, func(a, b Problem) int { return a.Line - b.Line })
-	return problems
+	return problems[:min(len(problems), MostProblems)]
 }
 
 // isCommentedJSON reports whether a text is valid JSON at least up to a comment. After an error, or in another format,

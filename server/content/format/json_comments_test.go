@@ -16,13 +16,20 @@ var stringOrComment = regexp.MustCompile(`(?s)("(?:[^"\\]|\\.)*")|//[^\r\n]*|/\*
 // withoutComments removes the comments of JSON without using the code under test.
 func withoutComments(text []byte) []byte { return stringOrComment.ReplaceAll(text, []byte("$1 ")) }
 
+var stringOrTrailingComma = regexp.MustCompile(`(?s)("(?:[^"\\]|\\.)*")|([\[{][ \t\r\n]*,)|,[ \t\r\n]*([\]}])`)
+
+// strictJSON also removes the commas after last members.
+func strictJSON(text []byte) []byte {
+	return stringOrTrailingComma.ReplaceAll(withoutComments(text), []byte("$1$2$3"))
+}
+
 func commentsOf(text string) []string {
 	return slices.DeleteFunc(stringOrComment.FindAllString(text, -1), func(s string) bool { return s[0] == '"' })
 }
 
 func indented(t *rapid.T, text string) string {
 	var b bytes.Buffer
-	if err := json.Indent(&b, bytes.TrimSpace(withoutComments([]byte(text))), "", "  "); err != nil {
+	if err := json.Indent(&b, bytes.TrimSpace(strictJSON([]byte(text))), "", "  "); err != nil {
 		t.Fatalf("%s: %v", text, err)
 	}
 	return b.String() + "\n"
@@ -34,13 +41,16 @@ func TestJSONCommentsAreKeptAndIgnored(t *testing.T) {
 	edits := rapid.SampledFrom(strings.Fields("a=2 b.c=*/ b.d[2]=3 b.f=1 e.g=1 h.i=1 a b b.c b.d[0] b.d[1] e"))
 	rapid.Check(t, func(t *rapid.T) {
 		plain, text := strings.Join(tokens, ""), gap.Draw(t, "gap")
-		for _, token := range tokens {
+		for i, token := range tokens {
+			if strings.Contains("]}", token) && tokens[i-1] != "{" && rapid.Bool().Draw(t, "trailing comma") {
+				text += "," + gap.Draw(t, "gap")
+			}
 			text += token + gap.Draw(t, "gap")
 		}
 		if problems := Check(JSON, []byte(text)); len(problems) > 0 || Detect("", []byte(text)) != JSON {
 			t.Fatalf("%s is not recognized: %v", text, problems)
 		}
-		if pretty, _ := Pretty(JSON, withoutComments([]byte(text))); string(pretty) != indented(t, plain) {
+		if pretty, _ := Pretty(JSON, strictJSON([]byte(text))); string(pretty) != indented(t, plain) {
 			t.Fatalf("without comments, it is formatted as %s", pretty)
 		}
 		pretty, err := Pretty(JSON, []byte(text))
@@ -83,6 +93,44 @@ func TestOnlyTheFirstJSONCommentWarns(t *testing.T) {
 		problems := CheckChange("json", "a", []byte(c.published), []byte(c.content))
 		if slices.ContainsFunc(problems, func(p Problem) bool { return p.Code == "jsonFirstComment" }) != c.warns {
 			t.Errorf("%q after %q: %v", c.content, c.published, problems)
+		}
+	}
+}
+
+func TestOnlyTheFirstTrailingCommaWarns(t *testing.T) {
+	for _, c := range []struct {
+		published, content string
+		warns              bool
+	}{
+		{"", "[1,]", true},
+		{`[",]"]`, "{\"a\": 1,\n// \"b\": 2\n}", true},
+		{`{"a": 1,}`, "[[1,],]", false},
+		{"", `[",]"] // ,}`, false},
+	} {
+		problems := CheckChange("json", "a", []byte(c.published), []byte(c.content))
+		warns := slices.ContainsFunc(problems, func(p Problem) bool { return p.Code == "jsonTrailing" })
+		if warns != c.warns || slices.ContainsFunc(problems, func(p Problem) bool { return p.Severity == Error }) {
+			t.Errorf("%q after %q: %v, want no error, and a warning: %t", c.content, c.published, problems, c.warns)
+		}
+	}
+}
+
+func TestSetRefusesTheTwinOfADotNetKey(t *testing.T) {
+	const text = `{"Logging": {"LogLevel": {"Default": "a", "System.Net": "b"}}, "Hosts": ["c"], "Db:Url": "d"}`
+	for key, twin := range map[string]string{
+		"Logging:LogLevel:Default":    "Logging.LogLevel.Default",
+		"logging.loglevel.default":    "Logging.LogLevel.Default",
+		"Logging.LogLevel.DEFAULT":    "Logging.LogLevel.Default",
+		"Logging:LogLevel:system.net": "Logging.LogLevel.System.Net",
+		"Hosts:0":                     "Hosts[0]",
+		"Db.Url":                      "Db:Url",
+		`Logging.LogLevel."default"`:  "",
+		"Logging.LogLevel.Defaults":   "",
+		"Logging.LogLevel.Default":    "",
+	} {
+		_, err := edited(JSON, text, Edit{Key: Key{Path: key}, Value: "x"})
+		if (err != nil) != (twin != "") || err != nil && !strings.Contains(err.Error(), "as "+twin+" in line 1") {
+			t.Errorf("set %s: %v, want the twin %q", key, err, twin)
 		}
 	}
 }

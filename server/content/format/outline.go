@@ -17,6 +17,8 @@ import (
 const (
 	// CodeAmbiguousKey means that a key occurs several times.
 	CodeAmbiguousKey fault.Code = "ambiguousKey"
+	// CodeAmbiguousDocument means that a key fits several documents.
+	CodeAmbiguousDocument fault.Code = "ambiguousDocument"
 	// CodeUnknownKey means that the content doesn't have a key.
 	CodeUnknownKey fault.Code = "unknownKey"
 	// CodeOtherType means that a new value doesn't have the kind of the old one.
@@ -237,12 +239,12 @@ func (o *Outline) ambiguous(sentence string, hits []hit) error {
 	if len(hits) > most {
 		places = append(places, strconv.Itoa(len(hits)-most)+" more")
 	}
-	advice := "choose a document"
+	advice, code := "choose a document", CodeAmbiguousDocument
 	if oneDocument {
-		advice = "delete all but one, or put a name in double quotes to choose its exact spelling"
+		advice, code = "delete all but one, or put a name in double quotes to choose its exact spelling", CodeAmbiguousKey
 	}
 	last := len(places) - 1
-	return fault.New(fault.Invalid, "%s %s and %s; %s", sentence, strings.Join(places[:last], ", "), places[last], advice).WithCode(CodeAmbiguousKey)
+	return fault.New(fault.Invalid, "%s %s and %s; %s", sentence, strings.Join(places[:last], ", "), places[last], advice).WithCode(code)
 }
 
 func (o *Outline) missing(k Key, found *lookup) error {

@@ -32,7 +32,7 @@ var texts = map[string]string{
 	"jsonKey":         "expected a key in \"double quotes\", found %s",
 	"jsonColon":       "missing ':' after the key",
 	"jsonComma":       "missing ',' before this",
-	"jsonTrailing":    "trailing comma: delete it",
+	"jsonTrailing":    "trailing comma: .NET accepts it, but strict JSON parsers such as Jackson don't; delete it, or check that your applications accept it",
 	"jsonMismatch":    "unexpected %s: the %s in line %d is still open",
 	"jsonSingleQuote": "single quotes are not allowed in JSON: use \"",
 	"jsonComment":     "# does not start a comment in JSON: use // or delete it",

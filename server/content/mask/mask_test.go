@@ -55,7 +55,8 @@ func TestSecretsAreHidden(t *testing.T) {
 		{"INI", "[db]\nuser=a\npassword=b c\n\n[encrypt]\nkey=d\n", format.Text, "[db]\nuser=a\npassword=((hidden))\n\n[encrypt]\nkey=((hidden))\n"},
 		{"text", "requirepass foobared\nrun --password x1 --user y\nThe password must be changed.\n", format.Text, "requirepass ((hidden))\nrun --password ((hidden)) --user y\nThe password must be changed.\n"},
 		{"invalid XML", "<a><password>x</password><b></a>", format.XML, "<a><password>((hidden))</password><b></a>"},
-		{"invalid JSON", "{\"password\": \"x\", \"a\": 1,\n \"token\": {\n \"b\": \"y\"\n },\n}", format.JSON, "{\"password\": \"((hidden))\", \"a\": 1,\n \"token\": ((hidden))\n}"},
+		{"invalid JSON", "{\"password\": \"x\", \"a\": 1,\n \"token\": {\n \"b\": \"y\"\n },,\n}", format.JSON, "{\"password\": \"((hidden))\", \"a\": 1,\n \"token\": ((hidden))\n}"},
+		{"JSON with a trailing comma", `{"token": {"b": "y",}, "a": 1,}`, format.JSON, `{"token": {"b": "((hidden))",}, "a": 1,}`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			text := []byte(c.text)

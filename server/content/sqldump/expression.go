@@ -36,7 +36,7 @@ func (s *script) expression() expression {
 	s.depth++
 	defer func() { s.depth-- }()
 	if s.depth > maxDepth {
-		s.fail("the expression is nested too deeply")
+		s.fail("the expression is nested too deeply: at most %d levels are allowed", maxDepth)
 	}
 	line := s.line
 	e := s.operand()

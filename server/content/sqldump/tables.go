@@ -175,7 +175,7 @@ func (s *script) definition(t *table) {
 		}
 	}
 	if max(len(t.columns), len(t.defaults)) >= maxColumns {
-		s.fail("the table %s has too many columns", t.Name)
+		s.fail("the table %s has too many columns: fewer than %d are allowed", t.Name, maxColumns)
 	}
 	if t.columns == nil {
 		return

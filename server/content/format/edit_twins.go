@@ -1,0 +1,55 @@
+package format
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+)
+
+// .NET separates the names of a JSON key with colons, and ignores their case. It refuses a file that has one key in two spellings.
+
+// checkTwin refuses a new key of JSON that differs from an existing one only in these ways. Quotes force a name.
+func (o *Outline) checkTwin(k Key) error {
+	path := splitKey(k.Path)
+	if o.typ != JSON || slices.ContainsFunc(path, step.isExact) {
+		return nil
+	}
+	names := make([]string, len(path))
+	for i, s := range path {
+		names[i] = looseName(s)
+	}
+	twin := o.documents[0].findLoosely(strings.Join(names, "."))
+	if twin == nil {
+		return nil
+	}
+	const text = "can't add %s: .NET would read it as %s in line %d; use that spelling, or put a name in double quotes to add it anyway"
+	return fault.New(fault.Invalid, text, k.Path, twin.path(), o.line(twin.start)).WithCode(CodeAmbiguousKey)
+}
+
+// looseName returns a name with dots for its colons, or an index without its brackets.
+func looseName(s step) string {
+	if isIndex(s) {
+		return strings.Trim(s.name, "[]")
+	}
+	return strings.ReplaceAll(s.name, ":", ".")
+}
+
+// findLoosely returns the value below e whose loose names, joined with dots, are a key in any case. It returns nil if there is none.
+func (e *entry) findLoosely(key string) *entry {
+	for _, c := range e.children {
+		name := looseName(c.names[0])
+		if len(name) > len(key) || !strings.EqualFold(key[:len(name)], name) {
+			continue
+		}
+		if len(name) == len(key) && len(c.children) == 0 {
+			return c
+		}
+		if rest, isBelow := strings.CutPrefix(key[len(name):], "."); isBelow {
+			if found := c.findLoosely(rest); found != nil {
+				return found
+			}
+		}
+	}
+	return nil
+}
