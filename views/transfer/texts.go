@@ -33,7 +33,7 @@ type Texts struct {
 	NoFile, TooMuchData                          string
 	TooLarge                                     string // size
 	Expired                                      string
-	NotTwoParts, NotInMetadata                   string
+	NotTwoParts                                  string
 	NotInFile, Duplicate                         string
 	Again                                        string
 	ExportNothing, NoNamespace                   string // namespace
@@ -82,7 +82,7 @@ var english = Texts{
 	NoFile: "Choose a file first.", TooMuchData: "The file contains too much data for one import. Split it.",
 	TooLarge:    "The file exceeds the limit of %s. Use the nacre import command, or split the export.",
 	Expired:     "This import has expired. Choose the file again.",
-	NotTwoParts: "Not in a group folder", NotInMetadata: "Missing from the metadata file", NotInFile: "Listed in the metadata file, but missing from the archive", Duplicate: "Duplicate; the last one is used",
+	NotTwoParts: "Not in a group folder", NotInFile: "Listed in the metadata file, but missing from the archive", Duplicate: "Duplicate; the last one is used",
 	OutsideFolder: "Outside the folder of .metadata.yml", OtherMetadata: "Ignored: another metadata file is used",
 	NoKey: "Encrypted, but the data key is missing: applications cannot decrypt it", Warned: "Imported with warnings",
 	AllowKeys: "Overwrite encrypted configurations that have no data key in the file", AllowKeysNote: "Exports from Nacos contain no data keys.",
@@ -125,7 +125,7 @@ var chinese = Texts{
 	NoFile: "请先选择文件。", TooMuchData: "文件内容超过单次导入的上限，请拆分后导入。",
 	TooLarge:    "文件超过 %s 的上限。请使用 nacre import 命令，或分批导出。",
 	Expired:     "该导入已过期，请重新选择文件。",
-	NotTwoParts: "不在 Group 目录中", NotInMetadata: "元数据文件中缺失", NotInFile: "元数据文件中列出，但压缩包中缺失", Duplicate: "重复，使用最后一个",
+	NotTwoParts: "不在 Group 目录中", NotInFile: "元数据文件中列出，但压缩包中缺失", Duplicate: "重复，使用最后一个",
 	OutsideFolder: "不在 .metadata.yml 所在的目录中", OtherMetadata: "已忽略：使用了另一个元数据文件",
 	NoKey: "内容已加密，但缺少数据密钥，应用无法解密", Warned: "已导入，但有警告",
 	AllowKeys: "覆盖文件中缺少数据密钥的加密配置", AllowKeysNote: "Nacos 导出的文件不包含数据密钥。",

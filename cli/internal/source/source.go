@@ -121,7 +121,7 @@ func ofArchive(f *os.File, a *importexport.Archive) *Source {
 
 // unrecognizedKinds are the short reasons for archive entries that are not configurations.
 var unrecognizedKinds = map[importexport.Reason]string{
-	importexport.NotTwoParts: "not in a group folder", importexport.NotInMetadata: "missing from the metadata", importexport.NotInFile: "listed in the metadata only",
+	importexport.NotTwoParts: "not in a group folder", importexport.NotInFile: "listed in the metadata only",
 	importexport.Duplicate: "overridden by a later entry with the same name", importexport.Outside: "outside the folder of the metadata", importexport.OtherMetadata: "metadata",
 }
 

@@ -200,8 +200,6 @@ func (v *view) unrecognized(x importexport.Unrecognized) string {
 	switch x.Reason {
 	case importexport.NotTwoParts:
 		return w.NotTwoParts
-	case importexport.NotInMetadata:
-		return w.NotInMetadata
 	case importexport.NotInFile:
 		return w.NotInFile
 	case importexport.Duplicate:

@@ -20,6 +20,8 @@ type Item struct {
 	// Encoding is the encoding from which the content is converted to UTF-8, "" if it is UTF-8.
 	Encoding string
 	file     *packedFile
+	// isUnlisted means that the archive's metadata should list the file, but doesn't.
+	isUnlisted bool
 }
 
 // Archive is an exported archive that has been fully read and checked once. Contents stay compressed.
@@ -161,7 +163,11 @@ func (o *opening) readV2(files []packedFile, metadata *packedFile) error {
 	byName := make(map[Name]*packedFile, len(list))
 	place := make(map[Name]int, len(list))
 	for i, e := range o.entries(files, metadata, listed) {
-		if !listed[e.name] {
+		switch {
+		case listed[e.name]:
+		case o.limits.Loose: // somebody has added it to an unpacked export
+			list = append(list, Describe(e.name))
+		default:
 			o.leave(e.file.path, NotInMetadata, "")
 			continue
 		}
@@ -180,9 +186,10 @@ func (o *opening) readV2(files []packedFile, metadata *packedFile) error {
 			o.leave(a.Name.String(), reason, "")
 			continue
 		}
+		it := Item{Description: a, file: file, isUnlisted: !listed[a.Name]}
 		delete(byName, a.Name)
 		delete(listed, a.Name)
-		if err := o.add(Item{Description: a, file: file}); err != nil {
+		if err := o.add(it); err != nil {
 			return err
 		}
 	}
@@ -324,7 +331,7 @@ func (o *opening) add(it Item) error {
 		return o.readFault(errors.New("the size differs from the archive directory"), it.file)
 	}
 	why := text.end()
-	if o.Version == 0 && IsDumpContent(o.whole) { // with metadata, it was exported as a configuration
+	if (o.Version == 0 || it.isUnlisted) && IsDumpContent(o.whole) { // with metadata, it was exported as a configuration
 		why = DumpText
 	} else if o.limits.Loose {
 		if converted, from := ToUTF8(o.whole); from != "" {

@@ -102,7 +102,7 @@ type Reason uint8
 const (
 	// NotTwoParts: the path of an entry is not group/dataId.
 	NotTwoParts Reason = iota
-	// NotInMetadata: the metadata doesn't list the entry.
+	// NotInMetadata: the metadata doesn't list the entry. With Limits.Loose, such an entry is imported.
 	NotInMetadata
 	// NotInFile: the metadata lists a configuration that the archive doesn't contain.
 	NotInFile
