@@ -34,6 +34,8 @@ type Loss struct {
 	// AfterChange is the number of missing clients that a change had reached. If the change was a canary, the clients outside the canary
 	// don't count.
 	AfterChange int
+	// Left is the number of clients that have disconnected since the last change without any sign of a crash. They aren't missing.
+	Left int
 }
 
 // Total counts all missing clients.
@@ -53,7 +55,12 @@ func (o Clients) Lost(ctx context.Context, c Caller, k config.Key, d *clusterque
 		return Loss{}
 	}
 	loss := Loss{Since: make(map[string]int)}
-	maps.Copy(loss.Since, d.LostOf)
+	spared := d.LostSpared
+	if d.Crashed {
+		maps.Copy(loss.Since, d.LostOf)
+	} else {
+		loss.Left, spared = d.Lost, 0
+	}
 	missing := 0
 	if it := o.d.Configs.Item(k); it != nil {
 		for _, g := range it.Grays {
@@ -62,8 +69,9 @@ func (o Clients) Lost(ctx context.Context, c Caller, k config.Key, d *clusterque
 			missing = max(missing, ofBoth)
 		}
 	}
-	loss.AfterChange = loss.Total() - d.LostSpared
-	if earlier := d.LostEarlier - d.Back; earlier > loss.AfterChange && o.isRecovering(ctx, k) {
+	loss.AfterChange = loss.Total() - spared
+	earlier := d.LostEarlier - d.Back
+	if earlier > loss.AfterChange && d.CrashedEarlier && o.isRecovering(ctx, k) {
 		missing = max(missing, earlier)
 		loss.AfterChange = earlier
 	}

@@ -69,6 +69,8 @@ type Outcome struct {
 	Clients, Received, Lost, OnCanary int
 	Incomplete                        bool
 	Start                             ChangeStart
+	// Left is Loss.Left. These clients aren't among the Clients.
+	Left int
 
 	// HasInstances means that a service uses a file of the change, or that an instance is registered in the file's namespace.
 	// Otherwise there is nothing that could be checked.
@@ -194,7 +196,7 @@ func (o Outcomes) OfLast(ctx context.Context, c Caller, k config.Key) (Outcome, 
 		return Outcome{}, err
 	}
 	if len(rows) == 0 {
-		return Outcome{}, fault.New(fault.NotFound, "configuration %s not found", k)
+		return Outcome{}, config.NotFound(k)
 	}
 	list, err := o.Of(ctx, c, [][]Version{withoutImplied(rows)[:1]})
 	if err != nil {
@@ -389,10 +391,11 @@ func (b *outcomeBatch) addDelivery(ctx context.Context, x *Outcome) {
 		return
 	}
 	x.Clients += loss.Earlier
+	x.Left = loss.Left
 	x.OnCanary = d.Total().Listeners - own.Listeners
 	// Departures are counted from the last change of any version.
 	if x.Last.AtMs/1000 < b.d.Configs.Item(x.Last.Key).ChangedMs()/1000 { // some databases store only seconds
-		x.Lost = 0
+		x.Lost, x.Left = 0, 0
 	}
 }
 
@@ -444,6 +447,7 @@ func (x *Outcome) add(other *Outcome) {
 	x.Clients += other.Clients
 	x.Received += other.Received
 	x.Lost += other.Lost
+	x.Left = max(x.Left, other.Left) // the files may share their clients
 	x.OnCanary += other.OnCanary
 	x.Incomplete = x.Incomplete || other.Incomplete
 	x.Checked = max(x.Checked, other.Checked) // the files may share their instances

@@ -8,7 +8,7 @@ type Texts struct {
 	Title                                       string
 	Received                                    string // count
 	NoClients, UncountedHint, ExpiredHint       string
-	OnCanary, Lost                              string // number
+	OnCanary, Lost, Left                        string // number
 	NotChecked, Checking, Unknown, DegradedHint string
 	NotCheckedHint, CheckingHint, UnknownHint   string
 	PassedHint, UncheckedHint                   string // number
@@ -29,7 +29,7 @@ var texts = i18n.Add(&Texts{
 	Title:    "Outcome",
 	Received: "%s received", NoClients: "No clients",
 	UncountedHint: "A node did not respond, so its clients are not counted.",
-	OnCanary:      "%s on a canary", Lost: "%s client{|s} lost",
+	OnCanary:      "%s on a canary", Lost: "%s client{|s} lost", Left: "%s client{|s} disconnected",
 	NotChecked: "Not checked", Checking: "Checking", Unknown: "Unknown",
 	Suspect:        "Suspect",
 	SuspectHint:    "An application that uses this configuration is failing, and this change may be the cause.",
@@ -54,7 +54,7 @@ var texts = i18n.Add(&Texts{
 	Title:    "变更结果",
 	Received: "%s 已收到", NoClients: "没有客户端",
 	UncountedHint: "有节点未响应，其客户端未计入。",
-	OnCanary:      "%s 个处于灰度", Lost: "%s 个客户端丢失",
+	OnCanary:      "%s 个处于灰度", Lost: "%s 个客户端丢失", Left: "%s 个客户端已断开",
 	NotChecked: "未检查", Checking: "检查中", Unknown: "未知",
 	Suspect:        "可疑",
 	SuspectHint:    "使用此配置的应用出现故障，此变更可能与之有关。",

@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/web/console/page"
 )
 
 // provide registers an instance, and returns a function that ends its connection.
@@ -100,13 +101,62 @@ func TestReplacedClientIsNotLost(t *testing.T) {
 	s.publish("public", "g", "a", "1", "")
 	old := s.connectListener(delivery.Client{ID: "old", IP: "127.0.0.1", App: "cart"})
 	old.listen(k, "1")
+	crash := s.provide(naming.Key{Namespace: "public", Group: "g", Name: "cart"}, "127.0.0.1", true)
 	s.publish("public", "g", "a", "2", "")
 	s.shows("/console/configs", "0/1 received")
 	old.Close()
+	crash()
 	s.get("/").is(200, "a lost 1 of 1 clients")
 	s.connectListener(delivery.Client{ID: "new", IP: "127.0.0.2", App: "cart"}).listen(k, "2")
 	s.shows("/", "1 client has received its configurations.")
 	s.get("/").hides("Needs attention")
+}
+
+func TestOnlyCrashesFailAChange(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		clients              int
+		fetch, haveInstances bool
+		sdk, want            string
+	}{
+		"one program is stopped":            {clients: 1, fetch: true, want: "1 client disconnected"},
+		"two curls poll once":               {clients: 2, sdk: "curl/8.5.0", want: "2 clients disconnected"},
+		"two SDKs exit while they apply it": {clients: 2, sdk: "Nacos-Java-Client:v2.5.1", want: "Failed"},
+		"two exit with the change":          {clients: 2, fetch: true, want: "Failed"},
+		"one exits with its instance":       {clients: 1, fetch: true, haveInstances: true, want: "Failed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := signedIn(t)
+			k := config.Key{Namespace: "public", Group: "g", DataID: "a"}
+			s.publish("public", "g", "a", "1", "")
+			var clients []*listener
+			for i := range c.clients {
+				ip := fmt.Sprint("127.0.0.", i+1)
+				l := s.connectListener(delivery.Client{ID: ip, IP: ip, SDK: c.sdk})
+				l.listen(k, "1")
+				clients = append(clients, l)
+			}
+			s.publish("public", "g", "a", "2", "")
+			for _, l := range clients {
+				l.awaitPush(false)
+				if c.fetch {
+					l.listen(k, "2")
+				}
+				l.Close()
+			}
+			if c.haveInstances {
+				s.provide(naming.Key{Namespace: "public", Group: "g", Name: "cart"}, "127.0.0.1", true)()
+			}
+			activity := s.get("/console/activity").is(200, c.want)
+			if c.want == "Failed" {
+				return
+			}
+			activity.hides("Failed", "Failing now", "Suspect")
+			s.get("/").hides("attention")
+			s.follow(s.post(page.PathUndo, s.get(page.UndoURL(2)).form(page.PathUndo))).is(200, "No clients").hides("are back")
+		})
+	}
 }
 
 func TestChangeLosesOnlyClientsThatWereServedIt(t *testing.T) {
@@ -132,7 +182,7 @@ func TestChangeLosesOnlyClientsThatWereServedIt(t *testing.T) {
 	rule := &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("127.0.0.1,127.0.0.2")}
 	s.publishAs("bob", config.PublishRequest{Key: k, Content: []byte("2"), Gray: rule})
 	clients[3].Close()
-	want("after a client without the canary left", 2, 0, 1)
+	want("after a client without the canary left", 2, 0, 0)
 	s.get("/").is(200).hides("after a change")
 	clients[0].Close()
 	want("after a client of the canary left", 2, 1, 2)

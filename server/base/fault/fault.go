@@ -7,6 +7,8 @@ package fault
 import (
 	"errors"
 	"fmt"
+
+	"github.com/nacre-server/nacre/server/base/advice"
 )
 
 // Kind classifies an error by what the caller can do about it.
@@ -48,7 +50,9 @@ type Error struct {
 	Text string
 	// Code distinguishes faults of the same kind. It is empty for most.
 	Code Code
-	err  error
+	// Advice has the commands that Text suggests: the arguments of its format that have the type advice.Command.
+	Advice []advice.Command
+	err    error
 }
 
 // Code identifies a specific fault, for example one that has its own number in the Nacos APIs.
@@ -57,6 +61,23 @@ type Code string
 // CodeUnconfirmed is the code of an Unavailable fault for a write that may have taken effect, or may still do so.
 // Repeating such a write could overwrite what others have written since.
 const CodeUnconfirmed Code = "unconfirmed"
+
+// Codes for requests that this server doesn't know, by which a newer client recognizes an older server.
+const (
+	CodeUnknownPath      Code = "unknownPath"
+	CodeUnknownParameter Code = "unknownParameter"
+	CodeUnknownField     Code = "unknownField"
+)
+
+// CodeConsoleOnly is the code for a request to an API at the console's own address.
+const CodeConsoleOnly Code = "consoleOnly"
+
+// Codes of domains by which the command line decides. It can't import the domains themselves.
+const (
+	CodeLogin           Code = "login"
+	CodeConfigAbsent    Code = "configAbsent"
+	CodeNamespaceHidden Code = "namespaceHidden"
+)
 
 // Unconfirmed returns the fault for a write whose result is unknown. It appends a fixed phrase to the formatted text,
 // by which the clients of Nacos' APIs recognize such a fault.
@@ -67,13 +88,13 @@ func Unconfirmed(err error, format string, args ...any) *Error {
 
 // New returns a fault with a formatted text.
 func New(kind Kind, format string, args ...any) *Error {
-	return &Error{Kind: kind, Text: fmt.Sprintf(format, args...)}
+	return &Error{Kind: kind, Text: fmt.Sprintf(format, args...), Advice: advice.In(args)}
 }
 
 // Wrap returns a fault with err as its cause, which errors.Is and errors.As can find. Users see only the
 // formatted text.
 func Wrap(kind Kind, err error, format string, args ...any) *Error {
-	return &Error{Kind: kind, Text: fmt.Sprintf(format, args...), err: err}
+	return &Error{Kind: kind, Text: fmt.Sprintf(format, args...), Advice: advice.In(args), err: err}
 }
 
 // WithCode returns a copy of e with this code.
@@ -113,6 +134,14 @@ func CodeOf(err error) Code {
 		return f.Code
 	}
 	return ""
+}
+
+// AdviceOf returns the commands that the first fault in err's chain suggests.
+func AdviceOf(err error) []advice.Command {
+	if f, ok := errors.AsType[*Error](err); ok {
+		return f.Advice
+	}
+	return nil
 }
 
 // TextOf returns the text of err that clients may see: the text of the first fault in err's chain, or

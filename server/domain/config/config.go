@@ -122,6 +122,17 @@ const (
 	CodeTooLarge       fault.Code = "tooLarge"       // content above the server's own limit
 )
 
+// Fault codes for a configuration that doesn't exist, and for a revision that its history doesn't have.
+const (
+	CodeAbsent         fault.Code = fault.CodeConfigAbsent
+	CodeRevisionAbsent fault.Code = "revisionAbsent"
+)
+
+// NotFound returns the fault for a configuration that doesn't exist.
+func NotFound(k Key) error {
+	return fault.New(fault.NotFound, "configuration %s not found", k).WithCode(CodeAbsent)
+}
+
 // History operations, as Nacos writes them in op_type.
 const (
 	OpInsert = "I"

@@ -21,6 +21,8 @@ const (
 type departures struct {
 	mu   sync.Mutex
 	last recent.Map[instanceName, departure]
+	// vanished has, by the address of their client, when instances were last removed without a deregistration.
+	vanished recent.Map[string, int64]
 }
 
 type departure struct {
@@ -37,6 +39,7 @@ func (s *service) noteDeparture(e *entry, reason string) {
 	if reason != reasonDeregistered && reason != reasonReplaced && s.registration(e.shown).IsOnline() {
 		s.trace(e, "vanishes")
 		recent.Delete(&d.last, name)
+		recent.Put(&d.vanished, e.pub.session.client.IP, s.registry.wall())
 		return
 	}
 	s.trace(e, "deregisters")
@@ -170,6 +173,14 @@ func (q *Queries) departedSince(sinceMs int64) (list []*health.Instance) {
 		}
 	}
 	return list
+}
+
+// VanishedMs returns when an instance of a client at this address was last removed without a deregistration, 0 for never.
+func (q *Queries) VanishedMs(clientIP string) int64 {
+	all := &q.r.departures
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	return recent.Get(&all.vanished, clientIP)
 }
 
 // Reregistered returns the recent part of Departed that clients of this node have registered again. Other nodes may not

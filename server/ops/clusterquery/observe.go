@@ -183,6 +183,8 @@ type Delivery struct {
 	// LostSpared is the part of Lost that the last change can't have caused: the change was to a canary, and these
 	// listeners weren't in that canary.
 	LostSpared int
+	// Crashed means that the listeners in Lost seem to have crashed, and CrashedEarlier the same for LostEarlier.
+	Crashed, CrashedEarlier bool
 	// LostEarlier is the number of listeners that the change before the last one has lost, of which Back have returned.
 	LostEarlier, Back int
 	Missing           []MissingNode
@@ -210,12 +212,12 @@ func (n *Nodes) deliveryOf(answers []Answer[rollAnswer], list func() []Answer[ro
 	out.LostOf = make(map[string]int)
 	canaryOf := make(map[process.ID]string)
 	spared := make(map[process.ID]int)
-	var earlier []process.ID
+	var departed, earlier []delivery.Departure
 	pollers, earlierPollers := make(departedPollers), make(departedPollers)
 	for _, a := range answers {
 		for _, d := range earlierPollers.distinct(a.Value.DepartedEarlier) {
 			if !d.Spared {
-				earlier = append(earlier, d.ID)
+				earlier = append(earlier, d)
 			}
 		}
 		for name, counts := range a.Value.Versions {
@@ -227,6 +229,7 @@ func (n *Nodes) deliveryOf(answers []Answer[rollAnswer], list func() []Answer[ro
 			if d.Spared {
 				spared[d.ID]++
 			}
+			departed = append(departed, d)
 			canaryOf[d.ID] = max(canaryOf[d.ID], d.Canary)
 		}
 	}
@@ -276,9 +279,27 @@ func (n *Nodes) deliveryOf(answers []Answer[rollAnswer], list func() []Answer[ro
 		out.Lost += count
 		out.LostSpared += min(count, spared[id])
 	}
-	earlier = slices.DeleteFunc(earlier, func(id process.ID) bool { return leftInOrder[id.IP] > 0 })
+	departed = slices.DeleteFunc(departed, func(d delivery.Departure) bool { return lost[d.ID] <= leftInOrder[d.IP] })
+	earlier = slices.DeleteFunc(earlier, func(d delivery.Departure) bool { return leftInOrder[d.IP] > 0 })
+	out.Crashed = out.Lost > 0 && n.suggestCrash(departed, oldestMs)
+	out.CrashedEarlier = n.suggestCrash(earlier, oldestMs)
 	out.LostEarlier, out.Back = countReturns(earlier, present)
 	return out
+}
+
+// suggestCrash reports whether the departures after a change look like crashes. People stop single programs all the time, so
+// it takes two that may have fetched the change, a client of a canary, or an instance that has vanished since oldestMs.
+func (n *Nodes) suggestCrash(list []delivery.Departure, oldestMs int64) bool {
+	withChange := 0
+	for _, d := range list {
+		if d.Canary != "" || n.cfg.Naming.Queries.VanishedMs(d.IP) >= oldestMs {
+			return true
+		}
+		if !d.WithoutChange {
+			withChange++
+		}
+	}
+	return withChange > 1
 }
 
 // departedPollers has, for each address and application, the highest number of polling clients that left one node.
@@ -300,10 +321,10 @@ func (most departedPollers) distinct(list []delivery.Departure) []delivery.Depar
 
 // countReturns counts the departed listeners, and those that are back. A new listener of the same application stands in
 // for one, because a restarted pod has a new address.
-func countReturns(departed []process.ID, present []delivery.Presence) (lost, back int) {
+func countReturns(departed []delivery.Departure, present []delivery.Presence) (lost, back int) {
 	byID := make(map[process.ID]int)
-	for _, id := range departed {
-		byID[id]++
+	for _, d := range departed {
+		byID[d.ID]++
 	}
 	returned := make(map[string]int)
 	for _, p := range present {

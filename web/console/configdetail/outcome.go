@@ -98,7 +98,7 @@ func (v *view) addOutcomes(h *views.Head) {
 func (v *view) addAftermath(m *outcome.Model, x *ops.Outcome, isPrevious bool) bool {
 	m.Label = i18n.Fill(history.TextsIn(v.Words).Revision, page.RevisionName(x.Last.Revision))
 	s := v.status()
-	lostClients := isPrevious && x.Undo != nil && s.LostEarlier > 0
+	lostClients := isPrevious && x.Undo != nil && s.CrashedEarlier
 	if lostClients {
 		back := i18n.Fill(views.TextsIn(v.Words).ClientsBack, v.Count(s.Back), v.Count(s.LostEarlier))
 		m.Parts = append(m.Parts, outcome.Part{State: components.State{Kind: "good", Text: back}})

@@ -3,6 +3,7 @@ package delivery
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/process"
@@ -26,6 +27,9 @@ type Departure struct {
 	Spared bool `json:",omitzero"`
 	// Polling means that the same process may also have left other nodes.
 	Polling bool `json:",omitzero"`
+	// WithoutChange means that it was a tool such as curl, which polled once and left. An SDK that hasn't confirmed a change may
+	// have it nevertheless, because it confirms only after the application has applied it.
+	WithoutChange bool `json:",omitzero"`
 }
 
 // changesOnlyCanaries reports whether a change starts, changes or stops a canary, and keeps the published content.
@@ -57,7 +61,7 @@ func (l *Ledger) restartDepartures(sh *shard, k config.Key) {
 }
 
 // recordDeparture remembers a listener that was there at the last change of its topic. The shard must be locked.
-func (sh *shard) recordDeparture(e *entry, nowMs int64) {
+func (sh *shard) recordDeparture(e *entry, wasBehind bool, nowMs int64) {
 	t := e.topic
 	if nowMs-t.changedMs > departureWindow.Milliseconds() {
 		return
@@ -75,8 +79,15 @@ func (sh *shard) recordDeparture(e *entry, nowMs int64) {
 	d.list = append(d.list, Departure{
 		ID: process.ID{IP: s.ip, App: s.client.App}, Canary: canaryOf(t.item, s.ruleClient()),
 		Spared: e.flags&spared != 0, Polling: s.pollClient != nil,
+		WithoutChange: wasBehind && s.client.isTool(),
 	})
 	sh.departed[t.key] = d
+}
+
+// isTool reports whether the client is a program for single HTTP requests.
+func (c *Client) isTool() bool {
+	name, _, _ := strings.Cut(c.SDK, "/")
+	return slices.Contains([]string{"curl", "Wget", "HTTPie", "PostmanRuntime"}, name)
 }
 
 // Departures is the number of listeners that left a configuration after its last two changes. They may be back.

@@ -86,7 +86,7 @@ func (sh *shard) findOrCreate(l *Ledger, hash uint64, k config.Key) *topic {
 func (sh *shard) removeEntry(l *Ledger, hash uint64, e *entry, wasBehind bool) {
 	t := e.topic
 	if e.flags&sawChange != 0 {
-		sh.recordDeparture(e, l.wall())
+		sh.recordDeparture(e, wasBehind, l.wall())
 	}
 	last := len(t.entries) - 1
 	t.entries[e.topicIndex] = t.entries[last]

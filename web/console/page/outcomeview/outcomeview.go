@@ -40,6 +40,7 @@ func Describe(r *page.Request, x *ops.Outcome) views.Model {
 		stage := configview.PhaseState(r, x.Phase)
 		b.add(stage.Kind, stage.Text).Minor = x.Phase == ops.PhasePublished
 		b.addDelivery()
+		b.addLeft()
 		b.addHealth()
 		b.addFailure()
 		b.addStart()
@@ -83,6 +84,8 @@ func (b *builder) addDelivery() {
 	case x.Clients == 0 && x.OnCanary > 0:
 		b.addOnCanary()
 		return
+	case x.Clients == 0 && x.Left > 0: // addLeft says so
+		return
 	case x.Clients == 0:
 		p = b.add("off", b.w.NoClients)
 	case x.Received < x.Clients:
@@ -101,6 +104,14 @@ func (b *builder) addDelivery() {
 	}
 	if x.OnCanary > 0 {
 		b.addOnCanary()
+	}
+}
+
+// addLeft mentions the clients that have disconnected without a sign of a crash. A line has room for that only if no
+// client remains.
+func (b *builder) addLeft() {
+	if x := b.x; x.Left > 0 {
+		b.add("off", i18n.Fill(b.w.Left, b.Count(x.Left))).Minor = x.Clients+x.OnCanary > 0
 	}
 }
 
