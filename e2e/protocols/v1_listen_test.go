@@ -66,7 +66,8 @@ func TestPollsAnsweredImmediately(t *testing.T) {
 		poll("two words", entry("a", "g"), nil, 400, bad),
 		poll("five words", entry("a", "g", "", "dev", "more"), nil, 400, bad),
 		poll("a name with a percent sign", entry("5%z", "g", "")+entry("a", "g", ""), nil, 200, "a%02g%01\n"),
-		poll("10,001 entries", strings.Repeat(entry("a", "g", "x"), 10_001), nil, 400, bad),
+		poll("10,001 entries", strings.Repeat(entry("a", "g", "x"), 10_001), nil, 400,
+			"caused: invalid probeModify: the poll has 10001 configurations, at most 10000 are allowed;"),
 		poll("illegal names beside a valid one", entry("X:1:blue,green.configurators", "g", "x")+entry("a", "*", "x")+entry("a", "g", "x", "shop.dev")+entry("a", "g", ""), nil, 200, "a%02g%01\n"),
 		poll("only an illegal name", entry("a b", "g", "x"), map[string]string{"Long-Pulling-Timeout": "30000", "Long-Pulling-Timeout-No-Hangup": "true"}, 200, ""),
 	})

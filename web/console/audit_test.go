@@ -40,7 +40,10 @@ func TestAuditPageListsChanges(t *testing.T) {
 		s.get("/console/activity/audit?"+query).is(200, want[0]).hides(want[1])
 	}
 	export := first(regexp.MustCompile(`href="(/nacre/v1/audit\?[^"]*format=csv[^"]*)"`), s.get("/console/activity/audit?actor=alice&ns=dev").body)
-	s.get(strings.ReplaceAll(export, "&amp;", "&")).is(200, "config.publish", "alice").hides("bob")
+	sheet := s.get(strings.ReplaceAll(export, "&amp;", "&")).is(200, "config.publish", "alice").hides("bob")
+	if !strings.HasPrefix(sheet.body, "\uFEFFtime,") {
+		t.Errorf("the export starts with %.10q, want a byte order mark", sheet.body)
+	}
 	version := first(regexp.MustCompile(`href="(/console/config/version\?[^"]*)"`), s.get("/console/activity/audit?actor=bob").body)
 	s.get(strings.ReplaceAll(version, "&amp;", "&")).is(200, "a: 1", "a: secret")
 

@@ -164,6 +164,9 @@ func TestListenersExportAsCSV(t *testing.T) {
 	if a.StatusCode != 200 || !strings.HasPrefix(a.Header.Get("Content-Type"), "text/csv") || !strings.Contains(a.Header.Get("Content-Disposition"), "app.yaml-clients.csv") {
 		t.Fatalf("%d %v", a.StatusCode, a.Header)
 	}
+	if !strings.HasPrefix(a.body, "\uFEFF") {
+		t.Errorf("the export starts with %.10q, want a byte order mark", a.body)
+	}
 	rows, err := csv.NewReader(strings.NewReader(a.body)).ReadAll()
 	if err != nil || len(rows) != 3 {
 		t.Fatalf("%v %v", rows, err)

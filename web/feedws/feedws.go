@@ -137,7 +137,7 @@ func (d *Deps) enter(c *fiber.Ctx) error {
 		return refuse(c, fiber.StatusBadRequest, fault.TextOf(err))
 	}
 	if sub.Full() {
-		return refuse(c, fiber.StatusServiceUnavailable, "too many clients read the feed; try again later")
+		return refuse(c, fiber.StatusServiceUnavailable, fmt.Sprintf("too many clients read the feed: at most %d can; try again later", feed.MaxReaders))
 	}
 	if err := sub.Open(d.Draining, start); err != nil {
 		return refuse(c, fiber.StatusServiceUnavailable, fault.TextOf(err))

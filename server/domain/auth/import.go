@@ -29,7 +29,7 @@ func (a *Accounts) ImportUsers(ctx context.Context, by Actor, users []*User, rep
 func (a *Accounts) CheckUserRow(u *User) error {
 	switch {
 	case len(u.Name) > 256 || len(u.Hash) > 2048 || len(u.Roles) > 100_000:
-		return fault.New(fault.Invalid, "the name, password hash or role list of the user is too long")
+		return fault.New(fault.Invalid, "the name, password hash or role list of the user is too long: at most 256 bytes, 2048 bytes and 100000 roles are allowed")
 	case slices.ContainsFunc(u.Roles, func(r string) bool { return strings.Contains(r, "\x00") }):
 		return fault.New(fault.Invalid, "role names must not contain a zero byte")
 	}
@@ -51,7 +51,7 @@ func (a *Accounts) ImportPermissions(ctx context.Context, by Actor, permissions 
 func (a *Accounts) CheckPermissionRow(p Permission) error {
 	tooLong := len(p.Role) > 256 || len(p.Resource) > 2048 || len(p.Action) > 32
 	if tooLong || strings.Contains(p.Role+p.Resource+p.Action, "\x00") {
-		return fault.New(fault.Invalid, "the role, resource or action of the permission is too long or contains a zero byte")
+		return fault.New(fault.Invalid, "the role, resource or action of the permission is too long or contains a zero byte: at most 256, 2048 and 32 bytes are allowed")
 	}
 	return nil
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
-// maxReaders is the limit of concurrent readers. Each has a connection, a goroutine and buffers.
-const maxReaders = 500
+// MaxReaders is the limit of concurrent readers. Each has a connection, a goroutine and buffers.
+const MaxReaders = 500
 
 type readers struct {
 	active       atomic.Int64
@@ -20,16 +20,16 @@ type readers struct {
 // Enter counts a new reader. Call the returned function when the reader ends; further calls have no effect.
 // Enter returns a Limited fault if there are too many readers.
 func (f *Feed) Enter() (leave func(), err error) {
-	if n := f.readers.active.Add(1); n > maxReaders {
+	if n := f.readers.active.Add(1); n > MaxReaders {
 		f.readers.active.Add(-1)
-		return nil, fault.New(fault.Limited, "limit of %d live feed readers reached", maxReaders)
+		return nil, fault.New(fault.Limited, "limit of %d live feed readers reached", MaxReaders)
 	}
 	var once sync.Once
 	return func() { once.Do(func() { f.readers.active.Add(-1) }) }, nil
 }
 
 // Full reports whether no more readers can enter.
-func (f *Feed) Full() bool { return f.readers.active.Load() >= maxReaders }
+func (f *Feed) Full() bool { return f.readers.active.Load() >= MaxReaders }
 
 // Drained waits until there are no readers, or ctx ends.
 func (f *Feed) Drained(ctx context.Context) {

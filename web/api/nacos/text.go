@@ -22,6 +22,9 @@ func unsafeBytes(s string) []byte { return unsafe.Slice(unsafe.StringData(s), le
 
 func modified(ms int64) time.Time { return time.UnixMilli(ms) }
 
+// ByteOrderMark at the start of a CSV file makes Excel read it as UTF-8.
+const ByteOrderMark = "\uFEFF"
+
 // NoFormula escapes a client-supplied value so that spreadsheets don't evaluate it as a formula.
 func NoFormula(s string) string {
 	if s != "" && strings.ContainsRune("=+-@\t\r", rune(s[0])) {

@@ -37,6 +37,7 @@ type auditIn struct {
 	Next      string `query:"next" doc:"value of next from the previous page"`
 	Size      int    `query:"size" default:"50" min:"1" max:"500" doc:"maximum number of lines"`
 	Format    string `query:"format" default:"json" enum:"json,jsonl,csv" doc:"json returns a page; jsonl (one object per line) and csv return all remaining lines"`
+	BOM       bool   `query:"bom" doc:"with csv: start with a byte order mark, without which Excel doesn't read the file as UTF-8"`
 }
 
 func (in *auditIn) filter() audit.Filter {
@@ -81,7 +82,7 @@ func (a *api) audit(c *fiber.Ctx, in *auditIn) error {
 		return err
 	}
 	if in.Format != "json" {
-		a.exportAudit(c, in.filter(), page, in.Format)
+		a.exportAudit(c, in.filter(), page, in.Format, in.BOM)
 		return nil
 	}
 	out := auditPage{Lines: make([]auditLine, len(page.Rows)), Next: page.Next, Unreached: unreached(page.Missing)}
@@ -111,7 +112,7 @@ func auditOperations(a *api) []endpoint {
 var auditSheet = []string{"time", "node", "seq", "user", "from", "via", "action", "namespace", "group", "name", "part", "result", "why", "revision", "chain", "token"}
 
 // exportAudit streams the given page of the audit log and all pages after it.
-func (a *api) exportAudit(c *fiber.Ctx, f audit.Filter, page clusterquery.AuditPage, format string) {
+func (a *api) exportAudit(c *fiber.Ctx, f audit.Filter, page clusterquery.AuditPage, format string, withBOM bool) {
 	media := "application/jsonl; charset=utf-8"
 	if format == "csv" {
 		media = "text/csv; charset=utf-8"
@@ -126,6 +127,9 @@ func (a *api) exportAudit(c *fiber.Ctx, f audit.Filter, page clusterquery.AuditP
 				log.Error("audit log export panicked", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 			}
 		}()
+		if withBOM && format == "csv" {
+			w.WriteString(nacos.ByteOrderMark)
+		}
 		if err := writeAudit(draining, w, nodes, by, f, page, format, now.UnixMilli()); err != nil {
 			log.Warn("audit log export incomplete", "error", err)
 		}

@@ -2,6 +2,7 @@ package v1
 
 import (
 	"errors"
+	"fmt"
 	"net/url"
 	"strings"
 
@@ -42,8 +43,11 @@ func parseListening(text string) (set listeningSet, _ error) {
 		return set, errListening
 	}
 	n := strings.Count(text, string(lineEnd))
-	if n == 0 || n > maxEntries {
+	if n == 0 {
 		return set, errListening
+	}
+	if n > maxEntries {
+		return set, fmt.Errorf("%w: the poll has %d configurations, at most %d are allowed", errListening, n, maxEntries)
 	}
 	set.watches = make([]delivery.Watch, 0, n)
 	for {

@@ -67,10 +67,11 @@ func (v *view) list() error {
 			q.Set(name, value)
 		}
 	}
-	for format, to := range map[string]*string{"csv": &m.CSV, "jsonl": &m.JSONLines} {
-		q.Set("format", format)
-		*to = apiAudit + "?" + q.Encode()
-	}
+	q.Set("format", "jsonl")
+	m.JSONLines = apiAudit + "?" + q.Encode()
+	q.Set("format", "csv")
+	q.Set("bom", "true")
+	m.CSV = apiAudit + "?" + q.Encode()
 	next, began := v.Ctx.Query("next"), clock.Mono()
 	pageNo, err := v.Ops.Nodes.Audit(v.Ctx.UserContext(), v.Caller(), f, next, auditRows)
 	if err != nil {

@@ -196,8 +196,8 @@ func seconds(w *i18n.Clients, ms int64) string {
 func (v *view) listenersCSV() error {
 	k := v.key
 	w, p := &v.Words.Clients, &v.Words.Parts
-	var b bytes.Buffer
-	out := csv.NewWriter(&b)
+	b := bytes.NewBufferString(nacos.ByteOrderMark)
+	out := csv.NewWriter(b)
 	_ = out.Write([]string{w.ID, w.CSVClient, w.CSVAddress, w.App, w.SDK, w.Labels, w.Transport, w.CSVConnected,
 		w.State, w.CSVBehindFor, w.MD5, w.CSVExpectedMD5, p.Revision, w.OnlyCanary, w.Push, w.Ack, w.Node})
 	at := func(ms int64) string { return v.Moment(ms).Absolute }
