@@ -10,6 +10,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/server/base/suggest"
 )
 
@@ -198,4 +199,15 @@ func checkCommand(commands *kong.Node, args []string) error {
 		text += fmt.Sprintf(", did you mean %q?", suggestion)
 	}
 	return errors.New(text)
+}
+
+// withoutLogins removes the users and passwords of the addresses in args from a message that repeats some arguments.
+func withoutLogins(message string, args []string) string {
+	for i, cleaned := range client.WithoutServerLogins(args) {
+		if strings.HasPrefix(cleaned, "http://") || strings.HasPrefix(cleaned, "https://") {
+			cleaned = client.WithoutLogin(cleaned)
+		}
+		message = strings.ReplaceAll(message, args[i], cleaned)
+	}
+	return message
 }

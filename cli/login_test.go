@@ -220,3 +220,24 @@ func TestLoginOnOpenServerOnlyAddsRights(t *testing.T) {
 	anonymous.Want(1, clitest.Words("rollback a --request"), "nacre login")
 	person.Want(0, clitest.Words("rollback a --request"), "Opened request")
 }
+
+func TestWriteNamesTheUserOfAVariable(t *testing.T) {
+	t.Parallel()
+	server := servertest.Start(t, withLogin()...)
+	s := &clitest.Shell{T: t, Environ: []string{"HOME=" + t.TempDir()}, Stdin: password + "\n"}
+	s.Want(0, []string{"login", server.URL, "--name", "prod"})
+	token := strings.TrimSpace(s.Want(0, clitest.Words("token create ci --access write -n public")))
+	for variable, want := range map[string]string{
+		"UNRELATED=x":                "",
+		"NACRE_PASSWORD=" + password: "Server: prod (" + server.URL + "), as nacos with NACRE_PASSWORD\n",
+		"NACRE_TOKEN=" + token:       "Server: prod (" + server.URL + "), as nacos with NACRE_TOKEN\n",
+	} {
+		with := &clitest.Shell{T: t, Environ: append([]string{variable}, s.Environ...)}
+		if _, _, got := with.Run("put", "a.txt", "--content", variable[:7]); got != want {
+			t.Errorf("a write prints %q, want %q", got, want)
+		}
+		if _, _, got := with.Run("get", "a.txt"); got != "" {
+			t.Errorf("a read prints %q, want nothing", got)
+		}
+	}
+}

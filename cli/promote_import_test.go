@@ -100,10 +100,10 @@ func TestPromotingToAServerPointsToTheRecipe(t *testing.T) {
 	s := newStages(t)
 	s.do("login " + s.server.URL + " --name live")
 	for _, to := range []string{"live", "http://127.0.0.1:8848", "127.0.0.1:8848"} {
-		s.shell.Want(3, clitest.Words("promote --from test --to "+to), to+" is a server", "nacre export")
+		s.shell.Want(3, clitest.Words("promote --from test --to "+to), to+" is a server", s.server.URL+"/console/docs/environments#production-on-another-server")
 	}
 	s.do("login " + s.server.URL + " --name test")
-	if _, _, said := s.shell.Run("promote", "--from", "test", "--to", "test2"); strings.Contains(said, "nacre export") {
+	if _, _, said := s.shell.Run("promote", "--from", "test", "--to", "test2"); strings.Contains(said, "is a server") {
 		t.Errorf("a typo is taken for a server: %s", said)
 	}
 }

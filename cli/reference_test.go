@@ -19,6 +19,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/telemetry/metrics"
+	"github.com/nacre-server/nacre/web/api/apierror"
 )
 
 var update = flag.Bool("update", false, "rewrite the generated parts of docs/reference")
@@ -194,7 +195,11 @@ func listRequests(t *testing.T, s *servertest.Server) string {
 	if err := json.NewDecoder(res.Body).Decode(&doc); err != nil {
 		t.Fatal(err)
 	}
-	out := table("## All requests\n\nAll paths start with `/nacre/v1`. `/nacre/openapi.json` has their parameters and fields.", "Request", "Effect")
+	out := table("## Error codes\n\nThe `code` of an [error](../api.md#errors) is its `kind`, or one of these.", "Code", "Meaning")
+	for _, c := range apierror.Codes {
+		out += row(code(string(c.Name)), c.Meaning)
+	}
+	out += "\n" + table("## All requests\n\nAll paths start with `/nacre/v1`. `/nacre/openapi.json` has their parameters and fields.", "Request", "Effect")
 	for _, p := range slices.Sorted(maps.Keys(doc.Paths)) {
 		for _, method := range []string{"get", "post", "put", "patch", "delete"} {
 			if o, ok := doc.Paths[p][method]; ok {

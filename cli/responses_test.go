@@ -99,7 +99,7 @@ func TestErrorsNameMistakesInAddress(t *testing.T) {
 	for address, want := range map[string]string{
 		strings.Replace(plain.URL, "http", "https", 1): "does not use TLS: use " + plain.URL,
 		plain.URL + "/console":                         "use " + plain.URL + ".",
-		strings.TrimPrefix(plain.URL, "http://"):       "such as " + plain.URL,
+		strings.TrimPrefix(plain.URL, "http://"):       "the server at " + plain.URL + " is not Nacre",
 		"http://" + porttest.Refusing(t):               "cannot connect",
 	} {
 		if code, _, text := clitest.Run(t, nil, "cluster", "remove", "a", "--server", address); code == 0 || !strings.Contains(text, want) || strings.Contains(text, "unknown") {

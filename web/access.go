@@ -58,6 +58,14 @@ func isProbe(path []byte) bool {
 	return false
 }
 
+// isFromConsole reports whether a request is for a page or an asset, or comes from the console's scripts, which send its cookie.
+func isFromConsole(ctx *fasthttp.RequestCtx, family family) bool {
+	if family == familyOther {
+		return string(ctx.Path()) != "/metrics"
+	}
+	return family == familyOwn && len(ctx.Request.Header.Peek(fiber.HeaderCookie)) > 0
+}
+
 // accessLog logs requests. In sampled mode, it logs at most `rate` requests per second and reserves half of that
 // for errors. It also logs how many requests it omitted.
 type accessLog struct {

@@ -13,7 +13,9 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/web/api/apierror"
 	"github.com/nacre-server/nacre/web/httpconn"
 	"github.com/nacre-server/nacre/web/mount"
 )
@@ -25,12 +27,24 @@ type page struct {
 	Error     string `json:"error"`
 	Message   string `json:"message"`
 	Path      string `json:"path"`
+	// Code is only set for requests to Nacre's own API.
+	Code fault.Code `json:"code,omitempty"`
 }
 
 // sendContainerError sends an error in the format of Nacos' servlet container: as HTML if the client accepts HTML,
 // otherwise as JSON.
 func (s *Server) sendContainerError(ctx *fasthttp.RequestCtx, status int, message string) {
-	path := string(ctx.URI().PathOriginal())
+	s.sendContainerFault(ctx, status, fault.New(kindOf(status), "%s", message))
+}
+
+// sendContainerFault is like sendContainerError, but keeps the code and the advice of a fault.
+func (s *Server) sendContainerFault(ctx *fasthttp.RequestCtx, status int, failure error) {
+	path, message := string(ctx.URI().PathOriginal()), fault.TextOf(failure)
+	var code fault.Code
+	if familyOf(ctx.Path()) == familyOwn {
+		code = apierror.CodeOf(failure)
+		addAdvice(ctx, apierror.AdviceOf(failure))
+	}
 	if bytes.Contains(ctx.Request.Header.Peek(fiber.HeaderAccept), []byte("text/html")) {
 		title := html.EscapeString(strconv.Itoa(status) + " " + reason(status))
 		ctx.SetContentType("text/html;charset=UTF-8")
@@ -41,7 +55,7 @@ func (s *Server) sendContainerError(ctx *fasthttp.RequestCtx, status int, messag
 	}
 	body, err := json.Marshal(page{
 		Timestamp: s.cfg.Clock.Now().UTC().Format("2006-01-02T15:04:05.000+00:00"),
-		Status:    status, Error: reason(status), Message: message, Path: path,
+		Status:    status, Error: reason(status), Message: message, Path: path, Code: code,
 	})
 	if err != nil {
 		body = []byte("{}") // unreachable: page contains only strings and a number
@@ -53,6 +67,12 @@ func (s *Server) sendContainerError(ctx *fasthttp.RequestCtx, status int, messag
 	ctx.SetContentType(kind)
 	ctx.SetStatusCode(status)
 	ctx.SetBody(body)
+}
+
+func addAdvice(ctx *fasthttp.RequestCtx, commands []advice.Command) {
+	for _, c := range commands {
+		ctx.Response.Header.Add(advice.Header, c.HeaderValue())
+	}
 }
 
 func reason(status int) string {
@@ -76,6 +96,19 @@ var statusOf = map[fault.Kind]int{
 	fault.Unavailable: fiber.StatusServiceUnavailable,
 }
 
+// kindOf is the inverse of statusOf.
+func kindOf(status int) fault.Kind {
+	for kind, its := range statusOf {
+		if its == status {
+			return kind
+		}
+	}
+	if status == fiber.StatusRequestEntityTooLarge {
+		return fault.Limited
+	}
+	return fault.Invalid
+}
+
 // onError responds to errors returned by handlers and to requests without a route.
 func (s *Server) onError(c *fiber.Ctx, err error) error {
 	ctx := c.Context()
@@ -85,7 +118,7 @@ func (s *Server) onError(c *fiber.Ctx, err error) error {
 		if status >= 500 {
 			s.cfg.Log.Error("request failed", "method", c.Method(), "path", c.Path(), "error", err)
 		}
-		s.sendContainerError(ctx, status, fault.TextOf(err))
+		s.sendContainerFault(ctx, status, err)
 		return nil
 	}
 	path := string(ctx.URI().PathOriginal())

@@ -22,6 +22,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/capacity"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -305,10 +306,10 @@ func (s *Server) handle(ctx *fasthttp.RequestCtx) {
 	case family != familyOther && !shared && !origin.Harmless(&ctx.Request.Header):
 		s.sendContainerError(ctx, fiber.StatusForbidden, "cross-site browser requests are not allowed")
 	case family == familyOther && tooManyPairs(ctx):
-		s.sendContainerError(ctx, fiber.StatusBadRequest, "the request has too many parameters")
+		s.sendContainerError(ctx, fiber.StatusBadRequest, fmt.Sprintf("the request has too many parameters: at most %d are allowed", maxPairs))
 	default:
-		if reason := s.unavailableReason(ctx, family); reason != "" {
-			s.sendContainerError(ctx, fiber.StatusServiceUnavailable, reason)
+		if reason := s.unavailableReason(ctx, family); reason != nil {
+			s.sendContainerFault(ctx, fiber.StatusServiceUnavailable, reason)
 			break
 		}
 		s.handler(ctx)
@@ -321,28 +322,28 @@ func (s *Server) handle(ctx *fasthttp.RequestCtx) {
 	keepEventSourceAlive(ctx)
 }
 
-// unavailableReason returns why a request can't be served yet, or "" if it can. Requests that need data are
+// unavailableReason returns why a request can't be served yet, or nil if it can. Requests that need data are
 // rejected while the server has none. Otherwise clients would conclude that all their configurations and
 // services were removed.
-func (s *Server) unavailableReason(ctx *fasthttp.RequestCtx, family family) string {
+func (s *Server) unavailableReason(ctx *fasthttp.RequestCtx, family family) error {
 	if s.starting != "" && !health(ctx.Path()) {
-		return s.starting
+		return fault.New(fault.Unavailable, "%s", s.starting)
 	}
 	if s.cfg.CheckOpen == nil || family == familyOther {
-		return ""
+		return nil
 	}
 	err := s.cfg.CheckOpen()
 	if err == nil {
-		return ""
+		return nil
 	}
 	open := !hasAny(ctx.Path(), "/cs/", "/ns/", "/namespace", "/prometheus", "/auth/", "/ai/") && !mount.IsRegistry(string(ctx.Path()))
 	if family == familyOwn {
 		open = hasAny(ctx.Path(), "/status", "/cluster", "/openapi.json") || isPartOfRestore(ctx.Path(), err) || isPartOfRescue(ctx.Path(), err)
 	}
 	if open {
-		return ""
+		return nil
 	}
-	return fault.TextOf(err)
+	return fault.New(fault.Unavailable, "%s", fault.TextOf(err)).WithCode(fault.CodeOf(err))
 }
 
 // isPartOfRestore reports whether a request can end the wait for a restore that err stands for.
@@ -410,6 +411,10 @@ func (s *Server) recordRequest(ctx *fasthttp.RequestCtx, family family) {
 	if status == fiber.StatusOK && isProbe(ctx.Path()) {
 		return
 	}
+	isQuiet := s.cfg.Settings.AtTerminal && !s.access.every
+	if isQuiet && status < fiber.StatusBadRequest && isFromConsole(ctx, family) {
+		return
+	}
 	if start := ctx.Time(); s.access.wants(start, status) {
 		duration := time.Duration(0)
 		if !start.IsZero() {
@@ -448,6 +453,7 @@ func (s *Server) health() {
 		for _, r := range reasons {
 			text += "- " + r + "\n"
 		}
+		addAdvice(c.Context(), advice.ForStatus(text))
 		return c.SendString(text + storage)
 	})
 }

@@ -178,7 +178,7 @@ func TestUnhandledRequestsGetNacosErrorPage(t *testing.T) {
 				t.Fatalf("%v in %q", err, body)
 			}
 			path, _, _ := strings.Cut(x.path, "?")
-			want := page{"2023-11-14T22:13:20.123+00:00", x.status, p.Error, x.message, path}
+			want := page{"2023-11-14T22:13:20.123+00:00", x.status, p.Error, x.message, path, ""}
 			if p != want || resp.StatusCode != x.status || p.Error != http.StatusText(x.status) {
 				t.Errorf("got %d %+v", resp.StatusCode, p)
 			}

@@ -92,7 +92,7 @@ func (r *applier) check() error {
 		case status == http.StatusForbidden && r.DryRun: // pull requests are often checked with a token that can only read
 			r.server.Warn("with this login, the changes would be refused, so rules and quotas were not checked: " + strings.ReplaceAll(err.Error(), "\n", ". "))
 			return nil
-		case client.LacksDryRun(err):
+		case client.LacksParameter(err):
 			r.server.Warn(r.server.URL + " is too old to check rules, permissions and quotas in advance")
 			return nil
 		case status == http.StatusRequestEntityTooLarge && len(step) == 1:

@@ -43,12 +43,6 @@ type difference struct {
 func (*DiffCmd) Help() string {
 	return `Prints a unified diff, which patch can apply. -o json prints one object per configuration that differs.
 
-  nacre diff app.yaml                      what the last change did
-  nacre diff app.yaml app.yaml             the server and a local file: what nacre put would change
-  nacre diff app.yaml --revision 40        revision 40 and the current content
-  nacre diff app.yaml -n test --with prod  two namespaces
-  nacre diff -n test --with prod           all configurations of two namespaces
-
 Contents with secrets that you may not read count as different, because they can't be compared.
 
 Exit codes: 0 no differences, 4 differences, 3 not found, 1 failed, 2 invalid usage.`

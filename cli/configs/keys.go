@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/bounded"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -214,14 +215,14 @@ func (c *GetCmd) printKey(env *command.Env, server *client.Client, k resource.Co
 
 // keyError adds advice and the exit code to an error about keys.
 func keyError(ctx context.Context, server *client.Client, k resource.ConfigKey, err error) error {
-	switch text := err.Error(); {
-	case strings.HasPrefix(text, "unknown path"):
+	switch client.CodeOf(err) {
+	case fault.CodeUnknownPath:
 		return fmt.Errorf("%s is too old for single keys; upgrade it, or use `%s`%s", server.URL, server.Command("edit", k.String()), server.PathHint())
-	case strings.HasSuffix(text, "choose a document"):
+	case format.CodeAmbiguousDocument:
 		return fmt.Errorf("%w with --document", err)
-	case strings.HasSuffix(text, "choose another type"):
+	case format.CodeOtherType:
 		return fmt.Errorf("%w with --as", err)
-	case client.HasKind(err, fault.NotFound) && strings.HasPrefix(text, "configuration "):
+	case fault.CodeConfigAbsent:
 		return server.NotFoundError(ctx, k)
 	}
 	return client.AsConflict(client.AsNotFound(err))

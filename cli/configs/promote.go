@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // PromoteCmd carries changed keys from one environment to the next.
@@ -98,10 +99,10 @@ func (c *PromoteCmd) Run(env *command.Env, server *client.Client) error {
 	default:
 		err = c.promote(env, server, body)
 	}
-	if err != nil && strings.HasPrefix(err.Error(), "unknown path") {
+	if client.CodeOf(err) == fault.CodeUnknownPath {
 		return fmt.Errorf("%s is too old for promotions; upgrade it%s", server.URL, server.PathHint())
 	}
-	return client.AsConflict(client.AsNotFound(c.withServerHint(env, err)))
+	return client.AsConflict(client.AsNotFound(c.withServerHint(env, server, err)))
 }
 
 func (c *PromoteCmd) query() url.Values {

@@ -8,12 +8,12 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/apitypes"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 )
 
@@ -90,8 +90,10 @@ func (c *RollbackCmd) rollBackConfig(env *command.Env, server *client.Client) er
 	}
 	r := &rollbackResult{Namespace: k.Namespace}
 	switch err := server.Get(env.Context(), "/rollback", query, r); {
-	case client.IsTooOld(err), client.StatusCode(err) == http.StatusNotFound && !strings.Contains(err.Error(), "revision"):
+	case client.IsTooOld(err), client.CodeOf(err) == fault.CodeUnknownPath:
 		return c.restoreOnOlderServer(env, server, k)
+	case client.HasKind(err, fault.NotFound):
+		return explainMissing(env, server, k, err)
 	case err != nil:
 		return err
 	case c.DryRun:
@@ -111,6 +113,15 @@ func (c *RollbackCmd) rollBackConfig(env *command.Env, server *client.Client) er
 		return err
 	}
 	return c.reportConfig(env, server, k, r)
+}
+
+// explainMissing returns the error for a configuration without a history, or else err, which is about a revision.
+func explainMissing(env *command.Env, server *client.Client, k resource.ConfigKey, err error) error {
+	versions, failed := server.Versions(env.Context(), k, 0, 1)
+	if len(versions) == 0 && (failed == nil || client.HasKind(failed, fault.NotFound)) {
+		return server.NotFoundError(env.Context(), k)
+	}
+	return err
 }
 
 func (c *RollbackCmd) reportUnchanged(env *command.Env, server *client.Client, k resource.ConfigKey) error {

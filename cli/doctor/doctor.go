@@ -16,7 +16,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
-	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
@@ -207,7 +206,7 @@ func (e *checker) reachable() bool {
 	var reasons []string
 	for line := range strings.Lines(text) {
 		if reason, ok := strings.CutPrefix(strings.TrimSpace(line), "- "); ok {
-			reasons = append(reasons, advice.InStatus(reason, e.server.Command))
+			reasons = append(reasons, reason)
 		}
 	}
 	e.add(stateError, "ready", "not accepting requests: %s", strings.Join(reasons, "; "))
@@ -223,7 +222,7 @@ func (e *checker) rejectsRequests() bool {
 	if err == nil {
 		body.Close()
 	}
-	if client.StatusCode(err) != http.StatusBadRequest && !client.IsConsolePort(err) {
+	if client.StatusCode(err) != http.StatusBadRequest && client.CodeOf(err) != fault.CodeConsoleOnly {
 		return false
 	}
 	e.add(stateError, "requests", "%s rejected the request: %s", e.server.URL, strings.ReplaceAll(err.Error(), "\n", ". "))

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net"
 	"net/http"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -46,7 +47,7 @@ func (e *checker) addFindings(list []apitypes.Finding) {
 		i := slices.IndexFunc(distinct, func(known apitypes.Finding) bool {
 			known.Node = f.Node
 			known.NodeName = f.NodeName
-			return known == f
+			return reflect.DeepEqual(known, f)
 		})
 		if i < 0 {
 			distinct = append(distinct, f)

@@ -106,7 +106,7 @@ func (f *follower) refusal(ctx context.Context, k resource.ConfigKey, from *sour
 	query := url.Values{"namespace": {k.Namespace}, "dryRun": {"true"}}
 	err := f.server.Call(ctx, http.MethodPost, "/changes", query, map[string]any{"changes": []any{change}}, &resp)
 	switch code := client.StatusCode(err); {
-	case client.LacksDryRun(err) || code == http.StatusForbidden || code == http.StatusNotFound:
+	case client.LacksParameter(err) || code == http.StatusForbidden || code == http.StatusNotFound:
 		f.unchecked.Do(func() { fmt.Fprintf(f.env.Stderr, "nacre: warning: rules and quotas were not checked: %v\n", err) })
 		return "", nil
 	case code == http.StatusBadRequest || code == http.StatusRequestEntityTooLarge:

@@ -137,7 +137,7 @@ func parseNacos(address, user, password string) (*nacosSource, error) {
 	u, err := url.Parse(address)
 	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 	if !isHTTP || u.Hostname() == "" || strings.Contains(u.Host, ",") {
-		return nil, command.Usage("%q is not the address of a Nacos server, such as http://nacos.example.com:8848", address)
+		return nil, command.Usage("%q is not the address of a Nacos server, such as http://nacos.example.com:8848", client.WithoutLogin(address))
 	}
 	if u.Port() == "" && u.Scheme == "http" {
 		u.Host = net.JoinHostPort(u.Hostname(), "8848")

@@ -422,7 +422,7 @@ func (r *importer) sendBatch(batch []int, done *importResults) error {
 
 	rows, err := r.publish(policy, items)
 	status := client.StatusCode(err)
-	refused := status != 0 && status != http.StatusServiceUnavailable && !client.LacksDryRun(err)
+	refused := status != 0 && status != http.StatusServiceUnavailable && !client.LacksParameter(err)
 	if refused && len(items) == 1 {
 		done.fail(paths[0], err.Error())
 		return nil

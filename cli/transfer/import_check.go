@@ -23,7 +23,7 @@ func (r *importer) check() error {
 	if err == nil {
 		found, err = r.dryRun(r.todo())
 	}
-	if client.LacksDryRun(err) {
+	if client.LacksParameter(err) {
 		fmt.Fprintf(r.env.Stderr, "nacre: warning: %s is too old to check rules and quotas in advance\n", r.server.URL)
 		return nil
 	}

@@ -94,7 +94,7 @@ func (r *importer) planContents(older bool) error {
 		}
 	}
 	found, err := r.dryRun(undecided)
-	if client.LacksDryRun(err) {
+	if client.LacksParameter(err) {
 		r.server.Warn(r.server.URL + " is too old to compare attributes")
 		return nil
 	}

@@ -298,12 +298,15 @@ func TestImportZIPKeepsAttributes(t *testing.T) {
 	t.Parallel()
 	b := newBackend(t)
 	file := filepath.Join(t.TempDir(), "x.zip")
-	writeZIP(t, file, [][2]string{{"g/a.yaml", "a: 1\n"}, {"g/extra", "x"}, {"top", "x"}, {".metadata.yml", "metadata:\n- {appName: app, configTags: 'x,y', dataId: a.yaml, desc: d, group: g, type: json}\n- {dataId: gone, group: g, type: text}\n"}})
+	writeZIP(t, file, [][2]string{{"g/a.yaml", "a: 1\n"}, {"g/extra.yml", "b: 2"}, {"top", "x"}, {".metadata.yml", "metadata:\n- {appName: app, configTags: 'x,y', dataId: a.yaml, desc: d, group: g, type: json}\n- {dataId: gone, group: g, type: text}\n"}})
 	code, out, stderr := b.run(t, "import", file, "--namespace", "dev")
-	if code != command.ExitFail || !strings.Contains(stderr, "3 files were skipped") {
+	if code != command.ExitFail || !strings.Contains(stderr, "2 files were skipped") {
 		t.Fatalf("code %d, %s", code, stderr)
 	}
-	contains(t, out, "created 1", "invalid 3", "top the path is not group/dataId", "g/extra missing from the metadata", "g/gone listed in the metadata, but missing from the archive")
+	contains(t, out, "created 2", "invalid 2", "top the path is not group/dataId", "g/gone listed in the metadata, but missing from the archive")
+	if added := b.configs.Item(config.Key{Namespace: "dev", Group: "g", DataID: "extra.yml"}).Formal; added.Type != "yaml" {
+		t.Errorf("the file that the metadata doesn't list has the type %q, want yaml", added.Type)
+	}
 	e := b.configs.Item(config.Key{Namespace: "dev", Group: "g", DataID: "a.yaml"}).Formal
 	if e.Type != "json" || e.AppName != "app" || *e.Desc != "d" || config.JoinTags(e.Tags) != "x,y" {
 		t.Errorf("%+v", e)
@@ -428,7 +431,7 @@ func TestImportAndExportUsage(t *testing.T) {
 		{"a file that is no ZIP", []string{"import", text, "--namespace", "dev"}, command.ExitFail, "not a ZIP"},
 		{"a device", []string{"import", "/dev/null", "--namespace", "dev"}, command.ExitUsage, "neither an archive nor a folder"},
 		{"a namespace that is not there", []string{"import", dir, "--namespace", "nope"}, command.ExitFail, "--create-namespace"},
-		{"a server that is none", []string{"import", dir, "--namespace", "dev", "--server", "localhost:8848"}, command.ExitUsage, "http://localhost:8848"},
+		{"a server that is none", []string{"import", dir, "--namespace", "dev", "--server", "nowhere"}, command.ExitUsage, "must be a server address"},
 		{"a server that is not there", []string{"import", dir, "--namespace", "dev", "--server", "http://" + porttest.Refusing(t)}, command.ExitFail, "cannot connect"},
 		{"a group that is illegal", []string{"import", dir, "--namespace", "dev", "--root-group", "a b"}, command.ExitUsage, "--root-group"},
 		{"export of a namespace that is not there", []string{"export", "--namespace", "nope", "--out", dir}, command.ExitFail, "namespace nope not found"},

@@ -184,7 +184,7 @@ func (w *watcher) run(ctx context.Context) error {
 		}
 		if w.connected {
 			pause = w.timing.minBackoff
-			fmt.Fprintf(w.env.Stderr, "connection to %s lost, reconnecting\n", server.URL)
+			fmt.Fprintf(w.env.Stderr, "connection to %s lost, reconnecting\n", server.Node())
 		}
 		w.server.Store(nextNode(server))
 		select {
@@ -219,7 +219,7 @@ func (w *watcher) open(ctx context.Context, server *client.Client) (body io.Read
 	if w.usesPositions {
 		body, err = server.Open(ctx, "/feed", w.query("after", cmp.Or(w.position, "now")))
 		switch {
-		case lacksPositions(err):
+		case client.LacksParameter(err): // the node is too old for positions
 		case client.StatusCode(err) == http.StatusBadRequest && w.After != "" && !w.everConnected:
 			return nil, true, command.Exit(command.ExitUsage, err)
 		default:
@@ -228,11 +228,6 @@ func (w *watcher) open(ctx context.Context, server *client.Client) (body io.Read
 	}
 	body, err = server.Open(ctx, "/feed", w.query("since", w.number))
 	return body, false, err
-}
-
-// lacksPositions reports whether err is an older node's refusal of the parameter `after`. Releases word it differently.
-func lacksPositions(err error) bool {
-	return client.StatusCode(err) == http.StatusBadRequest && strings.Contains(err.Error(), `parameter "after"`)
 }
 
 // query returns the filter, and the parameter that says where the stream starts.

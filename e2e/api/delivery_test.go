@@ -91,7 +91,7 @@ func TestDelivery(t *testing.T) {
 		{Name: "clients that poll", Method: "GET", Path: at + "/clients?transport=http", Want: `{"total":0,"page":1,"pages":0,"clients":[],"unreached":[]}`},
 		{Name: "one client", Method: "GET", Path: at + "/clients/1_10.0.0.1_5", Has: []string{`"id":"1_10.0.0.1_5"`, `"listenings":2`, `"dataId":"a","state":"inSync"`, `"dataId":"none","state":"inSync"`}},
 		{Name: "a page of what it listens for", Method: "GET", Path: at + "/clients/1_10.0.0.1_5?page=2&size=1", Has: []string{`"page":2,"pages":2`, `"dataId":"none"`}, HasNot: []string{`"dataId":"a"`}},
-		{Name: "a client that is not there", Method: "GET", Path: at + "/clients/x", Status: 404, Want: `{"error":{"kind":"notFound","message":"client x not found"}}`},
+		{Name: "a client that is not there", Method: "GET", Path: at + "/clients/x", Status: 404, Want: `{"error":{"kind":"notFound","message":"client x not found","code":"notFound"}}`},
 		{Name: "the summary", Method: "GET", Path: at + "/summary", Want: `{"node":"<*>","grpcClients":2,"httpClients":0,"listenings":3,"inSync":2,"behind":1,"looping":0,"neverAcked":0,"pushes":0,"acks":0,"resent":0,"unreached":[]}`},
 	})
 }

@@ -32,7 +32,7 @@ func TestLocks(t *testing.T) {
 		{Name: "it tells who holds it", Method: "GET", Path: at + "/jobs%2Fnight", Want: existing("jobs/night", "<*>", `"leaseMs":30000,"leftMs":<*>,"renewals":0`)},
 		{Name: "it is found by its owner", Method: "GET", Path: at + "?text=W1", Has: []string{`"total":1`, `"key":"jobs/night"`}},
 		{Name: "and not by what it has not", Method: "GET", Path: at + "?text=w2", Has: []string{`"total":0`}},
-		{Name: "a free lock is not found", Method: "GET", Path: at + "/free", Status: 404, Want: `{"error":{"kind":"notFound","message":"lock free not found"}}`},
+		{Name: "a free lock is not found", Method: "GET", Path: at + "/free", Status: 404, Want: `{"error":{"kind":"notFound","message":"lock free not found","code":"notFound"}}`},
 		{Name: "with another token it can't be renewed", Method: "PUT", Path: at + "/jobs%2Fnight", Body: `{"token":1}`, Status: 409, Has: []string{"is no longer held with token 1: it has a new holder"}},
 		{Name: "nor a free one", Method: "PUT", Path: at + "/free", Body: `{"token":1}`, Status: 409, Has: []string{"it is free"}},
 		{Name: "nor released", Method: "DELETE", Path: at + "/jobs%2Fnight?token=1", Want: `{"released":false}`},

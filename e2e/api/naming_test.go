@@ -45,7 +45,7 @@ func TestServicesAndInstances(t *testing.T) {
 		{Name: "a page", Method: "GET", Path: services + "&size=1&page=2", Has: []string{`"total":2,"page":2,"pages":2`, `"service":"stock"`}, HasNot: []string{"orders"}},
 		{Name: "the default namespace is another", Method: "GET", Path: "/nacre/v1/naming/services", Want: `{"total":0,"page":1,"pages":0,"services":[]}`},
 		{Name: "one service", Method: "GET", Path: "/nacre/v1/naming/service?" + query, Has: []string{`"instances":3`, `"described":false`, `"clusterList":[{"name":"DEFAULT","check":"TCP","checkPort":0,"metadata":{}},{"name":"EU"`}},
-		{Name: "no service", Method: "GET", Path: "/nacre/v1/naming/service?service=none", Status: 404, Want: `{"error":{"kind":"notFound","message":"service public/DEFAULT_GROUP/none not found"}}`},
+		{Name: "no service", Method: "GET", Path: "/nacre/v1/naming/service?service=none", Status: 404, Want: `{"error":{"kind":"notFound","message":"service public/DEFAULT_GROUP/none not found","code":"namingServiceAbsent"}}`},
 		{Name: "a service is to be named", Method: "GET", Path: "/nacre/v1/naming/service", Status: 400, Want: invalid(`parameter "service" is required: service name`)},
 		{Name: "all instances", Method: "GET", Path: instances, Has: []string{`"protected":false,"total":3,"page":1,"pages":1`,
 			`{"ip":"10.0.0.7","port":8080,"cluster":"DEFAULT","weight":2,"healthy":true,"enabled":true,"ephemeral":true,"metadata":{"zone":"a"}}`, `"enabled":false`, `"healthy":false`}},

@@ -20,9 +20,11 @@ import (
 
 const helloMD5 = "5eb63bbbe01eeed093cb22bb8f5acdc3" // of "hello world"
 
-func invalid(message string) string {
+func invalid(message string) string { return invalidWithCode("invalid", message) }
+
+func invalidWithCode(code, message string) string {
 	b, _ := json.Marshal(message)
-	return `{"error":{"kind":"invalid","message":` + string(b) + `}}`
+	return `{"error":{"kind":"invalid","message":` + string(b) + `,"code":"` + code + `"}}`
 }
 
 func TestConfigurations(t *testing.T) {
@@ -30,7 +32,7 @@ func TestConfigurations(t *testing.T) {
 	s := servertest.Start(t)
 	const at = "/nacre/v1/config?namespace=dev&dataId=app.yaml"
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{
-		{Name: "what is not there is not found", Method: "GET", Path: at, Status: 404, Want: `{"error":{"kind":"notFound","message":"configuration dev/DEFAULT_GROUP/app.yaml not found: namespace dev not found"}}`},
+		{Name: "what is not there is not found", Method: "GET", Path: at, Status: 404, Want: `{"error":{"kind":"notFound","message":"configuration dev/DEFAULT_GROUP/app.yaml not found: namespace dev not found","code":"configAbsent"}}`},
 		{Name: "a publish answers id, md5 and revision", Method: "PUT", Path: at + "&operator=alice",
 			Body: `{"content":"hello world","type":"yaml","appName":"shop","tags":["web","eu"],"desc":"d","use":"u","effect":"e","schema":"s","encryptedDataKey":"k","owner":"payments"}`,
 			Want: `{"id":<*>,"md5":"` + helloMD5 + `","revision":1,"created":true,"warning":"namespace dev not found"}`, Published: []string{"+dev/DEFAULT_GROUP/app.yaml"}},
@@ -42,7 +44,7 @@ func TestConfigurations(t *testing.T) {
 		{Name: "and is read back", Method: "GET", Path: at, Has: []string{`"type":"yaml","appName":"shop","tags":["web","eu"],"desc":"d"`, `"encryptedDataKey":"","owner":"payments"`}},
 		{Name: "no content is refused", Method: "PUT", Path: at, Body: `{"content":" "}`, Status: 400, Has: []string{`"kind":"invalid"`, "content is blank"}},
 		{Name: "no body is refused", Method: "PUT", Path: at, Status: 400, Want: invalid("the request body is required and must be a JSON object")},
-		{Name: "an unknown field is refused", Method: "PUT", Path: at, Body: `{"content":"x","tag":"y"}`, Status: 400, Want: invalid(`invalid request body: unknown field "tag"`)},
+		{Name: "an unknown field is refused", Method: "PUT", Path: at, Body: `{"content":"x","tag":"y"}`, Status: 400, Want: invalidWithCode("unknownField", `invalid request body: unknown field "tag"`)},
 		{Name: "an unknown parameter is refused", Method: "PUT", Path: at + "&tenant=dev", Body: `{"content":"x"}`, Status: 400, Has: []string{`unknown parameter \"tenant\"`}},
 		{Name: "an illegal name is refused", Method: "PUT", Path: "/nacre/v1/config?dataId=a%20b", Body: `{"content":"x"}`, Status: 400, Has: []string{"contains an invalid character"}},
 		{Name: "an unknown type is refused", Method: "PUT", Path: at, Body: `{"content":"x","type":"jsn"}`, Status: 400, Has: []string{`unknown type \"jsn\", must be one of text, yaml`}},
@@ -74,7 +76,7 @@ func TestConfigurations(t *testing.T) {
 		{Name: "removing takes all", Method: "DELETE", Path: at + "&operator=bob", Published: []string{"-dev/DEFAULT_GROUP/app.yaml", "-dev/DEFAULT_GROUP/app.yaml#tag_blue"}},
 		{Name: "removing again is no refusal", Method: "DELETE", Path: at, Want: `{"existed":false,"revision":0}`},
 		{Name: "a method that does not exist", Method: "POST", Path: at, Status: 405, WantHeader: map[string]string{"Allow": "GET, PUT, DELETE"}},
-		{Name: "a path that does not exist", Method: "GET", Path: "/nacre/v1/nope", Status: 404, Want: `{"error":{"kind":"notFound","message":"unknown path /nacre/v1/nope; /nacre/openapi.json lists all operations"}}`},
+		{Name: "a path that does not exist", Method: "GET", Path: "/nacre/v1/nope", Status: 404, Want: `{"error":{"kind":"notFound","message":"unknown path /nacre/v1/nope; /nacre/openapi.json lists all operations","code":"unknownPath"}}`},
 		{Name: "the history tells it all, newest first", Method: "GET", Path: "/nacre/v1/history?namespace=dev&dataId=app.yaml&size=2",
 			Has: []string{`"op":"D"`, `"operator":"bob"`, `"page":1`}, HasNot: []string{`"operator":"alice"`}},
 	})
@@ -346,7 +348,7 @@ func TestStatusReportsCounts(t *testing.T) {
 	apitest.Publish(t, s.Configs(), map[string]string{"dev/g/a": "12345", "dev/g/b": "123"})
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{
 		{Name: "status", Method: "GET", Path: "/nacre/v1/status", Has: []string{`"ready":true,"reason":""`, `"revision":2`, `"configs":2,"grays":0,"contentBytes":8,"namespaces":1`, `"published":2`, `"storage":"` + storage() + `"`}},
-		{Name: "it has no parameters", Method: "GET", Path: "/nacre/v1/status?x=1", Status: 400, Want: invalid(`unknown parameter "x": this operation has no parameters`)},
+		{Name: "it has no parameters", Method: "GET", Path: "/nacre/v1/status?x=1", Status: 400, Want: invalidWithCode("unknownParameter", `unknown parameter "x": this operation has no parameters`)},
 	})
 }
 

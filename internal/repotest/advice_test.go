@@ -22,10 +22,9 @@ var localCommands = []string{
 var mentions = []string{
 	"written by nacre backup", "written by nacre export", "Log in with `nacre login URL`",
 	"name it: nacre backups /var", "`nacre backups %[1]s`", // they list a local folder
-	"nacre export --server TEST", "nacre import --server PROD", "nacre promote --server PROD",
 	"use nacre import --everything for archives of nacre export", "use nacre backup and nacre restore",
-	"remove some with `nacre migrate forget`", "replace them with nacre token create:",
-	"nacre doctor lists them with their fixes", "nacre secrets rotate --help",
+	"replace them with nacre token create:",
+	"nacre doctor lists them with their fixes", "nacre secrets rotate --help", "While Nacos runs, nacre migrate status lists",
 }
 
 // TestAdviceKeepsItsTarget fails for a text with a command that would act on the default server instead of that of the call.
@@ -44,22 +43,47 @@ func TestAdviceKeepsItsTarget(t *testing.T) {
 	files := sources(t, func(file string) bool {
 		// Settings are read before there is a server to connect to.
 		isExempt := in(module+"/"+file, "server/base/advice", "server/base/settings") || strings.HasSuffix(file, "_test.go")
+		isExempt = isExempt || file == "cli/examples.go" // help belongs to no call
 		return !isExempt && in(module+"/"+file, "cli", "app", "server", "web/api")
 	})
 	for path, file := range files {
-		isStatus := in(module+"/"+path, "app", "server/storage") || strings.HasPrefix(path, "server/") && strings.Contains(path, "finding")
+		isStatus := in(module+"/"+path, "app", "server/storage")
+		declared := declaredCommands(file)
 		eachMessage(file, func(text string, line int) {
 			for _, phrase := range mentions {
 				text = strings.ReplaceAll(text, phrase, "")
 			}
+			commands := declared
 			if isStatus {
-				text = advice.InStatus(text, func(...string) string { return "" })
+				commands = advice.ForStatus(text)
 			}
+			text = advice.Replace(text, commands, func(...string) string { return "" })
 			if found := connects.FindString(text); found != "" {
 				t.Errorf("%s:%d: %q loses the server of the call; use client.Target.Command, or package advice in the server", path, line, found)
 			}
 		})
 	}
+}
+
+// declaredCommands returns the commands that the kinds of findings in a file declare.
+func declaredCommands(file source) (commands []advice.Command) {
+	ast.Inspect(file.ast, func(n ast.Node) bool {
+		field, ok := n.(*ast.KeyValueExpr)
+		if !ok || types.ExprString(field.Key) != "Commands" {
+			return true
+		}
+		if list, ok := field.Value.(*ast.CompositeLit); ok {
+			for _, call := range list.Elts {
+				var args []string
+				for _, arg := range call.(*ast.CallExpr).Args {
+					args = append(args, strings.Trim(types.ExprString(arg), `"`))
+				}
+				commands = append(commands, advice.New(args...))
+			}
+		}
+		return false
+	})
+	return commands
 }
 
 // eachMessage calls f for the strings of a file that name the program. It skips help texts and log messages, which belong to no call.

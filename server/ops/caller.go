@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -71,8 +72,8 @@ type Origin struct {
 type Request interface {
 	// Describe returns a text for the audit log, such as "POST /nacos/v1/cs/configs".
 	Describe() string
-	// Warn adds a warning to the response. The same text may be given several times.
-	Warn(text string)
+	// Warn adds a warning to the response, with the commands that it suggests. The same text may be given several times.
+	Warn(text string, commands ...advice.Command)
 }
 
 // CallerOf returns the caller for an authenticated user. If u is nil, the caller is anonymous while authentication is
@@ -328,6 +329,6 @@ func (c Caller) audit(r journal.AuditRecord, err error) {
 // warn adds a warning to the response of a successful request.
 func (c Caller) warn(format string, args ...any) {
 	if c.from.Request != nil {
-		c.from.Request.Warn(fmt.Sprintf(format, args...))
+		c.from.Request.Warn(fmt.Sprintf(format, args...), advice.In(args)...)
 	}
 }

@@ -55,7 +55,7 @@ func (o Configs) Value(ctx context.Context, c Caller, k config.Key, key format.K
 func (o Configs) outline(c Caller, k config.Key) (Content, *format.Outline, error) {
 	e := o.formal(k)
 	if e == nil {
-		return Content{}, nil, fault.New(fault.NotFound, "configuration %s not found", k)
+		return Content{}, nil, config.NotFound(k)
 	}
 	if e.Opaque() {
 		return Content{}, nil, fault.New(fault.Invalid, "%s was encrypted by a client, so the server can't read its keys", k)

@@ -116,7 +116,7 @@ func (o Requests) describe(c Caller, ch *candidate, it *storedItem) (review.Item
 	case ch.IfAbsent && replaced != 0:
 		return out, conflict("configuration %s already exists", k)
 	case ch.Remove && now == nil:
-		return out, fault.New(fault.NotFound, "configuration %s not found", k)
+		return out, config.NotFound(k)
 	}
 	return out, nil
 }

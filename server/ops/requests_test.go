@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/journal/journaltest"
@@ -22,8 +23,8 @@ import (
 // warnings is a Request that collects its warnings.
 type warnings []string
 
-func (*warnings) Describe() string   { return "" }
-func (w *warnings) Warn(text string) { *w = append(*w, text) }
+func (*warnings) Describe() string                        { return "" }
+func (w *warnings) Warn(text string, _ ...advice.Command) { *w = append(*w, text) }
 
 // desk is a rig whose namespace prod requires an approval. Its configuration k has the content "old".
 type desk struct {

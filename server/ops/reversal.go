@@ -271,7 +271,7 @@ func (o Configs) restoreCanary(ctx context.Context, c Caller, ch Change) string 
 }
 
 func revisionNotFound(k config.Key, revision uint64) error {
-	return fault.New(fault.NotFound, "revision %d of %s is no longer available", revision, k)
+	return fault.New(fault.NotFound, "revision %d of %s is no longer available", revision, k).WithCode(config.CodeRevisionAbsent)
 }
 
 // stepTo returns the step that replaces the current version with an old one, or deletes it if that is nil.

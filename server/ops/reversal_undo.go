@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/advice"
@@ -224,7 +225,7 @@ func (o Configs) planLast(ctx context.Context, c Caller, k config.Key) (*Reversa
 		return nil, err
 	}
 	if i < 0 {
-		return nil, fault.New(fault.NotFound, "configuration %s not found", k)
+		return nil, config.NotFound(k)
 	}
 	last := h.rows[i]
 	setHasExpired, err := o.isOfExpiredSet(ctx, &last)
@@ -246,7 +247,8 @@ func (o Configs) planLast(ctx context.Context, c Caller, k config.Key) (*Reversa
 		return nil, err
 	case len(r.Steps) > 0:
 		if last.GrayName == "" && isRollback(&last) {
-			c.warn(advice.UndoesUndo, last.Revision, k)
+			c.warn("this undoes an undo: revision %d of %s was itself a rollback or restore, so the version that it replaced comes back; "+
+				"to go back further, name a revision from %s with --to", last.Revision, k, advice.New("history").With(k.String()))
 		}
 		return r, nil
 	case last.GrayName != "":
@@ -268,7 +270,8 @@ func (o Configs) planLastPublish(ctx context.Context, c Caller, last *config.Ver
 		return nil, err
 	}
 	if slices.ContainsFunc(set, func(v config.Version) bool { return v.Key != k }) {
-		c.warn(advice.ChangedTogether, k.DataID, k.Namespace, last.NID)
+		undoAll := advice.New("rollback", "-n", k.Namespace, "--change", strconv.FormatInt(last.NID, 10))
+		c.warn("%s was changed together with other configurations, which stay as they are; %s undoes all", k.DataID, undoAll)
 	}
 	if last.Op == config.OpDelete {
 		return o.planDeletion(ctx, c, k, last.Revision, config.NoteRestore)
@@ -277,11 +280,13 @@ func (o Configs) planLastPublish(ctx context.Context, c Caller, last *config.Ver
 	if err != nil {
 		return nil, err
 	}
+	remove := advice.New("rm", k.String())
 	if before == nil && isRollback(last) {
-		return nil, fault.New(fault.Invalid, advice.Recreated, last.Revision, k)
+		return nil, fault.New(fault.Invalid, "this would undo an undo: revision %d brought %s back after its deletion; %s deletes it again; "+
+			"to go back further, name a revision from %s with --to", last.Revision, k, remove, advice.New("history").With(k.String()))
 	}
 	if before == nil {
-		return nil, fault.New(fault.Invalid, advice.Created, k)
+		return nil, fault.New(fault.Invalid, "%s did not exist on this server just before its last change, which created it; %s deletes it", k, remove)
 	}
 	s := o.stepTo(c, k, "", before, config.NoteRestore)
 	if s.changesNothing() {

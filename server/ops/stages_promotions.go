@@ -108,7 +108,7 @@ func (o Stages) WhyUnpaired(c Caller, from stages.Stage, k config.Key) error {
 	inSource := k.Namespace == from.Namespace && (from.Word == "" || stages.WordOf(k) == from.Word)
 	switch {
 	case Configs(o).formal(k) == nil || !inSource:
-		return fault.New(fault.NotFound, "configuration %s/%s not found in %s", k.Group, k.DataID, o.Name(from))
+		return fault.New(fault.NotFound, "configuration %s/%s not found in %s", k.Group, k.DataID, o.Name(from)).WithCode(config.CodeAbsent)
 	case apprecords.Is(k):
 		return fault.New(fault.Invalid, "%s is written by applications, and can't be promoted", k)
 	}

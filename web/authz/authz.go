@@ -19,6 +19,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/diagnosis"
+	"github.com/nacre-server/nacre/web/api/apierror"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page/cookie"
 	"github.com/nacre-server/nacre/web/mount"
@@ -288,5 +289,5 @@ func (g *Guard) refuse(c *fiber.Ctx, err error) error {
 		status = fiber.StatusUnauthorized
 		c.Set(fiber.HeaderWWWAuthenticate, "Bearer") // not Basic, because browsers would show a login dialog
 	}
-	return nacos.SendJSON(c, status, nacos.JSON, fiber.Map{"error": fiber.Map{"kind": fault.KindOf(err).String(), "message": fault.TextOf(err)}})
+	return nacos.SendJSON(c, status, nacos.JSON, apierror.Answer(err))
 }

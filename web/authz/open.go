@@ -5,6 +5,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/ops"
@@ -13,7 +14,7 @@ import (
 )
 
 // These warnings are for clients that send credentials while authentication is off. Don't change their first five words:
-// the command line recognizes them by these.
+// the command lines of earlier releases recognize them by these.
 const (
 	limitsIgnored = "this server requires no login, so it ignores your login's limits when you read or publish; " +
 		"to enforce permissions, start the server with --auth on"
@@ -39,6 +40,7 @@ func (g *Guard) serveOpen(c *fiber.Ctx) error {
 	switch {
 	case login.User != nil && !login.Optional: // the route has required a login
 	case rejection != nil && (isServed || status == fiber.StatusForbidden):
+		c.Set(apitypes.HeaderLogin, apitypes.LoginIgnored)
 		nacos.Exchange{Ctx: c}.Warn(loginIgnored + fault.TextOf(rejection))
 	case login.Optional && isServed && !g.Ops.CallerOf(u, ops.Origin{}).IsAdmin():
 		nacos.Exchange{Ctx: c}.Warn(limitsIgnored)

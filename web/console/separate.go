@@ -5,6 +5,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/static"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -43,7 +44,7 @@ func Separate(r fiber.Router, d page.Deps) {
 		case ofConsole, path == page.PathFeedSocket, strings.Contains(path, "/console/health/"), path == mount.Context+"/actuator/health":
 		case d.Settings.ConsoleShared && mount.IsConsoleAPI(path): // see authz.AddToConsolePort
 		case !reads || !signedIn(c):
-			return fiber.NewError(fiber.StatusNotFound, "this address serves only the console; the API is available at http-addr")
+			return fault.New(fault.NotFound, "this address serves only the console; the API is available at http-addr").WithCode(fault.CodeConsoleOnly)
 		}
 		return c.Next()
 	})

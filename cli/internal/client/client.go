@@ -49,6 +49,8 @@ type Client struct {
 	savedAs string
 	// savedAPIToken means that the user has logged in to that context with an API token.
 	savedAPIToken bool
+	// loginFromAddress means that User and Password were part of the server's address.
+	loginFromAddress bool
 	// ticket authorizes exporting and importing all data. It is empty until OpenTicket requests one.
 	ticket string
 	// warnings receives warnings for the user, and `warned` has those that it has received.
@@ -220,7 +222,7 @@ func (c *Client) Probe(ctx context.Context, path string) (status int, text strin
 	}
 	defer resp.Body.Close()
 	b, err := io.ReadAll(io.LimitReader(resp.Body, 4<<20))
-	return resp.StatusCode, string(b), err
+	return resp.StatusCode, advice.Replace(string(b), adviceOf(resp), c.Command), err
 }
 
 // send sends a request and returns the body of the response. Any status other than 200 is an error.
@@ -257,9 +259,7 @@ func (c *Client) send(
 	case err != nil:
 		return nil, c.ConnectionError(ctx, err)
 	case resp.StatusCode == http.StatusOK:
-		for _, text := range resp.Header.Values("Nacre-Warning") {
-			c.Warn(advice.InMessage(text, c.Command))
-		}
+		c.printWarnings(resp)
 		return resp.Body, nil
 	}
 	defer resp.Body.Close()

@@ -127,9 +127,9 @@ func UpdateContexts(env *command.Env, change func(*Contexts) error) error {
 // context. If no context matches, the returned name is "" and c contains only the address.
 func findContext(env *command.Env, from, server string) (name string, c Context, err error) {
 	all, err := ReadContexts(env)
-	isAddress := strings.Contains(server, "://")
+	hasScheme := strings.Contains(server, "://")
 	switch {
-	case err != nil && isAddress:
+	case err != nil && hasScheme:
 		return "", Context{URL: server}, nil // the file isn't needed
 	case err != nil:
 		return "", Context{}, err
@@ -138,14 +138,14 @@ func findContext(env *command.Env, from, server string) (name string, c Context,
 			return all.Current, c, nil
 		}
 		server = DefaultServer
-	case !isAddress:
+	case !hasScheme:
 		if c, ok := all.Servers[server]; ok {
 			return server, c, nil
 		}
-		if strings.ContainsAny(server, ".:") || server == "localhost" {
-			return "", Context{}, command.Usage("%s is %q, must be a server address with a scheme, such as http://%[2]s, or the name of a context%[3]s", from, server, all.NamesHint())
+		// A single word is more likely a mistyped context than a host.
+		if !strings.ContainsAny(server, ".:") && server != "localhost" {
+			return "", Context{}, command.Usage("%s is %q, must be a server address such as %s, or the name of a context%s", from, server, DefaultServer, all.NamesHint())
 		}
-		return "", Context{}, command.Usage("%s is %q, must be a server address such as %s, or the name of a context%s", from, server, DefaultServer, all.NamesHint())
 	}
 	if name := all.FindURL(server); name != "" {
 		c = all.Servers[name]

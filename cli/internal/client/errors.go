@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/advice"
+	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -24,6 +25,7 @@ import (
 type apiError struct {
 	Status  int
 	Kind    string
+	Code    fault.Code
 	Message string
 }
 
@@ -44,12 +46,13 @@ func HasKind(err error, kind fault.Kind) bool {
 	return ok && e.Kind == kind.String()
 }
 
-// consoleOnly is part of the answer to API requests at console-addr.
-const consoleOnly = "serves only the console"
-
-// IsConsolePort reports whether err means that the address has the console, but no API.
-func IsConsolePort(err error) bool {
-	return StatusCode(err) == http.StatusNotFound && strings.Contains(err.Error(), consoleOnly)
+// CodeOf returns the code of an error response of the API, or "" for any other error. Commands decide by codes and kinds,
+// and never by messages.
+func CodeOf(err error) fault.Code {
+	if e, ok := errors.AsType[*apiError](err); ok {
+		return e.Code
+	}
+	return ""
 }
 
 // responseError returns the error for a response whose status is not 200. request is its method and path.
@@ -58,25 +61,24 @@ func (c *Client) responseError(resp *http.Response, request string, write bool) 
 		Error json.RawMessage
 		// A request that Nacre rejects before it reaches the API, for example because TLS is required, gets these.
 		Message, Timestamp string
+		Code               any // Nacos sends a number
 	}
-	var api struct{ Kind, Message, Result string }
+	var api apitypes.ErrorBody
 	_ = json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&body) // a proxy may send anything
 	_ = json.Unmarshal(body.Error, &api)
 	status := resp.StatusCode
 	fromNacre := api.Message != "" && api.Kind != "" || body.Message != "" && body.Timestamp != ""
-	message := output.EscapeControl(cmp.Or(api.Message, body.Message))
-	if status == http.StatusServiceUnavailable {
-		message = advice.InStatus(message, c.Command)
-	} else {
-		message = advice.InMessage(message, c.Command)
-	}
+	message := cmp.Or(api.Message, body.Message)
+	earlyCode, _ := body.Code.(string)
+	code := cmp.Or(api.Code, fault.Code(earlyCode), releasedCode(status, message))
+	message = output.EscapeControl(advice.Replace(message, append(api.Advice, adviceOf(resp)...), c.Command))
 	switch {
 	case status >= 500 && !fromNacre:
 		message = fmt.Sprintf("%s returned status %d: a proxy got no answer from the server, or the server is not Nacre", c.URL, status)
 		if write {
 			return unknownResult(errors.New(message))
 		}
-	case write && status == http.StatusServiceUnavailable && (api.Result == "unknown" || saysUnconfirmed(message)):
+	case write && status == http.StatusServiceUnavailable && (api.Result == "unknown" || code == fault.CodeUnconfirmed):
 		return &unknownError{message}
 	case write && status >= 500 && status != http.StatusServiceUnavailable:
 		return unknownResult(errors.New(message))
@@ -86,17 +88,29 @@ func (c *Client) responseError(resp *http.Response, request string, write bool) 
 		return fmt.Errorf("a proxy at %s refused %s as too large (status 413); raise its limit for request bodies", c.URL, request)
 	case message == "":
 		return fmt.Errorf("the server at %s is not Nacre: %s returned status %d%s", c.URL, request, status, c.PathHint())
-	case status == http.StatusNotFound && (strings.HasPrefix(message, "No endpoint") || strings.HasPrefix(message, "No static resource")):
-		message = fmt.Sprintf("the server at %s is not Nacre, or has another path: %s%s", c.URL, message, c.PathHint())
-	case status == http.StatusNotFound && strings.HasPrefix(message, "unknown path"):
+	case code == fault.CodeUnknownPath:
 		message += c.PathHint()
-	case status == http.StatusNotFound && strings.Contains(message, consoleOnly):
+	case code == fault.CodeConsoleOnly:
 		message += "\nUse the port that applications connect to, usually 8848."
+	case status == http.StatusNotFound && api.Kind == "":
+		message = fmt.Sprintf("the server at %s is not Nacre, or has another path: %s%s", c.URL, message, c.PathHint())
 	case api.Message != "" && api.Kind != fault.Limited.String():
 		// An exceeded quota gets no hint about logging in, because a login wouldn't help.
 		message += c.loginHint(resp)
 	}
-	return &apiError{Status: status, Kind: api.Kind, Message: message}
+	return &apiError{Status: status, Kind: api.Kind, Code: code, Message: message}
+}
+
+// adviceOf returns the commands in the headers of a response.
+func adviceOf(resp *http.Response) []advice.Command {
+	return advice.FromHeader(resp.Header.Values(advice.Header))
+}
+
+// printWarnings prints the warnings of a response.
+func (c *Client) printWarnings(resp *http.Response) {
+	for _, text := range resp.Header.Values("Nacre-Warning") {
+		c.Warn(advice.Replace(text, adviceOf(resp), c.Command))
+	}
 }
 
 // PathHint returns a line with advice for an address at which the API was not found, or "".
@@ -110,17 +124,17 @@ func (c *Client) PathHint() string {
 
 // loginHint returns a line with advice when the server rejected the login (401) or the request (403).
 func (c *Client) loginHint(resp *http.Response) string {
-	for _, warning := range resp.Header.Values("Nacre-Warning") {
-		if strings.HasPrefix(warning, "this server requires no login") {
-			c.Warn(warning)
-			return ""
-		}
+	if resp.Header.Get(apitypes.HeaderLogin) == apitypes.LoginIgnored {
+		c.printWarnings(resp)
+		return ""
 	}
 	switch status := resp.StatusCode; {
 	case status != http.StatusUnauthorized && status != http.StatusForbidden || c.ticket != "":
 		return ""
 	case c.Password != "" && status == http.StatusForbidden:
 		return fmt.Sprintf("\nThe command ran as --user %s.", c.User)
+	case c.loginFromAddress:
+		return fmt.Sprintf("\nTried to log in as %s with the password in the server's address.", c.User)
 	case c.Password != "" && c.savedAs != "":
 		return fmt.Sprintf("\nTried to log in as --user %s with the password in NACRE_PASSWORD. Unset it to use your login to %s.", c.User, c.savedAs)
 	case c.Password != "":

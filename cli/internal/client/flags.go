@@ -40,6 +40,7 @@ func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
 	if server == "" {
 		from, server = "NACRE_SERVER", env.Getenv("NACRE_SERVER")
 	}
+	server, login := splitLogin(server)
 	name, found, err := findContext(env, from, server)
 	if err != nil {
 		return nil, err
@@ -55,10 +56,6 @@ func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
 	c.Target, c.savedAs = f.Target(env), name
 	isSavedUser := f.User == DefaultUser || f.User == found.User
 	c.savedAPIToken = isSavedUser && strings.HasPrefix(found.Token, apiTokenPrefix)
-	all, err := ReadContexts(env)
-	if err == nil && len(all.Servers) > 1 {
-		env.NameServer(c.Label(name))
-	}
 	c.Namespace = cmp.Or(found.Namespace, resource.DefaultNamespace)
 	c.User, c.Password = f.User, env.Getenv("NACRE_PASSWORD")
 	switch {
@@ -70,7 +67,36 @@ func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
 	case name != "" && isSavedUser:
 		c.context, c.User, c.Token = name, found.User, found.Token
 	}
+	if login != nil && c.Password == "" && c.Token == "" {
+		c.User = login.Username()
+		c.Password, c.loginFromAddress = login.Password()
+	}
+	c.nameServer(env, found.Token != "")
 	return c, nil
+}
+
+// nameServer names the server for a user who has several. If a variable overrides the stored login, it also says so.
+func (c *Client) nameServer(env *command.Env, hasSavedLogin bool) {
+	label := c.Label(c.savedAs)
+	all, err := ReadContexts(env)
+	switch {
+	case hasSavedLogin && env.Getenv("NACRE_PASSWORD") != "":
+		env.NameServer(label + ", as " + c.User + " with NACRE_PASSWORD")
+	case hasSavedLogin && c.UsesEnvToken():
+		env.NameServer(label + ", " + c.describeEnvToken(env))
+	case err == nil && len(all.Servers) > 1:
+		env.NameServer(label)
+	}
+}
+
+// describeEnvToken names the owner of the token in NACRE_TOKEN if the command writes, and the server can tell.
+func (c *Client) describeEnvToken(env *command.Env) string {
+	if env.Writes {
+		if owner := c.CollectWarnings(new([]string)).tokenOwner(env.Context()); owner != "" {
+			return "as " + owner + " with NACRE_TOKEN"
+		}
+	}
+	return "with NACRE_TOKEN"
 }
 
 // Connect returns a client without credentials. `from` names the flag or variable that supplied the address.

@@ -82,7 +82,7 @@ func (c *Client) OpenTicket(env *command.Env) error {
 	if isLinkUsed && (c.Password != "" || c.Token != "") { // as in a restore that is repeated
 		return c.openTicket(env, "")
 	}
-	isLoginRefused := HasKind(err, fault.Denied) && !strings.HasPrefix(err.Error(), "permission denied")
+	isLoginRefused := CodeOf(err) == fault.CodeLogin
 	if setUp == "" && c.Password != "" && isLoginRefused {
 		return fmt.Errorf("%w\nIf the server has no administrator yet, set NACRE_SETUP_TOKEN to the secret at the end of the setup link in its log.", err)
 	}
@@ -113,7 +113,7 @@ func (c *Client) openTicket(env *command.Env, setUp string) error {
 		if !strings.HasPrefix(c.Token, apiTokenPrefix) {
 			return command.Usage("the version of this server requires a password here: set --user and the password in NACRE_PASSWORD")
 		}
-		err = c.Call(env.Context(), http.MethodPost, "/archive/tickets", nil, map[string]string{"user": c.tokenOwner(env.Context()), "password": c.Token}, &resp)
+		err = c.Call(env.Context(), http.MethodPost, "/archive/tickets", nil, map[string]string{"user": cmp.Or(c.tokenOwner(env.Context()), c.User), "password": c.Token}, &resp)
 	}
 	if err != nil {
 		return err
@@ -122,7 +122,7 @@ func (c *Client) openTicket(env *command.Env, setUp string) error {
 	return nil
 }
 
-// tokenOwner returns the owner of the API token in use, or User if the server doesn't name one.
+// tokenOwner returns the owner of the API token in use, or "" if the server doesn't name one.
 func (c *Client) tokenOwner(ctx context.Context) string {
 	all, _ := AllPages[struct {
 		Owner   string
@@ -133,7 +133,7 @@ func (c *Client) tokenOwner(ctx context.Context) string {
 			return t.Owner
 		}
 	}
-	return c.User
+	return ""
 }
 
 // UsesEnvToken reports whether requests carry the token in NACRE_TOKEN, whose user is not known.

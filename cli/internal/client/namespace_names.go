@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"net/url"
-	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/base/apitypes"
@@ -61,7 +60,7 @@ func (c *Client) ExistingNamespace(ctx context.Context, text string) (string, er
 // the refusal of a later request, the error names the nearest match.
 func (c *Client) permittedNamespace(ctx context.Context, text string) (string, error) {
 	id, err := c.FindNamespace(ctx, text)
-	if unknown := c.unknown[id]; unknown != nil && strings.Contains(unknown.Error(), " or not permitted") {
+	if CodeOf(c.unknown[id]) == fault.CodeNamespaceHidden {
 		return c.ExistingNamespace(ctx, text)
 	}
 	return id, err

@@ -17,21 +17,30 @@ import (
 // probeTimeout limits the wait for a node of a list that doesn't respond.
 const probeTimeout = 2 * time.Second
 
+const defaultPort = "8848"
+
 // parseNodes returns the addresses in a comma-separated list. One without a scheme has that of the previous one.
+// If the first has none, the list is read as SDKs do: with HTTP, and by default with the port 8848.
 // `from` names the flag or variable that supplied the list.
 func parseNodes(from, list string) (nodes []string, _ error) {
-	scheme := ""
+	scheme := "http"
+	first, _, _ := strings.Cut(list, ",")
+	isBare := !strings.Contains(first, "://")
 	for address := range strings.SplitSeq(list, ",") {
 		address = strings.TrimSpace(address)
 		if address == "" && len(nodes) > 0 {
 			continue
 		}
-		if !strings.Contains(address, "://") {
+		hasScheme := strings.Contains(address, "://")
+		if !hasScheme {
 			address = scheme + "://" + address
 		}
 		u, err := url.Parse(address)
 		if err != nil || !slices.Contains([]string{"http", "https"}, u.Scheme) || u.Host == "" {
 			return nil, command.Usage("%s is %q, must be a server address such as %s, or several separated by commas", from, list, DefaultServer)
+		}
+		if isBare && !hasScheme && u.Port() == "" {
+			u.Host = net.JoinHostPort(u.Hostname(), defaultPort)
 		}
 		scheme = u.Scheme
 		u.Path = strings.TrimRight(u.Path, "/")

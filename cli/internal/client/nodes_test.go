@@ -19,7 +19,7 @@ func TestParseNodes(t *testing.T) {
 	for list, want := range map[string][]string{
 		"http://a:1/":                      {"http://a:1"},
 		"https://a:1, b:2,http://[::1]:3,": {"https://a:1", "https://b:2", "http://[::1]:3"},
-		"a:1,b:2":                          nil,
+		"a:1,b,https://c":                  {"http://a:1", "http://b:8848", "https://c"},
 		"http://a:1,ftp://b":               nil,
 		",":                                nil,
 	} {

@@ -11,7 +11,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/apitypes"
-	"github.com/nacre-server/nacre/server/base/finding"
 )
 
 // Target has the flags with which another command reaches the same server as the same user. Empty ones aren't needed.
@@ -20,9 +19,10 @@ type Target struct{ server, user, caCert string }
 // Target returns the target of the call, without connecting. It names the server even if NACRE_SERVER or the current one
 // of several contexts has selected it, because both may have changed when the user follows the advice.
 func (f *ServerFlags) Target(env *command.Env) Target {
-	t := Target{server: cmp.Or(f.Server, env.Getenv("NACRE_SERVER")), caCert: f.CACert}
-	if f.User != DefaultUser {
-		t.user = f.User
+	server, login := splitLogin(cmp.Or(f.Server, env.Getenv("NACRE_SERVER")))
+	t := Target{server: server, caCert: f.CACert}
+	if user := cmp.Or(login.Username(), f.User); user != DefaultUser {
+		t.user = user
 	}
 	all, err := ReadContexts(env)
 	if err == nil && len(all.Servers) > 1 {
@@ -38,7 +38,7 @@ func (t Target) Command(args ...string) string {
 	if end < 0 {
 		end = len(args)
 	}
-	words := append([]string{"nacre"}, args[:end]...)
+	words := append([]string{"nacre"}, WithoutServerLogins(args[:end])...)
 	for _, flag := range []struct{ name, value string }{{"--server", t.server}, {"--user", t.user}, {"--ca-cert", t.caCert}} {
 		isGiven := slices.ContainsFunc(words, func(word string) bool { return strings.HasPrefix(word+"=", flag.name+"=") })
 		if flag.value != "" && !isGiven {
@@ -87,12 +87,7 @@ func (c *Client) HasSavedAPIToken() bool { return c.savedAPIToken }
 
 // FindingText returns a finding as one line, with commands that act on the target.
 func (t Target) FindingText(f apitypes.Finding) string {
-	f.Fix = advice.InStatus(f.Fix, t.Command)
-	// These problems quote why the server is unavailable. Others can have names that applications have chosen.
-	if f.ID == finding.NotReady.ID || f.ID == finding.FolderUnusable.ID {
-		f.Problem = advice.InStatus(f.Problem, t.Command)
-	}
-	return f.String()
+	return advice.Replace(f.String(), f.Advice, t.Command)
 }
 
 // Label returns the text that identifies the server for a person. `name` is that of its context, or "".
@@ -102,7 +97,7 @@ func (c *Client) Label(name string) string {
 		return name
 	}
 	if name == "" || name == address.Host {
-		return address.Redacted()
+		return c.URL
 	}
-	return name + " (" + address.Redacted() + ")"
+	return name + " (" + c.URL + ")"
 }

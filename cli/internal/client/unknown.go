@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"strings"
 )
 
 // unknownError is the error of a write that may have taken effect, or may still do so. It wraps nothing, so that no
@@ -46,10 +45,4 @@ func isWrite(method, path string, query url.Values) bool {
 		return false
 	}
 	return method != http.MethodGet && query.Get("dryRun") != "true"
-}
-
-// saysUnconfirmed recognizes the 503 responses with which earlier releases, which lack the field result, report a
-// write that may have taken effect.
-func saysUnconfirmed(message string) bool {
-	return strings.Contains(message, "before retrying") || strings.Contains(message, "before trying again")
 }

@@ -1,6 +1,10 @@
 package apitypes
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/nacre-server/nacre/server/base/advice"
+)
 
 // Findings is the result of the server's checks on all nodes.
 type Findings struct {
@@ -17,6 +21,8 @@ type Finding struct {
 	NodeName string `json:"nodeName,omitempty" doc:"node-name of that node, such as the name of its pod"`
 	Problem  string `json:"problem"`
 	Fix      string `json:"fix"`
+
+	Advice []advice.Command `json:"advice,omitempty" doc:"commands that the problem or the fix suggests"`
 }
 
 // String returns the finding as one line.

@@ -5,8 +5,11 @@ package finding
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/advice"
 )
 
 // Severity says how urgent a finding is.
@@ -33,6 +36,8 @@ type Kind struct {
 	// EN and ZH have the placeholders {1}, {2} and so on for the arguments of New.
 	EN Text `json:"en"`
 	ZH Text `json:"zh"`
+	// Commands are those that the fix suggests, with the same placeholders.
+	Commands []advice.Command `json:"commands,omitempty"`
 	// Quiet findings are not logged or notified: they have an event of their own, or are normal during maintenance.
 	Quiet bool `json:"quiet,omitempty"`
 	// External findings are about applications or other programs, and don't make the server degraded. They belong
@@ -68,6 +73,15 @@ func (k Kind) New(subject string, args ...any) Finding {
 	fill := strings.NewReplacer(pairs...).Replace
 	k.EN = Text{fill(k.EN.Problem), fill(k.EN.Fix)}
 	k.ZH = Text{fill(k.ZH.Problem), fill(k.ZH.Fix)}
+	var commands []advice.Command
+	for _, c := range k.Commands {
+		words := slices.Clone(c.Args)
+		for i := range words {
+			words[i] = fill(words[i])
+		}
+		commands = append(commands, advice.New(words...))
+	}
+	k.Commands = commands
 	return Finding{Kind: k, Subject: subject}
 }
 

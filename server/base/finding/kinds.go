@@ -1,5 +1,9 @@
 package finding
 
+import (
+	"github.com/nacre-server/nacre/server/base/advice"
+)
+
 // The names of checks. Scripts and alert rules depend on them.
 const (
 	CheckAccess        = "open access"
@@ -254,12 +258,12 @@ var (
 		ZH: Text{"secret-keys 替换了内置的敏感键名，其他密码将以明文显示。", "请在列表开头加上 +，以追加而非替换。"},
 	}
 	MasterKeyLost = Kind{
-		ID: "master-key-lost", Check: CheckKeys, Severity: Error,
+		ID: "master-key-lost", Check: CheckKeys, Severity: Error, Commands: []advice.Command{advice.New("secrets", "rotate")},
 		EN: Text{
 			"The next start won't find the master key, which the data and its backups need: {1}.",
-			"Don't restart. Put the key back, or provide a new one on all nodes and run nacre secrets rotate.",
+			"Don't restart. Put the key back, or provide a new one on all nodes and run `nacre secrets rotate`.",
 		},
-		ZH: Text{"下次启动将找不到主密钥，而数据和备份都依赖它：{1}。", "请勿重启。请恢复该密钥，或在所有节点上提供新密钥并运行 nacre secrets rotate。"},
+		ZH: Text{"下次启动将找不到主密钥，而数据和备份都依赖它：{1}。", "请勿重启。请恢复该密钥，或在所有节点上提供新密钥并运行 `nacre secrets rotate`。"},
 	}
 	NotEncrypted = Kind{
 		ID: "not-encrypted", Check: CheckKeys, Severity: Warning, Quiet: true,

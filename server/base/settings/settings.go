@@ -257,6 +257,8 @@ type Settings struct {
 
 	// Config is the path of the configuration file that was read, "" for none.
 	Config string
+	// AtTerminal means that a person reads the log in a terminal. It is no setting: nacre serve sets it.
+	AtTerminal bool
 
 	from     map[string]Source
 	takeover Takeover

@@ -290,7 +290,7 @@ func (s *State) empty() bool {
 const (
 	CodeSetUp     fault.Code = "setUpDone"        // Conflict: a user already exists; the setup link has been used
 	CodeToken     fault.Code = "setUpToken"       // Denied: wrong setup link
-	CodeLogin     fault.Code = "login"            // Denied: unknown user or wrong password
+	CodeLogin     fault.Code = fault.CodeLogin    // Denied: unknown user or wrong password
 	CodeLocked    fault.Code = lockout.CodeLocked // Limited: too many failed logins; see lockout.RetryAfter
 	CodeDirectory fault.Code = "loginDirectory"   // Unavailable: the LDAP directory doesn't respond
 	CodeBusy      fault.Code = passwords.CodeBusy // Limited: too many concurrent logins

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/finding"
 )
@@ -15,6 +16,7 @@ const stoppedAfter = 45 * time.Second
 
 var stopped = finding.Kind{
 	ID: "bridge-stopped", Check: "bridge", Severity: finding.Error, External: true,
+	Commands: []advice.Command{advice.New("migrate", "follow"), advice.New("migrate", "forget", "{1}")},
 	EN: finding.Text{
 		Problem: "The bridge to Nacos at {1} has not reported since {2}. Changes are not copied, and mirrors of instances expire after 2 to 3 minutes.",
 		Fix:     "Start `nacre migrate follow` again. If the move is over, run `nacre migrate forget {1}`.",
@@ -27,7 +29,7 @@ var stopped = finding.Kind{
 
 // failing has the ID of stopped, so that a failing bridge that then exits is one finding.
 var failing = finding.Kind{
-	ID: stopped.ID, Check: stopped.Check, Severity: finding.Error, External: true,
+	ID: stopped.ID, Check: stopped.Check, Severity: finding.Error, External: true, Commands: stopped.Commands,
 	EN: finding.Text{
 		Problem: "The bridge to Nacos at {1} has been failing since {2}: {3}.",
 		Fix:     "Check Nacos and the output of `nacre migrate follow`. If the move is over, stop the command and run `nacre migrate forget {1}`.",
@@ -40,6 +42,7 @@ var failing = finding.Kind{
 
 var uncopied = finding.Kind{
 	ID: "bridge-uncopied", Check: stopped.Check, Severity: finding.Warning, External: true,
+	Commands: []advice.Command{advice.New("migrate", "status", "{1}")},
 	EN: finding.Text{
 		Problem: "Changes at Nacos ({1}) that are not copied: {2}. They conflict with changes made here, or are refused.",
 		Fix:     "Run `nacre migrate status {1}` to list them. Publish the same content on both servers, or follow once with --overwrite.",

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -88,7 +89,7 @@ func (s *Service) Save(ctx context.Context, id string, source apitypes.BridgeSou
 	case len(source.Addresses) == 0:
 		return fault.New(fault.Invalid, "a bridge needs an address")
 	case s.Check(id) != nil && len(s.Bridges()) >= maxBridges:
-		return fault.New(fault.Limited, "limit of %d followed servers reached; remove some with `nacre migrate forget`", maxBridges)
+		return fault.New(fault.Limited, "limit of %d followed servers reached; remove some with `%s`", maxBridges, advice.New("migrate", "forget"))
 	}
 	return s.put(ctx, Row{Name: sourceRow(id), Bridge: id, Source: &source})
 }

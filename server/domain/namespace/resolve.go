@@ -15,6 +15,9 @@ import (
 // CodeAmbiguous is the fault code for a name that several namespaces have.
 const CodeAmbiguous fault.Code = "namespaceAmbiguous"
 
+// CodeHidden is the fault code for a namespace that the user could not see, whether it exists or not.
+const CodeHidden = fault.CodeNamespaceHidden
+
 // Match is the result of looking up a namespace by its ID or name.
 type Match struct {
 	// ID is the ID of the namespace. If none was found, it is the text that was looked up.
@@ -46,6 +49,14 @@ func (m Match) Problem() string {
 		text += ", did you mean " + m.Nearest + "?"
 	}
 	return text
+}
+
+// Code returns the fault code for an unknown namespace.
+func (m Match) Code() fault.Code {
+	if m.denied {
+		return CodeHidden
+	}
+	return CodeAbsent
 }
 
 // Resolve looks up the namespace that a user typed. An ID takes precedence over a name, even if the user may not see

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/fastjson"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -89,8 +90,8 @@ func (c *Conn) latestCaller() ops.Caller { return c.caller(c.user.Load(), nil, "
 // requestType is the ops.Request for a type whose responses have no warnings.
 type requestType string
 
-func (t requestType) Describe() string { return string(t) }
-func (requestType) Warn(string)        {}
+func (t requestType) Describe() string             { return string(t) }
+func (requestType) Warn(string, ...advice.Command) {}
 
 // change is the ops.Request for a publish or removal.
 type change struct {
@@ -98,7 +99,7 @@ type change struct {
 	warnings []string
 }
 
-func (r *change) Warn(text string) { r.warnings = append(r.warnings, text) }
+func (r *change) Warn(text string, _ ...advice.Command) { r.warnings = append(r.warnings, text) }
 
 // done returns `plain`, or a success response with the warnings as its message.
 func (r *change) done(plain reply) reply {

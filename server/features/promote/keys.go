@@ -60,7 +60,7 @@ func (o *Service) columnsOf(c ops.Caller, k config.Key) ([]ops.Counterpart, erro
 		return nil, err
 	}
 	if it.Published() == nil {
-		return nil, fault.New(fault.NotFound, "configuration %s not found", k)
+		return nil, config.NotFound(k)
 	}
 	if all := o.ops.Stages.Counterparts(c, k); all != nil {
 		return all, nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/ops"
@@ -83,10 +84,13 @@ func (x Exchange) Describe() string { return x.Ctx.Method() + " " + x.Ctx.Path()
 const maxWarnings = 10
 
 // Warn adds a HeaderWarning to the response, unless it has that one already.
-func (x Exchange) Warn(text string) {
+func (x Exchange) Warn(text string, commands ...advice.Command) {
 	h := &x.Ctx.Response().Header
 	if all := h.PeekAll(HeaderWarning); len(all) < maxWarnings && !slices.ContainsFunc(all, func(b []byte) bool { return string(b) == text }) {
 		h.Add(HeaderWarning, text)
+		for _, c := range commands {
+			h.Add(advice.Header, c.HeaderValue())
+		}
 	}
 }
 

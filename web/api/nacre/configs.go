@@ -7,7 +7,6 @@ import (
 	"github.com/gofiber/fiber/v2/utils"
 
 	"github.com/nacre-server/nacre/server/base/apitypes"
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
@@ -138,7 +137,7 @@ func (a *api) get(c *fiber.Ctx, in *getIn) (*configBody, error) {
 		return nil, err
 	}
 	if it == nil {
-		return nil, fault.New(fault.NotFound, "configuration %s not found", k)
+		return nil, config.NotFound(k)
 	}
 	if err := nacos.AllotForItem(c, it); err != nil {
 		return nil, err

@@ -2,38 +2,50 @@ package nacre
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
+	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
+	"github.com/nacre-server/nacre/web/api/apierror"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
-// errorAnswer is the body of all error responses.
-type errorAnswer struct {
-	Error errorBody `json:"error"`
-}
-
-type errorBody struct {
-	Kind    string `json:"kind" enum:"internal,invalid,notFound,conflict,denied,limited,unavailable" doc:"error type for programs"`
-	Message string `json:"message" doc:"description for people"`
-	Result  string `json:"result,omitempty" enum:"unknown" doc:"unknown: the write may have taken effect, or may still do so; check before you repeat it"`
-}
-
 // errorResponses describes the error responses for the OpenAPI document.
 var errorResponses = map[int]openapi.ErrorResponse{
-	http.StatusBadRequest:            {Text: "The request is invalid.", Example: errorAnswer{errorBody{Kind: "invalid", Message: `parameter "page" is "x", must be an integer`}}},
-	http.StatusUnauthorized:          {Text: "The login is missing, wrong or expired.", Example: errorAnswer{errorBody{Kind: "denied", Message: "login required: send a user name and password, or an access token"}}},
-	http.StatusForbidden:             {Text: "Permission denied, or quota exceeded.", Example: errorAnswer{errorBody{Kind: "limited", Message: "namespace dev has reached its quota of 200 configurations"}}},
-	http.StatusNotFound:              {Text: "Resource not found.", Example: errorAnswer{errorBody{Kind: "notFound", Message: "configuration dev/DEFAULT_GROUP/app.yaml not found"}}},
-	http.StatusConflict:              {Text: "A precondition failed; nothing was changed.", Example: errorAnswer{errorBody{Kind: "conflict", Message: "dev/DEFAULT_GROUP/app.yaml has the MD5 5eb63bbbe01eeed093cb22bb8f5acdc3, which does not match If-Match"}}},
-	http.StatusRequestEntityTooLarge: {Text: "The content or request is too large.", Example: errorAnswer{errorBody{Kind: "limited", Message: "the content of app.yaml has 10485761 bytes, at most 10485760 are allowed (setting max-config-size)"}}},
-	http.StatusTooManyRequests:       {Text: "A limit was reached.", Example: errorAnswer{errorBody{Kind: "limited", Message: "limit of 100000 namespaces reached"}}},
-	http.StatusInternalServerError:   {Text: "Internal server error; see the server log.", Example: errorAnswer{errorBody{Kind: "internal", Message: "internal error"}}},
-	http.StatusServiceUnavailable:    {Text: "Temporarily unavailable; retry the request, unless result is unknown.", Example: errorAnswer{errorBody{Kind: "unavailable", Message: "the server is stopping"}}},
+	http.StatusBadRequest:   errorResponse("The request is invalid.", fault.New(fault.Invalid, `parameter "page" is "x", must be an integer`)),
+	http.StatusUnauthorized: errorResponse("The login is missing, wrong or expired.", auth.ErrNoLogin),
+	http.StatusForbidden: errorResponse("Permission denied, or quota exceeded.",
+		fault.New(fault.Limited, "namespace dev has reached its quota of 200 configurations").WithCode(config.CodeQuotaNamespace)),
+	http.StatusNotFound: errorResponse("Resource not found.", config.NotFound(config.Key{Namespace: "dev", Group: "DEFAULT_GROUP", DataID: "app.yaml"})),
+	http.StatusConflict: errorResponse("A precondition failed; nothing was changed.",
+		fault.New(fault.Conflict, "dev/DEFAULT_GROUP/app.yaml has the MD5 5eb63bbbe01eeed093cb22bb8f5acdc3, which does not match If-Match").WithCode(config.CodeCAS)),
+	http.StatusRequestEntityTooLarge: errorResponse("The content or request is too large.",
+		fault.New(fault.Limited, "the content of app.yaml has 10485761 bytes, at most 10485760 are allowed (setting max-config-size)").WithCode(config.CodeTooLarge)),
+	http.StatusTooManyRequests:     errorResponse("A limit was reached.", fault.New(fault.Limited, "limit of 100000 namespaces reached")),
+	http.StatusInternalServerError: errorResponse("Internal server error; see the server log.", fault.New(fault.Internal, "internal error")),
+	http.StatusServiceUnavailable: errorResponse("Temporarily unavailable; retry the request, unless result is unknown.",
+		fault.New(fault.Unavailable, "the server is stopping")),
+}
+
+func errorResponse(text string, example error) openapi.ErrorResponse {
+	return openapi.ErrorResponse{Text: text, Example: apierror.Answer(example)}
+}
+
+// codesText lists the codes of errors for the OpenAPI document. They are no enum there, because generated clients would
+// reject those of a later version.
+func codesText() string {
+	var b strings.Builder
+	b.WriteString("\n\nThe `code` of an error is its `kind`, or one of these:\n")
+	for _, c := range apierror.Codes {
+		fmt.Fprintf(&b, "\n- `%s`: %s", c.Name, c.Meaning)
+	}
+	return b.String()
 }
 
 // statusOf returns the HTTP status of a fault.
@@ -65,21 +77,19 @@ func statusOf(err error) int {
 func (a *api) fail(c *fiber.Ctx, err error) error {
 	var routing *fiber.Error
 	if errors.As(err, &routing) {
-		return sendError(c, routing.Code, fault.Invalid, routing.Message)
+		return sendError(c, routing.Code, fault.New(fault.Invalid, "%s", routing.Message))
 	}
 	status := statusOf(err)
-	if fault.CodeOf(err) == fault.CodeUnconfirmed { // without Retry-After, which clients take as a request to repeat the write
-		return c.Status(status).JSON(errorAnswer{errorBody{Kind: fault.KindOf(err).String(), Message: fault.TextOf(err), Result: "unknown"}})
-	}
-	switch status {
-	case http.StatusInternalServerError:
+	switch {
+	case fault.CodeOf(err) == fault.CodeUnconfirmed: // without Retry-After, which clients take as a request to repeat the write
+	case status == http.StatusInternalServerError:
 		a.Log.Error("API request failed", "method", c.Method(), "path", c.Path(), "err", err)
-	case http.StatusServiceUnavailable:
+	case status == http.StatusServiceUnavailable:
 		c.Set(fiber.HeaderRetryAfter, "1")
 	}
-	return sendError(c, status, fault.KindOf(err), fault.TextOf(err))
+	return sendError(c, status, err)
 }
 
-func sendError(c *fiber.Ctx, status int, kind fault.Kind, message string) error {
-	return c.Status(status).JSON(errorAnswer{errorBody{Kind: kind.String(), Message: message}})
+func sendError(c *fiber.Ctx, status int, err error) error {
+	return c.Status(status).JSON(apierror.Answer(err))
 }

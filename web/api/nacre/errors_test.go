@@ -8,6 +8,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -19,7 +20,7 @@ func TestOnlyUnwrittenChangesInviteRetry(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var got errorAnswer
+		var got apitypes.ErrorAnswer
 		err = json.NewDecoder(res.Body).Decode(&got)
 		res.Body.Close()
 		if err != nil || res.StatusCode != http.StatusServiceUnavailable || got.Error.Kind != "unavailable" || got.Error.Result != result ||

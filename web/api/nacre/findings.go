@@ -5,6 +5,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/web/api/nacos"
@@ -42,5 +43,13 @@ func (a *api) findings(c *fiber.Ctx, _ *findingsIn) (*apitypes.Findings, error) 
 }
 
 func findingOf(f finding.Finding) apitypes.Finding {
-	return apitypes.Finding{ID: f.ID, Check: f.Check, Severity: string(f.Severity), Node: f.Node, NodeName: f.NodeName, Problem: f.EN.Problem, Fix: f.EN.Fix}
+	commands := f.Commands
+	// These problems quote why the server is unavailable. Others can have names that applications have chosen.
+	if f.ID == finding.NotReady.ID || f.ID == finding.FolderUnusable.ID {
+		commands = advice.ForStatus(f.EN.Problem)
+	}
+	return apitypes.Finding{
+		ID: f.ID, Check: f.Check, Severity: string(f.Severity), Node: f.Node, NodeName: f.NodeName,
+		Problem: f.EN.Problem, Fix: f.EN.Fix, Advice: commands,
+	}
 }

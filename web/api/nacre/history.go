@@ -178,7 +178,7 @@ func (a *api) version(c *fiber.Ctx, in *versionIn) (*versionDetail, error) {
 		return nil, err
 	}
 	if v == nil {
-		return nil, fault.New(fault.NotFound, "revision %d of %s not found in the history", in.Revision, in.key())
+		return nil, fault.New(fault.NotFound, "revision %d of %s not found in the history", in.Revision, in.key()).WithCode(config.CodeRevisionAbsent)
 	}
 	out := &versionDetail{versionBody: versionOf(v), attributes: attributesOf(&config.Attributes{})}
 	if b := v.After; b != nil {

@@ -79,11 +79,12 @@ func Register(r fiber.Router, d Deps) {
 		allow := strings.Join(methods, ", ")
 		r.All(path, func(c *fiber.Ctx) error {
 			c.Set(fiber.HeaderAllow, allow)
-			return sendError(c, http.StatusMethodNotAllowed, fault.Invalid, "method "+c.Method()+" not allowed; use "+allow)
+			return sendError(c, http.StatusMethodNotAllowed, fault.New(fault.Invalid, "method %s not allowed; use %s", c.Method(), allow))
 		})
 	}
 	r.All(Prefix+"/*", func(c *fiber.Ctx) error {
-		return sendError(c, http.StatusNotFound, fault.NotFound, "unknown path "+c.Path()+"; "+DocumentPath+" lists all operations")
+		unknown := fault.New(fault.NotFound, "unknown path %s; %s lists all operations", c.Path(), DocumentPath)
+		return sendError(c, http.StatusNotFound, unknown.WithCode(fault.CodeUnknownPath))
 	})
 }
 
@@ -96,7 +97,7 @@ func methodsByPath(ops []endpoint) map[string][]string {
 	return m
 }
 
-const apiText = "The API of Nacre, with JSON requests and responses. Failed requests return an object `error` with a `kind` " +
+const apiText = "The API of Nacre, with JSON requests and responses. Failed requests return an object `error` with a `kind` and a `code` " +
 	"for programs and a `message` for people. " +
 	"If a request is refused before it reaches the API, for example while the node starts, `error` and `message` are strings. " +
 	"Every change of a configuration has a `revision`; " +
@@ -114,7 +115,7 @@ var logins = []openapi.Login{
 // Document returns the OpenAPI document of this API for a server of the given version.
 func Document(version string) []byte {
 	spec := openapi.API{
-		Title: "Nacre", Version: version, Text: apiText, Prefix: Prefix, Errors: errorResponses, OtherTag: "configurations",
+		Title: "Nacre", Version: version, Text: apiText + codesText(), Prefix: Prefix, Errors: errorResponses, OtherTag: "configurations",
 		Logins: logins,
 		Tags:   []string{"namespaces", "history", "imports", "status", "export", "delivery", "naming", "sd", "audit", "archive", "cluster", "locks", "bridges"},
 	}
@@ -145,7 +146,7 @@ func (a *api) serve(c *fiber.Ctx, o *endpoint) error {
 	}
 	out, err := callIn(c, ns, o, in)
 	if fault.CodeOf(err) == auth.CodeMayNot && ns.Nearest != "" {
-		return fault.Wrap(fault.Denied, err, "%s; %s", fault.TextOf(err), ns.Problem())
+		return fault.Wrap(fault.Denied, err, "%s; %s", fault.TextOf(err), ns.Problem()).WithCode(auth.CodeMayNot)
 	}
 	if err != nil || out == nil {
 		return err

@@ -1,6 +1,7 @@
 package nacre
 
 import (
+	"cmp"
 	"reflect"
 	"strings"
 
@@ -29,7 +30,7 @@ func callIn(c *fiber.Ctx, ns namespace.Match, o *endpoint, in any) (any, error) 
 	warnUnknown(c, ns)
 	out, err := o.Call(c, in)
 	if fault.KindOf(err) == fault.NotFound {
-		return nil, fault.Wrap(fault.NotFound, err, "%s: %s", fault.TextOf(err), ns.Problem())
+		return nil, fault.Wrap(fault.NotFound, err, "%s: %s", fault.TextOf(err), ns.Problem()).WithCode(cmp.Or(fault.CodeOf(err), ns.Code()))
 	}
 	if err != nil || out == nil {
 		return nil, err
@@ -58,7 +59,9 @@ func isOldCount(c *fiber.Ctx, o *endpoint) bool {
 	return o.ID == "listConfigs" && c.Query("size") == "1" && c.Context().QueryArgs().Len() == 2
 }
 
-func unknownNamespace(ns namespace.Match) error { return fault.New(fault.NotFound, "%s", ns.Problem()) }
+func unknownNamespace(ns namespace.Match) error {
+	return fault.New(fault.NotFound, "%s", ns.Problem()).WithCode(ns.Code())
+}
 
 func warnUnknown(c *fiber.Ctx, ns namespace.Match) {
 	c.Response().Header.Add(nacos.HeaderWarning, ns.Problem())

@@ -69,7 +69,7 @@ func (a namespacesAPI) namespace(c *fiber.Ctx, in *namespaceIn) (*apitypes.Names
 	}
 	n, err := a.Ops.Namespaces.Get(a.Caller(c), ns.ID)
 	if n == nil {
-		return nil, cmp.Or(err, error(fault.New(fault.NotFound, "namespace %s not found", ns.ID)))
+		return nil, cmp.Or(err, error(fault.New(fault.NotFound, "namespace %s not found", ns.ID).WithCode(namespace.CodeAbsent)))
 	}
 	b := a.namespaceBody(a.Caller(c), n)
 	b.Warning = ns.Problem()

@@ -37,7 +37,9 @@ func (in *instanceIn) instanceID() naming.InstanceID {
 	return naming.InstanceID{IP: in.IP, Port: in.Port, Cluster: in.Cluster}
 }
 
-func noService(k naming.Key) error { return fault.New(fault.NotFound, "service %s not found", k) }
+func noService(k naming.Key) error {
+	return fault.New(fault.NotFound, "service %s not found", k).WithCode(naming.CodeServiceAbsent)
+}
 
 func noInstance(k naming.Key, id naming.InstanceID) error {
 	return fault.New(fault.NotFound, "instance %s of service %s not found", id, k)

@@ -121,9 +121,9 @@ func queryOf(c *fiber.Ctx, fields []field) (map[string][]string, error) {
 			}
 		}
 		if len(names) == 0 {
-			return nil, fault.New(fault.Invalid, "unknown parameter %q: this operation has no parameters", unknown)
+			return nil, fault.New(fault.Invalid, "unknown parameter %q: this operation has no parameters", unknown).WithCode(fault.CodeUnknownParameter)
 		}
-		return nil, fault.New(fault.Invalid, "unknown parameter %q, expected one of %s", unknown, strings.Join(names, ", "))
+		return nil, fault.New(fault.Invalid, "unknown parameter %q, expected one of %s", unknown, strings.Join(names, ", ")).WithCode(fault.CodeUnknownParameter)
 	}
 	return query, nil
 }
@@ -252,7 +252,12 @@ func bodyFault(err error) error {
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return fault.Wrap(fault.Invalid, err, "invalid JSON in the request body: unexpected end")
 	}
-	return fault.Wrap(fault.Invalid, err, "invalid request body: %s", strings.TrimPrefix(err.Error(), "json: "))
+	reason := strings.TrimPrefix(err.Error(), "json: ")
+	invalid := fault.Wrap(fault.Invalid, err, "invalid request body: %s", reason)
+	if strings.HasPrefix(reason, "unknown field ") { // package json has no type for this error
+		return invalid.WithCode(fault.CodeUnknownField)
+	}
+	return invalid
 }
 
 func typeName(t reflect.Type) string {

@@ -41,7 +41,7 @@ func (v *view) copyOf(wk *form) error {
 	}
 	h := v.publishedOf(from, "")
 	if h == nil {
-		return fault.New(fault.NotFound, "configuration %s not found", from)
+		return config.NotFound(from)
 	}
 	if e := v.notEditable(h.content); e != nil {
 		return fault.New(fault.Invalid, "%s", e.Text)

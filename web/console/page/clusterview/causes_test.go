@@ -1,7 +1,7 @@
 package clusterview
 
 import (
-	"slices"
+	"reflect"
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/finding"
@@ -17,7 +17,7 @@ func TestFullDiskIsOneCause(t *testing.T) {
 	full := on("a", finding.FolderUnusable.New("", finding.DiskFull))
 	low, notReady := finding.DiskLow.New("", "0 MiB"), finding.NotReady.New("", finding.DiskFull)
 	s := State{Report: &checks.Report{Findings: []finding.Finding{full, on("a", low), on("a", notReady), on("b", low)}}}
-	if got, want := s.Causes(), []finding.Finding{full, on("b", low)}; !slices.Equal(got, want) {
+	if got, want := s.Causes(), []finding.Finding{full, on("b", low)}; !reflect.DeepEqual(got, want) {
 		t.Errorf("causes %+v, want %+v", got, want)
 	}
 	if got := Runbook(full); got != page.HelpFullDisk {
