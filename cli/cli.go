@@ -45,6 +45,9 @@ const (
 type root struct {
 	PrintVersion versionFlag `name:"version" help:"Print the version."`
 
+	Serve serve.Cmd `cmd:"" group:"start" default:"withargs" help:"Run a server. \"nacre\" without a command does the same."`
+	Demo  demo.Cmd  `cmd:"" group:"start" help:"Try Nacre on a temporary cluster with sample applications."`
+
 	Get        configs.GetCmd        `cmd:"" group:"configs" help:"Print a configuration, or the value of one key."`
 	Put        configs.PutCmd        `cmd:"" group:"configs" help:"Publish a configuration from a file or standard input."`
 	Set        configs.SetCmd        `cmd:"" group:"configs" help:"Set keys in a configuration."`
@@ -74,8 +77,6 @@ type root struct {
 	Token      login.TokenCmd   `cmd:"" group:"login" help:"Create, list and revoke API tokens for scripts and CI."`
 	Completion CompletionCmd    `cmd:"" group:"login" help:"Print a script that completes commands and names in your shell."`
 
-	Serve   serve.Cmd          `cmd:"" group:"server" default:"withargs" help:"Run a server. \"nacre\" without a command does the same."`
-	Demo    demo.Cmd           `cmd:"" group:"server" help:"Try Nacre on a temporary cluster with sample applications."`
 	Config  serve.ConfigCmd    `cmd:"" group:"server" help:"Inspect settings."`
 	Doctor  doctor.Cmd         `cmd:"" group:"server" help:"Check a server and its cluster, and suggest fixes."`
 	Health  serve.HealthCmd    `cmd:"" group:"server" help:"Check whether the server on this machine is ready, for containers."`
@@ -96,6 +97,7 @@ type root struct {
 
 // groups are the sections of the list of commands.
 var groups = []kong.Group{
+	{Key: "start", Title: "Getting started:"},
 	{Key: "configs", Title: "Configurations and services:"},
 	{Key: "login", Title: "Your shell:"},
 	{Key: "server", Title: "Servers:"},
@@ -152,6 +154,7 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 		kong.ExplicitGroups(groups),
 		kong.KindMapper(reflect.Bool, switchMapper{}),
 		kong.Help(help),
+		kong.PostBuild(addExamples),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.Exit(func(code int) { panic(kongExit(code)) }),
 		kong.IgnoreFields(unusedCommands(args)...),
@@ -180,7 +183,7 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 	}
 	if err != nil {
 		hints := subcommandHint(tree, args) + flagOrderHint(tree, args) + foreignFlagHint(args, err) + "\n" + usageHint(tree, args)
-		return env.Report(command.Usage("%w%s", clarifyError(err), hints))
+		return env.Report(command.Usage("%s", withoutLogins(clarifyError(err).Error()+hints, args)))
 	}
 	env.Args = args
 	env.Writes = !slices.Contains(readingCommands, call.Selected().Name)

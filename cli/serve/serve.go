@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/version"
 )
@@ -40,13 +41,18 @@ func (c *Cmd) Run(env *command.Env) error {
 		}
 		return err
 	}
-	slog.SetDefault(log)
 	dataDir, err := filepath.Abs(s.DataDir)
 	if err != nil {
 		return fmt.Errorf("resolve data-dir: %w", err)
 	}
 	info := version.Get()
-	log.Info("starting", "data-dir", dataDir, "version", info.Version, "commit", info.Commit, "go", info.Go)
+	// With another level or format, the user has asked for a log.
+	s.AtTerminal = output.IsTerminal(env.Stderr) && s.LogFormat != settings.LogJSON && s.LogLevel == slog.LevelInfo
+	if s.AtTerminal {
+		log = withGreeting(log, env.Stderr, info.Version, dataDir, s.Storage)
+	}
+	slog.SetDefault(log)
+	log.Info(msgStarting, "data-dir", dataDir, "version", info.Version, "commit", info.Commit, "go", info.Go)
 	for _, w := range warnings {
 		log.Warn(w)
 	}

@@ -30,6 +30,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 
@@ -143,14 +144,15 @@ type shell struct {
 	home   string // folder with the stored logins, and the variables that earlier blocks exported
 }
 
-func newShell(t *testing.T) *shell {
+// newShell starts a server, which gets the variables in `env`.
+func newShell(t *testing.T, env ...string) *shell {
 	t.Helper()
 	curl, err := exec.LookPath("curl")
 	if err != nil {
 		t.Skip("curl is not installed")
 	}
 	s := &shell{dir: t.TempDir(), bin: t.TempDir(), home: t.TempDir()}
-	s.server = process.Start(t, process.Config{Binary: binary, Dir: t.TempDir(), Env: []string{"NACRE_ADMIN_PASSWORD=" + password}})
+	s.server = process.Start(t, process.Config{Binary: binary, Dir: t.TempDir(), Env: append(env, "NACRE_ADMIN_PASSWORD="+password)})
 	for _, name := range programs {
 		path, err := exec.LookPath(name)
 		if err != nil {
@@ -185,6 +187,33 @@ func (s *shell) run(t *testing.T, script string) (string, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 	defer cancel()
+	cmd := s.command(ctx, t, script)
+	var stdout, stderr strings.Builder
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	if err := cmd.Run(); err != nil {
+		return stdout.String() + stderr.String(), err
+	}
+	return stdout.String(), nil
+}
+
+// start runs a script in another terminal, with its standard output in the file `log`. The result presses Ctrl+C there.
+func (s *shell) start(t *testing.T, script, log string) (interrupt func()) {
+	t.Helper()
+	cmd := s.command(t.Context(), t, "exec >"+log+"\n"+script)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	interrupt = sync.OnceFunc(func() {
+		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGINT) // it may have ended
+		_ = cmd.Wait()                                     // the signal is its error
+	})
+	t.Cleanup(interrupt)
+	return interrupt
+}
+
+func (s *shell) command(ctx context.Context, t *testing.T, script string) *exec.Cmd {
+	t.Helper()
 	if strings.Contains(script, nacosAddress) && s.nacos == "" {
 		s.nacos = startNacos(t)
 	}
@@ -199,12 +228,7 @@ func (s *shell) run(t *testing.T, script string) (string, error) {
 	cmd.Dir = s.dir
 	// NACRE_SERVER stands for the default address, because the server has a random port.
 	cmd.Env = []string{"PATH=" + s.bin, "ENV_FILE=" + filepath.Join(s.home, "env"), "HOME=" + s.home, "USER=reader", "LC_ALL=C.UTF-8", "NACRE_SERVER=" + s.server.URL}
-	var stdout, stderr strings.Builder
-	cmd.Stdout, cmd.Stderr = &stdout, &stderr
-	if err := cmd.Run(); err != nil {
-		return stdout.String() + stderr.String(), err
-	}
-	return stdout.String(), nil
+	return cmd
 }
 
 // must is like run, but ends the test if the script fails.

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/e2e/process"
 	"github.com/nacre-server/nacre/internal/testutil/await"
 )
 
@@ -22,20 +21,20 @@ var (
 )
 
 // followTutorial runs the commands of the tutorial, and then stops its application. It compares each ```text block with
-// the server's log, the output of the application, or that of the previous command.
+// the output of the application, or that of the previous command.
 func followTutorial(t *testing.T, s *shell) {
-	var output, appOutput, appPID string
+	var output, appOutput string
+	var stopApp func()
 	for _, m := range fencedBlock.FindAllStringSubmatch(read(t, tutorial), -1) {
 		switch info, text := m[1], m[2]; {
 		case text == "sh app.sh":
-			appPID = s.must(t, text+" >app.log 2>&1 & echo $!") // after a failure, it ends with the server
+			stopApp = s.start(t, text, "app.log")
 		case info == "sh":
 			output = s.must(t, text)
 		case info != "text":
 			t.Errorf("no test runs this block:\n%s", text)
 		case strings.Contains(text, "/console/setup/"):
-			fresh := process.Start(t, process.Config{Binary: binary, Dir: t.TempDir()})
-			eventually(t, serverAddress.ReplaceAllString(text, fresh.URL), fresh.Log)
+			// TestServerGreetsInATerminal compares it.
 		case strings.HasPrefix(text, "app uses "):
 			appOutput += text + "\n"
 			eventually(t, appOutput, func() string {
@@ -51,9 +50,12 @@ func followTutorial(t *testing.T, s *shell) {
 		}
 	}
 	if appOutput == "" {
-		t.Error("the tutorial shows no output of the application")
+		t.Fatal("the tutorial shows no output of the application")
 	}
-	s.must(t, "kill "+appPID)
+	stopApp()
+	eventually(t, `…"hosts":[]…`, func() string {
+		return s.must(t, "curl -fsS 'http://127.0.0.1:8848/nacos/v1/ns/instance/list?serviceName=orders'")
+	})
 }
 
 // eventually waits until the output matches a text of a page.
