@@ -52,6 +52,7 @@ func TestNoOutputHasThePasswordOfAnAddress(t *testing.T) {
 	clitest.NewShell(t, address).Want(cli.ExitOK, []string{"put", "a.yml", "--content", "a: 1"})
 	for _, server := range []string{
 		"http://ann:" + secret + "@" + address, "ann:" + secret + "@" + address, "ftp://ann:" + secret + "@" + address,
+		"http://ann:" + secret + ",x@" + address,
 		"http://ann:%/" + secret + "@" + address, "http://ann:" + secret + "@127.0.0.1:1,ann:" + secret + "@127.0.0.1:2",
 	} {
 		for _, args := range [][]string{

@@ -64,7 +64,7 @@ func TestLongPollRejectsTooManyKeysAndInvalidInput(t *testing.T) {
 		t.Errorf("the poll of 10,000 keys was told %d %.200q", got.status, got.body)
 	}
 	a.waiting(0, 0)
-	if status, body := a.do(a.poll(listening(10_001, ""))); status != 400 || body != "caused: invalid probeModify;" {
+	if status, body := a.do(a.poll(listening(10_001, ""))); status != 400 || !strings.Contains(body, "at most 10000 are allowed") {
 		t.Errorf("10,001 keys: %d %.200q", status, body)
 	}
 	for _, rubbish := range []string{

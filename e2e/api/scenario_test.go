@@ -32,7 +32,7 @@ func TestConfigurations(t *testing.T) {
 	s := servertest.Start(t)
 	const at = "/nacre/v1/config?namespace=dev&dataId=app.yaml"
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{
-		{Name: "what is not there is not found", Method: "GET", Path: at, Status: 404, Want: `{"error":{"kind":"notFound","message":"configuration dev/DEFAULT_GROUP/app.yaml not found: namespace dev not found","code":"configAbsent"}}`},
+		{Name: "what is not there is not found", Method: "GET", Path: at, Status: 404, Want: `{"error":{"kind":"notFound","message":"configuration dev/DEFAULT_GROUP/app.yaml not found: namespace dev not found","code":"namespaceAbsent"}}`},
 		{Name: "a publish answers id, md5 and revision", Method: "PUT", Path: at + "&operator=alice",
 			Body: `{"content":"hello world","type":"yaml","appName":"shop","tags":["web","eu"],"desc":"d","use":"u","effect":"e","schema":"s","encryptedDataKey":"k","owner":"payments"}`,
 			Want: `{"id":<*>,"md5":"` + helloMD5 + `","revision":1,"created":true,"warning":"namespace dev not found"}`, Published: []string{"+dev/DEFAULT_GROUP/app.yaml"}},

@@ -11,7 +11,7 @@ func splitLogin(list string) (_ string, login *url.Userinfo) {
 	if !strings.Contains(list, "@") {
 		return list, nil
 	}
-	addresses := strings.Split(list, ",")
+	addresses := splitAddresses(list)
 	for i, address := range addresses {
 		var own *url.Userinfo
 		addresses[i], own = cutLogin(strings.TrimSpace(address))
@@ -20,6 +20,23 @@ func splitLogin(list string) (_ string, login *url.Userinfo) {
 		}
 	}
 	return strings.Join(addresses, ","), login
+}
+
+// splitAddresses splits a list at its commas, except for those in a password: a part with an @ but no scheme continues
+// the parts before it that have no @.
+func splitAddresses(list string) (addresses []string) {
+	start := 0 // the first part that a password can have begun in
+	for part := range strings.SplitSeq(list, ",") {
+		if strings.Contains(part, "://") {
+			start = len(addresses)
+		}
+		addresses = append(addresses, part)
+		if strings.Contains(part, "@") {
+			addresses = append(addresses[:start], strings.Join(addresses[start:], ","))
+			start = len(addresses)
+		}
+	}
+	return addresses
 }
 
 // cutLogin is splitLogin for one address, which may be invalid.

@@ -9,8 +9,18 @@ import (
 
 // .NET separates the names of a JSON key with colons, and ignores their case. It refuses a file that has one key in two spellings.
 
-// checkTwin refuses a new key of JSON that differs from an existing one only in these ways. Quotes force a name.
+// checkTwin refuses a new key that has a twin.
 func (o *Outline) checkTwin(k Key) error {
+	twin := o.twinOf(k)
+	if twin == nil {
+		return nil
+	}
+	const text = "can't add %s: .NET would read it as %s in line %d; use that spelling, or put a name in double quotes to add it anyway"
+	return fault.New(fault.Invalid, text, k.Path, twin.path(), o.line(twin.start)).WithCode(CodeAmbiguousKey)
+}
+
+// twinOf returns the value of JSON whose key differs from k only in these ways, or nil. A key with quotes has no twin.
+func (o *Outline) twinOf(k Key) *entry {
 	path := splitKey(k.Path)
 	if o.typ != JSON || slices.ContainsFunc(path, step.isExact) {
 		return nil
@@ -19,12 +29,7 @@ func (o *Outline) checkTwin(k Key) error {
 	for i, s := range path {
 		names[i] = looseName(s)
 	}
-	twin := o.documents[0].findLoosely(strings.Join(names, "."))
-	if twin == nil {
-		return nil
-	}
-	const text = "can't add %s: .NET would read it as %s in line %d; use that spelling, or put a name in double quotes to add it anyway"
-	return fault.New(fault.Invalid, text, k.Path, twin.path(), o.line(twin.start)).WithCode(CodeAmbiguousKey)
+	return o.documents[0].findLoosely(strings.Join(names, "."))
 }
 
 // looseName returns a name with dots for its colons, or an index without its brackets.

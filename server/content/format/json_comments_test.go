@@ -3,6 +3,7 @@ package format
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -131,6 +132,9 @@ func TestSetRefusesTheTwinOfADotNetKey(t *testing.T) {
 		_, err := edited(JSON, text, Edit{Key: Key{Path: key}, Value: "x"})
 		if (err != nil) != (twin != "") || err != nil && !strings.Contains(err.Error(), "as "+twin+" in line 1") {
 			t.Errorf("set %s: %v, want the twin %q", key, err, twin)
+		}
+		if _, err := edited(JSON, text, Edit{Key: Key{Path: key}, Remove: true}); twin != "" && !strings.Contains(fmt.Sprint(err), "did you mean "+twin) {
+			t.Errorf("unset %s: %v, want a hint at %s", key, err, twin)
 		}
 	}
 }

@@ -251,6 +251,9 @@ func (o *Outline) missing(k Key, found *lookup) error {
 	if len(found.below) > 0 {
 		return o.notSingle(k, found.below[0])
 	}
+	if twin := o.twinOf(k); twin != nil {
+		return fault.New(fault.NotFound, "key %s not found, did you mean %s?", k.Path, twin.path()).WithCode(CodeUnknownKey)
+	}
 	return fault.New(fault.NotFound, "key %s not found", k.Path).WithCode(CodeUnknownKey)
 }
 

@@ -53,7 +53,7 @@ var Codes = []Code{
 	{config.CodeRevisionAbsent, "the history doesn't have the revision"},
 	{config.CodeCAS, "the configuration doesn't meet a condition of the write, such as its revision"},
 	{config.CodeBlank, "the content is blank"},
-	{config.CodeEncoding, "the content isn't UTF-8"},
+	{config.CodeEncoding, "the content or the request isn't UTF-8"},
 	{config.CodeTooLarge, "the content is larger than the setting max-config-size"},
 	{config.CodeMaxSize, "the content is larger than a quota allows"},
 	{config.CodeQuotaCluster, "the cluster has reached its quota"},

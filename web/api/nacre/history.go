@@ -92,7 +92,7 @@ func (a *api) historyRow(c *fiber.Ctx, in *historyRowIn) (*historyDetail, error)
 		return nil, err
 	}
 	if h == nil {
-		return nil, fault.New(fault.NotFound, "history row %d not found", in.NID)
+		return nil, fault.New(fault.NotFound, "history row %d not found", in.NID).WithCode(config.CodeRevisionAbsent)
 	}
 	content := a.textOf(a.Caller(c), h.Content)
 	return &historyDetail{historyRow: rowOf(h), Content: content, EncryptedDataKey: h.EncryptedDataKey, ExtInfo: h.ExtInfo}, nil

@@ -1,7 +1,6 @@
 package nacre
 
 import (
-	"cmp"
 	"reflect"
 	"strings"
 
@@ -30,7 +29,7 @@ func callIn(c *fiber.Ctx, ns namespace.Match, o *endpoint, in any) (any, error) 
 	warnUnknown(c, ns)
 	out, err := o.Call(c, in)
 	if fault.KindOf(err) == fault.NotFound {
-		return nil, fault.Wrap(fault.NotFound, err, "%s: %s", fault.TextOf(err), ns.Problem()).WithCode(cmp.Or(fault.CodeOf(err), ns.Code()))
+		return nil, fault.Wrap(fault.NotFound, err, "%s: %s", fault.TextOf(err), ns.Problem()).WithCode(ns.Code())
 	}
 	if err != nil || out == nil {
 		return nil, err

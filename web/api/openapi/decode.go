@@ -16,6 +16,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // field is a part of a request, defined by the tags of an input struct:
@@ -226,7 +227,7 @@ func DecodeBody(body []byte, to any) error {
 		return fault.New(fault.Invalid, "the request body is required and must be a JSON object")
 	}
 	if !utf8.Valid(body) {
-		return fault.New(fault.Invalid, "the request body must be UTF-8")
+		return fault.New(fault.Invalid, "the request body must be UTF-8").WithCode(config.CodeEncoding)
 	}
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
