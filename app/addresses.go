@@ -18,7 +18,8 @@ import (
 // listen opens all ports. Clients are refused until the server has started.
 func (s *Server) listen() (err error) {
 	if s.listener, err = web.Listen(s.settings.HTTPAddr); err != nil {
-		return fmt.Errorf("%w; change http-addr, for example with --http-addr 127.0.0.1:18848 to run beside Nacos", err)
+		return fmt.Errorf("%w; if Nacre is already running there, use it or stop it. To run beside another server, such as Nacos, "+
+			"change http-addr, for example with --http-addr 127.0.0.1:18848", err)
 	}
 	s.port = s.listener.Addr().(*net.TCPAddr).Port
 	if s.settings.ConsoleAddr != "" {

@@ -58,12 +58,19 @@ func isProbe(path []byte) bool {
 	return false
 }
 
-// isFromConsole reports whether a request is for a page or an asset, or comes from the console's scripts, which send its cookie.
-func isFromConsole(ctx *fasthttp.RequestCtx, family family) bool {
-	if family == familyOther {
-		return string(ctx.Path()) != "/metrics"
+// isRoutine reports whether a request is an ordinary one of the console or the command line, which show their results themselves.
+func isRoutine(ctx *fasthttp.RequestCtx, family family, status int) bool {
+	h := &ctx.Request.Header
+	isOK := status < fiber.StatusBadRequest
+	switch {
+	case family == familyOther:
+		return isOK && string(ctx.Path()) != "/metrics"
+	case family != familyOwn:
+		return false
+	case len(h.Peek("Nacre-Namespace")) > 0: // the command line, which also asks whether something exists
+		return isOK || status == fiber.StatusNotFound
 	}
-	return family == familyOwn && len(ctx.Request.Header.Peek(fiber.HeaderCookie)) > 0
+	return isOK && len(h.Peek(fiber.HeaderCookie)) > 0 // the console's scripts
 }
 
 // accessLog logs requests. In sampled mode, it logs at most `rate` requests per second and reserves half of that

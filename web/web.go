@@ -412,7 +412,7 @@ func (s *Server) recordRequest(ctx *fasthttp.RequestCtx, family family) {
 		return
 	}
 	isQuiet := s.cfg.Settings.AtTerminal && !s.access.every
-	if isQuiet && status < fiber.StatusBadRequest && isFromConsole(ctx, family) {
+	if isQuiet && isRoutine(ctx, family, status) {
 		return
 	}
 	if start := ctx.Time(); s.access.wants(start, status) {

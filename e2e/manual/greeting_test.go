@@ -51,6 +51,10 @@ func TestServerGreetsInATerminal(t *testing.T) {
 	if !matches(want, greeting) || strings.Contains(greeting, "level=") {
 		t.Fatalf("the terminal shows\n%s\nthe tutorial shows\n%s", greeting, want)
 	}
+	put := exec.CommandContext(t.Context(), binary, "put", "a.yml", "--content", "a: 1", "--server", address)
+	if out, err := put.CombinedOutput(); err != nil {
+		t.Fatalf("nacre put: %v\n%s", err, out)
+	}
 	words := strings.Fields(greeting)
 	for _, url := range []string{words[len(words)-1], "http://" + address + "/nacre/v1/unknown"} {
 		res, err := http.Get(url)
@@ -59,8 +63,8 @@ func TestServerGreetsInATerminal(t *testing.T) {
 		}
 		res.Body.Close()
 	}
-	if log := readUntil("/nacre/v1/unknown"); !matches("time=… msg=request method=GET path=/nacre/v1/unknown …", log) || strings.Contains(log, "/console/") {
-		t.Errorf("the terminal then shows\n%s\nwant only the request that wasn't the console's", log)
+	if log := readUntil("/nacre/v1/unknown"); !matches("time=… msg=request method=GET path=/nacre/v1/unknown …", log) || strings.Count(log, "msg=") > 1 {
+		t.Errorf("the terminal then shows\n%s\nwant only the request that came from neither the console nor the command line", log)
 	}
 }
 

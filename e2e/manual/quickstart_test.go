@@ -29,6 +29,7 @@ func followQuickStart(t *testing.T, s *shell) {
 	listener, poll := steps[0], steps[1]
 	stop := s.start(t, listener[1], "listener.log")
 	eventually(t, "…nacre_feed_readers 1…", func() string { return s.must(t, "curl -fsS http://127.0.0.1:8848/metrics") })
+	eventually(t, "…\nEUR", func() string { return s.must(t, "cat listener.log") })
 	s.must(t, "nacre put hello.yml --content 'currency: USD'")
 	eventually(t, "…\n"+listener[2], func() string { return s.must(t, "cat listener.log") })
 	stop()

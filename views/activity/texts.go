@@ -53,6 +53,7 @@ type Texts struct {
 	NoMatch, OnlyNames, Closed                          string
 	Cause                                               string // placeholders: configuration, author, time
 	DownAndUp, UpAndDown, StoppedAndUp, ClientsBothWays string
+	UpAndStopped                                        string
 	HealthyLevel, ConnectedLevel                        string // placeholders: numbers
 
 	Weekdays                                                              [7]string
@@ -94,6 +95,7 @@ var english = Texts{
 	Up: "%s instance{|s} came up", Down: "%s instance{|s} went down", Offline: "%s instance{|s} stopped or taken offline",
 	Connected: "%s client{|s} connected", Disconnected: "%s client{|s} disconnected",
 	DownAndUp: "instances went down and came up", UpAndDown: "instances came up and went down", StoppedAndUp: "instances stopped and started", ClientsBothWays: "clients disconnected and connected",
+	UpAndStopped: "instances started and stopped",
 	HealthyLevel: "healthy: %s", ConnectedLevel: "clients: %s",
 	Opened: "Approval requested", Approved: "Approved", Rejected: "Rejected", Withdrawn: "Withdrawn", Failed: "Could not be published",
 	Node: "Node %s", Server: "Server",
@@ -168,6 +170,7 @@ var chinese = Texts{
 	Up: "%s 个实例上线", Down: "%s 个实例异常或丢失", Offline: "%s 个实例主动下线",
 	Connected: "%s 个客户端已连接", Disconnected: "%s 个客户端已断开",
 	DownAndUp: "实例异常后又上线", UpAndDown: "实例上线后又异常", StoppedAndUp: "有实例下线，也有实例上线", ClientsBothWays: "有客户端断开，也有客户端连接",
+	UpAndStopped: "实例上线后又下线",
 	HealthyLevel: "健康实例：%s", ConnectedLevel: "客户端：%s",
 	Opened: "已提交审批", Approved: "已通过", Rejected: "已驳回", Withdrawn: "已撤回", Failed: "未能发布",
 	Node: "节点 %s", Server: "服务器",

@@ -255,3 +255,12 @@ func TestReplaceKeepsToRequiredRollouts(t *testing.T) {
 		t.Errorf("published is %q, and the page says: %s", got, said)
 	}
 }
+
+func TestReviewNotesAMissingLineBreakOnlyIfItMatters(t *testing.T) {
+	t.Parallel()
+	const note = "No newline at end of file"
+	s := signedIn(t)
+	s.publish("public", "DEFAULT_GROUP", "a.txt", "one", "")
+	s.editAndReview("a.txt", "content", "two").is(200).hides(note)
+	s.editAndReview("a.txt", "content", "one\ntwo").is(200, note)
+}

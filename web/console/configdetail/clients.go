@@ -152,6 +152,8 @@ func (v *view) syncBar(x delivery.Listeners, it *ops.Item) views.SyncBar {
 		b.Note = i18n.Fill(w.BehindNow, v.Count(x.All.Behind), v.Since(x.BehindMs))
 	case lost > 0:
 		b.State.Text = i18n.Fill(w.SomeInSync, inSync, all)
+	case x.All.Listeners == 1: // "all" would sound odd
+		b.State = components.State{Kind: "good", Text: i18n.Fill(w.SomeInSync, inSync, all)}
 	case published > 0 && x.ChangedMs > 0 && x.SyncedMs >= x.ChangedMs:
 		b.State = components.State{Kind: "good", Text: i18n.Fill(w.AllInSyncAfter, all, seconds(w, x.SyncedMs-x.ChangedMs))}
 	default:

@@ -116,6 +116,8 @@ func (b builder) movement(e *timeline.Event) string {
 		return b.w.DownAndUp
 	case e.Down > 0:
 		return b.w.UpAndDown
+	case e.Before == 0:
+		return b.w.UpAndStopped
 	}
 	return b.w.StoppedAndUp
 }

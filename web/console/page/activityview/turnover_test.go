@@ -17,6 +17,7 @@ func TestTurnoverShowsItsCourse(t *testing.T) {
 		"1 instance came up; healthy: 1 → 2":                  {Up: 1, Before: 1, Low: 1, After: 2},
 		"instances went down and came up; healthy: 6 → 0 → 6": {Down: 7, Up: 7, Before: 6, After: 6},
 		"instances came up and went down; healthy: 0":         {Down: 2, Up: 2},
+		"instances started and stopped; healthy: 0":           {Offline: 1, Up: 1},
 		"instances stopped and started; healthy: 3":           {Offline: 3, Up: 3, Before: 3, Low: 3, After: 3},
 	} {
 		e.Kind = timeline.Instances

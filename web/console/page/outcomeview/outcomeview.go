@@ -88,6 +88,7 @@ func (b *builder) addDelivery() {
 		return
 	case x.Clients == 0:
 		p = b.add("off", b.w.NoClients)
+		p.Title = b.w.NoClientsHint
 	case x.Received < x.Clients:
 		p = b.add("wait", received)
 	default:

@@ -85,6 +85,7 @@ func DifferenceOf(r *page.Request, a, b Side, o Options) (d components.Diff, nex
 		d.Message = w.NoDifference
 		return d, 0
 	}
+	hideSameEnd(c.Lines)
 	if d.Added, d.Removed = w.LineAdded, w.LineRemoved; c.Added != 1 {
 		d.Added = i18n.Fill(w.LinesAdded, r.Count(c.Added))
 	}
@@ -117,6 +118,21 @@ func DifferenceOf(r *page.Request, a, b Side, o Options) (d components.Diff, nex
 	}
 	fold(r, &d, c, at, len(c.Lines))
 	return d, 0
+}
+
+// hideSameEnd drops the note about a missing line break at the end if both texts lack one, and it explains no difference.
+func hideSameEnd(lines []diff.Line) {
+	removed := slices.IndexFunc(lines, func(l diff.Line) bool { return l.NoBreak && l.Op == '-' })
+	added := slices.IndexFunc(lines, func(l diff.Line) bool { return l.NoBreak && l.Op == '+' })
+	if removed < 0 || added < 0 {
+		return
+	}
+	onlyBreakDiffers := slices.ContainsFunc(lines, func(l diff.Line) bool {
+		return l.Op == '+' && l.Text == lines[removed].Text || l.Op == '-' && l.Text == lines[added].Text
+	})
+	if !onlyBreakDiffers {
+		lines[removed].NoBreak, lines[added].NoBreak = false, false
+	}
 }
 
 // fold adds unchanged lines to the diff. It folds them if there are more than minFoldRows.
