@@ -25,7 +25,7 @@ func TestSmallFleetsAreServed(t *testing.T) {
 	o.Apps, o.Replicas, o.Subscribers = 25, 5, 5
 	o.Duration, o.Settle = 100*time.Millisecond, 0
 	o.Timeout, o.Visible, o.SDKTimeout = await.Limit, await.Limit, await.Limit
-	specs, err := scenario.ParseSpecs("storm,storm?cold=true&tls=true,deployment,busy?tls=true,overload?apps=60", o)
+	specs, err := scenario.ParseSpecs("storm,storm?cold=true&tls=true,deployment,busy?tls=true,overload?apps=60,quiet?cluster=true&warmup=0s&repeats=1", o)
 	if err != nil {
 		t.Fatal(err)
 	}

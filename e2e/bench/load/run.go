@@ -16,19 +16,21 @@ const errorPause = 10 * time.Millisecond
 // Worker runs one operation. n is the number of operations that it has run before.
 type Worker func(n int) error
 
-// Plan describes a run. Each worker starts its next operation when the previous one has finished.
+// Plan describes a run. Without a Rate, each worker starts its next operation when the previous one has finished.
 type Plan struct {
 	Concurrency int
 	WarmUp      time.Duration
 	Duration    time.Duration
 	Operations  int // if not 0, each worker runs this many operations, however long they take
+	Rate        int // if not 0, the workers together start this many operations per second
 	NewWorker   func(id int) Worker
 	OnMeasure   func() // called after the warm-up
 	OnEnd       func() // called at the end of the measured time
 }
 
 // Outcome is the result of a run. Latency contains the successful operations that started and finished within the
-// measured time. Errors also counts those during the warm-up.
+// measured time. With a Rate, it contains those that were due within that time, each counted from when it was due.
+// Errors also counts those during the warm-up.
 type Outcome struct {
 	Elapsed      time.Duration
 	Latency      *hdrhistogram.Histogram // microseconds
@@ -44,10 +46,15 @@ func Run(ctx context.Context, plan Plan) Outcome {
 	if plan.Operations > 0 {
 		end, operations = start.AddDate(1, 0, 0), plan.Operations
 	}
+	paced := &schedule{rate: plan.Rate, begin: start.Add(-plan.WarmUp), start: start, end: end}
 	var workers sync.WaitGroup
 	for id := range plan.Concurrency {
 		work := plan.NewWorker(id)
-		workers.Go(func() { loop(ctx, rec, id, work, start, end, operations) })
+		if plan.Rate > 0 {
+			workers.Go(func() { paced.loop(ctx, rec, id, work, operations) })
+		} else {
+			workers.Go(func() { loop(ctx, rec, id, work, start, end, operations) })
+		}
 	}
 	call(ctx, time.Until(start), plan.OnMeasure)
 	if plan.Operations > 0 {
@@ -56,6 +63,9 @@ func Run(ctx context.Context, plan Plan) Outcome {
 	}
 	call(ctx, time.Until(end), plan.OnEnd)
 	workers.Wait()
+	if plan.Rate > 0 { // a server that is too slow is still working off its backlog at the planned end
+		end = time.Now()
+	}
 	return Outcome{
 		Elapsed:      end.Sub(start),
 		Latency:      rec.merged(),

@@ -39,6 +39,9 @@ func (w *Watch) Now() (Usage, error) {
 	return usage, err
 }
 
+// Activity returns what the processes have done since their start.
+func (w *Watch) Activity() (Activity, error) { return ReadActivity(w.pids...) }
+
 // ResetPeak resets the maximum.
 func (w *Watch) ResetPeak() {
 	w.mu.Lock()

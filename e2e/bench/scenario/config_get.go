@@ -40,7 +40,7 @@ func getLoad(e *Env, res *report.Result, s store) error {
 	if err != nil {
 		return err
 	}
-	e.closedLoop(res, func(w int) load.Worker {
+	e.runWorkers(res, func(w int) load.Worker {
 		random := rand.New(rand.NewPCG(1, uint64(w)))
 		return func(int) error {
 			i := random.IntN(len(ids))

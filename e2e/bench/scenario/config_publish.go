@@ -35,7 +35,7 @@ func publishLoad(e *Env, res *report.Result, s store) error {
 	last := make([]string, workers*perWorker)
 	ids := e.names("publish", len(last))
 
-	e.closedLoop(res, func(w int) load.Worker {
+	e.runWorkers(res, func(w int) load.Worker {
 		return func(n int) error {
 			i := w*perWorker + n%perWorker
 			text := payload.Of(ids[i], n, e.opts.Size)

@@ -15,8 +15,8 @@ import (
 
 func mib(bytes uint64) float64 { return float64(bytes) / (1 << 20) }
 
-// closedLoop runs the workers, and adds rate, latency, CPU and memory to the result.
-func (e *Env) closedLoop(res *report.Result, newWorker func(id int) load.Worker) {
+// runWorkers runs the workers, and adds rate, latency, CPU and memory to the result.
+func (e *Env) runWorkers(res *report.Result, newWorker func(id int) load.Worker) {
 	var before, after usage
 	first := e.usage(res)
 	outcome := load.Run(e.ctx, load.Plan{
@@ -24,6 +24,7 @@ func (e *Env) closedLoop(res *report.Result, newWorker func(id int) load.Worker)
 		WarmUp:      e.opts.WarmUp,
 		Duration:    e.opts.Duration,
 		Operations:  e.opts.operations,
+		Rate:        e.opts.Pace,
 		NewWorker:   newWorker,
 		OnMeasure:   func() { before = e.usage(res) },
 		OnEnd:       func() { after = e.usage(res) },
@@ -38,17 +39,18 @@ func addOutcome(res *report.Result, outcome load.Outcome) {
 	res.Seconds = outcome.Elapsed.Seconds()
 	res.AddErrors(outcome.Errors, outcome.ErrorSamples)
 	res.Add("ops_per_s", float64(res.Ops)/outcome.Elapsed.Seconds(), report.Higher)
-	addLatency(res, outcome.Latency)
+	addLatency(res, "", outcome.Latency)
 	if res.Ops == 0 {
 		res.Fail(fmt.Errorf("no operation succeeded within %s", outcome.Elapsed))
 	}
 }
 
-func addLatency(res *report.Result, h *hdrhistogram.Histogram) {
-	res.Add("p50_ms", float64(h.ValueAtQuantile(50))/1000, report.Lower)
-	res.Add("p90_ms", float64(h.ValueAtQuantile(90))/1000, report.Lower)
-	res.Add("p99_ms", float64(h.ValueAtQuantile(99))/1000, report.Lower)
-	res.Add("max_ms", float64(h.Max())/1000, report.Lower)
+// addLatency adds percentiles, whose names start with the prefix.
+func addLatency(res *report.Result, prefix string, h *hdrhistogram.Histogram) {
+	res.Add(prefix+"p50_ms", float64(h.ValueAtQuantile(50))/1000, report.Lower)
+	res.Add(prefix+"p90_ms", float64(h.ValueAtQuantile(90))/1000, report.Lower)
+	res.Add(prefix+"p99_ms", float64(h.ValueAtQuantile(99))/1000, report.Lower)
+	res.Add(prefix+"max_ms", float64(h.Max())/1000, report.Lower)
 }
 
 // usage is the resource usage of the server and the load generator. The server's usage is zero if its process ID is
@@ -71,6 +73,17 @@ func (e *Env) usage(res *report.Result) usage {
 		res.Fail(err)
 	}
 	return usage{now, own}
+}
+
+func (e *Env) activity(res *report.Result) proc.Activity {
+	if e.watch == nil {
+		return proc.Activity{}
+	}
+	did, err := e.watch.Activity()
+	if err != nil {
+		res.Fail(fmt.Errorf("server process: %w", err))
+	}
+	return did
 }
 
 // cpuTimes are the CPU times of the server and the load generator.

@@ -29,7 +29,7 @@ func mixed(e *Env, res *report.Result) error {
 		return err
 	}
 	workers := make([]*mixedWorker, e.opts.Concurrency)
-	e.closedLoop(res, func(w int) load.Worker {
+	e.runWorkers(res, func(w int) load.Worker {
 		workers[w] = &mixedWorker{env: e, store: s, ids: ids, id: w, random: rand.New(rand.NewPCG(2, uint64(w)))}
 		return workers[w].do
 	})

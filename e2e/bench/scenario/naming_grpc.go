@@ -30,7 +30,7 @@ func registerGRPC(e *Env, res *report.Result) error {
 	service := func(w, n int) string { return services[w*perWorker+n%perWorker] }
 	last := make([]int, workers) // last successful operation of each worker, -1 for none
 
-	e.closedLoop(res, func(w int) load.Worker {
+	e.runWorkers(res, func(w int) load.Worker {
 		last[w] = -1
 		in := instance("", w)
 		return func(n int) error {

@@ -38,7 +38,7 @@ func registerHTTP(e *Env, res *report.Result) error {
 	last := make([]int, workers) // last instance that each worker registered, -1 for none
 	registered := make([]bool, len(instances))
 
-	e.closedLoop(res, func(w int) load.Worker {
+	e.runWorkers(res, func(w int) load.Worker {
 		last[w] = -1
 		return func(n int) error {
 			i := w*perWorker + n%perWorker
@@ -91,7 +91,7 @@ func beatHTTP(e *Env, res *report.Result) error {
 		return err
 	}
 	defer done()
-	e.closedLoop(res, func(w int) load.Worker {
+	e.runWorkers(res, func(w int) load.Worker {
 		return func(n int) error {
 			return e.http.Beat(version, instances[(w+n*e.opts.Concurrency)%len(instances)])
 		}
@@ -118,7 +118,7 @@ func listHTTP(e *Env, res *report.Result) error {
 			return err
 		}
 	}
-	e.closedLoop(res, func(w int) load.Worker {
+	e.runWorkers(res, func(w int) load.Worker {
 		return func(n int) error {
 			return e.http.ListCount(version, services[(w+n)%listedServices], e.opts.Instances)
 		}

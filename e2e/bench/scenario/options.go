@@ -9,6 +9,7 @@ import (
 // "longpoll-idle?concurrency=5000&duration=20s".
 type Options struct {
 	Concurrency int
+	Pace        int
 	Duration    time.Duration
 	WarmUp      time.Duration
 	JVMWarmUp   time.Duration
@@ -43,6 +44,7 @@ type Options struct {
 	Memory     int
 	Rate       int
 	Cold       bool
+	Cluster    bool
 	SDKTimeout time.Duration
 	Uptime     time.Duration
 	Observe    time.Duration
@@ -84,6 +86,7 @@ func DefaultOptions() Options {
 // Bind defines a flag for each option. The current values are the defaults.
 func (o *Options) Bind(fs *flag.FlagSet) {
 	fs.IntVar(&o.Concurrency, "concurrency", o.Concurrency, "number of workers, or of listeners or connections in idle and fan-out scenarios")
+	fs.IntVar(&o.Pace, "pace", o.Pace, "operations per second, or reads in steady-*; 0 for as many as the server answers")
 	fs.DurationVar(&o.Duration, "duration", o.Duration, "measured time")
 	fs.DurationVar(&o.WarmUp, "warmup", o.WarmUp, "time of load before the measured time")
 	fs.DurationVar(&o.JVMWarmUp, "jvm-warmup", o.JVMWarmUp, "replaces -warmup for the server named nacos, whose JVM compiles under load")
@@ -97,7 +100,7 @@ func (o *Options) Bind(fs *flag.FlagSet) {
 	fs.IntVar(&o.Services, "services", o.Services, "number of services in instance-register-*")
 	fs.IntVar(&o.Instances, "instances", o.Instances, "number of instances per service in instance-list-http")
 	fs.IntVar(&o.Connections, "connections", o.Connections, "number of gRPC connections that the workers share; cluster-* rounds it up to a multiple of three")
-	fs.IntVar(&o.Repeats, "repeats", o.Repeats, "number of changes in overview and fan-out scenarios")
+	fs.IntVar(&o.Repeats, "repeats", o.Repeats, "number of changes in overview, quiet and fan-out scenarios")
 	fs.IntVar(&o.Subscribers, "subscribers", o.Subscribers, "number of subscribers in grpc-clients, deployment and busy")
 	fs.Int64Var(&o.StartAt, "start-at", o.StartAt,
 		"Unix time in seconds at which grpc-clients starts to measure, to synchronize several processes")
@@ -114,11 +117,12 @@ func (o *Options) Bind(fs *flag.FlagSet) {
 	fs.BoolVar(&o.Read, "read", o.Read, "in grpc-fanout, a listener counts only when it has read the new content")
 	fs.BoolVar(&o.Ping, "ping", o.Ping, "send an HTTP/2 PING when data arrives, as grpc-go does")
 	fs.BoolVar(&o.VaryTimeout, "vary-timeout", o.VaryTimeout, "vary the header grpc-timeout, as the Go SDK does")
-	fs.IntVar(&o.Apps, "apps", o.Apps, "number of applications in overview, storm, failover, busy and overload")
-	fs.IntVar(&o.Rate, "rate", o.Rate, "publishes per second in busy")
+	fs.IntVar(&o.Apps, "apps", o.Apps, "number of applications in overview, quiet, storm, failover, busy and overload")
+	fs.IntVar(&o.Rate, "rate", o.Rate, "publishes per second in steady-* and busy")
 	fs.IntVar(&o.Replicas, "replicas", o.Replicas, "number of instances in deployment and busy")
 	fs.IntVar(&o.Memory, "memory", o.Memory, "memory limit in MiB in overload; 0 limits the open files instead")
 	fs.BoolVar(&o.Cold, "cold", o.Cold, "in storm, the applications restart together with the server")
+	fs.BoolVar(&o.Cluster, "cluster", o.Cluster, "in quiet, start three nodes and add up their figures")
 	fs.DurationVar(&o.SDKTimeout, "sdk-timeout", o.SDKTimeout, "time after which an application retries a call")
 	fs.DurationVar(&o.Uptime, "uptime", o.Uptime, "age of the cluster at the failover; nodes report no incidents in their first minute")
 	fs.DurationVar(&o.Observe, "observe", o.Observe, "time after the failover in which no instance may be dropped and no incident may start")

@@ -51,8 +51,7 @@ func (s *site) addCurrentMemory(res *report.Result, prefix string) error {
 	return nil
 }
 
-// measureFleet connects the applications, and repeatedly changes a configuration that all of them read. The changes
-// during the warm-up aren't measured.
+// measureFleet connects the applications, and measures the memory and the delivery of changes.
 func (s *site) measureFleet(res *report.Result) error {
 	l, err := s.publishLayout(s.opts.Apps)
 	if err != nil {
@@ -65,6 +64,11 @@ func (s *site) measureFleet(res *report.Result) error {
 	if err := s.addCurrentMemory(res, "fleet"); err != nil {
 		return err
 	}
+	return s.measureDelivery(res, l, all)
+}
+
+// measureDelivery repeatedly changes a configuration that all applications read. The changes during the warm-up aren't measured.
+func (s *site) measureDelivery(res *report.Result, l *layout, all []*apps.App) error {
 	publisher, err := s.fleet.Nodes[0].GRPC.Dial(s.appsCtx, "config", nil)
 	if err != nil {
 		return err

@@ -40,7 +40,7 @@ func scaleLoad(e *Env, res *report.Result) error {
 	published := e.usage(res)
 	res.Ops, res.Seconds = latency.TotalCount(), elapsed.Seconds()
 	res.Add("ops_per_s", float64(res.Ops)/elapsed.Seconds(), report.Higher)
-	addLatency(res, latency)
+	addLatency(res, "", latency)
 	e.addCPU(res, "op", published.since(before), res.Ops)
 	for step, rate := range rates {
 		res.Add(fmt.Sprintf("rate_at_%d_percent_per_s", (step+1)*100/steps), rate, report.Higher)

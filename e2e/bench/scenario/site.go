@@ -54,11 +54,16 @@ type site struct {
 	stopApps    context.CancelFunc
 }
 
-// startSite starts the server for this number of connections. The caller must call stop.
+// startSite is startServer for scenarios that need applications.
 func (e *Env) startSite(opts peer.Options, connections int) (*site, error) {
 	if min(e.opts.Apps, e.opts.Replicas) < 1 {
 		return nil, errors.New("-apps and -replicas must be at least 1")
 	}
+	return e.startServer(opts, connections)
+}
+
+// startServer starts the server for this number of connections. The caller must call stop.
+func (e *Env) startServer(opts peer.Options, connections int) (*site, error) {
 	if err := netx.CheckFileLimit(connections); err != nil {
 		return nil, err
 	}
