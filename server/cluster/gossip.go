@@ -85,6 +85,7 @@ func newGossip(m *Members) (*gossip, error) {
 	c.TCPTimeout = 3 * time.Second
 	c.GossipInterval = 100 * time.Millisecond
 	c.PushPullInterval = 10 * time.Second
+	c.EnableCompression = false // it would allocate 64 KiB for each ping
 	c.Delegate, c.Events, c.Alive, c.Ping = g, g, g, g
 	c.Logger = logger
 	c.DNSConfigPath = os.DevNull // addresses are already resolved

@@ -20,6 +20,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/rawio"
 )
 
 const (
@@ -153,6 +154,7 @@ func (l *Link) handshake(ctx context.Context, addr string, nc net.Conn) (*Conn, 
 	stop := context.AfterFunc(ctx, func() { _ = raw.SetDeadline(clock.Mono()) })
 	defer stop()
 	limitUnsent(nc)
+	nc = rawio.Wrap(nc)
 	if l.client != nil {
 		t := tls.Client(nc, l.client)
 		if err := t.HandshakeContext(ctx); err != nil {
@@ -187,6 +189,7 @@ func (l *Link) handshake(ctx context.Context, addr string, nc net.Conn) (*Conn, 
 func (l *Link) accept(nc net.Conn) (*Conn, error) {
 	_ = nc.SetDeadline(clock.Mono().Add(l.helloTimeout))
 	limitUnsent(nc)
+	nc = rawio.Wrap(nc)
 	me := l.cfg.Self()
 	answer := hello{Version: version, Node: me.Node, Cluster: me.Cluster, Run: l.run, ClusterStatus: me.ClusterStatus}
 	if l.server != nil {

@@ -4,15 +4,53 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // quietPeriod is how long a follower must have received no entries before the commit of the next ones is announced to
 // it. Under load, each message carries the commit of the previous one, and announcements would only cost CPU time.
-const quietPeriod = commitTimeout
+const quietPeriod = 15 * time.Millisecond
 
 // wasQuiet reports whether a follower has acknowledged no entries in the quietPeriod before `sent`. The caller holds t.mu.
 func (t *transport) wasQuiet(id raft.ServerID, sent time.Time) bool {
 	return sent.Sub(t.lastEntries[id]) >= quietPeriod
+}
+
+// scheduleAnnouncement is called when a follower has acknowledged the entries of a request. A single write is announced
+// at once, and of a burst only the last one. The caller holds t.mu.
+func (t *transport) scheduleAnnouncement(id raft.ServerID, to raft.ServerAddress, request *raft.AppendEntriesRequest, sent time.Time) {
+	announcement := announcementOf(request) // raft reuses the request
+	switch {
+	case t.wasQuiet(id, sent):
+		t.announcements.Go(func() { t.announceCommit(id, to, announcement) })
+	case t.unannounced[id] == nil:
+		t.unannounced[id] = announcement
+		t.announcements.Go(func() { t.announceAfterBurst(id, to) })
+	default:
+		t.unannounced[id] = announcement
+	}
+	t.lastEntries[id] = clock.Mono()
+}
+
+// announceAfterBurst waits until a follower has been quiet for quietPeriod, and announces the commit of its last entries.
+func (t *transport) announceAfterBurst(id raft.ServerID, to raft.ServerAddress) {
+	for {
+		t.mu.Lock()
+		left, announcement := quietPeriod-elapsed(t.lastEntries[id]), t.unannounced[id]
+		if left <= 0 {
+			delete(t.unannounced, id)
+			t.mu.Unlock()
+			t.announceCommit(id, to, announcement)
+			return
+		}
+		t.mu.Unlock()
+		select {
+		case <-time.After(left):
+		case <-t.stop:
+			return
+		}
+	}
 }
 
 // announceCommit waits until the entries that a follower has acknowledged are committed, and then notifies the follower.

@@ -66,6 +66,23 @@ func TestQuietLeaderAnnouncesCommits(t *testing.T) {
 	}
 }
 
+func TestLeaderAnnouncesTheEndOfABurst(t *testing.T) {
+	t.Parallel()
+	c, leader := newAnnouncingCluster(t)
+	const last = 20
+	for id := range uint64(last + 1) {
+		leader.publish(t, id, id+1, 8)
+	}
+	for _, f := range c.followers(leader) {
+		await.Until(t, func() error {
+			if applied := f.ledger.applied(); !slices.Contains(applied, last) {
+				return fmt.Errorf("the follower has applied %v, want also %d", applied, last)
+			}
+			return nil
+		})
+	}
+}
+
 func TestLeaderAnnouncesNothingWithoutMajority(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 5, nil)

@@ -58,9 +58,9 @@ const (
 )
 
 const (
-	// commitTimeout is how long raft waits for further entries before it sends the commit index alone. It adds up to
-	// the same time at random. A quiet leader doesn't wait; see announceCommit.
-	commitTimeout = 15 * time.Millisecond
+	// commitTimeout is how often an idle leader repeats the commit index, and retries entries that it failed to send.
+	// raft adds up to the same time at random. New commits don't wait for it; see announce.go.
+	commitTimeout = 100 * time.Millisecond
 	// proposeTimeout is how long a group of commands may wait for raft's main loop to accept it.
 	proposeTimeout = time.Second
 	// queryTimeout limits requests that another node answers from memory.

@@ -52,7 +52,7 @@ type transport struct {
 	stop   chan struct{}
 	once   sync.Once
 
-	announcements sync.WaitGroup // running calls of announceCommit
+	announcements sync.WaitGroup // goroutines of scheduleAnnouncement
 
 	heartbeats sync.RWMutex // held for reading while raft handles a heartbeat
 	closed     bool         // guarded by heartbeats
@@ -63,6 +63,8 @@ type transport struct {
 	unreachable map[raft.ServerID]bool          // nodes that did not answer the last request
 	declined    map[raft.ServerID]declinedOffer // nodes that did not accept a snapshot
 	reconnected broadcaster                     // notifies when an unreachable node answers again
+	// unannounced has the announcement for each node that is receiving a burst.
+	unannounced map[raft.ServerID]*raft.AppendEntriesRequest
 }
 
 var (
@@ -78,6 +80,7 @@ func (n *Node) newTransport(log *logger) *transport {
 	t := &transport{node: n, stream: s, rpcs: make(chan raft.RPC), stop: stop}
 	t.acked, t.unreachable, t.declined = map[raft.ServerID]uint64{}, map[raft.ServerID]bool{}, map[raft.ServerID]declinedOffer{}
 	t.lastEntries = map[raft.ServerID]time.Time{}
+	t.unannounced = map[raft.ServerID]*raft.AppendEntriesRequest{}
 	t.NetworkTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		ServerAddressProvider: n, Logger: log, Stream: s, MaxPool: pooledConns, Timeout: ioTimeout,
 		// No pipelining: after a rejected or late response, raft's pipeline can block forever. That would stop the
@@ -193,11 +196,7 @@ func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, args 
 		t.acked[id] = args.PrevLogEntry + uint64(len(args.Entries))
 	}
 	if len(args.Entries) > 0 && err == nil && resp.Success {
-		if t.wasQuiet(id, sent) {
-			announcement := announcementOf(args) // raft reuses args
-			t.announcements.Go(func() { t.announceCommit(id, to, announcement) })
-		}
-		t.lastEntries[id] = clock.Mono()
+		t.scheduleAnnouncement(id, to, args, sent)
 	}
 	t.mu.Unlock()
 	if was && err == nil {
