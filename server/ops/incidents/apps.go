@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/base/process"
 	"github.com/nacre-server/nacre/server/base/resource"
@@ -20,7 +19,7 @@ import (
 const AppsKept = 7 * 24 * time.Hour
 
 // restFactor limits the share of time that counting clients takes: the next count waits this many times as long as the
-// last one took, but at most maxRest.
+// last census took, but at most maxRest.
 const (
 	restFactor = 100
 	maxRest    = time.Minute
@@ -35,6 +34,7 @@ type appCounts struct {
 	// unregistered has the subscriptions of the IP addresses without an instance.
 	unregistered map[string][]resource.ConfigKey
 	atMs, dueMs  int64
+	census       *census
 }
 
 // usage is what the clients of a subject use.
@@ -49,12 +49,12 @@ func (r *Recorder) addApps(ctx context.Context, b *batch) {
 	if b.nowMs < r.apps.dueMs && r.apps.dueMs-b.nowMs <= maxRest.Milliseconds() {
 		return
 	}
-	began := clock.Mono()
-	nodes, partial := r.cfg.Usage(ctx)
-	found, unregistered := subjectsOf(nodes, r.cfg.Naming)
+	latest, partial := r.takeCensus(ctx)
+	found := latest.subjects
 	next := appCounts{
 		clients: make(map[naming.Key]map[string]bool), present: make(map[naming.Key]bool, len(found)),
-		users: make(map[resource.ConfigKey]int), unregistered: unregistered, atMs: b.nowMs,
+		users: make(map[resource.ConfigKey]int), unregistered: latest.unregistered, atMs: b.nowMs,
+		dueMs: b.nowMs + min(restFactor*latest.took, maxRest).Milliseconds(), census: latest,
 	}
 	settling := b.nowMs-r.sinceMs < health.ReconnectTime.Milliseconds() // clients may still be reconnecting
 	room := timeline.MaxSubjects + maxRows - len(r.cfg.Timeline.Subjects())
@@ -72,9 +72,8 @@ func (r *Recorder) addApps(ctx context.Context, b *batch) {
 			b.Subjects = append(b.Subjects, s)
 		}
 	}
-	next.dueMs = b.nowMs + min(restFactor*clock.Mono().Sub(began), maxRest).Milliseconds()
 	if partial {
-		r.apps.present, r.apps.dueMs = next.present, next.dueMs
+		r.apps.present, r.apps.dueMs, r.apps.census = next.present, next.dueMs, latest
 		return
 	}
 	for _, s := range r.cfg.Timeline.Subjects() {

@@ -3,6 +3,7 @@ package delivery
 import (
 	"github.com/nacre-server/nacre/server/base/process"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"slices"
 )
 
 // Usage lists the clients of a node with their subscriptions, in a compact form.
@@ -24,7 +25,9 @@ type UsedBy struct {
 // Usage returns all clients with their subscriptions.
 func (l *Ledger) Usage() (u Usage) {
 	index := make(map[*topic]int32)
-	for _, s := range l.sessions.snapshot() {
+	sessions := l.sessions.snapshot()
+	u.Clients = slices.Grow(u.Clients, len(sessions))
+	for _, s := range sessions {
 		s.mu.Lock()
 		c := UsedBy{IP: s.ip, App: s.client.App, Tenant: s.client.Tenant, Keys: make([]int32, 0, s.entries.Len())}
 		c.Language = process.LanguageOf(s.client.SDK)
