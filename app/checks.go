@@ -9,6 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/app/memory"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/base/platform"
@@ -125,8 +126,6 @@ const roundsPerFileCount = 6
 
 // watchFindings runs the checks regularly for the metrics and the log, until ctx ends.
 func (s *Server) watchFindings(ctx context.Context) error {
-	tick := time.NewTicker(s.opts.NotifyInterval)
-	defer tick.Stop()
 	var seen map[string]sighting
 	for round := 0; ; round++ {
 		if round%roundsPerFileCount == 0 {
@@ -142,7 +141,7 @@ func (s *Server) watchFindings(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-clock.NextTick(s.opts.NotifyInterval):
 		}
 	}
 }

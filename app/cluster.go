@@ -291,13 +291,11 @@ const forgetInterval = 5 * time.Second
 // forgetFormerMembers forgets members that are down and were removed or replaced, until ctx ends. Otherwise
 // they would be reported as missing forever.
 func (n *clusterNode) forgetFormerMembers(ctx context.Context) error {
-	tick := time.NewTicker(forgetInterval)
-	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-clock.NextTick(forgetInterval):
 		}
 		n.forgetFormerMembersNow()
 	}
@@ -363,8 +361,6 @@ func (n *clusterNode) waitForClients(ctx context.Context) {
 // onReady before it first reports the node as available.
 func (n *clusterNode) reportAvailability(ctx context.Context, onReady func()) error {
 	n.waitForClients(ctx)
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
 	err := n.backend.WaitReady(ctx)
 	// A new node can receive the journal before it learns the ID of the cluster. Wait for the ID too, because a setup link
 	// that is created without it works only on this node.
@@ -373,7 +369,7 @@ func (n *clusterNode) reportAvailability(ctx context.Context, onReady func()) er
 		select {
 		case <-ctx.Done():
 			err = ctx.Err()
-		case <-tick.C:
+		case <-clock.NextTick(time.Second):
 		}
 	}
 	if err == nil {
@@ -385,7 +381,7 @@ func (n *clusterNode) reportAvailability(ctx context.Context, onReady func()) er
 		case <-ctx.Done():
 			n.members.SetAvailable(false, "it is stopping")
 			return nil
-		case <-tick.C:
+		case <-clock.NextTick(time.Second):
 		}
 		if n.backend.Removed() == removed {
 			continue

@@ -204,8 +204,6 @@ func (*sqlBackend) Removed() bool { return false }
 // WatchMembership implements members. Every node that runs on the database is a member, so a removed node that is started
 // again deletes the record of its removal.
 func (b *sqlBackend) WatchMembership(ctx context.Context, n *clusterNode) {
-	tick := time.NewTicker(membershipInterval)
-	defer tick.Stop()
 	shared, removed := b.facts(), facts.Removed(b.ID())
 	for {
 		if shared.Has(removed) && b.Ready() == nil && shared.Delete(ctx, removed) == nil {
@@ -214,7 +212,7 @@ func (b *sqlBackend) WatchMembership(ctx context.Context, n *clusterNode) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-clock.NextTick(membershipInterval):
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/app/serving"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/platform"
@@ -70,8 +71,6 @@ const folderInterval = time.Second
 
 // watchFolder checks the data folder until ctx ends.
 func (s *Server) watchFolder(ctx context.Context) error {
-	tick := time.NewTicker(folderInterval)
-	defer tick.Stop()
 	for release := releaseOf(s.settings); ; {
 		ready := ""
 		facts := s.facts()
@@ -88,7 +87,7 @@ func (s *Server) watchFolder(ctx context.Context) error {
 		}
 		select {
 		case <-ctx.Done():
-		case <-tick.C:
+		case <-clock.NextTick(folderInterval):
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -16,18 +17,16 @@ func (s *Server) runWhen(ctx context.Context, condition func() bool, f func(cont
 	if s.cluster == nil {
 		return f(ctx)
 	}
-	tick := time.NewTicker(leaderCheckInterval)
-	defer tick.Stop()
 	for {
 		if condition() {
-			if err := runWhile(ctx, tick.C, condition, f); err != nil {
+			if err := runWhile(ctx, condition, f); err != nil {
 				return err
 			}
 		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-clock.NextTick(leaderCheckInterval):
 		}
 	}
 }
@@ -41,8 +40,8 @@ func (s *Server) Leads() bool { return s.cluster == nil || s.backend.Leader() ==
 // Sweeps reports whether this node deletes overrides of instances that no longer exist. Only the leader does.
 func (s *Server) Sweeps() bool { return s.Leads() && s.backend.CanSweep() }
 
-// runWhile runs f until condition, which is checked at each tick, returns false.
-func runWhile(ctx context.Context, tick <-chan time.Time, condition func() bool, f func(context.Context) error) error {
+// runWhile runs f until condition, which is checked regularly, returns false.
+func runWhile(ctx context.Context, condition func() bool, f func(context.Context) error) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	ended := make(chan error, 1)
@@ -51,7 +50,7 @@ func runWhile(ctx context.Context, tick <-chan time.Time, condition func() bool,
 		select {
 		case err := <-ended:
 			return err
-		case <-tick:
+		case <-clock.NextTick(leaderCheckInterval):
 			if !condition() {
 				stop()
 				return <-ended

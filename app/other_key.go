@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/ops/backup"
 )
@@ -19,14 +20,12 @@ var errOutnumbered error = fault.New(fault.Unavailable, "most listed members hav
 // watchKeys shuts this node out while the cluster works with another key, and logs the fix, until ctx ends. Otherwise, nodes
 // that restart one by one after a change of the key would leave the last one serving old data.
 func (n *clusterNode) watchKeys(ctx context.Context) error {
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
 	wasOut := false
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-clock.NextTick(time.Second):
 		}
 		others, areMajority := n.members.WithOtherKey()
 		hasQuorum := !n.settings.External() && n.backend.Ready() == nil

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -21,14 +22,12 @@ func (n *clusterNode) removeScaledAway(ctx context.Context) error {
 	if n.settings.NodeName == "" {
 		return nil
 	}
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
 	var missing map[string]int // consecutive checks, by ID
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-clock.NextTick(time.Second):
 		}
 		before := missing
 		missing = make(map[string]int)

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -22,13 +23,11 @@ var errRemoved = fault.New(fault.Unavailable, "this node was removed from its cl
 // WatchMembership implements members. Raft doesn't ensure that a node gets the entry that removes it. Such a node
 // only sees that it has no leader, and would serve stale data forever. So a node without a leader asks the others.
 func (e *embedded) WatchMembership(ctx context.Context, n *clusterNode) {
-	tick := time.NewTicker(membershipInterval)
-	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-clock.NextTick(membershipInterval):
 		}
 		// A StatefulSet that grows again starts its pods with their old volumes.
 		rejoins := n.settings.NodeName != "" && !e.WasReady()

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/cluster"
@@ -89,8 +90,6 @@ func (n *clusterNode) watchRivals(ctx context.Context, e *embedded) {
 	case <-ctx.Done():
 	case <-n.members.FirstSeekDone():
 	}
-	tick := time.NewTicker(rivalInterval)
-	defer tick.Stop()
 	for {
 		if self := n.identity(); self.Voters > 0 || e.Fresh() { // otherwise, raft is still starting
 			n.checkRivals(e, self)
@@ -98,7 +97,7 @@ func (n *clusterNode) watchRivals(ctx context.Context, e *embedded) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-clock.NextTick(rivalInterval):
 		}
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/atomicfile"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/timeline/facts"
 	"github.com/nacre-server/nacre/server/ops/backup"
@@ -181,7 +182,7 @@ func (g *Guard) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(wait):
+		case <-clock.NextTick(wait):
 		}
 	}
 }

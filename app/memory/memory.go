@@ -14,6 +14,7 @@ import (
 	"github.com/KimMachineGun/automemlimit/memlimit"
 
 	"github.com/nacre-server/nacre/server/base/capacity"
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 const (
@@ -55,8 +56,6 @@ func Tune(ctx context.Context) error {
 	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/heap:bytes"}}
 	set := 100
 	defer debug.SetGCPercent(set)
-	tick := time.NewTicker(gcTuneInterval)
-	defer tick.Stop()
 	// A percentage that is a second old would multiply a burst of live memory, so each collection renews it, too.
 	collected := make(chan struct{}, 1)
 	collected <- struct{}{}
@@ -69,7 +68,7 @@ func Tune(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-clock.NextTick(gcTuneInterval):
 		case <-collected:
 			runtime.AddCleanup(new(*byte), func(c chan struct{}) { c <- struct{}{} }, collected)
 		}

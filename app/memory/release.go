@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/platform"
 )
 
@@ -25,14 +26,12 @@ const (
 // Release returns unused memory to the operating system whenever a load has ended, until ctx ends. Go alone would
 // keep the garbage for two minutes, and room for further garbage forever.
 func Release(ctx context.Context) {
-	tick := time.NewTicker(loadInterval)
-	defer tick.Stop()
 	var l load
 	for last := time.Duration(0); ; {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-clock.NextTick(loadInterval):
 		}
 		now := platform.CPUTime()
 		ended := l.add(now - last)

@@ -434,7 +434,7 @@ func (m *Members) Run(ctx context.Context) error {
 			m.saveRemembered(saved) // a member may have appeared since the last round
 			return m.gossip.leave()
 		case <-m.wake:
-		case <-time.After(refreshInterval):
+		case <-clock.NextTick(refreshInterval):
 		}
 	}
 }

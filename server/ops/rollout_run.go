@@ -15,6 +15,9 @@ import (
 	"github.com/nacre-server/nacre/server/domain/rollout"
 )
 
+// watchInterval is how often the leader looks for new rollouts.
+const watchInterval = 500 * time.Millisecond
+
 // watched is the leader's view of a rollout while its canary has one revision.
 type watched struct {
 	*rollout.Watch
@@ -33,7 +36,7 @@ func (o Rollouts) Run(ctx context.Context, c Caller, failed func(error)) error {
 	takenOver := true
 	nextSweep := clock.Mono().Add(10 * time.Minute)
 	for {
-		wait := 500 * time.Millisecond
+		wait := watchInterval
 		before := watches
 		watches = make(map[string]*watched, len(before))
 		delays := make(map[string]rollout.Delay)
@@ -58,10 +61,14 @@ func (o Rollouts) Run(ctx context.Context, c Caller, failed func(error)) error {
 				failed(fmt.Errorf("delete records of canaries: %w", err))
 			}
 		}
+		next := clock.NextTick(watchInterval)
+		if wait < watchInterval {
+			next = time.After(wait)
+		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(wait):
+		case <-next:
 		}
 	}
 }

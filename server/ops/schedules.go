@@ -25,8 +25,6 @@ func (o Requests) Run(ctx context.Context, c Caller, failed func(error)) error {
 	if c.mode != system {
 		return errLogin
 	}
-	t := time.NewTicker(time.Second)
-	defer t.Stop()
 	retry := make(map[uint64]time.Time)
 	examined := make(map[uint64][]any)
 	for {
@@ -51,7 +49,7 @@ func (o Requests) Run(ctx context.Context, c Caller, failed func(error)) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-t.C:
+		case <-clock.NextTick(time.Second):
 		}
 	}
 }

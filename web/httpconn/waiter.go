@@ -1,20 +1,24 @@
 package httpconn
 
-import "time"
+import (
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+)
 
 // sweep closes idle connections until Shutdown.
 func (s *Server) sweep() {
 	tick := time.NewTicker(max(s.cfg.IdleTimeout/15, 10*time.Millisecond))
 	defer tick.Stop()
-	reclaim := time.NewTicker(reclaimInterval)
-	defer reclaim.Stop()
+	reclaim := clock.NextTick(reclaimInterval)
 	for {
 		select {
 		case <-s.stop:
 			return
 		case <-tick.C:
 			s.waiter.sweep(false)
-		case <-reclaim.C:
+		case <-reclaim:
+			reclaim = clock.NextTick(reclaimInterval)
 			if s.blocksGRPC() {
 				s.waiter.sweep(false)
 				s.evictSlowReaders()

@@ -250,13 +250,13 @@ func (p *Pusher) Serve(ctx context.Context, conn *net.UDPConn) error {
 
 // sendPending sends pending notifications, and removes clients that stopped polling.
 func (p *Pusher) sendPending(ctx context.Context, conn *net.UDPConn) {
-	sweep := time.NewTicker(sweepInterval)
-	defer sweep.Stop()
+	sweep := clock.NextTick(sweepInterval)
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-sweep.C:
+		case <-sweep:
+			sweep = clock.NextTick(sweepInterval)
 			p.sweep()
 		case <-p.wake:
 		}

@@ -245,13 +245,11 @@ func (o *Outage) lookUp(id []byte) (_ *outageSession, ended bool) {
 
 // Run cleans up after outages until ctx ends.
 func (o *Outage) Run(ctx context.Context) error {
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-clock.NextTick(time.Second):
 		}
 		if err := o.finish(ctx); err != nil {
 			o.log.logger.Debug("storing the used codes and logouts of an outage failed, retrying", "error", err)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 const (
@@ -52,8 +54,6 @@ func (s *Secrets) MayHaveBeenSecret(k Key) bool {
 func (s *Secrets) Run(ctx context.Context) error {
 	d := &s.service.state.deleted
 	d.reset()
-	tick := time.NewTicker(reloadInterval)
-	defer tick.Stop()
 	for {
 		d.mu.Lock()
 		resets, stale := d.resets, d.resets != d.loaded
@@ -72,7 +72,7 @@ func (s *Secrets) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-clock.NextTick(reloadInterval):
 		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // An instance is absent if no node is in contact with its client, although the client may be alive: its node is down
@@ -64,14 +66,12 @@ func (r *Registry) admitsClients() bool { return r.cfg.AdmitsClients == nil || r
 // expireAbsent removes absent instances by the rule until ctx ends. Copies.Expire does that for the clients of
 // other nodes.
 func (r *Registry) expireAbsent(ctx context.Context) {
-	ticker := time.NewTicker(absenceInterval)
-	defer ticker.Stop()
 	last := r.mono()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
+		case <-clock.NextTick(absenceInterval):
 		}
 		elapsed := r.mono() - last
 		last += elapsed

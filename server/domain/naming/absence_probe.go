@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // Answer is the result of connecting to the port of an instance.
@@ -49,7 +51,7 @@ func (r *Registry) probeAbsent(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(absenceInterval):
+		case <-clock.NextTick(absenceInterval):
 		}
 		lostAt, isNodeDown := r.copies.lastNodeLoss()
 		isNewLoss := isNodeDown && lostAt >= lastRound

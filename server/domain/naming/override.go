@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/naming/namingpb"
@@ -477,8 +478,6 @@ func missingFor[K comparable](a absences[K], minimum time.Duration, now int64, a
 // It returns when ctx ends. Call Tidy in its own goroutine; in a cluster, only on the leader. A restart resets all
 // these retention periods.
 func (ov *Overrides) Tidy(ctx context.Context) error {
-	ticker := time.NewTicker(tidyInterval)
-	defer ticker.Stop()
 	all, temporary, services := make(absences[instanceName]), make(absences[instanceName]), make(absences[Key])
 	for n := 0; ; n++ {
 		ov.tidy(ctx, ov.r.state.temporaryOverrides(), temporaryRetention, temporary)
@@ -489,7 +488,7 @@ func (ov *Overrides) Tidy(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-ticker.C:
+		case <-clock.NextTick(tidyInterval):
 		}
 	}
 }

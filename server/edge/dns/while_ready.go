@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // readyInterval is how often the server checks whether it can answer queries.
@@ -27,8 +29,6 @@ func (s *Server) ServeWhileReady(ctx context.Context, addr string, start <-chan 
 		return nil
 	case <-start:
 	}
-	tick := time.NewTicker(readyInterval)
-	defer tick.Stop()
 	// wait waits until canServe succeeds (if serving is true) or fails (if serving is false). It returns
 	// false if ctx ends first.
 	wait := func(ctx context.Context, serving bool) bool {
@@ -36,7 +36,7 @@ func (s *Server) ServeWhileReady(ctx context.Context, addr string, start <-chan 
 			select {
 			case <-ctx.Done():
 				return false
-			case <-tick.C:
+			case <-clock.NextTick(readyInterval):
 			}
 		}
 		return ctx.Err() == nil
@@ -50,7 +50,7 @@ func (s *Server) ServeWhileReady(ctx context.Context, addr string, start <-chan 
 			failed = true
 			select {
 			case <-ctx.Done():
-			case <-tick.C:
+			case <-clock.NextTick(readyInterval):
 			}
 			continue
 		}

@@ -4,23 +4,21 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 // monitor checks all connections regularly until ctx ends. It expires unanswered questions and closes the
 // connections of clients that don't respond or never complete their setup.
 func (s *Server) monitor(ctx context.Context) {
-	t := time.NewTicker(tick)
-	defer t.Stop()
 	last, resumeAt := s.mono(), int64(0)
 	var links []*link
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-t.C:
+		case <-clock.NextTick(tick):
 		}
 		now := s.mono()
 		if now-last > int64(tick+stallThreshold) {

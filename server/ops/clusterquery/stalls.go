@@ -35,14 +35,12 @@ type stallMeter struct {
 
 // watchStalls runs the stall meter until ctx ends.
 func (n *Nodes) watchStalls(ctx context.Context) {
-	tick := time.NewTicker(stallTick)
-	defer tick.Stop()
 	for {
 		n.stalls.tick(clock.Mono(), cmp.Or(n.cfg.StallThreshold, stallThreshold))
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-clock.NextTick(stallTick):
 		}
 	}
 }

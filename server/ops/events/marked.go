@@ -140,14 +140,12 @@ func (p *Publisher) Open(ctx context.Context, r *Reader) error {
 // Follow adds the new events of rollouts and incidents to the feed until ctx ends. Call it after Open.
 // It also keeps the newest position known, so that streams can begin while the database is down.
 func (p *Publisher) Follow(ctx context.Context, r *Reader, past *Past, interval time.Duration) error {
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
 	for {
 		_, _ = past.Head(ctx) // a reader that needs it gets the error
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-clock.NextTick(interval):
 		}
 		for _, e := range p.unseen(r) {
 			p.feed.Take(e) // each node reads them from its own copy

@@ -137,8 +137,6 @@ const readinessInterval = time.Second
 // is closed and runs until ctx ends.
 func (p *Publisher) RunReadiness(ctx context.Context, ready func() error, serving <-chan struct{}) error {
 	<-serving
-	tick := time.NewTicker(readinessInterval)
-	defer tick.Stop()
 	last := "starting"
 	for {
 		now := "ready"
@@ -152,7 +150,7 @@ func (p *Publisher) RunReadiness(ctx context.Context, ready func() error, servin
 		select {
 		case <-ctx.Done():
 			return nil // Server.serve reports shutdown before disconnecting subscribers
-		case <-tick.C:
+		case <-clock.NextTick(readinessInterval):
 		}
 	}
 }

@@ -126,8 +126,6 @@ func NewWatcher(c WatcherConfig) *Watcher {
 
 // Run creates notifications until ctx ends. It can be called again.
 func (w *Watcher) Run(ctx context.Context) error {
-	tick := time.NewTicker(w.cfg.Pause)
-	defer tick.Stop()
 	for ready := false; ; {
 		var err error
 		if !ready {
@@ -147,7 +145,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-clock.NextTick(w.cfg.Pause):
 		}
 	}
 }

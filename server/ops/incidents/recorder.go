@@ -139,7 +139,7 @@ func (r *Recorder) Run(ctx context.Context) error {
 		case result := <-r.cfg.Requests:
 			r.Sample()
 			result <- r.Store(ctx)
-		case <-time.After(r.cfg.Interval / samplesPerBatch):
+		case <-clock.NextTick(r.cfg.Interval / samplesPerBatch):
 		}
 	}
 }

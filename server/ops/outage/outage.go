@@ -150,13 +150,11 @@ func (m *Monitor) Report() Report { return *m.report.Load() }
 
 // Run watches the node until ctx ends.
 func (m *Monitor) Run(ctx context.Context) error {
-	tick := time.NewTicker(m.cfg.Delay / checksPerDelay)
-	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-clock.NextTick(m.cfg.Delay / checksPerDelay):
 			m.check(ctx)
 		}
 	}

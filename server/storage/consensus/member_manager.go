@@ -132,14 +132,12 @@ func (m *memberManager) serveState(_ context.Context, from string, body []byte) 
 // run polls the members, promotes new ones and removes replaced ones while this node is the leader.
 // It returns when ctx ends.
 func (m *memberManager) run(ctx context.Context, r *raft.Raft) {
-	tick := time.NewTicker(memberCheckInterval)
-	defer tick.Stop()
 	led := false
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-clock.NextTick(memberCheckInterval):
 		}
 		m.recordAddresses()
 		leads := r.State() == raft.Leader

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 const (
@@ -125,19 +127,18 @@ func (n *Node) electSelf(r *raft.Raft, transport raft.Transport) {
 // trackReadiness keeps a single node the leader and updates the result of Ready, until ctx ends.
 func (n *Node) trackReadiness(ctx context.Context, r *raft.Raft, transport raft.Transport) {
 	begin, first, leads := n.cfg.Clock.Now(), true, false
-	ticker := time.NewTicker(watchInterval)
-	defer ticker.Stop()
+	interval := watchInterval
 	n.electSelf(r, transport)
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
+		case <-clock.NextTick(interval):
 			n.electSelf(r, transport)
 			n.checkDisk(leads)
 			continue
 		case leads = <-r.LeaderCh():
-			ticker.Reset(watchInterval)
+			interval = watchInterval
 			if !leads {
 				n.notReady("leadership lost, no new leader known")
 				continue
@@ -150,7 +151,7 @@ func (n *Node) trackReadiness(ctx context.Context, r *raft.Raft, transport raft.
 			continue // LeaderCh reports the next leadership change
 		}
 		n.notReadyReason.Store(nil)
-		ticker.Reset(diskCheckInterval)
+		interval = diskCheckInterval
 		if first {
 			first = false
 			close(n.ready)

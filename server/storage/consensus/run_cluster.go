@@ -227,7 +227,7 @@ func (n *Node) trackClusterReadiness(ctx context.Context, r *raft.Raft) {
 		select {
 		case <-ctx.Done():
 		case <-leaderChange:
-		case <-time.After(watchInterval):
+		case <-clock.NextTick(watchInterval):
 		}
 	}
 }
@@ -242,14 +242,12 @@ const (
 // detectStuckApplier runs until ctx ends, and detects two states in which this node's writes fail. Either the node has stopped
 // applying entries although the leader has more, for example because the disk is full, or the node can't call the leader.
 func (n *Node) detectStuckApplier(ctx context.Context) {
-	ticker := time.NewTicker(lagCheckInterval)
-	defer ticker.Stop()
 	applied, since := n.AppliedIndex(), clock.Mono()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
+		case <-clock.NextTick(lagCheckInterval):
 		}
 		wait, cancel := context.WithTimeout(ctx, stuckTimeout)
 		err := n.Strong(wait)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/atomicfile"
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 const (
@@ -49,14 +50,12 @@ func (m *memberManager) loadWriteCounts() {
 // keepWriteCounts saves the other members' counts of durable writes to writesFile regularly, and once more when ctx ends.
 // It skips saving while the counts are unchanged, or while this node isn't admitted to raft.
 func (m *memberManager) keepWriteCounts(ctx context.Context) {
-	tick := time.NewTicker(writesInterval)
-	defer tick.Stop()
 	var saved map[string]uint64
 	for failing, stopping := false, false; !stopping; {
 		select {
 		case <-ctx.Done():
 			stopping = true
-		case <-tick.C:
+		case <-clock.NextTick(writesInterval):
 		}
 		counts := m.writeCounts()
 		if !m.node.isAdmitted() || maps.Equal(counts, saved) {

@@ -153,8 +153,7 @@ func (l *Log) Run(ctx context.Context) {
 	defer close(l.stopped)
 	l.w.write(append(l.first, event{ms: clock.Millis(l.opts.Clock), deed: &journal.AuditRecord{Action: ActionStart}}))
 	l.first = nil
-	sync := time.NewTicker(syncInterval)
-	defer sync.Stop()
+	sync := clock.NextTick(syncInterval)
 	trim := time.NewTicker(time.Hour)
 	defer trim.Stop()
 	var spare []event
@@ -162,7 +161,8 @@ func (l *Log) Run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			continue
-		case <-sync.C:
+		case <-sync:
+			sync = clock.NextTick(syncInterval)
 			l.w.sync()
 			l.w.checkPath()
 			if !l.w.hasGap() {

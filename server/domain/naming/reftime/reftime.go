@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/atomicfile"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
@@ -58,8 +59,6 @@ func (t *File) Load() error {
 
 // Run keeps the stored time ahead of what clients have seen, until ctx ends.
 func (t *File) Run(ctx context.Context) error {
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
 	saved, failing := int64(0), false
 	for {
 		if ms := t.naming.RefMs(); ms > 0 && ms+lead.Milliseconds()/2 > saved {
@@ -75,7 +74,7 @@ func (t *File) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-clock.NextTick(interval):
 		}
 	}
 }
