@@ -39,7 +39,7 @@ func Scenarios() []Scenario {
 		{"instance-list-http", "list the instances of a service (-instances)", overHTTP, 1, listHTTP},
 		{"instance-register-grpc", "register ephemeral instances over gRPC", overGRPC, 1, registerGRPC},
 		{"mixed", "80% reads, 10% publishes, 10% reconnecting listeners", overHTTP, 2, mixed},
-		{"steady-http", "-pace reads and -rate publishes per second over HTTP, each with its own latency", overHTTP, 2, steadyHTTP},
+		{"steady-http", "-pace reads and -rate publishes per second over HTTP; figures without a prefix are of the reads", overHTTP, 2, steadyHTTP},
 		{"steady-grpc", "the same over gRPC", overGRPC, 1, steadyGRPC},
 		{"longpoll-idle", "idle long polls: memory and CPU", overHTTP, 2, longPollIdle},
 		{"longpoll-fanout", "notify all long polls of a change", overHTTP, 2, longPollFanout},

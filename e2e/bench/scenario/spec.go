@@ -114,5 +114,18 @@ func parseSpec(text string, defaults Options) (Spec, error) {
 			return Spec{}, fmt.Errorf("scenario %q: option %q: %w", text, pair, err)
 		}
 	}
+	if err := refuseNegative(fs); err != nil {
+		return Spec{}, fmt.Errorf("scenario %q: %w", text, err)
+	}
 	return spec, nil
+}
+
+// refuseNegative returns an error if an option is negative. All numbers are counts, rates or times.
+func refuseNegative(fs *flag.FlagSet) (err error) {
+	fs.VisitAll(func(f *flag.Flag) {
+		if value := f.Value.String(); strings.HasPrefix(value, "-") {
+			err = fmt.Errorf("-%s is %s, but must not be negative", f.Name, value)
+		}
+	})
+	return err
 }

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -57,5 +58,14 @@ func TestPayloadsHaveRequestedSizeAndDiffer(t *testing.T) {
 	}
 	if large := payload.Of("id", 3, 3<<20); len(large) != 3<<20 {
 		t.Errorf("large content has %d bytes", len(large))
+	}
+}
+
+func TestNegativeOptionsAreRefused(t *testing.T) {
+	t.Parallel()
+	for _, text := range []string{"config-get-http?pace=-5", "quiet?apps=-1", "mixed?duration=-1s"} {
+		if _, err := ParseSpecs(text, DefaultOptions()); err == nil || !strings.Contains(err.Error(), "must not be negative") {
+			t.Errorf("%s: got %v, want an error about the negative value", text, err)
+		}
 	}
 }
