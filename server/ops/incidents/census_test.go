@@ -15,7 +15,7 @@ func TestCensusIsRepeatedOnlyIfClientsChange(t *testing.T) {
 	for name, change := range map[string]func(*shop){
 		"a client starts":     func(s *shop) { s.start(1) },
 		"a listener leaves":   func(s *shop) { s.pods[0].listener.Close() },
-		"a provider leaves":   func(s *shop) { s.pods[0].provider.Close() },
+		"a provider leaves":   func(s *shop) { s.pods[0].provider.Close("disconnected") },
 		"a further service":   func(s *shop) { s.must(s.pods[0].provider.Register(other, instance)) },
 		"another application": func(s *shop) { s.ledger.Open(delivery.Client{IP: "127.0.1.1", App: "batch"}, s) },
 		"a further subscription": func(s *shop) {
