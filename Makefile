@@ -1,24 +1,41 @@
+# "make" lists the targets that have a ## comment, in the groups that ##@ starts.
 .DEFAULT_GOAL := help
 
-# Published figures are measured with all optimizations. Releases have them, too: see scripts/build.sh.
-ifneq ($(filter bench% long-run,$(MAKECMDGOALS)),)
-export OPTIMIZE := 1
-endif
+##@ Try and install
 
-# All other targets use the same flags, so that they share the build cache. TESTING.md gives the reasons.
-ifeq ($(OPTIMIZE),1)
-export CGO_CFLAGS ?= -O2
-else
-export CGO_CFLAGS ?= -O1
-no_inlining := $(foreach dir,views web/console cli,'-gcflags=github.com/nacre-server/nacre/$(dir)/...=-dwarf=false -l')
-endif
-late_gc := '-toolexec=env GOGC=off GOMEMLIMIT=768MiB'
-export GOFLAGS := -trimpath -gcflags=all=-dwarf=false $(no_inlining) $(late_gc) $(GOFLAGS)
+run: build ## start a server on http://127.0.0.1:8848 with its data in ./data
+	bin/nacre serve
 
-.PHONY: ci test-extended extended-timing extended-repeats extended-torture extended-sdk ci-torture ci-rehearsal check-generated compile-tests smoke vulncheck help quick generate build install uninstall dist release test-packages test-chart test-kubernetes test-windows run demo pictures test test-system soak test-http2 lint e2e sdk rehearsal long-run torture bench bench-peers bench-console clean
+demo: build ## try Nacre on a temporary cluster with sample applications
+	bin/nacre demo
+
+build: ## build bin/nacre
+	scripts/setup.sh run
+	@test -e bin/nacre || echo "The first build compiles SQLite and takes a few minutes."
+	go build -ldflags=-w -o bin/nacre$$(go env GOEXE) .
+
+test: ## run the tests; TESTING.md has the options
+	scripts/setup.sh test
+	scripts/test.sh $(if $(RACE),race,plain) $(ARGS)
+
+PREFIX ?= /usr/local
+install: bin/nacre ## install bin/nacre, man pages and the systemd unit below PREFIX (/usr/local)
+	scripts/install.sh '$(DESTDIR)' '$(PREFIX)'
+
+# Not the target build, so that "sudo make install" after "make build" needs no Go.
+bin/nacre:
+	$(MAKE) build
+
+uninstall: ## remove what make install installed, not settings and data
+	scripts/install.sh --remove '$(DESTDIR)' '$(PREFIX)'
+
+clean: ## remove build output, but no data
+	rm -rf bin dist .cache node_modules
 
 help: ## list these targets
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^##@ / { printf "%s%s\n", gap, substr($$0, 5); gap = "\n" } /^[a-z0-9-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' Makefile
+
+##@ Develop
 
 quick: ## check format and imports, and run the short tests of changed packages
 	scripts/quick.sh
@@ -27,31 +44,46 @@ generate: ## regenerate protobuf code, templates and assets, which are committed
 	scripts/setup.sh generate
 	scripts/generate.sh
 
-build: ## build bin/nacre; OPTIMIZE=1 takes longer, and optimizes as a release does
-	scripts/setup.sh run
-	@test -e bin/nacre || echo "The first build compiles SQLite and takes a few minutes."
-	go build -ldflags=-w -o bin/nacre$$(go env GOEXE) .
+lint: ## check format and types, and lint new lines
+	scripts/setup.sh lint
+	scripts/lint.sh
 
-# Not the target build, so that "sudo make install" after "make build" needs no Go.
-bin/nacre:
-	$(MAKE) build
+pictures: build ## retake the pictures in docs/console from the demo; takes about a minute
+	scripts/setup.sh e2e
+	PICTURES=1 node_modules/.bin/playwright test -c e2e/console pictures
 
-PREFIX ?= /usr/local
-install: bin/nacre ## install bin/nacre, man pages, completions and the systemd unit below PREFIX (/usr/local)
-	scripts/install.sh '$(DESTDIR)' '$(PREFIX)'
+ci: ## run everything that must pass before a merge
+	.ci/run
 
-uninstall: ## remove what make install installed, not settings and data
-	scripts/install.sh --remove '$(DESTDIR)' '$(PREFIX)'
+##@ Test one area
 
-dist: ## build the release files of this commit in dist/: binaries for Linux, macOS and Windows, deb, rpm, image, chart, SBOM and checksums
-	scripts/setup.sh dist
-	scripts/dist.sh $(ARCH)
+test-system: ## run the Go tests with real processes, MariaDB, MySQL, PostgreSQL and earlier releases
+	scripts/setup.sh test test-system
+	scripts/test.sh system $(ARGS)
 
-release: ## make dist, and test the files that it made, as root; publishes nothing
-	scripts/setup.sh dist test-packages release compose
-	scripts/release.sh $(ARCH)
+e2e: build ## test the console of bin/nacre in a browser
+	scripts/setup.sh e2e
+	scripts/e2e.sh
 
-test-packages: ## make release for this machine's architecture only, in .cache/packages; ENGINES=on includes Docker and Podman
+sdk: build ## test bin/nacre with Nacos' SDKs, Spring, Dubbo and the AI clients
+	scripts/setup.sh sdk
+	scripts/sdk.sh
+
+torture: ## test clusters under load and faults; ARGS=--help lists the options
+	scripts/setup.sh torture
+	go build -ldflags=-w -o bin/torture ./e2e/torture
+	go build -ldflags=-w -tags failpoint -o .cache/bin/nacre-failpoint .
+	bin/torture --binary .cache/bin/nacre-failpoint $(ARGS)
+
+rehearsal: build ## test docs/production.md with real applications, as root; see e2e/rehearsal/README.md
+	scripts/setup.sh rehearsal
+	scripts/rehearsal.sh $(ARGS)
+
+test-http2: ## test the HTTP/2 server with h2spec and fuzz it; FUZZTIME=10m fuzzes each target for that long
+	scripts/setup.sh test-http2
+	scripts/http2.sh $(FUZZTIME)
+
+test-packages: ## test the packages and the image for this machine, as root; ENGINES=on adds Docker and Podman
 	scripts/setup.sh test-packages $(if $(filter on,$(ENGINES)),compose)
 	ENGINES=$(or $(ENGINES),off) OUT=.cache/packages scripts/release.sh $$(go env GOHOSTARCH)
 
@@ -59,55 +91,20 @@ test-chart: ## install the Helm chart in an API server of Kubernetes without nod
 	scripts/setup.sh test-chart
 	packaging/test-chart.sh
 
-test-kubernetes: build ## follow docs/kubernetes.md in the cluster that NACRE_TEST_KUBE_CONTEXT names; see e2e/kubelet/README.md
-	scripts/setup.sh test-chart
-	PATH="$$PWD/bin:$$PATH:$$PWD/.cache/kubernetes/bin" go test -tags kubelet ./e2e/kubelet -v -vet=off -count=1 -parallel 2 -timeout 90m $(ARGS)
-
-test-windows: ## build bin/nacre.exe and test it under Wine
-	scripts/setup.sh test-windows
-	scripts/test-windows.sh $(ARGS)
-
-run: build ## start a server on http://127.0.0.1:8848 with its data in ./data
-	bin/nacre serve
-
-demo: build ## try Nacre on a temporary cluster with sample applications
-	bin/nacre demo
-
-pictures: build ## retake the pictures in docs/console from the demo; takes about a minute
-	scripts/setup.sh e2e
-	PICTURES=1 node_modules/.bin/playwright test -c e2e/console pictures
-
-test: ## run the Go tests that a change can affect, except those of test-system; ARGS=-count=1 runs all; RACE=1 adds the race detector and more generated inputs
-	scripts/setup.sh test
-	scripts/test.sh $(if $(RACE),race,plain) $(ARGS)
-
-test-system: ## run the Go tests with real processes, MariaDB, MySQL, PostgreSQL and earlier releases
-	scripts/setup.sh test test-system
-	scripts/test.sh system $(ARGS)
-
-soak: ## repeat make test 20 times, shuffled, with random seeds and busy processors; ARGS=-count=3 for less
-	scripts/setup.sh test
-	scripts/test.sh soak $(ARGS)
-
-test-http2: ## test the HTTP/2 server with h2spec and fuzz it; FUZZTIME=10m fuzzes each target for that long
-	scripts/setup.sh test-http2
-	scripts/http2.sh $(FUZZTIME)
-
-lint: ## check format and types, and lint new lines
-	scripts/setup.sh lint
-	scripts/lint.sh
-
-vulncheck: ## look for known vulnerabilities in dependencies; needs the internet
-	scripts/setup.sh run
-	scripts/vulncheck.sh $(ARGS)
-
 smoke: build ## start bin/nacre, publish and read; also on macOS and Windows
 	scripts/smoke.sh
 
-ci: ## run everything that must pass before a merge
-	.ci/run
+##@ Release
 
-test-extended: ## run what CI leaves out, on an idle machine and as root: limits on elapsed time, further databases, releases and seeds
+dist: ## build the binaries, packages, image and chart in dist/
+	scripts/setup.sh dist
+	scripts/dist.sh $(ARCH)
+
+release: ## make dist, and test the files that it made, as root; publishes nothing
+	scripts/setup.sh dist test-packages release compose
+	scripts/release.sh $(ARCH)
+
+test-extended: ## run the tests that make ci leaves out, on an idle machine and as root
 	$(MAKE) -k -j1 extended-timing extended-repeats extended-torture extended-sdk
 	@echo "passed: limits on elapsed time, repeats on further databases and with the race detector, upgrades from all releases, all rules of torture, and real SDKs in outages"
 
@@ -131,6 +128,42 @@ extended-sdk: build
 	scripts/setup.sh sdk torture
 	scripts/sdk.sh outages
 
+soak: ## repeat make test 20 times, shuffled, with random seeds and busy processors; ARGS=-count=3 for less
+	scripts/setup.sh test
+	scripts/test.sh soak $(ARGS)
+
+DURATION ?= 2h
+long-run: build ## run three nodes with real applications for DURATION (2h), as root
+	scripts/setup.sh rehearsal
+	scripts/long-run.sh $(DURATION)
+
+test-kubernetes: build ## follow docs/kubernetes.md in a real cluster; see e2e/kubelet/README.md
+	scripts/setup.sh test-chart
+	PATH="$$PWD/bin:$$PATH:$$PWD/.cache/kubernetes/bin" go test -tags kubelet ./e2e/kubelet -v -vet=off -count=1 -parallel 2 -timeout 90m $(ARGS)
+
+test-windows: ## build bin/nacre.exe and test it under Wine
+	scripts/setup.sh test-windows
+	scripts/test-windows.sh $(ARGS)
+
+vulncheck: ## look for known vulnerabilities in dependencies; needs the internet
+	scripts/setup.sh run
+	scripts/vulncheck.sh $(ARGS)
+
+##@ Measure
+
+bench: ## run the Go benchmarks
+	scripts/setup.sh run
+	go test -run '^$$' -bench . -benchmem ./...
+
+bench-peers: build ## compare bin/nacre with Nacos, r-nacos, etcd or an earlier build; see e2e/bench/README.md
+	$(if $(EARLIER),earlier=$$(scripts/earlier.sh '$(EARLIER)') &&) go run ./e2e/bench -start nacre=bin/nacre $(if $(EARLIER),-start earlier="$$earlier") $(if $(NACOS),-start nacos=$(NACOS)) $(if $(RNACOS),-start r-nacos=$(RNACOS)) $(if $(ETCD),-start etcd=$(ETCD)) -json /dev/null $(ARGS)
+
+bench-console: build ## measure the console in a browser, with 100,000 configurations and 20,000 instances
+	scripts/setup.sh e2e
+	NACRE_PROBE_NETWORKS=127.0.0.0/8 node_modules/.bin/playwright test -c e2e/console/bench.config.ts $(ARGS)
+
+##@ Further steps of make ci
+
 check-generated: generate ## fail if committed generated code is out of date
 	scripts/check-generated.sh
 
@@ -144,39 +177,26 @@ ci-torture: ## cause each fault of torture once, and judge its rules about safet
 ci-rehearsal: ## run the scenes of the rehearsal that must pass before a merge, as root
 	$(MAKE) rehearsal ARGS='-run Installation'
 
-e2e: build ## test the console of bin/nacre in a browser
-	scripts/setup.sh e2e
-	scripts/e2e.sh
+.PHONY: run demo build test install uninstall clean help
+.PHONY: quick generate lint pictures ci
+.PHONY: test-system e2e sdk torture rehearsal test-http2 test-packages test-chart smoke
+.PHONY: dist release test-extended extended-timing extended-repeats extended-torture extended-sdk soak long-run test-kubernetes test-windows vulncheck
+.PHONY: bench bench-peers bench-console
+.PHONY: check-generated compile-tests ci-torture ci-rehearsal
 
-sdk: build ## test bin/nacre with the SDKs of Java, Go, Python and Node, with Spring and Dubbo, and with the AI clients
-	scripts/setup.sh sdk
-	scripts/sdk.sh
+# Compiler flags
 
-rehearsal: build ## test the installation of docs/production.md with real applications, as root; ARGS='-storage mysql -run LostNode'
-	scripts/setup.sh rehearsal
-	scripts/rehearsal.sh $(ARGS)
+# Published figures are measured with all optimizations. Releases have them, too: see scripts/build.sh.
+ifneq ($(filter bench% long-run,$(MAKECMDGOALS)),)
+export OPTIMIZE := 1
+endif
 
-DURATION ?= 2h
-long-run: build ## run three nodes from the deb with real applications for DURATION (2h), with an upgrade halfway, as root
-	scripts/setup.sh rehearsal
-	scripts/long-run.sh $(DURATION)
-
-torture: ## test clusters under load and faults; ARGS=--help lists the options
-	scripts/setup.sh torture
-	go build -ldflags=-w -o bin/torture ./e2e/torture
-	go build -ldflags=-w -tags failpoint -o .cache/bin/nacre-failpoint .
-	bin/torture --binary .cache/bin/nacre-failpoint $(ARGS)
-
-bench: ## run the Go benchmarks
-	scripts/setup.sh run
-	go test -run '^$$' -bench . -benchmem ./...
-
-bench-peers: build ## compare bin/nacre with the Nacos in the folder NACOS, with r-nacos and etcd, whose binaries RNACOS and ETCD name, and with the binary or commit EARLIER; ARGS='-scenario mixed -rounds 1' for less
-	$(if $(EARLIER),earlier=$$(scripts/earlier.sh '$(EARLIER)') &&) go run ./e2e/bench -start nacre=bin/nacre $(if $(EARLIER),-start earlier="$$earlier") $(if $(NACOS),-start nacos=$(NACOS)) $(if $(RNACOS),-start r-nacos=$(RNACOS)) $(if $(ETCD),-start etcd=$(ETCD)) -json /dev/null $(ARGS)
-
-bench-console: build ## measure the console in a browser, with 100,000 configurations and 20,000 instances
-	scripts/setup.sh e2e
-	NACRE_PROBE_NETWORKS=127.0.0.0/8 node_modules/.bin/playwright test -c e2e/console/bench.config.ts $(ARGS)
-
-clean: ## remove build output, but no data
-	rm -rf bin dist .cache node_modules
+# All other targets use the same flags, so that they share the build cache. TESTING.md gives the reasons.
+ifeq ($(OPTIMIZE),1)
+export CGO_CFLAGS ?= -O2
+else
+export CGO_CFLAGS ?= -O1
+no_inlining := $(foreach dir,views web/console cli,'-gcflags=github.com/nacre-server/nacre/$(dir)/...=-dwarf=false -l')
+endif
+late_gc := '-toolexec=env GOGC=off GOMEMLIMIT=768MiB'
+export GOFLAGS := -trimpath -gcflags=all=-dwarf=false $(no_inlining) $(late_gc) $(GOFLAGS)
