@@ -14,11 +14,11 @@ var divergedNode = finding.Kind{
 	ID: "node-diverged", Check: finding.CheckConsistency, Severity: finding.Error,
 	EN: finding.Text{
 		Problem: "Has diverged from its cluster, and serves no clients. It may have the only copy of some changes.",
-		Fix:     "Keep its data folder, and see Diverged node in the runbooks.",
+		Fix:     "Keep its data folder, and see Snapshots and clones in the runbooks.",
 	},
 	ZH: finding.Text{
 		Problem: "数据已与集群不一致，不再为客户端提供服务。部分变更可能只存在于该节点。",
-		Fix:     "请保留其数据目录，详见应急手册的 Diverged node。",
+		Fix:     "请保留其数据目录，详见应急手册的“快照与克隆”。",
 	},
 }
 

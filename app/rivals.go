@@ -156,7 +156,7 @@ var otherCluster = finding.Kind{
 	},
 	ZH: finding.Text{
 		Problem: "成员列表中的 {1} 属于另一个集群，数据不同。",
-		Fix:     "请确定保留哪一方的数据，并以空数据目录启动另一方，详见应急手册的 Separate clusters。",
+		Fix:     "请确定保留哪一方的数据，并以空数据目录启动另一方，详见应急手册的“节点分属不同集群”。",
 	},
 }
 

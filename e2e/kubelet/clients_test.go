@@ -140,7 +140,7 @@ func (l *clients) write(ctx context.Context) error {
 }
 
 // listen polls any pod, and reads the change over the same connection. A read at another pod may lag: see
-// docs/clustering.md#applications-that-change-nodes.
+// docs/reference/clusters.md#applications-that-change-nodes.
 func (l *clients) listen(ctx context.Context) error {
 	onePod := &http.Client{Timeout: await.Limit, Transport: &http.Transport{DialContext: dialer.DialContext}}
 	defer onePod.CloseIdleConnections()

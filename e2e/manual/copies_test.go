@@ -43,29 +43,32 @@ func restoredMachines(t *testing.T) []*machine {
 	return nodes
 }
 
+// checkCopies returns the commands that check the result of each case in "Snapshots and clones".
+func checkCopies(t *testing.T) string { return steps(t, "Snapshots and clones", 1)[0] }
+
 func TestRunbookRestoredMachines(t *testing.T) {
 	t.Parallel()
-	step, nodes := steps(t, "Restored machines", 3), restoredMachines(t)
+	step, nodes := steps(t, "Continue with the newest data", 2), restoredMachines(t)
 	for _, m := range nodes {
 		m.must(step[0], "term", "index")
 	}
 	nodes[2].must(step[1])
 	emptyNode(nodes[0])
 	emptyNode(nodes[1])
-	awaitThreeMembers(nodes[0], step[2])
+	awaitThreeMembers(nodes[0], checkCopies(t))
 	nodes[0].await("nacre get late.yaml", "late: true")
 }
 
 func TestRunbookDivergedNode(t *testing.T) {
 	t.Parallel()
-	step, nodes := steps(t, "Diverged node", 3), restoredMachines(t)
+	step, nodes := steps(t, "Compare a diverged node", 2), restoredMachines(t)
 	ready, diverged := nodes[0], nodes[2]
 	startAll(t, nodes[:2])
 	nodes[0].mustWork()
 	nodes[1].mustWork()
 	diverged.must("systemctl start nacre")
 	diverged.await(readiness+"; ! nacre get app.yaml", "has diverged from its cluster")
-	ready.await("! nacre doctor", "Diverged node in the runbooks")
+	ready.await("! nacre doctor", "Snapshots and clones in the runbooks")
 	ready.await("nacre cluster members | grep SUSPICIOUS", "has diverged")
 
 	saveNode(diverged)
@@ -74,13 +77,13 @@ func TestRunbookDivergedNode(t *testing.T) {
 	ready.await(step[0], "late.yaml", "after.yaml")
 	ready.await(step[1])
 	emptyNode(diverged)
-	ready.await(step[2])
+	awaitThreeMembers(ready, checkCopies(t))
 	diverged.await("nacre get late.yaml", "late: true")
 }
 
 func TestRunbookClonedMachine(t *testing.T) {
 	t.Parallel()
-	step, nodes := steps(t, "Clone a cluster for a rehearsal", 2), newMachines(t, 3, nil)
+	step, nodes := steps(t, "Rehearse with a clone", 1), newMachines(t, 3, nil)
 	original, clone := nodes[2], newMachine(t)
 	original.stop(syscall.SIGTERM)
 	copyFolder(t, original.root+dataDir, clone.root+dataDir)
@@ -96,9 +99,9 @@ func TestRunbookClonedMachine(t *testing.T) {
 	clone.must(step[0])
 	clone.mustWork()
 	clone.must("nacre put app.yaml --content 'rehearsal: true'")
-	if out, err := clone.run(step[1]); err != nil || strings.Count(out, "127.0.0.1:") != 1 {
+	if out, err := clone.run("nacre cluster members"); err != nil || strings.Count(out, "127.0.0.1:") != 1 {
 		t.Errorf("the clone's members: %s, %v", out, err)
 	}
-	awaitThreeMembers(nodes[0], step[1])
+	awaitThreeMembers(nodes[0], checkCopies(t))
 	original.mustWork()
 }

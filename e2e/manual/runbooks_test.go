@@ -103,7 +103,7 @@ const (
 // awaitThreeMembers repeats the check of a runbook until it shows three nodes that are up.
 func awaitThreeMembers(m *machine, check string) {
 	m.t.Helper()
-	m.await("out=$(" + check + "); echo \"$out\"; [ $(echo \"$out\" | grep -c ' UP ') = 3 ]")
+	m.await("out=$(set -e; " + check + "); echo \"$out\"; [ $(echo \"$out\" | grep -c ' UP ') = 3 ]")
 }
 
 func TestRunbookLostQuorum(t *testing.T) {

@@ -126,7 +126,7 @@ func (r *longRun) checkBackups() {
 	}
 }
 
-// upgrade follows docs/clustering.md.
+// upgrade follows docs/upgrade.md.
 func (r *longRun) upgrade() {
 	leader, followers := r.roles()
 	for _, node := range append(followers, leader) {

@@ -29,7 +29,7 @@ func (m *Members) checkNotCopy(ctx context.Context, newcomer wireMember) error {
 	defer cancel()
 	original, err := m.hello(request, known.PeerAddr(), nil)
 	if err == nil && original.ID == newcomer.ID && original.Run != newcomer.Run {
-		return fault.New(fault.Denied, "its data folder is a copy of that of the running node %s; see Cloned machine in the runbooks", known.Addr()).WithCode(codeCopy)
+		return fault.New(fault.Denied, "its data folder is a copy of that of the running node %s; see Snapshots and clones in the runbooks", known.Addr()).WithCode(codeCopy)
 	}
 	timedOut := err != nil && hasEnded(request)
 	hasMoved := known.Addr() != newcomer.member().Addr()

@@ -36,7 +36,7 @@ var texts = i18n.Add(&Texts{
 	Pages: "Pages of the manual", NotFound: "The manual has no such page.", Language: "This page is in English.",
 	Parts: [...]string{"Start", "Use", "Operate", "Look up", "Reference"},
 }, &Texts{
-	Pages: "手册目录", NotFound: "手册中没有该页面。", Language: "本页只有英文版，“入门”部分有中文版。",
+	Pages: "手册目录", NotFound: "手册中没有该页面。", Language: "本页只有英文版。",
 	Parts: [...]string{"入门", "使用", "运维", "查阅", "参考"},
 })
 

@@ -26,7 +26,10 @@ func TestManualHeadingsHaveAnchors(t *testing.T) {
 func TestMovedManualPagesRedirect(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
-	for name, title := range map[string]string{"configuration": "All settings", "approvals": "Change safely", "rollouts": "Guarded rollouts"} {
+	for name, title := range map[string]string{
+		"configuration": "All settings", "approvals": "Change safely", "rollouts": "Guarded rollouts",
+		"architecture": "Raft log", "upgrade-notes": "Scripts and alerts",
+	} {
 		s.follow(s.get(manual.Path+"/"+name)).is(http.StatusOK, title)
 	}
 }
@@ -49,7 +52,7 @@ func TestChineseManualKeepsEnglishAnchors(t *testing.T) {
 	}
 	s.get(manual.Path + "/missing").is(http.StatusNotFound)
 	for _, text := range []string{"反向代理", "reverse proxy"} {
-		if found := manual.Search(text, "zh-CN", 10); !slices.Contains(found, manual.Match{Title: "反向代理", Page: "生产部署", Href: manual.Path + "/production#reverse-proxy"}) {
+		if found := manual.Search(text, "zh-CN", 10); !slices.Contains(found, manual.Match{Title: "反向代理", Page: "集群生产部署", Href: manual.Path + "/production#reverse-proxy"}) {
 			t.Errorf("a search for %q finds %v", text, found)
 		}
 	}

@@ -189,17 +189,17 @@ var (
 		ID: "data-differs", Check: CheckConsistency, Severity: Error,
 		EN: Text{
 			"Has different configurations than {2} at revision {1}.",
-			"Decide whose data to keep: see Diverged node in the runbooks.",
+			"Decide whose data to keep: see Snapshots and clones in the runbooks.",
 		},
-		ZH: Text{"配置在版本 {1} 与 {2} 不一致。", "请确定保留哪一方的数据，详见应急手册的 Diverged node。"},
+		ZH: Text{"配置在版本 {1} 与 {2} 不一致。", "请确定保留哪一方的数据，详见应急手册的“快照与克隆”。"},
 	}
 	Damaged = Kind{
 		ID: "data-damaged", Check: CheckConsistency, Severity: Error,
 		EN: Text{
 			"Its configurations differ from those of most nodes at revision {1}.",
-			"Keep its data folder until you know what it has: see Diverged node in the runbooks.",
+			"Keep its data folder until you know what it has: see Snapshots and clones in the runbooks.",
 		},
-		ZH: Text{"配置在版本 {1} 与多数节点不一致。", "在查明其中的内容之前请保留数据目录，详见应急手册的 Diverged node。"},
+		ZH: Text{"配置在版本 {1} 与多数节点不一致。", "在查明其中的内容之前请保留数据目录，详见应急手册的“快照与克隆”。"},
 	}
 )
 

@@ -251,5 +251,5 @@ func (m *memberManager) serveAdmission(_ context.Context, from string, body []by
 
 func (m *memberManager) staleLogError(seen, current uint64) *StateError {
 	return &StateError{Dir: m.node.cfg.Dir, Detail: fmt.Sprintf("%s has completed %d durable writes, but another node of the cluster "+
-		"has seen %d; an older copy was restored or data was lost, including acknowledged writes (see Restored machines in the runbooks)", logFile, current, seen)}
+		"has seen %d; an older copy was restored or data was lost, including acknowledged writes (see Snapshots and clones in the runbooks)", logFile, current, seen)}
 }

@@ -35,7 +35,7 @@ func (n *Node) Diverged() error {
 	if reason == nil {
 		return nil
 	}
-	return fault.New(fault.Unavailable, "this node has diverged from its cluster: %s; it keeps its data, see Diverged node in the runbooks", *reason)
+	return fault.New(fault.Unavailable, "this node has diverged from its cluster: %s; it keeps its data, see Snapshots and clones in the runbooks", *reason)
 }
 
 // position is the place of an entry in a log.

@@ -484,7 +484,7 @@ func (s *logStore) DeleteRange(low, high uint64) error {
 		// Applied entries must never be deleted, because they were acknowledged to clients. A leader can only lack them if
 		// a majority of the nodes has lost data.
 		err := fmt.Errorf("the leader lacks the acknowledged entries from %d on, and %s may be their last copy; the other nodes have lost data. "+
-			"Keep this data folder, and see Diverged node in the runbooks", low, s.path)
+			"Keep this data folder, and see Snapshots and clones in the runbooks", low, s.path)
 		s.failWith(err)
 		return err
 	}

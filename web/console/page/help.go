@@ -64,7 +64,7 @@ const (
 	HelpFullDisk    = "runbooks.md#full-disk"
 	HelpLostFolder  = "runbooks.md#lost-data-folder"
 	HelpLostChanges = "runbooks.md#lost-changes"
-	HelpDiverged    = "runbooks.md#diverged-node"
+	HelpDiverged    = "runbooks.md#compare-a-diverged-node"
 	HelpBackup      = "backup.md"
 	HelpSupport     = "monitoring.md#support-bundle"
 	HelpEncryption  = "encryption.md"

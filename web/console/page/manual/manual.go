@@ -13,21 +13,30 @@ import (
 // Path is the URL path below which the console serves the manual.
 const Path = "/console/docs"
 
-// parts is the table of contents.
+// parts is the table of contents. The READMEs list the same pages in the same parts.
 var parts = [...][]string{
-	{"tutorial", "concepts", "install", "migrate-from-nacos", "connect", "production"},
+	{"tutorial", "concepts", "install", "connect", "single-server", "migrate-from-nacos", "takeover"},
 	{"console", "changes", "environments", "validation", "import", "services", "health", "ai", "cli", "api"},
-	{"server", "clustering", "upgrade-notes", "kubernetes", "database", "backup", "monitoring", "notifications", "users", "login", "security", "encryption", "runbooks"},
-	{"troubleshooting", "comparison", "compatibility", "performance", "architecture"},
-	{"reference/settings", "reference/commands", "reference/metrics", "reference/changes", "reference/rollouts", "reference/promotion", "reference/console", "reference/api", "reference/nacos"},
+	{
+		"server", "clustering", "production", "kubernetes", "database", "backup", "upgrade",
+		"monitoring", "notifications", "users", "login", "security", "encryption", "runbooks",
+	},
+	{"troubleshooting", "comparison", "compatibility", "performance"},
+	{
+		"reference/settings", "reference/commands", "reference/metrics", "reference/changes", "reference/rollouts",
+		"reference/promotion", "reference/console", "reference/services", "reference/clusters", "reference/database",
+		"reference/api", "reference/nacos", "reference/upgrade-notes",
+	},
 }
 
 // moved maps the names of pages that no longer exist to the parts of the manual that replace them.
 var moved = map[string]string{
 	"approvals":     "changes.md#approvals",
+	"architecture":  "concepts.md#servers",
 	"configuration": "reference/settings.md",
 	"mysql":         "database.md",
 	"rollouts":      "changes.md#guarded-rollouts",
+	"upgrade-notes": "reference/upgrade-notes.md",
 }
 
 // Moved returns the URL that replaces a page, or "" if the page has not moved.
