@@ -15,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/edge/rpc/rpctest"
 )
 
-// TestProtectionThresholdMatchesManual checks "Protection threshold" in docs/services.md, with services of four instances.
+// TestProtectionThresholdMatchesManual checks "Protected lists" in docs/reference/services.md, with services of four instances.
 func TestProtectionThresholdMatchesManual(t *testing.T) {
 	t.Parallel()
 	s := Start(t, With(func(s *settings.Settings) { s.DNSAddr = "127.0.0.1:0" }))
