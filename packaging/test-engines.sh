@@ -18,6 +18,14 @@ silently() { "$@" >/dev/null 2>&1; }
 is_healthy() { [ "$(docker inspect --format '{{.State.Health.Status}}' "$1")" = healthy ]; }
 serves() { [ "$(configs 2>/dev/null)" = "$1" ]; }
 
+# has_compose reports whether "docker compose" works. If Docker lacks it, it adds the one that setup.sh has installed.
+has_compose() {
+	silently docker compose version && return
+	mkdir -p "$DOCKER_CONFIG/cli-plugins"
+	ln -sf "$PWD/.cache/compose/bin/docker-compose" "$DOCKER_CONFIG/cli-plugins"
+	silently docker compose version
+}
+
 # load_image ENGINE... loads the archive as the manual says, and checks that both tags name the same image.
 load_image() {
 	quietly "$@" load -i "${name}_docker.tar"
@@ -45,6 +53,7 @@ test_docker() {
 	ok "$arch: the image in Docker, with its name, ports, volume and health check"
 	test_compose standalone 8848
 	test_compose cluster 8848 8858 8868
+	test_single_server_compose
 	stop
 }
 
@@ -57,8 +66,7 @@ has_composed() { [ "$(as_admin "$1" get app 2>/dev/null)" = composed ]; }
 test_compose() {
 	local compose=(docker compose) password=compose-test-$SRANDOM port
 	local -x NACRE_CLUSTER_KEY
-	silently docker compose version || compose=("$PWD/.cache/compose/bin/docker-compose")
-	silently "${compose[@]}" version || { missing "$1.yml, because there is no Docker Compose" && return; }
+	has_compose || { missing "$1.yml, because there is no Docker Compose" && return; }
 	NACRE_CLUSTER_KEY=$(docker run --pull never --rm nacre cluster new-key)
 	compose+=(-f "packaging/compose/$1.yml")
 	"${compose[@]}" config --format json |

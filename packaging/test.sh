@@ -2,6 +2,7 @@
 # Tests the Linux files that scripts/dist.sh wrote. The archive, the image, the deb and the rpm of each architecture
 # must start, push a configuration to Nacos' Go SDK, and keep it after a kill. Other architectures run under qemu.
 # The image also runs in Docker, Compose and Podman where they are installed, unless ENGINES is off.
+# For this machine's architecture, it also follows docs/single-server.md.
 # Usage: test.sh FOLDER. Needs root on Debian. It runs in namespaces of its own, so it doesn't change this machine.
 set -euo pipefail
 shopt -s nullglob
@@ -233,6 +234,7 @@ test_chart() {
 	ok "the chart uses the image's version"
 }
 
+. packaging/test-single-server.sh
 archives=("$files"/*_linux_*.tar.gz)
 [ ${#archives[@]} != 0 ] || fail "there is no archive for Linux"
 for archive in "${archives[@]}"; do
@@ -252,6 +254,7 @@ for archive in "${archives[@]}"; do
 		test_docker
 		test_podman
 	fi
+	[ ${#emulator[@]} != 0 ] || test_single_server_package
 	test_deb
 	test_deb_upgrade
 	test_rpm

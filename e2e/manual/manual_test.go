@@ -14,7 +14,7 @@
 // flags and paths exist.
 //
 // The runbooks and the blocks marked ```sh trial, ```sh quickstart or ```sh mirror have tests of their own. e2e/rehearsal
-// runs the blocks marked ```sh production.
+// runs the blocks marked ```sh production, and packaging/test-single-server.sh those marked ```sh server.
 package manual
 
 import (
