@@ -23,19 +23,23 @@ as_reader() {
 		fail "single-server.md: $1"$'\n'"$(cat $work/output)"
 }
 
-# follow HEADING N runs a block. The placeholder FILE stands for $backup.
+# follow HEADING N runs a block. Its placeholders FILE and SECRET stand for $backup and $secret.
 follow() {
 	local script
 	script=$(block "$1" "$2") || fail "single-server.md has no block $2 below \"$1\""
-	as_reader "${script//FILE/${backup:-}}"
+	script=${script//FILE/${backup:-}}
+	as_reader "${script//SECRET/${secret:-}}"
 }
 
 printed() { grep -qF "$1" $work/output || fail "single-server.md: expected \"$1\" in:"$'\n'"$(cat $work/output)"; }
 
+# setup_secret prints the last part of the setup link that the last block printed.
+setup_secret() { sed -n 's|.*/console/setup/\([A-Za-z0-9_-]*\).*|\1|p' $work/output; }
+
 # open_setup_link creates the administrator with the link that the last block printed, as a browser does.
 open_setup_link() {
 	local link entry browser=(curl -fsS --noproxy '*' -b "$work/cookies" -c "$work/cookies")
-	link=$url$(grep -o '/console/setup/[A-Za-z0-9_-]*' $work/output | tail -n 1)
+	link=$url/console/setup/$(setup_secret)
 	entry=$("${browser[@]}" "$link" | sed -n 's/.*name="entry" value="\([^"]*\)".*/\1/p')
 	"${browser[@]}" -o /dev/null "$link" -d "entry=$entry&username=nacos&password=$admin_password&again=$admin_password"
 }
@@ -48,17 +52,15 @@ application_gets() {
 }
 
 expect_restored() {
-	follow Restore 1 </dev/null
-	[ -z "${1:-}" ] || printed "$1"
 	application_gets 200 -u "orders:$app_password"
 	printed 'currency: EUR'
 }
 
-# follow_single_server HEADING FOLDER LOSE follows the page in one of its two ways. The second block of that way runs in
-# FOLDER. The function LOSE removes the server and its data.
+# follow_single_server HEADING FOLDER LOSE OWNER follows the page in one of its two ways. The second block of that way runs in
+# FOLDER. The function LOSE removes the server and its data. OWNER is the user who must own the backups.
 follow_single_server() {
-	local backup login
-	[ "$(grep -c '^```sh' "$page")" = 8 ] || fail "single-server.md has other blocks of commands than the 8 that this test knows"
+	local backup secret login
+	[ "$(grep -c '^```sh' "$page")" = 9 ] || fail "single-server.md has other blocks of commands than the 9 that this test knows"
 	start() { as_reader "cd $2; $(block "$1" 2)"; }
 	follow "$1" 1 </dev/null
 	start "$@" </dev/null
@@ -73,8 +75,9 @@ follow_single_server() {
 	! grep -v '^ *ok ' $work/output | grep '^ ' || fail "single-server.md: nacre doctor says more than ok"
 
 	follow "Back up" 1 </dev/null
-	backup=$(sed -n '1s|.*/\([^/]*\.gz\).*|\1|p' $work/output)
+	backup=$(grep -o -m 1 '/var/backups/nacre/[^ ]*\.gz' $work/output)
 	as_reader "nacre put -n prod orders.yml --content 'currency: ruined'" </dev/null
+	follow Restore 1 </dev/null
 	expect_restored
 
 	rm -rf $work/elsewhere
@@ -83,11 +86,14 @@ follow_single_server() {
 	rm -rf /var/backups/nacre $work/reader
 	follow "$1" 1 </dev/null
 	cp $work/elsewhere/* /var/backups/nacre/
+	chown -R "$4" /var/backups/nacre
 	start "$@" </dev/null
+	secret=$(setup_secret)
 	application_gets 503 -u "orders:$app_password"
-	open_setup_link
+	follow "On a new machine" 1 </dev/null
+	printed 'The server now serves clients.'
 	as_reader "$(head -n 1 <<<"$login")" <<<"$admin_password"
-	expect_restored 'The server now serves clients'
+	expect_restored
 	"$3"
 }
 
@@ -107,7 +113,7 @@ test_single_server_package() {
 		mount --bind e2e/rehearsal/machine/$tool /usr/bin/$tool
 	done
 	mkdir -p /run/systemd/system # with it, the package starts its service
-	JOURNAL=$work/log follow_single_server "From the package" . lose_package
+	JOURNAL=$work/log follow_single_server "From the package" . lose_package nacre
 	rm -r /run/systemd/system
 	umount /usr/bin/{systemctl,journalctl}
 	ok "$arch: one server in production from the deb, with logins, a restore in place and one on a new machine"
@@ -121,6 +127,6 @@ lose_compose() {
 test_single_server_compose() {
 	has_compose || { missing "docs/single-server.md with Compose, because there is no Docker Compose" && return; }
 	forget_nacre
-	follow_single_server "With Compose" /opt/nacre lose_compose
+	follow_single_server "With Compose" /opt/nacre lose_compose 65532
 	ok "$arch: one server in production with Compose, with logins, a restore in place and one on a new machine"
 }
