@@ -2,23 +2,38 @@ package repotest
 
 import (
 	"regexp"
-	"slices"
+	"strings"
 	"testing"
 )
 
-var measuredFigure = regexp.MustCompile(`\d[\d,.]*(?: MiB| ms| s|/s)\b`)
+// measuredFigure matches sizes and rates. Times are left out, because the same ones are also limits and defaults.
+var measuredFigure = regexp.MustCompile(`\d[\d,.]*(?: MiB|/s)\b`)
 
-// TestReadmeFiguresMatchPerformancePage checks that both READMEs quote the same sizes, times and rates, and that
-// docs/performance.md has each of them.
-func TestReadmeFiguresMatchPerformancePage(t *testing.T) {
-	figures := func(page string) []string { return measuredFigure.FindAllString(readMarkdown(t, page), -1) }
-	measured, english := figures("docs/performance.md"), figures("README.md")
-	if chinese := figures("README.zh.md"); len(english) == 0 || !slices.Equal(english, chinese) {
-		t.Errorf("README.md has the figures %q, and README.zh.md has %q", english, chinese)
+// TestReadmesRepeatNoMeasuredFigure keeps each figure beside its method, so that a new run has to update only one page.
+func TestReadmesRepeatNoMeasuredFigure(t *testing.T) {
+	if !measuredFigure.MatchString(readMarkdown(t, "docs/performance.md")) {
+		t.Fatalf("docs/performance.md has no figures, want some that match %s", measuredFigure)
 	}
-	for _, figure := range english {
-		if !slices.Contains(measured, figure) {
-			t.Errorf("README.md has the figure %s, which docs/performance.md doesn't have", figure)
+	for _, page := range []string{"README.md", "README.zh.md"} {
+		if figures := measuredFigure.FindAllString(readMarkdown(t, page), -1); figures != nil {
+			t.Errorf("%s has the figures %q, want a link to docs/performance.md instead", page, figures)
+		}
+	}
+}
+
+var commitHash = regexp.MustCompile(`[\s(][0-9a-f]{7,8}\b`)
+
+// TestOnlyUpgradeNotesNameCommits checks that a newcomer meets no commit hash.
+func TestOnlyUpgradeNotesNameCommits(t *testing.T) {
+	for _, page := range markdownFiles(t) {
+		isManual := strings.HasPrefix(page, "docs/") || strings.HasPrefix(page, "README")
+		if !isManual || page == "docs/reference/upgrade-notes.md" {
+			continue
+		}
+		for _, word := range commitHash.FindAllString(readMarkdown(t, page), -1) {
+			if strings.ContainsAny(word, "abcdef") && strings.ContainsAny(word, "0123456789") {
+				t.Errorf("%s has %q, want commit hashes only in the upgrade notes", page, word)
+			}
 		}
 	}
 }
