@@ -171,10 +171,10 @@ compile-tests: ## compile all Go tests and load those of the browser, without ru
 	scripts/setup.sh lint
 	scripts/compile-tests.sh
 
-ci-torture: ## cause each fault of torture once, and judge its rules about safety
+ci-torture: ## cause each fault of make torture once, and check safety but not timing
 	scripts/ci-torture.sh
 
-ci-rehearsal: ## run the scenes of the rehearsal that must pass before a merge, as root
+ci-rehearsal: ## run the part of make rehearsal that tests the installation, as root
 	$(MAKE) rehearsal ARGS='-run Installation'
 
 .PHONY: run demo build test install uninstall clean help

@@ -37,7 +37,10 @@ func TestReferenceMatchesCode(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		text, _, _ := strings.Cut(string(b), generatedMark)
+		text, _, isMarked := strings.Cut(string(b), generatedMark)
+		if !isMarked {
+			t.Fatalf("%s must have this line above its generated part: %s", page, generatedMark)
+		}
 		switch want := text + generatedMark + "\n" + list; {
 		case want == string(b):
 		case !*update:
