@@ -99,15 +99,16 @@ func (c *connection) receive() {
 		if err != nil || m.kind == "ConnectResetRequest" {
 			return
 		}
+		response := strings.TrimSuffix(m.kind, "Request") + "Response"
+		if c.stream.SendMsg(c.encode(response, object{"requestId": m.RequestID, "resultCode": resultOK})) != nil {
+			return
+		}
+		// The acknowledgement comes first, so that a client that is in sync has no push pending.
 		if m.kind == "SetupAckRequest" || m.kind == "ConfigChangeNotifyRequest" {
 			select {
 			case c.notified <- struct{}{}:
 			default:
 			}
-		}
-		response := strings.TrimSuffix(m.kind, "Request") + "Response"
-		if c.stream.SendMsg(c.encode(response, object{"requestId": m.RequestID, "resultCode": resultOK})) != nil {
-			return
 		}
 	}
 }

@@ -43,7 +43,7 @@ func (p *past) earlierDays() {
 	p.at(28*time.Hour + 6*time.Minute)
 	p.stage(edit{user: "alice", file: gatewayFile, comment: "Allow more requests", keys: set("rate-limiter.replenish-rate", "800")})
 	p.at(27*time.Hour + 31*time.Minute)
-	p.do(func() error { return p.nodes.promote(p.ctx, "Tested in Staging", gatewayFile) })
+	p.promote("Tested in Staging", gatewayFile)
 	p.at(26*time.Hour + 17*time.Minute)
 	p.edit(production, edit{user: "bob", file: "payments.yml", comment: "Raise the refund limit", keys: set("payments.refunds.limit", "500"), needsReview: true})
 	p.at(25*time.Hour + 44*time.Minute)
@@ -95,7 +95,7 @@ func (p *past) promoteRelease() {
 		p.after(7 * time.Minute)
 		files = append(files, e.file)
 	}
-	p.do(func() error { return p.nodes.promote(p.ctx, "Release 4.11", files...) })
+	p.promote("Release 4.11", files...)
 }
 
 // prepareRelease makes changes in Staging without promoting them. The first four changes require a decision by the user
@@ -197,6 +197,24 @@ func (p *past) edit(namespace string, e edit) {
 	p.do(func() error {
 		_, err := e.send(p.ctx, p.nodes, namespace)
 		return err
+	})
+}
+
+// promote returns when all clients have received the promotion, as `edit` does. If the clocks advanced during a push, the
+// dashboard would show their step as the delivery latency.
+func (p *past) promote(comment string, files ...string) {
+	p.do(func() error { return p.nodes.promote(p.ctx, comment, files...) })
+	p.do(func() error {
+		return retry(p.ctx, func(ctx context.Context) error {
+			var summary struct{ Behind int }
+			if err := p.nodes.anonymous(p.nodes.console).Get(ctx, "/delivery/summary", nil, &summary); err != nil {
+				return err
+			}
+			if summary.Behind > 0 {
+				return fmt.Errorf("%d subscriptions have not received the promotion", summary.Behind)
+			}
+			return nil
+		})
 	})
 }
 
