@@ -77,6 +77,8 @@ test("the console's pages for the documentation", async ({ page }) => {
   await take(page, "clients");
 
   await page.goto(`${origin}/console/config/history${file("gateway.yml")}`);
+  await page.getByText("Add the route for invoices").click();
+  await expect(page.getByRole("link", { name: "Undo change" }).or(page.getByRole("button", { name: "Undo change" })).first()).toBeVisible();
   await take(page, "history");
 
   await page.goto(`${origin}/console/configs?ns=prod&q=example.com`);
@@ -96,6 +98,7 @@ test("the console's pages for the documentation", async ({ page }) => {
 
   await page.goto(`${origin}/console/cluster`);
   await expect(page.locator("[data-name=rss] .chart-figure")).toContainText("MiB");
+  await expect(page.locator("[data-name=push_p99] .chart-figure"), "no step of the demo's clocks counts as latency").toContainText("ms");
   await take(page, "cluster");
 
   await setKey(origin, "shared-db.yml", "spring.datasource.hikari.maximum-pool-size", "4", "Reduce idle connections");
