@@ -4,7 +4,8 @@
 //
 // The tests run each code block marked ```sh. If a ```text block follows directly, the output must match it, where …
 // stands for any text. The guides run in the README's order, in one folder and on the tutorial's server, which replaces
-// all server addresses in the commands. Only nacos.example.com and production.example.com are other servers.
+// all server addresses in the commands. Only nacos.example.com and production.example.com are other servers,
+// and the guide for moving from Nacos has an empty one.
 // `nacre serve` doesn't start a server, but checks the settings.
 //
 // Each guide starts without variables or a stored login, so it must say how to log in. `nacre login` gets the
@@ -99,7 +100,11 @@ func TestGuidesWorkInOrder(t *testing.T) {
 	s := newShell(t)
 	followTutorial(t, s)
 	for _, page := range guides(t)[1:] {
-		if page != runbooks {
+		switch page {
+		case runbooks:
+		case "docs/migrate-from-nacos.md": // its first step starts an empty server
+			newShell(t).follow(t, page)
+		default:
 			s.follow(t, page)
 		}
 	}
