@@ -2,6 +2,7 @@ package naming
 
 import (
 	"context"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -265,6 +266,31 @@ func TestDisconnectRemovesInstancesThatDidNotMove(t *testing.T) {
 		stopping.Disconnect()
 		w.expect(k, Query{}, "")
 	}, k)
+}
+
+// The old registration must not outlast the new one, wherever the detection of the node's loss falls.
+func TestCrashAfterAMoveRemovesTheOldRegistration(t *testing.T) {
+	for _, order := range [][]string{{"node down", "crash", "wait"}, {"crash", "node down", "wait"}, {"crash", "wait", "node down"}} {
+		t.Run(strings.Join(order, ", "), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := startNode(t, Config{Hold: absenceHold, Probe: always(Refuses)})
+				k := key("orders")
+				w.copyFromPeer(k)
+				moved, _ := w.connect("moved")
+				w.must(moved.Register(k, at(1)))
+				steps := map[string]func(){
+					"node down": func() { w.Copies().MarkDown("n1") },
+					"crash":     moved.Disconnect,
+					"wait":      func() { time.Sleep(settleTime) },
+				}
+				for _, step := range order {
+					steps[step]()
+				}
+				synctest.Wait()
+				w.expect(k, Query{}, "")
+			})
+		})
+	}
 }
 
 // Each of the two nodes could take the other's registration for the live one, and remove its own.

@@ -250,6 +250,7 @@ func involvesCopy(a, b *entry) bool { return a.pub.session.table != nil || b.pub
 
 // supersede removes old registrations of instances whose clients have moved to another node. If both an orphaned
 // and a non-orphaned client have registered an instance, the orphaned client's registration is removed.
+// It is also removed if the client had come to this node, and is already moving on.
 //
 // It checks only `entries`, which belong to s, and returns those that remain. `unreplicated` has the remaining
 // entries that no other node had registered with the same content. The caller holds s.mu.
@@ -264,7 +265,7 @@ func (s *service) supersede(entries []*entry) (remaining, unreplicated []*entry)
 			replicated = replicated || involvesCopy(e, o) && o.registered.same(e.registered)
 			if was := o.orphaned(); was && !orphaned {
 				removed = append(removed, o)
-			} else if orphaned && !was && !e.hasMovedFrom(o) {
+			} else if orphaned && (!was || o.hasMovedFrom(e)) && !e.hasMovedFrom(o) {
 				if o.pub.heartbeat != nil && e.registered.Healthy {
 					o.pub.recordHeartbeat() // the other node has received the latest heartbeats
 				}
