@@ -64,8 +64,13 @@ func (n *Nemesis) databaseStandby(f *history.Fault) error {
 	return n.unwritable(f, n.Lab.Database.LoseStandby, n.noneIsReady, "standby")
 }
 
+// databaseLock expects the description of the wait, because a node gives it for blocked reads and blocked writes alike.
 func (n *Nemesis) databaseLock(f *history.Fault) error {
-	return n.unwritable(f, n.Lab.Database.Lock, n.noneIsReady, "lock")
+	cause := "lock"
+	if n.Lab.Database.IsPostgres() {
+		cause = "holds AccessExclusiveLock on the table config_info"
+	}
+	return n.unwritable(f, n.Lab.Database.Lock, n.noneIsReady, cause)
 }
 
 // databaseFull fills the disk of the tables. A write that fits into a table's last pages may still succeed.
