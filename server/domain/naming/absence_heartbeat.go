@@ -19,7 +19,7 @@ func (h *HTTPClients) probeTargets() (targets []probeTarget) {
 		for _, p := range c.publications() {
 			if p.missesHeartbeat(now) {
 				late = append(late, p)
-				earliest = min(earliest, p.heartbeat.last.Load())
+				earliest = min(earliest, p.heartbeatDueAt())
 			}
 		}
 	})
@@ -30,7 +30,7 @@ func (h *HTTPClients) probeTargets() (targets []probeTarget) {
 	for _, p := range late {
 		client := p.session.client
 		at := addr{client.IP, client.Port}
-		if client.Port == 0 || newcomers.tookAddress(at, p.heartbeat.last.Load()) {
+		if client.Port == 0 || newcomers.tookAddress(at, p.heartbeatDueAt()) {
 			continue
 		}
 		address := InstanceID{IP: client.IP, Port: client.Port}.Address()
@@ -41,6 +41,16 @@ func (h *HTTPClients) probeTargets() (targets []probeTarget) {
 		}})
 	}
 	return targets
+}
+
+// heartbeatDueAt returns the registry time at which the client should have sent its next heartbeat. Until then nothing
+// suggests that its process is gone, so a service that registers at its address counts as one of the same process.
+func (p *publication) heartbeatDueAt() int64 {
+	intervalMs := p.service.registry.switches.Get().ClientBeatInterval
+	if times := p.heartbeat.settings.Load(); times.CustomInterval {
+		intervalMs = times.IntervalMs
+	}
+	return p.heartbeat.received.Load() + intervalMs*int64(time.Millisecond)
 }
 
 // missesHeartbeat reports whether a healthy instance is so late that it may time out before the next round of probes

@@ -335,15 +335,16 @@ func TestProbesReplaceHeartbeatsWhileANodeIsDown(t *testing.T) {
 		name       string
 		isNodeDown bool
 		answer     Answer
-		isReused   bool
+		reusedAt   time.Duration // when another service registers at the address; 0 for never
 		// The instance is healthy for at least `least`, and at most `most`.
 		least, most time.Duration
 	}{
-		{"it accepts connections", true, Accepts, false, absenceHold, absenceHold + 17*s},
-		{"it refuses them", true, Refuses, false, 15 * s, 17 * s},
-		{"it can't be probed", true, Unprobeable, false, 15 * s, 17 * s},
-		{"another service has its address", true, Accepts, true, 15 * s, 17 * s},
-		{"all nodes are up", false, Accepts, false, 15 * s, 17 * s},
+		{"it accepts connections", true, Accepts, 0, absenceHold, absenceHold + 17*s},
+		{"it refuses them", true, Refuses, 0, 15 * s, 17 * s},
+		{"it can't be probed", true, Unprobeable, 0, 15 * s, 17 * s},
+		{"another service has its address", true, Accepts, 5100 * time.Millisecond, 15 * s, 17 * s},
+		{"it gets the address between two probes", true, Accepts, 19 * s, 30 * s, 33 * s},
+		{"all nodes are up", false, Accepts, 0, 15 * s, 17 * s},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -354,13 +355,13 @@ func TestProbesReplaceHeartbeatsWhileANodeIsDown(t *testing.T) {
 				if c.isNodeDown {
 					w.Copies().MarkDown("n1")
 				}
+				if c.reusedAt > 0 {
+					time.AfterFunc(c.reusedAt, func() { w.must(w.HTTP.Register(alice, key("billing"), at(2))) })
+				}
 				var healthyFor time.Duration
 				for w.Lookup(k, Query{}).Healthy() == 1 && healthyFor < time.Hour {
 					time.Sleep(s)
 					healthyFor += s
-					if c.isReused {
-						w.must(w.HTTP.Register(alice, key("billing"), at(2)))
-					}
 					if confirmed, _ := w.Queries.Confirmed(k); confirmed > 0 && healthyFor > 17*s {
 						t.Fatalf("after %s, the instance counts as confirmed, although it sends no heartbeats", healthyFor)
 					}
@@ -369,6 +370,27 @@ func TestProbesReplaceHeartbeatsWhileANodeIsDown(t *testing.T) {
 					t.Errorf("the instance was healthy for %s, want %s to %s", healthyFor, c.least, c.most)
 				}
 			})
+		})
+	}
+}
+
+// A process registers its services one after the other, and its next heartbeats may all go to a node that is cut off.
+func TestSecondServiceOfAProcessDoesNotEndTheProbes(t *testing.T) {
+	for _, pause := range []time.Duration{10 * time.Millisecond, 4 * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			w := startNode(t, Config{Hold: absenceHold, Probe: always(Accepts)})
+			w.copyFromPeer(key("others"))
+			w.must(w.HTTP.Register(alice, key("orders"), at(2)))
+			time.Sleep(pause)
+			w.must(w.HTTP.Register(alice, key("billing"), at(2)))
+			time.Sleep(5 * time.Second)
+			w.Copies().MarkDown("n1")
+			time.Sleep(30 * time.Second)
+			for _, service := range []string{"orders", "billing"} {
+				if w.Lookup(key(service), Query{}).Healthy() != 1 {
+					t.Errorf("%s must stay healthy if the two services register %s apart", service, pause)
+				}
+			}
 		})
 	}
 }

@@ -341,7 +341,8 @@ func (h *HTTPClients) completeBeat(k Key, i Instance) Instance {
 // settings. The settings can be read without the lock.
 type heartbeat struct {
 	timer     timer
-	last      atomic.Int64 // when the last heartbeat was received, in registry time
+	received  atomic.Int64 // when the last heartbeat was received, in registry time
+	last      atomic.Int64 // the same, or when a later probe counted as a heartbeat
 	heldAt    atomic.Int64 // when the instance was offered to the Hold, in registry time; 0 if it is not held
 	unhealthy atomic.Bool  // the instance is shown as unhealthy
 	settings  atomic.Pointer[BeatSettings]
@@ -353,7 +354,11 @@ func newHeartbeat(p *publication) *heartbeat {
 	return b
 }
 
-func (p *publication) recordHeartbeat() { p.heartbeat.last.Store(p.service.registry.mono()) }
+func (p *publication) recordHeartbeat() {
+	now := p.service.registry.mono()
+	p.heartbeat.received.Store(now)
+	p.heartbeat.last.Store(now)
+}
 
 // recordRemoteHeartbeat keeps an instance alive while this node takes over its client, but another node still
 // receives the client's heartbeats.
