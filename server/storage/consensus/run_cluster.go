@@ -212,6 +212,9 @@ func (n *Node) trackClusterReadiness(ctx context.Context, r *raft.Raft) {
 				n.notReady(fault.TextOf(err))
 				break
 			}
+			if !n.IsMember(n.id) { // its removal was among the entries that it has just applied
+				continue
+			}
 			led = leader
 			n.stuck.Store(nil)
 			n.removed.Store(false)
