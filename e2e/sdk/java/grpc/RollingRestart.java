@@ -42,6 +42,7 @@ public final class RollingRestart {
     private final Set<Integer> ports = new TreeSet<>();
     private int moves;
     private int missed;
+    private int reconnections;
 
     /** An application that listens on a port, so that the nodes can probe it. */
     private final class Provider implements ConnectionEventListener {
@@ -126,10 +127,9 @@ public final class RollingRestart {
         Checks.limit();
         RollingRestart r = new RollingRestart();
         Checks.check("a rolling restart: all providers register again", () -> r.run(Integer.parseInt(args[0]), Integer.parseInt(args[1])));
-        int reconnections = r.providers.stream().mapToInt(p -> p.reconnections.size()).sum();
         Checks.check("consumers missed a provider in " + r.missed + " of " + r.moves + " moves", () -> Checks.same(r.missed, 0));
-        Checks.check(reconnections + " reconnections in " + r.moves + " moves", () -> {
-            if (reconnections > MAX_RECONNECTIONS * r.moves) {
+        Checks.check(r.reconnections + " reconnections in " + r.moves + " moves", () -> {
+            if (r.reconnections > MAX_RECONNECTIONS * r.moves) {
                 throw new AssertionError("want at most " + MAX_RECONNECTIONS + " per move");
             }
         });
@@ -146,6 +146,8 @@ public final class RollingRestart {
                 }
             }
         } finally {
+            // Count first: while the nodes are killed one by one, providers move to those that still run.
+            reconnections = providers.stream().mapToInt(p -> p.reconnections.size()).sum();
             for (Server node : nodes) {
                 node.close();
             }
