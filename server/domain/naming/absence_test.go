@@ -395,6 +395,24 @@ func TestSecondServiceOfAProcessDoesNotEndTheProbes(t *testing.T) {
 	}
 }
 
+// A heartbeat is overdue only after the interval that the instance has set for itself.
+func TestSecondServiceWithinACustomIntervalDoesNotEndTheProbes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := startNode(t, Config{Hold: absenceHold, Probe: always(Accepts)})
+		w.copyFromPeer(key("others"))
+		slow := at(2)
+		slow.Metadata = Metadata{{BeatIntervalKey, "9000"}}
+		w.must(w.HTTP.Register(alice, key("orders"), slow))
+		time.Sleep(8 * time.Second)
+		w.must(w.HTTP.Register(alice, key("billing"), slow))
+		w.Copies().MarkDown("n1")
+		time.Sleep(30 * time.Second)
+		if w.Lookup(key("orders"), Query{}).Healthy() != 1 {
+			t.Error("orders must stay healthy if billing registers 8 s into its heartbeat interval of 9 s")
+		}
+	})
+}
+
 // The heartbeats may have stopped long before the nodes notice that one of them is cut off.
 func TestLossOfANodeIsFollowedByProbesAtOnce(t *testing.T) {
 	const step = 700 * time.Millisecond
