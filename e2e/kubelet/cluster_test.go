@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	lastRelease = "d0f0a6d4"
+	lastRelease = "9219b20f"
 	chart       = "packaging/helm/nacre"
 	// readingTime is how long nothing must change before the next command is typed.
 	readingTime = 10 * time.Second

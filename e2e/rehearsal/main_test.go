@@ -21,7 +21,7 @@ import (
 const (
 	// insideEnv marks the test process that runs in namespaces of its own.
 	insideEnv   = "NACRE_TEST_REHEARSAL"
-	lastRelease = "d0f0a6d476e238e89324d80f23702d94b553a8ad"
+	lastRelease = "9219b20f2faaf43b7dfa4cc8ac2376049157c4bb"
 	// waitLimit only detects hangs. It is longer than the delays of alerts and incidents.
 	waitLimit = 3 * time.Minute
 )

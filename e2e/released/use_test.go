@@ -43,6 +43,9 @@ func (r release) use(t *testing.T, base string, rec recording, whole bool) {
 	if r.format >= 8 {
 		useVersion8(t, base, rec)
 	}
+	if r.format >= 9 {
+		useVersion9(t, base, rec, whole)
+	}
 }
 
 func useVersion2(t *testing.T, base string, rec recording) {

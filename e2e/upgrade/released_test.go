@@ -31,6 +31,7 @@ var releases = []release{
 	{commit: "af9413f3e7176c59322af09548172b34f0c653da", level: 5},
 	{commit: "ecd2c472d4c04b87e9dae251296774730e14ecd9", level: 6},
 	{commit: "d0f0a6d476e238e89324d80f23702d94b553a8ad", level: 7},
+	{commit: "9219b20f2faaf43b7dfa4cc8ac2376049157c4bb", level: 7},
 }
 
 var binary string
