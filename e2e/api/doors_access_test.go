@@ -1,0 +1,3 @@
+package api
+
+func accessWrites() area { return area{} }

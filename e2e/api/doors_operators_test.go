@@ -1,0 +1,3 @@
+package api
+
+func operatorWrites() area { return area{} }

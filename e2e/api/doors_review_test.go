@@ -1,0 +1,3 @@
+package api
+
+func reviewWrites() area { return area{} }

@@ -1,0 +1,3 @@
+package api
+
+func serviceWrites() area { return area{} }

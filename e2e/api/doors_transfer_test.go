@@ -1,0 +1,3 @@
+package api
+
+func transferWrites() area { return area{} }
