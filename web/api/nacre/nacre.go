@@ -8,6 +8,7 @@ package nacre
 import (
 	"context"
 	"net/http"
+	"net/url"
 	"reflect"
 	"strings"
 	"sync"
@@ -136,7 +137,12 @@ func (a *api) serve(c *fiber.Ctx, o *endpoint) error {
 		return err
 	}
 	in := reflect.New(o.In).Interface()
-	if err := openapi.Decode(c, in); err != nil {
+	if o.Writes() {
+		err = o.DecodeWrite(c, in, url.Values{"namespace": {ns.ID}})
+	} else {
+		err = openapi.Decode(c, in)
+	}
+	if err != nil {
 		return err
 	}
 	if r, ok := in.(interface{ fresh(*api, *fiber.Ctx) error }); ok {

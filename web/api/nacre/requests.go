@@ -1,14 +1,12 @@
 package nacre
 
 import (
-	"bytes"
 	"net/http"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/apprecords"
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/review"
@@ -213,9 +211,6 @@ type setApprovalIn struct {
 }
 
 func (a requestsAPI) setApproval(c *fiber.Ctx, in *setApprovalIn) (*approvalsAnswer, error) {
-	if bytes.Contains(c.Body(), []byte("reason")) || !in.Required && bytes.Contains(c.Body(), []byte("true")) {
-		return nil, fault.New(fault.Invalid, "this operation has no body; put required and reason in the query")
-	}
 	if err := a.Ops.Requests.SetPolicy(c.UserContext(), a.Caller(c), nacos.Namespace(in.Namespace), in.Required, in.Reason); err != nil {
 		return nil, err
 	}
@@ -238,8 +233,9 @@ func (a requestsAPI) operations() []endpoint {
 		}, a.requests),
 		jsonEndpoint(openapi.Operation{
 			ID: "openRequest", Method: http.MethodPost, Path: "/requests", Summary: "Request an approval of changes, or schedule them.",
-			Text:   "The changes are the same as those of changeConfigs. They are published together once another user has approved them. The server must know the author, so this needs a login.",
-			Faults: []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusServiceUnavailable}, Example: example,
+			OnlyCreates: true,
+			Text:        "The changes are the same as those of changeConfigs. They are published together once another user has approved them. The server must know the author, so this needs a login.",
+			Faults:      []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusServiceUnavailable}, Example: example,
 		}, a.openRequest),
 		jsonEndpoint(openapi.Operation{
 			ID: "getRequest", Method: http.MethodGet, Path: "/requests/{id}", Summary: "Get a request for approval.",

@@ -8,7 +8,6 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/apitypes"
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/web/api/nacos"
@@ -157,9 +156,6 @@ type rolloutDefault struct {
 }
 
 func (a rolloutsAPI) setDefault(c *fiber.Ctx, in *rolloutDefaultIn) (*rolloutDefault, error) {
-	if len(c.Body()) > 0 {
-		return nil, fault.New(fault.Invalid, "this operation has no body; put guarded in the query")
-	}
 	return &rolloutDefault{in.Guarded}, a.Ops.Rollouts.SetDefault(c.UserContext(), a.Caller(c), nacos.Namespace(in.Namespace), in.Guarded)
 }
 

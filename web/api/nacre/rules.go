@@ -219,7 +219,8 @@ func (a rulesAPI) operations() []endpoint {
 		}, a.rules),
 		jsonEndpoint(openapi.Operation{
 			ID: "checkSchema", Method: http.MethodPost, Path: "/schemas", Summary: "List the configurations that would break a validation rule.",
-			Text: "Nothing is stored.", Faults: faults, Example: exampleReport,
+			OnlyReads: true,
+			Text:      "Nothing is stored.", Faults: faults, Example: exampleReport,
 		}, a.tryRule),
 		jsonEndpoint(openapi.Operation{
 			ID: "getSchema", Method: http.MethodGet, Path: "/schemas/{name}", Summary: "Get a validation rule.",

@@ -112,9 +112,10 @@ func configOperations(a *api) []endpoint {
 		}, a.remove),
 		jsonEndpoint(openapi.Operation{
 			ID: "changeConfigs", Method: http.MethodPost, Path: "/changes", Summary: "Publish and delete several configurations together, or none of them.",
-			Text:    "If a change is refused, for example because its condition fails, nothing changes.",
-			Faults:  []int{http.StatusForbidden, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusServiceUnavailable},
-			Example: exampleChanges,
+			BodyConditions: "the field ifMd5, ifRevision or ifAbsent of each change",
+			Text:           "If a change is refused, for example because its condition fails, nothing changes.",
+			Faults:         []int{http.StatusForbidden, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusServiceUnavailable},
+			Example:        exampleChanges,
 		}, a.change),
 		jsonEndpoint(openapi.Operation{
 			ID: "getChanges", Method: http.MethodGet, Path: "/changes", Summary: "List configurations that were changed together.",
@@ -129,13 +130,15 @@ func configOperations(a *api) []endpoint {
 		}, a.revertChanges),
 		jsonEndpoint(openapi.Operation{
 			ID: "validate", Method: http.MethodPost, Path: "/validate", Summary: "Validate content without publishing it.",
-			Text: "Nothing is stored.",
+			OnlyReads: true,
+			Text:      "Nothing is stored.",
 			Example: validateAnswer{Type: "yaml", Detected: "yaml", Problems: []problemBody{{
 				Line: 3, Column: 2, EndColumn: 6, Severity: "error", Code: "yamlIndent", Text: "indentation does not match any block above",
 			}}},
 		}, a.validate),
 		jsonEndpoint(openapi.Operation{
 			ID: "planImport", Method: http.MethodPost, Path: "/imports/plan", Summary: "Preview an import by comparing MD5s.",
+			OnlyReads: true,
 			Example: apitypes.PlanAnswer{Revision: 42, New: 1, Conflict: 1, Configs: []apitypes.PlanRow{
 				{Group: "DEFAULT_GROUP", DataID: "new.yaml", State: planNew},
 				{Group: "DEFAULT_GROUP", DataID: "app.yaml", State: planConflict, MD5: exampleMD5, Revision: 42},
@@ -193,7 +196,8 @@ func configOperations(a *api) []endpoint {
 		}, namespacesAPI{a}.namespaces),
 		jsonEndpoint(openapi.Operation{
 			ID: "createNamespace", Method: http.MethodPost, Path: "/namespaces", Summary: "Create a namespace.",
-			Faults: []int{http.StatusConflict, http.StatusTooManyRequests}, Example: exampleNamespace,
+			OnlyCreates: true,
+			Faults:      []int{http.StatusConflict, http.StatusTooManyRequests}, Example: exampleNamespace,
 		}, namespacesAPI{a}.createNamespace),
 		jsonEndpoint(openapi.Operation{
 			ID: "getNamespace", Method: http.MethodGet, Path: "/namespaces/{id}", Summary: "Get a namespace.",
@@ -343,6 +347,7 @@ func (a locksAPI) operations() []endpoint {
 		}, a.locks),
 		jsonEndpoint(openapi.Operation{
 			ID: "acquireLock", Method: http.MethodPost, Path: "/locks", Summary: "Acquire a lock.",
+			OnlyCreates: true,
 			Text: "The lock is held until it is released or its lease expires, on all nodes and across restarts. Locks are not reentrant: 409 is also returned if the same owner already holds the lock. " +
 				"After a lost response or 503, get the lock to see its holder; the holder also gets the token.",
 			Faults: []int{http.StatusConflict, http.StatusTooManyRequests, http.StatusServiceUnavailable}, Example: exampleLock,

@@ -131,6 +131,7 @@ func (a tokensAPI) operations() []endpoint {
 		}, a.tokens),
 		jsonEndpoint(openapi.Operation{
 			ID: "createToken", Method: http.MethodPost, Path: "/tokens", Summary: "Create an API token.",
+			OnlyCreates: true,
 			Text: "The token is only in this response. Requires a login, or an API token that permits administration. " +
 				"A token that another one created expires and is revoked with it. A login that is older than 15 minutes can't create a token that outlives it.",
 			Faults:  []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests, http.StatusServiceUnavailable},

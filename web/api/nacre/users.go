@@ -161,6 +161,7 @@ func (a usersAPI) operations() []endpoint {
 		}, a.listUsers),
 		jsonEndpoint(openapi.Operation{
 			ID: "createUser", Method: http.MethodPost, Path: "/users", Summary: "Create a user with roles and permissions.", Faults: faults, Example: example,
+			OnlyCreates: true,
 		}, a.createUser),
 		jsonEndpoint(openapi.Operation{
 			ID: "changeUser", Method: http.MethodPatch, Path: "/users", Summary: "Grant or revoke roles and permissions of a user.", Faults: faults, Example: example,

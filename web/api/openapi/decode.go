@@ -25,6 +25,8 @@ import (
 //
 // Sources are query, path and header; a field with the tag body is the JSON body. Supported types are string,
 // int, int64, uint64, bool, []string (comma-separated or repeated) and []int64.
+//
+// An empty parameter is unset. The tag `empty:"refused"` marks one for which that would widen a write: see DecodeWrite.
 type field struct {
 	index    []int
 	source   string // "query", "path", "header" or "body"
@@ -32,10 +34,12 @@ type field struct {
 	doc      string
 	fallback string
 	required bool
-	min, max int64 // 0, 0 means no bounds; for lists, they limit the length
-	enum     []string
-	typ      reflect.Type
-	example  string
+	// refusesEmpty means that a write must leave the parameter out, or give it a value.
+	refusesEmpty bool
+	min, max     int64 // 0, 0 means no bounds; for lists, they limit the length
+	enum         []string
+	typ          reflect.Type
+	example      string
 }
 
 // fieldsOf returns the fields of an input struct in order, including those of embedded structs.
@@ -55,6 +59,7 @@ func fieldsOf(t reflect.Type) []field {
 			continue
 		}
 		f.required = sf.Tag.Get("required") == "true" || f.source == "path"
+		f.refusesEmpty = sf.Tag.Get("empty") == "refused"
 		f.min, _ = strconv.ParseInt(sf.Tag.Get("min"), 10, 64)
 		f.max, _ = strconv.ParseInt(sf.Tag.Get("max"), 10, 64)
 		if e := sf.Tag.Get("enum"); e != "" {
@@ -70,7 +75,10 @@ func fieldsOf(t reflect.Type) []field {
 // misspelled filter would otherwise return everything.
 func Decode(c *fiber.Ctx, in any) error {
 	v := reflect.ValueOf(in).Elem()
-	fields := fieldsOf(v.Type())
+	return decode(c, v, fieldsOf(v.Type()))
+}
+
+func decode(c *fiber.Ctx, v reflect.Value, fields []field) error {
 	query, err := queryOf(c, fields)
 	if err != nil {
 		return err
@@ -80,6 +88,9 @@ func Decode(c *fiber.Ctx, in any) error {
 		switch f.source {
 		case "query":
 			values = query[f.name]
+			if f.typ.Kind() == reflect.Bool && len(values) == 1 && values[0] == "" && isBare(c, f.name) {
+				values = []string{"true"}
+			}
 		case "path":
 			part, err := url.PathUnescape(c.Params(f.name))
 			if err != nil {
@@ -92,7 +103,7 @@ func Decode(c *fiber.Ctx, in any) error {
 			}
 		case "body":
 			if err := DecodeBody(c.Body(), v.FieldByIndex(f.index).Addr().Interface()); err != nil {
-				return err
+				return withPlaceOfField(err, fields)
 			}
 			continue
 		}
@@ -101,6 +112,11 @@ func Decode(c *fiber.Ctx, in any) error {
 		}
 	}
 	return nil
+}
+
+// isBare reports whether the query has a parameter without "=", as in ?dryRun. That turns a switch on, while ?dryRun= leaves it unset.
+func isBare(c *fiber.Ctx, name string) bool {
+	return slices.Contains(strings.Split(string(c.Request().URI().QueryString()), "&"), name)
 }
 
 func queryOf(c *fiber.Ctx, fields []field) (map[string][]string, error) {
@@ -115,18 +131,46 @@ func queryOf(c *fiber.Ctx, fields []field) (map[string][]string, error) {
 		query[name] = append(query[name], string(v))
 	})
 	if unknown != "" {
-		var names []string
-		for _, f := range fields {
-			if f.source == "query" {
-				names = append(names, f.name)
-			}
+		if isFieldOfBody(fields, unknown) {
+			return nil, fault.New(fault.Invalid, "unknown parameter %q: put it in the JSON body", unknown).WithCode(fault.CodeUnknownParameter)
 		}
+		names := parameterNames(fields)
 		if len(names) == 0 {
 			return nil, fault.New(fault.Invalid, "unknown parameter %q: this operation has no parameters", unknown).WithCode(fault.CodeUnknownParameter)
 		}
 		return nil, fault.New(fault.Invalid, "unknown parameter %q, expected one of %s", unknown, strings.Join(names, ", ")).WithCode(fault.CodeUnknownParameter)
 	}
 	return query, nil
+}
+
+func parameterNames(fields []field) (names []string) {
+	for _, f := range fields {
+		if f.source == "query" {
+			names = append(names, f.name)
+		}
+	}
+	return names
+}
+
+func isFieldOfBody(fields []field, name string) bool {
+	i := slices.IndexFunc(fields, func(f field) bool { return f.source == "body" && f.typ.Kind() == reflect.Struct })
+	return i >= 0 && slices.ContainsFunc(reflect.VisibleFields(fields[i].typ), func(sf reflect.StructField) bool {
+		jsonName, _, _ := strings.Cut(sf.Tag.Get("json"), ",")
+		return jsonName == name
+	})
+}
+
+// withPlaceOfField adds a hint to the error about an unknown field of the body, if the query has a parameter of that name.
+func withPlaceOfField(err error, fields []field) error {
+	if fault.CodeOf(err) != fault.CodeUnknownField {
+		return err
+	}
+	for _, name := range parameterNames(fields) {
+		if strings.HasSuffix(fault.TextOf(err), strconv.Quote(name)) {
+			return fault.Wrap(fault.Invalid, err, "%s; put it in the query", fault.TextOf(err)).WithCode(fault.CodeUnknownField)
+		}
+	}
+	return err
 }
 
 func (f *field) set(to reflect.Value, values []string) error {

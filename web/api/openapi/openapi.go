@@ -137,6 +137,13 @@ type Operation struct {
 	Faults  []int        // error statuses besides 400, 500, 503 and those of a refused login
 	Events  []Events     // what the response streams, if it consists of server-sent events
 	NoLogin bool         // the operation ignores the logins of the API
+
+	// OnlyReads marks a preview or check that isn't a GET only because it has a body.
+	OnlyReads bool
+	// OnlyCreates means that the operation never replaces anything, so that it always meets If-None-Match: *.
+	OnlyCreates bool
+	// BodyConditions names the fields of the body that make the write conditional, for the refusal of a conditional header.
+	BodyConditions string
 }
 
 func (o *Operation) errorStatuses() []int {
