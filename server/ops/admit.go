@@ -211,7 +211,7 @@ func (o Configs) checkConditions(c Caller, ch *Change) error {
 	case now.v == nil:
 		ch.CASMD5 = config.AbsentMD5
 		return nil
-	case want != "" && want != "*" && !c.matchesMD5(now, want):
+	case ch.IfMatch != "" && want != "*" && !c.matchesMD5(now, want):
 		return conflict("%s has the MD5 %s, which does not match If-Match", k, c.md5Of(now))
 	case ch.IfRevision != 0 && ch.IfRevision != now.v.revision:
 		return conflict("%s has revision %d, not %d", k, now.v.revision, ch.IfRevision)

@@ -157,6 +157,7 @@ func (o Rollouts) withOtherFiles(ch Change) []Change {
 		if k != ch.Key {
 			other.Key = k
 			other.IfRevision = 0
+			other.IfMatch = ""
 		}
 		if ch.promotes || k == ch.Key || o.owns(r, k) {
 			all = append(all, other)

@@ -139,13 +139,27 @@ func (o Configs) perform(ctx context.Context, by authority, k config.Key, want .
 	return Result{}, nil
 }
 
+// CanaryPromotion names a canary that is to become the published version.
+type CanaryPromotion struct {
+	Key  config.Key
+	Gray string
+	Note config.Note
+	// IfMatch is the MD5 that the published version must have, "" for any.
+	IfMatch string
+	// IfRevision refuses the promotion if the canary or the configuration has changed after this revision.
+	IfRevision uint64
+	// Force allows dropping a revision of the configuration that is newer than the canary's base.
+	Force bool
+}
+
 // Promote publishes the content of a canary to all clients and ends the canary; see config.Service.PromoteGray. A rollout
-// is promoted with all its files. Unless `force` is set, it returns a fault with CodeOutdatedCanary if that would drop a
-// newer revision of a configuration.
-func (o Configs) Promote(ctx context.Context, c Caller, k config.Key, gray string, ifRevision uint64, force bool, note config.Note) (Result, error) {
-	ch := canaryPromotion(k, gray, note)
-	ch.IfRevision = ifRevision
-	return o.promote(ctx, c, ch, force)
+// is promoted with all its files. Without Force, it returns a fault with CodeOutdatedCanary if that would drop a newer
+// revision of a configuration.
+func (o Configs) Promote(ctx context.Context, c Caller, p CanaryPromotion) (Result, error) {
+	ch := canaryPromotion(p.Key, p.Gray, p.Note)
+	ch.IfRevision = p.IfRevision
+	ch.IfMatch = p.IfMatch
+	return o.promote(ctx, c, ch, p.Force)
 }
 
 func canaryPromotion(k config.Key, gray string, note config.Note) Change {
@@ -168,6 +182,11 @@ func (o Configs) promote(ctx context.Context, c Caller, ch Change, force bool) (
 		if err := o.pinPromotion(&want[i], force); err != nil {
 			return Result{}, err
 		}
+	}
+	// This comes after pinning, so that a later change of the published version fails the promotion.
+	published := Change{IfMatch: ch.IfMatch, PublishRequest: config.PublishRequest{Key: ch.Key}}
+	if err := o.checkConditions(c, &published); err != nil {
+		return Result{}, err
 	}
 	return o.perform(ctx, authority{caller: c}, ch.Key, want...)
 }

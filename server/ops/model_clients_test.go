@@ -82,7 +82,7 @@ func (m *model) promoteApprovedCanary() {
 	x.reviewer = m.user
 	m.need(m.act(x, ActPublish, 0))
 	m.check()
-	_, err := m.Configs.Promote(m.t.Context(), m.caller(), k, "beta", 0, false, config.Note{})
+	_, err := m.Configs.Promote(m.t.Context(), m.caller(), CanaryPromotion{Key: k, Gray: "beta"})
 	m.need(err)
 	m.check()
 	m.checkHeld(ch)

@@ -415,7 +415,7 @@ var modelActions = []modelAction{
 	{"promote", 3, withCanary(func(m *model, g *Canary) error {
 		force := m.oneIn(2, "force")
 		return m.keepingFixes(g.Key, g.Name, force, func() error {
-			_, err := m.Configs.Promote(m.t.Context(), m.caller(), g.Key, g.Name, 0, force, config.Note{})
+			_, err := m.Configs.Promote(m.t.Context(), m.caller(), CanaryPromotion{Key: g.Key, Gray: g.Name, Force: force})
 			return err
 		})
 	})},

@@ -120,7 +120,7 @@ func (d *desk) do(step string) (err error) {
 	case "stops":
 		_, err = d.Configs.Write(ctx, c, Removal(d.k, "beta", config.Note{}))
 	case "promotes":
-		_, err = d.Configs.Promote(ctx, c, d.k, d.d.Configs.Item(d.k).Grays[0].Name, 0, true, config.Note{})
+		_, err = d.Configs.Promote(ctx, c, CanaryPromotion{Key: d.k, Gray: d.d.Configs.Item(d.k).Grays[0].Name, Force: true})
 	case "fixes":
 		_, err = d.Configs.Write(ctx, c, put(d.k, "fixed"))
 	case "deletes":

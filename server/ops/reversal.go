@@ -2,6 +2,7 @@ package ops
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,6 +29,12 @@ type Target struct {
 	Whole bool
 	// SkipRepeats lets OneChange undo the change that a row only repeated, instead of refusing.
 	SkipRepeats bool
+
+	// IfMatch and IfRevision are as in Change. They are refused unless going back concerns one configuration.
+	IfMatch    string
+	IfRevision uint64
+	// OnlyGroup is the group to which the caller expects the changes to be limited, nil if they named none.
+	OnlyGroup *string
 }
 
 // TargetKind is a way to go back. Its comment names the fields of Target that it uses.
@@ -150,6 +157,9 @@ func (o Configs) PlanRollback(ctx context.Context, c Caller, to Target) (r *Reve
 		r, err = o.planDeletion(ctx, c, to.Key, to.Revision, config.NoteRestore)
 	}
 	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(r.checkGroup(to), o.applyConditions(c, r, to)); err != nil {
 		return nil, err
 	}
 	r.asSet = slices.Contains([]TargetKind{OneChange, BeforeChange, ToTime, OneSet}, to.Kind)

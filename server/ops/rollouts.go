@@ -299,7 +299,7 @@ func (o Rollouts) act(ctx context.Context, c Caller, r *rollout.Record, action s
 	case ActUpdate:
 		_, err = o.Update(ctx, c, r.Key, r.Name, note.Comment)
 	case ActPromote:
-		_, err = Configs(o).Promote(ctx, c, r.Key, r.Name, 0, force, note)
+		_, err = Configs(o).Promote(ctx, c, CanaryPromotion{Key: r.Key, Gray: r.Name, Force: force, Note: note})
 	case ActStop:
 		_, err = Configs(o).Write(ctx, c, Removal(r.Key, r.Name, note))
 	default:

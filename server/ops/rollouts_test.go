@@ -121,7 +121,7 @@ func TestPromoteKeepsHotFix(t *testing.T) {
 				r.must(err)
 			}
 			promote := func() error {
-				_, err := r.Configs.Promote(t.Context(), r.as("rw"), r.k, canary.GrayPercent, 0, false, config.Note{})
+				_, err := r.Configs.Promote(t.Context(), r.as("rw"), CanaryPromotion{Key: r.k, Gray: canary.GrayPercent})
 				return err
 			}
 			write(10)

@@ -333,7 +333,7 @@ func TestOutcomeSaysWhetherAProcessHasStarted(t *testing.T) {
 	s.startProcess("127.0.0.5", k, "3")
 	want("after a start with the canary", ops.StartSeen)
 	s.later(time.Second)
-	if _, err := s.Ops().Configs.Promote(t.Context(), s.Ops().System(), k, canary.GrayBeta, 0, false, config.Note{}); err != nil {
+	if _, err := s.Ops().Configs.Promote(t.Context(), s.Ops().System(), ops.CanaryPromotion{Key: k, Gray: canary.GrayBeta}); err != nil {
 		t.Fatal(err)
 	}
 	want("after the canary was published", ops.StartSeen)

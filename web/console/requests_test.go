@@ -188,7 +188,7 @@ func TestActivityShowsHowFarARequestHasCome(t *testing.T) {
 	}
 	const filtered = "/console/activity?ns=prod&kind=request"
 	s.get(filtered).is(200, "Request 1 Rolling out").hides("Request 1 Published")
-	if _, err := s.Ops().Configs.Promote(t.Context(), as, k, s.Configs().Item(k).Grays[0].Name, 0, false, config.Note{}); err != nil {
+	if _, err := s.Ops().Configs.Promote(t.Context(), as, ops.CanaryPromotion{Key: k, Gray: s.Configs().Item(k).Grays[0].Name}); err != nil {
 		t.Fatal(err)
 	}
 	s.get(filtered).is(200, "Request 1 Published").hides("Rolling out")

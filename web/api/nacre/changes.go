@@ -164,6 +164,9 @@ func changesOf(namespace string, list []apitypes.ChangeBody, comment string) (ch
 		if b.IfAbsent && (b.Delete || b.IfMD5 != "" || b.IfRevision != 0) {
 			return nil, fault.New(fault.Invalid, "%s: ifAbsent cannot be combined with delete or another condition", k)
 		}
+		if b.MD5 != "" && !isDigest(&b) && (b.Delete || !strings.EqualFold(b.MD5, config.MD5([]byte(b.Content)))) {
+			return nil, fault.New(fault.Invalid, "%s: md5 only stands in for the content in a dry run; put a condition in ifMd5", k)
+		}
 		if b.Delete {
 			*ch = ops.Removal(k, "", config.Note{})
 		} else if *ch, err = changeOf(&apitypes.PublishBody{Content: b.Content, GivenAttributes: b.GivenAttributes}, k); err != nil {

@@ -154,7 +154,7 @@ func versionOf(v *ops.Version) versionBody {
 type changeIn struct {
 	keyIn
 	Revision uint64 `query:"revision" required:"true" doc:"revision of the change" example:"42"`
-	Gray     string `query:"gray" doc:"canary name (default: the configuration itself)" example:"beta"`
+	Gray     string `query:"gray" empty:"refused" doc:"canary name (default: the configuration itself)" example:"beta"`
 }
 
 type versionIn struct {
@@ -214,6 +214,7 @@ type restoreIn struct {
 	changeIn
 	IfRevision uint64 `query:"ifRevision" doc:"restore only if the configuration has this revision" example:"42"`
 	Deleted    bool   `query:"deleted" doc:"undo the deletion with this revision, including canaries; fails if the configuration exists again"`
+	ifMatchIn
 	noteIn
 	waitIn
 }
@@ -223,7 +224,7 @@ func (a *api) restore(c *fiber.Ctx, in *restoreIn) (*apitypes.PublishAnswer, err
 	if err != nil {
 		return nil, err
 	}
-	to := ops.Target{Kind: ops.Republish, Key: in.key(), Gray: in.Gray, Revision: in.Revision}
+	to := ops.Target{Kind: ops.Republish, Key: in.key(), Gray: in.Gray, Revision: in.Revision, IfMatch: in.md5(), IfRevision: in.IfRevision}
 	if in.Deleted {
 		if in.Gray != "" || in.IfRevision != 0 {
 			return nil, fault.New(fault.Invalid, "deleted cannot be combined with gray or ifRevision")
@@ -236,7 +237,6 @@ func (a *api) restore(c *fiber.Ctx, in *restoreIn) (*apitypes.PublishAnswer, err
 		return nil, err
 	}
 	r.Comment = in.Comment
-	r.Steps[0].Change.IfRevision = in.IfRevision
 	plan, err := a.Ops.Configs.Rollback(c.UserContext(), by, r)
 	if err != nil {
 		return nil, err
@@ -249,6 +249,7 @@ type promoteIn struct {
 	Gray       string `query:"gray" required:"true" doc:"canary name" example:"beta"`
 	IfRevision uint64 `query:"ifRevision" doc:"promote only if neither the canary nor the configuration changed after this revision" example:"42"`
 	Force      bool   `query:"force" doc:"promote even if that drops a newer revision of the configuration"`
+	ifMatchIn
 	noteIn
 	waitIn
 }
@@ -258,6 +259,8 @@ func (a *api) promote(c *fiber.Ctx, in *promoteIn) (*apitypes.PublishAnswer, err
 	if err != nil {
 		return nil, err
 	}
-	out, err := a.Ops.Configs.Promote(c.UserContext(), a.CallerAs(c, in.Operator), in.key(), in.Gray, in.IfRevision, in.Force, config.Note{Comment: in.Comment})
+	out, err := a.Ops.Configs.Promote(c.UserContext(), a.CallerAs(c, in.Operator), ops.CanaryPromotion{
+		Key: in.key(), Gray: in.Gray, IfMatch: in.md5(), IfRevision: in.IfRevision, Force: in.Force, Note: config.Note{Comment: in.Comment},
+	})
 	return a.published(c, in.key(), wait, out, err)
 }

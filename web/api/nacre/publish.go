@@ -22,6 +22,19 @@ type noteIn struct {
 	Comment string `query:"comment" doc:"reason to record in the history; plain text, up to 512 characters" example:"more workers"`
 }
 
+// ifMatchIn is the condition of a write that replaces or deletes one file without sending a content.
+type ifMatchIn struct {
+	IfMatch string `header:"If-Match" doc:"quoted MD5: write only if the content that is replaced or deleted matches"`
+}
+
+// md5 returns the condition, "" for none. Programs send * with these writes also if the file is absent, so it is none.
+func (in *ifMatchIn) md5() string {
+	if in.IfMatch == "*" {
+		return ""
+	}
+	return in.IfMatch
+}
+
 type publishIn struct {
 	keyIn
 	IfMatch     string `header:"If-Match" doc:"quoted MD5: publish only if the current content matches"`
@@ -107,7 +120,8 @@ func selectClients(g *apitypes.GrayDraft, d *config.PublishRequest) error {
 
 type removeIn struct {
 	keyIn
-	Gray string `query:"gray" doc:"canary name: delete only this canary" example:"beta"`
+	Gray string `query:"gray" empty:"refused" doc:"canary name: delete only this canary" example:"beta"`
+	ifMatchIn
 	noteIn
 	waitIn
 }
@@ -117,7 +131,9 @@ func (a *api) remove(c *fiber.Ctx, in *removeIn) (*apitypes.RemoveAnswer, error)
 	if err != nil {
 		return nil, err
 	}
-	out, err := a.Ops.Configs.Write(c.UserContext(), a.CallerAs(c, in.Operator), ops.Removal(in.key(), in.Gray, config.Note{Comment: in.Comment}))
+	removal := ops.Removal(in.key(), in.Gray, config.Note{Comment: in.Comment})
+	removal.IfMatch = in.md5()
+	out, err := a.Ops.Configs.Write(c.UserContext(), a.CallerAs(c, in.Operator), removal)
 	if err != nil {
 		return nil, err
 	}

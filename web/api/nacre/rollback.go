@@ -30,6 +30,7 @@ type rollbackAt struct {
 
 type rollbackIn struct {
 	rollbackAt
+	ifMatchIn
 	Preview string `query:"preview" doc:"ID of a preview; nothing changes if it is outdated" example:"5eb63bbbe01eeed093cb22bb8f5acdc3"`
 	Request bool   `query:"request" doc:"open a request for approval instead of publishing"`
 	noteIn
@@ -64,10 +65,14 @@ type rollbackPreview struct {
 	rows   []*apitypes.RollbackRow
 }
 
-func (in *rollbackAt) planRollback(a *api, c *fiber.Ctx, by ops.Caller) (*rollbackPreview, error) {
+func (in *rollbackAt) planRollback(a *api, c *fiber.Ctx, by ops.Caller, ifMatch string) (*rollbackPreview, error) {
 	to, err := in.target()
 	if err != nil {
 		return nil, cmp.Or(a.Ops.Configs.RequireSome(by, auth.Write, to.Key.Namespace), err)
+	}
+	to.IfMatch = ifMatch
+	if c.Method() == fiber.MethodPost && c.Context().QueryArgs().Has("group") { // a preview ignores surplus input, like all reads
+		to.OnlyGroup = new(c.Query("group"))
 	}
 	r, err := a.Ops.Configs.PlanRollback(c.UserContext(), by, to)
 	if err != nil {
@@ -126,7 +131,7 @@ func rollbackRowOf(s *ops.Reverse) apitypes.RollbackRow {
 }
 
 func (a *api) previewRollback(c *fiber.Ctx, in *rollbackAt) (*apitypes.RollbackAnswer, error) {
-	p, err := in.planRollback(a, c, a.Caller(c))
+	p, err := in.planRollback(a, c, a.Caller(c), "")
 	if err != nil {
 		return nil, err
 	}
@@ -146,7 +151,7 @@ func (a *api) rollBack(c *fiber.Ctx, in *rollbackIn) (*apitypes.RollbackAnswer, 
 		return nil, err
 	}
 	by := a.CallerAs(c, in.Operator)
-	p, err := in.planRollback(a, c, by)
+	p, err := in.planRollback(a, c, by, in.md5())
 	if err != nil {
 		return nil, err
 	}

@@ -148,7 +148,7 @@ func (v *view) promote() error {
 	}
 	w := publish.TextsIn(v.Words)
 	done := v.wordFor(gray, w.Promoted, publish.EvidenceTextsIn(v.Words).Finished)
-	out, err := v.Ops.Configs.Promote(v.Ctx.UserContext(), v.Caller(), k, gray, v.Revision("revision"), false, config.Note{})
+	out, err := v.Ops.Configs.Promote(v.Ctx.UserContext(), v.Caller(), ops.CanaryPromotion{Key: k, Gray: gray, IfRevision: v.Revision("revision")})
 	switch {
 	case fault.CodeOf(err) == config.CodeCAS:
 		return v.DoneWith(page.ConfigURL(k, page.TabContent), page.Flash{Text: w.CanaryStale, Bad: true})
