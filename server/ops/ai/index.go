@@ -245,7 +245,7 @@ func (x *Catalog) open(kind *Kind, ix *Index, mode Mode, namespace, name, id str
 		return nil, kind.NotFound(namespace, name)
 	default:
 		if other := x.load(k); other != nil && other.Name == name {
-			return nil, config.ErrCAS // just created
+			return x.open(kind, other, mode, namespace, name, id) // just created, and not in the catalog yet
 		} else if x.entry(k) != nil {
 			return nil, occupied(k)
 		}
