@@ -36,6 +36,8 @@ type memberManager struct {
 	peers peers
 	// raftFailures is nil unless the leader has reported that it can't reach this node's raft port.
 	raftFailures atomic.Pointer[raftFailures]
+	// removing makes the check of the quorum and the removal one step. It is taken before the lock of peers.
+	removing sync.Mutex
 }
 
 // peerState is what a node reports to the leader about itself.

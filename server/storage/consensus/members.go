@@ -241,30 +241,41 @@ func (n *Node) Remove(ctx context.Context, id string, force bool) error {
 }
 
 func (m *memberManager) remove(ctx context.Context, r *raft.Raft, c memberChange) error {
+	isSelf, err := m.removeOther(ctx, r, c)
+	if !isSelf {
+		return err
+	}
+	if err := m.transfer(ctx, r, memberChange{}); err != nil {
+		return err
+	}
+	return m.onLeader(ctx, methodRemove, c, func(context.Context, *raft.Raft, memberChange) error {
+		return fault.New(fault.Unavailable, "node %s became the leader again; try again in a moment", m.node.id)
+	})
+}
+
+// removeOther checks a removal and makes it, unless the member is this leader, which must hand over first.
+func (m *memberManager) removeOther(ctx context.Context, r *raft.Raft, c memberChange) (isSelf bool, _ error) {
+	m.removing.Lock()
+	defer m.removing.Unlock()
 	members := m.node.configuration()
 	s, ok := suffrage(members, c.ID)
 	if !ok {
-		return fault.New(fault.NotFound, "member %s not found", c.ID)
+		return false, fault.New(fault.NotFound, "member %s not found", c.ID)
 	}
 	if !c.Force && m.removable(members, c.ID) != nil {
 		m.pollMembers(ctx) // a new leader has not contacted the other nodes yet
 		if err := m.removable(members, c.ID); err != nil {
-			return err
+			return false, err
 		}
 	}
 	if len(members) == 1 {
-		return fault.New(fault.Conflict, "node %s is the only member and cannot be removed", c.ID)
+		return false, fault.New(fault.Conflict, "node %s is the only member and cannot be removed", c.ID)
 	}
 	if c.ID == m.node.id && s == raft.Voter {
-		if err := m.transfer(ctx, r, memberChange{}); err != nil {
-			return err
-		}
-		return m.onLeader(ctx, methodRemove, c, func(context.Context, *raft.Raft, memberChange) error {
-			return fault.New(fault.Unavailable, "node %s became the leader again; try again in a moment", m.node.id)
-		})
+		return true, nil
 	}
 	m.node.cfg.Logger.Info("removing node", "removed", c.ID, "forced", c.Force)
-	return m.awaitChange(ctx, r.RemoveServer(raft.ServerID(c.ID), 0, changeTimeout))
+	return false, m.awaitChange(ctx, r.RemoveServer(raft.ServerID(c.ID), 0, changeTimeout))
 }
 
 // removable returns an error if the cluster would lose its quorum by removing the node with the given ID.

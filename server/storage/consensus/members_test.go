@@ -179,6 +179,33 @@ func TestClusterRestartsWithNewAddresses(t *testing.T) {
 	checkExactlyOnce(t, c.waitEqual(c.members...), acknowledged)
 }
 
+// Of four voters with one down, either follower can be removed, but not both.
+func TestSimultaneousRemovalsKeepQuorum(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 4, func(c *Config) { c.HeartbeatTimeout = 5 * time.Second })
+	leader := c.leader(c.members...)
+	followers := c.followers(leader)
+	down := followers[2]
+	c.kill(down)
+	await.Until(t, func() error {
+		for _, s := range leader.Servers() {
+			if s.Reached == (s.ID == down.id) {
+				return fmt.Errorf("the members are %+v, want all but %s reached", leader.Servers(), down.id)
+			}
+		}
+		return nil
+	})
+	results := make(chan error, 2)
+	for _, m := range followers[:2] {
+		go func() { results <- leader.Remove(t.Context(), m.id, false) }()
+	}
+	first, second := <-results, <-results
+	if (first == nil) == (second == nil) || fault.KindOf(errors.Join(first, second)) != fault.Conflict {
+		t.Fatalf("the removals returned %v and %v, want one success and one conflict", first, second)
+	}
+	leader.publish(t, 0, 10, 10)
+}
+
 func TestRemoveRejectsLossOfQuorum(t *testing.T) {
 	t.Parallel()
 	c := newStableCluster(t, nil)
