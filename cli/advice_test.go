@@ -175,6 +175,7 @@ func TestAdviceForAdministratorsKeepsItsServer(t *testing.T) {
 	u.paste(u.onTest("token revoke first"), "token ls", "anna")
 
 	u.Stdin = first
+	u.Want(2, clitest.Words("login test --token --user anna"), "the API token belongs to nacos")
 	u.Want(0, clitest.Words("login test --token --keep-current"))
 	u.onTest("token revoke first --owner nacos")
 	u.variables, u.Stdin = nil, second

@@ -76,6 +76,7 @@ func TestLoginSavesTokenForLaterCommands(t *testing.T) {
 	s.Want(1, clitest.Words("ls"), "Your login to prod has expired. Log in again with `nacre login prod`.")
 	s.Want(0, clitest.Words("login prod"), "Logged in")
 	s.Want(0, clitest.Words("ls"))
+	s.Want(2, clitest.Words("logout prod --all"), "omit it to remove only prod")
 	s.Want(0, clitest.Words("logout"), "Removed prod")
 	s.Want(1, clitest.Words("logout"), "not logged in")
 

@@ -71,6 +71,9 @@ type storageFlags struct {
 // load returns the settings that locate the server's data. The other settings may be invalid, for example because
 // they depend on the server's environment.
 func (f *storageFlags) load(env *command.Env) (settings.Settings, error) {
+	if f.MySQLDSN != "" && f.PostgresURL != "" {
+		return settings.Settings{}, command.Usage("set either --mysql-dsn or --postgres-url")
+	}
 	flags := map[string]string{"config": f.Config, "data-dir": f.DataDir, "mysql-dsn": f.MySQLDSN, "postgres-url": f.PostgresURL}
 	if f.MySQLDSN != "" {
 		flags["storage"] = settings.StorageMySQL

@@ -240,6 +240,9 @@ type LogoutCmd struct {
 
 // Run implements the command.
 func (c *LogoutCmd) Run(env *command.Env) error {
+	if c.All && c.Name != "" {
+		return command.Usage("--all removes every context; omit it to remove only %s", c.Name)
+	}
 	var done []string
 	err := client.UpdateContexts(env, func(all *client.Contexts) error {
 		name := cmp.Or(c.Name, all.Current)
@@ -284,6 +287,9 @@ func (c *Cmd) logInWithToken(env *command.Env, server *client.Client, saved *cli
 	i := slices.IndexFunc(all, func(t apiToken) bool { return t.Current })
 	if i < 0 {
 		return command.Usage("this is not an API token; create one with `%s`, or in the console under your account", server.Command("token", "create", "NAME"))
+	}
+	if c.User != "" && c.User != all[i].Owner {
+		return command.Usage("the API token belongs to %s, not to %s; omit --user, or use a token of that user", all[i].Owner, c.User)
 	}
 	saved.User, saved.Token, saved.ExpiresMs = all[i].Owner, server.Token, all[i].ExpiresMs
 	return nil

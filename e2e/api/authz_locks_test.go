@@ -38,6 +38,7 @@ func TestLocksBelongToTheUserThatAcquiredThem(t *testing.T) {
 		{"guest", "DELETE", "/night?token=" + token, "", 403, "may not change"},
 		{"guest", "DELETE", "/night?force=true", "", 403, "may not change"},
 		{"dev", "PUT", "/night", `{"token":` + token + `}`, 200, `"renewals":1`},
+		{"nacos", "DELETE", "/night?force=true&token=1", "", 400, "works only without"},
 		{"nacos", "DELETE", "/night?force=true", "", 200, `"released":true`},
 	} {
 		status, body := send(t, s, loginOf(tt.user), tt.method, "/nacre/v1/locks"+tt.target, tt.body)

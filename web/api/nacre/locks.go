@@ -146,7 +146,7 @@ func (a locksAPI) renewLock(c *fiber.Ctx, in *renewIn) (*lockBody, error) {
 type releaseIn struct {
 	lockIn
 	Token uint64 `query:"token" doc:"token returned when the lock was acquired; required without force" example:"1720000000000"`
-	Force bool   `query:"force" doc:"release the lock regardless of its token; locks of other users require write permission"`
+	Force bool   `query:"force" doc:"release the lock whoever holds it, instead of a token; locks of other users require write permission"`
 	operatorIn
 }
 
@@ -163,5 +163,10 @@ func (a locksAPI) releaseLock(c *fiber.Ctx, in *releaseIn) (*releaseAnswer, erro
 		return nil, err
 	}
 	released, err := holder.Release(c.UserContext(), in.Key, in.Token)
+	if err == nil && !released && in.Force && in.Token != 0 {
+		if _, err := a.Ops.Locks.Get(a.Caller(c), in.Key); err == nil {
+			return nil, fault.New(fault.Invalid, `the lock was not released, because it has another token; "force" works only without "token"`)
+		}
+	}
 	return &releaseAnswer{released}, err
 }
