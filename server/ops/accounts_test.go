@@ -1,8 +1,8 @@
 package ops
 
 import (
+	"context"
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -64,10 +64,47 @@ func TestTargetsHaveNoSecrets(t *testing.T) {
 	r.d.Notify = service
 	targets, err := r.Notifications.Manage(r.as("admin"))
 	r.must(err)
-	target := notify.Target{Name: "hook", Kind: notify.Webhook, Events: []notify.Type{notify.NodeDown}, Language: "en", StaleMs: time.Minute.Milliseconds()}
-	_, err = targets.Save(t.Context(), targets.By, target, notify.Secrets{URL: "https://hooks.example.com/token"}, true)
+	_, err = targets.Save(t.Context(), notify.TargetEdit{
+		Name: "hook", Kind: notify.Webhook, Events: &[]notify.Type{notify.NodeDown}, Secrets: notify.Secrets{URL: "https://127.0.0.1:1/token"},
+	})
 	r.must(err)
 	if targets.Target("hook").Secrets != nil || targets.Targets()[0].Secrets != nil || service.Target("hook").Secrets == nil {
 		t.Error("the secrets are returned, or are no longer stored")
+	}
+}
+
+// interruptedJournal calls `before` ahead of the next command, as if another node's write had just come first.
+type interruptedJournal struct {
+	journal.Journal
+	before func()
+}
+
+func (j *interruptedJournal) Submit(ctx context.Context, cmd journal.Command) (journal.Result, error) {
+	if before := j.before; before != nil {
+		j.before = nil
+		before()
+	}
+	return j.Journal.Submit(ctx, cmd)
+}
+
+func TestSimultaneousEditsOfTargetAreBothKept(t *testing.T) {
+	r := newRig(t)
+	service, state := notify.New(r.now)
+	j := &interruptedJournal{Journal: journaltest.New(state)}
+	service.Use(j, nil)
+	r.d.Notify = service
+	targets, err := r.Notifications.Manage(r.as("admin"))
+	r.must(err)
+	save := func(e notify.TargetEdit) {
+		e.Name = "chat"
+		_, err := targets.Save(t.Context(), e)
+		r.must(err)
+	}
+	save(notify.TargetEdit{Kind: notify.Slack, Events: &[]notify.Type{notify.NodeDown}, Secrets: notify.Secrets{URL: "https://127.0.0.1:1"}})
+
+	j.before = func() { save(notify.TargetEdit{Disabled: new(true)}) }
+	save(notify.TargetEdit{Owner: new("team-a")})
+	if got := targets.Target("chat"); !got.Disabled || got.Owner != "team-a" {
+		t.Errorf("after two edits, the target is %+v, want it disabled and with the owner team-a", got)
 	}
 }

@@ -90,11 +90,33 @@ type RuleChange struct {
 	schema.Rule
 	// KeepEnforced ignores Enforced if the rule exists.
 	KeepEnforced bool
-	// IfVersion, if set, is the version that the rule must have, 0 if it must not exist.
-	IfVersion *uint64
+	// If is the condition, or nil for none.
+	If *RuleCondition
 }
 
-// Save creates or replaces a rule; see schema.Service.Save.
+// RuleCondition is the state of a rule that a write is based on.
+type RuleCondition struct {
+	// Version is 0 if the rule must not exist.
+	Version uint64
+	// ModifiedMs, unless it is 0, tells the rule from a recreated one, whose versions start at 1 again.
+	ModifiedMs int64
+}
+
+// check returns a Conflict fault unless the condition holds for the current rule. Both may be nil.
+func (w *RuleCondition) check(name string, current *schema.Rule) error {
+	switch {
+	case w == nil, current == nil && w.Version == 0:
+		return nil
+	case current != nil && current.Version == w.Version && (w.ModifiedMs == 0 || current.ModifiedMs == w.ModifiedMs):
+		return nil
+	}
+	return schema.ChangedFault(name, w.Version)
+}
+
+// maxSettingTries is how often a write of a rule or a notification target starts again after a simultaneous one.
+const maxSettingTries = 5
+
+// Save creates or replaces a rule; see schema.Service.Save. Saving what the rule already has is no change.
 func (o Rules) Save(ctx context.Context, c Caller, ch RuleChange) (*schema.Rule, error) {
 	if err := ch.Check(); err != nil {
 		return nil, err
@@ -114,29 +136,40 @@ func (o Rules) Save(ctx context.Context, c Caller, ch RuleChange) (*schema.Rule,
 		if err := o.allowChange(c, before, &ch.Rule); err != nil {
 			return nil, err
 		}
-		if ch.IfVersion != nil && *ch.IfVersion != version {
-			return nil, schema.ChangedFault(ch.Name, *ch.IfVersion)
+		if err := ch.If.check(ch.Name, before); err != nil {
+			return nil, err
+		}
+		if before.HasSettingsOf(ch.Rule) {
+			return before, nil
 		}
 		saved, err := o.d.Rules.Save(ctx, c.actor(), ch.Rule, &version) // replaces only what was checked
-		if fault.CodeOf(err) != schema.CodeChanged || tries == 5 {
+		if fault.CodeOf(err) != schema.CodeChanged || tries == maxSettingTries {
 			return saved, err
 		}
 	}
 }
 
-// Delete deletes a rule and reports whether it existed.
-func (o Rules) Delete(ctx context.Context, c Caller, name string) (existed bool, err error) {
-	if err := o.d.Strong(ctx); err != nil {
-		return false, err
+// Delete deletes a rule and reports whether it existed. The condition may be nil, and applies only to an existing rule.
+func (o Rules) Delete(ctx context.Context, c Caller, name string, condition *RuleCondition) (existed bool, err error) {
+	for tries := 1; ; tries++ {
+		if err := o.d.Strong(ctx); err != nil {
+			return false, err
+		}
+		r := o.d.Rules.Get(name)
+		if r == nil {
+			return false, Configs(o).RequireSome(c, auth.Write, "")
+		}
+		if err := o.allowChange(c, r, nil); err != nil {
+			return false, err
+		}
+		if err := condition.check(name, r); err != nil {
+			return false, err
+		}
+		existed, err = o.d.Rules.Delete(ctx, c.actor(), name, r.Version) // deletes only what was checked
+		if fault.CodeOf(err) != schema.CodeChanged || tries == maxSettingTries {
+			return existed, err
+		}
 	}
-	r := o.d.Rules.Get(name)
-	if r == nil {
-		return false, Configs(o).RequireSome(c, auth.Write, "")
-	}
-	if err := o.allowChange(c, r, nil); err != nil {
-		return false, err
-	}
-	return o.d.Rules.Delete(ctx, c.actor(), name)
 }
 
 // Scan validates the existing contents that a rule applies to; see schema.Service.Scan. It needs the same permissions

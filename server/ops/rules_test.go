@@ -196,11 +196,11 @@ func TestOnlyAdministratorsWeakenProtectedRules(t *testing.T) {
 		}
 	}
 	r.d.Auth = false
-	if _, err := r.Rules.Delete(ctx, r.CallerOf(nil, Origin{}), "r"); fault.KindOf(err) != fault.Denied {
+	if _, err := r.Rules.Delete(ctx, r.CallerOf(nil, Origin{}), "r", nil); fault.KindOf(err) != fault.Denied {
 		t.Errorf("anonymous: %v", err)
 	}
 	r.must(r.Namespaces.SetProduction(ctx, r.as("admin"), "eu1", false))
-	_, err = r.Rules.Delete(ctx, r.as("rw"), "r")
+	_, err = r.Rules.Delete(ctx, r.as("rw"), "r", nil)
 	r.must(err)
 }
 
@@ -208,7 +208,7 @@ func TestDeletingMissingRuleNeedsPermission(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	for user, allowed := range map[string]bool{"v": false, "rw": true} {
-		if existed, err := r.Rules.Delete(t.Context(), r.as(user), "missing"); existed || (err == nil) != allowed {
+		if existed, err := r.Rules.Delete(t.Context(), r.as(user), "missing", nil); existed || (err == nil) != allowed {
 			t.Errorf("%s: %v, %v", user, existed, err)
 		}
 	}

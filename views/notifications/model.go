@@ -29,6 +29,9 @@ type Row struct {
 
 // Form is the form for a target. It has only the fields that the kind of target needs.
 type Form struct {
+	// Stored has the values that the form showed first, as a query, so that only edited fields are saved.
+	Stored string
+
 	Texts                     *Texts
 	Action, Kind, Button      string
 	Problem, CSRF             string
@@ -57,13 +60,15 @@ type New struct {
 
 // Target is the page of a target with its deliveries.
 type Target struct {
-	Page     layout.Page
-	Texts    *Texts
-	Live     clients.Refresh
-	Crumbs   []components.Crumb
-	Name     string
-	CSRF     string
-	Remove   components.Confirm
+	Page   layout.Page
+	Texts  *Texts
+	Live   clients.Refresh
+	Crumbs []components.Crumb
+	Name   string
+	CSRF   string
+	Remove components.Confirm
+	// Problem says why the target wasn't deleted.
+	Problem  string
 	TestURL  string
 	RetryURL string
 	Answer   []components.State

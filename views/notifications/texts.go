@@ -44,9 +44,9 @@ type Texts struct {
 	Reason                             string // placeholder: the error text of the server or the receiver
 	Test, Retry                        string
 	TestQueued                         string // name
-	RetryQueued                        string
+	RetryQueued, AlreadyDelivered      string
 	Saved, Added, Removed              string // name
-	RemoveTitle                        string // name
+	RemoveTitle, RemoveChanged         string // name
 	RemoveText, RemoveStays            string
 	SecretText                         string
 	NoServer                           string
@@ -94,7 +94,9 @@ var english = Texts{
 	Attempts: "%s attempt{|s}, %s", NextAttempt: "Next attempt in %s.", Reason: "Reason: %s",
 	Test: "Send test message", Retry: "Retry", TestQueued: "Sending a test message to %s.", RetryQueued: "Sending the message again.",
 	Saved: "Saved %s.", Added: "Created %s.", Removed: "Deleted %s.",
-	RemoveTitle: "Delete %s?", RemoveText: "Pending messages are not sent, and the delivery log is deleted.", RemoveStays: "Other targets still receive messages.",
+	AlreadyDelivered: "The message has already been delivered.",
+	RemoveChanged:    "Another user has changed %s, so it was not deleted. Check its current settings below.",
+	RemoveTitle:      "Delete %s?", RemoveText: "Pending messages are not sent, and the delivery log is deleted.", RemoveStays: "Other targets still receive messages.",
 	SecretText: "Copy this key to the receiver now. It is not shown again.",
 	NoServer:   "Mail needs an SMTP server. Set smtp-addr and smtp-from, and restart the server.",
 	NameTaken:  "This name is already in use.", TooMany: "Limit of 200 notification targets reached.",
@@ -137,7 +139,9 @@ var chinese = Texts{
 	Attempts: "尝试 %s 次，用时 %s", NextAttempt: "%s后重试。", Reason: "原因：%s",
 	Test: "发送测试消息", Retry: "重试", TestQueued: "正在向 %s 发送测试消息。", RetryQueued: "正在重新发送消息。",
 	Saved: "已保存 %s。", Added: "已创建 %s。", Removed: "已删除 %s。",
-	RemoveTitle: "删除 %s？", RemoveText: "等待中的消息不会发送，发送记录将被删除。", RemoveStays: "其他通知目标不受影响。",
+	AlreadyDelivered: "该消息已送达。",
+	RemoveChanged:    "%s 已被其他用户修改，因此未删除。请查看下方的当前设置。",
+	RemoveTitle:      "删除 %s？", RemoveText: "等待中的消息不会发送，发送记录将被删除。", RemoveStays: "其他通知目标不受影响。",
 	SecretText: "请立即将此密钥复制到接收端，之后不再显示。",
 	NoServer:   "发送邮件需要 SMTP 服务器。请设置 smtp-addr 和 smtp-from 并重启服务器。",
 	NameTaken:  "该名称已被使用。", TooMany: "已达到 200 个通知目标的上限。",

@@ -39,13 +39,13 @@ type Form struct {
 	// Fields are shown before the checkboxes, and Desc after them.
 	Fields []components.Field
 	Desc   components.Field
-	// Version is the version that the user edits, "0" for a new rule.
-	Version             string
+	// Version is the version that the user edits, "0" for a new rule, and Modified its time in ms.
+	Version, Modified   string
 	Schema              string
 	Enforced, OwnSchema bool
 	ReadOnly            bool
-	// Anyway is true once the user has seen which configurations violate the rule, and can save it anyway.
-	Anyway bool
+	// Anyway is set once the user has seen which configurations violate the rule. It identifies the rule that was checked.
+	Anyway string
 	// CheckURL validates the schema. Phrases and ScriptTexts are the texts of the editor as JSON.
 	CheckURL, Phrases, ScriptTexts string
 	Problems                       []edit.Problem

@@ -19,8 +19,8 @@ type Texts struct {
 	Check                             string
 	SaveAnyway                        string
 	NameBad, PatternBad               string
-	SchemaBad                         string
-	Conflict                          string // name
+	SchemaBad, TwoSchemas             string
+	Conflict, RemoveChanged           string // name
 	BrokenText                        string // number of configurations
 	Existing                          string
 	AllValid                          string // number of configurations
@@ -52,13 +52,15 @@ var english = Texts{
 	Enforce: "Refuse invalid contents", EnforceHint: "In the console and all APIs. Otherwise the editor only warns.",
 	OwnSchema: "Use the schema of each configuration", OwnSchemaHint: "From its attribute “schema”, if that contains a JSON Schema.",
 	Check: "Check configurations", SaveAnyway: "Enforce anyway",
-	NameBad:    "Enter 1 to 128 characters.",
-	PatternBad: "Enter names or patterns of 1 to 256 characters, without spaces.",
-	SchemaBad:  "This is not a valid JSON Schema. Fix the errors below.",
-	Conflict:   "Another user has changed or deleted %s. Open the rule again to see its current version.",
-	BrokenText: "%s existing configuration{|s} break{s|} this rule. Applications keep their content, but the next change must follow the rule.",
-	Existing:   "Existing configurations",
-	AllValid:   "%s configuration{|s} checked: no problems.", SomeBroken: "%s of %s checked configurations break this rule.",
+	NameBad:       "Enter 1 to 128 characters.",
+	PatternBad:    "Enter names or patterns of 1 to 256 characters, without spaces.",
+	SchemaBad:     "This is not a valid JSON Schema. Fix the errors below.",
+	TwoSchemas:    "You entered a schema, but the rule uses the schema of each configuration. Turn that off, or clear the schema.",
+	RemoveChanged: "Another user has changed %s, so it was not deleted. This is its current version.",
+	Conflict:      "Another user has changed or deleted %s. Open the rule again to see its current version.",
+	BrokenText:    "%s existing configuration{|s} break{s|} this rule. Applications keep their content, but the next change must follow the rule.",
+	Existing:      "Existing configurations",
+	AllValid:      "%s configuration{|s} checked: no problems.", SomeBroken: "%s of %s checked configurations break this rule.",
 	Partly: "Checked %s of %s so far.", Unmatched: "No existing configuration matches this rule.",
 	Place: "Line %s, %s", Line: "Line %s", More: "Check more",
 	Saved: "Saved %s.", Removed: "Deleted %s.",
@@ -78,13 +80,15 @@ var chinese = Texts{
 	Enforce: "拒绝不符合规则的内容", EnforceHint: "对控制台和所有 API 生效。不勾选时编辑器仅显示警告。",
 	OwnSchema: "使用各配置自己的 Schema", OwnSchemaHint: "取自配置的 schema 属性（内容为 JSON Schema 时）。",
 	Check: "检查现有配置", SaveAnyway: "仍然强制",
-	NameBad:    "请输入 1 到 128 个字符。",
-	PatternBad: "请输入 1 到 256 个字符的名称或通配模式，不能包含空格。",
-	SchemaBad:  "不是有效的 JSON Schema，请修正以下错误。",
-	Conflict:   "%s 已被其他用户修改或删除，请重新打开该规则查看当前版本。",
-	BrokenText: "现有 %s 个配置不符合该规则。应用继续使用现有内容，但下次修改时必须符合规则。",
-	Existing:   "现有配置",
-	AllValid:   "已检查 %s 个配置，没有问题。", SomeBroken: "%s 个配置不符合规则，共检查 %s 个。",
+	NameBad:       "请输入 1 到 128 个字符。",
+	PatternBad:    "请输入 1 到 256 个字符的名称或通配模式，不能包含空格。",
+	SchemaBad:     "不是有效的 JSON Schema，请修正以下错误。",
+	TwoSchemas:    "已填写 Schema，但该规则使用各配置自己的 Schema。请关闭该选项，或清空 Schema。",
+	RemoveChanged: "%s 已被其他用户修改，因此未删除。以下是当前版本。",
+	Conflict:      "%s 已被其他用户修改或删除，请重新打开该规则查看当前版本。",
+	BrokenText:    "现有 %s 个配置不符合该规则。应用继续使用现有内容，但下次修改时必须符合规则。",
+	Existing:      "现有配置",
+	AllValid:      "已检查 %s 个配置，没有问题。", SomeBroken: "%s 个配置不符合规则，共检查 %s 个。",
 	Partly: "目前已检查 %s 个，共 %s 个。", Unmatched: "没有现有配置匹配该规则。",
 	Place: "第 %s 行，%s", Line: "第 %s 行", More: "继续检查",
 	Saved: "已保存 %s。", Removed: "已删除 %s。",

@@ -80,7 +80,8 @@ func TestNotificationTargetsAreManaged(t *testing.T) {
 	wait(notify.Delivered)
 	s.get("/console/settings/notifications").is(200, "No target is failing.")
 	s.get(target).is(200, "The last message was delivered just now.")
-	s.post("/console/settings/notifications/retry", url.Values{"name": {"ops <b>"}, "id": {d.ID}}).is(409)
+	resent := s.post("/console/settings/notifications/retry", url.Values{"name": {"ops <b>"}, "id": {d.ID}})
+	has(s.follow(resent), "The message has already been delivered.")
 
 	form.Del("url")
 	form.Set("disabled", "1")

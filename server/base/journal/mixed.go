@@ -8,7 +8,7 @@ import (
 
 // Level is the compatibility level that this node announces to other nodes. The node understands all commands up to
 // this level. The first command or field that is added after a release increases it by one.
-const Level = 7
+const Level = 8
 
 // BlameLevel is the journal Level that all nodes must support before incidents store their likely cause. Incidents are
 // stored as JSON, so the new field can't be listed in laterFields like a protobuf field.
@@ -111,6 +111,10 @@ var laterFields = additions{
 	"nacre.rootkey.Rotate.fresh":      {2, "rotations of the master key"},
 	"nacre.review.Open.numbered":      {2, ""},
 	"nacre.review.Act.numbered":       {2, ""},
+
+	"nacre.schema.Delete.if_version":     {8, ""},
+	"nacre.notify.Save.if_modified_ms":   {8, ""},
+	"nacre.notify.Remove.if_modified_ms": {8, ""},
 }
 
 // guardedCommands is the addition of KindGuarded, which has no protobuf message.

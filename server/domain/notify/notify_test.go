@@ -62,6 +62,9 @@ func TestSaveChecksTargetsAndKeepsSecrets(t *testing.T) {
 		{"an unknown event", func(t *notify.Target) { t.Events = []notify.Type{"x"} }, notify.Secrets{URL: token}, notify.CodeEvents},
 		{"a short time", func(t *notify.Target) { t.StaleMs = 1 }, notify.Secrets{URL: token}, notify.CodeStale},
 		{"no recipient", func(t *notify.Target) { t.Kind = notify.Mail }, notify.Secrets{}, notify.CodeRecipients},
+		{"recipients of a webhook", func(t *notify.Target) { t.Recipients = []string{"a@b.c"} }, notify.Secrets{URL: token}, notify.CodeRecipients},
+		{"a URL for mail", func(t *notify.Target) { t.Kind, t.Recipients = notify.Mail, []string{"a@b.c"} }, notify.Secrets{URL: token}, notify.CodeURL},
+		{"a key for Slack", func(t *notify.Target) { t.Kind = notify.Slack }, notify.Secrets{URL: token, Key: "k"}, notify.CodeKey},
 		{"a header as recipient", func(t *notify.Target) { t.Kind, t.Recipients = notify.Mail, []string{"a@b.c\r\nBcc: x@y.z"} }, notify.Secrets{}, notify.CodeRecipients},
 	} {
 		target := valid
@@ -121,15 +124,17 @@ func TestSaveChecksTargetsAndKeepsSecrets(t *testing.T) {
 	if err != nil || len(s.Deliveries("ops")) != 1 || s.Pending() != 1 {
 		t.Fatalf("test message: %v, %d deliveries", err, len(s.Deliveries("ops")))
 	}
-	if err := s.Retry(ctx, by, "ops", id); fault.KindOf(err) != fault.Conflict {
-		t.Errorf("retrying a pending delivery: %v", err)
+	if status, err := s.Retry(ctx, by, "ops", id); err != nil || status != notify.Pending || s.Pending() != 1 {
+		t.Errorf("retrying a pending delivery: %q, %v, %d pending; want it to stay the only pending one", status, err, s.Pending())
 	}
-	for what, err := range map[string]error{"retry": s.Retry(ctx, by, "ops", "x"), "remove": s.Remove(ctx, by, "x"), "another target": s.Retry(ctx, by, "x", id)} {
+	_, ofDelivery := s.Retry(ctx, by, "ops", "x")
+	_, ofTarget := s.Retry(ctx, by, "x", id)
+	for what, err := range map[string]error{"retry": ofDelivery, "remove": s.Remove(ctx, by, "x", 0), "another target": ofTarget} {
 		if fault.KindOf(err) != fault.NotFound {
 			t.Errorf("%s of something unknown: %v", what, err)
 		}
 	}
-	if err := s.Remove(ctx, by, "ops"); err != nil || len(j.State.All()) != 0 {
+	if err := s.Remove(ctx, by, "ops", 0); err != nil || len(j.State.All()) != 0 {
 		t.Errorf("%v, %d rows are left", err, len(j.State.All()))
 	}
 }
@@ -156,7 +161,7 @@ func TestConcurrentTargetChangesAreNotOverwritten(t *testing.T) {
 	notifytest.Save(t, s, "deleted", notify.Slack, before, nil)
 	s.Use(j, &slowVault{meanwhile: func() {
 		notifytest.Save(t, s, "changed", notify.Slack, after, nil)
-		if err := s.Remove(ctx, by, "deleted"); err != nil {
+		if err := s.Remove(ctx, by, "deleted", 0); err != nil {
 			t.Error(err)
 		}
 	}})

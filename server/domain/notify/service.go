@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -137,11 +138,16 @@ func (s *Service) Secrets(t *Target) (Secrets, error) {
 
 // Save creates a target. If `create` is false, it replaces an existing target with the same name. An empty URL or
 // key keeps the existing target's value, provided that the kind is unchanged. For a new webhook without a key, Save
-// generates and returns one; it can't be read later.
+// generates and returns one; it can't be read later. Saving what a target already has is no change.
 //
 // Save returns an Invalid fault whose code identifies the invalid field, and a Conflict fault (CodeExists) if
 // `create` is true and the target exists.
 func (s *Service) Save(ctx context.Context, by journal.Actor, t Target, x Secrets, create bool) (newKey string, err error) {
+	return s.save(ctx, &notifypb.Save{Actor: actorPB(by), Create: create}, s.Target(t.Name), t, x)
+}
+
+// save completes the command m and submits it. `before` is the current target, or nil.
+func (s *Service) save(ctx context.Context, m *notifypb.Save, before *Target, t Target, x Secrets) (newKey string, err error) {
 	t.Events, t.Recipients = slices.Clone(t.Events), slices.Clone(t.Recipients) // t.check modifies them
 	if t.StaleMs == 0 {
 		t.StaleMs = DefaultStale.Milliseconds()
@@ -152,22 +158,22 @@ func (s *Service) Save(ctx context.Context, by journal.Actor, t Target, x Secret
 	if err := s.checkNodes(&t); err != nil {
 		return "", err
 	}
-	before := s.Target(t.Name)
 	if before == nil && len(s.Targets()) >= MaxTargets {
 		return "", fault.New(fault.Limited, "limit of %d notification targets reached", MaxTargets)
 	}
-	t.ModifiedMs = clock.Millis(s.clock)
-	t.CreatedMs = t.ModifiedMs
+	now := clock.Millis(s.clock)
+	t.CreatedMs, t.ModifiedMs = now, now
 	if before != nil {
 		t.CreatedMs, t.Start = before.CreatedMs, before.Start
+		t.ModifiedMs = max(now, before.ModifiedMs+1) // conditions rely on a new value
 	}
 	if before == nil || before.Disabled {
-		t.Start = &Start{AtMs: t.ModifiedMs}
+		t.Start = &Start{AtMs: now}
 		if t.Start.Cursor, err = s.End(ctx); err != nil {
 			return "", err
 		}
 	}
-	if before != nil && !create && before.Kind == t.Kind && (x.URL == "" || x.Key == "") {
+	if before != nil && !m.Create && before.Kind == t.Kind && (x.URL == "" || x.Key == "") {
 		kept, err := s.Secrets(before)
 		if err != nil {
 			return "", err
@@ -186,6 +192,9 @@ func (s *Service) Save(ctx context.Context, by journal.Actor, t Target, x Secret
 	if err := t.checkSecrets(&x); err != nil {
 		return "", err
 	}
+	if before != nil && !m.Create && s.hasSettings(before, t, x) {
+		return "", nil
+	}
 	if err := s.seal(ctx, &t, x); err != nil {
 		return "", err
 	}
@@ -195,11 +204,22 @@ func (s *Service) Save(ctx context.Context, by journal.Actor, t Target, x Secret
 			return "", err
 		}
 	}
-	row, err := rowOf(targetPrefix+t.Name, &t)
-	if err != nil {
+	if m.Target, err = rowOf(targetPrefix+t.Name, &t); err != nil {
 		return "", err
 	}
-	return newKey, s.submit(ctx, KindSave, &notifypb.Save{Target: row, Actor: actorPB(by), Create: create})
+	return newKey, s.submit(ctx, KindSave, m)
+}
+
+// hasSettings reports whether a stored target already has the settings of t and the secrets x.
+func (s *Service) hasSettings(stored *Target, t Target, x Secrets) bool {
+	if secrets, err := s.Secrets(stored); err != nil || secrets != x {
+		return false
+	}
+	t.Secrets, t.SecretKey = stored.Secrets, stored.SecretKey
+	t.Start, t.ModifiedMs = stored.Start, stored.ModifiedMs
+	wanted, _ := json.Marshal(&t) // a target has only numbers and texts
+	current, _ := json.Marshal(stored)
+	return bytes.Equal(wanted, current)
 }
 
 // Unused returns the first group of a target's filter that nothing has, and its owner if no configuration has it. They
@@ -276,12 +296,13 @@ func missing(name string) error {
 	return fault.New(fault.NotFound, "notification target %q not found", name)
 }
 
-// Remove deletes a target with its deliveries. It returns a NotFound fault if there is none.
-func (s *Service) Remove(ctx context.Context, by journal.Actor, name string) error {
+// Remove deletes a target with its deliveries. It returns a NotFound fault if there is none. Unless ifModifiedMs is 0, it
+// returns a Conflict fault with CodeChanged if the target's ModifiedMs differs.
+func (s *Service) Remove(ctx context.Context, by journal.Actor, name string, ifModifiedMs int64) error {
 	if s.Target(name) == nil {
 		return missing(name)
 	}
-	m := &notifypb.Remove{Target: targetPrefix + name, Actor: actorPB(by)}
+	m := &notifypb.Remove{Target: targetPrefix + name, Actor: actorPB(by), IfModifiedMs: ifModifiedMs}
 	for _, d := range s.Deliveries(name) {
 		m.Rows = append(m.Rows, d.rowName())
 	}
@@ -311,25 +332,25 @@ func (s *Service) Test(ctx context.Context, by journal.Actor, name string) (id s
 	return d.ID, s.submit(ctx, KindSend, &notifypb.Send{Delivery: row, Actor: actorPB(by)})
 }
 
-// Retry queues a failed delivery again. It returns a NotFound fault if the delivery doesn't exist, and a Conflict fault
-// if it didn't fail.
-func (s *Service) Retry(ctx context.Context, by journal.Actor, target, id string) error {
+// Retry queues a failed delivery again, and returns its status. One that is pending or delivered stays so. It returns a
+// NotFound fault if the delivery doesn't exist.
+func (s *Service) Retry(ctx context.Context, by journal.Actor, target, id string) (Status, error) {
 	if s.Target(target) == nil {
-		return missing(target)
+		return "", missing(target)
 	}
 	d := valueOf[Delivery](s.state, deliveryPrefix+target+"/"+id)
 	if d == nil {
-		return fault.New(fault.NotFound, "delivery %.80q not found", id)
+		return "", fault.New(fault.NotFound, "delivery %.80q not found", id)
 	}
 	if d.Status != Failed {
-		return fault.New(fault.Conflict, "only failed deliveries can be retried; this one is %s", d.Status)
+		return d.Status, nil
 	}
 	again := &Delivery{Target: d.Target, ID: d.ID, Message: d.Message, Status: Pending, Remaining: d.Remaining}
 	row, err := rowOf(again.rowName(), again)
 	if err != nil {
-		return err
+		return "", err
 	}
-	return s.submit(ctx, KindSend, &notifypb.Send{Delivery: row, Actor: actorPB(by), Retry: true})
+	return Pending, s.submit(ctx, KindSend, &notifypb.Send{Delivery: row, Actor: actorPB(by), Retry: true})
 }
 
 // Update is a set of changes that the leader stores in one command.

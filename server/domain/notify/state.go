@@ -223,8 +223,14 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 		if m.Create && s.Row(m.GetTarget().GetName()) != nil {
 			return Outcome{fault.New(fault.Conflict, "the name is already in use").WithCode(CodeExists)}, nil, nil
 		}
+		if refusal := s.checkUnchanged(m.GetTarget().GetName(), m.IfModifiedMs); refusal != nil {
+			return Outcome{refusal}, nil, nil
+		}
 		rows = []*notifypb.Row{m.Target}
 	case *notifypb.Remove:
+		if refusal := s.checkUnchanged(m.Target, m.IfModifiedMs); refusal != nil {
+			return Outcome{refusal}, nil, nil
+		}
 		for _, name := range append([]string{m.Target}, m.Rows...) {
 			rows = append(rows, &notifypb.Row{Name: name})
 		}
@@ -247,6 +253,14 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 		rows = []*notifypb.Row{m.Delivery}
 	}
 	return Outcome{}, s.write(rows), nil
+}
+
+// checkUnchanged returns a fault unless the target in a row was last changed at modifiedMs. 0 is no condition.
+func (s *State) checkUnchanged(row string, modifiedMs int64) *fault.Error {
+	if t := valueOf[Target](s, row); modifiedMs != 0 && (t == nil || t.ModifiedMs != modifiedMs) {
+		return changedFault(strings.TrimPrefix(row, targetPrefix))
+	}
+	return nil
 }
 
 // isOutdated reports whether a row written by the leader would overwrite a user's more recent change. This happens

@@ -207,7 +207,9 @@ func join(types []Type) string {
 
 func (t *Target) checkRecipients() error {
 	if t.Kind != Mail {
-		t.Recipients = nil
+		if len(t.Recipients) > 0 {
+			return invalid(CodeRecipients, "recipients are only for the kind mail; a %s target sends to its URL", t.Kind)
+		}
 		return nil
 	}
 	if len(t.Recipients) == 0 || len(t.Recipients) > maxRecipients {
@@ -237,7 +239,10 @@ func KeyBytes(key string) (b []byte, ok bool) {
 // checkSecrets returns an Invalid fault if the URL or the key doesn't fit the target, and sets t.Host and t.Signed.
 func (t *Target) checkSecrets(s *Secrets) error {
 	if t.Kind == Mail {
-		*s, t.Host, t.Signed = Secrets{}, "", false
+		if *s != (Secrets{}) {
+			return invalid(CodeURL, "a mail target has no URL or key; it sends to its recipients through the server in the setting smtp-addr")
+		}
+		t.Host, t.Signed = "", false
 		return nil
 	}
 	u, err := url.Parse(s.URL)
@@ -251,8 +256,8 @@ func (t *Target) checkSecrets(s *Secrets) error {
 		return invalid(CodeURL, "the URL must not contain a user name or password")
 	}
 	t.Host = u.Scheme + "://" + u.Host
-	if !t.Kind.HasKey() {
-		s.Key = ""
+	if !t.Kind.HasKey() && s.Key != "" {
+		return invalid(CodeKey, "messages to %s can't be signed; a key is only for the kinds webhook, dingtalk and feishu", t.Kind)
 	}
 	if t.Signed = s.Key != ""; !t.Signed {
 		return nil

@@ -54,6 +54,15 @@ func (r *Rule) Equal(o *Rule) bool {
 	return same && fmt.Sprint(a) == fmt.Sprint(b)
 }
 
+// HasSettingsOf is like Equal, but ignores the version, and who made the last change and when. r may be nil.
+func (r *Rule) HasSettingsOf(o Rule) bool {
+	if r == nil {
+		return false
+	}
+	o.Version, o.User, o.IP, o.ModifiedMs = r.Version, r.User, r.IP, r.ModifiedMs
+	return r.Equal(&o)
+}
+
 // Matches reports whether the rule applies to a configuration.
 func (r *Rule) Matches(k resource.ConfigKey) bool {
 	return Matches(r.DataID, k.DataID) && Matches(r.Group, k.Group) &&
@@ -218,6 +227,9 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 		before := s.Get(m.Name)
 		if before == nil {
 			return Outcome{}, nil, nil
+		}
+		if m.IfVersion != 0 && m.IfVersion != before.Version {
+			return Outcome{Fault: ChangedFault(m.Name, m.IfVersion)}, nil, nil
 		}
 		return Outcome{Rule: before}, []journal.Change{s.Put(m.Name, nil)}, nil
 	}

@@ -91,9 +91,8 @@ func (s *Service) Adopt(ctx context.Context, by journal.Actor, r Rule, replace b
 	before, version := s.Get(r.Name), uint64(0)
 	if before != nil {
 		version = before.Version
-		r.Version, r.User, r.IP, r.ModifiedMs = before.Version, before.User, before.IP, before.ModifiedMs
 	}
-	became := journal.DecideAdoption(before != nil, before.Equal(&r), replace)
+	became := journal.DecideAdoption(before != nil, before.HasSettingsOf(r), replace)
 	if became != journal.AdoptedNew && became != journal.AdoptedReplaced {
 		return became, nil
 	}
@@ -101,12 +100,13 @@ func (s *Service) Adopt(ctx context.Context, by journal.Actor, r Rule, replace b
 	return became, err
 }
 
-// Delete deletes a rule and reports whether it existed.
-func (s *Service) Delete(ctx context.Context, by journal.Actor, name string) (existed bool, err error) {
+// Delete deletes a rule and reports whether it existed. Unless ifVersion is 0, it returns a Conflict fault with CodeChanged
+// if the rule has another version.
+func (s *Service) Delete(ctx context.Context, by journal.Actor, name string, ifVersion uint64) (existed bool, err error) {
 	if !utf8.ValidString(name) {
 		return false, nil
 	}
-	out, err := s.submit(ctx, KindDelete, &schemapb.Delete{Name: name, Actor: &schemapb.Actor{User: by.User, Ip: by.IP}})
+	out, err := s.submit(ctx, KindDelete, &schemapb.Delete{Name: name, Actor: &schemapb.Actor{User: by.User, Ip: by.IP}, IfVersion: ifVersion})
 	return out.Rule != nil, err
 }
 
@@ -132,7 +132,7 @@ func (r *Rule) Check() error {
 	}
 	if r.OwnSchema {
 		if r.Schema != "" {
-			return fault.New(fault.Invalid, "a rule that uses the schemas of the configurations can't have a schema itself")
+			return fault.New(fault.Invalid, "a rule that uses the schemas of the configurations can't have a schema itself").WithCode(CodeTwoSchemas)
 		}
 		return nil
 	}
@@ -153,6 +153,8 @@ const (
 	CodePattern fault.Code = "rulePattern"
 	// CodeSchema means that the schema of a rule is invalid.
 	CodeSchema fault.Code = "ruleSchema"
+	// CodeTwoSchemas means that a rule has a schema, and also uses those of the configurations.
+	CodeTwoSchemas fault.Code = "ruleTwoSchemas"
 	// CodeBroken means that a content breaks an enforced rule.
 	CodeBroken fault.Code = "ruleBroken"
 )

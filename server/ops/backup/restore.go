@@ -362,7 +362,7 @@ func (r *restore) remove(s *step) (err error) {
 	case review.Change:
 		_, err = r.cfg.Requests.Act(r.ctx, review.Actor{User: r.by.User, IP: r.by.IP}, c.After.Request.ID, review.Action{Name: review.ActWithdraw, Text: "opened after the backup that was restored"})
 	case schema.Change:
-		_, err = r.cfg.Rules.Delete(r.ctx, journal.Actor{User: r.by.User, IP: r.by.IP}, s.Name)
+		_, err = r.cfg.Rules.Delete(r.ctx, journal.Actor{User: r.by.User, IP: r.by.IP}, s.Name, 0)
 	case TokenRow:
 		_, err = r.cfg.Users.APITokens.Revoke(r.ctx, r.by, c.After.ID)
 	case PermissionRow:

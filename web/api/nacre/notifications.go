@@ -116,6 +116,25 @@ type saveNotifyTargetBody struct {
 	Recipients []string `json:"recipients" optional:"true" doc:"mail addresses, for mail"`
 }
 
+// edit returns the change that the body asks for. A missing filter is kept, so that leaving it out doesn't widen it.
+func (b *saveNotifyTargetBody) edit(name string) notify.TargetEdit {
+	var events []notify.Type
+	for _, e := range b.Events {
+		events = append(events, notify.Type(e))
+	}
+	e := notify.TargetEdit{
+		Name: name, Kind: notify.Kind(b.Kind), Secrets: notify.Secrets{URL: b.URL, Key: b.Key}, Disabled: &b.Disabled,
+		Events: &events, Recipients: &b.Recipients, Owner: b.Owner, Language: &b.Language, StaleMs: &b.StaleMs,
+	}
+	if b.Namespaces != nil {
+		e.Namespaces = &b.Namespaces
+	}
+	if b.Groups != nil {
+		e.Groups = &b.Groups
+	}
+	return e
+}
+
 type savedNotifyTarget struct {
 	Target notifyTargetBody `json:"target"`
 	Key    string           `json:"key" doc:"signing key that was created for a new webhook. It can't be read later"`
@@ -136,28 +155,7 @@ func (a notifyAPI) saveNotifyTarget(c *fiber.Ctx, in *saveNotifyTargetIn) (*save
 	if err := a.resolveAll(c, b.Namespaces); err != nil {
 		return nil, err
 	}
-	t := notify.Target{
-		Name: in.Name, Kind: notify.Kind(b.Kind), Disabled: b.Disabled, Namespaces: b.Namespaces, Groups: b.Groups, StaleMs: b.StaleMs,
-		Language: b.Language, Recipients: b.Recipients,
-	}
-	if before := targets.Target(in.Name); before != nil { // a missing field must not widen a filter
-		if t.Owner = before.Owner; b.Namespaces == nil {
-			t.Namespaces = before.Namespaces
-		}
-		if b.Groups == nil {
-			t.Groups = before.Groups
-		}
-	}
-	if b.Owner != nil {
-		t.Owner = *b.Owner
-	}
-	if t.Language == "" {
-		t.Language = "en"
-	}
-	for _, e := range b.Events {
-		t.Events = append(t.Events, notify.Type(e))
-	}
-	key, err := targets.Save(c.UserContext(), targets.By, t, notify.Secrets{URL: b.URL, Key: b.Key}, false)
+	key, err := targets.Save(c.UserContext(), b.edit(in.Name))
 	if err != nil {
 		return nil, err
 	}
@@ -185,7 +183,7 @@ func (a notifyAPI) removeNotifyTarget(c *fiber.Ctx, in *removeNotifyTargetIn) (*
 	if err != nil {
 		return nil, err
 	}
-	err = targets.Remove(c.UserContext(), targets.By, in.Name)
+	err = targets.Remove(c.UserContext(), in.Name, 0)
 	if fault.KindOf(err) == fault.NotFound {
 		return &existedAnswer{Existed: false}, nil
 	}
@@ -246,7 +244,7 @@ func (a notifyAPI) testNotifyTarget(c *fiber.Ctx, in *testNotifyTargetIn) (*noti
 	if err != nil {
 		return nil, err
 	}
-	id, err := targets.Test(c.UserContext(), targets.By, in.Name)
+	id, err := targets.Test(c.UserContext(), in.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -264,8 +262,12 @@ func (a notifyAPI) retryNotifyDelivery(c *fiber.Ctx, in *retryNotifyDeliveryIn) 
 	if err != nil {
 		return nil, err
 	}
-	if err := targets.Retry(c.UserContext(), targets.By, in.Name, in.ID); err != nil {
+	status, err := targets.Retry(c.UserContext(), in.Name, in.ID)
+	if err != nil {
 		return nil, err
+	}
+	if status == notify.Delivered {
+		c.Response().Header.Add(nacos.HeaderWarning, "the message has already been delivered, and is not sent again")
 	}
 	return &notifyQueued{in.ID}, nil
 }
@@ -309,6 +311,7 @@ func (a notifyAPI) operations() []endpoint {
 		}, a.testNotifyTarget),
 		jsonEndpoint(openapi.Operation{
 			ID: "retryNotifyDelivery", Method: http.MethodPost, Path: "/notifications/{name}/retry", Summary: "Retry a failed delivery.",
+			Text:   "A delivery that is pending or delivered stays so.",
 			Faults: append(writes, http.StatusNotFound, http.StatusConflict), Example: notifyQueued{exampleDeliveryID},
 		}, a.retryNotifyDelivery),
 	}

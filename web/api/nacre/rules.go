@@ -104,11 +104,11 @@ func (a rulesAPI) putRule(c *fiber.Ctx, in *putRuleIn) (*savedRule, error) {
 	if err := a.resolveAll(c, in.Body.Namespaces); err != nil {
 		return nil, err
 	}
-	version, err := optionalVersion(in.IfVersion)
+	condition, err := ruleCondition(in.IfVersion)
 	if err != nil {
 		return nil, err
 	}
-	ch := ops.RuleChange{Rule: in.Body.rule(in.Name), KeepEnforced: in.Body.Enforced == nil, IfVersion: version}
+	ch := ops.RuleChange{Rule: in.Body.rule(in.Name), KeepEnforced: in.Body.Enforced == nil, If: condition}
 	saved, err := a.Ops.Rules.Save(c.UserContext(), a.CallerAs(c, in.Operator), ch)
 	if err != nil {
 		return nil, err
@@ -120,7 +120,7 @@ func (a rulesAPI) putRule(c *fiber.Ctx, in *putRuleIn) (*savedRule, error) {
 	return &savedRule{validationRuleOf(saved), report}, err
 }
 
-func optionalVersion(text string) (*uint64, error) {
+func ruleCondition(text string) (*ops.RuleCondition, error) {
 	if text == "" {
 		return nil, nil
 	}
@@ -128,7 +128,7 @@ func optionalVersion(text string) (*uint64, error) {
 	if err != nil {
 		return nil, fault.New(fault.Invalid, `parameter "ifVersion" is %q, must be a non-negative integer`, text)
 	}
-	return &n, nil
+	return &ops.RuleCondition{Version: n}, nil
 }
 
 type deleteRuleIn struct {
@@ -137,7 +137,7 @@ type deleteRuleIn struct {
 }
 
 func (a rulesAPI) deleteRule(c *fiber.Ctx, in *deleteRuleIn) (*existedAnswer, error) {
-	existed, err := a.Ops.Rules.Delete(c.UserContext(), a.CallerAs(c, in.Operator), in.Name)
+	existed, err := a.Ops.Rules.Delete(c.UserContext(), a.CallerAs(c, in.Operator), in.Name, nil)
 	return &existedAnswer{Existed: existed}, err
 }
 

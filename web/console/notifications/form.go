@@ -1,6 +1,8 @@
 package notifications
 
 import (
+	"net/url"
+	"reflect"
 	"strconv"
 	"strings"
 
@@ -38,16 +40,45 @@ func (v *view) showNew(kind notify.Kind, f views.Form) error {
 	return v.Render(views.NewPage(m))
 }
 
-// formOf returns a form with the values of a target, except for its URL and key.
-func formOf(t *notify.Target) views.Form {
-	f := views.Form{
-		Name: components.Field{Value: t.Name}, Recipients: components.Field{Value: strings.Join(t.Recipients, "\n")}, Disabled: t.Disabled,
-		Namespaces: components.Field{Value: strings.Join(t.Namespaces, ", ")}, Groups: components.Field{Value: strings.Join(t.Groups, ", ")},
-		Owner: components.Field{Value: t.Owner}, Stale: components.Field{Value: strconv.FormatFloat(float64(t.StaleMs)/60_000, 'f', -1, 64)},
-		Languages: page.Select(t.Language, components.Option{Value: "en"}, components.Option{Value: "zh"}),
+// fieldsOf returns the fields of the form that shows a target, which lack its URL and key.
+func fieldsOf(t *notify.Target) url.Values {
+	fields := url.Values{
+		"name":       {t.Name},
+		"recipients": {strings.Join(t.Recipients, "\n")},
+		"namespaces": {strings.Join(t.Namespaces, ", ")},
+		"groups":     {strings.Join(t.Groups, ", ")},
+		"owner":      {t.Owner},
+		"stale":      {strconv.FormatFloat(float64(t.StaleMs)/60_000, 'f', -1, 64)},
+		"language":   {t.Language},
 	}
 	for _, e := range t.Events {
-		f.Events = append(f.Events, components.Option{Value: string(e), Selected: true})
+		fields.Add("events", string(e))
+	}
+	if t.Disabled {
+		fields.Set("disabled", "1")
+	}
+	return fields
+}
+
+// formOf returns a form with the values of a target.
+func formOf(t *notify.Target) views.Form {
+	fields := fieldsOf(t)
+	f := formWith(fields)
+	f.Stored = fields.Encode()
+	return f
+}
+
+// formWith returns a form with these values, except for the key, which is never sent to a browser.
+func formWith(fields url.Values) views.Form {
+	field := func(name string) components.Field { return components.Field{Value: fields.Get(name)} }
+	f := views.Form{
+		Name: field("name"), URL: field("url"), Recipients: field("recipients"), Namespaces: field("namespaces"),
+		Groups: field("groups"), Owner: field("owner"), Stale: field("stale"),
+		Disabled: fields.Get("disabled") != "", Stored: fields.Get("stored"),
+		Languages: page.Select(fields.Get("language"), components.Option{Value: "en"}, components.Option{Value: "zh"}),
+	}
+	for _, e := range fields["events"] {
+		f.Events = append(f.Events, components.Option{Value: e, Selected: true})
 	}
 	return f
 }
@@ -88,23 +119,53 @@ func (v *view) form(f views.Form, kind notify.Kind, action, button string) views
 	return f
 }
 
-// typed returns the submitted target with its secrets.
-func (v *view) typed(name string) (notify.Target, notify.Secrets) {
-	t := notify.Target{
-		Name: name, Kind: notify.Kind(v.Ctx.FormValue("kind")), Namespaces: page.SplitTags(v.Ctx.FormValue("namespaces")), Groups: page.SplitTags(v.Ctx.FormValue("groups")),
-		Owner: strings.TrimSpace(v.Ctx.FormValue("owner")), Language: v.Ctx.FormValue("language"), Disabled: v.Ctx.FormValue("disabled") != "",
+// editOf returns the edit that sets all fields of a form.
+func editOf(fields url.Values) notify.TargetEdit {
+	text := func(name string) string { return strings.TrimSpace(fields.Get(name)) }
+	var events []notify.Type
+	for _, e := range fields["events"] {
+		events = append(events, notify.Type(e))
 	}
-	for _, e := range v.Values("events") {
-		t.Events = append(t.Events, notify.Type(e))
+	var recipients []string
+	for line := range strings.Lines(fields.Get("recipients")) {
+		recipients = append(recipients, page.SplitTags(line)...)
 	}
-	for line := range strings.Lines(v.Ctx.FormValue("recipients")) {
-		t.Recipients = append(t.Recipients, page.SplitTags(line)...)
+	staleMs := int64(-1) // not a number
+	if minutes, err := strconv.ParseFloat(text("stale"), 64); err == nil && minutes > 0 && minutes < 1e6 {
+		staleMs = int64(minutes * 60_000)
 	}
-	t.StaleMs = -1 // not a number
-	if minutes, err := strconv.ParseFloat(strings.TrimSpace(v.Ctx.FormValue("stale")), 64); err == nil && minutes > 0 && minutes < 1e6 {
-		t.StaleMs = int64(minutes * 60_000)
+	return notify.TargetEdit{
+		Name: text("name"), Secrets: notify.Secrets{URL: text("url"), Key: text("key")},
+		Disabled: new(text("disabled") != ""), Events: &events, Recipients: &recipients,
+		Namespaces: new(page.SplitTags(text("namespaces"))), Groups: new(page.SplitTags(text("groups"))),
+		Owner: new(text("owner")), Language: new(text("language")), StaleMs: &staleMs,
 	}
-	return t, notify.Secrets{URL: strings.TrimSpace(v.Ctx.FormValue("url")), Key: strings.TrimSpace(v.Ctx.FormValue("key"))}
+}
+
+// editedFields returns the edit that sets only those fields of a form that differ from what it showed.
+func editedFields(fields url.Values) notify.TargetEdit {
+	e := editOf(fields)
+	if !fields.Has("stored") { // the form of an earlier release
+		return e
+	}
+	stored, _ := url.ParseQuery(fields.Get("stored")) // a damaged part makes its field count as edited
+	shown := editOf(stored)
+	e.Disabled = ifEdited(e.Disabled, shown.Disabled)
+	e.Events = ifEdited(e.Events, shown.Events)
+	e.Recipients = ifEdited(e.Recipients, shown.Recipients)
+	e.Namespaces = ifEdited(e.Namespaces, shown.Namespaces)
+	e.Groups = ifEdited(e.Groups, shown.Groups)
+	e.Owner = ifEdited(e.Owner, shown.Owner)
+	e.Language = ifEdited(e.Language, shown.Language)
+	e.StaleMs = ifEdited(e.StaleMs, shown.StaleMs)
+	return e
+}
+
+func ifEdited[T any](typed, shown *T) *T {
+	if reflect.DeepEqual(typed, shown) {
+		return nil
+	}
+	return typed
 }
 
 // addError adds err to the form. It returns false for errors that the form can't show.
@@ -139,48 +200,47 @@ func (v *view) addError(f *views.Form, err error) bool {
 	return true
 }
 
-// submitted returns the form with the submitted values, but without the key, which isn't sent back.
-func (v *view) submitted(t *notify.Target) views.Form {
-	f := formOf(t)
-	f.Stale.Value, f.URL.Value = v.Ctx.FormValue("stale"), v.Ctx.FormValue("url")
-	return f
-}
-
-// store saves a target whose namespaces may be given by name.
-func (v *view) store(t *notify.Target, x notify.Secrets, isNew bool) (key string, err error) {
-	if err := v.ResolveNamespaces(t.Namespaces); err != nil {
-		return "", err
+// store saves an edit whose namespaces may be given by name.
+func (v *view) store(e notify.TargetEdit) (key string, err error) {
+	if e.Namespaces != nil {
+		if err := v.ResolveNamespaces(*e.Namespaces); err != nil {
+			return "", err
+		}
 	}
-	return v.targets.Save(v.Ctx.UserContext(), v.targets.By, *t, x, isNew)
+	return v.targets.Save(v.Ctx.UserContext(), e)
 }
 
 func (v *view) create() error {
-	t, x := v.typed(strings.TrimSpace(v.Ctx.FormValue("name")))
-	key, err := v.store(&t, x, true)
+	fields := v.Form()
+	e := editOf(fields)
+	e.Kind, e.MustBeNew = notify.Kind(fields.Get("kind")), true
+	key, err := v.store(e)
 	if err != nil {
-		if f := v.submitted(&t); v.addError(&f, err) {
-			return v.showNew(t.Kind, f)
+		if f := formWith(fields); v.addError(&f, err) {
+			return v.showNew(e.Kind, f)
 		}
 		return err
 	}
 	if key != "" { // the key can only be shown in this response
-		saved := v.targets.Target(t.Name)
+		saved := v.targets.Target(e.Name)
 		if saved == nil {
 			return v.NotFound()
 		}
 		return v.showTarget(saved, formOf(saved), key)
 	}
-	return v.Done(targetURL(t.Name), i18n.Fill(views.TextsIn(v.Words).Added, t.Name), "")
+	return v.Done(targetURL(e.Name), i18n.Fill(views.TextsIn(v.Words).Added, e.Name), "")
 }
 
+// save stores the fields that the user has edited, so that it keeps what others have changed since the page was loaded.
 func (v *view) save(before *notify.Target) error {
-	t, x := v.typed(before.Name)
-	t.Kind = before.Kind
-	if _, err := v.store(&t, x, false); err != nil {
-		if f := v.submitted(&t); v.addError(&f, err) {
+	fields := v.Form()
+	e := editedFields(fields)
+	e.Name, e.MustExist = before.Name, true
+	if _, err := v.store(e); err != nil {
+		if f := formWith(fields); v.addError(&f, err) {
 			return v.showTarget(before, f, "")
 		}
 		return err
 	}
-	return v.Done(targetURL(t.Name), i18n.Fill(views.TextsIn(v.Words).Saved, t.Name), "")
+	return v.Done(targetURL(e.Name), i18n.Fill(views.TextsIn(v.Words).Saved, e.Name), "")
 }

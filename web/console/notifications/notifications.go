@@ -4,9 +4,11 @@ package notifications
 import (
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/notify/format"
 	"github.com/nacre-server/nacre/server/ops"
@@ -26,12 +28,12 @@ var Section = page.Section{
 func routes(r *page.Router) {
 	on := page.WithChecked(func(r *page.Request) (*view, error) {
 		targets, err := r.Ops.Notifications.Manage(r.Caller())
-		return &view{r, targets}, err
+		return &view{Request: r, targets: targets}, err
 	})
 	r.Get(page.PathNotify, on((*view).list))
 	r.Get(pathNew, on((*view).newPage))
 	r.Post(pathNew, on((*view).create))
-	r.Get(pathTarget, on(withTarget(func(v *view, t *notify.Target) error { return v.showTarget(t, formOf(t), "") })))
+	r.Get(pathTarget, on(withTarget((*view).targetPage)))
 	r.Post(pathTarget, on(withTarget((*view).save)))
 	r.Post(pathRemove, on(withTarget((*view).remove)))
 	r.Post(pathTest, on(withTarget((*view).test)))
@@ -49,6 +51,8 @@ const (
 type view struct {
 	*page.Request
 	targets *ops.Targets
+	// problem is shown at the top of a target's page.
+	problem string
 }
 
 func targetURL(name string) string { return pathTarget + "?" + url.Values{"name": {name}}.Encode() }
@@ -183,6 +187,8 @@ func (v *view) language() string {
 	return "en"
 }
 
+func (v *view) targetPage(t *notify.Target) error { return v.showTarget(t, formOf(t), "") }
+
 // showTarget shows a target with its deliveries and the form f. newKey is a signing key to show, "" for none.
 func (v *view) showTarget(t *notify.Target, f views.Form, newKey string) error {
 	_ = v.ResolveNamespaces(slices.Clone(t.Namespaces)) // only for the warning about unknown ones
@@ -193,9 +199,9 @@ func (v *view) showTarget(t *notify.Target, f views.Form, newKey string) error {
 		Crumbs: []components.Crumb{{Href: page.PathNotify, Text: w.Title}, {Text: t.Name}}, TestURL: pathTest, RetryURL: pathRetry,
 		Remove: components.Confirm{
 			ID: "remove", Title: i18n.Fill(w.RemoveTitle, t.Name), Text: w.RemoveText, Unaffected: w.RemoveStays, Action: pathRemove, Button: v.Words.Parts.Delete,
-			Hidden: [][2]string{{"name", t.Name}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
+			Hidden: [][2]string{{"name", t.Name}, {"modified", strconv.FormatInt(t.ModifiedMs, 10)}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 		},
-		Answer: v.answer(t),
+		Answer: v.answer(t), Problem: v.problem,
 	}
 	if newKey != "" {
 		m.Secret = []components.Fact{{Name: w.Key, Value: newKey, Mono: true, CopyText: newKey}}
@@ -215,23 +221,35 @@ func (v *view) showTarget(t *notify.Target, f views.Form, newKey string) error {
 	return v.Render(views.TargetPage(m))
 }
 
+// remove deletes a target, unless it has changed since its page was loaded.
 func (v *view) remove(t *notify.Target) error {
-	if err := v.targets.Remove(v.Ctx.UserContext(), v.targets.By, t.Name); err != nil {
+	shownMs, _ := strconv.ParseInt(v.Ctx.FormValue("modified"), 10, 64) // the pages of earlier releases have no condition
+	err := v.targets.Remove(v.Ctx.UserContext(), t.Name, shownMs)
+	if fault.CodeOf(err) == notify.CodeChanged {
+		v.problem = i18n.Fill(views.TextsIn(v.Words).RemoveChanged, t.Name)
+		v.Ctx.Status(page.StatusOf(err))
+		return withTarget((*view).targetPage)(v)
+	}
+	if err != nil {
 		return err
 	}
 	return v.Done(page.PathNotify, i18n.Fill(views.TextsIn(v.Words).Removed, t.Name), "")
 }
 
 func (v *view) test(t *notify.Target) error {
-	if _, err := v.targets.Test(v.Ctx.UserContext(), v.targets.By, t.Name); err != nil {
+	if _, err := v.targets.Test(v.Ctx.UserContext(), t.Name); err != nil {
 		return err
 	}
 	return v.Done(targetURL(t.Name), i18n.Fill(views.TextsIn(v.Words).TestQueued, t.Name), "")
 }
 
 func (v *view) retry(t *notify.Target) error {
-	if err := v.targets.Retry(v.Ctx.UserContext(), v.targets.By, t.Name, v.Ctx.FormValue("id")); err != nil {
+	status, err := v.targets.Retry(v.Ctx.UserContext(), t.Name, v.Ctx.FormValue("id"))
+	if err != nil {
 		return err
+	}
+	if status == notify.Delivered {
+		return v.Done(targetURL(t.Name), views.TextsIn(v.Words).AlreadyDelivered, "")
 	}
 	return v.Done(targetURL(t.Name), views.TextsIn(v.Words).RetryQueued, "")
 }

@@ -3,12 +3,14 @@ package rules
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -142,7 +144,7 @@ func (v *view) show(status int, r *schema.Rule, problem string, report *schema.R
 	m := views.Form{
 		Page: v.Frame(heading, page.PathRules), Texts: w, Heading: heading, Crumbs: []components.Crumb{{Href: page.PathRules, Text: w.Title}, {Text: heading}},
 		Preloads: static.Preloads("edit.js"), Problem: problem, Version: strconv.FormatUint(r.Version, 10), Schema: r.Schema, Enforced: r.Enforced, OwnSchema: r.OwnSchema,
-		CheckURL: pathCheck, Phrases: encode(v.Words.EditorPhrases()), ScriptTexts: v.scriptTexts(),
+		Modified: strconv.FormatInt(r.ModifiedMs, 10), CheckURL: pathCheck, Phrases: encode(v.Words.EditorPhrases()), ScriptTexts: v.scriptTexts(),
 	}
 	m.ReadOnly = r.Version > 0 && saved != nil && !v.Ops.Rules.MayChange(v.Caller(), saved)
 	scope := r.Namespaces
@@ -171,15 +173,23 @@ func (v *view) show(status int, r *schema.Rule, problem string, report *schema.R
 	}
 	if report != nil {
 		m.Report = v.report(r, *report)
-		m.Anyway = problem != "" && report.Broken > 0
+		if problem != "" && report.Broken > 0 {
+			m.Anyway = digestOf(r)
+		}
 	}
 	if r.Version > 0 && !m.ReadOnly {
 		m.Remove = &components.Confirm{
 			ID: "remove-rule", Title: i18n.Fill(w.RemoveTitle, r.Name), Text: w.RemoveText, Unaffected: w.RemoveStays, Action: pathRemove, Button: parts.Delete,
-			Hidden: [][2]string{{"name", r.Name}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
+			Hidden: [][2]string{{"name", r.Name}, {"version", m.Version}, {"modified", m.Modified}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 		}
 	}
 	return v.RenderStatus(status, views.RulePage(m))
+}
+
+// digestOf returns a digest of what decides which configurations break a rule.
+func digestOf(r *schema.Rule) string {
+	text := fmt.Sprintf("%q %q %q %q %t", r.Namespaces, r.Group, r.DataID, r.Schema, r.OwnSchema)
+	return strconv.FormatUint(xxhash.Sum64String(text), 36)
 }
 
 func (v *view) schemaProblems(text string) []format.Problem {
@@ -238,10 +248,26 @@ func (v *view) typed() schema.Rule {
 		Schema: strings.ReplaceAll(v.Ctx.FormValue("schema"), "\r\n", "\n"), OwnSchema: value("own") != "", Enforced: value("enforced") == "1",
 	}
 	r.Version, _ = strconv.ParseUint(value("version"), 10, 64)
-	if r.OwnSchema {
+	r.ModifiedMs, _ = strconv.ParseInt(value("modified"), 10, 64)
+	if r.OwnSchema && !v.isSchemaEdited(&r) {
 		r.Schema = ""
 	}
 	return r
+}
+
+// isSchemaEdited reports whether the user has entered a schema, instead of leaving the one that the form showed.
+func (v *view) isSchemaEdited(typed *schema.Rule) bool {
+	shown := example
+	if saved, _ := v.Ops.Rules.Get(v.Caller(), typed.Name); saved != nil && typed.Version > 0 {
+		shown = strings.ReplaceAll(saved.Schema, "\r\n", "\n")
+	}
+	text := strings.TrimSpace(typed.Schema)
+	return text != "" && text != strings.TrimSpace(shown)
+}
+
+// conditionOf returns the condition that a rule is still as the form showed it.
+func conditionOf(typed *schema.Rule) *ops.RuleCondition {
+	return &ops.RuleCondition{Version: typed.Version, ModifiedMs: typed.ModifiedMs}
 }
 
 func (v *view) save() error {
@@ -258,11 +284,13 @@ func (v *view) save() error {
 			text = w.PatternBad
 		case schema.CodeSchema:
 			text = w.SchemaBad
+		case schema.CodeTwoSchemas:
+			text = w.TwoSchemas
 		}
 		return v.show(fiber.StatusBadRequest, &r, text, nil)
 	}
 	onlyCheck := v.Ctx.FormValue("do") == "check"
-	if onlyCheck || r.Enforced && v.Ctx.FormValue("anyway") == "" {
+	if onlyCheck || r.Enforced && v.Ctx.FormValue("anyway") != digestOf(&r) {
 		report, err := v.Ops.Rules.Scan(v.Ctx.UserContext(), v.Caller(), r, "", 2*scanTime)
 		switch {
 		case fault.KindOf(err) == fault.Denied:
@@ -276,7 +304,7 @@ func (v *view) save() error {
 		}
 	}
 	keep := !r.Enforced && v.Ctx.FormValue("enforced") != "0"
-	_, err := v.Ops.Rules.Save(v.Ctx.UserContext(), v.Caller(), ops.RuleChange{Rule: r, KeepEnforced: keep, IfVersion: &r.Version})
+	_, err := v.Ops.Rules.Save(v.Ctx.UserContext(), v.Caller(), ops.RuleChange{Rule: r, KeepEnforced: keep, If: conditionOf(&r)})
 	if fault.KindOf(err) == fault.Denied {
 		return v.show(fiber.StatusForbidden, &r, fault.TextOf(err), nil)
 	}
@@ -289,12 +317,25 @@ func (v *view) save() error {
 	return v.Done(editURL(r.Name, ""), i18n.Fill(w.Saved, r.Name), "")
 }
 
+// remove deletes a rule, unless it has changed since its page was loaded.
 func (v *view) remove() error {
-	name := v.Ctx.FormValue("name")
-	if _, err := v.Ops.Rules.Delete(v.Ctx.UserContext(), v.Caller(), name); err != nil {
+	w, shown := views.TextsIn(v.Words), v.typed()
+	var condition *ops.RuleCondition
+	if shown.Version > 0 { // the pages of earlier releases have no condition
+		condition = conditionOf(&shown)
+	}
+	_, err := v.Ops.Rules.Delete(v.Ctx.UserContext(), v.Caller(), shown.Name, condition)
+	if fault.CodeOf(err) == schema.CodeChanged {
+		current, err := v.Ops.Rules.Get(v.Caller(), shown.Name)
+		if err != nil {
+			return err
+		}
+		return v.show(fiber.StatusConflict, current, i18n.Fill(w.RemoveChanged, current.Name), nil)
+	}
+	if err != nil {
 		return err
 	}
-	return v.Done(page.PathRules, i18n.Fill(views.TextsIn(v.Words).Removed, name), "")
+	return v.Done(page.PathRules, i18n.Fill(w.Removed, shown.Name), "")
 }
 
 // check validates the schema while the user types.

@@ -132,7 +132,8 @@ type Save struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Target        *Row                   `protobuf:"bytes,1,opt,name=target,proto3" json:"target,omitempty"`
 	Actor         *Actor                 `protobuf:"bytes,2,opt,name=actor,proto3" json:"actor,omitempty"`
-	Create        bool                   `protobuf:"varint,3,opt,name=create,proto3" json:"create,omitempty"` // the target must not exist yet
+	Create        bool                   `protobuf:"varint,3,opt,name=create,proto3" json:"create,omitempty"`                                   // the target must not exist yet
+	IfModifiedMs  int64                  `protobuf:"varint,4,opt,name=if_modified_ms,json=ifModifiedMs,proto3" json:"if_modified_ms,omitempty"` // if not 0, the target must have this time of its last change
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -188,12 +189,20 @@ func (x *Save) GetCreate() bool {
 	return false
 }
 
+func (x *Save) GetIfModifiedMs() int64 {
+	if x != nil {
+		return x.IfModifiedMs
+	}
+	return 0
+}
+
 // Remove deletes a target with its deliveries.
 type Remove struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Target        string                 `protobuf:"bytes,1,opt,name=target,proto3" json:"target,omitempty"` // name of the target's row
 	Rows          []string               `protobuf:"bytes,2,rep,name=rows,proto3" json:"rows,omitempty"`     // names of its deliveries' rows
 	Actor         *Actor                 `protobuf:"bytes,3,opt,name=actor,proto3" json:"actor,omitempty"`
+	IfModifiedMs  int64                  `protobuf:"varint,4,opt,name=if_modified_ms,json=ifModifiedMs,proto3" json:"if_modified_ms,omitempty"` // as in Save
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -247,6 +256,13 @@ func (x *Remove) GetActor() *Actor {
 		return x.Actor
 	}
 	return nil
+}
+
+func (x *Remove) GetIfModifiedMs() int64 {
+	if x != nil {
+		return x.IfModifiedMs
+	}
+	return 0
 }
 
 // Record stores what the leader has done: new messages, the results of deliveries, and conditions.
@@ -382,15 +398,17 @@ const file_server_domain_notify_notifypb_notify_proto_rawDesc = "" +
 	"\x02ip\x18\x02 \x01(\tR\x02ip\"-\n" +
 	"\x03Row\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
-	"\x04body\x18\x02 \x01(\fR\x04body\"t\n" +
+	"\x04body\x18\x02 \x01(\fR\x04body\"\x9a\x01\n" +
 	"\x04Save\x12)\n" +
 	"\x06target\x18\x01 \x01(\v2\x11.nacre.notify.RowR\x06target\x12)\n" +
 	"\x05actor\x18\x02 \x01(\v2\x13.nacre.notify.ActorR\x05actor\x12\x16\n" +
-	"\x06create\x18\x03 \x01(\bR\x06create\"_\n" +
+	"\x06create\x18\x03 \x01(\bR\x06create\x12$\n" +
+	"\x0eif_modified_ms\x18\x04 \x01(\x03R\fifModifiedMs\"\x85\x01\n" +
 	"\x06Remove\x12\x16\n" +
 	"\x06target\x18\x01 \x01(\tR\x06target\x12\x12\n" +
 	"\x04rows\x18\x02 \x03(\tR\x04rows\x12)\n" +
-	"\x05actor\x18\x03 \x01(\v2\x13.nacre.notify.ActorR\x05actor\"s\n" +
+	"\x05actor\x18\x03 \x01(\v2\x13.nacre.notify.ActorR\x05actor\x12$\n" +
+	"\x0eif_modified_ms\x18\x04 \x01(\x03R\fifModifiedMs\"s\n" +
 	"\x06Record\x12%\n" +
 	"\x04rows\x18\x01 \x03(\v2\x11.nacre.notify.RowR\x04rows\x12\x1d\n" +
 	"\n" +

@@ -304,7 +304,7 @@ func TestWebhooksAreSignedRetriedAndIndependent(t *testing.T) {
 
 	// A failed delivery is sent again on request, with the same ID.
 	failed := s.Deliveries("refusing")[0]
-	if err := s.Retry(t.Context(), journal.Actor{}, "refusing", failed.ID); err != nil {
+	if _, err := s.Retry(t.Context(), journal.Actor{}, "refusing", failed.ID); err != nil {
 		t.Fatal(err)
 	}
 	if d := finished(t, s, "refusing", 2)[0]; d.ID != failed.ID || d.Attempts != 1 {

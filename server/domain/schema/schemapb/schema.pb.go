@@ -247,6 +247,7 @@ type Delete struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"` // always set
 	Actor         *Actor                 `protobuf:"bytes,2,opt,name=actor,proto3" json:"actor,omitempty"`
+	IfVersion     uint64                 `protobuf:"varint,3,opt,name=if_version,json=ifVersion,proto3" json:"if_version,omitempty"` // if not 0, the version that the rule must have if it exists
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -295,6 +296,13 @@ func (x *Delete) GetActor() *Actor {
 	return nil
 }
 
+func (x *Delete) GetIfVersion() uint64 {
+	if x != nil {
+		return x.IfVersion
+	}
+	return 0
+}
+
 var File_server_domain_schema_schemapb_schema_proto protoreflect.FileDescriptor
 
 const file_server_domain_schema_schemapb_schema_proto_rawDesc = "" +
@@ -321,10 +329,12 @@ const file_server_domain_schema_schemapb_schema_proto_rawDesc = "" +
 	"\x05at_ms\x18\x03 \x01(\x03R\x04atMs\x12\"\n" +
 	"\n" +
 	"if_version\x18\x04 \x01(\x04H\x00R\tifVersion\x88\x01\x01B\r\n" +
-	"\v_if_version\"G\n" +
+	"\v_if_version\"f\n" +
 	"\x06Delete\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12)\n" +
-	"\x05actor\x18\x02 \x01(\v2\x13.nacre.schema.ActorR\x05actorB=Z;github.com/nacre-server/nacre/server/domain/schema/schemapbb\x06proto3"
+	"\x05actor\x18\x02 \x01(\v2\x13.nacre.schema.ActorR\x05actor\x12\x1d\n" +
+	"\n" +
+	"if_version\x18\x03 \x01(\x04R\tifVersionB=Z;github.com/nacre-server/nacre/server/domain/schema/schemapbb\x06proto3"
 
 var (
 	file_server_domain_schema_schemapb_schema_proto_rawDescOnce sync.Once
