@@ -110,27 +110,48 @@ func (c *NamespacesRmCmd) Run(env *command.Env, server *client.Client) error {
 	if id == resource.DefaultNamespace {
 		return command.Usage("the default namespace cannot be deleted")
 	}
-	count, err := server.CountConfigs(env.Context(), id)
-	if err != nil {
+	if err := requireEmpty(env, server, id); err != nil {
 		return err
-	}
-	// Refuse to delete a namespace that has configurations. The server wouldn't delete them with the namespace, and would
-	// therefore still list the namespace.
-	if count > 0 {
-		return command.Exit(command.ExitConflict, fmt.Errorf("namespace %s still has %s\nList its configurations with `%s`, and delete them with `%s`.",
-			id, output.Plural(count, "configuration", "configurations"), server.Command("ls", "-q", "-n", id), server.Command("rm", "-n", id, "NAME")))
 	}
 	if !c.Yes && !env.Confirm(fmt.Sprintf("Delete namespace %s?", id)) {
 		return errors.New("nothing was deleted")
 	}
-	var answer struct{ Existed bool }
-	err = server.Call(env.Context(), http.MethodDelete, "/namespaces/"+url.PathEscape(id), url.Values{"operator": {env.Getenv("USER")}}, nil, &answer)
+	existed, err := deleteIfEmpty(env, server, id)
 	if err != nil {
-		return client.AsConflict(err)
+		return err
 	}
-	if !answer.Existed {
+	if !existed {
 		return command.Exit(command.ExitConflict, fmt.Errorf("namespace %s is listed only because it is in use, and disappears with its last service", id))
 	}
 	_, err = fmt.Fprintf(env.Stdout, "Deleted namespace %s.\n", id)
 	return err
+}
+
+// requireEmpty returns an error with advice if a namespace has configurations.
+func requireEmpty(env *command.Env, server *client.Client, id string) error {
+	count, err := server.CountConfigs(env.Context(), id)
+	if err != nil || count == 0 {
+		return err
+	}
+	const text = "namespace %s still has %s\nList its configurations with `%s`, and delete them with `%s`."
+	list, remove := server.Command("ls", "-q", "-n", id), server.Command("rm", "-n", id, "NAME")
+	return command.Exit(command.ExitConflict, fmt.Errorf(text, id, output.Plural(count, "configuration", "configurations"), list, remove))
+}
+
+// deleteIfEmpty deletes a namespace unless it has got a configuration since the question.
+func deleteIfEmpty(env *command.Env, server *client.Client, id string) (existed bool, err error) {
+	var answer struct{ Existed bool }
+	path, query := "/namespaces/"+url.PathEscape(id), url.Values{"operator": {env.Getenv("USER")}, "ifEmpty": {"true"}}
+	err = server.Call(env.Context(), http.MethodDelete, path, query, nil, &answer)
+	if client.LacksParameter(err) { // an older server doesn't check that itself
+		if err := requireEmpty(env, server, id); err != nil {
+			return false, err
+		}
+		query.Del("ifEmpty")
+		err = server.Call(env.Context(), http.MethodDelete, path, query, nil, &answer)
+	}
+	if err != nil {
+		return false, client.AsConflict(err)
+	}
+	return answer.Existed, nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/apprecords"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/namespace"
@@ -109,7 +110,7 @@ func (o Namespaces) NameOf(id string) string { return o.d.Namespaces.NameOf(id) 
 
 // IsProduction reports whether a namespace is marked as production or, without a mark, looks like it.
 func (o Namespaces) IsProduction(id string) bool {
-	suggested := namespace.IsProduction(id, o.NameOf(id))
+	suggested := stages.IsProduction(id, o.NameOf(id))
 	if o.d.Requests == nil {
 		return suggested
 	}
@@ -143,7 +144,7 @@ type NamespaceChange struct {
 // the value and it follows from the name or the mark anyway.
 func (o Namespaces) mark(ctx context.Context, c Caller, n NamespaceChange, production bool) error {
 	chosen := n.Production != nil && c.IsAdmin()
-	if o.d.Requests == nil || !chosen && o.d.Requests.Production(n.ID, namespace.IsProduction(n.ID, n.Name)) == production {
+	if o.d.Requests == nil || !chosen && o.d.Requests.Production(n.ID, stages.IsProduction(n.ID, n.Name)) == production {
 		return nil
 	}
 	return o.d.Requests.SetProduction(ctx, c.reviewActor(), n.ID, production)
@@ -157,13 +158,30 @@ func (c Caller) allowMark(want *bool, now bool) (production bool, err error) {
 	return *want, c.allowAdmin()
 }
 
+// startsAsProduction reports whether a new namespace is production by default. One that clients already use keeps its mark, and so
+// does the ID of a deleted one.
+func (o Namespaces) startsAsProduction(n NamespaceChange) bool {
+	switch {
+	case stages.SuggestsProduction(n.ID, n.Name):
+		return true
+	case o.d.Namespaces.Exists(n.ID):
+		return o.IsProduction(n.ID)
+	}
+	return o.d.Requests != nil && o.d.Requests.Production(n.ID, false)
+}
+
 // Create creates a namespace, or only checks that it could; see namespace.Service.Create. It reports whether the
 // namespace is production.
 func (o Namespaces) Create(ctx context.Context, c Caller, n NamespaceChange, dryRun bool) (production bool, err error) {
 	if err := c.allowOperator(); err != nil {
 		return false, err
 	}
-	production, err = c.allowMark(n.Production, o.IsProduction(n.ID) || namespace.IsProduction(n.ID, n.Name))
+	if !dryRun { // the mark of a namespace that another node has just created must stay
+		if err := o.d.Strong(ctx); err != nil {
+			return false, err
+		}
+	}
+	production, err = c.allowMark(n.Production, o.startsAsProduction(n))
 	if err != nil {
 		return false, err
 	}
@@ -190,12 +208,18 @@ func (o Namespaces) Update(ctx context.Context, c Caller, n NamespaceChange) (ex
 	if err := o.d.Strong(ctx); err != nil || o.d.Namespaces.Get(n.ID) == nil {
 		return false, err
 	}
-	production, err := c.allowMark(n.Production, o.IsProduction(n.ID))
+	// Create has stored that a name such as pre-prod is no production. That must not outlast a rename to prod.
+	name := o.NameOf(n.ID)
+	wasPreProduction := stages.IsProduction(n.ID, name) && !stages.SuggestsProduction(n.ID, name)
+	production, err := c.allowMark(n.Production, o.IsProduction(n.ID) || wasPreProduction && stages.SuggestsProduction(n.ID, n.Name))
 	if err == nil && (production || n.Production != nil) {
 		err = o.mark(ctx, c, n, production)
 	}
 	if err != nil {
 		return true, err
+	}
+	if now := o.d.Namespaces.Row(n.ID); now != nil && now.Name == n.Name && now.Desc == n.Desc {
+		return true, nil
 	}
 	return o.d.Namespaces.Update(ctx, c.actor(), n.ID, n.Name, n.Desc)
 }
@@ -226,4 +250,19 @@ func (o Namespaces) Remove(ctx context.Context, c Caller, id string) (existed bo
 		}
 	}
 	return o.d.Namespaces.Remove(ctx, c.actor(), id)
+}
+
+// RemoveEmpty is like Remove, but returns a Conflict fault if the namespace has configurations, also if another node has just
+// published one. A configuration that is published during the call counts as published after it.
+func (o Namespaces) RemoveEmpty(ctx context.Context, c Caller, id string) (existed bool, err error) {
+	if err := c.allowOperator(); err != nil {
+		return false, err
+	}
+	if err := o.d.Strong(ctx); err != nil {
+		return false, err
+	}
+	if o.d.Configs.CountIn(id) > 0 {
+		return true, fault.New(fault.Conflict, "namespace %s has configurations, so it was not deleted; delete them first", id)
+	}
+	return o.Remove(ctx, c, id)
 }

@@ -74,6 +74,8 @@ func labelIf(hasContent bool, label string) templ.Attributes {
 type Form struct {
 	Problem        string
 	ID, Name, Desc components.Field
+	// Opened is the time at which the form for a new namespace was shown. It tells a resent form from a new one.
+	Opened string
 }
 
 // Settings is the page of a namespace.

@@ -41,6 +41,9 @@ type Texts struct {
 	Detect, NothingDetected, FirstStage, Pending             string
 	Detected                                                 string // name of a stage
 	Networks, NetworksHint                                   string
+	AccessSettings                                           string
+	SavedPartly                                              string // settings
+	ChangedMeanwhile                                         string // setting, value
 	MCPServers, PublicMCP, PublicMCPStarts                   string
 }
 
@@ -58,7 +61,7 @@ var english = Texts{
 	Approval: "Approval", Rollout: "Guarded rollout", ApprovalAndRollout: "Approval, rollout",
 	You: "You", Administrators: "Administrators", Partly: "%s (partly)", ViewOnly: "You can only view",
 	NoLogins: "The APIs require no login, so applications and scripts can write without a permission.",
-	NameHint: "Names such as dev, test and prod make stages. A name with “prod” marks production.",
+	NameHint: "Names such as dev, test and prod make stages. A name such as “prod” or “live” marks production.",
 	IDHint:   "Used by applications and cannot be changed later. Up to 64 letters, digits, _ and -. Defaults to the name if that fits, or else to a random ID.",
 	NameBad:  "Enter 1 to 256 characters, without @ # $ % ^ & *.",
 	IDBad:    "Enter up to 64 letters, digits, _ and -.", IDTaken: "This ID is already in use.",
@@ -75,8 +78,10 @@ var english = Texts{
 	NeedsNothing: "Users with write permission publish changes directly.", NeedsApproval: "Changes require approval.",
 	NeedsRollout: "Changes require a guarded rollout.", NeedsBoth: "Changes require approval and a guarded rollout.",
 	Publishing: "Publishing", OfApplications: "Applications", Details: "Details",
-	Save: "Save changes", NotSaved: "Not saved: %s",
-	Production: "Production", ProductionOn: "Mark as production",
+	Save: "Save changes", NotSaved: "Not saved: %s", AccessSettings: "Settings for applications",
+	SavedPartly:      "Saved so far: %s. Save again to finish.",
+	ChangedMeanwhile: "Nothing was saved, because another user has changed %s to “%s”. Save again to replace that.",
+	Production:       "Production", ProductionOn: "Mark as production",
 	ProductionText: "Only administrators can weaken validation rules. Where no approval is required, users confirm deletions and bulk changes by typing the name.",
 	ProductionEnds: "Deletions and bulk changes will need no confirmation, and Exclude production will not leave this namespace out.",
 	ApprovalOn:     "Require approval by another user",
@@ -105,7 +110,7 @@ var chinese = Texts{
 	Approval: "审批", Rollout: "分批发布", ApprovalAndRollout: "审批、分批发布",
 	You: "您", Administrators: "管理员", Partly: "%s（部分）", ViewOnly: "您只能查看",
 	NoLogins: "API 未要求登录，应用和脚本无需权限即可写入。",
-	NameHint: "使用 dev、test、prod 等名称时会按环境排序。名称中含有 prod 或“生产”即为生产环境。",
+	NameHint: "使用 dev、test、prod 等名称时会按环境排序。prod、“生产”或“线上”等名称即为生产环境。",
 	IDHint:   "供应用使用，创建后不能修改。最多 64 个字母、数字、_ 和 -。留空时使用名称，名称不符合要求则随机生成。",
 	NameBad:  "请输入 1 到 256 个字符，不能包含 @ # $ % ^ & *。",
 	IDBad:    "请输入最多 64 个字母、数字、_ 和 -。", IDTaken: "该 ID 已被使用。",
@@ -122,8 +127,10 @@ var chinese = Texts{
 	NeedsNothing: "具备写权限的用户可以直接发布变更。", NeedsApproval: "变更需要审批。",
 	NeedsRollout: "变更必须分批发布。", NeedsBoth: "变更需要审批，并且必须分批发布。",
 	Publishing: "发布", OfApplications: "应用", Details: "基本信息",
-	Save: "保存修改", NotSaved: "尚未保存：%s",
-	Production: "生产环境", ProductionOn: "标记为生产环境",
+	Save: "保存修改", NotSaved: "尚未保存：%s", AccessSettings: "应用相关设置",
+	SavedPartly:      "已保存：%s。请再次保存以完成其余修改。",
+	ChangedMeanwhile: "其他用户已将%s改为“%s”，因此未保存任何内容。再次保存将覆盖该值。",
+	Production:       "生产环境", ProductionOn: "标记为生产环境",
 	ProductionText: "只有管理员可以放宽校验规则。未开启审批时，删除和批量修改需要输入名称确认。",
 	ProductionEnds: "删除和批量修改将不再需要确认，“排除生产环境”也不再排除该命名空间。",
 	ApprovalOn:     "需要其他用户审批",

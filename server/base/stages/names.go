@@ -17,7 +17,7 @@ var stageWords = [][]string{
 	{"stage", "staging", "stg", "stag", "pre", "preprod", "pre-prod", "pre_prod", "pre-production", "prepub", "prerelease", "pre-release", "preview", "预发", "预生产"},
 	{"gray", "grey", "canary", "alpha", "beta", "灰度"},
 	{"demo", "sandbox", "演示", "沙箱"},
-	{"prod", "prd", "pro", "production", "live", "online", "release", "生产", "线上", "正式"},
+	wordsOfProduction(anywhere, alone, never),
 }
 
 // allWords lists every word that is recognized as the name of a stage, such as "dev" or "prod".

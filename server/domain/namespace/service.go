@@ -98,6 +98,14 @@ func (s *Service) Get(id string) *Namespace {
 	return nil
 }
 
+// NameOf returns the name of a namespace, or its ID if it has none.
+func (s *Service) NameOf(id string) string {
+	if n := s.Get(id); n != nil && n.Name != "" {
+		return n.Name
+	}
+	return id
+}
+
 // Row returns the created namespace with this id, or nil if there is none.
 func (s *Service) Row(id string) *Namespace { return s.state.Get(id) }
 

@@ -88,6 +88,14 @@ func (ch AccessChange) Check() error {
 	return nil
 }
 
+// NormalNetworks returns networks as they are written once they are stored, such as 10.1.0.7/32 for 10.1.0.7.
+func NormalNetworks(texts []string) (networks []string) {
+	for _, text := range listOf(append([]string{}, texts...)).Items {
+		networks = append(networks, parseNetwork(text).String())
+	}
+	return networks
+}
+
 // parseNetwork parses a network or a single address. The result is invalid if the text is neither.
 func parseNetwork(text string) netip.Prefix {
 	text = strings.TrimSpace(text)

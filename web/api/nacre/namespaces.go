@@ -136,6 +136,7 @@ func (a namespacesAPI) updateNamespace(c *fiber.Ctx, in *updateNamespaceIn) (*ap
 type removeNamespaceIn struct {
 	namespaceIn
 	operatorIn
+	IfEmpty bool `query:"ifEmpty" doc:"refuse with 409 if the namespace has configurations, which otherwise stay"`
 }
 
 // removeNamespace removes a namespace, but not its configurations.
@@ -150,6 +151,10 @@ func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*ex
 	if ns.Unknown {
 		warnUnknown(c, ns)
 	}
-	existed, err := a.Ops.Namespaces.Remove(c.UserContext(), a.CallerAs(c, in.Operator), in.ID)
+	remove := a.Ops.Namespaces.Remove
+	if in.IfEmpty {
+		remove = a.Ops.Namespaces.RemoveEmpty
+	}
+	existed, err := remove(c.UserContext(), a.CallerAs(c, in.Operator), in.ID)
 	return &existedAnswer{Existed: existed}, err
 }

@@ -27,7 +27,10 @@ func earlierForms(admins *page.Router, on func(func(*view) error) page.Handler) 
 			if err != nil {
 				return err
 			}
-			if _, err := v.write(id, changes); err != nil {
+			switch progress, err := v.write(id, changes); {
+			case err != nil && len(progress.Saved) > 0:
+				return v.ErrorPage(page.StatusOf(err), v.ErrorText(err)+v.savedNote(progress.Saved))
+			case err != nil:
 				return err
 			}
 			return v.Done(page.PathNamespaces, i18n.Fill(views.TextsIn(v.Words).Saved, v.NamespaceName(id)), "")

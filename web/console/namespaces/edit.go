@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/namespace"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/namespaces"
@@ -48,13 +49,17 @@ func (v *view) save() error {
 	if err != nil {
 		return err
 	}
-	changes := v.readChanges(n)
-	refused, err := v.write(n.ID, changes)
+	changes, overwritten := v.readChanges(n)
+	if overwritten != "" {
+		reason := fault.New(fault.Conflict, "%s", overwritten)
+		return v.showRefusal(changes, ops.SettingsProgress{}, reason, overwritten)
+	}
+	progress, err := v.write(n.ID, changes)
 	switch {
-	case err != nil && page.StatusOf(err) == fiber.StatusInternalServerError:
+	case err != nil && page.StatusOf(err) == fiber.StatusInternalServerError && len(progress.Saved) == 0:
 		return err
 	case err != nil:
-		return v.showRefusal(changes, refused, err)
+		return v.showRefusal(changes, progress, err, v.ErrorText(err))
 	case len(changes) == 0:
 		return v.Redirect(editURL(n.ID))
 	}
@@ -65,24 +70,39 @@ func (v *view) save() error {
 	return v.Done(editURL(n.ID), message, "")
 }
 
-// readChanges returns the fields of the form that the user has edited.
-func (v *view) readChanges(n *namespace.Namespace) url.Values {
+// readChanges returns the fields of the form that the user has edited. If another user has given one of them a third value since the
+// page was shown, `overwritten` is the message that says so.
+func (v *view) readChanges(n *namespace.Namespace) (changes url.Values, overwritten string) {
 	form := v.Form()
 	if !form.Has("stored") { // in earlier releases, the form had only these two
-		return url.Values{fieldName: {form.Get(fieldName)}, fieldDesc: {form.Get(fieldDesc)}}
+		return url.Values{fieldName: {form.Get(fieldName)}, fieldDesc: {form.Get(fieldDesc)}}, ""
+	}
+	if form.Get(fieldApproval) == "" {
+		form.Del(fieldReason) // the page hides it
 	}
 	shown, _ := url.ParseQuery(form.Get("stored")) // a damaged part makes its setting count as edited
-	changes := url.Values{}
-	for field := range v.stored(n) {
+	stored := v.stored(n)
+	changes = url.Values{}
+	for field := range stored {
 		if form.Get(field) != shown.Get(field) {
 			changes.Set(field, form.Get(field))
 		}
 	}
-	return changes
+	w := views.TextsIn(v.Words)
+	// A check box has no third value.
+	for _, f := range [][2]string{
+		{fieldName, w.Name}, {fieldDesc, v.Words.Parts.Desc}, {fieldNetworks, w.Networks}, {fieldRollout, w.Rollout}, {fieldPrevious, w.Previous},
+	} {
+		field, now := f[0], stored.Get(f[0])
+		if changes.Has(field) && shown.Has(field) && now != shown.Get(field) && now != asStored(field, changes.Get(field)) {
+			return changes, i18n.Fill(w.ChangedMeanwhile, f[1], v.valueName(field, now))
+		}
+	}
+	return changes, ""
 }
 
-// showRefusal shows the form with the user's edits, and the error at the refused field.
-func (v *view) showRefusal(changes url.Values, refused string, reason error) error {
+// showRefusal shows the form with the user's edits, and the text of the reason at the refused field.
+func (v *view) showRefusal(changes url.Values, progress ops.SettingsProgress, reason error, text string) error {
 	n, err := v.edited()
 	if err != nil {
 		return err
@@ -91,14 +111,14 @@ func (v *view) showRefusal(changes url.Values, refused string, reason error) err
 	if err != nil {
 		return err
 	}
-	switch text := v.ErrorText(reason); {
-	case fault.KindOf(reason) != fault.Invalid:
-		m.Problem = text
-	case refused == fieldNetworks:
+	switch {
+	case fault.KindOf(reason) != fault.Invalid || len(progress.Saved) > 0:
+		m.Problem = text + v.savedNote(progress.Saved)
+	case progress.Failed == ops.PartAccess:
 		m.Networks.Error = text
-	case refused == fieldPrevious:
+	case progress.Failed == ops.PartStage:
 		m.Stage.Error = text
-	case refused != fieldName || isDefault(n) || v.addError(&m.Details, reason) == 0:
+	case progress.Failed != ops.PartDetails || isDefault(n) || v.addError(&m.Details, reason) == 0:
 		m.Problem = text
 	}
 	return v.RenderStatus(page.StatusOf(reason), views.SettingsPage(m))

@@ -2,7 +2,6 @@
 package namespaces
 
 import (
-	"cmp"
 	"net/url"
 	"strconv"
 	"strings"
@@ -59,6 +58,7 @@ func (v *view) showList(status int, f views.Form, problem string) error {
 	m := views.List{Page: v.Frame(w.Title, page.PathNamespaces), Texts: w, Problem: problem, Filter: v.Ctx.Query("q")}
 	if v.IsAdmin() {
 		m.Form = new(v.form(f))
+		m.Form.Opened = strconv.FormatInt(v.Now.UnixMilli(), 10)
 		m.ShowsForm = v.Ctx.Query("new") != "" || status != fiber.StatusOK && problem == ""
 	}
 	list := v.FindNamespaces(m.Filter)
@@ -206,21 +206,29 @@ func changeOf(id string, f views.Form) ops.NamespaceChange {
 	return ops.NamespaceChange{ID: id, Name: strings.TrimSpace(f.Name.Value), Desc: strings.TrimSpace(f.Desc.Value)}
 }
 
-// proposedID returns the ID of a namespace that is created without one. The ID is random only if `name` isn't a valid ID.
-// The name is preferred, because users expect an application with "namespace: dev" to find the namespace that they have
-// named dev.
-func proposedID(name string) string {
-	if name != "" && resource.CheckNamespace(name) == nil {
-		return name
+// proposedID returns the ID of a namespace that is created without one. The name is preferred, because users expect an application
+// with "namespace: dev" to find the namespace that they have named dev. If the name isn't a valid ID, the ID looks random, but is the
+// same if the form is sent again.
+func (v *view) proposedID(n ops.NamespaceChange) string {
+	if n.Name != "" && resource.CheckNamespace(n.Name) == nil {
+		return n.Name
 	}
-	return uuid.NewString()
+	form := url.Values{"opened": {v.Ctx.FormValue("opened")}, "name": {n.Name}, "desc": {n.Desc}}
+	return uuid.NewSHA1(uuid.Nil, []byte(page.Derive(v.Token, "namespace "+form.Encode()))).String()
 }
 
 func (v *view) create() error {
 	f := v.typed()
-	id := cmp.Or(strings.TrimSpace(f.ID.Value), proposedID(strings.TrimSpace(f.Name.Value)))
-	_, err := v.Ops.Namespaces.Create(v.Ctx.UserContext(), v.Caller(), changeOf(id, f), false)
-	if err != nil {
+	n := changeOf(strings.TrimSpace(f.ID.Value), f)
+	isGenerated := false
+	if n.ID == "" {
+		n.ID = v.proposedID(n)
+		isGenerated = n.ID != n.Name
+	}
+	id := n.ID
+	_, err := v.Ops.Namespaces.Create(v.Ctx.UserContext(), v.Caller(), n, false)
+	isResent := isGenerated && fault.CodeOf(err) == namespace.CodeExists && v.NamespaceName(id) == n.Name
+	if err != nil && !isResent {
 		if status := v.addError(&f, err); status != 0 {
 			return v.showList(status, f, "")
 		}
@@ -246,7 +254,9 @@ func (v *view) delete() error {
 	if v.IsProtected(id) && v.Ctx.FormValue("typed") != name {
 		return v.showList(fiber.StatusBadRequest, views.Form{}, i18n.Fill(v.Words.Parts.TypeToConfirm, name))
 	}
-	switch existed, err := v.Ops.Namespaces.Remove(v.Ctx.UserContext(), v.Caller(), id); {
+	switch existed, err := v.Ops.Namespaces.RemoveEmpty(v.Ctx.UserContext(), v.Caller(), id); {
+	case fault.KindOf(err) == fault.Conflict && v.contentOf(id) != "": // from another node
+		return v.showList(fiber.StatusConflict, views.Form{}, name+": "+v.contentOf(id))
 	case err != nil:
 		return err
 	case !existed:

@@ -2,7 +2,6 @@ package namespaces
 
 import (
 	"cmp"
-	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -13,6 +12,8 @@ import (
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/views/i18n"
+	views "github.com/nacre-server/nacre/views/namespaces"
 )
 
 // The settings of a namespace are held as the fields of their form. A check box is "1" or "".
@@ -78,113 +79,95 @@ func (v *view) storedAccess(id string) url.Values {
 	}
 }
 
-// write stores the settings in `changes`, and no others. It finds invalid values before it writes anything. With an error, it
-// returns the field that was refused, "" if that is unknown.
-func (v *view) write(id string, changes url.Values) (refused string, _ error) {
-	changes = maps.Clone(changes)
-	if changes.Has(fieldRollout) {
-		rollout := changes.Get(fieldRollout)
-		if !slices.Contains([]string{rolloutOptional, rolloutPreselected, rolloutRequired}, rollout) {
-			return fieldRollout, fault.New(fault.Invalid, "the field rollout must be optional, preselected or required")
+// write stores the settings in `changes`, and no others.
+func (v *view) write(id string, changes url.Values) (ops.SettingsProgress, error) {
+	isOn := func(field string) *bool {
+		if !changes.Has(field) {
+			return nil
 		}
-		if rollout == rolloutRequired || v.Ops.Namespaces.Access(v.Caller(), id).RequireRollout {
-			changes.Set(fieldRequireRollout, checked(rollout == rolloutRequired))
+		return new(changes.Get(field) != "")
+	}
+	text := func(field string) *string {
+		if !changes.Has(field) {
+			return nil
 		}
-		if rollout != rolloutRequired {
-			changes.Set(fieldPreselect, checked(rollout == rolloutPreselected))
-		}
+		return new(strings.TrimSpace(changes.Get(field)))
 	}
-	details, err := v.detailsOf(id, changes)
-	if err != nil {
-		return fieldName, err
+	s := ops.NamespaceSettings{
+		Name: text(fieldName), Desc: text(fieldDesc), Production: isOn(fieldProduction), PreselectRollout: isOn(fieldPreselect),
+		Approval: isOn(fieldApproval), Reason: isOn(fieldReason), Exempt: make(map[apprecords.Writer]bool),
+		Access: review.AccessChange{PublicMCP: isOn(fieldPublicMCP), RequireRollout: isOn(fieldRequireRollout), RequireTest: isOn(fieldRequireTest)},
 	}
-	access, hasAccess := v.accessOf(id, changes)
-	if err := access.Check(); err != nil {
-		return fieldNetworks, err
-	}
-	ctx, c := v.Ctx.UserContext(), v.Caller()
-	isOn := func(field string) bool { return changes.Get(field) != "" }
-	// The stage comes first, because only storing it finds a cycle. Exemptions precede the approval that they soften.
-	for _, step := range []struct {
-		field    string
-		isWanted bool
-		store    func() error
-	}{
-		{fieldPrevious, changes.Has(fieldPrevious), func() error { return v.setPrevious(id, changes.Get(fieldPrevious)) }},
-		{fieldName, details != nil, func() error { return v.update(*details) }},
-		{fieldProduction, changes.Has(fieldProduction), func() error { return v.Ops.Namespaces.SetProduction(ctx, c, id, isOn(fieldProduction)) }},
-		{fieldRollout, changes.Has(fieldPreselect), func() error { return v.Ops.Rollouts.SetDefault(ctx, c, id, isOn(fieldPreselect)) }},
-		{"", hasAccess, func() error { return v.Ops.Namespaces.SetAccess(ctx, c, id, access) }},
-		{fieldApproval, changes.Has(fieldApproval) || changes.Has(fieldReason), func() error { return v.setApproval(id, changes) }},
-	} {
-		if !step.isWanted {
-			continue
-		}
-		if err := step.store(); err != nil {
-			return step.field, err
-		}
-	}
-	return "", nil
-}
-
-// detailsOf returns the new name and description, nil if both stay.
-func (v *view) detailsOf(id string, changes url.Values) (*ops.NamespaceChange, error) {
-	if !changes.Has(fieldName) && !changes.Has(fieldDesc) {
-		return nil, nil
-	}
-	ch := &ops.NamespaceChange{ID: id}
-	if n, _ := v.Ops.Namespaces.Get(v.Caller(), id); n != nil { // otherwise the update fails
-		ch.Name, ch.Desc = n.Name, n.Desc
-	}
-	if changes.Has(fieldName) {
-		ch.Name = strings.TrimSpace(changes.Get(fieldName))
-	}
-	if changes.Has(fieldDesc) {
-		ch.Desc = strings.TrimSpace(changes.Get(fieldDesc))
-	}
-	return ch, namespace.CheckUpdate(id, ch.Name, ch.Desc)
-}
-
-func (v *view) update(ch ops.NamespaceChange) error {
-	existed, err := v.Ops.Namespaces.Update(v.Ctx.UserContext(), v.Caller(), ch)
-	if !existed {
-		return cmp.Or(err, notFound(ch.ID))
-	}
-	return err
-}
-
-// accessOf returns the changes of what applications may do, and whether there are any.
-func (v *view) accessOf(id string, changes url.Values) (ch review.AccessChange, hasAny bool) {
-	for field, to := range map[string]**bool{fieldPublicMCP: &ch.PublicMCP, fieldRequireRollout: &ch.RequireRollout, fieldRequireTest: &ch.RequireTest} {
-		if changes.Has(field) {
-			*to, hasAny = new(changes.Get(field) != ""), true
+	for _, w := range apprecords.Writers() {
+		if isExempt := isOn(string(w)); isExempt != nil {
+			s.Exempt[w] = *isExempt
 		}
 	}
 	if changes.Has(fieldNetworks) {
-		ch.Networks, hasAny = append([]string{}, strings.FieldsFunc(changes.Get(fieldNetworks), isSeparator)...), true
+		s.Access.Networks = append([]string{}, strings.FieldsFunc(changes.Get(fieldNetworks), isSeparator)...)
 	}
-	if changes.Has(fieldDubbo) || changes.Has(fieldSentinel) {
-		values := v.storedAccess(id)
-		maps.Copy(values, changes)
-		ch.Exempt = slices.DeleteFunc([]string{fieldDubbo, fieldSentinel}, func(field string) bool { return values.Get(field) == "" })
-		hasAny = true
+	if changes.Has(fieldRollout) {
+		if err := v.readRollout(&s, id, changes.Get(fieldRollout)); err != nil {
+			return ops.SettingsProgress{Failed: ops.PartPreselection}, err
+		}
 	}
-	return ch, hasAny
+	if changes.Has(fieldPrevious) {
+		if s.Stage = stageOrderOf(changes.Get(fieldPrevious)); s.Stage == nil {
+			return ops.SettingsProgress{Failed: ops.PartStage}, fault.New(fault.Invalid, "the field previous is missing")
+		}
+	}
+	return v.Ops.Namespaces.SaveSettings(v.Ctx.UserContext(), v.Caller(), id, s)
+}
+
+// readRollout sets the two settings that a value of fieldRollout stands for.
+func (v *view) readRollout(s *ops.NamespaceSettings, id, rollout string) error {
+	if !slices.Contains([]string{rolloutOptional, rolloutPreselected, rolloutRequired}, rollout) {
+		return fault.New(fault.Invalid, "the field rollout must be optional, preselected or required")
+	}
+	if rollout == rolloutRequired || v.Ops.Namespaces.Access(v.Caller(), id).RequireRollout {
+		s.Access.RequireRollout = new(rollout == rolloutRequired)
+	}
+	if rollout != rolloutRequired {
+		s.PreselectRollout = new(rollout == rolloutPreselected)
+	}
+	return nil
 }
 
 func isSeparator(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;，；、", r) }
 
-func (v *view) setApproval(id string, changes url.Values) error {
-	required := v.Ops.Requests.Requires(id)
-	if changes.Has(fieldApproval) {
-		required = changes.Get(fieldApproval) != ""
+// savedNote returns the sentence that says how far a failed save got, "" if it stored nothing.
+func (v *view) savedNote(saved []ops.SettingsPart) string {
+	if len(saved) == 0 {
+		return ""
 	}
-	reason := ""
-	if changes.Has(fieldReason) {
-		reason = review.ReasonOptional
-		if required && changes.Get(fieldReason) != "" {
-			reason = review.ReasonRequired
-		}
+	w := views.TextsIn(v.Words)
+	labels := map[ops.SettingsPart]string{
+		ops.PartStage: w.Previous, ops.PartDetails: w.Details, ops.PartProduction: w.Production,
+		ops.PartPreselection: w.Rollout, ops.PartAccess: w.AccessSettings, ops.PartApproval: w.Approval,
 	}
-	return v.Ops.Requests.SetPolicy(v.Ctx.UserContext(), v.Caller(), id, required, reason)
+	names := make([]string, len(saved))
+	for i, part := range saved {
+		names[i] = labels[part]
+	}
+	return " " + i18n.Fill(w.SavedPartly, strings.Join(names, ", "))
+}
+
+// asStored returns what `stored` returns for a field after a value was saved.
+func asStored(field, value string) string {
+	if field == fieldNetworks {
+		return strings.Join(review.NormalNetworks(strings.FieldsFunc(value, isSeparator)), ", ")
+	}
+	return strings.TrimSpace(value)
+}
+
+// valueName returns the stored value of a field as the page names it.
+func (v *view) valueName(field, value string) string {
+	w := views.TextsIn(v.Words)
+	switch field {
+	case fieldRollout:
+		return map[string]string{rolloutOptional: w.Optional, rolloutPreselected: w.Preselected, rolloutRequired: w.Required}[value]
+	case fieldPrevious:
+		return cmp.Or(map[string]string{followNames: w.Detect, firstStage: w.FirstStage}[value], v.NamespaceName(value))
+	}
+	return value
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
@@ -64,17 +63,17 @@ func (v *view) stageChoice(id, selected string) (m views.StageChoice) {
 	return m
 }
 
-func (v *view) setPrevious(id, value string) error {
-	previous := &value
+// stageOrderOf returns the order that a value of the field "previous" selects, nil for an empty value.
+func stageOrderOf(value string) *ops.StageOrder {
 	switch value {
 	case "":
-		return fault.New(fault.Invalid, "the field previous is missing")
+		return nil
 	case followNames:
-		previous = nil
+		return &ops.StageOrder{}
 	case firstStage:
-		*previous = ""
+		return &ops.StageOrder{Previous: new("")}
 	}
-	return v.Ops.Stages.SetPrevious(v.Ctx.UserContext(), v.Caller(), id, previous)
+	return &ops.StageOrder{Previous: &value}
 }
 
 // sortByStage puts the namespaces that are stages first, each after its predecessor.
