@@ -20,6 +20,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken/apitokenpb"
+	"github.com/nacre-server/nacre/server/domain/auth/authpb"
 	"github.com/nacre-server/nacre/server/domain/auth/twofactor"
 	"github.com/nacre-server/nacre/server/domain/bridge"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -46,9 +47,10 @@ func TestEveryCommandKindIsAuditedOrExempt(t *testing.T) {
 	nobodys := []journal.Kind{config.KindTrimHistory, config.KindSeal, rootkey.KindCreate, rootkey.KindProgress, auth.KindExtend, auth.KindSweep, naming.KindSweep, lock.KindAcquire, lock.KindRenew, lock.KindEnter, lock.KindExtend, lock.KindLeave, notify.KindRecord, lock.KindExpire, apitoken.KindRecordUse, twofactor.KindUseCode, twofactor.KindSeal, review.KindSweep, review.KindSeal, review.KindReserve, timeline.KindRecord, bridge.KindPut}
 	bodies := map[journal.Kind]proto.Message{ // audited per item, so each needs at least one item
 		config.KindPublishMany: &configpb.PublishMany{Items: []*configpb.Publish{{}}}, config.KindRemoveMany: &configpb.RemoveMany{Items: []*configpb.Remove{{}}},
-		apitoken.KindRevoke:  &apitokenpb.Revoke{Tokens: []*apitokenpb.Revoke_Token{{}}},
-		rollout.KindSave:     &rolloutpb.Save{Record: []byte(`{"plan":{"steps":[100]},"events":[{"state":"rolledBack"}]}`)},
-		config.KindChangeSet: &configpb.ChangeSet{Items: []*configpb.ChangeSet_Item{{}}},
+		apitoken.KindRevoke:   &apitokenpb.Revoke{Tokens: []*apitokenpb.Revoke_Token{{}}},
+		auth.KindChangeAccess: &authpb.ChangeAccess{Users: []*authpb.ChangeAccess_User{{AddRoles: []string{"a"}}}},
+		rollout.KindSave:      &rolloutpb.Save{Record: []byte(`{"plan":{"steps":[100]},"events":[{"state":"rolledBack"}]}`)},
+		config.KindChangeSet:  &configpb.ChangeSet{Items: []*configpb.ChangeSet_Item{{}}},
 	}
 	domains := allDomains()
 	for _, d := range domains {

@@ -49,7 +49,8 @@ func (f *accountFlags) change(env *command.Env, server *client.Client, method st
 	return f.Print(env.Stdout, u, func() error { return printUsers(env, u) })
 }
 
-// resourceOf returns the resource for a namespace or a resource, with the namespace's name replaced by its ID.
+// resourceOf returns the resource for a namespace or a resource. It asks the server for the ID of a namespace's name, because older
+// servers would store the name as an ID.
 func resourceOf(env *command.Env, server *client.Client, text string) (string, error) {
 	namespace, rest, isResource := strings.Cut(text, ":")
 	if !isResource {
@@ -105,8 +106,6 @@ func (c *UserGrantCmd) grants(env *command.Env, server *client.Client) (apitypes
 		if err != nil {
 			return ch, err
 		}
-		namespace, _, _ := strings.Cut(resource, ":")
-		server.WarnIfUnknown(namespace, "the permission will apply to it once it exists")
 		ch.Permissions = append(ch.Permissions, apitypes.Permission{Resource: resource, Action: strings.ToLower(action)})
 	}
 	return ch, nil

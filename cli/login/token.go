@@ -14,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // TokenCmd holds the commands for API tokens.
@@ -67,6 +68,9 @@ func (*TokenCreateCmd) Help() string {
 Use it as NACRE_TOKEN for this command line, as "Authorization: Bearer" for HTTP, or as the password of its owner in SDKs.`
 }
 
+// namespaceCodes are the API's codes for a text that names no single namespace.
+var namespaceCodes = []fault.Code{"namespaceAmbiguous", "namespaceAbsent", fault.CodeNamespaceHidden}
+
 // Run implements the command.
 func (c *TokenCreateCmd) Run(env *command.Env) error {
 	if c.Days < 0 || c.Days > 36500 {
@@ -80,18 +84,13 @@ func (c *TokenCreateCmd) Run(env *command.Env) error {
 	if c.Days > 0 {
 		expires = clock.Millis(clock.System{}) + int64(c.Days)*(24*time.Hour).Milliseconds()
 	}
-	for i, text := range c.Namespace {
-		if text == "*" || text == "" {
-			continue
-		}
-		if c.Namespace[i], err = server.FindNamespace(env.Context(), text); err != nil {
-			return err
-		}
-		server.WarnIfUnknown(c.Namespace[i], "the token will apply to it once it exists")
-	}
 	in := apitypes.CreateTokenBody{Name: c.Name, Owner: c.Owner, Access: c.Access, Namespaces: append([]string{}, c.Namespace...), ExpiresMs: &expires}
 	var t apiToken
-	if err := server.Call(env.Context(), http.MethodPost, "/tokens", nil, in, &t); err != nil {
+	err = server.Call(env.Context(), http.MethodPost, "/tokens", nil, in, &t)
+	if slices.Contains(namespaceCodes, client.CodeOf(err)) {
+		return command.Usage("%w", err)
+	}
+	if err != nil {
 		return err
 	}
 	return c.Print(env.Stdout, t, func() error {

@@ -23,8 +23,9 @@ type Administration struct {
 	}
 	Directory interface{ Problem() error }
 	// By is the actor for the changes.
-	By auth.Actor
-	d  *Deps
+	By     auth.Actor
+	d      *Deps
+	caller Caller
 }
 
 // ReadsAll reports whether a user may read everything without a permission, because authentication is off.
@@ -42,9 +43,9 @@ type accountList interface {
 	RemoveUser(ctx context.Context, by auth.Actor, name string) error
 	SetRole(ctx context.Context, by auth.Actor, role string, revoke bool, users ...string) (int, error)
 	Permit(ctx context.Context, by auth.Actor, revoke bool, permissions ...auth.Permission) (int, error)
-	SetNamespaceAccess(ctx context.Context, by auth.Actor, user, namespace, action string) error
-	CheckGrants(user string, g auth.Grants) error
-	Grant(ctx context.Context, by auth.Actor, user string, g auth.Grants) error
+	Undo(ctx context.Context, by auth.Actor, user string, replaced []auth.Replacement) error
+	RoleVersion(role string) string
+	RemoveRole(ctx context.Context, by auth.Actor, role, shown string) error
 }
 
 type userLookup interface {
@@ -68,7 +69,7 @@ func (o Accounts) Manage(c Caller) (*Administration, error) {
 	}
 	_ = c.catchUp() // The request may name a user or role just created on another node. Ignore errors, so that reads work in an outage.
 	s := o.d.Users
-	return &Administration{s.Accounts, s, s.Sessions, s.TwoFactor, s.Directory, c.authActor(), o.d}, nil
+	return &Administration{s.Accounts, s, s.Sessions, s.TwoFactor, s.Directory, c.authActor(), o.d, c}, nil
 }
 
 // Exists reports whether the caller is an administrator and there is a user with this name.
@@ -129,11 +130,21 @@ func (o Accounts) Tokens(c Caller, owner string) (list []*apitoken.Token) {
 }
 
 // CreateToken creates an API token within the limits of the caller's own token or login; see auth.APITokens.Create.
-func (o Accounts) CreateToken(ctx context.Context, c Caller, r auth.TokenRequest) (secret string, _ *apitoken.Token, _ error) {
+// The request may name namespaces by their names.
+func (o Accounts) CreateToken(ctx context.Context, c Caller, r auth.TokenRequest) (secret string, _ *apitoken.Token, err error) {
 	if err := c.allowOwner(); err != nil {
 		return "", nil, err
 	}
-	r.Creator = c.user
+	if err := r.CheckSize(); err != nil { // before the namespaces are looked up
+		return "", nil, err
+	}
+	r.Creator, r.Namespaces = c.user, slices.Clone(r.Namespaces)
+	names := scopeResolver{d: o.d, caller: c, subject: "token"}
+	for i, text := range r.Namespaces {
+		if r.Namespaces[i], err = names.resolve(ctx, text); err != nil {
+			return "", nil, err
+		}
+	}
 	if o.d.Users.User(r.Owner) == nil {
 		if err := c.catchUp(); err != nil {
 			return "", nil, err

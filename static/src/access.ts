@@ -114,7 +114,9 @@ class AccessForm {
     for (const option of select.options) option.disabled = add(option.value, least) !== option.value;
     select.value = levelOf(effective);
     show(body, "[data-from=all]", inherited !== "");
-    show(body, "[data-from=own]", own !== "" && effective !== inherited);
+    const isFromOwnRoles = own === row.saved && body.querySelector("[data-from=own-roles]") !== null;
+    show(body, "[data-from=own-roles]", isFromOwnRoles);
+    show(body, "[data-from=own]", own !== "" && effective !== inherited && !isFromOwnRoles);
     show(body, "[data-from=roles]", effective !== add(inherited, own));
     show(body, "[data-reads-all]", !effective.includes("r"));
     show(body, "[data-skips-approval]", effective.includes("e"));

@@ -13,6 +13,8 @@ type Access struct {
 	Others []AccessPart
 	// Names has the names of all levels as JSON, for the script.
 	Names string
+	// Shown has the own settings of all rows, so that saving notices a change by another administrator.
+	Shown string
 	// ReadsAll means that the user may read everything, because authentication is off.
 	ReadsAll bool
 }
@@ -28,6 +30,8 @@ type AccessRow struct {
 	FromAll, FromOwn, FromRoles bool
 	Roles                       []Link
 	Parts                       []AccessPart
+	// OwnRoles are the roles that grant Own, unless they were generated. Editing the row replaces them.
+	OwnRoles []Link
 	// SkipsApproval means that the user may publish without approval.
 	SkipsApproval bool
 }

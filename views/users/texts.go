@@ -17,7 +17,8 @@ type Texts struct {
 	New, NewButton                               string
 	NamespaceAccess, Account, MoreRoles          string
 	PartOf                                       string // namespace
-	AccessSaved                                  string // user
+	UndoExpired                                  string
+	AccessSaved, AccessRestored, AccessChanged   string // user
 	PasswordRefused                              string // reason
 	PasswordHint, PasswordAgain                  string
 	RoleOther, RoleHint                          string
@@ -49,7 +50,7 @@ type Texts struct {
 	RoleNew, RoleButton, RoleNone, RoleUnknown string
 	RoleRemoveTitle                            string // role
 	RoleRemoveText                             string
-	RoleRemoved                                string // role
+	RoleRemoved, RoleChanged                   string // role
 	RoleUsers                                  string
 
 	Resource, Access, Namespace, Group, Name                string
@@ -87,7 +88,9 @@ var english = Texts{
 	ActiveSessions: "%s active",
 	New:            "New user", NewButton: "Create user",
 	NamespaceAccess: "Access", Account: "Account", MoreRoles: "Roles and permissions",
-	PartOf: "part of %s", AccessSaved: "Changed the access of %s.",
+	PartOf: "part of %s", AccessSaved: "Changed the access of %s.", AccessRestored: "Restored the access of %s.",
+	AccessChanged:   "Nothing was saved, because the access of %s was changed meanwhile. Check the current access below, and edit it again.",
+	UndoExpired:     "This change can no longer be undone. Edit the access below.",
 	PasswordRefused: "The password was not changed. %s",
 	PasswordHint:    "At least 12 characters. Leave empty to generate one.",
 	PasswordAgain:   "Enter the password again, or leave it empty to generate one.",
@@ -119,6 +122,7 @@ var english = Texts{
 	RoleNew:     "New role", RoleButton: "Create role", RoleNone: "No permissions", RoleUnknown: "Assign this role to a user before you add permissions.",
 	RoleRemoveTitle: "Delete role %s?", RoleRemoveText: "Deletes its permissions and removes the role from all users.",
 	RoleRemoved: "Deleted role %s.",
+	RoleChanged: "The role %s was not deleted, because it was changed meanwhile. Check its users and permissions below.",
 	RoleUsers:   "Users",
 
 	Resource: "Resource", Access: "Access", Namespace: "Namespace", Group: "Group", Name: "Name",
@@ -152,7 +156,9 @@ var chinese = Texts{
 	ActiveSessions: "%s 个活动会话",
 	New:            "新建用户", NewButton: "新建用户",
 	NamespaceAccess: "访问权限", Account: "账号", MoreRoles: "角色和权限",
-	PartOf: "%s（部分）", AccessSaved: "已修改 %s 的访问权限。",
+	PartOf: "%s（部分）", AccessSaved: "已修改 %s 的访问权限。", AccessRestored: "已恢复 %s 的访问权限。",
+	AccessChanged:   "%s 的访问权限在此期间已被修改，因此未保存任何内容。请查看下方的当前权限后重新编辑。",
+	UndoExpired:     "此修改已无法撤销。请在下方编辑访问权限。",
 	PasswordRefused: "密码未修改。%s",
 	PasswordHint:    "至少 12 个字符。留空则自动生成。",
 	PasswordAgain:   "请重新输入密码，或留空以自动生成。",
@@ -184,6 +190,7 @@ var chinese = Texts{
 	RoleNew:     "新建角色", RoleButton: "新建角色", RoleNone: "没有权限", RoleUnknown: "添加权限之前，请先将该角色绑定到用户。",
 	RoleRemoveTitle: "删除角色 %s？", RoleRemoveText: "将删除其权限，并为所有用户解绑该角色。",
 	RoleRemoved: "已删除角色 %s。",
+	RoleChanged: "角色 %s 在此期间已被修改，因此未删除。请查看下方的用户和权限。",
 	RoleUsers:   "用户",
 
 	Resource: "资源", Access: "访问权限", Namespace: "命名空间", Group: "Group", Name: "名称",

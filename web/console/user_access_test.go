@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -50,7 +51,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	t.Run("other roles are named", func(t *testing.T) {
 		s.post("/console/settings/users/user", fields("user", "anna", "role", "shop")).is(303)
 		s.post("/console/settings/users/permit", fields("role", "shop", "resource", "live:shop-*:config/*", "action", "r")).is(303)
-		s.get("/console/settings/users/user?user=anna").is(200, "The live Partial", "Configurations in group shop-* Read, with secrets Role shop")
+		s.get("/console/settings/users/user?user=anna").is(200, "The live PROD Partial", "Configurations in group shop-* Read, with secrets Role shop")
 		s.get("/console/settings/users").is(200, "part of The live: Read")
 	})
 	t.Run("refused", func(t *testing.T) {
@@ -63,4 +64,25 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 			t.Error("the chosen access is gone")
 		}
 	})
+}
+
+func TestUndoOfAccessReturnsSharedRole(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t, servertest.With(withAuth))
+	s.post("/console/settings/namespaces", fields("name", "dev")).is(303)
+	s.post("/console/settings/users", fields("name", "ben", "password", password, "role", "developers")).is(303)
+	s.post("/console/settings/users/permit", fields("role", "developers", "resource", "dev:*:*", "action", "rw")).is(303)
+	// The page's script sends every row of a new user, also those that a selected role fills.
+	s.post("/console/settings/users", fields("name", "anna", "password", password, "roles", "developers", "access-dev", "")).is(303)
+	s.get("/console/settings/users/user?user=anna").is(200, "Role developers")
+
+	lower := fields("user", "anna", "shown", "dev=rw", "access-dev", "v")
+	for i := range 500 { // more than the cookie of a message can carry
+		lower.Set(fmt.Sprint("access-team", i), "r")
+	}
+	saved := s.follow(s.post("/console/settings/users/access", lower)).is(200, "team499-reader").hides("Role developers")
+	s.undo(saved).is(200, "Restored the access of anna", "Role developers")
+	if roles := s.Users().User("anna").Roles; !slices.Equal(roles, []string{"developers"}) {
+		t.Errorf("after the undo, anna has the roles %v, want developers", roles)
+	}
 }

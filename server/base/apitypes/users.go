@@ -12,7 +12,7 @@ type User struct {
 
 // Permission allows actions on a resource.
 type Permission struct {
-	Resource string `json:"resource" doc:"such as dev:*:* or dev:shop:config/app-*, with the ID of the namespace"`
+	Resource string `json:"resource" doc:"such as dev:*:* or dev:shop:config/app-*, with the ID of the namespace; a change also takes its name"`
 	Action   string `json:"action" doc:"letters of r, v, w and e; in a change, empty revokes the permission"`
 }
 

@@ -32,6 +32,9 @@ type Domain interface {
 	Replace(loaded Domain)
 }
 
+// AllRows stands for all rows of a domain in a list of the keys that a command needs.
+const AllRows = "\x00all"
+
 // ErrOf returns f as an error, which is nil if f is nil. Outcomes implement Err with it.
 func ErrOf(f *fault.Error) error {
 	if f == nil {

@@ -90,7 +90,7 @@ func (a Access) ReadableConfigs(action, namespace string) func(resource.ConfigKe
 		return nil
 	}
 	covers, patterns := a.readablePatterns(action, Configs)
-	return func(k resource.ConfigKey) bool { return covers(k.Namespace) && OfConfig(k).matchesAny(patterns) }
+	return func(k resource.ConfigKey) bool { return covers(k.Namespace) && patterns.covers(OfConfig(k)) }
 }
 
 // ReadablePrefixes returns Data ID prefixes that together cover all configurations in a group that the user may view.
@@ -101,9 +101,11 @@ func (a Access) ReadablePrefixes(namespace, group string) (prefixes []string) {
 	}
 	_, patterns := a.readablePatterns(View, Configs)
 	inGroup := Resource{Namespace: namespace, Group: group, Kind: Configs}.matchTarget(nil)
-	for _, p := range patterns {
-		if inGroup.matchedBy(p, true) {
-			prefixes = append(prefixes, dataIDPrefix(p))
+	for _, ofNamespace := range patterns {
+		for _, p := range ofNamespace {
+			if inGroup.matchedBy(p, true) {
+				prefixes = append(prefixes, dataIDPrefix(p))
+			}
 		}
 	}
 	slices.Sort(prefixes)
@@ -134,12 +136,12 @@ func (a Access) ReadableServices(namespace string) func(resource.ServiceKey) boo
 		return nil
 	}
 	covers, patterns := a.readablePatterns(Read, Services)
-	return func(k resource.ServiceKey) bool { return covers(k.Namespace) && OfService(k).matchesAny(patterns) }
+	return func(k resource.ServiceKey) bool { return covers(k.Namespace) && patterns.covers(OfService(k)) }
 }
 
 // readablePatterns looks up the user's permissions for an action on a resource kind and returns their patterns. The
 // result `covers` reports whether the user's API token covers a namespace.
-func (a Access) readablePatterns(action string, kind Kind) (covers func(namespace string) bool, patterns []string) {
+func (a Access) readablePatterns(action string, kind Kind) (covers func(namespace string) bool, patterns patternSet) {
 	u := a.currentUser()
 	if u == nil {
 		return func(string) bool { return false }, nil
@@ -148,15 +150,17 @@ func (a Access) readablePatterns(action string, kind Kind) (covers func(namespac
 		covers = u.Token.Covers
 	}
 	if u.administers() {
-		return covers, []string{Resource{}.String()}
+		return covers, patternSet{anyNamespace: {Resource{}.String()}}
 	}
+	patterns = make(patternSet)
 	s := a.service.state
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	for _, role := range u.Roles {
 		for p := range s.grants[role] {
 			if p.Allows(action, kind) {
-				patterns = append(patterns, p.Resource)
+				namespace := namespaceOf(p.Resource)
+				patterns[namespace] = append(patterns[namespace], p.Resource)
 			}
 		}
 	}
@@ -272,6 +276,16 @@ func (s *State) hasPermissionFor(roles []string, action string, r Resource, some
 	t := r.matchTarget(buf[:0])
 	s.mu.RLock()
 	defer s.mu.RUnlock()
+	if candidates, ok := s.fewerThanRoles(roles, r.Namespace, some); ok {
+		for _, permissions := range candidates {
+			for p := range permissions {
+				if p.Allows(action, r.Kind) && t.matchedBy(p.Resource, some) && slices.Contains(roles, p.Role) {
+					return true
+				}
+			}
+		}
+		return false
+	}
 	for _, role := range roles {
 		for p := range s.grants[role] {
 			if p.Allows(action, r.Kind) && t.matchedBy(p.Resource, some) {

@@ -18,8 +18,8 @@ const (
 	// maxRole and maxResource are the column sizes of Nacos' tables in characters.
 	maxRole     = 50
 	maxResource = 128
-	// maxRoles is the maximum number of roles per user.
-	maxRoles = 100
+	// olderMaxRoles is the maximum number of roles per user while a node of journal level 7 or lower is in the cluster.
+	olderMaxRoles = 100
 )
 
 // Accounts manages users, their roles and the permissions of roles. Methods that take an Actor return a Denied
@@ -36,38 +36,7 @@ type Accounts struct {
 // AddUser creates a user. It returns an Invalid fault if the name, the password or a role is invalid, and a
 // Conflict fault with code CodeExists if the user already exists.
 func (a *Accounts) AddUser(ctx context.Context, by Actor, name, password string, roles ...string) error {
-	if err := checkName(name); err != nil {
-		return err
-	}
-	if err := passwords.Check(name, password); err != nil {
-		return err
-	}
-	if len(roles) > maxRoles {
-		return fault.New(fault.Invalid, "a user can have up to %d roles", maxRoles)
-	}
-	for _, role := range roles {
-		if err := checkRole(role); err != nil {
-			return err
-		}
-	}
-	if !a.isAdmin(by) { // check this before the slow password hash
-		return a.log.denyNonAdmin(ctx, by, "user.create", name)
-	}
-	hash, err := a.hasher.Hash(ctx, password)
-	if err != nil {
-		return err
-	}
-	if err := a.dropLeftovers(ctx, name); err != nil {
-		return err
-	}
-	_, err = a.submit(ctx, KindAddUser, &authpb.AddUser{
-		Name: name, Hash: hash, Roles: slices.Compact(slices.Sorted(slices.Values(roles))),
-		AtMs: a.state.creationMs(name, clock.Millis(a.clock)), Actor: actorPB(by),
-	})
-	if err == nil {
-		a.log.logChange(by, "user created", "user", name, "roles", roles)
-	}
-	return err
+	return a.AddUserWith(ctx, by, name, password, Grants{NewRoles: roles})
 }
 
 // dropLeftovers deletes the remaining data of a deleted user before the name is reused: drafts, API tokens, the
@@ -170,7 +139,9 @@ func (a *Accounts) SetRole(ctx context.Context, by Actor, role string, revoke bo
 	for i, name := range users {
 		names[i] = strings.ToValidUTF8(name, "")
 	}
-	out, err := a.submit(ctx, KindSetRole, &authpb.SetRole{Role: strings.ToValidUTF8(role, ""), Users: names, Take: revoke, AtMs: clock.Millis(a.clock), Actor: actorPB(by)})
+	out, err := a.submit(ctx, KindSetRole, &authpb.SetRole{
+		Role: strings.ToValidUTF8(role, ""), Users: names, Take: revoke, AtMs: clock.Millis(a.clock), Actor: actorPB(by), Unlimited: true,
+	})
 	if err == nil && out.Changed > 0 {
 		a.log.logChange(by, "roles changed", "role", role, "users", users, "taken", revoke)
 	}
@@ -204,18 +175,31 @@ func (a *Accounts) checkPermission(p Permission) error {
 	if err := checkRole(p.Role); err != nil {
 		return err
 	}
-	if _, err := Actions(p.Action); err != nil {
+	if p.Role == RoleAdmin {
+		return fault.New(fault.Invalid, "%s already has all permissions", RoleAdmin)
+	}
+	if err := checkGrant(p.Resource, p.Action); err != nil {
 		return err
 	}
-	switch {
-	case p.Role == RoleAdmin:
-		return fault.New(fault.Invalid, "%s already has all permissions", RoleAdmin)
-	case p.Resource == "" || !utf8.ValidString(p.Resource) || utf8.RuneCountInString(p.Resource) > maxResource || strings.ContainsFunc(p.Resource, func(r rune) bool { return r < ' ' }):
-		return fault.New(fault.Invalid, "a resource must have 1 to %d characters, such as dev:*:* for all of the namespace dev, or dev:shop:config/app-*", maxResource)
-	case strings.Count(p.Resource, ":") < 2 && !strings.Contains(p.Resource, "*"):
-		return fault.New(fault.Invalid, "invalid resource %q, must be namespace:group:config/dataId, namespace:group:naming/service or *:*:lock/key, with * as a wildcard", p.Resource)
-	case !slices.Contains(a.Roles(), p.Role):
+	if !slices.Contains(a.Roles(), p.Role) {
 		return fault.New(fault.NotFound, "no user has the role %q; assign it to a user first", p.Role).WithCode(CodeRole)
+	}
+	return nil
+}
+
+// checkGrant returns an Invalid fault unless a permission can have this resource and these actions.
+func checkGrant(resource, action string) error {
+	if _, err := Actions(action); err != nil {
+		return err
+	}
+	hasControls := strings.ContainsFunc(resource, func(r rune) bool { return r < ' ' })
+	switch {
+	case resource == "" || !utf8.ValidString(resource) || utf8.RuneCountInString(resource) > maxResource || hasControls:
+		return fault.New(fault.Invalid, "a resource must have 1 to %d characters, such as dev:*:* for all of the namespace dev, "+
+			"or dev:shop:config/app-*", maxResource)
+	case strings.Count(resource, ":") < 2 && !strings.Contains(resource, "*"):
+		return fault.New(fault.Invalid, "invalid resource %q, must be namespace:group:config/dataId, namespace:group:naming/service "+
+			"or *:*:lock/key, with * as a wildcard", resource)
 	}
 	return nil
 }
@@ -266,6 +250,14 @@ func unknownUser(name string) *fault.Error {
 	return fault.New(fault.NotFound, "user %q not found", name)
 }
 
+func userExists(name string) *fault.Error {
+	return fault.New(fault.Conflict, "user %q already exists", name).WithCode(CodeExists)
+}
+
+func ownAdminRole() *fault.Error {
+	return fault.New(fault.Conflict, "only another administrator can remove this role from you").WithCode(CodeAdmin)
+}
+
 func hasNoPassword(name string) *fault.Error {
 	return fault.New(fault.Conflict, "%q signs in through single sign-on or LDAP and has no password here", name).WithCode(CodeForeign)
 }
@@ -283,7 +275,7 @@ func (s *State) addUser(m *authpb.AddUser) (Outcome, []journal.Change) {
 		return Outcome{Fault: f}, nil
 	}
 	if s.users[m.Name] != nil {
-		return Outcome{Fault: fault.New(fault.Conflict, "user %q already exists", m.Name).WithCode(CodeExists)}, nil
+		return Outcome{Fault: userExists(m.Name)}, nil
 	}
 	u := &User{Name: m.Name, Hash: m.Hash, Roles: m.Roles, CreatedMs: m.AtMs, ModifiedMs: m.AtMs}
 	s.users[u.Name] = u
@@ -316,10 +308,10 @@ func (s *State) setRole(m *authpb.SetRole) (out Outcome, changes []journal.Chang
 		switch {
 		case s.users[name] == nil:
 			return Outcome{Fault: unknownUser(name)}, nil
-		case !m.Take && !s.users[name].HasRole(m.Role) && len(s.users[name].Roles) >= maxRoles:
-			return Outcome{Fault: fault.New(fault.Invalid, "%q already has the maximum of %d roles", name, maxRoles)}, nil
+		case !m.Take && !m.Unlimited && !s.users[name].HasRole(m.Role) && len(s.users[name].Roles) >= olderMaxRoles:
+			return Outcome{Fault: fault.New(fault.Invalid, "%q already has the maximum of %d roles", name, olderMaxRoles)}, nil
 		case m.Take && m.Role == RoleAdmin && name == m.Actor.User:
-			return Outcome{Fault: fault.New(fault.Conflict, "only another administrator can remove this role from you").WithCode(CodeAdmin)}, nil
+			return Outcome{Fault: ownAdminRole()}, nil
 		}
 	}
 	for _, name := range m.Users {
@@ -346,11 +338,16 @@ func (s *State) permit(m *authpb.Permit) (out Outcome, changes []journal.Change)
 	if f := s.requireAdmin(m.Actor); f != nil {
 		return Outcome{Fault: f}, nil
 	}
-	for _, p := range permissionsOf(m.Permissions) {
-		if s.grant(p, m.Take) {
-			changes = append(changes, PermissionChange{Permission: p, Gone: m.Take})
-			out.Changed++
+	changes = s.grantAll(m.Permissions, m.Take)
+	return Outcome{Changed: len(changes)}, changes
+}
+
+// grantAll adds permissions, or removes them if revoke is set, and returns those that changed. s.mu must be held.
+func (s *State) grantAll(permissions []*authpb.Permit_Permission, revoke bool) (changes []journal.Change) {
+	for _, p := range permissionsOf(permissions) {
+		if s.grant(p, revoke) {
+			changes = append(changes, PermissionChange{Permission: p, Gone: revoke})
 		}
 	}
-	return out, changes
+	return changes
 }

@@ -48,7 +48,7 @@ func TestActionsAllow(t *testing.T) {
 			t.Errorf("revoking %s: %d, %v", granted, changed, err)
 		}
 	}
-	if err := s.Accounts.SetNamespaceAccess(ctx, by, "v", "dev", View); err != nil {
+	if err := setLevel(t, s, by, "v", "dev", View); err != nil {
 		t.Fatal(err)
 	}
 	viewer := s.AccessOf(s.User("v"))

@@ -160,8 +160,6 @@ func (r *TokenRequest) check(nowMs int64) error {
 		return fault.New(fault.Invalid, "the access %s can't be limited to namespaces; leave them out, or use the access %s", r.Access, apitoken.AccessWrite)
 	case r.ExpiresMs != 0 && r.ExpiresMs <= nowMs:
 		return fault.New(fault.Invalid, "the expiry time must be in the future")
-	case len(r.Namespaces) > maxTokenNamespaces:
-		return fault.New(fault.Invalid, "a token can have up to %d namespaces; use %s for all", maxTokenNamespaces, apitoken.AllNamespaces)
 	}
 	for _, id := range r.Namespaces {
 		if id == apitoken.AllNamespaces {
@@ -170,6 +168,14 @@ func (r *TokenRequest) check(nowMs int64) error {
 		if err := resource.CheckNamespace(id); err != nil || id == "" {
 			return fault.New(fault.Invalid, "invalid namespace %.40q: use namespace ids, or %s for all", id, apitoken.AllNamespaces)
 		}
+	}
+	return r.CheckSize()
+}
+
+// CheckSize returns an Invalid fault if the request has too many namespaces.
+func (r *TokenRequest) CheckSize() error {
+	if len(r.Namespaces) > maxTokenNamespaces {
+		return fault.New(fault.Invalid, "a token can have up to %d namespaces; use %s for all", maxTokenNamespaces, apitoken.AllNamespaces)
 	}
 	return nil
 }
@@ -219,7 +225,7 @@ func (a *APITokens) Create(ctx context.Context, by Actor, r TokenRequest) (secre
 	case r.Access == apitoken.AccessAdmin && !owner.administers():
 		return "", nil, fault.New(fault.Invalid, "%q is not an administrator, so its tokens can't permit administration", r.Owner)
 	case slices.ContainsFunc(own, func(t *apitoken.Token) bool { return t.Name == r.Name }):
-		return "", nil, fault.New(fault.Conflict, "user %q already has an API token %q; revoke it or choose another name", r.Owner, r.Name).WithCode(CodeExists)
+		return "", nil, apitoken.NameTaken(r.Owner, r.Name)
 	case valid >= MaxTokens, len(own) >= maxStoredTokens:
 		return "", nil, fault.New(fault.Limited, "limit of %d API tokens per user reached; revoke unused ones", MaxTokens)
 	}
@@ -230,6 +236,7 @@ func (a *APITokens) Create(ctx context.Context, by Actor, r TokenRequest) (secre
 	_, err = a.submitToken(ctx, apitoken.KindCreate, &apitokenpb.Create{
 		Id: id, Hash: hash, Owner: owner.Name, OwnerCreatedMs: owner.CreatedMs, Name: r.Name, Access: r.Access, Parents: parents,
 		Namespaces: slices.Compact(slices.Sorted(slices.Values(r.Namespaces))), AtMs: now, ExpiresMs: r.ExpiresMs, Actor: &apitokenpb.Actor{User: by.User, Ip: by.IP},
+		UniqueName: true,
 	})
 	if err != nil {
 		return "", nil, err

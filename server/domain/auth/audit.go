@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth/authpb"
 )
@@ -14,8 +17,18 @@ func (*State) AuditRecords(_ string, cmd journal.Command, out journal.Outcome) [
 	if err != nil {
 		return nil // Decide returns the same error, which stops the node
 	}
-	var all []journal.AuditRecord
+	return auditRecords(m, out)
+}
+
+func auditRecords(m proto.Message, out journal.Outcome) (all []journal.AuditRecord) {
 	switch m := m.(type) {
+	case *authpb.ChangeAccess:
+		if out != nil && fault.CodeOf(out.Err()) == codeOutdatedPlan {
+			return nil // the change is planned again
+		}
+		for _, step := range stepsOf(m) {
+			all = append(all, auditRecords(step.body, out)...)
+		}
 	case *authpb.AddFirst:
 		if m.Session == nil { // created by the server at startup; each node of a cluster tries, only one succeeds
 			if out != nil && out.Err() != nil {

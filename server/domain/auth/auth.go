@@ -128,12 +128,16 @@ type State struct {
 	removed          map[string]int64 // CreatedMs of deleted users by name, as far as this process knows
 	sessions         map[string]*activeSession
 	grants           map[string]map[Permission]struct{} // by role
-	unloadedSessions int64                              // number of existing sessions that aren't loaded; see SetOtherSessions
+	byNamespace      permissionIndex
+	unloadedSessions int64 // number of existing sessions that aren't loaded; see SetOtherSessions
 }
 
 // NewState returns an empty state.
 func NewState() *State {
-	return &State{users: make(map[string]*User), removed: make(map[string]int64), sessions: make(map[string]*activeSession), grants: make(map[string]map[Permission]struct{})}
+	return &State{
+		users: make(map[string]*User), removed: make(map[string]int64), sessions: make(map[string]*activeSession),
+		grants: make(map[string]map[Permission]struct{}), byNamespace: make(permissionIndex),
+	}
 }
 
 // LoadUser adds a stored user.
@@ -169,7 +173,7 @@ func (s *State) Replace(loaded journal.Domain) {
 			h.seenMs.Store(before.seenMs.Load())
 		}
 	}
-	s.users, s.sessions, s.grants = from.users, from.sessions, from.grants
+	s.users, s.sessions, s.grants, s.byNamespace = from.users, from.sessions, from.grants, from.byNamespace
 }
 
 // maxRemoved is the maximum number of entries in State.removed. Old entries can be dropped, because an entry
@@ -288,22 +292,24 @@ func (s *State) empty() bool {
 
 // Fault codes that callers check for. The comment on each code names its fault kind.
 const (
-	CodeSetUp     fault.Code = "setUpDone"        // Conflict: a user already exists; the setup link has been used
-	CodeToken     fault.Code = "setUpToken"       // Denied: wrong setup link
-	CodeLogin     fault.Code = fault.CodeLogin    // Denied: unknown user or wrong password
-	CodeLocked    fault.Code = lockout.CodeLocked // Limited: too many failed logins; see lockout.RetryAfter
-	CodeDirectory fault.Code = "loginDirectory"   // Unavailable: the LDAP directory doesn't respond
-	CodeBusy      fault.Code = passwords.CodeBusy // Limited: too many concurrent logins
-	CodePassword  fault.Code = passwords.CodeWeak // Invalid: the new password isn't acceptable
-	CodeName      fault.Code = "userNameBad"      // Invalid: the user name isn't acceptable
-	CodeChanged   fault.Code = "passwordStale"    // Conflict: the password was changed meanwhile
-	CodeExists    fault.Code = "userExists"       // Conflict: a user with this name already exists
-	CodeAdmin     fault.Code = "userIsAdmin"      // Conflict: administrators can't be deleted or remove their own role
-	CodeForeign   fault.Code = "userForeign"      // Conflict: the user signs in through single sign-on and has no password
-	CodeRole      fault.Code = "roleUnknown"      // NotFound: unknown role
-	CodeExpired   fault.Code = "tokenExpired"     // Denied: the client must log in again
-	CodeForged    fault.Code = "tokenForged"      // Denied: the token wasn't issued by this server
-	CodeMayNot    fault.Code = "mayNot"           // Denied: the user is authenticated but lacks the permission
+	CodeSetUp     fault.Code = "setUpDone"         // Conflict: a user already exists; the setup link has been used
+	CodeToken     fault.Code = "setUpToken"        // Denied: wrong setup link
+	CodeLogin     fault.Code = fault.CodeLogin     // Denied: unknown user or wrong password
+	CodeLocked    fault.Code = lockout.CodeLocked  // Limited: too many failed logins; see lockout.RetryAfter
+	CodeDirectory fault.Code = "loginDirectory"    // Unavailable: the LDAP directory doesn't respond
+	CodeBusy      fault.Code = passwords.CodeBusy  // Limited: too many concurrent logins
+	CodePassword  fault.Code = passwords.CodeWeak  // Invalid: the new password isn't acceptable
+	CodeName      fault.Code = "userNameBad"       // Invalid: the user name isn't acceptable
+	CodeChanged   fault.Code = "passwordStale"     // Conflict: the password was changed meanwhile
+	CodeExists    fault.Code = apitoken.CodeExists // Conflict: a user with this name already exists
+	CodeAdmin     fault.Code = "userIsAdmin"       // Conflict: administrators can't be deleted or remove their own role
+	CodeForeign   fault.Code = "userForeign"       // Conflict: the user signs in through single sign-on and has no password
+	CodeRole      fault.Code = "roleUnknown"       // NotFound: unknown role
+	CodeExpired   fault.Code = "tokenExpired"      // Denied: the client must log in again
+	CodeForged    fault.Code = "tokenForged"       // Denied: the token wasn't issued by this server
+	CodeMayNot    fault.Code = "mayNot"            // Denied: the user is authenticated but lacks the permission
+
+	CodeAccessChanged fault.Code = "accessChanged" // Conflict: a user's access or a role is no longer as it was shown
 
 	CodeNeedsCode fault.Code = "loginNeedsCode" // Denied: the password is correct, but the user also needs a code; see ChallengeOf
 	CodeCode      fault.Code = "loginCode"      // Denied: wrong or already used authenticator code
@@ -330,4 +336,5 @@ const (
 	KindAdoptPermissions = firstKind + 12
 	KindAdmit            = firstKind + 13
 	KindSyncUser         = firstKind + 14
+	KindChangeAccess     = firstKind + 15
 )

@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -42,6 +43,23 @@ func BenchmarkMay(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		if !s.May(u, Read, r) {
+			b.Fatal("denied")
+		}
+	}
+}
+
+// BenchmarkMayWithManyRoles is like BenchmarkMay for a user who has a role in each of 500 namespaces.
+func BenchmarkMayWithManyRoles(b *testing.B) {
+	s, state := New(clock.NewFixed(time.UnixMilli(1)), Options{})
+	u := &User{Name: "u"}
+	for i := range 500 {
+		p := Permission{Role: fmt.Sprintf("team%03d-reader", i), Resource: fmt.Sprintf("team%03d:*:*", i), Action: Read}
+		state.LoadPermission(p)
+		u.Roles = append(u.Roles, p.Role)
+	}
+	b.ReportAllocs()
+	for b.Loop() {
+		if !s.May(u, Read, Resource{"team499", "shop", Configs, "app.yaml"}) {
 			b.Fatal("denied")
 		}
 	}

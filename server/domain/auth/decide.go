@@ -26,6 +26,7 @@ var messages = journal.Messages{
 	KindAdoptPermissions: &authpb.AdoptPermissions{},
 	KindAdmit:            &authpb.Admit{},
 	KindSyncUser:         &authpb.SyncUser{},
+	KindChangeAccess:     &authpb.ChangeAccess{},
 }
 
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
@@ -64,6 +65,8 @@ func (s *State) decide(m proto.Message) (Outcome, []journal.Change) {
 		return s.setRole(m)
 	case *authpb.Permit:
 		return s.permit(m)
+	case *authpb.ChangeAccess:
+		return s.changeAccess(m)
 	case *authpb.AdoptPermissions:
 		return s.importPermissions(m)
 	case *authpb.Admit:

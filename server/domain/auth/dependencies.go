@@ -16,8 +16,8 @@ type Dependencies struct {
 	// there are at least that many.
 	AllSessions bool
 	MaxSessions int64
-	// Permissions are the permissions that are needed.
-	Permissions []Permission
+	// Roles are the roles whose permissions are needed.
+	Roles []string
 }
 
 // DependenciesOf returns the data needed to decide cmd. Storage backends that load data on demand use it.
@@ -61,9 +61,15 @@ func DependenciesOf(cmd journal.Command) (t Dependencies, err error) {
 	case *authpb.SetRole:
 		t.Users = append([]string{m.GetActor().GetUser()}, m.Users...)
 	case *authpb.Permit:
-		t.Users, t.Permissions = []string{m.GetActor().GetUser()}, permissionsOf(m.Permissions)
+		t.Users, t.Roles = []string{m.GetActor().GetUser()}, rolesOf(permissionsOf(m.Permissions))
+	case *authpb.ChangeAccess:
+		t.Users = []string{m.GetActor().GetUser()}
+		for _, u := range m.Users {
+			t.Users = append(t.Users, u.Name)
+		}
+		t.Roles = rolesIn(m)
 	case *authpb.AdoptPermissions:
-		t.Permissions = permissionsOf(m.Permissions)
+		t.Roles = rolesOf(permissionsOf(m.Permissions))
 	case *authpb.Sweep:
 		t.AllSessions = true
 	}

@@ -6,7 +6,7 @@ import (
 )
 
 // Owns implements journal.Domain.
-func (*State) Owns(kind journal.Kind) bool { return kind >= KindAddFirst && kind <= KindSyncUser }
+func (*State) Owns(kind journal.Kind) bool { return kind >= KindAddFirst && kind <= KindChangeAccess }
 
 // Execute implements journal.Domain.
 func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change, error) {

@@ -150,6 +150,11 @@ func (s *State) Permissions() []Permission {
 	return all
 }
 
+// permissionsOfRole returns the permissions of a role, sorted. s.mu must be held.
+func (s *State) permissionsOfRole(role string) []Permission {
+	return slices.SortedFunc(maps.Keys(s.grants[role]), Permission.compare)
+}
+
 // HasPermission reports whether exactly this permission exists.
 func (s *State) HasPermission(p Permission) bool {
 	s.mu.RLock()
@@ -191,6 +196,11 @@ func (s *State) grant(p Permission, revoke bool) bool {
 		s.grants[p.Role] = map[Permission]struct{}{p: {}}
 	default:
 		granted[p] = struct{}{}
+	}
+	if revoke {
+		s.byNamespace.remove(p)
+	} else {
+		s.byNamespace.add(p)
 	}
 	return true
 }

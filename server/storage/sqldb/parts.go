@@ -1,6 +1,8 @@
 package sqldb
 
 import (
+	"slices"
+
 	"gorm.io/gorm"
 
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -79,10 +81,12 @@ type keyed struct {
 
 // touch implements the part interface.
 func (k *keyed) touch(cmd journal.Command) error {
-	if k.all = k.touches == nil; k.all {
+	if k.touches == nil {
+		k.all = true
 		return nil
 	}
 	names, err := k.touches(cmd)
+	k.all = k.all || slices.Contains(names, journal.AllRows)
 	key := k.Log(new(storage.AnyRow))
 	for _, name := range names {
 		key[1] = name

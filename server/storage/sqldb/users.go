@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"gorm.io/gorm"
 
@@ -48,8 +49,8 @@ func (p *authPart) touch(cmd journal.Command) error {
 	for _, name := range touched.SessionsOf {
 		p.sessionsOf[name] = struct{}{}
 	}
-	for _, permission := range touched.Permissions {
-		p.permissions.want(&permission)
+	for _, role := range touched.Roles {
+		p.permissions.want(&auth.Permission{Role: role})
 	}
 	p.anyUser = p.anyUser || touched.AnyUser
 	p.allSessions = p.allSessions || touched.AllSessions
@@ -206,10 +207,12 @@ func (p *authPart) flushUsers(t *transaction) error {
 			}
 			all = append(all, write, statement{"INSERT INTO nacre_user (username, gmt_create, gmt_modified) VALUES (?, ?, ?)" +
 				t.db.dialect.upsert([]string{"username"}, []string{"gmt_create", "gmt_modified"}), []any{name, u.CreatedMs, u.ModifiedMs}})
-			for i, role := range u.Roles {
-				if !slices.Contains(u.Roles[:i], role) {
-					all = append(all, statement{"INSERT INTO roles (username, role) VALUES (?, ?)", []any{name, role}})
+			for roles := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(u.Roles))), rowsAtOnce) {
+				insert := statement{text: "INSERT INTO roles (username, role) VALUES (?, ?)" + strings.Repeat(", (?, ?)", len(roles)-1)}
+				for _, role := range roles {
+					insert.args = append(insert.args, name, role)
 				}
+				all = append(all, insert)
 			}
 		} else {
 			all = append(all, statement{"DELETE FROM nacre_user WHERE username = ?", []any{name}}, statement{"DELETE FROM users WHERE username = ?", []any{name}})

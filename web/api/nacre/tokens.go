@@ -2,7 +2,6 @@ package nacre
 
 import (
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/gofiber/fiber/v2"
@@ -85,21 +84,13 @@ func (a tokensAPI) createToken(c *fiber.Ctx, in *createTokenIn) (*createdToken, 
 	if b.ExpiresMs != nil {
 		r.ExpiresMs = *b.ExpiresMs
 	}
-	if err := a.resolveAll(c, b.Namespaces); err != nil {
-		return nil, err
-	}
-	for _, id := range b.Namespaces {
-		if id != apitoken.AllNamespaces {
-			id = nacos.Namespace(strings.TrimSpace(id))
-		}
-		r.Namespaces = append(r.Namespaces, id)
-	}
+	r.Namespaces = b.Namespaces
 	secret, t, err := a.Ops.Accounts.CreateToken(c.UserContext(), by, r)
 	if err != nil {
 		return nil, err
 	}
 	if t.ExpiresMs != r.ExpiresMs {
-		c.Set(nacos.HeaderWarning, "the new token expires earlier, together with the API token that created it")
+		c.Response().Header.Add(nacos.HeaderWarning, "the new token expires earlier, together with the API token that created it")
 	}
 	c.Set(fiber.HeaderCacheControl, "no-store")
 	return &createdToken{a.body(c, t), secret}, nil

@@ -93,24 +93,13 @@ func (a usersAPI) createUser(c *fiber.Ctx, in *createUserIn) (*apitypes.User, er
 	if err != nil {
 		return nil, err
 	}
-	name, grants := in.Body.Name, grantsOf(in.Body.UserChange)
-	if err := admin.CheckGrants(name, grants); err != nil {
+	if err := admin.CreateUser(c.UserContext(), in.Body.Name, in.Body.Password, grantsOf(in.Body.UserChange)); err != nil {
 		return nil, err
 	}
-	if err := admin.AddUser(c.UserContext(), admin.By, name, in.Body.Password); err != nil {
-		return nil, err
-	}
-	out, err := grant(c, admin, name, grants)
-	if err != nil {
-		return nil, fault.Wrap(fault.Conflict, err, "created the user %s, but not all its permissions: %s", name, fault.TextOf(err))
-	}
-	return out, nil
+	return changedUser(admin, in.Body.Name)
 }
 
-func grant(c *fiber.Ctx, admin *ops.Administration, name string, g auth.Grants) (*apitypes.User, error) {
-	if err := admin.Grant(c.UserContext(), admin.By, name, g); err != nil {
-		return nil, err
-	}
+func changedUser(admin *ops.Administration, name string) (*apitypes.User, error) {
 	u := admin.User(name)
 	if u == nil {
 		return nil, fault.New(fault.NotFound, "user %q was deleted meanwhile", name)
@@ -132,7 +121,10 @@ func (a usersAPI) changeUser(c *fiber.Ctx, in *changeUserIn) (*apitypes.User, er
 	if err != nil {
 		return nil, err
 	}
-	return grant(c, admin, in.Name, grantsOf(in.Body))
+	if _, err := admin.Grant(c.UserContext(), in.Name, grantsOf(in.Body)); err != nil {
+		return nil, err
+	}
+	return changedUser(admin, in.Name)
 }
 
 func (a usersAPI) deleteUser(c *fiber.Ctx, in *userIn) (*apitypes.DeletedUser, error) {

@@ -2,9 +2,14 @@ package users
 
 import (
 	"cmp"
+	"encoding/json"
 	"maps"
+	"net/url"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
@@ -23,6 +28,10 @@ const (
 	// field name is the ID of the namespace, or allNamespaces.
 	accessField   = "access-"
 	allNamespaces = "*"
+	// shownField has the user's own settings as the page has shown them. undoField names the stashed roles that a save has replaced.
+	shownField = "shown"
+	undoField  = "undo"
+	undoLife   = 8 * time.Hour
 	// maxSummary is the maximum number of namespaces in the summary of a user's access.
 	maxSummary = 5
 )
@@ -43,12 +52,12 @@ func (v *view) ownAccess(u *auth.User) map[string]string {
 	return access
 }
 
-// readAccess reads the edited selections from the form, by namespace ID. The ID "" stands for all namespaces. It returns an
-// Invalid fault for an unknown action or an impossible ID.
-func (v *view) readAccess() (map[string]string, error) {
-	access := map[string]string{}
+// readAccess reads the edited selections from the form, sorted by namespace. It returns an Invalid fault for an unknown action or an
+// impossible ID.
+func (v *view) readAccess() (edited []auth.Level, _ error) {
 	fields := v.Form()
-	for name := range fields {
+	shown, _ := url.ParseQuery(fields.Get(shownField)) // a damaged part counts as a row that showed no access
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		id, isAccess := strings.CutPrefix(name, accessField)
 		// The page sends the level that it has shown, and then the selected one.
 		levels := fields[name]
@@ -56,59 +65,90 @@ func (v *view) readAccess() (map[string]string, error) {
 		if !isAccess || len(levels) > 1 && levels[0] == actions {
 			continue
 		}
-		id = strings.TrimPrefix(id, allNamespaces)
-		if err := resource.CheckNamespace(id); err != nil {
+		level := auth.Level{Namespace: strings.TrimPrefix(id, allNamespaces), Action: auth.AddActions(actions)}
+		if err := resource.CheckNamespace(level.Namespace); err != nil {
 			return nil, fault.Wrap(fault.Invalid, err, "%s", err.Error())
 		}
 		if _, err := auth.Actions(actions); err != nil && actions != "" {
 			return nil, err
 		}
-		access[id] = auth.AddActions(actions)
+		if fields.Has(shownField) {
+			level.Shown = new(shown.Get(id))
+		}
+		edited = append(edited, level)
 	}
-	return access, nil
+	return edited, nil
 }
 
-// saveAccess changes the user's access to the namespaces in `chosen`. It returns the fields of the undo form, which
-// restores the previous access.
-func (v *view) saveAccess(name string, chosen map[string]string) (undo []layout.Field, err error) {
-	u := v.admin.User(name)
-	if u == nil {
-		return nil, fault.New(fault.NotFound, "%s", views.TextsIn(v.Words).Unknown)
+// encodeShown returns the value of shownField for the result of ownAccess.
+func encodeShown(own map[string]string) string {
+	shown := url.Values{}
+	for id, actions := range own {
+		shown.Set(cmp.Or(id, allNamespaces), actions)
 	}
-	before := v.ownAccess(u)
-	// Grants come first, so that access which moves between rows is never interrupted.
-	ids := slices.SortedFunc(maps.Keys(chosen), func(a, b string) int {
-		return cmp.Or(len(chosen[b])-len(chosen[a]), strings.Compare(b, a))
-	})
-	for _, id := range ids {
-		if before[id] == chosen[id] {
-			continue
-		}
-		if err := v.admin.SetNamespaceAccess(v.Ctx.UserContext(), v.admin.By, name, id, chosen[id]); err != nil {
-			return undo, err
-		}
-		undo = append(undo, layout.Field{Name: fieldOf(id), Value: before[id]})
-	}
-	return undo, nil
+	return shown.Encode()
 }
 
 // changeAccess saves the access that was chosen on the user's page.
 func (v *view) changeAccess(u *auth.User) error {
-	var undo []layout.Field
-	chosen, err := v.readAccess()
-	if err == nil {
-		undo, err = v.saveAccess(u.Name, chosen)
+	if id := v.Ctx.FormValue(undoField); id != "" {
+		return v.undoAccess(u, id)
 	}
+	edited, err := v.readAccess()
+	if err != nil {
+		return v.showRefusedAccess(u, err)
+	}
+	replaced, err := v.admin.Grant(v.Ctx.UserContext(), u.Name, auth.Grants{Levels: edited})
 	switch {
-	case fault.KindOf(err) == fault.Internal && err != nil:
-		return err
 	case err != nil:
-		v.Ctx.Status(page.StatusOf(err))
-		return v.showUser(v.admin.User(u.Name), v.ErrorText(err), views.User{})
-	case len(undo) == 0:
+		return v.showRefusedAccess(u, err)
+	case len(replaced) == 0:
 		return v.Redirect(page.UserURL(u.Name))
 	}
-	return v.Done(page.UserURL(u.Name), i18n.Fill(views.TextsIn(v.Words).AccessSaved, u.Name), pathAccess, append(undo, layout.Field{Name: "user", Value: u.Name})...)
+	// The roles of hundreds of namespaces don't fit into the cookie that carries the undo form.
+	id := page.NewSecret()
+	encoded, _ := json.Marshal(replaced) // strings can always be encoded
+	if err := v.Stash(undoName(u, id), encoded, undoLife); err != nil {
+		return err
+	}
+	saved := i18n.Fill(views.TextsIn(v.Words).AccessSaved, u.Name)
+	return v.Done(page.UserURL(u.Name), saved, pathAccess, layout.Field{Name: "user", Value: u.Name}, layout.Field{Name: undoField, Value: id})
+}
+
+func undoName(u *auth.User, id string) string { return "access/" + u.Name + "/" + id }
+
+// undoAccess returns the roles that a save has replaced.
+func (v *view) undoAccess(u *auth.User, id string) error {
+	w := views.TextsIn(v.Words)
+	encoded, err := v.Stashed(undoName(u, id))
+	if err != nil {
+		return err
+	}
+	if encoded == nil {
+		v.Ctx.Status(fiber.StatusGone)
+		return v.showUser(u, w.UndoExpired, views.User{})
+	}
+	var replaced []auth.Replacement
+	if err := json.Unmarshal(encoded, &replaced); err != nil {
+		return err
+	}
+	if err := v.admin.Undo(v.Ctx.UserContext(), v.admin.By, u.Name, replaced); err != nil {
+		return v.showRefusedAccess(u, err)
+	}
+	return v.Done(page.UserURL(u.Name), i18n.Fill(w.AccessRestored, u.Name), "")
+}
+
+// showRefusedAccess shows the user's current access, and why it was not changed.
+func (v *view) showRefusedAccess(u *auth.User, reason error) error {
+	if u = v.admin.User(u.Name); u == nil || fault.KindOf(reason) == fault.Internal {
+		return reason
+	}
+	problem := v.ErrorText(reason)
+	if fault.CodeOf(reason) == auth.CodeAccessChanged {
+		problem = i18n.Fill(views.TextsIn(v.Words).AccessChanged, u.Name)
+	}
+	v.Ctx.Status(page.StatusOf(reason))
+	return v.showUser(u, problem, views.User{})
 }
 
 // addUser creates a user with the chosen access.
@@ -116,24 +156,23 @@ func (v *view) addUser() error {
 	w := views.TextsIn(v.Words)
 	f := views.Form{Name: components.Field{Value: strings.TrimSpace(v.Ctx.FormValue("name"))},
 		Role: components.Field{Value: strings.TrimSpace(v.Ctx.FormValue("role"))}, SelectedRoles: v.Values("roles")}
-	access, err := v.readAccess()
+	levels, err := v.readAccess()
 	if err != nil {
 		return err
+	}
+	access := make(map[string]string)
+	for _, level := range levels {
+		access[level.Namespace] = level.Action
 	}
 	if v.Ctx.Query("refresh") != "" { // the user has selected other roles
 		return v.Render(views.AccessTable(v.accessOfNew(f.AllRoles(), access)))
 	}
 	name := f.Name.Value
 	password, made := v.readPassword(name)
-	err = v.admin.AddUser(v.Ctx.UserContext(), v.admin.By, name, password, f.AllRoles()...)
+	err = v.admin.CreateUser(v.Ctx.UserContext(), name, password, auth.Grants{NewRoles: f.AllRoles(), Levels: levels})
 	if err == nil {
-		_, err = v.saveAccess(name, access)
-		switch {
-		case err != nil: // the user exists, so continue on its page
-			v.Ctx.Status(page.StatusOf(err))
-			return v.showUser(v.admin.User(name), v.ErrorText(err), views.User{Secret: made})
-		case made != nil:
-			return v.showUser(v.admin.User(name), "", views.User{Secret: made})
+		if u := v.admin.User(name); u != nil && made != nil {
+			return v.showUser(u, "", views.User{Secret: made})
 		}
 		return v.Done(page.UserURL(name), i18n.Fill(w.Added, name), "")
 	}

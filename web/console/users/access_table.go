@@ -18,6 +18,8 @@ type accessTable struct {
 	user *auth.User
 	// own maps namespace IDs to the actions that the table's selections have granted. The ID "" stands for all namespaces.
 	own map[string]string
+	// teamRoles has those roles behind `own` that an administrator has named, by namespace ID.
+	teamRoles map[string][]string
 	// rest is the user without the roles behind `own`, and permissions are those of its roles.
 	rest        *auth.User
 	permissions []auth.Permission
@@ -25,14 +27,18 @@ type accessTable struct {
 
 // accessOf returns the table for an existing user.
 func (v *view) accessOf(u *auth.User) views.Access {
-	ownRoles := make(map[string]bool)
+	ownRoles, teamRoles := make(map[string]bool), make(map[string][]string)
 	for _, r := range v.admin.NamespaceRoles(u) {
 		ownRoles[r.Role] = r.Namespace == "" || isNamespaceID(r.Namespace) // a pattern has no selection
+		if !r.IsGenerated {
+			teamRoles[r.Namespace] = append(teamRoles[r.Namespace], r.Role)
+		}
 	}
 	rest := *u
 	rest.Roles = slices.DeleteFunc(slices.Clone(u.Roles), func(role string) bool { return ownRoles[role] })
-	t := accessTable{view: v, user: u, own: v.ownAccess(u), rest: &rest}
+	t := accessTable{view: v, user: u, own: v.ownAccess(u), teamRoles: teamRoles, rest: &rest}
 	m := t.build()
+	m.Shown = encodeShown(t.own)
 	m.ReadsAll = v.admin.ReadsAll(u)
 	return m
 }
@@ -87,7 +93,7 @@ func (t *accessTable) row(id, name string) views.AccessRow {
 	whole := auth.InNamespace(id)
 	r := views.AccessRow{
 		Field: fieldOf(id), Name: name, ID: id, Protected: id != "" && t.IsProtected(id),
-		Own: t.own[id], OfRoles: t.admin.EffectiveActions(t.rest, whole),
+		Own: t.own[id], OwnRoles: roleLinks(t.teamRoles[id]), OfRoles: t.admin.EffectiveActions(t.rest, whole),
 	}
 	all := ""
 	if id != "" {

@@ -2,7 +2,6 @@ package users
 
 import (
 	"net/url"
-	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -106,6 +105,7 @@ func (v *view) addRole() error {
 // `wrong` is an error in a new permission, shown in the permission form.
 func (v *view) showRole(role, problem string, user components.Field, wrong string) error {
 	w := views.TextsIn(v.Words)
+	version := v.admin.RoleVersion(role) // first, so that it is never newer than the page
 	m := views.Role{Head: v.detailHead(role, components.Crumb{Href: pathRoles, Text: w.Roles})}
 	m.Problem, m.Notice = problem, v.authNotice()
 	m.Permissions = v.permissions(w.RoleNone, func(p auth.Permission) bool { return p.Role == role })
@@ -135,7 +135,7 @@ func (v *view) showRole(role, problem string, user components.Field, wrong strin
 	if role != auth.RoleAdmin && len(holders)+len(m.Permissions.Rows) > 0 {
 		m.Remove = &components.Confirm{
 			ID: "remove", Title: i18n.Fill(w.RoleRemoveTitle, role), Text: w.RoleRemoveText, Unaffected: w.RoleRemoveStays, Action: pathRoleRemove, Button: w.Remove,
-			Hidden: [][2]string{{"role", role}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
+			Hidden: [][2]string{{"role", role}, {shownField, version}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 		}
 	}
 	return v.Render(views.RolePage(m))
@@ -154,15 +154,15 @@ func (v *view) changeUsers() error {
 	return v.showRole(role, "", components.Field{Value: user, Error: problem}, "")
 }
 
-// removeRole deletes a role. It deletes the permissions before revoking the role from its users, so that the
-// role grants nothing if the second step fails.
+// removeRole deletes a role, unless it has changed since its page was shown.
 func (v *view) removeRole() error {
 	role := v.Ctx.FormValue("role")
-	own := slices.DeleteFunc(v.admin.Permissions(), func(p auth.Permission) bool { return p.Role != role })
-	if _, err := v.admin.Permit(v.Ctx.UserContext(), v.admin.By, true, own...); err != nil {
-		return err
+	err := v.admin.RemoveRole(v.Ctx.UserContext(), v.admin.By, role, v.Ctx.FormValue(shownField))
+	if fault.CodeOf(err) == auth.CodeAccessChanged {
+		v.Ctx.Status(page.StatusOf(err))
+		return v.showRole(role, i18n.Fill(views.TextsIn(v.Words).RoleChanged, role), components.Field{}, "")
 	}
-	if _, err := v.admin.SetRole(v.Ctx.UserContext(), v.admin.By, role, true, v.holders()[role]...); err != nil {
+	if err != nil {
 		return err
 	}
 	return v.Done(pathRoles, i18n.Fill(views.TextsIn(v.Words).RoleRemoved, role), "")
@@ -172,14 +172,20 @@ func (v *view) removeRole() error {
 func (v *view) permit() error {
 	w, role, take := views.TextsIn(v.Words), v.Ctx.FormValue("role"), v.Ctx.FormValue("take") != ""
 	list := v.readPermissions(role)
-	if _, err := v.admin.Permit(v.Ctx.UserContext(), v.admin.By, take, list...); err != nil {
+	var err error
+	if take || v.Ctx.FormValue(undoField) != "" { // these name a permission exactly as it was stored
+		_, err = v.admin.Permit(v.Ctx.UserContext(), v.admin.By, take, list...)
+	} else {
+		list, err = v.admin.AddPermissions(v.Ctx.UserContext(), list)
+	}
+	if err != nil {
 		wrong := v.ErrorText(err)
-		switch fault.KindOf(err) {
-		case fault.Internal:
+		switch kind := fault.KindOf(err); {
+		case kind == fault.Internal:
 			return err
-		case fault.Invalid:
+		case kind == fault.Invalid && fault.CodeOf(err) == "": // errors about a namespace have a code
 			wrong = w.TextBad
-		case fault.NotFound:
+		case kind == fault.NotFound:
 			wrong = w.RoleUnknown
 		}
 		v.Ctx.Status(page.StatusOf(err))
@@ -189,6 +195,6 @@ func (v *view) permit() error {
 	if !take {
 		return v.Done(roleLink(role).Href, i18n.Fill(w.PermissionAdded, role, p.Resource), "")
 	}
-	return v.Done(roleLink(role).Href, i18n.Fill(w.PermissionRemoved, role, p.Resource), pathPermit,
+	return v.Done(roleLink(role).Href, i18n.Fill(w.PermissionRemoved, role, p.Resource), pathPermit, layout.Field{Name: undoField, Value: "1"},
 		layout.Field{Name: "role", Value: role}, layout.Field{Name: "resource", Value: p.Resource}, layout.Field{Name: "action", Value: p.Action})
 }

@@ -41,7 +41,9 @@ func Touches(cmd journal.Command) (ids []string, _ error) {
 	}
 	switch m := m.(type) {
 	case *apitokenpb.Create:
-		ids = []string{m.Id}
+		if ids = []string{m.Id}; m.UniqueName {
+			ids = []string{journal.AllRows}
+		}
 	case *apitokenpb.Revoke:
 		for _, t := range m.Tokens {
 			ids = append(ids, t.Id)
@@ -65,6 +67,10 @@ func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change,
 	case *apitokenpb.Create:
 		if s.Get(m.Id) != nil {
 			return Outcome{Fault: fault.New(fault.Conflict, "token %s already exists", m.Id)}, nil, nil
+		}
+		isNamesake := func(t *Token) bool { return t.Name == m.Name && t.OwnerMs == m.OwnerCreatedMs }
+		if m.UniqueName && slices.ContainsFunc(s.All(m.Owner), isNamesake) {
+			return Outcome{Fault: NameTaken(m.Owner, m.Name)}, nil, nil
 		}
 		changes = append(changes, s.Put(m.Id, &Token{
 			ID: m.Id, Hash: m.Hash, Owner: m.Owner, OwnerMs: m.OwnerCreatedMs, Name: m.Name, Access: m.Access, Namespaces: slices.Clone(m.Namespaces),
@@ -110,4 +116,12 @@ func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) (al
 		}
 	}
 	return all
+}
+
+// CodeExists is the code of NameTaken. It is the same as for the name of a user.
+const CodeExists fault.Code = "userExists"
+
+// NameTaken returns the Conflict fault for a new token whose owner has another one with its name.
+func NameTaken(owner, name string) *fault.Error {
+	return fault.New(fault.Conflict, "user %q already has an API token %q; revoke it or choose another name", owner, name).WithCode(CodeExists)
 }

@@ -807,6 +807,7 @@ type SetRole struct {
 	Take          bool                   `protobuf:"varint,3,opt,name=take,proto3" json:"take,omitempty"`
 	AtMs          int64                  `protobuf:"varint,4,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
 	Actor         *Actor                 `protobuf:"bytes,5,opt,name=actor,proto3" json:"actor,omitempty"`
+	Unlimited     bool                   `protobuf:"varint,6,opt,name=unlimited,proto3" json:"unlimited,omitempty"` // without it, a user can't get more than 100 roles
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -876,6 +877,98 @@ func (x *SetRole) GetActor() *Actor {
 	return nil
 }
 
+func (x *SetRole) GetUnlimited() bool {
+	if x != nil {
+		return x.Unlimited
+	}
+	return false
+}
+
+// ChangeAccess creates users, and changes their roles and the permissions of roles, all or nothing.
+type ChangeAccess struct {
+	state             protoimpl.MessageState `protogen:"open.v1"`
+	Users             []*ChangeAccess_User   `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
+	AddPermissions    []*Permit_Permission   `protobuf:"bytes,2,rep,name=add_permissions,json=addPermissions,proto3" json:"add_permissions,omitempty"`
+	RemovePermissions []*Permit_Permission   `protobuf:"bytes,3,rep,name=remove_permissions,json=removePermissions,proto3" json:"remove_permissions,omitempty"`
+	IfDigest          []byte                 `protobuf:"bytes,4,opt,name=if_digest,json=ifDigest,proto3" json:"if_digest,omitempty"` // rejected unless the roles of these users and the permissions of these roles have this digest
+	AtMs              int64                  `protobuf:"varint,5,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
+	Actor             *Actor                 `protobuf:"bytes,6,opt,name=actor,proto3" json:"actor,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *ChangeAccess) Reset() {
+	*x = ChangeAccess{}
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChangeAccess) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChangeAccess) ProtoMessage() {}
+
+func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChangeAccess.ProtoReflect.Descriptor instead.
+func (*ChangeAccess) Descriptor() ([]byte, []int) {
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *ChangeAccess) GetUsers() []*ChangeAccess_User {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *ChangeAccess) GetAddPermissions() []*Permit_Permission {
+	if x != nil {
+		return x.AddPermissions
+	}
+	return nil
+}
+
+func (x *ChangeAccess) GetRemovePermissions() []*Permit_Permission {
+	if x != nil {
+		return x.RemovePermissions
+	}
+	return nil
+}
+
+func (x *ChangeAccess) GetIfDigest() []byte {
+	if x != nil {
+		return x.IfDigest
+	}
+	return nil
+}
+
+func (x *ChangeAccess) GetAtMs() int64 {
+	if x != nil {
+		return x.AtMs
+	}
+	return 0
+}
+
+func (x *ChangeAccess) GetActor() *Actor {
+	if x != nil {
+		return x.Actor
+	}
+	return nil
+}
+
 // Permit adds permissions to roles, or removes them if `take` is true.
 type Permit struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -888,7 +981,7 @@ type Permit struct {
 
 func (x *Permit) Reset() {
 	*x = Permit{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[13]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -900,7 +993,7 @@ func (x *Permit) String() string {
 func (*Permit) ProtoMessage() {}
 
 func (x *Permit) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[13]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -913,7 +1006,7 @@ func (x *Permit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Permit.ProtoReflect.Descriptor instead.
 func (*Permit) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{13}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Permit) GetPermissions() []*Permit_Permission {
@@ -948,7 +1041,7 @@ type AdoptPermissions struct {
 
 func (x *AdoptPermissions) Reset() {
 	*x = AdoptPermissions{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[14]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -960,7 +1053,7 @@ func (x *AdoptPermissions) String() string {
 func (*AdoptPermissions) ProtoMessage() {}
 
 func (x *AdoptPermissions) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[14]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -973,7 +1066,7 @@ func (x *AdoptPermissions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdoptPermissions.ProtoReflect.Descriptor instead.
 func (*AdoptPermissions) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{14}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *AdoptPermissions) GetPermissions() []*Permit_Permission {
@@ -1010,7 +1103,7 @@ type Admit struct {
 
 func (x *Admit) Reset() {
 	*x = Admit{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[15]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1022,7 +1115,7 @@ func (x *Admit) String() string {
 func (*Admit) ProtoMessage() {}
 
 func (x *Admit) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[15]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1035,7 +1128,7 @@ func (x *Admit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admit.ProtoReflect.Descriptor instead.
 func (*Admit) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{15}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Admit) GetSession() *Session {
@@ -1118,7 +1211,7 @@ type SyncUser struct {
 
 func (x *SyncUser) Reset() {
 	*x = SyncUser{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[16]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1130,7 +1223,7 @@ func (x *SyncUser) String() string {
 func (*SyncUser) ProtoMessage() {}
 
 func (x *SyncUser) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[16]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1143,7 +1236,7 @@ func (x *SyncUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncUser.ProtoReflect.Descriptor instead.
 func (*SyncUser) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{16}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *SyncUser) GetName() string {
@@ -1208,7 +1301,7 @@ type Adopt_User struct {
 
 func (x *Adopt_User) Reset() {
 	*x = Adopt_User{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[17]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1220,7 +1313,7 @@ func (x *Adopt_User) String() string {
 func (*Adopt_User) ProtoMessage() {}
 
 func (x *Adopt_User) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[17]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1271,6 +1364,74 @@ func (x *Adopt_User) GetModifiedMs() int64 {
 	return 0
 }
 
+type ChangeAccess_User struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Hash          string                 `protobuf:"bytes,2,opt,name=hash,proto3" json:"hash,omitempty"` // set only to create the user
+	AddRoles      []string               `protobuf:"bytes,3,rep,name=add_roles,json=addRoles,proto3" json:"add_roles,omitempty"`
+	RemoveRoles   []string               `protobuf:"bytes,4,rep,name=remove_roles,json=removeRoles,proto3" json:"remove_roles,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChangeAccess_User) Reset() {
+	*x = ChangeAccess_User{}
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChangeAccess_User) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChangeAccess_User) ProtoMessage() {}
+
+func (x *ChangeAccess_User) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChangeAccess_User.ProtoReflect.Descriptor instead.
+func (*ChangeAccess_User) Descriptor() ([]byte, []int) {
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{13, 0}
+}
+
+func (x *ChangeAccess_User) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *ChangeAccess_User) GetHash() string {
+	if x != nil {
+		return x.Hash
+	}
+	return ""
+}
+
+func (x *ChangeAccess_User) GetAddRoles() []string {
+	if x != nil {
+		return x.AddRoles
+	}
+	return nil
+}
+
+func (x *ChangeAccess_User) GetRemoveRoles() []string {
+	if x != nil {
+		return x.RemoveRoles
+	}
+	return nil
+}
+
 type Permit_Permission struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Role          string                 `protobuf:"bytes,1,opt,name=role,proto3" json:"role,omitempty"`
@@ -1282,7 +1443,7 @@ type Permit_Permission struct {
 
 func (x *Permit_Permission) Reset() {
 	*x = Permit_Permission{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[18]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1294,7 +1455,7 @@ func (x *Permit_Permission) String() string {
 func (*Permit_Permission) ProtoMessage() {}
 
 func (x *Permit_Permission) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[18]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1307,7 +1468,7 @@ func (x *Permit_Permission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Permit_Permission.ProtoReflect.Descriptor instead.
 func (*Permit_Permission) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{13, 0}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{14, 0}
 }
 
 func (x *Permit_Permission) GetRole() string {
@@ -1401,13 +1562,26 @@ const file_server_domain_auth_authpb_auth_proto_rawDesc = "" +
 	"\n" +
 	"RemoveUser\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12'\n" +
-	"\x05actor\x18\x02 \x01(\v2\x11.nacre.auth.ActorR\x05actor\"\x85\x01\n" +
+	"\x05actor\x18\x02 \x01(\v2\x11.nacre.auth.ActorR\x05actor\"\xa3\x01\n" +
 	"\aSetRole\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\tR\x04role\x12\x14\n" +
 	"\x05users\x18\x02 \x03(\tR\x05users\x12\x12\n" +
 	"\x04take\x18\x03 \x01(\bR\x04take\x12\x13\n" +
 	"\x05at_ms\x18\x04 \x01(\x03R\x04atMs\x12'\n" +
-	"\x05actor\x18\x05 \x01(\v2\x11.nacre.auth.ActorR\x05actor\"\xdc\x01\n" +
+	"\x05actor\x18\x05 \x01(\v2\x11.nacre.auth.ActorR\x05actor\x12\x1c\n" +
+	"\tunlimited\x18\x06 \x01(\bR\tunlimited\"\xa4\x03\n" +
+	"\fChangeAccess\x123\n" +
+	"\x05users\x18\x01 \x03(\v2\x1d.nacre.auth.ChangeAccess.UserR\x05users\x12F\n" +
+	"\x0fadd_permissions\x18\x02 \x03(\v2\x1d.nacre.auth.Permit.PermissionR\x0eaddPermissions\x12L\n" +
+	"\x12remove_permissions\x18\x03 \x03(\v2\x1d.nacre.auth.Permit.PermissionR\x11removePermissions\x12\x1b\n" +
+	"\tif_digest\x18\x04 \x01(\fR\bifDigest\x12\x13\n" +
+	"\x05at_ms\x18\x05 \x01(\x03R\x04atMs\x12'\n" +
+	"\x05actor\x18\x06 \x01(\v2\x11.nacre.auth.ActorR\x05actor\x1an\n" +
+	"\x04User\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
+	"\x04hash\x18\x02 \x01(\tR\x04hash\x12\x1b\n" +
+	"\tadd_roles\x18\x03 \x03(\tR\baddRoles\x12!\n" +
+	"\fremove_roles\x18\x04 \x03(\tR\vremoveRoles\"\xdc\x01\n" +
 	"\x06Permit\x12?\n" +
 	"\vpermissions\x18\x01 \x03(\v2\x1d.nacre.auth.Permit.PermissionR\vpermissions\x12\x12\n" +
 	"\x04take\x18\x02 \x01(\bR\x04take\x12'\n" +
@@ -1453,7 +1627,7 @@ func file_server_domain_auth_authpb_auth_proto_rawDescGZIP() []byte {
 	return file_server_domain_auth_authpb_auth_proto_rawDescData
 }
 
-var file_server_domain_auth_authpb_auth_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_server_domain_auth_authpb_auth_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_server_domain_auth_authpb_auth_proto_goTypes = []any{
 	(*Actor)(nil),             // 0: nacre.auth.Actor
 	(*Session)(nil),           // 1: nacre.auth.Session
@@ -1468,12 +1642,14 @@ var file_server_domain_auth_authpb_auth_proto_goTypes = []any{
 	(*AddUser)(nil),           // 10: nacre.auth.AddUser
 	(*RemoveUser)(nil),        // 11: nacre.auth.RemoveUser
 	(*SetRole)(nil),           // 12: nacre.auth.SetRole
-	(*Permit)(nil),            // 13: nacre.auth.Permit
-	(*AdoptPermissions)(nil),  // 14: nacre.auth.AdoptPermissions
-	(*Admit)(nil),             // 15: nacre.auth.Admit
-	(*SyncUser)(nil),          // 16: nacre.auth.SyncUser
-	(*Adopt_User)(nil),        // 17: nacre.auth.Adopt.User
-	(*Permit_Permission)(nil), // 18: nacre.auth.Permit.Permission
+	(*ChangeAccess)(nil),      // 13: nacre.auth.ChangeAccess
+	(*Permit)(nil),            // 14: nacre.auth.Permit
+	(*AdoptPermissions)(nil),  // 15: nacre.auth.AdoptPermissions
+	(*Admit)(nil),             // 16: nacre.auth.Admit
+	(*SyncUser)(nil),          // 17: nacre.auth.SyncUser
+	(*Adopt_User)(nil),        // 18: nacre.auth.Adopt.User
+	(*ChangeAccess_User)(nil), // 19: nacre.auth.ChangeAccess.User
+	(*Permit_Permission)(nil), // 20: nacre.auth.Permit.Permission
 }
 var file_server_domain_auth_authpb_auth_proto_depIdxs = []int32{
 	1,  // 0: nacre.auth.AddFirst.session:type_name -> nacre.auth.Session
@@ -1482,21 +1658,25 @@ var file_server_domain_auth_authpb_auth_proto_depIdxs = []int32{
 	1,  // 3: nacre.auth.Extend.sessions:type_name -> nacre.auth.Session
 	0,  // 4: nacre.auth.End.actor:type_name -> nacre.auth.Actor
 	0,  // 5: nacre.auth.EndAll.actor:type_name -> nacre.auth.Actor
-	17, // 6: nacre.auth.Adopt.users:type_name -> nacre.auth.Adopt.User
+	18, // 6: nacre.auth.Adopt.users:type_name -> nacre.auth.Adopt.User
 	0,  // 7: nacre.auth.Adopt.actor:type_name -> nacre.auth.Actor
 	0,  // 8: nacre.auth.AddUser.actor:type_name -> nacre.auth.Actor
 	0,  // 9: nacre.auth.RemoveUser.actor:type_name -> nacre.auth.Actor
 	0,  // 10: nacre.auth.SetRole.actor:type_name -> nacre.auth.Actor
-	18, // 11: nacre.auth.Permit.permissions:type_name -> nacre.auth.Permit.Permission
-	0,  // 12: nacre.auth.Permit.actor:type_name -> nacre.auth.Actor
-	18, // 13: nacre.auth.AdoptPermissions.permissions:type_name -> nacre.auth.Permit.Permission
-	0,  // 14: nacre.auth.AdoptPermissions.actor:type_name -> nacre.auth.Actor
-	1,  // 15: nacre.auth.Admit.session:type_name -> nacre.auth.Session
-	16, // [16:16] is the sub-list for method output_type
-	16, // [16:16] is the sub-list for method input_type
-	16, // [16:16] is the sub-list for extension type_name
-	16, // [16:16] is the sub-list for extension extendee
-	0,  // [0:16] is the sub-list for field type_name
+	19, // 11: nacre.auth.ChangeAccess.users:type_name -> nacre.auth.ChangeAccess.User
+	20, // 12: nacre.auth.ChangeAccess.add_permissions:type_name -> nacre.auth.Permit.Permission
+	20, // 13: nacre.auth.ChangeAccess.remove_permissions:type_name -> nacre.auth.Permit.Permission
+	0,  // 14: nacre.auth.ChangeAccess.actor:type_name -> nacre.auth.Actor
+	20, // 15: nacre.auth.Permit.permissions:type_name -> nacre.auth.Permit.Permission
+	0,  // 16: nacre.auth.Permit.actor:type_name -> nacre.auth.Actor
+	20, // 17: nacre.auth.AdoptPermissions.permissions:type_name -> nacre.auth.Permit.Permission
+	0,  // 18: nacre.auth.AdoptPermissions.actor:type_name -> nacre.auth.Actor
+	1,  // 19: nacre.auth.Admit.session:type_name -> nacre.auth.Session
+	20, // [20:20] is the sub-list for method output_type
+	20, // [20:20] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_server_domain_auth_authpb_auth_proto_init() }
@@ -1510,7 +1690,7 @@ func file_server_domain_auth_authpb_auth_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_server_domain_auth_authpb_auth_proto_rawDesc), len(file_server_domain_auth_authpb_auth_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   19,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
