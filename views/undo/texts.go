@@ -38,7 +38,7 @@ var english = Texts{
 	RollBackTo: "Roll back %s to %s", Stops: "Stops canary %s", EndsRollout: "Rolls back the rollout", Left: "Not changed: %s.",
 	HistoryStarts: "History starts on %s. Choose a later time.",
 	Conflict:      "A later change conflicts with this one.", NoMerge: "It was changed or deleted later. Restore a version to revert those changes, too.",
-	EnterTime: "Enter a time such as 14:04 or 2026-11-26 14:04:29.",
+	EnterTime: "Enter a time such as 14:04 or 2026-11-26 14:04:29, or 20m for that long ago.",
 	Nothing:   "No differences", NothingSince: "Nothing has changed since then.", NothingToUndo: "The current version no longer has this change.",
 
 	CreatedLater:   "Created later",
@@ -58,7 +58,7 @@ var chinese = Texts{
 	RollBackTo: "将 %s 回滚到 %s", Stops: "停止灰度 %s", EndsRollout: "将回滚分批发布", Left: "未变更：%s。",
 	HistoryStarts: "历史版本最早到 %s，请选择更晚的时间。",
 	Conflict:      "之后的变更与此变更冲突。", NoMerge: "该配置之后已被修改或删除。如需一并撤销，请恢复某个历史版本。",
-	EnterTime: "请输入时间，例如 14:04 或 2026-11-26 14:04:29。",
+	EnterTime: "请输入时间，例如 14:04 或 2026-11-26 14:04:29，或用 20m 表示 20 分钟前。",
 	Nothing:   "没有差异", NothingSince: "此后没有任何变更。", NothingToUndo: "当前版本已不包含此变更。",
 
 	CreatedLater:   "之后新建",

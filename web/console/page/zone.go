@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/gofiber/fiber/v2"
+
+	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // cookieZone is set by times.ts. It has the browser's offset from UTC in minutes and the name of its zone, such as
@@ -48,23 +50,12 @@ func (f *Format) Local(ms int64) time.Time {
 	return time.UnixMilli(ms).In(f.Zone)
 }
 
-// ParseTime reads a time that the viewer typed and returns it in ms since 1970. It accepts 14:05, 2026-12-27 and
-// 2026-12-27 14:05, with optional seconds, in the viewer's zone, and RFC 3339. A time without a date is the latest one
-// that isn't in the future.
+// ParseTime reads a time that the viewer typed, in the viewer's zone, and returns it in ms since 1970. clock.ParsePast lists
+// the forms.
 func (f *Format) ParseTime(text string) (ms int64, ok bool) {
-	now := f.Local(f.Now.UnixMilli())
-	text = strings.Replace(strings.TrimSpace(text), " ", "T", 1)
-	for _, layout := range []string{"15:04", time.TimeOnly, time.DateOnly, "2006-01-02T15:04", "2006-01-02T15:04:05", time.RFC3339} {
-		at, err := time.ParseInLocation(layout, text, now.Location())
-		if err != nil {
-			continue
-		}
-		if !strings.HasPrefix(layout, "2006") {
-			if at = time.Date(now.Year(), now.Month(), now.Day(), at.Hour(), at.Minute(), at.Second(), 0, now.Location()); at.After(now) {
-				at = at.AddDate(0, 0, -1)
-			}
-		}
-		return at.UnixMilli(), true
+	at, ok := clock.ParsePast(text, f.Local(f.Now.UnixMilli()))
+	if !ok {
+		return 0, false
 	}
-	return 0, false
+	return at.UnixMilli(), true
 }

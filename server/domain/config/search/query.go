@@ -2,12 +2,11 @@ package search
 
 import (
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
@@ -324,8 +323,8 @@ func setOnce(held *string, t term) error {
 // addChanged parses <7d (within the last seven days) or >7d (earlier than that).
 func (q *Query) addChanged(value string, nowMs int64) error {
 	longer := strings.HasPrefix(value, ">")
-	d, ok := parseAge(strings.TrimLeft(value, "<>"))
-	if !ok || len(value)-len(strings.TrimLeft(value, "<>")) > 1 {
+	d, ok := clock.ParseDuration(strings.TrimLeft(value, "<>"))
+	if !ok || d == 0 || len(value)-len(strings.TrimLeft(value, "<>")) > 1 {
 		return fault.New(fault.Invalid, "invalid changed:%s, must be like changed:<7d (within seven days) or changed:>12h (earlier than 12 hours ago), with m, h, d or w", value)
 	}
 	if longer {
@@ -334,15 +333,6 @@ func (q *Query) addChanged(value string, nowMs int64) error {
 		q.ChangedAfterMs = nowMs - d.Milliseconds()
 	}
 	return nil
-}
-
-func parseAge(text string) (time.Duration, bool) {
-	if len(text) < 2 {
-		return 0, false
-	}
-	unit := map[byte]time.Duration{'m': time.Minute, 'h': time.Hour, 'd': 24 * time.Hour, 'w': 7 * 24 * time.Hour}[text[len(text)-1]]
-	n, err := strconv.ParseUint(text[:len(text)-1], 10, 16)
-	return time.Duration(n) * unit, err == nil && unit > 0 && n > 0
 }
 
 // Mask makes q search each configuration as `shown` returns it.

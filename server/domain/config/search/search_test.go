@@ -167,6 +167,7 @@ func TestFindByQuery(t *testing.T) {
 		{"a value of another key", "key:host value:6379", ""},
 		{"a value with spaces", `value:"say "`, ""},
 		{"changed recently", "changed:<2h", app + " " + till + " " + prod + " " + none + " " + readme},
+		{"changed within hours and minutes", "changed:<1h59m", app + " " + till + " " + prod + " " + none + " " + readme},
 		{"changed long ago", "changed:>1w", db},
 		{"changed without a sign", "changed:1m", till + " " + none + " " + readme},
 		{"without a word", "ns:dev -redis", db + " " + till},
