@@ -76,13 +76,7 @@ func (s *sourceConfig) hasMD5(md5 string) bool {
 }
 
 func (s *sourceConfig) tags() []string {
-	tags := []string{}
-	for tag := range strings.SplitSeq(s.ConfigTags, ",") {
-		if tag = strings.TrimSpace(tag); tag != "" {
-			tags = append(tags, tag)
-		}
-	}
-	return tags
+	return append([]string{}, resource.SplitList(s.ConfigTags)...) // not nil, which would keep the tags of the copy
 }
 
 // sourceError is a response of the source that is not a success.

@@ -140,6 +140,8 @@ func (o Configs) fill(ctx context.Context, c Caller, ch *candidate) (err error) 
 	if ch.KeepAttributes && o.formal(ch.Key) != nil {
 		ch.Keep |= config.AllFields &^ config.FieldDataKey
 	}
+	o.fillType(c, &ch.Change)
+	o.fillTags(&ch.Change)
 	if ch.Load != nil {
 		ch.Content, err = ch.Load()
 		if err != nil {

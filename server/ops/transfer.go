@@ -5,8 +5,10 @@ import (
 	"context"
 	"io"
 	"math"
+	"path"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -111,6 +113,11 @@ func (o Configs) Import(ctx context.Context, c Caller, u Upload, policy config.I
 	if err != nil {
 		return importexport.Report{}, err
 	}
+	for i := range changes {
+		if strings.EqualFold(path.Ext(changes[i].Key.DataID), ".props") && a.Items[i].Given().Type == nil {
+			changes[i].Type = config.TypeText // Nacos doesn't know this extension
+		}
+	}
 	left := a.Unrecognized
 	changes = slices.DeleteFunc(changes, func(ch Change) bool {
 		ch.Content = []byte("-") // Open has checked the real one
@@ -171,7 +178,7 @@ func (p *Plan) Report(changes []Change) (report importexport.Report) {
 	return report
 }
 
-// Copy returns the change that copies a configuration with all its attributes.
+// Copy returns the change that copies a configuration with all its attributes, except for apply marks.
 func Copy(from *Config, to config.Key) Change {
 	return Change{From: from.Content, PublishRequest: config.PublishRequest{
 		Key: to, Attributes: from.Attributes, Note: config.Note{Kind: config.NoteClone, From: from.Revision},

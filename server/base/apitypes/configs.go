@@ -3,7 +3,7 @@ package apitypes
 // GivenAttributes are the attributes in a request. Missing ones keep their values, except for
 // EncryptedDataKey.
 type GivenAttributes struct {
-	Type             *string  `json:"type,omitzero" optional:"true" doc:"text, yaml, properties, json, toml, xml, html or unset; aliases such as yml are accepted. Default for new configurations of an import: detected from the file extension"`
+	Type             *string  `json:"type,omitzero" optional:"true" doc:"text, yaml, properties, json, toml, xml, html or unset; aliases such as yml are accepted. Default for a new configuration: from the extension of its data ID"`
 	AppName          *string  `json:"appName,omitzero" optional:"true"`
 	Tags             []string `json:"tags,omitzero" optional:"true" doc:"up to 5 tags of up to 64 characters, without commas"`
 	Desc             *string  `json:"desc,omitzero" optional:"true" doc:"up to 128 characters"`

@@ -49,6 +49,9 @@ func Either(t format.Type) Type {
 // Has reports whether content contains a placeholder.
 func Has(content []byte) bool { return bytes.Contains(content, placeholderStart) }
 
+// Count returns the number of placeholders in content.
+func Count(content []byte) int { return bytes.Count(content, placeholderStart) }
+
 // Blank returns content with unprintable characters in place of placeholders, so that no search matches them. The length stays
 // the same.
 func Blank(content []byte) []byte {

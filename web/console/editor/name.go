@@ -48,5 +48,6 @@ func (v *view) copyOf(wk *form) error {
 	}
 	*wk = formOf(wk.key, "", h)
 	wk.base = 0
+	wk.Tags = config.CopiedTags(wk.Tags, nil)
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/login"
 )
@@ -75,16 +76,8 @@ func Select(value string, options ...components.Option) []components.Option {
 	return options
 }
 
-// SplitTags splits comma-separated tags and removes duplicates.
-func SplitTags(text string) []string {
-	var list []string
-	for t := range strings.FieldsFuncSeq(text, func(c rune) bool { return c == ',' || c == '，' }) {
-		if t = strings.TrimSpace(t); t != "" && !slices.Contains(list, t) {
-			list = append(list, t)
-		}
-	}
-	return list
-}
+// SplitTags is like resource.SplitList, but also splits at the comma that Chinese keyboards type.
+func SplitTags(text string) []string { return resource.SplitList(strings.ReplaceAll(text, "，", ",")) }
 
 // TimeField returns a field for a date and time in the viewer's time zone.
 func TimeField(c *fiber.Ctx, name, label string) components.Field {

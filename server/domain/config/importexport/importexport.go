@@ -165,23 +165,6 @@ type Report struct {
 	WithoutKey []Name
 }
 
-// TypeOf returns the type that Nacos derives from the extension of a dataId, "text" for an unknown one.
-func TypeOf(dataID string) string {
-	i := strings.LastIndexByte(dataID, '.')
-	if i < 0 {
-		return config.TypeText
-	}
-	switch ext := strings.ToLower(dataID[i+1:]); ext {
-	case "yml", "yaml":
-		return "yaml"
-	case "htm", "html":
-		return "html"
-	case "json", "xml", "properties", "toml":
-		return ext
-	}
-	return config.TypeText
-}
-
 // shown shortens an untrusted name to 300 bytes and makes it valid UTF-8, for JSON and logs.
 func shown(name string) string {
 	const most = 300

@@ -13,6 +13,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
@@ -38,7 +39,7 @@ type Description struct {
 
 // Describe returns the description of a configuration that is known only by its name.
 func Describe(n Name) Description {
-	return Description{Name: n, Attributes: config.Attributes{Type: TypeOf(n.DataID)}}
+	return Description{Name: n, Attributes: config.Attributes{Type: config.TypeOf(n.DataID)}}
 }
 
 // Give sets one attribute and records that the metadata has it.
@@ -303,7 +304,7 @@ func descriptionOf(n *yaml.Node, number int) (d Description, err error) {
 		case f.ID != config.FieldTags:
 			d.Give(f.ID, value.Value)
 		default:
-			if d.Tags = splitTags(value.Value); d.Tags != nil {
+			if d.Tags = resource.SplitList(value.Value); d.Tags != nil {
 				d.given |= config.FieldTags
 			}
 		}
@@ -318,20 +319,10 @@ func descriptionOf(n *yaml.Node, number int) (d Description, err error) {
 	// unknown type into text. In both cases, derive the type from the extension of the dataId instead.
 	known := config.KnownType(d.Type)
 	if known == config.TypeText && !strings.EqualFold(strings.TrimSpace(d.Type), config.TypeText) {
-		known, d.given = TypeOf(d.DataID), d.given&^config.FieldType
+		known, d.given = config.TypeOf(d.DataID), d.given&^config.FieldType
 	}
 	d.Type = known
 	return d, nil
-}
-
-func splitTags(list string) []string {
-	var tags []string
-	for t := range strings.SplitSeq(list, ",") {
-		if t != "" {
-			tags = append(tags, t)
-		}
-	}
-	return tags
 }
 
 // Metadata has the descriptions in a metadata file of either format.

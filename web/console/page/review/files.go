@@ -155,6 +155,7 @@ func ChangedAttributes(r *page.Request, ch *ops.Change) *components.Keys {
 	}
 	after := ch.Attributes
 	after.Copy(ch.Keep, &now.Attributes)
+	after.Tags = ch.TagsOver(now.Tags)
 	kind := [3]string{r.Words.Parts.Type, TypeName(r.Words, config.KnownType(now.Type)), TypeName(r.Words, config.KnownType(after.Type))}
 	return textview.Pairs(r, append([][3]string{kind}, configview.AttributePairs(r.Words, &now.Attributes, &after)...))
 }
