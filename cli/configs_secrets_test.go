@@ -100,3 +100,20 @@ func TestImportAddsTheTagSecretToEqualContent(t *testing.T) {
 	s.Want(0, clitest.Words("put nacos/shop/license --content abc --tag secret --tag other"))
 	s.Want(0, []string{"import", archive, "--namespace", "nacos"}, "only attributes differ: tags")
 }
+
+func TestExportPutsNoPlaceholderOverSecret(t *testing.T) {
+	t.Parallel()
+	_, s := startWithCIUser(t, auth.ViewWrite)
+	dir := t.TempDir()
+	write(t, dir, map[string]string{"db.yaml": "password: hunter2\n", "plain.yaml": "port: 1\n"})
+	s.Want(0, []string{"apply", dir})
+	const hidden = "1 configuration has hidden secrets"
+	s.Want(0, []string{"export", "--user", "ci", "--out", filepath.Join(t.TempDir(), "all.zip")}, hidden)
+
+	export := []string{"export", "--user", "ci", "--out", dir}
+	s.Want(1, export, hidden, "db.yaml has a secret that the placeholder ((hidden)) would replace")
+	s.Want(0, []string{"apply", dir, "--dry-run"}, "2 configurations are unchanged")
+	s.Want(0, append(export, "--force"), "to be replaced (1)\n  db.yaml")
+	s.Want(0, clitest.Words("set db.yaml port=2"))
+	s.Want(0, export, "to be replaced (1)\n  db.yaml") // a placeholder may replace a placeholder
+}

@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -29,14 +30,14 @@ type ExportCmd struct {
 	DataID    string `name:"data-id" help:"Export only this data ID; * is a wildcard."`
 	RootGroup string `default:"DEFAULT_GROUP" placeholder:"GROUP" help:"Group whose files are written to the root of the folder. Empty: every group has its own folder, as in the ZIP."`
 	Metadata  bool   `help:"Write types, descriptions, applications, tags and owners to .metadata.yml in the folder, for nacre apply and nacre import."`
-	Force     bool   `help:"Overwrite an existing file."`
+	Force     bool   `help:"Overwrite an existing ZIP file. In a folder: replace files without confirmation, also real secrets with placeholders."`
 	everythingFlags
 	client.ServerFlags
 }
 
 // Help implements kong.HelpProvider.
 func (*ExportCmd) Help() string {
-	return "Nacos and Nacre can import the ZIP file; it includes types, descriptions, applications, tags, owners and the data keys of encrypted configurations. A folder contains the contents and, with --metadata, a file .metadata.yml with the rest. The files are named as described in `nacre import --help`, so that importing them restores the same names. Unchanged files are not rewritten, and other files in the folder are kept.\n\n" + everythingHelp + `
+	return "Nacos and Nacre can import the ZIP file; it includes types, descriptions, applications, tags, owners and the data keys of encrypted configurations. A folder contains the contents and, with --metadata, a file .metadata.yml with the rest. The files are named as described in `nacre import --help`, so that importing them restores the same names. Unchanged files are not rewritten, and other files in the folder are kept. Files that differ are listed and replaced, in a terminal after a question. They keep their modes, and links within the folder are followed. Without the permission r, secrets are exported as placeholders, which replace a real value only with --force.\n\n" + everythingHelp + `
 
 Exit codes: 0 done, 1 failed completely or in part, 2 invalid usage.`
 }
@@ -59,6 +60,9 @@ func (c *ExportCmd) Run(env *command.Env) error {
 	if c.Metadata && !folder {
 		return command.Usage("--metadata requires a folder; a ZIP file always has the metadata")
 	}
+	if c.namesRootGroup() && !folder {
+		return command.Usage("--root-group requires a folder; in a ZIP file, every group has its own folder")
+	}
 	server, err := c.ProvideClient(env)
 	if err != nil {
 		return err
@@ -76,6 +80,11 @@ func (c *ExportCmd) Run(env *command.Env) error {
 		return run.folder()
 	}
 	return run.zip()
+}
+
+// namesRootGroup reports whether --root-group asks for a layout that only a folder can have.
+func (c *ExportCmd) namesRootGroup() bool {
+	return c.RootGroup != "" && c.RootGroup != resource.DefaultGroup
 }
 
 func (c *ExportCmd) isFolder() (bool, error) {
@@ -155,7 +164,22 @@ func (r *exporter) fetchInto(f *os.File) (*importexport.Archive, error) {
 	case err != nil:
 		return nil, fmt.Errorf("invalid ZIP file from %s: %s", r.server.URL, fault.TextOf(err))
 	}
+	r.warnOfHiddenSecrets(a)
 	return a, nil
+}
+
+// warnOfHiddenSecrets says how many configurations of an archive have placeholders instead of their secrets.
+func (r *exporter) warnOfHiddenSecrets(a *importexport.Archive) {
+	n := 0
+	for i := range a.Items {
+		if content, err := a.Content(i); err == nil && mask.Has(content) {
+			n++
+		}
+	}
+	if n > 0 {
+		r.server.Warn(fmt.Sprintf("%s hidden secrets, which are exported as %s; exporting them needs the permission r",
+			output.Plural(n, "configuration has", "configurations have"), mask.Placeholder))
+	}
 }
 
 // missing returns an error if the ZIP file has fewer configurations than expected.
@@ -208,26 +232,41 @@ func (r *exporter) folder() error {
 	if r.Metadata && r.dropsMetadata(root) {
 		return command.Usage("%s lists configurations that --group or --data-id exclude, and --metadata would replace it; export to another folder", filepath.Join(r.Out, importexport.MetadataFile))
 	}
-	w := &folderWriter{root: root, archive: a, layout: importexport.Layout{RootGroup: r.RootGroup}}
+	w := &folderWriter{root: root, archive: a, layout: importexport.Layout{RootGroup: r.RootGroup}, replacesSecrets: r.Force}
 	w.plan()
-	bar := output.NewProgressBar(r.env.Stderr, "writing", len(w.paths))
-	for i, p := range w.paths {
-		if p != "" {
-			w.write(i, p)
-		}
-		bar.Add(1)
-	}
-	bar.End()
 	if r.Metadata {
-		if err := w.writeMetadata(f); err != nil {
+		if err := w.planMetadata(f); err != nil {
 			return err
 		}
+	}
+	fmt.Fprintf(r.env.Stdout, "namespace %s to %s\n\n", r.Namespace, r.Out)
+	if err := r.confirmReplacing(w.replaced()); err != nil {
+		return err
+	}
+	if err := w.writeAll(output.NewProgressBar(r.env.Stderr, "writing", len(w.files))); err != nil {
+		return err
 	}
 	r.showFolder(w)
 	if len(w.failed) > 0 {
 		return fmt.Errorf("%s not written", output.Plural(len(w.failed), "configuration was", "configurations were"))
 	}
 	return r.missing(a)
+}
+
+// confirmReplacing lists the files that the export replaces and, in a terminal, asks before it does.
+func (r *exporter) confirmReplacing(names []string) error {
+	if len(names) == 0 {
+		return nil
+	}
+	fmt.Fprintf(r.env.Stdout, "to be replaced (%d)\n", len(names))
+	for _, name := range names {
+		fmt.Fprintf(r.env.Stdout, "  %s\n", output.Printable(name))
+	}
+	if !r.Force && !r.env.Confirm(fmt.Sprintf("Replace %s in %s?", output.Plural(len(names), "file", "files"), r.Out)) {
+		return errors.New("nothing was written")
+	}
+	fmt.Fprintln(r.env.Stdout)
+	return nil
 }
 
 // dropsMetadata reports whether the folder has metadata for configurations that this export filters out.
@@ -246,7 +285,6 @@ func (r *exporter) dropsMetadata(root *os.Root) bool {
 
 func (r *exporter) showFolder(w *folderWriter) {
 	out := r.env.Stdout
-	fmt.Fprintf(out, "namespace %s to %s\n\n", r.Namespace, r.Out)
 	t := output.NewTable(out)
 	t.Row("written", w.written)
 	t.Row("unchanged", w.unchanged)

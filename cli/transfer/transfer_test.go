@@ -398,17 +398,17 @@ func TestExportDoesNotWriteOutsideTargetFolder(t *testing.T) {
 		}
 	}
 	code, out, stderr := b.run(t, "export", "--namespace", "dev", "--out", to)
-	if code != command.ExitFail || !strings.Contains(stderr, "3 configurations were not written") {
+	if code != command.ExitFail || !strings.Contains(stderr, "4 configurations were not written") {
 		t.Errorf("code %d, %s\n%s", code, stderr, out)
 	}
-	contains(t, out, "g/x file g/x conflicts with a folder of the same name", "DEFAULT_GROUP/etc file etc conflicts", "g/sub:file")
+	contains(t, out, "g/x file g/x conflicts with a folder of the same name", "DEFAULT_GROUP/etc file etc conflicts", "g/sub:file", "g/link is a link to")
 	if got := readTree(t, outside); got["file"] != "old" || len(got) != 1 {
 		t.Errorf("outside: %v", got)
 	}
 	if err := os.Remove(filepath.Join(to, "g/sub")); err != nil {
 		t.Fatal(err)
 	}
-	want := map[string]string{"g/=a:..:..:b": "new", "g/x/y": "new", "etc/passwd": "new", "g/link": "new", "g/other": "stays"}
+	want := map[string]string{"g/=a:..:..:b": "new", "g/x/y": "new", "etc/passwd": "new", "g/link": "old", "g/other": "stays"}
 	if diff := cmp.Diff(want, readTree(t, to)); diff != "" {
 		t.Error(diff)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/bounded"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -196,7 +197,7 @@ func (r *folderScan) add(p string) {
 	it := Item{
 		Description: importexport.Describe(name), Path: p, Size: int64(len(content)), MD5: MD5(content), Encoding: encoding,
 	}
-	it.Type = importexport.TypeOf(p)
+	it.Type = config.TypeOf(p)
 	if r.metadata != nil {
 		r.metadata.Describe(&it.Description)
 	}

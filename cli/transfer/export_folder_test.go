@@ -1,0 +1,76 @@
+package transfer_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/nacre-server/nacre/cli/internal/clitest"
+)
+
+func TestExportNamesReplacedFilesAndKeepsModesAndLinks(t *testing.T) {
+	t.Parallel()
+	b := newBackend(t)
+	for name, content := range map[string]string{"private": "new", "link": "new", "same": "same", "added": "new", "twin": "other"} {
+		b.put(t, "dev", "g", name, content)
+	}
+	before := map[string]string{"g/private": "old", "shared": "old", "g/same": "same", ".metadata.yml": "# by hand"}
+	dir := writeTree(t, before)
+	for _, err := range []error{
+		os.Chmod(filepath.Join(dir, "g/private"), 0o600),
+		os.Symlink(filepath.Join(dir, "shared"), filepath.Join(dir, "g/link")),
+		os.Symlink("same", filepath.Join(dir, "g/twin")),
+	} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	before = readTree(t, dir)
+	s := clitest.NewShell(t, b.url)
+	export := []string{"export", "-n", "dev", "--out", dir, "--metadata"}
+
+	x := s.InTerminal(export...)
+	x.Await("Replace 3 files", "n")
+	x.Exit(1)
+	if diff := cmp.Diff(before, readTree(t, dir)); diff != "" {
+		t.Errorf("a declined export changed the folder (-before +after):\n%s", diff)
+	}
+
+	s.Want(1, export, "to be replaced (3)\n  g/private\n  g/link\n  .metadata.yml\n", "g/twin is a link to the file of g/same")
+	got := readTree(t, dir)
+	delete(got, ".metadata.yml")
+	want := map[string]string{"g/private": "new", "g/link": "new", "shared": "new", "g/added": "new", "g/same": "same", "g/twin": "same"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the folder after the export (-want +got):\n%s", diff)
+	}
+	for name, want := range map[string]string{"g/private": "-rw-------", "g/link": "L"} {
+		info, err := os.Lstat(filepath.Join(dir, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := info.Mode().String(); !strings.HasPrefix(got, want) {
+			t.Errorf("%s has the mode %s, want %s", name, got, want)
+		}
+	}
+}
+
+func TestExportKeepsFileThatChangesDuringQuestion(t *testing.T) {
+	t.Parallel()
+	b := newBackend(t)
+	b.put(t, "dev", "g", "a", "new")
+	b.put(t, "dev", "g", "b", "new")
+	dir := writeTree(t, map[string]string{"g/a": "old"})
+	x := clitest.NewShell(t, b.url).InTerminal("export", "-n", "dev", "--out", dir)
+	x.Await("Replace 1 file", "")
+	if err := os.WriteFile(filepath.Join(dir, "g/b"), []byte("mine"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	x.Await("[y/N]", "y")
+	x.Exit(1)
+	if diff := cmp.Diff(map[string]string{"g/a": "new", "g/b": "mine"}, readTree(t, dir)); diff != "" {
+		t.Errorf("the folder after the export (-want +got):\n%s", diff)
+	}
+}
