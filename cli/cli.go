@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/alecthomas/kong"
 
@@ -153,6 +154,7 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 		kong.Writers(output.Unguarded(env.Stdout), env.Stderr), // the help asks the terminal for its width
 		kong.ExplicitGroups(groups),
 		kong.KindMapper(reflect.Bool, switchMapper{}),
+		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(decodeDuration)),
 		kong.Help(help),
 		kong.PostBuild(addExamples),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
@@ -181,11 +183,14 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 	if err = checkCommand(tree, args); err == nil {
 		call, err = parser.Parse(args)
 	}
+	env.Writes = err == nil && !slices.Contains(readingCommands, call.Selected().Name)
+	if env.Writes {
+		err = checkSelectors(call)
+	}
 	if err != nil {
 		hints := subcommandHint(tree, args) + flagOrderHint(tree, args) + foreignFlagHint(args, err) + "\n" + usageHint(tree, args)
 		return env.Report(command.Usage("%s", withoutLogins(clarifyError(err).Error()+hints, args)))
 	}
 	env.Args = args
-	env.Writes = !slices.Contains(readingCommands, call.Selected().Name)
 	return env.Report(call.Run(&env))
 }

@@ -2,6 +2,7 @@ package backups
 
 import (
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -12,9 +13,15 @@ import (
 func TestProgressPrintsChangesUntilAnError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		reading := backup.RestoreProgress{Phase: backup.PhaseReading, Percent: 7}
-		answers := []backup.RestoreProgress{{Phase: backup.PhaseIdle}, reading, reading, {Phase: backup.PhaseWriting, Percent: 7}}
+		writing := backup.RestoreProgress{Phase: backup.PhaseWriting, Percent: 7}
+		latest := backup.RestoreProgress{Phase: backup.PhaseWriting, Percent: 9}
+		var answers []backup.RestoreProgress
+		for _, p := range []backup.RestoreProgress{{Phase: backup.PhaseIdle}, reading, reading, writing} {
+			answers = append(answers, slices.Repeat([]backup.RestoreProgress{p}, pollsPerPrint)...)
+		}
+		answers = append(answers, latest)
 		var out strings.Builder
-		printProgress(t.Context(), &out, func(p *backup.RestoreProgress) error {
+		last := followProgress(t.Context(), &out, func(p *backup.RestoreProgress) error {
 			if len(answers) == 0 {
 				return io.EOF
 			}
@@ -22,8 +29,8 @@ func TestProgressPrintsChangesUntilAnError(t *testing.T) {
 			answers = answers[1:]
 			return nil
 		})
-		if out.String() != "reading: 7%\nwriting: 7%\n" {
-			t.Errorf("printed %q", out.String())
+		if want := "reading: 7%\nwriting: 7%\n"; out.String() != want || last != latest {
+			t.Errorf("printed %q and returned %v, want %q and %v", out.String(), last, want, latest)
 		}
 	})
 }

@@ -23,7 +23,7 @@ import (
 // RestoreCmd restores a server to the state of a backup.
 type RestoreCmd struct {
 	Files     []string `arg:"" name:"file" optional:"" help:"File written by nacre backup, by nacre export --everything or on the backup page of the console; - for standard input."`
-	Namespace *string  `short:"n" placeholder:"NAME" help:"Restore only this namespace, by ID or name, and leave all other data unchanged."`
+	Namespace *string  `short:"n" placeholder:"NAME" selector:"" help:"Restore only this namespace, by ID or name, and leave all other data unchanged."`
 	DryRun    bool     `help:"Preview the changes without writing them."`
 	Yes       bool     `short:"y" help:"Restore without confirmation. Required when no terminal is attached."`
 	Verbose   bool     `short:"v" help:"List all entries and checksums."`
@@ -68,9 +68,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 		request["keepWaiting"] = true
 	}
 	if c.Namespace != nil {
-		if request["namespace"] = *c.Namespace; *c.Namespace == "" { // probably an unset variable of a script
-			return command.Usage("--namespace is empty: name a namespace, such as public, or omit the flag to restore all data")
-		}
+		request["namespace"] = *c.Namespace
 	}
 	in, name := env.Stdin, "standard input"
 	if file != "-" {
@@ -97,7 +95,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	defer server.CloseTicket()
 	var preview, result backup.RestoreReport
 	if err = upload(env.Context(), server, in); err == nil {
-		err = callRestore(env, server, url.Values{"dryRun": {"true"}}, request, &preview)
+		_, err = callRestore(env, server, url.Values{"dryRun": {"true"}}, request, &preview)
 	}
 	if err != nil {
 		return client.AsNotFound(fmt.Errorf("%s: %w", name, err))
@@ -141,8 +139,8 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	default:
 		return errors.New("nothing was changed")
 	}
-	if err := callRestore(env, server, nil, request, &result); err != nil {
-		return client.AsConflict(err)
+	if last, err := callRestore(env, server, nil, request, &result); err != nil {
+		return restoreError(err, last)
 	}
 	w := io.Discard
 	if result.ID != preview.ID {

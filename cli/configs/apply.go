@@ -49,7 +49,7 @@ Links are followed, and UTF-16 and GBK are converted to UTF-8. Hidden files and 
 
 With --rollout, all changed contents are rolled out together. What a rollout can't test is published first, and named as untested: new files, and all files if none has subscribers. A running rollout of just these contents continues. Any other rollout of these configurations is rolled back, as after a git revert.
 
---prune marks the configurations with a tag, and deletes only those with the tag. A folder that is empty, or that misses more than half of them, is refused.
+--prune marks the configurations with a tag, and deletes only those with the tag. Copies, imports and promoted files don't inherit it. A folder that is empty, or that misses more than half of them, is refused.
 
 Exit codes: 0 applied or nothing to do, 4 --dry-run found changes, 5 nothing was applied because a configuration changed in the meantime or the rollout can't start, 1 failed or not confirmed, 2 invalid usage.`
 }
@@ -58,7 +58,6 @@ Exit codes: 0 applied or nothing to do, 4 --dry-run found changes, 5 nothing was
 const (
 	stepChanges = 1000
 	stepBytes   = 8 << 20
-	maxTags     = 5 // per configuration
 )
 
 // Actions of nacre apply.
@@ -128,6 +127,9 @@ func (c *ApplyCmd) Run(env *command.Env, server *client.Client) error {
 	}
 	if c.Wait != 0 && (c.Rollout == nil || c.Request) {
 		return command.Usage("--wait needs --rollout, and cannot be combined with --request")
+	}
+	if c.Force && !c.Prune {
+		server.Warn("--force has no effect without --prune")
 	}
 	var err error
 	r.rollout, err = c.rolloutPlan(env.Context(), server)
@@ -212,7 +214,7 @@ func (r *applier) stepError(err error, done int) error {
 		return fmt.Errorf("%w\n%d of %d changes were requested. Run the command again when they are published, to request the rest.", err, done, len(r.report.Changes))
 	}
 	if done > 0 { // not ExitConflict, which means that nothing was written
-		return fmt.Errorf("%w\n%d of %d changes were applied. Run the command again to apply the rest.", err, done, len(r.report.Changes))
+		return client.Unfinished(err, fmt.Sprintf("%d of %d changes were applied", done, len(r.report.Changes)), "apply the rest")
 	}
 	isDirect := func(c *plannedChange) bool { return c.direct }
 	if !r.Request && slices.ContainsFunc(r.report.Changes, isDirect) { // they are written before the rollout starts

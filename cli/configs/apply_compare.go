@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // stateSame is the state of a planned change that would change nothing.
@@ -61,7 +62,7 @@ func (r *applier) attributes(it *source.Item) apitypes.GivenAttributes {
 	if current := r.existing[it.Name]; current != nil {
 		tags = current.Tags
 	} else {
-		a.Type = &it.Type
+		a.Type = &it.Type // older servers would store text
 	}
 	if a.Tags != nil {
 		if len(keepSecret(a.Tags, tags)) > len(a.Tags) {
@@ -70,21 +71,40 @@ func (r *applier) attributes(it *source.Item) apitypes.GivenAttributes {
 		a.Tags = r.withMark(a.Tags, tags)
 		tags = a.Tags
 	}
-	if r.Prune && !slices.Contains(tags, r.Name) {
-		a.Tags = append(slices.Clone(tags), r.Name)
+	if !r.Prune {
+		return a
+	}
+	if marked := r.marked(it, tags); len(marked) > len(tags) {
+		a.Tags = marked
 	}
 	return a
+}
+
+// marked returns tags with the mark for --prune. Another name than the default needs a second tag that declares it as a
+// mark, so that the server can leave it out of copies.
+func (r *applier) marked(it *source.Item, tags []string) []string {
+	tags = withTags(tags, r.Name)
+	if slices.Contains(config.ApplyMarks(tags), r.Name) {
+		return tags
+	}
+	declaration := config.MarkDeclaration(r.Name)
+	if len(tags) >= config.MaxTags || len(declaration) > config.MaxTagLength {
+		r.server.Warn(fmt.Sprintf("%s has no room for the tag %s, so --prune would also delete copies of it", r.keyOf(it), declaration))
+		return tags
+	}
+	return withTags(tags, declaration)
 }
 
 func (r *applier) keyOf(it *source.Item) resource.ConfigKey {
 	return resource.ConfigKey{Namespace: r.namespace, Group: it.Group, DataID: it.DataID}
 }
 
-// withMark returns the tags from the metadata, plus secret and the tag for --prune if the configuration has them. If
+// withMark returns the tags from the metadata, with secret and the marks for --prune as the configuration has them. If
 // the result differs from the current tags only in order, it returns the current tags.
 func (r *applier) withMark(tags, current []string) []string {
-	if tags = keepSecret(tags, current); slices.Contains(current, r.Name) && !slices.Contains(tags, r.Name) {
-		tags = append(slices.Clone(tags), r.Name)
+	tags = keepSecret(config.CopiedTags(tags, current), current)
+	if slices.Contains(current, r.Name) {
+		tags = withTags(tags, r.Name)
 	}
 	if slices.Equal(slices.Sorted(slices.Values(tags)), slices.Sorted(slices.Values(current))) {
 		return current
@@ -129,7 +149,8 @@ func (r *applier) addChange(i int, attributes apitypes.GivenAttributes, row *api
 		return nil
 	}
 	c.Changes = strings.Join(changes, ", ")
-	marks := r.Prune && !p.create && slices.Equal(attributes.Tags, append(slices.Clone(p.before.Tags), r.Name))
+	marks := r.Prune && !p.create && len(attributes.Tags) > len(p.before.Tags) &&
+		slices.Equal(attributes.Tags, r.marked(it, p.before.Tags))
 	if marks && len(changes) == 1 {
 		c.Action = actionMark
 		c.Changes = ""
@@ -143,7 +164,7 @@ func (r *applier) addChange(i int, attributes apitypes.GivenAttributes, row *api
 			r.refuse(it.Path, kindSyntax, "%v", err)
 		}
 	}
-	if r.Prune && len(attributes.Tags) > maxTags {
+	if r.Prune && len(attributes.Tags) > config.MaxTags {
 		r.refuse(it.Path, "too many tags", "%s has %d tags, so there is no room for the tag %s that --prune needs", p.key, len(attributes.Tags)-1, r.Name)
 		return nil
 	}

@@ -45,7 +45,7 @@ func (c *NamespacesLsCmd) Run(env *command.Env, server *client.Client) error {
 
 // NamespacesCreateCmd creates a namespace.
 type NamespacesCreateCmd struct {
-	ID   string `arg:"" help:"ID that applications use: letters, digits, _ and -. It can't be changed later."`
+	ID   string `arg:"" selector:"" help:"ID that applications use: letters, digits, _ and -. It can't be changed later."`
 	Name string `placeholder:"NAME" help:"Name that the console shows (default: the ID)."`
 	Desc string `placeholder:"TEXT" help:"Description."`
 	client.ServerFlags
@@ -58,10 +58,6 @@ func (*NamespacesCreateCmd) Help() string {
 
 // Run implements the command.
 func (c *NamespacesCreateCmd) Run(env *command.Env, server *client.Client) error {
-	// An empty ID is refused here, because the server would generate a random ID for it.
-	if c.ID == "" {
-		return command.Usage("the namespace ID is empty")
-	}
 	in := apitypes.CreateNamespaceBody{ID: c.ID, Name: cmp.Or(c.Name, c.ID), Desc: c.Desc}
 	var created apitypes.NamespaceBody
 	err := server.Call(env.Context(), http.MethodPost, "/namespaces", url.Values{"operator": {env.Getenv("USER")}}, in, &created)
@@ -84,7 +80,7 @@ func (c *NamespacesCreateCmd) Run(env *command.Env, server *client.Client) error
 
 // NamespacesRmCmd deletes a namespace.
 type NamespacesRmCmd struct {
-	Namespace string `arg:"" complete:"namespace" help:"Namespace ID or name."`
+	Namespace string `arg:"" complete:"namespace" selector:"" help:"Namespace ID or name."`
 	Yes       bool   `short:"y" help:"Delete without confirmation."`
 	client.ServerFlags
 }
@@ -96,10 +92,6 @@ func (*NamespacesRmCmd) Help() string {
 
 // Run implements the command.
 func (c *NamespacesRmCmd) Run(env *command.Env, server *client.Client) error {
-	// An empty argument, as from an unset shell variable, must not delete the default namespace of the saved context.
-	if c.Namespace == "" {
-		return command.Usage("the namespace ID is empty")
-	}
 	id, err := server.ExistingNamespace(env.Context(), c.Namespace)
 	if client.HasKind(err, fault.NotFound) { // a similar name is no good suggestion for a deletion
 		return command.Exit(command.ExitNotFound, fmt.Errorf("namespace %s not found; one that was created by publishing disappears with its last configuration", c.Namespace))

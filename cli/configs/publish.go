@@ -151,6 +151,8 @@ type changeResult struct {
 	DataID    string `json:"dataId"`
 	MD5       string `json:"md5"`
 	Revision  uint64 `json:"revision"`
+	// Canary is the canary that was stopped instead of deleting the configuration, "" for none.
+	Canary string `json:"canary,omitempty"`
 	// Changes summarizes what changed.
 	Changes []string `json:"changes"`
 	// Rollout is the ID of the guarded rollout, "" for none. Revision is then that of its canary.
@@ -404,11 +406,15 @@ func (c *changeResult) writeText(w io.Writer) error {
 		return err
 	}
 	var b strings.Builder
-	if fmt.Fprintf(&b, "%s%s ", strings.ToUpper(c.Result[:1]), c.Result[1:]); c.Rollout != "" {
-		b.WriteString("a guarded rollout of ")
-	}
-	if c.Result == resultStopped {
-		b.WriteString("the canary or rollout of ")
+	switch verb := strings.ToUpper(c.Result[:1]) + c.Result[1:]; {
+	case c.Canary != "":
+		fmt.Fprintf(&b, "Stopped the canary %s of ", output.Printable(c.Canary))
+	case c.Result == resultStopped:
+		b.WriteString("Stopped the canary or rollout of ")
+	case c.Rollout != "":
+		b.WriteString(verb + " a guarded rollout of ")
+	default:
+		b.WriteString(verb + " ")
 	}
 	b.WriteString(c.key().String())
 	if c.Result != resultUnchanged {

@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/bounded"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/content/format"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -28,10 +28,10 @@ type PutCmd struct {
 	Desc       *string  `aliases:"description" placeholder:"TEXT" help:"Description."`
 	Owner      *string  `placeholder:"TEAM" help:"Responsible team."`
 	App        *string  `placeholder:"NAME" help:"Application."`
-	Tag        []string `placeholder:"TAG" help:"Tags; replace the existing ones, except for secret."`
+	Tag        []string `placeholder:"TAG" help:"Tags; replace the existing ones, except for secret and the marks of apply --prune."`
 	DataKey    string   `placeholder:"KEY" help:"Data key of content that was encrypted by a Nacos client plugin."`
-	IfMD5      string   `name:"if-md5" placeholder:"MD5" help:"Publish only if the current content has this MD5."`
-	IfRevision uint64   `placeholder:"N" help:"Publish only if the configuration has this revision."`
+	IfMD5      *string  `name:"if-md5" placeholder:"MD5" help:"Publish only if the current content has this MD5. Empty: only if the configuration does not exist."`
+	IfRevision *uint64  `placeholder:"N" help:"Publish only if the configuration has this revision. 0: only if it does not exist."`
 	Create     bool     `help:"Publish only if the configuration does not exist."`
 	NoValidate bool     `help:"Also publish content with syntax errors."`
 	Request    bool     `help:"Request an approval instead of publishing; another user must approve it."`
@@ -57,6 +57,9 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	if c.Request && c.Wait != 0 {
 		return command.Usage("--wait cannot be combined with --request")
 	}
+	if c.Tag != nil {
+		c.Tag = append([]string{}, resource.CleanList(c.Tag)...) // not nil, which would keep all tags
+	}
 	k, err := c.Key(env.Context(), server, c.Name)
 	if err != nil {
 		return err
@@ -69,7 +72,8 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	if err != nil {
 		return err
 	}
-	p := &publication{key: k, content: content, before: before, attributes: c.attributes(k, before), ifRevision: c.IfRevision, ifMD5: c.IfMD5, create: c.Create, request: c.Request, changeFlags: c.changeFlags}
+	p := &publication{key: k, content: content, before: before, attributes: c.attributes(k, before), request: c.Request, changeFlags: c.changeFlags}
+	c.setConditions(p)
 	if p.plan, err = c.rolloutPlan(env.Context(), server); err != nil {
 		return err
 	}
@@ -88,8 +92,8 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 			return fmt.Errorf("%w\nNothing was published. --no-validate publishes it anyway.", err)
 		}
 	}
-	if c.Tag != nil && len(p.tags()) > len(c.Tag) {
-		server.Warn(k.DataID + " keeps the tag secret; remove it in the console or with the API")
+	for _, tag := range p.attributes.Tags[len(c.Tag):] {
+		server.Warn(k.DataID + " keeps the tag " + tag + "; remove it in the console or with the API")
 	}
 	if before != nil {
 		body := apitypes.ChangeBody{Group: k.Group, DataID: k.DataID, Content: content, GivenAttributes: p.attributes}
@@ -112,6 +116,20 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	}
 	_, err = awaitRollout(env, server, done.Rollout, c.Wait, progressTo(env, &c.Flags))
 	return err
+}
+
+// setConditions gives p the conditions of the flags. An empty MD5 and the revision 0 are those of a configuration that
+// doesn't exist.
+func (c *PutCmd) setConditions(p *publication) {
+	p.create = c.Create
+	if c.IfMD5 != nil {
+		p.ifMD5 = *c.IfMD5
+		p.create = p.create || p.ifMD5 == ""
+	}
+	if c.IfRevision != nil {
+		p.ifRevision = *c.IfRevision
+		p.create = p.create || p.ifRevision == 0
+	}
 }
 
 // read returns the content to publish.
@@ -159,24 +177,37 @@ func (c *PutCmd) read(env *command.Env) (string, error) {
 // attributes returns the attributes to publish.
 func (c *PutCmd) attributes(k resource.ConfigKey, before *client.Config) apitypes.GivenAttributes {
 	given := apitypes.GivenAttributes{Type: c.Type, Desc: c.Desc, Owner: c.Owner, AppName: c.App, EncryptedDataKey: c.DataKey, Tags: c.Tag}
-	if c.Type != nil {
-		if known := importexport.TypeOf("." + *c.Type); known != string(format.Text) {
+	switch {
+	case c.Type != nil && *c.Type != "":
+		if known, ok := config.ParseType(*c.Type); ok {
 			given.Type = &known // for example yml
 		}
-	} else if before == nil {
-		given.Type = new(typeOf(k.DataID, c.File))
+	case before == nil:
+		given.Type = new(typeOf(k.DataID, c.File)) // the server doesn't know the file, and older ones would store text
+	default:
+		given.Type = nil
 	}
 	if c.Tag != nil && before != nil {
-		given.Tags = keepSecret(c.Tag, before.Tags)
+		given.Tags = keepSecret(withTags(c.Tag, config.ApplyMarks(before.Tags)...), before.Tags)
 	}
 	return given
+}
+
+// withTags returns tags with those of `more` appended that it lacks.
+func withTags(tags []string, more ...string) []string {
+	for _, tag := range more {
+		if !slices.Contains(tags, tag) {
+			tags = append(slices.Clip(tags), tag)
+		}
+	}
+	return tags
 }
 
 // typeOf infers the type from the extension of the data ID. If that gives plain text, it uses the extension of the
 // file.
 func typeOf(dataID, file string) string {
-	if t := importexport.TypeOf(dataID); t != string(format.Text) {
+	if t := config.TypeOf(dataID); t != config.TypeText {
 		return t
 	}
-	return importexport.TypeOf(file)
+	return config.TypeOf(file)
 }

@@ -19,10 +19,10 @@ import (
 
 // RollbackCmd undoes a change, restores a version, or returns a namespace to a time.
 type RollbackCmd struct {
-	Name   string `arg:"" optional:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
-	To     uint64 `placeholder:"REVISION" help:"Revision to restore, as listed by nacre history (default: undo the last change)."`
-	At     string `placeholder:"TIME" help:"Roll back the whole namespace to a time: 14:04, 2026-11-26 14:04:29, RFC 3339, or 20m for that long ago."`
-	Change int64  `placeholder:"N" help:"Undo this change with all its files, and keep later changes. nacre history -o json has the number."`
+	Name   string `arg:"" optional:"" complete:"config" selector:"" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
+	To     uint64 `placeholder:"REVISION" selector:"" help:"Revision to restore, as listed by nacre history (default: undo the last change)."`
+	At     string `placeholder:"TIME" selector:"" help:"Roll back the whole namespace to a time: 14:04, 2026-11-26 14:04:29, RFC 3339, or 20m or 1d for that long ago."`
+	Change int64  `placeholder:"N" selector:"" help:"Undo this change with all its files, and keep later changes. nacre history -o json has the number."`
 
 	DeleteCreated bool `help:"With --at: also delete the configurations that were created later."`
 	DryRun        bool `help:"Only show what would change."`
@@ -38,7 +38,7 @@ type RollbackCmd struct {
 func (*RollbackCmd) Help() string {
 	return `With only NAME, undoes the last change of the configuration; publishing the same content again is no change. If that is a canary or rollout in progress, it is stopped. A rollout is taken back with all its files, also after it has completed.
 
-A rollback is a change, too, so a second one undoes the first. To go back further, use --to.
+A rollback is a change, too, so a second one undoes the first. To go back further, use --to. Scripts should use --to or --change, which are safe to repeat.
 
 --at also brings back a deleted namespace, by its ID. It leaves the records that Dubbo writes as they are.
 
@@ -134,6 +134,11 @@ func (c *RollbackCmd) reportUnchanged(env *command.Env, server *client.Client, k
 		return command.Usage("%s already has revision %d", k, c.To)
 	}
 	done := &changeResult{Result: resultUnchanged, Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, MD5: now.MD5, Revision: now.Revision, Changes: []string{}}
+	if c.Wait > 0 {
+		if err := done.awaitClients(env.Context(), server, c.Wait); err != nil {
+			return err
+		}
+	}
 	return done.report(env, &c.Flags)
 }
 

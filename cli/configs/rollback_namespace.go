@@ -27,34 +27,12 @@ type rollbackResult struct {
 	undoesOneChange bool
 }
 
-// parsePast reads a time in the zone of `now`. A time of day is its latest occurrence, and a duration counts backwards.
-func parsePast(text string, now time.Time) (time.Time, error) {
-	text = strings.TrimSpace(text)
-	if ago, err := time.ParseDuration(strings.TrimSuffix(text, " ago")); err == nil && ago > 0 {
-		return now.Add(-ago).Truncate(time.Second), nil
-	}
-	for _, layout := range []string{"15:04", "15:04:05"} {
-		if t, err := time.Parse(layout, text); err == nil {
-			at := time.Date(now.Year(), now.Month(), now.Day(), t.Hour(), t.Minute(), t.Second(), 0, now.Location())
-			if at.After(now) {
-				at = at.AddDate(0, 0, -1)
-			}
-			return at, nil
-		}
-	}
-	for _, layout := range []string{"2006-01-02 15:04", time.DateTime, "2006-01-02 15:04Z07:00", "2006-01-02 15:04:05Z07:00", time.DateOnly} {
-		if at, err := time.ParseInLocation(layout, strings.Replace(text, "T", " ", 1), now.Location()); err == nil && at.Unix() > 0 {
-			return at, nil
-		}
-	}
-	return now, command.Usage("--at is %q, must be a time such as 14:04, 2026-11-26 14:04:29, 2026-11-26T06:04:29Z or 20m", text)
-}
-
 func (c *RollbackCmd) rollBackNamespace(env *command.Env, server *client.Client) error {
-	at, err := parsePast(c.At, clock.System{}.Now())
-	if err != nil {
-		return err
+	at, ok := clock.ParsePast(c.At, clock.System{}.Now())
+	if !ok {
+		return command.Usage("--at is %q, must be a time such as 14:04, 2026-11-26 14:04:29, 2026-11-26T06:04:29Z, 20m or 1d", c.At)
 	}
+	var err error
 	r := &rollbackResult{At: at.Format(time.RFC3339)}
 	if r.Namespace, err = server.FindNamespace(env.Context(), c.Namespace); err != nil {
 		return err
@@ -84,6 +62,9 @@ func (c *RollbackCmd) rollBackSeveral(env *command.Env, server *client.Client, q
 	if n > 0 && r.Approval && !c.Request {
 		fmt.Fprintln(preview, "The namespace requires an approval; --request asks for one.")
 	}
+	if n == 0 && c.Wait > 0 && !c.DryRun {
+		return errors.Join(c.PrintData(env.Stdout, r), c.awaitUndone(env, server, preview))
+	}
 	if n == 0 || c.DryRun || refused != nil {
 		return errors.Join(c.PrintData(env.Stdout, r), refused)
 	}
@@ -106,6 +87,25 @@ func (c *RollbackCmd) rollBackSeveral(env *command.Env, server *client.Client, q
 		return err
 	})
 	return errors.Join(err, r.shortfalls())
+}
+
+// awaitUndone waits for the clients of a change that is already undone, so that repeating a command whose wait has failed
+// doesn't succeed.
+func (c *RollbackCmd) awaitUndone(env *command.Env, server *client.Client, progress io.Writer) error {
+	keys, err := server.KeysOfChange(env.Context(), c.Change)
+	if err != nil {
+		return fmt.Errorf("change %d is undone, but its clients can't be checked: %w", c.Change, err)
+	}
+	var late error
+	deadline := clock.Mono().Add(c.Wait)
+	for _, k := range keys {
+		done := &changeResult{Result: resultUnchanged, Namespace: k.Namespace, Group: k.Group, DataID: k.DataID}
+		if err := done.awaitClients(env.Context(), server, deadline.Sub(clock.Mono())); err != nil {
+			return err
+		}
+		late = cmp.Or(late, done.writeText(progress), done.syncError())
+	}
+	return late
 }
 
 // shortfalls returns an error for canaries that weren't restored, and for clients that aren't in sync after --wait.

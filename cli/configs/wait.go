@@ -23,7 +23,7 @@ func (c *changeResult) awaitClients(ctx context.Context, server *client.Client, 
 	for end := clock.Mono().Add(wait); ; {
 		var now apitypes.SyncAnswer
 		if err := server.Get(ctx, "/delivery", query, &now); err != nil {
-			return fmt.Errorf("%s is unchanged, but its clients can't be checked: %w", c.key(), err)
+			return fmt.Errorf("%s is %s, but its clients can't be checked: %w", c.key(), c.Result, err)
 		}
 		c.SyncAnswer = now
 		if c.syncError() == nil || clock.Mono().After(end) {

@@ -22,8 +22,8 @@ const everythingHelp = `--everything moves all data of a server in one archive, 
 
 // everything exports all data of a server.
 func (c *ExportCmd) everything(env *command.Env) error {
-	if c.Group != "" || c.DataID != "" || c.Format != "auto" || c.Namespace != "" {
-		return command.Usage("--everything exports all data and cannot be combined with --namespace, --group, --data-id or --format")
+	if c.Group != "" || c.DataID != "" || c.Format != "auto" || c.Namespace != "" || c.namesRootGroup() {
+		return command.Usage("--everything exports all data and cannot be combined with --namespace, --group, --data-id, --format or --root-group")
 	}
 	out := cmp.Or(c.Out, "nacre_everything_"+clock.System{}.Now().Format("20060102150405")+".gz")
 	report := env.Stdout
@@ -61,6 +61,9 @@ func (c *ImportCmd) everything(env *command.Env) error {
 	if c.Namespace != "" || c.RootGroup != nil || c.CreateNamespace || c.Operator != "" {
 		return command.Usage("--everything imports all data unchanged and cannot be combined with --namespace, --root-group, --create-namespace or --operator")
 	}
+	if c.Comment != "" {
+		return command.Usage("--everything imports the history as it is, and cannot be combined with --comment")
+	}
 	f, _, err := archive.Open(env, c.Path)
 	if err != nil {
 		return err
@@ -93,13 +96,21 @@ func (c *ImportCmd) importArchive(m *archive.Importer) error {
 	m.Show()
 	conflicts, refused := m.Count(backup.StateConflict), m.Count(backup.StateRefused)
 	switch {
+	case c.Strict && refused > 0:
+		return fmt.Errorf("%s be imported and --strict is set; nothing was changed", output.Plural(int(refused), "row cannot", "rows cannot"))
 	case c.DryRun:
 		fmt.Fprintln(m.Env.Stdout, "\nDry run: nothing was changed.")
 		return nil
 	case c.Policy == "abort" && conflicts+refused > 0:
 		return fmt.Errorf("%s in conflict, %d cannot be imported; nothing was changed\nUse --policy skip to import the others, or --policy overwrite to replace conflicts.", output.Plural(int(conflicts), "row is", "rows are"), refused)
-	case c.Policy == "overwrite" && m.Count(backup.StateReplaced) > 0 && !c.Yes && !m.Env.Confirm(fmt.Sprintf("Replace %d rows?", m.Count(backup.StateReplaced))):
+	case c.Policy != "overwrite" || c.Yes || !m.Env.IsInteractive():
+		return m.WriteAndCompare(all)
+	}
+	if n := int(m.Count(backup.StateReplaced)); n > 0 && !m.Env.Confirm("Replace "+output.Plural(n, "row", "rows")+"?") {
 		return errors.New("nothing was changed")
+	}
+	if err := m.KeepToPlan(); err != nil {
+		return err
 	}
 	return m.WriteAndCompare(all)
 }

@@ -23,7 +23,7 @@ import (
 // ImportCmd imports configurations from a ZIP file, a folder or an SQL dump.
 type ImportCmd struct {
 	Path             string  `arg:"" help:"ZIP file exported by Nacos or Nacre, a tar or tar.gz file with the same contents, a folder, an SQL dump of Nacos, or with --everything an archive written by nacre export --everything."`
-	Namespace        string  `short:"n" placeholder:"ID" help:"Target namespace ID or name; public is the default namespace. Required, except for an SQL dump or with --everything."`
+	Namespace        string  `short:"n" placeholder:"ID" selector:"" help:"Target namespace ID or name; public is the default namespace. Required, except for an SQL dump or with --everything."`
 	Policy           string  `enum:"abort,skip,overwrite" default:"abort" help:"How to handle existing configurations with different content: abort (change nothing), skip or overwrite. Only overwrite changes attributes."`
 	DryRun           bool    `help:"Preview the changes without writing them."`
 	RootGroup        *string `placeholder:"GROUP" help:"Group for files in the root of a folder (default: DEFAULT_GROUP). Empty: every group has its own folder, as in a Nacos ZIP."`
@@ -57,7 +57,7 @@ An SQL dump of MySQL or PostgreSQL is read without a database, also as the only 
 
 ` + everythingHelp + `
 
-Exit codes: 0 everything was imported or is already up to date, 1 failed completely or in part, nothing to import, or a file was skipped (also with --dry-run), 2 invalid usage.`
+Exit codes: 0 everything was imported or is already up to date, 1 failed completely or in part, nothing to import, or a file was skipped (also with --dry-run), 2 invalid usage, 5 with --everything: the data changed during the confirmation.`
 }
 
 // Run implements the command.
@@ -83,6 +83,9 @@ func (c *ImportCmd) Run(env *command.Env) error {
 	c.Operator = cmp.Or(c.Operator, env.Getenv("USER"))
 	if dump != nil {
 		return c.importDump(env, server, dump)
+	}
+	if c.Dialect != "auto" {
+		server.Warn("--dialect has no effect, because " + c.Path + " is not an SQL dump")
 	}
 	src, err := source.Open(path, c.RootGroup)
 	if err != nil {

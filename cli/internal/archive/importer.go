@@ -24,6 +24,10 @@ type Importer struct {
 	// Overwrite replaces rows that differ. Verbose reports all problems instead of only the first few.
 	Overwrite, Verbose bool
 
+	// planned has the positions of the rows that the last call of SendAll would replace. If confirmed is not nil, it has
+	// the only configurations and canaries that may be replaced.
+	planned, confirmed map[int64]bool
+
 	rows     int64
 	states   map[backup.Kind]map[string]int64
 	existing backup.Counts
@@ -31,10 +35,26 @@ type Importer struct {
 	shown    []KindCounts // the table that Show printed last
 }
 
+// KeepToPlan binds the import to the plan that SendAll has made and a user has seen. It fails with ExitConflict if the
+// server's rows have changed since. A configuration that changes later, during the import, is kept as a conflict.
+func (m *Importer) KeepToPlan() error {
+	seen := m.existing
+	if _, err := m.SendAll("checking", true); err != nil {
+		return err
+	}
+	for _, kind := range backup.Kinds {
+		if kind != backup.History && seen[kind] != m.existing[kind] { // the history expires, and is never replaced
+			return command.Exit(command.ExitConflict, fmt.Errorf("nothing was changed: rows of the kind %s have changed since the preview", kind))
+		}
+	}
+	m.confirmed = m.planned
+	return nil
+}
+
 // WriteAndCompare writes the planned changes and compares the server with the archive.
 func (m *Importer) WriteAndCompare(all *Summary) error {
 	if _, err := m.SendAll("writing", false); err != nil {
-		return fmt.Errorf("%w\n%d of %d rows were imported. Run the command again to continue.", err, m.rows, all.Counts.Total())
+		return client.Unfinished(err, fmt.Sprintf("%d of %d rows were imported", m.rows, all.Counts.Total()), "continue")
 	}
 	fmt.Fprintln(m.Env.Stdout, "\nwritten:")
 	m.Show()
@@ -48,6 +68,7 @@ func (m *Importer) WriteAndCompare(all *Summary) error {
 // what it would do with the rows.
 func (m *Importer) NewBatch(dry bool) *Batch {
 	m.states, m.existing, m.problems, m.rows = make(map[backup.Kind]map[string]int64), backup.Counts{}, nil, 0
+	m.planned = make(map[int64]bool)
 	return &Batch{m: m, dry: dry}
 }
 
@@ -83,9 +104,30 @@ func (m *Importer) total() int {
 	return n
 }
 
+// send sends rows of one kind. Those that may be replaced and the others need separate requests.
 func (m *Importer) send(lines []backup.Line, dry bool) error {
+	kind := lines[0].Kind
+	if m.confirmed == nil || kind != backup.Configs && kind != backup.Grays {
+		return m.request(lines, dry, m.Overwrite)
+	}
+	byConfirmation := make(map[bool][]backup.Line)
+	for i, l := range lines {
+		isConfirmed := m.confirmed[m.rows+int64(i)]
+		byConfirmation[isConfirmed] = append(byConfirmation[isConfirmed], l)
+	}
+	for _, overwrite := range []bool{true, false} {
+		if part := byConfirmation[overwrite]; part != nil {
+			if err := m.request(part, dry, overwrite); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (m *Importer) request(lines []backup.Line, dry, overwrite bool) error {
 	query := url.Values{"policy": {"skip"}}
-	if m.Overwrite {
+	if overwrite {
 		query.Set("policy", "overwrite")
 	}
 	if dry {
@@ -105,7 +147,10 @@ func (m *Importer) send(lines []backup.Line, dry bool) error {
 	if len(resp.Rows) != len(lines) {
 		return fmt.Errorf("%s returned results for %d of %d rows", m.Server.URL, len(resp.Rows), len(lines))
 	}
-	for _, r := range resp.Rows {
+	for i, r := range resp.Rows {
+		if r.State == backup.StateReplaced {
+			m.planned[m.rows+int64(i)] = true
+		}
 		m.record(lines[0].Kind, r, m.Verbose || len(m.problems) < output.MaxShown)
 	}
 	for _, h := range resp.Held {

@@ -159,7 +159,7 @@ func (f *ServerFlags) rootCAs(env *command.Env) (*x509.CertPool, error) {
 // ConfigFlags select a server, and the namespace and group of a configuration.
 type ConfigFlags struct {
 	Namespace string `short:"n" placeholder:"ID" help:"Namespace ID or name (default: that of the context, or public)."`
-	Group     string `short:"g" placeholder:"GROUP" help:"Group (default: DEFAULT_GROUP)."`
+	Group     string `short:"g" placeholder:"GROUP" selector:"alone" help:"Group (default: DEFAULT_GROUP)."`
 	ServerFlags
 }
 

@@ -3,11 +3,14 @@ package client
 import (
 	"context"
 	"fmt"
+	"net/url"
+	"slices"
 	"strconv"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // VersionRow is a change of a configuration.
@@ -46,6 +49,24 @@ func (c *Client) Version(ctx context.Context, k resource.ConfigKey, revision uin
 	query := KeyQuery(k)
 	query.Set("revision", strconv.FormatUint(revision, 10))
 	return AsNotFound(c.ReadLatest(ctx, "/version", query, out))
+}
+
+// KeysOfChange returns the configurations of a change, which is named by the number of one of its history rows.
+func (c *Client) KeysOfChange(ctx context.Context, change int64) ([]resource.ConfigKey, error) {
+	var row struct {
+		resource.ConfigKey
+		ExtInfo string
+	}
+	if err := c.Get(ctx, "/history/"+strconv.FormatInt(change, 10), nil, &row); err != nil {
+		return nil, err
+	}
+	id := (&config.History{ExtInfo: row.ExtInfo}).Note().Set
+	if id == "" {
+		return []resource.ConfigKey{row.ConfigKey}, nil
+	}
+	var set struct{ Changes []resource.ConfigKey }
+	err := c.Get(ctx, "/changes", url.Values{"set": {id}}, &set)
+	return slices.Compact(set.Changes), err
 }
 
 // CheckContent returns an error with ExitNotFound if the server has no content for the revision, otherwise nil.

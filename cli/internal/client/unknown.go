@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 )
 
 // unknownError is the error of a write that may have taken effect, or may still do so. It wraps nothing, so that no
@@ -22,9 +23,27 @@ func IsUnknown(err error) bool {
 	return ok
 }
 
+// IsUnanswered is like IsUnknown, but false if the server itself has explained why the result is unknown.
+func IsUnanswered(err error) bool {
+	return IsUnknown(err) && strings.HasSuffix(err.Error(), checkFirst)
+}
+
 // unknownResult returns the error for a write without a usable answer.
 func unknownResult(cause error) error {
-	return &unknownError{cause.Error() + "\nThe result is unknown: the change may have taken effect. Check before you run the command again."}
+	return &unknownError{cause.Error() + checkFirst}
+}
+
+// checkFirst is the advice after a write without a usable answer.
+const checkFirst = "\nThe result is unknown: the change may have taken effect. Check before you run the command again."
+
+// Unfinished returns the error that ends a command of several steps, which is safe to repeat. `progress` says how far the
+// command got, and `rest` what repeating it does.
+func Unfinished(err error, progress, rest string) error {
+	cause := err.Error()
+	if before, isUnknown := strings.CutSuffix(cause, checkFirst); isUnknown {
+		cause = before + "\nThe result of the last step is unknown."
+	}
+	return fmt.Errorf("%s\n%s. Run the command again to %s.", cause, progress, rest)
 }
 
 // noAnswer describes why a request that was sent got no response.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
@@ -26,5 +27,19 @@ func (switchMapper) Decode(ctx *kong.DecodeContext, target reflect.Value) error 
 		return fmt.Errorf("must be on or off, not %q", text)
 	}
 	target.SetBool(on)
+	return nil
+}
+
+// decodeDuration gives the durations of all commands the spellings of the console and of searches, such as 1d.
+func decodeDuration(ctx *kong.DecodeContext, target reflect.Value) error {
+	var text string
+	if err := ctx.Scan.PopValueInto("duration", &text); err != nil {
+		return err
+	}
+	d, ok := clock.ParseDuration(text)
+	if !ok {
+		return fmt.Errorf("must be a positive duration such as 30s, 1h30m or 1d, not %q", text)
+	}
+	target.SetInt(int64(d))
 	return nil
 }
