@@ -115,6 +115,7 @@ var laterFields = additions{
 	"nacre.review.Open.numbered":        {2, ""},
 	"nacre.review.Act.numbered":         {2, ""},
 
+	"nacre.config.Remove.if_revision":    {8, ""},
 	"nacre.schema.Delete.if_version":     {8, ""},
 	"nacre.notify.Save.if_modified_ms":   {8, ""},
 	"nacre.notify.Remove.if_modified_ms": {8, ""},

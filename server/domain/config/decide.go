@@ -341,6 +341,10 @@ func (d *decision) remove(r *configpb.Remove) Outcome {
 		if g == nil {
 			return Outcome{}
 		}
+		if r.IfRevision != 0 && r.IfRevision != g.Revision {
+			f := fault.New(fault.Conflict, "the canary %s of %s no longer has revision %d", g.Name, k, r.IfRevision)
+			return Outcome{Fault: f.WithCode(CodeCAS), Existed: true}
+		}
 		rev := d.newRevision()
 		d.set(k, withoutGray(it, r.GrayName))
 		d.removeGray(g, by, rev)

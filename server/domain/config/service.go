@@ -297,10 +297,20 @@ const (
 // Remove deletes the canary grayName of k or, if grayName is empty, the formal content and all canaries. note
 // is the reason for the removal. Removing something that doesn't exist is not an error; see Outcome.Existed.
 func (s *Service) Remove(ctx context.Context, by journal.Actor, k Key, grayName string, note Note, guards ...journal.GuardMessage) (Outcome, error) {
+	return s.RemoveGray(ctx, by, k, grayName, 0, note, guards...)
+}
+
+// RemoveGray is like Remove. If ifRevision isn't 0, it returns a Conflict fault (CodeCAS) for a canary with another
+// revision. That condition is dropped while an older node is a member.
+func (s *Service) RemoveGray(
+	ctx context.Context, by journal.Actor, k Key, grayName string, ifRevision uint64, note Note, guards ...journal.GuardMessage,
+) (Outcome, error) {
 	if err := CheckRemoval(k, grayName, note); err != nil {
 		return Outcome{}, err
 	}
-	out, err := s.submit(ctx, KindRemove, &configpb.Remove{Key: keyPB(k), GrayName: grayName, Actor: actorPB(by), AtMs: clock.Millis(s.clock), Note: note.pb()}, guards...)
+	out, err := s.submit(ctx, KindRemove, &configpb.Remove{
+		Key: keyPB(k), GrayName: grayName, IfRevision: ifRevision, Actor: actorPB(by), AtMs: clock.Millis(s.clock), Note: note.pb(),
+	}, guards...)
 	if err == nil && out.Revision > 0 {
 		s.removed.Add(1)
 	}

@@ -849,6 +849,7 @@ type Remove struct {
 	Actor         *Actor                 `protobuf:"bytes,4,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs          int64                  `protobuf:"varint,5,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
 	Note          *Note                  `protobuf:"bytes,6,opt,name=note,proto3" json:"note,omitempty"`
+	IfRevision    uint64                 `protobuf:"varint,7,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"` // if not 0, the canary must have this revision
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -923,6 +924,13 @@ func (x *Remove) GetNote() *Note {
 		return x.Note
 	}
 	return nil
+}
+
+func (x *Remove) GetIfRevision() uint64 {
+	if x != nil {
+		return x.IfRevision
+	}
+	return 0
 }
 
 type RemoveMany struct {
@@ -2196,14 +2204,16 @@ const file_server_domain_config_configpb_config_proto_rawDesc = "" +
 	"\vPublishMany\x12+\n" +
 	"\x05items\x18\x01 \x03(\v2\x15.nacre.config.PublishR\x05items\x126\n" +
 	"\n" +
-	"if_present\x18\x02 \x01(\x0e2\x17.nacre.config.IfPresentR\tifPresent\"\xc2\x01\n" +
+	"if_present\x18\x02 \x01(\x0e2\x17.nacre.config.IfPresentR\tifPresent\"\xe3\x01\n" +
 	"\x06Remove\x12#\n" +
 	"\x03key\x18\x01 \x01(\v2\x11.nacre.config.KeyR\x03key\x12\x1b\n" +
 	"\tgray_name\x18\x02 \x01(\tR\bgrayName\x12\x0e\n" +
 	"\x02id\x18\x03 \x01(\x03R\x02id\x12)\n" +
 	"\x05actor\x18\x04 \x01(\v2\x13.nacre.config.ActorR\x05actor\x12\x13\n" +
 	"\x05at_ms\x18\x05 \x01(\x03R\x04atMs\x12&\n" +
-	"\x04note\x18\x06 \x01(\v2\x12.nacre.config.NoteR\x04note\"8\n" +
+	"\x04note\x18\x06 \x01(\v2\x12.nacre.config.NoteR\x04note\x12\x1f\n" +
+	"\vif_revision\x18\a \x01(\x04R\n" +
+	"ifRevision\"8\n" +
 	"\n" +
 	"RemoveMany\x12*\n" +
 	"\x05items\x18\x01 \x03(\v2\x14.nacre.config.RemoveR\x05items\"\xd3\x02\n" +
