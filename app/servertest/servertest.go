@@ -274,7 +274,7 @@ func (s *Server) Propose(t testing.TB, user string, n ops.NewRequest) *review.Re
 	if err != nil {
 		t.Fatal(err)
 	}
-	return r
+	return r.Request
 }
 
 // Requests returns the requests for approval.

@@ -216,11 +216,7 @@ func (r *applier) stepError(err error, done int) error {
 	if done > 0 { // not ExitConflict, which means that nothing was written
 		return client.Unfinished(err, fmt.Sprintf("%d of %d changes were applied", done, len(r.report.Changes)), "apply the rest")
 	}
-	isDirect := func(c *plannedChange) bool { return c.direct }
-	if !r.Request && slices.ContainsFunc(r.report.Changes, isDirect) { // they are written before the rollout starts
-		return fmt.Errorf("%w\n--dry-run shows what is missing.", err)
-	}
-	if client.IsUnknown(err) {
+	if client.IsUnknown(err) || !r.Request && r.mayHaveWrittenDirect() {
 		return fmt.Errorf("%w\n--dry-run shows what is missing.", err)
 	}
 	return fmt.Errorf("%w\nNothing was applied.", client.AsConflict(err))

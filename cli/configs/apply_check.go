@@ -126,6 +126,27 @@ func (r *applier) check() error {
 	return nil
 }
 
+// mayHaveWrittenDirect reports whether a failed run may have made the changes that precede its rollout. The server makes
+// all of them or none, so one that is still missing proves that nothing was written.
+func (r *applier) mayHaveWrittenDirect() bool {
+	var bodies []apitypes.ChangeBody
+	for _, c := range r.report.Changes {
+		if c.direct {
+			body := c.body
+			body.Rollout = nil
+			body.IfAbsent = false
+			body.IfRevision = 0
+			bodies = append(bodies, body)
+		}
+	}
+	if bodies == nil {
+		return false
+	}
+	rows, err := planChanges(r.env, r.server, url.Values{"namespace": {r.namespace}, "approved": {"true"}}, bodies, nil)
+	isMissing := func(row apitypes.ChangeRow) bool { return row.State != stateSame && row.Refused == "" && !row.Unsure }
+	return err != nil || !slices.ContainsFunc(rows, isMissing)
+}
+
 // onlyStop marks the change of a file that is already published, and has a rollout to stop.
 func (c *plannedChange) onlyStop() {
 	c.Action = actionStop

@@ -178,6 +178,7 @@ func (f *keyFlags) edit(env *command.Env, server *client.Client, name string, ed
 	done := &changeResult{
 		Result: a.Result, Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, MD5: a.MD5, Revision: a.Revision,
 		Changes: []string{}, Rollout: a.Rollout, Request: a.Request, Disturbs: a.Disturbs, SyncAnswer: a.SyncAnswer,
+		Joined: a.Joined, Existing: a.Existing,
 	}
 	for _, key := range a.Keys {
 		if key.Effect != resultUnchanged {

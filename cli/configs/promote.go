@@ -323,7 +323,11 @@ func (c *PromoteCmd) awaitTargets(env *command.Env, server *client.Client, a *ap
 	isAwaited := make(map[string]bool)
 	for _, t := range a.Targets {
 		if t.Result == "requested" {
-			err = errors.Join(err, fmt.Errorf("%s: not published yet: request %d needs an approval", t.Name, t.Request))
+			state := "needs an approval"
+			if t.Existing != "" && t.Existing != "open" {
+				state = "is " + t.Existing
+			}
+			err = errors.Join(err, fmt.Errorf("%s: not published yet: request %d %s", t.Name, t.Request, state))
 		}
 		for _, f := range t.Files {
 			if f.Rollout == "" || isAwaited[f.Rollout] {
@@ -398,20 +402,28 @@ func decisionAdvice(t *apitypes.PromotionTarget) string {
 
 func printResults(w io.Writer, a *apitypes.PromotionAnswer) (err error) {
 	for _, t := range a.Targets {
-		carried, rollout := 0, ""
+		carried, rollout, joined := 0, "", ""
 		for _, f := range t.Files {
 			if f.Diff != "" {
 				carried++
 			}
-			rollout = cmp.Or(rollout, f.Rollout)
+			if f.Joined {
+				joined = f.Rollout
+			} else {
+				rollout = cmp.Or(rollout, f.Rollout)
+			}
 		}
 		files := output.Plural(carried, "configuration", "configurations")
 		text := t.Result
 		switch {
+		case t.Existing != "":
+			text = fmt.Sprintf("request %d already has these changes, and is %s", t.Request, t.Existing)
 		case t.Result == "requested":
 			text = fmt.Sprintf("requested %s as request %d, which another user must approve", files, t.Request)
 		case rollout != "":
 			text = fmt.Sprintf("started rollout %s for %s", rollout, files)
+		case joined != "":
+			text = fmt.Sprintf("rollout %s already has these contents", joined)
 		case t.Result == "published":
 			text = strings.TrimSuffix(fmt.Sprintf("published %s as change set %s", files, a.Set), " as change set ")
 		}

@@ -157,8 +157,11 @@ type changeResult struct {
 	Changes []string `json:"changes"`
 	// Rollout is the ID of the guarded rollout, "" for none. Revision is then that of its canary.
 	Rollout string `json:"rollout,omitempty"`
-	// Request is the number of the request that was opened instead of publishing.
+	// Joined means that the rollout already had the change.
+	Joined bool `json:"joined,omitempty"`
+	// Request is the number of the request that was opened instead of publishing. Existing is its status if it already had the change.
 	Request  uint64                 `json:"request,omitempty"`
+	Existing string                 `json:"existing,omitempty"`
 	Disturbs []apitypes.Disturbance `json:"disturbs,omitempty"`
 	apitypes.SyncAnswer
 }
@@ -219,6 +222,7 @@ func (c *changeResult) take(a *apitypes.PublishAnswer) {
 	c.MD5 = a.MD5
 	c.Revision = a.Revision
 	c.Rollout = a.Rollout
+	c.Joined = a.Joined
 	c.Disturbs = a.Disturbs
 	c.SyncAnswer = a.SyncAnswer
 }
@@ -240,21 +244,23 @@ func (p *publication) change() apitypes.ChangeBody {
 
 // ask opens a request for the publish, or finds an open one with the same change.
 func (p *publication) ask(env *command.Env, server *client.Client, done *changeResult) (*changeResult, error) {
-	id, err := p.openRequest(env, server, p.key.Namespace, p.change())
+	opened, err := p.openRequest(env, server, p.key.Namespace, p.change())
 	if err != nil {
 		return nil, err
 	}
 	done.Result = resultRequested
-	done.Request = id
+	done.Request = opened.ID
+	done.Existing = opened.Existing
 	return done, nil
 }
 
-// openRequest returns the number of a new request for the changes, or of an open one that has the same.
-func (f *changeFlags) openRequest(env *command.Env, server *client.Client, namespace string, changes ...apitypes.ChangeBody) (uint64, error) {
-	query := url.Values{"namespace": {namespace}, "comment": {f.Comment}, "reuse": {"true"}}
-	var opened apitypes.ApprovalBody
+// openRequest returns a new request for the changes, or an open one that has the same.
+func (f *changeFlags) openRequest(
+	env *command.Env, server *client.Client, namespace string, changes ...apitypes.ChangeBody,
+) (opened apitypes.ApprovalBody, _ error) {
+	query := url.Values{"namespace": {namespace}, "comment": {f.Comment}, "reuse": {"true"}} // older servers need reuse
 	err := server.Call(env.Context(), http.MethodPost, "/requests", query, apitypes.ChangesBody{Changes: changes}, &opened)
-	return opened.ID, client.AsConflict(err)
+	return opened, client.AsConflict(err)
 }
 
 // findOutTimeout limits how long a command tries to find out the result of an unconfirmed publish.
@@ -402,7 +408,11 @@ func (c *changeResult) report(env *command.Env, format *output.Flags) error {
 // writeText prints the result as human-readable text.
 func (c *changeResult) writeText(w io.Writer) error {
 	if c.Result == resultRequested {
-		_, err := fmt.Fprintf(w, "Opened request %d for %s. Another user must approve it.\n", c.Request, c.key())
+		_, err := fmt.Fprintln(w, requestText(c.Request, c.Existing, c.key().String()))
+		return err
+	}
+	if c.Joined {
+		_, err := fmt.Fprintf(w, "Rollout %s already has this content of %s.\n", c.Rollout, c.key())
 		return err
 	}
 	var b strings.Builder

@@ -255,3 +255,14 @@ type RequestApproveCmd struct {
 func (c *RequestApproveCmd) Run(env *command.Env, server *client.Client) error {
 	return c.act(env, server, url.Values{"action": {"approve"}, "updates": {strconv.FormatUint(c.Updates, 10)}})
 }
+
+// requestText says that a request was opened for `subject`, or that it already had these changes. `existing` is then its status.
+func requestText(id uint64, existing, subject string) string {
+	switch existing {
+	case "":
+		return fmt.Sprintf("Opened request %d for %s. Another user must approve it.", id, subject)
+	case "open":
+		return fmt.Sprintf("Request %d already has these changes of %s. Another user must approve it.", id, subject)
+	}
+	return fmt.Sprintf("Request %d already has these changes of %s, and is %s.", id, subject, existing)
+}

@@ -331,12 +331,13 @@ func (c *RmCmd) request(env *command.Env, server *client.Client, keys []resource
 	if len(changes) == 0 {
 		return c.PrintData(env.Stdout, all)
 	}
-	id, err := c.openRequest(env, server, namespace, changes...)
+	opened, err := c.openRequest(env, server, namespace, changes...)
 	if err != nil {
 		return err
 	}
 	for _, done := range all {
-		done.Request = id
+		done.Request = opened.ID
+		done.Existing = opened.Existing
 		if err := done.writeText(env.Progress(c.Flags).Stdout); err != nil {
 			return err
 		}

@@ -159,6 +159,7 @@ func (c *RollbackCmd) reportConfig(env *command.Env, server *client.Client, k re
 		switch {
 		case r.Request != 0:
 			done.Result = resultRequested
+			done.Existing = r.Existing
 		case row.Action == "stop":
 			done.Result = resultStopped
 		case row.Action == "recreate" && c.To == 0:

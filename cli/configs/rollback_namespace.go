@@ -78,7 +78,7 @@ func (c *RollbackCmd) rollBackSeveral(env *command.Env, server *client.Client, q
 	err = c.Print(env.Stdout, r, func() (err error) {
 		switch {
 		case r.Request != 0:
-			_, err = fmt.Fprintf(env.Stdout, "Opened request %d for %s. Another user must approve it.\n", r.Request, count)
+			_, err = fmt.Fprintln(env.Stdout, requestText(r.Request, r.Existing, count))
 		case r.Set != "":
 			_, err = fmt.Fprintf(env.Stdout, "Rolled back %s as change set %s.\n", count, r.Set)
 		default:

@@ -39,7 +39,10 @@ func (f *rolloutFlags) rolloutPlan(ctx context.Context, server *client.Client) (
 		}
 		return nil, nil
 	}
-	plan := &apitypes.RolloutPlan{Steps: f.Rollout, StepMs: cmp.Or(f.Step, steps.DefaultDuration).Milliseconds(), AwaitStart: f.AwaitStart}
+	plan := &apitypes.RolloutPlan{Steps: f.Rollout, StepMs: f.Step.Milliseconds(), AwaitStart: f.AwaitStart}
+	if f.Step == 0 { // older servers don't apply the defaults on all routes
+		plan.Steps, plan.StepMs = steps.WithDefaults(plan.Steps, 0)
+	}
 	if err := steps.Check(plan.Steps, plan.StepMs); err != nil {
 		return nil, command.Usage("%v", err)
 	}

@@ -176,8 +176,11 @@ func (o Configs) vet(ctx context.Context, by *authority, ch *candidate, together
 		ch.Note.Emergency = o.d.Requests != nil && o.d.Requests.Protects(ch.Key.Namespace)
 		return nil
 	}
+	if err := o.checkCanaryAttributes(&ch.Change); err != nil {
+		return err
+	}
 	if ch.Rollout != nil {
-		if err := Rollouts(o).prepare(ch); err != nil {
+		if err := Rollouts(o).prepare(by.caller, ch); err != nil {
 			return err
 		}
 	}

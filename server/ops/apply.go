@@ -49,7 +49,17 @@ func (o Configs) Apply(ctx context.Context, c Caller, want []Change, opts Option
 			pin(&complete[i].Change, &plan.Rows[i])
 		}
 	}
-	return plan, plan.stopped(p.applySets(ctx, complete, plan))
+	err = p.applySets(ctx, complete, plan)
+	if plan.Written == 0 {
+		if running := o.startedMeanwhile(ctx, c, want, err); running != nil {
+			for i := range plan.Rows {
+				plan.Rows[i].Fault = nil
+				plan.Rows[i].join(running)
+			}
+			return plan, nil
+		}
+	}
+	return plan, plan.stopped(err)
 }
 
 // applySets writes complete changes in as few change sets as possible. Superseded rollouts end last, so that their clients

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -185,3 +186,20 @@ func (o Rollouts) otherFile(ch *Change, k config.Key) *Change {
 
 // IsGuarded reports whether a canary belongs to a rollout.
 func (o Rollouts) IsGuarded(g *Canary) bool { return o.active(g.Key, g.Name) != nil }
+
+// checkCanaryAttributes implements Change.RefuseDropped. Attributes that the configuration already has are no loss.
+func (o Configs) checkCanaryAttributes(ch *Change) error {
+	if !ch.RefuseDropped || ch.Gray == nil || ch.Rollout != nil {
+		return nil
+	}
+	var published config.Attributes
+	if e := o.formal(ch.Key); e != nil {
+		published = e.Attributes
+	}
+	const accepted = config.FieldAppName | config.FieldDataKey | config.FieldType
+	if dropped := published.Differ(&ch.Attributes) &^ ch.Keep &^ accepted; dropped != 0 {
+		return fault.New(fault.Invalid, "a canary changes only the content; publish these attributes of %s separately: %s",
+			ch.Key, strings.Join(attributeNames(dropped), ", "))
+	}
+	return nil
+}

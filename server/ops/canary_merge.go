@@ -115,7 +115,7 @@ func (o Rollouts) Merged(ctx context.Context, c Caller, k config.Key, name strin
 const codeUpToDate fault.Code = "canaryUpToDate"
 
 // Update merges the published version into a canary, or into all files of its rollout; see Merged. The approval of a
-// rollout covers that. A rollout that is up to date is no error, because publishing usually updates it.
+// rollout covers that. A canary that is up to date is no error.
 func (o Rollouts) Update(ctx context.Context, c Caller, k config.Key, name, comment string) (Result, error) {
 	keys := []config.Key{k}
 	r := o.active(k, name)
@@ -125,7 +125,7 @@ func (o Rollouts) Update(ctx context.Context, c Caller, k config.Key, name, comm
 	var want []Change
 	for _, key := range keys {
 		ch, err := o.Merged(ctx, c, key, name)
-		if r != nil && fault.CodeOf(err) == codeUpToDate {
+		if fault.CodeOf(err) == codeUpToDate {
 			continue
 		}
 		if err != nil {
@@ -144,7 +144,11 @@ func (o Rollouts) Update(ctx context.Context, c Caller, k config.Key, name, comm
 		}
 	}
 	now := Configs(o).current(k, name)
-	return Result{Revision: now.Revision(), MD5: c.md5Of(now), Existed: true, Rollout: r.ID}, nil
+	out := Result{Revision: now.Revision(), MD5: c.md5Of(now), Existed: true}
+	if r != nil {
+		out.Rollout = r.ID
+	}
+	return out, nil
 }
 
 // deliverFix merges a revision that the caller has just published into a canary, and reports whether the canary now

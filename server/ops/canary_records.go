@@ -19,6 +19,9 @@ func (o Rollouts) recordAfter(ctx context.Context, a *admitted) (*rollout.Record
 	as := a.rolloutAuthority()
 	e := rollout.Event{AtMs: clock.Millis(o.d.Clock), User: as.User, Cause: rollout.ByUser}
 	was := o.active(first.Key, first.gray())
+	if first.ofRollout != "" && (was == nil || was.ID != first.ofRollout) {
+		return nil, conflict("the rollout of %s has ended", first.Key)
+	}
 	if first.Remove || first.promotes {
 		if was == nil {
 			return nil, nil

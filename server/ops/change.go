@@ -34,8 +34,14 @@ type Change struct {
 	// Base is the revision of the configuration that the content of a canary includes. If it is 0, a new canary is based
 	// on the published version, and a running one keeps its base.
 	Base uint64
-	// Rollout publishes Content as a guarded rollout. The conditions apply to the configuration.
+	// Rollout publishes Content as a guarded rollout. The conditions apply to the configuration. A change without
+	// conditions joins a rollout that has the same content and plan.
 	Rollout *rollout.Plan
+	// RevisionIsBase says that IfRevision only names the version from which the content was made, and is no condition of
+	// the caller.
+	RevisionIsBase bool
+	// RefuseDropped refuses a canary with attributes that only a configuration can have. Nacos' APIs ignore them.
+	RefuseDropped bool
 
 	// MergeCanaries also merges the change into manual canaries. Rollouts always get it.
 	MergeCanaries bool
@@ -53,6 +59,8 @@ type Change struct {
 	restores bool
 	// continues is rollout.ByUser or rollout.Merged if the change restarts the step of a rollout.
 	continues rollout.Cause
+	// ofRollout refuses the stop or promotion of a canary unless it belongs to the rollout with this ID.
+	ofRollout string
 }
 
 // Digest describes a content that the caller hasn't sent.
@@ -107,6 +115,8 @@ type Result struct {
 	NotRestored []config.NotRestored
 	// Rollout is the ID of the rollout of which the change started a step, "" for none.
 	Rollout string
+	// Joined means that the rollout already had the change, so nothing was written. Write then returns the revision of its canary.
+	Joined bool
 	// Disturbs lists the other changes in progress that this one affects.
 	Disturbs []Disturbance
 }
@@ -117,6 +127,9 @@ type Result struct {
 func (o Configs) Write(ctx context.Context, c Caller, ch Change) (Result, error) {
 	if ch.StopsCanary() {
 		return o.perform(ctx, authority{caller: c}, ch.Key, Rollouts(o).withOtherFiles(ch)...)
+	}
+	if ch.Rollout != nil {
+		return o.startOrJoin(ctx, c, ch)
 	}
 	return o.perform(ctx, authority{caller: c}, ch.Key, ch)
 }

@@ -183,6 +183,8 @@ func (o Configs) submit(ctx context.Context, a *admitted, set config.Set, guards
 		return o.submitSet(ctx, author, a.changes, set, guards)
 	case ch.promotes:
 		ch.out, err = o.d.Configs.PromoteGray(ctx, author, ch.Key, ch.gray(), ch.IfRevision, ch.Note, guards...)
+	case ch.StopsCanary():
+		ch.out, err = o.d.Configs.RemoveGray(ctx, author, ch.Key, ch.gray(), ch.IfRevision, ch.Note, guards...)
 	case ch.Remove:
 		ch.out, err = o.d.Configs.Remove(ctx, author, ch.Key, ch.gray(), ch.Note, guards...)
 	default:

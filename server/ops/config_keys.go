@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/rollout"
 )
 
@@ -96,6 +97,8 @@ type KeyResult struct {
 	Edits   []format.Edited
 	// Request is the number of the request, 0 for none.
 	Request uint64
+	// Existing is as in Opened.
+	Existing review.Status
 
 	before, after Content // the old and the new content; both are zero if the edit changes nothing
 }
@@ -213,17 +216,19 @@ func (o Configs) submitKeys(ctx context.Context, c Caller, kc *KeyChange, conten
 	ch := Change{Rollout: kc.Rollout, PublishRequest: config.PublishRequest{
 		Key: kc.Key, Content: content, IfRevision: r.Revision, Keep: config.AllFields &^ config.FieldDataKey,
 	}}
+	ch.RevisionIsBase = kc.IfRevision == 0 && kc.IfMatch == ""
 	if !kc.Request {
 		ch.Note.Comment = kc.Comment
 		r.Written = true
 		r.Result, err = o.Write(ctx, c, ch)
 		return err
 	}
-	opened, err := Requests(o).Open(ctx, c, NewRequest{Namespace: kc.Key.Namespace, Title: kc.Comment, Reuse: true, Changes: []Change{ch}})
+	opened, err := Requests(o).Open(ctx, c, NewRequest{Namespace: kc.Key.Namespace, Title: kc.Comment, Changes: []Change{ch}})
 	if err != nil {
 		return err
 	}
 	r.Request = opened.ID
+	r.Existing = opened.Existing
 	return nil
 }
 

@@ -183,7 +183,7 @@ func (m *model) open(direct bool, changes ...Change) error {
 		n.PublishMs = m.now.Now().Add(110 * time.Minute).UnixMilli()
 	}
 	r, err := m.Requests.Open(m.t.Context(), m.caller(), n)
-	if err != nil {
+	if err != nil || r.Existing != "" {
 		return err
 	}
 	shown, err := m.Requests.Proposals(m.t.Context(), m.as("admin"), r.ID, 0, true)
@@ -398,7 +398,7 @@ var modelActions = []modelAction{
 			return err
 		}
 		before := m.d.Configs.Item(r.Key)
-		if _, err := m.Rollouts.Act(m.t.Context(), m.caller(), r.ID, ActUpdate, "", false); err != nil {
+		if _, err := m.Rollouts.Act(m.t.Context(), m.caller(), r.ID, Steering{Action: ActUpdate}); err != nil {
 			return err
 		}
 		g := m.d.Configs.Item(r.Key).Gray(r.Name)
@@ -437,7 +437,7 @@ var modelActions = []modelAction{
 	{"steer", 4, withRollout(func(m *model, r *rollout.Record) error {
 		action, force := pick(m, "steer", []string{ActPause, ActResume, ActResume, ActPromote, ActStop}), m.oneIn(2, "force")
 		return m.keepingFixes(r.Key, r.Name, force, func() error {
-			_, err := m.Rollouts.Act(m.t.Context(), m.caller(), r.ID, action, "", force)
+			_, err := m.Rollouts.Act(m.t.Context(), m.caller(), r.ID, Steering{Action: action, Force: force})
 			return err
 		})
 	})},

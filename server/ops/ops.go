@@ -93,13 +93,15 @@ type Deps struct {
 	// Audit records an action that is no command of the journal, with the reason if it was refused.
 	Audit func(via string, r journal.AuditRecord, err error)
 
-	keyQueues  keyQueues
-	stageWords *resultCache[[]string]
-	stagePairs *resultCache[*irregularNames]
-	firstFiles *resultCache[config.Key]
-	oldEdits   *resultCache[[]OwnEdit]
-	processes  *resultCache[[]Process]
-	promotions Promotions
+	keyQueues keyQueues
+	// requestQueues keeps a request that is sent twice at once from being opened twice on this node.
+	requestQueues keyQueues
+	stageWords    *resultCache[[]string]
+	stagePairs    *resultCache[*irregularNames]
+	firstFiles    *resultCache[config.Key]
+	oldEdits      *resultCache[[]OwnEdit]
+	processes     *resultCache[[]Process]
+	promotions    Promotions
 }
 
 // Ops has the operations, by subject. It is safe for concurrent use.
@@ -168,6 +170,7 @@ type (
 func New(deps Deps) *Ops {
 	d := &deps
 	d.keyQueues = newKeyQueues()
+	d.requestQueues = newKeyQueues()
 	d.stageWords = new(resultCache[[]string])
 	d.firstFiles = new(resultCache[config.Key])
 	d.oldEdits = new(resultCache[[]OwnEdit])

@@ -187,7 +187,7 @@ func (p *planner) writes(r *Row) bool {
 	case Created, Changed, Deleted:
 		return true
 	case Same:
-		return !p.SkipSame
+		return !p.SkipSame && !r.Joined
 	}
 	return false
 }
@@ -252,10 +252,8 @@ func (p *planner) decide(ctx context.Context, ch *candidate, r *Row) error {
 	fmt.Fprintln(p.id, config.MD5(ch.known), ch.From.v != nil && ch.From.v.key != k, ch.Note.From)
 
 	p.setEffect(ch, now, r)
-	if p.Exact {
-		if err := p.meetRollout(ch, r); err != nil {
-			return err
-		}
+	if err := p.meetRollout(ch, r); err != nil {
+		return err
 	}
 	switch {
 	case !p.writes(r), ch.Digest != nil:
@@ -385,10 +383,15 @@ func (o Configs) differences(c Caller, ch *candidate, now Content) (names []stri
 		a.EncryptedDataKey = e.EncryptedDataKey
 	}
 	fields := was.Differ(&a) &^ ch.Keep
+	return append(names, attributeNames(fields)...), unsure && fields == 0
+}
+
+// attributeNames returns the names that attributes have in Nacre's API.
+func attributeNames(fields config.Fields) (names []string) {
 	for _, f := range config.AttributeFields {
 		if fields&f.ID != 0 {
-			names = append(names, strings.Replace(f.Name, "configTags", "tags", 1)) // as in Nacre's API
+			names = append(names, strings.Replace(f.Name, "configTags", "tags", 1))
 		}
 	}
-	return names, unsure && fields == 0
+	return names
 }

@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"reflect"
 	"slices"
 
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -37,12 +38,26 @@ func (p *planner) isRollingOut(ctx context.Context, want Change) bool {
 	if p.completeAgainst(ctx, &ch, now) != nil {
 		return false // its row reports the error
 	}
-	differs, _ := p.differences(p.by.caller, &ch, now)
-	return len(differs) == 0
+	return p.rolloutWith(p.by.caller, &ch) != nil
 }
 
-// meetRollout applies Options.Exact to the rollout of a change's configuration.
+// join makes a row say that a rollout already has its change.
+func (r *Row) join(running *rollout.Record) {
+	r.State = Same
+	r.Differs = nil
+	r.Unsure = false
+	r.Rollout = running.ID
+	r.Joined = true
+}
+
+// meetRollout lets a change join the rollout of its configuration. With Options.Exact, it otherwise supersedes the rollout.
 func (p *planner) meetRollout(ch *candidate, row *Row) error {
+	if !p.Exact {
+		if r := p.rolloutWith(p.by.caller, ch); r != nil && checkJoin(&ch.Change, r) == nil {
+			row.join(r)
+		}
+		return nil
+	}
 	r := p.rolloutOf(ch.Key)
 	if r == nil {
 		return nil
@@ -51,10 +66,10 @@ func (p *planner) meetRollout(ch *candidate, row *Row) error {
 		if ch.Rollout == nil {
 			return conflict("a rollout of %s has just started", ch.Key)
 		}
-		row.State = Same
-		row.Differs = nil
-		row.Unsure = false
-		row.Rollout = r.ID
+		if !reflect.DeepEqual(ch.Rollout, r.Plan) {
+			p.by.caller.warn("rollout %s already has these contents, and keeps its own steps; roll it back to start again", r.ID)
+		}
+		row.join(r)
 		return nil
 	}
 	for _, k := range r.Keys() {

@@ -73,6 +73,7 @@ func (o Requests) missingOwn(c Caller, r *review.Request, action string) (string
 
 // Act approves, rejects, withdraws, schedules, cancels, updates, publishes or comments on a request. A request that is
 // refused is closed with the reason, which Act returns as a fault; a stale one stays open. After a temporary fault, it can be retried.
+// An action whose goal is reached already succeeds. Its text becomes a comment, except for the reason of a rejection.
 func (o Requests) Act(ctx context.Context, c Caller, id uint64, a review.Action) (*review.Request, error) {
 	if err := o.d.Strong(ctx); err != nil {
 		return nil, err
@@ -99,18 +100,14 @@ func (o Requests) Act(ctx context.Context, c Caller, id uint64, a review.Action)
 	if err := o.d.Users.RequireWriteScope(c.user); err != nil {
 		return nil, err
 	}
-	switch a.Name {
-	case ActPublish:
-		err = o.publish(ctx, c, r)
-	case review.ActUpdate:
-		err = o.update(ctx, c, r, nil)
-	case review.ActApprove, review.ActSchedule:
-		err = o.authorize(ctx, c, r, a)
-	default:
-		_, err = o.d.Requests.Act(ctx, c.reviewActor(), id, a)
-	}
-	if err != nil {
+	if err := a.Check(); err != nil {
 		return nil, err
+	}
+	if err := o.actOnce(ctx, c, r, a); err != nil {
+		return nil, err
+	}
+	if a.Name != review.ActComment {
+		o.keepText(ctx, c, id, a.Text)
 	}
 	if r = o.d.Requests.Get(id); r == nil || c.mayAll(auth.View, r) {
 		return o.Get(c, id)
@@ -118,6 +115,37 @@ func (o Requests) Act(ctx context.Context, c Caller, id uint64, a review.Action)
 	shown := *c.shownRequest(r)
 	shown.Comments = nil // they may quote the contents
 	return &shown, nil
+}
+
+// actOnce executes an action, unless its goal is reached already or another caller reaches it at the same time.
+func (o Requests) actOnce(ctx context.Context, c Caller, r *review.Request, a review.Action) error {
+	if o.isReached(ctx, c, r, a) {
+		return nil
+	}
+	err := o.execute(ctx, c, r, a)
+	if err == nil || fault.KindOf(err) != fault.Conflict || o.d.Strong(ctx) != nil {
+		return err
+	}
+	if now := o.d.Requests.Get(r.ID); now != nil && o.isReached(ctx, c, now, a) {
+		return nil
+	}
+	return err
+}
+
+func (o Requests) execute(ctx context.Context, c Caller, r *review.Request, a review.Action) error {
+	if err := r.CheckUpdates(a); err != nil {
+		return err
+	}
+	switch a.Name {
+	case ActPublish:
+		return o.publish(ctx, c, r)
+	case review.ActUpdate:
+		return o.update(ctx, c, r, nil)
+	case review.ActApprove, review.ActSchedule:
+		return o.authorize(ctx, c, r, a)
+	}
+	_, err := o.d.Requests.Act(ctx, c.reviewActor(), r.ID, a)
+	return err
 }
 
 // authorize approves or schedules a request, which then depends on the caller's authority. An approval after the requested
@@ -242,12 +270,18 @@ func (o Requests) recheck(ctx context.Context, c Caller, r *review.Request) ([]s
 	return items, nil
 }
 
+// isTriedOnSome reports whether a request for all clients was published as a canary first, which is still running.
+func (o Requests) isTriedOnSome(r *review.Request) bool {
+	if r.Status != review.Published || r.Items[0].Gray != "" {
+		return false
+	}
+	return o.starter(o.d.Configs.Item(r.Key(&r.Items[0])).Gray(r.Canary)) == r
+}
+
 // publish builds one command from a stored request, and consumes the request with it.
 func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) error {
-	k := r.Key(&r.Items[0])
-	triedOnSome := r.Status == review.Published && r.Items[0].Gray == ""
-	if triedOnSome && o.starter(o.d.Configs.Item(k).Gray(r.Canary)) == r {
-		ch := canaryPromotion(k, r.Canary, config.Note{})
+	if o.isTriedOnSome(r) {
+		ch := canaryPromotion(r.Key(&r.Items[0]), r.Canary, config.Note{})
 		ch.Summary = r.Title
 		_, err := Configs(o).promote(ctx, c, ch, false)
 		return err

@@ -1,7 +1,6 @@
 package ops
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"slices"
@@ -22,23 +21,55 @@ type NewRequest struct {
 	// PublishMs is when to publish, 0 for no fixed time.
 	PublishMs int64
 	// Direct schedules the changes without an approval. It needs the same permissions as publishing them now.
-	Direct bool
-	// Reuse returns an open request with the same changes, if there is one, instead of opening another.
-	Reuse   bool
+	Direct  bool
 	Changes []Change
 }
 
-// Open opens a request. Its changes pass the same checks as if they were made now, except for the approval.
-func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (*review.Request, error) {
+// Open opens a request. Its changes pass the same checks as if they were made now, except for the approval. If a request
+// with the same changes and time is open, or its rollout is running, Open returns that one.
+func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (Opened, error) {
 	if count := utf8.RuneCountInString(n.Title); count > config.MaxComment {
-		return nil, fault.New(fault.Invalid, "the comment has %d characters, at most %d are allowed", count, config.MaxComment)
+		return Opened{}, fault.New(fault.Invalid, "the comment has %d characters, at most %d are allowed", count, config.MaxComment)
 	}
-	if err := o.checkToken(c, n.PublishMs); err != nil {
-		return nil, err
+	if err := cmp.Or(o.checkToken(c, n.PublishMs), o.checkChanges(&n)); err != nil {
+		return Opened{}, err
 	}
-	if err := o.checkChanges(&n); err != nil {
-		return nil, err
+	switch running, err := o.findRollingOut(ctx, c, &n); {
+	case err != nil:
+		return Opened{}, err
+	case running != nil:
+		return o.existing(ctx, c, running, &n), nil
 	}
+	r, items, err := o.compose(ctx, c, &n)
+	if err != nil {
+		return Opened{}, err
+	}
+	contents, err := encodeItems(items)
+	if err != nil {
+		return Opened{}, err
+	}
+	leave, err := o.d.requestQueues.enter(ctx, n.Changes[0].Key)
+	if err != nil {
+		return Opened{}, err
+	}
+	defer leave()
+	typed := slices.ContainsFunc(items, func(it storedItem) bool { return it.Typed != "" })
+	switch same, err := o.findSame(ctx, c, r, contents, typed); {
+	case err != nil:
+		return Opened{}, err
+	case same != nil:
+		o.warnOfAuthority(c, same)
+		return o.existing(ctx, c, same, &n), nil
+	}
+	if r, err = o.d.Requests.Open(ctx, c.reviewActor(), r, contents); err != nil {
+		return Opened{}, err
+	}
+	o.warnOfAuthority(c, r)
+	return Opened{Request: c.shownRequest(r)}, nil
+}
+
+// compose checks the changes of a new request. It returns the request without a number, and its changes as they are stored.
+func (o Requests) compose(ctx context.Context, c Caller, n *NewRequest) (*review.Request, []storedItem, error) {
 	want := slices.Clone(n.Changes)
 	for i := range want {
 		if n.Direct {
@@ -48,7 +79,7 @@ func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (*review.Req
 	a, err := Configs(o).admit(ctx, authority{caller: c, later: true, assumesApproval: !n.Direct}, want...)
 	if err != nil {
 		o.d.Configs.CountRefusal()
-		return nil, err
+		return nil, nil, err
 	}
 	r := &review.Request{Namespace: n.Namespace, Title: n.Title, PublishMs: n.PublishMs, Direct: n.Direct}
 	items := make([]storedItem, len(want))
@@ -65,27 +96,18 @@ func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (*review.Req
 		}
 		item, err := o.describe(c, ch, &items[i])
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		r.Items = append(r.Items, item)
 	}
-	contents, err := encodeItems(items)
-	var opened *review.Request
-	if err == nil && n.Reuse {
-		opened, err = o.findSame(ctx, c, r, contents, slices.ContainsFunc(items, func(it storedItem) bool { return it.Typed != "" }))
-	}
-	if err == nil && opened == nil {
-		opened, err = o.d.Requests.Open(ctx, c.reviewActor(), r, contents)
-	}
-	if err != nil {
-		return nil, err
-	}
-	o.warnOfAuthority(c, opened)
-	return c.shownRequest(opened), nil
+	return r, items, nil
 }
 
 // checkChanges returns a fault unless the changes fit into one request.
 func (o Requests) checkChanges(n *NewRequest) error {
+	if len(n.Changes) == 0 {
+		return fault.New(fault.Invalid, "the request has 0 configurations, must have 1 to %d", review.MaxItems)
+	}
 	seen := make(map[config.Key]bool, len(n.Changes))
 	for i := range n.Changes {
 		ch := &n.Changes[i]
@@ -126,33 +148,6 @@ func (o Requests) warnOfAuthority(c Caller, r *review.Request) {
 	case t.Expired(r.PublishMs):
 		c.warn("the API token %q expires before the scheduled time, and the request ends with it", t.Name)
 	}
-}
-
-// findSame returns an open request with the same changes and encoded contents as r, nil if there is none. Schedules
-// and guessed secrets match only the caller's own requests.
-func (o Requests) findSame(ctx context.Context, c Caller, r *review.Request, contents []byte, typed bool) (*review.Request, error) {
-	if err := o.d.Strong(ctx); err != nil || c.user == nil {
-		return nil, err
-	}
-	for _, other := range o.d.Requests.All() {
-		sameChanges := other.Namespace == r.Namespace && slices.Equal(other.Items, r.Items)
-		sameTime := other.Direct == r.Direct && (r.PublishMs == 0 || other.PublishMs == r.PublishMs)
-		if other.Status.IsClosed() || !sameChanges || !sameTime {
-			continue
-		}
-		private := (typed || r.Direct) && other.Author != c.Name()
-		if private || !c.mayAll(auth.View, other) || o.lapsed(other) != nil {
-			continue
-		}
-		switch stored, err := o.d.Requests.Contents(ctx, other.ID); {
-		case fault.KindOf(err) == fault.NotFound: // deleted meanwhile
-		case err != nil:
-			return nil, err
-		case bytes.Equal(stored, contents):
-			return other, nil
-		}
-	}
-	return nil, nil
 }
 
 // lacking returns the first configuration of a request on which the caller may not do an action, nil if there is none.

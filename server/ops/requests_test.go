@@ -50,7 +50,8 @@ func (d *desk) write(user string, ch Change) error {
 
 func (d *desk) ask(c Caller, n NewRequest, changes ...Change) (*review.Request, error) {
 	n.Namespace, n.Changes = "prod", changes
-	return d.Requests.Open(d.t.Context(), c, n)
+	opened, err := d.Requests.Open(d.t.Context(), c, n)
+	return opened.Request, err
 }
 
 func asCanary(ch Change, name, ips string) Change {
@@ -405,7 +406,7 @@ func TestRequestsShowChangedSecretsButConfirmNoGuess(t *testing.T) {
 		{"rw", "Tulip4711", 1, false}, {"rw", "Maple0815", 2, true}, {"rw", "Maple0815", 2, true}, {"vw", "((hidden))", 1, false},
 		{"vw", "Tulip4711", 3, true}, {"vw", "Maple0815", 4, true}, {"vw", "Maple0815", 4, true},
 	} {
-		r, err := d.ask(d.as(c.author), NewRequest{Reuse: true}, text(c.password))
+		r, err := d.ask(d.as(c.author), NewRequest{}, text(c.password))
 		d.must(err)
 		list, err := d.Requests.Proposals(t.Context(), d.as("vw"), r.ID, 0, false)
 		if d.must(err); r.ID != c.id || strings.Contains(string(list[0].New), "((hidden-changed))") != c.marked {

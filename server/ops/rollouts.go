@@ -32,9 +32,12 @@ func mustBeAlone(it *config.Item, k config.Key, own int) error {
 }
 
 // prepare turns a complete change with a plan into the publish of a new canary.
-func (o Rollouts) prepare(ch *candidate) error {
+func (o Rollouts) prepare(c Caller, ch *candidate) error {
 	if err := o.checkPlan(ch.Rollout); err != nil {
 		return err
+	}
+	if r := Configs(o).rolloutWith(c, ch); r != nil && ch.supersedes == nil {
+		return cmp.Or(checkJoin(&ch.Change, r), alreadyRollingOut(&ch.Change, r, ""))
 	}
 	e := Configs(o).formal(ch.Key)
 	switch {
@@ -256,95 +259,6 @@ func (o Rollouts) find(c Caller, id string) (*rollout.Record, error) {
 		return o.settled(r), nil
 	}
 	return nil, fault.New(fault.NotFound, "rollout %.40q not found", id)
-}
-
-// The actions on a rollout.
-const (
-	ActPause   = "pause"
-	ActResume  = "resume"
-	ActUpdate  = "update"
-	ActPromote = "promote"
-	ActStop    = "stop"
-)
-
-// Act pauses, resumes, updates, promotes or stops a rollout. `force` is that of Configs.Promote.
-func (o Rollouts) Act(ctx context.Context, c Caller, id, action, comment string, force bool) (*rollout.Record, error) {
-	err := o.retrying(ctx, func() error {
-		r, err := o.find(c, id)
-		if err != nil {
-			return err
-		}
-		return o.act(ctx, c, r, action, config.Note{Comment: comment}, force)
-	})
-	if err != nil {
-		return nil, err
-	}
-	return o.Get(c, id)
-}
-
-func (o Rollouts) act(ctx context.Context, c Caller, r *rollout.Record, action string, note config.Note, force bool) (err error) {
-	for _, k := range r.Keys() {
-		if err := c.allow(auth.Write, auth.OfConfig(k)); err != nil {
-			return err
-		}
-	}
-	if !r.IsActive() {
-		return fault.New(fault.Conflict, "the rollout of %s has ended", r.Key)
-	}
-	switch action {
-	case ActPause:
-		err = o.pause(ctx, c, r, note.Comment)
-	case ActResume:
-		err = o.resume(ctx, c, r, note)
-	case ActUpdate:
-		_, err = o.Update(ctx, c, r.Key, r.Name, note.Comment)
-	case ActPromote:
-		_, err = Configs(o).Promote(ctx, c, CanaryPromotion{Key: r.Key, Gray: r.Name, Force: force, Note: note})
-	case ActStop:
-		_, err = Configs(o).Write(ctx, c, Removal(r.Key, r.Name, note))
-	default:
-		err = fault.New(fault.Invalid, "unknown action %.40q", action)
-	}
-	return err
-}
-
-func (o Rollouts) pause(ctx context.Context, c Caller, r *rollout.Record, comment string) error {
-	if err := config.CheckComment(comment); err != nil {
-		return err
-	}
-	last := r.Last()
-	mayResume := last.EndsByItself() || last.Cause == rollout.Published || last.Cause == rollout.Refused
-	if last.State == rollout.Paused && !mayResume {
-		return nil // keeps the reason
-	}
-	e := rollout.Event{AtMs: clock.Millis(o.d.Clock), State: rollout.Paused, Cause: rollout.ByUser, User: c.actor().User, Detail: comment}
-	return o.d.Rollouts.Save(ctx, c.actor(), r.After(e))
-}
-
-func (o Rollouts) resume(ctx context.Context, c Caller, r *rollout.Record, note config.Note) error {
-	if r.Last().State != rollout.Paused {
-		return fault.New(fault.Conflict, "the rollout of %s is not paused", r.Key)
-	}
-	var want []Change
-	for _, k := range r.Keys() {
-		it := o.d.Configs.Item(k)
-		g := it.Gray(r.Name)
-		if g == nil {
-			return fault.New(fault.Conflict, "the rollout of %s has ended", k)
-		}
-		if newer := o.newer(it, g); newer != 0 {
-			return outdated(k, newer, " first")
-		}
-		if err := mustBeAlone(it, k, 1); err != nil {
-			return err
-		}
-		ch := o.again(it, g)
-		ch.Note = note
-		ch.continues = rollout.ByUser
-		want = append(want, ch)
-	}
-	_, err := Configs(o).perform(ctx, authority{caller: c}, r.Key, want...)
-	return err
 }
 
 // IsDefault reports whether the console suggests a guarded rollout in a namespace.

@@ -89,7 +89,7 @@ func percentCanary(n int) func(*Change) {
 func (r trial) latest() *rollout.Record { return r.d.Rollouts.Rollouts()[0] }
 
 func (r trial) act(user, action string) error {
-	_, err := r.Rollouts.Act(r.t.Context(), r.as(user), r.latest().ID, action, "", false)
+	_, err := r.Rollouts.Act(r.t.Context(), r.as(user), r.latest().ID, Steering{Action: action})
 	return err
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/review"
 )
 
 // Spread is a list of changes in any number of namespaces.
@@ -40,6 +41,8 @@ type TargetResult struct {
 	Changes []int
 	// Request is the number of the request or schedule, 0 for none.
 	Request uint64
+	// Existing is as in Opened.
+	Existing review.Status
 	// Err says why the changes were refused, or why their result is unknown.
 	Err error
 }
@@ -62,7 +65,11 @@ func (o Configs) ApplyPerNamespace(ctx context.Context, c Caller, s Spread) (*Sp
 	var now []*TargetResult
 	for i := range result.Targets {
 		t := &result.Targets[i]
-		if s.PublishMs != 0 || o.mustAsk(c, &s, t.Namespace) {
+		running, err := o.joinedByAll(ctx, c, s.at(t.Changes))
+		if err != nil {
+			return nil, err
+		}
+		if s.PublishMs != 0 || running == nil && o.mustAsk(c, &s, t.Namespace) {
 			continue
 		}
 		p := o.newPlanner(c, s.at(t.Changes), Options{Split: true})
@@ -172,13 +179,14 @@ func (o Configs) startTarget(ctx context.Context, c Caller, s *Spread, t *Target
 func (o Configs) requestTarget(ctx context.Context, c Caller, s *Spread, t *TargetResult) {
 	direct := !o.mustAsk(c, s, t.Namespace)
 	opened, err := Requests(o).Open(ctx, c, NewRequest{
-		Namespace: t.Namespace, Title: s.Title, PublishMs: s.PublishMs, Direct: direct, Reuse: s.PublishMs == 0, Changes: s.at(t.Changes),
+		Namespace: t.Namespace, Title: s.Title, PublishMs: s.PublishMs, Direct: direct, Changes: s.at(t.Changes),
 	})
 	if err != nil {
 		t.fail(err)
 		return
 	}
 	t.Request = opened.ID
+	t.Existing = opened.Existing
 	t.State = TargetRequested
 	if direct {
 		t.State = TargetScheduled

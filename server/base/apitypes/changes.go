@@ -79,6 +79,7 @@ type RollbackAnswer struct {
 	Changes  []RollbackRow `json:"changes"`
 	Set      string        `json:"set,omitempty" doc:"ID of the published changes, for /changes/revert"`
 	Request  uint64        `json:"request,omitempty" doc:"number of the request that was opened"`
+	Existing string        `json:"existing,omitempty" doc:"status of the request, if it already had these changes"`
 	WarningAnswer
 }
 

@@ -42,6 +42,7 @@ type PublishAnswer struct {
 	Revision uint64 `json:"revision"`
 	Created  bool   `json:"created" doc:"true if it did not exist before"`
 	Rollout  string `json:"rollout,omitempty" doc:"ID of the guarded rollout"`
+	Joined   bool   `json:"joined,omitempty" doc:"the rollout already had this content, so nothing was written"`
 	// NotRestored is only set after restoring a deleted configuration.
 	NotRestored []NotRestored `json:"notRestored,omitempty" doc:"canaries that could not be restored, with the reason"`
 	Disturbs    []Disturbance `json:"disturbs,omitempty" doc:"rollouts, canaries, schedules and requests that the change affects"`

@@ -32,7 +32,9 @@ type KeysAnswer struct {
 	MD5      string        `json:"md5"`
 	Revision uint64        `json:"revision" doc:"revision of the change or, if nothing was published, of the configuration"`
 	Rollout  string        `json:"rollout,omitempty" doc:"ID of the guarded rollout"`
+	Joined   bool          `json:"joined,omitempty" doc:"the rollout already had this content, so nothing was written"`
 	Request  uint64        `json:"request,omitempty" doc:"number of the request"`
+	Existing string        `json:"existing,omitempty" doc:"status of the request, if it already had these changes"`
 	Disturbs []Disturbance `json:"disturbs,omitempty" doc:"other changes in progress that this one affects"`
 	SyncAnswer
 }

@@ -21,6 +21,7 @@ type ApprovalBody struct {
 	Progress *Progress     `json:"progress,omitempty" doc:"what became of a published request; in listRequests only the stage of a canary or rollout"`
 	Sees     []string      `json:"sees,omitempty" doc:"what its rollout would see of each application; only in getRequest"`
 	Disturbs []Disturbance `json:"disturbs,omitempty" doc:"what publishing would affect; only in getRequest"`
+	Existing string        `json:"existing,omitempty" doc:"its status, if it already had these changes; only in openRequest"`
 
 	Changes  []RequestChange  `json:"changes"`
 	Comments []RequestComment `json:"comments"`

@@ -66,6 +66,7 @@ type StageFile struct {
 	OpenRequest  uint64     `json:"openRequest,omitempty" doc:"number of an open request that changes the target's configuration"`
 	Revision     uint64     `json:"revision,omitempty" doc:"revision that the promotion published"`
 	Rollout      string     `json:"rollout,omitempty" doc:"ID of the rollout that it started"`
+	Joined       bool       `json:"joined,omitempty" doc:"the rollout already had this content, so nothing was written"`
 }
 
 // LeftOut counts what a promotion leaves as it is, or can't compare.
@@ -85,6 +86,7 @@ type PromotionTarget struct {
 	Error    string      `json:"error,omitempty" doc:"why the result is refused or unknown, or why the kept values were not saved"`
 	Approval bool        `json:"approval" doc:"whether changes of the target need an approval"`
 	Request  uint64      `json:"request,omitempty" doc:"number of the request that was opened"`
+	Existing string      `json:"existing,omitempty" doc:"status of the request, if it already had these changes"`
 	Pending  int         `json:"pending" doc:"number of keys to carry or to decide before the promotion; a new file counts once"`
 	HotFixes int         `json:"hotFixes"`
 	Left     []string    `json:"left" doc:"keys that wait for a decision, as FILE:KEY"`

@@ -1,7 +1,8 @@
-// Package steps has the limits of the steps of a guarded rollout, which the server and the command line both check.
+// Package steps has the defaults and limits of the steps of a guarded rollout, which the server and the command line share.
 package steps
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -10,6 +11,14 @@ import (
 
 // DefaultDuration is how long a step takes unless a user chooses another time.
 const DefaultDuration = 5 * time.Minute
+
+// WithDefaults replaces nil percentages and a stepMs of 0 with their defaults.
+func WithDefaults(percents []int, stepMs int64) ([]int, int64) {
+	if percents == nil {
+		percents = []int{10, 50, 100}
+	}
+	return percents, cmp.Or(stepMs, DefaultDuration.Milliseconds())
+}
 
 // Check returns an Invalid fault unless a rollout can follow these percentages, for stepMs each.
 func Check(percents []int, stepMs int64) error {

@@ -186,8 +186,29 @@ type Action struct {
 	Set, Canary string
 	// Updates is Request.Updates as the reviewer saw it. ActApprove fails if it differs.
 	Updates uint32
+	// IfUpdates makes the other actions fail in that case, too; see Request.CheckUpdates.
+	IfUpdates bool
 	// Unschedule makes ActApprove drop the time of the request.
 	Unschedule bool
+}
+
+// Check returns an Invalid fault if an action has an invalid text, or a field that it can't use.
+func (a *Action) Check() error {
+	switch {
+	case a.PublishMs != 0 && a.Name != ActSchedule:
+		return fault.New(fault.Invalid, "the action %s takes no time; to publish an approved request at a time, schedule it", a.Name)
+	case (a.Item != 0 || a.Side != "" || a.Line != 0) && a.Name != ActComment:
+		return fault.New(fault.Invalid, "the action %s applies to the whole request; only a comment can name a change, side or line", a.Name)
+	}
+	return CheckText(a.Text)
+}
+
+// CheckUpdates returns a Conflict fault if an action with IfUpdates was chosen before the latest update of the request.
+func (r *Request) CheckUpdates(a Action) error {
+	if a.IfUpdates && a.Updates != r.Updates {
+		return r.updatedFault()
+	}
+	return nil
 }
 
 // Act executes an action on a request and returns the updated request. It returns a NotFound fault if there is no

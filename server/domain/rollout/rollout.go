@@ -24,7 +24,17 @@ type Plan struct {
 const DefaultStep = steps.DefaultDuration
 
 // DefaultPlan returns the plan that applies unless a user chooses another.
-func DefaultPlan() *Plan { return &Plan{Steps: []int{10, 50, 100}, StepMs: DefaultStep.Milliseconds()} }
+func DefaultPlan() *Plan { return new(Plan).WithDefaults() }
+
+// WithDefaults returns a copy of the plan in which missing values have their defaults. It returns nil for nil.
+func (p *Plan) WithDefaults() *Plan {
+	if p == nil {
+		return nil
+	}
+	plan := *p
+	plan.Steps, plan.StepMs = steps.WithDefaults(p.Steps, p.StepMs)
+	return &plan
+}
 
 // Check returns an Invalid fault if the plan can't be followed.
 func (p *Plan) Check() error { return steps.Check(p.Steps, p.StepMs) }

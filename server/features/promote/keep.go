@@ -62,6 +62,10 @@ func (o *Service) Keep(ctx context.Context, c ops.Caller, from, to stages.Stage,
 	differs := make(map[Choice]bool)
 	for i := range d.Files {
 		f := &d.Files[i]
+		isOutdated := func(choice Choice) bool { return choice.IfRevision != 0 && choice.IfRevision != f.Source.Revision }
+		if slices.ContainsFunc(byFile[f.Source.Key], isOutdated) {
+			return conflict("%s has changed in the source; look at the differences again", f.Source.Key.DataID)
+		}
 		marks[f.Source.Key] = f.marksOf(byFile[f.Source.Key], Keep, Skip)
 		differs[Choice{File: f.Source.Key}] = true
 		for j := range f.Keys {

@@ -40,6 +40,8 @@ type Choice struct {
 	// Value, if not nil, is written to the target instead of the proposed value. In a choice without an ID, Value is the file's whole
 	// content.
 	Value *string
+	// IfRevision, if not 0, makes Service.Keep fail unless File still has this revision.
+	IfRevision uint64
 
 	// settlesKey makes a choice for a section count as an individual decision about the key with this ID.
 	settlesKey bool

@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/server/ops"
 )
@@ -59,6 +60,8 @@ type ReleaseTarget struct {
 	State   ops.TargetState
 	Err     error
 	Request uint64
+	// Existing is as in ops.Opened.
+	Existing review.Status
 	// Results has the results of the files that were published.
 	Results map[config.Key]ops.Result
 }
@@ -260,6 +263,7 @@ func (o *Service) addChanges(ctx context.Context, c ops.Caller, plan *ReleasePla
 				continue
 			}
 			f.Change.Note.Comment, f.Change.Rollout = r.Comment, r.Rollout
+			f.Change.RevisionIsBase = true
 			t.Warnings = append(t.Warnings, o.ops.Rollouts.WarningsOf(ctx, c, f.Change)...)
 		}
 	}
@@ -385,6 +389,7 @@ func (o *Service) publish(ctx context.Context, c ops.Caller, plan *ReleasePlan, 
 		for _, at := range done.Changes {
 			t := owners[at]
 			t.State, t.Err, t.Request = done.State, done.Err, done.Request
+			t.Existing = done.Existing
 			if t.Results == nil {
 				t.Results = make(map[config.Key]ops.Result)
 			}

@@ -8,7 +8,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/content/format"
-	"github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
@@ -60,14 +59,14 @@ func (a *api) editKeys(c *fiber.Ctx, in *editKeysIn) (*apitypes.KeysAnswer, erro
 	}
 	r, err := a.Ops.Configs.EditKeys(c.UserContext(), a.CallerAs(c, in.Operator), ops.KeyChange{
 		Key: in.key(), Edits: edits, Comment: in.Comment, IfMatch: in.IfMatch, IfRevision: in.IfRevision,
-		Rollout: (*rollout.Plan)(in.Body.Rollout), Request: in.Request,
+		Rollout: planOf(in.Body.Rollout), Request: in.Request,
 	})
 	if err != nil {
 		return nil, err
 	}
 	out := &apitypes.KeysAnswer{
 		Result: keysResult(&r), MD5: r.MD5, Revision: r.Revision, Rollout: r.Rollout, Request: r.Request, Disturbs: disturbsOf(r.Disturbs),
-		SyncAnswer: a.sync(c, in.key(), r.Revision, wait),
+		Joined: r.Joined, Existing: string(r.Existing), SyncAnswer: a.sync(c, in.key(), r.Revision, wait),
 	}
 	for _, e := range r.Edits {
 		out.Keys = append(out.Keys, apitypes.KeyResult{Key: e.Key, Effect: string(e.Effect)})

@@ -70,7 +70,7 @@ func (a *api) published(c *fiber.Ctx, k config.Key, wait time.Duration, out ops.
 	}
 	return &apitypes.PublishAnswer{
 		ID: out.ID, MD5: out.MD5, Revision: out.Revision, Created: !out.Existed, NotRestored: notRestoredOf(out), Disturbs: disturbsOf(out.Disturbs), Rollout: out.Rollout,
-		SyncAnswer: a.sync(c, k, out.Revision, wait),
+		Joined: out.Joined, SyncAnswer: a.sync(c, k, out.Revision, wait),
 	}, nil
 }
 
@@ -85,7 +85,8 @@ func changeOf(b *apitypes.PublishBody, k config.Key) (ops.Change, error) {
 	}
 	r := config.PublishRequest{Key: k, Content: []byte(b.Content), Attributes: a, Keep: config.AllFields &^ fields}
 	err = selectClients(b.Gray, &r)
-	return ops.Change{PublishRequest: r, Unhide: b.Tags != nil, Rollout: planOf(b.Rollout), Base: cmp.Or(b.Gray, &apitypes.GrayDraft{}).BaseRevision}, err
+	base := cmp.Or(b.Gray, &apitypes.GrayDraft{}).BaseRevision
+	return ops.Change{PublishRequest: r, Unhide: b.Tags != nil, Rollout: planOf(b.Rollout), Base: base, RefuseDropped: true}, err
 }
 
 func selectClients(g *apitypes.GrayDraft, d *config.PublishRequest) error {

@@ -147,7 +147,7 @@ type openRequestIn struct {
 	Comment   string               `query:"comment" doc:"reason for the changes; plain text, up to 512 characters" example:"more workers"`
 	PublishMs int64                `query:"publishMs" doc:"when to publish the changes once they are approved, in ms since 1970 (default: no fixed time)" example:"1720000000000"`
 	Direct    bool                 `query:"direct" doc:"publish at publishMs without an approval; needs the permission to publish the changes now"`
-	Reuse     bool                 `query:"reuse" doc:"return an open request with the same changes, if there is one, instead of opening another"`
+	Reuse     bool                 `query:"reuse" doc:"has no effect: an open request with the same changes and time is always returned"`
 	Body      apitypes.ChangesBody `body:"true"`
 }
 
@@ -159,18 +159,20 @@ func (a requestsAPI) openRequest(c *fiber.Ctx, in *openRequestIn) (*apitypes.App
 		return nil, err
 	}
 	r, err := a.Ops.Requests.Open(c.UserContext(), a.Caller(c), ops.NewRequest{
-		Namespace: ns, Title: in.Comment, PublishMs: in.PublishMs, Direct: in.Direct, Reuse: in.Reuse, Changes: changes,
+		Namespace: ns, Title: in.Comment, PublishMs: in.PublishMs, Direct: in.Direct, Changes: changes,
 	})
 	if err != nil {
 		return nil, err
 	}
-	return a.bodyOf(c, r), nil
+	out := a.bodyOf(c, r.Request)
+	out.Existing = string(r.Existing)
+	return out, nil
 }
 
 type actIn struct {
 	requestIn
 	Action    string `query:"action" required:"true" enum:"approve,reject,withdraw,publish,schedule,cancel,comment,update" doc:"cancel: the schedule, not the approval; update: merge the current versions and clear the approval"`
-	Updates   int64  `query:"updates" min:"0" max:"1000000" doc:"approve: the field updates of the request as it was reviewed"`
+	Updates   int64  `query:"updates" min:"0" max:"1000000" doc:"the field updates of the request as it was reviewed; approve needs it if the request was updated"`
 	Text      string `query:"text" doc:"comment or reason, up to 2000 characters" example:"looks good"`
 	PublishMs int64  `query:"publishMs" doc:"schedule: when to publish, in ms since 1970" example:"1720000000000"`
 	Change    int    `query:"change" doc:"comment: number of the change, from 1 (default: the whole request)"`
@@ -181,7 +183,8 @@ type actIn struct {
 // act reviews, publishes or comments on a request.
 func (a requestsAPI) act(c *fiber.Ctx, in *actIn) (*apitypes.ApprovalBody, error) {
 	r, err := a.Ops.Requests.Act(c.UserContext(), a.Caller(c), in.ID, review.Action{
-		Name: in.Action, Text: in.Text, Item: in.Change, Side: in.Side, Line: in.Line, PublishMs: in.PublishMs, Updates: uint32(in.Updates), //nolint:gosec // limited by its tag
+		Name: in.Action, Text: in.Text, Item: in.Change, Side: in.Side, Line: in.Line, PublishMs: in.PublishMs,
+		IfUpdates: in.Updates != 0, Updates: uint32(in.Updates), //nolint:gosec // limited by its tag
 	})
 	if err != nil {
 		return nil, err
@@ -234,8 +237,10 @@ func (a requestsAPI) operations() []endpoint {
 		jsonEndpoint(openapi.Operation{
 			ID: "openRequest", Method: http.MethodPost, Path: "/requests", Summary: "Request an approval of changes, or schedule them.",
 			OnlyCreates: true,
-			Text:        "The changes are the same as those of changeConfigs. They are published together once another user has approved them. The server must know the author, so this needs a login.",
-			Faults:      []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusServiceUnavailable}, Example: example,
+			Text: "The changes are the same as those of changeConfigs. They are published together once another user has approved them. " +
+				"The server must know the author, so this needs a login. " +
+				"If an open request has the same changes and time, it is returned instead, with the field existing.",
+			Faults: []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusServiceUnavailable}, Example: example,
 		}, a.openRequest),
 		jsonEndpoint(openapi.Operation{
 			ID: "getRequest", Method: http.MethodGet, Path: "/requests/{id}", Summary: "Get a request for approval.",
@@ -243,7 +248,8 @@ func (a requestsAPI) operations() []endpoint {
 		}, a.getRequest),
 		jsonEndpoint(openapi.Operation{
 			ID: "actOnRequest", Method: http.MethodPost, Path: "/requests/{id}", Summary: "Approve, reject, publish, schedule, update, withdraw or comment on a request.",
-			Text:   "409 means that the state of the request doesn't allow the action, or that a configuration has changed since. Authors can't approve their own requests.",
+			Text: "409 means that the state of the request doesn't allow the action, or that a configuration has changed since. Authors can't approve their own requests. " +
+				"An action whose goal is reached already succeeds. Only schedule takes publishMs.",
 			Faults: []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusServiceUnavailable}, Example: example,
 		}, a.act),
 		jsonEndpoint(openapi.Operation{

@@ -163,11 +163,12 @@ func (a *api) rollBack(c *fiber.Ctx, in *rollbackIn) (*apitypes.RollbackAnswer, 
 	}
 	p.Comment = in.Comment
 	if in.Request && !p.OnlyStops() {
-		r, err := a.Ops.Requests.Open(c.UserContext(), by, ops.NewRequest{Namespace: p.Of.Key.Namespace, Title: in.Comment, Reuse: true, Changes: p.Changes()})
+		r, err := a.Ops.Requests.Open(c.UserContext(), by, ops.NewRequest{Namespace: p.Of.Key.Namespace, Title: in.Comment, Changes: p.Changes()})
 		if err != nil {
 			return nil, err
 		}
 		p.answer.Request = r.ID
+		p.answer.Existing = string(r.Existing)
 		return p.answer, nil
 	}
 	plan, err := a.Ops.Configs.Rollback(c.UserContext(), by, p.Reversal)

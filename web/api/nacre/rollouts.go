@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/rollout"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
@@ -18,17 +19,7 @@ import (
 type rolloutsAPI struct{ *api }
 
 // planOf returns the plan with its defaults, nil if p is nil.
-func planOf(p *apitypes.RolloutPlan) *rollout.Plan {
-	if p == nil {
-		return nil
-	}
-	plan := rollout.DefaultPlan()
-	plan.AwaitStart = p.AwaitStart
-	if plan.StepMs = cmp.Or(p.StepMs, plan.StepMs); p.Steps != nil {
-		plan.Steps = p.Steps
-	}
-	return plan
-}
+func planOf(p *apitypes.RolloutPlan) *rollout.Plan { return (*rollout.Plan)(p).WithDefaults() }
 
 func memberNames(list []rollout.Member) (names []string) {
 	for i := range list {
@@ -128,7 +119,8 @@ type steerIn struct {
 }
 
 func (a rolloutsAPI) steer(c *fiber.Ctx, in *steerIn) (*apitypes.RolloutBody, error) {
-	r, err := a.Ops.Rollouts.Act(c.UserContext(), a.CallerAs(c, in.Operator), in.ID, in.Action, in.Comment, in.Force)
+	steering := ops.Steering{Action: in.Action, Comment: in.Comment, Force: in.Force}
+	r, err := a.Ops.Rollouts.Act(c.UserContext(), a.CallerAs(c, in.Operator), in.ID, steering)
 	if err != nil {
 		return nil, err
 	}
@@ -176,7 +168,8 @@ func (a rolloutsAPI) operations() []endpoint {
 		}, a.getRollout),
 		jsonEndpoint(openapi.Operation{
 			ID: "actOnRollout", Method: http.MethodPost, Path: "/rollouts/{id}", Summary: "Pause, resume, update, promote or stop a guarded rollout.",
-			Text: "Where changes require an approval, promoting needs the permission e.", Faults: faults, Example: example,
+			Text:   "Where changes require an approval, promoting needs the permission e. An action whose goal is reached already succeeds.",
+			Faults: faults, Example: example,
 		}, a.steer),
 		jsonEndpoint(openapi.Operation{
 			ID: "updateGray", Method: http.MethodPost, Path: "/update-gray", Summary: "Merge the published version into a canary.",

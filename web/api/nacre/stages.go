@@ -18,7 +18,6 @@ import (
 	"github.com/nacre-server/nacre/server/content/promotion"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/server/features/promote"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
@@ -174,7 +173,7 @@ func (a stagesAPI) promoteKeys(c *fiber.Ctx, in *promotionIn) (*apitypes.Promoti
 	if err != nil {
 		return nil, err
 	}
-	r.Only, r.Comment, r.Rollout = in.Body.Only, in.Comment, (*rollout.Plan)(in.Body.Rollout)
+	r.Only, r.Comment, r.Rollout = in.Body.Only, in.Comment, planOf(in.Body.Rollout)
 	var plan *promote.ReleasePlan
 	ctx := c.UserContext()
 	if by := a.CallerAs(c, in.Operator); in.DryRun || in.Check {
@@ -223,7 +222,7 @@ func (a stagesAPI) answerOf(ctx context.Context, c *fiber.Ctx, plan *promote.Rel
 		t := &plan.Targets[i]
 		out.SinceMs = max(out.SinceMs, t.SinceMs)
 		target := apitypes.PromotionTarget{
-			Stage: t.To.String(), Name: t.To.String(), Approval: t.Approval, Request: t.Request,
+			Stage: t.To.String(), Name: t.To.String(), Approval: t.Approval, Request: t.Request, Existing: string(t.Existing),
 			Pending: t.Pending(), LeftOut: leftOutOf(t), HotFixes: t.Count(promotion.HotFix),
 			Left: append([]string{}, t.Left...), Files: []apitypes.StageFile{}, Warnings: t.Warnings,
 		}
@@ -247,6 +246,7 @@ func (a stagesAPI) answerOf(ctx context.Context, c *fiber.Ctx, plan *promote.Rel
 				return nil, explainCancel(err)
 			}
 			file.Revision, file.Rollout = t.Results[f.TargetKey].Revision, t.Results[f.TargetKey].Rollout
+			file.Joined = t.Results[f.TargetKey].Joined
 			if len(file.Keys) > 0 {
 				target.Files = append(target.Files, file)
 			}

@@ -1,0 +1,122 @@
+package ops
+
+// This file makes a repeated request, and a repeated action on a request, succeed without a second effect.
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/review"
+)
+
+// Opened is the request that has the changes of a NewRequest.
+type Opened struct {
+	*review.Request
+	// Existing is the status of the request if it already had the changes, and "" if the request is new.
+	Existing review.Status
+}
+
+// existing returns a request that already has the changes of n, after adding the title of n to its comments.
+func (o Requests) existing(ctx context.Context, c Caller, r *review.Request, n *NewRequest) Opened {
+	o.keepText(ctx, c, r.ID, n.Title)
+	return Opened{Request: c.shownRequest(o.d.Requests.Get(r.ID)), Existing: r.Status}
+}
+
+// findSame returns an open request with the same changes, encoded contents and time as r, nil if there is none. Schedules
+// and guessed secrets match only the caller's own requests.
+func (o Requests) findSame(ctx context.Context, c Caller, r *review.Request, contents []byte, typed bool) (*review.Request, error) {
+	if err := o.d.Strong(ctx); err != nil || c.user == nil {
+		return nil, err
+	}
+	for _, other := range o.d.Requests.All() {
+		sameChanges := other.Namespace == r.Namespace && slices.Equal(other.Items, r.Items)
+		if other.Status.IsClosed() || !sameChanges || !isSameTime(other, r) {
+			continue
+		}
+		private := (typed || r.Direct) && other.Author != c.Name()
+		if private || !c.mayAll(auth.View, other) || o.lapsed(other) != nil {
+			continue
+		}
+		switch stored, err := o.d.Requests.Contents(ctx, other.ID); {
+		case fault.KindOf(err) == fault.NotFound: // deleted meanwhile
+		case err != nil:
+			return nil, err
+		case bytes.Equal(stored, contents):
+			return other, nil
+		}
+	}
+	return nil, nil
+}
+
+// isSameTime reports whether a new request asks for the time of an earlier one. A request without a time also matches one
+// that was scheduled after its approval.
+func isSameTime(earlier, r *review.Request) bool {
+	wasScheduled := slices.ContainsFunc(earlier.Steps, func(s review.Step) bool { return s.Action == review.ActSchedule })
+	return earlier.Direct == r.Direct && (earlier.PublishMs == r.PublishMs || r.PublishMs == 0 && wasScheduled)
+}
+
+// findRollingOut returns the published request whose rollout has all changes of n, nil if there is none.
+func (o Requests) findRollingOut(ctx context.Context, c Caller, n *NewRequest) (*review.Request, error) {
+	running, err := Configs(o).joinedByAll(ctx, c, n.Changes)
+	if running == nil {
+		return nil, err
+	}
+	r := o.d.Requests.Get(running.Authority.Request)
+	if r == nil || !c.mayAll(auth.View, r) || n.PublishMs != 0 && n.PublishMs != r.PublishMs {
+		return nil, nil
+	}
+	return r, nil
+}
+
+// isReached reports whether a request is already as an action would leave it.
+func (o Requests) isReached(ctx context.Context, c Caller, r *review.Request, a review.Action) bool {
+	isPending := !r.Status.IsClosed() && !o.IsStale(r) && o.lapsed(r) == nil
+	switch a.Name {
+	case review.ActApprove:
+		isApproved := r.Reviewer != "" && (isPending || r.Status == review.Published)
+		return isApproved && a.Updates == r.Updates && !r.IsAuthor(c.Name())
+	case review.ActReject:
+		return r.Status == review.Rejected && !r.IsAuthor(c.Name())
+	case review.ActWithdraw:
+		return r.Status == review.Withdrawn
+	case review.ActSchedule:
+		isOwn := r.SchedulerAs != nil && *r.SchedulerAs == *c.reviewActor().As
+		return isPending && r.Status == review.Scheduled && r.PublishMs == a.PublishMs && isOwn
+	case review.ActCancel:
+		return r.Status == review.Approved || r.Direct && r.Status == review.Withdrawn
+	case review.ActUpdate:
+		return isPending
+	case ActPublish:
+		return r.Status == review.Published && !o.isTriedOnSome(r) && o.isInEffect(ctx, c, r)
+	}
+	if n := len(r.Comments); n > 0 {
+		last := r.Comments[n-1]
+		return last == review.Comment{User: c.Name(), AtMs: last.AtMs, Text: a.Text, Item: a.Item, Side: a.Side, Line: a.Line}
+	}
+	return false
+}
+
+// isInEffect reports whether the changes of a published request are still published, or on their way to all clients.
+func (o Requests) isInEffect(ctx context.Context, c Caller, r *review.Request) bool {
+	p, err := o.Progress(ctx, c, r.ID)
+	return err == nil && slices.Contains([]Phase{PhaseCanary, PhaseRollingOut, PhasePaused, PhasePublished}, p.Phase)
+}
+
+// keepText adds a text to the comments of a request, unless the request already has it. The caller's action has
+// succeeded by then, so a failure is only a warning.
+func (o Requests) keepText(ctx context.Context, c Caller, id uint64, text string) {
+	r := o.d.Requests.Get(id)
+	if r == nil || strings.TrimSpace(text) == "" || text == r.Title || text == r.Reason {
+		return
+	}
+	if slices.ContainsFunc(r.Comments, func(x review.Comment) bool { return x.User == c.Name() && x.Text == text }) {
+		return
+	}
+	if _, err := o.d.Requests.Act(ctx, c.reviewActor(), id, review.Action{Name: review.ActComment, Text: text}); err != nil {
+		c.warn("the comment on request %d was not saved: %s", id, fault.TextOf(err))
+	}
+}
