@@ -109,6 +109,7 @@ function bindDraft({ form, box, editor, words, tell, target }: Page): void {
     editor.settled();
     // The names of a new configuration may have changed since the page was loaded.
     for (const [name, value] of target()) discard.form?.querySelector(`[name=${name}]`)?.setAttribute("value", value);
+    discard.form?.querySelector("[name=version]")?.setAttribute("value", input(form, "draft")?.value ?? "");
     discard.form?.requestSubmit();
   });
 }

@@ -7,6 +7,7 @@ export function bindReview(): void {
   trackLogin();
   replacePost();
   document.querySelectorAll<HTMLFormElement>("form[data-keep]").forEach(keepFields);
+  document.querySelectorAll<HTMLFormElement>("form.request-review").forEach(followTime);
   sendOnlyWhileConnected();
   const form = document.querySelector<HTMLFormElement>("form#review");
   // Escape returns to the editor, unless it closes something.
@@ -33,6 +34,7 @@ function bindForm(form: HTMLFormElement): void {
   // Autofocus would scroll past the diff on a narrow screen.
   if (document.activeElement === document.body && !form.querySelector("[autofocus]")) form.querySelector<HTMLElement>("#comment")?.focus({ preventScroll: true });
   bindSelectAll(form);
+  followTime(form);
   // After a change of the target or a name, the diff is outdated until it is shown again.
   form.addEventListener("input", ({ target }) => {
     if (!(target instanceof Element) || !target.closest('[data-inputs=""]')) return;
@@ -49,6 +51,19 @@ function bindForm(form: HTMLFormElement): void {
     event.stopPropagation();
     button.click();
   });
+}
+
+/** Marks a form while it has a time, so that its buttons say that they schedule the change. */
+function followTime(form: HTMLFormElement): void {
+  const update = () => {
+    const field = form.querySelector<HTMLInputElement>("[name=publishAt]");
+    form.toggleAttribute("data-timed", Boolean(field?.value));
+    if (field?.value) field.closest("details")?.setAttribute("open", "");
+  };
+  form.addEventListener("input", update);
+  document.addEventListener("htmx:after:swap", update);
+  addEventListener("pageshow", update); // the browser may have restored the field
+  update();
 }
 
 function bindSelectAll(form: HTMLFormElement): void {
@@ -75,9 +90,10 @@ function replacePost(): void {
 /** The comments of an author and of a reviewer. */
 const commentFields = ["comment", "text"];
 
-/** Takes over the comment of an earlier review, and its canary or rollout, which must not silently become a publish to all. */
+/** Takes over the comment of an earlier review. Its time, canary or rollout must not silently become a publish to all clients now. */
 function continueReview(form: HTMLFormElement, earlier: Fields): void {
-  writeFields(form, Object.fromEntries(Object.entries(earlier).filter(([field, value]) => value && commentFields.includes(field))));
+  const kept = form.matches("#review") ? [...commentFields, "publishAt"] : commentFields;
+  writeFields(form, Object.fromEntries(Object.entries(earlier).filter(([field, value]) => value && kept.includes(field))));
   const way = ["some", "guarded"].find((name) => earlier[`for=${name}`]);
   const target = way && form.querySelector(`.target:has([name=for][value=${way}])`);
   if (target) writeFields(target, earlier);

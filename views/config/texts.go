@@ -21,6 +21,7 @@ type Texts struct {
 	Created, Encrypted, EncryptedText                    string
 	NotFoundTitle, NotFoundText, Create, SeeHistory      string // NotFoundText: name, group, namespace
 	Duplicate                                            string
+	DeleteStale                                          string
 	DeleteTyped, AlreadyDeleted                          string // name
 	SnippetInstall, SnippetCode                          string
 	SnippetPorts                                         string // HTTP port, gRPC port
@@ -54,6 +55,7 @@ var english = Texts{
 	Created:     "Created", Encrypted: "Encryption", EncryptedText: "Encrypted by the publisher; clients decrypt it with their KMS",
 	NotFoundTitle: "Configuration not found", NotFoundText: "%s does not exist in the group %s of the namespace %s.", Create: "Create configuration", SeeHistory: "View history",
 	DeleteTyped: "This namespace is protected. Type %s to confirm. Nothing was deleted.", AlreadyDeleted: "%s was already deleted.",
+	DeleteStale:    "This configuration changed after you opened the page. Nothing was deleted. Review the current version.",
 	SnippetInstall: "Dependency", SnippetCode: "Code",
 	SnippetPorts:       "Clients need access to port %s (HTTP) and port %s (gRPC).",
 	SnippetPortWarning: "gRPC uses port %s on this server, but SDKs expect %s. Set the port as shown below, or change grpc-addr for SDKs without this option.",
@@ -82,6 +84,7 @@ var chinese = Texts{
 	Created:     "创建时间", Encrypted: "加密", EncryptedText: "由发布方加密，客户端通过 KMS 解密",
 	NotFoundTitle: "配置不存在", NotFoundText: "%s 不存在（Group %s，命名空间 %s）。", Create: "新建配置", SeeHistory: "查看历史版本",
 	DeleteTyped: "该命名空间受保护，请输入 %s 以确认。未删除任何内容。", AlreadyDeleted: "%s 已被删除。",
+	DeleteStale:    "该配置在页面打开后已变更，未删除任何内容。请查看当前版本。",
 	SnippetInstall: "依赖", SnippetCode: "代码",
 	SnippetPorts:       "客户端需要访问端口 %s（HTTP）和端口 %s（gRPC）。",
 	SnippetPortWarning: "本服务器的 gRPC 端口为 %s，而 SDK 默认使用 %s。请按下面的方式指定端口；不支持该选项的 SDK 需修改 grpc-addr。",

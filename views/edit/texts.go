@@ -12,6 +12,7 @@ type Texts struct {
 	Attributes                                              string
 	Review, Format, Back                                    string
 	DraftSaved, DraftSaving, DraftSaveFailed, DraftConflict string
+	NotDiscarded                                            string
 	KeepThisVersion, LoadOtherVersion                       string
 	DraftLoaded, Discard, Discarded, Drafts                 string // DraftLoaded: time ago; Drafts: number
 
@@ -73,6 +74,7 @@ var english = Texts{
 	Review:     "Review and publish", Format: "Format", Back: "Back to configuration",
 	DraftSaved: "Draft saved", DraftSaving: "Saving the draft…", DraftSaveFailed: "Could not save the draft. Retrying; keep this page open.",
 	DraftConflict:   "This draft was changed in another tab or on another device. Choose a version to continue saving.",
+	NotDiscarded:    "The draft was not discarded, because it was changed in another tab or on another device.",
 	KeepThisVersion: "Keep this version", LoadOtherVersion: "Load other version",
 	DraftLoaded: "Draft saved %s", Discard: "Discard draft", Discarded: "Draft discarded.", Drafts: "%s unpublished draft{|s}",
 	Newer: "%s published a newer version %s.", NewerAdvice: "Both versions are merged when you review.",
@@ -128,6 +130,7 @@ var chinese = Texts{
 	Review:     "预览并发布", Format: "格式化", Back: "返回配置",
 	DraftSaved: "草稿已保存", DraftSaving: "正在保存草稿…", DraftSaveFailed: "草稿保存失败，正在重试，请勿关闭此页面。",
 	DraftConflict:   "该草稿已在其他标签页或设备上修改。请选择一个版本以继续保存。",
+	NotDiscarded:    "该草稿已在其他标签页或设备上修改，因此未丢弃。",
 	KeepThisVersion: "保留此版本", LoadOtherVersion: "加载另一版本",
 	DraftLoaded: "草稿保存于%s", Discard: "丢弃草稿", Discarded: "草稿已丢弃。", Drafts: "%s 份未发布的草稿",
 	Newer: "已有新版本发布（%s，%s）。", NewerAdvice: "预览时会合并两个版本。",

@@ -23,7 +23,7 @@ type Texts struct {
 	Promote, PromoteMore, PromoteAll, PromoteSelected string
 	KeepOut                                           string // placeholders: target stage, data ID
 	PromoteTo, Keep, KeptDone                         string // placeholder: name of the target stage
-	Unkeep, UnkeptDone                                string
+	Unkeep, UnkeptDone, KeepStale                     string
 
 	NoticeNext, NoticePrevious string // stage
 	NoticeBack, NoticeFixed    string // stage
@@ -110,6 +110,7 @@ var english = Texts{
 	PromoteTo: "Promote to %s", Keep: "Keep %s's value", KeptDone: "%s keeps its value until the next change.",
 	PromoteAgain: "Promote again", PromoteAllAgain: "Promote all again", KeepOut: "Keep %s without %s",
 	Unkeep: "Stop keeping", UnkeptDone: "The change is pending again.",
+	KeepStale: "The configuration changed in the meantime, so nothing was saved. Review the differences again.",
 
 	NoticeNext: "Not yet in %s:", NoticePrevious: "Pending from %s:", NoticeBack: "Hot fix that %s lacks:",
 	NoticeFixed: "Hot fix in %s:", TimedOut: "Pending changes are not known yet.",
@@ -215,6 +216,7 @@ var chinese = Texts{
 	PromoteTo: "同步到 %s", Keep: "保留 %s 的值", KeptDone: "%s 将保留当前值，直到下次变更。",
 	PromoteAgain: "再次同步", PromoteAllAgain: "全部再次同步", KeepOut: "保留 %s 的现状，不创建 %s",
 	Unkeep: "取消保留", UnkeptDone: "该变更已恢复为待同步。",
+	KeepStale: "配置在此期间已变更，未保存任何内容。请重新查看差异。",
 
 	NoticeNext: "尚未同步到 %s：", NoticePrevious: "%s 有待同步的变更：", NoticeBack: "%s 尚未包含的紧急修复：",
 	NoticeFixed: "%s 中的紧急修复：", TimedOut: "暂时无法确定待同步的变更。",

@@ -117,6 +117,8 @@ type Form struct {
 	PublishAt components.Field
 	// StartRollout replaces Submit while a guarded rollout is selected.
 	Submit, StartRollout, Bypass, PublishLater, Schedule string
+	// SubmitLater and BypassLater replace the texts of their buttons while a time is entered.
+	SubmitLater, BypassLater string
 }
 
 // Warning is a validation warning about the content.

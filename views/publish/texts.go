@@ -47,6 +47,7 @@ type Texts struct {
 	Promoted, Stopped, Widened                  string // dataId
 	WidenExists                                 string // clients
 	CanaryStale, CanaryNotFound, CanarySince    string
+	NotSteered                                  string
 	CanaryHeading                               string // name
 
 	Guarded, GuardedHint, GuardedBlind, Steps, StepTime, PlanWrong string
@@ -106,7 +107,7 @@ var english = Texts{
 	Comment: "Comment",
 	For:     "Rollout", ForAll: "All clients",
 	ForSome: "Canary release", ForSomeHint: "Only for the selected clients, until you publish it to all.",
-	ForSomeAttributes: "A canary does not change type, description, tags, application or owner.",
+	ForSomeAttributes: "A canary does not change type, description, tags, application or owner. Publish these changes separately.",
 	ForSomeReplaces:   "Replaces the current canary: %s.",
 	SelectBy:          "Select clients by", ByPercent: "Percentage", ByLabel: "Label", ByAddress: "IP address",
 	Percent: "Percentage of clients", PercentHint: "From 1 to 100. Raising it later keeps the clients that already have the canary.", PercentWrong: "Enter a whole number from 1 to 100.",
@@ -135,6 +136,7 @@ var english = Texts{
 	Widened: "Changed the clients of the canary of %s.", WidenExists: "Another canary of this type exists: %s. Stop it first.",
 	Promoted: "Published the canary of %s to all clients.", Stopped: "Stopped canary of %s.",
 	CanaryStale: "This canary has changed. Review the current version, then publish it to all.", CanaryNotFound: "This canary no longer exists.", CanarySince: "The canaries of this configuration have changed. Check the rollout and publish again.",
+	NotSteered:    "The canary or rollout changed in the meantime, so nothing was done. Review its current state.",
 	CanaryHeading: "Canary: %s",
 
 	Guarded: "Guarded rollout", GuardedHint: "Publishes in steps, and rolls back if clients crash, fail or can't start.",
@@ -198,7 +200,7 @@ var chinese = Texts{
 	Comment: "备注",
 	For:     "发布方式", ForAll: "全量发布",
 	ForSome: "灰度发布", ForSomeHint: "仅发布给所选客户端，直到您执行全量发布。",
-	ForSomeAttributes: "灰度发布不会修改格式、描述、标签、归属应用和负责团队。",
+	ForSomeAttributes: "灰度发布不会修改格式、描述、标签、归属应用和负责团队，请单独发布这些修改。",
 	ForSomeReplaces:   "将替换当前的灰度版本：%s。",
 	SelectBy:          "灰度规则", ByPercent: "比例", ByLabel: "标签", ByAddress: "IP 地址",
 	Percent: "客户端比例", PercentHint: "1 到 100。提高比例时，已收到灰度版本的客户端保持不变。", PercentWrong: "请输入 1 到 100 之间的整数。",
@@ -227,6 +229,7 @@ var chinese = Texts{
 	Widened: "已调整 %s 的灰度范围。", WidenExists: "已有同类灰度版本：%s。请先停止其灰度发布。",
 	Promoted: "%s 的灰度版本已全量发布。", Stopped: "%s 的灰度版本已停止发布。",
 	CanaryStale: "该灰度版本已变更，请查看当前版本后再全量发布。", CanaryNotFound: "该灰度版本已不存在。", CanarySince: "该配置的灰度版本已变更，请确认发布方式后重新发布。",
+	NotSteered:    "灰度版本或分批发布在此期间已变更，未执行任何操作。请查看当前状态。",
 	CanaryHeading: "灰度版本：%s",
 
 	Guarded: "分批发布", GuardedHint: "分批推送，客户端崩溃、出现故障或无法启动时自动回滚。",

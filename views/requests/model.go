@@ -64,12 +64,12 @@ type Request struct {
 	// Action is the target of all forms, and Hidden has their hidden fields.
 	Action string
 	Hidden [][2]string
-	// Review reports whether the user can approve or reject the request. Withdraw, PublishNow, Schedule and Cancel
-	// report whether the user can take those actions. WhyNot explains why the user can't approve it, "" if no
-	// explanation is needed.
-	Review, Withdraw, PublishNow, Schedule, Cancel bool
-	WhyNot                                         string
-	Reason, PublishAt                              components.Field
+	// Review reports whether the user can approve or reject the request. Withdraw, PublishNow and Cancel
+	// report whether the user can take those actions; a user who can publish it can also schedule it. WhyNot explains
+	// why the user can't approve it, "" if no explanation is needed.
+	Review, Withdraw, PublishNow, Cancel bool
+	WhyNot                               string
+	Reason, PublishAt                    components.Field
 	// RefreshURL is requested every PaceMs, "" for never. UpdatedHref replaces the actions if the diffs are outdated.
 	RefreshURL, PaceMs, UpdatedHref string
 }

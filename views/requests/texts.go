@@ -20,7 +20,7 @@ type Texts struct {
 	RequestedBy                                    string // user, namespace, time ago
 	SomeWaiting                                    string // number
 	States                                         States
-	Opened, ScheduledDone                          string // number
+	Opened, ScheduledDone, Exists                  string // number
 	Reason, ReasonHint                             string
 	Deletes, Creates, Edits, Canary                string // Canary: clients
 	Nothing, After                                 string
@@ -40,6 +40,8 @@ type Texts struct {
 	Scheduled, Canceled, Commented                 string // number
 	TimeMissing                                    string
 	RequestApproval, PublishUnapproved             string
+	ScheduleAndRequest, ScheduleUnapproved         string
+	NoLaterMerge                                   string
 	RequiresApproval                               string // namespace
 	ReasonMissing, PublishLater, TimeAfter         string
 	MoreLines, SecretsHidden, Unsure, Rollout      string
@@ -70,6 +72,7 @@ var english = Texts{
 	SomeWaiting: "%s request{|s} wait{s|} for your approval.",
 	States:      States{"Open", "Approved", "Scheduled", "Published", "Rejected", "Withdrawn", "Stale", "Failed"},
 	Opened:      "Opened request %s. Another user must approve it.", ScheduledDone: "Scheduled request %s.",
+	Exists: "Request %s already has these changes.",
 	Reason: "Publish without approval", ReasonHint: "Enter the reason for the audit log, or leave this empty to request an approval.",
 	Deletes: "Delete", Creates: "Create", Edits: "Change", Canary: "canary for %s",
 	Nothing: "Nothing", After: "Requested", Before: "Revision %s",
@@ -85,6 +88,8 @@ var english = Texts{
 	TimeMissing: "Enter a date and time.",
 	ToNamespace: "%s to %s", InNamespace: "%s in %s",
 	RequestApproval: "Request approval", PublishUnapproved: "Publish without approval",
+	ScheduleAndRequest: "Schedule and request", ScheduleUnapproved: "Schedule without approval",
+	NoLaterMerge:     "A scheduled change can't be merged into the canary. Clear that option or the time.",
 	RequiresApproval: "Changes in %s require the approval of another user.",
 	ReasonMissing:    "Enter the reason for publishing without approval.", PublishLater: "Publish later", TimeAfter: "Leave empty to publish after the approval.",
 	MoreLines:     "Too many lines for one page. Select the name to show these changes.",
@@ -109,6 +114,7 @@ var chinese = Texts{
 	SomeWaiting: "有 %s 个审批单待您审批。",
 	States:      States{"待审批", "已批准", "定时发布", "已发布", "已驳回", "已撤回", "已过期", "失败"},
 	Opened:      "已提交审批单 %s，需要其他用户批准。", ScheduledDone: "已设置定时发布，审批单 %s。",
+	Exists: "审批单 %s 已包含这些变更。",
 	Reason: "未经审批直接发布", ReasonHint: "填写原因（记入审计日志）后直接发布；留空则提交审批。",
 	Deletes: "删除", Creates: "新建", Edits: "修改", Canary: "灰度发布：%s",
 	Nothing: "空", After: "待发布", Before: "版本 %s",
@@ -124,6 +130,8 @@ var chinese = Texts{
 	TimeMissing: "请填写日期和时间。",
 	ToNamespace: "%s到 %s", InNamespace: "%s（%s）",
 	RequestApproval: "提交审批", PublishUnapproved: "未经审批直接发布",
+	ScheduleAndRequest: "定时发布并提交审批", ScheduleUnapproved: "未经审批定时发布",
+	NoLaterMerge:     "定时发布的变更无法合入灰度版本。请取消该选项或清空发布时间。",
 	RequiresApproval: "%s 中的变更需要其他用户批准。",
 	ReasonMissing:    "请填写未经审批直接发布的原因。", PublishLater: "定时发布", TimeAfter: "留空则在批准后发布。",
 	MoreLines:     "内容过多，本页无法全部显示。点击配置名称查看这些变更。",

@@ -219,7 +219,8 @@ func TestStepsOfRequestsAndRolloutsHaveTheirAuthors(t *testing.T) {
 	id := s.Ops().Rollouts.List(as, "prod")[0].ID
 	for _, action := range []string{ops.ActPause, ops.ActResume, ops.ActPromote} {
 		s.later(time.Second)
-		if _, err := s.Ops().Rollouts.Act(t.Context(), as, id, action, map[string]string{ops.ActPause: "Slow checkout"}[action], false); err != nil {
+		steering := ops.Steering{Action: action, Comment: map[string]string{ops.ActPause: "Slow checkout"}[action]}
+		if _, err := s.Ops().Rollouts.Act(t.Context(), as, id, steering); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -122,9 +122,18 @@ func (v *view) addRollout(m *views.Banner, r *guarded.Record) {
 	}
 }
 
+// shownFields returns the hidden fields that name a canary as the page shows it. r is its rollout, or nil.
+func shownFields(it *ops.Item, g *ops.Canary, r *guarded.Record) [][2]string {
+	fields := append(page.KeyFields(g.Key), [2]string{"gray", g.Name}, [2]string{"revision", strconv.FormatUint(newestOf(it, g), 10)})
+	if r != nil {
+		fields = append(fields, [2]string{"rollout", r.ID}, [2]string{"events", strconv.Itoa(len(r.Events))})
+	}
+	return slices.Clip(fields)
+}
+
 func (v *view) addActions(m *views.Banner, it *ops.Item, g *ops.Canary, s *ops.CanaryStatus) {
 	w, k, id, now := publish.TextsIn(v.Words), v.key, strconv.FormatInt(g.ID, 10), v.status()
-	m.Action, m.Hidden = pathSteer, append(page.KeyFields(k), [2]string{"gray", g.Name})
+	m.Action, m.Hidden = pathSteer, shownFields(it, g, s.Rollout)
 	if s.Rollout == nil && rollout.IsEditable(g.Rule) {
 		m.Links = []views.Link{{Text: w.ChangeClients, Href: page.ConfigURL(k, page.TabContent, "widen", g.Name)}}
 	}
@@ -152,7 +161,6 @@ func (v *view) addActions(m *views.Banner, it *ops.Item, g *ops.Canary, s *ops.C
 	dialog.Reason = confirm.ReasonField(v.Request, k.Namespace) // approved content needs none
 	m.Promote = new(dialog)
 	m.Promote.ID, m.Promote.Action, m.Promote.Button, m.Promote.Title = "promote-"+id, pathPromote, m.Finish, finishTitle
-	m.Promote.Hidden = append(slices.Clip(m.Hidden), [2]string{"revision", strconv.FormatUint(max(g.Revision, newestFormal(it)), 10)})
 	m.Promote.Text, m.Promote.Items = i18n.Fill(w.PromoteText, v.Count(now.Listeners)), m.Problems
 	if reached := sees + now.Versions[""].Listeners; reached < now.Listeners {
 		m.Promote.Text = i18n.Fill(w.PromoteSome, v.Count(reached), v.Count(now.Listeners))
@@ -167,7 +175,6 @@ func (v *view) addActions(m *views.Banner, it *ops.Item, g *ops.Canary, s *ops.C
 		return
 	}
 	m.Promote.Text = i18n.Fill(publish.EvidenceTextsIn(v.Words).FinishText, v.Count(now.Listeners))
-	m.Hidden = append(slices.Clip(m.Hidden), [2]string{"rollout", s.Rollout.ID})
 	switch e := s.Rollout.Last(); {
 	case e.State == guarded.Running:
 		m.Buttons = []views.Button{{Value: ops.ActPause, Text: w.Pause}}

@@ -89,7 +89,7 @@ func (v *view) widen() error {
 	it := v.Item(v.key)
 	g := it.Gray(open.gray)
 	if g == nil {
-		return v.DoneWith(page.ConfigURL(v.key, page.TabContent), page.Flash{Text: w.CanaryNotFound, Bad: true})
+		return v.refuse(w.CanaryNotFound)
 	}
 	rule, problem := open.target.Rule(v.Words)
 	if problem == "" && rule.Type != g.Rule.Type {
@@ -151,32 +151,73 @@ func (v *view) promote() error {
 	out, err := v.Ops.Configs.Promote(v.Ctx.UserContext(), v.Caller(), ops.CanaryPromotion{Key: k, Gray: gray, IfRevision: v.Revision("revision")})
 	switch {
 	case fault.CodeOf(err) == config.CodeCAS:
-		return v.DoneWith(page.ConfigURL(k, page.TabContent), page.Flash{Text: w.CanaryStale, Bad: true})
+		return v.refuse(w.CanaryStale)
 	case fault.CodeOf(err) == ops.CodeOutdatedCanary:
 		return v.showContent(fiber.StatusConflict, k, i18n.Fill(w.Newer, strconv.FormatUint(newestFormal(v.Item(k)), 10)), nil)
 	case fault.KindOf(err) == fault.NotFound:
-		return v.DoneWith(page.ConfigURL(k, page.TabContent), page.Flash{Text: w.CanaryNotFound, Bad: true})
+		return v.refuse(w.CanaryNotFound)
 	case err != nil:
 		return err
 	}
 	return v.Done(review.ResultURL(v.Request, k, out.Revision), i18n.Fill(done, k.DataID), "")
 }
 
+// stopCanary stops the canary that the page has shown, or rolls back its rollout at whichever step that is by now.
 func (v *view) stopCanary() error {
 	k, gray, back := v.canaryForm()
 	if back != nil {
 		return back()
 	}
 	w := publish.TextsIn(v.Words)
-	done := v.wordFor(gray, w.Stopped, publish.EvidenceTextsIn(v.Words).WentBack)
-	out, err := v.Ops.Configs.Write(v.Ctx.UserContext(), v.Caller(), ops.Removal(k, gray, config.Note{}))
-	if err != nil {
+	wentBack := publish.EvidenceTextsIn(v.Words).WentBack
+	if id := v.Value("rollout"); id != "" {
+		return v.rollBack(id, i18n.Fill(wentBack, k.DataID))
+	}
+	removal := ops.Removal(k, gray, config.Note{})
+	if g := v.Item(k).Gray(gray); v.Value("revision") != "" {
+		if g == nil {
+			return v.refuse(w.CanaryNotFound)
+		}
+		if g.Revision > v.Revision("revision") {
+			return v.refuse(w.NotSteered)
+		}
+		removal.IfRevision = g.Revision
+	}
+	done := v.wordFor(gray, w.Stopped, wentBack)
+	out, err := v.Ops.Configs.Write(v.Ctx.UserContext(), v.Caller(), removal)
+	if err == nil && !out.Existed {
+		return v.refuse(w.CanaryNotFound)
+	}
+	return v.finishSteering(err, i18n.Fill(done, k.DataID))
+}
+
+func (v *view) rollBack(id, done string) error {
+	_, err := v.Ops.Rollouts.Act(v.Ctx.UserContext(), v.Caller(), id, ops.Steering{Action: ops.ActStop})
+	if err == nil && v.Item(v.key).Gray(v.Value("gray")) != nil {
+		return v.refuse(publish.TextsIn(v.Words).NotSteered) // it had ended before, and the page will show another one
+	}
+	return v.finishSteering(err, done)
+}
+
+// refuse returns to the configuration's page, which shows the current state and why nothing was done.
+func (v *view) refuse(problem string) error {
+	return v.DoneWith(page.ConfigURL(v.key, page.TabContent), page.Flash{Text: problem, Bad: true})
+}
+
+// finishSteering responds to an action on a canary or rollout.
+func (v *view) finishSteering(err error, done string) error {
+	w := publish.TextsIn(v.Words)
+	switch {
+	case err == nil:
+		return v.Done(page.ConfigURL(v.key, page.TabContent), done, "")
+	case fault.CodeOf(err) == config.CodeCAS:
+		return v.refuse(w.NotSteered)
+	case fault.CodeOf(err) == ops.CodeCanaryConflict:
+		return v.refuse(i18n.Fill(w.Conflict, strconv.FormatUint(newestFormal(v.Item(v.key)), 10)))
+	case page.StatusOf(err) == fiber.StatusInternalServerError:
 		return err
 	}
-	if !out.Existed {
-		return v.DoneWith(page.ConfigURL(k, page.TabContent), page.Flash{Text: w.CanaryNotFound, Bad: true})
-	}
-	return v.Done(page.ConfigURL(k, page.TabContent), i18n.Fill(done, k.DataID), "")
+	return v.refuse(v.ErrorText(err))
 }
 
 // wordFor returns the text for a manual canary, or the one for a rollout.
@@ -188,34 +229,39 @@ func (v *view) wordFor(gray, manual, guarded string) string {
 }
 
 // steer pauses or resumes a rollout, or merges the published version into a canary.
-func (v *view) steer() (err error) {
-	ctx, w, to, done := v.Ctx.UserContext(), publish.TextsIn(v.Words), page.ConfigURL(v.key, page.TabContent), ""
+func (v *view) steer() error {
+	w := publish.TextsIn(v.Words)
 	switch do := v.Value("do"); do {
 	case ops.ActUpdate:
-		_, err = v.Ops.Rollouts.Update(ctx, v.Caller(), v.key, v.Value("gray"), "")
-		if code := fault.CodeOf(err); code == ops.CodeApproval || code == ops.CodeReason {
-			var merged ops.Change
-			if merged, err = v.Ops.Rollouts.Merged(ctx, v.Caller(), v.key, v.Value("gray")); err == nil {
-				return confirm.AskApproval(v.Request, "", merged)
-			}
-		}
-		done = w.Updated
+		return v.updateCanary()
 	case ops.ActPause, ops.ActResume:
-		_, err = v.Ops.Rollouts.Act(ctx, v.Caller(), v.Value("rollout"), do, "", false)
-		done = map[string]string{ops.ActPause: w.Paused, ops.ActResume: w.Running}[do]
+		events, _ := strconv.Atoi(v.Value("events")) // forms of earlier releases have none
+		_, err := v.Ops.Rollouts.Act(v.Ctx.UserContext(), v.Caller(), v.Value("rollout"), ops.Steering{Action: do, IfEvents: events})
+		return v.finishSteering(err, map[string]string{ops.ActPause: w.Paused, ops.ActResume: w.Running}[do])
 	default:
 		return fault.New(fault.Invalid, "unknown action %.40q", do)
 	}
-	switch {
-	case fault.CodeOf(err) == ops.CodeCanaryConflict:
-		return v.DoneWith(to, page.Flash{Text: i18n.Fill(w.Conflict, strconv.FormatUint(newestFormal(v.Item(v.key)), 10)), Bad: true})
-	case err != nil && page.StatusOf(err) != fiber.StatusInternalServerError:
-		return v.DoneWith(to, page.Flash{Text: v.ErrorText(err), Bad: true})
-	case err != nil:
-		return err
-	}
-	return v.Done(to, done, "")
 }
+
+// updateCanary merges the published version into a canary, if both are as the page has shown them.
+func (v *view) updateCanary() error {
+	ctx, w, gray := v.Ctx.UserContext(), publish.TextsIn(v.Words), v.Value("gray")
+	it := v.Item(v.key)
+	if g := it.Gray(gray); g != nil && v.Value("revision") != "" && newestOf(it, g) != v.Revision("revision") {
+		return v.refuse(w.NotSteered)
+	}
+	_, err := v.Ops.Rollouts.Update(ctx, v.Caller(), v.key, gray, "")
+	if code := fault.CodeOf(err); code == ops.CodeApproval || code == ops.CodeReason {
+		var merged ops.Change
+		if merged, err = v.Ops.Rollouts.Merged(ctx, v.Caller(), v.key, gray); err == nil {
+			return confirm.AskApproval(v.Request, "", merged)
+		}
+	}
+	return v.finishSteering(err, w.Updated)
+}
+
+// newestOf returns the revision of the latest change of a canary or its configuration.
+func newestOf(it *ops.Item, g *ops.Canary) uint64 { return max(g.Revision, newestFormal(it)) }
 
 func newestFormal(it *ops.Item) uint64 { return cmp.Or(it.Published(), &ops.Config{}).Revision }
 
@@ -225,7 +271,7 @@ func (v *view) canaryForm() (k config.Key, gray string, back func() error) {
 	k, gray = v.key, v.Value("gray")
 	if w := publish.TextsIn(v.Words); gray == "" { // an empty name would select the whole configuration
 		return k, "", func() error {
-			return v.DoneWith(page.ConfigURL(k, page.TabContent), page.Flash{Text: w.CanaryNotFound, Bad: true})
+			return v.refuse(w.CanaryNotFound)
 		}
 	}
 	return k, gray, nil

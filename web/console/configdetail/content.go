@@ -7,6 +7,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
@@ -165,13 +166,38 @@ func (v *view) raw() error {
 	return page.Send(v.Ctx, content)
 }
 
-// delete deletes a configuration and its canaries.
+// delete deletes a configuration and its canaries, unless they have changed since the page showed them.
 func (v *view) delete() error {
 	k := v.key
 	if !confirm.Given(v.Request, k.Namespace, confirm.Deletion) {
 		return v.showContent(fiber.StatusBadRequest, k, i18n.Fill(views.TextsIn(v.Words).DeleteTyped, v.NamespaceName(k.Namespace)), nil)
 	}
-	return configview.Remove(v.Request, k, page.ListURL(k.Namespace, "", false))
+	back := page.ListURL(k.Namespace, "", false)
+	item := v.Item(k)
+	removal := ops.Removal(k, "", config.Note{})
+	switch shown := v.Value(paramShown); {
+	case shown == "": // forms of earlier releases
+	case item == nil:
+		return v.Done(back, i18n.Fill(views.TextsIn(v.Words).AlreadyDeleted, k.DataID), "")
+	case shown != stampOf(item):
+		return v.showNotDeleted()
+	default:
+		removal.IfRevision = newestFormal(item)
+	}
+	var err error
+	if item.Published() != nil && confirm.AsksApproval(v.Request, k.Namespace) {
+		err = confirm.AskApproval(v.Request, "", removal)
+	} else {
+		err = configview.Delete(v.Request, removal, back)
+	}
+	if fault.CodeOf(err) == config.CodeCAS {
+		return v.showNotDeleted()
+	}
+	return err
+}
+
+func (v *view) showNotDeleted() error {
+	return v.showContent(fiber.StatusConflict, v.key, views.TextsIn(v.Words).DeleteStale, nil)
 }
 
 func (v *view) snippetsPage() error {

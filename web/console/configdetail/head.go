@@ -136,7 +136,7 @@ func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 	}
 	h.Delete = &components.Confirm{
 		ID: "delete", Title: w.DeleteTitle, Text: i18n.Fill(w.DeleteText, v.Count(status.Listeners)), Unaffected: w.DeleteStays, Action: pathDelete, Button: v.Words.Parts.Delete,
-		Hidden: [][2]string{{"ns", k.Namespace}, {"group", k.Group}, {"dataId", k.DataID}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
+		Hidden: append(page.KeyFields(k), [2]string{paramShown, stampOf(item)}), CSRF: v.CSRF(), Words: &v.Words.Parts,
 	}
 	// A background refresh doesn't replace the delete dialog, so its warnings are only computed for a full page.
 	if v.Ctx.Query("status") == "" {

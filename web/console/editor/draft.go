@@ -57,10 +57,14 @@ func (v *view) saveDraft() error {
 	return v.JSON(fiber.StatusOK, fiber.Map{"version": version})
 }
 
+// dropDraft discards the draft, unless another tab has saved it since this one did.
 func (v *view) dropDraft() error {
 	k, err := v.ConfigKey()
 	if err != nil {
 		return err
+	}
+	if own := configview.OwnDraft(v.Request, k); own != nil && v.Value("version") != "" && own.Version != v.Revision("version") {
+		return v.DoneWith(page.PathEdit+page.KeyQuery(k), page.Flash{Text: edit.TextsIn(v.Words).NotDiscarded, Bad: true})
 	}
 	if err := v.Ops.Drafts.Drop(v.Ctx.UserContext(), v.Caller(), k); err != nil {
 		return err

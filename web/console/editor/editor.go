@@ -336,9 +336,7 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 	if wk.request != 0 {
 		m.Hidden = append(m.Hidden, [2]string{fieldRequest, strconv.FormatUint(wk.request, 10)})
 	}
-	if v.Value("for") == "some" { // tells the review page to preselect a canary
-		m.Hidden = append(m.Hidden, [2]string{"for", "some"})
-	}
+	m.Hidden = append(m.Hidden, v.choices()...)
 	if wk.crlf {
 		m.Hidden = append(m.Hidden, [2]string{"eol", "crlf"})
 		m.IsCRLF = true
@@ -381,6 +379,7 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 		return m
 	}
 	m.HasDraft, m.DiscardURL, m.DiscardFields = wk.draft != 0, pathDrop, page.KeyFields(wk.key)
+	m.DiscardFields = append(m.DiscardFields, [2]string{"version", strconv.FormatUint(wk.draft, 10)})
 	m.Types = v.typeOptions(wk)
 	m.Attributes = v.attributeFields(&wk, wrong)
 	if resource.CheckKey(wk.key) == nil {

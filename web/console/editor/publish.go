@@ -51,10 +51,24 @@ func (v *view) keepEditor(wk *form, do string) error {
 		return nil
 	}
 	fields := url.Values{"content": {string(wk.content)}, "do": {do}}
-	for _, f := range wk.fields(v.Words) {
+	for _, f := range append(wk.fields(v.Words), v.choices()...) {
 		fields.Set(f[0], f[1])
 	}
 	return v.KeepForm(reviewURL(wk), fields)
+}
+
+// choices returns the fields of the review that the editor passes on to the next one. After a merge, a scheduled change or
+// a rollout must not become a publish to all clients now.
+func (v *view) choices() (fields [][2]string) {
+	if way := v.Value("for"); way == "some" || way == "guarded" {
+		fields = append(fields, [2]string{"for", way})
+	}
+	for _, name := range []string{"comment", page.FieldPublishAt, "steps", "step", "await-start"} {
+		if value := v.Ctx.FormValue(name); value != "" {
+			fields = append(fields, [2]string{name, value})
+		}
+	}
+	return fields
 }
 
 // keptReview serves the address of a review. If its form is gone, as after a restart, the editor has the draft.
@@ -183,7 +197,7 @@ type decision struct {
 func (v *view) newDecision(wk *form, h *published) decision {
 	it := v.Item(wk.key)
 	p := decision{canary: wk.gray != "" || v.Ctx.FormValue("for") == "some", latest: rollout.Latest(it), merge: true}
-	p.guarded = !p.canary && v.Ops.Rollouts.Suggests(wk.key.Namespace)
+	p.guarded = !p.canary && (v.Ctx.FormValue("for") == "guarded" || v.Ops.Rollouts.Suggests(wk.key.Namespace))
 	now := it.Gray(wk.gray)
 	if wk.gray == "" && it != nil {
 		if i := slices.IndexFunc(it.Grays, func(g *ops.Canary) bool { return rollout.IsEditable(g.Rule) }); i >= 0 {
@@ -204,7 +218,10 @@ func (v *view) readDecision(wk *form, h *published) (p decision, ok bool) {
 	if _, fixed := fixedRule(wk, h); p.canary && !fixed {
 		_, p.wrongTarget = p.target.Rule(v.Words)
 	}
-	return p, p.IsValid() && p.wrongTarget == ""
+	if p.Scheduled && p.merge && !p.canary && !p.guarded {
+		p.problem = requests.TextsIn(v.Words).NoLaterMerge
+	}
+	return p, p.IsValid() && p.wrongTarget == "" && p.problem == ""
 }
 
 func (v *view) publish() error {
@@ -239,7 +256,7 @@ func (v *view) publish() error {
 			p.problem = v.ErrorText(err)
 			return v.showReview(page.StatusOf(err), &wk, h, warnings, p)
 		}
-		// Canaries don't change attributes. If the user changed any, keep the draft until the canary is
+		// Canaries don't change the type and the application. If the user changed them, keep the draft until the canary is
 		// promoted.
 		if !p.canary || h == nil || !wk.changesAttributes(h) {
 			v.dropPublishedDraft(&wk)
@@ -318,6 +335,7 @@ func (v *view) request(wk *form, h *published, p *decision) (d ops.Change, err e
 	d.Copy(configview.Edited, &wk.Attributes)
 	if p.guarded {
 		d.Rollout = rollout.ReadPlan(v.Request)
+		d.RevisionIsBase = true
 	}
 	if p.canary {
 		it := v.Item(wk.key)
@@ -338,6 +356,7 @@ func (v *view) request(wk *form, h *published, p *decision) (d ops.Change, err e
 				}
 			}
 			d.IfRevision, d.Base = 0, wk.base
+			d.RefuseDropped = true
 			if g := it.Gray(d.Gray.Name); g != nil {
 				d.IfRevision = g.Revision
 			}

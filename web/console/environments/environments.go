@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
+	"strconv"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/stages"
@@ -103,11 +104,16 @@ func (v *view) keep() error {
 	choice := promote.Choice{File: k, ID: q.Get("id"), Decision: promote.Keep}
 	if kept == "" {
 		choice.Decision = promote.Skip
-	}
-	if err := v.Promotions.Keep(v.Ctx.UserContext(), v.Caller(), from, to, []promote.Choice{choice}); err != nil {
-		return err
+	} else {
+		choice.IfRevision, _ = strconv.ParseUint(q.Get("revision"), 10, 64) // forms of earlier releases have none
 	}
 	back := page.PendingURL(from, to, "q", v.Value("q"), "app", v.Value("app"))
+	switch err := v.Promotions.Keep(v.Ctx.UserContext(), v.Caller(), from, to, []promote.Choice{choice}); {
+	case fault.CodeOf(err) == config.CodeCAS:
+		return v.DoneWith(back, page.Flash{Text: v.w.KeepStale, Bad: true})
+	case err != nil:
+		return err
+	}
 	if kept == "" {
 		return v.Done(back, v.w.UnkeptDone, "")
 	}

@@ -199,6 +199,7 @@ func (r *promotionReview) submit() error {
 func (r *promotionReview) respond(result *promote.ReleasePlan) error {
 	var results []review.TargetResult
 	var failure error
+	exists := false
 	for i := range result.Targets {
 		t := &result.Targets[i]
 		if t.State == "" && t.Err == nil {
@@ -211,6 +212,7 @@ func (r *promotionReview) respond(result *promote.ReleasePlan) error {
 		if t.Err != nil {
 			failure, own.Reason = t.Err, cmp.Or(r.problemOf(t), r.ErrorText(t.Err))
 		}
+		exists = t.Existing != ""
 		results = append(results, own)
 	}
 	switch {
@@ -221,7 +223,7 @@ func (r *promotionReview) respond(result *promote.ReleasePlan) error {
 	case len(results) > 1 || failure != nil:
 		return r.FinishTargets(results, result.Set, r.done)
 	case results[0].Request != 0:
-		return confirm.Opened(r.Request, results[0].Request, results[0].State == ops.TargetScheduled)
+		return confirm.Opened(r.Request, results[0].Request, results[0].State == ops.TargetScheduled, exists)
 	}
 	return r.Finish(results[0].Files, result.Set, nil, r.done)
 }

@@ -19,6 +19,9 @@ import (
 // FieldReason is the form field with the reason for publishing without an approval.
 const FieldReason = "reason"
 
+// FieldPublishAt is the form field with the time at which changes are published.
+const FieldPublishAt = "publishAt"
+
 // Value returns a value from the form, or from the query if the form doesn't have it.
 func (r *Request) Value(name string) string {
 	if r.HasForm() {

@@ -52,7 +52,7 @@ func (v *view) addChecks(m *views.Request, r *review.Request) error {
 		m.Update = mayWrite && (own || !r.Direct)
 	}
 	m.Stale, m.Blocked = b.Changed != nil, b.Changed != nil || b.Invalid != nil
-	m.PublishNow, m.Schedule = m.PublishNow && !m.Blocked, m.Schedule && !m.Blocked
+	m.PublishNow = m.PublishNow && !m.Blocked
 	return nil
 }
 

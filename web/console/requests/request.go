@@ -53,7 +53,7 @@ func (v *view) newModel(r *review.Request, problem string) views.Request {
 		Created: v.Moment(r.CreatedMs), State: v.stateOf(r), Problem: problem,
 		Action: pathRequest, Hidden: [][2]string{{"id", number}, {"updates", updatesOf(r)}}, ClientsTitle: w.Clients,
 		Reason:    components.Field{Name: "text", Label: w.ReviewReason, Value: v.Ctx.FormValue("text"), MaxLength: strconv.Itoa(review.MaxText)},
-		PublishAt: page.TimeField(v.Ctx, "publishAt", w.PublishAt),
+		PublishAt: page.TimeField(v.Ctx, page.FieldPublishAt, w.PublishAt),
 	}
 }
 
@@ -234,7 +234,7 @@ func (v *view) describe(m *views.Request, r *review.Request, guarded bool) {
 		return
 	}
 	m.PublishNow = v.Ops.Requests.May(v.Caller(), r, ops.ActPublish)
-	m.Schedule, m.Cancel = m.PublishNow, mayWrite && r.Status == review.Scheduled
+	m.Cancel = mayWrite && r.Status == review.Scheduled
 }
 
 // item shows the change to one configuration. It compares with the version that the request is based on, even if
@@ -341,13 +341,18 @@ func (v *view) act() error {
 	if do == "" && v.Value("publish") != "" {
 		do = review.ActApprove
 	}
+	hasTime := v.Ctx.FormValue(page.FieldPublishAt) != ""
+	if do == ops.ActPublish && hasTime {
+		do = review.ActSchedule
+	}
 	ctx, text := v.Ctx.UserContext(), strings.ReplaceAll(strings.TrimSpace(v.Ctx.FormValue("text")), "\r\n", "\n")
 	said := map[string]string{
 		review.ActApprove: w.Approved, review.ActReject: w.Rejected, review.ActWithdraw: w.Withdrawn, review.ActSchedule: w.Scheduled, review.ActCancel: w.Canceled,
 		review.ActComment: w.Commented, review.ActUpdate: w.Updated, ops.ActPublish: w.Published,
 	}[do]
 	updates, _ := strconv.ParseUint(v.Value("updates"), 10, 32)
-	a := review.Action{Name: do, Text: text, Updates: uint32(updates)}
+	a := review.Action{Name: do, Text: text, Updates: uint32(updates), IfUpdates: v.Value("updates") != ""}
+	a.PublishMs = page.FormTime(v.Ctx, page.FieldPublishAt)
 	switch {
 	case do == doReveal:
 		return v.render(fiber.StatusOK, r, "")
@@ -358,15 +363,13 @@ func (v *view) act() error {
 		a.Item, _ = strconv.Atoi(v.Ctx.FormValue("item"))
 		a.Line, _ = strconv.Atoi(v.Ctx.FormValue("line"))
 		a.Text = strings.ReplaceAll(strings.TrimSpace(v.Ctx.FormValue(fmt.Sprintf("comment-%d-%s-%d", a.Item, a.Side, a.Line))), "\r\n", "\n")
-	case do == review.ActSchedule:
-		if a.PublishMs = page.FormTime(v.Ctx, "publishAt"); a.PublishMs == 0 {
-			return v.render(fiber.StatusBadRequest, r, w.TimeMissing)
-		}
+	case (hasTime || do == review.ActSchedule) && a.PublishMs == 0:
+		return v.render(fiber.StatusBadRequest, r, w.TimeMissing)
 	}
 	after, err := v.Ops.Requests.Act(ctx, v.Caller(), r.ID, a)
-	if err == nil && do == review.ActApprove && after.Status == review.Approved && v.Ctx.FormValue("publish") != "" {
+	if err == nil && do == review.ActApprove && after.Status != review.Scheduled && v.Ctx.FormValue("publish") != "" {
 		said = w.Published
-		_, err = v.Ops.Requests.Act(ctx, v.Caller(), r.ID, review.Action{Name: ops.ActPublish})
+		_, err = v.Ops.Requests.Act(ctx, v.Caller(), r.ID, review.Action{Name: ops.ActPublish, Updates: a.Updates, IfUpdates: true})
 	}
 	if err != nil {
 		if now, _ := v.Ops.Requests.Get(v.Caller(), r.ID); now != nil && page.StatusOf(err) != fiber.StatusInternalServerError {

@@ -14,7 +14,6 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/requests"
 	"github.com/nacre-server/nacre/web/console/page"
-	"github.com/nacre-server/nacre/web/console/page/confirm"
 )
 
 // CurrentBody returns the published content and attributes of a canary, or of the configuration itself if `canary`
@@ -96,17 +95,7 @@ func OtherEditors(r *page.Request, k config.Key) string {
 // PathUndo is the target of the form that restores a deleted configuration.
 const PathUndo = "/console/undo"
 
-// Remove deletes a configuration and its canaries. It redirects to the given URL, where the user can undo the
-// deletion.
-func Remove(r *page.Request, k config.Key, back string) error {
-	removal := ops.Removal(k, "", config.Note{})
-	if r.Published(k) != nil && confirm.AsksApproval(r, k.Namespace) {
-		return confirm.AskApproval(r, "", removal)
-	}
-	return Delete(r, removal, back)
-}
-
-// Delete is like Remove for a removal that needs no request.
+// Delete makes a removal that needs no request. It redirects to the given URL, where the user can undo the deletion.
 func Delete(r *page.Request, removal ops.Change, back string) error {
 	w := configviews.TextsIn(r.Words)
 	k := removal.Key

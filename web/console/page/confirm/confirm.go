@@ -142,14 +142,18 @@ func OpenRequest(r *page.Request, d ops.NewRequest) error {
 	if err != nil {
 		return err
 	}
-	return Opened(r, request.ID, d.Direct)
+	return Opened(r, request.ID, d.Direct, request.Existing != "")
 }
 
 // Opened redirects to the approval request or scheduled change that the user has just created, and shows a confirmation there.
-func Opened(r *page.Request, id uint64, isSchedule bool) error {
+// `exists` means that the request already had the user's changes.
+func Opened(r *page.Request, id uint64, isSchedule, exists bool) error {
 	w := requests.TextsIn(r.Words)
 	text := w.Opened
-	if isSchedule {
+	switch {
+	case exists:
+		text = w.Exists
+	case isSchedule:
 		text = w.ScheduledDone
 	}
 	return r.Done(page.RequestURL(id), i18n.Fill(text, strconv.FormatUint(id, 10)), "")

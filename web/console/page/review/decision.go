@@ -33,7 +33,8 @@ type Decision struct {
 // IsValid reports whether the form has no errors.
 func (d *Decision) IsValid() bool { return d.wrongComment == "" && d.wrongTime == "" }
 
-// Decide reads the decision from the form. With the button that skips an approval, the comment is the reason.
+// Decide reads the decision from the form. An entered time counts with every button. With the button that skips an approval, the
+// comment is the reason.
 func Decide(r *page.Request, needsApproval bool) Decision {
 	w := requests.TextsIn(r.Words)
 	do := r.Ctx.FormValue("do")
@@ -44,15 +45,14 @@ func Decide(r *page.Request, needsApproval bool) Decision {
 	}
 	d.Bypasses = do == "bypass"
 	d.Asks = needsApproval && !d.Bypasses
-	d.Scheduled = !d.Asks && do == "schedule"
-	if d.Asks || d.Scheduled {
-		d.PublishMs = page.FormTime(r.Ctx, "publishAt")
-	}
+	hasTime := do == "schedule" || r.Ctx.FormValue(page.FieldPublishAt) != ""
+	d.Scheduled = hasTime && !d.Asks
+	d.PublishMs = page.FormTime(r.Ctx, page.FieldPublishAt)
 	anyKey := config.Key{Namespace: resource.DefaultNamespace, Group: resource.DefaultGroup, DataID: page.FirstDataID}
 	switch {
 	case config.CheckRemoval(anyKey, "", config.Note{Comment: d.Comment}) != nil:
 		d.wrongComment = i18n.Fill(publish.TextsIn(r.Words).CommentLong, r.Words.Number(config.MaxComment))
-	case d.Scheduled && d.PublishMs == 0:
+	case hasTime && d.PublishMs == 0:
 		d.wrongTime = w.TimeMissing
 	case d.Bypasses && d.Comment == "":
 		d.wrongComment = w.ReasonMissing
@@ -124,12 +124,16 @@ func (r *Review) form(files []File) *publish.Form {
 	if m.Target == nil && r.Gradual {
 		m.Target = r.rolloutChoice(files)
 	}
-	m.PublishAt = page.TimeField(r.Ctx, "publishAt", texts.PublishAt)
+	m.PublishAt = page.TimeField(r.Ctx, page.FieldPublishAt, texts.PublishAt)
 	m.PublishAt.Error = r.Decision.wrongTime
 	if r.approver(files) == "" {
 		if r.Gradual {
 			m.PublishLater = texts.PublishLater
 			m.Schedule = texts.Schedule
+			m.SubmitLater = texts.Schedule
+		}
+		if r.Gradual && len(namespaces) == 1 {
+			m.SubmitLater = confirm.Named(r.Request, ns, texts.Schedule)
 		}
 		return m
 	}
@@ -145,6 +149,7 @@ func (r *Review) form(files []File) *publish.Form {
 	if len(asked) < len(namespaces) && (!r.Reverts || r.Independent) {
 		many := publish.ManyTextsIn(r.Words)
 		m.Submit = many.PublishAndRequest
+		m.SubmitLater = texts.ScheduleAndRequest
 		if r.Reverts {
 			m.Submit = r.Verb
 		}
@@ -153,6 +158,7 @@ func (r *Review) form(files []File) *publish.Form {
 	m.PublishAt.Hint = texts.TimeAfter
 	if confirm.MayBypass(r.Request, ns) {
 		m.Bypass = texts.PublishUnapproved
+		m.BypassLater = texts.ScheduleUnapproved
 	}
 	return m
 }

@@ -122,6 +122,7 @@ func (r *Review) write(files []File, w Writer) error {
 		ch.Summary = cmp.Or(r.Summary, ch.Summary)
 		if r.IsGuarded() {
 			ch.Rollout = rollout.ReadPlan(r.Request)
+			ch.RevisionIsBase = true
 		}
 	}
 	if w.done != nil && r.spreads(files) {
@@ -130,9 +131,7 @@ func (r *Review) write(files []File, w Writer) error {
 	if !d.Asks && !d.Scheduled {
 		return w.Write(files)
 	}
-	request := ops.NewRequest{
-		Title: cmp.Or(d.Comment, r.Summary), PublishMs: d.PublishMs, Direct: d.Scheduled, Reuse: d.PublishMs == 0, Changes: Changes(files),
-	}
+	request := ops.NewRequest{Title: cmp.Or(d.Comment, r.Summary), PublishMs: d.PublishMs, Direct: d.Scheduled, Changes: Changes(files)}
 	if err := confirm.OpenRequest(r.Request, request); err != nil {
 		return err
 	}

@@ -19,7 +19,20 @@ import (
 
 // planFields returns the plan in a form as it was typed, or the default.
 func planFields(r *page.Request) (steps, step string) {
-	return cmp.Or(r.Value("steps"), "10, 50, 100"), cmp.Or(r.Value("step"), "5m")
+	plan := guarded.DefaultPlan()
+	return cmp.Or(r.Value("steps"), joinSteps(plan, "", ", ")), cmp.Or(r.Value("step"), stepText(plan))
+}
+
+func joinSteps(p *guarded.Plan, unit, separator string) string {
+	steps := make([]string, len(p.Steps))
+	for i, percent := range p.Steps {
+		steps[i] = strconv.Itoa(percent) + unit
+	}
+	return strings.Join(steps, separator)
+}
+
+func stepText(p *guarded.Plan) string {
+	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(p.Step().String())
 }
 
 // ReadPlan returns the plan of a guarded rollout in a form. Plan.Check refuses what can't be parsed.
@@ -78,12 +91,8 @@ func GuardedChoice(r *page.Request, keys []config.Key, selected bool) *publish.G
 
 // DescribePlan describes the plan of a guarded rollout.
 func DescribePlan(words *i18n.Words, p *guarded.Plan) string {
-	steps := make([]string, len(p.Steps))
-	for i, percent := range p.Steps {
-		steps[i] = strconv.Itoa(percent) + "%"
-	}
-	step := strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(p.Step().String())
-	return i18n.Fill(publish.TextsIn(words).Plan, strings.Join(steps, " → "), step) + when(p.AwaitStart, publish.EvidenceTextsIn(words).WaitsForStart)
+	text := i18n.Fill(publish.TextsIn(words).Plan, joinSteps(p, "%", " → "), stepText(p))
+	return text + when(p.AwaitStart, publish.EvidenceTextsIn(words).WaitsForStart)
 }
 
 // Tallies fills a sentence that compares the clients of a canary with the others.

@@ -189,7 +189,7 @@ func (s *Step) addKeepButton(k *views.Key, f *promote.FileDifferences, id string
 		return
 	}
 	w := views.TextsIn(s.Words)
-	k.Value = page.RowID(f.Source.Key) + "&" + url.Values{"id": {id}}.Encode()
+	k.Value = page.RowID(f.Source.Key) + "&" + url.Values{"id": {id}, "revision": {strconv.FormatUint(f.Source.Revision, 10)}}.Encode()
 	switch {
 	case d.IsOpen(), d.State == promotion.HotFix, d.State == promotion.Undone:
 		k.Field = FieldKeep
