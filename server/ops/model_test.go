@@ -333,7 +333,7 @@ var modelActions = []modelAction{
 	{"approve", 9, func(m *model) error {
 		x := m.ticket(func(x *ticket) bool { return x.reviewer == "" && !x.direct && !x.ended })
 		err := m.act(x, review.ActApprove, 0)
-		if err == nil {
+		if err == nil && x.reviewer == "" { // a second approval changes nothing
 			x.reviewer = m.user
 		}
 		return err

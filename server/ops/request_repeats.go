@@ -100,10 +100,23 @@ func (o Requests) isReached(ctx context.Context, c Caller, r *review.Request, a 
 	return false
 }
 
-// isInEffect reports whether the changes of a published request are still published, or on their way to all clients.
+// isInEffect reports whether all changes of a published request are still published, or on their way to the clients.
 func (o Requests) isInEffect(ctx context.Context, c Caller, r *review.Request) bool {
-	p, err := o.Progress(ctx, c, r.ID)
-	return err == nil && slices.Contains([]Phase{PhaseCanary, PhaseRollingOut, PhasePaused, PhasePublished}, p.Phase)
+	w, err := o.changeOf(ctx, r)
+	if err != nil || w.rows == nil {
+		return false
+	}
+	p := Configs(o).phaseOf(&w)
+	for i := range w.rows {
+		v := &w.rows[i]
+		if w.isPublished() && v.GrayName != "" {
+			continue
+		}
+		if phase, err := Configs(o).remainsOf(ctx, c, v, &w, p.Phase); err != nil || phase != p.Phase {
+			return false
+		}
+	}
+	return p.CanBeUndone()
 }
 
 // keepText adds a text to the comments of a request, unless the request already has it. The caller's action has

@@ -149,8 +149,10 @@ func (d *desk) do(step string) (err error) {
 		d.useJournal(journal.Mixed{Journal: d.journal, Older: func(level int) string {
 			return map[bool]string{true: "10.0.0.9:8848"}[level > 1 && action == "joins"]
 		}})
-	default:
+	case review.ActSchedule:
 		_, err = d.Requests.Act(ctx, c, 1, review.Action{Name: action, PublishMs: hour})
+	default:
+		_, err = d.Requests.Act(ctx, c, 1, review.Action{Name: action})
 	}
 	return err
 }
@@ -176,7 +178,11 @@ func TestCourseOfARequest(t *testing.T) {
 		{"rw asks, rw publish", review.CodeState, review.Open, "old"},
 		{"rw asks, rw approve", review.CodeAuthor, review.Open, "old"},
 		{"rw asks, v approve", auth.CodeMayNot, review.Open, "old"},
-		{approved + "rwe approve", review.CodeState, review.Approved, "old"},
+		{approved + "rwe approve", "", review.Approved, "old"},
+		{approved + "rw approve", review.CodeAuthor, review.Approved, "old"},
+		{approved + "rwe fixes, vw approve", config.CodeCAS, review.Approved, "fixed"},
+		{approved + "rw publish, vw approve, rw publish", "", review.Published, "new"},
+		{running + "vw stops, rw publish", review.CodeState, review.Published, "old"},
 		{approved + "vw reject, rw publish", review.CodeState, review.Rejected, "old"},
 		{approved + "rw withdraw, rw publish", review.CodeState, review.Withdrawn, "old"},
 		{approved + "rw publish, rwe fixes, rw publish", review.CodeState, review.Published, "fixed"},
@@ -184,7 +190,7 @@ func TestCourseOfARequest(t *testing.T) {
 		{approved + "rwe fixes, rw publish", config.CodeCAS, review.Approved, "fixed"},
 		{"rw asks, rwe fixes, 1s passes", "", review.Open, "fixed"},
 		{approved + "rw schedule, rwe fixes, 1h passes", "", review.Stale, "fixed"},
-		{"rw asks, rw update", review.CodeState, review.Open, "old"},
+		{"rw asks, rw update", "", review.Open, "old"},
 		{"rw asks, rwe fixes, rw update", CodeMerge, review.Open, "fixed"},
 		{"rw asks, rw schedule", review.CodeState, review.Open, "old"},
 		{approved + "rw schedule, 1s passes", "", review.Scheduled, "old"},

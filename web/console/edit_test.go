@@ -305,6 +305,7 @@ func TestDraftsAreSavedOfferedAndDiscarded(t *testing.T) {
 		t.Errorf("the draft is offered as %v", f)
 	}
 	s.post(at, url.Values{"content": {"x: 1\n"}, "type": {""}, "version": {v1}}).is(http.StatusOK)
+	page = s.follow(s.post("/console/draft/drop", page.form("/console/draft/drop"))).is(http.StatusOK, "was not discarded", "Draft saved")
 	s.follow(s.post("/console/draft/drop", page.form("/console/draft/drop"))).is(http.StatusOK)
 	s.get(editPath + keyQuery("a.yaml")).hides("Draft saved")
 	if v := save("x: 1\n", "0", http.StatusOK); v == "0" {
