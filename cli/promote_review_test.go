@@ -134,7 +134,8 @@ func TestPromoteWaitsForAllTargets(t *testing.T) {
 
 	s.do("set -n test a.yaml x=6")
 	s.promote(1, "--rollout 50,100 --step 1h --wait 1ms", "stopped waiting")
-	s.promote(1, "--rollout 50,100 --step 1h --wait 1ms", "still in progress", "refused")
+	s.promote(1, "--rollout 50,100 --step 1h --wait 1ms", "already has these contents", "stopped waiting")
+	s.promote(1, "--rollout 20,100 --step 1h --wait 1ms", "with other steps", "refused")
 	s.do("rollout rollback -n prod a.yaml")
 	if err := s.server.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "prod", true, ""); err != nil {
 		t.Fatal(err)
