@@ -58,11 +58,9 @@ func (c *ExportCmd) everything(env *command.Env) error {
 
 // everything imports an archive in four steps: verify the file, plan, write and compare.
 func (c *ImportCmd) everything(env *command.Env) error {
-	if c.Namespace != "" || c.RootGroup != nil || c.CreateNamespace || c.Operator != "" {
-		return command.Usage("--everything imports all data unchanged and cannot be combined with --namespace, --root-group, --create-namespace or --operator")
-	}
-	if c.Comment != "" {
-		return command.Usage("--everything imports the history as it is, and cannot be combined with --comment")
+	if c.Namespace != "" || c.RootGroup != nil || c.CreateNamespace || c.Operator != "" || c.Comment != "" {
+		return command.Usage("--everything imports all data unchanged and cannot be combined with " +
+			"--comment, --namespace, --root-group, --create-namespace or --operator")
 	}
 	f, _, err := archive.Open(env, c.Path)
 	if err != nil {
