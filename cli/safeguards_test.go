@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 )
 
-// withEmpty splits a command line at blanks, and reads ” as an empty argument.
+// withEmpty splits a command line at blanks, and reads two single quotes as an empty argument.
 func withEmpty(line string) []string {
 	args := clitest.Words(line)
 	for i := range args {

@@ -31,7 +31,7 @@ type ImportCmd struct {
 	Dialect          string  `enum:"auto,mysql,postgres" default:"auto" help:"Database that an SQL dump is written for: auto, mysql or postgres. With auto, the command asks for it if it matters and the file does not show it."`
 	Strict           bool    `help:"Import nothing if a file must be skipped."`
 	AllowMissingKeys bool    `help:"Overwrite encrypted configurations even if PATH has no data key for the new content. Applications cannot decrypt it."`
-	Operator         string  `placeholder:"NAME" help:"User recorded in the history (default: your user name)."`
+	Operator         string  `placeholder:"NAME" help:"User recorded in the history if you have no login (default: your user name)."`
 	Comment          string  `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
 	Yes              bool    `short:"y" help:"Overwrite without confirmation."`
 	Verbose          bool    `short:"v" help:"List all entries."`

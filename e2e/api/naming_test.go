@@ -93,7 +93,8 @@ func TestInstanceEventsOverridesAndDrain(t *testing.T) {
 		{Name: "drained at once", Method: "POST", Path: drain + "&over=0s&wait=1h", Has: []string{`"state":"waiting"`, `"weight":0,"healthy":true,"enabled":true`}},
 		{Name: "and offline at once", Method: "POST", Path: drain + "&over=0s&wait=0s", Has: []string{`"state":"offline"`, `"weight":0,"healthy":true,"enabled":false`}},
 		{Name: "no duration", Method: "POST", Path: drain + "&over=10", Status: 400, Has: []string{"must be a duration such as 90s or 5m"}},
-		{Name: "a time that can't be", Method: "POST", Path: drain + "&wait=-1s", Status: 400, Has: []string{"must be from 0 to"}},
+		{Name: "a negative duration", Method: "POST", Path: drain + "&wait=-1s", Status: 400, Has: []string{"must be a duration such as"}},
+		{Name: "too long a duration", Method: "POST", Path: drain + "&wait=52w", Status: 400, Has: []string{"must be from 0 to"}},
 		{Name: "an instance that is not there", Method: "POST", Path: "/nacre/v1/naming/drain?service=orders&ip=10.0.0.7&port=81", Status: 404},
 	})
 }

@@ -58,6 +58,7 @@ type Texts struct {
 
 	TagTitle, TagTitleOne, TagAdd, TagRemove, TagHint string // TagTitle: number of configurations
 	TagNone, TagSame, Tagged                          string // Tagged: number
+	TagInBoth                                         string // tag
 
 	CloneMissing                  string // data ID
 	CloneOverwrites, ClonePromote string
@@ -121,7 +122,8 @@ var english = Texts{
 
 	TagTitle: "Tags of %s configuration{|s}", TagTitleOne: "Edit tags", TagAdd: "Add", TagRemove: "Remove", TagHint: "Separate tags with commas.",
 	TagNone: "Enter at least one tag to add or remove.", TagSame: "The configurations already have these tags.",
-	Tagged: "Updated the tags of %s configuration{|s}.",
+	TagInBoth: "The tag %s can't be both added and removed. Enter it in one field only.",
+	Tagged:    "Updated the tags of %s configuration{|s}.",
 
 	CloneOverwrites: "Select it to replace all its values, including hosts and passwords.", ClonePromote: "Promote changes only",
 	CloneMissing: "%s has no published version to copy.",
@@ -180,7 +182,8 @@ var chinese = Texts{
 
 	TagTitle: "%s 个配置的标签", TagTitleOne: "编辑标签", TagAdd: "添加", TagRemove: "移除", TagHint: "多个标签用逗号分隔。",
 	TagNone: "请至少填写一个要添加或移除的标签。", TagSame: "这些配置的标签已符合要求。",
-	Tagged: "已更新 %s 个配置的标签。",
+	TagInBoth: "标签 %s 不能同时添加和移除，请只在一个输入框中填写。",
+	Tagged:    "已更新 %s 个配置的标签。",
 
 	CloneOverwrites: "勾选后将替换其全部值，包括地址和密码。", ClonePromote: "仅同步变更",
 	CloneMissing: "%s 没有可复制的正式版本。",

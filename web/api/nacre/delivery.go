@@ -6,6 +6,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/apitypes"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -248,8 +249,8 @@ func (in *waitIn) timeout() (time.Duration, error) {
 	if in.Wait == "" {
 		return 0, nil
 	}
-	d, err := time.ParseDuration(in.Timeout)
-	if err != nil || d <= 0 || d > maxSyncWait {
+	d, ok := clock.ParseDuration(in.Timeout)
+	if !ok || d == 0 || d > maxSyncWait {
 		return 0, fault.New(fault.Invalid, `parameter "timeout" is %q, must be a duration up to 60s, such as 5s or 1500ms`, in.Timeout)
 	}
 	return d, nil

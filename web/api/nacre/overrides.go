@@ -5,6 +5,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
@@ -169,9 +170,9 @@ func (a servicesAPI) drain(c *fiber.Ctx, in *drainIn) (*overrideRow, error) {
 }
 
 func durationOf(name, text string) (time.Duration, error) {
-	d, err := time.ParseDuration(text)
-	if err != nil {
-		return 0, fault.Wrap(fault.Invalid, err, "parameter %q is %q, must be a duration such as 90s or 5m", name, text)
+	d, ok := clock.ParseDuration(text)
+	if !ok {
+		return 0, fault.New(fault.Invalid, "parameter %q is %q, must be a duration such as 90s or 5m", name, text)
 	}
 	return d, nil
 }

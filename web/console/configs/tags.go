@@ -3,6 +3,7 @@ package configs
 import (
 	"slices"
 
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
@@ -24,6 +25,9 @@ func (v *view) tag(keys []config.Key) error {
 	remove := page.SplitTags(v.Value("remove"))
 	if len(add)+len(remove) == 0 {
 		return v.askForInput(r, keys, w.TagNone)
+	}
+	if i := slices.IndexFunc(add, func(tag string) bool { return slices.Contains(remove, tag) }); i >= 0 {
+		return v.askForInput(r, keys, i18n.Fill(w.TagInBoth, add[i]))
 	}
 	r.Empty = &components.Empty{Icon: "good", Title: publish.TextsIn(v.Words).NothingNew, Text: w.TagSame}
 	for _, k := range keys {
@@ -55,12 +59,7 @@ func (v *view) tag(keys []config.Key) error {
 	return r.Submit(r.Files, writer)
 }
 
-func changeTags(held, add, remove []string) []string {
-	out := slices.DeleteFunc(slices.Clone(held), func(t string) bool { return slices.Contains(remove, t) })
-	for _, t := range add {
-		if !slices.Contains(out, t) {
-			out = append(out, t)
-		}
-	}
-	return out
+// changeTags returns the current tags with some added and others removed. Stored tags may have blanks around them.
+func changeTags(current, add, remove []string) []string {
+	return slices.DeleteFunc(resource.CleanList(slices.Concat(current, add)), func(t string) bool { return slices.Contains(remove, t) })
 }

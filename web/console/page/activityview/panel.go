@@ -13,6 +13,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -149,7 +150,7 @@ func (p *panel) readPeriod() (typed bool) {
 		return ms
 	}
 	p.From, p.To = components.Field{Name: "from", Label: p.w.From, Placeholder: "14:05"}, components.Field{Name: "to", Label: p.w.To, Placeholder: p.w.Now}
-	last, _ := time.ParseDuration(p.Ctx.Query("last"))
+	last, _ := clock.ParseDuration(p.Ctx.Query("last"))
 	switch from, to, atMs := read("from"), read("to"), cmp.Or(read("around"), read("at")); {
 	case from+to != 0:
 		q.FromMs, q.ToMs = from, to

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strconv"
 	"strings"
-	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -38,7 +38,7 @@ func stepText(p *guarded.Plan) string {
 // ReadPlan returns the plan of a guarded rollout in a form. Plan.Check refuses what can't be parsed.
 func ReadPlan(r *page.Request) *guarded.Plan {
 	steps, step := planFields(r)
-	d, _ := time.ParseDuration(strings.TrimSpace(step))
+	d, _ := clock.ParseDuration(step)
 	plan := &guarded.Plan{StepMs: d.Milliseconds(), AwaitStart: r.Value("await-start") != ""}
 	for _, text := range resource.SplitList(strings.ReplaceAll(steps, "，", ",")) {
 		percent, _ := strconv.Atoi(strings.TrimSuffix(text, "%"))
