@@ -173,6 +173,7 @@ func actorOnlyBody(kind journal.Kind) []byte {
 		naming.KindRegister: &namingpb.Register{Actor: by}, naming.KindDeregister: &namingpb.Deregister{Actor: by}, naming.KindHealth: &namingpb.Health{Actor: by, Ones: []*namingpb.Health_One{{}}},
 		naming.KindDescribe: &namingpb.Describe{Actor: by}, naming.KindRemove: &namingpb.Remove{Actor: by}, naming.KindSetCluster: &namingpb.SetCluster{Actor: by},
 		naming.KindOverride: &namingpb.Override{Actor: by}, naming.KindSwitch: &namingpb.Switch{Actor: by}, naming.KindAdopt: &namingpb.Adopt{Actor: by},
+		naming.KindOverrides: &namingpb.Overrides{Actor: by, Overrides: []*namingpb.Override{{Actor: by}}},
 	}[kind]
 	body, _ := proto.Marshal(m)
 	return body

@@ -20,7 +20,7 @@ type HostCmd struct {
 	State   string        `arg:"" enum:"offline,online" help:"offline or online."`
 	Address string        `arg:"" help:"IP address or host name that the instances registered."`
 	Drain   time.Duration `placeholder:"DURATION" help:"With offline: lower the weights to 0 over this time first, and go offline 10 seconds later."`
-	Force   bool          `help:"With offline: continue if a service has no online instance on another host."`
+	Force   bool          `help:"With offline: continue if a service has no serving instance on another host."`
 	output.Flags
 	client.ServerFlags
 }
@@ -42,9 +42,6 @@ type hostInstance struct {
 	Cluster   string `json:"cluster"`
 	State     string `json:"state"`
 }
-
-// gracePeriod is the time between weight 0 and offline, in which running calls end.
-const gracePeriod = 10 * time.Second
 
 // Run implements the command.
 func (c *HostCmd) Run(env *command.Env, server *client.Client) error {
@@ -88,9 +85,9 @@ func (c *HostCmd) call(ctx context.Context, server *client.Client, method string
 }
 
 func (c *HostCmd) takeOffline(ctx context.Context, server *client.Client) ([]hostInstance, error) {
-	query := url.Values{"over": {c.Drain.String()}, "wait": {"0s"}, "force": {strconv.FormatBool(c.Force)}}
-	if c.Drain > 0 {
-		query.Set("wait", gracePeriod.String())
+	query := url.Values{"over": {c.Drain.String()}, "force": {strconv.FormatBool(c.Force)}}
+	if c.Drain == 0 {
+		query.Set("wait", "0s")
 	}
 	list, err := c.call(ctx, server, http.MethodPost, query)
 	if err != nil {

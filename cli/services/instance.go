@@ -3,7 +3,6 @@ package services
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"net"
@@ -31,6 +30,8 @@ type InstanceCmd struct {
 func (*InstanceCmd) Help() string {
 	return `Returns when the instance has this state. An offline instance stays offline when it registers again.
 
+Taking the last serving instance offline prints a warning. online also ends a drain, and the application can go offline itself again.
+
 Exit codes: 0 done, 3 the instance is not registered, 1 failed, 2 invalid usage.`
 }
 
@@ -56,8 +57,10 @@ func (c *InstanceCmd) Run(env *command.Env, server *client.Client) error {
 		list := server.Command("services", service.Get("group")+"/"+service.Get("service"), "-n", namespace)
 		return command.Exit(command.ExitNotFound, fmt.Errorf("%s has no instance at %s; list them with `%s`", c.Service, c.Address, list))
 	}
-	for _, i := range found {
-		if err := c.set(ctx, server, service, i); err != nil {
+	for n, i := range found {
+		if err := c.set(ctx, server, service, i); err != nil && n > 0 {
+			return fmt.Errorf("%s: %w\n%d of %d instances were changed. Run the command again to finish.", i.address(), err, n, len(found))
+		} else if err != nil {
 			return fmt.Errorf("%s: %w", i.address(), err)
 		}
 	}
@@ -97,18 +100,17 @@ func (c *InstanceCmd) set(ctx context.Context, server *client.Client, service ur
 		"namespace": service["namespace"], "group": service["group"], "service": service["service"],
 		"ip": {i.IP}, "port": {strconv.Itoa(i.Port)}, "cluster": {i.Cluster},
 	}
-	var answer json.RawMessage
-	if c.Drain > 0 && i.Enabled {
+	var answer struct{ Drain *struct{} }
+	if c.Drain > 0 {
 		query.Set("over", c.Drain.String())
 		return server.Call(ctx, http.MethodPost, "/naming/drain", query, nil, &answer)
 	}
 	online := c.State == "online"
-	if online {
-		if err := server.Call(ctx, http.MethodDelete, "/naming/drain", query, nil, &answer); err != nil {
-			return err
-		}
+	err := server.Call(ctx, http.MethodPatch, "/naming/override", query, map[string]bool{"enabled": online}, &answer)
+	if err == nil && online && answer.Drain != nil { // an older server keeps the drain
+		err = server.Call(ctx, http.MethodDelete, "/naming/drain", query, nil, &answer)
 	}
-	return server.Call(ctx, http.MethodPatch, "/naming/override", query, map[string]bool{"enabled": online}, &answer)
+	return err
 }
 
 func (c *InstanceCmd) awaitOffline(ctx context.Context, server *client.Client, service url.Values) error {

@@ -71,41 +71,33 @@ func (s Service) settingsOf(id naming.InstanceID) (weight float64, metadata nami
 	return 1, o.Metadata
 }
 
-// withAction calls `change`, which edits an operator's settings for the instance `id`, and records the effect in the timeline.
-func (w ServiceWriter) withAction(ctx context.Context, id naming.InstanceID, change func() error) error {
-	done, err := w.observe(id, change)
-	Activity{w.d}.store(ctx, done)
-	return err
-}
-
-// observe calls `change`, and returns timeline entries for what it changed in the state, weight and metadata of the instance
-// `id`. There are none if the instance doesn't exist, because its override then affects no consumer.
-func (w ServiceWriter) observe(id naming.InstanceID, change func() error) (done timeline.Actions, _ error) {
+// watch notes the state, weight and metadata of an instance. The returned function returns timeline entries for what has changed
+// since. There are none if the instance doesn't exist, because its override then affects no consumer.
+func (w ServiceWriter) watch(id naming.InstanceID) (effects func() timeline.Actions) {
 	if !w.hasInstance(id) {
-		return done, change()
+		return func() timeline.Actions { return timeline.Actions{} }
 	}
 	oldState, _ := w.stateOf(id)
 	oldWeight, oldMetadata := w.settingsOf(id)
 	a := w.action("", id)
-	if err := change(); err != nil {
-		return done, err
+	return func() timeline.Actions {
+		done := timeline.Actions{AtMs: a.AtMs}
+		a.Kind, a.OfflineMs = w.stateOf(id)
+		if a.Kind != oldState {
+			done.List = []timeline.Action{a}
+		}
+		weight, metadata := w.settingsOf(id)
+		op := timeline.Operation{AtMs: a.AtMs, User: a.User, From: a.From, Token: a.Token, Key: a.Key, Part: a.Address}
+		if !slices.Equal(metadata, oldMetadata) {
+			op.Action = timeline.MetadataChanged
+			done.Operations = append(done.Operations, op)
+		}
+		if weight != oldWeight {
+			op.Action, op.Before, op.After = timeline.WeightChanged, oldWeight, weight
+			done.Operations = append(done.Operations, op)
+		}
+		return done
 	}
-	done.AtMs = a.AtMs
-	a.Kind, a.OfflineMs = w.stateOf(id)
-	if a.Kind != oldState {
-		done.List = []timeline.Action{a}
-	}
-	weight, metadata := w.settingsOf(id)
-	op := timeline.Operation{AtMs: a.AtMs, User: a.User, From: a.From, Token: a.Token, Key: a.Key, Part: a.Address}
-	if !slices.Equal(metadata, oldMetadata) {
-		op.Action = timeline.MetadataChanged
-		done.Operations = append(done.Operations, op)
-	}
-	if weight != oldWeight {
-		op.Action, op.Before, op.After = timeline.WeightChanged, oldWeight, weight
-		done.Operations = append(done.Operations, op)
-	}
-	return done, nil
 }
 
 // storeActions stores actions that were taken at the same time.

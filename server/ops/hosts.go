@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -29,7 +27,7 @@ type HostInstance struct {
 	State string
 	// Unhealthy means that the service registry lists the instance as unhealthy.
 	Unhealthy bool
-	// Last means that it is online, and that its service has no healthy, online instance on another host.
+	// Last means that it is online, and that its service has no serving instance on another host; see Service.Serves.
 	Last bool
 	// WithHost means that DrainHost has drained it.
 	WithHost bool
@@ -39,7 +37,7 @@ type HostInstance struct {
 func (s Services) Host(c Caller, ip string) (list []HostInstance) {
 	for service := range s.Visible(c).All() {
 		instances := service.KnownInstances()
-		servesElsewhere := func(i *naming.Instance) bool { return i.IP != ip && i.Healthy && stateOnHost(service, i) == HostOnline }
+		servesElsewhere := func(i *naming.Instance) bool { return i.IP != ip && service.Serves(i) }
 		for _, i := range instances {
 			if i.IP != ip {
 				continue
@@ -59,7 +57,10 @@ func (s Services) Host(c Caller, ip string) (list []HostInstance) {
 	return list
 }
 
-func hasDrain(o *naming.Override) bool { return o != nil && o.Drain != (naming.Drain{}) }
+// drainOf returns the drain of an override, which may be nil.
+func drainOf(o *naming.Override) naming.Drain { return cmp.Or(o, &naming.Override{}).Drain }
+
+func hasDrain(o *naming.Override) bool { return drainOf(o) != naming.Drain{} }
 
 func hasHostDrain(o *naming.Override) bool { return hasDrain(o) && o.HostDrain }
 
@@ -76,83 +77,87 @@ func stateOnHost(service Service, i *naming.Instance) string {
 	return HostOffline
 }
 
-// HostDrain says how to drain a host; see ServiceWriter.Drain.
+// HostDrain says how to drain a host.
 type HostDrain struct {
-	Over, Wait time.Duration
-	// Force also drains the last instances of a service.
+	naming.Ramp
+	// Force also drains the last instances of a service. If Only isn't nil, it selects the services to which Force applies.
 	Force bool
+	Only  func(naming.Key) bool
 }
 
-// DrainHost drains all instances at an address, and returns them. It changes nothing if the caller may not change one of
-// them, or if a service would be left without an instance. It can be repeated after an error.
+func (h HostDrain) forces(k naming.Key) bool { return h.Force && (h.Only == nil || h.Only(k)) }
+
+// DrainHost drains all instances at an address in one step, and returns them. It changes nothing if the caller may not change
+// one of them, or if a service would be left without a serving instance. Repeating it doesn't restart the drain.
 func (s Services) DrainHost(ctx context.Context, c Caller, ip string, how HostDrain) ([]HostInstance, error) {
-	list, err := s.changeableHost(ctx, c, ip)
+	done, err := s.editHost(ctx, c, ip, timeline.Drained, func(x HostInstance) (InstanceGoal, bool) {
+		goal := naming.Goal{Ramp: &how.Ramp, ForHost: true}
+		// An instance that its own application has disabled is drained, too, because it would come back online after the host reboots.
+		return InstanceGoal{Goal: goal, Guarded: !how.forces(x.Key)}, Service{s.d, x.Key}.hasInstance(x.ID)
+	})
+	if fault.CodeOf(err) == CodeLastInstance {
+		const refusal = "nothing was drained: %s has the last online instances of %.500s"
+		err = fault.New(fault.Conflict, refusal, ip, joinKeys(done.Emptied)).WithCode(CodeLastInstance)
+	}
 	if err != nil {
 		return nil, err
 	}
-	var last []string
-	for _, x := range list {
-		if x.Last && !how.Force {
-			last = append(last, x.Key.String())
-		}
-	}
-	if len(last) > 0 {
-		return nil, fault.New(fault.Conflict, "nothing was drained: %s has the last online instances of %.500s", ip, strings.Join(slices.Compact(last), ", "))
-	}
-	// An instance that its own application has disabled is drained, too, because it would come back online after the host reboots.
-	list = slices.DeleteFunc(list, func(x HostInstance) bool { return x.State == HostDrained })
-	return s.changeHost(ctx, c, ip, list, timeline.Drained, func(by naming.Actor, x HostInstance) error {
-		return s.d.Naming.Overrides.DrainWithHost(ctx, by, x.Key, x.ID, how.Over, how.Wait)
-	})
+	return s.Host(c, ip), nil
 }
 
 // UndrainHost ends the drains of DrainHost, also of instances that haven't registered again, and returns the instances.
 // Those that were drained separately, or are offline for another reason, stay so.
 func (s Services) UndrainHost(ctx context.Context, c Caller, ip string) ([]HostInstance, error) {
-	list, err := s.changeableHost(ctx, c, ip)
+	_, err := s.editHost(ctx, c, ip, timeline.BroughtOnline, func(x HostInstance) (InstanceGoal, bool) {
+		return InstanceGoal{Goal: StopDrain()}, x.WithHost
+	})
 	if err != nil {
 		return nil, err
-	}
-	list = slices.DeleteFunc(list, func(x HostInstance) bool { return !x.WithHost })
-	return s.changeHost(ctx, c, ip, list, timeline.BroughtOnline, func(by naming.Actor, x HostInstance) error {
-		_, err := s.d.Naming.Overrides.StopDrain(ctx, by, x.Key, x.ID)
-		return err
-	})
-}
-
-// changeHost applies `change` to the listed instances of a host, and records this in the timeline as one action. It returns all instances
-// of the host.
-func (s Services) changeHost(ctx context.Context, c Caller, ip string, list []HostInstance, kind timeline.ActionKind, change func(naming.Actor, HostInstance) error) ([]HostInstance, error) {
-	var done []timeline.Action
-	defer func() { Activity(s).storeActions(ctx, done...) }()
-	for _, x := range list {
-		w := Service{s.d, x.Key}.writerFor(c)
-		a := w.action(kind, x.ID)
-		if err := change(w.by, x); err != nil {
-			return nil, err
-		}
-		if !w.hasInstance(x.ID) {
-			continue
-		}
-		state, offlineMs := w.stateOf(x.ID)
-		// Always record a drain. Record the end of a drain only if the instance is online afterwards, because it may also
-		// be offline for another reason.
-		if kind == timeline.Drained || state == kind {
-			a.OfHost, a.OfflineMs = true, offlineMs
-			done = append(done, a)
-		}
 	}
 	return s.Host(c, ip), nil
 }
 
-// changeableHost returns the instances at an address, unless there are none or the caller may not change all of them.
-func (s Services) changeableHost(ctx context.Context, c Caller, ip string) ([]HostInstance, error) {
+// editHost takes the instances of a host to their goals, except those for which goalOf returns false. It records this in the
+// timeline as one action.
+func (s Services) editHost(
+	ctx context.Context, c Caller, ip string, kind timeline.ActionKind, goalOf func(HostInstance) (InstanceGoal, bool),
+) (InstanceResult, error) {
 	if err := c.allowSome(auth.Write, auth.All(auth.Services)); err != nil {
-		return nil, err
+		return InstanceResult{}, err
 	}
-	if err := s.d.Strong(ctx); err != nil {
-		return nil, err
+	done, err := s.edit(ctx, c, InstanceOptions{unrecorded: true}, func() (goals []InstanceGoal, _ error) {
+		list, err := s.changeableHost(c, ip)
+		for _, x := range list {
+			if goal, applies := goalOf(x); applies {
+				goal.Key, goal.ID = x.Key, x.ID
+				goals = append(goals, goal)
+			}
+		}
+		return goals, err
+	})
+	if err != nil {
+		return done, err
 	}
+	var actions []timeline.Action
+	for _, e := range done.Edits {
+		w := Service{s.d, e.Key}.writerFor(c)
+		if drainOf(e.Before) == drainOf(e.After) || !w.hasInstance(e.ID) {
+			continue
+		}
+		// Always record a drain. Record the end of a drain only if the instance is online afterwards, because it may also
+		// be offline for another reason.
+		if state, offlineMs := w.stateOf(e.ID); kind == timeline.Drained || state == kind {
+			a := w.action(kind, e.ID)
+			a.OfHost, a.OfflineMs = true, offlineMs
+			actions = append(actions, a)
+		}
+	}
+	Activity(s).storeActions(ctx, actions...)
+	return done, nil
+}
+
+// changeableHost returns the instances at an address, unless there are none or the caller may not change all of them.
+func (s Services) changeableHost(c Caller, ip string) ([]HostInstance, error) {
 	list := s.Host(c, ip)
 	if len(list) == 0 {
 		return nil, fault.New(fault.NotFound, "no instance is registered at %.100s", ip)

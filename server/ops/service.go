@@ -3,7 +3,6 @@ package ops
 import (
 	"cmp"
 	"context"
-	"time"
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -128,7 +127,8 @@ func (s Service) CountSubscribers(ctx context.Context, to *naming.Summary) []clu
 // ServiceWriter changes one service and its instances in the name of a caller; see Service.
 type ServiceWriter struct {
 	Service
-	by naming.Actor
+	caller Caller
+	by     naming.Actor
 	// peer is the address that the request came from, whatever the client claims.
 	peer   string
 	sender diagnosis.Client
@@ -148,7 +148,7 @@ func (s Services) Change(c Caller, k naming.Key) (ServiceWriter, error) {
 func (s Service) writerFor(c Caller) ServiceWriter {
 	return ServiceWriter{
 		Service: s, by: naming.Actor{User: c.actor().User, IP: c.from.IP}, peer: cmp.Or(c.from.Peer, c.from.IP), sender: c.client(),
-		token: c.token(), byConsole: c.from.Via == journal.ByConsole,
+		caller: c, token: c.token(), byConsole: c.from.Via == journal.ByConsole,
 	}
 }
 
@@ -174,26 +174,6 @@ func (w ServiceWriter) CatchUp(ctx context.Context, ip string, port int) {
 func (w ServiceWriter) Create(ctx context.Context, x naming.Service) error {
 	x.Key = w.key
 	return w.d.Naming.Commands.CreateService(ctx, w.by, x)
-}
-
-// Update replaces the settings. The key in x is ignored.
-func (w ServiceWriter) Update(ctx context.Context, x naming.Service) error {
-	x.Key = w.key
-	return w.d.Naming.Commands.UpdateService(ctx, w.by, x)
-}
-
-// Remove removes the service if it has no instances.
-func (w ServiceWriter) Remove(ctx context.Context) error {
-	return w.d.Naming.Commands.RemoveService(ctx, w.by, w.key)
-}
-
-// SetCluster replaces the settings of a cluster. The key in x is ignored.
-func (w ServiceWriter) SetCluster(ctx context.Context, x naming.Cluster) error {
-	x.Key = w.key
-	if x.Checker.Password == hiddenPassword {
-		x.Checker.Password = w.d.Naming.State().Cluster(w.key, x.Name).Checker.Password
-	}
-	return w.d.Naming.Commands.SetCluster(ctx, w.by, x)
 }
 
 // Register registers an instance that lives as long as its heartbeats or, unless ephemeral, until it is deregistered.
@@ -248,33 +228,49 @@ func (w ServiceWriter) SetHealth(ctx context.Context, id naming.InstanceID, heal
 	if healthy {
 		a.Kind = timeline.MarkedHealthy
 	}
+	before := w.Persistent(id.IP, id.Port)
 	err := w.d.Naming.Commands.SetHealth(ctx, w.by, w.key, id, healthy)
-	if err == nil && w.byConsole { // Record only console users' actions: external health checkers call this after every check.
+	isChange := before == nil || before.Instance.Healthy != healthy
+	// Record only console users' actions: external health checkers call this after every check.
+	if err == nil && w.byConsole && isChange {
 		Activity{w.d}.storeActions(ctx, a)
 	}
 	return err
 }
 
 // SetOverride changes the override of an instance, which need not be registered yet. An ID without a cluster stands for
-// everything at its address; see overrideTargets.
+// everything at its address; see overrideTargets. A patch that enables the instance does what Online does.
 func (w ServiceWriter) SetOverride(ctx context.Context, id naming.InstanceID, p naming.Patch) error {
-	for _, target := range w.overrideTargets(ctx, id) {
-		if err := w.setOverride(ctx, target, p); err != nil {
-			return err
+	if p.Temporary && !w.byConsole {
+		for _, target := range w.overrideTargets(ctx, id) {
+			if err := w.setTemporary(ctx, target, p); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	goal := naming.Goal{Patch: p}
+	if p.Enabled != nil && *p.Enabled {
+		goal = Online(p)
+		w.CatchUp(ctx, id.IP, id.Port) // the instance may just have registered as offline on another node
+		if !w.hasInstance(id) {
+			w.caller.warn("%s is not registered in %s; it will be online or offline as it registers", id.Address(), w.key)
 		}
 	}
-	return nil
+	return w.editAll(ctx, goal, func() []naming.InstanceID { return w.overrideTargets(ctx, id) })
 }
 
-func (w ServiceWriter) setOverride(ctx context.Context, id naming.InstanceID, p naming.Patch) error {
-	set := func() error { return w.d.Naming.Overrides.Set(ctx, w.by, w.key, id, p) }
-	switch {
-	case !p.Temporary || w.byConsole:
-		return w.withAction(ctx, id, set)
-	case w.sender.SDK:
-		return set()
+// setTemporary changes an override for Nacos' APIs, which applications also call for their own instances. So it has no guard,
+// and never ends a drain.
+func (w ServiceWriter) setTemporary(ctx context.Context, id naming.InstanceID, p naming.Patch) error {
+	if w.sender.SDK {
+		return w.d.Naming.Overrides.Set(ctx, w.by, w.key, id, p)
 	}
-	done, err := w.observe(id, set)
+	effects := w.watch(id)
+	if err := w.d.Naming.Overrides.Set(ctx, w.by, w.key, id, p); err != nil {
+		return err
+	}
+	done := effects()
 	done.Limit = programLimit
 	// A request from the instance's own IP address presumably comes from the application itself, for example before it
 	// shuts down. Don't record it in the timeline as an operator's action.
@@ -282,7 +278,7 @@ func (w ServiceWriter) setOverride(ctx context.Context, id naming.InstanceID, p 
 		done.List = nil
 	}
 	Activity{w.d}.store(ctx, done)
-	return err
+	return nil
 }
 
 // ClearOverride removes the override of an instance, and reports whether it had one. An ID without a cluster stands for
@@ -293,9 +289,23 @@ func (w ServiceWriter) ClearOverride(ctx context.Context, id naming.InstanceID) 
 	})
 }
 
-// Drain reduces the weight of an instance to 0 within `over`, and takes it offline `wait` later.
-func (w ServiceWriter) Drain(ctx context.Context, id naming.InstanceID, over, wait time.Duration) error {
-	return w.withAction(ctx, id, func() error { return w.d.Naming.Overrides.Drain(ctx, w.by, w.key, id, over, wait) })
+// Drain drains instances; see naming.Goal.Ramp.
+func (w ServiceWriter) Drain(ctx context.Context, r naming.Ramp, ids ...naming.InstanceID) error {
+	return w.editAll(ctx, naming.Goal{Ramp: &r}, func() []naming.InstanceID { return ids })
+}
+
+// editAll takes the instances that `find` returns to a goal, without a guard.
+func (w ServiceWriter) editAll(ctx context.Context, goal naming.Goal, find func() []naming.InstanceID) error {
+	done, err := Services{w.d}.edit(ctx, w.caller, InstanceOptions{}, func() (list []InstanceGoal, _ error) {
+		for _, id := range find() {
+			list = append(list, InstanceGoal{Key: w.key, ID: id, Goal: goal})
+		}
+		return list, nil
+	})
+	if err == nil && len(done.Emptied) > 0 {
+		w.caller.warn("no other instance of %s is serving", w.key)
+	}
+	return err
 }
 
 // StopDrain undoes Drain, and reports whether the instance was draining. An ID without a cluster stands for all drains at
@@ -315,14 +325,13 @@ func (w ServiceWriter) undoOverrides(ctx context.Context, id naming.InstanceID, 
 		return false, err
 	}
 	for _, o := range w.OverridesAt(id) {
-		err := w.withAction(ctx, o.Of, func() error {
-			removed, err := undo(o)
-			existed = existed || removed
-			return err
-		})
+		effects := w.watch(o.Of)
+		removed, err := undo(o)
 		if err != nil {
 			return existed, err
 		}
+		existed = existed || removed
+		Activity{w.d}.store(ctx, effects())
 	}
 	return existed, nil
 }

@@ -39,10 +39,12 @@ type Services struct {
 	ManyOffline, ManyOnline, ManyReset, ManyDrain         string // number of instances
 	OfflineMany, DrainMany, DrainOf                       string // OfflineMany, DrainMany: number; DrainOf: instance
 	OfflineText, CallersCache                             string
-	Undone                                                string
+	Undone, UndoTitle, UndoButton                         string
+	NotAsShown, ApplyAnyway                               string
+	FieldsStale                                           string // fields with their current values
 	Selected                                              string // number of instances
 	Drain, DrainText, DrainOver, DrainWait                string
-	DrainBad                                              string
+	DrainBad, DrainOnly                                   string
 	Draining                                              string // instance
 	DrainingUntil                                         string // duration
 	DrainStop, DrainStopped, DrainButton                  string
@@ -76,7 +78,7 @@ type Services struct {
 	OwnerHint                                             string
 	OwnerTwice                                            string // other owner
 	Selector, SelectorNone, SelectorLabel, SelectorHint   string
-	Expression, SelectorBad                               string
+	Expression, SelectorBad, ExpressionUnused             string
 	SettingsBy                                            string // user, time ago
 	LastCheck, NoCheckYet                                 string
 	ClustersTitle, ClustersText, Checker                  string
@@ -84,6 +86,8 @@ type Services struct {
 	CheckPort, CheckPortHint, UseInstancePort             string
 	CheckPath, CheckHeaders, CheckHeadersHint             string
 	CheckExpected, CheckUser, CheckPassword               string
+	CheckPortMissing, CheckExpectedBad                    string
+	CheckFieldUnused                                      string // field
 	CheckPasswordHint, CheckCommand, HTTPFields           string
 	MySQLFields, NewCluster, EphemeralChecks              string
 	ClusterSaved                                          string // name
@@ -126,6 +130,15 @@ type InstanceDetails struct {
 }
 
 var englishServices = Services{
+	NotAsShown:       "Nothing was changed, because the state has changed in the meantime. Check the current state, and try again.",
+	ApplyAnyway:      "Your changes are not applied yet. Apply again to take this instance out of service anyway.",
+	FieldsStale:      "Another user has saved other values: %s. Your changes are not saved yet. Save again to overwrite them.",
+	DrainOnly:        "Nothing was changed, because the durations apply only to a drain. Select Drain, or reset the durations.",
+	ExpressionUnused: "An expression needs the selector By label. Select it, or clear this field.",
+	CheckPortMissing: "Enter a port, or check the port of each instance.",
+	CheckExpectedBad: "Enter an HTTP status from 100 to 599.",
+	CheckFieldUnused: "Nothing was saved, because this type of health check doesn't use the field %s. Select another type, or save again.",
+
 	Delete: "Delete service",
 	Title:  "Services", New: "New service", Count: "%s service{|s}",
 	Name: "Name", Group: "Group", AllOwners: "All owners",
@@ -160,9 +173,9 @@ var englishServices = Services{
 	OfflineMany: "Take %s instance{|s} offline", DrainMany: "Drain %s instance{|s}", DrainOf: "Drain: %s",
 	OfflineText:  "Offline instances stay offline until you bring them online again, even if they re-register.",
 	CallersCache: "Callers with a cache, such as Spring Cloud LoadBalancer, may call an offline instance for another 35 seconds.",
-	Undone:       "Change undone.",
-	Selected:     "%s selected",
-	Drain:        "Drain", DrainText: "Reduces the weight to 0, then takes the instance offline. The drain continues after a restart.", DrainOver: "Ramp down over (seconds)", DrainWait: "Grace period (seconds)",
+	Undone:       "Change undone.", UndoTitle: "Undo this change?", UndoButton: "Undo",
+	Selected: "%s selected",
+	Drain:    "Drain", DrainText: "Reduces the weight to 0, then takes the instance offline. The drain continues after a restart.", DrainOver: "Ramp down over (seconds)", DrainWait: "Grace period (seconds)",
 	DrainBad: "Enter whole numbers from 0 to 604,800 seconds (7 days).",
 	Draining: "Draining %s.", DrainingUntil: "Draining, offline in %s", DrainStop: "Stop draining", DrainStopped: "Draining stopped. The original weight is restored.", DrainButton: "Start draining",
 	RemovedAgo: "Removed %s", InstanceUnknown: "This instance is not registered, and no events are recorded.", NotRegistered: "Not registered",
@@ -209,6 +222,15 @@ var englishServices = Services{
 }
 
 var chineseServices = Services{
+	NotAsShown:       "状态在此期间已发生变化，未做任何修改。请确认当前状态后重试。",
+	ApplyAnyway:      "您的修改尚未生效。再次保存将使该实例停止提供服务。",
+	FieldsStale:      "其他用户已保存了不同的值：%s。您的修改尚未保存，再次保存将覆盖对方的修改。",
+	DrainOnly:        "时长仅适用于优雅下线，未做任何修改。请选择“优雅下线”，或恢复默认时长。",
+	ExpressionUnused: "表达式仅适用于按标签的选择器。请选择该选择器，或清空此项。",
+	CheckPortMissing: "请输入端口，或改为检查各实例的端口。",
+	CheckExpectedBad: "请输入 100 到 599 之间的 HTTP 状态码。",
+	CheckFieldUnused: "该健康检查类型不使用“%s”，未保存任何内容。请选择其他类型，或再次保存。",
+
 	Delete: "删除服务",
 	Title:  "服务", New: "新建服务", Count: "%s 个服务",
 	Name: "名称", Group: "Group", AllOwners: "全部负责团队",
@@ -243,9 +265,9 @@ var chineseServices = Services{
 	OfflineMany: "下线 %s 个实例", DrainMany: "优雅下线 %s 个实例", DrainOf: "优雅下线：%s",
 	OfflineText:  "下线后，实例即使重新注册也保持下线状态，直到您手动上线。",
 	CallersCache: "带缓存的调用方（如 Spring Cloud LoadBalancer）在实例下线后 35 秒内仍可能调用它。",
-	Undone:       "已撤销。",
-	Selected:     "已选择 %s 项",
-	Drain:        "优雅下线", DrainText: "权重逐步降为 0，然后实例下线。重启不影响该过程。", DrainOver: "权重下降时长（秒）", DrainWait: "下线前等待（秒）",
+	Undone:       "已撤销。", UndoTitle: "撤销这次修改？", UndoButton: "撤销",
+	Selected: "已选择 %s 项",
+	Drain:    "优雅下线", DrainText: "权重逐步降为 0，然后实例下线。重启不影响该过程。", DrainOver: "权重下降时长（秒）", DrainWait: "下线前等待（秒）",
 	DrainBad: "请输入 0 到 604,800 秒（7 天）之间的整数。",
 	Draining: "正在优雅下线 %s。", DrainingUntil: "优雅下线中，%s后下线", DrainStop: "取消优雅下线", DrainStopped: "已取消优雅下线，权重已恢复。", DrainButton: "开始优雅下线",
 	RemovedAgo: "%s移除", InstanceUnknown: "该实例未注册，也没有事件记录。", NotRegistered: "未注册",

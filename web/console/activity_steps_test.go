@@ -107,7 +107,7 @@ func TestActionsOnInstancesHaveTheirAuthor(t *testing.T) {
 	f.get("/nacre/v1/activity?kind=instances").is(200, `"left":1`).hides(admin)
 
 	must(services.UndrainHost(ctx, as, host))
-	must(services.DrainHost(ctx, as, host, ops.HostDrain{Over: 10 * time.Minute}))
+	must(services.DrainHost(ctx, as, host, ops.HostDrain{Ramp: naming.Ramp{Over: 10 * time.Minute}}))
 	instances := must(services.UndrainHost(ctx, as, host))
 	f.pass(20 * time.Minute)
 	f.wantRows(since+"&kind=instances", online, "nacos "+host+" Began to drain 3 instances", online, drained)

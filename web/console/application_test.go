@@ -109,7 +109,7 @@ func TestApplicationHasItsCallsAndServices(t *testing.T) {
 		serviceParams(service(interfaces[0]), "row", rowOfInstance("127.0.1.1", 80, "DEFAULT"), "do", "offline", "app", "stock")).is(303)
 	wantOnline(119)
 	s.get("/console/application?ns=public&name=stock").is(200, "Offline in 1 of 120 services Bring online")
-	change("offline").is(200, "1 instance offline.", "Offline · nacos")
+	change("offline").is(200, "1 instance offline.", "Offline · partial") // the first service keeps its override
 	wantOnline(0)
 	change("online").is(200, "1 instance online.")
 	wantOnline(120)

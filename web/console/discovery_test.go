@@ -2,7 +2,6 @@ package console_test
 
 import (
 	"testing"
-	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -81,14 +80,19 @@ func TestHostIsDrainedAndBroughtBack(t *testing.T) {
 	s.get("/console/services?ns=public&text="+ip).is(200, "View host")
 	s.get("/console/find?q=drain+"+ip).is(200, `"entries":[{"text":"Drain host `+ip+`","where":"2 instances","href":"`+path+"?ip="+ip+`"}]`)
 	s.get(path+"?ip="+ip).is(200, "2 instances online.", "orders", "stock", "only on this host", "Drain host")
-	drain := func(more ...string) []string { return append([]string{"ip", ip, "do", "drain", "over", "0"}, more...) }
+	drain := func(more ...string) []string {
+		return append([]string{"ip", ip, "do", "drain", "over", "0", "wait", "0"}, more...)
+	}
+
+	force := []string{"force", "true", "last", stock.String()}
 
 	team := s.member(t, "team", "public:*:*", "rw")
 	team.get(path+"?ip="+ip).is(200, "orders").hides("stock")
-	team.post(path, fields(drain("force", "1")...)).is(403).hides("stock")
+	team.post(path, fields(drain(force...)...)).is(403).hides("stock")
 	s.post(path, fields(drain()...)).is(409, "last online instances", "stock")
+	s.post(path, fields(drain("force", "true", "last", orders.String())...)).is(409, "stock") // the page showed another service as last
 	wantListed(3)
-	s.follow(s.post(path, fields(drain("force", "1")...))).is(200, "Bring host online").hides("Drain host")
+	s.follow(s.post(path, fields(drain(force...)...))).is(200, "Bring host online").hides("Drain host")
 	wantListed(1)
 
 	rebooting.Close("reboot")
@@ -97,10 +101,9 @@ func TestHostIsDrainedAndBroughtBack(t *testing.T) {
 	wantListed(3)
 
 	// A drain of one instance outlasts that of its host.
-	if err := s.Naming().Overrides.Drain(t.Context(), naming.Actor{}, orders, naming.InstanceID{IP: ip, Port: 80}, time.Hour, 0); err != nil {
-		t.Fatal(err)
-	}
-	s.post(path, fields(drain("force", "1")...)).is(303)
+	own := serviceParams(orders, "row", rowOfInstance(ip, 80, "DEFAULT"), "do", "drain", "over", "3600")
+	s.post("/console/service/instances", own).is(303)
+	s.post(path, fields(drain(force...)...)).is(303)
 	wantListed(1)
 	s.follow(s.post(path, fields("ip", ip, "do", "undrain"))).is(200, "drained separately").hides("Bring host online")
 	wantListed(2)

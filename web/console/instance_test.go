@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"fmt"
+	"html"
 	"net/url"
 	"regexp"
 	"strings"
@@ -10,12 +11,15 @@ import (
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
-var laidField = regexp.MustCompile(`name="laid" value="([^"]+)"`)
+var shownField = regexp.MustCompile(`name="shown" value="(\w+=[^"]+)"`)
 
-// overrideField returns the hidden form field that identifies the override shown on an instance's page.
+// shownIn returns the hidden field that identifies the values in the form of a page.
+func shownIn(page answer) string { return html.UnescapeString(first(shownField, page.body)) }
+
+// overrideField returns the hidden form field that identifies the values shown in the override form of an instance's page.
 func (s *site) overrideField(page string) string {
 	s.t.Helper()
-	return first(laidField, s.get(page).body)
+	return shownIn(s.get(page))
 }
 
 func TestStaleInstanceFormDoesNotOverwriteNewerOverride(t *testing.T) {
@@ -25,29 +29,29 @@ func TestStaleInstanceFormDoesNotOverwriteNewerOverride(t *testing.T) {
 	id := naming.InstanceID{IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}
 	of := serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster, "enabled", "", "weight", "2", "metadata", "")
 	page := pageOf("/console/instance", serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster))
-	of.Set("laid", s.overrideField(page))
+	of.Set("shown", s.overrideField(page))
 
-	off := false
-	if err := s.Naming().Overrides.Set(t.Context(), naming.Actor{User: "bob"}, ordersKey, id, naming.Patch{Enabled: &off}); err != nil {
-		t.Fatal(err)
+	set := func(by naming.Actor, p naming.Patch) {
+		t.Helper()
+		if err := s.Naming().Overrides.Set(t.Context(), by, ordersKey, id, p); err != nil {
+			t.Fatal(err)
+		}
 	}
-	a := s.post("/console/instance", of).is(409, "bob changed this instance just now, after you opened the page: Offline.", "not applied yet")
-	if !strings.Contains(a.body, `name="weight" type="text" value="2"`) {
-		t.Error("what was typed is lost")
+	set(naming.Actor{User: "bob"}, naming.Patch{Enabled: new(false), Weight: new(7.0)})
+	a := s.post("/console/instance", of).
+		is(409, "bob changed this instance just now, after you opened the page: Offline,", "not applied yet")
+	if !strings.Contains(a.body, `name="weight" type="text" value="2"`) || !strings.Contains(a.body, `value="false" selected`) {
+		t.Error("the form doesn't show the typed weight together with bob's state")
 	}
-	if s.visibleInstance(ordersKey, id.IP) != nil {
-		t.Fatal("it is online again")
-	}
-	of.Set("laid", first(laidField, a.body)) // the user has seen the conflict and submits anyway
+	of.Set("shown", shownIn(a)) // the user has seen the conflict and submits anyway
+	of.Set("enabled", "false")
 	s.follow(s.post("/console/instance", of)).is(200, "2 · registered as 1")
 
 	// Callers of the Nacos APIs are often anonymous.
-	if err := s.Naming().Overrides.Set(t.Context(), naming.Actor{IP: "10.0.0.7"}, ordersKey, id, naming.Patch{Enabled: &off}); err != nil {
-		t.Fatal(err)
-	}
+	set(naming.Actor{IP: "10.0.0.7"}, naming.Patch{Weight: new(8.0)})
 	s.post("/console/instance", of).is(409, "10.0.0.7 changed this instance just now", "Overridden by 10.0.0.7, just now")
 
-	of.Set("laid", s.overrideField(page))
+	of.Set("shown", s.overrideField(page))
 	if _, err := s.Naming().Overrides.Clear(t.Context(), naming.Actor{User: "bob"}, ordersKey, id); err != nil {
 		t.Fatal(err)
 	}

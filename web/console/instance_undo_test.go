@@ -13,7 +13,7 @@ func TestUndoTakeOnlineRestoresDrain(t *testing.T) {
 			id := s.visibleInstance(ordersKey, "10.0.0.1").Of()
 			was := s.Naming().State().Override(ordersKey, id).Drain
 			commitMs := s.clock.Now().UnixMilli() - was.FromMs // the node times the drain from its commit
-			of.Set("do", do)
+			of = serviceParams(ordersKey, "row", of.Get("row"), "do", do)
 			s.undo(s.follow(s.post("/console/service/instances", of)))
 			o := s.Naming().State().Override(ordersKey, id)
 			if o == nil || o.Enabled != nil || o.Drain.UntilMs-o.Drain.FromMs != was.UntilMs-was.FromMs || o.Drain.OfflineMs-o.Drain.UntilMs != was.OfflineMs-was.UntilMs {
@@ -29,7 +29,7 @@ func TestUndoTakeOnlineRestoresDrain(t *testing.T) {
 		s.register("orders", "10.0.0.1", 80)
 		of := serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "drain", "over", "0", "wait", "0")
 		s.follow(s.post("/console/service/instances", of))
-		of.Set("do", "online")
+		of = serviceParams(ordersKey, "row", of.Get("row"), "do", "online")
 		page := s.follow(s.post("/console/service/instances", of))
 		if s.visibleInstance(ordersKey, "10.0.0.1") == nil {
 			t.Fatal("not online")

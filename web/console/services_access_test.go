@@ -65,7 +65,7 @@ func TestServicesFollowPermissions(t *testing.T) {
 		"/console/service/settings": serviceParams(k, "metadata", `{"typed":"yes"}`),
 		"/console/service/cluster":  serviceParams(k, "cluster", "DEFAULT", "checker", "TCP", "metadata", `{"typed":"yes"}`),
 		"/console/service/add":      serviceParams(k, "ip", "10.0.0.9", "port", "80", "metadata", `{"typed":"yes"}`),
-		"/console/instance":         serviceParams(k, "ip", "10.0.0.1", "port", "80", "laid", "0", "metadata", `{"typed":"yes"}`),
+		"/console/instance":         serviceParams(k, "ip", "10.0.0.1", "port", "80", "metadata", `{"typed":"yes"}`),
 	} {
 		reader.post(path, form).is(http.StatusForbidden, "permission denied", `{"typed":"yes"}`)
 		shop.post(path, form).is(http.StatusForbidden, "permission denied").hides("10.0.0.1")

@@ -63,6 +63,12 @@ func (s *site) visibleInstance(k naming.Key, ip string) *naming.Instance {
 // undo submits the undo form in the page's toast.
 func (s *site) undo(page answer) answer {
 	s.t.Helper()
+	return s.follow(s.post(s.undoForm(page)))
+}
+
+// undoForm returns the address and the fields of the undo that a page offers.
+func (s *site) undoForm(page answer) (string, url.Values) {
+	s.t.Helper()
 	at := strings.Index(page.body, `id="toasts"`)
 	if at < 0 || !strings.Contains(page.body[at:], "data-undo") {
 		s.t.Fatal("the page offers no undo")
@@ -75,7 +81,7 @@ func (s *site) undo(page answer) answer {
 			form.Add(m[1], html.UnescapeString(m[2]))
 		}
 	}
-	return s.follow(s.post(first(regexp.MustCompile(`action="([^"]+)"`), toast), form))
+	return first(regexp.MustCompile(`action="([^"]+)"`), toast), form
 }
 
 func TestServicesAreListedAndFiltered(t *testing.T) {
@@ -175,7 +181,7 @@ func TestInstanceOverrideIsAppliedAndReverted(t *testing.T) {
 	s.get(one).is(200, "10.0.0.1:80", "Online. Health not checked.", "Transport HTTP heartbeats", "Events", "registered", "by 127.0.0.1", "No overrides", "zone east", "As registered: Online")
 	typed := func(weight, metadata, enabled string) url.Values {
 		q := serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT", "weight", weight, "metadata", metadata, "enabled", enabled)
-		q.Set("laid", s.overrideField(one))
+		q.Set("shown", s.overrideField(one))
 		return q
 	}
 	page := s.follow(s.post("/console/instance", typed("0.5", `{"zone":"west","canary":true,"n":1}`, ""))).is(200, "Overridden by nacos", "0.5 · registered as 1", "zone west", "canary true", "Overridden", "Reset overrides")
@@ -183,8 +189,11 @@ func TestInstanceOverrideIsAppliedAndReverted(t *testing.T) {
 		t.Errorf("clients see %+v", i)
 	}
 	s.get(one, "Accept-Language", "zh-CN").is(200, "权重 0.5, 元数据 3 项", "手动修改")
-	s.follow(s.post("/console/instance", typed("", `{"zone":"west"}`, "true"))).is(200, "zone west").hides("registered as 1")
-	s.undo(page) // undo the first change, which leaves no override
+	second := s.follow(s.post("/console/instance", typed("", `{"zone":"west"}`, "true"))).is(200, "zone west").hides("registered as 1")
+	s.undo(page)
+	s.get(one).is(200, "zone west") // the first change can't be undone before the second
+	s.undo(second)
+	s.undo(page)
 	s.get(one).is(200, "No overrides", "Override removed")
 	for name, tc := range map[string]struct{ weight, metadata, says string }{
 		"a weight below nothing":   {"-1", "", "Enter a weight from 0 to 10,000."},
@@ -226,6 +235,8 @@ func TestDrainButtonDrainsInstance(t *testing.T) {
 	of.Set("wait", "0")
 	s.follow(s.post("/console/service/instances", of)).is(200, "Drained · nacos", "Bring online")
 	of.Set("do", "online")
+	s.post("/console/service/instances", of).is(400, "only to a drain")
+	of = serviceParams(ordersKey, "row", of.Get("row"), "do", "online")
 	s.follow(s.post("/console/service/instances", of)).is(200, "Take offline").hides("Drained ·")
 	of.Set("do", "drain")
 	of.Set("over", "-1")
@@ -239,8 +250,8 @@ func TestDrainContinuesAfterWeightChange(t *testing.T) {
 	id := naming.InstanceID{IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}
 	typed := func(weight string) url.Values {
 		q := serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster)
-		laid := s.overrideField(pageOf("/console/instance", q))
-		return serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster, "weight", weight, "metadata", "", "enabled", "", "laid", laid)
+		shown := s.overrideField(pageOf("/console/instance", q))
+		return serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster, "weight", weight, "shown", shown)
 	}
 	drained := func() bool {
 		o := s.Naming().State().Override(ordersKey, id)

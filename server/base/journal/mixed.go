@@ -70,6 +70,7 @@ var laterFields = additions{
 	"nacre.timeline.Dismiss":   {2, "incidents and events"},
 	"nacre.rollout.Save":       {2, "guarded rollouts"},
 	"nacre.rollout.SetDefault": {2, "guarded rollouts"},
+	"nacre.naming.Overrides":   {8, "changes of several instances at once"},
 	"nacre.lock.Enter":         {2, "the locks of Java SDK 3.3"},
 	"nacre.lock.Extend":        {2, "the locks of Java SDK 3.3"},
 	"nacre.lock.Leave":         {2, "the locks of Java SDK 3.3"},
@@ -83,6 +84,11 @@ var laterFields = additions{
 	"nacre.review.SetAccess.require_test":    {4, "required rollouts"},
 	"nacre.review.Act.blocked":               {3, "notices of blocked schedules"},
 	"nacre.config.TrimHistory.expiry":        {7, "versions that outlive the retention"},
+
+	"nacre.naming.Deregister.conditions":   {8, ""},
+	"nacre.naming.Describe.conditions":     {8, ""},
+	"nacre.naming.SetCluster.conditions":   {8, ""},
+	"nacre.naming.Drain.host_also_drained": {8, ""},
 
 	"nacre.config.Attributes.keep_secret":       {2, ""},
 	"nacre.config.ChangeSet.Item.stop_canaries": {2, "rollbacks that stop canaries"},

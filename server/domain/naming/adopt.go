@@ -127,7 +127,7 @@ func rowPB(c journal.Change) *namingpb.Adopt_Row {
 			Brief: o.Brief,
 		}
 		if d := o.Drain; d != (Drain{}) {
-			m.Drain = &namingpb.Drain{FromMs: d.FromMs, UntilMs: d.UntilMs, OfflineMs: d.OfflineMs, OfHost: o.HostDrain}
+			m.Drain = drainPB(d, o.HostDrain, o.HostAlsoDrained)
 		}
 		return &namingpb.Adopt_Row{Row: &namingpb.Adopt_Row_Override{Override: m}}
 	case SwitchChange:
@@ -166,7 +166,7 @@ func rowOf(r *namingpb.Adopt_Row) journal.Change {
 		}
 		if d := m.Drain; d != nil {
 			o.Drain = Drain{FromMs: d.FromMs, UntilMs: d.UntilMs, OfflineMs: d.OfflineMs}
-			o.HostDrain = d.OfHost
+			o.HostDrain, o.HostAlsoDrained = d.OfHost, d.HostAlsoDrained
 		}
 		return OverrideChange{After: o}
 	case r.GetSwitch() != nil:

@@ -51,16 +51,16 @@ func (r *Registry) RegisterPersistent(ctx context.Context, by Actor, k Key, i In
 }
 
 // DeregisterPersistent removes a persistent instance, and reports whether the instance existed.
-func (r *Registry) DeregisterPersistent(ctx context.Context, by Actor, k Key, ip string, port int) (bool, error) {
+func (r *Registry) DeregisterPersistent(ctx context.Context, by Actor, k Key, ip string, port int, only ...Condition) (bool, error) {
 	// Submit the command even if this node doesn't know the instance. It may not have applied the
 	// registration yet.
 	existing := r.state.Persistent(k, ip, port)
 	out, err := r.Commands.submit(ctx, KindDeregister, &namingpb.Deregister{
-		Key: keyPB(k), Of: &namingpb.Of{Ip: ip, Port: int32(port)}, Actor: by.pb(), AtMs: r.wall(),
+		Key: keyPB(k), Of: &namingpb.Of{Ip: ip, Port: int32(port)}, Actor: by.pb(), AtMs: r.wall(), Conditions: conditionsPB(only),
 	})
 	if err == nil && existing != nil {
-		if o := r.state.Override(k, existing.Instance.Of()); o != nil && o.Brief {
-			err = r.Overrides.sweep(ctx, o)
+		if o := r.state.Override(k, existing.Instance.Of()); o != nil {
+			err = r.Overrides.endWithInstance(ctx, o)
 		}
 	}
 	return out.Existed, err
@@ -157,19 +157,19 @@ func (cm *Commands) CreateService(ctx context.Context, by Actor, d Service) erro
 // UpdateService replaces the settings of an existing service. Whether its instances are ephemeral can't be
 // changed. It returns a NotFound fault with CodeServiceAbsent if the service doesn't exist, and an Invalid
 // fault if a setting is invalid.
-func (cm *Commands) UpdateService(ctx context.Context, by Actor, d Service) error {
+func (cm *Commands) UpdateService(ctx context.Context, by Actor, d Service, only ...Condition) error {
 	if !cm.r.ExistsAnywhere(ctx, d.Key) {
 		return serviceNotFound(d.Key)
 	}
 	d.Ephemeral = cm.r.serviceKind(d.Key) != persistentKind
-	return cm.saveService(ctx, by, d, namingpb.Describe_ANY)
+	return cm.saveService(ctx, by, d, namingpb.Describe_ANY, only...)
 }
 
 func serviceNotFound(k Key) *fault.Error {
 	return fault.New(fault.NotFound, "service %s not found!", k.Grouped()).WithCode(CodeServiceAbsent)
 }
 
-func (cm *Commands) saveService(ctx context.Context, by Actor, d Service, mode namingpb.Describe_Mode) error {
+func (cm *Commands) saveService(ctx context.Context, by Actor, d Service, mode namingpb.Describe_Mode, only ...Condition) error {
 	d.Metadata = d.Metadata.normal()
 	if err := checkService(&d, cm.r.cfg.MaxMetadata); err != nil {
 		return err
@@ -177,6 +177,7 @@ func (cm *Commands) saveService(ctx context.Context, by Actor, d Service, mode n
 	_, err := cm.submit(ctx, KindDescribe, &namingpb.Describe{
 		Key: keyPB(d.Key), Mode: mode, Ephemeral: d.Ephemeral, ProtectThreshold: d.ProtectThreshold, Metadata: pairsPB(d.Metadata),
 		Selector: &namingpb.Selector{Type: d.Selector.Type, Expression: d.Selector.Expression}, Actor: by.pb(), AtMs: cm.r.wall(), MaxAll: cm.r.cfg.MaxServices,
+		Conditions: conditionsPB(only),
 	})
 	return err
 }
@@ -216,7 +217,7 @@ func (cm *Commands) RemoveService(ctx context.Context, by Actor, k Key) error {
 // SetCluster sets the configuration of a cluster of an existing service. It returns a NotFound fault with
 // CodeServiceAbsent if the service doesn't exist, an Invalid fault if a value is invalid, and a Limited fault
 // if the service has too many clusters.
-func (cm *Commands) SetCluster(ctx context.Context, by Actor, c Cluster) error {
+func (cm *Commands) SetCluster(ctx context.Context, by Actor, c Cluster, only ...Condition) error {
 	if c.Name == "" {
 		c.Name = resource.DefaultCluster
 	}
@@ -240,12 +241,13 @@ func (cm *Commands) SetCluster(ctx context.Context, by Actor, c Cluster) error {
 	if !cm.r.ExistsAnywhere(ctx, c.Key) {
 		return serviceNotFound(c.Key)
 	}
+	wasChecked := cm.r.state.Cluster(c.Key, c.Name).Checker.Type != CheckNone
 	_, err := cm.submit(ctx, KindSetCluster, &namingpb.SetCluster{
 		Key: keyPB(c.Key), Cluster: c.Name, CheckPort: int32(c.CheckPort), UseInstancePort: c.UseInstancePort, Metadata: pairsPB(c.Metadata),
 		Checker: &namingpb.Checker{Type: x.Type, Path: x.Path, Headers: x.Headers, Expected: int32(x.Expected), User: x.User, Password: x.Password, Command: x.Command},
-		Actor:   by.pb(), AtMs: cm.r.wall(), MaxClusters: maxClusters,
+		Actor:   by.pb(), AtMs: cm.r.wall(), MaxClusters: maxClusters, Conditions: conditionsPB(only),
 	})
-	if err != nil || x.Type != CheckNone {
+	if err != nil || x.Type != CheckNone || !wasChecked {
 		return err
 	}
 	return cm.markClusterHealthy(ctx, by, c.Key, c.Name)

@@ -22,6 +22,7 @@ var messages = journal.Messages{
 	KindSweep:      &namingpb.Sweep{},
 	KindSwitch:     &namingpb.Switch{},
 	KindAdopt:      &namingpb.Adopt{},
+	KindOverrides:  &namingpb.Overrides{},
 }
 
 // Decide executes cmd on the current state, and returns the outcome with the changed rows.
@@ -31,16 +32,7 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 		return Outcome{}, nil, err
 	}
 	s.mu.Lock()
-	var out Outcome
-	var changes []journal.Change
-	if a, ok := m.(*namingpb.Adopt); ok {
-		out, changes = s.adopt(a)
-	} else {
-		out, changes = s.decide(m)
-		for _, c := range changes {
-			s.put(c)
-		}
-	}
+	out, changes := s.execute(m)
 	s.mu.Unlock()
 	out.Changed = len(changes) > 0
 	by := Actor{}
@@ -55,6 +47,41 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 		s.notifyWatcher([]journal.Change{SwitchChange{Before: &Switch{Entry: sw.Entry}}}, by)
 	}
 	return out, changes, nil
+}
+
+// execute decides a command and applies its changes. The caller holds mu.
+func (s *State) execute(m proto.Message) (Outcome, []journal.Change) {
+	if refusal := s.checkConditions(conditionsOf(m)); refusal != nil {
+		return Outcome{Fault: refusal}, nil
+	}
+	switch m := m.(type) {
+	case *namingpb.Adopt:
+		return s.adopt(m)
+	case *namingpb.Overrides:
+		return s.overrideAll(m)
+	}
+	out, changes := s.decide(m)
+	for _, c := range changes {
+		s.put(c)
+	}
+	return out, changes
+}
+
+// overrideAll decides and applies the overrides one by one, because each counts towards the limit. If one is refused, it
+// reverts the earlier ones.
+func (s *State) overrideAll(m *namingpb.Overrides) (_ Outcome, all []journal.Change) {
+	for _, one := range m.Overrides {
+		out, changes := s.execute(one)
+		if out.Fault != nil {
+			for _, c := range slices.Backward(all) {
+				made := c.(OverrideChange)
+				s.put(OverrideChange{Before: made.After, After: made.Before})
+			}
+			return Outcome{Fault: out.Fault}, nil
+		}
+		all = append(all, changes...)
+	}
+	return Outcome{}, all
 }
 
 func (s *State) decide(m proto.Message) (Outcome, []journal.Change) {
@@ -242,48 +269,15 @@ func (s *State) override(m *namingpb.Override) (Outcome, []journal.Change) {
 	if h := s.services[key]; h != nil {
 		before = h.overrides[id]
 	}
-	after := &Override{Key: key, Of: id}
-	if before != nil && !m.Clear {
-		c := *before
-		after = &c
-	}
-	after.User, after.IP, after.AtMs = m.Actor.GetUser(), m.Actor.GetIp(), m.AtMs
-	after.Brief = m.Brief && (before == nil || before.Brief || replaces(m, before))
-	if !m.Clear {
-		if m.Exact {
-			after.Enabled, after.Weight, after.Metadata = nil, nil, nil
-		}
-		if m.Enabled != nil {
-			after.Enabled = m.Enabled
-		}
-		if m.Weight != nil {
-			after.Weight = m.Weight
-		}
-		if m.ReplaceMetadata {
-			after.Metadata = pairsOf(m.Metadata)
-		} else {
-			after.Metadata = pairsOf(m.Metadata).MergeOver(after.Metadata)
-		}
-		if d := m.Drain; d != nil {
-			after.Drain = Drain{FromMs: d.FromMs, UntilMs: max(d.FromMs, d.UntilMs), OfflineMs: max(d.FromMs, d.UntilMs, d.OfflineMs)}
-			after.HostDrain = d.OfHost
-		}
-		if m.StopDrain {
-			after.Drain = Drain{}
-			after.HostDrain = false
-		}
-		if len(m.DropKeys) > 0 {
-			after.Metadata = after.Metadata.Without(m.DropKeys...)
-		}
-		if err := CheckMetadata(after.Metadata, limitOrMax(m.MaxMetadata)); err != nil {
-			return Outcome{Existed: before != nil, Fault: err.(*fault.Error)}, nil
-		}
+	after, refusal := patched(before, m)
+	if refusal != nil {
+		return Outcome{Existed: before != nil, Fault: refusal}, nil
 	}
 	existed := before != nil && (!m.StopDrain || before.Drain != Drain{})
 	if m.StopDrain && !m.Exact && !existed {
 		return Outcome{}, nil // there is no drain to stop
 	}
-	if after.empty() {
+	if after == nil {
 		if before == nil {
 			return Outcome{}, nil
 		}
@@ -293,6 +287,50 @@ func (s *State) override(m *namingpb.Override) (Outcome, []journal.Change) {
 		return refuse(fault.Limited, CodeLimit, "limit of %d instances with overrides reached; remove some", s.overrides)
 	}
 	return Outcome{Existed: existed}, []journal.Change{OverrideChange{before, after}}
+}
+
+// patched returns an override after the change m. nil stands for no override, also in the result.
+func patched(before *Override, m *namingpb.Override) (*Override, *fault.Error) {
+	if m.Clear {
+		return nil, nil
+	}
+	after := &Override{Key: keyOf(m.Key), Of: idOf(m.Of)}
+	if before != nil {
+		*after = *before
+	}
+	after.User, after.IP, after.AtMs = m.Actor.GetUser(), m.Actor.GetIp(), m.AtMs
+	after.Brief = m.Brief && (before == nil || before.Brief || replaces(m, before))
+	if m.Exact {
+		after.Enabled, after.Weight, after.Metadata = nil, nil, nil
+	}
+	if m.Enabled != nil {
+		after.Enabled = m.Enabled
+	}
+	if m.Weight != nil {
+		after.Weight = m.Weight
+	}
+	if m.ReplaceMetadata {
+		after.Metadata = pairsOf(m.Metadata)
+	} else {
+		after.Metadata = pairsOf(m.Metadata).MergeOver(after.Metadata)
+	}
+	if d := m.Drain; d != nil {
+		after.Drain = Drain{FromMs: d.FromMs, UntilMs: max(d.FromMs, d.UntilMs), OfflineMs: max(d.FromMs, d.UntilMs, d.OfflineMs)}
+		after.HostDrain, after.HostAlsoDrained = d.OfHost, d.HostAlsoDrained
+	}
+	if m.StopDrain {
+		after.Drain, after.HostDrain, after.HostAlsoDrained = Drain{}, false, false
+	}
+	if len(m.DropKeys) > 0 {
+		after.Metadata = after.Metadata.Without(m.DropKeys...)
+	}
+	if err := CheckMetadata(after.Metadata, limitOrMax(m.MaxMetadata)); err != nil {
+		return nil, err.(*fault.Error)
+	}
+	if after.empty() {
+		return nil, nil
+	}
+	return after, nil
 }
 
 // replaces reports whether m replaces all settings of an existing override. If it does and m is temporary, a

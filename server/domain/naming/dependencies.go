@@ -42,6 +42,10 @@ func Touches(cmd journal.Command) (t Touched, err error) {
 		t.Services = []Key{keyOf(m.Key)}
 	case *namingpb.Override:
 		t.override(m.Key, m.Of)
+	case *namingpb.Overrides:
+		for _, one := range m.Overrides {
+			t.override(one.Key, one.Of)
+		}
 	case *namingpb.Sweep:
 		for _, one := range m.Ones {
 			t.override(one.Key, one.Of)
@@ -52,6 +56,11 @@ func Touches(cmd journal.Command) (t Touched, err error) {
 		}
 	case *namingpb.Switch:
 		t.Rows = []journal.Change{SwitchChange{After: &Switch{Entry: m.Entry}}}
+	}
+	for _, c := range conditionsOf(m) {
+		for _, seen := range c.AnyOf {
+			t.seen(seen)
+		}
 	}
 	return t, nil
 }

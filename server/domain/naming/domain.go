@@ -11,7 +11,7 @@ import (
 )
 
 // Owns implements journal.Domain.
-func (*State) Owns(kind journal.Kind) bool { return kind >= KindRegister && kind <= KindAdopt }
+func (*State) Owns(kind journal.Kind) bool { return kind >= KindRegister && kind <= KindOverrides }
 
 // Execute implements journal.Domain.
 func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change, error) {
@@ -162,6 +162,9 @@ func (*State) AuditRecords(_ string, cmd journal.Command, outcome journal.Outcom
 	if !ok || by.GetActor() == nil || by.GetActor().User == ProbeUser && by.GetActor().Ip == "" {
 		return nil
 	}
+	if out, ok := outcome.(Outcome); ok && fault.CodeOf(out.Err()) == CodeOutdated {
+		return nil // the submitter plans the change again
+	}
 	switch m := m.(type) {
 	case *namingpb.Register:
 		return auditEntry("instance.register", by.GetActor(), m.Key, m.Instance.GetOf())
@@ -188,19 +191,29 @@ func (*State) AuditRecords(_ string, cmd journal.Command, outcome journal.Outcom
 		d[0].Part = m.Cluster
 		return d
 	case *namingpb.Override:
-		switch {
-		case m.Drain != nil:
-			return auditEntry("instance.drain", by.GetActor(), m.Key, m.Of)
-		case m.Clear:
-			return auditEntry("instance.restore", by.GetActor(), m.Key, m.Of)
+		return auditOverride(m)
+	case *namingpb.Overrides:
+		var all []journal.AuditRecord
+		for _, one := range m.Overrides {
+			all = append(all, auditOverride(one)...)
 		}
-		return auditEntry("instance.override", by.GetActor(), m.Key, m.Of)
+		return all
 	case *namingpb.Switch:
 		return []journal.AuditRecord{{Action: "naming.switch", User: m.Actor.User, IP: m.Actor.Ip, Name: m.Entry, Part: m.Value}}
 	case *namingpb.Adopt:
 		return []journal.AuditRecord{{Action: "service.adopt", User: m.Actor.User, IP: m.Actor.Ip, Part: fmt.Sprintf("%d rows", len(m.Rows))}}
 	}
 	return nil
+}
+
+func auditOverride(m *namingpb.Override) []journal.AuditRecord {
+	switch {
+	case m.Drain != nil:
+		return auditEntry("instance.drain", m.Actor, m.Key, m.Of)
+	case m.Clear:
+		return auditEntry("instance.restore", m.Actor, m.Key, m.Of)
+	}
+	return auditEntry("instance.override", m.Actor, m.Key, m.Of)
 }
 
 func auditEntry(action string, by *namingpb.Actor, k *namingpb.Key, id *namingpb.Of) []journal.AuditRecord {

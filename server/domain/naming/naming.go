@@ -166,6 +166,8 @@ const (
 	CodeProbed fault.Code = "namingProbed"
 	// CodeDrain means that the duration of a drain is invalid.
 	CodeDrain fault.Code = "namingDrain"
+	// CodeOutdated means that a Condition of a command doesn't hold.
+	CodeOutdated fault.Code = "namingOutdated"
 	// CodeGone means that the session was closed.
 	CodeGone fault.Code = "namingGone"
 	// CodeLimit means that a limit of the registry is reached. The error text names the limit.

@@ -1,6 +1,7 @@
 package naming
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -32,6 +33,9 @@ type Override struct {
 	Drain Drain
 	// HostDrain means that the drain is part of that of a whole host, and ends with it.
 	HostDrain bool `json:",omitempty"`
+	// HostAlsoDrained means that the instance has a drain of its own, and that its host was drained, too. It makes the
+	// host's drain a change of this override, which an undo of the instance's drain must not discard.
+	HostAlsoDrained bool `json:",omitempty"`
 	// Brief marks a temporary override, which was set by an application or through the Nacos APIs. Tidy
 	// removes it when its instance has been missing for a minute. Permanent overrides are kept for
 	// Config.OverrideRetention.
@@ -156,7 +160,10 @@ type Patch struct {
 	StopDrain bool
 	// Drain, when not nil, replaces the drain. Its times must come from this node's clock. If StopDrain is
 	// also set, the drain is ended instead.
-	Drain   *Drain
+	Drain *Drain
+	// HostDrain and HostAlsoDrained belong to Drain; see Override.
+	HostDrain, HostAlsoDrained bool
+
 	Enabled *bool
 	Weight  *float64
 	// Metadata is merged over the metadata of the override. With ReplaceMetadata, it replaces that metadata.
@@ -171,57 +178,25 @@ type Patch struct {
 // CodeServiceAbsent if the service doesn't exist, an Invalid fault if a value is invalid, and a Limited fault
 // if there are too many overrides.
 func (ov *Overrides) Set(ctx context.Context, by Actor, k Key, id InstanceID, p Patch) error {
+	_, err := ov.submit(ctx, by, k, id, p.message(), p)
+	return err
+}
+
+func (p *Patch) message() *namingpb.Override {
 	m := &namingpb.Override{
 		Enabled: p.Enabled, Weight: p.Weight, Metadata: pairsPB(p.Metadata), ReplaceMetadata: p.ReplaceMetadata, DropKeys: p.DropKeys,
 		Exact: p.Exact, StopDrain: p.StopDrain, Brief: p.Temporary,
 	}
-	if d := p.Drain; d != nil {
-		m.Drain = &namingpb.Drain{FromMs: d.FromMs, UntilMs: d.UntilMs, OfflineMs: d.OfflineMs}
+	if p.Drain != nil {
+		m.Drain = drainPB(*p.Drain, p.HostDrain, p.HostAlsoDrained)
 	}
-	_, err := ov.submit(ctx, by, k, id, m, p)
-	return err
+	return m
 }
 
 // Clear removes the override of an instance, and reports whether there was an override. The instance
 // then has its registered values again.
 func (ov *Overrides) Clear(ctx context.Context, by Actor, k Key, id InstanceID) (bool, error) {
 	return ov.submit(ctx, by, k, id, &namingpb.Override{Clear: true}, Patch{})
-}
-
-// maxDrain limits both the duration of a ramp-down and the wait after it, before the instance goes offline.
-const maxDrain = 7 * 24 * time.Hour
-
-// Drain takes an instance out of service. It reduces the weight to zero in steps, which take `over` in total. After
-// a further `wait`, the instance goes offline. The drain continues if the instance registers again or a node
-// restarts. If the instance is already being drained, the new drain continues from the current weight. The faults
-// are those of Set.
-func (ov *Overrides) Drain(ctx context.Context, by Actor, k Key, id InstanceID, over, wait time.Duration) error {
-	return ov.drain(ctx, by, k, id, over, wait, false)
-}
-
-// DrainWithHost is like Drain, and sets Override.HostDrain unless the instance has a drain of its own.
-func (ov *Overrides) DrainWithHost(ctx context.Context, by Actor, k Key, id InstanceID, over, wait time.Duration) error {
-	return ov.drain(ctx, by, k, id, over, wait, true)
-}
-
-func (ov *Overrides) drain(ctx context.Context, by Actor, k Key, id InstanceID, over, wait time.Duration, ofHost bool) error {
-	if over < 0 || wait < 0 || over > maxDrain || wait > maxDrain {
-		return fault.New(fault.Invalid, "ramp-down and grace period must be from 0 to %s each", maxDrain).WithCode(CodeDrain)
-	}
-	now := ov.r.wall()
-	until := now + over.Milliseconds()
-	d := Drain{now, until, until + wait.Milliseconds()}
-	// Compute the continued drain here, not when the command is executed. Otherwise, nodes that run older versions
-	// of Nacre would compute a different result from the same command.
-	if id.Cluster == "" {
-		id.Cluster = resource.DefaultCluster
-	}
-	if o := ov.r.state.Override(k, id); o != nil && o.Drain != (Drain{}) {
-		d = d.continueFrom(ov.LocalDrain(o), now)
-		ofHost = ofHost && o.HostDrain
-	}
-	_, err := ov.submit(ctx, by, k, id, &namingpb.Override{Drain: &namingpb.Drain{FromMs: d.FromMs, UntilMs: d.UntilMs, OfflineMs: d.OfflineMs, OfHost: ofHost}}, Patch{})
-	return err
 }
 
 // StopDrain ends a drain, and reports whether there was a drain. This also works after the instance has gone
@@ -232,33 +207,42 @@ func (ov *Overrides) StopDrain(ctx context.Context, by Actor, k Key, id Instance
 
 // submit submits m. It reports whether the override existed, or for StopDrain, whether there was a drain.
 func (ov *Overrides) submit(ctx context.Context, by Actor, k Key, id InstanceID, m *namingpb.Override, p Patch) (bool, error) {
-	if id.Cluster == "" {
-		id.Cluster = resource.DefaultCluster
-	}
-	if err := checkKey(&k); err != nil {
+	id.Cluster = cmp.Or(id.Cluster, resource.DefaultCluster)
+	if err := ov.complete(ctx, by, k, id, m, p); err != nil {
 		return false, err
+	}
+	out, err := ov.r.Commands.submit(ctx, KindOverride, m)
+	if err == nil && m.Brief {
+		err = ov.dropRedundant(ctx, k, id, m.AtMs)
+	}
+	if err == nil && m.GetEnabled() {
+		err = ov.endNeedlessOnline(ctx, ov.r.state.Override(k, id))
+	}
+	return out.Existed, err
+}
+
+// complete checks the values of a change, and adds the instance, the author, the time and the limits to m.
+func (ov *Overrides) complete(ctx context.Context, by Actor, k Key, id InstanceID, m *namingpb.Override, p Patch) error {
+	if err := checkKey(&k); err != nil {
+		return err
 	}
 	check := Instance{IP: id.IP, Port: id.Port, Cluster: id.Cluster, Metadata: p.Metadata.normal()}
 	if p.Weight != nil {
 		check.Weight = *p.Weight
 	}
 	if err := CheckInstance(&check, ov.r.cfg.MaxMetadata); err != nil {
-		return false, err
+		return err
 	}
 	// Submit a removal even if this node knows no override. It may not have applied the override yet.
-	removes := m.Clear || m.StopDrain && !m.Exact
-	replaces := m.Exact && ov.r.state.Override(k, id) != nil
+	removes := m.Clear || m.StopDrain && !m.Exact && m.Enabled == nil
+	replaces := (m.Exact || m.StopDrain) && ov.r.state.Override(k, id) != nil
 	needsService := !removes && !replaces
 	if needsService && !ov.r.remembers(k) && !ov.r.ExistsAnywhere(ctx, k) {
-		return false, serviceNotFound(k)
+		return serviceNotFound(k)
 	}
 	m.Key, m.Of, m.Actor, m.AtMs = keyPB(k), idPB(id), by.pb(), ov.r.wall()
 	m.MaxAll, m.MaxMetadata = ov.r.cfg.MaxOverrides, int64(ov.r.cfg.MaxMetadata)
-	out, err := ov.r.Commands.submit(ctx, KindOverride, m)
-	if err == nil && m.Brief {
-		err = ov.dropRedundant(ctx, k, id, m.AtMs)
-	}
-	return out.Existed, err
+	return nil
 }
 
 // drains has the clock offset of each drain, in ms: the registry time minus the clock time of the node that
@@ -369,30 +353,29 @@ func (s *service) stepDrains() {
 // instance.
 func (ov *Overrides) dropRedundant(ctx context.Context, k Key, id InstanceID, atMs int64) error {
 	o := ov.r.state.Override(k, id)
-	if o == nil || o.AtMs != atMs || !o.Brief || o.Drain != (Drain{}) {
-		return nil
-	}
-	s := ov.r.lock(&k)
-	if s == nil {
-		return nil
-	}
-	e := s.get(id)
-	redundant := e != nil && o.applyTo(e.registered, 0) == e.registered
-	s.mu.Unlock()
-	if !redundant {
+	if o == nil || o.AtMs != atMs || !o.isRedundantFor(ov.registered(k, id)) {
 		return nil
 	}
 	return ov.sweep(ctx, o)
 }
 
+// isRedundantFor reports whether o is temporary and doesn't change a registered instance. Both may be nil.
+func (o *Override) isRedundantFor(i *Instance) bool {
+	return o != nil && i != nil && o.Brief && o.Drain == Drain{} && o.applyTo(i, 0) == i
+}
+
 // sweep removes overrides, except those that were changed in the meantime.
 func (ov *Overrides) sweep(ctx context.Context, overrides ...*Override) error {
-	m := new(namingpb.Sweep)
-	for _, o := range overrides {
-		m.Ones = append(m.Ones, &namingpb.Sweep_One{Key: keyPB(o.Key), Of: idPB(o.Of), AtMs: o.AtMs})
+	for part := range slices.Chunk(overrides, maxSweepBatch) {
+		m := new(namingpb.Sweep)
+		for _, o := range part {
+			m.Ones = append(m.Ones, &namingpb.Sweep_One{Key: keyPB(o.Key), Of: idPB(o.Of), AtMs: o.AtMs})
+		}
+		if _, err := ov.r.Commands.submit(ctx, KindSweep, m); err != nil {
+			return err
+		}
 	}
-	_, err := ov.r.Commands.submit(ctx, KindSweep, m)
-	return err
+	return nil
 }
 
 // removableOverrides has the temporary overrides of instances that were deregistered by this node's clients.
@@ -410,7 +393,8 @@ func (s *service) collectRemovable(removed []*entry) {
 	}
 	for _, e := range removed {
 		c := e.pub.session
-		if o := s.overrides[e.registered.Of()]; o != nil && o.Brief && c.table == nil && c.client.Kind != PersistentClient && s.replacementFor(e.registered) == nil {
+		o, isOwnEphemeral := s.overrides[e.registered.Of()], c.table == nil && c.client.Kind != PersistentClient
+		if o.endsWithInstance() && isOwnEphemeral && s.replacementFor(e.registered) == nil {
 			s.registry.Overrides.removable.mu.Lock()
 			s.registry.Overrides.removable.list = append(s.registry.Overrides.removable.list, o)
 			s.registry.Overrides.removable.any.Store(true)
@@ -436,7 +420,7 @@ func (ov *Overrides) dropRemovable() {
 	if len(list) > 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), dropOverridesTimeout)
 		defer cancel()
-		_ = ov.sweep(ctx, list...)
+		_ = ov.endWithInstance(ctx, list...)
 	}
 }
 
@@ -473,16 +457,19 @@ func missingFor[K comparable](a absences[K], minimum time.Duration, now int64, a
 
 // Tidy removes permanent overrides whose instance has been missing for Config.OverrideRetention, and temporary
 // overrides whose instance has been missing for a minute. Otherwise overrides would accumulate, because containers
-// get new addresses all the time. Tidy also removes the configured clusters of services that no longer exist.
+// get new addresses all the time. Tidy also removes the configured clusters of services that no longer exist, and
+// the enabled state of instances that no longer need it.
 //
 // It returns when ctx ends. Call Tidy in its own goroutine; in a cluster, only on the leader. A restart resets all
 // these retention periods.
 func (ov *Overrides) Tidy(ctx context.Context) error {
 	all, temporary, services := make(absences[instanceName]), make(absences[instanceName]), make(absences[Key])
 	for n := 0; ; n++ {
-		ov.tidy(ctx, ov.r.state.temporaryOverrides(), temporaryRetention, temporary)
+		// If a write fails, the next check retries it.
+		_ = ov.endWithInstance(ctx, ov.expired(ov.r.state.temporaryOverrides(), temporaryRetention, temporary)...)
+		_ = ov.endNeedlessOnline(ctx, ov.r.state.temporaryOverrides()...)
 		if n%fullTidyEvery == 0 {
-			ov.tidy(ctx, ov.r.state.allOverrides(), ov.r.cfg.OverrideRetention, all)
+			_ = ov.sweep(ctx, ov.expired(ov.r.state.allOverrides(), ov.r.cfg.OverrideRetention, all)...)
 			ov.tidyClusters(ctx, services)
 		}
 		select {
@@ -493,26 +480,20 @@ func (ov *Overrides) Tidy(ctx context.Context) error {
 	}
 }
 
-// tidy removes the overrides whose instance has been missing for at least `retention`. If a write fails, the next
-// check retries it.
-func (ov *Overrides) tidy(ctx context.Context, overrides []*Override, retention time.Duration, record absences[instanceName]) {
+// expired returns the overrides whose instance has been missing for at least `retention`.
+func (ov *Overrides) expired(overrides []*Override, retention time.Duration, record absences[instanceName]) (expired []*Override) {
 	var absent []instanceName
 	for _, o := range overrides {
 		if ov.r.Instance(o.Key, o.Of) == nil && !ov.r.remembered.has(o.Key, o.Of) {
 			absent = append(absent, instanceName{o.Key, o.Of})
 		}
 	}
-	var expired []*Override
 	for _, name := range missingFor(record, retention, ov.r.mono(), absent) {
 		if o := ov.r.state.Override(name.key, name.id); o != nil {
 			expired = append(expired, o)
 		}
 	}
-	for part := range slices.Chunk(expired, maxSweepBatch) {
-		if ov.sweep(ctx, part...) != nil {
-			return
-		}
-	}
+	return expired
 }
 
 // tidyClusters removes the configured clusters of services that have no other settings and no instances, and

@@ -30,7 +30,7 @@ func TestDrainTakesInstanceOffline(t *testing.T) {
 				t.Errorf("shown with weight %v, enabled %t; want %v, %t", got.Weight, got.Enabled, weight, enabled)
 			}
 		}
-		w.must(w.Overrides.Drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
+		w.must(w.drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
 		shown(9.5, true)
 		w.must(c.Register(k, i)) // registering again doesn't end the drain
 		shown(9.5, true)
@@ -69,7 +69,7 @@ func TestDrainTakesInstanceOffline(t *testing.T) {
 			t.Error("an override is left")
 		}
 		// The drain continues while the instance is deregistered, and is stopped halfway.
-		w.must(w.Overrides.Drain(ctx, alice, k, id, time.Minute, 0))
+		w.must(w.drain(ctx, alice, k, id, time.Minute, 0))
 		c.Close("test")
 		time.Sleep(30 * time.Second)
 		c, _ = w.connect("1")
@@ -80,10 +80,10 @@ func TestDrainTakesInstanceOffline(t *testing.T) {
 		w.mustRemove(w.Overrides.StopDrain(ctx, alice, k, id))
 		time.Sleep(time.Minute)
 		shown(10, true)
-		if err := w.Overrides.Drain(ctx, alice, k, id, -1, 0); fault.CodeOf(err) != CodeDrain {
+		if err := w.drain(ctx, alice, k, id, -1, 0); fault.CodeOf(err) != CodeDrain {
 			t.Errorf("%v", err)
 		}
-		w.must(w.Overrides.Drain(ctx, alice, k, id, 0, 0)) // at once
+		w.must(w.drain(ctx, alice, k, id, 0, 0)) // at once
 		shown(0, false)
 	})
 }
@@ -140,9 +140,9 @@ func TestSecondDrainDoesNotRestoreInstance(t *testing.T) {
 				}
 			}
 		}
-		w.must(w.Overrides.Drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
+		w.must(w.drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
 		checkDraining(10 * time.Second)
-		w.must(w.Overrides.Drain(ctx, alice, k, id, 40*time.Second, 5*time.Second)) // halfway, at a slower rate
+		w.must(w.drain(ctx, alice, k, id, 40*time.Second, 5*time.Second)) // halfway, at a slower rate
 		checkDraining(20 * time.Second)
 		if weight < 2 || weight > 3 {
 			t.Errorf("weight %v, want about a quarter of 10", weight)
@@ -151,7 +151,7 @@ func TestSecondDrainDoesNotRestoreInstance(t *testing.T) {
 		if weight != 0 || !enabled {
 			t.Fatalf("weight %v, enabled %t before it goes offline", weight, enabled)
 		}
-		w.must(w.Overrides.Drain(ctx, alice, k, id, 10*time.Second, 10*time.Second)) // postpones going offline
+		w.must(w.drain(ctx, alice, k, id, 10*time.Second, 10*time.Second)) // postpones going offline
 		checkDraining(19 * time.Second)
 		if !enabled {
 			t.Error("offline before the new time")
@@ -160,7 +160,7 @@ func TestSecondDrainDoesNotRestoreInstance(t *testing.T) {
 		if enabled {
 			t.Error("not offline at the new time")
 		}
-		w.must(w.Overrides.Drain(ctx, alice, k, id, time.Minute, time.Minute))
+		w.must(w.drain(ctx, alice, k, id, time.Minute, time.Minute))
 		checkDraining(time.Hour)
 	})
 }
@@ -230,7 +230,7 @@ func TestDrainIgnoresClockSkew(t *testing.T) {
 				}
 			}
 		}
-		replicate(0, nodes[0].Overrides.Drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
+		replicate(0, nodes[0].drain(ctx, alice, k, id, 20*time.Second, 5*time.Second))
 		shown(9.5, true)
 		time.Sleep(5500 * time.Millisecond)
 		shown(7, true)
@@ -238,13 +238,13 @@ func TestDrainIgnoresClockSkew(t *testing.T) {
 		weight := 20.0
 		replicate(2, nodes[2].Overrides.Set(ctx, alice, k, id, Patch{Weight: &weight}))
 		shown(14, true)
-		replicate(2, nodes[2].Overrides.Drain(ctx, alice, k, id, 14*time.Second, 5*time.Second)) // drain again, on a node with a different clock
+		replicate(2, nodes[2].drain(ctx, alice, k, id, 14*time.Second, 5*time.Second)) // drain again, on a node with a different clock
 		shown(13, true)
 		time.Sleep(15 * time.Second)
 		shown(0, true)
 		time.Sleep(5 * time.Second)
 		shown(0, false)
-		replicate(1, nodes[1].Overrides.Drain(ctx, alice, k, id, time.Minute, 0))
+		nodes[1].must(nodes[1].drain(ctx, alice, k, id, time.Minute, 0)) // the drain is complete, so there is no command
 		shown(0, false)
 
 		// A node that applies the command late must time the drain from the request, not from when it applies the
@@ -256,7 +256,7 @@ func TestDrainIgnoresClockSkew(t *testing.T) {
 		i.Weight = 10
 		w.must(s.Register(k, i))
 		nodes[0].mustRemove(nodes[0].Overrides.Clear(ctx, alice, k, id))
-		w.must(nodes[0].Overrides.Drain(ctx, alice, k, id, time.Hour, time.Hour))
+		w.must(nodes[0].drain(ctx, alice, k, id, time.Hour, time.Hour))
 		time.Sleep(31 * time.Minute)
 		for _, cmd := range nodes[0].commands {
 			_, _, err := w.state.Decide(cmd)

@@ -106,7 +106,7 @@ func TestDrainOfARememberedInstanceEndsOffline(t *testing.T) {
 		defer w.run()()
 		k := key("orders")
 		w.remember(k, 1, 2)
-		w.must(w.Overrides.Drain(t.Context(), alice, k, at(1).withCluster().Of(), time.Second, time.Second))
+		w.must(w.drain(t.Context(), alice, k, at(1).withCluster().Of(), time.Second, time.Second))
 		w.expect(k, Query{}, "1 2 ")
 		time.Sleep(3 * time.Second)
 		w.expect(k, Query{}, "2 ")

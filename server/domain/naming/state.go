@@ -26,6 +26,7 @@ const (
 	KindSweep      = firstKind + 7
 	KindSwitch     = firstKind + 8
 	KindAdopt      = firstKind + 9
+	KindOverrides  = firstKind + 10
 )
 
 // Outcome is the result of a command. It implements journal.Outcome.
@@ -54,7 +55,7 @@ type State struct {
 	persistent int64
 	described  int64
 	overrides  int64
-	temporary  map[overrideRow]*Override // temporary overrides only; see Override.Brief
+	temporary  map[overrideRow]*Override // see Override.endsWithInstance
 	switches   map[string]*Switch
 }
 
@@ -120,7 +121,7 @@ func (s *State) put(c journal.Change) {
 }
 
 func temporaryOnly(o *Override) *Override {
-	if o != nil && o.Brief {
+	if o.endsWithInstance() {
 		return o
 	}
 	return nil
@@ -423,7 +424,7 @@ func (s *State) onlyClusters() (keys []Key) {
 	return keys
 }
 
-// temporaryOverrides returns the temporary overrides of all services, in no particular order; see Override.Brief.
+// temporaryOverrides returns the overrides of all services that end with their instance, in no particular order.
 func (s *State) temporaryOverrides() []*Override {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

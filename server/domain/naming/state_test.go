@@ -218,7 +218,7 @@ func (w *testRegistry) checkConsistent(t *rapid.T, when string) {
 
 func TestDecideRejectsMalformedCommands(t *testing.T) {
 	s := NewState()
-	for _, cmd := range []journal.Command{{Kind: KindRegister, Body: []byte{0xff}}, {Kind: KindAdopt + 1}, {Kind: 100}} {
+	for _, cmd := range []journal.Command{{Kind: KindRegister, Body: []byte{0xff}}, {Kind: KindOverrides + 1}, {Kind: 100}} {
 		if _, _, err := s.Decide(cmd); err == nil {
 			t.Errorf("kind %d was decided", cmd.Kind)
 		}

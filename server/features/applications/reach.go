@@ -10,15 +10,14 @@ import (
 	"github.com/nacre-server/nacre/server/ops"
 )
 
-// IsReachable reports whether consumers of a service get at least one healthy instance with a weight above 0 in the given
-// clusters ("" for all). Unhealthy instances count, too, while the share of healthy ones is at or below the service's
+// IsReachable reports whether consumers of a service get at least one serving instance in the given clusters ("" for all);
+// see ops.Service.Serves. Unhealthy instances count, too, while the share of healthy ones is at or below the service's
 // protection threshold, because the server then presents all online instances to consumers as healthy.
 func IsReachable(s ops.Service, clusters string) bool {
-	isUsable := func(i *naming.Instance) bool { return i.Healthy && i.Weight > 0 }
-	return slices.ContainsFunc(s.Lookup(naming.Query{Clusters: clusters}).Hosts, isUsable)
+	return slices.ContainsFunc(s.Lookup(naming.Query{Clusters: clusters}).Hosts, s.Serves)
 }
 
-// hasOnlyUnusable reports whether a service has instances, but all of them are offline, unhealthy or have the weight 0.
+// hasOnlyUnusable reports whether a service has instances, but none of them serves.
 func hasOnlyUnusable(s ops.Service) bool {
 	return !IsReachable(s, "") && len(s.Instances("")) > 0
 }
@@ -43,8 +42,8 @@ func calledInVain(ctx context.Context, l ops.ServiceList, apps []*Application) m
 	return found
 }
 
-// Unreachable returns the sorted services of a namespace ("" for all) that have subscribers, but whose instances are all offline, unhealthy
-// or have the weight 0. To save work, it asks the nodes for their clients only if some service has no usable instance.
+// Unreachable returns the sorted services of a namespace ("" for all) that have subscribers, but none of whose instances
+// serves. To save work, it asks the nodes for their clients only if some service has no usable instance.
 func Unreachable(ctx context.Context, o *ops.Ops, c ops.Caller, namespace string) []naming.Key {
 	services := o.Services.Visible(c)
 	mayBeUnreachable := func(s ops.Service) bool {

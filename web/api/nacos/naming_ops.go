@@ -302,22 +302,18 @@ func keepsKey(i *naming.Instance, o *naming.Override, keys []string) bool {
 
 // UpdateService changes the settings of a service that a request contains.
 func (d Services) UpdateService(c *fiber.Ctx, p *Params, w ops.ServiceWriter, s naming.Service) error {
-	hasThreshold := p.Field("protectThreshold", "") != ""
-	if !hasThreshold || !p.Has("metadata") || !p.Has("selector") {
-		w.CatchUp(Context(c), "", 0)
-	}
-	if before := w.Settings(); before != nil {
-		if !hasThreshold {
-			s.ProtectThreshold = before.ProtectThreshold
+	return w.Update(Context(c), func(to *naming.Service) error {
+		if p.Field("protectThreshold", "") != "" {
+			to.ProtectThreshold = s.ProtectThreshold
 		}
-		if !p.Has("metadata") {
-			s.Metadata = before.Metadata
+		if p.Has("metadata") {
+			to.Metadata = s.Metadata
 		}
-		if !p.Has("selector") {
-			s.Selector = before.Selector
+		if p.Has("selector") {
+			to.Selector = s.Selector
 		}
-	}
-	return w.Update(Context(c), s)
+		return nil
+	})
 }
 
 func tooManyAtOnce(n int) error {
@@ -396,10 +392,13 @@ func (d Services) DescribeCluster(c *fiber.Ctx, p *Params, w ops.ServiceWriter, 
 	if x.Metadata, err = d.Metadata(metadata); err != nil {
 		return err
 	}
-	if !p.Has("metadata") {
-		x.Metadata = w.Cluster(x.Name).Metadata
-	}
-	err = w.SetCluster(Context(c), x)
+	err = w.UpdateCluster(Context(c), x.Name, func(to *naming.Cluster) error {
+		if !p.Has("metadata") {
+			x.Metadata = to.Metadata
+		}
+		*to = x
+		return nil
+	})
 	if fault.CodeOf(err) == naming.CodeServiceAbsent {
 		return Refuse(fiber.StatusBadRequest, ServerError, "service not found groupName: "+w.Key().Group+",serviceName: "+w.Key().Name)
 	}

@@ -19,7 +19,8 @@ func (a servicesAPI) hostOperations() []endpoint {
 		}, a.host),
 		jsonEndpoint(openapi.Operation{
 			ID: "drainHost", Method: http.MethodPost, Path: path, Summary: "Drain all instances at an address.",
-			Text: "Changes nothing unless the caller may change all of them.", Faults: faults, Example: example,
+			Text:   "Changes nothing unless the caller may change all of them. Repeating the request doesn't restart the drain.",
+			Faults: faults, Example: example,
 		}, a.drainHost),
 		jsonEndpoint(openapi.Operation{
 			ID: "undrainHost", Method: http.MethodDelete, Path: path, Summary: "End the drain of a host.",
@@ -39,9 +40,8 @@ type changeHostIn struct {
 
 type drainHostIn struct {
 	changeHostIn
-	Over  string `query:"over" default:"60s" doc:"duration of the ramp-down to weight 0, up to 168h" example:"60s"`
-	Wait  string `query:"wait" default:"10s" doc:"grace period between weight 0 and offline, up to 168h" example:"10s"`
-	Force bool   `query:"force" doc:"also drain if a service has no online instance on another host"`
+	rampIn
+	Force bool `query:"force" doc:"also drain if a service has no serving instance on another host"`
 }
 
 type hostAnswer struct {
@@ -55,7 +55,7 @@ type hostRow struct {
 	Port      int    `json:"port"`
 	Cluster   string `json:"cluster"`
 	State     string `json:"state" enum:"online,draining,drained,offline" doc:"offline: for another reason than a drain"`
-	Last      bool   `json:"last" doc:"whether it is online, and its service has no healthy, online instance on another host"`
+	Last      bool   `json:"last" doc:"whether it is online, and its service has no serving instance on another host"`
 }
 
 func hostAnswerOf(list []ops.HostInstance, err error) (*hostAnswer, error) {
@@ -74,15 +74,12 @@ func (a servicesAPI) host(c *fiber.Ctx, in *hostIn) (*hostAnswer, error) {
 }
 
 func (a servicesAPI) drainHost(c *fiber.Ctx, in *drainHostIn) (*hostAnswer, error) {
-	over, err := durationOf("over", in.Over)
+	ramp, err := in.ramp()
 	if err != nil {
 		return nil, err
 	}
-	wait, err := durationOf("wait", in.Wait)
-	if err != nil {
-		return nil, err
-	}
-	return hostAnswerOf(a.Ops.Services.DrainHost(c.UserContext(), a.CallerAs(c, in.Operator), in.IP, ops.HostDrain{Over: over, Wait: wait, Force: in.Force}))
+	how := ops.HostDrain{Ramp: ramp, Force: in.Force}
+	return hostAnswerOf(a.Ops.Services.DrainHost(c.UserContext(), a.CallerAs(c, in.Operator), in.IP, how))
 }
 
 func (a servicesAPI) undrainHost(c *fiber.Ctx, in *changeHostIn) (*hostAnswer, error) {

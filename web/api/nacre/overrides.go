@@ -1,6 +1,7 @@
 package nacre
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/gofiber/fiber/v2"
@@ -88,7 +89,7 @@ type setOverrideIn struct {
 }
 
 type setOverrideBody struct {
-	Enabled         *bool             `json:"enabled" optional:"true" doc:"false takes the instance offline; null keeps the current value"`
+	Enabled         *bool             `json:"enabled" optional:"true" doc:"false takes the instance offline; true online; null keeps the current value"`
 	Weight          *float64          `json:"weight" optional:"true" doc:"0 to 10000; null keeps the current value"`
 	Metadata        map[string]string `json:"metadata" optional:"true" doc:"keys to add to the metadata override"`
 	ReplaceMetadata bool              `json:"replaceMetadata" optional:"true" doc:"replace the whole metadata override"`
@@ -101,6 +102,11 @@ func (a servicesAPI) setOverride(c *fiber.Ctx, in *setOverrideIn) (*overrideRow,
 		return nil, err
 	}
 	id, b := in.instanceID(), &in.Body
+	for _, key := range b.DropKeys {
+		if _, isSet := b.Metadata[key]; isSet {
+			return nil, fault.New(fault.Invalid, "the key %.100q is both in metadata and in dropKeys; remove it from one of them", key)
+		}
+	}
 	err = w.SetOverride(c.UserContext(), id, naming.Patch{
 		Enabled: b.Enabled, Weight: b.Weight, Metadata: naming.MetadataOf(b.Metadata), ReplaceMetadata: b.ReplaceMetadata, DropKeys: b.DropKeys,
 	})
@@ -135,10 +141,22 @@ func (a servicesAPI) clearOverride(c *fiber.Ctx, in *clearOverrideIn) (*existedA
 	return &existedAnswer{Existed: existed}, err
 }
 
+// rampIn has the durations of a drain.
+type rampIn struct {
+	Over string `query:"over" doc:"duration of the ramp-down to weight 0, up to 168h; default: 60s" example:"60s"`
+	Wait string `query:"wait" doc:"grace period between weight 0 and offline, up to 168h; default: 10s" example:"10s"`
+}
+
+func (in rampIn) ramp() (r naming.Ramp, err error) {
+	if r.Over, err = durationOf("over", cmp.Or(in.Over, naming.DefaultDrainOver.String())); err == nil {
+		r.Wait, err = durationOf("wait", cmp.Or(in.Wait, naming.DefaultDrainWait.String()))
+	}
+	return r, err
+}
+
 type drainIn struct {
 	instanceIn
-	Over string `query:"over" default:"60s" doc:"duration of the ramp-down to weight 0, up to 168h" example:"60s"`
-	Wait string `query:"wait" default:"10s" doc:"grace period between weight 0 and offline, up to 168h" example:"10s"`
+	rampIn
 	operatorIn
 }
 
@@ -149,22 +167,19 @@ func (a servicesAPI) drain(c *fiber.Ctx, in *drainIn) (*overrideRow, error) {
 		return nil, err
 	}
 	id := in.instanceID()
-	over, err := durationOf("over", in.Over)
+	ramp, err := in.ramp()
 	if err != nil {
 		return nil, err
 	}
-	wait, err := durationOf("wait", in.Wait)
-	if err != nil {
-		return nil, err
+	var ids []naming.InstanceID
+	for _, i := range w.Find(c.UserContext(), id) {
+		ids = append(ids, i.Of())
 	}
-	instances := w.Find(c.UserContext(), id)
-	if len(instances) == 0 {
+	if len(ids) == 0 {
 		return nil, noInstance(w.Key(), w.Resolve(id))
 	}
-	for _, i := range instances {
-		if err := w.Drain(c.UserContext(), i.Of(), over, wait); err != nil {
-			return nil, err
-		}
+	if err := w.Drain(c.UserContext(), ramp, ids...); err != nil {
+		return nil, err
 	}
 	return a.currentOverride(w.Service, id), nil
 }

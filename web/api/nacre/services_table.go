@@ -75,7 +75,8 @@ func (a servicesAPI) operations() []endpoint {
 		jsonEndpoint(openapi.Operation{
 			ID: "setOverride", Method: http.MethodPatch, Path: "/naming/override", Summary: "Override the registered values of an instance.",
 			Text: "Overrides survive re-registration. Omitted fields keep their current override. The instance need not be registered. " +
-				"Without a cluster, the change applies to all instances and overrides at the address.",
+				"Without a cluster, the change applies to all instances and overrides at the address. " +
+				"enabled=true also ends a drain, and is stored only for an instance that has registered as offline.",
 			Faults: limits, Example: exampleOverrideRow,
 		}, a.setOverride),
 		jsonEndpoint(openapi.Operation{
@@ -84,7 +85,8 @@ func (a servicesAPI) operations() []endpoint {
 		}, a.clearOverride),
 		jsonEndpoint(openapi.Operation{
 			ID: "drainInstance", Method: http.MethodPost, Path: "/naming/drain", Summary: "Drain an instance: reduce its weight to 0, then take it offline.",
-			Text:   "Continues across re-registrations and server restarts, until it is stopped.",
+			Text: "Continues across re-registrations and server restarts, until it is stopped. " +
+				"Repeating the request doesn't restart the drain.",
 			Faults: limits, Example: exampleDrainRow,
 		}, a.drain),
 		jsonEndpoint(openapi.Operation{

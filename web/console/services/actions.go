@@ -2,8 +2,6 @@ package services
 
 import (
 	"cmp"
-	"fmt"
-	"math"
 	"net/url"
 	"slices"
 	"strconv"
@@ -15,10 +13,10 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/features/applications"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"
-	"github.com/nacre-server/nacre/views/layout"
 	views "github.com/nacre-server/nacre/views/services"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
@@ -35,8 +33,13 @@ const (
 	doUnhealthy = "unhealthy"
 )
 
-// defaultDrain is the default drain duration in seconds.
-const defaultDrain = 60
+// fieldSure is the hidden field of a confirmation which has said that no other instance is serving.
+const fieldSure = "sure"
+
+// instanceFields returns the hidden fields that identify an instance, followed by `more`.
+func instanceFields(k naming.Key, id naming.InstanceID, more ...[2]string) [][2]string {
+	return append(keyFields(k, [2]string{"ip", id.IP}, [2]string{"port", strconv.Itoa(id.Port)}, [2]string{"cluster", id.Cluster}), more...)
+}
 
 // instanceRowID encodes an instance ID as the value of a form field.
 func instanceRowID(id naming.InstanceID) string {
@@ -62,16 +65,6 @@ func (v *instanceView) persistent(i *naming.Instance) *naming.Persistent {
 	return v.reader.Persistent(i.IP, i.Port)
 }
 
-// stillServing counts the instances of a service that would serve if the given ones were taken offline.
-func (v *instanceView) stillServing(without ...naming.InstanceID) (count int) {
-	for _, i := range v.reader.Instances("") {
-		if i.Enabled && i.Healthy && !slices.Contains(without, i.Of()) {
-			count++
-		}
-	}
-	return count
-}
-
 func (v *view) servingText(count int) string {
 	if count == 0 {
 		return v.Words.Services.NoneServing
@@ -79,158 +72,10 @@ func (v *view) servingText(count int) string {
 	return i18n.Fill(v.Words.Services.KeepServing, v.Count(count))
 }
 
-// override contains the values an operator sets for an instance. A nil field keeps the registered value.
-type override struct {
-	enabled   *bool
-	weight    *float64
-	metadata  naming.Metadata
-	drain     *naming.Drain
-	temporary bool // the override expires soon after the instance is removed
-}
-
-func overrideOf(o *naming.Override) override {
-	if o == nil {
-		return override{}
-	}
-	return override{enabled: o.Enabled, weight: o.Weight, metadata: o.Metadata}
-}
-
-// setOverride replaces the override of an instance. A running drain continues unless stopDrain is set.
-func (v *instanceView) setOverride(id naming.InstanceID, want override, stopDrain bool) error {
-	keepsValues := want.enabled == nil && want.weight == nil && len(want.metadata) == 0
-	if keepsValues && want.drain == nil && v.reader.Override(id) == nil {
-		return nil
-	}
-	return v.writer.SetOverride(v.Ctx.UserContext(), id, naming.Patch{
-		Exact: true, StopDrain: stopDrain, Enabled: want.enabled, Weight: want.weight, Metadata: want.metadata, Drain: want.drain, Temporary: want.temporary,
-	})
-}
-
-// undoState encodes the current override of an instance, for the undo form of the next change.
-func (v *instanceView) undoState(id naming.InstanceID) string {
-	o := v.reader.Override(id)
-	was := overrideOf(o)
-	q := url.Values{"ip": {id.IP}, "port": {strconv.Itoa(id.Port)}, "cluster": {id.Cluster}}
-	if v.formKey() != v.key {
-		q["service"] = []string{v.key.Namespace, v.key.Group, v.key.Name}
-	}
-	if was.enabled != nil {
-		q.Set("enabled", strconv.FormatBool(*was.enabled))
-	}
-	if was.weight != nil {
-		q.Set("weight", formatFloat(*was.weight))
-	}
-	if len(was.metadata) > 0 {
-		q.Set("metadata", formatMetadata(was.metadata))
-	}
-	if o != nil && o.Drain != (naming.Drain{}) {
-		d := v.Ops.Services.LocalDrain(o)
-		q.Set("drain", fmt.Sprint(d.FromMs, " ", d.UntilMs, " ", d.OfflineMs))
-	}
-	if o != nil && o.Brief {
-		q.Set("brief", "true")
-	}
-	return q.Encode()
-}
-
-// parseDrain parses a drain encoded by undoState. It returns nil for "", and an Invalid fault if the text is
-// malformed.
-func parseDrain(text string) (*naming.Drain, error) {
-	if text == "" {
-		return nil, nil
-	}
-	d := new(naming.Drain)
-	if _, err := fmt.Sscan(text, &d.FromMs, &d.UntilMs, &d.OfflineMs); err != nil {
-		return nil, fault.Wrap(fault.Invalid, err, "invalid form data")
-	}
-	return d, nil
-}
-
-// undo restores previous overrides or a removed persistent instance.
-func (v *instanceView) undo() error {
-	k := v.key
-	w, to := &v.Words.Services, page.ServiceURL(page.PathService, k)
-	if again := v.Ctx.FormValue("again"); again != "" {
-		i, err := v.removedInstance(again)
-		if err == nil {
-			err = v.writer.Register(v.Ctx.UserContext(), i, false)
-		}
-		if err != nil {
-			return err
-		}
-		return v.Done(to, i18n.Fill(w.Restored, i.Of().Address()), "")
-	}
-	list := v.Values("was")
-	if len(list) == 0 {
-		return fault.New(fault.Invalid, "invalid form data")
-	}
-	for _, was := range list {
-		q, err := url.ParseQuery(was)
-		if err != nil {
-			return fault.Wrap(fault.Invalid, err, "invalid form data")
-		}
-		id, err := parseInstanceID(q.Get)
-		if err != nil {
-			return err
-		}
-		want, wrong := v.readOverride(q.Get)
-		if len(wrong) > 0 {
-			return fault.New(fault.Invalid, "invalid form data")
-		}
-		want.temporary = q.Has("brief")
-		if want.drain, err = parseDrain(q.Get("drain")); err != nil {
-			return err
-		}
-		in := v
-		if s := q["service"]; len(s) == 3 {
-			if in, err = v.writerOf(naming.Key{Namespace: s[0], Group: s[1], Name: s[2]}); err != nil {
-				return err
-			}
-		}
-		if err := in.setOverride(id, want, want.drain == nil); err != nil {
-			return err
-		}
-	}
-	return v.Done(v.BackOr(to), w.Undone, "")
-}
-
-// readOverride reads an override from form values and returns the errors by field.
-func (v *instanceView) readOverride(value func(string) string) (want override, wrong fieldErrors) {
-	wrong = fieldErrors{}
-	switch value("enabled") {
-	case "true", "false":
-		is := value("enabled") == "true"
-		want.enabled = &is
-	}
-	if text := strings.TrimSpace(value("weight")); text != "" {
-		n, err := strconv.ParseFloat(text, 64)
-		if err != nil || naming.CheckWeight(n) != nil {
-			wrong["weight"] = v.Words.Services.WeightBad
-		}
-		want.weight = &n
-	}
-	want.metadata, wrong = v.readMetadata(value("metadata"), wrong)
-	return want, wrong
-}
-
-// writerOf returns a view for changing the instances of the service k, which may differ from the service in the form. It
-// fails if the user may not change that service.
-func (v *instanceView) writerOf(k naming.Key) (*instanceView, error) {
-	other := &instanceView{&view{Request: v.Request, key: k}}
-	return other, other.change()
-}
-
-// target has the instances that the user has selected in one service. The embedded instanceView applies actions to that
-// service.
-type target struct {
-	*instanceView
-	ids []naming.InstanceID
-}
-
-// selection returns the instances that the user has selected, and the services in which to change them. Normally, that is only the
-// service in the form. If the form names an application, it is every service in which the application has registered these
-// instances. selection fails unless the user may change all of the application's services in the instances' namespaces.
-func (v *instanceView) selection() (ids []naming.InstanceID, targets []target, _ error) {
+// selection returns the instances that the user has selected, and each of them with the service in which to change it. Normally, that
+// is the service in the form. If the form names an application, it is every service in which the application has registered the
+// instance. selection fails unless the user may change all of the application's services in the instances' namespaces.
+func (v *instanceView) selection() (ids []naming.InstanceID, targets []ops.InstanceGoal, _ error) {
 	byNamespace := make(map[string][]naming.InstanceID)
 	for _, row := range v.Values("row") {
 		q, err := url.ParseQuery(row)
@@ -246,7 +91,10 @@ func (v *instanceView) selection() (ids []naming.InstanceID, targets []target, _
 	}
 	app := v.Ctx.FormValue("app")
 	if app == "" {
-		return ids, []target{{v, ids}}, nil
+		for _, id := range ids {
+			targets = append(targets, ops.InstanceGoal{Key: v.key, ID: id})
+		}
+		return ids, targets, nil
 	}
 	// Nodes that don't respond are ignored, because every node has copies of all instances.
 	apps, _ := applications.List(v.Ctx.UserContext(), v.Ops, v.Caller(), "", v.problems())
@@ -254,13 +102,14 @@ func (v *instanceView) selection() (ids []naming.InstanceID, targets []target, _
 		if byNamespace[k.Namespace] == nil {
 			continue
 		}
-		in, err := v.writerOf(k)
+		service, err := v.Ops.Services.Change(v.Caller(), k)
 		if err != nil {
 			return nil, nil, err
 		}
-		registered := slices.DeleteFunc(slices.Clone(byNamespace[k.Namespace]), func(id naming.InstanceID) bool { return in.reader.Instance(id) == nil })
-		if len(registered) > 0 {
-			targets = append(targets, target{in, registered})
+		for _, id := range byNamespace[k.Namespace] {
+			if service.Instance(id) != nil {
+				targets = append(targets, ops.InstanceGoal{Key: k, ID: id})
+			}
 		}
 	}
 	if len(ids) > 0 && targets == nil {
@@ -269,167 +118,223 @@ func (v *instanceView) selection() (ids []naming.InstanceID, targets []target, _
 	return ids, targets, nil
 }
 
-// changeInstances applies an action to the selected instances. Taking instances offline or draining them needs a
-// confirmation if a service in a protected namespace would have no healthy instance left. If one of these two actions
-// affects too many instances to offer Undo, the user must confirm by typing their number.
+// guards reports whether a change must leave a service a serving instance: in a protected namespace, until the user confirms.
+func (v *instanceView) guards(k naming.Key) bool {
+	return v.IsProtected(k.Namespace) && v.Ctx.FormValue(fieldSure) == ""
+}
+
+// editInstances takes instances to their goals, if they are as the form showed them.
+func (v *instanceView) editInstances(goals []ops.InstanceGoal, dryRun bool) (ops.InstanceResult, error) {
+	options := ops.InstanceOptions{Shown: v.Ctx.FormValue(fieldShown), DryRun: dryRun}
+	return v.Ops.Services.EditInstances(v.Ctx.UserContext(), v.Caller(), goals, options)
+}
+
+// refuse shows the current state at `back` if err means that the user saw an earlier one. It returns other errors.
+func (v *view) refuse(back string, err error) error {
+	if code := fault.CodeOf(err); code != ops.CodeNotAsShown && code != ops.CodeLastInstance {
+		return err
+	}
+	if confirm.WantsDialog(v.Request) {
+		return confirm.NoDialog(v.Request) // the submission that follows shows the message
+	}
+	return v.DoneWith(back, page.Flash{Text: v.Words.Services.NotAsShown, Bad: true})
+}
+
+// goalOf returns the goal of an action. It returns an Invalid fault if the action is unknown, or can't use the durations in the form.
+func (v *instanceView) goalOf(do string) (naming.Goal, error) {
+	ramp, err := v.readRamp(do)
+	if err != nil {
+		return naming.Goal{}, err
+	}
+	switch do {
+	case doOffline:
+		return ops.Offline(), nil
+	case doOnline:
+		return ops.Online(naming.Patch{}), nil
+	case doClear:
+		return naming.Goal{Clear: true}, nil
+	case doDrain:
+		return naming.Goal{Ramp: &ramp}, nil
+	case doUndrain:
+		return ops.StopDrain(), nil
+	case doHealthy, doUnhealthy:
+		return naming.Goal{}, nil // the health is no override; see setHealth
+	}
+	return naming.Goal{}, errFormInvalid
+}
+
+// changeInstances applies an action to the selected instances. It needs a confirmation if a service in a protected namespace
+// would keep no serving instance. If too many instances go offline to offer Undo, the user must confirm by typing their number.
 func (v *instanceView) changeInstances() error {
-	k, do := v.key, v.Ctx.FormValue("do")
-	over, wait, err := v.drainTimes(do)
+	do, back := v.Ctx.FormValue("do"), v.BackOr(page.ServiceURL(page.PathService, v.key))
+	goal, err := v.goalOf(do)
 	if err != nil {
 		return err
 	}
-	ids, targets, err := v.selection()
-	if err != nil {
+	ids, goals, err := v.selection()
+	switch {
+	case err != nil:
 		return err
-	}
-	back := v.BackOr(page.ServiceURL(page.PathService, k))
-	if len(ids) == 0 {
+	case len(ids) == 0:
 		return v.Redirect(back)
+	case do == doHealthy || do == doUnhealthy:
+		return v.setHealth(goals, do == doHealthy, back)
 	}
-	done := page.Flash{Text: v.doneText(do, ids), To: pathInstanceUndo}
-	if do != doUndrain && do != doHealthy && do != doUnhealthy {
-		done.Undo = []layout.Field{{Name: "ns", Value: k.Namespace}, {Name: "group", Value: k.Group},
-			{Name: "name", Value: k.Name}, {Name: "back", Value: back}}
-		for _, t := range targets {
-			for _, id := range t.ids {
-				done.Undo = append(done.Undo, layout.Field{Name: "was", Value: t.undoState(id)})
-			}
-		}
+	for n := range goals {
+		goals[n].Goal, goals[n].Guarded = goal, v.guards(goals[n].Key)
 	}
-	if do == doOffline || do == doDrain {
-		left, emptied := leftServing(targets)
-		stays, typed := v.servingText(left), ""
-		done.Text += " " + stays + " " + v.Words.Services.CallersCache
-		// If the data for Undo doesn't fit into a cookie, the user must confirm by typing the number of instances. A
-		// single instance is exempt, because its row has a button that takes it online again.
-		if len(ids) > 1 && !done.Fits() {
-			typed = strconv.Itoa(len(ids))
-		}
-		needsTyping := typed != "" && v.Ctx.FormValue("typed") != typed
-		if needsTyping || emptied != "" && v.Ctx.FormValue("sure") == "" {
-			return v.confirmInstances(cmp.Or(emptied, targets[0].key.Namespace), ids, do, back, typed, stays)
-		}
+	q := v.questionOf(do, ids)
+	q.plan, err = v.editInstances(goals, true)
+	// A single instance needs no typing, because its row has a button that brings it online again.
+	if done := v.doneMessage(do, ids, back, q.plan); len(ids) > 1 && takesOffline(do) && !done.Fits() {
+		q.typed = strconv.Itoa(len(ids))
 	}
+	needsTyping := q.typed != "" && v.Ctx.FormValue("typed") != q.typed
+	if err == nil && !needsTyping {
+		if confirm.WantsDialog(v.Request) {
+			return confirm.NoDialog(v.Request)
+		}
+		q.plan, err = v.editInstances(goals, false)
+	}
+	switch {
+	case fault.CodeOf(err) == ops.CodeLastInstance, err == nil && needsTyping:
+		return v.confirmInstances(q, back)
+	case err != nil:
+		return v.refuse(back, err)
+	}
+	return v.DoneWith(back, v.doneMessage(do, ids, back, q.plan))
+}
+
+func takesOffline(do string) bool { return do == doOffline || do == doDrain }
+
+func (v *instanceView) doneMessage(do string, ids []naming.InstanceID, back string, result ops.InstanceResult) page.Flash {
+	text := v.doneText(do, ids)
+	if takesOffline(do) {
+		text += " " + v.servingText(result.Serving) + " " + v.Words.Services.CallersCache
+	}
+	if do == doUndrain {
+		return page.Flash{Text: text}
+	}
+	return v.withUndo(text, back, result.Edits)
+}
+
+func (v *instanceView) setHealth(targets []ops.InstanceGoal, healthy bool, back string) error {
 	if confirm.WantsDialog(v.Request) {
 		return confirm.NoDialog(v.Request)
 	}
+	var ids []naming.InstanceID
 	for _, t := range targets {
-		for _, id := range t.ids {
-			if err := t.apply(id, do, over, wait); err != nil {
-				return err
-			}
+		service, err := v.Ops.Services.Change(v.Caller(), t.Key)
+		if err == nil {
+			err = service.SetHealth(v.Ctx.UserContext(), t.ID, healthy)
+		}
+		if err != nil {
+			return err
+		}
+		if !slices.Contains(ids, t.ID) {
+			ids = append(ids, t.ID)
 		}
 	}
-	return v.DoneWith(back, done)
+	return v.Done(back, v.doneText(doHealthy, ids), "")
 }
 
-// leftServing computes what remains if the selected instances go offline. `fewest` is the lowest number of serving
-// instances that any affected service keeps. `emptied` is a protected namespace in which a service would keep no instance,
-// or "" if there is none.
-func leftServing(targets []target) (fewest int, emptied string) {
-	fewest = math.MaxInt
-	for _, t := range targets {
-		left := t.stillServing(t.ids...)
-		fewest = min(fewest, left)
-		if left == 0 && t.IsProtected(t.key.Namespace) {
-			emptied = t.key.Namespace
+// question is the confirmation of a change of instances.
+type question struct {
+	action, title, lead, button string
+	ids                         []naming.InstanceID
+	plan                        ops.InstanceResult
+	// typed is the text that the user must type, or "".
+	typed string
+}
+
+func (v *instanceView) questionOf(do string, ids []naming.InstanceID) question {
+	w, q := &v.Words.Services, question{action: pathInstances, ids: ids}
+	title := func(one, many string) string {
+		if len(ids) == 1 {
+			return i18n.Fill(one, ids[0].Address())
 		}
+		return i18n.Fill(many, v.Count(len(ids)))
 	}
-	return fewest, emptied
+	switch do {
+	case doDrain:
+		q.title, q.lead, q.button = title(w.DrainOf, w.DrainMany), w.DrainText, w.DrainButton
+	case doOffline:
+		q.title, q.lead, q.button = title(w.TakeOfflineOf, w.OfflineMany), w.OfflineText, w.TakeOffline
+	default: // of the other actions, only this one can take an instance out
+		q.title, q.button = w.OverrideReset, w.OverrideReset
+	}
+	return q
 }
 
-// confirmInstances shows the dialog or page that confirms an action in a namespace. `stays` describes which instances keep
-// serving.
-func (v *instanceView) confirmInstances(namespace string, ids []naming.InstanceID, do, back, typed, stays string) error {
-	w, name := &v.Words.Services, ids[0].Address()
-	title, lead, button := i18n.Fill(w.TakeOfflineOf, name), w.OfflineText, w.TakeOffline
-	if do == doDrain {
-		title, lead, button = i18n.Fill(w.DrainOf, name), w.DrainText, w.DrainButton
+// confirmInstances shows a question as a dialog or a page. The answer applies only while the instances are as they are now, and
+// it may leave a service without a serving instance only if the question has said so.
+func (v *instanceView) confirmInstances(q question, back string) error {
+	hidden := keyFields(v.key, [2]string{"back", back}, [2]string{fieldShown, q.plan.Shown()})
+	namespace, stays := q.plan.Edits[0].Key.Namespace, v.servingText(q.plan.Serving)
+	if len(q.plan.Emptied) > 0 {
+		namespace, hidden = q.plan.Emptied[0].Namespace, append(hidden, [2]string{fieldSure, "1"})
 	}
-	if many := v.Count(len(ids)); len(ids) > 1 && do == doDrain {
-		title = i18n.Fill(w.DrainMany, many)
-	} else if len(ids) > 1 {
-		title = i18n.Fill(w.OfflineMany, many)
-	}
-	hidden := keyFields(v.key, [2]string{"back", back}, [2]string{"sure", "1"})
-	for _, field := range []string{"do", "over", "wait", "app", "row"} {
+	for _, field := range []string{"do", "over", "wait", "app", "row", "was"} {
 		for _, value := range v.Values(field) {
 			hidden = append(hidden, [2]string{field, value})
 		}
 	}
-	button = confirm.Named(v.Request, namespace, button)
-	m := views.FormPage{
-		Page: v.Frame(title, page.PathServices), Title: title, Lead: stays + " " + lead, Crumbs: v.crumbs(v.key),
-		Form: views.Form{Action: pathInstances, Button: button, CSRF: v.CSRF(), Cancel: v.Words.Parts.Cancel, Back: back},
+	var targets []string
+	for _, id := range q.ids {
+		targets = append(targets, id.Address())
 	}
-	if typed != "" {
-		m.Form.Fields = []views.FormField{{Field: *confirm.TypedField(v.Request, typed)}}
-	}
-	for _, id := range ids {
-		m.Targets = append(m.Targets, id.Address())
-	}
+	button := confirm.Named(v.Request, namespace, q.button)
 	if confirm.WantsDialog(v.Request) {
-		c := components.Confirm{Title: title, Text: lead, Unaffected: stays, Action: pathInstances, Button: button, Hidden: hidden, RequiredText: typed}
-		if len(ids) > 1 {
-			c.Items = m.Targets
+		c := components.Confirm{
+			Title: q.title, Text: q.lead, Unaffected: stays, Action: q.action, Button: button, Hidden: hidden, RequiredText: q.typed,
+		}
+		if len(targets) > 1 {
+			c.Items = targets
 		}
 		return confirm.Dialog(v.Request, c)
 	}
-	if m.Form.Hidden = hidden; v.Ctx.FormValue("typed") != "" {
-		m.Form.Problem = i18n.Fill(configs.TextsIn(v.Words).ConfirmMismatch, typed)
-		v.Ctx.Status(fiber.StatusBadRequest)
+	m := views.FormPage{
+		Page: v.Frame(q.title, page.PathServices), Title: q.title, Lead: stays + " " + q.lead, Crumbs: v.crumbs(v.key), Targets: targets,
+		Form: views.Form{Action: q.action, Button: button, CSRF: v.CSRF(), Cancel: v.Words.Parts.Cancel, Back: back, Hidden: hidden},
+	}
+	if q.typed != "" {
+		m.Form.Fields = []views.FormField{{Field: *confirm.TypedField(v.Request, q.typed)}}
+		if typed := v.Ctx.FormValue("typed"); typed != "" && typed != q.typed {
+			m.Form.Problem = i18n.Fill(configs.TextsIn(v.Words).ConfirmMismatch, q.typed)
+			v.Ctx.Status(fiber.StatusBadRequest)
+		}
 	}
 	return v.Render(views.FormOnly(m))
 }
 
-// drainTimes reads two durations in seconds from the form: how long the drain takes, and how long the
-// instances stay online afterwards. It returns an Invalid fault if a value is malformed.
-func (v *instanceView) drainTimes(do string) (over, wait time.Duration, err error) {
-	if do != doDrain {
-		return 0, 0, nil
+// rampFields returns the fields for the durations of a drain, with their defaults.
+func (v *view) rampFields() []views.FormField {
+	field := func(name, label string, d time.Duration) views.FormField {
+		return views.FormField{Field: components.Field{Name: name, Label: label, Value: formatFloat(d.Seconds()), Type: "number"}}
 	}
-	read := func(name, fallback string) time.Duration {
-		n, bad := strconv.ParseInt(cmp.Or(strings.TrimSpace(v.Ctx.FormValue(name)), fallback), 10, 32)
-		if bad != nil || n < 0 || n > 604_800 {
-			err = fault.New(fault.Invalid, "%s", v.Words.Services.DrainBad)
+	w := &v.Words.Services
+	return []views.FormField{field("over", w.DrainOver, naming.DefaultDrainOver), field("wait", w.DrainWait, naming.DefaultDrainWait)}
+}
+
+// readRamp reads the durations of a drain from the form, in seconds. It returns an Invalid fault if a value is malformed, or if the
+// user has changed one and `do` is another action.
+func (v *instanceView) readRamp(do string) (_ naming.Ramp, err error) {
+	read := func(name string, fallback time.Duration) time.Duration {
+		text := strings.TrimSpace(v.Ctx.FormValue(name))
+		if text == "" {
+			return fallback
 		}
-		return time.Duration(n) * time.Second
+		n, bad := strconv.ParseInt(text, 10, 32)
+		d := time.Duration(n) * time.Second
+		if bad != nil || d < 0 || d > naming.MaxDrain {
+			err = fault.New(fault.Invalid, "%s", v.Words.Services.DrainBad)
+		} else if d != fallback && do != doDrain {
+			err = fault.New(fault.Invalid, "%s", v.Words.Services.DrainOnly)
+		}
+		return d
 	}
-	return read("over", strconv.Itoa(defaultDrain)), read("wait", "0"), err
-}
-
-func (v *instanceView) apply(id naming.InstanceID, do string, over, wait time.Duration) error {
-	ctx := v.Ctx.UserContext()
-	switch do {
-	case doOffline:
-		off := false
-		return v.writer.SetOverride(ctx, id, naming.Patch{Enabled: &off})
-	case doOnline:
-		return v.takeOnline(id)
-	case doClear:
-		_, err := v.writer.ClearOverride(ctx, id)
-		return err
-	case doDrain:
-		return v.writer.Drain(ctx, id, over, wait)
-	case doUndrain:
-		_, err := v.writer.StopDrain(ctx, id)
-		return err
-	case doHealthy, doUnhealthy:
-		return v.writer.SetHealth(ctx, id, do == doHealthy)
-	}
-	return fault.New(fault.Invalid, "invalid form data")
-}
-
-// takeOnline removes the offline override and stops draining. If the instance registered itself as offline, a
-// new override makes it online.
-func (v *instanceView) takeOnline(id naming.InstanceID) error {
-	want := overrideOf(v.reader.Override(id))
-	want.enabled, want.temporary = nil, true
-	if own := v.reader.Registered(id); own != nil && !own.Enabled {
-		on := true
-		want.enabled, want.temporary = &on, false
-	}
-	return v.setOverride(id, want, true)
+	ramp := naming.Ramp{Over: read("over", naming.DefaultDrainOver), Wait: read("wait", naming.DefaultDrainWait)}
+	return ramp, err
 }
 
 func (v *instanceView) doneText(do string, ids []naming.InstanceID) string {

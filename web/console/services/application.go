@@ -180,7 +180,7 @@ func (v *view) addOnlyService(m *views.Application, e entry, k naming.Key) {
 	m.Buttons = append(m.Buttons, views.Button{Href: add.Href, Text: add.Name, Icon: "plus"})
 	m.Delete = &components.Confirm{
 		ID: "delete", Title: w.DeleteTitle, Text: w.DeleteText, Unaffected: w.DeleteStays, Action: pathServiceDelete,
-		Button: w.Delete, Hidden: keyFields(k), CSRF: v.CSRF(), Words: &v.Words.Parts,
+		Button: w.Delete, Hidden: keyFields(k, [2]string{fieldShown, service.Version()}), CSRF: v.CSRF(), Words: &v.Words.Parts,
 	}
 	if v.IsProtected(k.Namespace) {
 		m.Delete.RequiredText = v.NamespaceName(k.Namespace)

@@ -1,6 +1,7 @@
 package services
 
 import (
+	"strconv"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
@@ -24,13 +25,17 @@ func (v *view) hold() *views.Hold {
 	if v.IsAdmin() {
 		m.End = &components.Confirm{
 			ID: "end-hold", Title: w.EndHoldTitle, Text: w.EndHoldText, Action: pathEndHold, Button: w.EndHold,
-			Hidden: [][2]string{{"ns", v.Namespace}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
+			Hidden: [][2]string{{"ns", v.Namespace}, {fieldShown, strconv.FormatInt(h.SinceMs, 10)}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 		}
 	}
 	return m
 }
 
 func (v *view) endHold() error {
+	h, _ := v.Ops.Services.Hold(v.Ctx.UserContext(), v.Caller())
+	if shown, err := strconv.ParseInt(v.Ctx.FormValue(fieldShown), 10, 64); err == nil && h.SinceMs > shown {
+		return v.DoneWith(v.listURL(), page.Flash{Text: v.Words.Services.NotAsShown, Bad: true}) // this is a later hold
+	}
 	expired, err := v.Ops.Services.EndHold(v.Ctx.UserContext(), v.Caller())
 	if err != nil {
 		return err

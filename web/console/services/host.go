@@ -9,6 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/health"
+	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
@@ -34,12 +35,15 @@ func (v *instanceView) showHost(status int, problem string) error {
 		Live: clients.Refresh{URL: page.HostURL(ip), IntervalMs: page.PaceWarm, AlsoSelector: clients.AnswerSelector},
 	}
 	canWrite := true
-	var hasLast, hasOnline, isDrained bool
+	var hasOnline, isDrained bool
+	var last [][2]string // the services to which the checkbox for the last instances applies
 	problems := v.problems()
 	for _, x := range v.Ops.Services.Host(v.Caller(), ip) {
 		m.Rows = append(m.Rows, v.hostRow(w, x, problems[x.Key]))
 		canWrite = canWrite && v.canWrite(x.Key)
-		hasLast = hasLast || x.Last
+		if x.Last {
+			last = append(last, [2]string{"last", x.Key.String()})
+		}
 		hasOnline = hasOnline || x.State == ops.HostOnline
 		isDrained = isDrained || x.WithHost
 	}
@@ -50,11 +54,8 @@ func (v *instanceView) showHost(status int, problem string) error {
 	if canWrite && hasOnline {
 		m.Drain = form(doDrain, w.Drain)
 		m.Drain.Problem = problem
-		m.Drain.Fields = []views.FormField{
-			{Field: components.Field{Name: "over", Label: v.Words.Services.DrainOver, Value: strconv.Itoa(defaultDrain), Type: "number"}},
-			{Field: components.Field{Name: "wait", Label: v.Words.Services.DrainWait, Value: "0", Type: "number"}},
-		}
-		if hasLast {
+		m.Drain.Fields, m.Drain.Hidden = v.rampFields(), append(m.Drain.Hidden, last...)
+		if len(last) > 0 {
 			m.Drain.Fields = append(m.Drain.Fields, views.FormField{Field: components.Field{Name: "force", Label: w.Force}, Check: true})
 		}
 	}
@@ -109,16 +110,24 @@ func (v *instanceView) hostRow(w *views.HostTexts, x ops.HostInstance, service o
 // changeHost drains a host or brings it back.
 func (v *instanceView) changeHost() error {
 	w, ip := views.HostTextsIn(v.Words), strings.TrimSpace(v.Value("ip"))
-	if v.Ctx.FormValue("do") == doUndrain {
+	do := v.Ctx.FormValue("do")
+	ramp, err := v.readRamp(do)
+	switch {
+	case err != nil:
+	case do == doUndrain:
 		if _, err := v.Ops.Services.UndrainHost(v.Ctx.UserContext(), v.Caller(), ip); err != nil {
 			return err
 		}
 		return v.Done(page.HostURL(ip), i18n.Fill(w.Ended, ip), "")
-	}
-	over, wait, err := v.drainTimes(doDrain)
-	if err == nil {
-		how := ops.HostDrain{Over: over, Wait: wait, Force: v.Ctx.FormValue("force") != ""}
+	case do == doDrain:
+		how := ops.HostDrain{Ramp: ramp}
+		if v.Ctx.FormValue("force") != "" {
+			how.Force = true
+			how.Only = func(k naming.Key) bool { return slices.Contains(v.Values("last"), k.String()) }
+		}
 		_, err = v.Ops.Services.DrainHost(v.Ctx.UserContext(), v.Caller(), ip, how)
+	default:
+		return errFormInvalid
 	}
 	switch kind := fault.KindOf(err); {
 	case err == nil:

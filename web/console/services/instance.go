@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/process"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/features/applications"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -32,16 +33,7 @@ func (v *instanceView) instanceDetail() error {
 	if err != nil {
 		return err
 	}
-	held := v.reader.Override(id)
-	o := overrideOf(held)
-	t := map[string]string{"metadata": formatMetadata(o.metadata), "laid": overrideVersion(held)}
-	if o.enabled != nil {
-		t["enabled"] = strconv.FormatBool(*o.enabled)
-	}
-	if o.weight != nil {
-		t["weight"] = formatFloat(*o.weight)
-	}
-	return v.showInstance(fiber.StatusOK, k, id, t, nil)
+	return v.showInstance(fiber.StatusOK, k, id, newForm(overrideValues(v.reader.Override(id))), nil)
 }
 
 func (v *instanceView) instanceKey() (k naming.Key, id naming.InstanceID, err error) {
@@ -54,29 +46,28 @@ func (v *instanceView) instanceKey() (k naming.Key, id naming.InstanceID, err er
 	return v.key, id, err
 }
 
-// showInstance renders the page of an instance. The override form shows the submitted values (typed) and
-// their errors (wrong).
-func (v *instanceView) showInstance(status int, k naming.Key, id naming.InstanceID, typed map[string]string, wrong fieldErrors) error {
+// showInstance renders the page of an instance. The override form shows the values of f and their errors.
+func (v *instanceView) showInstance(status int, k naming.Key, id naming.InstanceID, f *editedForm, wrong fieldErrors) error {
 	w, why, name := &v.Words.Services, v.reader.Diagnose(v.Ctx.UserContext(), id)[0], id.Address()
 	m := views.InstanceDetail{
 		Page: v.Frame(name, page.PathServices), Crumbs: v.crumbs(k),
 		Live:     clients.Refresh{URL: page.InstanceURL(k, id), IntervalMs: page.PaceWarm, AlsoSelector: clients.AnswerSelector},
-		Override: v.overrideForm(k, id, &why, typed, wrong), LastChange: w.NoOverrides, Events: v.instanceEvents(why.Notes),
+		Override: v.overrideForm(id, why.Registered, f, wrong), LastChange: w.NoOverrides, Events: v.instanceEvents(why.Notes),
 		Incident: activityview.IncidentNotice(v.Request, v.problems()[k].Failure),
 	}
 	m.Events = v.withCheckEvents(m.Events, name)
 	m.Host = v.hostLink(id.IP)
 	button := func(do, text string) *views.Form {
 		fields := keyFields(k, [2]string{"row", instanceRowID(id)}, [2]string{"do", do}, [2]string{"back", page.InstanceURL(k, id)})
+		if do == doClear || do == doOnline || do == doUndrain { // these discard what the page shows
+			fields = append(fields, [2]string{fieldShown, ops.OverridesVersion(why.Override)})
+		}
 		return &views.Form{Action: pathInstances, CSRF: v.CSRF(), Button: text, Hidden: fields, Confirms: true}
 	}
 	canWrite := v.canWrite(k)
 	if canWrite {
 		m.Drain = button(doDrain, w.DrainButton)
-		m.Drain.Fields = []views.FormField{
-			{Field: components.Field{Name: "over", Label: w.DrainOver, Value: strconv.Itoa(defaultDrain), Type: "number"}},
-			{Field: components.Field{Name: "wait", Label: w.DrainWait, Value: "0", Type: "number"}},
-		}
+		m.Drain.Fields = v.rampFields()
 	} else if status == fiber.StatusOK {
 		m.Override.Button = ""
 	}
@@ -108,10 +99,14 @@ func (v *instanceView) showInstance(status int, k naming.Key, id naming.Instance
 			m.Toggle = button(doOnline, w.TakeOnline)
 		}
 		if p := v.persistent(i); p != nil {
-			stays := v.servingText(v.stillServing(id))
+			serving := v.reader.CountServing(id)
 			m.Remove = &components.Confirm{
-				ID: "remove", Title: w.RemoveTitle, Text: w.RemoveText, Unaffected: stays, Action: pathInstanceRemove, Button: w.Remove, CSRF: v.CSRF(), Words: &v.Words.Parts,
-				Hidden: keyFields(k, [2]string{"ip", id.IP}, [2]string{"port", strconv.Itoa(id.Port)}, [2]string{"cluster", id.Cluster}),
+				ID: "remove", Title: w.RemoveTitle, Text: w.RemoveText, Unaffected: v.servingText(serving),
+				Action: pathInstanceRemove, Button: w.Remove, CSRF: v.CSRF(), Words: &v.Words.Parts,
+				Hidden: instanceFields(k, id, [2]string{fieldShown, ops.PersistentVersion(p)}),
+			}
+			if serving > 0 {
+				m.Remove.Hidden = append(m.Remove.Hidden, [2]string{"othersServe", "1"})
 			}
 			if v.IsProtected(k.Namespace) {
 				m.Remove.RequiredText = v.NamespaceName(k.Namespace)
@@ -207,75 +202,6 @@ func (v *instanceView) addInstanceFacts(m *views.InstanceDetail, why *naming.Dia
 	for _, p := range i.Metadata {
 		m.Metadata = append(m.Metadata, components.Fact{Name: p.Key, Value: p.Value})
 	}
-}
-
-func (v *instanceView) overrideForm(k naming.Key, id naming.InstanceID, why *naming.Diagnosis, typed map[string]string, wrong fieldErrors) views.Form {
-	w := &v.Words.Services
-	enabled, weight, metadata := w.AsRegistered, "", "{}"
-	most := 2.0 // slider maximum: twice the registered weight, 2 if there is none
-	if own := why.Registered; own != nil {
-		if own.Weight > 0 {
-			most = min(2*own.Weight, naming.MaxWeight)
-		}
-		weight, metadata = formatFloat(own.Weight), cmp.Or(formatMetadata(own.Metadata), "{}")
-		if enabled = i18n.Fill(w.AsRegisteredIs, w.Online); !own.Enabled {
-			enabled = i18n.Fill(w.AsRegisteredIs, w.Offline)
-		}
-	}
-	return views.Form{
-		Action: page.PathInstance, Button: w.OverrideSave, CSRF: v.CSRF(), Problem: wrong[""],
-		Hidden: keyFields(k, [2]string{"ip", id.IP}, [2]string{"port", strconv.Itoa(id.Port)},
-			[2]string{"cluster", id.Cluster}, [2]string{"laid", typed["laid"]}),
-		Fields: []views.FormField{
-			{Field: components.Field{Name: "enabled", Label: w.State}, Options: options(typed["enabled"], "", enabled, "true", w.Online, "false", w.Offline)},
-			{Field: components.Field{Name: "weight", Label: w.Weight, Value: typed["weight"], Hint: w.WeightHint,
-				Error: wrong["weight"], Placeholder: weight}, SliderMax: formatFloat(most), Step: formatFloat(most / 20)},
-			{Field: components.Field{Name: "metadata", Label: w.Metadata, Value: typed["metadata"],
-				Hint: w.MetadataHint, Error: wrong["metadata"], Placeholder: metadata}, Rows: "5"},
-		},
-	}
-}
-
-// overrideVersion identifies the current override in the form, so that saveOverride can detect concurrent
-// changes. The version is "0" if the instance has no override.
-func overrideVersion(o *naming.Override) string {
-	if o == nil {
-		return "0"
-	}
-	return strconv.FormatInt(o.AtMs, 10)
-}
-
-// saveOverride saves the override from the form. If another user changed it since the form was loaded, it
-// shows a conflict instead.
-func (v *instanceView) saveOverride() error {
-	k, id, err := v.instanceKey()
-	if err != nil {
-		return err
-	}
-	w, value, status := &v.Words.Services, func(name string) string { return v.Ctx.FormValue(name) }, fiber.StatusBadRequest
-	typed := map[string]string{"enabled": value("enabled"), "weight": value("weight"), "metadata": value("metadata"), "laid": value("laid")}
-	want, wrong := v.readOverride(value)
-	if o := v.reader.Override(id); overrideVersion(o) != typed["laid"] {
-		typed["laid"], status = overrideVersion(o), fiber.StatusConflict
-		if wrong[""] = w.OverrideResetStale; o != nil {
-			wrong[""] = i18n.Fill(w.OverrideStale, v.Subject(o.User, o.IP), v.Moment(o.AtMs).Relative, translateDetail(v.Words, o.String()))
-		}
-	}
-	if len(wrong) == 0 {
-		was := v.undoState(id)
-		if err = v.change(); err == nil {
-			err = v.setOverride(id, want, false)
-		}
-		if err == nil {
-			undo := []layout.Field{{Name: "ns", Value: k.Namespace}, {Name: "group", Value: k.Group},
-				{Name: "name", Value: k.Name}, {Name: "was", Value: was}, {Name: "back", Value: page.InstanceURL(k, id)}}
-			return v.Done(page.InstanceURL(k, id), i18n.Fill(w.OverrideSaved, id.Address()), pathInstanceUndo, undo...)
-		}
-		if status = v.addError(err, wrong); status == 0 {
-			return err
-		}
-	}
-	return v.showInstance(status, k, id, typed, wrong)
 }
 
 // instanceEvents returns the recorded events of an instance, newest first.
@@ -450,9 +376,9 @@ func (v *instanceView) showNewInstance(status int, k naming.Key, typed func(stri
 func (v *instanceView) readInstance(value func(string) string) (i naming.Instance, wrong fieldErrors) {
 	over, wrong := v.readOverride(value)
 	i = naming.Instance{IP: strings.TrimSpace(value("ip")), Cluster: strings.TrimSpace(value("cluster")),
-		Weight: 1, Metadata: over.metadata, Healthy: true, Enabled: value("enabled") != "false"}
-	if over.weight != nil {
-		i.Weight = *over.weight
+		Weight: 1, Metadata: over.Metadata, Healthy: true, Enabled: value("enabled") != "false"}
+	if over.Weight != nil {
+		i.Weight = *over.Weight
 	}
 	var err error
 	if i.Port, err = strconv.Atoi(strings.TrimSpace(value("port"))); err != nil || i.Port < 0 || i.Port > 65535 {
@@ -507,16 +433,9 @@ func (v *instanceView) removeInstance() error {
 	if err != nil {
 		return err
 	}
-	held := v.reader.Persistent(id.IP, id.Port)
-	existed := held != nil
-	if existed {
-		existed, err = v.writer.Deregister(v.Ctx.UserContext(), id.IP, id.Port, false)
-	}
-	switch {
-	case err != nil:
-		return err
-	case !existed:
-		return fault.New(fault.NotFound, "persistent instance %s not found", id.Address())
+	held, err := v.writer.RemovePersistent(v.Ctx.UserContext(), id, v.Ctx.FormValue(fieldShown), v.Ctx.FormValue("othersServe") != "")
+	if err != nil {
+		return v.refuse(page.InstanceURL(k, id), err)
 	}
 	i := &held.Instance
 	again := url.Values{

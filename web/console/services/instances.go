@@ -145,8 +145,8 @@ func (t *instanceTable) addForm(m *views.Application) (changeable map[string]boo
 	if at < 0 {
 		return nil
 	}
-	over := components.Field{Name: "over", Label: t.Words.Services.DrainOver, Value: strconv.Itoa(defaultDrain)}
-	m.Form = &views.Form{Action: pathInstances, CSRF: t.CSRF(), Hidden: keyFields(t.Provides[at], [2]string{"back", t.Here()}), Fields: []views.FormField{{Field: over}}}
+	hidden := keyFields(t.Provides[at], [2]string{"back", t.Here()})
+	m.Form = &views.Form{Action: pathInstances, CSRF: t.CSRF(), Hidden: hidden, Fields: t.rampFields()}
 	if len(t.Provides) > 1 {
 		m.Form.Hidden = append(m.Form.Hidden, [2]string{"app", t.Name})
 	}

@@ -4,7 +4,6 @@ package services
 import (
 	"cmp"
 	"strconv"
-	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
@@ -190,32 +189,15 @@ func (v *view) newService() error {
 	}
 	return v.showNewService(fiber.StatusOK,
 		naming.Key{Namespace: v.Namespace, Group: cmp.Or(v.Ctx.Query("group"), resource.DefaultGroup), Name: v.Ctx.Query("name")},
-		serviceForm{ephemeral: true}, nil)
-}
-
-// serviceForm contains the service fields as typed by the user.
-type serviceForm struct {
-	ephemeral                                        bool
-	threshold, owner, metadata, selector, expression string
-}
-
-func (v *view) readForm() serviceForm {
-	return serviceForm{
-		ephemeral: v.Ctx.FormValue("kind") != "persistent", threshold: strings.TrimSpace(v.Ctx.FormValue("threshold")), owner: strings.TrimSpace(v.Ctx.FormValue("owner")),
-		metadata: v.Ctx.FormValue("metadata"),
-		selector: v.Ctx.FormValue("selector"), expression: strings.TrimSpace(v.Ctx.FormValue("expression")),
-	}
+		newForm(serviceValues(nil)), nil)
 }
 
 // fieldErrors maps form fields to their errors. The key "" is for errors of the whole form.
 type fieldErrors map[string]string
 
-func (v *view) showNewService(status int, k naming.Key, t serviceForm, wrong fieldErrors) error {
+func (v *view) showNewService(status int, k naming.Key, f *editedForm, wrong fieldErrors) error {
 	w := &v.Words.Services
-	kind := "ephemeral"
-	if !t.ephemeral {
-		kind = "persistent"
-	}
+	kind := cmp.Or(v.Ctx.FormValue("kind"), "ephemeral")
 	m := views.FormPage{
 		Page: v.Frame(w.New, page.PathServices), Crumbs: v.listCrumb(), Title: w.New,
 		Form: views.Form{
@@ -227,45 +209,52 @@ func (v *view) showNewService(status int, k naming.Key, t serviceForm, wrong fie
 					Error: wrong["group"], Required: true, MaxLength: "128"}},
 				{Field: components.Field{Name: "kind", Label: w.KindLabel},
 					Options: options(kind, "ephemeral", w.Ephemeral+": "+w.EphemeralHint, "persistent", w.Persistent+": "+w.PersistentHint)},
-			}, v.fields(t, wrong)...),
+			}, v.fields(f, wrong)...),
 		},
 	}
 	return v.RenderStatus(status, views.FormOnly(m))
 }
 
-func (v *view) fields(t serviceForm, wrong fieldErrors) []views.FormField {
+func (v *view) fields(f *editedForm, wrong fieldErrors) []views.FormField {
 	w := &v.Words.Services
 	return []views.FormField{
-		{Field: components.Field{Name: "threshold", Label: w.ThresholdLabel, Value: cmp.Or(t.threshold, "0"),
+		{Field: components.Field{Name: "threshold", Label: w.ThresholdLabel, Value: cmp.Or(f.get("threshold"), "0"),
 			Hint: w.ThresholdHint, Error: wrong["threshold"], Type: "text"}},
-		{Field: components.Field{Name: "owner", Label: v.Words.Parts.Owner, Value: t.owner, Hint: w.OwnerHint, Error: wrong["owner"]}},
-		{Field: components.Field{Name: "metadata", Label: w.Metadata, Value: t.metadata, Hint: w.ServiceMetadataHint,
+		{Field: components.Field{Name: "owner", Label: v.Words.Parts.Owner, Value: f.get("owner"), Hint: w.OwnerHint,
+			Error: wrong["owner"]}},
+		{Field: components.Field{Name: "metadata", Label: w.Metadata, Value: f.get("metadata"), Hint: w.ServiceMetadataHint,
 			Error: wrong["metadata"], Placeholder: "{}"}, Rows: "4"},
 		{Field: components.Field{Name: "selector", Label: w.Selector},
-			Options: options(t.selector, naming.SelectorNone, w.SelectorNone, naming.SelectorLabel, w.SelectorLabel)},
-		{Field: components.Field{Name: "expression", Label: w.Expression, Value: t.expression, Hint: w.SelectorHint, Error: wrong["expression"]}},
+			Options: options(f.get("selector"), naming.SelectorNone, w.SelectorNone, naming.SelectorLabel, w.SelectorLabel)},
+		{Field: components.Field{Name: "expression", Label: w.Expression, Value: f.get("expression"), Hint: w.SelectorHint,
+			Error: wrong["expression"]}},
 	}
 }
 
 // description converts the form to a service and returns the errors by field.
-func (v *view) description(k naming.Key, t serviceForm) (naming.Service, fieldErrors) {
+func (v *view) description(k naming.Key, f *editedForm) (naming.Service, fieldErrors) {
 	w, wrong := &v.Words.Services, fieldErrors{}
-	d := naming.Service{Key: k, Ephemeral: t.ephemeral, Selector: naming.Selector{Type: naming.SelectorNone}}
+	d := naming.Service{Key: k, Selector: naming.Selector{Type: naming.SelectorNone}}
 	var err error
-	if d.ProtectThreshold, err = strconv.ParseFloat(cmp.Or(t.threshold, "0"), 64); err != nil || !(d.ProtectThreshold >= 0 && d.ProtectThreshold <= 1) {
+	d.ProtectThreshold, err = strconv.ParseFloat(cmp.Or(f.get("threshold"), "0"), 64)
+	if err != nil || !(d.ProtectThreshold >= 0 && d.ProtectThreshold <= 1) {
 		wrong["threshold"] = w.ThresholdBad
 	}
-	d.Metadata, wrong = v.readMetadata(t.metadata, wrong)
-	if other := d.Owner(); t.owner != "" && other != "" && other != t.owner {
+	d.Metadata, wrong = v.readMetadata(f.get("metadata"), wrong)
+	if owner, other := f.get("owner"), d.Owner(); owner != "" && other != "" && other != owner {
 		wrong["owner"] = i18n.Fill(w.OwnerTwice, other)
-	} else if t.owner != "" {
-		d.Metadata = naming.Metadata{{Key: naming.OwnerKey, Value: t.owner}}.MergeOver(d.Metadata)
+	} else if owner != "" {
+		d.Metadata = naming.Metadata{{Key: naming.OwnerKey, Value: owner}}.MergeOver(d.Metadata)
 	}
-	if t.selector == naming.SelectorLabel {
-		d.Selector = naming.Selector{Type: naming.SelectorLabel, Expression: t.expression}
+	if f.get("selector") == naming.SelectorLabel {
+		d.Selector = naming.Selector{Type: naming.SelectorLabel, Expression: f.get("expression")}
 		if _, err := d.Selector.Labels(); err != nil {
 			wrong["expression"] = w.SelectorBad
 		}
+	} else if kind := f.get("selector"); kind != "" && kind != naming.SelectorNone {
+		wrong[""] = v.ErrorText(errFormInvalid)
+	} else if f.entered("expression") {
+		wrong["expression"] = w.ExpressionUnused
 	}
 	return d, wrong
 }
@@ -273,6 +262,9 @@ func (v *view) description(k naming.Key, t serviceForm) (naming.Service, fieldEr
 // addError adds err to the form errors and returns the response status. For errors that the form can't show,
 // it returns 0 and the caller must return err.
 func (v *view) addError(err error, wrong fieldErrors) (status int) {
+	if len(wrong) > 0 { // err stands for the errors that the form has already
+		return page.StatusOf(err)
+	}
 	w := &v.Words.Services
 	switch fault.CodeOf(err) {
 	case naming.CodeServiceExists:
@@ -286,6 +278,9 @@ func (v *view) addError(err error, wrong fieldErrors) (status int) {
 		wrong[""] = w.WrongKind
 	case naming.CodeMetadata:
 		wrong["metadata"] = i18n.Fill(w.MetadataLong, v.Count(v.Ops.Services.MaxMetadata()))
+	case ops.CodeNotAsShown:
+		wrong[""] = w.NotAsShown
+		return fiber.StatusConflict
 	case naming.CodeName, naming.CodeCluster, naming.CodeBeats, naming.CodeSelector, naming.CodeLimit:
 		wrong[""] = v.ErrorText(err)
 	default:
@@ -300,13 +295,17 @@ func (v *view) addError(err error, wrong fieldErrors) (status int) {
 
 func (v *view) addService() error {
 	k, err := v.readKey()
-	t := v.readForm()
-	d, wrong := v.description(k, t)
+	f := v.readEdits(serviceValues(nil), true)
+	d, wrong := v.description(k, f)
+	kind := cmp.Or(v.Ctx.FormValue("kind"), "ephemeral")
+	if d.Ephemeral = kind == "ephemeral"; !d.Ephemeral && kind != "persistent" {
+		return errFormInvalid
+	}
 	if err != nil {
 		wrong["name"] = v.Words.Services.BadName
 	}
 	if len(wrong) > 0 {
-		return v.showNewService(fiber.StatusBadRequest, k, t, wrong)
+		return v.showNewService(fiber.StatusBadRequest, k, f, wrong)
 	}
 	v.key = k
 	if err = v.change(); err == nil {
@@ -314,7 +313,7 @@ func (v *view) addService() error {
 	}
 	if err != nil {
 		if status := v.addError(err, wrong); status != 0 {
-			return v.showNewService(status, k, t, wrong)
+			return v.showNewService(status, k, f, wrong)
 		}
 		return err
 	}

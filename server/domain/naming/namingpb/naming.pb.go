@@ -487,6 +487,7 @@ type Deregister struct {
 	Of            *Of                    `protobuf:"bytes,2,opt,name=of,proto3" json:"of,omitempty"` // the cluster is ignored
 	Actor         *Actor                 `protobuf:"bytes,3,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs          int64                  `protobuf:"varint,4,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
+	Conditions    []*Condition           `protobuf:"bytes,5,rep,name=conditions,proto3" json:"conditions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -547,6 +548,13 @@ func (x *Deregister) GetAtMs() int64 {
 		return x.AtMs
 	}
 	return 0
+}
+
+func (x *Deregister) GetConditions() []*Condition {
+	if x != nil {
+		return x.Conditions
+	}
+	return nil
 }
 
 // Health sets the health of persistent instances, as found by health checks or set by a user.
@@ -674,6 +682,7 @@ type Describe struct {
 	Actor            *Actor                 `protobuf:"bytes,7,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs             int64                  `protobuf:"varint,8,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
 	MaxAll           int64                  `protobuf:"varint,9,opt,name=max_all,json=maxAll,proto3" json:"max_all,omitempty"` // limit of services with settings
+	Conditions       []*Condition           `protobuf:"bytes,10,rep,name=conditions,proto3" json:"conditions,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -769,6 +778,13 @@ func (x *Describe) GetMaxAll() int64 {
 		return x.MaxAll
 	}
 	return 0
+}
+
+func (x *Describe) GetConditions() []*Condition {
+	if x != nil {
+		return x.Conditions
+	}
+	return nil
 }
 
 // Remove removes the settings, clusters and overrides of a service. It fails if the service has persistent
@@ -936,6 +952,7 @@ type SetCluster struct {
 	Actor           *Actor                 `protobuf:"bytes,7,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs            int64                  `protobuf:"varint,8,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
 	MaxClusters     int64                  `protobuf:"varint,9,opt,name=max_clusters,json=maxClusters,proto3" json:"max_clusters,omitempty"` // limit of configured clusters in the service
+	Conditions      []*Condition           `protobuf:"bytes,10,rep,name=conditions,proto3" json:"conditions,omitempty"`
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -1031,6 +1048,13 @@ func (x *SetCluster) GetMaxClusters() int64 {
 		return x.MaxClusters
 	}
 	return 0
+}
+
+func (x *SetCluster) GetConditions() []*Condition {
+	if x != nil {
+		return x.Conditions
+	}
+	return nil
 }
 
 // Override changes the override of an instance. Settings whose field is not set stay unchanged.
@@ -1201,13 +1225,14 @@ func (x *Override) GetBrief() bool {
 // Drain reduces the weight to zero between from_ms and until_ms, and takes the instance offline at
 // offline_ms.
 type Drain struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	FromMs        int64                  `protobuf:"varint,1,opt,name=from_ms,json=fromMs,proto3" json:"from_ms,omitempty"`
-	UntilMs       int64                  `protobuf:"varint,2,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
-	OfflineMs     int64                  `protobuf:"varint,3,opt,name=offline_ms,json=offlineMs,proto3" json:"offline_ms,omitempty"`
-	OfHost        bool                   `protobuf:"varint,4,opt,name=of_host,json=ofHost,proto3" json:"of_host,omitempty"` // part of the drain of a whole host
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	FromMs          int64                  `protobuf:"varint,1,opt,name=from_ms,json=fromMs,proto3" json:"from_ms,omitempty"`
+	UntilMs         int64                  `protobuf:"varint,2,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
+	OfflineMs       int64                  `protobuf:"varint,3,opt,name=offline_ms,json=offlineMs,proto3" json:"offline_ms,omitempty"`
+	OfHost          bool                   `protobuf:"varint,4,opt,name=of_host,json=ofHost,proto3" json:"of_host,omitempty"`                              // part of the drain of a whole host
+	HostAlsoDrained bool                   `protobuf:"varint,5,opt,name=host_also_drained,json=hostAlsoDrained,proto3" json:"host_also_drained,omitempty"` // the instance has a drain of its own, and its host was drained, too
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Drain) Reset() {
@@ -1268,6 +1293,218 @@ func (x *Drain) GetOfHost() bool {
 	return false
 }
 
+func (x *Drain) GetHostAlsoDrained() bool {
+	if x != nil {
+		return x.HostAlsoDrained
+	}
+	return false
+}
+
+// Overrides changes several overrides, all or none.
+type Overrides struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Overrides     []*Override            `protobuf:"bytes,1,rep,name=overrides,proto3" json:"overrides,omitempty"`
+	Conditions    []*Condition           `protobuf:"bytes,2,rep,name=conditions,proto3" json:"conditions,omitempty"`
+	Actor         *Actor                 `protobuf:"bytes,3,opt,name=actor,proto3" json:"actor,omitempty"` // not set for automatic cleanup
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Overrides) Reset() {
+	*x = Overrides{}
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Overrides) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Overrides) ProtoMessage() {}
+
+func (x *Overrides) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Overrides.ProtoReflect.Descriptor instead.
+func (*Overrides) Descriptor() ([]byte, []int) {
+	return file_server_domain_naming_namingpb_naming_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *Overrides) GetOverrides() []*Override {
+	if x != nil {
+		return x.Overrides
+	}
+	return nil
+}
+
+func (x *Overrides) GetConditions() []*Condition {
+	if x != nil {
+		return x.Conditions
+	}
+	return nil
+}
+
+func (x *Overrides) GetActor() *Actor {
+	if x != nil {
+		return x.Actor
+	}
+	return nil
+}
+
+// Condition holds if at least one of the parts is unchanged. Otherwise, its command changes nothing.
+type Condition struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	AnyOf         []*Seen                `protobuf:"bytes,1,rep,name=any_of,json=anyOf,proto3" json:"any_of,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Condition) Reset() {
+	*x = Condition{}
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Condition) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Condition) ProtoMessage() {}
+
+func (x *Condition) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Condition.ProtoReflect.Descriptor instead.
+func (*Condition) Descriptor() ([]byte, []int) {
+	return file_server_domain_naming_namingpb_naming_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *Condition) GetAnyOf() []*Seen {
+	if x != nil {
+		return x.AnyOf
+	}
+	return nil
+}
+
+// Seen is a part of a service as the submitter has read it. Without a part, it is the service's settings.
+type Seen struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Key   *Key                   `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	// Types that are valid to be assigned to Part:
+	//
+	//	*Seen_Instance
+	//	*Seen_Cluster
+	Part          isSeen_Part `protobuf_oneof:"part"`
+	Version       uint64      `protobuf:"fixed64,4,opt,name=version,proto3" json:"version,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Seen) Reset() {
+	*x = Seen{}
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Seen) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Seen) ProtoMessage() {}
+
+func (x *Seen) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Seen.ProtoReflect.Descriptor instead.
+func (*Seen) Descriptor() ([]byte, []int) {
+	return file_server_domain_naming_namingpb_naming_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *Seen) GetKey() *Key {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *Seen) GetPart() isSeen_Part {
+	if x != nil {
+		return x.Part
+	}
+	return nil
+}
+
+func (x *Seen) GetInstance() *Of {
+	if x != nil {
+		if x, ok := x.Part.(*Seen_Instance); ok {
+			return x.Instance
+		}
+	}
+	return nil
+}
+
+func (x *Seen) GetCluster() string {
+	if x != nil {
+		if x, ok := x.Part.(*Seen_Cluster); ok {
+			return x.Cluster
+		}
+	}
+	return ""
+}
+
+func (x *Seen) GetVersion() uint64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+type isSeen_Part interface {
+	isSeen_Part()
+}
+
+type Seen_Instance struct {
+	Instance *Of `protobuf:"bytes,2,opt,name=instance,proto3,oneof"` // the override and the persistent record
+}
+
+type Seen_Cluster struct {
+	Cluster string `protobuf:"bytes,3,opt,name=cluster,proto3,oneof"`
+}
+
+func (*Seen_Instance) isSeen_Part() {}
+
+func (*Seen_Cluster) isSeen_Part() {}
+
 // Sweep removes overrides whose instance has been missing for too long. An override is only removed if its last
 // change time still equals at_ms.
 type Sweep struct {
@@ -1279,7 +1516,7 @@ type Sweep struct {
 
 func (x *Sweep) Reset() {
 	*x = Sweep{}
-	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[15]
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1291,7 +1528,7 @@ func (x *Sweep) String() string {
 func (*Sweep) ProtoMessage() {}
 
 func (x *Sweep) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[15]
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1304,7 +1541,7 @@ func (x *Sweep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sweep.ProtoReflect.Descriptor instead.
 func (*Sweep) Descriptor() ([]byte, []int) {
-	return file_server_domain_naming_namingpb_naming_proto_rawDescGZIP(), []int{15}
+	return file_server_domain_naming_namingpb_naming_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Sweep) GetOnes() []*Sweep_One {
@@ -1326,7 +1563,7 @@ type Switch struct {
 
 func (x *Switch) Reset() {
 	*x = Switch{}
-	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[16]
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1338,7 +1575,7 @@ func (x *Switch) String() string {
 func (*Switch) ProtoMessage() {}
 
 func (x *Switch) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[16]
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1351,7 +1588,7 @@ func (x *Switch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Switch.ProtoReflect.Descriptor instead.
 func (*Switch) Descriptor() ([]byte, []int) {
-	return file_server_domain_naming_namingpb_naming_proto_rawDescGZIP(), []int{16}
+	return file_server_domain_naming_namingpb_naming_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Switch) GetEntry() string {
@@ -1394,7 +1631,7 @@ type Adopt struct {
 
 func (x *Adopt) Reset() {
 	*x = Adopt{}
-	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[17]
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1406,7 +1643,7 @@ func (x *Adopt) String() string {
 func (*Adopt) ProtoMessage() {}
 
 func (x *Adopt) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[17]
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1419,7 +1656,7 @@ func (x *Adopt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Adopt.ProtoReflect.Descriptor instead.
 func (*Adopt) Descriptor() ([]byte, []int) {
-	return file_server_domain_naming_namingpb_naming_proto_rawDescGZIP(), []int{17}
+	return file_server_domain_naming_namingpb_naming_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Adopt) GetRows() []*Adopt_Row {
@@ -1455,7 +1692,7 @@ type Health_One struct {
 
 func (x *Health_One) Reset() {
 	*x = Health_One{}
-	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[18]
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1467,7 +1704,7 @@ func (x *Health_One) String() string {
 func (*Health_One) ProtoMessage() {}
 
 func (x *Health_One) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[18]
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1522,7 +1759,7 @@ type Sweep_One struct {
 
 func (x *Sweep_One) Reset() {
 	*x = Sweep_One{}
-	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[19]
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1534,7 +1771,7 @@ func (x *Sweep_One) String() string {
 func (*Sweep_One) ProtoMessage() {}
 
 func (x *Sweep_One) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[19]
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1547,7 +1784,7 @@ func (x *Sweep_One) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sweep_One.ProtoReflect.Descriptor instead.
 func (*Sweep_One) Descriptor() ([]byte, []int) {
-	return file_server_domain_naming_namingpb_naming_proto_rawDescGZIP(), []int{15, 0}
+	return file_server_domain_naming_namingpb_naming_proto_rawDescGZIP(), []int{18, 0}
 }
 
 func (x *Sweep_One) GetKey() *Key {
@@ -1588,7 +1825,7 @@ type Adopt_Row struct {
 
 func (x *Adopt_Row) Reset() {
 	*x = Adopt_Row{}
-	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[20]
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1600,7 +1837,7 @@ func (x *Adopt_Row) String() string {
 func (*Adopt_Row) ProtoMessage() {}
 
 func (x *Adopt_Row) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[20]
+	mi := &file_server_domain_naming_namingpb_naming_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1613,7 +1850,7 @@ func (x *Adopt_Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Adopt_Row.ProtoReflect.Descriptor instead.
 func (*Adopt_Row) Descriptor() ([]byte, []int) {
-	return file_server_domain_naming_namingpb_naming_proto_rawDescGZIP(), []int{17, 0}
+	return file_server_domain_naming_namingpb_naming_proto_rawDescGZIP(), []int{20, 0}
 }
 
 func (x *Adopt_Row) GetRow() isAdopt_Row_Row {
@@ -1744,13 +1981,16 @@ const file_server_domain_naming_namingpb_naming_proto_rawDesc = "" +
 	"\x05at_ms\x18\x04 \x01(\x03R\x04atMs\x12\x1f\n" +
 	"\vmax_service\x18\x05 \x01(\x03R\n" +
 	"maxService\x12\x17\n" +
-	"\amax_all\x18\x06 \x01(\x03R\x06maxAll\"\x93\x01\n" +
+	"\amax_all\x18\x06 \x01(\x03R\x06maxAll\"\xcc\x01\n" +
 	"\n" +
 	"Deregister\x12#\n" +
 	"\x03key\x18\x01 \x01(\v2\x11.nacre.naming.KeyR\x03key\x12 \n" +
 	"\x02of\x18\x02 \x01(\v2\x10.nacre.naming.OfR\x02of\x12)\n" +
 	"\x05actor\x18\x03 \x01(\v2\x13.nacre.naming.ActorR\x05actor\x12\x13\n" +
-	"\x05at_ms\x18\x04 \x01(\x03R\x04atMs\"\xf6\x01\n" +
+	"\x05at_ms\x18\x04 \x01(\x03R\x04atMs\x127\n" +
+	"\n" +
+	"conditions\x18\x05 \x03(\v2\x17.nacre.naming.ConditionR\n" +
+	"conditions\"\xf6\x01\n" +
 	"\x06Health\x12,\n" +
 	"\x04ones\x18\x01 \x03(\v2\x18.nacre.naming.Health.OneR\x04ones\x12)\n" +
 	"\x05actor\x18\x02 \x01(\v2\x13.nacre.naming.ActorR\x05actor\x12\x13\n" +
@@ -1764,7 +2004,7 @@ const file_server_domain_naming_namingpb_naming_proto_rawDesc = "" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1e\n" +
 	"\n" +
 	"expression\x18\x02 \x01(\tR\n" +
-	"expression\"\x91\x03\n" +
+	"expression\"\xca\x03\n" +
 	"\bDescribe\x12#\n" +
 	"\x03key\x18\x01 \x01(\v2\x11.nacre.naming.KeyR\x03key\x12/\n" +
 	"\x04mode\x18\x02 \x01(\x0e2\x1b.nacre.naming.Describe.ModeR\x04mode\x12\x1c\n" +
@@ -1774,7 +2014,11 @@ const file_server_domain_naming_namingpb_naming_proto_rawDesc = "" +
 	"\bselector\x18\x06 \x01(\v2\x16.nacre.naming.SelectorR\bselector\x12)\n" +
 	"\x05actor\x18\a \x01(\v2\x13.nacre.naming.ActorR\x05actor\x12\x13\n" +
 	"\x05at_ms\x18\b \x01(\x03R\x04atMs\x12\x17\n" +
-	"\amax_all\x18\t \x01(\x03R\x06maxAll\"'\n" +
+	"\amax_all\x18\t \x01(\x03R\x06maxAll\x127\n" +
+	"\n" +
+	"conditions\x18\n" +
+	" \x03(\v2\x17.nacre.naming.ConditionR\n" +
+	"conditions\"'\n" +
 	"\x04Mode\x12\a\n" +
 	"\x03ANY\x10\x00\x12\n" +
 	"\n" +
@@ -1792,7 +2036,7 @@ const file_server_domain_naming_namingpb_naming_proto_rawDesc = "" +
 	"\bexpected\x18\x04 \x01(\x05R\bexpected\x12\x12\n" +
 	"\x04user\x18\x05 \x01(\tR\x04user\x12\x1a\n" +
 	"\bpassword\x18\x06 \x01(\tR\bpassword\x12\x18\n" +
-	"\acommand\x18\a \x01(\tR\acommand\"\xda\x02\n" +
+	"\acommand\x18\a \x01(\tR\acommand\"\x93\x03\n" +
 	"\n" +
 	"SetCluster\x12#\n" +
 	"\x03key\x18\x01 \x01(\v2\x11.nacre.naming.KeyR\x03key\x12\x18\n" +
@@ -1804,7 +2048,11 @@ const file_server_domain_naming_namingpb_naming_proto_rawDesc = "" +
 	"\bmetadata\x18\x06 \x03(\v2\x12.nacre.naming.PairR\bmetadata\x12)\n" +
 	"\x05actor\x18\a \x01(\v2\x13.nacre.naming.ActorR\x05actor\x12\x13\n" +
 	"\x05at_ms\x18\b \x01(\x03R\x04atMs\x12!\n" +
-	"\fmax_clusters\x18\t \x01(\x03R\vmaxClusters\"\xa4\x04\n" +
+	"\fmax_clusters\x18\t \x01(\x03R\vmaxClusters\x127\n" +
+	"\n" +
+	"conditions\x18\n" +
+	" \x03(\v2\x17.nacre.naming.ConditionR\n" +
+	"conditions\"\xa4\x04\n" +
 	"\bOverride\x12#\n" +
 	"\x03key\x18\x01 \x01(\v2\x11.nacre.naming.KeyR\x03key\x12 \n" +
 	"\x02of\x18\x02 \x01(\v2\x10.nacre.naming.OfR\x02of\x12\x1d\n" +
@@ -1826,13 +2074,28 @@ const file_server_domain_naming_namingpb_naming_proto_rawDesc = "" +
 	"\x05brief\x18\x10 \x01(\bR\x05briefB\n" +
 	"\n" +
 	"\b_enabledB\t\n" +
-	"\a_weight\"s\n" +
+	"\a_weight\"\x9f\x01\n" +
 	"\x05Drain\x12\x17\n" +
 	"\afrom_ms\x18\x01 \x01(\x03R\x06fromMs\x12\x19\n" +
 	"\buntil_ms\x18\x02 \x01(\x03R\auntilMs\x12\x1d\n" +
 	"\n" +
 	"offline_ms\x18\x03 \x01(\x03R\tofflineMs\x12\x17\n" +
-	"\aof_host\x18\x04 \x01(\bR\x06ofHost\"\x97\x01\n" +
+	"\aof_host\x18\x04 \x01(\bR\x06ofHost\x12*\n" +
+	"\x11host_also_drained\x18\x05 \x01(\bR\x0fhostAlsoDrained\"\xa5\x01\n" +
+	"\tOverrides\x124\n" +
+	"\toverrides\x18\x01 \x03(\v2\x16.nacre.naming.OverrideR\toverrides\x127\n" +
+	"\n" +
+	"conditions\x18\x02 \x03(\v2\x17.nacre.naming.ConditionR\n" +
+	"conditions\x12)\n" +
+	"\x05actor\x18\x03 \x01(\v2\x13.nacre.naming.ActorR\x05actor\"6\n" +
+	"\tCondition\x12)\n" +
+	"\x06any_of\x18\x01 \x03(\v2\x12.nacre.naming.SeenR\x05anyOf\"\x99\x01\n" +
+	"\x04Seen\x12#\n" +
+	"\x03key\x18\x01 \x01(\v2\x11.nacre.naming.KeyR\x03key\x12.\n" +
+	"\binstance\x18\x02 \x01(\v2\x10.nacre.naming.OfH\x00R\binstance\x12\x1a\n" +
+	"\acluster\x18\x03 \x01(\tH\x00R\acluster\x12\x18\n" +
+	"\aversion\x18\x04 \x01(\x06R\aversionB\x06\n" +
+	"\x04part\"\x97\x01\n" +
 	"\x05Sweep\x12+\n" +
 	"\x04ones\x18\x01 \x03(\v2\x17.nacre.naming.Sweep.OneR\x04ones\x1aa\n" +
 	"\x03One\x12#\n" +
@@ -1871,7 +2134,7 @@ func file_server_domain_naming_namingpb_naming_proto_rawDescGZIP() []byte {
 }
 
 var file_server_domain_naming_namingpb_naming_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_server_domain_naming_namingpb_naming_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_server_domain_naming_namingpb_naming_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
 var file_server_domain_naming_namingpb_naming_proto_goTypes = []any{
 	(Describe_Mode)(0), // 0: nacre.naming.Describe.Mode
 	(*Key)(nil),        // 1: nacre.naming.Key
@@ -1889,12 +2152,15 @@ var file_server_domain_naming_namingpb_naming_proto_goTypes = []any{
 	(*SetCluster)(nil), // 13: nacre.naming.SetCluster
 	(*Override)(nil),   // 14: nacre.naming.Override
 	(*Drain)(nil),      // 15: nacre.naming.Drain
-	(*Sweep)(nil),      // 16: nacre.naming.Sweep
-	(*Switch)(nil),     // 17: nacre.naming.Switch
-	(*Adopt)(nil),      // 18: nacre.naming.Adopt
-	(*Health_One)(nil), // 19: nacre.naming.Health.One
-	(*Sweep_One)(nil),  // 20: nacre.naming.Sweep.One
-	(*Adopt_Row)(nil),  // 21: nacre.naming.Adopt.Row
+	(*Overrides)(nil),  // 16: nacre.naming.Overrides
+	(*Condition)(nil),  // 17: nacre.naming.Condition
+	(*Seen)(nil),       // 18: nacre.naming.Seen
+	(*Sweep)(nil),      // 19: nacre.naming.Sweep
+	(*Switch)(nil),     // 20: nacre.naming.Switch
+	(*Adopt)(nil),      // 21: nacre.naming.Adopt
+	(*Health_One)(nil), // 22: nacre.naming.Health.One
+	(*Sweep_One)(nil),  // 23: nacre.naming.Sweep.One
+	(*Adopt_Row)(nil),  // 24: nacre.naming.Adopt.Row
 }
 var file_server_domain_naming_namingpb_naming_proto_depIdxs = []int32{
 	4,  // 0: nacre.naming.Instance.of:type_name -> nacre.naming.Of
@@ -1905,42 +2171,51 @@ var file_server_domain_naming_namingpb_naming_proto_depIdxs = []int32{
 	1,  // 5: nacre.naming.Deregister.key:type_name -> nacre.naming.Key
 	4,  // 6: nacre.naming.Deregister.of:type_name -> nacre.naming.Of
 	2,  // 7: nacre.naming.Deregister.actor:type_name -> nacre.naming.Actor
-	19, // 8: nacre.naming.Health.ones:type_name -> nacre.naming.Health.One
-	2,  // 9: nacre.naming.Health.actor:type_name -> nacre.naming.Actor
-	1,  // 10: nacre.naming.Describe.key:type_name -> nacre.naming.Key
-	0,  // 11: nacre.naming.Describe.mode:type_name -> nacre.naming.Describe.Mode
-	3,  // 12: nacre.naming.Describe.metadata:type_name -> nacre.naming.Pair
-	9,  // 13: nacre.naming.Describe.selector:type_name -> nacre.naming.Selector
-	2,  // 14: nacre.naming.Describe.actor:type_name -> nacre.naming.Actor
-	1,  // 15: nacre.naming.Remove.key:type_name -> nacre.naming.Key
-	2,  // 16: nacre.naming.Remove.actor:type_name -> nacre.naming.Actor
-	1,  // 17: nacre.naming.SetCluster.key:type_name -> nacre.naming.Key
-	12, // 18: nacre.naming.SetCluster.checker:type_name -> nacre.naming.Checker
-	3,  // 19: nacre.naming.SetCluster.metadata:type_name -> nacre.naming.Pair
-	2,  // 20: nacre.naming.SetCluster.actor:type_name -> nacre.naming.Actor
-	1,  // 21: nacre.naming.Override.key:type_name -> nacre.naming.Key
-	4,  // 22: nacre.naming.Override.of:type_name -> nacre.naming.Of
-	3,  // 23: nacre.naming.Override.metadata:type_name -> nacre.naming.Pair
-	2,  // 24: nacre.naming.Override.actor:type_name -> nacre.naming.Actor
-	15, // 25: nacre.naming.Override.drain:type_name -> nacre.naming.Drain
-	20, // 26: nacre.naming.Sweep.ones:type_name -> nacre.naming.Sweep.One
-	2,  // 27: nacre.naming.Switch.actor:type_name -> nacre.naming.Actor
-	21, // 28: nacre.naming.Adopt.rows:type_name -> nacre.naming.Adopt.Row
-	2,  // 29: nacre.naming.Adopt.actor:type_name -> nacre.naming.Actor
-	1,  // 30: nacre.naming.Health.One.key:type_name -> nacre.naming.Key
-	4,  // 31: nacre.naming.Health.One.of:type_name -> nacre.naming.Of
-	1,  // 32: nacre.naming.Sweep.One.key:type_name -> nacre.naming.Key
-	4,  // 33: nacre.naming.Sweep.One.of:type_name -> nacre.naming.Of
-	6,  // 34: nacre.naming.Adopt.Row.instance:type_name -> nacre.naming.Register
-	10, // 35: nacre.naming.Adopt.Row.service:type_name -> nacre.naming.Describe
-	13, // 36: nacre.naming.Adopt.Row.cluster:type_name -> nacre.naming.SetCluster
-	14, // 37: nacre.naming.Adopt.Row.override:type_name -> nacre.naming.Override
-	17, // 38: nacre.naming.Adopt.Row.switch:type_name -> nacre.naming.Switch
-	39, // [39:39] is the sub-list for method output_type
-	39, // [39:39] is the sub-list for method input_type
-	39, // [39:39] is the sub-list for extension type_name
-	39, // [39:39] is the sub-list for extension extendee
-	0,  // [0:39] is the sub-list for field type_name
+	17, // 8: nacre.naming.Deregister.conditions:type_name -> nacre.naming.Condition
+	22, // 9: nacre.naming.Health.ones:type_name -> nacre.naming.Health.One
+	2,  // 10: nacre.naming.Health.actor:type_name -> nacre.naming.Actor
+	1,  // 11: nacre.naming.Describe.key:type_name -> nacre.naming.Key
+	0,  // 12: nacre.naming.Describe.mode:type_name -> nacre.naming.Describe.Mode
+	3,  // 13: nacre.naming.Describe.metadata:type_name -> nacre.naming.Pair
+	9,  // 14: nacre.naming.Describe.selector:type_name -> nacre.naming.Selector
+	2,  // 15: nacre.naming.Describe.actor:type_name -> nacre.naming.Actor
+	17, // 16: nacre.naming.Describe.conditions:type_name -> nacre.naming.Condition
+	1,  // 17: nacre.naming.Remove.key:type_name -> nacre.naming.Key
+	2,  // 18: nacre.naming.Remove.actor:type_name -> nacre.naming.Actor
+	1,  // 19: nacre.naming.SetCluster.key:type_name -> nacre.naming.Key
+	12, // 20: nacre.naming.SetCluster.checker:type_name -> nacre.naming.Checker
+	3,  // 21: nacre.naming.SetCluster.metadata:type_name -> nacre.naming.Pair
+	2,  // 22: nacre.naming.SetCluster.actor:type_name -> nacre.naming.Actor
+	17, // 23: nacre.naming.SetCluster.conditions:type_name -> nacre.naming.Condition
+	1,  // 24: nacre.naming.Override.key:type_name -> nacre.naming.Key
+	4,  // 25: nacre.naming.Override.of:type_name -> nacre.naming.Of
+	3,  // 26: nacre.naming.Override.metadata:type_name -> nacre.naming.Pair
+	2,  // 27: nacre.naming.Override.actor:type_name -> nacre.naming.Actor
+	15, // 28: nacre.naming.Override.drain:type_name -> nacre.naming.Drain
+	14, // 29: nacre.naming.Overrides.overrides:type_name -> nacre.naming.Override
+	17, // 30: nacre.naming.Overrides.conditions:type_name -> nacre.naming.Condition
+	2,  // 31: nacre.naming.Overrides.actor:type_name -> nacre.naming.Actor
+	18, // 32: nacre.naming.Condition.any_of:type_name -> nacre.naming.Seen
+	1,  // 33: nacre.naming.Seen.key:type_name -> nacre.naming.Key
+	4,  // 34: nacre.naming.Seen.instance:type_name -> nacre.naming.Of
+	23, // 35: nacre.naming.Sweep.ones:type_name -> nacre.naming.Sweep.One
+	2,  // 36: nacre.naming.Switch.actor:type_name -> nacre.naming.Actor
+	24, // 37: nacre.naming.Adopt.rows:type_name -> nacre.naming.Adopt.Row
+	2,  // 38: nacre.naming.Adopt.actor:type_name -> nacre.naming.Actor
+	1,  // 39: nacre.naming.Health.One.key:type_name -> nacre.naming.Key
+	4,  // 40: nacre.naming.Health.One.of:type_name -> nacre.naming.Of
+	1,  // 41: nacre.naming.Sweep.One.key:type_name -> nacre.naming.Key
+	4,  // 42: nacre.naming.Sweep.One.of:type_name -> nacre.naming.Of
+	6,  // 43: nacre.naming.Adopt.Row.instance:type_name -> nacre.naming.Register
+	10, // 44: nacre.naming.Adopt.Row.service:type_name -> nacre.naming.Describe
+	13, // 45: nacre.naming.Adopt.Row.cluster:type_name -> nacre.naming.SetCluster
+	14, // 46: nacre.naming.Adopt.Row.override:type_name -> nacre.naming.Override
+	20, // 47: nacre.naming.Adopt.Row.switch:type_name -> nacre.naming.Switch
+	48, // [48:48] is the sub-list for method output_type
+	48, // [48:48] is the sub-list for method input_type
+	48, // [48:48] is the sub-list for extension type_name
+	48, // [48:48] is the sub-list for extension extendee
+	0,  // [0:48] is the sub-list for field type_name
 }
 
 func init() { file_server_domain_naming_namingpb_naming_proto_init() }
@@ -1949,7 +2224,11 @@ func file_server_domain_naming_namingpb_naming_proto_init() {
 		return
 	}
 	file_server_domain_naming_namingpb_naming_proto_msgTypes[13].OneofWrappers = []any{}
-	file_server_domain_naming_namingpb_naming_proto_msgTypes[20].OneofWrappers = []any{
+	file_server_domain_naming_namingpb_naming_proto_msgTypes[17].OneofWrappers = []any{
+		(*Seen_Instance)(nil),
+		(*Seen_Cluster)(nil),
+	}
+	file_server_domain_naming_namingpb_naming_proto_msgTypes[23].OneofWrappers = []any{
 		(*Adopt_Row_Instance)(nil),
 		(*Adopt_Row_Service)(nil),
 		(*Adopt_Row_Cluster)(nil),
@@ -1962,7 +2241,7 @@ func file_server_domain_naming_namingpb_naming_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_server_domain_naming_namingpb_naming_proto_rawDesc), len(file_server_domain_naming_namingpb_naming_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   21,
+			NumMessages:   24,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,0 +1,167 @@
+package services
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gofiber/fiber/v2"
+
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/views/components"
+	"github.com/nacre-server/nacre/views/i18n"
+	views "github.com/nacre-server/nacre/views/services"
+	"github.com/nacre-server/nacre/web/console/page"
+)
+
+func (v *view) checkers() [][2]string {
+	w := &v.Words.Services
+	return [][2]string{{naming.CheckTCP, w.CheckTCP}, {naming.CheckHTTP, w.CheckHTTP}, {naming.CheckMySQL, w.CheckMySQL},
+		{naming.CheckGRPC, w.CheckGRPC}, {naming.CheckNone, w.CheckNone}}
+}
+
+func (v *view) checkerName(kind string) string {
+	for _, c := range v.checkers() {
+		if c[0] == kind {
+			return c[1]
+		}
+	}
+	return kind
+}
+
+// clusterValues returns the settings of a cluster as its form shows them.
+func clusterValues(c *naming.Cluster) formValues {
+	number := func(n int) string {
+		if n == 0 {
+			return ""
+		}
+		return strconv.Itoa(n)
+	}
+	x := &c.Checker
+	f := formValues{
+		"checker": x.Type, "ownPort": "", "port": number(c.CheckPort), "metadata": formatMetadata(c.Metadata),
+		"path": x.Path, "headers": x.Headers, "expected": number(x.Expected), "user": x.User, "password": "", "command": x.Command,
+	}
+	if c.UseInstancePort {
+		f["ownPort"] = "true"
+	}
+	return f
+}
+
+func (v *view) clusterSettings() error {
+	c := *naming.DefaultClusterOf(v.key, v.Ctx.Query("cluster"))
+	if c.Name != "" {
+		c = v.reader.Cluster(c.Name)
+	}
+	return v.showCluster(fiber.StatusOK, c.Name, c.Name == "", newForm(clusterValues(&c)), nil)
+}
+
+// showCluster shows the settings form of a cluster. The name can be edited only if the form adds a cluster.
+func (v *view) showCluster(status int, cluster string, adds bool, f *editedForm, wrong fieldErrors) error {
+	w := &v.Words.Services
+	title, hidden := i18n.Fill(w.ClusterOf, cluster), keyFields(v.key, [2]string{fieldShown, f.shown})
+	name := components.Field{Name: "cluster", Label: w.Cluster, Value: cluster, Error: wrong["cluster"], MaxLength: "64", ReadOnly: !adds}
+	if adds {
+		title, name.Hint, hidden = w.NewCluster, w.ClusterHint, append(hidden, [2]string{"adds", "1"})
+	}
+	settings := components.Crumb{Href: page.ServiceURL(pathServiceSettings, v.key), Text: views.TextsIn(v.Words).Settings}
+	m := views.FormPage{
+		Page: v.Frame(title, page.PathServices), Crumbs: append(v.crumbs(v.key), settings), Title: title, Lead: w.ClustersText,
+		Form: views.Form{
+			Action: pathServiceCluster, Button: v.Words.Parts.Save, CSRF: v.CSRF(), Hidden: hidden, Problem: wrong[""],
+			Fields: append([]views.FormField{{Field: name}}, v.clusterFields(f, wrong)...),
+		},
+	}
+	if status == fiber.StatusOK && !v.canWrite(v.key) {
+		m.Form.Button = ""
+	}
+	return v.RenderStatus(status, views.FormOnly(m))
+}
+
+func (v *view) clusterFields(f *editedForm, wrong fieldErrors) []views.FormField {
+	w := &v.Words.Services
+	var kinds []string
+	for _, k := range v.checkers() {
+		kinds = append(kinds, k[0], k[1])
+	}
+	typed := func(field components.Field) components.Field {
+		field.Value, field.Error = f.get(field.Name), wrong[field.Name]
+		return field
+	}
+	password := components.Field{
+		Name: "password", Label: w.CheckPassword, Type: "password", Hint: w.CheckPasswordHint, Autocomplete: "new-password",
+	}
+	return []views.FormField{
+		{Field: components.Field{Name: "checker", Label: w.Checker}, Options: options(f.get("checker"), kinds...)},
+		{Field: components.Field{Name: "ownPort", Label: w.UseInstancePort}, Check: true, Checked: f.get("ownPort") == "true"},
+		{Field: typed(components.Field{Name: "port", Label: w.CheckPort, Hint: w.CheckPortHint})},
+		{Title: w.HTTPFields, CheckType: "http"},
+		{Field: typed(components.Field{Name: "path", Label: w.CheckPath, Placeholder: "/health"}), CheckType: "http"},
+		{Field: typed(components.Field{Name: "headers", Label: w.CheckHeaders, Hint: w.CheckHeadersHint}), CheckType: "http"},
+		{Field: typed(components.Field{Name: "expected", Label: w.CheckExpected, Placeholder: "200"}), CheckType: "http"},
+		{Title: w.MySQLFields, CheckType: "mysql"},
+		{Field: typed(components.Field{Name: "user", Label: w.CheckUser, Autocomplete: "off"}), CheckType: "mysql"},
+		{Field: password, CheckType: "mysql"},
+		{Field: typed(components.Field{Name: "command", Label: w.CheckCommand, Placeholder: "SELECT 1"}), CheckType: "mysql"},
+		{Field: typed(components.Field{Name: "metadata", Label: w.Metadata, Hint: w.ServiceMetadataHint, Placeholder: "{}"}), Rows: "3"},
+	}
+}
+
+// readCluster sets the settings of a cluster to those of the form, and returns the errors by field.
+func (v *view) readCluster(f *editedForm, c *naming.Cluster) fieldErrors {
+	w, wrong := &v.Words.Services, fieldErrors{}
+	var err error
+	c.UseInstancePort = f.get("ownPort") == "true"
+	if c.CheckPort, err = strconv.Atoi(cmp.Or(f.get("port"), "0")); err != nil || c.CheckPort < 0 || c.CheckPort > 65535 {
+		wrong["port"] = w.PortBad
+	} else if c.CheckPort == 0 && !c.UseInstancePort && f.get("checker") != naming.CheckNone {
+		wrong["port"] = w.CheckPortMissing
+	}
+	c.Metadata, wrong = v.readMetadata(f.get("metadata"), wrong)
+	x := naming.Checker{Type: f.get("checker")}
+	switch x.Type {
+	case naming.CheckHTTP:
+		x.Path, x.Headers = f.get("path"), f.get("headers")
+		x.Expected, err = strconv.Atoi(cmp.Or(f.get("expected"), "0")) // 0 means the default
+		if f.entered("expected") && (err != nil || x.Expected < 100 || x.Expected > 599) {
+			wrong["expected"] = w.CheckExpectedBad
+		}
+	case naming.CheckMySQL:
+		x.User, x.Command, x.Password = f.get("user"), f.get("command"), cmp.Or(v.Ctx.FormValue("password"), c.Checker.Password)
+	}
+	c.Checker = x
+	if !slices.ContainsFunc(v.checkers(), func(k [2]string) bool { return k[0] == x.Type }) {
+		wrong[""] = v.ErrorText(errFormInvalid)
+	}
+	for _, p := range v.clusterFields(f, nil) {
+		if name := p.Field.Name; f.entered(name) && p.CheckType != "" && !strings.EqualFold(p.CheckType, x.Type) {
+			wrong[""] = i18n.Fill(w.CheckFieldUnused, p.Field.Label)
+			f.values[name] = f.current[name] // the page hides the field, so the user couldn't reset it
+		}
+	}
+	return wrong
+}
+
+func (v *view) saveCluster() error {
+	name, adds := cmp.Or(strings.TrimSpace(v.Ctx.FormValue("cluster")), resource.DefaultCluster), v.Ctx.FormValue("adds") != ""
+	current := v.reader.Cluster(name)
+	f, wrong := v.readEdits(clusterValues(&current), adds), fieldErrors{}
+	err := v.change()
+	if err == nil {
+		err = v.writer.UpdateCluster(v.Ctx.UserContext(), name, func(c *naming.Cluster) error {
+			f = v.readEdits(clusterValues(c), adds)
+			wrong = v.readCluster(f, c)
+			return v.checkEdits(f, clusterValues(c), v.clusterFields(f, nil), wrong)
+		})
+	}
+	if err == nil {
+		return v.Done(page.ServiceURL(pathServiceSettings, v.key), i18n.Fill(v.Words.Services.ClusterSaved, name), "")
+	}
+	status := v.addError(err, wrong)
+	if status == 0 {
+		return err
+	}
+	return v.showCluster(status, name, adds, f, wrong)
+}

@@ -1,0 +1,111 @@
+package services
+
+// A form saves only the fields that the user has edited. For that, it carries a hash of each value that it showed.
+
+import (
+	"hash/fnv"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/views/i18n"
+	views "github.com/nacre-server/nacre/views/services"
+)
+
+// fieldShown is the hidden field that says what a form or dialog showed.
+const fieldShown = "shown"
+
+// formValues are the texts of a form's fields, by name.
+type formValues map[string]string
+
+// hashes returns the value of fieldShown for a form with these values.
+func (f formValues) hashes() string {
+	q := url.Values{}
+	for name, text := range f {
+		q.Set(name, hashOf(text))
+	}
+	return q.Encode()
+}
+
+// hashOf ignores surrounding spaces, and the line endings that browsers change.
+func hashOf(text string) string {
+	h := fnv.New64a()
+	h.Write([]byte(strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n"))))
+	return strconv.FormatUint(h.Sum64(), 36)
+}
+
+// editedForm is a submitted form, merged with the current values.
+type editedForm struct {
+	// values has the typed text of each edited field, and the current text of the others.
+	values formValues
+	// shown is the value of fieldShown for showing the form again.
+	shown string
+
+	current formValues
+	edited  map[string]bool
+	// contested lists the edited fields that another user has changed, too.
+	contested []string
+}
+
+// newForm returns a form that shows the current values.
+func newForm(current formValues) *editedForm {
+	return &editedForm{values: current, shown: current.hashes()}
+}
+
+// readEdits merges the submitted form with the current values. With `all`, or without fieldShown, every field counts as edited.
+func (v *view) readEdits(current formValues, all bool) *editedForm {
+	f := &editedForm{values: maps.Clone(current), shown: v.Ctx.FormValue(fieldShown), current: current, edited: map[string]bool{}}
+	shown, _ := url.ParseQuery(f.shown) // a field without a valid hash counts as edited
+	for name := range current {
+		typed := strings.TrimSpace(v.Ctx.FormValue(name))
+		if !all && hashOf(typed) == shown.Get(name) {
+			continue
+		}
+		f.values[name], f.edited[name] = typed, true
+		if shown.Has(name) && hashOf(current[name]) != shown.Get(name) {
+			f.contested = append(f.contested, name)
+		}
+	}
+	return f
+}
+
+func (f *editedForm) get(name string) string { return f.values[name] }
+
+// entered reports whether the user has typed a new value into a field.
+func (f *editedForm) entered(name string) bool { return f.edited[name] && f.values[name] != "" }
+
+// conflicts returns the fields in which `saved`, the values to save, would overwrite a change by another user. If there are any, the
+// form is based on the current values from now on, so that submitting it again overwrites them.
+func (f *editedForm) conflicts(saved formValues) []string {
+	names := slices.DeleteFunc(slices.Clone(f.contested), func(name string) bool { return saved[name] == f.current[name] })
+	if len(names) > 0 {
+		f.shown = f.current.hashes()
+	}
+	return names
+}
+
+// errFormInvalid ends a write whose form has errors, which the handler shows.
+var errFormInvalid = fault.New(fault.Invalid, "invalid form data")
+
+// checkEdits returns errFormInvalid if the form has errors, or a Conflict fault that names the fields in which `saved` would
+// overwrite a change by another user.
+func (v *view) checkEdits(f *editedForm, saved formValues, fields []views.FormField, wrong fieldErrors) error {
+	if len(wrong) > 0 {
+		return errFormInvalid
+	}
+	names := f.conflicts(saved)
+	if len(names) == 0 {
+		return nil
+	}
+	var list []string
+	for _, p := range fields {
+		if slices.Contains(names, p.Field.Name) {
+			list = append(list, p.Field.Label+": "+strconv.Quote(f.current[p.Field.Name]))
+		}
+	}
+	wrong[""] = i18n.Fill(v.Words.Services.FieldsStale, strings.Join(list, ", "))
+	return fault.New(fault.Conflict, "%s", wrong[""])
+}

@@ -1,0 +1,123 @@
+package services
+
+import (
+	"fmt"
+	"net/url"
+	"strconv"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/views/layout"
+	"github.com/nacre-server/nacre/web/console/page"
+)
+
+// withUndo returns a message with the form that undoes the edits, if they change anything. The form applies only while the
+// instances are as the edits leave them.
+func (v *instanceView) withUndo(text, back string, edits []naming.Edit) page.Flash {
+	var fields []layout.Field
+	var after []*naming.Override
+	for _, e := range edits {
+		if e.Changes() {
+			fields, after = append(fields, layout.Field{Name: "was", Value: v.undoState(&e)}), append(after, e.After)
+		}
+	}
+	if fields == nil {
+		return page.Flash{Text: text}
+	}
+	for _, f := range keyFields(v.key, [2]string{"back", back}, [2]string{fieldShown, ops.OverridesVersion(after...)}) {
+		fields = append(fields, layout.Field{Name: f[0], Value: f[1]})
+	}
+	return page.Flash{Text: text, To: pathInstanceUndo, Undo: fields}
+}
+
+// undoState encodes an instance with the override that it has before an edit.
+func (v *instanceView) undoState(e *naming.Edit) string {
+	q := url.Values{"ip": {e.ID.IP}, "port": {strconv.Itoa(e.ID.Port)}, "cluster": {e.ID.Cluster}}
+	if e.Key != v.key {
+		q["service"] = []string{e.Key.Namespace, e.Key.Group, e.Key.Name}
+	}
+	o := e.Before
+	if o == nil {
+		return q.Encode()
+	}
+	for name, text := range overrideValues(o) {
+		if text != "" {
+			q.Set(name, text)
+		}
+	}
+	if o.Drain != (naming.Drain{}) {
+		d := v.Ops.Services.LocalDrain(o)
+		q.Set("drain", fmt.Sprint(d.FromMs, " ", d.UntilMs, " ", d.OfflineMs))
+	}
+	for name, isSet := range map[string]bool{"brief": o.Brief, "host": o.HostDrain, "alsoHost": o.HostAlsoDrained} {
+		if isSet {
+			q.Set(name, "true")
+		}
+	}
+	return q.Encode()
+}
+
+// parseUndoState returns the goal that restores an undoState. It returns an Invalid fault if the text is malformed.
+func (v *instanceView) parseUndoState(text string) (g ops.InstanceGoal, _ error) {
+	q, err := url.ParseQuery(text)
+	if err != nil {
+		return g, errFormInvalid
+	}
+	if g.ID, err = parseInstanceID(q.Get); err != nil {
+		return g, err
+	}
+	g.Key = v.key
+	if s := q["service"]; len(s) == 3 {
+		g.Key = naming.Key{Namespace: s[0], Group: s[1], Name: s[2]}
+	}
+	p, wrong := v.readOverride(q.Get)
+	if len(wrong) > 0 {
+		return g, errFormInvalid
+	}
+	p.Temporary, p.HostDrain, p.HostAlsoDrained, p.StopDrain = q.Has("brief"), q.Has("host"), q.Has("alsoHost"), !q.Has("drain")
+	if q.Has("drain") {
+		p.Drain = new(naming.Drain)
+		if _, err := fmt.Sscan(q.Get("drain"), &p.Drain.FromMs, &p.Drain.UntilMs, &p.Drain.OfflineMs); err != nil {
+			return g, errFormInvalid
+		}
+	}
+	g.Patch, g.Guarded = p, v.guards(g.Key)
+	return g, nil
+}
+
+// undo restores previous overrides or a removed persistent instance.
+func (v *instanceView) undo() error {
+	w, back := &v.Words.Services, v.BackOr(page.ServiceURL(page.PathService, v.key))
+	if again := v.Ctx.FormValue("again"); again != "" {
+		i, err := v.removedInstance(again)
+		if err == nil {
+			err = v.writer.RestorePersistent(v.Ctx.UserContext(), i)
+		}
+		if err != nil {
+			return v.refuse(back, err)
+		}
+		return v.Done(back, i18n.Fill(w.Restored, i.Of().Address()), "")
+	}
+	var goals []ops.InstanceGoal
+	var ids []naming.InstanceID
+	for _, was := range v.Values("was") {
+		g, err := v.parseUndoState(was)
+		if err != nil {
+			return err
+		}
+		goals, ids = append(goals, g), append(ids, g.ID)
+	}
+	if goals == nil {
+		return errFormInvalid
+	}
+	result, err := v.editInstances(goals, false)
+	if fault.CodeOf(err) == ops.CodeLastInstance {
+		return v.confirmInstances(question{action: pathInstanceUndo, title: w.UndoTitle, button: w.UndoButton, ids: ids, plan: result}, back)
+	}
+	if err != nil {
+		return v.refuse(back, err)
+	}
+	return v.Done(back, w.Undone, "")
+}
