@@ -78,7 +78,7 @@ func (o clusterOperator) Remove(ctx context.Context, member string, force bool) 
 		return err
 	}
 	o.cluster.members.Forget(id)
-	o.broadcast(ctx, methodMemberRemoved, nil)
+	o.broadcast(ctx, methodMemberRemoved, nil, id) // the removed node has no leader, so it would answer only at the timeout
 	return nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -90,23 +91,23 @@ func (s *Server) outageReports(ctx context.Context) (all []outage.Report) {
 	return all
 }
 
-// broadcast calls a method on the running peers, ready or not, and returns the answers that arrive in time.
-func (s *Server) broadcast(ctx context.Context, method string, body []byte) [][]byte {
+// broadcast calls a method on the running peers other than exceptIDs, ready or not, and returns the answers that arrive in time.
+func (s *Server) broadcast(ctx context.Context, method string, body []byte, exceptIDs ...string) [][]byte {
 	ctx, cancel := context.WithTimeout(ctx, max(broadcastTimeout, s.opts.QueryTimeout))
 	defer cancel()
-	return s.callPeers(ctx, method, body)
+	return s.callPeers(ctx, method, body, exceptIDs...)
 }
 
 // callPeers calls a method on all other nodes that aren't down, and returns the successful answers. Unlike broadcast, it
 // has no timeout of its own, and waits until ctx ends at most.
-func (s *Server) callPeers(ctx context.Context, method string, body []byte) (answers [][]byte) {
+func (s *Server) callPeers(ctx context.Context, method string, body []byte, exceptIDs ...string) (answers [][]byte) {
 	if s.cluster == nil {
 		return nil
 	}
 	var mu sync.Mutex
 	var calls sync.WaitGroup
 	for _, m := range s.cluster.members.All() {
-		if m.Self || m.ID == "" || m.State == cluster.Down {
+		if m.Self || m.ID == "" || m.State == cluster.Down || slices.Contains(exceptIDs, m.ID) {
 			continue
 		}
 		calls.Go(func() {
