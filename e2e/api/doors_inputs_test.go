@@ -15,6 +15,8 @@ type input struct {
 	value string
 	// hasDefault means that the door has found a valid value by itself, such as "true" for a switch.
 	hasDefault bool
+	// mayFailPartly is set if its sample is partial.
+	mayFailPartly bool
 }
 
 func (in input) String() string { return fmt.Sprintf("%s %s=%q", in.place, in.name, in.value) }
@@ -28,6 +30,8 @@ type sample struct {
 	narrows bool
 	// noEffect is the reason why the input may leave the same stored state.
 	noEffect string
+	// partial is the reason why a call with the input may fail after it has written a part.
+	partial string
 }
 
 // sampleSet has samples by the input's name, or by the last part of its path. Letter case and hyphens don't matter, so that

@@ -189,7 +189,8 @@ func (p *play) try(extra ...input) (string, reply) {
 	if after != p.before {
 		p.spare = nil
 	}
-	if answer.failed && after != p.before {
+	mayFailPartly := slices.ContainsFunc(extra, func(in input) bool { return in.mayFailPartly })
+	if answer.failed && after != p.before && !mayFailPartly {
 		p.t.Errorf("with %v, the write failed, but stored something: %s\n%s", extra, answer.text, difference(p.before, after))
 	}
 	return after, answer
@@ -252,6 +253,7 @@ func (p *play) withFurtherInputs() {
 		if s.noEffect != "" {
 			continue
 		}
+		in.mayFailPartly = s.partial != ""
 		if s.value != "" {
 			in.value = s.value
 		}
