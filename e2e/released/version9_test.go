@@ -113,7 +113,8 @@ func readFeed(c client, after, prefix string, count int) (values []string) {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(c.t.Context(), await.Limit)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.base+"/nacre/v1/feed?kind=config.published,config.removed&after="+after, nil)
+	address := c.base + "/nacre/v1/feed?kind=config.published,config.removed&after=" + after
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		c.t.Fatal(err)
 	}

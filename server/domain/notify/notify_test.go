@@ -62,8 +62,14 @@ func TestSaveChecksTargetsAndKeepsSecrets(t *testing.T) {
 		{"an unknown event", func(t *notify.Target) { t.Events = []notify.Type{"x"} }, notify.Secrets{URL: token}, notify.CodeEvents},
 		{"a short time", func(t *notify.Target) { t.StaleMs = 1 }, notify.Secrets{URL: token}, notify.CodeStale},
 		{"no recipient", func(t *notify.Target) { t.Kind = notify.Mail }, notify.Secrets{}, notify.CodeRecipients},
-		{"recipients of a webhook", func(t *notify.Target) { t.Recipients = []string{"a@b.c"} }, notify.Secrets{URL: token}, notify.CodeRecipients},
-		{"a URL for mail", func(t *notify.Target) { t.Kind, t.Recipients = notify.Mail, []string{"a@b.c"} }, notify.Secrets{URL: token}, notify.CodeURL},
+		{
+			name: "recipients of a webhook", change: func(t *notify.Target) { t.Recipients = []string{"a@b.c"} },
+			x: notify.Secrets{URL: token}, code: notify.CodeRecipients,
+		},
+		{
+			name: "a URL for mail", change: func(t *notify.Target) { t.Kind, t.Recipients = notify.Mail, []string{"a@b.c"} },
+			x: notify.Secrets{URL: token}, code: notify.CodeURL,
+		},
 		{"a key for Slack", func(t *notify.Target) { t.Kind = notify.Slack }, notify.Secrets{URL: token, Key: "k"}, notify.CodeKey},
 		{"a header as recipient", func(t *notify.Target) { t.Kind, t.Recipients = notify.Mail, []string{"a@b.c\r\nBcc: x@y.z"} }, notify.Secrets{}, notify.CodeRecipients},
 	} {

@@ -144,7 +144,8 @@ func (v *view) show(status int, r *schema.Rule, problem string, report *schema.R
 	m := views.Form{
 		Page: v.Frame(heading, page.PathRules), Texts: w, Heading: heading, Crumbs: []components.Crumb{{Href: page.PathRules, Text: w.Title}, {Text: heading}},
 		Preloads: static.Preloads("edit.js"), Problem: problem, Version: strconv.FormatUint(r.Version, 10), Schema: r.Schema, Enforced: r.Enforced, OwnSchema: r.OwnSchema,
-		Modified: strconv.FormatInt(r.ModifiedMs, 10), CheckURL: pathCheck, Phrases: encode(v.Words.EditorPhrases()), ScriptTexts: v.scriptTexts(),
+		Modified: strconv.FormatInt(r.ModifiedMs, 10),
+		CheckURL: pathCheck, Phrases: encode(v.Words.EditorPhrases()), ScriptTexts: v.scriptTexts(),
 	}
 	m.ReadOnly = r.Version > 0 && saved != nil && !v.Ops.Rules.MayChange(v.Caller(), saved)
 	scope := r.Namespaces
