@@ -32,6 +32,7 @@ func operatorWrites() area {
 			"nacre login":                        "it writes only the file of contexts; see TestLoginSavesTokenForLaterCommands",
 			"nacre logout":                       "it writes only the file of contexts; see TestLoginSavesTokenForLaterCommands",
 			"nacre serve":                        "it is the server",
+			"form /console/*":                    "it only answers that a page is not found",
 			"nacre demo":                         "it runs its own temporary servers",
 
 			"form /console/account/two-factor": "its code depends on the secret that the page shows; see TestTwoFactorLoginCanBeRequired",
