@@ -48,6 +48,15 @@ type accountList interface {
 	RemoveRole(ctx context.Context, by auth.Actor, role, shown string) error
 }
 
+// RemoveShownUser is like RemoveUser, but returns a Conflict fault with auth.CodeAccessChanged if the name now belongs to another
+// user than the one with this creation time.
+func (a *Administration) RemoveShownUser(ctx context.Context, name string, createdMs int64) error {
+	if u := a.User(name); u != nil && u.CreatedMs != createdMs {
+		return fault.New(fault.Conflict, "user %q was deleted and created again meanwhile", name).WithCode(auth.CodeAccessChanged)
+	}
+	return a.RemoveUser(ctx, a.By, name)
+}
+
 type userLookup interface {
 	User(name string) *auth.User
 	May(u *auth.User, action string, r auth.Resource) bool

@@ -17,7 +17,7 @@ type Texts struct {
 	New, NewButton                               string
 	NamespaceAccess, Account, MoreRoles          string
 	PartOf                                       string // namespace
-	UndoExpired                                  string
+	UndoExpired, GroupUnused                     string
 	AccessSaved, AccessRestored, AccessChanged   string // user
 	PasswordRefused                              string // reason
 	PasswordHint, PasswordAgain                  string
@@ -30,7 +30,7 @@ type Texts struct {
 	RemoveTitle                                  string // user
 	RemoveText                                   string
 	RemoveStays, RoleRemoveStays                 string
-	Removed                                      string // user
+	Removed, UserReplaced                        string // user
 	AdminNotRemovable                            string // role
 	AssignRole, RevokeRole, NoRole, OwnAdminRole string
 	RoleAssigned, RoleRevoked                    string // user, role
@@ -91,6 +91,8 @@ var english = Texts{
 	PartOf: "part of %s", AccessSaved: "Changed the access of %s.", AccessRestored: "Restored the access of %s.",
 	AccessChanged:   "Nothing was saved, because the access of %s was changed meanwhile. Check the current access below, and edit it again.",
 	UndoExpired:     "This change can no longer be undone. Edit the access below.",
+	UserReplaced:    "%s was not deleted, because the name now belongs to a new user. Check that user below.",
+	GroupUnused:     "Locks and AI resources have no group. Clear this field.",
 	PasswordRefused: "The password was not changed. %s",
 	PasswordHint:    "At least 12 characters. Leave empty to generate one.",
 	PasswordAgain:   "Enter the password again, or leave it empty to generate one.",
@@ -159,6 +161,8 @@ var chinese = Texts{
 	PartOf: "%s（部分）", AccessSaved: "已修改 %s 的访问权限。", AccessRestored: "已恢复 %s 的访问权限。",
 	AccessChanged:   "%s 的访问权限在此期间已被修改，因此未保存任何内容。请查看下方的当前权限后重新编辑。",
 	UndoExpired:     "此修改已无法撤销。请在下方编辑访问权限。",
+	UserReplaced:    "%s 这个用户名现在属于一个新用户，因此未删除。请查看下方的用户信息。",
+	GroupUnused:     "锁和 AI 资源没有分组，请清空此项。",
 	PasswordRefused: "密码未修改。%s",
 	PasswordHint:    "至少 12 个字符。留空则自动生成。",
 	PasswordAgain:   "请重新输入密码，或留空以自动生成。",

@@ -28,10 +28,11 @@ const (
 	// field name is the ID of the namespace, or allNamespaces.
 	accessField   = "access-"
 	allNamespaces = "*"
-	// shownField has the user's own settings as the page has shown them. undoField names the stashed roles that a save has replaced.
+	// shownField has the state that a page has shown, so that its form doesn't act on a newer one.
 	shownField = "shown"
-	undoField  = "undo"
-	undoLife   = 8 * time.Hour
+	// undoField marks the form of an undo. For a user's access, it names the stashed roles that the save has replaced.
+	undoField = "undo"
+	undoLife  = 8 * time.Hour
 	// maxSummary is the maximum number of namespaces in the summary of a user's access.
 	maxSummary = 5
 )

@@ -103,6 +103,14 @@ func (v *view) readPermissions(role string) (list []auth.Permission) {
 	return list
 }
 
+// hasUnusedGroup reports whether the form for a new permission has a group that its kind of resources can't have. Dropping the group
+// would grant more than was entered.
+func (v *view) hasUnusedGroup() bool {
+	on, _ := v.readResource()
+	group := strings.TrimSpace(v.Value("group"))
+	return v.IsWrite() && v.Ctx.FormValue("resource") == "" && group != "" && group != "*" && group != on.Group
+}
+
 // permitForm returns the form for a new permission, filled with the submitted values and the given error, ""
 // for none.
 func (v *view) permitForm(wrong string) views.PermissionForm {
@@ -122,9 +130,12 @@ func (v *view) permitForm(wrong string) views.PermissionForm {
 		Name:     components.Field{Name: "name", Label: w.Name, Value: on.Name, Hint: w.NameHint, Autocomplete: "off"},
 		Resource: components.Field{Name: "resource", Label: w.Text, Value: v.Ctx.FormValue("resource"), Hint: w.TextHint, Autocomplete: "off"},
 	}
-	if f.Resource.Value != "" {
+	switch {
+	case f.Resource.Value != "":
 		f.Resource.Error = wrong
-	} else {
+	case v.hasUnusedGroup():
+		f.Group.Value, f.Group.Error = v.Value("group"), wrong
+	default:
 		f.Name.Error = wrong
 	}
 	return f

@@ -4,6 +4,8 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/gofiber/fiber/v2"
+
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/views/components"
@@ -171,6 +173,10 @@ func (v *view) removeRole() error {
 // permit adds or deletes a permission of a role.
 func (v *view) permit() error {
 	w, role, take := views.TextsIn(v.Words), v.Ctx.FormValue("role"), v.Ctx.FormValue("take") != ""
+	if v.hasUnusedGroup() {
+		v.Ctx.Status(fiber.StatusBadRequest)
+		return v.showRole(role, "", components.Field{}, w.GroupUnused)
+	}
 	list := v.readPermissions(role)
 	var err error
 	if take || v.Ctx.FormValue(undoField) != "" { // these name a permission exactly as it was stored

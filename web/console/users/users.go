@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/gofiber/fiber/v2"
@@ -199,7 +200,7 @@ func (v *view) showUser(u *auth.User, problem string, m views.User) error {
 	} else {
 		m.Remove = &components.Confirm{
 			ID: "remove", Title: i18n.Fill(w.RemoveTitle, u.Name), Text: v.withRevoked(w.RemoveText, u), Unaffected: w.RemoveStays, Action: pathUserRemove, Button: w.Remove,
-			Hidden: [][2]string{{"user", u.Name}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
+			Hidden: [][2]string{{"user", u.Name}, {shownField, strconv.FormatInt(u.CreatedMs, 10)}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 		}
 	}
 	open, seen := v.sessions(u.Name)
@@ -323,7 +324,15 @@ func (v *view) resetPassword(u *auth.User) error {
 
 func (v *view) removeUser(u *auth.User) error {
 	w := views.TextsIn(v.Words)
-	err := v.admin.RemoveUser(v.Ctx.UserContext(), v.admin.By, u.Name)
+	createdMs, err := strconv.ParseInt(v.Ctx.FormValue(shownField), 10, 64)
+	if err != nil { // the pages of earlier releases don't send it
+		createdMs = u.CreatedMs
+	}
+	err = v.admin.RemoveShownUser(v.Ctx.UserContext(), u.Name, createdMs)
+	if fault.CodeOf(err) == auth.CodeAccessChanged {
+		v.Ctx.Status(fiber.StatusConflict)
+		return v.showUser(u, i18n.Fill(w.UserReplaced, u.Name), views.User{})
+	}
 	if fault.CodeOf(err) == auth.CodeAdmin {
 		v.Ctx.Status(fiber.StatusConflict)
 		return v.showUser(u, i18n.Fill(w.AdminNotRemovable, auth.RoleAdmin), views.User{})
