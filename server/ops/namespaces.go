@@ -218,9 +218,6 @@ func (o Namespaces) Update(ctx context.Context, c Caller, n NamespaceChange) (ex
 	if err != nil {
 		return true, err
 	}
-	if now := o.d.Namespaces.Row(n.ID); now != nil && now.Name == n.Name && now.Desc == n.Desc {
-		return true, nil
-	}
 	return o.d.Namespaces.Update(ctx, c.actor(), n.ID, n.Name, n.Desc)
 }
 
