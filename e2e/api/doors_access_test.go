@@ -288,7 +288,10 @@ func assignRoleAction() action {
 			{route: "POST /nacos/v3/auth/role", body: "role=team-{ns}&username=anna-{ns}", repeatFails: "Nacos refuses it, too"},
 			{command: words("user grant anna-{ns} --role team-{ns}")},
 			{page: annaPage, steps: []step{{form: "/console/settings/users/user", set: map[string]string{"role": "team-{ns}"}}}},
-			{page: teamPage, steps: []step{{form: "/console/settings/users/role", press: "Assign role", set: map[string]string{"user": "anna-{ns}"}}}},
+			{
+				page:  teamPage,
+				steps: []step{{form: "/console/settings/users/role", press: "Assign role", set: map[string]string{"user": "anna-{ns}"}}},
+			},
 			{
 				page:  "/console/settings/users/roles",
 				steps: []step{{form: "/console/settings/users/roles", set: map[string]string{"role": "team-{ns}", "user": "anna-{ns}"}}},

@@ -51,7 +51,8 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	t.Run("other roles are named", func(t *testing.T) {
 		s.post("/console/settings/users/user", fields("user", "anna", "role", "shop")).is(303)
 		s.post("/console/settings/users/permit", fields("role", "shop", "resource", "live:shop-*:config/*", "action", "r")).is(303)
-		s.get("/console/settings/users/user?user=anna").is(200, "The live PROD Partial", "Configurations in group shop-* Read, with secrets Role shop")
+		s.get("/console/settings/users/user?user=anna").
+			is(200, "The live PROD Partial", "Configurations in group shop-* Read, with secrets Role shop")
 		s.get("/console/settings/users").is(200, "part of The live: Read")
 	})
 	t.Run("refused", func(t *testing.T) {
@@ -81,7 +82,9 @@ func TestUndoOfAccessReturnsSharedRole(t *testing.T) {
 		lower.Set(fmt.Sprint("access-team", i), "r")
 	}
 	saved := s.follow(s.post("/console/settings/users/access", lower)).is(200, "team499-reader").hides("Role developers")
-	s.undo(saved).is(200, "Restored the access of anna", "Role developers")
+	if undone := s.undo(saved).is(200, "Role developers"); !strings.Contains(undone.body, "Restored the access of anna") {
+		t.Error("the page after the undo doesn't say that the access was restored")
+	}
 	if roles := s.Users().User("anna").Roles; !slices.Equal(roles, []string{"developers"}) {
 		t.Errorf("after the undo, anna has the roles %v, want developers", roles)
 	}

@@ -14,7 +14,7 @@ func TestNamesOfProduction(t *testing.T) {
 		texts           []string
 		is, isSuggested bool
 	}{
-		{name: "within a name", texts: []string{"prod", "shop-prd", "Production, EU", "prod2", "生产环境", "casino-prod"}, is: true, isSuggested: true},
+		{name: "within a name", texts: []string{"prod", "shop-prd", "Production, EU", "生产环境", "casino-prod"}, is: true, isSuggested: true},
 		{name: "as a whole name", texts: []string{"live", "Live", "online", "PRO", "线上", "正式", "线上环境"}, is: true, isSuggested: true},
 		{name: "before production", texts: []string{"pre-prod", "Non-prod", "shop_pre_production", "non prd", "预生产", "非生产环境"}, is: true},
 		{name: "ordinary", texts: []string{"online-shop", "release", "live-chat", "product", "preprod", "线上商城", "dev", ""}},

@@ -96,7 +96,9 @@ func (v *view) write(id string, changes url.Values) (ops.SettingsProgress, error
 	s := ops.NamespaceSettings{
 		Name: text(fieldName), Desc: text(fieldDesc), Production: isOn(fieldProduction), PreselectRollout: isOn(fieldPreselect),
 		Approval: isOn(fieldApproval), Reason: isOn(fieldReason), Exempt: make(map[apprecords.Writer]bool),
-		Access: review.AccessChange{PublicMCP: isOn(fieldPublicMCP), RequireRollout: isOn(fieldRequireRollout), RequireTest: isOn(fieldRequireTest)},
+		Access: review.AccessChange{
+			PublicMCP: isOn(fieldPublicMCP), RequireRollout: isOn(fieldRequireRollout), RequireTest: isOn(fieldRequireTest),
+		},
 	}
 	for _, w := range apprecords.Writers() {
 		if isExempt := isOn(string(w)); isExempt != nil {
