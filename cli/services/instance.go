@@ -58,9 +58,10 @@ func (c *InstanceCmd) Run(env *command.Env, server *client.Client) error {
 		return command.Exit(command.ExitNotFound, fmt.Errorf("%s has no instance at %s; list them with `%s`", c.Service, c.Address, list))
 	}
 	for n, i := range found {
-		if err := c.set(ctx, server, service, i); err != nil && n > 0 {
-			return fmt.Errorf("%s: %w\n%d of %d instances were changed. Run the command again to finish.", i.address(), err, n, len(found))
-		} else if err != nil {
+		switch err := c.set(ctx, server, service, i); {
+		case err != nil && n > 0:
+			return fmt.Errorf("%s: %w; %d of %d instances were changed, run the command again to finish", i.address(), err, n, len(found))
+		case err != nil:
 			return fmt.Errorf("%s: %w", i.address(), err)
 		}
 	}
