@@ -10,7 +10,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // stateSame is the state of a planned change that would change nothing.
@@ -84,11 +83,11 @@ func (r *applier) attributes(it *source.Item) apitypes.GivenAttributes {
 // mark, so that the server can leave it out of copies.
 func (r *applier) marked(it *source.Item, tags []string) []string {
 	tags = withTags(tags, r.Name)
-	if slices.Contains(config.ApplyMarks(tags), r.Name) {
+	if slices.Contains(resource.ApplyMarks(tags), r.Name) {
 		return tags
 	}
-	declaration := config.MarkDeclaration(r.Name)
-	if len(tags) >= config.MaxTags || len(declaration) > config.MaxTagLength {
+	declaration := resource.MarkDeclaration(r.Name)
+	if len(tags) >= resource.MaxConfigTags || len(declaration) > resource.MaxConfigTagLength {
 		r.server.Warn(fmt.Sprintf("%s has no room for the tag %s, so --prune would also delete copies of it", r.keyOf(it), declaration))
 		return tags
 	}
@@ -102,7 +101,7 @@ func (r *applier) keyOf(it *source.Item) resource.ConfigKey {
 // withMark returns the tags from the metadata, with secret and the marks for --prune as the configuration has them. If
 // the result differs from the current tags only in order, it returns the current tags.
 func (r *applier) withMark(tags, current []string) []string {
-	tags = keepSecret(config.CopiedTags(tags, current), current)
+	tags = keepSecret(resource.CopiedTags(tags, current), current)
 	if slices.Contains(current, r.Name) {
 		tags = withTags(tags, r.Name)
 	}
@@ -164,7 +163,7 @@ func (r *applier) addChange(i int, attributes apitypes.GivenAttributes, row *api
 			r.refuse(it.Path, kindSyntax, "%v", err)
 		}
 	}
-	if r.Prune && len(attributes.Tags) > config.MaxTags {
+	if r.Prune && len(attributes.Tags) > resource.MaxConfigTags {
 		r.refuse(it.Path, "too many tags", "%s has %d tags, so there is no room for the tag %s that --prune needs", p.key, len(attributes.Tags)-1, r.Name)
 		return nil
 	}

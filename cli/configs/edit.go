@@ -19,7 +19,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/diff"
 	"github.com/nacre-server/nacre/server/content/format"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -174,7 +173,7 @@ func (e *editSession) finish(text string) (again bool, err error) {
 	for {
 		p := &publication{key: e.key, content: text, before: e.before, keepFaults: true, changeFlags: e.changeFlags}
 		if e.before == nil {
-			p.attributes.Type = new(config.TypeOf(e.key.DataID)) // older servers would store text
+			p.attributes.Type = new(format.ByExtension(e.key.DataID)) // older servers would store text
 			p.create = true
 		} else {
 			p.ifRevision = e.before.Revision

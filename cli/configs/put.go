@@ -14,7 +14,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/bounded"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -179,8 +179,8 @@ func (c *PutCmd) attributes(k resource.ConfigKey, before *client.Config) apitype
 	given := apitypes.GivenAttributes{Type: c.Type, Desc: c.Desc, Owner: c.Owner, AppName: c.App, EncryptedDataKey: c.DataKey, Tags: c.Tag}
 	switch {
 	case c.Type != nil && *c.Type != "":
-		if known, ok := config.ParseType(*c.Type); ok {
-			given.Type = &known // for example yml
+		if known, ok := format.Named(*c.Type, ""); ok {
+			given.Type = new(string(known)) // for example yml
 		}
 	case before == nil:
 		given.Type = new(typeOf(k.DataID, c.File)) // the server doesn't know the file, and older ones would store text
@@ -188,7 +188,7 @@ func (c *PutCmd) attributes(k resource.ConfigKey, before *client.Config) apitype
 		given.Type = nil
 	}
 	if c.Tag != nil && before != nil {
-		given.Tags = keepSecret(withTags(c.Tag, config.ApplyMarks(before.Tags)...), before.Tags)
+		given.Tags = keepSecret(withTags(c.Tag, resource.ApplyMarks(before.Tags)...), before.Tags)
 	}
 	return given
 }
@@ -206,8 +206,8 @@ func withTags(tags []string, more ...string) []string {
 // typeOf infers the type from the extension of the data ID. If that gives plain text, it uses the extension of the
 // file.
 func typeOf(dataID, file string) string {
-	if t := config.TypeOf(dataID); t != config.TypeText {
+	if t := format.ByExtension(dataID); t != string(format.Text) {
 		return t
 	}
-	return config.TypeOf(file)
+	return format.ByExtension(file)
 }

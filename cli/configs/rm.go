@@ -17,7 +17,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // RmCmd deletes configurations.
@@ -197,7 +196,7 @@ func (r *remover) stepError(err error, what string, step []resource.ConfigKey) e
 	if len(rest) > 0 {
 		err = fmt.Errorf("%w\nNot deleted: %s", err, strings.Join(rest, ", "))
 	}
-	if client.CodeOf(err) == config.CodeCAS && !wrote {
+	if client.CodeOf(err) == fault.CodeCAS && !wrote {
 		return command.Exit(command.ExitConflict, err)
 	}
 	return err

@@ -18,7 +18,6 @@ import (
 	"github.com/nacre-server/nacre/server/content/diff"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -224,7 +223,7 @@ func (w *folderWriter) writeItem(f plannedFile) {
 // losesSecret reports whether the new content of a file has a placeholder where the old content has a value. If the
 // contents have no keys to compare, it counts the placeholders.
 func losesSecret(t format.Type, old, content []byte) bool {
-	if !mask.Has(content) || config.IsBlank(old) {
+	if !mask.Has(content) || len(bytes.TrimSpace(old)) == 0 {
 		return false
 	}
 	keys, err := diff.Keys(t, old, content)
@@ -254,7 +253,7 @@ func (w *folderWriter) described() int {
 		if w.paths[i] == "" {
 			continue
 		}
-		if it.Type != config.TypeOf(w.paths[i]) || it.AppName != "" || it.Desc != nil && *it.Desc != "" || it.Owner != nil || len(it.Tags) > 0 {
+		if it.Type != format.ByExtension(w.paths[i]) || it.AppName != "" || it.Desc != nil && *it.Desc != "" || it.Owner != nil || len(it.Tags) > 0 {
 			n++
 		}
 	}

@@ -3,6 +3,7 @@ package ops
 import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
@@ -10,7 +11,7 @@ import (
 func (o Configs) fillType(c Caller, ch *Change) {
 	isOwnDoor := c.from.Via == journal.ByOwnAPI || c.from.Via == journal.ByConsole
 	if isOwnDoor && ch.Keep&config.FieldType != 0 && ch.Gray == nil && o.formal(ch.Key) == nil {
-		ch.Give(config.FieldType, config.TypeOf(ch.Key.DataID))
+		ch.Give(config.FieldType, format.ByExtension(ch.Key.DataID))
 	}
 }
 
@@ -33,7 +34,7 @@ func (ch *Change) TagsOver(current []string) []string {
 	case ch.Keep&config.FieldTags != 0:
 		return current
 	case ch.comesFromElsewhere():
-		return config.CopiedTags(resource.CleanList(ch.Tags), current)
+		return resource.CopiedTags(resource.CleanList(ch.Tags), current)
 	case len(ch.Tags) == 0, ch.goesBack():
 		return ch.Tags
 	}

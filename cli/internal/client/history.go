@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/url"
 	"slices"
@@ -10,7 +11,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // VersionRow is a change of a configuration.
@@ -60,12 +60,12 @@ func (c *Client) KeysOfChange(ctx context.Context, change int64) ([]resource.Con
 	if err := c.Get(ctx, "/history/"+strconv.FormatInt(change, 10), nil, &row); err != nil {
 		return nil, err
 	}
-	id := (&config.History{ExtInfo: row.ExtInfo}).Note().Set
-	if id == "" {
+	var note struct{ Set string }
+	if json.Unmarshal([]byte(row.ExtInfo), &note) != nil || note.Set == "" { // rows of Nacos may have no JSON
 		return []resource.ConfigKey{row.ConfigKey}, nil
 	}
 	var set struct{ Changes []resource.ConfigKey }
-	err := c.Get(ctx, "/changes", url.Values{"set": {id}}, &set)
+	err := c.Get(ctx, "/changes", url.Values{"set": {note.Set}}, &set)
 	return slices.Compact(set.Changes), err
 }
 

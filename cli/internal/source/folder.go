@@ -18,7 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/bounded"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
-	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -197,7 +197,7 @@ func (r *folderScan) add(p string) {
 	it := Item{
 		Description: importexport.Describe(name), Path: p, Size: int64(len(content)), MD5: MD5(content), Encoding: encoding,
 	}
-	it.Type = config.TypeOf(p)
+	it.Type = format.ByExtension(p)
 	if r.metadata != nil {
 		r.metadata.Describe(&it.Description)
 	}

@@ -2,6 +2,7 @@ package format
 
 import (
 	"bytes"
+	"cmp"
 	"strings"
 )
 
@@ -24,6 +25,12 @@ func Named(stored, dataID string) (t Type, ok bool) {
 		return t, ok
 	}
 	return "", false
+}
+
+// ByExtension returns the type of a new configuration by the extension of its data ID or file, Text for an unknown one.
+func ByExtension(name string) string {
+	t, _ := Named("", name)
+	return string(cmp.Or(t, Text))
 }
 
 // TypeOf returns the format in which a configuration is read: that of Named, or else that of its content.

@@ -113,7 +113,7 @@ func (i *Item) Gray(name string) *Gray {
 
 // Fault codes that have their own entry in the error table of Nacos.
 const (
-	CodeCAS            fault.Code = "cas"            // Nacos code 20005: the given MD5 is not the stored one
+	CodeCAS            fault.Code = fault.CodeCAS    // Nacos code 20005: the given MD5 is not the stored one
 	CodeGrayTooMany    fault.Code = "grayTooMany"    // Nacos code 20010
 	CodeQuotaCluster   fault.Code = "quotaCluster"   // Nacos code 5031
 	CodeQuotaGroup     fault.Code = "quotaGroup"     // Nacos code 5032

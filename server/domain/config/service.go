@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/failpoint"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -60,8 +61,8 @@ const (
 
 // Limits on the length of attributes in characters and on the number of tags, as in Nacos.
 const (
-	MaxTags      = 5
-	MaxTagLength = 64
+	MaxTags      = resource.MaxConfigTags
+	MaxTagLength = resource.MaxConfigTagLength
 	MaxDesc      = 128
 	MaxAppName   = 128
 

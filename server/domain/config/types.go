@@ -4,19 +4,10 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/content/format"
 )
 
 // TypeText is the type of configurations that were published without a known type.
 const TypeText = "text"
-
-// TypeOf returns the type of a new configuration by the extension of its data ID or file, TypeText for an unknown one.
-func TypeOf(name string) string {
-	if t, ok := format.Named("", name); ok {
-		return string(t)
-	}
-	return TypeText
-}
 
 // ParseType returns the configuration type for word, which can be a type, a file extension or a media type,
 // in upper or lower case. ok is false if word is unknown.

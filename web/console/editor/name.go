@@ -2,6 +2,7 @@ package editor
 
 import (
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/edit"
@@ -48,6 +49,6 @@ func (v *view) copyOf(wk *form) error {
 	}
 	*wk = formOf(wk.key, "", h)
 	wk.base = 0
-	wk.Tags = config.CopiedTags(wk.Tags, nil)
+	wk.Tags = resource.CopiedTags(wk.Tags, nil)
 	return nil
 }

@@ -39,7 +39,7 @@ type Description struct {
 
 // Describe returns the description of a configuration that is known only by its name.
 func Describe(n Name) Description {
-	return Description{Name: n, Attributes: config.Attributes{Type: config.TypeOf(n.DataID)}}
+	return Description{Name: n, Attributes: config.Attributes{Type: format.ByExtension(n.DataID)}}
 }
 
 // Give sets one attribute and records that the metadata has it.
@@ -319,7 +319,7 @@ func descriptionOf(n *yaml.Node, number int) (d Description, err error) {
 	// unknown type into text. In both cases, derive the type from the extension of the dataId instead.
 	known := config.KnownType(d.Type)
 	if known == config.TypeText && !strings.EqualFold(strings.TrimSpace(d.Type), config.TypeText) {
-		known, d.given = config.TypeOf(d.DataID), d.given&^config.FieldType
+		known, d.given = format.ByExtension(d.DataID), d.given&^config.FieldType
 	}
 	d.Type = known
 	return d, nil

@@ -1,9 +1,8 @@
-package config
+package resource
 
 import (
+	"strings"
 	"testing"
-
-	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 func TestCopiedTagsHaveOnlyMarksOfTarget(t *testing.T) {
@@ -16,7 +15,7 @@ func TestCopiedTagsHaveOnlyMarksOfTarget(t *testing.T) {
 		{name: "no room", original: "a,b,c,d,e", target: "apply", want: "a,b,c,d,e"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if got := JoinTags(CopiedTags(resource.SplitList(c.original), resource.SplitList(c.target))); got != c.want {
+			if got := strings.Join(CopiedTags(SplitList(c.original), SplitList(c.target)), ","); got != c.want {
 				t.Errorf("copying %q over %q gives %q, want %q", c.original, c.target, got, c.want)
 			}
 		})

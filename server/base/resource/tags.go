@@ -1,8 +1,14 @@
-package config
+package resource
 
 import (
 	"slices"
 	"strings"
+)
+
+// Limits on the tags of a configuration, as in Nacos: their number, and the characters of each.
+const (
+	MaxConfigTags      = 5
+	MaxConfigTagLength = 64
 )
 
 // TagApply is the default apply mark. An apply mark is a tag that lets `nacre apply --prune` delete a configuration.
@@ -30,7 +36,7 @@ func CopiedTags(original, target []string) []string {
 		return slices.Contains(foreign, tag) && !slices.Contains(own, tag)
 	})
 	for _, mark := range own {
-		if !slices.Contains(tags, mark) && len(tags) < MaxTags {
+		if !slices.Contains(tags, mark) && len(tags) < MaxConfigTags {
 			tags = append(tags, mark)
 		}
 	}
