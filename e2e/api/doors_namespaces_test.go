@@ -44,14 +44,14 @@ func namespaceActions() []action {
 	const createV3 = "POST /nacos/v3/admin/core/namespace"
 	return []action{
 		{
-			name: "create a namespace before production", stored: storedNamespaces, inputs: inputs, repeatFails: answersExists,
-			want:      []string{"namespace {ns}-pre-prod production=false"},
-			meanwhile: func(w *world) { w.callAs(colleague, "POST /namespaces", `{"id":"{ns}-pre-prod","name":"Theirs"}`) },
+			name: "create a namespace", stored: storedNamespaces, inputs: inputs, repeatFails: answersExists,
+			want:      []string{"namespace {ns}-test production=false"},
+			meanwhile: func(w *world) { w.callAs(colleague, "POST /namespaces", `{"id":"{ns}-test","name":"Theirs"}`) },
 			doors: []door{
-				{route: "POST /namespaces", body: `{"id":"{ns}-pre-prod","name":"{ns}-pre-prod"}`},
-				{route: createV3, body: "namespaceId={ns}-pre-prod&namespaceName={ns}-pre-prod"},
-				{command: words("namespaces create {ns}-pre-prod")},
-				newNamespaceForm(map[string]string{"name": "{ns}-pre-prod"}),
+				{route: "POST /namespaces", body: `{"id":"{ns}-test","name":"{ns}-test"}`},
+				{route: createV3, body: "namespaceId={ns}-test&namespaceName={ns}-test"},
+				{command: words("namespaces create {ns}-test")},
+				newNamespaceForm(map[string]string{"name": "{ns}-test"}),
 			},
 		},
 		{

@@ -7,6 +7,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/apprecords"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -159,9 +160,12 @@ func (c Caller) allowMark(want *bool, now bool) (production bool, err error) {
 }
 
 // startsAsProduction reports whether a new namespace is production by default. One that clients already use keeps its mark, and so
-// does the ID of a deleted one.
-func (o Namespaces) startsAsProduction(n NamespaceChange) bool {
+// does the ID of a deleted one. Only the console leaves a name such as pre-prod unmarked, because scripts that create it may rely on
+// the rules and notifications of production.
+func (o Namespaces) startsAsProduction(c Caller, n NamespaceChange) bool {
 	switch {
+	case c.from.Via != journal.ByConsole:
+		return o.IsProduction(n.ID) || stages.IsProduction(n.ID, n.Name)
 	case stages.SuggestsProduction(n.ID, n.Name):
 		return true
 	case o.d.Namespaces.Exists(n.ID):
@@ -181,7 +185,7 @@ func (o Namespaces) Create(ctx context.Context, c Caller, n NamespaceChange, dry
 			return false, err
 		}
 	}
-	production, err = c.allowMark(n.Production, o.startsAsProduction(n))
+	production, err = c.allowMark(n.Production, o.startsAsProduction(c, n))
 	if err != nil {
 		return false, err
 	}
@@ -208,7 +212,7 @@ func (o Namespaces) Update(ctx context.Context, c Caller, n NamespaceChange) (ex
 	if err := o.d.Strong(ctx); err != nil || o.d.Namespaces.Get(n.ID) == nil {
 		return false, err
 	}
-	// Create has stored that a name such as pre-prod is no production. That must not outlast a rename to prod.
+	// The console has stored that a name such as pre-prod is no production. That must not outlast a rename to prod.
 	name := o.NameOf(n.ID)
 	wasPreProduction := stages.IsProduction(n.ID, name) && !stages.SuggestsProduction(n.ID, name)
 	production, err := c.allowMark(n.Production, o.IsProduction(n.ID) || wasPreProduction && stages.SuggestsProduction(n.ID, n.Name))

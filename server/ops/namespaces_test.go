@@ -11,10 +11,10 @@ import (
 	"github.com/nacre-server/nacre/server/domain/review"
 )
 
-func TestNewPreProductionIsNotMarked(t *testing.T) {
+func TestOnlyTheConsoleLeavesNewPreProductionUnmarked(t *testing.T) {
 	t.Parallel()
 	r, ctx := newRig(t), t.Context()
-	admin := r.as("admin")
+	admin := r.CallerOf(r.d.Users.User("admin"), Origin{Via: journal.ByConsole})
 	want := func(id string, production bool) {
 		t.Helper()
 		if got := r.Namespaces.IsProduction(id); got != production {
@@ -29,6 +29,10 @@ func TestNewPreProductionIsNotMarked(t *testing.T) {
 	_, err := r.Namespaces.Update(ctx, admin, NamespaceChange{ID: "a", Name: "Production"})
 	r.must(err)
 	want("a", true)
+
+	_, err = r.Namespaces.Create(ctx, r.as("admin"), NamespaceChange{ID: "scripted-pre-prod", Name: "Rehearsal"}, false)
+	r.must(err)
+	want("scripted-pre-prod", true)
 
 	r.must(r.d.Namespaces.Create(ctx, journal.Actor{}, "old-pre-prod", "Old", "")) // as stored by an earlier release
 	_, err = r.Namespaces.Update(ctx, admin, NamespaceChange{ID: "old-pre-prod", Name: "Staging"})
