@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -119,4 +120,50 @@ func TestApplyRollsOutCommitThatAddsFile(t *testing.T) {
 	s.Want(0, append(apply, "--request"), "Publish request 1 first; request 2 starts the rollout.")
 	s.Want(0, clitest.Words("request show 1"), "Publish g/c")
 	s.Want(0, clitest.Words("request show 2"), "Roll out g/a", "the rollout sees only crashes")
+}
+
+func TestRepeatedCommandsNameWhatExists(t *testing.T) {
+	t.Parallel()
+	const password = "correct horse battery"
+	server := servertest.Start(t, servertest.AdminPassword(password), servertest.With(func(s *settings.Settings) { s.Auth = true }))
+	if err := server.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "ben", password, auth.RoleAdmin); err != nil {
+		t.Fatal(err)
+	}
+	s := clitest.NewShell(t, server.URL)
+	s.Environ = append(s.Environ, "NACRE_PASSWORD="+password)
+	s.Want(0, clitest.Words("put g/a --content 1"))
+	startApps(server, 0, 4)
+	const put = "put g/a --content 2 --rollout 50,100"
+	for _, step := range []struct{ command, want string }{
+		{command: put + " --request", want: "Opened request 1"},
+		{command: put + " --request", want: "Request 1 already has these changes of public/g/a. Another user must approve it."},
+		{command: "request approve 1 --user ben", want: "is approved"},
+		{command: put + " --request", want: "Request 1 already has these changes of public/g/a, and is approved."},
+		{command: "request publish 1 -m go", want: "nacos: go"},
+		{command: "request publish 1", want: "is rolling out"},
+		{command: put + " --request", want: "Request 1 already has these changes of public/g/a, and is published."},
+		{command: put, want: "already has this content of public/g/a."},
+	} {
+		s.Want(0, clitest.Words(step.command), step.want)
+	}
+	s.Want(1, clitest.Words(put+" --wait 1ms"), "stopped waiting for rollout")
+	s.Want(0, clitest.Words("rollout rollback g/a"))
+	s.Want(5, clitest.Words("request publish 1"), "request 1 is published")
+}
+
+func TestStaleApplyWithRolloutAndNewFileIsAConflict(t *testing.T) {
+	t.Parallel()
+	files := t.TempDir()
+	server := servertest.Start(t)
+	s := clitest.NewShell(t, server.URL)
+	s.Want(0, clitest.Words("put g/a --content 1"))
+	startApps(server, 0, 4)
+	write(t, files, map[string]string{"g/a": "2", "g/new": "1"})
+	x := s.InTerminal("apply", files, "--rollout", "50,100")
+	x.Await("[y/N]", "")
+	s.Want(0, clitest.Words("put g/a --content 3"))
+	x.Await("", "y")
+	x.Await("Nothing was applied.", "")
+	x.Exit(5)
+	s.Want(3, clitest.Words("get g/new"))
 }

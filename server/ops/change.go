@@ -115,7 +115,7 @@ type Result struct {
 	NotRestored []config.NotRestored
 	// Rollout is the ID of the rollout of which the change started a step, "" for none.
 	Rollout string
-	// Joined means that the rollout already had the change, so nothing was written. Write then returns the revision of its canary.
+	// Joined means that the rollout already had the change, so nothing was written. Write then returns its latest revision.
 	Joined bool
 	// Disturbs lists the other changes in progress that this one affects.
 	Disturbs []Disturbance

@@ -26,7 +26,7 @@ type NewRequest struct {
 }
 
 // Open opens a request. Its changes pass the same checks as if they were made now, except for the approval. If a request
-// with the same changes and time is open, or its rollout is running, Open returns that one.
+// with the same changes and time is open, or has started their rollout, Open returns that one.
 func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (Opened, error) {
 	if count := utf8.RuneCountInString(n.Title); count > config.MaxComment {
 		return Opened{}, fault.New(fault.Invalid, "the comment has %d characters, at most %d are allowed", count, config.MaxComment)

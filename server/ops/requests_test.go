@@ -60,10 +60,10 @@ func asCanary(ch Change, name, ips string) Change {
 }
 
 // useJournal makes configurations and requests submit their commands to j.
-func (d *desk) useJournal(j journal.Journal) {
-	d.d.Configs.Use(j, d.db)
-	d.d.Requests.Use(j, d.db)
-	d.d.Rollouts.Use(j)
+func (r *rig) useJournal(j journal.Journal) {
+	r.d.Configs.Use(j, r.db)
+	r.d.Requests.Use(j, r.db)
+	r.d.Rollouts.Use(j)
 }
 
 // do executes a step: a user, or "token" for a token of admin, and an action, mostly on request 1.

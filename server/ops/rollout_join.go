@@ -8,23 +8,38 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/config/canary"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/rollout"
 )
 
 // rolloutWith returns the rollout that already has the content of a complete change with a plan, nil if there is none.
+// That is the running or paused one or, without any, the one that has completed with the published version.
 func (o Configs) rolloutWith(c Caller, ch *candidate) *rollout.Record {
 	if ch.Rollout == nil || ch.Remove || ch.Gray != nil {
 		return nil
 	}
 	r := o.rolloutOf(ch.Key)
+	if e := o.formal(ch.Key); r == nil && e != nil {
+		r = o.rolloutAt(ch.Key, e.Revision)
+	}
 	if r == nil {
 		return nil
 	}
-	if differs, _ := o.differences(c, ch, o.current(ch.Key, canary.GrayPercent)); len(differs) > 0 {
+	now := o.contentOfRollout(r, ch.Key)
+	if now.v == nil { // it has just ended
+		return nil
+	}
+	if differs, _ := o.differences(c, ch, now); len(differs) > 0 {
 		return nil
 	}
 	return r
+}
+
+func (o Configs) contentOfRollout(r *rollout.Record, k config.Key) Content {
+	if r.IsActive() {
+		return o.current(k, r.Name)
+	}
+	return o.current(k, "")
 }
 
 // checkJoin returns why a change can't join a rollout that has its content. Of two callers with the same condition, only
@@ -56,7 +71,7 @@ func (o Configs) joinedByAll(ctx context.Context, c Caller, want []Change) (r *r
 	}
 	for i := range want {
 		ch := candidate{Change: want[i]}
-		if o.rolloutOf(ch.Key) == nil || o.complete(ctx, &authority{caller: c}, &ch) != nil { // the write reports the error
+		if o.complete(ctx, &authority{caller: c}, &ch) != nil { // the write reports the error
 			return nil, nil
 		}
 		own := o.rolloutWith(c, &ch)
@@ -81,7 +96,7 @@ func (o Configs) startOrJoin(ctx context.Context, c Caller, ch Change) (Result, 
 	if r == nil {
 		return Result{}, err
 	}
-	now := o.current(ch.Key, r.Name)
+	now := o.contentOfRollout(r, ch.Key)
 	return Result{Revision: now.Revision(), MD5: c.md5Of(now), Existed: true, Rollout: r.ID, Joined: true}, nil
 }
 

@@ -36,7 +36,7 @@ func (o Rollouts) prepare(c Caller, ch *candidate) error {
 	if err := o.checkPlan(ch.Rollout); err != nil {
 		return err
 	}
-	if r := Configs(o).rolloutWith(c, ch); r != nil && ch.supersedes == nil {
+	if r := Configs(o).rolloutWith(c, ch); r != nil && r.IsActive() && ch.supersedes == nil {
 		return cmp.Or(checkJoin(&ch.Change, r), alreadyRollingOut(&ch.Change, r, ""))
 	}
 	e := Configs(o).formal(ch.Key)
