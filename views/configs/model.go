@@ -27,6 +27,8 @@ type List struct {
 	Groups, Owners []string
 	// Searched is the text that Replace proposes to find.
 	Searched string
+	// Listed is the newest revision of the rows. Delete shows its review for a configuration that is newer.
+	Listed uint64
 	// NewHref links to the form for a new configuration, "" if the user may not create one.
 	NewHref string
 	// Drafts is the number of the user's drafts with a link to them, "" for none.

@@ -54,7 +54,12 @@ func (v *view) deleteSelected(keys []config.Key) error {
 	seen := v.Value("seen")
 	disturbs := configview.Disturbances(v.Request, plan.Rows...)
 	untyped := r.TextToType(r.Files) != "" && v.Value("typed") == ""
-	needsReview := untyped || v.omitted > 0 || seen == "" && disturbs != nil
+	isUnseen := func(row ops.Row) bool { return v.Value("listed") != "" && row.Base > v.Revision("listed") }
+	changedSinceList := slices.ContainsFunc(plan.Rows, isUnseen)
+	if changedSinceList {
+		r.Notes = append(r.Notes, w.DeleteChanged)
+	}
+	needsReview := untyped || v.omitted > 0 || seen == "" && (disturbs != nil || changedSinceList)
 	switch {
 	case confirm.WantsDialog(v.Request) && needsReview:
 		return confirm.Dialog(v.Request, v.deleteDialog(r, keys, disturbs))

@@ -151,6 +151,7 @@ func (v *view) list() error {
 			row.OutcomeHref = cmp.Or(models[i].Investigate.Href, page.ConfigURL(keys[i], page.TabClients))
 		}
 		m.Rows = append(m.Rows, row)
+		m.Listed = max(m.Listed, page.RevisionOf(found.Items[i].Item.Formal))
 	}
 	if f.isByApp() {
 		v.addHeadings(m.Rows, keys)
