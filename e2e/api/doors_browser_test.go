@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -231,8 +232,13 @@ func controlsOf(n *html.Node) (list []*control) {
 	return []*control{c}
 }
 
+var digestInName = regexp.MustCompile(` [0-9a-f]{32}$`)
+
+// withoutDigest returns the part of a field's name that is the same in all worlds.
+func withoutDigest(name string) string { return digestInName.ReplaceAllString(name, "") }
+
 func (f *form) byName(name string) []*control {
-	return slices.DeleteFunc(slices.Clone(f.controls), func(c *control) bool { return c.name != name })
+	return slices.DeleteFunc(slices.Clone(f.controls), func(c *control) bool { return withoutDigest(c.name) != name })
 }
 
 // editable returns the controls of a name that the user can change.

@@ -101,8 +101,8 @@ func (d formDoor) further(w *world) (list []input) {
 				continue
 			}
 			seen[c.name] = true
-			in := input{name: strings.ReplaceAll(c.name, w.ns, "{ns}"), place: placeOfStep(i)}
-			in.value, in.hasDefault = f.otherChoice(c.name)
+			in := input{name: strings.ReplaceAll(withoutDigest(c.name), w.ns, "{ns}"), place: placeOfStep(i)}
+			in.value, in.hasDefault = f.otherChoice(withoutDigest(c.name))
 			in.value = strings.ReplaceAll(in.value, w.ns, "{ns}")
 			list = append(list, in)
 		}

@@ -186,7 +186,7 @@ func (p *play) try(extra ...input) (string, reply) {
 	w := p.untouched()
 	answer := p.entrance.open(w, extra...)()
 	after := w.stored()
-	if after != p.before {
+	if after != p.before || len(p.door.steps) > 1 { // an earlier step may have left a draft
 		p.spare = nil
 	}
 	mayFailPartly := slices.ContainsFunc(extra, func(in input) bool { return in.mayFailPartly })

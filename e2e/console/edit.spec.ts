@@ -47,6 +47,7 @@ test("a new configuration is written, reviewed and published, by keyboard alone"
   await expect(page.getByLabel("Comment")).toBeFocused();
   await page.keyboard.type("first");
   await page.keyboard.press("Tab"); // the choice of clients
+  await page.keyboard.press("Tab"); // Publish later
   await page.keyboard.press("Tab");
   await expect(page.getByRole("button", { name: "Publish", exact: true })).toBeFocused();
   await page.keyboard.press("Enter");

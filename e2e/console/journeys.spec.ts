@@ -213,7 +213,7 @@ test("by keyboard alone: twelve tasks, each answered at once", async ({ browser,
     await expect(page).toHaveURL(/review/);
     await tabTo(/^Comment/);
     await page.keyboard.type("by keyboard");
-    await press("Tab", "Tab", "Enter");
+    await press("Tab", "Tab", "Tab", "Enter"); // past the choice of clients and Publish later
     await expect(page).toHaveURL(/published=/);
     expect(await server.content({ group: "keys", dataId: "keyboard.yaml" })).toBe("a: 1\nb: 2\n");
     // Tasks 8 and 9: compare versions in the history, then restore one.
