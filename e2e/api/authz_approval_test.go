@@ -213,7 +213,10 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 		t.Errorf("%v: the history has %+v", err, list)
 	}
 	revision = s.Configs().Revision()
-	act("alice", first, "publish", http.StatusConflict)
+	act("alice", first, "publish", http.StatusOK)
+	if now := s.Configs().Revision(); now != revision {
+		t.Errorf("publishing the request again led to revision %d, want no change after %d", now, revision)
+	}
 	if answer := act("bob", outdated, "approve", http.StatusConflict); !strings.Contains(answer, "changed since") {
 		t.Error(answer)
 	}

@@ -305,7 +305,10 @@ func TestDraftsAreSavedOfferedAndDiscarded(t *testing.T) {
 		t.Errorf("the draft is offered as %v", f)
 	}
 	s.post(at, url.Values{"content": {"x: 1\n"}, "type": {""}, "version": {v1}}).is(http.StatusOK)
-	page = s.follow(s.post("/console/draft/drop", page.form("/console/draft/drop"))).is(http.StatusOK, "was not discarded", "Draft saved")
+	page = s.follow(s.post("/console/draft/drop", page.form("/console/draft/drop"))).is(http.StatusOK, "Draft saved")
+	if !strings.Contains(page.body, "was not discarded") {
+		t.Error("discarding from a page with an older draft shows no message, want one that says why the draft stays")
+	}
 	s.follow(s.post("/console/draft/drop", page.form("/console/draft/drop"))).is(http.StatusOK)
 	s.get(editPath + keyQuery("a.yaml")).hides("Draft saved")
 	if v := save("x: 1\n", "0", http.StatusOK); v == "0" {
