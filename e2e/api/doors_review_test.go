@@ -44,9 +44,6 @@ func editorDoor(review map[string]string, press string, inputs sampleSet) door {
 	}
 }
 
-// appFileRow selects app.yaml in the list.
-const appFileRow = "ns={ns}&row=ns%3D{ns}%26group%3DDEFAULT_GROUP%26dataId%3Dapp.yaml"
-
 // setKeyDoor sets workers to 2 from the list, and submits the review with these fields.
 func setKeyDoor(review map[string]string, inputs sampleSet) door {
 	return door{
