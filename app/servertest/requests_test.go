@@ -39,8 +39,10 @@ func publishApproved(t *testing.T, s *Server, author string) {
 	if r = s.Requests().Get(r.ID); r.Status != review.Published || len(r.Steps) != 3 || r.Steps[2].Number != r.Steps[0].Number+2 || r.Steps[2].User != "bob" {
 		t.Errorf("the request is %+v", r)
 	}
-	if err := actOn(t, s, "bob", r.ID, ops.ActPublish); err == nil {
-		t.Error("the approval was used twice")
+	revision := s.Configs().Revision()
+	if err := actOn(t, s, "bob", r.ID, ops.ActPublish); err != nil || s.Configs().Revision() != revision {
+		t.Errorf("publishing again returned %v and led from revision %d to %d, want success without a change",
+			err, revision, s.Configs().Revision())
 	}
 	for of, user := range map[notify.Type]string{notify.ApprovalRequested: author, notify.ApprovalDecided: "bob", notify.ConfigChanged: author} {
 		if e := h.find(t, of, "").Data; e.Total != 1 || e.Items[0].User != user || e.Items[0].Comment != "why" || e.Items[0].Emergency {

@@ -16,9 +16,9 @@ func reviewWrites() area {
 			"form /console/config/clients/again":  "it notifies clients again, and stores nothing",
 			"form /console/changes/set":           "it only leads to the undo of a change set",
 			"form /console/configs/compare/lines": "it only leads from a page of earlier releases to the promotion",
-			"form /console/undo":                  "only the message after a deletion has this form, so it has no starting state; TestDeleteCanBeUndone plays it",
+			"form /console/undo":                  "only the message after a deletion has it; TestDeleteCanBeUndone plays it",
 			"form /console/configs/restore":       "only pages of earlier releases have this form; /console/undo has the same handler",
-			"form /console/draft":                 "only the editor's script sends it; TestDraftsAreSavedOfferedAndDiscarded plays two tabs",
+			"form /console/draft":                 "only a script sends it; TestDraftsAreSavedOfferedAndDiscarded plays two tabs",
 		},
 	}
 }
@@ -114,7 +114,7 @@ func updatesRequest(actions ...string) func(*world) {
 
 func openRequestSamples() sampleSet {
 	return merged(createsOnly(), changesSamples(nil), sampleSet{
-		"reuse": {noEffect: "an open request with the same changes is always returned"},
+		"reuse": {noEffect: "it only turns off the warning that the request exists already"},
 	})
 }
 
@@ -200,7 +200,8 @@ func requestSteps() []action {
 			doors: []door{route("approve", colleague), command("approve", colleague), form("do=approve", colleague, nil)},
 		},
 		{
-			name: "approve and publish a request", given: givenRequest(), meanwhile: updatesRequest(), want: []string{`"status":"published"`},
+			name: "approve and publish a request", given: givenRequest(), meanwhile: updatesRequest(),
+			want:  []string{`"status":"published"`},
 			doors: []door{form("", colleague, nil)},
 		},
 		{
@@ -239,7 +240,10 @@ func requestSteps() []action {
 			name: "comment on a request", given: givenRequest(), want: []string{`"text":"why?"`}, unguarded: "a comment replaces nothing",
 			doors: []door{
 				route("comment&text=why%3F", colleague),
-				{page: requestPage, steps: []step{{form: requestForm, with: "do=comment", set: map[string]string{"comment-0--0": "why?"}}}, as: colleague},
+				{
+					page: requestPage, as: colleague,
+					steps: []step{{form: requestForm, with: "do=comment", set: map[string]string{"comment-0--0": "why?"}}},
+				},
 			},
 		},
 	}
@@ -290,14 +294,17 @@ func editorActions() []action {
 			doors: []door{{page: "/console/configs/drafts?ns={ns}", steps: []step{{form: "/console/configs/drafts"}}}},
 		},
 		{
-			name: "discard a draft", given: givenDraft, stored: storedDrafts, meanwhile: saveDraft("workers: 3"), gone: []string{"draft app.yaml"},
+			name: "discard a draft", given: givenDraft, stored: storedDrafts, meanwhile: saveDraft("workers: 3"),
+			gone:  []string{"draft app.yaml"},
 			doors: []door{{page: "/console/config/edit?" + appFilePage, steps: []step{{form: "/console/draft/drop"}}}},
 		},
 		{
 			name: "replace a text", given: givenAppFile("workers: 1"), stored: storedRequests, meanwhile: colleaguePublishes,
 			want: []string{`"content":"workers: 2"`},
 			doors: []door{
-				fromList("/console/configs/replace", map[string]string{"find": "1", "with": "2"}, sampleSet{"find": {value: "w"}, "with": {value: "3"}}),
+				fromList("/console/configs/replace", map[string]string{"find": "1", "with": "2"}, sampleSet{
+					"find": {value: "w"}, "with": {value: "3"},
+				}),
 			},
 		},
 		{
@@ -310,7 +317,8 @@ func editorActions() []action {
 			},
 		},
 		{
-			name: "edit a key in the table", stored: storedRequests, meanwhile: colleaguePublishes, want: []string{`"content":"workers: 2"`},
+			name: "edit a key in the table", stored: storedRequests, meanwhile: colleaguePublishes,
+			want: []string{`"content":"workers: 2"`},
 			given: func(w *world) {
 				givenAppFile("workers: 1")(w)
 				table := w.signIn(operator).get(w.expand("/console/config/keys?" + appFilePage))
@@ -321,8 +329,11 @@ func editorActions() []action {
 				}
 			},
 			doors: []door{{
-				page:  "/console/config/keys?" + appFilePage,
-				steps: []step{{form: "/console/config/keys/review", set: map[string]string{"{cell}": "2"}}, {form: "/console/config/keys/review"}},
+				page: "/console/config/keys?" + appFilePage,
+				steps: []step{
+					{form: "/console/config/keys/review", set: map[string]string{"{cell}": "2"}},
+					{form: "/console/config/keys/review"},
+				},
 			}},
 		},
 	}

@@ -170,7 +170,8 @@ func rolloutActions() []action {
 			doors: []door{
 				{route: "PUT /config?" + appFile, body: `{"content":"workers: 2",` + twoSteps + `}`},
 				{
-					route: "POST /changes?namespace={ns}", body: `{"changes":[{` + appFileField + `,"content":"workers: 2",` + twoSteps + `}]}`,
+					route:  "POST /changes?namespace={ns}",
+					body:   `{"changes":[{` + appFileField + `,"content":"workers: 2",` + twoSteps + `}]}`,
 					inputs: changesSamples(nil),
 				},
 				{
@@ -181,7 +182,10 @@ func rolloutActions() []action {
 					command: words("put app.yaml -n {ns} --rollout 50,100 --content", "workers: 2"),
 					inputs:  sampleSet{"noValidate": {noEffect: "the content is valid"}},
 				},
-				{command: words("set app.yaml workers=2 -n {ns} --rollout 50,100"), files: map[string]string{"value": "1"}, inputs: keySamples()},
+				{
+					command: words("set app.yaml workers=2 -n {ns} --rollout 50,100"),
+					files:   map[string]string{"value": "1"}, inputs: keySamples(),
+				},
 				editorDoor(guarded, "", nil),
 				setKeyDoor(guarded, nil),
 			},
@@ -190,7 +194,10 @@ func rolloutActions() []action {
 			name: "repeat a rollout with other steps, or with a condition", given: givenRollout(), stored: storedRollouts, refused: true,
 			doors: []door{
 				{route: "PUT /config?" + appFile, body: `{` + moreWorkers + `,"rollout":{"steps":[20,100]}}`},
-				{route: "PUT /config?" + appFile, body: `{` + moreWorkers + `,` + twoSteps + `}`, header: map[string]string{"If-Match": `"{md5}"`}},
+				{
+					route: "PUT /config?" + appFile, body: `{` + moreWorkers + `,` + twoSteps + `}`,
+					header: map[string]string{"If-Match": `"{md5}"`},
+				},
 				{command: words("set app.yaml workers=2 -n {ns} --rollout 50,100 --step 1m")},
 				{command: words("set app.yaml workers=2 -n {ns} --rollout 50,100 --if-revision {revision}")},
 			},

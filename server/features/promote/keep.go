@@ -100,7 +100,7 @@ func (o *Service) KeepNamed(ctx context.Context, c ops.Caller, r Release) (resul
 	r.Choices = slices.Clone(r.Choices)
 	for i := range r.Choices {
 		if r.Choices[i].Value != nil {
-			return result, fault.New(fault.Invalid, "keeping takes no value; to give the target another one, send the choice with a promotion")
+			return result, fault.New(fault.Invalid, "keeping takes no value; to set one, send the choice with a promotion")
 		}
 		r.Choices[i].Keep = r.Choices[i].Keep || !r.Choices[i].Skip
 	}

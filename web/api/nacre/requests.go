@@ -1,6 +1,7 @@
 package nacre
 
 import (
+	"fmt"
 	"net/http"
 
 	"github.com/gofiber/fiber/v2"
@@ -147,7 +148,7 @@ type openRequestIn struct {
 	Comment   string               `query:"comment" doc:"reason for the changes; plain text, up to 512 characters" example:"more workers"`
 	PublishMs int64                `query:"publishMs" doc:"when to publish the changes once they are approved, in ms since 1970 (default: no fixed time)" example:"1720000000000"`
 	Direct    bool                 `query:"direct" doc:"publish at publishMs without an approval; needs the permission to publish the changes now"`
-	Reuse     bool                 `query:"reuse" doc:"has no effect: an open request with the same changes and time is always returned"`
+	Reuse     bool                 `query:"reuse" doc:"expect that the request may exist already, and get no warning if it does"`
 	Body      apitypes.ChangesBody `body:"true"`
 }
 
@@ -163,6 +164,9 @@ func (a requestsAPI) openRequest(c *fiber.Ctx, in *openRequestIn) (*apitypes.App
 	})
 	if err != nil {
 		return nil, err
+	}
+	if r.Existing != "" && !in.Reuse {
+		c.Response().Header.Add(nacos.HeaderWarning, fmt.Sprintf("request %d already has these changes, so no other was opened", r.ID))
 	}
 	out := a.bodyOf(c, r.Request)
 	out.Existing = string(r.Existing)
@@ -248,8 +252,8 @@ func (a requestsAPI) operations() []endpoint {
 		}, a.getRequest),
 		jsonEndpoint(openapi.Operation{
 			ID: "actOnRequest", Method: http.MethodPost, Path: "/requests/{id}", Summary: "Approve, reject, publish, schedule, update, withdraw or comment on a request.",
-			Text: "409 means that the state of the request doesn't allow the action, or that a configuration has changed since. Authors can't approve their own requests. " +
-				"An action whose goal is reached already succeeds. Only schedule takes publishMs.",
+			Text: "409 means that the state of the request doesn't allow the action, or that a configuration has changed since. " +
+				"Authors can't approve their own requests. An action whose goal is reached already succeeds. Only schedule takes publishMs.",
 			Faults: []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusServiceUnavailable}, Example: example,
 		}, a.act),
 		jsonEndpoint(openapi.Operation{
