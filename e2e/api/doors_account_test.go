@@ -74,7 +74,7 @@ func endSessionAction() action {
 	}
 }
 
-func signOutAction() action {
+func signOutSelfAction() action {
 	return action{
 		name: "sign out", given: givenAccount, stored: storedSessions, want: []string{"0 sessions"},
 		meanwhile: func(w *world) { signInElsewhere(w, "phone") }, survives: "phone",
@@ -97,7 +97,7 @@ func enableTwoFactor(w *world) string {
 	return recovery[0]
 }
 
-func turnOffTwoFactorAction() action {
+func turnOffOwnTwoFactorAction() action {
 	return action{
 		name: "turn off one's own two-factor login", want: []string{"two-factor false"},
 		given: func(w *world) {

@@ -19,7 +19,7 @@ func operatorWrites() area {
 			transferLeaderAction(), removeMemberAction(), rotateKeyAction(), importRowsAction(), restoreUploadAction(),
 			saveBridgeAction(), forgetBridgeAction(), reportBridgeAction(), saveCopiesAction(), followRowsAction(),
 			startProbeAction(), endProbeAction(), followNacosAction(), returnToNacosAction(),
-			changePasswordAction(), endSessionAction(), signOutAction(), turnOffTwoFactorAction(),
+			changePasswordAction(), endSessionAction(), signOutSelfAction(), turnOffOwnTwoFactorAction(),
 		},
 		notPlayed: map[string]string{
 			"POST /schemas":                      "it only tries a rule",
