@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -261,26 +260,16 @@ func (o Configs) warnOfCanaryValues(c Caller, kc *KeyChange, edited []format.Edi
 }
 
 // keyQueues lets the edits of one configuration take turns on this node, so that they don't overtake each other.
-type keyQueues [32]chan struct{}
+type keyQueues [32]queue
 
 func newKeyQueues() (q keyQueues) {
 	for i := range q {
-		q[i] = make(chan struct{}, 1)
+		q[i] = newQueue()
 	}
 	return q
 }
 
-// keyQueueTimeout limits the wait for a turn.
-const keyQueueTimeout = 30 * time.Second
-
 func (q *keyQueues) enter(ctx context.Context, k config.Key) (leave func(), _ error) {
-	ctx, cancel := context.WithTimeout(ctx, keyQueueTimeout)
-	defer cancel()
-	turn := q[xxhash.Sum64String(k.String())%uint64(len(q))]
-	select {
-	case turn <- struct{}{}:
-		return func() { <-turn }, nil
-	case <-ctx.Done():
-		return nil, fault.New(fault.Unavailable, "timeout while waiting for other changes of %s; nothing was changed, try again", k)
-	}
+	name := k.String()
+	return q[xxhash.Sum64String(name)%uint64(len(q))].enter(ctx, "other changes of "+name)
 }

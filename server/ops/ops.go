@@ -94,8 +94,8 @@ type Deps struct {
 	Audit func(via string, r journal.AuditRecord, err error)
 
 	keyQueues keyQueues
-	// requestQueues keeps a request that is sent twice at once from being opened twice on this node.
-	requestQueues keyQueues
+	// requestQueue lets the new requests of this node take turns, so that they rarely refuse each other; see openOnce.
+	requestQueue queue
 	stageWords    *resultCache[[]string]
 	stagePairs    *resultCache[*irregularNames]
 	firstFiles    *resultCache[config.Key]
@@ -170,7 +170,7 @@ type (
 func New(deps Deps) *Ops {
 	d := &deps
 	d.keyQueues = newKeyQueues()
-	d.requestQueues = newKeyQueues()
+	d.requestQueue = newQueue()
 	d.stageWords = new(resultCache[[]string])
 	d.firstFiles = new(resultCache[config.Key])
 	d.oldEdits = new(resultCache[[]OwnEdit])

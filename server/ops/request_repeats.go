@@ -26,11 +26,37 @@ func (o Requests) existing(ctx context.Context, c Caller, r *review.Request, n *
 	return Opened{Request: c.shownRequest(o.d.Requests.Get(r.ID)), Existing: r.Status}
 }
 
+// openOnce opens r, or returns the open request that has the same changes. The journal refuses r if another request was
+// opened since the search, also on another node. The search is then repeated.
+func (o Requests) openOnce(
+	ctx context.Context, c Caller, r *review.Request, contents []byte, typed bool,
+) (_ *review.Request, isNew bool, _ error) {
+	leave, err := o.d.requestQueue.enter(ctx, "other requests")
+	if err != nil {
+		return nil, false, err
+	}
+	defer leave()
+	for range maxPlans {
+		if err := o.d.Strong(ctx); err != nil {
+			return nil, false, err
+		}
+		r.ID = o.d.Requests.NextID()
+		if same, err := o.findSame(ctx, c, r, contents, typed); same != nil || err != nil {
+			return same, false, err
+		}
+		opened, err := o.d.Requests.Open(ctx, c.reviewActor(), r, contents)
+		if fault.CodeOf(err) != review.CodeNumberTaken {
+			return opened, true, err
+		}
+	}
+	return nil, false, fault.New(fault.Unavailable, "no request was opened, because many others are being opened; retry later")
+}
+
 // findSame returns an open request with the same changes, encoded contents and time as r, nil if there is none. Schedules
 // and guessed secrets match only the caller's own requests.
 func (o Requests) findSame(ctx context.Context, c Caller, r *review.Request, contents []byte, typed bool) (*review.Request, error) {
-	if err := o.d.Strong(ctx); err != nil || c.user == nil {
-		return nil, err
+	if c.user == nil {
+		return nil, nil
 	}
 	for _, other := range o.d.Requests.All() {
 		sameChanges := other.Namespace == r.Namespace && slices.Equal(other.Items, r.Items)

@@ -48,23 +48,15 @@ func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (Opened, err
 	if err != nil {
 		return Opened{}, err
 	}
-	leave, err := o.d.requestQueues.enter(ctx, n.Changes[0].Key)
+	typed := slices.ContainsFunc(items, func(it storedItem) bool { return it.Typed != "" })
+	r, isNew, err := o.openOnce(ctx, c, r, contents, typed)
 	if err != nil {
 		return Opened{}, err
 	}
-	defer leave()
-	typed := slices.ContainsFunc(items, func(it storedItem) bool { return it.Typed != "" })
-	switch same, err := o.findSame(ctx, c, r, contents, typed); {
-	case err != nil:
-		return Opened{}, err
-	case same != nil:
-		o.warnOfAuthority(c, same)
-		return o.existing(ctx, c, same, &n), nil
-	}
-	if r, err = o.d.Requests.Open(ctx, c.reviewActor(), r, contents); err != nil {
-		return Opened{}, err
-	}
 	o.warnOfAuthority(c, r)
+	if !isNew {
+		return o.existing(ctx, c, r, &n), nil
+	}
 	return Opened{Request: c.shownRequest(r)}, nil
 }
 

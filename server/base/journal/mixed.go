@@ -121,6 +121,7 @@ var laterFields = additions{
 	"nacre.review.Open.numbered":        {2, ""},
 	"nacre.review.Act.numbered":         {2, ""},
 
+	"nacre.review.Open.if_id":            {8, ""},
 	"nacre.config.Remove.if_revision":    {8, ""},
 	"nacre.schema.Delete.if_version":     {8, ""},
 	"nacre.notify.Save.if_modified_ms":   {8, ""},

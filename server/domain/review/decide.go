@@ -17,6 +17,8 @@ const (
 	CodeAuthor fault.Code = "reviewAuthor"
 	// CodeState means that the state of the request doesn't allow the action.
 	CodeState fault.Code = "reviewState"
+	// CodeNumberTaken means that another request was opened first, and has the number that the new one expected.
+	CodeNumberTaken fault.Code = "reviewNumberTaken"
 )
 
 var messages = journal.Messages{
@@ -160,9 +162,15 @@ func (s *State) last() uint64 {
 	return 0
 }
 
+// NextID returns the number that the next request gets.
+func (s *State) NextID() uint64 { return s.last() + 1 }
+
 func (s *State) open(m *reviewpb.Open) (Outcome, []journal.Change) {
+	if m.IfId != 0 && m.IfId != s.NextID() {
+		return Outcome{Fault: fault.New(fault.Conflict, "request %d was opened at the same time", m.IfId).WithCode(CodeNumberTaken)}, nil
+	}
 	r := &Request{
-		ID: s.last() + 1, Namespace: m.Namespace, Title: m.Title, Author: m.Actor.GetUser(), AuthorIP: m.Actor.GetIp(), CreatedMs: m.AtMs, Status: Open,
+		ID: s.NextID(), Namespace: m.Namespace, Title: m.Title, Author: m.Actor.GetUser(), AuthorIP: m.Actor.GetIp(), CreatedMs: m.AtMs, Status: Open,
 		PublishMs: m.PublishMs, Direct: m.Direct, Emergency: m.Emergency, AuthorAs: authorityOf(m.Actor),
 	}
 	if m.PublishMs > 0 {

@@ -116,6 +116,9 @@ func (*State) AuditRecords(_ string, cmd journal.Command, result journal.Outcome
 		}
 		return []journal.AuditRecord{{Action: action, User: m.User, IP: m.Ip, Namespace: m.Namespace}}
 	case *reviewpb.Open:
+		if out.Fault != nil && out.Fault.Code == CodeNumberTaken { // the server tries again
+			return nil
+		}
 		r := record(ActOpen, m.Actor, 0)
 		if m.Emergency {
 			r.Part = strings.TrimSuffix("emergency: "+m.Title, ": ")

@@ -98,6 +98,9 @@ func (s *Service) Use(j journal.Journal, c Contents) { s.journal, s.contents = j
 
 // Open stores a new request, using the Namespace, Title, Items, PublishMs, Direct and Emergency fields of r.
 // `contents` holds the new contents in the caller's format.
+//
+// If r.ID is set, Open fails with CodeNumberTaken unless the request gets that number. That condition is dropped while an older
+// node is a member.
 func (s *Service) Open(ctx context.Context, by Actor, r *Request, contents []byte) (*Request, error) {
 	if err := s.check(by, r); err != nil {
 		return nil, err
@@ -108,7 +111,7 @@ func (s *Service) Open(ctx context.Context, by Actor, r *Request, contents []byt
 	}
 	m := &reviewpb.Open{
 		Namespace: r.Namespace, Title: r.Title, Content: stored, ContentKey: key, PublishMs: r.PublishMs, Direct: r.Direct, Emergency: r.Emergency,
-		Actor: by.pb(), AtMs: clock.Millis(s.clock), Numbered: true,
+		Actor: by.pb(), AtMs: clock.Millis(s.clock), Numbered: true, IfId: r.ID,
 	}
 	m.Items = itemsPB(r.Items)
 	out, err := s.submit(ctx, KindOpen, m)

@@ -240,7 +240,8 @@ type Open struct {
 	Emergency     bool                   `protobuf:"varint,8,opt,name=emergency,proto3" json:"emergency,omitempty"`                    // `direct` in a namespace that requires approval
 	Actor         *Actor                 `protobuf:"bytes,9,opt,name=actor,proto3" json:"actor,omitempty"`
 	AtMs          int64                  `protobuf:"varint,10,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
-	Numbered      bool                   `protobuf:"varint,15,opt,name=numbered,proto3" json:"numbered,omitempty"` // the action gets a step
+	IfId          uint64                 `protobuf:"varint,11,opt,name=if_id,json=ifId,proto3" json:"if_id,omitempty"` // if not 0, the number that the request must get
+	Numbered      bool                   `protobuf:"varint,15,opt,name=numbered,proto3" json:"numbered,omitempty"`     // the action gets a step
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -341,6 +342,13 @@ func (x *Open) GetActor() *Actor {
 func (x *Open) GetAtMs() int64 {
 	if x != nil {
 		return x.AtMs
+	}
+	return 0
+}
+
+func (x *Open) GetIfId() uint64 {
+	if x != nil {
+		return x.IfId
 	}
 	return 0
 }
@@ -890,7 +898,7 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\x04base\x18\x04 \x01(\x04R\x04base\x12\x10\n" +
 	"\x03md5\x18\x05 \x01(\tR\x03md5\x12\x12\n" +
 	"\x04size\x18\x06 \x01(\x03R\x04size\x12\x12\n" +
-	"\x04gray\x18\a \x01(\tR\x04gray\"\xd0\x02\n" +
+	"\x04gray\x18\a \x01(\tR\x04gray\"\xe5\x02\n" +
 	"\x04Open\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12(\n" +
@@ -904,7 +912,8 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\temergency\x18\b \x01(\bR\temergency\x12)\n" +
 	"\x05actor\x18\t \x01(\v2\x13.nacre.review.ActorR\x05actor\x12\x13\n" +
 	"\x05at_ms\x18\n" +
-	" \x01(\x03R\x04atMs\x12\x1a\n" +
+	" \x01(\x03R\x04atMs\x12\x13\n" +
+	"\x05if_id\x18\v \x01(\x04R\x04ifId\x12\x1a\n" +
 	"\bnumbered\x18\x0f \x01(\bR\bnumbered\"\xb5\x03\n" +
 	"\x03Act\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
