@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/ops"
 )
 
 // write writes files into dir. Empty content removes the file.
@@ -180,4 +181,28 @@ func TestApplyDoesNotOpenDuplicateRequests(t *testing.T) {
 	s.Want(0, []string{"apply", dir, "--request"}, "Opened request 3.")
 	s.Want(0, clitest.Words("put g/a --content 3"))
 	s.Want(0, []string{"apply", dir, "--request"}, "Opened request 4.") // the earlier requests are out of date
+}
+
+func TestApplyDeclaresEarlierMarkWithoutFailingThePipeline(t *testing.T) {
+	t.Parallel()
+	server, dir := servertest.Start(t, servertest.AdminPassword("correct horse battery")), t.TempDir()
+	s := clitest.NewShell(t, server.URL)
+	write(t, dir, map[string]string{"g/a": "1"})
+	s.Want(0, clitest.Words("put g/a --content 1 --tag git")) // the mark as earlier releases stored it
+	apply := []string{"apply", dir, "--prune", "--name", "git"}
+	s.Want(0, append(apply, "--dry-run"), "mark  g/a")
+
+	requireApproval := func(required bool) {
+		admin := server.Ops().CallerOf(server.Users().User("nacos"), ops.Origin{})
+		if err := server.Ops().Requests.SetPolicy(t.Context(), admin, "public", required, ""); err != nil {
+			t.Fatal(err)
+		}
+	}
+	requireApproval(true)
+	s.Want(0, apply, "1 configuration is unchanged")
+	s.Want(0, append(apply, "--request"), "1 configuration is unchanged")
+
+	requireApproval(false)
+	s.Want(0, apply, "Applied 1 change.")
+	s.Want(0, clitest.Words("get g/a -o json"), `"apply:git"`)
 }

@@ -84,8 +84,11 @@ type plannedChange struct {
 	Untested string                 `json:"untested,omitempty"`
 	body     apitypes.ChangeBody
 	direct   bool // it is published before the rollout
-	size     int
-	diff     [2]diffSide
+	// onlyDeclares means that the change only declares a mark that the file already has; see applier.marked. Nothing that the
+	// user has changed needs it, so it never makes a run fail or open a request.
+	onlyDeclares bool
+	size         int
+	diff         [2]diffSide
 }
 
 // applyReport is the result of nacre apply as JSON.
@@ -263,7 +266,9 @@ func (r *applier) finish() error {
 	switch {
 	case err != nil, len(changes) == 0:
 	case r.DryRun:
-		err = command.Exit(command.ExitDiffers, nil)
+		if slices.ContainsFunc(changes, func(c *plannedChange) bool { return !c.onlyDeclares }) {
+			err = command.Exit(command.ExitDiffers, nil)
+		}
 	case !r.Yes && !r.env.Confirm(fmt.Sprintf("%s %s to namespace %s?", r.verb(), output.Plural(len(changes), "change", "changes"), r.namespace)):
 		return errors.New("nothing was changed")
 	default:

@@ -107,6 +107,9 @@ func (r *applier) check() error {
 			c.direct = rows[i].Direct
 			switch row := rows[i]; {
 			case row.State == "conflict" && optional: // the step fails with the exit code for conflicts
+			case row.Refused != "" && c.onlyDeclares:
+				r.report.Unchanged++
+				same = append(same, c)
 			case row.Refused != "":
 				r.refuse(c.name(), source.KindRefused, "%s", row.Refused)
 			case row.Unsure:

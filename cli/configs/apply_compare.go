@@ -70,7 +70,7 @@ func (r *applier) attributes(it *source.Item) apitypes.GivenAttributes {
 		a.Tags = r.withMark(a.Tags, tags)
 		tags = a.Tags
 	}
-	if !r.Prune {
+	if !r.Prune || r.rollout != nil && slices.Contains(tags, r.Name) { // a rollout can't add the declaration of a mark
 		return a
 	}
 	if marked := r.marked(it, tags); len(marked) > len(tags) {
@@ -153,6 +153,11 @@ func (r *applier) addChange(i int, attributes apitypes.GivenAttributes, row *api
 	if marks && len(changes) == 1 {
 		c.Action = actionMark
 		c.Changes = ""
+		c.onlyDeclares = slices.Contains(p.before.Tags, r.Name)
+	}
+	if c.onlyDeclares && r.Request && row.Disturbs == nil {
+		r.report.Unchanged++
+		return nil
 	}
 	c.Disturbs = row.Disturbs
 	if row.State == stateSame {
