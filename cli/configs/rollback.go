@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -112,6 +113,9 @@ func (c *RollbackCmd) rollBackConfig(env *command.Env, server *client.Client) er
 	if err := c.send(env, server, query, r); err != nil {
 		return err
 	}
+	if r.count() == 0 {
+		return c.reportUnchanged(env, server, k)
+	}
 	return c.reportConfig(env, server, k, r)
 }
 
@@ -130,9 +134,6 @@ func (c *RollbackCmd) reportUnchanged(env *command.Env, server *client.Client, k
 		return err
 	}
 	warnOfRollouts(env, server, k.Namespace, func(of resource.ConfigKey) bool { return of == k })
-	if now.Revision == c.To {
-		return command.Usage("%s already has revision %d", k, c.To)
-	}
 	done := &changeResult{Result: resultUnchanged, Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, MD5: now.MD5, Revision: now.Revision, Changes: []string{}}
 	if c.Wait > 0 {
 		if err := done.awaitClients(env.Context(), server, c.Wait); err != nil {
@@ -142,12 +143,22 @@ func (c *RollbackCmd) reportUnchanged(env *command.Env, server *client.Client, k
 	return done.report(env, &c.Flags)
 }
 
-// send makes the changes of a preview, and replaces it with the result.
-func (c *RollbackCmd) send(env *command.Env, server *client.Client, query url.Values, r *rollbackResult) error {
+// send makes the changes of a preview, and replaces it with the result. If another user has just made them, the result has none.
+func (c *RollbackCmd) send(env *command.Env, server *client.Client, target url.Values, r *rollbackResult) error {
+	query := maps.Clone(target)
 	c.addTo(query, env)
 	query.Set("preview", r.Preview)
 	query.Set("request", strconv.FormatBool(c.Request))
-	return client.AsConflict(server.Call(env.Context(), http.MethodPost, "/rollback", query, nil, r))
+	err := server.Call(env.Context(), http.MethodPost, "/rollback", query, nil, r)
+	if client.CodeOf(err) != fault.CodeCAS {
+		return client.AsConflict(err)
+	}
+	var now rollbackResult
+	if server.Get(env.Context(), "/rollback", target, &now) != nil || now.count() > 0 {
+		return client.AsConflict(err)
+	}
+	r.RollbackAnswer = now.RollbackAnswer
+	return nil
 }
 
 // reportConfig prints the result for k. The other files of its rollout are listed as text.

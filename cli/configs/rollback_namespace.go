@@ -53,19 +53,14 @@ func (c *RollbackCmd) rollBackSeveral(env *command.Env, server *client.Client, q
 	}
 	preview := progressTo(env, &c.Flags)
 	refused := r.print(server, preview, title)
-	n := 0
-	for _, row := range r.Changes {
-		if row.Action != "keep" {
-			n++
-		}
-	}
+	n := r.count()
 	if n > 0 && r.Approval && !c.Request {
 		fmt.Fprintln(preview, "The namespace requires an approval; --request asks for one.")
 	}
-	if n == 0 && c.Wait > 0 && !c.DryRun {
-		return errors.Join(c.PrintData(env.Stdout, r), c.awaitUndone(env, server, preview))
+	if n == 0 && !c.DryRun && refused == nil {
+		return c.reportReached(env, server, r)
 	}
-	if n == 0 || c.DryRun || refused != nil {
+	if c.DryRun || refused != nil {
 		return errors.Join(c.PrintData(env.Stdout, r), refused)
 	}
 	count := output.Plural(n, "configuration", "configurations")
@@ -74,6 +69,10 @@ func (c *RollbackCmd) rollBackSeveral(env *command.Env, server *client.Client, q
 	}
 	if err := c.send(env, server, query, r); err != nil {
 		return err
+	}
+	if r.count() == 0 {
+		fmt.Fprintln(preview, "Nothing was changed, because another call has just made these changes.")
+		return c.reportReached(env, server, r)
 	}
 	err = c.Print(env.Stdout, r, func() (err error) {
 		switch {
@@ -87,6 +86,25 @@ func (c *RollbackCmd) rollBackSeveral(env *command.Env, server *client.Client, q
 		return err
 	})
 	return errors.Join(err, r.shortfalls())
+}
+
+// count returns the number of the configurations that change.
+func (r *rollbackResult) count() (n int) {
+	for _, row := range r.Changes {
+		if row.Action != "keep" {
+			n++
+		}
+	}
+	return n
+}
+
+// reportReached ends a command that has nothing to change.
+func (c *RollbackCmd) reportReached(env *command.Env, server *client.Client, r *rollbackResult) error {
+	err := c.PrintData(env.Stdout, r)
+	if c.Wait > 0 {
+		return errors.Join(err, c.awaitUndone(env, server, progressTo(env, &c.Flags)))
+	}
+	return err
 }
 
 // awaitUndone waits for the clients of a change that is already undone, so that repeating a command whose wait has failed

@@ -172,6 +172,11 @@ func (a *api) rollBack(c *fiber.Ctx, in *rollbackIn) (*apitypes.RollbackAnswer, 
 		return p.answer, nil
 	}
 	plan, err := a.Ops.Configs.Rollback(c.UserContext(), by, p.Reversal)
+	if fault.CodeOf(err) == config.CodeCAS && in.Preview == "" && in.md5() == "" { // an equal call may have come first
+		if now, failed := in.planRollback(a, c, by, ""); failed == nil && len(now.Steps) == 0 {
+			return now.answer, nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
