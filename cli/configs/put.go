@@ -74,6 +74,9 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	}
 	p := &publication{key: k, content: content, before: before, attributes: c.attributes(k, before), request: c.Request, changeFlags: c.changeFlags}
 	c.setConditions(p)
+	if p.create && (p.ifMD5 != "" || p.ifRevision != 0) {
+		return command.Usage("the conditions contradict each other: one needs the configuration to be absent, and another needs it to exist")
+	}
 	if p.plan, err = c.rolloutPlan(env.Context(), server); err != nil {
 		return err
 	}

@@ -160,7 +160,11 @@ func (s Services) editHost(
 func (s Services) changeableHost(c Caller, ip string) ([]HostInstance, error) {
 	list := s.Host(c, ip)
 	if len(list) == 0 {
-		return nil, fault.New(fault.NotFound, "no instance is registered at %.100s", ip)
+		where := ""
+		if !c.May(auth.Read, auth.All(auth.Services)) {
+			where = " in the services that you may read; others may have some"
+		}
+		return nil, fault.New(fault.NotFound, "no instance is registered at %.100s%s", ip, where)
 	}
 	for _, x := range list {
 		if err := c.allow(auth.Write, auth.OfService(x.Key)); err != nil {

@@ -96,12 +96,12 @@ type Deps struct {
 	keyQueues keyQueues
 	// requestQueue lets the new requests of this node take turns, so that they rarely refuse each other; see openOnce.
 	requestQueue queue
-	stageWords    *resultCache[[]string]
-	stagePairs    *resultCache[*irregularNames]
-	firstFiles    *resultCache[config.Key]
-	oldEdits      *resultCache[[]OwnEdit]
-	processes     *resultCache[[]Process]
-	promotions    Promotions
+	stageWords   *resultCache[[]string]
+	stagePairs   *resultCache[*irregularNames]
+	firstFiles   *resultCache[config.Key]
+	oldEdits     *resultCache[[]OwnEdit]
+	processes    *resultCache[[]Process]
+	promotions   Promotions
 }
 
 // Ops has the operations, by subject. It is safe for concurrent use.

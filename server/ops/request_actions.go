@@ -293,6 +293,10 @@ func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) erro
 		}
 		return fault.New(fault.Conflict, "request %d is %s", r.ID, state).WithCode(review.CodeState)
 	}
+	if r.Status == review.Published { // while its changes are in effect, the goal counts as reached
+		const refusal = "request %d is published, but its changes are no longer in effect; open a new request to make them again"
+		return fault.New(fault.Conflict, refusal, r.ID).WithCode(review.CodeState)
+	}
 	if r.Status != review.Approved && r.Status != review.Scheduled {
 		return fault.New(fault.Conflict, "request %d is %s", r.ID, r.Status).WithCode(review.CodeState)
 	}

@@ -75,6 +75,8 @@ func (o Rollouts) act(ctx context.Context, c Caller, r *rollout.Record, s Steeri
 	switch {
 	case s.isReached(r):
 		return nil
+	case s.Action == ActStop && r.Last().State == rollout.Completed:
+		return fault.New(fault.Conflict, "the rollout of %s has ended, and all clients get its content; to go back, undo that change", r.Key)
 	case !r.IsActive():
 		return fault.New(fault.Conflict, "the rollout of %s has ended", r.Key)
 	case s.Action == ActResume && s.IfEvents != 0 && s.IfEvents != len(r.Events):

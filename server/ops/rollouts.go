@@ -64,7 +64,12 @@ func (o Rollouts) prepare(c Caller, ch *candidate) error {
 	if ch.supersedes != nil {
 		own = 1
 	}
-	return mustBeAlone(o.d.Configs.Item(ch.Key), ch.Key, own)
+	err := mustBeAlone(o.d.Configs.Item(ch.Key), ch.Key, own)
+	if err != nil && !c.reads(ch.Key) && o.active(ch.Key, canary.GrayPercent) != nil {
+		const hint = "%s. If this change repeats that rollout: one with a typed secret can join it only with the permission r"
+		return fault.Wrap(fault.Conflict, err, hint, fault.TextOf(err)).WithCode(CodeOtherCanary)
+	}
+	return err
 }
 
 func (o Rollouts) checkPlan(plan *rollout.Plan) error {
