@@ -122,14 +122,14 @@ func isBare(c *fiber.Ctx, name string) bool {
 func queryOf(c *fiber.Ctx, fields []field) (map[string][]string, error) {
 	query := make(map[string][]string)
 	var unknown string
-	c.Context().QueryArgs().VisitAll(func(k, v []byte) {
+	for k, v := range c.Context().QueryArgs().All() {
 		name := string(k)
 		known := slices.ContainsFunc(fields, func(f field) bool { return f.source == "query" && f.name == name })
 		if !known && unknown == "" && name != "" {
 			unknown = name
 		}
 		query[name] = append(query[name], string(v))
-	})
+	}
 	if unknown != "" {
 		if isFieldOfBody(fields, unknown) {
 			return nil, fault.New(fault.Invalid, "unknown parameter %q: put it in the JSON body", unknown).WithCode(fault.CodeUnknownParameter)
