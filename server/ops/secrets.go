@@ -63,6 +63,7 @@ func (o Configs) resolve(ctx context.Context, c Caller, ch *Change) (err error) 
 	ch.Content = content
 	if now.v != nil && ch.IfRevision == 0 && ch.CASMD5 == "" {
 		ch.IfRevision = now.v.revision
+		ch.RevisionIsBase = true
 	}
 	return nil
 }

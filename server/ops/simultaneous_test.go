@@ -122,3 +122,16 @@ func TestResentRequestComparesItsTime(t *testing.T) {
 	}
 	open("the same after its reviewer has scheduled it", 0, 3)
 }
+
+func TestRepeatedRolloutWithPlaceholderJoins(t *testing.T) {
+	r := newTrial(t)
+	_, err := r.Configs.Write(t.Context(), r.as("rw"), put(r.k, "password: hunter2hunter2\nworkers: 1\n"))
+	r.must(err)
+	ch := put(r.k, "password: ((hidden))\nworkers: 2\n")
+	guardedRollout(&ch)
+	started, err := r.Configs.Write(t.Context(), r.as("vw"), ch)
+	r.must(err)
+	if again, err := r.Configs.Write(t.Context(), r.as("vw"), ch); err != nil || !again.Joined || again.Rollout != started.Rollout {
+		t.Errorf("the repeated change returned %+v, %v, want it to join rollout %s", again, err, started.Rollout)
+	}
+}
