@@ -37,7 +37,9 @@ type model struct {
 	seq       int
 	instances []*modelInstance
 	overrides map[instanceName]Patch
-	described map[Key]*Service
+	// mayEndOnline has the instances that have not needed their override to stay online, at some time since it was set.
+	mayEndOnline map[instanceName]bool
+	described    map[Key]*Service
 }
 
 func (m *model) drop(lost func(*modelInstance) bool) {
@@ -115,6 +117,33 @@ func (f *modelInstance) outranks(old *modelInstance) bool {
 	return f.seq > old.seq
 }
 
+// followEndOfOnline ends the overrides that keep an instance online, as far as the registry has ended them. That takes up to
+// a minute, so the model checks only that they were no longer needed: the instance was gone, or has registered as online.
+func (m *model) followEndOfOnline(t *rapid.T, state *State) {
+	for name, p := range m.overrides {
+		if p.Enabled == nil || !*p.Enabled {
+			continue
+		}
+		var enabled []bool
+		for _, f := range m.instances {
+			if (instanceName{f.key, f.instance.Of()}) == name {
+				enabled = append(enabled, f.instance.Enabled)
+			}
+		}
+		if enabled == nil || slices.Contains(enabled, true) {
+			m.mayEndOnline[name] = true
+		}
+		if state.Override(name.key, name.id).forcesOnline() {
+			continue
+		}
+		if !m.mayEndOnline[name] {
+			t.Fatalf("the override of %v no longer keeps it online, want it to last while the instance is registered as offline", name)
+		}
+		p.Enabled = nil
+		m.overrides[name] = p
+	}
+}
+
 // expectedView returns the expected result of a query, as text.
 func (m *model) expectedView(k Key, q Query) string {
 	shown := make(map[InstanceID]*modelInstance)
@@ -190,7 +219,7 @@ func runModel(t *rapid.T) {
 	ctx := context.Background()
 	w := newTestRegistry(t, Config{})
 	defer w.run()()
-	m := &model{overrides: make(map[instanceName]Patch), described: make(map[Key]*Service)}
+	m := &model{overrides: make(map[instanceName]Patch), described: make(map[Key]*Service), mayEndOnline: make(map[instanceName]bool)}
 	keys := []Key{key("a"), key("b"), key("c")}
 	persistent := key("persistent")
 	var clients []*modelClient
@@ -340,6 +369,7 @@ func runModel(t *rapid.T) {
 			p := Patch{Enabled: &i.Enabled, Weight: &i.Weight, Metadata: i.Metadata, ReplaceMetadata: true}
 			must(w.Overrides.Set(ctx, alice, k, i.Of(), p))
 			m.overrides[instanceName{k, i.Of()}] = p
+			delete(m.mayEndOnline, instanceName{k, i.Of()})
 		},
 		"clear": func(*rapid.T) {
 			k, i := anyKey(), anyInstance()
@@ -378,8 +408,12 @@ func runModel(t *rapid.T) {
 		},
 		"": func(*rapid.T) {
 			if !m.expire(time.Now()) {
+				for name := range m.overrides { // the instance may have expired already
+					m.mayEndOnline[name] = true
+				}
 				return
 			}
+			m.followEndOfOnline(t, w.state)
 			for _, k := range append(keys, persistent) {
 				for _, q := range []Query{{}, {Clusters: "b"}, {HealthyOnly: true}, {Disabled: true}} {
 					if got, want := viewText(w.Lookup(k, q)), m.expectedView(k, q); got != want {
@@ -405,6 +439,7 @@ func runModel(t *rapid.T) {
 		}
 	}
 	m.expire(time.Now())
+	m.followEndOfOnline(t, w.state)
 	if s := w.Stats(); s.PendingClients != 0 || s.Dirty != 0 {
 		t.Errorf("pushes are still pending: %+v", s)
 	}
