@@ -150,8 +150,13 @@ func releaseLockAction() action {
 func dismissIncidentAction() action {
 	now := clock.NewFixed(time.Now())
 	return action{
-		name:  "dismiss an incident",
-		start: func(t *testing.T) *servertest.Server { return start(t, servertest.OnClock(now)) },
+		name: "dismiss an incident",
+		start: func(t *testing.T) *servertest.Server {
+			if storage() != "embedded" {
+				t.Skip("the row moves the server's clock, which must agree with that of a database")
+			}
+			return start(t, servertest.OnClock(now))
+		},
 		given: func(w *world) { causeIncident(w, now) },
 		stored: func(w *world) string {
 			return fmt.Sprint(w.get("/incidents?namespace={ns}").at("total"), " open")
