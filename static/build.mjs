@@ -45,6 +45,9 @@ const { metafile } = await build({
   logLevel: "warning",
 });
 
+const acyclic = new Set();
+for (const input of Object.keys(metafile.inputs)) refuseCycles(input, []);
+
 const manifest = { "licenses.txt": await writeLicenses(Object.keys(metafile.inputs)) };
 for (const [output, { entryPoint, inputs }] of Object.entries(metafile.outputs)) {
   const source = basename(entryPoint ?? Object.keys(inputs)[0]);
@@ -55,6 +58,15 @@ await writeFile(join(dist, "preloads.json"), JSON.stringify(Object.fromEntries(
 ), null, 2) + "\n");
 const sorted = Object.fromEntries(Object.entries(manifest).sort());
 await writeFile(join(dist, "manifest.json"), JSON.stringify(sorted, null, 2) + "\n");
+
+/** Throws if the imports of one of our modules, including lazy ones, form a cycle. `importers` lead to the module. */
+function refuseCycles(input, importers) {
+  if (!input.startsWith("src/") || acyclic.has(input)) return;
+  const chain = [...importers, input];
+  if (importers.includes(input)) throw new Error(`import cycle: ${chain.slice(chain.indexOf(input)).join(" → ")}`);
+  for (const { path } of metafile.inputs[input].imports) refuseCycles(path, chain);
+  acyclic.add(input);
+}
 
 /** Returns an output and all outputs that it imports immediately. */
 function importsOf(output, found = []) {

@@ -12,7 +12,7 @@ function isSame(shown: Element, fresh: Element): boolean {
 /** Makes the children of `shown` like those of `fresh`. Those that are the same stay where they are. */
 export function patch(region: HTMLElement, fresh: HTMLElement): void {
   patchChildren(region, fresh);
-  region.dispatchEvent(new Event("rows-replaced", { bubbles: true }));
+  region.dispatchEvent(new Event("nacre:inserted", { bubbles: true }));
 }
 
 function patchChildren(shown: Element, fresh: Element): void {

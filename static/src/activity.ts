@@ -56,7 +56,7 @@ export function loadBurst(link: HTMLAnchorElement): void {
     if (typeof region === "string" || !rows || more.querySelector(".timeline")) return;
     link.before(rows);
     if (!region.querySelector("[rel=next]")) link.remove();
-    rows.dispatchEvent(new Event("rows-replaced", { bubbles: true }));
+    rows.dispatchEvent(new Event("nacre:inserted", { bubbles: true }));
   });
 }
 

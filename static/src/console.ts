@@ -34,6 +34,6 @@ watchOutcomes();
 htmx.process(document.body); // htmx itself would do this only in a later task
 replayInput(document);
 
-// htmx and the activity may insert elements that need enhancements, too.
+// htmx, the activity and the editor's review may insert elements that need enhancements, too.
 document.addEventListener("htmx:after:swap", () => enhance(document));
-document.addEventListener("rows-replaced", (event) => enhance(event.target as HTMLElement));
+document.addEventListener("nacre:inserted", (event) => enhance(event.target as HTMLElement));

@@ -1,7 +1,6 @@
 // Shows the review in the editor's page. The editor only hides, so going back keeps its cursor, scroll position and undo history.
 import htmx from "htmx.org";
 import type { Editor } from "./editor.ts";
-import { enhance } from "./enhance.ts";
 import { here } from "./kept.ts";
 import { bindInsertedReview } from "./review.ts";
 
@@ -53,7 +52,7 @@ export function bindReviewInPlace(part: HTMLElement, form: HTMLFormElement, edit
     document.title = review.title;
     scrollTo(0, 0);
     const keepInput = bindInsertedReview(review.form);
-    enhance(review.content);
+    review.content.dispatchEvent(new Event("nacre:inserted", { bubbles: true }));
     htmx.process(review.content);
     review.content.querySelector("[name=do][value=back]")?.addEventListener("click", (event) => {
       event.preventDefault();

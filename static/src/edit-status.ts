@@ -1,5 +1,5 @@
 // The editor's status bar: problems, conflicts, the cursor's position, secrets and receivers.
-import type { Page } from "./edit.ts";
+import type { Page } from "./edit-page.ts";
 import type { Checked, Problem } from "./editor-check.ts";
 import { button, element, setText } from "./editor-dom.ts";
 import { keyPath } from "./editor-path.ts";

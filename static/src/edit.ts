@@ -1,27 +1,17 @@
 // The page of the configuration editor: validation, draft, type, and the names of a new configuration.
 import { closeSearchPanel, openSearchPanel, searchPanelOpen } from "@codemirror/search";
+import type { Page } from "./edit-page.ts";
 import { bindReviewInPlace } from "./edit-review.ts";
 import { bindStatus } from "./edit-status.ts";
 import type { Checked } from "./editor-check.ts";
 import { setText } from "./editor-dom.ts";
 import type { DraftEvent } from "./editor-draft.ts";
-import { type Editor, mountEditor } from "./editor.ts";
+import { mountEditor } from "./editor.ts";
 import { nextConflict } from "./merge.ts";
 import { post } from "./page.ts";
 
 /** The status with which the server refuses a draft under the name of an existing configuration. */
 const nameTaken = 422;
-
-export interface Page {
-  form: HTMLFormElement;
-  box: HTMLElement;
-  editor: Editor;
-  words: Record<string, string>;
-  /** Shows a status text in the header. */
-  tell(text?: string, isFailure?: boolean): void;
-  /** Returns the fields that say which version of which configuration is edited. */
-  target(): URLSearchParams;
-}
 
 /** Binds the editor's form. The data-edit attribute of `part` contains the form's selector. */
 export function bindEdit(part: HTMLElement): void {
