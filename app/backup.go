@@ -41,7 +41,7 @@ func (s *Server) prepareBackups() {
 	s.emptyGuard = emptyguard.New(emptyguard.Config{
 		DataDir: s.settings.DataDir, Backups: folder, WasReady: s.folder.LastReady() != "", Log: s.opts.Log,
 		Loaded: s.knowsDataAndPeers, IsEmpty: s.isEmpty, Peers: s.restoreReports, Facts: s.sharedFacts(), Clustered: s.cluster != nil,
-		HadClients: func() bool { return len(s.timeline.Subjects()) > 0 },
+		HadClients: s.hadClients,
 	})
 	s.backups = s.newBackups(folder)
 	s.autoBackup = s.scheduleBackups(folder)
@@ -146,6 +146,12 @@ func (s *Server) knowsDataAndPeers() bool {
 	return cmp.Or(data.Excluded, data.Loading) == nil
 }
 
+// hadClients reports whether applications use the server or cluster, or the timeline remembers that they did.
+func (s *Server) hadClients() bool {
+	now := s.naming.Stats()
+	return now.Instances+now.Subscriptions > 0 || len(s.timeline.Subjects()) > 0
+}
+
 // isEmpty reports whether a backup would be empty.
 func (s *Server) isEmpty() bool {
 	if s.configs.Stats().Configs > 0 {
@@ -177,7 +183,9 @@ func (s *Server) scheduleBackups(folder *backup.Folder) *autobackup.Schedule {
 		IsEmpty: s.isEmpty, Changes: s.configChanges.Load,
 		Revision: s.confirmedRevision, PeerRestores: s.peerRestores, FormerID: formerID,
 		Ready: func() bool {
-			return s.cluster.waiting() == nil && s.backend.Ready() == nil && !s.admin.Pending() && s.emptyGuard.Err() == nil
+			// A backup of what is left after a loss would become the newest, and displace the earlier ones.
+			mayLackData := s.emptyGuard.Err() != nil || s.emptyGuard.IsDoubting()
+			return s.cluster.waiting() == nil && s.backend.Ready() == nil && !s.admin.Pending() && !mayLackData
 		},
 	})
 }

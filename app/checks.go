@@ -40,6 +40,7 @@ func (s *Server) localChecks() []func() []finding.Finding {
 		s.incidentChecks.Findings,
 		s.checkOpenFiles,
 		s.capacity.Findings,
+		s.emptyGuard.Findings,
 		s.autoBackup.Findings,
 		s.checkFsyncs,
 		s.checkSettings,

@@ -52,6 +52,7 @@ func (s *Server) buildServers() (err error) {
 		Connections: clients{s}, Members: s.membership(), SetLogLevel: s.setLogLevel,
 		Backups: s.backups, Encryption: s.encryption, Check: s.checkStates, Diagnosis: s.diagnosis,
 		Clock: s.opts.Clock, Log: s.opts.Log, Strong: s.confirmer.Strong, Freshness: fresh, Audit: s.recordAction,
+		Doubt: s.emptyGuard.Doubt,
 	})
 	s.promotions = promote.New(s.ops, s.opts.Clock, s.opts.Log)
 	s.ops.Connect(s.promotions)

@@ -1,16 +1,15 @@
-// Package emptyguard keeps a server that has lost its data from serving clients. SDKs take "not found" for a deleted
-// configuration and drop their local copy, whereas they keep it while the server is unavailable.
+// Package emptyguard keeps a server that has lost its data from telling clients that their configurations don't exist.
+// SDKs take "not found" for a deletion and drop their local copy, whereas they keep it while the server is unavailable.
 //
-// A server waits if it has never had data, and backup-dir of any node has a backup that isn't known to be empty. A new
-// cluster also waits until every member has reported that it has no such backup. A restore or an operator's decision on
-// any node ends the wait.
+// A server that has never had data looks into backup-dir of each node. Before it admits clients, it waits if it finds a
+// backup that may have data, can't read a folder, or lacks a member's report. If it finds a backup later, it goes on
+// serving, but doubts that missing configurations are really gone. A restore or an operator's decision ends both.
 //
-// The wait and its end are stored in the shared data. Each node also keeps its own state in a file, so that a node that
-// has served never needs its peers or its storage to decide again.
+// Decide is the whole rule. A Guard collects its facts, and stores the result in the shared data. Each node also records
+// its own state in a file, so that a node that has had data never needs its peers or its backup folder to decide again.
 package emptyguard
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 	"os"
@@ -23,6 +22,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/atomicfile"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/domain/timeline/facts"
 	"github.com/nacre-server/nacre/server/ops/backup"
 )
@@ -31,11 +31,13 @@ import (
 const stateFile = "restore"
 
 const (
-	// unused nodes serve, but look for backups again at their next start.
+	// unused nodes have served, but have had neither data nor clients.
 	unused = "unused"
+	// used nodes have had clients, but no data.
+	used = "used"
 	// waiting outlasts a restart, because an interrupted restore leaves a part of the data.
 	waiting = "waiting"
-	// settled nodes have had data, or know of the decision to start empty. They never wait again.
+	// settled nodes never wait again.
 	settled = "settled"
 )
 
@@ -43,6 +45,8 @@ const (
 	checkInterval = 500 * time.Millisecond
 	// loadInterval is the time between checks before the first decision, which delays the start.
 	loadInterval = 20 * time.Millisecond
+	// catchUpTimeout keeps a cluster without a leader from delaying the next check.
+	catchUpTimeout = 5 * time.Second
 )
 
 // Config configures a Guard. All fields are required.
@@ -53,7 +57,7 @@ type Config struct {
 	WasReady bool
 	// Loaded reports whether memory has the data of the server or cluster, and IsEmpty whether there is none.
 	Loaded, IsEmpty func() bool
-	// HadClients reports whether the shared data shows that clients have used the cluster, if only for discovery.
+	// HadClients reports whether clients use the cluster or have used it, if only for discovery.
 	HadClients func() bool
 	Facts      facts.Store
 	// Clustered is false for a standalone server.
@@ -63,29 +67,30 @@ type Config struct {
 	Log   *slog.Logger
 }
 
-// Report is what a node tells its peers.
-type Report struct {
-	Settled bool `json:"settled,omitzero"`
-	// Backup is the path of the node's newest backup that may have data, "" if there is none.
-	Backup string `json:"backup,omitzero"`
+// status is what a node tells clients and operators. It never changes.
+type status struct {
+	phase Phase
+	cause Cause
+	// refusal is set while the node refuses clients, and doubt while it must not answer "not found".
+	refusal, doubt *fault.Error
+	findings       []finding.Finding
 }
 
 // Guard decides for one node. It is safe for concurrent use.
 type Guard struct {
 	cfg     Config
-	refusal atomic.Pointer[fault.Error] // nil once the node serves
-	settled atomic.Bool
+	current atomic.Pointer[status]
 	// hasFile is set if stateFile existed at the start, and wasSettled if there was nothing to decide then.
 	hasFile, wasSettled bool
 
 	mu     sync.Mutex
 	state  string
 	onOpen func(waited bool)
-	// sawBackup is set once this process has found a backup on any node.
-	sawBackup bool
+	// servesSince is zero until the node admits clients.
+	servesSince time.Time
+	// awaited names the backup for which this process has begun to wait, if any.
+	awaited evidence
 }
-
-var errUndecided = fault.New(fault.Unavailable, "the server is looking for earlier backups")
 
 // New returns a guard that refuses until its first Check, unless there is nothing to decide.
 func New(c Config) *Guard {
@@ -97,9 +102,12 @@ func New(c Config) *Guard {
 		g.record(settled)
 	}
 	g.wasSettled = g.state == settled
-	g.settled.Store(g.wasSettled)
-	if !g.wasSettled && (g.hasBackupDir() || c.Clustered) {
-		g.refusal.Store(errUndecided)
+	g.current.Store(&status{phase: Waiting, refusal: errUndecided})
+	switch {
+	case g.wasSettled:
+		g.publish(&status{phase: Settled})
+	case !g.hasBackupDir() && !c.Clustered:
+		g.publish(&status{phase: Looking})
 	}
 	return g
 }
@@ -111,8 +119,16 @@ func (g *Guard) Err() error {
 	if g == nil {
 		return nil
 	}
-	if refusal := g.refusal.Load(); refusal != nil {
+	if refusal := g.current.Load().refusal; refusal != nil {
 		return refusal
+	}
+	return nil
+}
+
+// Doubt returns an Unavailable fault while a configuration that the server lacks may have been lost. It doesn't block.
+func (g *Guard) Doubt() error {
+	if doubt := g.current.Load().doubt; doubt != nil {
+		return doubt
 	}
 	return nil
 }
@@ -120,14 +136,24 @@ func (g *Guard) Err() error {
 // IsWaiting implements backup.Guard.
 func (g *Guard) IsWaiting() bool { return fault.CodeOf(g.Err()) == backup.CodeAwaited }
 
+// IsDoubting implements backup.Guard.
+func (g *Guard) IsDoubting() bool { return g.Doubt() != nil }
+
+// Findings reports why a node that serves may have lost its data.
+func (g *Guard) Findings() []finding.Finding { return g.current.Load().findings }
+
 // Release implements backup.Guard.
 func (g *Guard) Release(ctx context.Context) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if err := g.shareOpening(ctx); err != nil {
-		return fault.Wrap(fault.Unavailable, err, "end the wait for a restore: %v", err)
+	// Even a node that sees no reason stores the decision, because a peer may be about to find the backup.
+	if !g.wasSettled || g.cfg.Facts.Has(facts.Doubted) {
+		if err := g.share(ctx, facts.Opened); err != nil {
+			return fault.Wrap(fault.Unavailable, err, "end the wait for a restore: %v", err)
+		}
 	}
-	g.open(settled)
+	g.record(settled)
+	g.publish(&status{phase: Settled})
 	return nil
 }
 
@@ -142,41 +168,16 @@ func (g *Guard) BeforeServing(f func(waited bool)) {
 	}
 }
 
-// Report returns the state of this node for its peers.
-func (g *Guard) Report(ctx context.Context) Report {
-	if g.settled.Load() {
-		return Report{Settled: true}
-	}
-	path, _ := g.newestBackup(ctx) // Check reports the error
-	return Report{Backup: path}
-}
-
-// newestBackup returns the path of the newest backup with data, or else of one that can't be read.
-func (g *Guard) newestBackup(ctx context.Context) (path string, err error) {
-	files, err := g.cfg.Backups.Files()
-	for _, f := range files {
-		switch state := g.cfg.Backups.Describe(ctx, f.Path).State; {
-		case state == backup.FileOK:
-			return f.Path, nil
-		case state != backup.FileEmpty && path == "":
-			path = f.Path
-		}
-	}
-	return path, err
-}
-
-// Run checks until the node is settled and the shared data says so, or ctx ends.
+// Run checks until ctx ends, or a standalone server is settled. In a cluster, a peer may still find a backup.
 func (g *Guard) Run(ctx context.Context) error {
-	if g.wasSettled {
-		return nil
-	}
 	for {
 		g.Check(ctx)
-		if g.settled.Load() && g.shareOpening(ctx) == nil {
+		now := g.current.Load()
+		if now.phase == Settled && !g.cfg.Clustered {
 			return nil
 		}
 		wait := checkInterval
-		if g.refusal.Load() == errUndecided {
+		if now.refusal == errUndecided {
 			wait = loadInterval
 		}
 		select {
@@ -187,80 +188,70 @@ func (g *Guard) Run(ctx context.Context) error {
 	}
 }
 
-// Check decides whether the node serves or waits, as soon as that is possible.
+// Check decides what the node serves, as soon as that is possible.
 func (g *Guard) Check(ctx context.Context) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	serving := g.Err() == nil
-	if g.state == settled || !serving && !g.cfg.Loaded() {
+	if g.Err() != nil && !g.cfg.Loaded() {
 		return
 	}
-	hasData := !g.cfg.IsEmpty() // first, because the wait is stored before a restore writes any data
-	switch {
-	case g.cfg.Facts.Has(facts.Opened), hasData && !g.hasWaited():
-		g.open(settled)
-	case !serving:
-		g.decide(ctx)
+	f := g.facts()
+	var found evidence
+	if !f.isDecided() {
+		var survey Survey
+		survey, found = g.survey(ctx, g.servesSince)
+		f = g.facts() // again, because the node may have caught up
+		f.Survey = survey
+	}
+	if ctx.Err() == nil {
+		g.apply(ctx, f, found)
 	}
 }
 
-// hasWaited reports whether this node or another one has begun to wait.
-func (g *Guard) hasWaited() bool { return g.state == waiting || g.cfg.Facts.Has(facts.Waited) }
+// facts returns all facts but the survey.
+func (g *Guard) facts() Facts {
+	f := Facts{Node: Node{
+		HasBackupDir: g.hasBackupDir(),
+		Clustered:    g.cfg.Clustered,
+		WasReady:     g.cfg.WasReady,
+		HasWaited:    g.state == waiting,
+		HasSettled:   g.state == settled,
+		Serves:       !g.servesSince.IsZero(),
+		SawBackup:    g.awaited.backup != "",
+	}}
+	if !f.HasSettled {
+		f.HasData = !g.cfg.IsEmpty() // first, because the wait is stored before a restore writes any data
+		f.HadClients = g.state == used || g.cfg.HadClients()
+	}
+	f.Waited = g.cfg.Facts.Has(facts.Waited)
+	f.Started = g.cfg.Facts.Has(facts.Started)
+	f.Doubted = g.cfg.Facts.Has(facts.Doubted)
+	f.Opened = g.cfg.Facts.Has(facts.Opened)
+	return f
+}
 
-func (g *Guard) decide(ctx context.Context) {
-	own, err := g.newestBackup(ctx)
-	found := own
-	reports, missing := g.cfg.Peers(ctx)
-	for _, peer := range reports {
-		if peer.Settled {
-			// A restore through the peer may not have arrived here in full.
-			if !g.hasWaited() || g.cfg.Facts.CatchUp(ctx) == nil {
-				g.open(settled)
-			}
-			return
+// apply stores the verdict for f, and then acts on it.
+func (g *Guard) apply(ctx context.Context, f Facts, found evidence) {
+	v := Decide(f)
+	if v.Share != "" {
+		_ = g.share(ctx, v.Share) // the next check retries, and readiness reports a storage that can't be written
+	}
+	switch {
+	case v.Phase == Settled:
+		g.record(settled)
+	case v.Phase == Waiting && v.Cause == EarlierBackup:
+		g.record(waiting)
+		if found.backup != "" {
+			g.awaited = found
 		}
-		found = cmp.Or(found, peer.Backup)
-	}
-	// Only a restart notices that the backups were removed: a peer or a mount may be away for a moment.
-	mustWait := found != "" || g.sawBackup || len(missing) > 0 && g.needsAllReports()
-	switch {
-	case ctx.Err() != nil:
-	case mustWait:
-		_ = g.share(ctx, facts.Waited) // the next check retries, and readiness reports a storage that can't be written
-		g.wait(found, own == "", missing)
-	case err != nil:
-		g.cfg.Log.Warn("looking for earlier backups failed, starting empty", "error", err)
-		fallthrough
+		found = g.awaited
+	case v.Phase == Waiting || f.HasSettled:
+	case f.HadClients:
+		g.record(used)
 	default:
-		g.startEmpty()
+		g.record(unused)
 	}
-}
-
-// needsAllReports reports whether a member that doesn't respond keeps this node from serving. It never stops a cluster
-// that is in use, or one that takes no backups.
-func (g *Guard) needsAllReports() bool {
-	if g.cfg.WasReady {
-		return g.state == waiting
-	}
-	return g.hasWaited() || g.hasBackupDir() && !g.cfg.HadClients()
-}
-
-// startEmpty serves because no backup was found. A cluster decides only once, because its nodes restart at different
-// times. A node without backup-dir hasn't waited for all reports, so it doesn't decide for its cluster.
-func (g *Guard) startEmpty() {
-	if g.cfg.Clustered && g.hasBackupDir() || g.cfg.Facts.Has(facts.Waited) {
-		g.open(settled)
-	} else {
-		g.open(unused)
-	}
-}
-
-// shareOpening stores that the cluster serves, if a new node could otherwise wait.
-func (g *Guard) shareOpening(ctx context.Context) error {
-	if g.IsWaiting() || g.cfg.Facts.Has(facts.Waited) || g.hasBackupDir() && g.cfg.IsEmpty() {
-		return g.share(ctx, facts.Opened)
-	}
-	return nil
+	g.publish(statusFor(v, f.HasData, found))
 }
 
 func (g *Guard) share(ctx context.Context, f facts.Fact) error {
@@ -270,70 +261,26 @@ func (g *Guard) share(ctx context.Context, f facts.Fact) error {
 	return g.cfg.Facts.Add(ctx, f)
 }
 
-// wait refuses clients because of the backup `found` or, if that is "", because of the missing members.
-func (g *Guard) wait(found string, onPeer bool, missing []string) {
-	switch {
-	case g.sawBackup:
-	case found != "":
-		g.waitForRestore(found, onPeer)
-	default:
-		g.waitForMembers(strings.Join(missing, "; "))
+// publish makes a status visible to clients.
+func (g *Guard) publish(now *status) {
+	before := g.current.Load()
+	if now.refusal == nil && before.refusal != nil {
+		g.servesSince = g.cfg.Backups.Clock.Now()
+		if g.onOpen != nil {
+			g.onOpen(g.IsWaiting())
+		}
 	}
-}
-
-func (g *Guard) waitForMembers(missing string) {
-	refusal := fault.New(fault.Unavailable, "the cluster started without data, and waits for members that may have earlier backups: %s. "+
-		"Start them, or correct the member list. To continue without them, run `nacre restore FILE` or `nacre restore --start-empty`", missing).WithCode(backup.CodeAwaited)
-	if before := g.refusal.Swap(refusal); before.Text != refusal.Text {
-		g.cfg.Log.Info("new cluster waits for its members, refusing clients", "why", refusal.Text)
-	}
-}
-
-func (g *Guard) waitForRestore(found string, onPeer bool) {
-	g.sawBackup = true
-	g.record(waiting)
-	dir, where := filepath.Dir(found), ""
-	if onPeer {
-		where = " on another node"
-	}
-	refusal := fault.New(fault.Unavailable, "the server waits for a restore: it started without data, but %s%s has earlier backups. "+
-		"If its data folder or database is only missing, put it back and restart. To restore, choose a file with `nacre backups %[1]s` and run `nacre restore FILE`. "+
-		"To start empty on purpose, run `nacre restore --start-empty`", dir, where).WithCode(backup.CodeAwaited)
-	g.refusal.Store(refusal)
-	g.cfg.Log.Error("server is empty but has earlier backups, refusing clients", "data-dir", g.cfg.DataDir, "newest", found, "fix", refusal.Text)
-}
-
-func (g *Guard) open(state string) {
-	g.record(state)
-	g.settled.Store(state == settled)
-	if g.Err() == nil {
-		return
-	}
-	if g.onOpen != nil {
-		g.onOpen(g.IsWaiting())
-	}
-	g.refusal.Store(nil)
-	if g.sawBackup {
-		g.cfg.Log.Info("wait for a restore ended, serving clients")
-	}
+	g.current.Store(now)
+	g.logChange(before, now)
 }
 
 // record changes the state even if it can't be saved, so that a full disk doesn't keep a node from serving.
 func (g *Guard) record(state string) {
-	if err := g.save(state); err != nil {
-		g.cfg.Log.Warn("saving the restore state failed", "state", state, "error", err)
-	}
-	g.state = state
-}
-
-func (g *Guard) save(state string) error {
 	isUnguarded := !g.hasBackupDir() && !g.hasFile
-	if state == g.state || isUnguarded {
-		return nil
-	}
-	if err := atomicfile.Write(filepath.Join(g.cfg.DataDir, stateFile), []byte(state+"\n")); err != nil {
-		return err
+	if state != g.state && !isUnguarded {
+		if err := atomicfile.Write(filepath.Join(g.cfg.DataDir, stateFile), []byte(state+"\n")); err != nil {
+			g.cfg.Log.Warn("saving the restore state failed", "state", state, "error", err)
+		}
 	}
 	g.state = state
-	return nil
 }

@@ -18,6 +18,7 @@ import (
 const (
 	serves     = ""
 	forMember  = "waits for members that may have earlier backups: 10.0.0.3:8848"
+	forFolder  = "can't read /backups (permission denied) on another node"
 	forRestore = "waits for a restore"
 )
 
@@ -90,6 +91,8 @@ func TestDecisionWhileMemberIsSilent(t *testing.T) {
 		"cluster has started empty":     {situation{stored: facts.Opened, file: waiting, peer: hasBackup}, serves},
 		"peer has served":               {situation{peer: Report{Settled: true}}, serves},
 		"upgraded empty node":           {situation{file: unused, wasReady: true, stored: facts.Waited}, serves},
+		"cluster has begun to serve":    {situation{stored: facts.Started}, serves},
+		"unreadable folder on peer":     {situation{peer: Report{Unreadable: "/backups (permission denied)"}}, forFolder},
 		"new backup-dir":                {situation{wasReady: true, peer: hasBackup}, serves},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -105,8 +108,7 @@ func TestLastReportOpensNewCluster(t *testing.T) {
 	wantDecision(t, g, forMember)
 	s.memberIsSilent = false
 	wantDecision(t, g, serves)
-	must(t, g.Run(t.Context()))
-	if !g.cfg.Facts.Has(facts.Opened) {
+	if !g.cfg.Facts.Has(facts.Started) {
 		t.Error("the decision was not stored")
 	}
 }

@@ -116,7 +116,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 		server.Warn(archive.StaleWarning)
 	}
 	showKinds(env.Stdout, &preview)
-	isDone := preview.History == 0 && !preview.Waiting // only a restore that runs ends the wait
+	isDone := preview.History == 0 && !preview.Waiting && !preview.Doubting // only a restore that runs ends the wait
 	switch n := c.show(env.Stdout, &preview); {
 	case n[backup.StateRefused] > 0:
 		err := fmt.Errorf("%s restored, see the reasons above; nothing was changed", output.Plural(n[backup.StateRefused], "row cannot be", "rows cannot be"))
@@ -164,6 +164,9 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	switch {
 	case result.Waiting:
 		fmt.Fprintf(env.Stdout, "The server still refuses clients. Restore a whole backup, or run `%s` to serve what it has.\n", server.Command("restore", "--start-empty"))
+	case result.Doubting:
+		fmt.Fprintf(env.Stdout, "The server still reports no configuration as missing. Restore a whole backup, or run `%s`.\n",
+			server.Command("restore", "--start-empty"))
 	case preview.Waiting:
 		fmt.Fprintln(env.Stdout, "The server now serves clients.")
 	}

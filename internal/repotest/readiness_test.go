@@ -21,7 +21,8 @@ var readinessPackages = []string{
 
 // otherRefusals are the declarations whose Unavailable faults only answer a request, and never reach /readyz.
 var otherRefusals = []string{
-	"app.Commit", "app.Rotate", "app.confirmRotation", "app.masterIDs", "app.readMemory", "emptyguard.Release", "serving.wait",
+	"app.Commit", "app.Rotate", "app.confirmRotation", "app.masterIDs", "app.readMemory", "serving.wait",
+	"emptyguard.Release", "emptyguard.doubtFor",
 	"cluster.Handlers", "cluster.checkNotCopy",
 	"consensus.Commit", "consensus.LockDir", "consensus.commit", "consensus.explain", "consensus.finish", "consensus.membershipFault",
 	"consensus.notWritten", "consensus.remove", "consensus.serveChange", "consensus.serveIndex", "consensus.serveTerm", "consensus.transfer",

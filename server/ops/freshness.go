@@ -33,11 +33,25 @@ type Trust struct {
 }
 
 func (d *Deps) trust() Trust {
-	if d.Freshness == nil {
-		return Trust{IsCurrent: true}
+	t := Trust{IsCurrent: true}
+	if d.Freshness != nil {
+		t = d.Freshness.Trust()
 	}
-	return d.Freshness.Trust()
+	if t.Missing == nil {
+		t.Missing = d.doubt()
+	}
+	return t
 }
+
+func (d *Deps) doubt() error {
+	if d.Doubt == nil {
+		return nil
+	}
+	return d.Doubt()
+}
+
+// mayHaveLost reports whether the server lacks a configuration that may be in an earlier backup.
+func (d *Deps) mayHaveLost(k config.Key) bool { return d.doubt() != nil && d.Configs.Item(k) == nil }
 
 // trustForRead waits if the node was paused. If the request must not block, Reads is auth.ErrMustWait instead.
 func (d *Deps) trustForRead(c Caller) Trust {
@@ -68,18 +82,35 @@ func (o Configs) Trusted(c Caller, k config.Key, read func(Caller, config.Key) (
 
 // mayNotify reports whether the node would answer the read that follows a notification. After a refused read, some SDKs
 // loop, and others report a deletion.
-func (d *Deps) mayNotify() bool { return d.trust().Reads == nil }
+func (d *Deps) mayNotify(k config.Key) bool { return d.trust().Reads == nil && !d.mayHaveLost(k) }
 
 // differs reports whether a client has another content than this node would serve it.
 func (d *Deps) differs(w delivery.Watch, to canary.Client) bool {
 	return w.MD5 != d.Configs.Item(w.Key).MD5For(to)
 }
 
-// withhold confirms that this node is up to date if a client arrives with other contents than the node has. The client
-// may have them from a node that is ahead. If the confirmation fails, withhold marks the watches whose contents must not be
-// replaced, and returns the failure as `why`. Clients without a content still get one, so that applications can start.
-// `session` is nil for a polling client.
+// withhold marks the watches whose contents must not be replaced, and returns the reason as `why`. Clients without a
+// content still get one, so that applications can start. `session` is nil for a polling client.
 func (d *Deps) withhold(ctx context.Context, c Caller, to canary.Client, session *delivery.Session, ws []delivery.Watch) (why, err error) {
+	why, err = d.withholdUnconfirmed(ctx, c, to, session, ws)
+	doubt := d.doubt()
+	if err != nil || doubt == nil {
+		return why, err
+	}
+	for i, w := range ws {
+		if w.MD5 != "" && d.mayHaveLost(w.Key) {
+			ws[i].Withheld = true
+			why = cmp.Or(why, doubt)
+		}
+	}
+	return why, nil
+}
+
+// withholdUnconfirmed confirms that this node is up to date if a client arrives with other contents than the node has. The
+// client may have them from a node that is ahead. It marks these watches if the confirmation fails.
+func (d *Deps) withholdUnconfirmed(
+	ctx context.Context, c Caller, to canary.Client, session *delivery.Session, ws []delivery.Watch,
+) (why, err error) {
 	if d.Freshness == nil {
 		return nil, nil
 	}

@@ -90,6 +90,9 @@ type Deps struct {
 	Strong func(context.Context) error
 	// Freshness is nil on a single server with embedded storage, which is always up to date.
 	Freshness Freshness
+	// Doubt returns a fault while the server may have lost its data, and must report no configuration as missing. It must not
+	// block, and may be nil.
+	Doubt func() error
 	// Audit records an action that is no command of the journal, with the reason if it was refused.
 	Audit func(via string, r journal.AuditRecord, err error)
 

@@ -201,9 +201,8 @@ func (l *Listener) Interim(s *Served) bool {
 // `caller`, which must not block, may not read them.
 func (o Configs) Connect(client delivery.Client, n delivery.Notifier, caller func() Caller) *Listener {
 	s := o.d.Delivery.Open(client, n)
-	if d := o.d; d.Auth || d.Freshness != nil {
-		s.SetReadCheck(func(k config.Key) bool { return d.mayNotify() && (!d.Auth || caller().reads(k)) })
-	}
+	d := o.d
+	s.SetReadCheck(func(k config.Key) bool { return d.mayNotify(k) && (!d.Auth || caller().reads(k)) })
 	return &Listener{s, s}
 }
 
@@ -254,12 +253,12 @@ func (o Configs) Poll(ctx context.Context, c Caller, p delivery.Poller, ws []del
 // PollAnswer returns the function that makes the response to a waiting poll. That is nil, as if nothing had changed,
 // for a configuration that the caller may no longer read, or that this node wouldn't serve.
 func (o Configs) PollAnswer(c Caller, encode func(config.Key) []byte) func(config.Key) []byte {
-	if c.mode == anonymous && c.d.Freshness == nil {
+	if c.mode == anonymous && c.d.Freshness == nil && c.d.doubt() == nil {
 		return encode
 	}
 	d, mode, user := c.d, c.mode, c.user // less than c, because many polls wait
 	return func(k config.Key) []byte {
-		if !d.mayNotify() || !(Caller{d: d, mode: mode, user: user}).reads(k) {
+		if !d.mayNotify(k) || !(Caller{d: d, mode: mode, user: user}).reads(k) {
 			return nil
 		}
 		return encode(k)
@@ -274,6 +273,9 @@ func (o Configs) Watch(c Caller, p fuzzy.Pattern, known []config.Key, initial bo
 	}
 	if err := o.d.trust().Reads; err != nil {
 		return nil, false, err
+	}
+	if doubt := o.d.doubt(); doubt != nil && slices.ContainsFunc(known, o.d.mayHaveLost) {
+		return nil, false, doubt
 	}
 	if o.d.Freshness != nil && len(known) > 0 { // known names that this node lacks are reported as deleted
 		if err := o.d.Freshness.Confirm(context.Background()); err != nil {

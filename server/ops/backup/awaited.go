@@ -27,6 +27,8 @@ func AllowsRescue(err error) bool {
 type Guard interface {
 	// IsWaiting reports whether the server waits for a restore.
 	IsWaiting() bool
+	// IsDoubting reports whether the server serves, but reports no configuration as missing until it is restored.
+	IsDoubting() bool
 	// Release lets the server, and its whole cluster, serve the data that it has.
 	Release(ctx context.Context) error
 }
@@ -49,7 +51,8 @@ func (s *Service) StartEmpty(ctx context.Context) (waited bool, err error) {
 		return false, errImporting
 	}
 	defer s.importMu.Unlock()
-	return s.cfg.Guard.IsWaiting(), s.cfg.Guard.Release(ctx)
+	waited = s.cfg.Guard.IsWaiting() || s.cfg.Guard.IsDoubting()
+	return waited, s.cfg.Guard.Release(ctx)
 }
 
 // finish reports a verified restore, and lets a waiting server serve if it got all of its data.
@@ -61,9 +64,10 @@ func (r *restore) finish() error {
 	if r.cfg.Restored != nil {
 		r.cfg.Restored()
 	}
-	if !complete || !r.report.Waiting {
+	if !complete || r.cfg.Guard == nil {
 		return nil
 	}
 	r.report.Waiting = false
+	r.report.Doubting = false
 	return r.cfg.Guard.Release(r.ctx)
 }

@@ -82,7 +82,11 @@ func (f *Folder) Files() ([]File, error) {
 	for _, e := range entries {
 		name := strings.ToLower(e.Name())
 		path := filepath.Join(f.dir, e.Name())
-		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || !strings.HasSuffix(name, ".gz") {
+		if !strings.HasSuffix(name, ".gz") {
+			continue
+		}
+		// Other errors make the file unreadable, as in a folder that may be listed but not entered.
+		if info, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) || err == nil && !info.Mode().IsRegular() {
 			continue
 		}
 		present[path] = true

@@ -78,6 +78,7 @@ func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptio
 	}
 	defer t.progress.Store(nil)
 	r.report.Waiting = s.cfg.Guard != nil && s.cfg.Guard.IsWaiting()
+	r.report.Doubting = s.cfg.Guard != nil && s.cfg.Guard.IsDoubting()
 	if err := r.unpack(); err != nil {
 		return nil, err
 	}

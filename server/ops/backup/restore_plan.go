@@ -44,6 +44,8 @@ type RestoreReport struct {
 	Kinds     []KindReport `json:"kinds" doc:"the rows of the backup by kind"`
 	// Waiting is the state before a preview, and after a restore.
 	Waiting bool `json:"waiting,omitempty" doc:"whether the server refuses clients, because it waits for a restore"`
+	// Doubting is like Waiting, for a server that found its backups after it had begun to serve.
+	Doubting bool `json:"doubting,omitempty" doc:"whether the server reports no configuration as missing until it is restored"`
 	// SkipsApproval lists the namespaces whose configurations change without the approval that they require.
 	SkipsApproval []string `json:"skipsApproval,omitempty" doc:"namespaces that change without the approval or rollout that they require"`
 }

@@ -33,7 +33,7 @@ var Codes = []Code{
 	{fault.CodeUnknownField, "the request body has an unknown field"},
 	{fault.CodeConsoleOnly, "the address serves only the console"},
 	{fault.CodeUnconfirmed, "the write may have taken effect, or may still do so"},
-	{backup.CodeAwaited, "the server is empty, and waits for a restore"},
+	{backup.CodeAwaited, "the server started without data, and waits for a restore"},
 
 	{auth.CodeLogin, "the login is missing or wrong"},
 	{auth.CodeExpired, "the token has expired"},

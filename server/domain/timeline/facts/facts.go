@@ -23,7 +23,11 @@ type Fact string
 const (
 	// Waited means that a node of the empty cluster has refused clients, so any data may be from an incomplete restore.
 	Waited Fact = "fact/waited"
-	// Opened means that the cluster was restored or has started empty. It overrides Waited.
+	// Started means that the empty cluster has found no backup, and serves. It overrides Waited.
+	Started Fact = "fact/started"
+	// Doubted means that a node has found earlier backups after the empty cluster had begun to serve.
+	Doubted Fact = "fact/doubted"
+	// Opened means that the cluster was restored, or goes on without its backups on purpose. It overrides the others.
 	Opened Fact = "fact/opened"
 )
 
