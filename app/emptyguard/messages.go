@@ -14,16 +14,15 @@ var errUndecided = fault.New(fault.Unavailable, "the server is looking for earli
 
 var lateBackups = finding.Kind{
 	ID: "backups-without-data", Check: finding.CheckBackup, Severity: finding.Error,
-	Commands: []advice.Command{advice.New("backups"), advice.New("restore", "FILE"), advice.New("restore", "--start-empty")},
+	Commands: []advice.Command{advice.New("restore", "FILE"), advice.New("restore", "--start-empty")},
 	EN: finding.Text{
 		Problem: "The server started without data, but backup-dir has earlier backups. " +
 			"It takes no backup, and answers \"unavailable\" for missing configurations.",
-		Fix: "Choose a file with `nacre backups`, and run `nacre restore FILE`. " +
-			"To go on without that data, run `nacre restore --start-empty`.",
+		Fix: "Restore one of them with `nacre restore FILE`. To go on without their data, run `nacre restore --start-empty`.",
 	},
 	ZH: finding.Text{
 		Problem: "服务器启动时没有数据，但 backup-dir 中有更早的备份。它不再备份，并对缺失的配置回答“不可用”。",
-		Fix:     "请用 `nacre backups` 选择文件，再运行 `nacre restore FILE`。如果不需要这些数据，请运行 `nacre restore --start-empty`。",
+		Fix:     "请用 `nacre restore FILE` 恢复其中一个备份。如果不需要这些数据，请运行 `nacre restore --start-empty`。",
 	},
 }
 
@@ -69,8 +68,9 @@ func doubtFor(cause Cause, found evidence) *fault.Error {
 	if cause == UnreadableFolder {
 		why = "can't read " + found.unreadable
 	}
-	return fault.New(fault.Unavailable, "the server lacks this configuration, and may have lost it: it started without data, but %s. "+
-		"Run `nacre restore FILE`, or `nacre restore --start-empty` to go on without the backups", why).WithCode(backup.CodeAwaited)
+	return fault.New(fault.Unavailable, "the configuration is missing, and the server may have lost it: "+
+		"it started without data, but %s. "+
+		"Run `nacre restore FILE`, or `nacre restore --start-empty` to go on without the backups", why).WithCode(backup.CodeMayBeLost)
 }
 
 // statusFor returns what a node with this verdict tells clients and operators.

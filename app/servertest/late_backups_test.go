@@ -91,6 +91,10 @@ func TestLateBackupsAreNoticed(t *testing.T) {
 	wantDoubting(t, s)
 	wantStatus(t, s, http.StatusOK, "1", "/nacos/v1/cs/configs?group=g&dataId=written-at-once")
 	wantCommand(t, s, 1, "doctor", "has earlier backups", "`nacre restore --start-empty --server "+s.URL+"`")
+	content := filepath.Join(t.TempDir(), "new.yaml")
+	succeed(t, os.WriteFile(content, []byte("a: 1\n"), 0o600))
+	wantCommand(t, s, 0, "put new.yaml "+content, mayHaveLostIt, "Created")
+	wantCommand(t, s, 1, "get g/app7.yaml a", mayHaveLostIt)
 	if status, body := poll(t, s, "what the client has"); status != http.StatusServiceUnavailable {
 		t.Errorf("a poll for a missing file = %d %s, want 503", status, body)
 	}

@@ -62,7 +62,7 @@ func (c *EditCmd) Run(env *command.Env, server *client.Client) error {
 	if e.key, err = c.Key(env.Context(), server, c.Name); err != nil {
 		return err
 	}
-	if e.before, err = server.Config(env.Context(), e.key); err != nil {
+	if e.before, err = server.ConfigToWrite(env.Context(), e.key); err != nil {
 		return err
 	}
 	if e.before != nil && e.before.EncryptedDataKey != "" {

@@ -68,7 +68,7 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	if err != nil {
 		return err
 	}
-	before, err := server.Config(env.Context(), k)
+	before, err := server.ConfigToWrite(env.Context(), k)
 	if err != nil {
 		return err
 	}

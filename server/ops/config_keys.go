@@ -2,6 +2,7 @@ package ops
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 
@@ -55,7 +56,7 @@ func (o Configs) Value(ctx context.Context, c Caller, k config.Key, key format.K
 func (o Configs) outline(c Caller, k config.Key) (Content, *format.Outline, error) {
 	e := o.formal(k)
 	if e == nil {
-		return Content{}, nil, config.NotFound(k)
+		return Content{}, nil, cmp.Or(o.d.doubt(), error(config.NotFound(k)))
 	}
 	if e.Opaque() {
 		return Content{}, nil, fault.New(fault.Invalid, "%s was encrypted by a client, so the server can't read its keys", k)

@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/suggest"
+	"github.com/nacre-server/nacre/server/ops/backup"
 )
 
 // KeyQuery returns the API's parameters for a key.
@@ -53,7 +54,7 @@ type Config struct {
 func (c *Client) ReadLatest(ctx context.Context, path string, query url.Values, out any) error {
 	query.Set("consistency", "strong")
 	err := c.CallOnce(ctx, nil, http.MethodGet, path, query, nil, out)
-	if StatusCode(err) != http.StatusServiceUnavailable {
+	if StatusCode(err) != http.StatusServiceUnavailable || CodeOf(err) == backup.CodeMayBeLost {
 		return err
 	}
 	query.Set("consistency", "local") // by default, the node would wait for another confirmation
@@ -79,6 +80,17 @@ func (c *Client) Config(ctx context.Context, k resource.ConfigKey) (*Config, err
 	return s, nil
 }
 
+// ConfigToWrite is like Config for a command that would create the configuration. It goes on, with a warning, where the
+// server may have lost it.
+func (c *Client) ConfigToWrite(ctx context.Context, k resource.ConfigKey) (*Config, error) {
+	s, err := c.Config(ctx, k)
+	if CodeOf(err) == backup.CodeMayBeLost {
+		c.Warn(err.Error())
+		return nil, nil
+	}
+	return s, err
+}
+
 // ExistingConfig is like Config, but returns an error with ExitNotFound if the configuration doesn't exist.
 func (c *Client) ExistingConfig(ctx context.Context, k resource.ConfigKey) (*Config, error) {
 	s, err := c.Config(ctx, k)
@@ -98,7 +110,11 @@ func (c *Client) NotFoundError(ctx context.Context, k resource.ConfigKey) error 
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.hintTimeout, 2*time.Second))
 	defer cancel()
 	var found Config
-	if c.CallOnce(ctx, nil, http.MethodGet, "/config", KeyQuery(k), nil, &found) == nil && !found.Published && len(found.Grays) > 0 {
+	err := c.CallOnce(ctx, nil, http.MethodGet, "/config", KeyQuery(k), nil, &found)
+	if CodeOf(err) == backup.CodeMayBeLost {
+		return err
+	}
+	if err == nil && !found.Published && len(found.Grays) > 0 {
 		return command.Exit(command.ExitNotFound, fmt.Errorf("%s: it has only a canary, which the console shows; other clients get no content", text))
 	}
 	elsewhere, _, err := OnePage[ConfigRow](ctx, c, "/configs", url.Values{"namespace": {"*"}, "dataId": {k.DataID}, "size": {"5"}}, "configs")

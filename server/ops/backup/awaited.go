@@ -10,6 +10,9 @@ import (
 // CodeAwaited is the code of the fault with which an empty server refuses clients until it is restored.
 const CodeAwaited fault.Code = "restoreAwaited"
 
+// CodeMayBeLost is the code of the fault that replaces "not found" on a server that serves, but may have lost its data.
+const CodeMayBeLost fault.Code = "mayBeLost"
+
 // CodeDiverged is the fault code of a node whose data differs from the cluster's. Such a node refuses clients, but still lets an
 // administrator back up its data.
 const CodeDiverged fault.Code = "diverged"

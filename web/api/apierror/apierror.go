@@ -34,6 +34,7 @@ var Codes = []Code{
 	{fault.CodeConsoleOnly, "the address serves only the console"},
 	{fault.CodeUnconfirmed, "the write may have taken effect, or may still do so"},
 	{backup.CodeAwaited, "the server started without data, and waits for a restore"},
+	{backup.CodeMayBeLost, "the configuration is missing on a server that may have lost its data"},
 
 	{auth.CodeLogin, "the login is missing or wrong"},
 	{auth.CodeExpired, "the token has expired"},
