@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/app/emptyguard"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/platform"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -168,7 +169,21 @@ func (s *Server) newBackups(folder *backup.Folder) *backup.Service {
 		ID:      func() string { return cmp.Or(s.backend.ClusterID(), s.backend.ID()) },
 		Version: version.String(), Dir: s.settings.DataDir, ReadLocal: s.readLocal, Storable: s.storable,
 		Folder: folder, Guard: s.emptyGuard, Restored: func() { s.autoBackup.Request() },
+		Facts: s.sharedFacts(), Node: s.backend.ID,
 	})
+}
+
+// checkRestores reports a restore that was interrupted.
+func (s *Server) checkRestores() []finding.Finding {
+	var peers []string
+	if s.cluster != nil {
+		for _, m := range s.cluster.members.All() {
+			if !m.Self && m.State != cluster.Down {
+				peers = append(peers, m.ID)
+			}
+		}
+	}
+	return s.backups.Findings(peers)
 }
 
 // scheduleBackups returns nil without backup-dir. Backups continue if the data folder is lost or its disk is full.

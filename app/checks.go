@@ -42,6 +42,7 @@ func (s *Server) localChecks() []func() []finding.Finding {
 		s.capacity.Findings,
 		s.emptyGuard.Findings,
 		s.autoBackup.Findings,
+		s.checkRestores,
 		s.checkFsyncs,
 		s.checkSettings,
 		s.checkTakeover,

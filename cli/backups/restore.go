@@ -24,6 +24,7 @@ import (
 type RestoreCmd struct {
 	Files     []string `arg:"" name:"file" optional:"" help:"File written by nacre backup, by nacre export --everything or on the backup page of the console; - for standard input."`
 	Namespace *string  `short:"n" placeholder:"NAME" selector:"" help:"Restore only this namespace, by ID or name, and leave all other data unchanged."`
+	Policies  bool     `help:"Also restore the policies that differ, such as required approvals and network limits, even if that loosens them."`
 	DryRun    bool     `help:"Preview the changes without writing them."`
 	Yes       bool     `short:"y" help:"Restore without confirmation. Required when no terminal is attached."`
 	Verbose   bool     `short:"v" help:"List all entries and checksums."`
@@ -37,6 +38,8 @@ type RestoreCmd struct {
 // Help implements kong.HelpProvider.
 func (*RestoreCmd) Help() string {
 	return `Restores the state of the backup: missing data is added and different data is replaced. Configurations, canaries, users, permissions, API tokens and validation rules that the backup does not contain are deleted, and newer requests are withdrawn. Replaced and deleted configurations stay in the history. The command lists all other data that it keeps.
+
+Policies that protect, such as required approvals, are turned on if they are off now. Other policies that differ stay, and the preview lists both values. Add --policies to restore them, too. An empty server gets all policies of the backup.
 
 To choose a file, run nacre backups. A server that starts without data beside earlier backups refuses clients until it is restored, or until you run nacre restore --start-empty.
 
@@ -66,6 +69,9 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	request := map[string]any{}
 	if c.KeepWaiting {
 		request["keepWaiting"] = true
+	}
+	if c.Policies {
+		request["policies"] = true
 	}
 	if c.Namespace != nil {
 		request["namespace"] = *c.Namespace
@@ -97,6 +103,9 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	if err = upload(env.Context(), server, in); err == nil {
 		_, err = callRestore(env, server, url.Values{"dryRun": {"true"}}, request, &preview)
 	}
+	if c.Policies && client.IsTooOld(err) {
+		return errors.New("the server is too old for --policies: upgrade it, or preview without the flag; nothing was changed")
+	}
 	if err != nil {
 		return client.AsNotFound(fmt.Errorf("%s: %w", name, err))
 	}
@@ -116,7 +125,8 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 		server.Warn(archive.StaleWarning)
 	}
 	showKinds(env.Stdout, &preview)
-	isDone := preview.History == 0 && !preview.Waiting && !preview.Doubting // only a restore that runs ends the wait
+	// Only a restore that runs ends a wait, or finishes an interrupted one.
+	isDone := preview.History == 0 && !preview.Waiting && !preview.Doubting && !preview.Unfinished
 	switch n := c.show(env.Stdout, &preview); {
 	case n[backup.StateRefused] > 0:
 		err := fmt.Errorf("%s restored, see the reasons above; nothing was changed", output.Plural(n[backup.StateRefused], "row cannot be", "rows cannot be"))
@@ -127,7 +137,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	case len(preview.Rows) == 0 && isDone:
 		fmt.Fprintln(env.Stdout, "\nThe server already matches the backup.")
 		return nil
-	case len(preview.Rows) == n[backup.StateKept] && isDone:
+	case len(preview.Rows) == n[backup.StateKept]+n[backup.StateSkipped] && isDone:
 		fmt.Fprintln(env.Stdout, "\nThe server already matches the backup, except for what it keeps.")
 		return nil
 	case c.DryRun:
@@ -175,7 +185,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 
 // startEmpty ends the wait for a restore.
 func (c *RestoreCmd) startEmpty(env *command.Env) error {
-	if len(c.Files) > 0 || c.Namespace != nil || c.DryRun || c.KeepWaiting || c.AllowEmpty {
+	if len(c.Files) > 0 || c.Namespace != nil || c.DryRun || c.KeepWaiting || c.AllowEmpty || c.Policies {
 		return command.Usage("--start-empty restores nothing, and can't be combined with a file or the flags for one")
 	}
 	server, err := c.ProvideClient(env)
@@ -240,7 +250,8 @@ func (c *RestoreCmd) show(w io.Writer, report *backup.RestoreReport) map[string]
 	}
 	for _, group := range [][2]string{
 		{backup.StateNew, "to be added"}, {backup.StateReplaced, "to be replaced"}, {backup.StateDeleted, "not in the backup, to be deleted"},
-		{backup.StateWithdrawn, "newer than the backup, to be withdrawn"}, {backup.StateKept, "not in the backup, kept"}, {backup.StateRefused, "cannot be restored"},
+		{backup.StateWithdrawn, "newer than the backup, to be withdrawn"}, {backup.StateKept, "to be kept"},
+		{backup.StateSkipped, "to be left out"}, {backup.StateRefused, "cannot be restored"},
 	} {
 		if counts[group[0]] > 0 {
 			fmt.Fprintf(w, "\n%s (%d)\n", group[1], counts[group[0]])
@@ -260,6 +271,12 @@ func (c *RestoreCmd) show(w io.Writer, report *backup.RestoreReport) map[string]
 		if t.Flush(); many > output.MaxShown {
 			fmt.Fprintf(w, "  … and %d more; use --verbose to list all\n", many-output.MaxShown)
 		}
+	}
+	if kept := archive.ShowPolicies(w, report.Policies); kept > 0 {
+		fmt.Fprintln(w, "To give the policies that stay the values of the backup, add --policies.")
+	}
+	if report.Unfinished {
+		fmt.Fprintln(w, "\nAn earlier restore has not finished, so the data is only partly restored. This restore finishes it.")
 	}
 	if len(report.SkipsApproval) > 0 {
 		fmt.Fprintf(w, "\nThis skips the approval that these namespaces require: %s\n", strings.Join(report.SkipsApproval, ", "))

@@ -186,7 +186,10 @@ func restoreUploadAction() action {
 			callWithTicket(w, "POST /archive/parts", `{"offset":0,"data":"`+backup+`"}`)
 			w.set("seen", parseAnswer(callWithTicket(w, "POST /archive/restore?dryRun=true", `{"namespace":"{ns}"}`)).at("id"))
 		},
-		inputs: sampleSet{"seen": {value: wrongMD5}, "keepWaiting": {noEffect: "the server doesn't wait for a restore"}},
+		inputs: sampleSet{
+			"seen": {value: wrongMD5}, "keepWaiting": {noEffect: "the server doesn't wait for a restore"},
+			"policies": {noEffect: "no policy differs; see TestPoliciesHold"},
+		},
 		doors: []door{
 			{route: "POST /archive/restore", header: ticket, body: `{"namespace":"{ns}"}`},
 			{route: "POST /archive/restore", header: ticket, body: `{"namespace":"{ns}","seen":"{seen}"}`, conditional: true},

@@ -157,7 +157,11 @@ func (o Backups) Restore(ctx context.Context, c Caller, ticket string, opts back
 		return Configs(o).restoreRows(ctx, c, rows, remove, write)
 	})
 	if !opts.DryRun {
-		c.audit(journal.AuditRecord{Action: "server.restore", Name: opts.Namespace}, err)
+		record := journal.AuditRecord{Action: "server.restore", Name: opts.Namespace}
+		if opts.Policies {
+			record.Part = "with policies"
+		}
+		c.audit(record, err)
 	}
 	return report, err
 }

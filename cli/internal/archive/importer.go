@@ -31,7 +31,8 @@ type Importer struct {
 	rows     int64
 	states   map[backup.Kind]map[string]int64
 	existing backup.Counts
-	problems []Problem    // the first few conflicting or refused rows
+	problems []Problem // the first few conflicting or refused rows
+	policies []backup.PolicyDifference
 	shown    []KindCounts // the table that Show printed last
 }
 
@@ -68,7 +69,7 @@ func (m *Importer) WriteAndCompare(all *Summary) error {
 // what it would do with the rows.
 func (m *Importer) NewBatch(dry bool) *Batch {
 	m.states, m.existing, m.problems, m.rows = make(map[backup.Kind]map[string]int64), backup.Counts{}, nil, 0
-	m.planned = make(map[int64]bool)
+	m.planned, m.policies = make(map[int64]bool), nil
 	return &Batch{m: m, dry: dry}
 }
 
@@ -151,6 +152,7 @@ func (m *Importer) request(lines []backup.Line, dry, overwrite bool) error {
 		if r.State == backup.StateReplaced {
 			m.planned[m.rows+int64(i)] = true
 		}
+		m.policies = append(m.policies, r.Policies...)
 		m.record(lines[0].Kind, r, m.Verbose || len(m.problems) < output.MaxShown)
 	}
 	for _, h := range resp.Held {
@@ -208,6 +210,7 @@ func (m *Importer) Show() {
 		t.Row(o.State, o.Kind, output.Printable(o.Name), o.Reason)
 	}
 	t.Flush()
+	ShowPolicies(m.Env.Stdout, m.policies)
 }
 
 // ShowKinds prints the number of rows in each state as a table.

@@ -429,6 +429,14 @@ var (
 		},
 		ZH: Text{"自 {1} 起没有成功的备份。", "请先处理其他问题：备份需要过半节点在线或数据库可用，且 backup-dir 可写。"},
 	}
+	RestoreInterrupted = Kind{
+		ID: "restore-interrupted", Check: CheckBackup, Severity: Error,
+		EN: Text{
+			"The restore that started at {1} was interrupted, so only a part of the data is that of the backup from {2}.",
+			"Run the same restore again to finish it.",
+		},
+		ZH: Text{"{1} 开始的恢复已中断，只有部分数据来自 {2} 的备份。", "请再次运行同一恢复命令以完成恢复。"},
+	}
 )
 
 // Findings about applications and other programs.

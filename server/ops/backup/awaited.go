@@ -67,10 +67,12 @@ func (r *restore) finish() error {
 	if r.cfg.Restored != nil {
 		r.cfg.Restored()
 	}
-	if !complete || r.cfg.Guard == nil {
-		return nil
+	if complete && r.cfg.Guard != nil {
+		r.report.Waiting = false
+		r.report.Doubting = false
+		if err := r.cfg.Guard.Release(r.ctx); err != nil {
+			return err
+		}
 	}
-	r.report.Waiting = false
-	r.report.Doubting = false
-	return r.cfg.Guard.Release(r.ctx)
+	return r.forgetAttempts()
 }

@@ -44,6 +44,8 @@ type Header struct {
 	Stale bool `json:"stale,omitempty"`
 	// ExpiredMs is the time before which the history may have only the last versions of each file; see config.Expiry.
 	ExpiredMs int64 `json:"expiredMs,omitempty"`
+	// RolloutFiles are the configurations whose canaries the archive leaves out, because rollouts had published them.
+	RolloutFiles []keyRow `json:"rolloutFiles,omitempty"`
 }
 
 // Count is the number of rows of a kind and their digest.

@@ -51,14 +51,14 @@ func reasonOf(err error) string {
 	return fault.TextOf(err)
 }
 
-// findShadowed finds the rows that a later one with the same name replaces. Earlier versions wrote both if a table of
-// Nacos had both, and served the later one.
-func (r *restore) findShadowed() error {
+// findSkipped finds the rows that a later one with the same name replaces. Earlier versions wrote both if a table of
+// Nacos had both, and served the later one. It also finds the canaries of rollouts.
+func (r *restore) findSkipped() error {
 	in, err := r.upload.unpacked.open()
 	if err != nil {
 		return err
 	}
-	r.shadowed = make(map[int64]bool)
+	r.skipped = make(map[int64]bool)
 	last := make(map[rowID]int64)
 	for {
 		line, c, err := in.Next()
@@ -68,11 +68,15 @@ func (r *restore) findShadowed() error {
 		if err != nil {
 			return err
 		}
+		if r.leavesOut(c) {
+			r.skipped[in.Counts().Total()] = true
+			r.leftOut = append(r.leftOut, newStep(c).id.key)
+		}
 		switch line.Kind {
 		case Configs, Grays, Limits, Namespaces:
 			id := newStep(c).id
 			if earlier, twice := last[id]; twice {
-				r.shadowed[earlier] = true
+				r.skipped[earlier] = true
 			}
 			last[id] = in.Counts().Total()
 		}

@@ -24,6 +24,8 @@ type RestoreOptions struct {
 	DryRun bool
 	// KeepWaiting lets a server that waits for a restore wait for another one.
 	KeepWaiting bool
+	// Policies gives all policies the values of the backup. Without it, a restore only turns on the protections that are off.
+	Policies bool
 }
 
 // Planner publishes or removes configurations and canaries as recorded changes or, unless `write` is set, only checks
@@ -41,8 +43,13 @@ type restore struct {
 	planner    Planner
 	// steps are the backup's rows in their order, except for the history. extras are all other rows of the report.
 	steps, extras []*step
-	// shadowed has the numbers of the rows to skip; see findShadowed.
-	shadowed map[int64]bool
+	// skipped has the numbers of the rows to skip, and leftOut the keys of those that are canaries of rollouts; see findSkipped.
+	skipped map[int64]bool
+	leftOut []config.Key
+	// names has the namespaces that the backup has rows of, with their names. A name is "" if the backup doesn't create the namespace.
+	names map[string]string
+	// ontoEmpty means that the restore fills an empty server; see findEarlierAttempts.
+	ontoEmpty bool
 	// missing marks the rows of each batch of the history that the server lacked when plannedNID was its newest row.
 	missing     [][commandRows]bool
 	plannedNID  int64
@@ -74,6 +81,8 @@ func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptio
 			return nil, errImporting
 		}
 		defer s.importMu.Unlock()
+		s.restoresBegun.Add(1)
+		defer s.restoresEnded.Add(1)
 		defer s.cfg.Configs.HoldHistory()() // the final comparison would miss rows that expire meanwhile
 	}
 	defer t.progress.Store(nil)
@@ -82,7 +91,7 @@ func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptio
 	if err := r.unpack(); err != nil {
 		return nil, err
 	}
-	if err := r.findShadowed(); err != nil {
+	if err := r.findSkipped(); err != nil {
 		return nil, err
 	}
 	if o.Namespace != "" {
@@ -90,6 +99,7 @@ func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptio
 			return nil, err
 		}
 	}
+	r.findEarlierAttempts()
 	if err := r.plan(); err != nil || o.DryRun {
 		return &r.report, err
 	}
@@ -101,8 +111,8 @@ func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptio
 		return nil, fault.New(fault.Conflict, "nothing was changed: the server's data has changed since the preview")
 	}
 	if err = r.write(); err != nil && r.started {
-		err = fault.Wrap(fault.Unavailable, err, "the restore stopped after at least %d of %d changes: %s; run it again to continue", r.done, r.total, fault.TextOf(err)).
-			WithCode(fault.CodeUnconfirmed)
+		err = fault.Wrap(fault.Unavailable, err, "the restore stopped after at least %d of %d changes: %s; "+
+			"it is only partly done, so run it again to finish it", r.done, r.total, fault.TextOf(err)).WithCode(fault.CodeUnconfirmed)
 	} else if err == nil {
 		if err = r.verify(); err != nil {
 			err = fault.Wrap(fault.Unavailable, err, "all rows were written, but the comparison failed: %s", fault.TextOf(err)).WithCode(fault.CodeUnconfirmed)
@@ -141,7 +151,7 @@ func (r *restore) scan(phase string, do func([]*step) error) error {
 			}
 			list, size = nil, 0
 		}
-		if s := newStep(c); r.covers(s) && !r.shadowed[in.Counts().Total()] {
+		if s := newStep(c); r.covers(s) && !r.skipped[in.Counts().Total()] {
 			list = append(list, s)
 			size += len(line.Row)
 		}
@@ -241,6 +251,7 @@ func (r *restore) write() (err error) {
 		var list []*step
 		for _, s := range read {
 			s.State, s.before = r.steps[next].State, r.steps[next].before
+			s.row = cmp.Or(r.steps[next].merged, s.row)
 			next++
 			switch {
 			case !s.changes():
@@ -280,12 +291,17 @@ func (r *restore) verify() error {
 	next := 0
 	r.written = true
 	err := r.scan(PhaseVerifying, func(list []*step) error {
+		archived := make([]Digest, len(list))
+		for i, s := range list {
+			archived[i] = DigestOf(s.row, Seconds)
+			s.row = cmp.Or(r.steps[next+i].merged, s.row)
+		}
 		results, err := r.compare(list, false)
 		for i, result := range results {
 			s, same := list[i], result.State == StateSame
-			same = same || r.steps[next].State == StateKept && r.steps[next].Kind == Approvals
+			same = same || r.steps[next].State == StateKept && isPolicy(s.row)
 			next++
-			k, d, now := r.report.kind(s.Kind), DigestOf(s.row, Seconds), r.existing(s)
+			k, d, now := r.report.kind(s.Kind), archived[i], r.existing(s)
 			k.Archive = k.Archive.plus(d)
 			if same && contentMatchesMD5(now) {
 				k.Server = k.Server.plus(d)
@@ -301,14 +317,17 @@ func (r *restore) verify() error {
 	return r.verifyHistory()
 }
 
-// begin returns a fault if a restore with a preview would overwrite a change that was made since.
+// begin returns a fault if a restore with a preview would overwrite a change that was made since. No restore overwrites a
+// policy that has changed since its plan.
 func (r *restore) begin(list []*step) error {
 	for _, s := range list {
-		if now := r.digest(s); r.Seen != "" && now != s.before && now != (Digest{}) {
+		if now := r.digest(s); (r.Seen != "" || isPolicy(s.row)) && now != s.before && now != (Digest{}) {
 			return fault.New(fault.Conflict, "%s %s has changed since the preview", s.Kind, s.Name)
 		}
 	}
-	r.started = r.started || len(list) > 0
+	if len(list) > 0 {
+		r.start()
+	}
 	return nil
 }
 
@@ -359,6 +378,9 @@ func (r *restore) deleteExtras(first bool) error {
 }
 
 func (r *restore) remove(s *step) (err error) {
+	if isPolicy(s.row) {
+		return r.writeExtraPolicy(s)
+	}
 	switch c := s.row.(type) {
 	case review.Change:
 		_, err = r.cfg.Requests.Act(r.ctx, review.Actor{User: r.by.User, IP: r.by.IP}, c.After.Request.ID, review.Action{Name: review.ActWithdraw, Text: "opened after the backup that was restored"})

@@ -238,7 +238,7 @@ func (r *restore) writeHistory() error {
 				done++
 			}
 		}
-		r.started = true
+		r.start()
 		if err := t.write(); err != nil {
 			return err
 		}

@@ -17,19 +17,20 @@ import (
 	"github.com/nacre-server/nacre/server/domain/review"
 )
 
-// The states that only rows of a restore have. These rows are not in the backup.
+// The states that only rows of a restore have.
 const (
 	StateDeleted   = "deleted"
 	StateWithdrawn = "withdrawn"
 	StateKept      = "kept"
+	StateSkipped   = "skipped"
 )
 
 // RestoreRow is a difference between the server and a backup.
 type RestoreRow struct {
-	State  string `json:"state" enum:"new,replaced,deleted,withdrawn,kept,refused"`
+	State  string `json:"state" enum:"new,replaced,deleted,withdrawn,kept,skipped,refused"`
 	Kind   Kind   `json:"kind" doc:"kind of row in an archive, or request"`
 	Name   string `json:"name"`
-	Reason string `json:"reason,omitempty" doc:"why the row is kept or refused"`
+	Reason string `json:"reason,omitempty" doc:"why the row is kept, skipped or refused, or what follows from it"`
 }
 
 // RestoreReport is the preview or the result of a restore.
@@ -42,6 +43,10 @@ type RestoreReport struct {
 	History   int          `json:"history" doc:"number of versions that are added to the history"`
 	Rows      []RestoreRow `json:"rows"`
 	Kinds     []KindReport `json:"kinds" doc:"the rows of the backup by kind"`
+	// Policies lists the policies that differ, also those that stay.
+	Policies []PolicyDifference `json:"policies,omitempty" doc:"policies that differ between the server and the backup"`
+	// Unfinished is the state before the restore.
+	Unfinished bool `json:"unfinished,omitempty" doc:"whether an earlier restore has not finished, and this one takes its place"`
 	// Waiting is the state before a preview, and after a restore.
 	Waiting bool `json:"waiting,omitempty" doc:"whether the server refuses clients, because it waits for a restore"`
 	// Doubting is like Waiting, for a server that found its backups after it had begun to serve.
@@ -95,6 +100,9 @@ type step struct {
 	first bool
 	// keepsTag means that the configuration gets the tag secret, which it lacks in the backup.
 	keepsTag bool
+	// policies are the policies of the row that differ. merged, unless it is nil, is the row to write instead.
+	policies []PolicyDifference
+	merged   journal.Change
 }
 
 // rowID identifies the rows that a restore can delete. It may be ambiguous for others.
@@ -139,6 +147,8 @@ func newStep(c journal.Change) *step {
 		s.namespace = c.After.Key.Namespace
 	case naming.OverrideChange:
 		s.namespace = c.After.Key.Namespace
+	case FactorPolicyRow:
+		s.id.name = "" // there is only one
 	case TokenRow:
 		s.id.name = c.After.ID
 	case PermissionRow:
@@ -179,17 +189,20 @@ func (r *restore) findNamespace(text string) (string, error) {
 
 // plan compares the backup with the server and completes the report.
 func (r *restore) plan() error {
+	r.names = make(map[string]string)
 	err := r.scan(PhaseComparing, func(list []*step) error {
 		for _, s := range list { // before the comparison, so that no change in between is missed
 			s.before = r.digest(s)
+			r.mergePolicies(s)
+			r.noteNamespace(s)
 		}
 		results, err := r.compare(list, false)
 		for i, result := range results {
 			s := list[i]
 			s.State, s.Reason = result.State, result.Reason
 			r.steps = append(r.steps, s)
-			if a, ok := s.row.(ApprovalRow); ok && !a.Reason && r.cfg.Requests.RequiresReason(a.Namespace) {
-				s.State, s.Reason = StateKept, "a restore never stops requiring a reason to skip it"
+			if s.State != StateRefused && r.keepsPolicies(s) {
+				s.State, s.Reason = StateKept, keptPolicy
 			}
 			if s.State != StateRefused && s.keepsTag {
 				if s.Reason = "a restore never removes the tag " + config.TagSecret; s.State == StateSame {
@@ -216,16 +229,49 @@ func (r *restore) plan() error {
 		if s.State != StateSame {
 			r.report.Rows = append(r.report.Rows, s.RestoreRow)
 		}
+		r.report.Policies = append(r.report.Policies, s.policies...)
 		if !s.changes() {
 			continue
 		}
-		fmt.Fprintln(id, s.State, s.id, s.before)
+		fmt.Fprintln(id, s.State, s.id, s.before, s.policies)
 		if r.total++; s.isConfig() && r.cfg.Requests.Protects(s.namespace) && !slices.Contains(r.report.SkipsApproval, s.namespace) {
 			r.report.SkipsApproval = append(r.report.SkipsApproval, s.namespace)
 		}
 	}
 	r.report.ID = fmt.Sprintf("%.12x", id.Sum(nil))
+	slices.SortStableFunc(r.report.Policies, func(a, b PolicyDifference) int { return cmp.Compare(a.Scope, b.Scope) })
+	r.reportLeftOut()
+	r.reportEmptiedNamespaces()
 	return nil
+}
+
+// noteNamespace adds the namespace of a row of the backup to r.names.
+func (r *restore) noteNamespace(s *step) {
+	if n, ok := s.row.(namespace.Change); ok {
+		r.names[s.namespace] = cmp.Or(n.After.Name, s.namespace)
+	} else if _, isKnown := r.names[s.namespace]; !isKnown && s.namespace != "" {
+		r.names[s.namespace] = ""
+	}
+}
+
+// reportEmptiedNamespaces lists the namespaces that disappear, because they exist only through configurations that are deleted.
+func (r *restore) reportEmptiedNamespaces() {
+	emptied, used := make(map[string]bool), make(map[string]bool)
+	for _, s := range slices.Concat(r.steps, r.extras) {
+		switch {
+		case s.isConfig() && s.State == StateDeleted:
+			emptied[s.namespace] = true
+		case s.isConfig(), s.Kind == Namespaces, s.Kind == Instances, s.Kind == Services:
+			used[s.namespace] = true
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(emptied)) {
+		if services, _ := r.cfg.Naming.Queries.CountIn(id); services > 0 || used[id] || r.cfg.Namespaces.Created(id) {
+			continue
+		}
+		const reason = "it was never created, and exists only while it has configurations or services"
+		r.report.Rows = append(r.report.Rows, RestoreRow{State: StateDeleted, Kind: Namespaces, Name: id, Reason: reason})
+	}
 }
 
 // planExtras decides about the server's rows that the backup doesn't have.
@@ -248,9 +294,13 @@ func (r *restore) planExtras() error {
 			r.extras = append(r.extras, s)
 		}
 	})
+	r.planExtraMarks(archived)
 	slices.SortStableFunc(r.extras, func(a, b *step) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name)) })
 	for _, s := range r.extras {
-		if s.State == "" {
+		if s.State == "" && isPolicy(s.row) {
+			s.before = r.digest(s)
+			r.planExtraPolicy(s)
+		} else if s.State == "" {
 			s.State, s.Reason = r.stateOfExtraRow(s, archived)
 			s.before, s.first = r.digest(s), s.State == StateWithdrawn // so that no schedule fires meanwhile
 		}
@@ -277,6 +327,9 @@ func (r *restore) stateOfExtraRow(s *step, archived map[rowID]bool) (state, reas
 		if s.isConfig() && resource.CheckKey(s.id.key) != nil {
 			return StateKept, "its name is invalid, so it is read-only"
 		}
+		if r.isOfRollout(s.row) {
+			return StateDeleted, "this stops its rollout"
+		}
 		return StateDeleted, ""
 	case requests:
 		if s.row.(review.Change).After.Request.CreatedMs > r.report.MadeMs {
@@ -292,17 +345,15 @@ func (r *restore) stateOfExtraRow(s *step, archived map[rowID]bool) (state, reas
 			return StateKept, "this restore runs with it"
 		}
 		return StateDeleted, ""
-	case Factors, FactorPolicies, Approvals:
-		if s.Kind == Factors && by != nil && s.Name != by.Name && !archived[rowID{kind: Users, name: s.Name}] {
+	case Factors:
+		if by != nil && s.Name != by.Name && !archived[rowID{kind: Users, name: s.Name}] {
 			return StateDeleted, "" // with its user
 		}
-		return StateKept, "a restore never turns off second factors or approvals"
-	case RolloutDefaults:
-		return StateKept, "a restore never turns off guarded rollouts as a default"
+		return StateKept, "a restore never removes a second factor"
 	case Stages, KeptValues:
 		return StateKept, "it changes no configuration"
-	case Namespaces, Production, Limits, Targets:
-		return StateKept, "a restore deletes no namespaces, production marks, quotas or notification targets"
+	case Namespaces, Targets:
+		return StateKept, "a restore deletes no created namespaces or notification targets"
 	}
 	return StateKept, "running services may depend on it"
 }

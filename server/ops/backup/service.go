@@ -29,6 +29,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/server/domain/rootkey"
 	"github.com/nacre-server/nacre/server/domain/schema"
+	"github.com/nacre-server/nacre/server/domain/timeline/facts"
 )
 
 // Config configures a Service.
@@ -58,6 +59,9 @@ type Config struct {
 	Folder   *Folder
 	Restored func()
 	Guard    Guard
+	// Facts and Node, which returns the ID of this node, are needed only for restores.
+	Facts facts.Store
+	Node  func() string
 }
 
 // Service exports and imports archives. It is safe for concurrent use.
@@ -67,6 +71,8 @@ type Service struct {
 	// importMu keeps other imports from writing between the plan and the writes of one. History rows have no key, so
 	// both would add them. An interrupted import's last request may still run when the import is repeated.
 	importMu sync.Mutex
+	// restoresBegun and restoresEnded differ while a restore runs on this node.
+	restoresBegun, restoresEnded atomic.Int64
 
 	mu      sync.Mutex
 	tickets map[string]*ticket
@@ -279,6 +285,7 @@ func (s *Service) write(ctx context.Context, f io.Writer, o CreateOptions) error
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	header := Header{MadeMs: clock.Millis(s.cfg.Clock), Server: s.cfg.Version, Stale: o.Stale, ExpiredMs: s.expiredMs(ctx, o)}
+	header.RolloutFiles = s.rolloutFiles()
 	if s.cfg.Keyring.Active() && !o.ClearRows {
 		header.Version = Version
 	}
@@ -324,6 +331,9 @@ func (s *Service) write(ctx context.Context, f io.Writer, o CreateOptions) error
 		case config.EntryChange:
 			held[id{false, c.After.ID}] = struct{}{}
 		case config.GrayChange:
+			if s.isOfRollout(c) {
+				return
+			}
 			held[id{true, c.After.ID}] = struct{}{}
 		case config.HistoryAdded:
 			if _, ok := held[id{c.Row.PublishType == config.PublishGray, c.Row.ConfigID}]; !ok {

@@ -81,18 +81,19 @@ func (r ApprovalRow) row() (Kind, any)       { return Approvals, &r }
 func (r ApprovalRow) name() string           { return r.Namespace }
 func (r ApprovalRow) check(*importRun) error { return review.CheckPolicy(r.Namespace) }
 
-// existing ignores a required reason that r lacks: older backups have none, and must not switch it off.
 func (r ApprovalRow) existing(t *importRun) journal.Change {
 	if t.cfg.Requests.Requires(r.Namespace) {
-		return ApprovalRow{r.Namespace, r.Reason && t.cfg.Requests.RequiresReason(r.Namespace)}
+		return ApprovalRow{r.Namespace, t.cfg.Requests.RequiresReason(r.Namespace)}
 	}
 	return nil
 }
 
 func (r ApprovalRow) adopt(t *importRun) error {
-	reason := ""
+	reason := "" // unless it changes, because older nodes refuse the field
 	if r.Reason {
 		reason = review.ReasonRequired
+	} else if t.cfg.Requests.RequiresReason(r.Namespace) {
+		reason = review.ReasonOptional
 	}
 	return t.cfg.Requests.SetPolicy(t.ctx, review.Actor{User: t.options.By.User, IP: t.options.By.IP}, r.Namespace, true, reason)
 }

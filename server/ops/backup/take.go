@@ -33,6 +33,8 @@ type Row struct {
 	// rows.
 	Name   string `json:"name,omitempty"`
 	Reason string `json:"reason,omitempty"`
+	// Policies lists the policies of the row that differ from the server's.
+	Policies []PolicyDifference `json:"policies,omitempty"`
 }
 
 // ImportResult is the result of importing rows.
@@ -77,6 +79,8 @@ func (s *Service) Import(ctx context.Context, o ImportOptions, lines []Line) (*I
 		s.importMu.Lock()
 		defer s.importMu.Unlock()
 	}
+	t.refuseRolloutCanaries()
+	differences := t.mergeImportedPolicies()
 	if err := t.plan(); err != nil {
 		return nil, err
 	}
@@ -92,6 +96,7 @@ func (s *Service) Import(ctx context.Context, o ImportOptions, lines []Line) (*I
 			return nil, err
 		}
 	}
+	t.namePolicies(differences)
 	return t.out, t.count()
 }
 
@@ -499,7 +504,7 @@ func (t *importRun) count() error {
 			if existing := t.existing(c); existing != nil && contentMatchesMD5(existing) {
 				d := DigestOf(asSent(existing, c), Seconds)
 				if d == DigestOf(c, Seconds) {
-					d = DigestOf(t.sent[i], Seconds) // a kept tag or a corrected MD5 is no failure of the import
+					d = DigestOf(t.sent[i], Seconds) // a kept tag or protection, or a corrected MD5, is no failure of the import
 				}
 				t.out.Existing.Add(kind, d)
 			}

@@ -18,6 +18,11 @@ type unpacked struct {
 	history *storedHistory
 	// rows is the number of rows in both.
 	rows int
+	// madeMs and rolloutFiles are those of the header.
+	madeMs       int64
+	rolloutFiles []keyRow
+	// rolloutSteps has the canaries that rollouts have published according to the history.
+	rolloutSteps map[version]bool
 }
 
 func (u *unpacked) open() (*Reader, error) {
@@ -36,7 +41,8 @@ func (r *restore) unpack() error {
 	if err != nil {
 		return err
 	}
-	u := &unpacked{rest: blockStream{scratch: archive.scratch}}
+	u := &unpacked{rest: blockStream{scratch: archive.scratch}, rolloutSteps: make(map[version]bool)}
+	u.madeMs, u.rolloutFiles = in.Header.MadeMs, in.Header.RolloutFiles
 	buffer := bufio.NewWriterSize(&u.rest, 256<<10)
 	rest, err := NewWriter(buffer, in.Header)
 	if err != nil {
@@ -65,6 +71,9 @@ func (r *restore) unpack() error {
 		_, sealed := c.(sealedRow)
 		if c, err = r.unseal(c); err != nil {
 			return fault.New(fault.Invalid, "nothing was changed: %s", reasonOf(err))
+		}
+		if h, ok := c.(config.HistoryAdded); ok && isRolloutStep(h.Row) {
+			u.rolloutSteps[version{h.Row.Key, h.Row.Revision}] = true
 		}
 		switch {
 		case line.Kind == History && whole:

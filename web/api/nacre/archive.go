@@ -85,6 +85,8 @@ type takenRow struct {
 	State  string `json:"state" enum:"new,same,replaced,conflict,refused" doc:"conflict: a different row exists and was kept"`
 	Name   string `json:"name" optional:"true" doc:"rows that were replaced, refused or in conflict"`
 	Reason string `json:"reason" optional:"true" doc:"reason for a refusal"`
+
+	Policies []backup.PolicyDifference `json:"policies,omitempty" optional:"true" doc:"policies of the row that differ from the server's"`
 }
 
 type heldCount struct {
@@ -150,10 +152,13 @@ type restoreArchiveBody struct {
 	Namespace   string `json:"namespace" optional:"true" doc:"ID or name of the only namespace to restore"`
 	Seen        string `json:"seen" optional:"true" doc:"id of a preview; the restore fails if its changes differ"`
 	KeepWaiting bool   `json:"keepWaiting" optional:"true" doc:"a server that waits for a restore keeps refusing clients afterwards"`
+	Policies    bool   `json:"policies" optional:"true" doc:"give all policies the backup's values, also where that loosens them"`
 }
 
 func (a *api) restoreArchive(c *fiber.Ctx, in *restoreArchiveIn) (*backup.RestoreReport, error) {
-	opts := backup.RestoreOptions{Namespace: in.Body.Namespace, Seen: in.Body.Seen, DryRun: in.DryRun, KeepWaiting: in.Body.KeepWaiting}
+	opts := backup.RestoreOptions{
+		Namespace: in.Body.Namespace, Seen: in.Body.Seen, DryRun: in.DryRun, KeepWaiting: in.Body.KeepWaiting, Policies: in.Body.Policies,
+	}
 	return a.Ops.Backups.Restore(c.UserContext(), a.Caller(c), in.Ticket, opts)
 }
 

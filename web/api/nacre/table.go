@@ -281,7 +281,8 @@ func archiveOperations(a *api) []endpoint {
 		}, a.uploadArchive),
 		jsonEndpoint(openapi.Operation{
 			ID: "restoreArchive", Method: http.MethodPost, Path: "/archive/restore", Summary: "Restore the uploaded backup or one of its namespaces, or preview the result.",
-			Text:   "Lists each row that differs, also those that are kept. The history, closed requests, drafts and locks always stay.",
+			Text: "Lists each row and policy that differs, also those that are kept. " +
+				"The history, closed requests, drafts and locks always stay.",
 			Faults: append([]int{http.StatusNotFound, http.StatusConflict}, faults...),
 			Example: backup.RestoreReport{ID: "5eb63bbbe01eeed093cb22bb", MadeMs: exampleMs, Revision: 42, Kinds: []backup.KindReport{{Kind: backup.Users, Same: 1}},
 				Rows: []backup.RestoreRow{{State: backup.StateDeleted, Kind: backup.Users, Name: "anna"}}},

@@ -6,6 +6,7 @@ package facts
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -29,6 +30,8 @@ const (
 	Doubted Fact = "fact/doubted"
 	// Opened means that the cluster was restored, or goes on without its backups on purpose. It overrides the others.
 	Opened Fact = "fact/opened"
+	// Restoring starts the names of the facts that say that a restore has begun to write and hasn't finished.
+	Restoring Fact = "fact/restoring/"
 )
 
 // Removed returns the fact that the node with this ID was removed from a cluster on an external database.
@@ -50,6 +53,16 @@ type Store struct {
 
 // Has reports whether this node has received a fact.
 func (s Store) Has(f Fact) bool { return s.State.Get(string(f)) != nil }
+
+// WithPrefix returns the facts that this node has received whose names start with prefix, in no particular order.
+func (s Store) WithPrefix(prefix Fact) (found []Fact) {
+	for row := range s.State.Each {
+		if strings.HasPrefix(row.Name, string(prefix)) {
+			found = append(found, Fact(row.Name))
+		}
+	}
+	return found
+}
 
 // Add stores a fact.
 func (s Store) Add(ctx context.Context, f Fact) error {
