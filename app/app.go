@@ -461,6 +461,7 @@ func (s *Server) serve(ctx context.Context, serving chan<- struct{}) error {
 	s.openFeed(ctx)
 	s.stopRefusing()
 	s.life.started.Store(true)
+	s.trackOpening(s.readVerdict().Clients == nil)
 	close(serving)
 	servers := []func() error{
 		func() error { return s.web.Serve(s.listener) },

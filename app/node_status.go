@@ -151,7 +151,7 @@ func (s *Server) clusterQueries() *clusterquery.Nodes {
 	n := clusterquery.New(clusterquery.Config{
 		Ledger: s.ledger, Naming: s.naming, Feed: s.feed, Auth: s.users, Clock: s.opts.Clock, Log: s.opts.Log,
 		Revision: s.configs.Revision, Sums: status.sums, Node: status.node, Check: s.checkNode, Diagnosis: s.diagnosis, Skew: s.settings.RebalanceSkew,
-		OnOutvoted: s.markOutvoted,
+		OnOutvoted: s.markOutvoted, ReconnectWait: s.reconnectWait,
 		Series: func(after series.Cursor, span string, names []string) (series.Table, error) {
 			return s.series.ReadAfter(after, span, names)
 		},

@@ -23,6 +23,8 @@ type lifecycle struct {
 	started atomic.Bool
 	// `stopping` is set during shutdown-delay.
 	stopping atomic.Bool
+	// `reconnectUntil` is when clients have had their time to reconnect. It is nil while the node serves none.
+	reconnectUntil atomic.Pointer[time.Time]
 }
 
 // dataFacts runs for each request, and takes no lock on a node that has joined its cluster.
@@ -88,7 +90,11 @@ func (s *Server) Ready() error { return s.verdict().Ready }
 func (s *Server) readyForReads() error { return s.verdict().ReadyForReads }
 
 // checkOpen returns the reason while this node serves no clients at all.
-func (s *Server) checkOpen() error { return s.readVerdict().Clients }
+func (s *Server) checkOpen() error {
+	err := s.readVerdict().Clients
+	s.trackOpening(err == nil)
+	return err
+}
 
 func (s *Server) refusesReads() bool { return s.readVerdict().Reads != nil }
 

@@ -85,7 +85,7 @@ func (r *applier) check() error {
 	added := make(map[string]int64) // by group
 	var same []*plannedChange
 	for _, step := range steps {
-		rows, err := planChanges(r.env, r.server, query, bodiesOf(step), added)
+		rows, err := planChanges(r.env, r.server.Precheck(r.DryRun), query, bodiesOf(step), added)
 		switch status := client.StatusCode(err); {
 		case err != nil && optional:
 			return nil

@@ -273,7 +273,7 @@ func (c *PromoteCmd) promote(env *command.Env, server *client.Client, body apity
 	warnings := &reviewWarnings{server: server}
 	defer warnings.flush()
 	var a apitypes.PromotionAnswer
-	if err := warnings.collector().Call(ctx, http.MethodPost, promotionsPath, query, body, &a); err != nil {
+	if err := warnings.collector().Precheck(c.DryRun).Call(ctx, http.MethodPost, promotionsPath, query, body, &a); err != nil {
 		return err
 	}
 	if c.Keep != nil && slices.ContainsFunc(a.Targets, lacksAnswers) {

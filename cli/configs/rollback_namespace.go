@@ -43,7 +43,7 @@ func (c *RollbackCmd) rollBackNamespace(env *command.Env, server *client.Client)
 
 // rollBackSeveral previews a rollback as a table, asks, and makes it.
 func (c *RollbackCmd) rollBackSeveral(env *command.Env, server *client.Client, query url.Values, r *rollbackResult, title string) error {
-	err := server.Get(env.Context(), "/rollback", query, r)
+	err := server.Precheck(c.DryRun).Get(env.Context(), "/rollback", query, r)
 	unknown := server.UnknownNamespace(r.Namespace)
 	if err != nil {
 		return errors.Join(err, unknown)

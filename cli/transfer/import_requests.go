@@ -151,7 +151,7 @@ func (r *importer) publish(policy string, items []apitypes.ImportItem) ([]apityp
 	if r.added == nil && len(r.byState[stateSame])+len(r.byState[stateConflict]) > 0 {
 		query.Set("repeats", "true")
 	}
-	err := r.server.Call(r.env.Context(), http.MethodPost, "/imports", query, in, &resp)
+	err := r.server.Precheck(r.DryRun).Call(r.env.Context(), http.MethodPost, "/imports", query, in, &resp)
 	if client.IsTooOld(err) && query.Has("repeats") {
 		query.Del("repeats")
 		err = r.server.Call(r.env.Context(), http.MethodPost, "/imports", query, in, &resp)

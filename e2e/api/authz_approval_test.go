@@ -35,6 +35,7 @@ func startWithWriters(t *testing.T) (*servertest.Server, config.Key, []write) {
 			t.Fatal(err)
 		}
 	}
+	earlier := s.Configs().Item(k).Formal.Revision
 	set, err := s.Configs().ChangeSet(ctx, journal.Actor{User: "alice"}, []config.SetItem{{Publish: &config.PublishRequest{Key: k, Content: []byte("before")}}})
 	if err != nil {
 		t.Fatal(err)
@@ -62,7 +63,7 @@ func startWithWriters(t *testing.T) (*servertest.Server, config.Key, []write) {
 		{"POST", "/nacre/v1/changes?namespace=prod", `{"changes":[{"group":"g","dataId":"a","content":"changed"}]}`},
 		{"POST", "/nacre/v1/changes/revert?set=" + set[0].Set, ""},
 		{"POST", "/nacre/v1/imports?namespace=prod&policy=overwrite", `{"configs":[{"group":"g","dataId":"a","content":"changed"}]}`},
-		{"POST", "/nacre/v1/restore?namespace=prod&" + key + "&revision=" + fmt.Sprint(set[0].Revision-1), ""},
+		{"POST", "/nacre/v1/restore?namespace=prod&" + key + "&revision=" + fmt.Sprint(earlier), ""},
 		{"POST", "/nacre/v1/promote?namespace=prod&" + key + "&gray=beta", ""},
 	}
 }

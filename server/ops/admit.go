@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -49,6 +50,8 @@ type candidate struct {
 	approval *review.Request
 	// supersedes is the rollout that the change ends; see Options.Exact.
 	supersedes *rollout.Record
+	// restarts means that the change edits a required rollout, and returns it to its first step; see prepareEdit.
+	restarts bool
 
 	// The results of commit.
 	out      config.Outcome
@@ -61,8 +64,8 @@ type peers func(config.Key) *Change
 
 func noPeers(config.Key) *Change { return nil }
 
-// admit checks changes that are made together. Each passes complete and then vet, as in a plan. A missing permission is
-// recorded in the audit log.
+// admit checks changes that are made together. Each passes complete and then vet, as in a plan. A missing permission and
+// a refusal by a policy are recorded in the audit log.
 func (o Configs) admit(ctx context.Context, by authority, want ...Change) (admitted, error) {
 	changes := make([]candidate, len(want))
 	for i := range changes {
@@ -166,6 +169,9 @@ func (o Configs) fill(ctx context.Context, c Caller, ch *candidate) (err error) 
 
 // vet applies the requirements of rollouts, the validation rules and the approval policy to a complete change.
 func (o Configs) vet(ctx context.Context, by *authority, ch *candidate, together peers) error {
+	if !ch.restores {
+		Rollouts(o).prepareEdit(by, ch)
+	}
 	if by.isStored() {
 		if err := Rollouts(o).recheckRequired(ctx, by.request, ch); err != nil {
 			return err
@@ -184,7 +190,7 @@ func (o Configs) vet(ctx context.Context, by *authority, ch *candidate, together
 			return err
 		}
 	}
-	if err := o.checkRules(ctx, by.caller, ch, together); err != nil {
+	if err := cmp.Or(o.checkRules(ctx, by.caller, ch, together), o.checkCanaryQuota(ch)); err != nil {
 		return err
 	}
 	if !by.assumesApproval {

@@ -118,6 +118,8 @@ func (p *planner) refusal(rows []Row) error {
 	for i := range rows {
 		switch f := rows[i].Fault; {
 		case f == nil || f.Code == config.CodeSet || slices.Contains(texts, f.Text):
+		case f.Kind == fault.Denied && isByPolicy(f): // see auditRefusal
+			return f
 		case f.Kind == fault.Denied:
 			return p.by.caller.refused(auth.OfConfig(rows[i].Key), f)
 		default:

@@ -51,6 +51,9 @@ type Origin struct {
 	Operator string
 	// Reason is why the caller skips an approval, if the changes have no comment.
 	Reason string
+	// Precheck means that a dry run is the first step of a write, which the client gives up if the dry run is refused. Such a
+	// refusal is audited like that of the write.
+	Precheck bool
 	// App is the application that the client names, "" for none. SDK means that the client is an SDK.
 	App string
 	SDK bool
@@ -283,24 +286,6 @@ func (c Caller) allowOperator() error {
 		return nil
 	}
 	return c.allowAdmin()
-}
-
-// refused records err in the audit log if it says that a user lacks a permission for r. It returns err.
-func (c Caller) refused(r auth.Resource, err error) error {
-	if err == nil || c.user == nil || fault.CodeOf(err) != auth.CodeMayNot {
-		return err
-	}
-	r.Namespace, r.Group, r.Name = strings.Clone(r.Namespace), strings.Clone(r.Group), strings.Clone(r.Name) // the log outlives the request
-	ctx := journal.WithSource(context.Background(), c.from.Via)
-	attempt := auth.Attempt{Name: c.user.Name, IP: cmp.Or(c.from.Peer, c.from.IP), Resource: r}
-	if c.from.Request != nil {
-		attempt.Request = c.from.Request.Describe()
-	}
-	if c.from.Via == journal.ByConsole {
-		c.d.Users.Log.RecordDenial(ctx, attempt, err)
-		return err
-	}
-	return c.d.Users.RecordRejection(journal.WithToken(ctx, c.token()), attempt, err)
 }
 
 // token returns the name of the caller's API token, or of the IP range through which the caller was admitted without a login. Otherwise it

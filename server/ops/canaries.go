@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"slices"
@@ -202,4 +203,18 @@ func (o Configs) checkCanaryAttributes(ch *Change) error {
 			ch.Key, strings.Join(attributeNames(dropped), ", "))
 	}
 	return nil
+}
+
+// checkCanaryQuota applies the quotas to the new content of a rollout or a canary by percentage. It can reach all clients, and
+// would otherwise be refused only when they have it. The canaries that Nacos knows have no quotas, as in Nacos.
+func (o Configs) checkCanaryQuota(ch *candidate) error {
+	if ch.gray() != canary.GrayPercent || ch.Remove || ch.promotes {
+		return nil
+	}
+	if g := o.d.Configs.Item(ch.Key).Gray(ch.gray()); g != nil && bytes.Equal(g.Content, ch.Content) {
+		return nil
+	}
+	promoted := ch.PublishRequest
+	promoted.Gray = nil
+	return o.d.Configs.NewRoom().Take(config.SetItem{Publish: &promoted})
 }

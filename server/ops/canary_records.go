@@ -81,6 +81,9 @@ func (o Rollouts) recordAfter(ctx context.Context, a *admitted) (*rollout.Record
 	r.Groups = o.observe(ctx, r, first.Gray).Split(e.AtMs, was.Groups.Canary)
 	e.State = rollout.Paused
 	e.Cause = rollout.Edited
+	if first.restarts {
+		return r.BackAtFirstStep(e), nil
+	}
 	return r.After(e), nil
 }
 

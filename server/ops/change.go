@@ -59,7 +59,7 @@ type Change struct {
 	restores bool
 	// continues is rollout.ByUser or rollout.Merged if the change restarts the step of a rollout.
 	continues rollout.Cause
-	// ofRollout refuses the stop or promotion of a canary unless it belongs to the rollout with this ID.
+	// ofRollout refuses the change of a canary unless that belongs to the rollout with this ID.
 	ofRollout string
 }
 

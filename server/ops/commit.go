@@ -3,6 +3,7 @@ package ops
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -118,7 +119,11 @@ func (o Configs) submitWithRecord(ctx context.Context, a *admitted) error {
 			return o.submitWithApproval(ctx, a)
 		}
 		a.belongTo(r)
-		return o.submitWithApproval(ctx, a, o.d.Rollouts.Guard(a.by.author(), r, a.keys()))
+		all := *a
+		all.changes = slices.Concat(a.changes, Rollouts(o).narrowedFiles(r, first))
+		err = o.submitWithApproval(ctx, &all, o.d.Rollouts.Guard(a.by.author(), r, all.keys()))
+		copy(a.changes, all.changes)
+		return err
 	})
 }
 

@@ -74,6 +74,8 @@ const (
 	Stale    Effect = "stale"    // it must be updated before it can be published
 	Repeated Effect = "repeated" // the change has the same content
 	Kept     Effect = "kept"     // running clients may keep the values of the removed keys
+	// Restarted is reported instead of Paused if the rollout also returns to its first step.
+	Restarted Effect = "restarted"
 	// NeedsRestart is reported instead of Kept after a rollback or undo has removed the keys: the clients may have to restart to drop the
 	// values.
 	NeedsRestart Effect = "needsRestart"
@@ -107,6 +109,8 @@ func (d Disturbance) String() string {
 		return fmt.Sprintf("%s: %s pauses without this change; %s until you update or stop it", name, subject, d.whoKeeps())
 	case d.Effect == Bypassed:
 		return fmt.Sprintf("%s: %s doesn't get this change; %s until you update or stop it", name, subject, d.whoKeeps())
+	case d.Effect == Restarted:
+		return fmt.Sprintf("%s: %s pauses and returns to its first step; the other clients get the published version", name, subject)
 	case d.Kind == OfSchedule:
 		return fmt.Sprintf("%s: %s, scheduled for %s, will not be published unless it is updated", name, subject, utcTime(d.PublishMs))
 	case d.Kind == OfRequest:
@@ -218,6 +222,8 @@ func (o Configs) disturbedCanary(by *authority, ch *candidate, g *config.Gray) D
 		if ch.MergeCanaries || r != nil && !o.republishes(by.caller, ch) {
 			d.Effect = Merged
 		}
+	case r != nil && ch.restarts && r.Last().Step > 0:
+		d.Effect = Restarted
 	case r != nil:
 		d.Effect = Paused
 	case isTarget && ch.From.v == nil && g.SrcUser != by.author().User:

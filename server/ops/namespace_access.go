@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/apprecords"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/review"
 )
@@ -84,6 +85,7 @@ func (w ServiceWriter) checkNetworks(i *naming.Instance, ephemeral bool) error {
 
 func (w ServiceWriter) outside(what, ip string) error {
 	w.d.Diagnosis.OutsideNetworks(w.sender, w.key, strings.Trim(ip, "[]"))
-	return fault.New(fault.Denied, "%s %s is outside the networks from which namespace %s accepts instances; "+
+	refusal := fault.New(fault.Denied, "%s %s is outside the networks from which namespace %s accepts instances; "+
 		"use another namespace, or ask an administrator to add the network", what, ip, w.key.Namespace).WithCode(CodeNetwork)
+	return w.caller.refused(auth.OfService(w.key), refusal)
 }

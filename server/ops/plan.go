@@ -98,6 +98,9 @@ type planner struct {
 	want []Change
 	// preview means that nothing is written.
 	preview bool
+	// audits means that the caller has asked for a write, so that refusals by a policy are recorded. `audited` has their codes.
+	audits  bool
+	audited map[fault.Code]bool
 	room    *config.Room // nil if the journal decides the quotas
 	seen    map[variant]bool
 	aborted bool
@@ -120,7 +123,7 @@ func (o Configs) newPlanner(c Caller, want []Change, opts Options) *planner {
 	opts.Split = opts.Split || opts.Exact
 	by := authority{caller: c, assumesApproval: opts.Approved, assumesRollout: opts.Approved && !opts.Exact}
 	p := &planner{
-		Configs: o, Options: opts, by: by, want: want,
+		Configs: o, Options: opts, by: by, want: want, audits: true, audited: make(map[fault.Code]bool),
 		room: o.d.Configs.NewRoom(), seen: make(map[variant]bool), id: sha256.New(),
 	}
 	for k, n := range opts.Added {
@@ -133,6 +136,7 @@ func (o Configs) newPlanner(c Caller, want []Change, opts Options) *planner {
 func (o Configs) Plan(ctx context.Context, c Caller, want []Change, opts Options) (*Plan, error) {
 	p := o.newPlanner(c, want, opts)
 	p.preview = true
+	p.audits = c.from.Precheck
 	p.by.compares = opts.Compare && !slices.ContainsFunc(want, func(ch Change) bool { return ch.Digest == nil })
 	plan, _, err := p.all(ctx)
 	return plan, err
@@ -152,7 +156,9 @@ func (p *planner) all(ctx context.Context) (*Plan, []candidate, error) {
 		p.findSuperseded(ctx)
 	}
 	if p.Split {
-		p.split(ctx)
+		if err := p.split(ctx); err != nil {
+			return nil, nil, err
+		}
 	}
 	plan := &Plan{Rows: make([]Row, len(p.want))}
 	var complete []candidate
@@ -201,6 +207,7 @@ func (p *planner) row(ctx context.Context, ch *candidate, r *Row) error {
 			return err
 		}
 		r.refuse(f)
+		p.auditRefusal(ch.Key, f)
 	}
 	if p.preview && p.writes(r) && ch.Digest == nil {
 		r.Disturbs = p.previewDisturbances(ctx, &p.by, ch)

@@ -23,10 +23,11 @@ type gap struct {
 }
 
 // split implements Options.Split. Files without subscribers stay in a rollout of others, so that they roll back with them.
-func (p *planner) split(ctx context.Context) {
+// It returns a fault if the result depends on clients that may still be reconnecting.
+func (p *planner) split(ctx context.Context) error {
 	isDigest := func(ch Change) bool { return ch.Digest != nil }
 	if !p.startsRollout() || slices.ContainsFunc(p.want, isDigest) {
-		return
+		return nil
 	}
 	p.want = slices.Clone(p.want)
 	p.gaps = make(map[config.Key]gap)
@@ -43,7 +44,11 @@ func (p *planner) split(ctx context.Context) {
 			ch.Rollout = nil
 			continue
 		}
-		subscribed := Rollouts(p.Configs).mayHaveSubscribers(ctx, ch.Key)
+		subscribed, reconnecting := Rollouts(p.Configs).mayHaveSubscribers(ctx, ch.Key)
+		subscribersMatter := effect.State != Created || p.d.accessOf(ch.Key.Namespace).RequireTest
+		if reconnecting != nil && subscribersMatter {
+			return reconnecting
+		}
 		if !subscribed {
 			p.gaps[ch.Key] = gap{reason: untestedIdle}
 		}
@@ -59,11 +64,12 @@ func (p *planner) split(ctx context.Context) {
 		}
 	}
 	if isWatched {
-		return
+		return nil
 	}
 	for _, ch := range replaced {
 		ch.Rollout = nil
 	}
+	return nil
 }
 
 // effectOf returns what a change would do without its rollout. It is Same if the change is refused, or is being rolled out.

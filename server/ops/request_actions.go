@@ -304,6 +304,12 @@ func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) erro
 	if stored == nil {
 		return err
 	}
+	// Groups of the first clients that are back would be too large once all are, and no user is there to notice that.
+	if stored[0].Rollout != nil && c.user == nil {
+		if f := o.d.Observe(ctx, []config.Key{r.Key(&r.Items[0])}, nil).Reconnecting(); f != nil {
+			return f
+		}
+	}
 	a, err := Configs(o).admit(ctx, authority{request: r}, requested(r, stored)...)
 	if err == nil {
 		a.by.caller = c
@@ -311,13 +317,13 @@ func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) erro
 		err = Configs(o).commit(ctx, &a)
 	}
 	f := permanent(err)
-	if f == nil {
+	if f == nil || lacksClients(f) {
 		return err
 	}
 	switch f.Code {
 	case review.CodeState, rollout.CodeChanged:
 		return err
-	case rollout.CodeClients, CodeOtherCanary:
+	case CodeOtherCanary:
 		if c.user != nil { // can try again later
 			return err
 		}

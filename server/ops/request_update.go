@@ -52,6 +52,9 @@ func (o Requests) Blockers(ctx context.Context, c Caller, id uint64) (b Blockers
 		}
 	}
 	a, err := Configs(o).admit(ctx, authority{request: r}, requested(r, items)...)
+	if lacksClients(err) { // no fault of the request
+		err = nil
+	}
 	b.Invalid = err
 	if err != nil && fault.CodeOf(err) != CodeRollout && !c.mayAll(auth.Read, r) {
 		b.Invalid = fault.New(fault.Invalid, "the request breaks a validation rule")
@@ -155,7 +158,7 @@ func (o Requests) update(ctx context.Context, c Caller, r *review.Request, resol
 	items := slices.Clone(r.Items)
 	for _, i := range order {
 		if err := Configs(o).vet(ctx, &by, updates[i], together); err != nil {
-			return err
+			return c.refused(auth.OfConfig(updates[i].Key), err)
 		}
 		var next storedItem
 		items[i], err = o.describe(c, updates[i], &next)

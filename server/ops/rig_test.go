@@ -52,7 +52,8 @@ func newRigKeeping(t *testing.T, versions int) *rig {
 
 	var catalog *ai.Catalog
 	var names *search.Index
-	configs, configState := config.New(r.now, config.Options{KeptVersions: versions, Stored: func(k config.Key, before, after *config.Item) {
+	quota := config.Quota{Check: true} // without limits, until a test sets some
+	configs, configState := config.New(r.now, config.Options{KeptVersions: versions, Quota: quota, Stored: func(k config.Key, before, after *config.Item) {
 		names.Changed(k, before, after)
 		catalog.Changed(k)
 	}})

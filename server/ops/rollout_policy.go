@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -37,10 +38,14 @@ func (o Rollouts) checkRequired(ctx context.Context, by *authority, ch *candidat
 		differs, _ := Configs(o).differences(c, ch, now)
 		return !slices.Contains(differs, "content")
 	}
-	if by.assumesRollout || !o.skipsRollout(ctx, c, ch, isSame) {
+	if by.assumesRollout {
 		return nil
 	}
-	if err := o.allowSkip(c, ch); err != nil {
+	skips, reconnecting := o.skipsRollout(ctx, c, ch, isSame)
+	if !skips {
+		return nil
+	}
+	if err := o.allowSkip(c, ch, reconnecting); err != nil {
 		return err
 	}
 	ns := ch.Key.Namespace
@@ -55,29 +60,39 @@ func (o Rollouts) checkRequired(ctx context.Context, by *authority, ch *candidat
 }
 
 // recheckRequired is checkRequired for the author of a request, which may be nil. The rule and the subscribers can be newer
-// than the request.
+// than the request. While it is unknown whether there are any, the request must wait, unless it is an emergency anyway.
 func (o Rollouts) recheckRequired(ctx context.Context, r *review.Request, ch *candidate) error {
 	if r == nil || !o.d.accessOf(r.Namespace).RequireRollout {
 		return nil
 	}
 	author, _ := Requests(o).author(r) // has no permissions if the request has lapsed
 	isSame := func(now Content) bool { return bytes.Equal(now.v.text, ch.Content) }
-	if !o.skipsRollout(ctx, author, ch, isSame) {
+	skips, reconnecting := o.skipsRollout(ctx, author, ch, isSame)
+	if !skips {
 		return nil
 	}
+	if reconnecting != nil && !r.Emergency {
+		const refusal = "namespace %s requires a guarded rollout of files that have subscribers, and %s"
+		return fault.New(fault.Conflict, refusal, r.Namespace, reconnecting.Text).WithCode(reconnecting.Code)
+	}
 	ch.Note.Emergency = true
-	return o.allowSkip(author, ch)
+	return o.allowSkip(author, ch, reconnecting)
 }
 
-func (o Rollouts) allowSkip(c Caller, ch *candidate) error {
+// allowSkip returns a Denied fault unless the caller may skip the rollout. `reconnecting` is the result of skipsRollout.
+func (o Rollouts) allowSkip(c Caller, ch *candidate, reconnecting *fault.Error) error {
 	k := ch.Key
 	if c.May(auth.Emergency, auth.OfConfig(k)) {
 		return nil
 	}
 	why := "choose it in the console, or add --rollout"
-	switch {
+	switch running := o.active(k, ch.gray()); {
 	case ch.promotes:
 		why = "this would skip its tests"
+	case running != nil:
+		why = fmt.Sprintf("an edit of its rollout must keep the percentage, which is %d", running.Last().Percent)
+	case reconnecting != nil:
+		why = reconnecting.Text
 	case ch.Remove:
 		why = "a deletion can't be tested while the file has subscribers"
 	case Configs(o).formal(k) == nil:
@@ -88,34 +103,40 @@ func (o Rollouts) allowSkip(c Caller, ch *candidate) error {
 }
 
 // skipsRollout reports whether a change gives subscribers a content that the namespace wants tested first. isSame compares
-// the change with the published content.
-func (o Rollouts) skipsRollout(ctx context.Context, c Caller, ch *candidate, isSame func(Content) bool) bool {
+// the change with the published content. The fault is that of mayHaveSubscribers.
+func (o Rollouts) skipsRollout(ctx context.Context, c Caller, ch *candidate, isSame func(Content) bool) (bool, *fault.Error) {
 	k := ch.Key
 	access := o.d.accessOf(k.Namespace)
 	if access.RequireTest && ch.promotes && o.active(k, ch.gray()) != nil {
-		return true
+		return true, nil
 	}
 	if !access.RequireRollout {
-		return false
+		return false, nil
 	}
 	now := Configs(o).current(k, "")
 	isOfAI := c.standIn != nil // MCP servers and agents have no rollouts
 	switch {
-	case ch.Rollout != nil, ch.continues != "", ch.StopsCanary(), ch.goesBack(), isOfAI:
-		return false
+	case ch.Rollout != nil, ch.continues != "", ch.restarts, ch.StopsCanary(), ch.goesBack(), isOfAI:
+		return false, nil
 	case now.v == nil && (ch.Remove || !access.RequireTest):
-		return false
+		return false, nil
 	case access.Exempts(Configs(o).writerOf(c, &ch.Change)):
-		return false
+		return false, nil
 	case now.v != nil && ch.Gray == nil && !ch.Remove && isSame(now):
-		return false
+		return false, nil
 	}
 	return o.mayHaveSubscribers(ctx, k)
 }
 
-func (o Rollouts) mayHaveSubscribers(ctx context.Context, k config.Key) bool {
+// mayHaveSubscribers is false only if it is a fact that no client subscribes to k. If the only doubt is that clients may
+// still be reconnecting after a start, the fault says so.
+func (o Rollouts) mayHaveSubscribers(ctx context.Context, k config.Key) (_ bool, reconnecting *fault.Error) {
 	observation := o.d.Observe(ctx, []config.Key{k}, nil)
-	return len(observation.Clients)+len(observation.Missing) > 0
+	if len(observation.Clients)+len(observation.Missing) > 0 {
+		return true, nil
+	}
+	reconnecting = observation.Reconnecting()
+	return reconnecting != nil, reconnecting
 }
 
 // withDigests returns the last event of a rollout with the MD5s of its canaries.

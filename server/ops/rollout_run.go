@@ -196,11 +196,16 @@ func (o Rollouts) proceed(ctx context.Context, r *rollout.Record, e rollout.Even
 	switch {
 	case !ok, isTemporary(f), f.Code == rollout.CodeChanged, f.Code == config.CodeCAS:
 		return err
-	case f.Code == rollout.CodeClients, r.Last().Cause == rollout.Refused: // the next check retries
+	case lacksClients(f), r.Last().Cause == rollout.Refused: // the next check retries
 		return nil
 	}
 	pause := rollout.Event{AtMs: e.AtMs, State: rollout.Paused, Cause: rollout.Refused, Detail: f.Text}
 	return o.d.Rollouts.Save(ctx, journal.Actor{}, r.After(pause))
+}
+
+// lacksClients reports whether a change was refused because of the clients that are connected now, which can change at any time.
+func lacksClients(err error) bool {
+	return fault.CodeOf(err) == rollout.CodeClients || fault.CodeOf(err) == rollout.CodeReconnecting
 }
 
 // isTemporary reports whether a retry may succeed. A Limited fault is temporary if it has no code (too many pending

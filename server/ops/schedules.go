@@ -13,6 +13,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/domain/rollout"
 )
 
 // maxDelay is how late a schedule is still published, for example after a restart. After that, a user must decide.
@@ -41,7 +42,9 @@ func (o Requests) Run(ctx context.Context, c Caller, failed func(error)) error {
 			err := o.tend(ctx, r.ID, !slices.Equal(inputs, examined[r.ID]))
 			if err != nil && ctx.Err() == nil {
 				retry[r.ID] = clock.Mono().Add(retryDelay)
-				failed(fmt.Errorf("request %d: %w", r.ID, err))
+				if !lacksClients(err) {
+					failed(fmt.Errorf("request %d: %w", r.ID, err))
+				}
 				continue
 			}
 			examined[r.ID] = inputs
@@ -97,6 +100,11 @@ func missedNotice(r *review.Request) string {
 	return "The server could not publish this at " + utcTime(r.PublishMs) + ". Publish it now, or schedule it again."
 }
 
+func waitingNotice(r *review.Request) string {
+	return fmt.Sprintf("The rollout that %s scheduled for %s has no healthy clients that it can tell apart. The server retries until %s.",
+		r.Author, utcTime(r.PublishMs), utcTime(r.PublishMs+maxDelay.Milliseconds()))
+}
+
 // tend publishes a request if it is due, or closes it if it can't be published. It returns only errors that need a retry.
 // With `examine`, it also checks a request that isn't due against the current configurations and rules.
 func (o Requests) tend(ctx context.Context, id uint64, examine bool) error {
@@ -120,6 +128,9 @@ func (o Requests) tend(ctx context.Context, id uint64, examine bool) error {
 	if r == nil || r.Status.IsClosed() {
 		return nil
 	}
+	if fault.CodeOf(err) == rollout.CodeClients {
+		return cmp.Or(o.comment(ctx, r, waitingNotice(r)), err)
+	}
 	if err != nil && fault.CodeOf(err) != config.CodeCAS {
 		return err
 	}
@@ -135,11 +146,16 @@ func (o Requests) reportBlocked(ctx context.Context, r *review.Request) error {
 	if err != nil {
 		return err
 	}
+	return o.comment(ctx, r, text)
+}
+
+// comment records why a schedule is blocked, unless `text` is empty or was recorded last.
+func (o Requests) comment(ctx context.Context, r *review.Request, text string) error {
 	text = excerpt.Shorten(text, review.MaxText)
-	if text == "" || text == r.BlockedNotice() {
+	if text == "" || text == r.BlockedNotice() || !o.d.Requests.RecordsBlocked() {
 		return nil
 	}
-	_, err = o.d.Requests.Act(ctx, review.Actor{}, r.ID, review.Action{Name: review.ActBlocked, Text: text})
+	_, err := o.d.Requests.Act(ctx, review.Actor{}, r.ID, review.Action{Name: review.ActBlocked, Text: text})
 	return err
 }
 
@@ -169,7 +185,7 @@ func (o Requests) whyBlocked(ctx context.Context, r *review.Request) (string, er
 	if fault.CodeOf(err) == CodeRollout {
 		return lead + "the namespace requires a guarded rollout.", nil
 	}
-	if permanent(err) != nil {
+	if permanent(err) != nil && !lacksClients(err) {
 		return lead + "it breaks a validation rule.", nil
 	}
 	return "", err

@@ -226,6 +226,7 @@ func (o Stages) StoreKept(ctx context.Context, c Caller, added review.Kept, remo
 func (o Configs) DryRun(ctx context.Context, c Caller, want []Change, opts Options) (rows []Row, refusal, err error) {
 	p := o.newPlanner(c, want, opts)
 	p.preview = true
+	p.audits = c.from.Precheck
 	checked, _, err := p.all(ctx)
 	if err == nil {
 		rows = checked.Rows

@@ -10,6 +10,7 @@ type ProgressTexts struct {
 	Canary, Request, Author string // name or number
 	// Data ID, and one of the above. Blocked also has the time.
 	Merged, Bypassed, Paused, Stopped, Replaced, Stale, Blocked string
+	Restarted                                                   string
 	Repeated                                                    string // data ID, ThisContent or ThisValue, namespace, time
 	Caused                                                      string // like Repeated, without the namespace
 	ThisContent, ThisValue                                      string // ThisValue: keys
@@ -33,6 +34,7 @@ var progressTexts = i18n.Add(&ProgressTexts{
 	Merged:      "%s: this change will be merged into %s.",
 	Bypassed:    "%s: %s won't get this change until it is updated.",
 	Paused:      "%s: this change pauses %s.",
+	Restarted:   "%s: this change pauses %s and returns it to its first step. The other clients get the published version.",
 	Stopped:     "%s: this change stops %s.",
 	Replaced:    "%s: this change replaces %s.",
 	Stale:       "%s: %s will be stale, and must then be updated.",
@@ -59,6 +61,7 @@ var progressTexts = i18n.Add(&ProgressTexts{
 	Merged:      "%s：此变更将合入%s。",
 	Bypassed:    "%s：%s在更新前不会包含此变更。",
 	Paused:      "%s：此变更将暂停%s。",
+	Restarted:   "%s：此变更将暂停%s，并使其退回第一批。其余客户端将获得已发布的版本。",
 	Stopped:     "%s：此变更将停止%s。",
 	Replaced:    "%s：此变更将替换%s。",
 	Stale:       "%s：%s将过期，之后需要更新。",

@@ -58,6 +58,8 @@ type Client struct {
 	warned   *sync.Map
 	// collected, if not nil, receives the warnings instead; see CollectWarnings.
 	collected *[]string
+	// prechecks is set by Precheck.
+	prechecks bool
 	// hintTimeout is command.Env.HintTimeout.
 	hintTimeout time.Duration
 
@@ -91,6 +93,14 @@ func (c *Client) CollectWarnings(list *[]string) *Client {
 	collector := *c
 	collector.collected = list
 	return &collector
+}
+
+// Precheck returns a copy of c for the dry run with which a command checks its changes. Unless the user has asked only for
+// a dry run, the server audits a refusal of that check, because the write will never be sent.
+func (c *Client) Precheck(onlyDryRun bool) *Client {
+	checker := *c
+	checker.prechecks = !onlyDryRun
+	return &checker
 }
 
 // Mute keeps Warn from printing a text that the command has shown in another way.
@@ -250,6 +260,9 @@ func (c *Client) send(
 	c.Authorize(req)
 	if c.ticket != "" {
 		req.Header.Set("Nacre-Ticket", c.ticket)
+	}
+	if c.prechecks {
+		req.Header.Set("Nacre-Precheck", "true")
 	}
 	write := isWrite(method, path, query)
 	resp, err := c.do(req)

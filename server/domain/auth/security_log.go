@@ -31,6 +31,8 @@ type SecurityLog struct {
 	audit  func(via string, d journal.AuditRecord, err error) // see Options.Denied
 
 	logLimit, auditLimit logLimiter
+	// policyLimit is separate, so that a fleet of refused instances can't keep failed logins out of the audit log.
+	policyLimit logLimiter
 }
 
 // logLimiter prevents repeated log entries about rejected requests. Applications repeat such requests every
@@ -79,15 +81,31 @@ type Attempt struct {
 // rejected before they became a command, because the journal records commands. Identical rejections are
 // recorded at most once in ten minutes.
 func (l *SecurityLog) RecordDenial(ctx context.Context, a Attempt, err error) {
+	if fault.CodeOf(err) == CodeMayNot {
+		l.record(ctx, &l.auditLimit, actionDenied, a, err)
+		return
+	}
+	a.Resource = Resource{}
+	l.record(ctx, &l.auditLimit, "login.failed", a, err)
+}
+
+// RecordRefusal is like RecordDenial for a write that a policy has refused, such as a required approval.
+func (l *SecurityLog) RecordRefusal(ctx context.Context, a Attempt, err error) {
+	l.record(ctx, &l.policyLimit, actionDenied, a, err)
+}
+
+const actionDenied = "access.denied"
+
+func (l *SecurityLog) record(ctx context.Context, limit *logLimiter, action string, a Attempt, err error) {
 	if l.audit == nil {
 		return
 	}
-	code := fault.CodeOf(err)
-	d := journal.AuditRecord{Action: "login.failed", User: truncateForLog(a.Name), IP: a.IP, Part: truncateForLog(a.Request), Token: journal.TokenOf(ctx)}
-	if code == CodeMayNot {
-		d.Action, d.Namespace, d.Group, d.Name = "access.denied", a.Resource.Namespace, a.Resource.Group, a.Resource.Name
+	d := journal.AuditRecord{
+		Action: action, User: truncateForLog(a.Name), IP: a.IP, Part: truncateForLog(a.Request), Token: journal.TokenOf(ctx),
+		Namespace: a.Resource.Namespace, Group: a.Resource.Group, Name: a.Resource.Name,
 	}
-	if l.auditLimit.due(strings.Join([]string{d.Action, d.User, lockout.Network(a.IP), string(code), d.Part, a.Resource.String()}, "\x00"), l.clock.Now()) {
+	same := []string{action, d.User, lockout.Network(a.IP), string(fault.CodeOf(err)), d.Part, a.Resource.String()}
+	if limit.due(strings.Join(same, "\x00"), l.clock.Now()) {
 		l.audit(journal.SourceOf(ctx), d, err)
 	}
 }

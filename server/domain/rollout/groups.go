@@ -149,12 +149,15 @@ func sample(all []Member) []Member {
 }
 
 // Begin returns the record after e, which starts the step e.Step with new groups. `proven` is the percentage that already
-// has the canary's content. Begin returns a fault with CodeClients if the clients allow no groups.
+// has the canary's content. Begin returns a fault with CodeClients or CodeReconnecting if the clients allow no groups.
 func (r *Record) Begin(e Event, c *Observation, proven int) (*Record, error) {
 	fit := c.onlyFit(r.Plan)
 	missing := strings.Join(c.Missing, ", ")
 	if len(fit.Clients) == 0 && missing != "" {
 		return nil, fault.New(fault.Unavailable, "a rollout needs a healthy client, but there is no response from %s", missing)
+	}
+	if f := c.Reconnecting(); len(fit.Clients) == 0 && f != nil {
+		return nil, f
 	}
 	if len(fit.Clients) == 0 && (e.Cause != Passed || len(c.Clients) > 0) {
 		return nil, fault.New(fault.Conflict, "a rollout needs a healthy client, and %s has none", r.Key.DataID).WithCode(CodeClients)

@@ -2,9 +2,12 @@ package rollout
 
 import (
 	"cmp"
+	"math"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/base/process"
 )
@@ -58,11 +61,27 @@ type Observation struct {
 	Visitors  map[process.ID]health.Visitor
 	// Missing has the names of the nodes that did not respond.
 	Missing []string
+	// ReconnectWait is for how much longer Clients may be incomplete, because a node has just started.
+	ReconnectWait time.Duration
 	// Sleep waits between the two readings of the request counters that measure the traffic before a rollout. It is nil unless a rollout
 	// really starts, so that a dry run doesn't wait.
 	Sleep func(time.Duration)
 	// Checker may be nil.
 	Checker Checker
+}
+
+// CodeReconnecting is the code of a Conflict fault if a decision needs the clients that may still be reconnecting.
+const CodeReconnecting fault.Code = "clientsReconnecting"
+
+// Reconnecting returns a fault with CodeReconnecting while clients may be missing only because a node has just started.
+// Otherwise it returns nil.
+func (c *Observation) Reconnecting() *fault.Error {
+	if c.ReconnectWait <= 0 {
+		return nil
+	}
+	const text = "the server has just started, so the clients of %s may still be reconnecting; try again in %d s"
+	seconds := int64(math.Ceil(c.ReconnectWait.Seconds()))
+	return fault.New(fault.Conflict, text, strings.Join(c.DataIDs, ", "), seconds).WithCode(CodeReconnecting)
 }
 
 // AddInstance adds an instance at the IP address of a client. Instances of several services at one port count as one.

@@ -221,3 +221,11 @@ func (r *Record) After(e Event) *Record {
 	}
 	return &next
 }
+
+// BackAtFirstStep is like After for a pause that also returns the rollout to its first step.
+func (r *Record) BackAtFirstStep(pause Event) *Record {
+	next := r.After(pause)
+	next.Last().Step = 0
+	next.Last().Percent = r.Events[0].Percent
+	return next
+}

@@ -36,6 +36,8 @@ type Config struct {
 	// Revision returns the revision of the last change on this node. Nil means that the node is always up to
 	// date.
 	Revision func() uint64
+	// ReconnectWait returns for how much longer clients may be reconnecting, because this node has just begun to serve. It may be nil.
+	ReconnectWait func() time.Duration
 	// Sums returns the checksums of this node's configurations.
 	Sums func() config.Sums
 	// OnOutvoted, if set, is called when a majority of the members have the same checksum of their configurations at an entry of the raft

@@ -26,6 +26,8 @@ type rollAnswer struct {
 	delivery.Roll
 	// Reregistered is only set for RollCall.List; see naming.Queries.Reregistered.
 	Reregistered []*health.Instance `json:",omitzero"`
+	// ReconnectWait is only set for RollCall.List; see Config.ReconnectWait.
+	ReconnectWait time.Duration `json:",omitzero"`
 }
 
 // reregisteredWithin is how far back an observation looks for instances that have registered again. It is longer than the time between two
@@ -58,6 +60,9 @@ func (n *Nodes) localRoll(ctx context.Context, q rollRequest) (rollAnswer, error
 	if q.List {
 		answer.Reregistered = n.cfg.Naming.Queries.Reregistered(reregisteredWithin)
 	}
+	if q.List && n.cfg.ReconnectWait != nil {
+		answer.ReconnectWait = n.cfg.ReconnectWait()
+	}
 	return answer, nil
 }
 
@@ -72,6 +77,7 @@ func (n *Nodes) Observe(ctx context.Context, keys []config.Key, canary *config.G
 		addRoll(c, answers)
 		for _, a := range answers {
 			reregistered = append(reregistered, a.Value.Reregistered...)
+			c.ReconnectWait = max(c.ReconnectWait, a.Value.ReconnectWait)
 		}
 	}
 	c.Instances = make(map[string][]*health.Instance, len(c.Clients))

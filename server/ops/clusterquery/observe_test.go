@@ -154,3 +154,11 @@ func (c waitingChecker) Check(list []*health.Instance, _ time.Duration) error {
 	c.Await(list, time.Minute)
 	return nil
 }
+
+func TestObservationWaitsForTheClientsOfAnotherNode(t *testing.T) {
+	l := newListening()
+	l.nodes[1].cfg.ReconnectWait = func() time.Duration { return 20 * time.Second }
+	if got := l.nodes[0].Observe(t.Context(), []config.Key{l.key}, nil).ReconnectWait; got != 20*time.Second {
+		t.Errorf("clients may reconnect for %v, want the 20s of the node that has started", got)
+	}
+}

@@ -57,6 +57,7 @@ func disturbance(r *page.Request, d ops.Disturbance) string {
 	}
 	effects := map[ops.Effect]string{
 		ops.Merged: w.Merged, ops.Bypassed: w.Bypassed, ops.Paused: w.Paused, ops.Stopped: w.Stopped, ops.Replaced: w.Replaced, ops.Stale: w.Stale,
+		ops.Restarted: w.Restarted,
 	}
 	text := i18n.Fill(effects[d.Effect], d.Key.DataID, subject)
 	if d.Clients > 0 {
