@@ -1,12 +1,17 @@
 package cli_test
 
 import (
+	"errors"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli/internal/clitest"
+	"github.com/nacre-server/nacre/server/domain/review"
+	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
 func TestCreateAndDeleteNamespace(t *testing.T) {
@@ -28,6 +33,51 @@ func TestCreateAndDeleteNamespace(t *testing.T) {
 	x.Exit(1)
 	s.Want(0, clitest.Words("namespaces rm Staging"), "Deleted namespace stg.")
 	s.Want(3, clitest.Words("namespaces rm stg"), "not found")
+}
+
+func TestDeletionOfNamespaceSaysWhatEndsAndStays(t *testing.T) {
+	t.Parallel()
+	server, admin := servertest.Start(t), review.Actor{User: "nacos"}
+	s := clitest.NewShell(t, server.URL)
+	s.Want(0, clitest.Words("namespaces create shop"))
+	setAccess := func(ch review.AccessChange) {
+		if err := server.Requests().SetAccess(t.Context(), admin, "shop", ch); err != nil {
+			t.Fatal(err)
+		}
+	}
+	setAccess(review.AccessChange{PublicMCP: new(true), Networks: []string{"10.0.0.0/8"}})
+	x := s.InTerminal("namespaces", "rm", "shop")
+	for _, line := range []string{"Ends with it:", "public MCP list", "Kept for", "networks of instances (only 10.0.0.0/8)"} {
+		x.Await(line, "")
+	}
+	x.Await("Delete namespace shop? [y/N]", "n")
+	x.Exit(1)
+	s.Want(0, clitest.Words("namespaces rm shop"), "Deleted namespace shop.\nEnded with it:\n  public MCP list\nKept for")
+}
+
+func TestRefusedApplyIsAuditedButNotItsDryRun(t *testing.T) {
+	t.Parallel()
+	server, dir := servertest.Start(t), t.TempDir()
+	s := clitest.NewShell(t, server.URL)
+	s.Want(0, clitest.Words("namespaces create shop"))
+	err := os.WriteFile(filepath.Join(dir, "a.yml"), []byte("a: 1\n"), 0o600)
+	if err := errors.Join(err, server.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "shop", true, "")); err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []struct {
+		command string
+		entries int
+	}{
+		{command: "apply --dry-run"}, {command: "import --dry-run"},
+		{command: "apply --yes", entries: 1}, {command: "import --yes", entries: 2},
+	} {
+		_, stdout, stderr := s.Run(append(clitest.Words(step.command+" -n shop"), dir)...)
+		page, err := server.Audit().Find(t.Context(), audit.Filter{Action: "access.denied"}, 0, 9)
+		if err != nil || len(page.Entries) != step.entries || !strings.Contains(stdout+stderr, "require an approval") {
+			t.Errorf("%s printed %s%s and left the refusals %+v (%v), want %d",
+				step.command, stdout, stderr, page.Entries, err, step.entries)
+		}
+	}
 }
 
 func TestSecondRollbackSaysThatItUndoesAnUndo(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
@@ -87,7 +88,10 @@ type NamespacesRmCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*NamespacesRmCmd) Help() string {
-	return `Exit codes: 0 deleted, 3 not found, 5 the namespace is in use, 1 failed or not confirmed, 2 invalid usage.`
+	return `The namespace's open requests, schedules, exemptions, public MCP list, stage links and overrides end with it.
+Its protections and the permissions of users stay, and apply to a new namespace with the same ID. The command lists all of these.
+
+Exit codes: 0 deleted, 3 not found, 5 the namespace is in use or has changed, 1 failed or not confirmed, 2 invalid usage.`
 }
 
 // Run implements the command.
@@ -105,18 +109,53 @@ func (c *NamespacesRmCmd) Run(env *command.Env, server *client.Client) error {
 	if err := requireEmpty(env, server, id); err != nil {
 		return err
 	}
-	if !c.Yes && !env.Confirm(fmt.Sprintf("Delete namespace %s?", id)) {
-		return errors.New("nothing was deleted")
+	var shown apitypes.NamespaceDeletion
+	if !c.Yes && env.IsInteractive() {
+		if shown, err = confirmDeletion(env, server, id); err != nil {
+			return err
+		}
 	}
-	existed, err := deleteIfEmpty(env, server, id)
+	done, err := deleteIfEmpty(env, server, id, shown.Preview)
 	if err != nil {
 		return err
 	}
-	if !existed {
+	if !done.Existed {
 		return command.Exit(command.ExitConflict, fmt.Errorf("namespace %s is listed only because it is in use, and disappears with its last service", id))
 	}
-	_, err = fmt.Fprintf(env.Stdout, "Deleted namespace %s.\n", id)
+	_, err = fmt.Fprintf(env.Stdout, "Deleted namespace %s.\n%s", id, describeDeletion(&done, "Ended with it"))
 	return err
+}
+
+// confirmDeletion shows what the deletion of a namespace does, and asks. The result is empty if the server is too old to say.
+func confirmDeletion(env *command.Env, server *client.Client, id string) (shown apitypes.NamespaceDeletion, _ error) {
+	err := server.Call(env.Context(), http.MethodDelete, "/namespaces/"+url.PathEscape(id), url.Values{"dryRun": {"true"}}, nil, &shown)
+	if err != nil && !client.LacksParameter(err) {
+		return shown, client.AsConflict(err)
+	}
+	fmt.Fprint(env.Stderr, describeDeletion(&shown, "Ends with it"))
+	if !env.Confirm(fmt.Sprintf("Delete namespace %s?", id)) {
+		return shown, errors.New("nothing was deleted")
+	}
+	return shown, nil
+}
+
+// describeDeletion lists what ends under the heading `ends`, what stays, and the users.
+func describeDeletion(d *apitypes.NamespaceDeletion, ends string) string {
+	var b strings.Builder
+	list := func(heading string, references []apitypes.NamespaceReference) {
+		if len(references) > 0 {
+			fmt.Fprintf(&b, "%s:\n", heading)
+		}
+		for _, ref := range references {
+			fmt.Fprintf(&b, "  %s\n", output.Printable(ref.Text))
+		}
+	}
+	list(ends, d.Ends)
+	list("Kept for a new namespace with this ID", d.Stays)
+	if len(d.Users) > 0 {
+		fmt.Fprintf(&b, "Users who keep access to this ID: %s\n", output.Printable(strings.Join(d.Users, ", ")))
+	}
+	return b.String()
 }
 
 // requireEmpty returns an error with advice if a namespace has configurations.
@@ -130,20 +169,22 @@ func requireEmpty(env *command.Env, server *client.Client, id string) error {
 	return command.Exit(command.ExitConflict, fmt.Errorf(text, id, output.Plural(count, "configuration", "configurations"), list, remove))
 }
 
-// deleteIfEmpty deletes a namespace unless it has got a configuration since the question.
-func deleteIfEmpty(env *command.Env, server *client.Client, id string) (existed bool, err error) {
-	var answer struct{ Existed bool }
+// deleteIfEmpty deletes a namespace unless it has got a configuration since the question, or `preview` is outdated.
+func deleteIfEmpty(env *command.Env, server *client.Client, id, preview string) (answer apitypes.NamespaceDeletion, err error) {
 	path, query := "/namespaces/"+url.PathEscape(id), url.Values{"operator": {env.Getenv("USER")}, "ifEmpty": {"true"}}
+	if preview != "" {
+		query.Set("preview", preview)
+	}
 	err = server.Call(env.Context(), http.MethodDelete, path, query, nil, &answer)
 	if client.LacksParameter(err) { // an older server doesn't check that itself
 		if err := requireEmpty(env, server, id); err != nil {
-			return false, err
+			return answer, err
 		}
 		query.Del("ifEmpty")
 		err = server.Call(env.Context(), http.MethodDelete, path, query, nil, &answer)
 	}
 	if err != nil {
-		return false, client.AsConflict(err)
+		return answer, client.AsConflict(err)
 	}
-	return answer.Existed, nil
+	return answer, nil
 }

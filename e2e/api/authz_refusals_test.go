@@ -69,7 +69,8 @@ func TestRefusalsByPoliciesAreAudited(t *testing.T) {
 	if err := s.Requests().SetAccess(ctx, admin, "fenced", review.AccessChange{Networks: []string{"10.0.0.0/8"}}); err != nil {
 		t.Fatal(err)
 	}
-	rule := schema.Rule{Name: "ports", Namespaces: []string{"ruled"}, Group: "*", DataID: "*", Enforced: true, Schema: `{"required":["port"]}`}
+	rule := schema.Rule{Name: "ports", Namespaces: []string{"ruled"}, Group: "*", DataID: "*", Enforced: true}
+	rule.Schema = `{"required":["port"]}`
 	if _, err := s.Ops().Rules.Save(ctx, s.Ops().System(), ops.RuleChange{Rule: rule}); err != nil {
 		t.Fatal(err)
 	}
@@ -79,8 +80,14 @@ func TestRefusalsByPoliciesAreAudited(t *testing.T) {
 		{name: "dry run of an import", target: "/nacre/v1/imports?namespace=approved&dryRun", body: `{"configs":` + twoFiles + `}`},
 		{name: "list", target: "/nacre/v1/changes?namespace=approved", body: `{"changes":` + twoFiles + `}`, why: "require an approval"},
 		{name: "import", target: "/nacre/v1/imports?namespace=approved", body: `{"configs":` + twoFiles + `}`, why: "require an approval"},
-		{name: "network", target: "/nacos/v1/ns/instance", body: "namespaceId=fenced&serviceName=a&ip=127.0.0.1&port=80", why: "outside the networks"},
-		{name: "rule", target: "/nacos/v1/cs/configs", body: "tenant=ruled&group=g&dataId=a.yaml&content=a: 1", why: "a.yaml breaks a validation rule"},
+		{
+			name: "network", target: "/nacos/v1/ns/instance", body: "namespaceId=fenced&serviceName=a&ip=127.0.0.1&port=80",
+			why: "outside the networks",
+		},
+		{
+			name: "rule", target: "/nacos/v1/cs/configs", body: "tenant=ruled&group=g&dataId=a.yaml&content=a: 1",
+			why: "a.yaml breaks a validation rule",
+		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			before := len(denials(t, s))
@@ -103,7 +110,8 @@ func TestRolloutIsRequiredForAMinuteAfterARestart(t *testing.T) {
 	if _, err := s.Configs().Publish(t.Context(), journal.Actor{}, first); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Requests().SetAccess(t.Context(), review.Actor{User: "nacos"}, "prod", review.AccessChange{RequireRollout: new(true)}); err != nil {
+	required := review.AccessChange{RequireRollout: new(true)}
+	if err := s.Requests().SetAccess(t.Context(), review.Actor{User: "nacos"}, "prod", required); err != nil {
 		t.Fatal(err)
 	}
 	publish := func(content string, wantStatus int, wantText string) {

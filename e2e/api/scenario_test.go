@@ -304,7 +304,10 @@ func TestNamespaces(t *testing.T) {
 		{Name: "change what is not there", Method: "PUT", Path: at + "/nope", Body: `{"name":"n2"}`, Status: 404},
 		{Name: "change the default one", Method: "PUT", Path: at + "/public", Body: `{"name":"n2"}`, Status: 400},
 		{Name: "a page", Method: "GET", Path: at + "?size=1&page=2", Has: []string{`"total":3,"page":2,"pages":3`, `"id":"dev"`}},
-		{Name: "remove", Method: "DELETE", Path: at + "/dev", Want: `{"existed":true}`},
+		{
+			Name: "remove", Method: "DELETE", Path: at + "/dev",
+			Want: `{"existed":true,"stays":[{"kind":"configs","name":"1","text":"configurations (1)"}]}`,
+		},
 		{Name: "remove again", Method: "DELETE", Path: at + "/dev", Want: `{"existed":false}`},
 		{Name: "remove the default one", Method: "DELETE", Path: at + "/public", Status: 400},
 		{Name: "what was in it stays", Method: "GET", Path: "/nacre/v1/config?namespace=dev&group=g&dataId=a", Has: []string{`"content":"x"`}},

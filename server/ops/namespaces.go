@@ -235,35 +235,3 @@ func (o Namespaces) SetProduction(ctx context.Context, c Caller, id string, prod
 	}
 	return o.d.Requests.SetProduction(ctx, c.reviewActor(), id, production)
 }
-
-// Remove deletes a namespace and reports whether it existed. Its configurations stay, and so does their protection. It
-// returns a Conflict fault if the namespace has registered instances.
-func (o Namespaces) Remove(ctx context.Context, c Caller, id string) (existed bool, err error) {
-	if err := c.allowOperator(); err != nil {
-		return false, err
-	}
-	if services, instances := o.d.Naming.Queries.CountIn(id); instances > 0 && o.d.Namespaces.Get(id) != nil {
-		return true, fault.New(fault.Conflict, "namespace %s is in use: it has %d services with %d instances; deregister them first", id, services, instances)
-	}
-	if o.IsProduction(id) && o.d.Configs.CountIn(id) > 0 {
-		if err := o.mark(ctx, c, NamespaceChange{ID: id}, true); err != nil {
-			return true, err
-		}
-	}
-	return o.d.Namespaces.Remove(ctx, c.actor(), id)
-}
-
-// RemoveEmpty is like Remove, but returns a Conflict fault if the namespace has configurations, also if another node has just
-// published one. A configuration that is published during the call counts as published after it.
-func (o Namespaces) RemoveEmpty(ctx context.Context, c Caller, id string) (existed bool, err error) {
-	if err := c.allowOperator(); err != nil {
-		return false, err
-	}
-	if err := o.d.Strong(ctx); err != nil {
-		return false, err
-	}
-	if o.d.Configs.CountIn(id) > 0 {
-		return true, fault.New(fault.Conflict, "namespace %s has configurations, so it was not deleted; delete them first", id)
-	}
-	return o.Remove(ctx, c, id)
-}

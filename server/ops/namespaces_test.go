@@ -50,8 +50,9 @@ func TestRemoveEmptySeesConfigurationOfAnotherNode(t *testing.T) {
 		_, err := r.d.Configs.Publish(ctx, journal.Actor{}, config.PublishRequest{Key: key, Content: []byte("a: 1")})
 		return err
 	}
-	if _, err := r.Namespaces.RemoveEmpty(ctx, r.as("admin"), "a"); fault.KindOf(err) != fault.Conflict || r.Namespaces.NameOf("a") != "Shop" {
-		t.Errorf("RemoveEmpty returned %v and left the name %q, want a conflict and Shop", err, r.Namespaces.NameOf("a"))
+	_, err = r.Namespaces.Remove(ctx, r.as("admin"), "a", DeleteOptions{IfEmpty: true})
+	if fault.KindOf(err) != fault.Conflict || r.Namespaces.NameOf("a") != "Shop" {
+		t.Errorf("Remove returned %v and left the name %q, want a conflict and Shop", err, r.Namespaces.NameOf("a"))
 	}
 }
 

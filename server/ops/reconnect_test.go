@@ -40,7 +40,8 @@ func (r trial) wantSchedule(when string, status review.Status, comments int) {
 	r.t.Helper()
 	err := r.Requests.tend(r.t.Context(), 1, true)
 	if q := r.d.Requests.Get(1); q.Status != status || len(q.Comments) != comments {
-		r.t.Fatalf("%s: the request is %s with the comments %+v and the error %v, want %s with %d", when, q.Status, q.Comments, err, status, comments)
+		r.t.Fatalf("%s: the request is %s with the comments %+v and the error %v, want %s with %d",
+			when, q.Status, q.Comments, err, status, comments)
 	}
 }
 

@@ -49,7 +49,8 @@ func (c Caller) refused(r auth.Resource, err error) error {
 	ctx := journal.WithToken(journal.WithSource(context.Background(), c.from.Via), c.token())
 	switch {
 	case fault.CodeOf(err) == schema.CodeBroken: // its message may quote the content
-		c.d.Users.Log.RecordRefusal(ctx, attempt, fault.New(fault.Invalid, "%s breaks a validation rule", r.Name).WithCode(schema.CodeBroken))
+		why := fault.New(fault.Invalid, "%s breaks a validation rule", r.Name).WithCode(schema.CodeBroken)
+		c.d.Users.Log.RecordRefusal(ctx, attempt, why)
 	case breaksPolicy:
 		c.d.Users.Log.RecordRefusal(ctx, attempt, err)
 	case c.from.Via == journal.ByConsole:

@@ -267,6 +267,9 @@ func (o Requests) recheck(ctx context.Context, c Caller, r *review.Request) ([]s
 	if f := cmp.Or(o.lapsed(r), o.changed(r, items)); f != nil {
 		return nil, o.end(ctx, c, r, f)
 	}
+	if items[0].InCreated && !o.d.Namespaces.Created(r.Namespace) {
+		return nil, o.end(ctx, c, r, deletedNamespace(r.Namespace))
+	}
 	return items, nil
 }
 

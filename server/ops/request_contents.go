@@ -44,6 +44,9 @@ type storedItem struct {
 	GoesBack bool `json:"goesBack,omitzero"`
 	// Origin is set by a promotion.
 	Origin config.Origin `json:"origin,omitzero"`
+	// InCreated means that the namespace had been created. If it no longer is, the request must not bring it back. That covers a request
+	// that is opened during the deletion, and a deletion by an older node or by a Nacos server on the same database.
+	InCreated bool `json:"inCreated,omitzero"`
 
 	content []byte
 }
@@ -97,6 +100,7 @@ func (o Requests) describe(c Caller, ch *candidate, it *storedItem) (review.Item
 		it.Origin = ch.Note.Origin
 	}
 	it.GoesBack = ch.goesBack()
+	it.InCreated = o.d.Namespaces.Created(k.Namespace)
 	if now != nil && now.Formal != nil {
 		out.Base, it.BaseMD5 = now.Formal.Revision, now.Formal.MD5
 	}

@@ -67,7 +67,7 @@ func (o Requests) findSame(ctx context.Context, c Caller, r *review.Request, con
 		if private || !c.mayAll(auth.View, other) || o.lapsed(other) != nil {
 			continue
 		}
-		switch stored, err := o.d.Requests.Contents(ctx, other.ID); {
+		switch stored, err := o.comparableContents(ctx, other); {
 		case fault.KindOf(err) == fault.NotFound: // deleted meanwhile
 		case err != nil:
 			return nil, err
@@ -76,6 +76,19 @@ func (o Requests) findSame(ctx context.Context, c Caller, r *review.Request, con
 		}
 	}
 	return nil, nil
+}
+
+// comparableContents returns the contents of a request as a repeat of it would encode them now. Its namespace may have been
+// created since, and older versions of Nacre didn't record that.
+func (o Requests) comparableContents(ctx context.Context, r *review.Request) ([]byte, error) {
+	items, err := o.load(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	for i := range items {
+		items[i].InCreated = items[i].InCreated || o.d.Namespaces.Created(r.Namespace)
+	}
+	return encodeItems(items)
 }
 
 // isSameTime reports whether a new request asks for the time of an earlier one. A request without a time also matches one

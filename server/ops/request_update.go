@@ -169,6 +169,7 @@ func (o Requests) update(ctx context.Context, c Caller, r *review.Request, resol
 		next.CanaryBase = stored[i].CanaryBase
 		next.StopCanaries = stored[i].StopCanaries
 		next.Origin = stored[i].Origin
+		next.InCreated = stored[i].InCreated
 		next.GoesBack = stored[i].GoesBack && resolved == nil
 		stored[i] = next
 	}

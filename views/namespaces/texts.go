@@ -25,6 +25,7 @@ type Texts struct {
 	SameName                                  string // ID of the other namespace
 	RemoveTitle                               string // name
 	RemoveText, RemoveStays                   string
+	Deletion                                  DeletionTexts
 	NotEmpty                                  string // number of configurations
 	HasServices                               string // number of services, number of instances
 	Filter, None                              string
@@ -45,6 +46,20 @@ type Texts struct {
 	SavedPartly                                              string // settings
 	ChangedMeanwhile                                         string // setting, value
 	MCPServers, PublicMCP, PublicMCPStarts                   string
+}
+
+// DeletionTexts say what the deletion of a namespace does.
+type DeletionTexts struct {
+	Ends, Ended, Stays, Users string // a list
+	Separator                 string
+	Changed                   string // name
+	// The names of policies.
+	Approval, Reason, Exempt, PreselectRollout, RequireRollout, RequireTest string
+	Networks, PublicMCP, Production, Quota, MaxSize                         string
+
+	Request, Schedule, Overrides string // number
+	Stage, Rule, Target          string // name
+	FirstStage                   string
 }
 
 var texts = i18n.Add(&english, &chinese)
@@ -71,7 +86,18 @@ var english = Texts{
 	SameName:    "The namespace with the ID %s has the same name.",
 	RemoveTitle: "Delete %s?", RemoveText: "The namespace is empty. Applications that still use its ID will find no configurations or services.",
 	RemoveStays: "Configurations deleted earlier can still be restored: create a namespace with the same ID.",
-	NotEmpty:    "This namespace still has %s configuration{|s}. Delete them first.", HasServices: "This namespace still has %s service{|s} with %s instance{|s}. Delete them first.",
+	Deletion: DeletionTexts{
+		Ends: "Ends with it: %s.", Ended: "Ended with it: %s.", Stays: "Kept for a new namespace with this ID: %s.",
+		Users: "Users who keep access to this ID: %s.", Separator: ", ",
+		Changed:  "%s was not deleted, because its requests or settings have changed. Review them, and delete it again.",
+		Approval: "required approval", Reason: "required reason", Exempt: "exemptions from approval",
+		PreselectRollout: "preselected rollout",
+		RequireRollout:   "required rollout", RequireTest: "required check of rollouts", Networks: "instance networks",
+		PublicMCP: "public MCP list", Production: "production mark", Quota: "quota of configurations", MaxSize: "size limit",
+		Request: "request %s", Schedule: "scheduled request %s", Overrides: "%s instance override{|s}",
+		Stage: "stage link with %s", Rule: "validation rule %s", Target: "notification target %s", FirstStage: "place as a first stage",
+	},
+	NotEmpty: "This namespace still has %s configuration{|s}. Delete them first.", HasServices: "This namespace still has %s service{|s} with %s instance{|s}. Delete them first.",
 	Filter: "Filter namespaces",
 	None:   "No matching namespaces.", DescBad: "Must not exceed %s characters.",
 
@@ -120,7 +146,17 @@ var chinese = Texts{
 	SameName:    "ID 为 %s 的命名空间与它同名。",
 	RemoveTitle: "删除 %s？", RemoveText: "该命名空间为空。仍在使用该 ID 的应用将读取不到配置和服务。",
 	RemoveStays: "此前删除的配置仍可恢复：重新创建相同 ID 的命名空间即可。",
-	NotEmpty:    "该命名空间还有 %s 个配置，请先删除。", HasServices: "该命名空间还有 %s 个服务、%s 个实例，请先删除。",
+	Deletion: DeletionTexts{
+		Ends: "将随之终止：%s。", Ended: "已随之终止：%s。", Stays: "以下内容保留，并适用于相同 ID 的新命名空间：%s。",
+		Users: "仍有权访问该 ID 的用户：%s。", Separator: "、",
+		Changed:  "%s 未被删除，因为其申请或设置已变化。请确认后重新删除。",
+		Approval: "强制审批", Reason: "必须填写原因", Exempt: "审批豁免", PreselectRollout: "默认分批发布",
+		RequireRollout: "强制分批发布", RequireTest: "分批发布须经检查确认", Networks: "实例网段",
+		PublicMCP: "公开的 MCP 列表", Production: "生产环境标记", Quota: "配置数量配额", MaxSize: "大小上限",
+		Request: "申请 %s", Schedule: "定时申请 %s", Overrides: "%s 个实例的覆盖设置",
+		Stage: "与 %s 的环境顺序", Rule: "校验规则 %s", Target: "通知目标 %s", FirstStage: "作为首个环境的设置",
+	},
+	NotEmpty: "该命名空间还有 %s 个配置，请先删除。", HasServices: "该命名空间还有 %s 个服务、%s 个实例，请先删除。",
 	Filter: "筛选命名空间",
 	None:   "没有匹配的命名空间。", DescBad: "最多 %s 个字符。",
 

@@ -21,3 +21,19 @@ type CreateNamespaceBody struct {
 	Desc       string `json:"desc" optional:"true" doc:"up to 256 characters"`
 	Production *bool  `json:"production,omitempty" optional:"true" doc:"needs an administrator; default: true if the ID or name looks like production"`
 }
+
+// NamespaceDeletion is what the deletion of a namespace does.
+type NamespaceDeletion struct {
+	Existed bool                 `json:"existed" doc:"false if the namespace wasn't created; nothing changes then"`
+	Preview string               `json:"preview,omitempty" doc:"after a dry run: the value for the parameter preview"`
+	Ends    []NamespaceReference `json:"ends,omitempty" doc:"what ends with the namespace"`
+	Stays   []NamespaceReference `json:"stays,omitempty" doc:"what stays, and applies to a new namespace with the same ID"`
+	Users   []string             `json:"users,omitempty" doc:"users who keep access to the ID; only administrators get this list"`
+}
+
+// NamespaceReference is something that refers to the ID of a namespace.
+type NamespaceReference struct {
+	Kind string `json:"kind" enum:"policy,request,schedule,previousStage,nextStage,overrides,configs,services,rule,notificationTarget"`
+	Name string `json:"name" doc:"ID of the policy or stage, number of the request, name of the rule or target, or a count"`
+	Text string `json:"text" doc:"description for people"`
+}

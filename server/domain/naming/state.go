@@ -394,6 +394,11 @@ func (s *State) OverridesAt(ip string) []*Override {
 	return slices.DeleteFunc(s.allOverrides(), func(o *Override) bool { return o.Of.IP != ip })
 }
 
+// OverridesIn returns the overrides in a namespace, in no particular order.
+func (s *State) OverridesIn(namespace string) []*Override {
+	return slices.DeleteFunc(s.allOverrides(), func(o *Override) bool { return o.Key.Namespace != namespace })
+}
+
 // allOverrides returns the overrides of all services, in no particular order.
 func (s *State) allOverrides() []*Override {
 	s.mu.RLock()

@@ -136,11 +136,13 @@ func (a namespacesAPI) updateNamespace(c *fiber.Ctx, in *updateNamespaceIn) (*ap
 type removeNamespaceIn struct {
 	namespaceIn
 	operatorIn
-	IfEmpty bool `query:"ifEmpty" doc:"refuse with 409 if the namespace has configurations, which otherwise stay"`
+	IfEmpty bool   `query:"ifEmpty" doc:"refuse with 409 if the namespace has configurations, which otherwise stay"`
+	DryRun  bool   `query:"dryRun" doc:"change nothing, only report what would end and stay"`
+	Preview string `query:"preview" doc:"ID from a dry run; refuse with 409 if anything else would end now"`
 }
 
 // removeNamespace removes a namespace, but not its configurations.
-func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*existedAnswer, error) {
+func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*apitypes.NamespaceDeletion, error) {
 	ns, err := a.FindNamespace(c, in.ID)
 	if err != nil {
 		return nil, err
@@ -151,10 +153,18 @@ func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*ex
 	if ns.Unknown {
 		warnUnknown(c, ns)
 	}
-	remove := a.Ops.Namespaces.Remove
-	if in.IfEmpty {
-		remove = a.Ops.Namespaces.RemoveEmpty
+	opts := ops.DeleteOptions{IfEmpty: in.IfEmpty, Preview: in.Preview, DryRun: in.DryRun}
+	d, err := a.Ops.Namespaces.Remove(c.UserContext(), a.CallerAs(c, in.Operator), in.ID, opts)
+	answer := &apitypes.NamespaceDeletion{Existed: d.Existed, Ends: referencesOf(d.Ends), Stays: referencesOf(d.Stays), Users: d.Users}
+	if in.DryRun {
+		answer.Preview = d.Preview()
 	}
-	existed, err := remove(c.UserContext(), a.CallerAs(c, in.Operator), in.ID)
-	return &existedAnswer{Existed: existed}, err
+	return answer, err
+}
+
+func referencesOf(list []ops.Reference) (out []apitypes.NamespaceReference) {
+	for _, ref := range list {
+		out = append(out, apitypes.NamespaceReference{Kind: string(ref.Kind), Name: ref.Name, Text: ref.Text})
+	}
+	return out
 }

@@ -208,8 +208,13 @@ func configOperations(a *api) []endpoint {
 			Faults: []int{http.StatusNotFound}, Example: exampleNamespace,
 		}, namespacesAPI{a}.updateNamespace),
 		jsonEndpoint(openapi.Operation{
-			ID: "deleteNamespace", Method: http.MethodDelete, Path: "/namespaces/{id}", Summary: "Delete a namespace. Its contents are kept.",
-			Example: existedAnswer{Existed: true},
+			ID: "deleteNamespace", Method: http.MethodDelete, Path: "/namespaces/{id}",
+			Summary: "Delete a namespace, and end its requests, exemptions and public MCP list. Its contents and protections are kept.",
+			Example: apitypes.NamespaceDeletion{
+				Existed: true, Users: []string{"anna"},
+				Ends:  []apitypes.NamespaceReference{{Kind: "request", Name: "7", Text: "request 7 by anna"}},
+				Stays: []apitypes.NamespaceReference{{Kind: "policy", Name: "approval", Text: "required approval"}},
+			},
 		}, namespacesAPI{a}.removeNamespace),
 		jsonEndpoint(openapi.Operation{
 			ID: "getDelivery", Method: http.MethodGet, Path: "/delivery", Summary: "List the clients subscribed to a configuration, with their sync state.",

@@ -120,7 +120,7 @@ func (a *api) removeNamespace(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	if _, err := a.Ops.Namespaces.Remove(nacos.Context(c), a.CallerAs(c, p.Operator()), id); err != nil {
+	if _, err := a.Ops.Namespaces.Remove(nacos.Context(c), a.CallerAs(c, p.Operator()), id, ops.DeleteOptions{}); err != nil {
 		return err
 	}
 	return sendBool(c, true)

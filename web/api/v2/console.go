@@ -86,7 +86,7 @@ func (a *api) removeNamespace(c *fiber.Ctx, p *nacos.Params) error {
 	if !ok {
 		return nacos.MissingArgument("namespaceId", "String")
 	}
-	if _, err := a.Ops.Namespaces.Remove(nacos.Context(c), a.CallerAs(c, p.Operator()), id); err != nil {
+	if _, err := a.Ops.Namespaces.Remove(nacos.Context(c), a.CallerAs(c, p.Operator()), id, ops.DeleteOptions{}); err != nil {
 		return err
 	}
 	return nacos.OK(c, true)

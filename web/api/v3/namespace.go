@@ -116,7 +116,7 @@ func (a *api) removeNamespace(c *fiber.Ctx, p *nacos.Params) error {
 		return err
 	}
 	if id != resource.DefaultNamespace && a.Ops.Namespaces.Exists(a.Caller(c), id) {
-		if _, err := a.Ops.Namespaces.Remove(c.UserContext(), a.CallerAs(c, p.Operator()), id); err != nil {
+		if _, err := a.Ops.Namespaces.Remove(c.UserContext(), a.CallerAs(c, p.Operator()), id, ops.DeleteOptions{}); err != nil {
 			return err
 		}
 	}

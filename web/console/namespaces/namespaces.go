@@ -135,19 +135,6 @@ func (v *view) row(n *namespace.Namespace) (views.Row, error) {
 	return r, nil
 }
 
-// removal returns the dialog that deletes an empty namespace.
-func (v *view) removal(n *namespace.Namespace) *components.Confirm {
-	w := views.TextsIn(v.Words)
-	c := &components.Confirm{
-		ID: "remove", Title: i18n.Fill(w.RemoveTitle, n.Name), Text: w.RemoveText, Unaffected: w.RemoveStays, Action: pathRemove, Button: v.Words.Parts.Delete,
-		Hidden: [][2]string{{"id", n.ID}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
-	}
-	if v.IsProtected(n.ID) {
-		c.RequiredText = n.Name
-	}
-	return c
-}
-
 // contentOf describes the configurations and services that must be deleted before the namespace, "" if there
 // are none.
 func (v *view) contentOf(namespace string) string {
@@ -243,24 +230,4 @@ func (v *view) create() error {
 
 func notFound(id string) error {
 	return fault.New(fault.NotFound, "namespace %q not found", id)
-}
-
-func (v *view) delete() error {
-	id := v.Ctx.FormValue("id")
-	name := v.NamespaceName(id)
-	if held := v.contentOf(id); held != "" {
-		return v.showList(fiber.StatusConflict, views.Form{}, name+": "+held)
-	}
-	if v.IsProtected(id) && v.Ctx.FormValue("typed") != name {
-		return v.showList(fiber.StatusBadRequest, views.Form{}, i18n.Fill(v.Words.Parts.TypeToConfirm, name))
-	}
-	switch existed, err := v.Ops.Namespaces.RemoveEmpty(v.Ctx.UserContext(), v.Caller(), id); {
-	case fault.KindOf(err) == fault.Conflict && v.contentOf(id) != "": // from another node
-		return v.showList(fiber.StatusConflict, views.Form{}, name+": "+v.contentOf(id))
-	case err != nil:
-		return err
-	case !existed:
-		return notFound(id)
-	}
-	return v.Done(page.PathNamespaces, i18n.Fill(views.TextsIn(v.Words).Removed, name), "")
 }
