@@ -20,6 +20,7 @@ const schema = JSON.stringify({
 test("a rule shows which configurations break it, and is then enforced", async ({ page, watch }) => {
   watch.allow(/40[09] for .*rules\/edit/, /status of 40[09]/);
   await server.api("PUT", "/config?dataId=old.yml", { content: "server:\n  port: 80800\n" });
+  await page.setViewportSize({ width: 1366, height: 650 });
   await page.goto("/console/settings/rules");
   await page.getByRole("link", { name: "New rule" }).first().click();
   const editor = page.locator(".cm-content");
@@ -33,12 +34,19 @@ test("a rule shows which configurations break it, and is then enforced", async (
   await page.locator("#namespaces").fill("public");
   await page.getByLabel("Data ID").fill("*.yml");
   await page.getByLabel("Refuse invalid contents").check();
-  await page.getByRole("button", { name: "Save" }).click();
+  await expect(page.getByRole("button", { name: "Save" })).toBeInViewport({ ratio: 1 });
+  await page.getByLabel("Data ID").press("Enter");
   await expect(page.getByRole("alert")).toContainText("1 existing configuration breaks this rule");
   await expect(page.getByRole("region", { name: "Existing configurations" })).toContainText("old.yml Line 2, server.port: must be at most 65535");
   await accessible(page);
   await page.getByRole("button", { name: "Enforce anyway" }).click();
   await expect(page.locator("#toasts")).toContainText("Saved ports.");
+  await expect(page.locator("#rule-answer")).toContainText("1 of 1 checked configurations break this rule.");
+  await expect(page.getByRole("link", { name: /old\.yml/ })).toBeInViewport({ ratio: 1 });
+  await expect(editor).toBeVisible();
+  await page.getByLabel("More actions").click();
+  await page.locator("#remove-rule > summary").click();
+  await expect(page.getByRole("dialog", { name: "Delete ports?" })).toBeVisible();
   await page.goto("/console/settings/rules");
   await expect(page.locator("#rules tbody tr")).toContainText(["ports"]);
   await expect(page.locator("#rules")).toContainText("Enforced");

@@ -6,7 +6,7 @@ import { bindStatus } from "./edit-status.ts";
 import type { Checked } from "./editor-check.ts";
 import { setText } from "./editor-dom.ts";
 import type { DraftEvent } from "./editor-draft.ts";
-import { mountEditor } from "./editor.ts";
+import { type Editor, mountEditor } from "./editor.ts";
 import { nextConflict } from "./merge.ts";
 import { post } from "./page.ts";
 
@@ -34,7 +34,7 @@ export function bindEdit(part: HTMLElement): void {
   bindStatus(page);
   bindType(page);
   bindNames(page);
-  bindTools(page);
+  bindTools(part, page.editor);
   bindRewrites(page);
   if ("reviews" in form.dataset) bindReviewInPlace(part, form, page.editor); // the form of a validation rule saves at once
   nextConflict(page.editor.view);
@@ -161,19 +161,20 @@ function bindNames({ form, box, editor }: Page): void {
 }
 
 /** Binds Find, Wrap lines and the menu. */
-function bindTools({ form, editor }: Page): void {
+function bindTools(part: HTMLElement, editor: Editor): void {
   const { view } = editor;
-  const find = form.querySelector("[data-find]");
+  const find = part.querySelector("[data-find]");
   find?.addEventListener("click", () => (searchPanelOpen(view.state) ? closeSearchPanel(view) : openSearchPanel(view)));
   editor.onUpdate(({ state }) => find?.setAttribute("aria-expanded", String(searchPanelOpen(state))));
-  const wrap = form.querySelector("[data-wrap]");
+  const wrap = part.querySelector("[data-wrap]");
   wrap?.setAttribute("aria-pressed", String(editor.wraps()));
   wrap?.addEventListener("click", () => {
     editor.setWraps(!editor.wraps());
     wrap.setAttribute("aria-pressed", String(editor.wraps()));
   });
-  const menu = form.querySelector<HTMLDetailsElement>(".edit-head .menu");
-  menu?.querySelector(".menu-items")?.addEventListener("click", () => {
+  const menu = part.querySelector<HTMLDetailsElement>(".edit-head .menu");
+  menu?.querySelector(".menu-items")?.addEventListener("click", ({ target }) => {
+    if (target instanceof Element && target.closest(".sure")) return; // its dialog is a part of the menu
     menu.open = false;
     view.focus();
   });

@@ -976,7 +976,7 @@ func notices(m Model, w *Texts) templ.Component {
 			}
 			return nil
 		})
-		templ_7745c5c3_Err = notice("warning", w.DraftConflict, "").Render(templ.WithChildren(ctx, templ_7745c5c3_Var44), templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = Notice("warning", w.DraftConflict, "").Render(templ.WithChildren(ctx, templ_7745c5c3_Var44), templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
@@ -1032,11 +1032,11 @@ func notices(m Model, w *Texts) templ.Component {
 				}
 				return nil
 			})
-			templ_7745c5c3_Err = notice("swap", m.Merge.Text, m.Merge.Result).Render(templ.WithChildren(ctx, templ_7745c5c3_Var47), templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = Notice("swap", m.Merge.Text, m.Merge.Result).Render(templ.WithChildren(ctx, templ_7745c5c3_Var47), templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
-			templ_7745c5c3_Err = notice("warning", m.Merge.Warning, "").Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = Notice("warning", m.Merge.Warning, "").Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -1051,16 +1051,16 @@ func notices(m Model, w *Texts) templ.Component {
 				return templ_7745c5c3_Err
 			}
 		}
-		templ_7745c5c3_Err = notice("eye", m.ReadOnly, "").Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = Notice("eye", m.ReadOnly, "").Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = notice("locks", m.HiddenDraft, "").Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = Notice("locks", m.HiddenDraft, "").Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
 		for _, text := range m.Notes {
-			templ_7745c5c3_Err = notice("warning", "", text).Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = Notice("warning", "", text).Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}
@@ -1073,8 +1073,8 @@ func notices(m Model, w *Texts) templ.Component {
 	})
 }
 
-// notice renders one line above the text, or nothing if both texts are empty. Its children are buttons.
-func notice(icon, text, advice string) templ.Component {
+// Notice renders one line above the text, or nothing if both texts are empty. Its children are buttons.
+func Notice(icon, text, advice string) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context
 		if templ_7745c5c3_CtxErr := ctx.Err(); templ_7745c5c3_CtxErr != nil {
@@ -1744,11 +1744,11 @@ func ConcurrentEdits(l Concurrent) templ.Component {
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = notice("users", l.Editing, "").Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = Notice("users", l.Editing, "").Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}
-		templ_7745c5c3_Err = notice("wait", l.Newer, l.Advice).Render(ctx, templ_7745c5c3_Buffer)
+		templ_7745c5c3_Err = Notice("wait", l.Newer, l.Advice).Render(ctx, templ_7745c5c3_Buffer)
 		if templ_7745c5c3_Err != nil {
 			return templ_7745c5c3_Err
 		}

@@ -32,13 +32,10 @@ type Form struct {
 	layout.Page
 	Texts    *Texts
 	Heading  string
-	Crumbs   []components.Crumb
 	Preloads []string
 	// Problem is the reason why the rule wasn't saved.
 	Problem string
-	// Fields are shown before the checkboxes, and Desc after them.
-	Fields []components.Field
-	Desc   components.Field
+	Fields  []components.Field
 	// Version is the version that the user edits, "0" for a new rule, and Modified its time in ms.
 	Version, Modified   string
 	Schema              string
@@ -55,8 +52,12 @@ type Form struct {
 
 // Report says which existing configurations break a rule.
 type Report struct {
-	State components.State
-	Items []Finding
+	// State counts this part of the report and, if IsContinued is set, the earlier ones.
+	State       components.State
+	IsContinued bool
+	Items       []Finding
+	// Unlisted counts the configurations that Items has no room for, and is "" if there are none.
+	Unlisted string
 	// NextURL loads the next part of the report, "" after the last part.
 	NextURL string
 }

@@ -22,6 +22,8 @@ type Texts struct {
 	SchemaBad, TwoSchemas             string
 	Conflict, RemoveChanged           string // name
 	BrokenText                        string // number of configurations
+	Back                              string
+	Unlisted                          string // number of configurations
 	Existing                          string
 	AllValid                          string // number of configurations
 	SomeBroken                        string // broken configurations, checked configurations (counts)
@@ -59,8 +61,9 @@ var english = Texts{
 	RemoveChanged: "Another user has changed %s, so it was not deleted. This is its current version.",
 	Conflict:      "Another user has changed or deleted %s. Open the rule again to see its current version.",
 	BrokenText:    "%s existing configuration{|s} break{s|} this rule. Applications keep their content, but the next change must follow the rule.",
-	Existing:      "Existing configurations",
-	AllValid:      "%s configuration{|s} checked: no problems.", SomeBroken: "%s of %s checked configurations break this rule.",
+	Back:          "Back to rules", Unlisted: "%s more not listed",
+	Existing: "Existing configurations",
+	AllValid: "%s configuration{|s} checked: no problems.", SomeBroken: "%s of %s checked configurations break this rule.",
 	Partly: "Checked %s of %s so far.", Unmatched: "No existing configuration matches this rule.",
 	Place: "Line %s, %s", Line: "Line %s", More: "Check more",
 	Saved: "Saved %s.", Removed: "Deleted %s.",
@@ -87,8 +90,9 @@ var chinese = Texts{
 	RemoveChanged: "%s 已被其他用户修改，因此未删除。以下是当前版本。",
 	Conflict:      "%s 已被其他用户修改或删除，请重新打开该规则查看当前版本。",
 	BrokenText:    "现有 %s 个配置不符合该规则。应用继续使用现有内容，但下次修改时必须符合规则。",
-	Existing:      "现有配置",
-	AllValid:      "已检查 %s 个配置，没有问题。", SomeBroken: "%s 个配置不符合规则，共检查 %s 个。",
+	Back:          "返回规则列表", Unlisted: "另有 %s 个未列出",
+	Existing: "现有配置",
+	AllValid: "已检查 %s 个配置，没有问题。", SomeBroken: "%s 个配置不符合规则，共检查 %s 个。",
 	Partly: "目前已检查 %s 个，共 %s 个。", Unmatched: "没有现有配置匹配该规则。",
 	Place: "第 %s 行，%s", Line: "第 %s 行", More: "继续检查",
 	Saved: "已保存 %s。", Removed: "已删除 %s。",

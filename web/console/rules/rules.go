@@ -14,6 +14,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/check"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/schema"
@@ -64,7 +65,7 @@ func (v *view) list() error {
 	}
 	for _, r := range paging.Rows(found, pageNo) {
 		row := views.Row{
-			Name: r.Name, Href: editURL(r.Name, ""), Desc: r.Desc, Names: r.DataID, User: r.User, Changed: v.Moment(r.ModifiedMs),
+			Name: r.Name, Href: editURL(r.Name), Desc: r.Desc, Names: r.DataID, User: r.User, Changed: v.Moment(r.ModifiedMs),
 			Effect: components.State{Kind: "off", Text: w.Warns},
 		}
 		if r.Enforced {
@@ -90,13 +91,7 @@ func (v *view) list() error {
 	return v.Render(views.ListPage(m))
 }
 
-func editURL(name, from string) string {
-	q := url.Values{"name": {name}}
-	if from != "" {
-		q.Set("from", from)
-	}
-	return pathEdit + "?" + q.Encode()
-}
+func editURL(name string) string { return pathEdit + "?" + url.Values{"name": {name}}.Encode() }
 
 func (v *view) editPage() error {
 	name := v.Ctx.Query("name")
@@ -142,7 +137,7 @@ func (v *view) show(status int, r *schema.Rule, problem string, report *schema.R
 		heading = r.Name
 	}
 	m := views.Form{
-		Page: v.Frame(heading, page.PathRules), Texts: w, Heading: heading, Crumbs: []components.Crumb{{Href: page.PathRules, Text: w.Title}, {Text: heading}},
+		Page: v.Frame(heading, page.PathRules), Texts: w, Heading: heading,
 		Preloads: static.Preloads("edit.js"), Problem: problem, Version: strconv.FormatUint(r.Version, 10), Schema: r.Schema, Enforced: r.Enforced, OwnSchema: r.OwnSchema,
 		Modified: strconv.FormatInt(r.ModifiedMs, 10),
 		CheckURL: pathCheck, Phrases: encode(v.Words.EditorPhrases()), ScriptTexts: v.scriptTexts(),
@@ -165,8 +160,8 @@ func (v *view) show(status int, r *schema.Rule, problem string, report *schema.R
 		{Name: "namespaces", Label: w.Namespaces, Value: strings.Join(scope, ", "), Hint: w.NamespacesHint, Required: true, ReadOnly: m.ReadOnly, Suggestions: names, Autocomplete: "off"},
 		{Name: "group", Label: w.Group, Value: r.Group, Required: true, ReadOnly: m.ReadOnly, MaxLength: strconv.Itoa(schema.MaxPattern), Autocomplete: "off"},
 		{Name: "dataId", Label: w.DataID, Value: r.DataID, Hint: w.PatternHint, Required: true, ReadOnly: m.ReadOnly, MaxLength: strconv.Itoa(schema.MaxPattern), Autocomplete: "off"},
+		{Name: "desc", Label: parts.Desc, Value: r.Desc, ReadOnly: m.ReadOnly, MaxLength: strconv.Itoa(schema.MaxDesc), Autocomplete: "off"},
 	}
-	m.Desc = components.Field{Name: "desc", Label: parts.Desc, Value: r.Desc, ReadOnly: m.ReadOnly, MaxLength: strconv.Itoa(schema.MaxDesc), Autocomplete: "off"}
 	if !r.OwnSchema {
 		for _, p := range v.schemaProblems(r.Schema) {
 			m.Problems = append(m.Problems, edit.Problem{Kind: p.Severity, Place: i18n.Fill(w.Line, v.Count(p.Line)), Text: textview.ProblemText(v.Request, p)})
@@ -200,25 +195,38 @@ func (v *view) schemaProblems(text string) []format.Problem {
 
 func (v *view) report(r *schema.Rule, found schema.Report) *views.Report {
 	w := views.TextsIn(v.Words)
-	out := &views.Report{State: components.State{Kind: "good", Text: i18n.Fill(w.AllValid, v.Count(found.Checked))}}
+	// The address of a later part of the report has the counts of the earlier parts.
+	checked := max(v.Ctx.QueryInt("checked"), 0) + found.Checked
+	broken := max(v.Ctx.QueryInt("broken"), 0) + found.Broken
+	out := &views.Report{IsContinued: v.Ctx.Query("from") != ""}
 	switch {
 	case found.Matching == 0:
 		out.State = components.State{Kind: "off", Text: w.Unmatched}
-	case found.Broken > 0:
-		out.State = components.State{Kind: "warn", Text: i18n.Fill(w.SomeBroken, v.Count(found.Broken), v.Count(found.Checked))}
+	case broken > 0:
+		out.State = components.State{Kind: "warn", Text: i18n.Fill(w.SomeBroken, v.Count(broken), v.Count(checked))}
+	default:
+		out.State = components.State{Kind: "good", Text: i18n.Fill(w.AllValid, v.Count(checked))}
 	}
 	if found.Next != "" {
-		out.State.Text += " " + i18n.Fill(w.Partly, v.Count(found.Checked), v.Count(found.Matching))
+		out.State.Text += " " + i18n.Fill(w.Partly, v.Count(checked), v.Count(found.Matching))
 		if r.Version > 0 {
-			out.NextURL = editURL(r.Name, found.Next)
+			next := url.Values{"from": {found.Next}, "checked": {strconv.Itoa(checked)}, "broken": {strconv.Itoa(broken)}}
+			out.NextURL = page.AddQuery(editURL(r.Name), next.Encode())
 		}
+	}
+	if unlisted := found.Broken - len(found.First); unlisted > 0 {
+		out.Unlisted = i18n.Fill(w.Unlisted, v.Count(unlisted))
 	}
 	for _, b := range found.First {
 		place := i18n.Fill(w.Line, v.Count(b.First.Line))
 		if b.First.Path != "" {
 			place = i18n.Fill(w.Place, v.Count(b.First.Line), b.First.Path)
 		}
-		name := v.NamespaceName(b.Key.Namespace) + " / " + b.Key.Group + " / " + b.Key.DataID
+		name := b.Key.DataID
+		if b.Key.Group != resource.DefaultGroup {
+			name = b.Key.Group + " / " + name
+		}
+		name = v.NamespaceName(b.Key.Namespace) + " / " + name
 		if b.Gray != "" {
 			name += " (" + b.Gray + ")"
 		}
@@ -315,7 +323,7 @@ func (v *view) save() error {
 	if err != nil {
 		return err
 	}
-	return v.Done(editURL(r.Name, ""), i18n.Fill(w.Saved, r.Name), "")
+	return v.Done(editURL(r.Name), i18n.Fill(w.Saved, r.Name), "")
 }
 
 // remove deletes a rule, unless it has changed since its page was loaded.
