@@ -217,6 +217,9 @@ test("the same line changed by two is decided by hand; marks that are left are r
   await expect(text(page)).toContainText("<<<<<<<");
   await expect(text(page)).toContainText("b: mine");
   await expect(text(page)).toContainText("b: theirs");
+  await expect(page.locator(".merge")).toContainText("The merge conflicts with revision");
+  await expect(page.locator(".cm-differs")).toHaveText(["mine", "theirs"]);
+  await expect(page.locator(".cm-mine .cm-changed-words")).toHaveText(["mine"]);
   await review(page).click();
   await expect(page.getByRole("alert").first()).toContainText("Some conflicts are unresolved");
   await expect(page.locator("#problems li.problem-error")).toContainText("Line 2, column 1");

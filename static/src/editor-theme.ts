@@ -82,6 +82,11 @@ const look = EditorView.theme({
   ".cm-mine": { backgroundColor: "var(--plus-soft)" },
   ".cm-theirs": { backgroundColor: "var(--accent-soft)" },
   ".cm-base": { color: "var(--soft)" },
+  ".cm-changed-words, .cm-changed-words *": { color: "var(--ink)" },
+  ".cm-mine .cm-changed-words": { backgroundColor: "var(--plus-mark)" },
+  ".cm-base .cm-changed-words": { backgroundColor: "var(--minus-mark)" },
+  ".cm-theirs .cm-changed-words": { backgroundColor: "color-mix(in srgb, var(--accent) 28%, var(--surface))" },
+  ".cm-differs": { fontWeight: "600", textDecoration: "underline", textUnderlineOffset: "3px" },
   ".cm-take": { display: "flex", flexWrap: "wrap", gap: "0.35rem", padding: "0.3rem 0.4rem", fontFamily: "var(--sans)" },
 });
 

@@ -3,6 +3,7 @@
 // <<<<<<< mine   ||||||| common base   =======   >>>>>>> theirs
 import { type EditorState, type Extension, type Range, StateField, type Text, type Transaction } from "@codemirror/state";
 import { Decoration, type DecorationSet, EditorView, WidgetType } from "@codemirror/view";
+import { diffLines } from "./editor-diff.ts";
 
 /** A conflict. All fields are positions in the content. A marker's position is the start of its line. */
 interface Conflict {
@@ -83,7 +84,41 @@ function decorate(doc: Text, c: Conflict): Range<Decoration>[] {
     made.push(Decoration.line({ class: isMarker ? "cm-mark" : `cm-${kind}` }).range(at));
     at = line.to + 1;
   }
-  return made;
+  return [...made, ...markDifferences(doc, c)];
+}
+
+/** The length of a conflict up to which its words are compared. That happens on each keystroke. */
+const maxMarked = 20_000;
+
+const changed = Decoration.mark({ class: "cm-changed-words" });
+const differing = Decoration.mark({ class: "cm-differs" });
+
+/** Marks the words in which the two sides differ, and those that each side has changed in the base. */
+function markDifferences(doc: Text, c: Conflict): Range<Decoration>[] {
+  if (c.theirs - c.mine > maxMarked) return [];
+  const mine = wordsBetween(doc, c.mine, c.base ?? c.middle);
+  const theirs = wordsBetween(doc, c.middle, c.theirs);
+  const marks = compare(mine, theirs, differing);
+  if (c.base === undefined) return marks;
+  const base = wordsBetween(doc, c.base, c.middle);
+  return [...marks, ...compare(base, mine, changed), ...compare(base, theirs, changed)];
+}
+
+/** The words and other characters of one side of a conflict. `starts` has their positions, and then the side's end. */
+interface Words {
+  words: string[];
+  starts: number[];
+}
+
+function wordsBetween(doc: Text, marker: number, nextMarker: number): Words {
+  const from = doc.lineAt(marker).to + 1;
+  const matches = [...doc.sliceString(from, nextMarker).matchAll(/\(\(hidden[\w-]*\)\)|\w+| +|[^]/gu)];
+  return { words: matches.map((m) => m[0]), starts: [...matches.map((m) => from + m.index), nextMarker] };
+}
+
+function compare(a: Words, b: Words, mark: Decoration): Range<Decoration>[] {
+  const range = ({ starts }: Words, from: number, to: number) => (from < to ? [mark.range(starts[from]!, starts[to]!)] : []);
+  return diffLines(a.words, b.words).flatMap((hunk) => [...range(a, hunk.fromA, hunk.toA), ...range(b, hunk.fromB, hunk.toB)]);
 }
 
 /** The buttons above a conflict. */

@@ -32,9 +32,12 @@ type Texts struct {
 	NotText, NotTextText, TooLarge, TooLargeText             string // TooLargeText: size, limit
 	Encrypted, TypeMismatch                                  string // TypeMismatch: detected type, current type
 	UnresolvedConflicts, UnresolvedConflict                  string
-	MergeTitle, MergeNewer, MergeDeleted                     string // MergeNewer, MergeDeleted: user, time ago
+	MergeTitle, MergeDeleted                                 string // MergeDeleted: user, time ago
+	MergeCause                                               string // revision, its author, comment and time
+	MergeCauses                                              string // list of MergeCause
+	MergeKept                                                string // Newer or MergeCauses
 	MergeSecret                                              string
-	MergeUndo, MergeRequest                                  string // revision or request, user, time ago
+	MergeUndo, MergeRequest                                  string // revision or request; Newer or MergeCauses
 	NameTaken, OpenTaken                                     string // OpenTaken: data ID
 	MergeClean, MergeConflicts, MergeNoBase                  string // MergeConflicts: number of conflicts
 	MergeTheirs, MergeMine, MergeBase, MergeNow              string // MergeBase, MergeNow: revision
@@ -98,9 +101,10 @@ var english = Texts{
 	Encrypted:           "Clients have encrypted this content. They cannot decrypt it if you change it here.",
 	UnresolvedConflicts: "Some conflicts are unresolved. Choose a side or edit each conflict, then remove the conflict markers.", UnresolvedConflict: "Unresolved conflict: choose a side or edit the text, then remove the conflict markers.",
 	ReadOnly: "Read-only: user %s may not change %s.", TextKept: "Your changes are still here: copy them, or publish again when you have access.", AskOwner: "Ask the owner for access: %s.",
-	MergeTitle: "Newer version", MergeNewer: "%s published a newer version %s. Your changes are kept.",
-	MergeUndo:    "You are undoing revision %s, but %s published a newer version %s. “Mine” is the content before that revision.",
-	MergeRequest: "You are updating request %s, because %s published a newer version %s. “Mine” is the requested content.",
+	MergeTitle: "Newer version", MergeKept: "%s Your changes are kept.",
+	MergeCause: "revision %s (%s)", MergeCauses: "The merge conflicts with %s.",
+	MergeUndo:    "You are undoing revision %s. %s “Mine” is the content before the undone change.",
+	MergeRequest: "You are updating request %s. %s “Mine” is the requested content.",
 	MergeDeleted: "%s deleted this configuration %s. Your changes are kept; publishing recreates it.",
 	NameTaken:    "This name is taken. Enter another one, or edit the existing configuration.", OpenTaken: "Open %s",
 	MergeSecret:    "Both changed a secret. Replace ((hidden-changed)) with its value, or with ((hidden)) to keep the published one.",
@@ -154,9 +158,10 @@ var chinese = Texts{
 	Encrypted:           "该内容由客户端加密。在此修改后客户端将无法解密。",
 	UnresolvedConflicts: "仍有未解决的冲突。请选择一方或手动修改，并删除冲突标记。", UnresolvedConflict: "未解决的冲突：请选择一方或手动修改，并删除冲突标记。",
 	ReadOnly: "只读：用户 %s 无权修改 %s。", TextKept: "您的修改仍保留在此页：可以复制，或在获得权限后重新发布。", AskOwner: "如需权限，请联系负责团队：%s。",
-	MergeTitle: "已有新版本", MergeNewer: "已有新版本发布（%s，%s）。您的修改已保留。",
-	MergeUndo:    "您正在撤销版本 %s，但此后已有新版本发布（%s，%s）。“我的”指该版本之前的内容。",
-	MergeRequest: "您正在更新审批单 %s，因为此后已有新版本发布（%s，%s）。“我的”指审批单中的内容。",
+	MergeTitle: "已有新版本", MergeKept: "%s您的修改已保留。",
+	MergeCause: "版本 %s（%s）", MergeCauses: "合并时与%s冲突。",
+	MergeUndo:    "您正在撤销版本 %s。%s“我的”指被撤销的变更之前的内容。",
+	MergeRequest: "您正在更新审批单 %s。%s“我的”指审批单中的内容。",
 	MergeDeleted: "该配置已被删除（%s，%s）。您的修改已保留，发布后会重新创建该配置。",
 	NameTaken:    "该名称已被使用。请换一个名称，或编辑已有的配置。", OpenTaken: "打开 %s",
 	MergeSecret:    "双方修改了同一个敏感值。请将 ((hidden-changed)) 替换为所需的值，或改为 ((hidden)) 以保留已发布的值。",

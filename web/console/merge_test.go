@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -47,13 +48,37 @@ func TestMergeConflictsAreResolvedByUser(t *testing.T) {
 	s.postParts(reviewPath, form, nil).is(http.StatusOK, "Review a.yaml")
 }
 
+func TestConflictNamesItsCausesAndKeepsComment(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.yaml"}
+	content := func(url, size, other int) string {
+		return fmt.Sprintf("url: %d\npassword: hunter2\nsize: %d\nb: 1\nother: %d\n", url, size, other)
+	}
+	s.publish("public", k.Group, k.DataID, content(1, 1, 1), "alice")
+	typed := strings.Replace(content(9, 9, 1), "hunter2", "((hidden))", 1)
+	review := s.editAndReview(k.DataID, "content", typed).form(publishPath, "comment", "My reason")
+	s.publish("public", k.Group, k.DataID, content(1, 1, 2), "robot")
+	s.publishAs("bob", config.PublishRequest{Key: k, Content: []byte(content(2, 1, 2)), Note: config.Note{Comment: "Move the host"}})
+	s.publish("public", k.Group, k.DataID, content(2, 1, 3), "robot")
+	s.publish("public", k.Group, k.DataID, content(2, 2, 3), "carol")
+	s.publish("public", k.Group, k.DataID, content(2, 2, 4), "robot")
+
+	merged := s.postParts(publishPath, review, nil).is(http.StatusConflict, "2 conflicts").hides("robot", "hunter2")
+	merged.is(http.StatusConflict, "conflicts with revision 3 (bob · Move the host · just now), revision 5 (carol · just now).")
+	again := s.postParts(reviewPath, merged.form(reviewPath, "content", typed), nil).is(http.StatusOK)
+	if got := again.form(publishPath).Get("comment"); got != "My reason" {
+		t.Errorf("the review after the merge has the comment %q, want %q", got, "My reason")
+	}
+}
+
 func TestChangeAfterReviewIsNotOverwritten(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
 	review := s.editAndReview("a.txt", "content", "mine\r\n").form(publishPath)
 	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\ntwo\n", "bob")
-	s.postParts(publishPath, review, nil).is(http.StatusConflict, "bob published a newer version", "mine")
+	s.postParts(publishPath, review, nil).is(http.StatusConflict, "conflicts with revision 2 (bob", "mine")
 	if got := string(s.storedEntry("a.txt").Content); got != "one\ntwo\n" {
 		t.Errorf("%q", got)
 	}

@@ -27,7 +27,7 @@ func (v *view) merge(wk *form, h *published) error {
 		return err
 	}
 	told := &edit.Merge{}
-	mine := wk.content
+	typed, mine := wk.content, wk.content
 	began := v.baseVersion(v.Ctx.UserContext(), wk)
 	switch {
 	case h == nil:
@@ -35,7 +35,6 @@ func (v *view) merge(wk *form, h *published) error {
 		told.Text = i18n.Fill(w.MergeDeleted, by, v.Moment(ms).Relative)
 		wk.base = 0
 	default:
-		told.Text = v.mergeReason(wk, h)
 		theirs, _ := ops.UnixLines(h.content)
 		var base []byte
 		now := textview.Side{Name: i18n.Fill(w.MergeNow, strconv.FormatUint(h.revision, 10))}
@@ -66,6 +65,11 @@ func (v *view) merge(wk *form, h *published) error {
 			result := diff.MergeKeys(format.Type(textview.TypeOf(wk.Type, wk.key, theirs)), base, mine, theirs, false)
 			wk.content, conflicts = result.Text, len(result.Conflicts)
 		}
+		var causes []ops.Version
+		if began != nil && conflicts > 0 {
+			causes = v.conflictingChanges(wk, began.Content, typed, h, conflicts)
+		}
+		told.Text = v.mergeReason(wk, h, causes)
 		wk.base, wk.detect = h.revision, false
 		told.Result = w.MergeClean
 		if conflicts > 0 {
@@ -79,16 +83,20 @@ func (v *view) merge(wk *form, h *published) error {
 	return v.RenderStatus(fiber.StatusConflict, edit.EditorPage(m))
 }
 
-// mergeReason says why the form must be merged with the published version.
-func (v *view) mergeReason(wk *form, h *published) string {
-	w, ago := edit.TextsIn(v.Words), v.Moment(h.ms).Relative
+// mergeReason says why the form must be merged with the published version. It names the changes that cause conflicts, if known.
+func (v *view) mergeReason(wk *form, h *published, causes []ops.Version) string {
+	w := edit.TextsIn(v.Words)
+	reason := i18n.Fill(w.Newer, h.by, v.Moment(h.ms).Relative)
+	if len(causes) > 0 {
+		reason = i18n.Fill(w.MergeCauses, v.describeChanges(causes))
+	}
 	switch {
 	case wk.undo != 0:
-		return i18n.Fill(w.MergeUndo, strconv.FormatUint(wk.undo, 10), h.by, ago)
+		return i18n.Fill(w.MergeUndo, strconv.FormatUint(wk.undo, 10), reason)
 	case wk.request != 0:
-		return i18n.Fill(w.MergeRequest, strconv.FormatUint(wk.request, 10), h.by, ago)
+		return i18n.Fill(w.MergeRequest, strconv.FormatUint(wk.request, 10), reason)
 	}
-	return i18n.Fill(w.MergeNewer, h.by, ago)
+	return i18n.Fill(w.MergeKept, reason)
 }
 
 // typedDifference returns the diff from a stored content to the user's text.
