@@ -2,6 +2,7 @@ package diff
 
 import (
 	"bytes"
+	"errors"
 
 	"github.com/nacre-server/nacre/server/content/format"
 )
@@ -22,8 +23,11 @@ func (c *KeyChanges) Empty() bool { return len(c.Added)+len(c.Removed)+len(c.Cha
 // Keys compares two contents by their keys, as format.Align pairs them. A blank content has no keys. An item that was added
 // to a list or removed from it is one change, whatever that does to the indexes of the others. A string differs from another
 // value with the same text, such as "1" and 1; in that case, strings are shown in quotes. Keys returns the errors of
-// format.AllFields.
+// format.AllFields, and an error for a content that is hidden as a whole.
 func Keys(t format.Type, a, b []byte) (KeyChanges, error) {
+	if isHidden(a) || isHidden(b) {
+		return KeyChanges{}, errors.New("the keys of a hidden content are unknown")
+	}
 	before, err := fieldsOf(t, a, b)
 	if err != nil {
 		return KeyChanges{}, err
@@ -40,6 +44,12 @@ func Keys(t format.Type, a, b []byte) (KeyChanges, error) {
 		}
 	}
 	return c.KeyChanges, nil
+}
+
+// isHidden reports whether a content is only a placeholder, which would be a valid key in a properties file.
+func isHidden(content []byte) bool {
+	content = bytes.TrimSpace(content)
+	return string(content) == "((hidden))" || string(content) == "((hidden-changed))"
 }
 
 func fieldsOf(t format.Type, content []byte, versions ...[]byte) (*format.Fields, error) {
