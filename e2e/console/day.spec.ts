@@ -66,7 +66,7 @@ test("a change goes from test to production", async ({ browser, watch }) => {
     await expect(page).toHaveURL(/published=/);
 
     await page.goto(configPath(live)); // a canary starts in the editor
-    await expect(page.locator("#pending-notices")).toContainText("Pending from Test");
+    await expect(page.locator("#file-notices")).toContainText("Pending from Test");
     await page.getByRole("link", { name: "Edit", exact: true }).click();
     await keysBound(page);
     await page.locator(".cm-content").click();

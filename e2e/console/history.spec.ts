@@ -56,6 +56,21 @@ test("any two revisions are compared, side by side too, with what happened to ke
   await accessible(page);
 });
 
+test("a key leads to its changes, and the filter applies while the user types", async ({ page }) => {
+  await page.goto(configPath(key, "keys"));
+  await page.getByRole("link", { name: "History of pool" }).click();
+  const rows = page.locator(".version-row");
+  await expect(rows).toHaveCount(1);
+  await expect(rows.locator(".timeline-key").first()).toContainText("pool");
+  await accessible(page);
+  const filter = page.getByRole("searchbox", { name: /^Filter by text/ });
+  await filter.fill("by:alice");
+  await expect(rows).toHaveCount(4);
+  await filter.fill("");
+  await expect(rows).toHaveCount(7);
+  await expect(filter).toBeFocused();
+});
+
 test("restoring shows first what it changes, and makes a new revision", async ({ page }) => {
   await page.goto(configPath(key, "history"));
   await page.locator(".version-row summary").last().click();

@@ -68,7 +68,7 @@ test("a week's changes are promoted together, with values for Production", async
   await change("prod", "stock", { timeout: "9s" }, "Slow supplier");
   await server.publish(file("test", "mail"), "mail:\n  host: smtp.test.example\n  password: Test-only-1\n  batch: 50\n", { type: "yaml", operator: "carol" });
   await page.goto(configPath(file("test", "cart")));
-  await expect(page.locator("#pending-notices")).toContainText("Not yet in Production");
+  await expect(page.locator("#file-notices")).toContainText("Not yet in Production");
   await inspect(page, "file");
 
   await page.goto("/console/configs?ns=prod");

@@ -47,7 +47,7 @@ type Texts struct {
 	Burst, BurstAtLeast, MoreKeys                       string // placeholders: a count; Burst also has a duration
 	WeightChanged, MetadataChanged                      string // placeholders of WeightChanged: old weight, new weight
 	New                                                 string // placeholder: number
-	Wall, LeaveWall, NoListener                         string
+	Wall, LeaveWall, NoListener, NoScope                string
 	DownNow                                             string
 	ByNames, SearchKeys                                 string
 	NoMatch, OnlyNames, Closed                          string
@@ -110,6 +110,7 @@ var english = Texts{
 	WeightChanged: "Weight %s → %s", MetadataChanged: "Metadata changed",
 	New: "%s new", Wall: "Wall screen", LeaveWall: "Exit wall screen",
 	NoListener: "listener: works only in the list of configurations.",
+	NoScope:    "app:, service: and user: work only in Activity. Use by: to filter by author.",
 	ByNames:    "Changes were found by name, author and comment.", SearchKeys: "Search changed keys, too",
 	OnlyNames: "Older changes were searched only by name, author and comment.",
 	NoMatch:   "No matches so far", Closed: "Closed",
@@ -185,6 +186,7 @@ var chinese = Texts{
 	WeightChanged: "权重 %s → %s", MetadataChanged: "修改了元数据",
 	New: "%s 条新动态", Wall: "大屏模式", LeaveWall: "退出大屏",
 	NoListener: "listener: 只能用于配置列表。",
+	NoScope:    "app:、service: 和 user: 只能用于动态。请使用 by: 按作者筛选。",
 	ByNames:    "已按名称、作者和备注查找变更。", SearchKeys: "同时搜索变更的配置项",
 	OnlyNames: "更早的变更只按名称、作者和备注搜索。",
 	NoMatch:   "暂未找到匹配项", Closed: "已关闭",

@@ -14,8 +14,6 @@ import (
 // Content is the content tab of a configuration.
 type Content struct {
 	Head
-	// Pending names the changes that other stages have or lack, and may be nil.
-	Pending templ.Component
 	// Problem is the reason why an action failed.
 	Problem string
 	// Lines contains the content, including line endings. It is empty if the content can't be shown.
@@ -25,10 +23,6 @@ type Content struct {
 	// Note explains why the content isn't fully shown.
 	Note     string
 	Variants []Variant
-	// Errors contains the errors in the content. ErrorsTitle names the type for which the content was
-	// validated.
-	Errors      []Link
-	ErrorsTitle string
 	// CanCopy reports whether the content may be copied from the page. It is false if Lines is truncated.
 	CanCopy bool
 	Facts   []components.Fact

@@ -2,6 +2,8 @@
 package config
 
 import (
+	"github.com/a-h/templ"
+
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/layout"
 	"github.com/nacre-server/nacre/views/outcome"
@@ -34,9 +36,20 @@ type Head struct {
 	// Menu has the rarely used actions. If RawHref isn't "", the menu also has links to view and to download the raw content.
 	Menu    []Link
 	RawHref string
-	// DraftNotice is a notice that the user has a draft, which DraftHref opens. EditingNotice names other
-	// users who are editing the configuration.
-	DraftNotice, DraftHref, EditingNotice string
+	// Notices are shown below the tabs, the most urgent first. A refresh with KeepsNotices leaves them as they are.
+	Notices      []Notice
+	KeepsNotices bool
+	// Toolbar, if not nil, is shown above the part of the page that Follows replaces.
+	Toolbar templ.Component
 	// Delete is the dialog that deletes the configuration, nil if the user can't delete it.
 	Delete *components.Confirm
+}
+
+// Notice is one line about a configuration.
+type Notice struct {
+	// Code follows Text in a monospace font.
+	Text, Code string
+	IsFailure  bool
+	// Action is the notice's button, if it has a text.
+	Action Link
 }

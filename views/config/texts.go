@@ -17,6 +17,8 @@ type Texts struct {
 	PublishedBy                        string // user, time ago
 
 	Download, Truncated, NotText                         string // Truncated: number of lines shown, total size
+	MoreNotices                                          string // number
+	OpenDraft, GoToLine                                  string
 	ParseErrors                                          string // format
 	Created, Encrypted, EncryptedText                    string
 	NotFoundTitle, NotFoundText, Create, SeeHistory      string // NotFoundText: name, group, namespace
@@ -51,6 +53,7 @@ var english = Texts{
 	PublishedBy: "Published by %s %s.",
 
 	Download: "Download", Truncated: "Showing the first %s line{|s} (%s in total). Download the file to see all of it.", NotText: "This content is not UTF-8 text. Download it to view it.",
+	MoreNotices: "%s more", OpenDraft: "Open draft", GoToLine: "Go to line",
 	ParseErrors: "Applications may fail to parse this %s:",
 	Created:     "Created", Encrypted: "Encryption", EncryptedText: "Encrypted by the publisher; clients decrypt it with their KMS",
 	NotFoundTitle: "Configuration not found", NotFoundText: "%s does not exist in the group %s of the namespace %s.", Create: "Create configuration", SeeHistory: "View history",
@@ -80,6 +83,7 @@ var chinese = Texts{
 	PublishedBy: "由 %s 发布于%s。",
 
 	Download: "下载", Truncated: "仅显示前 %s 行（共 %s）。请下载查看全部内容。", NotText: "该内容不是 UTF-8 文本，请下载查看。",
+	MoreNotices: "另有 %s 条", OpenDraft: "打开草稿", GoToLine: "跳到该行",
 	ParseErrors: "应用可能无法解析该 %s：",
 	Created:     "创建时间", Encrypted: "加密", EncryptedText: "由发布方加密，客户端通过 KMS 解密",
 	NotFoundTitle: "配置不存在", NotFoundText: "%s 不存在（Group %s，命名空间 %s）。", Create: "新建配置", SeeHistory: "查看历史版本",

@@ -31,6 +31,7 @@ type Texts struct {
 	EmptyTitle, EmptyText, EmptyConnect string // EmptyTitle: namespace
 	EmptyImport, EmptyReadable          string
 	NoneTitle, NoneIn, NoneInAll        string // NoneIn: search, namespace; NoneInAll: search
+	ShowDeleted                         string // number of configurations
 	WidenAll, WidenClear                string // WidenClear: namespace
 
 	NoneSelected, DeleteTitle, DeleteTitleOne, DeleteText string // DeleteTitle: number of configurations
@@ -95,7 +96,8 @@ var english = Texts{
 	EmptyConnect: "Connect application", EmptyImport: "Import ZIP",
 	EmptyReadable: "Configurations that you have access to appear here.",
 	NoneTitle:     "No matches", NoneIn: "No configuration matches “%s” in the namespace %s.", NoneInAll: "No configuration matches “%s” in any namespace.",
-	WidenAll: "Search all namespaces", WidenClear: "Show all in %s",
+	ShowDeleted: "Show %s deleted configuration{|s}",
+	WidenAll:    "Search all namespaces", WidenClear: "Show all in %s",
 
 	NoneSelected: "No configurations selected.", DeleteTitle: "Delete %s configuration{|s}?", DeleteTitleOne: "Delete this configuration?",
 	DeleteText:    "Their clients are notified. You can restore deleted configurations from their history.",
@@ -156,7 +158,8 @@ var chinese = Texts{
 	EmptyConnect: "接入应用", EmptyImport: "导入 ZIP",
 	EmptyReadable: "您有权查看的配置会显示在这里。",
 	NoneTitle:     "无匹配结果", NoneIn: "没有配置匹配“%s”（命名空间 %s）。", NoneInAll: "全部命名空间中都没有配置匹配“%s”。",
-	WidenAll: "搜索全部命名空间", WidenClear: "显示 %s 的全部配置",
+	ShowDeleted: "查看 %s 个已删除的配置",
+	WidenAll:    "搜索全部命名空间", WidenClear: "显示 %s 的全部配置",
 
 	NoneSelected: "未选择配置。", DeleteTitle: "删除 %s 个配置？", DeleteTitleOne: "删除该配置？",
 	DeleteText:    "客户端会收到通知。已删除的配置可以从历史版本中恢复。",

@@ -87,12 +87,6 @@ type Fold struct {
 	More             string
 }
 
-// Notice is a line about pending changes on the page of a configuration.
-type Notice struct {
-	Text, Keys string
-	Promote    components.Tab
-}
-
 // TargetPicker is the form that selects the stages of a promotion.
 type TargetPicker struct {
 	Texts        *Texts
@@ -131,6 +125,8 @@ type KeyColumn struct {
 type KeyRow struct {
 	// EditHref opens the editor at the key, "" if the user can't.
 	Name, Profile, EditHref string
+	// HistoryHref lists the versions that changed the key.
+	HistoryHref string
 	// ID keeps edited cells with their key when the table is filtered.
 	ID    string
 	Cells []KeyCell

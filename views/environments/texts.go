@@ -53,6 +53,7 @@ type Texts struct {
 	AddedItems                      string // placeholder: items
 	Notes                           ChoiceTexts
 
+	KeyHistory                                string // key
 	Tab, Key, KeyFilter, AllKeys, Differences string
 	NotSet, NoFile, NoKeys, SecretFile        string
 	NoKeysText, NoMatchingKeys                string
@@ -185,7 +186,8 @@ var english = Texts{
 		Moved:          "Renamed from %s, and keeps the target's value.",
 	},
 
-	Tab: "Keys", Key: "Key", KeyFilter: "Key or value", AllKeys: "All keys", Differences: "Differences",
+	KeyHistory: "History of %s",
+	Tab:        "Keys", Key: "Key", KeyFilter: "Key or value", AllKeys: "All keys", Differences: "Differences",
 	NotSet: "Not set", NoFile: "No configuration", NoKeys: "No keys", SecretFile: "Secret content",
 	NoKeysText: "Keys are listed for valid YAML, properties, JSON and TOML that isn't secret as a whole.", NoMatchingKeys: "No matching keys",
 	PendingCell: "Pending", HotFixCell: "Hot fix", UndoneCell: "Undone",
@@ -291,7 +293,8 @@ var chinese = Texts{
 		Moved:          "由 %s 改名而来，沿用目标环境的值。",
 	},
 
-	Tab: "配置项", Key: "配置项", KeyFilter: "配置项或值", AllKeys: "全部配置项", Differences: "差异",
+	KeyHistory: "%s 的历史版本",
+	Tab:        "配置项", Key: "配置项", KeyFilter: "配置项或值", AllKeys: "全部配置项", Differences: "差异",
 	NotSet: "未设置", NoFile: "没有该配置", NoKeys: "没有配置项", SecretFile: "内容保密",
 	NoKeysText: "仅列出格式正确且未整体保密的 YAML、Properties、JSON 和 TOML 的配置项。", NoMatchingKeys: "没有匹配的配置项",
 	PendingCell: "待同步", HotFixCell: "紧急修复", UndoneCell: "已撤销",

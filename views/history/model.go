@@ -17,6 +17,12 @@ type History struct {
 	Texts         *Texts
 	Entries       []Entry
 	Older, Newest string
+	// Filter is the search text, and Hidden has the other fields of its form. Problem says why the text is invalid, and Searched
+	// how far back an unfinished search has come.
+	Filter, Problem, Searched string
+	Hidden                    [][2]string
+	// Selecting asks for the second version of a comparison, if it has a text.
+	Selecting config.Notice
 }
 
 // days splits the entries where their heading changes.
@@ -64,6 +70,8 @@ type Side struct {
 	Version              config.Link
 	Restore              string
 	IsCurrent, Autofocus bool
+	// More is the address at which the user selects among all versions, "" if Options has them all.
+	More string
 }
 
 // Version is the page about one version, with its difference from the one before.

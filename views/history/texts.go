@@ -15,6 +15,9 @@ type Texts struct {
 	Revision, ContentUnavailable                   string // Revision: revision
 	Compare, CompareTitle                          string
 	CompareRevision, RestoreRevision, UndoRevision string // revision
+	CompareSelected                                string // revision
+	SelectOther                                    string // name of a version
+	MoreVersions, FilterHint, NoneFound            string
 	Current, UndoHint, RestoreHint                 string
 	PublishedFrom                                  string // IP address
 	Status                                         string // outcome
@@ -53,6 +56,8 @@ var english = Texts{
 	Revision:     "Revision %s", ContentUnavailable: "Content no longer available",
 	Compare: "Compare", CompareTitle: "Compare revisions",
 	CompareRevision: "Compare revision %s with the current version", RestoreRevision: "Restore revision %s", UndoRevision: "Undo revision %s",
+	CompareSelected: "Compare revision %s with the selected version", SelectOther: "%s is selected. Select Compare on the other version.",
+	MoreVersions: "More versions", FilterHint: "Filter by text, key:, value: or by:", NoneFound: "No matching versions",
 	Current: "Current", UndoHint: "Reverts only this change. Later ones stay.", RestoreHint: "Returns the whole file to this version.",
 	PublishedFrom: "Published from %s", Status: "Status: %s",
 	Restore: "Restore this version", RestoreShort: "Restore",
@@ -84,6 +89,8 @@ var chinese = Texts{
 	Revision:     "版本 %s", ContentUnavailable: "内容已清理",
 	Compare: "对比", CompareTitle: "版本对比",
 	CompareRevision: "对比版本 %s 与当前版本", RestoreRevision: "恢复版本 %s", UndoRevision: "撤销版本 %s",
+	CompareSelected: "对比版本 %s 与所选版本", SelectOther: "已选择%s。请在另一个版本上点击“对比”。",
+	MoreVersions: "更多版本", FilterHint: "筛选：关键字、key:、value: 或 by:", NoneFound: "没有匹配的版本",
 	Current: "当前版本", UndoHint: "只撤销此次变更，保留之后的变更。", RestoreHint: "将整个配置恢复到此版本。",
 	PublishedFrom: "发布来源：%s", Status: "状态：%s",
 	Restore: "恢复此版本", RestoreShort: "恢复",

@@ -30,7 +30,7 @@ func (v *view) compare() error {
 	if err != nil {
 		return err
 	}
-	offered, _, err := v.pageOfVersions()
+	offered, isLast, err := activityview.Versions(v.Request, k, v.Revision("before"), activityview.PageSize)
 	if err != nil {
 		return err
 	}
@@ -54,6 +54,10 @@ func (v *view) compare() error {
 	}
 	if !slices.ContainsFunc(m.To.Options, func(o components.Option) bool { return o.Value == "" }) {
 		m.To.Options = slices.Insert(m.To.Options, 0, components.Option{Text: w.Current})
+	}
+	if !isLast || v.Revision("before") != 0 { // the history can page and filter
+		m.From.More = page.ConfigURL(k, page.TabHistory, paramCompareTo, v.Ctx.Query("to"))
+		m.To.More = page.ConfigURL(k, page.TabHistory, paramCompareFrom, v.Ctx.Query("from"))
 	}
 	m.Attributes = v.changedAttributes(from.After, &body)
 	textview.Fill(v.Request, &left, &right, from.After.Content, body.Content)

@@ -8,19 +8,15 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	views "github.com/nacre-server/nacre/views/config"
-	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 	"github.com/nacre-server/nacre/web/console/page/snippets"
-	"github.com/nacre-server/nacre/web/console/page/stageview"
-	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
 const (
@@ -70,8 +66,7 @@ func (v *view) showEntry(m *views.Content, e *ops.Config, text []byte) {
 	case !m.CanCopy:
 		m.Note = i18n.Fill(views.TextsIn(w).Truncated, w.Number(int64(len(m.Lines))), w.Size(int64(len(text))))
 	}
-	v.addErrors(m, e, text)
-	m.Pending = stageview.Notices(v.Request, e.Key)
+	v.addContentNotices(&m.Head, e, text)
 	if e.Desc != nil {
 		m.Desc = *e.Desc
 	}
@@ -96,20 +91,6 @@ func (v *view) showEntry(m *views.Content, e *ops.Config, text []byte) {
 	}
 	if e.Opaque {
 		m.Facts = append(m.Facts, components.Fact{Name: views.TextsIn(w).Encrypted, Value: views.TextsIn(w).EncryptedText})
-	}
-}
-
-// addErrors adds the syntax errors in the content. Warnings are only shown in the editor.
-func (v *view) addErrors(m *views.Content, e *ops.Config, text []byte) {
-	if !m.CanCopy || len(text) > maxChecked || ops.IsPlaceholder(text) {
-		return
-	}
-	m.ErrorsTitle = i18n.Fill(views.TextsIn(v.Words).ParseErrors, e.Type)
-	for _, p := range textview.Problems(v.Request, e.Type, e.Key, text) {
-		if p.Severity == format.Error && len(m.Errors) < maxMistakes {
-			line := strconv.Itoa(p.Line)
-			m.Errors = append(m.Errors, views.Link{Text: i18n.Fill(configs.TextsIn(v.Words).HitLine, line) + ": " + textview.ProblemText(v.Request, p), Href: "#l" + line})
-		}
 	}
 }
 

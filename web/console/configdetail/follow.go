@@ -3,6 +3,7 @@ package configdetail
 import (
 	"net/url"
 	"strconv"
+	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
@@ -65,7 +66,13 @@ func (v *view) refresh() error {
 	stillHasNoKeys := tab == page.TabKeys && item.Published() == nil
 	if shown == "" || shown == stampOf(item) || stillHasNoKeys {
 		h := v.head(v.key, item, tab)
-		h.StatusURL = v.Here()
+		// The notices are replaced only when needed, because those of the content are expensive, and the user may have unfolded them.
+		editing := v.Ctx.Query(paramEditing)
+		h.StatusURL = strings.Replace(v.Here(), paramEditing+"="+editing, paramEditing+"="+v.editingStamp, 1)
+		h.KeepsNotices = editing == "" || editing == v.editingStamp
+		if e := item.Published(); !h.KeepsNotices && e != nil && tab == page.TabContent {
+			v.addContentNotices(&h, e, e.Content.Masked())
+		}
 		return v.Render(views.Frame(h))
 	}
 	switch {

@@ -68,6 +68,8 @@ type view struct {
 	known *status
 	// broken means that the published version has caused a failure. The head of a page sets it.
 	broken bool
+	// editingStamp identifies the notices about editing. The head of a page sets it.
+	editingStamp string
 }
 
 func (v *view) canWrite() bool { return v.CanWrite(auth.OfConfig(v.key)) }
@@ -100,11 +102,8 @@ func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 	if v.canWrite() {
 		h.EditHref = page.PathEdit + page.KeyQuery(k)
 	}
-	if d := configview.OwnDraft(v.Request, k); d != nil {
-		h.DraftHref, h.DraftNotice = page.PathEdit+page.KeyQuery(k), i18n.Fill(w.Draft, v.Moment(d.SavedMs).Relative)
-	}
-	h.EditingNotice = configview.OtherEditors(v.Request, k)
-	h.StatusURL = page.ConfigURL(k, page.TabContent, "status", "1", "tab", tab)
+	h.Notices, v.editingStamp = v.editingNotices()
+	h.StatusURL = page.ConfigURL(k, page.TabContent, "status", "1", "tab", tab, paramEditing, v.editingStamp)
 	h.PaceMs = page.PaceCalm
 	v.addOutcomes(&h)
 	if b := v.result(item); b != nil {

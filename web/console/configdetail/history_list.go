@@ -3,57 +3,84 @@ package configdetail
 import (
 	"cmp"
 	"strconv"
+	"strings"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/activity"
+	views "github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/activityview"
 )
 
+// The parameters with which the history selects one side of a comparison. They have the version of the other side.
+const (
+	paramCompareFrom = "compareFrom"
+	paramCompareTo   = "compareTo"
+)
+
 // history shows the versions of the configuration, and what else happened to it.
 func (v *view) history() error {
-	k, ctx, before := v.key, v.Ctx.UserContext(), v.Revision("before")
+	k, w := v.key, history.TextsIn(v.Words)
 	item := v.Item(k) // before the versions, so that the page follows a change between the two
-	versions, isLast, err := v.pageOfVersions()
-	if err != nil {
+	q := activityview.HistoryQuery{
+		Key: k, Filter: strings.TrimSpace(v.Ctx.Query("q")), Before: v.Revision("before"), ToMs: int64(v.Revision("to")),
+	}
+	found, err := activityview.History(v.Request, q)
+	m := history.History{Texts: w, Filter: q.Filter, Searched: found.Searched, Hidden: page.KeyFields(k)}
+	if fault.KindOf(err) == fault.Invalid {
+		m.Problem = v.ErrorText(err)
+	} else if err != nil {
 		return err
 	}
-	found, err := v.Ops.Activity.History(ctx, v.Caller(), k, versions, int64(v.Revision("to")), isLast)
-	if err != nil {
-		return err
-	}
-	rows, err := activityview.Rows(v.Request, found)
-	if err != nil {
-		return err
-	}
-	m := history.History{Head: v.head(k, item, page.TabHistory), Texts: history.TextsIn(v.Words)}
-	for i := range found {
-		if found[i].Changes == nil {
-			m.Entries = append(m.Entries, v.eventEntry(rows[i]))
+	m.Head = v.head(k, item, page.TabHistory)
+	for i, row := range found.Rows {
+		if changes := found.Found[i].Changes; changes == nil {
+			m.Entries = append(m.Entries, v.eventEntry(row))
 		} else {
-			m.Entries = append(m.Entries, v.versionEntry(rows[i], &found[i].Changes[0]))
+			m.Entries = append(m.Entries, v.versionEntry(row, &changes[0]))
 		}
 	}
-	if before != 0 {
-		m.Newest = page.ConfigURL(k, page.TabHistory)
-	} else {
+	kept := []string{"q", q.Filter}
+	for _, name := range []string{paramCompareFrom, paramCompareTo} {
+		if id := v.Ctx.Query(name); id != "" {
+			kept, m.Hidden = append(kept, name, id), append(m.Hidden, [2]string{name, id})
+			m.Selecting = views.Notice{Text: i18n.Fill(w.SelectOther, v.versionName(page.ParseVersionID(id)))}
+			m.Selecting.Action = views.Link{Text: v.Words.Parts.Cancel, Href: page.ConfigURL(k, page.TabHistory)}
+		}
+	}
+	m.Follows = true // the filter replaces the same part of the page
+	if q.Before != 0 {
+		m.Newest = page.ConfigURL(k, page.TabHistory, kept...)
+	} else if q.Filter+m.Selecting.Text == "" {
 		follow(&m.Head, item)
 	}
-	if !isLast {
-		last := &versions[len(versions)-1]
-		m.Older = page.ConfigURL(k, page.TabHistory, "before", strconv.FormatUint(last.Revision, 10), "to", strconv.FormatInt(last.AtMs, 10))
+	if last := found.Last; last != nil {
+		kept = append(kept, "before", strconv.FormatUint(last.Revision, 10), "to", strconv.FormatInt(last.AtMs, 10))
+		m.Older = page.ConfigURL(k, page.TabHistory, kept...)
 	}
 	return v.Render(history.HistoryPage(m))
 }
 
-// pageOfVersions returns the versions of the page that the parameter "before" selects, newest first.
-func (v *view) pageOfVersions() (_ []ops.Version, isLast bool, _ error) {
-	list, err := v.Ops.Configs.Versions(v.Ctx.UserContext(), v.Caller(), v.key, v.Revision("before"), activityview.PageSize+1)
-	shown := wholeChanges(list, activityview.PageSize)
-	return list[:shown], shown == len(list), err
+// compareLink returns the link that compares a version with the one that the user has selected before, or else with the
+// current one. It is empty for that version itself.
+func (v *view) compareLink(x *ops.Version) activity.Link {
+	w, id := history.TextsIn(v.Words), page.VersionID(x.Revision, x.GrayName)
+	from, to, note := id, v.Ctx.Query(paramCompareTo), w.CompareSelected
+	if other := v.Ctx.Query(paramCompareFrom); other != "" {
+		from, to = other, id
+	}
+	if from == to || to == "" && x.Live {
+		return activity.Link{}
+	}
+	if to == "" {
+		note = w.CompareRevision
+	}
+	address := pathCompare + page.KeyQuery(v.key, "from", from, "to", to, "before", v.Ctx.Query("before"))
+	return activity.Link{Href: address, Text: w.Compare, Note: i18n.Fill(note, page.RevisionName(x.Revision))}
 }
 
 // eventEntry returns the entry of something that made no version, such as a request or an incident.
@@ -102,10 +129,7 @@ func (v *view) versionEntry(r activity.Row, x *ops.Version) history.Entry {
 		e.Links, e.Restore, e.Summary = nil, "", w.ContentUnavailable
 	default:
 		e.Diff = page.PathVersion + page.KeyQuery(v.key, "v", id, paramPart, "1")
-		if !x.Live {
-			address := pathCompare + page.KeyQuery(v.key, "from", id, "before", v.Ctx.Query("before"))
-			e.Compare = activity.Link{Href: address, Text: w.Compare, Note: i18n.Fill(w.CompareRevision, revision)}
-		}
+		e.Compare = v.compareLink(x)
 	}
 	switch {
 	case e.Restore != "":
@@ -114,18 +138,4 @@ func (v *view) versionEntry(r activity.Row, x *ops.Version) history.Entry {
 		e.Action = activity.Link{Href: e.Undo, Text: v.Words.Frame.Undo, Note: i18n.Fill(w.UndoRevision, revision)}
 	}
 	return e
-}
-
-// wholeChanges returns the number of versions to show on a page. It returns `size`, unless that would split
-// versions with the same revision across two pages.
-func wholeChanges(list []ops.Version, size int) int {
-	parts := func(n int) bool { return n < len(list) && list[n-1].Revision == list[n].Revision }
-	n := min(size, len(list))
-	for n > 1 && parts(n) {
-		n--
-	}
-	for n > 0 && parts(n) {
-		n++
-	}
-	return n
 }

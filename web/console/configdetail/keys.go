@@ -85,6 +85,7 @@ func (v *view) keys() error {
 	number := paging.Number(v.Ctx, "page")
 	for _, r := range paging.Rows(rows, number) {
 		row := views.KeyRow{ID: "key-" + shortToken(r.ID), Name: textview.Short(r.Key), Profile: r.Profile}
+		row.HistoryHref = page.ConfigURL(v.key, page.TabHistory, "q", "key:"+page.QuoteSearch(r.Key))
 		if v.canWrite() {
 			row.EditHref = page.PathEdit + page.KeyQuery(v.key, "key", r.Key)
 		}

@@ -3,6 +3,7 @@ package configs
 import (
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -65,6 +66,21 @@ func (v *view) deleted() error {
 	}
 	m.Pager = paging.Links(v.Request, page.PathConfigs, v.ScopeQuery("deleted", "1", "q", text), number, list.Total)
 	return v.Render(history.DeletedPage(m))
+}
+
+// linksToDeleted returns the link to the deleted configurations whose names contain a text, nil if there are none.
+func (v *view) linksToDeleted(text string) []configs.Link {
+	if text == "" {
+		return nil
+	}
+	ctx, cancel := v.WithTimeout(v.Ctx.UserContext(), time.Second) // the search itself needs no database
+	defer cancel()
+	found, err := v.Ops.Configs.Deleted(ctx, v.Caller(), config.DeletedFilter{Namespace: v.Scope(), Text: text}, 1, 1)
+	if err != nil || found.Total == 0 {
+		return nil
+	}
+	address := page.AddQuery(page.PathDeleted, v.ScopeQuery("q", text).Encode())
+	return []configs.Link{{Text: i18n.Fill(configs.TextsIn(v.Words).ShowDeleted, v.Count(found.Total)), Href: address}}
 }
 
 func (v *view) undelete() error { return v.restore(config.NoteRestore) }

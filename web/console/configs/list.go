@@ -346,6 +346,7 @@ func (v *view) addCount(m *configs.List, f filter, result ops.Found) error {
 	}
 	name := v.NamespaceName(v.Namespace)
 	none := configs.NoResults{Empty: components.Empty{Icon: "search", Title: w.NoneTitle, Text: i18n.Fill(w.NoneInAll, searched)}}
+	none.Links = v.linksToDeleted(f.text)
 	if !f.all {
 		f.all = true
 		none.Text = i18n.Fill(w.NoneIn, searched, name)

@@ -79,7 +79,7 @@ type card struct {
 
 func newCard(ctx context.Context, r *page.Request, story ops.Story, mostSuspects int) *card {
 	f, w := story.Sum(), outcome.IncidentTextsIn(r.Words)
-	c := &card{builder: builder{r, views.TextsIn(r.Words)}, texts: w, sum: f, names: outcomeview.StoryNames(r, story)}
+	c := &card{builder: newBuilder(r), texts: w, sum: f, names: outcomeview.StoryNames(r, story)}
 	c.Incident = outcome.Incident{
 		Label: w.NoCause, State: c.ending(), Start: r.Moment(f.StartMs), Lasts: f.EndMs == 0,
 		Summary:   c.names + " " + outcomeview.DescribeIncident(r, &f.Incident),

@@ -64,8 +64,11 @@ func (b builder) compare(v *ops.Version, way direction) (d difference, _ error) 
 	}
 	before, after, known, err := b.contentsOf(v)
 	was := cmp.Or(before, &ops.Body{})
-	if err != nil || !known || max(was.Content.Size(), after.Content.Size()) > maxSummarized {
+	if err != nil || !known {
 		return d, err
+	}
+	if !b.comparesLarge && max(was.Content.Size(), after.Content.Size()) > maxSummarized {
+		return d, nil
 	}
 	left, right := b.Ops.Configs.Sides(b.Caller(), ops.Lens{}, was.Content, after.Content)
 	typ := format.Type(cmp.Or(was.Type, after.Type))
@@ -199,6 +202,10 @@ func (b builder) addKeys(r *views.Row, changes []ops.Version, way direction) err
 		if len(changes) == 1 && d.added+d.removed > 0 && !d.created {
 			r.Delta = i18n.Fill(history.TextsIn(b.Words).LinesPlusMinus, b.Count(d.added), b.Count(d.removed))
 		}
+	}
+	if b.isSearched != nil && len(keys) > maxKeys {
+		others := slices.DeleteFunc(slices.Clone(keys), func(k views.Key) bool { return b.isSearched(k.Name) })
+		keys = append(slices.DeleteFunc(keys, func(k views.Key) bool { return !b.isSearched(k.Name) }), others...)
 	}
 	r.Keys = keys[:min(len(keys), maxKeys)]
 	if len(r.Keys) > 1 && keys[0].Short == keys[1].Short {

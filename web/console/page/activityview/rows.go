@@ -34,11 +34,17 @@ const maxMembers = 50
 type builder struct {
 	*page.Request
 	w *views.Texts
+	// isSearched, if not nil, selects the keys that a row lists first.
+	isSearched func(key string) bool
+	// comparesLarge lifts the limit maxSummarized.
+	comparesLarge bool
 }
+
+func newBuilder(r *page.Request) builder { return builder{Request: r, w: views.TextsIn(r.Words)} }
 
 // Rows returns the rows for views/activity.List, in the same order.
 func Rows(r *page.Request, rows []ops.ActivityRow) ([]views.Row, error) {
-	out, _, err := builder{r, views.TextsIn(r.Words)}.rows(rows)
+	out, _, err := newBuilder(r).rows(rows)
 	return out, err
 }
 
@@ -168,7 +174,7 @@ func Recent(ctx context.Context, r *page.Request, q ops.ActivityQuery, filter st
 	}
 	// One more row than the list shows is loaded, because two related rows may be merged into one.
 	found, err := activity.Feed(ctx, r.Ops, r.Caller(), activity.Query{ActivityQuery: q, Brief: true}, recentRows+1)
-	b := builder{r, m.Texts}
+	b := newBuilder(r)
 	if err == nil && len(found.Rows) > 0 {
 		var joined []bool
 		// This short list can't show nested steps, so an undo stays a separate row instead of moving below the undone

@@ -22,6 +22,10 @@ type rowSearch struct {
 	builder
 	matcher  search.RecordMatcher
 	hasWords bool
+	// key is the operand of "key:", or "".
+	key string
+	// limit is the number of changes whose keys and outcomes one page reads.
+	limit int
 	// needsKeys means that no change can match unless its keys are read.
 	needsKeys bool
 	// longestWord is the longest text that a matching row must contain, in lower case. It is "" if keys are needed.
@@ -34,7 +38,7 @@ type rowSearch struct {
 
 // searchProgress is the state of a search within one page.
 type searchProgress struct {
-	compared int
+	compared, comparedBytes int
 	// completeTo is the last change that was searched in full. If isPartial is set, older ones have been searched only by
 	// their outlines.
 	completeTo config.ChangePosition
@@ -58,12 +62,23 @@ func (b builder) parseSearch(text string, q *ops.ActivityQuery) (*rowSearch, err
 	}
 	s := &rowSearch{
 		builder: b, matcher: search.NewRecordMatcher(terms), hasWords: len(terms.Terms.Words)+len(terms.Not.Words) > 0,
-		needsKeys: terms.Key+terms.Value != "" || len(terms.Not.Words) > 0,
+		needsKeys: terms.Key+terms.Value != "" || len(terms.Not.Words) > 0, key: terms.Key, limit: maxCompared,
 	}
 	if !s.needsKeys {
 		s.longestWord = longestPart(terms.Terms.Words)
 	}
 	return s, nil
+}
+
+// keyTest returns a test for the keys that the operator "key:" selects, nil without that operator. s may be nil.
+func (s *rowSearch) keyTest() func(key string) bool {
+	if s == nil || s.key == "" {
+		return nil
+	}
+	matcher := search.NewRecordMatcher(search.Query{Key: s.key})
+	return func(key string) bool {
+		return matcher.Match(&search.Record{Settings: []search.Setting{{Key: key}}}).Matches()
+	}
 }
 
 // longestPart returns the longest text without a wildcard in some words, in lower case.
@@ -94,8 +109,18 @@ func (s *rowSearch) LimitReached() bool {
 	return s.isPartial && s.needsKeys || s.err != nil
 }
 
-// Keep implements ops.RowSearch. It reads keys and outcomes only for the changes that may match because of them.
+// Keep implements ops.RowSearch.
 func (s *rowSearch) Keep(rows []ops.ActivityRow) (kept []ops.ActivityRow) {
+	for i, matches := range s.match(rows) {
+		if matches {
+			kept = append(kept, rows[i])
+		}
+	}
+	return kept
+}
+
+// match reports for each row whether it matches. It reads keys and outcomes only for the changes that may match because of them.
+func (s *rowSearch) match(rows []ops.ActivityRow) []bool {
 	matches := make([]bool, len(rows))
 	var open []ops.ActivityRow
 	var shown []views.Row
@@ -108,7 +133,7 @@ func (s *rowSearch) Keep(rows []ops.ActivityRow) (kept []ops.ActivityRow) {
 		switch {
 		case isDecided:
 			matches[i] = verdict.Matches()
-		case s.compared >= maxCompared:
+		case s.compared >= s.limit:
 			s.isPartial = true
 		default:
 			s.compared += len(comparedOf(x))
@@ -121,19 +146,28 @@ func (s *rowSearch) Keep(rows []ops.ActivityRow) (kept []ops.ActivityRow) {
 	if s.hasWords && s.err == nil {
 		_, s.err = s.addOutcomes(shown, open)
 	}
-	for n, i := range indexes {
+	for _, n := range orderByFile(open) {
 		r := s.record(&open[n], &shown[n])
 		if s.err == nil {
 			s.err = s.addSettings(r, &open[n])
 		}
-		matches[i] = s.matcher.Match(r).Matches()
+		matches[indexes[n]] = s.matcher.Match(r).Matches()
 	}
-	for i := range rows {
-		if matches[i] {
-			kept = append(kept, rows[i])
-		}
+	return matches
+}
+
+// orderByFile returns the indexes of changes, with those of one file next to each other. Two changes in a row share a
+// content, which package memo then parses only once.
+func orderByFile(changes []ops.ActivityRow) (order []int) {
+	byFile := make(map[config.Key][]int)
+	for i := range changes {
+		k := changes[i].Changes[0].Key
+		byFile[k] = append(byFile[k], i)
 	}
-	return kept
+	for _, indexes := range byFile {
+		order = append(order, indexes...)
+	}
+	return order
 }
 
 // comparedOf returns the changes of a row whose keys are searched.
@@ -167,6 +201,7 @@ func (s *rowSearch) addSettings(r *search.Record, x *ops.ActivityRow) error {
 		if err != nil {
 			return err
 		}
+		s.comparedBytes += len(d.before) + len(d.after)
 		for _, k := range slices.Concat(d.Changed, d.Added, d.Removed) {
 			for _, value := range [...]string{k.Before, k.After} {
 				r.Settings = append(r.Settings, search.Setting{Key: k.Key, Value: string(mask.Blank([]byte(value)))})

@@ -6,11 +6,14 @@ import (
 	views "github.com/nacre-server/nacre/views/activity"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/web/console/page"
 )
 
 func sameDay(a, b time.Time) bool { return a.Year() == b.Year() && a.YearDay() == b.YearDay() }
 
-// day returns the heading of the rows of a day.
+// Day returns the heading of the rows of a day.
+func Day(r *page.Request, ms int64) views.Day { return newBuilder(r).day(ms) }
+
 func (b builder) day(ms int64) views.Day {
 	at, now := b.Local(ms), b.Local(b.Now.UnixMilli())
 	weekday, date := b.w.Weekdays[at.Weekday()], at.Format(b.w.Date)

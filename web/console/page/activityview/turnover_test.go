@@ -4,14 +4,13 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/domain/timeline"
-	views "github.com/nacre-server/nacre/views/activity"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
 func TestTurnoverShowsItsCourse(t *testing.T) {
 	words := i18n.For("en", "")
-	b := builder{&page.Request{Format: page.Format{Words: words}}, views.TextsIn(words)}
+	b := newBuilder(&page.Request{Format: page.Format{Words: words}})
 	for want, e := range map[string]timeline.Event{
 		"6 instances went down; healthy: 6 → 0":               {Down: 6, Before: 6},
 		"1 instance came up; healthy: 1 → 2":                  {Up: 1, Before: 1, Low: 1, After: 2},

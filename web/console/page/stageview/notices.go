@@ -5,14 +5,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/a-h/templ"
-
 	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/features/promote"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
+	fileviews "github.com/nacre-server/nacre/views/config"
 	views "github.com/nacre-server/nacre/views/environments"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -39,12 +38,12 @@ func Views(r *page.Request, s stages.Stage) bool {
 }
 
 // Notices returns the lines about the changes that a configuration has and its neighbors lack, and the reverse.
-func Notices(r *page.Request, k config.Key) templ.Component {
+func Notices(r *page.Request, k config.Key) []fileviews.Notice {
 	ctx, cancel := r.WithTimeout(r.Ctx.UserContext(), noticeTimeout)
 	defer cancel()
 	w := views.TextsIn(r.Words)
 	own, previous, next := r.Neighbors(k)
-	var list []views.Notice
+	var list []fileviews.Notice
 	failed := false
 	add := func(from, to *ops.Counterpart, text string) {
 		if from.Config == nil {
@@ -59,9 +58,10 @@ func Notices(r *page.Request, k config.Key) templ.Component {
 		if len(keys) == 0 {
 			return
 		}
-		n := views.Notice{Text: text, Keys: keyNames(&d.Files[0], keys)}
+		n := fileviews.Notice{Text: text, Code: keyNames(&d.Files[0], keys)}
 		if r.CanWrite(auth.OfConfig(to.Key)) {
-			n.Promote = components.Tab{Text: i18n.Fill(w.PromoteTo, to.Name), Href: page.PromoteURL(from.Stage, to.Stage, "file", page.RowID(from.Key))}
+			n.Action.Text = i18n.Fill(w.PromoteTo, to.Name)
+			n.Action.Href = page.PromoteURL(from.Stage, to.Stage, "file", page.RowID(from.Key))
 		}
 		list = append(list, n)
 	}
@@ -76,9 +76,9 @@ func Notices(r *page.Request, k config.Key) templ.Component {
 		add(own, previous, i18n.Fill(w.NoticeBack, previous.Name))
 	}
 	if failed {
-		list = append(list, views.Notice{Text: w.TimedOut})
+		list = append(list, fileviews.Notice{Text: w.TimedOut})
 	}
-	return views.Notices(list)
+	return list
 }
 
 func keyNames(f *promote.FileDifferences, keys []promote.KeyDifference) string {
