@@ -6,7 +6,7 @@ import { password } from "./server.ts";
 
 const server = new Server();
 const test = testOn(server);
-const rows = (page: import("@playwright/test").Page) => page.locator("#audit tbody tr");
+const rows = (page: import("@playwright/test").Page) => page.locator("#audit tr[id]");
 
 test("what is published in the console is one line, which leads to what it changed", async ({ page }) => {
   const key = { group: "orders", dataId: "app.txt" };
@@ -24,7 +24,7 @@ test("what is published in the console is one line, which leads to what it chang
   await page.keyboard.type("audit");
   await page.keyboard.press("Enter");
   await expect(page).toHaveURL(/\/console\/activity\/audit(\?(ns=\w+|all=1))?$/);
-  await expect(page.locator(".audit-logs")).toContainText("Verified");
+  await expect(page.locator("#logs")).toContainText("verified");
   await page.getByRole("searchbox", { name: "Resource" }).fill("APP.txt");
   await expect(rows(page)).toHaveCount(2);
   await page.getByRole("searchbox", { name: "User or address" }).fill("nacos");
@@ -43,11 +43,29 @@ test("what is published in the console is one line, which leads to what it chang
 
   await page.reload(); // the filters are stored in the URL
   await expect(rows(page)).toHaveCount(1);
-  await rows(page).getByRole("link", { name: /^revision / }).click();
+  await rows(page).getByRole("link", { name: /^Revision / }).click();
   await expect(page.locator(".diff")).toContainText("before");
   await expect(page.locator(".diff")).toContainText("after");
   await page.goBack();
   await expect(rows(page)).toHaveCount(1);
+});
+
+test("ten rows are in sight on a laptop, and the days are chosen by keyboard", async ({ page }) => {
+  for (let i = 0; i < 10; i++) await server.publish(`row-${i}.txt`, "x");
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await page.goto("/console/activity/audit?ns=public");
+  await expect(page.locator("#logs")).toContainText("verified");
+  await expect(rows(page).nth(9)).toBeInViewport({ ratio: 1 });
+
+  await page.locator("#logs summary").press("Enter");
+  await expect(page.getByText(/lines, hash/)).toBeVisible();
+  await page.keyboard.press("Escape");
+  await page.locator(".audit-days summary").press("Enter");
+  await expect(page.getByLabel("From", { exact: true })).toBeFocused();
+  await page.getByLabel("To", { exact: true }).fill("2000-01-01");
+  await expect(page.locator("#period")).toHaveText("Until 2000-01-01");
+  await expect(rows(page)).toHaveCount(0);
+  await accessible(page);
 });
 
 test("a new line appears by itself, whatever people write", async ({ page }) => {
@@ -85,11 +103,11 @@ test("it can be read and filtered without script", async ({ browser, watch }) =>
 test("a line that was changed on disk is told", async ({ page }) => {
   await server.publish("tampered.txt", "x");
   await page.goto("/console/activity/audit");
-  await expect(page.locator(".audit-logs")).toContainText("Verified");
+  await expect(page.locator("#logs")).toContainText("verified");
   const dir = join(server.folder, "audit");
   const file = join(dir, readdirSync(dir)[0]!);
   writeFileSync(file, readFileSync(file, "utf8").replace("tampered.txt", "harmless.txt"));
   await page.reload();
-  await expect(page.locator(".audit-logs")).toContainText("Tampered");
+  await expect(page.locator("#logs")).toContainText("The audit log was tampered with");
   await accessible(page);
 });

@@ -14,26 +14,34 @@ import (
 type Texts struct {
 	Title                                         string
 	CSV, JSONLines                                string
-	Logs                                          string
-	Verify, Verified                              string
+	ShowNodes, HideNodes                          string
+	InAll, InNamespace                            string // InNamespace: namespace; both are followed by the result of the verification and FullStop
+	FullStop                                      string
+	Verify, Verified, Verifying, NotVerified      string
+	VerifiedOnAll                                 string // number of nodes
+	VerifiedOnSome                                string // verified nodes, all nodes (counts)
+	Tampered, TamperedOn                          string // TamperedOn: names of nodes
 	VerifiedText                                  string // number of lines, start of the last hash
-	Tampered, Verifying, NotVerified              string
 	VerifyingText                                 string // number of remaining files
 	Text, Actor                                   string
 	Action, AllActions                            string
 	OutsideNamespaces                             string
 	AllResults                                    string
 	From, To, DayHint                             string
+	AnyDay                                        string
+	Since, Until                                  string // date
+	Namespace, Source                             string
 	Time, User, ActionColumn, Resource, Result    string
 	Node                                          string
 	Success, DeniedResult, Unconfirmed            string
 	Anonymous, Server                             string
 	Change                                        string // revision
-	Newest, Older, Rows                           string
+	TokenRead, TokenWrite                         string // namespaces
+	TokenAdmin, NoNamespace, AllNamespaces        string
 	None, NoneText                                string
 	NoneFound, Searched, SearchOlder              string
 	ShowAll                                       string
-	ByAPI, ByGRPC, ByConsole                      string // address
+	ByConsole                                     string
 	Configs, Canaries, Namespaces                 string
 	Services, Instances                           string
 	Users, Roles, Permissions                     string
@@ -105,6 +113,31 @@ func (d *ActionNames) byAction() map[string]string {
 	}
 }
 
+// Token returns the name of the API token that an entry "token.create" describes in its part, and what the token permits.
+func (t *Texts) Token(part string) (name, scope string) {
+	i := strings.LastIndex(part, ": ")
+	if i < 0 {
+		return part, ""
+	}
+	name, scope = part[:i], part[i+len(": "):]
+	access, namespaces, _ := strings.Cut(scope, " in ")
+	switch namespaces {
+	case "", "no namespace":
+		namespaces = t.NoNamespace
+	case "*":
+		namespaces = t.AllNamespaces
+	}
+	switch access {
+	case "read":
+		return name, i18n.Fill(t.TokenRead, namespaces)
+	case "write":
+		return name, i18n.Fill(t.TokenWrite, namespaces)
+	case "admin":
+		return name, t.TokenAdmin
+	}
+	return name, scope
+}
+
 // Kind is a category of actions. ID is the part of the action names before the dot, and Text is its display name.
 type Kind struct{ ID, Text string }
 
@@ -133,26 +166,31 @@ func TextsIn(w *i18n.Words) *Texts { return texts.In(w) }
 var english = Texts{
 	Title: "Audit log",
 	CSV:   "Export CSV", JSONLines: "Export JSONL",
-	Logs:   "Node logs",
-	Verify: "Verify log", Verified: "Verified", VerifiedText: "%s line{|s}, hash %s…",
-	Tampered: "Tampered", Verifying: "Verifying", NotVerified: "Not verified",
-	VerifyingText: "%s file{|s} remaining",
-	Text:          "Resource", Actor: "User or address",
+	ShowNodes: "Show nodes", HideNodes: "Hide nodes",
+	InAll: "Changes, logins and denied attempts in all namespaces, ", InNamespace: "Changes and denied attempts in %s, ", FullStop: ".",
+	Verify: "verify log", Verified: "verified", Verifying: "verifying", NotVerified: "not verified",
+	VerifiedOnAll: "verified on all %s nodes", VerifiedOnSome: "verified on %s of %s nodes",
+	Tampered: "The audit log was tampered with", TamperedOn: "The audit log was tampered with on %s",
+	VerifiedText: "%s line{|s}, hash %s…", VerifyingText: "Verifying, %s file{|s} remaining",
+	Text: "Resource", Actor: "User or address",
 	Action: "Action", AllActions: "All actions",
 	OutsideNamespaces: "Show logins and all namespaces",
 	AllResults:        "All results",
-	From:              "From", To: "To", DayHint: "Both days are included",
+	From:              "From", To: "To", DayHint: "Both days are included.",
+	AnyDay: "Any day", Since: "Since %s", Until: "Until %s",
+	Namespace: "Namespace", Source: "From",
 	Time: "Time", User: "User", ActionColumn: "Action", Resource: "Resource", Result: "Result", Node: "Node",
 	Success: "Success", DeniedResult: "Denied", Unconfirmed: "Unconfirmed",
 	Anonymous: "anonymous", Server: "server",
-	Change: "revision %s",
-	Newest: "Newest", Older: "Older", Rows: "Audit log, newest first",
+	Change:    "Revision %s",
+	TokenRead: "read in %s", TokenWrite: "write in %s",
+	TokenAdmin: "administration", NoNamespace: "no namespace", AllNamespaces: "all namespaces",
 	None: "No entries", NoneText: "Changes made by users and applications appear here.",
 	NoneFound: "No matching entries", Searched: "Try other filters or a longer period.",
-	SearchOlder: "No match in the latest part of the log. Select Older to continue the search.",
+	SearchOlder: "No match in the latest part of the log. Select Show older to continue the search.",
 	ShowAll:     "Show all",
-	ByAPI:       "%s, API", ByGRPC: "%s, SDK", ByConsole: "%s, console",
-	Configs: "Configurations", Rollouts: "Guarded rollouts", Canaries: "Canaries", Requests: "Requests for approval", Emergencies: "Emergencies", Namespaces: "Namespaces", Services: "Services", Instances: "Instances",
+	ByConsole:   "console",
+	Configs:     "Configurations", Rollouts: "Guarded rollouts", Canaries: "Canaries", Requests: "Requests for approval", Emergencies: "Emergencies", Namespaces: "Namespaces", Services: "Services", Instances: "Instances",
 	Users: "Users", Roles: "Roles", Permissions: "Permissions", Tokens: "API tokens", Logins: "Logins", LoginFailures: "Failed logins", Denied: "Access denied",
 	ServerActions: "Server operations", Log: "Audit log",
 	Rules: "Validation rules", MasterKeys: "Master key", Switches: "Naming switches", Locks: "Locks", Incidents: "Incidents",
@@ -190,26 +228,31 @@ var english = Texts{
 var chinese = Texts{
 	Title: "审计日志",
 	CSV:   "导出 CSV", JSONLines: "导出 JSONL",
-	Logs:   "节点日志",
-	Verify: "校验日志", Verified: "已校验", VerifiedText: "共 %s 行，哈希 %s…",
-	Tampered: "已被篡改", Verifying: "正在校验", NotVerified: "未校验",
-	VerifyingText: "还剩 %s 个文件",
-	Text:          "配置、服务、用户…", Actor: "用户或地址",
+	ShowNodes: "显示节点", HideNodes: "隐藏节点",
+	InAll: "所有命名空间中的变更、登录和被拒绝的操作，", InNamespace: "%s 中的变更和被拒绝的操作，", FullStop: "。",
+	Verify: "校验日志", Verified: "已校验", Verifying: "正在校验", NotVerified: "未校验",
+	VerifiedOnAll: "已在全部 %s 个节点上校验", VerifiedOnSome: "已校验 %s 个节点，共 %s 个",
+	Tampered: "审计日志已被篡改", TamperedOn: "%s 上的审计日志已被篡改",
+	VerifiedText: "共 %s 行，哈希 %s…", VerifyingText: "正在校验，还剩 %s 个文件",
+	Text: "配置、服务、用户…", Actor: "用户或地址",
 	Action: "操作", AllActions: "全部操作",
 	OutsideNamespaces: "显示登录记录和所有命名空间",
 	AllResults:        "全部结果",
-	From:              "从", To: "到", DayHint: "含起止当天",
+	From:              "从", To: "到", DayHint: "含起止当天。",
+	AnyDay: "全部日期", Since: "%s 起", Until: "截至 %s",
+	Namespace: "命名空间", Source: "来源",
 	Time: "时间", User: "用户", ActionColumn: "操作", Resource: "对象", Result: "结果", Node: "节点",
 	Success: "成功", DeniedResult: "已拒绝", Unconfirmed: "未确认",
 	Anonymous: "匿名", Server: "服务器",
-	Change: "版本 %s",
-	Newest: "最新", Older: "更早", Rows: "审计日志，最新的在前",
+	Change:    "版本 %s",
+	TokenRead: "可读：%s", TokenWrite: "可写：%s",
+	TokenAdmin: "管理权限", NoNamespace: "无命名空间", AllNamespaces: "所有命名空间",
 	None: "暂无记录", NoneText: "用户和应用所做的变更会显示在这里。",
 	NoneFound: "没有匹配的记录", Searched: "请尝试其他筛选条件或更长的时间段。",
-	SearchOlder: "最新部分没有匹配的记录，点击“更早”继续查找。",
+	SearchOlder: "最新部分没有匹配的记录，点击“查看更早”继续查找。",
 	ShowAll:     "显示全部",
-	ByAPI:       "%s，通过 API", ByGRPC: "%s，通过 SDK", ByConsole: "%s，通过控制台",
-	Configs: "配置", Rollouts: "分批发布", Canaries: "灰度版本", Requests: "审批单", Emergencies: "紧急变更", Namespaces: "命名空间", Services: "服务", Instances: "实例",
+	ByConsole:   "控制台",
+	Configs:     "配置", Rollouts: "分批发布", Canaries: "灰度版本", Requests: "审批单", Emergencies: "紧急变更", Namespaces: "命名空间", Services: "服务", Instances: "实例",
 	Users: "用户", Roles: "角色", Permissions: "权限", Tokens: "API 令牌", Logins: "登录", LoginFailures: "登录失败", Denied: "拒绝访问",
 	ServerActions: "服务器操作", Log: "审计日志",
 	Rules: "校验规则", MasterKeys: "主密钥", Switches: "服务管理开关", Locks: "锁", Incidents: "异常事件",

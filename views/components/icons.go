@@ -66,5 +66,6 @@ var icons = map[string]string{
 	"back":        "M19 12H5M11 6l-6 6 6 6",
 	"find":        "M3 5h18M3 11.5h4M3 18h5M15 9.5a4.5 4.5 0 1 0 0 9 4.5 4.5 0 0 0 0-9ZM18.4 17.4 21.5 20.5",
 	"panel":       "M3.5 5h17v14h-17ZM14.5 5v14",
+	"day":         "M4 6h16v14H4ZM4 10h16M8 4v4M16 4v4",
 	"filter":      "M4 5h16l-6.5 8v6l-3-1.500V13Z",
 }

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -31,8 +32,8 @@ func TestAuditPageListsChanges(t *testing.T) {
 	if err := s.Naming().RegisterPersistent(t.Context(), naming.Actor{IP: "10.0.0.7"}, naming.Key{Namespace: "dev", Group: "g", Name: "orders"}, naming.Instance{IP: "10.0.0.1", Port: 80, Weight: 1}); err != nil {
 		t.Fatal(err)
 	}
-	all := s.get("/console/activity/audit?verify=1").is(200, "Verified", "Published a configuration", "bob <b>", "g · Development", "Denied", "Cas publish fail", "Registered an instance", "anonymous", "10.0.0.1:80", "Signed in").hides("secret")
-	all.is(200, "revision 2")
+	all := s.get("/console/activity/audit?verify=1").is(200, "all namespaces, verified", "Published a configuration", "bob <b>", "app.yaml · g Development", "Denied", "Cas publish fail", "Registered an instance", "anonymous", "10.0.0.1:80", "Signed in").hides("secret")
+	all.is(200, "Revision 2")
 	for query, want := range map[string][2]string{ // texts that the page contains and doesn't contain
 		"actor=ALICE": {"alice", "bob"}, "result=refused": {"carol", "alice"}, "action=instance": {"orders", "alice"}, "text=orders": {"10.0.0.1:80", "app.yaml"},
 		"ns=dev": {"app.yaml", "Signed in"}, "from=2000-01-01": {"alice", "No matching"}, "to=2000-01-01": {"No matching entries", "alice"}, "from=none": {"alice", "No matching"},
@@ -53,8 +54,8 @@ func TestAuditPageListsChanges(t *testing.T) {
 	for range 120 {
 		s.publish("dev", "many", "x", "1", "dave")
 	}
-	older := first(regexp.MustCompile(`rel="next" href="([^"]*)"`), s.get("/console/activity/audit?actor=dave").is(200, "Older").body)
-	newest := s.get(strings.ReplaceAll(older, "&amp;", "&")).is(200, "dave", "Newest").hides("Older")
+	older := first(regexp.MustCompile(`rel="next" href="([^"]*)"`), s.get("/console/activity/audit?actor=dave").is(200, "Show older").body)
+	newest := s.get(strings.ReplaceAll(older, "&amp;", "&")).is(200, "dave", "Show newest").hides("Show older")
 	if n := strings.Count(newest.body, "<tr id="); n != 20 {
 		t.Errorf("the second page has %d lines", n)
 	}
@@ -70,8 +71,22 @@ func TestAuditPageListsChanges(t *testing.T) {
 	if err := os.WriteFile(files[0], []byte(strings.Replace(string(b), "alice", "mally", 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.get("/console/activity/audit").is(200, "Verifying", "Verify log").hides("Tampered")
-	s.get("/console/activity/audit?verify=1").is(200, "Tampered", "was changed or replaced")
+	s.get("/console/activity/audit").is(200, "verifying", "verify log").hides("tampered")
+	s.get("/console/activity/audit?verify=1").is(200, "The audit log was tampered with", "was changed or replaced").hides("verified")
+}
+
+func TestAuditPageGroupsDaysAndOmitsDefaults(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "DEFAULT_GROUP", "old.yaml", "a: 1", "alice")
+	s.later(48 * time.Hour)
+	s.login()
+	s.publish("public", "DEFAULT_GROUP", "new.yaml", "a: 1", "alice")
+	a := s.get("/console/activity/audit?action=config").is(200, "Today", "new.yaml", "old.yaml", "Any day").hides("DEFAULT_GROUP", "Show nodes")
+	if n := strings.Count(a.body, `scope="rowgroup"`); n != 1 {
+		t.Errorf("the entries of two days have %d headings between them, want 1", n)
+	}
+	s.get("/console/activity/audit?from=2000-01-01").is(200, "Since 2000-01-01")
 }
 
 func TestAuditPageRequiresAdmin(t *testing.T) {
@@ -98,5 +113,5 @@ func TestAuditPageReportsDisabledLog(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.Audit = false }))
 	s.publish("dev", "g", "app.yaml", "a: 1", "alice")
-	s.get("/console/activity/audit?verify=1").is(200, "Not verified", "the audit log is disabled").hides("alice")
+	s.get("/console/activity/audit?verify=1").is(200, "not verified", "the audit log is disabled").hides("alice")
 }

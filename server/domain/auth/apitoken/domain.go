@@ -1,6 +1,7 @@
 package apitoken
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -105,7 +106,7 @@ func (*State) AuditRecords(_ string, cmd journal.Command, _ journal.Outcome) (al
 	case *apitokenpb.Create:
 		scope := m.Access
 		if m.Access != AccessAdmin {
-			scope += " in " + strings.Join(m.Namespaces, ", ")
+			scope += " in " + cmp.Or(strings.Join(m.Namespaces, ", "), "no namespace")
 		}
 		all = []journal.AuditRecord{{Action: "token.create", User: m.Actor.GetUser(), IP: m.Actor.GetIp(), Name: m.Owner, Part: m.Name + ": " + scope}}
 	case *apitokenpb.Revoke:

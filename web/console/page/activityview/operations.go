@@ -34,6 +34,10 @@ func (b builder) operation(list []timeline.Operation) views.Row {
 		r.Text = b.w.MetadataChanged
 		r.Links = []views.Link{{Href: page.ServiceURL(page.PathService, op.Key), Text: b.w.ViewInstances}}
 	}
+	if op.Action == "token.create" {
+		name, scope := audit.TextsIn(b.Words).Token(op.Part)
+		r.Summary = name + " · " + scope
+	}
 	if len(list) == 1 {
 		return r
 	}
