@@ -44,6 +44,9 @@ type accountList interface {
 	SetRole(ctx context.Context, by auth.Actor, role string, revoke bool, users ...string) (int, error)
 	Permit(ctx context.Context, by auth.Actor, revoke bool, permissions ...auth.Permission) (int, error)
 	Undo(ctx context.Context, by auth.Actor, user string, replaced []auth.Replacement) error
+	GeneratedRoles() map[string]bool
+	SetRoleLevels(ctx context.Context, by auth.Actor, role, members string, levels []auth.Level) ([]auth.LevelChange, error)
+	UndoRoleLevels(ctx context.Context, by auth.Actor, role string, changes []auth.LevelChange) error
 	RoleVersion(role string) string
 	RemoveRole(ctx context.Context, by auth.Actor, role, shown string) error
 }
@@ -63,8 +66,6 @@ type userLookup interface {
 	MaySome(u *auth.User, action string, r auth.Resource) bool
 	GrantingPermissions(u *auth.User, action string, r auth.Resource) []auth.Permission
 	PermissionsOf(u *auth.User) []auth.Permission
-	EffectiveActions(u *auth.User, r auth.Resource) string
-	ActionsThrough(u *auth.User, p auth.Permission, namespace string) string
 }
 
 func (c Caller) authActor() auth.Actor {

@@ -176,13 +176,13 @@ func (a *Accounts) checkPermission(p Permission) error {
 		return err
 	}
 	if p.Role == RoleAdmin {
-		return fault.New(fault.Invalid, "%s already has all permissions", RoleAdmin)
+		return adminHasAll()
 	}
 	if err := checkGrant(p.Resource, p.Action); err != nil {
 		return err
 	}
 	if !slices.Contains(a.Roles(), p.Role) {
-		return fault.New(fault.NotFound, "no user has the role %q; assign it to a user first", p.Role).WithCode(CodeRole)
+		return roleWithoutUsers(p.Role)
 	}
 	return nil
 }
@@ -244,6 +244,14 @@ func adminRequired(user string) *fault.Error {
 		return fault.New(fault.Denied, "permission denied: log in as an administrator").WithCode(CodeMayNot)
 	}
 	return fault.New(fault.Denied, "permission denied for user %q: the role %s is required", user, RoleAdmin).WithCode(CodeMayNot)
+}
+
+func adminHasAll() *fault.Error {
+	return fault.New(fault.Invalid, "%s already has all permissions", RoleAdmin)
+}
+
+func roleWithoutUsers(role string) *fault.Error {
+	return fault.New(fault.NotFound, "no user has the role %q; assign it to a user first", role).WithCode(CodeRole)
 }
 
 func unknownUser(name string) *fault.Error {

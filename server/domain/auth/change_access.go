@@ -98,7 +98,7 @@ type accessStep struct {
 	body proto.Message
 }
 
-// stepsOf returns the parts of m. Roles are assigned before others are revoked, so that access which moves between them never pauses.
+// stepsOf returns the parts of m. Roles and permissions are added before others are removed, so that access never pauses.
 func stepsOf(m *authpb.ChangeAccess) (steps []accessStep) {
 	permit := func(permissions []*authpb.Permit_Permission, take bool) {
 		if len(permissions) > 0 {
@@ -111,8 +111,8 @@ func stepsOf(m *authpb.ChangeAccess) (steps []accessStep) {
 			steps = append(steps, accessStep{KindSetRole, body})
 		}
 	}
-	permit(m.RemovePermissions, true)
 	permit(m.AddPermissions, false)
+	permit(m.RemovePermissions, true)
 	for _, u := range m.Users {
 		if u.Hash != "" {
 			body := &authpb.AddUser{Name: u.Name, Hash: u.Hash, Roles: u.AddRoles, AtMs: m.AtMs, Actor: m.Actor}

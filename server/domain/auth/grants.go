@@ -21,13 +21,13 @@ type Grants struct {
 	AddRoles, RemoveRoles, NewRoles []string
 }
 
-// Level is a user's own setting for a namespace: the actions of its NamespaceRoles there.
+// Level is the own setting for a namespace: the actions of a user's NamespaceRoles, or of a role's permissions for all of it.
 type Level struct {
 	// Namespace is an ID, or "" for all namespaces.
 	Namespace string
 	// Action is a set of letters, "" for none.
 	Action string
-	// Shown is the setting that the caller saw. If the user has neither that nor Action, the change is refused. Nil accepts any.
+	// Shown is the setting that the caller saw. If it is now neither that nor Action, the change is refused. Nil accepts any.
 	Shown *string
 }
 
@@ -108,8 +108,8 @@ func (a *Accounts) Undo(ctx context.Context, by Actor, user string, replaced []R
 	})
 }
 
-func accessChanged(user, resource string) *fault.Error {
-	return fault.New(fault.Conflict, "the access of %s to %.300s was changed meanwhile, so nothing was saved", user, resource).
+func accessChanged(name, resource string) *fault.Error {
+	return fault.New(fault.Conflict, "the access of %s to %.300s was changed meanwhile, so nothing was saved", name, resource).
 		WithCode(CodeAccessChanged)
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,8 +21,6 @@ type NamespaceRole struct {
 	Namespace string
 	// Action is a set of letters, such as ReadWrite.
 	Action string
-	// IsGenerated is true for a name that Grant would choose, such as dev-editor, and false for a team's role, such as developers.
-	IsGenerated bool
 }
 
 // NamespaceRoles returns those roles of a user whose only permission covers a whole namespace.
@@ -31,22 +30,36 @@ func (a *Accounts) NamespaceRoles(u *User) (list []NamespaceRole) {
 	defer s.mu.RUnlock()
 	for _, role := range u.Roles {
 		p, isOnly := s.onlyPermission(role)
-		if namespace, isWhole := wholeNamespace(p.Resource); isOnly && isWhole {
-			list = append(list, NamespaceRole{Role: role, Namespace: namespace, Action: p.Action, IsGenerated: hasGeneratedName(p)})
+		if namespace, isWhole := p.WholeNamespace(); isOnly && isWhole {
+			list = append(list, NamespaceRole{Role: role, Namespace: namespace, Action: p.Action})
 		}
 	}
 	return list
 }
 
-// wholeNamespace returns the namespace of a resource that covers all of it. The namespace "" stands for all namespaces.
-func wholeNamespace(text string) (namespace string, ok bool) {
-	on, ok := Permission{Resource: text}.On()
+// GeneratedRoles returns the roles that have the name and the single permission that Grant gives them, such as dev-editor.
+func (a *Accounts) GeneratedRoles() map[string]bool {
+	s := a.state
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	generated := make(map[string]bool)
+	for role := range s.grants {
+		if p, isOnly := s.onlyPermission(role); isOnly && hasGeneratedName(p) {
+			generated[role] = true
+		}
+	}
+	return generated
+}
+
+// WholeNamespace returns the namespace of a permission that covers all of it. The namespace "" stands for all namespaces.
+func (p Permission) WholeNamespace() (namespace string, ok bool) {
+	on, ok := p.On()
 	return on.Namespace, ok && on == InNamespace(on.Namespace)
 }
 
 // normalResource returns the same text for all spellings of a resource, such as ":*:*" and "public:*:*".
 func normalResource(text string) string {
-	if namespace, ok := wholeNamespace(text); ok {
+	if namespace, ok := (Permission{Resource: text}).WholeNamespace(); ok {
 		return InNamespace(namespace).String()
 	}
 	if strings.HasPrefix(text, ":") {
@@ -82,7 +95,7 @@ var roleSuffixes = map[string]string{Read: "-reader", View: "-viewer", ViewWrite
 
 // generatedName returns the usual name of the role that has only the permission p, such as dev-editor.
 func generatedName(p Permission) string {
-	subject, isWhole := wholeNamespace(p.Resource)
+	subject, isWhole := p.WholeNamespace()
 	if !isWhole {
 		subject = normalResource(p.Resource)
 	}
@@ -94,9 +107,12 @@ func generatedName(p Permission) string {
 	return name + suffix
 }
 
+// roleNumber matches what roleFor appends to a name that is taken.
+var roleNumber = regexp.MustCompile(`^-[1-9][0-9]?$`)
+
 func hasGeneratedName(p Permission) bool {
 	number, ok := strings.CutPrefix(p.Role, generatedName(p))
-	return ok && strings.Trim(number, "-0123456789") == ""
+	return ok && (number == "" || roleNumber.MatchString(number))
 }
 
 // roleFor returns the role that has only the permission p, or else a free name for such a role. It appends a number to the

@@ -46,8 +46,8 @@ func Actions(letters string) (string, error) {
 // it.
 func joinActions(letters string) string {
 	joined := ""
-	for _, l := range strings.Split(allActions, "") {
-		if strings.Contains(letters, l) && (l != View || joined != Read) {
+	for i := range len(allActions) {
+		if l := allActions[i : i+1]; strings.Contains(letters, l) && (l != View || joined != Read) {
 			joined += l
 		}
 	}
@@ -101,15 +101,18 @@ var resourcePattern = regexp.MustCompile(`^([^:]*):(.*?):(?:\*|(\*|config|naming
 // On splits p.Resource into the fields of a Resource, each of which is a pattern. It returns false if
 // p.Resource doesn't have the format of Resource.String.
 func (p Permission) On() (r Resource, ok bool) {
-	m := resourcePattern.FindStringSubmatch(p.Resource)
-	if m == nil {
-		return r, false
-	}
 	part := func(s string) string {
 		if s == "*" {
 			return ""
 		}
 		return s
+	}
+	if namespace, rest, _ := strings.Cut(p.Resource, ":"); rest == "*:*" { // most permissions, without the slower regular expression
+		return InNamespace(part(cmp.Or(namespace, resource.DefaultNamespace))), true
+	}
+	m := resourcePattern.FindStringSubmatch(p.Resource)
+	if m == nil {
+		return r, false
 	}
 	return Resource{Namespace: part(cmp.Or(m[1], resource.DefaultNamespace)), Group: part(m[2]), Kind: Kind(part(m[3])), Name: part(m[4])}, true
 }

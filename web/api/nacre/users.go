@@ -25,15 +25,17 @@ func permissionsByRole(admin *ops.Administration) map[string][]apitypes.Permissi
 
 // effectiveOf returns each resource of a user's permissions once, with all actions that the user has on it.
 func effectiveOf(admin *ops.Administration, u *auth.User) []apitypes.Permission {
-	list := []apitypes.Permission{}
-	at := make(map[string]int)
-	for _, p := range admin.PermissionsOf(u) {
+	permissions := admin.PermissionsOf(u)
+	set := auth.NewPermissionSet(permissions)
+	list := make([]apitypes.Permission, 0, len(permissions))
+	at := make(map[string]int, len(permissions))
+	for _, p := range permissions {
 		if _, isListed := at[p.Resource]; !isListed {
 			at[p.Resource] = len(list)
 			list = append(list, apitypes.Permission{Resource: p.Resource})
 		}
 		entry := &list[at[p.Resource]]
-		entry.Action = auth.AddActions(entry.Action, admin.ActionsThrough(u, p, ""))
+		entry.Action = auth.AddActions(entry.Action, set.ActionsThrough(p, ""))
 	}
 	return list
 }
