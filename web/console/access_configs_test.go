@@ -57,7 +57,7 @@ func TestReadersSeeTheirNamespaceWithoutButtons(t *testing.T) {
 	reader := user("dev:*:*", "r")
 	reader.get("/console/configs").is(200, "2 configurations", "orders", "Export ZIP").hides("New configuration", "Delete ", "Tags…", "Copy…")
 	reader.get("/console/configs?all=1&q=v").is(200, "2 of 2 configurations", "dev-name").hides("prod-name", "cards")
-	reader.get("/console/configs?ns=prod").is(403, "permission denied").hides("orders")
+	reader.get("/console/configs?ns=prod").is(403, "can't view this page").hides("orders")
 	reader.get("/console/configs?deleted=1&ns=dev").is(200, "cards").hides("Restore")
 	reader.get("/console/configs?deleted=1&ns=prod").is(403)
 	reader.get("/console/transfer").is(200, "Export ZIP").hides("Preview import")

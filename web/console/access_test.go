@@ -36,9 +36,9 @@ func TestUserManagementRequiresAdmin(t *testing.T) {
 		t.Fatalf("only %v", paths)
 	}
 	for _, path := range paths {
-		s.get(path+"?user=nacos&role=readers").is(403, "Administrators only: reader does not have the role ROLE_ADMIN").hides(admin)
+		s.get(path+"?user=nacos&role=readers").is(403, "reader can't view this page").hides(admin)
 	}
-	s.get("/console/settings/users", "Accept-Language", "zh-CN").is(403, "仅限管理员")
+	s.get("/console/settings/users", "Accept-Language", "zh-CN").is(403, "reader 无权查看此页面")
 }
 
 func TestUsersWithoutPermissionsSeeNothing(t *testing.T) {

@@ -96,7 +96,7 @@ func TestAuditPageRequiresAdmin(t *testing.T) {
 	if a := s.get("/").is(200); strings.Contains(a.body, "/console/activity/audit") {
 		t.Error("the navigation has the page")
 	}
-	s.get("/console/activity/audit").is(403, "Administrators only")
+	s.get("/console/activity/audit").is(403, "can't view this page")
 	s.get("/nacre/v1/audit").is(403)
 	s.csrf = s.get("/").csrfToken()
 	s.post("/console/settings/namespaces", url.Values{"id": {"x"}, "name": {"x"}}).is(403)

@@ -115,7 +115,7 @@ func TestBackupAndSupportBundleRequireAdmin(t *testing.T) {
 	s.get("/console/cluster").is(200, "It is a single node.").hides("Download backup", "Support bundle")
 	s.get("/console/transfer").is(200, "Export").hides("open the backup page")
 	for _, path := range []string{"/console/settings/backup", "/console/cluster/backup", "/console/cluster/support"} {
-		s.get(path).is(403, "Administrators only")
+		s.get(path).is(403, "can't view this page")
 	}
 }
 

@@ -59,7 +59,7 @@ func TestReadersSeeConfigurationsWithoutButtons(t *testing.T) {
 			}
 		}
 	}
-	reader.get("/console/config?ns=prod&group=shop&dataId=app.yml").is(403, `user "reader" may not view prod:shop:config/app.yml`)
+	reader.get("/console/config?ns=prod&group=shop&dataId=app.yml").is(403, "reader can't view this page")
 	reader.get("/console/config"+"?ns=dev&group=shop&dataId=missing.yml").is(404, "View history").hides("Create configuration")
 
 	page := reader.get("/console/config/edit"+shopKey).is(200, "port: 2", "Read-only: user reader may not change dev:shop:config/app.yml.")
@@ -70,8 +70,8 @@ func TestReadersSeeConfigurationsWithoutButtons(t *testing.T) {
 	if !strings.Contains(page.body, "readonly") {
 		t.Error("the content can be edited")
 	}
-	reader.get("/console/config/new?ns=dev").is(403, "may not change dev:*")
-	reader.get("/console/config/edit?ns=dev&group=shop&dataId=missing.yml").is(403, "may not change")
+	reader.get("/console/config/new?ns=dev").is(403, "can't view this page")
+	reader.get("/console/config/edit?ns=dev&group=shop&dataId=missing.yml").is(403, "can't view this page")
 
 	changed := fields("ns", "dev", "group", "shop", "dataId", "app.yml", "type", "yaml", "base", "2", "content", "port: 3\n", "v", "1")
 	for _, path := range []string{"/console/config/delete", "/console/config/restore", "/console/config/review", "/console/config/publish", "/console/config/canary/stop", "/console/config/canary/widen", "/console/config/clients/again"} {

@@ -93,5 +93,5 @@ func TestStandaloneServerExplainsClusterSetup(t *testing.T) {
 	}
 	reader := s.newBrowser(t)
 	reader.tryLogin(s.reader(t), password).is(303)
-	reader.get("/console/cluster/add").is(403, "Administrators only")
+	reader.get("/console/cluster/add").is(403, "can't view this page")
 }

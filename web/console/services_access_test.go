@@ -53,7 +53,7 @@ func TestServicesFollowPermissions(t *testing.T) {
 	}
 	reader.get(pageOf("/console/service/cluster", serviceParams(k, "cluster", "DEFAULT"))).is(http.StatusOK, "TCP").hides("Save")
 	reader.get(pageOf("/console/instance", one)).is(http.StatusOK, "Online").hides("Take offline", "Start draining", "Apply")
-	reader.get("/console/services/new?ns=dev").is(http.StatusForbidden, "permission denied")
+	reader.get("/console/services/new?ns=dev").is(http.StatusForbidden, "can't view this page")
 	reader.get(pageOf("/console/service/add", serviceParams(k))).is(http.StatusForbidden)
 	reader.post("/console/service/instances", offline).is(http.StatusForbidden)
 	reader.post("/console/service/delete", serviceParams(k)).is(http.StatusForbidden)

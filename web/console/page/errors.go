@@ -5,6 +5,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/views/errorpage"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/origin"
@@ -20,9 +21,21 @@ func (r *Request) answer(err error) error {
 		r.Log.Error("page failed", "path", r.Ctx.Path(), "error", err)
 	}
 	if fault.KindOf(err) == fault.Denied {
-		return r.errorPage(status, r.Words.Faults.DeniedTitle, r.ErrorText(err))
+		return r.deniedPage(err)
 	}
 	return r.ErrorPage(status, r.ErrorText(err))
+}
+
+// deniedPage responds that the user lacks a permission. A refused form keeps the cause, because it can concern one of many objects.
+func (r *Request) deniedPage(err error) error {
+	text := r.ErrorText(err)
+	if r.User != nil && !r.WantsJSON() {
+		r.leaveHiddenNamespace()
+		if !r.IsWrite() && fault.CodeOf(err) == auth.CodeMayNot {
+			text = i18n.Fill(errorpage.TextsIn(r.Words).CannotView, r.User.ShortName())
+		}
+	}
+	return r.errorPage(fiber.StatusForbidden, r.Words.Faults.DeniedTitle, text)
 }
 
 // ErrorPage responds with an error, as JSON if the request asks for it.

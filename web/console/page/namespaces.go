@@ -41,14 +41,28 @@ func (r *Request) chooseNamespace() {
 		}
 		return
 	}
+	r.Namespace = r.usualNamespace()
+}
+
+// usualNamespace returns the last namespace that the user selected, or else the first one that the user may see.
+func (r *Request) usualNamespace() string {
 	if id := cookie.Get(r.Ctx, cookieNamespace); id != "" && r.isVisible(id) {
-		r.Namespace = id
-		return
+		return id
 	}
-	if c := r.Caller(); !c.SeesNamespace(r.Namespace) {
+	if c := r.Caller(); !c.SeesNamespace(resource.DefaultNamespace) {
 		if all := r.Ops.Namespaces.List(c); len(all) > 0 {
-			r.Namespace = all[0].ID
+			return all[0].ID
 		}
+	}
+	return resource.DefaultNamespace
+}
+
+// leaveHiddenNamespace keeps the switcher and the menu usable if the address names a namespace that the user may not see.
+func (r *Request) leaveHiddenNamespace() {
+	r.unknownNamespace = ""
+	if c := r.Caller(); !c.SeesNamespace(r.Namespace) {
+		r.Namespace = r.usualNamespace()
+		r.all = !c.SeesNamespace(r.Namespace)
 	}
 }
 
