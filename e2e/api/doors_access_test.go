@@ -276,7 +276,10 @@ func requireTwoFactorAction() action {
 }
 
 func roleActions() []action {
-	return []action{assignRoleAction(), revokeRoleAction(), addPermissionAction(), removePermissionAction(), deleteRoleAction()}
+	return []action{
+		assignRoleAction(), revokeRoleAction(), addPermissionAction(), removePermissionAction(), deleteRoleAction(),
+		changeRoleAccessAction(), saveRoleRowsAction(),
+	}
 }
 
 func assignRoleAction() action {
@@ -290,7 +293,7 @@ func assignRoleAction() action {
 			{page: annaPage, steps: []step{{form: "/console/settings/users/user", set: map[string]string{"role": "team-{ns}"}}}},
 			{
 				page:  teamPage,
-				steps: []step{{form: "/console/settings/users/role", press: "Assign role", set: map[string]string{"user": "anna-{ns}"}}},
+				steps: []step{{form: "/console/settings/users/role", press: "Add member", set: map[string]string{"user": "anna-{ns}"}}},
 			},
 			{
 				page:  "/console/settings/users/roles",
@@ -316,7 +319,7 @@ func revokeRoleAction() action {
 
 func addPermissionAction() action {
 	const form = "/console/settings/users/permit"
-	replaced := sample{noEffect: "the custom pattern replaces the selection, as its hint says"}
+	replaced := sample{noEffect: "the custom pattern hides and replaces the selection"}
 	return action{
 		name: "add a permission to a role", given: givenTeam, stored: storedUsers, want: []string{"role team-{ns} {ns}:shop:*=r"},
 		unguarded: "it adds one permission, and changes nothing else",
@@ -324,12 +327,12 @@ func addPermissionAction() action {
 			{route: "POST /nacos/v3/auth/permission", body: "role=team-{ns}&resource={ns}:shop:*&action=r"},
 			{
 				page:   teamPage,
-				steps:  []step{{form: form, press: "Add permission", set: map[string]string{"ns": "{ns}", "group": "shop"}}},
+				steps:  []step{{form: form, set: map[string]string{"ns": "{ns}", "group": "shop", "kind": "", "action": "r"}}},
 				inputs: sampleSet{"name": {value: "app-*"}, "resource": {value: "public:*:*"}, "kind": {value: "lock"}},
 			},
 			{
 				page:   teamPage,
-				steps:  []step{{form: form, press: "Add permission", set: map[string]string{"resource": "Shop {ns}:shop:*"}}},
+				steps:  []step{{form: form, set: map[string]string{"resource": "Shop {ns}:shop:*", "action": "r"}}},
 				inputs: sampleSet{"kind": replaced, "ns": replaced, "group": replaced, "name": replaced},
 			},
 		},
@@ -338,12 +341,43 @@ func addPermissionAction() action {
 
 func removePermissionAction() action {
 	return action{
-		name: "remove a permission from a role", given: givenTeam, stored: storedUsers, gone: []string{"role team-{ns}"},
+		name: "remove a permission from a role", stored: storedUsers, gone: []string{"{ns}:shop:*"},
+		given: func(w *world) {
+			givenTeam(w)
+			w.call("POST /nacos/v3/auth/permission", "role=team-{ns}&resource={ns}:shop:*&action=rw")
+		},
 		unguarded: "it names one permission with its actions, and changes nothing else",
 		doors: []door{
-			{route: "DELETE /nacos/v3/auth/permission?role=team-{ns}&resource={ns}:*:*&action=rw"},
+			{route: "DELETE /nacos/v3/auth/permission?role=team-{ns}&resource={ns}:shop:*&action=rw"},
 			{page: teamPage, steps: []step{{form: "/console/settings/users/permit", with: "take=true"}}},
 		},
+	}
+}
+
+func changeRoleAccessAction() action {
+	return action{
+		name: "lower a role's access", given: givenAnna(withNoRole), stored: storedUsers,
+		want: []string{"role team-{ns} {ns}:*:*=v"}, gone: []string{"{ns}:*:*=rw"},
+		meanwhile: func(w *world) { w.callAs(colleague, "PATCH /users?name=anna-{ns}", "{"+inTeam+"}") },
+		doors: []door{{
+			page:  teamPage,
+			steps: []step{{form: "/console/settings/users/role/access", set: map[string]string{"access-{ns}": "v"}}},
+		}},
+	}
+}
+
+func saveRoleRowsAction() action {
+	return action{
+		name: "save two rows of a role beside a change of a third", given: givenTeam, stored: storedUsers,
+		want: []string{"role team-{ns} {ns}:*:*=r\n", "role team-{ns} public:*:*=v"},
+		meanwhile: func(w *world) {
+			w.callAs(colleague, "POST /nacos/v3/auth/permission", "role=team-{ns}&resource=other:*:*&action=r")
+		},
+		survives: "other:*:*=r",
+		doors: []door{{
+			page:  teamPage,
+			steps: []step{{form: "/console/settings/users/role/access", set: map[string]string{"access-{ns}": "r", "access-public": "v"}}},
+		}},
 	}
 }
 

@@ -37,7 +37,7 @@ test("a colleague may read one namespace after six actions", async ({ page, brow
     await plain.goto("/console/settings/users/user?user=anna");
     await plain.getByLabel("Access to Staging").selectOption("None");
     await plain.getByRole("button", { name: "Save access" }).click();
-    await expect(plain.locator("main")).toContainText("No roles");
+    await expect(plain.locator("main")).toContainText("Has no permission in any namespace");
   });
 });
 
@@ -67,32 +67,34 @@ test("a user gets a role, the role a permission, and the answer who can do what 
   });
   await page.goto("/console/settings/users");
   await expect(page.locator("main")).not.toContainText(made);
-  await expect(page.getByRole("row").filter({ hasText: "shop-writer" })).toContainText("1 active");
+  await expect(page.getByRole("row").filter({ hasText: "shop-writer" })).toContainText(/just now|\d+ \w+ ago/);
 
   const ask = async (says: string) => {
     await page.getByRole("link", { name: "Check permissions" }).click();
     await page.getByRole("combobox", { name: "User" }).fill("shop");
-    await page.getByLabel("Access").selectOption("Write");
+    await page.getByLabel("Access").selectOption("Edit");
     await page.getByRole("combobox", { name: "Namespace" }).selectOption("Development");
     await page.getByLabel("Group").fill("orders");
     await page.getByLabel("Name", { exact: true }).fill("app.yaml");
     await page.getByRole("button", { name: "Check" }).click();
-    await expect(page.getByRole("heading", { name: "dev:orders:config/app.yaml" })).toContainText(says);
+    await expect(page.locator(".sentence")).toContainText(says);
+    await accessible(page);
   };
-  await ask("Denied");
+  await ask("shop can't edit app.yaml of group orders in Development.");
   await page.locator("main").getByRole("link", { name: "shop-writer" }).click(); // opens the role with the permission form prefilled
   await expect(page.getByLabel("Name", { exact: true })).toHaveValue("app.yaml");
   await page.getByLabel("Name", { exact: true }).fill("*.yaml");
-  await page.getByRole("button", { name: "Add permission" }).click();
-  const permission = page.getByRole("row").filter({ hasText: "dev:orders:config/*.yaml" });
+  await accessible(page);
+  await page.keyboard.press("Enter");
+  const permission = page.getByRole("row").filter({ hasText: "in group orders *.yaml" });
   await expect(permission).toContainText("Configurations");
   await accessible(page);
   await page.locator("main").getByRole("link", { name: "Roles" }).click();
-  await ask("Allowed");
+  await ask("shop can edit app.yaml of group orders in Development through shop-writer.");
   await expect(page.locator("main tbody")).toContainText("shop-writer");
 
   await page.locator("main tbody").getByRole("link", { name: "shop-writer" }).click();
-  await permission.getByRole("button", { name: "Delete" }).click();
+  await permission.getByRole("button", { name: "Remove" }).click();
   await expect(permission).toHaveCount(0);
   await page.getByRole("button", { name: "Undo" }).click();
   await expect(permission).toHaveCount(1);
@@ -152,16 +154,22 @@ test("what is refused is said where it was typed, and the rest stays", async ({ 
 test("all of it works without script", async ({ browser, watch }) => {
   await within(browser, watch, server, { javaScriptEnabled: false }, async (page) => {
     await page.goto("/console/settings/users/roles");
-    await page.getByRole("textbox", { name: "Role" }).fill("viewer");
-    await page.getByRole("combobox", { name: "User" }).fill("nacos");
+    await page.locator("#new > summary").click();
+    await page.getByRole("textbox", { name: "Name" }).fill("viewer");
+    await page.getByRole("combobox", { name: "First member" }).fill("nacos");
     await page.getByRole("button", { name: "Create role" }).click();
-    await page.getByText("Custom pattern").click();
-    await page.getByLabel("Pattern").fill("*:*:*");
-    await page.getByRole("button", { name: "Add permission" }).click();
-    await expect(page.getByRole("row").filter({ hasText: "*:*:*" })).toContainText("All resources");
+    await page.locator("#permit > summary").click();
+    await page.locator("#kind").selectOption("Custom pattern");
+    await expect(page.locator("#group")).toBeHidden();
+    await page.locator("#resource").fill("dev*");
+    await page.keyboard.press("Enter");
+    await page.getByLabel("Access to public").selectOption("Read, with secrets");
+    await page.getByRole("button", { name: "Save access" }).click();
+    await page.getByRole("button", { name: "Remove: Custom pattern dev*" }).click();
+    await expect(page.locator(".sentence")).toContainText("Its 1 member can view 1 of");
     await page.getByLabel("More actions").click();
     await page.locator("summary.danger").click();
-    await page.getByRole("button", { name: "Delete", exact: true }).click();
+    await page.getByRole("button", { name: "Delete role" }).click();
     await expect(page).toHaveURL(/\/console\/settings\/users\/roles/);
     await expect(page.getByRole("row").filter({ hasText: "viewer" })).toHaveCount(0);
   });
@@ -176,7 +184,9 @@ test.describe("a server where applications log in", () => {
     watch.allow(/403/, new RegExp(new URL(guarded.url).host));
     await guarded.send("/console/settings/namespaces", { id: "dev", name: "Development" });
     await guarded.send("/console/settings/namespaces", { id: "prod", name: "Production" });
-    await guarded.send("/console/settings/users", { name: "carol", password, "access-*": "rw", "access-prod": "v" });
+    await guarded.send("/console/settings/users", { name: "carol", password, "access-*": "rw", "access-prod": "v", "access-old": "v" });
+    await guarded.send("/console/settings/users", { name: "dave", password, role: "developers" });
+    await guarded.send("/console/settings/users/permit", { role: "developers", resource: "dev:*:*", action: "rw" });
     await within(browser, watch, guarded, { baseURL: guarded.url, storageState: await guarded.signIn("nacos") }, async (page) => {
       await page.goto("/console/settings/users/user?user=carol");
       const production = page.getByLabel("Access to Production");
@@ -185,6 +195,7 @@ test.describe("a server where applications log in", () => {
       await page.getByRole("button", { name: "Exclude production" }).press("Enter");
       await expect(production).toBeFocused();
       await expect(page.locator(".unsaved")).toContainText("Production: View, secrets hidden");
+      await expect(page.getByLabel("Access to old")).toHaveValue("v"); // it doesn't exist, so it gets no more access
       await production.selectOption("None");
       await accessible(page);
       await page.getByRole("button", { name: "Save access" }).press("Enter");
@@ -193,9 +204,24 @@ test.describe("a server where applications log in", () => {
       await page.goto("/console/settings/users/new");
       await page.getByLabel("Access to public").selectOption("View, secrets hidden");
       await page.getByText("Roles and permissions").click();
-      await page.getByRole("checkbox", { name: "dev-editor" }).check();
+      await page.getByRole("checkbox", { name: "developers" }).check();
       await expect(page.getByLabel("Access to Development")).toHaveValue("rw");
       await expect(page.getByLabel("Access to public")).toHaveValue("v");
+
+      await page.setViewportSize({ width: 1366, height: 650 });
+      await page.goto("/console/settings/users/role?role=developers");
+      await page.getByLabel("Access to Production").selectOption("Edit, secrets hidden");
+      await expect(page.locator(".unsaved")).toContainText("Access will change for dave");
+      await expect(page.getByRole("button", { name: "Add member" })).toBeInViewport();
+      await accessible(page);
+      await page.getByRole("button", { name: "Save access" }).press("Enter");
+      await expect(page.locator(".sentence")).toContainText("Its 1 member can edit 2 of 3 namespaces, including production.");
+      await page.goto("/console/settings/users");
+      await expect(page.locator(".sentence")).toContainText("2 of 3 users can edit production");
+      await expect(page.getByRole("row").filter({ hasText: "dave" }).getByText("Edit, secrets hidden")).toBeInViewport();
+      await page.locator("#two-factor > summary").press("Enter");
+      await expect(page.getByRole("radio", { name: "Optional" })).toBeFocused();
+      await accessible(page);
     });
     await within(browser, watch, guarded, { baseURL: guarded.url, storageState: await guarded.signIn("carol") }, async (page) => {
       expect((await page.goto("/console/config/new?ns=dev"))?.status()).toBe(200);

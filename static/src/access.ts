@@ -1,4 +1,4 @@
-// The table of a user's access. Permissions add up, so each row shows the sum of All namespaces, its own setting and the user's roles.
+// The access table of a user or role. Permissions add up, so each row shows the sum of All namespaces, its own setting and other grants.
 
 /** A set of action letters, such as "rw". */
 type Actions = string;
@@ -6,7 +6,7 @@ type Actions = string;
 interface Row {
   body: HTMLElement;
   select: HTMLSelectElement;
-  /** What the user's roles grant, and the row's own setting as it is stored. */
+  /** What other grants allow, and the row's own setting as it is stored. */
   roles: Actions;
   saved: Actions;
 }
@@ -75,12 +75,12 @@ class AccessForm {
     this.edited.set(row.select.name, skipsApproval ? `${level}e` : addsNothing ? "" : level);
   }
 
-  /** Moves the level of All namespaces to each namespace that isn't production. */
+  /** Moves the level of All namespaces to each namespace that exists and isn't production. */
   private excludeProduction(): void {
     const [all, ...others] = this.rows;
     if (!all) return;
     for (const row of others) {
-      if (!("production" in row.body.dataset)) this.edited.set(row.select.name, add(this.own(row), this.own(all)));
+      if (!row.body.matches("[data-production], [data-missing]")) this.edited.set(row.select.name, add(this.own(row), this.own(all)));
     }
     this.edited.set(all.select.name, "");
     this.update();
@@ -129,7 +129,7 @@ class AccessForm {
     const isPartial = body.querySelector(".access-part:not([hidden])") !== null;
     select.options[0]?.replaceChildren(this.names.configs[isPartial ? "partial" : ""] ?? "");
     const before = add(row === this.rows[0] ? "" : (this.rows[0]?.saved ?? ""), row.saved, row.roles);
-    body.classList.toggle("changed", effective !== before);
+    body.classList.toggle("changed", "missing" in body.dataset ? own !== row.saved : effective !== before);
   }
 
   private updateBar(all: Row): void {

@@ -258,7 +258,8 @@ function bindConfirm(details: HTMLDetailsElement): void {
   const show = () => {
     if (!details.open || dialog.open) return;
     dialog.showModal();
-    (dialog.querySelector<HTMLElement>("[autofocus]") ?? dialog.querySelector<HTMLElement>("input:not([type=hidden]), [data-dismiss]"))?.focus();
+    const first = dialog.querySelector<HTMLElement>("input:not([type=hidden]), select, [data-dismiss]");
+    (dialog.querySelector<HTMLElement>("[autofocus]") ?? first)?.focus();
   };
   when(details, "opens", show);
   when(dialog, "closes", () => {

@@ -1,8 +1,14 @@
 package users
 
-import "github.com/nacre-server/nacre/views/i18n"
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
 
-// Access is the table of what a user may do. Each selection shows the sum of all grants, and a script keeps that true while
+	"github.com/nacre-server/nacre/views/i18n"
+)
+
+// Access is the table of what a user or a role may do. Each selection shows the sum of all grants, and a script keeps that true while
 // the user edits. Actions are sets of letters, such as "rw".
 type Access struct {
 	Texts *AccessTexts
@@ -17,12 +23,15 @@ type Access struct {
 	Shown string
 	// ReadsAll means that the user may read everything, because authentication is off.
 	ReadsAll bool
+	IsOfRole bool
 }
 
 // AccessRow is the access to a whole namespace. Field is the name of its selection.
 type AccessRow struct {
 	Field, Name, ID string
 	Protected       bool
+	// IsMissing means that a permission names the namespace, but it doesn't exist.
+	IsMissing bool
 	// Level has the effective actions, Own those that this table has granted, and OfRoles those of the user's other roles.
 	Level, Own, OfRoles string
 	Choices             []AccessChoice
@@ -34,6 +43,36 @@ type AccessRow struct {
 	OwnRoles []Link
 	// SkipsApproval means that the user may publish without approval.
 	SkipsApproval bool
+	// In a role's table, RemoveSkip ends SkipsApproval. RemoveCovered removes Own if other grants cover it, and CoveredLevel names it.
+	RemoveSkip, RemoveCovered *Removal
+	CoveredLevel              string
+}
+
+// Removal is the form behind a Remove button in a role's table. Fields has pairs of name and value.
+type Removal struct {
+	Action string
+	Fields []string
+}
+
+// formID returns an element ID that differs for each form of a page.
+func (r *Removal) formID() string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q", r.Fields))
+	return fmt.Sprintf("remove-%x", sum[:8])
+}
+
+// removals returns the forms of all Remove buttons.
+func (a *Access) removals() (list []*Removal) {
+	addParts := func(parts []AccessPart) {
+		for _, p := range parts {
+			list = append(list, p.Remove)
+		}
+	}
+	for _, r := range append([]AccessRow{a.All}, a.Rows...) {
+		list = append(list, r.RemoveCovered, r.RemoveSkip)
+		addParts(r.Parts)
+	}
+	addParts(a.Others)
+	return slices.DeleteFunc(list, func(r *Removal) bool { return r == nil })
 }
 
 // AccessChoice is a level of access. It is disabled if another grant gives more.
@@ -51,6 +90,10 @@ type AccessPart struct {
 	// HasNoSecrets means that viewing is the same as reading. Covered means that the grant adds nothing to its namespace.
 	HasNoSecrets, Covered bool
 	Role                  Link
+	// IsOwn means that the role was generated.
+	IsOwn bool
+	// Remove is set in a role's table, in one row per permission.
+	Remove *Removal
 }
 
 // HasProduction reports whether any namespace is production.
@@ -76,7 +119,8 @@ type AccessTexts struct {
 	View, Read, Write, EditHidden, Edit   string
 	IncludesNew, ExcludesNew, Exclude     string
 	InGroup, InNamespace                  string // resources, name of the group or namespace
-	ReadsAll                              string
+	ReadsAll, Missing, Level, Remove      string
+	AlsoSet                               string // level
 
 	// The bar of unsaved changes. WillChange takes a number, and the last two a list or a level.
 	WillChangeOne, WillChange, Pair, InProduction, NewNamespaces string
@@ -84,8 +128,16 @@ type AccessTexts struct {
 
 	// The sentence. Its first parts take numbers of namespaces.
 	EditsAll, EditsSome, Partly, ViewsSome, ViewsMore, ReadsSecrets string
-	WithProduction, WithoutProduction, End                          string
+	ViewsAll                                                        string
+	WithProduction, WithPartOfProduction, WithoutProduction, End    string
 	NoNamespace, ReadsAllSentence, Admin                            string
+
+	// The summary in a list.
+	AndViews                     string // start of the sentence, number of namespaces
+	InPart                       string // verb
+	EditVerb, ReadVerb, ViewVerb string
+	WithSecrets, SecretsHidden   string
+	Administrator, Disabled      string
 }
 
 var accessTexts = i18n.Add(&AccessTexts{
@@ -97,17 +149,24 @@ var accessTexts = i18n.Add(&AccessTexts{
 	View: "View, secrets hidden", Read: "Read, with secrets", Write: "Write only", EditHidden: "Edit, secrets hidden", Edit: "Edit, with secrets",
 	IncludesNew: "Also new namespaces and locks", ExcludesNew: "New namespaces and locks are not included", Exclude: "Exclude production",
 	InGroup: "%s in group %s", InNamespace: "%s in namespace %s",
-	ReadsAll: "Reads everything while authentication is off",
+	ReadsAll: "Reads everything while authentication is off", Missing: "Deleted or never created",
+	Level: "Level", Remove: "Remove", AlsoSet: "Also set here: %s",
 
 	WillChangeOne: "Access will change in 1 namespace", WillChange: "Access will change in %s namespaces", Pair: "%s: %s",
 	InProduction: "Access in production afterwards: %s.", NewNamespaces: "New namespaces and locks: %s.",
 	Save: "Save access",
 
-	EditsAll: "Can edit all %s namespaces", EditsSome: "Can edit %s of %s namespace{|s}", Partly: "%s of them only in part.",
+	EditsAll: "Can edit all %s namespaces", EditsSome: "Can edit %s of %s namespace{|s}",
+	Partly:    "Access to %s of these namespaces is partial.",
 	ViewsSome: "Can view %s of %s namespace{|s}", ViewsMore: "Can view %s more.", ReadsSecrets: "Can read secrets in %s.",
 	WithProduction: "%s, including production.", WithoutProduction: "%s, but not production.", End: "%s.",
-	NoNamespace: "Has no permission in any namespace.", ReadsAllSentence: "While authentication is off, can also read everything, with secrets.",
-	Admin: "Administrators can read and change everything.",
+	NoNamespace:      "Has no permission in any namespace",
+	ReadsAllSentence: "While authentication is off, can also read everything, with secrets.",
+	Admin:            "Administrators can read and change everything.", ViewsAll: "Can view all %s namespaces",
+	WithPartOfProduction: "%s, including part of production.",
+
+	AndViews: "%s, and view %s", InPart: "%s in part", EditVerb: "Edit", ReadVerb: "Read", ViewVerb: "View",
+	WithSecrets: ", with secrets", SecretsHidden: ", secrets hidden", Administrator: "Administrator", Disabled: "Disabled in the directory",
 }, &AccessTexts{
 	Title: "访问权限", AddsUp: "权限会叠加：任何一行都不会低于“全部命名空间”。", Filter: "筛选命名空间",
 	EditIncludes: "编辑权限包括发布配置和下线实例。",
@@ -117,7 +176,8 @@ var accessTexts = i18n.Add(&AccessTexts{
 	View: "脱敏查看", Read: "只读，含敏感值", Write: "只写", EditHidden: "脱敏编辑", Edit: "编辑，含敏感值",
 	IncludesNew: "包括新建的命名空间和锁", ExcludesNew: "不包括新建的命名空间和锁", Exclude: "排除生产环境",
 	InGroup: "%s（分组 %s）", InNamespace: "%s（命名空间 %s）",
-	ReadsAll: "认证关闭期间可读取全部内容",
+	ReadsAll: "认证关闭期间可读取全部内容", Missing: "已删除或从未创建",
+	Level: "权限级别", Remove: "移除", AlsoSet: "此处另设有：%s",
 
 	WillChangeOne: "1 个命名空间的权限将改变", WillChange: "%s 个命名空间的权限将改变", Pair: "%s：%s",
 	InProduction: "保存后在生产环境的权限：%s。", NewNamespaces: "新建的命名空间和锁：%s。",
@@ -126,8 +186,12 @@ var accessTexts = i18n.Add(&AccessTexts{
 	EditsAll: "可编辑全部 %s 个命名空间", EditsSome: "可编辑 %s 个命名空间（共 %s 个）", Partly: "其中 %s 个仅限部分内容。",
 	ViewsSome: "可查看 %s 个命名空间（共 %s 个）", ViewsMore: "另可查看 %s 个。", ReadsSecrets: "可读取 %s 个命名空间的敏感值。",
 	WithProduction: "%s，包括生产环境。", WithoutProduction: "%s，不包括生产环境。", End: "%s。",
-	NoNamespace: "在任何命名空间都没有权限。", ReadsAllSentence: "认证关闭期间，还可以读取全部内容，包括敏感值。",
-	Admin: "管理员可以查看和修改所有内容。",
+	NoNamespace: "在任何命名空间都没有权限", ReadsAllSentence: "认证关闭期间，还可以读取全部内容，包括敏感值。",
+	Admin: "管理员可以查看和修改所有内容。", ViewsAll: "可查看全部 %s 个命名空间",
+	WithPartOfProduction: "%s，包括生产环境的部分内容。",
+
+	AndViews: "%s，另可查看 %s 个", InPart: "部分%s", EditVerb: "编辑", ReadVerb: "只读", ViewVerb: "查看",
+	WithSecrets: "，含敏感值", SecretsHidden: "，敏感值已隐藏", Administrator: "管理员", Disabled: "已在企业目录中禁用",
 })
 
 // AccessTextsIn returns the texts in the language of w.

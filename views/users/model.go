@@ -40,31 +40,50 @@ type List struct {
 	Head
 	// Filter is the search text. Empty is shown if no user matches.
 	Filter string
-	// IsLong means that there are so many users that the page shows a search field.
-	IsLong bool
-	Rows   []Row
-	Empty  components.Empty
-	Pager  *components.Pager
+	// Lead sums up all users, whatever the filter.
+	Lead          []components.State
+	HasProduction bool
+	Rows          []Row
+	Empty         components.Empty
+	Pager         *components.Pager
 	// TwoFactor sets who must use two-factor login.
 	TwoFactor *TwoFactorPolicy
 }
 
+func (m *List) columns() []components.Column {
+	return []components.Column{{Text: m.Texts.Roles}, {Text: m.Texts.TwoFactor}, {Text: m.Texts.LastActive, Class: "number"}}
+}
+
 // TwoFactorPolicy is the form that sets who must use two-factor login.
 type TwoFactorPolicy struct {
+	// Current states the requirement as a sentence.
+	Current                    string
 	Title, Text, Label, Action string
 	Manual                     components.Tab
 	Options                    []components.Option
 }
 
-// Row is a user in the list. Access summarizes what the user can access. Sessions describes the number of the
-// user's sessions, "" for none.
+// Summary describes the access of a user or role in a list. Note warns about access that needs no permission.
+type Summary struct {
+	Access, Note string
+	// Production is nil if no namespace is production.
+	Production *Level
+}
+
+// Level is the highest access in any production namespace. Secrets continues Name, and is "" without access.
+type Level struct {
+	Name, Secrets string
+	Edits         bool
+}
+
+// Row is a user in the list. Sessions describes the number of the user's sessions, "" for none.
 type Row struct {
 	Link
-	IsSelf   bool
-	Access   string
-	Roles    []Link
-	Sessions string
-	LastSeen components.Moment
+	Summary
+	IsSelf, HasTwoFactor bool
+	Roles                []Link
+	TwoFactor, Sessions  string
+	LastSeen             components.Moment
 }
 
 // New is the page with the form for a new user.
@@ -103,6 +122,8 @@ type User struct {
 	// Roles are folded unless ShowsRoles is set.
 	Roles      Assignments
 	ShowsRoles bool
+	// Generated shows or hides the generated roles. It is empty if the user has none.
+	Generated Link
 	// Password is the dialog for a new password. It is nil on the user's own page and for SSO users, and NoPassword says why.
 	Password   *components.Confirm
 	NoPassword string
@@ -136,64 +157,42 @@ type Assignment struct {
 	Permissions []string
 }
 
-// Permissions is a table of permissions. Users and Roles report whether the table has a column with the user
-// or the role. If Action is set, permissions can be deleted.
-type Permissions struct {
-	Texts        *Texts
-	Rows         []Permission
-	None         string
-	Users, Roles bool
-	Action, CSRF string
-}
-
-func (m Permissions) columns() []components.Column {
-	w := m.Texts
-	return []components.Column{
-		{Text: w.User, Omitted: !m.Users}, {Text: w.Resource}, {Text: w.Namespace}, {Text: w.Group}, {Text: w.Access},
-		{Text: w.Role, Omitted: !m.Roles}, {Omitted: m.Action == ""},
-	}
-}
-
-// Permission is a permission of a role. An empty Namespace, Group or Name means all.
-type Permission struct {
-	User, Role               Link
-	Kind, Name               string
-	Namespace, Group, Access string
-	// Custom means that the resource has no known format, so only Resource is shown. Resource and Action are
-	// the stored values.
-	Custom           bool
-	Resource, Action string
-}
-
-// Roles is the page with all roles and the form for a new one.
+// Roles is the list of roles. Name and User are the fields for a new one.
 type Roles struct {
 	Head
-	Rows       []RoleRow
-	Pager      *components.Pager
-	Name, User components.Field
+	Lead          []components.State
+	HasProduction bool
+	Rows          []RoleRow
+	Pager         *components.Pager
+	Name, User    components.Field
+	// Generated shows or hides the generated roles. It is empty if there are none.
+	Generated Link
 }
 
-// RoleRow is a role in the list with its first users and permissions. All reports whether the role has every
-// permission.
+// RoleRow is a role in the list, with its first members.
 type RoleRow struct {
 	Link
-	All             bool
-	Permissions     []Permission
-	Users           []Link
-	More, MoreUsers string
+	Summary
+	IsGenerated bool
+	Members     []Link
 }
 
 // Role is the page of a role.
 type Role struct {
 	Head
-	Permissions Permissions
-	Users       Assignments
-	// Form is the form for a new permission. It is nil if no permissions can be added to the role.
-	Form *PermissionForm
+	// Address is that of the page.
+	Address string
+	// Access and Form are nil for the role of administrators, and for one that doesn't exist.
+	Access  *Access
+	Form    *PermissionForm
+	Members Assignments
+	// MembersVersion lets a save notice other members than those that WillChange names.
+	MemberCount, MembersVersion, WillChange string
 }
 
-// PermissionForm is the form for a new permission. If Resource is filled in, it overrides the other fields.
+// PermissionForm is the form for a new permission. If Resource is filled in, it hides and overrides the other fields.
 type PermissionForm struct {
+	IsOpen                     bool
 	Namespaces, Kinds, Actions []components.Option
 	Group, Name, Resource      components.Field
 }
@@ -201,17 +200,27 @@ type PermissionForm struct {
 // Check is the page that tests permissions.
 type Check struct {
 	Head
+	// Lead is the answer.
+	Lead                       []components.State
 	User                       components.Field
 	Actions, Namespaces, Kinds []components.Option
 	Group, Name                components.Field
-	Result                     *CheckResult
+	// Grants are the permissions behind the answer, and More counts those that aren't listed.
+	Grants []Grant
+	More   string
+	// After a denial, EditUser links to the user's access, and AddTo to the roles that could get the missing permission.
+	EditUser Link
+	AddTo    []Link
 }
 
-// CheckResult is the result of a test. AddTo links to the roles to which the missing permission could be added.
-type CheckResult struct {
-	State          components.State
-	Resource, Text string
-	Permissions    Permissions
-	More           string
-	AddTo          []Link
+func (m *Check) columns() []components.Column {
+	w, access := m.Texts, AccessTextsIn(m.Words)
+	return []components.Column{{Text: w.User}, {Text: w.Namespace}, {Text: w.Resource}, {Text: w.Access}, {Text: access.GrantedBy}}
+}
+
+// Grant is a permission of a user. Namespace is "" for locks and custom patterns.
+type Grant struct {
+	AccessPart
+	User      Link
+	Namespace string
 }

@@ -15,10 +15,9 @@ type Texts struct {
 	User, Role, Sessions, Created, Self, NoUsers string
 	ActiveSessions                               string // number of sessions
 	New, NewButton                               string
-	NamespaceAccess, Account, MoreRoles          string
-	PartOf                                       string // namespace
+	Account, MoreRoles                           string
 	UndoExpired, GroupUnused                     string
-	AccessSaved, AccessRestored, AccessChanged   string // user
+	AccessSaved, AccessRestored, AccessChanged   string // user or role
 	PasswordRefused                              string // reason
 	PasswordHint, PasswordAgain                  string
 	RoleOther, RoleHint                          string
@@ -46,29 +45,55 @@ type Texts struct {
 	RemoveTwoFactorTitle                         string // user
 	RemoveTwoFactorText, RemoveTwoFactorStays    string
 
-	Permissions                                string
-	RoleNew, RoleButton, RoleNone, RoleUnknown string
-	RoleRemoveTitle                            string // role
-	RoleRemoveText                             string
-	RoleRemoved, RoleChanged                   string // role
-	RoleUsers                                  string
+	// The lists.
+	UserCount, RoleCount, WithoutTwoFactor                   string // number
+	UsersEditProduction, RolesEditProduction                 string // number, total
+	Comma                                                    string // start of a sentence
+	Separator                                                string
+	And                                                      string // all names but the last, last name
+	Production, TwoFactor, LastActive, NoSession, ByProvider string
+	TwoFactorOptional, TwoFactorForAdmins, TwoFactorForAll   string
+	ChangeRequirement, SaveRequirement                       string
+	Generated, ShowGenerated, HideGenerated                  string
+	SingleUsers, ShowUsers                                   string
+
+	RoleNew, RoleButton, RoleUnknown, RoleRemove string
+	FirstMember, FirstMemberHint                 string
+	RoleRemoveTitle                              string // role
+	RoleRemoveText                               string
+	RoleRemoved, RoleChanged, RoleAccessChanged  string // role
+	Members, AddMember, NoMembers                string
+	ItsMembers, WillChangeForMany                string // number of members
+	WillChangeFor                                string // names
 
 	Resource, Access, Namespace, Group, Name                string
 	Everything, Configs, Services, Locks, AI, CustomPattern string
-	Read, Write, ReadWrite                                  string
-	View, ViewWrite, Emergency                              string
-	PermissionTitle, PermissionButton                       string
-	GroupHint, NameHint                                     string
-	Text, TextTitle, TextHint, TextBad                      string
+	Read, Write, ReadWrite, Emergency                       string
+	PermissionButton, NameHint                              string
+	Text, TextHint, TextBad                                 string
 	PermissionAdded, PermissionRemoved                      string // role, resource
-	CheckButton, CheckUser, Any                             string
-	CheckRead, CheckWrite                                   string
-	Allowed, Denied                                         string
-	AllowedBy, DeniedTo                                     string // user
-	UsersWithAccess                                         string // number of users
-	NoUsersWithAccess                                       string
-	AddTo                                                   string
-	ServerPages, AccountPages, AllowedWithoutAuth           string
+
+	// The permission check. A phrase is an action with its subject.
+	CheckButton, CheckLead, AllUsers                       string
+	UserCan, UserCannot                                    string // user, phrase
+	UserCanThrough                                         string // user, phrase, roles
+	UsersCan                                               string // number, total, phrase
+	ToView, ToRead, ToEdit, ToSkipApproval                 string // subject
+	OfEveryGroup, InEveryNamespace                         string // subject
+	OfGroup, InNamespace                                   string // subject, group or namespace
+	AllConfigs, AllServices, AllLocks, AllAI, AllResources string
+	TheServer, TheAccounts, OwnSetting                     string
+	EditAccessOf                                           string // user
+	AddTo                                                  string
+	ServerPages, AccountPages, AllowedWithoutAuth          string
+}
+
+// separatorAfter returns the text that follows item i in a list of n.
+func (w *Texts) separatorAfter(i, n int) string {
+	if i == n-1 {
+		return ""
+	}
+	return w.Separator
 }
 
 var texts = i18n.Add(&english, &chinese)
@@ -87,8 +112,8 @@ var english = Texts{
 	User: "User", Role: "Role", Sessions: "Sessions", Created: "Created", Self: "you", NoUsers: "None",
 	ActiveSessions: "%s active",
 	New:            "New user", NewButton: "Create user",
-	NamespaceAccess: "Access", Account: "Account", MoreRoles: "Roles and permissions",
-	PartOf: "part of %s", AccessSaved: "Changed the access of %s.", AccessRestored: "Restored the access of %s.",
+	Account: "Account", MoreRoles: "Roles and permissions",
+	AccessSaved: "Changed the access of %s.", AccessRestored: "Restored the access of %s.",
 	AccessChanged:   "Nothing was saved, because the access of %s was changed meanwhile. Check the current access below, and edit it again.",
 	UndoExpired:     "This change can no longer be undone. Edit the access below.",
 	UserReplaced:    "%s was not deleted, because the name now belongs to a new user. Check that user below.",
@@ -120,29 +145,45 @@ var english = Texts{
 	PasswordOwn:       "Change your own password on your account page.",
 	All:               "All",
 
-	Permissions: "Permissions",
-	RoleNew:     "New role", RoleButton: "Create role", RoleNone: "No permissions", RoleUnknown: "Assign this role to a user before you add permissions.",
-	RoleRemoveTitle: "Delete role %s?", RoleRemoveText: "Deletes its permissions and removes the role from all users.",
-	RoleRemoved: "Deleted role %s.",
-	RoleChanged: "The role %s was not deleted, because it was changed meanwhile. Check its users and permissions below.",
-	RoleUsers:   "Users",
+	UserCount: "%s user{|s}", RoleCount: "%s role{|s}", WithoutTwoFactor: "%s of them without two-factor login.",
+	UsersEditProduction: "%s of %s user{|s} can edit production", RolesEditProduction: "%s of %s role{|s} can edit production",
+	Comma: "%s,", Separator: ", ", And: "%s and %s",
+	Production: "Production", TwoFactor: "Two-factor", LastActive: "Last active", NoSession: "No session", ByProvider: "Set by SSO",
+	TwoFactorOptional: "Two-factor login is optional.", TwoFactorForAdmins: "Two-factor login is required for administrators.",
+	TwoFactorForAll:   "Two-factor login is required for all users.",
+	ChangeRequirement: "Change requirement…", SaveRequirement: "Save requirement",
+	Generated: "generated", ShowGenerated: "Show generated roles", HideGenerated: "Hide generated roles",
+	SingleUsers: "Access that is set for a single user is listed with that user.", ShowUsers: "Show users",
+
+	RoleNew: "New role", RoleButton: "Create role", RoleUnknown: "Assign this role to a user before you add permissions.",
+	FirstMember: "First member", FirstMemberHint: "A role needs at least one member.",
+	RoleRemove: "Delete role", RoleRemoveTitle: "Delete role %s?",
+	RoleRemoveText:    "Deletes its permissions and removes the role from all users.",
+	RoleRemoved:       "Deleted role %s.",
+	RoleChanged:       "The role %s was not deleted, because it was changed meanwhile. Check its members and access below.",
+	RoleAccessChanged: "Nothing was saved, because the role %s was changed meanwhile. Check its members and access below, and edit it again.",
+	Members:           "Members", AddMember: "Add member", NoMembers: "No user has this role.", ItsMembers: "Its %s member{|s}",
+	WillChangeFor: "Access will change for %s", WillChangeForMany: "Access will change for %s members",
 
 	Resource: "Resource", Access: "Access", Namespace: "Namespace", Group: "Group", Name: "Name",
 	Everything: "All resources", Configs: "Configurations", Services: "Services", Locks: "Locks", AI: "MCP servers, agents and prompts", CustomPattern: "Custom pattern",
-	Read: "Read", Write: "Write", ReadWrite: "Read and write",
-	View: "View, secrets hidden", ViewWrite: "View and write, secrets hidden", Emergency: "Publish without approval",
-	PermissionTitle: "New permission", PermissionButton: "Add permission",
-	GroupHint: "Use * as a wildcard, as in shop-*. Empty matches all groups.", NameHint: "Data ID or service name; * is a wildcard. Empty matches all.",
-	Text: "Pattern", TextTitle: "Custom pattern", TextHint: "Nacos syntax: namespace:group:config/dataId or namespace:group:naming/service. Replaces the selection above.",
+	Read: "Read", Write: "Write", ReadWrite: "Read and write", Emergency: "Publish without approval",
+	PermissionButton: "Add permission", NameHint: "Use * as a wildcard, as in shop-*.",
+	Text:            "Pattern",
+	TextHint:        "Nacos syntax: namespace:group:config/dataId or namespace:group:naming/service. Clear it to select a resource instead.",
 	TextBad:         "Enter up to 128 characters: three parts separated by colons, as in dev:*:*.",
 	PermissionAdded: "The role %s can now access %s.", PermissionRemoved: "The role %s can no longer access %s.",
-	CheckButton: "Check", CheckRead: "Read", CheckWrite: "Write",
-	CheckUser: "Leave empty to list all users with access.", Any: "Leave empty to match all.",
-	Allowed: "Allowed", Denied: "Denied",
-	AllowedBy: "%s has access through:", DeniedTo: "No role of %s grants this permission.",
-	NoUsersWithAccess: "No user has this permission.", UsersWithAccess: "Users with access: %s",
-	AddTo:       "Add permission to",
-	ServerPages: "Server and cluster", AccountPages: "Users and audit log",
+
+	CheckButton: "Check", CheckLead: "Choose a resource to see who has access to it, and why.", AllUsers: "All users",
+	UserCan: "%s can %s.", UserCannot: "%s can't %s.", UserCanThrough: "%s can %s through %s.", UsersCan: "%s of %s user{|s} can %s.",
+	ToView: "view %s", ToRead: "read %s", ToEdit: "edit %s", ToSkipApproval: "skip the approval for %s",
+	OfGroup: "%s of group %s", OfEveryGroup: "%s of every group", InNamespace: "%s in %s", InEveryNamespace: "%s in every namespace",
+	AllConfigs: "all configurations", AllServices: "all services", AllLocks: "all locks", AllAI: "all MCP servers, agents and prompts",
+	AllResources: "all resources", TheServer: "the server and cluster", TheAccounts: "users and the audit log",
+	OwnSetting:   "their own setting",
+	EditAccessOf: "Edit the access of %s",
+	AddTo:        "Add permission to",
+	ServerPages:  "Server and cluster", AccountPages: "Users and audit log",
 	AllowedWithoutAuth: "While authentication is disabled, all local users can read everything.",
 }
 
@@ -157,8 +198,8 @@ var chinese = Texts{
 	User: "用户", Role: "角色", Sessions: "会话", Created: "创建时间", Self: "您", NoUsers: "无",
 	ActiveSessions: "%s 个活动会话",
 	New:            "新建用户", NewButton: "新建用户",
-	NamespaceAccess: "访问权限", Account: "账号", MoreRoles: "角色和权限",
-	PartOf: "%s（部分）", AccessSaved: "已修改 %s 的访问权限。", AccessRestored: "已恢复 %s 的访问权限。",
+	Account: "账号", MoreRoles: "角色和权限",
+	AccessSaved: "已修改 %s 的访问权限。", AccessRestored: "已恢复 %s 的访问权限。",
 	AccessChanged:   "%s 的访问权限在此期间已被修改，因此未保存任何内容。请查看下方的当前权限后重新编辑。",
 	UndoExpired:     "此修改已无法撤销。请在下方编辑访问权限。",
 	UserReplaced:    "%s 这个用户名现在属于一个新用户，因此未删除。请查看下方的用户信息。",
@@ -190,28 +231,40 @@ var chinese = Texts{
 	PasswordOwn:       "请在账号页面修改您自己的密码。",
 	All:               "全部",
 
-	Permissions: "权限",
-	RoleNew:     "新建角色", RoleButton: "新建角色", RoleNone: "没有权限", RoleUnknown: "添加权限之前，请先将该角色绑定到用户。",
-	RoleRemoveTitle: "删除角色 %s？", RoleRemoveText: "将删除其权限，并为所有用户解绑该角色。",
-	RoleRemoved: "已删除角色 %s。",
-	RoleChanged: "角色 %s 在此期间已被修改，因此未删除。请查看下方的用户和权限。",
-	RoleUsers:   "用户",
+	UserCount: "共 %s 个用户", RoleCount: "共 %s 个角色", WithoutTwoFactor: "其中 %s 个未开启两步验证。",
+	UsersEditProduction: "%s 个用户可以编辑生产环境（共 %s 个）", RolesEditProduction: "%s 个角色可以编辑生产环境（共 %s 个）",
+	Comma: "%s，", Separator: "、", And: "%s 和 %s",
+	Production: "生产环境", TwoFactor: "两步验证", LastActive: "最近活动", NoSession: "无会话", ByProvider: "由 SSO 决定",
+	TwoFactorOptional: "两步验证为可选。", TwoFactorForAdmins: "管理员必须使用两步验证。", TwoFactorForAll: "所有用户必须使用两步验证。",
+	ChangeRequirement: "修改要求…", SaveRequirement: "保存要求",
+	Generated: "自动生成", ShowGenerated: "显示自动生成的角色", HideGenerated: "隐藏自动生成的角色",
+	SingleUsers: "为单个用户设置的权限列在该用户名下。", ShowUsers: "查看用户",
+
+	RoleNew: "新建角色", RoleButton: "新建角色", RoleUnknown: "添加权限之前，请先将该角色绑定到用户。",
+	FirstMember: "第一个成员", FirstMemberHint: "角色至少需要一个成员。",
+	RoleRemove: "删除角色", RoleRemoveTitle: "删除角色 %s？", RoleRemoveText: "将删除其权限，并为所有用户解绑该角色。",
+	RoleRemoved:       "已删除角色 %s。",
+	RoleChanged:       "角色 %s 在此期间已被修改，因此未删除。请查看下方的成员和权限。",
+	RoleAccessChanged: "角色 %s 在此期间已被修改，因此未保存任何内容。请查看下方的成员和权限后重新编辑。",
+	Members:           "成员", AddMember: "添加成员", NoMembers: "没有用户绑定该角色。", ItsMembers: "该角色的 %s 个成员",
+	WillChangeFor: "%s 的权限将改变", WillChangeForMany: "%s 个成员的权限将改变",
 
 	Resource: "资源", Access: "访问权限", Namespace: "命名空间", Group: "Group", Name: "名称",
 	Everything: "全部资源", Configs: "配置", Services: "服务", Locks: "锁", AI: "MCP Server、Agent 和 Prompt", CustomPattern: "自定义匹配规则",
-	Read: "只读", Write: "只写", ReadWrite: "读写",
-	View: "脱敏查看", ViewWrite: "脱敏查看和写入", Emergency: "免审批发布",
-	PermissionTitle: "添加权限", PermissionButton: "添加权限",
-	GroupHint: "可用 * 作通配符，例如 shop-*。留空匹配全部 Group。", NameHint: "Data ID 或服务名，可用 * 作通配符。留空匹配全部。",
-	Text: "匹配规则", TextTitle: "自定义匹配规则", TextHint: "Nacos 语法：namespace:group:config/dataId 或 namespace:group:naming/service。填写后忽略上面的选择。",
+	Read: "只读", Write: "只写", ReadWrite: "读写", Emergency: "免审批发布",
+	PermissionButton: "添加权限", NameHint: "可用 * 作通配符，例如 shop-*。",
+	Text: "匹配规则", TextHint: "Nacos 语法：namespace:group:config/dataId 或 namespace:group:naming/service。清空后可改为选择资源。",
 	TextBad:         "请输入最多 128 个字符，由冒号分隔的三部分组成，例如 dev:*:*。",
 	PermissionAdded: "已授予角色 %s 对 %s 的访问权限。", PermissionRemoved: "已撤销角色 %s 对 %s 的访问权限。",
-	CheckButton: "查询", CheckRead: "读取", CheckWrite: "写入",
-	CheckUser: "留空则列出所有有权访问的用户。", Any: "留空匹配全部。",
-	Allowed: "允许", Denied: "拒绝",
-	AllowedBy: "%s 的访问权限来自：", DeniedTo: "%s 的角色都没有该权限。",
-	NoUsersWithAccess: "没有用户拥有该权限。", UsersWithAccess: "有权访问的用户：%s",
-	AddTo:       "添加权限到",
-	ServerPages: "服务器与集群", AccountPages: "用户与审计日志",
+
+	CheckButton: "查询", CheckLead: "选择一项资源，查看谁有权访问以及原因。", AllUsers: "全部用户",
+	UserCan: "%s 可以%s。", UserCannot: "%s 不能%s。", UserCanThrough: "%s 可以%s，权限来自：%s。", UsersCan: "%s 个用户（共 %s 个）可以%s。",
+	ToView: "查看 %s", ToRead: "读取 %s", ToEdit: "编辑 %s", ToSkipApproval: "免审批发布 %s",
+	OfGroup: "%s（分组 %s）", OfEveryGroup: "%s（所有分组）", InNamespace: "%s（命名空间 %s）", InEveryNamespace: "%s（所有命名空间）",
+	AllConfigs: "全部配置", AllServices: "全部服务", AllLocks: "全部锁", AllAI: "全部 MCP Server、Agent 和 Prompt",
+	AllResources: "全部资源", TheServer: "服务器与集群", TheAccounts: "用户与审计日志", OwnSetting: "单独设置",
+	EditAccessOf: "编辑 %s 的访问权限",
+	AddTo:        "添加权限到",
+	ServerPages:  "服务器与集群", AccountPages: "用户与审计日志",
 	AllowedWithoutAuth: "认证关闭期间，所有本地用户都可以查看全部内容。",
 }

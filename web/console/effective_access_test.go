@@ -143,14 +143,17 @@ func TestViewerOfProductionIsShownAsItsEditor(t *testing.T) {
 	if row := accessRow(t, page.raw, "prod"); row.level != "rw" {
 		t.Errorf("the row of prod shows %+v, want rw", row)
 	}
-	s.get("/console/settings/users").is(200, "All namespaces: Edit, with secrets · prod: Edit, with secrets")
+	s.get("/console/settings/users").is(200, "carol Can edit all 3 namespaces Edit , with secrets")
 
 	// Without scripts, the form has the inherited level of every row. That must not become a setting of the row.
 	s.post("/console/settings/users/access", url.Values{"user": {"carol"}, "access-*": {"rw", ""}, "access-dev": {"rw", "rw"}}).is(303)
 	if roles := s.Users().User("carol").Roles; !slices.Equal(roles, []string{"prod-viewer"}) {
 		t.Errorf("after removing the access to all namespaces, the roles are %v, want only prod-viewer", roles)
 	}
-	s.post("/console/settings/users/access", fields("user", "carol", "access-dev", "r", "access-prod", "x")).is(400, "unknown action").hides("dev-reader")
+	s.post("/console/settings/users/access", fields("user", "carol", "access-dev", "r", "access-prod", "x")).is(400, "unknown action")
+	if s.Users().User("carol").HasRole("dev-reader") {
+		t.Error("a save with an unknown action has stored its other row")
+	}
 }
 
 func TestUserPageSaysThatOpenServerLetsUsersRead(t *testing.T) {
@@ -158,5 +161,5 @@ func TestUserPageSaysThatOpenServerLetsUsersRead(t *testing.T) {
 	s := signedIn(t)
 	s.post("/console/settings/users", fields("name", "carol", "password", password)).is(303)
 	s.get("/console/settings/users/user?user=carol").is(200, "While authentication is off, can also read everything", "Reads everything while authentication is off")
-	s.get("/console/settings/users").is(200, "carol Reads everything while authentication is off")
+	s.get("/console/settings/users").is(200, "any namespace Reads everything while authentication is off")
 }

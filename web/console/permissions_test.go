@@ -76,10 +76,10 @@ func (c comparison) allows(t *testing.T, user, action, kind, ns, group, name str
 	if c.says[query] == "" {
 		t.Fatalf("the page has no answer to %s", query)
 	}
-	return c.says[query] == "Allowed"
+	return c.says[query] == "can"
 }
 
-var checkResult = regexp.MustCompile(`(?s)id="answer".*?>(Allowed|Denied)</span>`)
+var checkResult = regexp.MustCompile(`(?s)id="answer".*? (can|can&#39;t) `)
 
 // compare requests a route for the configuration or service "app" in the group "shop". It fails the test if the
 // result differs from the permission check.

@@ -17,7 +17,8 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 		s.publish(id, "g", id+".yaml", "a: 1", admin)
 	}
 	s.get("/console/settings/users/new").is(200, "All namespaces None View, secrets hidden Read, with secrets Edit, secrets hidden Edit", "The dev None View, secrets hidden Read, with secrets Edit, secrets hidden Edit")
-	a := s.post("/console/settings/users", fields("name", "anna", "access-*", "", "access-dev", "r", "access-live", "")).is(200, "Password of anna", "dev-reader")
+	a := s.post("/console/settings/users", fields("name", "anna", "access-*", "", "access-dev", "r", "access-live", "")).
+		is(200, "Password of anna", "Can view 1 of 3 namespaces")
 	anna := s.newBrowser(t)
 	anna.tryLogin("anna", first(madeUp, a.body)).is(303)
 	anna.csrf = anna.get("/console/account").csrfToken()
@@ -25,13 +26,15 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	anna.get("/console/config?ns=live&group=g&dataId=live.yaml").is(403)
 	change := fields("ns", "dev", "group", "g", "dataId", "dev.yaml")
 	anna.post("/console/config/delete", change).is(403)
-	s.get("/console/settings/users").is(200, "anna The dev: Read, with secrets dev-reader")
+	s.get("/console/settings/users").is(200, "anna Can view 1 of 3 namespaces None")
 
-	edit := s.follow(s.post("/console/settings/users/access", fields("user", "anna", "access-*", "", "access-dev", "rw", "access-live", "r"))).is(200, "dev-editor", "live-reader").hides("dev-reader")
+	raise := fields("user", "anna", "access-*", "", "access-dev", "rw", "access-live", "r")
+	edit := s.follow(s.post("/console/settings/users/access", raise)).is(200)
+	s.get("/console/settings/users/user?user=anna&generated=1").is(200, "dev-editor", "live-reader").hides("dev-reader")
 	if !strings.Contains(edit.body, "Changed the access of anna") {
 		t.Error("the page doesn't say what happened")
 	}
-	s.get("/console/settings/users").is(200, "anna The dev: Edit, with secrets · The live: Read")
+	s.get("/console/settings/users").is(200, "anna Can edit 1 of 3 namespaces, and view 1 Read , with secrets")
 	anna.get("/console/config?ns=live&group=g&dataId=live.yaml").is(200)
 	if s.undo(edit); !slices.Equal(s.Users().User("anna").Roles, []string{"dev-reader"}) {
 		t.Errorf("after undoing it, anna has the roles %v", s.Users().User("anna").Roles)
@@ -40,7 +43,8 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 
 	t.Run("edit without reading secrets", func(t *testing.T) {
 		for _, id := range []string{"dev", "*"} {
-			a := s.follow(s.post("/console/settings/users/access", fields("user", "anna", "access-"+id, "vw"))).is(200, strings.Replace(id, "*", "all", 1)+"-masked-editor")
+			a := s.follow(s.post("/console/settings/users/access", fields("user", "anna", "access-"+id, "vw"))).is(200)
+			s.get("/console/settings/users/user?user=anna&generated=1").is(200, strings.Replace(id, "*", "all", 1)+"-masked-editor")
 			if accessRow(t, a.raw, id).level != "vw" {
 				t.Errorf("the choice for %s is not shown", id)
 			}
@@ -53,7 +57,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 		s.post("/console/settings/users/permit", fields("role", "shop", "resource", "live:shop-*:config/*", "action", "r")).is(303)
 		s.get("/console/settings/users/user?user=anna").
 			is(200, "The live PROD Partial", "Configurations in group shop-* Read, with secrets Role shop")
-		s.get("/console/settings/users").is(200, "part of The live: Read")
+		s.get("/console/settings/users").is(200, "Read in part , with secrets shop")
 	})
 	t.Run("refused", func(t *testing.T) {
 		s.post("/console/settings/users/access", fields("user", "anna", "access-dev", "x")).is(400, "unknown action")
@@ -81,7 +85,7 @@ func TestUndoOfAccessReturnsSharedRole(t *testing.T) {
 	for i := range 500 { // more than the cookie of a message can carry
 		lower.Set(fmt.Sprint("access-team", i), "r")
 	}
-	saved := s.follow(s.post("/console/settings/users/access", lower)).is(200, "team499-reader").hides("Role developers")
+	saved := s.follow(s.post("/console/settings/users/access", lower)).is(200, "team499").hides("Role developers")
 	if undone := s.undo(saved).is(200, "Role developers"); !strings.Contains(undone.body, "Restored the access of anna") {
 		t.Error("the page after the undo doesn't say that the access was restored")
 	}

@@ -25,7 +25,7 @@ var madeUp = regexp.MustCompile(`data-copy-text="([a-z2-7]{5}(?:-[a-z2-7]{5}){3}
 func TestCreateAndDeleteUsers(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
-	s.get("/console/settings/users").is(200, "nacos you", "ROLE_ADMIN", "1 active")
+	s.get("/console/settings/users").is(200, "nacos you", "ROLE_ADMIN", "just now")
 	s.follow(s.post("/console/settings/users", fields("name", " shop ", "password", password, "roles", auth.RoleAdmin, "role", "reader"))).is(200, "shop", "reader")
 	if u := s.Users().User("shop"); !slices.Equal(u.Roles, []string{auth.RoleAdmin, "reader"}) {
 		t.Errorf("its roles are %v", u.Roles)
@@ -91,7 +91,8 @@ func TestRolesAreGrantedAndRevoked(t *testing.T) {
 	s.get("/console/settings/users/user?user=nobody").is(404)
 	s.post("/console/settings/users/roles", fields("role", "reader", "user", "nobody")).is(404, "User not found")
 	s.post("/console/settings/users/roles", fields("role", "a b", "user", "shop")).is(400, "starting with a letter or digit")
-	s.follow(s.post("/console/settings/users/roles", fields("role", "reader", "user", "shop"))).is(200, "No permissions", "shop", "New permission")
+	s.follow(s.post("/console/settings/users/roles", fields("role", "reader", "user", "shop"))).
+		is(200, "Has no permission in any namespace", "shop", "Add permission")
 	s.follow(s.post("/console/settings/users/role", fields("role", "reader", "user", admin))).is(200, admin)
 	s.post("/console/settings/users/role", fields("role", "reader", "user", "nobody")).is(404, "User not found")
 	for _, path := range []string{"/console/settings/users/user", "/console/settings/users/role"} {
@@ -125,10 +126,13 @@ func TestPermissionsUsePatterns(t *testing.T) {
 		want []string
 		says string
 	}{
-		{[]string{"action", "rw", "ns", "dev"}, []string{"dev:*:*"}, "All resources dev:*:* Development All Read and write"},
-		{[]string{"action", "r", "ns", "public", "group", "shop-*", "kind", "config", "name", "app*"}, []string{"public:shop-*:config/app*"}, "Configurations app* public:shop-*:config/app* public shop-* Read"},
-		{[]string{"action", "w", "kind", "naming"}, []string{"*:*:naming/*"}, "Services *:*:naming/* All All Write"},
-		{[]string{"action", "r", "name", "x"}, []string{"*:*:config/x", "*:*:naming/x"}, "Services x *:*:naming/x"},
+		{[]string{"action", "rw", "ns", "dev"}, []string{"dev:*:*"}, "can edit 1 of 2 namespaces"},
+		{
+			[]string{"action", "r", "ns", "public", "group", "shop-*", "kind", "config", "name", "app*"},
+			[]string{"public:shop-*:config/app*"}, "Configurations in group shop-* app* Read, with secrets Remove",
+		},
+		{[]string{"action", "w", "kind", "naming"}, []string{"*:*:naming/*"}, "Services Write Remove"},
+		{[]string{"action", "r", "name", "x"}, []string{"*:*:config/x", "*:*:naming/x"}, "Services x Read Remove"},
 		{[]string{"action", "r", "ns", "dev", "resource", "dev*"}, []string{"dev*"}, "Custom pattern dev* Read"},
 	} {
 		s.follow(permit(tc.form...)).is(200, tc.says)
@@ -148,6 +152,7 @@ func TestPermissionsUsePatterns(t *testing.T) {
 	if a := permit("action", "r", "resource", "nonsense").is(400, "three parts separated by colons"); !strings.Contains(a.body, `value="nonsense"`) {
 		t.Error("what was typed is gone")
 	}
+	permit("action", "r", "ns", "dev", "kind", "custom").is(400, "three parts separated by colons")
 	permit("action", "r", "ns", "dev", "name", strings.Repeat("x", 200)).is(400, "up to 128 characters")
 	s.post("/console/settings/users/permit", fields("role", "nobodys", "resource", "dev:*:*", "action", "r")).is(404, "Assign this role to a user")
 }
@@ -160,15 +165,18 @@ func TestPermissionCheckPage(t *testing.T) {
 	ask := func(pairs ...string) answer {
 		return s.get("/console/settings/users/check?" + fields(append(pairs, "ns", "dev", "group", "g", "kind", "config", "name", "app")...).Encode())
 	}
-	s.get("/console/settings/users/check").is(200, "Permissions are not enforced").hides("Allowed", "Denied")
-	ask("user", "shop", "action", "r").is(200, "Allowed dev:g:config/app", "shop has access through:", "dev:*:config/*", "reader")
-	denied := ask("user", "shop", "action", "w").is(200, "Denied", "No role of shop grants this permission", "Add permission to reader")
+	s.get("/console/settings/users/check").is(200, "Permissions are not enforced").hides(" can ")
+	ask("user", "shop", "action", "r").is(200, "shop can read app of group g in dev through reader.",
+		"shop dev Configurations Read, with secrets Role reader")
+	denied := ask("user", "shop", "action", "w").is(200, "shop can't edit app of group g in dev.", "Add permission to reader")
 	add := regexp.MustCompile(`href="(/console/settings/users/role\?role=reader&amp;[^"]+)"`)
-	s.get(first(add, denied.body)).is(200, "New permission")
-	ask("user", admin, "action", "w").is(200, "Allowed", "ROLE_ADMIN")
-	ask("user", "nobody", "action", "w").is(200, "User not found").hides("Denied")
-	ask("user", "", "action", "r").is(200, "Users with access: 2", "shop")
-	ask("user", "", "action", "w").is(200, "Users with access: 1").hides("reader")
+	if role := s.get(first(add, denied.body)).is(200); !strings.Contains(role.body, `id="permit" open`) {
+		t.Error("the link to the role doesn't open the form for the missing permission")
+	}
+	ask("user", admin, "action", "w").is(200, "nacos can edit app of group g in dev through ROLE_ADMIN.")
+	ask("user", "nobody", "action", "w").is(200, "User not found").hides("can't")
+	ask("user", "", "action", "r").is(200, "2 of 2 users can read app", "shop")
+	ask("user", "", "action", "w").is(200, "1 of 2 users can edit app").hides("reader")
 }
 
 func TestUsersAndRolesArePaginated(t *testing.T) {

@@ -30,11 +30,9 @@ const (
 	allNamespaces = "*"
 	// shownField has the state that a page has shown, so that its form doesn't act on a newer one.
 	shownField = "shown"
-	// undoField marks the form of an undo. For a user's access, it names the stashed roles that the save has replaced.
+	// undoField marks the form of an undo. For an access table, it names the stash of what the save has replaced.
 	undoField = "undo"
 	undoLife  = 8 * time.Hour
-	// maxSummary is the maximum number of namespaces in the summary of a user's access.
-	maxSummary = 5
 )
 
 // fieldOf returns the name of the field that selects the access to a namespace, or to all for the ID "".
@@ -42,16 +40,6 @@ func fieldOf(id string) string { return accessField + cmp.Or(id, allNamespaces) 
 
 // isNamespaceID reports whether the namespace of a permission is one ID, and no pattern.
 func isNamespaceID(id string) bool { return id != "" && resource.CheckNamespace(id) == nil }
-
-// ownAccess maps namespace IDs to the actions of the user's roles that cover exactly that namespace. The ID "" stands for
-// all namespaces.
-func (v *view) ownAccess(u *auth.User) map[string]string {
-	access := map[string]string{}
-	for _, r := range v.admin.NamespaceRoles(u) {
-		access[r.Namespace] = auth.AddActions(access[r.Namespace], r.Action)
-	}
-	return access
-}
 
 // readAccess reads the edited selections from the form, sorted by namespace. It returns an Invalid fault for an unknown action or an
 // impossible ID.
@@ -81,7 +69,7 @@ func (v *view) readAccess() (edited []auth.Level, _ error) {
 	return edited, nil
 }
 
-// encodeShown returns the value of shownField for the result of ownAccess.
+// encodeShown returns the value of shownField for a table's own settings.
 func encodeShown(own map[string]string) string {
 	shown := url.Values{}
 	for id, actions := range own {
@@ -106,32 +94,45 @@ func (v *view) changeAccess(u *auth.User) error {
 	case len(replaced) == 0:
 		return v.Redirect(page.UserURL(u.Name))
 	}
-	// The roles of hundreds of namespaces don't fit into the cookie that carries the undo form.
-	id := page.NewSecret()
-	encoded, _ := json.Marshal(replaced) // strings can always be encoded
-	if err := v.Stash(undoName(u, id), encoded, undoLife); err != nil {
-		return err
-	}
-	saved := i18n.Fill(views.TextsIn(v.Words).AccessSaved, u.Name)
-	return v.Done(page.UserURL(u.Name), saved, pathAccess, layout.Field{Name: "user", Value: u.Name}, layout.Field{Name: undoField, Value: id})
+	return v.savedAccess(page.UserURL(u.Name), pathAccess, layout.Field{Name: "user", Value: u.Name}, replaced)
 }
 
-func undoName(u *auth.User, id string) string { return "access/" + u.Name + "/" + id }
+// savedAccess returns to the page of a user or role, and offers to undo the save there. `owner` is the field that names the user or role.
+func (v *view) savedAccess(back, undoPath string, owner layout.Field, replaced any) error {
+	// The changes in hundreds of namespaces don't fit into the cookie that carries the undo form.
+	id := page.NewSecret()
+	encoded, _ := json.Marshal(replaced) // strings can always be encoded
+	if err := v.Stash(undoName(owner, id), encoded, undoLife); err != nil {
+		return err
+	}
+	saved := i18n.Fill(views.TextsIn(v.Words).AccessSaved, owner.Value)
+	return v.Done(back, saved, undoPath, owner, layout.Field{Name: undoField, Value: id})
+}
+
+func undoName(owner layout.Field, id string) string {
+	return "access/" + owner.Name + "/" + owner.Value + "/" + id
+}
+
+// readUndo decodes what savedAccess has kept into `replaced`. It returns false if that has expired.
+func (v *view) readUndo(owner layout.Field, id string, replaced any) (found bool, _ error) {
+	encoded, err := v.Stashed(undoName(owner, id))
+	if err != nil || encoded == nil {
+		return false, err
+	}
+	return true, json.Unmarshal(encoded, replaced)
+}
 
 // undoAccess returns the roles that a save has replaced.
 func (v *view) undoAccess(u *auth.User, id string) error {
 	w := views.TextsIn(v.Words)
-	encoded, err := v.Stashed(undoName(u, id))
+	var replaced []auth.Replacement
+	found, err := v.readUndo(layout.Field{Name: "user", Value: u.Name}, id, &replaced)
 	if err != nil {
 		return err
 	}
-	if encoded == nil {
+	if !found {
 		v.Ctx.Status(fiber.StatusGone)
 		return v.showUser(u, w.UndoExpired, views.User{})
-	}
-	var replaced []auth.Replacement
-	if err := json.Unmarshal(encoded, &replaced); err != nil {
-		return err
 	}
 	if err := v.admin.Undo(v.Ctx.UserContext(), v.admin.By, u.Name, replaced); err != nil {
 		return v.showRefusedAccess(u, err)

@@ -9,65 +9,171 @@ import (
 	views "github.com/nacre-server/nacre/views/users"
 )
 
-// reach counts the namespaces in which a user may do something, at least in a part.
-type reach struct {
-	namespaces, onlyPartly int
-	hasProduction          bool
+// anyAccess has the actions that give some access by themselves.
+const anyAccess = auth.ReadWrite + auth.View
+
+// summarizer sums up the access of users and roles in the namespaces that exist.
+type summarizer struct {
+	*view
+	w                  *views.AccessTexts
+	production, others []string
 }
 
-// reachOf counts the rows of a table that have any of the actions.
-func reachOf(table *views.Access, actions string) (n reach) {
-	for i := range table.Rows {
-		r := &table.Rows[i]
-		whole, some := strings.ContainsAny(r.Level, actions), false
-		for _, p := range r.Parts {
-			isAboutSecrets := actions == auth.Read
-			some = some || strings.ContainsAny(p.Actions, actions) && !(isAboutSecrets && p.HasNoSecrets)
-		}
-		if !whole && !some {
-			continue
-		}
-		n.namespaces++
-		n.hasProduction = n.hasProduction || r.Protected
-		if !whole {
-			n.onlyPartly++
+func (v *view) newSummarizer() *summarizer {
+	s := &summarizer{view: v, w: views.AccessTextsIn(v.Words)}
+	for _, n := range v.FindNamespaces("") {
+		if v.IsProtected(n.ID) {
+			s.production = append(s.production, n.ID)
+		} else {
+			s.others = append(s.others, n.ID)
 		}
 	}
-	return n
+	return s
 }
 
-// accessSentence sums up a table.
-func (v *view) accessSentence(table *views.Access) []components.State {
-	w, total := table.Texts, len(table.Rows)
-	edits, sees := reachOf(table, auth.Write), reachOf(table, auth.ReadWrite+auth.View)
-	main, lead := edits, i18n.Fill(w.EditsSome, v.Count(edits.namespaces), v.Count(total))
-	switch {
-	case edits.namespaces == 0:
-		main, lead = sees, i18n.Fill(w.ViewsSome, v.Count(sees.namespaces), v.Count(total))
-	case edits.namespaces == total && total > 1:
-		lead = i18n.Fill(w.EditsAll, v.Count(total))
+// permissionsOf returns the permissions that apply to a user. A disabled user has none.
+func (v *view) permissionsOf(u *auth.User) auth.PermissionSet {
+	if u.Disabled() {
+		return auth.PermissionSet{}
 	}
-	switch {
-	case main.namespaces == 0:
-		lead = w.NoNamespace
-	case main.hasProduction:
-		lead = i18n.Fill(w.WithProduction, lead)
-	case table.HasProduction():
-		lead = i18n.Fill(w.WithoutProduction, lead)
+	return auth.NewPermissionSet(v.admin.PermissionsOf(u))
+}
+
+// withRole returns a user who has only this role.
+func withRole(role string) *auth.User { return &auth.User{Roles: []string{role}} }
+
+// inProduction returns the highest access in any production namespace.
+func (s *summarizer) inProduction(set auth.PermissionSet) (highest auth.Reach) {
+	for _, id := range s.production {
+		r := set.Reach(id)
+		highest.Everywhere = auth.AddActions(highest.Everywhere, r.Everywhere)
+		highest.Somewhere = auth.AddActions(highest.Somewhere, r.Somewhere)
+	}
+	return highest
+}
+
+func (s *summarizer) editsProduction(set auth.PermissionSet) bool {
+	return strings.Contains(s.inProduction(set).Somewhere, auth.Write)
+}
+
+// tally counts the namespaces in which an action is allowed at least in a part, and those in which it is allowed only in a part.
+type tally struct{ namespaces, onlyPartly int }
+
+func (t *tally) add(r auth.Reach, actions string) {
+	if !strings.ContainsAny(r.Somewhere, actions) {
+		return
+	}
+	t.namespaces++
+	if !strings.ContainsAny(r.Everywhere, actions) {
+		t.onlyPartly++
+	}
+}
+
+// extent is how far some permissions reach.
+type extent struct {
+	// highest is auth.Write if they allow editing anywhere, and otherwise anyAccess. main counts the namespaces with these actions.
+	highest             string
+	main, sees, secrets tally
+	// headline says that in words, without a full stop.
+	headline string
+}
+
+func (s *summarizer) extentOf(set auth.PermissionSet) extent {
+	e := extent{highest: auth.Write}
+	for _, ids := range [][]string{s.production, s.others} {
+		for _, id := range ids {
+			r := set.Reach(id)
+			e.main.add(r, auth.Write)
+			e.sees.add(r, anyAccess)
+			e.secrets.add(r, auth.Read)
+		}
+	}
+	some, all := s.w.EditsSome, s.w.EditsAll
+	if e.main.namespaces == 0 {
+		e.highest, e.main, some, all = anyAccess, e.sees, s.w.ViewsSome, s.w.ViewsAll
+	}
+	switch total := len(s.production) + len(s.others); {
+	case e.main.namespaces == 0:
+		e.headline = s.w.NoNamespace
+	case e.main.namespaces == total && total > 1:
+		e.headline = i18n.Fill(all, s.Count(total))
 	default:
-		lead = i18n.Fill(w.End, lead)
+		e.headline = i18n.Fill(some, s.Count(e.main.namespaces), s.Count(total))
 	}
-	sentence := []components.State{{Kind: "good", Text: lead}}
+	return e
+}
+
+// sentence returns the answer with which the page of a user or role opens. readsAll means that reading needs no permission.
+func (s *summarizer) sentence(set auth.PermissionSet, readsAll bool) []components.State {
+	e, production := s.extentOf(set), s.inProduction(set)
+	ending := s.w.WithoutProduction
+	switch {
+	case e.main.namespaces == 0 || len(s.production) == 0:
+		ending = s.w.End
+	case strings.ContainsAny(production.Everywhere, e.highest):
+		ending = s.w.WithProduction
+	case strings.ContainsAny(production.Somewhere, e.highest):
+		ending = s.w.WithPartOfProduction
+	}
+	sentence := []components.State{{Kind: "good", Text: i18n.Fill(ending, e.headline)}}
 	add := func(text string, n int) {
 		if n > 0 {
-			sentence = append(sentence, components.State{Text: i18n.Fill(text, v.Count(n))})
+			sentence = append(sentence, components.State{Text: i18n.Fill(text, s.Count(n))})
 		}
 	}
-	add(w.Partly, main.onlyPartly)
-	add(w.ViewsMore, sees.namespaces-main.namespaces)
-	if table.ReadsAll {
-		return append(sentence, components.State{Kind: "wait", Text: w.ReadsAllSentence})
+	add(s.w.Partly, e.main.onlyPartly)
+	add(s.w.ViewsMore, e.sees.namespaces-e.main.namespaces)
+	if !readsAll {
+		add(s.w.ReadsSecrets, e.secrets.namespaces)
+		return sentence
 	}
-	add(w.ReadsSecrets, reachOf(table, auth.Read).namespaces)
-	return sentence
+	return append(sentence, components.State{Kind: "wait", Text: s.w.ReadsAllSentence})
+}
+
+// summary returns the cells that describe a user or role in a list.
+func (s *summarizer) summary(u *auth.User, set auth.PermissionSet, readsAll bool) (m views.Summary) {
+	production := s.inProduction(set)
+	switch {
+	case u.Disabled():
+		m.Access = s.w.Disabled
+	case u.HasRole(auth.RoleAdmin):
+		m.Access = s.w.Administrator
+	default:
+		e := s.extentOf(set)
+		m.Access = e.headline
+		if more := e.sees.namespaces - e.main.namespaces; more > 0 {
+			m.Access = i18n.Fill(s.w.AndViews, e.headline, s.Count(more))
+		}
+		if readsAll {
+			m.Note = s.w.ReadsAll
+			production = auth.Reach{Everywhere: production.Everywhere + auth.Read, Somewhere: production.Somewhere + auth.Read}
+		}
+	}
+	if len(s.production) > 0 {
+		m.Production = s.levelOf(production)
+	}
+	return m
+}
+
+// levelOf names the highest action of a reach, and says whether it includes secrets.
+func (s *summarizer) levelOf(r auth.Reach) *views.Level {
+	level := &views.Level{Secrets: s.w.SecretsHidden}
+	if strings.Contains(r.Somewhere, auth.Read) {
+		level.Secrets = s.w.WithSecrets
+	}
+	action := ""
+	switch {
+	case strings.Contains(r.Somewhere, auth.Write):
+		action, level.Name, level.Edits = auth.Write, s.w.EditVerb, true
+	case strings.Contains(r.Somewhere, auth.Read):
+		action, level.Name = auth.Read, s.w.ReadVerb
+	case strings.Contains(r.Somewhere, auth.View):
+		action, level.Name = auth.View, s.w.ViewVerb
+	default:
+		return &views.Level{Name: s.w.None}
+	}
+	if !strings.Contains(r.Everywhere, action) {
+		level.Name = i18n.Fill(s.w.InPart, level.Name)
+	}
+	return level
 }

@@ -11,34 +11,54 @@ import (
 	views "github.com/nacre-server/nacre/views/users"
 )
 
-// accessTable builds the table of what one user may do.
+// accessTable builds the table of what one user or role may do.
 type accessTable struct {
 	*view
-	w    *views.AccessTexts
-	user *auth.User
+	w *views.AccessTexts
 	// own maps namespace IDs to the actions that the table's selections have granted. The ID "" stands for all namespaces.
 	own map[string]string
 	// teamRoles has those roles behind `own` that an administrator has named, by namespace ID.
 	teamRoles map[string][]string
-	// rest is the user without the roles behind `own`, and permissions are those of its roles.
-	rest        *auth.User
+	// permissions are all that apply, and `all` is their set. rest is the set without those behind `own`.
 	permissions []auth.Permission
+	all, rest   auth.PermissionSet
+	// removable has the permissions that still need a row with Remove. It is nil in the table of a user.
+	removable map[auth.Permission]bool
+}
+
+// selectedIn returns the namespace whose selection can stand for a permission. A pattern of namespaces has no selection.
+func selectedIn(p auth.Permission) (id string, ok bool) {
+	id, isWhole := p.WholeNamespace()
+	return id, isWhole && (id == "" || isNamespaceID(id))
+}
+
+// newTable returns a table of these permissions. Those that isOwn accepts are the settings of their namespace's selection.
+func (v *view) newTable(permissions []auth.Permission, isOwn func(auth.Permission) bool) *accessTable {
+	t := &accessTable{view: v, w: views.AccessTextsIn(v.Words), own: make(map[string]string), permissions: permissions}
+	var rest []auth.Permission
+	for _, p := range permissions {
+		if id, ok := selectedIn(p); ok && isOwn(p) {
+			t.own[id] = auth.AddActions(t.own[id], p.Action)
+		} else {
+			rest = append(rest, p)
+		}
+	}
+	t.all, t.rest = auth.NewPermissionSet(permissions), auth.NewPermissionSet(rest)
+	return t
 }
 
 // accessOf returns the table for an existing user.
 func (v *view) accessOf(u *auth.User) views.Access {
 	ownRoles, teamRoles := make(map[string]bool), make(map[string][]string)
 	for _, r := range v.admin.NamespaceRoles(u) {
-		ownRoles[r.Role] = r.Namespace == "" || isNamespaceID(r.Namespace) // a pattern has no selection
-		if !r.IsGenerated {
+		ownRoles[r.Role] = true
+		if !v.isGenerated(r.Role) {
 			teamRoles[r.Namespace] = append(teamRoles[r.Namespace], r.Role)
 		}
 	}
-	rest := *u
-	rest.Roles = slices.DeleteFunc(slices.Clone(u.Roles), func(role string) bool { return ownRoles[role] })
-	t := accessTable{view: v, user: u, own: v.ownAccess(u), teamRoles: teamRoles, rest: &rest}
+	t := v.newTable(v.admin.PermissionsOf(u), func(p auth.Permission) bool { return ownRoles[p.Role] })
+	t.teamRoles = teamRoles
 	m := t.build()
-	m.Shown = encodeShown(t.own)
 	m.ReadsAll = v.admin.ReadsAll(u)
 	return m
 }
@@ -46,31 +66,47 @@ func (v *view) accessOf(u *auth.User) views.Access {
 // accessOfNew returns the table for a user who will get these roles and selections.
 func (v *view) accessOfNew(roles []string, own map[string]string) views.Access {
 	u := &auth.User{Roles: slices.Sorted(slices.Values(roles))}
-	t := accessTable{view: v, user: u, own: own, rest: u}
+	t := v.newTable(v.admin.PermissionsOf(u), func(auth.Permission) bool { return false })
+	t.own = own
 	m := t.build()
 	m.ReadsAll = !v.Settings.Auth
 	return m
 }
 
+// accessOfRole returns the table for a role. Each of its permissions is either the setting of a selection, or has a row with Remove.
+func (v *view) accessOfRole(role string) views.Access {
+	t := v.newTable(v.admin.PermissionsOf(withRole(role)), func(auth.Permission) bool { return true })
+	t.removable = make(map[auth.Permission]bool)
+	for _, p := range t.permissions {
+		_, isSelected := selectedIn(p)
+		t.removable[p] = !isSelected
+	}
+	return t.build()
+}
+
 func (t *accessTable) build() views.Access {
-	t.w = views.AccessTextsIn(t.Words)
-	t.permissions = t.admin.PermissionsOf(t.rest)
-	m := views.Access{Texts: t.w, All: t.row("", t.w.AllNamespaces), Names: t.levelNames()}
+	m := views.Access{Texts: t.w, All: t.row("", t.w.AllNamespaces), Names: t.levelNames(), Shown: encodeShown(t.own)}
+	m.IsOfRole = t.removable != nil
 	listed := map[string]bool{"": true}
-	add := func(id string) {
-		if !listed[id] {
-			listed[id] = true
-			m.Rows = append(m.Rows, t.row(id, t.NamespaceName(id)))
+	for _, n := range t.FindNamespaces("") {
+		if !listed[n.ID] {
+			listed[n.ID] = true
+			r := t.row(n.ID, cmp.Or(n.Name, n.ID))
+			r.Protected = t.IsProtected(n.ID)
+			m.Rows = append(m.Rows, r)
 		}
 	}
-	for _, n := range t.FindNamespaces("") {
-		add(n.ID)
-	}
-	for _, p := range t.admin.PermissionsOf(t.user) {
+	for _, p := range t.permissions {
 		on, ok := p.On()
-		if ok && on.Kind != auth.Locks && isNamespaceID(on.Namespace) { // applications can use a namespace that was never created
-			add(on.Namespace)
-		} else if !ok || on.Kind == auth.Locks || on.Namespace != "" {
+		isInOne := ok && on.Kind != auth.Locks && isNamespaceID(on.Namespace)
+		if isInOne && !listed[on.Namespace] {
+			listed[on.Namespace] = true
+			r := t.row(on.Namespace, on.Namespace)
+			r.IsMissing = true
+			m.Rows = append(m.Rows, r)
+		}
+		isInAll := ok && on.Kind != auth.Locks && on.Namespace == ""
+		if !isInOne && !isInAll || t.removable[p] {
 			m.Others = append(m.Others, t.other(p))
 		}
 	}
@@ -92,23 +128,42 @@ func productionFirst(a, b views.AccessRow) int {
 func (t *accessTable) row(id, name string) views.AccessRow {
 	whole := auth.InNamespace(id)
 	r := views.AccessRow{
-		Field: fieldOf(id), Name: name, ID: id, Protected: id != "" && t.IsProtected(id),
-		Own: t.own[id], OwnRoles: roleLinks(t.teamRoles[id]), OfRoles: t.admin.EffectiveActions(t.rest, whole),
+		Field: fieldOf(id), Name: name, ID: id,
+		Own: t.own[id], OwnRoles: roleLinks(t.teamRoles[id]), OfRoles: t.rest.Actions(whole),
 	}
 	all := ""
 	if id != "" {
 		all = t.own[""]
 	}
-	effective := auth.AddActions(t.admin.EffectiveActions(t.user, whole), all, r.Own) // a new user has no roles for its selections yet
+	effective := auth.AddActions(t.all.Actions(whole), all, r.Own) // a new user has no roles for its selections yet
 	r.Level, r.SkipsApproval = levelOf(effective), strings.Contains(effective, auth.Emergency)
 	r.FromAll = all != ""
 	r.FromOwn = r.Own != "" && effective != all
 	r.FromRoles = effective != auth.AddActions(all, r.Own)
-	for _, p := range t.permissions {
+	for _, p := range t.rest.In(id) {
 		t.addGrant(&r, p, effective)
 	}
-	r.Choices = t.choices(&r, levelOf(auth.AddActions(all, r.OfRoles)))
+	least := levelOf(auth.AddActions(all, r.OfRoles))
+	r.Choices = t.choices(&r, least)
+	if t.removable != nil {
+		t.addSettingRemovals(&r, least)
+	}
 	return r
+}
+
+// addSettingRemovals adds the ways to remove what a role's selection can't: a level that other grants cover, and auth.Emergency.
+func (t *accessTable) addSettingRemovals(r *views.AccessRow, least string) {
+	level, emergency := levelOf(r.Own), ""
+	removal := func(kept string) *views.Removal {
+		return &views.Removal{Action: pathRoleAccess, Fields: []string{shownField, encodeShown(map[string]string{r.ID: r.Own}), r.Field, kept}}
+	}
+	if level != r.Own {
+		emergency = auth.Emergency
+		r.RemoveSkip = removal(level)
+	}
+	if level != "" && auth.AddActions(level, least) == least {
+		r.CoveredLevel, r.RemoveCovered = i18n.Fill(t.w.AlsoSet, levelName(t.w, level)), removal(emergency)
+	}
 }
 
 // addGrant adds a permission of a role to a row whose effective actions are given: as a source if it covers the whole
@@ -121,10 +176,16 @@ func (t *accessTable) addGrant(r *views.AccessRow, p auth.Permission, effective 
 	if all || !some {
 		return
 	}
-	if on, ok := p.On(); r.ID == "" && (!ok || on.Namespace != "") { // the rows of its namespaces show it
+	on, ok := p.On()
+	if r.ID == "" && (!ok || on.Namespace != "") { // the rows of its namespaces show it
 		return
 	}
-	part := t.part(p, r.ID)
+	if t.removable[p] && ok && on.Namespace == r.ID {
+		r.Parts = append(r.Parts, t.removablePart(p))
+		return
+	}
+	part := t.describe(p)
+	part.Actions = t.rest.ActionsThrough(p, r.ID)
 	part.Level = t.actionsName(auth.AddActions(effective, part.Actions), part.HasNoSecrets)
 	part.Covered = part.Level == t.actionsName(effective, part.HasNoSecrets)
 	r.Parts = append(r.Parts, part)
@@ -147,26 +208,38 @@ func (t *accessTable) choices(r *views.AccessRow, least string) (list []views.Ac
 	return list
 }
 
-// part returns the row of a grant within a namespace. The namespace "" stands for those that the grant names.
-func (t *accessTable) part(p auth.Permission, namespace string) views.AccessPart {
-	texts := views.TextsIn(t.Words)
-	m := views.AccessPart{Subject: texts.CustomPattern, Pattern: p.Resource, Role: roleLink(p.Role)}
-	m.Actions = t.admin.ActionsThrough(t.rest, p, namespace)
+// describe names the resources of a permission within their namespace, and its role.
+func (v *view) describe(p auth.Permission) views.AccessPart {
+	texts := views.TextsIn(v.Words)
+	m := views.AccessPart{Subject: texts.CustomPattern, Pattern: p.Resource, Role: roleLink(p.Role), IsOwn: v.isGenerated(p.Role)}
 	on, ok := p.On()
 	if ok {
 		m.Subject, m.Pattern = kindName(texts, on.Kind), on.Name
 		m.HasNoSecrets = on.Kind == auth.Services || on.Kind == auth.Locks
 	}
 	if on.Group != "" {
-		m.Subject = i18n.Fill(t.w.InGroup, m.Subject, on.Group)
+		m.Subject = i18n.Fill(views.AccessTextsIn(v.Words).InGroup, m.Subject, on.Group)
 	}
 	return m
 }
 
+// removablePart returns the one row of a role's permission that has Remove. It shows the actions that would be removed.
+func (t *accessTable) removablePart(p auth.Permission) views.AccessPart {
+	t.removable[p] = false
+	m := t.describe(p)
+	m.Level = t.actionsName(p.Action, m.HasNoSecrets)
+	m.Remove = &views.Removal{Action: pathPermit, Fields: []string{"resource", p.Resource, "action", p.Action, "take", "true"}}
+	return m
+}
+
 // other returns the row of a grant that belongs to no single namespace.
-func (t *accessTable) other(p auth.Permission) views.AccessPart {
-	m := t.part(p, "")
-	m.Level = t.actionsName(t.admin.ActionsThrough(t.user, p, ""), m.HasNoSecrets)
+func (t *accessTable) other(p auth.Permission) (m views.AccessPart) {
+	if t.removable[p] {
+		m = t.removablePart(p)
+	} else {
+		m = t.describe(p)
+		m.Level = t.actionsName(t.all.ActionsThrough(p, ""), m.HasNoSecrets)
+	}
 	if on, _ := p.On(); on.Namespace != "" {
 		m.Subject = i18n.Fill(t.w.InNamespace, m.Subject, on.Namespace)
 	}
@@ -184,58 +257,4 @@ func (t *accessTable) levelNames() string {
 	}
 	text, _ := json.Marshal(names) // maps of strings can always be encoded
 	return string(text)
-}
-
-// accessSummary lists the first resources of a user's permissions, each with all that the user may do there.
-func (v *view) accessSummary(u *auth.User) string {
-	w, texts := views.AccessTextsIn(v.Words), views.TextsIn(v.Words)
-	if u.HasRole(auth.RoleAdmin) {
-		return texts.Everything
-	}
-	var places []string
-	granting := make(map[string][]auth.Permission)
-	for _, p := range v.admin.PermissionsOf(u) {
-		place := v.placeOf(p)
-		if granting[place] == nil {
-			places = append(places, place)
-		}
-		granting[place] = append(granting[place], p)
-	}
-	if i := slices.Index(places, w.AllNamespaces); i > 0 {
-		places = slices.Insert(slices.Delete(places, i, i+1), 0, w.AllNamespaces)
-	}
-	var parts []string
-	for _, place := range places[:min(len(places), maxSummary)] {
-		actions := ""
-		for _, p := range granting[place] {
-			actions = auth.AddActions(actions, v.admin.ActionsThrough(u, p, ""))
-		}
-		parts = append(parts, i18n.Fill(w.Pair, place, v.actionsName(actions, false)))
-	}
-	if more := len(places) - maxSummary; more > 0 {
-		parts = append(parts, i18n.Fill(v.Words.Parts.MoreKeys, v.Count(more)))
-	}
-	if v.admin.ReadsAll(u) {
-		parts = append(parts, w.ReadsAll)
-	}
-	return cmp.Or(strings.Join(parts, " · "), w.None)
-}
-
-// placeOf names the namespace of a permission, and says if it covers only a part.
-func (v *view) placeOf(p auth.Permission) string {
-	texts := views.TextsIn(v.Words)
-	on, ok := p.On()
-	name := views.AccessTextsIn(v.Words).AllNamespaces
-	switch {
-	case !ok:
-		return p.Resource
-	case on.Kind == auth.Locks:
-		return texts.Locks
-	case on.Namespace != "":
-		name = v.NamespaceName(on.Namespace)
-	}
-	if on != auth.InNamespace(on.Namespace) {
-		return i18n.Fill(texts.PartOf, name)
-	}
-	return name
 }

@@ -1,6 +1,7 @@
 package users
 
 import (
+	"cmp"
 	"net/url"
 
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -22,6 +23,9 @@ func (v *view) twoFactorPolicy() *views.TwoFactorPolicy {
 	w := login.AccountTextsIn(v.Words)
 	who, minimum := v.admin.TwoFactor.Policy()
 	m := &views.TwoFactorPolicy{Title: w.Policy, Text: w.PolicyText, Label: w.PolicyLabel, Action: pathTwoFactorPolicy, Manual: v.ManualLink(page.HelpTwoFactor)}
+	t := views.TextsIn(v.Words)
+	m.Current = cmp.Or(map[string]string{auth.TwoFactorForAdmins: t.TwoFactorForAdmins, auth.TwoFactorForAll: t.TwoFactorForAll}[who],
+		t.TwoFactorOptional)
 	allowed := false
 	for _, o := range []components.Option{{Value: auth.TwoFactorOptional, Text: w.PolicyOff}, {Value: auth.TwoFactorForAdmins, Text: w.PolicyAdmins}, {Value: auth.TwoFactorForAll, Text: w.PolicyAll}} {
 		if o.Value == minimum && o.Value != auth.TwoFactorOptional {
@@ -54,7 +58,7 @@ func (v *view) addCredentials(m *views.User, u *auth.User) {
 	tokens := components.Fact{Name: w.Tokens, Value: v.Count(len(v.Ops.Accounts.Tokens(v.Caller(), u.Name)))}
 	tokens.More, tokens.MoreHref = views.TextsIn(v.Words).ShowTokens, page.PathTokens+"?"+url.Values{"user": {u.Name}}.Encode()
 	m.Facts = append(m.Facts, tokens)
-	if u.Foreign() && !u.InDirectory() {
+	if usesProvider(u) {
 		t := views.TextsIn(v.Words)
 		logins := page.PathAudit + "?" + url.Values{"actor": {u.Name}, "action": {"login"}}.Encode()
 		m.Facts = append(m.Facts, components.Fact{Name: t.ProviderGroups, Value: t.ProviderGroupsText, More: t.ShowLogins, MoreHref: logins})

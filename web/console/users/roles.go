@@ -1,6 +1,7 @@
 package users
 
 import (
+	"cmp"
 	"net/url"
 	"strings"
 
@@ -13,7 +14,6 @@ import (
 	"github.com/nacre-server/nacre/views/layout"
 	views "github.com/nacre-server/nacre/views/users"
 	"github.com/nacre-server/nacre/web/console/page"
-	"github.com/nacre-server/nacre/web/console/page/paging"
 )
 
 const (
@@ -21,7 +21,6 @@ const (
 	pathRole       = page.PathUsers + "/role"
 	pathRoleRemove = pathRole + "/remove"
 	pathPermit     = page.PathUsers + "/permit"
-	maxInRow       = 5   // maximum number of users, and of permissions, shown per role in the list
 	maxHolders     = 100 // maximum number of users shown on a role's page
 )
 
@@ -52,41 +51,6 @@ func (v *view) userNames() (names []string) {
 	return names
 }
 
-// showRoles shows all roles and the form for a new one.
-func (v *view) showRoles(name, user components.Field) error {
-	w := views.TextsIn(v.Words)
-	m := views.Roles{Head: v.head(pathRoles, w.Roles), Name: name, User: user}
-	m.Notice = v.authNotice()
-	m.Name.Name, m.Name.Label, m.Name.Required, m.Name.Autocomplete = "role", w.Role, true, "off"
-	m.User.Name, m.User.Label, m.User.Required, m.User.Autocomplete, m.User.Suggestions = "user", w.User, true, "off", suggestions(v.userNames())
-	permissions, holders := map[string][]views.Permission{}, v.holders()
-	for _, p := range v.admin.Permissions() {
-		permissions[p.Role] = append(permissions[p.Role], v.permission(p))
-	}
-	all := v.admin.Roles()
-	pageNo := paging.Number(v.Ctx, "page")
-	m.Pager = paging.ShortLinks(v.Request, pathRoles, url.Values{}, pageNo, len(all))
-	for _, r := range paging.Rows(all, pageNo) {
-		row := views.RoleRow{Link: roleLink(r), All: r == auth.RoleAdmin}
-		row.Permissions, row.More = limit(v, permissions[r])
-		var users []string
-		users, row.MoreUsers = limit(v, holders[r])
-		for _, u := range users {
-			row.Users = append(row.Users, userLink(u))
-		}
-		m.Rows = append(m.Rows, row)
-	}
-	return v.Render(views.RolesPage(m))
-}
-
-// limit returns the items that fit into a row, and a text with the number of items left out.
-func limit[T any](v *view, list []T) (first []T, more string) {
-	if len(list) <= maxInRow {
-		return list, ""
-	}
-	return list[:maxInRow], i18n.Fill(v.Words.Parts.MoreKeys, v.Count(len(list)-maxInRow))
-}
-
 // addRole creates a role by assigning it to its first user.
 func (v *view) addRole() error {
 	role, user := strings.TrimSpace(v.Ctx.FormValue("role")), strings.TrimSpace(v.Ctx.FormValue("user"))
@@ -103,44 +67,56 @@ func (v *view) addRole() error {
 	return v.showRoles(name, holder)
 }
 
-// showRole shows a role, even if no user has it. `problem` is a general error, shown at the top of the page.
-// `wrong` is an error in a new permission, shown in the permission form.
-func (v *view) showRole(role, problem string, user components.Field, wrong string) error {
+// roleErrors are the errors on a role's page: at its top, in the field for a new member, and in the form for a new permission.
+type roleErrors struct {
+	page       string
+	member     components.Field
+	permission string
+}
+
+// showRole shows a role, even if no user has it.
+func (v *view) showRole(role string, errs roleErrors) error {
 	w := views.TextsIn(v.Words)
 	version := v.admin.RoleVersion(role) // first, so that it is never newer than the page
-	m := views.Role{Head: v.detailHead(role, components.Crumb{Href: pathRoles, Text: w.Roles})}
-	m.Problem, m.Notice = problem, v.authNotice()
-	m.Permissions = v.permissions(w.RoleNone, func(p auth.Permission) bool { return p.Role == role })
-	m.Permissions.Action, m.Permissions.CSRF = pathPermit, v.CSRF()
-	holders := v.holders()[role]
-	m.Users = views.Assignments{Title: w.RoleUsers, Empty: w.NoUsers, Button: w.AssignRole, Action: pathRole, Owner: layout.Field{Name: "role", Value: role}, Field: user}
-	m.Users.Field.Name, m.Users.Field.Label, m.Users.Field.Autocomplete, m.Users.Field.Suggestions = "user", w.User, "off", suggestions(v.userNames())
-	for _, u := range holders[:min(len(holders), maxHolders)] {
-		h := views.Assignment{Link: userLink(u)}
-		if role == auth.RoleAdmin && u == v.User.Name {
-			h.NotRevocable = w.OwnAdminRole
-		}
-		m.Users.Rows = append(m.Users.Rows, h)
-	}
-	if more := len(holders) - maxHolders; more > 0 {
-		m.Users.More = views.Link{Text: i18n.Fill(v.Words.Parts.MoreKeys, v.Count(more)), Href: page.PathUsers + "?" + url.Values{"q": {role}}.Encode()}
-	}
+	members := v.holders()[role]
+	m := views.Role{Head: v.detailHead(role, components.Crumb{Href: pathRoles, Text: w.Roles}), Address: page.RoleURL(role)}
+	m.Problem, m.Notice, m.Answer = errs.page, v.authNotice(), v.roleSentence(role, len(members))
+	m.Members, m.MemberCount = v.memberList(role, members, errs.member), v.Count(len(members))
 	switch {
 	case role == auth.RoleAdmin:
-		m.Permissions.None = w.Everything
-	case len(holders) == 0:
-		m.Permissions.None = w.RoleUnknown
+		m.Problem = cmp.Or(m.Problem, errs.permission)
+	case len(members) == 0 && len(v.admin.PermissionsOf(withRole(role))) == 0:
+		m.Answer, m.Problem = []components.State{{Text: w.RoleUnknown}}, cmp.Or(m.Problem, errs.permission)
 	default:
-		f := v.permitForm(wrong)
-		m.Form = &f
-	}
-	if role != auth.RoleAdmin && len(holders)+len(m.Permissions.Rows) > 0 {
+		m.Access, m.Form = new(v.accessOfRole(role)), v.permitForm(errs.permission)
+		m.MembersVersion, m.WillChange = auth.MembersVersion(members), v.willChangeFor(members)
 		m.Remove = &components.Confirm{
-			ID: "remove", Title: i18n.Fill(w.RoleRemoveTitle, role), Text: w.RoleRemoveText, Unaffected: w.RoleRemoveStays, Action: pathRoleRemove, Button: w.Remove,
-			Hidden: [][2]string{{"role", role}, {shownField, version}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
+			ID: "remove", Title: i18n.Fill(w.RoleRemoveTitle, role), Text: w.RoleRemoveText, Unaffected: w.RoleRemoveStays,
+			Action: pathRoleRemove, Button: w.RoleRemove, Hidden: [][2]string{{"role", role}, {shownField, version}},
+			CSRF: v.CSRF(), Words: &v.Words.Parts,
 		}
 	}
 	return v.Render(views.RolePage(m))
+}
+
+// memberList returns the first members of a role. `user` has the value and error of the field that adds one.
+func (v *view) memberList(role string, members []string, user components.Field) views.Assignments {
+	w := views.TextsIn(v.Words)
+	user.Name, user.Label, user.Placeholder, user.Required = "user", w.User, w.User, true
+	user.Autocomplete, user.Suggestions = "off", suggestions(v.userNames())
+	m := views.Assignments{Title: w.Members, Empty: w.NoUsers, Button: w.AddMember, Action: pathRole, Field: user}
+	m.Owner = layout.Field{Name: "role", Value: role}
+	for _, name := range members[:min(len(members), maxHolders)] {
+		row := views.Assignment{Link: userLink(name)}
+		if role == auth.RoleAdmin && name == v.User.Name {
+			row.NotRevocable = w.OwnAdminRole
+		}
+		m.Rows = append(m.Rows, row)
+	}
+	if more := len(members) - maxHolders; more > 0 {
+		m.More = views.Link{Text: i18n.Fill(v.Words.Parts.MoreKeys, v.Count(more)), Href: page.PathUsers + "?" + url.Values{"q": {role}}.Encode()}
+	}
+	return m
 }
 
 // changeUsers assigns a role to a user or revokes it.
@@ -151,9 +127,9 @@ func (v *view) changeUsers() error {
 		return err
 	}
 	if v.Ctx.FormValue("take") != "" {
-		return v.showRole(role, problem, components.Field{}, "")
+		return v.showRole(role, roleErrors{page: problem})
 	}
-	return v.showRole(role, "", components.Field{Value: user, Error: problem}, "")
+	return v.showRole(role, roleErrors{member: components.Field{Value: user, Error: problem}})
 }
 
 // removeRole deletes a role, unless it has changed since its page was shown.
@@ -162,7 +138,7 @@ func (v *view) removeRole() error {
 	err := v.admin.RemoveRole(v.Ctx.UserContext(), v.admin.By, role, v.Ctx.FormValue(shownField))
 	if fault.CodeOf(err) == auth.CodeAccessChanged {
 		v.Ctx.Status(page.StatusOf(err))
-		return v.showRole(role, i18n.Fill(views.TextsIn(v.Words).RoleChanged, role), components.Field{}, "")
+		return v.showRole(role, roleErrors{page: i18n.Fill(views.TextsIn(v.Words).RoleChanged, role)})
 	}
 	if err != nil {
 		return err
@@ -175,7 +151,7 @@ func (v *view) permit() error {
 	w, role, take := views.TextsIn(v.Words), v.Ctx.FormValue("role"), v.Ctx.FormValue("take") != ""
 	if v.hasUnusedGroup() {
 		v.Ctx.Status(fiber.StatusBadRequest)
-		return v.showRole(role, "", components.Field{}, w.GroupUnused)
+		return v.showRole(role, roleErrors{permission: w.GroupUnused})
 	}
 	list := v.readPermissions(role)
 	var err error
@@ -195,7 +171,7 @@ func (v *view) permit() error {
 			wrong = w.RoleUnknown
 		}
 		v.Ctx.Status(page.StatusOf(err))
-		return v.showRole(role, "", components.Field{}, wrong)
+		return v.showRole(role, roleErrors{permission: wrong})
 	}
 	p := list[0]
 	if !take {

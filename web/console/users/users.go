@@ -3,7 +3,6 @@ package users
 
 import (
 	"cmp"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,7 +19,6 @@ import (
 	"github.com/nacre-server/nacre/views/login"
 	views "github.com/nacre-server/nacre/views/users"
 	"github.com/nacre-server/nacre/web/console/page"
-	"github.com/nacre-server/nacre/web/console/page/paging"
 )
 
 // Section is the console section for users. It also has the forms of roles and permissions.
@@ -50,7 +48,7 @@ var Check = page.Section{
 func on(serve func(*view) error) page.Handler {
 	return page.WithChecked(func(r *page.Request) (*view, error) {
 		admin, err := r.Ops.Accounts.Manage(r.Caller())
-		return &view{r, admin}, err
+		return &view{Request: r, admin: admin}, err
 	})(serve)
 }
 
@@ -67,7 +65,8 @@ func routes(r *page.Router) {
 	r.Post(pathTwoFactorPolicy, on((*view).setTwoFactorPolicy))
 	r.Post(pathTwoFactor, on(withUser((*view).disableTwoFactor)))
 	r.Post(pathRoles, on((*view).addRole))
-	r.Get(pathRole, on(func(v *view) error { return v.showRole(v.Ctx.Query("role"), "", components.Field{}, "") }))
+	r.Get(pathRole, on(func(v *view) error { return v.showRole(v.Ctx.Query("role"), roleErrors{}) }))
+	r.Post(pathRoleAccess, on((*view).changeRoleAccess))
 	r.Post(pathRole, on((*view).changeUsers))
 	r.Post(pathRoleRemove, on((*view).removeRole))
 	r.Post(pathPermit, on((*view).permit))
@@ -76,6 +75,8 @@ func routes(r *page.Router) {
 type view struct {
 	*page.Request
 	admin *ops.Administration
+	// generated is filled by the first call of isGenerated.
+	generated map[string]bool
 }
 
 const (
@@ -84,7 +85,6 @@ const (
 	pathUserPassword = page.PathUsers + "/password"
 	pathUserRemove   = page.PathUsers + "/remove"
 	pathUserEnd      = page.PathUsers + "/end"
-	maxUnfiltered    = 10  // number of users up to which the list has no filter
 	maxRoleChoices   = 30  // maximum number of roles listed in the form for a new user
 	maxSuggested     = 500 // maximum number of names suggested by a field
 )
@@ -114,28 +114,6 @@ func (v *view) detailHead(name string, list components.Crumb) views.Head {
 	return views.Head{Page: v.Frame(name, page.PathUsers), Texts: views.TextsIn(v.Words), Heading: name, Crumbs: []components.Crumb{list, {Text: name}}}
 }
 
-func (v *view) showUsers() error {
-	w := views.TextsIn(v.Words)
-	text, pageNo := strings.ToLower(strings.TrimSpace(v.Ctx.Query("q"))), paging.Number(v.Ctx, "page")
-	m := views.List{
-		Head: v.head(page.PathUsers, w.Title), Filter: v.Ctx.Query("q"),
-		Empty: components.Empty{Icon: "search", Title: w.NoneFound, Text: v.Ctx.Query("q"), Href: page.PathUsers, Action: w.ShowAll},
-	}
-	m.Notice = v.directoryNotice()
-	m.TwoFactor = v.twoFactorPolicy()
-	found := slices.DeleteFunc(v.admin.Users(), func(u *auth.User) bool {
-		return !strings.Contains(strings.ToLower(u.Name+" "+strings.Join(u.Roles, " ")), text)
-	})
-	m.IsLong = text != "" || len(found) > maxUnfiltered
-	m.Pager = paging.ShortLinks(v.Request, page.PathUsers, url.Values{"q": {m.Filter}}, pageNo, len(found))
-	for _, u := range paging.Rows(found, pageNo) {
-		r := views.Row{Link: userLink(u.Name), IsSelf: u.Name == v.User.Name, Roles: roleLinks(u.Roles), Access: v.accessSummary(u)}
-		r.Sessions, r.LastSeen = v.sessions(u.Name)
-		m.Rows = append(m.Rows, r)
-	}
-	return v.Render(views.ListPage(m))
-}
-
 // sessions describes how many sessions a user has, "" for none. seen is the time when the user was last
 // active.
 func (v *view) sessions(user string) (open string, seen components.Moment) {
@@ -158,7 +136,7 @@ func (v *view) userForm(f views.Form) views.Form {
 	f.Name.Autofocus = true
 	f.Password = v.otherPassword(f.Password.Error)
 	f.Role.Name, f.Role.Label, f.Role.Hint, f.Role.Autocomplete = "role", w.RoleOther, w.RoleHint, "off"
-	all := v.admin.Roles()
+	all := v.namedRoles(v.admin.Roles())
 	if len(all) > maxRoleChoices {
 		f.Role.Suggestions = suggestions(all)
 	}
@@ -234,26 +212,35 @@ func (v *view) showUser(u *auth.User, problem string, m views.User) error {
 		m.Answer = []components.State{{Kind: "good", Text: views.AccessTextsIn(v.Words).Admin}}
 	} else {
 		m.Access = new(v.accessOf(u))
-		m.Answer = v.accessSentence(m.Access)
+		m.Answer = v.newSummarizer().sentence(v.permissionsOf(u), m.Access.ReadsAll)
 	}
 	if u.Disabled() {
 		m.Answer = []components.State{{Kind: "wait", Text: w.Disabled}}
 	}
+	v.addRoles(&m, u)
+	return v.Render(views.UserPage(m))
+}
+
+// addRoles adds the user's roles, and the form that assigns one, to the user's page.
+func (v *view) addRoles(m *views.User, u *auth.User) {
+	w := views.TextsIn(v.Words)
 	m.ShowsRoles = m.Access == nil || m.Roles.Field.Error != "" || v.Ctx.Query("roles") != ""
+	listed, toggle := v.listedRoles(u.Roles, page.UserURL(u.Name)+"&roles=1")
+	m.Generated = toggle
 	granted := make(map[string][]string)
-	for _, p := range v.admin.PermissionsOf(&auth.User{Roles: slices.DeleteFunc(slices.Clone(u.Roles), isAdminRole)}) {
-		granted[p.Role] = append(granted[p.Role], p.Resource+" · "+accessText(w, p.Action))
+	for _, p := range v.admin.PermissionsOf(&auth.User{Roles: slices.DeleteFunc(slices.Clone(listed), isAdminRole)}) {
+		granted[p.Role] = append(granted[p.Role], p.Resource+" · "+v.actionsName(p.Action, v.describe(p).HasNoSecrets))
 	}
 	m.Roles.Title, m.Roles.Empty, m.Roles.Button, m.Roles.Action, m.Roles.Owner = w.Roles, w.NoRole, w.AssignRole, pathUser, layout.Field{Name: "user", Value: u.Name}
-	for _, r := range u.Roles {
+	for _, r := range listed {
 		h := views.Assignment{Link: roleLink(r), Permissions: granted[r]}
-		if own && r == auth.RoleAdmin {
+		if m.IsSelf && r == auth.RoleAdmin {
 			h.NotRevocable = w.OwnAdminRole
 		}
 		m.Roles.Rows = append(m.Roles.Rows, h)
 	}
-	m.Roles.Field.Name, m.Roles.Field.Label, m.Roles.Field.Hint, m.Roles.Field.Suggestions = "role", w.Role, w.RoleHint, suggestions(v.admin.Roles())
-	return v.Render(views.UserPage(m))
+	m.Roles.Field.Name, m.Roles.Field.Label, m.Roles.Field.Hint = "role", w.Role, w.RoleHint
+	m.Roles.Field.Suggestions = suggestions(v.namedRoles(v.admin.Roles()))
 }
 
 func isAdminRole(role string) bool { return role == auth.RoleAdmin }
