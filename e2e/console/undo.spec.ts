@@ -39,7 +39,7 @@ test("one change is undone, and the namespace is rolled back", async ({ page }) 
 test("a key opens the editor at its value", async ({ page }) => {
   await server.publish("cart.yml", content(6, 5), { type: "yaml" });
   await page.goto(configPath("cart.yml", "keys"));
-  await page.getByRole("link", { name: "pool.size" }).click();
+  await page.getByRole("link", { name: "pool.size", exact: true }).click();
   await expect(page.locator(".cm-content")).toBeFocused();
   await page.keyboard.type("77");
   await expect(page.locator(".cm-content")).toContainText("size: 77");
