@@ -167,7 +167,7 @@ func (s *Server) newBackups(folder *backup.Folder) *backup.Service {
 	return backup.New(backup.Config{
 		Configs: s.configs, Namespaces: s.namespaces, Rules: s.rules, Users: s.users, Naming: s.naming, Requests: s.requests, Rollouts: s.rollouts, Notify: s.notify, Keyring: s.encryption.ring(), Clock: s.opts.Clock, Read: s.readAll,
 		ID:      func() string { return cmp.Or(s.backend.ClusterID(), s.backend.ID()) },
-		Version: version.String(), Dir: s.settings.DataDir, ReadLocal: s.readLocal, Storable: s.storable,
+		Version: version.String(), Dir: s.settings.DataDir, ReadLocal: s.readLocal, Storable: s.storable, LearnRoot: s.encryption.learnRoot,
 		Folder: folder, Guard: s.emptyGuard, Restored: func() { s.autoBackup.Request() },
 		Facts: s.sharedFacts(), Node: s.backend.ID,
 	})
@@ -208,7 +208,7 @@ func (s *Server) scheduleBackups(folder *backup.Folder) *autobackup.Schedule {
 // storable returns a fault if the storage can't keep a row. Embedded storage keeps any.
 func (s *Server) storable(c journal.Change) error {
 	if b, ok := s.backend.(*sqlBackend); ok {
-		return b.Storable(c, s.encryption.ring().Active())
+		return b.Storable(c, s.encryption.encryptsNewContents())
 	}
 	return nil
 }

@@ -51,6 +51,8 @@ const (
 	// shared database. sealRetry is the interval used while encryption is not possible.
 	sealInterval = time.Minute
 	sealRetry    = 2 * time.Second
+	// startRetry is the interval until it is known whether the server waits for a restore; see canPostpone.
+	startRetry = 20 * time.Millisecond
 	// historyStep is how many history rows are encrypted before the progress is saved. After a leader change, the
 	// new leader resumes from the last saved position.
 	historyStep = 10_000
@@ -224,6 +226,9 @@ func (e *encryption) activate(ctx context.Context, retry bool) error {
 	if e.keyring.Active() || before != "" && !retry {
 		return nil
 	}
+	if e.fromFile && e.server.cluster == nil {
+		_, _ = e.masterIDs(ctx, true) // the key may have been replaced since the start; check reports an unreadable file
+	}
 	blocked := ""
 	if older := e.server.cluster.olderNodes(journal.LevelOf(proto.MessageName(&rootkeypb.Create{}))); older != "" {
 		blocked = "older version on " + older
@@ -269,6 +274,9 @@ func (e *encryption) run(ctx context.Context) error {
 			wait = sealRetry
 		} else if !e.keyring.Active() && len(e.keyring.MasterIDs()) > 0 {
 			wait = sealRetry
+			if e.server.emptyGuard.Err() != nil && !e.server.emptyGuard.IsWaiting() {
+				wait = startRetry
+			}
 		}
 		select {
 		case <-ctx.Done():
@@ -281,7 +289,7 @@ func (e *encryption) run(ctx context.Context) error {
 // sealStored encrypts everything that is still stored unencrypted. History rows and drafts that predate the first
 // root key are processed only once.
 func (e *encryption) sealStored(ctx context.Context) error {
-	if len(e.keyring.MasterIDs()) == 0 {
+	if len(e.keyring.MasterIDs()) == 0 || e.canPostpone() {
 		return nil
 	}
 	if err := e.activate(ctx, true); err != nil || !e.keyring.Active() {

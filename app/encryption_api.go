@@ -21,7 +21,9 @@ func (e *encryption) Status() secret.Status {
 	s.Encrypted, s.Total = e.server.configs.SealedCount()
 	if all := e.roots.All(); len(all) > 0 {
 		s.MasterKey, s.History = all[0].Master, all[0].History > 0
-	} else if len(e.keyring.MasterIDs()) > 0 {
+	} else if ids := e.keyring.MasterIDs(); len(ids) > 0 && e.canPostpone() {
+		s.Enabled, s.MasterKey, s.History = true, ids[0], true
+	} else if len(ids) > 0 {
 		s.Waiting = e.waiting()
 	}
 	return s

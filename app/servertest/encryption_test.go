@@ -346,7 +346,7 @@ func TestExistingContentsAreEncrypted(t *testing.T) {
 
 	// The backup was made with the old key.
 	other := Start(t, withMaster(masterB), AdminPassword("correct horse battery"))
-	if out, code := nacre(t, other, admin, "restore", "--yes", archive); code != 1 || !strings.Contains(out, "append that key to the master keys") || strings.Contains(out, "--policy") {
+	if out, code := nacre(t, other, admin, "restore", "--yes", archive); code != 1 || !strings.Contains(out, "replace its key in NACRE_MASTER_KEY, restart") || strings.Contains(out, "--policy") {
 		t.Errorf("restoring without the key: %d\n%s", code, out)
 	}
 	for _, keys := range []string{masterB + "\n" + masterA, masterA} {

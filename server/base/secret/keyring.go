@@ -225,7 +225,8 @@ func (k *Keyring) Learn(r *Root) error {
 	if k != nil && k.unwrapped(r) != nil {
 		return nil
 	}
-	return fault.New(fault.Invalid, "the contents are encrypted with the master key %s; append that key to the master keys of this server, on a line of its own", r.Master).WithCode(CodeKeyMissing)
+	return fault.New(fault.Invalid, "the contents are encrypted with the master key %s, which this server lacks", r.Master).
+		WithCode(CodeKeyMissing)
 }
 
 // learn returns the decrypted root key, nil if its master key isn't configured. k.mu must be held.

@@ -51,6 +51,8 @@ type Config struct {
 	Read func(ctx context.Context, visit func(journal.Change)) (uint64, error)
 	// ReadLocal is like Read for the data that this node has during an outage. It may lack the history.
 	ReadLocal func(ctx context.Context, visit func(journal.Change)) (uint64, error)
+	// LearnRoot, if set, replaces Keyring.Learn for the root keys of an archive.
+	LearnRoot func(context.Context, *secret.Root) error
 	// Storable, if set, returns a fault if the storage can't keep a row.
 	Storable func(journal.Change) error
 	// Version is the version of this server. Dir is the folder for temporary archives.
@@ -284,6 +286,12 @@ func (s *Service) expiredMs(ctx context.Context, o CreateOptions) int64 {
 func (s *Service) write(ctx context.Context, f io.Writer, o CreateOptions) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	if !o.Stale {
+		// An empty server has no root key yet, but its archive must be encrypted, too.
+		if _, err := s.cfg.Keyring.NewDataKey(ctx); err != nil {
+			return err
+		}
+	}
 	header := Header{MadeMs: clock.Millis(s.cfg.Clock), Server: s.cfg.Version, Stale: o.Stale, ExpiredMs: s.expiredMs(ctx, o)}
 	header.RolloutFiles = s.rolloutFiles()
 	if s.cfg.Keyring.Active() && !o.ClearRows {

@@ -199,6 +199,9 @@ func (t *importRun) check(c journal.Change) error {
 	case rootkey.Change:
 		// Imported rows are encrypted with new data keys, so the archive's root key is needed only during the
 		// import.
+		if t.cfg.LearnRoot != nil {
+			return t.cfg.LearnRoot(t.ctx, c.After.Root())
+		}
 		return t.cfg.Keyring.Learn(c.After.Root())
 	case config.EntryChange, config.GrayChange, config.HistoryAdded, config.CapacityChange:
 		return t.cfg.Configs.CheckRow(c)

@@ -65,7 +65,7 @@ func (r *restore) unpack() error {
 		}
 		if line.Kind == RootKeys { // they decrypt the history, and their refusal would cause all others
 			if _, err := run.open(c); err != nil {
-				return fault.New(fault.Invalid, "nothing was changed: %s", reasonOf(err))
+				return fault.New(fault.Invalid, "nothing was changed: %s", reasonOf(err)).WithCode(fault.CodeOf(err))
 			}
 		}
 		_, sealed := c.(sealedRow)

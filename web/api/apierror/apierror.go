@@ -7,6 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -35,6 +36,7 @@ var Codes = []Code{
 	{fault.CodeUnconfirmed, "the write may have taken effect, or may still do so"},
 	{backup.CodeAwaited, "the server started without data, and waits for a restore"},
 	{backup.CodeMayBeLost, "the configuration is missing on a server that may have lost its data"},
+	{secret.CodeKeyMissing, "the server lacks the master key of a backup"},
 
 	{auth.CodeLogin, "the login is missing or wrong"},
 	{auth.CodeExpired, "the token has expired"},

@@ -1,0 +1,106 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/secret"
+	"github.com/nacre-server/nacre/server/domain/rootkey"
+)
+
+// canPostpone reports whether the first root key can wait until something must be encrypted. Until then, nothing ties the data
+// folder to its master key, so a new server can still be given the key of a backup. A cluster that serves doesn't wait, because it
+// could not create the root key while a node is down, and would store its first contents in clear.
+func (e *encryption) canPostpone() bool {
+	if e.keyring.Active() || e.waiting() != "" {
+		return false
+	}
+	return (e.server.cluster == nil || e.server.emptyGuard.Err() != nil) && e.server.isEmpty()
+}
+
+// encryptsNewContents reports whether the next content will be stored encrypted.
+func (e *encryption) encryptsNewContents() bool {
+	return e.keyring.Active() || len(e.keyring.MasterIDs()) > 0 && e.waiting() == ""
+}
+
+// learnRoot makes the root key of a backup usable. Before it refuses, it lets all nodes read their master keys again, so that
+// a corrected key file needs no restart.
+func (e *encryption) learnRoot(ctx context.Context, r *secret.Root) error {
+	if e.checkRoot(ctx, r) == nil {
+		return nil
+	}
+	if e.canReload() {
+		e.activating.Lock() // the first root key must not be created with a master key that is being dropped
+		e.server.nodes.MasterKeys(ctx, true)
+		e.activating.Unlock()
+		if err := e.source.Load().err; err != nil {
+			return missingKey(r, "but the server can't read its own: %v. Correct that, and try again", err)
+		}
+	}
+	return e.checkRoot(ctx, r)
+}
+
+// canReload reports whether the master keys can change without a restart.
+func (e *encryption) canReload() bool { return e.fromFile || e.server.settings.MasterKeyCommand != "" }
+
+// checkRoot returns a fault with advice if the contents of a backup can't be decrypted, or would be stored in clear because
+// the nodes have different keys.
+func (e *encryption) checkRoot(ctx context.Context, r *secret.Root) error {
+	if e.keyring.Learn(r) != nil {
+		return e.adviseKey(r)
+	}
+	own := e.keyring.MasterIDs()
+	if e.keyring.Active() || len(own) == 0 {
+		return nil
+	}
+	var others []string
+	for _, a := range e.server.nodes.MasterKeys(ctx, false) {
+		if a.Err == nil && !slices.Contains(a.Value, own[0]) {
+			others = append(others, cmp.Or(a.Name, a.ID))
+		}
+	}
+	if len(others) > 0 {
+		return missingKey(r, "but would be stored in clear, because this node's key %s is missing on %s. "+
+			"Give all nodes the same key, restart those that you change, and try again", own[0], strings.Join(others, ", "))
+	}
+	return nil
+}
+
+// adviseKey returns the fault for a backup whose master key this server lacks.
+func (e *encryption) adviseKey(r *secret.Root) error {
+	set := e.server.settings
+	place := cmp.Or(set.MasterKeyFile, "NACRE_MASTER_KEY")
+	if set.MasterKeyCommand != "" {
+		place = "the output of master-key-command"
+	}
+	nodes, restart := "", ", restart the server,"
+	if e.server.cluster != nil {
+		nodes, restart = " on each node", ", restart the nodes,"
+	}
+	own := e.keyring.MasterIDs()
+	if len(own) == 0 {
+		return missingKey(r, "but the server has none. Set master-key-file to a file with that key%s%s and try again", nodes, restart)
+	}
+	if e.canReload() {
+		restart = ","
+	}
+	if !e.keyring.Active() {
+		return missingKey(r, "but the server has the key %s. It has encrypted nothing yet, so replace its key in %s%s%s and try again",
+			own[0], place, nodes, restart)
+	}
+	rotation := ". To make the added key the only one afterwards, see nacre secrets rotate --help"
+	if slices.ContainsFunc(e.roots.All(), func(row *rootkey.Row) bool { return row.Retired == r.Master }) {
+		rotation = ""
+	}
+	return missingKey(r, "but the server's data needs the key %s. Keep that one, add the missing key as a further line to %s%s%s and try again%s",
+		e.masterInUse(), place, nodes, restart, rotation)
+}
+
+func missingKey(r *secret.Root, format string, args ...any) error {
+	return fault.New(fault.Invalid, "the backup is encrypted with the master key %s, %s", r.Master, fmt.Sprintf(format, args...)).
+		WithCode(secret.CodeKeyMissing)
+}
