@@ -12,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/finding"
+	"github.com/nacre-server/nacre/server/base/installation"
 	"github.com/nacre-server/nacre/server/base/platform"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/ops/checks"
@@ -94,7 +95,10 @@ func (s *Server) backupSummary() string {
 	text := s.autoBackup.Summary()
 	hasOnlyCopy := s.nodes.SingleNode() && !s.settings.External()
 	if hasOnlyCopy && s.autoBackup.OnDataVolume() {
-		text += ". The backups share the data's file system and would be lost with it: copy them elsewhere, or put backup-dir on another disk (Helm: backups.size)"
+		text += ". The backups share the data's file system and would be lost with it: copy them elsewhere, or put backup-dir on another disk"
+		if installation.OfServer() == installation.Kubernetes {
+			text += " (Helm: backups.size)"
+		}
 	}
 	return text
 }
@@ -278,9 +282,9 @@ func (s *Server) checkOpenFiles() []finding.Finding {
 	switch open, limit := s.checked.openFiles.Load(), s.checked.maxFiles.Load(); {
 	case limit == 0: // unknown
 	case open > limit/10*8:
-		return []finding.Finding{finding.FilesExhausted.New("", open, limit)}
+		return []finding.Finding{finding.FilesExhausted.New("", open, limit, installation.OfServer().FileLimit())}
 	case limit < minOpenFiles:
-		return []finding.Finding{finding.FileLimitLow.New("", limit)}
+		return []finding.Finding{finding.FileLimitLow.New("", limit, installation.OfServer().FileLimit())}
 	}
 	return nil
 }

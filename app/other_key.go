@@ -8,11 +8,13 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/installation"
 	"github.com/nacre-server/nacre/server/ops/backup"
 )
 
-const fixOtherKey = "restart this node with the cluster key of the other nodes. If that key is lost, restart all nodes together with one new key, " +
-	"and keep their data (in Kubernetes, delete all pods at once)"
+var fixOtherKey = "restart this node with the cluster key of the other nodes. " +
+	"If that key is lost, restart all nodes together with one new key, and keep their data" +
+	map[installation.Kind]string{installation.Kubernetes: " (delete all pods at once)"}[installation.OfServer()]
 
 var errOutnumbered error = fault.New(fault.Unavailable, "most listed members have another cluster key, and serve clients without this node; %s", fixOtherKey).
 	WithCode(backup.CodeShutOut)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/installation"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
@@ -26,7 +27,9 @@ type CheckCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*CheckCmd) Help() string {
-	return "With --all, with --output json or yaml, and in a pipe, it also prints the defaults."
+	return "With --all, with --output json or yaml, and in a pipe, it also prints the defaults.\n\n" +
+		"As root, it also checks that the server's user can use the files and folders. With --config " + settings.ServiceFile +
+		", that is the user of the systemd unit. Otherwise, it warns of what the owner of data-dir can't use."
 }
 
 // settingsReport is the result of nacre config check as JSON.
@@ -89,6 +92,9 @@ func (c *CheckCmd) Run(env *command.Env) error {
 	}
 	if wrong == nil {
 		fmt.Fprintln(env.Stderr, "The settings are valid. Ports, databases and other nodes were not tried.")
+		if s.Config == "" && installation.HasService() {
+			fmt.Fprintf(env.Stderr, "These are not the settings of the service. To check those, add --config %s.\n", settings.ServiceFile)
+		}
 		if s.Takeover().JDBCParams != "" {
 			fmt.Fprintln(env.Stderr, "To compare the time zone with the history of Nacos, run `nacre migrate plan` with the same settings.")
 		}

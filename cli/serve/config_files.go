@@ -34,7 +34,11 @@ func checkFiles(ctx context.Context, s settings.Settings) (warnings []string, _ 
 	if _, err := os.Stat(s.ClusterConf); s.Mode == settings.ModeCluster && s.ClusterConf != "" && err != nil {
 		warnings = append(warnings, "cluster-conf lists no members: "+err.Error())
 	}
-	return warnings, errors.Join(errs...)
+	if err := errors.Join(errs...); err != nil {
+		return warnings, err
+	}
+	more, err := checkAccess(s)
+	return append(warnings, more...), err
 }
 
 func checkMasterKey(ctx context.Context, s settings.Settings) error {

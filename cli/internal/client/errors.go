@@ -19,6 +19,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/installation"
 )
 
 // apiError is an error response of the API.
@@ -170,7 +171,10 @@ func (c *Client) ConnectionError(ctx context.Context, err error) error {
 		return errors.New(mistake)
 	}
 	fix := "Check that the server is running and that this machine can reach it"
-	if c.savedAs == "" && IsLoopback(c.URL) {
+	switch {
+	case c.URL == DefaultServer && installation.HasService():
+		fix = "Start the service with `systemctl start nacre` (`journalctl -u nacre` says why it has stopped)"
+	case c.savedAs == "" && IsLoopback(c.URL):
 		fix = "Start a server with `nacre serve`"
 	}
 	return fmt.Errorf("cannot connect to the server at %s: %w%s\n%s, or set another address with --server or NACRE_SERVER.", c.URL, err, portHint(c.URL), fix)

@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/finding"
+	"github.com/nacre-server/nacre/server/base/installation"
 )
 
 const (
@@ -155,7 +156,7 @@ func (g *Guard) take(s *Seat) (reason string) {
 		return ""
 	case g.clients >= g.filesFor(client):
 		files := g.maxFiles.Load()
-		g.refusal = finding.NoFilesForClients.New("", g.clients, files)
+		g.refusal = finding.NoFilesForClients.New("", g.clients, files, installation.OfServer().FileLimit())
 		reason = fmt.Sprintf("%d client connections with a limit of %d open files", g.clients, files)
 	case g.lacksMemoryLocked():
 		mib := g.maxMemory.Load() >> 20

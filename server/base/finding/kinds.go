@@ -377,17 +377,17 @@ var (
 		ID: "files-exhausted", Check: CheckFiles, Severity: Error,
 		EN: Text{
 			"The server uses {1} of {2} file descriptors, and each client needs one.",
-			"Raise its limit (ulimit -n, LimitNOFILE= in systemd).",
+			"Raise its limit ({3}).",
 		},
-		ZH: Text{"已使用 {1} 个文件描述符（上限 {2}），每个客户端需要一个。", "请提高上限（ulimit -n，或 systemd 的 LimitNOFILE=）。"},
+		ZH: Text{"已使用 {1} 个文件描述符（上限 {2}），每个客户端需要一个。", "请提高上限（{3}）。"},
 	}
 	NoFilesForClients = Kind{
 		ID: "full-files", Check: CheckCapacity, Severity: Error,
 		EN: Text{
 			"New clients were refused in the last minute, at {1} client connections and a limit of {2} open files.",
-			"Raise its limit (ulimit -n, LimitNOFILE= in systemd), or add nodes.",
+			"Raise its limit ({3}), or add nodes.",
 		},
-		ZH: Text{"最近一分钟内有新客户端被拒绝：当时已有 {1} 个客户端连接，文件描述符上限为 {2}。", "请提高上限（ulimit -n，或 systemd 的 LimitNOFILE=），或增加节点。"},
+		ZH: Text{"最近一分钟内有新客户端被拒绝：当时已有 {1} 个客户端连接，文件描述符上限为 {2}。", "请提高上限（{3}），或增加节点。"},
 	}
 	NoMemoryForClients = Kind{
 		ID: "full-memory", Check: CheckCapacity, Severity: Error,
@@ -401,9 +401,9 @@ var (
 		ID: "file-limit-low", Check: CheckFiles, Severity: Warning,
 		EN: Text{
 			"The server is limited to {1} file descriptors, and each client needs one.",
-			"Raise its limit (ulimit -n, LimitNOFILE= in systemd).",
+			"Raise its limit ({2}).",
 		},
-		ZH: Text{"文件描述符上限仅为 {1}，每个客户端需要一个。", "请提高上限（ulimit -n，或 systemd 的 LimitNOFILE=）。"},
+		ZH: Text{"文件描述符上限仅为 {1}，每个客户端需要一个。", "请提高上限（{2}）。"},
 	}
 	InstancesHeld = Kind{
 		ID: "instances-held", Check: CheckInstances, Severity: Warning, Quiet: true,

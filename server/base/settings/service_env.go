@@ -13,18 +13,20 @@ import (
 // ServiceFile is the settings file of the packages' systemd unit.
 const ServiceFile = "/etc/nacre/nacre.yml"
 
+// ServiceRoot reports whether a settings file is etc/nacre/nacre.yml, and returns the path in front of that, usually "".
+func ServiceRoot(settingsFile string) (root string, isService bool) {
+	path, _ := filepath.Abs(settingsFile) // "" after an error
+	return strings.CutSuffix(filepath.ToSlash(path), ServiceFile)
+}
+
 // addServiceEnv adds the variables of etc/default/nacre that env lacks, if the settings file is etc/nacre/nacre.yml.
 // It returns their sources.
 func addServiceEnv(env map[string]string, settingsFile string) (map[string]Source, error) {
-	path, err := filepath.Abs(settingsFile)
-	if err != nil {
-		return nil, err
-	}
-	root, isService := strings.CutSuffix(filepath.ToSlash(path), ServiceFile)
+	root, isService := ServiceRoot(settingsFile)
 	if !isService {
 		return nil, nil
 	}
-	path = filepath.FromSlash(root + "/etc/default/nacre")
+	path := filepath.FromSlash(root + "/etc/default/nacre")
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
