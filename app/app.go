@@ -31,6 +31,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/ldap"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/setuplink"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/tokenkeys"
 	"github.com/nacre-server/nacre/server/domain/bridge"
@@ -497,6 +498,7 @@ func (s *Server) serve(ctx context.Context, serving chan<- struct{}) error {
 
 // shutdown disconnects the clients of both protocols concurrently and stops serving.
 func (s *Server) shutdown(ctx context.Context) error {
+	setuplink.Remove(s.settings.DataDir)
 	s.naming.KeepInstances()
 	var both errgroup.Group
 	both.Go(func() error { return s.rpc.Shutdown(ctx) })

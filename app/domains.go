@@ -173,6 +173,7 @@ func (s *Server) buildDomains() *domainStates {
 		Password: s.opts.AdminPassword, DataDir: set.DataDir, Users: s.users, Log: s.opts.Log,
 		NeedsQuorum: set.Mode == settings.ModeCluster && !set.External(),
 		URL:         func(token string) string { return s.consoleURL() + signin.SetUpPath(token) },
+		Address:     s.Addr,
 	})
 	s.nodes = s.clusterQueries()
 	var drafts *draft.State

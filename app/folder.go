@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/platform"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/setuplink"
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/storage/consensus"
 )
@@ -27,6 +28,7 @@ func (s *Server) openFolder() (err error) {
 	if s.lock, err = consensus.LockDir(s.settings.DataDir); err != nil {
 		return err
 	}
+	setuplink.Remove(s.settings.DataDir) // a server that was killed leaves it behind
 	if s.folder, err = datadir.Open(s.settings.DataDir, s.settings.Storage, s.opts.Log); err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/base/setuplink"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/passwords"
 )
@@ -34,6 +35,8 @@ type Config struct {
 	NeedsQuorum bool
 	// URL returns the setup link with this token.
 	URL func(token string) string
+	// Address returns the address on which the server listens.
+	Address func() string
 }
 
 // Setup creates the first administrator and applies password resets.
@@ -87,7 +90,10 @@ func (a *Setup) Run(ctx context.Context, password string) {
 		}
 	}
 	if token := a.Users.Setup.Token(); token != "" {
-		// This is a warning because the link appears only in the log, and nobody can log in without it.
+		if err := setuplink.Save(a.DataDir, a.Address(), token); err != nil {
+			a.Log.Warn("saving the setup link failed, commands need it from this log", "error", err)
+		}
+		// This is a warning because nobody can log in without the link.
 		a.Log.Warn("no administrator yet, open this one-time link to set a password",
 			"url", a.URL(token))
 	}

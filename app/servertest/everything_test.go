@@ -450,7 +450,7 @@ func TestImportEverythingExplainsErrors(t *testing.T) {
 		{"a newer form", zipped(`{"nacre":"everything","version":99,"server":"9.9"}` + "\n"), secret, "upgrade"},
 		{"a wrong secret", path, "NACRE_SETUP_TOKEN=x", "this link has expired"},
 		{"a wrong password", path, "NACRE_PASSWORD=wrong", "incorrect user name or password"},
-		{"no password", path, "X=", "NACRE_PASSWORD"},
+		{"no setup link", path, "X=", "NACRE_SETUP_TOKEN"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			out, code := nacre(t, s, c.secret, "import", "--everything", c.path)

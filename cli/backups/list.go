@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"math"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -57,6 +59,11 @@ func (c *ListCmd) Run(env *command.Env) error {
 		if !f.IsIntact() {
 			problems = append(problems, fmt.Errorf("%s: %s", output.Printable(f.Path), output.Printable(f.Problem)))
 		}
+	}
+	isDenied := func(f backup.File) bool { return f.Problem == fs.ErrPermission.Error() }
+	if i := slices.IndexFunc(files, isDenied); i >= 0 && len(c.Paths) == 0 {
+		dir := output.Printable(filepath.Dir(files[i].Path))
+		problems = append(problems, fmt.Errorf("the server's user can't read these files; give them to the owner of their folder %s", dir))
 	}
 	return errors.Join(problems...)
 }

@@ -49,7 +49,7 @@ To add a backup to existing data without deleting anything, use nacre import --e
 
 The file is verified before anything changes; an empty, truncated or damaged file, or one written by a newer version, is refused. If a restore is interrupted, run it again. In a cluster, connect to any node.
 
-It requires an administrator: a login, a token with the access admin in NACRE_TOKEN, or --user with the password in NACRE_PASSWORD. On a new server without an administrator, set NACRE_SETUP_TOKEN to the secret of the setup link in the server log. Passwords are restored from the backup, too.
+It requires an administrator: a login, a token with the access admin in NACRE_TOKEN, or --user with the password in NACRE_PASSWORD. A new server has no administrator: run the command on its machine as root or as the server's user, or set NACRE_SETUP_TOKEN to the setup link in its log. In a terminal, the command asks for the link or password that it lacks, and waits if the server lacks the backup's master key. Passwords are restored from the backup, too.
 
 Exit codes: 0 restored (or --dry-run), 1 failed completely or in part, 2 invalid usage, 3 the backup lacks the namespace, 5 the data changed during the confirmation.`
 }
@@ -80,7 +80,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	if file != "-" {
 		f, err := os.Open(file)
 		if err != nil {
-			return command.Usage("%v", err)
+			return openError(file, err)
 		}
 		defer f.Close()
 		if info, err := f.Stat(); err != nil || info.IsDir() {
@@ -95,20 +95,18 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 		return err
 	}
 	server.Transport.ResponseHeaderTimeout = 0 // the server responds when it has finished
-	if err := server.OpenTicket(env); err != nil {
-		return err
-	}
-	defer server.CloseTicket()
 	var preview, result backup.RestoreReport
-	if err = upload(env.Context(), server, in); err == nil {
-		_, err = callRestore(env, server, url.Values{"dryRun": {"true"}}, request, &preview)
-	}
+	err = uploadAndPreview(env, server, in, name, func() error {
+		_, err := callRestore(env, server, url.Values{"dryRun": {"true"}}, request, &preview)
+		return err
+	})
 	if c.Policies && client.IsTooOld(err) {
 		return errors.New("the server is too old for --policies: upgrade it, or preview without the flag; nothing was changed")
 	}
 	if err != nil {
-		return client.AsNotFound(fmt.Errorf("%s: %w", name, err))
+		return err
 	}
+	defer server.CloseTicket()
 	contents := preview.Contents()
 	if preview.Namespace == "" && contents.IsEmpty() && !c.AllowEmpty {
 		return fmt.Errorf("%s is empty: it has %s; nothing was changed\nChoose a backup with data from `%s`, or add --allow-empty.", name, describe(contents), server.Command("backups"))
@@ -192,7 +190,7 @@ func (c *RestoreCmd) startEmpty(env *command.Env) error {
 	if err != nil {
 		return err
 	}
-	if err := server.OpenTicket(env); err != nil {
+	if err := server.AskForTicket(env); err != nil {
 		return err
 	}
 	defer server.CloseTicket()

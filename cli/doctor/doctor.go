@@ -253,6 +253,10 @@ func (e *checker) login() bool {
 	case status == http.StatusServiceUnavailable:
 		e.add(stateError, "login", loginUnavailable)
 		return false
+	case e.lacksAdministrator():
+		e.add(stateError, "login", "the server has no administrator yet: open the setup link in its log, or restore a backup; "+
+			"the remaining checks were skipped")
+		return false
 	case e.server.Token != "":
 		return e.canReadAll()
 	case e.server.Password == "":
@@ -276,6 +280,12 @@ func (e *checker) login() bool {
 		e.add(stateError, "login", "login of %s failed (status %d): check NACRE_PASSWORD; repeated failures lock the user for some minutes", e.server.User, resp.StatusCode)
 	}
 	return false
+}
+
+func (e *checker) lacksAdministrator() bool {
+	ctx, cancel := context.WithTimeout(e.ctx, e.timeout)
+	defer cancel()
+	return e.server.LacksAdministrator(ctx)
 }
 
 // canReadAll checks whether the login is valid and allows the remaining checks.

@@ -45,6 +45,10 @@ func (e *checker) folder(dir string) {
 		e.add(stateError, check, "%s has no %s: restore a backup of the whole folder, not of single files", dir, strings.Join(missing, " and "))
 		return
 	}
+	if denied := deniedToOwner(dir); len(denied) > 0 {
+		e.add(stateWarning, check, "the owner of %s can't read and write %s: run `chown -R --reference=%[1]s %[1]s`, or the next start fails",
+			dir, strings.Join(denied, ", "))
+	}
 	use := "in use by a server"
 	if !platform.IsLocked(filepath.Join(dir, "nacre.lock")) {
 		use = "not in use"
@@ -68,4 +72,19 @@ func (e *checker) folder(dir string) {
 	default:
 		e.add(stateOK, check, "%s", text)
 	}
+}
+
+// deniedToOwner returns the files of a data folder that its owner can't use, as after root has copied them there.
+func deniedToOwner(dir string) (names []string) {
+	info, err := os.Stat(dir)
+	if err != nil {
+		return nil
+	}
+	owner, _ := platform.OwnerOf(info)
+	for _, name := range []string{"node", "database", "raft.db", "nacre.db", "nacre.db-wal", "nacre.lock", "token.key", "audit", "snapshots"} {
+		if owner.Denies(filepath.Join(dir, name), platform.MayRead|platform.MayWrite) {
+			names = append(names, name)
+		}
+	}
+	return names
 }

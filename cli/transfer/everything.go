@@ -18,7 +18,7 @@ type everythingFlags struct {
 	Everything bool `help:"Move all data of all namespaces: see above."`
 }
 
-const everythingHelp = `--everything moves all data of a server in one archive, between any storage types: configurations with canaries, attributes and tags, history, quotas, namespaces, validation rules, users with password hashes, second factors and API tokens, role permissions, persistent instances, overrides, service and cluster settings, switches, notification targets, and which namespaces require an approval. Not included: requests for approval, sessions, drafts, locks, audit logs, and instances that depend on connections or heartbeats. It requires an administrator: a login, a token with the access admin in NACRE_TOKEN, or --user with the password in NACRE_PASSWORD. If no administrator exists yet, set NACRE_SETUP_TOKEN to the secret of the setup link in the server log.`
+const everythingHelp = `--everything moves all data of a server in one archive, between any storage types: configurations with canaries, attributes and tags, history, quotas, namespaces, validation rules, users with password hashes, second factors and API tokens, role permissions, persistent instances, overrides, service and cluster settings, switches, notification targets, and which namespaces require an approval. Not included: requests for approval, sessions, drafts, locks, audit logs, and instances that depend on connections or heartbeats. It requires an administrator: a login, a token with the access admin in NACRE_TOKEN, or --user with the password in NACRE_PASSWORD. If no administrator exists yet, set NACRE_SETUP_TOKEN to the setup link in the server log.`
 
 // everything exports all data of a server.
 func (c *ExportCmd) everything(env *command.Env) error {

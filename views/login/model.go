@@ -43,6 +43,10 @@ type SetUp struct {
 	Action, EntryToken       string
 	User                     components.Field
 	Password, RepeatPassword components.Field
+	// RestoreWait is the server's reason if it waits for a restore. The page then explains that, and has a form only with an Action.
+	RestoreWait string
+	// IsSubmitted means that the form is shown again, with its errors.
+	IsSubmitted bool
 }
 
 // Account is the user's account page.

@@ -22,6 +22,8 @@ type Texts struct {
 	SetUpTitle, SetUpText, SetUpButton       string
 	SetUpUser, SetUpPassword, SetUpAgain     string
 	SetUpUsed, SetUpUsedText                 string
+	WaitTitle, WaitText, WaitEmpty           string
+	WaitReason, WaitSetUp                    string
 	SetUpWrong                               string
 	PasswordRule, PasswordShort              string
 	PasswordLong, PasswordCommon             string
@@ -65,6 +67,11 @@ var english = Texts{
 	SetUpTitle:   "Create administrator", SetUpText: "Administrators can read and change everything on this server.",
 	SetUpButton: "Create administrator", SetUpUser: "User name", SetUpPassword: "Password", SetUpAgain: "Confirm password",
 	SetUpUsed: "This link has already been used", SetUpUsedText: "The administrator exists; sign in. If you did not create it, someone with access to the server log did: stop the server and investigate.",
+	WaitTitle:     "Waiting for a restore",
+	WaitText:      "This server has no data, and refuses applications until a backup is restored. Run this command on the server:",
+	WaitEmpty:     "To start without the earlier data instead:",
+	WaitReason:    "Details",
+	WaitSetUp:     "A restore needs no administrator, and creating one doesn't end the wait.",
 	SetUpWrong:    "This link has expired. Use the latest link in the server log.",
 	PasswordRule:  "At least 12 characters.",
 	PasswordShort: "The password must have at least 12 characters.", PasswordLong: "The password must not exceed 72 bytes.",
@@ -106,6 +113,11 @@ var chinese = Texts{
 	SetUpTitle:   "创建管理员", SetUpText: "管理员可以读取和修改本服务器上的所有内容。",
 	SetUpButton: "创建管理员", SetUpUser: "用户名", SetUpPassword: "密码", SetUpAgain: "确认密码",
 	SetUpUsed: "该链接已被使用", SetUpUsedText: "管理员已创建，请登录。如果不是您创建的，说明有人能读取服务器日志：请立即停止服务器并排查。",
+	WaitTitle:     "正在等待恢复",
+	WaitText:      "本服务器没有数据，在恢复备份之前会拒绝应用的请求。请在服务器上执行：",
+	WaitEmpty:     "如果要放弃原有数据，请改为执行：",
+	WaitReason:    "详细信息",
+	WaitSetUp:     "恢复不需要管理员，创建管理员也不会结束等待。",
 	SetUpWrong:    "该链接已失效，请使用服务器日志中最新的链接。",
 	PasswordRule:  "至少 12 个字符。",
 	PasswordShort: "密码至少 12 个字符。", PasswordLong: "密码不能超过 72 个字节。",

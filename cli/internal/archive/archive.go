@@ -42,6 +42,7 @@ func Save(env *command.Env, server *client.Client, out string, move func(from, t
 	if err != nil {
 		return nil, 0, fmt.Errorf("incomplete export from %s: %s", server.URL, fault.TextOf(err))
 	}
+	giveToService(env, server, f)
 	size, err := f.Seek(0, io.SeekEnd)
 	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return nil, 0, fmt.Errorf("write export: %w", err)

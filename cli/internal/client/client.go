@@ -53,6 +53,8 @@ type Client struct {
 	loginFromAddress bool
 	// ticket authorizes exporting and importing all data. It is empty until OpenTicket requests one.
 	ticket string
+	// typedLink is the setup link that the user has given to AskForTicket.
+	typedLink string
 	// warnings receives warnings for the user, and `warned` has those that it has received.
 	warnings io.Writer
 	warned   *sync.Map

@@ -12,9 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
-	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // IsOpen reports whether the server requires no login.
@@ -74,54 +72,6 @@ func (c *Client) LogIn(ctx context.Context, user, password, code string) (token 
 // apiTokenPrefix is the start of every API token.
 const apiTokenPrefix = "nacre_"
 
-// OpenTicket requests a ticket for exporting and importing all data.
-func (c *Client) OpenTicket(env *command.Env) error {
-	setUp := env.Getenv("NACRE_SETUP_TOKEN")
-	err := c.openTicket(env, setUp)
-	isLinkUsed := setUp != "" && HasKind(err, fault.Conflict)
-	if isLinkUsed && (c.Password != "" || c.Token != "") { // as in a restore that is repeated
-		return c.openTicket(env, "")
-	}
-	isLoginRefused := CodeOf(err) == fault.CodeLogin
-	if setUp == "" && c.Password != "" && isLoginRefused {
-		return fmt.Errorf("%w\nIf the server has no administrator yet, set NACRE_SETUP_TOKEN to the secret at the end of the setup link in its log.", err)
-	}
-	return err
-}
-
-func (c *Client) isUnready(ctx context.Context) bool {
-	status, _, _ := c.Probe(ctx, "/readyz") // the status is 0 after an error
-	return status == http.StatusServiceUnavailable
-}
-
-func (c *Client) openTicket(env *command.Env, setUp string) error {
-	in := map[string]string{"user": c.User, "password": c.Password}
-	switch {
-	case setUp != "":
-		in = map[string]string{"setUp": setUp}
-	case c.Password == "" && c.Token != "":
-		in = map[string]string{"token": c.Token}
-	case c.Password == "" && env.Getenv("NACRE_ADMIN_PASSWORD") != "" && c.isUnready(env.Context()):
-		// In a pod that waits for a restore, nacre login is refused, and kubectl exec can't set a variable.
-		in["password"] = env.Getenv("NACRE_ADMIN_PASSWORD")
-	case c.Password == "":
-		return command.Usage("this requires an administrator: run `%s`, set NACRE_TOKEN to an API token with the access admin, or set --user and the password in NACRE_PASSWORD. If no administrator exists yet, set NACRE_SETUP_TOKEN to the secret at the end of the setup link in the server log", c.LoginCommand())
-	}
-	var resp struct{ Ticket, Server string }
-	err := c.Call(env.Context(), http.MethodPost, "/archive/tickets", nil, in, &resp)
-	if in["token"] != "" && HasKind(err, fault.Invalid) { // earlier releases accept only an API token, as its owner's password
-		if !strings.HasPrefix(c.Token, apiTokenPrefix) {
-			return command.Usage("the version of this server requires a password here: set --user and the password in NACRE_PASSWORD")
-		}
-		err = c.Call(env.Context(), http.MethodPost, "/archive/tickets", nil, map[string]string{"user": cmp.Or(c.tokenOwner(env.Context()), c.User), "password": c.Token}, &resp)
-	}
-	if err != nil {
-		return err
-	}
-	c.ticket, c.ServerID = resp.Ticket, resp.Server
-	return nil
-}
-
 // tokenOwner returns the owner of the API token in use, or "" if the server doesn't name one.
 func (c *Client) tokenOwner(ctx context.Context) string {
 	all, _ := AllPages[struct {
@@ -142,12 +92,4 @@ func (c *Client) UsesEnvToken() bool { return c.Password == "" && c.Token != "" 
 // HasExpiringLogin reports whether requests carry an access token, which can't be renewed without the password.
 func (c *Client) HasExpiringLogin() bool {
 	return c.Password == "" && c.Token != "" && !strings.HasPrefix(c.Token, apiTokenPrefix)
-}
-
-// CloseTicket deletes the ticket. If that fails, the ticket expires on its own.
-func (c *Client) CloseTicket() {
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
-	defer cancel()
-	var resp struct{ Existed bool }
-	_ = c.Call(ctx, http.MethodDelete, "/archive/tickets", nil, nil, &resp)
 }

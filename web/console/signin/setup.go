@@ -4,18 +4,26 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/setuplink"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/login"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-const (
-	pathSetUp = "/console/setup/"
-)
+const pathSetUp = setuplink.Path
 
 // SetUpPath returns the path of the one-time link for creating the first administrator.
 func SetUpPath(token string) string { return pathSetUp + token }
+
+// restoreWait returns the reason if the server waits for a restore, and otherwise "".
+func (v *view) restoreWait() string {
+	if err := v.Ready(); fault.CodeOf(err) == backup.CodeAwaited {
+		return v.FaultText(err)
+	}
+	return ""
+}
 
 func (v *view) setUpPage() error {
 	if err := v.Ops.Logins.Setup.CheckToken(v.Ctx.Params("token")); err != nil {
@@ -27,7 +35,7 @@ func (v *view) setUpPage() error {
 // setUpClosed explains why the setup link is no longer valid.
 func (v *view) setUpClosed(err error) error {
 	w := login.TextsIn(v.Words)
-	m := login.SetUp{Page: v.Frame(w.SetUpTitle, ""), Texts: w}
+	m := login.SetUp{Page: v.Frame(w.SetUpTitle, ""), Texts: w, RestoreWait: v.restoreWait()}
 	switch fault.CodeOf(err) {
 	case auth.CodeSetUp:
 		v.Ctx.Status(fiber.StatusGone)
@@ -45,6 +53,10 @@ func (v *view) askSetUp(status int, m login.SetUp) error {
 	v.Ctx.Status(status)
 	w := login.TextsIn(v.Words)
 	m.Page, m.Texts, m.Action, m.EntryToken = v.Frame(w.SetUpTitle, ""), w, SetUpPath(v.Ctx.Params("token")), v.entryToken()
+	if m.RestoreWait = v.restoreWait(); m.RestoreWait != "" {
+		m.Page = v.Frame(w.WaitTitle, "")
+	}
+	m.IsSubmitted = v.Ctx.Method() == fiber.MethodPost
 	user := v.Ctx.FormValue("username")
 	if user == "" {
 		user = "nacos"
@@ -52,7 +64,7 @@ func (v *view) askSetUp(status int, m login.SetUp) error {
 	m.User = components.Field{Name: "username", Label: w.SetUpUser, Value: user, Required: true,
 		Autocomplete: "username", Error: m.User.Error, Hint: w.UserRule}
 	m.Password = page.PasswordField(v.Request, "password", w.SetUpPassword, m.Password.Error)
-	m.Password.Autofocus = true
+	m.Password.Autofocus = m.RestoreWait == "" || m.IsSubmitted
 	m.RepeatPassword = components.Field{Name: "again", Label: w.SetUpAgain, Type: "password", Required: true, Autocomplete: "new-password", Error: m.RepeatPassword.Error}
 	return v.Render(login.SetUpPage(m))
 }

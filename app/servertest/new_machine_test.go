@@ -1,0 +1,177 @@
+package servertest
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/server/base/settings"
+)
+
+// keyFile returns an option for a server with a new key file, and a function that replaces the file's content.
+func keyFile(t *testing.T, key string) (_ Option, replace func(string)) {
+	path := filepath.Join(t.TempDir(), "master.key")
+	replace = func(text string) { succeed(t, os.WriteFile(path, []byte(text+"\n"), 0o600)) }
+	replace(key)
+	return With(func(s *settings.Settings) { s.MasterKeyFile = path }), replace
+}
+
+// wantOnlyKey checks that a server starts with nothing but this master key, and serves the restored data, which is encrypted.
+func wantOnlyKey(t *testing.T, s *Server, key string) {
+	t.Helper()
+	succeed(t, s.Stop())
+	s = Start(t, InDir(s.Dir), withMaster(key))
+	wantStatus(t, s, http.StatusOK, "a: 7", pathOfApp7)
+	wantCommand(t, s, 0, "secrets status", `Contents are encrypted`, `\n[1-9]\d* of `)
+}
+
+func TestNewServerTakesTheKeyOfItsBackup(t *testing.T) {
+	t.Parallel()
+	dir, file := lostServer(t, withMaster(masterA))
+	for _, c := range []struct {
+		name            string
+		waits, restarts bool
+	}{
+		{name: "waiting", waits: true},
+		{name: "waiting and restarted", waits: true, restarts: true},
+		{name: "serving"},
+		{name: "serving and restarted", restarts: true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			keyed, replace := keyFile(t, masterB)
+			opts := []Option{keyed, AdminPassword("correct horse battery")}
+			if c.waits {
+				own := t.TempDir()
+				succeed(t, os.CopyFS(own, os.DirFS(dir)))
+				opts = append(opts, backupsIn(own)...)
+			}
+			s := start(t, opts...)
+			s.waitAdmin(t)
+			wantCommand(t, s, 1, "restore --yes "+file, `nothing was changed`, `replace its key in \S+master.key, and try again`)
+			replace(masterA)
+			if c.restarts {
+				succeed(t, s.Stop())
+				s = start(t, append(opts, InDir(s.Dir))...)
+				s.waitAdmin(t)
+			}
+			wantCommand(t, s, 0, "restore --yes "+file)
+			wantOnlyKey(t, s, masterA)
+		})
+	}
+}
+
+func TestServerWithDataKeepsItsKey(t *testing.T) {
+	t.Parallel()
+	_, file := lostServer(t, withMaster(masterA))
+	keyed, replace := keyFile(t, masterB)
+	s := Start(t, keyed, AdminPassword("correct horse battery"))
+	s.mustPublish(t, "a", "1")
+	wantCommand(t, s, 1, "restore --yes "+file, `Keep that one, add the missing key as a further line to \S+master.key, and try again`)
+	replace(masterB + "\n" + masterA)
+	wantCommand(t, s, 0, "restore --yes "+file)
+
+	replace(masterA + "\n" + masterB)
+	wantCommand(t, s, 0, "secrets rotate", "The master key is now")
+	wantOnlyKey(t, s, masterA)
+}
+
+func TestBackupOfEmptyServerIsEncrypted(t *testing.T) {
+	t.Parallel()
+	s := Start(t, withMaster(masterA), AdminPassword("correct horse battery"))
+	wantCommand(t, s, 0, "secrets status", "Contents are encrypted with the master key")
+	if rows := rowsOf(t, export(t, s, admin)); strings.Contains(rows, "$2a$") || !strings.Contains(rows, "sealedWith") {
+		t.Errorf("the backup of an empty server with a master key has its user in clear:\n%s", rows)
+	}
+}
+
+func TestWaitingClusterTakesTheKeyOfItsBackup(t *testing.T) {
+	t.Parallel()
+	dir, file := lostServer(t, withMaster(masterA))
+	c := &Nodes{t: t, conf: filepath.Join(t.TempDir(), "cluster.conf"), key: "the key of a cluster with a new master key", size: 2}
+	t.Cleanup(c.stopAll)
+	var replace []func(string)
+	for _, own := range []string{dir, t.TempDir()} {
+		keyed, replaceOwn := keyFile(t, masterB)
+		replace = append(replace, replaceOwn)
+		c.Nodes = append(c.Nodes, c.start(append(backupsIn(own), keyed)...))
+	}
+	c.List()
+	for _, s := range c.Nodes {
+		wantWaiting(t, s)
+	}
+	first := c.Nodes[0]
+	first.waitAdmin(t)
+	wantCommand(t, first, 1, "restore --yes "+file, `replace its key in \S+ on each node`)
+	replace[0](masterA)
+	wantCommand(t, first, 1, "restore --yes "+file, "would be stored in clear")
+	replace[1](masterA)
+	wantCommand(t, first, 0, "restore --yes "+file, "now serves clients")
+	c.WaitReady()
+	c.Nodes[1].awaitAnswer(t, pathOfApp7, "a: 7")
+	wantCommand(t, c.Nodes[1], 0, "secrets status", "Contents are encrypted")
+}
+
+// startWaiting starts a server without an administrator beside a backup. It returns the backup's path and the setup link.
+func startWaiting(t *testing.T) (s *Server, file, link string) {
+	dir, file := lostServer(t)
+	log := &setupLog{}
+	s = start(t, LogTo(log), With(func(s *settings.Settings) { s.BackupDir = dir }))
+	link = s.URL + "/console/setup/" + log.await(t)
+	wantWaiting(t, s)
+	return s, file, link
+}
+
+func TestRestoreAdvisesOnlyWhatAWaitingServerAccepts(t *testing.T) {
+	t.Parallel()
+	s, file, link := startWaiting(t)
+	preview := func(variable string, wantCode int, want string) {
+		t.Helper()
+		out, code := nacre(t, s, variable, "restore", "--dry-run", file)
+		if code != wantCode || !strings.Contains(out, want) || strings.Contains(out, "nacre login") || strings.Contains(out, "log in instead") {
+			t.Errorf("restore with %s: exit %d, want %d and %q, and no advice to log in:\n%s", variable, code, wantCode, want, out)
+		}
+	}
+	const useLink, usePassword = "set NACRE_SETUP_TOKEN to the latest setup link", "the password in NACRE_PASSWORD"
+	preview("X=", 2, useLink)
+	preview(admin, 1, useLink)
+	preview("NACRE_TOKEN=earlier", 1, useLink)
+	preview("NACRE_SETUP_TOKEN=EARLIER", 1, useLink)
+	preview("NACRE_SETUP_TOKEN="+link, 0, "Dry run")
+	if runtime.GOOS == "linux" {
+		preview("NACRE_DATA_DIR="+s.Dir, 0, "Dry run")
+	}
+
+	_, err := s.Users().Setup.AddFirst(t.Context(), "nacos", "correct horse battery")
+	succeed(t, err)
+	preview("X=", 2, usePassword)
+	preview("NACRE_SETUP_TOKEN="+link, 2, usePassword)
+	preview("NACRE_DATA_DIR="+s.Dir, 2, usePassword)
+	preview("NACRE_TOKEN=earlier", 1, usePassword)
+	preview("NACRE_PASSWORD=wrong", 1, "nacre user reset-password")
+	preview(admin, 0, "Dry run")
+}
+
+func TestSetupPageSaysWhatTheServerWaitsFor(t *testing.T) {
+	t.Parallel()
+	s, file, link := startWaiting(t)
+	for _, address := range []string{link, s.URL + "/console/login"} {
+		_, page := get(t, address)
+		for _, want := range []string{"Waiting for a restore", "nacre restore FILE", filepath.Dir(file)} {
+			if !strings.Contains(page, want) {
+				t.Errorf("%s lacks %q:\n%s", address, want, page)
+			}
+		}
+	}
+	if out, code := nacre(t, s, "NACRE_SETUP_TOKEN="+link, "restore", "--start-empty"); code != 0 {
+		t.Fatalf("restore --start-empty: exit %d\n%s", code, out)
+	}
+	await.True(t, "the setup page no longer mentions the wait", func() bool {
+		_, page := get(t, link)
+		return strings.Contains(page, "Create administrator") && !strings.Contains(page, "Waiting for a restore")
+	})
+}
