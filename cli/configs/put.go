@@ -111,6 +111,9 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	if err != nil {
 		return err
 	}
+	if before == nil {
+		c.warnOfGroup(env, server, k)
+	}
 	if done.Result == resultUnchanged && len(before.Grays) > 0 {
 		warnOfRollouts(env, server, k.Namespace, func(of resource.ConfigKey) bool { return of == k })
 	}
@@ -119,6 +122,25 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	}
 	_, err = awaitRollout(env, server, done.Rollout, c.Wait, progressTo(env, &c.Flags))
 	return err
+}
+
+// warnOfGroup warns if the name of a new configuration, such as prod/app.yaml, was probably meant to begin with its namespace.
+// It doesn't if the user has named the namespace or the group explicitly, or if the group has other configurations.
+func (c *PutCmd) warnOfGroup(env *command.Env, server *client.Client, k resource.ConfigKey) {
+	if strings.Count(c.Name, "/") != 1 || c.Namespace != "" || c.Group != "" {
+		return
+	}
+	var found apitypes.NamespaceBody
+	if server.CollectWarnings(new([]string)).Get(env.Context(), "/namespaces/"+url.PathEscape(k.Group), nil, &found) != nil {
+		return
+	}
+	query := url.Values{"namespace": {k.Namespace}, "group": {k.Group}, "size": {"2"}}
+	rows, _, err := client.OnePage[client.ConfigRow](env.Context(), server, "/configs", query, "configs")
+	if err != nil || len(rows) > 1 {
+		return
+	}
+	meant := resource.ConfigKey{Namespace: found.ID, Group: resource.DefaultGroup, DataID: k.DataID}
+	server.Warn(fmt.Sprintf("%s means the group %s in the namespace %s, did you mean %s?", c.Name, k.Group, k.Namespace, meant))
 }
 
 // setConditions gives p the conditions of the flags. An empty MD5 and the revision 0 are those of a configuration that
