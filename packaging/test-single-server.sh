@@ -23,12 +23,11 @@ as_reader() {
 		fail "single-server.md: $1"$'\n'"$(cat $work/output)"
 }
 
-# follow HEADING N runs a block. Its placeholders FILE and SECRET stand for $backup and $secret.
+# follow HEADING N runs a block. Its placeholder FILE stands for $backup.
 follow() {
 	local script
 	script=$(block "$1" "$2") || fail "single-server.md has no block $2 below \"$1\""
-	script=${script//FILE/${backup:-}}
-	as_reader "${script//SECRET/${secret:-}}"
+	as_reader "${script//restore FILE/restore ${backup:-}}"
 }
 
 printed() { grep -qF "$1" $work/output || fail "single-server.md: expected \"$1\" in:"$'\n'"$(cat $work/output)"; }
@@ -56,14 +55,14 @@ expect_restored() {
 	printed 'currency: EUR'
 }
 
-# follow_single_server HEADING FOLDER LOSE OWNER follows the page in one of its two ways. The second block of that way runs in
-# FOLDER. The function LOSE removes the server and its data. OWNER is the user who must own the backups.
+# follow_single_server HEADING FOLDER LOSE WAY follows the page in one of its two ways. Later blocks of that way run in FOLDER.
+# The function LOSE removes the server and its data. Where a section has a block for each way, WAY is the number of this one.
 follow_single_server() {
-	local backup secret login
-	[ "$(grep -c '^```sh' "$page")" = 9 ] || fail "single-server.md has other blocks of commands than the 9 that this test knows"
-	start() { as_reader "cd $2; $(block "$1" 2)"; }
+	local backup login
+	[ "$(grep -c '^```sh' "$page")" = 15 ] || fail "single-server.md has other blocks of commands than the 15 that this test knows"
 	follow "$1" 1 </dev/null
-	start "$@" </dev/null
+	as_reader "cd $2; $(block "$1" 2)" </dev/null
+	as_reader "cd $2; $(block "Encrypt the data" "$4")" </dev/null
 	open_setup_link
 
 	login=$(block "Create logins" 1)
@@ -76,25 +75,29 @@ follow_single_server() {
 
 	follow "Back up" 1 </dev/null
 	backup=$(grep -o -m 1 '/var/backups/nacre/[^ ]*\.gz' $work/output)
+	as_reader 'nacre backups' </dev/null # it fails unless the server can read root's backup
 	as_reader "nacre put -n prod orders.yml --content 'currency: ruined'" </dev/null
 	follow Restore 1 </dev/null
 	expect_restored
 
+	follow "Files to keep elsewhere" 1 </dev/null
 	rm -rf $work/elsewhere
-	cp -r /var/backups/nacre $work/elsewhere
+	mkdir $work/elsewhere
+	cp -r /var/backups/nacre $work/elsewhere/backups
+	cp $work/reader/nacre-settings.tar.gz $work/elsewhere/
 	"$3"
-	rm -rf /var/backups/nacre $work/reader
-	follow "$1" 1 </dev/null
-	cp $work/elsewhere/* /var/backups/nacre/
-	chown -R "$4" /var/backups/nacre
-	start "$@" </dev/null
-	secret=$(setup_secret)
+	rm -rf /var/backups/nacre /etc/nacre $work/reader
+	mv $work/elsewhere $work/reader
+	follow "On a new machine" "$4" </dev/null
 	application_gets 503 -u "orders:$app_password"
-	follow "On a new machine" 1 </dev/null
+	as_reader "cd $2; $(block "On a new machine" $(($4 + 2)) | sed "s|FILE|$backup|")" </dev/null
 	printed 'The server now serves clients.'
 	as_reader "$(head -n 1 <<<"$login")" <<<"$admin_password"
 	expect_restored
+	as_reader 'nacre secrets status' </dev/null
+	printed '1 of 1 configurations and canaries are encrypted'
 	"$3"
+	rm -rf /etc/nacre
 }
 
 lose_package() {
@@ -113,7 +116,7 @@ test_single_server_package() {
 		mount --bind e2e/rehearsal/machine/$tool /usr/bin/$tool
 	done
 	mkdir -p /run/systemd/system # with it, the package starts its service
-	JOURNAL=$work/log follow_single_server "From the package" . lose_package nacre
+	JOURNAL=$work/log follow_single_server "From the package" . lose_package 1
 	rm -r /run/systemd/system
 	umount /usr/bin/{systemctl,journalctl}
 	ok "$arch: one server in production from the deb, with logins, a restore in place and one on a new machine"
@@ -127,6 +130,6 @@ lose_compose() {
 test_single_server_compose() {
 	has_compose || { missing "docs/single-server.md with Compose, because there is no Docker Compose" && return; }
 	forget_nacre
-	follow_single_server "With Compose" /opt/nacre lose_compose 65532
+	follow_single_server "With Compose" /opt/nacre lose_compose 2
 	ok "$arch: one server in production with Compose, with logins, a restore in place and one on a new machine"
 }

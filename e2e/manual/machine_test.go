@@ -220,6 +220,9 @@ func (m *machine) run(script string) (string, error) {
 	cmd := exec.CommandContext(ctx, m.root+"/bin/sh", "-ec", m.local(script))
 	cmd.Dir, cmd.WaitDelay = m.root, await.Limit
 	cmd.Env = []string{"PATH=" + m.root + "/bin", "HOME=" + m.root, "NACRE_SERVER=http://" + m.address, "NACRE_PASSWORD=" + password}
+	if strings.Contains(script, "nacre restore") { // on a real machine, the command finds the service's settings itself
+		cmd.Env = append(cmd.Env, m.local("NACRE_CONFIG=/etc/nacre/nacre.yml"))
+	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	out, err := cmd.CombinedOutput()
 	if err != nil && cmd.Process != nil {
