@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"encoding/gob"
 	"hash/maphash"
+	"iter"
 	"net"
 	"slices"
 	"strconv"
@@ -101,24 +102,41 @@ func registryConnection(c *naming.Client) Connection {
 	}}
 }
 
-func (n *Nodes) localConnections(context.Context, empty) (l connectionList, _ error) {
+// connectionsRequest selects the connections with an IP address, or all for "". Nodes of earlier releases always return all.
+type connectionsRequest struct {
+	IP string `json:"ip,omitempty"`
+}
+
+func (q connectionsRequest) selects(ip string) bool { return q.IP == "" || q.IP == ip }
+
+func (n *Nodes) localConnections(_ context.Context, q connectionsRequest) (l connectionList, _ error) {
+	if q.IP != "" {
+		isAtAddress := func(c *naming.Client) bool { return c.IP == q.IP }
+		n.addConnections(&l, naming.ClientFilter{Keep: isAtAddress}, n.cfg.Ledger.ClientsAt(q.IP))
+		return l, nil
+	}
 	room := int(n.connections.localCount.Load()) * 9 / 8 // growing the list would allocate five times its size
 	l.all.List = make([]Connection, 0, room)
 	l.all.Usages = make([]Usage, 0, n.connections.usageCount.Load()*9/8)
+	n.addConnections(&l, naming.ClientFilter{}, n.cfg.Ledger.AllClients())
+	n.connections.localCount.Store(int64(len(l.all.List)))
+	n.connections.usageCount.Store(int64(len(l.all.Usages)))
+	return l, nil
+}
+
+// addConnections adds the clients of the registry that f selects, and those of the ledger.
+func (n *Nodes) addConnections(l *connectionList, f naming.ClientFilter, ofLedger iter.Seq2[delivery.Client, []ConfigUse]) {
 	services := map[string][]naming.ServiceUse{} // of the connections that the ledger tracks, too
-	for c, uses := range n.cfg.Naming.Queries.Uses(naming.ClientFilter{}, false) {
+	for c, uses := range n.cfg.Naming.Queries.Uses(f, false) {
 		if isConnection(&c) {
 			services[c.ID] = uses
 		} else {
 			l.add(registryConnection(&c), Usage{Services: uses})
 		}
 	}
-	for c, uses := range n.cfg.Ledger.AllClients() {
+	for c, uses := range ofLedger {
 		l.add(Connection{Client: c}, Usage{Configs: uses, Services: services[c.ID]})
 	}
-	n.connections.localCount.Store(int64(len(l.all.List)))
-	n.connections.usageCount.Store(int64(len(l.all.Usages)))
-	return l, nil
 }
 
 // A list of more than manyConnections connections is cached for keepFactor times as long as it took to collect, but at least
@@ -130,7 +148,7 @@ const (
 )
 
 type connections struct {
-	question Question[empty, connectionList]
+	question Question[connectionsRequest, connectionList]
 	// localCount and usageCount are the lengths of this node's last answer.
 	localCount, usageCount atomic.Int64
 	// keptMs is a copy of last.KeptMs that can be read without waiting for mu.
@@ -155,7 +173,27 @@ func (n *Nodes) Connections(ctx context.Context) Connections {
 		return s.last
 	}
 	beganMs := clock.Millis(n.cfg.Clock)
-	answers := askListeners(ctx, n, &s.question, empty{})
+	all := n.collectConnections(ctx, connectionsRequest{})
+	s.last = Connections{}
+	if len(all.List) > manyConnections && ctx.Err() == nil {
+		ended := clock.Mono()
+		all.KeptMs = beganMs
+		s.last, s.until = all, ended.Add(min(max(keepFactor*ended.Sub(began), minKept), maxKept))
+	}
+	s.keptMs.Store(all.KeptMs)
+	return all
+}
+
+// ConnectionsAt is like Connections for one IP address. Its result is never cached.
+func (n *Nodes) ConnectionsAt(ctx context.Context, ip string) Connections {
+	if ip == "" {
+		return Connections{}
+	}
+	return n.collectConnections(ctx, connectionsRequest{IP: ip})
+}
+
+func (n *Nodes) collectConnections(ctx context.Context, q connectionsRequest) Connections {
+	answers := askListeners(ctx, n, &n.connections.question, q)
 	count := 0
 	for i := range answers {
 		count += len(answers[i].Value.all.List)
@@ -169,6 +207,9 @@ func (n *Nodes) Connections(ctx context.Context) Connections {
 	merge := func(part Connections, node Member) {
 		all.List = slices.Grow(all.List, len(part.List))
 		for _, c := range part.List {
+			if !q.selects(c.IP) {
+				continue
+			}
 			if c.Transport != delivery.HTTP && seen[c.ID] { // IDs of polling clients are only unique per node
 				continue
 			}
@@ -181,19 +222,13 @@ func (n *Nodes) Connections(ctx context.Context) Connections {
 		merge(answers[i].Value.all, answers[i].Member)
 	}
 	var copies connectionList
-	for c, uses := range n.cfg.Naming.Queries.Uses(naming.ClientFilter{Keep: func(c *naming.Client) bool { return !seen[c.ID] }}, true) {
+	isUnreported := func(c *naming.Client) bool { return q.selects(c.IP) && !seen[c.ID] }
+	for c, uses := range n.cfg.Naming.Queries.Uses(naming.ClientFilter{Keep: isUnreported}, true) {
 		x := registryConnection(&c)
 		x.Node = n.MemberOf(c.Node)
 		x.Unknown = isConnection(&c) && slices.ContainsFunc(all.Missing, func(m MissingNode) bool { return m.ID == c.Node })
 		copies.add(x, Usage{Services: uses})
 	}
 	merge(copies.all, Member{})
-	s.last = Connections{}
-	if len(all.List) > manyConnections && ctx.Err() == nil {
-		ended := clock.Mono()
-		all.KeptMs = beganMs
-		s.last, s.until = all, ended.Add(min(max(keepFactor*ended.Sub(began), minKept), maxKept))
-	}
-	s.keptMs.Store(all.KeptMs)
 	return all
 }

@@ -155,7 +155,7 @@ func New(c Config) *Nodes {
 	n.clients = Question[pageRequest[delivery.ClientFilter], clientsResponse]{"view/clients", func(_ context.Context, q pageRequest[delivery.ClientFilter]) (clientsResponse, error) {
 		return n.localClients(auth.Access{}, q.Of, q.Page, q.Size), nil
 	}}
-	n.connections.question = Question[empty, connectionList]{"view/connections", n.localConnections}
+	n.connections.question = Question[connectionsRequest, connectionList]{"view/connections", n.localConnections}
 	n.userClients = Question[pageRequest[userClientsRequest], clientsResponse]{"view/userclients", n.localUserClients}
 	n.client = Question[pageRequest[string], clientResponse]{"view/client", n.localClient}
 	n.subscriptionsByIP = Question[pageRequest[string], []delivery.Listening]{"view/ip", n.localSubscriptionsByIP}

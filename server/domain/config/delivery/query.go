@@ -317,11 +317,27 @@ func (l *Ledger) use(e *entry, nowMs int64) (_ Use, ok bool) {
 // AllClients iterates over all clients with their subscriptions, both in no particular order. The slice of subscriptions
 // is reused for the next client, so the caller must copy it to keep it.
 func (l *Ledger) AllClients() iter.Seq2[Client, []Use] {
+	return l.withUses(l.selected(Scope{}, ClientFilter{}, nil))
+}
+
+// ClientsAt is like AllClients for the clients with this IP address.
+func (l *Ledger) ClientsAt(ip string) iter.Seq2[Client, []Use] {
+	return l.withUses(slices.DeleteFunc(l.sessions.snapshot(), func(s *Session) bool {
+		if s.ip != ip {
+			return true
+		}
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return s.closed || s.superseded
+	}))
+}
+
+func (l *Ledger) withUses(sessions []*Session) iter.Seq2[Client, []Use] {
 	return func(yield func(Client, []Use) bool) {
 		var entries []*entry
 		var uses []Use
 		nowMs := l.wall()
-		for _, s := range l.selected(Scope{}, ClientFilter{}, nil) {
+		for _, s := range sessions {
 			s.mu.Lock()
 			client := s.describe()
 			entries = append(entries[:0], s.entries.Items()...)
