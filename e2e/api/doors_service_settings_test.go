@@ -4,14 +4,14 @@ import "net/url"
 
 func serviceActions() []action {
 	return []action{
-		createServiceAction(), setThresholdAction(), deleteServiceAction(), setHealthCheckAction(),
+		createServiceAction(), setThresholdAction(), deleteServiceAction(), setHealthCheckAction(), addClusterAction(),
 		addInstanceAction(), removeInstanceAction(), undoRemovalAction(), markUnhealthyAction(),
 	}
 }
 
 const (
 	shopSettingsPage = "/console/service/settings" + shopQuery
-	shopClusterPage  = "/console/service/cluster" + shopQuery + "&cluster=DEFAULT"
+	shopClusterPage  = "/console/service/cluster" + shopQuery
 	// shopCluster sets the health check of the default cluster through Nacos' API. Append the checker.
 	shopCluster = shopNacos + "&clusterName=DEFAULT&checkPort=80&useInstancePort4Check=true&healthChecker="
 )
@@ -38,6 +38,23 @@ func serviceSamples() sampleSet {
 	}
 }
 
+// clusterSamples returns samples for the fields of a cluster, whose names start with a prefix.
+func clusterSamples(prefix string) sampleSet {
+	samples := sampleSet{}
+	for name, value := range map[string]string{
+		"port": "81", "path": "/up", "headers": "a:b", "expected": "202", "metadata": `{"zone":"b"}`,
+		"user": "probe", "password": "secret", "command": "SELECT 2",
+	} {
+		samples[prefix+name] = sample{value: value}
+	}
+	return samples
+}
+
+// defaultCluster is the prefix of the default cluster's fields in the settings of a service.
+const defaultCluster = "cluster.DEFAULT."
+
+func settingsSamples() sampleSet { return merged(serviceSamples(), clusterSamples(defaultCluster)) }
+
 func createServiceAction() action {
 	form := step{form: "/console/services/new", set: map[string]string{"name": "shop", "threshold": "0.5"}}
 	return action{
@@ -54,7 +71,7 @@ func createServiceAction() action {
 
 func setThresholdAction() action {
 	return action{
-		name: "set a protection threshold", given: givenPersistentShop(), stored: storedShop, inputs: serviceSamples(),
+		name: "set a protection threshold", given: givenPersistentShop(), stored: storedShop, inputs: settingsSamples(),
 		want: []string{"threshold=0.5"}, meanwhile: colleagueSetsOwner, survives: "{owner theirs}",
 		doors: []door{
 			{page: shopSettingsPage, steps: []step{{form: "/console/service/settings", set: map[string]string{"threshold": "0.5"}}}},
@@ -79,7 +96,10 @@ func deleteServiceAction() action {
 }
 
 func setHealthCheckAction() action {
-	form := step{form: "/console/service/cluster", set: map[string]string{"checker": "HTTP", "path": "/health", "expected": "204"}}
+	form := step{
+		form: "/console/service/settings",
+		set:  map[string]string{defaultCluster + "checker": "HTTP", defaultCluster + "path": "/health", defaultCluster + "expected": "204"},
+	}
 	checker := url.QueryEscape(`{"type":"HTTP","path":"/health","expectedResponseCode":204}`)
 	return action{
 		name: "set a health check", given: givenPersistentShop(), stored: storedShop, want: []string{"Type:HTTP Path:/health"},
@@ -88,15 +108,21 @@ func setHealthCheckAction() action {
 			w.callAs(colleague, "PUT /nacos/v1/ns/cluster?"+shopCluster+url.QueryEscape(`{"type":"NONE"}`)+metadata, "")
 		},
 		survives: "{by colleague}",
-		inputs: sampleSet{
-			"port": {value: "81"}, "headers": {value: "a:b"}, "metadata": {value: `{"zone":"b"}`},
-			"user": {value: "probe"}, "password": {value: "secret"}, "command": {value: "SELECT 2"},
-		},
+		inputs:   settingsSamples(),
 		doors: []door{
-			{page: shopClusterPage, steps: []step{form}},
+			{page: shopSettingsPage, steps: []step{form}},
 			{route: "PUT /nacos/v1/ns/cluster?" + shopCluster + checker},
 			{route: "PUT /nacos/v3/admin/ns/cluster?" + shopCluster + checker},
 		},
+	}
+}
+
+func addClusterAction() action {
+	form := step{form: "/console/service/cluster", set: map[string]string{"cluster": "EAST", "checker": "HTTP"}}
+	return action{
+		name: "add a cluster", given: givenPersistentShop(), stored: storedShop, want: []string{"cluster EAST"}, inputs: clusterSamples(""),
+		meanwhile: colleagueSetsOwner, survives: "{owner theirs}",
+		doors: []door{{page: shopClusterPage, steps: []step{form}}},
 	}
 }
 

@@ -36,8 +36,8 @@ func serviceWrites() area {
 
 func instanceActions() []action {
 	return []action{
-		takeOfflineAction(), keepOfflineAction(), takeLastOfflineAction(), zeroLastWeightAction(), setWeightAction(), resetOverrideAction(),
-		bringOnlineAction(), onlineAfterDrainAction(), forceOnlineAction(), drainAction(), stopDrainAction(),
+		takeOfflineAction(), keepOfflineAction(), takeLastOfflineAction(), zeroLastWeightAction(), setWeightAction(), setMetadataAction(),
+		resetOverrideAction(), bringOnlineAction(), onlineAfterDrainAction(), forceOnlineAction(), drainAction(), stopDrainAction(),
 		undoInstanceAction("undo taking an instance offline", "do=offline", nil),
 		undoInstanceAction("undo a finished drain", "do=drain", map[string]string{"over": "0", "wait": "0"}),
 		drainHostAction(), hostOfflineAction(), forceHostAction(), hostOnlineAction(),
@@ -174,7 +174,8 @@ func instanceButton(do string) door {
 }
 
 func overrideForm(field, value string) door {
-	return door{page: shopInstancePage, steps: []step{{form: "/console/instance", set: map[string]string{field: value}}}}
+	form := step{form: "/console/instance", with: "edit=" + field, set: map[string]string{field: value}}
+	return door{page: shopInstancePage + "&edit=" + field, steps: []step{form}}
 }
 
 func takeOfflineAction() action {
@@ -246,6 +247,14 @@ func setWeightAction() action {
 			{route: "PUT /nacos/v1/ns/instance?weight=5&" + shopInstanceNacos},
 			{route: "PATCH /nacos/v1/ns/instance?weight=5&" + shopInstanceNacos},
 		},
+	}
+}
+
+func setMetadataAction() action {
+	return action{
+		name: "set metadata", given: givenShop(), stored: storedShop, want: []string{"{zone b}"},
+		meanwhile: colleagueDrainsHost, survives: "withHost=true",
+		doors: []door{overrideForm("metadata", `{"zone":"b"}`)},
 	}
 }
 

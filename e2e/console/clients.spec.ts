@@ -8,6 +8,7 @@ const server = new Server();
 const test = testOn(server);
 const key = { group: "orders", dataId: "listened.yaml" };
 const rows = "#live tbody tr";
+const groups = ".client-groups > details";
 let sdks: SDK[] = [];
 
 test.beforeAll(() => SDK.build());
@@ -39,26 +40,35 @@ test("fifty that listen receive it after a publish, without a reload; who is sto
   const slow = Array.from({ length: 2 }, () => new GrpcListener(server, key, "pay-svc"));
   const holdBack = (stuck: boolean) => slow.forEach((client) => (client.stuck = stuck));
   await page.goto(configPath(key, "clients"));
-  await expect(page.locator(rows)).toHaveCount(50);
+  await expect(page.locator(`${groups} li`)).toHaveCount(50);
   await expect(page.locator(".sync-count")).toContainText("All 50 received");
-  await expect(page.locator(rows).filter({ hasText: "orders-svc" })).toHaveCount(13);
-  await expect(page.locator(rows).filter({ hasText: /Go \d/ })).toHaveCount(15);
+  await expect(page.locator(groups).filter({ hasText: "orders-svc" })).toContainText(/13\/13\s*Go \d/);
+  await expect(page.getByRole("heading", { name: "Not received" })).toHaveCount(0);
 
   holdBack(true);
   const from = Date.now();
   const revision = await server.publish(key, "a: 2\n", { type: "yaml" });
   await page.goto(configPath(key, "clients", { published: String(revision) }));
-  await expect(page.locator(".sync-count")).toContainText("48/50 received");
+  await expect(page.locator(".sync-count")).toContainText("2 of 50 clients have not received it.");
   measured("from the publish to 48 of 50 received on screen", Date.now() - from, 1_000);
   const behind = page.locator(rows).filter({ hasText: "pay-svc" }).first();
-  await expect(behind).toContainText(/(Pending|Stale) for \d+ (s|min)/); // stale if the page took seconds to load
+  await expect(behind).toContainText(/(Pending|Stale) +for \d+ (s|min)/); // stale if the page took seconds to load
   const seconds = async () => {
     const [, number, unit] = /for (\d+) (s|min)/.exec((await behind.textContent()) ?? "") ?? [];
     return Number(number) * (unit === "min" ? 60 : 1);
   };
   const first = await seconds();
   await expect.poll(seconds).toBeGreaterThan(first);
-  await expect(page.locator("progress")).toHaveAttribute("value", "48");
+  await expect(page.locator(groups).first()).toContainText(/pay-svc\s*0\/2/);
+
+  // A filter opens the matching application, and keeps its text and the focus while the page refreshes.
+  await page.getByRole("searchbox").fill("pay-");
+  await expect(page.locator(`${groups}[open]`)).toHaveText([/pay-svc/]);
+  const filtered = await seconds();
+  await expect.poll(seconds).toBeGreaterThan(filtered);
+  await expect(page.getByRole("searchbox")).toBeFocused();
+  await expect(page.getByRole("searchbox")).toHaveValue("pay-");
+  await expect(page.locator("#csv")).toHaveAttribute("href", /text=pay-/);
 
   holdBack(false);
   const back = Date.now();
@@ -80,7 +90,7 @@ test("fifty that listen receive it after a publish, without a reload; who is sto
   polls.stuck = true;
   await server.publish(key, "a: 2\nb: 1\n", { type: "yaml" });
   await page.goto(configPath(key, "clients"));
-  await expect(page.locator(".sync-count")).toContainText("15/50 received");
+  await expect(page.locator(".sync-count")).toContainText("35 of 50 clients have not received it.");
   await accessible(page);
   polls.stuck = false; // clients that leave between polls still count for a while
   await expect(page.locator(".sync-count")).toContainText("All 50 received");
@@ -120,6 +130,7 @@ test("a client's page says who it is and all that it listens for; the list is fi
   await accessible(page);
   await page.goto(configPath("one.txt", "clients"));
   const downloading = page.waitForEvent("download");
+  await page.locator("main .head .menu > summary").click();
   await page.getByRole("link", { name: "CSV" }).click();
   const csv = readFileSync(await (await downloading).path(), "utf8");
   expect(csv.trim().split("\n")).toHaveLength(4);

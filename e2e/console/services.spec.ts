@@ -103,22 +103,76 @@ test("weight and metadata are checked, applied, told why, and go back", async ({
   await register("weighed", "10.0.0.1");
   await p.goto(page("weighed"));
   await p.getByRole("link", { name: "10.0.0.1:8080", exact: true }).click();
+  await p.getByRole("link", { name: "Edit weight" }).press("Enter");
+  const weight = p.getByRole("textbox", { name: "Weight" });
+  await expect(weight).toBeFocused();
   await keysBound(p);
   await p.getByRole("slider", { name: "Weight" }).press("ArrowRight");
-  await expect(p.getByRole("textbox", { name: "Weight" })).toHaveValue("1.1");
-  await p.getByRole("textbox", { name: "Weight" }).fill("10001");
-  await p.getByRole("button", { name: "Apply" }).click();
-  await expect(p.getByRole("textbox", { name: "Weight" })).toHaveAccessibleDescription(/from 0 to 10,000/);
+  await expect(weight).toHaveValue("1.1");
+  await weight.fill("10001");
+  await weight.press("Enter");
+  await expect(weight).toHaveAccessibleDescription(/from 0 to 10,000/);
   await accessible(p);
-  await p.getByRole("textbox", { name: "Weight" }).fill("0.5");
+  await weight.fill("0.5");
   await expect(p.getByRole("slider", { name: "Weight" })).toHaveValue("0.5");
-  await p.getByRole("textbox", { name: "Metadata" }).fill('{"zone": "west"}');
-  await p.getByRole("button", { name: "Apply" }).click();
+  // The page follows the instance, and leaves the open form alone.
+  await register("weighed", "10.0.0.1", { weight: "2" });
+  await expect(p.locator("#answer")).toContainText("with weight 2.");
+  await expect(weight).toHaveValue("0.5");
+  await weight.press("Enter");
   await expect(p.locator(".events li").first()).toContainText("weight 0.5");
-  await expect(p.locator("#registered-metadata")).toContainText("west");
+  await p.getByRole("link", { name: "Edit metadata" }).click();
+  await p.getByRole("textbox", { name: "Metadata" }).fill('{"zone": "west"}');
+  await p.getByRole("button", { name: "Apply metadata" }).click();
+  await expect(p.locator("#instance-metadata dl")).toContainText("west");
+  await expect(p.locator("#answer")).toContainText("with weight 0.5.");
+  await more(p);
   await p.getByRole("button", { name: "Reset overrides" }).click();
   await expect(p.locator(".events li").first()).toContainText("Override removed");
-  await expect(p.locator("#registered-metadata")).toContainText("east");
+  await expect(p.locator("#instance-metadata")).toContainText("east");
+});
+
+test("Drain is in sight on an instance's page, works by keyboard, and the button follows the state", async ({ page: p }) => {
+  await register("leaving", "127.0.0.1");
+  await p.setViewportSize({ width: 1366, height: 650 });
+  await p.goto("/console/instance?ns=public&name=leaving&ip=127.0.0.1&port=8080");
+  await keysBound(p);
+  const drain = p.locator("#drain > summary");
+  await expect(drain).toBeInViewport({ ratio: 1 });
+  await drain.press("Enter");
+  const over = p.getByLabel("Ramp down over (seconds)");
+  await expect(over).toBeFocused();
+  await expect(p.getByRole("button", { name: "Start draining" })).toBeInViewport({ ratio: 1 });
+  await accessible(p);
+  await over.fill("1");
+  await p.getByLabel("Grace period (seconds)").fill("1");
+  await p.keyboard.press("Enter");
+  await expect(p.locator("#toasts")).toContainText("Draining 127.0.0.1:8080.");
+  await expect(p.locator("#answer")).toContainText("Drained · nacos");
+  await p.getByRole("button", { name: "Bring online" }).click();
+  await expect(drain).toBeVisible();
+});
+
+test("a service's settings have one bar that names the edits, and a cluster shows only the fields of its check", async ({ page: p }) => {
+  await register("checked", "127.0.0.1", { ephemeral: "false" });
+  await p.goto(page("checked", "/settings"));
+  await keysBound(p);
+  const bar = p.locator(".unsaved");
+  await expect(bar).toBeHidden();
+  await expect(p.getByLabel("Expression")).toBeHidden();
+  await p.getByLabel("Protection threshold").fill("0.5");
+  await p.locator("#cluster-DEFAULT > summary").press("Enter");
+  await expect(p.getByLabel("Path")).toBeHidden();
+  await p.getByLabel("Health check", { exact: true }).selectOption("HTTP");
+  await expect(p.getByLabel("Statement")).toBeHidden();
+  await p.getByLabel("Path").fill("/up");
+  await expect(bar).toContainText("Not saved: Protection threshold, Cluster DEFAULT");
+  await accessible(p);
+  await p.keyboard.press("Enter");
+  await expect(p.locator("#toasts")).toContainText("Settings saved.");
+  await expect(p.locator("#cluster-DEFAULT > summary")).toContainText("HTTP request");
+  await expect(p.getByLabel("Protection threshold")).toHaveValue("0.5");
+  await expect(bar).toBeHidden();
 });
 
 test("without script a persistent instance is added, its service's cluster described, and both removed", async ({ browser, watch }) => within(browser, watch, server, { javaScriptEnabled: false }, async (p) => {
@@ -135,10 +189,10 @@ test("without script a persistent instance is added, its service's cluster descr
   await expect(p.locator("main")).toContainText("10.9.0.1");
   await more(p);
   await p.getByRole("link", { name: "Service settings" }).click();
-  await p.getByRole("link", { name: "DEFAULT" }).click();
+  await p.locator("#cluster-DEFAULT > summary").click();
   await p.getByLabel("Health check", { exact: true }).selectOption("NONE");
   await p.getByRole("button", { name: "Save" }).click();
-  await expect(p.locator("main")).toContainText("None: set manually");
+  await expect(p.locator("#cluster-DEFAULT > summary")).toContainText("None: set manually");
   await p.goto(page("by-hand"));
   await p.getByRole("link", { name: "10.9.0.1:3306", exact: true }).click();
   await more(p);
@@ -182,7 +236,7 @@ test("who sends heartbeats is among the clients, with a page that leads to what 
   await expect(p.locator("#live tbody tr")).not.toContainText("50001");
   await p.locator("#live tbody").getByRole("link", { name: "of-a-client", exact: true }).click();
   await expect(p.locator("#instances li")).toHaveCount(2);
-  await expect(p.locator("main")).toContainText("Other clients at this address");
+  await expect(p.locator("#connections")).toContainText("UDP push");
   await accessible(p);
   await p.locator("#instances a").first().click();
   await p.waitForURL(/\/console\/instance\?.*of-a-client/);
@@ -203,4 +257,15 @@ test("taking the last instance of a production service offline is confirmed in a
   await dialog.getByRole("button", { name: "Take offline in Production" }).click();
   await expect(p.locator("#toasts")).toContainText("10.0.0.2:8080");
   await expect(p.getByRole("button", { name: /^Take offline: / })).toHaveCount(0);
+
+  // The dialog of a drain asks, too.
+  await p.getByRole("button", { name: "Bring online: 10.0.0.1:8080" }).click();
+  await expect(p.locator("#toasts")).toContainText("is online");
+  await p.getByRole("link", { name: "10.0.0.1:8080", exact: true }).click();
+  await p.waitForURL(/console\/instance/);
+  await keysBound(p);
+  await p.locator("#drain > summary").click();
+  await p.getByRole("button", { name: "Start draining" }).click();
+  await p.getByRole("button", { name: "Start draining in Production" }).click();
+  await expect(p.getByRole("button", { name: "Stop draining" })).toBeVisible();
 });

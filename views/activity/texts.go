@@ -33,8 +33,6 @@ type Texts struct {
 	Leader, Started, Joined, NodeDown, NodeUp, Removed string
 	Unstable, Stable                                   string
 	Hold, HoldEnded                                    string
-	ClientConnected, ClientGone, ClientBehind          string
-	ClientLooping, ClientInSync                        string
 	Gap                                                string // start, end
 	NoQuorum, NoDatabase, NoDisk                       string
 	Outage                                             string // cause, start, end, duration
@@ -102,7 +100,6 @@ var english = Texts{
 	Leader: "became leader", Started: "started", Joined: "joined", NodeDown: "stopped responding", NodeUp: "responds again", Removed: "was removed",
 	Unstable: "began to stall repeatedly", Stable: "stopped stalling",
 	Hold: "began to hold silent instances; their health is unknown", HoldEnded: "stopped holding instances",
-	ClientConnected: "connected", ClientGone: "disconnected", ClientBehind: "pending", ClientLooping: "looping", ClientInSync: "received",
 	Gap: "No data %s–%s", Outage: "%s %s–%s, writes were refused for %s",
 	LostClients: "lost %s of %s clients after a change",
 	NoQuorum:    "No quorum", NoDatabase: "Database unavailable", NoDisk: "Data folder full or lost",
@@ -178,7 +175,6 @@ var chinese = Texts{
 	Leader: "成为 Leader", Started: "已启动", Joined: "已加入集群", NodeDown: "无响应", NodeUp: "已恢复响应", Removed: "已移除",
 	Unstable: "开始反复卡顿", Stable: "已不再卡顿",
 	Hold: "开始保留失联实例，其健康状态未知", HoldEnded: "已停止保留实例",
-	ClientConnected: "连接", ClientGone: "断开", ClientBehind: "未收到", ClientLooping: "循环拉取", ClientInSync: "已收到",
 	Gap: "%s–%s 无数据", Outage: "%s %s–%s，无法写入，持续 %s",
 	LostClients: "变更后丢失 %s 个客户端（共 %s 个）",
 	NoQuorum:    "节点未过半数", NoDatabase: "数据库不可用", NoDisk: "数据目录已满或丢失",

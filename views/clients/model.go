@@ -6,7 +6,6 @@ import (
 	"regexp"
 
 	"github.com/nacre-server/nacre/views/components"
-	"github.com/nacre-server/nacre/views/config"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/layout"
 )
@@ -23,15 +22,6 @@ type Refresh struct {
 // AnswerSelector is the CSS selector of the summary sentence at the top of a page. A page sets it as Refresh.AlsoSelector,
 // so that a live refresh also updates that sentence.
 const AnswerSelector = "#answer"
-
-// SyncBar shows how many listeners have received a configuration.
-type SyncBar struct {
-	components.State
-	// Note contains details, "" for none. Published describes the publish that led to this page, "" for none.
-	Note, Published string
-	// InSync is the number of listeners in sync, All the total. All is "" if there are no listeners.
-	InSync, All string
-}
 
 // ClientInfo describes a client in a table row.
 type ClientInfo struct {
@@ -55,7 +45,7 @@ type ClientInfo struct {
 var sdkName = regexp.MustCompile(`^Nacos-(\w+)-Client:v?(\d\S*)$`)
 
 // ShortSDK returns the language and version of an official SDK, such as "Java 2.4.3", which fits into tables.
-func (c ClientInfo) ShortSDK() string { return sdkName.ReplaceAllString(c.SDK, "$1 $2") }
+func ShortSDK(name string) string { return sdkName.ReplaceAllString(name, "$1 $2") }
 
 func (w ClientInfo) rowID() string    { return "c-" + w.ID + w.Node }
 func (w ClientInfo) info() ClientInfo { return w }
@@ -88,41 +78,9 @@ func (has Columns) Headings(w *i18n.Clients, column func(name, text string) comp
 	return list
 }
 
-func deliveryColumns(w *i18n.Clients) []components.Column {
-	return []components.Column{{Text: w.State}, {Text: w.Push, Hint: w.PushHint}, {Text: w.Ack, Hint: w.AckHint}}
-}
-
-func (m Tab) columns(has Columns) []components.Column {
-	list := has.Headings(m.Texts, func(_, text string) components.Column { return components.Column{Text: text} })
-	list = append(list, deliveryColumns(m.Texts)...)
-	if m.NotifyAll != "" {
-		list = append(list, ActionsColumn(m.Words))
-	}
-	return list
-}
-
 // ActionsColumn returns the heading of a table's column of buttons. The heading is invisible, and only read by screen readers.
 func ActionsColumn(w *i18n.Words) components.Column {
 	return components.Column{Text: w.Clients.Actions, Class: "end silent"}
-}
-
-// Delivery is the delivery state of a configuration for a client.
-type Delivery struct {
-	components.State
-	// Hint explains the state, "" for none. Notes contains the duration of the state and the number of times
-	// that the client was notified.
-	Hint      string
-	Notes     []string
-	Canary    string
-	Push, Ack components.Moment
-	// NotifyLabel is the accessible name of the button that notifies the client again, "" for no button.
-	NotifyLabel string
-}
-
-// Row is a listener of the configuration.
-type Row struct {
-	ClientInfo
-	Delivery
 }
 
 // Filter is the form above a list.
@@ -131,24 +89,6 @@ type Filter struct {
 	Hidden                            [][2]string
 	Options                           []components.Option
 	Texts                             *i18n.Clients
-}
-
-// Tab is the clients tab of a configuration.
-type Tab struct {
-	config.Head
-	Texts  *i18n.Clients
-	Live   Refresh
-	Bar    SyncBar
-	Filter Filter
-	Rows   []Row
-	// Empty is shown if there are no rows.
-	Empty components.Empty
-	Pager *components.Pager
-	// NotifyURL is the target of the form that notifies clients again, and Hidden contains the form's hidden
-	// fields. NotifyAll is the text of the button for all clients, "" for no button.
-	NotifyURL, NotifyAll string
-	Hidden               [][2]string
-	CSV                  string
 }
 
 // ListRow is a client in the list of all clients. Namespace names the namespaces that the client uses.
@@ -182,35 +122,4 @@ type Link struct{ Href, Name, Detail string }
 type Links struct {
 	Rows []Link
 	All  Link
-}
-
-// Event is an event of a client or an instance. The Link names the file or the client that it involves.
-type Event struct {
-	At    components.Moment
-	State components.State
-	Link
-}
-
-// Subscription is a configuration or service that a client is notified about.
-type Subscription struct {
-	Link
-	Delivery
-}
-
-// Subscriptions is one page of the configurations or services that a client subscribes to.
-type Subscriptions struct {
-	Rows  []Subscription
-	Pager *components.Pager
-}
-
-// Client is the page of a client. The field Others lists the other clients with the same IP address.
-type Client struct {
-	layout.Page
-	Crumbs            []components.Crumb
-	Answer            []components.State
-	Live              Refresh
-	Facts             []components.Fact
-	Files, Calls      Subscriptions
-	Instances, Others Links
-	Events            []Event
 }

@@ -24,6 +24,8 @@ type Head struct {
 	// Published says who published the current version and how long ago, or is "" if no version is published. PublishedAt
 	// is the exact time.
 	Published, PublishedAt string
+	// Delivery says how many clients have received it. Only the tab Clients has it.
+	Delivery []components.State
 	// Outcomes has that of the published version, and of an earlier one that has caused a failure.
 	Outcomes []outcome.Model
 	Banners  []Banner
@@ -41,6 +43,8 @@ type Head struct {
 	KeepsNotices bool
 	// Toolbar, if not nil, is shown above the part of the page that Follows replaces.
 	Toolbar templ.Component
+	// Export is the first item of the menu, and downloads what the tab lists. Its text is "" for none.
+	Export Link
 	// Delete is the dialog that deletes the configuration, nil if the user can't delete it.
 	Delete *components.Confirm
 }

@@ -10,29 +10,22 @@ type Clients struct {
 	Title, Applications, AppsAndServices                   string
 	Client, Labels, Transport                              string
 	State, MD5, Push, Ack, Actions                         string
-	PushHint, AckHint                                      string
 	NoApp                                                  string
 	GRPC, HTTP                                             string
 	Canary                                                 string // name
 	Polling, BetweenPolls                                  string
-	PollHint                                               string
 	Filter, AllStates, NotInSync, OnlyCanary               string
 	AllTransports                                          string
 	MissingNodes                                           string // nodes
 	Node                                                   string
 	AllInSync, SomeInSync                                  string // AllInSync: clients; SomeInSync: received, all
-	BehindNow                                              string // number of clients, longest duration
 	AllInSyncAfter                                         string // number of clients, seconds
-	Published                                              string // revision
-	PublishedSince                                         string // revision, duration
 	PublishedNoClients, Superseded                         string
 	NoListeners, NoListenersText, NoListenersAction        string
 	NoneFound, NoneFoundText, ShowAll                      string
 	NotifyAll                                              string // number of clients
 	Notify, NotifyClient                                   string // NotifyClient: client
 	Notified, NotifiedNone                                 string // Notified: number of clients
-	CSV                                                    string
-	Never                                                  string
 	Attempts                                               string // number of notifications
 	None, NoneText, NoneAction                             string
 	Configs                                                string
@@ -49,7 +42,7 @@ type Clients struct {
 	Ago                                                    string // duration
 	CSVClient, CSVAddress, CSVConnected                    string
 	CSVBehindFor, CSVExpectedMD5                           string
-	LoopingHint, NeverAckedHint, StateLegend               string
+	StateLegend                                            string
 }
 
 var englishClients = Clients{
@@ -64,28 +57,21 @@ var englishClients = Clients{
 	Title:          "Clients", Applications: "Applications", AppsAndServices: "Apps & services",
 	Client: "Client", Labels: "Labels", Transport: "Transport",
 	State: "State", MD5: "Client MD5", Push: "Last push", Ack: "Last ack", Actions: "Actions",
-	PushHint: "Last notification sent to the client", AckHint: "Last acknowledgment from the client",
 	NoApp: "Unnamed",
 	GRPC:  "gRPC", HTTP: "HTTP long polling",
 	Canary:  "canary %s",
 	Polling: "Polling", BetweenPolls: "Between polls",
-	PollHint: "This client fetches changes with its next poll",
-	Filter:   "Address, application, SDK or label", AllStates: "Any state", NotInSync: "Not received", OnlyCanary: "Canary",
+	Filter: "Address, application, SDK or label", AllStates: "Any state", NotInSync: "Not received", OnlyCanary: "Canary",
 	AllTransports: "Any transport",
 	MissingNodes:  "Some nodes did not respond. Their data is not included: %s.", Node: "Node",
-	AllInSync: "All %s received", SomeInSync: "%s/%s received",
-	BehindNow:          "%s pending, longest for %s.",
-	AllInSyncAfter:     "All %s received after %s",
-	Published:          "Revision %s published.",
-	PublishedSince:     "Revision %s was published %s ago.",
+	AllInSync: "All %s received.", SomeInSync: "%s/%s received.",
+	AllInSyncAfter:     "All %s received after %s.",
 	PublishedNoClients: "Nothing reads it now.", Superseded: "A newer revision has been published. This page shows its status.",
 	NoListeners: "No clients yet", NoListenersText: "Clients appear here when they read this configuration and listen for changes.", NoListenersAction: "Show code samples",
 	NoneFound: "No matching clients", NoneFoundText: "No connected client matches this filter.", ShowAll: "Show all",
 	NotifyAll: "Notify %s client{|s}", Notify: "Notify", NotifyClient: "Notify %s",
 	Notified: "Notified %s client{|s}.", NotifiedNone: "No clients to notify: all connected clients have received it.",
-	CSV:      "Export CSV",
-	Never:    "Never",
-	Attempts: "Notified %s time{|s}",
+	Attempts: "Notified %s time{|s}.",
 	None:     "No connected clients", NoneText: "Applications appear here when they connect, poll or send a heartbeat.", NoneAction: "Connect application",
 	Configs: "Configurations",
 	Unknown: "Unknown", Incomplete: "Incomplete",
@@ -98,7 +84,6 @@ var englishClients = Clients{
 	NotFound: "Client not found", NotFoundText: "It may be connected to a node that is not responding.",
 	Ago: "%s ago", Seconds: "%s s",
 	CSVClient: "client", CSVAddress: "address", CSVConnected: "connected", CSVBehindFor: "out of date for (s)", CSVExpectedMD5: "expected MD5",
-	LoopingHint: "The client polls repeatedly with an outdated MD5", NeverAckedHint: "Notified repeatedly without an acknowledgment",
 	StateLegend: "State",
 }
 
@@ -114,28 +99,21 @@ var chineseClients = Clients{
 	Title:          "客户端", Applications: "应用", AppsAndServices: "应用与服务",
 	Client: "客户端", Labels: "标签", Transport: "连接方式",
 	State: "状态", MD5: "客户端 MD5", Push: "上次推送", Ack: "上次确认", Actions: "操作",
-	PushHint: "上次向客户端发送通知的时间", AckHint: "客户端上次确认的时间",
 	NoApp: "未命名",
 	GRPC:  "gRPC 长连接", HTTP: "HTTP 长轮询",
 	Canary:  "灰度版本 %s",
 	Polling: "轮询中", BetweenPolls: "等待下次轮询",
-	PollHint: "该客户端将在下次轮询时获取变更",
-	Filter:   "地址、应用、SDK 或标签", AllStates: "全部状态", NotInSync: "未收到", OnlyCanary: "灰度版本",
+	Filter: "地址、应用、SDK 或标签", AllStates: "全部状态", NotInSync: "未收到", OnlyCanary: "灰度版本",
 	AllTransports: "全部连接方式",
 	MissingNodes:  "部分节点无响应，未包含以下节点的数据：%s。", Node: "节点",
-	AllInSync: "%s 个客户端均已收到", SomeInSync: "已收到 %s/%s",
-	BehindNow:          "%s 个未收到，最长 %s。",
-	AllInSyncAfter:     "%s 个客户端均已收到，用时 %s",
-	Published:          "版本 %s 已发布。",
-	PublishedSince:     "版本 %s 发布于 %s前。",
+	AllInSync: "%s 个客户端均已收到。", SomeInSync: "已收到 %s/%s。",
+	AllInSyncAfter:     "%s 个客户端均已收到，用时 %s。",
 	PublishedNoClients: "当前没有客户端读取它。", Superseded: "已有更新的版本发布，本页显示新版本的状态。",
 	NoListeners: "暂无客户端", NoListenersText: "客户端监听该配置后会显示在这里。", NoListenersAction: "查看示例代码",
 	NoneFound: "没有匹配的客户端", NoneFoundText: "已连接的客户端均不符合筛选条件。", ShowAll: "显示全部",
 	NotifyAll: "通知 %s 个客户端", Notify: "通知", NotifyClient: "通知 %s",
 	Notified: "已通知 %s 个客户端。", NotifiedNone: "无需通知：所有已连接的客户端均已收到。",
-	CSV:      "导出 CSV",
-	Never:    "从未",
-	Attempts: "已通知 %s 次",
+	Attempts: "已通知 %s 次。",
 	None:     "没有已连接的客户端", NoneText: "应用建立连接、轮询或发送心跳后会显示在这里。", NoneAction: "接入应用",
 	Configs: "配置",
 	Unknown: "未知", Incomplete: "数据不完整",
@@ -148,6 +126,5 @@ var chineseClients = Clients{
 	NotFound: "未找到客户端", NotFoundText: "客户端可能连接在无响应的节点上。",
 	Ago: "%s前", Seconds: "%s 秒",
 	CSVClient: "客户端", CSVAddress: "地址", CSVConnected: "连接时间", CSVBehindFor: "未同步时长（秒）", CSVExpectedMD5: "期望的 MD5",
-	LoopingHint: "客户端反复使用旧的 MD5 轮询", NeverAckedHint: "多次通知后仍未确认",
 	StateLegend: "状态",
 }

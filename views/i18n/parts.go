@@ -9,7 +9,6 @@ type Parts struct {
 	None                                    string
 	TypeToConfirm                           string // the text to type
 	InSync, Behind, Looping, NeverAcked     string
-	BehindFor                               string // duration
 	InSyncOf                                string // number that have received it, total number
 	Nobody                                  string
 	Group, DataID, Namespace, Type, Content string
@@ -42,10 +41,9 @@ var englishParts = Parts{
 	None:          "None",
 	TypeToConfirm: "Type %s to confirm",
 	InSync:        "Received", Behind: "Pending", Looping: "Looping", NeverAcked: "Stale",
-	BehindFor: "Pending for %s",
-	InSyncOf:  "%s/%s received",
-	Nobody:    "No clients",
-	Group:     "Group", DataID: "Data ID", Namespace: "Namespace", Type: "Type", Content: "Content",
+	InSyncOf: "%s/%s received",
+	Nobody:   "No clients",
+	Group:    "Group", DataID: "Data ID", Namespace: "Namespace", Type: "Type", Content: "Content",
 	Size: "Size", MD5: "MD5", Revision: "Revision", Changed: "Modified",
 	App: "Application", Owner: "Owner", OwnerIs: "Owner: %s", Tags: "Tags", Desc: "Description",
 	Unified: "Unified", SideBySide: "Side by side", IgnoreSpace: "Ignore whitespace",
@@ -71,10 +69,9 @@ var chineseParts = Parts{
 	None:          "无",
 	TypeToConfirm: "请输入 %s 以确认",
 	InSync:        "已收到", Behind: "待接收", Looping: "循环拉取", NeverAcked: "长期未收到",
-	BehindFor: "待接收 %s",
-	InSyncOf:  "已收到 %s/%s",
-	Nobody:    "没有客户端",
-	Group:     "Group", DataID: "Data ID", Namespace: "命名空间", Type: "格式", Content: "内容",
+	InSyncOf: "已收到 %s/%s",
+	Nobody:   "没有客户端",
+	Group:    "Group", DataID: "Data ID", Namespace: "命名空间", Type: "格式", Content: "内容",
 	Size: "大小", MD5: "MD5 值", Revision: "版本号", Changed: "修改时间",
 	App: "归属应用", Owner: "负责团队", OwnerIs: "负责团队：%s", Tags: "标签", Desc: "描述",
 	Unified: "合并视图", SideBySide: "并排视图", IgnoreSpace: "忽略空白",

@@ -7,7 +7,7 @@ type Services struct {
 	Title, New                                            string
 	Count                                                 string // services
 	Name, Group, AllOwners                                string
-	Instances, Kind                                       string
+	Instances                                             string
 	Ephemeral, Persistent, EphemeralHint, PersistentHint  string
 	ProtectedText                                         string
 	HoldTitle, EndHold, EndHoldTitle, EndHoldText         string
@@ -28,7 +28,7 @@ type Services struct {
 	ClusterOf                                             string // name
 	RegisteredWeight                                      string // registered weight
 	OfflineBy, DrainedBy                                  string // user, time
-	OfflineItself, OnlineValues                           string
+	OfflineItself                                         string
 	KeepServing                                           string // number of instances
 	NoneServing                                           string
 	ChangedBy                                             string // user, time ago
@@ -50,18 +50,16 @@ type Services struct {
 	DrainStop, DrainStopped, DrainButton                  string
 	RemovedAgo                                            string // time ago
 	InstanceUnknown, NotRegistered                        string
-	EffectiveValues                                       string
 	By                                                    string // client
 	OtherClients                                          string
-	OverrideTitle, OverrideText                           string
+	OverrideText                                          string
 	AsRegistered, AsRegisteredIs                          string // AsRegisteredIs: value
 	NotFoundNear                                          string // service, its namespace and group
 	WeightHint, MetadataHint                              string
 	WeightBad, PortBad, MetadataBad                       string
 	MetadataLong                                          string // maximum number of characters
-	OverrideSave, OverrideReset, OverrideSaved            string // OverrideSaved: instance
+	OverrideReset, OverrideSaved                          string // OverrideSaved: instance
 	OverrideCleared                                       string // instance
-	NoOverrides                                           string
 	OverrideStale                                         string // user, time ago, current override
 	OverrideResetStale                                    string
 	AddTitle, AddText                                     string
@@ -71,7 +69,7 @@ type Services struct {
 	Removed, Restored                                     string // instance
 	MarkHealthy, MarkUnhealthy                            string
 	HealthUpdated                                         string // instance
-	NodeOf, Since, Beats                                  string
+	Since, Beats                                          string
 	BeatTimes                                             string // interval, timeout and delete timeout
 	ThresholdLabel, ThresholdHint                         string
 	ThresholdBad, ServiceMetadataHint                     string
@@ -80,7 +78,7 @@ type Services struct {
 	Selector, SelectorNone, SelectorLabel, SelectorHint   string
 	Expression, SelectorBad, ExpressionUnused             string
 	SettingsBy                                            string // user, time ago
-	LastCheck, NoCheckYet                                 string
+	NoCheckYet                                            string
 	ClustersTitle, ClustersText, Checker                  string
 	CheckTCP, CheckHTTP, CheckMySQL, CheckGRPC, CheckNone string
 	CheckPort, CheckPortHint, UseInstancePort             string
@@ -88,8 +86,8 @@ type Services struct {
 	CheckExpected, CheckUser, CheckPassword               string
 	CheckPortMissing, CheckExpectedBad                    string
 	CheckFieldUnused                                      string // field
-	CheckPasswordHint, CheckCommand, HTTPFields           string
-	MySQLFields, NewCluster, EphemeralChecks              string
+	CheckPasswordHint, CheckCommand                       string
+	NewCluster, EphemeralChecks                           string
 	ClusterSaved                                          string // name
 	ClientBeats, ClientPersistent, ClientUDP              string
 	Service                                               string
@@ -108,6 +106,7 @@ type InstanceDetails struct {
 	NoBeat              string // duration
 	ConnectionClosed    string // reason
 	ConnectionLost      string
+	ClosedAfterLoss     string
 	Deregistered        string
 	RegisteredUnhealthy string
 	Replaced            string
@@ -142,7 +141,7 @@ var englishServices = Services{
 	Delete: "Delete service",
 	Title:  "Services", New: "New service", Count: "%s service{|s}",
 	Name: "Name", Group: "Group", AllOwners: "All owners",
-	Instances: "Instances", Kind: "Type",
+	Instances: "Instances",
 	Ephemeral: "Ephemeral", Persistent: "Persistent", EphemeralHint: "Removed when the application disconnects or stops sending heartbeats", PersistentHint: "Kept until deleted; the server checks their health",
 	HoldTitle: "Many instances fell silent at once.",
 	HoldText:  "The network may be at fault, so callers keep %s silent instance{|s} as healthy for up to %s.",
@@ -162,8 +161,7 @@ var englishServices = Services{
 	Healthy: "Healthy", Unhealthy: "Unhealthy",
 	ClusterOf: "Cluster %s", RegisteredWeight: "registered as %s",
 	OfflineBy: "Offline · %s, %s", DrainedBy: "Drained · %s, %s", OfflineItself: "registered as offline",
-	OnlineValues: "Values when online",
-	KeepServing:  "%s other instance{|s} keep{s|} serving.", NoneServing: "No other instance is serving.",
+	KeepServing: "%s other instance{|s} keep{s|} serving.", NoneServing: "No other instance is serving.",
 	ChangedBy:       "Overridden by %s, %s",
 	Add:             "Add instance",
 	NoInstanceFound: "No matching instances.",
@@ -179,39 +177,40 @@ var englishServices = Services{
 	DrainBad: "Enter whole numbers from 0 to 604,800 seconds (7 days).",
 	Draining: "Draining %s.", DrainingUntil: "Draining, offline in %s", DrainStop: "Stop draining", DrainStopped: "Draining stopped. The original weight is restored.", DrainButton: "Start draining",
 	RemovedAgo: "Removed %s", InstanceUnknown: "This instance is not registered, and no events are recorded.", NotRegistered: "Not registered",
-	EffectiveValues: "Effective values", By: "by %s", OtherClients: "Also registered by",
-	OverrideTitle: "Override values", OverrideText: "Overrides what the application registers, even after it re-registers.",
+	By: "by %s", OtherClients: "Also registered by",
+	OverrideText: "Overrides what the application registers, even after it re-registers.",
 	AsRegistered: "As registered", AsRegisteredIs: "As registered: %s",
 	NotFoundNear: "%s has instances in %s.",
-	WeightHint:   "0 to 10,000; empty uses the registered weight. Some clients ignore weights: to stop all calls, take the instance offline.", MetadataHint: "JSON object with string values, merged over the registered metadata.",
+	WeightHint:   "Stays after the instance registers again. Some clients ignore weights: to stop all calls, take the instance offline.", MetadataHint: "JSON object with string values, merged over the registered metadata.",
 	WeightBad: "Enter a weight from 0 to 10,000.", PortBad: "Enter a port from 0 to 65,535.", MetadataBad: "Enter a JSON object whose values are strings, numbers or booleans.", MetadataLong: "Keys and values must not exceed %s characters in total.",
-	OverrideSave: "Apply", OverrideReset: "Reset overrides", OverrideSaved: "Updated %s.", OverrideCleared: "Reset %s to its registered values.", NoOverrides: "No overrides.",
+	OverrideReset: "Reset overrides", OverrideSaved: "Updated %s.", OverrideCleared: "Reset %s to its registered values.",
 	OverrideStale:      "%s changed this instance %s, after you opened the page: %s. Your changes are not applied yet. Apply again to overwrite.",
 	OverrideResetStale: "The overrides were reset after you opened the page. Your changes are not applied yet. Apply again to set them.",
 	AddTitle:           "Add persistent instance", AddText: "Kept until deleted; the server checks its health.",
 	Added: "Added %s.", Port: "Port", Cluster: "Cluster", ClusterHint: "Letters, digits and -. Default: DEFAULT.", WrongKind: "This service has ephemeral instances, which applications register themselves. A service cannot mix instance types.",
 	Remove: "Remove instance", RemoveTitle: "Remove this instance?", RemoveText: "Callers no longer receive this instance.", Removed: "Removed %s.", Restored: "Restored %s.",
 	MarkHealthy: "Mark healthy", MarkUnhealthy: "Mark unhealthy", HealthUpdated: "Updated the health of %s.",
-	NodeOf: "Owner node", Since: "Registered", Beats: "Heartbeats", BeatTimes: "Every %s; unhealthy after %s, removed after %s",
+	Since: "Registered", Beats: "Heartbeats", BeatTimes: "Every %s; unhealthy after %s, removed after %s",
 	ThresholdLabel: "Protection threshold", ThresholdHint: "0 to 1. When the share of healthy instances drops to this value, clients receive all instances as healthy. 0 disables protection.",
 	ThresholdBad: "Enter a threshold from 0 to 1.", ServiceMetadataHint: "JSON object with string values.",
 	OwnerHint: "Team responsible for this service.", OwnerTwice: "The metadata has another owner: %s. Remove it there.",
 	Selector: "Selector", SelectorNone: "None: clients receive all instances", SelectorLabel: "By label", SelectorHint: "Example: CONSUMER.label.zone = PROVIDER.label.zone returns only instances in the client's zone.",
 	Expression: "Expression", SelectorBad: "Invalid expression. Expected CONSUMER.label.A = PROVIDER.label.A, with several joined by &.",
-	SettingsBy: "Settings by %s, %s",
-	LastCheck:  "Last health request", NoCheckYet: "None yet",
+	SettingsBy:    "Settings by %s, %s",
+	NoCheckYet:    "None yet",
 	ClustersTitle: "Clusters and health checks", ClustersText: "Health checks for persistent instances, per cluster.", Checker: "Health check",
 	CheckTCP: "TCP connection", CheckHTTP: "HTTP request", CheckMySQL: "MySQL statement", CheckGRPC: "gRPC health protocol", CheckNone: "None: set manually",
 	CheckPort: "Health check port", CheckPortHint: "Used unless the instance port is checked.", UseInstancePort: "Check the port of each instance",
 	CheckPath: "Path", CheckHeaders: "Headers", CheckHeadersHint: "name:value|name:value", CheckExpected: "Expected status", CheckUser: "User", CheckPassword: "Password",
-	CheckPasswordHint: "Leave empty to keep the current password.", CheckCommand: "Statement", HTTPFields: "HTTP check", MySQLFields: "MySQL check", NewCluster: "Add cluster",
+	CheckPasswordHint: "Leave empty to keep the current password.", CheckCommand: "Statement", NewCluster: "Add cluster",
 	EphemeralChecks: "The health of ephemeral instances depends on their connection or heartbeats.", ClusterSaved: "Saved cluster %s.",
 	ClientBeats: "HTTP heartbeats", ClientPersistent: "Persistent instances", ClientUDP: "UDP push",
 	Service:    "Service",
 	EventNames: InstanceEvents{Registered: "Registered", Reregistered: "Re-registered", Unhealthy: "Unhealthy", Healthy: "Healthy", Removed: "Removed", Probed: "Health check", Overridden: "Overridden", OverrideCleared: "Override removed"},
 	EventDetails: InstanceDetails{
 		NoBeat: "no heartbeat for %s", ConnectionClosed: "connection closed: %s", ConnectionLost: "connection lost", Deregistered: "deregistered", RegisteredUnhealthy: "registered as unhealthy",
-		Replaced: "replaced by the client's new registration", DrainedOffline: "drained, now offline", Weight: "weight %s", Keys: "%s metadata keys",
+		ClosedAfterLoss: "because the connection was lost",
+		Replaced:        "replaced by the client's new registration", DrainedOffline: "drained, now offline", Weight: "weight %s", Keys: "%s metadata keys",
 		Seconds: "%s s", DrainedWithin: "draining over %s", OfflineLater: "offline %s later", Disabled: "online → offline", Enabled: "offline → online",
 		BecameUnhealthy: "healthy → unhealthy", BecameHealthy: "unhealthy → healthy", IDChanged: "instance ID changed",
 		OneRegistrationEnded: "one of two registrations ended (%s); showing the one by %s", NodeDown: "node %s went down, and the client did not reconnect",
@@ -234,7 +233,7 @@ var chineseServices = Services{
 	Delete: "删除服务",
 	Title:  "服务", New: "新建服务", Count: "%s 个服务",
 	Name: "名称", Group: "Group", AllOwners: "全部负责团队",
-	Instances: "实例", Kind: "类型",
+	Instances: "实例",
 	Ephemeral: "临时实例", Persistent: "持久化实例", EphemeralHint: "应用断开连接或停止发送心跳后自动移除", PersistentHint: "手动移除前一直保留，由服务器进行健康检查",
 	HoldTitle: "大量实例同时失联。",
 	HoldText:  "可能是网络故障，因此 %s 个失联实例仍作为健康实例提供给调用方，最多再保留 %s。",
@@ -254,8 +253,7 @@ var chineseServices = Services{
 	Healthy: "健康", Unhealthy: "不健康",
 	ClusterOf: "集群 %s", RegisteredWeight: "注册值 %s",
 	OfflineBy: "已下线 · %s，%s", DrainedBy: "已优雅下线 · %s，%s", OfflineItself: "注册时即为下线",
-	OnlineValues: "上线后生效的值",
-	KeepServing:  "还有 %s 个实例在提供服务。", NoneServing: "没有其他实例在提供服务。",
+	KeepServing: "还有 %s 个实例在提供服务。", NoneServing: "没有其他实例在提供服务。",
 	ChangedBy:       "由 %s 手动修改，%s",
 	Add:             "添加实例",
 	NoInstanceFound: "没有匹配的实例。",
@@ -271,39 +269,40 @@ var chineseServices = Services{
 	DrainBad: "请输入 0 到 604,800 秒（7 天）之间的整数。",
 	Draining: "正在优雅下线 %s。", DrainingUntil: "优雅下线中，%s后下线", DrainStop: "取消优雅下线", DrainStopped: "已取消优雅下线，权重已恢复。", DrainButton: "开始优雅下线",
 	RemovedAgo: "%s移除", InstanceUnknown: "该实例未注册，也没有事件记录。", NotRegistered: "未注册",
-	EffectiveValues: "生效值", By: "来自 %s", OtherClients: "其他注册客户端",
-	OverrideTitle: "编辑实例", OverrideText: "优先于应用注册的值，应用重新注册后依然有效。",
+	By: "来自 %s", OtherClients: "其他注册客户端",
+	OverrideText: "优先于应用注册的值，应用重新注册后依然有效。",
 	AsRegistered: "使用注册值", AsRegisteredIs: "使用注册值：%s",
 	NotFoundNear: "%s 在 %s 中有实例。",
-	WeightHint:   "0 到 10,000；留空则使用注册的权重。部分客户端会忽略权重，要停止所有调用请将实例下线。", MetadataHint: "值为字符串的 JSON 对象；与注册的元数据合并，同名键以此处为准。",
+	WeightHint:   "实例重新注册后依然有效。部分客户端会忽略权重，要停止所有调用请将实例下线。", MetadataHint: "值为字符串的 JSON 对象；与注册的元数据合并，同名键以此处为准。",
 	WeightBad: "请输入 0 到 10,000 之间的权重。", PortBad: "请输入 0 到 65,535 之间的端口。", MetadataBad: "请输入值为字符串、数字或布尔值的 JSON 对象。", MetadataLong: "键与值合计最多 %s 个字符。",
-	OverrideSave: "保存", OverrideReset: "重置为注册值", OverrideSaved: "已更新 %s。", OverrideCleared: "已将 %s 重置为注册值。", NoOverrides: "没有手动修改。",
+	OverrideReset: "重置为注册值", OverrideSaved: "已更新 %s。", OverrideCleared: "已将 %s 重置为注册值。",
 	OverrideStale:      "在您打开页面后，%s 于%s修改了该实例：%s。您的修改尚未生效，再次保存将覆盖对方的修改。",
 	OverrideResetStale: "在您打开页面后，该实例已重置为注册值。您的修改尚未生效，如仍需要请再次保存。",
 	AddTitle:           "添加持久化实例", AddText: "手动移除前一直保留，由服务器进行健康检查。",
 	Added: "已添加 %s。", Port: "端口", Cluster: "集群", ClusterHint: "字母、数字和 -，默认为 DEFAULT。", WrongKind: "该服务使用由应用注册的临时实例，同一服务不能混用实例类型。",
 	Remove: "移除实例", RemoveTitle: "移除该实例？", RemoveText: "移除后，调用方不再收到该实例。", Removed: "已移除 %s。", Restored: "已恢复 %s。",
 	MarkHealthy: "标记为健康", MarkUnhealthy: "标记为不健康", HealthUpdated: "已设置 %s 的健康状态。",
-	NodeOf: "责任节点", Since: "注册时间", Beats: "心跳", BeatTimes: "每 %s一次，%s后不健康，%s后移除",
+	Since: "注册时间", Beats: "心跳", BeatTimes: "每 %s一次，%s后不健康，%s后移除",
 	ThresholdLabel: "保护阈值", ThresholdHint: "0 到 1。健康实例比例降到该值时，客户端会收到全部实例，并将其视为健康实例。0 表示关闭。",
 	ThresholdBad: "请输入 0 到 1 之间的保护阈值。", ServiceMetadataHint: "值为字符串的 JSON 对象。",
 	OwnerHint: "负责该服务的团队。", OwnerTwice: "元数据中有另一个 owner：%s。请先在元数据中删除。",
 	Selector: "服务路由类型", SelectorNone: "无：客户端收到全部实例", SelectorLabel: "标签", SelectorHint: "示例：CONSUMER.label.zone = PROVIDER.label.zone 仅返回与客户端 zone 相同的实例。",
 	Expression: "表达式", SelectorBad: "表达式无效。格式为 CONSUMER.label.A = PROVIDER.label.A，多个条件以 & 连接。",
-	SettingsBy: "由 %s 设置，%s",
-	LastCheck:  "最近的健康检查请求", NoCheckYet: "暂无",
+	SettingsBy:    "由 %s 设置，%s",
+	NoCheckYet:    "暂无",
 	ClustersTitle: "集群与健康检查", ClustersText: "按集群设置持久化实例的健康检查。", Checker: "健康检查",
 	CheckTCP: "TCP 连接", CheckHTTP: "HTTP 请求", CheckMySQL: "MySQL 语句", CheckGRPC: "gRPC 健康检查协议", CheckNone: "无：手动设置",
 	CheckPort: "健康检查端口", CheckPortHint: "未选择检查实例端口时使用。", UseInstancePort: "检查每个实例的端口",
 	CheckPath: "路径", CheckHeaders: "请求头", CheckHeadersHint: "格式为“名称:值|名称:值”", CheckExpected: "期望的状态码", CheckUser: "用户名", CheckPassword: "密码",
-	CheckPasswordHint: "留空则保留现有密码。", CheckCommand: "语句", HTTPFields: "HTTP 检查", MySQLFields: "MySQL 检查", NewCluster: "添加集群",
+	CheckPasswordHint: "留空则保留现有密码。", CheckCommand: "语句", NewCluster: "添加集群",
 	EphemeralChecks: "临时实例的健康状态由连接或心跳决定。", ClusterSaved: "已保存集群 %s。",
 	ClientBeats: "HTTP 心跳", ClientPersistent: "持久化实例", ClientUDP: "UDP 推送",
 	Service:    "服务",
 	EventNames: InstanceEvents{Registered: "注册", Reregistered: "重新注册", Unhealthy: "变为不健康", Healthy: "恢复健康", Removed: "移除", Probed: "健康检查", Overridden: "手动修改", OverrideCleared: "重置为注册值"},
 	EventDetails: InstanceDetails{
 		NoBeat: "%s没有心跳", ConnectionClosed: "连接已关闭：%s", ConnectionLost: "连接中断", Deregistered: "主动注销", RegisteredUnhealthy: "注册为不健康",
-		Replaced: "被客户端的新注册替换", DrainedOffline: "优雅下线完成", Weight: "权重 %s", Keys: "元数据 %s 项",
+		ClosedAfterLoss: "因连接中断",
+		Replaced:        "被客户端的新注册替换", DrainedOffline: "优雅下线完成", Weight: "权重 %s", Keys: "元数据 %s 项",
 		Seconds: "%s 秒", DrainedWithin: "在 %s内优雅下线", OfflineLater: "%s后下线", Disabled: "在线 → 已下线", Enabled: "已下线 → 在线",
 		BecameUnhealthy: "健康 → 不健康", BecameHealthy: "不健康 → 健康", IDChanged: "实例 ID 已改变",
 		OneRegistrationEnded: "两个注册之一已结束（%s），现显示 %s 的注册", NodeDown: "节点 %s 已宕机，且客户端没有重新连接",

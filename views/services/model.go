@@ -5,7 +5,6 @@ import (
 	"github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/layout"
-	"github.com/nacre-server/nacre/views/outcome"
 )
 
 // Select is a drop-down list in a filter.
@@ -41,8 +40,7 @@ type Form struct {
 	Confirms bool
 }
 
-// FormField is part of a form: a single-line or multi-line field, a drop-down list, a checkbox, or the
-// heading of the following fields.
+// FormField is part of a form: a single-line or multi-line field, a drop-down list or a checkbox.
 type FormField struct {
 	Field components.Field
 	// If Check is set, the field is a checkbox. If Rows is set, it is a multi-line field with that many rows. If
@@ -51,13 +49,20 @@ type FormField struct {
 	Options []components.Option
 	Check   bool
 	Checked bool
-	Title   string
-	// CheckType is the type of health check to which the field applies. The field is hidden for other types.
-	// "" means all types.
-	CheckType string
+	// Only names the choice for which the field is shown: "http" or "mysql" for these health checks, "check" for any health check,
+	// "port" for one with a fixed port, "label" for that selector, or "" for always.
+	Only string
 	// SliderMax is the maximum of a slider next to the field, "" for no slider. Step is the step size of the
 	// slider.
 	SliderMax, Step string
+}
+
+// class returns the class that hides the field unless it applies. A field with an error is always shown.
+func (f FormField) class() string {
+	if f.Only == "" || f.Field.Error != "" {
+		return ""
+	}
+	return "only-" + f.Only
 }
 
 // value returns the field's value as text, "" for none.
@@ -87,30 +92,17 @@ type FormPage struct {
 // Settings is the page with the settings of a service. New links to the form that adds a cluster of instances to the service.
 type Settings struct {
 	layout.Page
-	Crumbs           []components.Crumb
+	Crumbs []components.Crumb
+	// Form has the fields of the service, and submits those of the clusters, too. Its Back discards the edits.
 	Form             Form
 	LastChange, Note string
-	Clusters         []clients.Link
+	Clusters         []Cluster
 	New              clients.Link
 }
 
-// InstanceDetail is the page of an instance.
-type InstanceDetail struct {
-	layout.Page
-	Crumbs []components.Crumb
-	Answer []components.State
-	Live   clients.Refresh
-	// Incident is nil unless its service is failing.
-	Incident   *outcome.Incident
-	Host       clients.Link
-	FactsTitle string
-	Facts      []components.Fact
-	Metadata   []components.Fact
-	Events     []clients.Event
-	Override   Form
-	LastChange string
-	// Each form is nil if its action isn't available for the instance. SetHealth is only available for persistent
-	// instances without health checks.
-	Drain, StopDrain, Reset, Toggle, SetHealth *Form
-	Remove                                     *components.Confirm
+// Cluster is the folded row of a cluster's settings. Check names its health check, and Title names it in the bar of unsaved changes.
+type Cluster struct {
+	Name, Title, Check string
+	Fields             []FormField
+	Open               bool
 }

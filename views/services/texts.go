@@ -12,7 +12,7 @@ type Texts struct {
 	Incident, Lost, Failing, Offline, NotReceived, OfflineIn        string
 	FailingCheck, StillCalled, NoResult                             string
 	CalledBy, Calls, LastChange, ViewAll, Settings, Activity        string
-	Revision, EarlierRevision, Canary                               string
+	Canary                                                          string
 	Promote, PromoteKeys, PendingKeys, HotFix, PendingUnknown       string
 	Missing, Unpublished, MoreFiles, MoreStages                     string
 	NothingSince                                                    string // placeholder: time
@@ -65,8 +65,6 @@ var texts = i18n.Add(&Texts{
 	ViewAll:          "View all %s",
 	Settings:         "Service settings",
 	Activity:         "View activity",
-	Revision:         "Revision %s",
-	EarlierRevision:  "Earlier revision",
 	Canary:           "Canary",
 	Promote:          "Promote",
 	PromoteKeys:      "Promote %s key{|s}",
@@ -124,8 +122,6 @@ var texts = i18n.Add(&Texts{
 	ViewAll:          "查看全部 %s 个",
 	Settings:         "服务设置",
 	Activity:         "查看动态",
-	Revision:         "版本 %s",
-	EarlierRevision:  "较早的版本",
 	Canary:           "灰度版本",
 	Promote:          "同步",
 	PromoteKeys:      "同步 %s 个键",

@@ -85,28 +85,26 @@ func siteWithTwoClients(t *testing.T) (s *site, slow *listener, revision uint64)
 func TestListenersPageShowsSyncState(t *testing.T) {
 	t.Parallel()
 	s, slow, _ := siteWithTwoClients(t)
-	a := s.get(listenersOf).is(200, "1/2 received", "1 pending, longest for 42 s", "10.0.0.1:5001", "orders", "Java 3.1.0", "zone=east",
-		"10.0.0.2:5002", "172.16.0.2", "Pending for 42 s", "Never", "Notify 1 client")
-	a.hides("module=config", "All 2")
-	if strings.Index(a.body, "10.0.0.2:5002") > strings.Index(a.body, "10.0.0.1:5001") {
-		t.Error("who is behind does not stand first")
-	}
-	for _, want := range []string{`data-pace="1000"`, `<progress value="1" max="2"`, `role="status"`, `aria-label="Notify 10.0.0.2:5002"`} {
+	const sentence = "1 of 2 clients has not received it."
+	a := s.get(listenersOf).is(200, "Notify 1 client").hides("All 2", "1/2 received")
+	a.wantOrder(sentence, "Not received 1", "172.16.0.2 =2+3 Pending for 42 s.", "2 in 2 applications", "=2+3 0/1", "orders 1/1 Java 3.1.0 10.0.0.1")
+	for _, want := range []string{`data-pace="1000"`, `role="status"`, `aria-label="Notify 172.16.0.2"`, `title="10.0.0.1:5001 · zone=east · Last push`} {
 		if !strings.Contains(a.body, want) {
 			t.Errorf("the page has no %s", want)
 		}
 	}
+	const quickRow, slowRow = "orders 1/1", "=2+3 0/1"
 	for name, tc := range map[string]struct {
 		query       string
 		shown, gone string
 	}{
-		"those that lack it": {"&state=behind", "10.0.0.2:5002", "10.0.0.1:5001"},
-		"those that have it": {"&state=inSync", "10.0.0.1:5001", "10.0.0.2:5002"},
-		"by application":     {"&text=ORD", "10.0.0.1:5001", "10.0.0.2:5002"},
-		"by label":           {"&text=app_zone%3Deast", "10.0.0.1:5001", "10.0.0.2:5002"},
-		"nobody":             {"&state=canary", "No matching clients", "10.0.0.1:5001"},
+		"those that lack it": {query: "&state=behind", shown: slowRow, gone: quickRow},
+		"those that have it": {query: "&state=inSync", shown: quickRow, gone: slowRow},
+		"by application":     {query: "&text=ORD", shown: quickRow, gone: slowRow},
+		"by label":           {query: "&text=app_zone%3Deast", shown: quickRow, gone: slowRow},
+		"nobody":             {query: "&state=canary", shown: "No matching clients", gone: quickRow},
 	} {
-		t.Run(name, func(t *testing.T) { s.get(listenersOf+tc.query).is(200, tc.shown, "1/2 received").hides(tc.gone) })
+		t.Run(name, func(t *testing.T) { s.get(listenersOf+tc.query).is(200, tc.shown, sentence).hides(tc.gone) })
 	}
 	slow.listen(appKey, "a: 2")
 	if a := s.get(listenersOf).is(200, "All 2 received"); !strings.Contains(a.body, `data-pace="3000"`) {
@@ -114,11 +112,11 @@ func TestListenersPageShowsSyncState(t *testing.T) {
 	}
 }
 
-func TestDeliveryBarShowsDurationAfterPublish(t *testing.T) {
+func TestClientsTabShowsDurationAfterPublish(t *testing.T) {
 	t.Parallel()
 	s, slow, revision := siteWithTwoClients(t)
 	after := listenersOf + "&published=" + number(revision)
-	s.get(after).is(200, "1/2 received", "Revision "+number(revision)+" was published 42 s ago.")
+	s.get(after).is(200, "1 of 2 clients has not received it.").hides("A newer revision")
 	s.later(-41600 * time.Millisecond)
 	if a := s.get(after); !strings.Contains(a.body, `data-pace="300"`) {
 		t.Error("the page is not read anew at once")
@@ -127,7 +125,7 @@ func TestDeliveryBarShowsDurationAfterPublish(t *testing.T) {
 	slow.listen(appKey, "a: 2")
 	s.get(after).is(200, "All 2 received after 42.0 s")
 	s.publish("public", "g", "app.yaml", "a: 3", "bob")
-	s.get(after).is(200, "0/2 received", "A newer revision has been published")
+	s.get(after).is(200, "2 of 2 clients have not received it.", "A newer revision has been published")
 	s.get("/console/config/clients?ns=public&group=g&dataId=nobody&published=1").is(200, "No clients", "Nothing reads it now.")
 }
 
@@ -189,8 +187,8 @@ func TestClientListAndDetailPages(t *testing.T) {
 	s.get("/console/applications/clients?state=behind").is(200, "10.0.0.2:5002").hides("10.0.0.1:5001")
 	s.get("/console/applications/clients?text=orders").is(200, "10.0.0.1:5001").hides("10.0.0.2:5002")
 	s.get("/console/applications/clients?transport=http").is(200, "No matching clients", "Show all")
-	s.get("/console/client?id=quick-id").is(200, "orders", "Nacos-Java-Client:v3.1.0", "Labels app_zone=east, module=config", "app.yaml public / g Received", "Connected 42 s ago")
-	s.get("/console/client?id=slow-id").is(200, "1 change not received", "Pending for 42 s")
+	s.get("/console/client?id=quick-id").is(200, "orders", "Nacos-Java-Client:v3.1.0", "Labels app_zone=east, module=config", "app.yaml g Revision", "Connected 42 s ago")
+	s.get("/console/client?id=slow-id").is(200, "It has not received the last change of app.yaml.", "Pending for 42 s")
 	slow.Close()
 	s.get("/console/client?id=slow-id").is(404, "Client not connected", "disconnected")
 	s.get("/console/client?id=").is(404, "Client not connected")
@@ -221,8 +219,8 @@ func TestClientSuppliedTextIsEscaped(t *testing.T) {
 	c := s.connectListener(delivery.Client{ID: `"><script>`, IP: evil, Remote: "[::1]:7", App: evil, SDK: evil, Tag: evil, Labels: map[string]string{"app_" + evil: evil}})
 	c.listen(appKey, "a: 1")
 	for _, path := range []string{listenersOf, "/console/applications/clients", "/console/client?id=" + url.QueryEscape(`"><script>`)} {
-		if a := s.get(path).is(200, evil, "[::1]:7"); strings.Contains(a.body, "<img src=x") || strings.Contains(a.body, `"><script>`) {
-			t.Errorf("%s has it as markup", path)
+		if a := s.get(path).is(200, evil); !strings.Contains(a.body, "[::1]:7") || strings.Contains(a.body, "<img src=x") || strings.Contains(a.body, `"><script>`) {
+			t.Errorf("%s lacks the socket, or has the text as markup", path)
 		}
 	}
 }
@@ -258,10 +256,10 @@ func TestHeartbeatAndUDPClientsHaveListEntryAndPage(t *testing.T) {
 		t.Error("the heading doesn't reverse the order, or the filter loses it")
 	}
 	beats := "/console/client?id=" + url.QueryEscape("10.0.0.1:80#true")
-	s.get(beats).is(200, "Instances 10.0.0.1:80 orders", "Last seen", "Other clients at this address", "10.0.0.1:5001 gRPC", "10.0.0.1:54000 UDP push").hides("10.0.0.9")
-	s.get("/console/client?id="+url.QueryEscape("10.0.0.1:54000#udp")).is(200, "Calls", "orders public", "Last seen", "10.0.0.1:80 HTTP heartbeats")
-	s.get("/console/client?id=quick-id").is(200, "app.yaml", "10.0.0.1:1 a 10.0.0.1:1 b 10.0.0.1:1 c", "Other clients at this address", "10.0.0.1:80 HTTP heartbeats")
-	s.get(beats, "Accept-Language", "zh-CN").is(200, "同一地址的其他客户端", "最近活动", "UDP 推送")
+	s.get(beats).is(200, "Instances 10.0.0.1:80 orders", "Last seen", "Other clients at this address", "orders 10.0.0.1:5001", "orders 10.0.0.1:54000").hides("10.0.0.9")
+	s.get("/console/client?id="+url.QueryEscape("10.0.0.1:54000#udp")).is(200, "Calls", "orders 2/2 online", "Last seen", "orders 10.0.0.1:80")
+	s.get("/console/client?id=quick-id").is(200, "app.yaml", "10.0.0.1:1 a 10.0.0.1:1 b 10.0.0.1:1 c", "Other clients at this address", "orders 10.0.0.1:80")
+	s.get(beats, "Accept-Language", "zh-CN").is(200, "同一地址的其他客户端", "最近活动", "HTTP 心跳")
 	s.get("/console/applications/clients", "Accept-Language", "zh-CN").is(200, "3 个客户端已连接", "HTTP 心跳")
 	s.get("/console/find?q=54000").is(200, `"text":"10.0.0.1:54000"`)
 
@@ -298,7 +296,7 @@ func TestClientPaginationSpansConfigAndNamingClients(t *testing.T) {
 	if n := strings.Count(second.body, `id="c-`); n != 20 {
 		t.Errorf("%d rows are on the second page", n)
 	}
-	s.get("/console/client?id="+url.QueryEscape("10.0.2.7:80#true")).is(200, "10.0.2.7:80").hides("Other clients at this address")
+	s.follow(s.get("/console/client?id="+url.QueryEscape("10.0.2.7:80#true"))).is(200, "10.0.2.7:80").hides("Other clients at this address")
 	s.get("/console/client?id=c00").is(200, "Other clients at this address", "Show all")
 }
 

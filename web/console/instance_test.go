@@ -45,7 +45,7 @@ func TestStaleInstanceFormDoesNotOverwriteNewerOverride(t *testing.T) {
 	}
 	of.Set("shown", shownIn(a)) // the user has seen the conflict and submits anyway
 	of.Set("enabled", "false")
-	s.follow(s.post("/console/instance", of)).is(200, "2 · registered as 1")
+	s.follow(s.post("/console/instance", of)).is(200, "1 → 2")
 
 	// Callers of the Nacos APIs are often anonymous.
 	set(naming.Actor{IP: "10.0.0.7"}, naming.Patch{Weight: new(8.0)})
@@ -56,7 +56,7 @@ func TestStaleInstanceFormDoesNotOverwriteNewerOverride(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.post("/console/instance", of).is(409, "The overrides were reset")
-	s.get(page).is(200, "No overrides")
+	s.get(page).is(200).hides("Overridden by nacos,", "Reset overrides")
 }
 
 func TestHeartbeatTimesAreNotRounded(t *testing.T) {
@@ -162,10 +162,10 @@ func TestPageNumberPastEndShowsLastPage(t *testing.T) {
 	for path, shown := range map[string]string{
 		"/console/services?page=7":                                                 "orders 1/1",
 		"/console/applications/clients?page=7":                                     "10.0.0.1:5001",
-		listenersOf + "&page=7":                                                    "10.0.0.1:5001",
+		listenersOf + "&page=7":                                                    "orders 1/1",
 		pageOf("/console/service", serviceParams(ordersKey, "page", "7")):          "10.0.0.1 80",
-		"/console/client?id=quick-id&page=7":                                       "app.yaml",
-		"/console/client?" + url.Values{"id": {"c-1"}, "services": {"7"}}.Encode(): "orders public",
+		"/console/client?id=slow-id&page=7":                                        "app.yaml",
+		"/console/client?" + url.Values{"id": {"c-1"}, "services": {"7"}}.Encode(): "Calls orders",
 	} {
 		s.get(path).is(200, shown)
 	}

@@ -16,7 +16,7 @@ func TestClientsTabNamesAListenerAfterItsProcess(t *testing.T) {
 	s.listen("for-configurations", "10.0.0.2", "unknown", "a.txt")
 	atEnd(t, s.Delivery().Open(delivery.Client{ID: "for-services", Transport: delivery.GRPC, IP: "10.0.0.2"}, noopNotifier{}).Close)
 	s.connection("for-services", naming.Key{Namespace: "public", Group: "g", Name: "sales"}, "10.0.0.2")
-	s.get("/console/config/clients"+keyQuery("a.txt")).is(http.StatusOK, "sales 10.0.0.2:1")
+	s.get("/console/config/clients"+keyQuery("a.txt")).is(http.StatusOK, "10.0.0.2 sales")
 }
 
 func TestCanaryRevisionShowsTheTypeOfItsConfiguration(t *testing.T) {

@@ -102,7 +102,11 @@ func TestEveryNodeShowsTheWholeCluster(t *testing.T) {
 		}
 	}
 	for _, s := range sites {
-		s.shows("/console/config/clients?ns=public&group=g&dataId=a", "All 3 received", strings.TrimPrefix(sites[0].URL, "http://"), strings.TrimPrefix(sites[2].URL, "http://"))
+		const tab = "/console/config/clients?ns=public&group=g&dataId=a"
+		s.shows(tab, "All 3 received")
+		if node := strings.TrimPrefix(sites[2].URL, "http://"); !strings.Contains(s.get(tab).body, "10.1.2.3:1 · "+node) {
+			t.Errorf("the tooltip of a client doesn't name its node %s", node)
+		}
 		s.shows("/console/applications/clients?all=1", "10.1.2.3:1")
 		s.shows("/console/applications?all=1", "Unnamed 1 client", "beats 1/1")
 		s.shows("/console/service?ns=public&group=DEFAULT_GROUP&name=beats", "Called by")
@@ -217,12 +221,20 @@ func TestNamingPagesReportUnreachableNodesAndFailedWrites(t *testing.T) {
 	s.shows("/console/client?id=far", "10.1.2.3:1")
 	s.shows(pageOf("/console/service", serviceParams(k)), "10.0.0.1 3306")
 	c.Close()
+	s.publish("public", "g", "app.yaml", "a: 1", "alice")
+	s.subscriber("near", "127.0.1.1", "orders", "a: 1")
+	s.subscriber("nearby", "127.0.1.2", "orders", "a: 1")
+	s.shows(listenersOf, "All 2 received")
+	s.shows("/console/client?id=near", "every change")
 	for _, other := range sites[1:] {
 		if err := other.Stop(); err != nil {
 			t.Log(err) // expected without a quorum: no other node can take over
 		}
 	}
 	s.shows("/console/client?id=far", "Client not found", "Some nodes did not respond", strings.TrimPrefix(sites[1].URL, "http://"))
+	for _, path := range []string{listenersOf, "/console/client?id=near"} {
+		s.get(path).is(200, "Some nodes did not respond", strings.TrimPrefix(sites[1].URL, "http://")).hides("All 2", "every change")
+	}
 	s.shows("/console/config/edit/receivers?ns=public&group=g&dataId=a", "Clients unknown")
 	for _, path := range []string{"/console/services?ns=public", pageOf("/console/service", serviceParams(k))} {
 		s.shows(path, "Some nodes did not respond. Their data is not included")

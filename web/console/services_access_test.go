@@ -51,7 +51,7 @@ func TestServicesFollowPermissions(t *testing.T) {
 	if strings.Contains(settings.body, "<textarea") {
 		t.Error("the settings are a form for a reader")
 	}
-	reader.get(pageOf("/console/service/cluster", serviceParams(k, "cluster", "DEFAULT"))).is(http.StatusOK, "TCP").hides("Save")
+	reader.follow(reader.get(pageOf("/console/service/cluster", serviceParams(k, "cluster", "DEFAULT")))).is(http.StatusOK, "TCP").hides("Save")
 	reader.get(pageOf("/console/instance", one)).is(http.StatusOK, "Online").hides("Take offline", "Start draining", "Apply")
 	reader.get("/console/services/new?ns=dev").is(http.StatusForbidden, "can't view this page")
 	reader.get(pageOf("/console/service/add", serviceParams(k))).is(http.StatusForbidden)
@@ -110,7 +110,7 @@ func TestClientsFollowPermissions(t *testing.T) {
 	for _, id := range []string{"secret", "group", "idle", "services", "10.0.0.6:80#true"} {
 		shop.get("/console/client?id="+url.QueryEscape(id)).is(http.StatusNotFound, "Client not connected").hides("10.0.0.2", "vault", "sales")
 	}
-	reader.get("/console/client?id=services").is(http.StatusOK, "sales")
+	reader.follow(reader.get("/console/client?id=services")).is(http.StatusOK, "sales")
 	shop.get("/console/connect?ns=dev").is(http.StatusOK, "1 client connected").hides("10.0.0.")
 }
 

@@ -71,7 +71,7 @@ func TestUnhealthyInstanceShowsItsReasonFirst(t *testing.T) {
 	k.Name = "db"
 	const reason = "TCP: connection refused"
 	s.shows(pageOf("/console/service", serviceParams(k)), fmt.Sprint(ip, " ", port, " 1 Unhealthy ", reason))
-	s.get(pageOf("/console/instance", serviceParams(k, "ip", ip, "port", strconv.Itoa(port)))).wantOrder("Unhealthy", reason, "Effective values")
+	s.get(pageOf("/console/instance", serviceParams(k, "ip", ip, "port", strconv.Itoa(port)))).wantOrder("Unhealthy", reason, "Weight")
 }
 
 func TestOfflineInstanceIsOnlyOffline(t *testing.T) {
@@ -82,7 +82,7 @@ func TestOfflineInstanceIsOnlyOffline(t *testing.T) {
 	s.post("/console/service/instances", serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline")).is(http.StatusSeeOther)
 	s.get(pageOf("/console/service", serviceParams(ordersKey))).is(http.StatusOK, "1 instance online, 1 offline.", "10.0.0.1 80 1 Offline · nacos", "10.0.0.2 80 1 Online")
 	s.get(pageOf("/console/service", serviceParams(ordersKey, "state", "healthy"))).is(http.StatusOK, "10.0.0.2 80").hides("10.0.0.1 80")
-	s.get(pageOf("/console/instance", serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80"))).is(http.StatusOK, "Offline · nacos", "Values when online").hides("Effective values")
+	s.get(pageOf("/console/instance", serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80"))).is(http.StatusOK, "Offline · nacos", "1 other instance keeps serving.").hides("Online,")
 }
 
 func TestClientsHaveNameAndRealNamespace(t *testing.T) {
@@ -97,7 +97,7 @@ func TestClientsHaveNameAndRealNamespace(t *testing.T) {
 	s.connectListener(delivery.Client{ID: "nameless", IP: "10.0.0.3", Remote: "10.0.0.3:5001"})
 	a := s.get("/console/applications/clients").is(http.StatusOK, "till 10.0.0.1:5001", "sales 10.0.0.2:5001", "10.0.0.3:5001", "Development Received", "Development Connected")
 	a.hides("public", "Unnamed", "10.0.0.3:5001 10.0.0.3:5001")
-	s.get("/console/client?id=seller").is(http.StatusOK, "sales", "Namespace Development")
+	s.get("/console/client?id=seller").to("/console/instance?cluster=DEFAULT&group=g&ip=10.0.0.2&name=sales&ns=dev&port=80")
 	s.get("/console/client?"+url.Values{"id": {"labeled"}}.Encode()).is(http.StatusOK, "till", "Namespace Development")
 }
 

@@ -178,23 +178,23 @@ func TestInstanceOverrideIsAppliedAndReverted(t *testing.T) {
 	s.register("orders", "10.0.0.1", 80, "metadata", `{"zone":"east"}`)
 	of := serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT")
 	one := pageOf("/console/instance", of)
-	s.get(one).is(200, "10.0.0.1:80", "Online. Health not checked.", "Transport HTTP heartbeats", "Events", "registered", "by 127.0.0.1", "No overrides", "zone east", "As registered: Online")
+	s.get(one).is(200, "10.0.0.1:80", "Online, with weight 1. Health not checked.", "Services HTTP heartbeats", "Events", "registered", "by 127.0.0.1", "zone east", "As registered: Online")
 	typed := func(weight, metadata, enabled string) url.Values {
 		q := serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT", "weight", weight, "metadata", metadata, "enabled", enabled)
 		q.Set("shown", s.overrideField(one))
 		return q
 	}
-	page := s.follow(s.post("/console/instance", typed("0.5", `{"zone":"west","canary":true,"n":1}`, ""))).is(200, "Overridden by nacos", "0.5 · registered as 1", "zone west", "canary true", "Overridden", "Reset overrides")
+	page := s.follow(s.post("/console/instance", typed("0.5", `{"zone":"west","canary":true,"n":1}`, ""))).is(200, "Overridden by nacos", "1 → 0.5", "zone west", "canary true", "Overridden", "Reset overrides")
 	if i := s.visibleInstance(ordersKey, "10.0.0.1"); i.Weight != 0.5 || len(i.Metadata) != 3 {
 		t.Errorf("clients see %+v", i)
 	}
 	s.get(one, "Accept-Language", "zh-CN").is(200, "权重 0.5, 元数据 3 项", "手动修改")
-	second := s.follow(s.post("/console/instance", typed("", `{"zone":"west"}`, "true"))).is(200, "zone west").hides("registered as 1")
+	second := s.follow(s.post("/console/instance", typed("", `{"zone":"west"}`, "true"))).is(200, "zone west").hides("1 → 0.5")
 	s.undo(page)
 	s.get(one).is(200, "zone west") // the first change can't be undone before the second
 	s.undo(second)
 	s.undo(page)
-	s.get(one).is(200, "No overrides", "Override removed")
+	s.get(one).is(200, "Override removed").hides("Reset overrides")
 	for name, tc := range map[string]struct{ weight, metadata, says string }{
 		"a weight below nothing":   {"-1", "", "Enter a weight from 0 to 10,000."},
 		"a weight that is no one":  {"NaN", "", "Enter a weight"},
@@ -320,7 +320,10 @@ func TestServiceAndClusterSettings(t *testing.T) {
 		t.Errorf("it is described as %+v", d)
 	}
 	s.post("/console/service/settings", serviceParams(ordersKey, "threshold", "-0.1")).is(400, "from 0 to 1")
-	s.get(pageOf("/console/service/cluster", serviceParams(ordersKey, "cluster", "DEFAULT"))).is(200, "Cluster DEFAULT", "Health check")
+	released := pageOf("/console/service/cluster", serviceParams(ordersKey, "cluster", "DEFAULT"))
+	if a := s.follow(s.get(released)).is(200, "Health check"); !strings.Contains(a.body, `id="cluster-DEFAULT" open`) {
+		t.Error("the address of a cluster doesn't open its row")
+	}
 	cluster := serviceParams(ordersKey, "cluster", "DEFAULT", "checker", "MYSQL", "ownPort", "true", "user", "probe", "password", "secret", "command", "SELECT 2")
 	s.follow(s.post("/console/service/cluster", cluster)).is(200, "MySQL")
 	cluster.Del("password")
@@ -329,7 +332,7 @@ func TestServiceAndClusterSettings(t *testing.T) {
 	if c := s.Naming().State().Cluster(ordersKey, "DEFAULT"); c.Checker.Password != "secret" || c.Checker.Command != "SELECT 3" || !c.UseInstancePort {
 		t.Errorf("it is described as %+v", c)
 	}
-	if a := s.get(pageOf("/console/service/cluster", serviceParams(ordersKey, "cluster", "DEFAULT"))); strings.Contains(a.body, "secret") {
+	if a := s.get(settings); strings.Contains(a.body, "secret") {
 		t.Error("the page shows the password")
 	}
 	s.post("/console/service/cluster", serviceParams(ordersKey, "cluster", "a_b", "checker", "TCP", "port", "99999")).is(400, "from 0 to 65,535")
@@ -380,8 +383,8 @@ func TestSubscriberListAndClientPage(t *testing.T) {
 		}
 	}
 	s.get(subscribers).is(200, "Received").hides("1 change not")
-	s.get("/console/client?id=c-1").is(200, "Instances 10.0.0.7:8080 shop", "orders public / DEFAULT_GROUP Received Cluster DEFAULT")
-	s.get("/console/client?id="+url.QueryEscape("10.0.0.1:80#true")).is(200, "HTTP heartbeats", "Instances 10.0.0.1:80 orders")
+	s.follow(s.get("/console/client?id=c-1")).is(200, "shop 10.0.0.7:8080", "orders Cluster DEFAULT 2/2 online Received")
+	s.follow(s.get("/console/client?id="+url.QueryEscape("10.0.0.1:80#true"))).is(200, "HTTP heartbeats", "orders 10.0.0.1:80")
 	s.get(pageOf("/console/service", serviceParams(naming.Key{Namespace: "public", Group: "g", Name: "shop"}))).is(200, "10.0.0.7 8080 1 Online", "Calls orders 2/2")
 	s.get(pageOf("/console/applications/clients", serviceParams(naming.Key{Namespace: "public", Group: "g", Name: "shop"}))).is(200, "No connected clients")
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/views/environments"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/clientview"
 	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
@@ -49,7 +50,7 @@ func routes(r *page.Router) {
 	r.Get(page.PathConfig+"/"+page.TabHistory, on((*view).history))
 	r.Get(page.PathVersion, on((*view).version))
 	r.Get(pathCompare, on((*view).compare))
-	r.Get(page.PathConfig+"/"+page.TabClients, on((*view).listeners))
+	r.Get(pathListeners, on((*view).listeners))
 	r.Get(pathListenersCSV, page.Download(on((*view).listenersCSV)))
 	r.Post(pathAgain, on((*view).retry))
 	r.Get(page.PathConfig+"/"+page.TabCanary, func(r *page.Request) error { // a tab of earlier releases
@@ -66,6 +67,8 @@ type view struct {
 	*page.Request
 	key   config.Key // read from the request
 	known *status
+	// applications names the clients that report no application.
+	applications clientview.Applications
 	// broken means that the published version has caused a failure. The head of a page sets it.
 	broken bool
 	// editingStamp identifies the notices about editing. The head of a page sets it.
@@ -106,6 +109,9 @@ func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 	h.StatusURL = page.ConfigURL(k, page.TabContent, "status", "1", "tab", tab, paramEditing, v.editingStamp)
 	h.PaceMs = page.PaceCalm
 	v.addOutcomes(&h)
+	if tab == page.TabClients {
+		v.addDelivery(&h, item)
+	}
 	if b := v.result(item); b != nil {
 		h.Banners = append(h.Banners, *b)
 	}
@@ -117,7 +123,10 @@ func (v *view) head(k config.Key, item *ops.Item, tab string) views.Head {
 	}
 	h.Menu = []views.Link{{Text: w.TabSnippets, Href: page.ConfigURL(k, page.TabSnippets)}}
 	for i := range status.canaries {
-		h.Banners, h.PaceMs = append(h.Banners, v.banner(item, &status.canaries[i])), page.PaceWarm
+		h.Banners = append(h.Banners, v.banner(item, &status.canaries[i]))
+		if h.PaceMs == page.PaceCalm {
+			h.PaceMs = page.PaceWarm
+		}
 	}
 	if e := item.Formal; e != nil {
 		changed := v.Moment(e.ModifiedMs)

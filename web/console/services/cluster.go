@@ -50,12 +50,13 @@ func clusterValues(c *naming.Cluster) formValues {
 	return f
 }
 
+// clusterSettings shows the form that adds a cluster. The address of an existing one leads to its row in the service's settings.
 func (v *view) clusterSettings() error {
-	c := *naming.DefaultClusterOf(v.key, v.Ctx.Query("cluster"))
-	if c.Name != "" {
-		c = v.reader.Cluster(c.Name)
+	name := v.Ctx.Query("cluster")
+	if slices.ContainsFunc(v.reader.Clusters(), func(c naming.Cluster) bool { return c.Name == name }) {
+		return v.Redirect(page.ServiceURL(pathServiceSettings, v.key, "cluster", name))
 	}
-	return v.showCluster(fiber.StatusOK, c.Name, c.Name == "", newForm(clusterValues(&c)), nil)
+	return v.showCluster(fiber.StatusOK, name, true, newForm(clusterValues(naming.DefaultClusterOf(v.key, name))), nil)
 }
 
 // showCluster shows the settings form of a cluster. The name can be edited only if the form adds a cluster.
@@ -95,16 +96,14 @@ func (v *view) clusterFields(f *editedForm, wrong fieldErrors) []views.FormField
 	}
 	return []views.FormField{
 		{Field: components.Field{Name: "checker", Label: w.Checker}, Options: options(f.get("checker"), kinds...)},
-		{Field: components.Field{Name: "ownPort", Label: w.UseInstancePort}, Check: true, Checked: f.get("ownPort") == "true"},
-		{Field: typed(components.Field{Name: "port", Label: w.CheckPort, Hint: w.CheckPortHint})},
-		{Title: w.HTTPFields, CheckType: "http"},
-		{Field: typed(components.Field{Name: "path", Label: w.CheckPath, Placeholder: "/health"}), CheckType: "http"},
-		{Field: typed(components.Field{Name: "headers", Label: w.CheckHeaders, Hint: w.CheckHeadersHint}), CheckType: "http"},
-		{Field: typed(components.Field{Name: "expected", Label: w.CheckExpected, Placeholder: "200"}), CheckType: "http"},
-		{Title: w.MySQLFields, CheckType: "mysql"},
-		{Field: typed(components.Field{Name: "user", Label: w.CheckUser, Autocomplete: "off"}), CheckType: "mysql"},
-		{Field: password, CheckType: "mysql"},
-		{Field: typed(components.Field{Name: "command", Label: w.CheckCommand, Placeholder: "SELECT 1"}), CheckType: "mysql"},
+		{Field: components.Field{Name: "ownPort", Label: w.UseInstancePort}, Check: true, Checked: f.get("ownPort") == "true", Only: "check"},
+		{Field: typed(components.Field{Name: "port", Label: w.CheckPort, Hint: w.CheckPortHint}), Only: "port"},
+		{Field: typed(components.Field{Name: "path", Label: w.CheckPath, Placeholder: "/health"}), Only: "http"},
+		{Field: typed(components.Field{Name: "headers", Label: w.CheckHeaders, Hint: w.CheckHeadersHint}), Only: "http"},
+		{Field: typed(components.Field{Name: "expected", Label: w.CheckExpected, Placeholder: "200"}), Only: "http"},
+		{Field: typed(components.Field{Name: "user", Label: w.CheckUser, Autocomplete: "off"}), Only: "mysql"},
+		{Field: password, Only: "mysql"},
+		{Field: typed(components.Field{Name: "command", Label: w.CheckCommand, Placeholder: "SELECT 1"}), Only: "mysql"},
 		{Field: typed(components.Field{Name: "metadata", Label: w.Metadata, Hint: w.ServiceMetadataHint, Placeholder: "{}"}), Rows: "3"},
 	}
 }
@@ -129,14 +128,15 @@ func (v *view) readCluster(f *editedForm, c *naming.Cluster) fieldErrors {
 			wrong["expected"] = w.CheckExpectedBad
 		}
 	case naming.CheckMySQL:
-		x.User, x.Command, x.Password = f.get("user"), f.get("command"), cmp.Or(v.Ctx.FormValue("password"), c.Checker.Password)
+		x.User, x.Command, x.Password = f.get("user"), f.get("command"), cmp.Or(v.Ctx.FormValue(f.prefix+"password"), c.Checker.Password)
 	}
 	c.Checker = x
 	if !slices.ContainsFunc(v.checkers(), func(k [2]string) bool { return k[0] == x.Type }) {
 		wrong[""] = v.ErrorText(errFormInvalid)
 	}
 	for _, p := range v.clusterFields(f, nil) {
-		if name := p.Field.Name; f.entered(name) && p.CheckType != "" && !strings.EqualFold(p.CheckType, x.Type) {
+		isOfOtherType := (p.Only == "http" || p.Only == "mysql") && !strings.EqualFold(p.Only, x.Type)
+		if name := p.Field.Name; f.entered(name) && isOfOtherType {
 			wrong[""] = i18n.Fill(w.CheckFieldUnused, p.Field.Label)
 			f.values[name] = f.current[name] // the page hides the field, so the user couldn't reset it
 		}
@@ -147,11 +147,11 @@ func (v *view) readCluster(f *editedForm, c *naming.Cluster) fieldErrors {
 func (v *view) saveCluster() error {
 	name, adds := cmp.Or(strings.TrimSpace(v.Ctx.FormValue("cluster")), resource.DefaultCluster), v.Ctx.FormValue("adds") != ""
 	current := v.reader.Cluster(name)
-	f, wrong := v.readEdits(clusterValues(&current), adds), fieldErrors{}
+	f, wrong := v.readEdits("", clusterValues(&current), adds), fieldErrors{}
 	err := v.change()
 	if err == nil {
 		err = v.writer.UpdateCluster(v.Ctx.UserContext(), name, func(c *naming.Cluster) error {
-			f = v.readEdits(clusterValues(c), adds)
+			f = v.readEdits("", clusterValues(c), adds)
 			wrong = v.readCluster(f, c)
 			return v.checkEdits(f, clusterValues(c), v.clusterFields(f, nil), wrong)
 		})

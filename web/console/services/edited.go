@@ -44,6 +44,8 @@ type editedForm struct {
 	// shown is the value of fieldShown for showing the form again.
 	shown string
 
+	// prefix is what the names of its fields start with in the request.
+	prefix  string
 	current formValues
 	edited  map[string]bool
 	// contested lists the edited fields that another user has changed, too.
@@ -55,12 +57,21 @@ func newForm(current formValues) *editedForm {
 	return &editedForm{values: current, shown: current.hashes()}
 }
 
-// readEdits merges the submitted form with the current values. With `all`, or without fieldShown, every field counts as edited.
-func (v *view) readEdits(current formValues, all bool) *editedForm {
-	f := &editedForm{values: maps.Clone(current), shown: v.Ctx.FormValue(fieldShown), current: current, edited: map[string]bool{}}
+// fieldEdit names the only field of a form that edits one value of several. In an address, it opens that form.
+const fieldEdit = "edit"
+
+// readEdits merges the submitted fields whose names start with `prefix` with the current values. With `all`, or without fieldShown,
+// every field counts as edited.
+func (v *view) readEdits(prefix string, current formValues, all bool) *editedForm {
+	f := &editedForm{values: maps.Clone(current), prefix: prefix, current: current, edited: map[string]bool{}}
+	f.shown = v.Ctx.FormValue(prefix + fieldShown)
 	shown, _ := url.ParseQuery(f.shown) // a field without a valid hash counts as edited
+	only := v.Ctx.FormValue(fieldEdit)
 	for name := range current {
-		typed := strings.TrimSpace(v.Ctx.FormValue(name))
+		if only != "" && name != only {
+			continue
+		}
+		typed := strings.TrimSpace(v.Ctx.FormValue(prefix + name))
 		if !all && hashOf(typed) == shown.Get(name) {
 			continue
 		}

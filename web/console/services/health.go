@@ -2,13 +2,13 @@ package services
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/outcome"
+	"github.com/nacre-server/nacre/web/console/page/clientview"
 	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 )
 
@@ -42,6 +42,6 @@ func (v *view) withCheckEvents(events []clients.Event, address string) []clients
 		}
 		events = slices.Insert(events, 0, e)
 	}
-	slices.SortStableFunc(events, func(a, b clients.Event) int { return strings.Compare(b.At.Absolute, a.At.Absolute) })
+	clientview.SortEvents(events)
 	return events
 }

@@ -2,10 +2,7 @@ package services
 
 import (
 	"cmp"
-	"net"
 	"net/url"
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,7 +10,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/base/process"
+	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/features/applications"
 	"github.com/nacre-server/nacre/server/ops"
@@ -46,302 +43,215 @@ func (v *instanceView) instanceKey() (k naming.Key, id naming.InstanceID, err er
 	return v.key, id, err
 }
 
-// showInstance renders the page of an instance. The override form shows the values of f and their errors.
+// showInstance renders the page of an instance. The forms of its overrides show the values of f and their errors.
 func (v *instanceView) showInstance(status int, k naming.Key, id naming.InstanceID, f *editedForm, wrong fieldErrors) error {
 	w, why, name := &v.Words.Services, v.reader.Diagnose(v.Ctx.UserContext(), id)[0], id.Address()
 	m := views.InstanceDetail{
-		Page: v.Frame(name, page.PathServices), Crumbs: v.crumbs(k),
-		Live:     clients.Refresh{URL: page.InstanceURL(k, id), IntervalMs: page.PaceWarm, AlsoSelector: clients.AnswerSelector},
-		Override: v.overrideForm(id, why.Registered, f, wrong), LastChange: w.NoOverrides, Events: v.instanceEvents(why.Notes),
+		Page: v.Frame(name, page.PathServices), Crumbs: v.crumbs(k), Events: v.instanceEvents(why.Notes),
+		Live:     clients.Refresh{URL: v.instanceAddress(id), IntervalMs: page.PaceWarm},
 		Incident: activityview.IncidentNotice(v.Request, v.problems()[k].Failure),
-	}
-	m.Events = v.withCheckEvents(m.Events, name)
-	m.Host = v.hostLink(id.IP)
-	button := func(do, text string) *views.Form {
-		fields := keyFields(k, [2]string{"row", instanceRowID(id)}, [2]string{"do", do}, [2]string{"back", page.InstanceURL(k, id)})
-		if do == doClear || do == doOnline || do == doUndrain { // these discard what the page shows
-			fields = append(fields, [2]string{fieldShown, ops.OverridesVersion(why.Override)})
-		}
-		return &views.Form{Action: pathInstances, CSRF: v.CSRF(), Button: text, Hidden: fields, Confirms: true}
-	}
-	canWrite := v.canWrite(k)
-	if canWrite {
-		m.Drain = button(doDrain, w.DrainButton)
-		m.Drain.Fields = v.rampFields()
-	} else if status == fiber.StatusOK {
-		m.Override.Button = ""
+		Host:     clients.Link{Href: page.HostURL(id.IP), Name: i18n.Fill(views.InstanceTextsIn(v.Words).ViewHost, id.IP)},
 	}
 	if o := why.Override; o != nil {
 		m.LastChange = v.sentence(v.changedBy(w.ChangedBy, o.User, o.IP, o.AtMs))
-		m.Reset = button(doClear, w.OverrideReset)
-		if drain, drained := v.drainState(o); drained {
-			m.StopDrain = button(doOnline, w.TakeOnline)
-		} else if drain != "" {
-			m.StopDrain = button(doUndrain, w.DrainStop)
-		}
 	}
-	if i := why.Shown; i == nil {
-		text := v.sentence(w.NotRegistered)
-		if why.GoneMs > 0 {
-			text = v.sentence(i18n.Fill(w.RemovedAgo, v.Moment(why.GoneMs).Relative))
-		} else if len(why.Notes) == 0 && why.Override == nil {
-			text = w.InstanceUnknown
-		}
-		m.Answer = []components.State{{Text: text}}
-		if status == fiber.StatusOK {
-			status = fiber.StatusNotFound
-		}
+	if why.Shown == nil {
+		m.Answer = []components.State{{Text: v.absenceText(&why)}}
 	} else {
 		m.Answer = v.instanceAnswer(&why)
 		v.addInstanceFacts(&m, &why)
-		m.Toggle = button(doOffline, w.TakeOffline)
-		if !i.Enabled {
-			m.Toggle = button(doOnline, w.TakeOnline)
-		}
-		if p := v.persistent(i); p != nil {
-			serving := v.reader.CountServing(id)
-			m.Remove = &components.Confirm{
-				ID: "remove", Title: w.RemoveTitle, Text: w.RemoveText, Unaffected: v.servingText(serving),
-				Action: pathInstanceRemove, Button: w.Remove, CSRF: v.CSRF(), Words: &v.Words.Parts,
-				Hidden: instanceFields(k, id, [2]string{fieldShown, ops.PersistentVersion(p)}),
-			}
-			if serving > 0 {
-				m.Remove.Hidden = append(m.Remove.Hidden, [2]string{"othersServe", "1"})
-			}
-			if v.IsProtected(k.Namespace) {
-				m.Remove.RequiredText = v.NamespaceName(k.Namespace)
-			}
-			if v.reader.Cluster(id.Cluster).Checker.Type == naming.CheckNone {
-				m.SetHealth = button(doUnhealthy, w.MarkUnhealthy)
-				if !i.Healthy {
-					m.SetHealth = button(doHealthy, w.MarkHealthy)
-				}
-			}
-		}
+		v.addProgram(&m, &why)
 	}
-	if !canWrite {
-		m.Reset, m.StopDrain, m.Toggle, m.SetHealth, m.Remove = nil, nil, nil, nil, nil
+	m.Events = v.withCheckEvents(m.Events, name)
+	canWrite := v.canWrite(k)
+	if canWrite {
+		v.addInstanceActions(&m, id, &why)
+	}
+	if canWrite || status != fiber.StatusOK { // a refused form keeps its input
+		v.addOverrideForms(&m, id, why.Registered, f, wrong)
+	}
+	if why.Shown == nil && status == fiber.StatusOK {
+		status = fiber.StatusNotFound
 	}
 	return v.RenderStatus(status, views.InstancePage(m))
 }
 
-// instanceAnswer returns the summary at the top of an instance's page, which states the instance's health.
+// instanceAddress returns the address of an instance's page, with the open form and the page numbers of the request.
+func (v *instanceView) instanceAddress(id naming.InstanceID) string {
+	q := url.Values{}
+	for _, name := range []string{fieldEdit, clientview.ParamFiles, clientview.ParamCalls} {
+		if value := v.Value(name); value != "" {
+			q.Set(name, value)
+		}
+	}
+	return page.AddQuery(page.InstanceURL(v.key, id), q.Encode())
+}
+
+// absenceText says what is known of an instance that is not registered.
+func (v *instanceView) absenceText(why *naming.Diagnosis) string {
+	switch w := &v.Words.Services; {
+	case why.GoneMs > 0:
+		return v.sentence(i18n.Fill(w.RemovedAgo, v.Moment(why.GoneMs).Relative))
+	case len(why.Notes) == 0 && why.Override == nil:
+		return w.InstanceUnknown
+	default:
+		return v.sentence(w.NotRegistered)
+	}
+}
+
+// addInstanceActions adds the one button of the header, and the actions of its menu.
+func (v *instanceView) addInstanceActions(m *views.InstanceDetail, id naming.InstanceID, why *naming.Diagnosis) {
+	w, texts, i, o := &v.Words.Services, views.InstanceTextsIn(v.Words), why.Shown, why.Override
+	button := func(do, text string) *views.Form {
+		fields := keyFields(v.key, [2]string{"row", instanceRowID(id)}, [2]string{"do", do}, [2]string{"back", page.InstanceURL(v.key, id)})
+		if do == doClear || do == doOnline || do == doUndrain { // these discard what the page shows
+			fields = append(fields, [2]string{fieldShown, ops.OverridesVersion(o)})
+		}
+		return &views.Form{Action: pathInstances, CSRF: v.CSRF(), Button: text, Hidden: fields, Confirms: true}
+	}
+	draining, drained := "", false
+	if o != nil {
+		draining, drained = v.drainState(o)
+		m.Reset = button(doClear, w.OverrideReset)
+	}
+	serving := v.reader.CountServing(id)
+	switch {
+	case drained, i != nil && !i.Enabled:
+		m.Resume = button(doOnline, w.TakeOnline)
+	case draining != "":
+		m.Resume = button(doUndrain, w.DrainStop)
+	case i != nil:
+		m.Drain = &views.Dialog{
+			Form: *button(doDrain, w.DrainButton), Opener: texts.Drain,
+			Title: i18n.Fill(texts.DrainTitle, id.Address()), Text: w.DrainText + " " + v.servingText(serving),
+		}
+		m.Drain.Fields = v.rampFields()
+	}
+	if i != nil && i.Enabled {
+		m.TakeOffline = button(doOffline, w.TakeOffline)
+	}
+	p := v.persistent(i)
+	if p == nil {
+		return
+	}
+	m.Remove = &components.Confirm{
+		ID: "remove", Title: w.RemoveTitle, Text: w.RemoveText, Unaffected: v.servingText(serving),
+		Action: pathInstanceRemove, Button: w.Remove, CSRF: v.CSRF(), Words: &v.Words.Parts,
+		Hidden: instanceFields(v.key, id, [2]string{fieldShown, ops.PersistentVersion(p)}),
+	}
+	if serving > 0 {
+		m.Remove.Hidden = append(m.Remove.Hidden, [2]string{"othersServe", "1"})
+	}
+	if v.IsProtected(v.key.Namespace) {
+		m.Remove.RequiredText = v.NamespaceName(v.key.Namespace)
+	}
+	if v.reader.Cluster(id.Cluster).Checker.Type == naming.CheckNone {
+		m.SetHealth = button(doUnhealthy, w.MarkUnhealthy)
+		if !i.Healthy {
+			m.SetHealth = button(doHealthy, w.MarkHealthy)
+		}
+	}
+}
+
+// instanceAnswer returns the start of the sentence of an instance's page, which states its health and weight.
 func (v *instanceView) instanceAnswer(why *naming.Diagnosis) []components.State {
 	tallies := applications.NewTallies(v.Ctx.UserContext(), v.Ops.Services.Visible(v.Caller()), v.problems(), nil)
 	service := tallies.Of(v.key)
+	w := views.InstanceTextsIn(v.Words)
 	for _, i := range tallies.Instances(service) {
 		if i.Of() != why.Shown.Of() {
 			continue
 		}
 		state, note := v.instanceState(&i, why, service.Checked)
-		if note != "" {
+		weight := components.State{Text: i18n.Fill(w.WithWeight, formatFloat(i.Weight))}
+		switch {
+		case state.Kind == "good" && service.Checked:
+			return []components.State{{Kind: "good", Text: w.HealthyAndOnline}, weight}
+		case state.Kind == "good":
+			return []components.State{{Kind: "good", Text: w.Online}, weight, {Text: views.TextsIn(v.Words).NotKnown}}
+		case note != "":
 			state.Text += " · " + note
 		}
 		state.Text = v.sentence(state.Text)
-		if state.Kind == "good" && !service.Checked {
-			return []components.State{state, {Text: views.TextsIn(v.Words).NotKnown}}
-		}
-		return []components.State{state}
+		return []components.State{state, {Text: v.servingText(v.reader.CountServing(i.Of()))}}
 	}
 	return nil // the instance has just been deregistered
 }
 
+// addProgram adds what the program that has registered the instance subscribes to, and its connections.
+func (v *instanceView) addProgram(m *views.InstanceDetail, why *naming.Diagnosis) {
+	p, missing := clientview.FindProgram(v.Request, "", why.ClientID)
+	m.MissingNodes = v.AbsentNodes(missing)
+	if p == nil {
+		return
+	}
+	for _, part := range p.Answer() {
+		if part.Kind == "good" { // only the health is bold
+			part.Kind = ""
+		}
+		m.Answer = append(m.Answer, part)
+	}
+	m.Program, m.Events = p.View(m.Live.URL, v.problems), append(m.Events, p.Events()...)
+	who := p.Info()
+	if who.SDK != "" {
+		m.Facts = append(m.Facts, components.Fact{Name: v.Words.Clients.SDK, Value: clients.ShortSDK(who.SDK), Title: who.SDK})
+	}
+	if len(p.Instances().Rows) > 1 || len(p.Possible) > 0 { // otherwise, this is the client's page
+		name, _ := v.clientName(why.ClientID)
+		m.Facts = append(m.Facts, components.Fact{Name: v.Words.Clients.Client, More: name, MoreHref: who.Href})
+	}
+}
+
 func (v *instanceView) addInstanceFacts(m *views.InstanceDetail, why *naming.Diagnosis) {
 	w, i := &v.Words.Services, why.Shown
-	m.FactsTitle = w.EffectiveValues
-	if !i.Enabled {
-		m.FactsTitle = w.OnlineValues
-	}
 	fact := func(name, value, title string) {
 		if value != "" {
 			m.Facts = append(m.Facts, components.Fact{Name: name, Value: value, Title: title})
 		}
 	}
-	weight := formatFloat(i.Weight)
+	m.Weight.Value = formatFloat(i.Weight)
 	if why.Registered != nil && why.Registered.Weight != i.Weight {
-		weight += " · " + i18n.Fill(w.RegisteredWeight, formatFloat(why.Registered.Weight))
+		m.RegisteredWeight = formatFloat(why.Registered.Weight)
 	}
-	kind, hint := w.Persistent, w.PersistentHint
-	if i.Ephemeral {
-		kind, hint = w.Ephemeral, w.EphemeralHint
+	persistent := v.persistent(i)
+	last, isChecked := v.Ops.Services.Visible(v.Caller()).LastCheck(v.Ctx.UserContext(), v.key, i.Of())
+	switch {
+	case last != nil:
+		fact(w.Checker, checkResult(last)+" · "+v.RecentMoment(last.AtMs).Relative, last.String())
+	case persistent != nil:
+		fact(w.Checker, v.checkerName(v.reader.Cluster(i.Cluster).Checker.Type), "")
+	case isChecked:
+		fact(w.Checker, w.NoCheckYet, "")
+	}
+	if b := naming.BeatSettingsOf(i.Metadata); i.Ephemeral && why.LastBeatMs > 0 {
+		beat := v.RecentMoment(why.LastBeatMs)
+		fact(w.LastBeat, beat.Relative, beat.Local)
+		fact(w.Beats, i18n.Fill(w.BeatTimes, v.beatTime(b.IntervalMs), v.beatTime(b.TimeoutMs), v.beatTime(b.DeleteMs)), "")
+	}
+	if persistent != nil {
+		at := v.RecentMoment(persistent.ModifiedMs)
+		fact(w.Since, strings.TrimPrefix(at.Relative+" · "+w.Persistent, " · "), at.Local+"\n"+w.PersistentHint)
+		fact(w.RegisteredBy, v.Subject(persistent.User, persistent.IP), persistent.IP)
+	} else {
+		at := v.RecentMoment(why.SinceMs)
+		fact(w.Since, strings.TrimPrefix(at.Relative+" · "+w.Ephemeral, " · "), at.Local+"\n"+w.EphemeralHint)
 	}
 	fact(w.Cluster, i.Cluster, "")
-	fact(w.Weight, weight, "")
-	fact(w.Kind, kind, hint)
 	fact(v.Words.Parts.Owner, v.reader.Settings().Owner(), "")
-	if i.Ephemeral {
-		since, beat := v.RecentMoment(why.SinceMs), v.RecentMoment(why.LastBeatMs)
-		fact(w.Since, since.Relative, since.Local)
-		fact(w.LastBeat, beat.Relative, beat.Local)
-		if b := naming.BeatSettingsOf(i.Metadata); why.LastBeatMs > 0 {
-			fact(w.Beats, i18n.Fill(w.BeatTimes, v.beatTime(b.IntervalMs), v.beatTime(b.TimeoutMs), v.beatTime(b.DeleteMs)), "")
-		}
-		if c, ok := v.client(why.ClientID); ok {
-			who := clientview.Registered(v.Request, &c.Client)
-			fact(v.Words.Clients.SDK, who.SDK, "")
-			fact(v.Words.Clients.Transport, who.Transport, "")
-			fact(w.NodeOf, v.Ops.Nodes.NameOf(c.Node), c.Node)
-		}
-		name, _ := v.clientName(why.ClientID)
-		m.Facts = append(m.Facts, components.Fact{Name: w.RegisteredBy, More: name, MoreHref: page.ClientURL(why.ClientID)})
-	} else if p := v.persistent(i); p != nil {
-		fact(w.RegisteredBy, v.Subject(p.User, p.IP), p.IP)
-		at := v.RecentMoment(p.ModifiedMs)
-		fact(w.Since, at.Relative, at.Local)
-		fact(w.Checker, v.checkerName(v.reader.Cluster(i.Cluster).Checker.Type), "")
-	}
-	if last, ok := v.Ops.Services.Visible(v.Caller()).LastCheck(v.Ctx.UserContext(), v.key, i.Of()); last != nil {
-		at := v.RecentMoment(last.AtMs)
-		fact(w.LastCheck, last.String()+" · "+at.Relative, at.Local)
-	} else if ok {
-		fact(w.LastCheck, w.NoCheckYet, "")
-	}
 	for _, id := range why.Others {
 		m.Facts = append(m.Facts, components.Fact{Name: w.OtherClients, More: withoutKind(id), MoreHref: page.ClientURL(id)})
 	}
 	for _, p := range i.Metadata {
-		m.Metadata = append(m.Metadata, components.Fact{Name: p.Key, Value: p.Value})
+		m.Pairs = append(m.Pairs, components.Fact{Name: p.Key, Value: p.Value})
 	}
 }
 
-// instanceEvents returns the recorded events of an instance, newest first.
-func (v *instanceView) instanceEvents(all []naming.HistoryEntry) (out []clients.Event) {
-	w := &v.Words.Services
-	for _, n := range slices.Backward(all) {
-		note := clients.Event{At: v.RecentMoment(n.AtMs), State: eventState(v.Words, n.What)}
-		note.Detail = translateDetail(v.Words, n.Detail)
-		if n.By != "" {
-			name, href := v.clientName(n.By)
-			note.Name, note.Href = i18n.Fill(w.By, name), href
-		}
-		out = append(out, note)
+// checkResult returns the status of a health check that has passed. Otherwise, it describes the request and what went wrong.
+func checkResult(last *health.Exchange) string {
+	if last.Problem == "" && last.Status/100 == 2 {
+		return "HTTP " + strconv.Itoa(last.Status)
 	}
-	return out
-}
-
-// client returns a client of the registry, or false if it is gone or the user may not see it.
-func (v *instanceView) client(id string) (naming.ClientSummary, bool) {
-	return v.Ops.Services.Visible(v.Caller()).ClientSummary(id)
-}
-
-// clientName returns the display name of the client that caused an event, and a link to the client's page if
-// the client still exists.
-func (v *instanceView) clientName(by string) (name, href string) {
-	if c, ok := v.client(by); ok {
-		return strings.TrimSpace(cmp.Or(c.Remote, withoutKind(c.ID)) + " " + process.AppName(c.App)), page.ClientURL(by)
-	}
-	if id := strings.Split(by, "_"); len(id) == 3 { // a closed connection's ID: time, address, port
-		return net.JoinHostPort(id[1], id[2]), ""
-	}
-	return withoutKind(by), ""
-}
-
-// withoutKind returns the address of an HTTP client: its ID without the suffix that marks it as ephemeral or
-// persistent.
-func withoutKind(clientID string) string {
-	return strings.TrimSuffix(strings.TrimSuffix(clientID, "#true"), "#false")
-}
-
-// phrase maps a message of the registry to its translation.
-type phrase struct {
-	pattern *regexp.Regexp
-	text    func(*i18n.InstanceDetails) string
-}
-
-// sentences lists phrases that may contain commas, so they are matched against the whole message. Their captured
-// groups are translated too.
-var sentences = []phrase{
-	{regexp.MustCompile(`^one of two registrations ended \((.+)\); that of (.+) is shown$`), func(d *i18n.InstanceDetails) string { return d.OneRegistrationEnded }},
-	{regexp.MustCompile(`^connection closed: (.+)$`), func(d *i18n.InstanceDetails) string { return d.ConnectionClosed }},
-	{regexp.MustCompile(`^its node (.+) is down, and it did not come to another$`), func(d *i18n.InstanceDetails) string { return d.NodeDown }},
-}
-
-// parts are the messages that the registry joins with commas. The first match wins.
-var parts = []phrase{
-	{regexp.MustCompile(`^no heartbeat for (.+)$`), func(d *i18n.InstanceDetails) string { return d.NoBeat }},
-	{regexp.MustCompile(`^(\d+(?:\.\d+)?) s$`), func(d *i18n.InstanceDetails) string { return d.Seconds }},
-	{regexp.MustCompile(`^the connection ended$`), func(d *i18n.InstanceDetails) string { return d.ConnectionLost }},
-	{regexp.MustCompile(`^deregistered$`), func(d *i18n.InstanceDetails) string { return d.Deregistered }},
-	{regexp.MustCompile(`^as unhealthy$`), func(d *i18n.InstanceDetails) string { return d.RegisteredUnhealthy }},
-	{regexp.MustCompile(`^the client registered others in its place$`), func(d *i18n.InstanceDetails) string { return d.Replaced }},
-	{regexp.MustCompile(`^drained: offline$`), func(d *i18n.InstanceDetails) string { return d.DrainedOffline }},
-	{regexp.MustCompile(`^weight (.+)$`), func(d *i18n.InstanceDetails) string { return d.Weight }},
-	{regexp.MustCompile(`^(\d+) keys of metadata$`), func(d *i18n.InstanceDetails) string { return d.Keys }},
-	{regexp.MustCompile(`^drained within (.+)$`), func(d *i18n.InstanceDetails) string { return d.DrainedWithin }},
-	{regexp.MustCompile(`^offline (.+) later$`), func(d *i18n.InstanceDetails) string { return d.OfflineLater }},
-	{regexp.MustCompile(`^enabled true → false$`), func(d *i18n.InstanceDetails) string { return d.Disabled }},
-	{regexp.MustCompile(`^enabled false → true$`), func(d *i18n.InstanceDetails) string { return d.Enabled }},
-	{regexp.MustCompile(`^healthy true → false$`), func(d *i18n.InstanceDetails) string { return d.BecameUnhealthy }},
-	{regexp.MustCompile(`^healthy false → true$`), func(d *i18n.InstanceDetails) string { return d.BecameHealthy }},
-	{regexp.MustCompile(`^another instanceId$`), func(d *i18n.InstanceDetails) string { return d.IDChanged }},
-	{regexp.MustCompile(`^its node no longer knows the client$`), func(d *i18n.InstanceDetails) string { return d.Unknown }},
-	{regexp.MustCompile(`^deregistered on another node$`), func(d *i18n.InstanceDetails) string { return d.DeregisteredElsewhere }},
-	{regexp.MustCompile(`^the client came again$`), func(d *i18n.InstanceDetails) string { return d.Reconnected }},
-	{regexp.MustCompile(`^node (.+) owns the client now$`), func(d *i18n.InstanceDetails) string { return d.OwnerChanged }},
-	{regexp.MustCompile(`^the client went to another server$`), func(d *i18n.InstanceDetails) string { return d.SwitchedServer }},
-	{regexp.MustCompile(`^another service registered at its address$`), func(d *i18n.InstanceDetails) string { return d.AddressReused }},
-	{regexp.MustCompile(`^the client stopped polling$`), func(d *i18n.InstanceDetails) string { return d.StoppedPolling }},
-}
-
-// translate translates text with the first phrase in list that matches it. Without a match, it returns the
-// text unchanged and false.
-func translate(w *i18n.Words, list []phrase, text string) (string, bool) {
-	for _, d := range list {
-		if m := d.pattern.FindStringSubmatch(text); m != nil {
-			var values []any
-			for _, one := range m[1:] {
-				values = append(values, translateDetail(w, one))
-			}
-			return i18n.Fill(d.text(&w.Services.EventDetails), values...), true
-		}
-	}
-	return text, false
-}
-
-// translateDetail translates the detail of a registry event: either a sentence or comma-separated parts. It
-// stops at the first unknown part because the rest is metadata.
-func translateDetail(w *i18n.Words, text string) string {
-	if sentence, known := translate(w, sentences, text); known {
-		return sentence
-	}
-	s := &w.Services
-	said := strings.Split(text, ", ")
-	for i, one := range said {
-		switch one {
-		case "online":
-			said[i] = s.Online
-			continue
-		case "offline":
-			said[i] = s.Offline
-			continue
-		}
-		known := false
-		if said[i], known = translate(w, parts, one); !known {
-			break
-		}
-	}
-	return strings.Join(said, ", ")
-}
-
-func eventState(words *i18n.Words, what naming.HistoryKind) components.State {
-	w := &words.Services.EventNames
-	switch what {
-	case naming.Registered:
-		return components.State{Kind: "good", Text: w.Registered}
-	case naming.Reregistered:
-		return components.State{Kind: "off", Text: w.Reregistered}
-	case naming.Unhealthy:
-		return components.State{Kind: "bad", Text: w.Unhealthy}
-	case naming.Healthy:
-		return components.State{Kind: "good", Text: w.Healthy}
-	case naming.Removed:
-		return components.State{Kind: "off", Text: w.Removed}
-	case naming.Probed:
-		return components.State{Kind: "off", Text: w.Probed}
-	case naming.OverrideSet:
-		return components.State{Kind: "off", Text: w.Overridden}
-	}
-	return components.State{Kind: "good", Text: w.OverrideCleared}
+	return last.String()
 }
 
 func (v *instanceView) newInstance() error {

@@ -39,8 +39,6 @@ const (
 	// manyInstances is the number of instances above which an application's page shows a filter. It is also the maximum
 	// number of clients that the page lists.
 	manyInstances = 12
-	// maxRevisions is how many recent versions of a configuration are searched to find out which version an outdated client has.
-	maxRevisions = 20
 )
 
 // byInstance compares instances for each sortable column.
@@ -300,21 +298,21 @@ func (t *instanceTable) addDelivery(table *views.Table, r *views.Instance, p *op
 	use := p.Configs[at]
 	switch published := t.Published(use.Key); {
 	case use.State != delivery.InSync:
-		r.Revision = components.State{Kind: "wait", Text: w.EarlierRevision}
+		r.Revision = components.State{Kind: "wait", Text: clients.TextsIn(t.Words).EarlierRevision}
 		for _, c := range p.Connections {
 			if revision := t.staleRevisions(use.Key)[c.ID]; revision != 0 {
-				r.Revision.Text = i18n.Fill(w.Revision, page.RevisionName(revision))
+				r.Revision.Text = i18n.Fill(clients.TextsIn(t.Words).Revision, page.RevisionName(revision))
 			}
 		}
 	case use.Canary:
 		r.Revision.Text = w.Canary
 	case published != nil:
-		r.Revision.Text = i18n.Fill(w.Revision, page.RevisionName(published.Revision))
+		r.Revision.Text = i18n.Fill(clients.TextsIn(t.Words).Revision, page.RevisionName(published.Revision))
 	}
 }
 
 // staleRevisions returns which revision of a configuration each outdated client has, by connection ID. It covers at most one
-// page of clients, and leaves out those whose revision can't be determined. Errors are ignored.
+// page of clients, and has 0 for those whose revision can't be determined. Errors are ignored.
 func (t *instanceTable) staleRevisions(k config.Key) map[string]uint64 {
 	if known, ok := t.revisions[k]; ok {
 		return known
@@ -322,13 +320,11 @@ func (t *instanceTable) staleRevisions(k config.Key) map[string]uint64 {
 	ctx, cancel := outcomeview.WithTimeout(t.Request)
 	defer cancel()
 	stale, _ := t.Ops.Clients.Listeners(ctx, t.Caller(), k, delivery.ListenerFilter{NotInSync: true}, 1, paging.PerPage)
-	versions, _ := t.Ops.Configs.Versions(ctx, t.Caller(), k, 0, maxRevisions)
+	versions, _ := t.Ops.Configs.Versions(ctx, t.Caller(), k, 0, clientview.MaxRevisions)
 	t.revisions[k] = make(map[string]uint64)
 	for i := range stale.Rows {
 		l := &stale.Rows[i]
-		if at := slices.IndexFunc(versions, func(x ops.Version) bool { return x.MD5 != "" && x.MD5 == l.MD5 }); at >= 0 {
-			t.revisions[k][l.Client.ID] = versions[at].Revision
-		}
+		t.revisions[k][l.Client.ID] = clientview.RevisionOf(versions, l.MD5)
 	}
 	return t.revisions[k]
 }

@@ -50,9 +50,10 @@ func (v *instanceView) readOverride(value func(string) string) (p naming.Patch, 
 	return p, wrong
 }
 
-// overrideForm returns the form of an instance's override. `own` is the instance as it has registered, or nil.
-func (v *instanceView) overrideForm(id naming.InstanceID, own *naming.Instance, f *editedForm, wrong fieldErrors) views.Form {
-	w := &v.Words.Services
+// addOverrideForms adds the forms for the state, weight and metadata of an instance. `own` is the instance as it has registered, or nil.
+// The request's fieldEdit selects the form to open, which shows the errors. A refused form of an earlier release has all fields.
+func (v *instanceView) addOverrideForms(m *views.InstanceDetail, id naming.InstanceID, own *naming.Instance, f *editedForm, wrong fieldErrors) {
+	w, texts, back := &v.Words.Services, views.InstanceTextsIn(v.Words), page.InstanceURL(v.key, id)
 	enabled, weight, metadata := w.AsRegistered, "", "{}"
 	most := 2.0 // slider maximum: twice the registered weight, 2 if there is none
 	if own != nil {
@@ -64,20 +65,49 @@ func (v *instanceView) overrideForm(id naming.InstanceID, own *naming.Instance, 
 			enabled = i18n.Fill(w.AsRegisteredIs, w.Offline)
 		}
 	}
-	hidden := instanceFields(v.key, id, [2]string{fieldShown, f.shown})
-	if wrong[fieldSure] != "" {
-		hidden = append(hidden, [2]string{fieldSure, "1"})
+	open := v.Value(fieldEdit)
+	isOpen := func(name string) bool {
+		return open == name || open == "" && (f.edited[name] || wrong != nil && len(f.edited) == 0)
+	}
+	hidden := func(name string) [][2]string {
+		return instanceFields(v.key, id, [2]string{fieldEdit, name}, [2]string{fieldShown, f.shown})
+	}
+	form := func(button string, field views.FormField) *views.Form {
+		name := field.Field.Name
+		field.Field.Value, field.Field.Error, field.Field.Autofocus = f.get(name), wrong[name], true
+		form := &views.Form{
+			Action: page.PathInstance, Button: button, CSRF: v.CSRF(), Hidden: hidden(name), Fields: []views.FormField{field},
+			Cancel: v.Words.Parts.Cancel, Back: back,
+		}
+		if isOpen(name) {
+			form.Problem = cmp.Or(wrong[""], wrong[fieldSure])
+		}
+		if isOpen(name) && wrong[fieldSure] != "" {
+			form.Hidden = append(form.Hidden, [2]string{fieldSure, "1"})
+		}
+		return form
+	}
+	inRow := func(row *views.Editable, button string, field views.FormField) {
+		if name := field.Field.Name; isOpen(name) {
+			row.Form = form(button, field)
+		} else {
+			row.Href = page.AddQuery(back, fieldEdit+"="+name)
+		}
 	}
 	states := options(f.get("enabled"), "", enabled, "true", w.Online, "false", w.Offline)
-	return views.Form{
-		Action: page.PathInstance, Button: w.OverrideSave, CSRF: v.CSRF(), Problem: cmp.Or(wrong[""], wrong[fieldSure]), Hidden: hidden,
-		Fields: []views.FormField{
-			{Field: components.Field{Name: "enabled", Label: w.State}, Options: states},
-			{Field: components.Field{Name: "weight", Label: w.Weight, Value: f.get("weight"), Hint: w.WeightHint,
-				Error: wrong["weight"], Placeholder: weight}, SliderMax: formatFloat(most), Step: formatFloat(most / 20)},
-			{Field: components.Field{Name: "metadata", Label: w.Metadata, Value: f.get("metadata"),
-				Hint: w.MetadataHint, Error: wrong["metadata"], Placeholder: metadata}, Rows: "5"},
-		},
+	m.State = &views.Dialog{
+		Form:   *form(texts.ApplyState, views.FormField{Field: components.Field{Name: "enabled", Label: w.State}, Options: states}),
+		Opener: texts.OverrideState, Title: i18n.Fill(texts.StateTitle, id.Address()), Text: w.OverrideText,
+	}
+	inRow(&m.Weight, texts.ApplyWeight, views.FormField{
+		Field:     components.Field{Name: "weight", Label: w.Weight, Hint: w.WeightHint, Placeholder: weight},
+		SliderMax: formatFloat(most), Step: formatFloat(most / 20),
+	})
+	inRow(&m.Metadata, texts.ApplyMetadata, views.FormField{
+		Field: components.Field{Name: "metadata", Label: texts.OwnMetadata, Hint: w.MetadataHint, Placeholder: metadata}, Rows: "5",
+	})
+	if o := v.reader.Override(id); o != nil && o.Weight != nil && own != nil {
+		m.ResetWeight = &views.Form{Action: page.PathInstance, Button: i18n.Fill(texts.ResetWeight, weight), CSRF: v.CSRF(), Hidden: hidden("weight")}
 	}
 }
 
@@ -91,10 +121,14 @@ func (v *instanceView) saveOverride() error {
 	if err != nil {
 		return err
 	}
+	only := v.Ctx.FormValue(fieldEdit)
+	if _, isField := overrideValues(nil)[only]; only != "" && !isField {
+		return errFormInvalid
+	}
 	w, back := &v.Words.Services, page.InstanceURL(k, id)
 	for attempt := 1; ; attempt++ {
 		o := v.reader.Override(id)
-		f := v.readEdits(overrideValues(o), false)
+		f := v.readEdits("", overrideValues(o), false)
 		p, wrong := v.readOverride(f.get)
 		if len(wrong) > 0 {
 			return v.showInstance(fiber.StatusBadRequest, k, id, f, wrong)

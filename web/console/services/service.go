@@ -7,12 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/gofiber/fiber/v2"
-
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/i18n"
-	views "github.com/nacre-server/nacre/views/services"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 )
@@ -47,55 +43,6 @@ func serviceValues(d *naming.Service) formValues {
 		"threshold": formatFloat(d.ProtectThreshold), "owner": d.Owner(), "metadata": formatMetadata(d.Metadata.Without(naming.OwnerKey)),
 		"selector": cmp.Or(d.Selector.Type, naming.SelectorNone), "expression": d.Selector.Expression,
 	}
-}
-
-func (v *view) serviceSettings() error {
-	return v.showSettings(fiber.StatusOK, &v.service, newForm(serviceValues(v.service.Settings)), nil)
-}
-
-func (v *view) showSettings(status int, s *naming.Summary, f *editedForm, wrong fieldErrors) error {
-	w := &v.Words.Services
-	m := views.Settings{
-		Page: v.Frame(views.TextsIn(v.Words).Settings, page.PathServices), Crumbs: v.crumbs(s.Key), Note: w.ClustersText,
-		Form: views.Form{Action: pathServiceSettings, Button: v.Words.Parts.Save, CSRF: v.CSRF(),
-			Hidden: keyFields(s.Key, [2]string{fieldShown, f.shown}), Problem: wrong[""], Fields: v.fields(f, wrong)},
-	}
-	if v.canWrite(s.Key) {
-		m.New = clients.Link{Href: page.ServiceURL(pathServiceCluster, s.Key), Name: w.NewCluster}
-	} else if status == fiber.StatusOK {
-		m.Form.Button = ""
-	}
-	if s.Ephemeral {
-		m.Note = w.EphemeralChecks
-	}
-	if d := s.Settings; d != nil {
-		m.LastChange = v.changedBy(w.SettingsBy, d.User, d.IP, d.ModifiedMs)
-	}
-	for _, c := range v.reader.Clusters() {
-		href := page.ServiceURL(pathServiceCluster, s.Key, "cluster", c.Name)
-		m.Clusters = append(m.Clusters, clients.Link{Href: href, Name: c.Name, Detail: v.checkerName(c.Checker.Type)})
-	}
-	return v.RenderStatus(status, views.SettingsPage(m))
-}
-
-func (v *view) saveService() error {
-	f, wrong := v.readEdits(serviceValues(v.service.Settings), false), fieldErrors{}
-	err := v.change()
-	if err == nil {
-		err = v.writer.Update(v.Ctx.UserContext(), func(d *naming.Service) error {
-			f = v.readEdits(serviceValues(d), false)
-			*d, wrong = v.description(v.key, f)
-			return v.checkEdits(f, serviceValues(d), v.fields(f, nil), wrong)
-		})
-	}
-	if err == nil {
-		return v.Done(page.ServiceURL(pathServiceSettings, v.key), v.Words.Services.Saved, "")
-	}
-	status := v.addError(err, wrong)
-	if status == 0 {
-		return err
-	}
-	return v.showSettings(status, &v.service, f, wrong)
 }
 
 // readMetadata parses a JSON object whose values are strings, numbers or booleans. Empty text means no metadata. It

@@ -48,7 +48,7 @@ func routes(r *page.Router) {
 
 	// The handlers of these forms show a refusal themselves, so that the user doesn't lose the typed values.
 	r.Post(pathServiceNew, on((*view).addService))
-	r.Post(pathServiceSettings, on(withService((*view).saveService)))
+	r.Post(pathServiceSettings, on(withService((*view).saveSettings)))
 	r.Post(pathServiceCluster, on(withService((*view).saveCluster)))
 	r.Post(pathInstanceAdd, on(withKey(instancePage((*instanceView).addInstance))))
 	r.Post(page.PathInstance, on(instancePage((*instanceView).saveOverride)))
@@ -227,7 +227,7 @@ func (v *view) fields(f *editedForm, wrong fieldErrors) []views.FormField {
 		{Field: components.Field{Name: "selector", Label: w.Selector},
 			Options: options(f.get("selector"), naming.SelectorNone, w.SelectorNone, naming.SelectorLabel, w.SelectorLabel)},
 		{Field: components.Field{Name: "expression", Label: w.Expression, Value: f.get("expression"), Hint: w.SelectorHint,
-			Error: wrong["expression"]}},
+			Error: wrong["expression"]}, Only: "label"},
 	}
 }
 
@@ -295,7 +295,7 @@ func (v *view) addError(err error, wrong fieldErrors) (status int) {
 
 func (v *view) addService() error {
 	k, err := v.readKey()
-	f := v.readEdits(serviceValues(nil), true)
+	f := v.readEdits("", serviceValues(nil), true)
 	d, wrong := v.description(k, f)
 	kind := cmp.Or(v.Ctx.FormValue("kind"), "ephemeral")
 	if d.Ephemeral = kind == "ephemeral"; !d.Ephemeral && kind != "persistent" {

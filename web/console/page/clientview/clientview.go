@@ -13,14 +13,11 @@ import (
 	"github.com/nacre-server/nacre/server/base/process"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/features/applications"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	views "github.com/nacre-server/nacre/views/clients"
-	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
-	"github.com/nacre-server/nacre/web/console/page/rollout"
 )
 
 // URL returns the URL of a client's page. In a cluster it includes the node, because the IDs of polling
@@ -54,12 +51,18 @@ func Listener(r *page.Request, c *delivery.Client, connected bool, at clusterque
 			out.PollState = w.BetweenPolls
 		}
 	}
+	out.Labels = Labels(c)
+	return out
+}
+
+// Labels returns the labels that the application has set, as name=value. It skips those of the SDK.
+func Labels(c *delivery.Client) (list []string) {
 	for _, name := range slices.Sorted(maps.Keys(c.Labels)) {
-		if own, ok := strings.CutPrefix(name, appLabelPrefix); ok { // skip labels set by the SDK
-			out.Labels = append(out.Labels, own+"="+c.Labels[name])
+		if own, ok := strings.CutPrefix(name, appLabelPrefix); ok {
+			list = append(list, own+"="+c.Labels[name])
 		}
 	}
-	return out
+	return list
 }
 
 // appLabelPrefix is the prefix of connection labels set by the application. Other labels describe the SDK.
@@ -87,46 +90,59 @@ func trimPort(remote string) string {
 	return remote
 }
 
-// Delivery describes whether a listener has received the current content.
-func Delivery(r *page.Request, x *delivery.Listening) views.Delivery {
-	w := &r.Words.Clients
-	s := views.Delivery{State: deliveryState(r, x), Push: r.RecentMoment(x.PushedMs), Ack: r.RecentMoment(x.AckedMs)}
-	if x.Client.Transport == delivery.HTTP && x.State == delivery.InSync {
-		s.Ack = r.RecentMoment(x.ListenedMs) // a poll with the current MD5 acknowledges the content
-	}
-	if x.Gray != "" {
-		s.Canary = i18n.Fill(w.Canary, rollout.Name(r.Words, x.Gray))
-	}
-	switch x.State {
+// State names the state of a listener that is out of date.
+func State(r *page.Request, x *delivery.Listening) components.State {
+	switch w := &r.Words.Parts; x.State {
 	case delivery.Looping:
-		s.Hint = w.LoopingHint
+		return components.State{Kind: "bad", Text: w.Looping}
 	case delivery.NeverAcked:
-		s.Hint = w.NeverAckedHint
-	case delivery.Behind:
-		if x.Client.Transport == delivery.HTTP {
-			s.Hint = w.PollHint
-		}
+		return components.State{Kind: "bad", Text: w.NeverAcked}
+	default:
+		return components.State{Kind: "wait", Text: w.Behind}
 	}
-	if x.State == delivery.Looping || x.State == delivery.NeverAcked {
-		s.Notes = append(s.Notes, i18n.Fill(cluster.TextsIn(r.Words).DownFor, r.Since(x.SinceMs)))
-	}
-	if x.State != delivery.InSync && x.Attempts > 1 {
-		s.Notes = append(s.Notes, i18n.Fill(w.Attempts, r.Count(x.Attempts)))
-	}
-	return s
 }
 
-func deliveryState(r *page.Request, x *delivery.Listening) components.State {
-	p := &r.Words.Parts
-	switch x.State {
-	case delivery.InSync:
-		return components.State{Kind: "good", Text: p.InSync}
-	case delivery.Looping:
-		return components.State{Kind: "bad", Text: p.Looping}
-	case delivery.NeverAcked:
-		return components.State{Kind: "bad", Text: p.NeverAcked}
+// Reason explains why a listener is out of date. It returns "" if there is nothing to add to its State.
+func Reason(r *page.Request, x *delivery.Listening) string {
+	switch w := views.TextsIn(r.Words); {
+	case x.State == delivery.InSync:
+		return ""
+	case x.State == delivery.Looping:
+		return w.Looping
+	case x.State == delivery.NeverAcked:
+		return i18n.Fill(w.NeverAcked, r.Count(x.Attempts))
+	case x.Client.Transport == delivery.HTTP:
+		return w.NextPoll
 	}
-	return components.State{Kind: "wait", Text: i18n.Fill(p.BehindFor, r.Since(x.SinceMs))}
+	return attempts(r, x.Attempts)
+}
+
+// attempts says how often a client was notified, if that happened more than once.
+func attempts(r *page.Request, n int) string {
+	if n < 2 {
+		return ""
+	}
+	return i18n.Fill(r.Words.Clients.Attempts, r.Count(n))
+}
+
+// Exchanges returns the times of a listener's last push and acknowledgment, "" if it had neither.
+func Exchanges(r *page.Request, x *delivery.Listening) string {
+	if x.Client.Transport == delivery.HTTP && x.State == delivery.InSync {
+		return exchanges(r, x.PushedMs, x.ListenedMs) // a poll with the current MD5 acknowledges the content
+	}
+	return exchanges(r, x.PushedMs, x.AckedMs)
+}
+
+func exchanges(r *page.Request, pushedMs, ackedMs int64) string {
+	w := views.TextsIn(r.Words)
+	var parts []string
+	if pushedMs > 0 {
+		parts = append(parts, i18n.Fill(w.LastPush, r.Moment(pushedMs).Clock))
+	}
+	if ackedMs > 0 {
+		parts = append(parts, i18n.Fill(w.LastAck, r.Moment(ackedMs).Clock))
+	}
+	return strings.Join(parts, " ")
 }
 
 // Registered describes a client of the service registry.
@@ -154,17 +170,4 @@ func Transport(r *page.Request, kind naming.ClientKind) string {
 		return r.Words.Services.ClientUDP
 	}
 	return r.Words.Clients.GRPC
-}
-
-// SubscriberState describes whether a subscriber has received the current instances. Having none is no alarm by itself,
-// because Dubbo subscribes to names that no provider uses.
-func SubscriberState(r *page.Request, k naming.Key, x *naming.Subscriber) components.State {
-	service, err := r.Ops.Services.Read(r.Caller(), k)
-	if err == nil && x.InSync && !applications.IsReachable(service, x.Clusters) {
-		return components.State{Kind: "off", Text: views.DiagnosisIn(r.Words).NoProvider}
-	}
-	if x.InSync {
-		return components.State{Kind: "good", Text: r.Words.Parts.InSync}
-	}
-	return components.State{Kind: "wait", Text: r.Words.Parts.Behind}
 }

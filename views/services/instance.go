@@ -1,0 +1,97 @@
+package services
+
+import (
+	"github.com/nacre-server/nacre/views/clients"
+	"github.com/nacre-server/nacre/views/components"
+	"github.com/nacre-server/nacre/views/i18n"
+	"github.com/nacre-server/nacre/views/layout"
+	"github.com/nacre-server/nacre/views/outcome"
+)
+
+// InstanceDetail is the page of an instance.
+type InstanceDetail struct {
+	layout.Page
+	clients.Program
+	Crumbs []components.Crumb
+	Answer []components.State
+	// MissingNodes names the nodes that didn't respond, "" if all did.
+	MissingNodes string
+	Live         clients.Refresh
+	// Incident is nil unless its service is failing.
+	Incident *outcome.Incident
+	Host     clients.Link
+	Events   []clients.Event
+
+	Weight, Metadata Editable
+	// RegisteredWeight is "" unless it differs from the effective weight. LastChange says who has set the overrides, "" for none.
+	RegisteredWeight, LastChange string
+	// Facts follow the weight, and Pairs are the effective metadata.
+	Facts, Pairs []components.Fact
+
+	// Each action is nil if it isn't available. The header has either Drain or Resume, which stops a drain or brings the instance online.
+	Drain, State                                       *Dialog
+	Resume, TakeOffline, Reset, ResetWeight, SetHealth *Form
+	Remove                                             *components.Confirm
+}
+
+// Editable is a value that is edited in its row. Href opens the Form. Both are empty for users who may not change it.
+type Editable struct {
+	Value, Href string
+	Form        *Form
+}
+
+// Dialog is a form that a button with the text Opener opens. It starts open if it has a Problem.
+type Dialog struct {
+	Form
+	Opener, Title, Text string
+}
+
+// InstanceTexts are the texts of an instance's page.
+type InstanceTexts struct {
+	Instance, HealthyAndOnline, Online string
+	WithWeight, ResetWeight            string // weight
+	Drain, OverrideState               string
+	DrainTitle, StateTitle, ViewHost   string // address
+	EditWeight, EditMetadata           string
+	ApplyWeight, ApplyMetadata         string
+	ApplyState, OwnMetadata            string
+}
+
+// InstanceTextsIn returns the texts in the language of w.
+func InstanceTextsIn(w *i18n.Words) *InstanceTexts { return instanceTexts.In(w) }
+
+var instanceTexts = i18n.Add(&InstanceTexts{
+	Instance:         "Instance",
+	HealthyAndOnline: "Healthy and online,",
+	Online:           "Online,",
+	WithWeight:       "with weight %s.",
+	ResetWeight:      "Reset to %s",
+	Drain:            "Drain…",
+	OverrideState:    "Override state…",
+	DrainTitle:       "Drain %s?",
+	StateTitle:       "Override the state of %s",
+	ViewHost:         "View host %s",
+	EditWeight:       "Edit weight",
+	EditMetadata:     "Edit metadata",
+	ApplyWeight:      "Apply weight",
+	ApplyMetadata:    "Apply metadata",
+	ApplyState:       "Apply state",
+	OwnMetadata:      "Metadata overrides",
+}, &InstanceTexts{
+	Instance:         "实例",
+	HealthyAndOnline: "健康且在线，",
+	Online:           "在线，",
+	WithWeight:       "权重为 %s。",
+	ResetWeight:      "重置为 %s",
+	Drain:            "优雅下线…",
+	OverrideState:    "指定状态…",
+	DrainTitle:       "优雅下线 %s？",
+	StateTitle:       "指定 %s 的状态",
+	ViewHost:         "查看主机 %s",
+	EditWeight:       "编辑权重",
+	EditMetadata:     "编辑元数据",
+	ApplyWeight:      "保存权重",
+	ApplyMetadata:    "保存元数据",
+	ApplyState:       "保存状态",
+	OwnMetadata:      "覆盖的元数据",
+})
