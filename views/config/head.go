@@ -24,8 +24,9 @@ type Head struct {
 	// Published says who published the current version and how long ago, or is "" if no version is published. PublishedAt
 	// is the exact time.
 	Published, PublishedAt string
-	// Delivery says how many clients have received it. Only the tab Clients has it.
-	Delivery []components.State
+	// Delivery says how many clients have received it. Only the tab Clients has it. DeliveryHint is its tooltip.
+	Delivery     []components.State
+	DeliveryHint string
 	// Outcomes has that of the published version, and of an earlier one that has caused a failure.
 	Outcomes []outcome.Model
 	Banners  []Banner

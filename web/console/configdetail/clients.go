@@ -112,9 +112,13 @@ func (v *view) addDelivery(h *configviews.Head, it *ops.Item) {
 	add(lost > 0, "bad", i18n.Fill(texts.Lost, v.Count(lost)))
 	add(published > 0 && now.Listeners+lost+len(now.Missing) == 0, "", w.PublishedNoClients)
 	add(published > 0 && newestRevision(it) > published, "", w.Superseded)
-	if len(h.Outcomes) > 0 && now.Listeners+lost > 0 {
-		here := page.ConfigURL(v.key, page.TabClients)
-		h.Outcomes[0].Parts = slices.DeleteFunc(h.Outcomes[0].Parts, func(p outcome.Part) bool { return p.Href == here })
+	if len(h.Outcomes) == 0 || now.Listeners+lost == 0 {
+		return
+	}
+	parts, here := h.Outcomes[0].Parts, page.ConfigURL(v.key, page.TabClients)
+	if at := slices.IndexFunc(parts, func(p outcome.Part) bool { return p.Href == here }); at >= 0 {
+		h.DeliveryHint = parts[at].Title
+		h.Outcomes[0].Parts = slices.Delete(parts, at, at+1)
 	}
 }
 

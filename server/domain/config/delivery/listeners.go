@@ -85,7 +85,9 @@ func (l *Ledger) Listeners(k config.Key, w ListenerFilter, page, size int) Liste
 	})
 	out.Total = len(chosen)
 	from := min(max(page-1, 0)*size, out.Total)
-	for _, e := range chosen[from:min(from+size, out.Total)] {
+	chosen = chosen[from:min(from+size, out.Total)]
+	out.Rows = slices.Grow(out.Rows, len(chosen))
+	for _, e := range chosen {
 		if x, ok := l.listening(e.entry); ok {
 			out.Rows = append(out.Rows, x)
 		}
