@@ -164,6 +164,7 @@ const pages: Visit[] = [
   at("callers", servicePath(service, "/subscribers")),
   at("service-settings", servicePath(service, "/settings")),
   at("service-cluster", servicePath(service, "/cluster", { cluster: "HZ" })),
+  at("service-cluster-new", servicePath(service, "/cluster")),
   at("service-new", "/console/services/new?ns=orders"),
   at("instance", servicePath(service, "instance", { ip: "10.0.0.1", port: "8080", cluster: "DEFAULT" })),
   at("instance-hard", servicePath(hardService, "instance", { ip: "host-of-a-long-name.".repeat(5), port: "8080", cluster: "DEFAULT" })),

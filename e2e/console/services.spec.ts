@@ -121,7 +121,9 @@ test("weight and metadata are checked, applied, told why, and go back", async ({
   await expect(weight).toHaveValue("0.5");
   await weight.press("Enter");
   await expect(p.locator(".events li").first()).toContainText("weight 0.5");
+  await p.setViewportSize({ width: 1366, height: 650 });
   await p.getByRole("link", { name: "Edit metadata" }).click();
+  await expect(p.getByRole("button", { name: "Apply metadata" })).toBeInViewport();
   await p.getByRole("textbox", { name: "Metadata" }).fill('{"zone": "west"}');
   await p.getByRole("button", { name: "Apply metadata" }).click();
   await expect(p.locator("#instance-metadata dl")).toContainText("west");
