@@ -87,8 +87,10 @@ func TestListenersPageShowsSyncState(t *testing.T) {
 	s, slow, _ := siteWithTwoClients(t)
 	const sentence = "1 of 2 clients has not received it."
 	a := s.get(listenersOf).is(200, "Notify 1 client").hides("All 2", "1/2 received")
-	a.wantOrder(sentence, "Not received 1", "172.16.0.2 =2+3 Pending for 42 s.", "2 in 2 applications", "=2+3 0/1", "orders 1/1 Java 3.1.0 10.0.0.1")
-	for _, want := range []string{`data-pace="1000"`, `role="status"`, `aria-label="Notify 172.16.0.2"`, `title="10.0.0.1:5001 · zone=east · Last push`} {
+	a.wantOrder(sentence, "Not received 1", "172.16.0.2 =2+3 Pending for 42 s.",
+		"2 in 2 applications", "=2+3 0/1", "orders 1/1 Java 3.1.0 10.0.0.1")
+	const tooltip = `title="10.0.0.1:5001 · zone=east · Last push`
+	for _, want := range []string{`data-pace="1000"`, `role="status"`, `aria-label="Notify 172.16.0.2"`, tooltip} {
 		if !strings.Contains(a.body, want) {
 			t.Errorf("the page has no %s", want)
 		}

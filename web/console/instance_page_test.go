@@ -46,7 +46,8 @@ func TestInstancePageSaysWhichChangeIsMissing(t *testing.T) {
 	s.provider("services", "127.0.0.1", "orders", ordersKey, 80)
 	l := s.subscriber("configs", "127.0.0.1", "orders", "a: 1")
 	at := ordersAt("127.0.0.1", 80)
-	s.get(at).wantOrder("Online, with weight 1. Health not checked. It has received every change.", "Configurations", "Events", "Connections 2")
+	s.get(at).wantOrder("Online, with weight 1. Health not checked. It has received every change.",
+		"Configurations", "Events", "Connections 2")
 	s.publish("public", "g", "app.yaml", "a: 2", "alice")
 	l.awaitPush(false)
 	s.get(at).is(http.StatusOK, "It has not received the last change of app.yaml.", "Revision "+number(old)).hides("every change")
@@ -228,7 +229,8 @@ func TestServiceSettingsSaveOnlyEditedFields(t *testing.T) {
 	const path = "/console/service/settings"
 	setCluster := func(more ...string) {
 		t.Helper()
-		s.post("/console/service/cluster", serviceParams(ordersKey, append(more, "cluster", "DEFAULT", "checker", "NONE")...)).is(http.StatusSeeOther)
+		form := serviceParams(ordersKey, append(more, "cluster", "DEFAULT", "checker", "NONE")...)
+		s.post("/console/service/cluster", form).is(http.StatusSeeOther)
 	}
 	edit := func(changes ...string) url.Values {
 		t.Helper()

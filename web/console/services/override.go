@@ -52,7 +52,9 @@ func (v *instanceView) readOverride(value func(string) string) (p naming.Patch, 
 
 // addOverrideForms adds the forms for the state, weight and metadata of an instance. `own` is the instance as it has registered, or nil.
 // The request's fieldEdit selects the form to open, which shows the errors. A refused form of an earlier release has all fields.
-func (v *instanceView) addOverrideForms(m *views.InstanceDetail, id naming.InstanceID, own *naming.Instance, f *editedForm, wrong fieldErrors) {
+func (v *instanceView) addOverrideForms(
+	m *views.InstanceDetail, id naming.InstanceID, own *naming.Instance, f *editedForm, wrong fieldErrors,
+) {
 	w, texts, back := &v.Words.Services, views.InstanceTextsIn(v.Words), page.InstanceURL(v.key, id)
 	enabled, weight, metadata := w.AsRegistered, "", "{}"
 	most := 2.0 // slider maximum: twice the registered weight, 2 if there is none
@@ -107,7 +109,8 @@ func (v *instanceView) addOverrideForms(m *views.InstanceDetail, id naming.Insta
 		Field: components.Field{Name: "metadata", Label: texts.OwnMetadata, Hint: w.MetadataHint, Placeholder: metadata}, Rows: "5",
 	})
 	if o := v.reader.Override(id); o != nil && o.Weight != nil && own != nil {
-		m.ResetWeight = &views.Form{Action: page.PathInstance, Button: i18n.Fill(texts.ResetWeight, weight), CSRF: v.CSRF(), Hidden: hidden("weight")}
+		button := i18n.Fill(texts.ResetWeight, weight)
+		m.ResetWeight = &views.Form{Action: page.PathInstance, Button: button, CSRF: v.CSRF(), Hidden: hidden("weight")}
 	}
 }
 
