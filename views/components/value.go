@@ -14,6 +14,8 @@ type Value struct {
 	Parts []ValuePart
 	// Long means that the value stands below its key.
 	Long bool
+	// Shortened means that the end of an old or new text is left out.
+	Shortened bool
 }
 
 // ValuePart is text that hasn't changed, the old and new text of a difference, or a notice, such as that a secret has changed.

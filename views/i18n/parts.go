@@ -18,7 +18,8 @@ type Parts struct {
 	Unchanged                               string // number of lines
 	NoDifference, DiffCut, NoLineBreak      string
 	DiffLong                                string // maximum number of lines
-	DiffLines                               string
+	DiffLines, DiffChangesCut               string
+	LineCut, ValueCut                       string
 	DownloadDiff, DownloadOld, DownloadNew  string
 	LinesAdded, LinesRemoved                string // number of lines
 	LineAdded, LineRemoved                  string
@@ -49,8 +50,11 @@ var englishParts = Parts{
 	Unified: "Unified", SideBySide: "Side by side", IgnoreSpace: "Ignore whitespace",
 	Unchanged:    "%s unchanged lines",
 	NoDifference: "No differences", NoLineBreak: "No newline at end of file", DiffCut: "The diff is too large to show in full. Download both versions to compare them.",
-	DiffLong:  "Too large to compare here: more than %s line{|s}. Download both versions.",
-	DiffLines: "Long lines are shortened.", DownloadDiff: "Download diff", DownloadOld: "Old version", DownloadNew: "New version",
+	DiffLong:       "Too large to compare here: more than %s line{|s}. Download both versions.",
+	DiffChangesCut: "Some changes in long lines are not shown. Download the diff to see them all.",
+	LineCut:        "More changes not shown", ValueCut: "This change is shortened here.",
+	DiffLines:    "Unchanged parts of long lines are left out.",
+	DownloadDiff: "Download diff", DownloadOld: "Old version", DownloadNew: "New version",
 	LinesAdded: "%s lines added", LinesRemoved: "%s lines removed", LineAdded: "1 line added", LineRemoved: "1 line removed",
 	KeysChanged: "%s changed", KeysAdded: "%s added", KeysRemoved: "%s removed",
 	KeyAdded: "Added", KeyRemoved: "Removed", SecretChanged: "Secret changed",
@@ -77,8 +81,11 @@ var chineseParts = Parts{
 	Unified: "合并视图", SideBySide: "并排视图", IgnoreSpace: "忽略空白",
 	Unchanged:    "%s 行无变化",
 	NoDifference: "没有差异", NoLineBreak: "文件末尾没有换行符", DiffCut: "差异过大，未全部显示。请下载两个版本后对比。",
-	DiffLong:  "总行数超过 %s 行，无法在此对比。请下载两个版本后对比。",
-	DiffLines: "过长的行未全部显示。", DownloadDiff: "下载差异文件", DownloadOld: "旧版本", DownloadNew: "新版本",
+	DiffLong:       "总行数超过 %s 行，无法在此对比。请下载两个版本后对比。",
+	DiffChangesCut: "过长的行中有部分变更未显示，请下载差异文件查看全部变更。",
+	LineCut:        "还有变更未显示", ValueCut: "此处未显示完整的变更。",
+	DiffLines:    "过长的行省略了未变更的部分。",
+	DownloadDiff: "下载差异文件", DownloadOld: "旧版本", DownloadNew: "新版本",
 	LinesAdded: "新增 %s 行", LinesRemoved: "删除 %s 行", LineAdded: "新增 1 行", LineRemoved: "删除 1 行",
 	KeysChanged: "修改 %s 个", KeysAdded: "新增 %s 个", KeysRemoved: "删除 %s 个",
 	KeyAdded: "新增", KeyRemoved: "删除", SecretChanged: "敏感值已修改",

@@ -6,7 +6,7 @@ import (
 )
 
 // Limits for the comparison within lines. Lines that exceed a limit get no spans, except that a line longer than
-// mostLineBytes gets a single span.
+// mostLineBytes is compared by longSpans.
 const (
 	mostLineBytes = 4096      // per line
 	mostRunLines  = 200       // per run of changed lines
@@ -17,7 +17,7 @@ const (
 // spans finds the changes within replaced lines. It compares the first removed line of a run with the first
 // added one, and so on.
 func (c *Comparison) spans() {
-	left := mostSpanBytes
+	left, leftOfLong := mostSpanBytes, mostRefinedBytes
 	for i := 0; i < len(c.Lines) && left > 0; {
 		if c.Lines[i].Op == ' ' {
 			i++
@@ -29,7 +29,7 @@ func (c *Comparison) spans() {
 			for k := range min(mid-i, end-mid) {
 				l, r := &c.Lines[i+k], &c.Lines[mid+k]
 				if len(l.Text) > mostLineBytes || len(r.Text) > mostLineBytes {
-					l.Spans, r.Spans = middle(l.Text, r.Text)
+					l.Spans, r.Spans = longSpans(l.Text, r.Text, &leftOfLong)
 					continue
 				}
 				left -= len(l.Text) + len(r.Text)
@@ -38,6 +38,14 @@ func (c *Comparison) spans() {
 		}
 		i = end
 	}
+}
+
+// longSpans returns the differences between two long lines. Where one line only gains text, the other has an empty span.
+func longSpans(a, b string, left *int) (inA, inB []Span) {
+	for _, e := range joinClose(a, edits(a, b, left)) {
+		inA, inB = append(inA, e.a), append(inB, e.b)
+	}
+	return inA, inB
 }
 
 // middle returns the spans between the common prefix and the common suffix of two lines.

@@ -16,71 +16,44 @@ func Value(before, after string) []Piece {
 	if before == after {
 		return []Piece{{Same: before}}
 	}
-	inBefore, _ := middle(before, after)
-	from, to := inBefore[0].From, inBefore[0].To
-	// A difference is marked as whole words, except within a very long one, such as a token.
-	if start := wordStart(before, from); from-start <= mostWordBytes {
-		from = start
+	left := mostRefinedBytes
+	var pieces []Piece
+	at := 0
+	for _, e := range joinClose(before, edits(before, after, &left)) {
+		if e.a.From > at {
+			pieces = append(pieces, Piece{Same: before[at:e.a.From]})
+		}
+		removed, added := e.texts(before, after)
+		pieces = append(pieces, Piece{Before: removed, After: added})
+		at = e.a.To
 	}
-	if end := wordEnd(before, to); end-to <= mostWordBytes {
-		to = end
+	if at < len(before) {
+		pieces = append(pieces, Piece{Same: before[at:]})
 	}
-	prefix, suffix := before[:from], before[to:]
-	a, b := before[from:to], after[from:len(after)-len(suffix)]
-	pieces := appendPiece(nil, Piece{Same: prefix})
-	if len(a) > mostLineBytes || len(b) > mostLineBytes {
-		pieces = appendPiece(pieces, Piece{Before: a, After: b})
-	} else {
-		pieces = appendWords(pieces, ValueWords(a), ValueWords(b))
-	}
-	pieces = appendPiece(pieces, Piece{Same: suffix})
 	same := 0
 	for _, p := range pieces {
 		same += len(p.Same)
 	}
 	// Printed separately and shortened, values with a long common start would look the same.
-	if same == 0 || same*2 < min(len(before), len(after)) && len(prefix) <= mostWordBytes {
+	if same == 0 || same*2 < min(len(before), len(after)) && len(pieces[0].Same) <= mostWordBytes {
 		return nil
 	}
 	return pieces
 }
 
-func appendWords(pieces []Piece, a, b []string) []Piece {
-	ids := make(map[string]int, len(a))
-	s := diffIDs(intern(a, ids, Options{}), intern(b, ids, Options{}), wordBudget)
-	for i, j := 0, 0; i < len(a) || j < len(b); {
-		switch {
-		case i < len(a) && s.a[i]:
-			pieces = appendPiece(pieces, Piece{Before: a[i]})
-			i++
-		case j < len(b) && s.b[j]:
-			pieces = appendPiece(pieces, Piece{After: b[j]})
-			j++
-		default:
-			pieces = appendPiece(pieces, Piece{Same: a[i]})
-			i, j = i+1, j+1
+// joinClose joins edits that have at most a dot or a colon between them, so that an address such as 10.0.0.1:80 isn't torn apart.
+func joinClose(before string, list []edit) (joined []edit) {
+	for _, e := range list {
+		if n := len(joined); n > 0 {
+			last := &joined[n-1]
+			if between := before[last.a.To:e.a.From]; between == "" || between == "." || between == ":" {
+				last.a.To, last.b.To = e.a.To, e.b.To
+				continue
+			}
 		}
+		joined = append(joined, e)
 	}
-	return pieces
-}
-
-// appendPiece joins p with the last piece if they are of one kind. Two changes with only a dot or a colon between them
-// become one, so that an address such as 10.0.0.1:80 isn't torn apart.
-func appendPiece(pieces []Piece, p Piece) []Piece {
-	n := len(pieces)
-	if p == (Piece{}) {
-		return pieces
-	}
-	if p.Same == "" && n > 1 && (pieces[n-1].Same == "." || pieces[n-1].Same == ":") {
-		joint := pieces[n-1].Same
-		return appendPiece(pieces[:n-1], Piece{Before: joint + p.Before, After: joint + p.After})
-	}
-	if n == 0 || (pieces[n-1].Same == "") != (p.Same == "") {
-		return append(pieces, p)
-	}
-	last := &pieces[n-1]
-	last.Same, last.Before, last.After = last.Same+p.Same, last.Before+p.Before, last.After+p.After
-	return pieces
+	return joined
 }
 
 // ValueWords splits a value into names such as db-1, and single other characters. Parentheses belong to names, so that the

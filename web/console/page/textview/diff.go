@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/content/diff"
@@ -22,7 +21,6 @@ const (
 	MaxDiffRows = 4000 // rows per diff
 	minFoldRows = 2    // longest run of unchanged lines that isn't folded
 	MaxFoldRows = 400  // lines per folded section
-	maxDiffLine = 4000 // bytes per line
 )
 
 // MaxCompared is the maximum number of lines in a comparison, counted over both texts. A comparison needs
@@ -95,8 +93,8 @@ func DifferenceOf(r *page.Request, a, b Side, o Options) (d components.Diff, nex
 	d.Counts = i18n.Fill(history.TextsIn(r.Words).LinesPlusMinus, r.Count(c.Added), r.Count(c.Removed))
 	rest, at := MaxDiffRows, start
 	for _, h := range c.Hunks {
-		if d.Truncated == "" && slices.ContainsFunc(c.Lines[h.From:h.To], func(l diff.Line) bool { return len(l.Text) > maxDiffLine }) {
-			d.Truncated = w.DiffLines
+		if d.Truncated != w.DiffChangesCut {
+			d.Truncated = cmp.Or(shortening(w, c.Lines[h.From:h.To]), d.Truncated)
 		}
 		if h.To <= start {
 			continue
@@ -198,56 +196,6 @@ func LineNo(n int) string {
 	return strconv.Itoa(n)
 }
 
-// firstShown returns the offset where the displayed part of a line starts. This is normally 0. If truncating the
-// line would cut off a change, as in minified JSON, the offset is shortly before the first change.
-func firstShown(text string, l *diff.Line) int {
-	if n := len(l.Spans); n == 0 || l.Spans[n-1].To <= maxDiffLine {
-		return 0
-	}
-	at := min(max(l.Spans[0].From-100, 0), len(text))
-	for at > 0 && at < len(text) && !utf8.RuneStart(text[at]) {
-		at--
-	}
-	return at
-}
-
-// Spans splits a line into changed and unchanged parts. In changed lines it also marks invisible differences:
-// a carriage return, or a missing line break at the end of the text.
-func Spans(r *page.Request, l *diff.Line) []components.Span {
-	text, cut := strings.CutSuffix(l.Text, "\r")
-	var list []components.Span
-	at := firstShown(text, l)
-	if at > 0 {
-		list = append(list, components.Span{Text: "…"})
-	}
-	shown, end := truncate(text[at:], maxDiffLine)
-	text = text[:at+len(shown)]
-	for _, s := range l.Spans {
-		if s.From >= len(text) {
-			break
-		}
-		if s.From > at {
-			list = append(list, components.Span{Text: text[at:s.From]})
-		}
-		if at = min(s.To, len(text)); at > s.From {
-			list = append(list, components.Span{Text: text[s.From:at], Highlighted: true})
-		}
-	}
-	if at < len(text) || end != "" {
-		list = append(list, components.Span{Text: text[at:] + end})
-	}
-	if l.Op == ' ' {
-		return list
-	}
-	if cut {
-		list = append(list, components.Span{Text: "CR", Annotation: true})
-	}
-	if l.NoBreak {
-		list = append(list, components.Span{Text: r.Words.Parts.NoLineBreak, Annotation: true})
-	}
-	return list
-}
-
 // maxKeyValue is the maximum length of displayed values in bytes.
 const maxKeyValue = 400
 
@@ -273,7 +221,7 @@ func Short(s string) string {
 // URL of the page.
 func Compare(r *page.Request, m *history.Difference, left, right Side, address, typ string) {
 	ComparePart(r, m, left, right, Options{Type: typ, Files: Files{Address: address, Name: cmp.Or(r.Value("dataId"), "content")}})
-	m.Views = viewTabs(r, address)
+	m.Views = ViewTabs(r, address)
 }
 
 // ComparePart is like Compare, but adds no links to other views. If the diff is truncated, it returns the line at which it
@@ -288,8 +236,8 @@ func ComparePart(r *page.Request, m *history.Difference, left, right Side, o Opt
 	return next
 }
 
-// viewTabs returns links to the other views of the diff.
-func viewTabs(r *page.Request, address string) []components.Tab {
+// ViewTabs returns links to the other views of the diff.
+func ViewTabs(r *page.Request, address string) []components.Tab {
 	w := &r.Words.Parts
 	split, ignore := r.Value("view") == "split", r.Value("space") == "ignore"
 	with := func(split, ignore bool) string {

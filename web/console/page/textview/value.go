@@ -48,19 +48,20 @@ func (room Room) Changed(w *i18n.Parts, before, after string) components.Value {
 		pieces = []diff.Piece{{Before: cmp.Or(before, `""`), After: cmp.Or(after, `""`)}}
 	}
 	v.Parts = room.parts(w, pieces)
+	v.Shortened = slices.ContainsFunc(pieces, func(p diff.Piece) bool { return room.cuts(p.Before) || room.cuts(p.After) })
 	return v
 }
 
 // Added describes a new value. With an empty label, it only marks the value as new.
 func (room Room) Added(label, value string) components.Value {
 	part := components.ValuePart{After: room.cut(cmp.Or(value, `""`))}
-	return components.Value{Label: label, Long: isLong(value), Parts: []components.ValuePart{part}}
+	return components.Value{Label: label, Long: isLong(value), Shortened: room.cuts(value), Parts: []components.ValuePart{part}}
 }
 
 // Removed is like Added for a value that is gone.
 func (room Room) Removed(label, value string) components.Value {
 	part := components.ValuePart{Before: room.cut(cmp.Or(value, `""`))}
-	return components.Value{Label: label, Long: isLong(value), Parts: []components.ValuePart{part}}
+	return components.Value{Label: label, Long: isLong(value), Shortened: room.cuts(value), Parts: []components.ValuePart{part}}
 }
 
 func isLong(value string) bool {
@@ -135,6 +136,9 @@ func firstWords(words []string, n, slack int) []string {
 	}
 	return words
 }
+
+// cuts reports whether an old or new text is too long to be shown in full.
+func (room Room) cuts(text string) bool { return utf8.RuneCountInString(text) > room.changed }
 
 // cut shortens an old or new text.
 func (room Room) cut(text string) string {
