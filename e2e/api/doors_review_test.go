@@ -153,7 +153,6 @@ func requestActions() []action {
 			doors: []door{
 				{route: "POST /requests?namespace={ns}&direct=true&publishMs={tomorrowMs}", body: newWorkers, inputs: openRequestSamples()},
 				editorDoor(tomorrow, "", reviewSamples(nil)),
-				editorDoor(tomorrow, "do=schedule", reviewSamples(nil)),
 				setKeyDoor(tomorrow, reviewSamples(nil)),
 			},
 		},
@@ -238,13 +237,7 @@ func requestSteps() []action {
 		},
 		{
 			name: "comment on a request", given: givenRequest(), want: []string{`"text":"why?"`}, unguarded: "a comment replaces nothing",
-			doors: []door{
-				route("comment&text=why%3F", colleague),
-				{
-					page: requestPage, as: colleague,
-					steps: []step{{form: requestForm, with: "do=comment", set: map[string]string{"comment-0--0": "why?"}}},
-				},
-			},
+			doors: []door{route("comment&text=why%3F", colleague), form("do=comment", colleague, map[string]string{"text": "why?"})},
 		},
 	}
 	for i := range rows {

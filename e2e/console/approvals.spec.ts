@@ -49,12 +49,12 @@ test("a colleague comments on a line and approves, and the author publishes", as
     await pictures(alice, "dialog");
     await alice.getByRole("button", { name: "Request approval" }).click();
     await expect(alice.locator("#toasts")).toContainText("Another user must approve it.");
-    await expect(alice.getByRole("heading", { level: 1 })).toContainText("Request 1");
+    await expect(alice.getByRole("heading", { level: 1 })).toHaveText("More connections for the sale");
     await expect(alice.getByRole("button", { name: "Approve" })).toHaveCount(0);
     expect(await server.content(key)).toBe(content(8080, 20));
 
     await within(browser, watch, server, { storageState: await server.signIn("bob", password) }, async (bob) => {
-      await bob.goto("/");
+      await bob.goto("/?ns=prod");
       await expect(bob.locator(".nav-count")).toHaveText("1");
       await expect(bob.locator("#waiting")).toContainText(/More connections for the sale.*Review/s);
       await bob.locator("nav .nav a", { hasText: "Approvals" }).click();
@@ -71,13 +71,14 @@ test("a colleague comments on a line and approves, and the author publishes", as
       await accessible(bob);
       await withoutSidewaysScroll(bob);
       await pictures(bob, "request");
-      await bob.getByRole("button", { name: "Approve", exact: true }).click();
+      await bob.getByLabel("More actions").click();
+      await bob.getByRole("button", { name: "Approve without publishing" }).click();
       await expect(bob.getByText("Approved by bob.")).toBeVisible();
     });
 
     await expect(alice.getByText("Approved by bob.")).toBeVisible(); // without a reload
     await pictures(alice, "approved");
-    await alice.getByRole("button", { name: "Publish now" }).click();
+    await alice.getByRole("button", { name: "Publish to Production No clients, now" }).click();
     await expect(alice.locator("#toasts")).toContainText("Published request 1.");
     expect(await server.content(key)).toBe(content(8080, 40));
     await alice.getByRole("link", { name: "Show published change" }).click();

@@ -16,7 +16,7 @@ test("what is published in the console is one line, which leads to what it chang
   await page.keyboard.press("Control+a");
   await page.keyboard.insertText("after");
   await page.getByRole("button", { name: "Review and publish" }).click();
-  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByRole("button", { name: /^Publish to / }).click();
   await expect(page).toHaveURL(/published=/);
   await page.waitForLoadState(); // the shortcut needs the page's script
 

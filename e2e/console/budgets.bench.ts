@@ -147,7 +147,7 @@ for (const clients of [14, 1_000]) {
       await page.getByRole("button", { name: "Review and publish" }).click();
       await page.waitForURL(/review/);
       await pause(500);
-      const [message] = await Promise.all([page.waitForEvent("console", (m) => m.type() === "debug"), page.getByRole("button", { name: "Publish", exact: true }).click()]);
+      const [message] = await Promise.all([page.waitForEvent("console", (m) => m.type() === "debug"), page.getByRole("button", { name: /^Publish to / }).click()]);
       took.push(Number(message.text()));
     }
     stop();

@@ -110,7 +110,7 @@ test("fourteen clients of the SDK reach 14 of 14 as one watches", async ({ page 
   await page.keyboard.insertText("a: 3\n");
   await page.getByRole("button", { name: "Review and publish" }).click();
   const from = Date.now();
-  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByRole("button", { name: /^Publish to / }).click();
   await expect(page.locator(".sync-count")).toContainText("All 14 received after");
   measured("from the click on Publish to 14 of 14 received on screen", Date.now() - from, 1_000);
 });

@@ -144,7 +144,7 @@ test("a text is replaced in several configurations after one review", async ({ p
   await expect(page.locator(".review-file .diff")).toHaveCount(3);
   await accessible(page);
   await page.getByRole("checkbox", { name: /bulk-2/ }).uncheck();
-  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByRole("button", { name: /^Publish to / }).click();
   await expect(page.locator("#toasts")).toContainText("Published 2 configurations");
   expect(await server.content({ ns: "other", group: "bulk", dataId: "bulk-1.yaml" })).toBe("a: 1\nhost: db-1.new\n");
   expect(await server.content({ ns: "other", group: "bulk", dataId: "bulk-2.yaml" })).toBe("a: 1\nhost: db-2.old\n");

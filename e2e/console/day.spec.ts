@@ -62,7 +62,7 @@ test("a change goes from test to production", async ({ browser, watch }) => {
     await page.keyboard.press("Control+End");
     for (const key of ["ArrowLeft", "Backspace", "Backspace", "4", "0"]) await page.keyboard.press(key);
     await page.getByRole("button", { name: "Review and publish" }).click();
-    await page.getByRole("button", { name: "Publish", exact: true }).click();
+    await page.getByRole("button", { name: /^Publish to / }).click();
     await expect(page).toHaveURL(/published=/);
 
     await page.goto(configPath(live)); // a canary starts in the editor
@@ -74,8 +74,8 @@ test("a change goes from test to production", async ({ browser, watch }) => {
     for (const key of ["ArrowLeft", "Backspace", "Backspace", "4", "0"]) await page.keyboard.press(key);
     await page.getByRole("button", { name: "Review and publish" }).click();
     await expect(page.getByText("1 key will change")).toBeVisible();
-    await page.getByRole("radio", { name: /Canary release/ }).check();
-    await expect(page.getByLabel("Percentage of clients")).toHaveValue("10");
+    await page.getByRole("radio", { name: "Canary" }).check();
+    await expect(page.getByLabel("Percentage")).toHaveValue("10");
     await page.getByLabel("Comment").fill("More connections for the sale");
     await page.getByRole("button", { name: "Request approval" }).click();
     await expect(page.getByRole("heading", { level: 1 })).toContainText("Request 1");
@@ -90,9 +90,10 @@ test("a change goes from test to production", async ({ browser, watch }) => {
     await page.locator(".line-comments").getByLabel("Comment").fill("The database allows 100.");
     await page.locator(".line-comments").getByRole("button", { name: "Add comment" }).click();
     await expect(page.locator(".line-comments")).toContainText("The database allows 100."); // the page sends one form at a time
-    await page.getByRole("button", { name: "Approve", exact: true }).click();
+    await page.getByLabel("More actions").click();
+    await page.getByRole("button", { name: "Approve without publishing" }).click();
     await expect(page.getByText("Approved by bob.")).toBeVisible();
-    await page.getByRole("button", { name: "Publish now" }).click();
+    await page.getByRole("button", { name: /^Start canary in / }).click();
     await expect(page.locator("#toasts")).toContainText("Published request 1.");
   });
 
@@ -104,7 +105,7 @@ test("a change goes from test to production", async ({ browser, watch }) => {
     expect(few).toBeLessThan(10);
     await page.locator(".canary").getByLabel("More actions").click();
     await page.getByRole("link", { name: "Change clients" }).click();
-    await page.getByLabel("Percentage of clients").fill("50");
+    await page.getByLabel("Percentage").fill("50");
     await page.getByRole("button", { name: "Change clients" }).click();
     await expect(page.locator("#toasts")).toContainText("Changed the clients");
     await page.getByText("Publish to all", { exact: true }).first().click();

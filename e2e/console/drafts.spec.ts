@@ -32,7 +32,7 @@ test("a team member publishes several drafts as one change, or none if one is st
     await page.getByLabel("Comment").fill("Move to port 2");
 
     await server.publish(key("stock.yaml"), "port: 9\n", { type: "yaml", operator: "bob" });
-    await page.getByRole("button", { name: "Publish", exact: true }).click();
+    await page.getByRole("button", { name: /^Publish to / }).click();
     await expect(page.locator(".review-file", { hasText: "stock.yaml" })).toContainText("has changed");
     expect(await contents()).toEqual(["port: 1\n", "port: 1\n", "port: 9\n"]);
     await expect(page.getByLabel("Comment")).toHaveValue("Move to port 2");
@@ -40,7 +40,7 @@ test("a team member publishes several drafts as one change, or none if one is st
     await withoutSidewaysScroll(page);
     await page.setViewportSize({ width: 1280, height: 800 });
 
-    await page.getByRole("button", { name: "Publish", exact: true }).click();
+    await page.getByRole("button", { name: /^Publish to / }).click();
     await expect(page.locator("#toasts")).toContainText("Published 2 configurations");
     expect(await contents()).toEqual(["port: 2\n", "port: 2\n", "port: 9\n"]);
     await expect(page.getByRole("link", { name: "1 draft", exact: true })).toBeVisible();

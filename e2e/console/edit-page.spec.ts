@@ -11,7 +11,7 @@ const test = testOn(server);
 test.use({ viewport: { width: 1366, height: 650 } });
 
 const text = (page: Page) => page.locator(".cm-content");
-const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
+const button = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true });
 const review = (page: Page) => button(page, "Review and publish");
 const verdict = (page: Page) => page.locator("[data-verdict]");
 const draftState = (page: Page) => page.locator("[data-draft-state]");
@@ -81,7 +81,7 @@ test("a copied block's hidden password is marked, and can be typed there", async
   await expect(verdict(page)).toHaveText("No problems");
   await expect(page.locator(".line-changed")).toHaveCount(4);
   await review(page).click();
-  await button(page, "Publish").click();
+  await button(page, /^Publish to /).click();
   await expect(page).toHaveURL(/published=/);
   expect(await server.content("copy.yaml")).toBe("main:\n  password: Tulip-1\nreplica:\n  password: Tulip-2\nspare:\n  password: Tulip-3");
   await page.goto(configPath("copy.yaml"));
@@ -95,7 +95,7 @@ test("a placeholder can be typed, and stays when a comment follows it", async ({
   await page.keyboard.press("Backspace");
   await page.keyboard.type("((hidden)) # old");
   await review(page).click();
-  await button(page, "Publish").click();
+  await button(page, /^Publish to /).click();
   await expect(page).toHaveURL(/published=/);
   expect(await server.content("typed.yaml")).toBe("password: Tulip-1 # old");
 });
@@ -278,7 +278,7 @@ test("the review has five changed values and its button in sight", async ({ page
   await review(page).click();
   const marks = page.locator(".key-changes :is(del, ins)");
   await expect(marks).toHaveText(["UTC", "true", "false", "40", "60", "a", "b", "3"]);
-  for (const part of [...(await marks.all()), button(page, "Publish")]) await expect(part).toBeInViewport({ ratio: 1 });
+  for (const part of [...(await marks.all()), button(page, /^Publish to /)]) await expect(part).toBeInViewport({ ratio: 1 });
 });
 
 test("find and replace skip hidden values", async ({ page }) => {
@@ -289,7 +289,7 @@ test("find and replace skip hidden values", async ({ page }) => {
   await page.getByLabel("Replace with").fill("collapsed");
   await button(page, "Replace all").click();
   await review(page).click();
-  await button(page, "Publish").click();
+  await button(page, /^Publish to /).click();
   await expect(page.locator("#toasts")).toContainText("Published replace.yaml");
   expect(await server.content("replace.yaml")).toBe("collapsed: true\npassword: Tulip-7\n");
 });

@@ -47,9 +47,9 @@ test("a new configuration is written, reviewed and published, by keyboard alone"
   await expect(page.getByLabel("Comment")).toBeFocused();
   await page.keyboard.type("first");
   await page.keyboard.press("Tab"); // the choice of clients
-  await page.keyboard.press("Tab"); // Publish later
+  await page.keyboard.press("Tab"); // the time
   await page.keyboard.press("Tab");
-  await expect(page.getByRole("button", { name: "Publish", exact: true })).toBeFocused();
+  await expect(page.getByRole("button", { name: /^Publish to / })).toBeFocused();
   await page.keyboard.press("Enter");
   await expect(page).toHaveURL(/config\?.*published=/);
   expect(await server.content("written.yaml")).toMatch(/^server:\n\s+port: 8080$/);
@@ -198,7 +198,7 @@ test("two who edit the same: the second gets the merge, and nothing is lost", as
   await expect(text(page)).toContainText("fifth: mine");
   await accessible(page);
   await review(page).click();
-  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByRole("button", { name: /^Publish to / }).click();
   await expect(page).toHaveURL(/published=/);
   expect(await server.content(key)).toBe("first: 1\nsecond: theirs\nthird: 3\nfourth: 4\nfifth: mine\n");
   expect(browser.isConnected()).toBe(true);
@@ -229,7 +229,7 @@ test("the same line changed by two is decided by hand; marks that are left are r
   await write(page, "a: 1\nb: decided\nc: 3\n");
   await expect(page.locator("main")).not.toContainText("unresolved");
   await review(page).click();
-  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByRole("button", { name: /^Publish to / }).click();
   await expect(page).toHaveURL(/published=/);
   expect(await server.content(key)).toContain("decided");
 });
@@ -284,7 +284,7 @@ test("ten megabytes are pasted, kept responsive, and arrive whole", async ({ pag
   measured(`long tasks while 10 MB are edited and saved, mean of ${tasks.length}`, tasks.length ? tasks.reduce((a, b) => a + b) / tasks.length : 0, 200);
   measured("long tasks while 120 keys are typed", tasks.length, 100, "tasks");
   await review(page).click();
-  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByRole("button", { name: /^Publish to / }).click();
   await expect(page).toHaveURL(/published=/);
   const held = (await server.content("ten-megabytes.txt"))!;
   expect(held.length).toBe(content.length + 20 * "typed ".length);
@@ -306,7 +306,7 @@ test("find and replace, laying out, line ends and letters of any script", async 
   await expect(text(page)).toContainText(hard.arabic);
   await accessible(page);
   await review(page).click();
-  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByRole("button", { name: /^Publish to / }).click();
   await expect(page).toHaveURL(/published=/);
   expect(JSON.parse((await server.content("tools.json"))!)).toEqual({ b: 1, a: [1, 2, 3], name: hard.arabic });
   const crlf = "a=1\r\nb=2\r\n";
@@ -315,7 +315,7 @@ test("find and replace, laying out, line ends and letters of any script", async 
   await expect(page.locator("main")).toContainText("CRLF line endings are preserved");
   await write(page, "a=1\nb=3\n");
   await review(page).click();
-  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByRole("button", { name: /^Publish to / }).click();
   await expect(page).toHaveURL(/published=/);
   expect(await server.content("crlf.properties")).toBe("a=1\r\nb=3\r\n");
 });

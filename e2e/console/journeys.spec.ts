@@ -80,7 +80,7 @@ test("a user with two namespaces rolls back a change, copies a key and takes an 
     await page.locator("#leave li", { hasText: "cart-live.yml" }).getByRole("link", { name: "Promote…" }).click();
     await page.getByRole("group", { name: "Decision for timeout" }).getByRole("radio", { name: "Include" }).check();
     await expect(page.locator("#outcome")).toContainText("1 added");
-    await page.getByRole("button", { name: "Promote", exact: true }).click();
+    await page.getByRole("button", { name: /^Promote to / }).click();
     await expect(page).toHaveURL(/published=/);
     expect(await server.content({ ns: "shop-live", group, dataId: "cart-live.yml" })).toBe("url: live\ntimeout: 3s\n");
 
@@ -117,7 +117,7 @@ test("without script: login, list, search, view, edit, publish, history, restore
     await page.getByRole("button", { name: "Review and publish" }).click();
     await expect(page.locator(".diff tr.add")).toContainText("b: 3");
     await page.getByLabel("Comment").fill("by hand");
-    await page.getByRole("button", { name: "Publish", exact: true }).click();
+    await page.getByRole("button", { name: /^Publish to / }).click();
     await expect(page.locator("#toasts")).toContainText("Published plain.yaml");
     expect(await server.content("plain.yaml")).toBe("a: 1\nb: 3\n");
     await page.getByRole("link", { name: "History" }).click();
@@ -213,7 +213,7 @@ test("by keyboard alone: twelve tasks, each answered at once", async ({ browser,
     await expect(page).toHaveURL(/review/);
     await tabTo(/^Comment/);
     await page.keyboard.type("by keyboard");
-    await press("Tab", "Tab", "Tab", "Enter"); // past the choice of clients and Publish later
+    await press("Tab", "Tab", "Tab", "Enter"); // past the choice of clients and the time
     await expect(page).toHaveURL(/published=/);
     expect(await server.content({ group: "keys", dataId: "keyboard.yaml" })).toBe("a: 1\nb: 2\n");
     // Tasks 8 and 9: compare versions in the history, then restore one.
@@ -319,7 +319,7 @@ test("a slow line: pages come, a form is sent once, and says that it is busy", a
   await expect(page).toHaveURL(/review/);
   let sent = 0;
   page.on("request", (r) => r.url().endsWith("/config/publish") && r.method() === "POST" && sent++);
-  const button = page.getByRole("button", { name: "Publish", exact: true });
+  const button = page.getByRole("button", { name: /^Publish to / });
   await page.waitForLoadState("load");
   const busy = await button.evaluate((b: HTMLButtonElement) => {
     b.click();

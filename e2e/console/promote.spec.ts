@@ -46,7 +46,7 @@ async function inspect(page: Page, name: string): Promise<void> {
 }
 
 const answer = (on: Page, key: string, name: string) => on.getByRole("group", { name: `Decision for ${key}`, exact: true }).getByRole("radio", { name });
-const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
+const press = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true }).click();
 
 test("a value is promoted from the overview in 3 actions, without knowing its file", async ({ page }) => {
   await change("test", "payment", { retries: 5 }, "Retry more often");
@@ -102,7 +102,7 @@ test("a week's changes are promoted together, with values for Production", async
   await expect(page.locator("#open-count")).toHaveText("0 of 3 open");
   await expect(page.locator("#outcome")).toContainText("smtp.example");
   await page.getByLabel("Type Production to confirm").fill("Production");
-  await press(page, "Promote to Production");
+  await press(page, /^Promote to Production/);
   await expect(page.locator("#changes li")).toHaveCount(1);
   expect(await server.content(file("prod", "cart"))).toBe(content("prod", "cart", { timeout: "5s", more: "cache:\n  size: 500\n  host: redis.prod.example\n" }));
   expect(await server.content(file("prod", "mail"))).toBe("mail:\n  host: smtp.example\n  password: Own-secret-1\n  batch: 50\n");
@@ -158,7 +158,7 @@ test("keys are edited side by side with the keyboard", async ({ page }) => {
   await expect(page.locator("textarea.edited")).toHaveValue("3s");
   await page.getByLabel("order.timeout in Development").press("Enter");
   await expect(page.locator(".key-changes")).toContainText("order.timeout");
-  await press(page, "Publish");
+  await press(page, /^Publish to /);
   await expect(page.locator("#toasts").getByRole("link", { name: "Promote to Test" })).toBeVisible();
   expect(await server.content(file("dev", "order"))).toBe(content("dev", "order", { timeout: "3s" }));
 });
@@ -175,7 +175,7 @@ test("a password is rotated in five files in 6 actions, with one undo", async ({
       await inspect(page, "set-key");
     },
     () => page.getByLabel("Type Production to confirm").fill("Production"),
-    () => press(page, "Publish to Production"),
+    () => press(page, /^Publish to Production/),
   ]);
   await expect(page.locator("#toasts")).toContainText("Set spring.datasource.password in 5 configurations.");
   expect(await passwords()).toEqual(services.map(() => "Rotated-2"));
@@ -199,7 +199,7 @@ test("one change goes to several namespaces, and its request says where it came 
   await press(page, "Apply");
   await expect(page.locator("#outcome")).toContainText("Same change in 3 configurations");
   await inspect(page, "targets");
-  await press(page, "Publish and request");
+  await press(page, /^Publish and request/);
   await expect(page.locator("main")).toContainText("2 published · 1 requested");
   await inspect(page, "result");
   await page.getByRole("link", { name: "Request 1" }).click();
@@ -248,7 +248,7 @@ test("edits of keys outlast a filter, another page and Back, in eight stages", a
   await page.goBack();
   await expect(count).toHaveText("3");
   await press(page, "Review changes");
-  await press(page, "Publish");
+  await press(page, /^Publish to /);
   await expect(page.locator("#toasts")).toContainText("Published 2 configurations.");
   await expect(count).toHaveText("0");
   expect(await server.content(big("big-dev"))).toBe(keys("big-dev").replace("key1=1\n", "key1=first\n").replace("=1500", "=third"));

@@ -4,7 +4,7 @@ import { accessible, configPath, expect, hard, keysBound, Server, testOn } from 
 
 const server = new Server({ "trusted-proxies": "127.0.0.1", auth: "off" });
 const test = testOn(server);
-const publish = (page: import("@playwright/test").Page) => page.getByRole("button", { name: "Publish", exact: true });
+const publish = (page: import("@playwright/test").Page) => page.getByRole("button", { name: /^(Publish to|Start canary in) / });
 
 async function change(page: import("@playwright/test").Page, key: Parameters<typeof configPath>[0], content: string): Promise<void> {
   await page.goto(configPath(key, "edit"));
@@ -35,7 +35,7 @@ test("the review shows what changes by line and by key, both ways, and whom it r
   await page.getByRole("button", { name: "Unified" }).click();
   await expect(page.locator(".diff.split")).toHaveCount(0);
   await expect(page.locator(".sentence")).toHaveText(/4 keys will change\s+in\s+public/);
-  await expect(page.locator("#impact")).toContainText("for 14 clients: poll-0 5, poll-1 5, poll-2 4.");
+  await expect(page.locator("#reach")).toContainText("for 14 clients: poll-0 5, poll-1 5, poll-2 4.");
   await accessible(page);
   await page.getByLabel("Comment").fill(hard.emoji);
   await publish(page).click();
@@ -90,11 +90,11 @@ test("a canary reaches the chosen address, is changed, promoted or stopped", asy
   await expect(page.locator(".canary")).toHaveCount(0);
   await expect.poll(async () => (await server.api<{ listeners: number }>("GET", `/delivery?${new URLSearchParams({ group: key.group, dataId: key.dataId })}`)).listeners).toBe(2);
   await change(page, key, "color=green\n");
-  await page.getByRole("radio", { name: /Canary release/ }).check();
-  await page.getByRole("radio", { name: "IP address" }).check();
+  await page.getByRole("radio", { name: "Canary" }).check();
+  await page.getByLabel("Select clients by").selectOption("IP address");
   await publish(page).click();
   await expect(page.locator(".error").first()).toContainText("Select or enter at least one address");
-  await page.getByRole("radio", { name: /Canary release/ }).check();
+  await page.getByRole("radio", { name: "Canary" }).check();
   await page.getByLabel("Other addresses").fill("not-an-address");
   await publish(page).click();
   await expect(page.locator("main")).toContainText("not-an-address is not a valid IP address");
@@ -154,11 +154,11 @@ test("a canary starts with 10 %, is widened and promoted", async ({ page }) => {
   const matches = page.locator("#matches");
   const matching = async () => parseInt((await matches.textContent())!);
   await change(page, key, "color=green\n");
-  await page.getByRole("radio", { name: /Canary release/ }).check();
-  await expect(page.getByLabel("Percentage of clients")).toHaveValue("10");
+  await page.getByRole("radio", { name: "Canary" }).check();
+  await expect(page.getByLabel("Percentage")).toHaveValue("10");
   await expect(matches).toContainText(/^\s*[1-9]\d* of 20 clients match/);
   const few = await matching();
-  await expect(matches.locator("tbody tr")).toHaveCount(few);
+  await expect(matches.getByRole("listitem")).toHaveCount(few);
   await accessible(page);
   await publish(page).click();
   await expect(page).toHaveURL(/published=/);
@@ -171,7 +171,7 @@ test("a canary starts with 10 %, is widened and promoted", async ({ page }) => {
   await page.getByRole("link", { name: "Change clients" }).click();
   await expect(page).toHaveURL(/widen=/);
   await keysBound(page);
-  await page.getByLabel("Percentage of clients").fill("50");
+  await page.getByLabel("Percentage").fill("50");
   await expect.poll(matching).toBeGreaterThan(few);
   const more = await matching();
   await accessible(page);
@@ -196,7 +196,7 @@ test("a guarded rollout takes two actions, and rolls back when its clients stop"
   const clients = Array.from({ length: 20 }, (_, i) => ({ "X-Forwarded-For": `10.0.4.${i + 1}` })).map((headers) => ({ headers, polls: new Polls(server, key, 1, headers) }));
   await expect.poll(async () => (await server.api<{ listeners: number }>("GET", `/delivery?${query}`)).listeners).toBe(clients.length);
   await change(page, key, "color=blue\nsize=1\npool=0\n");
-  await page.getByRole("radio", { name: /Guarded rollout/ }).check();
+  await page.getByRole("radio", { name: "Guarded" }).check();
   await page.getByLabel("Time per step").fill("60s");
   await accessible(page);
   await page.getByRole("button", { name: "Start rollout" }).click();
@@ -222,7 +222,7 @@ test("a guarded rollout takes two actions, and rolls back when its clients stop"
   await expect(banner.locator("li")).toHaveText([/Step 1\s*2 clients\s*Rolled back/, /Step 2\s*\d+ clients/, /Step 3\s*20 clients/]);
   await change(page, key, "color=red\nsize=2\npool=0\n");
   await expect(page.locator("#disturbs")).toContainText(/this value of pool was rolled back.*2 of 2 clients failed/);
-  await expect(page.getByRole("radio", { name: /Guarded rollout/ })).toBeChecked();
+  await expect(page.getByRole("radio", { name: "Guarded" })).toBeChecked();
   await page.goto(configPath(key, "history", { lang: "zh-CN" }));
   await expect(page.locator(".versions")).toContainText(/Nacre.*分批发布已回滚|分批发布已回滚.*Nacre/s);
   await expect(page.locator(".versions")).not.toContainText(/Rolled back|percent/);

@@ -8,7 +8,7 @@ const test = testOn(server);
 test.use({ viewport: { width: 1440, height: 900 } });
 
 const text = (page: Page) => page.locator(".cm-content");
-const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
+const press = (page: Page, name: string | RegExp) => page.getByRole("button", { name, exact: true }).click();
 
 async function append(page: Page, line: string): Promise<void> {
   await text(page).click();
@@ -34,7 +34,7 @@ test("Back, Forward and reload show console pages, with what was typed", async (
   await expect(text(page)).toContainText("b: [2]");
   await page.goForward();
   await expect(comment).toHaveValue("my reason");
-  await press(page, "Publish");
+  await press(page, /^Publish to /);
   await expect(page.locator("#text")).toContainText("b: [2]");
   await page.goBack();
   await expect(page.getByRole("heading", { name: "Already published" })).toBeVisible();
@@ -47,7 +47,7 @@ test("the choice of a canary stays in sight through a reload and another review"
   await press(page, "Review and publish");
   await expect(page.getByLabel("Comment")).toBeFocused();
   await page.locator("summary", { hasText: "Rollout" }).click();
-  const canary = page.getByRole("radio", { name: /^Canary release/ });
+  const canary = page.getByRole("radio", { name: "Canary" });
   await canary.check();
   await page.reload();
   await expect(canary).toBeVisible();
@@ -109,13 +109,13 @@ test("a rollout shows its steps, and the open page follows it to the end", async
   await page.goto(configPath(key, "edit"));
   await append(page, "b: 2\n");
   await press(page, "Review and publish");
-  await page.getByRole("radio", { name: /Guarded rollout/ }).check();
+  await page.getByRole("radio", { name: "Guarded" }).check();
   await keysBound(page);
   await expect(page.getByText("Select clients by")).toBeHidden();
   await page.getByLabel("Steps (%)").fill("50, 100");
   await expect(page.locator("#step-sizes li")).toHaveText([/Step 1\s*2 clients/, /Step 2\s*4 clients/]);
   await expect(page.getByRole("button", { name: "Start rollout" })).toBeInViewport({ ratio: 1 });
-  await press(page, "Start rollout");
+  await press(page, /^Start rollout/);
   await expect(page.locator(".variant")).toBeVisible();
   await server.send("/console/config/canary/promote", { ...key, gray: "percent" });
   await expect(page.getByRole("heading", { name: "Rollout completed" })).toBeVisible();

@@ -99,7 +99,7 @@ test("a payload that is edited, reviewed and published stays what it was", async
   await page.getByRole("button", { name: "Review and publish" }).click();
   await expect(page.locator(".diff")).toContainText(payloads[0]!);
   await page.getByLabel("Comment").fill(payloads[3]!);
-  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByRole("button", { name: /^Publish to / }).click();
   await expect(page).toHaveURL(/published=/);
   expect(await server.content("edited.html")).toBe(content);
 });

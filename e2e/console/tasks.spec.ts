@@ -30,7 +30,7 @@ async function task(page: Page, target: number, actions: Action[], from = "/?ns=
 }
 
 const link = (page: Page, name: string) => () => page.getByRole("link", { name, exact: true }).first().click();
-const button = (page: Page, name: string) => () => page.getByRole("button", { name, exact: true }).click();
+const button = (page: Page, name: string | RegExp) => () => page.getByRole("button", { name, exact: true }).click();
 const palette = (page: Page, text: string): Action[] => [
   () => page.keyboard.press("Control+k"),
   () => page.locator("#palette").getByRole("combobox").fill(text),
@@ -49,7 +49,7 @@ test("find and change a value", async ({ page }) => {
     () => page.getByLabel("checkout.timeout in Production").fill("5000"),
     button(page, "Review changes"),
     () => page.getByLabel("Comment").fill("Longer timeout"),
-    button(page, "Publish to Production"),
+    button(page, /^Publish to Production/),
   ]);
   await expect(page.locator("#toasts")).toContainText("Published 1 configuration");
   expect(await server.content(key)).toBe("checkout:\n  timeout: 5000\n  retries: 3\n");
@@ -142,7 +142,7 @@ test("roll out in three steps, from the review", async ({ page }) => {
   await page.keyboard.insertText("color: green\n");
   await button(page, "Review and publish")();
   await expect(page).toHaveURL(/review/);
-  await task(page, 2, [() => page.getByRole("radio", { name: /Guarded rollout/ }).check(), button(page, "Start rollout in Production")], "");
+  await task(page, 2, [() => page.getByRole("radio", { name: "Guarded" }).check(), button(page, /^Start rollout in Production/)], "");
   await expect(page.locator(".canary")).toContainText("Rollout running");
   await expect(page.locator(".canary li")).toHaveText([/Step 1.*client.*\d:\d\d left/, /Step 2.*client/, /Step 3.*client/]);
   await accessible(page);
@@ -225,7 +225,7 @@ test("roll back five configurations", async ({ page }) => {
     link(page, "Roll back namespace"),
     () => page.getByRole("region", { name: "Roll back to before a change" }).getByRole("link", { name: "price-a.yml" }).first().click(),
     () => page.locator("input[name=typed]").fill("Production"),
-    button(page, "Roll back in Production"),
+    button(page, /^Roll back in Production/),
   ]);
   await expect(page.locator("#toasts")).toContainText("Rolled back 5 configurations");
   for (const key of keys) expect(await server.content(key)).toBe(pool(1));

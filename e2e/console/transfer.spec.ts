@@ -48,7 +48,7 @@ test("a dry run says what is new, the same, different; then it is done as chosen
   await expect(page.locator(".review-file").filter({ hasText: "c.properties" })).toContainText("New");
   expect(await server.content({ group: "pay", dataId: "c.properties" })).toBeUndefined(); // nothing has been imported yet
   await accessible(page);
-  await page.getByRole("button", { name: "Import", exact: true }).click();
+  await page.getByRole("button", { name: /^Import to / }).click();
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("Import finished");
   expect(await server.content({ group: "pay", dataId: "c.properties" })).toBe("c=1\n");
   expect(await server.content({ group: "orders", dataId: "a.yaml" })).toBe("a: changed here\n");
@@ -57,7 +57,7 @@ test("a dry run says what is new, the same, different; then it is done as chosen
   await page.getByLabel("Drop a file").setInputFiles(zip);
   await page.getByRole("button", { name: "Preview import" }).click();
   await page.getByRole("checkbox", { name: "a.yaml" }).check();
-  await page.getByRole("button", { name: "Import", exact: true }).click();
+  await page.getByRole("button", { name: /^Import to / }).click();
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("Import finished");
   expect(await server.content({ group: "orders", dataId: "a.yaml" })).toBe("a: 1\n");
 

@@ -275,6 +275,37 @@ func (o Requests) Proposals(ctx context.Context, c Caller, id uint64, from int, 
 	return list, nil
 }
 
+// RevealSecret returns change i of a request with the one secret of this name shown, which is audited. It needs the
+// permission to read.
+func (o Requests) RevealSecret(ctx context.Context, c Caller, id uint64, i int, name string) (Proposal, error) {
+	r, err := o.find(c, id)
+	if err != nil {
+		return Proposal{}, err
+	}
+	if i < 0 || i >= len(r.Items) || name == "" {
+		return Proposal{}, fault.New(fault.Invalid, "request %d has no secret %.40q in configuration %d", id, name, i+1)
+	}
+	k := r.Key(&r.Items[i])
+	err = c.denial(auth.Read, auth.OfConfig(k))
+	if c.audit(revealRecord(k, 0, fmt.Sprintf("%s in request %d", name, id)), err); err != nil {
+		return Proposal{}, err
+	}
+	items, err := o.load(ctx, r)
+	if err != nil {
+		return Proposal{}, err
+	}
+	p, before, after, err := o.proposal(ctx, r, i, &items[i])
+	if err != nil {
+		return Proposal{}, err
+	}
+	p.Old, p.New = Lens{key: k, only: name}.Pair(before, after)
+	p.Hidden = true
+	if after.v == nil {
+		p.New = nil
+	}
+	return p, nil
+}
+
 // proposal returns change i of a request without the sides of its diff, and their contents.
 func (o Requests) proposal(ctx context.Context, r *review.Request, i int, it *storedItem) (p Proposal, before, after Content, err error) {
 	k := r.Key(&r.Items[i])

@@ -1,13 +1,14 @@
 // The review, and what keeps the input of forms through Back, reload and an absent server.
 import { checkConnection, isConnected } from "./connection.ts";
+import { bindDecision } from "./decision.ts";
 import { type Fields, here, isReturning, keep, readFields, take, trackLogin, writeFields } from "./kept.ts";
-import { root } from "./page.ts";
+import { replayInput, root } from "./page.ts";
 
 export function bindReview(): void {
   trackLogin();
   replacePost();
   document.querySelectorAll<HTMLFormElement>("form[data-keep]").forEach(keepFields);
-  document.querySelectorAll<HTMLFormElement>("form.request-review").forEach(followTime);
+  document.querySelectorAll<HTMLFormElement>("form[data-decision]").forEach(bindDecision);
   sendOnlyWhileConnected();
   const form = document.querySelector<HTMLFormElement>("form#review");
   // Escape returns to the editor, unless it closes something.
@@ -27,6 +28,7 @@ export function bindInsertedReview(form: HTMLFormElement): () => void {
   const keepInput = keepFields(form, 0);
   bindForm(form);
   form.querySelector<HTMLElement>("#comment")?.focus({ preventScroll: true });
+  queueMicrotask(() => replayInput(form)); // once htmx listens, so that it counts the clients of a restored choice
   return keepInput;
 }
 
@@ -34,7 +36,7 @@ function bindForm(form: HTMLFormElement): void {
   // Autofocus would scroll past the diff on a narrow screen.
   if (document.activeElement === document.body && !form.querySelector("[autofocus]")) form.querySelector<HTMLElement>("#comment")?.focus({ preventScroll: true });
   bindSelectAll(form);
-  followTime(form);
+  bindDecision(form);
   // After a change of the target or a name, the diff is outdated until it is shown again.
   form.addEventListener("input", ({ target }) => {
     if (!(target instanceof Element) || !target.closest('[data-inputs=""]')) return;
@@ -45,25 +47,12 @@ function bindForm(form: HTMLFormElement): void {
   form.addEventListener("keydown", (event) => {
     if (event.key !== "Enter" || event.isComposing || !(event.target instanceof HTMLInputElement)) return;
     if ((event.ctrlKey || event.metaKey) && event.target.closest("[data-inputs=live]")) return;
-    const button = event.target.closest("[data-inputs]") ? document.getElementById("refresh") : event.target.closest(".later")?.querySelector("button");
+    const button = event.target.closest("[data-inputs]") && document.getElementById("refresh");
     if (!button) return;
     event.preventDefault();
     event.stopPropagation();
     button.click();
   });
-}
-
-/** Marks a form while it has a time, so that its buttons say that they schedule the change. */
-function followTime(form: HTMLFormElement): void {
-  const update = () => {
-    const field = form.querySelector<HTMLInputElement>("[name=publishAt]");
-    form.toggleAttribute("data-timed", Boolean(field?.value));
-    if (field?.value) field.closest("details")?.setAttribute("open", "");
-  };
-  form.addEventListener("input", update);
-  document.addEventListener("htmx:after:swap", update);
-  addEventListener("pageshow", update); // the browser may have restored the field
-  update();
 }
 
 function bindSelectAll(form: HTMLFormElement): void {

@@ -11,8 +11,8 @@ type Diff struct {
 	// Left and Right are the names of the texts.
 	Left, Right string
 	Sections    []DiffSection
-	// CommentLabel is the prefix of the accessible names of the links that add a comment.
-	CommentLabel string
+	// CommentLabel is the prefix of the accessible names of the links that add a comment, and CommentText what they show.
+	CommentLabel, CommentText string
 	// Truncated is a notice that the diff was truncated, "" if the diff is complete.
 	Truncated string
 	// Downloads links to files with the content that isn't shown. If Posts is set, the downloads submit the
@@ -52,8 +52,7 @@ type CommentForm struct {
 	Hidden       [][2]string
 	Text         Field
 	Button       string
-	// Cancel and CancelHref are the text and URL of the link that closes the form. Cancel is "" if the form is
-	// always open.
+	// Cancel and CancelHref are the text and URL of the link that closes the form.
 	Cancel, CancelHref string
 }
 

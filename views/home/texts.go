@@ -17,13 +17,13 @@ type Texts struct {
 	AfterChange, Stop, Unknown, Degraded, Empty                string
 	NoIncidents, NotRecorded, TooManyStale, ChecksPassed       string
 
-	Attention, Waiting, InProgress, Configs                string
-	HealthyLegend, OnlineLegend, NotRunning                string
-	View, ViewCluster, Review                              string
-	NotifyFailed, NeedsUpdate, AwaitsApproval, NotCompared string
-	Stale                                                  string // clients
-	Pending, HotFixes                                      string // configurations, stage
-	NotYetIn                                               string // stage
+	Attention, Waiting, InProgress, Configs  string
+	HealthyLegend, OnlineLegend, NotRunning  string
+	View, ViewCluster, Review                string
+	NeedsUpdate, AwaitsApproval, NotCompared string
+	Stale                                    string // clients
+	Pending, HotFixes                        string // configurations, stage
+	NotYetIn                                 string // stage
 }
 
 var texts = i18n.Add(&Texts{
@@ -78,7 +78,6 @@ var texts = i18n.Add(&Texts{
 	ViewCluster:      "View cluster",
 	Review:           "Review",
 	Stale:            "has %s client{|s} out of date for over a minute",
-	NotifyFailed:     "did not receive its last notification",
 	NeedsUpdate:      "Stale, needs an update",
 	AwaitsApproval:   "Waiting for approval",
 	Pending:          "%s in %s",
@@ -137,7 +136,6 @@ var texts = i18n.Add(&Texts{
 	ViewCluster:      "查看集群",
 	Review:           "审批",
 	Stale:            "有 %s 个客户端超过 1 分钟未同步",
-	NotifyFailed:     "最近一条通知发送失败",
 	NeedsUpdate:      "已过期，需要更新",
 	AwaitsApproval:   "等待审批",
 	Pending:          "%s（%s）",

@@ -11,7 +11,7 @@ import (
 func pressed(is bool) string { return strconv.FormatBool(is) }
 
 // hasSelection reports whether there are several checkboxes.
-func (m *Model) hasSelection() bool {
+func (m *Changes) hasSelection() bool {
 	boxes := 0
 	for i := range m.Files {
 		if f := &m.Files[i]; f.hasCheckbox() {
@@ -29,6 +29,10 @@ func (m *Model) isSingle() bool {
 // isOfEditor reports whether the page's heading names its only file.
 func (m *Model) isOfEditor() bool { return m.Editor != "" && m.isSingle() }
 
+func (m Model) changes() Changes {
+	return Changes{Files: m.Files, IsSingle: m.isSingle(), IsNamed: m.isOfEditor(), Views: views(m)}
+}
+
 func (f *File) hasCheckbox() bool { return f.Token != "" && f.CanBeWritten() }
 
 // inputAttributes returns the attributes of the element around the fields that determine the changes.
@@ -38,10 +42,11 @@ func (m *Model) inputAttributes() templ.Attributes {
 	}
 	attributes := templ.Attributes{
 		"data-inputs": "live", "hx-post": m.Refresh, "hx-trigger": "input delay:300ms", "hx-sync": "this:replace",
-		"hx-select": "#outcome", "hx-target": "#outcome", "hx-swap": "outerMorph", "hx-select-oob": "#answer:outerMorph",
+		"hx-select": "#outcome", "hx-target": "#outcome", "hx-swap": "outerMorph",
+		"hx-select-oob": "#answer:outerMorph,#commit-labels:outerMorph",
 	}
 	if m.Tally != nil {
-		attributes["hx-select-oob"] = "#tally:outerMorph,#open-count:outerMorph"
+		attributes["hx-select-oob"] = "#tally:outerMorph,#open-count:outerMorph,#commit-labels:outerMorph"
 	}
 	return attributes
 }

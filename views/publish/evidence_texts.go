@@ -79,7 +79,7 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	NotStarted:    "The rollout saw no instance start with this content, so it did not test values that are read only at startup.",
 	NoStart:       "Waiting for an instance to start with this content and pass its checks.",
 	Untested:      "The namespace requires a test, and nothing has confirmed the canary yet. It needs traffic without errors or, if it counts no requests, a health check.",
-	AwaitStart:    "Wait until an instance has started with the change",
+	AwaitStart:    "Wait for an instance to start with it",
 	OnlyStarted:   "Only instances that started with this content fail, so a value that is read at startup may be wrong.",
 	Skipped:       "The remaining tests were skipped.",
 	WaitsForStart: ", waits for a start",

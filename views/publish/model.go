@@ -12,13 +12,10 @@ import (
 type Model struct {
 	layout.Page
 	Proposal
-	// Answer is the sentence at the top of the review that says what will change. The names of the target namespaces are
-	// shown after it.
-	Answer, Problem string
+	Sentence
+	Problem string
 	// Refresh is the target for the form that shows the review again, and writes nothing.
 	Refresh string
-	// Targets are the namespaces that change.
-	Targets []Namespace
 	// Disturbs has a sentence for each change in progress that is affected.
 	Disturbs []string
 	// SetValues has links that open the editor at keys which the change removes. Running clients may keep the old value of
@@ -26,7 +23,6 @@ type Model struct {
 	SetValues []components.Tab
 	Views     []View
 	Files     []File
-	Impact    Impact
 	// Form is nil if nothing can be written.
 	Form *Form
 }
@@ -82,6 +78,10 @@ type File struct {
 	DataID, Group, Clients string
 	State                  components.State
 	Notes                  []string
+	// Href and ClientsHref lead to the configuration and to its clients, "" for no link.
+	Href, ClientsHref string
+	// Intro is shown above the differences, and may be nil.
+	Intro templ.Component
 	// Token is the value of the checkbox, "" for none.
 	Token   string
 	Checked bool
@@ -108,17 +108,29 @@ type File struct {
 // CanBeWritten reports whether the user can include the file.
 func (f *File) CanBeWritten() bool { return f.Problem == "" && !f.Skipped }
 
+// ChangesOnlyKeys reports whether the listed keys are all that changes in the file.
+func (f *File) ChangesOnlyKeys() bool {
+	listsAll := f.Keys != nil && len(f.Keys.Rows) > 0 && f.Keys.More == ""
+	return listsAll && f.Attributes == nil
+}
+
 // Form is where the user decides. Fields that are nil and buttons without a text are left out.
 type Form struct {
 	Target           *Target
 	Comment, Confirm *components.Field
-	// Approval is the notice that the changes need an approval.
-	Approval  string
-	PublishAt components.Field
-	// StartRollout replaces Submit while a guarded rollout is selected.
-	Submit, StartRollout, Bypass, PublishLater, Schedule string
-	// SubmitLater and BypassLater replace the texts of their buttons while a time is entered.
-	SubmitLater, BypassLater string
+	// Approval is the notice that the changes need an approval, and Bypass the button that skips it.
+	Approval, Bypass string
+	When             *When
+	Commit           Commit
+}
+
+// Changes are the files of a review or a request, with their differences.
+type Changes struct {
+	Files []File
+	// IsSingle makes the keys and lines of the only file the sections of the page. IsNamed means that the page has named it.
+	IsSingle, IsNamed bool
+	// Views switches between the views of the diffs.
+	Views templ.Component
 }
 
 // Warning is a validation warning about the content.
@@ -130,13 +142,6 @@ type View struct {
 	Current       bool
 	// Option is true if the button toggles an option.
 	Option bool
-}
-
-// Impact describes which clients are affected by the change.
-type Impact struct {
-	Text, Canaries string
-	// For says the same as Text, as the end of the sentence that says what will change. It may be "".
-	For string
 }
 
 // Target is the choice between publishing to all clients and a canary release. If Fixed is set, the user is editing
@@ -167,6 +172,8 @@ type Guarded struct {
 	AwaitStart Option
 	// Sizes has the number of clients in each step.
 	Sizes []Step
+	// FirstStep counts the clients of the first step, and Reach those of all steps. Both are "" if the rollout can't start.
+	FirstStep, Reach string
 	// Required is a text that says that changes in this namespace must be published with a gradual rollout. It is shown
 	// beside the option that publishes to all clients at once, and is "" if the namespace has no such rule.
 	Required string
@@ -176,9 +183,5 @@ type Guarded struct {
 	Steps, Time components.Field
 }
 
-func (t *Target) allHint() string {
-	if t.Guarded == nil {
-		return ""
-	}
-	return t.Guarded.Required
-}
+// OffersCanary reports whether the user can select clients for a canary.
+func (t *Target) OffersCanary() bool { return len(t.Clients.By) > 0 }

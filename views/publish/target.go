@@ -15,6 +15,13 @@ type TargetForm struct {
 	ShowURL string
 }
 
+func (m TargetForm) options() (list []components.Option) {
+	for _, by := range m.By {
+		list = append(list, components.Option{Value: by.Value, Text: by.Text, Selected: by.Selected})
+	}
+	return list
+}
+
 // By is a method for selecting clients. Replaces is a notice that the new canary would replace an existing one, ""
 // if it wouldn't. Choice lists the possible values; it is nil for selection by percentage.
 type By struct {
@@ -41,12 +48,16 @@ type Option struct {
 // Matches describes the connected clients that would receive a canary.
 type Matches struct {
 	Text string
-	Rows []Match
-	More string
+	// Reach counts them for the filled button, as in "2 of 6 clients". It is "" if the selection is invalid.
+	Reach string
+	Rows  []Match
+	More  string
+	// Open shows the rows at first.
+	Open bool
 }
 
-// Match is a client with the version that it receives now.
+// Match is a client with the canary that it receives now, "" for none.
 type Match struct {
-	Client, App, SDK, Receives string
-	State                      components.State
+	Client, App, SDK, Canary string
+	State                    components.State
 }

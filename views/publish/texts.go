@@ -5,72 +5,71 @@ import "github.com/nacre-server/nacre/views/i18n"
 // Texts contains the texts for reviewing, publishing and canary releases. If a text has placeholders, the
 // comment next to it lists their values.
 type Texts struct {
-	Title, Before, Yours, Nothing               string // Title: dataId; Before: revision
-	NothingNew, NothingNewText                  string
-	Difference, Attributes                      string
-	Warnings                                    string
-	ImpactNone, ImpactClients, ImpactCanaries   string // ImpactClients, ImpactCanaries: number of clients
-	ByApp                                       string
-	NoApp                                       string
-	Comment                                     string
-	For, ForAll, ForSome, ForSomeHint           string
-	ForSomeAttributes, ForSomeReplaces          string // ForSomeReplaces: clients
-	SelectBy, ByPercent, ByLabel, ByAddress     string
-	Percent, PercentHint, PercentWrong          string
-	Apps, OtherApps, OtherAppsHint              string
-	AppMissing, AppWrong                        string // AppWrong: application
-	Labels, OtherLabels, OtherLabelsHint        string
-	LabelMissing, LabelWrong                    string
-	Matches                                     string // matching clients, all clients
-	ShowMatches, Client, ReceivesNow, Published string
-	Addresses, Others, OthersHint               string
-	Clients                                     string // number of clients
-	AddressMissing, AddressWrong                string // AddressWrong: address
-	CommentLong                                 string // maximum number of characters
-	Publish, Back                               string
-	Done, DoneSome                              string // dataId
-	CanaryFor, CanaryTag, CanaryOther           string // CanaryFor: addresses; CanaryTag: tag; CanaryOther: rule
-	CanaryPercent, CanaryApps, CanaryLabels     string // percentage; applications; conditions
-	CanaryChanged                               string // revision, user
-	CanaryReceivers, CanaryNoReceivers          string // CanaryReceivers: number of clients
-	CanaryMore                                  string // number of entries that aren't listed
-	CanaryDiff, CanaryFormal, CanaryContent     string // CanaryFormal: revision; others: name
-	CanaryOnly                                  string
-	Promote, PromoteTitle, PromoteText          string // PromoteText: clients
-	PromoteSome                                 string // clients that receive the version, all clients
-	PromoteStays                                string
-	Stop, StopTitle, StopText, Change           string // StopText: clients
-	StopStays                                   string
-	StopOnlyText                                string // clients
-	StopOnlyStays                               string
-	WidenTitle, WidenText, ChangeClients        string
-	Promoted, Stopped, Widened                  string // dataId
-	WidenExists                                 string // clients
-	CanaryStale, CanaryNotFound, CanarySince    string
-	NotSteered                                  string
-	CanaryHeading                               string // name
+	Title, Before, Yours, Nothing             string // Title: dataId; Before: revision
+	NothingNew, NothingNewText                string
+	Difference, Attributes                    string
+	Warnings                                  string
+	ImpactNone, ImpactClients, ImpactCanaries string // ImpactClients, ImpactCanaries: number of clients
+	ByApp                                     string
+	NoApp                                     string
+	Comment                                   string
+	For, ForAll, ForSomeHint                  string
+	ForSomeAttributes, ForSomeReplaces        string // ForSomeReplaces: clients
+	SelectBy, ByPercent, ByLabel, ByAddress   string
+	Percent, PercentHint, PercentWrong        string
+	Apps, OtherApps, OtherAppsHint            string
+	AppMissing, AppWrong                      string // AppWrong: application
+	Labels, OtherLabels, OtherLabelsHint      string
+	LabelMissing, LabelWrong                  string
+	Matches                                   string // matching clients, all clients
+	ShowMatches                               string
+	Addresses, Others, OthersHint             string
+	Clients                                   string // number of clients
+	AddressMissing, AddressWrong              string // AddressWrong: address
+	CommentLong                               string // maximum number of characters
+	Publish, Back                             string
+	Done, DoneSome                            string // dataId
+	CanaryFor, CanaryTag, CanaryOther         string // CanaryFor: addresses; CanaryTag: tag; CanaryOther: rule
+	CanaryPercent, CanaryApps, CanaryLabels   string // percentage; applications; conditions
+	CanaryChanged                             string // revision, user
+	CanaryReceivers, CanaryNoReceivers        string // CanaryReceivers: number of clients
+	CanaryMore                                string // number of entries that aren't listed
+	CanaryDiff, CanaryFormal, CanaryContent   string // CanaryFormal: revision; others: name
+	CanaryOnly                                string
+	Promote, PromoteTitle, PromoteText        string // PromoteText: clients
+	PromoteSome                               string // clients that receive the version, all clients
+	PromoteStays                              string
+	Stop, StopTitle, StopText, Change         string // StopText: clients
+	StopStays                                 string
+	StopOnlyText                              string // clients
+	StopOnlyStays                             string
+	WidenTitle, WidenText, ChangeClients      string
+	Promoted, Stopped, Widened                string // dataId
+	WidenExists                               string // clients
+	CanaryStale, CanaryNotFound, CanarySince  string
+	NotSteered                                string
+	CanaryHeading                             string // name
 
-	Guarded, GuardedHint, GuardedBlind, Steps, StepTime, PlanWrong string
-	Plan                                                           string // steps, duration
-	Running, Paused, RolledBack, Completed                         string
-	Pause, Resume, ResumeTitle, Update, ViewChanges, ViewClients   string
-	Gone, Unhealthy, Failed                                        string // canary clients that failed, all of them, others that failed, all of them
-	FailedStarts                                                   string // like Failed
-	HealthChecked, Stayed, QueryFailed                             string // checked, all; number; error
-	FailedClients, RecoveredClients, StillBroken, NoAnswer         string // addresses
-	HealthUnchecked, AllAtOnce, Resumes, KeepPaused                string
-	Watching                                                       string // canary clients, others
-	Newer, Conflict, Includes                                      string // revision
-	Edited, Requested, TooFew, Indistinct, OtherCanary             string
-	PausedBy, Silent, Refused, Shared                              string // user; nodes; reason; connections
-	Merge, NotMerged, Updated, DoneGuarded                         string // NotMerged, DoneGuarded: dataId
+	GuardedHint, GuardedBlind, Steps, StepTime, PlanWrong        string
+	Plan                                                         string // steps, duration
+	Running, Paused, RolledBack, Completed                       string
+	Pause, Resume, ResumeTitle, Update, ViewChanges, ViewClients string
+	Gone, Unhealthy, Failed                                      string // canary clients that failed, all of them, others that failed, all of them
+	FailedStarts                                                 string // like Failed
+	HealthChecked, Stayed, QueryFailed                           string // checked, all; number; error
+	FailedClients, RecoveredClients, StillBroken, NoAnswer       string // addresses
+	HealthUnchecked, AllAtOnce, Resumes, KeepPaused              string
+	Watching                                                     string // canary clients, others
+	Newer, Conflict, Includes                                    string // revision
+	Edited, Requested, TooFew, Indistinct, OtherCanary           string
+	PausedBy, Silent, Refused, Shared                            string // user; nodes; reason; connections
+	Merge, NotMerged, Updated, DoneGuarded                       string // NotMerged, DoneGuarded: dataId
 
 	Destination          string
 	Refresh              string
 	NoChange             string
 	WillDelete           string // configurations
 	MayChange, MayCreate string // configurations
-	ForClients           string // number of clients, applications
 	WillChange           string // keys or configurations
 	In                   string
 	SelectAll            string
@@ -79,7 +78,6 @@ type Texts struct {
 	Overwrites           string
 	Deletes              string
 	Reverted             string
-	StartRollout         string
 	NoneSelected         string
 	Stale                string
 	Expired              string
@@ -106,18 +104,18 @@ var english = Texts{
 	NoApp:   "unnamed",
 	Comment: "Comment",
 	For:     "Rollout", ForAll: "All clients",
-	ForSome: "Canary release", ForSomeHint: "Only for the selected clients, until you publish it to all.",
+	ForSomeHint:       "Only for the selected clients, until you publish it to all.",
 	ForSomeAttributes: "A canary does not change type, description, tags, application or owner. Publish these changes separately.",
 	ForSomeReplaces:   "Replaces the current canary: %s.",
 	SelectBy:          "Select clients by", ByPercent: "Percentage", ByLabel: "Label", ByAddress: "IP address",
-	Percent: "Percentage of clients", PercentHint: "From 1 to 100. Raising it later keeps the clients that already have the canary.", PercentWrong: "Enter a whole number from 1 to 100.",
+	Percent: "Percentage", PercentHint: "From 1 to 100. Raising it later keeps the clients that already have the canary.", PercentWrong: "Enter a whole number from 1 to 100.",
 	Apps: "Applications", OtherApps: "Other applications", OtherAppsHint: "Names, separated by commas. Clients that use long polling don't match.",
 	AppMissing: "Select or enter at least one application.", AppWrong: "%s is not a valid application name. Use only letters, digits and - _ : .",
 	Labels: "Labels", OtherLabels: "Other labels", OtherLabelsHint: "Such as region=hz,sh or region=hz&&env=prod, separated by ||. One match is enough. Clients that use long polling don't match.",
 	LabelMissing: "Select or enter at least one label.", LabelWrong: "Enter labels as key=value or key=value1,value2, joined by && and ||.",
 	Matches:     "%s of %s client{|s} match{es|}",
-	ShowMatches: "Show matching clients", Client: "Client", ReceivesNow: "Current version", Published: "Published",
-	Addresses: "Clients", Others: "Other addresses", OthersHint: "IP addresses or CIDR ranges such as 10.0.0.0/24, separated by commas or spaces.",
+	ShowMatches: "Show matching clients",
+	Addresses:   "Clients", Others: "Other addresses", OthersHint: "IP addresses or CIDR ranges such as 10.0.0.0/24, separated by commas or spaces.",
 	Clients:        "%s client{|s}",
 	AddressMissing: "Select or enter at least one address.", AddressWrong: "%s is not a valid IP address or CIDR range.",
 	CommentLong: "Must not exceed %s characters or contain control characters.",
@@ -139,7 +137,7 @@ var english = Texts{
 	NotSteered:    "The canary or rollout changed in the meantime, so nothing was done. Review its current state.",
 	CanaryHeading: "Canary: %s",
 
-	Guarded: "Guarded rollout", GuardedHint: "Publishes in steps, and rolls back if clients crash, fail or can't start.",
+	GuardedHint:  "Rolls back if clients crash, fail or can't start.",
 	GuardedBlind: "A rollout can't see wrong results, such as a wrong price.",
 	Steps:        "Steps (%)", StepTime: "Time per step", PlanWrong: "Enter ascending percentages that end with 100, and a time from 1s to 24h.",
 	Plan:    "Guarded rollout: %s, %s per step",
@@ -168,7 +166,6 @@ var english = Texts{
 	WillDelete:           "%s will be deleted",
 	MayChange:            "Up to %s will change",
 	MayCreate:            "Up to %s will be created",
-	ForClients:           "for %s client{|s}: %s.",
 	WillChange:           "%s will change",
 	In:                   "in",
 	SelectAll:            "Select all",
@@ -177,7 +174,6 @@ var english = Texts{
 	Overwrites:           "Will be overwritten",
 	Deletes:              "Will be deleted",
 	Reverted:             "Reverted changes",
-	StartRollout:         "Start rollout",
 	NoneSelected:         "Select at least one configuration.",
 	Stale:                "The configurations or your input changed in the meantime. Nothing was published. Review the changes again.",
 	Expired:              "This review has expired, or belongs to another session.",
@@ -199,7 +195,7 @@ var chinese = Texts{
 	NoApp:   "未命名",
 	Comment: "备注",
 	For:     "发布方式", ForAll: "全量发布",
-	ForSome: "灰度发布", ForSomeHint: "仅发布给所选客户端，直到您执行全量发布。",
+	ForSomeHint:       "仅发布给所选客户端，直到您执行全量发布。",
 	ForSomeAttributes: "灰度发布不会修改格式、描述、标签、归属应用和负责团队，请单独发布这些修改。",
 	ForSomeReplaces:   "将替换当前的灰度版本：%s。",
 	SelectBy:          "灰度规则", ByPercent: "比例", ByLabel: "标签", ByAddress: "IP 地址",
@@ -209,8 +205,8 @@ var chinese = Texts{
 	Labels: "标签", OtherLabels: "其他标签", OtherLabelsHint: "例如 region=hz,sh 或 region=hz&&env=prod，用 || 分隔，满足其一即可。长轮询客户端不会匹配。",
 	LabelMissing: "请至少选择或填写一个标签。", LabelWrong: "请按 key=value 或 key=value1,value2 填写标签，用 && 和 || 连接。",
 	Matches:     "匹配 %s 个客户端，共 %s 个客户端",
-	ShowMatches: "显示匹配的客户端", Client: "客户端", ReceivesNow: "当前版本", Published: "正式版本",
-	Addresses: "客户端", Others: "其他地址", OthersHint: "IP 地址或网段（如 10.0.0.0/24），用逗号或空格分隔。",
+	ShowMatches: "显示匹配的客户端",
+	Addresses:   "客户端", Others: "其他地址", OthersHint: "IP 地址或网段（如 10.0.0.0/24），用逗号或空格分隔。",
 	Clients:        "%s 个客户端",
 	AddressMissing: "请至少选择或填写一个地址。", AddressWrong: "%s 不是有效的 IP 地址或网段。",
 	CommentLong: "最多 %s 个字符，不能包含控制字符。",
@@ -232,7 +228,7 @@ var chinese = Texts{
 	NotSteered:    "灰度版本或分批发布在此期间已变更，未执行任何操作。请查看当前状态。",
 	CanaryHeading: "灰度版本：%s",
 
-	Guarded: "分批发布", GuardedHint: "分批推送，客户端崩溃、出现故障或无法启动时自动回滚。",
+	GuardedHint:  "客户端崩溃、出现故障或无法启动时自动回滚。",
 	GuardedBlind: "分批发布无法发现业务结果错误，例如价格算错。",
 	Steps:        "各批比例 (%)", StepTime: "每批观察时间", PlanWrong: "比例须递增且以 100 结尾，时间须在 1s 到 24h 之间。",
 	Plan:    "分批发布：%s，每批 %s",
@@ -261,7 +257,6 @@ var chinese = Texts{
 	WillDelete:           "将删除 %s",
 	MayChange:            "最多将变更 %s",
 	MayCreate:            "最多将新建 %s",
-	ForClients:           "· 影响 %s 个客户端：%s。",
 	WillChange:           "将变更 %s",
 	In:                   "· 目标",
 	SelectAll:            "全选",
@@ -270,7 +265,6 @@ var chinese = Texts{
 	Overwrites:           "将被覆盖",
 	Deletes:              "将被删除",
 	Reverted:             "将被撤销的变更",
-	StartRollout:         "开始分批发布",
 	NoneSelected:         "请至少选择一个配置。",
 	Stale:                "配置或您的输入在此期间已变更，未发布任何内容。请重新确认。",
 	Expired:              "此预览已过期，或属于其他会话。",

@@ -4,7 +4,6 @@ package requests
 import (
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/environments"
-	"github.com/nacre-server/nacre/views/history"
 	"github.com/nacre-server/nacre/views/layout"
 	"github.com/nacre-server/nacre/views/outcome"
 	"github.com/nacre-server/nacre/views/publish"
@@ -29,67 +28,76 @@ type Row struct {
 	Created                      components.Moment
 }
 
-// Request is the page about a request.
+// Request is the page about a request: a review with another decision.
 type Request struct {
 	layout.Page
-	Texts         *Texts
-	Heading, Text string
-	Created       components.Moment
-	State         components.State
-	// Summary says what changes, for how many clients, and how.
-	Summary string
-	// Notes are sentences about the state, such as the reason why the request was rejected. SetHref links to the
-	// published changes, "" for none.
-	Notes   []string
-	SetHref string
-	// Checks are the problems that keep the request from being published. Update shows the button that merges newer versions into
-	// the request. MergeHref links to the page that resolves a conflict, and UndoHref to the undo of the published changes.
-	Checks                 []components.State
-	Update, Stale, Blocked bool
-	MergeHref, UndoHref    string
-	// Publish is the scheduled publish time, zero if there is none.
-	Publish components.Moment
-	Problem string
-	Items   []Item
-	// Secrets says that secrets are hidden, "" if none are. Reveal is nil unless the user may show them.
-	Secrets string
-	Reveal  *components.Reveal
-	// Outcome is zero before the request is published.
-	Outcome outcome.Model
-	// Clients describes the affected clients.
-	Clients      []Clients
-	ClientsTitle string
-	Comments     []components.Comment
-	Comment      components.CommentForm
-	// Action is the target of all forms, and Hidden has their hidden fields.
-	Action string
-	Hidden [][2]string
-	// Review reports whether the user can approve or reject the request. Withdraw, PublishNow and Cancel
-	// report whether the user can take those actions; a user who can publish it can also schedule it. WhyNot explains
-	// why the user can't approve it, "" if no explanation is needed.
-	Review, Withdraw, PublishNow, Cancel bool
-	WhyNot                               string
-	Reason, PublishAt                    components.Field
-	// RefreshURL is requested every PaceMs, "" for never. UpdatedHref replaces the actions if the diffs are outdated.
-	RefreshURL, PaceMs, UpdatedHref string
+	Texts *Texts
+	// Number names the request in the path above its title. Requested names its author and its age.
+	Number, Title, Requested string
+	Address                  string
+	Created                  components.Moment
+	State                    components.State
+	// Group is that of the only file, "" if it is the default one.
+	Group    string
+	Sentence publish.Sentence
+	Problem  string
+	Changes  publish.Changes
+	// Reveals are the forms that the buttons of single secrets submit.
+	Reveals []components.Reveal
+	Status
+	Decision
+	Comments []components.Comment
+	// RefreshURL is requested every PaceMs, "" for never.
+	RefreshURL, PaceMs string
 }
 
-// Item is one of the configurations that a request changes.
-type Item struct {
-	Change, Href, DataID, Group string
-	// Canary describes the clients of a canary, "" for none.
-	Canary string
+// Status is what has happened to a request.
+type Status struct {
+	// Notes are sentences about the state, such as the reason why the request was rejected.
+	Notes []string
+	// Outcome is zero before the request is published. Outcomes has that of each file, if there are several.
+	Outcome  outcome.Model
+	Outcomes []FileOutcome
+	// SetHref leads to the published changes, and UndoHref to their undo. Both may be "".
+	SetHref, UndoHref string
+}
+
+// FileOutcome is what became of one file of a published request.
+type FileOutcome struct {
+	Name, Href string
+	Outcome    outcome.Model
+}
+
+// Decision is the form with all that the user can do with a request.
+type Decision struct {
+	// Action is the target of the form, and Hidden has its hidden fields.
+	Action  string
+	Hidden  [][2]string
+	Comment components.Field
+	// Plan describes the rollout or the canary that is requested, "" for neither. Guarded has the steps of a rollout, or is nil.
+	Plan    string
+	Guarded *publish.Guarded
+	// Hints say what an approval covers, and why the user can't give it.
+	Hints []string
+	// Checks are the problems that keep the request from being published.
+	Checks []components.State
+	// When and Commit are nil if the user can't enter a time, or has no main action. Fold is the row that hides them, "" for none.
+	When   *publish.When
+	Commit *publish.Commit
+	Fold   string
+	// Next is a link in place of Commit, and may be zero.
+	Next components.Tab
+	// Others are the buttons beside "Add comment", and More those in the menu.
+	Others, More []Button
+}
+
+// Button sends the decision with a value of the field "do".
+type Button struct{ Do, Text string }
+
+// FileIntro is what a request says about a file above its differences.
+type FileIntro struct {
 	// Note explains the diff, "" for none.
 	Note string
 	// Origin is nil unless the change was promoted.
-	Origin   *environments.Origin
-	Overlaps publish.Overlaps
-	history.Difference
-}
-
-// Clients is the number of clients that listen to a configuration.
-type Clients struct {
-	Name, Number, Href string
-	// Outcome replaces Number after publishing.
-	Outcome outcome.Model
+	Origin *environments.Origin
 }

@@ -46,7 +46,7 @@ func TestCanaryStartsWithAPercentageAndIsWidened(t *testing.T) {
 	sees := func(percent int) string { return fmt.Sprintf("%d of 30 clients match", matching[percent]) }
 	receive := func(percent int) string { return fmt.Sprintf("%d clients receive this canary", matching[percent]) }
 
-	review := s.editAndReview("a.txt", "content", "two\r\n").is(http.StatusOK, sees(10), "Published", "zone=z1 10 clients", "shop 30 clients")
+	review := s.editAndReview("a.txt", "content", "two\r\n").is(http.StatusOK, sees(10), "zone=z1 10 clients", "shop 30 clients")
 	again := s.postParts(reviewPath, review.form(publishPath, "for", "some", "percent", "50", "do", "clients"), nil).is(http.StatusOK, sees(50))
 	if f := again.form(publishPath); f.Get("for") != "some" || f.Get("percent") != "50" {
 		t.Errorf("the choice was lost: %v", f)

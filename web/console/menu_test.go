@@ -46,9 +46,9 @@ func TestMenu(t *testing.T) {
 	t.Run("scope", func(t *testing.T) {
 		for _, step := range [][2]string{
 			{"/", "all=1"}, {"/console/services?ns=dev", "ns=dev"}, {"/", "ns=dev"}, {"/console/configs?all=1", "all=1"},
-			{"/console/config/new?ns=dev", "all=1"}, {"/console/requests", "all=1"}, {"/console/requests?ns=dev", "ns=dev"}, {"/console/cluster", "ns=dev"},
+			{"/console/config/new?ns=dev", "all=1"}, {"/console/activity", "all=1"}, {"/console/activity?ns=dev", "ns=dev"}, {"/console/cluster", "ns=dev"},
 		} {
-			if !strings.Contains(s.get(step[0]).body, `href="/console/requests?`+step[1]+`" data-go`) {
+			if !strings.Contains(s.get(step[0]).body, `href="/console/activity?`+step[1]+`" data-go`) {
 				t.Errorf("the menu of %s doesn't keep %s", step[0], step[1])
 			}
 		}

@@ -75,6 +75,9 @@ func TestNotificationTargetsAreManaged(t *testing.T) {
 	d := wait(notify.Failed)
 	s.get(target).is(200, "Failed", "Reason: the receiver refused the message with status 410", "Retry")
 	has(s.get("/console/settings/notifications").is(200, "Messages to ops <b> fail.", hook.URL, "Failed"))
+	if overview := text(s.get("/?all=1").body); strings.Count(overview, "refused the message with status 410") != 1 {
+		t.Errorf("the overview must name the failing target once, got: %s", overview)
+	}
 	status.Store(http.StatusOK)
 	has(s.follow(s.post("/console/settings/notifications/retry", url.Values{"name": {"ops <b>"}, "id": {d.ID}})), "Sending the message again.")
 	wait(notify.Delivered)

@@ -14,10 +14,10 @@ func TestFeaturesAppearOnceTheyAreUsed(t *testing.T) {
 	s := signedIn(t)
 	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a"}
 	s.publish("public", k.Group, "a", "1", "alice")
-	s.editAndReview("a", "content", "2").is(200, "Rollout Rollout", "Canary release").hides("Guarded rollout")
+	s.editAndReview("a", "content", "2").is(200, "Rollout Rollout All clients Canary").hides("Guarded")
 
 	client := s.startProcess("127.0.0.1", k, "1")
-	s.editAndReview("a", "content", "2").is(200, "Guarded rollout").hides("More options")
+	s.editAndReview("a", "content", "2").is(200, "All clients Guarded Canary").hides("More options")
 	s.later(time.Second)
 	s.publish("public", k.Group, "a", "2", "alice")
 	client.listen(k, "2")

@@ -41,7 +41,7 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	form.Set("comment", "new port")
 	form.Del("do")
 	asked := alice.post("/console/config/publish", form)
-	request := alice.follow(asked).is(200, "Request 1", "new port", "Open", "port: 3", "Another user must approve your request", " · 0 clients").hides("Approve ")
+	request := alice.follow(asked).is(200, "Request 1", "new port", "Open", "port: 3", "Another user must approve your request", "No clients").hides("Approve ")
 	if s.content(k) != before {
 		t.Fatal("the change was published without an approval")
 	}
@@ -57,7 +57,7 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	}
 	line := first(regexp.MustCompile(`class="comment-link" href="([^"#]+)`), bob.get(at).is(200, "Approve", "Reject").body)
 	inline := bob.get(strings.ReplaceAll(line, "&amp;", "&")).is(200, "Add comment")
-	if n := strings.Count(inline.body, `id="comment"`); n != 2 {
+	if n := strings.Count(inline.body, `id="comment"`); n != 1 {
 		t.Errorf("%d forms for comments", n)
 	}
 	comment := fields("id", "1", "do", "comment", "item", "1", "side", "new", "line", "1", "comment-1-new-1", "Is it free?")
@@ -67,14 +67,14 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	bob.post("/console/requests/request", comment).is(400, long) // the typed text is still there
 	s.member(t, "eve", "dev:*:*", "rw").get(at).is(404, "lack the permission v")
 
-	bob.follow(bob.post("/console/requests/request", fields("id", "1", "do", "approve"))).is(200, "Approved by bob", "Publish now")
+	bob.follow(bob.post("/console/requests/request", fields("id", "1", "do", "approve"))).is(200, "Approved by bob", "Publish to prod No clients, now")
 	alice.follow(alice.post("/console/requests/request", fields("id", "1", "do", "publish"))).is(200, "Published", "Show published change")
 	if got := s.content(k); got != "port: 3\nhost: a\n" {
 		t.Errorf("published was %q", got)
 	}
 
 	// Deleting and restoring also require approval. An administrator can bypass it by giving a reason.
-	alice.follow(alice.post("/console/config/delete", fields("ns", "prod", "group", "shop", "dataId", "app.yml"))).is(200, "Request 2: Delete app.yml")
+	alice.follow(alice.post("/console/config/delete", fields("ns", "prod", "group", "shop", "dataId", "app.yml"))).is(200, "Request 2 Delete app.yml", "app.yml will be deleted")
 	edit = formValues(s.get("/console/config/edit" + key))
 	edit.Set("content", "port: 4\n")
 	dialog = s.post("/console/config/review", edit).is(200, "Publish without approval")
@@ -91,9 +91,11 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	// In other namespaces, changes can be scheduled.
 	edit = formValues(s.get("/console/config/edit" + shopKey))
 	edit.Set("content", "port: 5\n")
-	form = formValues(s.post("/console/config/review", edit).is(200, "Publish later"))
+	form = formValues(s.post("/console/config/review", edit).is(200, "When Now"))
 	form.Set("do", "schedule")
 	s.post("/console/config/publish", form).is(400, "Enter a date and time")
+	form.Set("publishAt", "2020-01-01T00:00")
+	s.post("/console/config/publish", form).is(400, "Enter a time in the future")
 	form.Set("publishAt", s.clock.Now().Add(2*time.Hour).UTC().Format("2006-01-02T15:04"))
 	s.follow(s.post("/console/config/publish", form)).is(200, "Scheduled without an approval", "Cancel schedule")
 	s.later(2*time.Hour + 10*time.Minute)
@@ -118,6 +120,80 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	}
 }
 
+// proposeInProd opens a request of alice that gives a YAML file in the group shop this content.
+func proposeInProd(t *testing.T, s *site, dataID, content string, publishMs int64) {
+	t.Helper()
+	ch := ops.Change{}
+	ch.Key = config.Key{Namespace: "prod", Group: "shop", DataID: dataID}
+	ch.Content, ch.Type = []byte(content), "yaml"
+	s.Propose(t, "alice", ops.NewRequest{Changes: []ops.Change{ch}, PublishMs: publishMs})
+}
+
+func TestApprovalsCountAllNamespaces(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	s.member(t, "alice", "prod:*:*", "rw")
+	proposeInProd(t, s, "app.yml", "port: 3\n", 0)
+	list := s.get("/console/requests?ns=dev").is(200, "1 request waits for your approval", "app.yml · prod")
+	if !strings.Contains(list.body, `class="nav-count"`) {
+		t.Error("with dev selected, the navigation doesn't count the request in prod")
+	}
+	s.get("/?ns=dev").is(200, "Waiting for you", "app.yml alice · prod just now Review")
+	s.member(t, "eve", "dev:*:*", "rw").get("/console/requests?ns=dev").is(200, "Nothing waits").hides("app.yml")
+}
+
+func TestApproverSeesDistantChangesOfALongValue(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	s.member(t, "alice", "prod:*:*", "rw")
+	for i, size := range []int{500, 50_000} {
+		hosts := make([]string, size)
+		for j := range hosts {
+			hosts[j] = fmt.Sprint("host-", j)
+		}
+		name := fmt.Sprint("hosts-", size, ".yml")
+		s.publish("prod", "shop", name, "hosts: "+strings.Join(hosts, ",")+"\n", "yaml")
+		hosts[3], hosts[size-5] = "first-new", "second-new"
+		proposeInProd(t, s, name, "hosts: "+strings.Join(hosts, ",")+"\n", 0)
+		s.get(fmt.Sprint("/console/requests/request?id=", i+1)).is(200,
+			"host-3 → first-new", fmt.Sprint("host-", size-5, " → second-new"), "Unchanged parts of long lines are left out",
+		).hides("not shown", "shortened", "host-250,")
+	}
+}
+
+func TestRequestRevealsOnlyTheChosenSecret(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	s.member(t, "alice", "prod:*:*", "rw")
+	s.publish("prod", "shop", "db.yml", "password: Birch4711\ntoken: Cedar1234\n", "yaml")
+	proposeInProd(t, s, "db.yml", "password: Maple0815\ntoken: Aspen5678\n", 0)
+	const at = "/console/requests/request?id=1"
+	s.get(at).is(200, "password Secret changed Reveal").hides("Maple0815", "Birch4711")
+	s.post(at+"&do=reveal&item=1", fields("secret", "password")).is(200, "Birch4711 → Maple0815").hides("Cedar1234", "Aspen5678")
+	s.post(at+"&do=reveal&item=2", fields("secret", "password")).is(400)
+	s.get("/console/activity/audit?action=config.reveal").is(200, "password in request 1")
+	viewer := s.member(t, "eve", "prod:*:*", "v")
+	viewer.get(at).is(200).hides("Reveal")
+	viewer.post(at+"&do=reveal&item=1", fields("secret", "password")).is(403).hides("Maple0815")
+}
+
+func TestRequestPromisesItsTimeOnlyWhileItCanKeepIt(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	s.member(t, "alice", "prod:*:*", "rw")
+	at := s.clock.Now().Add(time.Hour)
+	proposeInProd(t, s, "app.yml", "port: 3\n", at.UnixMilli())
+	proposeInProd(t, s, "late.yml", "port: 3\n", s.clock.Now().Add(time.Minute).UnixMilli())
+	const first = "/console/requests/request?id=1"
+	s.get(first).is(200, "Approve for ", at.UTC().Format("15:04")+" UTC No clients in prod").hides("Publishes")
+	s.follow(s.post(first, fields("do", "approve"))).is(200, "Publishes on")
+	s.publish("prod", "shop", "app.yml", "port: 2\n\nhost: b\n", "yaml")
+	s.get(first).is(200, "Stale", "can't be published as it is").hides("Publishes", "Publish now")
+
+	s.later(5 * time.Minute)
+	s.get("/console/requests/request?id=2").is(200, "has passed", "Approve Publishes nothing yet").hides("Approve for", "Approve and")
+}
+
 func TestOverviewAsksForNoReviewOfAStaleRequest(t *testing.T) {
 	t.Parallel()
 	s := teams(t)
@@ -134,6 +210,7 @@ func TestOverviewAsksForNoReviewOfAStaleRequest(t *testing.T) {
 	form.Set("comment", "outage")
 	s.post("/console/config/publish", form).is(303)
 	s.get("/?ns=prod").is(200, "In progress", "Stale, needs an update").hides("Review")
+	s.get("/console/requests").is(200, "Nothing waits for your approval", "Stale")
 }
 
 // TestReviewersSeeAllOfALargeRequest follows the links of a request whose changes don't fit on one page.
@@ -143,7 +220,7 @@ func TestReviewersSeeAllOfALargeRequest(t *testing.T) {
 	var d ops.NewRequest
 	for _, c := range [][2]string{
 		{"long.txt", "password: hunter22\n" + strings.Repeat("line\n", 4499) + "end of the first\n"}, {"short.txt", "all of the second\n"},
-		{"wide.txt", strings.Repeat("x", 9000) + " end of the line"},
+		{"wide.txt", strings.Repeat("x", 70_000) + " end of the line"},
 	} {
 		k := config.Key{Namespace: "prod", Group: "shop", DataID: c[0]}
 		d.Changes = append(d.Changes, ops.Change{PublishRequest: config.PublishRequest{Key: k, Content: []byte(c[1]), Attributes: config.Attributes{Type: "text"}}})
@@ -158,7 +235,7 @@ func TestReviewersSeeAllOfALargeRequest(t *testing.T) {
 		}
 	}
 	// Truncated content can be downloaded, with secrets masked.
-	s.get(at+"&change=3&from=0").is(200, "Long lines are shortened", "Download diff").hides("end of the line")
+	s.get(at+"&change=3&from=0").is(200, "More changes not shown", "Some changes in long lines are not shown", "Download diff").hides("end of the line")
 	s.get(at+"&change=3&from=0&file=new3").is(200, "end of the line")
 	file := s.get(at+"&file=diff1").is(200, "+end of the first", "((hidden))").hides("hunter22")
 	if got := file.Header.Get("Content-Disposition"); got != "attachment; filename*=UTF-8''long.txt.diff" {

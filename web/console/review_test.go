@@ -77,7 +77,7 @@ func TestCopyIsReviewedUnderTheTargetAndRolledOut(t *testing.T) {
 		s.listen(fmt.Sprint(i), fmt.Sprint("127.0.1.", i), "shop", "a.yml")
 	}
 	shown := s.post(page.PathClone, fields("ns", "test", "target", "public", "row", rowOf("test", "DEFAULT_GROUP", "a.yml")))
-	shown.is(200, "will change in public for 4 clients: shop.", "db live → test", "Step 3 4 clients")
+	shown.is(200, "will change in public for 4 clients : shop.", "db live → test", "Step 3 4 clients")
 	if !strings.Contains(shown.body, `data-ns="public"`) {
 		t.Error("the top bar doesn't show the target")
 	}

@@ -17,6 +17,8 @@ const (
 	CodeAuthor fault.Code = "reviewAuthor"
 	// CodeState means that the state of the request doesn't allow the action.
 	CodeState fault.Code = "reviewState"
+	// CodeTime is the code of an Invalid fault if the time to publish is in the past, or too far ahead.
+	CodeTime fault.Code = "reviewTime"
 	// CodeNumberTaken means that another request was opened first, and has the number that the new one expected.
 	CodeNumberTaken fault.Code = "reviewNumberTaken"
 )

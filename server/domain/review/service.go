@@ -166,9 +166,9 @@ func (s *Service) checkTime(ms int64) error {
 	now := s.clock.Now()
 	switch at := time.UnixMilli(ms); {
 	case at.Before(now.Add(-time.Minute)):
-		return fault.New(fault.Invalid, "the time to publish, %s, is in the past", at.UTC().Format(time.RFC3339))
+		return fault.New(fault.Invalid, "the time to publish, %s, is in the past", at.UTC().Format(time.RFC3339)).WithCode(CodeTime)
 	case at.After(now.Add(maxAhead)):
-		return fault.New(fault.Invalid, "the time to publish, %s, is more than a year ahead", at.UTC().Format(time.RFC3339))
+		return fault.New(fault.Invalid, "the time to publish, %s, is more than a year ahead", at.UTC().Format(time.RFC3339)).WithCode(CodeTime)
 	}
 	return nil
 }

@@ -79,7 +79,7 @@ func (v *view) widenForm(it *ops.Item, rows []delivery.Listening, open *widening
 func (v *view) matchingClients() error {
 	c := rollout.Canary{Key: v.key, Item: v.Item(v.key), Gray: v.Ctx.Query("gray"), Listeners: v.Ops.Clients.Affected(v.Ctx.UserContext(), v.Caller(), v.key)}
 	t := rollout.Read(v.Request)
-	return v.Render(publish.MatchingClients(v.Words, c.Matches(v.Request, &t)))
+	return v.Render(publish.MatchingClients(c.Matches(v.Request, &t)))
 }
 
 // widen changes the clients of a canary, but not its content.

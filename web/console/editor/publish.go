@@ -317,7 +317,7 @@ func (v *view) ask(wk *form, h *published, warnings []format.Problem, p *decisio
 	case status == fiber.StatusInternalServerError:
 		return err
 	default:
-		p.problem = v.ErrorText(err)
+		p.problem = p.Refused(v.Request, err)
 		return v.showReview(status, wk, h, warnings, *p)
 	}
 }

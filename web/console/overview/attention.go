@@ -9,7 +9,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/notify"
 	guarded "github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/activity"
@@ -39,7 +38,6 @@ func (v *view) addAttention() {
 	v.addLosses(losses, covered)
 	v.addFindings(finding.Warning)
 	v.addStaleClients(ctx)
-	v.addNotifications()
 }
 
 // attend adds items of one kind to those that need attention. `all` is the address of their list.
@@ -62,9 +60,9 @@ func (v *view) viewLink(href string) components.Tab {
 	return components.Tab{Text: v.w.View, Href: href}
 }
 
-// note joins the parts of an item's second line. It names the namespace only on the page of all.
+// note joins the parts of an item's second line. It names the namespace unless the switcher selects it.
 func (v *view) note(namespace string, parts ...string) string {
-	if v.Scope() == "" {
+	if v.Scope() != namespace {
 		parts = append(parts, v.NamespaceName(namespace))
 	}
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " · ")
@@ -91,6 +89,8 @@ func (v *view) addFindings(severity finding.Severity) {
 			item.Tone = "bad"
 		}
 		switch runbook := clusterview.Runbook(f); {
+		case f.ID == finding.TargetFails.ID && v.IsAdmin():
+			item.Action = v.viewLink(page.PathNotify)
 		case runbook != "":
 			item.Action = clusterview.RunbookLink(v.Request, runbook)
 		case f.Check == finding.CheckApplications:
@@ -230,30 +230,4 @@ func (v *view) addStaleClients(ctx context.Context) {
 		})
 	}
 	v.attend(items, page.PathClients+"?"+v.ScopeQuery("state", page.StateBehind).Encode())
-}
-
-// addNotifications adds the targets whose last attempt failed. Like the server, they belong to no namespace.
-func (v *view) addNotifications() {
-	if !v.IsAdmin() {
-		return
-	}
-	targets, err := v.Ops.Notifications.Manage(v.Caller())
-	if err != nil {
-		return
-	}
-	var items []home.Item
-	for _, target := range targets.Targets() {
-		var last *notify.Delivery
-		for _, d := range targets.Deliveries(target.Name) {
-			if (d.Attempts > 0 || d.Status == notify.Failed) && (last == nil || d.LastMs >= last.LastMs) {
-				last = d
-			}
-		}
-		if last != nil && last.Status != notify.Delivered && !target.Disabled {
-			items = append(items, home.Item{
-				Tone: "wait", Name: target.Name, Text: v.w.NotifyFailed, Note: last.Reason, Time: v.Moment(last.LastMs), Action: v.viewLink(page.PathNotify),
-			})
-		}
-	}
-	v.attend(items, page.PathNotify)
 }

@@ -25,7 +25,7 @@ import (
 )
 
 // addRequests adds the schedules that can't run, and the open requests. Those wait for their reviewers or, if they are
-// stale, for their authors.
+// stale, for their authors. Requests that wait for this user are listed whatever the switcher selects.
 func (v *view) addRequests(ctx context.Context) {
 	var blocked, own, others []home.Item
 	for _, r := range v.Ops.Requests.Blocked(ctx, v.Caller(), v.Scope()) {
@@ -33,24 +33,24 @@ func (v *view) addRequests(ctx context.Context) {
 		item.Tone, item.Text = "wait", publish.ProgressTextsIn(v.Words).CannotRun
 		blocked = append(blocked, item)
 	}
-	for _, r := range v.Ops.Requests.List(v.Caller(), v.Scope(), true) {
-		if r.Status != review.Open {
-			continue
-		}
-		switch isStale, isAuthor := v.Ops.Requests.IsStale(r), r.IsAuthor(v.User.Name); {
-		case isStale && isAuthor:
+	for _, r := range v.Ops.Requests.Waiting(v.Caller()) {
+		item := v.request(r, "")
+		item.Action.Text = v.w.Review
+		own = append(own, item)
+	}
+	for _, r := range v.Ops.Requests.List(v.Caller(), "", true) {
+		switch isStale := v.Ops.Requests.IsStale(r); {
+		case r.Status != review.Open:
+		case isStale && r.IsAuthor(v.User.Name):
 			own = append(own, v.request(r, v.w.NeedsUpdate))
+		case r.Namespace != cmp.Or(v.Scope(), r.Namespace):
 		case isStale:
 			others = append(others, v.request(r, v.w.NeedsUpdate))
-		case isAuthor || !v.Ops.Requests.May(v.Caller(), r, review.ActApprove):
+		case !v.Ops.Requests.MayReview(v.Caller(), r):
 			others = append(others, v.request(r, v.w.AwaitsApproval))
-		default:
-			item := v.request(r, "")
-			item.Action.Text = v.w.Review
-			own = append(own, item)
 		}
 	}
-	all := page.PathRequests + "?" + v.ScopeQuery("show", "open").Encode()
+	all := page.PathRequests + "?show=open"
 	v.attend(blocked, all)
 	v.m.Waiting = append(v.m.Waiting, v.limited(own, 0, all)...)
 	v.m.InProgress = append(v.m.InProgress, v.limited(others, 0, all)...)

@@ -10,6 +10,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/views/publish"
 )
 
 // cookieZone is set by times.ts. It has the browser's offset from UTC in minutes and the name of its zone, such as
@@ -48,6 +49,17 @@ func (f *Format) Local(ms int64) time.Time {
 		return time.UnixMilli(ms).UTC()
 	}
 	return time.UnixMilli(ms).In(f.Zone)
+}
+
+// Appointment formats a planned time in ms since 1970 with the viewer's zone, as in "13 May, 06:00 UTC".
+func (f *Format) Appointment(ms int64) string {
+	w, at := publish.DecisionTextsIn(f.Words), f.Local(ms)
+	layout := w.TimeLayout
+	if at.Year() != f.Local(f.Now.UnixMilli()).Year() {
+		layout = w.TimeLayoutWithYear
+	}
+	_, offset := at.Zone()
+	return at.Format(layout) + " " + offsetName(offset)
 }
 
 // ParseTime reads a time that the viewer typed, in the viewer's zone, and returns it in ms since 1970. clock.ParsePast lists

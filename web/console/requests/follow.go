@@ -9,8 +9,14 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// paramShown marks the refresh of an open page. Its value is the number of updates that the page's diffs include.
-const paramShown = "shown"
+// Parameters of the refresh of an open page, which say what its diffs show.
+const (
+	// paramShown marks a refresh. Its value is the number of updates that the diffs include.
+	paramShown = "shown"
+	// paramKeys is the number of changed keys, and paramSecrets says that the user can reveal secrets.
+	paramKeys    = "keys"
+	paramSecrets = "secrets"
+)
 
 // A refresh validates all configurations of a request, so one with more than manyItems is refreshed every slowPace ms.
 const (
@@ -20,12 +26,13 @@ const (
 
 func updatesOf(r *review.Request) string { return strconv.FormatUint(uint64(r.Updates), 10) }
 
-// follow makes the page of a request refresh its state, actions, clients and discussion.
-func follow(m *views.Request, r *review.Request, shown string) {
-	m.RefreshURL = page.AddQuery(page.RequestURL(r.ID), paramShown+"="+url.QueryEscape(shown))
-	m.PaceMs = page.PaceCalm
-	if len(r.Items) > manyItems {
-		m.PaceMs = slowPace
+// follow makes the page of a request refresh its state, sentence, decision and comments.
+func (s *shown) follow(updates string) {
+	query := url.Values{paramShown: {updates}, paramKeys: {strconv.Itoa(s.keys)}, paramSecrets: {strconv.FormatBool(s.mayReveal)}}
+	s.m.RefreshURL = page.AddQuery(page.RequestURL(s.r.ID), query.Encode())
+	s.m.PaceMs = s.PaceByCost()
+	if len(s.r.Items) > manyItems {
+		s.m.PaceMs = slowPace
 	}
 }
 
@@ -36,17 +43,14 @@ func (v *view) refresh(r *review.Request) error {
 	if err != nil {
 		return err
 	}
-	m := v.newModel(r, "")
-	shown := v.Value(paramShown)
-	follow(&m, r, shown)
-	if shown != updatesOf(r) {
-		m.UpdatedHref = page.RequestURL(r.ID)
-	}
-	v.describe(&m, r, last[0].Rollout != nil)
-	v.addClients(&m, r)
-	if err := v.addChecks(&m, r); err != nil {
+	s := v.begin(r)
+	s.first = &last[0]
+	s.keys, _ = strconv.Atoi(v.Value(paramKeys))
+	s.mayReveal = v.Value(paramSecrets) == "true"
+	s.isOutdated = v.Value(paramShown) != updatesOf(r)
+	if err := s.addState(s.countClients()); err != nil {
 		return err
 	}
-	m.Comments = v.comments(r, 0, "", 0)
-	return v.Render(views.RequestPage(m))
+	s.follow(v.Value(paramShown))
+	return v.Render(views.RequestPage(s.m))
 }

@@ -2,7 +2,7 @@
 package requests
 
 import (
-	"slices"
+	"net/url"
 	"strconv"
 
 	"github.com/nacre-server/nacre/server/domain/review"
@@ -16,12 +16,12 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/paging"
 )
 
-// Section is the console section for approval requests.
+// Section is the console section for approval requests. It covers all namespaces, whatever the switcher selects.
 var Section = page.Section{
 	Path: page.PathRequests, Title: func(w *i18n.Words) string { return views.TextsIn(w).Title },
-	Icon: "check", Key: "r", Scoped: true, Access: page.Members, Routes: routes,
+	Icon: "check", Key: "r", Access: page.Members, Routes: routes,
 	Shown:   func(r *page.Request) bool { return r.Ops.Requests.IsUsed(r.Caller()) },
-	Waiting: func(r *page.Request, scope string) int { return len((&view{Request: r}).waiting(scope)) },
+	Waiting: func(r *page.Request, _ string) int { return len(r.Ops.Requests.Waiting(r.Caller())) },
 }
 
 const pathRequest = page.PathRequests + "/request"
@@ -33,10 +33,7 @@ func routes(r *page.Router) {
 	r.Post(pathRequest, on((*view).act))
 }
 
-type view struct {
-	*page.Request
-	overlaps *ops.OverlapFinder // set by overlapsOf
-}
+type view struct{ *page.Request }
 
 // Values of the query parameter "show". By default, the list shows the requests that the user can approve or, if
 // there are none, all open ones.
@@ -47,20 +44,10 @@ const (
 	showClosed  = "closed"
 )
 
-// waiting returns the requests in a namespace ("" for all) that the user can approve.
-func (v *view) waiting(scope string) []*review.Request {
-	return slices.DeleteFunc(v.Ops.Requests.List(v.Caller(), scope, true), func(r *review.Request) bool { return !v.canReview(r) })
-}
-
-// canReview reports whether a request is open and the user may approve it.
-func (v *view) canReview(r *review.Request) bool {
-	return r.Status == review.Open && !r.IsAuthor(v.User.Name) && v.Ops.Requests.May(v.Caller(), r, review.ActApprove)
-}
-
 func (v *view) list() error {
 	w := views.TextsIn(v.Words)
-	lists := map[string][]*review.Request{showWaiting: v.waiting(v.Scope()), showMine: nil, showOpen: nil, showClosed: nil}
-	for _, r := range v.Ops.Requests.List(v.Caller(), v.Scope(), false) {
+	lists := map[string][]*review.Request{showWaiting: v.Ops.Requests.Waiting(v.Caller()), showMine: nil, showOpen: nil, showClosed: nil}
+	for _, r := range v.Ops.Requests.List(v.Caller(), "", false) {
 		if r.Status.IsClosed() {
 			lists[showClosed] = append(lists[showClosed], r)
 		} else if lists[showOpen] = append(lists[showOpen], r); r.IsAuthor(v.User.Name) {
@@ -77,16 +64,13 @@ func (v *view) list() error {
 	if n := len(lists[showWaiting]); n > 0 {
 		m.Answer[0] = components.State{Kind: "wait", Text: i18n.Fill(w.SomeWaiting, v.Count(n))}
 	}
-	others := len(v.Ops.Requests.List(v.Caller(), "", true)) - len(lists[showOpen])
-	if others > 0 {
-		m.Answer = append(m.Answer, components.State{Text: i18n.Fill(w.Elsewhere, v.Count(others))})
-	}
 	for _, t := range [][2]string{{showWaiting, w.Waiting}, {showMine, w.Mine}, {showOpen, w.Open}, {showClosed, w.Closed}} {
 		repeats := t[0] == showOpen && len(lists[showOpen]) == len(lists[showWaiting])
 		if t[0] != show && (len(lists[t[0]]) == 0 || repeats) {
 			continue
 		}
-		m.Tabs = append(m.Tabs, components.Tab{Href: page.PathRequests + "?" + v.ScopeQuery("show", t[0]).Encode(), Text: t[1], Count: v.Count(len(lists[t[0]])), Current: t[0] == show})
+		href := page.PathRequests + "?show=" + t[0]
+		m.Tabs = append(m.Tabs, components.Tab{Href: href, Text: t[1], Count: v.Count(len(lists[t[0]])), Current: t[0] == show})
 	}
 	found, number := lists[show], paging.Number(v.Ctx, "page")
 	for _, r := range paging.Rows(found, number) {
@@ -97,17 +81,12 @@ func (v *view) list() error {
 		if len(r.Items) == 1 {
 			row.Changes = r.Items[0].DataID
 		}
-		if v.Scope() == "" {
-			row.Changes += " · " + v.NamespaceName(r.Namespace)
-		}
+		row.Changes += " · " + v.NamespaceName(r.Namespace)
 		m.Rows = append(m.Rows, row)
 	}
-	m.Pager = paging.Links(v.Request, page.PathRequests, v.ScopeQuery("show", show), number, len(found))
+	m.Pager = paging.Links(v.Request, page.PathRequests, url.Values{"show": {show}}, number, len(found))
 	if len(found) == 0 {
 		m.Empty = &components.Empty{Icon: "check", Title: w.None, Text: w.NoneText}
-		if others > 0 {
-			m.Empty.Href, m.Empty.Action = page.PathRequests+"?all=1&show="+showOpen, w.ViewAll
-		}
 	}
 	return v.Render(views.ListPage(m))
 }

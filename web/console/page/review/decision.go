@@ -1,13 +1,14 @@
 package review
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/config"
+	approval "github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -32,6 +33,15 @@ type Decision struct {
 
 // IsValid reports whether the form has no errors.
 func (d *Decision) IsValid() bool { return d.wrongComment == "" && d.wrongTime == "" }
+
+// Refused returns the message for a write that the server has refused. It is "" if the message stands beside a field instead.
+func (d *Decision) Refused(r *page.Request, err error) (problem string) {
+	if fault.CodeOf(err) != approval.CodeTime {
+		return r.ErrorText(err)
+	}
+	d.wrongTime = publish.DecisionTextsIn(r.Words).TimeWrong
+	return ""
+}
 
 // Decide reads the decision from the form. An entered time counts with every button. With the button that skips an approval, the
 // comment is the reason.
@@ -93,74 +103,87 @@ func (r *Review) TextToType(files []File) string {
 	return r.Typed
 }
 
-// form returns the fields and buttons for the files that can be written.
-func (r *Review) form(files []File) *publish.Form {
-	w := publish.TextsIn(r.Words)
+// addForm adds the fields and buttons for the files that can be written, and the end of the sentence that follows them.
+func (r *Review) addForm(m *publish.Model, files []File) {
 	texts := requests.TextsIn(r.Words)
+	f := &publish.Form{Commit: publish.Commit{ID: "commit", HasShortcut: true}}
+	m.Form = f
 	if r.Updates { // the request keeps its title, clients and schedule
-		return &publish.Form{Submit: texts.Update}
+		f.Commit.Labels = []publish.Label{{Action: publish.Phrase{Plain: texts.Update}, Detail: publish.Phrase{Plain: texts.PublishesNothing}}}
+		return
 	}
 	selected := slices.DeleteFunc(slices.Clone(files), func(f File) bool { return f.Token != "" && !f.Checked })
 	if r.Unlisted > 0 {
 		files = r.Files
 	}
-	ns := cmp.Or(r.approver(files), r.protected(files), r.Namespace)
-	m := &publish.Form{Target: r.Target, Submit: confirm.Button(r.Request, ns, r.Verb), StartRollout: confirm.Named(r.Request, ns, w.StartRollout)}
-	if r.Reverts {
-		m.Submit = confirm.Named(r.Request, ns, r.Verb)
-	}
-	namespaces := namespacesOf(files)
-	if len(namespaces) > 1 {
-		m.Submit = r.Verb
-	}
-	m.Comment = &components.Field{
-		Name: "comment", Label: w.Comment, Value: r.Value("comment"), Placeholder: r.Summary,
+	f.Comment = &components.Field{
+		Name: "comment", Label: publish.TextsIn(r.Words).Comment, Value: r.Value("comment"), Placeholder: r.Summary,
 		Error: r.Decision.wrongComment, MaxLength: strconv.Itoa(config.MaxComment),
 	}
 	if text := r.TextToType(files); text != "" {
-		m.Confirm = confirm.TypedField(r.Request, text)
-		m.Confirm.Required = r.TextToType(selected) != ""
+		f.Confirm = confirm.TypedField(r.Request, text)
+		f.Confirm.Required = r.TextToType(selected) != ""
 	}
-	if m.Target == nil && r.Gradual {
-		m.Target = r.rolloutChoice(files)
+	if f.Target = r.Target; f.Target == nil && r.Gradual {
+		f.Target = r.rolloutChoice(files)
 	}
-	m.PublishAt = page.TimeField(r.Ctx, page.FieldPublishAt, texts.PublishAt)
-	m.PublishAt.Error = r.Decision.wrongTime
+	if r.Gradual || r.approver(files) != "" {
+		f.When = WhenField(r.Request, r.Decision.wrongTime)
+		m.Time.Later = OnTime(r.Words, publish.TimeSlot)
+	}
+	label := r.addApproval(f, files)
+	ways := r.ways(f.Target, r.place(files), &m.Impact)
+	m.Reaches = nil
+	for i := range ways {
+		text, end := label(&ways[i]), ways[i].SentenceEnd(r.Words, &m.Impact)
+		if len(ways) > 1 {
+			text.Way, end.Way = ways[i].Kind, ways[i].Kind
+		}
+		f.Commit.Labels = append(f.Commit.Labels, text)
+		m.Reaches = append(m.Reaches, end)
+	}
+}
+
+// place names the namespace of some files, or counts their namespaces.
+func (r *Review) place(files []File) string {
+	switch namespaces := namespacesOf(files); len(namespaces) {
+	case 0:
+		return r.NamespaceName(r.Namespace)
+	case 1:
+		return r.NamespaceName(namespaces[0])
+	default:
+		return i18n.Fill(publish.DecisionTextsIn(r.Words).Namespaces, r.Count(len(namespaces)))
+	}
+}
+
+// addApproval adds to a form what the approvals of the files require. The result labels the filled button accordingly.
+func (r *Review) addApproval(f *publish.Form, files []File) (label func(*Way) publish.Label) {
 	if r.approver(files) == "" {
-		if r.Gradual {
-			m.PublishLater = texts.PublishLater
-			m.Schedule = texts.Schedule
-			m.SubmitLater = texts.Schedule
-		}
-		if r.Gradual && len(namespaces) == 1 {
-			m.SubmitLater = confirm.Named(r.Request, ns, texts.Schedule)
-		}
-		return m
+		return func(way *Way) publish.Label { return way.Label(r.Words, f.When != nil) }
 	}
-	m.Submit = texts.RequestApproval
-	m.StartRollout = ""
+	texts := requests.TextsIn(r.Words)
+	if confirm.MayBypass(r.Request, r.approver(files)) {
+		f.Bypass = texts.PublishUnapproved
+	}
+	namespaces := namespacesOf(files)
 	var asked []string
 	for _, id := range namespaces {
 		if r.Ops.Requests.Requires(id) {
 			asked = append(asked, r.NamespaceName(id))
 		}
 	}
-	m.Approval = i18n.Fill(texts.RequiresApproval, firstNames(asked))
-	if len(asked) < len(namespaces) && (!r.Reverts || r.Independent) {
-		many := publish.ManyTextsIn(r.Words)
-		m.Submit = many.PublishAndRequest
-		m.SubmitLater = texts.ScheduleAndRequest
-		if r.Reverts {
-			m.Submit = r.Verb
-		}
-		m.Approval = i18n.Fill(many.SomeApprovals, firstNames(asked))
+	if len(asked) == len(namespaces) || r.Reverts && !r.Independent {
+		f.Approval = i18n.Fill(texts.RequiresApproval, firstNames(asked))
+		f.When.Unset = publish.DecisionTextsIn(r.Words).AfterApproval
+		return func(way *Way) publish.Label { return way.requestLabel(r.Words) }
 	}
-	m.PublishAt.Hint = texts.TimeAfter
-	if confirm.MayBypass(r.Request, ns) {
-		m.Bypass = texts.PublishUnapproved
-		m.BypassLater = texts.ScheduleUnapproved
+	many := publish.ManyTextsIn(r.Words)
+	f.Approval = i18n.Fill(many.SomeApprovals, firstNames(asked))
+	action := many.PublishAndRequest
+	if r.Reverts {
+		action = r.Verb
 	}
-	return m
+	return func(way *Way) publish.Label { return way.mixedLabel(r.Words, action) }
 }
 
 // rolloutChoice offers a guarded rollout if the files have clients, and change only contents. New files aren't part of it.
@@ -183,7 +206,7 @@ func (r *Review) rolloutChoice(files []File) *publish.Target {
 			suggested = suggested || r.Ops.Rollouts.Suggests(k.Namespace) || ops.Repeats(f.Plan.Disturbs)
 		}
 	}
-	chosen := r.Value("for") == "guarded"
+	chosen := r.Value("for") == publish.WayGuarded
 	isOffered := chosen || suggested || len(hasClients) > 0 && len(files) <= maxSurveyed
 	if len(keys) == 0 || !isOffered {
 		return nil

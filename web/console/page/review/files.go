@@ -31,8 +31,7 @@ func (r *Review) addFiles(m *publish.Model) error {
 	}
 	m.Disturbs = configview.Disturbances(r.Request, plans...)
 	m.SetValues = r.setValueLinks()
-	clients := r.Ops.Clients.SyncCounts(r.Ctx.UserContext(), r.Caller(), keys)
-	w := publish.TextsIn(r.Words)
+	r.CountClients()
 	left := textview.MaxDiffRows
 	diffs := 0
 	overlaps := r.Ops.Configs.Overlaps(r.Ctx.UserContext(), r.Caller(), keys)
@@ -43,9 +42,6 @@ func (r *Review) addFiles(m *publish.Model) error {
 		f.Group = keys[i].Group
 		if len(m.Targets) > 1 {
 			f.Group += " · " + r.NamespaceName(keys[i].Namespace)
-		}
-		if n := clients[i].Listeners; n > 0 {
-			f.Clients = i18n.Fill(w.Clients, r.Count(n))
 		}
 		if f.Omitted {
 			continue

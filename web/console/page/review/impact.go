@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/environments"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -41,30 +42,45 @@ func (r *Review) answer(files []File) string {
 		return i18n.Fill(w.MayChange, what)
 	case !slices.ContainsFunc(files, stays):
 		return i18n.Fill(w.WillDelete, what)
-	case total == 1 && changesOnlyKeys(&files[0]):
+	case total == 1 && files[0].ChangesOnlyKeys():
 		what = i18n.Fill(words.Keys, r.Count(len(files[0].Keys.Rows)))
 	}
 	return i18n.Fill(w.WillChange, what)
 }
 
-func changesOnlyKeys(f *File) bool {
-	listsAll := f.Keys != nil && len(f.Keys.Rows) > 0 && f.Keys.More == ""
-	return listsAll && f.Attributes == nil
+// CountClients gives each file the number of its clients.
+func (r *Review) CountClients() {
+	keys := make([]config.Key, len(r.Files))
+	for i := range r.Files {
+		keys[i] = r.Files[i].Change.Key
+	}
+	counts, missing := r.Ops.Clients.SyncCountsWithLost(r.Ctx.UserContext(), r.Caller(), keys)
+	r.absent = r.AbsentNodes(missing)
+	for i := range counts {
+		if n := counts[i].Listeners; n > 0 {
+			r.Files[i].Clients = i18n.Fill(publish.TextsIn(r.Words).Clients, r.Count(n))
+		}
+	}
 }
 
-// impact summarizes the clients of some files. The change of a canary affects only the clients that receive it.
-func (r *Review) impact(files []File) publish.Impact {
-	w := publish.TextsIn(r.Words)
+// Impact summarizes the clients of some files, after CountClients. The change of a canary affects only the clients that
+// receive it.
+func (r *Review) Impact(files []File) publish.Impact {
+	w, short := publish.TextsIn(r.Words), publish.DecisionTextsIn(r.Words)
+	m := publish.Impact{Receivers: short.AllClients, Absent: r.absent}
 	if len(files) == 0 {
-		return publish.Impact{}
+		return m
 	}
+	isCanary := files[0].Change.Gray != nil
+	isOptional := len(files) > 1 && files[0].Token != ""
 	text, none := w.ImpactClients, w.ImpactNone
-	if files[0].Change.Gray != nil {
-		text, none = w.CanaryReceivers, w.CanaryNoReceivers
+	if isCanary {
+		text, none, m.Receivers = w.CanaryReceivers, w.CanaryNoReceivers, short.OfCanary
 	}
 	files = slices.DeleteFunc(slices.Clone(files), func(f File) bool { return f.Clients == "" })
 	if len(files) > maxSurveyed || r.Unlisted > 0 {
-		return publish.Impact{Text: i18n.Fill(w.ImpactFiles, r.Count(len(files)))}
+		m.Text = i18n.Fill(w.ImpactFiles, r.Count(len(files)))
+		return m
 	}
 	clients := make(map[string]bool)
 	onCanary := make(map[string]bool)
@@ -86,14 +102,29 @@ func (r *Review) impact(files []File) publish.Impact {
 		}
 	}
 	if len(clients) == 0 {
-		return publish.Impact{Text: none}
+		if r.absent == "" {
+			m.Text, m.Receivers = none, short.NoClients
+		}
+		return m
 	}
-	m := publish.Impact{Text: i18n.Fill(w.ImpactApps, i18n.Fill(text, r.Count(len(clients))), r.topNames(apps))}
-	if files[0].Change.Gray == nil {
-		m.For = i18n.Fill(w.ForClients, r.Count(len(clients)), r.topNames(apps))
+	count := r.Count(len(clients))
+	m.Text = i18n.Fill(w.ImpactApps, i18n.Fill(text, count), r.topNames(apps))
+	if !isCanary {
+		m.Count, m.Apps = i18n.Fill(w.Clients, count), r.topNames(apps)
 	}
 	if len(onCanary) > 0 && !r.Reverts { // a rollback may stop the canaries; its disturbances say which
 		m.Canaries = i18n.Fill(w.ImpactCanaries, r.Count(len(onCanary)))
+	}
+	switch {
+	case r.absent != "": // the number would be too low
+	case isCanary:
+		m.Receivers = i18n.Fill(short.CanaryClients, count)
+	case isOptional, len(onCanary) > 0:
+		m.Receivers = i18n.Fill(short.UpTo, count)
+	case len(clients) == 1:
+		m.Receivers = m.Count
+	default:
+		m.Receivers = i18n.Fill(short.All, count)
 	}
 	return m
 }

@@ -49,6 +49,8 @@ type Review struct {
 	Address string
 
 	Decision Decision
+	// absent names the nodes whose clients CountClients couldn't count, "" for none.
+	absent string
 }
 
 // File is the change of one configuration. The review completes its view. It has a checkbox if it has a token, which
@@ -121,12 +123,14 @@ func (r *Review) Show(status int, problem string) error {
 	if !r.AwaitsInput {
 		m.Answer = r.answer(possible)
 	}
-	m.Impact = r.impact(possible)
+	m.Impact = r.Impact(possible)
+	all := AllWay("", "", &m.Impact)
+	m.Reaches = []publish.Reach{all.SentenceEnd(r.Words, &m.Impact)}
 	if r.Live { // the form stays while the input changes which files can be written
 		possible = slices.DeleteFunc(slices.Clone(r.Files), func(f File) bool { return !r.CanWrite(auth.OfConfig(f.Change.Key)) })
 	}
 	if len(possible)+r.Unlisted > 0 {
-		m.Form = r.form(possible)
+		r.addForm(&m, possible)
 	}
 	return r.RenderStatus(status, publish.ReviewPage(m))
 }

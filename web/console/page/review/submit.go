@@ -107,12 +107,12 @@ func (r *Review) ShowRefusal(err error) error {
 	case fault.CodeOf(err) == config.CodeCAS:
 		return r.ShowStale()
 	default:
-		return r.Show(status, r.ErrorText(err))
+		return r.Show(status, r.Decision.Refused(r.Request, err))
 	}
 }
 
 // IsGuarded reports whether the user has chosen a guarded rollout.
-func (r *Review) IsGuarded() bool { return r.Gradual && r.Value("for") == "guarded" }
+func (r *Review) IsGuarded() bool { return r.Gradual && r.Value("for") == publish.WayGuarded }
 
 func (r *Review) write(files []File, w Writer) error {
 	d := &r.Decision

@@ -47,7 +47,7 @@ func (c *Canary) Form(r *page.Request, t *Target, problem string, keepType bool)
 	m := publish.TargetForm{
 		MatchesURL: PathMatches + page.KeyQuery(c.Key, "gray", c.Gray), Error: problem,
 		Percent: components.Field{
-			Name: "percent", Label: w.Percent, Hint: w.PercentHint, Value: t.percent, Type: "number", Autocomplete: "off",
+			Name: "percent", Label: w.Percent, Hint: when(c.Gray != "", w.PercentHint), Value: t.percent, Type: "number", Autocomplete: "off",
 			Suggestions: []string{"10", "25", "50", "100"},
 		},
 	}
@@ -95,11 +95,18 @@ func (c *Canary) suggestedPercent() int {
 
 // Matches returns the clients that would receive the canary with the selection t.
 func (c *Canary) Matches(r *page.Request, t *Target) publish.Matches {
-	w := publish.TextsIn(r.Words)
 	rule, problem := t.Rule(r.Words)
 	if problem != "" {
 		return publish.Matches{Text: problem}
 	}
+	m := c.MatchesOf(r, rule)
+	m.Open = t.by == byPercent // the other selections have a list already
+	return m
+}
+
+// MatchesOf returns the clients that would receive the canary with this rule.
+func (c *Canary) MatchesOf(r *page.Request, rule canary.Rule) publish.Matches {
+	w := publish.TextsIn(r.Words)
 	receives := c.Item.Receivers(NameFor(c.Item, c.Gray, rule), rule)
 	count := 0
 	var m publish.Matches
@@ -111,13 +118,14 @@ func (c *Canary) Matches(r *page.Request, t *Target) publish.Matches {
 		if count++; count > maxMatches {
 			continue
 		}
-		now := w.Published
+		match := publish.Match{Client: l.Client.IP, App: l.Client.App, SDK: l.Client.SDK, State: StateOf(r.Words, l.State)}
 		if l.Gray != "" {
-			now = i18n.Fill(r.Words.Clients.Canary, Name(r.Words, l.Gray))
+			match.Canary = i18n.Fill(r.Words.Clients.Canary, Name(r.Words, l.Gray))
 		}
-		m.Rows = append(m.Rows, publish.Match{Client: l.Client.IP, App: l.Client.App, SDK: l.Client.SDK, Receives: now, State: StateOf(r.Words, l.State)})
+		m.Rows = append(m.Rows, match)
 	}
 	m.Text = i18n.Fill(w.Matches, r.Count(count), r.Count(len(c.Listeners)))
+	m.Reach = i18n.Fill(publish.DecisionTextsIn(r.Words).Some, r.Count(count), r.Count(len(c.Listeners)))
 	if count > len(m.Rows) {
 		m.More = i18n.Fill(w.CanaryMore, r.Count(count-len(m.Rows)))
 	}

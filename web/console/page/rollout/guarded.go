@@ -62,11 +62,17 @@ func PlanChoice(r *page.Request, selected bool) *publish.Guarded {
 
 // GuardedChoice returns the option to roll out some configurations, and any reason why that is not possible.
 func GuardedChoice(r *page.Request, keys []config.Key, selected bool) *publish.Guarded {
-	w := publish.TextsIn(r.Words)
 	m := PlanChoice(r, selected)
-	plan := ReadPlan(r)
+	if m.Note == "" {
+		Preview(r, m, keys, ReadPlan(r))
+	}
+	return m
+}
+
+// Preview adds to m the steps that a rollout of some configurations would have now, or the reason why it can't start.
+func Preview(r *page.Request, m *publish.Guarded, keys []config.Key, plan *guarded.Plan) {
+	w := publish.TextsIn(r.Words)
 	switch groups, err := r.Ops.Rollouts.Preview(r.Ctx.UserContext(), r.Caller(), keys, plan); {
-	case m.Note != "":
 	case fault.CodeOf(err) == guarded.CodeClients && groups.Shared > 0:
 		m.Note = w.Indistinct
 	case fault.CodeOf(err) == guarded.CodeClients:
@@ -76,9 +82,12 @@ func GuardedChoice(r *page.Request, keys []config.Key, selected bool) *publish.G
 	case err != nil:
 		m.Note = r.ErrorText(err)
 	default:
-		m.Sizes = plannedSteps(r, plan, groups.StepSizes)
+		addSizes(r, m, plan, groups.StepSizes)
 		m.Required = when(r.Ops.Namespaces.Access(r.Caller(), keys[0].Namespace).RequireRollout, publish.EvidenceTextsIn(r.Words).Required)
-		m.Coverage = when(groups.Checked() > 0, Coverage(r, groups.Checked(), len(groups.Canary)))
+		m.Coverage = publish.DecisionTextsIn(r.Words).Unchecked
+		if groups.Checked() > 0 {
+			m.Coverage = Coverage(r, groups.Checked(), len(groups.Canary))
+		}
 		m.Sees = DescribeCoverage(r, groups.Sees)
 		if groups.Shared > 0 {
 			m.Note = i18n.Fill(w.Shared, r.Count(groups.Shared))
@@ -86,7 +95,20 @@ func GuardedChoice(r *page.Request, keys []config.Key, selected bool) *publish.G
 			m.Note = w.AllAtOnce
 		}
 	}
-	return m
+}
+
+// addSizes adds the number of clients that have the change in each step. The bar of a step shows their share.
+func addSizes(r *page.Request, m *publish.Guarded, plan *guarded.Plan, sizes []int) {
+	m.Sizes = plannedSteps(r, plan, sizes)
+	if len(sizes) != len(m.Sizes) {
+		return
+	}
+	w, all := publish.DecisionTextsIn(r.Words), sizes[len(sizes)-1]
+	for i := range m.Sizes {
+		m.Sizes[i].Kind, m.Sizes[i].Percent = "wait", 100*sizes[i]/max(all, 1)
+	}
+	m.FirstStep = i18n.Fill(w.First, r.Count(sizes[0]), r.Count(all))
+	m.Reach = i18n.Fill(w.InSteps, m.Sizes[len(sizes)-1].Clients, r.Count(len(sizes)))
 }
 
 // DescribePlan describes the plan of a guarded rollout.

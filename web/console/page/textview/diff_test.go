@@ -154,11 +154,11 @@ func TestLargeDiffIsTruncated(t *testing.T) {
 	for _, s := range Spans(r, &end.Lines[len(end.Lines)-1]) {
 		shown.WriteString(s.Text)
 	}
-	if text := shown.String(); !strings.HasPrefix(text, "…") || !strings.Contains(text, "90") || len(text) > 300 {
+	if text := shown.String(); !strings.HasPrefix(text, " … ") || !strings.Contains(text, "90") || len(text) > 300 {
 		t.Errorf("a change at the end of a long line is shown as %.100q", text)
 	}
-	long := Spans(r, &diff.Line{Op: '+', Text: strings.Repeat("键", maxDiffLine)})
-	if text := long[0].Text; len(text) > maxDiffLine+3 || !strings.HasSuffix(text, "键…") {
+	long := Spans(r, &diff.Line{Op: '+', Text: strings.Repeat("键", maxChangedLine)})
+	if text := long[0].Text; len(text) > maxChangedLine+3 || !strings.HasSuffix(text, "键…") {
 		t.Errorf("a long line has %d bytes and ends in %q", len(text), text[len(text)-9:])
 	}
 }
