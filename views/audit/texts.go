@@ -15,7 +15,7 @@ type Texts struct {
 	Title                                         string
 	CSV, JSONLines                                string
 	ShowNodes, HideNodes                          string
-	InAll, InNamespace                            string // InNamespace: namespace; both are followed by the result of the verification and FullStop
+	InAll, InNamespace                            string // InNamespace: namespace; the verdict and FullStop follow
 	FullStop                                      string
 	Verify, Verified, Verifying, NotVerified      string
 	VerifiedOnAll                                 string // number of nodes

@@ -32,7 +32,9 @@ func TestAuditPageListsChanges(t *testing.T) {
 	if err := s.Naming().RegisterPersistent(t.Context(), naming.Actor{IP: "10.0.0.7"}, naming.Key{Namespace: "dev", Group: "g", Name: "orders"}, naming.Instance{IP: "10.0.0.1", Port: 80, Weight: 1}); err != nil {
 		t.Fatal(err)
 	}
-	all := s.get("/console/activity/audit?verify=1").is(200, "all namespaces, verified", "Published a configuration", "bob <b>", "app.yaml · g Development", "Denied", "Cas publish fail", "Registered an instance", "anonymous", "10.0.0.1:80", "Signed in").hides("secret")
+	all := s.get("/console/activity/audit?verify=1").is(200, "all namespaces, verified", "Published a configuration", "bob <b>")
+	all.is(200, "app.yaml · g Development", "Denied", "Cas publish fail")
+	all.is(200, "Registered an instance", "anonymous", "10.0.0.1:80", "Signed in").hides("secret")
 	all.is(200, "Revision 2")
 	for query, want := range map[string][2]string{ // texts that the page contains and doesn't contain
 		"actor=ALICE": {"alice", "bob"}, "result=refused": {"carol", "alice"}, "action=instance": {"orders", "alice"}, "text=orders": {"10.0.0.1:80", "app.yaml"},
@@ -82,7 +84,8 @@ func TestAuditPageGroupsDaysAndOmitsDefaults(t *testing.T) {
 	s.later(48 * time.Hour)
 	s.login()
 	s.publish("public", "DEFAULT_GROUP", "new.yaml", "a: 1", "alice")
-	a := s.get("/console/activity/audit?action=config").is(200, "Today", "new.yaml", "old.yaml", "Any day").hides("DEFAULT_GROUP", "Show nodes")
+	a := s.get("/console/activity/audit?action=config").is(200, "Today", "new.yaml", "old.yaml", "Any day")
+	a.hides("DEFAULT_GROUP", "Show nodes")
 	if n := strings.Count(a.body, `scope="rowgroup"`); n != 1 {
 		t.Errorf("the entries of two days have %d headings between them, want 1", n)
 	}

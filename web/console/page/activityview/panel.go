@@ -58,7 +58,10 @@ type panel struct {
 // It returns a `redirect` instead if a time was typed, so that the address means the same in every time zone.
 func Panel(r *page.Request) (_ views.Panel, redirect string, _ error) {
 	w, q, fixed := views.TextsIn(r.Words), ops.ActivityQuery{Namespace: r.Scope()}, r.ScopeQuery()
-	p := &panel{builder: newBuilder(r), Panel: views.Panel{Texts: w, Parts: &r.Words.Parts}, query: q, filters: maps.Clone(fixed), period: url.Values{}}
+	p := &panel{
+		builder: newBuilder(r), Panel: views.Panel{Texts: w, Parts: &r.Words.Parts},
+		query: q, filters: maps.Clone(fixed), period: url.Values{},
+	}
 	if r.CanWrite(auth.Resource{Namespace: r.Namespace, Kind: auth.Configs}) {
 		p.RollBackAll = page.PathRollBack + "?" + url.Values{"ns": {r.Namespace}}.Encode()
 	}
