@@ -96,8 +96,8 @@ func (e *encryption) adviseKey(r *secret.Root) error {
 	if slices.ContainsFunc(e.roots.All(), func(row *rootkey.Row) bool { return row.Retired == r.Master }) {
 		rotation = ""
 	}
-	return missingKey(r, "but the server's data needs the key %s. Keep that one, add the missing key as a further line to %s%s%s and try again%s",
-		e.masterInUse(), place, nodes, restart, rotation)
+	return missingKey(r, "but the server's data needs the key %s. "+
+		"Keep that one, add the missing key as a further line to %s%s%s and try again%s", e.masterInUse(), place, nodes, restart, rotation)
 }
 
 func missingKey(r *secret.Root, format string, args ...any) error {

@@ -62,7 +62,8 @@ func TestPutWarnsOfAGroupThatIsNamedLikeANamespace(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			code, _, stderr := s.Run("put", c.args, "--content", "a: 1")
-			if code != 0 || strings.Contains(stderr, "did you mean") != c.warns || c.warns && !strings.Contains(stderr, "prod/DEFAULT_GROUP/app.yaml") {
+			namesTarget := strings.Contains(stderr, "prod/DEFAULT_GROUP/app.yaml")
+			if code != 0 || strings.Contains(stderr, "did you mean") != c.warns || namesTarget != c.warns {
 				t.Errorf("put %s: exit %d, want 0 and a warning: %t\n%s", c.args, code, c.warns, stderr)
 			}
 		})

@@ -55,7 +55,8 @@ func TestRootsBackupBelongsToTheServiceOnlyInItsFolder(t *testing.T) {
 	service, backups, home := serviceUser(t), t.TempDir(), t.TempDir()
 	setOwner(t, backups, service, 0o750)
 	setOwner(t, home, service, 0o750)
-	server := servertest.Start(t, servertest.AdminPassword(adminPassword), servertest.With(func(s *settings.Settings) { s.BackupDir = backups }))
+	withBackups := servertest.With(func(s *settings.Settings) { s.BackupDir = backups })
+	server := servertest.Start(t, servertest.AdminPassword(adminPassword), withBackups)
 	shell := clitest.NewShell(t, server.URL)
 	shell.Environ = append(shell.Environ, "NACRE_PASSWORD="+adminPassword)
 	for _, c := range []struct {
