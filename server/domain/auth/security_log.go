@@ -86,7 +86,7 @@ func (l *SecurityLog) RecordDenial(ctx context.Context, a Attempt, err error) {
 		return
 	}
 	a.Resource = Resource{}
-	l.record(ctx, &l.auditLimit, "login.failed", a, err)
+	l.record(ctx, &l.auditLimit, actionFailedLogin, a, err)
 }
 
 // RecordRefusal is like RecordDenial for a write that a policy has refused, such as a required approval.
@@ -94,7 +94,10 @@ func (l *SecurityLog) RecordRefusal(ctx context.Context, a Attempt, err error) {
 	l.record(ctx, &l.policyLimit, actionDenied, a, err)
 }
 
-const actionDenied = "access.denied"
+const (
+	actionDenied      = "access.denied"
+	actionFailedLogin = "login.failed"
+)
 
 func (l *SecurityLog) record(ctx context.Context, limit *logLimiter, action string, a Attempt, err error) {
 	if l.audit == nil {

@@ -3,6 +3,9 @@ package page
 import (
 	"cmp"
 	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/views/cluster"
@@ -38,7 +41,8 @@ func (f *Format) Health(c Condition) cluster.Health {
 	members := i18n.Fill(w.MembersUp, f.Count(c.Up), f.Count(c.Members))
 	switch {
 	case c.RefusesReads:
-		h.Kind, h.State, h.Cause = cluster.Down, w.Down, c.NotReady
+		h.Kind, h.State = cluster.Down, w.Down
+		h.Cause, h.Text = splitReason(c.NotReady)
 		return h
 	case c.Leaderless && c.Up < c.Quorum:
 		h.Kind, h.State = cluster.Down, w.Down
@@ -46,7 +50,8 @@ func (f *Format) Health(c Condition) cluster.Health {
 	case c.Leaderless:
 		h.Cause, h.Text = cmp.Or(c.NotReady, w.NoLeader), w.NoLeaderText
 	case c.NotReady != "":
-		h.Kind, h.State, h.Cause = cluster.Down, w.Down, c.NotReady
+		h.Kind, h.State = cluster.Down, w.Down
+		h.Cause, h.Text = splitReason(c.NotReady)
 	case c.Up < c.Members:
 		if h.Cause = members; c.Up <= c.Quorum {
 			h.Text = w.AtRisk
@@ -57,8 +62,25 @@ func (f *Format) Health(c Condition) cluster.Health {
 	if h.Kind == cluster.Down && c.ReadOnly {
 		h.State = w.ReadOnly
 		h.Text = w.ReadOnlyText
+		if _, details := splitReason(c.NotReady); details != "" && !c.Leaderless {
+			h.Text = details + " " + h.Text
+		}
 	}
 	return h
+}
+
+// splitReason returns the first phrase of a reason with several sentences, which must fit into a headline, and the rest.
+func splitReason(reason string) (headline, details string) {
+	end := strings.Index(reason, ". ")
+	if end < 0 {
+		return reason, ""
+	}
+	if colon := strings.Index(reason[:end], ": "); colon >= 0 {
+		end = colon
+	}
+	details = reason[end+2:]
+	first, size := utf8.DecodeRuneInString(details)
+	return reason[:end], string(unicode.ToUpper(first)) + strings.TrimSuffix(details[size:], ".") + "."
 }
 
 // Majority returns the quorum of a cluster with this many voters.

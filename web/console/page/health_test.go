@@ -23,6 +23,8 @@ func TestHealth(t *testing.T) {
 		{Condition{Members: 3, Up: 1, Quorum: 2, Leaderless: true, NotReady: "no leader"}, "bad", "Down: no quorum, 1 of 3 nodes up, 2 required",
 			"This node is read-only and may serve stale data."},
 		{Condition{Members: 3, Up: 3, Quorum: 2, NotReady: "loading"}, "bad", "Down: loading", ""},
+		{Condition{RefusesReads: true, NotReady: "the server waits for a restore: it has no data. Run `nacre restore`"}, "bad",
+			"Down: the server waits for a restore", "It has no data. Run `nacre restore`."},
 	} {
 		if h := f.Health(c.Condition); h.Kind != c.kind || h.Title() != c.title || h.Text != c.text {
 			t.Errorf("%+v: %s %q %q", c.Condition, h.Kind, h.Title(), h.Text)
