@@ -149,11 +149,11 @@ var chinese = Texts{
 	Deletion: DeletionTexts{
 		Ends: "将随之终止：%s。", Ended: "已随之终止：%s。", Stays: "以下内容保留，并适用于相同 ID 的新命名空间：%s。",
 		Users: "仍有权访问该 ID 的用户：%s。", Separator: "、",
-		Changed:  "%s 未被删除，因为其申请或设置已变化。请确认后重新删除。",
+		Changed:  "%s 未被删除，因为其审批单或设置已变化。请确认后重新删除。",
 		Approval: "强制审批", Reason: "必须填写原因", Exempt: "审批豁免", PreselectRollout: "默认分批发布",
 		RequireRollout: "强制分批发布", RequireTest: "分批发布须经检查确认", Networks: "实例网段",
 		PublicMCP: "公开的 MCP 列表", Production: "生产环境标记", Quota: "配置数量配额", MaxSize: "大小上限",
-		Request: "申请 %s", Schedule: "定时申请 %s", Overrides: "%s 个实例的覆盖设置",
+		Request: "审批单 %s", Schedule: "定时发布的审批单 %s", Overrides: "%s 个实例的覆盖设置",
 		Stage: "与 %s 的环境顺序", Rule: "校验规则 %s", Target: "通知目标 %s", FirstStage: "作为首个环境的设置",
 	},
 	NotEmpty: "该命名空间还有 %s 个配置，请先删除。", HasServices: "该命名空间还有 %s 个服务、%s 个实例，请先删除。",
