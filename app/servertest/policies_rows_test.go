@@ -118,9 +118,13 @@ func (s *policyScene) setLimits(limits config.CapacityLimits) {
 	succeed(s.t, s.Configs().SetCapacity(s.t.Context(), journal.Actor{}, s.namespace, "", limits))
 }
 
-// refusesWithSubscriber reports whether a configuration that has a subscriber needs a rollout.
+// refusesWithSubscriber reports whether a configuration that has a subscriber needs a rollout. After a start, that
+// subscriber hasn't reconnected yet.
 func (s *policyScene) refusesWithSubscriber(k config.Key) bool {
 	s.t.Helper()
+	if s.awaitsClients {
+		return s.refuses("writer", k, "1", ops.CodeRollout)
+	}
 	subscriber := s.Delivery().Open(delivery.Client{ID: s.namespace, IP: "127.0.0.1", Transport: delivery.GRPC}, silentClient{})
 	defer subscriber.Close()
 	succeed(s.t, onlyError(subscriber.Listen([]delivery.Watch{{Key: k}})))

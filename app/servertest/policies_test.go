@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -26,6 +28,8 @@ type policyWorld struct {
 	token string
 	// writes makes each content and new name differ from the earlier ones.
 	writes int
+	// awaitsClients means that the server has just started, so that policies must hold although no client is back.
+	awaitsClients bool
 }
 
 // policyScene is a row of policyRows on the shared server.
@@ -142,6 +146,15 @@ func (s *policyScene) wantListed(out, result string) {
 	}
 }
 
+// wantNamed checks that the output of a deletion lists the policy under a heading.
+func (s *policyScene) wantNamed(out, heading string) {
+	s.t.Helper()
+	pattern := fmt.Sprintf(`(?m)^%s:\n(  .*\n)*  %s( \(.*\))?$`, heading, s.Name)
+	if !regexp.MustCompile(pattern).MatchString(out) {
+		s.t.Errorf("the output doesn't list %q under %q:\n%s", s.Name, heading, out)
+	}
+}
+
 // recreate deletes the namespace with its configurations, and creates it again. It returns the output of the deletion.
 func (s *policyScene) recreate() string {
 	s.t.Helper()
@@ -213,11 +226,24 @@ func TestPoliciesHold(t *testing.T) {
 		tighten(s)
 	})
 
-	w.Server = restart(t, w.Server, w.opts...)
+	w.Server = restart(t, w.Server, append(w.opts, OnClock(clock.NewFixed(time.Now())))...) // its first minute never ends
+	w.awaitsClients = true
 	w.each(t, "restart", func(s *policyScene) { s.wantTight(true) })
 
 	w.each(t, "delete and recreate the namespace", func(s *policyScene) {
-		s.recreate()
+		out := s.recreate()
+		s.wantTight(true)
+		if s.Effect == policy.Protects && !s.isOfServer {
+			s.wantNamed(out, "Kept for a new namespace with this ID")
+		}
+	})
+	w.each(t, "delete and recreate an opened namespace", func(s *policyScene) {
+		if s.Effect != policy.Opens {
+			return
+		}
+		s.set(s, false)
+		s.wantTight(false)
+		s.wantNamed(s.recreate(), "Ended with it")
 		s.wantTight(true)
 	})
 }
