@@ -71,7 +71,7 @@ test("a bad change is followed from its publish to the recovery", async ({ page,
 
   const recovered = /Undone by nacos\s*Recovered after \d+ (s|min)/;
   await expect(outcome.last()).toContainText(recovered, slow);
-  await expect(outcome.first().locator(passed)).toBeVisible(slow);
+  await expect(page.locator(`.sync-count${passed}`)).toContainText("All 3 received", slow);
   await shoot(page, "outcome-recovered", "light");
   await feed.bringToFront();
   await expect(row.locator("summary .version-outcome")).toHaveText("Undone", slow);
