@@ -161,7 +161,7 @@ test("a configuration is duplicated under another name", async ({ page }) => {
   await name.fill("app-prod.yaml");
   await name.press("Enter");
   await expect(page.getByRole("checkbox", { name: "app-prod.yaml" })).toBeChecked();
-  await page.getByRole("button", { name: "Copy", exact: true }).click();
+  await page.getByRole("button", { name: /^Copy to / }).click();
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("app-prod.yaml");
 });
 
@@ -222,7 +222,7 @@ test("several are exported, cloned and deleted, and one deletion is undone", asy
   await expect(page.locator(".badge").filter({ hasText: "new" })).toHaveCount(3);
   await page.getByRole("checkbox").last().uncheck();
   await accessible(page);
-  await page.getByRole("button", { name: "Copy", exact: true }).click();
+  await page.getByRole("button", { name: /^Copy to / }).click();
   await expect(page.locator("#toasts")).toContainText("Copied 2 configurations to Other");
 
   await page.goto("/console/configs?ns=public&q=service-00011");

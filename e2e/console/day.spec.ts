@@ -78,7 +78,7 @@ test("a change goes from test to production", async ({ browser, watch }) => {
     await expect(page.getByLabel("Percentage")).toHaveValue("10");
     await page.getByLabel("Comment").fill("More connections for the sale");
     await page.getByRole("button", { name: "Request approval" }).click();
-    await expect(page.getByRole("heading", { level: 1 })).toContainText("Request 1");
+    await expect(page.locator(".crumbs")).toContainText("Request 1");
     await expect(page.getByRole("button", { name: "Approve" })).toHaveCount(0);
   });
 

@@ -181,7 +181,7 @@ test("a password is rotated in five files in 6 actions, with one undo", async ({
   expect(await passwords()).toEqual(services.map(() => "Rotated-2"));
   await page.locator("#toasts").getByRole("button", { name: "Undo" }).click();
   await page.getByLabel("Type Production to confirm").fill("Production");
-  await press(page, "Undo change in Production");
+  await press(page, /^Undo change in Production/);
   await expect(page.locator("#toasts")).toContainText("Undid the change");
   expect(await passwords()).toEqual(services.map(() => "Old-prod"));
 });

@@ -80,7 +80,7 @@ test("open a starred application and its file", async ({ page }) => {
 test("roll back the last change", async ({ page }) => {
   const key = inProduction("invoice.yml");
   for (const size of [10, 11]) await server.publish(key, pool(size), { type: "yaml" });
-  await task(page, 4, [...palette(page, "undo invo"), button(page, "Undo change in Production")]);
+  await task(page, 4, [...palette(page, "undo invo"), button(page, /^Undo change in Production/)]);
   await undone(page);
   expect(await server.content(key)).toBe(pool(10));
 });
@@ -92,7 +92,7 @@ test("restore an older version", async ({ page }) => {
     () => page.keyboard.press("Control+k"),
     () => page.locator("#palette").getByRole("combobox").fill("restore refund"),
     () => page.getByRole("option", { name: "pool.size 9 → 10" }).click(),
-    button(page, "Restore this version in Production"),
+    button(page, /^Restore this version in Production/),
   ]);
   await expect(page.locator("#toasts")).toContainText("Restored refund.yml");
   expect(await server.content(key)).toBe(pool(10));
@@ -102,7 +102,7 @@ test("restore an older version, from its file", async ({ page }) => {
   const key = inProduction("voucher.yml");
   const revision = await server.publish(key, pool(9), { type: "yaml" });
   await server.publish(key, pool(10));
-  await task(page, 3, [link(page, "History"), link(page, `Restore revision ${revision}`), button(page, "Restore this version in Production")], configPath(key));
+  await task(page, 3, [link(page, "History"), link(page, `Restore revision ${revision}`), button(page, /^Restore this version in Production/)], configPath(key));
   await expect.poll(() => server.content(key)).toBe(pool(9));
 });
 
@@ -194,7 +194,7 @@ test("find and undo what broke a service, from its incident on the overview", as
   await shoot(page, "overview-incident", "light");
   await page.setViewportSize({ width: 390, height: 800 });
   await withoutSidewaysScroll(page);
-  await task(page, 2, [link(page, "Undo change"), button(page, "Undo change in Production")]);
+  await task(page, 2, [link(page, "Undo change"), button(page, /^Undo change in Production/)]);
   await undone(page);
   expect(await server.content(orderService)).toBe(pool(20));
 

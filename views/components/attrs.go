@@ -50,6 +50,14 @@ func (e Empty) attributes() templ.Attributes {
 func before(text string) string { head, _, _ := strings.Cut(text, "%s"); return head }
 func after(text string) string  { _, tail, _ := strings.Cut(text, "%s"); return tail }
 
+// attributes lets a tap focus a row that takes comments, which shows its link.
+func (r DiffRow) attributes() templ.Attributes {
+	if r.CommentHref == "" {
+		return nil
+	}
+	return templ.Attributes{"tabindex": "-1"}
+}
+
 func unifiedSide(r DiffRow) []Span {
 	if r.Op == "add" {
 		return r.Right
