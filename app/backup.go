@@ -199,7 +199,7 @@ func (s *Server) scheduleBackups(folder *backup.Folder) *autobackup.Schedule {
 		Revision: s.confirmedRevision, PeerRestores: s.peerRestores, FormerID: formerID,
 		Ready: func() bool {
 			// A backup of what is left after a loss would become the newest, and displace the earlier ones.
-			mayLackData := s.emptyGuard.Err() != nil || s.emptyGuard.IsDoubting()
+			mayLackData := s.emptyGuard.Err() != nil || s.emptyGuard.Doubt() != nil
 			return s.cluster.waiting() == nil && s.backend.Ready() == nil && !s.admin.Pending() && !mayLackData
 		},
 	})

@@ -125,7 +125,7 @@ func (g *Guard) Err() error {
 	return nil
 }
 
-// Doubt returns an Unavailable fault while a configuration that the server lacks may have been lost. It doesn't block.
+// Doubt implements backup.Guard. It doesn't block.
 func (g *Guard) Doubt() error {
 	if doubt := g.current.Load().doubt; doubt != nil {
 		return doubt
@@ -135,9 +135,6 @@ func (g *Guard) Doubt() error {
 
 // IsWaiting implements backup.Guard.
 func (g *Guard) IsWaiting() bool { return fault.CodeOf(g.Err()) == backup.CodeAwaited }
-
-// IsDoubting implements backup.Guard.
-func (g *Guard) IsDoubting() bool { return g.Doubt() != nil }
 
 // Findings reports why a node that serves may have lost its data.
 func (g *Guard) Findings() []finding.Finding { return g.current.Load().findings }
@@ -202,6 +199,9 @@ func (g *Guard) Check(ctx context.Context) {
 		survey, found = g.survey(ctx, g.servesSince)
 		f = g.facts() // again, because the node may have caught up
 		f.Survey = survey
+	} else if f.Doubted && !f.Opened {
+		own, _ := g.readFolder(ctx) // only to say where the backups are
+		found.backup = own.Backup
 	}
 	if ctx.Err() == nil {
 		g.apply(ctx, f, found)

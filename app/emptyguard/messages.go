@@ -16,13 +16,29 @@ var lateBackups = finding.Kind{
 	ID: "backups-without-data", Check: finding.CheckBackup, Severity: finding.Error,
 	Commands: []advice.Command{advice.New("restore", "FILE"), advice.New("restore", "--start-empty")},
 	EN: finding.Text{
-		Problem: "The server started without data, but backup-dir has earlier backups. " +
+		Problem: "The server started without data, but {1} has earlier backups. " +
 			"It takes no backup, and answers \"unavailable\" for missing configurations.",
 		Fix: "Restore one of them with `nacre restore FILE`. To go on without their data, run `nacre restore --start-empty`.",
 	},
 	ZH: finding.Text{
-		Problem: "服务器启动时没有数据，但 backup-dir 中有更早的备份。它不再备份，并对缺失的配置回答“不可用”。",
+		Problem: "服务器启动时没有数据，但 {1} 中有更早的备份。它不再备份，并对缺失的配置回答“不可用”。",
 		Fix:     "请用 `nacre restore FILE` 恢复其中一个备份。如果不需要这些数据，请运行 `nacre restore --start-empty`。",
+	},
+}
+
+// lateBackupsElsewhere is lateBackups on a node whose own folder has none.
+var lateBackupsElsewhere = finding.Kind{
+	ID: "backups-without-data-elsewhere", Check: finding.CheckBackup, Severity: finding.Error,
+	Commands: []advice.Command{advice.New("restore", "--start-empty")},
+	EN: finding.Text{
+		Problem: "The server started without data, and found earlier backups that aren't in this node's backup-dir now. " +
+			"It takes no backup, and answers \"unavailable\" for missing configurations.",
+		Fix: "Restore one of them. In a cluster, the node that has them names its folder. " +
+			"To go on without their data, run `nacre restore --start-empty`.",
+	},
+	ZH: finding.Text{
+		Problem: "服务器启动时没有数据，并发现过更早的备份，但它们目前不在本节点的 backup-dir 中。它不再备份，并对缺失的配置回答“不可用”。",
+		Fix:     "请恢复其中一个备份。在集群中，存有备份的节点会指出其目录。如果不需要这些数据，请运行 `nacre restore --start-empty`。",
 	},
 }
 
@@ -64,11 +80,11 @@ func refusalFor(cause Cause, found evidence) *fault.Error {
 
 // doubtFor returns the fault that a doubting node gives instead of "not found".
 func doubtFor(cause Cause, found evidence) *fault.Error {
-	why := "backup-dir has earlier backups"
+	why := "found earlier backups"
 	if cause == UnreadableFolder {
 		why = "can't read " + found.unreadable
 	}
-	return fault.New(fault.Unavailable, "the configuration is missing, and the server may have lost it: "+
+	return fault.New(fault.Unavailable, "the server may have lost its configurations, and reports none as missing: "+
 		"it started without data, but %s. "+
 		"Run `nacre restore FILE`, or `nacre restore --start-empty` to go on without the backups", why).WithCode(backup.CodeMayBeLost)
 }
@@ -84,8 +100,10 @@ func statusFor(v Verdict, hasData bool, found evidence) *status {
 		s.doubt = doubtFor(v.Cause, found)
 	}
 	switch {
+	case v.Cause == EarlierBackup && found.backup != "" && !found.onPeer:
+		s.findings = []finding.Finding{lateBackups.New("", filepath.Dir(found.backup))}
 	case v.Cause == EarlierBackup:
-		s.findings = []finding.Finding{lateBackups.New("")}
+		s.findings = []finding.Finding{lateBackupsElsewhere.New("")}
 	case v.Cause == UnreadableFolder && !hasData: // with data, the scheduled backup reports the folder
 		s.findings = []finding.Finding{unreadableBackups.New("", found.unreadable)}
 	}

@@ -90,7 +90,7 @@ func TestLateBackupsAreNoticed(t *testing.T) {
 	s = Start(t, append(opts, InDir(s.Dir))...)
 	wantDoubting(t, s)
 	wantStatus(t, s, http.StatusOK, "1", "/nacos/v1/cs/configs?group=g&dataId=written-at-once")
-	wantCommand(t, s, 1, "doctor", "has earlier backups", "`nacre restore --start-empty --server "+s.URL+"`")
+	wantCommand(t, s, 1, "doctor", dir+" has earlier backups", "`nacre restore --start-empty --server "+s.URL+"`")
 	content := filepath.Join(t.TempDir(), "new.yaml")
 	succeed(t, os.WriteFile(content, []byte("a: 1\n"), 0o600))
 	wantCommand(t, s, 0, "put new.yaml "+content, mayHaveLostIt, "Created")
@@ -105,7 +105,7 @@ func TestLateBackupsAreNoticed(t *testing.T) {
 	file := filepath.Join(dir, "rescue.gz")
 	wantCommand(t, s, 0, "restore --yes --namespace dev "+file, "still reports no configuration as missing")
 	wantDoubting(t, s)
-	wantCommand(t, s, 0, "restore --yes "+file)
+	wantCommand(t, s, 0, "restore --yes "+file, "now serves clients")
 	wantStatus(t, s, http.StatusOK, "a: 7", pathOfApp7)
 	wantStatus(t, s, http.StatusNotFound, "", "/nacos/v1/cs/configs?group=g&dataId=missing")
 	s.awaitAnswer(t, "/metrics", `nacre_backup_age_seconds \d`)
@@ -123,6 +123,8 @@ func TestLateBackupsOnOneNodeReachTheCluster(t *testing.T) {
 	succeed(t, os.Rename(lost, dir))
 	other := c.Nodes[1]
 	wantDoubting(t, other)
+
+	other.awaitAnswer(t, "/nacre/v1/findings", dir+" has earlier backups")
 
 	client, err := rpctest.Dial(t.Context(), other.GRPC, rpctest.Options{})
 	succeed(t, err)

@@ -1,6 +1,7 @@
 package servertest
 
 import (
+	"encoding/base64"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/domain/auth"
 )
 
 // keyFile returns an option for a server with a new key file, and a function that replaces the file's content.
@@ -174,4 +176,43 @@ func TestSetupPageSaysWhatTheServerWaitsFor(t *testing.T) {
 		_, page := get(t, link)
 		return strings.Contains(page, "Create administrator") && !strings.Contains(page, "Waiting for a restore")
 	})
+}
+
+func TestSetupPageNamesLateBackups(t *testing.T) {
+	t.Parallel()
+	lost, _ := lostServer(t)
+	dir, log := filepath.Join(t.TempDir(), "backups"), &setupLog{}
+	s := start(t, LogTo(log), With(func(s *settings.Settings) { s.BackupDir = dir }))
+	path := "/console/setup/" + log.await(t)
+	s.awaitAnswer(t, path, "Create administrator")
+	succeed(t, os.Rename(lost, dir))
+	s.awaitAnswer(t, path, "Waiting for a restore")
+}
+
+func TestRestoreWarnsThatTheKeyInUseWasReplaced(t *testing.T) {
+	t.Parallel()
+	_, file := lostServer(t, withMaster(masterA))
+	keyed, replace := keyFile(t, masterB)
+	s := Start(t, keyed, AdminPassword("correct horse battery"))
+	s.mustPublish(t, "a", "1")
+	replace(masterA)
+	wantCommand(t, s, 0, "restore --yes "+file, "warning: .*next start won't find the master key")
+}
+
+func TestRestoreNamesTheCauseOfARefusal(t *testing.T) {
+	t.Parallel()
+	_, file := lostServer(t)
+	s := Start(t, AdminPassword("correct horse battery"))
+	succeed(t, s.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "dev", "correct horse battery"))
+	wantCommand(t, s, 1, "restore --yes --user dev "+file, "only administrators")
+	await.True(t, "the audit log has the refusal", func() bool {
+		login := "Basic " + base64.StdEncoding.EncodeToString([]byte("nacos:correct horse battery"))
+		_, entries := httpDo(t, http.MethodGet, s.URL+"/nacre/v1/audit?action=access.denied", "", "Authorization", login)
+		return strings.Count(entries, `"user":"dev"`) == 1
+	})
+
+	succeed(t, s.Stop())
+	if out, code := nacre(t, s, "X=", "restore", "--yes", file); code != 1 || !strings.Contains(out, "cannot connect") {
+		t.Errorf("restore to a stopped server: exit %d, want 1 and \"cannot connect\":\n%s", code, out)
+	}
 }

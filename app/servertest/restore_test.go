@@ -103,8 +103,8 @@ func revertAccountsAndRequests(t *testing.T, s *Server) {
 	newer := openRequest(t, s)
 
 	wantRestore(t, s, own, 0, "--yes "+path, `(?s)added.*apiToken +anna ci.*replaced.*user +nacos.*deleted.*rule +later.*user +eve.*withdrawn.*kept`,
-		`user +rescuer +this restore runs`, `apiToken +rescuer later +this restore runs`, `approval +test +a restore never`, `by nacos in public \(scheduled\) +it is older`,
-		`approval +guarded +a restore never`, `production +test +a restore never`, `skips the approval .*: guarded\n`)
+		`user +rescuer +this restore runs`, `apiToken +rescuer later +this restore runs`, `approval +test +this policy stays`, `by nacos in public \(scheduled\) +it is older`,
+		`approval +guarded +this policy stays`, `production +test +this policy stays`, `skips the approval .*: guarded\n`)
 	wantEmergency(t, s, changed)
 	if q := s.Requests(); !q.RequiresReason("guarded") || !q.Production("guarded", false) || !q.Production("test", false) {
 		t.Error("a namespace has lost its protection")

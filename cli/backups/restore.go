@@ -122,6 +122,9 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	if preview.Stale {
 		server.Warn(archive.StaleWarning)
 	}
+	if !preview.Waiting { // the operator may have just replaced the key in use with that of the backup
+		server.WarnOfLostKey(env)
+	}
 	showKinds(env.Stdout, &preview)
 	// Only a restore that runs ends a wait, or finishes an interrupted one.
 	isDone := preview.History == 0 && !preview.Waiting && !preview.Doubting && !preview.Unfinished
@@ -175,7 +178,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	case result.Doubting:
 		fmt.Fprintf(env.Stdout, "The server still reports no configuration as missing. Restore a whole backup, or run `%s`.\n",
 			server.Command("restore", "--start-empty"))
-	case preview.Waiting:
+	case preview.Waiting, preview.Doubting:
 		fmt.Fprintln(env.Stdout, "The server now serves clients.")
 	}
 	return nil
@@ -277,7 +280,7 @@ func (c *RestoreCmd) show(w io.Writer, report *backup.RestoreReport) map[string]
 		fmt.Fprintln(w, "\nAn earlier restore has not finished, so the data is only partly restored. This restore finishes it.")
 	}
 	if len(report.SkipsApproval) > 0 {
-		fmt.Fprintf(w, "\nThis skips the approval that these namespaces require: %s\n", strings.Join(report.SkipsApproval, ", "))
+		fmt.Fprintf(w, "\nThis skips the approval or rollout that these namespaces require: %s\n", strings.Join(report.SkipsApproval, ", "))
 	}
 	fmt.Fprintf(w, "\nAlways kept: closed requests, drafts, locks and the history, which gets %s from the backup.\n", output.Plural(report.History, "version", "versions"))
 	return counts

@@ -236,7 +236,8 @@ func (e *checker) get(c *client.Client, path string) (status int, text string, e
 	return c.Probe(ctx, path)
 }
 
-const loginUnavailable = "this node can't check logins until it has its data; the remaining checks were skipped. If other nodes have the data, select one with --server"
+const loginUnavailable = "this node can't check logins until it has its data; the remaining checks were skipped. " +
+	"In a cluster whose other nodes have the data, select one with --server"
 
 // login checks whether the server requires a login and, if so, whether the user can log in and read
 // everything. It returns false if the remaining checks are impossible.

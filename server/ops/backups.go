@@ -68,6 +68,9 @@ func (o Backups) ListFor(ctx context.Context, c Caller, ticket string) (*backup.
 	return o.List(ctx, c)
 }
 
+// Doubt returns the reason while the server may have lost its data. Everybody who reads a missing configuration gets it, too.
+func (o Backups) Doubt() error { return o.d.doubt() }
+
 // StartEmpty ends the wait for a restore for the holder of a ticket, and reports whether there was one.
 func (o Backups) StartEmpty(ctx context.Context, c Caller, ticket string) (waited bool, err error) {
 	c, err = o.holder(c, ticket)

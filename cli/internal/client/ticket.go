@@ -130,6 +130,9 @@ func (c *Client) tryLogin(env *command.Env) error {
 		// In a pod that waits for a restore, nacre login is refused, and kubectl exec can't set a variable.
 		password = env.Getenv("NACRE_ADMIN_PASSWORD")
 	default:
+		if _, _, err := c.Probe(ctx, "/readyz"); err != nil { // no credentials would help
+			return c.Call(ctx, http.MethodGet, "/status", nil, nil, new(struct{}))
+		}
 		return errNoCredentials
 	}
 	return c.requestTicket(ctx, map[string]string{"user": c.User, "password": password})

@@ -307,7 +307,8 @@ func (k *Keyring) err() error {
 	for _, m := range k.masters {
 		have = append(have, m.ID)
 	}
-	const fix = "; set master-key-file, master-key-command or NACRE_MASTER_KEY to the key with which the data was written"
+	const fix = "; set master-key-file, master-key-command or NACRE_MASTER_KEY to the key with which the data was written. " +
+		"If that key is lost, so is this data: move the data folder away or use an empty database, start again, and restore a backup"
 	if len(have) == 0 {
 		return fault.New(fault.Invalid, "the stored contents are encrypted with the master key %s, but no master key is configured"+fix,
 			strings.Join(need, ", ")).WithCode(CodeKeyMissing)

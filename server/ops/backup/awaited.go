@@ -30,8 +30,8 @@ func AllowsRescue(err error) bool {
 type Guard interface {
 	// IsWaiting reports whether the server waits for a restore.
 	IsWaiting() bool
-	// IsDoubting reports whether the server serves, but reports no configuration as missing until it is restored.
-	IsDoubting() bool
+	// Doubt returns an Unavailable fault while the server serves, but reports no configuration as missing until it is restored.
+	Doubt() error
 	// Release lets the server, and its whole cluster, serve the data that it has.
 	Release(ctx context.Context) error
 }
@@ -54,7 +54,7 @@ func (s *Service) StartEmpty(ctx context.Context) (waited bool, err error) {
 		return false, errImporting
 	}
 	defer s.importMu.Unlock()
-	waited = s.cfg.Guard.IsWaiting() || s.cfg.Guard.IsDoubting()
+	waited = s.cfg.Guard.IsWaiting() || s.cfg.Guard.Doubt() != nil
 	return waited, s.cfg.Guard.Release(ctx)
 }
 

@@ -87,7 +87,7 @@ func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptio
 	}
 	defer t.progress.Store(nil)
 	r.report.Waiting = s.cfg.Guard != nil && s.cfg.Guard.IsWaiting()
-	r.report.Doubting = s.cfg.Guard != nil && s.cfg.Guard.IsDoubting()
+	r.report.Doubting = s.cfg.Guard != nil && s.cfg.Guard.Doubt() != nil
 	if err := r.unpack(); err != nil {
 		return nil, err
 	}

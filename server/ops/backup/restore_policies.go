@@ -9,7 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/ops/policy"
 )
 
-const keptPolicy = "a restore never changes this policy unless it is asked to"
+const keptPolicy = "this policy stays unless the policies are restored, too"
 
 // policyRule returns how the restore decides about the policies that a row stores.
 func (r *restore) policyRule(s *step) mergeRule {

@@ -145,15 +145,16 @@ func (s *Service) Open(ctx context.Context, c Credentials, ip string) (_ string,
 			return "", err
 		}
 	}
+	if u.HasRole(auth.RoleAdmin) {
+		return s.issue(u.Name, u)
+	}
+	const onlyAdmins = "permission denied for user %q: only administrators can export or import everything"
+	err = fault.New(fault.Denied, onlyAdmins, u.Name).WithCode(auth.CodeMayNot)
 	if u.Token != nil { // this fault names the token and its scope
-		if err := s.cfg.Users.RequireAdmin(u); err != nil {
-			return "", err
-		}
+		err = s.cfg.Users.RequireAdmin(u)
 	}
-	if !u.HasRole(auth.RoleAdmin) {
-		return "", fault.New(fault.Denied, "permission denied for user %q: only administrators can export or import everything", u.Name)
-	}
-	return s.issue(u.Name, u)
+	s.cfg.Users.Log.RecordDenial(ctx, auth.Attempt{Name: u.Name, IP: ip, Request: "backup or restore"}, err)
+	return "", err
 }
 
 func (s *Service) issue(user string, by *auth.User) (string, error) {

@@ -10,7 +10,7 @@ func TestInstanceDetailsAreTranslated(t *testing.T) {
 	en, zh := i18n.For("en", ""), i18n.For("zh-CN", "")
 	for said, want := range map[string]string{
 		"no heartbeat for 15 s":                                     "15 秒没有心跳",
-		"connection closed: the connection ended":                   "连接已关闭：连接中断",
+		"connection closed: the connection ended":                   "因连接中断",
 		"connection closed: the client came again":                  "连接已关闭：客户端重新连接",
 		"connection closed: node 10.0.0.2:8848 owns the client now": "连接已关闭：客户端已迁移到节点 10.0.0.2:8848",
 		"connection closed: the client went to another server":      "连接已关闭：客户端已切换到其他服务器",

@@ -22,6 +22,9 @@ func (v *view) restoreWait() string {
 	if err := v.Ready(); fault.CodeOf(err) == backup.CodeAwaited {
 		return v.FaultText(err)
 	}
+	if err := v.Ops.Backups.Doubt(); err != nil {
+		return v.FaultText(err)
+	}
 	return ""
 }
 
