@@ -65,7 +65,7 @@ func TestConflictNamesItsCausesAndKeepsComment(t *testing.T) {
 	s.publish("public", k.Group, k.DataID, content(2, 2, 4), "robot")
 
 	merged := s.postParts(publishPath, review, nil).is(http.StatusConflict, "2 conflicts").hides("robot", "hunter2")
-	merged.is(http.StatusConflict, "conflicts with revision 3 (bob · Move the host · just now), revision 5 (carol · just now).")
+	merged.is(http.StatusConflict, "conflicts with revision 5 (carol · just now), revision 3 (bob · Move the host · just now).")
 	again := s.postParts(reviewPath, merged.form(reviewPath, "content", typed), nil).is(http.StatusOK)
 	if got := again.form(publishPath).Get("comment"); got != "My reason" {
 		t.Errorf("the review after the merge has the comment %q, want %q", got, "My reason")

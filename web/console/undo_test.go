@@ -1,6 +1,8 @@
 package console_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -21,6 +23,21 @@ func TestUndoConflictOpensMergeView(t *testing.T) {
 		s.publish("public", "g", "b.yaml", text, "")
 	}
 	s.follow(s.get(page.UndoURL(5))).is(200, "Both changed a secret").hides("without conflicts")
+}
+
+func TestUndoConflictLeavesUnrelatedKeyAndNamesLatestCauses(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	sizes, letters := []int{5, 5, 10, 10, 10, 10, 20, 20, 20}, "aaaabbbbb"
+	for i, size := range sizes {
+		s.publish("public", "g", "a.yaml", fmt.Sprintf("pool:\n  size: %d\nold: %c\ncounter: %d\n", size, letters[i], i+1), "bob")
+	}
+	shown := s.follow(s.get(page.UndoURL(3)))
+	shown.is(200, "2 conflicts", "conflicts with revision 9 (bob · just now), revision 7 (bob · just now).")
+	got := strings.ReplaceAll(shown.form(reviewPath).Get("content"), "\r", "")
+	if !strings.Contains(got, ">>>>>>> theirs\nold: b\n<<<<<<< mine") || strings.Contains(got, "old: a") {
+		t.Errorf("merged text = %q, want only old: b, between the conflicts", got)
+	}
 }
 
 func TestUndoSaysThatACanaryStays(t *testing.T) {

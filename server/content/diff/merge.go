@@ -54,7 +54,7 @@ func mergeLines(base, mine, theirs []byte) Merged {
 		if no < len(o) {
 			na, nb = toA[no], toB[no]
 		}
-		m.piece(o[io:no], a[ia:na], b[ib:nb])
+		m.block(part{o[io:no], a[ia:na], b[ib:nb]})
 		io, ia, ib = no, na, nb
 	}
 }
@@ -90,6 +90,17 @@ func (m *merger) write(lines ...string) {
 		m.text.WriteString(l)
 	}
 	m.lines += len(lines)
+}
+
+// block merges and writes the lines between two that all three texts have in common.
+func (m *merger) block(block part) {
+	parts := []part{block}
+	if block.conflicts() {
+		parts = splitConflict(block)
+	}
+	for _, p := range parts {
+		m.piece(p[0], p[1], p[2])
+	}
 }
 
 // piece merges and writes a part that differs between the three texts.

@@ -26,9 +26,9 @@ const (
 // maxCauseComment is the length of a change's comment in the notice of a merge.
 const maxCauseComment = 80
 
-// conflictingChanges returns the first changes since the form's base that each add a conflict with the user's text, oldest
-// first. `conflicts` is their number in the published version h. The result is nil if the history doesn't tell.
-func (v *view) conflictingChanges(wk *form, base ops.Content, typed []byte, h *published, conflicts int) (causes []ops.Version) {
+// conflictingChanges returns the changes that wrote their side of the conflicts with the published version h, the latest
+// first. The result is nil if the history doesn't tell.
+func (v *view) conflictingChanges(wk *form, base ops.Content, typed []byte, h *published, conflicts []diff.Conflict) []ops.Version {
 	if len(typed) > maxSearchedSize {
 		return nil
 	}
@@ -37,29 +37,75 @@ func (v *view) conflictingChanges(wk *form, base ops.Content, typed []byte, h *p
 		return nil
 	}
 	failed := false
-	conflictsAt := func(i int) int {
+	// divide separates the edits that list[i] already has from those that were made later.
+	divide := func(edits []lineEdit, i int) (earlier, later []lineEdit) {
 		x, err := v.Ops.Configs.Version(v.Ctx.UserContext(), v.Caller(), wk.key, wk.gray, list[i].Revision)
 		if failed = failed || err != nil || x == nil || x.After == nil; failed {
-			return 0
+			return nil, nil
 		}
-		return v.countConflicts(wk, base, typed, x.After.Content)
+		has := make(map[lineEdit]bool)
+		for _, c := range v.conflictsWith(wk, base, typed, x.After.Content) {
+			for _, e := range theirEdits(c) {
+				has[e] = true
+			}
+		}
+		for _, e := range edits {
+			if has[e] {
+				earlier = append(earlier, e)
+			} else {
+				later = append(later, e)
+			}
+		}
+		return earlier, later
 	}
-	// bisect finds the changes after list[old], up to list[recent], at which the number of conflicts rises.
-	var bisect func(old, oldCount, recent, recentCount int)
-	bisect = func(old, oldCount, recent, recentCount int) {
+	var causes []ops.Version
+	// bisect finds the changes after list[old], up to list[recent], that made the edits.
+	var bisect func(old, recent int, edits []lineEdit)
+	bisect = func(old, recent int, edits []lineEdit) {
 		switch {
-		case failed, recentCount <= oldCount, len(causes) == maxCauses:
+		case failed, len(edits) == 0, len(causes) == maxCauses:
 		case recent == old+1:
 			causes = append(causes, list[recent])
 		default:
 			middle := (old + recent) / 2
-			count := conflictsAt(middle)
-			bisect(old, oldCount, middle, count)
-			bisect(middle, count, recent, recentCount)
+			earlier, later := divide(edits, middle)
+			bisect(middle, recent, later)
+			bisect(old, middle, earlier)
 		}
 	}
-	bisect(0, conflictsAt(0), len(list)-1, conflicts)
+	var edits []lineEdit
+	for _, c := range conflicts {
+		edits = append(edits, theirEdits(c)...)
+	}
+	_, edits = divide(edits, 0)
+	bisect(0, len(list)-1, edits)
 	return causes
+}
+
+// lineEdit is a line that a later version has written or removed.
+type lineEdit struct {
+	line      string
+	isRemoved bool
+}
+
+// theirEdits returns the lines that their side of a conflict has written, or if there are none, those that it has removed.
+func theirEdits(c diff.Conflict) []lineEdit {
+	only := func(text, other string, isRemoved bool) (edits []lineEdit) {
+		inOther := make(map[string]bool)
+		for line := range strings.Lines(other) {
+			inOther[line] = true
+		}
+		for line := range strings.Lines(text) {
+			if !inOther[line] {
+				edits = append(edits, lineEdit{line: line, isRemoved: isRemoved})
+			}
+		}
+		return edits
+	}
+	if written := only(c.Theirs, c.Base, false); written != nil {
+		return written
+	}
+	return only(c.Base, c.Theirs, true)
 }
 
 // versionsSinceBase returns the versions from the form's base to the published version h, oldest first. It omits the oldest
@@ -77,12 +123,12 @@ func (v *view) versionsSinceBase(wk *form, h *published) []ops.Version {
 	return list
 }
 
-// countConflicts returns the number of conflicts between the user's text and a later content.
-func (v *view) countConflicts(wk *form, base ops.Content, typed []byte, later ops.Content) int {
+// conflictsWith returns the conflicts between the user's text and a later content.
+func (v *view) conflictsWith(wk *form, base ops.Content, typed []byte, later ops.Content) []diff.Conflict {
 	original, _ := ops.UnixLines(v.Ops.Configs.Rebased(v.Caller(), base.Masked(), base, later))
 	mine := v.Ops.Configs.Rebased(v.Caller(), typed, base, later)
 	theirs, _ := ops.UnixLines(v.Lens.Text(later))
-	return len(diff.MergeKeys(format.Type(textview.TypeOf(wk.Type, wk.key, theirs)), original, mine, theirs, false).Conflicts)
+	return diff.MergeKeys(format.Type(textview.TypeOf(wk.Type, wk.key, theirs)), original, mine, theirs, false).Conflicts
 }
 
 // describeChanges names changes by their revision, author, comment and time.

@@ -59,15 +59,15 @@ func (v *view) merge(wk *form, h *published) error {
 			wk.Tags = append(slices.Clip(wk.Tags), config.TagSecret)
 		}
 		conflicts := 0
+		var causes []ops.Version
 		if began == nil {
 			wk.content, conflicts = diff.Conflicts(mine, theirs)
 		} else {
 			result := diff.MergeKeys(format.Type(textview.TypeOf(wk.Type, wk.key, theirs)), base, mine, theirs, false)
 			wk.content, conflicts = result.Text, len(result.Conflicts)
-		}
-		var causes []ops.Version
-		if began != nil && conflicts > 0 {
-			causes = v.conflictingChanges(wk, began.Content, typed, h, conflicts)
+			if conflicts > 0 {
+				causes = v.conflictingChanges(wk, began.Content, typed, h, result.Conflicts)
+			}
 		}
 		told.Text = v.mergeReason(wk, h, causes)
 		wk.base, wk.detect = h.revision, false
