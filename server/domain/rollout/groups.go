@@ -189,7 +189,7 @@ func (r *Record) Begin(e Event, c *Observation, proven int) (*Record, error) {
 	inherit(g.Canary, r.Groups.Canary, e.Cause != ByUser) // A user who resumes accepts the clients' current health as the new baseline.
 	facts := e.Facts()
 	facts.Missing = missing
-	facts.Sizes = fit.sizesFrom(r.Plan, e.Step, e.Percent)
+	facts.Sizes = c.sizesFrom(fit.spread(), r.Plan, e.Step, e.Percent)
 	copy(facts.Sizes[:e.Step], r.StepSizes())
 	if len(r.Events) == 0 {
 		facts.Sees = c.coverageByApp(&g)

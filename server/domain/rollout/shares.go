@@ -63,16 +63,20 @@ func (s *spread) percentFor(share, floor int) int {
 	return cmp.Or(percent, 100)
 }
 
-// sizesFrom predicts how many processes have the canary in each step of a plan, starting at `step`, whose canary rule has the given
-// percentage. The entries of earlier steps are 0.
-func (c *Observation) sizesFrom(plan *Plan, step, percent int) []int {
-	s := c.spread()
+// sizesFrom predicts how many processes have the change in each step of a plan, starting at `step`, whose canary rule has the given
+// percentage. The entries of earlier steps are 0. Only the processes of `fit` decide the percentages, but the others receive the
+// change too, so they count.
+func (c *Observation) sizesFrom(fit *spread, plan *Plan, step, percent int) []int {
 	sizes := make([]int, len(plan.Steps))
 	for i := step; i < len(sizes); i++ {
 		if i > step {
-			percent = s.percentFor(plan.Steps[i], percent)
+			percent = fit.percentFor(plan.Steps[i], percent)
 		}
-		sizes[i] = s.below[percent]
+		for id, client := range c.Clients {
+			if client.isPresent() && (client.Percentile < percent || plan.Steps[i] == 100) {
+				sizes[i] += len(c.appendMembers(nil, id))
+			}
+		}
 	}
 	return sizes
 }
