@@ -94,7 +94,7 @@ test("a change goes from test to production", async ({ browser, watch }) => {
     await page.getByRole("button", { name: "Approve without publishing" }).click();
     await expect(page.getByText("Approved by bob.")).toBeVisible();
     await page.getByRole("button", { name: /^Start canary in / }).click();
-    await expect(page.locator("#toasts")).toContainText("Published request 1.");
+    await expect(page.locator("#toasts")).toContainText("Started the canary of request 1.");
   });
 
   await as(browser, watch, "alice", async (page) => {

@@ -146,7 +146,7 @@ test("each decision is in sight and says what will happen, and a phone approves 
   await page.getByRole("radio", { name: "All clients" }).check();
   await setTime(page);
   await page.getByLabel("Publish at").fill(later);
-  await expectState(`Schedule for ${laterText} All 6 clients in Production`, `for 6 clients on ${laterText}`);
+  await expectState(`Schedule for ${laterText} All 6 clients in Production`, `for 6 clients \\(orders\\) on ${laterText}`);
 
   await within(browser, watch, server, { javaScriptEnabled: false }, async (plain) => {
     await plain.goto(configPath(key, "edit"));

@@ -8,7 +8,7 @@ type Texts struct {
 	Parts                              string
 	TabContent, TabHistory, TabClients string
 	TabSnippets, Fetched               string
-	HaveRevision                       string // clients that have it, all clients, revision
+	HaveRevision, OneHasRevision       string // clients that have it, all clients, revision
 	KeepCanary, Lost                   string // number of clients
 	Attributes, ReadRaw, Editing       string // Editing: user
 	DeleteTitle, DeleteText, Deleted   string // DeleteText: clients; Deleted: name
@@ -45,7 +45,8 @@ var english = Texts{
 	Parts:      "Configuration tabs",
 	TabContent: "Content", TabHistory: "History", TabClients: "Clients", TabSnippets: "Code samples",
 	Fetched:      "Nacre can't see whether an application has applied what it received.",
-	HaveRevision: "%s of %s have revision %s.", KeepCanary: "%s keep{s|} the canary.", Lost: "%s client{|s} disconnected since the change.",
+	HaveRevision: "%s of %s have revision %s.", OneHasRevision: "%s of %s has revision %s.",
+	KeepCanary: "%s keep{s|} the canary.", Lost: "%s client{|s} disconnected since the change.",
 	Attributes: "Attributes", ReadRaw: "Raw", Editing: "%s is editing",
 	DeleteTitle: "Delete this configuration?", DeleteText: "%s client{|s} will be notified.", DeleteStays: "The history stays. You can restore the configuration from it.",
 	Duplicate: "Copy to…", Deleted: "Deleted %s.",
@@ -75,7 +76,8 @@ var chinese = Texts{
 	Parts:      "配置选项卡",
 	TabContent: "内容", TabHistory: "历史版本", TabClients: "监听查询", TabSnippets: "示例代码",
 	Fetched:      "Nacre 无法得知应用是否已使收到的配置生效。",
-	HaveRevision: "%s / %s 个客户端已收到版本 %s。", KeepCanary: "%s 个继续使用灰度版本。", Lost: "变更后有 %s 个客户端断开连接。",
+	HaveRevision: "%s / %s 个客户端已收到版本 %s。", OneHasRevision: "%s / %s 个客户端已收到版本 %s。",
+	KeepCanary: "%s 个继续使用灰度版本。", Lost: "变更后有 %s 个客户端断开连接。",
 	Attributes: "属性", ReadRaw: "原始内容", Editing: "%s 正在编辑",
 	DeleteTitle: "删除该配置？", DeleteText: "%s 个客户端将收到通知。", DeleteStays: "历史版本会保留，可从中恢复该配置。",
 	Duplicate: "复制到…", Deleted: "已删除 %s。",

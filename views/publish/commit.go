@@ -90,8 +90,30 @@ type Reach struct {
 	// Way is like Label.Way.
 	Way     string
 	Clients Phrase
-	// Href leads to the list of the clients, "" for none. End follows the time.
-	Href, End string
+	// Href leads to the list of the clients, "" for none.
+	Href string
+	// Apps names the applications of the clients, and Steps continues the sentence, as in ", in 3 steps". Both may be "".
+	Apps, Steps string
+	// End follows the sentence.
+	End string
+}
+
+// afterClients returns the rest of the sentence: the applications, the steps and the time.
+func (r *Reach) afterClients(words *i18n.Words, time Phrase) Phrase {
+	with := func(time string) string {
+		switch w, rest := DecisionTextsIn(words), r.Steps+time; {
+		case r.Apps == "":
+			return rest
+		case rest == "":
+			return i18n.Fill(w.Apps, r.Apps)
+		default:
+			return i18n.Fill(w.AppsWithin, r.Apps, rest)
+		}
+	}
+	if time.Now == "" && time.Later == "" {
+		return Phrase{Plain: with(time.Plain)}
+	}
+	return Phrase{Plain: with(time.Plain), Now: with(time.Now), Later: with(time.Later)}
 }
 
 // Impact describes the clients that use some files.
@@ -135,6 +157,7 @@ type DecisionTexts struct {
 	For, ReachSteps, ReachSelected string
 	On                             string // time
 	Apps                           string // applications
+	AppsWithin                     string // applications, rest of the sentence
 	Unchecked                      string
 }
 
@@ -155,7 +178,7 @@ var decisionTexts = i18n.Add(&DecisionTexts{
 	Some: "%s of %s client{|s}", First: "%s of %s client{|s} first", InSteps: "%s, in %s step{|s}",
 
 	For: "for", ReachSteps: "all clients, in steps", ReachSelected: "the selected clients", On: "on %s", Apps: ": %s.",
-	Unchecked: "No health check on the canary clients.",
+	AppsWithin: " (%s)%s.", Unchecked: "No health check on the canary clients.",
 }, &DecisionTexts{
 	Decision: "发布决定", Guarded: "分批发布", Canary: "灰度发布",
 	When: "时间", Now: "立即", AfterApproval: "批准后", SetTime: "设置时间", NoTime: "清除时间",
@@ -173,7 +196,7 @@ var decisionTexts = i18n.Add(&DecisionTexts{
 	Some: "%s / %s 个客户端", First: "首批 %s / %s 个客户端", InSteps: "%s，分 %s 批",
 
 	For: "· 影响", ReachSteps: "全部客户端，逐批推送", ReachSelected: "所选客户端", On: "· %s 发布", Apps: "（%s）",
-	Unchecked: "灰度客户端都没有健康检查。",
+	AppsWithin: "（%s）%s", Unchecked: "灰度客户端都没有健康检查。",
 })
 
 // DecisionTextsIn returns the texts in the language of w.

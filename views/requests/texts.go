@@ -50,6 +50,7 @@ type Texts struct {
 	Opened, ScheduledDone, Exists, Updated   string
 	Approved, Rejected, Withdrawn, Published string
 	Scheduled, Canceled, Commented           string
+	StartedRollout, StartedCanary            string
 
 	RequestApproval, PublishUnapproved string
 	ScheduleAndRequest, NoLaterMerge   string
@@ -111,6 +112,7 @@ var english = Texts{
 	Exists: "Request %s already has these changes.", Updated: "Updated request %s.",
 	Approved: "Approved request %s.", Rejected: "Rejected request %s.", Withdrawn: "Withdrew request %s.", Published: "Published request %s.",
 	Scheduled: "Scheduled request %s.", Canceled: "Canceled the schedule of request %s.", Commented: "Commented on request %s.",
+	StartedRollout: "Started the rollout of request %s.", StartedCanary: "Started the canary of request %s.",
 
 	RequestApproval: "Request approval", PublishUnapproved: "Publish without approval", ScheduleAndRequest: "Schedule and request",
 	NoLaterMerge: "A scheduled change can't be merged into the canary. Clear that option or the time.",
@@ -165,6 +167,7 @@ var chinese = Texts{
 	Exists: "审批单 %s 已包含这些变更。", Updated: "已更新审批单 %s。",
 	Approved: "已批准审批单 %s。", Rejected: "已驳回审批单 %s。", Withdrawn: "已撤回审批单 %s。", Published: "已发布审批单 %s。",
 	Scheduled: "已为审批单 %s 设置定时发布。", Canceled: "已取消审批单 %s 的定时发布。", Commented: "已评论审批单 %s。",
+	StartedRollout: "已开始审批单 %s 的分批发布。", StartedCanary: "已开始审批单 %s 的灰度发布。",
 
 	RequestApproval: "提交审批", PublishUnapproved: "未经审批直接发布", ScheduleAndRequest: "定时发布并提交审批",
 	NoLaterMerge: "定时发布的变更无法合入灰度版本。请取消该选项或清空发布时间。",

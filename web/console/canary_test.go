@@ -150,6 +150,22 @@ func TestReadersSeeCanariesWithoutButtons(t *testing.T) {
 	reader.post(widenPath, fields("ns", "public", "group", "DEFAULT_GROUP", "dataId", "a.txt", "gray", "percent", "by", "percent", "percent", "50")).is(http.StatusForbidden)
 }
 
+func TestClientsTabCountsOneClientInTheSingular(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "DEFAULT_GROUP", "a.txt", "one", "")
+	s.listen("2", "127.0.1.2", "shop", "a.txt")
+	session := s.Delivery().Open(delivery.Client{ID: "1", IP: "127.0.1.1"}, noopNotifier{})
+	atEnd(t, session.Close)
+	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}
+	if _, err := session.Listen([]delivery.Watch{{Key: k, MD5: s.storedEntry("a.txt").MD5}}); err != nil {
+		t.Fatal(err)
+	}
+	review := s.editAndReview("a.txt", "content", "two")
+	s.postParts(publishPath, review.form(publishPath, "for", "some", "by", "ip", "others", "127.0.1.2"), nil).is(http.StatusSeeOther)
+	s.get("/console/config/clients"+keyQuery("a.txt")).is(http.StatusOK, "1 of 2 has revision 1.")
+}
+
 func TestBannerKeepsLostClientsAndHotFixes(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)

@@ -103,7 +103,11 @@ func (v *view) addDelivery(h *configviews.Head, it *ops.Item) {
 	hasCanary := it.Published() != nil && formal.Listeners < now.Listeners
 	if hasCanary {
 		revision := strconv.FormatUint(it.Formal.Revision, 10)
-		add(true, "", i18n.Fill(texts.HaveRevision, v.Count(formal.InSync), v.Count(now.Listeners+lost), revision))
+		received := texts.HaveRevision
+		if formal.InSync == 1 {
+			received = texts.OneHasRevision
+		}
+		add(true, "", i18n.Fill(received, v.Count(formal.InSync), v.Count(now.Listeners+lost), revision))
 		add(true, "", i18n.Fill(texts.KeepCanary, v.Count(now.Listeners-formal.Listeners)))
 	}
 	if now.Behind > 0 || !hasCanary && now.Listeners+lost > 0 {

@@ -2,6 +2,7 @@ package requests
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -72,7 +73,25 @@ func (v *view) act() error {
 	if err != nil {
 		return v.refuse(r.ID, err)
 	}
+	if said == w.Published {
+		said = v.publishedText(r)
+	}
 	return v.Done(v.address(r), i18n.Fill(said, strconv.FormatUint(r.ID, 10)), "")
+}
+
+// publishedText returns the message that says what publishing a request has done.
+func (v *view) publishedText(r *review.Request) string {
+	w := views.TextsIn(v.Words)
+	// All changes of a request have the same plan, so it is enough to load the last.
+	last, err := v.Ops.Requests.Proposals(v.Ctx.UserContext(), v.Caller(), r.ID, len(r.Items)-1, false)
+	switch {
+	case err == nil && last[0].Rollout != nil:
+		return w.StartedRollout
+	case slices.ContainsFunc(r.Items, func(it review.Item) bool { return it.Gray == "" }):
+		return w.Published
+	default:
+		return w.StartedCanary
+	}
 }
 
 // refuse shows the request as it is now, with the reason why an action has failed.

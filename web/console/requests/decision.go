@@ -68,6 +68,9 @@ func (s *shown) way() reviewpage.Way {
 		if g := s.m.Guarded; g != nil {
 			way.Clients, way.Reach = cmp.Or(g.FirstStep, way.Clients), cmp.Or(g.Reach, way.Reach)
 		}
+		if count := s.m.Sentence.Impact.Count; count != "" {
+			way.Reach, way.Steps = count, i18n.Fill(publish.DecisionTextsIn(s.Words).InSteps, "", s.Count(len(p.Rollout.Steps)))
+		}
 		return way
 	case slices.ContainsFunc(s.r.Items, func(it review.Item) bool { return it.Gray != "" }):
 		return s.canaryWay(place)

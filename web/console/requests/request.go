@@ -169,7 +169,7 @@ func (s *shown) onlyDeletes() bool {
 // addReach ends the sentence with the clients, and with the time if the request will keep it.
 func (s *shown) addReach(way *reviewpage.Way) {
 	m := &s.m.Sentence
-	end := way.SentenceEnd(s.Words, &m.Impact)
+	end := way.SentenceEnd(&m.Impact)
 	if len(s.r.Items) == 1 && way.Reach != "" {
 		end.Href = page.ConfigURL(s.r.Key(&s.r.Items[0]), page.TabClients)
 	}

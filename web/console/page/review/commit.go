@@ -1,8 +1,6 @@
 package review
 
 import (
-	"strings"
-
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
 	"github.com/nacre-server/nacre/views/requests"
@@ -19,6 +17,8 @@ type Way struct {
 	Clients, Reach string
 	// ClientsFact and ReachFact name the facts that replace these two, if the user can edit what they count.
 	ClientsFact, ReachFact string
+	// Steps follows Reach and its applications, as in ", in 3 steps". It is "" if there are no steps, or Reach names them.
+	Steps string
 }
 
 // AllWay returns the way that publishes to all clients at once.
@@ -106,13 +106,16 @@ func (way *Way) mixedLabel(words *i18n.Words, action string) publish.Label {
 }
 
 // SentenceEnd returns the end of the sentence, which names the applications unless only some of their clients get the change.
-func (way *Way) SentenceEnd(words *i18n.Words, impact *publish.Impact) publish.Reach {
-	end := publish.Reach{Clients: publish.Phrase{Plain: way.Reach}}
+func (way *Way) SentenceEnd(impact *publish.Impact) publish.Reach {
+	end := publish.Reach{Clients: publish.Phrase{Plain: way.Reach}, Steps: way.Steps}
 	switch {
 	case way.ReachFact != "":
 		end.Clients = publish.Phrase{Plain: way.Reach, Now: publish.FactSlot, Later: publish.FactSlot, Fact: way.ReachFact, Unknown: way.Reach}
 	case way.Kind != publish.WayCanary && impact.Apps != "":
-		end.End = strings.TrimSpace(i18n.Fill(publish.DecisionTextsIn(words).Apps, impact.Apps) + " " + impact.Canaries)
+		end.Apps = impact.Apps
+		if impact.Canaries != "" {
+			end.End = " " + impact.Canaries
+		}
 	}
 	return end
 }

@@ -135,7 +135,7 @@ func (r *Review) addForm(m *publish.Model, files []File) {
 	ways := r.ways(f.Target, r.place(files), &m.Impact)
 	m.Reaches = nil
 	for i := range ways {
-		text, end := label(&ways[i]), ways[i].SentenceEnd(r.Words, &m.Impact)
+		text, end := label(&ways[i]), ways[i].SentenceEnd(&m.Impact)
 		if len(ways) > 1 {
 			text.Way, end.Way = ways[i].Kind, ways[i].Kind
 		}

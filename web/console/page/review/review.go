@@ -125,7 +125,7 @@ func (r *Review) Show(status int, problem string) error {
 	}
 	m.Impact = r.Impact(possible)
 	all := AllWay("", "", &m.Impact)
-	m.Reaches = []publish.Reach{all.SentenceEnd(r.Words, &m.Impact)}
+	m.Reaches = []publish.Reach{all.SentenceEnd(&m.Impact)}
 	if r.Live { // the form stays while the input changes which files can be written
 		possible = slices.DeleteFunc(slices.Clone(r.Files), func(f File) bool { return !r.CanWrite(auth.OfConfig(f.Change.Key)) })
 	}
