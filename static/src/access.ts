@@ -118,7 +118,6 @@ class AccessForm {
     show(body, "[data-from=own-roles]", isFromOwnRoles);
     show(body, "[data-from=own]", own !== "" && effective !== inherited && !isFromOwnRoles);
     show(body, "[data-from=roles]", effective !== add(inherited, own));
-    show(body, "[data-reads-all]", !effective.includes("r"));
     show(body, "[data-skips-approval]", effective.includes("e"));
     for (const part of body.querySelectorAll<HTMLElement>("[data-actions]")) {
       const names = "noSecrets" in part.dataset ? this.names.others : this.names.configs;

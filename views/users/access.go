@@ -119,7 +119,7 @@ type AccessTexts struct {
 	View, Read, Write, EditHidden, Edit   string
 	IncludesNew, ExcludesNew, Exclude     string
 	InGroup, InNamespace                  string // resources, name of the group or namespace
-	ReadsAll, Missing, Level, Remove      string
+	Missing, Level, Remove                string
 	AlsoSet                               string // level
 
 	// The bar of unsaved changes. WillChange takes a number, and the last two a list or a level.
@@ -130,10 +130,12 @@ type AccessTexts struct {
 	EditsAll, EditsSome, Partly, ViewsSome, ViewsMore, ReadsSecrets string
 	ViewsAll                                                        string
 	WithProduction, WithPartOfProduction, WithoutProduction, End    string
-	NoNamespace, ReadsAllSentence, Admin                            string
+	NoNamespace, OnlyInConsole, Admin                               string
 
 	// The summary in a list.
 	AndViews                     string // start of the sentence, number of namespaces
+	AllInPart                    string // start of the sentence
+	SomeInPart                   string // start of the sentence, number of namespaces
 	InPart                       string // verb
 	EditVerb, ReadVerb, ViewVerb string
 	WithSecrets, SecretsHidden   string
@@ -149,8 +151,8 @@ var accessTexts = i18n.Add(&AccessTexts{
 	View: "View, secrets hidden", Read: "Read, with secrets", Write: "Write only", EditHidden: "Edit, secrets hidden", Edit: "Edit, with secrets",
 	IncludesNew: "Also new namespaces and locks", ExcludesNew: "New namespaces and locks are not included", Exclude: "Exclude production",
 	InGroup: "%s in group %s", InNamespace: "%s in namespace %s",
-	ReadsAll: "Reads everything while authentication is off", Missing: "Deleted or never created",
-	Level: "Level", Remove: "Remove", AlsoSet: "Also set here: %s",
+	Missing: "Deleted or never created",
+	Level:   "Level", Remove: "Remove", AlsoSet: "Also set here: %s",
 
 	WillChangeOne: "Access will change in 1 namespace", WillChange: "Access will change in %s namespaces", Pair: "%s: %s",
 	InProduction: "Access in production afterwards: %s.", NewNamespaces: "New namespaces and locks: %s.",
@@ -160,11 +162,12 @@ var accessTexts = i18n.Add(&AccessTexts{
 	Partly:    "Access to %s of these namespaces is partial.",
 	ViewsSome: "Can view %s of %s namespace{|s}", ViewsMore: "Can view %s more.", ReadsSecrets: "Can read secrets in %s.",
 	WithProduction: "%s, including production.", WithoutProduction: "%s, but not production.", End: "%s.",
-	NoNamespace:      "Has no permission in any namespace",
-	ReadsAllSentence: "While authentication is off, can also read everything, with secrets.",
-	Admin:            "Administrators can read and change everything.", ViewsAll: "Can view all %s namespaces",
+	NoNamespace:   "Has no permission in any namespace",
+	OnlyInConsole: "Permissions apply only in the console.",
+	Admin:         "Administrators can read and change everything.", ViewsAll: "Can view all %s namespaces",
 	WithPartOfProduction: "%s, including part of production.",
 
+	AllInPart: "%s, only in part", SomeInPart: "%s, %s of them in part",
 	AndViews: "%s, and view %s", InPart: "%s in part", EditVerb: "Edit", ReadVerb: "Read", ViewVerb: "View",
 	WithSecrets: ", with secrets", SecretsHidden: ", secrets hidden", Administrator: "Administrator", Disabled: "Disabled in the directory",
 }, &AccessTexts{
@@ -176,8 +179,8 @@ var accessTexts = i18n.Add(&AccessTexts{
 	View: "脱敏查看", Read: "只读，含敏感值", Write: "只写", EditHidden: "脱敏编辑", Edit: "编辑，含敏感值",
 	IncludesNew: "包括新建的命名空间和锁", ExcludesNew: "不包括新建的命名空间和锁", Exclude: "排除生产环境",
 	InGroup: "%s（分组 %s）", InNamespace: "%s（命名空间 %s）",
-	ReadsAll: "认证关闭期间可读取全部内容", Missing: "已删除或从未创建",
-	Level: "权限级别", Remove: "移除", AlsoSet: "此处另设有：%s",
+	Missing: "已删除或从未创建",
+	Level:   "权限级别", Remove: "移除", AlsoSet: "此处另设有：%s",
 
 	WillChangeOne: "1 个命名空间的权限将改变", WillChange: "%s 个命名空间的权限将改变", Pair: "%s：%s",
 	InProduction: "保存后在生产环境的权限：%s。", NewNamespaces: "新建的命名空间和锁：%s。",
@@ -186,10 +189,11 @@ var accessTexts = i18n.Add(&AccessTexts{
 	EditsAll: "可编辑全部 %s 个命名空间", EditsSome: "可编辑 %s 个命名空间（共 %s 个）", Partly: "其中 %s 个仅限部分内容。",
 	ViewsSome: "可查看 %s 个命名空间（共 %s 个）", ViewsMore: "另可查看 %s 个。", ReadsSecrets: "可读取 %s 个命名空间的敏感值。",
 	WithProduction: "%s，包括生产环境。", WithoutProduction: "%s，不包括生产环境。", End: "%s。",
-	NoNamespace: "在任何命名空间都没有权限", ReadsAllSentence: "认证关闭期间，还可以读取全部内容，包括敏感值。",
+	NoNamespace: "在任何命名空间都没有权限", OnlyInConsole: "权限仅在控制台中生效。",
 	Admin: "管理员可以查看和修改所有内容。", ViewsAll: "可查看全部 %s 个命名空间",
 	WithPartOfProduction: "%s，包括生产环境的部分内容。",
 
+	AllInPart: "%s，仅限部分内容", SomeInPart: "%s，其中 %s 个仅限部分内容",
 	AndViews: "%s，另可查看 %s 个", InPart: "部分%s", EditVerb: "编辑", ReadVerb: "只读", ViewVerb: "查看",
 	WithSecrets: "，含敏感值", SecretsHidden: "，敏感值已隐藏", Administrator: "管理员", Disabled: "已在企业目录中禁用",
 })

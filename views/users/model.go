@@ -63,9 +63,9 @@ type TwoFactorPolicy struct {
 	Options                    []components.Option
 }
 
-// Summary describes the access of a user or role in a list. Note warns about access that needs no permission.
+// Summary describes the access of a user or role in a list.
 type Summary struct {
-	Access, Note string
+	Access string
 	// Production is nil if no namespace is production.
 	Production *Level
 }

@@ -10,7 +10,7 @@ type Texts struct {
 	Title                                        string
 	Roles, Check                                 string
 	AdminsOnly                                   string // user, role
-	AuthOff                                      string
+	AuthOff, InConsole                           string
 	Filter, NoneFound, ShowAll                   string
 	User, Role, Sessions, Created, Self, NoUsers string
 	ActiveSessions                               string // number of sessions
@@ -107,8 +107,10 @@ var english = Texts{
 	Title: "Users",
 	Roles: "Roles", Check: "Check permissions",
 	AdminsOnly: "Administrators only: %s does not have the role %s.",
-	AuthOff:    "Authentication is disabled (auth is off). Permissions are not enforced for applications.",
-	Filter:     "User or role", NoneFound: "No matching users", ShowAll: "Show all",
+	AuthOff: "While authentication is off, anyone who reaches the API can read and change all configurations and services, " +
+		"even without a login. In the console, every local user can read everything, with secrets.",
+	InConsole: "%s in the console",
+	Filter:    "User or role", NoneFound: "No matching users", ShowAll: "Show all",
 	User: "User", Role: "Role", Sessions: "Sessions", Created: "Created", Self: "you", NoUsers: "None",
 	ActiveSessions: "%s active",
 	New:            "New user", NewButton: "Create user",
@@ -193,8 +195,10 @@ var chinese = Texts{
 	Title: "用户",
 	Roles: "角色", Check: "权限查询",
 	AdminsOnly: "仅限管理员：%s 没有角色 %s。",
-	AuthOff:    "认证已关闭（auth 为 off），应用的权限不会生效。",
-	Filter:     "用户或角色", NoneFound: "没有匹配的用户", ShowAll: "显示全部",
+	AuthOff: "认证关闭期间，任何能访问 API 的人无需登录即可读取和修改全部配置和服务。" +
+		"在控制台中，每个本地用户都能读取全部内容，包括敏感值。",
+	InConsole: "%s（在控制台中）",
+	Filter:    "用户或角色", NoneFound: "没有匹配的用户", ShowAll: "显示全部",
 	User: "用户", Role: "角色", Sessions: "会话", Created: "创建时间", Self: "您", NoUsers: "无",
 	ActiveSessions: "%s 个活动会话",
 	New:            "新建用户", NewButton: "新建用户",

@@ -156,10 +156,18 @@ func TestViewerOfProductionIsShownAsItsEditor(t *testing.T) {
 	}
 }
 
-func TestUserPageSaysThatOpenServerLetsUsersRead(t *testing.T) {
+func TestUserPageSaysThatOpenServerLetsAnyoneWrite(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
 	s.post("/console/settings/users", fields("name", "carol", "password", password)).is(303)
-	s.get("/console/settings/users/user?user=carol").is(200, "While authentication is off, can also read everything", "Reads everything while authentication is off")
-	s.get("/console/settings/users").is(200, "any namespace Reads everything while authentication is off")
+	s.post("/console/settings/namespaces", fields("id", "prod", "name", "prod")).is(303)
+	const warning = "While authentication is off, anyone who reaches the API can read and change all configurations and services"
+	for address, sentence := range map[string]string{
+		usersPage:                      "1 of 2 users can edit production in the console",
+		usersPage + "/user?user=carol": "Has no permission in any namespace. Permissions apply only in the console.",
+	} {
+		if n := strings.Count(s.get(address).is(200, warning, sentence).body, "authentication is off"); n != 1 {
+			t.Errorf("%s says %d times that authentication is off, want once", address, n)
+		}
+	}
 }

@@ -47,7 +47,7 @@ func TestListsSayWhoCanEditProduction(t *testing.T) {
 
 	s.get(usersPage).is(200, "2 of 4 users can edit production, 2 of them without two-factor login.",
 		"anna Can edit 1 of 3 namespaces, and view 1 View , secrets hidden Off No session",
-		"ben Can edit 2 of 3 namespaces Edit in part , secrets hidden team Off",
+		"ben Can edit 2 of 3 namespaces, only in part Edit in part , secrets hidden team Off",
 		"carl Has no permission in any namespace None guests",
 		"nacos you Administrator Edit , with secrets ROLE_ADMIN").hides("dev-editor")
 	s.get(usersPage+"?q=team").is(200, "2 of 4 users can edit production", "ben").hides("anna")
@@ -61,6 +61,14 @@ func TestListsSayWhoCanEditProduction(t *testing.T) {
 	s.get(anna.link("Show generated roles")).is(200, "Roles 2", "dev-editor")
 	s.get(usersPage+"/new").is(200, "guests").hides("dev-editor")
 	s.get(teamPage).is(200, "Its 1 member can edit 2 of 3 namespaces, including part of production.")
+}
+
+func TestRowSaysWhichAccessIsPartial(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	s.post(usersPage, fields("name", "ben", "password", password, "role", "team", "access-dev", "rw")).is(303)
+	s.permit("team", "public:*:naming/cart*=rw", "prod:*:config/cart*=r")
+	s.get(usersPage).is(200, "ben Can edit 2 of 3 namespaces, 1 of them in part, and view 1, only in part")
 }
 
 func TestDeletedNamespaceIsLabeledAndNotCounted(t *testing.T) {

@@ -165,7 +165,7 @@ func TestPermissionCheckPage(t *testing.T) {
 	ask := func(pairs ...string) answer {
 		return s.get("/console/settings/users/check?" + fields(append(pairs, "ns", "dev", "group", "g", "kind", "config", "name", "app")...).Encode())
 	}
-	s.get("/console/settings/users/check").is(200, "Permissions are not enforced").hides(" can ")
+	s.get("/console/settings/users/check").is(200, "While authentication is off").hides("can edit", "can view", "cannot")
 	ask("user", "shop", "action", "r").is(200, "shop can read app of group g in dev through reader.",
 		"shop dev Configurations Read, with secrets Role reader")
 	denied := ask("user", "shop", "action", "w").is(200, "shop can't edit app of group g in dev.", "Add permission to reader")

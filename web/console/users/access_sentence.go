@@ -71,9 +71,10 @@ func (t *tally) add(r auth.Reach, actions string) {
 
 // extent is how far some permissions reach.
 type extent struct {
-	// highest is auth.Write if they allow editing anywhere, and otherwise anyAccess. main counts the namespaces with these actions.
+	// highest is auth.Write if they allow editing anywhere, and otherwise anyAccess. main counts the namespaces with these actions,
+	// and more the others that are visible.
 	highest             string
-	main, sees, secrets tally
+	main, more, secrets tally
 	// headline says that in words, without a full stop.
 	headline string
 }
@@ -84,13 +85,15 @@ func (s *summarizer) extentOf(set auth.PermissionSet) extent {
 		for _, id := range ids {
 			r := set.Reach(id)
 			e.main.add(r, auth.Write)
-			e.sees.add(r, anyAccess)
+			if !strings.Contains(r.Somewhere, auth.Write) {
+				e.more.add(r, anyAccess)
+			}
 			e.secrets.add(r, auth.Read)
 		}
 	}
 	some, all := s.w.EditsSome, s.w.EditsAll
 	if e.main.namespaces == 0 {
-		e.highest, e.main, some, all = anyAccess, e.sees, s.w.ViewsSome, s.w.ViewsAll
+		e.highest, e.main, e.more, some, all = anyAccess, e.more, tally{}, s.w.ViewsSome, s.w.ViewsAll
 	}
 	switch total := len(s.production) + len(s.others); {
 	case e.main.namespaces == 0:
@@ -122,12 +125,25 @@ func (s *summarizer) sentence(set auth.PermissionSet, readsAll bool) []component
 		}
 	}
 	add(s.w.Partly, e.main.onlyPartly)
-	add(s.w.ViewsMore, e.sees.namespaces-e.main.namespaces)
+	add(s.w.ViewsMore, e.more.namespaces)
 	if !readsAll {
 		add(s.w.ReadsSecrets, e.secrets.namespaces)
-		return sentence
 	}
-	return append(sentence, components.State{Kind: "wait", Text: s.w.ReadsAllSentence})
+	if !s.Settings.Auth {
+		sentence = append(sentence, components.State{Kind: "wait", Text: s.w.OnlyInConsole})
+	}
+	return sentence
+}
+
+// withParts adds to a text about some namespaces that the access to them is partial, if it is.
+func (s *summarizer) withParts(text string, t tally) string {
+	switch t.onlyPartly {
+	case 0:
+		return text
+	case t.namespaces:
+		return i18n.Fill(s.w.AllInPart, text)
+	}
+	return i18n.Fill(s.w.SomeInPart, text, s.Count(t.onlyPartly))
 }
 
 // summary returns the cells that describe a user or role in a list.
@@ -140,12 +156,11 @@ func (s *summarizer) summary(u *auth.User, set auth.PermissionSet, readsAll bool
 		m.Access = s.w.Administrator
 	default:
 		e := s.extentOf(set)
-		m.Access = e.headline
-		if more := e.sees.namespaces - e.main.namespaces; more > 0 {
-			m.Access = i18n.Fill(s.w.AndViews, e.headline, s.Count(more))
+		m.Access = s.withParts(e.headline, e.main)
+		if e.more.namespaces > 0 {
+			m.Access = s.withParts(i18n.Fill(s.w.AndViews, m.Access, s.Count(e.more.namespaces)), e.more)
 		}
 		if readsAll {
-			m.Note = s.w.ReadsAll
 			production = auth.Reach{Everywhere: production.Everywhere + auth.Read, Somewhere: production.Somewhere + auth.Read}
 		}
 	}

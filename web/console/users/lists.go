@@ -1,7 +1,6 @@
 package users
 
 import (
-	"cmp"
 	"net/url"
 	"slices"
 	"strings"
@@ -29,7 +28,7 @@ func (v *view) showUsers() error {
 		Head: v.head(page.PathUsers, w.Title), Filter: filter, HasProduction: len(s.production) > 0, TwoFactor: v.twoFactorPolicy(),
 		Empty: components.Empty{Icon: "search", Title: w.NoneFound, Text: filter, Href: page.PathUsers, Action: w.ShowAll},
 	}
-	m.Notice = cmp.Or(v.directoryNotice(), v.authNotice())
+	m.Notice = strings.TrimSpace(v.directoryNotice() + " " + v.authNotice())
 	all, sets := v.admin.Users(), make(map[string]auth.PermissionSet)
 	counted, unprotected := 0, 0
 	for _, u := range all {
@@ -59,12 +58,20 @@ func (v *view) usersSentence(hasProduction bool, counted, unprotected, total int
 	w := views.TextsIn(v.Words)
 	lead := i18n.Fill(w.UserCount, v.Count(total))
 	if hasProduction {
-		lead = i18n.Fill(w.UsersEditProduction, v.Count(counted), v.Count(total))
+		lead = v.inConsole(i18n.Fill(w.UsersEditProduction, v.Count(counted), v.Count(total)))
 	}
 	if unprotected == 0 {
 		return []components.State{{Kind: "good", Text: i18n.Fill(views.AccessTextsIn(v.Words).End, lead)}}
 	}
 	return []components.State{{Kind: "good", Text: i18n.Fill(w.Comma, lead)}, {Text: i18n.Fill(w.WithoutTwoFactor, v.Count(unprotected))}}
+}
+
+// inConsole limits a statement about who can edit to the console, if the APIs let anyone edit.
+func (v *view) inConsole(text string) string {
+	if v.Settings.Auth {
+		return text
+	}
+	return i18n.Fill(views.TextsIn(v.Words).InConsole, text)
 }
 
 // usesProvider reports whether a user signs in through single sign-on, whose provider decides about a second factor.
@@ -159,7 +166,7 @@ func (s *summarizer) rolesSentence(roles []string) []components.State {
 				editors++
 			}
 		}
-		lead = i18n.Fill(w.RolesEditProduction, s.Count(editors), s.Count(len(roles)))
+		lead = s.inConsole(i18n.Fill(w.RolesEditProduction, s.Count(editors), s.Count(len(roles))))
 	}
 	return []components.State{{Kind: "good", Text: i18n.Fill(s.w.End, lead)}}
 }
