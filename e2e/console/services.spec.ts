@@ -121,16 +121,20 @@ test("weight and metadata are checked, applied, told why, and go back", async ({
   await expect(weight).toHaveValue("0.5");
   await weight.press("Enter");
   await expect(p.locator(".events li").first()).toContainText("weight 0.5");
+  await expect(p.getByRole("link", { name: "Edit weight" })).toBeFocused();
   await p.setViewportSize({ width: 1366, height: 650 });
   await p.getByRole("link", { name: "Edit metadata" }).click();
   await expect(p.getByRole("button", { name: "Apply metadata" })).toBeInViewport();
   await p.getByRole("textbox", { name: "Metadata" }).fill('{"zone": "west"}');
   await p.getByRole("button", { name: "Apply metadata" }).click();
   await expect(p.locator("#instance-metadata dl")).toContainText("west");
+  await expect(p.getByRole("link", { name: "Edit metadata" })).toBeFocused();
+  await expect(p.locator(".events li").first()).toContainText(/:\s+1 metadata key\s*$/);
   await expect(p.locator("#answer")).toContainText("with weight 0.5.");
   await more(p);
   await p.getByRole("button", { name: "Reset overrides" }).click();
   await expect(p.locator(".events li").first()).toContainText("Override removed");
+  await expect(p.getByLabel("More actions")).toBeFocused();
   await expect(p.locator("#instance-metadata")).toContainText("east");
 });
 
@@ -151,8 +155,10 @@ test("Drain is in sight on an instance's page, works by keyboard, and the button
   await p.keyboard.press("Enter");
   await expect(p.locator("#toasts")).toContainText("Draining 127.0.0.1:8080.");
   await expect(p.locator("#answer")).toContainText("Drained · nacos");
-  await p.getByRole("button", { name: "Bring online" }).click();
-  await expect(drain).toBeVisible();
+  await expect(p.getByRole("button", { name: "Bring online" })).toBeFocused();
+  await p.keyboard.press("Enter");
+  await expect(drain).toBeFocused();
+  await expect(p.locator(".events li").first()).toContainText("Brought online by nacos");
 });
 
 test("a service's settings have one bar that names the edits, and a cluster shows only the fields of its check", async ({ page: p }) => {
@@ -173,8 +179,13 @@ test("a service's settings have one bar that names the edits, and a cluster show
   await p.keyboard.press("Enter");
   await expect(p.locator("#toasts")).toContainText("Settings saved.");
   await expect(p.locator("#cluster-DEFAULT > summary")).toContainText("HTTP request");
+  await expect(p.locator("#cluster-DEFAULT > summary")).toBeFocused();
   await expect(p.getByLabel("Protection threshold")).toHaveValue("0.5");
   await expect(bar).toBeHidden();
+  await p.getByLabel("Protection threshold").fill("0.6");
+  await bar.getByRole("button").click();
+  await expect(bar).toBeHidden();
+  await expect(p.getByLabel("Protection threshold")).toBeFocused();
 });
 
 test("without script a persistent instance is added, its service's cluster described, and both removed", async ({ browser, watch }) => within(browser, watch, server, { javaScriptEnabled: false }, async (p) => {

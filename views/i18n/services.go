@@ -98,6 +98,7 @@ type Services struct {
 // InstanceEvents contains the names of instance events.
 type InstanceEvents struct {
 	Registered, Reregistered, Unhealthy, Healthy, Removed, Probed, Overridden, OverrideCleared string
+	TakenOffline, BroughtOnline, DrainStarted, DrainStopped, Drained                           string
 }
 
 // InstanceDetails contains the details of instance events. If a text has placeholders, the comment next to it
@@ -110,7 +111,9 @@ type InstanceDetails struct {
 	Deregistered        string
 	RegisteredUnhealthy string
 	Replaced            string
-	DrainedOffline      string
+	WeightReset         string
+	MetadataReset       string
+	MetadataEdited      string
 	Weight              string // value
 	Keys                string // number of keys
 	DrainedWithin       string // duration
@@ -182,7 +185,10 @@ var englishServices = Services{
 	AsRegistered: "As registered", AsRegisteredIs: "As registered: %s",
 	NotFoundNear: "%s has instances in %s.",
 	WeightHint:   "Stays after the instance registers again. Some clients ignore weights: to stop all calls, take the instance offline.", MetadataHint: "JSON object with string values, merged over the registered metadata.",
-	WeightBad: "Enter a weight from 0 to 10,000.", PortBad: "Enter a port from 0 to 65,535.", MetadataBad: "Enter a JSON object whose values are strings, numbers or booleans.", MetadataLong: "Keys and values must not exceed %s characters in total.",
+	WeightBad:     "Enter a weight from 0 to 10,000, such as 2 or 0.5.",
+	PortBad:       "Enter a port from 0 to 65,535.",
+	MetadataBad:   "Enter a JSON object whose values are strings, numbers or booleans.",
+	MetadataLong:  "Keys and values must not exceed %s characters in total.",
 	OverrideReset: "Reset overrides", OverrideSaved: "Updated %s.", OverrideCleared: "Reset %s to its registered values.",
 	OverrideStale:      "%s changed this instance %s, after you opened the page: %s. Your changes are not applied yet. Apply again to overwrite.",
 	OverrideResetStale: "The overrides were reset after you opened the page. Your changes are not applied yet. Apply again to set them.",
@@ -205,12 +211,18 @@ var englishServices = Services{
 	CheckPasswordHint: "Leave empty to keep the current password.", CheckCommand: "Statement", NewCluster: "Add cluster",
 	EphemeralChecks: "The health of ephemeral instances depends on their connection or heartbeats.", ClusterSaved: "Saved cluster %s.",
 	ClientBeats: "HTTP heartbeats", ClientPersistent: "Persistent instances", ClientUDP: "UDP push",
-	Service:    "Service",
-	EventNames: InstanceEvents{Registered: "Registered", Reregistered: "Re-registered", Unhealthy: "Unhealthy", Healthy: "Healthy", Removed: "Removed", Probed: "Health check", Overridden: "Overridden", OverrideCleared: "Override removed"},
+	Service: "Service",
+	EventNames: InstanceEvents{
+		Registered: "Registered", Reregistered: "Re-registered", Unhealthy: "Unhealthy", Healthy: "Healthy", Removed: "Removed",
+		Probed: "Health check", Overridden: "Overridden", OverrideCleared: "Override removed",
+		TakenOffline: "Taken offline", BroughtOnline: "Brought online",
+		DrainStarted: "Drain started", DrainStopped: "Drain stopped", Drained: "Drained",
+	},
 	EventDetails: InstanceDetails{
 		NoBeat: "no heartbeat for %s", ConnectionClosed: "connection closed: %s", ConnectionLost: "connection lost", Deregistered: "deregistered", RegisteredUnhealthy: "registered as unhealthy",
 		ClosedAfterLoss: "because the connection was lost",
-		Replaced:        "replaced by the client's new registration", DrainedOffline: "drained, now offline", Weight: "weight %s", Keys: "%s metadata keys",
+		Replaced:        "replaced by the client's new registration", Weight: "weight %s", Keys: "%s metadata key{|s}",
+		WeightReset: "weight reset", MetadataReset: "metadata reset", MetadataEdited: "metadata edited",
 		Seconds: "%s s", DrainedWithin: "draining over %s", OfflineLater: "offline %s later", Disabled: "online → offline", Enabled: "offline → online",
 		BecameUnhealthy: "healthy → unhealthy", BecameHealthy: "unhealthy → healthy", IDChanged: "instance ID changed",
 		OneRegistrationEnded: "one of two registrations ended (%s); showing the one by %s", NodeDown: "node %s went down, and the client did not reconnect",
@@ -274,7 +286,10 @@ var chineseServices = Services{
 	AsRegistered: "使用注册值", AsRegisteredIs: "使用注册值：%s",
 	NotFoundNear: "%s 在 %s 中有实例。",
 	WeightHint:   "实例重新注册后依然有效。部分客户端会忽略权重，要停止所有调用请将实例下线。", MetadataHint: "值为字符串的 JSON 对象；与注册的元数据合并，同名键以此处为准。",
-	WeightBad: "请输入 0 到 10,000 之间的权重。", PortBad: "请输入 0 到 65,535 之间的端口。", MetadataBad: "请输入值为字符串、数字或布尔值的 JSON 对象。", MetadataLong: "键与值合计最多 %s 个字符。",
+	WeightBad:     "请输入 0 到 10,000 之间的权重，例如 2 或 0.5。",
+	PortBad:       "请输入 0 到 65,535 之间的端口。",
+	MetadataBad:   "请输入值为字符串、数字或布尔值的 JSON 对象。",
+	MetadataLong:  "键与值合计最多 %s 个字符。",
 	OverrideReset: "重置为注册值", OverrideSaved: "已更新 %s。", OverrideCleared: "已将 %s 重置为注册值。",
 	OverrideStale:      "在您打开页面后，%s 于%s修改了该实例：%s。您的修改尚未生效，再次保存将覆盖对方的修改。",
 	OverrideResetStale: "在您打开页面后，该实例已重置为注册值。您的修改尚未生效，如仍需要请再次保存。",
@@ -297,12 +312,18 @@ var chineseServices = Services{
 	CheckPasswordHint: "留空则保留现有密码。", CheckCommand: "语句", NewCluster: "添加集群",
 	EphemeralChecks: "临时实例的健康状态由连接或心跳决定。", ClusterSaved: "已保存集群 %s。",
 	ClientBeats: "HTTP 心跳", ClientPersistent: "持久化实例", ClientUDP: "UDP 推送",
-	Service:    "服务",
-	EventNames: InstanceEvents{Registered: "注册", Reregistered: "重新注册", Unhealthy: "变为不健康", Healthy: "恢复健康", Removed: "移除", Probed: "健康检查", Overridden: "手动修改", OverrideCleared: "重置为注册值"},
+	Service: "服务",
+	EventNames: InstanceEvents{
+		Registered: "注册", Reregistered: "重新注册", Unhealthy: "变为不健康", Healthy: "恢复健康", Removed: "移除",
+		Probed: "健康检查", Overridden: "手动修改", OverrideCleared: "重置为注册值",
+		TakenOffline: "下线", BroughtOnline: "上线",
+		DrainStarted: "开始优雅下线", DrainStopped: "停止优雅下线", Drained: "优雅下线完成",
+	},
 	EventDetails: InstanceDetails{
 		NoBeat: "%s没有心跳", ConnectionClosed: "连接已关闭：%s", ConnectionLost: "连接中断", Deregistered: "主动注销", RegisteredUnhealthy: "注册为不健康",
 		ClosedAfterLoss: "因连接中断",
-		Replaced:        "被客户端的新注册替换", DrainedOffline: "优雅下线完成", Weight: "权重 %s", Keys: "元数据 %s 项",
+		Replaced:        "被客户端的新注册替换", Weight: "权重 %s", Keys: "元数据 %s 项",
+		WeightReset: "权重已重置", MetadataReset: "元数据已重置", MetadataEdited: "元数据已修改",
 		Seconds: "%s 秒", DrainedWithin: "在 %s内优雅下线", OfflineLater: "%s后下线", Disabled: "在线 → 已下线", Enabled: "已下线 → 在线",
 		BecameUnhealthy: "健康 → 不健康", BecameHealthy: "不健康 → 健康", IDChanged: "实例 ID 已改变",
 		OneRegistrationEnded: "两个注册之一已结束（%s），现显示 %s 的注册", NodeDown: "节点 %s 已宕机，且客户端没有重新连接",

@@ -77,7 +77,7 @@ func HostPage(m Host) templ.Component {
 					}()
 				}
 				ctx = templ.InitializeContext(ctx)
-				templ_7745c5c3_Err = button(m.Undrain).Render(ctx, templ_7745c5c3_Buffer)
+				templ_7745c5c3_Err = button(m.Undrain, mainAction).Render(ctx, templ_7745c5c3_Buffer)
 				if templ_7745c5c3_Err != nil {
 					return templ_7745c5c3_Err
 				}

@@ -196,7 +196,8 @@ func TestInstanceOverrideIsAppliedAndReverted(t *testing.T) {
 	s.undo(page)
 	s.get(one).is(200, "Override removed").hides("Reset overrides")
 	for name, tc := range map[string]struct{ weight, metadata, says string }{
-		"a weight below nothing":   {"-1", "", "Enter a weight from 0 to 10,000."},
+		"a weight below nothing":   {"-1", "", "Enter a weight from 0 to 10,000, such as 2 or 0.5."},
+		"a decimal comma":          {"0,5", "", "such as 2 or 0.5."},
 		"a weight that is no one":  {"NaN", "", "Enter a weight"},
 		"a weight of a billion":    {"1e9", "", "Enter a weight"},
 		"metadata that is no JSON": {"1", "{x}", "Enter a JSON object"},

@@ -15,18 +15,20 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// instanceEvents returns the recorded events of an instance, newest first.
-func (v *instanceView) instanceEvents(all []naming.HistoryEntry) (out []clients.Event) {
+// instanceEvents returns the recorded events of an instance, newest first. `own` is the instance as it has registered, or nil.
+func (v *instanceView) instanceEvents(all []naming.HistoryEntry, own *naming.Instance) (out []clients.Event) {
 	w := &v.Words.Services
-	for _, n := range slices.Backward(all) {
-		note := clients.Event{At: v.RecentMoment(n.AtMs), State: eventState(v.Words, n.What)}
-		note.Detail = translateDetail(v.Words, n.Detail)
+	overrides := overrideEvents{words: v.Words, registersOffline: own != nil && !own.Enabled}
+	for _, n := range all {
+		note := clients.Event{At: v.RecentMoment(n.AtMs)}
+		note.State, note.Detail = overrides.describe(n)
 		if n.By != "" {
 			name, href := v.clientName(n.By)
 			note.Name, note.Href = i18n.Fill(w.By, name), href
 		}
 		out = append(out, note)
 	}
+	slices.Reverse(out)
 	return out
 }
 
@@ -76,7 +78,6 @@ var parts = []phrase{
 	{regexp.MustCompile(`^deregistered$`), func(d *i18n.InstanceDetails) string { return d.Deregistered }},
 	{regexp.MustCompile(`^as unhealthy$`), func(d *i18n.InstanceDetails) string { return d.RegisteredUnhealthy }},
 	{regexp.MustCompile(`^the client registered others in its place$`), func(d *i18n.InstanceDetails) string { return d.Replaced }},
-	{regexp.MustCompile(`^drained: offline$`), func(d *i18n.InstanceDetails) string { return d.DrainedOffline }},
 	{regexp.MustCompile(`^weight (.+)$`), func(d *i18n.InstanceDetails) string { return d.Weight }},
 	{regexp.MustCompile(`^(\d+) keys of metadata$`), func(d *i18n.InstanceDetails) string { return d.Keys }},
 	{regexp.MustCompile(`^drained within (.+)$`), func(d *i18n.InstanceDetails) string { return d.DrainedWithin }},

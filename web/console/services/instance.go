@@ -47,7 +47,7 @@ func (v *instanceView) instanceKey() (k naming.Key, id naming.InstanceID, err er
 func (v *instanceView) showInstance(status int, k naming.Key, id naming.InstanceID, f *editedForm, wrong fieldErrors) error {
 	w, why, name := &v.Words.Services, v.reader.Diagnose(v.Ctx.UserContext(), id)[0], id.Address()
 	m := views.InstanceDetail{
-		Page: v.Frame(name, page.PathServices), Crumbs: v.crumbs(k), Events: v.instanceEvents(why.Notes),
+		Page: v.Frame(name, page.PathServices), Crumbs: v.crumbs(k), Events: v.instanceEvents(why.Notes, why.Registered),
 		Live:     clients.Refresh{URL: v.instanceAddress(id), IntervalMs: page.PaceWarm},
 		Incident: activityview.IncidentNotice(v.Request, v.problems()[k].Failure),
 		Host:     clients.Link{Href: page.HostURL(id.IP), Name: i18n.Fill(views.InstanceTextsIn(v.Words).ViewHost, id.IP)},
