@@ -36,6 +36,7 @@ func printUsers(env *command.Env, users ...apitypes.User) error {
 	}
 	if slices.ContainsFunc(users, func(u apitypes.User) bool { return u.ReadsAll }) {
 		fmt.Fprintln(env.Stderr, "Authentication is off, so users with a password can also read everything, including secrets.")
+		fmt.Fprintln(env.Stderr, "Anyone who reaches the API can read and change all configurations and services, even without a login.")
 	}
 	return nil
 }
