@@ -36,6 +36,9 @@ type encryption struct {
 	source   atomic.Pointer[masterSource]
 	fromFile bool
 
+	// beganEmpty is set if the history had no row when this process created the first root key, so that none is in clear.
+	beganEmpty atomic.Bool
+
 	activating sync.Mutex // held while activate asks the other nodes
 
 	mu sync.Mutex // guards the fields below; only held briefly
@@ -247,6 +250,7 @@ func (e *encryption) activate(ctx context.Context, retry bool) error {
 	if blocked != "" || r == nil {
 		return nil
 	}
+	e.beganEmpty.Store(e.hasNoHistory(ctx))
 	_, err := e.submit(ctx, rootkey.KindCreate, &rootkeypb.Create{Root: rootPB(r)})
 	if err == nil {
 		e.log.Info("encrypting stored contents", "master_key", r.Master)
@@ -289,7 +293,7 @@ func (e *encryption) run(ctx context.Context) error {
 // sealStored encrypts everything that is still stored unencrypted. History rows and drafts that predate the first
 // root key are processed only once.
 func (e *encryption) sealStored(ctx context.Context) error {
-	if len(e.keyring.MasterIDs()) == 0 || e.canPostpone() {
+	if len(e.keyring.MasterIDs()) == 0 || e.canPostpone() && e.hasNoHistory(ctx) {
 		return nil
 	}
 	if err := e.activate(ctx, true); err != nil || !e.keyring.Active() {

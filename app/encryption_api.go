@@ -20,7 +20,7 @@ func (e *encryption) Status() secret.Status {
 	s := secret.Status{Enabled: e.keyring.Active()}
 	s.Encrypted, s.Total = e.server.configs.SealedCount()
 	if all := e.roots.All(); len(all) > 0 {
-		s.MasterKey, s.History = all[0].Master, all[0].History > 0
+		s.MasterKey, s.History = all[0].Master, all[0].History > 0 || e.beganEmpty.Load()
 	} else if ids := e.keyring.MasterIDs(); len(ids) > 0 && e.canPostpone() {
 		s.Enabled, s.MasterKey, s.History = true, ids[0], true
 	} else if len(ids) > 0 {

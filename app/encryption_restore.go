@@ -22,6 +22,12 @@ func (e *encryption) canPostpone() bool {
 	return (e.server.cluster == nil || e.server.emptyGuard.Err() != nil) && e.server.isEmpty()
 }
 
+// hasNoHistory reports whether the history is known to be empty. It keeps the contents of a server whose files were all deleted.
+func (e *encryption) hasNoHistory(ctx context.Context) bool {
+	_, newest, err := e.server.configs.Queries.HistoryAge(ctx)
+	return err == nil && newest == 0
+}
+
 // encryptsNewContents reports whether the next content will be stored encrypted.
 func (e *encryption) encryptsNewContents() bool {
 	return e.keyring.Active() || len(e.keyring.MasterIDs()) > 0 && e.waiting() == ""

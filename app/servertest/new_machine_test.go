@@ -2,6 +2,7 @@ package servertest
 
 import (
 	"encoding/base64"
+	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -215,4 +216,20 @@ func TestRestoreNamesTheCauseOfARefusal(t *testing.T) {
 	if out, code := nacre(t, s, "X=", "restore", "--yes", file); code != 1 || !strings.Contains(out, "cannot connect") {
 		t.Errorf("restore to a stopped server: exit %d, want 1 and \"cannot connect\":\n%s", code, out)
 	}
+}
+
+func TestKeyEncryptsTheHistoryOfAnEmptiedServer(t *testing.T) {
+	t.Parallel()
+	s := Start(t, AdminPassword("correct horse battery"))
+	s.mustPublish(t, "a", "1")
+	wantCommand(t, s, 0, "rm g/a --yes")
+	succeed(t, s.Stop())
+	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	succeed(t, err)
+	t.Cleanup(func() { log.Close() })
+	Start(t, InDir(s.Dir), withMaster(masterA), LogTo(slog.NewTextHandler(log, nil)))
+	await.True(t, "the server has encrypted its history without waiting for a write", func() bool {
+		text, _ := os.ReadFile(log.Name())
+		return strings.Contains(string(text), "all stored contents are encrypted")
+	})
 }
