@@ -24,11 +24,11 @@ type CreateNamespaceBody struct {
 
 // NamespaceDeletion is what the deletion of a namespace does.
 type NamespaceDeletion struct {
-	Existed bool                 `json:"existed" doc:"false if the namespace wasn't created; nothing changes then"`
-	Preview string               `json:"preview,omitempty" doc:"after a dry run: the value for the parameter preview"`
-	Ends    []NamespaceReference `json:"ends,omitempty" doc:"what ends with the namespace"`
-	Stays   []NamespaceReference `json:"stays,omitempty" doc:"what stays, and applies to a new namespace with the same ID"`
-	Users   []string             `json:"users,omitempty" doc:"users who keep access to the ID; only administrators get this list"`
+	Existed bool                 `json:"existed" doc:"false if there was nothing to delete; this is not an error"`
+	Preview string               `json:"preview,omitempty" doc:"after the dry run for a namespace: the value for the parameter preview"`
+	Ends    []NamespaceReference `json:"ends,omitempty" doc:"for a namespace: what ends with it"`
+	Stays   []NamespaceReference `json:"stays,omitempty" doc:"for a namespace: what stays, and applies to a new one with its ID"`
+	Users   []string             `json:"users,omitempty" doc:"for a namespace, only to administrators: who keeps access to its ID"`
 }
 
 // NamespaceReference is something that refers to the ID of a namespace.

@@ -1,5 +1,7 @@
 package nacre
 
+import "github.com/nacre-server/nacre/server/base/apitypes"
+
 // pageIn are the parameters that select a page of a list.
 type pageIn struct {
 	Page int `query:"page" default:"1" min:"1" max:"10000000" doc:"page number, from 1"`
@@ -17,10 +19,8 @@ func notNil(list []string) []string {
 	return list
 }
 
-// existedAnswer is the response to a deletion.
-type existedAnswer struct {
-	Existed bool `json:"existed" doc:"false if there was nothing to delete; this is not an error"`
-}
+// existedAnswer is the response to a deletion. That of a namespace has further fields, and keeps the released name of its schema.
+type existedAnswer apitypes.NamespaceDeletion
 
 // operatorIn is the user who makes a change.
 type operatorIn struct {

@@ -142,7 +142,7 @@ type removeNamespaceIn struct {
 }
 
 // removeNamespace removes a namespace, but not its configurations.
-func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*apitypes.NamespaceDeletion, error) {
+func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*existedAnswer, error) {
 	ns, err := a.FindNamespace(c, in.ID)
 	if err != nil {
 		return nil, err
@@ -155,7 +155,7 @@ func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*ap
 	}
 	opts := ops.DeleteOptions{IfEmpty: in.IfEmpty, Preview: in.Preview, DryRun: in.DryRun}
 	d, err := a.Ops.Namespaces.Remove(c.UserContext(), a.CallerAs(c, in.Operator), in.ID, opts)
-	answer := &apitypes.NamespaceDeletion{Existed: d.Existed, Ends: referencesOf(d.Ends), Stays: referencesOf(d.Stays), Users: d.Users}
+	answer := &existedAnswer{Existed: d.Existed, Ends: referencesOf(d.Ends), Stays: referencesOf(d.Stays), Users: d.Users}
 	if in.DryRun {
 		answer.Preview = d.Preview()
 	}

@@ -210,7 +210,7 @@ func configOperations(a *api) []endpoint {
 		jsonEndpoint(openapi.Operation{
 			ID: "deleteNamespace", Method: http.MethodDelete, Path: "/namespaces/{id}",
 			Summary: "Delete a namespace, and end its requests, exemptions and public MCP list. Its contents and protections are kept.",
-			Example: apitypes.NamespaceDeletion{
+			Example: existedAnswer{
 				Existed: true, Users: []string{"anna"},
 				Ends:  []apitypes.NamespaceReference{{Kind: "request", Name: "7", Text: "request 7 by anna"}},
 				Stays: []apitypes.NamespaceReference{{Kind: "policy", Name: "approval", Text: "required approval"}},
