@@ -74,6 +74,7 @@ test("the console's pages for the documentation", async ({ page }) => {
   await expect.poll(outcome).not.toMatchObject({ revision });
   await expect.poll(outcome, { timeout: 60_000 }).toMatchObject({ health: "healthy" });
   await page.reload();
+  await page.locator("details > summary").filter({ hasText: "orders" }).click();
   await take(page, "clients");
 
   await page.goto(`${origin}/console/config/history${file("gateway.yml")}`);
