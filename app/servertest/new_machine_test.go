@@ -213,8 +213,8 @@ func TestRestoreNamesTheCauseOfARefusal(t *testing.T) {
 	})
 
 	succeed(t, s.Stop())
-	if out, code := nacre(t, s, "X=", "restore", "--yes", file); code != 1 || !strings.Contains(out, "cannot connect") {
-		t.Errorf("restore to a stopped server: exit %d, want 1 and \"cannot connect\":\n%s", code, out)
+	if out, code := nacre(t, s, "X=", "restore", "--yes", file); code != 2 || !strings.Contains(out, "cannot connect") {
+		t.Errorf("restore to a stopped server without credentials: exit %d, want 2 and \"cannot connect\":\n%s", code, out)
 	}
 }
 

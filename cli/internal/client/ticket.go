@@ -130,12 +130,22 @@ func (c *Client) tryLogin(env *command.Env) error {
 		// In a pod that waits for a restore, nacre login is refused, and kubectl exec can't set a variable.
 		password = env.Getenv("NACRE_ADMIN_PASSWORD")
 	default:
-		if _, _, err := c.Probe(ctx, "/readyz"); err != nil { // no credentials would help
-			return c.Call(ctx, http.MethodGet, "/status", nil, nil, new(struct{}))
-		}
-		return errNoCredentials
+		return c.withoutCredentials(ctx)
 	}
 	return c.requestTicket(ctx, map[string]string{"user": c.User, "password": password})
+}
+
+// withoutCredentials returns errNoCredentials, unless the server is out of reach: then asking for them wouldn't help.
+// Scripts expect the exit code of a usage error for missing credentials, whatever the server's state is.
+func (c *Client) withoutCredentials(ctx context.Context) error {
+	if _, _, err := c.Probe(ctx, "/readyz"); err == nil {
+		return errNoCredentials
+	}
+	unreachable := c.Call(ctx, http.MethodGet, "/status", nil, nil, new(struct{})) // its error names the address and the way onward
+	if _, refused := errors.AsType[*apiError](unreachable); refused || unreachable == nil {
+		return errNoCredentials // the server has just started
+	}
+	return command.Usage("%v\nThis also requires an administrator. %s", unreachable, usePassword)
 }
 
 func (c *Client) tryToken(ctx context.Context) error {
