@@ -59,7 +59,7 @@ type Shared struct {
 	// HasData is set unless a backup would be empty. HadClients is set if clients have used it, if only for discovery.
 	HasData, HadClients bool
 	// These are set if the facts.Fact of the same name is stored.
-	Waited, Started, Doubted, Opened bool
+	Waited, Started, HadData, Doubted, Opened bool
 }
 
 // Survey has what a look into the backup folders has found.
@@ -93,7 +93,7 @@ func Decide(f Facts) Verdict {
 	case f.Doubted && !f.Opened:
 		return Verdict{Phase: Doubting, Cause: EarlierBackup}
 	case f.isDecided():
-		return Verdict{Phase: Settled}
+		return Verdict{Phase: Settled, Share: f.hadData()}
 	case f.followsPeer():
 		return Verdict{Phase: Settled, Share: f.start()}
 	case f.Backup && (!f.HasData || f.Predates):
@@ -104,7 +104,7 @@ func Decide(f Facts) Verdict {
 	case f.Unreadable:
 		return Verdict{Phase: Looking, Cause: UnreadableFolder, Share: f.start()}
 	case f.HasData && !f.isInterrupted():
-		return Verdict{Phase: Settled}
+		return Verdict{Phase: Settled, Share: f.hadData()}
 	}
 	return Verdict{Phase: Looking, Share: f.start()}
 }
@@ -112,7 +112,7 @@ func Decide(f Facts) Verdict {
 // isDecided reports whether the verdict needs no Survey, so that a server in use depends on neither its peers nor a mount.
 // A node that gets its first data while it serves looks once more, because backups may have arrived just before.
 func (f Facts) isDecided() bool {
-	return f.Opened || f.Doubted || f.HasSettled || f.HasData && !f.Serves && !f.isInterrupted()
+	return f.Opened || f.Doubted || f.HadData || f.HasSettled || f.HasData && !f.Serves && !f.isInterrupted()
 }
 
 // isInterrupted reports whether a wait has begun and not ended, so that any data may be from an incomplete restore.
@@ -152,6 +152,11 @@ func (f Facts) needsAllReports() bool {
 func (f Facts) start() facts.Fact {
 	endsWait := f.isInterrupted() && (f.HasBackupDir || !f.Serves)
 	return factIf(endsWait || f.Clustered && f.HasBackupDir, facts.Started)
+}
+
+// hadData returns facts.HadData if the cluster must remember its data. Nodes on a database may all lose their own records.
+func (f Facts) hadData() facts.Fact {
+	return factIf(f.HasData && !f.isInterrupted() && !f.Opened && f.Clustered && f.HasBackupDir, facts.HadData)
 }
 
 func factIf(condition bool, f facts.Fact) facts.Fact {

@@ -30,6 +30,7 @@ func allFacts(yield func(Facts) bool) {
 func afterwards(f Facts, v Verdict) Facts {
 	f.Waited = f.Waited || v.Share == facts.Waited
 	f.Started = f.Started || v.Share == facts.Started
+	f.HadData = f.HadData || v.Share == facts.HadData
 	f.Doubted = f.Doubted || v.Share == facts.Doubted
 	f.HasSettled = f.HasSettled || v.Phase == Settled
 	f.Serves = f.Serves || v.Phase != Waiting
@@ -43,7 +44,7 @@ func brokenPromise(f Facts) string {
 	waits := v.Phase == Waiting
 	saysNotFound := v.Phase == Looking || v.Phase == Settled
 	inWait := (f.HasWaited || f.Waited) && !f.Started
-	neverHadData := !f.HasData && !f.HasSettled && !f.Opened && !f.PeerIsSettled
+	neverHadData := !f.HasData && !f.HadData && !f.HasSettled && !f.Opened && !f.PeerIsSettled
 	suspects := f.Backup || f.SawBackup || f.Unreadable || f.Doubted
 	next := Decide(afterwards(f, v))
 	withoutSurvey := f
@@ -59,7 +60,7 @@ func brokenPromise(f Facts) string {
 		return "only a restore or a decision ends a stored doubt, and discovery goes on until then"
 	case f.Opened && v != (Verdict{Phase: Settled}):
 		return "a restore or a decision ends every wait and doubt"
-	case waits && (f.Serves || f.HasSettled || f.Started):
+	case waits && (f.Serves || f.HasSettled || f.HadData || f.Started):
 		return "a server that serves, or has had data, never waits"
 	case waits && !inWait && (f.HadClients || f.HasData):
 		return "data or clients, if only for discovery, keep a wait from beginning"
@@ -75,6 +76,8 @@ func brokenPromise(f Facts) string {
 		return "only a backup that a current node has seen makes the cluster doubt"
 	case (waits || v.Phase == Doubting) && v.Cause == NoCause:
 		return "each refusal has a reason"
+	case v.Share == facts.HadData && (!f.HasData || inWait):
+		return "only data that is no part of a restore ends the search for the whole cluster"
 	case waits != (v.Share == facts.Waited):
 		return "a wait is stored before a restore can write"
 	case f.isDecided() && Decide(withoutSurvey) != v:
@@ -88,6 +91,9 @@ func brokenPromise(f Facts) string {
 func TestDecideKeepsItsPromisesForAllFacts(t *testing.T) {
 	for f := range allFacts {
 		if f.Serves && f.HasWaited { // a node records the end of its wait before it serves
+			continue
+		}
+		if f.HadData && f.isInterrupted() { // it isn't stored during a wait, and no wait begins afterwards
 			continue
 		}
 		if promise := brokenPromise(f); promise != "" {

@@ -225,6 +225,7 @@ func (g *Guard) facts() Facts {
 	}
 	f.Waited = g.cfg.Facts.Has(facts.Waited)
 	f.Started = g.cfg.Facts.Has(facts.Started)
+	f.HadData = g.cfg.Facts.Has(facts.HadData)
 	f.Doubted = g.cfg.Facts.Has(facts.Doubted)
 	f.Opened = g.cfg.Facts.Has(facts.Opened)
 	return f

@@ -124,3 +124,21 @@ func TestNodeServesOnlyAfterReceivingTheRestore(t *testing.T) {
 	s.catchUpErr = nil
 	wantDecision(t, g, serves)
 }
+
+// Pods without a volume lose their own records at each start, while the database stays.
+func TestEmptiedClusterKnowsItsBackupsWithNewDataFolders(t *testing.T) {
+	s := &situation{}
+	g := s.start(t)
+	wantDecision(t, g, serves)
+	s.hasData = true
+	wantDecision(t, g, serves)
+
+	s.hasData, s.peer = false, Report{Backup: "/backups/a.gz"}
+	restarted := g.cfg
+	restarted.DataDir = t.TempDir()
+	g = New(restarted)
+	wantDecision(t, g, serves)
+	if err := g.Doubt(); err != nil {
+		t.Errorf("a cluster whose configurations were deleted reports %q, want no doubt", err)
+	}
+}

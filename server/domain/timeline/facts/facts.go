@@ -26,6 +26,8 @@ const (
 	Waited Fact = "fact/waited"
 	// Started means that the empty cluster has found no backup, and serves. It overrides Waited.
 	Started Fact = "fact/started"
+	// HadData means that the cluster has had data, so its backups are its own even if it is empty now. Doubted overrides it.
+	HadData Fact = "fact/had-data"
 	// Doubted means that a node has found earlier backups after the empty cluster had begun to serve.
 	Doubted Fact = "fact/doubted"
 	// Opened means that the cluster was restored, or goes on without its backups on purpose. It overrides the others.
