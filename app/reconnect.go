@@ -24,6 +24,9 @@ func (s *Server) trackOpening(isOpen bool) {
 
 // reconnectWait returns for how much longer this node may lack clients only because they haven't reconnected yet.
 func (s *Server) reconnectWait() time.Duration {
+	if d := s.dataFacts(); d.Excluded != nil || d.ShutOut != nil {
+		return 0 // it stays closed until an operator acts, and must not hold up the rollouts of the others
+	}
 	_ = s.checkOpen() // notices an opening that no request has seen yet
 	until := s.life.reconnectUntil.Load()
 	if until == nil {
