@@ -1,12 +1,15 @@
 package console_test
 
 import (
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 )
@@ -17,6 +20,18 @@ func TestEmptyServerShowsFirstSteps(t *testing.T) {
 	s.get("/").is(200, "Publish your first configuration", "New configuration", "Move from Nacos", "nacre demo").hides("curl")
 	s.publish("public", "g", "a", "x", "")
 	s.get("/").is(200, "1 configuration, no clients.").hides("nacre demo")
+}
+
+func TestServerThatMayHaveLostItsDataShowsNoFirstSteps(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(t.TempDir(), "backups")
+	s := signedIn(t, servertest.With(func(set *settings.Settings) { set.BackupDir = dir }))
+	s.get("/").is(200, "Publish your first configuration")
+	if err := os.Symlink(dir, dir); err != nil { // even root can't read a link to itself
+		t.Fatal(err)
+	}
+	await.True(t, "the server doubts that it is new", func() bool { return s.Ops().Backups.Doubt() != nil })
+	s.get("/").is(200, "can't look for earlier backups").hides("Publish your first configuration")
 }
 
 func TestHomePageIsServedAtNacosPath(t *testing.T) {

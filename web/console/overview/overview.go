@@ -147,14 +147,14 @@ func (v *view) more(omitted int, href string) components.Tab {
 }
 
 // welcome returns the first steps if the server has no configuration and no service. For users who can't know that, only
-// the default namespace counts.
+// the default namespace counts. A server that may have lost its data needs a restore instead.
 func (v *view) welcome() *home.Welcome {
 	total, known := v.Ops.Configs.Total(v.Caller(), "")
 	if !known {
 		total, known = v.Ops.Configs.Total(v.Caller(), resource.DefaultNamespace)
 	}
 	isEmpty := known && total == 0 && v.configCount+len(v.health) == 0
-	if !isEmpty || !v.CanWriteSome(auth.Resource{Namespace: v.Namespace, Kind: auth.Configs}) {
+	if !isEmpty || v.RestoreWait() != "" || !v.CanWriteSome(auth.Resource{Namespace: v.Namespace, Kind: auth.Configs}) {
 		return nil
 	}
 	if services, _ := v.Ops.Services.Visible(v.Caller()).Catalog(naming.Filter{AllNamespaces: true}, 1, 1); len(services) > 0 {

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/i18n"
 )
@@ -116,6 +117,17 @@ func (r *Request) notReady() string {
 	c := r.condition()
 	if h := r.Health(c); h.Kind == cluster.Down || c.NotReady != "" {
 		return h.Title() + ". " + h.Text
+	}
+	return ""
+}
+
+// RestoreWait returns the reason if the server waits for a restore, and otherwise "".
+func (r *Request) RestoreWait() string {
+	if err := r.Ready(); fault.CodeOf(err) == backup.CodeAwaited {
+		return r.FaultText(err)
+	}
+	if err := r.Ops.Backups.Doubt(); err != nil {
+		return r.FaultText(err)
 	}
 	return ""
 }

@@ -57,7 +57,7 @@ func (v *view) askLogin(status int, problem, said string) error {
 		elsewhere = pathSSO + "?" + url.Values{"back": {page.LocalPath(v.Value("back"))}}.Encode()
 	}
 	noUsers := v.Ops.Logins.Setup.Needed()
-	if reason := v.restoreWait(); reason != "" && noUsers {
+	if reason := v.RestoreWait(); reason != "" && noUsers {
 		return v.Render(login.SetUpPage(login.SetUp{Page: v.Frame(w.WaitTitle, ""), Texts: w, RestoreWait: reason}))
 	}
 	if err := v.Ready(); err != nil && noUsers { // the cluster may have users that this node hasn't loaded

@@ -6,7 +6,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/setuplink"
 	"github.com/nacre-server/nacre/server/domain/auth"
-	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/login"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -16,17 +15,6 @@ const pathSetUp = setuplink.Path
 
 // SetUpPath returns the path of the one-time link for creating the first administrator.
 func SetUpPath(token string) string { return pathSetUp + token }
-
-// restoreWait returns the reason if the server waits for a restore, and otherwise "".
-func (v *view) restoreWait() string {
-	if err := v.Ready(); fault.CodeOf(err) == backup.CodeAwaited {
-		return v.FaultText(err)
-	}
-	if err := v.Ops.Backups.Doubt(); err != nil {
-		return v.FaultText(err)
-	}
-	return ""
-}
 
 func (v *view) setUpPage() error {
 	if err := v.Ops.Logins.Setup.CheckToken(v.Ctx.Params("token")); err != nil {
@@ -38,7 +26,7 @@ func (v *view) setUpPage() error {
 // setUpClosed explains why the setup link is no longer valid.
 func (v *view) setUpClosed(err error) error {
 	w := login.TextsIn(v.Words)
-	m := login.SetUp{Page: v.Frame(w.SetUpTitle, ""), Texts: w, RestoreWait: v.restoreWait()}
+	m := login.SetUp{Page: v.Frame(w.SetUpTitle, ""), Texts: w, RestoreWait: v.RestoreWait()}
 	switch fault.CodeOf(err) {
 	case auth.CodeSetUp:
 		v.Ctx.Status(fiber.StatusGone)
@@ -56,7 +44,7 @@ func (v *view) askSetUp(status int, m login.SetUp) error {
 	v.Ctx.Status(status)
 	w := login.TextsIn(v.Words)
 	m.Page, m.Texts, m.Action, m.EntryToken = v.Frame(w.SetUpTitle, ""), w, SetUpPath(v.Ctx.Params("token")), v.entryToken()
-	if m.RestoreWait = v.restoreWait(); m.RestoreWait != "" {
+	if m.RestoreWait = v.RestoreWait(); m.RestoreWait != "" {
 		m.Page = v.Frame(w.WaitTitle, "")
 	}
 	m.IsSubmitted = v.Ctx.Method() == fiber.MethodPost
