@@ -16,6 +16,7 @@ type Texts struct {
 	For, ForAll, ForSomeHint                  string
 	ForSomeAttributes, ForSomeReplaces        string // ForSomeReplaces: clients
 	SelectBy, ByPercent, ByLabel, ByAddress   string
+	PercentRaised                             string // the lowest percentage that reaches a client
 	Percent, PercentHint, PercentWrong        string
 	Apps, OtherApps, OtherAppsHint            string
 	AppMissing, AppWrong                      string // AppWrong: application
@@ -108,7 +109,8 @@ var english = Texts{
 	ForSomeAttributes: "A canary does not change type, description, tags, application or owner. Publish these changes separately.",
 	ForSomeReplaces:   "Replaces the current canary: %s.",
 	SelectBy:          "Select clients by", ByPercent: "Percentage", ByLabel: "Label", ByAddress: "IP address",
-	Percent: "Percentage", PercentHint: "From 1 to 100. Raising it later keeps the clients that already have the canary.", PercentWrong: "Enter a whole number from 1 to 100.",
+	PercentRaised: "Below %s, no connected client receives the canary.",
+	Percent:       "Percentage", PercentHint: "From 1 to 100. Raising it later keeps the clients that already have the canary.", PercentWrong: "Enter a whole number from 1 to 100.",
 	Apps: "Applications", OtherApps: "Other applications", OtherAppsHint: "Names, separated by commas. Clients that use long polling don't match.",
 	AppMissing: "Select or enter at least one application.", AppWrong: "%s is not a valid application name. Use only letters, digits and - _ : .",
 	Labels: "Labels", OtherLabels: "Other labels", OtherLabelsHint: "Such as region=hz,sh or region=hz&&env=prod, separated by ||. One match is enough. Clients that use long polling don't match.",
@@ -199,7 +201,8 @@ var chinese = Texts{
 	ForSomeAttributes: "灰度发布不会修改格式、描述、标签、归属应用和负责团队，请单独发布这些修改。",
 	ForSomeReplaces:   "将替换当前的灰度版本：%s。",
 	SelectBy:          "灰度规则", ByPercent: "比例", ByLabel: "标签", ByAddress: "IP 地址",
-	Percent: "客户端比例", PercentHint: "1 到 100。提高比例时，已收到灰度版本的客户端保持不变。", PercentWrong: "请输入 1 到 100 之间的整数。",
+	PercentRaised: "比例低于 %s 时，已连接的客户端都不会收到灰度版本。",
+	Percent:       "客户端比例", PercentHint: "1 到 100。提高比例时，已收到灰度版本的客户端保持不变。", PercentWrong: "请输入 1 到 100 之间的整数。",
 	Apps: "应用", OtherApps: "其他应用", OtherAppsHint: "应用名，用逗号分隔。长轮询客户端不会匹配。",
 	AppMissing: "请至少选择或填写一个应用。", AppWrong: "%s 不可选：应用名只能包含字母、数字和 - _ : .",
 	Labels: "标签", OtherLabels: "其他标签", OtherLabelsHint: "例如 region=hz,sh 或 region=hz&&env=prod，用 || 分隔，满足其一即可。长轮询客户端不会匹配。",

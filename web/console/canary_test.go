@@ -30,6 +30,18 @@ func (s *site) pod(ip, app string, labels map[string]string, dataID string) cana
 	return canary.Client{IP: ip, Labels: all}
 }
 
+func TestReviewSaysWhyItSuggestsAHigherPercentage(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
+	const reason = "no connected client receives the canary"
+	s.editAndReview("a.txt", "content", "two\n").is(http.StatusOK).hides(reason)
+	if canary.PercentRule(10).Matches(s.pod("10.0.0.1", "shop", nil, "a.txt")) {
+		t.Fatal("the client is among the first 10%, want one with another address")
+	}
+	s.editAndReview("a.txt", "content", "two\n").is(http.StatusOK, reason)
+}
+
 func TestCanaryStartsWithAPercentageAndIsWidened(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)

@@ -41,13 +41,18 @@ type Canary struct {
 // "" for none. If keepType is set, the user can't change the type of the canary's rule.
 func (c *Canary) Form(r *page.Request, t *Target, problem string, keepType bool) publish.TargetForm {
 	w := publish.TextsIn(r.Words)
+	hint := when(c.Gray != "", w.PercentHint)
 	if t.suggested {
-		t.percent = strconv.Itoa(c.suggestedPercent())
+		percent := c.suggestedPercent()
+		t.percent = strconv.Itoa(percent)
+		if percent > usualPercent {
+			hint = i18n.Fill(w.PercentRaised, t.percent)
+		}
 	}
 	m := publish.TargetForm{
 		MatchesURL: PathMatches + page.KeyQuery(c.Key, "gray", c.Gray), Error: problem,
 		Percent: components.Field{
-			Name: "percent", Label: w.Percent, Hint: when(c.Gray != "", w.PercentHint), Value: t.percent, Type: "number", Autocomplete: "off",
+			Name: "percent", Label: w.Percent, Hint: hint, Value: t.percent, Type: "number", Autocomplete: "off",
 			Suggestions: []string{"10", "25", "50", "100"},
 		},
 	}
