@@ -14,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -193,5 +194,44 @@ func TestRestoreNamesNamespacesThatEndWithTheirFiles(t *testing.T) {
 		if got := s.Ops().Namespaces.Exists(root, id); got != want {
 			t.Errorf("after the restore, the namespace %s exists: %t, want %t", id, got, want)
 		}
+	}
+}
+
+func TestRestoreRaisesNoLimitAboveItsDefault(t *testing.T) {
+	t.Parallel()
+	s := Start(t, AdminPassword(loginPassword), With(func(s *settings.Settings) { s.CapacityCheck = true }))
+	s.waitAdmin(t)
+	publishIn(t, s, "team")
+	withoutLimits := export(t, s, admin)
+	for _, c := range []struct {
+		name           string
+		archived, want [2]int64 // the quota and the size limit
+	}{
+		{name: "higher quota", archived: [2]int64{50_000, 10}, want: [2]int64{0, 10}},
+		{name: "higher size limit", archived: [2]int64{10, 9_000_000}, want: [2]int64{10, 0}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			limits := config.CapacityLimits{Quota: &c.archived[0], MaxSize: &c.archived[1]}
+			succeed(t, s.Configs().SetCapacity(t.Context(), journal.Actor{}, "team", "", limits))
+			file := export(t, s, admin)
+			wantCommand(t, s, 0, "restore --yes --policies "+withoutLimits)
+			wantCommand(t, s, 0, "restore --yes "+file, `default +\d+( bytes)? +stays`, `default +10( bytes)? +changes`)
+			if now := s.Configs().Limits("team", ""); [2]int64{now.Quota, now.MaxSize} != c.want {
+				t.Errorf("after the restore, the limits are %d and %d, want %v", now.Quota, now.MaxSize, c.want)
+			}
+		})
+	}
+}
+
+func TestImportedNameEndsNoProduction(t *testing.T) {
+	t.Parallel()
+	s, root := startWithAdmin(t)
+	succeed(t, onlyError(s.Ops().Namespaces.Create(t.Context(), root, ops.NamespaceChange{ID: "abc", Name: "test"}, false)))
+	file := export(t, s, admin)
+	succeed(t, onlyError(s.Ops().Namespaces.Update(t.Context(), root, ops.NamespaceChange{ID: "abc", Name: "production"})))
+
+	wantCommand(t, s, 0, "import --everything --policy overwrite "+file)
+	if name, isProduction := s.Ops().Namespaces.NameOf("abc"), s.Ops().Namespaces.IsProduction("abc"); name != "test" || !isProduction {
+		t.Errorf("after the import, the namespace is named %q and is production: %t, want test and true", name, isProduction)
 	}
 }

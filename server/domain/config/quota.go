@@ -19,6 +19,19 @@ func (c capacityKey) String() string {
 	return "namespace " + c.namespace
 }
 
+// DefaultLimits returns the limits that the settings give a namespace, a group or, if both are empty, the cluster.
+// 0 means no limit.
+func (s *Service) DefaultLimits(namespace, group string) Capacity {
+	defaults := Capacity{Quota: s.quota.GetCluster(), MaxSize: s.quota.GetMaxSize()}
+	switch {
+	case namespace != "":
+		defaults.Quota = s.quota.GetNamespace()
+	case group != "":
+		defaults.Quota = s.quota.GetGroup()
+	}
+	return defaults
+}
+
 // CheckRoom checks whether the quotas currently allow publishing all these keys. If not, it returns the quota
 // fault.
 func (s *Service) CheckRoom(keys []Key) error {

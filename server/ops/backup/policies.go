@@ -6,6 +6,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops/policy"
 )
@@ -83,8 +84,8 @@ func scopeOf(c journal.Change) string {
 	if limits, ok := c.(config.CapacityChange); ok && limits.After.Group != "" {
 		return "group " + limits.After.Group
 	}
-	if namespace := newStep(c).namespace; namespace != "" {
-		return "namespace " + namespace
+	if id := newStep(c).namespace; id != "" {
+		return "namespace " + id
 	}
 	return "server"
 }
@@ -98,6 +99,16 @@ func takeAll(policy.Policy, policy.Values, policy.Values) bool { return true }
 // onlyTighten is the usual rule of a restore: it turns on the protections that are off.
 func onlyTighten(p policy.Policy, server, _ policy.Values) bool {
 	return p.Effect == policy.Protects && !p.IsOn(server)
+}
+
+// onlyLower is onlyTighten for limits. Where one is off, the default applies, so a higher value would loosen it.
+func onlyLower(defaults config.Capacity) mergeRule {
+	exceeds := func(value, limit int64) bool { return limit > 0 && value > limit }
+	return func(p policy.Policy, server, archived policy.Values) bool {
+		var taken policy.Values
+		p.Set(&taken, archived)
+		return onlyTighten(p, server, archived) && !exceeds(taken.Quota, defaults.Quota) && !exceeds(taken.MaxSize, defaults.MaxSize)
+	}
 }
 
 // keepProtections is the rule of an import. It deletes nothing, so it doesn't turn off a protection either.
@@ -155,6 +166,23 @@ func (t *importRun) mergeImportedPolicies() map[int][]PolicyDifference {
 		t.rows[i], differences[i] = t.mergeRow(c, rule)
 	}
 	return differences
+}
+
+// markRenamedProduction marks the namespaces that are production only by a name that the import replaces.
+func (t *importRun) markRenamedProduction() error {
+	for i, c := range t.rows {
+		row, ok := c.(namespace.Change)
+		if !ok || t.out.Rows[i].State != StateReplaced {
+			continue
+		}
+		id := row.After.ID
+		if t.isProduction(id, false) && !t.cfg.Requests.Production(id, stages.IsProduction(id, row.After.Name)) {
+			if err := (ProductionRow{id, true}).adopt(t); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // namePolicies adds the differences to the results of an import.

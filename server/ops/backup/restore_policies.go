@@ -6,6 +6,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/stages"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops/policy"
 )
 
@@ -15,6 +16,9 @@ const keptPolicy = "this policy stays unless the policies are restored, too"
 func (r *restore) policyRule(s *step) mergeRule {
 	if r.Policies || r.report.Waiting || r.ontoEmpty && r.existing(s) == nil {
 		return takeAll
+	}
+	if limits, ok := s.row.(config.CapacityChange); ok {
+		return onlyLower(r.cfg.Configs.DefaultLimits(limits.After.Namespace, limits.After.Group))
 	}
 	return onlyTighten
 }

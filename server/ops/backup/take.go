@@ -89,6 +89,9 @@ func (s *Service) Import(ctx context.Context, o ImportOptions, lines []Line) (*I
 		if t.options.record, err = s.recordsNewFiles(ctx); err != nil {
 			return nil, err
 		}
+		if err := t.markRenamedProduction(); err != nil {
+			return nil, err
+		}
 		if err := t.write(); err != nil {
 			return nil, err
 		}
