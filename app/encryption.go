@@ -232,16 +232,9 @@ func (e *encryption) activate(ctx context.Context, retry bool) error {
 	if e.fromFile && e.server.cluster == nil {
 		_, _ = e.masterIDs(ctx, true) // the key may have been replaced since the start; check reports an unreadable file
 	}
-	blocked := ""
-	if older := e.server.cluster.olderNodes(journal.LevelOf(proto.MessageName(&rootkeypb.Create{}))); older != "" {
-		blocked = "older version on " + older
-	} else if missing := e.missingOn(ctx, false); missing != "" {
-		blocked = "master key missing on " + missing
-	}
+	blocked := e.whyBlocked(ctx)
 	if blocked != before {
-		e.mu.Lock()
-		e.blocked = blocked
-		e.mu.Unlock()
+		e.setBlocked(blocked)
 		if blocked != "" {
 			e.log.Warn("storing contents in clear until all nodes can decrypt them", "why", blocked)
 		}
@@ -256,6 +249,23 @@ func (e *encryption) activate(ctx context.Context, retry bool) error {
 		e.log.Info("encrypting stored contents", "master_key", r.Master)
 	}
 	return err
+}
+
+// whyBlocked asks all nodes, and returns why the first root key can't be created now, or "".
+func (e *encryption) whyBlocked(ctx context.Context) string {
+	if older := e.server.cluster.olderNodes(journal.LevelOf(proto.MessageName(&rootkeypb.Create{}))); older != "" {
+		return "older version on " + older
+	}
+	if missing := e.missingOn(ctx, false); missing != "" {
+		return "master key missing on " + missing
+	}
+	return ""
+}
+
+func (e *encryption) setBlocked(why string) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.blocked = why
 }
 
 // waiting returns why contents are still stored unencrypted although a master key is configured, or "".

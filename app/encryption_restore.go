@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/secret"
@@ -54,25 +53,19 @@ func (e *encryption) learnRoot(ctx context.Context, r *secret.Root) error {
 func (e *encryption) canReload() bool { return e.fromFile || e.server.settings.MasterKeyCommand != "" }
 
 // checkRoot returns a fault with advice if the contents of a backup can't be decrypted, or would be stored in clear because
-// the nodes have different keys.
+// not all nodes are known to have the key.
 func (e *encryption) checkRoot(ctx context.Context, r *secret.Root) error {
 	if e.keyring.Learn(r) != nil {
 		return e.adviseKey(r)
 	}
-	own := e.keyring.MasterIDs()
-	if e.keyring.Active() || len(own) == 0 {
+	if e.keyring.Active() || len(e.keyring.MasterIDs()) == 0 {
 		return nil
 	}
-	var others []string
-	for _, a := range e.server.nodes.MasterKeys(ctx, false) {
-		if a.Err == nil && !slices.Contains(a.Value, own[0]) {
-			others = append(others, cmp.Or(a.Name, a.ID))
-		}
+	if why := e.whyBlocked(ctx); why != "" {
+		return missingKey(r, "but would be stored in clear: %s. Start all nodes with the same key and version, "+
+			"or remove a lost one with `nacre cluster remove`, and try again", why)
 	}
-	if len(others) > 0 {
-		return missingKey(r, "but would be stored in clear, because this node's key %s is missing on %s. "+
-			"Give all nodes the same key, restart those that you change, and try again", own[0], strings.Join(others, ", "))
-	}
+	e.setBlocked("") // or the writes of the restore would go by an earlier answer
 	return nil
 }
 

@@ -119,6 +119,29 @@ func TestWaitingClusterTakesTheKeyOfItsBackup(t *testing.T) {
 	wantCommand(t, c.Nodes[1], 0, "secrets status", "Contents are encrypted")
 }
 
+func TestEncryptedBackupIsNotRestoredInClearWhileANodeIsDown(t *testing.T) {
+	t.Parallel()
+	dir, file := lostServer(t, withMaster(masterA))
+	c := &Nodes{t: t, conf: filepath.Join(t.TempDir(), "cluster.conf"), key: "the key of a cluster that loses a node", size: 3}
+	t.Cleanup(c.stopAll)
+	for _, own := range []string{dir, t.TempDir(), t.TempDir()} {
+		c.Nodes = append(c.Nodes, c.start(append(backupsIn(own), withMaster(masterA))...))
+	}
+	c.List()
+	for _, s := range c.Nodes {
+		wantWaiting(t, s)
+	}
+	first, gone := c.Nodes[0], c.Nodes[2]
+	first.waitAdmin(t)
+	id := gone.Members().Self().ID
+	succeed(t, gone.Stop())
+	wantCommand(t, first, 1, "restore --yes "+file, "would be stored in clear", "Start all nodes")
+
+	wantCommand(t, first, 0, "cluster remove "+id)
+	wantCommand(t, first, 0, "restore --yes "+file, "now serves clients")
+	wantCommand(t, first, 0, "secrets status", "Contents are encrypted")
+}
+
 // startWaiting starts a server without an administrator beside a backup. It returns the backup's path and the setup link.
 func startWaiting(t *testing.T) (s *Server, file, link string) {
 	dir, file := lostServer(t)
