@@ -40,6 +40,25 @@ func TestUndoConflictLeavesUnrelatedKeyAndNamesLatestCauses(t *testing.T) {
 	}
 }
 
+func TestUndoKeepsItsCommentInAConflict(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "g", "a.yaml", "a: 1\n", "")
+	s.publish("public", "g", "a.yaml", "a: 2\n", "")
+	review := s.get(page.UndoURL(2))
+	s.publish("public", "g", "a.yaml", "a: 3\n", "bob")
+
+	refused := s.post(page.PathUndo, review.form(page.PathUndo, "comment", "it broke & stalled"))
+	merge := s.get(refused.linkWith("Resolve conflict"))
+	if got := merge.form(reviewPath).Get("comment"); got != "it broke & stalled" {
+		t.Errorf("the merge has the comment %q, want the typed one", got)
+	}
+	merge = s.follow(s.get(page.UndoURL(2)))
+	if got, want := merge.form(reviewPath).Get("comment"), "Undo the change of a.yaml in revision 2"; got != want {
+		t.Errorf("without a typed comment, the merge has %q, want %q", got, want)
+	}
+}
+
 func TestUndoSaysThatACanaryStays(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)

@@ -62,7 +62,7 @@ func (v *view) fileOf(s *ops.Reverse, plan ops.Row) review.File {
 	f.Checked = v.choice.Time == nil || !s.Change.Remove
 	if s.Conflict {
 		f.Problem = v.w.NoMerge
-		if to := mergeURL(s); to != "" {
+		if to := v.mergeURL(s); to != "" {
 			f.Problem = v.w.Conflict
 			f.Fix = components.Tab{Href: to, Text: v.w.Resolve}
 		}

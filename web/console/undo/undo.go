@@ -6,10 +6,12 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/apprecords"
+	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -77,7 +79,7 @@ func (v *view) undo() error {
 		v.Heading = i18n.Fill(v.w.UndoSet, v.Count(len(v.back.Steps)))
 	} else if len(v.back.Steps) == 1 {
 		s := &v.back.Steps[0]
-		if to := mergeURL(s); to != "" && !v.IsWrite() {
+		if to := v.mergeURL(s); to != "" && !v.IsWrite() {
 			return v.Redirect(to)
 		}
 		v.Heading = i18n.Fill(v.w.UndoOne, s.Change.Key.DataID, page.RevisionName(s.Later[0].Revision))
@@ -257,9 +259,15 @@ func (v *view) write(selected []review.File) error {
 }
 
 // mergeURL returns the URL of the merge view for a step that conflicts, "" if there is nothing to merge.
-func mergeURL(s *ops.Reverse) string {
+// It carries the comment, because the merge ends as an ordinary edit.
+func (v *view) mergeURL(s *ops.Reverse) string {
 	if !s.Conflict || s.Now == nil || s.Later[0].Op == config.OpInsert {
 		return ""
 	}
-	return page.PathMerge + page.KeyQuery(s.Change.Key, "undo", page.VersionID(s.Later[0].Revision, s.Later[0].GrayName))
+	undone := &s.Later[0]
+	comment := excerpt.Shorten(strings.TrimSpace(v.Value("comment")), config.MaxComment) // an address has a limit, too
+	if comment == "" {
+		comment = i18n.Fill(v.w.UndoOne, s.Change.Key.DataID, page.RevisionName(undone.Revision))
+	}
+	return page.PathMerge + page.KeyQuery(s.Change.Key, "undo", page.VersionID(undone.Revision, undone.GrayName), "comment", comment)
 }
