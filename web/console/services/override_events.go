@@ -1,6 +1,7 @@
 package services
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -15,6 +16,20 @@ const drainEnded = "drained: offline"
 type recordedOverride struct {
 	state, weight, keys, drain string
 	isDrained                  bool
+	// offlineMs is the time by which the drain has ended.
+	offlineMs int64
+}
+
+// drainMs returns how long the drain takes until the instance is offline.
+func (o *recordedOverride) drainMs() (ms int64, ok bool) {
+	var ramp, grace float64
+	_, err := fmt.Sscanf(o.drain, "drained within %g s, offline %g s later", &ramp, &grace)
+	return int64(1000 * (ramp + grace)), err == nil
+}
+
+// hasDrained reports whether the drain had ended at a time. A restart loses the event that says so.
+func (o *recordedOverride) hasDrained(atMs int64) bool {
+	return o.isDrained || o.offlineMs != 0 && atMs >= o.offlineMs
 }
 
 // parseOverride reads the result of naming.Override.String. It returns nil for a text with unknown parts.
@@ -63,10 +78,22 @@ func (e *overrideEvents) describe(n naming.HistoryEntry) (name components.State,
 		return components.State{Kind: "off", Text: e.words.Services.EventNames.Drained}, ""
 	}
 	after := parseOverride(n.Detail)
-	if e.last = after; before == nil || after == nil {
+	if e.last = after; after == nil {
 		return name, detail
 	}
-	after.isDrained = before.isDrained && after.drain == before.drain
+	if before == nil && after.drain != "" && n.Detail == after.drain { // nothing else can have changed
+		before = &recordedOverride{}
+	}
+	if ms, ok := after.drainMs(); ok {
+		after.offlineMs = n.AtMs + ms
+	}
+	if before == nil {
+		return name, detail
+	}
+	before.isDrained = before.hasDrained(n.AtMs)
+	if after.drain == before.drain {
+		after.isDrained, after.offlineMs = before.isDrained, before.offlineMs
+	}
 	changes := e.changes(before, after)
 	if n.What == naming.OverrideRemoved && (len(changes) > 0 || n.By == "") { // reset as a whole, or expired
 		return name, ""

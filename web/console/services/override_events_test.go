@@ -3,6 +3,7 @@ package services
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -15,6 +16,7 @@ func TestOverrideEventSaysWhatChanged(t *testing.T) {
 		name             string
 		details          []string
 		registersOffline bool
+		gap              time.Duration // between the events
 		want             string
 	}{
 		{name: "first event", details: []string{"weight 3, 1 keys of metadata"}, want: "Overridden weight 3, 1 metadata key"},
@@ -28,6 +30,9 @@ func TestOverrideEventSaysWhatChanged(t *testing.T) {
 		{name: "still offline", details: []string{"offline", removed}, registersOffline: true, want: "Override removed"},
 		{name: "reset", details: []string{"offline, weight 3", removed}, want: "Override removed"},
 		{name: "drain", details: []string{"weight 3", "weight 3, " + drain}, want: "Drain started draining over 4 s, offline 10 s later"},
+		{name: "first drain", details: []string{drain}, want: "Drain started draining over 4 s, offline 10 s later"},
+		{name: "online after a drain whose end a restart has lost", details: []string{drain, removed}, gap: 14 * time.Second, want: "Brought online"},
+		{name: "drain stopped just in time", details: []string{drain, removed}, gap: 13 * time.Second, want: "Drain stopped"},
 		{name: "drain stopped", details: []string{"weight 3, " + drain, "weight 3"}, want: "Drain stopped"},
 		{name: "drain ended", details: []string{drain, drainEnded}, want: "Drained"},
 		{name: "online after a drain", details: []string{"weight 3, " + drain, drainEnded, "weight 3"}, want: "Brought online"},
@@ -35,8 +40,8 @@ func TestOverrideEventSaysWhatChanged(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			events, got := overrideEvents{words: i18n.For("en", ""), registersOffline: tc.registersOffline}, ""
-			for _, text := range tc.details {
-				n := naming.HistoryEntry{What: naming.OverrideSet, Detail: text, By: "ops"}
+			for i, text := range tc.details {
+				n := naming.HistoryEntry{AtMs: int64(i) * tc.gap.Milliseconds(), What: naming.OverrideSet, Detail: text, By: "ops"}
 				if text == removed {
 					n.What = naming.OverrideRemoved
 				}
