@@ -155,8 +155,8 @@ test("Drain is in sight on an instance's page, works by keyboard, and the button
   await p.keyboard.press("Enter");
   await expect(p.locator("#toasts")).toContainText("Draining 127.0.0.1:8080.");
   await expect(p.locator("#answer")).toContainText("Drained · nacos");
-  await expect(p.getByRole("button", { name: "Bring online" })).toBeFocused();
-  await p.keyboard.press("Enter");
+  await expect(p.locator("#answer")).toBeFocused(); // a second Enter must not undo the drain
+  await p.getByRole("button", { name: "Bring online" }).press("Enter");
   await expect(drain).toBeFocused();
   await expect(p.locator(".events li").first()).toContainText("Brought online by nacos");
 });

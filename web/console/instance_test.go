@@ -175,7 +175,7 @@ func TestOpenServicePageReportsRemovedService(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
 	a := s.get(pageOf("/console/service", serviceParams(ordersKey, "text", "x"))).is(404, "Service not found")
-	for _, want := range []string{`<div id="answer"></div>`, `<div id="live" hx-get="/console/service?group=DEFAULT_GROUP&amp;name=orders&amp;ns=public&amp;text=x"`} {
+	for _, want := range []string{`<div id="answer" tabindex="-1"></div>`, `<div id="live" hx-get="/console/service?group=DEFAULT_GROUP&amp;name=orders&amp;ns=public&amp;text=x"`} {
 		if !strings.Contains(a.body, want) {
 			t.Errorf("what the page reads anew has no %s", want)
 		}
