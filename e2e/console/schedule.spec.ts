@@ -180,7 +180,7 @@ test("each decision is in sight and says what will happen, and a phone approves 
     await bob.locator(".line-comments").getByRole("link", { name: "Cancel" }).tap();
     await bob.getByRole("textbox", { name: "Comment" }).fill("Agreed");
     await bob.getByRole("button", { name: new RegExp(`^Approve for ${laterText} ${rollout}$`) }).tap();
-    await expect(bob.locator("#request-status")).toContainText(new RegExp(`Approved by bob.*Publishes on ${laterText}`, "s"));
+    await expect(bob.locator("#request-status")).toContainText(new RegExp(`Approved by bob.*Starts its rollout on ${laterText}`, "s"));
     await expect(bob.locator("#request-comments")).toContainText("Agreed");
     await expect(bob.locator("button.primary:visible")).toHaveCount(0); // a second tap publishes nothing
     await expectScheduled(bob, key);

@@ -39,6 +39,7 @@ type Texts struct {
 	ApprovedBy, RejectedBy              string // user
 	Because                             string // reason
 	PublishesAt, PlannedFor, TimePassed string // time
+	RolloutAt                           string // time
 	Late                                string // duration
 	AsCanary                            string // name
 	Direct, Emergency, ShowChange       string
@@ -99,6 +100,7 @@ var english = Texts{
 	AllSteps:      "The approval covers all steps of the rollout and the final publish.",
 
 	ApprovedBy: "Approved by %s.", RejectedBy: "Rejected by %s.", Because: "Reason: %s",
+	RolloutAt:   "Starts its rollout on %s.",
 	PublishesAt: "Publishes on %s.", PlannedFor: "Planned for %s, but it can't be published as it is.",
 	TimePassed: "The requested time, %s, has passed.",
 	Late:       "Published %s late, because no server was available.", AsCanary: "First published as the canary %s.",
@@ -154,6 +156,7 @@ var chinese = Texts{
 	AllSteps:      "本次批准涵盖所有批次和最终的全量发布。",
 
 	ApprovedBy: "由 %s 批准。", RejectedBy: "由 %s 驳回。", Because: "原因：%s",
+	RolloutAt:   "将于 %s 开始分批发布。",
 	PublishesAt: "将于 %s 发布。", PlannedFor: "原定于 %s 发布，但目前无法发布。",
 	TimePassed: "申请的发布时间 %s 已过。",
 	Late:       "由于当时没有可用的服务器，延迟 %s 发布。", AsCanary: "已先作为灰度版本 %s 发布。",

@@ -53,6 +53,8 @@ func (s *shown) addNotes() {
 		note(w.TimePassed, s.Appointment(r.PublishMs))
 	case s.isBlocked():
 		note(w.PlannedFor, s.Appointment(r.PublishMs))
+	case r.Status == review.Scheduled && s.first.Rollout != nil:
+		note(w.RolloutAt, s.Appointment(r.PublishMs))
 	case r.Status == review.Scheduled:
 		note(w.PublishesAt, s.Appointment(r.PublishMs))
 	}
