@@ -41,6 +41,33 @@ test("a colleague may read one namespace after six actions", async ({ page, brow
   });
 });
 
+test("a page asks before it loses edited levels, but not when they are saved or discarded", async ({ page }) => {
+  await server.addNamespace("tests", "Tests");
+  await server.send("/console/settings/users", { user: "carl" });
+  let questions = 0;
+  page.on("dialog", () => questions++);
+  const level = page.getByLabel("Access to Tests");
+  const edit = async (option: string) => {
+    await level.click(); // browsers ask only after a real gesture
+    await page.keyboard.press("Escape");
+    await level.selectOption(option);
+    await expect(page.locator(".unsaved.has-changes")).toBeVisible();
+  };
+  await page.goto("/console/settings/users/user?user=carl");
+  await edit("Read, with secrets");
+  await page.getByRole("button", { name: "Save access" }).click();
+  await expect(page.locator("#toasts")).toContainText("Changed the access of carl.");
+  await edit("Edit, with secrets");
+  await page.getByRole("link", { name: "Discard" }).click();
+  await expect(level).toHaveValue("r");
+  expect(questions).toBe(0);
+
+  await edit("Edit, with secrets");
+  await page.getByRole("link", { name: "Settings" }).first().click();
+  await expect(level).toHaveCount(0);
+  expect(questions).toBe(1);
+});
+
 test("a user gets a role, the role a permission, and the answer who can do what changes with it", async ({ page, browser, watch }) => {
   await server.addNamespace("dev", "Development");
   await page.goto("/");

@@ -16,6 +16,7 @@ import { bindRefocus } from "./refocus.ts";
 import { bindReview } from "./review.ts";
 import { bindShortcuts } from "./shortcuts.ts";
 import { reportZone } from "./times.ts";
+import { guardUnsaved } from "./unsaved.ts";
 
 reportZone();
 followBookmarks();
@@ -25,6 +26,7 @@ document.documentElement.classList.add("script");
 enhance(document);
 bindConfirmations();
 bindRefocus();
+guardUnsaved();
 bindKeys();
 bindEnvironments();
 bindPalette();
