@@ -43,7 +43,6 @@ test("a colleague may read one namespace after six actions", async ({ page, brow
 
 test("a page asks before it loses edited levels, but not when they are saved or discarded", async ({ page }) => {
   await server.addNamespace("tests", "Tests");
-  await server.send("/console/settings/users", { user: "carl" });
   let questions = 0;
   page.on("dialog", () => questions++);
   const level = page.getByLabel("Access to Tests");
@@ -53,7 +52,11 @@ test("a page asks before it loses edited levels, but not when they are saved or 
     await level.selectOption(option);
     await expect(page.locator(".unsaved.has-changes")).toBeVisible();
   };
-  await page.goto("/console/settings/users/user?user=carl");
+  await page.goto("/console/settings/users");
+  await page.getByRole("link", { name: "New user" }).click();
+  await page.getByRole("textbox", { name: "User name" }).fill("carl");
+  await page.getByRole("button", { name: "Create user" }).click();
+  await expect(page.getByRole("status").filter({ hasText: "Password of carl" })).toBeVisible();
   await edit("Read, with secrets");
   await page.getByRole("button", { name: "Save access" }).click();
   await expect(page.locator("#toasts")).toContainText("Changed the access of carl.");
