@@ -169,7 +169,7 @@ func (s *Server) newBackups(folder *backup.Folder) *backup.Service {
 		ID:      func() string { return cmp.Or(s.backend.ClusterID(), s.backend.ID()) },
 		Version: version.String(), Dir: s.settings.DataDir, ReadLocal: s.readLocal, Storable: s.storable, LearnRoot: s.encryption.learnRoot,
 		Folder: folder, Guard: s.emptyGuard, Restored: func() { s.autoBackup.Request() },
-		Facts: s.sharedFacts(), Node: s.backend.ID,
+		Facts: s.sharedFacts(), Node: s.backend.ID, OtherMaster: s.encryption.otherMaster,
 	})
 }
 

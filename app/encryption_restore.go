@@ -62,8 +62,8 @@ func (e *encryption) checkRoot(ctx context.Context, r *secret.Root) error {
 		return nil
 	}
 	if why := e.whyBlocked(ctx); why != "" {
-		return missingKey(r, "but would be stored in clear: %s. Start all nodes with the same key and version, "+
-			"or remove a lost one with `nacre cluster remove`, and try again", why)
+		return missingKey(r, "but would be stored in clear, because not all nodes confirm that they can decrypt it: %s. "+
+			"Start all nodes with the same key and version, or remove a lost one with `nacre cluster remove`, and try again", why)
 	}
 	e.setBlocked("") // or the writes of the restore would go by an earlier answer
 	return nil
@@ -92,11 +92,28 @@ func (e *encryption) adviseKey(r *secret.Root) error {
 			own[0], place, nodes, restart)
 	}
 	rotation := ". To make the added key the only one afterwards, see nacre secrets rotate --help"
-	if slices.ContainsFunc(e.roots.All(), func(row *rootkey.Row) bool { return row.Retired == r.Master }) {
+	if e.hasRetired(r.Master) {
 		rotation = ""
 	}
 	return missingKey(r, "but the server's data needs the key %s. "+
 		"Keep that one, add the missing key as a further line to %s%s%s and try again%s", e.masterInUse(), place, nodes, restart, rotation)
+}
+
+// hasRetired reports whether the last rotation has replaced this master key.
+func (e *encryption) hasRetired(id string) bool {
+	return slices.ContainsFunc(e.roots.All(), func(row *rootkey.Row) bool { return row.Retired == id })
+}
+
+// otherMaster returns the master key that encrypts new data, unless that is `id` or its successor.
+func (e *encryption) otherMaster(id string) string {
+	inUse := e.masterInUse()
+	if own := e.keyring.MasterIDs(); inUse == "" && len(own) > 0 {
+		inUse = own[0]
+	}
+	if inUse == id || e.hasRetired(id) {
+		return ""
+	}
+	return inUse
 }
 
 func missingKey(r *secret.Root, format string, args ...any) error {

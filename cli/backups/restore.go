@@ -122,6 +122,10 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	if preview.Stale {
 		server.Warn(archive.StaleWarning)
 	}
+	if key := preview.OtherMasterKey; key != "" {
+		server.Warn("the server's data and its next backups need the master key " + key + ", not that of this backup. " +
+			"Keep a copy of that key on another machine, too")
+	}
 	if !preview.Waiting { // the operator may have just replaced the key in use with that of the backup
 		server.WarnOfLostKey(env)
 	}

@@ -45,6 +45,8 @@ type RestoreReport struct {
 	Kinds     []KindReport `json:"kinds" doc:"the rows of the backup by kind"`
 	// Policies lists the policies that differ, also those that stay.
 	Policies []PolicyDifference `json:"policies,omitempty" doc:"policies that differ between the server and the backup"`
+	// OtherMasterKey is set if the operator's saved key won't open the next backups.
+	OtherMasterKey string `json:"otherMasterKey,omitempty" doc:"ID of the master key that later backups need, if it doesn't stem from that of this backup"`
 	// Unfinished is the state before the restore.
 	Unfinished bool `json:"unfinished,omitempty" doc:"whether an earlier restore has not finished, and this one takes its place"`
 	// Waiting is the state before a preview, and after a restore.
@@ -222,6 +224,9 @@ func (r *restore) plan() error {
 	}
 	if err := r.planExtras(); err != nil {
 		return err
+	}
+	if master := r.upload.unpacked.master; master != "" && r.cfg.OtherMaster != nil {
+		r.report.OtherMasterKey = r.cfg.OtherMaster(master)
 	}
 	id := sha256.New()
 	fmt.Fprintln(id, r.report.MadeMs, r.report.Revision)

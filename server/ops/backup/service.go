@@ -53,6 +53,8 @@ type Config struct {
 	ReadLocal func(ctx context.Context, visit func(journal.Change)) (uint64, error)
 	// LearnRoot, if set, replaces Keyring.Learn for the root keys of an archive.
 	LearnRoot func(context.Context, *secret.Root) error
+	// OtherMaster, if set, returns the ID of the master key in use, unless that is the given one or has replaced it in a rotation.
+	OtherMaster func(id string) string
 	// Storable, if set, returns a fault if the storage can't keep a row.
 	Storable func(journal.Change) error
 	// Version is the version of this server. Dir is the folder for temporary archives.

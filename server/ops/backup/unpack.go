@@ -7,6 +7,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/rootkey"
 )
 
 // unpacked is a verified upload. Preview, restore and comparison all read the backup, of which nearly all can be
@@ -21,6 +22,8 @@ type unpacked struct {
 	// madeMs and rolloutFiles are those of the header.
 	madeMs       int64
 	rolloutFiles []keyRow
+	// master is the ID of the backup's master key, "" if it isn't encrypted.
+	master string
 	// rolloutSteps has the canaries that rollouts have published according to the history.
 	rolloutSteps map[version]bool
 }
@@ -67,6 +70,7 @@ func (r *restore) unpack() error {
 			if _, err := run.open(c); err != nil {
 				return fault.New(fault.Invalid, "nothing was changed: %s", reasonOf(err)).WithCode(fault.CodeOf(err))
 			}
+			u.master = c.(rootkey.Change).After.Master
 		}
 		_, sealed := c.(sealedRow)
 		if c, err = r.unseal(c); err != nil {
