@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -76,10 +77,17 @@ func TestServerWithDataKeepsItsKey(t *testing.T) {
 	s.mustPublish(t, "a", "1")
 	wantCommand(t, s, 1, "restore --yes "+file, `Keep that one, add the missing key as a further line to \S+master.key, and try again`)
 	replace(masterB + "\n" + masterA)
-	wantCommand(t, s, 0, "restore --yes "+file)
+	const needsOtherKey = "its next backups need the master key"
+	wantCommand(t, s, 0, "restore --yes "+file, needsOtherKey)
 
 	replace(masterA + "\n" + masterB)
+	beforeRotation := export(t, s, admin)
 	wantCommand(t, s, 0, "secrets rotate", "The master key is now")
+	for name, own := range map[string]string{"in use": file, "that a rotation has replaced": beforeRotation} {
+		if out, code := nacre(t, s, admin, "restore", "--dry-run", own); code != 0 || strings.Contains(out, needsOtherKey) {
+			t.Errorf("the preview of a backup with the key %s: exit %d, want 0 and no warning:\n%s", name, code, out)
+		}
+	}
 	wantOnlyKey(t, s, masterA)
 }
 
@@ -235,6 +243,11 @@ func TestRestoreNamesTheCauseOfARefusal(t *testing.T) {
 		return strings.Count(entries, `"user":"dev"`) == 1
 	})
 
+	out, code := nacre(t, s, "HOME=/", "restore", "--yes", file)
+	if code != 2 || !strings.Contains(out, "NACRE_PASSWORD") || strings.Contains(out, "nacre login") {
+		t.Errorf("restore without a home folder: exit %d, want 2 and the advice of a password, not of a login:\n%s", code, out)
+	}
+
 	succeed(t, s.Stop())
 	if out, code := nacre(t, s, "X=", "restore", "--yes", file); code != 2 || !strings.Contains(out, "cannot connect") {
 		t.Errorf("restore to a stopped server without credentials: exit %d, want 2 and \"cannot connect\":\n%s", code, out)
@@ -255,4 +268,26 @@ func TestKeyEncryptsTheHistoryOfAnEmptiedServer(t *testing.T) {
 		text, _ := os.ReadFile(log.Name())
 		return strings.Contains(string(text), "all stored contents are encrypted")
 	})
+}
+
+func TestRestoreSaysThatItHasEndedItsOwnLogin(t *testing.T) {
+	t.Parallel()
+	_, file := lostServer(t)
+	s := Start(t, AdminPassword(loginPassword))
+	s.waitAdmin(t)
+	environ := []string{"HOME=" + t.TempDir(), "XDG_CONFIG_HOME=" + t.TempDir()}
+	run := func(args ...string) (string, int) {
+		var out strings.Builder
+		env := cli.Env{Stdin: strings.NewReader(loginPassword + "\n"), Stdout: &out, Stderr: &out, Environ: environ, HintTimeout: await.Limit}
+		code := cli.Main(t.Context(), args, env)
+		return out.String(), code
+	}
+	for _, args := range [][]string{{"login", s.URL, "--user", "nacos"}, {"restore", "--yes", file}} {
+		if out, code := run(args...); code != 0 {
+			t.Fatalf("nacre %s: exit %d, want 0:\n%s", args[0], code, out)
+		}
+	}
+	if out, code := run("restore", "--yes", file); code != 1 || !strings.Contains(out, "Log in again with `nacre login") {
+		t.Errorf("the second restore: exit %d, want 1 and the advice to log in again:\n%s", code, out)
+	}
 }

@@ -46,7 +46,8 @@ func (s *ClusterState) QuorumText() string {
 	case s.Reached == 0 && s.Leader == "": // only a leader counts them
 		return fmt.Sprintf("No leader: %d of %d voters must reach each other. This node refuses writes.\n", s.Needed, s.Voters)
 	case s.Reached < s.Needed && s.Leader != "": // no reason to recover the cluster
-		return fmt.Sprintf("Of %d voters, %d are up and %d are required. Writes can fail until the causes under WHY are fixed.\n", s.Voters, s.Reached, s.Needed)
+		return fmt.Sprintf("Of %d voters, %d are up and %d are required. "+
+			"Writes can fail until the causes are fixed that the list of members has under WHY.\n", s.Voters, s.Reached, s.Needed)
 	case s.Reached < s.Needed:
 		return fmt.Sprintf("No quorum: of %d voters, %d are up and %d are required. Writes can fail.\n", s.Voters, s.Reached, s.Needed)
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/installation"
+	"github.com/nacre-server/nacre/server/domain/auth"
 )
 
 // apiError is an error response of the API.
@@ -97,7 +98,7 @@ func (c *Client) responseError(resp *http.Response, request string, write bool) 
 		message = fmt.Sprintf("the server at %s is not Nacre, or has another path: %s%s", c.URL, message, c.PathHint())
 	case api.Message != "" && api.Kind != fault.Limited.String():
 		// An exceeded quota gets no hint about logging in, because a login wouldn't help.
-		message += c.loginHint(resp)
+		message += c.loginHint(resp, code)
 	}
 	return &apiError{Status: status, Kind: api.Kind, Code: code, Message: message}
 }
@@ -124,12 +125,16 @@ func (c *Client) PathHint() string {
 }
 
 // loginHint returns a line with advice when the server rejected the login (401) or the request (403).
-func (c *Client) loginHint(resp *http.Response) string {
+func (c *Client) loginHint(resp *http.Response, code fault.Code) string {
 	if resp.Header.Get(apitypes.HeaderLogin) == apitypes.LoginIgnored {
 		c.printWarnings(resp)
 		return ""
 	}
-	switch status := resp.StatusCode; {
+	status := resp.StatusCode
+	if code == auth.CodeExpired { // a request for a ticket carries its login in the body, and gets 403
+		status = http.StatusUnauthorized
+	}
+	switch {
 	case status != http.StatusUnauthorized && status != http.StatusForbidden || c.ticket != "":
 		return ""
 	case c.Password != "" && status == http.StatusForbidden:
@@ -175,7 +180,7 @@ func (c *Client) ConnectionError(ctx context.Context, err error) error {
 	case c.URL == DefaultServer && installation.HasService():
 		fix = "Start the service with `systemctl start nacre` (`journalctl -u nacre` says why it has stopped)"
 	case c.savedAs == "" && IsLoopback(c.URL):
-		fix = "Start a server with `nacre serve`"
+		fix = "Start your server again, or a new one with `nacre serve`"
 	}
 	return fmt.Errorf("cannot connect to the server at %s: %w%s\n%s, or set another address with --server or NACRE_SERVER.", c.URL, err, portHint(c.URL), fix)
 }

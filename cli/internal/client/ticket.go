@@ -145,7 +145,7 @@ func (c *Client) withoutCredentials(ctx context.Context) error {
 	if _, refused := errors.AsType[*apiError](unreachable); refused || unreachable == nil {
 		return errNoCredentials // the server has just started
 	}
-	return command.Usage("%v\nThis also requires an administrator. %s", unreachable, usePassword)
+	return command.Usage("%v\nIf the server has an administrator, this also needs a login or NACRE_PASSWORD.", unreachable)
 }
 
 func (c *Client) tryToken(ctx context.Context) error {
@@ -218,6 +218,8 @@ func (c *Client) explainRefusal(env *command.Env, err error) error {
 		advice = useLink
 	case c.isUnready(env.Context()):
 		advice = whichPassword + "\n" + usePassword + "\n" + adviseReset()
+	case hasNone && env.Getenv("HOME") == "/": // as in the image, where no login can be saved
+		advice = usePassword + "\nIn a container, pass the variable with `exec -e`. In a terminal, the command asks for the password."
 	case hasNone:
 		return command.Usage("this requires an administrator: run `%s`, set NACRE_TOKEN to an API token with the access admin, "+
 			"or set --user and the password in NACRE_PASSWORD", c.LoginCommand())
