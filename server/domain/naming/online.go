@@ -13,8 +13,8 @@ import (
 // forcesOnline reports whether o enables its instance. o may be nil.
 func (o *Override) forcesOnline() bool { return o != nil && o.Enabled != nil && *o.Enabled }
 
-// endsWithInstance reports whether o, or a part of it, ends soon after its instance is gone. o may be nil.
-func (o *Override) endsWithInstance() bool { return o != nil && o.Brief || o.forcesOnline() }
+// EndsWithInstance reports whether o, or a part of it, ends soon after its instance is gone. o may be nil.
+func (o *Override) EndsWithInstance() bool { return o != nil && o.Brief || o.forcesOnline() }
 
 // keepOnlineOnlyIfNeeded rewrites m, which enables an instance, so that the override has an enabled state only if the instance has
 // registered as offline. `before` and `registered` may be nil.

@@ -394,7 +394,7 @@ func (s *service) collectRemovable(removed []*entry) {
 	for _, e := range removed {
 		c := e.pub.session
 		o, isOwnEphemeral := s.overrides[e.registered.Of()], c.table == nil && c.client.Kind != PersistentClient
-		if o.endsWithInstance() && isOwnEphemeral && s.replacementFor(e.registered) == nil {
+		if o.EndsWithInstance() && isOwnEphemeral && s.replacementFor(e.registered) == nil {
 			s.registry.Overrides.removable.mu.Lock()
 			s.registry.Overrides.removable.list = append(s.registry.Overrides.removable.list, o)
 			s.registry.Overrides.removable.any.Store(true)

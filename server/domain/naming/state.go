@@ -55,7 +55,7 @@ type State struct {
 	persistent int64
 	described  int64
 	overrides  int64
-	temporary  map[overrideRow]*Override // see Override.endsWithInstance
+	temporary  map[overrideRow]*Override // see Override.EndsWithInstance
 	switches   map[string]*Switch
 }
 
@@ -121,7 +121,7 @@ func (s *State) put(c journal.Change) {
 }
 
 func temporaryOnly(o *Override) *Override {
-	if o.endsWithInstance() {
+	if o.EndsWithInstance() {
 		return o
 	}
 	return nil

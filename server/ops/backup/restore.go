@@ -299,7 +299,7 @@ func (r *restore) verify() error {
 		results, err := r.compare(list, false)
 		for i, result := range results {
 			s, same := list[i], result.State == StateSame
-			same = same || r.steps[next].State == StateKept && isPolicy(s.row)
+			same = same || r.steps[next].State == StateKept && isPolicy(s.row) || endsByItself(s.row)
 			next++
 			k, d, now := r.report.kind(s.Kind), archived[i], r.existing(s)
 			k.Archive = k.Archive.plus(d)

@@ -507,7 +507,9 @@ func (t *importRun) count() error {
 			}
 		default:
 			kind, _ := rowOf(c)
-			if existing := t.existing(c); existing != nil && contentMatchesMD5(existing) {
+			if t.options.Write && t.out.Rows[i].State != StateConflict && endsByItself(c) {
+				t.out.Existing.Add(kind, DigestOf(t.sent[i], Seconds))
+			} else if existing := t.existing(c); existing != nil && contentMatchesMD5(existing) {
 				d := DigestOf(asSent(existing, c), Seconds)
 				if d == DigestOf(c, Seconds) {
 					d = DigestOf(t.sent[i], Seconds) // a kept tag or protection, or a corrected MD5, is no failure of the import
@@ -517,6 +519,12 @@ func (t *importRun) count() error {
 		}
 	}
 	return nil
+}
+
+// endsByItself reports whether the server may change or remove a row right after its write, so that reading it back proves nothing.
+func endsByItself(c journal.Change) bool {
+	override, ok := c.(naming.OverrideChange)
+	return ok && override.After.EndsWithInstance()
 }
 
 // contentMatchesMD5 reports whether a configuration's content matches its MD5.
