@@ -282,12 +282,24 @@ func TestRestoreSaysThatItHasEndedItsOwnLogin(t *testing.T) {
 		code := cli.Main(t.Context(), args, env)
 		return out.String(), code
 	}
-	for _, args := range [][]string{{"login", s.URL, "--user", "nacos"}, {"restore", "--yes", file}} {
-		if out, code := run(args...); code != 0 {
-			t.Fatalf("nacre %s: exit %d, want 0:\n%s", args[0], code, out)
-		}
+	if out, code := run("login", s.URL, "--user", "nacos"); code != 0 {
+		t.Fatalf("the login: exit %d, want 0:\n%s", code, out)
+	}
+	if out, code := run("restore", "--yes", file); code != 0 || !strings.Contains(out, "passwords are now those of the backup") {
+		t.Fatalf("the first restore: exit %d, want 0 and a note about passwords:\n%s", code, out)
 	}
 	if out, code := run("restore", "--yes", file); code != 1 || !strings.Contains(out, "Log in again with `nacre login") {
 		t.Errorf("the second restore: exit %d, want 1 and the advice to log in again:\n%s", code, out)
+	}
+}
+
+func TestDoctorAdvisesNoLoginWhileTheServerWaits(t *testing.T) {
+	t.Parallel()
+	dir, _ := lostServer(t)
+	s := start(t, append(backupsIn(dir), withAuth(true))...)
+	s.waitAdmin(t)
+	s.awaitAnswer(t, "/readyz", waitsForRestore)
+	if out, code := nacre(t, s, "X=", "doctor"); code != 1 || !strings.Contains(out, waitsForRestore) || strings.Contains(out, "nacre login") {
+		t.Errorf("doctor: exit %d, want 1 and the wait, but no advice to log in:\n%s", code, out)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -123,8 +124,8 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 		server.Warn(archive.StaleWarning)
 	}
 	if key := preview.OtherMasterKey; key != "" {
-		server.Warn("the server's data and its next backups need the master key " + key + ", not that of this backup. " +
-			"Keep a copy of that key on another machine, too")
+		server.Warn("the server's data and its next backups need the master key " + key + ", which isn't the key of this backup. " +
+			"Save the server's keys on another machine again")
 	}
 	if !preview.Waiting { // the operator may have just replaced the key in use with that of the backup
 		server.WarnOfLostKey(env)
@@ -176,6 +177,9 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	}
 	fmt.Fprintf(env.Stdout, "\nRestored: %d added, %d replaced, %d deleted, %d withdrawn, %d kept.\n",
 		n[backup.StateNew], n[backup.StateReplaced], n[backup.StateDeleted], n[backup.StateWithdrawn], n[backup.StateKept])
+	if slices.ContainsFunc(result.Rows, replacesLogin) {
+		fmt.Fprintln(env.Stdout, "Users and passwords are now those of the backup. If your login is refused, log in with the password from that time.")
+	}
 	switch {
 	case result.Waiting:
 		fmt.Fprintf(env.Stdout, "The server still refuses clients. Restore a whole backup, or run `%s` to serve what it has.\n", server.Command("restore", "--start-empty"))
@@ -186,6 +190,10 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 		fmt.Fprintln(env.Stdout, "The server now serves clients.")
 	}
 	return nil
+}
+
+func replacesLogin(row backup.RestoreRow) bool {
+	return row.Kind == backup.Users && (row.State == backup.StateReplaced || row.State == backup.StateDeleted)
 }
 
 // startEmpty ends the wait for a restore.

@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/ops/backup"
 )
 
 // Results of a check.
@@ -260,6 +261,9 @@ func (e *checker) login() bool {
 		return false
 	case e.server.Token != "":
 		return e.canReadAll()
+	case e.server.Password == "" && e.waitsForRestore():
+		e.add(stateError, "login", "logins are refused until the restore; the remaining checks were skipped")
+		return false
 	case e.server.Password == "":
 		e.add(stateError, "login", "login required: run `%s`, or set --user and the password in NACRE_PASSWORD, or NACRE_TOKEN; the remaining checks were skipped", e.server.LoginCommand())
 		return false
@@ -287,6 +291,13 @@ func (e *checker) lacksAdministrator() bool {
 	ctx, cancel := context.WithTimeout(e.ctx, e.timeout)
 	defer cancel()
 	return e.server.LacksAdministrator(ctx)
+}
+
+func (e *checker) waitsForRestore() bool {
+	ctx, cancel := context.WithTimeout(e.ctx, e.timeout)
+	defer cancel()
+	err := e.server.Anonymous().CallOnce(ctx, nil, http.MethodGet, "/namespaces", nil, nil, new(struct{}))
+	return client.CodeOf(err) == backup.CodeAwaited
 }
 
 // canReadAll checks whether the login is valid and allows the remaining checks.
