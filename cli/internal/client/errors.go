@@ -20,7 +20,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/installation"
-	"github.com/nacre-server/nacre/server/domain/auth"
 )
 
 // apiError is an error response of the API.
@@ -131,7 +130,7 @@ func (c *Client) loginHint(resp *http.Response, code fault.Code) string {
 		return ""
 	}
 	status := resp.StatusCode
-	if code == auth.CodeExpired { // a request for a ticket carries its login in the body, and gets 403
+	if code == fault.CodeTokenExpired { // a request for a ticket carries its login in the body, and gets 403
 		status = http.StatusUnauthorized
 	}
 	switch {

@@ -75,6 +75,7 @@ const CodeConsoleOnly Code = "consoleOnly"
 // Codes of domains by which the command line decides. It can't import the domains themselves.
 const (
 	CodeLogin           Code = "login"
+	CodeTokenExpired    Code = "tokenExpired"
 	CodeCAS             Code = "cas" // a condition of a write has failed
 	CodeConfigAbsent    Code = "configAbsent"
 	CodeNamespaceHidden Code = "namespaceHidden"

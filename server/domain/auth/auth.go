@@ -292,22 +292,22 @@ func (s *State) empty() bool {
 
 // Fault codes that callers check for. The comment on each code names its fault kind.
 const (
-	CodeSetUp     fault.Code = "setUpDone"         // Conflict: a user already exists; the setup link has been used
-	CodeToken     fault.Code = "setUpToken"        // Denied: wrong setup link
-	CodeLogin     fault.Code = fault.CodeLogin     // Denied: unknown user or wrong password
-	CodeLocked    fault.Code = lockout.CodeLocked  // Limited: too many failed logins; see lockout.RetryAfter
-	CodeDirectory fault.Code = "loginDirectory"    // Unavailable: the LDAP directory doesn't respond
-	CodeBusy      fault.Code = passwords.CodeBusy  // Limited: too many concurrent logins
-	CodePassword  fault.Code = passwords.CodeWeak  // Invalid: the new password isn't acceptable
-	CodeName      fault.Code = "userNameBad"       // Invalid: the user name isn't acceptable
-	CodeChanged   fault.Code = "passwordStale"     // Conflict: the password was changed meanwhile
-	CodeExists    fault.Code = apitoken.CodeExists // Conflict: a user with this name already exists
-	CodeAdmin     fault.Code = "userIsAdmin"       // Conflict: administrators can't be deleted or remove their own role
-	CodeForeign   fault.Code = "userForeign"       // Conflict: the user signs in through single sign-on and has no password
-	CodeRole      fault.Code = "roleUnknown"       // NotFound: unknown role
-	CodeExpired   fault.Code = "tokenExpired"      // Denied: the client must log in again
-	CodeForged    fault.Code = "tokenForged"       // Denied: the token wasn't issued by this server
-	CodeMayNot    fault.Code = "mayNot"            // Denied: the user is authenticated but lacks the permission
+	CodeSetUp     fault.Code = "setUpDone"            // Conflict: a user already exists; the setup link has been used
+	CodeToken     fault.Code = "setUpToken"           // Denied: wrong setup link
+	CodeLogin     fault.Code = fault.CodeLogin        // Denied: unknown user or wrong password
+	CodeLocked    fault.Code = lockout.CodeLocked     // Limited: too many failed logins; see lockout.RetryAfter
+	CodeDirectory fault.Code = "loginDirectory"       // Unavailable: the LDAP directory doesn't respond
+	CodeBusy      fault.Code = passwords.CodeBusy     // Limited: too many concurrent logins
+	CodePassword  fault.Code = passwords.CodeWeak     // Invalid: the new password isn't acceptable
+	CodeName      fault.Code = "userNameBad"          // Invalid: the user name isn't acceptable
+	CodeChanged   fault.Code = "passwordStale"        // Conflict: the password was changed meanwhile
+	CodeExists    fault.Code = apitoken.CodeExists    // Conflict: a user with this name already exists
+	CodeAdmin     fault.Code = "userIsAdmin"          // Conflict: administrators can't be deleted or remove their own role
+	CodeForeign   fault.Code = "userForeign"          // Conflict: the user signs in through single sign-on and has no password
+	CodeRole      fault.Code = "roleUnknown"          // NotFound: unknown role
+	CodeExpired   fault.Code = fault.CodeTokenExpired // Denied: the client must log in again
+	CodeForged    fault.Code = "tokenForged"          // Denied: the token wasn't issued by this server
+	CodeMayNot    fault.Code = "mayNot"               // Denied: the user is authenticated but lacks the permission
 
 	CodeAccessChanged fault.Code = "accessChanged" // Conflict: a user's access or a role is no longer as it was shown
 
