@@ -63,7 +63,7 @@ func (e *encryption) checkRoot(ctx context.Context, r *secret.Root) error {
 	}
 	if why := e.whyBlocked(ctx); why != "" {
 		return missingKey(r, "but would be stored in clear, because not all nodes confirm that they can decrypt it: %s. "+
-			"Start all nodes with the same key and version, or remove a lost one with `nacre cluster remove`, and try again", why)
+			"Start all nodes with the same key and version, or remove a lost one from the cluster, and try again", why)
 	}
 	e.setBlocked("") // or the writes of the restore would go by an earlier answer
 	return nil
