@@ -155,7 +155,8 @@ func TestNodeStartedWithoutQuorumRedirectsClients(t *testing.T) {
 	c.Nodes[0].mustPublish(t, "a", "before")
 	waitContent(t, c, "a", "before")
 	c.stopAll()
-	s := c.start(InDir(c.Nodes[1].Dir), redirectInterval(time.Second), readyTimeout(100*time.Millisecond))
+	// On the same host, one of its new ports could be that of a stopped member, which would then seem to reject it.
+	s := c.start(InDir(c.Nodes[1].Dir), OnOwnHost(), redirectInterval(time.Second), readyTimeout(100*time.Millisecond))
 	await.Until(t, func() error {
 		client, err := rpctest.Dial(t.Context(), s.GRPC, rpctest.Options{})
 		if err != nil {
