@@ -33,10 +33,12 @@ func (c *Config) DeliveryTime() time.Duration { return time.Duration(c.want.Load
 // listen listens as the SDK does: it reports the MD5s of all configurations that may have changed, reads those that have,
 // and reports them again. At its start, it reads before it listens.
 func (a *App) listen(conn *wire.Conn, first bool) error {
-	for i, c := range a.Configs {
-		if first {
+	if first { // before any call can fail, because a retry isn't the first
+		for _, c := range a.Configs {
 			a.configChanged(c.ID)
 		}
+	}
+	for i, c := range a.Configs {
 		if a.md5s[i] == "" { // only this goroutine writes them
 			if err := a.read(conn, c.ID); err != nil {
 				return err
