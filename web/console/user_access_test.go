@@ -93,3 +93,14 @@ func TestUndoOfAccessReturnsSharedRole(t *testing.T) {
 		t.Errorf("after the undo, anna has the roles %v, want developers", roles)
 	}
 }
+
+func TestPagesOfUsersKeepAllNamespacesSelected(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t, servertest.With(withAuth))
+	s.member(t, "dora", "public:*:*", "r")
+	for _, path := range []string{"/console/settings/users", "/console/settings/users/user?user=dora", "/console/settings/users/new"} {
+		if got, want := s.get(path).is(200).linkWith("/console/activity"), "/console/activity?all=1"; got != want {
+			t.Errorf("%s: the menu leads to %s, want %s", path, got, want)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"hash/fnv"
 	"net/url"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -72,10 +73,7 @@ func (r *Request) chooseScope() {
 	if r.User == nil {
 		return
 	}
-	s, remembered := r.section(r.Ctx.Path()), cookie.Get(r.Ctx, cookieAll) != ""
-	if slices.Contains(HomePaths, r.Ctx.Path()) {
-		s = r.section(PathHome)
-	}
+	s, remembered := r.scopeSection(), cookie.Get(r.Ctx, cookieAll) != ""
 	switch {
 	case r.Ctx.Query(paramAll) != "":
 		r.all, r.keepsAll = true, true
@@ -94,6 +92,19 @@ func (r *Request) chooseScope() {
 		life = -1
 	}
 	cookie.Set(r.Ctx, cookieAll, "1", life)
+}
+
+// scopeSection returns the section that decides the scope of the page, or an empty one. A page below a tab of the
+// settings, such as a user's, is about no namespace if its tab isn't.
+func (r *Request) scopeSection() *Section {
+	if slices.Contains(HomePaths, r.Ctx.Path()) {
+		return r.section(PathHome)
+	}
+	own, tab := r.section(r.Ctx.Path()), r.section(path.Dir(r.Ctx.Path()))
+	if own.Path == "" && tab.In == PathSettings && !tab.PerNamespace {
+		return tab
+	}
+	return own
 }
 
 // Scope returns the ID of the namespace that the switcher selects, "" for all namespaces.
