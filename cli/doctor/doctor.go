@@ -185,7 +185,8 @@ func (e *checker) reachable() bool {
 	begin := clock.Mono()
 	switch status, _, err := e.get(e.server, "/livez"); {
 	case err != nil:
-		e.add(stateError, "reachable", "%s", firstLine(e.server.ConnectionError(e.ctx, err)))
+		withFix := strings.ReplaceAll(e.server.ConnectionError(e.ctx, err).Error(), "\n", ". ")
+		e.add(stateError, "reachable", "%s", withFix)
 		return false
 	case status >= http.StatusInternalServerError:
 		e.add(stateError, "reachable", "the proxy at %s reaches no node (status %d): see its log, or set --server to a node", e.server.URL, status)

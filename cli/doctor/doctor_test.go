@@ -286,3 +286,11 @@ func TestDoctorDoesNotBlameThePasswordForAnUnavailableLogin(t *testing.T) {
 		t.Errorf("exit %d: %s", code, out)
 	}
 }
+
+func TestStoppedServerIsToldToStart(t *testing.T) {
+	t.Parallel()
+	_, out, _ := clitest.Run(t, nil, "doctor", "--server", "http://"+porttest.Refusing(t))
+	if want := "Start your server again"; !strings.Contains(out, want) {
+		t.Errorf("doctor printed %q, want the advice %q", out, want)
+	}
+}
