@@ -149,7 +149,7 @@ func (s *Settings) loadDSN(environ []string) *Error {
 		}
 		var err error
 		if *dsn, err = readDSN(*file); err != nil {
-			return wrong(d.FileSetting(), *file, "must be a readable file with the DSN: %s", err)
+			return wrong(d.FileSetting(), *file, "must be a readable file with the DSN: %s", whyUnreadable(err))
 		}
 		s.from[d.Setting] = Source("file " + *file)
 	}

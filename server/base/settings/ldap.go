@@ -25,7 +25,7 @@ func (s Settings) ldapPassword() (string, error) {
 	}
 	text, err := bounded.ReadFile(s.LDAPBindPasswordFile)
 	if err != nil {
-		return "", s.sourced(wrong("ldap-bind-password-file", s.LDAPBindPasswordFile, "must be a readable file: %s", err))
+		return "", s.sourced(wrong("ldap-bind-password-file", s.LDAPBindPasswordFile, "must be a readable file: %s", whyUnreadable(err)))
 	}
 	return strings.TrimRight(decodeText(text), "\r\n"), nil
 }

@@ -44,7 +44,7 @@ func (s Settings) MasterKeys(ctx context.Context) (text, setting string, err err
 	case s.MasterKeyFile != "":
 		b, err := bounded.ReadFile(s.MasterKeyFile)
 		if err != nil {
-			return "", "", s.sourced(wrong("master-key-file", s.MasterKeyFile, "must be a readable file: %s", err))
+			return "", "", s.sourced(wrong("master-key-file", s.MasterKeyFile, "must be a readable file: %s", whyUnreadable(err)))
 		}
 		return masterKeyText(b), "master-key-file", nil
 	case s.MasterKeyCommand != "":

@@ -318,7 +318,7 @@ func (s Settings) Key() ([]byte, error) {
 	if s.ClusterKeyFile != "" {
 		b, err := bounded.ReadFile(s.ClusterKeyFile)
 		if err != nil {
-			return nil, s.sourced(wrong("cluster-key-file", s.ClusterKeyFile, "must be a readable file: %s", err))
+			return nil, s.sourced(wrong("cluster-key-file", s.ClusterKeyFile, "must be a readable file: %s", whyUnreadable(err)))
 		}
 		text = string(b)
 	}
