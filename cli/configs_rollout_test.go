@@ -119,7 +119,7 @@ func TestApplyRollsOutCommitThatAddsFile(t *testing.T) {
 	write(t, files, map[string]string{"g/a": "4", "g/c": "1"})
 	s.Want(0, append(apply, "--request"), "Publish request 1 first; request 2 starts the rollout.")
 	s.Want(0, clitest.Words("request show 1"), "Publish g/c")
-	s.Want(0, clitest.Words("request show 2"), "Roll out g/a", "the rollout sees only crashes")
+	s.Want(0, clitest.Words("request show 2"), "Roll out g/a in the steps 10%, 100%", "the rollout sees only crashes")
 }
 
 func TestRepeatedCommandsNameWhatExists(t *testing.T) {
