@@ -209,7 +209,9 @@ func TestPoliciesHold(t *testing.T) {
 		s.wantTight(false)
 		s.wantListed(out, "changes")
 	})
-	w.run(t, "restore --yes --policies "+unset)
+	if out = w.run(t, "restore --yes --policies "+unset); !regexp.MustCompile(`access +\S+ +this turns its policies off`).MatchString(out) {
+		t.Errorf("the restore must say what the deletion of an access row means, but printed:\n%s", out)
+	}
 	w.each(t, "restore no policies", func(s *policyScene) {
 		if s.Effect == policy.Protects {
 			s.wantTight(false)

@@ -51,7 +51,7 @@ func (r *restore) planExtraPolicy(s *step) {
 	case len(s.policies) == 0:
 		s.State = StateSame
 	case s.policies[0].Applied:
-		s.State = StateDeleted
+		s.State, s.Reason = StateDeleted, "this turns its policies off"
 	default:
 		s.State, s.Reason = StateKept, keptPolicy
 	}
