@@ -261,9 +261,10 @@ var (
 		ID: "master-key-lost", Check: CheckKeys, Severity: Error, Commands: []advice.Command{advice.New("secrets", "rotate")},
 		EN: Text{
 			"The next start won't find the master key, which the data and its backups need: {1}.",
-			"Don't restart. Put the key back where the server can read it, or provide a new one on all nodes and run `nacre secrets rotate`.",
+			"Don't restart. Put the key back where the server can read it. " +
+				"Only if it is lost, provide a new one on all nodes and run `nacre secrets rotate`. A new key opens no earlier backup.",
 		},
-		ZH: Text{"下次启动将找不到主密钥，而数据和备份都依赖它：{1}。", "请勿重启。请恢复该密钥并确保服务器可以读取，或在所有节点上提供新密钥并运行 `nacre secrets rotate`。"},
+		ZH: Text{"下次启动将找不到主密钥，而数据和备份都依赖它：{1}。", "请勿重启。请恢复该密钥并确保服务器可以读取。仅当密钥已丢失时，才在所有节点上提供新密钥并运行 `nacre secrets rotate`。新密钥无法打开之前的备份。"},
 	}
 	NotEncrypted = Kind{
 		ID: "not-encrypted", Check: CheckKeys, Severity: Warning, Quiet: true,
