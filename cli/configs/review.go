@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -18,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/apitypes"
+	"github.com/nacre-server/nacre/server/base/steps"
 	"github.com/nacre-server/nacre/server/content/diff"
 )
 
@@ -156,15 +156,6 @@ func printRequestState(env *command.Env, r *apitypes.ApprovalBody) {
 	}
 }
 
-// percentages returns the steps of a rollout, such as "10%, 100%".
-func percentages(steps []int) string {
-	texts := make([]string, len(steps))
-	for i, percent := range steps {
-		texts[i] = strconv.Itoa(percent) + "%"
-	}
-	return strings.Join(texts, ", ")
-}
-
 func printRequestChange(env *command.Env, ch apitypes.RequestChange) error {
 	name := ch.Group + "/" + ch.DataID
 	if ch.Old == nil || ch.New == nil {
@@ -175,7 +166,7 @@ func printRequestChange(env *command.Env, ch apitypes.RequestChange) error {
 	case ch.Delete:
 		printLine(env, "Delete %s", name)
 	case ch.New.Rollout != nil:
-		printLine(env, "Roll out %s in the steps %s", name, percentages(ch.New.Rollout.Steps))
+		printLine(env, "Roll out %s in the steps %s", name, steps.Join(ch.New.Rollout.Steps, "%", ", "))
 	case ch.GrayName != "":
 		printLine(env, "Publish %s as the canary %s with the rule %s", name, ch.GrayName, ch.New.Rule)
 	default:

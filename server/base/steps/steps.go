@@ -1,9 +1,11 @@
-// Package steps has the defaults and limits of the steps of a guarded rollout, which the server and the command line share.
+// Package steps has the defaults, limits and text of the steps of a guarded rollout, which the server and the command line share.
 package steps
 
 import (
 	"cmp"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -30,4 +32,13 @@ func Check(percents []int, stepMs int64) error {
 		return fault.New(fault.Invalid, "a step of a rollout takes %d ms, must take from 1 second to 24 hours", stepMs)
 	}
 	return nil
+}
+
+// Join returns the percentages as text, each followed by the unit.
+func Join(percents []int, unit, separator string) string {
+	texts := make([]string, len(percents))
+	for i, percent := range percents {
+		texts[i] = strconv.Itoa(percent) + unit
+	}
+	return strings.Join(texts, separator)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/base/steps"
 	"github.com/nacre-server/nacre/server/domain/config"
 	guarded "github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/server/ops"
@@ -18,17 +19,9 @@ import (
 )
 
 // planFields returns the plan in a form as it was typed, or the default.
-func planFields(r *page.Request) (steps, step string) {
+func planFields(r *page.Request) (percents, step string) {
 	plan := guarded.DefaultPlan()
-	return cmp.Or(r.Value("steps"), joinSteps(plan, "", ", ")), cmp.Or(r.Value("step"), stepText(plan))
-}
-
-func joinSteps(p *guarded.Plan, unit, separator string) string {
-	steps := make([]string, len(p.Steps))
-	for i, percent := range p.Steps {
-		steps[i] = strconv.Itoa(percent) + unit
-	}
-	return strings.Join(steps, separator)
+	return cmp.Or(r.Value("steps"), steps.Join(plan.Steps, "", ", ")), cmp.Or(r.Value("step"), stepText(plan))
 }
 
 func stepText(p *guarded.Plan) string {
@@ -37,10 +30,10 @@ func stepText(p *guarded.Plan) string {
 
 // ReadPlan returns the plan of a guarded rollout in a form. Plan.Check refuses what can't be parsed.
 func ReadPlan(r *page.Request) *guarded.Plan {
-	steps, step := planFields(r)
+	percents, step := planFields(r)
 	d, _ := clock.ParseDuration(step)
 	plan := &guarded.Plan{StepMs: d.Milliseconds(), AwaitStart: r.Value("await-start") != ""}
-	for _, text := range resource.SplitList(strings.ReplaceAll(steps, "，", ",")) {
+	for _, text := range resource.SplitList(strings.ReplaceAll(percents, "，", ",")) {
 		percent, _ := strconv.Atoi(strings.TrimSuffix(text, "%"))
 		plan.Steps = append(plan.Steps, percent)
 	}
@@ -113,7 +106,7 @@ func addSizes(r *page.Request, m *publish.Guarded, plan *guarded.Plan, sizes []i
 
 // DescribePlan describes the plan of a guarded rollout.
 func DescribePlan(words *i18n.Words, p *guarded.Plan) string {
-	text := i18n.Fill(publish.TextsIn(words).Plan, joinSteps(p, "%", " → "), stepText(p))
+	text := i18n.Fill(publish.TextsIn(words).Plan, steps.Join(p.Steps, "%", " → "), stepText(p))
 	return text + when(p.AwaitStart, publish.EvidenceTextsIn(words).WaitsForStart)
 }
 
