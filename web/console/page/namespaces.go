@@ -95,13 +95,16 @@ func (r *Request) chooseScope() {
 }
 
 // scopeSection returns the section that decides the scope of the page, or an empty one. A page below a tab of the
-// settings, such as a user's, is about no namespace if its tab isn't. A namespace's own page is about that namespace.
+// settings, such as a user's, has the scope of that tab. A namespace's own page is about that namespace.
 func (r *Request) scopeSection() *Section {
 	if slices.Contains(HomePaths, r.Ctx.Path()) {
 		return r.section(PathHome)
 	}
-	own, tab := r.section(r.Ctx.Path()), r.section(path.Dir(r.Ctx.Path()))
-	if own.Path == "" && tab.In == PathSettings && !tab.PerNamespace && tab.Path != PathNamespaces {
+	own := r.section(r.Ctx.Path())
+	if own.Path != "" {
+		return own
+	}
+	if tab := r.section(path.Dir(r.Ctx.Path())); tab.In == PathSettings && tab.Path != PathNamespaces {
 		return tab
 	}
 	return own
