@@ -262,9 +262,9 @@ var (
 		EN: Text{
 			"The next start won't find the master key, which the data and its backups need: {1}.",
 			"Don't restart. Put the key back where the server can read it. " +
-				"Only if it is lost, provide a new one on all nodes and run `nacre secrets rotate`. A new key opens no earlier backup.",
+				"If it is lost, provide a new one on all nodes and run `nacre secrets rotate`. Recovery from an earlier backup still needs the old key.",
 		},
-		ZH: Text{"下次启动将找不到主密钥，而数据和备份都依赖它：{1}。", "请勿重启。请恢复该密钥并确保服务器可以读取。仅当密钥已丢失时，才在所有节点上提供新密钥并运行 `nacre secrets rotate`。新密钥无法打开之前的备份。"},
+		ZH: Text{"下次启动将找不到主密钥，而数据和备份都依赖它：{1}。", "请勿重启。请恢复该密钥并确保服务器可以读取。如果密钥已丢失，请在所有节点上提供新密钥并运行 `nacre secrets rotate`。从之前的备份恢复仍需要旧密钥。"},
 	}
 	NotEncrypted = Kind{
 		ID: "not-encrypted", Check: CheckKeys, Severity: Warning, Quiet: true,
