@@ -287,7 +287,7 @@ func TestDoctorDoesNotBlameThePasswordForAnUnavailableLogin(t *testing.T) {
 	}
 }
 
-func TestStoppedServerIsToldToStart(t *testing.T) {
+func TestDoctorSaysHowToStartAStoppedServer(t *testing.T) {
 	t.Parallel()
 	_, out, _ := clitest.Run(t, nil, "doctor", "--server", "http://"+porttest.Refusing(t))
 	if want := "Start your server again"; !strings.Contains(out, want) {
