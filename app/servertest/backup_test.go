@@ -43,7 +43,7 @@ func TestBackupRestoresEverything(t *testing.T) {
 	if _, err := s.Configs().Remove(t.Context(), by, config.Key{Namespace: "public", Group: "g", DataID: "app8.yaml"}, "", config.Note{}); err != nil {
 		t.Fatal(err)
 	}
-	before := s.Configs().Revision()
+	before := s.ConfigRevisions()
 	for _, c := range []struct {
 		name string
 		args []string
@@ -60,7 +60,7 @@ func TestBackupRestoresEverything(t *testing.T) {
 			t.Errorf("%s: %d\n%s", c.name, code, out)
 		}
 	}
-	if s.Configs().Revision() != before {
+	if s.ConfigRevisions() != before {
 		t.Error("something was changed")
 	}
 

@@ -39,10 +39,9 @@ func publishApproved(t *testing.T, s *Server, author string) {
 	if r = s.Requests().Get(r.ID); r.Status != review.Published || len(r.Steps) != 3 || r.Steps[2].Number != r.Steps[0].Number+2 || r.Steps[2].User != "bob" {
 		t.Errorf("the request is %+v", r)
 	}
-	revision := s.Configs().Revision()
-	if err := actOn(t, s, "bob", r.ID, ops.ActPublish); err != nil || s.Configs().Revision() != revision {
-		t.Errorf("publishing again returned %v and led from revision %d to %d, want success without a change",
-			err, revision, s.Configs().Revision())
+	before := s.ConfigRevisions()
+	if err := actOn(t, s, "bob", r.ID, ops.ActPublish); err != nil || s.ConfigRevisions() != before || len(s.Requests().Get(r.ID).Steps) != 3 {
+		t.Errorf("publishing again returned %v and led from %s to %s, want success without a change or a step", err, before, s.ConfigRevisions())
 	}
 	for of, user := range map[notify.Type]string{notify.ApprovalRequested: author, notify.ApprovalDecided: "bob", notify.ConfigChanged: author} {
 		if e := h.find(t, of, "").Data; e.Total != 1 || e.Items[0].User != user || e.Items[0].Comment != "why" || e.Items[0].Emergency {

@@ -71,7 +71,7 @@ func startWithWriters(t *testing.T) (*servertest.Server, config.Key, []write) {
 // wantGRPCRefused checks that alice can neither publish nor delete over gRPC, and returns the connection.
 func wantGRPCRefused(t *testing.T, s *servertest.Server, text string) *rpctest.Client {
 	t.Helper()
-	ctx, revision := t.Context(), s.Configs().Revision()
+	ctx, revision := t.Context(), s.ConfigRevisions()
 	client, err := rpctest.Dial(ctx, s.GRPC, rpctest.Options{Setup: rpctest.JavaSetup("prod")})
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ func wantGRPCRefused(t *testing.T, s *servertest.Server, text string) *rpctest.C
 	login := map[string]string{"username": "alice", "password": password}
 	for _, typ := range []string{"ConfigPublishRequest", "ConfigRemoveRequest"} {
 		answer, err := client.CallWith(ctx, typ, login, map[string]any{"dataId": "a", "group": "g", "tenant": "prod", "content": "changed"})
-		if err != nil || s.Configs().Revision() != revision || !strings.Contains(string(answer.Body), text) {
+		if err != nil || s.ConfigRevisions() != revision || !strings.Contains(string(answer.Body), text) {
 			t.Fatalf("%s is answered %s %v", typ, answer.Body, err)
 		}
 	}
@@ -110,9 +110,9 @@ func TestRequiredRolloutHoldsInAllAPIs(t *testing.T) {
 		if createsFile || goesBack {
 			continue
 		}
-		revision := s.Configs().Revision()
+		revision := s.ConfigRevisions()
 		status, answer := send(t, s, loginOf("alice"), w.method, w.target, w.body)
-		if !strings.Contains(answer, refusal) || s.Configs().Revision() != revision {
+		if !strings.Contains(answer, refusal) || s.ConfigRevisions() != revision {
 			t.Errorf("%s %s is answered %d %s", w.method, w.target, status, answer)
 		}
 	}
@@ -150,7 +150,7 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	revision := s.Configs().Revision()
+	revision := s.ConfigRevisions()
 	const key, content = "dataId=a&group=g", "content=changed&type=text"
 	refused := func(user, method, target, body string) {
 		t.Helper()
@@ -158,7 +158,7 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 		if status == http.StatusOK && !strings.Contains(answer, "require an approval") && !strings.Contains(answer, "false") {
 			t.Errorf("%s %s of %s is answered %d %s", method, target, user, status, answer)
 		}
-		if now := s.Configs().Revision(); now != revision {
+		if now := s.ConfigRevisions(); now != revision {
 			t.Fatalf("%s %s of %s changed something: %s", method, target, user, answer)
 		}
 	}
@@ -213,10 +213,10 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 	if err != nil || list[0].Request != first || list[0].User != "alice" || list[0].Set == "" || list[0].Emergency {
 		t.Errorf("%v: the history has %+v", err, list)
 	}
-	revision = s.Configs().Revision()
+	revision = s.ConfigRevisions()
 	act("alice", first, "publish", http.StatusOK)
-	if now := s.Configs().Revision(); now != revision {
-		t.Errorf("publishing the request again led to revision %d, want no change after %d", now, revision)
+	if now := s.ConfigRevisions(); now != revision {
+		t.Errorf("publishing the request again led to %s, want no change after %s", now, revision)
 	}
 	if answer := act("bob", outdated, "approve", http.StatusConflict); !strings.Contains(answer, "changed since") {
 		t.Error(answer)
@@ -224,7 +224,7 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 	if r := s.Requests().Get(outdated); r.Status != review.Open {
 		t.Errorf("a request whose base has changed is %s", r.Status)
 	}
-	revision = s.Configs().Revision() // on MySQL, requests increase it, too
+	revision = s.ConfigRevisions()
 	refused("alice", "POST", "/nacre/v1/changes/revert?set="+list[0].Set, "")
 
 	// Publishing without an approval requires a permission, and is recorded as a separate action in the audit log.
