@@ -374,12 +374,12 @@ func (n *clusterNode) reportAvailability(ctx context.Context, onReady func()) er
 	}
 	if err == nil {
 		onReady()
-		n.members.SetAvailable(true, "")
+		n.members.SetAvailable()
 	}
 	for removed := false; ; {
 		select {
 		case <-ctx.Done():
-			n.members.SetAvailable(false, "it is stopping")
+			n.members.SetStopping()
 			return nil
 		case <-clock.NextTick(time.Second):
 		}
@@ -389,7 +389,7 @@ func (n *clusterNode) reportAvailability(ctx context.Context, onReady func()) er
 		if removed = !removed; removed {
 			n.members.SetRemoved()
 		} else { // the removal was undone, for example because a new leader doesn't know about it
-			n.members.SetAvailable(true, "")
+			n.members.SetAvailable()
 		}
 	}
 }

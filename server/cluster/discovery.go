@@ -355,6 +355,7 @@ func (m *Members) saveRemembered(before []byte) []byte {
 	for _, id := range m.order {
 		w := m.known[id].wire()
 		w.Up = false
+		w.Stopping = false // it may have started again when this is read
 		if !m.known[id].inherited {
 			w.SeenFrom = m.startAddr
 		}

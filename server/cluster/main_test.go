@@ -231,7 +231,7 @@ func (w *testCluster) start(t *testing.T, id string, o options) *node {
 			t.Errorf("forming of %s: %v", id, err)
 		}
 	})
-	n.members.SetAvailable(true, "")
+	n.members.SetAvailable()
 	end := func(leave bool) func() {
 		return func() {
 			w.mu.Lock()

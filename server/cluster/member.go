@@ -64,6 +64,8 @@ type Member struct {
 	Moved bool
 	// Removed is set if the member still runs, but was removed from the cluster.
 	Removed bool
+	// Stopping is set if the member has announced the end of its process. It stays set while the member is down.
+	Stopping bool
 	// Closed is set while new nodes must not join the member's cluster through it.
 	Closed bool
 	// Seen is when the member was last known to be alive, by this node's clock.
@@ -143,22 +145,23 @@ func (c Change) ID() string {
 // wireMember is a member's description of itself in gossip and responses. Gossip limits the JSON to 512
 // bytes.
 type wireMember struct {
-	ID      string `json:"i"`
-	Run     string `json:"r"`
-	Began   int64  `json:"b"`
-	Host    string `json:"h"`
-	Port    int    `json:"p"`
-	GRPC    int    `json:"g"`
-	Peer    int    `json:"e"`
-	Raft    int    `json:"f"`
-	Gossip  int    `json:"o"`
-	Version string `json:"v,omitempty"`
-	Level   int    `json:"l,omitempty"`
-	Cluster string `json:"c,omitempty"`
-	Up      bool   `json:"u,omitempty"`
-	Removed bool   `json:"x,omitempty"`
-	Name    string `json:"n,omitempty"`
-	Closed  bool   `json:"z,omitempty"`
+	ID       string `json:"i"`
+	Run      string `json:"r"`
+	Began    int64  `json:"b"`
+	Host     string `json:"h"`
+	Port     int    `json:"p"`
+	GRPC     int    `json:"g"`
+	Peer     int    `json:"e"`
+	Raft     int    `json:"f"`
+	Gossip   int    `json:"o"`
+	Version  string `json:"v,omitempty"`
+	Level    int    `json:"l,omitempty"`
+	Cluster  string `json:"c,omitempty"`
+	Up       bool   `json:"u,omitempty"`
+	Removed  bool   `json:"x,omitempty"`
+	Name     string `json:"n,omitempty"`
+	Closed   bool   `json:"z,omitempty"`
+	Stopping bool   `json:"t,omitempty"`
 	// The remaining fields are only used in the file in which a node saves the members that it has seen.
 	Moved bool `json:"m,omitempty"`
 	// SeenFrom is the address that this node had when it last saw the member.
@@ -172,7 +175,7 @@ func (m Member) wire() wireMember {
 	return wireMember{
 		ID: m.ID, Run: m.Run, Began: m.startedMs, Host: m.Host, Port: m.Port, GRPC: m.GRPCPort, Peer: m.PeerPort, Raft: m.RaftPort,
 		Gossip: m.GossipPort, Version: m.Version, Level: m.Level, Cluster: m.Cluster, Up: m.State == Up, Removed: m.Removed, Moved: m.Moved,
-		Name: m.Name, Closed: m.Closed,
+		Name: m.Name, Closed: m.Closed, Stopping: m.Stopping,
 	}
 }
 
@@ -180,7 +183,7 @@ func (w wireMember) member() Member {
 	m := Member{
 		ID: w.ID, Run: w.Run, startedMs: w.Began, Host: w.Host, Port: w.Port, GRPCPort: w.GRPC, PeerPort: w.Peer, RaftPort: w.Raft,
 		GossipPort: w.Gossip, Version: w.Version, Level: w.Level, Cluster: w.Cluster, State: Starting, Reason: "starting", Moved: w.Moved,
-		Name: w.Name, Closed: w.Closed,
+		Name: w.Name, Closed: w.Closed, Stopping: w.Stopping,
 	}
 	if w.Up {
 		m.State, m.Reason = Up, ""

@@ -78,6 +78,7 @@ type Members struct {
 	acked      map[string]time.Time  // time of the last answer to a probe, by gossip name
 	known      map[string]Member     // members seen so far, by ID; last state while alive
 	published  map[string]Member     // last published state, by ID
+	losses     map[string]*loss      // of the members that are down, by lossKey
 	list       []candidate
 	refused    []candidate // those that were refused in the last round of discovery
 	unresolved string      // see Unresolved
@@ -134,8 +135,16 @@ func (m *Members) selfMember() Member {
 	return s
 }
 
-// SetAvailable sets whether this node accepts requests. If not, reason says why.
-func (m *Members) SetAvailable(up bool, reason string) { m.setState(up, false, reason) }
+// SetAvailable announces that this node accepts requests.
+func (m *Members) SetAvailable() { m.setState(true, false, "") }
+
+// SetStopping announces that this node accepts no more requests, because its process is about to end.
+func (m *Members) SetStopping() {
+	m.mu.Lock()
+	m.self.Stopping = true
+	m.mu.Unlock()
+	m.setState(false, false, "it is stopping")
+}
 
 // SetRemoved announces that this node accepts no requests, because it was removed from the cluster.
 func (m *Members) SetRemoved() { m.setState(false, true, reasonRemoved) }
@@ -415,6 +424,7 @@ func (m *Members) Run(ctx context.Context) error {
 			m.seek(ctx)
 			if first {
 				close(m.firstSeekDone)
+				all.Go(func() { m.watchLosses(ctx) })
 			}
 			select {
 			case <-ctx.Done():
@@ -431,6 +441,7 @@ func (m *Members) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			all.Wait()
+			m.refresh()             // the other nodes must learn that this one is stopping
 			m.saveRemembered(saved) // a member may have appeared since the last round
 			return m.gossip.leave()
 		case <-m.wake:

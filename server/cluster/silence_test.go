@@ -1,0 +1,89 @@
+package cluster
+
+import (
+	"net"
+	"testing"
+	"time"
+
+	"github.com/nacre-server/nacre/internal/testutil/await"
+)
+
+// threeMembers returns a cluster whose first node sees the others as up.
+func threeMembers(t *testing.T) (a, b, c *node) {
+	t.Helper()
+	var w testCluster
+	a, b, c = w.start(t, "a", options{cluster: "1"}), w.start(t, "b", options{cluster: "1"}), w.start(t, "c", options{cluster: "1"})
+	writeMemberLists(t, []*node{a, b, c}, a, b, c)
+	await.Until(t, func() error { return a.checkStates(map[string]State{"b": Up, "c": Up}) })
+	<-a.members.FirstSeekDone()
+	return a, b, c
+}
+
+// keepPortOpen accepts connections at the address of a node that has ended, as a node does that is cut off.
+func keepPortOpen(t *testing.T, n *node) net.Listener {
+	t.Helper()
+	ln, err := net.Listen("tcp", n.members.Self().Addr())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = ln.Close() })
+	return ln
+}
+
+// expectSilent waits until the nodes with these IDs are down, checks their ports, and expects a result of HasSilent.
+func (n *node) expectSilent(t *testing.T, want bool, ids ...string) {
+	t.Helper()
+	for _, id := range ids {
+		await.True(t, id+" is down", func() bool {
+			o, _ := n.members.Get(id)
+			return o.State == Down
+		})
+	}
+	await.True(t, "the node knows whether a member is silent", func() bool {
+		n.members.checkSilent(t.Context())
+		return n.members.HasSilent(time.Hour) == want
+	})
+}
+
+func TestMemberIsSilentUntilItsPortsRefuse(t *testing.T) {
+	t.Parallel()
+	a, _, c := threeMembers(t)
+	c.kill()
+	port := keepPortOpen(t, c)
+	a.expectSilent(t, true, "c")
+	if a.members.HasSilent(0) {
+		t.Error("the member must not count as silent after the limit")
+	}
+	_ = port.Close()
+	a.expectSilent(t, false, "c")
+	keepPortOpen(t, c) // it starts again
+	a.expectSilent(t, false, "c")
+}
+
+func TestMemberThatAnnouncedItsEndIsNotSilent(t *testing.T) {
+	t.Parallel()
+	a, _, c := threeMembers(t)
+	c.members.SetStopping()
+	await.True(t, "the announcement has arrived", func() bool {
+		o, _ := a.members.Get("c")
+		return o.Stopping
+	})
+	c.stop()
+	keepPortOpen(t, c)
+	a.expectSilent(t, false, "c")
+}
+
+func TestRefusalProvesNothingWithoutAMajority(t *testing.T) {
+	t.Parallel()
+	a, b, c := threeMembers(t)
+	b.kill()
+	port := keepPortOpen(t, b)
+	c.kill()
+	a.expectSilent(t, true, "b", "c")
+	_ = port.Close()
+	a.expectSilent(t, true, "b", "c")
+	a.members.Forget("b")
+	a.members.Forget("c")
+	writeMemberLists(t, []*node{a}, a)
+	a.expectSilent(t, false)
+}
