@@ -22,6 +22,11 @@ func (s *Server) admitsClients() bool {
 	return s.checkOpen() == nil && !s.redirector.RejectsClients()
 }
 
+// isMemberSilent implements naming.Config.IsMemberSilent.
+func (s *Server) isMemberSilent() bool {
+	return s.cluster != nil && s.cluster.members.HasSilent(s.settings.InstanceHold)
+}
+
 // sdkConnections implements redirect.Redirector.Connections.
 func (s *Server) sdkConnections() (sdks []redirect.Connection) {
 	for _, c := range s.rpc.Conns() {

@@ -139,6 +139,7 @@ func (s *Server) buildDomains() *domainStates {
 		Hold: set.InstanceHold, Log: s.opts.Log, BeatGrace: s.opts.BeatGrace,
 		Probe:             s.probeInstance,
 		AdmitsClients:     s.admitsClients,
+		IsMemberSilent:    s.isMemberSilent,
 		OtherNodes:        func(ctx context.Context) []naming.Silence { return s.nodes.OtherSilences(ctx) },
 		Strong:            func(ctx context.Context) error { return s.confirmer.Strong(ctx) },
 		IsCurrent:         func() bool { return s.backend != nil && s.backend.AppliesPromptly() },

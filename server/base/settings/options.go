@@ -218,7 +218,7 @@ var options = []option{
 		func(s *Settings) *string { return &s.HealthQuery }),
 	secret(text("health-query-url", "URL", "", "Prometheus server that evaluates health-query, such as http://user:password@prometheus:9090.",
 		func(s *Settings) *string { return &s.HealthQueryURL })),
-	duration("instance-hold", "5m0s", "How long instances stay listed at most if they have lost their node but accept connections, or if many fall silent at once; 0s turns this protection off.",
+	duration("instance-hold", "5m0s", "How long instances stay listed at most if they accept connections while a node is silent, or if many fall silent at once; 0s turns this protection off.",
 		func(s *Settings) *time.Duration { return &s.InstanceHold }),
 	number("long-poll-max-waiting", "100000", "Maximum number of concurrent long polls; each uses a few KiB of memory.",
 		func(s *Settings) *int { return &s.LongPollMaxWaiting }),

@@ -90,7 +90,7 @@ func (s *Sync) compare(ctx context.Context, peer, node string, incarnation uint6
 		}
 		src.RemoveMissing(node, now, out.GetAsOf(), func(id string) bool { return covered[bucketOf(hashOf(id))] }, listed)
 		if left := out.GetLeftMs(); left != 0 {
-			src.MarkRunDown(node, now, naming.UnprobedGrace-time.Duration(left)*time.Millisecond)
+			src.MarkRunDown(node, now, naming.ReturnTime-time.Duration(left)*time.Millisecond)
 		}
 		if out.GetWhole() {
 			src.MarkComplete(node, now, out.GetAsOf())

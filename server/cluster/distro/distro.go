@@ -119,7 +119,7 @@ const (
 	methodAsk     = "distro/ask"
 )
 
-// checkInterval is how often to look for nodes that are down and clients that have expired. rebalanceInterval is
+// checkInterval is how often to look for nodes that are down. rebalanceInterval is
 // how often to move clients to the nodes that should own them.
 const (
 	checkInterval     = time.Second
@@ -170,7 +170,7 @@ func (s *Sync) Ready() <-chan struct{} { return s.ready }
 
 // Run loads clients from the other nodes, and then replicates clients until ctx ends. After that, this node
 // reports no more changes. Its clients lose their connections when the node stops, but the other nodes must
-// not remove them yet: the clients need time to connect to another node; see naming.Grace. Call Run once.
+// not remove them yet: the clients need time to connect to another node; see naming.ReturnTime. Call Run once.
 func (s *Sync) Run(ctx context.Context) error {
 	defer s.ended.Store(true)
 	s.load(ctx)
@@ -223,7 +223,7 @@ func (s *Sync) alive() map[string]bool {
 }
 
 // checkMembers is called when nodes may have gone up or down. It starts to replicate with nodes that are up,
-// and makes the clients of nodes that are down expire.
+// and marks the clients of nodes that are down as absent.
 func (s *Sync) checkMembers(ctx context.Context, all *sync.WaitGroup) {
 	alive := s.alive()
 	s.mu.Lock()
@@ -244,8 +244,7 @@ func (s *Sync) checkMembers(ctx context.Context, all *sync.WaitGroup) {
 	s.mu.Unlock()
 	for _, h := range s.cfg.Source.CopiedRuns() {
 		if h.DownFor == 0 && !alive[h.Node] {
-			s.cfg.Log.Info("node down, keeping its clients until they register on another node", "node", h.Node, "clients", h.Clients,
-				"timeout", naming.Grace)
+			s.cfg.Log.Info("node down, keeping its clients until they register on another node", "node", h.Node, "clients", h.Clients)
 			s.cfg.Source.MarkDown(h.Node)
 		}
 	}

@@ -47,7 +47,7 @@ func (s *Sync) handleCompare(_ context.Context, _ string, body []byte) ([]byte, 
 	}
 	out := &distropb.Compared{Known: true, Incarnation: local.Incarnation, AsOf: local.AsOf, Whole: true, NewestRefMs: local.NewestRefMs}
 	if h, ok := s.copiedRun(node, local.Incarnation); ok && h.DownFor > 0 {
-		out.LeftMs = cmp.Or((naming.UnprobedGrace - h.DownFor).Milliseconds(), -1)
+		out.LeftMs = cmp.Or((naming.ReturnTime - h.DownFor).Milliseconds(), -1)
 	}
 	remoteSums := m.GetSums()
 	if len(remoteSums) != buckets || m.GetHeld() != local.Incarnation {

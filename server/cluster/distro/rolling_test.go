@@ -150,8 +150,9 @@ func TestEndedRunDoesNotEndTheNextRunOfItsNode(t *testing.T) {
 		if _, err := n2.sync.compare(t.Context(), "n3", "n1", ended); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(naming.Grace)
-		n2.Copies().Expire()
+		ctx, stop := context.WithTimeout(t.Context(), naming.Grace+time.Second)
+		defer stop()
+		_ = n2.Run(ctx) // it returns no errors
 		n2.expect(k, "2 ")
 	})
 }

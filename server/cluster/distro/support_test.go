@@ -78,6 +78,7 @@ func (g *testCluster) start(id string) *node {
 	c := naming.Config{Node: id}
 	if g.reach != nil {
 		c.Hold = testHold
+		c.IsMemberSilent = func() bool { return len(n.Alive()) < len(g.order)-1 }
 		c.Probe = func(_ context.Context, address string) naming.Answer {
 			g.mu.Lock()
 			defer g.mu.Unlock()
@@ -278,7 +279,7 @@ func instanceAt(port int) naming.Instance {
 }
 
 func (n *node) connect(id string) *naming.Session {
-	return n.Open(naming.Client{ID: id, IP: "10.0.0.1"}, nil)
+	return n.Open(naming.Client{ID: id, IP: "10.0.0.1", SDK: "Nacos-Java-Client:v3.1.1"}, nil)
 }
 
 func (n *node) register(s *naming.Session, k naming.Key, port int) {

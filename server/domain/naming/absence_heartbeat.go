@@ -3,74 +3,59 @@ package naming
 import "time"
 
 // A client without a connection doesn't notice that its node is cut off, because that node still answers its
-// heartbeats. While a node is down, an instance whose heartbeats are missing is therefore probed, and each accepted
-// connection counts as a heartbeat.
+// heartbeats. So an instance whose heartbeats time out is absent if a member has been silent since the last one, or if
+// the timeout may be part of a mass failure. It stays healthy meanwhile, and its timer is not set.
 
-// probeTargets returns the instances of this node that may be sending their heartbeats to a node that is down.
-func (h *HTTPClients) probeTargets() (targets []probeTarget) {
-	r := h.r
-	if _, isNodeDown := r.copies.lastNodeLoss(); !isNodeDown {
-		return nil
+// becomeAbsent begins the absence of an instance whose heartbeats have timed out, and reports whether there is a reason
+// for one. The caller holds the service's lock.
+func (p *publication) becomeAbsent(lastHeard int64) bool {
+	r := p.service.registry
+	a := r.newAbsence(p, heartbeatsStopped, lastHeard)
+	if !a.facts().needsProbe() && (p.session.local.Load() || !r.Hold.possible()) {
+		return false
 	}
-	now := r.mono()
-	var late []*publication
-	earliest := now
-	r.copies.each(func(c *Session) {
-		for _, p := range c.publications() {
-			if p.missesHeartbeat(now) {
-				late = append(late, p)
-				earliest = min(earliest, p.heartbeatDueAt())
-			}
-		}
-	})
-	if len(late) == 0 {
-		return nil
-	}
-	newcomers := r.newcomersSince(earliest)
-	for _, p := range late {
-		client := p.session.client
-		at := addr{client.IP, client.Port}
-		if client.Port == 0 || newcomers.tookAddress(at, p.heartbeatDueAt()) {
-			continue
-		}
-		address := InstanceID{IP: client.IP, Port: client.Port}.Address()
-		targets = append(targets, probeTarget{[]string{address}, func(a Answer) {
-			if a == Accepts {
-				p.substituteHeartbeat(now)
-			}
-		}})
-	}
-	return targets
+	p.heartbeat.absence.Store(a)
+	r.absences.add(a)
+	return true
 }
 
-// heartbeatDueAt returns the registry time at which the client should have sent its next heartbeat. Until then nothing
-// suggests that its process is gone, so a service that registers at its address counts as one of the same process.
-func (p *publication) heartbeatDueAt() int64 {
+// hasReturned implements absentee.
+func (p *publication) hasReturned(a *absence) bool {
+	return p.heartbeat.last.Load() > a.since.Load() || p.countInstances() == 0
+}
+
+// countInstances implements absentee.
+func (p *publication) countInstances() int {
+	p.service.mu.Lock()
+	defer p.service.mu.Unlock()
+	return len(p.entries)
+}
+
+// addresses implements absentee.
+func (p *publication) addresses() []string {
+	return addr{p.session.client.IP, p.session.client.Port}.probed()
+}
+
+// dropReused implements absentee. Until a heartbeat is due, nothing suggests that the process is gone, so a service that
+// registers at its address counts as one of the same process.
+func (p *publication) dropReused(a *absence, found newcomers) {
 	intervalMs := p.service.registry.switches.Get().ClientBeatInterval
 	if times := p.heartbeat.settings.Load(); times.CustomInterval {
 		intervalMs = times.IntervalMs
 	}
-	return p.heartbeat.received.Load() + intervalMs*int64(time.Millisecond)
-}
-
-// missesHeartbeat reports whether a healthy instance is so late that it may time out before the next round of probes
-// has ended.
-func (p *publication) missesHeartbeat(now int64) bool {
-	b := p.heartbeat
-	if b == nil || b.unhealthy.Load() || b.heldAt.Load() != 0 {
-		return false
+	dueAt := a.since.Load() + intervalMs*int64(time.Millisecond)
+	if c := p.session.client; found.tookAddress(addr{c.IP, c.Port}, dueAt) {
+		a.end()
 	}
-	times := b.settings.Load()
-	timeout := time.Duration(min(times.TimeoutMs, times.DeleteMs)) * time.Millisecond
-	quiet := time.Duration(now - b.last.Load())
-	return quiet > max(timeout-2*probeInterval, timeout/3)
 }
 
-// substituteHeartbeat counts a probe that began at the given registry time as a heartbeat. The instance is
-// unconfirmed, as after a takeover.
-func (p *publication) substituteHeartbeat(at int64) {
+// endAbsence implements absentee. The timeouts of the instance apply again.
+func (p *publication) endAbsence(a *absence) {
+	r := p.service.registry
 	p.service.mu.Lock()
-	defer p.service.mu.Unlock()
-	raiseTo(&p.heartbeat.last, at)
-	p.service.takenOverAt = p.service.registry.mono()
+	defer r.release(p.service)
+	if p.heartbeat.absence.CompareAndSwap(a, nil) {
+		p.announce(nil)
+		r.HTTP.checkHeartbeatLocked(p, r.mono(), false)
+	}
 }

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/nacre-server/nacre/server/base/clock"
 )
 
 // Answer is the result of connecting to the port of an instance.
@@ -26,7 +24,7 @@ const (
 )
 
 const (
-	// probeInterval is the pause between two rounds of probes.
+	// probeInterval is how often an absent client is probed.
 	probeInterval = 5 * time.Second
 	// maxProbes is the maximum number of concurrent probes.
 	maxProbes = 256
@@ -35,58 +33,51 @@ const (
 	maxProbedAddresses = 3
 )
 
-// probeTarget is a client whose instances are absent.
-type probeTarget struct {
-	// addresses are the host:port of some of its instances. The list is empty if no instance has a port.
-	addresses []string
-	record    func(Answer)
+// prober connects to the ports of absent clients.
+type prober struct {
+	registry *Registry
+	slots    chan struct{}
+	running  sync.WaitGroup
 }
 
-// probeAbsent probes the absent instances regularly until ctx ends. A client that has just left this node is probed
-// without waiting for the next round. The loss of a node starts a round, because heartbeats may be about to time out.
-func (r *Registry) probeAbsent(ctx context.Context) {
-	lastRound := r.mono()
-	nextRound := lastRound + int64(probeInterval)
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-clock.NextTick(absenceInterval):
+func newProber(r *Registry) *prober {
+	return &prober{registry: r, slots: make(chan struct{}, maxProbes)}
+}
+
+// startDue starts the probes that are due. They may have to wait for a slot, but an instance stays until its first
+// probe has ended, so thousands of silent addresses can't cost a reachable one its place.
+func (p *prober) startDue(ctx context.Context, all []*absence) {
+	now := p.registry.mono()
+	var due []*absence
+	for _, a := range all {
+		if p.registry.cfg.Probe != nil && now >= a.probeAt && a.facts().needsProbe() && !a.isProbing.Swap(true) {
+			a.probeAt = now + int64(probeInterval-absenceInterval/2) // the tick that is nearest to the end of the interval
+			due = append(due, a)
 		}
-		lostAt, isNodeDown := r.copies.lastNodeLoss()
-		isNewLoss := isNodeDown && lostAt >= lastRound
-		if r.mono() < nextRound && !isNewLoss {
-			wasProbed := func(c *Session) bool { return c.lastAnswer() != notProbed }
-			r.probeAll(ctx, targetsOf(slices.DeleteFunc(r.moved.all(), wasProbed)))
-			continue
+	}
+	if len(due) == 0 {
+		return
+	}
+	p.running.Go(func() {
+		for _, a := range due {
+			p.slots <- struct{}{}
+			p.running.Go(func() {
+				defer func() { <-p.slots }()
+				p.probeClient(ctx, a)
+			})
 		}
-		lastRound = r.mono()
-		r.probeAll(ctx, slices.Concat(r.HTTP.probeTargets(), r.remembered.probeTargets(), targetsOf(r.absentSessions())))
-		nextRound = r.mono() + int64(probeInterval)
-	}
+	})
 }
 
-func targetsOf(clients []*Session) (targets []probeTarget) {
-	for _, c := range clients {
-		targets = append(targets, probeTarget{c.addresses(), c.setAnswer})
+func (p *prober) probeClient(ctx context.Context, a *absence) {
+	defer a.isProbing.Store(false)
+	answer := p.registry.probe(ctx, a.client.addresses())
+	if ctx.Err() != nil {
+		return
 	}
-	return targets
-}
-
-// probeAll probes the targets, and returns when it has recorded all answers.
-func (r *Registry) probeAll(ctx context.Context, targets []probeTarget) {
-	var probes sync.WaitGroup
-	slots := make(chan struct{}, maxProbes)
-	for _, target := range targets {
-		slots <- struct{}{}
-		probes.Go(func() {
-			defer func() { <-slots }()
-			if answer := r.probe(ctx, target.addresses); ctx.Err() == nil {
-				target.record(answer)
-			}
-		})
+	if a.answer.Store(uint32(answer)); a.isOverdue() {
+		p.registry.absences.requestReview()
 	}
-	probes.Wait()
 }
 
 // probe returns Accepts if one of the addresses does, and Unprobeable if none of them can be probed. Each is tried
@@ -106,12 +97,15 @@ func (r *Registry) probe(ctx context.Context, addresses []string) Answer {
 	return result
 }
 
-func (c *Session) setAnswer(a Answer) { c.answer.Store(uint32(a)) }
+// probed returns the address to probe, or none if it has no port.
+func (a addr) probed() []string {
+	if a.port == 0 {
+		return nil
+	}
+	return []string{InstanceID{IP: a.ip, Port: a.port}.Address()}
+}
 
-// lastAnswer returns the result of the last probe since the client became absent.
-func (c *Session) lastAnswer() Answer { return Answer(c.answer.Load()) }
-
-// addresses returns up to maxProbedAddresses different addresses of instances that the client published.
+// addresses implements absentee. It returns up to maxProbedAddresses different addresses of instances that the client published.
 func (c *Session) addresses() (list []string) {
 	for _, p := range c.publications() {
 		p.service.mu.Lock()

@@ -1,13 +1,14 @@
 package naming
 
 import (
-	"math"
+	"net"
 	"slices"
 )
 
 // Addresses of pods are reused. If an unknown instance registers at the address of an absent one, a probe would reach
 // the new process, so the absent instance is removed. A client that returns doesn't count: it may have several services
-// at its address, and registers them one after the other.
+// at its address, and registers them one after the other. Neither does a client that registers another address than its
+// own, because several services may share that of a balancer.
 
 const reasonAddressReused = "another service registered at its address"
 
@@ -49,8 +50,8 @@ func (n newcomers) tookAddress(a addr, lastSeen int64) bool {
 	return found && at > lastSeen
 }
 
-// newcomersSince passes over all instances, and returns those that have arrived after a registry time.
-func (r *Registry) newcomersSince(since int64) newcomers {
+// findNewcomers passes over all instances.
+func (r *Registry) findNewcomers() newcomers {
 	found := make(newcomers)
 	for _, k := range r.Queries.keys() {
 		s := r.lock(&k)
@@ -58,7 +59,7 @@ func (r *Registry) newcomersSince(since int64) newcomers {
 			continue
 		}
 		for _, e := range s.sorted {
-			if at := e.pub.arrivedAt; at > since && e.isNewcomer() {
+			if at := e.pub.arrivedAt; at != 0 && e.isNewcomer() {
 				a := addrOfInstance(e.registered)
 				found[a] = max(found[a], at)
 			}
@@ -73,50 +74,46 @@ func (e *entry) isNewcomer() bool {
 	if !e.registered.Ephemeral || e.registered.Port == 0 || e.orphaned() {
 		return false
 	}
-	return e.pub.session.returnedAt.Load() == 0
+	return e.pub.session.returnedAt.Load() == 0 && e.pub.session.runsAt(e.registered.IP)
 }
 
-// lastContact returns the registry time at which an absent client was last known to be connected.
-func (c *Session) lastContact() int64 {
-	if c.table != nil {
-		return c.table.heardAt.Load()
+// runsAt reports whether the client is known to run at an IP address.
+func (c *Session) runsAt(ip string) bool {
+	if c.client.Kind == HeartbeatClient {
+		return c.registersItself.Load()
 	}
-	return c.move.Load().at
+	socketIP, _, _ := net.SplitHostPort(c.client.Remote)
+	return ip == c.client.IP || ip == socketIP
 }
 
 // dropReusedAddresses removes the absent instances whose addresses belong to new processes.
-func (r *Registry) dropReusedAddresses() {
-	absent := r.absentSessions()
-	earliest := int64(math.MaxInt64)
-	for _, c := range absent {
-		earliest = min(earliest, c.lastContact())
-	}
-	if r.remembered.active.Load() {
-		earliest = 0
-	} else if len(absent) == 0 {
+func (r *Registry) dropReusedAddresses(all []*absence) {
+	all = slices.DeleteFunc(slices.Clone(all), func(a *absence) bool { return !a.facts().needsProbe() })
+	if len(all) == 0 {
 		return
 	}
-	found := r.newcomersSince(earliest)
-	if len(found) == 0 {
-		return
-	}
-	r.forgetIf(func(a addr) bool { return found.tookAddress(a, 0) })
-	for _, c := range absent {
-		for _, p := range c.publications() {
-			p.dropReused(found)
-		}
+	found := r.findNewcomers()
+	for _, a := range all {
+		a.client.dropReused(a, found)
 	}
 }
 
-func (p *publication) dropReused(found newcomers) {
-	s, c := p.service, p.session
-	s.mu.Lock()
-	defer s.registry.release(s)
-	var reused []*entry
-	for _, e := range p.entries {
-		if e.orphaned() && found.tookAddress(addrOfInstance(e.registered), c.lastContact()) {
-			reused = append(reused, e)
-		}
+// dropReused implements absentee.
+func (c *Session) dropReused(a *absence, found newcomers) {
+	lastContact := a.since.Load()
+	if c.table != nil {
+		lastContact = c.table.heardAt.Load() // the loss of its node was noticed later
 	}
-	s.dropMoved(reused, reasonAddressReused, c.client.ID)
+	for _, p := range c.publications() {
+		s := p.service
+		s.mu.Lock()
+		var reused []*entry
+		for _, e := range p.entries {
+			if e.orphaned() && found.tookAddress(addrOfInstance(e.registered), lastContact) {
+				reused = append(reused, e)
+			}
+		}
+		s.dropMoved(reused, reasonAddressReused, c.client.ID)
+		s.registry.release(s)
+	}
 }

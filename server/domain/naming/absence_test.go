@@ -2,7 +2,12 @@ package naming
 
 import (
 	"context"
+	"fmt"
+	"log/slog"
+	"regexp"
+	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -27,30 +32,33 @@ func (w *testRegistry) remember(k Key, ports ...int) {
 	w.Remember([]ServiceInstances{known})
 }
 
-// startNode returns a running node of a cluster, which also expires copies, as package distro makes it do.
+// startNode returns a running node of a cluster.
 func startNode(t *testing.T, c Config) *testRegistry {
 	c.Node = "n2"
 	w := newTestRegistry(t, c)
 	w.Copies()
 	t.Cleanup(w.run())
-	go func() {
-		for {
-			select {
-			case <-t.Context().Done():
-				return
-			case <-time.After(time.Second):
-				w.Copies().Expire()
-			}
-		}
-	}()
 	return w
 }
 
+const (
+	javaSDK   = "Nacos-Java-Client:v3.1.1"
+	pythonSDK = "Nacos-Python-Client:v3.2.0"
+)
+
+// silentUntil returns a Config.IsMemberSilent for a member that is silent from now on, for some time.
+func silentUntil(d time.Duration) func() bool {
+	end := time.Now().Add(d)
+	return func() bool { return time.Now().Before(end) }
+}
+
 // copyFromPeer lets a client register port 1 in each service on another node, n1.
-func (w *testRegistry) copyFromPeer(services ...Key) {
+func (w *testRegistry) copyFromPeer(services ...Key) { w.copyWithSDK(javaSDK, services...) }
+
+func (w *testRegistry) copyWithSDK(sdk string, services ...Key) {
 	peer := newTestRegistry(w.t, Config{Node: "n1"})
 	peer.Copies()
-	c, _ := peer.connect("before")
+	c := peer.Open(Client{ID: "before", SDK: sdk}, nil)
 	for _, k := range services {
 		w.must(c.Register(k, at(1)))
 	}
@@ -72,8 +80,12 @@ var waysToLoseSight = map[string]func(w *testRegistry, services ...Key){
 		w.copyFromPeer(services...)
 		w.Copies().MarkDown("n1")
 	},
-	"move":        func(w *testRegistry, services ...Key) { w.moveAway("Nacos-Java-Client:v3.1.1", services...) },
-	"Python move": func(w *testRegistry, services ...Key) { w.moveAway("Nacos-Python-Client:v3.2.0", services...) },
+	"Python's node loss": func(w *testRegistry, services ...Key) {
+		w.copyWithSDK(pythonSDK, services...)
+		w.Copies().MarkDown("n1")
+	},
+	"move":        func(w *testRegistry, services ...Key) { w.moveAway(javaSDK, services...) },
+	"Python move": func(w *testRegistry, services ...Key) { w.moveAway(pythonSDK, services...) },
 	"restart": func(w *testRegistry, services ...Key) {
 		var all []ServiceInstances
 		for _, k := range services {
@@ -100,30 +112,34 @@ func TestAbsentInstanceStaysByItsAnswer(t *testing.T) {
 	const s = time.Second
 	for _, c := range []struct {
 		absence, port string
-		hold, want    time.Duration
+		// silence is how long a member is silent.
+		hold, silence, want time.Duration
 	}{
-		{"node loss", "accepts", absenceHold, absenceHold},
-		{"node loss", "accepts", 40 * s, 40 * s},
-		{"node loss", "accepts", 0, 65 * s},
-		{"node loss", "refuses", absenceHold, 15 * s},
-		{"node loss", "is silent", absenceHold, 15 * s},
-		{"node loss", "is unprobeable", absenceHold, 65 * s},
-		{"move", "accepts", absenceHold, absenceHold},
-		{"move", "refuses", absenceHold, 5 * s},
-		{"move", "is silent", absenceHold, 15 * s},
-		{"Python move", "is silent", absenceHold, 65 * s},
-		{"move", "is unprobeable", absenceHold, 15 * s},
-		{"Python move", "is unprobeable", absenceHold, 65 * s},
-		{"restart", "accepts", absenceHold, absenceHold},
-		{"restart", "accepts", 0, 30 * s},
-		{"restart", "refuses", absenceHold, 10 * s},
-		{"restart", "is silent", absenceHold, 30 * s},
-		{"restart", "is unprobeable", absenceHold, 30 * s},
+		{"node loss", "accepts", absenceHold, 0, 65 * s},
+		{"node loss", "accepts", absenceHold, 30 * s, 94 * s}, // it is last seen silent after 29 s
+		{"node loss", "accepts", absenceHold, time.Hour, absenceHold},
+		{"node loss", "accepts", 40 * s, 40 * s, 65 * s},
+		{"node loss", "accepts", 0, 0, 65 * s},
+		{"node loss", "refuses", absenceHold, time.Hour, 10 * s},
+		{"node loss", "is silent", absenceHold, time.Hour, 15 * s},
+		{"node loss", "is unprobeable", absenceHold, time.Hour, 65 * s},
+		{"Python's node loss", "is silent", absenceHold, 0, 65 * s},
+		{"move", "accepts", absenceHold, 0, 65 * s},
+		{"move", "accepts", absenceHold, time.Hour, absenceHold},
+		{"move", "refuses", absenceHold, 0, 10 * s},
+		{"move", "is silent", absenceHold, 0, 15 * s},
+		{"move", "is unprobeable", absenceHold, 0, 65 * s},
+		{"Python move", "is silent", absenceHold, 0, 65 * s},
+		{"restart", "accepts", absenceHold, 0, 65 * s},
+		{"restart", "accepts", absenceHold, time.Hour, absenceHold},
+		{"restart", "refuses", absenceHold, 0, 10 * s},
+		{"restart", "is silent", absenceHold, 0, 65 * s},
+		{"restart", "is unprobeable", absenceHold, 0, 65 * s},
 	} {
 		answer := map[string]Answer{"accepts": Accepts, "refuses": Refuses, "is silent": NoAnswer, "is unprobeable": Unprobeable}[c.port]
-		t.Run(c.absence+", the port "+c.port+", hold "+c.hold.String(), func(t *testing.T) {
+		t.Run(fmt.Sprintf("%s, the port %s, hold %s, silence %s", c.absence, c.port, c.hold, c.silence), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := startNode(t, Config{Hold: c.hold, Probe: always(answer)})
+				w := startNode(t, Config{Hold: c.hold, Probe: always(answer), IsMemberSilent: silentUntil(c.silence)})
 				waysToLoseSight[c.absence](w, key("orders"))
 				w.expectListedFor(key("orders"), c.want)
 			})
@@ -131,13 +147,13 @@ func TestAbsentInstanceStaysByItsAnswer(t *testing.T) {
 	}
 }
 
-// forEachAbsence runs a test on a node whose instances accept connections until `dead` is set.
+// forEachAbsence runs a test on a node whose instances accept connections until `dead` is set, while a member is silent.
 func forEachAbsence(t *testing.T, test func(w *testRegistry, dead *atomic.Bool), services ...Key) {
 	for name, makeAbsent := range waysToLoseSight {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var dead atomic.Bool
-				w := startNode(t, Config{Hold: absenceHold, Probe: func(context.Context, string) Answer {
+				w := startNode(t, Config{Hold: absenceHold, IsMemberSilent: silentUntil(time.Hour), Probe: func(context.Context, string) Answer {
 					if dead.Load() {
 						return Refuses
 					}
@@ -186,6 +202,26 @@ func TestNewServiceAtTheAddressEndsAnAbsence(t *testing.T) {
 	}, key("orders"))
 }
 
+func TestNewServiceBehindTheSameBalancerEndsNoAbsence(t *testing.T) {
+	forEachAbsence(t, func(w *testRegistry, _ *atomic.Bool) {
+		c := w.Open(Client{ID: "elsewhere", IP: "10.0.9.9"}, nil)
+		w.must(c.Register(key("billing"), at(1)))
+		w.must(w.HTTP.Register(Actor{IP: "10.0.9.8"}, key("stock"), at(1)))
+		time.Sleep(time.Minute)
+		w.expect(key("orders"), Query{}, "1 ")
+	}, key("orders"))
+}
+
+func TestNewServiceWithHeartbeatsOnAnotherNodeEndsAnAbsence(t *testing.T) {
+	forEachAbsence(t, func(w *testRegistry, _ *atomic.Bool) {
+		other := newTestRegistry(w.t, Config{Node: "n3"})
+		other.Copies()
+		w.must(other.HTTP.Register(Actor{IP: at(1).IP}, key("billing"), at(1)))
+		w.merge(other.pendingMessages()...)
+		w.expectListedFor(key("orders"), 0)
+	}, key("orders"))
+}
+
 func TestReturningClientKeepsItsOtherServices(t *testing.T) {
 	orders, stock := key("orders"), key("stock")
 	forEachAbsence(t, func(w *testRegistry, _ *atomic.Bool) {
@@ -205,7 +241,7 @@ func TestOlderConnectionOfTheSameProcessIsNoNewService(t *testing.T) {
 		w.must(c.Register(key("stock"), at(1)))
 		time.Sleep(time.Second)
 		waysToLoseSight["node loss"](w, key("orders"))
-		w.expectListedFor(key("orders"), absenceHold)
+		w.expectListedFor(key("orders"), ReturnTime)
 	})
 }
 
@@ -229,7 +265,7 @@ func TestSecondReconnectionLeavesNoGap(t *testing.T) {
 		w.must(abandoned.Register(k, at(1)))
 		time.Sleep(time.Second)
 		abandoned.Disconnect()
-		time.Sleep(time.Minute)
+		time.Sleep(3 * time.Second) // Java's interval
 		w.expect(k, Query{}, "1 ")
 
 		last, _ := w.connect("last")
@@ -240,15 +276,14 @@ func TestSecondReconnectionLeavesNoGap(t *testing.T) {
 	}, k)
 }
 
-func TestCrashRightAfterAReturnIsNoticedSoon(t *testing.T) {
+func TestCrashRightAfterAReturnIsNoticedSoonBehindAnOpenPort(t *testing.T) {
 	k := key("orders")
-	forEachAbsence(t, func(w *testRegistry, dead *atomic.Bool) {
+	forEachAbsence(t, func(w *testRegistry, _ *atomic.Bool) {
 		c, _ := w.connect("after")
 		w.must(c.Register(k, at(1)))
-		time.Sleep(absenceInterval / 2)
-		dead.Store(true)
+		time.Sleep(absenceInterval / 3)
 		c.Disconnect()
-		w.expectListedFor(k, 0)
+		w.expectListedFor(k, 3*time.Second)
 	}, k)
 }
 
@@ -315,11 +350,11 @@ func TestClientThatMovesTwiceStaysOnOneNode(t *testing.T) {
 }
 
 func TestAbsenceCountsOnlyWhileClientsAreAdmitted(t *testing.T) {
-	for name, want := range map[string]time.Duration{"restart": 30 * time.Second, "move": 15 * time.Second} {
+	for name, want := range map[string]time.Duration{"restart": ReturnTime, "move": Grace, "node loss": Grace} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var admits atomic.Bool
-				w := startNode(t, Config{Hold: absenceHold, Probe: always(Unprobeable), AdmitsClients: admits.Load})
+				w := startNode(t, Config{Hold: absenceHold, Probe: always(NoAnswer), AdmitsClients: admits.Load})
 				waysToLoseSight[name](w, key("orders"))
 				time.Sleep(2*absenceHold + time.Millisecond)
 				admits.Store(true)
@@ -329,34 +364,37 @@ func TestAbsenceCountsOnlyWhileClientsAreAdmitted(t *testing.T) {
 	}
 }
 
-func TestProbesReplaceHeartbeatsWhileANodeIsDown(t *testing.T) {
+// itself is the actor of the client that runs at the address of the test's instances.
+var itself = Actor{IP: at(2).IP}
+
+func TestProbesReplaceHeartbeatsWhileAMemberIsSilent(t *testing.T) {
 	const s = time.Second
 	for _, c := range []struct {
-		name       string
-		isNodeDown bool
-		answer     Answer
-		reusedAt   time.Duration // when another service registers at the address; 0 for never
+		name     string
+		silence  time.Duration
+		answer   Answer
+		reusedAt time.Duration // when another service registers at the address; 0 for never
 		// The instance is healthy for at least `least`, and at most `most`.
 		least, most time.Duration
 	}{
-		{"it accepts connections", true, Accepts, 0, absenceHold, absenceHold + 17*s},
-		{"it refuses them", true, Refuses, 0, 15 * s, 17 * s},
-		{"it can't be probed", true, Unprobeable, 0, 15 * s, 17 * s},
-		{"another service has its address", true, Accepts, 5100 * time.Millisecond, 15 * s, 17 * s},
-		{"it gets the address between two probes", true, Accepts, 19 * s, 30 * s, 33 * s},
-		{"all nodes are up", false, Accepts, 0, 15 * s, 17 * s},
+		{"it accepts connections", time.Hour, Accepts, 0, absenceHold, absenceHold + 2*s},
+		{"it refuses them", time.Hour, Refuses, 0, 15 * s, 17 * s},
+		{"it can't be probed", time.Hour, Unprobeable, 0, 15 * s, 17 * s},
+		{"another service has its address", time.Hour, Accepts, 5100 * time.Millisecond, 15 * s, 17 * s},
+		{"it gets the address later", time.Hour, Accepts, 19 * s, 19 * s, 21 * s},
+		{"the member returns", 40 * s, Accepts, 0, 54 * s, 56 * s},
+		{"the member returns before the timeout", 10 * s, Accepts, 0, 24 * s, 26 * s},
+		{"the lost node is gone", 0, Accepts, 0, 15 * s, 17 * s},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := startNode(t, Config{Hold: absenceHold, Probe: always(c.answer)})
+				w := startNode(t, Config{Hold: absenceHold, Probe: always(c.answer), IsMemberSilent: silentUntil(c.silence)})
 				k := key("orders")
 				w.copyFromPeer(key("others"))
-				w.must(w.HTTP.Register(alice, k, at(2)))
-				if c.isNodeDown {
-					w.Copies().MarkDown("n1")
-				}
+				w.must(w.HTTP.Register(itself, k, at(2)))
+				w.Copies().MarkDown("n1")
 				if c.reusedAt > 0 {
-					time.AfterFunc(c.reusedAt, func() { w.must(w.HTTP.Register(alice, key("billing"), at(2))) })
+					time.AfterFunc(c.reusedAt, func() { w.must(w.HTTP.Register(itself, key("billing"), at(2))) })
 				}
 				var healthyFor time.Duration
 				for w.Lookup(k, Query{}).Healthy() == 1 && healthyFor < time.Hour {
@@ -375,17 +413,19 @@ func TestProbesReplaceHeartbeatsWhileANodeIsDown(t *testing.T) {
 }
 
 // A process registers its services one after the other, and its next heartbeats may all go to a node that is cut off.
+// A heartbeat is overdue only after the interval that the instance has set for itself.
 func TestSecondServiceOfAProcessDoesNotEndTheProbes(t *testing.T) {
-	for _, pause := range []time.Duration{10 * time.Millisecond, 4 * time.Second} {
+	for pause, intervalMs := range map[time.Duration]string{10 * time.Millisecond: "", 4 * time.Second: "", 8 * time.Second: "9000"} {
 		synctest.Test(t, func(t *testing.T) {
-			w := startNode(t, Config{Hold: absenceHold, Probe: always(Accepts)})
-			w.copyFromPeer(key("others"))
-			w.must(w.HTTP.Register(alice, key("orders"), at(2)))
+			w := startNode(t, Config{Hold: absenceHold, Probe: always(Accepts), IsMemberSilent: silentUntil(time.Hour)})
+			i := at(2)
+			if intervalMs != "" {
+				i.Metadata = Metadata{{BeatIntervalKey, intervalMs}}
+			}
+			w.must(w.HTTP.Register(itself, key("orders"), i))
 			time.Sleep(pause)
-			w.must(w.HTTP.Register(alice, key("billing"), at(2)))
-			time.Sleep(5 * time.Second)
-			w.Copies().MarkDown("n1")
-			time.Sleep(30 * time.Second)
+			w.must(w.HTTP.Register(itself, key("billing"), i))
+			time.Sleep(35 * time.Second)
 			for _, service := range []string{"orders", "billing"} {
 				if w.Lookup(key(service), Query{}).Healthy() != 1 {
 					t.Errorf("%s must stay healthy if the two services register %s apart", service, pause)
@@ -395,42 +435,138 @@ func TestSecondServiceOfAProcessDoesNotEndTheProbes(t *testing.T) {
 	}
 }
 
-// A heartbeat is overdue only after the interval that the instance has set for itself.
-func TestSecondServiceWithinACustomIntervalDoesNotEndTheProbes(t *testing.T) {
+// The heartbeats may have stopped long before the nodes notice that one of them is cut off.
+func TestProbesReplaceHeartbeatsIfTheSilenceIsNoticedBeforeTheTimeout(t *testing.T) {
+	const step = 700 * time.Millisecond
+	for _, timeout := range []time.Duration{3 * time.Second, 6 * time.Second, 15 * time.Second} {
+		for noticedAfter := step; noticedAfter < timeout-absenceInterval; noticedAfter += step {
+			synctest.Test(t, func(t *testing.T) {
+				var isSilent atomic.Bool
+				w := startNode(t, Config{Hold: absenceHold, Probe: always(Accepts), IsMemberSilent: isSilent.Load})
+				k, i, timeoutMs := key("orders"), at(2), fmt.Sprint(timeout.Milliseconds())
+				i.Metadata = Metadata{{BeatIntervalKey, "1000"}, {BeatTimeoutKey, timeoutMs}, {DeleteAfterKey, timeoutMs}}.normal()
+				w.must(w.HTTP.Register(alice, k, i))
+				time.Sleep(noticedAfter)
+				isSilent.Store(true)
+				time.Sleep(time.Minute)
+				if w.Lookup(k, Query{}).Healthy() != 1 {
+					t.Errorf("with a timeout of %s, the instance must stay healthy if the silence is noticed after %s", timeout, noticedAfter)
+				}
+			})
+		}
+	}
+}
+
+func TestProbesKeepTheirInterval(t *testing.T) {
+	for name, makeAbsent := range waysToLoseSight {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var mu sync.Mutex
+				var times []time.Time
+				w := startNode(t, Config{Probe: func(context.Context, string) Answer {
+					mu.Lock()
+					times = append(times, time.Now())
+					mu.Unlock()
+					time.Sleep(30 * time.Millisecond)
+					return Accepts
+				}})
+				makeAbsent(w, key("orders"))
+				time.Sleep(42 * time.Second)
+				mu.Lock()
+				defer mu.Unlock()
+				var gaps []time.Duration
+				for n := range times[1:] {
+					gaps = append(gaps, times[n+1].Sub(times[n]))
+				}
+				if want := slices.Repeat([]time.Duration{5 * time.Second}, 8); !slices.Equal(gaps, want) {
+					t.Errorf("the times between probes are %v, want %v", gaps, want)
+				}
+			})
+		})
+	}
+}
+
+func TestSilentAddressesCostNoReachableInstanceItsPlace(t *testing.T) {
+	const silent, reachable = 5000, 200
 	synctest.Test(t, func(t *testing.T) {
-		w := startNode(t, Config{Hold: absenceHold, Probe: always(Accepts)})
-		w.copyFromPeer(key("others"))
-		slow := at(2)
-		slow.Metadata = Metadata{{BeatIntervalKey, "9000"}}
-		w.must(w.HTTP.Register(alice, key("orders"), slow))
-		time.Sleep(8 * time.Second)
-		w.must(w.HTTP.Register(alice, key("billing"), slow))
-		w.Copies().MarkDown("n1")
-		time.Sleep(30 * time.Second)
-		if w.Lookup(key("orders"), Query{}).Healthy() != 1 {
-			t.Error("orders must stay healthy if billing registers 8 s into its heartbeat interval of 9 s")
+		w := startNode(t, Config{Hold: absenceHold, IsMemberSilent: silentUntil(time.Hour), Probe: func(_ context.Context, address string) Answer {
+			if strings.HasPrefix(address, "10.0.0.2:") {
+				return Accepts
+			}
+			time.Sleep(500 * time.Millisecond)
+			return NoAnswer
+		}})
+		for n := range silent + reachable { // two hosts are too few for a hold
+			k, i := key("silent"), at(1+n)
+			if n >= silent {
+				k, i.IP = key("reachable"), "10.0.0.2"
+			}
+			w.must(w.HTTP.Register(alice, k, i))
+		}
+		time.Sleep(time.Minute)
+		for name, want := range map[string]int{"silent": 0, "reachable": reachable} {
+			if got := w.Lookup(key(name), Query{}).Healthy(); got != want {
+				t.Errorf("%d %s instances are healthy, want %d", got, name, want)
+			}
 		}
 	})
 }
 
-// The heartbeats may have stopped long before the nodes notice that one of them is cut off.
-func TestLossOfANodeIsFollowedByProbesAtOnce(t *testing.T) {
-	const step = 700 * time.Millisecond
-	for noticedAfter := step; noticedAfter < 14*time.Second; noticedAfter += step {
-		synctest.Test(t, func(t *testing.T) {
-			w := startNode(t, Config{Hold: absenceHold, Probe: always(Accepts)})
-			k := key("orders")
-			w.copyFromPeer(key("others"))
-			time.Sleep(3 * time.Second) // the heartbeat times out between two rounds of probes
-			w.must(w.HTTP.Register(alice, k, at(2)))
-			time.Sleep(noticedAfter)
-			w.Copies().MarkDown("n1")
-			time.Sleep(20 * time.Second)
-			if w.Lookup(k, Query{}).Healthy() != 1 {
-				t.Errorf("the instance must stay healthy if the loss is noticed %s after its last heartbeat", noticedAfter)
-			}
+func TestOperatorsSeeHowLongAnInstanceHasBeenAbsent(t *testing.T) {
+	k := key("orders")
+	forEachAbsence(t, func(w *testRegistry, _ *atomic.Bool) {
+		live, _ := w.connect("live")
+		w.must(live.Register(k, at(2)))
+		got := w.Queries.Absent(k)
+		if want := time.Minute + time.Second; len(got) != 1 || got[at(1).withCluster().Of()].Round(time.Second) != want || w.Queries.CountAbsent() != 1 {
+			w.t.Errorf("the absent instances are %v, want only port 1, for %s", got, want)
+		}
+		w.must(live.Register(k, at(1)))
+		if got := w.Queries.Absent(k); len(got) != 0 {
+			w.t.Errorf("the absent instances are %v, want none after the return", got)
+		}
+	}, k)
+}
+
+func TestOtherNodesSeeTheAbsenceThatOnlyTheOwnerNotices(t *testing.T) {
+	k := key("orders")
+	for name, makeAbsent := range map[string]func(*testRegistry){
+		"move":       func(w *testRegistry) { w.moveAway(pythonSDK, k) },
+		"heartbeats": func(w *testRegistry) { w.must(w.HTTP.Register(alice, k, at(1))) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				owner := startNode(t, Config{Hold: absenceHold, Probe: always(Accepts), IsMemberSilent: silentUntil(time.Hour)})
+				other := newTestRegistry(t, Config{Node: "n3"})
+				other.Copies()
+				makeAbsent(owner)
+				time.Sleep(5 * time.Second)
+				other.merge(owner.pendingMessages()...)
+				time.Sleep(15 * time.Second)
+				other.merge(owner.pendingMessages()...)
+				if got := other.Queries.Absent(k)[at(1).withCluster().Of()]; got.Round(time.Second) != 20*time.Second {
+					t.Errorf("the other node shows an absence of %s, want 20s", got)
+				}
+			})
 		})
 	}
+}
+
+func TestLogNamesTheLimitThatApplies(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		w := newTestRegistry(t, Config{
+			Log: slog.New(slog.NewTextHandler(&log, nil)), Hold: absenceHold, Probe: always(Accepts), IsMemberSilent: silentUntil(time.Minute),
+		})
+		stop := w.run()
+		w.moveAway(javaSDK, key("orders"))
+		time.Sleep(absenceHold)
+		stop()
+		got := regexp.MustCompile(`timeout=.*`).FindAllString(log.String(), -1)
+		if want := []string{"timeout=5m0s member_silent=true", "timeout=1m5s member_silent=false"}; !slices.Equal(got, want) {
+			t.Errorf("the log has %q, want %q", got, want)
+		}
+	})
 }
 
 func TestProbeSamplesFewAddressesPerClient(t *testing.T) {

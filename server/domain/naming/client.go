@@ -81,14 +81,13 @@ type Session struct {
 	// notifier is nil if the client receives no pushes.
 	notifier Notifier
 	lastSeen atomic.Int64
-	// move is set once the client is moving to another node; see MarkMoving.
-	move atomic.Pointer[move]
+	// absence is nil while the client is connected. An instance with heartbeats has its own.
+	absence atomic.Pointer[absence]
 	// returnedAt is when the client last took over an instance that it had elsewhere, in registry time; 0 if it never did.
-	returnedAt atomic.Int64
-	answer     atomic.Uint32 // see lastAnswer
-	silent     atomic.Bool   // see SetSilent
-	local      atomic.Bool   // see isLocal
-	heldAt     atomic.Int64  // when the client was offered to the Hold, in registry time; 0 if it is not held
+	returnedAt      atomic.Int64
+	silent          atomic.Bool // see SetSilent
+	local           atomic.Bool // see isLocal
+	registersItself atomic.Bool // a client with heartbeats has registered from the address of its instance
 
 	mu        sync.Mutex
 	revision  uint64 // grows with each change of its publications; see bumpRevision
@@ -124,6 +123,13 @@ func (c *Session) publications() []*publication {
 	return slices.Clone(c.pubs.Items())
 }
 
+// publication returns the client's publication in a service, and whether it has one.
+func (c *Session) publication(k Key) (*publication, bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.pubs.Find(k)
+}
+
 // publication is the set of instances that one client registered in one service. The service's lock guards
 // it.
 type publication struct {
@@ -136,8 +142,8 @@ type publication struct {
 	removed   bool
 	batch     bool       // registered with RegisterBatch
 	heartbeat *heartbeat // set for a client that sends heartbeats
-	// heldSince is when a hold began to keep the instances, in registry time; 0 if none does. It is replicated.
-	heldSince atomic.Int64
+	// absentSince and heldSince are what the nodes exchange about an absence, in registry time; 0 if there is none.
+	absentSince, heldSince atomic.Int64
 }
 
 func (p *publication) Key() Key { return p.service.key }

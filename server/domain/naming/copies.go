@@ -28,8 +28,6 @@ type Copies struct {
 
 	mu   sync.Mutex
 	runs map[run]*runCopies
-	// lostAt has the nodes that are down, and since when, in registry time. It outlasts the copies of their clients.
-	lostAt map[string]int64
 
 	superseded      supersededEntries
 	deregistrations map[deregistration]int64 // when the instance was deregistered, in registry time
@@ -46,7 +44,6 @@ type run struct {
 func (c *Copies) init(r *Registry) {
 	c.registry, c.wake = r, make(chan struct{}, 1)
 	c.changed, c.handovers, c.runs = make(map[string]string), make(map[*Session]handover), make(map[run]*runCopies)
-	c.lostAt = make(map[string]int64)
 	c.deregistrations = make(map[deregistration]int64)
 }
 
@@ -254,6 +251,7 @@ func (c *Copies) encode(node string, incarnation uint64, change ClientChange, ma
 		}
 		if len(pubs) > 0 {
 			head.Revision, head.Who = revision, clientPB(s.Client())
+			head.Who.RegistersItself = s.registersItself.Load()
 			return splitCopy(head, pubs, maxBytes)
 		}
 	}
@@ -275,7 +273,7 @@ func (c *Session) snapshot() (revision uint64, pubs []*namingpb.Publication) {
 	for _, p := range list {
 		x := &namingpb.Publication{Key: keyPB(p.service.key), SinceMs: p.sinceMs}
 		p.service.mu.Lock()
-		x.HeldMs = p.heldMs()
+		x.AbsentMs, x.HeldMs = r.msSince(p.absentSince.Load()), r.msSince(p.heldSince.Load())
 		for _, e := range p.entries {
 			if relayable && r.copies.superseded.has(e, now) {
 				partial = true
@@ -316,7 +314,7 @@ func splitCopy(head *namingpb.Copy, pubs []*namingpb.Publication, maxBytes int) 
 				to = nil
 			}
 			if to == nil {
-				to = &namingpb.Publication{Key: p.Key, SinceMs: p.SinceMs, HeldMs: p.HeldMs}
+				to = &namingpb.Publication{Key: p.Key, SinceMs: p.SinceMs, AbsentMs: p.AbsentMs, HeldMs: p.HeldMs}
 				last.Publications = append(last.Publications, to)
 				available -= proto.Size(to) + 16
 			}

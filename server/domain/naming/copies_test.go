@@ -219,9 +219,11 @@ func TestCopiesConvergeInAnyOrder(t *testing.T) {
 			})
 			// Until it expires, the state of an ended run depends on the order of messages.
 			for _, t := range w.copies.runs {
-				t.downAt.Add(-int64(time.Hour))
+				if t.orphaned.Load() {
+					w.Copies().MarkRunDown(t.node, t.incarnation, time.Hour)
+				}
 			}
-			w.Copies().Expire()
+			w.expireCopies()
 		}
 		want := one.describeCopies(keys...)
 		if got := two.describeCopies(keys...); got != want {
@@ -247,7 +249,7 @@ func TestPeerMessagesDoNotChangeLocalClients(t *testing.T) {
 	a.merge(messages...)
 	a.Copies().RemoveMissing("n1", a.incarnation, 1<<60, func(string) bool { return true }, nil)
 	a.Copies().MarkRunDown("n1", a.incarnation, time.Hour)
-	a.Copies().Expire()
+	a.expireCopies()
 	a.expect(k, Query{}, "2 ")
 	// A client with the same ID on another node is a different client.
 	d, _ := b.connect("c1")
@@ -321,14 +323,14 @@ func TestClientsOfDownNodeStayUntilGraceEndsOrTheyReconnect(t *testing.T) {
 		for _, n := range []*testRegistry{b, c} {
 			n.expect(k, Query{}, "0 2 ")
 			time.Sleep(Grace / 4)
-			n.Copies().Expire()
+			n.expireCopies()
 			n.expect(k, Query{}, "0 2 ")
 		}
 		// The node was only unreachable from b.
 		b.Copies().MarkAlive("n1", a.incarnation, 0)
 		time.Sleep(Grace)
 		for _, n := range []*testRegistry{b, c} {
-			n.Copies().Expire()
+			n.expireCopies()
 			n.checkCounters(t)
 		}
 		c.expect(k, Query{}, "")
@@ -432,14 +434,14 @@ func TestReconnectedClientLeavesBeforeNodeFailureIsDetected(t *testing.T) {
 				}
 				time.Sleep(tt.wait)
 				for _, n := range []*testRegistry{b, c} {
-					n.Copies().Expire()
+					n.expireCopies()
 					n.Copies().MarkDown("n1")
 					n.expect(k, Query{}, tt.want)
 					n.checkCounters(t)
 				}
 				time.Sleep(Grace)
 				for _, n := range []*testRegistry{b, c} {
-					n.Copies().Expire()
+					n.expireCopies()
 					n.expect(k, Query{}, "")
 					n.checkCounters(t)
 				}
@@ -471,7 +473,7 @@ func TestRestartedNodeReplacesItsPreviousRun(t *testing.T) {
 		}
 		b.Copies().MarkAlive("n1", old.incarnation, 0) // late
 		time.Sleep(Grace)
-		b.Copies().Expire()
+		b.expireCopies()
 		b.expect(k, Query{}, "1 ")
 		b.checkCounters(t)
 		if h := b.Copies().CopiedRuns(); len(h) != 1 || h[0].Incarnation != next.incarnation || h[0].DownFor != 0 {

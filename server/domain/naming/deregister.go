@@ -19,9 +19,7 @@ func (c *Session) deregisterFromBatch(k Key, i *Instance) (existed, batch bool) 
 	}
 	defer c.registry.Overrides.dropRemovable()
 	defer c.registry.release(s)
-	c.mu.Lock()
-	p, exists := c.pubs.Find(k)
-	c.mu.Unlock()
+	p, exists := c.publication(k)
 	if !exists || !p.batch || i.IP == "" {
 		return false, false
 	}

@@ -121,7 +121,7 @@ func (r *Registry) applyOverride(k Key, id InstanceID, after *Override, by Actor
 	}
 	defer r.release(s)
 	s.overrides = set(s.overrides, id, after)
-	changed := r.remembered.has(k, id)
+	changed := s.remembered[id].Instance != nil
 	for n, x := range s.entriesNamed(&Instance{IP: id.IP, Port: id.Port, Cluster: id.Cluster}) {
 		before := x.shown
 		if x.shown = s.withOverride(x.registered); before.same(x.shown) {

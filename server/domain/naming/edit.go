@@ -133,17 +133,16 @@ func (ov *Overrides) Plan(ctx context.Context, by Actor, k Key, id InstanceID, g
 }
 
 // registered returns an instance without its override, also one from before a restart of the server, or nil.
-func (ov *Overrides) registered(k Key, id InstanceID) (i *Instance) {
-	if s := ov.r.lock(&k); s != nil {
-		if e := s.get(id); e != nil {
-			i = e.registered
-		}
-		s.mu.Unlock()
+func (ov *Overrides) registered(k Key, id InstanceID) *Instance {
+	s := ov.r.lock(&k)
+	if s == nil {
+		return nil
 	}
-	if i == nil {
-		ov.r.remembered.with(k, func(x *rememberedService) { i = x.instances[id] })
+	defer s.mu.Unlock()
+	if e := s.get(id); e != nil {
+		return e.registered
 	}
-	return i
+	return s.remembered[id].Instance
 }
 
 // withOverride returns i as it is now with the override o, which may be nil.

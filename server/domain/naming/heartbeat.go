@@ -154,6 +154,7 @@ func (h *HTTPClients) registerLocally(by Actor, k Key, i Instance) error {
 		c := h.r.getOrCreateSession(clientAddr{addr{instance.IP, instance.Port}, true})
 		instance.IP = c.client.IP // shares the string
 		c.local.Store(isLocal(by.IP, instance.IP))
+		c.registersItself.Store(by.IP == instance.IP)
 		err := c.publish(k, []*Instance{instance}, by.String())
 		if err == nil {
 			c.setApplication(cmp.Or(by.App, c.impliedApplication(k, instance)), by.SDK)
@@ -281,9 +282,7 @@ func (h *HTTPClients) beatLocally(by Actor, k Key, i Instance, full bool) (BeatR
 	var p *publication
 	exists := false
 	if c != nil {
-		c.mu.Lock()
-		p, exists = c.pubs.Find(k)
-		c.mu.Unlock()
+		p, exists = c.publication(k)
 	}
 	if !exists && h.owners != nil && h.r.copies.takeOver(a, k) {
 		return h.beatLocally(by, k, i, full)
@@ -341,10 +340,9 @@ func (h *HTTPClients) completeBeat(k Key, i Instance) Instance {
 // settings. The settings can be read without the lock.
 type heartbeat struct {
 	timer     timer
-	received  atomic.Int64 // when the last heartbeat was received, in registry time
-	last      atomic.Int64 // the same, or when a later probe counted as a heartbeat
-	heldAt    atomic.Int64 // when the instance was offered to the Hold, in registry time; 0 if it is not held
-	unhealthy atomic.Bool  // the instance is shown as unhealthy
+	last      atomic.Int64            // when the last heartbeat was received, in registry time
+	absence   atomic.Pointer[absence] // nil unless the instance is absent or held
+	unhealthy atomic.Bool             // the instance is shown as unhealthy
 	settings  atomic.Pointer[BeatSettings]
 }
 
@@ -354,11 +352,7 @@ func newHeartbeat(p *publication) *heartbeat {
 	return b
 }
 
-func (p *publication) recordHeartbeat() {
-	now := p.service.registry.mono()
-	p.heartbeat.received.Store(now)
-	p.heartbeat.last.Store(now)
-}
+func (p *publication) recordHeartbeat() { p.heartbeat.last.Store(p.service.registry.mono()) }
 
 // recordRemoteHeartbeat keeps an instance alive while this node takes over its client, but another node still
 // receives the client's heartbeats.
@@ -400,19 +394,18 @@ func (h *HTTPClients) checkHeartbeat(p *publication, now int64) {
 	h.checkHeartbeatLocked(p, now, true)
 }
 
-// checkHeartbeatLocked is checkHeartbeat for a caller that holds the service's lock. If mayHold is set, a healthy
-// instance is offered to the Hold first.
-func (h *HTTPClients) checkHeartbeatLocked(p *publication, now int64, mayHold bool) {
+// checkHeartbeatLocked is checkHeartbeat for a caller that holds the service's lock. If mayBeAbsent is set, a healthy
+// instance can become absent first.
+func (h *HTTPClients) checkHeartbeatLocked(p *publication, now int64, mayBeAbsent bool) {
 	s := p.service
-	if p.removed || len(p.entries) == 0 || p.heartbeat.heldAt.Load() != 0 {
+	if p.removed || len(p.entries) == 0 || p.heartbeat.absence.Load() != nil {
 		return
 	}
 	e, times := p.entries[0], p.heartbeat.settings.Load()
-	silent := (now - max(p.heartbeat.last.Load(), h.graceUntil.Load())) / int64(time.Millisecond)
+	lastHeard := max(p.heartbeat.last.Load(), h.graceUntil.Load())
+	silent := (now - lastHeard) / int64(time.Millisecond)
 	switch {
-	case mayHold && !p.session.local.Load() && e.registered.Healthy && silent >= min(times.TimeoutMs, times.DeleteMs) && h.r.Hold.possible():
-		p.heartbeat.heldAt.Store(now)
-		h.r.Hold.offer(heldHeartbeat{p})
+	case mayBeAbsent && e.registered.Healthy && silent >= min(times.TimeoutMs, times.DeleteMs) && p.becomeAbsent(lastHeard):
 		return
 	case silent >= times.DeleteMs && !h.r.cfg.NoExpiry:
 		h.r.counts.expired.Add(1)

@@ -22,7 +22,7 @@ func isLocal(client, instance string) bool {
 
 // processesEnded reports whether most of the new candidates are HTTP clients whose machines refuse connections. The
 // network then works.
-func (h *Hold) processesEnded(ctx context.Context, candidates map[candidate]bool) bool {
+func (h *Hold) processesEnded(ctx context.Context, candidates []*absence) bool {
 	probe := h.r.cfg.Probe
 	if probe == nil {
 		return false
@@ -32,14 +32,14 @@ func (h *Hold) processesEnded(ctx context.Context, candidates map[candidate]bool
 	var probes sync.WaitGroup
 	var refused atomic.Int32
 	var sampled int32
-	for c, decided := range candidates {
-		if decided || sampled == maxHoldProbes {
+	for _, a := range candidates {
+		if a.isHeld() || sampled == maxHoldProbes {
 			continue
 		}
 		sampled++
-		if p, ok := c.(heldHeartbeat); ok {
+		if addresses := a.client.addresses(); a.cause == heartbeatsStopped && len(addresses) > 0 {
 			probes.Go(func() {
-				if address := p.address(); address != "" && probe(ctx, address) == Refuses {
+				if probe(ctx, addresses[0]) == Refuses {
 					refused.Add(1)
 				}
 			})
@@ -47,15 +47,4 @@ func (h *Hold) processesEnded(ctx context.Context, candidates map[candidate]bool
 	}
 	probes.Wait()
 	return refused.Load()*2 > sampled
-}
-
-// address returns the host and port of the instance, "" if it was deregistered.
-func (p heldHeartbeat) address() string {
-	p.service.mu.Lock()
-	defer p.service.mu.Unlock()
-	if len(p.entries) == 0 {
-		return ""
-	}
-	i := p.entries[0].registered
-	return InstanceID{IP: i.IP, Port: i.Port}.Address()
 }

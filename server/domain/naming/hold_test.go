@@ -95,7 +95,7 @@ func (f *holdFleet) register(i int, kind ClientKind) {
 		w.must(w.HTTP.Register(alice, heldKey, f.instance(i)))
 		return
 	}
-	f.sessions[i], _ = w.connect(fmt.Sprint(i, "@", w.mono()))
+	f.sessions[i] = w.Open(Client{ID: fmt.Sprint(i, "@", w.mono()), SDK: javaSDK}, nil)
 	w.must(f.sessions[i].Register(heldKey, f.instance(i)))
 }
 
@@ -291,10 +291,9 @@ func TestClientsThatAreCutOffWithTheirNodeAreHeld(t *testing.T) {
 			f.down[0].Store(true)
 			for _, w := range f.nodes[1:] {
 				w.Copies().MarkDown("n0")
-				for _, c := range w.copies.orphans() {
-					c.setAnswer(NoAnswer)
+				for _, a := range w.absences.all() {
 					if refuses {
-						c.setAnswer(Refuses)
+						a.answer.Store(uint32(Refuses))
 					}
 				}
 			}

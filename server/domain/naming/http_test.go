@@ -212,7 +212,7 @@ func TestInstanceStaysListedWhenOwnerChanges(t *testing.T) {
 		x.rebalance()
 		time.Sleep(Grace - time.Second)
 		for _, w := range []*testRegistry{a, c} {
-			w.Copies().Expire()
+			w.expireCopies()
 		}
 		x.expectAll(k, "1 ")
 		if c.Stats().HeartbeatClients != 1 {

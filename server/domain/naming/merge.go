@@ -1,7 +1,6 @@
 package naming
 
 import (
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -191,6 +190,7 @@ func (c *Copies) putCopy(t *runCopies, m *namingpb.Copy, pubs []*namingpb.Public
 		r.counts.copies.Add(1)
 	}
 	s.setApplication(m.GetWho().GetApp(), m.GetWho().GetSdk())
+	s.registersItself.Store(m.GetWho().GetRegistersItself())
 	s.RecordActivity()
 	lost, incomplete := s.lostBefore(m.GetRevision()), false
 	s.mu.Lock()
@@ -198,7 +198,7 @@ func (c *Copies) putCopy(t *runCopies, m *namingpb.Copy, pubs []*namingpb.Public
 	s.mu.Unlock()
 	type published struct {
 		since  int64
-		heldMs int64
+		source *namingpb.Publication
 		list   []*Instance
 		seqs   []uint64
 	}
@@ -213,17 +213,14 @@ func (c *Copies) putCopy(t *runCopies, m *namingpb.Copy, pubs []*namingpb.Public
 				continue
 			}
 			if x == nil {
-				x = &published{since: p.GetSinceMs(), heldMs: p.GetHeldMs()}
+				x = &published{since: p.GetSinceMs(), source: p}
 				want[k] = x
 			}
 			instance.Ephemeral, instance.Cluster, instance.Metadata = true, r.interner.text(instance.Cluster), r.interner.metadata(instance.Metadata)
 			x.list, x.seqs = append(x.list, &instance), append(x.seqs, i.GetRank())
 		}
 	}
-	s.mu.Lock()
-	exists := slices.Clone(s.pubs.Items())
-	s.mu.Unlock()
-	for _, p := range exists {
+	for _, p := range s.publications() {
 		if want[p.service.key] == nil {
 			s.unpublishCopy(p, "deregistered")
 		}
@@ -244,7 +241,8 @@ func (c *Copies) putCopy(t *runCopies, m *namingpb.Copy, pubs []*namingpb.Public
 			s.pubs.Add(p)
 		}
 		s.mu.Unlock()
-		p.setHeldMs(x.heldMs)
+		p.absentSince.Store(r.msAgo(x.source.GetAbsentMs()))
+		p.heldSince.Store(r.msAgo(x.source.GetHeldMs()))
 		if svc.put(p, x.list, x.seqs, s.client.ID) {
 			svc.changed()
 		}
@@ -256,6 +254,9 @@ func (c *Copies) putCopy(t *runCopies, m *namingpb.Copy, pubs []*namingpb.Public
 		s.revision = m.GetRevision()
 	}
 	s.mu.Unlock()
+	if t.orphaned.Load() {
+		s.loseNode()
+	}
 }
 
 // dropEarlier drops the copies of a client that belong to earlier runs of the same node.

@@ -2,11 +2,11 @@ package naming
 
 import (
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/process"
 	"github.com/nacre-server/nacre/server/domain/naming/namingpb"
 )
 
@@ -16,83 +16,78 @@ import (
 // settleTime is how long after its return a client may abandon its new connection, because its SDK reconnects twice.
 const settleTime = 5 * time.Second
 
-// move is the departure of a client from this node.
-type move struct {
-	at        int64         // in registry time
-	servedFor time.Duration // the result of Registry.servedFor at that time
-	patience  patience
-	reason    string // for the removal of the instances that are left in the end
-}
-
-// movedClients has the clients of this node that are moving to another one. Its lock is a leaf lock.
-type movedClients struct {
-	mu      sync.Mutex
-	clients []*Session
-}
-
-func (m *movedClients) all() []*Session {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return slices.Clone(m.clients)
-}
-
-func (m *movedClients) add(c *Session) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.clients = append(m.clients, c)
-}
-
-func (m *movedClients) remove(clients map[*Session]bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.clients = slices.DeleteFunc(m.clients, func(c *Session) bool { return clients[c] })
-}
+// reasonConnectionEnded is the reason given for the removal of a gRPC client that disconnected or stopped responding.
+const reasonConnectionEnded = "the connection ended"
 
 // MarkMoving marks a client that is moving to another server, where it will register again. This server sends
 // the client no more pushes. Its instances are absent until the client has registered them on the other server. The
 // registry closes the session in the end. MarkMoving may be called more than once.
-func (c *Session) MarkMoving() {
-	p := afterMove
-	if strings.HasPrefix(c.client.SDK, "Nacos-Python-Client:") {
-		p = afterSlowMove
-	}
-	c.beginMove(p, "the client went to another server")
-}
-
-func (c *Session) beginMove(p patience, reason string) {
-	r := c.registry
-	m := &move{at: r.mono(), servedFor: r.servedFor(), patience: p, reason: reason}
-	if c.isClosed() || !c.move.CompareAndSwap(nil, m) {
-		return
-	}
-	c.unsubscribeAll()
-	r.hadOrphans.Store(true)
-	r.moved.add(c)
-	r.copies.dropSuperseded(c)
-}
+func (c *Session) MarkMoving() { c.leave(moved) }
 
 // Disconnect is Close for a client that has closed its connection. If the client has only just returned, its SDK may
-// be reconnecting once more, so it counts as moving.
+// be reconnecting once more, so it is absent for a few seconds.
 func (c *Session) Disconnect() {
 	returnedAt := c.returnedAt.Load()
 	if returnedAt != 0 && c.registry.mono()-returnedAt < int64(settleTime) {
-		c.beginMove(afterReturn, reasonConnectionEnded)
+		c.leave(reconnecting)
 		return
 	}
 	c.Close(reasonConnectionEnded)
 }
 
-// expireMoved closes the sessions of clients that have moved, or have had enough time for it.
-func (r *Registry) expireMoved() {
-	expired := make(map[*Session]bool)
-	for _, c := range r.moved.all() {
-		m := c.move.Load()
-		if !c.Publishes() || r.servedFor()-m.servedFor >= r.absenceLimit(m.patience, c.lastAnswer()) {
-			c.Close(m.reason)
-			expired[c] = true
-		}
+// CloseSilent is Close for a client that stopped responding. If many others did so at the same time, its instances
+// stay until it registers them again on any node, or until the hold ends.
+func (c *Session) CloseSilent() {
+	if c.Publishes() && c.registry.Hold.possible() {
+		c.leave(timedOut)
+		return
 	}
-	r.moved.remove(expired)
+	c.Close(reasonConnectionEnded)
+}
+
+// leave begins the absence of a client of this node.
+func (c *Session) leave(why cause) {
+	r := c.registry
+	a := c.newAbsence(why, r.mono())
+	if c.isClosed() || !c.absence.CompareAndSwap(nil, a) {
+		return
+	}
+	c.unsubscribeAll()
+	r.hadOrphans.Store(true)
+	r.copies.dropSuperseded(c)
+	r.absences.add(a)
+}
+
+func (c *Session) newAbsence(why cause, since int64) *absence {
+	a := c.registry.newAbsence(c, why, since)
+	language := process.LanguageOf(c.client.SDK)
+	a.returnsQuickly = language == "Java" || language == "Go"
+	return a
+}
+
+// hasReturned implements absentee. A copy without instances stays, because it knows which ones must not be restored.
+func (c *Session) hasReturned(a *absence) bool {
+	return c.absence.Load() != a || c.isClosed() || c.table == nil && !c.Publishes()
+}
+
+// countInstances implements absentee.
+func (c *Session) countInstances() (n int) {
+	for _, p := range c.publications() {
+		n += p.countInstances()
+	}
+	return n
+}
+
+// endAbsence implements absentee.
+func (c *Session) endAbsence(a *absence) {
+	switch {
+	case c.table != nil:
+		c.registry.copies.dropOrphan(c, a)
+	case a.cause == moved:
+		c.Close("the client went to another server")
+	default:
+		c.Close(reasonConnectionEnded)
+	}
 }
 
 func (c *Session) isClosed() bool {
@@ -139,7 +134,7 @@ func (r *Registry) absentAt(k Key, a addr) []*Instance {
 		return nil
 	}
 	defer s.mu.Unlock()
-	list := slices.DeleteFunc(r.remembered.instances(k), func(i *Instance) bool { return addrOfInstance(i) != a })
+	list := slices.DeleteFunc(s.rememberedInstances(), func(i *Instance) bool { return addrOfInstance(i) != a })
 	first := &Instance{IP: a.ip, Port: a.port}
 	from, _ := slices.BinarySearchFunc(s.sorted, first, func(e *entry, i *Instance) int { return compareIDs(e.registered, i) })
 	for _, e := range s.sorted[from:] {

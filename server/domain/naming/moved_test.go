@@ -113,8 +113,8 @@ func TestMovingClientIsKeptUntilItRegistersElsewhere(t *testing.T) {
 		b.merge(a.pendingMessages()...)
 		a.expect(k, Query{}, "")
 		b.expect(k, Query{}, "")
-		a.expireMoved()
-		if !c.isClosed() || len(a.moved.all()) != 0 {
+		a.reviewAbsences(t.Context())
+		if !c.isClosed() || len(a.absences.all()) != 0 {
 			t.Error("the session of a client that has moved all its instances is kept")
 		}
 		a.checkCounters(t)
@@ -139,11 +139,10 @@ func TestExpiredOrphansStayOnOtherNodes(t *testing.T) {
 		own, _ := a.Copies().ClientsOfRun("n1", 0)
 		b.Copies().MarkComplete("n1", own.Incarnation, own.AsOf)
 		b.Copies().MarkDown("n1")
-		b.cfg.Probe = always(NoAnswer)
-		b.copies.findCopy("c1").setAnswer(Accepts)
-		b.copies.findCopy("c2").setAnswer(NoAnswer)
+		b.copies.findCopy("c1").absence.Load().answer.Store(uint32(Accepts))
+		b.copies.findCopy("c2").absence.Load().answer.Store(uint32(Refuses))
 		time.Sleep(Grace)
-		b.Copies().Expire()
+		b.reviewAbsences(t.Context())
 		b.expect(k, Query{}, "1 ")
 		known, _ := b.Copies().ClientsOfRun("n1", 0)
 		c.Copies().RemoveMissing("n1", known.Incarnation, known.AsOf, func(string) bool { return true }, known.Versions)

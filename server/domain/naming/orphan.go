@@ -69,7 +69,6 @@ func (c *Copies) MarkDown(node string) {
 	for _, t := range c.runs {
 		if t.node == node {
 			c.orphanRun(t, 0)
-			c.lostAt[node] = t.downAt.Load()
 		}
 	}
 }
@@ -85,22 +84,6 @@ func (c *Copies) MarkRunDown(node string, incarnation uint64, downFor time.Durat
 			t.heardAt.Store(c.registry.mono()) // a starting node loads clients in any order
 		}
 	}
-	if t := c.findRun(run{node: node}); t != nil && t.orphaned.Load() && node != c.registry.node() {
-		c.lostAt[node] = t.downAt.Load()
-	}
-}
-
-// lastNodeLoss returns the latest registry time at which a node went down. It considers only nodes that are still down,
-// and have been for less than Config.Hold.
-func (c *Copies) lastNodeLoss() (at int64, found bool) {
-	now := c.registry.mono()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	maps.DeleteFunc(c.lostAt, func(_ string, at int64) bool { return time.Duration(now-at) >= c.registry.cfg.Hold })
-	if len(c.lostAt) == 0 {
-		return 0, false
-	}
-	return slices.Max(slices.Collect(maps.Values(c.lostAt))), true
 }
 
 // MarkAlive records that a run of a node is alive, so that its clients are kept. The parameter newestRefMs is the
@@ -111,10 +94,43 @@ func (c *Copies) MarkAlive(node string, incarnation uint64, newestRefMs int64) {
 	defer c.mu.Unlock()
 	if key := (run{node, incarnation}); key.node != c.registry.node() {
 		if t := c.getOrCreateRun(key); t == c.findRun(run{node: node}) {
-			t.orphaned.Store(false)
 			t.heardAt.Store(c.registry.mono())
-			delete(c.lostAt, node)
+			if t.orphaned.Swap(false) {
+				for _, s := range t.clients {
+					s.regainNode()
+				}
+			}
 		}
+	}
+}
+
+// loseNode begins or updates the absence of a copy whose run is orphaned. The caller holds Copies.mu.
+func (c *Session) loseNode() {
+	before, downAt, heldSince := c.absence.Load(), c.table.downAt.Load(), c.heldSince()
+	why := ownerLost
+	if c.client.Kind == GRPCClient {
+		why = nodeLost
+	}
+	inheritsHold := why == nodeLost && heldSince != 0 && (before == nil || !before.isHeld())
+	if before != nil && !inheritsHold {
+		before.backdate(downAt)
+		return
+	}
+	if inheritsHold {
+		why = timedOut
+	}
+	a := c.newAbsence(why, downAt)
+	if inheritsHold {
+		a.heldAt.Store(heldSince)
+	}
+	c.absence.Store(a)
+	c.registry.absences.add(a)
+}
+
+// regainNode ends the absence of a copy whose node is back. The caller holds Copies.mu.
+func (c *Session) regainNode() {
+	if a := c.absence.Swap(nil); a != nil && a.cause == nodeLost && a.isHeld() {
+		c.announce(nil) // only this node has held it
 	}
 }
 
@@ -122,15 +138,17 @@ func (c *Copies) MarkAlive(node string, incarnation uint64, newestRefMs int64) {
 // node, the old registration is dropped at once, even if the client has since deregistered it there.
 func (c *Copies) orphanRun(t *runCopies, downFor time.Duration) {
 	at := c.registry.mono() - int64(downFor)
-	if t.orphaned.Load() {
-		t.downAt.Store(min(t.downAt.Load(), at))
-		return
+	wasOrphaned := t.orphaned.Load()
+	if wasOrphaned {
+		at = min(at, t.downAt.Load())
 	}
 	t.downAt.Store(at)
 	t.orphaned.Store(true)
 	for _, s := range t.clients {
-		s.setAnswer(notProbed)
-		c.dropSuperseded(s)
+		s.loseNode()
+		if !wasOrphaned {
+			c.dropSuperseded(s)
+		}
 	}
 }
 
@@ -140,10 +158,7 @@ func (t *runCopies) downFor(now int64) time.Duration { return time.Duration(now 
 // dropSuperseded drops an orphaned client's instances if they were registered again on another node, even if they
 // have since been deregistered there.
 func (c *Copies) dropSuperseded(s *Session) {
-	s.mu.Lock()
-	pubs := slices.Clone(s.pubs.Items())
-	s.mu.Unlock()
-	for _, p := range pubs {
+	for _, p := range s.publications() {
 		p.service.mu.Lock()
 		var removed []*entry // registered and then deregistered on another node
 		remaining, _ := p.service.supersede(p.entries)
@@ -157,30 +172,16 @@ func (c *Copies) dropSuperseded(s *Session) {
 	}
 }
 
-// Expire drops the clients of nodes that have been down for too long. It also deletes records of removed
-// clients that are no longer needed.
+// Expire deletes the records of ended runs and removed clients that are no longer needed.
 func (c *Copies) Expire() {
 	now := c.registry.mono()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.superseded.trim(now)
 	for key, t := range c.runs {
-		c.inheritHeld(t)
-		if t.orphaned.Load() && t.downFor(now) >= Grace {
-			for id, s := range t.clients {
-				switch {
-				case !t.expired(s, now) || s.heldAt.Load() != 0:
-				case s.mayBeCutOff() && c.registry.Hold.possible():
-					s.heldAt.Store(now)
-					c.registry.Hold.offer(heldOrphan{Session: s})
-				default:
-					c.dropOrphan(t, id)
-				}
-			}
-			if len(t.clients) == 0 {
-				delete(c.runs, key)
-				continue
-			}
+		if t.orphaned.Load() && t.downFor(now) >= Grace && len(t.clients) == 0 {
+			delete(c.runs, key)
+			continue
 		}
 		for id, g := range t.removed {
 			if g.at+int64(removalRetention) <= now {
@@ -190,59 +191,30 @@ func (c *Copies) Expire() {
 	}
 }
 
-// expired reports whether a client of the run has had enough time to register on another node. The caller holds
-// Copies.mu.
-func (t *runCopies) expired(s *Session, now int64) bool {
-	limit := Grace // another node takes over a client with heartbeats
-	if s.client.Kind == GRPCClient {
-		limit = s.registry.absenceLimit(afterNodeLoss, s.lastAnswer())
-	}
-	return t.orphaned.Load() && t.downFor(now) >= limit
-}
-
-// mayBeCutOff reports whether an orphaned gRPC client may have lost its network, because probes say nothing about it.
-func (c *Session) mayBeCutOff() bool {
-	answer := c.lastAnswer()
-	return c.client.Kind == GRPCClient && answer != Accepts && answer != Refuses
-}
-
-// dropOrphan drops an expired client. The caller holds c.mu.
-func (c *Copies) dropOrphan(t *runCopies, id string) {
-	c.dropCopy(t, id, 0, "its node "+t.node+" is down, and it did not come to another")
-	t.asOf = 0 // incomplete now; nodes that still reach it must keep its clients
-}
-
-// orphans returns the gRPC clients whose node is down. For the other clients, heartbeats show whether they are alive.
-func (c *Copies) orphans() (list []*Session) {
+// dropOrphan drops a copy at the end of its absence, unless its node has returned.
+func (c *Copies) dropOrphan(s *Session, a *absence) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, t := range c.runs {
-		if !t.orphaned.Load() {
-			continue
-		}
-		for _, s := range t.clients {
-			if s.client.Kind == GRPCClient {
-				list = append(list, s)
-			}
-		}
+	if t := s.table; t.clients[s.client.ID] == s && s.absence.Load() == a {
+		c.dropCopy(t, s.client.ID, 0, "its node "+t.node+" is down, and it did not come to another")
+		t.asOf = 0 // incomplete now; nodes that still reach it must keep its clients
 	}
-	return list
 }
 
-// orphaned reports whether the client of e is moving to another node, because its node is down or asked it to
-// move, or has lost its connection and is held.
+// orphaned reports whether the client of e has lost its node or its connection.
 func (e *entry) orphaned() bool {
 	c := e.pub.session
 	if c.table != nil {
 		return c.table.orphaned.Load()
 	}
-	return c.move.Load() != nil || c.heldAt.Load() != 0
+	return c.absence.Load() != nil
 }
 
 // hasMovedFrom reports whether e belongs to a client that is moving on, and had come from the node of o. That node is
 // about to remove o, so e must stay.
 func (e *entry) hasMovedFrom(o *entry) bool {
-	return e.pub.session.move.Load() != nil && o.pub.session.table != nil && o.seq < e.seq
+	a := e.pub.session.absence.Load()
+	return a != nil && (a.cause == moved || a.cause == reconnecting) && o.pub.session.table != nil && o.seq < e.seq
 }
 
 // involvesCopy reports whether a or b belongs to a client of another node.

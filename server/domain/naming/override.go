@@ -323,7 +323,7 @@ func (s *service) scheduleDrain(o *Override, nowMs int64) {
 // stepDrains applies the next step of all drains in the service.
 func (s *service) stepDrains() {
 	s.drain = nil
-	changed := s.registry.remembers(s.key) // the next view applies the drains of remembered instances
+	changed := len(s.remembered) > 0 // the next view applies the drains of remembered instances
 	for _, e := range s.sorted {
 		o := s.overrides[e.registered.Of()]
 		if o == nil || (o.Drain == Drain{}) {
@@ -484,7 +484,7 @@ func (ov *Overrides) Tidy(ctx context.Context) error {
 func (ov *Overrides) expired(overrides []*Override, retention time.Duration, record absences[instanceName]) (expired []*Override) {
 	var absent []instanceName
 	for _, o := range overrides {
-		if ov.r.Instance(o.Key, o.Of) == nil && !ov.r.remembered.has(o.Key, o.Of) {
+		if ov.registered(o.Key, o.Of) == nil {
 			absent = append(absent, instanceName{o.Key, o.Of})
 		}
 	}

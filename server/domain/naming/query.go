@@ -93,7 +93,7 @@ func (q *Queries) hasInstances(k Key) bool {
 func (q *Queries) consumerKeys() []Key {
 	// Read the remembered services before the registered ones. In the opposite order, a service whose instance registers between the two
 	// reads would be missing from both lists.
-	keys := q.r.remembered.keys()
+	keys := q.r.rememberedKeys()
 	if len(keys) == 0 {
 		return q.keys()
 	}
@@ -167,26 +167,12 @@ func (q *Queries) Each(f func(Key) bool) {
 		if s == nil {
 			continue
 		}
-		has := len(s.sorted) > 0 || q.r.remembers(k)
+		has := len(s.sorted)+len(s.remembered) > 0
 		s.mu.Unlock()
 		if has && !f(k) {
 			return
 		}
 	}
-}
-
-// unhealthy returns the number of unhealthy instances that are not disabled. The caller holds s.mu.
-func (s *service) unhealthy() (n int) {
-	var last *Instance
-	for _, e := range s.sorted {
-		if last != nil && compareIDs(last, e.shown) == 0 {
-			continue // another registration of the same instance, which is not shown
-		}
-		if last = e.shown; last.Enabled && !last.Healthy {
-			n++
-		}
-	}
-	return n
 }
 
 // Summary describes a service in a list.
@@ -199,6 +185,8 @@ type Summary struct {
 	Clusters, Instances, Healthy, Disabled, Subscribers int
 	// Serving is the number of instances that are healthy and not disabled.
 	Serving int
+	// Absent counts the instances of Queries.Absent, so it includes remembered ones.
+	Absent int
 	// Overridden counts the instances with an operator override.
 	Overridden int
 	// Protected means that clients see all instances as healthy, because too few of them are healthy.
@@ -239,7 +227,7 @@ func (s *service) summary() Summary {
 		}
 		clusters[i.Cluster] = struct{}{}
 	}
-	out.Clusters = len(clusters)
+	out.Clusters, out.Absent = len(clusters), len(s.absent())
 	if s.settings != nil && out.Instances > 0 {
 		out.Protected = float32(out.Healthy)/float32(out.Instances) <= float32(max(s.settings.ProtectThreshold, 0))
 	}
@@ -259,7 +247,7 @@ type Filter struct {
 	// not disabled.
 	HasInstances, Unhealthy bool
 	// Remembered also selects the services whose only instances are remembered from before a restart of the server. Such instances don't
-	// count in summaries, or for the filter's other conditions.
+	// count in summaries except as absent, or for the filter's other conditions.
 	Remembered bool
 	// Address selects services that have an instance at this ip or ip:port.
 	Address string
@@ -449,15 +437,9 @@ func (q *Queries) Unhealthy(limit int) (found []UnhealthyInstance) {
 		if s == nil {
 			continue
 		}
-		if s.unhealthy() > 0 {
-			var last *Instance
-			for _, e := range s.sorted {
-				if last != nil && compareIDs(last, e.shown) == 0 {
-					continue // another registration of the same instance, which is not shown
-				}
-				if last = e.shown; last.Enabled && !last.Healthy {
-					found = append(found, UnhealthyInstance{k, last.Of()})
-				}
+		for e := range s.shownEntries {
+			if e.shown.Enabled && !e.shown.Healthy {
+				found = append(found, UnhealthyInstance{k, e.shown.Of()})
 			}
 		}
 		s.mu.Unlock()

@@ -37,8 +37,8 @@ type Config struct {
 	NoExpiry bool
 	// BeatGrace delays the expiry of instances that don't set timeouts of their own. Only tests set it.
 	BeatGrace time.Duration
-	// Hold is how long instances are kept at most if they are absent but accept connections, or if many fall silent
-	// at once; see absence.go and the type Hold. 0 turns both off.
+	// Hold is how long instances are kept at most if they accept connections while a member is silent, or if many fall
+	// silent at once; see absenceFacts.limit and the type Hold. 0 turns both off.
 	Hold time.Duration
 	// SubmitTimeout is the timeout of a write to the journal. Default 10 s.
 	SubmitTimeout time.Duration
@@ -86,6 +86,8 @@ type Config struct {
 	Probe func(ctx context.Context, address string) Answer
 	// AdmitsClients, when not nil, reports whether clients can register on this node now.
 	AdmitsClients func() bool
+	// IsMemberSilent, when not nil, reports whether another node doesn't respond, but may still be serving clients.
+	IsMemberSilent func() bool
 	// Strong, when not nil, waits until this node has applied all commands that any node has acknowledged.
 	Strong func(ctx context.Context) error
 }
@@ -166,12 +168,10 @@ type Registry struct {
 	revisions atomic.Uint64
 	stopping  atomic.Bool // see KeepInstances
 
-	moved      movedClients
-	remembered remembered
+	absences absenceSet
 	// hadOrphans is set once a gRPC client of this node was held or has moved. From then on, new registrations must
 	// replace those of such clients.
 	hadOrphans atomic.Bool
-	closedFor  atomic.Int64 // how long this node has admitted no clients, in ns
 
 	changes atomic.Uint64 // of all services
 
@@ -229,7 +229,7 @@ type clientAddr struct {
 // calls Use before the first write, and runs Run.
 func New(c Config) (*Registry, *State) {
 	r := &Registry{cfg: c.withDefaults(), state: NewState(), interner: newInterner(), seed: maphash.MakeSeed(), epoch: clock.Mono(), wake: make(chan struct{}, 1)}
-	r.Queries.r, r.Commands.r, r.Overrides.r, r.HTTP.r = r, r, r, r
+	r.Queries.r, r.Commands.r, r.Overrides.r, r.HTTP.r, r.Hold.r = r, r, r, r, r
 	// Nacos' Java client ignores removals in the initial sync of a watch, so send them again as changes.
 	r.fuzzy = fuzzy.NewIndex[Key](fuzzy.Options{RepeatRemovals: true})
 	r.incarnation = uint64(r.wall())<<16 | rand.Uint64()&0xffff
@@ -240,7 +240,7 @@ func New(c Config) (*Registry, *State) {
 	}
 	r.nodeID.Store(&r.cfg.Node)
 	r.copies.init(r)
-	r.Hold.init(r)
+	r.absences.init()
 	r.wheel.init(r.mono(), r.wakeRun)
 	r.history.init(r.cfg.MaxHistories)
 	r.Overrides.drains.m = make(map[overrideRow]int64)
@@ -354,7 +354,7 @@ func (r *Registry) getOrCreateLocked(k *Key, always bool) (*service, error) {
 // release unlocks a service, and drops it if it is empty. Then it delivers pending events.
 func (r *Registry) release(s *service) {
 	empty := !s.exists && len(s.sorted) == 0 && s.settings == nil
-	unused := empty && len(s.subs) == 0 && !r.remembers(s.key)
+	unused := empty && len(s.subs) == 0 && len(s.remembered) == 0
 	if unused && !s.dropped {
 		s.drop()
 	}

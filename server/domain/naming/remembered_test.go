@@ -43,7 +43,7 @@ func TestRememberedInstancesAreListedUntilTheyReturnOrTimeOut(t *testing.T) {
 		lists(busy, 1, 2, 3)
 		w.Open(Client{ID: "stopping"}, nil).DeregisterInstance(busy, *at(3))
 		lists(busy, 1, 2)
-		time.Sleep(rememberFor - time.Second)
+		time.Sleep(ReturnTime - time.Second)
 		lists(busy, 1, 2)
 		lists(silent, 4)
 		time.Sleep(2 * time.Second)
@@ -84,7 +84,7 @@ func TestWatchLearnsThatARememberedServiceDidNotReturn(t *testing.T) {
 		if !exists() {
 			t.Error("the watch doesn't list the remembered service")
 		}
-		time.Sleep(rememberFor + time.Second)
+		time.Sleep(ReturnTime + time.Second)
 		if exists() {
 			t.Error("the watch still lists the service")
 		}
@@ -121,7 +121,7 @@ func TestRememberedInstancesTimeOutTogetherOnAllNodes(t *testing.T) {
 		defer joined.run()()
 		orders, provider := key("orders"), at(1)
 		first.Remember([]ServiceInstances{{Key: orders, Instances: []*Instance{&provider}}})
-		time.Sleep(rememberFor - 3*time.Second)
+		time.Sleep(ReturnTime - 3*time.Second)
 		joined.Remember(first.Remembered())
 		for _, want := range []int{1, 0} {
 			time.Sleep(2 * time.Second)

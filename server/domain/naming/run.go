@@ -22,11 +22,7 @@ const (
 func (r *Registry) Run(ctx context.Context) error {
 	var tasks sync.WaitGroup
 	defer tasks.Wait()
-	tasks.Go(func() { r.Hold.run(ctx) })
-	tasks.Go(func() { r.expireAbsent(ctx) })
-	if r.cfg.Probe != nil {
-		tasks.Go(func() { r.probeAbsent(ctx) })
-	}
+	tasks.Go(func() { r.watchAbsences(ctx) })
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	w := runLoop{registry: r, sweepAt: r.mono() + int64(sweepInterval)}

@@ -26,11 +26,13 @@ type service struct {
 	kind kind
 	// sorted has the instances of all publications, sorted by name, which is the address, port and cluster.
 	// Among instances with the same name, the latest registration comes first; see compareEntries.
-	sorted    []*entry
-	subs      []*subscription
-	settings  *Service
-	selector  []string // names of the labels in its selector
-	overrides map[InstanceID]*Override
+	sorted []*entry
+	// remembered has the instances from before a restart that haven't registered again.
+	remembered map[InstanceID]rememberedInstance
+	subs       []*subscription
+	settings   *Service
+	selector   []string // names of the labels in its selector
+	overrides  map[InstanceID]*Override
 	// revision and lastRefMs grow with each change, and lastRefMs also with new subscribers; see viewNewerThan.
 	revision  uint64
 	lastRefMs int64
@@ -419,6 +421,16 @@ func (s *service) entriesNamed(i *Instance) []*entry {
 		to++
 	}
 	return s.sorted[from:to]
+}
+
+// shownEntries yields the registration that is shown of each instance, in order. The caller holds s.mu.
+func (s *service) shownEntries(yield func(*entry) bool) {
+	for n, e := range s.sorted {
+		isFirst := n == 0 || compareIDs(s.sorted[n-1].registered, e.registered) != 0
+		if isFirst && !yield(e) {
+			return
+		}
+	}
 }
 
 // replacementFor returns the registration to show after another registration of the same instance was

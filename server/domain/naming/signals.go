@@ -48,9 +48,7 @@ func (s *service) noteDeparture(e *entry, reason string) {
 
 // possibleDepartures returns what would be recorded if the client deregistered all its instances now.
 func (c *Session) possibleDepartures() map[instanceName]departure {
-	c.mu.Lock()
-	pubs := slices.Clone(c.pubs.Items())
-	c.mu.Unlock()
+	pubs := c.publications()
 	all := make(map[instanceName]departure)
 	now := c.registry.wall()
 	for _, p := range pubs {

@@ -1,7 +1,6 @@
 package naming
 
 import (
-	"cmp"
 	"slices"
 	"time"
 )
@@ -119,9 +118,9 @@ func (r *Registry) countSilent(orphans bool) (out Silence, registered Tally) {
 			continue
 		}
 		service, before := k.String(), registered.Instances
-		for n, e := range s.sorted {
-			if !e.registered.Ephemeral || n > 0 && compareIDs(s.sorted[n-1].registered, e.registered) == 0 {
-				continue // only the registration that is shown counts: the client of an older one has reconnected
+		for e := range s.shownEntries { // the client of an older registration has reconnected
+			if !e.registered.Ephemeral {
+				continue
 			}
 			registered.Instances++
 			if e.pub.session.table != nil && !orphans {
@@ -145,41 +144,24 @@ func (r *Registry) countSilent(orphans bool) (out Silence, registered Tally) {
 // silence reports whether the client of e is silent, and since when e is held, 0 if it is not. The caller holds the
 // service's lock.
 func (e *entry) silence(now int64) (silent bool, heldAt int64) {
-	c, b := e.pub.session, e.pub.heartbeat
-	since := e.pub.heldSince.Load() // earlier than heldAt if the hold began on another node
-	switch {
-	case c.table != nil && since != 0:
-		return c.table.orphaned.Load(), since
-	case c.table != nil:
-		isOverdue := c.table.orphaned.Load() && c.table.downFor(now) >= Grace-SilenceNotice
-		return isOverdue && c.mayBeCutOff(), c.heldAt.Load()
-	case b == nil:
-		heldAt = c.heldAt.Load()
-		return heldAt != 0 || c.silent.Load(), heldAt
-	case c.local.Load():
+	c, b, a := e.pub.session, e.pub.heartbeat, e.pub.absence()
+	switch heldSince := e.pub.heldSince.Load(); {
+	case a != nil && heldSince != 0:
+		return true, heldSince
+	case a != nil && c.table != nil:
+		return a.waited() >= Grace-SilenceNotice && a.facts().mayBeCutOff(), 0
+	case c.table != nil, c.local.Load():
 		return false, 0
+	case a != nil:
+		return a.facts().mayBeCutOff(), 0
+	case b == nil:
+		return c.silent.Load(), 0
 	}
-	last, heldAt := max(b.last.Load(), c.registry.HTTP.graceUntil.Load()), b.heldAt.Load()
-	if heldAt > last {
-		return true, cmp.Or(since, heldAt)
-	}
+	last := max(b.last.Load(), c.registry.HTTP.graceUntil.Load())
 	times, quietMs := b.settings.Load(), (now-last)/int64(time.Millisecond)
 	timeoutMs, intervalMs := min(times.TimeoutMs, times.DeleteMs), times.IntervalMs
 	if !times.CustomInterval {
 		intervalMs = c.registry.switches.Get().ClientBeatInterval
 	}
 	return quietMs >= min(max(timeoutMs/2, intervalMs*5/4), timeoutMs) && quietMs < timeoutMs+silenceWindow.Milliseconds(), 0
-}
-
-// countInstances returns the number of instances that the client has registered.
-func (c *Session) countInstances() (n int) {
-	c.mu.Lock()
-	pubs := slices.Clone(c.pubs.Items())
-	c.mu.Unlock()
-	for _, p := range pubs {
-		p.service.mu.Lock()
-		n += len(p.entries)
-		p.service.mu.Unlock()
-	}
-	return n
 }

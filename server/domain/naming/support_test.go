@@ -62,6 +62,12 @@ func (w *testRegistry) run() (stop func()) {
 	return func() { cancel(); <-done }
 }
 
+// expireCopies does what the loops of the registry and of package distro do every second.
+func (w *testRegistry) expireCopies() {
+	w.reviewAbsences(context.Background())
+	w.Copies().Expire()
+}
+
 // takeEventKinds returns the kinds of the events since the last call.
 func (w *testRegistry) takeEventKinds() (kinds []EventKind) {
 	w.mu.Lock()

@@ -42,9 +42,7 @@ func (c *Copies) deregisterCopies(id string, k Key) (existed bool, nodes []strin
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, s := range c.copiesOf(id) {
-		s.mu.Lock()
-		p, exists := s.pubs.Find(k)
-		s.mu.Unlock()
+		p, exists := s.publication(k)
 		switch {
 		case !exists:
 		case s.table.orphaned.Load():
@@ -112,9 +110,7 @@ func (c *Copies) takeOver(a clientAddr, k Key) bool {
 func (c *Copies) takeCopy(copied *Session) (taken bool) {
 	r := c.registry
 	a := clientAddr{addr{copied.client.IP, copied.client.Port}, true}
-	copied.mu.Lock()
-	pubs := append([]*publication(nil), copied.pubs.Items()...)
-	copied.mu.Unlock()
+	pubs := copied.publications()
 	session := r.addrSession(a)
 	for _, p := range pubs {
 		if _, deregistered := c.deregistrations[deregistration{copied.client.ID, p.service.key}]; deregistered {
@@ -133,9 +129,7 @@ func (c *Copies) takeCopy(copied *Session) (taken bool) {
 			continue
 		}
 		if session != nil {
-			session.mu.Lock()
-			ownPub, exists := session.pubs.Find(p.service.key)
-			session.mu.Unlock()
+			ownPub, exists := session.publication(p.service.key)
 			if exists {
 				if healthy && heldSince == 0 {
 					ownPub.recordRemoteHeartbeat()
@@ -246,13 +240,8 @@ func (c *Copies) isCovered(s *Session, node string) bool {
 	if remote == nil {
 		return false
 	}
-	s.mu.Lock()
-	pubs := append([]*publication(nil), s.pubs.Items()...)
-	s.mu.Unlock()
-	for _, p := range pubs {
-		remote.mu.Lock()
-		q, exists := remote.pubs.Find(p.service.key)
-		remote.mu.Unlock()
+	for _, p := range s.publications() {
+		q, exists := remote.publication(p.service.key)
 		if !exists || !p.isCoveredBy(q) {
 			return false
 		}

@@ -21,12 +21,11 @@ func (q *Queries) Confirmed(k Key) (confirmed int, unconfirmed []*Instance) {
 	}
 	defer s.mu.Unlock()
 	now := q.r.mono()
-	for n, e := range s.sorted {
-		isShown := n == 0 || compareIDs(s.sorted[n-1].shown, e.shown) != 0
-		if !isShown || s.registration(e.shown) != health.Serving {
+	for e := range s.shownEntries {
+		if s.registration(e.shown) != health.Serving {
 			continue
 		}
-		if e.orphaned() || e.pub.heldSince.Load() != 0 || s.awaitsHeartbeat(e, now) {
+		if e.pub.noContactSince() != 0 || s.awaitsHeartbeat(e, now) {
 			unconfirmed = append(unconfirmed, e.shown)
 		} else {
 			confirmed++

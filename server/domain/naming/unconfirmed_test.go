@@ -8,7 +8,11 @@ import (
 func TestInstanceIsUnconfirmedUntilItsClientIsBack(t *testing.T) {
 	for name, loseContact := range map[string]func(client *Session, observer *testRegistry){
 		"its node is down": func(_ *Session, observer *testRegistry) { observer.Copies().MarkDown("n1") },
-		"it is held":       func(client *Session, _ *testRegistry) { client.markHeld(-1) },
+		"it is held": func(client *Session, _ *testRegistry) {
+			held := client.newAbsence(timedOut, -1)
+			held.heldAt.Store(-1)
+			client.announce(held)
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -191,7 +191,7 @@ type Compared struct {
 	Buckets       []uint32               `protobuf:"varint,4,rep,packed,name=buckets,proto3" json:"buckets,omitempty"` // the buckets covered by `versions`
 	Whole         bool                   `protobuf:"varint,5,opt,name=whole,proto3" json:"whole,omitempty"`            // false if there are more buckets that differ
 	Versions      []*Version             `protobuf:"bytes,6,rep,name=versions,proto3" json:"versions,omitempty"`
-	LeftMs        int64                  `protobuf:"varint,7,opt,name=left_ms,json=leftMs,proto3" json:"left_ms,omitempty"`                  // naming.UnprobedGrace minus the time since the run ended; 0 only if it has not ended
+	LeftMs        int64                  `protobuf:"varint,7,opt,name=left_ms,json=leftMs,proto3" json:"left_ms,omitempty"`                  // naming.ReturnTime minus the time since the run ended; 0 only if it has not ended
 	NewestRefMs   int64                  `protobuf:"varint,8,opt,name=newest_ref_ms,json=newestRefMs,proto3" json:"newest_ref_ms,omitempty"` // the highest lastRefMs that the node has returned to any client
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -210,18 +210,19 @@ func (x *Copy) GetNewestRefMs() int64 {
 }
 
 type Who struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Kind          uint32                 `protobuf:"varint,1,opt,name=kind,proto3" json:"kind,omitempty"`
-	Ip            string                 `protobuf:"bytes,2,opt,name=ip,proto3" json:"ip,omitempty"`
-	Remote        string                 `protobuf:"bytes,3,opt,name=remote,proto3" json:"remote,omitempty"`
-	Port          int32                  `protobuf:"varint,4,opt,name=port,proto3" json:"port,omitempty"`
-	App           string                 `protobuf:"bytes,5,opt,name=app,proto3" json:"app,omitempty"`
-	Sdk           string                 `protobuf:"bytes,6,opt,name=sdk,proto3" json:"sdk,omitempty"`
-	Tenant        string                 `protobuf:"bytes,7,opt,name=tenant,proto3" json:"tenant,omitempty"`
-	Labels        []*Pair                `protobuf:"bytes,8,rep,name=labels,proto3" json:"labels,omitempty"`
-	ConnectedMs   int64                  `protobuf:"varint,9,opt,name=connected_ms,json=connectedMs,proto3" json:"connected_ms,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Kind            uint32                 `protobuf:"varint,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Ip              string                 `protobuf:"bytes,2,opt,name=ip,proto3" json:"ip,omitempty"`
+	Remote          string                 `protobuf:"bytes,3,opt,name=remote,proto3" json:"remote,omitempty"`
+	Port            int32                  `protobuf:"varint,4,opt,name=port,proto3" json:"port,omitempty"`
+	App             string                 `protobuf:"bytes,5,opt,name=app,proto3" json:"app,omitempty"`
+	Sdk             string                 `protobuf:"bytes,6,opt,name=sdk,proto3" json:"sdk,omitempty"`
+	Tenant          string                 `protobuf:"bytes,7,opt,name=tenant,proto3" json:"tenant,omitempty"`
+	Labels          []*Pair                `protobuf:"bytes,8,rep,name=labels,proto3" json:"labels,omitempty"`
+	ConnectedMs     int64                  `protobuf:"varint,9,opt,name=connected_ms,json=connectedMs,proto3" json:"connected_ms,omitempty"`
+	RegistersItself bool                   `protobuf:"varint,10,opt,name=registers_itself,json=registersItself,proto3" json:"registers_itself,omitempty"` // a client with heartbeats has registered from the address of its instance
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Who) Reset() {
@@ -317,13 +318,22 @@ func (x *Who) GetConnectedMs() int64 {
 	return 0
 }
 
+func (x *Who) GetRegistersItself() bool {
+	if x != nil {
+		return x.RegistersItself
+	}
+	return false
+}
+
 type Publication struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Key       *Key                   `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
 	SinceMs   int64                  `protobuf:"varint,2,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
 	Instances []*Ranked              `protobuf:"bytes,3,rep,name=instances,proto3" json:"instances,omitempty"`
 	// For how long the instances have been held after a mass failure; 0 if they are not held.
-	HeldMs        int64 `protobuf:"varint,4,opt,name=held_ms,json=heldMs,proto3" json:"held_ms,omitempty"`
+	HeldMs int64 `protobuf:"varint,4,opt,name=held_ms,json=heldMs,proto3" json:"held_ms,omitempty"`
+	// For how long the owner has had no contact with the client; 0 if it has contact. Older nodes send 0.
+	AbsentMs      int64 `protobuf:"varint,5,opt,name=absent_ms,json=absentMs,proto3" json:"absent_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -382,6 +392,13 @@ func (x *Publication) GetInstances() []*Ranked {
 func (x *Publication) GetHeldMs() int64 {
 	if x != nil {
 		return x.HeldMs
+	}
+	return 0
+}
+
+func (x *Publication) GetAbsentMs() int64 {
+	if x != nil {
+		return x.AbsentMs
 	}
 	return 0
 }
@@ -646,7 +663,7 @@ const file_server_domain_naming_namingpb_copy_proto_rawDesc = "" +
 	"\x03who\x18\t \x01(\v2\x11.nacre.naming.WhoR\x03who\x12=\n" +
 	"\fpublications\x18\n" +
 	" \x03(\v2\x19.nacre.naming.PublicationR\fpublications\x12\"\n" +
-	"\rnewest_ref_ms\x18\v \x01(\x03R\vnewestRefMs\"\xe0\x01\n" +
+	"\rnewest_ref_ms\x18\v \x01(\x03R\vnewestRefMs\"\x8b\x02\n" +
 	"\x03Who\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\rR\x04kind\x12\x0e\n" +
 	"\x02ip\x18\x02 \x01(\tR\x02ip\x12\x16\n" +
@@ -656,12 +673,15 @@ const file_server_domain_naming_namingpb_copy_proto_rawDesc = "" +
 	"\x03sdk\x18\x06 \x01(\tR\x03sdk\x12\x16\n" +
 	"\x06tenant\x18\a \x01(\tR\x06tenant\x12*\n" +
 	"\x06labels\x18\b \x03(\v2\x12.nacre.naming.PairR\x06labels\x12!\n" +
-	"\fconnected_ms\x18\t \x01(\x03R\vconnectedMs\"\x9a\x01\n" +
+	"\fconnected_ms\x18\t \x01(\x03R\vconnectedMs\x12)\n" +
+	"\x10registers_itself\x18\n" +
+	" \x01(\bR\x0fregistersItself\"\xb7\x01\n" +
 	"\vPublication\x12#\n" +
 	"\x03key\x18\x01 \x01(\v2\x11.nacre.naming.KeyR\x03key\x12\x19\n" +
 	"\bsince_ms\x18\x02 \x01(\x03R\asinceMs\x122\n" +
 	"\tinstances\x18\x03 \x03(\v2\x14.nacre.naming.RankedR\tinstances\x12\x17\n" +
-	"\aheld_ms\x18\x04 \x01(\x03R\x06heldMs\"P\n" +
+	"\aheld_ms\x18\x04 \x01(\x03R\x06heldMs\x12\x1b\n" +
+	"\tabsent_ms\x18\x05 \x01(\x03R\babsentMs\"P\n" +
 	"\x06Ranked\x122\n" +
 	"\binstance\x18\x01 \x01(\v2\x16.nacre.naming.InstanceR\binstance\x12\x12\n" +
 	"\x04rank\x18\x02 \x01(\x04R\x04rank\"\xff\x02\n" +
