@@ -105,6 +105,7 @@ func (s *Server) metricSources() metrics.Sources {
 				Services: n.Services, Instances: n.Instances, Subscriptions: n.Subscriptions,
 				Connections: n.Connections, Beating: n.HeartbeatClients, Persistent: n.PersistentClients, Datagram: n.UDPClients,
 				Waiting: int64(n.Dirty), Behind: int64(n.PendingClients), Held: int64(s.naming.Hold.State().Instances),
+				Absent:          int64(s.naming.Queries.CountAbsent()),
 				RegisteredTotal: n.Registered, DeregisteredTotal: n.Deregistered, HeartbeatsTotal: n.Beats, UnhealthyTotal: n.Unhealthy, ExpiredTotal: n.Expired,
 				PushesTotal: n.Pushes, AcksTotal: n.Acks, ResentTotal: n.Resent,
 			}

@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
-func TestLastKnownInstanceCanBeTakenOffline(t *testing.T) {
+func TestLastKnownInstanceIsShownAndCanBeTakenOffline(t *testing.T) {
 	t.Parallel()
 	provider, err := net.Listen("tcp", "127.0.0.1:0") // the instance stays while it accepts connections
 	if err != nil {
@@ -26,6 +26,9 @@ func TestLastKnownInstanceCanBeTakenOffline(t *testing.T) {
 
 	s := clitest.NewShell(t, server.URL)
 	address := "127.0.0.1:" + strconv.Itoa(port)
+	s.Want(0, clitest.Words("services"), "orders", "1 without contact")
+	s.Want(0, clitest.Words("services orders"), address, "no contact for ")
+	s.Want(0, clitest.Words("services orders -o json"), `"noContactMs"`)
 	for _, step := range []struct {
 		command string
 		listed  int

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
@@ -41,6 +42,7 @@ type service struct {
 	Instances   int       `json:"instances"`
 	Healthy     int       `json:"healthy"`
 	Disabled    int       `json:"disabled"`
+	Absent      int       `json:"absent"`
 	Subscribers int       `json:"subscribers"`
 	Protected   bool      `json:"protected"`
 	Incident    *incident `json:"incident,omitempty"`
@@ -57,7 +59,7 @@ func (c *Cmd) Run(env *command.Env, server *client.Client) error {
 	if c.Name != "" {
 		return c.instances(env, server)
 	}
-	query := url.Values{"namespace": {c.Namespace}, "group": {c.Group}, "unhealthy": {strconv.FormatBool(c.Unhealthy)}}
+	query := url.Values{"namespace": {c.Namespace}, "group": {c.Group}, "unhealthy": {strconv.FormatBool(c.Unhealthy)}, "lastKnown": {"true"}}
 	all, err := client.AllPages[service](env.Context(), server, "/naming/services", query, "services")
 	if err == nil && len(all) == 0 { // services without instances don't make a namespace known
 		err = server.UnknownNamespace(c.Namespace)
@@ -82,6 +84,9 @@ func (c *Cmd) Run(env *command.Env, server *client.Client) error {
 			if s.Healthy < s.Instances {
 				states = append(states, fmt.Sprint(s.Instances-s.Healthy, " unhealthy"))
 			}
+			if s.Absent > 0 {
+				states = append(states, fmt.Sprint(s.Absent, " without contact"))
+			}
 			if s.Disabled > 0 {
 				states = append(states, fmt.Sprint(s.Disabled, " offline"))
 			}
@@ -103,6 +108,8 @@ type instance struct {
 	Enabled   bool              `json:"enabled"`
 	Ephemeral bool              `json:"ephemeral"`
 	Metadata  map[string]string `json:"metadata"`
+	// NoContactMs is 0 while a node is in contact with the client.
+	NoContactMs int64 `json:"noContactMs,omitempty"`
 }
 
 // serviceQuery returns the parameters for a service whose name may start with GROUP/.
@@ -123,6 +130,7 @@ func (c *Cmd) instances(env *command.Env, server *client.Client) error {
 		return err
 	}
 	query.Set("healthy", strconv.FormatBool(c.Healthy))
+	query.Set("lastKnown", "true")
 	all, err := client.AllPages[instance](env.Context(), server, "/naming/instances", query, "instances")
 	if client.HasKind(err, fault.NotFound) {
 		err = cmp.Or(server.UnknownNamespace(c.Namespace), err)
@@ -148,6 +156,8 @@ func (c *Cmd) instances(env *command.Env, server *client.Client) error {
 				state = "offline"
 			case !i.Healthy:
 				state = "unhealthy"
+			case i.NoContactMs > 0:
+				state = fmt.Sprint("no contact for ", (time.Duration(i.NoContactMs) * time.Millisecond).Round(time.Second))
 			}
 			var metadata []string
 			for _, name := range slices.Sorted(maps.Keys(i.Metadata)) {

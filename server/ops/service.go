@@ -3,6 +3,7 @@ package ops
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -49,6 +50,9 @@ func (s Service) Instances(cluster string) []*naming.Instance {
 
 // KnownInstances returns all instances, including those from before a restart of the server that haven't registered again.
 func (s Service) KnownInstances() []*naming.Instance { return s.d.Naming.KnownInstances(s.key) }
+
+// Absent returns the listed instances with whose clients no node is in contact, and for how long that has been so.
+func (s Service) Absent() map[naming.InstanceID]time.Duration { return s.d.Naming.Queries.Absent(s.key) }
 
 // Instance returns an instance with its override applied, or nil.
 func (s Service) Instance(id naming.InstanceID) *naming.Instance {

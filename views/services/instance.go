@@ -54,7 +54,7 @@ type InstanceTexts struct {
 	DrainTitle, StateTitle, ViewHost   string // address
 	EditWeight, EditMetadata           string
 	ApplyWeight, ApplyMetadata         string
-	ApplyState, OwnMetadata            string
+	ApplyState, OwnMetadata, LastKnown string
 }
 
 // InstanceTextsIn returns the texts in the language of w.
@@ -77,6 +77,7 @@ var instanceTexts = i18n.Add(&InstanceTexts{
 	ApplyMetadata:    "Apply metadata",
 	ApplyState:       "Apply state",
 	OwnMetadata:      "Metadata overrides",
+	LastKnown:        "The instance is known from before the server's restart, and has not registered again.",
 }, &InstanceTexts{
 	Instance:         "实例",
 	HealthyAndOnline: "健康且在线，",
@@ -94,4 +95,5 @@ var instanceTexts = i18n.Add(&InstanceTexts{
 	ApplyMetadata:    "保存元数据",
 	ApplyState:       "保存状态",
 	OwnMetadata:      "覆盖的元数据",
+	LastKnown:        "该实例是服务器重启前的已知实例，尚未重新注册。",
 })

@@ -10,7 +10,8 @@ type Texts struct {
 	Online, OnlineAndOffline, OnlyOffline, NoInstances, Clients     string
 	FailingOf, FailedStarts, Unclear, ClientsOf, LacksChange        string
 	Incident, Lost, Failing, Offline, NotReceived, OfflineIn        string
-	FailingCheck, StillCalled, NoResult                             string
+	NoContact                                                       string // placeholder: duration
+	FailingCheck, StillCalled, NoResult, Absent                     string
 	CalledBy, Calls, LastChange, ViewAll, Settings, Activity        string
 	Canary                                                          string
 	Promote, PromoteKeys, PendingKeys, HotFix, PendingUnknown       string
@@ -59,6 +60,8 @@ var texts = i18n.Add(&Texts{
 	FailingCheck:     "Failing",
 	StillCalled:      "still receives calls",
 	NoResult:         "no health result",
+	Absent:           "%s without contact",
+	NoContact:        "No contact for %s",
 	CalledBy:         "Called by",
 	Calls:            "Calls",
 	LastChange:       "Last change",
@@ -116,6 +119,8 @@ var texts = i18n.Add(&Texts{
 	FailingCheck:     "故障",
 	StillCalled:      "仍会接收调用",
 	NoResult:         "没有健康检查结果",
+	Absent:           "%s 个失联",
+	NoContact:        "已失联 %s",
 	CalledBy:         "调用方",
 	Calls:            "依赖",
 	LastChange:       "最近变更",

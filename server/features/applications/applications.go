@@ -159,7 +159,7 @@ func Unprovided(l ops.ServiceList, namespace string, apps []*Application, proble
 			provided[k] = true
 		}
 	}
-	filter := naming.Filter{Namespace: namespace, AllNamespaces: namespace == "", Keep: func(k naming.Key) bool { return !provided[k] }}
+	filter := naming.Filter{Namespace: namespace, AllNamespaces: namespace == "", Remembered: true, Keep: func(k naming.Key) bool { return !provided[k] }}
 	found, _ := l.Catalog(filter, 1, math.MaxInt)
 	for i := range found {
 		keys = append(keys, found[i].Key)

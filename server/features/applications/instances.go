@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -16,6 +17,8 @@ type Tally struct {
 	// health is unknown, and the Lost instances, which failed and are no longer registered.
 	Instances, Healthy, Unclear, Lost int
 	Offline                           int
+	// Absent counts the instances that should be serving, but with whose clients no node is in contact.
+	Absent int
 	// FailedStarts is the number of processes that can't start.
 	FailedStarts int
 	// Incident means that one of the services has an open incident.
@@ -45,6 +48,8 @@ type Instance struct {
 	State health.State
 	// Services is the number of services in which the instance is registered, and Offline the number of services in which it is offline.
 	Services, Offline int
+	// NoContact is how long no node has been in contact with the client, 0 if one is.
+	NoContact time.Duration
 }
 
 // worseStates lists the states of an instance from the least to the most serious.
@@ -54,6 +59,7 @@ var worseStates = []health.State{health.Left, health.Healthy, health.Unknown, he
 func (i *Instance) add(other Instance, app string) {
 	i.Services++
 	i.Offline += other.Offline
+	i.NoContact = max(i.NoContact, other.NoContact)
 	worse := slices.Index(worseStates, other.State) - slices.Index(worseStates, i.State)
 	if worse > 0 || worse == 0 && other.Key.Name == app {
 		i.Instance, i.Key, i.State = other.Instance, other.Key, other.State
@@ -96,7 +102,7 @@ func (t Tallies) instances(a *Application) (list []Instance, counts []int) {
 	}
 	at := make(map[address]int)
 	for _, k := range a.Provides {
-		registered := t.registered(a, k)
+		registered, absent := t.registered(a, k)
 		counts = append(counts, len(registered))
 		list = slices.Grow(list, max(len(registered)-len(list), 0))
 		verdicts := make(map[string]health.State)
@@ -104,7 +110,7 @@ func (t Tallies) instances(a *Application) (list []Instance, counts []int) {
 			verdicts[v.Address] = v.State
 		}
 		for _, i := range registered {
-			x := Instance{Instance: i, Key: k, State: stateOf(i, verdicts), Services: 1}
+			x := Instance{Instance: i, Key: k, State: stateOf(i, verdicts), Services: 1, NoContact: absent[i.Of()]}
 			if !i.Enabled {
 				x.Offline = 1
 			}
@@ -137,15 +143,18 @@ func stateOf(i *naming.Instance, verdicts map[string]health.State) health.State 
 	return health.Healthy
 }
 
-// registered returns the instances that an application has in one of its services.
-func (t Tallies) registered(a *Application, k naming.Key) []*naming.Instance {
+// registered returns the instances that an application has in one of its services, and the result of ops.Service.Absent.
+func (t Tallies) registered(a *Application, k naming.Key) ([]*naming.Instance, map[naming.InstanceID]time.Duration) {
 	service, isReadable := t.services.Service(k)
 	if !isReadable {
-		return nil
+		return nil, nil
 	}
-	all := service.Instances("")
+	all, absent := service.Instances(""), service.Absent()
+	if len(absent) > 0 {
+		all = service.KnownInstances() // some may be from before a restart
+	}
 	if !a.shared[k] {
-		return all
+		return all, absent
 	}
 	connections := a.ByConnection()
 	own := make(map[naming.InstanceID]bool)
@@ -154,7 +163,7 @@ func (t Tallies) registered(a *Application, k naming.Key) []*naming.Instance {
 			own[i.Of()] = own[i.Of()] || connections[p.Client.ID] != nil
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(i *naming.Instance) bool { return !own[i.Of()] })
+	return slices.DeleteFunc(slices.Clone(all), func(i *naming.Instance) bool { return !own[i.Of()] }), absent
 }
 
 // count counts the instances of an application by their state. It ignores the lost instances of a service that several
@@ -170,6 +179,9 @@ func (t Tallies) count(a *Application) (n Tally) {
 			n.Healthy++
 		case health.Unknown:
 			n.Unclear++
+		}
+		if i.NoContact > 0 {
+			n.Absent++
 		}
 		n.Instances++
 		n.Checked = n.Checked || t.isProbed(&i)

@@ -13,6 +13,8 @@ type Naming struct {
 	Waiting, Behind int64
 	// Held is the number of silent instances that are kept after a mass failure.
 	Held int64
+	// Absent is the number of listed instances with whose clients no node is in contact. It includes the held ones.
+	Absent int64
 
 	RegisteredTotal, DeregisteredTotal, HeartbeatsTotal, UnhealthyTotal, ExpiredTotal uint64
 	PushesTotal, AcksTotal, ResentTotal                                               uint64
@@ -25,6 +27,7 @@ func (c *sourceCollector) naming(s Sources) {
 	services := c.desc("nacre_naming_services", "Services.")
 	instances := c.desc("nacre_naming_instances", "Registered instances.")
 	held := c.desc("nacre_naming_instances_held", "Silent instances that stay listed because many fell silent at once.")
+	absent := c.desc("nacre_naming_instances_absent", "Instances that stay listed although no node is in contact with their clients.")
 	subscriptions := c.desc("nacre_naming_subscriptions", "Service subscriptions.")
 	clients := c.desc("nacre_naming_clients", "Clients that registered instances or subscribed to services, by type.", "kind")
 	waiting := c.desc("nacre_naming_services_waiting", "Changed services whose subscribers have not been notified yet.")
@@ -39,6 +42,7 @@ func (c *sourceCollector) naming(s Sources) {
 		gauge(ch, services, float64(n.Services))
 		gauge(ch, instances, float64(n.Instances))
 		gauge(ch, held, float64(n.Held))
+		gauge(ch, absent, float64(n.Absent))
 		gauge(ch, subscriptions, float64(n.Subscriptions))
 		gauge(ch, clients, float64(n.Connections), "grpc")
 		gauge(ch, clients, float64(n.Beating), "http")

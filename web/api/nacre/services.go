@@ -53,6 +53,7 @@ type servicesIn struct {
 	Address      string `query:"address" doc:"only services with an instance at this address or address:port" example:"10.0.0.7"`
 	HasInstances bool   `query:"hasInstances" doc:"only services with instances"`
 	Unhealthy    bool   `query:"unhealthy" doc:"only services with unhealthy instances"`
+	LastKnown    bool   `query:"lastKnown" doc:"also services that only have instances from before a restart of the server"`
 	pageIn
 }
 
@@ -66,6 +67,7 @@ type serviceRow struct {
 	Instances   int    `json:"instances"`
 	Healthy     int    `json:"healthy"`
 	Disabled    int    `json:"disabled" doc:"instances hidden from applications"`
+	Absent      int    `json:"absent" doc:"instances that stay listed although no node is in contact with their clients, including those from before a restart of the server"`
 	Overridden  int    `json:"overridden" doc:"instances with an override"`
 	Subscribers int    `json:"subscribers" doc:"subscribed clients"`
 	Protected   bool   `json:"protected" doc:"protection is active: too few instances are healthy, so applications receive all of them as healthy"`
@@ -87,6 +89,7 @@ func (a servicesAPI) services(c *fiber.Ctx, in *servicesIn) (*servicePage, error
 	}
 	found, total := list.Catalog(naming.Filter{
 		Namespace: nacos.Namespace(in.Namespace), Group: in.Group, Name: in.Name, Owner: in.Owner, Address: in.Address, HasInstances: in.HasInstances, Unhealthy: in.Unhealthy,
+		Remembered: in.LastKnown,
 	}, in.Page, in.Size)
 	out := &servicePage{Total: total, Page: in.Page, Pages: in.pageCount(total), Services: make([]serviceRow, len(found))}
 	list.CountSubscribers(nacos.Context(c), found)
@@ -100,7 +103,7 @@ func serviceRowOf(s *naming.Summary) serviceRow {
 	return serviceRow{
 		Namespace: s.Key.Namespace, Group: s.Key.Group, Service: s.Key.Name, Ephemeral: s.Ephemeral, Clusters: s.Clusters, Instances: s.Instances,
 		Healthy: s.Healthy, Disabled: s.Disabled, Overridden: s.Overridden, Subscribers: s.Subscribers, Protected: s.Protected,
-		Revision: s.Revision, ChangedMs: s.ChangedMs,
+		Absent: s.Absent, Revision: s.Revision, ChangedMs: s.ChangedMs,
 	}
 }
 
@@ -149,15 +152,16 @@ func (a servicesAPI) service(c *fiber.Ctx, in *serviceIn) (*serviceDetail, error
 }
 
 type instanceBody struct {
-	IP        string            `json:"ip"`
-	Port      int               `json:"port"`
-	Cluster   string            `json:"cluster"`
-	Weight    float64           `json:"weight" doc:"0 to 10000; instances are chosen in proportion to their weight, and never with weight 0"`
-	Healthy   bool              `json:"healthy"`
-	Enabled   bool              `json:"enabled" doc:"false if hidden from applications"`
-	Ephemeral bool              `json:"ephemeral" doc:"whether the instance lives as long as its client"`
-	Metadata  map[string]string `json:"metadata"`
-	Override  *overrideBody     `json:"override,omitempty" doc:"override by an operator, already applied to the other fields"`
+	IP          string            `json:"ip"`
+	Port        int               `json:"port"`
+	Cluster     string            `json:"cluster"`
+	Weight      float64           `json:"weight" doc:"0 to 10000; instances are chosen in proportion to their weight, and never with weight 0"`
+	Healthy     bool              `json:"healthy"`
+	Enabled     bool              `json:"enabled" doc:"false if hidden from applications"`
+	Ephemeral   bool              `json:"ephemeral" doc:"whether the instance lives as long as its client"`
+	Metadata    map[string]string `json:"metadata"`
+	Override    *overrideBody     `json:"override,omitempty" doc:"override by an operator, already applied to the other fields"`
+	NoContactMs int64             `json:"noContactMs,omitempty" doc:"only in the list of a service's instances: how long no node has been in contact with the client"`
 }
 
 func (a servicesAPI) instanceOf(i *naming.Instance, o *naming.Override) instanceBody {
@@ -211,8 +215,13 @@ func (a servicesAPI) instances(c *fiber.Ctx, in *instancesIn) (*instancePage, er
 		Namespace: k.Namespace, Group: k.Group, Service: k.Name, Protected: v.Protected,
 		Total: total, Page: in.Page, Pages: in.pageCount(total), Instances: []instanceBody{},
 	}
+	absent := service.Absent()
 	for _, i := range nacos.PageOfList(v.Hosts, in.Page, in.Size) {
-		out.Instances = append(out.Instances, a.instanceOf(i, service.Override(i.Of())))
+		body := a.instanceOf(i, service.Override(i.Of()))
+		if d, isAbsent := absent[i.Of()]; isAbsent {
+			body.NoContactMs = max(d.Milliseconds(), 1)
+		}
+		out.Instances = append(out.Instances, body)
 	}
 	return out, nil
 }

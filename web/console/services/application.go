@@ -39,13 +39,13 @@ func (v *view) servicePage() error {
 		if !hasKey(a.Provides, v.key) {
 			continue
 		}
-		if _, isOnly := a.OnlyService(); isOnly && (v.reader.Exists() || a.Lost > 0) {
+		if _, isOnly := a.OnlyService(); isOnly && (v.reader.Exists() || a.Instances+a.Offline > 0) {
 			return v.showApplication(entry{Application: a}, f)
 		}
 		provider = cmp.Or(provider, a.Name)
 	}
 	e := f.service(v.key, provider)
-	if !v.reader.Exists() && e.Lost == 0 {
+	if !v.reader.Exists() && e.Instances+e.Offline == 0 {
 		return v.missing()
 	}
 	return v.showApplication(e, f)

@@ -84,7 +84,7 @@ func (e *entry) rank() int {
 	switch {
 	case e.IsFailing(), serviceview.IsRefused(e.problems):
 		return rankFailing
-	case serviceview.NeedsAttention(e.problems), e.Unclear+e.Vanished > 0, e.lackingChange() > 0:
+	case serviceview.NeedsAttention(e.problems), e.Unclear+e.Absent+e.Vanished > 0, e.lackingChange() > 0:
 		return rankWaiting
 	case e.Instances+e.Offline+len(e.Clients) > 0:
 		return rankRunning

@@ -55,12 +55,16 @@ func (v *instanceView) showInstance(status int, k naming.Key, id naming.Instance
 	if o := why.Override; o != nil {
 		m.LastChange = v.sentence(v.changedBy(w.ChangedBy, o.User, o.IP, o.AtMs))
 	}
-	if why.Shown == nil {
-		m.Answer = []components.State{{Text: v.absenceText(&why)}}
-	} else {
+	noContact, isAbsent := v.reader.Absent()[id]
+	switch {
+	case why.Shown != nil:
 		m.Answer = v.instanceAnswer(&why)
 		v.addInstanceFacts(&m, &why)
 		v.addProgram(&m, &why)
+	case isAbsent:
+		m.Answer = []components.State{{Kind: "wait", Text: v.sentence(v.noContactText(noContact))}, {Text: views.InstanceTextsIn(v.Words).LastKnown}}
+	default:
+		m.Answer = []components.State{{Text: v.absenceText(&why)}}
 	}
 	m.Events = v.withCheckEvents(m.Events, name)
 	canWrite := v.canWrite(k)
@@ -70,7 +74,7 @@ func (v *instanceView) showInstance(status int, k naming.Key, id naming.Instance
 	if canWrite || status != fiber.StatusOK { // a refused form keeps its input
 		v.addOverrideForms(&m, id, why.Registered, f, wrong)
 	}
-	if why.Shown == nil && status == fiber.StatusOK {
+	if why.Shown == nil && !isAbsent && status == fiber.StatusOK {
 		status = fiber.StatusNotFound
 	}
 	return v.RenderStatus(status, views.InstancePage(m))

@@ -347,6 +347,8 @@ func (v *view) instanceState(i *applications.Instance, why *naming.Diagnosis, is
 		return components.State{Kind: "bad", Text: w.Unhealthy}, v.unhealthyReason(why.Notes)
 	case i.State == health.Failing:
 		return components.State{Kind: "bad", Text: texts.FailingCheck}, texts.StillCalled
+	case i.NoContact > 0:
+		return components.State{Kind: "wait", Text: v.noContactText(i.NoContact)}, texts.StillCalled
 	case i.State == health.Unknown:
 		return components.State{Kind: "wait", Text: v.Words.Clients.Unknown}, texts.NoResult
 	case drain != "":
@@ -357,6 +359,10 @@ func (v *view) instanceState(i *applications.Instance, why *naming.Diagnosis, is
 		return components.State{Kind: "good", Text: w.Healthy}, ""
 	}
 	return components.State{Kind: "good", Text: w.Online}, ""
+}
+
+func (v *view) noContactText(d time.Duration) string {
+	return i18n.Fill(views.TextsIn(v.Words).NoContact, v.Words.Time.For(d))
 }
 
 // unhealthyReason returns the latest probe result or the reason why the instance became unhealthy, followed

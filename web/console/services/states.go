@@ -54,6 +54,7 @@ func (v *view) troubles(e entry) []components.State {
 	problem := serviceview.ProblemState(v.Request, e.problems)
 	s.add(problem.Text != "", problem.Kind, problem.Text)
 	s.count(e.Unclear, "wait", w.Unclear)
+	s.count(e.Absent, "wait", w.Absent)
 	s.add(e.Vanished > 0, "wait", i18n.Fill(w.ClientsOf, v.Count(len(e.Clients)), v.Count(len(e.Clients)+e.Vanished)))
 	return s.list
 }
