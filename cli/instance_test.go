@@ -27,6 +27,7 @@ func TestLastKnownInstanceIsShownAndCanBeTakenOffline(t *testing.T) {
 	s := clitest.NewShell(t, server.URL)
 	address := "127.0.0.1:" + strconv.Itoa(port)
 	s.Want(0, clitest.Words("services"), "orders", "1 without contact")
+	s.Want(0, clitest.Words("services -o json"), `"instances": 1`, `"absent": 1`)
 	s.Want(0, clitest.Words("services orders"), address, "no contact for ")
 	s.Want(0, clitest.Words("services orders -o json"), `"noContactMs"`)
 	for _, step := range []struct {

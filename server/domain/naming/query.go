@@ -185,7 +185,7 @@ type Summary struct {
 	Clusters, Instances, Healthy, Disabled, Subscribers int
 	// Serving is the number of instances that are healthy and not disabled.
 	Serving int
-	// Absent counts the instances of Queries.Absent, so it includes remembered ones.
+	// Absent counts the instances with whose clients no node is in contact.
 	Absent int
 	// Overridden counts the instances with an operator override.
 	Overridden int
@@ -198,21 +198,21 @@ type Summary struct {
 }
 
 // Summary returns the summary of a service, and false if it doesn't exist.
-func (q *Queries) Summary(k Key) (Summary, bool) {
+func (q *Queries) Summary(k Key) (Summary, bool) { return q.summary(k, false) }
+
+// summary is Summary, and can include the instances that are remembered from before a restart.
+func (q *Queries) summary(k Key, remembered bool) (Summary, bool) {
 	s := q.r.lock(&k)
 	if s == nil {
 		return Summary{}, false
 	}
 	defer s.mu.Unlock()
-	return s.summary(), s.exists
-}
-
-func (s *service) summary() Summary {
+	remembered = remembered && len(s.remembered) > 0
 	out := Summary{
 		Key: s.key, Ephemeral: s.shownKind() != persistentKind, Settings: s.settings, Subscribers: len(s.subs), Revision: s.revision, ChangedMs: s.changedMs,
 	}
-	clusters := map[string]struct{}{}
-	for _, i := range s.view(viewKey{disabled: true}).Hosts {
+	clusters, absent := map[string]struct{}{}, s.absent()
+	for _, i := range s.view(viewKey{disabled: true, remembered: remembered}).Hosts {
 		out.Instances++
 		if i.Healthy {
 			out.Healthy++
@@ -225,13 +225,16 @@ func (s *service) summary() Summary {
 		if len(s.overrides) > 0 && s.overrides[i.Of()] != nil {
 			out.Overridden++
 		}
+		if _, isAbsent := absent[i.Of()]; isAbsent {
+			out.Absent++
+		}
 		clusters[i.Cluster] = struct{}{}
 	}
-	out.Clusters, out.Absent = len(clusters), len(s.absent())
+	out.Clusters = len(clusters)
 	if s.settings != nil && out.Instances > 0 {
 		out.Protected = float32(out.Healthy)/float32(out.Instances) <= float32(max(s.settings.ProtectThreshold, 0))
 	}
-	return out
+	return out, s.exists || remembered
 }
 
 // Filter selects services of a namespace. Zero values select all.
@@ -246,8 +249,8 @@ type Filter struct {
 	// HasInstances selects services with instances. Unhealthy selects services with an unhealthy instance that is
 	// not disabled.
 	HasInstances, Unhealthy bool
-	// Remembered also selects the services whose only instances are remembered from before a restart of the server. Such instances don't
-	// count in summaries except as absent, or for the filter's other conditions.
+	// Remembered also selects the services whose only instances are remembered from before a restart of the server. Such instances
+	// count in the summaries, but not for the filter's other conditions.
 	Remembered bool
 	// Address selects services that have an instance at this ip or ip:port.
 	Address string
@@ -276,8 +279,7 @@ func (q *Queries) Catalog(f Filter, page, size int) (found []Summary, total int)
 	shown := pageOf(keys, page, size)
 	found = slices.Grow(found, len(shown))
 	for _, k := range shown {
-		isRemembered := f.Remembered && q.r.remembers(k)
-		if s, exists := q.Summary(k); exists || isRemembered && s.Key == k {
+		if s, exists := q.summary(k, f.Remembered); exists {
 			found = append(found, s)
 		}
 	}

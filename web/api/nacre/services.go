@@ -53,7 +53,7 @@ type servicesIn struct {
 	Address      string `query:"address" doc:"only services with an instance at this address or address:port" example:"10.0.0.7"`
 	HasInstances bool   `query:"hasInstances" doc:"only services with instances"`
 	Unhealthy    bool   `query:"unhealthy" doc:"only services with unhealthy instances"`
-	LastKnown    bool   `query:"lastKnown" doc:"also services that only have instances from before a restart of the server"`
+	LastKnown    bool   `query:"lastKnown" doc:"also count the instances from before a restart of the server that haven't registered again, and list their services"`
 	pageIn
 }
 
@@ -67,7 +67,7 @@ type serviceRow struct {
 	Instances   int    `json:"instances"`
 	Healthy     int    `json:"healthy"`
 	Disabled    int    `json:"disabled" doc:"instances hidden from applications"`
-	Absent      int    `json:"absent" doc:"instances that stay listed although no node is in contact with their clients, including those from before a restart of the server"`
+	Absent      int    `json:"absent" doc:"instances that stay listed although no node is in contact with their clients"`
 	Overridden  int    `json:"overridden" doc:"instances with an override"`
 	Subscribers int    `json:"subscribers" doc:"subscribed clients"`
 	Protected   bool   `json:"protected" doc:"protection is active: too few instances are healthy, so applications receive all of them as healthy"`
