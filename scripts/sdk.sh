@@ -78,7 +78,7 @@ run() {
 	outages)
 		local way ways=() code=0
 		unset NACRE_ADMIN_PASSWORD NACRE_CLUSTER_KEY # torture configures its own nodes
-		for way in ${OUTAGE_WAYS:-direct nginx}; do
+		for way in ${OUTAGE_WAYS:-direct nginx forwarder firewall}; do
 			"$cache/torture" --sdks --binary "$NACRE" --way "$way" --scenes "${OUTAGE_SCENES:-}" --partition "${OUTAGE_PARTITION:-4m}" &
 			ways+=($!)
 		done

@@ -77,7 +77,7 @@ func run(noNamespaces string) int {
 	flag.BoolVar(&o.safetyOnly, "safety-only", false, "pace the load, and judge only the rules that also hold on a slow or busy machine")
 	withSDKs := flag.Bool("sdks", false, "run the scenes with real SDKs instead; scripts/sdk.sh outages installs them")
 	flag.StringVar(&o.scenes, "scenes", "", "with --sdks: comma-separated scenes (default: all): "+strings.Join(sdks.SceneNames(), ", "))
-	flag.StringVar(&o.way, "way", sdks.Direct, "with --sdks: how applications reach the nodes, direct or nginx")
+	flag.StringVar(&o.way, "way", sdks.Direct, "with --sdks: how applications and nodes reach each other: "+strings.Join(sdks.Ways(), ", "))
 	flag.DurationVar(&o.partition, "partition", 4*time.Minute, "with --sdks: duration of the partition")
 	list := flag.Bool("list", false, "list the faults, bugs and stored schedules")
 	flag.Parse()

@@ -14,22 +14,22 @@ import (
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
 )
 
-// runDiscoveryApp is a provider and consumer of e2e/torture/sdks. The arguments are SERVERS IP DIR PROVIDED CONSUMED,
-// of which the last two are comma-separated services. It keeps the SDK's default timeouts, and retries nothing.
+// runDiscoveryApp is a provider and consumer of e2e/torture/sdks. The arguments are SERVERS IP DIR PROVIDED CONSUMED LISTEN.
+// PROVIDED and CONSUMED are comma-separated services. It keeps the SDK's default timeouts, and retries nothing.
 //
-// It listens on port 8080, registers that port, and subscribes. It prints the healthy instances of each list that it
+// It listens on LISTEN:8080, registers IP:8080, and subscribes. It prints the healthy instances of each list that it
 // receives as "list SERVICE=IP:PORT,...". A line of input makes it close the port without deregistering, and it exits
 // when the input ends. DiscoveryApp.java, discovery_app.py and discovery_app.mjs do the same.
 func runDiscoveryApp(args []string) error {
-	if len(args) != 5 {
-		return errors.New("usage: outage-app discovery SERVERS IP DIR PROVIDED CONSUMED")
+	if len(args) != 6 {
+		return errors.New("usage: outage-app discovery SERVERS IP DIR PROVIDED CONSUMED LISTEN")
 	}
 	servers, err := parseServers(args[0])
 	if err != nil {
 		return err
 	}
 	localIP = args[1]
-	listener, err := net.Listen("tcp", localIP+":8080")
+	listener, err := net.Listen("tcp", args[5]+":8080")
 	if err != nil {
 		return err
 	}

@@ -1,9 +1,9 @@
-// A provider and consumer of the outage checks; see go/discovery_app.go. The arguments are SERVERS IP DIR PROVIDED CONSUMED.
+// A provider and consumer of the outage checks; see go/discovery_app.go. The arguments are SERVERS IP DIR PROVIDED CONSUMED LISTEN.
 import { createServer } from 'node:net'
 import { createInterface } from 'node:readline'
 import nacos from 'nacos'
 
-const [servers, ip, , provided, consumed] = process.argv.slice(2)
+const [servers, ip, , provided, consumed, listenIP] = process.argv.slice(2)
 const port = 8080
 const logger = { ...console, info() {}, debug() {} }
 
@@ -12,7 +12,7 @@ function report(service, list) {
   console.log(`list ${service}=${healthy.map((instance) => `${instance.ip}:${instance.port}`)}`)
 }
 
-const listener = createServer((socket) => socket.destroy()).listen(port, ip)
+const listener = createServer((socket) => socket.destroy()).listen(port, listenIP)
 const client = new nacos.NacosNamingClient({ serverList: servers.split(','), namespace: 'public', logger })
 client.on('error', (e) => console.error(e.message))
 await client.ready()

@@ -1,4 +1,4 @@
-"""A provider and consumer of the outage checks; see go/discovery_app.go. The arguments are grpc|http SERVERS IP DIR PROVIDED CONSUMED."""
+"""A provider and consumer of the outage checks; see go/discovery_app.go. The arguments are grpc|http SERVERS IP DIR PROVIDED CONSUMED LISTEN."""
 import asyncio
 import os
 import sys
@@ -6,7 +6,7 @@ import traceback
 
 PROTOCOL, SERVERS, IP, DIR = sys.argv[1:5]
 PROVIDED, CONSUMED = sys.argv[5].split(","), sys.argv[6].split(",")
-PORT = 8080
+LISTEN, PORT = sys.argv[7], 8080
 
 
 def report(subject, value):
@@ -54,7 +54,7 @@ async def start_http():
 
 
 async def run():
-    listener = await asyncio.start_server(lambda _reader, writer: writer.close(), IP, PORT)
+    listener = await asyncio.start_server(lambda _reader, writer: writer.close(), LISTEN, PORT)
     _running = await (start_grpc() if PROTOCOL == "grpc" else start_http())  # asyncio keeps no references to tasks
     report("started", "true")
     while await asyncio.to_thread(sys.stdin.readline):

@@ -259,22 +259,34 @@ const peerPortOffset = 1001
 // DropPeerPort silently drops what one node sends to the peer port of another, as a firewall does. Connections in the
 // opposite direction still work. StopDroppingPeerPort ends this.
 func (n *Network) DropPeerPort(from, to int) error {
+	return n.DropPorts(from, to, n.port+peerPortOffset, n.port+peerPortOffset)
+}
+
+// StopDroppingPeerPort undoes DropPeerPort.
+func (n *Network) StopDroppingPeerPort(from, to int) error {
+	return n.StopDroppingPorts(from, to, n.port+peerPortOffset, n.port+peerPortOffset)
+}
+
+// DropPorts silently drops what one host sends to a range of TCP ports of another. StopDroppingPorts ends this.
+func (n *Network) DropPorts(from, to, first, last int) error {
 	const deadGateway = "10.77.0.250"
 	return errors.Join(
 		n.inside(from, "neigh", "replace", deadGateway, "lladdr", unknownMAC, "dev", "peers", "nud", "permanent"),
 		n.inside(from, "route", "replace", "default", "via", deadGateway, "table", deadTable),
-		n.peerPortRule("add", from, to),
+		n.portRule("add", from, to, first, last),
 	)
 }
 
-// StopDroppingPeerPort undoes DropPeerPort.
-func (n *Network) StopDroppingPeerPort(from, to int) error { return n.peerPortRule("del", from, to) }
+// StopDroppingPorts undoes DropPorts.
+func (n *Network) StopDroppingPorts(from, to, first, last int) error {
+	return n.portRule("del", from, to, first, last)
+}
 
 // deadTable is a routing table that leads nowhere.
 const deadTable = "100"
 
-func (n *Network) peerPortRule(verb string, from, to int) error {
-	return n.inside(from, "rule", verb, "to", n.Peer(to), "ipproto", "tcp", "dport", strconv.Itoa(n.port+peerPortOffset), "table", deadTable)
+func (n *Network) portRule(verb string, from, to, first, last int) error {
+	return n.inside(from, "rule", verb, "to", n.Peer(to), "ipproto", "tcp", "dport", fmt.Sprintf("%d-%d", first, last), "table", deadTable)
 }
 
 // moveBy is what Move adds to the last byte of an address. It exceeds all IDs of nodes.

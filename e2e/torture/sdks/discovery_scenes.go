@@ -19,15 +19,6 @@ const (
 	databaseDelay = 45 * time.Second
 )
 
-// The manual's times until a dead provider leaves the lists.
-const (
-	// pushTime is the second in which subscribers are notified, and a margin.
-	pushTime      = 3 * time.Second
-	heartbeatTime = 15 * time.Second
-	// nodeFailureTime is the 15 s for which the instances of a lost node stay, and the time to detect the loss.
-	nodeFailureTime = 19 * time.Second
-)
-
 func (f *fleet) rollingRestart(ctx context.Context) error {
 	for range restartRounds {
 		for _, id := range f.lab.IDs() {
@@ -142,45 +133,6 @@ func (f *fleet) staleList(ctx context.Context) error {
 	return eventually(f.checkLists)
 }
 
-func (f *fleet) killedProvider(context.Context) error {
-	f.crash(f.membersFrom(cutOffNode))
-	return f.checkOnlyDeadLeft(func(provider, consumer *member) time.Duration {
-		limit := pushTime + consumer.sdk.pollInterval
-		if provider.sdk.heartbeats {
-			limit += heartbeatTime
-		}
-		return limit
-	})
-}
-
-// killedNode kills a node together with half of its providers.
-func (f *fleet) killedNode(context.Context) error {
-	victims, err := f.startMembers("killed-", cutOffNode, discoverySDKs...)
-	if err != nil {
-		return err
-	}
-	if err := f.beginJudging(); err != nil {
-		return err
-	}
-	f.note("killing node %d", cutOffNode)
-	f.lab.Node(cutOffNode).Kill()
-	f.crash(victims)
-	return f.checkOnlyDeadLeft(func(_, consumer *member) time.Duration {
-		limit := nodeFailureTime
-		if consumer.home == cutOffNode {
-			limit = max(limit, consumer.sdk.resubscribeDelay+pushTime)
-		}
-		return limit + pushTime + consumer.sdk.pollInterval
-	})
-}
-
-func (f *fleet) crash(victims []*member) {
-	f.note("killing %d applications", len(victims))
-	for _, m := range victims {
-		m.crash()
-	}
-}
-
 // stopNodes stops nodes in an orderly way, all at once.
 func (f *fleet) stopNodes(ctx context.Context, ids ...int) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
@@ -205,19 +157,19 @@ func (f *fleet) changeLinks(action string, change func(from, to int) error) (err
 	return err
 }
 
-// checkAllStayed waits until the providers have registered again, and checks that no list has lacked one. It closes
-// their ports first, because the nodes also keep an instance without a client while its port accepts connections.
-func (f *fleet) checkAllStayed() (err error) {
-	time.Sleep(returnTime)
-	f.note("closing the providers' ports")
-	for _, m := range f.liveMembers() {
-		_, writeErr := fmt.Fprintln(m.input)
-		err = errors.Join(err, writeErr, eventually(func() error { return m.expect("closed", "true") }))
-	}
-	time.Sleep(nodeFailureTime + pushTime)
-	return errors.Join(err, f.checkLists(), f.measure().checkNoneMissing())
+// checkAllStayed waits until the providers have registered again, and checks that no list has lacked one.
+func (f *fleet) checkAllStayed() error {
+	return errors.Join(f.awaitReturn(), f.checkLists(), f.measure().checkNoneMissing())
 }
 
-func (f *fleet) checkOnlyDeadLeft(limit func(provider, consumer *member) time.Duration) error {
-	return errors.Join(f.checkAllStayed(), f.measure().checkDeadRemoved(limit))
+// awaitReturn gives the live providers time to register again. It then closes their ports, and waits until one that
+// hasn't would be missing, because the nodes keep an instance without a client longer unless its port refuses.
+func (f *fleet) awaitReturn() (err error) {
+	time.Sleep(returnTime)
+	f.note("closing the live providers' ports")
+	for _, m := range f.liveMembers() {
+		err = errors.Join(err, f.closePorts(m))
+	}
+	time.Sleep(detectionTime + heartbeatTime + pushTime)
+	return err
 }

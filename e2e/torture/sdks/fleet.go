@@ -21,10 +21,12 @@ type fleet struct {
 	lab     *lab.Lab
 	dir     string
 	options Options
-	nginx   *nginx // nil with the way Direct
+	nginx   *nginx // nil unless the way is Nginx
 	members []*member
 	begin   time.Time // of the time in which lists are judged
 	notes   strings.Builder
+
+	forwarders []*process // also those of members that did not start
 }
 
 // play starts a member with each SDK on two of the nodes, plays a scene, and prints the figures.
@@ -87,6 +89,9 @@ func (f *fleet) startMembers(prefix string, node int, sdks ...discoverySDK) (sta
 		if err := f.addHost(m); err != nil {
 			return nil, err
 		}
+		if err := f.coverPorts(m); err != nil {
+			return nil, fmt.Errorf("%s: %w", m.name, err)
+		}
 		started = append(started, m)
 	}
 	if err := f.confine(started, node); err != nil {
@@ -117,7 +122,7 @@ func (f *fleet) addHost(m *member) error {
 func (f *fleet) startMember(m *member) error {
 	const attempts = 3
 	dir := filepath.Join(f.dir, m.name)
-	args := slices.Concat(m.sdk.command[1:], []string{f.serverList(m), m.ip, dir, strings.Join(m.providedServices(), ","), strings.Join(services, ",")})
+	args := slices.Concat(m.sdk.arguments(), []string{f.serverList(m), m.ip, dir, strings.Join(m.providedServices(), ","), strings.Join(services, ","), m.listenIP()})
 	for range attempts {
 		if err := m.start(f.lab.Command(m.host, m.sdk.command[0], args...), dir, m.record); err != nil {
 			return err
@@ -272,6 +277,9 @@ func (f *fleet) request(ctx context.Context, node int, method, path string) ([]b
 func (f *fleet) close() {
 	for _, m := range f.members {
 		m.kill()
+	}
+	for _, forwarder := range f.forwarders {
+		forwarder.kill()
 	}
 	if f.nginx != nil {
 		f.nginx.stop()

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -19,6 +20,18 @@ type discoverySDK struct {
 	pollInterval time.Duration
 	// resubscribeDelay is how long a consumer may take to subscribe again on another node.
 	resubscribeDelay time.Duration
+	// returnsSlowly is set if the nodes give the SDK their longest time to register again when probes get no answer.
+	returnsSlowly bool
+	// takesPorts is set if the program's first argument is the number of its ports.
+	takesPorts bool
+}
+
+// arguments returns those of the program that precede the common ones.
+func (s discoverySDK) arguments() []string {
+	if s.takesPorts {
+		return append(slices.Clone(s.command[1:]), strconv.Itoa(s.ports))
+	}
+	return s.command[1:]
 }
 
 const firstPort = 8080
@@ -31,7 +44,7 @@ var discoverySDKs = []discoverySDK{
 	goDiscovery,
 	{
 		name: "python-grpc", command: []string{".cache/sdk/python/bin/python", "e2e/sdk/python/discovery_app.py", "grpc"},
-		ports: 1, resubscribeDelay: 30 * time.Second,
+		ports: 1, resubscribeDelay: 30 * time.Second, returnsSlowly: true,
 	},
 	{
 		name: "python-http", command: []string{".cache/sdk/python-http/bin/python", "e2e/sdk/python/discovery_app.py", "http"},
@@ -44,8 +57,11 @@ var discoverySDKs = []discoverySDK{
 }
 
 func javaDiscovery(version string) discoverySDK {
-	const ports = 10
-	return discoverySDK{name: "java-" + version, command: javaCommand(version, "DiscoveryApp", strconv.Itoa(ports)), ports: ports}
+	return discoverySDK{name: "java-" + version, command: javaCommand(version, "DiscoveryApp"), ports: 10, takesPorts: true}
+}
+
+func sdksWithHeartbeats(heartbeats bool) []discoverySDK {
+	return slices.DeleteFunc(slices.Clone(discoverySDKs), func(s discoverySDK) bool { return s.heartbeats != heartbeats })
 }
 
 // All members subscribe to both services.
@@ -66,6 +82,8 @@ type member struct {
 	host int // ID in the network
 	ip   string
 	home int // the node on which it started
+
+	forwarder *process // nil unless the way is Forwarder
 
 	registered, killed time.Time
 	lists              []list // guarded by mu
@@ -126,4 +144,10 @@ func (m *member) isAlive() bool { return m.killed.IsZero() }
 func (m *member) crash() {
 	m.killed = time.Now()
 	m.kill()
+}
+
+// hang suspends the process, which counts as dead from then on.
+func (m *member) hang() error {
+	m.killed = time.Now()
+	return syscall.Kill(-m.cmd.Process.Pid, syscall.SIGSTOP)
 }

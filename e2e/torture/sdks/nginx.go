@@ -16,8 +16,10 @@ const (
 	// nginxID is the proxy's ID in the network.
 	nginxID = 100
 	// nginxRoot is where scripts/setup.sh unpacks nginx.
-	nginxRoot   = ".cache/nginx"
-	shippedFile = "packaging/production/nginx.conf"
+	nginxRoot    = ".cache/nginx"
+	nginxBinary  = nginxRoot + "/usr/sbin/nginx"
+	streamModule = nginxRoot + "/usr/lib/nginx/modules/ngx_stream_module.so"
+	shippedFile  = "packaging/production/nginx.conf"
 )
 
 // nginx is the proxy of the manual, on its own host. It runs without TLS, as the lab's nodes do.
@@ -35,7 +37,7 @@ func startNginx(l *lab.Lab, dir string) (*nginx, error) {
 	if err := n.writeConfig(0); err != nil {
 		return nil, err
 	}
-	n.cmd = l.Command(nginxID, nginxRoot+"/usr/sbin/nginx", "-p", n.dir, "-c", "nginx.conf", "-e", "error.log", "-g", "daemon off;")
+	n.cmd = l.Command(nginxID, nginxBinary, "-p", n.dir, "-c", "nginx.conf", "-e", "error.log", "-g", "daemon off;")
 	n.cmd.Stderr = os.Stderr
 	n.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
 	if err := n.cmd.Start(); err != nil {
@@ -54,7 +56,7 @@ func (n *nginx) writeConfig(onlyNode int) error {
 	if err != nil {
 		return err
 	}
-	module, err := filepath.Abs(nginxRoot + "/usr/lib/nginx/modules/ngx_stream_module.so")
+	module, err := filepath.Abs(streamModule)
 	if err != nil {
 		return err
 	}

@@ -30,7 +30,10 @@ func (p *process) start(cmd *exec.Cmd, dir string, observe func(subject, value s
 		return err
 	}
 	cmd.Env = append(cmd.Environ(), "no_proxy=*", "http_proxy=", "https_proxy=")
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Python 0.1 starts a second process
+	cmd.SysProcAttr = &syscall.SysProcAttr{
+		Setpgid:   true,            // Python 0.1 starts a second process
+		Pdeathsig: syscall.SIGKILL, // a forwarder or a suspended process doesn't notice the end of its input
+	}
 	input, err := cmd.StdinPipe()
 	if err != nil {
 		return err

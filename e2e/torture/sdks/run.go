@@ -16,14 +16,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
-// The ways in which applications reach the nodes.
-const (
-	// Direct gives the SDKs a list of all nodes.
-	Direct = "direct"
-	// Nginx gives them only the address of the manual's proxy.
-	Nginx = "nginx"
-)
-
 // Options select what Run does.
 type Options struct {
 	Binary string
@@ -31,7 +23,7 @@ type Options struct {
 	Dir string
 	// Scenes are names from SceneNames. Without any, all run.
 	Scenes []string
-	// Way is Direct or Nginx.
+	// Way is one of Ways. Scenes that don't have this way are skipped.
 	Way string
 	// Partition is the duration of the partition.
 	Partition time.Duration
@@ -41,20 +33,26 @@ type Options struct {
 type plan struct {
 	name    string
 	storage string
-	// discovery is nil for the episode about configurations, which has its own proxies and so runs only with Direct.
+	// discovery is nil for the episode about configurations, which has its own proxies.
 	discovery func(*fleet, context.Context) error
+	// ways are those that can change the scene's result. e2e/sdk/README.md explains the choice.
+	ways []string
 }
 
 var plans = []plan{
-	{"rolling-restart", settings.StorageSQLite, (*fleet).rollingRestart},
-	{"full-restart", settings.StorageSQLite, (*fleet).fullRestart},
-	{"late-database", settings.StorageMySQL, (*fleet).lateDatabase},
-	{"partition", settings.StorageSQLite, (*fleet).partition},
-	{"stale-list", settings.StorageSQLite, (*fleet).staleList},
-	{"killed-provider", settings.StorageSQLite, (*fleet).killedProvider},
-	{"killed-node", settings.StorageSQLite, (*fleet).killedNode},
-	{"configs", settings.StorageSQLite, nil},
-	{"configs-mariadb", settings.StorageMySQL, nil},
+	{"rolling-restart", settings.StorageSQLite, (*fleet).rollingRestart, []string{Direct, Nginx, Firewall}},
+	{"full-restart", settings.StorageSQLite, (*fleet).fullRestart, []string{Direct, Nginx}},
+	{"late-database", settings.StorageMySQL, (*fleet).lateDatabase, []string{Direct, Nginx, Firewall}},
+	{"partition", settings.StorageSQLite, (*fleet).partition, []string{Direct, Nginx}},
+	{"stale-list", settings.StorageSQLite, (*fleet).staleList, []string{Direct, Nginx}},
+	{"killed-provider", settings.StorageSQLite, (*fleet).killedProvider, []string{Direct, Nginx, Forwarder}},
+	{"killed-node", settings.StorageSQLite, (*fleet).killedNode, Ways()},
+	{"crash-after-move", settings.StorageSQLite, (*fleet).crashAfterMove, []string{Forwarder, Firewall}},
+	{"ended-in-restart", settings.StorageSQLite, (*fleet).endedInRestart, []string{Forwarder}},
+	{"ended-in-full-restart", settings.StorageSQLite, (*fleet).endedInFullRestart, []string{Forwarder, Firewall}},
+	{"hung-provider", settings.StorageSQLite, (*fleet).hungProvider, []string{Forwarder}},
+	{"configs", settings.StorageSQLite, nil, []string{Direct}},
+	{"configs-mariadb", settings.StorageMySQL, nil, []string{Direct}},
 }
 
 // SceneNames returns the names of all scenes.
@@ -67,8 +65,8 @@ func SceneNames() (names []string) {
 
 // Run plays the scenes, prints their results, and reports whether all passed. It needs network namespaces.
 func Run(ctx context.Context, o Options) (passed bool, err error) {
-	if o.Way != Direct && o.Way != Nginx {
-		return false, fmt.Errorf("unknown way %q, expected %s or %s", o.Way, Direct, Nginx)
+	if !slices.Contains(Ways(), o.Way) {
+		return false, fmt.Errorf("unknown way %q, expected one of %v", o.Way, Ways())
 	}
 	for _, name := range o.Scenes {
 		if !slices.Contains(SceneNames(), name) {
@@ -80,8 +78,8 @@ func Run(ctx context.Context, o Options) (passed bool, err error) {
 		if len(o.Scenes) > 0 && !slices.Contains(o.Scenes, p.name) {
 			continue
 		}
-		if p.discovery == nil && o.Way != Direct {
-			fmt.Printf("%s runs only with the way %s\n", p.name, Direct)
+		if !slices.Contains(p.ways, o.Way) {
+			fmt.Printf("%s: %s runs only with the ways %v\n", o.Way, p.name, p.ways)
 			continue
 		}
 		ok, err := p.run(ctx, o)

@@ -14,7 +14,7 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * A provider and consumer of the outage checks; see go/discovery_app.go. The arguments are PORTS SERVERS IP DIR PROVIDED CONSUMED.
+ * A provider and consumer of the outage checks; see go/discovery_app.go. The arguments are PORTS SERVERS IP DIR PROVIDED CONSUMED LISTEN.
  * It registers PORTS consecutive ports, each with its own client, because the SDK's races hit only few of its moves.
  */
 public final class DiscoveryApp {
@@ -50,11 +50,11 @@ public final class DiscoveryApp {
         System.out.println("list " + service + "=" + healthy);
     }
 
-    private static void run(int ports, String servers, String ip, String[] provided, String[] consumed) throws Exception {
+    private static void run(int ports, String servers, String ip, String[] provided, String[] consumed, String listenIp) throws Exception {
         List<ServerSocket> sockets = new ArrayList<>();
         List<NamingService> clients = new ArrayList<>();
         for (int port = FIRST_PORT; port < FIRST_PORT + ports; port++) {
-            sockets.add(listen(ip, port));
+            sockets.add(listen(listenIp, port));
             NamingService client = connect(servers);
             clients.add(client);
             for (String service : provided) {
@@ -79,7 +79,7 @@ public final class DiscoveryApp {
             System.setProperty(name, args[3]);
         }
         try {
-            run(Integer.parseInt(args[0]), args[1], args[2], args[4].split(","), args[5].split(","));
+            run(Integer.parseInt(args[0]), args[1], args[2], args[4].split(","), args[5].split(","), args[6]);
         } catch (Exception e) {
             e.printStackTrace();
         }
