@@ -11,4 +11,4 @@ if ! cmp -s pom.xml "$out/lib/.done"; then
 fi
 rm -rf "$out/classes"
 mkdir -p "$out/classes"
-javac -nowarn -parameters -d "$out/classes" -cp "$out/lib/*" ../java/src/{Checks,Server}.java src/nacre/dubbo/*.java || exit 2
+javac -nowarn -parameters -d "$out/classes" -cp "$out/lib/*" ../java/src/{Checks,Recipe,Server}.java src/nacre/dubbo/*.java || exit 2

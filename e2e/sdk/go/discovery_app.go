@@ -12,6 +12,8 @@ import (
 	"github.com/nacos-group/nacos-sdk-go/v2/common/constant"
 	"github.com/nacos-group/nacos-sdk-go/v2/model"
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
+
+	"nacre/e2e/sdk/go/recipe"
 )
 
 // runDiscoveryApp is a provider and consumer of e2e/torture/sdks. The arguments are SERVERS IP DIR PROVIDED CONSUMED LISTEN.
@@ -34,8 +36,7 @@ func runDiscoveryApp(args []string) error {
 		return err
 	}
 	go acceptAndClose(listener)
-	config := constant.NewClientConfig(constant.WithLogDir(args[2]), constant.WithCacheDir(args[2]), constant.WithUpdateCacheWhenEmpty(true))
-	client, err := clients.NewNamingClient(vo.NacosClientParam{ServerConfigs: servers, ClientConfig: config})
+	client, err := clients.NewNamingClient(recipe.Client{Servers: servers, LogDir: args[2], CacheDir: args[2]}.Param())
 	if err != nil {
 		return err
 	}

@@ -21,6 +21,8 @@ import (
 	"github.com/nacos-group/nacos-sdk-go/v2/clients/config_client"
 	"github.com/nacos-group/nacos-sdk-go/v2/common/constant"
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
+
+	"nacre/e2e/sdk/go/recipe"
 )
 
 const group = "sdk"
@@ -157,18 +159,18 @@ func check(name string, run func() error) error {
 }
 
 // settingsOf returns the settings of a client that logs in. Each client gets its own folder in dir.
-func settingsOf(dir, user, password string) constant.ClientConfig {
+func settingsOf(servers []constant.ServerConfig, dir, user, password string) recipe.Client {
 	dir = filepath.Join(dir, fmt.Sprintf("sdk-%d-%d", os.Getpid(), time.Now().UnixNano()))
-	return constant.ClientConfig{Username: user, Password: password, TimeoutMs: uint64(patience.Milliseconds()), NotLoadCacheAtStart: true, LogDir: dir, CacheDir: dir, LogLevel: "error"}
+	return recipe.Client{Servers: servers, User: user, Password: password, Timeout: patience, LogDir: dir, CacheDir: dir, LogLevel: "error"}
 }
 
 func connect(s *server, namespace string, labels ...string) (config_client.IConfigClient, error) {
-	cc := settingsOf(s.dir, user, password)
-	cc.NamespaceId, cc.DisableUseSnapShot = namespace, true
+	settings := settingsOf(s.known(), s.dir, user, password)
+	settings.Namespace = namespace
 	if len(labels) > 0 {
-		cc.AppConnLabels = map[string]string{labels[0]: labels[1]}
+		settings.Labels = map[string]string{labels[0]: labels[1]}
 	}
-	return clients.NewConfigClient(vo.NacosClientParam{ClientConfig: &cc, ServerConfigs: s.known()})
+	return clients.NewConfigClient(settings.Param())
 }
 
 type checks struct {

@@ -76,9 +76,7 @@ func connectNaming(dir string, port int) (naming_client.INamingClient, error) {
 }
 
 func connectNamingTo(dir string, servers []constant.ServerConfig) (naming_client.INamingClient, error) {
-	cc := settingsOf(dir, user, password)
-	cc.UpdateCacheWhenEmpty = true // otherwise, the SDK keeps the last instance of a service after its removal
-	return clients.NewNamingClient(vo.NacosClientParam{ClientConfig: &cc, ServerConfigs: servers})
+	return clients.NewNamingClient(settingsOf(servers, dir, user, password).Param())
 }
 
 // registerAndWait registers an instance and then blocks, so that the parent process can kill this client.

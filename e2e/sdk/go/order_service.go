@@ -42,15 +42,16 @@ func runOrderService(args []string) error {
 		return err
 	}
 	defer listener.Close()
-	cc := settingsOf(args[3], "", "")
-	if cc.AppName, cc.NamespaceId, cc.DisableUseSnapShot = orderService, strings.Join(args[4:], ""), true; password != "" {
-		cc.Username, cc.Password = user, password
-	}
 	servers, err := parseServers(args[0])
 	if err != nil {
 		return err
 	}
-	param := vo.NacosClientParam{ClientConfig: &cc, ServerConfigs: servers}
+	settings := settingsOf(servers, args[3], "", "")
+	settings.App, settings.Namespace = orderService, strings.Join(args[4:], "")
+	if password != "" {
+		settings.User, settings.Password = user, password
+	}
+	param := settings.Param()
 	configs, err := clients.NewConfigClient(param)
 	if err != nil {
 		return err

@@ -9,6 +9,8 @@ import (
 	"github.com/nacos-group/nacos-sdk-go/v2/clients"
 	"github.com/nacos-group/nacos-sdk-go/v2/common/constant"
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
+
+	"nacre/e2e/sdk/go/recipe"
 )
 
 // runOutageApp is the application of e2e/torture/sdks. The arguments are SERVERS IP DIR. It keeps the SDK's default
@@ -29,7 +31,7 @@ func runOutageApp(args []string) error {
 		return err
 	}
 	localIP = args[1]
-	param := vo.NacosClientParam{ServerConfigs: servers, ClientConfig: constant.NewClientConfig(constant.WithLogDir(args[2]), constant.WithCacheDir(args[2]))}
+	param := recipe.Client{Servers: servers, LogDir: args[2], CacheDir: args[2]}.Param()
 	configs, err := clients.NewConfigClient(param)
 	if err != nil {
 		return err

@@ -15,7 +15,6 @@ import (
 
 	"github.com/nacos-group/nacos-sdk-go/v2/clients"
 	"github.com/nacos-group/nacos-sdk-go/v2/clients/config_client"
-	"github.com/nacos-group/nacos-sdk-go/v2/vo"
 )
 
 // repetition repeats the restart check with many clients, and counts the changes that their listeners miss.
@@ -114,10 +113,10 @@ func (r *repetition) runServer(number int) error {
 }
 
 func (x *series) newApplication(name string) (a *application, err error) {
-	cc := settingsOf(x.server.dir, user, password)
-	cc.AppName, cc.LogDir, cc.LogLevel, cc.DisableUseSnapShot = name, x.logs, "debug", true // all clients share one log
+	settings := settingsOf(x.server.known(), x.server.dir, user, password)
+	settings.App, settings.LogDir, settings.LogLevel = name, x.logs, "debug" // all clients share one log
 	a = &application{name: name, seen: make([]*seen, x.listeners)}
-	if a.client, err = clients.NewConfigClient(vo.NacosClientParam{ClientConfig: &cc, ServerConfigs: x.server.known()}); err != nil {
+	if a.client, err = clients.NewConfigClient(settings.Param()); err != nil {
 		return nil, err
 	}
 	for i := range a.seen {

@@ -28,8 +28,7 @@ func (k *checks) restricted() error {
 			return fmt.Errorf("adding a %s: %s (%w)", one.path, body, err)
 		}
 	}
-	cc := settingsOf(k.s.dir, name, secret)
-	param := vo.NacosClientParam{ClientConfig: &cc, ServerConfigs: k.s.known()}
+	param := settingsOf(k.s.known(), k.s.dir, name, secret).Param()
 	c, err := clients.NewConfigClient(param)
 	if err != nil {
 		return err

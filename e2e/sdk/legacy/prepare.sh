@@ -13,4 +13,4 @@ rm -rf "$out/classes"
 mkdir -p "$out/classes"
 cp -r resources/* "$out/classes"
 # Spring 5.2 can't read the class files of Java 17.
-javac --release 11 -proc:none -nowarn -parameters -d "$out/classes" -cp "$out/lib/*" ../java/src/{Checks,Server}.java src/nacre/legacy/*.java || exit 2
+javac --release 11 -proc:none -nowarn -parameters -d "$out/classes" -cp "$out/lib/*" ../java/src/{Checks,Recipe,Server}.java src/nacre/legacy/*.java || exit 2

@@ -6,6 +6,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { naming, registerAndWait } from './naming.mjs'
+import { newConfigClient } from './recipe.mjs'
 
 // All processes on a machine that use this SDK share one client of it, which the first one runs, on port 7777; here
 // each is to be its own. No port here is among those that connections are given: one of them could hold it.
@@ -102,7 +103,7 @@ function listen(client, dataId) {
 }
 
 async function connect(server, namespace = '') {
-  const client = new nacos.NacosConfigClient({
+  const client = newConfigClient(nacos, {
     ...login, serverAddr: `127.0.0.1:${server.port}`, namespace, requestTimeout: LIMIT, cacheDir: join(server.dir, 'cache' + namespace),
     logger: { ...console, info() {}, warn() {}, debug() {}, error() {} },
   })

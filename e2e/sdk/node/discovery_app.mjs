@@ -2,6 +2,7 @@
 import { createServer } from 'node:net'
 import { createInterface } from 'node:readline'
 import nacos from 'nacos'
+import { newNamingClient } from './recipe.mjs'
 
 const [servers, ip, , provided, consumed, listenIP] = process.argv.slice(2)
 const port = 8080
@@ -13,7 +14,7 @@ function report(service, list) {
 }
 
 const listener = createServer((socket) => socket.destroy()).listen(port, listenIP)
-const client = new nacos.NacosNamingClient({ serverList: servers.split(','), namespace: 'public', logger })
+const client = newNamingClient(nacos, { serverList: servers.split(','), namespace: 'public', logger })
 client.on('error', (e) => console.error(e.message))
 await client.ready()
 for (const service of provided.split(',')) {

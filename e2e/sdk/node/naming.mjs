@@ -1,5 +1,6 @@
 // Checks the registry with Nacos' SDK for Node, which registers, sends heartbeats and polls over HTTP.
 import urllib from 'urllib' // the SDK's own HTTP client
+import { newNamingClient } from './recipe.mjs'
 
 /** Replaces the SDK's timeout of five seconds. */
 const httpclient = { request: (url, options) => urllib.request(url, { timeout: 60_000, ...options }) }
@@ -8,7 +9,7 @@ const httpclient = { request: (url, options) => urllib.request(url, { timeout: 6
 const shown = (hosts) => hosts.map((h) => `${h.ip}:${h.port}`).sort().join()
 
 async function connect(nacos, login, port) {
-  const client = new nacos.NacosNamingClient({
+  const client = newNamingClient(nacos, {
     ...login, httpclient, serverList: `127.0.0.1:${port}`, namespace: 'public', logger: { ...console, info() {}, warn() {}, debug() {}, error() {} },
   })
   client.on('error', () => {})

@@ -1,6 +1,7 @@
 // The application of the outage checks; see go/outage_app.go. The arguments are SERVERS IP DIR.
 import { createInterface } from 'node:readline'
 import nacos from 'nacos'
+import { newConfigClient, newNamingClient } from './recipe.mjs'
 
 const [servers, ip, cacheDir] = process.argv.slice(2)
 const group = 'torture'
@@ -21,7 +22,7 @@ async function ready(client) {
   return client
 }
 
-const configs = await ready(new nacos.NacosConfigClient({ serverAddr: servers, cacheDir, logger }))
+const configs = await ready(newConfigClient(nacos, { serverAddr: servers, cacheDir, logger }))
 
 async function read() {
   await report('read constant', () => configs.getConfig('constant', group))
@@ -32,7 +33,7 @@ await read()
 for (const dataId of ['changing', 'newer']) {
   configs.subscribe({ dataId, group }, (content) => report(`holds ${dataId}`, () => content))
 }
-const services = await ready(new nacos.NacosNamingClient({ serverList: servers.split(','), namespace: 'public', logger }))
+const services = await ready(newNamingClient(nacos, { serverList: servers.split(','), namespace: 'public', logger }))
 await report('instances', async () => (await services.selectInstances(service)).length)
 await report('registered', () => services.registerInstance(service, { ip, port: 80 }).then(() => true))
 await report('started', () => true)

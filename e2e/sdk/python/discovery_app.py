@@ -4,6 +4,8 @@ import os
 import sys
 import traceback
 
+import recipe
+
 PROTOCOL, SERVERS, IP, DIR = sys.argv[1:5]
 PROVIDED, CONSUMED = sys.argv[5].split(","), sys.argv[6].split(",")
 LISTEN, PORT = sys.argv[7], 8080
@@ -14,12 +16,11 @@ def report(subject, value):
 
 
 async def start_grpc():
-    from v2.nacos import ClientConfigBuilder, NacosNamingService, RegisterInstanceParam, SubscribeServiceParam
+    from v2.nacos import NacosNamingService, RegisterInstanceParam, SubscribeServiceParam
     from v2.nacos.utils.net_util import NetUtils
 
     NetUtils.get_local_ip = lambda: IP  # the SDK has no setting for it
-    config = ClientConfigBuilder().server_address(SERVERS).log_level("INFO").log_dir(DIR).cache_dir(DIR).build()
-    config.set_update_cache_when_empty(True)
+    config = recipe.settings(SERVERS, DIR, log_level="INFO")
     client = await NacosNamingService.create_naming_service(config)
     for service in PROVIDED:
         if not await client.register_instance(RegisterInstanceParam(service_name=service, ip=IP, port=PORT)):

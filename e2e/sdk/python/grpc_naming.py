@@ -7,9 +7,10 @@ import subprocess
 import sys
 import tempfile
 
-from v2.nacos import (BatchRegisterInstanceParam, ClientConfigBuilder, DeregisterInstanceParam, GRPCConfig, ListInstanceParam,
+from v2.nacos import (BatchRegisterInstanceParam, DeregisterInstanceParam, ListInstanceParam,
                       ListServiceParam, NacosNamingService, RegisterInstanceParam, SubscribeServiceParam)
 
+import recipe
 from nacre import GROUP, LIMIT, PASSWORD, USER, Seen, Server, check, poll, same
 
 # How long a killed client may be seen, in seconds. The server's keepalive would remove it after 14 s.
@@ -20,10 +21,7 @@ BACK = 30 + LIMIT
 
 async def connect(address):
     folder = tempfile.mkdtemp(prefix="nacre-sdk-python")
-    config = (ClientConfigBuilder().server_address(address).namespace_id("public").username(USER).password(PASSWORD).timeout_ms(LIMIT * 1000).log_level("ERROR")
-              .log_dir(folder).cache_dir(folder).grpc_config(GRPCConfig(grpc_timeout=LIMIT * 1000)).build())
-    config.set_load_cache_at_start(False)
-    config.set_update_cache_when_empty(True)  # without it this SDK keeps the last instance of a service when it goes
+    config = recipe.settings(address, folder, namespace="public", user=USER, password=PASSWORD, timeout_ms=LIMIT * 1000)
     return await NacosNamingService.create_naming_service(config)
 
 

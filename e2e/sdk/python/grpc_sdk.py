@@ -7,17 +7,16 @@ import socket
 import tempfile
 
 import psutil
-from v2.nacos import ClientConfigBuilder, ConfigParam, GRPCConfig, NacosConfigService
+from v2.nacos import ConfigParam, NacosConfigService
 
 import grpc_naming
+import recipe
 from nacre import GROUP, LIMIT, PASSWORD, USER, Seen, Server, check, digest, finish, poll, same
 
 
 async def connect(server, namespace="", labels=None):
     folder = tempfile.mkdtemp(prefix="sdk", dir=server.dir)
-    config = (ClientConfigBuilder().server_address(server.address).namespace_id(namespace).username(USER).password(PASSWORD).timeout_ms(LIMIT * 1000)
-              .log_level("ERROR").log_dir(folder).cache_dir(folder).grpc_config(GRPCConfig(grpc_timeout=LIMIT * 1000))
-              .app_conn_labels(labels or {}).build())
+    config = recipe.settings(server.address, folder, namespace=namespace, user=USER, password=PASSWORD, timeout_ms=LIMIT * 1000, labels=labels or {})
     return await NacosConfigService.create_config_service(config)
 
 

@@ -5,6 +5,8 @@ import os
 import socket
 import sys
 
+import recipe
+
 PROTOCOL, SERVERS, IP, PORT, DIR = sys.argv[1:]
 SERVICE, DATA_ID, GROUP = "order-service", "order-service.yml", "DEFAULT_GROUP"
 
@@ -24,12 +26,11 @@ def use(content):
 
 
 async def run_grpc():
-    from v2.nacos import ClientConfigBuilder, ConfigParam, GRPCConfig, NacosConfigService, NacosNamingService, RegisterInstanceParam
+    from v2.nacos import ConfigParam, NacosConfigService, NacosNamingService, RegisterInstanceParam
     from v2.nacos.utils.net_util import NetUtils
 
     NetUtils.get_local_ip = lambda: IP  # the SDK has no setting for it, and otherwise takes the address of an interface
-    config = ClientConfigBuilder().server_address(SERVERS).log_level("ERROR").log_dir(DIR).cache_dir(DIR).grpc_config(GRPCConfig(grpc_timeout=10_000)).build()
-    config.app_name = SERVICE
+    config = recipe.settings(SERVERS, DIR, timeout_ms=10_000, app=SERVICE)
     configs, services = await NacosConfigService.create_config_service(config), await NacosNamingService.create_naming_service(config)
 
     async def changed(_tenant, _group, _data_id, content):

@@ -6,6 +6,8 @@ import os
 import sys
 import traceback
 
+import recipe
+
 PROTOCOL, SERVERS, IP, DIR = sys.argv[1:]
 GROUP, SERVICE = "torture", "shop"
 READ, WATCHED = ("constant", "optional"), ("changing", "newer")
@@ -26,11 +28,11 @@ def reporting(subject):
 
 
 async def run_grpc():
-    from v2.nacos import ClientConfigBuilder, ConfigParam, ListInstanceParam, NacosConfigService, NacosNamingService, RegisterInstanceParam
+    from v2.nacos import ConfigParam, ListInstanceParam, NacosConfigService, NacosNamingService, RegisterInstanceParam
     from v2.nacos.utils.net_util import NetUtils
 
     NetUtils.get_local_ip = lambda: IP  # the SDK has no setting for it
-    config = ClientConfigBuilder().server_address(SERVERS).log_level("INFO").log_dir(DIR).cache_dir(DIR).build()
+    config = recipe.settings(SERVERS, DIR, log_level="INFO")
     configs = await NacosConfigService.create_config_service(config)
 
     async def read():

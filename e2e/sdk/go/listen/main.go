@@ -11,10 +11,13 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"time"
 
 	"github.com/nacos-group/nacos-sdk-go/v2/clients"
 	"github.com/nacos-group/nacos-sdk-go/v2/common/constant"
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
+
+	"nacre/e2e/sdk/go/recipe"
 )
 
 func main() {
@@ -52,10 +55,11 @@ func run(args []string) error {
 }
 
 func listen(port uint64, dir, app, namespace, group, id string) error {
-	cc := constant.ClientConfig{
-		AppName: app, NamespaceId: namespace, TimeoutMs: 60_000, NotLoadCacheAtStart: true, LogDir: dir, CacheDir: dir, LogLevel: "error", DisableUseSnapShot: true,
+	settings := recipe.Client{
+		Servers: []constant.ServerConfig{{IpAddr: "127.0.0.1", Port: port}},
+		App:     app, Namespace: namespace, Timeout: time.Minute, LogDir: dir, CacheDir: dir, LogLevel: "error",
 	}
-	c, err := clients.NewConfigClient(vo.NacosClientParam{ClientConfig: &cc, ServerConfigs: []constant.ServerConfig{{IpAddr: "127.0.0.1", Port: port}}})
+	c, err := clients.NewConfigClient(settings.Param())
 	if err != nil {
 		return err
 	}

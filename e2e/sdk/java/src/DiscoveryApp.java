@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
@@ -35,10 +34,7 @@ public final class DiscoveryApp {
     }
 
     private static NamingService connect(String servers) throws NacosException, InterruptedException {
-        Properties settings = new Properties();
-        settings.setProperty("serverAddr", servers);
-        settings.setProperty("namingPushEmptyProtection", "false");
-        NamingService client = NacosFactory.createNamingService(settings);
+        NamingService client = NacosFactory.createNamingService(Recipe.properties(servers));
         while (!"UP".equals(client.getServerStatus())) { // if its first attempts fail, it connects in the background
             Thread.sleep(100);
         }

@@ -46,8 +46,8 @@ public final class OrderService extends AbstractListener {
             System.setProperty(name, args[3]);
         }
         try (ServerSocket socket = new ServerSocket(Integer.parseInt(args[2]), 0, InetAddress.getByName(args[1]))) {
-            ConfigService configs = NacosFactory.createConfigService(args[0]);
-            OrderService service = new OrderService(NacosFactory.createNamingService(args[0]), args[1], socket.getLocalPort());
+            ConfigService configs = NacosFactory.createConfigService(Recipe.properties(args[0]));
+            OrderService service = new OrderService(NacosFactory.createNamingService(Recipe.properties(args[0])), args[1], socket.getLocalPort());
             service.receiveConfigInfo(configs.getConfig("order-service.yml", "DEFAULT_GROUP", 60_000));
             configs.addListener("order-service.yml", "DEFAULT_GROUP", service);
             System.in.transferTo(OutputStream.nullOutputStream());

@@ -34,7 +34,7 @@ public final class OutageApp {
             System.setProperty(name, args[2]);
         }
         try {
-            ConfigService configs = NacosFactory.createConfigService(args[0]);
+            ConfigService configs = NacosFactory.createConfigService(Recipe.properties(args[0]));
             read(configs);
             for (String file : new String[] {"changing", "newer"}) {
                 configs.addListener(file, GROUP, new AbstractListener() {
@@ -44,7 +44,7 @@ public final class OutageApp {
                     }
                 });
             }
-            NamingService services = NacosFactory.createNamingService(args[0]);
+            NamingService services = NacosFactory.createNamingService(Recipe.properties(args[0]));
             report("instances", () -> services.selectInstances(SERVICE, true).size());
             report("registered", () -> {
                 services.registerInstance(SERVICE, args[1], 80);

@@ -73,15 +73,13 @@ public final class Server implements AutoCloseable {
 
     /** What a client needs to know to reach servers, and to log in. */
     public static Properties properties(String addresses) {
-        Properties p = new Properties();
-        p.put("serverAddr", System.getProperty("check.scheme", "") + addresses);
+        Properties p = Recipe.properties(System.getProperty("check.scheme", "") + addresses);
         p.put("username", USER);
         p.put("password", PASSWORD);
         // On a busy machine, the JVM itself can take longer than the 3 seconds that the SDK gives a call. The SDK then reconnects, or returns false.
         for (String call : new String[] {"timeout", "server.check.timeout", "health.timeout", "channel.capability.negotiation.timeout"}) {
             p.put("nacos.remote.client.grpc." + call, String.valueOf(Checks.LIMIT));
         }
-        p.put("clientWorkerThreadCount", "4"); // with the default on two cores, version 3 never repeats a login that timed out
         return p;
     }
 
