@@ -107,6 +107,9 @@ func (f *fleet) endedInRestart(ctx context.Context) error {
 	}
 	lostAt := time.Now()
 	f.crash(victims)
+	if err := f.release(victims, cutOffNode); err != nil { // or their forwarders could not answer the other nodes' probes
+		return err
+	}
 	if err := f.startNodes(ctx); err != nil {
 		return err
 	}
@@ -178,7 +181,21 @@ func (f *fleet) crash(victims []*member) {
 
 // checkOnlyDeadLeft is checkAllStayed for a scene with dead providers, each of which must leave within its limit.
 func (f *fleet) checkOnlyDeadLeft(limit func(provider, consumer *member) time.Duration) error {
-	err := errors.Join(f.awaitReturn(), eventually(f.checkLists), f.checkDeadPortsOpen())
+	err := f.awaitReturn()
+	f.awaitLimits(limit)
+	err = errors.Join(err, eventually(f.checkLists), f.checkDeadPortsOpen())
 	result := f.measure()
 	return errors.Join(err, result.checkNoneMissing(), result.checkDeadRemoved(limit))
+}
+
+// awaitLimits waits until all limits have passed, because a dead provider that has left a list may return to it.
+func (f *fleet) awaitLimits(limit func(provider, consumer *member) time.Duration) {
+	for _, provider := range f.members {
+		if provider.isAlive() {
+			continue
+		}
+		for _, consumer := range f.liveMembers() {
+			time.Sleep(time.Until(provider.killed.Add(limit(provider, consumer) + pushTime)))
+		}
+	}
 }
