@@ -31,6 +31,9 @@ func (f *fleet) killedNode(context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := f.suspend(victims); err != nil { // or the Go SDK would register on another node before it is killed
+		return err
+	}
 	f.note("killing node %d", cutOffNode)
 	f.lab.Node(cutOffNode).Kill()
 	lostAt := time.Now()
@@ -147,11 +150,8 @@ func (f *fleet) hungProvider(ctx context.Context) error {
 	}
 	lostAt := time.Now()
 	time.Sleep(hangDelay)
-	f.note("suspending %d applications", len(victims))
-	for _, m := range victims {
-		if err := m.hang(); err != nil {
-			return err
-		}
+	if err := f.suspend(victims); err != nil {
+		return err
 	}
 	return f.checkOnlyDeadLeft(forConsumers(lostAt, forAllProviders(hungTime)))
 }
@@ -177,6 +177,14 @@ func (f *fleet) crash(victims []*member) {
 	for _, m := range victims {
 		m.crash()
 	}
+}
+
+func (f *fleet) suspend(victims []*member) (err error) {
+	f.note("suspending %d applications", len(victims))
+	for _, m := range victims {
+		err = errors.Join(err, m.hang())
+	}
+	return err
 }
 
 // checkOnlyDeadLeft is checkAllStayed for a scene with dead providers, each of which must leave within its limit.
