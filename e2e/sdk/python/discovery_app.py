@@ -1,12 +1,14 @@
-"""A provider and consumer of the outage checks; see go/discovery_app.go. The arguments are grpc|http SERVERS IP DIR PROVIDED CONSUMED."""
+"""A provider and consumer of the outage checks; see go/discovery_app.go. The arguments are grpc|http SERVERS IP DIR PROVIDED CONSUMED LISTEN."""
 import asyncio
 import os
 import sys
 import traceback
 
+import recipe
+
 PROTOCOL, SERVERS, IP, DIR = sys.argv[1:5]
 PROVIDED, CONSUMED = sys.argv[5].split(","), sys.argv[6].split(",")
-PORT = 8080
+LISTEN, PORT = sys.argv[7], 8080
 
 
 def report(subject, value):
@@ -14,12 +16,11 @@ def report(subject, value):
 
 
 async def start_grpc():
-    from v2.nacos import ClientConfigBuilder, NacosNamingService, RegisterInstanceParam, SubscribeServiceParam
+    from v2.nacos import NacosNamingService, RegisterInstanceParam, SubscribeServiceParam
     from v2.nacos.utils.net_util import NetUtils
 
     NetUtils.get_local_ip = lambda: IP  # the SDK has no setting for it
-    config = ClientConfigBuilder().server_address(SERVERS).log_level("INFO").log_dir(DIR).cache_dir(DIR).build()
-    config.set_update_cache_when_empty(True)
+    config = recipe.settings(SERVERS, DIR, log_level="INFO")
     client = await NacosNamingService.create_naming_service(config)
     for service in PROVIDED:
         if not await client.register_instance(RegisterInstanceParam(service_name=service, ip=IP, port=PORT)):
@@ -54,7 +55,7 @@ async def start_http():
 
 
 async def run():
-    listener = await asyncio.start_server(lambda _reader, writer: writer.close(), IP, PORT)
+    listener = await asyncio.start_server(lambda _reader, writer: writer.close(), LISTEN, PORT)
     _running = await (start_grpc() if PROTOCOL == "grpc" else start_http())  # asyncio keeps no references to tasks
     report("started", "true")
     while await asyncio.to_thread(sys.stdin.readline):

@@ -10,11 +10,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * A provider and consumer of the outage checks; see go/discovery_app.go. The arguments are PORTS SERVERS IP DIR PROVIDED CONSUMED.
+ * A provider and consumer of the outage checks; see go/discovery_app.go. The arguments are PORTS SERVERS IP DIR PROVIDED CONSUMED LISTEN.
  * It registers PORTS consecutive ports, each with its own client, because the SDK's races hit only few of its moves.
  */
 public final class DiscoveryApp {
@@ -35,10 +34,7 @@ public final class DiscoveryApp {
     }
 
     private static NamingService connect(String servers) throws NacosException, InterruptedException {
-        Properties settings = new Properties();
-        settings.setProperty("serverAddr", servers);
-        settings.setProperty("namingPushEmptyProtection", "false");
-        NamingService client = NacosFactory.createNamingService(settings);
+        NamingService client = NacosFactory.createNamingService(Recipe.properties(servers));
         while (!"UP".equals(client.getServerStatus())) { // if its first attempts fail, it connects in the background
             Thread.sleep(100);
         }
@@ -50,11 +46,11 @@ public final class DiscoveryApp {
         System.out.println("list " + service + "=" + healthy);
     }
 
-    private static void run(int ports, String servers, String ip, String[] provided, String[] consumed) throws Exception {
+    private static void run(int ports, String servers, String ip, String[] provided, String[] consumed, String listenIp) throws Exception {
         List<ServerSocket> sockets = new ArrayList<>();
         List<NamingService> clients = new ArrayList<>();
         for (int port = FIRST_PORT; port < FIRST_PORT + ports; port++) {
-            sockets.add(listen(ip, port));
+            sockets.add(listen(listenIp, port));
             NamingService client = connect(servers);
             clients.add(client);
             for (String service : provided) {
@@ -79,7 +75,7 @@ public final class DiscoveryApp {
             System.setProperty(name, args[3]);
         }
         try {
-            run(Integer.parseInt(args[0]), args[1], args[2], args[4].split(","), args[5].split(","));
+            run(Integer.parseInt(args[0]), args[1], args[2], args[4].split(","), args[5].split(","), args[6]);
         } catch (Exception e) {
             e.printStackTrace();
         }
