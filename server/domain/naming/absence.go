@@ -15,7 +15,7 @@ import (
 // held if many fell silent together with it. watchAbsences removes it when absenceFacts.limit has passed.
 
 const (
-	// absenceInterval is the precision with which absent instances are removed.
+	// absenceInterval is the longest time between two reviews.
 	absenceInterval = time.Second
 	// reviewPause is the minimum time between two reviews, because one may pass over all instances.
 	reviewPause = 200 * time.Millisecond
@@ -141,7 +141,9 @@ func (a *absence) waited() time.Duration {
 	return time.Duration(a.registry.servedFor() - a.start.Load())
 }
 
-func (a *absence) isOverdue() bool { return a.waited() >= a.facts().limit() }
+func (a *absence) timeLeft() time.Duration { return a.facts().limit() - a.waited() }
+
+func (a *absence) isOverdue() bool { return a.timeLeft() <= 0 }
 
 func (a *absence) end() {
 	a.registry.absences.remove(a)
@@ -153,11 +155,13 @@ func (r *Registry) watchAbsences(ctx context.Context) {
 	probes := newProber(r)
 	defer probes.running.Wait()
 	var loggedLimit time.Duration
+	var deadline <-chan time.Time // of the absence that ends next
 	for last := r.mono(); ; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-r.absences.wake:
+		case <-deadline:
 		case <-clock.NextTick(absenceInterval):
 		}
 		now := r.mono()
@@ -173,7 +177,7 @@ func (r *Registry) watchAbsences(ctx context.Context) {
 		all := r.absences.all()
 		probes.startDue(ctx, all)
 		r.dropReusedAddresses(all)
-		r.reviewAbsences(ctx)
+		deadline = r.reviewAbsences(ctx)
 		loggedLimit = r.logLimit(all, isMemberSilent, loggedLimit)
 		if len(all) == 0 {
 			continue
@@ -186,10 +190,12 @@ func (r *Registry) watchAbsences(ctx context.Context) {
 }
 
 // reviewAbsences ends the absences that are over. The Hold decides about those that may be part of a mass failure.
-func (r *Registry) reviewAbsences(ctx context.Context) {
+// It returns a channel that is ready when the next absence ends, or nil if none does before the next tick.
+func (r *Registry) reviewAbsences(ctx context.Context) (deadline <-chan time.Time) {
 	r.Hold.reviewing.Lock()
 	defer r.Hold.reviewing.Unlock()
 	var candidates []*absence
+	soonest := absenceInterval
 	for _, a := range r.absences.all() {
 		a.start.Add(min(r.servedFor()-a.start.Load(), 0)) // it may have begun before a suspension was noticed
 		switch {
@@ -199,13 +205,18 @@ func (r *Registry) reviewAbsences(ctx context.Context) {
 			candidates = append(candidates, a)
 		case !a.isOverdue():
 			a.announceOnce()
+			soonest = min(soonest, a.timeLeft())
 		case a.facts().mayBeCutOff() && r.Hold.possible():
 			candidates = append(candidates, a)
 		default:
 			a.end()
 		}
 	}
+	if soonest < absenceInterval {
+		deadline = time.After(soonest)
+	}
 	r.Hold.review(ctx, candidates)
+	return deadline
 }
 
 // announceOnce waits a moment, because most clients that move are back at once.

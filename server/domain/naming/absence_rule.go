@@ -11,7 +11,7 @@ const (
 	// refusedTime leaves clients some time although their port refuses connections, because firewalls also refuse.
 	refusedTime = 10 * time.Second
 	// reconnectTime is enough for Java clients, which register up to three seconds after they have connected.
-	reconnectTime = 3500 * time.Millisecond
+	reconnectTime = 4 * time.Second
 )
 
 // cause says why no node is in contact with a client.

@@ -43,7 +43,7 @@ func TestAbsenceLimitKeepsItsPromisesForAllFacts(t *testing.T) {
 		}
 		for promise, isBroken := range map[string]bool{
 			"more than 65 s need an open port and a silent member":  limit > 65*time.Second && (!isOpen || f.silentFor == 0),
-			"a crash after a move takes effect within 5 s":          f.cause == reconnecting && limit+absenceInterval >= 5*time.Second,
+			"a crash after a move takes effect within 5 s":          f.cause == reconnecting && limit+reviewPause >= 5*time.Second,
 			"a probe replaces a heartbeat only for a silent member": f.cause == heartbeatsStopped && f.silentFor == 0 && limit > 0,
 			"the slowest SDK gets 65 s unless its port refuses": isOutOfSight && !f.returnsQuickly && f.answer != Refuses &&
 				limit < 65*time.Second,

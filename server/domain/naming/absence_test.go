@@ -283,7 +283,10 @@ func TestCrashRightAfterAReturnIsNoticedSoonBehindAnOpenPort(t *testing.T) {
 		w.must(c.Register(k, at(1)))
 		time.Sleep(absenceInterval / 3)
 		c.Disconnect()
-		w.expectListedFor(k, 3*time.Second)
+		time.Sleep(3900 * time.Millisecond)
+		w.expect(k, Query{}, "1 ")
+		time.Sleep(400 * time.Millisecond)
+		w.expect(k, Query{}, "")
 	}, k)
 }
 
