@@ -19,7 +19,7 @@ const (
 const (
 	// longestAbsence applies whatever answers at the port, unless a node is silent. The nodes wait 65 s.
 	longestAbsence = 70 * time.Second
-	// crashAfterMoveTime applies to a connection that ends just after it took an instance over. The nodes wait up to 4.5 s.
+	// crashAfterMoveTime applies to a connection that ends just after it took an instance over. The nodes wait 4 s.
 	crashAfterMoveTime = 5 * time.Second
 	// hungTime applies to a provider whose heartbeats end. The nodes wait heartbeatTime.
 	hungTime = 20 * time.Second
