@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -44,6 +45,7 @@ type testFeed struct {
 func NewTestFeed(t *testing.T, size int) *testFeed {
 	t.Helper()
 	h := &testFeed{Feed: feed.New(clock.System{}, size)}
+	h.NumberFor(rand.Text()) // feeds that start in the same millisecond would have the same numbers
 	h.Open()
 	h.serve(t)
 	return h
