@@ -365,7 +365,8 @@ func (s *Server) connectJournal() {
 	s.requests.Use(audited, s.backend)
 	s.timeline.Use(audited, s.backend)
 	s.activity = events.NewReader(events.Stores{
-		History: s.configs.Queries, Requests: s.requests.State, Rollouts: s.rollouts.Store, Timeline: s.timeline.State, Clock: s.opts.Clock,
+		History: s.configs.Queries, Versions: &s.configs.Versions,
+		Requests: s.requests.State, Rollouts: s.rollouts.Store, Timeline: s.timeline.State, Clock: s.opts.Clock,
 	})
 	s.feedPast = events.NewPast(events.PastConfig{Feed: s.feed, Versions: &s.configs.Versions, ServerID: s.registryID, Confirm: freshness{s}.Confirm})
 	s.notify.End, s.notify.InUse = s.activity.End, notifications{s}.inUse

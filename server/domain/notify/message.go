@@ -128,6 +128,7 @@ type Item struct {
 	DataID        string `json:"dataId,omitempty"`
 	Canary        string `json:"canary,omitempty"`
 	Revision      uint64 `json:"revision,omitempty"`
+	Position      string `json:"position,omitempty" doc:"place of a change of a configuration in the feed; a repeated item has the same one"`
 	Owner         string `json:"owner,omitempty" doc:"owner of the configuration"`
 	Request       uint64 `json:"request,omitempty" doc:"number of the request for approval, of which the item names one configuration"`
 
@@ -198,21 +199,35 @@ type Condition struct {
 type Progress struct {
 	// Version increases with each change, so that writes from a former leader are rejected.
 	Version uint64 `json:"version"`
-	// Cursor is the position after the last stored event that was processed. Earlier versions don't write it, and
+	// Cursor is the place after the last stored event that was processed. Earlier versions don't write it, and
 	// resume from Revision, the last change of a configuration that was processed.
 	Cursor   *Cursor `json:"cursor,omitempty"`
 	Revision uint64  `json:"revision"`
 	// FeedMs is the time up to which transient events were processed.
 	FeedMs int64 `json:"feedMs,omitempty"`
-	// Deferred has the positions of the targets that lag behind Cursor because their queues were full, by name.
+	// Deferred has the cursors of the targets that lag behind Cursor because their queues were full, by name.
 	Deferred map[string]Cursor `json:"deferred,omitempty"`
 }
 
-// Cursor is a position in the history of configurations and in the steps of requests.
+// Cursor is a place in the changes of configurations and in the steps of requests.
 type Cursor struct {
+	// Position is a position of the feed. Earlier versions don't write it, and resume from HistoryNID, the highest ID of a
+	// history row that was processed.
+	Position    string `json:"position,omitempty"`
 	HistoryNID  int64  `json:"historyNid"`
 	RequestStep uint64 `json:"requestStep"`
+	// Sent is where such a version stopped. The changes that it includes are skipped, even if they follow Position.
+	Sent LastRow `json:"sent,omitzero"`
 }
+
+// LastRow is the highest ID of a history row at some time. The zero value includes no row.
+type LastRow struct {
+	NID  int64 `json:"nid"`
+	AtMs int64 `json:"atMs"`
+}
+
+// Includes reports whether a row is from before r. The time counts, because IDs start again if the history is emptied.
+func (r LastRow) Includes(nid, modifiedMs int64) bool { return nid <= r.NID && modifiedMs <= r.AtMs }
 
 // Start is where and when a target was created or enabled. It gets no earlier events.
 type Start struct {

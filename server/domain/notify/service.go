@@ -41,7 +41,7 @@ type Service struct {
 	vault   Vault
 	wake    chan struct{}
 
-	// End returns the position after the newest event. InUse reports whether a configuration or service has a group
+	// End returns the cursor after the newest event. InUse reports whether a configuration or service has a group
 	// that matches the pattern, or else whether a configuration has the owner. Set both before serving.
 	End   func(context.Context) (Cursor, error)
 	InUse func(group, owner string) bool

@@ -146,6 +146,7 @@ func (d Describer) configItem(e *Event, k config.Key) notify.Item {
 	x.Action = notices[e.Kind].action
 	x.Canary = e.Gray
 	x.Revision = e.Revision
+	x.Position = e.Position
 	x.Comment = e.Text
 	x.Emergency = e.Emergency
 	if e.Kind != feed.RequestFailed { // not the fault of the user who tried to publish it

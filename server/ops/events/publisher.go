@@ -41,7 +41,7 @@ func (p *Publisher) ConfigChanged(c config.Event) { p.feed.Append(OfConfig(c)) }
 func OfConfig(c config.Event) feed.Event {
 	e := feed.Event{
 		Kind: feed.ConfigPublished, Namespace: c.Key.Namespace, Group: c.Key.Group, DataID: c.Key.DataID, Revision: c.Revision,
-		Gray: c.Gray, User: c.User, IP: c.IP, Text: c.Note.Comment, Owner: c.Owner, Emergency: c.Note.Emergency, AtMs: c.AtMs, Row: c.NID,
+		Gray: c.Gray, User: c.User, IP: c.IP, Text: c.Note.Comment, Owner: c.Owner, Emergency: c.Note.Emergency, AtMs: c.AtMs,
 	}
 	if c.Position != (config.Position{}) {
 		e.Position = c.Position.String()

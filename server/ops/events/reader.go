@@ -6,25 +6,22 @@ package events
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/domain/rollout"
 	"github.com/nacre-server/nacre/server/domain/timeline"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
-// Cursor is a position in the history and in the steps of requests.
-type Cursor = notify.Cursor
-
-// Event is an event with its position. Only one field of At is set, and none for a transient or marked event.
+// Event is an event with its place.
 type Event struct {
 	feed.Event
-	At Cursor
+	At Place
 	// Implied means that this is the end of a canary that was promoted, which has an event of its own.
 	Implied bool
 	// Record and Step are set for a rollout, and Incident for an incident.
@@ -40,7 +37,6 @@ type Event struct {
 type History interface {
 	HistoryAfter(ctx context.Context, nid int64, most int) ([]*config.History, error)
 	HistoryAge(ctx context.Context) (age *clock.Age, newest int64, err error)
-	HistoryExpiry(ctx context.Context) (config.Expiry, error)
 	HistoryUntil(ctx context.Context, ms int64) (nid, modifiedMs int64, err error)
 }
 
@@ -51,6 +47,7 @@ const gapTimeout = 10 * time.Second
 // Stores has the records that events come from.
 type Stores struct {
 	History  History
+	Versions *config.Versions
 	Requests *review.State
 	Rollouts *rollout.Store
 	Timeline *timeline.State
@@ -69,35 +66,89 @@ type Reader struct {
 // NewReader returns a reader of these stores.
 func NewReader(s Stores) *Reader { return &Reader{stores: s} }
 
-// End returns the position after the newest event.
+// End returns the cursor after the newest event.
 func (a *Reader) End(ctx context.Context) (Cursor, error) {
+	position, err := a.stores.Versions.PositionAt(ctx, config.LastRevision)
+	if err != nil {
+		return Cursor{}, err
+	}
 	_, newest, err := a.stores.History.HistoryAge(ctx)
-	return Cursor{HistoryNID: newest, RequestStep: a.stores.Requests.LastStep()}, err
+	return Cursor{Position: position.String(), HistoryNID: newest, RequestStep: a.stores.Requests.LastStep()}, err
 }
 
-// Since returns a position before the changes that were made after a time, and before all steps.
+// Since returns a cursor before the changes that were made after a time, and before all steps. It has no position.
 func (a *Reader) Since(ctx context.Context, ms int64) (Cursor, error) {
 	nid, _, err := a.stores.History.HistoryUntil(ctx, ms)
 	return Cursor{HistoryNID: nid}, err
 }
 
-// After returns the events of up to `limit` history rows and `limit` steps after a position, and the position after
-// them. Imported history has no events, so the end is reached only when the position stays the same.
-func (a *Reader) After(ctx context.Context, at Cursor, limit int) ([]Event, Cursor, error) {
-	events, nid, err := a.changes(ctx, at.HistoryNID, limit)
+// page has the stored events after a cursor.
+type page struct {
+	events []Event
+	next   Cursor
+	isFull bool
+	// isUnknown and followsGap are those of config.LaterChanges.
+	isUnknown, followsGap bool
+}
+
+// after returns up to `limit` changes and `limit` steps after a cursor. It stops at `end`, unless that is nil.
+// Both cursors must have a position.
+func (a *Reader) after(ctx context.Context, at Cursor, end *Cursor, limit int) (page, error) {
+	p := page{next: at}
+	if err := a.addChanges(ctx, &p, end, limit); err != nil {
+		return page{}, err
+	}
+	a.addSteps(&p, end, limit)
+	return p, nil
+}
+
+func (a *Reader) addChanges(ctx context.Context, p *page, end *Cursor, limit int) error {
+	from, _ := positionOf(p.next)
+	later, err := a.stores.Versions.ChangesAfter(ctx, from, limit)
 	if err != nil {
-		return nil, at, err
+		return err
 	}
-	at.HistoryNID = nid
-	steps := a.stores.Requests.StepsAfter(at.RequestStep)
-	for _, s := range steps[:min(len(steps), limit)] {
-		if s.Step > at.RequestStep+1 && a.awaits(s.Step, steps[len(steps)-1].Step) {
-			break
+	changes := later.Changes
+	if end != nil {
+		last, _ := positionOf(*end)
+		changes = slices.DeleteFunc(changes, func(c config.Event) bool { return c.Position.Follows(last) })
+	}
+	p.isUnknown = later.IsUnknown
+	p.followsGap = later.FollowsGap
+	if later.IsUnknown && len(changes) > 0 {
+		p.next.HistoryNID = 0 // the IDs may have started again
+	}
+	for _, c := range changes {
+		p.next.Position = c.Position.String()
+		p.next.HistoryNID = max(p.next.HistoryNID, c.NID)
+		if !p.next.Sent.Includes(c.NID, c.AtMs) {
+			p.events = append(p.events, OfHistory(c, config.ChangePosition{Ms: c.AtMs, NID: c.NID}))
 		}
-		at.RequestStep = s.Step
-		events = append(events, Event{Event: OfRequest(s), At: Cursor{RequestStep: s.Step}})
 	}
-	return events, at, nil
+	p.isFull = len(changes) == limit
+	if end != nil && !p.isFull {
+		p.next.Position = end.Position // its row may be gone
+	}
+	return nil
+}
+
+func (a *Reader) addSteps(p *page, end *Cursor, limit int) {
+	steps := a.stores.Requests.StepsAfter(p.next.RequestStep)
+	for i, s := range steps {
+		if i == limit {
+			p.isFull = true
+			return
+		}
+		if s.Step > p.next.RequestStep+1 && a.awaits(s.Step, steps[len(steps)-1].Step) {
+			return
+		}
+		if end != nil && s.Step > end.RequestStep {
+			p.next.RequestStep = end.RequestStep
+			return
+		}
+		p.next.RequestStep = s.Step
+		p.events = append(p.events, Event{Event: OfRequest(s), At: Place{Step: s.Step}})
+	}
 }
 
 // awaits reports whether the missing steps before `step` can still arrive. `last` is the newest step.
@@ -110,50 +161,28 @@ func (a *Reader) awaits(step, last uint64) bool {
 	return clock.Mono().Sub(a.gapsSeen) < gapTimeout
 }
 
-func (a *Reader) changes(ctx context.Context, nid int64, limit int) (events []Event, last int64, err error) {
-	rows, err := a.stores.History.HistoryAfter(ctx, nid, limit)
-	for _, h := range rows {
-		if nid = h.NID; !h.IsImported() {
-			events = append(events, OfHistory(h.Event(), config.ChangePosition{Ms: h.ModifiedMs, NID: nid}))
-		}
-	}
-	return events, nid, err
-}
-
 // OfHistory returns the event of a change at a position of the history.
 func OfHistory(c config.Event, at config.ChangePosition) Event {
-	e := Event{Event: OfConfig(c), At: Cursor{HistoryNID: at.NID}}
+	e := Event{Event: OfConfig(c), At: Place{Position: c.Position, NID: at.NID}}
 	e.AtMs = at.Ms
 	e.Implied = e.Kind == feed.GrayEnded && c.Note.Kind == config.NotePromote
 	return e
 }
 
-// Overtaken reports whether history rows after a position were deleted before they were read.
-func (a *Reader) Overtaken(ctx context.Context, at Cursor) (bool, error) {
-	rows, err := a.stores.History.HistoryAfter(ctx, at.HistoryNID-1, 2)
-	if err != nil || at.HistoryNID == 0 || len(rows) == 0 {
-		return false, err
-	}
-	if rows[0].NID > at.HistoryNID+1 {
-		return true, nil
-	}
-	// The first rows may remain only because they are among the last versions of their files.
-	expiry, err := a.stores.History.HistoryExpiry(ctx)
-	next := rows[len(rows)-1]
-	return at.HistoryNID < expiry.NID && !next.IsImported() && expiry.Covers(rows[0].NID, rows[0].ModifiedMs), err
-}
-
 // latest returns the newest events of history and requests, up to `most` of each.
 func (a *Reader) latest(ctx context.Context, most int) (list []feed.Event, err error) {
-	end, err := a.End(ctx)
+	_, newest, err := a.stores.History.HistoryAge(ctx)
 	if err != nil {
 		return nil, err
 	}
-	changes, _, err := a.changes(ctx, end.HistoryNID-int64(most), most)
-	for i := range changes {
-		list = append(list, changes[i].Event)
+	rows, err := a.stores.History.HistoryAfter(ctx, newest-int64(most), most)
+	for _, h := range rows {
+		if !h.IsImported() {
+			list = append(list, OfConfig(h.Event()))
+		}
 	}
-	for _, s := range a.stores.Requests.StepsAfter(end.RequestStep - min(end.RequestStep, uint64(most))) {
+	lastStep := a.stores.Requests.LastStep()
+	for _, s := range a.stores.Requests.StepsAfter(lastStep - min(lastStep, uint64(most))) {
 		list = append(list, OfRequest(s))
 	}
 	return list, err

@@ -2,9 +2,9 @@ package events
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"maps"
-	"math"
 	"slices"
 	"time"
 
@@ -70,12 +70,12 @@ type Watcher struct {
 	progress notify.Progress  // as stored
 	targets  []*notify.Target // the enabled targets at the last read
 	revision uint64           // highest revision read
-	at       Cursor           // position after the collected events
+	at       Cursor           // after the collected events
 	next     uint64           // number of the last event read from the feed
 	began    uint64           // number of the last event before this node became the leader
 	nextMs   int64            // time up to which the feed was read
-	// `recorded` has the times when history rows were read, by their IDs, until the feed reports their changes.
-	recorded map[int64]time.Time
+	// hasAdvanced means that the position of `at` is that of a change which this watcher has read.
+	hasAdvanced bool
 
 	events      []event
 	first, last time.Time // when the first and last collected events were read, zero for none
@@ -88,7 +88,7 @@ type Watcher struct {
 
 type event struct {
 	items []Item
-	at    Cursor // zero for a transient or marked event
+	at    Place
 	atMs  int64
 	// marked means that the target's own filter decides whether the event is too old for it.
 	marked bool
@@ -101,8 +101,11 @@ func (e *event) selected(t *notify.Target) *Item {
 	case s == nil && e.atMs < t.CreatedMs:
 		return nil
 	case s == nil:
-	case e.at == Cursor{} && e.atMs > s.AtMs:
-	case e.at.HistoryNID <= s.HistoryNID && e.at.RequestStep <= s.RequestStep:
+	case e.at == Place{}:
+		if e.atMs <= s.AtMs {
+			return nil
+		}
+	case !e.at.follows(s, e.atMs):
 		return nil
 	}
 	for i := range e.items {
@@ -136,7 +139,8 @@ func (w *Watcher) Run(ctx context.Context) error {
 			err = w.step(ctx)
 		}
 		if err != nil && ctx.Err() == nil {
-			if fault.CodeOf(err) == notify.CodeOutdated { // this node was not the leader for a while
+			wasReplaced := fault.CodeOf(err) == notify.CodeOutdated // this node was not the leader for a while
+			if wasReplaced || errors.Is(err, errChangeLost) {
 				ready = false
 			} else {
 				w.cfg.Log.Warn("creating notifications failed, retrying", "error", err)
@@ -154,44 +158,21 @@ func (w *Watcher) Run(ctx context.Context) error {
 func (w *Watcher) start(ctx context.Context) (err error) {
 	*w = Watcher{
 		cfg: w.cfg, progress: w.cfg.Service.Progress(), began: w.cfg.Feed.Last(), next: w.cfg.Feed.Before(overlap.Milliseconds()),
-		marks: make(map[notify.Mark]bool), recorded: make(map[int64]time.Time), conditions: conditions{seen: make(map[string]int)},
+		marks: make(map[notify.Mark]bool), conditions: conditions{seen: make(map[string]int)},
 	}
 	w.nextMs, w.revision = w.progress.FeedMs, w.progress.Revision
-	targets := w.enabled()
-	if w.progress.Cursor == nil {
-		if slices.ContainsFunc(targets, func(t *notify.Target) bool { return t.Start == nil }) {
-			w.at, err = w.cfg.Reader.Since(ctx, clock.Millis(w.cfg.Clock)-takeOver.Milliseconds())
-			w.first = clock.Mono() // store a cursor even if nothing happens
-		}
-		return err
-	}
-	w.at = *w.progress.Cursor
-	if len(targets) == 0 || earliest(targets).HistoryNID > w.at.HistoryNID {
-		return nil
-	}
-	overtaken, err := w.cfg.Reader.Overtaken(ctx, w.at)
-	if overtaken {
-		w.cfg.Log.Warn("history was deleted before its changes were notified", "after_nid", w.at.HistoryNID)
+	switch {
+	case w.progress.Cursor != nil:
+		w.at = *w.progress.Cursor
+	case slices.ContainsFunc(w.enabled(), func(t *notify.Target) bool { return t.Start == nil }):
+		w.at, err = w.cfg.Reader.Since(ctx, clock.Millis(w.cfg.Clock)-takeOver.Milliseconds())
+		w.first = clock.Mono() // store a cursor even if nothing happens
 	}
 	return err
 }
 
 func (w *Watcher) enabled() []*notify.Target {
 	return slices.DeleteFunc(w.cfg.Service.Targets(), func(t *notify.Target) bool { return t.Disabled })
-}
-
-// earliest returns a position that is not after the start of any target.
-func earliest(targets []*notify.Target) (at Cursor) {
-	for i, t := range targets {
-		if t.Start == nil {
-			return Cursor{}
-		}
-		if i == 0 {
-			at = t.Start.Cursor
-		}
-		at = Cursor{HistoryNID: min(at.HistoryNID, t.Start.HistoryNID), RequestStep: min(at.RequestStep, t.Start.RequestStep)}
-	}
-	return at
 }
 
 // step reads new events, checks conditions if that is due, and stores messages.
@@ -224,14 +205,12 @@ func (w *Watcher) step(ctx context.Context) error {
 
 // read collects new events until there are no more, or maxEvents. Without targets, it reads nothing.
 func (w *Watcher) read(ctx context.Context) error {
-	last, lastMs := w.cfg.Feed.Last(), clock.Millis(w.cfg.Clock) // first, so that a new target misses no event, and history rows are read before the feed
+	last, lastMs := w.cfg.Feed.Last(), clock.Millis(w.cfg.Clock) // first, so that a new target misses no event
 	if w.targets = w.enabled(); len(w.targets) == 0 {
 		w.next = last
 		return nil
 	}
-	from := earliest(w.targets)
-	w.at = Cursor{HistoryNID: max(w.at.HistoryNID, from.HistoryNID), RequestStep: max(w.at.RequestStep, from.RequestStep)}
-	maps.DeleteFunc(w.recorded, func(_ int64, at time.Time) bool { return clock.Mono().Sub(at) > overlap })
+	w.at = skipTo(w.at, earliest(w.targets))
 	if err := w.readStored(ctx); err != nil {
 		return err
 	}
@@ -243,46 +222,51 @@ func (w *Watcher) read(ctx context.Context) error {
 	return nil
 }
 
-// endless is a position after all events.
-var endless = Cursor{HistoryNID: math.MaxInt64, RequestStep: math.MaxUint64}
-
-// scan passes the stored events between two positions to `take`, in batches, until that has enough. It returns the position
-// after the last batch that was taken.
-func (w *Watcher) scan(ctx context.Context, at, end Cursor, batch int, take func([]Event) (enough bool, _ error)) (Cursor, error) {
-	for at != end {
-		list, next, err := w.cfg.Reader.After(ctx, at, batch)
+// scan passes the stored events between two cursors to `take`, in pages, until that has enough. `end` is nil for no limit.
+// It returns the cursor after the last page that was taken.
+func (w *Watcher) scan(ctx context.Context, at Cursor, end *Cursor, size int, take func(*page) (enough bool, _ error)) (Cursor, error) {
+	at, err := w.cfg.Reader.withPosition(ctx, at, w.progress.Revision)
+	if err != nil {
+		return at, err
+	}
+	for {
+		p, err := w.cfg.Reader.after(ctx, at, end, size)
 		if err != nil {
 			return at, err
 		}
-		// Under load, there are always a few more rows. They can wait for the next step.
-		full := next.HistoryNID-at.HistoryNID >= int64(batch) || len(list) >= batch
-		list = slices.DeleteFunc(list, func(e Event) bool { return e.At.HistoryNID > end.HistoryNID || e.At.RequestStep > end.RequestStep })
-		enough, err := take(list)
+		enough, err := take(&p)
 		if err != nil {
 			return at, err
 		}
-		at = Cursor{HistoryNID: min(next.HistoryNID, end.HistoryNID), RequestStep: min(next.RequestStep, end.RequestStep)}
-		if enough || !full {
-			break
+		at = p.next
+		if enough || !p.isFull { // under load, there are always a few more rows, which can wait for the next step
+			return at, nil
 		}
 	}
-	return at, nil
 }
+
+// errChangeLost makes a watcher start again from the stored progress. After a failover of the database, other changes get
+// the revisions of the lost ones, and would be skipped.
+var errChangeLost = errors.New("the last change that was read has left the history")
 
 // readStored collects the events of history and requests.
 func (w *Watcher) readStored(ctx context.Context) error {
 	if len(w.events) >= maxEvents {
 		return nil
 	}
-	next, err := w.scan(ctx, w.at, endless, maxEvents, func(list []Event) (bool, error) {
-		if len(list) > 0 { // a target may have been saved just before these events
+	next, err := w.scan(ctx, w.at, nil, maxEvents, func(p *page) (bool, error) {
+		if p.isUnknown && w.hasAdvanced {
+			return false, errChangeLost
+		}
+		if len(p.events) > 0 { // a target may have been saved just before these events
 			if err := w.cfg.Strong(ctx); err != nil {
 				return false, err
 			}
 			w.targets = w.enabled()
 		}
-		for i := range list {
-			w.addStored(&list[i])
+		w.logGap(p)
+		for i := range p.events {
+			w.addStored(&p.events[i])
 		}
 		return len(w.events) >= maxEvents, nil
 	})
@@ -293,10 +277,15 @@ func (w *Watcher) readStored(ctx context.Context) error {
 	return err
 }
 
-func (w *Watcher) addStored(e *Event) {
-	if e.At.HistoryNID != 0 {
-		w.recorded[e.At.HistoryNID] = clock.Mono()
+// logGap logs a warning with these attributes if changes may be missing before a page.
+func (w *Watcher) logGap(p *page, attributes ...any) {
+	if p.followsGap {
+		w.cfg.Log.Warn("history was deleted, so notifications may lack earlier changes", attributes...)
 	}
+}
+
+func (w *Watcher) addStored(e *Event) {
+	w.hasAdvanced = w.hasAdvanced || e.Position != ""
 	sentByOlderVersion := w.progress.Cursor == nil && e.Revision != 0 && e.Revision <= w.progress.Revision
 	if !sentByOlderVersion {
 		w.add(e)
@@ -311,12 +300,15 @@ func (w *Watcher) readTransient(last uint64) {
 		if b.Missed > 0 {
 			w.cfg.Log.Warn("events without history may be missing in notifications", "events", b.Missed)
 		}
+		if b.Unrecorded && b.Next > w.began {
+			w.cfg.Log.Warn("configuration changed without a history entry, and is missing in notifications")
+		}
 		for _, e := range b.Events {
 			if e.Seq > last {
 				break
 			}
 			isNew := e.Seq > w.began || e.AtMs > w.progress.FeedMs
-			if isNew && (e.Transient || w.wasSkipped(e.Row)) {
+			if isNew && e.Transient {
 				w.add(&Event{Event: e})
 			}
 		}
@@ -324,16 +316,8 @@ func (w *Watcher) readTransient(last uint64) {
 	}
 }
 
-// wasSkipped reports whether the cursor has passed a history row without reading it. That happens if another program
-// commits the row after one with a higher ID.
-func (w *Watcher) wasSkipped(nid int64) bool {
-	_, wasRead := w.recorded[nid]
-	delete(w.recorded, nid)
-	return nid != 0 && nid <= w.at.HistoryNID && !wasRead
-}
-
-// kinds are the kinds of events that the cursor can miss.
-var kinds = []string{string(feed.ConfigPublished), string(feed.ConfigRemoved), "gray", "request"}
+// kinds has the events that can be transient, and one kind of change, so that the feed reports changes without a row.
+var kinds = []string{"request", string(feed.ConfigPublished)}
 
 func (w *Watcher) describe(e *Event) event {
 	found := event{at: e.At, atMs: e.AtMs, marked: e.Step != nil || e.Incident != nil}
@@ -363,7 +347,7 @@ func (w *Watcher) add(e *Event) {
 	w.events = append(w.events, found)
 }
 
-// send stores the collected events as messages, along with the position after them.
+// send stores the collected events as messages, along with the cursor after them.
 func (w *Watcher) send(ctx context.Context) error {
 	var u notify.Update
 	at, next := w.at, w.progress
@@ -382,7 +366,7 @@ func (w *Watcher) send(ctx context.Context) error {
 		}
 		if deferred {
 			next.Deferred[t.Name] = from
-			events = slices.DeleteFunc(slices.Clone(events), func(e event) bool { return e.at != Cursor{} })
+			events = slices.DeleteFunc(slices.Clone(events), func(e event) bool { return e.at != Place{} })
 		}
 		if err := w.queueEvents(ctx, &u, t, events); err != nil {
 			return err
@@ -413,16 +397,17 @@ func (w *Watcher) catchUp(ctx context.Context) error {
 		if !deferred || w.pending(t) > notify.MaxPending/2 {
 			continue
 		}
-		if overtaken, _ := w.cfg.Reader.Overtaken(ctx, at); overtaken { // After fails for the same errors
-			w.cfg.Log.Warn("history was deleted before its changes were notified", "target", t.Name, "after_nid", at.HistoryNID)
+		if _, isConverted := positionOf(*w.progress.Cursor); !isConverted {
+			return nil // `send` stores it soon
 		}
 		var u notify.Update
 		end, next := *w.progress.Cursor, w.progress
 		reads := 0
-		at, err := w.scan(ctx, at, end, notify.MaxItems, func(list []Event) (bool, error) {
+		at, err := w.scan(ctx, at, &end, notify.MaxItems, func(p *page) (bool, error) {
+			w.logGap(p, "target", t.Name)
 			var events []event
-			for i := range list {
-				events = append(events, w.describe(&list[i]))
+			for i := range p.events {
+				events = append(events, w.describe(&p.events[i]))
 			}
 			err := w.queueEvents(ctx, &u, t, events)
 			reads++
@@ -431,11 +416,12 @@ func (w *Watcher) catchUp(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if at == next.Deferred[t.Name] && at != end {
+		isDone := at.Position == end.Position && at.RequestStep == end.RequestStep
+		if at == next.Deferred[t.Name] && !isDone {
 			continue
 		}
 		next.Deferred = maps.Clone(next.Deferred)
-		if next.Deferred[t.Name] = at; at == end {
+		if next.Deferred[t.Name] = at; isDone {
 			delete(next.Deferred, t.Name)
 		}
 		if err := w.store(ctx, &u, next); err != nil {

@@ -1,9 +1,11 @@
 package events_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -31,6 +33,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // sources provides fake events and conditions to the watcher.
 type sources struct {
+	config.Queries
 	service  *notify.Service
 	feed     *feed.Feed
 	requests *review.Service
@@ -42,20 +45,26 @@ type sources struct {
 
 	mu         sync.Mutex
 	history    []*config.History
+	revision   uint64 // the last one that was assigned
+	expiry     config.Expiry
 	conditions []string // IDs of unhealthy instances
 	silent     bool
 	converted  int // calls of Config.Items
 }
 
 func newSources() *sources {
-	s := &sources{feed: feed.New(clock.System{}, 0)}
+	s := &sources{feed: feed.New(clock.System{}, 0), revision: 10}
 	s.logger = slog.New(slog.NewTextHandler(&s.log, nil))
 	s.service, _ = notifytest.New(nil)
 	var state *review.State
 	s.requests, state = review.New(clock.System{}, review.Options{OnEvent: events.NewPublisher(s.feed, nil).RequestChanged})
 	s.requests.Use(journaltest.New(state), nil)
 	s.rollouts, s.timeline = rollout.NewStore(), timeline.NewState()
-	s.view = events.NewReader(events.Stores{History: s, Requests: state, Rollouts: s.rollouts, Timeline: s.timeline, Clock: clock.System{}})
+	configs, _ := config.New(clock.System{}, config.Options{})
+	configs.Use(nil, s)
+	s.view = events.NewReader(events.Stores{
+		History: s, Versions: &configs.Versions, Requests: state, Rollouts: s.rollouts, Timeline: s.timeline, Clock: clock.System{},
+	})
 	s.service.End = s.view.End
 	s.feed.Open()
 	return s
@@ -70,8 +79,10 @@ func (s *sources) publish(n int) {
 func (s *sources) add(extInfo string) *config.History {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	n := len(s.history) + 1
-	h := &config.History{NID: int64(n), Key: config.Key{DataID: fmt.Sprint("r", n+10)}, Revision: uint64(n + 10), ExtInfo: extInfo, ModifiedMs: time.Now().UnixMilli()}
+	s.revision++
+	h := &config.History{
+		NID: s.lastNID() + 1, Key: config.Key{DataID: fmt.Sprint("r", s.revision)}, Revision: s.revision, ExtInfo: extInfo, ModifiedMs: time.Now().UnixMilli(),
+	}
 	s.history = append(s.history, h)
 	return h
 }
@@ -79,17 +90,46 @@ func (s *sources) add(extInfo string) *config.History {
 func (s *sources) HistoryAfter(_ context.Context, nid int64, most int) ([]*config.History, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	rest := s.history[max(nid, 0):]
+	rest := slices.DeleteFunc(slices.Clone(s.history), func(h *config.History) bool { return h.NID <= nid })
 	return rest[:min(len(rest), most)], nil
+}
+
+func (s *sources) ChangesBetween(_ context.Context, first, last uint64, most int) ([]*config.History, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var rows []*config.History
+	for _, h := range s.history {
+		if h.Revision >= max(first, 1) && h.Revision <= last && !h.IsImported() {
+			rows = append(rows, h)
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b *config.History) int { return cmp.Compare(a.Revision, b.Revision) })
+	return rows[:min(len(rows), most)], nil
+}
+
+func (s *sources) LastChanges(ctx context.Context, last uint64) ([]*config.History, error) {
+	rows, err := s.ChangesBetween(ctx, 0, last, math.MaxInt)
+	if len(rows) == 0 {
+		return nil, err
+	}
+	last = rows[len(rows)-1].Revision
+	return s.ChangesBetween(ctx, last, last, len(rows))
+}
+
+func (s *sources) lastNID() int64 {
+	if len(s.history) == 0 {
+		return 0
+	}
+	return s.history[len(s.history)-1].NID
 }
 
 func (s *sources) HistoryAge(context.Context) (*clock.Age, int64, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return nil, int64(len(s.history)), nil
+	return nil, s.lastNID(), nil
 }
 
-func (*sources) HistoryExpiry(context.Context) (config.Expiry, error) { return config.Expiry{}, nil }
+func (s *sources) HistoryExpiry(context.Context) (config.Expiry, error) { return s.expiry, nil }
 
 func (*sources) HistoryUntil(context.Context, int64) (nid, modifiedMs int64, err error) {
 	return 0, 0, nil
@@ -300,14 +340,13 @@ func TestEachEventIsNotifiedOnce(t *testing.T) {
 			}
 		}, []string{changed + "60", changed + "10", changed + "1"}},
 		"other nodes and programs": {func(_ *testing.T, s *sources) {
-			for range 2 {
-				h := s.add("")
-				s.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: h.Key.DataID, Revision: h.Revision, Row: h.NID})
+			for _, extInfo := range []string{"", "", "{}"} {
+				h := s.add(extInfo)
+				for range 2 { // a starting node has a change from the history, and applies it again
+					s.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: h.Key.DataID, Revision: h.Revision})
+				}
 			}
-			h := s.add("{}")
-			s.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: h.Key.DataID, Revision: h.Revision})
-			s.feed.Append(feed.Event{Kind: feed.ConfigPublished, DataID: "committed behind the cursor", Revision: 5, Row: 2})
-		}, []string{changed + "4"}},
+		}, []string{changed + "3"}},
 		"older member": {func(t *testing.T, s *sources) {
 			s.requests.Use(journal.Mixed{Journal: journaltest.New(s.requests.State), Older: func(level int) string { return map[bool]string{true: "n1"}[level >= 2] }}, nil)
 			s.request(t)

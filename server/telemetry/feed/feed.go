@@ -143,8 +143,6 @@ type Event struct {
 	Text      string `json:"text,omitempty" doc:"further details in words, such as a comment"`
 	// Owner is the owner of a removed configuration. Only notifications use it.
 	Owner string `json:"-"`
-	// Row is the ID of a change's history row, if the node has read the change from there. Only notifications use it.
-	Row int64 `json:"-"`
 	// Transient means that an action on a request has no stored step.
 	Transient bool `json:"-"`
 

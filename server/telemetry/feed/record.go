@@ -35,7 +35,7 @@ func (e *Event) texts() [22]*string {
 // pack returns the record of e. The sequence number follows from its position in the ring.
 func pack(e *Event) record {
 	b := make([]byte, 0, 512)
-	for _, n := range [...]uint64{e.Revision, e.Token, e.Request, uint64(e.InSync), uint64(e.Listeners), uint64(e.Row)} {
+	for _, n := range [...]uint64{e.Revision, e.Token, e.Request, uint64(e.InSync), uint64(e.Listeners)} {
 		b = binary.AppendUvarint(b, n)
 	}
 	for _, text := range e.texts() {
@@ -54,7 +54,6 @@ func (r record) unpack(seq uint64, e *Event) {
 	}
 	e.Seq, e.AtMs, e.replicated, e.Emergency, e.Transient = seq, r.atMs, r.replicated, r.emergency, r.transient
 	e.Revision, e.Token, e.Request, e.InSync, e.Listeners = number(), number(), number(), int(number()), int(number())
-	e.Row = int64(number())
 	for _, text := range e.texts() {
 		n := number()
 		*text, rest = rest[:n], rest[n:]
