@@ -143,6 +143,9 @@ func (e *episode) work(dir string, rec *history.Recorder, r *history.Run, rnd *r
 	defer w.End()
 	w.StartReaders(first)
 	n.World = w
+	if err := w.ReceiveChanges(); err != nil {
+		return "", err
+	}
 	required := 1
 	if !e.safetyOnly {
 		required = minWriteRate
@@ -226,7 +229,8 @@ func feedSummary(h *history.History) string {
 		opened[r.Reader] = r.Opened
 	}
 	changes := len(h.Received) - kinds[history.Gap] - kinds[history.Joined]
-	return fmt.Sprintf("%d readers of the feed received %d changes and %d gaps, and resumed %d times", h.Run.Readers, changes, kinds[history.Gap], resumptions)
+	return fmt.Sprintf("%d readers of the feed received %d changes and %d gaps, and resumed %d times; the webhook received %d items",
+		h.Run.Readers, changes, kinds[history.Gap], resumptions, max(len(h.Hooked)-1, 0))
 }
 
 // report prints the findings and returns the exit code.

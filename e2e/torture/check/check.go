@@ -117,6 +117,7 @@ var safetyRules = []rule{
 	{"F2 one position for each change", feedPositions},
 	{"F3 no gap without a loss", feedGaps},
 	{"F4 mirrors equal the server", mirrors},
+	{"F5 the webhook equals the history", webhookEqualsHistory},
 }
 
 // timedRules depend on elapsed time, so a correct cluster can break them on a slow or busy machine.

@@ -92,10 +92,7 @@ func feedEqualsHistory(b *indexedHistory) (bad []string) {
 	if b.Stored == nil || len(b.Stored.Changes) == 0 {
 		return []string{"the server's history is unknown or empty, so the feed was not checked"}
 	}
-	order := map[history.Change]int{}
-	for i, c := range slices.Backward(b.Stored.Changes) {
-		order[c] = i
-	}
+	order := orderOf(b.Stored.Changes)
 	compared := 0
 	for reader := 1; reader <= b.Run.Readers; reader++ {
 		c := &feedCursor{changes: b.Stored.Changes, order: order}
@@ -108,6 +105,15 @@ func feedEqualsHistory(b *indexedHistory) (bad []string) {
 		bad = append(bad, fmt.Sprintf("no reader received any of the %d changes", len(b.Stored.Changes)))
 	}
 	return bad
+}
+
+// orderOf returns the first index of each change.
+func orderOf(changes []history.Change) map[history.Change]int {
+	order := map[history.Change]int{}
+	for i, c := range slices.Backward(changes) {
+		order[c] = i
+	}
+	return order
 }
 
 // feedCursor is a reader's place in the server's history.

@@ -27,6 +27,17 @@ type Received struct {
 	Listed uint64 `json:"listed,omitempty"`
 }
 
+// EndPrefix starts the data IDs whose change makes a reader stop.
+const EndPrefix = "end."
+
+// Hooked is an item that the webhook for changes has received. With the kind Joined, it says that the target existed at
+// this revision.
+type Hooked struct {
+	Change
+	At       int64  `json:"at"`
+	Position string `json:"position,omitempty"`
+}
+
 // ReaderEnd means that a reader has reached the end of the feed.
 type ReaderEnd struct {
 	Reader int `json:"reader"`

@@ -33,6 +33,7 @@ type Entry struct {
 	Probe        *Probe        `json:"probe,omitempty"`
 	Received     *Received     `json:"received,omitempty"`
 	ReaderEnd    *ReaderEnd    `json:"readerEnd,omitempty"`
+	Hooked       *Hooked       `json:"hooked,omitempty"`
 	Stored       *Stored       `json:"stored,omitempty"`
 }
 
@@ -225,6 +226,7 @@ type History struct {
 	Probes        []*Probe
 	Received      []*Received
 	ReaderEnds    []*ReaderEnd
+	Hooked        []*Hooked
 	Stored        *Stored
 }
 
@@ -259,6 +261,8 @@ func (h *History) Add(e Entry) {
 		h.Received = append(h.Received, e.Received)
 	case e.ReaderEnd != nil:
 		h.ReaderEnds = append(h.ReaderEnds, e.ReaderEnd)
+	case e.Hooked != nil:
+		h.Hooked = append(h.Hooked, e.Hooked)
 	case e.Stored != nil:
 		h.Stored = e.Stored
 	}

@@ -3,9 +3,6 @@ package load
 import (
 	"context"
 	"encoding/json"
-	"errors"
-	"fmt"
-	"net"
 	"net/http"
 	"slices"
 	"time"
@@ -78,26 +75,7 @@ func (a *api) getJSON(ctx context.Context, path string, out any) bool {
 
 // ReceiveAlarms subscribes to the notifications about nodes, and records them until End is called.
 func (w *World) ReceiveAlarms() error {
-	listener, err := net.Listen("tcp", w.lab.Harness()+":0")
-	if err != nil {
-		return err
-	}
-	server := &http.Server{Handler: http.HandlerFunc(w.receiveAlarm), ReadHeaderTimeout: patience}
-	w.watching.Go(func() { _ = server.Serve(listener) }) // ends with Shutdown
-	w.watching.Go(func() {
-		<-w.life.Done()
-		_ = server.Shutdown(context.Background())
-	})
-	target := fmt.Sprintf(`{"kind":"webhook","url":"http://%s/","events":["node.down"]}`, listener.Addr())
-	c := w.client()
-	var r answer
-	for range 20 { // refused until the nodes know each other's versions
-		if r = c.api(c.nodes()[0]).do(w.life, http.MethodPut, "/nacre/v1/notifications/torture", nil, nil, target); r.status == http.StatusOK {
-			return nil
-		}
-		pause(w.life, 250*time.Millisecond)
-	}
-	return errors.Join(fmt.Errorf("create notification target: %d %s", r.status, r.body), r.err)
+	return w.addWebhook("torture", `"events":["node.down"]`, w.receiveAlarm)
 }
 
 func (w *World) receiveAlarm(_ http.ResponseWriter, r *http.Request) {

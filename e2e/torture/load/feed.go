@@ -33,12 +33,8 @@ var readerRoles = [...]readerRole{
 // Readers is the number of readers of the feed.
 const Readers = len(readerRoles)
 
-const (
-	// joinDelay is how long the load runs before a reader joins.
-	joinDelay = 2 * time.Second
-	// endPrefix starts the data IDs whose change makes a reader stop.
-	endPrefix = "end."
-)
+// joinDelay is how long the load runs before a reader joins.
+const joinDelay = 2 * time.Second
 
 // reader is a client that follows the feed, and records what it receives.
 type reader struct {
@@ -114,7 +110,7 @@ func (r *reader) follow(ctx context.Context, node int) (end uint64, _ error) {
 			continue
 		}
 		r.handle(ctx, &history.Received{Change: m.Change, Reader: r.number, Node: node, Opened: opened, At: r.w.rec.Now(), Position: m.position})
-		if strings.HasPrefix(m.File, fileName(Group, endPrefix)) {
+		if strings.HasPrefix(m.File, fileName(Group, history.EndPrefix)) {
 			return m.Revision, nil
 		}
 		if r.leavesAfter(m) {
@@ -194,7 +190,7 @@ func (w *World) ReaderHas(ctx context.Context, node int, key string) bool {
 	return false
 }
 
-// EndReaders lets the readers reach the end of the feed, and records what the server has. All writers must have stopped.
+// EndReaders lets the readers and the webhook reach the end of the feed, and records what the server has. All writers must have stopped.
 // It gives up on the readers if none of them gets further within `limit`.
 func (w *World) EndReaders(ctx context.Context, limit time.Duration) error {
 	scanned := w.awaitScans(ctx, limit)
@@ -213,15 +209,15 @@ func (w *World) EndReaders(ctx context.Context, limit time.Duration) error {
 			progress, deadline = sum, time.Now().Add(limit)
 		}
 		// A reader that joins or gets a gap only now needs a later marker, which also repeats a failed one.
-		_ = w.addKey(ctx, w.client().randomNode(), endPrefix)
+		_ = w.addKey(ctx, w.client().randomNode(), history.EndPrefix)
 		pause(ctx, pace)
 	}
 	return errors.Join(scanned, w.Insist(func() error { return w.recordStored(ctx) }))
 }
 
-// readerProgress returns the sum of the revisions that the readers have reached, and whether all readers have ended.
+// readerProgress returns a number that grows while the readers or the webhook get further, and whether all have ended.
 func (w *World) readerProgress() (sum uint64, ended bool) {
-	ended = true
+	sum, ended = w.receiver.items.Load(), w.receiver.ended.Load()
 	for _, r := range w.readers {
 		sum += r.reached.Load()
 		ended = ended && r.ended.Load()

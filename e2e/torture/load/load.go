@@ -57,7 +57,8 @@ type World struct {
 	// holdWrites is locked for reading during each write, so that HoldWrites can wait for them.
 	holdWrites sync.RWMutex
 
-	readers []*reader
+	readers  []*reader
+	receiver changeReceiver
 	// rewritten has the files of MakeOtherChanges that can have several changes.
 	rewritten []string
 
