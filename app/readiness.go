@@ -3,6 +3,7 @@ package app
 import (
 	"cmp"
 	"context"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/app/serving"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/ops"
 )
 
@@ -97,6 +99,14 @@ func (s *Server) checkOpen() error {
 }
 
 func (s *Server) refusesReads() bool { return s.readVerdict().Reads != nil }
+
+// isCutOff implements ops.Deps.IsCutOff. A node can't tell whether the members that seem down are working.
+func (s *Server) isCutOff() bool {
+	if s.cluster == nil || s.readVerdict().State == serving.Current {
+		return false
+	}
+	return slices.ContainsFunc(s.cluster.members.All(), func(m cluster.Member) bool { return m.State == cluster.Down })
+}
 
 // checkWrites returns the reason while this node doesn't even try to write.
 func (s *Server) checkWrites() error {

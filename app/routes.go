@@ -52,7 +52,7 @@ func (s *Server) buildServers() (err error) {
 		Connections: clients{s}, Members: s.membership(), SetLogLevel: s.setLogLevel,
 		Backups: s.backups, Encryption: s.encryption, Check: s.checkStates, Diagnosis: s.diagnosis,
 		Clock: s.opts.Clock, Log: s.opts.Log, Strong: s.confirmer.Strong, Freshness: fresh, Audit: s.recordAction,
-		Doubt: s.emptyGuard.Doubt,
+		Doubt: s.emptyGuard.Doubt, IsCutOff: s.isCutOff,
 	})
 	s.promotions = promote.New(s.ops, s.opts.Clock, s.opts.Log)
 	s.ops.Connect(s.promotions)

@@ -20,10 +20,18 @@ type sseEvent struct {
 	Data string
 }
 
+// closedError means that the server has ended the stream, and said why.
+type closedError struct{ reason string }
+
+// Error implements error.
+func (e *closedError) Error() string { return e.reason }
+
 // sseReader reads a stream of server-sent events.
 type sseReader struct {
 	lines *bufio.Scanner
 	id    string
+	// reason is why the server has ended the stream, "" if it hasn't said so.
+	reason string
 	// alive is called for each received line, including comments.
 	alive func()
 }
@@ -53,6 +61,10 @@ func (r *sseReader) next() (sseEvent, error) {
 		field, value, _ := strings.Cut(line, ":")
 		value = strings.TrimPrefix(value, " ")
 		switch field {
+		case "": // a comment
+			if reason, ok := strings.CutPrefix(value, "closing: "); ok {
+				r.reason = reason
+			}
 		case "id":
 			if !strings.Contains(value, "\x00") {
 				r.id, hasData = value, true
@@ -68,6 +80,9 @@ func (r *sseReader) next() (sseEvent, error) {
 	}
 	if errors.Is(r.lines.Err(), bufio.ErrTooLong) {
 		return sseEvent{}, fmt.Errorf("line exceeds %d bytes", maxSSE)
+	}
+	if r.reason != "" {
+		return sseEvent{}, &closedError{r.reason}
 	}
 	return sseEvent{}, cmp.Or(r.lines.Err(), io.EOF)
 }

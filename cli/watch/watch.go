@@ -31,6 +31,7 @@ type Cmd struct {
 	Kind      string `placeholder:"KIND,…" help:"Only these event types: config, gray, client, server, namespace, service, instance, lock, request, rollout, incident, or a full name such as config.published."`
 	Text      string `help:"Only events that contain this text, such as a data ID, group, canary, user, application or address."`
 	JSON      bool   `name:"json" help:"Print each event as a line of JSON; changes and gaps have a position for --after."`
+	Hello     bool   `help:"Begin with a line of the kind hello, which has the position at which the stream starts."`
 	Outcomes  bool   `help:"Also print what becomes of each change: its delivery, health, undo and promotion."`
 	Count     int    `placeholder:"N" help:"Exit after this many events."`
 	client.ServerFlags
@@ -48,9 +49,28 @@ type timing struct {
 	idleTimeout time.Duration
 }
 
+// attempt is the result of one request for a stream.
+type attempt struct {
+	wasOpen bool
+	events  int
+	took    time.Duration
+}
+
+// nextPause returns the delay after an attempt. `last` is the previous delay, or 0. A stream that ends early without
+// events counts as a failure.
+func (t timing) nextPause(last time.Duration, a attempt) time.Duration {
+	hasWorked := a.wasOpen && (a.events > 0 || a.took > t.maxBackoff)
+	if hasWorked || last == 0 {
+		return t.minBackoff
+	}
+	return min(2*last, t.maxBackoff)
+}
+
 // Help implements kong.HelpProvider.
 func (*Cmd) Help() string {
 	return `Prints one line per event until interrupted. Changes of configurations and canaries are printed once and in order, also if a node restarts or another one answers. Other events are printed only while the command is connected. To continue where an earlier command stopped, pass its last position to --after.
+
+With --hello, a script has a position before the first change. The line is printed once the stream is open, so a script that loads its files then misses no later change. It has no position if the node is too old for positions, and --count ignores it.
 
 If changes may be missing, for example because they have left the history, the command warns on standard error, or with --json prints a line of the kind gap.
 
@@ -84,7 +104,7 @@ func (c *Cmd) Run(env *command.Env) error {
 		server.WarnIfUnknown(c.Namespace, "waiting for events of this namespace anyway")
 	}
 	server.Transport.ResponseHeaderTimeout = 30 * time.Second
-	w := &watcher{Cmd: c, env: env, position: c.After, number: c.Since}
+	w := &watcher{Cmd: c, env: env, position: c.After, number: c.Since, isHelloDue: c.Hello}
 	w.usesPositions = c.Since == "" && filter.SelectsChanges()
 	w.server.Store(server.OnNode(server.Node()))
 	ctx, stop := context.WithCancel(env.Context())
@@ -109,11 +129,14 @@ func (c *Cmd) Run(env *command.Env) error {
 	return err
 }
 
-// checkStart returns a usage error if --since is invalid, or --after doesn't fit the other flags. Only the server can read a
-// position.
+// checkStart returns a usage error if --since is invalid, or --after or --hello don't fit the other flags. Only the server
+// can read a position.
 func (c *Cmd) checkStart(filter *feed.Filter) error {
 	if _, err := strconv.ParseUint(c.Since, 10, 64); c.Since != "" && err != nil {
 		return command.Usage("--since is %q, must be an event number", c.Since)
+	}
+	if c.Hello && (c.Since != "" || !filter.SelectsChanges()) {
+		return command.Usage("--hello prints a position, so it needs a --kind that selects changes of configurations, and no --since")
 	}
 	if c.After == "" {
 		return nil
@@ -151,6 +174,10 @@ type watcher struct {
 	seen   int
 	// connected reports whether the last connection attempt succeeded. everConnected reports whether any attempt did.
 	connected, everConnected bool
+	// isHelloDue means that the line of --hello has not been printed yet.
+	isHelloDue bool
+	// refusals has the last reason of each node that has refused a stream since one was open.
+	refusals map[string]string
 
 	followed followed
 	// printing keeps the lines of events and outcomes apart.
@@ -171,28 +198,40 @@ func (w *watcher) resumeFlag() string {
 // run reads the event stream, and reconnects to the next address when it breaks. It returns nil when ctx ends, and an
 // error if reconnecting can't help, or if no address accepts the first stream.
 func (w *watcher) run(ctx context.Context) error {
-	pause := w.timing.minBackoff
-	for attempt := 1; ; attempt++ {
+	var pause time.Duration
+	for count := 1; ; count++ {
 		server := w.server.Load()
 		w.connected = false
+		seen, began := w.seen, time.Now()
 		err := w.stream(ctx, server)
 		if ctx.Err() != nil {
 			return nil
 		}
-		if isPermanent(err) || !w.everConnected && attempt >= len(server.Nodes) {
+		if isPermanent(err) || !w.everConnected && count >= len(server.Nodes) {
 			return err
 		}
-		if w.connected {
-			pause = w.timing.minBackoff
-			fmt.Fprintf(w.env.Stderr, "connection to %s lost, reconnecting\n", server.Node())
-		}
+		pause = w.timing.nextPause(pause, attempt{wasOpen: w.connected, events: w.seen - seen, took: time.Since(began)})
+		w.reportFailure(server, err)
 		w.server.Store(nextNode(server))
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-time.After(pause):
 		}
-		pause = min(2*pause, w.timing.maxBackoff)
+	}
+}
+
+// reportFailure says that a stream has ended or was refused, with the server's reason. It doesn't repeat a refusal.
+func (w *watcher) reportFailure(server *client.Client, err error) {
+	closed, hasReason := errors.AsType[*closedError](err)
+	switch {
+	case hasReason:
+		fmt.Fprintf(w.env.Stderr, "connection to %s lost, reconnecting: %s\n", server.Node(), output.Printable(closed.reason))
+	case w.connected:
+		fmt.Fprintf(w.env.Stderr, "connection to %s lost, reconnecting\n", server.Node())
+	case client.StatusCode(err) != 0 && w.everConnected && w.refusals[server.Node()] != err.Error():
+		w.refusals[server.Node()] = err.Error()
+		fmt.Fprintf(w.env.Stderr, "stream refused by %s, retrying: %s\n", server.Node(), output.Printable(err.Error()))
 	}
 }
 
@@ -251,6 +290,7 @@ func (w *watcher) stream(ctx context.Context, server *client.Client) error {
 	}
 	defer body.Close()
 	w.connected, w.everConnected = true, true
+	w.refusals = make(map[string]string)
 	silent := time.AfterFunc(w.timing.idleTimeout, cancel)
 	defer silent.Stop()
 	in := newSSEReader(body, func() { silent.Reset(w.timing.idleTimeout) })
@@ -277,6 +317,9 @@ func (w *watcher) stream(ctx context.Context, server *client.Client) error {
 // If only a number was known, the stream has skipped to the newest change. The gap is printed with the stream's first
 // ID and no earlier, so that a script that reads its files after the gap misses no later change.
 func (w *watcher) receivePositioned(e sseEvent) error {
+	if err := w.printHello(e.ID); err != nil {
+		return err
+	}
 	if w.position == "" && w.number != "" {
 		if err := w.printGap(gap{Missed: missedUnknown, Position: e.ID}); err != nil {
 			return err
@@ -293,6 +336,9 @@ func (w *watcher) receivePositioned(e sseEvent) error {
 // receiveNumbered handles an event whose ID is a number. If only a position was known, the stream has skipped to the
 // newest event.
 func (w *watcher) receiveNumbered(e sseEvent) error {
+	if err := w.printHello(""); err != nil {
+		return err
+	}
 	if w.number == "" && w.position != "" {
 		if err := w.printGap(gap{Missed: missedUnknown}); err != nil {
 			return err
@@ -342,8 +388,32 @@ func (w *watcher) decode(e sseEvent, data any) error {
 	return nil
 }
 
+// hello is the first line with --hello and --json.
+type hello struct {
+	Kind     string `json:"kind"`
+	Position string `json:"position,omitempty"`
+}
+
+// printHello prints the line of --hello if it is due. `position` is "" in a stream with event numbers.
+func (w *watcher) printHello(position string) error {
+	if !w.isHelloDue {
+		return nil
+	}
+	w.isHelloDue = false
+	if w.JSON {
+		line, _ := json.Marshal(hello{Kind: kindHello, Position: position}) // has only texts
+		return w.line(string(line))
+	}
+	e := feed.Event{AtMs: time.Now().UnixMilli(), Kind: kindHello}
+	if position != "" {
+		e.Text = "position " + position
+	}
+	return w.line(describeEvent(&e))
+}
+
 const (
-	kindGap = "gap"
+	kindHello = "hello"
+	kindGap   = "gap"
 	// missedUnknown is the count of a gap whose size is unknown. Servers send it, too.
 	missedUnknown = 1
 )

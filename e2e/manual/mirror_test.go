@@ -220,3 +220,23 @@ func TestMirrorListsAgainAfterAGap(t *testing.T) {
 	process.Start(t, config)
 	m.awaitEqual("after a start from an older copy")
 }
+
+func TestMirrorReadsOnlyFilesWhoseMD5Differs(t *testing.T) {
+	t.Parallel()
+	server := process.Start(t, withLogins(t)).URL
+	m := newMirror(t, server)
+	m.publish(server, "shop/same.yml", "税率: 19\r\n")
+	m.publish(server, "shop/stale.yml", "rate: 19")
+	m.write("accounting/shop/same.yml", m.want["shop/same.yml"])
+	m.write("accounting/shop/stale.yml", "rate: 7")
+	proxy := roundRobin(server)
+	m.start(server, serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.FormValue("dataId") == "same.yml" {
+			t.Errorf("the mirror requests %s, want it to skip a file that it has", r.URL)
+		}
+		proxy.ServeHTTP(w, r)
+	})))
+	m.awaitEqual("after its start")
+	m.publish(server, "shop/marker", "last")
+	m.awaitEqual("after a later change")
+}

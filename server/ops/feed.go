@@ -3,7 +3,9 @@ package ops
 import (
 	"cmp"
 	"context"
+	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -18,6 +20,10 @@ type Subscription struct {
 	feedPositions
 	c      Caller
 	stream events.Stream
+	// rights are those of the caller at the last read of a stream by positions.
+	rights auth.ConfigRights
+	// cutOffSince is when a read first found the node cut off, zero if the last one didn't.
+	cutOffSince time.Time
 }
 
 // feedPositions has the methods of the feed that return no events.
@@ -51,24 +57,66 @@ func (s *Subscription) Open(ctx context.Context, start events.Start) (err error)
 	if err := d.trust().Reads; err != nil {
 		return err
 	}
+	s.rights = s.c.configRights()
 	s.stream, err = events.OpenStream(ctx, d.Feed, d.FeedPast, start)
 	return err
 }
 
 // Read is like events.Stream.Read. It returns a Denied fault once the caller's session or token has ended, or the caller
-// may view nothing. If the node refuses reads, it returns the remaining events, which have the reason, and then an
-// Unavailable fault.
+// may view nothing. If the node refuses reads or is cut off, it returns the remaining events, which have the reason, and
+// then an Unavailable fault. A stream by positions also gets a gap if the caller has gained access within the filter.
 func (s *Subscription) Read(ctx context.Context, f feed.Filter, most int) (events.Batch, error) {
 	c := s.c
 	if c.loginEnded() || !c.MaySome(auth.View, auth.Resource{}) {
 		return events.Batch{}, fault.New(fault.Denied, "the session has expired or its user has no read access")
 	}
+	if s.hasGainedAccess(&f) {
+		return events.Batch{Missed: 1}, nil
+	}
 	f.Show = c.seesEvent
 	b, err := s.stream.Read(ctx, &f, most)
 	if err == nil && b.IsLast {
-		err = c.d.trust().Reads
+		err = cmp.Or(c.d.trust().Reads, s.checkContact())
 	}
 	return b, err
+}
+
+// hasGainedAccess reports whether the reader needs configurations that were hidden from it at the last call.
+func (s *Subscription) hasGainedAccess(f *feed.Filter) bool {
+	if s.Position() == "" {
+		return false
+	}
+	earlier := s.rights
+	s.rights = s.c.configRights()
+	return f.SelectsChanges() && s.rights.Exceeds(earlier, f.Namespace)
+}
+
+func (c Caller) configRights() auth.ConfigRights {
+	a, ok := c.access(auth.View)
+	if !ok {
+		return auth.ConfigRights{}
+	}
+	return a.ConfigRights()
+}
+
+// cutOffGrace is how long a stream stays on a node that is cut off. It outlasts an election, and limits how often readers
+// reconnect in a full outage. It is shorter than a heartbeat, so that the next heartbeat ends a quiet stream.
+const cutOffGrace = 10 * time.Second
+
+var errCutOff = fault.New(fault.Unavailable, "this node is disconnected from the cluster and may miss changes; try another node")
+
+// checkContact returns an error if the node has been cut off for too long during this subscription.
+func (s *Subscription) checkContact() error {
+	isCutOff := s.c.d.IsCutOff
+	switch now := clock.Mono(); {
+	case isCutOff == nil || !isCutOff():
+		s.cutOffSince = time.Time{}
+	case s.cutOffSince.IsZero():
+		s.cutOffSince = now
+	case now.Sub(s.cutOffSince) >= cutOffGrace:
+		return errCutOff
+	}
+	return nil
 }
 
 // Seq is events.Stream.Seq.

@@ -93,6 +93,8 @@ type Deps struct {
 	// Doubt returns a fault while the server may have lost its data, and must report no configuration as missing. It must not
 	// block, and may be nil.
 	Doubt func() error
+	// IsCutOff reports whether nodes that this one can't reach may accept writes without it. It must not block, and may be nil.
+	IsCutOff func() bool
 	// Audit records an action that is no command of the journal, with the reason if it was refused.
 	Audit func(via string, r journal.AuditRecord, err error)
 

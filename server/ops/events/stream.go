@@ -77,7 +77,7 @@ type Batch struct {
 	IsLast bool
 }
 
-// OpenStream returns a stream of the feed f. It returns an Unavailable fault if this node can't tell what follows the start.
+// OpenStream returns a stream of the feed f. It returns an Unavailable fault if this node can't read what follows the start.
 func OpenStream(ctx context.Context, f *feed.Feed, past *Past, start Start) (Stream, error) {
 	s := Stream{feed: f, past: past, epoch: f.Epoch(), seq: f.Last(), position: start.after}
 	s.opened = s.seq
@@ -90,7 +90,20 @@ func OpenStream(ctx context.Context, f *feed.Feed, past *Past, start Start) (Str
 	case start.since != nil:
 		s.seq = cmp.Or(*start.since, f.First()-1)
 	}
+	if err == nil && s.isBehind {
+		err = s.checkHistory(ctx)
+	}
 	return s, err
+}
+
+// checkHistory returns an error if the stream's first read would fail, while a refusal can still give the reason.
+func (s *Stream) checkHistory(ctx context.Context) error {
+	trial := s.replay
+	_, _, err := s.past.next(ctx, &trial)
+	if err == nil || errors.Is(err, config.ErrGap) {
+		return nil
+	}
+	return fault.Wrap(fault.Unavailable, err, "this node can't read the changes after the position: %s", fault.TextOf(err))
 }
 
 // Seq returns the number from which a stream by numbers resumes after the last batch.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -22,6 +23,8 @@ type sharedHistory struct {
 	rows []*config.History
 	// lateQueries is how many further queries don't see the last row, which memory has before the database.
 	lateQueries int
+	// failure is the error of all queries for changes.
+	failure error
 }
 
 // add commits a change of n rows with one revision.
@@ -34,6 +37,9 @@ func (h *sharedHistory) add(namespace string, n int) {
 }
 
 func (h *sharedHistory) ChangesBetween(_ context.Context, first, last uint64, most int) ([]*config.History, error) {
+	if h.failure != nil {
+		return nil, h.failure
+	}
 	rows := slices.Clone(h.rows)
 	if h.lateQueries > 0 {
 		h.lateQueries--
@@ -245,5 +251,25 @@ func TestNoReaderMissesAChangeSilently(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestStreamIsRefusedIfItCannotReadTheHistory(t *testing.T) {
+	history := &sharedHistory{}
+	n := newFeedNode(history)
+	first, err := n.open("now", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	history.add("public", 10) // more than the ring holds
+	_ = n.catchUp(t.Context())
+	history.failure = fault.New(fault.Unavailable, "the database is down")
+
+	_, err = n.open(first.Position(), "")
+	if fault.KindOf(err) != fault.Unavailable || !strings.Contains(fault.TextOf(err), "the database is down") {
+		t.Errorf("opening an old position returned %v, want an Unavailable fault with the reason", err)
+	}
+	if _, err := n.open("now", ""); err != nil {
+		t.Errorf("opening the newest position returned %v, want no error", err)
 	}
 }

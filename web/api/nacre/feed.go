@@ -6,10 +6,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"reflect"
 	"runtime/debug"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/gofiber/fiber/v2"
@@ -27,6 +29,7 @@ type feedInput struct {
 	After     string   `query:"after" doc:"position of the last event received, or now for only new events. Each change of a configuration then arrives once and in order, on any node"`
 	Since     string   `query:"since" doc:"without after: this node's number of the last event received; 0 returns all available events. Default: only new events"`
 	LastID    string   `header:"Last-Event-ID" doc:"overrides the value of after or since; browsers send it when they reconnect"`
+	Hello     bool     `query:"hello" doc:"begin with the event hello, and send heartbeats as the event at. Both have the position as data, for libraries that ignore an id without data"`
 	Namespace string   `query:"namespace" doc:"only events of this namespace and of the server"`
 	Kind      []string `query:"kind" doc:"only these event types: config, gray, client, server, namespace, service, instance, lock, request, rollout, incident, or a full name such as config.published"`
 	Text      string   `query:"text" doc:"only events that contain this text, such as a data ID, group, canary, user, application or address"`
@@ -41,6 +44,12 @@ type feedGap struct {
 	Position string `json:"position,omitempty" doc:"with after: the position at which the stream continues"`
 }
 
+// feedPlace is the data of the events hello and at.
+type feedPlace struct {
+	Position string `json:"position,omitempty" doc:"with after: the position from which to resume"`
+	Next     uint64 `json:"next,omitempty" doc:"without after: the number from which to resume"`
+}
+
 // feedEvents describes the events that stream writes.
 func feedEvents() []openapi.Events {
 	var kinds []string
@@ -50,6 +59,7 @@ func feedEvents() []openapi.Events {
 	return []openapi.Events{
 		{Names: kinds, Data: reflect.TypeFor[feedEvent]()},
 		{Names: []string{"gap"}, Data: reflect.TypeFor[feedGap]()},
+		{Names: []string{"hello", "at"}, Data: reflect.TypeFor[feedPlace]()},
 	}
 }
 
@@ -95,7 +105,7 @@ func (a *api) feed(c *fiber.Ctx, in *feedInput) error {
 	c.Set(fiber.HeaderContentType, mediaEvents)
 	c.Set(fiber.HeaderCacheControl, "no-cache")
 	c.Set("X-Accel-Buffering", "no")
-	draining, log := a.Draining, a.Log // the writer runs after the handler has returned
+	draining, log, hello := a.Draining, a.Log, in.Hello // the writer runs after the handler has returned
 	hurried := func() bool { return true }
 	hasLeft := func() bool { return false }
 	if nc, ok := httpconn.Of(c.Context()); ok {
@@ -110,7 +120,7 @@ func (a *api) feed(c *fiber.Ctx, in *feedInput) error {
 				log.Error("live feed panicked", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 			}
 		}()
-		s := eventStream{w: w, json: json.NewEncoder(w), sub: sub, filter: filter}
+		s := eventStream{w: w, json: json.NewEncoder(w), sub: sub, filter: filter, log: log, hello: hello}
 		s.run(draining, hasLeft)
 	})
 	return nil
@@ -122,6 +132,9 @@ type eventStream struct {
 	json   *json.Encoder
 	sub    *ops.Subscription
 	filter feed.Filter
+	log    *slog.Logger
+	// hello gives data to the IDs that belong to no event.
+	hello bool
 }
 
 // run writes events until ctx ends, the client disconnects, its login or permission ends, or the node can't deliver.
@@ -129,13 +142,34 @@ func (s *eventStream) run(ctx context.Context, hasLeft func() bool) {
 	// The current ID is sent first, and again with each heartbeat. A client that reconnects continues from this ID, even
 	// if it has received no events because its filter excluded them.
 	s.w.WriteString("retry: 1000\n")
-	for {
-		s.w.WriteString("id: " + s.resumeID() + "\n\n")
-		if s.w.Flush() != nil || !s.runUntilHeartbeat(ctx) || hasLeft() {
+	for name := "hello"; ; name = "at" {
+		if s.writePlace(name) != nil || s.w.Flush() != nil || !s.runUntilHeartbeat(ctx) || hasLeft() {
 			return
 		}
 		s.w.WriteString(": nothing new\n")
 	}
+}
+
+// writePlace writes the current ID. It is an event with this name only if the reader has asked for that.
+func (s *eventStream) writePlace(name string) error {
+	if !s.hello {
+		_, err := s.w.WriteString("id: " + s.resumeID() + "\n\n")
+		return err
+	}
+	place := feedPlace{Position: s.sub.Position()}
+	if place.Position == "" {
+		place.Next = s.sub.Seq()
+	}
+	return s.writeEvent(s.resumeID(), name, place)
+}
+
+// writeReason says why the stream ends. It uses a comment, because readers take an event with data for a change.
+func (s *eventStream) writeReason(err error) {
+	if fault.KindOf(err) == fault.Internal {
+		s.log.Error("reading the feed failed", "error", err)
+	}
+	s.w.WriteString(": closing: " + strings.Join(strings.Fields(fault.TextOf(err)), " ") + "\n")
+	_ = s.w.Flush() // the stream ends anyway
 }
 
 // runUntilHeartbeat writes events until a heartbeat is due. It returns false if the stream must end.
@@ -146,6 +180,9 @@ func (s *eventStream) runUntilHeartbeat(ctx context.Context) bool {
 		isStopping := ctx.Err() != nil // events about the shutdown are still sent
 		position := s.sub.Position()
 		b, err := s.sub.Read(ctx, s.filter, feedBatch)
+		if err != nil && ctx.Err() == nil {
+			s.writeReason(err)
+		}
 		if err != nil || s.write(b, position) != nil || isStopping {
 			return false
 		}
