@@ -20,6 +20,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
@@ -202,7 +203,7 @@ func (w *watcher) run(ctx context.Context) error {
 	for count := 1; ; count++ {
 		server := w.server.Load()
 		w.connected = false
-		seen, began := w.seen, time.Now()
+		seen, began := w.seen, clock.Mono()
 		err := w.stream(ctx, server)
 		if ctx.Err() != nil {
 			return nil
@@ -210,7 +211,7 @@ func (w *watcher) run(ctx context.Context) error {
 		if isPermanent(err) || !w.everConnected && count >= len(server.Nodes) {
 			return err
 		}
-		pause = w.timing.nextPause(pause, attempt{wasOpen: w.connected, events: w.seen - seen, took: time.Since(began)})
+		pause = w.timing.nextPause(pause, attempt{wasOpen: w.connected, events: w.seen - seen, took: clock.Mono().Sub(began)})
 		w.reportFailure(server, err)
 		w.server.Store(nextNode(server))
 		select {
@@ -404,7 +405,7 @@ func (w *watcher) printHello(position string) error {
 		line, _ := json.Marshal(hello{Kind: kindHello, Position: position}) // has only texts
 		return w.line(string(line))
 	}
-	e := feed.Event{AtMs: time.Now().UnixMilli(), Kind: kindHello}
+	e := feed.Event{AtMs: clock.Millis(clock.System{}), Kind: kindHello}
 	if position != "" {
 		e.Text = "position " + position
 	}
