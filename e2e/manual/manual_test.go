@@ -14,8 +14,8 @@
 // Blocks marked ```sh check need other programs or machines. The tests don't run them, but check that their commands,
 // flags and paths exist.
 //
-// The runbooks and the blocks marked ```sh trial, ```sh quickstart or ```sh mirror have tests of their own. e2e/rehearsal
-// runs the blocks marked ```sh production, and packaging/test-single-server.sh those marked ```sh server.
+// The runbooks and the blocks marked ```sh trial, ```sh quickstart, ```sh mirror or ```sh watch have tests of their own.
+// e2e/rehearsal runs the blocks marked ```sh production, and packaging/test-single-server.sh those marked ```sh server.
 package manual
 
 import (
