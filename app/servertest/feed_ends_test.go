@@ -2,10 +2,12 @@ package servertest
 
 import (
 	"encoding/base64"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -53,9 +55,14 @@ func TestFeedReportsGapWhenItsReaderGainsAccess(t *testing.T) {
 func TestFeedEndsOnANodeThatReachesNoOther(t *testing.T) {
 	t.Parallel()
 	c := Cluster(t, 3, OnOwnHost())
-	changes := openChanges(t, c.Nodes[0], "now")
+	position := openChanges(t, c.Nodes[0], "now").id
 	succeed(t, c.Nodes[1].Stop(), c.Nodes[2].Stop())
+	await.True(t, "the node has noticed the outage", func() bool {
+		status, _ := c.Nodes[0].readyz(t)
+		return status == http.StatusServiceUnavailable
+	})
 
+	changes := openChanges(t, c.Nodes[0], position) // late, because its request has a time limit
 	last := ""
 	for changes.lines.Scan() {
 		last = changes.lines.Text()
