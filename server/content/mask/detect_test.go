@@ -32,7 +32,9 @@ func TestKeysAreJudgedByTheirWords(t *testing.T) {
 			checkMarked(t, Default(), Only(typ), key+"=«123456»\n")
 		}
 		for line := range strings.FieldsSeq(`token.expireTime=7200000 sa-token.timeout=-1 password.minLength=8 max-tokens=4096 token-expire=30m token.renew=PT1H
-			token.header=Authorization token-uri=http://h/token public-key=MIIB0123456789 cache-key=users key=name bypass=all auth.host=h password=${A:} password=${A:${B}}
+			token.header=Authorization token-uri=http://h/token public-key=MIIB0123456789 cache-key=users
+			mq.route-key=order.created.v1 mq.bindingKey=order.created.v1 sa-token.token-name=satoken token.jwtFileName=jwt.jks token.header-name=X-Token
+			token.name=«abcdef» secret.user-name=«abcdef» passwords.token-name=«abcdef» route-secret-key=«abc» key=name bypass=all auth.host=h password=${A:} password=${A:${B}}
 			mapKey=«a81bc81bdead4e5d» token.expire=«abc» password=«${A:123}» a=${DB_PASSWORD:«123»}/b`) {
 			checkMarked(t, Default(), Only(typ), line+"\n")
 		}

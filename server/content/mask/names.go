@@ -78,7 +78,7 @@ var (
 	// isKeyUse and isLookup match the words before "key" that make it a secret, and that don't.
 	isKeyUse = endsWith("secret api access private priv sign signing signature encrypt encryption decrypt crypto cipher encode aes des rsa rc sm hmac jwt " +
 		"mch merchant partner pay app master license licence auth account client shared security ssh tls ssl admin")
-	isLookup = oneOf("public pub primary foreign routing cache partition sharding sort redis lock")
+	isLookup = oneOf("public pub primary foreign route routing binding cache partition sharding sort redis lock")
 	isVague  = oneOf("sig sign signature webhook")
 	// isFiller matches last words that don't change what a key names.
 	isFiller  = oneOf("value val str string text data hex base pem hash plain encrypted enc old new prod dev test v")
@@ -88,6 +88,8 @@ var (
 	isSetting = oneOf("header prefix type style mode method algorithm alg encoder format pattern regex policy issuer audience file path location alias class enabled " +
 		"types modes methods algorithms formats patterns policies issuers audiences paths locations scope scopes")
 	isPlace = oneOf("name names url uri endpoint host dir param parameter field column ref label message service store urls uris endpoints hosts")
+	// isCarrier matches the parts of a request that can carry a secret.
+	isCarrier = oneOf("cookie param parameter field")
 )
 
 // words splits a name at punctuation, digits and changes of case, and returns the words in lower case.
@@ -128,6 +130,10 @@ func meaningOf(name string) (m meaning) {
 	}
 	last, before, joined := list[len(list)-1], list[:len(list)-1], strings.Join(list, "")
 	m.measure, m.setting = slices.ContainsFunc(list, isMeasure), isSetting(last)
+	if (last == "name" || last == "names") && len(before) > 0 { // token-name and file-name, but not user-name
+		named := before[len(before)-1]
+		m.setting = isToken(named) || isPassword(named) || isSetting(named) || isCarrier(named)
+	}
 	stem, isKey := strings.CutSuffix(strings.TrimSuffix(joined, "s"), "key")
 	switch {
 	case m.measure && last == "tokens":
