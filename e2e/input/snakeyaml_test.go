@@ -13,7 +13,7 @@ import (
 )
 
 // javaYAML is a Java program that parses YAML as Spring Boot does: with SnakeYAML's safe constructor and
-// without timestamps. For each base64 input line it prints "refused", or "read" and the first value in
+// without timestamps, and then visits all values, which fails if one contains itself. For each base64 input line it prints "refused", or "read" and the first value in
 // base64.
 const javaYAML = `
 import java.nio.file.*;
@@ -27,6 +27,12 @@ import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 public class Read {
+    static Object flatten(Object value) {
+        if (value instanceof Map) ((Map<?, ?>) value).values().forEach(Read::flatten);
+        if (value instanceof Collection) ((Collection<?>) value).forEach(Read::flatten);
+        return value;
+    }
+
     public static void main(String[] args) throws Exception {
         for (String line : Files.readAllLines(Path.of(args[0]))) {
             LoaderOptions load = new LoaderOptions();
@@ -39,10 +45,10 @@ public class Read {
             });
             try {
                 Object last = null;
-                for (Object doc : yaml.loadAll(new String(Base64.getDecoder().decode(line), "UTF-8"))) last = doc;
+                for (Object doc : yaml.loadAll(new String(Base64.getDecoder().decode(line), "UTF-8"))) last = flatten(doc);
                 if (last instanceof Map) last = ((Map<?, ?>) last).values().iterator().next();
                 System.out.println("read " + Base64.getEncoder().encodeToString(String.valueOf(last).getBytes("UTF-8")));
-            } catch (YAMLException | ClassCastException e) {
+            } catch (YAMLException | ClassCastException | StackOverflowError e) {
                 System.out.println("refused");
             }
         }
@@ -87,8 +93,7 @@ func readAsSpring(t *testing.T, contents []string) (values []string, read []bool
 }
 
 // TestYAMLCheckAgreesWithSnakeYAML generates random YAML from significant tokens and compares the
-// verdicts. Nacre is deliberately stricter in two cases: a comment directly after a quoted string, and a list
-// that contains itself.
+// verdicts.
 func TestYAMLCheckAgreesWithSnakeYAML(t *testing.T) {
 	t.Parallel()
 	r := rand.New(rand.NewPCG(1, 2))
@@ -114,7 +119,7 @@ func TestYAMLCheckAgreesWithSnakeYAML(t *testing.T) {
 			}
 		}
 		for _, p := range problems {
-			if p.Severity == format.Error && read[i] && p.Code != "yamlComment" && p.Code != "yamlLoop" {
+			if p.Severity == format.Error && read[i] {
 				if strict++; strict <= 30 {
 					t.Errorf("Spring reads %q, which has the error %s: %s", text, p.Code, p.Text)
 				}

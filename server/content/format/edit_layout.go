@@ -29,6 +29,7 @@ func (o *Outline) patched(p patch) *Outline {
 }
 
 func (o *Outline) textWith(p patch) []byte {
+	o.spaceComments(p)
 	slices.SortStableFunc(p, func(a, b splice) int { return a.from - b.from })
 	out := make([]byte, 0, len(o.text)+len(p[0].text))
 	at := 0

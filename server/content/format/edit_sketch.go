@@ -174,6 +174,7 @@ func (o *Outline) spliceAll(p patch, document *entry) (from, to int) {
 		o.text = append(make([]byte, 0, len(o.text)+4096), o.text...)
 		o.sketched = true
 	}
+	o.spaceComments(p)
 	slices.SortStableFunc(p, func(a, b splice) int { return a.from - b.from })
 	for i, s := range p {
 		p[i].text = strings.ReplaceAll(s.text, "\n", o.lineBreakNear(s.from))

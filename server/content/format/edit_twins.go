@@ -7,7 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
-// .NET separates the names of a JSON key with colons, and ignores their case. It refuses a file that has one key in two spellings.
+// This file finds the existing key that a user probably means by a key in the notation of .NET; see json_twins.go.
 
 // checkTwin refuses a new key that has a twin.
 func (o *Outline) checkTwin(k Key) error {

@@ -3,6 +3,7 @@ package format
 import (
 	"bytes"
 	"fmt"
+	"strconv"
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/base/fastjson"
@@ -15,6 +16,7 @@ type jsonParser struct {
 	s     *pairs
 	opens []int // offsets of the open brackets
 	seen  []map[string]int
+	twins *twinFinder
 }
 
 func parseJSON(r *report, s *pairs) {
@@ -25,6 +27,9 @@ func parseJSON(r *report, s *pairs) {
 		return
 	}
 	p := &jsonParser{report: r, Scanner: fastjson.Scanner{Text: text, At: from}, s: s}
+	if !r.errorsOnly && p.Peek() == '{' {
+		p.twins = newTwinFinder()
+	}
 	var root *Value
 	if r.tree != nil {
 		root = new(Value)
@@ -92,6 +97,9 @@ func (p *jsonParser) value(path string, key int, into *Value) bool {
 		v, ok = p.bare()
 	default:
 		return p.unexpected("jsonValue", p.here())
+	}
+	if ok {
+		p.checkTwin(key)
 	}
 	if ok && p.s.wanted() {
 		p.s.place(Pair{path, v.String(), c == '"', p.line(key)}, from, p.At)
@@ -207,6 +215,9 @@ func (p *jsonParser) array(path string, key int, into *Value) bool {
 		if p.s.wanted() {
 			at = element(path, i)
 		}
+		if p.twins != nil {
+			p.twins.moveTo(len(p.opens), strconv.Itoa(i))
+		}
 		if !p.value(at, p.start(), into.item()) {
 			return false
 		}
@@ -262,6 +273,7 @@ func (p *jsonParser) object(path string, key int, into *Value) bool {
 		if p.s.wanted() {
 			at = child(path, name)
 		}
+		p.twins.moveTo(len(p.opens), name)
 		if !p.value(at, from, member) {
 			return false
 		}

@@ -38,7 +38,7 @@ func Pretty(t Type, content []byte) ([]byte, error) {
 func samePair(a, b Pair) bool { return a.Key == b.Key && a.Value == b.Value && a.Quoted == b.Quoted }
 
 func prettyYAML(content []byte) ([]byte, error) {
-	docs, err := loadYAML(content)
+	docs, _, err := loadYAML(content)
 	if err != nil {
 		return nil, err
 	}

@@ -42,6 +42,7 @@ var texts = map[string]string{
 	"jsonEscape":       "unknown escape %s: write \\\\ for a backslash",
 	"jsonControl":      "control character %d in a string: write it as %s",
 	"jsonDuplicate":    "duplicate key %s, also in line %d: most parsers use the last one",
+	"jsonTwin":         "key %s differs from the one in line %d only in case or nesting: .NET rejects a file with both",
 
 	"yamlSyntax":       "invalid YAML: %s",
 	"yamlTab":          "tab: Spring and other parsers refuse it here; use spaces",
@@ -55,7 +56,7 @@ var texts = map[string]string{
 	"yamlEquals":       "'=' does not separate key and value in YAML: use ':' and a space",
 	"yamlDash":         "a list can't start on the line of its key: start it on the next line",
 	"yamlBlock":        "text after | or > must start on the next line: put a value that starts with | or > in quotes",
-	"yamlComment":      "missing space before the comment",
+	"yamlComment":      "missing space before the comment: strict parsers reject it",
 	"yamlFlow":         "%s in line %d is not closed: expected ',' or %s here",
 	"yamlQuote":        "quoted text that starts here is not closed on its line",
 	"yamlAfterQuote":   "the quoted text ends before this: write %s for a quote inside it",

@@ -54,7 +54,11 @@ func yamlDocuments(r *report, s *pairs) []*yaml.Node {
 	if n := utf8.RuneCount(text); n > javaLimit {
 		r.warn("yamlJava", base, base, n, javaLimit)
 	}
-	docs, err := loadYAML(r.text)
+	docs, comments, err := loadYAML(r.text)
+	for _, mark := range comments {
+		at := p.offset(mark.Line, mark.Column)
+		r.warn("yamlComment", at, at+1)
+	}
 	for i, doc := range docs {
 		if !p.walk(doc, 0) || !p.expands(doc) {
 			return nil
@@ -107,17 +111,17 @@ func workOf(text []byte) int {
 // as 1.1.
 var newerYAML = regexp.MustCompile(`(?m)^\x{feff}?%YAML[ \t]+1\.[02-9]\b`)
 
-// loadYAML returns the documents before the first error, and the error. text must still have its byte order mark,
-// or go-yaml would take a second one for it.
-func loadYAML(text []byte) ([]*yaml.Node, error) {
-	docs, err := loadDocuments(text)
+// loadYAML returns the documents before the first error, the comments that lack a space before them, and the error. text must
+// still have its byte order mark, or go-yaml would take a second one for it.
+func loadYAML(text []byte) ([]*yaml.Node, []yaml.Mark, error) {
+	docs, comments, err := loadWithSpaces(text)
 	// Replace only after the error, because a line of a string can look like a directive.
 	if e := (*yaml.LoadError)(nil); errors.As(err, &e) && e.Message == "found incompatible YAML document" {
-		return loadDocuments(newerYAML.ReplaceAllFunc(text, func(directive []byte) []byte {
+		return loadWithSpaces(newerYAML.ReplaceAllFunc(text, func(directive []byte) []byte {
 			return append(bytes.Clone(directive[:len(directive)-1]), '1')
 		}))
 	}
-	return docs, err
+	return docs, comments, err
 }
 
 func loadDocuments(text []byte) ([]*yaml.Node, error) {

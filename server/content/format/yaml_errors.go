@@ -35,7 +35,7 @@ func (p *yamlParser) syntax(err error) {
 		p.fail("yamlDash", at, at+1)
 	case m == "did not find expected comment or line break":
 		p.fail("yamlBlock", at, end)
-	case m == "found a comment without preceding whitespace":
+	case m == missingSpace:
 		p.fail("yamlComment", at, at+1)
 	case m == "mapping values are not allowed in this context":
 		p.unexpectedColon(at)

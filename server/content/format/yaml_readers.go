@@ -39,7 +39,7 @@ func (p *yamlParser) tabs(docs []*yaml.Node) {
 	for _, doc := range docs {
 		first = min(first, p.tabAfterPlain(doc))
 	}
-	_, err := loadYAML(afterIndicator.ReplaceAll(bytes.ReplaceAll(p.text, []byte{'\t'}, []byte{'`'}), []byte("$1 `")))
+	_, _, err := loadYAML(afterIndicator.ReplaceAll(bytes.ReplaceAll(p.text, []byte{'\t'}, []byte{'`'}), []byte("$1 `")))
 	if e := (*yaml.LoadError)(nil); errors.As(err, &e) {
 		start, at := p.offset(e.Mark.Line, 1), p.offset(e.Mark.Line, e.Mark.Column)
 		if i := bytes.LastIndexByte(p.text[start:min(at+1, len(p.text))], '\t'); i >= 0 {

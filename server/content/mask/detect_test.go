@@ -62,7 +62,7 @@ func TestSecretsAreFoundInsideValues(t *testing.T) {
 			`<a><param-name>dbPass</param-name><param-value>«p»</param-value></a>`,
 		},
 		format.YAML: {
-			"a: [--requirepass, «p», --port, 1]", "a: redis-server --requirepass «p»", "a:\n- DB_PASS=«p»", "# 旧密码：«p»\na: 1",
+			"a: [--requirepass, «p», --port, 1]", "a: redis-server --requirepass «p»", "password: \"«p»\"# c", "a: 'redis://u:«p»@h'# c", "- {name: password, value: \"«p»\"# c\n  }", "a:\n- DB_PASS=«p»", "# 旧密码：«p»\na: 1",
 			"# " + begin + "\n# «AAAA»\n# " + end + "\n# b\na: 1", "a: |\n  " + begin + "\n  «AAAA\n  BBBB»\n  " + end + "\n  b",
 		},
 		format.TOML: {`a = """redis://u:«p»@h"""`, `a = '''h?password=«p»'''`},
@@ -123,4 +123,13 @@ tokens: [«abcdef»]
 secrets:
   types: «abcdef»
 `)
+}
+
+func TestSecretBeforeACommentKeepsItsSingleQuotes(t *testing.T) {
+	const text = "password: 'p\\q'# old\nport: 1\n"
+	hidden := string(Default().Hide(Only(format.YAML), []byte(text)))
+	back, err := Default().restore(Only(format.YAML), []byte(hidden+"a: 1\n"), []byte(text))
+	if hidden != "password: \"((hidden))\"# old\nport: 1\n" || string(back) != text+"a: 1\n" || err != nil {
+		t.Errorf("hidden as %q, and restored as %q: %v", hidden, back, err)
+	}
 }

@@ -191,6 +191,10 @@ func (f *finder) visit(p format.Pair, from, to int) {
 		return
 	}
 	s := span{from, to, KeyOf(p.Key), f.quotes, f.knowsLists && !isItem(p.Key)}
+	// Without quotes, a placeholder would swallow a comment that follows directly, as in password: "x"# old.
+	if f.typ == format.YAML && bytes.HasPrefix(f.text[to:], []byte("#")) {
+		s.quoted = true
+	}
 	if hidden {
 		f.spans = append(f.spans, s)
 		return
