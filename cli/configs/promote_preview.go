@@ -213,6 +213,7 @@ var (
 		"secret": "has a secret", "stage": "names the source's stage", "address": "address that the target doesn't use", "removal": "removal",
 		"blocked": "another key is in the way", "changedAgain": "changed again since", "invalid": "one side has a syntax error",
 		"conflict": "the target changed it, too", "list": "the lists can't be merged", "ambiguous": "several spellings fit",
+		"order":  "its place among the target's items is uncertain",
 		"noBase": "no common earlier value", "moved": "renamed, and would get the target's value", "reversal": "the source went back to an earlier value",
 		"partial": "a part of its change would stay behind", "old": "old change, which may be the end of a trial", "notImported": "the latest import lacks the file",
 		"failed": "an internal error stopped the comparison; see the server's log",

@@ -82,6 +82,7 @@ type ChoiceTexts struct {
 	Overwrites, MergesLines, KeepsSecret, ReplacesSecret      string
 	NotImported                                               string
 	Invalid, Conflict, List, Ambiguous, NoBase, Reversal      string
+	Order                                                     string
 	ConflictBy                                                string // target, user, time
 	Moved, Respelled                                          string // placeholder: old key
 	Partial, Old, SecretChanged, Failed                       string
@@ -163,6 +164,7 @@ var english = Texts{
 		Conflict:       "The target has changed it, too.",
 		ConflictBy:     "%s has changed it, too: %s, %s.",
 		List:           "The lists can't be merged with certainty.",
+		Order:          "The target has other items at this place. If you include the change, check the new order.",
 		Ambiguous:      "The target has a key with a similar spelling.",
 		NoBase:         "No earlier value is known that both stages had.",
 		Reversal:       "The source went back to an earlier value, perhaps to end a trial or by an old import.",
@@ -270,6 +272,7 @@ var chinese = Texts{
 		Conflict:       "目标环境也修改过该项。",
 		ConflictBy:     "%s 也修改过该项：%s，%s。",
 		List:           "无法确定如何合并这两个列表。",
+		Order:          "目标环境的列表在此位置有其他条目。如果包含此变更，请检查新的顺序。",
 		Ambiguous:      "目标环境中有拼写相近的配置项。",
 		NoBase:         "找不到两个环境共同的旧值。",
 		Reversal:       "源环境恢复了较早的值，可能是结束了试验，或导入了旧文件。",

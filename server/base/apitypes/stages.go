@@ -34,7 +34,7 @@ type StageKey struct {
 	Target  *string `json:"target,omitempty" doc:"value in the target"`
 
 	Selected   bool     `json:"selected" doc:"whether the promotion carries it"`
-	Caution    string   `json:"caution,omitempty" enum:"secret,stage,address,removal,blocked,invalid,changedAgain,conflict,list,ambiguous,noBase,moved,reversal,partial,old,notImported,failed" doc:"why it needs a decision"`
+	Caution    string   `json:"caution,omitempty" enum:"secret,stage,address,removal,blocked,invalid,changedAgain,conflict,list,order,ambiguous,noBase,moved,reversal,partial,old,notImported,failed" doc:"why it needs a decision"`
 	Decision   string   `json:"decision,omitempty" enum:"take,skip,keep" doc:"what the choices say about it"`
 	Added      []string `json:"added,omitempty" doc:"items that the target's list gains, as JSON; its other items stay"`
 	Removed    []string `json:"removed,omitempty" doc:"items that the target's list loses if the source's change is promoted, as JSON"`

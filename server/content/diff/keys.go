@@ -122,16 +122,22 @@ func quoted(f *format.Field) string {
 
 // items records the changes between two versions of a list. It first pairs the items that have the same name or value. If both versions
 // have the same number of unpaired items between two pairs, these items count as edited. Otherwise, the old items count as removed and the
-// new items as added.
+// new items as added. An edited item has its name in its key, as in routes[orders].uri, if that identifies it in both versions.
 func (c *comparer) items(list string, before, after []format.Item) {
 	ids := make(map[string]int)
 	names := sharedNames(before, after)
+	keyOf := func(item format.Item) string {
+		if names[item.Name] {
+			return list + item.Label()
+		}
+		return list + item.Index()
+	}
 	s := diffIDs(intern(identities(before, names), ids, Options{}), intern(identities(after, names), ids, Options{}), wordBudget)
 	for i, j := 0, 0; i < len(before) || j < len(after); {
 		removed, added := countMarked(s.a[i:len(before)]), countMarked(s.b[j:len(after)])
 		if removed == added {
 			for range max(1, added) {
-				c.fields(list+after[j].Index(), before[i].Fields(), after[j].Fields())
+				c.fields(keyOf(after[j]), before[i].Fields(), after[j].Fields())
 				i, j = i+1, j+1
 			}
 			continue

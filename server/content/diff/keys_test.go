@@ -30,7 +30,9 @@ func TestKeys(t *testing.T) {
 	}{
 		{"a new route", format.YAML, "r:\n" + a + c, "r:\n" + a + b + c, `+r[1] {"id": "b", "p": ["y"]}`},
 		{"a removed route", format.YAML, "r:\n" + a + b + c, "r:\n" + b + c, `-r[0] {"id": "a", "p": ["x"]}`},
-		{"a new route, and a predicate in the next", format.YAML, "r:\n" + c, "r:\n- {id: b}\n- {id: c, p: [w, z]}", `+r[0] {"id": "b"}; +r[1].p[0] w`},
+		{"a new route, and a predicate in the next", format.YAML, "r:\n" + c, "r:\n- {id: b}\n- {id: c, p: [w, z]}", `+r[0] {"id": "b"}; +r[c].p[0] w`},
+		{"an edited route", format.YAML, "r:\n" + a + c, "r:\n" + a + "- {id: c, p: [w]}", "r[c].p[0] z>w"},
+		{"a moved and edited route", format.YAML, "r:\n" + a + b + c, "r:\n- {id: c, p: [w]}\n" + a + b, `-r[2] {"id": "c", "p": ["z"]}; +r[0] {"id": "c", "p": ["w"]}`},
 		{"a renamed route", format.YAML, "r:\n" + a + c, "r:\n- {id: b, p: [x]}\n" + c, "r[0].id a>b"},
 		{"a moved value", format.YAML, "l: [a, b, c]", "l: [b, c, a]", "-l[0] a; +l[2] a"},
 		{"a first item", format.TOML, "l = []", "l = [1]", "+l[0] 1"},
@@ -51,7 +53,7 @@ func TestKeys(t *testing.T) {
 		{"a filled section", format.YAML, "tls: {}", "tls: {on: true}", "+tls.on true"},
 		{"a second document", format.YAML, "spring.profiles: a\nx: 1", "spring.profiles: a\nx: 1\n---\nspring.profiles: b\nx: 2", "+---[1].spring.profiles b; +---[1].x 2"},
 		{"a new first element", format.XML, `<a><l name="b" level="1"/></a>`, `<a><l name="a" level="1"/><l name="b" level="2"/></a>`,
-			`a.l[1].@level 1>2; +a.l {"@name": "a", "@level": "1"}`},
+			`a.l[b].@level 1>2; +a.l {"@name": "a", "@level": "1"}`},
 		{"XML", format.XML, `<a n="1"><b>x</b></a>`, `<a n="2"><b>x</b><b>y</b></a>`, "a.@n 1>2; +a.b[1] y"},
 	} {
 		changes, err := Keys(one.typ, []byte(one.before), []byte(one.after))

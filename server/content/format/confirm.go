@@ -19,6 +19,8 @@ type Intent struct {
 	Typed    *string
 	// Insertions is set if the edit copies only some items of the list From, rather than the whole list. It names these items.
 	Insertions []Insertion
+	// Order is set, and From is nil, if the edit rearranges the items of the list At; see FieldEditor.Rearrange.
+	Order []int
 }
 
 // address locates a property in a content by the number of its document, from 1, and its path. The path may also be a prefix, such as hosts
@@ -237,7 +239,7 @@ func (c *confirmation) isSelected(side *flatContent, p property) bool {
 // find returns the addresses of a field's key in the documents that have the field's profile. Another spelling, such as maxSize for
 // max-size, matches only if neither the original nor the edited content has the exact spelling.
 func (c *confirmation) find(side *flatContent, f *Field) []address {
-	path := f.in.spellingOf(f.path)
+	path := f.in.spellingOf(c.indexedPath(f))
 	name := side.relaxed(path)
 	inProfile := func(key address) bool {
 		return c.original.hasProfile(key.document, f.Profile) || c.Fields.hasProfile(key.document, f.Profile)
@@ -246,6 +248,14 @@ func (c *confirmation) find(side *flatContent, f *Field) []address {
 		return key.path == path && inProfile(key)
 	})
 	return slices.DeleteFunc(slices.Clone(side.keys[name]), func(key address) bool { return !inProfile(key) || hasExact && key.path != path })
+}
+
+// indexedPath returns the path of a field of any content, with the indexes that its items have in the edited content.
+func (c *confirmation) indexedPath(f *Field) keyPath {
+	if list, _ := f.Item(); list != nil && c.Fields.OpenList(list.ID) != nil {
+		return c.Fields.indexed(f.path, c.Fields.OpenList(list.ID).document)
+	}
+	return f.path
 }
 
 func (fs *Fields) hasProfile(document int, profile string) bool {
@@ -277,6 +287,8 @@ func (c *confirmation) isMet(in Intent) bool {
 		return slices.ContainsFunc([]string{*in.Typed, number.Text, springText(*in.Typed), word}, func(text string) bool {
 			return c.isSame(got, []string{"=" + text})
 		})
+	case in.Order != nil:
+		return c.isSame(c.valuesIn(c.after, in.At, true), inOrder(c.valuesIn(c.before, in.At, true), in.Order))
 	case in.From == nil:
 		return c.valuesIn(c.after, in.At, in.At.Kind == List) == nil
 	}
@@ -289,7 +301,7 @@ func (c *confirmation) isMet(in Intent) bool {
 		c.sources[source] = flat
 	}
 	isList := in.From.Kind == List
-	want := c.sources[source].values(address{in.From.document, source.spellingOf(in.From.path)}, isList)
+	want := c.sources[source].values(address{in.From.document, source.spellingOf(in.From.indexedPath())}, isList)
 	if in.Insertions != nil {
 		want = withInsertions(c.valuesIn(c.before, in.At, true), want, in.Insertions)
 	}
@@ -310,17 +322,8 @@ func (c *confirmation) isSame(a, b []string) bool {
 }
 
 // withInsertions returns the values that the target's list should have after the given items of the source's list were inserted.
-func withInsertions(target, source []string, insertions []Insertion) (all []string) {
-	byItem := func(values []string) map[string][]string {
-		items := make(map[string][]string)
-		for _, v := range values {
-			if end := strings.IndexByte(v, ']') + 1; v[0] == '[' {
-				items[v[:end]] = append(items[v[:end]], v[end:])
-			}
-		}
-		return items
-	}
-	own, added := byItem(target), byItem(source)
+func withInsertions(target, source []string, insertions []Insertion) []string {
+	own, added := valuesByItem(target), valuesByItem(source)
 	var items [][]string
 	for at := 0; at <= len(own); at++ {
 		for ; len(insertions) > 0 && insertions[0].At == at; insertions = insertions[1:] {
@@ -328,6 +331,31 @@ func withInsertions(target, source []string, insertions []Insertion) (all []stri
 		}
 		items = append(items, own[element("", at)])
 	}
+	return valuesOfItems(items)
+}
+
+// inOrder returns the values that a list should have after FieldEditor.Rearrange.
+func inOrder(list []string, order []int) []string {
+	own := valuesByItem(list)
+	var items [][]string
+	for _, i := range order {
+		items = append(items, own[element("", i)])
+	}
+	return valuesOfItems(items)
+}
+
+// valuesByItem groups the values of a list by their index, and cuts that index off.
+func valuesByItem(values []string) map[string][]string {
+	items := make(map[string][]string)
+	for _, v := range values {
+		if end := strings.IndexByte(v, ']') + 1; v[0] == '[' {
+			items[v[:end]] = append(items[v[:end]], v[end:])
+		}
+	}
+	return items
+}
+
+func valuesOfItems(items [][]string) (all []string) {
 	for i, item := range items {
 		for _, rest := range item {
 			all = append(all, element("", i)+rest)

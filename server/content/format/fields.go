@@ -64,6 +64,8 @@ type Fields struct {
 	in    *Outline
 	read  fieldReader
 	views sync.Map
+	// open is set in the result of ByItems.
+	open openLists
 
 	sectionsOnce  sync.Once
 	knownSections sectionIndex
@@ -124,7 +126,7 @@ func (o *Outline) fields(whole bool) (*Fields, error) {
 }
 
 func (w *fieldWalker) allDocuments(whole bool) (*Fields, error) {
-	fs := new(Fields)
+	fs := &Fields{open: w.open}
 	var all []*Field
 	for i, document := range w.documents {
 		w.document, w.found, w.lists = i+1, nil, nil
@@ -178,6 +180,9 @@ func (fs *Fields) index(found []*Field) {
 	for _, f := range found {
 		f.of = fs
 		f.spelled, f.relaxed = f.Profile+"\x00"+f.spelled, f.Profile+"\x00"+f.relaxed
+		if fs.open.lists[f.relaxed] != nil { // The open list overrides this value of an earlier document.
+			continue
+		}
 		if earlier := fs.bySpelling[f.spelled]; earlier != nil {
 			*earlier = *f
 			continue
@@ -217,6 +222,7 @@ type fieldWalker struct {
 	lists                          map[string]*Field // the lists found so far, by the exact spelling of their keys
 	maps                           nameSet
 	brackets                       map[bracketOwner]nameSet
+	open                           openLists
 }
 
 func (w *fieldWalker) overLimit() error {
@@ -239,7 +245,8 @@ func (w *fieldWalker) members(e *entry, path keyPath, item int, inherited bool) 
 		}
 		below, first := slices.Concat(path, w.stepsOf(member)), len(path)
 		w.depth = max(w.depth, len(below))
-		if e.kind != List {
+		w.labelItems(below, len(path))
+		if e.kind != List || !isIndex(below[first]) {
 			first = w.firstItem(below, len(path))
 		}
 		if item >= 0 {

@@ -24,6 +24,8 @@ type FieldEditor struct {
 	// maps has the keys that must be read as maps even if an edit makes them look like lists. For example, tenants stays
 	// a map if tenants[1001] is removed and only tenants[0] is left.
 	maps nameSet
+	// opens selects the lists that are read by their items, as in Fields.ByItems. It is nil for none.
+	opens func(list *Field) bool
 	// rounds counts the times that edits were applied.
 	rounds int
 }
@@ -66,7 +68,27 @@ func (e *FieldEditor) fieldsOf(next *Outline) (*Fields, error) {
 	if err != nil {
 		return nil, err
 	}
-	return fields.withMaps(e.maps), nil
+	fields = fields.withMaps(e.maps)
+	if e.opens != nil {
+		fields = fields.ByItems(e.opens).withMaps(e.maps)
+	}
+	return fields, nil
+}
+
+// Restart makes the edited content the original of further edits, which Verify and Confirm compare with. From then on, the editor
+// reads the lists that `opens` selects by their items, as Fields.ByItems does. Call Verify first.
+func (e *FieldEditor) Restart(opens func(list *Field) bool) error {
+	if err := e.countRound(); err != nil {
+		return err
+	}
+	e.opens = opens
+	fields, err := e.fieldsOf(e.o)
+	if err != nil {
+		return err
+	}
+	e.Fields, e.original, e.maps = fields, fields, fields.maps
+	clear(e.wanted)
+	return nil
 }
 
 // Content returns the content with all changes. It must not be modified.
@@ -147,10 +169,17 @@ func (e *FieldEditor) tryIf(p patch, accepts func(*Fields) bool) bool {
 // apply makes edits. It leaves the earlier outline, to which fields refer, as it is.
 func (e *FieldEditor) apply(edits ...Edit) error { return e.applyWith((*Outline).ApplyAll, edits) }
 
-func (e *FieldEditor) applyWith(applyAll func(*Outline, []Edit) ([]Edited, error), edits []Edit) error {
+func (e *FieldEditor) countRound() error {
 	e.rounds++
 	if e.rounds > minRounds && e.rounds*len(e.o.text) > maxWork {
 		return fault.New(fault.Limited, "too many of the keys must be edited one by one for a content of this size; select at most %d", e.rounds-1)
+	}
+	return nil
+}
+
+func (e *FieldEditor) applyWith(applyAll func(*Outline, []Edit) ([]Edited, error), edits []Edit) error {
+	if err := e.countRound(); err != nil {
+		return err
 	}
 	for i := range edits {
 		edits[i].isCopy = true
@@ -255,6 +284,7 @@ func (e *FieldEditor) isEmptySection(path keyPath, document int) bool {
 }
 
 func (e *FieldEditor) keyOf(path keyPath, document int) Key {
+	path = e.Fields.indexed(path, document)
 	if e.o.typ != Properties {
 		return Key{quotePath(path), document}
 	}
@@ -389,6 +419,9 @@ func (e *FieldEditor) comments(own, like *Field, before *Outline) (p patch) {
 	}
 	end := like.entry.to
 	if after := source.text[end:source.endOfLine(end)]; e.o.typ != Properties && source.endsLine(end) && bytes.Contains(after, []byte("#")) {
+		if after[0] == '#' {
+			after = slices.Concat([]byte(" "), after)
+		}
 		p = append(p, insertAt(e.o.endOfLine(own.entry.to), string(after)))
 	}
 	return p
@@ -493,11 +526,17 @@ func (f *Field) hasItemEntries() bool {
 
 // itemLines returns the lines of an item with the comments above it. They start with a line break.
 func (f *Field) itemLines(i int, indent string) string {
+	from, to := f.itemRange(i)
+	return reindent(f.in.text[from:to], f.in.indent(f.entry.children[i]), indent)
+}
+
+// itemRange returns the offsets of the text that itemLines returns.
+func (f *Field) itemRange(i int) (from, to int) {
 	item := f.entry.children[i]
 	start := f.entry.head
 	if i > 0 {
 		start = f.entry.children[i-1].to
 	}
 	end := f.in.endOfLine(cmp.Or(item.to, item.head))
-	return reindent(f.in.text[min(f.in.endOfLine(start), end):end], f.in.indent(item), indent)
+	return min(f.in.endOfLine(start), end), end
 }

@@ -42,7 +42,7 @@ type bracketOwner struct {
 func (w *fieldWalker) firstItem(path keyPath, from int) int {
 	item := -1
 	for i := from; i < len(path) && w.overLimit() == nil; i++ {
-		if !path[i].inBrackets() {
+		if _, isLabel := w.open.indexOf(w.Outline, path[:i+1], w.document); isLabel || !path[i].inBrackets() {
 			continue
 		}
 		isMapKey := w.typ != XML && !w.asFormat6 && w.maps[w.recordBrackets(path[:i], path[i])]

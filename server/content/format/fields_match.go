@@ -18,6 +18,10 @@ import (
 // an Invalid fault with CodeAmbiguousKey.
 func (fs *Fields) Match(other *Field) (*Field, error) {
 	fs = fs.Like(other.of)
+	if fs.hasRepeatedItemFor(other) {
+		return nil, fault.New(fault.Invalid, "%s is ambiguous: several items of its list have that name; edit the content instead",
+			other.Key).WithCode(CodeAmbiguousKey)
+	}
 	if f := fs.bySpelling[other.spelled]; f != nil {
 		return f, nil
 	}

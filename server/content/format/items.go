@@ -45,14 +45,22 @@ func (f *Field) itemLeaves() (items [][]leaf) {
 }
 
 func itemName(leaves []leaf) string {
+	if name := nameLeaf(leaves); name != nil {
+		return name.text
+	}
+	return ""
+}
+
+// nameLeaf returns the value that names an item, nil if there is none.
+func nameLeaf(leaves []leaf) *leaf {
 	for _, key := range []string{"id", "name"} {
-		for _, l := range leaves {
+		for i, l := range leaves {
 			if len(l.path) == 2 && strings.EqualFold(strings.TrimPrefix(l.path[1].name, "@"), key) {
-				return l.text
+				return &leaves[i]
 			}
 		}
 	}
-	return ""
+	return nil
 }
 
 // Fields returns the keys inside a list item. If the item is a single value or a nested list, the result is one field with an empty key.

@@ -190,7 +190,7 @@ func (in *inserter) propertyLines(item Item, index int) string {
 	var lines []string
 	source := in.from.in
 	for _, l := range item.leaves {
-		key := slices.Concat(in.own.path, keyPath{indexStep(index)}, l.path[1:]).String()
+		key := slices.Concat(in.own.indexedPath(), keyPath{indexStep(index)}, l.path[1:]).String()
 		keyEnd := l.entry.start + propertyKeyEnd(source.text[l.entry.start:l.entry.to])
 		lines = append(lines, source.commentsAbove(l.entry)...)
 		lines = append(lines, in.spellName(key)+reindent(source.text[keyEnd:l.entry.to], "", ""))
@@ -199,12 +199,11 @@ func (in *inserter) propertyLines(item Item, index int) string {
 }
 
 func (in *inserter) renumbering(item Item, index int) (p patch) {
+	outerBrackets := strings.Count(in.own.IndexedKey(), "[") // as in routes[0].filters
 	for _, l := range item.leaves {
-		old := l.path[0].name
-		if i := bytes.Index(in.text[l.entry.start:l.entry.head], []byte(old)); i >= 0 {
-			at := l.entry.start + i
-			p = append(p, splice{at, at + len(old), indexStep(index).name})
-		}
+		parts := bytes.SplitAfterN(in.text[l.entry.start:l.entry.head], []byte("["), outerBrackets+2)
+		at := l.entry.head - len(parts[len(parts)-1]) - len("[")
+		p = append(p, splice{at, at + len(l.path[0].name), indexStep(index).name})
 	}
 	return p
 }

@@ -33,6 +33,10 @@ func Update(t format.Type, source, target []byte, picks []Pick) ([]byte, error) 
 	if err != nil {
 		return nil, err
 	}
+	picks, err = e.editItems(picks)
+	if err != nil {
+		return nil, err
+	}
 	return e.edit(picks)
 }
 
@@ -105,6 +109,8 @@ func checkValues(picks []Pick) error {
 		case p.MovesSecret() && p.Value == nil && !isPicked[p.Replaces]:
 			return fault.New(fault.Invalid, "the hidden value of %s can only move to %s if the old key is removed; select its removal too, or enter a value",
 				p.MovedFrom, p.Key)
+		case p.HasFixedValue() && p.Value != nil:
+			return fault.New(fault.Invalid, "%s can't get another value in a promotion; edit the target instead", p.Key)
 		case !p.NeedsValue || p.Value != nil:
 		case p.ID == "":
 			return fault.New(fault.Invalid, "the content has a new hidden value; enter the target's content")
@@ -173,7 +179,7 @@ func placeholdersIn(text []byte) (offsets []int) {
 // editor edits a target with the keys of a source.
 type editor struct {
 	*format.FieldEditor
-	// source and target are the fields of the two files before any edit.
+	// source and target are the fields of the two files before any edit of a key.
 	source, target *format.Fields
 	// known has a field for each Difference.ID: the source's, or else the target's.
 	known map[string]*format.Field
@@ -188,11 +194,18 @@ func newEditor(t format.Type, source, target []byte) (*editor, error) {
 	if err != nil {
 		return nil, err
 	}
-	e := &editor{FieldEditor: targetEditor, source: sourceFields.Like(targetEditor.Fields), target: targetEditor.Fields.Like(sourceFields), known: make(map[string]*format.Field)}
+	e := &editor{FieldEditor: targetEditor}
+	e.align(sourceFields)
+	return e, nil
+}
+
+// align pairs the keys of a source with those that the target has now.
+func (e *editor) align(source *format.Fields) {
+	e.source, e.target = source.Like(e.Fields), e.Fields.Like(source)
+	e.known = make(map[string]*format.Field)
 	for _, a := range format.Align(e.source, e.target) {
 		e.known[digest(a.ID)] = either(a.A, a.B)
 	}
-	return e, nil
 }
 
 // edit applies the picked differences to the target, and returns its new text. It returns an error unless the picked keys

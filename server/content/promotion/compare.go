@@ -1,6 +1,7 @@
 package promotion
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -14,6 +15,58 @@ type key struct {
 	past
 }
 
+// side is one of the two files of a comparison.
+type side struct {
+	*File
+	// fields are those of the current version, and versions those of all, once they are parsed. whole has each list as one value.
+	fields, whole *format.Fields
+	versions      []*format.Fields
+	secrets       secretHistory
+}
+
+func newSide(f *File, fields *format.Fields) side {
+	return side{File: f, fields: fields, whole: fields, secrets: f.secretHistory()}
+}
+
+func (s *side) parseVersions() {
+	if s.versions == nil {
+		s.File, s.versions = s.parse(s.fields)
+	}
+}
+
+// byItems returns a copy that reads some lists by their items. It can take as much memory again.
+func (s side) byItems(lists listSet) side {
+	open := func(fields *format.Fields) *format.Fields {
+		if fields == nil {
+			return nil
+		}
+		return fields.ByItems(lists.has)
+	}
+	s.fields, s.versions, s.secrets.edits = open(s.fields), slices.Clone(s.versions), slices.Clone(s.secrets.edits)
+	for i, fields := range s.versions {
+		s.versions[i] = open(fields)
+	}
+	for i, edit := range s.secrets.edits {
+		s.secrets.edits[i] = secretEdit{edit.index, open(edit.before), open(edit.after)}
+	}
+	return s
+}
+
+// comparison compares the keys of two files.
+type comparison struct {
+	source, target    side
+	forward, backward *judge
+	// lists has the lists that are compared item by item, by Field.ID.
+	lists map[string]*listPair
+}
+
+func newComparison(source, target side, lists listSet) *comparison {
+	source.fields, target.fields = source.fields.Like(target.fields), target.fields.Like(source.fields)
+	c := &comparison{source: source, target: target, forward: newJudge(source.File, target.fields), backward: newJudge(target.File, source.fields)}
+	c.lists = c.pairsOf(lists)
+	return c
+}
+
 // Compare returns the differences of two files: those of the source's keys in its order, then the rest.
 func Compare(source, target *File) (list []Difference) {
 	sourceFields := fieldsOf(source.Type, source.text())
@@ -21,78 +74,118 @@ func Compare(source, target *File) (list []Difference) {
 	if sourceFields == nil || targetFields == nil || source.Type != target.Type {
 		return compareLines(source, target)
 	}
-	sourceFields, targetFields = sourceFields.Like(targetFields), targetFields.Like(sourceFields)
-	sourceSecrets, targetSecrets := source.secretHistory(), target.secretHistory()
+	c := newComparison(newSide(source, sourceFields.Like(targetFields)), newSide(target, targetFields.Like(sourceFields)), nil)
+	keys := c.keys()
+	whole := make(map[string]*key, len(keys))
+	for _, k := range keys {
+		whole[k.ID] = k
+	}
+	if lists := c.namedLists(whole); len(lists) > 0 {
+		byItems := newComparison(c.source.byItems(lists), c.target.byItems(lists), lists)
+		if byItems.hasOpened(lists) {
+			c, keys = byItems, byItems.keys()
+			linkToLists(keys, whole)
+		}
+	}
+	c.addItemMarks(keys)
+	for _, k := range keys {
+		list = append(list, k.Difference)
+	}
+	return list
+}
+
+// keys returns the keys that differ, and then those whose secret the source has changed.
+func (c *comparison) keys() []*key {
+	source, target := &c.source, &c.target
+	var keys, secrets []*key
 	var differing, spelledOtherwise []format.Aligned
-	var secrets []Difference
-	for _, a := range format.Align(sourceFields, targetFields) {
-		if len(otherSpellings(a)) > 0 {
+	for _, a := range format.Align(source.fields, target.fields) {
+		place, isPartOfRemoval := c.placeOf(a)
+		if place.lists == nil && len(otherSpellings(a)) > 0 {
 			spelledOtherwise = append(spelledOtherwise, a)
+		}
+		if isPartOfRemoval {
+			continue
 		}
 		if canonical(a.A) != canonical(a.B) {
 			differing = append(differing, a)
-		} else if versions := unansweredChanges(sourceSecrets, targetSecrets, a); versions != nil {
-			secrets = append(secrets, changedSecret(source, a, versions))
+		} else if versions := unansweredChanges(source.secrets, target.secrets, a); versions != nil {
+			secrets = append(secrets, &key{Difference: changedSecret(source.File, a, versions), sourceField: a.A, targetField: a.B})
+			secrets[len(secrets)-1].item = place
 		}
 	}
-	if len(differing)+len(spelledOtherwise) == 0 {
+	hasOtherOrder := func(p *listPair) bool { return !p.source.agreesWith(p.target) }
+	if len(differing)+len(spelledOtherwise) == 0 && !slices.ContainsFunc(slices.Collect(maps.Values(c.lists)), hasOtherOrder) {
 		return secrets
 	}
-	source, sources := source.parse(sourceFields)
-	target, targets := target.parse(targetFields)
-	forward, backward := newJudge(source, targetFields), newJudge(target, sourceFields)
-	keys := make([]*key, len(differing))
-	for i, a := range differing {
-		k := &key{Difference: differenceOf(a), sourceField: a.A, targetField: a.B}
-		k.past = pastOf(source.timelineOf(sources, either(a.A, a.B)), target.timelineOf(targets, either(a.B, a.A)), isPromoted)
-		k.answer(forward, a)
-		if k.IsOpen() && k.Target.Hidden && targetSecrets.answers(a.B, k.edits.last().Version) {
-			k.Answer, k.State = Leave, OwnValue
-		}
-		// A target file often starts as a copy of the source, and then gets its own hosts and stage names. Such an edit is a permanent
-		// difference between the stages, not a hot fix.
-		if k.State == HotFix && a.A != nil && a.B != nil {
-			if caution, _ := backward.belongsToStage(a.B, a.B.Text, a.A); caution != "" {
-				k.State, k.TargetChanges = Lasting, nil
-			}
-		}
-		k.addEdits(source, unansweredChanges(sourceSecrets, targetSecrets, a))
-		keys[i] = k
+	source.parseVersions()
+	target.parseVersions()
+	for _, a := range differing {
+		keys = append(keys, c.keyOf(a))
 	}
-	keys = findRenames(keys, sourceFields, targetFields)
-	keys = findSpellings(keys, spelledOtherwise, source, sources)
-	findSections(keys, targetFields)
+	keys = findRenames(keys, source.fields, target.fields)
+	keys = findSpellings(keys, spelledOtherwise, source.File, source.versions)
+	findSections(keys, target.fields)
 	if target.Type != format.Properties {
 		findBlocked(keys)
 	}
-	names := namesOf(sourceFields)
+	keys = c.addItemChanges(keys)
+	names := namesOf(source.fields)
 	for _, k := range keys {
-		k.checkAge(source, target)
+		k.checkAge(source.File, target.File)
 		k.addKeyUnits(source.Name, names)
-		list = append(list, k.Difference)
 	}
-	addFormerMarks(list, source, target)
-	return withSecrets(list, secrets)
+	addFormerMarks(differencesOf(keys), source.File, target.File)
+	return withSecrets(keys, secrets)
 }
 
-// withSecrets adds to `list` the differences for the secrets that the source has changed. If a key is already listed because its spelling
-// has changed, its entry is marked with SecretChanged instead.
-func withSecrets(list, secrets []Difference) []Difference {
-	respelled := make(map[string]int)
-	for i := range list {
-		if list[i].spellings != nil {
-			respelled[list[i].ID] = i
-		}
-	}
-	for _, d := range secrets {
-		if i, ok := respelled[d.ID]; ok {
-			list[i].SecretChanged = true
-			list[i].partOf = slices.Concat(list[i].partOf, d.partOf)
-		} else {
-			list = append(list, d)
-		}
+func differencesOf(keys []*key) []*Difference {
+	list := make([]*Difference, len(keys))
+	for i, k := range keys {
+		list[i] = &k.Difference
 	}
 	return list
+}
+
+// keyOf answers a key whose values differ.
+func (c *comparison) keyOf(a format.Aligned) *key {
+	source, target := &c.source, &c.target
+	k := &key{Difference: differenceOf(a), sourceField: a.A, targetField: a.B}
+	k.item, _ = c.placeOf(a)
+	k.past = pastOf(source.timelineOf(source.versions, either(a.A, a.B)), target.timelineOf(target.versions, either(a.B, a.A)), isPromoted)
+	k.answer(c.forward, a)
+	if k.IsOpen() && k.Target.Hidden && target.secrets.answers(a.B, k.edits.last().Version) {
+		k.Answer, k.State = Leave, OwnValue
+	}
+	// A target file often starts as a copy of the source, and then gets its own hosts and stage names. Such an edit is a permanent
+	// difference between the stages, not a hot fix.
+	if k.State == HotFix && a.A != nil && a.B != nil {
+		if caution, _ := c.backward.belongsToStage(a.B, a.B.Text, a.A); caution != "" {
+			k.State, k.TargetChanges = Lasting, nil
+		}
+	}
+	k.addEdits(source.File, unansweredChanges(source.secrets, target.secrets, a))
+	return k
+}
+
+// withSecrets adds to `keys` those whose secrets the source has changed. If a key is already listed because its spelling
+// has changed, its entry is marked with SecretChanged instead.
+func withSecrets(keys, secrets []*key) []*key {
+	respelled := make(map[string]*key)
+	for _, k := range keys {
+		if k.spellings != nil {
+			respelled[k.ID] = k
+		}
+	}
+	for _, secret := range secrets {
+		if k := respelled[secret.ID]; k != nil {
+			k.SecretChanged = true
+			k.partOf = slices.Concat(k.partOf, secret.partOf)
+		} else {
+			keys = append(keys, secret)
+		}
+	}
+	return keys
 }
 
 // addEdits records which of the source's edits of this key haven't reached the target, so that keys from the same edit can be promoted
@@ -125,11 +218,15 @@ func either(f, other *format.Field) *format.Field {
 
 func differenceOf(a format.Aligned) Difference {
 	f := either(a.A, a.B)
-	return Difference{
+	d := Difference{
 		ID: digest(a.ID), Key: f.Key, Profile: f.Profile, Answer: Leave,
 		Source: valueBeside(a.A, a.B), Target: valueBeside(a.B, a.A), Proposed: valueBeside(a.A, a.B),
 		SourceMark: digest(a.ID, canonical(a.A)), TargetMark: digest(a.ID, canonical(a.B)),
 	}
+	if list, _ := f.Item(); list != nil && a.A != nil {
+		d.IndexedKey = a.A.IndexedKey()
+	}
+	return d
 }
 
 // valueBeside returns a field's value for display next to another field's value. If the two would look the same, as the string "1" and the
@@ -348,16 +445,19 @@ func New(source *File) (list []Difference) {
 	}
 	j := newJudge(source, &format.Fields{})
 	names := namesOf(fields)
-	for _, f := range fields.All {
-		d := differenceOf(format.Aligned{ID: f.ID, A: f})
-		j.judge(&d, f, nil)
+	list = make([]Difference, len(fields.All))
+	all := make([]*Difference, len(fields.All))
+	for i, f := range fields.All {
+		list[i] = differenceOf(format.Aligned{ID: f.ID, A: f})
+		d := &list[i]
+		j.judge(d, f, nil)
 		if sections := sectionsOf(f.Key); sections != nil {
 			d.Section = sections[0]
 		}
 		d.partOf, d.firstChangeMs = edits, source.Versions[0].AtMs
 		d.addKeyUnits(source.Name, names)
-		list = append(list, d)
+		all[i] = d
 	}
-	addFormerMarks(list, source, source)
+	addFormerMarks(all, source, source)
 	return list
 }

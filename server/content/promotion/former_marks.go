@@ -18,16 +18,19 @@ var (
 	unusualNumber = regexp.MustCompile(`^[-+.\d]\d*\D`)
 )
 
-// addFormerMarks sets Difference.FormerMark, so that a user's decision to keep a difference survives an upgrade. Such
+// addFormerMarks sets Difference.FormerMarks, so that a user's decision to keep a difference survives an upgrade. Such
 // decisions are stored under a digest of the key and its value, and releases with data format version 6 computed other
 // digests for some keys. If the target lacks the file, pass the source as `target`, too.
-func addFormerMarks(list []Difference, source, target *File) {
-	mayDiffer := func(d Difference) bool {
+func addFormerMarks(list []*Difference, source, target *File) {
+	mayDiffer := func(d *Difference) bool {
+		if d.item.lists != nil { // Its list has the mark.
+			return false
+		}
 		inList := d.Source.List && readOtherwise.MatchString(d.Source.Text)
 		return inList || fromFirstNumber.MatchString(d.Key) || unusualNumber.MatchString(d.Source.Text)
 	}
 	isNew := source == target
-	if !slices.ContainsFunc(list, func(d Difference) bool { return (isNew || d.IsOpen()) && mayDiffer(d) }) {
+	if !slices.ContainsFunc(list, func(d *Difference) bool { return (isNew || d.IsOpen()) && mayDiffer(d) }) {
 		return
 	}
 	sourceFields, sourceErr := format.ReadFieldsAsFormat6(source.Type, source.text())
@@ -40,9 +43,10 @@ func addFormerMarks(list []Difference, source, target *File) {
 		d := differenceOf(a)
 		marks[[2]string{d.Profile, d.Key}] = d.SourceMark
 	}
-	for i := range list {
-		if d := &list[i]; mayDiffer(*d) && d.spellings == nil {
-			d.FormerMark = marks[[2]string{d.Profile, fromFirstNumber.ReplaceAllString(d.Key, "")}]
+	for _, d := range list {
+		mark := marks[[2]string{d.Profile, fromFirstNumber.ReplaceAllString(d.Key, "")}]
+		if mark != "" && mayDiffer(d) && d.spellings == nil {
+			d.FormerMarks = []string{mark}
 		}
 	}
 }

@@ -62,6 +62,8 @@ const (
 	NoBase     Caution = "noBase"    // no earlier value is known that both stages had
 	Moved      Caution = "moved"     // the key was renamed, and the target's value would move to the new name
 	Reversal   Caution = "reversal"  // the source has gone back to an earlier value
+	// Order means that the target has own items where the source has added or moved one, or has its neighbors in another order.
+	Order Caution = "order"
 	// Blocked means that the target has a value where the source has a section, or the reverse.
 	Blocked Caution = "blocked"
 	// Invalid means that only one of the contents has a syntax error, so that their keys can't be compared.
@@ -136,6 +138,10 @@ type Difference struct {
 	// ID is the same in all stages, and safe in forms and URLs.
 	ID           string
 	Key, Profile string
+	// List is set if the key belongs to a list that is compared item by item, as routes[orders].uri does. It is the difference of the
+	// outermost such list as one value. IndexedKey then is Key with the indexes that the items have in the source, or "".
+	List       *Difference
+	IndexedKey string
 	// Section is the outermost section that contains the key and doesn't exist in the target, or "" if there is none.
 	Section string
 
@@ -177,10 +183,9 @@ type Difference struct {
 	TargetChanges []int
 	// SourceMark and TargetMark identify the key together with its value on one side.
 	SourceMark, TargetMark string
-	// FormerMark is the SourceMark that releases with data format version 6 computed for this key, or for the whole map
-	// that contains the key. It is needed to find the decisions to keep a difference that those releases stored. It may
-	// be "" if it equals SourceMark.
-	FormerMark string
+	// FormerMarks has the other marks under which a decision to keep the difference may be stored: those of its whole List, and the
+	// SourceMark that releases with data format version 6 computed for this key, or for the whole map that contains the key.
+	FormerMarks []string
 	// MergedMarks identifies the source's intermediate values whose lines or list items would be promoted, too, by
 	// digests like SourceMark. For example, if a list grew from [a] to [a, b] to [a, b, c] and the target has [a], it has
 	// the digest of [a, b].
@@ -190,6 +195,8 @@ type Difference struct {
 	movedWith  *sectionRename
 	spellings  format.Spellings
 	movedID    string
+	item       itemPlace
+	sharedSize int // the size of what all keys of a List share, in the first of them
 	insertions []format.Insertion
 	merged     []byte // for a file that is compared by lines: the target's text with the source's changes
 
@@ -225,7 +232,7 @@ func (d *Difference) Ask(why Caution) {
 
 // Size estimates the memory that a difference takes, in bytes.
 func (d *Difference) Size() int {
-	return 700 + 40*(len(d.partOf)+len(d.provides)) + len(d.Key) + len(d.Source.Text) + len(d.Target.Text) + 2*len(d.Proposed.Text) + len(d.merged) + len(strings.Join(d.Removed, ""))
+	return 800 + d.sharedSize + 32*len(d.MergedMarks) + len(d.IndexedKey) + 40*(len(d.partOf)+len(d.provides)) + len(d.Key) + len(d.Source.Text) + len(d.Target.Text) + 2*len(d.Proposed.Text) + len(d.merged) + len(strings.Join(d.Removed, ""))
 }
 
 func digest(parts ...string) string {

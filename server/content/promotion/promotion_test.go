@@ -189,15 +189,18 @@ func TestLists(t *testing.T) {
 		{"another item after an undo", "S:a: [x]|T:a: [x]|S:a: [x, y]|P:a: [x, y]|T:a: [x]|S:a: [x, y, z]", "a decide pending list"},
 		{"a removed item", own + "S:a: [y]", "a decide own list"},
 		{"an added address", own + "S:a: [10.0.0.1, x, y]", "a decide pending address"},
-		{"a route beside an own address", "S:r: [{id: a, uri: 10.1.0.5}]|T:r: [{id: a, uri: 10.9.0.5}]|S:r: [{id: a, uri: 10.1.0.5}, {id: b}]", "r carry pending"},
+		{"a route beside an own address", "S:r: [{id: a, uri: 10.1.0.5}]|T:r: [{id: a, uri: 10.9.0.5}]|S:r: [{id: a, uri: 10.1.0.5}, {id: b}]",
+			"r[a].uri leave lasting; r[b].id carry pending"},
 	})
 }
 
 func TestRemovedItemsNeedADecision(t *testing.T) {
 	const routes = "[{id: a, uri: 'lb://a'}, {id: b, uri: 'lb://b'}]"
 	for _, c := range []struct{ name, before, target, after, want string }{
-		{"a route", routes, routes, "[{id: a, uri: 'lb://a'}]", `l decide pending removal [{"id": "b", "uri": "lb://b"}]`},
-		{"an edited route", routes, routes, "[{id: a, uri: 'lb://a'}, {id: b, uri: 'lb://c'}]", "l carry pending []"},
+		{"a route", routes, routes, "[{id: a, uri: 'lb://a'}]", "l[b] decide pending removal []"},
+		{"a route beside one without a name", "[{uri: a}, {id: b}]", "[{uri: a}, {id: b}]", "[{uri: a}]", `l decide pending removal [{"id": "b"}]`},
+		{"an edited route", routes, routes, "[{id: a, uri: 'lb://a'}, {id: b, uri: 'lb://c'}]", "l[b].uri carry pending []"},
+		{"an edited route beside one without a name", "[{uri: a}, {id: b}]", "[{uri: a}, {id: b}]", "[{uri: a}, {id: b, n: 1}]", "l carry pending []"},
 		{"two values", "[w, x, v, z]", "[w, x, v, z]", "[w, z]", `l decide pending removal ["x" "v"]`},
 		{"a replaced value", "[w, x]", "[w, x]", "[w, z]", `l decide pending removal ["x"]`},
 		{"one of two copies", "[x, x]", "[x, x]", "[x]", `l decide pending removal ["x"]`},

@@ -35,7 +35,7 @@ func findRenames(keys []*key, source, target *format.Fields) []*key {
 	r := renames{source: source, target: target, removed: make(map[string][]*key)}
 	for _, k := range keys {
 		switch {
-		case k.Caution == Ambiguous:
+		case k.Caution == Ambiguous, k.item.role != editsKey:
 		case k.State == Pending && k.targetField == nil:
 			r.added = append(r.added, k)
 		case k.wasRemoved():
@@ -61,11 +61,11 @@ func (k *key) formerValue() string { return k.sourceSteps[len(k.sourceSteps)-2].
 func (k *key) addition() step { return k.sourceSteps[k.sourceSteps.lastIndex(absent)+1] }
 
 // candidates returns the possible old names of an added key: the removed keys that had the same value, and weren't removed before the key
-// was added.
+// was added. A key stays in its item.
 func (r *renames) candidates(k *key) []*key {
 	all := r.removed[k.addition().value]
 	return slices.DeleteFunc(slices.Clone(all[:min(len(all), maxRenameCandidates)]), func(old *key) bool {
-		return old.Profile != k.Profile || old.sourceSteps.last().index < k.addition().index
+		return old.Profile != k.Profile || !old.item.isSameItem(k.item) || old.sourceSteps.last().index < k.addition().index
 	})
 }
 
@@ -140,7 +140,7 @@ func (r *renames) moveSections(keys []*key) (own []*key) {
 		added[k.sourceField] = k
 	}
 	for _, old := range keys {
-		if old.sourceField != nil || old.Caution == Ambiguous {
+		if old.sourceField != nil || old.Caution == Ambiguous || old.item.role != editsKey {
 			continue
 		}
 		sections := old.targetField.Path().Sections()
@@ -203,6 +203,7 @@ func (k *key) goWith(other *key) {
 // target's value under the new name. `partner` is a key that the source added with the same rename.
 func (k *key) moveAlong(place *format.Field, rename sectionRename, partner *key) *key {
 	moved := &key{Difference: differenceOf(format.Aligned{ID: place.ID, A: place}), sourceField: place}
+	moved.item = k.item
 	moved.goWith(partner)
 	moved.takeValueOf(k)
 	moved.Source, moved.Replaces = Value{}, k.ID

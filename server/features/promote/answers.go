@@ -50,9 +50,10 @@ func (s *stageComparison) keysOf(ctx context.Context, p ops.FilePair, compared *
 	if len(compared.differences) == 0 {
 		return nil, nil
 	}
-	keys = make([]KeyDifference, len(compared.differences))
+	differences := s.withNamedLists(p, compared.differences)
+	keys = make([]KeyDifference, len(differences))
 	for i := range keys {
-		keys[i].Difference = compared.differences[i]
+		keys[i].Difference = differences[i]
 	}
 	if compared.hasFailed { // The file's keys are unknown, so the query's filters can't rule the file out.
 		s.leaveKept(p, keys)
@@ -112,9 +113,9 @@ func (s *stageComparison) leaveKept(p ops.FilePair, keys []KeyDifference) {
 	isKeptOut := p.Target == nil && there.Has(newFileMark)
 	for i := range keys {
 		k := &keys[i]
-		keepsFix := k.State == promotion.HotFix && here.Has(k.TargetMark)
+		keepsFix := k.State == promotion.HotFix && (here.Has(k.TargetMark) || k.List != nil && here.Has(k.List.TargetMark))
 		switch {
-		case isKeptOut || keepsFix || there.Has(k.SourceMark), there.Has(k.FormerMark):
+		case isKeptOut || keepsFix || there.Has(k.SourceMark), slices.ContainsFunc(k.FormerMarks, there.Has):
 			k.State, k.Answer = promotion.Kept, promotion.Leave
 		case k.IsOpen() && slices.ContainsFunc(k.MergedMarks, there.Has):
 			k.Ask(promotion.ChangedAgain)

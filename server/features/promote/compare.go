@@ -41,6 +41,9 @@ type PendingQuery struct {
 	// files then fails with ErrTooManyFiles. If too many results aren't cached yet, the comparison fails with an Unavailable
 	// fault, and continues in the background.
 	Quick bool
+
+	// named has the choices of a promotion, because they can ask for a list as one value.
+	named []NamedChoice
 }
 
 // Limits of a comparison with PendingQuery.Quick: the number of files in the source stage, and the number of file pairs that aren't cached

@@ -235,7 +235,7 @@ func (o *Service) keep(ctx context.Context, c ops.Caller, f *FileDifferences, ma
 	for i := range f.Keys {
 		k := &f.Keys[i]
 		decide(k.SourceMark, cmp.Or(k.Key, "content"))
-		if before.Has(k.FormerMark) && stays[k.SourceMark] && !before.Has(k.SourceMark) {
+		if slices.ContainsFunc(k.FormerMarks, before.Has) && stays[k.SourceMark] && !before.Has(k.SourceMark) {
 			added.Marks = append(added.Marks, k.SourceMark)
 		}
 		for _, mark := range k.MergedMarks {

@@ -1,6 +1,7 @@
 package promote
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -169,8 +170,12 @@ func (o *Service) addStates(ctx context.Context, c ops.Caller, t *KeyTable, rows
 		return err
 	}
 	for _, k := range d.Files[0].Keys {
-		if row, known := rows[k.ID]; known {
-			cell := &t.Rows[row].Cells[index]
+		row, known := rows[cmp.Or(k.List, &k.Difference).ID]
+		if !known {
+			continue
+		}
+		// The cell of a list shows the first of its keys that is offered, or else its first key.
+		if cell := &t.Rows[row].Cells[index]; cell.State == "" || cell.Answer == promotion.Leave && k.IsOpen() {
 			cell.State, cell.Answer = k.State, k.Answer
 		}
 	}

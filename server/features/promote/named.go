@@ -6,6 +6,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/content/promotion"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // NamedChoice is a Choice that selects keys by name instead of by ID, as scripts do.
@@ -27,6 +28,10 @@ func (n *NamedChoice) String() string {
 		return n.File + ":" + n.Key
 	}
 	return n.File + n.Key
+}
+
+func (n *NamedChoice) appliesTo(file config.Key) bool {
+	return n.File == "" || n.File == file.DataID || n.File == file.Group+"/"+file.DataID
 }
 
 func (n *NamedChoice) decision() Decision {
@@ -90,11 +95,11 @@ func (r *nameResolver) find(d *Differences, n *NamedChoice) (choices []Choice, _
 	if n.File == "" && n.Key == "" {
 		return nil, fault.New(fault.Invalid, "a choice needs a key or a file")
 	}
-	var overwriting []int
+	overwriting := make(map[int]string) // the name for each such choice, by its index
 	for i := range d.Files {
 		f := &d.Files[i]
 		file := f.Source.Key
-		if n.File != "" && n.File != file.DataID && n.File != file.Group+"/"+file.DataID {
+		if !n.appliesTo(file) {
 			continue
 		}
 		choice := Choice{File: file, Decision: n.decision(), Value: n.Value}
@@ -106,32 +111,42 @@ func (r *nameResolver) find(d *Differences, n *NamedChoice) (choices []Choice, _
 			choices = append(choices, choice)
 			continue
 		}
-		for _, k := range r.keysOf(f, n) {
+		name := f.withLabels(n.Key)
+		for _, k := range r.keysOf(f, n, name) {
 			choice.ID, choice.Section = k.ID, ""
-			if !f.keyType.Path(k.Key).Is(f.keyType.Path(n.Key)) {
-				choice.Section = n.Key
+			if !f.keyType.Path(k.Key).Is(f.keyType.Path(name)) {
+				choice.Section = name
 			}
-			choice.settlesKey = k.Caution == promotion.Removal && choice.Decision == Take
+			choice.settlesKey = f.isSettledBy(k, name, choice.Decision)
 			if k.State != promotion.Pending && choice.Decision == Take {
-				overwriting = append(overwriting, len(choices))
+				overwriting[len(choices)] = name
 			}
 			choices = append(choices, choice)
 		}
 	}
 	if n.File == "" && len(choices) > 0 && choices[0].File != choices[len(choices)-1].File {
-		for _, i := range overwriting {
-			choices[i].Section, choices[i].Value = n.Key, nil
+		for i, name := range overwriting {
+			choices[i].Section, choices[i].Value = name, nil
 			choices[i].settlesKey = false
 		}
 	}
 	return choices, nil
 }
 
-// keysOf returns the differing keys of a file that n.Key selects. n.Key is either a full key, such as db.url, or a
+// isSettledBy reports whether a decision about the section `name` counts as an individual decision about a key in it.
+func (f *FileDifferences) isSettledBy(k *KeyDifference, name string, decision Decision) bool {
+	if decision != Take {
+		return f.isListOf(k, name)
+	}
+	isNewItem := k.Caution == promotion.Order && k.Section != "" && f.keyType.Path(k.Section).Is(f.keyType.Path(name))
+	return k.Caution == promotion.Removal || isNewItem
+}
+
+// keysOf returns the differing keys of a file that n selects. `name` is n.Key with labels for items. It is either a full key, such as db.url, or a
 // section, such as db. To promote a key that isn't offered for promotion, the user must give the full key. An exact
 // spelling wins: zh-CN doesn't select zh_CN if both keys differ.
-func (r *nameResolver) keysOf(f *FileDifferences, n *NamedChoice) (keys []*KeyDifference) {
-	named := f.pathOf(n.Key)
+func (r *nameResolver) keysOf(f *FileDifferences, n *NamedChoice, name string) (keys []*KeyDifference) {
+	named := f.pathOf(name)
 	isFileKnown := r.oneFile || n.File != ""
 	for i := range f.Keys {
 		k := &f.Keys[i]
@@ -141,7 +156,7 @@ func (r *nameResolver) keysOf(f *FileDifferences, n *NamedChoice) (keys []*KeyDi
 		}
 		isOpen := k.IsOpen() || (k.State == promotion.Kept || k.IsPartner) && n.decision() != Take
 		matches := isOpen && n.Value == nil
-		if path.Is(named) {
+		if path.Is(named) || n.decision() != Take && f.isListOf(k, name) {
 			matches = isOpen || k.IsPartner || isFileKnown
 		}
 		if matches {

@@ -150,6 +150,7 @@ func (o *Service) decideRelease(ctx context.Context, c ops.Caller, r Release) (_
 	}
 	plan := &ReleasePlan{From: r.From, Targets: make([]ReleaseTarget, len(r.Targets))}
 	names := newNameResolver(&r)
+	r.named = r.Choices
 	id := sha256.New()
 	for i, to := range r.Targets {
 		t := &plan.Targets[i]

@@ -192,7 +192,8 @@ func readSections(c *ops.Config) *sections {
 	text := c.Content.Masked()
 	s := &sections{typ: format.TypeOf(c.Type, c.Key.DataID, text), has: make(map[string]bool)}
 	if fields, err := format.ReadFields(s.typ, text); err == nil {
-		for _, field := range fields.All {
+		hasNames := func(list *format.Field) bool { return list.Labels() != nil }
+		for _, field := range fields.ByItems(hasNames).All {
 			s.keys = append(s.keys, field.Path())
 		}
 	}
@@ -235,7 +236,7 @@ func sectionOf(file *promote.FileDifferences, k *promote.KeyDifference) (name, i
 func proposal(file *promote.FileDifferences, k *promote.KeyDifference) (text string, editable bool) {
 	value := k.Proposed
 	switch {
-	case k.State == promotion.Unknown, k.ID == "" && file.Target != nil:
+	case k.State == promotion.Unknown, k.ID == "" && file.Target != nil, k.HasFixedValue():
 		return "", false
 	case k.ID == "":
 		masked := file.Source.Content.Masked()

@@ -90,6 +90,7 @@ func whyAsked(r *page.Request, file *promote.FileDifferences, k *promote.KeyDiff
 		promotion.Conflict:     w.Conflict,
 		promote.NotImported:    w.NotImported,
 		promotion.List:         w.List,
+		promotion.Order:        w.Order,
 		promotion.Ambiguous:    w.Ambiguous,
 		promotion.NoBase:       w.NoBase,
 		promotion.Reversal:     w.Reversal,
