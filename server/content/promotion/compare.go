@@ -2,6 +2,7 @@ package promotion
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -250,7 +251,7 @@ func (k *key) answer(j *judge, a format.Aligned) {
 		v = k.mergeList(v, a.ID)
 	}
 	if v.open && k.Source.Exists && k.Target.List && k.insertions == nil {
-		k.Removed = removedItems(k.targetField.Items(plain), k.sourceField.Items(plain))
+		k.Removed = removedItems(k.targetField.Items(plain), k.sourceField.Items(plain), k.item.lists != nil)
 	}
 	j.judge(&k.Difference, k.sourceField, k.targetField)
 	isStageValue := k.Source.Hidden || k.Caution == NamesStage || k.Caution == Address
@@ -324,12 +325,18 @@ func (k *key) mergeList(v verdict, id string) verdict {
 	return v
 }
 
+// shortcut matches the JSON of a text such as StripPrefix=1, which is Spring's short form of an item with that "name".
+var shortcut = regexp.MustCompile(`^"(\w+) *=`)
+
 // removedItems returns the texts of the items of `before` that `after` lacks. An item whose "id" or "name" still occurs counts as edited,
-// not as removed.
-func removedItems(before, after []format.Item) (texts []string) {
+// not as removed. In a list inside a named item, so does a text that starts with the same name, as the predicate Path=/orders/** of a route does.
+func removedItems(before, after []format.Item, isInItem bool) (texts []string) {
 	identity := func(item format.Item) [2]string {
 		if item.Name != "" {
 			return [2]string{item.Name, ""}
+		}
+		if match := shortcut.FindStringSubmatch(item.Text); isInItem && match != nil {
+			return [2]string{match[1], ""}
 		}
 		return [2]string{"", item.Value}
 	}

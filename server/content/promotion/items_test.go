@@ -12,13 +12,13 @@ import (
 	"github.com/nacre-server/nacre/server/content/format"
 )
 
-// withRoutes expands publishes such as "S:a b,t:2" to lists of routes: r: [{id: a}, {id: b, t: 2}].
+// withRoutes expands publishes such as "S:a b,t=2" to lists of routes: r: [{id: a}, {id: b, t: 2}]. A % stands for a real =.
 func withRoutes(publishes string) string {
 	all := strings.Split(publishes, "|")
 	for i, p := range all {
 		items := strings.Fields(p[2:])
 		for j, item := range items {
-			items[j] = "{id: " + strings.NewReplacer(",", ", ", "=", ": ").Replace(item) + "}"
+			items[j] = "{id: " + strings.NewReplacer(",", ", ", "=", ": ", "%", "=").Replace(item) + "}"
 		}
 		all[i] = p[:2] + "r: [" + strings.Join(items, ", ") + "]"
 	}
@@ -41,6 +41,9 @@ func TestKeysOfNamedItemsFollowTheOrdinaryRules(t *testing.T) {
 		{"a conflict", "S:a,t=1|T:a,t=1|T:a,t=9|S:a,t=2", "r[a].t decide own conflict"},
 		{"undone", "S:a,t=1|T:a,t=1|S:a,t=2|P:a,t=2|T:a,t=1", "r[a].t leave undone"},
 		{"a removed key", "S:a,t=1|T:a,t=1|S:a", "r[a].t decide pending removal"},
+		{"an edited predicate", "S:a,p=[Path%/a]|T:a,p=[Path%/a]|S:a,p=[Path%/b]", "r[a].p carry pending"},
+		{"another predicate", "S:a,p=[Path%/a]|T:a,p=[Path%/a]|S:a,p=[Host%a]", "r[a].p decide pending removal"},
+		{"one of two filters goes", "S:a,f=[Add%x,Add%y]|T:a,f=[Add%x,Add%y]|S:a,f=[Add%z]", "r[a].f decide pending removal"},
 		{"a renamed key", "S:a,t=1|T:a,t=9|S:a,u=1", "r[a].u decide pending moved; r[a].t decide own removal"},
 		{"no rename from item to item", "S:a,t=1 b|T:a,t=9 b|S:a b,t=1", "r[b].t carry pending; r[a].t decide own removal"},
 		{"an address", "S:a|T:a|S:a,host=10.0.0.1", "r[a].host decide pending address"},
