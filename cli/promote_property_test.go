@@ -5,6 +5,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -122,24 +123,36 @@ var (
 )
 
 // valuesOf returns the values of a content by key, with all items of a list under its key. It uses another reader than
-// promotions do. The keys in `isMap` have a gap in their numbers, so each of their entries is a key of its own.
-func valuesOf(t *rapid.T, typ format.Type, content string, isMap map[string]bool) map[string]string {
+// promotions do. The keys in `isMap` have a gap in their numbers, so each of their entries is a key of its own. So is each
+// value in the lists of `byName`, under the name of its item. `items` has these items in their order.
+func valuesOf(t *rapid.T, typ format.Type, content string, isMap, byName map[string]bool) (values map[string]string, items []string) {
 	pairs, err := format.Flatten(typ, []byte(content))
 	if err != nil {
 		t.Fatalf("%v in\n%s", err, content)
 	}
 	slices.SortStableFunc(pairs, func(a, b format.Pair) int { return strings.Compare(a.Key, b.Key) })
-	values := make(map[string]string)
+	named := make(map[string]string) // routes[orders] for routes[0]
 	for _, p := range pairs {
-		if p.Value != "{}" {
-			key := listItem.ReplaceAllString(p.Key, "")
-			if isMap[key] {
-				key = p.Key
-			}
+		item, rest, _ := strings.Cut(p.Key, ".")
+		if list := listItem.ReplaceAllString(item, ""); byName[list] && (rest == "id" || rest == "name") {
+			named[item] = list + format.Item{Name: p.Value}.Label()
+			items = append(items, named[item])
+		}
+	}
+	values = make(map[string]string)
+	for _, p := range pairs {
+		key := listItem.ReplaceAllString(p.Key, "")
+		switch item, rest, _ := strings.Cut(p.Key, "."); {
+		case p.Value == "{}":
+		case byName[key]:
+			values[named[item]+"."+rest] = strconv.Quote(p.Value)
+		case isMap[key]:
+			values[p.Key] += fmt.Sprintf("=%q ", p.Value)
+		default:
 			values[key] += fmt.Sprintf("%s=%q ", p.Key[len(key):], p.Value)
 		}
 	}
-	return values
+	return values, items
 }
 
 // stagePair is one file in Test and Production.
@@ -188,14 +201,17 @@ func (p *stagePair) editRandomly() {
 // choose returns the defaults, with some keys skipped, and some removals and typed values added.
 func (p *stagePair) choose(d *promote.Differences) (choices []promote.Choice) {
 	for _, f := range d.Files {
+		isLeftOut := make(map[string]bool) // the new items whose name stays behind
 		for _, k := range f.Keys {
+			namesItem := k.HasFixedValue() && k.Section != ""
+			isLeftOut[k.Section] = isLeftOut[k.Section] || namesItem && !k.IsOpen()
 			choice := promote.Choice{File: p.test, ID: k.ID, Decision: promote.Take}
 			switch flip := rapid.IntRange(0, 3).Draw(p.T, "flip "+k.Key) == 3; {
-			case !k.IsOpen(), k.Selected && !flip:
+			case !k.IsOpen(), k.Selected && !flip && !isLeftOut[k.Section]:
 				continue
 			case k.Selected && !k.Source.Exists: // this removal makes room for another key
 				continue
-			case !flip, k.Selected, k.State != promotion.Pending:
+			case isLeftOut[k.Section], !flip, k.Selected, k.State != promotion.Pending:
 				choice.Decision = promote.Skip
 			case k.Source.Exists && !k.Target.Exists && slices.Contains(rivalKeys, k.Key):
 				choice.Decision = promote.Skip
@@ -204,6 +220,7 @@ func (p *stagePair) choose(d *promote.Differences) (choices []promote.Choice) {
 			case k.Source.Hidden, k.NeedsValue:
 				choice.Decision = promote.Skip
 			}
+			isLeftOut[k.Section] = isLeftOut[k.Section] || namesItem && choice.Decision == promote.Skip
 			choices = append(choices, choice)
 		}
 	}
@@ -261,17 +278,30 @@ func (p *stagePair) checkResult(before string, keys []promote.KeyDifference, sel
 	fail := func(format string, args ...any) {
 		p.must(nil, fmt.Errorf(format+"; before:\n%s", append(args, before)...))
 	}
-	isMap := make(map[string]bool)
+	isMap, byName := make(map[string]bool), make(map[string]bool)
+	reorders := false
 	for _, k := range keys {
-		if listItem.MatchString(k.Key) {
+		if k.List != nil {
+			byName[k.List.Key] = true
+			reorders = reorders || k.Selected && strings.HasSuffix(k.Key, format.OrderLabel)
+		} else if listItem.MatchString(k.Key) {
 			isMap[listItem.ReplaceAllString(k.Key, "")] = true
 		}
 	}
-	was, now, source := valuesOf(p.T, p.typ, before, isMap), valuesOf(p.T, p.typ, after, isMap), valuesOf(p.T, p.typ, p.content(p.test), isMap)
+	was, oldItems := valuesOf(p.T, p.typ, before, isMap, byName)
+	now, items := valuesOf(p.T, p.typ, after, isMap, byName)
+	source, _ := valuesOf(p.T, p.typ, p.content(p.test), isMap, byName)
 	for _, key := range slices.Concat(slices.Collect(maps.Keys(was)), slices.Collect(maps.Keys(now))) {
-		if !selected[key] && was[key] != now[key] {
+		item := key[:strings.LastIndex(key, "]")+1]
+		isRemoved := selected[item] && !slices.Contains(items, item)
+		if !selected[key] && !isRemoved && was[key] != now[key] {
 			fail("%s wasn't selected, but changed", key)
 		}
+	}
+	staying := slices.DeleteFunc(slices.Clone(oldItems), func(item string) bool { return selected[item] })
+	isNew := func(item string) bool { return !slices.Contains(oldItems, item) }
+	if !reorders && !slices.Equal(staying, slices.DeleteFunc(items, isNew)) {
+		fail("the items aren't %v", staying)
 	}
 	for _, k := range keys {
 		if k.Selected && !k.Source.Hidden && k.Proposed == k.Source && now[k.Key] != source[k.Key] {

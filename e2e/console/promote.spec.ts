@@ -216,6 +216,28 @@ test("one change goes to several namespaces, and its request says where it came 
   await expect(page.locator("#changes")).toHaveAttribute("aria-label", "已在 berlin 变更，尚未同步到 Production");
 });
 
+test("a gateway's routes are reviewed by their names", async ({ page }) => {
+  const route = (id: string, timeout: number, path = `/${id}/**`) =>
+    `        - id: ${id}\n          uri: lb://${id}\n          predicates:\n            - Path=${path}\n          metadata:\n            timeout: ${timeout}\n`;
+  const routes = (...all: string[]) => `spring:\n  cloud:\n    gateway:\n      routes:\n${all.join("")}`;
+  const gateway = (ns: string) => ({ ns, dataId: "gateway.yml" });
+  const [legacy, own] = [route("legacy", 500), route("website", 100, "/**")];
+  for (const ns of ["edge-test", "edge-prod"]) await server.addNamespace(ns, ns);
+  await server.publish(gateway("edge-prod"), routes(legacy, route("orders", 1000), route("reports", 9000), own), { type: "yaml" });
+  await server.publish(gateway("edge-test"), routes(legacy, route("orders", 1000), route("reports", 3000)), { type: "yaml" });
+  await server.publish(gateway("edge-test"), routes(route("orders", 2000), route("reports", 3000), route("pay", 800)), { type: "yaml" });
+  await page.goto("/?ns=edge-prod");
+  await page.locator("#waiting").getByRole("link", { name: /Promote|Review|Decide/ }).first().click();
+  await keysBound(page);
+  await expect(page.locator("main")).toContainText("routes[orders].metadata.timeout");
+  await inspect(page, "routes");
+  await answer(page, "spring.cloud.gateway.routes[pay].id", "Include").check();
+  await answer(page, "spring.cloud.gateway.routes[legacy]", "Include").check();
+  await press(page, /^Publish to |^Promote to /);
+  await expect(page.locator("#toasts")).toContainText("Promoted 1 configuration");
+  expect(await server.content(gateway("edge-prod"))).toBe(routes(route("orders", 2000), route("reports", 9000), route("pay", 800), own));
+});
+
 test("edits of keys outlast a filter, another page and Back, in eight stages", async ({ page }) => {
   const rings = ["dev", "test", "uat", "staging", "gray", "prod-eu", "prod-us", "prod-asia"].map((stage) => `big-${stage}`);
   const big = (ns: string) => ({ ns, dataId: "big.properties" });

@@ -217,3 +217,22 @@ func TestRemovedSectionIsOneDecision(t *testing.T) {
 		})
 	}
 }
+
+func TestReviewShowsRoutesByTheirNames(t *testing.T) {
+	t.Parallel()
+	const orders, old, all = "- id: orders\n  a: 1\n  b: 2\n", "- id: old\n", "- id: all\n  path: /**\n"
+	const pay = "- id: pay\n  timeout: 5\n"
+	s := stagedSite(t)
+	s.publish("prod", "g", "edge.yml", "routes:\n"+old+orders+all, "ann")
+	s.publish("test", "g", "edge.yml", "routes:\n"+old+orders, "ann")
+	s.publish("test", "g", "edge.yml", "routes:\n- id: orders\n"+pay, "bob")
+	review := s.get(pathRelease).is(200, "routes[pay] 2 keys New section", "The target has other items at this place.", "4 of 4 open")
+	form := review.form(page.PathPromote)
+	review.decide(form, "routes[pay].id", "take")
+	review.decide(form, "routes[old]", "take")
+	review.decide(form, "routes[orders].a", "take") // its item stays, so each key has its own answer
+	review.decide(form, "routes[orders].b", "keep")
+	s.post(page.PathPromote, form).is(303)
+	s.wantContent(t, staged("prod", "edge.yml"), "routes:\n- id: orders\n  b: 2\n"+pay+all)
+	s.get(pathPending).is(200, "No change in Test is waiting")
+}
