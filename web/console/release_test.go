@@ -236,3 +236,12 @@ func TestReviewShowsRoutesByTheirNames(t *testing.T) {
 	s.wantContent(t, staged("prod", "edge.yml"), "routes:\n- id: orders\n  b: 2\n"+pay+all)
 	s.get(pathPending).is(200, "No change in Test is waiting")
 }
+
+func TestReviewWarnsOfTheTwinOfADotNetKey(t *testing.T) {
+	t.Parallel()
+	s := stagedSite(t)
+	s.publish("prod", "g", "app.json", `{"Cache": {"TTL": 1}}`, "ann")
+	s.publish("test", "g", "app.json", `{"Cache": {}}`, "ann")
+	s.publish("test", "g", "app.json", `{"Cache": {"Ttl": 2}}`, "bob")
+	s.get(pathRelease).is(200, "key Ttl differs from the one in line 1")
+}

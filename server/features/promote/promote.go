@@ -115,6 +115,8 @@ type PromotedFile struct {
 	WaitsFor []string
 	// Problem says why the selected keys can't be promoted, or is "" if they can.
 	Problem string
+	// Slips has the warnings of the content check that the target doesn't have yet.
+	Slips []format.Problem
 
 	picks []promotion.Pick
 	// keeps has the Keep decisions to store for this file, by the SourceMark of each key.

@@ -265,6 +265,10 @@ func (o *Service) addChanges(ctx context.Context, c ops.Caller, plan *ReleasePla
 			}
 			f.Change.Note.Comment, f.Change.Rollout = r.Comment, r.Rollout
 			f.Change.RevisionIsBase = true
+			f.Slips = f.newSlips()
+			for _, p := range f.Slips {
+				t.Warnings = append(t.Warnings, fmt.Sprintf("%s: line %d: %s", f.TargetKey.DataID, p.Line, p.Text))
+			}
 			t.Warnings = append(t.Warnings, o.ops.Rollouts.WarningsOf(ctx, c, f.Change)...)
 		}
 	}

@@ -10,12 +10,14 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/features/promote"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/views/configs"
 	views "github.com/nacre-server/nacre/views/environments"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/confirm"
 	"github.com/nacre-server/nacre/web/console/page/review"
 	"github.com/nacre-server/nacre/web/console/page/rollout"
+	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
 // promotionReview is the page on which the user checks and confirms a planned promotion.
@@ -102,6 +104,10 @@ func (r *promotionReview) fileOf(p *promote.PromotedFile) review.File {
 	f.Omitted = f.Skipped
 	if p.Request != 0 && p.Carries {
 		r.Notes = append(r.Notes, p.TargetKey.DataID+": "+i18n.Fill(r.view.w.Request, strconv.FormatUint(p.Request, 10)))
+	}
+	for _, slip := range p.Slips {
+		line := i18n.Fill(configs.TextsIn(r.Words).HitLine, strconv.Itoa(slip.Line))
+		r.Notes = append(r.Notes, p.TargetKey.DataID+": "+line+": "+textview.ProblemText(r.Request, slip))
 	}
 	return f
 }
