@@ -32,7 +32,9 @@ func TestKeysAreJudgedByTheirWords(t *testing.T) {
 			checkMarked(t, Default(), Only(typ), key+"=«123456»\n")
 		}
 		for line := range strings.FieldsSeq(`token.expireTime=7200000 sa-token.timeout=-1 password.minLength=8 max-tokens=4096 token-expire=30m token.renew=PT1H
-			token.header=Authorization token-uri=http://h/token public-key=MIIB0123456789 cache-key=users key=name bypass=all auth.host=h password=${A:} password=${A:${B}}
+			token.header=Authorization token-uri=http://h/token public-key=MIIB0123456789 cache-key=users
+			mq.route-key=order.created.v1 mq.bindingKey=order.created.v1 sa-token.token-name=satoken token.jwtFileName=jwt.jks token.header-name=X-Token
+			token.name=«abcdef» secret.user-name=«abcdef» passwords.token-name=«abcdef» route-secret-key=«abc» key=name bypass=all auth.host=h password=${A:} password=${A:${B}}
 			mapKey=«a81bc81bdead4e5d» token.expire=«abc» password=«${A:123}» a=${DB_PASSWORD:«123»}/b`) {
 			checkMarked(t, Default(), Only(typ), line+"\n")
 		}
@@ -60,7 +62,7 @@ func TestSecretsAreFoundInsideValues(t *testing.T) {
 			`<a><param-name>dbPass</param-name><param-value>«p»</param-value></a>`,
 		},
 		format.YAML: {
-			"a: [--requirepass, «p», --port, 1]", "a: redis-server --requirepass «p»", "a:\n- DB_PASS=«p»", "# 旧密码：«p»\na: 1",
+			"a: [--requirepass, «p», --port, 1]", "a: redis-server --requirepass «p»", "password: \"«p»\"# c", "a: 'redis://u:«p»@h'# c", "- {name: password, value: \"«p»\"# c\n  }", "a:\n- DB_PASS=«p»", "# 旧密码：«p»\na: 1",
 			"# " + begin + "\n# «AAAA»\n# " + end + "\n# b\na: 1", "a: |\n  " + begin + "\n  «AAAA\n  BBBB»\n  " + end + "\n  b",
 		},
 		format.TOML: {`a = """redis://u:«p»@h"""`, `a = '''h?password=«p»'''`},
@@ -121,4 +123,13 @@ tokens: [«abcdef»]
 secrets:
   types: «abcdef»
 `)
+}
+
+func TestSecretBeforeACommentKeepsItsSingleQuotes(t *testing.T) {
+	const text = "password: 'p\\q'# old\nport: 1\n"
+	hidden := string(Default().Hide(Only(format.YAML), []byte(text)))
+	back, err := Default().restore(Only(format.YAML), []byte(hidden+"a: 1\n"), []byte(text))
+	if hidden != "password: \"((hidden))\"# old\nport: 1\n" || string(back) != text+"a: 1\n" || err != nil {
+		t.Errorf("hidden as %q, and restored as %q: %v", hidden, back, err)
+	}
 }

@@ -150,6 +150,7 @@ func (o *Service) decideRelease(ctx context.Context, c ops.Caller, r Release) (_
 	}
 	plan := &ReleasePlan{From: r.From, Targets: make([]ReleaseTarget, len(r.Targets))}
 	names := newNameResolver(&r)
+	r.named = r.Choices
 	id := sha256.New()
 	for i, to := range r.Targets {
 		t := &plan.Targets[i]
@@ -264,6 +265,10 @@ func (o *Service) addChanges(ctx context.Context, c ops.Caller, plan *ReleasePla
 			}
 			f.Change.Note.Comment, f.Change.Rollout = r.Comment, r.Rollout
 			f.Change.RevisionIsBase = true
+			f.Slips = f.newSlips()
+			for _, p := range f.Slips {
+				t.Warnings = append(t.Warnings, fmt.Sprintf("%s: line %d: %s", f.TargetKey.DataID, p.Line, p.Text))
+			}
 			t.Warnings = append(t.Warnings, o.ops.Rollouts.WarningsOf(ctx, c, f.Change)...)
 		}
 	}
