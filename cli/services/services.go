@@ -61,6 +61,10 @@ func (c *Cmd) Run(env *command.Env, server *client.Client) error {
 	}
 	query := url.Values{"namespace": {c.Namespace}, "group": {c.Group}, "unhealthy": {strconv.FormatBool(c.Unhealthy)}, "lastKnown": {"true"}}
 	all, err := client.AllPages[service](env.Context(), server, "/naming/services", query, "services")
+	if client.HasKind(err, fault.Invalid) { // an earlier release refuses the parameter
+		query.Del("lastKnown")
+		all, err = client.AllPages[service](env.Context(), server, "/naming/services", query, "services")
+	}
 	if err == nil && len(all) == 0 { // services without instances don't make a namespace known
 		err = server.UnknownNamespace(c.Namespace)
 	}

@@ -17,14 +17,21 @@ import (
 // A member that is down is either gone or silent. A gone member serves no clients. A silent one may be cut off, and
 // still serve them. That is also how a dead machine or a killed pod looks.
 
-// refusalTimeout limits a connection that tests whether a member's port is closed.
-const refusalTimeout = 500 * time.Millisecond
+const (
+	// portTimeout limits a connection that tests a member's port.
+	portTimeout = 500 * time.Millisecond
+	// closeTime is how long a member that is down gets to close its ports, before it counts as silent.
+	closeTime = 1500 * time.Millisecond
+	// joinChecks is the number of checks in which a member may be starting: its port is open, but it hasn't joined yet.
+	joinChecks = 5
+)
 
 // loss is what this node has observed of a member that is down.
 type loss struct {
-	since time.Time
-	// hasRefused stays set until the member is back, because its ports open again while it starts.
-	hasRefused bool
+	since  time.Time
+	isGone bool
+	// openChecks counts the consecutive checks in which the HTTP port of a gone member was open again.
+	openChecks int
 }
 
 // lossKey identifies a process of a member, also of one that was never reached.
@@ -40,24 +47,25 @@ func (m *Members) HasSilent(limit time.Duration) bool {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return slices.ContainsFunc(m.silent(), func(o Member) bool { return clock.Mono().Sub(m.losses[lossKey(o)].since) < limit })
-}
-
-// silent updates m.losses, and returns the members that are down, but not known to be gone. The caller holds m.mu.
-func (m *Members) silent() (list []Member) {
-	before := m.losses
-	m.losses = make(map[string]*loss)
-	for _, o := range m.all() {
-		if o.State != Down || o.Stopping || o.Removed {
-			continue
-		}
-		l := cmp.Or(before[lossKey(o)], &loss{since: clock.Mono()})
-		m.losses[lossKey(o)] = l
-		if !l.hasRefused {
-			list = append(list, o)
+	for _, l := range m.updateLosses() {
+		if age := clock.Mono().Sub(l.since); !l.isGone && age >= closeTime && age < limit {
+			return true
 		}
 	}
-	return list
+	return false
+}
+
+// updateLosses returns the members that are down and were not removed. The caller holds m.mu.
+func (m *Members) updateLosses() map[Member]*loss {
+	before, down := m.losses, make(map[Member]*loss)
+	m.losses = make(map[string]*loss)
+	for _, o := range m.all() {
+		if o.State == Down && !o.Removed {
+			down[o] = cmp.Or(before[lossKey(o)], &loss{since: clock.Mono(), isGone: o.Stopping})
+			m.losses[lossKey(o)] = down[o]
+		}
+	}
+	return down
 }
 
 // hasMajority reports whether more than half of the members run and are in contact. The caller holds m.mu.
@@ -74,7 +82,7 @@ func (m *Members) watchLosses(ctx context.Context) {
 	defer changes.Close()
 	for {
 		changes.Drain()
-		m.checkSilent(ctx)
+		m.checkLosses(ctx)
 		select {
 		case <-ctx.Done():
 			return
@@ -84,34 +92,45 @@ func (m *Members) watchLosses(ctx context.Context) {
 	}
 }
 
-// checkSilent marks the silent members whose ports are closed as gone. Firewalls also refuse connections, so that counts
-// only with a majority: a node that is cut off may be refused by all others.
-func (m *Members) checkSilent(ctx context.Context) {
+// checkLosses tests the ports of the members that are down.
+func (m *Members) checkLosses(ctx context.Context) {
 	m.mu.Lock()
-	silent := m.silent()
-	losses, hasMajority := m.losses, len(silent) > 0 && m.hasMajority()
+	down, hasMajority := m.updateLosses(), m.hasMajority()
 	m.mu.Unlock()
-	if !hasMajority {
-		return
-	}
 	var checks sync.WaitGroup
 	defer checks.Wait()
-	for _, o := range silent {
-		checks.Go(func() {
-			if m.mayContact(o) && refuses(ctx, o.PeerAddr()) && refuses(ctx, o.Addr()) && refuses(ctx, join(o.Host, o.GRPCPort)) {
-				m.mu.Lock()
-				defer m.mu.Unlock()
-				losses[lossKey(o)].hasRefused = true
-			}
-		})
+	for o, l := range down {
+		if m.mayContact(o) {
+			checks.Go(func() { m.checkLoss(ctx, o, l, hasMajority) })
+		}
 	}
 }
 
-func refuses(ctx context.Context, address string) bool {
-	dialer := net.Dialer{Timeout: refusalTimeout}
+// checkLoss marks a member whose ports are closed as gone. Firewalls also refuse connections, so that counts only with
+// a majority: a node that is cut off may be refused by all others. A gone member that runs again, but doesn't join, is silent.
+func (m *Members) checkLoss(ctx context.Context, o Member, l *loss, hasMajority bool) {
+	httpErr := connect(ctx, o.Addr())
+	hasEnded := hasMajority && isRefusal(httpErr) && isRefusal(connect(ctx, o.PeerAddr())) && isRefusal(connect(ctx, join(o.Host, o.GRPCPort)))
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	switch {
+	case !l.isGone || httpErr != nil:
+		l.isGone = l.isGone || hasEnded
+		l.openChecks = 0
+	case l.openChecks < joinChecks:
+		l.openChecks++
+	default:
+		*l = loss{since: clock.Mono().Add(-closeTime)}
+	}
+}
+
+func connect(ctx context.Context, address string) error {
+	dialer := net.Dialer{Timeout: portTimeout}
 	conn, err := dialer.DialContext(ctx, "tcp", address)
 	if err == nil {
 		_ = conn.Close()
 	}
-	return errors.Is(err, platform.ErrRefused)
+	return err
 }
+
+func isRefusal(err error) bool { return errors.Is(err, platform.ErrRefused) }

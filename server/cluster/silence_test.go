@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"fmt"
 	"net"
 	"testing"
 	"time"
@@ -30,22 +31,22 @@ func keepPortOpen(t *testing.T, n *node) net.Listener {
 	return ln
 }
 
-// expectSilent waits until the nodes with these IDs are down, checks their ports, and expects a result of HasSilent.
+// expectSilent waits until the nodes with these IDs have been down for closeTime, and then for a result of HasSilent.
 func (n *node) expectSilent(t *testing.T, want bool, ids ...string) {
 	t.Helper()
 	for _, id := range ids {
-		await.True(t, id+" is down", func() bool {
+		await.True(t, id+" has been down for long enough", func() bool {
 			o, _ := n.members.Get(id)
-			return o.State == Down
+			n.members.mu.Lock()
+			defer n.members.mu.Unlock()
+			l := n.members.losses[lossKey(o)]
+			return l != nil && time.Since(l.since) > closeTime
 		})
 	}
-	await.True(t, "the node knows whether a member is silent", func() bool {
-		n.members.checkSilent(t.Context())
-		return n.members.HasSilent(time.Hour) == want
-	})
+	await.True(t, fmt.Sprint("HasSilent returns ", want), func() bool { return n.members.HasSilent(time.Hour) == want })
 }
 
-func TestMemberIsSilentUntilItsPortsRefuse(t *testing.T) {
+func TestMemberIsSilentWhileItsPortIsOpen(t *testing.T) {
 	t.Parallel()
 	a, _, c := threeMembers(t)
 	c.kill()
@@ -56,21 +57,24 @@ func TestMemberIsSilentUntilItsPortsRefuse(t *testing.T) {
 	}
 	_ = port.Close()
 	a.expectSilent(t, false, "c")
-	keepPortOpen(t, c) // it starts again
-	a.expectSilent(t, false, "c")
+	keepPortOpen(t, c) // it starts again, but is cut off
+	a.expectSilent(t, true, "c")
 }
 
-func TestMemberThatAnnouncedItsEndIsNotSilent(t *testing.T) {
+// Without a majority, only the announcement can show that a member is gone.
+func TestMembersThatAnnouncedTheirEndAreNotSilent(t *testing.T) {
 	t.Parallel()
-	a, _, c := threeMembers(t)
-	c.members.SetStopping()
-	await.True(t, "the announcement has arrived", func() bool {
-		o, _ := a.members.Get("c")
-		return o.Stopping
-	})
+	a, b, c := threeMembers(t)
+	for id, n := range map[string]*node{"b": b, "c": c} {
+		n.members.SetStopping()
+		await.True(t, "the announcement of "+id+" has arrived", func() bool {
+			o, _ := a.members.Get(id)
+			return o.Stopping
+		})
+	}
+	b.stop()
 	c.stop()
-	keepPortOpen(t, c)
-	a.expectSilent(t, false, "c")
+	a.expectSilent(t, false, "b", "c")
 }
 
 func TestRefusalProvesNothingWithoutAMajority(t *testing.T) {
@@ -81,6 +85,7 @@ func TestRefusalProvesNothingWithoutAMajority(t *testing.T) {
 	c.kill()
 	a.expectSilent(t, true, "b", "c")
 	_ = port.Close()
+	a.members.checkLosses(t.Context())
 	a.expectSilent(t, true, "b", "c")
 	a.members.Forget("b")
 	a.members.Forget("c")

@@ -52,7 +52,9 @@ func (s Service) Instances(cluster string) []*naming.Instance {
 func (s Service) KnownInstances() []*naming.Instance { return s.d.Naming.KnownInstances(s.key) }
 
 // Absent returns the listed instances with whose clients no node is in contact, and for how long that has been so.
-func (s Service) Absent() map[naming.InstanceID]time.Duration { return s.d.Naming.Queries.Absent(s.key) }
+func (s Service) Absent() map[naming.InstanceID]time.Duration {
+	return s.d.Naming.Queries.Absent(s.key)
+}
 
 // Instance returns an instance with its override applied, or nil.
 func (s Service) Instance(id naming.InstanceID) *naming.Instance {

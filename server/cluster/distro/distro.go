@@ -59,6 +59,8 @@ type Source interface {
 	MarkDown(node string)
 	MarkRunDown(node string, incarnation uint64, downFor time.Duration)
 	MarkAlive(node string, incarnation uint64, newestRefMs int64)
+	SinceSilence() time.Duration
+	NoteSilence(ago time.Duration)
 	Expire()
 	RebalanceClients(compared func(node string) int) (taken, left int)
 }

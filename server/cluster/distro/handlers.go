@@ -130,6 +130,7 @@ func (s *Sync) handleHolders(_ context.Context, from string, body []byte) ([]byt
 		}
 	}
 	out := &distropb.Holders{Starts: !s.loaded.Load(), Runs: []*distropb.Run{s.run()}}
+	out.SilenceEndedMs = max(s.cfg.Source.SinceSilence().Milliseconds(), 1)
 	for _, h := range s.cfg.Source.CopiedRuns() {
 		out.Runs = append(out.Runs, &distropb.Run{Node: h.Node, Incarnation: h.Incarnation})
 	}

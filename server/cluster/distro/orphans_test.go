@@ -58,6 +58,58 @@ func TestOrphanedInstancesStayWhileReachable(t *testing.T) {
 	})
 }
 
+func TestRestartAfterALongSilenceKeepsTheNodesProviders(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newTestCluster(t, "n1", "n2", "n3")
+		g.reach = make(map[string]naming.Answer)
+		g.startAll()
+		defer g.end()
+		k := key("orders")
+		g.setReachability(1, naming.Accepts)
+		g.nodes["n1"].register(g.nodes["n1"].connect("slow"), k, 1)
+		time.Sleep(time.Second)
+		g.kill("n1")
+		g.setVisible("n1", false, "n2", "n3")
+		time.Sleep(2 * naming.ReturnTime)
+		<-g.start("n1").sync.Ready()
+		time.Sleep(naming.ReturnTime - 2*time.Second)
+		g.expect(k, "1 ")
+		time.Sleep(4 * time.Second)
+		g.expect(k, "")
+	})
+}
+
+func TestHungProviderWithHeartbeatsLeavesSoonAfterAPartition(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newTestCluster(t, "n1", "n2", "n3")
+		g.reach = make(map[string]naming.Answer)
+		g.startAll()
+		defer g.end()
+		k := key("orders")
+		time.Sleep(time.Second)
+		for port := 1; port <= 6; port++ { // each node owns some
+			g.setReachability(port, naming.Accepts)
+			i := naming.Instance{IP: "10.0.0.1", Port: port, Weight: 1, Healthy: true, Enabled: true}
+			if err := g.nodes["n1"].HTTP.Register(naming.Actor{}, k, i); err != nil {
+				t.Fatal(err)
+			}
+		}
+		time.Sleep(time.Second)
+		g.split("n3")
+		g.setVisible("n3", false, "n1", "n2")
+		g.setVisible("n1", false, "n3")
+		g.setVisible("n2", false, "n3")
+		time.Sleep(time.Minute)
+		g.expect(k, "1 2 3 4 5 6 ")
+		g.split()
+		for _, id := range g.order {
+			g.setVisible(id, true, g.order...)
+		}
+		time.Sleep(naming.Grace + 2*time.Second)
+		g.expect(k, "")
+	})
+}
+
 func TestPartitionCostsNoLiveProvider(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newTestCluster(t, "n1", "n2", "n3")

@@ -6,7 +6,7 @@ import (
 )
 
 // Copies say since when their instances are absent or held. So each node can show that, and a node that takes the place
-// of their owner continues a hold with its original time limit. Such instances don't count as a new mass failure.
+// of their owner continues the absence or the hold with its original time limit. Held instances don't count as a new mass failure.
 
 // announce implements absentee. With nil, it announces the end of the absence.
 func (p *publication) announce(a *absence) {
@@ -64,21 +64,19 @@ func (h *Hold) continues(since int64) bool {
 	return h.r.mono() < since+int64(h.r.cfg.Hold) && !h.paused()
 }
 
-// inheritHeldHeartbeat continues the hold of an instance that this node has just taken over.
-func (c *Session) inheritHeldHeartbeat(k Key, since int64) {
-	r := c.registry
+// inheritAbsence continues the absence or the hold of an instance with heartbeats that this node has just taken over.
+func (c *Session) inheritAbsence(k Key, absentSince, heldSince int64) {
 	p, exists := c.publication(k)
 	if !exists {
 		return
 	}
 	p.service.mu.Lock()
 	defer p.service.mu.Unlock()
-	times := p.heartbeat.settings.Load()
-	lastHeard := since - min(times.TimeoutMs, times.DeleteMs)*int64(time.Millisecond)
+	lastHeard := cmp.Or(absentSince, heldSince) // older nodes report only the hold
 	p.heartbeat.last.Store(lastHeard)
-	a := r.newAbsence(p, heartbeatsStopped, lastHeard)
-	a.heldAt.Store(since)
+	a := c.registry.newAbsence(p, heartbeatsStopped, lastHeard)
+	a.heldAt.Store(heldSince)
 	p.heartbeat.absence.Store(a)
 	p.announce(a)
-	r.absences.add(a)
+	c.registry.absences.add(a)
 }

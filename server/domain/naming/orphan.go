@@ -86,6 +86,17 @@ func (c *Copies) MarkRunDown(node string, incarnation uint64, downFor time.Durat
 	}
 }
 
+// SinceSilence returns how long ago a member was last silent. It is many years if none has been.
+func (c *Copies) SinceSilence() time.Duration {
+	return time.Duration(c.registry.servedFor() - c.registry.absences.silentAt.Load())
+}
+
+// NoteSilence records the SinceSilence of another node. A starting node needs that to know the limits of the absent
+// clients that it loads.
+func (c *Copies) NoteSilence(ago time.Duration) {
+	raiseTo(&c.registry.absences.silentAt, c.registry.servedFor()-int64(ago))
+}
+
 // MarkAlive records that a run of a node is alive, so that its clients are kept. The parameter newestRefMs is the
 // ClientList.NewestRefMs that the node sent.
 func (c *Copies) MarkAlive(node string, incarnation uint64, newestRefMs int64) {
@@ -238,7 +249,7 @@ func (s *service) supersede(entries []*entry) (remaining, unreplicated []*entry)
 			if was := o.orphaned(); was && !orphaned {
 				removed = append(removed, o)
 			} else if orphaned && (!was || o.hasMovedFrom(e)) && !e.hasMovedFrom(o) {
-				if o.pub.heartbeat != nil && e.registered.Healthy {
+				if o.pub.heartbeat != nil && e.registered.Healthy && e.pub.absentSince.Load() == 0 {
 					o.pub.recordHeartbeat() // the other node has received the latest heartbeats
 				}
 				removed, remains = append(removed, e), false

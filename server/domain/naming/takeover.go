@@ -87,7 +87,7 @@ func (c *Copies) dropOldDeregistrations() {
 }
 
 // takeOver makes this node the owner of the client at an address, with all instances that other nodes know,
-// and restarts its heartbeat timeouts unless they are held. It reports whether the client now has instances of
+// and restarts its heartbeat timeouts unless they are absent or held. It reports whether the client now has instances of
 // service k.
 func (c *Copies) takeOver(a clientAddr, k Key) bool {
 	c.mu.Lock()
@@ -123,7 +123,7 @@ func (c *Copies) takeCopy(copied *Session) (taken bool) {
 			list = append(list, e.registered)
 			healthy = healthy || e.registered.Healthy
 		}
-		heldSince := p.heldSince.Load()
+		absentSince, heldSince := p.absentSince.Load(), p.heldSince.Load()
 		p.service.mu.Unlock()
 		if len(list) == 0 || heldSince != 0 && !r.Hold.continues(heldSince) {
 			continue
@@ -131,7 +131,7 @@ func (c *Copies) takeCopy(copied *Session) (taken bool) {
 		if session != nil {
 			ownPub, exists := session.publication(p.service.key)
 			if exists {
-				if healthy && heldSince == 0 {
+				if healthy && absentSince == 0 && heldSince == 0 {
 					ownPub.recordRemoteHeartbeat()
 				}
 				continue
@@ -146,8 +146,8 @@ func (c *Copies) takeCopy(copied *Session) (taken bool) {
 		if isNew {
 			session.setApplication(copied.Client().App, copied.Client().SDK)
 		}
-		if taken = true; heldSince != 0 {
-			session.inheritHeldHeartbeat(p.service.key, heldSince)
+		if taken = true; absentSince != 0 || heldSince != 0 {
+			session.inheritAbsence(p.service.key, absentSince, heldSince)
 		}
 	}
 	if session != nil {

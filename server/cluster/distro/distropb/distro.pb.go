@@ -457,11 +457,13 @@ func (x *Fetched) GetParts() uint32 {
 }
 
 type Holders struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Runs          []*Run                 `protobuf:"bytes,1,rep,name=runs,proto3" json:"runs,omitempty"`
-	Starts        bool                   `protobuf:"varint,2,opt,name=starts,proto3" json:"starts,omitempty"` // the node is still loading clients from other nodes
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Runs   []*Run                 `protobuf:"bytes,1,rep,name=runs,proto3" json:"runs,omitempty"`
+	Starts bool                   `protobuf:"varint,2,opt,name=starts,proto3" json:"starts,omitempty"` // the node is still loading clients from other nodes
+	// How long ago the responding node last saw a silent member, at least 1. Older nodes send 0.
+	SilenceEndedMs int64 `protobuf:"varint,3,opt,name=silence_ended_ms,json=silenceEndedMs,proto3" json:"silence_ended_ms,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Holders) Reset() {
@@ -508,6 +510,13 @@ func (x *Holders) GetStarts() bool {
 	return false
 }
 
+func (x *Holders) GetSilenceEndedMs() int64 {
+	if x != nil {
+		return x.SilenceEndedMs
+	}
+	return 0
+}
+
 var File_server_cluster_distro_distropb_distro_proto protoreflect.FileDescriptor
 
 const file_server_cluster_distro_distropb_distro_proto_rawDesc = "" +
@@ -541,10 +550,11 @@ const file_server_cluster_distro_distropb_distro_proto_rawDesc = "" +
 	"\aFetched\x12)\n" +
 	"\x05chunk\x18\x01 \x01(\v2\x13.nacre.distro.ChunkR\x05chunk\x12\x12\n" +
 	"\x04done\x18\x02 \x01(\rR\x04done\x12\x14\n" +
-	"\x05parts\x18\x03 \x01(\rR\x05parts\"H\n" +
+	"\x05parts\x18\x03 \x01(\rR\x05parts\"r\n" +
 	"\aHolders\x12%\n" +
 	"\x04runs\x18\x01 \x03(\v2\x11.nacre.distro.RunR\x04runs\x12\x16\n" +
-	"\x06starts\x18\x02 \x01(\bR\x06startsB>Z<github.com/nacre-server/nacre/server/cluster/distro/distropbb\x06proto3"
+	"\x06starts\x18\x02 \x01(\bR\x06starts\x12(\n" +
+	"\x10silence_ended_ms\x18\x03 \x01(\x03R\x0esilenceEndedMsB>Z<github.com/nacre-server/nacre/server/cluster/distro/distropbb\x06proto3"
 
 var (
 	file_server_cluster_distro_distropb_distro_proto_rawDescOnce sync.Once
