@@ -116,7 +116,7 @@ func (s *Sync) handleFetch(_ context.Context, _ string, body []byte) ([]byte, er
 	return proto.Marshal(out)
 }
 
-// handleHolders returns the runs for which this node has clients, its own run first. Only a starting node sends
+// handleHolders returns the runs for which this node has clients, including its own. Only a starting node sends
 // this request. The request carries the sender's new run, which marks the sender's earlier runs as ended.
 // Otherwise, the sender could get back clients that have since moved to another node and disconnected there.
 func (s *Sync) handleHolders(_ context.Context, from string, body []byte) ([]byte, error) {
@@ -129,11 +129,14 @@ func (s *Sync) handleHolders(_ context.Context, from string, body []byte) ([]byt
 			s.cfg.Source.MarkAlive(from, run.GetIncarnation(), 0)
 		}
 	}
-	out := &distropb.Holders{Starts: !s.loaded.Load(), Runs: []*distropb.Run{s.run()}}
-	out.SilenceEndedMs = max(s.cfg.Source.SinceSilence().Milliseconds(), 1)
-	for _, h := range s.cfg.Source.CopiedRuns() {
+	out := &distropb.Holders{Starts: !s.loaded.Load(), SilenceEndedMs: max(s.cfg.Source.SinceSilence().Milliseconds(), 1)}
+	// Clients move from ended runs to running ones. In this order, the sender finds one that moves while it loads.
+	runs := s.cfg.Source.CopiedRuns()
+	slices.SortFunc(runs, func(a, b naming.CopiedRun) int { return cmp.Compare(b.DownFor, a.DownFor) })
+	for _, h := range runs {
 		out.Runs = append(out.Runs, &distropb.Run{Node: h.Node, Incarnation: h.Incarnation})
 	}
+	out.Runs = append(out.Runs, s.run())
 	return proto.Marshal(out)
 }
 
