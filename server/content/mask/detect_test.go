@@ -63,6 +63,10 @@ func TestSecretsAreFoundInsideValues(t *testing.T) {
 		},
 		format.YAML: {
 			"a: [--requirepass, «p», --port, 1]", "a: redis-server --requirepass «p»", "password: \"«p»\"# c", "a: 'redis://u:«p»@h'# c", "- {name: password, value: \"«p»\"# c\n  }", "a:\n- DB_PASS=«p»", "# 旧密码：«p»\na: 1",
+			"filters:\n- AddRequestHeader=X-Api-Key, «K3y9fQ2xLm7Zp0aB»\n- StripPrefix=1", "a: ['SetRequestHeader=Authorization,«abc def»', b]",
+			"a: AddRequestParameter=token, «abcdef»", "a: Header=X-Token, «abcdef» # c", "a: AddRequestHeader=Authorization, Bearer «abc.123.def456»",
+			"a: AddRequestHeader=X-Source, gateway", "a: AddRequestHeader=X-Api-Key, ${KEY}", "a: RemoveRequestHeader=X-Token", "a: Query=token",
+			"# - AddRequestHeader=X-Api-Key, «K3y9fQ2xLm7Zp0aB»\na: 1",
 			"# " + begin + "\n# «AAAA»\n# " + end + "\n# b\na: 1", "a: |\n  " + begin + "\n  «AAAA\n  BBBB»\n  " + end + "\n  b",
 		},
 		format.TOML: {`a = """redis://u:«p»@h"""`, `a = '''h?password=«p»'''`},

@@ -186,6 +186,9 @@ func (s *scan) assignment(from, pos, end int) int {
 	for value < end && (isSpace(s.text[value]) || s.text[value] == '=' || s.text[value] == '>') {
 		value++
 	}
+	if stop := s.gatewayValue(name, value, end); stop > 0 {
+		return stop
+	}
 	short := normalize(name[strings.LastIndexByte(name, '.')+1:])
 	l := s.level(path)
 	if holdsValue(short) {
