@@ -20,7 +20,7 @@ type cause uint8
 const (
 	// nodeLost means that the node of a gRPC client is down, cut off or restarted.
 	nodeLost cause = iota
-	// moved means that this node has sent a gRPC client away.
+	// moved means that a gRPC client has left this node for another one.
 	moved
 	// restarted means that the instance is only known from before a restart of all nodes.
 	restarted

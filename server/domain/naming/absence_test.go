@@ -290,6 +290,31 @@ func TestCrashRightAfterAReturnIsNoticedSoonBehindAnOpenPort(t *testing.T) {
 	}, k)
 }
 
+// Python registers again only every 30 s.
+func TestOnlyASlowSDKThatAbandonsItsNewConnectionGetsMoreTime(t *testing.T) {
+	k := key("orders")
+	for _, c := range []struct {
+		name, sdk string
+		leave     func(*Session)
+		want      time.Duration
+	}{
+		{"Python reconnects", pythonSDK, (*Session).Abandon, ReturnTime},
+		{"Python crashes", pythonSDK, (*Session).Disconnect, reconnectTime},
+		{"Java reconnects", javaSDK, (*Session).Abandon, reconnectTime},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := startNode(t, Config{Hold: absenceHold, Probe: always(Accepts)})
+				w.remember(k, 1)
+				client := w.Open(Client{ID: "after", SDK: c.sdk}, nil)
+				w.must(client.Register(k, at(1)))
+				c.leave(client)
+				w.expectListedFor(k, c.want)
+			})
+		})
+	}
+}
+
 func TestDisconnectRemovesInstancesThatDidNotMove(t *testing.T) {
 	k := key("orders")
 	forEachAbsence(t, func(w *testRegistry, _ *atomic.Bool) {

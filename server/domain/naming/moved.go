@@ -27,12 +27,31 @@ func (c *Session) MarkMoving() { c.leave(moved) }
 // Disconnect is Close for a client that has closed its connection. If the client has only just returned, its SDK may
 // be reconnecting once more, so it is absent for a few seconds.
 func (c *Session) Disconnect() {
-	returnedAt := c.returnedAt.Load()
-	if returnedAt != 0 && c.registry.mono()-returnedAt < int64(settleTime) {
+	if c.hasJustReturned() {
 		c.leave(reconnecting)
 		return
 	}
 	c.Close(reasonConnectionEnded)
+}
+
+// Abandon is Disconnect for a client that has cancelled its stream, so its process hasn't crashed. If its SDK is
+// reconnecting once more, it gets the time that it needs to register again.
+func (c *Session) Abandon() {
+	if c.hasJustReturned() && !c.returnsQuickly() {
+		c.leave(moved)
+		return
+	}
+	c.Disconnect()
+}
+
+func (c *Session) hasJustReturned() bool {
+	returnedAt := c.returnedAt.Load()
+	return returnedAt != 0 && c.registry.mono()-returnedAt < int64(settleTime)
+}
+
+func (c *Session) returnsQuickly() bool {
+	language := process.LanguageOf(c.client.SDK)
+	return language == "Java" || language == "Go"
 }
 
 // CloseSilent is Close for a client that stopped responding. If many others did so at the same time, its instances
@@ -60,8 +79,7 @@ func (c *Session) leave(why cause) {
 
 func (c *Session) newAbsence(why cause, since int64) *absence {
 	a := c.registry.newAbsence(c, why, since)
-	language := process.LanguageOf(c.client.SDK)
-	a.returnsQuickly = language == "Java" || language == "Go"
+	a.returnsQuickly = c.returnsQuickly()
 	return a
 }
 

@@ -56,6 +56,8 @@ type Conn struct {
 	queued    atomic.Bool // is in the queue of connections with pending pushes
 	detecting atomic.Bool // a ClientDetectionRequest is pending
 	timedOut  atomic.Bool // the server closes the connection because the client is silent
+	// hasCancelled means that the client has ended its stream before its connection.
+	hasCancelled atomic.Bool
 
 	notedReads atomic.Int32 // reads that were passed to Clients.NoteRead
 
@@ -344,6 +346,8 @@ func (c *Conn) end() {
 		c.naming.CloseSilent()
 	case c.wasAskedToMove():
 		c.naming.MarkMoving()
+	case c.hasCancelled.Load():
+		c.naming.Abandon()
 	default:
 		c.naming.Disconnect()
 	}

@@ -79,6 +79,7 @@ func (l *link) Receive(stream *transport.Stream, message []byte) {
 // StreamEnded implements transport.Handler.
 func (l *link) StreamEnded(stream *transport.Stream) {
 	if c := l.clientOf(stream); c != nil {
+		c.hasCancelled.Store(true)
 		c.end()
 	}
 }
