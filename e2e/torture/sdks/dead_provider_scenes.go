@@ -60,17 +60,17 @@ func (f *fleet) crashAfterMove(ctx context.Context) error {
 	return f.checkOnlyDeadLeft(forConsumers(lostAt, forAllProviders(crashAfterMoveTime)))
 }
 
-// crashMoved kills the victims that have a new registration, and fails if some have none yet.
+// crashMoved kills the victims that have registered all their ports again, and fails if some haven't yet.
 func (f *fleet) crashMoved(ctx context.Context, victims []*member, before []registration) error {
 	now, err := f.registrations(ctx)
 	if err != nil {
 		return err
 	}
 	for _, m := range victims {
-		isNew := func(r registration) bool { return r.IP == m.ip && !slices.Contains(before, r) }
+		fresh := slices.DeleteFunc(slices.Clone(now), func(r registration) bool { return r.IP != m.ip || slices.Contains(before, r) })
 		switch {
 		case !m.isAlive():
-		case slices.ContainsFunc(now, isNew):
+		case len(fresh) >= m.sdk.ports: // a Java application has a client for each port
 			f.note("killing %s, which has registered again", m.name)
 			m.crash()
 		default:
