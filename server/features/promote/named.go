@@ -65,7 +65,7 @@ func (r *nameResolver) unmatched() error {
 	case r.names[i].File != "":
 		return fault.New(fault.NotFound, "%.200s has no known difference between the stages; hidden values are not compared", r.names[i].String())
 	}
-	return fault.New(fault.NotFound, "%.200s is not pending; if it differs in another way, name its file as in FILE:KEY", r.names[i].String())
+	return fault.New(fault.NotFound, "%.200s is not pending; give its full path or, if it differs in another way, name its file as in FILE:KEY", r.names[i].String())
 }
 
 // resolve returns the choices for one target. Those that name their file come last, so that FILE:KEY wins over KEY.
