@@ -24,6 +24,7 @@ type ServiceSession interface {
 
 	MarkMoving()
 	Disconnect()
+	Abandon()
 	Close(reason string)
 	CloseSilent()
 }
