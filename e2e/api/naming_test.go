@@ -35,8 +35,8 @@ func TestServicesAndInstances(t *testing.T) {
 	const services, instances = "/nacre/v1/naming/services?namespace=dev", "/nacre/v1/naming/instances?" + query
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{
 		{Name: "services of a namespace, by group and name", Method: "GET", Path: services,
-			Want: `{"total":2,"page":1,"pages":1,"services":[{"namespace":"dev","group":"DEFAULT_GROUP","service":"orders","ephemeral":true,"clusters":2,"instances":3,"healthy":2,"disabled":1,"overridden":0,"subscribers":0,"protected":false,"revision":<*>,"changedMs":<*>},` +
-				`{"namespace":"dev","group":"G","service":"stock","ephemeral":true,"clusters":1,"instances":1,"healthy":1,"disabled":0,"overridden":0,"subscribers":0,"protected":false,"revision":<*>,"changedMs":<*>}]}`},
+			Want: `{"total":2,"page":1,"pages":1,"services":[{"namespace":"dev","group":"DEFAULT_GROUP","service":"orders","ephemeral":true,"clusters":2,"instances":3,"healthy":2,"disabled":1,"absent":0,"overridden":0,"subscribers":0,"protected":false,"revision":<*>,"changedMs":<*>},` +
+				`{"namespace":"dev","group":"G","service":"stock","ephemeral":true,"clusters":1,"instances":1,"healthy":1,"disabled":0,"absent":0,"overridden":0,"subscribers":0,"protected":false,"revision":<*>,"changedMs":<*>}]}`},
 		{Name: "by a part of the name", Method: "GET", Path: services + "&name=ORD", Has: []string{`"total":1`, `"service":"orders"`}},
 		{Name: "by a part of the group", Method: "GET", Path: services + "&group=default", Has: []string{`"total":1`, `"service":"orders"`}},
 		{Name: "with an unhealthy instance", Method: "GET", Path: services + "&unhealthy=true&hasInstances=true", Has: []string{`"total":1`, `"service":"orders"`}},

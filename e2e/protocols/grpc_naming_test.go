@@ -102,7 +102,11 @@ func TestInstancesStayWhileRedirectedClientReconnects(t *testing.T) {
 		messages := make(chan rpctest.Message, 100)
 		c := dial(t, s.GRPC, rpctest.Options{Setup: rpctest.NamingSetup, Push: func(m rpctest.Message) bool { messages <- m; return true }})
 		received[c] = messages
-		call(t, c, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instanceAt(port, nil)}))
+		instance := instanceAt(port, nil)
+		if port != 80 {
+			instance["ip"] = "127.0.2.1" // it refuses connections, so the instance stays for 10 s instead of 65 s
+		}
+		call(t, c, "InstanceRequest", service("s", fields{"type": "registerInstance", "instance": instance}))
 		return c
 	}
 	comes, lost, dies := provide(80), provide(81), provide(82)
@@ -138,7 +142,7 @@ func TestInstancesStayWhileRedirectedClientReconnects(t *testing.T) {
 		if i.Ports() == "80 81 " {
 			continue
 		}
-		if took := clock.Mono().Sub(start); i.Ports() != "80 " || took < 4*time.Second {
+		if took := clock.Mono().Sub(start); i.Ports() != "80 " || took < 9*time.Second {
 			t.Errorf("after %s there were %s", took, i.Ports())
 		}
 		return
