@@ -66,3 +66,57 @@ func TestOverrideThatEndsAtOnceFailsNoImportOrRestore(t *testing.T) {
 		})
 	}
 }
+
+// An import compares the server with the archive in a dry run of its own, which may come after the override has ended.
+func TestComparisonAfterImportAcceptsOverrideThatHasEnded(t *testing.T) {
+	t.Parallel()
+	key := naming.Key{Namespace: "public", Group: "g", Name: "orders"}
+	instance := naming.InstanceID{IP: "127.0.0.1", Port: 8080, Cluster: "DEFAULT"}
+	override := func(enabled *bool, weight *float64) *naming.Override {
+		return &naming.Override{Key: key, Of: instance, Enabled: enabled, Weight: weight, User: "nacos", AtMs: 1}
+	}
+	tests := []struct {
+		name               string
+		archived, onServer *naming.Override
+		wantState          string
+		wantSame           bool
+	}{
+		{name: "nothing is left", archived: override(new(true), nil), wantState: backup.StateNew, wantSame: true},
+		{
+			name: "the weight is left", archived: override(new(true), new(2.0)), onServer: override(nil, new(2.0)),
+			wantState: backup.StateSame, wantSame: true,
+		},
+		{name: "the weight is missing", archived: override(new(true), new(2.0)), wantState: backup.StateNew},
+		{
+			name: "the weight differs", archived: override(new(true), new(2.0)), onServer: override(nil, new(3.0)),
+			wantState: backup.StateConflict,
+		},
+		{name: "offline never ends", archived: override(new(false), nil), wantState: backup.StateNew},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			s, root := startWithAdmin(t)
+			ticket, _, err := s.Ops().Backups.OpenTicket(t.Context(), root, backup.Credentials{User: "nacos", Password: loginPassword})
+			succeed(t, err)
+			send := func(o *naming.Override, write bool) *backup.ImportResult {
+				row, err := json.Marshal(o)
+				succeed(t, err)
+				result, err := s.Ops().Backups.Import(t.Context(), root, ticket, write, false, []backup.Line{{Kind: backup.Overrides, Row: row}})
+				succeed(t, err)
+				return result
+			}
+			if tt.onServer != nil {
+				send(tt.onServer, true)
+			}
+			result := send(tt.archived, false)
+			archive := backup.Count{Rows: 1, Digest: backup.DigestOf(naming.OverrideChange{After: tt.archived}, backup.Seconds)}
+			if isSame := result.Existing[backup.Overrides] == archive; isSame != tt.wantSame {
+				t.Errorf("the checksums of archive and server are the same = %t, want %t", isSame, tt.wantSame)
+			}
+			if got := result.Rows[0].State; got != tt.wantState {
+				t.Errorf("state of the row = %s, want %s", got, tt.wantState)
+			}
+		})
+	}
+}

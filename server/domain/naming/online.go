@@ -16,6 +16,18 @@ func (o *Override) forcesOnline() bool { return o != nil && o.Enabled != nil && 
 // EndsWithInstance reports whether o, or a part of it, ends soon after its instance is gone. o may be nil.
 func (o *Override) EndsWithInstance() bool { return o != nil && o.Brief || o.forcesOnline() }
 
+// Remainder returns what is left of o after its instance is gone, or nil if nothing is.
+func (o *Override) Remainder() *Override {
+	rest := *o
+	if o.forcesOnline() {
+		rest.Enabled = nil
+	}
+	if o.Brief || rest.empty() {
+		return nil
+	}
+	return &rest
+}
+
 // keepOnlineOnlyIfNeeded rewrites m, which enables an instance, so that the override has an enabled state only if the instance has
 // registered as offline. `before` and `registered` may be nil.
 func keepOnlineOnlyIfNeeded(m *namingpb.Override, before *Override, registered *Instance) {

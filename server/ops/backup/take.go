@@ -284,7 +284,7 @@ func (t *importRun) plan() error {
 			t.recordResult(i, journal.DecideAdoption(past.remove(t.sent[i]) || past.remove(c), true, false))
 		default:
 			existing := asSent(t.existing(c), c)
-			same := existing != nil && DigestOf(existing, Seconds) == DigestOf(c, Seconds)
+			same := existing != nil && (DigestOf(existing, Seconds) == DigestOf(c, Seconds) || hasEnded(c, existing))
 			if target, ok := c.(TargetRow); ok && same {
 				same = target.sameSecrets(t, existing)
 			}
@@ -507,9 +507,11 @@ func (t *importRun) count() error {
 			}
 		default:
 			kind, _ := rowOf(c)
-			if t.options.Write && t.out.Rows[i].State != StateConflict && endsByItself(c) {
+			existing := t.existing(c)
+			mayHaveEnded := t.options.Write && t.out.Rows[i].State != StateConflict && endsByItself(c)
+			if mayHaveEnded || hasEnded(c, existing) {
 				t.out.Existing.Add(kind, DigestOf(t.sent[i], Seconds))
-			} else if existing := t.existing(c); existing != nil && contentMatchesMD5(existing) {
+			} else if existing != nil && contentMatchesMD5(existing) {
 				d := DigestOf(asSent(existing, c), Seconds)
 				if d == DigestOf(c, Seconds) {
 					d = DigestOf(t.sent[i], Seconds) // a kept tag or protection, or a corrected MD5, is no failure of the import
@@ -525,6 +527,18 @@ func (t *importRun) count() error {
 func endsByItself(c journal.Change) bool {
 	override, ok := c.(naming.OverrideChange)
 	return ok && override.After.EndsWithInstance()
+}
+
+// hasEnded reports whether `existing`, which may be nil, is what the server leaves of an imported row that ends by itself.
+func hasEnded(imported, existing journal.Change) bool {
+	if !endsByItself(imported) {
+		return false
+	}
+	rest := imported.(naming.OverrideChange).After.Remainder()
+	if rest == nil || existing == nil {
+		return rest == nil && existing == nil
+	}
+	return DigestOf(naming.OverrideChange{After: rest}, Seconds) == DigestOf(existing, Seconds)
 }
 
 // contentMatchesMD5 reports whether a configuration's content matches its MD5.
