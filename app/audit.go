@@ -10,37 +10,52 @@ import (
 	"github.com/nacre-server/nacre/server/telemetry/audit"
 )
 
-// openAudit opens the audit log if it is enabled.
-func (s *Server) openAudit() (err error) {
-	if !s.settings.Audit {
-		return nil
+// auditTrail writes the audit log. The zero value writes nothing.
+type auditTrail struct{ log *audit.Log }
+
+// openAudit opens the audit log if it is enabled. The domains describe their commands for it.
+func openAudit(d *domains) (auditTrail, error) {
+	set := d.settings
+	if !set.Audit {
+		return auditTrail{}, nil
 	}
-	s.audit, err = audit.Open(audit.Options{
-		Dir: filepath.Join(s.settings.DataDir, audit.Folder), Keep: time.Duration(s.settings.AuditRetention) * 24 * time.Hour, MaxSize: s.settings.AuditMaxSize,
-		Records: func(by string, cmd journal.Command, out journal.Outcome) []journal.AuditRecord {
-			return s.state.AuditRecords(by, cmd, out)
-		},
-		Clock: s.opts.Clock, Log: s.opts.Log,
+	log, err := audit.Open(audit.Options{
+		Dir: filepath.Join(set.DataDir, audit.Folder), Keep: time.Duration(set.AuditRetention) * 24 * time.Hour, MaxSize: set.AuditMaxSize,
+		Records: d.states.AuditRecords, Clock: d.clock, Log: d.log,
 	})
-	return err
+	if err != nil {
+		return auditTrail{}, err
+	}
+	d.onClose(log.Close)
+	return auditTrail{log}, nil
 }
 
-// runAudit writes the audit log in the background until stop is called. Closing the log then waits until
+func (a auditTrail) isOn() bool { return a.log != nil }
+
+// around returns a journal that records each command that is submitted to j.
+func (a auditTrail) around(j journal.Journal) journal.Journal {
+	if !a.isOn() {
+		return j
+	}
+	return a.log.Around(j)
+}
+
+// run writes the audit log in the background until stop is called. Closing the log then waits until
 // everything is written.
-func (s *Server) runAudit(ctx context.Context) (stop func()) {
-	if s.audit == nil {
+func (a auditTrail) run(ctx context.Context) (stop func()) {
+	if !a.isOn() {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	go withLabel(ctx, "audit log", s.audit.Run)
+	go withLabel(ctx, "audit log", a.log.Run)
 	return cancel
 }
 
-// recordAction writes an audit record for an action that never became a command, for example because it was
+// record writes an audit record for an action that never became a command, for example because it was
 // rejected.
-func (s *Server) recordAction(via string, d journal.AuditRecord, err error) {
-	if s.audit != nil {
-		s.audit.Note(via, d, err)
+func (a auditTrail) record(via string, d journal.AuditRecord, err error) {
+	if a.isOn() {
+		a.log.Note(via, d, err)
 	}
 }
 
@@ -48,7 +63,8 @@ func (s *Server) recordAction(via string, d journal.AuditRecord, err error) {
 // not the audit log is enabled.
 type operationJournal struct {
 	journal.Journal
-	s *Server
+	states *domainStates
+	record func(context.Context, []journal.AuditRecord)
 }
 
 // Submit passes `cmd` to the wrapped journal. If the command succeeds and came through the console or Nacre's own API,
@@ -58,7 +74,7 @@ func (j operationJournal) Submit(ctx context.Context, cmd journal.Command) (jour
 	via := journal.SourceOf(ctx)
 	hasSucceeded := err == nil && res.Outcome != nil && res.Outcome.Err() == nil
 	if hasSucceeded && ops.IsOperatorInterface(via) {
-		j.s.ops.Activity.RecordOperations(ctx, j.s.ops.System(), j.s.state.AuditRecords(via, cmd, res.Outcome))
+		j.record(ctx, j.states.AuditRecords(via, cmd, res.Outcome))
 	}
 	return res, err
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"io/fs"
-	"log/slog"
 	"math"
 	"os"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken/apitokenpb"
@@ -146,8 +146,7 @@ func TestActionsOutsideCommandsHaveTexts(t *testing.T) {
 }
 
 func allDomains() journal.Domains {
-	s := &Server{opts: Options{Clock: clock.System{}, Log: slog.Default()}}
-	return s.buildDomains().Domains
+	return newStoppedDomains(newEnvironment(settings.Settings{}, Options{})).states.Domains
 }
 
 // TestEachKindOfCommandHasOneDomain fails if two domains own the same kind of command.

@@ -35,7 +35,6 @@ type backend interface {
 	Ready() error
 	WaitReady(ctx context.Context) error
 	Run(ctx context.Context) error
-	Close() error
 
 	// Shared reports whether other nodes or programs can also write.
 	Shared() bool

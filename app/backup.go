@@ -4,30 +4,21 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"log/slog"
-	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/nacre-server/nacre/app/autobackup"
-	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/app/emptyguard"
-	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/platform"
-	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/storage"
-	"github.com/nacre-server/nacre/server/storage/consensus"
-	"github.com/nacre-server/nacre/server/storage/sqlite"
 )
 
 const (
@@ -35,33 +26,27 @@ const (
 	methodLastRestore   = "restore/last"
 )
 
-// prepareBackups creates the backup service, the schedule, and the guard of an empty server.
-func (s *Server) prepareBackups() {
-	folder := backup.NewFolder(s.settings.BackupDir)
-	folder.Clock = s.opts.Clock
-	s.emptyGuard = emptyguard.New(emptyguard.Config{
-		DataDir: s.settings.DataDir, Backups: folder, WasReady: s.folder.LastReady() != "", Log: s.opts.Log,
+// newEmptyGuard creates the guard that keeps a server from serving if it has lost its data.
+func newEmptyGuard(s *node, backups *backup.Folder) *emptyguard.Guard {
+	guard := emptyguard.New(emptyguard.Config{
+		DataDir: s.settings.DataDir, Backups: backups, WasReady: s.folder.LastReady() != "", Log: s.log,
 		Loaded: s.knowsDataAndPeers, IsEmpty: s.isEmpty, Peers: s.restoreReports, Facts: s.sharedFacts(), Clustered: s.cluster != nil,
 		HadClients: s.hadClients,
 	})
-	s.backups = s.newBackups(folder)
-	s.autoBackup = s.scheduleBackups(folder)
 	if s.cluster != nil {
 		s.cluster.peers.Handle(methodRestoreReport, func(ctx context.Context, _ string, _ []byte) ([]byte, error) {
-			return json.Marshal(s.emptyGuard.Report(ctx))
-		})
-		s.cluster.peers.Handle(methodLastRestore, func(context.Context, string, []byte) ([]byte, error) {
-			return s.autoBackup.LastRestore().MarshalText()
+			return json.Marshal(guard.Report(ctx))
 		})
 	}
+	return guard
 }
 
 // restoreReports implements emptyguard.Config.Peers.
-func (s *Server) restoreReports(ctx context.Context) (reports []emptyguard.Report, missing []string) {
+func (s *store) restoreReports(ctx context.Context) (reports []emptyguard.Report, missing []string) {
 	if s.cluster == nil {
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, max(broadcastTimeout, s.opts.QueryTimeout))
+	ctx, cancel := context.WithTimeout(ctx, max(broadcastTimeout, s.tuning.QueryTimeout))
 	defer cancel()
 	members := slices.DeleteFunc(s.cluster.members.All(), func(m cluster.Member) bool { return !m.Listed && m.State == cluster.Down })
 	var mu sync.Mutex
@@ -97,7 +82,7 @@ func (s *Server) restoreReports(ctx context.Context) (reports []emptyguard.Repor
 // restoreReportLevel is the journal level from which all releases have methodRestoreReport.
 const restoreReportLevel = 4
 
-func (s *Server) restoreReport(ctx context.Context, m cluster.Member) (report emptyguard.Report, _ error) {
+func (s *store) restoreReport(ctx context.Context, m cluster.Member) (report emptyguard.Report, _ error) {
 	if m.ID == "" || m.State == cluster.Down {
 		return report, fault.New(fault.Unavailable, "%s", m.Reason)
 	}
@@ -111,7 +96,7 @@ func (s *Server) restoreReport(ctx context.Context, m cluster.Member) (report em
 }
 
 // peerRestores asks the other nodes when a backup was last restored through them, and returns the times that they answer.
-func (s *Server) peerRestores(ctx context.Context) (all []time.Time) {
+func (s *store) peerRestores(ctx context.Context) (all []time.Time) {
 	for _, answer := range s.broadcast(ctx, methodLastRestore, nil) {
 		var at time.Time
 		if at.UnmarshalText(answer) == nil {
@@ -122,7 +107,7 @@ func (s *Server) peerRestores(ctx context.Context) (all []time.Time) {
 }
 
 // confirmedRevision waits until this node has every change that any node has acknowledged, and then returns its revision.
-func (s *Server) confirmedRevision(ctx context.Context) (uint64, error) {
+func (s *store) confirmedRevision(ctx context.Context) (uint64, error) {
 	if err := s.confirmer.Strong(ctx); err != nil {
 		return 0, err
 	}
@@ -135,7 +120,7 @@ func (s *Server) confirmedRevision(ctx context.Context) (uint64, error) {
 }
 
 // knowsDataAndPeers reports whether this node has loaded its data, and has looked for the other nodes.
-func (s *Server) knowsDataAndPeers() bool {
+func (s *node) knowsDataAndPeers() bool {
 	if s.cluster != nil {
 		select {
 		case <-s.cluster.members.FirstSeekDone():
@@ -148,33 +133,65 @@ func (s *Server) knowsDataAndPeers() bool {
 }
 
 // hadClients reports whether applications use the server or cluster, or the timeline remembers that they did.
-func (s *Server) hadClients() bool {
+func (s *domains) hadClients() bool {
 	now := s.naming.Stats()
 	return now.Instances+now.Subscriptions > 0 || len(s.timeline.Subjects()) > 0
 }
 
 // isEmpty reports whether a backup would be empty.
-func (s *Server) isEmpty() bool {
+func (s *domains) isEmpty() bool {
 	if s.configs.Stats().Configs > 0 {
 		return false
 	}
 	var contents backup.Contents
-	err := storage.ReadMemory(s.state, contents.AddRow)
+	err := storage.ReadMemory(s.states.Domains, contents.AddRow)
 	return err == nil && contents.IsEmpty()
 }
 
-func (s *Server) newBackups(folder *backup.Folder) *backup.Service {
-	return backup.New(backup.Config{
-		Configs: s.configs, Namespaces: s.namespaces, Rules: s.rules, Users: s.users, Naming: s.naming, Requests: s.requests, Rollouts: s.rollouts, Notify: s.notify, Keyring: s.encryption.ring(), Clock: s.opts.Clock, Read: s.readAll,
-		ID:      func() string { return cmp.Or(s.backend.ClusterID(), s.backend.ID()) },
-		Version: version.String(), Dir: s.settings.DataDir, ReadLocal: s.readLocal, Storable: s.storable, LearnRoot: s.encryption.learnRoot,
-		Folder: folder, Guard: s.emptyGuard, Restored: func() { s.autoBackup.Request() },
-		Facts: s.sharedFacts(), Node: s.backend.ID, OtherMaster: s.encryption.otherMaster,
+// newBackups creates the backup service and its schedule, which need each other: a restore makes a backup due.
+func newBackups(s *node, e *encryption) (*backup.Service, *autobackup.Schedule) {
+	var schedule *autobackup.Schedule
+	backups := backup.New(backup.Config{
+		Configs: s.configs, Namespaces: s.namespaces, Rules: s.rules, Users: s.users, Naming: s.naming,
+		Requests: s.requests, Rollouts: s.rollouts, Notify: s.notify, Facts: s.sharedFacts(),
+		Keyring: e.keyring, LearnRoot: e.learnRoot, OtherMaster: e.otherMaster,
+		Clock: s.clock, Version: version.String(), Dir: s.settings.DataDir, Folder: s.backupFolder, Guard: s.emptyGuard,
+		Read: s.readAll, ReadLocal: s.readLocal, Node: s.backend.ID,
+		ID:       func() string { return cmp.Or(s.backend.ClusterID(), s.backend.ID()) },
+		Storable: func(c journal.Change) error { return s.storable(c, e.encryptsNewContents) },
+		Restored: func() { schedule.Request() },
 	})
+	schedule = newBackupSchedule(s, e, backups)
+	return backups, schedule
+}
+
+// newBackupSchedule creates the schedule for backup-dir. Backups continue if the data folder is lost or its disk is full.
+func newBackupSchedule(s *node, e *encryption, backups *backup.Service) *autobackup.Schedule {
+	formerID := ""
+	if b, ok := s.backend.(*embedded); ok {
+		formerID = b.Replaces()
+	}
+	schedule := autobackup.New(autobackup.Config{
+		Folder: s.backupFolder, DataDir: s.settings.DataDir, Interval: s.settings.BackupInterval, Clock: s.clock, Log: s.log,
+		ID: backups.ID, MasterKey: e.masterInUse, Write: backups.WriteArchive, Disk: platform.DiskOf,
+		IsEmpty: s.isEmpty, Changes: s.configChanges.Load,
+		Revision: s.confirmedRevision, PeerRestores: s.peerRestores, FormerID: formerID,
+		Ready: func() bool {
+			// A backup of what is left after a loss would become the newest, and displace the earlier ones.
+			mayLackData := s.emptyGuard.Err() != nil || s.emptyGuard.Doubt() != nil
+			return s.topology.waiting() == nil && s.backend.Ready() == nil && !s.admin.Pending() && !mayLackData
+		},
+	})
+	if s.cluster != nil {
+		s.cluster.peers.Handle(methodLastRestore, func(context.Context, string, []byte) ([]byte, error) {
+			return schedule.LastRestore().MarshalText()
+		})
+	}
+	return schedule
 }
 
 // checkRestores reports a restore that was interrupted.
-func (s *Server) checkRestores() []finding.Finding {
+func (s *operations) checkRestores() []finding.Finding {
 	var peers []string
 	if s.cluster != nil {
 		for _, m := range s.cluster.members.All() {
@@ -186,41 +203,22 @@ func (s *Server) checkRestores() []finding.Finding {
 	return s.backups.Findings(peers)
 }
 
-// scheduleBackups returns nil without backup-dir. Backups continue if the data folder is lost or its disk is full.
-func (s *Server) scheduleBackups(folder *backup.Folder) *autobackup.Schedule {
-	formerID := ""
-	if e, ok := s.backend.(*embedded); ok {
-		formerID = e.Replaces()
-	}
-	return autobackup.New(autobackup.Config{
-		Folder: folder, DataDir: s.settings.DataDir, Interval: s.settings.BackupInterval, Clock: s.opts.Clock, Log: s.opts.Log,
-		ID: s.backups.ID, MasterKey: s.encryption.masterInUse, Write: s.backups.WriteArchive, Disk: platform.DiskOf,
-		IsEmpty: s.isEmpty, Changes: s.configChanges.Load,
-		Revision: s.confirmedRevision, PeerRestores: s.peerRestores, FormerID: formerID,
-		Ready: func() bool {
-			// A backup of what is left after a loss would become the newest, and displace the earlier ones.
-			mayLackData := s.emptyGuard.Err() != nil || s.emptyGuard.Doubt() != nil
-			return s.cluster.waiting() == nil && s.backend.Ready() == nil && !s.admin.Pending() && !mayLackData
-		},
-	})
-}
-
 // storable returns a fault if the storage can't keep a row. Embedded storage keeps any.
-func (s *Server) storable(c journal.Change) error {
+func (s *store) storable(c journal.Change, encryptsNewContents func() bool) error {
 	if b, ok := s.backend.(*sqlBackend); ok {
-		return b.Storable(c, s.encryption.encryptsNewContents())
+		return b.Storable(c, encryptsNewContents())
 	}
 	return nil
 }
 
 // readAll calls visit for all data, as of a single revision, and returns that revision.
-func (s *Server) readAll(ctx context.Context, visit func(journal.Change)) (uint64, error) {
+func (s *store) readAll(ctx context.Context, visit func(journal.Change)) (uint64, error) {
 	loaded, err := s.backend.LoadAll(ctx, visit)
 	return loaded.Counters.Revision, err
 }
 
 // readLocal is readAll without a quorum or the external database: it reads this node's own database, or else its memory.
-func (s *Server) readLocal(ctx context.Context, visit func(journal.Change)) (uint64, error) {
+func (s *node) readLocal(ctx context.Context, visit func(journal.Change)) (uint64, error) {
 	if err := s.checkOpen(); err != nil && !backup.AllowsRescue(err) {
 		return 0, err
 	}
@@ -233,65 +231,13 @@ func (s *Server) readLocal(ctx context.Context, visit func(journal.Change)) (uin
 
 // readMemory passes all data in this node's memory to `visit`, for a backup without the database, and returns the
 // revision. The history of configurations is missing, because it isn't kept in memory.
-func (s *Server) readMemory(_ context.Context, visit func(journal.Change)) (uint64, error) {
+func (s *store) readMemory(_ context.Context, visit func(journal.Change)) (uint64, error) {
 	before, _ := s.backend.Written()
-	if err := storage.ReadMemory(s.state, visit); err != nil {
+	if err := storage.ReadMemory(s.states.Domains, visit); err != nil {
 		return 0, err
 	}
 	if after, _ := s.backend.Written(); after != before {
 		return 0, fault.New(fault.Unavailable, "the database came back during the backup; try again")
 	}
 	return before, nil
-}
-
-// LastEntry returns the term and index of the last entry in a node's data folder. No process may use the
-// folder.
-func LastEntry(ctx context.Context, set settings.Settings, log *slog.Logger) (term, index uint64, err error) {
-	err = withStoppedNode(ctx, set, log, func(_ *Server, c consensus.Config) (err error) {
-		term, index, err = consensus.LastEntry(c)
-		return err
-	})
-	return term, index, err
-}
-
-// RecoverSingle turns a stopped node into the only member of a new cluster, keeping all of its data. It returns the
-// new cluster's ID. No other process may be using the data folder.
-func RecoverSingle(ctx context.Context, set settings.Settings, log *slog.Logger) (id string, err error) {
-	err = withStoppedNode(ctx, set, log, func(_ *Server, c consensus.Config) (err error) {
-		id, err = consensus.RecoverSingle(c)
-		return err
-	})
-	if err != nil {
-		return "", err
-	}
-	return id, cluster.ForgetAll(set.DataDir)
-}
-
-// withStoppedNode loads the data folder of a stopped node and calls `do` with a server and the node's raft
-// configuration. The server has its data in memory but isn't running.
-func withStoppedNode(ctx context.Context, set settings.Settings, log *slog.Logger, do func(*Server, consensus.Config) error) (err error) {
-	s := &Server{settings: set, opts: Options{Log: log, Clock: clock.FromEnv()}}
-	defer func() { err = errors.Join(err, s.Close()) }()
-	if _, err := os.Stat(filepath.Join(set.DataDir, databaseFile)); err != nil {
-		return &settings.Error{Setting: "data-dir", Value: set.DataDir, Want: "must be the data folder of a node: " + err.Error()}
-	}
-	if s.lock, err = consensus.LockDir(set.DataDir); err != nil {
-		return err
-	}
-	if err := datadir.Verify(set.DataDir, settings.StorageSQLite); err != nil {
-		return err
-	}
-	image, err := sqlite.Open(ctx, sqlite.Config{Path: filepath.Join(set.DataDir, databaseFile), Log: log})
-	if err != nil {
-		return err
-	}
-	s.backend = &embedded{database: image}
-	m := s.buildDomains()
-	if _, err := image.Load(ctx, m.Load); err != nil {
-		return err
-	}
-	return do(s, consensus.Config{
-		Dir: set.DataDir, Lock: s.lock, Database: image, Applier: m, Reload: func() error { return m.reload(ctx, image) },
-		Clock: s.opts.Clock, Logger: log,
-	})
 }

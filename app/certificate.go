@@ -11,47 +11,49 @@ import (
 	"github.com/nacre-server/nacre/server/base/tlsconf"
 )
 
-// certificate is the server certificate for client connections. Its methods accept nil, which means no TLS.
-type certificate struct{ *tlsconf.Certificate }
+// clientTLS says how connections of clients are encrypted. The zero value means no TLS.
+type clientTLS struct{ certificate *tlsconf.Certificate }
 
-// loadCertificate loads the server certificate. It returns nil if none is configured.
-func loadCertificate(set settings.Settings, c clock.Clock, log *slog.Logger) (*certificate, error) {
+func (c clientTLS) isOn() bool { return c.certificate != nil }
+
+// loadCertificate loads the server certificate, if one is configured.
+func loadCertificate(set settings.Settings, c clock.Clock, log *slog.Logger) (clientTLS, error) {
 	if set.TLSCertFile == "" {
-		return nil, nil
+		return clientTLS{}, nil
 	}
 	cert, err := tlsconf.Load(set.TLSCertFile, set.TLSKeyFile)
 	if err != nil {
-		return nil, &settings.Error{Setting: "tls-cert-file", Value: set.TLSCertFile, Want: fault.TextOf(err)}
+		return clientTLS{}, &settings.Error{Setting: "tls-cert-file", Value: set.TLSCertFile, Want: fault.TextOf(err)}
 	}
 	if cert.Due(c) {
 		log.Warn("TLS certificate expires soon or has expired, replace it", "until", cert.Leaf().NotAfter)
 	}
-	return &certificate{cert}, nil
+	return clientTLS{cert}, nil
 }
 
 // reload reloads the certificate files, and logs the result.
-func (c *certificate) reload(log *slog.Logger) {
-	if c != nil {
-		c.Reload(log)
-		if problem := c.Problem(); problem != "" {
+func (c clientTLS) reload(log *slog.Logger) {
+	if c.isOn() {
+		c.certificate.Reload(log)
+		if problem := c.certificate.Problem(); problem != "" {
 			log.Warn("reload refused, keeping the old certificate", "error", problem)
 			return
 		}
 	}
-	log.Info("certificate files reloaded, other settings require a restart", "tls", c != nil)
+	log.Info("certificate files reloaded, other settings require a restart", "tls", c.isOn())
 }
 
-// tlsConfig returns the TLS configuration for client connections, or nil without TLS.
-func (c *certificate) tlsConfig() *tls.Config {
-	if c == nil {
+// config returns the TLS configuration for client connections, or nil without TLS.
+func (c clientTLS) config() *tls.Config {
+	if !c.isOn() {
 		return nil
 	}
-	return c.Config()
+	return c.certificate.Config()
 }
 
 // scheme returns the scheme for URLs in log messages.
-func (c *certificate) scheme() string {
-	if c == nil {
+func (c clientTLS) scheme() string {
+	if !c.isOn() {
 		return "http://"
 	}
 	return "https://"
@@ -59,11 +61,11 @@ func (c *certificate) scheme() string {
 
 // hostName returns a host name that the certificate is valid for, because browsers reject others. It returns
 // "" if there is none.
-func (c *certificate) hostName() string {
-	if c == nil {
+func (c clientTLS) hostName() string {
+	if !c.isOn() {
 		return ""
 	}
-	leaf := c.Leaf()
+	leaf := c.certificate.Leaf()
 	for _, name := range leaf.DNSNames {
 		if !strings.Contains(name, "*") {
 			return name

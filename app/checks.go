@@ -23,7 +23,7 @@ import (
 
 // localChecks lists the checks of this node. They run concurrently, about once a second while a console is open, and
 // must not block. Package checks adds those that compare nodes.
-func (s *Server) localChecks() []func() []finding.Finding {
+func (s *monitoring) localChecks() []func() []finding.Finding {
 	return []func() []finding.Finding{
 		s.checkAccess,
 		s.users.Networks.Findings,
@@ -34,12 +34,12 @@ func (s *Server) localChecks() []func() []finding.Finding {
 		s.diagnosis.Findings,
 		s.checkFolder,
 		s.checkDatabase,
-		s.cluster.rivalFindings,
+		s.topology.rivalFindings,
 		s.checkDiverged,
 		s.checkBridges,
 		s.checkRewrites,
 		s.incidentChecks.Findings,
-		s.checkOpenFiles,
+		s.checked.checkOpenFiles,
 		s.capacity.Findings,
 		s.emptyGuard.Findings,
 		s.autoBackup.Findings,
@@ -53,7 +53,7 @@ func (s *Server) localChecks() []func() []finding.Finding {
 }
 
 // checkNode returns the findings of this node, and what to say of each check if no node has a finding.
-func (s *Server) checkNode() (found []finding.Finding, passed []finding.Passed) {
+func (s *monitoring) checkNode() (found []finding.Finding, passed []finding.Passed) {
 	for _, check := range s.localChecks() {
 		found = append(found, check()...)
 	}
@@ -77,7 +77,7 @@ func (s *Server) checkNode() (found []finding.Finding, passed []finding.Passed) 
 	if s.settings.Config != "" {
 		passed = append(passed, finding.Passed{Check: finding.CheckSettings, Text: "the file is valid"})
 	}
-	if s.audit != nil {
+	if s.audit.isOn() {
 		passed = append(passed, finding.Passed{Check: finding.CheckAudit, Text: "changes are recorded"})
 	}
 	if len(s.notify.Targets()) > 0 {
@@ -91,7 +91,7 @@ func (s *Server) checkNode() (found []finding.Finding, passed []finding.Passed) 
 
 // backupSummary describes the backups, with a hint if one volume has all copies of the data. The hint is no finding,
 // because the operator may copy the files elsewhere.
-func (s *Server) backupSummary() string {
+func (s *operations) backupSummary() string {
 	text := s.autoBackup.Summary()
 	hasOnlyCopy := s.nodes.SingleNode() && !s.settings.External()
 	if hasOnlyCopy && s.autoBackup.OnDataVolume() {
@@ -104,9 +104,9 @@ func (s *Server) backupSummary() string {
 }
 
 // check runs the checks on all nodes. It takes at most two seconds.
-func (s *Server) check(ctx context.Context) *checks.Report { return s.checkStates(s.nodes.States(ctx)) }
+func (s *node) check(ctx context.Context) *checks.Report { return s.checkStates(s.nodes.States(ctx)) }
 
-func (s *Server) checkStates(states []clusterquery.Answer[clusterquery.Node]) *checks.Report {
+func (s *node) checkStates(states []clusterquery.Answer[clusterquery.Node]) *checks.Report {
 	f := checks.Facts{
 		Answers: states, Differences: s.nodes.Differences(), Agreeing: s.nodes.Agreeing(),
 		Clustered: s.cluster != nil, SingleNodeWanted: s.settings.ClusterSize == 1,
@@ -131,7 +131,7 @@ type checked struct {
 const roundsPerFileCount = 6
 
 // watchFindings runs the checks regularly for the metrics and the log, until ctx ends.
-func (s *Server) watchFindings(ctx context.Context) error {
+func (s *monitoring) watchFindings(ctx context.Context) error {
 	var seen map[string]sighting
 	for round := 0; ; round++ {
 		if round%roundsPerFileCount == 0 {
@@ -143,17 +143,17 @@ func (s *Server) watchFindings(ctx context.Context) error {
 			return nil
 		}
 		s.checked.report.Store(report)
-		seen = logFindings(s.opts.Log, seen, report.Own())
+		seen = logFindings(s.log, seen, report.Own())
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-clock.NextTick(s.opts.NotifyInterval):
+		case <-clock.NextTick(s.tuning.NotifyInterval):
 		}
 	}
 }
 
 // readLimits reads the limits of the process, which can change while it runs.
-func (s *Server) readLimits() {
+func (s *edges) readLimits() {
 	open, limit := metrics.OpenFiles()
 	s.checked.openFiles.Store(open)
 	s.checked.maxFiles.Store(limit)
@@ -191,7 +191,7 @@ func logFindings(log *slog.Logger, before map[string]sighting, found []finding.F
 }
 
 // checkMetrics returns the latest results for the metrics.
-func (s *Server) checkMetrics() metrics.Checks {
+func (s *monitoring) checkMetrics() metrics.Checks {
 	report := s.checked.report.Load()
 	if report == nil {
 		report = s.check(context.Background())
@@ -200,7 +200,7 @@ func (s *Server) checkMetrics() metrics.Checks {
 	return metrics.Checks{Findings: report.Own(), Passed: report.Passed(), DiskFree: here.DiskFree, DiskTotal: here.DiskTotal}
 }
 
-func (s *Server) checkSecretKeys() []finding.Finding {
+func (s *environment) checkSecretKeys() []finding.Finding {
 	if _, added := settings.AddedSecretKeys(s.settings.SecretKeys); added {
 		return nil
 	}
@@ -208,7 +208,7 @@ func (s *Server) checkSecretKeys() []finding.Finding {
 }
 
 // checkBridges finds nothing while this node can't receive reports. That has its own finding.
-func (s *Server) checkBridges() []finding.Finding {
+func (s *store) checkBridges() []finding.Finding {
 	if s.backend.Ready() != nil {
 		return nil
 	}
@@ -218,15 +218,15 @@ func (s *Server) checkBridges() []finding.Finding {
 // shortRetentionDays is the retention that finding.HistoryFilling recommends for a program that can't be changed.
 const shortRetentionDays = 3
 
-func (s *Server) checkRewrites() []finding.Finding {
-	found := s.rewrites.Findings(s.opts.Clock.Now()) // also frees memory
+func (s *domains) checkRewrites() []finding.Finding {
+	found := s.rewrites.Findings(s.clock.Now()) // also frees memory
 	if s.settings.HistoryRetention <= shortRetentionDays {
 		return nil
 	}
 	return found
 }
 
-func (s *Server) checkFolder() []finding.Finding {
+func (s *store) checkFolder() []finding.Finding {
 	if err := s.folder.Err(); err != nil {
 		return []finding.Finding{finding.FolderUnusable.New("", fault.TextOf(err))}
 	}
@@ -235,7 +235,7 @@ func (s *Server) checkFolder() []finding.Finding {
 	return datadir.CheckInodes(disk)
 }
 
-func (s *Server) checkSettings() []finding.Finding {
+func (s *environment) checkSettings() []finding.Finding {
 	if _, err := s.settings.Reread(); err != nil {
 		// A final question mark is removed from the error, because the text of the finding adds its own punctuation.
 		why := strings.TrimSuffix(strings.ReplaceAll(err.Error(), "\n", "; "), "?")
@@ -246,14 +246,14 @@ func (s *Server) checkSettings() []finding.Finding {
 
 // checkAudit returns the findings about the audit log. It returns none while the data folder is unusable, because a
 // separate finding already reports that cause.
-func (s *Server) checkAudit() []finding.Finding {
-	if s.audit == nil || s.folder.Err() != nil {
+func (s *store) checkAudit() []finding.Finding {
+	if !s.audit.isOn() || s.folder.Err() != nil {
 		return nil
 	}
-	return s.audit.Findings()
+	return s.audit.log.Findings()
 }
 
-func (s *Server) checkFsyncs() []finding.Finding {
+func (s *monitoring) checkFsyncs() []finding.Finding {
 	var h series.History
 	// Read can't fail, because the time range and the name of the series are valid constants.
 	h.Hour, _ = s.series.Read(series.Quarter, "fsync_p99")
@@ -278,8 +278,8 @@ func keepsStalling(samples []series.Value) bool {
 // minOpenFiles is the lowest limit of open files without a finding.
 const minOpenFiles = 4096
 
-func (s *Server) checkOpenFiles() []finding.Finding {
-	switch open, limit := s.checked.openFiles.Load(), s.checked.maxFiles.Load(); {
+func (c *checked) checkOpenFiles() []finding.Finding {
+	switch open, limit := c.openFiles.Load(), c.maxFiles.Load(); {
 	case limit == 0: // unknown
 	case open > limit/10*8:
 		return []finding.Finding{finding.FilesExhausted.New("", open, limit, installation.OfServer().FileLimit())}

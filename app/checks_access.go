@@ -4,6 +4,7 @@ import (
 	"net"
 	"slices"
 
+	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/web/forwarded"
@@ -11,23 +12,23 @@ import (
 
 // decideLogins decides whether requests through a proxy need a login. A data folder in which an earlier version served
 // them without one stays open, and gets a finding, until it has run with auth on.
-func (s *Server) decideLogins() {
+func (s *environment) decideLogins(folder *datadir.Folder) *forwarded.Watch {
 	set := &s.settings
 	if set.Auth && !set.AuthByProxy {
-		s.folder.GuardProxies()
+		folder.GuardProxies()
 	}
-	guarded := s.folder.GuardsProxies()
+	guarded := folder.GuardsProxies()
 	if set.AuthByProxy && set.Auth {
 		set.Auth = guarded
 		if guarded {
-			s.opts.Log.Info("applications must log in, because trusted-proxies or console-url names a proxy", "to_turn_off", "auth: off")
+			s.log.Info("applications must log in, because trusted-proxies or console-url names a proxy", "to_turn_off", "auth: off")
 		}
 	}
-	s.proxy = &forwarded.Watch{Clock: s.opts.Clock, RequireLogin: set.AuthByProxy && guarded}
+	return &forwarded.Watch{Clock: s.clock, RequireLogin: set.AuthByProxy && guarded}
 }
 
 // checkAccess reports whether other machines can use the server without a login.
-func (s *Server) checkAccess() []finding.Finding {
+func (s *store) checkAccess() []finding.Finding {
 	switch set := &s.settings; {
 	case set.Auth:
 	case set.PublicAddr() != "":
@@ -41,7 +42,7 @@ func (s *Server) checkAccess() []finding.Finding {
 }
 
 // applicationAccess describes from where applications can use this node, for `nacre migrate status`.
-func (s *Server) applicationAccess() apitypes.Access {
+func (s *store) applicationAccess() apitypes.Access {
 	hasProxy := s.proxy.Seen() || s.settings.NamesProxy()
 	isLocal := func(ln net.Listener) bool { return !hasProxy && ln.Addr().(*net.TCPAddr).IP.IsLoopback() }
 	access := apitypes.Access{LocalHTTP: isLocal(s.listener), LocalGRPC: isLocal(s.grpc), ProxyLogin: s.proxy.Seen() && s.proxy.RequireLogin}

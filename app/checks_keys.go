@@ -55,22 +55,6 @@ func (k *keyFiles) check() (list []finding.Finding) {
 	return list
 }
 
-// masterSource is the result of reading the master keys.
-type masterSource struct {
-	masters []*secret.Master
-	err     error
-}
-
-// readSource reads the master keys, and remembers the result for check.
-func (e *encryption) readSource(ctx context.Context) *masterSource {
-	masters, err := e.masters(ctx)
-	source := &masterSource{masters, err}
-	if ctx.Err() == nil {
-		e.source.Store(source)
-	}
-	return source
-}
-
 // check reports whether the next start will find the master key that the stored data needs.
 func (e *encryption) check() []finding.Finding {
 	source := e.source.Load()
@@ -114,7 +98,7 @@ const (
 
 // watchCommand runs master-key-command regularly for check, until ctx ends. The keys in use don't change.
 func (e *encryption) watchCommand(ctx context.Context) error {
-	if e.server.settings.MasterKeyCommand == "" {
+	if e.node.settings.MasterKeyCommand == "" {
 		return nil
 	}
 	for wait := keyCommandRetry; ; {

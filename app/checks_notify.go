@@ -28,7 +28,7 @@ func (s notifications) findingConditions(check func() *checks.Report, wanted eve
 		silent[a.Name] = silent[a.Name] || a.Err != nil
 		index[a.ID] = i
 	}
-	upgraded := s.cluster.olderNodes(findingsLevel) == ""
+	upgraded := s.topology.olderNodes(findingsLevel) == ""
 	for _, f := range report.Findings {
 		switch a := &report.Answers[index[f.NodeID]]; f.ID {
 		case finding.CertificateExpires.ID, finding.CertificateExpired.ID:
@@ -39,7 +39,7 @@ func (s notifications) findingConditions(check func() *checks.Report, wanted eve
 		}
 		if upgraded && !f.Quiet {
 			details := &notify.FailedCheck{ID: f.ID, Check: f.Check, Severity: string(f.Severity), EN: f.EN, ZH: f.ZH}
-			add(notify.ServerFinding, f.Key(), notify.Item{Node: f.Node, Finding: details, SinceMs: clock.Millis(s.opts.Clock)})
+			add(notify.ServerFinding, f.Key(), notify.Item{Node: f.Node, Finding: details, SinceMs: clock.Millis(s.clock)})
 		}
 	}
 	return list

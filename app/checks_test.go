@@ -26,9 +26,9 @@ func TestCheckOpenFiles(t *testing.T) {
 		{8000, 10000, ""},
 		{8001, 10000, finding.FilesExhausted.ID},
 	} {
-		var s Server
-		s.checked.openFiles.Store(c.open)
-		s.checked.maxFiles.Store(c.limit)
+		var s checked
+		s.openFiles.Store(c.open)
+		s.maxFiles.Store(c.limit)
 		if got := findingIDs(s.checkOpenFiles()); got != c.want {
 			t.Errorf("%+v: got %q", c, got)
 		}
@@ -37,7 +37,7 @@ func TestCheckOpenFiles(t *testing.T) {
 
 func TestCheckSecretKeys(t *testing.T) {
 	for keys, want := range map[string]string{"+": "", "+pin": "", "pin": finding.SecretKeysReplaced.ID} {
-		var s Server
+		var s environment
 		s.settings.SecretKeys = keys
 		if got := findingIDs(s.checkSecretKeys()); got != want {
 			t.Errorf("%s: got %q, want %q", keys, got, want)

@@ -9,7 +9,7 @@ import (
 )
 
 // acceptClient implements rpc.Config.AcceptsClients.
-func (s *Server) acceptClient(address string) error {
+func (s *edges) acceptClient(address string) error {
 	if err := s.readVerdict().Reads; err != nil {
 		return err
 	}
@@ -18,17 +18,17 @@ func (s *Server) acceptClient(address string) error {
 
 // admitsClients implements naming.Config.AdmitsClients. A node that only refuses reads counts as admitting them, because
 // its clients can register on the node that is up to date.
-func (s *Server) admitsClients() bool {
+func (s *edges) admitsClients() bool {
 	return s.checkOpen() == nil && !s.redirector.RejectsClients()
 }
 
 // isMemberSilent implements naming.Config.IsMemberSilent.
-func (s *Server) isMemberSilent() bool {
+func (s *store) isMemberSilent() bool {
 	return s.cluster != nil && s.cluster.members.HasSilent(s.settings.InstanceHold)
 }
 
 // sdkConnections implements redirect.Redirector.Connections.
-func (s *Server) sdkConnections() (sdks []redirect.Connection) {
+func (s *edges) sdkConnections() (sdks []redirect.Connection) {
 	for _, c := range s.rpc.Conns() {
 		if c.SDK() {
 			sdks = append(sdks, redirect.Connection{Address: c.Client.IP, Since: c.ConnectedAt(), Disconnect: c.Disconnect})
@@ -39,7 +39,7 @@ func (s *Server) sdkConnections() (sdks []redirect.Connection) {
 
 // randomPeer implements rpc.Config.Peer. It only names a member that is up, because the Go SDK tries no other server
 // until it has reached the named one.
-func (s *Server) randomPeer() (host, port string) {
+func (s *store) randomPeer() (host, port string) {
 	if s.cluster == nil {
 		return "", ""
 	}

@@ -32,22 +32,22 @@ import (
 	"github.com/nacre-server/nacre/server/domain/timeline/facts"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/storage/consensus"
-	"github.com/nacre-server/nacre/web"
 )
 
 // clusterNode is the part of a server that is only used in a cluster: the connections to other nodes and what
 // is known about them.
 type clusterNode struct {
+	*clusterPorts
 	settings settings.Settings
 	clock    clock.Clock
 	log      *slog.Logger
-	backend  backend // this, `members`, `bootstrapper` and `distro` are set by join
+	// The storage needs the connections to other nodes, and these need the ID that the storage keeps. So join sets these two
+	// fields, as well as `members`, `bootstrapper` and `distro`.
+	backend backend
+	facts   facts.Store
 
-	key           []byte
-	lookup        *cluster.Lookup
 	link          *link.Link
 	peers         *peer.Server
-	peerListener  net.Listener
 	raftTransport *raftTransport
 	members       *cluster.Members
 	// bootstrapper and raftTransport are nil with an external database, where all nodes that use the same database are
@@ -55,7 +55,6 @@ type clusterNode struct {
 	bootstrapper *cluster.Bootstrapper
 	distro       *distro.Sync
 	level        atomic.Int64 // journal level that all members have reached; see olderNodes
-	gossipAddr   string       // address to gossip on
 
 	isEmpty         func() bool                 // reports whether there are no configurations
 	databaseChecked atomic.Bool                 // see checkDatabase
@@ -66,50 +65,25 @@ type clusterNode struct {
 	established     bool // the node was ready with the same version and settings before it started
 }
 
-// listen opens the cluster ports and prepares the connections to other nodes. httpPort is the HTTP port at which
-// other nodes look for this node. Connections are not accepted until run is called. After an error, the caller must
-// call close.
-func (n *clusterNode) listen(httpPort int) (err error) {
-	if n.key, err = n.settings.Key(); err != nil {
-		return err
-	}
-	if n.key == nil {
-		n.log.Warn("no cluster key set (--insecure): anyone who can reach the cluster ports can join")
-	}
-	list := cluster.LookupConfig{File: n.settings.ClusterConf, URL: n.settings.AddressServer, Port: httpPort}
-	if list.List, err = cluster.ParseMembers(n.settings.Members, httpPort); err != nil {
-		return &settings.Error{Setting: "members", Value: strings.Join(n.settings.Members, ","), Want: err.Error()}
-	}
-	n.lookup = cluster.NewLookup(list)
+// newClusterNode prepares the connections to other nodes. It accepts none until run is called.
+func newClusterNode(p *ports) (_ *clusterNode, err error) {
+	n := &clusterNode{clusterPorts: p.nodePorts, settings: p.settings, clock: p.clock, log: p.log}
 	n.rivals.found = make(map[string]link.Identity)
 	n.link, err = link.New(link.Config{Key: n.key, Clock: n.clock, Log: n.log, Self: n.identity, Met: n.met})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	n.peers = peer.New(peer.Config{Link: n.link, Log: n.log,
 		AddressOf: func(id string) (string, bool) { return n.members.PeerAddr(id) }})
-	peerAddr, raftAddr, gossipAddr := n.settings.NodeAddrs(httpPort)
-	if n.peerListener, err = web.Listen(peerAddr); err != nil {
-		return withPortAdvice(err, "peer-addr", n.settings.PeerAddr)
+	if ln := n.raftListener; ln != nil {
+		n.raftTransport = &raftTransport{Listener: ln, link: n.link, members: func() *cluster.Members { return n.members }}
+		n.raftTransport.accepting = sync.OnceValue(func() *link.Listener { return n.link.Listen(ln) })
 	}
-	n.gossipAddr = gossipAddr
-	if n.settings.External() {
-		return nil // an external database doesn't use raft
-	}
-	ln, err := web.Listen(raftAddr)
-	if err != nil {
-		return withPortAdvice(err, "raft-addr", n.settings.RaftAddr)
-	}
-	n.raftTransport = &raftTransport{Listener: ln, link: n.link, members: func() *cluster.Members { return n.members }}
-	n.raftTransport.accepting = sync.OnceValue(func() *link.Listener { return n.link.Listen(ln) })
-	return nil
+	return n, nil
 }
 
-// raftCluster returns the connections to other nodes that raft uses, or nil for a standalone server.
+// raftCluster returns the connections to other nodes that raft uses.
 func (n *clusterNode) raftCluster(lost func() error) *consensus.Cluster {
-	if n == nil {
-		return nil
-	}
 	return &consensus.Cluster{
 		Stream: n.raftTransport, Peers: n.peers, Lost: lost,
 		AddressOf: func(id string) (string, bool) {
@@ -157,9 +131,6 @@ func (n *clusterNode) startIncarnation(registry *naming.Registry) error {
 // saveIncarnation stores the incarnation number, by which other nodes tell this run of the node from earlier runs. A
 // failure, for example on a full disk, is only logged, because the node can still serve.
 func (n *clusterNode) saveIncarnation(registry *naming.Registry) {
-	if n == nil {
-		return
-	}
 	path := filepath.Join(n.settings.DataDir, incarnationFile)
 	if err := atomicfile.Write(path, fmt.Appendln(nil, registry.Copies().Incarnation())); err != nil {
 		n.log.Warn("saving the incarnation number failed, the next start uses the clock", "err", err)
@@ -167,12 +138,11 @@ func (n *clusterNode) saveIncarnation(registry *naming.Registry) {
 }
 
 // join starts gossip, now that the node's ID is known, and registers the methods that other nodes can call.
-func (n *clusterNode) join(s *Server) (err error) {
-	n.backend = s.backend
+func (n *clusterNode) join(s *store) (err error) {
+	n.backend, n.facts = s.backend, s.sharedFacts()
 	n.established = s.folder.LastReady() == releaseOf(s.settings)
 	n.rivals.cleared.Store(n.settings.External() || n.backend.ClusterID() == "")
 	n.isEmpty = func() bool { return s.configs.Stats().Configs == 0 }
-	port := func(ln net.Listener) int { return ln.Addr().(*net.TCPAddr).Port }
 	host, guessed := n.settings.AdvertiseAddr, false
 	if host == "" {
 		host, _, _ = net.SplitHostPort(n.settings.HTTPAddr)
@@ -180,9 +150,12 @@ func (n *clusterNode) join(s *Server) (err error) {
 			host, guessed = cluster.LocalHost(), true
 		}
 	}
-	self := cluster.Member{ID: n.backend.ID(), Name: n.settings.NodeName, Host: host, Port: s.port, GRPCPort: port(s.grpc), PeerPort: port(n.peerListener), Version: version.String(), Level: journal.Level}
+	self := cluster.Member{
+		ID: n.backend.ID(), Name: n.settings.NodeName, Version: version.String(), Level: journal.Level,
+		Host: host, Port: s.port, GRPCPort: portOf(s.grpc), PeerPort: portOf(n.peerListener),
+	}
 	if n.raftTransport != nil {
-		self.RaftPort = port(n.raftTransport)
+		self.RaftPort = portOf(n.raftTransport)
 	}
 	n.members, err = cluster.New(cluster.Config{
 		Self:        self,
@@ -211,15 +184,20 @@ func (n *clusterNode) join(s *Server) (err error) {
 			n.peers.Handle(method, h)
 		}
 	}
-	for method, h := range s.nodes.Handlers() {
+	n.peers.Handle(methodMemberRemoved, n.serveMemberRemoved)
+	return nil
+}
+
+// serveQueries lets `nodes` ask the other nodes, and answer their questions.
+func (n *clusterNode) serveQueries(nodes *clusterquery.Nodes) {
+	for method, h := range nodes.Handlers() {
 		n.peers.Handle(method, peer.Handler(h))
 	}
-	n.peers.Handle(methodMemberRemoved, n.serveMemberRemoved)
-	s.nodes.Peers = queriedPeers{n.peers, n.members}
-	s.nodes.Self = func() clusterquery.Member {
+	nodes.Peers = queriedPeers{n.peers, n.members}
+	nodes.Self = func() clusterquery.Member {
 		return clusterquery.Member{ID: n.backend.ID(), Name: n.members.Self().Addr(), NodeName: n.settings.NodeName}
 	}
-	s.nodes.Others = func() []clusterquery.Member {
+	nodes.Others = func() []clusterquery.Member {
 		var others []clusterquery.Member
 		for _, m := range n.members.All() {
 			if m.ID != "" && !m.Self {
@@ -228,16 +206,10 @@ func (n *clusterNode) join(s *Server) (err error) {
 		}
 		return others
 	}
-	return nil
 }
 
-// run serves other nodes and keeps the member list up to date until ctx ends. If n is nil, it just waits for ctx to
-// end.
+// run serves other nodes and keeps the member list up to date until ctx ends.
 func (n *clusterNode) run(ctx context.Context) error {
-	if n == nil {
-		<-ctx.Done()
-		return nil
-	}
 	all, ctx := errgroup.WithContext(ctx)
 	start := func(name string, run func(context.Context) error) {
 		all.Go(func() error { return runNamed(ctx, name, run) })
@@ -269,7 +241,7 @@ func (n *clusterNode) run(ctx context.Context) error {
 // olderNodes returns the addresses of the members below a journal level, or "" if there are none. Once all members
 // have reached a level, the result for it stays "", because downgrades are not supported.
 func (n *clusterNode) olderNodes(level int) string {
-	if n == nil || int64(level) <= n.level.Load() {
+	if int64(level) <= n.level.Load() {
 		return ""
 	}
 	complete := false // checked first, because the members are only known from then on
@@ -326,11 +298,6 @@ func (n *clusterNode) serveMemberRemoved(ctx context.Context, _ string, _ []byte
 	return nil, nil
 }
 
-// sharedFacts returns the facts that hold on all nodes. It must not be called before connectJournal.
-func (s *Server) sharedFacts() facts.Store {
-	return facts.Store{State: s.timeline.State, Journal: journal.Mixed{Journal: s.group, Older: s.cluster.olderNodes}, CatchUp: s.backend.Strong}
-}
-
 // replicateClients replicates the clients of other nodes until ctx ends. It starts when this node has joined
 // its cluster, or after readyTimeout.
 func (n *clusterNode) replicateClients(ctx context.Context, readyTimeout time.Duration) error {
@@ -348,9 +315,6 @@ func (n *clusterNode) replicateClients(ctx context.Context, readyTimeout time.Du
 
 // waitForClients returns when this node knows the clients of the other nodes, or when ctx ends.
 func (n *clusterNode) waitForClients(ctx context.Context) {
-	if n == nil {
-		return
-	}
 	select {
 	case <-ctx.Done():
 	case <-n.distro.Ready():
@@ -394,39 +358,22 @@ func (n *clusterNode) reportAvailability(ctx context.Context, onReady func()) er
 	}
 }
 
+// close ends all connections to other nodes.
 func (n *clusterNode) close() error {
-	if n == nil {
-		return nil
-	}
-	var errs []error
-	if n.peerListener != nil {
-		errs = append(errs, ignoreClosed(n.peerListener.Close()))
-	}
+	errs := []error{ignoreClosed(n.peerListener.Close())}
 	if n.raftTransport != nil {
 		errs = append(errs, n.raftTransport.Close())
 	}
-	if n.members != nil {
+	if n.members != nil { // the start may have failed before join
 		errs = append(errs, n.members.Close())
 	}
-	if n.peers != nil {
-		n.peers.Close()
-	}
+	n.peers.Close()
 	return errors.Join(errs...)
-}
-
-func ignoreClosed(err error) error {
-	if errors.Is(err, net.ErrClosed) {
-		return nil
-	}
-	return err
 }
 
 // waiting returns why a cluster node can't serve yet: it has not joined a cluster, or has not loaded the
 // clients of the other nodes, or has other data than they do. It returns nil if none of this applies.
 func (n *clusterNode) waiting() error {
-	if n == nil {
-		return nil
-	}
 	if err := n.conflict(); err != nil {
 		return err
 	}
@@ -442,7 +389,7 @@ func (n *clusterNode) waiting() error {
 // ownsProbe reports whether this node probes the persistent instance at an address. The instances are
 // distributed over all nodes that accept requests.
 func (n *clusterNode) ownsProbe(address string) bool {
-	return n == nil || n.members.Owner(address) == n.backend.ID()
+	return n.members.Owner(address) == n.backend.ID()
 }
 
 // reassignProbes reassigns the probes whenever members change, until ctx ends.

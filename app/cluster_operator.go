@@ -11,12 +11,12 @@ import (
 )
 
 // clusterOperator implements nacre.Cluster, the operators' view of the cluster.
-type clusterOperator struct{ *Server }
+type clusterOperator struct{ *node }
 
 var _ nacre.Cluster = clusterOperator{}
 
 // ClusterState returns the state of the cluster, for tests.
-func (s *Server) ClusterState() nacre.ClusterState { return clusterOperator{s}.State() }
+func (s *node) ClusterState() nacre.ClusterState { return clusterOperator{s}.State() }
 
 // State implements nacre.Cluster.
 func (o clusterOperator) State() nacre.ClusterState {
@@ -117,7 +117,7 @@ func (o clusterOperator) find(name string) (string, error) {
 }
 
 // membership returns nil on a standalone node.
-func (s *Server) membership() ops.Membership {
+func (s *node) membership() ops.Membership {
 	if s.cluster == nil {
 		return nil
 	}

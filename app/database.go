@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io"
 	"log/slog"
 	"slices"
 	"strings"
@@ -35,41 +34,35 @@ type sqlBackend struct {
 	started time.Time
 	cluster *clusterNode // nil for a standalone server
 	product string
-	facts   func() facts.Store
 }
 
 var _ backend = (*sqlBackend)(nil)
 
-// openDatabase connects to the database and loads memory, if the database is available.
-func (s *Server) openDatabase(ctx context.Context, m *domainStates) error {
-	id, err := consensus.NodeID(s.settings.DataDir)
+// openDatabase connects to the database and loads memory, if the database is available. `n` is nil for a standalone server.
+func openDatabase(ctx context.Context, d *domains, n *clusterNode, later *callbacks) (backend, error) {
+	set, m := d.settings, d.states
+	id, err := consensus.NodeID(set.DataDir)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	dsn, _ := s.settings.DSN()
-	node, err := follow.New(ctx, follow.Config{
-		Dir: s.settings.DataDir, Node: id, DSN: dsn, Memory: sqlMemory{m, s.opts.Log}, Clock: s.opts.Clock, Log: s.opts.Log, Duties: s.Leads,
-		Timeout: s.opts.WriteTimeout, CurrentDSN: s.settings.CurrentDSN, Save: s.saveMemory, Takeover: s.settings.Takeover(),
-		Held: sqldb.Held{Config: m.configs.Get, EachConfig: m.configs.Each, Namespaces: m.namespaces.All, Users: m.users.Users, Permissions: m.users.Permissions},
+	dsn, _ := set.DSN()
+	follower, err := follow.New(ctx, follow.Config{
+		Dir: set.DataDir, Node: id, DSN: dsn, CurrentDSN: set.CurrentDSN, Takeover: set.Takeover(), Memory: sqlMemory{m, d.log},
+		Clock: d.clock, Log: d.log, Timeout: d.tuning.WriteTimeout, Duties: later.leads, Save: later.saveMemory,
+		Held: sqldb.Held{
+			Config: m.configs.Get, EachConfig: m.configs.Each, Namespaces: m.namespaces.All,
+			Users: m.users.Users, Permissions: m.users.Permissions,
+		},
 	})
 	if err != nil {
-		return dsnError(s.settings, err)
+		return nil, dsnError(set, err)
 	}
-	s.backend = &sqlBackend{node, s.opts.Clock, s.started, s.cluster, s.settings.Database().Product, s.sharedFacts}
-	return nil
-}
-
-// saveMemory writes the data in this node's memory as a backup. The storage calls it when the external database may have
-// lost changes.
-func (s *Server) saveMemory(ctx context.Context, w io.Writer) error {
-	if s.backups == nil {
-		return errors.New("this command writes no backups")
-	}
-	return s.backups.WriteRescue(ctx, w, s.readMemory)
+	d.onClose(follower.Close)
+	return &sqlBackend{Node: follower, clock: d.clock, started: d.started, cluster: n, product: set.Database().Product}, nil
 }
 
 // checkDatabase returns the findings about an external database that don't make the node unready.
-func (s *Server) checkDatabase() (found []finding.Finding) {
+func (s *store) checkDatabase() (found []finding.Finding) {
 	b, ok := s.backend.(*sqlBackend)
 	if !ok {
 		return nil
@@ -204,7 +197,7 @@ func (*sqlBackend) Removed() bool { return false }
 // WatchMembership implements members. Every node that runs on the database is a member, so a removed node that is started
 // again deletes the record of its removal.
 func (b *sqlBackend) WatchMembership(ctx context.Context, n *clusterNode) {
-	shared, removed := b.facts(), facts.Removed(b.ID())
+	shared, removed := b.cluster.facts, facts.Removed(b.ID())
 	for {
 		if shared.Has(removed) && b.Ready() == nil && shared.Delete(ctx, removed) == nil {
 			n.log.Info("removed node is running again, rejoining cluster")
@@ -235,7 +228,7 @@ func (b *sqlBackend) IsFormerMember(m cluster.Member, all []cluster.Member) bool
 		seen = b.started
 	}
 	expired := !m.Listed && clock.Since(b.clock, seen) > memberExpiry
-	return replaced || expired || b.facts().Has(facts.Removed(m.ID))
+	return replaced || expired || b.cluster.facts.Has(facts.Removed(m.ID))
 }
 
 // CanSweep implements members. An unreachable member may still write and have clients that this node doesn't
@@ -263,7 +256,7 @@ func (b *sqlBackend) Remove(ctx context.Context, id string, _ bool) error {
 	if b.cluster.olderNodes(facts.Level) != "" {
 		return nil // the member to remove may be the one that blocks the upgrade
 	}
-	return b.facts().Add(ctx, facts.Removed(id))
+	return b.cluster.facts.Add(ctx, facts.Removed(id))
 }
 
 // errNoRaft is returned for operations on the raft group, which doesn't exist with an external database.
@@ -296,7 +289,7 @@ func PlanDatabase(ctx context.Context, set settings.Settings) ([]string, error) 
 
 // bootstrapDatabaseAdmin creates the first administrator of a standalone server once it is known whether the
 // database has one.
-func (s *Server) bootstrapDatabaseAdmin(ctx context.Context, serving <-chan struct{}) error {
+func (s *store) bootstrapDatabaseAdmin(ctx context.Context, serving <-chan struct{}) error {
 	if s.cluster != nil || !s.backend.Shared() || s.backend.WaitReady(ctx) != nil {
 		return nil
 	}
@@ -305,9 +298,9 @@ func (s *Server) bootstrapDatabaseAdmin(ctx context.Context, serving <-chan stru
 		return nil
 	case <-serving:
 	}
-	password := s.opts.AdminPassword
+	password := s.adminPassword
 	if err := s.admin.CheckPassword(); err != nil {
-		s.opts.Log.Error("create administrator failed", "error", err)
+		s.log.Error("create administrator failed", "error", err)
 		password = ""
 	}
 	s.admin.Run(ctx, password)

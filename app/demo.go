@@ -14,7 +14,7 @@ import (
 // doesn't wait, and hashes the demo's random password cheaply.
 func RunDemo(ctx context.Context, s settings.Settings, log *slog.Logger, level *slog.LevelVar, now clock.Clock, record <-chan chan<- error) error {
 	return Run(ctx, s, Options{
-		Log: log, Level: level, Clock: now, ChartClock: clock.System{},
-		Record: record, IncidentDelay: 3 * time.Second, PasswordCost: passwords.MinCost,
+		Log: log, Level: level, Clock: now,
+		Tuning: Tuning{ChartClock: clock.System{}, Record: record, IncidentDelay: 3 * time.Second, PasswordCost: passwords.MinCost},
 	})
 }

@@ -21,13 +21,13 @@ func newDirectory(set settings.Settings, c clock.Clock) (*ldap.Directory, error)
 }
 
 // logDirectoryProblems logs a problem at startup if searching for users in the LDAP directory fails.
-func (s *Server) logDirectoryProblems(ctx context.Context) error {
+func (s *domains) logDirectoryProblems(ctx context.Context) error {
 	if s.directory == nil {
 		return nil
 	}
 	for _, f := range s.directory.Check(ctx, "", "") {
 		if !f.OK {
-			s.opts.Log.Warn("LDAP directory check failed, see nacre user ldap-test", "step", f.Step, "error", f.Text)
+			s.log.Warn("LDAP directory check failed, see nacre user ldap-test", "step", f.Step, "error", f.Text)
 		}
 	}
 	return nil

@@ -31,7 +31,7 @@ func diverged(b backend) error {
 	return nil
 }
 
-func (s *Server) checkDiverged() []finding.Finding {
+func (s *store) checkDiverged() []finding.Finding {
 	if diverged(s.backend) == nil {
 		return nil
 	}
@@ -44,7 +44,7 @@ func hasDiverged(report *checks.Report, id string) bool {
 
 // markOutvoted marks this node's embedded storage as diverged. It is called when most nodes have different configurations
 // than this node at the same revision.
-func (s *Server) markOutvoted(revision uint64) {
+func (s *store) markOutvoted(revision uint64) {
 	if e, ok := s.backend.(*embedded); ok {
 		e.MarkDiverged(fmt.Sprintf("its configurations differ from those of most nodes at revision %d", revision))
 	}

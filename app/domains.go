@@ -3,18 +3,19 @@ package app
 import (
 	"context"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/nacre-server/nacre/app/adminsetup"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/fuzzy"
 	"github.com/nacre-server/nacre/server/base/journal"
-	"github.com/nacre-server/nacre/server/base/process"
-	"github.com/nacre-server/nacre/server/base/secret"
+	"github.com/nacre-server/nacre/server/base/ldap"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
+	"github.com/nacre-server/nacre/server/domain/auth/tokenkeys"
 	"github.com/nacre-server/nacre/server/domain/auth/twofactor"
 	"github.com/nacre-server/nacre/server/domain/bridge"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -36,170 +37,231 @@ import (
 	"github.com/nacre-server/nacre/server/ops/events"
 	"github.com/nacre-server/nacre/server/storage"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
-	"github.com/nacre-server/nacre/server/telemetry/metrics/machine"
-	"github.com/nacre-server/nacre/web/console/signin"
 )
 
-// domainStates holds the state of all domains, with direct access to those that other parts read.
-type domainStates struct {
-	journal.Domains
-	configs    *config.State
-	namespaces *namespace.State
-	users      *auth.State
-	naming     *naming.State
-	keyring    *secret.Keyring // nil for a server that isn't running
+// domains has the services that own the server's data. They are empty, and can't write, until openStore has loaded and
+// connected them.
+type domains struct {
+	*environment
+	keys   *keys
+	states *domainStates
+	feed   *feed.Feed
+	events *events.Publisher
+
+	*configDomain
+	*registryDomain
+	*userDomain
+	namespaces *namespace.Service
+	drafts     *draft.Service
+	requests   *review.Service
+	rollouts   *rollout.Service
+	locks      *lock.Service
+	notify     *notify.Service
+	timeline   *timeline.Service
+	bridges    *bridge.Service
+	roots      *rootkey.State
 }
 
-// loader loads state from storage: *sqlite.DB or *sqldb.DB.
-type loader interface {
-	Load(ctx context.Context, visit func(journal.Change)) (storage.Loaded, error)
+// domainInputs is what the domains of a running server get from files and settings. A command on a stopped node needs none of it.
+type domainInputs struct {
+	tokenKeys func() [][]byte
+	directory *ldap.Directory // nil if there is none
+	networks  probe.Networks
 }
 
-// reload replaces the state with the current contents of the database and notifies listeners of every changed
-// key.
-func (m *domainStates) reload(ctx context.Context, from loader) error {
-	fresh := m.Empty()
-	_, err := from.Load(ctx, fresh.Load)
-	if err == nil {
-		err = m.checkKeys(fresh)
+// newDomains creates the domains of a server. The key of its access tokens may be a file in the folder.
+func newDomains(folder *lockedFolder, keys *keys, later *callbacks) (_ *domains, err error) {
+	set := folder.settings
+	var in domainInputs
+	if in.tokenKeys, err = tokenkeys.New(set, later.tokenKey); err != nil {
+		return nil, err
 	}
-	if err == nil {
-		m.Replace(fresh)
+	if in.directory, err = newDirectory(set, folder.clock); err != nil {
+		return nil, err
 	}
-	return err
+	if in.networks, err = probe.ParseNetworks(set.ProbeNetworks); err != nil {
+		return nil, err
+	}
+	d := buildDomains(keys, in, later)
+	return d, d.times.Load()
 }
 
-// checkKeys returns an error if this node lacks the keys needed to decrypt the contents of a loaded state.
-func (m *domainStates) checkKeys(loaded journal.Domains) error {
-	if err := m.keyring.Err(); err != nil {
-		return err
-	}
-	for _, d := range loaded {
-		if configs, ok := d.(*config.State); ok {
-			return configs.CheckKeys()
-		}
-	}
-	return nil
+// newStoppedDomains creates the domains for a command on a stopped node.
+func newStoppedDomains(env *environment) *domains {
+	return buildDomains(&keys{environment: env}, domainInputs{}, new(callbacks))
 }
 
-// buildDomains creates the services of all domains and returns their states.
-func (s *Server) buildDomains() *domainStates {
-	set := s.settings
-	m := &domainStates{keyring: s.encryption.ring()}
-	s.configIndex, s.machine = fuzzy.NewIndex[config.Key](fuzzy.Options{}), new(machine.Meter)
-	s.feed = feed.New(s.opts.Clock, feed.DefaultEvents)
-	s.events = events.NewPublisher(s.feed, s.nodeName)
-	s.ledger = delivery.New(delivery.Config{
-		Clock:    s.opts.Clock,
-		Item:     func(k config.Key) *config.Item { return m.configs.Get(k) },
-		Revision: func() uint64 { return m.configs.Revision() },
-		Events:   s.events.DeliveryChanged,
-		Acked:    s.observePush,
-		Stopped: func(silent []process.ID, within time.Duration) map[process.ID]bool {
-			return s.naming.Queries.Stopped(silent, within)
+// buildDomains creates the service and the state of each domain.
+func buildDomains(keys *keys, in domainInputs, later *callbacks) *domains {
+	set, now := keys.settings, keys.clock
+	changes := feed.New(now, feed.DefaultEvents)
+	publisher := events.NewPublisher(changes, later.nodeName)
+
+	registry := newRegistryDomain(keys.environment, in.networks, publisher, later)
+	configs := newConfigDomain(keys, registry.naming, changes, publisher, later)
+	namespaces, namespaceState := namespace.New(now, namespace.Options{
+		MaxCount: int64(set.MaxNamespaces), OnEvent: publisher.NamespaceChanged,
+		Used: func() []string {
+			return append(configs.configState.Namespaces(), registry.naming.Queries.Namespaces()...)
 		},
-		IsConfirmedSince: func(t time.Time) bool { return s.confirmer.IsConfirmedSince(t) },
-		ComparePolls:     func(ctx context.Context) { s.nodes.ComparePolls(ctx) },
 	})
-	stored := search.Source{
-		Get:  func(k config.Key) *config.Item { return m.configs.Get(k) },
-		Each: func(f func(config.Key, *config.Item) bool) { m.configs.Each(f) },
+	drafts, draftState := draft.New(now, draft.Options{Keyring: keys.keyring, MaxContent: int(set.MaxConfigSize)})
+	users := newUserDomain(keys, in, drafts, later)
+	requests, requestState := review.New(now, review.Options{Keys: keys.keyring, OnEvent: publisher.RequestChanged})
+	rollouts := &rollout.Service{Store: rollout.NewStore(), Retention: time.Duration(set.HistoryRetention) * 24 * time.Hour}
+	locks, lockState := lock.New(now, lock.Options{Leads: later.leads, OnEvent: publisher.LockChanged, Strong: later.strong})
+	notifications, notificationState := notify.New(now)
+	activity, bridges, roots := timeline.New(), bridge.New(), rootkey.NewState(keys.keyring)
+
+	states := &domainStates{
+		Domains: storage.InOrder(
+			bridges.State, activity.State, roots, rollouts.Store, configs.configState, namespaceState, users.userState, draftState,
+			registry.namingState, notificationState, lockState, configs.ruleState, users.tokenState, users.factorState, requestState,
+		),
+		configs: configs.configState, namespaces: namespaceState, users: users.userState, keyring: keys.keyring,
 	}
-	s.search, s.catalog = search.New(stored), ai.NewCatalog(stored.Get, stored.Each)
-	var rules *schema.State
-	s.rules, rules = schema.New(s.opts.Clock, schema.Options{
-		Contents: func(f func(*schema.Content) bool) { eachContent(m.configs, f) },
-		Content:  func(k config.Key) *schema.Content { return formalContent(m.configs, k) },
+	return &domains{
+		environment: keys.environment, keys: keys, states: states, feed: changes, events: publisher,
+		configDomain: configs, registryDomain: registry, userDomain: users,
+		namespaces: namespaces, drafts: drafts, requests: requests, rollouts: rollouts, locks: locks,
+		notify: notifications, timeline: activity, bridges: bridges, roots: roots,
+	}
+}
+
+// connect lets the domains write. Changes of configurations go to a journal of their own, which measures them.
+func (s *domains) connect(ofConfigs, ofOthers journal.Journal, contents backend) {
+	s.configs.Use(ofConfigs, contents.Queries())
+	s.namespaces.Use(ofOthers)
+	s.notify.Use(ofOthers, s.keys.keyring)
+	s.naming.Use(ofOthers)
+	s.users.Use(ofOthers)
+	s.drafts.Use(ofOthers, contents)
+	s.locks.Use(ofOthers)
+	s.rules.Use(ofOthers)
+	s.bridges.Use(ofOthers)
+	s.rollouts.Use(ofOthers)
+	s.requests.Use(ofOthers, contents)
+	s.timeline.Use(ofOthers, contents)
+}
+
+// configDomain has the configurations, and what follows their changes.
+type configDomain struct {
+	configs     *config.Service
+	configState *config.State
+	rules       *schema.Service
+	ruleState   *schema.State
+
+	ledger        *delivery.Ledger
+	configIndex   fuzzy.Index[config.Key]
+	search        *search.Index
+	catalog       *ai.Catalog
+	rewrites      config.Rewrites
+	configChanges atomic.Int64 // since the start
+}
+
+func newConfigDomain(keys *keys, registry *naming.Registry, changes *feed.Feed, publisher *events.Publisher, later *callbacks) *configDomain {
+	set := keys.settings
+	// The state reports each change to the indexes, and they read the state. So it is created last, and reached through `d`.
+	d := &configDomain{configIndex: fuzzy.NewIndex[config.Key](fuzzy.Options{})}
+	stored := search.Source{
+		Get:  func(k config.Key) *config.Item { return d.configState.Get(k) },
+		Each: func(f func(config.Key, *config.Item) bool) { d.configState.Each(f) },
+	}
+	d.ledger = delivery.New(delivery.Config{
+		Clock: keys.clock, Item: stored.Get, Revision: func() uint64 { return d.configState.Revision() },
+		Events: publisher.DeliveryChanged, Acked: keys.observePush, Stopped: registry.Queries.Stopped,
+		IsConfirmedSince: later.isConfirmedSince, ComparePolls: later.comparePolls,
 	})
-	s.configs, m.configs = config.New(s.opts.Clock, config.Options{
-		Keyring:    s.encryption.ring(),
-		MaxContent: int(set.MaxConfigSize), Retention: time.Duration(set.HistoryRetention) * 24 * time.Hour, KeptVersions: set.HistoryVersions,
+	d.search, d.catalog = search.New(stored), ai.NewCatalog(stored.Get, stored.Each)
+	d.rules, d.ruleState = schema.New(keys.clock, schema.Options{
+		Contents: func(f func(*schema.Content) bool) { eachContent(d.configState, f) },
+		Content:  func(k config.Key) *schema.Content { return formalContent(d.configState, k) },
+	})
+	d.configs, d.configState = config.New(keys.clock, config.Options{
+		Keyring: keys.keyring, MaxContent: int(set.MaxConfigSize),
+		Retention: time.Duration(set.HistoryRetention) * 24 * time.Hour, KeptVersions: set.HistoryVersions,
 		Quota: config.Quota{
 			Check: set.CapacityCheck, Cluster: int64(set.QuotaCluster), Group: int64(set.QuotaGroup),
 			Namespace: int64(set.QuotaNamespace), MaxSize: set.QuotaMaxSize,
 		},
-		Secrets: secretRules(set.SecretKeys, s.opts.Log),
-		Changed: []func(config.Key, *config.Item, *config.Item){s.ledger.Changed, config.OnExistenceChange(s.configIndex.Changed)},
+		Secrets: secretRules(set.SecretKeys, keys.log),
+		Changed: []func(config.Key, *config.Item, *config.Item){d.ledger.Changed, config.OnExistenceChange(d.configIndex.Changed)},
 		Stored: func(k config.Key, before, after *config.Item) {
-			s.search.Changed(k, before, after)
-			s.catalog.Changed(k)
-			s.rewrites.Changed(k, before, after)
-			s.configChanges.Add(1)
+			d.search.Changed(k, before, after)
+			d.catalog.Changed(k)
+			d.rewrites.Changed(k, before, after)
+			d.configChanges.Add(1)
 		},
-		OnEvent: s.events.ConfigChanged, OnUnrecorded: s.feed.AppendUnrecorded, OnReplace: s.feed.Reset,
+		OnEvent: publisher.ConfigChanged, OnUnrecorded: changes.AppendUnrecorded, OnReplace: changes.Reset,
 	})
-	s.namespaces, m.namespaces = namespace.New(s.opts.Clock, namespace.Options{
-		MaxCount: int64(set.MaxNamespaces), OnEvent: s.events.NamespaceChanged,
-		Used: func() []string { return append(m.configs.Namespaces(), s.naming.Queries.Namespaces()...) },
-	})
-	s.naming, m.naming = naming.New(naming.Config{
+	return d
+}
+
+// registryDomain has the services and their instances, and the checks of their health.
+type registryDomain struct {
+	naming      *naming.Registry
+	namingState *naming.State
+	times       *reftime.File
+	networks    probe.Networks
+	probes      *probe.Runner
+	// Rollouts and incidents ask applications separately, so that neither can delay the other.
+	rolloutChecks, incidentChecks *probe.Apps
+}
+
+func newRegistryDomain(env *environment, networks probe.Networks, publisher *events.Publisher, later *callbacks) *registryDomain {
+	set := env.settings
+	// The registry tells the probes what to check, and they report to it. So they are created last, and reached through `d`.
+	d := &registryDomain{networks: networks}
+	d.naming, d.namingState = naming.New(naming.Config{
 		MaxInstances: int64(set.MaxInstances), MaxPerService: int64(set.MaxInstancesPerService), MaxServices: int64(set.MaxServices),
 		MaxPublished: set.MaxServicesPerClient, MaxSubscriptions: int64(set.MaxSubscriptions), MaxSubscribed: set.MaxSubscriptionsPerClient,
-		MaxMetadata: set.MaxMetadata, Clock: s.opts.Clock, Events: s.events.NamingChanged,
-		Hold: set.InstanceHold, Log: s.opts.Log, BeatGrace: s.opts.BeatGrace,
-		Probe:             s.probeInstance,
-		AdmitsClients:     s.admitsClients,
-		IsMemberSilent:    s.isMemberSilent,
-		OtherNodes:        func(ctx context.Context) []naming.Silence { return s.nodes.OtherSilences(ctx) },
-		Strong:            func(ctx context.Context) error { return s.confirmer.Strong(ctx) },
-		IsCurrent:         func() bool { return s.backend != nil && s.backend.AppliesPromptly() },
-		PersistentChanged: func(before, after *naming.Persistent) { s.probes.Changed(before, after) },
-		ClusterChanged:    func(k naming.Key, cluster string) { s.probes.ClusterChanged(k, cluster) },
+		MaxMetadata: set.MaxMetadata, Clock: env.clock, Log: env.log, Events: publisher.NamingChanged,
+		Hold: set.InstanceHold, BeatGrace: env.tuning.BeatGrace, Probe: d.probeInstance,
+		AdmitsClients: later.admitsClients, IsMemberSilent: later.isMemberSilent, OtherNodes: later.otherSilences,
+		Strong: later.strong, IsCurrent: later.appliesPromptly,
+		PersistentChanged: func(before, after *naming.Persistent) { d.probes.Changed(before, after) },
+		ClusterChanged:    func(k naming.Key, cluster string) { d.probes.ClusterChanged(k, cluster) },
 	})
-	s.times = reftime.New(set.DataDir, s.naming, s.opts.Log)
-	checks := probe.AppsConfig{Networks: s.networks, Endpoints: set.HealthRequests, QueryURL: set.HealthQueryURL, Query: set.HealthQuery}
-	checks.Known = new(probe.Endpoints)
-	checks.Clock = s.opts.Clock
-	s.rolloutChecks = probe.NewApps(checks)
-	s.incidentChecks = probe.NewApps(checks)
-	s.probes = probe.NewRunner(s.naming, m.naming.Cluster, s.cluster.ownsProbe, s.networks)
+	d.times = reftime.New(set.DataDir, d.naming, env.log)
+	checks := probe.AppsConfig{
+		Networks: networks, Endpoints: set.HealthRequests, QueryURL: set.HealthQueryURL, Query: set.HealthQuery,
+		Known: new(probe.Endpoints), Clock: env.clock,
+	}
+	d.rolloutChecks, d.incidentChecks = probe.NewApps(checks), probe.NewApps(checks)
+	d.probes = probe.NewRunner(d.naming, d.namingState.Cluster, later.ownsProbe, networks)
+	return d
+}
+
+// userDomain has the users, and their ways to log in.
+type userDomain struct {
+	users       *auth.Service
+	userState   *auth.State
+	tokenState  *apitoken.State
+	factorState *twofactor.State
+	directory   *ldap.Directory // nil if there is none
+}
+
+func newUserDomain(keys *keys, in domainInputs, drafts *draft.Service, later *callbacks) *userDomain {
+	set := keys.settings
 	nacosKey, _ := set.NacosKey() // tokenkeys.New already reported any error
 	tokens, factors := apitoken.NewState(), twofactor.NewState()
-	s.users, m.users = auth.New(loginClock{s}, auth.Options{
-		SessionIdle: set.ConsoleSessionIdle, TwoFactor: set.TwoFactor, TokenKeys: s.tokenKeys, NacosKey: nacosKey, Directory: s.directory, Log: s.opts.Log,
-		Refused:      func(code fault.Code) { s.metrics.Refused(string(code)).Inc() },
-		Denied:       s.recordAction,
-		NetworkUsers: set.UsersByNetwork(),
-		CatchUp:      s.catchUpForLogins(),
-		DropDrafts:   func(ctx context.Context, user string) error { return s.drafts.DropAll(ctx, user) },
-		Tokens:       tokens, Factors: factors, Keyring: s.encryption.ring(), PasswordCost: s.opts.PasswordCost,
-		SetUpKey: adminsetup.LinkKey(set, func() string {
-			if s.backend == nil {
-				return ""
-			}
-			return s.backend.ClusterID()
-		}),
-	})
-	s.admin = adminsetup.New(adminsetup.Config{
-		Password: s.opts.AdminPassword, DataDir: set.DataDir, Users: s.users, Log: s.opts.Log,
-		NeedsQuorum: set.Mode == settings.ModeCluster && !set.External(),
-		URL:         func(token string) string { return s.consoleURL() + signin.SetUpPath(token) },
-		Address:     s.Addr,
-	})
-	s.nodes = s.clusterQueries()
-	var drafts *draft.State
-	s.drafts, drafts = draft.New(s.opts.Clock, draft.Options{Keyring: s.encryption.ring(), MaxContent: int(set.MaxConfigSize)})
-	var locks *lock.State
-	s.locks, locks = lock.New(s.opts.Clock, lock.Options{Leads: s.Leads, OnEvent: s.events.LockChanged, Strong: func(ctx context.Context) error { return s.confirmer.Strong(ctx) }})
-	roots := rootkey.NewState(s.encryption.ring())
-	if s.encryption != nil {
-		s.encryption.roots = roots
+	options := auth.Options{
+		SessionIdle: set.ConsoleSessionIdle, TwoFactor: set.TwoFactor, NetworkUsers: set.UsersByNetwork(),
+		TokenKeys: in.tokenKeys, NacosKey: nacosKey, Directory: in.directory, SetUpKey: adminsetup.LinkKey(set, later.clusterID),
+		Tokens: tokens, Factors: factors, Keyring: keys.keyring, PasswordCost: keys.tuning.PasswordCost, Log: keys.log,
+		Refused: func(code fault.Code) { keys.metrics.Refused(string(code)).Inc() },
+		Denied:  later.recordAction, DropDrafts: drafts.DropAll,
 	}
-	var notifications *notify.State
-	s.notify, notifications = notify.New(s.opts.Clock)
-	var requests *review.State
-	s.requests, requests = review.New(s.opts.Clock, review.Options{Keys: m.keyring, OnEvent: s.events.RequestChanged})
-	s.rollouts = &rollout.Service{Store: rollout.NewStore(), Retention: time.Duration(set.HistoryRetention) * 24 * time.Hour}
-	s.timeline = timeline.New()
-	s.bridges = bridge.New()
-	m.Domains = storage.InOrder(s.bridges.State, s.timeline.State, roots, s.rollouts.Store, m.configs, m.namespaces, m.users, drafts, m.naming, notifications, locks, rules, tokens, factors, requests)
-	s.state = m.Domains
-	return m
+	if set.Mode == settings.ModeCluster || set.External() { // a single server with embedded storage always has the latest users
+		options.CatchUp = later.awaitConfirmation
+	}
+	users, state := auth.New(loginClock{keys.clock, later}, options)
+	return &userDomain{users: users, userState: state, tokenState: tokens, factorState: factors, directory: in.directory}
 }
 
 // probeInstance tests whether an instance accepts connections.
-func (s *Server) probeInstance(ctx context.Context, address string) naming.Answer {
-	switch answers, known, refused := s.networks.Reaches(ctx, address); {
+func (d *registryDomain) probeInstance(ctx context.Context, address string) naming.Answer {
+	switch answers, known, refused := d.networks.Reaches(ctx, address); {
 	case answers:
 		return naming.Accepts
 	case refused:

@@ -15,7 +15,7 @@ const methodHadLeader = "election/had-leader"
 
 // isElecting reports whether the cluster is in an election: this node reaches a quorum, and no node that answers has had a working
 // leader since `since`, a time of clock.Mono. Nodes of earlier releases don't answer, so they count as unreachable.
-func (s *Server) isElecting(ctx context.Context, since time.Time) bool {
+func (s *node) isElecting(ctx context.Context, since time.Time) bool {
 	if s.backend.Database() != nil || s.backend.Removed() {
 		return false
 	}
@@ -32,7 +32,7 @@ func (s *Server) isElecting(ctx context.Context, since time.Time) bool {
 }
 
 // isPeerConfirmed implements serving.Config.PeerConfirmed.
-func (s *Server) isPeerConfirmed(ctx context.Context, since time.Time) bool {
+func (s *store) isPeerConfirmed(ctx context.Context, since time.Time) bool {
 	ctx, cancel := context.WithTimeout(ctx, broadcastTimeout)
 	defer cancel()
 	question, _ := json.Marshal(clock.Mono().Sub(since)) // encoding a number can't fail
@@ -42,7 +42,7 @@ func (s *Server) isPeerConfirmed(ctx context.Context, since time.Time) bool {
 	})
 }
 
-func (s *Server) handleHadLeader(_ context.Context, _ string, question []byte) ([]byte, error) {
+func (s *node) handleHadLeader(_ context.Context, _ string, question []byte) ([]byte, error) {
 	var within time.Duration
 	if err := json.Unmarshal(question, &within); err != nil {
 		return nil, err

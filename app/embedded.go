@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/nacre-server/nacre/app/adminsetup"
 	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
@@ -40,39 +41,46 @@ type embedded struct {
 
 var _ backend = (*embedded)(nil)
 
-// openEmbedded opens the database in the data folder, loads it into memory and opens the log.
-func (s *Server) openEmbedded(ctx context.Context, m *domainStates) error {
-	image, err := sqlite.Open(ctx, sqlite.Config{Path: filepath.Join(s.settings.DataDir, databaseFile), Log: s.opts.Log})
+// databaseFile is the file name of the database in the data folder.
+const databaseFile = "nacre.db"
+
+// openEmbedded opens the database in the data folder, loads it into memory and opens the log. `raft` is nil for a
+// standalone server.
+func openEmbedded(ctx context.Context, f *lockedFolder, m *domainStates, admin *adminsetup.Setup, raft *consensus.Cluster) (backend, error) {
+	set, tuning := f.settings, f.tuning
+	image, err := sqlite.Open(ctx, sqlite.Config{Path: filepath.Join(set.DataDir, databaseFile), Log: f.log})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	e := &embedded{database: image, folder: s.folder, log: s.opts.Log, size: s.settings.ClusterSize, readyTimeout: s.opts.ReadyTimeout, clustered: s.cluster != nil}
-	s.backend = e
+	e := &embedded{
+		database: image, folder: f.folder, log: f.log, size: set.ClusterSize, readyTimeout: tuning.ReadyTimeout, clustered: raft != nil,
+	}
+	f.onClose(e.Close)
 	if _, err = image.Load(ctx, m.Load); err != nil {
-		return err
+		return nil, err
 	}
 	if err = m.checkKeys(m.Domains); err != nil {
-		return err
+		return nil, err
 	}
-	if err = s.admin.CheckPassword(); err != nil {
-		return err
+	if err = admin.CheckPassword(); err != nil {
+		return nil, err
 	}
 	e.Node, err = consensus.New(consensus.Config{
-		Dir: s.settings.DataDir, Lock: s.lock, Database: image, Applier: m,
+		Dir: set.DataDir, Lock: f.lock, Database: image, Applier: m, Cluster: raft,
 		Reload: func() error { return m.reload(context.Background(), image) },
-		Clock:  s.opts.Clock, Logger: s.opts.Log, Fatal: s.opts.Fatal, OnFsync: s.observeFsync, Cluster: s.cluster.raftCluster(s.folder.Lost),
-		EnqueueTimeout: s.opts.WriteTimeout, ConfirmTimeout: s.opts.WriteTimeout, HeartbeatTimeout: s.opts.HeartbeatTimeout,
-		SnapshotEntries: s.opts.SnapshotEntries, OnApplied: m.configs.ReachedIndex,
+		Clock:  f.clock, Logger: f.log, Fatal: tuning.Fatal, OnFsync: f.observeFsync, OnApplied: m.configs.ReachedIndex,
+		EnqueueTimeout: tuning.WriteTimeout, ConfirmTimeout: tuning.WriteTimeout, HeartbeatTimeout: tuning.HeartbeatTimeout,
+		SnapshotEntries: tuning.SnapshotEntries,
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	e.hadState = e.AppliedIndex() > 0
 	if e.clustered {
 		// In a cluster, Run checks for an outdated data folder later, when it can ask the other nodes.
-		return nil
+		return e, nil
 	}
-	return e.CheckStart(ctx)
+	return e, e.CheckStart(ctx)
 }
 
 // Close implements backend.
@@ -91,7 +99,7 @@ func (e *embedded) Close() error {
 
 // checkStart returns an error if other nodes know that this node's embedded storage is an outdated copy, such as a data
 // folder that was restored from a disk snapshot.
-func (s *Server) checkStart(ctx context.Context) error {
+func (s *store) checkStart(ctx context.Context) error {
 	if e, ok := s.backend.(*embedded); ok {
 		return e.CheckStart(ctx)
 	}
@@ -170,7 +178,7 @@ func (e *embedded) Loading() error {
 }
 
 // AppliesPromptly implements backend.
-func (e *embedded) AppliesPromptly() bool { return e.Node != nil && e.Ready() == nil }
+func (e *embedded) AppliesPromptly() bool { return e.Ready() == nil }
 
 // Written implements backend.
 func (e *embedded) Written() (index, behind uint64) {
@@ -220,14 +228,6 @@ func (*embedded) CanSweep() bool { return true }
 
 // Role implements members.
 func (*embedded) Role() string { return "none" }
-
-// storage returns the storage type as reported by the APIs.
-func (s *Server) storage() string {
-	if s.settings.External() {
-		return s.settings.Storage
-	}
-	return "embedded"
-}
 
 // raftTransport carries raft's connections over package link.
 type raftTransport struct {

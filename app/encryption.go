@@ -3,9 +3,7 @@ package app
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
 	"sync"
@@ -18,7 +16,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/secret"
-	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/domain/rootkey"
 	"github.com/nacre-server/nacre/server/domain/rootkey/rootkeypb"
 )
@@ -26,15 +23,9 @@ import (
 // encryption manages this node's keys for encrypting stored contents. It also encrypts contents that are still
 // unencrypted.
 type encryption struct {
-	server  *Server
-	keyring *secret.Keyring
-	roots   *rootkey.State
-	journal journal.Journal
-	log     *slog.Logger
-
-	// source is what the source of the master keys gave last. fromFile means that it is a regular file.
-	source   atomic.Pointer[masterSource]
-	fromFile bool
+	*keys
+	node  *node
+	roots *rootkey.State
 
 	// beganEmpty is set if the history had no row when this process created the first root key, so that none is in clear.
 	beganEmpty atomic.Bool
@@ -65,82 +56,29 @@ const (
 	rootAttempts = 5
 )
 
-// openEncryption reads the master keys.
-func (s *Server) openEncryption(ctx context.Context) (*encryption, error) {
-	e := &encryption{server: s, log: s.opts.Log}
-	masters, err := e.awaitMasters(ctx)
-	if err != nil {
-		return nil, err
-	}
-	e.source.Store(&masterSource{masters: masters})
-	e.fromFile = isRegular(s.settings.MasterKeyFile)
-	e.keyring = secret.NewKeyring(masters...)
+// newEncryption also lets the keyring create the first root key, and fetch newer root keys from other nodes.
+func newEncryption(n *node) *encryption {
+	e := &encryption{keys: n.keys, node: n, roots: n.roots}
 	e.keyring.Activate = func(ctx context.Context) error { return e.activate(ctx, false) }
 	e.keyring.Newer = e.newerRoot
-	e.keyring.Damaged = func(name string, err error) {
-		if e.keyring.Err() == nil { // otherwise, the server stops with this error
-			e.log.Error("decrypting a configuration failed", "config", name, "error", err)
-		}
-	}
-	return e, nil
-}
-
-// maxKeyWait limits the backoff between the runs of master-key-command at the start.
-const maxKeyWait = 15 * time.Second
-
-// awaitMasters reads the master keys. If master-key-command fails, it is retried until ctx ends, because the key store may
-// still be starting. A program that is missing or not executable isn't retried.
-func (e *encryption) awaitMasters(ctx context.Context) ([]*secret.Master, error) {
-	for wait := time.Second / 2; ; wait = min(2*wait, maxKeyWait) {
-		masters, err := e.masters(ctx)
-		if err == nil || e.server.settings.MasterKeyCommand == "" || errors.Is(err, settings.ErrNotRunnable) {
-			return masters, err
-		}
-		e.log.Warn("waiting for the master key", "error", err, "retry_in", wait)
-		select {
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		case <-time.After(wait):
-		}
-	}
-}
-
-// ring returns the keyring, nil for a server that isn't running.
-func (e *encryption) ring() *secret.Keyring {
-	if e == nil {
-		return nil
-	}
-	return e.keyring
-}
-
-// masters reads the master keys from their source.
-func (e *encryption) masters(ctx context.Context) ([]*secret.Master, error) {
-	text, source, err := e.server.settings.MasterKeys(ctx)
-	if err != nil || text == "" && e.server.settings.MasterKeyFile+e.server.settings.MasterKeyCommand == "" {
-		return nil, err
-	}
-	masters, err := secret.ParseMasters(text)
-	if err != nil {
-		return nil, &settings.Error{Setting: source, Want: "must have a master key: " + err.Error()}
-	}
-	return masters, nil
+	return e
 }
 
 // masterIDs returns the IDs of the master keys. If `again` is true, it reloads the keys first. A key that the stored data
 // needs stays loaded even if the source has lost it, but isn't in that result.
-func (e *encryption) masterIDs(ctx context.Context, again bool) ([]string, error) {
+func (s *store) masterIDs(ctx context.Context, again bool) ([]string, error) {
 	if !again {
-		return e.keyring.MasterIDs(), nil
+		return s.keys.keyring.MasterIDs(), nil
 	}
-	source := e.readSource(ctx)
+	source := s.keys.readSource(ctx)
 	if source.err != nil {
 		return nil, fault.Wrap(fault.Unavailable, source.err, "%s", source.err.Error())
 	}
 	var inUse, ids []string
-	for _, root := range e.roots.All() {
+	for _, root := range s.roots.All() {
 		inUse = append(inUse, root.Master)
 	}
-	e.keyring.ReloadMasters(source.masters, inUse)
+	s.keys.keyring.ReloadMasters(source.masters, inUse)
 	for _, m := range source.masters {
 		ids = append(ids, m.ID)
 	}
@@ -149,20 +87,20 @@ func (e *encryption) masterIDs(ctx context.Context, again bool) ([]string, error
 
 // rootKeys returns the root keys in their stored form. If `synced` is true, it first waits until they are durable
 // in the database.
-func (e *encryption) rootKeys(ctx context.Context, synced bool) ([]*secret.Root, error) {
+func (s *store) rootKeys(ctx context.Context, synced bool) ([]*secret.Root, error) {
 	// Catch up first. Otherwise, the list could include a rotation that is still being applied, which Sync doesn't
 	// wait for.
 	if synced {
-		if err := e.server.backend.Strong(ctx); err != nil {
+		if err := s.backend.Strong(ctx); err != nil {
 			return nil, err
 		}
 	}
 	var list []*secret.Root
-	for _, r := range e.roots.All() {
+	for _, r := range s.roots.All() {
 		list = append(list, r.Root())
 	}
 	if synced {
-		return list, e.server.backend.Sync(ctx)
+		return list, s.backend.Sync(ctx)
 	}
 	return list, nil
 }
@@ -171,7 +109,7 @@ func (e *encryption) rootKeys(ctx context.Context, synced bool) ([]*secret.Root,
 // node needs this: it may replay the log from the beginning, but has only the current master key. newerRoot blocks
 // until a node answers, for a limited time.
 func (e *encryption) newerRoot(id string) (found *secret.Root) {
-	if e.server.nodes.Others == nil { // a standalone server, or still loading the database
+	if e.node.cluster == nil {
 		return nil
 	}
 	own := e.keyring.MasterIDs()
@@ -179,7 +117,7 @@ func (e *encryption) newerRoot(id string) (found *secret.Root) {
 		if attempt > 0 {
 			<-time.After(time.Second) // the node may not have found the others yet
 		}
-		for _, a := range e.server.nodes.RootKeys(context.Background(), false) {
+		for _, a := range e.node.nodes.RootKeys(context.Background(), false) {
 			for _, r := range a.Value {
 				if a.Local || r.ID != id {
 					continue
@@ -201,7 +139,7 @@ func (e *encryption) newerRoot(id string) (found *secret.Root) {
 func (e *encryption) missingOn(ctx context.Context, again bool) string {
 	var missing []string
 	key := ""
-	for _, a := range e.server.nodes.MasterKeys(ctx, again) {
+	for _, a := range e.node.nodes.MasterKeys(ctx, again) {
 		switch {
 		case a.Err != nil:
 			missing = append(missing, fmt.Sprintf("%s (%s)", cmp.Or(a.Name, a.ID), fault.TextOf(a.Err)))
@@ -229,8 +167,8 @@ func (e *encryption) activate(ctx context.Context, retry bool) error {
 	if e.keyring.Active() || before != "" && !retry {
 		return nil
 	}
-	if e.fromFile && e.server.cluster == nil {
-		_, _ = e.masterIDs(ctx, true) // the key may have been replaced since the start; check reports an unreadable file
+	if e.fromFile && e.node.cluster == nil {
+		_, _ = e.node.masterIDs(ctx, true) // the key may have been replaced since the start; check reports an unreadable file
 	}
 	blocked := e.whyBlocked(ctx)
 	if blocked != before {
@@ -239,7 +177,7 @@ func (e *encryption) activate(ctx context.Context, retry bool) error {
 			e.log.Warn("storing contents in clear until all nodes can decrypt them", "why", blocked)
 		}
 	}
-	r := e.keyring.NewRoot(clock.Millis(e.server.opts.Clock))
+	r := e.keyring.NewRoot(clock.Millis(e.node.clock))
 	if blocked != "" || r == nil {
 		return nil
 	}
@@ -253,7 +191,7 @@ func (e *encryption) activate(ctx context.Context, retry bool) error {
 
 // whyBlocked asks all nodes, and returns why the first root key can't be created now, or "".
 func (e *encryption) whyBlocked(ctx context.Context) string {
-	if older := e.server.cluster.olderNodes(journal.LevelOf(proto.MessageName(&rootkeypb.Create{}))); older != "" {
+	if older := e.node.topology.olderNodes(journal.LevelOf(proto.MessageName(&rootkeypb.Create{}))); older != "" {
 		return "older version on " + older
 	}
 	if missing := e.missingOn(ctx, false); missing != "" {
@@ -288,7 +226,7 @@ func (e *encryption) run(ctx context.Context) error {
 			wait = sealRetry
 		} else if !e.keyring.Active() && len(e.keyring.MasterIDs()) > 0 {
 			wait = sealRetry
-			if e.server.emptyGuard.Err() != nil && !e.server.emptyGuard.IsWaiting() {
+			if e.node.emptyGuard.Err() != nil && !e.node.emptyGuard.IsWaiting() {
 				wait = startRetry
 			}
 		}
@@ -316,15 +254,15 @@ func (e *encryption) sealStored(ctx context.Context) error {
 	e.mu.Lock()
 	from := max(e.history, root.History)
 	e.mu.Unlock()
-	upTo, err := e.server.configs.SealStored(ctx, from)
+	upTo, err := e.node.configs.SealStored(ctx, from)
 	e.mu.Lock()
 	e.history = max(e.history, upTo)
 	e.mu.Unlock()
 	if err == nil && root.History == 0 {
-		err = e.server.drafts.SealStored(ctx)
+		err = e.node.drafts.SealStored(ctx)
 	}
 	if err == nil {
-		err = cmp.Or(e.server.requests.SealStored(ctx), e.server.users.TwoFactor.SealStored(ctx))
+		err = cmp.Or(e.node.requests.SealStored(ctx), e.node.users.TwoFactor.SealStored(ctx))
 	}
 	if err != nil || root.History > 0 && upTo < root.History+historyStep {
 		return err
@@ -337,5 +275,5 @@ func (e *encryption) sealStored(ctx context.Context) error {
 }
 
 func (e *encryption) submit(ctx context.Context, kind journal.Kind, m proto.Message) (rootkey.Outcome, error) {
-	return journal.SubmitMessage[rootkey.Outcome](ctx, e.journal, rootTimeout, kind, m)
+	return journal.SubmitMessage[rootkey.Outcome](ctx, e.node.journal, rootTimeout, kind, m)
 }

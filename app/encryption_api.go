@@ -18,7 +18,7 @@ import (
 // Status implements ops.Encryption.
 func (e *encryption) Status() secret.Status {
 	s := secret.Status{Enabled: e.keyring.Active()}
-	s.Encrypted, s.Total = e.server.configs.SealedCount()
+	s.Encrypted, s.Total = e.node.configs.SealedCount()
 	if all := e.roots.All(); len(all) > 0 {
 		s.MasterKey, s.History = all[0].Master, all[0].History > 0 || e.beganEmpty.Load()
 	} else if ids := e.keyring.MasterIDs(); len(ids) > 0 && e.canPostpone() {
@@ -44,7 +44,7 @@ func (e *encryption) Rotate(ctx context.Context, by journal.Actor) (secret.Statu
 	m := &rootkeypb.Rotate{Actor: &rootkeypb.Actor{User: by.User, Ip: by.IP}}
 	all := e.roots.All()
 	// A single root key may have been through a rotation by a version that kept it in use, so replace it in any case.
-	due := len(all) == 1 && e.server.cluster.olderNodes(journal.LevelOf("nacre.rootkey.Rotate.fresh")) == ""
+	due := len(all) == 1 && e.node.topology.olderNodes(journal.LevelOf("nacre.rootkey.Rotate.fresh")) == ""
 	for _, r := range all {
 		wrapped, err := e.keyring.Rewrap(r.Root())
 		if err != nil {
@@ -52,7 +52,7 @@ func (e *encryption) Rotate(ctx context.Context, by journal.Actor) (secret.Statu
 		}
 		m.Roots, due = append(m.Roots, rootPB(wrapped)), due || wrapped.Master != r.Master
 	}
-	if fresh := e.keyring.NewRoot(clock.Millis(e.server.opts.Clock)); due && fresh != nil {
+	if fresh := e.keyring.NewRoot(clock.Millis(e.node.clock)); due && fresh != nil {
 		m.Fresh = rootPB(fresh)
 		if _, err := e.submit(ctx, rootkey.KindRotate, m); err != nil {
 			return e.Status(), err
@@ -73,7 +73,7 @@ func (e *encryption) confirmRotation(ctx context.Context, master string) error {
 	defer cancel()
 	for {
 		var missing []string
-		for _, a := range e.server.nodes.RootKeys(ctx, true) {
+		for _, a := range e.node.nodes.RootKeys(ctx, true) {
 			if a.Err != nil || slices.ContainsFunc(a.Value, func(r *secret.Root) bool { return r.Master != master }) {
 				missing = append(missing, cmp.Or(a.Name, a.ID, "this node"))
 			}

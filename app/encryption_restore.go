@@ -18,12 +18,12 @@ func (e *encryption) canPostpone() bool {
 	if e.keyring.Active() || e.waiting() != "" {
 		return false
 	}
-	return (e.server.cluster == nil || e.server.emptyGuard.Err() != nil) && e.server.isEmpty()
+	return (e.node.cluster == nil || e.node.emptyGuard.Err() != nil) && e.node.isEmpty()
 }
 
 // hasNoHistory reports whether the history is known to be empty. It keeps the contents of a server whose files were all deleted.
 func (e *encryption) hasNoHistory(ctx context.Context) bool {
-	_, newest, err := e.server.configs.Queries.HistoryAge(ctx)
+	_, newest, err := e.node.configs.Queries.HistoryAge(ctx)
 	return err == nil && newest == 0
 }
 
@@ -40,7 +40,7 @@ func (e *encryption) learnRoot(ctx context.Context, r *secret.Root) error {
 	}
 	if e.canReload() {
 		e.activating.Lock() // the first root key must not be created with a master key that is being dropped
-		e.server.nodes.MasterKeys(ctx, true)
+		e.node.nodes.MasterKeys(ctx, true)
 		e.activating.Unlock()
 		if err := e.source.Load().err; err != nil {
 			return missingKey(r, "but the server can't read its own: %v. Correct that, and try again", err)
@@ -50,7 +50,7 @@ func (e *encryption) learnRoot(ctx context.Context, r *secret.Root) error {
 }
 
 // canReload reports whether the master keys can change without a restart.
-func (e *encryption) canReload() bool { return e.fromFile || e.server.settings.MasterKeyCommand != "" }
+func (e *encryption) canReload() bool { return e.fromFile || e.node.settings.MasterKeyCommand != "" }
 
 // checkRoot returns a fault with advice if the contents of a backup can't be decrypted, or would be stored in clear because
 // not all nodes are known to have the key.
@@ -71,13 +71,13 @@ func (e *encryption) checkRoot(ctx context.Context, r *secret.Root) error {
 
 // adviseKey returns the fault for a backup whose master key this server lacks.
 func (e *encryption) adviseKey(r *secret.Root) error {
-	set := e.server.settings
+	set := e.node.settings
 	place := cmp.Or(set.MasterKeyFile, "NACRE_MASTER_KEY")
 	if set.MasterKeyCommand != "" {
 		place = "the output of master-key-command"
 	}
 	nodes, restart := "", ", restart the server,"
-	if e.server.cluster != nil {
+	if e.node.cluster != nil {
 		nodes, restart = " on each node", ", restart the nodes,"
 	}
 	own := e.keyring.MasterIDs()

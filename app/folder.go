@@ -21,19 +21,52 @@ import (
 	"github.com/nacre-server/nacre/server/base/setuplink"
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/storage/consensus"
+	"github.com/nacre-server/nacre/web/forwarded"
 )
 
-// openFolder locks the data folder, and checks that it has the data of the configured storage.
-func (s *Server) openFolder() (err error) {
-	if s.lock, err = consensus.LockDir(s.settings.DataDir); err != nil {
-		return err
-	}
-	setuplink.Remove(s.settings.DataDir) // a server that was killed leaves it behind
-	if s.folder, err = datadir.Open(s.settings.DataDir, s.settings.Storage, s.opts.Log); err != nil {
-		return err
-	}
-	return ensureTempDir(s.settings.DataDir)
+// lockedFolder is the data folder, which no other process can use meanwhile.
+type lockedFolder struct {
+	*environment
+	lock   *consensus.Lock
+	folder *datadir.Folder
+	proxy  *forwarded.Watch
 }
+
+// lockFolder locks the data folder, and checks that it has the data of the configured storage. The folder's past also
+// decides whether logins are required; see decideLogins.
+func lockFolder(ctx context.Context, env *environment) (*lockedFolder, error) {
+	dir := env.settings.DataDir
+	if err := env.resetIfUnused(ctx); err != nil {
+		return nil, err
+	}
+	lock, err := env.lockDataDir()
+	if err != nil {
+		return nil, err
+	}
+	setuplink.Remove(dir) // a server that was killed leaves it behind
+	folder, err := datadir.Open(dir, env.settings.Storage, env.log)
+	if err != nil {
+		return nil, err
+	}
+	env.onClose(folder.Close)
+	if err := ensureTempDir(dir); err != nil {
+		return nil, folder.Explain(err)
+	}
+	return &lockedFolder{environment: env, lock: lock, folder: folder, proxy: env.decideLogins(folder)}, nil
+}
+
+// lockDataDir locks the data folder until the server is closed.
+func (s *environment) lockDataDir() (*consensus.Lock, error) {
+	lock, err := consensus.LockDir(s.settings.DataDir)
+	if err != nil {
+		return nil, err
+	}
+	s.onClose(lock.Unlock)
+	return lock, nil
+}
+
+// explain adds the cause to an error of the start if the disk is full.
+func (f *lockedFolder) explain(err error) error { return f.folder.Explain(err) }
 
 // ensureTempDir ensures that there is a writable temporary folder for data that doesn't fit into memory, such
 // as large uploads. Containers may have no writable folder outside the data folder.
@@ -53,7 +86,7 @@ func ensureTempDir(dataDir string) error {
 type guardedCommitter struct {
 	journal.Committer
 	folder      *datadir.Folder
-	cluster     *clusterNode
+	topology    topology
 	checkWrites func() error
 }
 
@@ -62,7 +95,7 @@ func (g guardedCommitter) Commit(ctx context.Context, group []journal.Command) (
 	if err := g.folder.Check(); err != nil {
 		return nil, fault.New(fault.Unavailable, "nothing was written: %s", fault.TextOf(err))
 	}
-	if err := cmp.Or(g.cluster.conflict(), g.checkWrites()); err != nil {
+	if err := cmp.Or(g.topology.conflict(), g.checkWrites()); err != nil {
 		return nil, fault.New(fault.Unavailable, "nothing was written: %s", fault.TextOf(err))
 	}
 	return g.Committer.Commit(ctx, group)
@@ -72,7 +105,7 @@ func (g guardedCommitter) Commit(ctx context.Context, group []journal.Command) (
 const folderInterval = time.Second
 
 // watchFolder checks the data folder until ctx ends.
-func (s *Server) watchFolder(ctx context.Context) error {
+func (s *node) watchFolder(ctx context.Context) error {
 	for release := releaseOf(s.settings); ; {
 		ready := ""
 		facts := s.facts()
@@ -96,7 +129,7 @@ func (s *Server) watchFolder(ctx context.Context) error {
 
 // handOverLeadership makes a ready node the raft leader, if this node leads. If no node is ready, for example
 // because all share the full disk, this node stays the leader, so that backups remain possible.
-func (s *Server) handOverLeadership(ctx context.Context) {
+func (s *node) handOverLeadership(ctx context.Context) {
 	if s.cluster == nil || !s.Leads() || len(s.backend.Voters()) < 2 {
 		return
 	}

@@ -16,7 +16,7 @@ func TestAddressOfAllInterfacesIsShownWithTheHost(t *testing.T) {
 		{"0.0.0.0:9848", "fd00::1", "[fd00::1]:9848"},
 		{"127.0.0.1:8848", "10.0.0.1", "127.0.0.1:8848"},
 	} {
-		var s Server
+		var s environment
 		s.settings.AdvertiseAddr = c.advertised
 		if got := s.withHost(c.listens); got != c.want {
 			t.Errorf("%+v: got %s", c, got)

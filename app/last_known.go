@@ -11,8 +11,8 @@ import (
 
 // keepLastKnown restores the ephemeral instances of the previous run, and saves the current ones until stop is called.
 // On a server that waits for a restore, both begin when clients are admitted.
-func (s *Server) keepLastKnown(ctx context.Context) (stop func()) {
-	file := lastknown.New(s.settings.DataDir, s.naming, lastKnownPeers{s}, s.opts.Clock, s.opts.Log)
+func (s *node) keepLastKnown(ctx context.Context) (stop func()) {
+	file := lastknown.New(s.settings.DataDir, s.naming, lastKnownPeers{s}, s.clock, s.log)
 	restored := make(chan struct{})
 	s.emptyGuard.BeforeServing(func(waited bool) {
 		defer close(restored)
@@ -34,7 +34,7 @@ func (s *Server) keepLastKnown(ctx context.Context) (stop func()) {
 }
 
 // lastKnownPeers implements lastknown.Peers.
-type lastKnownPeers struct{ *Server }
+type lastKnownPeers struct{ *node }
 
 func (s lastKnownPeers) Remembered(ctx context.Context) []naming.ServiceInstances {
 	if s.cluster == nil {

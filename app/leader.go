@@ -10,7 +10,7 @@ import (
 
 // runWhen runs f while condition returns true. It starts f again each time the condition becomes true again,
 // until ctx ends.
-func (s *Server) runWhen(ctx context.Context, condition func() bool, f func(context.Context) error) error {
+func (s *store) runWhen(ctx context.Context, condition func() bool, f func(context.Context) error) error {
 	if s.backend.WaitReady(ctx) != nil {
 		return nil // stopping, or never became ready
 	}
@@ -35,10 +35,10 @@ func (s *Server) runWhen(ctx context.Context, condition func() bool, f func(cont
 const leaderCheckInterval = time.Second
 
 // Leads reports whether this node is the leader. A standalone node always is.
-func (s *Server) Leads() bool { return s.cluster == nil || s.backend.Leader() == s.backend.ID() }
+func (s *store) Leads() bool { return s.cluster == nil || s.backend.Leader() == s.backend.ID() }
 
 // Sweeps reports whether this node deletes overrides of instances that no longer exist. Only the leader does.
-func (s *Server) Sweeps() bool { return s.Leads() && s.backend.CanSweep() }
+func (s *store) Sweeps() bool { return s.Leads() && s.backend.CanSweep() }
 
 // runWhile runs f until condition, which is checked regularly, returns false.
 func runWhile(ctx context.Context, condition func() bool, f func(context.Context) error) error {
@@ -60,23 +60,23 @@ func runWhile(ctx context.Context, condition func() bool, f func(context.Context
 }
 
 // logRetention returns the callback that logs each trim of history.
-func (s *Server) logRetention() func(config.TrimResult, error) {
+func (s *environment) logRetention() func(config.TrimResult, error) {
 	logged := false
 	return func(t config.TrimResult, err error) {
 		if err != nil {
-			s.opts.Log.Warn("trim history failed, retrying", "error", err)
+			s.log.Warn("trim history failed, retrying", "error", err)
 		}
 		days := s.settings.HistoryRetention
 		if t.Rows > 0 {
-			s.opts.Log.Info("trimmed history", "rows", t.Rows, "before", time.UnixMilli(t.BeforeMs).UTC().Format(time.RFC3339), "retention_days", days)
+			s.log.Info("trimmed history", "rows", t.Rows, "before", time.UnixMilli(t.BeforeMs).UTC().Format(time.RFC3339), "retention_days", days)
 		}
 		if t.Kept && !logged {
-			s.opts.Log.Info("keeping history older than its retention", "retention_days", days,
+			s.log.Info("keeping history older than its retention", "retention_days", days,
 				"why", "the server has not run for the retention period since then: it was stopped, its clock changed, or history was imported")
 		}
 		logged = t.Kept
-		if s.opts.Trimmed != nil {
-			s.opts.Trimmed()
+		if s.tuning.Trimmed != nil {
+			s.tuning.Trimmed()
 		}
 	}
 }

@@ -15,15 +15,15 @@ import (
 	"github.com/nacre-server/nacre/server/telemetry/metrics"
 )
 
-func (s *Server) serveMetrics(w http.ResponseWriter, _ *http.Request) {
+func (s *environment) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", metrics.ContentType)
 	if err := s.metrics.WriteText(w); err != nil {
-		s.opts.Log.Warn("writing metrics failed", "error", err)
+		s.log.Warn("writing metrics failed", "error", err)
 	}
 }
 
 // metricSources returns the functions that provide the metrics' values when they are scraped.
-func (s *Server) metricSources() metrics.Sources {
+func (s *monitoring) metricSources() metrics.Sources {
 	var database func() metrics.Database
 	if s.backend.Database() != nil {
 		database = func() metrics.Database { return s.backend.Database().figures }
@@ -33,11 +33,11 @@ func (s *Server) metricSources() metrics.Sources {
 		others = func() metrics.Others { return peerMetrics(s.nodes) }
 	}
 	var certificate func() float64
-	if s.certificate != nil {
-		certificate = func() float64 { return float64(s.certificate.Leaf().NotAfter.Unix()) }
+	if s.tls.isOn() {
+		certificate = func() float64 { return float64(s.tls.certificate.Leaf().NotAfter.Unix()) }
 	}
 	var backupAge func() float64
-	if s.autoBackup != nil {
+	if s.autoBackup.IsEnabled() {
 		backupAge = s.autoBackup.AgeSeconds
 	}
 	return metrics.Sources{
@@ -134,16 +134,11 @@ func (t timedJournal) Submit(ctx context.Context, cmd journal.Command) (journal.
 	return r, err
 }
 
-// observeChange and observePush need no nil check, because no requests are served until the metrics exist.
-func (s *Server) observeChange(d time.Duration) { s.metrics.ChangeSeconds().Observe(d.Seconds()) }
+func (s *environment) observeChange(d time.Duration) { s.metrics.ChangeSeconds().Observe(d.Seconds()) }
 
-func (s *Server) observePush(d time.Duration) { s.metrics.PushSeconds().Observe(d.Seconds()) }
+func (s *environment) observePush(d time.Duration) { s.metrics.PushSeconds().Observe(d.Seconds()) }
 
-func (s *Server) observeFsync(d time.Duration) {
-	if s.metrics != nil {
-		s.metrics.FsyncSeconds().Observe(d.Seconds())
-	}
-}
+func (s *environment) observeFsync(d time.Duration) { s.metrics.FsyncSeconds().Observe(d.Seconds()) }
 
 func fileSize(path string) int64 {
 	info, err := os.Stat(path)

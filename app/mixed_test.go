@@ -113,7 +113,7 @@ func commandParts(t *testing.T) map[string]int {
 	}
 	s := newTestServer(t)
 	defer s.Close()
-	domains, decoding := s.state.Empty(), regexp.MustCompile(`decode (\S+) \(command kind`)
+	domains, decoding := s.states.Domains.Empty(), regexp.MustCompile(`decode (\S+) \(command kind`)
 	for kind := range journal.Kind(math.MaxUint16) {
 		if !slices.ContainsFunc(domains, func(d journal.Domain) bool { return d.Owns(kind) }) {
 			continue

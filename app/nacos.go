@@ -18,7 +18,7 @@ import (
 )
 
 // nacosMembers returns the members for the Nacos APIs.
-func (s *Server) nacosMembers() nacos.Cluster {
+func (s *node) nacosMembers() nacos.Cluster {
 	if s.cluster == nil {
 		return standaloneMembers{s}
 	}
@@ -26,7 +26,7 @@ func (s *Server) nacosMembers() nacos.Cluster {
 }
 
 // clusterMembers implements nacos.Cluster for a cluster node.
-type clusterMembers struct{ *Server }
+type clusterMembers struct{ *node }
 
 var _ nacos.Cluster = clusterMembers{}
 
@@ -93,7 +93,7 @@ func (s clusterMembers) SwitchLookup(kind string) error {
 }
 
 // standaloneMembers implements nacos.Cluster for a standalone node.
-type standaloneMembers struct{ *Server }
+type standaloneMembers struct{ *node }
 
 var _ nacos.Cluster = standaloneMembers{}
 
@@ -105,7 +105,7 @@ func (a standaloneMembers) Members() []nacos.Member {
 	}
 	raftPort := a.port - 1000 // nothing listens there, but the Nacos console shows it
 	m := nacos.Member{
-		IP: host, Port: a.port, RaftPort: raftPort, State: "UP", Version: version.String(), SeenMs: clock.Millis(a.opts.Clock), Term: a.backend.Stats().Term, Leads: true,
+		IP: host, Port: a.port, RaftPort: raftPort, State: "UP", Version: version.String(), SeenMs: clock.Millis(a.clock), Term: a.backend.Stats().Term, Leads: true,
 		RaftMembers: []string{net.JoinHostPort(host, strconv.Itoa(raftPort))},
 	}
 	if a.backend.Stats().State == "leader" {
@@ -125,7 +125,7 @@ func (a standaloneMembers) SwitchLookup(string) error {
 }
 
 // clients gives the APIs access to gRPC clients without depending on package rpc.
-type clients struct{ *Server }
+type clients struct{ *edges }
 
 var _ ops.ClientConnections = clients{}
 

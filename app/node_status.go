@@ -11,8 +11,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/platform"
 	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/base/version"
-	"github.com/nacre-server/nacre/server/domain/config"
-	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/metrics"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
@@ -20,13 +18,13 @@ import (
 )
 
 // nodeStatus describes this node to the other nodes, the APIs and support.
-type nodeStatus struct{ *Server }
+type nodeStatus struct{ *monitoring }
 
 // NodeState returns the state of this node, for tests.
-func (s *Server) NodeState() clusterquery.Node { return nodeStatus{s}.node() }
+func (s *monitoring) NodeState() clusterquery.Node { return nodeStatus{s}.state() }
 
-// node returns the state of this node.
-func (s nodeStatus) node() clusterquery.Node {
+// state returns the state of this node.
+func (s nodeStatus) state() clusterquery.Node {
 	st := s.backend.Stats()
 	written, _ := s.backend.Written()
 	_, commands := s.group.Stats()
@@ -49,8 +47,8 @@ func (s nodeStatus) node() clusterquery.Node {
 		n.LeaderID = n.ID
 	}
 	s.addCluster(&n)
-	if c := s.certificate; c != nil {
-		n.CertUntilMs, n.CertDue, n.CertProblem = c.Leaf().NotAfter.UnixMilli(), c.Due(s.opts.Clock), c.Problem()
+	if c := s.tls.certificate; c != nil {
+		n.CertUntilMs, n.CertDue, n.CertProblem = c.Leaf().NotAfter.UnixMilli(), c.Due(s.clock), c.Problem()
 	}
 	if rss := residentBytes(); !math.IsNaN(rss) {
 		n.RSS = uint64(rss)
@@ -64,19 +62,6 @@ func (s nodeStatus) node() clusterquery.Node {
 		}
 	}
 	return n
-}
-
-// sums returns the checksums by which nodes compare their configurations. It returns none if this node refuses to use its
-// external database, because other nodes may then have different changes at the same revisions. It also returns none if this
-// node has diverged, so that its wrong data can't count toward a majority.
-func (s nodeStatus) sums() config.Sums {
-	if b, ok := s.backend.(*sqlBackend); ok && b.Refuses() {
-		return config.Sums{}
-	}
-	if diverged(s.backend) != nil {
-		return config.Sums{}
-	}
-	return s.configs.Sums()
 }
 
 // fsyncSamples is the number of samples of which Node.FsyncMedian is the median.
@@ -124,7 +109,7 @@ func (s nodeStatus) load() clusterquery.Load {
 }
 
 // apiNode returns the state of this node for the Nacre API.
-func (s nodeStatus) apiNode() nacre.Node {
+func (s *store) apiNode() nacre.Node {
 	st := s.backend.Stats()
 	written, _ := s.backend.Written()
 	groups, commands := s.group.Stats()
@@ -135,7 +120,7 @@ func (s nodeStatus) apiNode() nacre.Node {
 }
 
 // role returns the node's role: standalone, leader or follower.
-func (s nodeStatus) role() string {
+func (s *store) role() string {
 	switch {
 	case s.cluster == nil:
 		return settings.ModeStandalone
@@ -144,34 +129,6 @@ func (s nodeStatus) role() string {
 	}
 	return "follower"
 }
-
-// clusterQueries creates the service that answers queries about all nodes.
-func (s *Server) clusterQueries() *clusterquery.Nodes {
-	status := nodeStatus{s}
-	n := clusterquery.New(clusterquery.Config{
-		Ledger: s.ledger, Naming: s.naming, Feed: s.feed, Auth: s.users, Clock: s.opts.Clock, Log: s.opts.Log,
-		Revision: s.configs.Revision, Sums: status.sums, Node: status.node, Check: s.checkNode, Diagnosis: s.diagnosis, Skew: s.settings.RebalanceSkew,
-		OnOutvoted: s.markOutvoted, ReconnectWait: s.reconnectWait,
-		Series: func(after series.Cursor, span string, names []string) (series.Table, error) {
-			return s.series.ReadAfter(after, span, names)
-		},
-		Callers:     s.callers,
-		HistoryFile: filepath.Join(s.settings.DataDir, peerSeriesFile),
-		Load:        status.load, KeepClients: func(keep int, ip, port string) { s.rpc.Reload(keep, ip, port) }, Report: status.supportFiles, MasterKeys: s.encryption.masterIDs, RootKeys: s.encryption.rootKeys,
-		Audit: s.audit, Apps: s.rolloutChecks, Users: func(k config.Key) []naming.Key { return s.timeline.Users(k) }, StallThreshold: s.opts.StallThreshold,
-	})
-	n.MinTimeout = s.opts.QueryTimeout
-	n.Self = func() clusterquery.Member {
-		return clusterquery.Member{ID: s.backend.ID(), Name: s.withHost(s.Addr()), NodeName: s.settings.NodeName}
-	}
-	return n
-}
-
-// loginClock is the clock for access tokens and console sessions. It follows the time of the majority of the nodes, so
-// that tokens and sessions are valid on all nodes even if the system clock of one node is wrong.
-type loginClock struct{ *Server }
-
-func (c loginClock) Now() time.Time { return c.nodes.MajorityTime() }
 
 // peerMetrics returns the metrics about the other nodes.
 func peerMetrics(nodes *clusterquery.Nodes) (o metrics.Others) {
@@ -182,20 +139,4 @@ func peerMetrics(nodes *clusterquery.Nodes) (o metrics.Others) {
 	}
 	o.Differing = len(nodes.Differences())
 	return o
-}
-
-// nodeName returns the address of this node, or "" for a standalone node.
-func (s *Server) nodeName() string {
-	if s.cluster == nil {
-		return ""
-	}
-	return s.nodes.LocalMember().Name
-}
-
-// registryID identifies the servers that have the same instances. Standalone servers on one database don't.
-func (s *Server) registryID() string {
-	if s.cluster == nil {
-		return s.backend.ClusterID() + "-" + s.backend.ID()
-	}
-	return s.backend.ClusterID()
 }

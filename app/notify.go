@@ -28,13 +28,13 @@ import (
 )
 
 // notifications connects the notifications to their sources. Its methods run on the leader.
-type notifications struct{ *Server }
+type notifications struct{ *operations }
 
 // newSender returns the sender of notifications.
-func (s notifications) newSender() *send.Sender {
+func newSender(s *store) *send.Sender {
 	set := s.settings
 	return send.New(send.Config{
-		Service: s.notify, Clock: s.opts.Clock, Log: s.opts.Log, Version: version.String(), Link: s.link,
+		Service: s.notify, Clock: s.clock, Log: s.log, Version: version.String(), Link: s.notificationLink,
 		Mail: send.MailConfig{Addr: set.SMTPAddr, From: set.SMTPFrom, TLS: set.SMTPTLS, Username: set.SMTPUsername, Password: set.SMTPPassword},
 		Dial: func(ctx context.Context, network, address string) (net.Conn, error) {
 			conn, err := s.networks.DialContext(ctx, network, address)
@@ -48,11 +48,11 @@ func (s notifications) newSender() *send.Sender {
 
 // watch creates notifications until ctx ends.
 func (s notifications) watch(ctx context.Context) error {
-	down := &downMembers{grace: graceChecks * s.opts.NotifyInterval}
+	down := &downMembers{grace: graceChecks * s.tuning.NotifyInterval}
 	conditions := func(ctx context.Context, wanted events.Wanted) events.Found { return s.conditions(ctx, wanted, down) }
 	return events.NewWatcher(events.WatcherConfig{
-		Service: s.notify, Feed: s.feed, Clock: s.opts.Clock, Log: s.opts.Log, Reader: s.activity, Strong: s.confirmer.Strong,
-		Items: s.describer().Items, Conditions: conditions, Pause: s.opts.NotifyInterval / 5, Interval: s.opts.NotifyInterval,
+		Service: s.notify, Feed: s.feed, Clock: s.clock, Log: s.log, Reader: s.activity, Strong: s.confirmer.Strong,
+		Items: s.describer().Items, Conditions: conditions, Pause: s.tuning.NotifyInterval / 5, Interval: s.tuning.NotifyInterval,
 	}).Run(ctx)
 }
 
@@ -63,8 +63,8 @@ func (s notifications) describer() events.Describer {
 	}
 }
 
-// inUse implements notify.Service.InUse.
-func (s notifications) inUse(group, owner string) (found bool) {
+// isInUse implements notify.Service.InUse.
+func (s *domains) isInUse(group, owner string) (found bool) {
 	s.configs.Each(func(k config.Key, it *config.Item) bool {
 		found = found || group != "" && resource.MatchPattern(group, []byte(k.Group)) || owner != "" && it.Formal != nil && it.Formal.Get(config.FieldOwner) == owner
 		return !found
@@ -73,17 +73,17 @@ func (s notifications) inUse(group, owner string) (found bool) {
 }
 
 // openFeed opens the feed with the latest stored events.
-func (s *Server) openFeed(ctx context.Context) {
+func (s *store) openFeed(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	err := s.events.Open(ctx, s.activity)
 	if err != nil && !errors.Is(ctx.Err(), context.Canceled) {
-		s.opts.Log.Info("feed starts without earlier events", "why", fault.TextOf(err))
+		s.log.Info("feed starts without earlier events", "why", fault.TextOf(err))
 	}
 }
 
 // followFeed adds rollouts and incidents to the feed, from when the `serving` channel is closed until ctx ends.
-func (s *Server) followFeed(ctx context.Context, serving <-chan struct{}) error {
+func (s *store) followFeed(ctx context.Context, serving <-chan struct{}) error {
 	<-serving
 	return s.events.Follow(ctx, s.activity, s.feedPast, time.Second)
 }
@@ -108,9 +108,6 @@ func (s notifications) instanceItem(k naming.Key, of naming.InstanceID, sinceMs 
 	return strings.Join([]string{k.Namespace, k.Group, k.Name, x.Instance, of.Cluster}, "\x00"), x
 }
 
-// notifyInterval is the default of Options.NotifyInterval.
-const notifyInterval = 5 * time.Second
-
 // maxConditions limits the number of unhealthy instances, and of stale clients per node, that one check collects. A
 // list that reaches the limit may be incomplete, so a condition missing from it may still be active.
 const maxConditions = clusterquery.MaxStale
@@ -123,7 +120,7 @@ func (s notifications) conditions(ctx context.Context, wanted events.Wanted, dow
 	add := func(of notify.Type, id string, afterMs int64, x notify.Item) {
 		found.Conditions = append(found.Conditions, &notify.Condition{Type: of, ID: id, AfterMs: afterMs, Item: x})
 	}
-	now := clock.Millis(s.opts.Clock)
+	now := clock.Millis(s.clock)
 	if len(wanted[notify.InstanceUnhealthy]) > 0 {
 		unhealthy := s.naming.Queries.Unhealthy(maxConditions)
 		tooMany = len(unhealthy) == maxConditions
@@ -160,7 +157,7 @@ func (s notifications) conditions(ctx context.Context, wanted events.Wanted, dow
 	found.Conditions = append(found.Conditions, s.findingConditions(report, wanted, silent)...)
 	if len(wanted[notify.NodeDown]) > 0 && s.cluster != nil {
 		members := s.cluster.members.All()
-		for _, m := range down.update(members, s.opts.Clock.Now()) {
+		for _, m := range down.update(members, s.clock.Now()) {
 			item := notify.Item{Node: m.Addr(), SinceMs: max(m.Seen.UnixMilli(), 0)}
 			if m.Refused {
 				item.Reason = m.Reason
@@ -183,8 +180,8 @@ func (s notifications) conditions(ctx context.Context, wanted events.Wanted, dow
 	return found
 }
 
-// link returns the URL of the console page for a notification.
-func (s notifications) link(m *notify.Message) string {
+// notificationLink returns the URL of the console page for a notification.
+func (s *ports) notificationLink(m *notify.Message) string {
 	path := page.PathHome
 	switch {
 	case m.Type == notify.ServerFinding: // the overview lists them

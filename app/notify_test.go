@@ -4,21 +4,22 @@ import (
 	"log/slog"
 	"testing"
 
-	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/notify"
 	"github.com/nacre-server/nacre/server/domain/review"
-	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/events"
 	"github.com/nacre-server/nacre/server/telemetry/feed"
 )
 
 func TestEventsBecomeNotificationsWithLinks(t *testing.T) {
-	s := &Server{opts: Options{Clock: clock.System{}, Log: slog.Default()}}
-	s.settings.ConsoleURL = "https://nacre.example.com/"
-	s.buildDomains()
-	s.ops = ops.New(ops.Deps{Namespaces: s.namespaces, Requests: s.requests})
-	n := notifications{s}
+	set := testSettings(t)
+	set.ConsoleURL = "https://nacre.example.com/"
+	s, err := New(t.Context(), set, Options{Log: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	n := notifications{s.operations}
 	for _, tt := range []struct {
 		kind   feed.Kind
 		of     notify.Type
@@ -80,7 +81,7 @@ func TestEventsBecomeNotificationsWithLinks(t *testing.T) {
 		notify.NodeDown:          "https://nacre.example.com/console/cluster",
 		notify.ClientStale:       "https://nacre.example.com/console/applications/clients?all=1&state=behind",
 	} {
-		if got := n.link(&notify.Message{Type: of, Total: 1, Items: []notify.Item{item}}); got != want {
+		if got := n.notificationLink(&notify.Message{Type: of, Total: 1, Items: []notify.Item{item}}); got != want {
 			t.Errorf("%s: %s, want %s", of, got, want)
 		}
 	}

@@ -1,7 +1,6 @@
 package app
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"path/filepath"
@@ -12,14 +11,13 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/cluster"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/notify/send"
 	"github.com/nacre-server/nacre/server/domain/timeline"
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/ops/outage"
 )
 
 const (
-	// outageDelay is the default of Options.OutageDelay.
-	outageDelay = 15 * time.Second
 	// broadcastTimeout limits the wait for peers during an outage, when some are likely to be down.
 	broadcastTimeout = time.Second
 
@@ -27,14 +25,14 @@ const (
 	methodOutageLogins = "outage/logins"
 )
 
-// prepareForOutages connects the parts that work without the journal: notifications of outages, and logins.
-func (s *Server) prepareForOutages() {
-	s.outages = outage.New(outage.Config{
+// newOutageMonitor connects the parts that work without the journal: notifications of outages, and logins.
+func newOutageMonitor(s *node, sender *send.Sender) *outage.Monitor {
+	monitor := outage.New(outage.Config{
 		ID: s.backend.ID(), Name: func() string { return s.nodes.LocalMember().Name },
 		Status: s.storageStatus, Peers: s.outageReports, Size: s.size, Strong: s.confirmer.Strong,
-		Send: s.sender.SendNow, Notify: s.notify, Timeline: s.timeline,
-		Delay: cmp.Or(s.opts.OutageDelay, outageDelay), File: filepath.Join(s.settings.DataDir, "outage.json"),
-		Clock: s.opts.Clock, Log: s.opts.Log,
+		Send: sender.SendNow, Notify: s.notify, Timeline: s.timeline,
+		Delay: s.tuning.OutageDelay, File: filepath.Join(s.settings.DataDir, "outage.json"),
+		Clock: s.clock, Log: s.log,
 	})
 	s.users.Outage.Use(auth.OutageConfig{
 		ReadOnly: s.isReadOnly,
@@ -42,26 +40,27 @@ func (s *Server) prepareForOutages() {
 		File:     filepath.Join(s.settings.DataDir, "outage-logins.json"),
 	})
 	if s.cluster == nil {
-		return
+		return monitor
 	}
 	s.cluster.peers.Handle(methodOutageReport, func(context.Context, string, []byte) ([]byte, error) {
-		return json.Marshal(s.outages.Report())
+		return json.Marshal(monitor.Report())
 	})
 	s.cluster.peers.Handle(methodOutageLogins, func(_ context.Context, _ string, update []byte) ([]byte, error) {
 		return nil, s.users.Outage.Receive(update)
 	})
 	s.cluster.peers.Handle(methodHadLeader, s.handleHadLeader)
+	return monitor
 }
 
 // isReadOnly reports whether this node has its data, but refuses writes. That includes a node that can't join, so that
 // operators can sign in there.
-func (s *Server) isReadOnly() bool {
+func (s *node) isReadOnly() bool {
 	closed := s.checkOpen()
 	isUsable := closed == nil || fault.CodeOf(closed) == backup.CodeShutOut
 	return isUsable && !s.storageStatus().Writable
 }
 
-func (s *Server) storageStatus() outage.Status {
+func (s *node) storageStatus() outage.Status {
 	if err := s.folder.Err(); err != nil {
 		return outage.Status{Cause: timeline.NoDisk, Reason: fault.TextOf(err)}
 	}
@@ -72,7 +71,7 @@ func (s *Server) storageStatus() outage.Status {
 		return outage.Status{Cause: timeline.NoDisk, Reason: fault.TextOf(lacking)}
 	case err == nil:
 		return outage.Status{Writable: true}
-	case s.backend.ClusterID() == "" || s.backend.Removed() || s.cluster.conflict() != nil: // not in service
+	case s.backend.ClusterID() == "" || s.backend.Removed() || s.topology.conflict() != nil: // not in service
 	case s.backend.Database() != nil:
 		return outage.Status{Cause: timeline.NoDatabase, Reason: fault.TextOf(err)}
 	case len(s.backend.Voters()) > 1 && s.backend.Leader() == "":
@@ -81,7 +80,7 @@ func (s *Server) storageStatus() outage.Status {
 	return outage.Status{}
 }
 
-func (s *Server) outageReports(ctx context.Context) (all []outage.Report) {
+func (s *store) outageReports(ctx context.Context) (all []outage.Report) {
 	for _, answer := range s.broadcast(ctx, methodOutageReport, nil) {
 		var r outage.Report
 		if json.Unmarshal(answer, &r) == nil {
@@ -92,15 +91,15 @@ func (s *Server) outageReports(ctx context.Context) (all []outage.Report) {
 }
 
 // broadcast calls a method on the running peers other than exceptIDs, ready or not, and returns the answers that arrive in time.
-func (s *Server) broadcast(ctx context.Context, method string, body []byte, exceptIDs ...string) [][]byte {
-	ctx, cancel := context.WithTimeout(ctx, max(broadcastTimeout, s.opts.QueryTimeout))
+func (s *store) broadcast(ctx context.Context, method string, body []byte, exceptIDs ...string) [][]byte {
+	ctx, cancel := context.WithTimeout(ctx, max(broadcastTimeout, s.tuning.QueryTimeout))
 	defer cancel()
 	return s.callPeers(ctx, method, body, exceptIDs...)
 }
 
 // callPeers calls a method on all other nodes that aren't down, and returns the successful answers. Unlike broadcast, it
 // has no timeout of its own, and waits until ctx ends at most.
-func (s *Server) callPeers(ctx context.Context, method string, body []byte, exceptIDs ...string) (answers [][]byte) {
+func (s *store) callPeers(ctx context.Context, method string, body []byte, exceptIDs ...string) (answers [][]byte) {
 	if s.cluster == nil {
 		return nil
 	}

@@ -61,9 +61,6 @@ func (n *clusterNode) removePod(ctx context.Context, id string) {
 // joining returns an Unavailable fault until a new member has a vote. Whoever waits for readiness may stop the next node,
 // which the cluster doesn't tolerate before that.
 func (n *clusterNode) joining() error {
-	if n == nil {
-		return nil
-	}
 	if voters := n.backend.Voters(); len(voters) > 0 && !slices.Contains(voters, n.backend.ID()) {
 		return fault.New(fault.Unavailable, "joined the cluster, waiting to become a voter")
 	}

@@ -30,12 +30,12 @@ type lifecycle struct {
 }
 
 // dataFacts runs for each request, and takes no lock on a node that has joined its cluster.
-func (s *Server) dataFacts() serving.Data {
+func (s *node) dataFacts() serving.Data {
 	d := serving.Data{
 		Starting: !s.life.started.Load(),
-		Excluded: s.cluster.conflict(),
+		Excluded: s.topology.conflict(),
 		Loading:  s.loading(),
-		ShutOut:  s.cluster.shutOut(),
+		ShutOut:  s.topology.shutOut(),
 		Restore:  s.emptyGuard.Err(),
 		Single:   s.cluster == nil,
 	}
@@ -46,11 +46,11 @@ func (s *Server) dataFacts() serving.Data {
 }
 
 // loading returns what the node still has to load before it can serve.
-func (s *Server) loading() error {
+func (s *node) loading() error {
 	if s.life.loaded.Load() {
 		return nil
 	}
-	if err := s.cluster.waiting(); err != nil {
+	if err := s.topology.waiting(); err != nil {
 		return err
 	}
 	if s.backend.WasReady() {
@@ -61,12 +61,12 @@ func (s *Server) loading() error {
 }
 
 // facts returns everything that this node knows about itself.
-func (s *Server) facts() serving.Facts {
+func (s *node) facts() serving.Facts {
 	h := serving.Health{
 		Stopping:   s.life.stopping.Load(),
 		Folder:     s.folder.Err(),
 		Storage:    s.backend.Ready(),
-		Pending:    s.cluster.joining(),
+		Pending:    s.topology.joining(),
 		Unwritable: cmp.Or(s.checked.storageQuorum(), s.backend.Err()),
 		UsesRaft:   !s.settings.External(),
 		OthersWork: s.outages.OthersWork(),
@@ -79,29 +79,29 @@ func (s *Server) facts() serving.Facts {
 }
 
 // verdict returns what this node serves now.
-func (s *Server) verdict() serving.Verdict { return serving.Decide(s.facts()) }
+func (s *node) verdict() serving.Verdict { return serving.Decide(s.facts()) }
 
 // readVerdict is a cheaper verdict for each request. Only its State, Clients, Reads and Missing are valid.
-func (s *Server) readVerdict() serving.Verdict {
+func (s *node) readVerdict() serving.Verdict {
 	return serving.Decide(serving.Facts{Data: s.dataFacts(), Confirmation: s.confirmer.Facts()})
 }
 
 // Ready returns nil if this server accepts requests, and otherwise an Unavailable fault with the reason.
-func (s *Server) Ready() error { return s.verdict().Ready }
+func (s *node) Ready() error { return s.verdict().Ready }
 
-func (s *Server) readyForReads() error { return s.verdict().ReadyForReads }
+func (s *node) readyForReads() error { return s.verdict().ReadyForReads }
 
 // checkOpen returns the reason while this node serves no clients at all.
-func (s *Server) checkOpen() error {
+func (s *node) checkOpen() error {
 	err := s.readVerdict().Clients
 	s.trackOpening(err == nil)
 	return err
 }
 
-func (s *Server) refusesReads() bool { return s.readVerdict().Reads != nil }
+func (s *node) refusesReads() bool { return s.readVerdict().Reads != nil }
 
 // isCutOff implements ops.Deps.IsCutOff. A node can't tell whether the members that seem down are working.
-func (s *Server) isCutOff() bool {
+func (s *node) isCutOff() bool {
 	if s.cluster == nil || s.readVerdict().State == serving.Current {
 		return false
 	}
@@ -109,7 +109,7 @@ func (s *Server) isCutOff() bool {
 }
 
 // checkWrites returns the reason while this node doesn't even try to write.
-func (s *Server) checkWrites() error {
+func (s *node) checkWrites() error {
 	if s.readVerdict().State == serving.Current {
 		return nil
 	}
@@ -117,7 +117,7 @@ func (s *Server) checkWrites() error {
 }
 
 // notReadyReasons returns the reasons for /readyz.
-func (s *Server) notReadyReasons() []string {
+func (s *node) notReadyReasons() []string {
 	if err := s.Ready(); err != nil {
 		return []string{fault.TextOf(err)}
 	}
@@ -125,7 +125,7 @@ func (s *Server) notReadyReasons() []string {
 }
 
 // awaitConfirmation waits until this node has everything that was acknowledged before `since`, a time of clock.Mono.
-func (s *Server) awaitConfirmation(ctx context.Context, since time.Time) error {
+func (s *store) awaitConfirmation(ctx context.Context, since time.Time) error {
 	if s.cluster != nil {
 		return s.confirmer.Wait(ctx, since)
 	}
@@ -136,38 +136,20 @@ func (s *Server) awaitConfirmation(ctx context.Context, since time.Time) error {
 	return nil
 }
 
-// catchUpForLogins returns the function with which authentication waits until this node has the latest users and
-// permissions. It returns nil for a single server with embedded storage, which is always up to date.
-func (s *Server) catchUpForLogins() func(context.Context, time.Time) error {
-	if s.cluster == nil && !s.settings.External() {
-		return nil
-	}
-	return s.awaitConfirmation
-}
+// confirmNow waits until this node has everything that was acknowledged before the call.
+func (s *store) confirmNow(ctx context.Context) error { return s.awaitConfirmation(ctx, clock.Mono()) }
 
 // readConfirmation returns the function with which a read of Nacre's API waits for the latest state by default. It
 // returns nil for a single server on a database, which serves its memory without asking the database.
-func (s *Server) readConfirmation() func(context.Context) bool {
-	switch {
-	case s.cluster != nil:
-		return s.confirmer.ConfirmRead
-	case s.settings.External():
+func (s *store) readConfirmation() func(context.Context) bool {
+	if s.cluster == nil && s.settings.External() {
 		return nil
 	}
-	return s.awaitLastChange
-}
-
-// awaitLastChange makes a single server finish the change whose events it is emitting, because lists come from SQLite.
-// It always reports true: the server can't have missed a change.
-func (s *Server) awaitLastChange(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, serving.ReadPatience)
-	defer cancel()
-	_ = s.backend.Strong(ctx) // fails if the disk hangs. Memory has the change by then, and lists report the disk
-	return true
+	return s.confirmer.ConfirmRead
 }
 
 // freshness implements ops.Freshness.
-type freshness struct{ *Server }
+type freshness struct{ *node }
 
 func (s freshness) Trust() ops.Trust {
 	v := s.readVerdict()
@@ -177,4 +159,4 @@ func (s freshness) Trust() ops.Trust {
 
 func (s freshness) AwaitCheck() { s.confirmer.AwaitCheck() }
 
-func (s freshness) Confirm(ctx context.Context) error { return s.awaitConfirmation(ctx, clock.Mono()) }
+func (s freshness) Confirm(ctx context.Context) error { return s.confirmNow(ctx) }

@@ -9,7 +9,7 @@ import (
 // trackOpening notes whether this node serves clients now. When it begins to, after its start or after a wait for a
 // restore, its clients get health.ReconnectTime to come back. A node without configurations is a first installation, and
 // waits for no clients.
-func (s *Server) trackOpening(isOpen bool) {
+func (s *node) trackOpening(isOpen bool) {
 	until := s.life.reconnectUntil.Load()
 	switch {
 	case !isOpen:
@@ -18,12 +18,12 @@ func (s *Server) trackOpening(isOpen bool) {
 	case s.configs.Stats().Configs == 0:
 		s.life.reconnectUntil.CompareAndSwap(nil, new(time.Time))
 	default:
-		s.life.reconnectUntil.CompareAndSwap(nil, new(s.opts.Clock.Now().Add(health.ReconnectTime)))
+		s.life.reconnectUntil.CompareAndSwap(nil, new(s.clock.Now().Add(health.ReconnectTime)))
 	}
 }
 
 // reconnectWait returns for how much longer this node may lack clients only because they haven't reconnected yet.
-func (s *Server) reconnectWait() time.Duration {
+func (s *node) reconnectWait() time.Duration {
 	if d := s.dataFacts(); d.Excluded != nil || d.ShutOut != nil {
 		return 0 // it stays closed until an operator acts, and must not hold up the rollouts of the others
 	}
@@ -32,5 +32,5 @@ func (s *Server) reconnectWait() time.Duration {
 	if until == nil {
 		return health.ReconnectTime
 	}
-	return max(until.Sub(s.opts.Clock.Now()), 0)
+	return max(until.Sub(s.clock.Now()), 0)
 }

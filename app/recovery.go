@@ -22,7 +22,7 @@ import (
 // folder. For `name`, `admin` and `password`, see auth.Accounts.PlanRecovery. `removeTwoFactor` disables the user's
 // two-factor login.
 func ResetPassword(ctx context.Context, set settings.Settings, log *slog.Logger, name string, admin, removeTwoFactor bool, password func(name string) (string, error)) (done string, err error) {
-	reset := func(s *Server, apply func(auth.Recovery) error) error {
+	reset := func(s *domains, apply func(auth.Recovery) error) error {
 		r, created, err := s.users.Accounts.PlanRecovery(ctx, name, admin, password)
 		if err != nil {
 			return err
@@ -56,13 +56,14 @@ func ResetPassword(ctx context.Context, set settings.Settings, log *slog.Logger,
 	if follow.UsesDatabase(set.DataDir) {
 		return "", &settings.Error{Setting: "storage", Value: set.Storage, Want: "must be mysql, with mysql-dsn, or postgres, with postgres-url: the node in " + set.DataDir + " stores its data in an external database"}
 	}
-	err = withStoppedNode(ctx, set, log, func(s *Server, _ consensus.Config) error {
+	err = withStoppedNode(ctx, set, log, func(s *domains, _ consensus.Config) error {
 		return reset(s, func(r auth.Recovery) error {
-			if err := s.openAudit(); err != nil {
+			trail, err := openAudit(s)
+			if err != nil {
 				return err
 			}
-			err := adminsetup.ResetAtStart(set.DataDir, r)
-			s.recordAction(journal.ByCommand, journal.AuditRecord{Action: "user.password", Name: r.Name, Part: "at the next start"}, err)
+			err = adminsetup.ResetAtStart(set.DataDir, r)
+			trail.record(journal.ByCommand, journal.AuditRecord{Action: "user.password", Name: r.Name, Part: "at the next start"}, err)
 			done += " This takes effect when the server starts."
 			return err
 		})
@@ -72,29 +73,33 @@ func ResetPassword(ctx context.Context, set settings.Settings, log *slog.Logger,
 
 // resetInDatabase calls `reset` with a function that writes to the database. Other nodes may be running, and will load
 // the change from the database.
-func resetInDatabase(ctx context.Context, set settings.Settings, log *slog.Logger, reset func(*Server, func(auth.Recovery) error) error) (err error) {
+func resetInDatabase(
+	ctx context.Context, set settings.Settings, log *slog.Logger, reset func(*domains, func(auth.Recovery) error) error,
+) (err error) {
 	if plan, err := PlanDatabase(ctx, set); err != nil {
 		return err
 	} else if len(plan) > 0 {
 		return errors.New("the tables of the database are not up to date; start the server once, then run this command again")
 	}
-	s := &Server{settings: set, opts: Options{Log: log, Clock: clock.FromEnv()}}
-	defer func() { err = errors.Join(err, s.Close()) }()
-	if s.lock, err = consensus.LockDir(set.DataDir); err != nil {
+	env := newEnvironment(set, Options{Log: log, Clock: clock.FromEnv()})
+	defer func() { err = errors.Join(err, env.close()) }()
+	if _, err = env.lockDataDir(); err != nil {
 		return err
 	}
-	if err := s.openAudit(); err != nil {
+	s := newStoppedDomains(env)
+	trail, err := openAudit(s)
+	if err != nil {
 		return err
 	}
-	if err := s.openDatabase(ctx, s.buildDomains()); err != nil {
+	database, err := openDatabase(ctx, s, nil, new(callbacks))
+	if err != nil {
 		return err
 	}
-	if err := s.backend.Ready(); err != nil {
+	if err := database.Ready(); err != nil {
 		return err
 	}
-	j := s.audit.Around(directJournal{s.backend})
-	s.users.Use(j)
-	s.drafts.Use(j, s.backend)
+	j := trail.around(directJournal{database})
+	s.connect(j, j, database)
 	return reset(s, func(r auth.Recovery) error {
 		return s.users.Accounts.Recover(journal.WithSource(ctx, journal.ByCommand), r)
 	})

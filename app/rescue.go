@@ -14,7 +14,7 @@ const rescueTimeout = time.Minute
 
 // rescueLostFolder writes a backup if the files of embedded storage are no longer in the data folder. Their data may
 // exist only in this process.
-func (s *Server) rescueLostFolder(ctx context.Context) error {
+func (s *operations) rescueLostFolder(ctx context.Context) error {
 	if s.backend.Files() == nil || s.folder.Lost() == nil || s.isEmpty() {
 		return nil
 	}
@@ -28,10 +28,10 @@ func (s *Server) rescueLostFolder(ctx context.Context) error {
 		if dir == "" {
 			continue
 		}
-		path := filepath.Join(dir, fmt.Sprintf("nacre-%s-rescued-%.8s.gz", s.opts.Clock.Now().UTC().Format("20060102T150405Z"), s.backend.ID()))
+		path := filepath.Join(dir, fmt.Sprintf("nacre-%s-rescued-%.8s.gz", s.clock.Now().UTC().Format("20060102T150405Z"), s.backend.ID()))
 		err := s.writeStaleBackup(ctx, path)
 		if err == nil {
-			s.opts.Log.Error("data folder is lost, saved its data before stopping", "file", path, "fix", "put the folder back, or run nacre restore with this file")
+			s.log.Error("data folder is lost, saved its data before stopping", "file", path, "fix", "put the folder back, or run nacre restore with this file")
 			return nil
 		}
 		failures = append(failures, err)
@@ -39,7 +39,7 @@ func (s *Server) rescueLostFolder(ctx context.Context) error {
 	return fmt.Errorf("save the data of the lost data folder: %w", errors.Join(failures...))
 }
 
-func (s *Server) writeStaleBackup(ctx context.Context, path string) error {
+func (s *operations) writeStaleBackup(ctx context.Context, path string) error {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err

@@ -125,9 +125,6 @@ func (n *clusterNode) checkRivals(e *embedded, self link.Identity) {
 // conflict returns an Unavailable fault while this node must not serve clients: it has found a conflicting second cluster,
 // it is a copy of another running node, or its data has diverged from the cluster's data.
 func (n *clusterNode) conflict() error {
-	if n == nil {
-		return nil
-	}
 	if f := n.rivals.conflict.Load(); f != nil {
 		return f
 	}
@@ -162,7 +159,7 @@ var otherCluster = finding.Kind{
 
 // rivalFindings returns a finding for each listed member of another cluster.
 func (n *clusterNode) rivalFindings() (list []finding.Finding) {
-	if n == nil || n.bootstrapper == nil {
+	if n.bootstrapper == nil {
 		return nil
 	}
 	for _, addr := range slices.Sorted(maps.Keys(n.listedRivals())) {

@@ -27,7 +27,8 @@ func testSettings(t *testing.T) settings.Settings {
 
 func newTestServer(t *testing.T) *Server {
 	t.Helper()
-	srv, err := New(context.Background(), testSettings(t), Options{Log: slog.New(slog.NewTextHandler(io.Discard, nil)), Fatal: func(err error) { t.Log(err) }})
+	tuning := Tuning{Fatal: func(err error) { t.Log(err) }}
+	srv, err := New(context.Background(), testSettings(t), Options{Log: slog.New(slog.NewTextHandler(io.Discard, nil)), Tuning: tuning})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,7 +30,7 @@ func (s *Server) Naming() *naming.Registry { return s.naming }
 func (s *Server) Notify() *notify.Service { return s.notify }
 
 // Audit returns the audit log, for tests.
-func (s *Server) Audit() *audit.Log { return s.audit }
+func (s *Server) Audit() *audit.Log { return s.audit.log }
 
 // Drafts returns the draft service, for tests.
 func (s *Server) Drafts() *draft.Service { return s.drafts }

@@ -13,10 +13,10 @@ import (
 // nodes may then work without it. Once a node has joined, a wrong member or a failure of DNS never stops it: only a majority
 // that serves with another key does.
 func (n *clusterNode) shutOut() error {
-	if n != nil && n.outnumbered.Load() && n.joined.Load() {
+	if n.outnumbered.Load() && n.joined.Load() {
 		return errOutnumbered
 	}
-	if n == nil || n.joined.Load() {
+	if n.joined.Load() {
 		return nil
 	}
 	onDatabase := n.settings.External()

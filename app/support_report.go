@@ -43,7 +43,7 @@ func (s nodeStatus) supportFiles() []clusterquery.File {
 		{Name: "state.json", Text: string(now)}, {Name: "settings.txt", Text: settings.String()},
 		{Name: "metrics.txt", Text: metrics.String()}, {Name: "goroutines.txt", Text: goroutines.String()},
 	}
-	redact := redactor(append(s.settings.Secrets(), s.opts.AdminPassword))
+	redact := redactor(append(s.settings.Secrets(), s.adminPassword))
 	for i := range files {
 		files[i].Text = redact(files[i].Text)
 	}

@@ -39,20 +39,20 @@ func refuseConflicts(set settings.Settings) error {
 
 // checkFirstStart refuses a first start with embedded storage if Nacos had other data. With an external database, a new
 // data folder doesn't mean a first start, so package sqldb decides.
-func (s *Server) checkFirstStart() error {
+func (s *environment) checkFirstStart() error {
 	if !s.settings.External() {
 		if err := refuseConflicts(s.settings); err != nil {
 			return err
 		}
 	}
 	for _, conflict := range s.settings.Takeover().Conflicts {
-		s.opts.Log.Warn("takeover needs attention", "note", conflict)
+		s.log.Warn("takeover needs attention", "note", conflict)
 	}
 	return nil
 }
 
 // checkTakeover returns findings for what would have stopped a first start.
-func (s *Server) checkTakeover() (found []finding.Finding) {
+func (s *store) checkTakeover() (found []finding.Finding) {
 	if conflicts := s.settings.Takeover().Conflicts; len(conflicts) > 0 {
 		found = append(found, finding.TakeoverConflict.New("", strings.Join(conflicts, "; ")))
 	}

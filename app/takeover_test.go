@@ -24,7 +24,7 @@ func TestDerbyRefusesOnlyTheFirstStart(t *testing.T) {
 	}
 	image.HTTPAddr, image.GRPCAddr, image.ConsoleAddr = plain.HTTPAddr, plain.GRPCAddr, plain.ConsoleAddr
 	start := func(set settings.Settings) (findings int, _ error) {
-		s, err := New(t.Context(), set, Options{Log: slog.New(slog.DiscardHandler), WriteTimeout: await.Limit})
+		s, err := New(t.Context(), set, Options{Log: slog.New(slog.DiscardHandler), Tuning: Tuning{WriteTimeout: await.Limit}})
 		if err != nil {
 			return 0, err
 		}

@@ -27,7 +27,7 @@ const (
 	always        schedule = iota
 	onceReady              // as soon as the storage is ready
 	whileLeading           // on one node of the cluster, and again after each election that it wins
-	whileSweeping          // while Server.Sweeps
+	whileSweeping          // while store.Sweeps
 )
 
 // retentionInterval is how often history is trimmed. Nacos uses the same interval.
@@ -88,9 +88,9 @@ func (s *Server) tasks(serving <-chan struct{}) []task {
 		{"delivery times", always, s.times.Run},
 		{"feed", always, withServing(s.followFeed)},
 		{"readiness events", always, withServing(s.reportReadiness)},
-		{"incidents", always, withServing(observer{s}.run)},
+		{"incidents", always, withServing(observer{s.operations}.run)},
 		{"incident checks", always, s.incidentChecks.Run},
-		{"notifications", whileLeading, notifications{s}.watch},
+		{"notifications", whileLeading, notifications{s.operations}.watch},
 		{"notification sender", whileLeading, s.sender.Run},
 		{"outage notifications", always, s.outages.Run},
 	}
@@ -100,7 +100,7 @@ func (s *Server) tasks(serving <-chan struct{}) []task {
 	if s.datagrams != nil {
 		tasks = append(tasks, task{"UDP pushes", always, s.serveUDP})
 	}
-	if s.certificate != nil {
+	if s.tls.isOn() {
 		tasks = append(tasks, task{"certificate", always, s.watchCertificate})
 	}
 	if s.cluster != nil {
@@ -115,7 +115,7 @@ func (s *Server) tasks(serving <-chan struct{}) []task {
 }
 
 // runTask runs a task by its schedule until ctx ends.
-func (s *Server) runTask(ctx context.Context, t task) error {
+func (s *store) runTask(ctx context.Context, t task) error {
 	return runNamed(ctx, t.name, func(ctx context.Context) error {
 		switch t.when {
 		case onceReady:
@@ -146,9 +146,9 @@ func withLabel(ctx context.Context, name string, run func(context.Context)) {
 }
 
 // logUpkeep returns a callback that logs the errors of a background cleanup task.
-func (s *Server) logUpkeep(task string) func(error) {
+func (s *environment) logUpkeep(task string) func(error) {
 	return func(err error) {
-		s.opts.Log.Warn("writing maintenance data failed, retrying", "of", task, "error", err)
+		s.log.Warn("writing maintenance data failed, retrying", "of", task, "error", err)
 	}
 }
 
@@ -158,66 +158,66 @@ func (s *Server) handleReloads(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-s.opts.Reload:
+		case <-s.reload:
 		}
 		switch changed, err := s.settings.Reread(); {
 		case err != nil:
-			s.opts.Log.Error("settings file is invalid, the next start will fail", "error", err)
+			s.log.Error("settings file is invalid, the next start will fail", "error", err)
 		case len(changed) > 0:
-			s.opts.Log.Warn("settings file changed, restart to apply it", "settings", strings.Join(changed, ","))
+			s.log.Warn("settings file changed, restart to apply it", "settings", strings.Join(changed, ","))
 		}
-		s.certificate.reload(s.opts.Log)
+		s.tls.reload(s.log)
 	}
 }
 
-func (s *Server) watchCertificate(ctx context.Context) error {
-	return s.certificate.Run(ctx, s.opts.Log)
+func (s *ports) watchCertificate(ctx context.Context) error {
+	return s.tls.certificate.Run(ctx, s.log)
 }
 
 func (s *Server) notifySystemd(ctx context.Context, serving <-chan struct{}) error {
 	return systemd.Service{
-		URL: s.certificate.scheme() + s.Addr() + "/", DrainTimeout: s.settings.DrainTimeout, Log: s.opts.Log,
+		URL: s.tls.scheme() + s.Addr() + "/", DrainTimeout: s.settings.DrainTimeout, Log: s.log,
 		Probe: func() { _, _, _ = s.Ready(), s.configs.Stats(), s.naming.Stats() },
 	}.Run(ctx, serving)
 }
 
-func (s *Server) trimHistory(ctx context.Context) error {
+func (s *domains) trimHistory(ctx context.Context) error {
 	return s.configs.RunRetention(ctx, retentionInterval, s.logRetention())
 }
 
-func (s *Server) publishRequests(ctx context.Context) error {
+func (s *operations) publishRequests(ctx context.Context) error {
 	return s.ops.Requests.Run(ctx, s.ops.System(), func(err error) {
-		s.opts.Log.Warn("publishing a request failed, retrying", "error", err)
+		s.log.Warn("publishing a request failed, retrying", "error", err)
 	})
 }
 
-func (s *Server) steerRollouts(ctx context.Context) error {
+func (s *operations) steerRollouts(ctx context.Context) error {
 	return s.ops.Rollouts.Run(ctx, s.ops.System(), func(err error) {
-		s.opts.Log.Warn("steering a rollout failed, retrying", "error", err)
+		s.log.Warn("steering a rollout failed, retrying", "error", err)
 	})
 }
 
-func (s *Server) reportReadiness(ctx context.Context, serving <-chan struct{}) error {
+func (s *node) reportReadiness(ctx context.Context, serving <-chan struct{}) error {
 	return s.events.RunReadiness(ctx, s.Ready, serving)
 }
 
-func (s *Server) serveDNS(ctx context.Context, serving <-chan struct{}) error {
+func (s *operations) serveDNS(ctx context.Context, serving <-chan struct{}) error {
 	all := s.ops.Services.Visible(s.ops.System()) // DNS has no logins
-	return dns.New(all, s.checkOpen, s.opts.Log).ServeWhileReady(ctx, s.dnsAddr, serving)
+	return dns.New(all, s.checkOpen, s.log).ServeWhileReady(ctx, s.dnsAddr, serving)
 }
 
-func (s *Server) serveUDP(ctx context.Context) error {
+func (s *edges) serveUDP(ctx context.Context) error {
 	return s.datagrams.Serve(ctx, s.udpConn)
 }
 
-func (s *Server) reportAvailability(ctx context.Context) error {
-	return s.cluster.reportAvailability(ctx, func() { s.admin.Run(ctx, s.opts.AdminPassword) })
+func (s *store) reportAvailability(ctx context.Context) error {
+	return s.cluster.reportAvailability(ctx, func() { s.admin.Run(ctx, s.adminPassword) })
 }
 
-func (s *Server) replicateClients(ctx context.Context) error {
-	return s.cluster.replicateClients(ctx, s.opts.ReadyTimeout)
+func (s *store) replicateClients(ctx context.Context) error {
+	return s.cluster.replicateClients(ctx, s.tuning.ReadyTimeout)
 }
 
-func (s *Server) reassignProbes(ctx context.Context) error {
+func (s *store) reassignProbes(ctx context.Context) error {
 	return s.cluster.reassignProbes(ctx, s.probes)
 }

@@ -16,26 +16,26 @@ import (
 )
 
 // observer connects the recorder of the timeline to what it observes.
-type observer struct{ *Server }
+type observer struct{ *operations }
 
 // run records from when the `serving` channel is closed until ctx ends.
 func (s observer) run(ctx context.Context, serving <-chan struct{}) error {
 	<-serving
-	if s.opts.Sampled == nil {
+	if s.tuning.Sampled == nil {
 		return s.Recorder().Run(ctx)
 	}
 	s.Recorder().Sample()
-	s.opts.Sampled()
+	s.tuning.Sampled()
 	return nil
 }
 
 // Recorder returns a new recorder of the timeline. Tests use it to take samples at times of their choice.
-func (s *Server) Recorder() *incidents.Recorder {
+func (s *operations) Recorder() *incidents.Recorder {
 	o := observer{s}
 	return incidents.NewRecorder(incidents.RecorderConfig{
-		Timeline: s.timeline, Naming: &s.naming.Queries, Clock: s.opts.Clock, Log: s.opts.Log,
-		Interval: s.opts.ActivityInterval, Retention: time.Duration(s.settings.HistoryRetention) * 24 * time.Hour,
-		Delay: s.opts.IncidentDelay, Requests: s.opts.Record,
+		Timeline: s.timeline, Naming: &s.naming.Queries, Clock: s.clock, Log: s.log,
+		Interval: s.tuning.ActivityInterval, Retention: time.Duration(s.settings.HistoryRetention) * 24 * time.Hour,
+		Delay: s.tuning.IncidentDelay, Requests: s.tuning.Record,
 		Ready: func() bool { return s.backend.Ready() == nil }, Leads: s.Leads, Strong: s.confirmer.Strong,
 		Item: s.configs.Item, Checker: notingChecker{s.incidentChecks, s.nodes}, Visitors: s.nodes.Visitors, Report: s.nodes.SetHealth,
 		Nodes: o.members, Usage: o.usage, Crashed: s.crashes.Store, Changes: o.changesBefore, Served: o.served, Undone: o.undone, Kept: o.kept,
@@ -73,7 +73,7 @@ const stallsLevel = 4
 func (s observer) members(ctx context.Context) (all []timeline.Node) {
 	down := s.downSince()
 	report := s.check(ctx)
-	upgraded := s.cluster.olderNodes(stallsLevel) == ""
+	upgraded := s.topology.olderNodes(stallsLevel) == ""
 	for _, a := range report.Answers {
 		n := timeline.Node{ID: a.ID, Name: a.DisplayName(), StartedMs: a.Value.StartedMs, Leader: a.Local && s.cluster != nil}
 		if s.cluster == nil {

@@ -30,16 +30,17 @@ const (
 )
 
 // openSeries creates the time series that the node records for charts, and loads those of the last run.
-func (s *Server) openSeries() {
-	s.series = s.timeSeries()
+func (s *monitoring) openSeries() *series.Series {
+	recorded := s.timeSeries()
 	path := filepath.Join(s.settings.DataDir, seriesFile)
-	if err := s.series.Restore(path); err != nil {
-		s.opts.Log.Warn("read charts of the last run failed, starting with empty ones", "file", path, "error", err)
+	if err := recorded.Restore(path); err != nil {
+		s.log.Warn("read charts of the last run failed, starting with empty ones", "file", path, "error", err)
 	}
+	return recorded
 }
 
 // recordSeries samples the time series, and writes them to the data folder regularly and when ctx ends.
-func (s *Server) recordSeries(ctx context.Context) (runErr error) {
+func (s *monitoring) recordSeries(ctx context.Context) (runErr error) {
 	ended := make(chan error)
 	go func() { ended <- s.series.Run(ctx) }()
 	path, failing := filepath.Join(s.settings.DataDir, seriesFile), false
@@ -56,20 +57,20 @@ func (s *Server) recordSeries(ctx context.Context) (runErr error) {
 		}
 		err := save(path)
 		if err != nil && !failing { // not fatal: the node can still serve, for example with a full disk
-			s.opts.Log.Warn("write charts failed, retrying", "file", path, "error", err)
+			s.log.Warn("write charts failed, retrying", "file", path, "error", err)
 		}
 		failing = err != nil
 	}
 	return runErr
 }
 
-func (s *Server) timeSeries() *series.Series {
+func (s *monitoring) timeSeries() *series.Series {
 	ms := func(q float64, h metrics.Histogram) func() float64 {
 		return series.Quantile(q, 1000, func() series.Buckets { return metrics.BucketsOf(h) })
 	}
 	changes, pushes, fsync := s.metrics.ChangeSeconds(), s.metrics.PushSeconds(), s.metrics.FsyncSeconds()
 	cpuMicros := series.Rate(func() uint64 { return uint64(platform.CPUTime().Microseconds()) })
-	return series.New(cmp.Or(s.opts.ChartClock, s.opts.Clock), []series.Source{
+	return series.New(cmp.Or(s.tuning.ChartClock, s.clock), []series.Source{
 		{Name: "publishes", Unit: series.PerSecond, Read: series.Rate(func() uint64 { return s.configs.WriteStats().Published })},
 		{Name: "publish_p50", Unit: "ms", Read: ms(.5, changes)},
 		{Name: "publish_p99", Unit: "ms", Read: ms(.99, changes)},
@@ -101,12 +102,12 @@ func (s *Server) timeSeries() *series.Series {
 }
 
 // serverErrors counts the API requests that failed through no fault of the client. The route "other" has /readyz.
-func (s *Server) serverErrors() uint64 {
+func (s *monitoring) serverErrors() uint64 {
 	return s.metrics.Requests().ServerErrors("other") + s.rpc.Stats().ServerErrors
 }
 
 // roundTrip returns the response time of the nearest node in ms, so that one slow node doesn't raise it for all.
-func (s *Server) roundTrip() float64 {
+func (s *monitoring) roundTrip() float64 {
 	var times series.Values
 	for _, r := range s.nodes.Reaches() {
 		if r.OK {
@@ -117,7 +118,7 @@ func (s *Server) roundTrip() float64 {
 }
 
 // ownFindings returns the number of findings about this node, except that it isn't ready, which follows each start.
-func (s *Server) ownFindings() (count float64) {
+func (s *monitoring) ownFindings() (count float64) {
 	if report := s.checked.report.Load(); report != nil {
 		for _, f := range report.Findings {
 			if f.NodeID == report.Answers[0].ID && f.ID != finding.NotReady.ID {
@@ -129,7 +130,7 @@ func (s *Server) ownFindings() (count float64) {
 }
 
 // inOutage returns 1 while this node lacks a quorum, its database or its disk, and 0 otherwise.
-func (s *Server) inOutage() float64 {
+func (s *monitoring) inOutage() float64 {
 	if s.storageStatus().Cause != "" {
 		return 1
 	}
@@ -138,7 +139,7 @@ func (s *Server) inOutage() float64 {
 
 // failingInstances counts the instances that are lost, unhealthy or fail their checks. Only the leader has the
 // results of the checks, so other nodes return NaN.
-func (s *Server) failingInstances() float64 {
+func (s *monitoring) failingInstances() float64 {
 	if !s.Leads() || s.backend.Ready() != nil {
 		return math.NaN()
 	}
@@ -157,7 +158,7 @@ func (s *Server) failingInstances() float64 {
 type processCounts struct{ local, cluster atomic.Int64 }
 
 // countProcesses counts the clients for the charts until ctx ends. The more there are, the less often.
-func (s *Server) countProcesses(ctx context.Context) error {
+func (s *monitoring) countProcesses(ctx context.Context) error {
 	for {
 		count := s.nodes.CountProcesses(ctx)
 		s.processes.local.Store(int64(count.Local))

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"path/filepath"
 
+	"github.com/nacre-server/nacre/app/adminsetup"
 	"github.com/nacre-server/nacre/app/datadir"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -16,24 +17,24 @@ import (
 
 // resetIfUnused lets a node that ran standalone but stored nothing start as a new cluster node. Packages start a server
 // before it has its settings, and each would otherwise become a cluster of its own.
-func (s *Server) resetIfUnused(ctx context.Context) error {
+func (s *environment) resetIfUnused(ctx context.Context) error {
 	set := s.settings
-	if s.cluster == nil || set.Storage != settings.StorageSQLite || !datadir.MayBeStandalone(set.DataDir) {
+	if set.Mode != settings.ModeCluster || set.Storage != settings.StorageSQLite || !datadir.MayBeStandalone(set.DataDir) {
 		return nil
 	}
 	unused := false
-	err := withStoppedNode(ctx, set, s.opts.Log, func(old *Server, c consensus.Config) error {
+	err := withStoppedNode(ctx, set, s.log, func(old *domains, c consensus.Config) error {
 		standalone, err := consensus.ReplayStandalone(c)
 		if !standalone {
 			return err
 		}
-		old.admin.Password = s.opts.AdminPassword
+		admin := adminsetup.New(adminsetup.Config{Password: s.adminPassword, DataDir: set.DataDir, Users: old.users, Log: s.log})
 		unused = old.configs.Revision() == 0
-		return storage.ReadMemory(old.state, func(row journal.Change) {
+		return storage.ReadMemory(old.states.Domains, func(row journal.Change) {
 			switch row := row.(type) {
 			case rootkey.Change: // created without a user's action
 			case auth.UserChange:
-				unused = unused && old.admin.WouldCreate(ctx, row.After)
+				unused = unused && admin.WouldCreate(ctx, row.After)
 			default:
 				unused = false
 			}
@@ -46,6 +47,6 @@ func (s *Server) resetIfUnused(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.opts.Log.Info("standalone server was never used, joining the cluster as a new node", "old_files", filepath.Join(set.DataDir, datadir.AsideFolder))
+	s.log.Info("standalone server was never used, joining the cluster as a new node", "old_files", filepath.Join(set.DataDir, datadir.AsideFolder))
 	return errors.Join(datadir.SetAside(set.DataDir), lock.Unlock())
 }

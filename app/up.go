@@ -31,7 +31,7 @@ func (c *checked) storageQuorum() error {
 }
 
 // size returns the number of nodes that count for writes, and how many of them must work.
-func (s *Server) size() (members, needed int) {
+func (s *node) size() (members, needed int) {
 	switch {
 	case s.cluster == nil:
 		return 1, 1

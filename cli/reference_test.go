@@ -157,7 +157,8 @@ func listMetrics(t *testing.T) string {
 	// Metrics with labels appear only if they have a value.
 	sources.Rollouts = func() map[string]int { return map[string]int{"running": 0} }
 	sources.Checks = func() metrics.Checks { return metrics.Checks{Passed: []finding.Passed{{Check: "disk"}}, DiskTotal: 1} }
-	r := metrics.New(sources)
+	r := metrics.New()
+	r.AddSources(sources)
 	r.Reads("v1")
 	r.Refused("login")
 	r.Requests().Count("/", http.StatusOK)

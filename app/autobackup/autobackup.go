@@ -64,7 +64,7 @@ type Config struct {
 	Disk func(dir string) (platform.Disk, error)
 }
 
-// Schedule takes the backups of one node. A nil Schedule takes none.
+// Schedule takes the backups of one node. Without a folder, it takes none.
 type Schedule struct {
 	cfg       Config
 	requested atomic.Bool
@@ -98,12 +98,12 @@ type Schedule struct {
 	started    time.Time // when the schedule started, or when the server was last seen without data
 }
 
-// New creates a Schedule. It returns nil without a folder.
+// New creates a Schedule.
 func New(c Config) *Schedule {
-	if c.Folder.Dir() == "" {
-		return nil
-	}
 	s := &Schedule{cfg: c, started: c.Clock.Now(), verified: make(map[file]verdict), wake: make(chan struct{}, 1)}
+	if !s.IsEnabled() {
+		return s
+	}
 	s.newer = s.readNewer()
 	s.restoredAt = s.newer.RestoredAt
 	// An unreadable folder is ignored here, because the next attempt to take a backup reports it.
@@ -114,9 +114,12 @@ func New(c Config) *Schedule {
 	return s
 }
 
+// IsEnabled reports whether the schedule has a folder.
+func (s *Schedule) IsEnabled() bool { return s.cfg.Folder.Dir() != "" }
+
 // Run takes backups until ctx ends.
 func (s *Schedule) Run(ctx context.Context) error {
-	if s == nil {
+	if !s.IsEnabled() {
 		return nil
 	}
 	for {
@@ -138,7 +141,7 @@ func (s *Schedule) Run(ctx context.Context) error {
 
 // Request makes a backup due, after a restore. It doesn't block.
 func (s *Schedule) Request() {
-	if s == nil {
+	if !s.IsEnabled() {
 		return
 	}
 	s.mu.Lock()
@@ -229,7 +232,7 @@ func (s *Schedule) step(ctx context.Context, ready bool) {
 	s.failure = err
 }
 
-// AgeSeconds returns the age of the newest verified backup, or infinity if there is none. s must not be nil.
+// AgeSeconds returns the age of the newest verified backup, or infinity if there is none.
 func (s *Schedule) AgeSeconds() float64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -242,7 +245,7 @@ func (s *Schedule) AgeSeconds() float64 {
 // Findings reports three problems: the last backup failed, the newest backup is too old, or a backup has changes that the
 // server's data lacks.
 func (s *Schedule) Findings() (list []finding.Finding) {
-	if s == nil {
+	if !s.IsEnabled() {
 		return nil
 	}
 	s.mu.Lock()
@@ -263,11 +266,11 @@ func (s *Schedule) Findings() (list []finding.Finding) {
 }
 
 // OnDataVolume reports whether the backups are on the volume of the data folder. It doesn't block.
-func (s *Schedule) OnDataVolume() bool { return s != nil && s.onDataVolume.Load() }
+func (s *Schedule) OnDataVolume() bool { return s.onDataVolume.Load() }
 
 // Summary describes the backups while there are no findings.
 func (s *Schedule) Summary() string {
-	if s == nil {
+	if !s.IsEnabled() {
 		return "not checked: the server takes none until you set backup-dir"
 	}
 	s.mu.Lock()

@@ -47,7 +47,7 @@ var olderThanBackup = finding.Kind{
 // NoteLoaded records the revision at which the server or cluster starts. Call it when the data is loaded, before clients
 // can write. If NoteLoaded isn't called or fails, Run records the revision when the server is ready.
 func (s *Schedule) NoteLoaded(ctx context.Context) {
-	if s == nil || s.startRevision.Load() != nil {
+	if !s.IsEnabled() || s.startRevision.Load() != nil {
 		return
 	}
 	if revision, err := s.cfg.Revision(ctx); err == nil {
@@ -57,9 +57,6 @@ func (s *Schedule) NoteLoaded(ctx context.Context) {
 
 // LastRestore returns the time of the last restore through this node, or the zero time.
 func (s *Schedule) LastRestore() time.Time {
-	if s == nil {
-		return time.Time{}
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.restoredAt
@@ -68,9 +65,7 @@ func (s *Schedule) LastRestore() time.Time {
 // AcceptData stops the server from reporting that its data is older than a backup. It is called when an operator decides
 // which data the server has: after a restore, and when an empty server waits for a restore.
 func (s *Schedule) AcceptData() {
-	if s != nil {
-		s.accepted.Store(true)
-	}
+	s.accepted.Store(true)
 }
 
 // compareWithBackups raises or clears the finding that the server started with older data than its newest backup contains.

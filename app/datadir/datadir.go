@@ -113,7 +113,7 @@ func absentFiles(dir string) (paths []string) {
 // Explain adds the cause to an error of the start if the disk is full, because SQLite's errors don't always name it.
 func (f *Folder) Explain(err error) error {
 	switch {
-	case f == nil || err == nil:
+	case err == nil:
 	case f.full(f.dir):
 		return errors.Join(err, f.errFull())
 	case lacksInodes(f.dir):
@@ -139,11 +139,8 @@ func (f *Folder) Watch(d Databases) (err error) {
 	return nil
 }
 
-// Close releases the data folder. Call it after the storage has been closed. It does nothing for a nil Folder.
+// Close releases the data folder. Call it after the storage has been closed.
 func (f *Folder) Close() error {
-	if f == nil {
-		return nil
-	}
 	for _, path := range f.absent {
 		_ = os.Remove(path) // the start may have failed before it created the file
 	}

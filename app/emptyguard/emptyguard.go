@@ -114,11 +114,8 @@ func New(c Config) *Guard {
 
 func (g *Guard) hasBackupDir() bool { return g.cfg.Backups.Dir() != "" }
 
-// Err returns an Unavailable fault while clients must be refused. It doesn't block. A nil Guard refuses none.
+// Err returns an Unavailable fault while clients must be refused. It doesn't block.
 func (g *Guard) Err() error {
-	if g == nil {
-		return nil
-	}
 	if refusal := g.current.Load().refusal; refusal != nil {
 		return refusal
 	}

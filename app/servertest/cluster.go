@@ -48,9 +48,9 @@ func Cluster(t testing.TB, n int, opts ...Option) *Nodes {
 // and queries wait for slow nodes. The write timeout stays shorter than the time that Stop waits, because a stopping node
 // first waits for its unfinished writes.
 func patient(o *options) {
-	o.server.HeartbeatTimeout = 3 * time.Second
-	o.server.WriteTimeout = await.Limit / 3
-	o.server.QueryTimeout = await.Limit
+	o.server.Tuning.HeartbeatTimeout = 3 * time.Second
+	o.server.Tuning.WriteTimeout = await.Limit / 3
+	o.server.Tuning.QueryTimeout = await.Limit
 }
 
 func (c *Nodes) start(opts ...Option) *Server {
@@ -118,7 +118,7 @@ func (c *Nodes) RestartWithKey(i int, key string) {
 		c.t.Fatal(err)
 	}
 	c.Nodes[i] = c.start(InDir(c.Nodes[i].Dir), func(o *options) {
-		o.server.ReadyTimeout = 100 * time.Millisecond
+		o.server.Tuning.ReadyTimeout = 100 * time.Millisecond
 		o.settings.ClusterKey = key
 		o.settings.HTTPAddr = self.Addr()
 		o.settings.GRPCAddr = fmt.Sprint(self.Host, ":", self.GRPCPort)

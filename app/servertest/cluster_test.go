@@ -15,10 +15,12 @@ import (
 // client keeps no connections, so that parallel tests share none.
 var client = &http.Client{Timeout: await.Limit, Transport: &http.Transport{DisableKeepAlives: true}}
 
-func readyTimeout(d time.Duration) Option { return func(o *options) { o.server.ReadyTimeout = d } }
+func readyTimeout(d time.Duration) Option {
+	return func(o *options) { o.server.Tuning.ReadyTimeout = d }
+}
 
 func redirectInterval(d time.Duration) Option {
-	return func(o *options) { o.server.RedirectInterval = d }
+	return func(o *options) { o.server.Tuning.RedirectInterval = d }
 }
 
 // hastyExceptFirst is Hasty for all nodes of a cluster but the first, which takes the writes that must succeed.

@@ -23,7 +23,7 @@ import (
 	"github.com/nacre-server/nacre/server/storage/mariadbtest"
 )
 
-func outageDelay(d time.Duration) Option { return func(o *options) { o.server.OutageDelay = d } }
+func outageDelay(d time.Duration) Option { return func(o *options) { o.server.Tuning.OutageDelay = d } }
 
 func hookForOutages(t *testing.T, c *Nodes) *hook {
 	t.Helper()

@@ -49,7 +49,7 @@ func wantRefusalTwice(t *testing.T, set settings.Settings, want string) {
 		ctx, cancel := context.WithTimeout(t.Context(), await.Limit)
 		defer cancel()
 		fatal := func(err error) { t.Errorf("it ran, and stopped with: %v", err); cancel() }
-		s, err := app.New(ctx, set, app.Options{Log: slog.New(slog.DiscardHandler), Fatal: fatal})
+		s, err := app.New(ctx, set, app.Options{Log: slog.New(slog.DiscardHandler), Tuning: app.Tuning{Fatal: fatal}})
 		if err == nil {
 			err = s.Run(ctx)
 		}
@@ -104,7 +104,7 @@ func TestRefusedStartWritesNothing(t *testing.T) {
 	succeed(t, s.Stop())
 	older := copyOfFolder(t, s.Dir)
 	// Without a snapshot, the journal is complete, and a start rightly rebuilds an older database from it.
-	s = Start(t, withMaster(masterA), InDir(s.Dir), func(o *options) { o.server.SnapshotEntries = 1 })
+	s = Start(t, withMaster(masterA), InDir(s.Dir), func(o *options) { o.server.Tuning.SnapshotEntries = 1 })
 	s.mustPublish(t, "a", "late")
 	late := s.srv.NodeState().LastLog
 	s.mustPublish(t, "a", "later")

@@ -75,13 +75,13 @@ func ownHost() string {
 func OnDatabase(dsn string) Option {
 	return func(o *options) {
 		o.settings.UseDatabase(dbtest.StorageOf(dsn), dsn)
-		o.server.WriteTimeout = cmp.Or(o.server.WriteTimeout, await.Limit)
+		o.server.Tuning.WriteTimeout = cmp.Or(o.server.Tuning.WriteTimeout, await.Limit)
 	}
 }
 
 // Hasty restores the default timeouts of writes, for tests that wait for a refusal.
 func Hasty() Option {
-	return func(o *options) { o.server.WriteTimeout = 0 }
+	return func(o *options) { o.server.Tuning.WriteTimeout = 0 }
 }
 
 // OnMySQL is OnDatabase for tests that need MySQL.
@@ -120,7 +120,7 @@ func OnClock(c clock.Clock) Option {
 
 // NotifyInterval sets the interval between checks of conditions for notifications.
 func NotifyInterval(d time.Duration) Option {
-	return func(o *options) { o.server.NotifyInterval = d }
+	return func(o *options) { o.server.Tuning.NotifyInterval = d }
 }
 
 // LogTo sends the server's log to h.
@@ -177,10 +177,10 @@ func start(t testing.TB, opts ...Option) *Server {
 	o := options{settings: settings.Default()}
 	o.settings.HTTPAddr = "127.0.0.1:0"
 	o.settings.ProbeNetworks = []string{"127.0.0.0/8", "::1"} // tests register made-up addresses
-	o.server.ActivityInterval = 24 * time.Hour                // tests count commands; see app.Server.Recorder
-	o.server.StallThreshold = await.Limit                     // parallel tests starve each other
-	o.server.BeatGrace = time.Hour                            // keeps instances from expiring, because tests send no heartbeats
-	o.server.PasswordCost = passwords.MinCost
+	o.server.Tuning.ActivityInterval = 24 * time.Hour         // tests count commands; see app.Server.Recorder
+	o.server.Tuning.StallThreshold = await.Limit              // parallel tests starve each other
+	o.server.Tuning.BeatGrace = time.Hour                     // keeps instances from expiring, because tests send no heartbeats
+	o.server.Tuning.PasswordCost = passwords.MinCost
 	o.server.Level = new(slog.LevelVar)
 	o.server.Level.Set(slog.LevelWarn)
 	o.server.Log = slog.New(slog.NewTextHandler(logTarget(), &slog.HandlerOptions{Level: o.server.Level}))
@@ -193,7 +193,7 @@ func start(t testing.TB, opts ...Option) *Server {
 	}
 	onDatabase(t, &o)
 	if !o.settings.External() && o.settings.Mode != settings.ModeCluster { // a lost database or quorum needs the real timeouts
-		o.server.PageTimeout = await.Limit / 3
+		o.server.Tuning.PageTimeout = await.Limit / 3
 	}
 	if ownDir && o.settings.Storage == settings.StorageSQLite {
 		if err := sqlitetest.Create(filepath.Join(o.settings.DataDir, "nacre.db")); err != nil {
@@ -203,10 +203,10 @@ func start(t testing.TB, opts ...Option) *Server {
 	var trimmed chan struct{}
 	if o.settings.Mode != settings.ModeCluster {
 		trimmed = make(chan struct{})
-		o.server.Trimmed = sync.OnceFunc(func() { close(trimmed) })
+		o.server.Tuning.Trimmed = sync.OnceFunc(func() { close(trimmed) })
 	}
 	sampled := make(chan struct{})
-	o.server.Sampled = func() { close(sampled) }
+	o.server.Tuning.Sampled = func() { close(sampled) }
 	ctx, stop := context.WithCancel(context.Background())
 	srv, err := app.New(ctx, o.settings, o.server)
 	if err != nil {

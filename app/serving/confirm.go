@@ -50,8 +50,6 @@ type Config struct {
 //
 // A heartbeat from the leader is no confirmation: entries may lag behind it, and the leader may already have been
 // replaced. So the check is that of a strong read, and a confirmation is as old as the start of its check.
-//
-// A nil Confirmer belongs to a server whose storage has no other writers. It is always up to date.
 type Confirmer struct {
 	cfg       Config
 	started   time.Time
@@ -92,9 +90,6 @@ func NewConfirmer(cfg Config) *Confirmer {
 // Run checks that the node is up to date, regularly and on demand, until ctx ends. A check isn't canceled when the request
 // that asked for it gives up, so a slow check still serves the other waiting requests.
 func (c *Confirmer) Run(ctx context.Context) error {
-	if c == nil {
-		return nil
-	}
 	var asking sync.WaitGroup
 	defer asking.Wait()
 	defer close(c.stopped)
@@ -148,9 +143,6 @@ func (c *Confirmer) isFailing(check *finishedCheck) bool {
 
 // Strong runs a check of its own. It waits until this node has everything that was acknowledged before the call.
 func (c *Confirmer) Strong(ctx context.Context) error {
-	if c == nil {
-		return nil
-	}
 	start := max(int64(age(c.started)), 1)
 	if err := c.cfg.Check(ctx); err != nil {
 		return err
@@ -166,9 +158,6 @@ func (c *Confirmer) Strong(ctx context.Context) error {
 // IsConfirmedSince reports whether a check that began at t or later has confirmed that this node is up to date. t is a
 // time of clock.Mono.
 func (c *Confirmer) IsConfirmedSince(t time.Time) bool {
-	if c == nil {
-		return true
-	}
 	confirmed := c.confirmed.Load()
 	return confirmed != 0 && confirmed >= int64(t.Sub(c.started))
 }
@@ -176,9 +165,6 @@ func (c *Confirmer) IsConfirmedSince(t time.Time) bool {
 // Staleness returns the time since this node was last confirmed to be up to date. It is negative if there has been
 // no confirmation since startup.
 func (c *Confirmer) Staleness() time.Duration {
-	if c == nil {
-		return 0
-	}
 	confirmed := c.confirmed.Load()
 	if confirmed == 0 {
 		return -1
@@ -188,9 +174,6 @@ func (c *Confirmer) Staleness() time.Duration {
 
 // Facts returns the results of the checks as of now.
 func (c *Confirmer) Facts() Confirmation {
-	if c == nil {
-		return Confirmation{Ever: true, Recent: true}
-	}
 	stale := c.Staleness()
 	last := c.last.Load()
 	return Confirmation{Ever: stale >= 0, Recent: stale >= 0 && stale <= recentPeriod, Failure: last.err, PeerIsCurrent: c.isPeerCurrent(last)}
@@ -255,9 +238,6 @@ func (c *Confirmer) reasonToGiveUp(last *finishedCheck, since time.Time) error {
 // WasPaused reports whether a read should first call AwaitCheck. That is so for a second if no check has finished
 // recently, for example because the virtual machine was suspended.
 func (c *Confirmer) WasPaused() bool {
-	if c == nil {
-		return false
-	}
 	last := c.last.Load()
 	return last.isOutdated() && age(last.waitEnd()) < 0
 }

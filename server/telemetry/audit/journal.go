@@ -6,12 +6,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/journal"
 )
 
-// Around returns a journal that logs every command submitted to j with its result. If the log is nil, it
-// returns j.
+// Around returns a journal that logs every command submitted to j with its result.
 func (l *Log) Around(j journal.Journal) journal.Journal {
-	if l == nil {
-		return j
-	}
 	return auditedJournal{j, l}
 }
 

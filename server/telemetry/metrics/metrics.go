@@ -39,8 +39,8 @@ var latencyBuckets = []float64{
 	.0005, .00075, .001, .0015, .002, .003, .004, .006, .008, .012, .016, .024, .032, .048, .064, .096, .128, .192, .256, .384, .512, .768, 1, 2, 4, 8,
 }
 
-// New returns a registry that reads the values of s.
-func New(s Sources) *Registry {
+// New returns a registry with the counters and histograms. AddSources adds the other metrics.
+func New() *Registry {
 	r := &Registry{reg: prometheus.NewRegistry()}
 	r.reg.MustRegister(
 		collectors.NewGoCollector(),
@@ -76,9 +76,12 @@ func New(s Sources) *Registry {
 	})
 	r.groups, r.fsync, r.changes, r.pushes = groups, fsync, changes, pushes
 	r.requests = newRequests()
-	r.reg.MustRegister(build, r.reads, r.refused, groups, fsync, changes, pushes, r.requests, newSourceCollector(s))
+	r.reg.MustRegister(build, r.reads, r.refused, groups, fsync, changes, pushes, r.requests)
 	return r
 }
+
+// AddSources makes the registry read the values of s on each scrape. Call it once.
+func (r *Registry) AddSources(s Sources) { r.reg.MustRegister(newSourceCollector(s)) }
 
 // Reads returns the read counter of an API: v1, v2, v3, nacre or grpc. Store the result instead of calling it
 // for each read.

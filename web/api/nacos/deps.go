@@ -34,7 +34,7 @@ type Deps struct {
 	CheckOpen func() error
 	Info      ServerInfo
 	// Strong blocks until this node has applied all writes that any node acknowledged before the call. It
-	// returns an Unavailable fault if this fails. It is nil on a standalone server.
+	// returns an Unavailable fault if this fails.
 	Strong func(context.Context) error
 	// Staleness returns the time since this node was last known to be in sync with the cluster. The result is
 	// negative if the node hasn't been in sync since it started. Staleness is nil on a standalone server.

@@ -29,7 +29,8 @@ func (in *readIn) fresh(a *api, c *fiber.Ctx) error {
 // warnIfReadOnly adds a warning to a local read on a node that may have missed changes. Other reads have been confirmed,
 // or already have a warning.
 func (a *api) warnIfReadOnly(c *fiber.Ctx, in readIn) {
-	if in.isLocal(a) && a.Strong != nil && a.Ready() != nil {
+	hasOtherWriters := a.Staleness != nil
+	if hasOtherWriters && in.isLocal(a) && a.Ready() != nil {
 		nacos.Exchange{Ctx: c}.Warn("this node is read-only, and its data may be out of date")
 	}
 }

@@ -17,9 +17,9 @@ func TestTakenPortNamesItsSetting(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer taken.Close()
-	s := &Server{settings: settings.Settings{HTTPAddr: taken.Addr().String()}}
-	if err := s.listen(); err == nil || !strings.Contains(err.Error(), "change http-addr") {
-		t.Errorf("got %v", err)
+	env := newEnvironment(settings.Settings{HTTPAddr: taken.Addr().String()}, Options{})
+	if _, err := openPorts(env, &keys{}); err == nil || !strings.Contains(err.Error(), "change http-addr") {
+		t.Errorf("got %v, want the advice to change http-addr", err)
 	}
 }
 

@@ -1,0 +1,67 @@
+package app
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/nacre-server/nacre/server/base/clock"
+)
+
+// Tuning has the options that only tests and the demo set. Zero values select what a real server uses.
+type Tuning struct {
+	// ReadyTimeout is how long the server waits for the journal before it serves requests. After that, a node
+	// without a leader serves the data it has. Default 10 s.
+	ReadyTimeout time.Duration
+	// WriteTimeout is how long a write waits for raft to accept it, and how long for its confirmation or for
+	// MySQL. Default: see consensus.Config and package follow.
+	WriteTimeout time.Duration
+	// HeartbeatTimeout is how long nodes wait for each other before an election. Default: see consensus.Config.
+	HeartbeatTimeout time.Duration
+	// QueryTimeout is the minimum time that other nodes get to answer a query. Default: see package clusterquery.
+	QueryTimeout time.Duration
+	// PageTimeout is the minimum time that a page waits for a part that it can do without.
+	PageTimeout time.Duration
+	// BeatGrace is extra time before an instance without heartbeats expires. It applies only to instances that use the
+	// default heartbeat timeouts.
+	BeatGrace time.Duration
+	// StallThreshold is how long the process must not run to count as stalled. Default 1 s.
+	StallThreshold time.Duration
+
+	// NotifyInterval is the interval between checks of conditions for notifications. Default 5 s.
+	NotifyInterval time.Duration
+	// OutageDelay is how long writes must be refused before that is reported as an outage. Default 15 s.
+	OutageDelay time.Duration
+	// ActivityInterval is the interval between batches of incidents and events. Default 10 s.
+	ActivityInterval time.Duration
+	// IncidentDelay is how long instances must fail before an incident opens; see incidents.RecorderConfig.
+	IncidentDelay time.Duration
+	// RedirectInterval is how often a partitioned node disconnects new clients. Default 30 s.
+	RedirectInterval time.Duration
+	// SnapshotEntries is the number of new journal entries that cause a snapshot. Default: see consensus.Config.
+	SnapshotEntries uint64
+	// PasswordCost is the bcrypt cost of new password hashes.
+	PasswordCost int
+
+	// ChartClock, if set, replaces Options.Clock for the samples of the charts. The demo needs it, because the demo moves
+	// its clock forward, and the charts would show each jump as downtime.
+	ChartClock clock.Clock
+	// A request on Record makes the server store incidents and events at once.
+	Record <-chan chan<- error
+	// Fatal ends the process after a failure that leaves the state on disk unknown. Default: log the error and
+	// exit with status 1.
+	Fatal func(error)
+	// Trimmed, if not nil, is called after each attempt to trim the history. The first attempt happens right after
+	// startup.
+	Trimmed func()
+	// Sampled, if not nil, is called after the server has sampled the service registry for incidents once. The server then
+	// stops sampling by itself, so that a test can take each further sample through Recorder.
+	Sampled func()
+}
+
+// withDefaults fills in the values that package app uses itself. Other packages have their own defaults.
+func (t Tuning) withDefaults() Tuning {
+	t.ReadyTimeout = cmp.Or(t.ReadyTimeout, 10*time.Second)
+	t.NotifyInterval = cmp.Or(t.NotifyInterval, 5*time.Second)
+	t.OutageDelay = cmp.Or(t.OutageDelay, 15*time.Second)
+	return t
+}
