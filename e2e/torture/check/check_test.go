@@ -349,6 +349,36 @@ func TestInstanceThatDiesWithItsNodeHasGracePeriod(t *testing.T) {
 	}
 }
 
+// The client moves from node 3, which is cut off, to node 2, and crashes there.
+func TestOnlyTheCutOffNodeMayKeepAnInstanceThatLeftIt(t *testing.T) {
+	tests := []struct {
+		name     string
+		node     int
+		until    int64
+		wantFine bool
+	}{
+		{name: "the cut-off node keeps it for a while", node: 3, until: 30, wantFine: true},
+		{name: "the cut-off node keeps it for too long", node: 3, until: 50},
+		{name: "another node lists it", node: 1, until: 30},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			h := validHistory()
+			first := &history.Life{Instance: "10.0.0.2:2", Service: "svc", Client: 2, Node: 3, What: history.Up, At: second}
+			h.Lives = append([]*history.Life{first}, h.Lives...)
+			h.Faults = []*history.Fault{{Name: "blackhole", Nodes: []int{3}, Cut: []int{3}, Begin: 5 * second, End: 12 * second}}
+			for _, s := range h.Samples {
+				if s.Node == tt.node && s.Call >= second && s.Call < tt.until*second {
+					s.Present = []string{"10.0.0.1:1", "10.0.0.2:2", "10.0.0.9:9"}
+				}
+			}
+			if bad := dead(newBook(h, limits())); (len(bad) == 0) != tt.wantFine {
+				t.Errorf("violations = %q, want none: %t", bad, tt.wantFine)
+			}
+		})
+	}
+}
+
 func TestWriteWithUnknownOutcomeMayOrMayNotApply(t *testing.T) {
 	for _, happened := range []bool{false, true} {
 		h := &history.History{Ops: []*history.Op{

@@ -145,6 +145,15 @@ func (b *indexedHistory) mayHaveMissedEnd(x *life) bool {
 	})
 }
 
+// wasCutOffFrom reports whether an instance ended while a node that it had left was cut off. That node can't know of the end,
+// and keeps waiting for the client.
+func (b *indexedHistory) wasCutOffFrom(x *life, node int) bool {
+	hasLeft := node != x.last && slices.Contains(x.nodes, node)
+	return hasLeft && slices.ContainsFunc(b.Faults, func(f *history.Fault) bool {
+		return slices.Contains(f.Cut, node) && x.end > f.Begin && x.end < f.End
+	})
+}
+
 // The function `dead` checks that nodes stop listing an instance in time after its client has died. The time limit
 // depends on the kind of client and on how it died.
 func dead(b *indexedHistory) (bad []string) {
@@ -163,7 +172,7 @@ func dead(b *indexedHistory) (bad []string) {
 			switch {
 			case x.patience > 0 && x.how != history.Left:
 				limit = b.limits.Beats
-			case b.mayHaveMissedEnd(x):
+			case b.mayHaveMissedEnd(x), b.wasCutOffFrom(x, s.Node):
 				limit = b.limits.Orphaned
 			case x.how == history.Silent:
 				limit = b.limits.Quiet

@@ -79,6 +79,62 @@ func TestRestartAfterALongSilenceKeepsTheNodesProviders(t *testing.T) {
 	})
 }
 
+// cutOffThirdNode separates n3 from n1 and n2, and lets both sides notice it.
+func (g *testCluster) cutOffThirdNode() {
+	g.split("n3")
+	g.setVisible("n3", false, "n1", "n2")
+	g.setVisible("n1", false, "n3")
+	g.setVisible("n2", false, "n3")
+}
+
+func (g *testCluster) endPartition() {
+	g.split()
+	for _, id := range g.order {
+		g.setVisible(id, true, g.order...)
+	}
+}
+
+// The node that was cut off still keeps the provider that it has sent away, because it saw neither its arrival nor its end.
+func TestProviderThatMovedAndEndedInAPartitionDoesNotReturn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newTestCluster(t, "n1", "n2", "n3")
+		g.reach = make(map[string]naming.Answer)
+		g.startAll()
+		defer g.end()
+		k := key("orders")
+		const ends, comesLate = 1, 2
+		var sentAway []*naming.Session
+		for _, port := range []int{ends, comesLate} {
+			g.setReachability(port, naming.Accepts)
+			client := g.nodes["n3"].connect(fmt.Sprint("before ", port))
+			g.nodes["n3"].register(client, k, port)
+			sentAway = append(sentAway, client)
+		}
+		time.Sleep(time.Second)
+		g.cutOffThirdNode()
+		for _, client := range sentAway {
+			client.MarkMoving()
+		}
+		moved := g.nodes["n1"].connect("after")
+		g.nodes["n1"].register(moved, k, ends)
+		time.Sleep(10 * time.Second)
+		moved.Disconnect()
+		time.Sleep(time.Second)
+		g.endPartition()
+		for second := range 30 {
+			time.Sleep(time.Second)
+			for _, id := range []string{"n1", "n2"} {
+				if got, want := g.nodes[id].ports(k), "2 "; got != want {
+					t.Fatalf("%d s after the partition, node %s shows %q, want %q", second+1, id, got, want)
+				}
+			}
+		}
+		g.nodes["n3"].register(g.nodes["n3"].connect("restarted"), k, ends)
+		time.Sleep(naming.ReturnTime)
+		g.expect(k, "1 ")
+	})
+}
+
 func TestHungProviderWithHeartbeatsLeavesSoonAfterAPartition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newTestCluster(t, "n1", "n2", "n3")
@@ -95,16 +151,10 @@ func TestHungProviderWithHeartbeatsLeavesSoonAfterAPartition(t *testing.T) {
 			}
 		}
 		time.Sleep(time.Second)
-		g.split("n3")
-		g.setVisible("n3", false, "n1", "n2")
-		g.setVisible("n1", false, "n3")
-		g.setVisible("n2", false, "n3")
+		g.cutOffThirdNode()
 		time.Sleep(time.Minute)
 		g.expect(k, "1 2 3 4 5 6 ")
-		g.split()
-		for _, id := range g.order {
-			g.setVisible(id, true, g.order...)
-		}
+		g.endPartition()
 		time.Sleep(naming.Grace + 2*time.Second)
 		g.expect(k, "")
 	})
@@ -122,18 +172,12 @@ func TestPartitionCostsNoLiveProvider(t *testing.T) {
 			g.nodes[id].register(g.nodes[id].connect("on "+id), k, n+1)
 		}
 		time.Sleep(time.Second)
-		g.split("n3")
-		g.setVisible("n3", false, "n1", "n2")
-		g.setVisible("n1", false, "n3")
-		g.setVisible("n2", false, "n3")
+		g.cutOffThirdNode()
 		for range 4 * 60 {
 			time.Sleep(time.Second)
 			g.expect(k, "1 2 3 ")
 		}
-		g.split()
-		for _, id := range g.order {
-			g.setVisible(id, true, g.order...)
-		}
+		g.endPartition()
 		time.Sleep(2 * testHold)
 		g.expect(k, "1 2 3 ")
 	})

@@ -192,7 +192,7 @@ func (c *Copies) putCopy(t *runCopies, m *namingpb.Copy, pubs []*namingpb.Public
 	s.setApplication(m.GetWho().GetApp(), m.GetWho().GetSdk())
 	s.registersItself.Store(m.GetWho().GetRegistersItself())
 	s.RecordActivity()
-	lost, incomplete := s.lostBefore(m.GetRevision()), false
+	lost, incomplete := s.lostBefore(m), false
 	s.mu.Lock()
 	s.revision, s.partial = 0, false // no revision while the copy is being changed
 	s.mu.Unlock()

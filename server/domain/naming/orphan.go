@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/nacre-server/nacre/server/domain/naming/namingpb"
 )
 
 // RemoveMissing drops copies of clients that no longer exist on their node. `listed` has the clients of the given
@@ -225,7 +227,8 @@ func (e *entry) orphaned() bool {
 // about to remove o, so e must stay.
 func (e *entry) hasMovedFrom(o *entry) bool {
 	a := e.pub.session.absence.Load()
-	return a != nil && (a.cause == moved || a.cause == reconnecting) && o.pub.session.table != nil && o.seq < e.seq
+	isMoving := a != nil && (a.cause == moved || a.cause == reconnecting)
+	return isMoving && o.pub.session.table != nil && o.seq < e.seq
 }
 
 // involvesCopy reports whether a or b belongs to a client of another node.
@@ -324,11 +327,18 @@ func (c *Session) recordLost(e *entry) {
 	c.lost.list[lostInstance{e.pub.service.key, e.registered.Of()}] = true
 }
 
-// lostBefore returns the instances that must not be restored by a copy with this revision.
-func (c *Session) lostBefore(revision uint64) map[lostInstance]bool {
+// lostBefore returns the instances that the copy in m must not restore. That applies if a third node relays an old state, and if
+// the client's own node still waits for it: a client that has moved never returns to its old connection.
+func (c *Session) lostBefore(m *namingpb.Copy) map[lostInstance]bool {
+	isAbsent := func(p *namingpb.Publication) bool { return p.GetAbsentMs() != 0 }
+	hasLeft := c.client.Kind == GRPCClient && slices.ContainsFunc(m.GetPublications(), isAbsent)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.lost == nil || revision > c.lost.revision || !c.table.orphaned.Load() {
+	if c.lost == nil {
+		return nil
+	}
+	isOldState := m.GetRevision() <= c.lost.revision && c.table.orphaned.Load()
+	if !isOldState && !hasLeft {
 		c.lost = nil
 		return nil
 	}
