@@ -110,7 +110,9 @@ func (m *Members) checkLosses(ctx context.Context) {
 // a majority: a node that is cut off may be refused by all others. A gone member that runs again, but doesn't join, is silent.
 func (m *Members) checkLoss(ctx context.Context, o Member, l *loss, hasMajority bool) {
 	httpErr := connect(ctx, o.Addr())
-	hasEnded := hasMajority && isRefusal(httpErr) && isRefusal(connect(ctx, o.PeerAddr())) && isRefusal(connect(ctx, join(o.Host, o.GRPCPort)))
+	refuses := func(address string) bool { return isRefusal(connect(ctx, address)) }
+	mayHaveEnded := hasMajority && isRefusal(httpErr)
+	hasEnded := mayHaveEnded && refuses(o.PeerAddr()) && refuses(join(o.Host, o.GRPCPort))
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	switch {

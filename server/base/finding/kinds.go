@@ -410,9 +410,9 @@ var (
 		ID: "instances-held", Check: CheckInstances, Severity: Warning, Quiet: true,
 		EN: Text{
 			"Many instances fell silent at once; holding {1} until {2} at the latest.",
-			"Check the network. If they are really down, end the hold on the Services page of the console.",
+			"Check the network. If they are really down, end the hold on the console's page Apps & services.",
 		},
-		ZH: Text{"大量实例同时失联，已保留 {1} 个，最迟保留到 {2}。", "请检查网络。如果实例确实已下线，请在服务页面结束保留。"},
+		ZH: Text{"大量实例同时失联，已保留 {1} 个，最迟保留到 {2}。", "请检查网络。如果实例确实已下线，请在“应用与服务”页面结束保留。"},
 	}
 	BackupFailed = Kind{
 		ID: "backup-failed", Check: CheckBackup, Severity: Warning,

@@ -117,7 +117,8 @@ func (p *listPair) movesAreCertain() bool {
 		return !followsOwn || !precedesOwn
 	}
 	movesToFront, movesToEnd := after[first] != before[first+1], after[last] != before[last-1]
-	return (!followsOwn || !movesToFront) && (!precedesOwn || !movesToEnd)
+	landsBesideOwn := followsOwn && movesToFront || precedesOwn && movesToEnd
+	return !landsBesideOwn
 }
 
 // orderKeys returns a key for each list whose shared items have another order in the target.

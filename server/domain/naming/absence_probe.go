@@ -50,7 +50,8 @@ func (p *prober) startDue(ctx context.Context, all []*absence) {
 	now := p.registry.mono()
 	var due []*absence
 	for _, a := range all {
-		if p.registry.cfg.Probe != nil && now >= a.probeAt && a.facts().needsProbe() && !a.isProbing.Swap(true) {
+		isDue := p.registry.cfg.Probe != nil && now >= a.probeAt && a.facts().needsProbe()
+		if isDue && !a.isProbing.Swap(true) {
 			a.probeAt = now + int64(probeInterval-absenceInterval/2) // the tick that is nearest to the end of the interval
 			due = append(due, a)
 		}

@@ -85,7 +85,9 @@ func (c *Session) newAbsence(why cause, since int64) *absence {
 
 // hasReturned implements absentee. A copy without instances stays, because it knows which ones must not be restored.
 func (c *Session) hasReturned(a *absence) bool {
-	return c.absence.Load() != a || c.isClosed() || c.table == nil && !c.Publishes()
+	isOver := c.absence.Load() != a || c.isClosed()
+	isCopy := c.table != nil
+	return isOver || !isCopy && !c.Publishes()
 }
 
 // countInstances implements absentee.

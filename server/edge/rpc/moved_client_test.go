@@ -30,3 +30,30 @@ func TestInstancesOfARedirectedClientStayWithoutItsAnswer(t *testing.T) {
 		}
 	}
 }
+
+// A process that crashes can't end its stream first. Only a client that does gets the time to register again; see
+// naming.Session.Abandon.
+func TestOnlyAClientThatEndsItsStreamHasCancelled(t *testing.T) {
+	t.Parallel()
+	tests := []struct {
+		name  string
+		leave func(*sdkClient) error
+		want  bool
+	}{
+		{name: "the stream ends", leave: func(p *sdkClient) error { return p.CloseSend() }, want: true},
+		{name: "the connection ends", leave: func(p *sdkClient) error { p.conn.close(); return nil }},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			s, p := connectSDK(t, pythonVersion, "naming")
+			if err := tt.leave(p); err != nil {
+				t.Fatal(err)
+			}
+			await.True(t, "the client is removed", func() bool { return s.Conn(p.ConnectionID) == nil })
+			if got := p.conn.hasCancelled.Load(); got != tt.want {
+				t.Errorf("the client has cancelled = %t, want %t", got, tt.want)
+			}
+		})
+	}
+}
