@@ -46,7 +46,7 @@ func (s *store) restoreReports(ctx context.Context) (reports []emptyguard.Report
 	if s.cluster == nil {
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, max(broadcastTimeout, s.tuning.QueryTimeout))
+	ctx, cancel := context.WithTimeout(ctx, max(broadcastTimeout, s.tuning.Timeouts.Call))
 	defer cancel()
 	members := slices.DeleteFunc(s.cluster.members.All(), func(m cluster.Member) bool { return !m.Listed && m.State == cluster.Down })
 	var mu sync.Mutex

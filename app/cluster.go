@@ -161,6 +161,7 @@ func (n *clusterNode) join(s *store) (err error) {
 		Self:        self,
 		HostGuessed: guessed, Cluster: n.backend.ClusterID, Lookup: n.lookup, Peers: n.peers, Gossip: n.gossipAddr, Key: n.key,
 		Dir: n.settings.DataDir, Clock: n.clock, Log: n.log, Closed: func() bool { return !n.rivals.cleared.Load() },
+		MinSilence: s.tuning.Timeouts.Silence,
 	})
 	if err != nil {
 		return err
@@ -171,6 +172,7 @@ func (n *clusterNode) join(s *store) (err error) {
 	}
 	n.distro = distro.New(distro.Config{
 		Source: s.naming.Copies(), Clients: &s.naming.HTTP, Peers: n.peers, Members: distro.MembersOf(n.members), Log: n.log,
+		Timeout: s.tuning.Timeouts.Call,
 		OthersRun: func() bool {
 			if n.settings.External() {
 				return n.members.Undecided()

@@ -48,7 +48,7 @@ func openDatabase(ctx context.Context, d *domains, n *clusterNode, later *callba
 	dsn, _ := set.DSN()
 	follower, err := follow.New(ctx, follow.Config{
 		Dir: set.DataDir, Node: id, DSN: dsn, CurrentDSN: set.CurrentDSN, Takeover: set.Takeover(), Memory: sqlMemory{m, d.log},
-		Clock: d.clock, Log: d.log, Timeout: d.tuning.WriteTimeout, Duties: later.leads, Save: later.saveMemory,
+		Clock: d.clock, Log: d.log, Timeout: d.tuning.Timeouts.Write, Duties: later.leads, Save: later.saveMemory,
 		Held: sqldb.Held{
 			Config: m.configs.Get, EachConfig: m.configs.Each, Namespaces: m.namespaces.All,
 			Users: m.users.Users, Permissions: m.users.Permissions,

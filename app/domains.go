@@ -216,7 +216,7 @@ func newRegistryDomain(env *environment, networks probe.Networks, publisher *eve
 		MaxInstances: int64(set.MaxInstances), MaxPerService: int64(set.MaxInstancesPerService), MaxServices: int64(set.MaxServices),
 		MaxPublished: set.MaxServicesPerClient, MaxSubscriptions: int64(set.MaxSubscriptions), MaxSubscribed: set.MaxSubscriptionsPerClient,
 		MaxMetadata: set.MaxMetadata, Clock: env.clock, Log: env.log, Events: publisher.NamingChanged,
-		Hold: set.InstanceHold, BeatGrace: env.tuning.BeatGrace, Probe: d.probeInstance,
+		Hold: set.InstanceHold, Probe: d.probeInstance, BeatGrace: env.tuning.Timeouts.BeatGrace, MinCallTimeout: env.tuning.Timeouts.Call,
 		AdmitsClients: later.admitsClients, IsMemberSilent: later.isMemberSilent, OtherNodes: later.otherSilences,
 		Strong: later.strong, IsCurrent: later.appliesPromptly,
 		PersistentChanged: func(before, after *naming.Persistent) { d.probes.Changed(before, after) },

@@ -69,8 +69,8 @@ func openEmbedded(ctx context.Context, f *lockedFolder, m *domainStates, admin *
 		Dir: set.DataDir, Lock: f.lock, Database: image, Applier: m, Cluster: raft,
 		Reload: func() error { return m.reload(context.Background(), image) },
 		Clock:  f.clock, Logger: f.log, Fatal: tuning.Fatal, OnFsync: f.observeFsync, OnApplied: m.configs.ReachedIndex,
-		EnqueueTimeout: tuning.WriteTimeout, ConfirmTimeout: tuning.WriteTimeout, HeartbeatTimeout: tuning.HeartbeatTimeout,
-		SnapshotEntries: tuning.SnapshotEntries,
+		EnqueueTimeout: tuning.Timeouts.Write, ConfirmTimeout: tuning.Timeouts.Write, HeartbeatTimeout: tuning.Timeouts.Election,
+		MinCallTimeout: tuning.Timeouts.Call, SnapshotEntries: tuning.SnapshotEntries,
 	})
 	if err != nil {
 		return nil, err

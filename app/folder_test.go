@@ -24,7 +24,7 @@ func TestServerKnowsItsDataFolder(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	set, o := testSettings(t), Options{Log: slog.New(slog.DiscardHandler), Tuning: Tuning{WriteTimeout: await.Limit}}
+	set, o := testSettings(t), Options{Log: slog.New(slog.DiscardHandler), Tuning: patient}
 	set.DataDir = filepath.Join(set.DataDir, "data")
 	s, err := New(t.Context(), set, o)
 	must(err)

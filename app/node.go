@@ -45,11 +45,11 @@ func newClusterQueries(n *node, later *callbacks) *clusterquery.Nodes {
 		Revision: n.configs.Revision, Sums: n.sums, OnOutvoted: n.markOutvoted, ReconnectWait: n.reconnectWait,
 		MasterKeys: n.masterIDs, RootKeys: n.rootKeys, Audit: n.audit.log, Apps: n.rolloutChecks, Users: n.timeline.Users,
 		Diagnosis: n.diagnosis, Callers: n.callers, HistoryFile: filepath.Join(n.settings.DataDir, peerSeriesFile),
-		Skew: n.settings.RebalanceSkew, StallThreshold: n.tuning.StallThreshold,
+		Skew: n.settings.RebalanceSkew, StallThreshold: n.tuning.Timeouts.Stall,
 		Node: later.nodeState, Check: later.checkNode, Series: later.readSeries, Load: later.load, Report: later.supportFiles,
 		KeepClients: later.LimitClients,
 	})
-	nodes.MinTimeout = n.tuning.QueryTimeout
+	nodes.MinTimeout = n.tuning.Timeouts.Call
 	nodes.Self = func() clusterquery.Member {
 		return clusterquery.Member{ID: n.backend.ID(), Name: n.withHost(n.Addr()), NodeName: n.settings.NodeName}
 	}

@@ -38,6 +38,7 @@ func newOperations(n *node, later *callbacks) *operations {
 		Connections: later, Members: n.membership(), SetLogLevel: n.setLogLevel,
 		Backups: backups, Encryption: encryption, Check: n.checkStates, Diagnosis: n.diagnosis,
 		Clock: n.clock, Log: n.log, Strong: n.confirmer.Strong, Doubt: n.emptyGuard.Doubt, IsCutOff: n.isCutOff,
+		MinTimeout: n.tuning.Timeouts.Part,
 	}
 	if n.backend.Shared() {
 		deps.Freshness = freshness{n}

@@ -92,7 +92,7 @@ func (s *store) outageReports(ctx context.Context) (all []outage.Report) {
 
 // broadcast calls a method on the running peers other than exceptIDs, ready or not, and returns the answers that arrive in time.
 func (s *store) broadcast(ctx context.Context, method string, body []byte, exceptIDs ...string) [][]byte {
-	ctx, cancel := context.WithTimeout(ctx, max(broadcastTimeout, s.tuning.QueryTimeout))
+	ctx, cancel := context.WithTimeout(ctx, max(broadcastTimeout, s.tuning.Timeouts.Call))
 	defer cancel()
 	return s.callPeers(ctx, method, body, exceptIDs...)
 }

@@ -38,7 +38,7 @@ func (s *edges) registerRoutes() {
 	}
 	pages.ReadOnly = s.isReadOnly
 	pages.RefusesReads = s.refusesReads
-	pages.MinTimeout = s.tuning.PageTimeout
+	pages.MinTimeout = s.tuning.Timeouts.Part
 	if s.cluster != nil {
 		pages.Members = s.cluster.members.Shown
 	}

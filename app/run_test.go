@@ -25,9 +25,12 @@ func testSettings(t *testing.T) settings.Settings {
 	return s
 }
 
+// patient is for the single servers of these tests, which can't import servertest.
+var patient = Tuning{Timeouts: Timeouts{Write: await.Limit, Part: await.Limit, Stall: await.Limit}}
+
 func newTestServer(t *testing.T) *Server {
 	t.Helper()
-	tuning := Tuning{Fatal: func(err error) { t.Log(err) }}
+	tuning := Tuning{Fatal: func(err error) { t.Log(err) }, Timeouts: patient.Timeouts}
 	srv, err := New(context.Background(), testSettings(t), Options{Log: slog.New(slog.NewTextHandler(io.Discard, nil)), Tuning: tuning})
 	if err != nil {
 		t.Fatal(err)

@@ -58,7 +58,7 @@ func TestWeakAdminPasswordRefusesOnlyTheFirstStart(t *testing.T) {
 	t.Parallel()
 	set := testSettings(t)
 	start := func(password string) (*Server, error) {
-		tuning := Tuning{PasswordCost: bcrypt.MinCost, WriteTimeout: await.Limit}
+		tuning := Tuning{PasswordCost: bcrypt.MinCost, Timeouts: patient.Timeouts}
 		return New(t.Context(), set, Options{Log: slog.New(slog.DiscardHandler), AdminPassword: password, Tuning: tuning})
 	}
 	if _, err := start("x"); !strings.Contains(fmt.Sprint(err), "NACRE_ADMIN_PASSWORD") {
@@ -83,7 +83,7 @@ func TestWeakAdminPasswordRefusesOnlyTheFirstStart(t *testing.T) {
 // A publish that waited for the start could overwrite what its sender has since published on another node.
 func TestStartingServerRefusesRequests(t *testing.T) {
 	t.Parallel()
-	s, err := New(t.Context(), testSettings(t), Options{Log: slog.New(slog.DiscardHandler), Tuning: Tuning{WriteTimeout: await.Limit}})
+	s, err := New(t.Context(), testSettings(t), Options{Log: slog.New(slog.DiscardHandler), Tuning: patient})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -76,7 +76,7 @@ func openStore(ctx context.Context, p *ports, f *lockedFolder, d *domains, later
 	if err = s.folder.Watch(s.backend.Files()); err != nil {
 		return nil, err
 	}
-	s.confirmer = newConfirmer(s.backend, s.isPeerConfirmed)
+	s.confirmer = newConfirmer(s.backend, s.isPeerConfirmed, s.tuning.Timeouts.Write)
 
 	committer := guardedCommitter{Committer: s.backend, folder: s.folder, topology: s.topology, checkWrites: later.checkWrites}
 	s.group = journal.NewGroup(committer, journal.GroupConfig{OnGroup: func(n int) { s.metrics.GroupSize().Observe(float64(n)) }})
@@ -93,11 +93,11 @@ func openStore(ctx context.Context, p *ports, f *lockedFolder, d *domains, later
 	return s, s.topology.join(s)
 }
 
-func newConfirmer(b backend, isPeerConfirmed func(context.Context, time.Time) bool) confirmer {
+func newConfirmer(b backend, isPeerConfirmed func(context.Context, time.Time) bool, patience time.Duration) confirmer {
 	if !b.Shared() {
-		return serving.Single{Check: b.Strong}
+		return serving.Single{Check: b.Strong, MinReadPatience: patience}
 	}
-	return serving.NewConfirmer(serving.Config{Check: b.Strong, Ready: b.Ready, PeerConfirmed: isPeerConfirmed})
+	return serving.NewConfirmer(serving.Config{Check: b.Strong, Ready: b.Ready, PeerConfirmed: isPeerConfirmed, MinReadPatience: patience})
 }
 
 func newAdminSetup(p *ports, d *domains) *adminsetup.Setup {

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
@@ -24,7 +23,7 @@ func TestDerbyRefusesOnlyTheFirstStart(t *testing.T) {
 	}
 	image.HTTPAddr, image.GRPCAddr, image.ConsoleAddr = plain.HTTPAddr, plain.GRPCAddr, plain.ConsoleAddr
 	start := func(set settings.Settings) (findings int, _ error) {
-		s, err := New(t.Context(), set, Options{Log: slog.New(slog.DiscardHandler), Tuning: Tuning{WriteTimeout: await.Limit}})
+		s, err := New(t.Context(), set, Options{Log: slog.New(slog.DiscardHandler), Tuning: patient})
 		if err != nil {
 			return 0, err
 		}

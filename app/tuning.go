@@ -9,24 +9,11 @@ import (
 
 // Tuning has the options that only tests and the demo set. Zero values select what a real server uses.
 type Tuning struct {
+	Timeouts Timeouts
+
 	// ReadyTimeout is how long the server waits for the journal before it serves requests. After that, a node
 	// without a leader serves the data it has. Default 10 s.
 	ReadyTimeout time.Duration
-	// WriteTimeout is how long a write waits for raft to accept it, and how long for its confirmation or for
-	// MySQL. Default: see consensus.Config and package follow.
-	WriteTimeout time.Duration
-	// HeartbeatTimeout is how long nodes wait for each other before an election. Default: see consensus.Config.
-	HeartbeatTimeout time.Duration
-	// QueryTimeout is the minimum time that other nodes get to answer a query. Default: see package clusterquery.
-	QueryTimeout time.Duration
-	// PageTimeout is the minimum time that a page waits for a part that it can do without.
-	PageTimeout time.Duration
-	// BeatGrace is extra time before an instance without heartbeats expires. It applies only to instances that use the
-	// default heartbeat timeouts.
-	BeatGrace time.Duration
-	// StallThreshold is how long the process must not run to count as stalled. Default 1 s.
-	StallThreshold time.Duration
-
 	// NotifyInterval is the interval between checks of conditions for notifications. Default 5 s.
 	NotifyInterval time.Duration
 	// OutageDelay is how long writes must be refused before that is reported as an outage. Default 15 s.
@@ -56,6 +43,28 @@ type Tuning struct {
 	// Sampled, if not nil, is called after the server has sampled the service registry for incidents once. The server then
 	// stops sampling by itself, so that a test can take each further sample through Recorder.
 	Sampled func()
+}
+
+// Timeouts lengthens the timeouts that a busy machine can exceed although nothing has failed. A new timeout of that kind
+// takes its minimum from one of these fields.
+type Timeouts struct {
+	// Write is how long a write waits for raft to accept it, and how long for its confirmation or for the database. Reads
+	// wait as long for the confirmation that the node is up to date. Default: see consensus.Config, and the packages follow
+	// and serving.
+	Write time.Duration
+	// Part is the minimum time that a page or an answer waits for a part that it can do without.
+	Part time.Duration
+	// Call is the minimum time that other nodes get to answer.
+	Call time.Duration
+	// Election is how long nodes wait for each other before an election. Default: see consensus.Config.HeartbeatTimeout.
+	Election time.Duration
+	// Silence is how long a member may be silent at least before it is suspicious or down.
+	Silence time.Duration
+	// Stall is how long the process must not run to count as stalled. Default 1 s.
+	Stall time.Duration
+	// BeatGrace is extra time before an instance without heartbeats expires. It applies only to instances that use the
+	// default heartbeat timeouts.
+	BeatGrace time.Duration
 }
 
 // withDefaults fills in the values that package app uses itself. Other packages have their own defaults.

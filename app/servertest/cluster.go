@@ -44,18 +44,9 @@ func Cluster(t testing.TB, n int, opts ...Option) *Nodes {
 	return c
 }
 
-// patient lengthens a test cluster's timeouts for a busy machine, so that elections are rare, writes outlast an election,
-// and queries wait for slow nodes. The write timeout stays shorter than the time that Stop waits, because a stopping node
-// first waits for its unfinished writes.
-func patient(o *options) {
-	o.server.Tuning.HeartbeatTimeout = 3 * time.Second
-	o.server.Tuning.WriteTimeout = await.Limit / 3
-	o.server.Tuning.QueryTimeout = await.Limit
-}
-
 func (c *Nodes) start(opts ...Option) *Server {
 	c.t.Helper()
-	base := []Option{patient, With(func(s *settings.Settings) {
+	base := []Option{With(func(s *settings.Settings) {
 		s.Mode, s.ClusterConf, s.ClusterKey, s.ClusterSize = settings.ModeCluster, c.conf, c.key, c.size
 	})}
 	return start(c.t, append(append(base, c.opts...), opts...)...)

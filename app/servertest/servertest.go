@@ -2,7 +2,6 @@
 package servertest
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -42,6 +41,7 @@ type Option func(*options)
 type options struct {
 	settings settings.Settings
 	server   app.Options
+	isHasty  bool
 }
 
 // With changes settings.
@@ -70,18 +70,9 @@ func ownHost() string {
 	return fmt.Sprintf("127.%d.%d.%d", 128|b[0], b[1], 1+b[2]%254)
 }
 
-// OnDatabase stores all data in an external database of package dbtest. Writes wait for it, because it is slow on a
-// busy machine. A test that takes the database away passes Hasty after this option.
+// OnDatabase stores all data in an external database of package dbtest.
 func OnDatabase(dsn string) Option {
-	return func(o *options) {
-		o.settings.UseDatabase(dbtest.StorageOf(dsn), dsn)
-		o.server.Tuning.WriteTimeout = cmp.Or(o.server.Tuning.WriteTimeout, await.Limit)
-	}
-}
-
-// Hasty restores the default timeouts of writes, for tests that wait for a refusal.
-func Hasty() Option {
-	return func(o *options) { o.server.Tuning.WriteTimeout = 0 }
+	return With(func(s *settings.Settings) { s.UseDatabase(dbtest.StorageOf(dsn), dsn) })
 }
 
 // OnMySQL is OnDatabase for tests that need MySQL.
@@ -178,8 +169,6 @@ func start(t testing.TB, opts ...Option) *Server {
 	o.settings.HTTPAddr = "127.0.0.1:0"
 	o.settings.ProbeNetworks = []string{"127.0.0.0/8", "::1"} // tests register made-up addresses
 	o.server.Tuning.ActivityInterval = 24 * time.Hour         // tests count commands; see app.Server.Recorder
-	o.server.Tuning.StallThreshold = await.Limit              // parallel tests starve each other
-	o.server.Tuning.BeatGrace = time.Hour                     // keeps instances from expiring, because tests send no heartbeats
 	o.server.Tuning.PasswordCost = passwords.MinCost
 	o.server.Level = new(slog.LevelVar)
 	o.server.Level.Set(slog.LevelWarn)
@@ -192,9 +181,7 @@ func start(t testing.TB, opts ...Option) *Server {
 		o.settings.DataDir = t.TempDir()
 	}
 	onDatabase(t, &o)
-	if !o.settings.External() && o.settings.Mode != settings.ModeCluster { // a lost database or quorum needs the real timeouts
-		o.server.Tuning.PageTimeout = await.Limit / 3
-	}
+	o.server.Tuning.Timeouts = timeouts(&o)
 	if ownDir && o.settings.Storage == settings.StorageSQLite {
 		if err := sqlitetest.Create(filepath.Join(o.settings.DataDir, "nacre.db")); err != nil {
 			t.Fatal(err)

@@ -35,7 +35,7 @@ const (
 	pauseWait = time.Second
 )
 
-// Config has the dependencies of a Confirmer. All fields are required.
+// Config has the dependencies of a Confirmer. All functions are required.
 type Config struct {
 	// Check waits until this node has everything that was acknowledged on any node before the call.
 	Check func(context.Context) error
@@ -43,6 +43,8 @@ type Config struct {
 	Ready func() error
 	// PeerConfirmed asks the other nodes whether one of them has had a confirmation since a time of clock.Mono.
 	PeerConfirmed func(ctx context.Context, since time.Time) bool
+	// MinReadPatience raises ReadPatience. Only tests set it.
+	MinReadPatience time.Duration
 }
 
 // Confirmer checks regularly that this node is up to date, and lets requests wait for the next confirmation. One check

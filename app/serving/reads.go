@@ -20,7 +20,7 @@ func (c *Confirmer) ConfirmRead(ctx context.Context) bool {
 	if !c.Facts().Recent && !c.WasPaused() {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, ReadPatience)
+	ctx, cancel := context.WithTimeout(ctx, max(ReadPatience, c.cfg.MinReadPatience))
 	defer cancel()
 	return c.wait(ctx, arrived, c.urgent) == nil
 }

@@ -10,6 +10,8 @@ import (
 type Single struct {
 	// Check waits until the change that is being applied is complete.
 	Check func(context.Context) error
+	// MinReadPatience raises ReadPatience. Only tests set it.
+	MinReadPatience time.Duration
 }
 
 // Run returns at once, because there is nothing to check regularly.
@@ -20,7 +22,7 @@ func (s Single) Strong(ctx context.Context) error { return s.Check(ctx) }
 
 // ConfirmRead waits as Strong does, because lists come from SQLite, but for at most ReadPatience. It always reports true.
 func (s Single) ConfirmRead(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, ReadPatience)
+	ctx, cancel := context.WithTimeout(ctx, max(ReadPatience, s.MinReadPatience))
 	defer cancel()
 	_ = s.Check(ctx) // fails if the disk hangs. Memory has the change by then, and lists report the disk
 	return true

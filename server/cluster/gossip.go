@@ -81,6 +81,7 @@ func newGossip(m *Members) (*gossip, error) {
 	c.Transport, c.BindAddr, c.BindPort = transport, bind, m.self.GossipPort
 	c.AdvertiseAddr, c.AdvertisePort = advertise, m.self.GossipPort
 	c.ProbeInterval, c.ProbeTimeout = probeInterval, probeTimeout
+	c.SuspicionMult = max(c.SuspicionMult, int(m.cfg.MinSilence/probeInterval)) // memberlist counts in probe intervals
 	c.SuspicionMaxTimeoutMult = unconfirmedFactor
 	c.TCPTimeout = 3 * time.Second
 	c.GossipInterval = 100 * time.Millisecond
@@ -171,7 +172,7 @@ func (g *gossip) close() error {
 
 // silenceTimeout is how long a member may be silent before it becomes suspicious.
 func (m *Members) silenceTimeout() time.Duration {
-	return max(1500*time.Millisecond, time.Duration(3*len(m.alive))*probeInterval)
+	return max(1500*time.Millisecond, time.Duration(3*len(m.alive))*probeInterval, m.cfg.MinSilence)
 }
 
 var (

@@ -100,7 +100,7 @@ func (o Clients) isRecovering(ctx context.Context, k config.Key) bool {
 			return true
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Second) // the rest of a list needs no database
+	ctx, cancel := context.WithTimeout(ctx, max(time.Second, o.d.MinTimeout)) // the rest of a list needs no database
 	defer cancel()
 	last, err := o.d.Configs.Versions.List(ctx, k, 0, 1)
 	if len(last) == 0 {

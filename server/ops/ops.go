@@ -5,6 +5,7 @@ package ops
 import (
 	"context"
 	"log/slog"
+	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fuzzy"
@@ -86,6 +87,8 @@ type Deps struct {
 
 	Clock clock.Clock
 	Log   *slog.Logger
+	// MinTimeout raises the shorter timeouts for parts that an answer can do without. Only tests set it.
+	MinTimeout time.Duration
 	// Strong blocks until this node has applied everything that any node acknowledged before the call.
 	Strong func(context.Context) error
 	// Freshness is nil on a single server with embedded storage, which is always up to date.

@@ -101,7 +101,7 @@ func (o Configs) warnOfOverlaps(ctx context.Context, c Caller, k config.Key, bef
 	if o.d.Nodes == nil || max(before.Size(), after.Size()) > maxOverlapBytes {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, overlapTimeout)
+	ctx, cancel := context.WithTimeout(ctx, max(overlapTimeout, o.d.MinTimeout))
 	defer cancel()
 	finder := o.Overlaps(ctx, c, []config.Key{k})
 	if len(finder.siblings(k)) == 0 { // The application has no other files, so there is no need to parse this one.

@@ -197,7 +197,7 @@ func (o Clients) peaks(ctx context.Context, wanted func(naming.Key) bool) (map[n
 	pages := slices.DeleteFunc(o.d.Timeline.Pages(clock.Millis(o.d.Clock)-vanishedWithin.Milliseconds(), endOfTime), func(p *timeline.Page) bool {
 		return !p.MayHave(string(timeline.Clients))
 	})
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second) // the rest of the page needs no database
+	ctx, cancel := context.WithTimeout(ctx, max(5*time.Second, o.d.MinTimeout)) // the rest of the page needs no database
 	defer cancel()
 	minutes, err := o.d.Timeline.Minutes(ctx, pages[len(pages)-pagesWithinLimit(pages):], false)
 	peaks := map[naming.Key]int{}

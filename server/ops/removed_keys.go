@@ -90,7 +90,7 @@ func (o Configs) keptValues(ctx context.Context, by *authority, ch *candidate) [
 		return nil
 	}
 	startsCanary := !ch.changesPublished() && ch.Rollout == nil && receivers == ""
-	ctx, cancel := context.WithTimeout(ctx, recallTimeout) // An unresponsive node must not delay an undo.
+	ctx, cancel := context.WithTimeout(ctx, max(recallTimeout, o.d.MinTimeout)) // An unresponsive node must not delay an undo.
 	defer cancel()
 	// Deleting a file also ends its canaries, so a deletion affects the clients of all versions.
 	deletes := ch.Remove && !ch.StopsCanary()

@@ -34,7 +34,7 @@ func (o Configs) recall(ctx context.Context, c Caller, ch *candidate, known []Di
 	if Repeats(known) || ch.Remove || ch.continues != "" || !c.May(auth.View, auth.OfConfig(ch.Key)) {
 		return known
 	}
-	ctx, cancel := context.WithTimeout(ctx, recallTimeout)
+	ctx, cancel := context.WithTimeout(ctx, max(recallTimeout, o.d.MinTimeout))
 	defer cancel()
 	found := Rollouts(o).repeatedValues(ctx, c, ch)
 	if found == nil {

@@ -61,7 +61,7 @@ func (h *HTTPClients) remoteOwner(a addr) string {
 
 // forward forwards a client request to another node, and reports whether the node answered.
 func (h *HTTPClients) forward(node string, q *namingpb.Asked) (*namingpb.Answered, bool) {
-	return h.forwardWithin(forwardTimeout, node, q)
+	return h.forwardWithin(max(forwardTimeout, h.r.cfg.MinCallTimeout), node, q)
 }
 
 func (h *HTTPClients) forwardWithin(timeout time.Duration, node string, q *namingpb.Asked) (*namingpb.Answered, bool) {
@@ -231,7 +231,7 @@ func (h *HTTPClients) deregisterElsewhere(q *namingpb.Asked, owners []string) (e
 	answers := make([]*namingpb.Answered, len(nodes))
 	var requests sync.WaitGroup
 	for n, node := range nodes {
-		requests.Go(func() { answers[n], _ = h.forwardWithin(secondHopTimeout, node, q) })
+		requests.Go(func() { answers[n], _ = h.forwardWithin(max(secondHopTimeout, h.r.cfg.MinCallTimeout/2), node, q) })
 	}
 	requests.Wait()
 	for n, node := range nodes {
@@ -404,8 +404,9 @@ func (h *HTTPClients) checkHeartbeatLocked(p *publication, now int64, mayBeAbsen
 	e, times := p.entries[0], p.heartbeat.settings.Load()
 	lastHeard := max(p.heartbeat.last.Load(), h.graceUntil.Load())
 	silent := (now - lastHeard) / int64(time.Millisecond)
+	hasJustTimedOut := e.registered.Healthy && silent >= min(times.TimeoutMs, times.DeleteMs)
 	switch {
-	case mayBeAbsent && e.registered.Healthy && silent >= min(times.TimeoutMs, times.DeleteMs) && p.becomeAbsent(lastHeard):
+	case mayBeAbsent && hasJustTimedOut && p.becomeAbsent(lastHeard):
 		return
 	case silent >= times.DeleteMs && !h.r.cfg.NoExpiry:
 		h.r.counts.expired.Add(1)

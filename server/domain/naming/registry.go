@@ -37,6 +37,8 @@ type Config struct {
 	NoExpiry bool
 	// BeatGrace delays the expiry of instances that don't set timeouts of their own. Only tests set it.
 	BeatGrace time.Duration
+	// MinCallTimeout raises the timeout of requests that are forwarded to another node. Only tests set it.
+	MinCallTimeout time.Duration
 	// Hold is how long instances are kept at most if they accept connections while a member is silent, or if many fall
 	// silent at once; see absenceFacts.limit and the type Hold. 0 turns both off.
 	Hold time.Duration

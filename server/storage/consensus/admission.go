@@ -190,7 +190,7 @@ func (m *memberManager) askWitness(ctx context.Context, id string) (witness, err
 }
 
 func (m *memberManager) ask(ctx context.Context, id string, upTo *position) (answer admissionAnswer, err error) {
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	ctx, cancel := context.WithTimeout(ctx, m.node.callTimeout(queryTimeout))
 	defer cancel()
 	body, err := json.Marshal(admissionRequest{Writes: m.node.log.tail.Load().tx, UpTo: upTo})
 	if err != nil {

@@ -61,6 +61,8 @@ type Config struct {
 	// majority before it steps down. The follower checks this at random intervals of one to two times the timeout.
 	// Heartbeats are sent ten times as often and don't wait for disk writes. Default 500 ms.
 	HeartbeatTimeout time.Duration
+	// MinCallTimeout raises the shorter timeouts of calls to other nodes and to raft's main loop. Only tests set it.
+	MinCallTimeout time.Duration
 	// Cluster connects the node to its peers. Default: a single-node group.
 	Cluster *Cluster
 	Clock   clock.Clock  // default: clock.System
@@ -91,6 +93,9 @@ func (c *Config) Validate() error {
 	}
 	return nil
 }
+
+// callTimeout returns the timeout of a call that normally has the timeout d.
+func (n *Node) callTimeout(d time.Duration) time.Duration { return max(d, n.cfg.MinCallTimeout) }
 
 func (c Config) withDefaults() Config {
 	or := func(v *time.Duration, d time.Duration) {

@@ -172,7 +172,7 @@ func (m *memberManager) yieldIfUnreachable(ctx context.Context, r *raft.Raft) {
 		return
 	}
 	m.node.cfg.Logger.Warn("most voters cannot reach this leader, check its peer port", "voters", len(voters), "cut_off", cutOff)
-	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, m.node.callTimeout(changeTimeout))
 	defer cancel()
 	if err := m.transfer(ctx, r, memberChange{}); err != nil {
 		m.node.cfg.Logger.Warn("leadership transfer failed", "error", err)
@@ -181,7 +181,7 @@ func (m *memberManager) yieldIfUnreachable(ctx context.Context, r *raft.Raft) {
 
 // pollMembers requests the state of all members and sends them the known write counts.
 func (m *memberManager) pollMembers(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	ctx, cancel := context.WithTimeout(ctx, m.node.callTimeout(queryTimeout))
 	defer cancel()
 	body, err := m.stateRequest()
 	if err != nil {
@@ -259,7 +259,7 @@ func (m *memberManager) promote(ctx context.Context, r *raft.Raft) {
 			return
 		}
 		m.node.cfg.Logger.Info("node caught up, promoting to voter", "joining", string(s.ID), "index", p.state.Last)
-		ctx, cancel := context.WithTimeout(ctx, changeTimeout)
+		ctx, cancel := context.WithTimeout(ctx, m.node.callTimeout(changeTimeout))
 		err := m.awaitChange(ctx, r.AddVoter(s.ID, s.Address, 0, changeTimeout))
 		cancel()
 		if err != nil {
@@ -289,7 +289,7 @@ func (m *memberManager) removePredecessors(ctx context.Context, r *raft.Raft, su
 	if name == "" {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, m.node.callTimeout(changeTimeout))
 	defer cancel()
 	for _, s := range m.servers() {
 		if s.ID == successor || s.Reached || m.nameOf(s.ID) != name {
@@ -360,7 +360,7 @@ func (m *memberManager) removeReplaced(ctx context.Context, r *raft.Raft) {
 			continue
 		}
 		m.node.cfg.Logger.Info("removing old node, replaced by a new one at the same address", "removed", id, "unreached", elapsed(since).Round(time.Second))
-		ctx, cancel := context.WithTimeout(ctx, changeTimeout)
+		ctx, cancel := context.WithTimeout(ctx, m.node.callTimeout(changeTimeout))
 		err := m.awaitChange(ctx, r.RemoveServer(s.ID, 0, changeTimeout))
 		cancel()
 		if err != nil {

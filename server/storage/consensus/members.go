@@ -62,7 +62,7 @@ func (n *Node) Leader() string {
 // Servers returns the members as the leader sees them. If there is no leader or it does not answer within a
 // second, it returns the members that this node knows, with Reached false.
 func (n *Node) Servers() []ServerState {
-	ctx, cancel := context.WithTimeout(context.Background(), queryTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), n.callTimeout(queryTimeout))
 	defer cancel()
 	leader := n.Leader()
 	if leader == n.id {
@@ -119,7 +119,7 @@ func (m *memberManager) onLeader(ctx context.Context, method string, c memberCha
 	if m.node.cfg.Cluster == nil {
 		return fault.New(fault.Conflict, "this is a standalone server without other members")
 	}
-	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, m.node.callTimeout(changeTimeout))
 	defer cancel()
 	r, err := m.running()
 	if err != nil {
@@ -361,7 +361,7 @@ func (m *memberManager) handOver(ctx context.Context, r *raft.Raft, to string) (
 // to a node that can't lead: raft would wait for it without a timeout and reject all writes meanwhile.
 func (m *memberManager) canLead(ctx context.Context, id string) bool {
 	start := clock.Mono()
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	ctx, cancel := context.WithTimeout(ctx, m.node.callTimeout(queryTimeout))
 	defer cancel()
 	if body, err := m.stateRequest(); err == nil {
 		m.pollMember(ctx, id, body)

@@ -27,7 +27,7 @@ type proposal struct {
 func (n *Node) propose(entry []byte) (index uint64, err error) {
 	p := proposal{entry, make(chan raft.ApplyFuture, 1), make(chan struct{})}
 	defer close(p.answered)
-	limit := time.NewTimer(proposeTimeout)
+	limit := time.NewTimer(n.callTimeout(proposeTimeout))
 	defer limit.Stop()
 	select {
 	case n.proposals <- p:

@@ -194,7 +194,7 @@ func (ri *readIndexer) readIndex(ctx context.Context, r *raft.Raft) (uint64, err
 }
 
 func (ri *readIndexer) askLeader(ctx context.Context, leader string) (uint64, error) {
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	ctx, cancel := context.WithTimeout(ctx, ri.node.callTimeout(queryTimeout))
 	defer cancel()
 	start := clock.Mono()
 	b, err := ri.node.cfg.Cluster.Peers.Call(ctx, leader, methodIndex, nil)
@@ -259,7 +259,7 @@ func (ri *readIndexer) confirm(ctx context.Context, r *raft.Raft) (index, term u
 	if failpoint.Inject("bug/lease-read") != nil {
 		need = 0
 	}
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	ctx, cancel := context.WithTimeout(ctx, ri.node.callTimeout(queryTimeout))
 	defer cancel()
 	answers := make(chan error, len(others))
 	for _, id := range others {

@@ -54,7 +54,7 @@ func (n *Node) runClustered(ctx context.Context, stopWork func()) error {
 		}
 	})
 	parts.Go(func() {
-		runRounds(life, n.proposals, func(entry []byte) raft.ApplyFuture { return r.Apply(entry, proposeTimeout) })
+		runRounds(life, n.proposals, func(entry []byte) raft.ApplyFuture { return r.Apply(entry, n.callTimeout(proposeTimeout)) })
 	})
 	parts.Go(func() { n.reads.run(life, r) })
 	parts.Go(func() { n.members.run(life, r) })
