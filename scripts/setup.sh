@@ -5,6 +5,8 @@
 # where apt-get fails, the script names what is missing. Only what nothing works without ends it
 # with an error; the rest makes tests skip, which they say. With CI=true, as on a hosted runner,
 # everything that is missing ends it with an error, because a job that skips tests looks like a success.
+#
+# The script goes through the targets twice. The first pass changes nothing, and lists what the second one installs.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 
@@ -26,16 +28,56 @@ have() {
 	command -v "$1" >/dev/null 2>&1 || [ -x "/usr/sbin/$1" ]
 }
 
+is_planning=
+# planned HOW PACKAGES... adds packages to the list in the first pass, and succeeds. Its caller then skips the installation.
+planned() {
+	[ -n "$is_planning" ] || return 1
+	how=$1
+	shift
+	for package in "$@"; do echo "$how|$package"; done >&3
+}
+
+with_apt="with apt-get, as root, on the whole system"
+
+# announce prints the list of the first pass, with a line for each way to install.
+announce() {
+	awk -F '|' '
+		!($1 in packages) { order[++ways] = $1 }
+		!seen[$0]++ { packages[$1] = packages[$1] " " $2 }
+		END {
+			if (ways) print "setup: about to install these packages, and those that they depend on:"
+			for (i = 1; i <= ways; i++) print "setup:   " order[i] ":" packages[order[i]]
+		}'
+}
+
 listed=
+# apt_install PACKAGES...
+apt_install() {
+	[ -n "$listed" ] || { as_root apt-get -qq update && listed=yes; }
+	as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends "$@" >/dev/null
+}
+
+# conda_install FOLDER PACKAGES... installs packages of conda-forge into .cache/FOLDER.
+conda_install() {
+	have micromamba || return 1
+	folder=.cache/$1
+	shift
+	planned "with micromamba, from conda-forge, into $folder" "$@" && return 0
+	echo "setup: installing $* into $folder"
+	micromamba create -q -y -p "$PWD/$folder" -c conda-forge "$@" >/dev/null && return 0
+	echo "setup: *** micromamba could not install $*" >&2
+	return 1
+}
+
 # install PROGRAM PACKAGES... makes sure that PROGRAM is there; returns 1 when it is not.
 install() {
 	program=$1
 	shift
 	have "$program" && return 0
 	if can_install; then
+		planned "$with_apt" "$@" && return 0
 		echo "setup: installing $* for $program"
-		[ -n "$listed" ] || { as_root apt-get -qq update && listed=yes; }
-		as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends "$@" >/dev/null
+		apt_install "$@"
 		have "$program" && return 0
 		echo "setup: *** apt-get could not install $program ($*)" >&2
 	else
@@ -65,11 +107,7 @@ need() {
 # mysql makes sure that there is a MySQL, besides MariaDB. Debian has none, so it comes from conda-forge where micromamba is installed.
 mysql() {
 	scripts/mysqld.sh >/dev/null && return 0
-	if have micromamba; then
-		echo "setup: installing MySQL into .cache/mysql"
-		micromamba create -q -y -p "$PWD/.cache/mysql" -c conda-forge mysql-server=9.6 >/dev/null && scripts/mysqld.sh >/dev/null && return 0
-		echo "setup: *** micromamba could not install mysql-server" >&2
-	fi
+	conda_install mysql mysql-server=9.6 && scripts/mysqld.sh >/dev/null && return 0
 	lose "storage will be tested on MariaDB only: there is no mysqld of MySQL in PATH, and no micromamba to install one"
 }
 
@@ -80,11 +118,11 @@ postgres() {
 		echo "setup: *** PostgreSQL is missing and this user may not install it: apt-get install postgresql" >&2
 		return 1
 	fi
+	planned "$with_apt" postgresql && return 0
 	echo "setup: installing postgresql"
 	setting=/etc/postgresql-common/createcluster.d/nacre-setup.conf
 	as_root mkdir -p "${setting%/*}" && echo "create_main_cluster = false" | as_root tee "$setting" >/dev/null
-	[ -n "$listed" ] || { as_root apt-get -qq update && listed=yes; }
-	as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends postgresql >/dev/null
+	apt_install postgresql
 	as_root rm -f "$setting"
 	has_postgres
 }
@@ -96,11 +134,7 @@ has_postgres() {
 # kubernetes makes sure that there are helm and an API server of Kubernetes, which come from conda-forge, too.
 kubernetes() {
 	have .cache/kubernetes/bin/kube-apiserver || { have helm && have kubectl && have kube-apiserver && have etcd; } && return 0
-	if have micromamba; then
-		echo "setup: installing Kubernetes' API server into .cache/kubernetes"
-		micromamba create -q -y -p "$PWD/.cache/kubernetes" -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34 kubernetes-helm=4 etcd >/dev/null && return 0
-		echo "setup: *** micromamba could not install kubernetes-server" >&2
-	fi
+	conda_install kubernetes kubernetes-server=1.34 kubernetes-client=1.34 kubernetes-helm=4 etcd && return 0
 	lose "the Helm chart will not be tested: helm, kubectl, kube-apiserver or etcd is missing, and there is no micromamba to install them"
 }
 
@@ -109,17 +143,14 @@ kubernetes() {
 compose() {
 	have dockerd || return 0
 	have .cache/compose/bin/docker-compose || docker compose version >/dev/null 2>&1 && return 0
-	if have micromamba; then
-		echo "setup: installing Docker Compose into .cache/compose"
-		micromamba create -q -y -p "$PWD/.cache/compose" -c conda-forge docker-compose=2 >/dev/null && return 0
-		echo "setup: *** micromamba could not install docker-compose" >&2
-	fi
+	conda_install compose docker-compose=2 && return 0
 	lose "the Compose files will not be tested: Docker Compose is missing, and there is no micromamba to install it"
 }
 
 # unpack PACKAGES... unpacks Debian's packages into .cache, under the name of the first. Installing them would start services.
 unpack() {
 	command -v apt-get >/dev/null 2>&1 || return 1
+	planned "with apt-get download, unpacked into .cache/$1" "$@" && return 0
 	echo "setup: unpacking $* into .cache/$1"
 	can_install && [ -z "$listed" ] && as_root apt-get -qq update && listed=yes
 	rm -rf ".cache/$1" && mkdir -p ".cache/$1" && chmod 755 ".cache/$1" || return 1
@@ -141,7 +172,7 @@ prometheus() {
 
 # ldap makes sure that there is an LDAP server. The package gets no configuration, so that its service doesn't start.
 ldap() {
-	if ! have slapd && can_install; then
+	if [ -z "$is_planning" ] && ! have slapd && can_install; then
 		echo "slapd slapd/no_configuration boolean true" | as_root debconf-set-selections
 	fi
 	want "logins with LDAP will not be tested" slapd slapd ldap-utils
@@ -153,6 +184,7 @@ zig() {
 	version=0.14.1
 	[ -d ".cache/zig/ziglang-$version.dist-info" ] && return 0
 	need pip3 python3-pip
+	planned "with pip, into .cache/zig" "ziglang==$version" && return 0
 	echo "setup: installing zig $version into .cache/zig"
 	rm -rf .cache/zig
 	pip3 install -q --disable-pip-version-check --no-compile --only-binary :all: --target .cache/zig "ziglang==$version" || exit 1
@@ -162,13 +194,14 @@ zig() {
 venv() {
 	python3 -c 'import ensurepip' 2>/dev/null && return 0
 	can_install || return 1
+	planned "$with_apt" python3-venv && return 0
 	echo "setup: installing python3-venv"
-	[ -n "$listed" ] || { as_root apt-get -qq update && listed=yes; }
-	as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends python3-venv >/dev/null
+	apt_install python3-venv
 }
 
 modules() {
 	[ -d node_modules ] && [ node_modules -nt package-lock.json ] && return 0
+	planned "with npm, into node_modules" "those of package-lock.json" && return 0
 	echo "setup: installing node modules"
 	PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD=1 npm ci --ignore-scripts --no-audit --no-fund --loglevel=error && touch node_modules
 }
@@ -181,14 +214,14 @@ if ! have go; then
 	echo "setup: *** Go is missing: install the version that go.mod names, or a newer one" >&2
 	exit 1
 fi
-# SQLite is compiled from C.
-need gcc gcc libc6-dev
 if ! go_is_new_enough; then
 	go list -m >&2
 	exit 1
 fi
 
-for target in "$@"; do
+# prepare TARGET installs what one target needs.
+prepare() {
+	target=$1
 	case $target in
 	run) ;;
 	test)
@@ -210,6 +243,7 @@ for target in "$@"; do
 		want "the pods of the Helm chart will not be tested" ip iproute2
 		;;
 	test-http2)
+		planned "with go build, into .cache/bin" h2spec && return 0
 		if ! go build -C e2e/h2spec -o "$PWD/.cache/bin/" tool; then
 			echo "setup: *** FAILED to build h2spec, which comes from the Go module proxy" >&2
 			exit 1
@@ -306,7 +340,18 @@ for target in "$@"; do
 		exit 2
 		;;
 	esac
-done
+}
+
+prepare_all() {
+	need gcc gcc libc6-dev # SQLite is compiled from C
+	for each in "$@"; do prepare "$each"; done
+}
+
+(
+	is_planning=yes
+	prepare_all "$@" 3>&1 >/dev/null 2>&1 # the second pass reports what can't be installed
+) | announce
+prepare_all "$@"
 
 if [ -n "$incomplete" ] && [ "${CI:-}" = true ]; then
 	echo "setup: *** FAILED: with CI=true, no test may be skipped for a missing program; install what is named above" >&2
