@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -87,12 +86,7 @@ func (i instance) address() string { return net.JoinHostPort(i.IP, strconv.Itoa(
 
 // find returns the instances at the address, including those that consumers still get after a restart of the server.
 func (c *InstanceCmd) find(ctx context.Context, server *client.Client, service url.Values) ([]instance, error) {
-	query := maps.Clone(service)
-	query.Set("lastKnown", "true")
-	all, err := client.AllPages[instance](ctx, server, "/naming/instances", query, "instances")
-	if client.StatusCode(err) == http.StatusBadRequest { // an older server doesn't know the parameter
-		all, err = client.AllPages[instance](ctx, server, "/naming/instances", service, "instances")
-	}
+	all, err := listWithLastKnown[instance](ctx, server, "instances", service)
 	return slices.DeleteFunc(all, func(i instance) bool { return c.Address != i.IP && c.Address != i.address() }), err
 }
 

@@ -3,6 +3,7 @@ package services
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"net/url"
@@ -59,12 +60,8 @@ func (c *Cmd) Run(env *command.Env, server *client.Client) error {
 	if c.Name != "" {
 		return c.instances(env, server)
 	}
-	query := url.Values{"namespace": {c.Namespace}, "group": {c.Group}, "unhealthy": {strconv.FormatBool(c.Unhealthy)}, "lastKnown": {"true"}}
-	all, err := client.AllPages[service](env.Context(), server, "/naming/services", query, "services")
-	if client.HasKind(err, fault.Invalid) { // an earlier release refuses the parameter
-		query.Del("lastKnown")
-		all, err = client.AllPages[service](env.Context(), server, "/naming/services", query, "services")
-	}
+	query := url.Values{"namespace": {c.Namespace}, "group": {c.Group}, "unhealthy": {strconv.FormatBool(c.Unhealthy)}}
+	all, err := listWithLastKnown[service](env.Context(), server, "services", query)
 	if err == nil && len(all) == 0 { // services without instances don't make a namespace known
 		err = server.UnknownNamespace(c.Namespace)
 	}
@@ -103,6 +100,18 @@ func (c *Cmd) Run(env *command.Env, server *client.Client) error {
 	})
 }
 
+// listWithLastKnown returns all "services" or "instances" that match a query. They include the last known ones, unless the
+// server is too old for that.
+func listWithLastKnown[T any](ctx context.Context, server *client.Client, list string, query url.Values) ([]T, error) {
+	withLastKnown := maps.Clone(query)
+	withLastKnown.Set("lastKnown", "true")
+	all, err := client.AllPages[T](ctx, server, "/naming/"+list, withLastKnown, list)
+	if client.LacksParameter(err) {
+		return client.AllPages[T](ctx, server, "/naming/"+list, query, list)
+	}
+	return all, err
+}
+
 type instance struct {
 	IP        string            `json:"ip"`
 	Port      int               `json:"port"`
@@ -134,8 +143,7 @@ func (c *Cmd) instances(env *command.Env, server *client.Client) error {
 		return err
 	}
 	query.Set("healthy", strconv.FormatBool(c.Healthy))
-	query.Set("lastKnown", "true")
-	all, err := client.AllPages[instance](env.Context(), server, "/naming/instances", query, "instances")
+	all, err := listWithLastKnown[instance](env.Context(), server, "instances", query)
 	if client.HasKind(err, fault.NotFound) {
 		err = cmp.Or(server.UnknownNamespace(c.Namespace), err)
 	}

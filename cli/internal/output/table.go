@@ -41,20 +41,22 @@ func (t *Table) Row(cells ...any) {
 func (t *Table) Flush() { t.w.Flush() }
 
 // Columns is a table with a header line.
-type Columns struct{ w *tabwriter.Writer }
+type Columns struct {
+	out     io.Writer
+	aligned strings.Builder
+	w       *tabwriter.Writer
+}
 
 // NewColumns returns a table with these headers.
 func NewColumns(out io.Writer, headers ...any) *Columns {
-	c := &Columns{tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)}
+	c := &Columns{out: out}
+	c.w = tabwriter.NewWriter(&c.aligned, 0, 0, 2, ' ', 0)
 	c.Row(headers...)
 	return c
 }
 
-// Row adds a row without its trailing empty cells. Control characters in its texts are replaced.
+// Row adds a row, which must have a cell for each header. Control characters in its texts are replaced.
 func (c *Columns) Row(cells ...any) {
-	for len(cells) > 1 && cells[len(cells)-1] == "" {
-		cells = cells[:len(cells)-1]
-	}
 	for i, cell := range cells {
 		if i > 0 {
 			fmt.Fprint(c.w, "\t")
@@ -64,5 +66,17 @@ func (c *Columns) Row(cells ...any) {
 	fmt.Fprintln(c.w)
 }
 
-// Flush writes the rows.
-func (c *Columns) Flush() error { return c.w.Flush() }
+// Flush writes the rows, without the blanks of empty cells at their ends. Row must keep those cells, because tabwriter would
+// align the rows above and below a shorter one separately.
+func (c *Columns) Flush() error {
+	if err := c.w.Flush(); err != nil {
+		return err
+	}
+	var b strings.Builder
+	for line := range strings.Lines(c.aligned.String()) {
+		b.WriteString(strings.TrimRight(line, " \n") + "\n")
+	}
+	c.aligned.Reset()
+	_, err := io.WriteString(c.out, b.String())
+	return err
+}
