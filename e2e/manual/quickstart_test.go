@@ -13,37 +13,39 @@ import (
 	"github.com/nacre-server/nacre/e2e/bench/aged"
 )
 
-// quickStartStep matches the commands of a step in a README's quick start, and the output after the edit.
+// quickStartStep matches the commands of a README's quick start, and their output after the edit.
 var quickStartStep = regexp.MustCompile("(?s)```sh quickstart\n(.*?)```.*?```text\n(.*?)```")
 
-// followQuickStart runs the listener and the long poll of the README, and makes the edits that they wait for.
+// followQuickStart runs the listener of the README, makes the edit that it waits for, and stops it.
 func followQuickStart(t *testing.T, s *shell) {
 	steps := quickStartStep.FindAllStringSubmatch(read(t, "README.md"), -1)
 	chinese := quickStartStep.FindAllStringSubmatch(read(t, "README.zh.md"), -1)
-	if len(steps) != 2 || !slices.EqualFunc(steps, chinese, func(a, b []string) bool { return slices.Equal(a[1:], b[1:]) }) {
-		t.Fatalf("the READMEs have %d and %d steps, want the same two", len(steps), len(chinese))
+	if len(steps) != 1 || len(chinese) != 1 || !slices.Equal(steps[0][1:], chinese[0][1:]) {
+		t.Fatalf("the READMEs have %d and %d listeners, want one, and the same in both", len(steps), len(chinese))
 	}
 	if err := os.Symlink(s.bin, filepath.Join(s.dir, "bin")); err != nil {
 		t.Fatal(err)
 	}
-	listener, poll := steps[0], steps[1]
-	stop := s.start(t, listener[1], "listener.log")
-	eventually(t, "…nacre_feed_readers 1…", func() string { return s.must(t, "curl -fsS http://127.0.0.1:8848/metrics") })
-	eventually(t, "…\nEUR", func() string { return s.must(t, "cat listener.log") })
-	s.must(t, "nacre put hello.yml --content 'currency: USD'")
-	eventually(t, "…\n"+listener[2], func() string { return s.must(t, "cat listener.log") })
-	stop()
-
-	defer s.start(t, poll[1], "poll.log")()
-	eventually(t, fmt.Sprintf("…%x…", md5.Sum([]byte("currency: USD"))), func() string {
-		return s.must(t, "curl -fsS 'http://127.0.0.1:8848/nacos/v1/cs/configs/listener?dataId=hello.yml&group=DEFAULT_GROUP'")
-	})
-	if early := s.must(t, "cat poll.log"); early != "" {
-		t.Fatalf("curl returned before the edit:\n%s", early)
+	script, output := steps[0][1], steps[0][2]
+	const created = "Created public/DEFAULT_GROUP/hello.yml, revision 1: 1 line\n"
+	terminal := func() string { return s.must(t, "cat listener.log") }
+	awaitPoll := func(content string) {
+		eventually(t, fmt.Sprintf("…%x…", md5.Sum([]byte(content))), func() string {
+			return s.must(t, "curl -fsS 'http://127.0.0.1:8848/nacos/v1/cs/configs/listener?dataId=hello.yml&group=DEFAULT_GROUP'")
+		})
 	}
-	s.must(t, "nacre put hello.yml --content 'currency: GBP'")
-	eventually(t, poll[2], func() string { return s.must(t, "cat poll.log") })
+	stop := s.start(t, "exec 2>&1\n"+script, "listener.log")
+	awaitPoll("currency: EUR")
+	if got := terminal(); got != created+"EUR\n" {
+		t.Fatalf("before the edit, the terminal shows %q, want the currency once", got)
+	}
+	s.must(t, "nacre put hello.yml --content 'currency: USD'")
+	awaitPoll("currency: USD")
 	eventually(t, `…"clients":1,"received":1…`, func() string { return s.outcome(t, "hello.yml") })
+	stop()
+	if got := terminal(); got != created+output {
+		t.Errorf("after Ctrl+C, the terminal shows %q, want only %q", got, created+output)
+	}
 }
 
 func (s *shell) outcome(t *testing.T, dataID string) string {
