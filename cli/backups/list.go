@@ -108,7 +108,8 @@ func (c *ListCmd) onServer(env *command.Env) ([]backup.File, error) {
 		err := server.Call(env.Context(), http.MethodGet, "/archive/backups", nil, nil, &list)
 		switch {
 		case client.HasKind(err, fault.NotFound):
-			return nil, errors.New("the server is too old to list its backups; name their folder instead")
+			tooOld := errors.New("the server is too old to list its backups; name their folder instead")
+			return nil, command.Reword(err, tooOld)
 		case err != nil:
 			return nil, err
 		case list.Dir == "":

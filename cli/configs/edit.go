@@ -272,7 +272,7 @@ func (e *editSession) merge(text string, conflict error) (merged string, again b
 		// Save the merged text, because the user may continue to edit the file or keep it.
 		return string(result.Text), false, os.WriteFile(e.path, result.Text, 0o600)
 	}
-	conflict = command.Exit(command.ExitConflict, fmt.Errorf("someone else changed the same lines of %s; nothing was published", e.key))
+	conflict = command.Changed(fmt.Errorf("someone else changed the same lines of %s; nothing was published", e.key))
 	if again, err = e.editAgain(conflict); again {
 		err = os.WriteFile(e.path, result.Text, 0o600) // the text includes conflict markers
 	}

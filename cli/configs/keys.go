@@ -218,7 +218,8 @@ func (c *GetCmd) printKey(env *command.Env, server *client.Client, k resource.Co
 func keyError(ctx context.Context, server *client.Client, k resource.ConfigKey, err error) error {
 	switch client.CodeOf(err) {
 	case fault.CodeUnknownPath:
-		return fmt.Errorf("%s is too old for single keys; upgrade it, or use `%s`%s", server.URL, server.Command("edit", k.String()), server.PathHint())
+		const text = "%s is too old for single keys; upgrade it, or use `%s`%s"
+		return command.Reword(err, fmt.Errorf(text, server.URL, server.Command("edit", k.String()), server.PathHint()))
 	case format.CodeAmbiguousDocument:
 		return fmt.Errorf("%w with --document", err)
 	case format.CodeOtherType:

@@ -97,7 +97,8 @@ func (c *PromoteCmd) Run(env *command.Env, server *client.Client) error {
 		err = c.promote(env, server, body)
 	}
 	if client.CodeOf(err) == fault.CodeUnknownPath {
-		return fmt.Errorf("%s is too old for promotions; upgrade it%s", server.URL, server.PathHint())
+		tooOld := fmt.Errorf("%s is too old for promotions; upgrade it%s", server.URL, server.PathHint())
+		return command.Reword(err, tooOld)
 	}
 	return client.AsConflict(client.AsNotFound(c.withServerHint(env, server, err)))
 }
@@ -217,7 +218,7 @@ func (c *PromoteCmd) comparePlan(a *apitypes.PromotionAnswer) error {
 		return nil
 	}
 	const reason = "configurations have changed since its preview, or that had other files, decisions or permissions"
-	return command.Exit(command.ExitConflict, fmt.Errorf("nothing was changed; review again, because the plan is not %q: %s", *c.Plan, reason))
+	return command.Changed(fmt.Errorf("nothing was changed; review again, because the plan is not %q: %s", *c.Plan, reason))
 }
 
 // listPending requests a preview of the promotion in a way that requires only the permission to view configurations.

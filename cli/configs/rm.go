@@ -113,7 +113,7 @@ func (r *remover) confirm() (err error) {
 	}
 	for _, k := range r.keys {
 		if !now[k].equal(r.shown[k]) {
-			return command.Exit(command.ExitConflict, fmt.Errorf("nothing was deleted: %s has changed since the question; see `%s`",
+			return command.Changed(fmt.Errorf("nothing was deleted: %s has changed since the question; see `%s`",
 				k, r.server.Command("history", k.String())))
 		}
 	}

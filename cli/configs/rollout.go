@@ -48,7 +48,7 @@ func (f *rolloutFlags) rolloutPlan(ctx context.Context, server *client.Client) (
 	}
 	err := server.Get(ctx, "/rollouts", url.Values{"size": {"1"}}, new(apitypes.RolloutPage))
 	if client.StatusCode(err) == http.StatusNotFound {
-		err = fmt.Errorf("%s is too old for guarded rollouts; nothing was published", server.URL)
+		err = command.Reword(err, fmt.Errorf("%s is too old for guarded rollouts; nothing was published", server.URL))
 	}
 	return plan, err
 }

@@ -45,7 +45,7 @@ func (m *Importer) KeepToPlan() error {
 	}
 	for _, kind := range backup.Kinds {
 		if kind != backup.History && seen[kind] != m.existing[kind] { // the history expires, and is never replaced
-			return command.Exit(command.ExitConflict, fmt.Errorf("nothing was changed: rows of the kind %s have changed since the preview", kind))
+			return command.Changed(fmt.Errorf("nothing was changed: rows of the kind %s have changed since the preview", kind))
 		}
 	}
 	m.confirmed = m.planned

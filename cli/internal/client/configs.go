@@ -115,11 +115,11 @@ func (c *Client) NotFoundError(ctx context.Context, k resource.ConfigKey) error 
 		return err
 	}
 	if err == nil && !found.Published && len(found.Grays) > 0 {
-		return command.Exit(command.ExitNotFound, fmt.Errorf("%s: it has only a canary, which the console shows; other clients get no content", text))
+		return configAbsent(text + ": it has only a canary, which the console shows; other clients get no content")
 	}
 	elsewhere, _, err := OnePage[ConfigRow](ctx, c, "/configs", url.Values{"namespace": {"*"}, "dataId": {k.DataID}, "size": {"5"}}, "configs")
 	if err != nil {
-		return command.Exit(command.ExitNotFound, errors.New(text))
+		return configAbsent(text)
 	}
 	var names []string
 	for _, r := range elsewhere {
@@ -139,7 +139,11 @@ func (c *Client) NotFoundError(ctx context.Context, k resource.ConfigKey) error 
 	if len(names) > 0 {
 		text += ", did you mean " + strings.Join(names, " or ") + "?"
 	}
-	return command.Exit(command.ExitNotFound, errors.New(text))
+	return configAbsent(text)
+}
+
+func configAbsent(text string) error {
+	return command.Exit(command.ExitNotFound, command.Classify(fault.NotFound, fault.CodeConfigAbsent, errors.New(text)))
 }
 
 // ConfigRow is a configuration in a list.

@@ -33,6 +33,18 @@ type apiError struct {
 // Error returns the server's message.
 func (e *apiError) Error() string { return e.Message }
 
+// Class implements command.Classified. The response of a proxy has no kind, and neither has a refusal in the format of Nacos.
+func (e *apiError) Class() (string, fault.Code) {
+	switch {
+	case e.Kind != "":
+	case e.Status >= http.StatusInternalServerError:
+		return fault.Unavailable.String(), e.Code
+	case e.Status == http.StatusUnauthorized, e.Status == http.StatusForbidden:
+		return fault.Denied.String(), e.Code
+	}
+	return e.Kind, e.Code
+}
+
 // StatusCode returns the HTTP status of an error response of the API, or 0 for any other error.
 func StatusCode(err error) int {
 	if e, ok := errors.AsType[*apiError](err); ok {
@@ -79,6 +91,7 @@ func (c *Client) responseError(resp *http.Response, request string, write bool) 
 		if write {
 			return unknownResult(errors.New(message))
 		}
+		code = command.CodeUnreachable
 	case write && status == http.StatusServiceUnavailable && (api.Result == "unknown" || code == fault.CodeUnconfirmed):
 		return &unknownError{message}
 	case write && status >= 500 && status != http.StatusServiceUnavailable:
@@ -165,6 +178,10 @@ func (c *Client) ConnectionError(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return errors.New("interrupted")
 	}
+	return command.Classify(fault.Unavailable, command.CodeUnreachable, c.explainConnectionError(err))
+}
+
+func (c *Client) explainConnectionError(err error) error {
 	if u, ok := errors.AsType[*url.Error](err); ok {
 		err = u.Err
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // probeTimeout limits the wait for a node of a list that doesn't respond.
@@ -67,6 +68,11 @@ type NodesError []string
 // Error implements error.
 func (e NodesError) Error() string {
 	return fmt.Sprintf("none of the %d nodes can be reached:\n  %s", len(e), strings.Join(e, "\n  "))
+}
+
+// Class implements command.Classified.
+func (NodesError) Class() (string, fault.Code) {
+	return fault.Unavailable.String(), command.CodeUnreachable
 }
 
 // chooseNode returns the first of the nodes that can do the most, or an error if none responds.

@@ -7,6 +7,9 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // unknownError is the error of a write that may have taken effect, or may still do so. It wraps nothing, so that no
@@ -15,6 +18,11 @@ type unknownError struct{ text string }
 
 // Error implements error.
 func (e *unknownError) Error() string { return e.text }
+
+// Class implements command.Classified.
+func (*unknownError) Class() (string, fault.Code) {
+	return fault.Unavailable.String(), fault.CodeUnconfirmed
+}
 
 // IsUnknown reports whether err is the error of a write that may have taken effect: the server could not confirm it or
 // failed, a proxy answered instead, or the answer was lost. After any other error of a request, nothing was written.
@@ -43,7 +51,7 @@ func Unfinished(err error, progress, rest string) error {
 	if before, isUnknown := strings.CutSuffix(cause, checkFirst); isUnknown {
 		cause = before + "\nThe result of the last step is unknown."
 	}
-	return fmt.Errorf("%s\n%s. Run the command again to %s.", cause, progress, rest)
+	return command.Reword(err, fmt.Errorf("%s\n%s. Run the command again to %s.", cause, progress, rest))
 }
 
 // noAnswer describes why a request that was sent got no response.

@@ -67,6 +67,8 @@ type Env struct {
 	cleanups *[]func()
 	// LogJSON is set when the process logs JSON. An error that ends the process is then logged as JSON, too.
 	LogJSON bool
+	// ErrorsAsJSON is set when the call asks for its result as JSON. Report then prints the error as JSON, too.
+	ErrorsAsJSON bool
 }
 
 // Start prepares e for a command that runs until ctx ends. Call Close after the command.

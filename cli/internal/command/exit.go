@@ -54,9 +54,12 @@ func (e *Env) Report(err error) int {
 	if text == "" {
 		return ExitCode(err)
 	}
-	if e.LogJSON {
+	switch {
+	case e.LogJSON:
 		NewLogger(settings.LogJSON, nil, e.Stderr).Error("server failed", "error", text)
-	} else {
+	case e.ErrorsAsJSON:
+		writeJSONError(e.Stderr, err, text)
+	default:
 		for line := range strings.SplitSeq(text, "\n") {
 			fmt.Fprintf(e.Stderr, "nacre: %s\n", output.EscapeControl(line))
 		}
