@@ -77,49 +77,6 @@ func setsContent(args []string) bool {
 	return err == nil || file == "-"
 }
 
-// foreignFlags maps flags of consul kv and nacos-cli to what nacre has instead.
-var foreignFlags = map[string]string{
-	"recurse":      "the command ls GROUP/ lists a group, export writes it to files, and rm deletes the names that ls -q prints",
-	"keys":         "the command ls -q GROUP/ lists the names",
-	"detailed":     "-o json prints the attributes",
-	"cas":          "--if-revision N publishes only over that revision, and --create only if there is none",
-	"modify-index": "--if-revision N publishes only over that revision, and --create only if there is none",
-	"base64":       "contents are text; use base64 in a pipe",
-	"http-addr":    "use --server http://HOST:PORT",
-	"host":         "use --server http://HOST:PORT",
-	"port":         "use --server http://HOST:PORT",
-	"token":        "set NACRE_TOKEN, or log in with --token first",
-	"username":     "use --user NAME",
-	"password":     "set NACRE_PASSWORD, or log in first",
-	"ca-file":      "use --ca-cert FILE",
-}
-
-// foreignServeFlags is like foreignFlags, for the flags of other servers.
-var foreignServeFlags = map[string]string{
-	"port": "use --http-addr HOST:PORT, such as 127.0.0.1:8848",
-	"host": "use --http-addr HOST:PORT, such as 127.0.0.1:8848",
-}
-
-// foreignFlagHint returns advice if err is about an unknown flag and args have a flag of another tool, otherwise "".
-func foreignFlagHint(args []string, err error) string {
-	if len(args) == 0 {
-		return ""
-	}
-	known := foreignFlags
-	if args[0] == "serve" || strings.HasPrefix(args[0], "-") {
-		known = foreignServeFlags
-	}
-	for _, arg := range args {
-		flag, _, _ := strings.Cut(arg, "=")
-		advice := known[strings.TrimLeft(flag, "-")]
-		// kong reads -recurse as a list of short flags, so its error doesn't have the name.
-		if advice != "" && flag[0] == '-' && (flag[1] != '-' || strings.Contains(err.Error(), "unknown flag "+flag)) {
-			return fmt.Sprintf("\nInstead of %s: %s.", flag, advice)
-		}
-	}
-	return ""
-}
-
 // flagOrderHint returns advice if args have flags in front of the command, otherwise "". kong parses them as
 // flags of the default command, serve.
 func flagOrderHint(commands *kong.Node, args []string) string {

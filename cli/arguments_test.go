@@ -24,6 +24,6 @@ func TestCommandAliases(t *testing.T) {
 	s.Want(0, clitest.Words("config list"))
 	s.Want(0, []string{"kv", "put", "orders/b.yaml", "@" + file}, "Created")
 	s.Want(2, clitest.Words("serve --port 8848"), "use --http-addr")
-	s.Want(2, clitest.Words("kv get -recurse orders/"), "the command ls GROUP/")
+	s.Want(2, clitest.Words("kv get -recurse orders/"), "`nacre ls GROUP/")
 	s.Want(2, clitest.Words("config-get a.yaml orders --host example"), "--server http://HOST:PORT")
 }

@@ -137,14 +137,8 @@ func unusedCommands(args []string) []string {
 // kongExit is a panic value. It passes the exit code that kong requests, for example after --help, to Main.
 type kongExit int
 
-// Main runs the command in args and returns the exit code of the process. ctx must end when the process
-// receives a stop signal.
-func Main(ctx context.Context, args []string, env Env) (code int) {
-	help, args := helpPrinter(normalize(args))
-	env.Start(ctx)
-	env.CheckStdout()
-	env.GuardTerminal()
-	env.LogJSON = serve.LogsJSON(args, &env)
+// newParser returns the parser of all commands, except those that match the patterns in `unused`.
+func newParser(env *Env, help kong.HelpPrinter, unused []string) *kong.Kong {
 	commands := &root{}
 	commands.Serve.Init()
 	commands.Config.Check.Init()
@@ -159,11 +153,23 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 		kong.PostBuild(addExamples),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.Exit(func(code int) { panic(kongExit(code)) }),
-		kong.IgnoreFields(unusedCommands(args)...),
+		kong.IgnoreFields(unused...),
 	)
 	if err != nil {
 		panic(err) // a bug in the struct above, not a user error
 	}
+	return parser
+}
+
+// Main runs the command in the arguments `typed` and returns the exit code of the process. ctx must end when the
+// process receives a stop signal.
+func Main(ctx context.Context, typed []string, env Env) (code int) {
+	help, args := helpPrinter(normalize(typed))
+	env.Start(ctx)
+	env.CheckStdout()
+	env.GuardTerminal()
+	env.LogJSON = serve.LogsJSON(args, &env)
+	parser := newParser(&env, help, unusedCommands(args))
 	defer func() {
 		if r := recover(); r != nil {
 			s, ok := r.(kongExit)
@@ -179,8 +185,11 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 		complete(&env, tree, args[1:])
 		return command.ExitOK
 	}
+	line := scanCommandLine(tree, args)
+	env.ErrorsAsJSON = line.selectsJSON()
 	var call *kong.Context
-	if err = checkCommand(tree, args); err == nil {
+	err := cmp.Or(checkCommand(tree, args), line.checkDashes())
+	if err == nil {
 		call, err = parser.Parse(args)
 	}
 	env.Writes = err == nil && !slices.Contains(readingCommands, call.Selected().Name)
@@ -188,9 +197,9 @@ func Main(ctx context.Context, args []string, env Env) (code int) {
 		err = checkSelectors(call)
 	}
 	if err != nil {
-		hints := subcommandHint(tree, args) + flagOrderHint(tree, args) + foreignFlagHint(args, err) + "\n" + usageHint(tree, args)
-		return env.Report(command.Usage("%s", withoutLogins(clarifyError(err).Error()+hints, args)))
+		hints := subcommandHint(tree, args) + flagOrderHint(tree, args) + line.foreignFlagHints(&env) + "\n" + usageHint(tree, args)
+		return env.Report(withFormatHint(typed, command.Usage("%s", withoutLogins(clarifyError(err).Error()+hints, args))))
 	}
 	env.Args = args
-	return env.Report(call.Run(&env))
+	return env.Report(withFormatHint(typed, call.Run(&env)))
 }
