@@ -10,11 +10,14 @@ import (
 // example is a use of a command: what it achieves, and its arguments.
 type example struct{ purpose, args string }
 
-// examples are those of the most used commands. TestExamplesWork in e2e/manual runs them in this order.
+// examples has one to three for each command. TestExamplesWork in e2e/manual runs them in the order of the help.
 var examples = map[string][]example{
 	"serve": {
 		{"Start a server on this machine, with its data in ./data", "serve"},
 		{"Require logins, and keep the data elsewhere", "serve --auth on --data-dir nacre-data"},
+	},
+	"demo": {
+		{"Start the demo, and print the link to its tour", "demo"},
 	},
 	"get": {
 		{"Print a configuration", "get app.yaml"},
@@ -73,6 +76,52 @@ var examples = map[string][]example{
 		{"Show what a folder would change, with the deletions", "apply config --prune --dry-run"},
 		{"Make the namespace match the folder", "apply config --prune"},
 	},
+	"request ls": {
+		{"List the open requests of one namespace", "request ls -n prod"},
+	},
+	"request show": {
+		{"Read a request before you approve it", "request show 1"},
+	},
+	"request approve": {
+		{"Approve a request, with a comment for its author", "request approve 1 -m 'checked in test'"},
+	},
+	"request reject": {
+		{"Reject a request, and say why", "request reject 2 -m 'the pool is too large'"},
+	},
+	"request publish": {
+		{"Publish a request after its approval", "request publish 1"},
+	},
+	"request withdraw": {
+		{"Withdraw a request that you have opened", "request withdraw 3 -m 'no longer needed'"},
+	},
+	"rollout ls": {
+		{"List the rollouts of one namespace", "rollout ls -n prod"},
+	},
+	"rollout status": {
+		{"Show how far a rollout is", "rollout status app.yaml"},
+		{"In a pipeline: fail unless it completes within 30 minutes", "rollout status app.yaml --wait 30m"},
+	},
+	"rollout pause": {
+		{"Keep a rollout at its current step", "rollout pause app.yaml -m 'checking the latency'"},
+	},
+	"rollout resume": {
+		{"Continue a paused rollout", "rollout resume app.yaml -m 'the errors had another cause'"},
+	},
+	"rollout update": {
+		{"Bring a fix that was published meanwhile to the rollout's clients", "rollout update app.yaml"},
+	},
+	"rollout finish": {
+		{"Publish the change to all clients now", "rollout finish app.yaml -m 'urgent fix'"},
+	},
+	"rollout rollback": {
+		{"Take the change back from the clients that have it", "rollout rollback app.yaml -m 'slow responses'"},
+	},
+	"rollout promote": {
+		{"Publish the change to all clients now", "rollout promote app.yaml"},
+	},
+	"rollout stop": {
+		{"Take the change back from the clients that have it", "rollout stop app.yaml"},
+	},
 	"import": {
 		{"Preview the import of a ZIP from Nacos or Nacre", "import export.zip -n test --policy overwrite --dry-run"},
 		{"Import a folder into a new namespace", "import config -n shop --create-namespace --yes"},
@@ -81,13 +130,27 @@ var examples = map[string][]example{
 		{"Export a namespace as a ZIP", "export -n test --out test.zip"},
 		{"Export it as a folder, with types and descriptions", "export -n test --out test/ --metadata"},
 	},
+	"namespaces ls": {
+		{"List the namespaces as JSON", "namespaces ls -o json"},
+	},
 	"namespaces create": {
 		{"Create a namespace", "namespaces create staging"},
 		{"Give it a name for people", "namespaces create eu --name 'Production EU'"},
 	},
+	"namespaces rm": {
+		{"Delete a namespace that has no configurations or instances", "namespaces rm staging"},
+	},
 	"services": {
 		{"List the services of the default namespace", "services"},
 		{"List the instances of one", "services orders"},
+	},
+	"instance": {
+		{"Take an instance offline", "instance offline orders 127.0.0.1:8080"},
+		{"Bring it back", "instance online orders 127.0.0.1:8080"},
+	},
+	"host": {
+		{"Before a reboot, take a host's instances offline, even a service's last one", "host offline 127.0.0.1 --force"},
+		{"Bring them back afterwards", "host online 127.0.0.1"},
 	},
 	"watch": {
 		{"Print the publishes and deletions as they happen", "watch --kind config"},
@@ -97,21 +160,127 @@ var examples = map[string][]example{
 		{"Log in to a server, which other commands then use", "login 127.0.0.1:8848"},
 		{"Give the login a name and a default namespace", "login http://127.0.0.1:8848 --name local -n test"},
 	},
+	"logout": {
+		{"Remove the login to the current server", "logout"},
+		{"Remove all logins", "logout --all"},
+	},
+	"context ls": {
+		{"List the servers that you are logged in to", "context ls"},
+	},
+	"context use": {
+		{"Use the login named local from now on, with the namespace test", "context use local -n test"},
+	},
 	"token create": {
 		{"Create a token that may only read the default namespace", "token create monitoring -n public"},
 		{"Create a token with which CI publishes in one namespace for 30 days", "token create ci --access write -n test --days 30"},
+	},
+	"token ls": {
+		{"List the tokens of one user", "token ls --owner nacos"},
+	},
+	"token revoke": {
+		{"Revoke the token named ci", "token revoke ci"},
+	},
+	"completion": {
+		{"Save the script for bash in a file", "completion bash >nacre.bash"},
+	},
+	"config check": {
+		{"Check a settings file before a restart", "config check --config nacre.yml"},
+	},
+	"doctor": {
+		{"Check the server that you are logged in to", "doctor"},
+		{"Check another one, and print the result as JSON", "doctor --server 127.0.0.1:8848 -o json"},
+	},
+	"health": {
+		{"Succeed if the server at least serves reads", "health --reads"},
 	},
 	"backup": {
 		{"Back up the server to a file", "backup before-upgrade.gz"},
 		{"Add a backup to an existing folder, and keep the last seven", "backup --dir backups --keep 7"},
 	},
+	"backups": {
+		{"List the backups in a folder", "backups backups/"},
+	},
 	"restore": {
 		{"Show what a restore would change", "restore backup.gz --dry-run"},
 		{"Restore one namespace", "restore backup.gz -n test --yes"},
 	},
-	"doctor": {
-		{"Check the server that you are logged in to", "doctor"},
-		{"Check another one, and print the result as JSON", "doctor --server 127.0.0.1:8848 -o json"},
+	"cluster new-key": {
+		{"Write a new key to a file", "cluster new-key >cluster.key"},
+	},
+	"cluster members": {
+		{"Print the members as JSON", "cluster members -o json"},
+	},
+	"cluster remove": {
+		{"Remove a node that won't return", "cluster remove 10.0.0.3:8848"},
+	},
+	"cluster transfer-leader": {
+		{"Before you stop the leader, let another member take over", "cluster transfer-leader"},
+		{"Choose the new leader", "cluster transfer-leader 10.0.0.2:8848"},
+	},
+	"cluster recover": {
+		{"On each stopped node, print the last log entry", "cluster recover --data-dir /var/lib/nacre"},
+		{"On the node with the newest entry, start a new cluster", "cluster recover --data-dir /var/lib/nacre --force-single"},
+	},
+	"secrets new-key": {
+		{"Write a new key to a file", "secrets new-key >master.key"},
+	},
+	"secrets status": {
+		{"Check whether all contents are encrypted", "secrets status"},
+	},
+	"secrets rotate": {
+		{"Switch to the key in the first line of the nodes' key files", "secrets rotate"},
+	},
+	"migrate plan": {
+		{"Preview the changes to the database of Nacos", "migrate plan --mysql-dsn 'nacos:password@tcp(db:3306)/nacos'"},
+	},
+	"migrate follow": {
+		{"List what would be copied", "migrate follow http://nacos.example.com:8848 --dry-run"},
+		{"Keep copying configurations, and mirror instances", "migrate follow http://nacos.example.com:8848 --instances"},
+		{"Copy and compare once, at the switch", "migrate follow http://nacos.example.com:8848 --once"},
+	},
+	"migrate status": {
+		{"Check whether Nacos can be switched off", "migrate status http://nacos.example.com:8848"},
+	},
+	"migrate back": {
+		{"List what would be written to Nacos", "migrate back http://nacos.example.com:8848 --dry-run"},
+		{"Write it", "migrate back http://nacos.example.com:8848"},
+	},
+	"migrate forget": {
+		{"End the move after Nacos is switched off", "migrate forget http://nacos.example.com:8848"},
+	},
+	"audit verify": {
+		{"Verify the audit log of the node on this machine", "audit verify --data-dir /var/lib/nacre"},
+	},
+	"user ls": {
+		{"List the users as JSON", "user ls -o json"},
+	},
+	"user add": {
+		{"Create a user who may change test, and view prod without its secrets", "user add anna test=rw prod=v"},
+		{"Create an administrator, with the password in a file", "user add ben --role ROLE_ADMIN <password.txt"},
+	},
+	"user grant": {
+		{"Let a user change one group in prod", "user grant anna 'prod:orders:config/*=vw'"},
+	},
+	"user revoke": {
+		{"Revoke a user's access to a namespace", "user revoke anna test"},
+		{"Revoke a role", "user revoke ben --role ROLE_ADMIN"},
+	},
+	"user rm": {
+		{"Delete a user, without a question", "user rm anna --yes"},
+	},
+	"user reset-password": {
+		{"Set the administrator's password, while the server is stopped", "user reset-password --data-dir /var/lib/nacre"},
+		{"Also turn off a user's two-factor login", "user reset-password anna --remove-two-factor --data-dir /var/lib/nacre"},
+	},
+	"user ldap-test": {
+		{"Check the login of a user, including the password", "user ldap-test anna --password --config /etc/nacre/nacre.yml"},
+	},
+	"maintenance": {
+		{"Stop the server in this container", "maintenance on"},
+		{"Start it again", "maintenance off"},
+	},
+	"version": {
+		{"Print the version and the commit as JSON", "version -o json"},
 	},
 }
 

@@ -32,31 +32,61 @@ curl -fsS http://127.0.0.1:8848/nacos/v1/ns/instance -d 'serviceName=orders&ip=1
 export EDITOR='sed -i s/EUR/USD/'
 `
 
-// TestExamplesWork runs the examples of each command's help on a server of their own. The reference has the help texts.
+// asAdministrator logs in even where the server needs no login.
+const asAdministrator = "export NACRE_PASSWORD='" + password + "'\n"
+
+// familyData creates what only the examples of one top-level command refer to.
+var familyData = map[string]string{
+	"request": asAdministrator + `echo 'a long password for anna' | nacre user add anna prod=rw
+for size in 6 7; do NACRE_PASSWORD='a long password for anna' nacre set app.yaml pool.size=$size -n prod --request --user anna; done
+nacre put new.yaml local.yaml -n prod --request`,
+	"context": "nacre login http://127.0.0.1:8848 --name local",
+	"config":  "echo 'auth: on' >nacre.yml",
+	"backups": "cp backup.gz backups/nacre.gz",
+	"migrate": asAdministrator + "export NACOS_PASSWORD=\"$NACRE_PASSWORD\"",
+	"user":    "echo 'a long password for ben' >password.txt",
+}
+
+// unrunnable matches the examples that need more than a single server, with the reason. TestExamplesParse in cli parses them.
+var unrunnable = regexp.MustCompile("^nacre (" + strings.Join([]string{
+	"demo", "migrate follow .* --instances", // they run until they are stopped
+	"rollout (status|pause|resume|update|finish|rollback|promote|stop)", // a rollout with clients
+	"cluster (members|remove|transfer-leader|recover)",                  // a cluster
+	"secrets rotate",                 // a master key
+	"migrate plan", "user ldap-test", // a database, a directory
+	"health", "maintenance", "audit verify", "user reset-password", // the server's own settings and data folder
+}, "|") + `)\b`)
+
+// TestExamplesWork runs the examples in the help, those of each top-level command on a server of their own. The reference has
+// the help texts.
 func TestExamplesWork(t *testing.T) {
 	t.Parallel()
-	commands := 0
+	families := map[string][]string{}
 	for _, section := range strings.Split(read(t, "docs/reference/commands.md"), "\n### nacre ")[1:] {
 		name, help, _ := strings.Cut(section, "\n")
 		lines := example.FindAllStringSubmatch(help, -1)
-		if lines == nil {
-			continue
+		if len(lines) < 1 || len(lines) > 3 {
+			t.Errorf("nacre %s has %d examples, want one to three", name, len(lines))
 		}
-		commands++
-		if len(lines) < 2 || len(lines) > 3 {
-			t.Errorf("nacre %s has %d examples, want two or three", name, len(lines))
+		family, _, _ := strings.Cut(name, " ")
+		for _, line := range lines {
+			if !unrunnable.MatchString(line[1]) {
+				families[family] = append(families[family], line[1])
+			}
 		}
-		t.Run(name, func(t *testing.T) {
+	}
+	if len(families) < 30 {
+		t.Errorf("%d top-level commands have examples that run, want at least 30", len(families))
+	}
+	for family, lines := range families {
+		t.Run(family, func(t *testing.T) {
 			t.Parallel()
 			s := newShell(t)
-			s.must(t, exampleData)
+			s.must(t, exampleData+familyData[family])
 			for _, line := range lines {
-				s.runExample(t, line[1])
+				s.runExample(t, line)
 			}
 		})
-	}
-	if commands < 20 {
-		t.Errorf("%d commands have examples, want at least 20", commands)
 	}
 }
 
@@ -65,6 +95,9 @@ func (s *shell) runExample(t *testing.T, line string) {
 	if strings.HasPrefix(line, "nacre watch") { // it ends only after an event
 		const publish = "n=0; while kill -0 $! 2>/dev/null; do n=$((n + 1)); nacre set app.yaml n=$n -n test; sleep 0.2; done; wait $!"
 		line += " --count 1 &\n" + publish
+	}
+	if strings.HasPrefix(line, "nacre user add") { // it asks for a password
+		line = "echo 'a long password for the example' | " + line
 	}
 	line = strings.ReplaceAll(line, " 127.0.0.1:8848", " "+strings.TrimPrefix(s.server.URL, "http://"))
 	out, err := s.run(t, line)
