@@ -55,7 +55,7 @@ func text(t *testing.T, r *Registry) string {
 }
 
 func TestMetricsOfAllSourcesAreExported(t *testing.T) {
-	r := New(allSources())
+	r := withSources(allSources())
 	r.Reads("v1").Inc()
 	r.GroupSize().Observe(3)
 	r.FsyncSeconds().Observe(.001)
@@ -101,7 +101,7 @@ func TestMetricsOfAllSourcesAreExported(t *testing.T) {
 }
 
 func TestNamesFollowPrometheusConventions(t *testing.T) {
-	r := New(allSources())
+	r := withSources(allSources())
 	r.Requests().Count("/", 200)
 	problems, err := promlint.New(strings.NewReader(text(t, r))).Lint()
 	if err != nil {
@@ -115,17 +115,17 @@ func TestNamesFollowPrometheusConventions(t *testing.T) {
 }
 
 func TestMetricsWithoutASourceAreLeftOut(t *testing.T) {
-	got := text(t, New(Sources{Queued: func() int { return 1 }}))
+	got := text(t, withSources(Sources{Queued: func() int { return 1 }}))
 	if !strings.Contains(got, "nacre_journal_queued_commands 1") || strings.Contains(got, "nacre_configs ") {
 		t.Error(got)
 	}
-	if got := text(t, New(Sources{})); !strings.Contains(got, "nacre_build_info") {
+	if got := text(t, withSources(Sources{})); !strings.Contains(got, "nacre_build_info") {
 		t.Error(got)
 	}
 }
 
 func TestRequestsAreCountedFromManyGoroutines(t *testing.T) {
-	r := New(Sources{})
+	r := withSources(Sources{})
 	var all sync.WaitGroup
 	for g := range 8 {
 		all.Go(func() {
@@ -144,7 +144,7 @@ func TestRequestsAreCountedFromManyGoroutines(t *testing.T) {
 }
 
 func TestMetricValuesCanBeReadDirectly(t *testing.T) {
-	r := New(Sources{})
+	r := withSources(Sources{})
 	for _, seconds := range []float64{.0001, .003, 9} {
 		r.ChangeSeconds().Observe(seconds)
 	}
@@ -168,7 +168,7 @@ func TestMetricValuesCanBeReadDirectly(t *testing.T) {
 }
 
 func TestCountCopiesRoute(t *testing.T) {
-	r := New(Sources{})
+	r := withSources(Sources{})
 	route := []byte("/first")
 	r.Requests().Count(unsafe.String(&route[0], len(route)), 200)
 	copy(route, "/other")
@@ -178,7 +178,7 @@ func TestCountCopiesRoute(t *testing.T) {
 }
 
 func BenchmarkCountRequest(b *testing.B) {
-	r := New(Sources{}).Requests()
+	r := withSources(Sources{}).Requests()
 	r.Count("/nacos/v1/cs/configs", 200)
 	b.ReportAllocs()
 	b.RunParallel(func(pb *testing.PB) {
@@ -186,4 +186,10 @@ func BenchmarkCountRequest(b *testing.B) {
 			r.Count("/nacos/v1/cs/configs", 200)
 		}
 	})
+}
+
+func withSources(s Sources) *Registry {
+	r := New()
+	r.AddSources(s)
+	return r
 }
