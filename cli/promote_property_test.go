@@ -202,8 +202,11 @@ func (p *stagePair) editRandomly() {
 func (p *stagePair) choose(d *promote.Differences) (choices []promote.Choice) {
 	for _, f := range d.Files {
 		isLeftOut := make(map[string]bool) // the new items whose name stays behind
-		for _, k := range f.Keys {
-			namesItem := k.HasFixedValue() && k.Section != ""
+		// An item's name is decided first, also if other keys precede it in the file, because they depend on that decision.
+		isName := func(k promote.KeyDifference) bool { return k.HasFixedValue() && k.Section != "" }
+		names := slices.DeleteFunc(slices.Clone(f.Keys), func(k promote.KeyDifference) bool { return !isName(k) })
+		for _, k := range append(names, slices.DeleteFunc(slices.Clone(f.Keys), isName)...) {
+			namesItem := isName(k)
 			isLeftOut[k.Section] = isLeftOut[k.Section] || namesItem && !k.IsOpen()
 			choice := promote.Choice{File: p.test, ID: k.ID, Decision: promote.Take}
 			switch flip := rapid.IntRange(0, 3).Draw(p.T, "flip "+k.Key) == 3; {
