@@ -49,6 +49,8 @@ func TestJSONErrorsHaveKindAndCode(t *testing.T) {
 	}{
 		{name: "changed since it was read", line: "put a.yml --content b: --if-revision 1",
 			exit: cli.ExitConflict, want: jsonError{Kind: "conflict", Code: "cas", Message: "not 1"}},
+		{name: "nothing to delete", line: "rm none.yml --yes",
+			exit: cli.ExitNotFound, want: jsonError{Kind: "notFound", Code: "configAbsent", Message: "not found"}},
 		{name: "changed since the preview", line: "promote --from test --to prod --yes --plan outdated",
 			exit: cli.ExitConflict, want: jsonError{Kind: "conflict", Code: "cas", Message: "review again"}},
 		{name: "not possible now", line: "put a.yml --content b: --rollout 50,100",

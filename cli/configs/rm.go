@@ -302,7 +302,7 @@ func (r *remover) notFound(k resource.ConfigKey) error {
 	if r.Canary != "" {
 		return fmt.Errorf("canary %s of %s not found; it may already be stopped", r.Canary, k)
 	}
-	return fmt.Errorf("configuration %s not found", k)
+	return command.Classify(fault.NotFound, fault.CodeConfigAbsent, fmt.Errorf("configuration %s not found", k))
 }
 
 // request opens one request for all deletions, or finds an open one with the same changes.
