@@ -1,7 +1,8 @@
-// Package app builds a Nacre node from its parts, runs it and stops it. Only main and tests import it.
+// Package app builds a Nacre node from its parts, runs it and stops it.
 //
-// New lists the parts in the order of their creation. Each constructor takes the parts that it needs, and embeds them in its
-// result, so a part can reach the earlier ones but no later one. The exceptions are all in callbacks.go.
+// New lists the parts in the order of their creation. Each constructor takes the parts that it needs, and its result keeps
+// them, mostly as embedded fields. So the methods of a part can reach the earlier parts, but no later one. Where a part needs
+// a later one, it calls it through callbacks.go, or the later part's constructor hands it a function.
 //
 // To add background work, list it in tasks.go. run.go has the order in which a server starts to serve, and stops.
 package app

@@ -18,17 +18,17 @@ import (
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 )
 
-// callbacks has every call from an earlier part of the server to a later one. Most exist because the domains and the storage
+// callbacks lets a constructor refer to a part that doesn't exist yet. Most of them are needed because the domains and the storage
 // need each other: the storage loads the domains, and they ask it whether they are up to date.
 //
-// The server is unknown while New loads the data, and in commands on a stopped node. The callbacks of the domains and of the
-// storage then answer as a single server without clients would.
+// There is no server yet while New loads the data, and none in commands on a stopped node. The domains and the storage work
+// then, too, so each of their callbacks has an answer for that case.
 type callbacks struct{ server atomic.Pointer[Server] }
 
 // connect directs all further calls to a complete server.
 func (c *callbacks) connect(s *Server) { c.server.Store(s) }
 
-// The domains call the storage.
+// The domains call the store.
 
 func (c *callbacks) strong(ctx context.Context) error {
 	if s := c.server.Load(); s != nil {
@@ -130,7 +130,7 @@ func (c loginClock) Now() time.Time {
 	return c.own.Now()
 }
 
-// The storage calls the node and the operations.
+// The store calls the node and the operations.
 
 func (c *callbacks) checkWrites() error {
 	if s := c.server.Load(); s != nil {
@@ -151,10 +151,12 @@ func (c *callbacks) saveMemory(ctx context.Context, w io.Writer) error {
 	if s := c.server.Load(); s != nil {
 		return s.backups.WriteRescue(ctx, w, s.readMemory)
 	}
-	return errors.New("this command writes no backups")
+	return errors.New("only a running server writes backups")
 }
 
-// The remaining callbacks answer requests, which only a complete server accepts. Queries between nodes call the monitoring.
+// The remaining callbacks need a complete server, and panic before connect. Only requests call them.
+
+// The queries between nodes call the monitoring.
 
 func (c *callbacks) status() nodeStatus { return nodeStatus{c.server.Load().monitoring} }
 

@@ -128,7 +128,8 @@ func buildDomains(keys *keys, in domainInputs, later *callbacks) *domains {
 	}
 }
 
-// connect lets the domains write. Changes of configurations go to a journal of their own, which measures them.
+// connect lets the domains write. Both journals lead to the same log; the one for configurations also measures how long
+// their changes take.
 func (s *domains) connect(ofConfigs, ofOthers journal.Journal, contents backend) {
 	s.configs.Use(ofConfigs, contents.Queries())
 	s.namespaces.Use(ofOthers)
@@ -161,7 +162,8 @@ type configDomain struct {
 
 func newConfigDomain(keys *keys, registry *naming.Registry, changes *feed.Feed, publisher *events.Publisher, later *callbacks) *configDomain {
 	set := keys.settings
-	// The state reports each change to the indexes, and they read the state. So it is created last, and reached through `d`.
+	// configState reports each change to the ledger and the indexes, which in turn read it. It is created after them, so they
+	// reach it through `d`.
 	d := &configDomain{configIndex: fuzzy.NewIndex[config.Key](fuzzy.Options{})}
 	stored := search.Source{
 		Get:  func(k config.Key) *config.Item { return d.configState.Get(k) },

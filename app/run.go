@@ -23,7 +23,7 @@ import (
 func Run(ctx context.Context, s settings.Settings, o Options) error {
 	memory.Limit(ctx, cmp.Or(o.Log, slog.Default()))
 	o.Clock = cmp.Or(o.Clock, clock.FromEnv())
-	o.AdminPassword = os.Getenv("NACRE_ADMIN_PASSWORD")
+	o.AdminPassword = cmp.Or(o.AdminPassword, os.Getenv("NACRE_ADMIN_PASSWORD"))
 	srv, err := New(ctx, s, o)
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
 		return nil // stopped during startup

@@ -26,7 +26,7 @@ type store struct {
 	confirmer confirmer
 	topology  topology
 	cluster   *clusterNode // the same as topology, but nil for a standalone server
-	// Commands go through `journal`, which audits them, to `group`, which commits several at once.
+	// `journal` audits the commands of all domains except configurations. All commands end in `group`, which commits several at once.
 	journal journal.Journal
 	group   *journal.Group
 	audit   auditTrail
@@ -62,7 +62,8 @@ func openStore(ctx context.Context, p *ports, f *lockedFolder, d *domains, later
 		}
 		s.topology = s.cluster
 	}
-	// This is deferred so that the connections to other nodes are closed before the storage that they call, also after an error.
+	// Other nodes call the storage, so their connections must be closed first. What is registered last is closed first, so the
+	// registration waits until this function returns, with or without an error.
 	defer s.onClose(s.topology.close)
 	if s.settings.External() {
 		s.backend, err = openDatabase(ctx, d, s.cluster, later)
@@ -123,13 +124,14 @@ func (s *store) Members() *cluster.Members {
 	return s.cluster.members
 }
 
-// Entry returns this node's entry for a member list.
+// Entry returns this node's entry for a member list. Call it only on a node of a cluster.
 func (s *store) Entry() string {
 	self := s.cluster.members.Self()
 	return fmt.Sprintf("%s?peer_port=%d", self.Addr(), self.PeerPort)
 }
 
-// registryID identifies the servers that have the same instances. Standalone servers on one database don't.
+// registryID returns an ID that is the same on all servers that list the same instances. Standalone servers that share a
+// database each have their own instances, and so their own ID.
 func (s *store) registryID() string {
 	if s.cluster == nil {
 		return s.backend.ClusterID() + "-" + s.backend.ID()

@@ -13,6 +13,7 @@ import (
 )
 
 // task is background work of a server. It runs until its context ends. An error stops the server.
+// A task that repeats waits with clock.NextTick, as watchFolder does, so that an idle server wakes up rarely.
 type task struct {
 	// name appears in errors, and as the label "task" in profiles.
 	name string
