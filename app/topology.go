@@ -9,8 +9,8 @@ import (
 	"github.com/nacre-server/nacre/server/storage/consensus"
 )
 
-// topology has the questions about other nodes that every server asks. clusterNode answers and documents them for a node
-// of a cluster, and standalone for a single server.
+// topology is a server's view of the other nodes. clusterNode implements it for a node of a cluster, and documents the
+// methods. standalone implements it for a single server.
 type topology interface {
 	raftCluster(lost func() error) *consensus.Cluster
 	join(*store) error

@@ -52,13 +52,13 @@ type Timeouts struct {
 	// wait as long for the confirmation that the node is up to date. Default: see consensus.Config, and the packages follow
 	// and serving.
 	Write time.Duration
-	// Part is the minimum time that a page or an answer waits for a part that it can do without.
+	// Part is the minimum time that a page or an API response waits for optional data, such as the results of other nodes.
 	Part time.Duration
 	// Call is the minimum time that other nodes get to answer.
 	Call time.Duration
 	// Election is how long nodes wait for each other before an election. Default: see consensus.Config.HeartbeatTimeout.
 	Election time.Duration
-	// Silence is how long a member may be silent at least before it is suspicious or down.
+	// Silence is the minimum time before a silent member counts as suspicious or down.
 	Silence time.Duration
 	// Stall is how long the process must not run to count as stalled. Default 1 s.
 	Stall time.Duration

@@ -108,19 +108,19 @@ var examples = map[string][]example{
 		{"Continue a paused rollout", "rollout resume app.yaml -m 'the errors had another cause'"},
 	},
 	"rollout update": {
-		{"Bring a fix that was published meanwhile to the rollout's clients", "rollout update app.yaml"},
+		{"Add a fix that was published after the rollout began", "rollout update app.yaml"},
 	},
 	"rollout finish": {
 		{"Publish the change to all clients now", "rollout finish app.yaml -m 'urgent fix'"},
 	},
 	"rollout rollback": {
-		{"Take the change back from the clients that have it", "rollout rollback app.yaml -m 'slow responses'"},
+		{"Return the rollout's clients to the published content", "rollout rollback app.yaml -m 'slow responses'"},
 	},
 	"rollout promote": {
 		{"Publish the change to all clients now", "rollout promote app.yaml"},
 	},
 	"rollout stop": {
-		{"Take the change back from the clients that have it", "rollout stop app.yaml"},
+		{"Return the rollout's clients to the published content", "rollout stop app.yaml"},
 	},
 	"import": {
 		{"Preview the import of a ZIP from Nacos or Nacre", "import export.zip -n test --policy overwrite --dry-run"},
@@ -146,11 +146,11 @@ var examples = map[string][]example{
 	},
 	"instance": {
 		{"Take an instance offline", "instance offline orders 127.0.0.1:8080"},
-		{"Bring it back", "instance online orders 127.0.0.1:8080"},
+		{"Bring the instance online again", "instance online orders 127.0.0.1:8080"},
 	},
 	"host": {
 		{"Before a reboot, take a host's instances offline, even a service's last one", "host offline 127.0.0.1 --force"},
-		{"Bring them back afterwards", "host online 127.0.0.1"},
+		{"After the reboot, bring the instances online again", "host online 127.0.0.1"},
 	},
 	"watch": {
 		{"Print the publishes and deletions as they happen", "watch --kind config"},
@@ -243,7 +243,7 @@ var examples = map[string][]example{
 	},
 	"migrate back": {
 		{"List what would be written to Nacos", "migrate back http://nacos.example.com:8848 --dry-run"},
-		{"Write it", "migrate back http://nacos.example.com:8848"},
+		{"Write the changes to Nacos", "migrate back http://nacos.example.com:8848"},
 	},
 	"migrate forget": {
 		{"End the move after Nacos is switched off", "migrate forget http://nacos.example.com:8848"},

@@ -55,7 +55,7 @@ type Config struct {
 	Dir   string
 	Clock clock.Clock  // default: clock.System
 	Log   *slog.Logger // default: slog.Default
-	// MinSilence is how long a member may be silent at least before it is suspicious or down. Only tests set it.
+	// MinSilence is the minimum time before a silent member counts as suspicious or down. Only tests set it.
 	MinSilence time.Duration
 
 	originalTimeout time.Duration // overrides the constant originalTimeout in tests

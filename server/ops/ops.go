@@ -87,7 +87,7 @@ type Deps struct {
 
 	Clock clock.Clock
 	Log   *slog.Logger
-	// MinTimeout raises the shorter timeouts for parts that an answer can do without. Only tests set it.
+	// MinTimeout raises the shorter timeouts for the optional data of a response. Only tests set it.
 	MinTimeout time.Duration
 	// Strong blocks until this node has applied everything that any node acknowledged before the call.
 	Strong func(context.Context) error

@@ -16,7 +16,7 @@ func (o *Override) forcesOnline() bool { return o != nil && o.Enabled != nil && 
 // EndsWithInstance reports whether o, or a part of it, ends soon after its instance is gone. o may be nil.
 func (o *Override) EndsWithInstance() bool { return o != nil && o.Brief || o.forcesOnline() }
 
-// Remainder returns what is left of o after its instance is gone, or nil if nothing is.
+// Remainder returns the settings of o that outlast its instance, or nil if there are none.
 func (o *Override) Remainder() *Override {
 	rest := *o
 	if o.forcesOnline() {
