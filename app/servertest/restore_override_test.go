@@ -15,9 +15,16 @@ import (
 // The server ends an override that brings an instance online as soon as it isn't needed, also before the import has read it back.
 func TestOverrideThatEndsAtOnceFailsNoImportOrRestore(t *testing.T) {
 	t.Parallel()
+	t.Run("nothing else is lost", func(t *testing.T) { loadOverrideThatEnds(t, nil, 1) })
+	t.Run("its weight is lost", func(t *testing.T) { loadOverrideThatEnds(t, new(2.0), 0) })
+}
+
+// loadOverrideThatEnds imports and restores an override, and removes all of it between its write and its verification.
+func loadOverrideThatEnds(t *testing.T, weight *float64, wantVerified int64) {
+	t.Parallel()
 	online := &naming.Override{
 		Key: naming.Key{Namespace: "public", Group: "g", Name: "orders"},
-		Of:  naming.InstanceID{IP: "127.0.0.1", Port: 8080, Cluster: "DEFAULT"}, Enabled: new(true), User: "nacos", AtMs: 1,
+		Of:  naming.InstanceID{IP: "127.0.0.1", Port: 8080, Cluster: "DEFAULT"}, Enabled: new(true), Weight: weight, User: "nacos", AtMs: 1,
 	}
 	later := backup.ProductionRow{Namespace: "public", Production: true} // its write consults the context
 	type load func(t *testing.T, ctx context.Context, s *Server, root ops.Caller, ticket string) (verified backup.Count)
@@ -60,8 +67,8 @@ func TestOverrideThatEndsAtOnceFailsNoImportOrRestore(t *testing.T) {
 				}
 			}
 			verified := load(t, endsWhen{t.Context(), end, func() bool { return !hasEnded.Load() }}, s, root, ticket)
-			if !hasEnded.Load() || verified.Rows != 1 {
-				t.Errorf("the override has ended: %t, and %d were verified; want true and 1", hasEnded.Load(), verified.Rows)
+			if !hasEnded.Load() || verified.Rows != wantVerified {
+				t.Errorf("the override has ended: %t, and %d were verified; want true and %d", hasEnded.Load(), verified.Rows, wantVerified)
 			}
 		})
 	}

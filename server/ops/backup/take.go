@@ -508,8 +508,7 @@ func (t *importRun) count() error {
 		default:
 			kind, _ := rowOf(c)
 			existing := t.existing(c)
-			mayHaveEnded := t.options.Write && t.out.Rows[i].State != StateConflict && endsByItself(c)
-			if mayHaveEnded || hasEnded(c, existing) {
+			if hasEnded(c, existing) {
 				t.out.Existing.Add(kind, DigestOf(t.sent[i], Seconds))
 			} else if existing != nil && contentMatchesMD5(existing) {
 				d := DigestOf(asSent(existing, c), Seconds)
@@ -523,18 +522,14 @@ func (t *importRun) count() error {
 	return nil
 }
 
-// endsByItself reports whether the server may change or remove a row right after its write, so that reading it back proves nothing.
-func endsByItself(c journal.Change) bool {
-	override, ok := c.(naming.OverrideChange)
-	return ok && override.After.EndsWithInstance()
-}
-
-// hasEnded reports whether `existing`, which may be nil, is what the server leaves of an imported row that ends by itself.
+// hasEnded reports whether `existing`, which may be nil, is what the server leaves of an imported override that ends by itself.
+// That can happen right after the write, before the row is read back.
 func hasEnded(imported, existing journal.Change) bool {
-	if !endsByItself(imported) {
+	override, ok := imported.(naming.OverrideChange)
+	if !ok || !override.After.EndsWithInstance() {
 		return false
 	}
-	rest := imported.(naming.OverrideChange).After.Remainder()
+	rest := override.After.Remainder()
 	if rest == nil || existing == nil {
 		return rest == nil && existing == nil
 	}
