@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
@@ -242,6 +243,8 @@ func TestNamingPagesReportUnreachableNodesAndFailedWrites(t *testing.T) {
 
 	one := serviceParams(k, "ip", "10.0.0.1", "port", "3306", "cluster", "DEFAULT")
 	laid := s.overrideField(pageOf("/console/instance", one))
+	var posts sync.WaitGroup // each form waits for the timeout of writes
+	defer posts.Wait()
 	for path, form := range map[string]url.Values{
 		"/console/services/new":     serviceParams(naming.Key{Namespace: "public", Group: "g", Name: "other"}),
 		"/console/service/settings": serviceParams(k),
@@ -250,9 +253,13 @@ func TestNamingPagesReportUnreachableNodesAndFailedWrites(t *testing.T) {
 		"/console/instance":         serviceParams(k, "ip", "10.0.0.1", "port", "3306", "cluster", "DEFAULT", "weight", "2", "laid", laid),
 	} {
 		form.Set("metadata", `{"typed":"with care"}`)
-		if a := s.post(path, form); a.StatusCode != http.StatusServiceUnavailable || !strings.Contains(html.UnescapeString(a.body), `{"typed":"with care"}`) || !strings.Contains(a.body, `role="alert"`) {
-			t.Errorf("%s answers %d and loses what was typed: %s", path, a.StatusCode, text(a.body))
-		}
+		posts.Go(func() {
+			a := s.post(path, form)
+			keepsInput := strings.Contains(html.UnescapeString(a.body), `{"typed":"with care"}`)
+			if a.StatusCode != http.StatusServiceUnavailable || !keepsInput || !strings.Contains(a.body, `role="alert"`) {
+				t.Errorf("%s answers %d, want 503 with an alert and with what was typed: %s", path, a.StatusCode, text(a.body))
+			}
+		})
 	}
 }
 
