@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
@@ -119,10 +120,14 @@ func TestReadsFollowWritesOnOtherNodes(t *testing.T) {
 		nodes.Nodes[i].Stop()
 	}
 	reader.Want(0, clitest.Words("get x"), strings.Repeat("x", 20))
+	var reads sync.WaitGroup // each read waits for the timeout of its confirmation
+	defer reads.Wait()
 	for _, command := range []string{"get x", "ls", "history x"} {
-		code, _, warnings := reader.Run(clitest.Words(command)...)
-		if code != 0 || strings.Count(warnings, "warning:") != 1 || !strings.Contains(warnings, "the cluster cannot confirm that this is the latest state") {
-			t.Errorf("%s without a quorum: exit %d, want 0 and one warning about the latest state:\n%s", command, code, warnings)
-		}
+		reads.Go(func() {
+			code, _, warnings := reader.Run(clitest.Words(command)...)
+			if code != 0 || strings.Count(warnings, "warning:") != 1 || !strings.Contains(warnings, "the cluster cannot confirm that this is the latest state") {
+				t.Errorf("%s without a quorum: exit %d, want 0 and one warning about the latest state:\n%s", command, code, warnings)
+			}
+		})
 	}
 }
