@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/internal/testutil/trials"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -199,7 +200,7 @@ func (s *stage) run(args ...string) string {
 
 func TestSituationsEndAlikeInConsoleAPIAndCLI(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ before, job, want, says string }{
+	for i, c := range []struct{ before, job, want, says string }{
 		{"put 21", "undo last", "11 11", ""},
 		{"put 21, repeat 21, repeat 21", "undo last", "11 11", ""},
 		{"put 21, repeat 21", "undo the repetition", "11 11", ""},
@@ -219,7 +220,11 @@ func TestSituationsEndAlikeInConsoleAPIAndCLI(t *testing.T) {
 		{"put 12 slowly", "publish", "13/12 11", "2 clients (127.0.1."},
 		{"put 21 --request --user nacos", "publish", "13 11", "request 1 by nacos becomes stale"},
 	} {
-		for way, do := range jobs[c.job] {
+		for j, way := range slices.Sorted(maps.Keys(jobs[c.job])) {
+			if trials.LeavesOut(i + j) {
+				continue
+			}
+			do := jobs[c.job][way]
 			t.Run(c.job+" in "+way+" after "+c.before, func(t *testing.T) {
 				t.Parallel()
 				s := newStage(t)

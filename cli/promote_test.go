@@ -4,15 +4,18 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli/internal/clitest"
+	"github.com/nacre-server/nacre/internal/testutil/trials"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -108,7 +111,7 @@ var promotions = map[string]func(*stage) string{
 func TestPromotionsEndAlikeEverywhere(t *testing.T) {
 	t.Parallel()
 	const test, prod = "set -n test a.yaml ", "set -n prod a.yaml "
-	for _, c := range []struct{ name, before, want, says string }{
+	for i, c := range []struct{ name, before, want, says string }{
 		{"a change", test + "x=5", "x: 5\nz: 1\n", ""},
 		{"a new key", test + "y=2", "x: 3\nz: 1\ny: 2\n", ""},
 		{"a change of a hot fix", prod + "x=50, " + test + "x=5 z=2", "x: 50\nz: 1\n", ""},
@@ -127,7 +130,11 @@ func TestPromotionsEndAlikeEverywhere(t *testing.T) {
 		{"an edited value in a finished rollout",
 			test + "x=4, " + test + "x=5, promote --to prod --set x=4 --rollout 20,100 --step 1h, rollout promote -n prod a.yaml", "x: 4\nz: 1\n", ""},
 	} {
-		for way, promote := range promotions {
+		for j, way := range slices.Sorted(maps.Keys(promotions)) {
+			if trials.LeavesOut(i + j) {
+				continue
+			}
+			promote := promotions[way]
 			t.Run(c.name+" in "+way, func(t *testing.T) {
 				t.Parallel()
 				s := newStages(t)

@@ -79,7 +79,7 @@ run_changed() {
 
 plain() {
 	run_changed "$others" -short "$@"
-	echo "left to make test RACE=1: the race detector, and more inputs for the tests that generate them"
+	echo "left to make test RACE=1: the race detector, and all inputs of the tests that have many"
 }
 
 race() {

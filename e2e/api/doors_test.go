@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
+	"github.com/nacre-server/nacre/internal/testutil/trials"
 )
 
 // The files whose names start with doors test that a write does what was asked, through every door: Nacre's API, Nacos'
@@ -115,16 +116,17 @@ func (d *door) entrances() []entrance {
 func TestDoors(t *testing.T) {
 	t.Parallel()
 	for _, part := range areas() {
-		for _, a := range part.actions {
+		for row, a := range part.actions {
 			t.Run(a.name, func(t *testing.T) {
 				t.Parallel()
-				playAction(t, &a)
+				playAction(t, &a, row)
 			})
 		}
 	}
 }
 
-func playAction(t *testing.T, a *action) {
+// playAction plays all doors. With -short, only every third gets further inputs and a colleague; `row` varies which ones.
+func playAction(t *testing.T, a *action, row int) {
 	var shared *site
 	if !a.alone {
 		shared = newSite(t, a)
@@ -146,6 +148,9 @@ func playAction(t *testing.T, a *action) {
 					first = p.result
 				}
 				p.agreesWith(first)
+				if trials.LeavesOut(row + i) {
+					return
+				}
 				p.withFurtherInputs()
 				p.besideColleague()
 			})

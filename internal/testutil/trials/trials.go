@@ -38,3 +38,6 @@ func Count(t testing.TB, n int) int {
 	}
 	return n
 }
+
+// LeavesOut reports whether a test with many costly cases skips case number i. With -short, it plays every third case.
+func LeavesOut(i int) bool { return testing.Short() && i%3 != 0 }

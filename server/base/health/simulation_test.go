@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"github.com/nacre-server/nacre/internal/testutil/trials"
 )
 
 // replica has up to twice or half the traffic and errors of an average one, and bursts of its own.
@@ -119,6 +121,7 @@ func simulate(r *rand.Rand, perSecond, harm float64) (rolledBack, paused bool) {
 }
 
 func TestSimulatedRollouts(t *testing.T) {
+	harmless := trials.Count(t, 1000)
 	for _, tc := range []struct {
 		name                     string
 		perSecond, harm          float64
@@ -126,9 +129,9 @@ func TestSimulatedRollouts(t *testing.T) {
 		maxRollbacks, maxStopped int
 		minStopped               int
 	}{
-		{name: "harmless, low traffic", perSecond: 0.2, runs: 1000, maxStopped: 100},
-		{name: "harmless, usual traffic", perSecond: 10, runs: 1000, maxStopped: 100},
-		{name: "harmless, high traffic", perSecond: 1000, runs: 1000, maxStopped: 100},
+		{name: "harmless, low traffic", perSecond: 0.2, runs: harmless, maxStopped: harmless / 10},
+		{name: "harmless, usual traffic", perSecond: 10, runs: harmless, maxStopped: harmless / 10},
+		{name: "harmless, high traffic", perSecond: 1000, runs: harmless, maxStopped: harmless / 10},
 		{name: "25% fail, low traffic", perSecond: 0.2, harm: 0.25, runs: 200, maxRollbacks: 200, maxStopped: 200, minStopped: 190},
 		{name: "5% fail, usual traffic", perSecond: 10, harm: 0.05, runs: 200, maxRollbacks: 200, maxStopped: 200, minStopped: 190},
 		{name: "1% fail, high traffic", perSecond: 1000, harm: 0.01, runs: 200, maxRollbacks: 200, maxStopped: 200, minStopped: 100},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/internal/testutil/race"
+	"github.com/nacre-server/nacre/internal/testutil/trials"
 )
 
 // largeContent returns 3 MiB of lines, or 1 MiB if the lines are very short. With -short, it returns an eighth.
@@ -39,7 +40,7 @@ func TestLargeContentsUseBoundedMemory(t *testing.T) {
 	if race.Enabled(t) {
 		t.Skip("slow with the race detector, and not concurrent")
 	}
-	for _, c := range []struct {
+	for i, c := range []struct {
 		name string
 		typ  Type
 		text []byte
@@ -88,6 +89,9 @@ func TestLargeContentsUseBoundedMemory(t *testing.T) {
 		{"tags", HTML, largeContent("", func(int) string { return "<b><i>x</i>" }, "")},
 		{"only line breaks", Text, largeContent("", func(int) string { return "\r\n\n" }, "")},
 	} {
+		if trials.LeavesOut(i) {
+			continue
+		}
 		t.Run(string(c.typ)+": "+c.name, func(t *testing.T) {
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
