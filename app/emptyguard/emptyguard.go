@@ -192,10 +192,11 @@ func (g *Guard) Check(ctx context.Context) {
 	f := g.facts()
 	var found evidence
 	if !f.isDecided() {
-		var survey Survey
-		survey, found = g.survey(ctx, g.servesSince)
-		f = g.facts() // again, because the node may have caught up
-		f.Survey = survey
+		hadData := f.HasData
+		f, found = g.factsWithSurvey(ctx)
+		if f.Serves && f.HasData && !hadData {
+			f, found = g.factsWithSurvey(ctx) // the last look must begin after the first data has arrived
+		}
 	} else if f.Doubted && !f.Opened {
 		own, _ := g.readFolder(ctx) // only to say where the backups are
 		found.backup = own.Backup
@@ -203,6 +204,14 @@ func (g *Guard) Check(ctx context.Context) {
 	if ctx.Err() == nil {
 		g.apply(ctx, f, found)
 	}
+}
+
+// factsWithSurvey looks for backups, and reads the other facts afterwards, because the node may have caught up meanwhile.
+func (g *Guard) factsWithSurvey(ctx context.Context) (Facts, evidence) {
+	survey, found := g.survey(ctx, g.servesSince)
+	f := g.facts()
+	f.Survey = survey
+	return f, found
 }
 
 // facts returns all facts but the survey.

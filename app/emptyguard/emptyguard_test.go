@@ -1,6 +1,7 @@
 package emptyguard
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"log/slog"
@@ -10,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/journal/journaltest"
+	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/timeline"
 	"github.com/nacre-server/nacre/server/domain/timeline/facts"
 	"github.com/nacre-server/nacre/server/ops/backup"
@@ -140,5 +142,29 @@ func TestEmptiedClusterKnowsItsBackupsWithNewDataFolders(t *testing.T) {
 	wantDecision(t, g, serves)
 	if err := g.Doubt(); err != nil {
 		t.Errorf("a cluster whose configurations were deleted reports %q, want no doubt", err)
+	}
+}
+
+func TestBackupThatArrivesDuringALookIsNoticedBeforeTheFirstData(t *testing.T) {
+	s := &situation{}
+	g := s.start(t)
+	wantDecision(t, g, serves)
+
+	// A check asks for data before it looks into the folder, and again afterwards.
+	asked := 0
+	g.cfg.IsEmpty = func() bool {
+		if asked++; asked == 2 {
+			var earlier bytes.Buffer
+			w, err := backup.NewWriter(&earlier, backup.Header{MadeMs: 1})
+			must(t, err)
+			must(t, w.Add(namespace.Change{After: &namespace.Namespace{ID: "dev", Name: "dev"}}))
+			must(t, w.Close())
+			must(t, os.WriteFile(filepath.Join(g.cfg.Backups.Dir(), "earlier.gz"), earlier.Bytes(), 0o600))
+		}
+		return asked < 2
+	}
+	wantDecision(t, g, serves)
+	if g.Doubt() == nil {
+		t.Error("the node has no doubt, want one, because the backup came before its first data")
 	}
 }
