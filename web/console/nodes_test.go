@@ -83,7 +83,7 @@ func TestEveryNodeShowsTheWholeCluster(t *testing.T) {
 		})
 		s.connectListener(delivery.Client{ID: "c" + string(rune('1'+i)), IP: "10.1.2.3", Remote: "10.1.2.3:1"}).listen(k, "content")
 	}
-	res, err := http.PostForm(sites[0].URL+"/nacos/v1/ns/instance", url.Values{"serviceName": {"beats"}, "ip": {"10.0.0.1"}, "port": {"80"}, "metadata": {"preserved.ip.delete.timeout=600000"}})
+	res, err := http.PostForm(sites[0].URL+"/nacos/v1/ns/instance", url.Values{"serviceName": {"beats"}, "ip": {"10.0.0.1"}, "port": {"80"}})
 	if err != nil || res.StatusCode != http.StatusOK {
 		t.Fatal(res, err)
 	}
