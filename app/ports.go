@@ -50,7 +50,7 @@ func openPorts(env *environment, keys *keys) (_ *ports, err error) {
 	}
 	cfg := web.Config{Settings: set, Clock: env.clock, Log: env.log, TLS: p.tls.config(), Storage: env.storage()}
 	refused := web.Ports{HTTP: p.listener, Console: p.console, GRPC: p.grpc}
-	if p.stopRefusing, err = web.RefuseWhileStarting(cfg, refused, serving.ErrStarting); err != nil {
+	if p.stopRefusing, err = web.RefuseWhileStarting(cfg, refused, serving.ErrStarting, env.tuning.Timeouts.HandOver); err != nil {
 		return nil, err
 	}
 	env.onClose(func() error {

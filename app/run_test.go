@@ -26,7 +26,7 @@ func testSettings(t *testing.T) settings.Settings {
 }
 
 // patient is for the single servers of these tests, which can't import servertest.
-var patient = Tuning{Timeouts: Timeouts{Write: await.Limit, Part: await.Limit, Stall: await.Limit}}
+var patient = Tuning{Timeouts: Timeouts{Write: await.Limit, Part: await.Limit, Stall: await.Limit, HandOver: await.Limit}}
 
 func newTestServer(t *testing.T) *Server {
 	t.Helper()

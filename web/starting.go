@@ -24,8 +24,8 @@ type Ports struct{ HTTP, Console, GRPC net.Listener }
 
 // RefuseWhileStarting answers HTTP requests with 503 and `reason`, except for /livez, and closes gRPC connections. A request
 // that waited in the kernel instead would run after its sender has given up, and could overwrite newer changes.
-// `stop` leaves the ports open for the real servers, and may be called more than once.
-func RefuseWhileStarting(cfg Config, ports Ports, reason error) (stop func(), err error) {
+// `stop` leaves the ports open for the real servers, and may be called more than once. minHandOver raises handOverTimeout in tests.
+func RefuseWhileStarting(cfg Config, ports Ports, reason error, minHandOver time.Duration) (stop func(), err error) {
 	cfg.Ready = func() []string { return []string{fault.TextOf(reason)} }
 	cfg.Requests = slog.New(slog.DiscardHandler)
 	s, err := New(cfg)
@@ -50,7 +50,7 @@ func RefuseWhileStarting(cfg Config, ports Ports, reason error) (stop func(), er
 			_ = l.Close() // fails only if the port is closed
 		}
 		serving.Wait()
-		ctx, cancel := context.WithTimeout(context.Background(), handOverTimeout)
+		ctx, cancel := context.WithTimeout(context.Background(), max(handOverTimeout, minHandOver))
 		defer cancel()
 		// A client that has just connected gets its response, too.
 		s.parker.Release()

@@ -25,6 +25,7 @@ func timeouts(o *options) app.Timeouts {
 		Election:  3 * time.Second, // rare under load, yet several fit into Write
 		Silence:   outlasted,
 		Stall:     await.Limit,
+		HandOver:  outlasted,
 		BeatGrace: time.Hour, // tests send no heartbeats
 	}
 	switch {
