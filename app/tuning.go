@@ -62,7 +62,7 @@ type Timeouts struct {
 	Silence time.Duration
 	// Stall is how long the process must not run to count as stalled. Default 1 s.
 	Stall time.Duration
-	// HandOver is the minimum time that a client still gets to receive its refusal when the start of the server ends.
+	// HandOver is the minimum time that a starting server waits for open requests before it hands its ports to the real servers.
 	HandOver time.Duration
 	// BeatGrace is extra time before an instance without heartbeats expires. It applies only to instances that use the
 	// default heartbeat timeouts.

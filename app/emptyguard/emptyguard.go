@@ -195,7 +195,8 @@ func (g *Guard) Check(ctx context.Context) {
 		hadData := f.HasData
 		f, found = g.factsWithSurvey(ctx)
 		if f.Serves && f.HasData && !hadData {
-			f, found = g.factsWithSurvey(ctx) // the last look must begin after the first data has arrived
+			// A node with data stops looking, and backups may have arrived between the survey and that data.
+			f, found = g.factsWithSurvey(ctx)
 		}
 	} else if f.Doubted && !f.Opened {
 		own, _ := g.readFolder(ctx) // only to say where the backups are

@@ -125,7 +125,8 @@ func TestDoors(t *testing.T) {
 	}
 }
 
-// playAction plays all doors. With -short, only every third gets further inputs and a colleague; `row` varies which ones.
+// playAction plays all doors of an action. With -short, it tries further inputs and a colleague's write only at every third door.
+// `row` shifts that choice, so that each kind of door is tried in some rows.
 func playAction(t *testing.T, a *action, row int) {
 	var shared *site
 	if !a.alone {

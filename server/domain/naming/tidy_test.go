@@ -33,7 +33,7 @@ func TestClusterSettingsExpireAfterService(t *testing.T) {
 		if c := w.state.Cluster(k, "DEFAULT"); !c.UseInstancePort {
 			t.Error("without a check port, the instance's port must be used")
 		}
-		time.Sleep(8 * 24 * time.Hour) // longer than settings outlast their service
+		time.Sleep(8 * 24 * time.Hour) // longer than settings are kept without their service
 		deregister()
 		time.Sleep(24 * time.Hour)
 		w.must(w.RegisterPersistent(ctx, alice, k, at(1)))
