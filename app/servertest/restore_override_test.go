@@ -15,12 +15,29 @@ import (
 // The server ends an override that brings an instance online as soon as it isn't needed, also before the import has read it back.
 func TestOverrideThatEndsAtOnceFailsNoImportOrRestore(t *testing.T) {
 	t.Parallel()
-	t.Run("nothing else is lost", func(t *testing.T) { loadOverrideThatEnds(t, nil, 1) })
-	t.Run("its weight is lost", func(t *testing.T) { loadOverrideThatEnds(t, new(2.0), 0) })
+	t.Run("nothing else is lost", func(t *testing.T) { loadOverrideThatEnds(t, nil, clearOverride, true) })
+	t.Run("its weight is left", func(t *testing.T) { loadOverrideThatEnds(t, new(2.0), deregisterInstanceOf, true) })
+	t.Run("its weight is lost", func(t *testing.T) { loadOverrideThatEnds(t, new(2.0), clearOverride, false) })
 }
 
-// loadOverrideThatEnds imports and restores an override, and removes all of it between its write and its verification.
-func loadOverrideThatEnds(t *testing.T, weight *float64, wantVerified int64) {
+// clearOverride removes all of an override.
+func clearOverride(ctx context.Context, r *naming.Registry, o *naming.Override) error {
+	_, err := r.Overrides.Clear(ctx, naming.Actor{}, o.Key, o.Of)
+	return err
+}
+
+// deregisterInstanceOf lets the instance of an override come and go, so that the server itself decides what is left.
+func deregisterInstanceOf(ctx context.Context, r *naming.Registry, o *naming.Override) error {
+	offline := naming.Instance{IP: o.Of.IP, Port: o.Of.Port, Cluster: o.Of.Cluster, Weight: 1}
+	if err := r.RegisterPersistent(ctx, naming.Actor{}, o.Key, offline); err != nil {
+		return err
+	}
+	_, err := r.DeregisterPersistent(ctx, naming.Actor{}, o.Key, o.Of.IP, o.Of.Port)
+	return err
+}
+
+// loadOverrideThatEnds imports and restores an override, and calls `end` between its write and its verification.
+func loadOverrideThatEnds(t *testing.T, weight *float64, end func(context.Context, *naming.Registry, *naming.Override) error, wantSame bool) {
 	t.Parallel()
 	online := &naming.Override{
 		Key: naming.Key{Namespace: "public", Group: "g", Name: "orders"},
@@ -61,14 +78,20 @@ func loadOverrideThatEnds(t *testing.T, weight *float64, wantVerified int64) {
 			ticket, _, err := s.Ops().Backups.OpenTicket(t.Context(), root, backup.Credentials{User: "nacos", Password: loginPassword})
 			succeed(t, err)
 			var hasEnded atomic.Bool
-			end := func() {
-				if existed, _ := s.Naming().Overrides.Clear(t.Context(), naming.Actor{}, online.Key, online.Of); existed {
-					hasEnded.Store(true)
+			isOnline := func() bool { return s.Naming().State().Override(online.Key, online.Of).EndsWithInstance() }
+			endOverride := func() {
+				if err := end(t.Context(), s.Naming(), online); err != nil {
+					t.Errorf("ending the override: %v", err)
 				}
+				hasEnded.Store(!isOnline())
 			}
-			verified := load(t, endsWhen{t.Context(), end, func() bool { return !hasEnded.Load() }}, s, root, ticket)
-			if !hasEnded.Load() || verified.Rows != wantVerified {
-				t.Errorf("the override has ended: %t, and %d were verified; want true and %d", hasEnded.Load(), verified.Rows, wantVerified)
+			verified := load(t, endsWhen{t.Context(), endOverride, isOnline}, s, root, ticket)
+			if !hasEnded.Load() {
+				t.Fatal("the override didn't end before its verification")
+			}
+			archive := backup.Count{Rows: 1, Digest: backup.DigestOf(naming.OverrideChange{After: online}, backup.Seconds)}
+			if isSame := verified == archive; isSame != wantSame {
+				t.Errorf("the checksums of archive and server are the same = %t, want %t", isSame, wantSame)
 			}
 		})
 	}
