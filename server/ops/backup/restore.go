@@ -298,9 +298,10 @@ func (r *restore) verify() error {
 		}
 		results, err := r.compare(list, false)
 		for i, result := range results {
-			s, same := list[i], result.State == StateSame
+			s := list[i]
 			k, d, now := r.report.kind(s.Kind), archived[i], r.existing(s)
-			same = same || r.steps[next].State == StateKept && isPolicy(s.row) || hasEnded(s.row, now)
+			isKeptPolicy := r.steps[next].State == StateKept && isPolicy(s.row)
+			same := result.State == StateSame || isKeptPolicy || hasEnded(s.row, now)
 			next++
 			k.Archive = k.Archive.plus(d)
 			if same && contentMatchesMD5(now) {
