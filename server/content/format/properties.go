@@ -152,7 +152,10 @@ func (p *propParser) decode(t *propText, l PropertyLine, end int) {
 	for i := from; i < from+len(l.Key); {
 		t.key, i = p.appendChar(t.key, i, end)
 	}
-	for i := end - len(l.Value); i < end && string(p.text[i:end]) != `\`; {
+	for i := end - len(l.Value); i < end; {
+		if i == end-1 && p.text[i] == '\\' {
+			return // the backslash continues the line
+		}
 		if t.from == 0 {
 			t.from = i
 		}
