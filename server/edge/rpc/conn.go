@@ -88,6 +88,7 @@ type Conn struct {
 type pushStream interface {
 	Send(message []byte) error
 	End(status error)
+	Ended() bool
 }
 
 // question is a request that was sent to the client.

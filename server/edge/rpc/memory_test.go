@@ -59,6 +59,8 @@ func (s *sink) Send(message []byte) error {
 
 func (s *sink) End(error) {}
 
+func (s *sink) Ended() bool { return false }
+
 // attachClient returns a registered client connection without a socket.
 func attachClient(s *Server, ip string) (*link, *Conn) {
 	l := &link{srv: s, conn: s.transport.NewConn(nil, nil), id: "1_" + ip + "_5", remote: ip + ":5", ip: ip}

@@ -84,7 +84,8 @@ func (s *Server) checkLinks(links []*link, now int64) {
 		since := l.active.Load()
 		onAnswer := func(ok bool) {
 			c.detecting.Store(false)
-			if !ok && c.link.active.Load() == since {
+			// A request also fails if the connection is ending, for example because the client was sent away. That is no silence.
+			if !ok && c.link.active.Load() == since && !c.stream.Ended() {
 				c.timedOut.Store(c.Open())
 				s.drop(c, "keepalive timeout")
 			}

@@ -24,6 +24,22 @@ func TestDisconnectSendsNoResetAndKeepsInstances(t *testing.T) {
 	}
 }
 
+// A connection lingers after the server has hung up, and the monitor may find its client quiet in that time.
+func TestDisconnectedClientDoesNotCountAsSilent(t *testing.T) {
+	t.Parallel()
+	s, p := connectSDK(t, javaVersion, moduleNaming)
+	p.send("InstanceRequest", registration)
+	p.conn.Disconnect()
+	monitorAfterActivity(s, ownerSilenceTimeout+tick)
+	shutDown(t, s) // waits until the server has handled the end of the connection
+	if n := p.instances(); n != 1 {
+		t.Errorf("%d instances are left, want 1", n)
+	}
+	if n := s.timedOut.Load(); n != 0 {
+		t.Errorf("%d clients count as timed out, want 0", n)
+	}
+}
+
 func TestResetNamesPeerUnlessItHasATarget(t *testing.T) {
 	t.Parallel()
 	s, addr := startServer(t, func(c *Config) {

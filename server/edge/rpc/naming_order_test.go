@@ -30,6 +30,8 @@ type sentMessages struct{ all [][]byte }
 
 func (*sentMessages) End(error) {}
 
+func (*sentMessages) Ended() bool { return false }
+
 func (s *sentMessages) Send(message []byte) error {
 	s.all = append(s.all, message)
 	return nil
