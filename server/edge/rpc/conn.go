@@ -46,8 +46,10 @@ type Conn struct {
 	noTag bool // the SDK parses the tag in a response as a boolean and fails on a string
 	// hyperf is set for the PHP client, which fails on an unknown field of a subscription, and logs each detection request as an
 	// error. It sends a health check every 10 seconds.
-	hyperf    bool
-	reminders *reminders // nil for SDKs that need none
+	hyperf bool
+	// ignoresResets is set for the Python SDK, which can't decode a request to move.
+	ignoresResets bool
+	reminders     *reminders // nil for SDKs that need none
 
 	stream pushStream
 	limit  *rate.Limiter             // nil when requests are not limited
@@ -58,6 +60,8 @@ type Conn struct {
 	timedOut  atomic.Bool // the server closes the connection because the client is silent
 	// hasCancelled means that the client has ended its stream before its connection.
 	hasCancelled atomic.Bool
+	// wasSentAway means that the server has hung up to make the client move.
+	wasSentAway atomic.Bool
 
 	notedReads atomic.Int32 // reads that were passed to Clients.NoteRead
 
@@ -345,7 +349,7 @@ func (c *Conn) end() {
 	case c.naming == nil:
 	case c.timedOut.Load(): // even if it was asked to move: a client that moves closes its connection
 		c.naming.CloseSilent()
-	case c.wasAskedToMove():
+	case c.isMoving():
 		c.naming.MarkMoving()
 	case c.hasCancelled.Load():
 		c.naming.Abandon()

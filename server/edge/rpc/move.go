@@ -11,7 +11,7 @@ import (
 // Disconnect ends the connection, which makes every SDK connect to the next server in its list. The client's
 // registrations stay here for a while, so that it can register on the other server first.
 func (c *Conn) Disconnect() {
-	c.askedToMoveAt.Store(c.srv.mono())
+	c.wasSentAway.Store(true)
 	c.close()
 }
 

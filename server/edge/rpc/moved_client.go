@@ -13,6 +13,18 @@ func (c *Conn) Redirect(ip, port string) {
 	c.Reset(ip, port, nil)
 }
 
+// isMoving reports whether a client whose connection has ended is on its way to another server.
+func (c *Conn) isMoving() bool {
+	switch {
+	case c.wasSentAway.Load():
+		return true
+	case c.ignoresResets:
+		// A connection that breaks off is a crash. If a later version of the SDK does move, it cancels its stream first.
+		return c.wasAskedToMove() && c.hasCancelled.Load()
+	}
+	return c.wasAskedToMove()
+}
+
 // wasAskedToMove reports whether the client was recently asked to move to another server.
 func (c *Conn) wasAskedToMove() bool {
 	asked := c.askedToMoveAt.Load()

@@ -31,6 +31,40 @@ func TestInstancesOfARedirectedClientStayWithoutItsAnswer(t *testing.T) {
 	}
 }
 
+func TestEndOfRedirectedClientIsAMoveOnlyIfItsSDKMayMove(t *testing.T) {
+	t.Parallel()
+	breakOff := func(p *sdkClient) error { p.conn.close(); return nil }
+	tests := []struct {
+		name, version string
+		leave         func(*sdkClient) error
+		wantInstances int
+	}{
+		{name: "Java breaks off", version: javaVersion, leave: breakOff, wantInstances: 1},
+		{name: "Python breaks off", version: pythonVersion, leave: breakOff},
+		{name: "Python ends its stream", version: pythonVersion, leave: (*sdkClient).CloseSend, wantInstances: 1},
+		{
+			name: "the server hangs up on Python", version: pythonVersion,
+			leave: func(p *sdkClient) error { p.conn.Disconnect(); return nil }, wantInstances: 1,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			s, p := connectSDK(t, tt.version, moduleNaming)
+			p.send("InstanceRequest", registration)
+			p.conn.Redirect("", "")
+			if err := tt.leave(p); err != nil {
+				t.Fatal(err)
+			}
+			await.True(t, "the client is removed", func() bool { return s.Conn(p.ConnectionID) == nil })
+			shutDown(t, s) // waits until the server has handled the end of the connection
+			if n := p.instances(); n != tt.wantInstances {
+				t.Errorf("%d instances are left, want %d", n, tt.wantInstances)
+			}
+		})
+	}
+}
+
 // A process that crashes can't end its stream first. Only a client that does gets the time to register again; see
 // naming.Session.Abandon.
 func TestOnlyAClientThatEndsItsStreamHasCancelled(t *testing.T) {

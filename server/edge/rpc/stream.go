@@ -224,6 +224,7 @@ func (s *Server) newConn(l *link, stream pushStream, m *payload.Message, set *se
 	python := strings.HasPrefix(c.Client.SDK, "Nacos-Python-Client:")
 	c.noTag = python || strings.HasPrefix(c.Client.SDK, "Nacos-Go-Client:")
 	c.hyperf = strings.HasPrefix(c.Client.SDK, "Nacos-Hyperf-Client:")
+	c.ignoresResets = python
 	if python {
 		c.reminders = &reminders{until: s.mono() + int64(reminderWindow)}
 	}
