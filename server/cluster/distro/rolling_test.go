@@ -193,6 +193,33 @@ func TestRestartedNodeWaitsForGossipIfOthersRun(t *testing.T) {
 	})
 }
 
+// The starting node never sees the old registration of the first service, so the new one looks like that of another process.
+func TestStartingNodeKeepsAllServicesOfClientThatIsReturning(t *testing.T) {
+	runCluster(t, func(t *testing.T, g *testCluster) {
+		first, second, n1, n2 := key("first"), key("second"), g.nodes["n1"], g.nodes["n2"]
+		old := n1.connect("old")
+		n1.register(old, first, 1)
+		n1.register(old, second, 1)
+		time.Sleep(time.Second)
+		g.kill("n1")
+		g.setVisible("n1", false, "n2", "n3")
+		n2.register(n2.connect("new"), first, 1)
+		time.Sleep(time.Second)
+
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		started := g.loadOnly("n1", func(n *node, c *Config) {
+			g.late.Go(func() { _ = n.Run(ctx) })
+			// The load is so slow that the node reviews its absent clients between its two passes.
+			c.Peers = observedPeers{n, func(string) { time.Sleep(600 * time.Millisecond) }}
+			c.LoadTimeout = time.Minute
+		})
+		started.expect(first, "1 ")
+		started.expect(second, "1 ")
+		n2.expect(second, "1 ")
+	})
+}
+
 // TestRollingRestartKeepsLiveInstances restarts each node twice, with varying delays. Clients with connections register
 // again one service at a time, and the others keep sending heartbeats. Each ready node must always list all of them.
 func TestRollingRestartKeepsLiveInstances(t *testing.T) {

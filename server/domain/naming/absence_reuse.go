@@ -37,8 +37,12 @@ func (s *service) noteArrival(added []*entry) {
 func (p *publication) noteReturn() {
 	p.arrivedAt = 0
 	if c := p.session; c.client.Kind == GRPCClient {
-		c.returnedAt.Store(c.registry.mono() + 1) // 0 would mean never
+		c.markReturned()
 	}
+}
+
+func (c *Session) markReturned() {
+	c.returnedAt.Store(c.registry.mono() + 1) // 0 would mean never
 }
 
 // newcomers has the addresses at which unknown instances have registered, with the latest registry time.

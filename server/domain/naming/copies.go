@@ -252,6 +252,7 @@ func (c *Copies) encode(node string, incarnation uint64, change ClientChange, ma
 		if len(pubs) > 0 {
 			head.Revision, head.Who = revision, clientPB(s.Client())
 			head.Who.RegistersItself = s.registersItself.Load()
+			head.Who.HasReturned = s.returnedAt.Load() != 0
 			return splitCopy(head, pubs, maxBytes)
 		}
 	}

@@ -191,6 +191,9 @@ func (c *Copies) putCopy(t *runCopies, m *namingpb.Copy, pubs []*namingpb.Public
 	}
 	s.setApplication(m.GetWho().GetApp(), m.GetWho().GetSdk())
 	s.registersItself.Store(m.GetWho().GetRegistersItself())
+	if m.GetWho().GetHasReturned() { // a starting node may never see the registration that the client has replaced
+		s.markReturned()
+	}
 	s.RecordActivity()
 	lost, incomplete := s.lostBefore(m), false
 	s.mu.Lock()

@@ -221,6 +221,7 @@ type Who struct {
 	Labels          []*Pair                `protobuf:"bytes,8,rep,name=labels,proto3" json:"labels,omitempty"`
 	ConnectedMs     int64                  `protobuf:"varint,9,opt,name=connected_ms,json=connectedMs,proto3" json:"connected_ms,omitempty"`
 	RegistersItself bool                   `protobuf:"varint,10,opt,name=registers_itself,json=registersItself,proto3" json:"registers_itself,omitempty"` // a client with heartbeats has registered from the address of its instance
+	HasReturned     bool                   `protobuf:"varint,11,opt,name=has_returned,json=hasReturned,proto3" json:"has_returned,omitempty"`             // a gRPC client has registered an instance that it had on another connection
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
@@ -321,6 +322,13 @@ func (x *Who) GetConnectedMs() int64 {
 func (x *Who) GetRegistersItself() bool {
 	if x != nil {
 		return x.RegistersItself
+	}
+	return false
+}
+
+func (x *Who) GetHasReturned() bool {
+	if x != nil {
+		return x.HasReturned
 	}
 	return false
 }
@@ -663,7 +671,7 @@ const file_server_domain_naming_namingpb_copy_proto_rawDesc = "" +
 	"\x03who\x18\t \x01(\v2\x11.nacre.naming.WhoR\x03who\x12=\n" +
 	"\fpublications\x18\n" +
 	" \x03(\v2\x19.nacre.naming.PublicationR\fpublications\x12\"\n" +
-	"\rnewest_ref_ms\x18\v \x01(\x03R\vnewestRefMs\"\x8b\x02\n" +
+	"\rnewest_ref_ms\x18\v \x01(\x03R\vnewestRefMs\"\xae\x02\n" +
 	"\x03Who\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\rR\x04kind\x12\x0e\n" +
 	"\x02ip\x18\x02 \x01(\tR\x02ip\x12\x16\n" +
@@ -675,7 +683,8 @@ const file_server_domain_naming_namingpb_copy_proto_rawDesc = "" +
 	"\x06labels\x18\b \x03(\v2\x12.nacre.naming.PairR\x06labels\x12!\n" +
 	"\fconnected_ms\x18\t \x01(\x03R\vconnectedMs\x12)\n" +
 	"\x10registers_itself\x18\n" +
-	" \x01(\bR\x0fregistersItself\"\xb7\x01\n" +
+	" \x01(\bR\x0fregistersItself\x12!\n" +
+	"\fhas_returned\x18\v \x01(\bR\vhasReturned\"\xb7\x01\n" +
 	"\vPublication\x12#\n" +
 	"\x03key\x18\x01 \x01(\v2\x11.nacre.naming.KeyR\x03key\x12\x19\n" +
 	"\bsince_ms\x18\x02 \x01(\x03R\asinceMs\x122\n" +
