@@ -19,7 +19,7 @@ func (c *Conn) isMoving() bool {
 	case c.wasSentAway.Load():
 		return true
 	case c.ignoresResets:
-		// A connection that breaks off is a crash. If a later version of the SDK does move, it cancels its stream first.
+		// This SDK cancels its stream before it leaves a server, which a crashed process can't do.
 		return c.wasAskedToMove() && c.hasCancelled.Load()
 	}
 	return c.wasAskedToMove()
