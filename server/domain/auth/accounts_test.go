@@ -236,11 +236,11 @@ func TestRepeatedWrongPasswordCausesNoLockoutButGuessingDoes(t *testing.T) {
 		_, _ = s.Clients.Check(ctx, "admin", fmt.Sprint("guess ", i), nat)
 	}
 	check("admin", right, nat, CodeLocked) // otherwise the lockout would not stop guessing
-	check("c", right, nat, CodeLocked)     // a user who has never logged in from this address
+	check("c", right, nat, "")             // a user who has never logged in from this address
 	check("b", right, nat, "")
 	check("admin", right, "10.0.0.2", "")
 	for i := range maxGuesses {
-		check("b", fmt.Sprint("guess ", i), nat, CodeLocked)
+		check("b", fmt.Sprint("guess ", i), nat, CodeLogin)
 	}
 	check("b", right, nat, CodeLocked)
 	now.Add(time.Minute)

@@ -6,7 +6,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/auth/lockout"
 )
 
 // CodeOutOfDate is the code of the Unavailable fault that a node returns instead of denying access, if it can't get the cluster's latest
@@ -28,11 +27,11 @@ type Miss struct {
 }
 
 // CatchUp waits briefly until this node has the changes that other nodes acknowledged before the request arrived. If it
-// returns nil, the caller should repeat its lookup, and refuse the request if the lookup fails again. For a request from a
-// locked-out address, CatchUp returns nil at once. Otherwise, if m.Inline is set, it returns ErrMustWait instead of
-// waiting. If the node can't get the changes, it returns an Unavailable fault with the code CodeOutOfDate.
+// returns nil, the caller should repeat its lookup, and refuse the request if the lookup fails again. If m.Inline is set,
+// CatchUp returns ErrMustWait instead of waiting.
+// If the node can't get the changes, it returns an Unavailable fault with the code CodeOutOfDate.
 func (s *store) CatchUp(ctx context.Context, m Miss) error {
-	if s.catchUp == nil || s.isLocked(m.IP) {
+	if s.catchUp == nil {
 		return nil
 	}
 	if m.Inline {
@@ -46,14 +45,4 @@ func (s *store) CatchUp(ctx context.Context, m Miss) error {
 		return fault.Wrap(fault.Unavailable, err, text, fault.TextOf(err)).WithCode(CodeOutOfDate)
 	}
 	return nil
-}
-
-func (s *store) isLocked(ip string) bool {
-	network, now := lockout.Network(ip), s.clock.Now()
-	for _, guard := range s.addressGuards {
-		if guard.LockedFor(network, now) > 0 {
-			return true
-		}
-	}
-	return false
 }

@@ -101,17 +101,16 @@ func TestNodeThatCannotCatchUpIsUnavailable(t *testing.T) {
 	})
 }
 
-func TestGuessesOnOutdatedNodeLockTheAddressWhichThenGetsNoWait(t *testing.T) {
+func TestSlowedAddressStillWaitsForNewCredentials(t *testing.T) {
 	race.SkipSequential(t)
 	n, ways := waysToSignIn(t)
 	n.err = errors.New("no quorum")
-	for i := range maxGuesses {
-		_, _ = n.Clients.Check(t.Context(), "admin", fmt.Sprint("guess ", i), clientIP)
+	for i := range maxAddressFailures {
+		_, _ = n.Clients.Check(t.Context(), fmt.Sprint("nobody", i), "guess", clientIP)
 	}
 	for name, signIn := range ways {
-		n.waits = 0
-		if err := signIn(); err == nil || fault.KindOf(err) == fault.Unavailable || n.waits != 0 {
-			t.Errorf("%s: got %v after %d waits", name, err, n.waits)
+		if err := signIn(); fault.CodeOf(err) != CodeOutOfDate {
+			t.Errorf("%s on an outdated node, after wrong logins for other names: got %v, want %s", name, err, CodeOutOfDate)
 		}
 	}
 }

@@ -18,10 +18,9 @@ import (
 )
 
 const (
-	// maxCachedResults is the maximum number of cached password checks.
+	// maxCachedResults is the maximum number of cached password checks of each kind.
 	maxCachedResults = 10_000
-	// maxGuesses is how many different wrong passwords one address may send, in total and per user name, before
-	// it is locked.
+	// maxGuesses is how many different wrong passwords one address may send for a user name, before that name is locked for it.
 	maxGuesses = 20
 	// maxWaitingClients is how many applications may wait for their password check. After an outage all of
 	// them connect at once.
@@ -33,7 +32,7 @@ type checkResult uint8
 
 const (
 	notChecked     checkResult = iota
-	countedAsGuess             // counted as a guess, but not compared because the address was locked
+	countedAsGuess             // counted as a guess, but not compared because the server was busy or the directory was down
 	wrongPassword
 	placeholderPassword // matches, but is a placeholder set by Nacos
 	correctPassword
@@ -50,16 +49,14 @@ type Clients struct {
 	twoFactor *TwoFactor
 	directory *Directory
 
-	salt []byte
-	// `networks` counts wrong passwords per address. A locked address can only use credentials that are cached as
-	// correct. `names` counts wrong passwords per pair of user name and address. A locked pair is rejected even if
-	// its credentials are cached as correct.
-	networks, names *lockout.Guard
-	hasher          *passwords.Hasher
-	comparisons     singleflight.Group
+	salt        []byte
+	attempts    *attemptLimiter // by pair of user name and address
+	hasher      *passwords.Hasher
+	comparisons singleflight.Group
 
-	mu      sync.Mutex
-	results map[[sha256.Size]byte]checkedLogin
+	mu sync.Mutex
+	// The results for unknown names are apart, so that invented names can't evict those of users.
+	ofUsers, ofUnknown map[[sha256.Size]byte]checkedLogin
 }
 
 // checkedLogin is a cached password check.
@@ -70,14 +67,14 @@ type checkedLogin struct {
 	user string
 }
 
-func newClients(st *store, log *SecurityLog, tokens *AccessTokens, tf *TwoFactor, d *Directory) *Clients {
+func newClients(st *store, log *SecurityLog, tokens *AccessTokens, tf *TwoFactor, attempts *attemptLimiter) *Clients {
 	salt := make([]byte, sha256.Size)
 	_, _ = rand.Read(salt) // never fails
 	return &Clients{
-		store: st, log: log, tokens: tokens, twoFactor: tf, directory: d,
-		salt: salt, networks: lockout.New(maxGuesses), names: lockout.New(maxGuesses),
+		store: st, log: log, tokens: tokens, twoFactor: tf, directory: attempts.directory,
+		salt: salt, attempts: attempts,
 		hasher:  passwords.NewHasher(max(1, runtime.GOMAXPROCS(0)/2), maxWaitingClients),
-		results: make(map[[sha256.Size]byte]checkedLogin),
+		ofUsers: make(map[[sha256.Size]byte]checkedLogin), ofUnknown: make(map[[sha256.Size]byte]checkedLogin),
 	}
 }
 
@@ -93,35 +90,41 @@ func (cl *Clients) key(name, hash, password string) (key [sha256.Size]byte) {
 	return key
 }
 
-// lookUp returns the user of a name, nil if there is none, the hash to compare the password with, and the cache key.
-func (cl *Clients) lookUp(name, password string) (u *User, hash string, key [sha256.Size]byte) {
+// lookUp returns the user of a name, nil if there is none, and the cache key.
+func (cl *Clients) lookUp(name, password string) (u *User, key [sha256.Size]byte) {
 	u = cl.state.User(name)
-	hash = hashToCompare(cl.hasher, u)
-	return u, hash, cl.key(name, hash, password)
+	return u, cl.key(name, hashToCompare(cl.hasher, u), password)
 }
 
 func (cl *Clients) cachedResult(key [sha256.Size]byte) checkedLogin {
 	cl.mu.Lock()
 	defer cl.mu.Unlock()
-	return cl.results[key]
+	if c, ok := cl.ofUsers[key]; ok {
+		return c
+	}
+	return cl.ofUnknown[key]
 }
 
-func (cl *Clients) remember(key [sha256.Size]byte, result checkedLogin) {
+func (cl *Clients) remember(key [sha256.Size]byte, name string, result checkedLogin) {
+	results := cl.ofUnknown
+	if result.user != "" || cl.attempts.isUser(name) {
+		results = cl.ofUsers
+	}
 	cl.mu.Lock()
 	defer cl.mu.Unlock()
-	if len(cl.results) >= maxCachedResults {
-		clear(cl.results)
+	if len(results) >= maxCachedResults {
+		clear(results)
 	}
-	cl.results[key] = result
+	delete(cl.ofUsers, key) // the directory may have lost the user
+	results[key] = result
 }
 
 // Check verifies the name and password of an application and returns the user. It returns the same
 // Denied fault with code CodeLogin for unknown users and wrong passwords.
 //
-// After 20 different wrong passwords, an address is locked, and Check returns a Limited fault with code
-// CodeLocked; see lockout.RetryAfter. An application at that address can continue if its correct password was
-// verified before, unless there were also too many wrong passwords for its own user name. Check returns
-// a Limited fault with code CodeBusy if too many passwords are being compared.
+// After 20 different wrong passwords for a name from one address, that name is locked for the address, and Check
+// returns a Limited fault with code CodeLocked; see lockout.RetryAfter. Wrong passwords for other names only slow the
+// address down; see attemptLimiter. Check returns a Limited fault with code CodeBusy if too many passwords are being compared.
 //
 // Local users take precedence over LDAP users. While the directory is down, Check returns an
 // Unavailable fault with code CodeDirectory, unless the user logged in with this password in the last 12
@@ -140,35 +143,21 @@ func (cl *Clients) Check(ctx context.Context, name, password, ip string) (*User,
 		}
 		return u, err
 	}
-	at, now := lockout.Network(ip), cl.clock.Now()
-	u, hash, key := cl.lookUp(name, password)
+	pair, now := lockout.Network(ip)+" "+cl.attempts.account(name), cl.clock.Now()
+	u, key := cl.lookUp(name, password)
 	c := cl.cachedResult(key)
 	var outOfDate error
 	if c.result != correctPassword {
 		outOfDate = cl.CatchUp(ctx, Miss{IP: ip})
-		u, hash, key = cl.lookUp(name, password)
+		u, key = cl.lookUp(name, password)
 		c = cl.cachedResult(key)
 	}
-	switch valid := cl.isValid(c, now); {
-	case valid && c.result == correctPassword:
-		if wait := cl.names.LockedFor(name+"\x00"+at, now); wait > 0 {
-			return nil, lockout.Fault(wait)
+	if cl.isValid(c, now) {
+		if err := cl.attempts.names.Check(pair, now); err != nil {
+			return nil, err
 		}
-	case !valid:
-		wait := cl.networks.LockedFor(at, now)
-		if wait > 0 && !c.survivesOutage(now) {
-			// Count the guess only while the name isn't locked. Otherwise an attacker could evict the cached
-			// results of other clients.
-			if c.result == notChecked && u != nil && cl.names.LockedFor(name+"\x00"+at, now) == 0 {
-				cl.names.Fail(name+"\x00"+at, now)
-				cl.remember(key, checkedLogin{result: countedAsGuess})
-			}
-			return nil, lockout.Fault(wait)
-		}
-		if wait > 0 {
-			break
-		}
-		checked, err := cl.compare(ctx, key, u, hash, name, password, at)
+	} else {
+		checked, err := cl.compare(ctx, key, u, pair, name, password, ip)
 		switch {
 		case err == nil:
 			c = checked
@@ -222,50 +211,57 @@ func (c checkedLogin) survivesOutage(now time.Time) bool {
 	return c.user != "" && now.Sub(c.at) < directoryOutage
 }
 
-// compare checks a password against a hash, then against the LDAP directory, and caches the result. Concurrent
-// calls for the same password share one comparison. Each wrong password counts once as a guess from the client's
-// network, which is passed as `at`.
-func (cl *Clients) compare(ctx context.Context, key [sha256.Size]byte, u *User, hash, name, password, at string) (checkedLogin, error) {
+// compare checks a password against the user's hash, then against the LDAP directory, and caches the result. Concurrent calls
+// for the same password share one comparison. Each wrong password counts once, under the key `pair`.
+func (cl *Clients) compare(ctx context.Context, key [sha256.Size]byte, u *User, pair, name, password, ip string) (checkedLogin, error) {
 	result, err, _ := cl.comparisons.Do(string(key[:]), func() (any, error) {
 		before := cl.cachedResult(key)
 		if cl.isValid(before, cl.clock.Now()) {
 			return before, nil // cached since the caller checked
 		}
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cl.submitTimeout)
-		defer cancel()
-		release, err := cl.hasher.Acquire(ctx)
+		try, err := cl.attempts.begin(pair, name, ip)
 		if err != nil {
 			return before, err
 		}
-		release = sync.OnceFunc(release)
-		defer release()
-		now := cl.clock.Now()
-		if wait := cl.networks.LockedFor(at, now); wait > 0 {
-			return before, lockout.Fault(wait) // locked by earlier attempts in the queue
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cl.submitTimeout)
+		defer cancel()
+		c, err := cl.verify(ctx, try, u, name, password)
+		if err == nil {
+			cl.remember(key, name, c)
+		} else if before.result == notChecked {
+			// The right password may be cached, so this answer also tells a guesser that the guess was wrong.
+			cl.remember(key, name, checkedLogin{result: countedAsGuess})
 		}
-		c := checkedLogin{result: correctPassword, at: now}
-		switch {
-		case !passwords.Matches(hash, password), u == nil, u.isTooLong(password):
-			c.result = wrongPassword
-		case cl.state.hasPlaceholder(u, password):
-			c.result = placeholderPassword
+		isNewGuess := c.result != correctPassword && (before.result == notChecked || err == nil && before.result == correctPassword)
+		if isNewGuess {
+			try.fail(ctx)
+		} else {
+			try.cancel() // another application's right password must not reset the failures
 		}
-		if c.result != correctPassword && cl.directory.Configured() {
-			release() // a slow directory must not delay others
-			switch found, err := cl.directory.login(ctx, name, password); {
-			case err == nil:
-				c.result, c.user = correctPassword, found.Name
-			case fault.CodeOf(err) != CodeLogin:
-				return before, err
-			}
-		}
-		if c.result != correctPassword && before.result <= countedAsGuess {
-			cl.networks.Fail(at, now)
-			cl.names.Fail(name+"\x00"+at, now)
-		}
-		cl.remember(key, c)
-		return c, nil
+		return c, err
 	})
 	found, _ := result.(checkedLogin)
 	return found, err
+}
+
+// verify compares a password without the cache.
+func (cl *Clients) verify(ctx context.Context, try *loginAttempt, u *User, name, password string) (checkedLogin, error) {
+	same, err := try.matches(ctx, cl.hasher, u, password)
+	if err != nil {
+		return checkedLogin{}, err
+	}
+	c := checkedLogin{result: wrongPassword, at: cl.clock.Now()}
+	if same {
+		if c.result = correctPassword; !cl.state.hasPlaceholder(u, password) {
+			return c, nil
+		}
+		c.result = placeholderPassword
+	}
+	switch found, err := try.askDirectory(ctx, name, password); {
+	case err == nil:
+		c.result, c.user = correctPassword, found.Name
+	case fault.CodeOf(err) != CodeLogin:
+		return checkedLogin{}, err
+	}
+	return c, nil
 }

@@ -115,15 +115,6 @@ func (d *Directory) Check(ctx context.Context) []ldap.Finding {
 // Configured reports whether users can log in through an LDAP directory.
 func (d *Directory) Configured() bool { return d.ldap != nil }
 
-// foldName returns the key for counting failed logins by user name. It folds case, because LDAP names are
-// case-insensitive.
-func foldName(name string) string {
-	if isLDAPUser(name) {
-		name = name[len(ldapPrefix):]
-	}
-	return strings.ToLower(strings.ToUpper(name))
-}
-
 // login checks a password against the LDAP directory, creates or updates the user, and returns it. It returns a
 // Denied fault with code CodeLogin if the password is wrong or there is no directory, and an Unavailable fault with
 // code CodeDirectory if the directory doesn't respond.

@@ -4,20 +4,18 @@ import (
 	"context"
 	"encoding/base32"
 	"strings"
-	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/domain/auth/authpb"
-	"github.com/nacre-server/nacre/server/domain/auth/lockout"
 	"github.com/nacre-server/nacre/server/domain/auth/passwords"
 )
 
 // maxHashing is the maximum number of console passwords that are hashed concurrently. maxHashWaiting is the
-// maximum number that wait for a free slot.
-const maxHashing, maxHashWaiting = 2, 16
+// maximum number that wait for a free slot. It exceeds maxAddressFailures, so that one address can't fill the queue.
+const maxHashing, maxHashWaiting = 2, 32
 
 // Logins authenticates people; applications use Clients. It opens sessions and handles the account changes that
 // require the user's password.
@@ -38,9 +36,9 @@ type Logins struct {
 // precedence over LDAP users. If the directory is down, WithPassword returns an Unavailable fault with code
 // CodeDirectory. A node that can't catch up returns the fault of Service.CatchUp instead of CodeLogin.
 //
-// A user name is locked after 5 failures, even if no such user exists, and an address after 20. WithPassword
-// then returns a Limited fault with code CodeLocked; see lockout.RetryAfter. If there are too many concurrent
-// logins, it returns a Limited fault with code CodeBusy.
+// A user name is locked after 5 failures, even if no such user exists. WithPassword then returns a Limited fault
+// with code CodeLocked; see lockout.RetryAfter. Failures for other names only slow the address down; see attemptLimiter.
+// If there are too many concurrent logins, it returns a Limited fault with code CodeBusy.
 //
 // If the password is correct and the user logs in with a second factor, WithPassword returns a Denied fault
 // with code CodeNeedsCode. Call WithCode with its ChallengeOf next.
@@ -140,30 +138,28 @@ func (l *Logins) Check(ctx context.Context, name, password, ip string) (*User, e
 // verify checks a name and password and returns the user. If the user also needs a code, it returns both the user
 // and the CodeNeedsCode fault; see WithPassword.
 func (l *Logins) verify(ctx context.Context, name, password, ip string) (_ *User, err error) {
-	end, err := l.attempts.begin(name, ip, l.clock.Now())
+	try, err := l.attempts.begin(l.twoFactor.lockKey(name), name, ip)
 	if err != nil {
 		return nil, err
 	}
 	outOfDate := l.CatchUp(ctx, Miss{IP: ip})
 	defer func() {
-		end(err) // A wrong password counts toward the lockout, even if this node may be out of date.
+		try.end(ctx, err) // A wrong password counts toward the lockout, even if this node may be out of date.
 		if outOfDate != nil && fault.CodeOf(err) == CodeLogin {
 			err = outOfDate
 		}
 	}()
 	u := l.state.User(name)
-	hash := hashToCompare(l.hasher, u)
-	same, err := l.hasher.Matches(ctx, hash, password)
+	known, err := try.matches(ctx, l.hasher, u, password)
 	if err != nil {
 		return nil, err
 	}
-	known := same && u != nil && !u.isTooLong(password)
 	placeholder := known && l.state.hasPlaceholder(u, password)
 	if placeholder {
 		l.log.logPlaceholder(name, ip)
 	}
 	if !known || placeholder {
-		if u, err = l.directory.login(ctx, name, password); err != nil {
+		if u, err = try.askDirectory(ctx, name, password); err != nil {
 			return nil, err
 		}
 	}
@@ -226,41 +222,6 @@ func (l *Logins) EnableTwoFactor(ctx context.Context, by Actor, password, secret
 		return nil, err
 	}
 	return l.twoFactor.enable(ctx, by, secret, code)
-}
-
-// attemptLimiter locks user names and addresses after too many wrong passwords or codes.
-type attemptLimiter struct{ byName, byIP *lockout.Guard }
-
-func newAttemptLimiter() *attemptLimiter {
-	return &attemptLimiter{byName: lockout.New(5), byIP: lockout.New(20)}
-}
-
-// begin starts a login attempt, or returns a fault if the name or the address is locked. The caller must call the
-// returned function with the attempt's error.
-func (l *attemptLimiter) begin(name, ip string, now time.Time) (end func(error), err error) {
-	// Check the address first, so that a locked address can't evict user names from the other guard.
-	endIP, err := l.byIP.Begin(lockout.Network(ip), now)
-	if err != nil {
-		return nil, err
-	}
-	endName, err := l.byName.Begin(foldName(name), now)
-	if err != nil {
-		endIP(lockout.Unchecked)
-		return nil, err
-	}
-	return func(err error) {
-		switch code := fault.CodeOf(err); {
-		case err == nil:
-			endName(lockout.Passed)
-			endIP(lockout.Unchecked) // a successful login must not reset failures for other accounts
-		case code == CodeLogin, code == CodeCode:
-			endName(lockout.Failed)
-			endIP(lockout.Failed)
-		default:
-			endName(lockout.Unchecked)
-			endIP(lockout.Unchecked)
-		}
-	}, nil
 }
 
 // hashToCompare returns the hash of u's password, or a dummy if u is nil or has no password of its own.

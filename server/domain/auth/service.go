@@ -18,7 +18,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/domain/auth/authpb"
-	"github.com/nacre-server/nacre/server/domain/auth/lockout"
 	"github.com/nacre-server/nacre/server/domain/auth/passwords"
 	"github.com/nacre-server/nacre/server/domain/auth/twofactor"
 )
@@ -99,7 +98,7 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 	o.setDefaults()
 	st := &store{state: NewState(), clock: c, submitTimeout: o.SubmitTimeout, catchUp: o.CatchUp}
 	log := &SecurityLog{clock: c, logger: o.Log, audit: o.Denied}
-	hasher, attempts := passwords.NewHasher(maxHashing, maxHashWaiting), newAttemptLimiter()
+	hasher := passwords.NewHasher(maxHashing, maxHashWaiting)
 	hasher.Cost = cmp.Or(o.PasswordCost, hasher.Cost)
 
 	s := &Service{store: st, Log: log, onRejected: o.Refused}
@@ -108,7 +107,7 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 	s.APITokens = &APITokens{store: st, log: log, tokens: o.Tokens, expired: make(clock.Durations[string])}
 	s.AccessTokens = &AccessTokens{store: st, apiTokens: s.APITokens, keys: o.TokenKeys, nacosKey: o.NacosKey}
 	s.TwoFactor = &TwoFactor{
-		store: st, log: log, attempts: attempts, factors: o.Factors, keyring: o.Keyring, minPolicy: o.TwoFactor,
+		store: st, log: log, factors: o.Factors, keyring: o.Keyring, minPolicy: o.TwoFactor,
 	}
 	s.Outage = &Outage{store: st, log: log, twoFactor: s.TwoFactor}
 	st.outage = s.Outage
@@ -122,8 +121,10 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 		localToken: rand.Text(), sharedKey: o.SetUpKey,
 	}
 	s.Directory = &Directory{store: st, log: log, hasher: hasher, accounts: s.Accounts, ldap: o.Directory}
-	s.Clients = newClients(st, log, s.AccessTokens, s.TwoFactor, s.Directory)
-	st.addressGuards = []*lockout.Guard{attempts.byIP, s.Clients.networks}
+	brake := newBrake()
+	attempts := newAttemptLimiter(s.Directory, brake, maxPersonFailures)
+	s.TwoFactor.attempts = attempts
+	s.Clients = newClients(st, log, s.AccessTokens, s.TwoFactor, newAttemptLimiter(s.Directory, brake, maxGuesses))
 	s.Logins = &Logins{
 		store: st, log: log, hasher: hasher, attempts: attempts, accounts: s.Accounts, sessions: s.Sessions,
 		twoFactor: s.TwoFactor, directory: s.Directory, clients: s.Clients,
@@ -179,7 +180,6 @@ type store struct {
 	journal       journal.Journal
 	submitTimeout time.Duration
 	catchUp       func(context.Context, time.Time) error
-	addressGuards []*lockout.Guard
 	outage        *Outage
 }
 

@@ -38,6 +38,7 @@ func start(t *testing.T) (*Service, *recordingJournal, *clock.Fixed) {
 	now := clock.NewFixed(time.UnixMilli(1_800_000_000_000))
 	s, state := New(now, Options{PasswordCost: passwords.MinCost})
 	s.Clients.submitTimeout = await.Limit // also limits the wait for the hasher
+	s.Clients.attempts.brake.delay = 0
 	j := &recordingJournal{Journal: journaltest.New(state, s.APITokens.tokens, s.TwoFactor.factors), state: state}
 	j.OnApply(func(cmd journal.Command, _ []journal.Change) { j.commands = append(j.commands, cmd) })
 	s.Use(j)

@@ -119,14 +119,24 @@ func (tf *TwoFactor) challenged(challenge string) (*User, *twofactor.Factor) {
 	return u, f
 }
 
+// lockKey returns the key under which the wrong passwords and codes of a person are counted. It changes with the second factor, so
+// that an administrator who turns two-factor login off also ends the lock, on all nodes.
+func (tf *TwoFactor) lockKey(name string) string {
+	var enabledMs int64
+	if f := tf.factors.Get(name); f != nil {
+		enabledMs = f.EnabledMs
+	}
+	return strconv.FormatInt(enabledMs, 10) + " " + tf.attempts.account(name)
+}
+
 // checkCode verifies a code and marks it as used. Failures count against both the user and the address.
 func (tf *TwoFactor) checkCode(ctx context.Context, f *twofactor.Factor, code, ip string) (err error) {
 	now := tf.clock.Now()
-	end, err := tf.attempts.begin(f.User, ip, now)
+	try, err := tf.attempts.begin(tf.lockKey(f.User), f.User, ip)
 	if err != nil {
 		return err
 	}
-	defer func() { end(err) }()
+	defer func() { try.end(ctx, err) }()
 	secret, err := tf.keyring.Open(f.Key, []byte(f.Secret))
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-// Package lockout counts failed logins and locks user names and addresses that fail too often.
+// Package lockout counts failed logins. It locks user names that fail too often, and slows down addresses that do.
 package lockout
 
 import (
@@ -22,7 +22,7 @@ const (
 	maxLock     = time.Hour
 	// failureRetention is the time without a failure or lock after which earlier failures are forgotten.
 	failureRetention = time.Hour
-	// maxGuarded is the maximum number of keys per guard. The least recently used ones are evicted first.
+	// maxGuarded is the maximum number of keys of each kind in a guard. The least recently used ones are evicted first.
 	maxGuarded = 10_000
 )
 
@@ -52,17 +52,20 @@ const (
 )
 
 // Guard counts login failures per key and locks keys that fail too often. Keys come from clients, so
-// memory use is limited: only their digests are stored, and the least recently used ones are evicted.
+// memory use is limited: only their digests are stored, and the least recently used ones are evicted. Keys of existing
+// users are evicted only by each other, so that invented names can't end their locks.
 type Guard struct {
 	maxFailures int // number of failures that locks a key
 
 	mu    sync.Mutex
 	byKey map[[sha256.Size]byte]*list.Element
-	order *list.List // of *guardRecord, the most recently used first
+	// Both lists have *guardRecord, the most recently used first.
+	ofUsers, others list.List
 }
 
 type guardRecord struct {
 	key             [sha256.Size]byte
+	list            *list.List
 	failed, pending int
 	locks           int
 	until, last     time.Time
@@ -70,25 +73,20 @@ type guardRecord struct {
 
 // New returns a guard that locks a key after maxFailures failures.
 func New(maxFailures int) *Guard {
-	return &Guard{maxFailures: maxFailures, byKey: make(map[[sha256.Size]byte]*list.Element), order: list.New()}
+	return &Guard{maxFailures: maxFailures, byKey: make(map[[sha256.Size]byte]*list.Element)}
 }
 
-// Begin starts a login attempt, or returns a fault if the key is locked. The caller must call the returned function
-// with the result. Until then the attempt counts as a failure, so that concurrent attempts can't make more guesses
-// than sequential ones.
-func (g *Guard) Begin(key string, now time.Time) (end func(Result), err error) {
+// Begin starts a login attempt, or returns a fault if the key is locked. ofUser says whether the key belongs to an existing user.
+// The caller must call the returned function with the result. Until then the attempt counts as a failure, so that concurrent
+// attempts can't make more guesses than sequential ones. isFirst reports that the key has no recent failure or running attempt.
+func (g *Guard) Begin(key string, ofUser bool, now time.Time) (end func(Result), isFirst bool, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	r := g.record(sha256.Sum256([]byte(key)))
-	if now.Sub(r.last) > failureRetention && now.Sub(r.until) > failureRetention && r.pending == 0 {
-		r.failed, r.locks = 0, 0
+	r := g.record(sha256.Sum256([]byte(key)), ofUser)
+	if err := g.check(r, now); err != nil {
+		return nil, false, err
 	}
-	if wait := r.until.Sub(now); wait > 0 {
-		return nil, Fault(wait)
-	}
-	if r.failed+r.pending >= g.maxFailures {
-		return nil, Fault(time.Second)
-	}
+	isFirst = r.failed+r.pending+r.locks == 0
 	r.pending++
 	return func(result Result) {
 		g.mu.Lock()
@@ -106,39 +104,48 @@ func (g *Guard) Begin(key string, now time.Time) (end func(Result), err error) {
 			r.locks++
 			r.failed = 0
 		}
-	}, nil
+	}, isFirst, nil
 }
 
-// Fail counts a failure for a key, unless the key is locked.
-func (g *Guard) Fail(key string, now time.Time) {
-	if end, err := g.Begin(key, now); err == nil {
-		end(Failed)
-	}
-}
-
-// LockedFor returns how long a key remains locked, or 0 if it isn't.
-func (g *Guard) LockedFor(key string, now time.Time) time.Duration {
+// Check returns the fault that Begin would return, but starts no attempt.
+func (g *Guard) Check(key string, now time.Time) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	e := g.byKey[sha256.Sum256([]byte(key))]
 	if e == nil {
-		return 0
+		return nil
 	}
-	return max(0, e.Value.(*guardRecord).until.Sub(now))
+	return g.check(e.Value.(*guardRecord), now)
+}
+
+// check forgets old failures, and returns a fault if r is locked. g.mu must be held.
+func (g *Guard) check(r *guardRecord, now time.Time) error {
+	if now.Sub(r.last) > failureRetention && now.Sub(r.until) > failureRetention && r.pending == 0 {
+		r.failed, r.locks = 0, 0
+	}
+	if wait := r.until.Sub(now); wait > 0 {
+		return Fault(wait)
+	}
+	if r.failed+r.pending >= g.maxFailures {
+		return Fault(time.Second)
+	}
+	return nil
 }
 
 // record returns the record of a key and creates it if necessary. g.mu must be held.
-func (g *Guard) record(key [sha256.Size]byte) *guardRecord {
+func (g *Guard) record(key [sha256.Size]byte, ofUser bool) *guardRecord {
+	r := &guardRecord{key: key, list: &g.others}
 	if e := g.byKey[key]; e != nil {
-		g.order.MoveToFront(e)
-		return e.Value.(*guardRecord)
+		r = e.Value.(*guardRecord)
+		r.list.Remove(e)
 	}
-	if g.order.Len() >= maxGuarded {
-		e := g.order.Back()
-		delete(g.byKey, g.order.Remove(e).(*guardRecord).key)
+	if ofUser {
+		r.list = &g.ofUsers
 	}
-	r := &guardRecord{key: key}
-	g.byKey[key] = g.order.PushFront(r)
+	if r.list.Len() >= maxGuarded {
+		delete(g.byKey, r.list.Remove(r.list.Back()).(*guardRecord).key)
+	}
+	g.byKey[key] = r.list.PushFront(r)
 	return r
 }
 

@@ -11,7 +11,7 @@ import (
 func TestLockoutDoublesUpToOneHour(t *testing.T) {
 	g, now := New(5), time.UnixMilli(1_800_000_000_000)
 	fail := func() error {
-		end, err := g.Begin("admin", now)
+		end, _, err := g.Begin("admin", false, now)
 		if err == nil {
 			end(Failed)
 		}
@@ -42,7 +42,7 @@ func TestConcurrentAttemptsAllowNoExtraGuesses(t *testing.T) {
 	g, now := New(5), time.UnixMilli(1_800_000_000_000)
 	var ends []func(Result)
 	for {
-		end, err := g.Begin("admin", now)
+		end, _, err := g.Begin("admin", false, now)
 		if err != nil {
 			if len(ends) != 5 || fault.CodeOf(err) != CodeLocked {
 				t.Fatal(len(ends), err)
@@ -52,10 +52,10 @@ func TestConcurrentAttemptsAllowNoExtraGuesses(t *testing.T) {
 		ends = append(ends, end)
 	}
 	ends[0](Unchecked)
-	if _, err := g.Begin("admin", now); err != nil {
+	if _, _, err := g.Begin("admin", false, now); err != nil {
 		t.Error("one that said nothing counts:", err)
 	}
-	if _, err := g.Begin("eve", now); err != nil {
+	if _, _, err := g.Begin("eve", false, now); err != nil {
 		t.Error("another name:", err)
 	}
 }
@@ -63,7 +63,7 @@ func TestConcurrentAttemptsAllowNoExtraGuesses(t *testing.T) {
 func TestSuccessResetsFailures(t *testing.T) {
 	g, now := New(5), time.UnixMilli(1_800_000_000_000)
 	for i := range 50 {
-		end, err := g.Begin("admin", now)
+		end, _, err := g.Begin("admin", false, now)
 		if err != nil {
 			t.Fatal(i, err)
 		}
@@ -78,17 +78,17 @@ func TestSuccessResetsFailures(t *testing.T) {
 func TestGuardEvictsLeastRecentlyUsedKeys(t *testing.T) {
 	g, now := New(1), time.UnixMilli(1_800_000_000_000)
 	for i := range maxGuarded + 10 {
-		end, err := g.Begin(fmt.Sprint(i), now)
+		end, _, err := g.Begin(fmt.Sprint(i), false, now)
 		if err != nil {
 			t.Fatal(err)
 		}
 		end(Failed)
-		if _, err := g.Begin("0", now); i > 0 && err == nil {
+		if _, _, err := g.Begin("0", false, now); i > 0 && err == nil {
 			t.Fatal("one that is asked for is forgotten, at", i)
 		}
 	}
-	if len(g.byKey) != maxGuarded || g.order.Len() != maxGuarded {
-		t.Error(len(g.byKey), g.order.Len())
+	if len(g.byKey) != maxGuarded || g.others.Len() != maxGuarded {
+		t.Error(len(g.byKey), g.others.Len())
 	}
 }
 
