@@ -8,7 +8,7 @@ import (
 
 // Level is the compatibility level that this node announces to other nodes. The node understands all commands up to
 // this level. The first command or field that is added after a release increases it by one.
-const Level = 8
+const Level = 9
 
 // BlameLevel is the journal Level that all nodes must support before incidents store their likely cause. Incidents are
 // stored as JSON, so the new field can't be listed in laterFields like a protobuf field.
@@ -126,6 +126,9 @@ var laterFields = additions{
 	"nacre.schema.Delete.if_version":     {8, ""},
 	"nacre.notify.Save.if_modified_ms":   {8, ""},
 	"nacre.notify.Remove.if_modified_ms": {8, ""},
+
+	"nacre.auth.Admit.record":                {9, ""},
+	"nacre.auth.ChangeAccess.with_namespace": {9, ""},
 }
 
 // guardedCommands is the addition of KindGuarded, which has no protobuf message.

@@ -893,6 +893,7 @@ type ChangeAccess struct {
 	IfDigest          []byte                 `protobuf:"bytes,4,opt,name=if_digest,json=ifDigest,proto3" json:"if_digest,omitempty"` // rejected unless the roles of these users and the permissions of these roles have this digest
 	AtMs              int64                  `protobuf:"varint,5,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
 	Actor             *Actor                 `protobuf:"bytes,6,opt,name=actor,proto3" json:"actor,omitempty"`
+	WithNamespace     bool                   `protobuf:"varint,7,opt,name=with_namespace,json=withNamespace,proto3" json:"with_namespace,omitempty"` // the permissions end with their namespace, so the actor needn't be an administrator
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -967,6 +968,13 @@ func (x *ChangeAccess) GetActor() *Actor {
 		return x.Actor
 	}
 	return nil
+}
+
+func (x *ChangeAccess) GetWithNamespace() bool {
+	if x != nil {
+		return x.WithNamespace
+	}
+	return false
 }
 
 // Permit adds permissions to roles, or removes them if `take` is true.
@@ -1090,13 +1098,14 @@ type Admit struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Session       *Session               `protobuf:"bytes,1,opt,name=session,proto3" json:"session,omitempty"` // session.user is the name of the user
 	Roles         []string               `protobuf:"bytes,2,rep,name=roles,proto3" json:"roles,omitempty"`
-	Managed       []string               `protobuf:"bytes,3,rep,name=managed,proto3" json:"managed,omitempty"` // roles that the provider controls; the user keeps all other roles
+	Managed       []string               `protobuf:"bytes,3,rep,name=managed,proto3" json:"managed,omitempty"` // the roles that `roles` replaces, unless the user has a record of what the provider gave
 	AtMs          int64                  `protobuf:"varint,4,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
 	MaxUser       int64                  `protobuf:"varint,5,opt,name=max_user,json=maxUser,proto3" json:"max_user,omitempty"` // max_user and max_all: see Open
 	MaxAll        int64                  `protobuf:"varint,6,opt,name=max_all,json=maxAll,proto3" json:"max_all,omitempty"`
 	Hash          string                 `protobuf:"bytes,7,opt,name=hash,proto3" json:"hash,omitempty"`                            // identifies the account at the provider; stored instead of a password hash
 	RolesKept     string                 `protobuf:"bytes,8,opt,name=roles_kept,json=rolesKept,proto3" json:"roles_kept,omitempty"` // reason why the provider returned no roles, for the audit log
 	Sent          string                 `protobuf:"bytes,9,opt,name=sent,proto3" json:"sent,omitempty"`                            // what the provider sent, for the audit log
+	Record        bool                   `protobuf:"varint,10,opt,name=record,proto3" json:"record,omitempty"`                      // starts the record of the roles that the provider gave
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1192,6 +1201,13 @@ func (x *Admit) GetSent() string {
 		return x.Sent
 	}
 	return ""
+}
+
+func (x *Admit) GetRecord() bool {
+	if x != nil {
+		return x.Record
+	}
+	return false
 }
 
 // SyncUser creates or updates an LDAP user. It is rejected if the user's hash differs from if_hash, which indicates
@@ -1569,14 +1585,15 @@ const file_server_domain_auth_authpb_auth_proto_rawDesc = "" +
 	"\x04take\x18\x03 \x01(\bR\x04take\x12\x13\n" +
 	"\x05at_ms\x18\x04 \x01(\x03R\x04atMs\x12'\n" +
 	"\x05actor\x18\x05 \x01(\v2\x11.nacre.auth.ActorR\x05actor\x12\x1c\n" +
-	"\tunlimited\x18\x06 \x01(\bR\tunlimited\"\xa4\x03\n" +
+	"\tunlimited\x18\x06 \x01(\bR\tunlimited\"\xcb\x03\n" +
 	"\fChangeAccess\x123\n" +
 	"\x05users\x18\x01 \x03(\v2\x1d.nacre.auth.ChangeAccess.UserR\x05users\x12F\n" +
 	"\x0fadd_permissions\x18\x02 \x03(\v2\x1d.nacre.auth.Permit.PermissionR\x0eaddPermissions\x12L\n" +
 	"\x12remove_permissions\x18\x03 \x03(\v2\x1d.nacre.auth.Permit.PermissionR\x11removePermissions\x12\x1b\n" +
 	"\tif_digest\x18\x04 \x01(\fR\bifDigest\x12\x13\n" +
 	"\x05at_ms\x18\x05 \x01(\x03R\x04atMs\x12'\n" +
-	"\x05actor\x18\x06 \x01(\v2\x11.nacre.auth.ActorR\x05actor\x1an\n" +
+	"\x05actor\x18\x06 \x01(\v2\x11.nacre.auth.ActorR\x05actor\x12%\n" +
+	"\x0ewith_namespace\x18\a \x01(\bR\rwithNamespace\x1an\n" +
 	"\x04User\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04hash\x18\x02 \x01(\tR\x04hash\x12\x1b\n" +
@@ -1593,7 +1610,7 @@ const file_server_domain_auth_authpb_auth_proto_rawDesc = "" +
 	"\x06action\x18\x03 \x01(\tR\x06action\"|\n" +
 	"\x10AdoptPermissions\x12?\n" +
 	"\vpermissions\x18\x01 \x03(\v2\x1d.nacre.auth.Permit.PermissionR\vpermissions\x12'\n" +
-	"\x05actor\x18\x02 \x01(\v2\x11.nacre.auth.ActorR\x05actor\"\xf6\x01\n" +
+	"\x05actor\x18\x02 \x01(\v2\x11.nacre.auth.ActorR\x05actor\"\x8e\x02\n" +
 	"\x05Admit\x12-\n" +
 	"\asession\x18\x01 \x01(\v2\x13.nacre.auth.SessionR\asession\x12\x14\n" +
 	"\x05roles\x18\x02 \x03(\tR\x05roles\x12\x18\n" +
@@ -1604,7 +1621,9 @@ const file_server_domain_auth_authpb_auth_proto_rawDesc = "" +
 	"\x04hash\x18\a \x01(\tR\x04hash\x12\x1d\n" +
 	"\n" +
 	"roles_kept\x18\b \x01(\tR\trolesKept\x12\x12\n" +
-	"\x04sent\x18\t \x01(\tR\x04sent\"\xaf\x01\n" +
+	"\x04sent\x18\t \x01(\tR\x04sent\x12\x16\n" +
+	"\x06record\x18\n" +
+	" \x01(\bR\x06record\"\xaf\x01\n" +
 	"\bSyncUser\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04hash\x18\x02 \x01(\tR\x04hash\x12\x17\n" +
