@@ -79,7 +79,7 @@ spec:
 KIND
 done
 
-helm lint --strict --quiet "$chart" || fail "helm lint"
+helm lint --strict --quiet "$chart" --set cluster.existingSecret=key || fail "helm lint"
 install one --set replicas=1
 expect statefulset/one-nacre .spec.replicas 1
 [ -z "$(kubectl get poddisruptionbudget -o name)" ] || fail "a single node has a PodDisruptionBudget"
@@ -145,11 +145,36 @@ expect statefulset/pg-nacre '.spec.template.spec.containers[0].env[?(@.name=="NA
 expect statefulset/pg-nacre '.spec.template.spec.containers[0].env[?(@.name=="NACRE_POSTGRES_URL")].valueFrom.secretKeyRef.key' url
 ok "an API server accepts the chart with one node, three nodes, and all values set"
 
+# The API server has no controllers, so the test sets the status. status READY REVISION: with a REVISION other than 1, an update is under way.
+status() {
+	kubectl patch statefulset/down-nacre --subresource status --type merge \
+		-p "{\"status\": {\"replicas\": 3, \"readyReplicas\": $1, \"currentRevision\": \"1\", \"updateRevision\": \"$2\"}}" >/dev/null
+}
+refuse_update() {
+	if helm upgrade down "$chart" --reuse-values "$@" >"$work/out" 2>&1; then fail "$* was accepted with 2 of 3 pods"; fi
+	grep -q 'only 2 of 3 pods are ready' "$work/out" || fail "message for $* with 2 of 3 pods: $(cat "$work/out")"
+}
+install down --namespace new --create-namespace
+install down
+status 2 1
+refuse_update --set image.tag=2
+install down --reuse-values --set "$(grep -o 'cluster.forceRevision=[0-9]*' "$work/out")" --set image.tag=2
+refuse_update --set image.tag=3
+install down --reuse-values --set service.type=LoadBalancer
+status 2 2
+install down --reuse-values --set image.tag=4
+status 1 1
+install down --reuse-values --set image.tag=5
+status 3 1
+install down --reuse-values --set image.tag=6
+ok "an update is refused only if it would cost the quorum"
+
 # refuse VALUE TEXT checks that the message for a wrong value has this text.
 refuse() {
-	if helm template x "$chart" --set "$1" >"$work/out" 2>&1; then fail "$1 was accepted"; fi
+	if helm template x "$chart" --set cluster.existingSecret=key --set "$1" >"$work/out" 2>&1; then fail "$1 was accepted"; fi
 	grep -qF -- "$2" "$work/out" || fail "message for $1: $(cat "$work/out")"
 }
+refuse cluster.existingSecret= "set cluster.existingSecret, to x-nacre-key"
 refuse replica=3 "'replica' not allowed"
 refuse replicas=three "'/replicas': got string"
 refuse image=nacre:1 "'/image': got string"

@@ -220,7 +220,7 @@ test_rpm() {
 
 # test_chart checks that the chart uses this release's image. make test-chart tests the rest.
 test_chart() {
-	local chart=("$files"/nacre-*.tgz) values=() tag
+	local chart=("$files"/nacre-*.tgz --set cluster.existingSecret=key) values=() tag
 	command -v helm >/dev/null || { skip "the chart's archive was not tested: helm is missing" && return; }
 	. packaging/release.env
 	if [ -z "$IMAGE" ]; then

@@ -64,7 +64,8 @@ func TestFirstSteps(t *testing.T) {
 	}
 
 	// The cluster may have no Prometheus Operator, so the test scrapes with the PodMonitor's Secret itself.
-	wantTexts(t, c.follow("Monitor", "helm upgrade", "helm template", "--reuse-values", ""), `{name: "nacre-metrics", key: token}`, "NacreDown")
+	rendered := c.follow("Monitor", "helm upgrade", "helm template", "--reuse-values", "--set cluster.existingSecret=nacre-key")
+	wantTexts(t, rendered, `{name: "nacre-metrics", key: token}`, "NacreDown")
 	token := c.must("kubectl get secret nacre-metrics -o go-template='{{.data.token | base64decode}}'")
 	browser.Jar = nil
 	wantTexts(t, open("/metrics", token, nil), "nacre_ready 1")

@@ -120,7 +120,7 @@ func run(t *testing.T, network string, values []string, f func(*cluster)) {
 		return
 	}
 	c := &cluster{t: t, dir: t.TempDir(), helm: helm, network: network, pods: make(map[int]*pod)}
-	c.values = append(values, "admin.existingSecret=admin", "settings.access-log=off")
+	c.values = append(values, "admin.existingSecret=admin", "cluster.existingSecret=key", "settings.access-log=off")
 	c.must(exec.Command("sh", "-ec", "ip link set lo up; ip link add pods type bridge; ip link set pods address 02:00:00:00:00:01 up; "+
 		addAddress(c.newIP(), "pods")+"; echo nameserver 127.0.0.1 >"+c.dir+"/resolv.conf"))
 	t.Cleanup(func() {

@@ -20,10 +20,12 @@ extraVolumeMounts: []
 
 cluster:
   # Secret with the cluster key under the name "key". Without it, the chart creates a key and keeps it,
-  # also when you uninstall. Set it with "helm template" and GitOps tools, which would create a new key each time.
+  # also when you uninstall. Required with "helm template" and GitOps tools, which can't read the existing key.
   existingSecret: ""
   # Confirms that only this many members are left, if you lower replicas by half or more.
   shrunkTo: 0
+  # Lets this revision of the release restart pods while others are down, although writes pause. The refusal names the number.
+  forceRevision: 0
 
 admin:
   # Secret with the first password of the user nacos under the name "password". Without it, the log of the first

@@ -1,7 +1,10 @@
 {{- if not .Values.cluster.existingSecret }}
 {{- $name := include "nacre.keySecret" . }}
 {{- $old := lookup "v1" "Secret" .Release.Namespace $name }}
-# "helm template" generates another key each time. In a pipeline, set cluster.existingSecret: see docs/kubernetes.md#pipelines-and-gitops
+{{- /* Listing Secrets returns nothing at all only if Helm doesn't ask the cluster. The key may exist then, and a new one would split the nodes. */}}
+{{- if not (or $old (lookup "v1" "Secret" .Release.Namespace "")) }}
+{{- fail (printf "Helm can't read the cluster key in this run, as with \"helm template\" or GitOps tools: set cluster.existingSecret, to %s if that Secret exists; see docs/kubernetes.md#pipelines-and-gitops" $name) }}
+{{- end }}
 apiVersion: v1
 kind: Secret
 metadata:

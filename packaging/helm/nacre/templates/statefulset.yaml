@@ -2,31 +2,74 @@
 {{- $replicas := int .Values.replicas }}
 {{- $backups := .Values.backups | default dict }}
 {{- if and $backups.size $backups.existingClaim }}{{ fail "set either backups.size or backups.existingClaim" }}{{ end }}
-{{- $volumes := .Values.extraVolumes | default list }}
-{{- with $backups.existingClaim }}
-{{- $volumes = append $volumes (dict "name" "backups" "persistentVolumeClaim" (dict "claimName" .)) }}
-{{- end }}
 {{- range list "data-dir" "http-addr" "grpc-addr" "peer-addr" "raft-addr" "gossip-addr" "mode" "members" "cluster-size" "node-name" }}
 {{- if hasKey $.Values.settings . }}
 {{- fail (printf "remove settings.%s: the chart sets it" .) }}
 {{- end }}
 {{- end }}
-{{- $before := int (dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace $name)) }}
-{{- if and (le (mul 2 $replicas) $before) (not (or .Values.mysql.enabled (.Values.postgres).enabled)) (ne (int .Values.cluster.shrunkTo) $replicas) }}
+{{- $current := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- $before := int (dig "spec" "replicas" 0 $current) }}
+{{- $needsQuorum := not (or .Values.mysql.enabled (.Values.postgres).enabled) }}
+{{- if and $needsQuorum (le (mul 2 $replicas) $before) (ne (int .Values.cluster.shrunkTo) $replicas) }}
 {{- fail (printf "%d of %d pods have no quorum: scale down in smaller steps, or remove the other members with \"nacre cluster remove\" and set cluster.shrunkTo=%d" $replicas $before $replicas) }}
+{{- end }}
+{{- /*
+Kubernetes stops the pod with the highest number even if another one is down: kubernetes/kubernetes#96218.
+An update that is under way may be corrected, because the pod that it has broken is replaced first.
+*/}}
+{{- $pod := include "nacre.pod" . }}
+{{- $ready := int (dig "status" "readyReplicas" 0 $current) }}
+{{- $hasNoSpare := and (lt $ready $before) (eq $ready (int (add1 (div $before 2)))) }}
+{{- $restartsPods := ne (sha256sum $pod) (dig "metadata" "annotations" "checksum/pod" "" $current) }}
+{{- $isUnderWay := ne (dig "status" "currentRevision" "" $current) (dig "status" "updateRevision" "" $current) }}
+{{- $isForced := eq (int .Values.cluster.forceRevision) .Release.Revision }}
+{{- if and $needsQuorum $hasNoSpare $restartsPods (not $isUnderWay) (not $isForced) }}
+{{- fail (printf "only %d of %d pods are ready, so writes would pause while another one restarts: repair the cluster first, or set cluster.forceRevision=%d if this update is the repair" $ready $before .Release.Revision) }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- include "nacre.labels" . | nindent 4 }}
+  annotations:
+    checksum/pod: {{ sha256sum $pod | quote }}
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-nodes
   podManagementPolicy: Parallel # nodes are ready only after they have found each other
   selector:
     matchLabels: {{- include "nacre.selector" . | nindent 6 }}
-  template:
+  template: {{- $pod }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.persistence.storageClass }}
+        storageClassName: {{ . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.persistence.size }}}
+    {{- if $backups.size }}
+    - metadata:
+        name: backups
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with $backups.storageClass }}
+        storageClassName: {{ . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ $backups.size }}}
+    {{- end }}
+
+{{- define "nacre.pod" }}
+{{- $name := include "nacre.name" . }}
+{{- $replicas := int .Values.replicas }}
+{{- $backups := .Values.backups | default dict }}
+{{- $volumes := .Values.extraVolumes | default list }}
+{{- with $backups.existingClaim }}
+{{- $volumes = append $volumes (dict "name" "backups" "persistentVolumeClaim" (dict "claimName" .)) }}
+{{- end }}
     metadata:
       labels: {{- merge (include "nacre.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
       annotations: {{- merge (dict) (.Values.podAnnotations | default dict) (include "nacre.meshAnnotations" . | fromYaml) | toYaml | nindent 8 }}
@@ -160,24 +203,4 @@ spec:
                 labelSelector:
                   matchLabels: {{- include "nacre.selector" . | nindent 20 }}
         {{- end }}
-  volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.persistence.storageClass }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests: {storage: {{ .Values.persistence.size }}}
-    {{- if $backups.size }}
-    - metadata:
-        name: backups
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with $backups.storageClass }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests: {storage: {{ $backups.size }}}
-    {{- end }}
+{{- end }}
