@@ -3,8 +3,8 @@
 
 ##@ Try and install
 
-run: build ## start a server on http://127.0.0.1:8848 with its data in ./data
-	bin/nacre serve
+run: build ## start a server on http://127.0.0.1:8848 with logins off, and its data in ./data
+	bin/nacre serve --auth off
 
 demo: build ## try Nacre on a temporary cluster with sample applications
 	bin/nacre demo

@@ -57,7 +57,7 @@ func (s *monitoring) checkNode() (found []finding.Finding, passed []finding.Pass
 	for _, check := range s.localChecks() {
 		found = append(found, check()...)
 	}
-	access := "no: reachable only from this machine"
+	access := "no: logins are off, but it listens only on this machine"
 	if s.settings.Auth {
 		access = "no: applications must log in"
 	}

@@ -37,9 +37,6 @@ func isRegular(path string) bool {
 }
 
 func (k *keyFiles) check() (list []finding.Finding) {
-	if settings.IsKnownKey(k.clusterKey) {
-		list = append(list, finding.KnownKey.New(""))
-	}
 	switch key, err := k.settings.Key(); {
 	case err != nil:
 		list = append(list, finding.KeyFileLost.New("cluster-key-file", err))

@@ -21,7 +21,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/setuplink"
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/storage/consensus"
-	"github.com/nacre-server/nacre/web/forwarded"
 )
 
 // lockedFolder is the data folder, which no other process can use meanwhile.
@@ -29,11 +28,9 @@ type lockedFolder struct {
 	*environment
 	lock   *consensus.Lock
 	folder *datadir.Folder
-	proxy  *forwarded.Watch
 }
 
-// lockFolder locks the data folder, and checks that it has the data of the configured storage. The folder's past also
-// decides whether logins are required; see decideLogins.
+// lockFolder locks the data folder, and checks that it has the data of the configured storage.
 func lockFolder(ctx context.Context, env *environment) (*lockedFolder, error) {
 	dir := env.settings.DataDir
 	if err := env.resetIfUnused(ctx); err != nil {
@@ -52,7 +49,7 @@ func lockFolder(ctx context.Context, env *environment) (*lockedFolder, error) {
 	if err := ensureTempDir(dir); err != nil {
 		return nil, folder.Explain(err)
 	}
-	return &lockedFolder{environment: env, lock: lock, folder: folder, proxy: env.decideLogins(folder)}, nil
+	return &lockedFolder{environment: env, lock: lock, folder: folder}, nil
 }
 
 // lockDataDir locks the data folder until the server is closed.

@@ -40,7 +40,7 @@ func TestTakenDerivedPortAdvisesAnotherHTTPPort(t *testing.T) {
 			set := settings.Default()
 			set.DataDir = t.TempDir()
 			set.Mode = settings.ModeCluster
-			set.Insecure = true
+			set.Insecure, set.Auth = true, false
 			set.HTTPAddr = fmt.Sprint("127.0.0.1:", port)
 			set.Members = []string{set.HTTPAddr}
 			want := setting + " follows from the HTTP port, so change http-addr"

@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/web/console"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/feedws"
+	"github.com/nacre-server/nacre/web/localhost"
 	"github.com/nacre-server/nacre/web/sso"
 )
 
@@ -42,8 +43,8 @@ func (s *edges) registerRoutes() {
 	if s.cluster != nil {
 		pages.Members = s.cluster.members.Shown
 	}
-	if !set.Auth && set.PublicAddr() == "" {
-		app.Use(s.proxy.Handle)
+	if set.OpenToLocalhost() {
+		app.Use(localhost.Mark)
 	}
 	if s.console != nil {
 		console.Separate(app, pages)

@@ -21,7 +21,7 @@ import (
 
 func testSettings(t *testing.T) settings.Settings {
 	s := settings.Default()
-	s.HTTPAddr, s.DataDir = "127.0.0.1:0", t.TempDir()
+	s.HTTPAddr, s.DataDir, s.Auth = "127.0.0.1:0", t.TempDir(), false
 	return s
 }
 

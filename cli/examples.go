@@ -14,7 +14,7 @@ type example struct{ purpose, args string }
 var examples = map[string][]example{
 	"serve": {
 		{"Start a server on this machine, with its data in ./data", "serve"},
-		{"Require logins, and keep the data elsewhere", "serve --auth on --data-dir nacre-data"},
+		{"Let programs on this machine in without a login, and keep the data elsewhere", "serve --auth off --data-dir nacre-data"},
 	},
 	"demo": {
 		{"Start the demo, and print the link to its tour", "demo"},

@@ -175,22 +175,22 @@ func TestLoginOnOpenServerOnlyAddsRights(t *testing.T) {
 	person.Want(0, clitest.Words("user add viewer public=v"))
 	reader := with("NACRE_TOKEN=" + person.Want(0, clitest.Words("token create reader --namespace public --access read")))
 	admin := with("NACRE_TOKEN=" + person.Want(0, clitest.Words("token create admin --access admin")))
-	check := func(s *clitest.Shell, line string, wantCode, warnings int) {
+	check := func(s *clitest.Shell, line string, wantCode, hints int) {
 		t.Helper()
 		code, _, stderr := s.Run(clitest.Words(line)...)
 		misleads := strings.Contains(stderr, "nacre login") || strings.Contains(stderr, "ran as")
-		if code != wantCode || strings.Count(stderr, "ignores your login") != warnings || misleads {
-			t.Errorf("%s: exit %d, want %d with %d warnings\n%s", line, code, wantCode, warnings, stderr)
+		if code != wantCode || strings.Count(stderr, "your login") != hints || misleads {
+			t.Errorf("%s: exit %d, want %d with %d hints about the login\n%s", line, code, wantCode, hints, stderr)
 		}
 	}
 	check(anonymous, "put a --content 1", 0, 0)
-	check(reader, "put a --content 2", 0, 1)
-	check(person, "get a --user viewer", 0, 1)
-	check(with("NACRE_TOKEN=wrong"), "get a", 0, 1)
+	check(reader, "put a --content 2", 0, 0)
+	check(person, "get a --user viewer", 0, 0)
+	check(with("NACRE_TOKEN=wrong"), "get a", 0, 0)
 	check(person, "token ls --user viewer", 0, 0)
 	check(person, "get a", 0, 0)
 	check(admin, "get a", 0, 0)
-	check(with("NACRE_PASSWORD=wrong"), "get a", 0, 1)
+	check(with("NACRE_PASSWORD=wrong"), "get a", 0, 0)
 
 	for _, path := range []string{"rollout-default?namespace=public&guarded=true", "approvals?namespace=public&required=true"} {
 		for user, want := range map[string]int{"viewer": http.StatusForbidden, "nacos": http.StatusOK} {
@@ -211,6 +211,7 @@ func TestLoginOnOpenServerOnlyAddsRights(t *testing.T) {
 		}
 	}
 	check(anonymous, "put a --content 3", 1, 0)
+	check(with("NACRE_TOKEN=wrong"), "put a --content 3", 1, 1)
 	person.Want(1, clitest.Words("put a --content 3"))
 	person.Want(1, clitest.Words("put a --content 3 -m urgent --user viewer"))
 	person.Environ = append(person.Environ, "USER=claimed")

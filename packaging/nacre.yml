@@ -8,7 +8,10 @@
 data-dir: /var/lib/nacre
 backup-dir: /var/backups/nacre
 
-# By default, only this machine can connect. For all machines, use the next line. Applications must then log in.
+# By default, only this machine can connect. For all machines, use the next line.
 #http-addr: 0.0.0.0:8848
+
+# Applications must log in. If only this machine connects, the next line lets all its users and programs in without a login.
+#auth: off
 
 # /usr/share/nacre/nacre.yml has the settings for a cluster of three nodes with TLS and encryption.

@@ -98,7 +98,7 @@ test_archive() {
 	tar -xzf "$name.tar.gz" -C "$work/$arch" --strip-components 1 || fail "$name.tar.gz is damaged"
 	"${emulator[@]}" "$work/$arch/nacre" version >$work/version
 	grep -q " linux/$arch$" $work/version || fail "the archive for $arch has $(cat $work/version)"
-	exercise "${emulator[@]}" "$work/$arch/nacre" serve --data-dir "$work/$arch/data"
+	exercise "${emulator[@]}" "$work/$arch/nacre" serve --auth off --data-dir "$work/$arch/data"
 	stop
 	ok "$arch: the archive"
 }
@@ -144,11 +144,12 @@ test_docker_archive() {
 }
 
 # service FUNCTION passes it the command of the installed unit, with its user and folder, as systemd would run it.
+# Logins are off here; test-single-server.sh covers them.
 service() {
 	local command
 	unit() { sed -n "s/^$1=//p" /usr/lib/systemd/system/nacre.service; }
 	read -ra command <<<"$(unit ExecStart)"
-	"$1" env --chdir="$(unit WorkingDirectory)" setpriv --reuid "$(unit User)" --regid "$(unit Group)" --init-groups \
+	"$1" env --chdir="$(unit WorkingDirectory)" NACRE_AUTH=off setpriv --reuid "$(unit User)" --regid "$(unit Group)" --init-groups \
 		--no-new-privs --bounding-set -all "${emulator[@]}" "${command[@]}"
 }
 

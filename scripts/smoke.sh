@@ -4,7 +4,7 @@ set -eu
 cd "$(dirname "$0")/.."
 folder=$(mktemp -d)
 address=127.0.0.1:${PORT:-18848}
-bin/nacre serve --data-dir "$folder/data" --http-addr "$address" &
+bin/nacre serve --auth off --data-dir "$folder/data" --http-addr "$address" &
 server=$!
 trap 'kill $server; wait $server || true; rm -rf "$folder"' EXIT
 curl -fsS --retry 60 --retry-delay 1 --retry-connrefused "http://$address/readyz"

@@ -31,7 +31,6 @@ import (
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/callers"
 	"github.com/nacre-server/nacre/web/clientip"
-	"github.com/nacre-server/nacre/web/forwarded"
 	"github.com/nacre-server/nacre/web/httpconn"
 	"github.com/nacre-server/nacre/web/longpoll"
 	"github.com/nacre-server/nacre/web/mount"
@@ -194,7 +193,7 @@ func (s *Server) HidesClient(c *fiber.Ctx) bool {
 	if s.proxies.Via(c.Context()) {
 		return s.IsProxy(s.proxies.Singles().Of(c))
 	}
-	return forwarded.HasProxyHeaders(c)
+	return clientip.HasProxyHeaders(c)
 }
 
 // Listen opens a TCP listener on addr, host:port.

@@ -74,9 +74,6 @@ func Open(dir, storage string, log *slog.Logger) (*Folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !has(dir, nodeFile) {
-		r.GuardsProxies = true
-	}
 	f := &Folder{dir: dir, storage: storage, log: log, full: isFull, record: r, saved: r, absent: absentFiles(dir)}
 	if f.full(dir) {
 		_ = os.Remove(filepath.Join(dir, reserveFile)) // an earlier start may have used it
@@ -214,13 +211,6 @@ func (f *Folder) Err() error {
 // LastReady returns the value that was last passed to Maintain, also in an earlier run. It must not be called during
 // Maintain.
 func (f *Folder) LastReady() string { return f.record.Ready }
-
-// GuardsProxies reports whether requests through a proxy need a login by default. It is false for the folder of an
-// earlier version, whose applications may have no login.
-func (f *Folder) GuardsProxies() bool { return f.record.GuardsProxies }
-
-// GuardProxies makes GuardsProxies true, also for later runs. Call both before Watch.
-func (f *Folder) GuardProxies() { f.record.GuardsProxies = true }
 
 // Maintain calls Check, and brings the record and the reserve up to date. Call it regularly, from one goroutine.
 // `ready` identifies the version and settings of a node that is ready, and is "" otherwise.

@@ -42,12 +42,10 @@ type record struct {
 	Files []string `json:"files,omitempty"`
 	// Ready identifies the version and settings with which the node was last ready.
 	Ready string `json:"ready,omitempty"`
-	// GuardsProxies is the result of Folder.GuardsProxies.
-	GuardsProxies bool `json:"guardsProxies,omitempty"`
 }
 
 func (r record) equal(o record) bool {
-	return r.GuardsProxies == o.GuardsProxies && r.Storage == o.Storage && r.Ready == o.Ready && slices.Equal(r.Files, o.Files)
+	return r.Storage == o.Storage && r.Ready == o.Ready && slices.Equal(r.Files, o.Files)
 }
 
 func (r record) write(dir string) error {

@@ -59,12 +59,6 @@ func TestLostMasterKeyIsReportedEverywhere(t *testing.T) {
 	h.find(t, notify.ServerFinding, notify.Ended)
 }
 
-func TestExampleKeyIsFinding(t *testing.T) {
-	t.Parallel()
-	s := Start(t, With(func(o *settings.Settings) { o.ClusterKey = "SecretKey" + strings.Repeat("0123456789", 6) }))
-	s.awaitAnswer(t, "/nacre/v1/findings", "known-key")
-}
-
 func TestFindingsCoverKeyFilesOfAllNodes(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "cluster.key")
@@ -75,59 +69,6 @@ func TestFindingsCoverKeyFilesOfAllNodes(t *testing.T) {
 	c.Nodes[0].awaitAnswer(t, "/nacre/v1/findings", "(cluster-key-changed.*){3}")
 	succeed(t, os.Remove(file))
 	c.Nodes[0].awaitAnswer(t, "/nacre/v1/findings", "(key-file-lost.*){3}")
-}
-
-func TestForwardedRequestsNeedLogin(t *testing.T) {
-	t.Parallel()
-	const open, closed = http.StatusOK, http.StatusForbidden
-	for _, c := range []struct {
-		name             string
-		env              string
-		upgraded         bool
-		local, forwarded int
-		finding          string
-	}{
-		{"unlisted proxy", "", false, open, closed, "unlisted-proxy"},
-		{"local console-url", "NACRE_CONSOLE_URL=http://localhost:8848", false, open, closed, "unlisted-proxy"},
-		{"listed proxy", "NACRE_TRUSTED_PROXIES=127.0.0.1", false, closed, closed, "applications must log in"},
-		{"public console-url", "NACRE_CONSOLE_URL=https://nacre.example.com", false, closed, closed, "applications must log in"},
-		{"auth off", "NACRE_AUTH=off NACRE_TRUSTED_PROXIES=127.0.0.1", false, open, open, "open-proxy"},
-		{"insecure", "NACRE_INSECURE=on", false, open, open, "open-proxy"},
-		{"upgrade", "", true, open, open, "open-proxy"},
-		{"upgrade with a listed proxy", "NACRE_TRUSTED_PROXIES=127.0.0.1", true, open, open, "open-proxy"},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			loaded, _, err := settings.Load(settings.Input{Environ: strings.Fields(c.env)})
-			s := Start(t, AdminPassword(loginPassword))
-			succeed(t, err, s.Stop())
-			if c.upgraded {
-				succeed(t, os.WriteFile(filepath.Join(s.Dir, "storage.json"), []byte("{}"), 0o600))
-			}
-			s = Start(t, InDir(s.Dir), With(func(o *settings.Settings) { o.Auth, o.AuthByProxy = loaded.Auth, loaded.AuthByProxy }))
-			const path = "/nacos/v1/console/namespaces"
-			local, _ := get(t, s.URL+path)
-			forwarded, _ := httpDo(t, http.MethodGet, s.URL+path, "", "X-Forwarded-For", "192.0.2.7")
-			if local != c.local || forwarded != c.forwarded {
-				t.Errorf("local %d, forwarded %d", local, forwarded)
-			}
-			token := s.login(t, loginForm).Token
-			if _, body := httpDo(t, http.MethodGet, s.URL+"/nacre/v1/findings", "", "X-Forwarded-For", "192.0.2.7", "accessToken", token); !strings.Contains(body, c.finding) {
-				t.Errorf("findings: %s", body)
-			}
-		})
-	}
-}
-
-func TestForwardedRequestsNeedPermissions(t *testing.T) {
-	t.Parallel()
-	s := Start(t, AdminPassword(loginPassword), With(func(o *settings.Settings) { o.AuthByProxy = true }))
-	succeed(t, s.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "ann", newPassword))
-	token := s.login(t, "username=ann&password="+newPassword).Token
-	for _, path := range []string{"/nacos/v1/cs/configs?dataId=a&group=g&accessToken=" + token, "/metrics", "/nacre/v1/configs", "/nacre/v1/feed"} {
-		if status, body := httpDo(t, http.MethodGet, s.URL+path, "", "X-Real-IP", "192.0.2.7"); status != http.StatusForbidden && status != http.StatusUnauthorized {
-			t.Errorf("%s: %d %s", path, status, body)
-		}
-	}
 }
 
 func TestScheduledBackupRestores(t *testing.T) {

@@ -74,9 +74,8 @@ func TestStatusChecksApplicationsOnOtherMachines(t *testing.T) {
 	m.migrate("status --before-switch", cli.ExitDiffers, cannotSwitch, "applications run at 203.0.113.7; set http-addr")
 	m.migrate("status --before-switch --ignore reach", cli.ExitOK, canSwitch)
 
-	// Once a proxy is known, they can reach Nacre, but need a login.
-	m.to = Start(t, AdminPassword(loginPassword), With(func(s *settings.Settings) { s.AuthByProxy = true }))
-	m.call(m.to, "GET console/server/state", "X-Forwarded-For", "203.0.113.7")
+	// Through a proxy, they can reach Nacre, but need a login.
+	m.to = Start(t, AdminPassword(loginPassword), With(func(s *settings.Settings) { s.TrustedProxies = []string{"127.0.0.1"} }))
 	m.migrate("status --before-switch", cli.ExitDiffers, "need no login at Nacos")
 	m.migrate("status --before-switch --ignore logins", cli.ExitOK, canSwitch)
 }

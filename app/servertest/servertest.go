@@ -166,7 +166,7 @@ func (s *Server) waitAdmin(t testing.TB) {
 func start(t testing.TB, opts ...Option) *Server {
 	t.Helper()
 	o := options{settings: settings.Default()}
-	o.settings.HTTPAddr = "127.0.0.1:0"
+	o.settings.HTTPAddr, o.settings.Auth = "127.0.0.1:0", false
 	o.settings.ProbeNetworks = []string{"127.0.0.0/8", "::1"} // tests register made-up addresses
 	o.server.Tuning.ActivityInterval = 24 * time.Hour         // tests count commands; see app.Server.Recorder
 	o.server.Tuning.PasswordCost = passwords.MinCost

@@ -105,6 +105,7 @@ func (c *cluster) writeSettings(n *node, members []string) error {
 		"mode":       "cluster",
 		"members":    members,
 		"http-addr":  n.address(),
+		"auth":       "off",
 		"data-dir":   n.path(c.dir, "data"),
 		"backup-dir": n.path(c.dir, "backups"),
 		// The backup interval spans the demo's whole simulated history. With a shorter interval, the nodes would report

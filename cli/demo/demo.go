@@ -28,7 +28,8 @@ type Cmd struct {
 // Help implements kong.HelpProvider.
 func (*Cmd) Help() string {
 	return "Starts three nodes and the applications of a shop on free loopback ports, and prints a link that signs you in. " +
-		"Opening it starts a guided tour. The demo ignores your settings, variables and logins. Ctrl+C stops it and deletes its data."
+		"Opening it starts a guided tour. Logins are off for applications on this machine. " +
+		"The demo ignores your settings, variables and logins. Ctrl+C stops it and deletes its data."
 }
 
 // Run implements the command.

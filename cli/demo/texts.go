@@ -11,6 +11,7 @@ To sign in as another user, or to connect an application:
 Server:    %s
 Users:     %s (administrator), alice, bob, carol, ci
 Password:  %s
+Logins:    off for applications on this machine (auth: off)
 
 Ctrl+C stops the demo and deletes its data.
 

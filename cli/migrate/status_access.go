@@ -32,7 +32,7 @@ func (s *survey) findUnreachable(context.Context) error {
 	}
 	if remote := clientsOutside(uses, ownNetworks()); len(remote) > 0 {
 		const text = "Nacre listens only on a loopback address, but applications run at %s; set %s to an address that they can reach, " +
-			"and check again, because that also turns on logins"
+			"and check again"
 		s.report.Unreachable = append(s.report.Unreachable, fmt.Sprintf(text, brief(remote), setting))
 	}
 	return nil

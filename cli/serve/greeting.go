@@ -19,6 +19,9 @@ const (
 	msgLogReady = "raft log ready"
 	msgServing  = "serving"
 	msgSetup    = "no administrator yet, open this one-time link to set a password"
+
+	msgLoginsOn  = "applications must log in; for a local server without logins, set auth: off"
+	msgLoginsOff = "logins are off: every user and program on this machine can read and change all configurations"
 )
 
 // greetingHandler is the log of a server in a terminal. It prints a few plain lines in place of the messages of an ordinary
@@ -32,6 +35,7 @@ type greetingHandler struct {
 type greeting struct {
 	to            io.Writer
 	version, data string
+	logins        string
 
 	mu        sync.Mutex
 	isServing bool
@@ -39,12 +43,25 @@ type greeting struct {
 }
 
 // withGreeting returns a logger that greets on a terminal.
-func withGreeting(log *slog.Logger, terminal io.Writer, version, dataDir, storage string) *slog.Logger {
-	g := &greeting{to: terminal, version: version, data: dataDir}
-	if name, isExternal := map[string]string{settings.StorageMySQL: "MySQL", settings.StoragePostgres: "PostgreSQL"}[storage]; isExternal {
+func withGreeting(log *slog.Logger, terminal io.Writer, version, dataDir string, s settings.Settings) *slog.Logger {
+	g := &greeting{to: terminal, version: version, data: dataDir, logins: describeLogins(s)}
+	if name, isExternal := map[string]string{settings.StorageMySQL: "MySQL", settings.StoragePostgres: "PostgreSQL"}[s.Storage]; isExternal {
 		g.data = "in " + name + ", and this node's own files in " + dataDir
 	}
 	return slog.New(greetingHandler{log.Handler(), g})
+}
+
+// describeLogins says whether applications must log in.
+func describeLogins(s settings.Settings) string {
+	switch {
+	case s.SuggestsAuthOff():
+		return "required; for a local server without logins, set auth: off (--auth off)"
+	case s.Auth:
+		return "required"
+	case s.OpenToLocalhost():
+		return "off for every user and program on this machine"
+	}
+	return "off for everyone who can reach this server"
 }
 
 // WithAttrs implements slog.Handler.
@@ -60,7 +77,7 @@ func (h greetingHandler) WithGroup(name string) slog.Handler {
 // Handle implements slog.Handler.
 func (h greetingHandler) Handle(ctx context.Context, r slog.Record) error {
 	switch r.Message {
-	case msgStarting, msgLogReady:
+	case msgStarting, msgLogReady, msgLoginsOn, msgLoginsOff:
 		return nil
 	case msgServing:
 		return h.greet(attrOf(r, "console"), attrOf(r, "url"))
@@ -88,6 +105,7 @@ func (g *greeting) greet(consoleURL, serverURL string) error {
 	fmt.Fprintf(&b, "Nacre %s is running. Stop it with Ctrl+C.\n\n", g.version)
 	fmt.Fprintf(&b, "  Console:      %s\n", consoleURL)
 	fmt.Fprintf(&b, "  SDK address:  %s\n", sdkAddress(serverURL))
+	fmt.Fprintf(&b, "  Logins:       %s\n", g.logins)
 	fmt.Fprintf(&b, "  Data:         %s\n\n", g.data)
 	if g.setupURL != "" {
 		b.WriteString(setupText(g.setupURL))

@@ -49,14 +49,19 @@ func (c *Cmd) Run(env *command.Env) error {
 	// With another level or format, the user has asked for a log.
 	s.AtTerminal = output.IsTerminal(env.Stderr) && s.LogFormat != settings.LogJSON && s.LogLevel == slog.LevelInfo
 	if s.AtTerminal {
-		log = withGreeting(log, env.Stderr, info.Version, dataDir, s.Storage)
+		log = withGreeting(log, env.Stderr, info.Version, dataDir, s)
 	}
 	slog.SetDefault(log)
 	log.Info(msgStarting, "data-dir", dataDir, "version", info.Version, "commit", info.Commit, "go", info.Go)
 	for _, w := range warnings {
 		log.Warn(w)
 	}
-	if s.Insecure && !s.Auth {
+	switch {
+	case s.SuggestsAuthOff():
+		log.Info(msgLoginsOn)
+	case s.OpenToLocalhost():
+		log.Info(msgLoginsOff)
+	case !s.Auth:
 		log.Warn("authentication disabled by --insecure: anyone who can reach http-addr can read and change all configurations", "http-addr", s.HTTPAddr)
 	}
 	serve := func(ctx context.Context) error { return env.Serve(ctx, s, log, level) }

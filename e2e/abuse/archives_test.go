@@ -134,7 +134,7 @@ func TestImportRejectsMalformedArchives(t *testing.T) {
 	// complete, malformed or aborted.
 	const boundary = "bound"
 	part := "--" + boundary + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"f.zip\"\r\n\r\nPK\x03\x04" + strings.Repeat("x", 24<<20)
-	head := "POST /nacos/v3/admin/cs/config/import HTTP/1.1\r\nHost: h\r\nContent-Type: multipart/form-data; boundary=" + boundary + "\r\nContent-Length: %d\r\n\r\n"
+	head := "POST /nacos/v3/admin/cs/config/import HTTP/1.1\r\nHost: localhost\r\nContent-Type: multipart/form-data; boundary=" + boundary + "\r\nContent-Length: %d\r\n\r\n"
 	if status, body := a.importZIP("v3", []byte("PK\x03\x04"+strings.Repeat("x", 24<<20))); status != 200 || !strings.Contains(body, `"code":1000`) {
 		t.Errorf("a large file that is no ZIP: %d %.300q", status, body)
 	}

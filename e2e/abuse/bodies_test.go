@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/internal/testutil/await"
 )
 
-const publishHead = "POST /nacos/v1/cs/configs HTTP/1.1\r\nHost: h\r\nContent-Type: application/x-www-form-urlencoded\r\n"
+const publishHead = "POST /nacos/v1/cs/configs HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-www-form-urlencoded\r\n"
 
 func TestTruncatedBodyWritesNothing(t *testing.T) {
 	a := startTarget(t, 900<<20)
@@ -28,7 +28,7 @@ func TestTruncatedBodyWritesNothing(t *testing.T) {
 		"in chunks, between":      publishHead + "Transfer-Encoding: chunked\r\n\r\n2b\r\n" + form + "\r\n",
 		"in chunks, within one":   publishHead + "Transfer-Encoding: chunked\r\n\r\n800\r\n" + form,
 		"in chunks, without end":  publishHead + "Transfer-Encoding: chunked\r\n\r\n2b\r\n" + form + "\r\n0\r\n",
-		"with attributes in head": "POST /nacos/v1/cs/configs?dataId=half&group=DEFAULT_GROUP&content=abc HTTP/1.1\r\nHost: h\r\nContent-Length: 10\r\n\r\nabc",
+		"with attributes in head": "POST /nacos/v1/cs/configs?dataId=half&group=DEFAULT_GROUP&content=abc HTTP/1.1\r\nHost: localhost\r\nContent-Length: 10\r\n\r\nabc",
 		"v3":                      strings.Replace(publishHead, "v1/cs/configs", "v3/admin/cs/config", 1) + "Content-Length: 900\r\n\r\ndataId=half&groupName=DEFAULT_GROUP&content=abc",
 	}
 	for name, text := range kinds {

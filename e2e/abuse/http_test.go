@@ -62,7 +62,7 @@ func TestPipelinedRequestsAreAnsweredInOrder(t *testing.T) {
 	var b strings.Builder
 	for i := range count {
 		form := fmt.Sprintf("dataId=pipe&group=DEFAULT_GROUP&content=%d", i)
-		fmt.Fprintf(&b, "%sContent-Length: %d\r\n\r\n%sGET /nacos/v1/cs/configs?dataId=pipe&group=DEFAULT_GROUP HTTP/1.1\r\nHost: h\r\n\r\n", publishHead, len(form), form)
+		fmt.Fprintf(&b, "%sContent-Length: %d\r\n\r\n%sGET /nacos/v1/cs/configs?dataId=pipe&group=DEFAULT_GROUP HTTP/1.1\r\nHost: localhost\r\n\r\n", publishHead, len(form), form)
 	}
 	c := a.dial()
 	go func() { _, _ = io.WriteString(c, b.String()) }()

@@ -95,7 +95,7 @@ func TestLongPollRejectsTooManyKeysAndInvalidInput(t *testing.T) {
 func TestDisconnectedLongPollsAreRemoved(t *testing.T) {
 	a := startTarget(t, 600<<20)
 	const clients = 2000
-	head := "POST /nacos/v1/cs/configs/listener HTTP/1.1\r\nHost: h\r\nLong-Pulling-Timeout: " + pollTimeout + "\r\nContent-Type: application/x-www-form-urlencoded\r\n"
+	head := "POST /nacos/v1/cs/configs/listener HTTP/1.1\r\nHost: localhost\r\nLong-Pulling-Timeout: " + pollTimeout + "\r\nContent-Type: application/x-www-form-urlencoded\r\n"
 	body := url.Values{"Listening-Configs": {listening(3, "")}}.Encode()
 	request := fmt.Sprintf("%sContent-Length: %d\r\n\r\n%s", head, len(body), body)
 	for _, patient := range []bool{true, false} {
@@ -133,7 +133,7 @@ func TestLongPollClientsThatNeverReadUseBoundedMemory(t *testing.T) {
 	const keys = 600
 	longNames := strings.ReplaceAll(listening(keys, "differs"), "poll-", strings.Repeat("p", 240))
 	body := url.Values{"Listening-Configs": {longNames}}.Encode()
-	request := fmt.Sprintf("POST /nacos/v1/cs/configs/listener HTTP/1.1\r\nHost: h\r\nLong-Pulling-Timeout: "+pollTimeout+"\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
+	request := fmt.Sprintf("POST /nacos/v1/cs/configs/listener HTTP/1.1\r\nHost: localhost\r\nLong-Pulling-Timeout: "+pollTimeout+"\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
 	var group sync.WaitGroup
 	stuck := make(chan struct{}, 60)
 	for range 60 {

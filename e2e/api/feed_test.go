@@ -344,7 +344,7 @@ func TestStuckFeedReaderDoesNotBlockShutdown(t *testing.T) {
 	}
 	defer c.Close()
 	_ = c.(*net.TCPConn).SetReadBuffer(4 << 10)
-	if _, err := io.WriteString(c, "GET /nacre/v1/feed HTTP/1.1\r\nHost: x\r\n\r\n"); err != nil {
+	if _, err := io.WriteString(c, "GET /nacre/v1/feed HTTP/1.1\r\nHost: localhost\r\n\r\n"); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := c.Read(make([]byte, 16)); err != nil {

@@ -8,7 +8,7 @@ import { configPath, expect, keysBound, Server, testOn, type Watch, within } fro
 import { Polls } from "./listeners.ts";
 import { password, user } from "./server.ts";
 
-const server = new Server({ "trusted-proxies": "127.0.0.1", auth: "off" });
+const server = new Server({ "trusted-proxies": "127.0.0.1" });
 const test = testOn(server);
 const secret = "tr0ub4dor-and-3";
 const content = (max: number, db: string) => `spring:\n  datasource:\n    url: ${db}\n    password: ${secret}\npool:\n  max: ${max}\n`;

@@ -2,7 +2,7 @@
 import { Polls } from "./listeners.ts";
 import { accessible, configPath, expect, hard, keysBound, Server, testOn } from "./fixture.ts";
 
-const server = new Server({ "trusted-proxies": "127.0.0.1", auth: "off" });
+const server = new Server({ "trusted-proxies": "127.0.0.1" });
 const test = testOn(server);
 const publish = (page: import("@playwright/test").Page) => page.getByRole("button", { name: /^(Publish to|Start canary in) / });
 

@@ -65,7 +65,7 @@ func TestSIGHUPReloads(t *testing.T) {
 	dir := t.TempDir()
 	pair := securetest.Files(t, 24*time.Hour)
 	command := exec.CommandContext(t.Context(), binary, "serve", "--http-addr", "127.0.0.1:0", "--log-format", "json", "--data-dir", dir,
-		"--tls-cert-file", pair.Cert, "--tls-key-file", pair.Key)
+		"--auth", "off", "--tls-cert-file", pair.Cert, "--tls-key-file", pair.Key)
 	log, err := command.StderrPipe()
 	if err != nil {
 		t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -131,11 +132,15 @@ func (r *replay) row(w *row) {
 	})
 }
 
+// loginAdvice matches what Nacre adds to Nacos' message for a request without a login.
+var loginAdvice = regexp.MustCompile(`(password is right!\.) Login required: [^"]+`)
+
 // compare checks a response against the row's exception if it has one, and otherwise against the recording
 // with the documented differences applied.
 func (r *replay) compare(t *testing.T, w *row, got answer) {
 	t.Helper()
 	m := &matcher{captured: r.captured, anyOrder: anyOrder(w)}
+	got.body = loginAdvice.ReplaceAll(got.body, []byte("$1"))
 	x := exceptionFor(w)
 	if x == nil && w.Fault != "" {
 		t.Fatalf("this row records a fault of Nacos (%s) and has no exception that says what is right", w.Fault)

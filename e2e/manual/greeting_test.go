@@ -17,7 +17,7 @@ import (
 	"github.com/nacre-server/nacre/internal/testutil/porttest"
 )
 
-var tutorialGreeting = regexp.MustCompile("(?s)nacre serve\n```\n```text\n(.*?)```")
+var tutorialGreeting = regexp.MustCompile("(?s)nacre serve --auth off\n```\n```text\n(.*?)```")
 
 func TestServerGreetsInATerminal(t *testing.T) {
 	t.Parallel()
@@ -26,7 +26,7 @@ func TestServerGreetsInATerminal(t *testing.T) {
 		t.Fatal(err)
 	}
 	address := fmt.Sprint("127.0.0.1:", port)
-	server := exec.CommandContext(t.Context(), binary, "serve", "--http-addr", address)
+	server := exec.CommandContext(t.Context(), binary, "serve", "--auth", "off", "--http-addr", address)
 	server.Dir = t.TempDir()
 	terminal, err := pty.Start(server)
 	if err != nil {

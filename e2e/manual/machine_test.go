@@ -92,7 +92,7 @@ func newMachine(t *testing.T) *machine {
 	})
 	m.write("/journal", "")
 	m.write("/etc/nacre/nacre.yml", "")
-	m.set("data-dir: /var/lib/nacre\naccess-log: off\nprobe-networks: 127.0.0.0/8\nhttp-addr: " + m.address)
+	m.set("data-dir: /var/lib/nacre\nauth: off\naccess-log: off\nprobe-networks: 127.0.0.0/8\nhttp-addr: " + m.address)
 	curl, err := exec.LookPath("curl")
 	if err != nil {
 		t.Skip("curl is not installed")

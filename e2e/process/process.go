@@ -52,7 +52,8 @@ type Config struct {
 	Dir string
 	// HTTP and GRPC are the addresses to listen on. If both are empty, the process gets free loopback ports.
 	HTTP, GRPC string
-	// Args are appended to the default arguments. Env is added to the test's environment.
+	// Args are appended to the default arguments. Env is added to the test's environment. Logins are off unless
+	// one of them sets auth.
 	Args, Env []string
 	// Files limits the open files of the process, unless it is 0.
 	Files int
@@ -129,7 +130,7 @@ func try(c Config) (*Process, error) {
 		p.cmd = exec.Command("sh", append([]string{"-c", script}, p.cmd.Args...)...)
 	}
 	// Tests register made-up addresses. Only those on the loopback interface may get health checks.
-	p.cmd.Env = append(append(os.Environ(), "NACRE_PROBE_NETWORKS=127.0.0.0/8"), c.Env...)
+	p.cmd.Env = append(append(os.Environ(), "NACRE_PROBE_NETWORKS=127.0.0.0/8", "NACRE_AUTH=off"), c.Env...)
 	p.cmd.Stdout, p.cmd.Stderr = p.log, p.log
 	if err := p.cmd.Start(); err != nil {
 		return nil, err

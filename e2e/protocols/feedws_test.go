@@ -142,7 +142,7 @@ func TestServerValidatesHandshake(t *testing.T) {
 		"an old version":    "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 8\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n",
 		"no upgrade at all": "",
 	} {
-		if line := rawStatusLine(t, host, "GET "+feedws.Path+" HTTP/1.1\r\nHost: x\r\n"+header+"\r\n"); !strings.HasPrefix(line, "HTTP/1.1 4") {
+		if line := rawStatusLine(t, host, "GET "+feedws.Path+" HTTP/1.1\r\nHost: localhost\r\n"+header+"\r\n"); !strings.HasPrefix(line, "HTTP/1.1 4") {
 			t.Errorf("%s: %q", name, line)
 		}
 	}

@@ -48,7 +48,7 @@ func TestStoppingNodeListsItsInstances(t *testing.T) {
 	}
 	// The second request on each connection lacks its last line. There are several, because nothing shows when the node
 	// has finished with the client.
-	const unfinished = "GET " + instancesPath + " HTTP/1.1\r\nHost: nacre\r\n"
+	const unfinished = "GET " + instancesPath + " HTTP/1.1\r\nHost: localhost\r\n"
 	conns := make(map[net.Conn]*bufio.Reader)
 	for range 20 {
 		conn, err := net.Dial("tcp", strings.TrimPrefix(p.URL, "http://"))

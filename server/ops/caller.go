@@ -57,8 +57,8 @@ type Origin struct {
 	// App is the application that the client names, "" for none. SDK means that the client is an SDK.
 	App string
 	SDK bool
-	// Forwarded means that a proxy forwarded the request, which is then treated as if authentication were on.
-	Forwarded bool
+	// OtherHost means that "auth: off" doesn't cover the request's host name, so it is treated as if authentication were on.
+	OtherHost bool
 	// OptionalLogin means that the request would have been served without its login. The user then has the rights of an
 	// anonymous caller in addition to their own.
 	OptionalLogin bool
@@ -96,7 +96,7 @@ func (o *Ops) CallerOf(u *auth.User, from Origin) Caller {
 }
 
 // isOpen reports whether the request needs no login.
-func (c Caller) isOpen() bool { return !c.d.Auth && !c.from.Forwarded }
+func (c Caller) isOpen() bool { return !c.d.Auth && !c.from.OtherHost }
 
 // hasOpenRights reports whether the caller may do all that needs no login while authentication is off.
 func (c Caller) hasOpenRights() bool {
@@ -111,7 +111,7 @@ func (c Caller) Lasting() Caller {
 	c.arrived = time.Time{}
 	c.from = Origin{
 		IP: c.from.IP, Peer: c.from.Peer, Via: c.from.Via, Session: c.from.Session,
-		Forwarded: c.from.Forwarded, OptionalLogin: c.from.OptionalLogin, Operator: strings.Clone(c.from.Operator),
+		OtherHost: c.from.OtherHost, OptionalLogin: c.from.OptionalLogin, Operator: strings.Clone(c.from.Operator),
 	}
 	return c
 }

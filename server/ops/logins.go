@@ -37,6 +37,7 @@ type identifier interface {
 	Identify(ctx context.Context, c auth.Credentials) (*auth.User, error)
 	CatchUp(ctx context.Context, m auth.Miss) error
 	Current(u *auth.User) *auth.User
+	ExplainRefusal(err error, otherHost bool) error
 	RecordRejection(ctx context.Context, a auth.Attempt, err error) error
 }
 

@@ -8,7 +8,6 @@ package authz
 import (
 	"cmp"
 	"encoding/base64"
-	"errors"
 	"strings"
 
 	"github.com/gofiber/fiber/v2"
@@ -22,6 +21,7 @@ import (
 	"github.com/nacre-server/nacre/web/api/apierror"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page/cookie"
+	"github.com/nacre-server/nacre/web/localhost"
 	"github.com/nacre-server/nacre/web/mount"
 )
 
@@ -45,7 +45,8 @@ type Config struct {
 type Guard struct{ Config }
 
 // Add installs the guard in front of all routes that are added to r later. If authentication is off, it requires a
-// login only for forwarded requests and the APIs for users, permissions, API tokens, approvals and the audit log.
+// login only for other host names (see package localhost), and for the APIs for users, permissions, API tokens, approvals
+// and the audit log.
 func Add(r fiber.Router, on bool, cfg Config) {
 	g := &Guard{cfg}
 	if !on {
@@ -126,7 +127,7 @@ func (g *Guard) admit(c *fiber.Ctx) error {
 	if who == ops.ForEveryone {
 		return nil
 	}
-	if reads(c) && mount.IsRegistry(c.Path()) && !g.hasCredentials(c, p) {
+	if reads(c) && mount.IsRegistry(c.Path()) && !localhost.IsOtherHost(c) && !g.hasCredentials(c, p) {
 		nacos.SetLogin(c, &nacos.Login{Missing: true})
 		return nil
 	}
@@ -229,7 +230,7 @@ func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (*nacos.Login, error) {
 			return nil, err
 		}
 	}
-	said.Token = cmp.Or(said.Token, bearer)
+	said.Token, said.OtherHost = cmp.Or(said.Token, bearer), localhost.IsOtherHost(c) && !mount.IsConsole(c.Context())
 	if g.HidesClient != nil && isForApplications(c) {
 		said.AllowNetwork, said.FromProxy = true, g.HidesClient(c)
 	}
@@ -237,7 +238,7 @@ func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (*nacos.Login, error) {
 	if strings.HasPrefix(c.Path(), "/nacos/") {
 		namespace := cmp.Or(either(c, p, "tenant"), either(c, p, "namespaceId"))
 		reason := err
-		if errors.Is(err, auth.ErrNoLogin) && nacos.CannotLogIn(c) {
+		if auth.IsNoLogin(err) && nacos.CannotLogIn(c) {
 			reason = errLoginUnsupported
 		}
 		g.Ops.Clients.NoteLogin(nacos.ClientOf(c, said.IP, said.Name), namespace, reason)

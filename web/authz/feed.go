@@ -9,16 +9,16 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page/cookie"
-	"github.com/nacre-server/nacre/web/forwarded"
+	"github.com/nacre-server/nacre/web/localhost"
 	"github.com/nacre-server/nacre/web/mount"
 )
 
 // AddToFeed authenticates the readers of a feed that Add doesn't guard, by session or token. Requests without either
-// pass as anonymous, except at the console's own address.
+// pass as anonymous, except at the console's own address, or for another host name.
 func AddToFeed(r fiber.Router, path string, cfg Config) {
 	g := &Guard{cfg}
 	r.Get(path, func(c *fiber.Ctx) (err error) {
-		if forwarded.NeedsLogin(c) && nacos.LoginOf(c).User != nil {
+		if localhost.IsOtherHost(c) && nacos.LoginOf(c).User != nil {
 			return c.Next()
 		}
 		login := &nacos.Login{}
@@ -29,6 +29,8 @@ func AddToFeed(r fiber.Router, path string, cfg Config) {
 			login.User, err = g.Ops.Logins.AccessTokens.Check(c.UserContext(), token, auth.Miss{IP: g.ClientIP(c)})
 		} else if outOfDate != nil {
 			err = outOfDate
+		} else if localhost.IsOtherHost(c) && !mount.IsConsole(c.Context()) {
+			err = auth.ErrOtherHost
 		} else if cookie.Session(c) != "" || mount.IsConsole(c.Context()) {
 			err = fault.New(fault.Denied, "sign in to see the live feed").WithCode(auth.CodeMayNot)
 		} else {

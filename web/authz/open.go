@@ -6,25 +6,16 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/apitypes"
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/forwarded"
+	"github.com/nacre-server/nacre/web/localhost"
 )
 
-// These warnings are for clients that send credentials while authentication is off. Don't change their first five words:
-// the command lines of earlier releases recognize them by these.
-const (
-	limitsIgnored = "this server requires no login, so it ignores your login's limits when you read or publish; " +
-		"to enforce permissions, start the server with --auth on"
-	loginIgnored = "this server requires no login, so it ignores your login, which it could not accept: "
-)
-
-// serveOpen handles a request while authentication is off. A request that came through a proxy may still need a login.
-// Otherwise, valid credentials add the rights of their user to those that everybody has, and others cause a warning.
+// serveOpen handles a request while authentication is off. A request for another host name may still need a login.
+// Otherwise, valid credentials add the rights of their user to those that everybody has, and others are ignored.
 func (g *Guard) serveOpen(c *fiber.Ctx) error {
-	if forwarded.NeedsLogin(c) {
+	if localhost.IsOtherHost(c) {
 		return g.serve(c)
 	}
 	if !mayUseLogin(c) {
@@ -35,15 +26,8 @@ func (g *Guard) serveOpen(c *fiber.Ctx) error {
 		setLogin(c, &nacos.Login{User: u, Optional: true})
 	}
 	err := c.Next()
-	login, status := nacos.LoginOf(c), c.Response().StatusCode()
-	isServed := status == fiber.StatusOK
-	switch {
-	case login.User != nil && !login.Optional: // the route has required a login
-	case rejection != nil && (isServed || status == fiber.StatusForbidden):
+	if rejection != nil && c.Response().StatusCode() == fiber.StatusForbidden && nacos.LoginOf(c).User == nil {
 		c.Set(apitypes.HeaderLogin, apitypes.LoginIgnored)
-		nacos.Exchange{Ctx: c}.Warn(loginIgnored + fault.TextOf(rejection))
-	case login.Optional && isServed && !g.Ops.CallerOf(u, ops.Origin{}).IsAdmin():
-		nacos.Exchange{Ctx: c}.Warn(limitsIgnored)
 	}
 	return err
 }

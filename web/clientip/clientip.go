@@ -6,6 +6,7 @@
 package clientip
 
 import (
+	"bytes"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -65,6 +66,23 @@ func (p Proxies) Singles() Proxies {
 // Via reports whether a request comes from a trusted proxy.
 func (p Proxies) Via(ctx *fasthttp.RequestCtx) bool {
 	return len(p.nets) > 0 && p.Trusts(peerOf(ctx))
+}
+
+// proxyHeaders are the request headers that proxies add. They are spelled as fasthttp normalizes them.
+var proxyHeaders = []string{"X-Forwarded-For", "X-Real-Ip", "Forwarded", "X-Forwarded-Host", "Via"}
+
+// HasProxyHeaders reports whether a request has a header that proxies add, such as X-Forwarded-For or Via. A proxy may add
+// none, so this is only a reason to distrust the peer's address, and never one to trust it.
+func HasProxyHeaders(c *fiber.Ctx) bool {
+	h := &c.Request().Header
+	has := func(name string) bool { return len(h.PeekCanonical([]byte(name))) > 0 }
+	conn, isOwn := httpconn.Of(c.Context())
+	// The server itself adds X-Forwarded-Proto to requests over TLS.
+	if slices.ContainsFunc(proxyHeaders, has) || has(fiber.HeaderXForwardedProto) && (!isOwn || !conn.Secure()) {
+		return true
+	}
+	// With HTTP/1.0, a bare proxy_pass of nginx adds only this redundant header.
+	return !h.IsHTTP11() && bytes.Contains(h.RawHeaders(), []byte("Connection: close"))
 }
 
 func peerOf(ctx *fasthttp.RequestCtx) string {

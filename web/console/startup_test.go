@@ -44,6 +44,7 @@ func TestAddNodeCommandsKeepServerSettings(t *testing.T) {
 	files := securetest.Files(t, 365*24*time.Hour)
 	s := newSite(t, servertest.With(func(s *settings.Settings) {
 		loaded, _, err := settings.Load(settings.Input{Environ: []string{"NACRE_CLUSTER_KEY=" + key}, Flags: map[string]string{
+			"auth":      "off",
 			"http-addr": "127.0.0.1:0", "grpc-addr": "127.0.0.1:0", "dns-addr": "127.0.0.1:0", "tls-cert-file": files.Cert, "tls-key-file": files.Key, "tls-only": "on", "data-dir": t.TempDir(),
 		}})
 		if err != nil {

@@ -139,8 +139,7 @@ func (c *Client) PathHint() string {
 // loginHint returns a line with advice when the server rejected the login (401) or the request (403).
 func (c *Client) loginHint(resp *http.Response, code fault.Code) string {
 	if resp.Header.Get(apitypes.HeaderLogin) == apitypes.LoginIgnored {
-		c.printWarnings(resp)
-		return ""
+		return "\nThe server did not accept your login, so the command had only the rights that need none."
 	}
 	status := resp.StatusCode
 	if code == fault.CodeTokenExpired { // a request for a ticket carries its login in the body, and gets 403

@@ -15,7 +15,7 @@ archive() {
 }
 
 PATH=$PATH:/usr/sbin ip link set lo up
-"$nacre" serve --data-dir "$work/data" >"$work/nacre.log" 2>&1 &
+"$nacre" serve --auth off --data-dir "$work/data" >"$work/nacre.log" 2>&1 &
 request 'http://127.0.0.1:8848/nacos/v1/cs/configs?group=DEFAULT_GROUP&dataId=orders.yml' --data-urlencode "content@$out/shop.yml"
 archive spring /order
 archive provider /calls

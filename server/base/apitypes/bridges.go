@@ -22,9 +22,9 @@ type Bridges struct {
 
 // Access describes whether applications on other machines can reach a node, and which of them need a login.
 type Access struct {
-	LocalHTTP  bool     `json:"localHttp" doc:"HTTP is served only on a loopback address, and no proxy is known"`
+	LocalHTTP  bool     `json:"localHttp" doc:"HTTP is served only on a loopback address, and trusted-proxies is empty"`
 	LocalGRPC  bool     `json:"localGrpc" doc:"the same for gRPC"`
-	ProxyLogin bool     `json:"proxyLogin" doc:"a proxy forwards requests, and only these need a login"`
+	ProxyLogin bool     `json:"proxyLogin" doc:"auth is off, but requests for the host name of a trusted proxy need a login"`
 	Networks   []string `json:"networks,omitempty" optional:"true" doc:"networks whose applications need no login; only for administrators"`
 }
 

@@ -19,7 +19,7 @@ type ErrorBody struct {
 	Advice  []advice.Command `json:"advice,omitempty" doc:"commands that the message suggests"`
 }
 
-// HeaderLogin has the value LoginIgnored if a server without application logins has not applied the login of a request.
+// HeaderLogin has the value LoginIgnored if a server without application logins refuses a request whose login was invalid.
 const (
 	HeaderLogin  = "Nacre-Login"
 	LoginIgnored = "ignored"

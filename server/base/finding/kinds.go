@@ -213,18 +213,6 @@ var (
 		},
 		ZH: Text{"任何能访问 {1} 的人都无需登录即可读取和修改全部数据。", "请为应用创建用户，然后将 auth 设为 on。"},
 	}
-	KnownKey = Kind{
-		ID: "known-key", Check: CheckAccess, Severity: Warning,
-		EN: Text{
-			"The cluster key is an example of Nacos that everybody knows. It signs logins, so anyone can read and change everything.",
-			"Create a key with `nacre cluster new-key`, and put it where the example is: in NACOS_AUTH_TOKEN, NACRE_CLUSTER_KEY or a file. " +
-				"Restart all nodes together. Applications must then log in again.",
-		},
-		ZH: Text{
-			"集群密钥是众所周知的 Nacos 示例值。它用于签发登录凭证，因此任何人都能读取和修改全部数据。",
-			"请用 `nacre cluster new-key` 生成密钥，替换 NACOS_AUTH_TOKEN、NACRE_CLUSTER_KEY 或文件中的示例值，然后同时重启所有节点。之后应用需要重新登录。",
-		},
-	}
 	KnownPassword = Kind{
 		ID: "known-password", Check: CheckAccess, Severity: Warning,
 		EN: Text{
@@ -232,22 +220,6 @@ var (
 			"Give your applications a user of their own, then change this password in the console.",
 		},
 		ZH: Text{"用户 nacos 仍在使用众所周知的 Nacos 默认密码。", "请先为应用创建单独的用户，然后在控制台中修改此密码。"},
-	}
-	OpenProxy = Kind{
-		ID: "open-proxy", Check: CheckAccess, Severity: Warning,
-		EN: Text{
-			"Anyone who can reach the proxy in front of this server can read and change everything without a login.",
-			"Create a user for your applications, then set auth to on.",
-		},
-		ZH: Text{"任何能访问本服务器前置代理的人都无需登录即可读取和修改全部数据。", "请为应用创建用户，然后将 auth 设为 on。"},
-	}
-	UnlistedProxy = Kind{
-		ID: "unlisted-proxy", Check: CheckAccess, Severity: Warning,
-		EN: Text{
-			"A proxy forwards HTTP requests, which need a login. If it also forwards the gRPC port, that is open without a login.",
-			"Set auth to on, and list the proxy in trusted-proxies.",
-		},
-		ZH: Text{"有代理在转发 HTTP 请求，这些请求需要登录。如果它也转发 gRPC 端口，则该端口无需登录即可访问。", "请将 auth 设为 on，并把代理加入 trusted-proxies。"},
 	}
 	SecretKeysReplaced = Kind{
 		ID: "secret-keys-replaced", Check: CheckSecrets, Severity: Warning, Quiet: true,

@@ -1,30 +1,11 @@
 package settings
 
-import (
-	"net"
-	"net/url"
-	"strings"
-)
+import "net"
 
-// defaultAuth turns logins on if other machines can reach the server, unless a setting decides.
+// defaultAuth lets insecure turn logins off, unless the setting auth decides.
 func (s *Settings) defaultAuth() {
-	if _, said := s.from["auth"]; said || s.Insecure {
-		return
-	}
-	if s.PublicAddr() != "" {
-		s.Auth = true
-		s.from["auth"] = "default for non-loopback addresses"
-		return
-	}
-	if len(s.NetworkUsers) > 0 {
-		s.Auth = true
-		s.from["auth"] = "default with network-users"
-		return
-	}
-	s.AuthByProxy = true
-	if s.NamesProxy() { // all requests, because forwarded gRPC connections look like local ones
-		s.Auth = true
-		s.from["auth"] = "default behind a proxy, except for data folders that earlier versions ran without it"
+	if _, said := s.from["auth"]; !said && s.Insecure {
+		s.Auth, s.from["auth"] = false, "default with insecure"
 	}
 }
 
@@ -38,14 +19,12 @@ func (s Settings) PublicAddr() string {
 	return ""
 }
 
-// NamesProxy reports whether the settings of a server on loopback addresses show that a proxy forwards requests to it.
-func (s Settings) NamesProxy() bool {
-	if len(s.TrustedProxies) > 0 {
-		return true
-	}
-	u, err := url.Parse(strings.ToLower(s.ConsoleURL))
-	if err != nil || u.Host == "" || s.ConsoleAddr != "" {
-		return false
-	}
-	return !loopback(u.Hostname()) && !strings.HasSuffix(u.Hostname(), ".localhost")
+// OpenToLocalhost reports whether only HTTP requests for this machine's own host names are served without a login.
+func (s Settings) OpenToLocalhost() bool { return !s.Auth && !s.Insecure }
+
+// SuggestsAuthOff reports whether messages should mention "auth: off": logins are required only by default, and no
+// setting expects clients on other machines.
+func (s Settings) SuggestsAuthOff() bool {
+	_, said := s.from["auth"]
+	return s.Auth && !said && s.PublicAddr() == "" && len(s.NetworkUsers)+len(s.TrustedProxies) == 0
 }

@@ -350,16 +350,15 @@ func (n *nacosEnv) readLogin() {
 		if n.mode() == ModeCluster && n.values["insecure"] == "" && n.own("insecure") == "" {
 			n.fail(variable, "", "must have the same secret on all nodes, which use it as their cluster key"+create)
 		}
-	case n.origins[variable] != "" && n.mode() != ModeCluster: // files often have an example key, and a single server has its own
+	case n.mode() != ModeCluster && (n.origins[variable] != "" || isKnownNacosKey(token)): // a single server has its own key
+	case isKnownNacosKey(token):
+		n.fail(variable, masked, "is "+exampleKey)
 	case len(token) < minKey && n.mode() != ModeCluster:
 		n.note("no effect of %s: it has fewer than %d characters, and a single server creates its own key", variable, minKey)
 	case len(token) < minKey:
 		n.fail(variable, masked, "must have at least %d characters"+create, minKey)
 	default:
 		n.set("cluster-key", token, variable)
-	}
-	if isKnownNacosKey(n.values["cluster-key"]) {
-		n.note("%s is an example value that everybody knows: whoever reaches the ports can read and change everything"+create, n.nameOf("NACOS_AUTH_TOKEN"))
 	}
 }
 

@@ -23,8 +23,9 @@ func isKnownNacosKey(text string) bool {
 	})
 }
 
-// IsKnownKey reports whether a cluster key is one of Nacos' examples.
-func IsKnownKey(key []byte) bool { return isKnownNacosKey(string(key)) }
+// exampleKey describes one of the knownNacosKeys when a cluster refuses it.
+const exampleKey = "an example key of Nacos, with which anyone can log in and join the cluster; " +
+	"create a key with `nacre cluster new-key`, set it on all nodes, and restart them together"
 
 // decodeNacosKey decodes a Base64 key as Nacos does: it ignores missing padding and a trailing character that
 // doesn't complete a byte.

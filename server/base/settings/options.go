@@ -31,7 +31,7 @@ var options = []option{
 		func(s *Settings) *string { return &s.BackupDir }),
 	duration("backup-interval", "1h0m0s", "Time between scheduled backups.",
 		func(s *Settings) *time.Duration { return &s.BackupInterval }),
-	text("http-addr", "HOST:PORT", "127.0.0.1:8848", "Listen address for HTTP and the console. Applications must log in unless it is a loopback address, see auth.",
+	text("http-addr", "HOST:PORT", "127.0.0.1:8848", "Listen address for HTTP and the console.",
 		func(s *Settings) *string { return &s.HTTPAddr }),
 	text("grpc-addr", "HOST:PORT", "", "Listen address for gRPC clients. Default: host of http-addr, port + 1000, as SDKs expect.",
 		func(s *Settings) *string { return &s.GRPCAddr }),
@@ -84,9 +84,10 @@ var options = []option{
 		func(s *Settings) *string { return &s.PathPrefix }),
 	path("context-path", "/nacos", "Context path configured in clients (Nacos: nacos.server.contextPath), / for none. /nacos always works, too.",
 		func(s *Settings) *string { return &s.ContextPath }),
-	boolean("auth", "off", "Require applications to log in. Enabled automatically if http-addr or grpc-addr is not a loopback address, and behind a proxy, unless insecure is on.",
+	boolean("auth", "on", "Require applications to log in. Off is for this machine: it needs loopback addresses, "+
+		"and HTTP requests without a login must be for localhost or a loopback address.",
 		func(s *Settings) *bool { return &s.Auth }),
-	list("network-users", "NETWORK=USER,…", "Let applications in these networks act as a user if they send no login, such as 10.1.0.0/16=legacy. The user must not be an administrator. Turns on auth.",
+	list("network-users", "NETWORK=USER,…", "Let applications in these networks act as a user if they send no login, such as 10.1.0.0/16=legacy. The user must not be an administrator. Requires auth.",
 		func(s *Settings) *[]string { return &s.NetworkUsers }),
 	text("two-factor", "off|admins|all", "off", "Require two-factor login to the console for administrators or for all users with a password. Administrators can also require it in the console.",
 		func(s *Settings) *string { return &s.TwoFactor }),
@@ -144,7 +145,8 @@ var options = []option{
 		func(s *Settings) *string { return &s.SMTPUsername }),
 	secret(text("smtp-password", "PASSWORD", "", "Password for the SMTP server.",
 		func(s *Settings) *string { return &s.SMTPPassword })),
-	bare(boolean("insecure", "off", "Disable authentication on non-loopback addresses and allow nodes to join without a key. Anyone who can reach the server can read and change everything.",
+	bare(boolean("insecure", "off", "Turn auth off for all addresses and host names, and allow nodes to join without a key. "+
+		"Anyone who can reach the server can read and change everything.",
 		func(s *Settings) *bool { return &s.Insecure })),
 
 	text("log-format", "text|json", "text", "Log format (standard error).",

@@ -116,9 +116,6 @@ type Settings struct {
 	ContextPath string
 	// Auth reports whether clients must log in.
 	Auth bool
-	// AuthByProxy means that neither a setting nor a listen address decides about logins, so they are required only behind
-	// a proxy. Only Load sets it.
-	AuthByProxy bool
 	// TwoFactor says which users must use two-factor login in the console: off, admins or all.
 	TwoFactor string
 	// OIDCIssuer is the URL of an OpenID Connect provider for single sign-on to the console, "" for none.
@@ -313,6 +310,8 @@ func (s Settings) beside(set string, httpPort, offset int) string {
 }
 
 // Key returns the cluster key without surrounding white space, or nil if none is set.
+//
+// An example key of Nacos is never returned: a single server then uses its own key, and a cluster gets an error.
 func (s Settings) Key() ([]byte, error) {
 	text := s.ClusterKey
 	if s.ClusterKeyFile != "" {
@@ -326,6 +325,12 @@ func (s Settings) Key() ([]byte, error) {
 	switch {
 	case len(key) == 0 && s.ClusterKeyFile == "":
 		return nil, nil
+	case isKnownNacosKey(string(key)) && s.Mode != ModeCluster:
+		return nil, nil
+	case isKnownNacosKey(string(key)) && s.ClusterKeyFile != "":
+		return nil, s.sourced(wrong("cluster-key-file", s.ClusterKeyFile, "contains "+exampleKey))
+	case isKnownNacosKey(string(key)):
+		return nil, wrong(keyEnv, masked, "is "+exampleKey)
 	case len(key) < minKey && s.ClusterKeyFile != "":
 		return nil, s.sourced(wrong("cluster-key-file", s.ClusterKeyFile, "must contain a key of at least %d characters; create one with `nacre cluster new-key`", minKey))
 	case len(key) < minKey:

@@ -28,6 +28,7 @@ func TestDefaultsAreValidAndShown(t *testing.T) {
 		MaxInstances: 1000000, MaxInstancesPerService: 100000, MaxServices: 200000, MaxServicesPerClient: 10000, MaxSubscriptions: 5000000, MaxSubscriptionsPerClient: 10000, MaxMetadata: 65536,
 		APICompatClient: true, APICompatAdmin: true, APICompatConsole: true, ContextPath: "/nacos", HTTPIdleTimeout: 15 * time.Minute,
 		LongPollMaxWaiting: 100000, GRPCMaxMessage: 10 << 20, GRPCMaxConnections: 200000, ImportMaxZip: 32 << 20, ImportMaxUnpacked: 256 << 20,
+		Auth:          true,
 		RebalanceSkew: 50, HealthRequests: true, InstanceHold: 5 * time.Minute, ConsoleSessionIdle: 12 * time.Hour, DrainTimeout: 10 * time.Second,
 	}
 	if diff := cmp.Diff(want, s, cmpopts.IgnoreUnexported(Settings{})); diff != "" {

@@ -227,7 +227,8 @@ func (s Settings) checkAddr(name, addr, example string, guarded bool, why string
 		return wrong(name, addr, "%s, with a port up to 65535", must)
 	}
 	if !s.Insecure && !guarded && !loopback(host) {
-		return wrong(name, addr, "%s; use a loopback address such as 127.0.0.1:%s, or set --insecure to accept the risk", why, port)
+		return wrong(name, addr, "%s; set auth to on, use a loopback address such as 127.0.0.1:%s, or set --insecure to accept the risk",
+			why, port)
 	}
 	return nil
 }

@@ -19,14 +19,13 @@ type Credentials struct {
 	// that IP is the address of a proxy. A request with FromProxy is never admitted by its address, because the real
 	// client is unknown.
 	AllowNetwork, FromProxy bool
+	// OtherHost means that the request needs a login only because "auth: off" doesn't cover its host name.
+	OtherHost bool
 }
 
 // PlaceholderToken is the token that a login with wrong credentials gets while authentication is off, as in Nacos. It
 // lets an SDK start even if it is configured with a user that the server doesn't know.
 const PlaceholderToken = "AUTH_DISABLED"
-
-// ErrNoLogin is the fault for a request without credentials.
-var ErrNoLogin = fault.New(fault.Denied, "login required: send a user name and password, or an access token").WithCode(CodeLogin)
 
 // Identify authenticates an application and returns its user. It tries the token first, and then the password. If both
 // are wrong, it returns the token's fault. A request with neither acts as the user that is configured for its IP range,
@@ -34,7 +33,7 @@ var ErrNoLogin = fault.New(fault.Denied, "login required: send a user name and p
 func (s *Service) Identify(ctx context.Context, c Credentials) (*User, error) {
 	u, err := s.identify(ctx, c)
 	if err != nil && !errors.Is(err, ErrMustWait) {
-		return nil, s.RecordRejection(ctx, Attempt{Name: c.Name, IP: c.IP}, err)
+		return nil, s.RecordRejection(ctx, Attempt{Name: c.Name, IP: c.IP}, s.ExplainRefusal(err, c.OtherHost))
 	}
 	return u, err
 }
@@ -47,7 +46,7 @@ func (s *Service) identify(ctx context.Context, c Credentials) (*User, error) {
 			return u, err
 		}
 	}
-	if c.Token != "" {
+	if hasToken || c.Token != "" && !c.OtherHost {
 		u, err := s.AccessTokens.Check(ctx, c.Token, Miss{IP: c.IP, Inline: c.Inline})
 		if err != nil && hasPassword {
 			if u, wrong := s.Clients.Check(ctx, c.Name, c.Password, c.IP); wrong == nil {
@@ -76,12 +75,18 @@ func (s *Service) RecordRejection(ctx context.Context, a Attempt, err error) err
 // NotAuthorized is the message of Nacos for a user who lacks a permission.
 const NotAuthorized = "Code: 403, Message: authorization failed!."
 
+// userNotFound is the message of Nacos for a login that is wrong or missing.
+const userNotFound = "Code: 401, Message: User not found! Please check user exist or password is right!."
+
 // Refusal returns the message that Nacos sends to a rejected client, or "" if err has another cause. SDKs
-// check the code in the message, and their users search for its text.
+// check the code in the message, and their users search for its text. If the login is missing, what to do follows that text.
 func Refusal(err error) string {
 	switch fault.CodeOf(err) {
 	case CodeLogin:
-		return "Code: 401, Message: User not found! Please check user exist or password is right!."
+		if advice, isMissing := strings.CutPrefix(fault.TextOf(err), loginRequired); isMissing {
+			return userNotFound + " Login required: " + advice
+		}
+		return userNotFound
 	case CodeForged:
 		return "Code: 401, Message: token invalid!."
 	case CodeExpired:

@@ -44,6 +44,8 @@ type Options struct {
 	Directory *ldap.Directory
 	// NetworkUsers maps IP ranges to user names. An application that sends no login acts as the user of its IP range.
 	NetworkUsers map[netip.Prefix]string
+	// SuggestAuthOff makes refusals for a missing login say how to turn logins off.
+	SuggestAuthOff bool
 	// Log receives rejected logins and changes by administrators. Default: nothing is logged.
 	Log *slog.Logger
 	// Refused, if not nil, is called with the reason for each rejected client.
@@ -89,7 +91,8 @@ type Service struct {
 	Log          *SecurityLog
 
 	*store
-	onRejected func(fault.Code)
+	onRejected     func(fault.Code)
+	suggestAuthOff bool
 }
 
 // New returns a service and its state. The state is empty: the caller loads it, passes committed commands to
@@ -101,7 +104,7 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 	hasher := passwords.NewHasher(maxHashing, maxHashWaiting)
 	hasher.Cost = cmp.Or(o.PasswordCost, hasher.Cost)
 
-	s := &Service{store: st, Log: log, onRejected: o.Refused}
+	s := &Service{store: st, Log: log, onRejected: o.Refused, suggestAuthOff: o.SuggestAuthOff}
 	s.Networks = newNetworks(st, log, o.NetworkUsers)
 	s.DefaultUser = &DefaultUser{store: st}
 	s.APITokens = &APITokens{store: st, log: log, tokens: o.Tokens, expired: make(clock.Durations[string])}

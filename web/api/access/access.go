@@ -16,7 +16,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
-	"github.com/nacre-server/nacre/web/forwarded"
+	"github.com/nacre-server/nacre/web/localhost"
 )
 
 type api struct {
@@ -153,8 +153,9 @@ func (a *api) login(c *fiber.Ctx, p *nacos.Params) error {
 	if fault.CodeOf(err) == auth.CodeNeedsCode {
 		c.Set("Nacre-Login", "code") // the command line then asks for the code
 	}
-	required := a.Info.AuthEnabled || forwarded.NeedsLogin(c)
+	required := a.Info.AuthEnabled || localhost.IsOtherHost(c)
 	if required {
+		err = a.Ops.Logins.ExplainRefusal(err, localhost.IsOtherHost(c))
 		a.Ops.Clients.NoteTokenRequest(nacos.ClientOf(c, a.ClientIP(c), values[0]), err)
 	}
 	switch {

@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/machine"
-	"github.com/nacre-server/nacre/web/forwarded"
+	"github.com/nacre-server/nacre/web/localhost"
 )
 
 // Services implements the operations on services and instances that the API versions share.
@@ -121,9 +121,9 @@ const (
 )
 
 // State returns the server state in Nacos' format, where all values are strings or null. Logins count as on if this
-// request needs one because it came through a proxy.
+// request needs one because of its host name.
 func (i ServerInfo) State(c *fiber.Ctx) map[string]any {
-	i.AuthEnabled = i.AuthEnabled || forwarded.NeedsLogin(c)
+	i.AuthEnabled = i.AuthEnabled || localhost.IsOtherHost(c)
 	mode := "standalone"
 	if i.Cluster {
 		mode = "cluster"

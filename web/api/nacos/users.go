@@ -15,7 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/diagnosis"
-	"github.com/nacre-server/nacre/web/forwarded"
+	"github.com/nacre-server/nacre/web/localhost"
 )
 
 // loginKey is the key of the Login in a request's context.
@@ -58,7 +58,7 @@ func (d *Deps) CallerAs(c *fiber.Ctx, operator string) ops.Caller {
 	reason := string(c.Request().Header.PeekCanonical([]byte(ops.HeaderReason)))
 	return d.Ops.CallerOf(l.User, ops.Origin{
 		IP: client.IP, App: client.App, SDK: client.SDK, Via: via, Session: l.Session,
-		Operator: operator, Reason: reason, Forwarded: forwarded.NeedsLogin(c), OptionalLogin: l.Optional, Request: Exchange{c},
+		Operator: operator, Reason: reason, OtherHost: localhost.IsOtherHost(c), OptionalLogin: l.Optional, Request: Exchange{c},
 		Precheck: string(c.Request().Header.PeekCanonical([]byte(ops.HeaderPrecheck))) == "true",
 	})
 }

@@ -55,6 +55,9 @@ func (v *view) settingsFor(at cluster.Entry, dir string, list []string, own ...s
 		all = append(all, setting{"insecure", "on"})
 	}
 	for _, l := range s.Describe() {
+		if l.Name == "auth" && s.OpenToLocalhost() && !isLoopback(at.Host) {
+			continue // such a node would not start with auth off
+		}
 		if l.From != settings.FromDefault && l.Value != l.Default && (!slices.Contains(nodeSettings, l.Name) || slices.Contains(own, l.Name)) {
 			all = append(all, setting{l.Name, l.Value})
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page/cookie"
-	"github.com/nacre-server/nacre/web/forwarded"
+	"github.com/nacre-server/nacre/web/localhost"
 )
 
 // Request is a browser request to the console. It must not outlive its handler.
@@ -102,7 +102,10 @@ func (r *Request) Caller() ops.Caller {
 	if r.User == nil {
 		return ops.Caller{}
 	}
-	from := ops.Origin{IP: r.ClientIP(r.Ctx), Via: journal.ByConsole, Session: r.Session.ID, Forwarded: forwarded.NeedsLogin(r.Ctx), Request: nacos.Exchange{Ctx: r.Ctx}}
+	from := ops.Origin{
+		IP: r.ClientIP(r.Ctx), Via: journal.ByConsole, Session: r.Session.ID,
+		OtherHost: localhost.IsOtherHost(r.Ctx), Request: nacos.Exchange{Ctx: r.Ctx},
+	}
 	if r.IsWrite() {
 		from.Reason = r.Ctx.FormValue(FieldReason)
 		from.Translator = r
