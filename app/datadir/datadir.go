@@ -67,6 +67,7 @@ func Open(dir, storage string, log *slog.Logger) (*Folder, error) {
 			return nil, err
 		}
 	}
+	restrictModes(dir, log)
 	if err := Verify(dir, storage); err != nil {
 		return nil, err
 	}

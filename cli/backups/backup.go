@@ -60,7 +60,7 @@ func (c *BackupCmd) Run(env *command.Env) error {
 	}
 	dir, report := cmp.Or(c.Dir, "."), env.Stdout
 	if command.IsStdout(c.File) {
-		report, err = env.Stderr, env.CheckBinaryOutput()
+		report, err = env.Stderr, env.PrepareArchiveOutput()
 	} else {
 		err = c.checkTarget(dir)
 	}

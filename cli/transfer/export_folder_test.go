@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 )
 
-func TestExportNamesReplacedFilesAndKeepsModesAndLinks(t *testing.T) {
+func TestExportNamesReplacedFilesAndKeepsLinksAndRestrictsModes(t *testing.T) {
 	t.Parallel()
 	b := newBackend(t)
 	for name, content := range map[string]string{"private": "new", "link": "new", "same": "same", "added": "new", "twin": "other"} {
@@ -20,7 +20,7 @@ func TestExportNamesReplacedFilesAndKeepsModesAndLinks(t *testing.T) {
 	before := map[string]string{"g/private": "old", "shared": "old", "g/same": "same", ".metadata.yml": "# by hand"}
 	dir := writeTree(t, before)
 	for _, err := range []error{
-		os.Chmod(filepath.Join(dir, "g/private"), 0o600),
+		os.Chmod(filepath.Join(dir, "g/private"), 0o664),
 		os.Symlink(filepath.Join(dir, "shared"), filepath.Join(dir, "g/link")),
 		os.Symlink("same", filepath.Join(dir, "g/twin")),
 	} {
@@ -46,13 +46,36 @@ func TestExportNamesReplacedFilesAndKeepsModesAndLinks(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the folder after the export (-want +got):\n%s", diff)
 	}
-	for name, want := range map[string]string{"g/private": "-rw-------", "g/link": "L"} {
+	for name, want := range map[string]string{"g/private": "-rw-------", "g/added": "-rw-------", "g/link": "L"} {
 		info, err := os.Lstat(filepath.Join(dir, name))
 		if err != nil {
 			t.Fatal(err)
 		}
 		if got := info.Mode().String(); !strings.HasPrefix(got, want) {
 			t.Errorf("%s has the mode %s, want %s", name, got, want)
+		}
+	}
+}
+
+func TestExportsAreOnlyForTheirOwner(t *testing.T) {
+	t.Parallel()
+	b := newBackend(t)
+	b.put(t, "dev", "g", "a", "password: x")
+	dir := writeTree(t, map[string]string{"old.zip": "old"})
+	if err := os.Chmod(filepath.Join(dir, "old.zip"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	s := clitest.NewShell(t, b.url)
+	for _, out := range []string{"new.zip", "old.zip", "folder/"} {
+		s.Want(0, []string{"export", "-n", "dev", "--force", "--out", dir + "/" + out})
+	}
+	for _, name := range []string{"new.zip", "old.zip", "folder", "folder/g", "folder/g/a"} {
+		info, err := os.Stat(filepath.Join(dir, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if info.Mode()&0o077 != 0 {
+			t.Errorf("after the export, %s has the mode %s, want access only for its owner", name, info.Mode())
 		}
 	}
 }

@@ -17,7 +17,7 @@ func (c *ExportCmd) checkStdout(env *command.Env) error {
 	case c.Format == "folder":
 		return command.Usage("--out %s is standard output; --format folder requires a folder", c.Out)
 	}
-	return env.CheckBinaryOutput()
+	return env.PrepareArchiveOutput()
 }
 
 // zipToStdout writes the ZIP file to standard output after it has been checked.

@@ -15,11 +15,13 @@ import (
 // IsStdout reports whether the name of an output file means standard output.
 func IsStdout(path string) bool { return path == "-" || path == "/dev/stdout" }
 
-// CheckBinaryOutput returns an error if standard output is a terminal, which an archive would garble.
-func (e *Env) CheckBinaryOutput() error {
+// PrepareArchiveOutput returns an error if standard output is a terminal, which an archive would garble. A new file is
+// restricted to its owner.
+func (e *Env) PrepareArchiveOutput() error {
 	if output.IsTerminal(e.Stdout) {
 		return Usage("standard output is a terminal; redirect it to a file or a pipe, or name a file instead of -")
 	}
+	e.protectStdout()
 	return nil
 }
 

@@ -45,15 +45,20 @@ func (e *Env) ChildStdout() io.Writer {
 	return output.Unguarded(e.Stdout)
 }
 
-// PrintSecret prints a line. If standard output is a new file that all users can read, it restricts that to its owner first.
+// PrintSecret prints a line after protectStdout.
 func (e *Env) PrintSecret(text string) error {
+	e.protectStdout()
+	_, err := fmt.Fprintln(e.Stdout, text)
+	return err
+}
+
+// protectStdout restricts standard output to its owner, if it is a new file that all users can read.
+func (e *Env) protectStdout() {
 	if f, ok := e.ChildStdout().(*os.File); ok && isNewPublicFile(f) {
 		if err := f.Chmod(0o600); err != nil {
 			fmt.Fprintf(e.Stderr, "warning: all users can read the output file: %v\n", Cause(err))
 		}
 	}
-	_, err := fmt.Fprintln(e.Stdout, text)
-	return err
 }
 
 func isNewPublicFile(f *os.File) bool {

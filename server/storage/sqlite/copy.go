@@ -21,7 +21,9 @@ func (i *DB) Copy(ctx context.Context, path string) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	err = c.query(ctx, "VACUUM INTO ?", nil, path)
+	if err = createPrivate(path); err == nil {
+		err = c.query(ctx, "VACUUM INTO ?", nil, path)
+	}
 	_ = c.Close()
 	if err != nil {
 		_ = removeDatabase(path)

@@ -182,6 +182,9 @@ func ensure(ctx context.Context, cfg Config) error {
 	if err := removeDatabase(fresh); err != nil {
 		return fmt.Errorf("database: %w", err)
 	}
+	if err := createPrivate(fresh); err != nil {
+		return fmt.Errorf("create database: %w", err)
+	}
 	if err := migrate(ctx, fresh, cfg.VFS, modeCreate); err != nil {
 		return fmt.Errorf("create database: %w", err)
 	}
@@ -239,6 +242,16 @@ func migrate(ctx context.Context, path, vfs string, m mode) (err error) {
 		return damage(path, fmt.Errorf("migrations: %w", err))
 	}
 	return nil
+}
+
+// createPrivate creates an empty file that only its owner can read. SQLite would let everyone read a database that it
+// creates, but it gives the -wal, -shm and -journal files the mode of their database.
+func createPrivate(path string) error {
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	return f.Close()
 }
 
 // removeDatabase removes a closed database with its -wal, -shm and -journal files.
