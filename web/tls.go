@@ -1,7 +1,9 @@
 package web
 
 import (
+	"bytes"
 	"net"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,7 +38,8 @@ func health(path []byte) bool { return string(path) == "/livez" || string(path) 
 
 // forwardsTLS reports whether a proxy says that it received the request over TLS.
 func forwardsTLS(ctx *fasthttp.RequestCtx) bool {
-	return strings.EqualFold(string(ctx.Request.Header.Peek(fiber.HeaderXForwardedProto)), "https")
+	first, _, _ := strings.Cut(string(ctx.Request.Header.Peek(fiber.HeaderXForwardedProto)), ",") // each proxy may add its own
+	return strings.EqualFold(first, "https")
 }
 
 // allowsPlaintext reports whether an unencrypted request is served in spite of tls-only: it is a health check, or a
@@ -46,6 +49,46 @@ func (s *Server) allowsPlaintext(ctx *fasthttp.RequestCtx) bool {
 		return ctx.RemoteIP().IsLoopback() && s.proxies.Via(ctx)
 	}
 	return health(ctx.Path())
+}
+
+// requiresTLS reports whether an unencrypted request must be redirected or refused.
+func (s *Server) requiresTLS(ctx *fasthttp.RequestCtx) bool {
+	if s.cfg.Settings.TLSOnly {
+		return !s.allowsPlaintext(ctx)
+	}
+	return s.cfg.TLS != nil && isConsolePage(ctx.Path()) && s.crossesNetworkInPlaintext(ctx)
+}
+
+func isConsolePage(path []byte) bool {
+	return string(path) == "/console" || bytes.HasPrefix(path, []byte("/console/"))
+}
+
+// isFromSecureContext reports whether a browser has sent the request to an address with https://, or to localhost. Only those
+// get the headers of Fetch Metadata, so they also reveal a proxy that has ended TLS without saying so.
+func isFromSecureContext(ctx *fasthttp.RequestCtx) bool {
+	return len(ctx.Request.Header.Peek("Sec-Fetch-Mode")) > 0
+}
+
+// crossesNetworkInPlaintext reports whether an unencrypted request comes from another machine, and no proxy on this machine or
+// in trusted-proxies may have ended TLS for it.
+func (s *Server) crossesNetworkInPlaintext(ctx *fasthttp.RequestCtx) bool {
+	isLocal := ctx.RemoteIP().IsLoopback()
+	if !isLocal && !s.proxies.Via(ctx) {
+		return !isFromSecureContext(ctx) || !isLocalhost(string(ctx.Host())) // localhost leads here through a container's port
+	}
+	switch h := &ctx.Request.Header; {
+	case forwardsTLS(ctx) || isFromSecureContext(ctx):
+		return false
+	case len(h.Peek(fiber.HeaderXForwardedProto)) > 0:
+		return true
+	default: // a proxy that doesn't name the scheme would make a redirect loop, but a trusted network can have clients, too
+		return !isLocal && !s.proxies.Singles().Via(ctx) && len(h.Peek(fiber.HeaderXForwardedFor)) == 0
+	}
+}
+
+func isLocalhost(hostPort string) bool {
+	host := (&url.URL{Host: hostPort}).Hostname()
+	return host == "localhost" || strings.HasSuffix(host, ".localhost") || net.ParseIP(host).IsLoopback()
 }
 
 // hasCredentials reports whether a request has a token or password.
@@ -61,8 +104,12 @@ const plainPort = 80
 // toTLS responds to an unencrypted request when TLS is required: it redirects browsers to https and returns
 // an error to API clients.
 func (s *Server) toTLS(ctx *fasthttp.RequestCtx, family family) {
-	if forwardsTLS(ctx) { // a redirect would loop
-		s.sendContainerError(ctx, fiber.StatusBadRequest, "this server requires TLS: the proxy must connect with https://")
+	if forwardsTLS(ctx) || isFromSecureContext(ctx) && !isLocalhost(string(ctx.Host())) { // a redirect would loop
+		text := "this server requires TLS: the proxy must connect with https://"
+		if !s.cfg.Settings.TLSOnly {
+			text = "the console requires TLS: the proxy must connect with https://, or be listed in trusted-proxies"
+		}
+		s.sendContainerError(ctx, fiber.StatusBadRequest, text)
 		return
 	}
 	// Prometheus would follow a redirect, and keep sending its token unencrypted.

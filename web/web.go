@@ -299,7 +299,7 @@ func (s *Server) handle(ctx *fasthttp.RequestCtx) {
 	// Editors read the MCP registry from an origin of their own.
 	shared := family == familyNacos && mount.IsRegistry(string(ctx.Path()))
 	switch {
-	case !encrypted && s.cfg.Settings.TLSOnly && !s.allowsPlaintext(ctx):
+	case !encrypted && s.requiresTLS(ctx):
 		s.toTLS(ctx, family)
 	case shared && origin.Share(ctx):
 	case family != familyOther && !shared && !origin.Harmless(&ctx.Request.Header):

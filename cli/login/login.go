@@ -23,7 +23,7 @@ type Cmd struct {
 	Name      string `placeholder:"NAME" help:"Name of the context (default: host and port)."`
 	User      string `short:"u" placeholder:"NAME" help:"User name; asked for in a terminal."`
 	Namespace string `short:"n" placeholder:"ID" help:"Default namespace of the context."`
-	CACert    string `name:"ca-cert" placeholder:"FILE" help:"PEM file with additional CA certificates to trust. Must stay in place."`
+	CACert    string `name:"ca-cert" placeholder:"FILE" help:"PEM file with additional CA certificates to trust; implies HTTPS. Must stay in place."`
 	Token     bool   `help:"Log in with an API token, which is read from NACRE_TOKEN or asked for, instead of a password."`
 
 	KeepCurrent bool `help:"Don't make this context the current one."`
@@ -137,7 +137,7 @@ func (c *Cmd) target(all *client.Contexts) (name string, saved client.Context, e
 		if strings.Trim(server, "0123456789.:[]") != "" && !strings.ContainsAny(server, ".:") && server != "localhost" {
 			return "", saved, command.Usage("%q is not a server address such as %s%s", server, client.DefaultServer, all.NamesHint())
 		}
-		server = "http://" + server // as in server-addr of Nacos' clients
+		server = client.CompleteAddresses(server) // as in server-addr of Nacos' clients
 	}
 	if !isName {
 		if name = all.FindURL(server); name != "" {

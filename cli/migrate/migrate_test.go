@@ -51,8 +51,8 @@ func TestPlanFindsDatabaseAsServerDoes(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, environ := range map[string][]string{
-		"u:secret@tcp(db:3306)/nacos?tls=preferred": {"NACRE_NACOS_ENV=true", "NACOS_HOME=" + home},
-		"name no database":                          {"NACRE_STORAGE=embedded"},
+		"u:secret@tcp(db:3306)/nacos": {"NACRE_NACOS_ENV=true", "NACOS_HOME=" + home},
+		"name no database":            {"NACRE_STORAGE=embedded"},
 	} {
 		var out bytes.Buffer
 		cli.Main(t.Context(), []string{"migrate", "plan"}, command.Env{Stdout: &out, Stderr: &out, Environ: environ,

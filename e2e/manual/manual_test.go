@@ -20,10 +20,8 @@ package manual
 
 import (
 	"context"
-	"encoding/pem"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"os"
 	"os/exec"
@@ -224,9 +222,9 @@ func (s *shell) command(ctx context.Context, t *testing.T, script string) *exec.
 	}
 	if strings.Contains(script, productionAddress) && s.prod == "" {
 		s.prod = process.Start(t, process.Config{Binary: binary, Dir: t.TempDir(), Env: []string{"NACRE_ADMIN_PASSWORD=" + password}}).URL
-		writeCA(t, filepath.Join(s.dir, "ca.pem"))
 	}
 	script = strings.ReplaceAll(script, productionAddress, s.prod)
+	script = strings.ReplaceAll(script, " --ca-cert ca.pem", "") // the servers of these tests have no TLS
 	script = serverAddress.ReplaceAllString(strings.ReplaceAll(script, nacosAddress, s.nacos), s.server.URL)
 	cmd := exec.CommandContext(ctx, filepath.Join(s.bin, "sh"), "-ec", "[ ! -e \"$ENV_FILE\" ] || . \"$ENV_FILE\"\n"+script+"\nexport -p >\"$ENV_FILE\"")
 	cmd.WaitDelay = await.Limit
@@ -248,16 +246,6 @@ func (s *shell) must(t *testing.T, script string) string {
 
 // productionAddress is the address of the second server in the examples for environments.
 const productionAddress = "https://production.example.com:8848"
-
-// writeCA writes a certificate for --ca-cert. Any will do, because the servers of these tests have no TLS.
-func writeCA(t *testing.T, path string) {
-	t.Helper()
-	s := httptest.NewTLSServer(http.NotFoundHandler())
-	defer s.Close()
-	if err := os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw}), 0o600); err != nil {
-		t.Fatal(err)
-	}
-}
 
 // nacosAddress is the address of the Nacos server in the examples for migrating from Nacos.
 const nacosAddress = "http://nacos.example.com:8848"

@@ -48,12 +48,13 @@ func (all *Contexts) Names() []string {
 // FindURL returns the name of a context that has all nodes in `url`, or "" if there is none. It prefers the current
 // context.
 func (all *Contexts) FindURL(url string) string {
-	wanted, err := parseNodes("", url)
-	if err != nil {
-		return ""
-	}
 	for _, name := range append([]string{all.Current}, all.Names()...) {
-		saved, _ := parseNodes("", all.Servers[name].URL) // an invalid address matches nothing
+		c := all.Servers[name]
+		wanted, err := parseNodes("", url, c.CACert != "")
+		if err != nil {
+			return ""
+		}
+		saved, _ := parseNodes("", c.URL, c.CACert != "") // an invalid address matches nothing
 		if !slices.ContainsFunc(wanted, func(node string) bool { return !slices.Contains(saved, node) }) {
 			return name
 		}

@@ -24,7 +24,7 @@ import (
 type ServerFlags struct {
 	Server string `placeholder:"URL" help:"Server address, several separated by commas, or a context; also set by NACRE_SERVER (default: the current context, or http://127.0.0.1:8848)."`
 	User   string `default:"nacos" placeholder:"NAME" help:"User name, if you are not logged in; set the password in NACRE_PASSWORD."`
-	CACert string `name:"ca-cert" placeholder:"FILE" help:"PEM file with additional CA certificates to trust."`
+	CACert string `name:"ca-cert" placeholder:"FILE" help:"PEM file with additional CA certificates to trust; implies HTTPS."`
 }
 
 // DefaultUser is the default of --user, the name of the first administrator.
@@ -101,7 +101,7 @@ func (c *Client) describeEnvToken(env *command.Env) string {
 
 // Connect returns a client without credentials. `from` names the flag or variable that supplied the address.
 func (f *ServerFlags) Connect(env *command.Env, from, server string) (*Client, error) {
-	nodes, err := parseNodes(from, server)
+	nodes, err := parseNodes(from, server, f.CACert != "")
 	if err != nil {
 		return nil, err
 	}

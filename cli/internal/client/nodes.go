@@ -22,8 +22,8 @@ const defaultPort = "8848"
 
 // parseNodes returns the addresses in a comma-separated list. One without a scheme has that of the previous one.
 // If the first has none, the list is read as SDKs do: with HTTP, and by default with the port 8848.
-// `from` names the flag or variable that supplied the list.
-func parseNodes(from, list string) (nodes []string, _ error) {
+// `from` names the flag or variable that supplied the list. With onlyTLS, all addresses get HTTPS, also those with http://.
+func parseNodes(from, list string, onlyTLS bool) (nodes []string, _ error) {
 	scheme := "http"
 	first, _, _ := strings.Cut(list, ",")
 	isBare := !strings.Contains(first, "://")
@@ -43,6 +43,9 @@ func parseNodes(from, list string) (nodes []string, _ error) {
 		if isBare && !hasScheme && u.Port() == "" {
 			u.Host = net.JoinHostPort(u.Hostname(), defaultPort)
 		}
+		if onlyTLS {
+			u.Scheme = "https"
+		}
 		scheme = u.Scheme
 		u.Path = strings.TrimRight(u.Path, "/")
 		u.RawQuery = ""
@@ -50,6 +53,15 @@ func parseNodes(from, list string) (nodes []string, _ error) {
 		nodes = append(nodes, u.String())
 	}
 	return nodes, nil
+}
+
+// CompleteAddresses adds the default scheme and port to a list of addresses. It returns an invalid list unchanged.
+func CompleteAddresses(list string) string {
+	nodes, err := parseNodes("", list, false)
+	if err != nil {
+		return list
+	}
+	return strings.Join(nodes, ",")
 }
 
 // fitness is how much a node can do. Higher is better.

@@ -23,8 +23,21 @@ func TestParseNodes(t *testing.T) {
 		"http://a:1,ftp://b":               nil,
 		",":                                nil,
 	} {
-		if got, err := parseNodes("--server", list); !slices.Equal(got, want) || (err == nil) != (want != nil) {
+		if got, err := parseNodes("--server", list, false); !slices.Equal(got, want) || (err == nil) != (want != nil) {
 			t.Errorf("%q: %q, %v", list, got, err)
+		}
+	}
+}
+
+func TestCACertMeansHTTPS(t *testing.T) {
+	want := []string{"https://a:8848", "https://b:2", "https://c:3"}
+	if got, err := parseNodes("--server", "a,b:2,http://c:3", true); !slices.Equal(got, want) {
+		t.Errorf("the addresses with a CA are %q, %v, want %q", got, err, want)
+	}
+	all := &Contexts{Servers: map[string]Context{"prod": {URL: "https://a:8848", CACert: "ca.pem"}, "public": {URL: "https://b:8848"}}}
+	for list, want := range map[string]string{"a": "prod", "http://a:8848": "prod", "b": ""} {
+		if got := all.FindURL(list); got != want {
+			t.Errorf("%s has the context %q, want %q", list, got, want)
 		}
 	}
 }

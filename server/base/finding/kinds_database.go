@@ -38,9 +38,9 @@ var (
 		ID: "database-unencrypted", Check: CheckSettings, Severity: Warning,
 		EN: Text{
 			"The connection to the database isn't encrypted, because the TLS handshake failed: {1}.",
-			"Enable TLS 1.2 or later with an AES-GCM cipher in the database, or add useSSL=false to the JDBC parameters. Then restart the node.",
+			"Enable TLS 1.2 or later with an AES-GCM cipher in the database, or add tls=false to the DSN (useSSL=false for JDBC). Then restart the node.",
 		},
-		ZH: Text{"TLS 握手失败，数据库连接未加密：{1}。", "请在数据库中启用 TLS 1.2 或更高版本及 AES-GCM 加密套件，或在 JDBC 参数中加上 useSSL=false，然后重启节点。"},
+		ZH: Text{"TLS 握手失败，数据库连接未加密：{1}。", "请在数据库中启用 TLS 1.2 或更高版本及 AES-GCM 加密套件，或在 DSN 中加上 tls=false（JDBC 参数为 useSSL=false），然后重启节点。"},
 	}
 	TakeoverConflict = Kind{
 		ID: "takeover-conflict", Check: CheckSettings, Severity: Warning,

@@ -29,7 +29,7 @@ func TestMountedSettingsOfNacos(t *testing.T) {
 		plain    = "spring.datasource.platform=mysql\n" + database
 		current  = "nacos.plugin.datasource-dialect.type=mysql\nnacos.plugin.datasource.db.num=1\nnacos.plugin.datasource.db.url.0=jdbc:mysql://db/shop\n" +
 			"nacos.plugin.datasource.db.user=app\nnacos.plugin.datasource.db.password.0=hunter2\n"
-		dsn      = "app:hunter2@tcp(db:3306)/shop?tls=preferred"
+		dsn      = "app:hunter2@tcp(db:3306)/shop"
 		template = "spring.sql.init.platform=${PLATFORM:}\ndb.url.0=jdbc:mysql://${DB-HOST}:${DB_PORT:${port:3307}}/shop?serverTimezone=UTC\ndb.user.0=app\n"
 	)
 	utf16, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(plain)
@@ -38,8 +38,8 @@ func TestMountedSettingsOfNacos(t *testing.T) {
 		"custom":              {file: "init.d/custom.properties", content: plain, dsn: dsn},
 		"BOM and CRLF":        {file: main, content: "\ufeff" + strings.ReplaceAll(plain, "\n", " \r\n"), dsn: dsn},
 		"UTF-16":              {file: main, content: utf16, dsn: dsn},
-		"escapes":             {file: main, content: plain + "# c \\\ndb.password : a\\:\\\n  \\u0062#", dsn: "app:a:b#@tcp(db:3306)/shop?tls=preferred"},
-		"placeholders":        {file: main, content: template, env: "PLATFORM=mysql DB_HOST=h", dsn: "app:@tcp(h:3307)/shop?loc=UTC&tls=preferred"},
+		"escapes":             {file: main, content: plain + "# c \\\ndb.password : a\\:\\\n  \\u0062#", dsn: "app:a:b#@tcp(db:3306)/shop"},
+		"placeholders":        {file: main, content: template, env: "PLATFORM=mysql DB_HOST=h", dsn: "app:@tcp(h:3307)/shop?loc=UTC"},
 		"Kubernetes":          {file: main, content: plain, env: "MYSQL_SERVICE_HOST=other MYSQL_SERVICE_PORT=1", dsn: dsn},
 		"variables":           {file: main, content: plain, env: "SPRING_DATASOURCE_PLATFORM=mysql MYSQL_SERVICE_HOST=h MYSQL_SERVICE_DB_NAME=n", refusal: "two settings disagree"},
 		"unused template":     {file: main, content: template, note: "no effect of db.url.0"},

@@ -46,13 +46,13 @@ func TestPropertiesOfNacosAreUsedNamedOrRefused(t *testing.T) {
 		variables = "SPRING_DATASOURCE_PLATFORM=mysql MYSQL_SERVICE_HOST=db MYSQL_SERVICE_DB_NAME=shop MYSQL_SERVICE_USER=app "
 		template  = "spring.datasource.platform=${SPRING_DATASOURCE_PLATFORM:\"\"}\ndb.num=1\ndb.user=${MYSQL_SERVICE_USER}\ndb.password=${MYSQL_SERVICE_PASSWORD}\n" +
 			"db.url.0=jdbc:mysql://${MYSQL_SERVICE_HOST}:${MYSQL_SERVICE_PORT:3306}/${MYSQL_SERVICE_DB_NAME}?${MYSQL_SERVICE_DB_PARAM:useSSL=false}"
-		dsn  = "mysql-dsn=app:hunter2@tcp(db:3306)/shop?tls=preferred"
+		dsn  = "mysql-dsn=app:hunter2@tcp(db:3306)/shop"
 		days = "nacos.config.retention.days="
 		key  = "nacos.core.auth.plugin.nacos.token.secret.key="
 	)
 	_, token, _ := strings.Cut(goodToken, "=")
 	for name, c := range map[string]struct{ content, env, want, note, refusal string }{
-		"placeholders":          {content: template, env: variables, want: "mysql-dsn=app:@tcp(db:3306)/shop"},
+		"placeholders":          {content: template, env: variables, want: "mysql-dsn=app:@tcp(db:3306)/shop?tls=false"},
 		"empty platform":        {content: template, want: "storage=sqlite", note: "db.url.0"},
 		"password in the file":  {content: url, env: variables, want: dsn},
 		"host in the file":      {content: url, env: "SPRING_DATASOURCE_PLATFORM=mysql MYSQL_SERVICE_DB_NAME=old", want: dsn},

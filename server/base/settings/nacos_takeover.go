@@ -20,8 +20,6 @@ type Takeover struct {
 	// LikelyZone is the time zone in which Nacos probably wrote its history, "" if unknown. It is never applied, because
 	// older Java drivers use the database's zone.
 	LikelyZone string
-	// ImpliedTLS means that the DSN prefers TLS only because the Java driver does so by default.
-	ImpliedTLS bool
 }
 
 // Takeover returns the sources of the storage's settings, and the conflicts between them.
@@ -60,20 +58,18 @@ func (n *nacosEnv) resolveMySQLParams() url.Values {
 	t.JDBCParams = cmp.Or(t.JDBCParams, n.nameOf(paramsVariable))
 	t.ZoneFrom = n.sourceOf(paramsVariable)
 	t.TLSFrom = t.ZoneFrom
-	switch {
-	case n.mysqlURL.value != "":
+	if n.mysqlURL.value != "" {
 		_, jdbc, _ = strings.Cut(n.mysqlURL.value, "?")
 		if !params.Has("tls") {
 			t.TLSFrom = n.mysqlURL.origin
 		}
-	case jdbc == "":
-		jdbc = "useSSL=false"
-		t.TLSFrom = "default of the Nacos image"
 	}
 	given := jdbcParams(jdbc)
-	if !params.Has("tls") && n.driverPrefersTLS(given) {
-		params.Set("tls", "preferred")
-		t.ImpliedTLS = true
+	switch {
+	case params.Has("tls"):
+	case sslMode(given) == "DISABLED":
+		params.Set("tls", "false")
+	default:
 		t.TLSFrom += ", which doesn't turn TLS off"
 	}
 	connectionZone := given["connectiontimezone"]
@@ -84,12 +80,4 @@ func (n *nacosEnv) resolveMySQLParams() url.Values {
 		n.note("no effect of connectionTimeZone in %s: before the first start, rename it to serverTimezone", t.JDBCParams)
 	}
 	return params
-}
-
-// driverPrefersTLS reports whether Nacos' driver uses TLS with these parameters if the database offers it.
-func (n *nacosEnv) driverPrefersTLS(given map[string]string) bool {
-	if strings.HasPrefix(strings.ToLower(n.mysqlURL.value), "jdbc:mariadb:") {
-		return false
-	}
-	return sslMode(given) != "DISABLED"
 }

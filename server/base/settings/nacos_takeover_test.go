@@ -10,24 +10,24 @@ import (
 
 const shopVariables = "SPRING_DATASOURCE_PLATFORM=mysql MYSQL_SERVICE_HOST=db MYSQL_SERVICE_DB_NAME=shop "
 
-func TestEncryptionFollowsTheJavaDriver(t *testing.T) {
+func TestEncryptionFollowsTheJDBCParameters(t *testing.T) {
 	const (
 		params = shopVariables + "MYSQL_SERVICE_DB_PARAM="
 		url    = "spring.sql.init.platform=mysql\ndb.url.0=jdbc:mysql://db/shop"
 	)
 	for _, c := range []struct{ content, env, tls, from string }{
-		{"", shopVariables, "", "default of the Nacos image"},
-		{"", params + "characterEncoding=utf8", "preferred", "MYSQL_SERVICE_DB_PARAM, which doesn't turn TLS off"},
-		{"", params + "useSSL=no", "", "MYSQL_SERVICE_DB_PARAM"},
-		{"", params + "useSSL=true&sslMode=disabled", "", "MYSQL_SERVICE_DB_PARAM"},
-		{"", params + "useSSL=false&verifyServerCertificate=true", "", "MYSQL_SERVICE_DB_PARAM"},
-		{"", params + "requireSSL=true&useSSL=false", "", "MYSQL_SERVICE_DB_PARAM"},
+		{"", shopVariables, "", "which doesn't turn TLS off"},
+		{"", params + "characterEncoding=utf8", "", "MYSQL_SERVICE_DB_PARAM, which doesn't turn TLS off"},
+		{"", params + "useSSL=no", "false", "MYSQL_SERVICE_DB_PARAM"},
+		{"", params + "useSSL=true&sslMode=disabled", "false", "MYSQL_SERVICE_DB_PARAM"},
+		{"", params + "useSSL=false&verifyServerCertificate=true", "false", "MYSQL_SERVICE_DB_PARAM"},
+		{"", params + "requireSSL=true&useSSL=false", "false", "MYSQL_SERVICE_DB_PARAM"},
 		{"", params + "useSSL=true&verifyServerCertificate=true", "true", "MYSQL_SERVICE_DB_PARAM"},
 		{"", params + "useSSL=false&sslMode=PREFERRED&verifyServerCertificate=true", "preferred", "MYSQL_SERVICE_DB_PARAM"},
 		{"", params + "sslMode=REQUIRED", "skip-verify", "MYSQL_SERVICE_DB_PARAM"},
-		{url, "", "preferred", "db.url.0 in"},
-		{url, params + "useSSL=false", "preferred", "db.url.0 in"},
-		{url + "?useSSL=false", params + "characterEncoding=utf8", "", "db.url.0 in"},
+		{url, "", "", "db.url.0 in"},
+		{url, params + "useSSL=false", "", "db.url.0 in"},
+		{url + "?useSSL=false", params + "characterEncoding=utf8", "false", "db.url.0 in"},
 	} {
 		s, _, err := withMounted(t, c.content, strings.Fields(c.env)...)
 		_, tls, _ := strings.Cut(s.MySQLDSN, "tls=")

@@ -61,7 +61,7 @@ func TestNacosComposeFileIsUnderstood(t *testing.T) {
 	}
 	for name, want := range map[string]string{
 		"mode": "cluster", "members": "nacos1:8848,nacos2:8848,nacos3:8848", "storage": "mysql", "auth": "on", "insecure": "off",
-		"mysql-dsn": "nacos:n@cos/1:2@tcp(mysql:3306)/nacos_devtest?loc=Asia%2FShanghai",
+		"mysql-dsn": "nacos:n@cos/1:2@tcp(mysql:3306)/nacos_devtest?loc=Asia%2FShanghai&tls=false",
 		"http-addr": "0.0.0.0:8848", "console-addr": "0.0.0.0:8080", "data-dir": "/home/nacos/data",
 	} {
 		if got := value(s, name); got != want {

@@ -45,7 +45,10 @@ func TestDescribeNamesTheFaultButNotThePassword(t *testing.T) {
 
 func TestDescribeShowsTheConnection(t *testing.T) {
 	for dsn, want := range map[string][4]string{
-		"u:p@tcp(db)/n": {"db:3306", "n", "", tlsNone},
+		"u:p@tcp(db)/n":           {"db:3306", "n", "", tlsIfOffered},
+		"u:p@tcp(db)/n?tls=false": {"db:3306", "n", "", tlsNone},
+		"u:p@unix(/s)/n":          {"/s", "n", "", tlsNone},
+		"postgres://a:1/n":        {"a:1", "n", "", tlsIfOffered},
 		"u:p@tcp(db:1)/n?loc=Asia%2FShanghai&tls=preferred":           {"db:1", "n", "Asia/Shanghai", tlsIfOffered},
 		"u:p@tcp(db:1)/n?tls=true":                                    {"db:1", "n", "", tlsVerified},
 		"postgres://u:p@a:1,b:2/n?sslmode=require&TimeZone=UTC":       {"a:1,b:2", "n", "UTC", tlsUnverified},

@@ -23,7 +23,7 @@ func TestConnectionErrorsSuggestFix(t *testing.T) {
 		err  error
 		want string
 	}{
-		{"server requires TLS", &driversql.MySQLError{Number: 3159, Message: "Connections using insecure transport are prohibited"}, "add ?tls=true to the DSN"},
+		{"server requires TLS", &driversql.MySQLError{Number: 3159, Message: "Connections using insecure transport are prohibited"}, "remove tls=false from the DSN"},
 		{"server without TLS", driversql.ErrNoTLS, "remove tls=… from the DSN"},
 		{"unknown authority", &tls.CertificateVerificationError{Err: errors.New("signed by unknown authority")}, "signed by unknown authority. Set SSL_CERT_FILE to the file with its CA certificate"},
 		{"removed login plugin", &driversql.MySQLError{Number: 1524, Message: "Plugin 'mysql_native_password' is not loaded"}, "IDENTIFIED WITH caching_sha2_password"},

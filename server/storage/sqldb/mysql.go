@@ -54,6 +54,10 @@ func parseMySQL(dsn string) (*driversql.Config, error) {
 		// The driver would treat this parameter as a session variable, and send the statement SET password = … to the server.
 		return nil, fault.New(fault.Invalid, "invalid MySQL DSN (password is not a parameter), must be like %s", mysqlDSN)
 	}
+	if cfg.TLSConfig == "" && cfg.Net != "unix" {
+		// This is what the driver makes of tls=preferred. TLSConfig stays empty, which shows that the DSN has made no choice.
+		cfg.TLS, cfg.AllowFallbackToPlaintext = &tls.Config{InsecureSkipVerify: true}, true
+	}
 	return cfg, nil
 }
 
@@ -78,7 +82,7 @@ func connectMySQL(ctx context.Context, m *DB, dsn string) (dialect, error) {
 		}
 	}
 	packet, err := d.probe(ctx, cfg, setsLocation(dsn))
-	if m.opts.Takeover.ImpliedTLS && mayBeHandshakeError(err) {
+	if cfg.TLS != nil && cfg.TLSConfig == "" && mayBeHandshakeError(err) {
 		packet, err = d.probeWithoutTLS(ctx, setsLocation(dsn))
 	}
 	if err != nil {
@@ -113,7 +117,7 @@ func mayBeHandshakeError(err error) bool {
 // A server that has always connected without TLS must still start; checkTakeover refuses a first start.
 func (m *mysqlDialect) probeWithoutTLS(ctx context.Context, keepLoc bool) (packet int64, err error) {
 	plain := m.cfg.Clone()
-	plain.TLS, plain.TLSConfig = nil, ""
+	plain.TLS = nil
 	_, plainErr := m.probe(ctx, plain, keepLoc)
 	// The database may have been restarting, so TLS gets a second attempt.
 	packet, err = m.probe(ctx, m.cfg, keepLoc)

@@ -105,7 +105,7 @@ func (m *DB) deniedByMySQL(err error) *fault.Error {
 	case 1524:
 		return fault.Wrap(fault.Invalid, err, "login to the database %s failed: %s. Change the user's authentication plugin (ALTER USER … IDENTIFIED WITH caching_sha2_password BY …)", m.name, e.Message)
 	case 3159:
-		return fault.Wrap(fault.Invalid, err, "the database %s accepts only connections with TLS (require_secure_transport); add ?tls=true to the DSN", m.name)
+		return fault.Wrap(fault.Invalid, err, "the database %s accepts only connections with TLS (require_secure_transport); remove tls=false from the DSN, or useSSL=false from the JDBC parameters", m.name)
 	case 1665:
 		return fault.Wrap(fault.Invalid, err, "the database %s %s", m.name, statementBinlog)
 	}

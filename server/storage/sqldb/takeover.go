@@ -38,8 +38,12 @@ func (m *DB) checkTakeover(ctx context.Context, c *catalog) error {
 		reasons = append(reasons, zone.reason+"; set the time zone in which Nacos ran: "+m.zoneAdvice(zone.suggestion))
 	}
 	if m.problems.TLS != "" {
-		reasons = append(reasons, fmt.Sprintf("it offers TLS, which Nacos uses by default, but the handshake failed (%s); "+
-			"enable TLS 1.2 or later with an AES-GCM cipher in the database, or add useSSL=false to %s", m.problems.TLS, m.opts.Takeover.JDBCParams))
+		optOut := "tls=false to the DSN"
+		if params := m.opts.Takeover.JDBCParams; params != "" {
+			optOut = "useSSL=false to " + params
+		}
+		reasons = append(reasons, fmt.Sprintf("it offers TLS, but the handshake failed (%s); "+
+			"enable TLS 1.2 or later with an AES-GCM cipher in the database, or add %s", m.problems.TLS, optOut))
 	}
 	if len(reasons) == 0 {
 		return nil

@@ -115,7 +115,13 @@ func TestTLSWorksWithoutECDHEOnMySQL(t *testing.T) {
 	// These are among the ciphers of Oracle's MySQL 5.7.
 	const ciphers = "--ssl-cipher=DHE-RSA-AES128-GCM-SHA256:AES128-GCM-SHA256:AES256-SHA"
 	dsn := mariadbtest.New(t, "--ssl-cert="+cert, "--ssl-key="+key, "--tls-version=TLSv1.2", ciphers).Database(t)
-	open(t, dsn+"?tls=skip-verify", sqldb.Options{})
+	for params, want := range map[string]string{"": "encryption=TLS", "?tls=skip-verify": "encryption=TLS", "?tls=false": "encryption=none"} {
+		var log bytes.Buffer
+		open(t, dsn+params, sqldb.Options{Log: slog.New(slog.NewTextHandler(&log, nil))})
+		if !strings.Contains(log.String(), want) {
+			t.Errorf("with the parameters %q, the log is %s, want %s", params, &log, want)
+		}
+	}
 }
 
 // rsaCertificate returns the paths of a self-signed certificate and its key.
@@ -147,10 +153,10 @@ func TestFailedHandshakeRefusesOnlyAnUnusedDatabaseOnMySQL(t *testing.T) {
 	pair := securetest.Files(t, time.Hour)
 	// Go supports no cipher with CCM.
 	dsn := mariadbtest.New(t, "--ssl-cert="+pair.Cert, "--ssl-key="+pair.Key, "--tls-version=TLSv1.2", "--ssl-cipher=ECDHE-ECDSA-AES256-CCM").Database(t)
-	implied := sqldb.Options{Takeover: settings.Takeover{ImpliedTLS: true}}
-	mustRefuse(t, dsn+"?tls=preferred", implied, fault.Invalid, "handshake failed", "useSSL=false")
-	open(t, dsn, sqldb.Options{})
-	if open(t, dsn+"?tls=preferred", implied).TakeoverProblems().TLS == "" {
+	mustRefuse(t, dsn, sqldb.Options{}, fault.Invalid, "handshake failed", "tls=false")
+	mustRefuse(t, dsn, sqldb.Options{Takeover: settings.Takeover{JDBCParams: "db.url.0"}}, fault.Invalid, "useSSL=false to db.url.0")
+	open(t, dsn+"?tls=false", sqldb.Options{})
+	if open(t, dsn, sqldb.Options{}).TakeoverProblems().TLS == "" {
 		t.Error("the unencrypted connection isn't reported")
 	}
 	if _, err := sqldb.Plan(t.Context(), dsn+"?tls=preferred", patient(sqldb.Options{})); err == nil {
