@@ -159,7 +159,11 @@ func newBackups(s *node, e *encryption) (*backup.Service, *autobackup.Schedule) 
 		Read: s.readAll, ReadLocal: s.readLocal, Node: s.backend.ID,
 		ID:       func() string { return cmp.Or(s.backend.ClusterID(), s.backend.ID()) },
 		Storable: func(c journal.Change) error { return s.storable(c, e.encryptsNewContents) },
-		Restored: func() { schedule.Request() },
+		Restored: func() { schedule.Request() }, Revision: s.confirmedRevision,
+		HasLost: func(h backup.Header, revision uint64) bool {
+			b, isExternal := s.backend.(*sqlBackend)
+			return isExternal && h.Stale && b.HasLost(revision) || schedule.HasLost(time.UnixMilli(h.MadeMs), revision)
+		},
 	})
 	schedule = newBackupSchedule(s, e, backups)
 	return backups, schedule

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"math"
 	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -93,7 +94,7 @@ type Schedule struct {
 	newest     time.Time // time of the newest backup; zero if there is none
 	failure    error
 	restoredAt time.Time
-	olderData  []finding.Finding
+	lost       newerBackup // the backup that has changes which the data lacks; zero if there is none
 	empty      bool
 	started    time.Time // when the schedule started, or when the server was last seen without data
 }
@@ -250,7 +251,9 @@ func (s *Schedule) Findings() (list []finding.Finding) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	list = append(list, s.olderData...)
+	if s.lost.Name != "" {
+		list = append(list, olderThanBackup.New("", s.lost.Found, filepath.Join(s.cfg.Folder.Dir(), s.lost.Name), s.lost.Revision))
+	}
 	since, failure := s.newest, s.failure
 	if failure != nil {
 		list = append(list, finding.BackupFailed.New("", failure, s.cfg.Folder.Dir()))

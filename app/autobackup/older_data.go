@@ -99,10 +99,18 @@ func (s *Schedule) compareWithBackups(ctx context.Context, files []file) {
 	isOpen := slices.ContainsFunc(files, s.isNewerBackup)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.olderData = nil
+	s.lost = newerBackup{}
 	if isOpen {
-		s.olderData = append(s.olderData, olderThanBackup.New("", s.newer.Found, filepath.Join(s.cfg.Folder.Dir(), s.newer.Name), s.newer.Revision))
+		s.lost = s.newer
 	}
+}
+
+// HasLost reports whether the server is reported to be older than the backup with this time and revision.
+func (s *Schedule) HasLost(made time.Time, revision uint64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	// A file is named after the second in which the backup became due.
+	return s.lost.Name != "" && s.lost.Revision == revision && made.Sub(s.lost.At).Abs() < time.Minute
 }
 
 // compareWithNewest remembers the newest intact backup from before the server's start, if that backup has a higher

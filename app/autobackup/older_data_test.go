@@ -36,10 +36,17 @@ func TestOlderDataIsReportedUntilRestore(t *testing.T) {
 	r.pass(2*keepDays, 24*time.Hour)
 	r.restart()
 	r.want(keepLatest+1, olderThanBackup.ID) // retention has spared the backup
+	made := r.newer.At
+	if named, later := r.HasLost(made, 20), r.HasLost(made.Add(time.Hour), 20); !named || later {
+		t.Errorf("HasLost is %t for the named backup and %t for a later one, want true and false", named, later)
+	}
 	r.Request()
 	r.pass(1, time.Second)
 	r.restart()
 	r.want(keepLatest)
+	if r.HasLost(made, 20) {
+		t.Error("HasLost is true after the restore, want false")
+	}
 }
 
 func TestOlderDataIsKeptByMovingTheBackup(t *testing.T) {

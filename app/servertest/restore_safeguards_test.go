@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -128,6 +129,7 @@ func TestInterruptedRestoreIsReportedAndFinished(t *testing.T) {
 	for _, id := range []string{"billing", "shop"} { // the write that is interrupted may still take effect
 		succeed(t, source.Requests().SetAccess(t.Context(), review.Actor{}, id, review.AccessChange{PublicMCP: new(true)}))
 	}
+	succeed(t, source.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "anna", loginPassword))
 	path := export(t, source, admin)
 	file, err := os.ReadFile(path)
 	succeed(t, err, source.Stop())
@@ -156,6 +158,9 @@ func TestInterruptedRestoreIsReportedAndFinished(t *testing.T) {
 	wantRestore(t, s, admin, 0, "--yes "+path, "An earlier restore has not finished", "shop +public MCP list +off +on +changes")
 	if !s.Requests().Access("shop").PublicMCP {
 		t.Error("the repeated restore left the MCP list closed, want all policies of the backup on a server that was empty")
+	}
+	if s.Users().User("anna") == nil {
+		t.Error("the repeated restore left out anna, want the accounts of the backup on a server that was empty")
 	}
 	wantFinding(false)
 }

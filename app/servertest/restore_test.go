@@ -102,7 +102,7 @@ func revertAccountsAndRequests(t *testing.T, s *Server) {
 	}
 	newer := openRequest(t, s)
 
-	wantRestore(t, s, own, 0, "--yes "+path, `(?s)added.*apiToken +anna ci.*replaced.*user +nacos.*deleted.*rule +later.*user +eve.*withdrawn.*kept`,
+	wantRestore(t, s, own, 0, "--yes --accounts "+path, `(?s)added.*apiToken +anna ci.*replaced.*user +nacos.*deleted.*rule +later.*user +eve.*withdrawn.*kept`,
 		`user +rescuer +this restore runs`, `apiToken +rescuer later +this restore runs`, `approval +test +this policy stays`, `by nacos in public \(scheduled\) +it is older`,
 		`approval +guarded +this policy stays`, `production +test +this policy stays`, `skips the approval .*: guarded\n`)
 	wantEmergency(t, s, changed)
@@ -122,7 +122,7 @@ func revertAccountsAndRequests(t *testing.T, s *Server) {
 		t.Errorf("the stopped canary must return with a new revision: %+v", g)
 	}
 	wantRestore(t, s, leaked, 1, "--dry-run "+path, "invalid API token")
-	wantRestore(t, s, own, 0, "--dry-run "+path, "already matches")
+	wantRestore(t, s, own, 0, "--dry-run --accounts "+path, "already matches")
 	wantRestore(t, s, admin, 0, "--dry-run "+path, "user +rescuer")
 }
 

@@ -26,6 +26,7 @@ type RestoreCmd struct {
 	Files     []string `arg:"" name:"file" optional:"" help:"File written by nacre backup, by nacre export --everything or on the backup page of the console; - for standard input."`
 	Namespace *string  `short:"n" placeholder:"NAME" selector:"" help:"Restore only this namespace, by ID or name, and leave all other data unchanged."`
 	Policies  bool     `help:"Also restore the policies that differ, such as required approvals and network limits, even if that loosens them."`
+	Accounts  bool     `help:"Also restore users, passwords, roles, permissions, API tokens and second factors, even those that were revoked since."`
 	DryRun    bool     `help:"Preview the changes without writing them."`
 	Yes       bool     `short:"y" help:"Restore without confirmation. Required when no terminal is attached."`
 	Verbose   bool     `short:"v" help:"List all entries and checksums."`
@@ -38,7 +39,9 @@ type RestoreCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*RestoreCmd) Help() string {
-	return `Restores the state of the backup: missing data is added and different data is replaced. Configurations, canaries, users, permissions, API tokens and validation rules that the backup does not contain are deleted, and newer requests are withdrawn. Replaced and deleted configurations stay in the history. The command lists all other data that it keeps.
+	return `Restores the state of the backup: missing data is added and different data is replaced. Configurations, canaries and validation rules that the backup does not contain are deleted, and newer requests are withdrawn. Replaced and deleted configurations stay in the history. The command lists all other data that it keeps.
+
+Accounts stay as they are: users, passwords, roles, permissions, API tokens and second factors. The command lists those that differ. Add --accounts to restore them, too, which makes revoked ones valid again and deletes newer ones. An empty server, or one whose data is older than the backup, gets the accounts without that flag.
 
 Policies that protect, such as required approvals, are turned on if they are off now. Other policies that differ stay, and the preview lists both values. Add --policies to restore them, too. An empty server gets all policies of the backup.
 
@@ -50,7 +53,7 @@ To add a backup to existing data without deleting anything, use nacre import --e
 
 The file is verified before anything changes; an empty, truncated or damaged file, or one written by a newer version, is refused. If a restore is interrupted, run it again. In a cluster, connect to any node.
 
-It requires an administrator: a login, a token with the access admin in NACRE_TOKEN, or --user with the password in NACRE_PASSWORD. A new server has no administrator: run the command on its machine as root or as the server's user, or set NACRE_SETUP_TOKEN to the setup link in its log. In a terminal, the command asks for the link or password that it lacks, and waits if the server lacks the backup's master key. Passwords are restored from the backup, too.
+It requires an administrator: a login, a token with the access admin in NACRE_TOKEN, or --user with the password in NACRE_PASSWORD. A new server has no administrator: run the command on its machine as root or as the server's user, or set NACRE_SETUP_TOKEN to the setup link in its log. In a terminal, the command asks for the link or password that it lacks, and waits if the server lacks the backup's master key.
 
 Exit codes: 0 restored (or --dry-run), 1 failed completely or in part, 2 invalid usage, 3 the backup lacks the namespace, 5 the data changed during the confirmation.`
 }
@@ -73,6 +76,9 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	}
 	if c.Policies {
 		request["policies"] = true
+	}
+	if c.Accounts {
+		request["accounts"] = true
 	}
 	if c.Namespace != nil {
 		request["namespace"] = *c.Namespace
@@ -143,7 +149,7 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	case len(preview.Rows) == 0 && isDone:
 		fmt.Fprintln(env.Stdout, "\nThe server already matches the backup.")
 		return nil
-	case len(preview.Rows) == n[backup.StateKept]+n[backup.StateSkipped] && isDone:
+	case len(preview.Rows) == n[backup.StateKept]+n[backup.StateSkipped]+len(accountsLeftAlone(&preview)) && isDone:
 		fmt.Fprintln(env.Stdout, "\nThe server already matches the backup, except for what it keeps.")
 		return nil
 	case c.DryRun:
@@ -177,6 +183,9 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	}
 	fmt.Fprintf(env.Stdout, "\nRestored: %d added, %d replaced, %d deleted, %d withdrawn, %d kept.\n",
 		n[backup.StateNew], n[backup.StateReplaced], n[backup.StateDeleted], n[backup.StateWithdrawn], n[backup.StateKept])
+	if left := accountsLeftAlone(&result); len(left) > 0 {
+		fmt.Fprintf(env.Stdout, "%s from the backup, as listed above, and stayed unchanged.\n", output.Plural(len(left), "account differs", "accounts differ"))
+	}
 	if slices.ContainsFunc(result.Rows, replacesLogin) {
 		fmt.Fprintln(env.Stdout, "Users and passwords are now those of the backup. If your login is refused, log in with the password from that time.")
 	}
@@ -198,7 +207,7 @@ func replacesLogin(row backup.RestoreRow) bool {
 
 // startEmpty ends the wait for a restore.
 func (c *RestoreCmd) startEmpty(env *command.Env) error {
-	if len(c.Files) > 0 || c.Namespace != nil || c.DryRun || c.KeepWaiting || c.AllowEmpty || c.Policies {
+	if len(c.Files) > 0 || c.Namespace != nil || c.DryRun || c.KeepWaiting || c.AllowEmpty || c.Policies || c.Accounts {
 		return command.Usage("--start-empty restores nothing, and can't be combined with a file or the flags for one")
 	}
 	server, err := c.ProvideClient(env)
@@ -255,10 +264,14 @@ func upload(ctx context.Context, server *client.Client, in io.Reader) error {
 	}
 }
 
-// show prints a report and returns the number of its rows in each state.
+// show prints a report and returns the number of its rows in each state, without those of accountsLeftAlone.
 func (c *RestoreCmd) show(w io.Writer, report *backup.RestoreReport) map[string]int {
+	rows := report.Rows
+	if report.Accounts == backup.AccountsKept {
+		rows = slices.DeleteFunc(slices.Clone(rows), backup.RestoreRow.IsLeftAlone)
+	}
 	counts := make(map[string]int)
-	for _, row := range report.Rows {
+	for _, row := range rows {
 		counts[row.State]++
 	}
 	for _, group := range [][2]string{
@@ -270,7 +283,7 @@ func (c *RestoreCmd) show(w io.Writer, report *backup.RestoreReport) map[string]
 			fmt.Fprintf(w, "\n%s (%d)\n", group[1], counts[group[0]])
 		}
 		t, many := output.NewTable(w), 0
-		for _, row := range report.Rows {
+		for _, row := range rows {
 			if row.State != group[0] {
 				continue
 			}
@@ -285,6 +298,7 @@ func (c *RestoreCmd) show(w io.Writer, report *backup.RestoreReport) map[string]
 			fmt.Fprintf(w, "  … and %d more; use --verbose to list all\n", many-output.MaxShown)
 		}
 	}
+	showAccounts(w, report)
 	if kept := archive.ShowPolicies(w, report.Policies); kept > 0 {
 		fmt.Fprintln(w, "To give the policies that stay the values of the backup, add --policies.")
 	}

@@ -62,7 +62,7 @@ func (c *ImportCmd) everything(env *command.Env) error {
 		return command.Usage("--everything imports all data unchanged and cannot be combined with " +
 			"--comment, --namespace, --root-group, --create-namespace or --operator")
 	}
-	f, _, err := archive.Open(env, c.Path)
+	f, summary, err := archive.Open(env, c.Path)
 	if err != nil {
 		return err
 	}
@@ -77,6 +77,8 @@ func (c *ImportCmd) everything(env *command.Env) error {
 		return err
 	}
 	defer server.CloseTicket()
+	// The accounts that only its own backup has are those that the server has revoked since.
+	m.SkipAccounts = summary.Header.Source != "" && summary.Header.Source == server.ServerID
 	err = c.importArchive(m)
 	if m.Shown() == nil && err != nil {
 		return err // it failed before there was anything to report
@@ -92,6 +94,10 @@ func (c *ImportCmd) importArchive(m *archive.Importer) error {
 	}
 	fmt.Fprintf(m.Env.Stdout, "all data of %s, revision %d, to %s\n\n", c.Path, all.Revision, m.Server.URL)
 	m.Show()
+	if m.SkipAccounts {
+		fmt.Fprintf(m.Env.Stdout, "\nThis server wrote the file, so its accounts stay as they are. `%s` lists those that differ.\n",
+			m.Server.Command("restore", c.Path, "--dry-run"))
+	}
 	conflicts, refused := m.Count(backup.StateConflict), m.Count(backup.StateRefused)
 	switch {
 	case c.Strict && refused > 0:

@@ -189,6 +189,7 @@ func restoreUploadAction() action {
 		inputs: sampleSet{
 			"seen": {value: wrongMD5}, "keepWaiting": {noEffect: "the server doesn't wait for a restore"},
 			"policies": {noEffect: "no policy differs; see TestPoliciesHold"},
+			"accounts": {},
 		},
 		doors: []door{
 			{route: "POST /archive/restore", header: ticket, body: `{"namespace":"{ns}"}`},

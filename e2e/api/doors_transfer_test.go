@@ -298,6 +298,7 @@ func restoreCommandAction() action {
 			"verbose": {noEffect: "it lists all rows"}, "allowEmpty": {noEffect: "the backup has data"},
 			"keepWaiting": {noEffect: "the server doesn't wait for a restore"},
 			"policies":    {noEffect: "no policy differs; see TestPoliciesHold"},
+			"accounts":    {},
 		},
 		doors: []door{{command: words("restore {dir}/backup.gz -n {ns} --yes"), asks: true}},
 	}

@@ -161,8 +161,13 @@ func (o Backups) Restore(ctx context.Context, c Caller, ticket string, opts back
 	})
 	if !opts.DryRun {
 		record := journal.AuditRecord{Action: "server.restore", Name: opts.Namespace}
-		if opts.Policies {
+		switch hasAccounts := opts.Accounts || report != nil && report.Accounts != backup.AccountsKept; {
+		case opts.Policies && hasAccounts:
+			record.Part = "with policies and accounts"
+		case opts.Policies:
 			record.Part = "with policies"
+		case hasAccounts:
+			record.Part = "with accounts"
 		}
 		c.audit(record, err)
 	}

@@ -3,6 +3,7 @@ package archive
 import (
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"os"
@@ -23,6 +24,8 @@ type Importer struct {
 	File *os.File
 	// Overwrite replaces rows that differ. Verbose reports all problems instead of only the first few.
 	Overwrite, Verbose bool
+	// SkipAccounts makes SendAll treat the archive as if it had no accounts.
+	SkipAccounts bool
 
 	// planned has the positions of the rows that the last call of SendAll would replace. If confirmed is not nil, it has
 	// the only configurations and canaries that may be replaced.
@@ -80,6 +83,9 @@ func (m *Importer) SendAll(label string, dry bool) (*Summary, error) {
 	batch := m.NewBatch(dry)
 	batch.sent = progress.Add
 	all, err := Read(m.File, func(l backup.Line, c journal.Change) error {
+		if m.SkipAccounts && l.Kind.IsAccount() {
+			return nil
+		}
 		second := int64(0)
 		if l.Kind == backup.History {
 			second = backup.SecondOf(c)
@@ -88,6 +94,7 @@ func (m *Importer) SendAll(label string, dry bool) (*Summary, error) {
 		return batch.Add(l, second)
 	})
 	if err == nil {
+		maps.DeleteFunc(all.Counts, func(k backup.Kind, _ backup.Count) bool { return m.SkipAccounts && k.IsAccount() })
 		err = batch.Flush()
 	}
 	progress.End()

@@ -74,5 +74,8 @@ func (r *restore) finish() error {
 			return err
 		}
 	}
+	if err := r.recordAccounts(); err != nil {
+		return err
+	}
 	return r.forgetAttempts()
 }

@@ -64,7 +64,7 @@ func (c Counts) Contents() (all Contents) {
 // Contents sums up the rows of the backup.
 func (r *RestoreReport) Contents() (all Contents) {
 	for _, k := range r.Kinds {
-		all.Add(k.Kind, k.New+k.Same+k.Replaced+k.Refused)
+		all.Add(k.Kind, k.New+k.Same+k.Replaced+k.Refused+k.Kept)
 	}
 	return all
 }

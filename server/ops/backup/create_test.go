@@ -14,7 +14,10 @@ import (
 func TestCreateNeedsNoWritableFolder(t *testing.T) {
 	missing := filepath.Join(t.TempDir(), "missing")
 	t.Setenv("TMPDIR", missing)
-	s := New(Config{Clock: clock.System{}, Dir: missing, Configs: &config.Service{Queries: completeHistory{}}, Read: func(context.Context, func(journal.Change)) (uint64, error) { return 1, nil }})
+	s := New(Config{
+		Clock: clock.System{}, Dir: missing, Configs: &config.Service{Queries: completeHistory{}}, ID: func() string { return "id" },
+		Read: func(context.Context, func(journal.Change)) (uint64, error) { return 1, nil },
+	})
 	archive, size, err := s.Create(t.Context(), CreateOptions{})
 	if err != nil {
 		t.Fatal(err)

@@ -40,6 +40,8 @@ type Header struct {
 	Version int    `json:"version"`
 	MadeMs  int64  `json:"madeMs"`
 	Server  string `json:"server"` // version of the server that wrote it
+	// Source is the ID of the server or cluster that wrote it, "" if that is unknown.
+	Source string `json:"source,omitempty"`
 	// Stale means that the archive has the data of one node during an outage, and may be out of date.
 	Stale bool `json:"stale,omitempty"`
 	// ExpiredMs is the time before which the history may have only the last versions of each file; see config.Expiry.

@@ -26,6 +26,8 @@ type RestoreOptions struct {
 	KeepWaiting bool
 	// Policies gives all policies the values of the backup. Without it, a restore only turns on the protections that are off.
 	Policies bool
+	// Accounts gives the server the users, permissions, API tokens and second factors of the backup; see decideAccounts.
+	Accounts bool
 }
 
 // Planner publishes or removes configurations and canaries as recorded changes or, unless `write` is set, only checks
@@ -50,6 +52,8 @@ type restore struct {
 	names map[string]string
 	// ontoEmpty means that the restore fills an empty server; see findEarlierAttempts.
 	ontoEmpty bool
+	// accountsByFact is the reason why the server gets the accounts without being asked, "" for none.
+	accountsByFact AccountRule
 	// missing marks the rows of each batch of the history that the server lacked when plannedNID was its newest row.
 	missing     [][commandRows]bool
 	plannedNID  int64
@@ -69,6 +73,9 @@ func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptio
 	t, err := s.use(ticket)
 	if err != nil {
 		return nil, err
+	}
+	if o.Accounts && o.Namespace != "" {
+		return nil, fault.New(fault.Invalid, "accounts belong to no namespace: restore either one namespace, or the whole backup with accounts")
 	}
 	r := &restore{Service: s, RestoreOptions: o, ctx: ctx, ticket: t, ticketText: ticket, upload: t.upload.Load(), by: auth.Actor{User: t.user, IP: ip}, planner: p}
 	if r.report.Rows, r.report.Kinds = []RestoreRow{}, []KindReport{}; r.upload == nil {
@@ -100,6 +107,9 @@ func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptio
 		}
 	}
 	r.findEarlierAttempts()
+	if err := r.decideAccounts(); err != nil {
+		return nil, err
+	}
 	if err := r.plan(); err != nil || o.DryRun {
 		return &r.report, err
 	}
@@ -286,7 +296,8 @@ func (r *restore) write() (err error) {
 	return r.put(last)
 }
 
-// verify reads the restored rows back, and adds their checksums to the report. What the restore keeps counts as equal.
+// verify reads the restored rows back, and adds their checksums to the report. The policies that the restore keeps count as
+// equal, and the accounts that it leaves alone aren't compared.
 func (r *restore) verify() error {
 	next := 0
 	r.written = true
@@ -299,6 +310,10 @@ func (r *restore) verify() error {
 		results, err := r.compare(list, false)
 		for i, result := range results {
 			s := list[i]
+			if r.steps[next].IsLeftAlone() {
+				next++
+				continue
+			}
 			k, d, now := r.report.kind(s.Kind), archived[i], r.existing(s)
 			isKeptPolicy := r.steps[next].State == StateKept && isPolicy(s.row)
 			same := result.State == StateSame || isKeptPolicy || hasEnded(s.row, now)

@@ -45,6 +45,8 @@ type RestoreReport struct {
 	Kinds     []KindReport `json:"kinds" doc:"the rows of the backup by kind"`
 	// Policies lists the policies that differ, also those that stay.
 	Policies []PolicyDifference `json:"policies,omitempty" doc:"policies that differ between the server and the backup"`
+	// Accounts is AccountsKept if Rows only names the accounts that differ.
+	Accounts AccountRule `json:"accounts" enum:"kept,requested,emptyServer,olderServer" doc:"why the server gets the backup's accounts, or kept"`
 	// OtherMasterKey is set if the operator's saved key won't open the next backups.
 	OtherMasterKey string `json:"otherMasterKey,omitempty" doc:"ID of the master key that later backups need, if it doesn't stem from that of this backup"`
 	// Unfinished is the state before the restore.
@@ -64,6 +66,7 @@ type KindReport struct {
 	Same     int64 `json:"same"`
 	Replaced int64 `json:"replaced"`
 	Refused  int64 `json:"refused"`
+	Kept     int64 `json:"kept,omitempty" doc:"accounts that differ and are left alone"`
 	Archive  Count `json:"archive" doc:"the rows in the backup; zero in a preview"`
 	Server   Count `json:"server" doc:"the rows on the server after the restore; zero in a preview"`
 }
@@ -78,6 +81,10 @@ func (r *RestoreReport) kind(k Kind) *KindReport {
 }
 
 func (k *KindReport) count(state string) {
+	if (RestoreRow{Kind: k.Kind, State: state}).IsLeftAlone() {
+		k.Kept++
+		return
+	}
 	switch state {
 	case StateNew:
 		k.New++
@@ -161,7 +168,9 @@ func newStep(c journal.Change) *step {
 
 func (s *step) isConfig() bool { return s.Kind == Configs || s.Kind == Grays }
 
-func (s *step) changes() bool { return s.State != StateSame && s.State != StateKept }
+func (s *step) changes() bool {
+	return s.State != StateSame && s.State != StateKept && s.State != StateSkipped
+}
 
 // findNamespace returns the ID of a namespace of the backup, given its ID or its name there or on the server.
 func (r *restore) findNamespace(text string) (string, error) {
@@ -210,6 +219,9 @@ func (r *restore) plan() error {
 				if s.Reason = "a restore never removes the tag " + config.TagSecret; s.State == StateSame {
 					s.State = StateKept
 				}
+			}
+			if s.State != StateSame && r.keepsAccount(s) {
+				s.State, s.Reason = r.describeKeptAccount(s)
 			}
 			r.report.kind(s.Kind).count(s.State)
 			s.row = nil // the contents are read again for writing
@@ -326,6 +338,9 @@ const requests Kind = "request"
 
 // stateOfExtraRow returns what a restore does with an existing row that the backup doesn't have and, if it is kept, why.
 func (r *restore) stateOfExtraRow(s *step, archived map[rowID]bool) (state, reason string) {
+	if r.keepsAccount(s) {
+		return StateKept, onlyOnServer
+	}
 	by := r.ticket.by
 	switch s.Kind {
 	case Configs, Grays, Rules:

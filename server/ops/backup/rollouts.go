@@ -85,7 +85,7 @@ func (r *restore) leavesOut(c journal.Change) bool {
 // reportLeftOut lists the canaries that the backup or the restore leaves out.
 func (r *restore) reportLeftOut() {
 	keys := slices.Clone(r.leftOut)
-	for _, k := range r.upload.unpacked.rolloutFiles {
+	for _, k := range r.upload.unpacked.header.RolloutFiles {
 		if !slices.Contains(keys, k.key()) {
 			keys = append(keys, k.key())
 		}

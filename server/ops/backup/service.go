@@ -63,9 +63,13 @@ type Config struct {
 	Folder   *Folder
 	Restored func()
 	Guard    Guard
-	// Facts and Node, which returns the ID of this node, are needed only for restores.
+	// The remaining fields are needed only for restores. Node returns the ID of this node.
 	Facts facts.Store
 	Node  func() string
+	// Revision returns the revision that a backup would have now, or a higher one.
+	Revision func(context.Context) (uint64, error)
+	// HasLost reports whether the server has recorded that it lacks changes which the backup with this header and revision has.
+	HasLost func(h Header, revision uint64) bool
 }
 
 // Service exports and imports archives. It is safe for concurrent use.
@@ -296,7 +300,7 @@ func (s *Service) write(ctx context.Context, f io.Writer, o CreateOptions) error
 		}
 	}
 	header := Header{MadeMs: clock.Millis(s.cfg.Clock), Server: s.cfg.Version, Stale: o.Stale, ExpiredMs: s.expiredMs(ctx, o)}
-	header.RolloutFiles = s.rolloutFiles()
+	header.Source, header.RolloutFiles = s.ID(), s.rolloutFiles()
 	if s.cfg.Keyring.Active() && !o.ClearRows {
 		header.Version = Version
 	}

@@ -1,9 +1,11 @@
 package backup
 
 import (
+	"cmp"
 	"fmt"
 	"hash/crc32"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
@@ -18,9 +20,14 @@ type attempt struct {
 	// madeMs identifies the backup. startedS is in seconds since 1970.
 	madeMs, startedS int64
 	ontoEmpty        bool
+	// accounts is restore.accountsByFact.
+	accounts AccountRule
 }
 
 const attemptFormat = string(facts.Restoring) + "%x/%x/%x/%x/%t"
+
+// accountSuffixes end the fact of an attempt that gets the accounts without being asked.
+var accountSuffixes = map[AccountRule]string{AccountsOntoEmpty: "/e", AccountsOntoOlder: "/o"}
 
 // interruptionReported is how long an interrupted restore is a finding. An operator may have decided not to finish it.
 const interruptionReported = 7 * 24 * time.Hour
@@ -28,13 +35,18 @@ const interruptionReported = 7 * 24 * time.Hour
 func shortHash(id string) uint32 { return crc32.ChecksumIEEE([]byte(id)) }
 
 func (a attempt) fact() facts.Fact {
-	return facts.Fact(fmt.Sprintf(attemptFormat, a.node, a.namespace, a.madeMs, a.startedS, a.ontoEmpty))
+	return facts.Fact(fmt.Sprintf(attemptFormat, a.node, a.namespace, a.madeMs, a.startedS, a.ontoEmpty) + accountSuffixes[a.accounts])
 }
 
 // attempts returns the restores that are running or were interrupted.
 func (s *Service) attempts() (all []attempt) {
 	for _, f := range s.cfg.Facts.WithPrefix(facts.Restoring) {
 		var a attempt
+		for rule, suffix := range accountSuffixes {
+			if strings.HasSuffix(string(f), suffix) {
+				a.accounts = rule
+			}
+		}
 		if _, err := fmt.Sscanf(string(f), attemptFormat, &a.node, &a.namespace, &a.madeMs, &a.startedS, &a.ontoEmpty); err == nil {
 			all = append(all, a)
 		}
@@ -54,7 +66,10 @@ func (r *restore) findEarlierAttempts() {
 	r.ontoEmpty = r.report.Doubting || r.cfg.Configs.Stats().Configs == 0 && r.cfg.Namespaces.Len() == 0
 	for _, a := range r.attempts() {
 		r.report.Unfinished = r.report.Unfinished || r.finishes(a)
-		r.ontoEmpty = r.ontoEmpty || a.ontoEmpty && a.madeMs == r.upload.unpacked.madeMs
+		if a.madeMs == r.upload.unpacked.header.MadeMs {
+			r.ontoEmpty = r.ontoEmpty || a.ontoEmpty
+			r.accountsByFact = cmp.Or(r.accountsByFact, a.accounts)
+		}
 	}
 }
 
@@ -66,7 +81,7 @@ func (r *restore) start() {
 	r.started = true
 	a := attempt{
 		node: shortHash(r.cfg.Node()), namespace: shortHash(r.report.Namespace),
-		madeMs: r.report.MadeMs, startedS: r.cfg.Clock.Now().Unix(), ontoEmpty: r.ontoEmpty,
+		madeMs: r.report.MadeMs, startedS: r.cfg.Clock.Now().Unix(), ontoEmpty: r.ontoEmpty, accounts: r.accountsByFact,
 	}
 	_ = r.cfg.Facts.Add(r.ctx, a.fact())
 }

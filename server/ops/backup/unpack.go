@@ -18,10 +18,9 @@ type unpacked struct {
 	// history is nil if only a namespace was asked for.
 	history *storedHistory
 	// rows is the number of rows in both.
-	rows int
-	// madeMs and rolloutFiles are those of the header.
-	madeMs       int64
-	rolloutFiles []keyRow
+	rows     int
+	header   Header
+	revision uint64
 	// master is the ID of the backup's master key, "" if it isn't encrypted.
 	master string
 	// rolloutSteps has the canaries that rollouts have published according to the history.
@@ -45,7 +44,7 @@ func (r *restore) unpack() error {
 		return err
 	}
 	u := &unpacked{rest: blockStream{scratch: archive.scratch}, rolloutSteps: make(map[version]bool)}
-	u.madeMs, u.rolloutFiles = in.Header.MadeMs, in.Header.RolloutFiles
+	u.header = in.Header
 	buffer := bufio.NewWriterSize(&u.rest, 256<<10)
 	rest, err := NewWriter(buffer, in.Header)
 	if err != nil {
@@ -92,7 +91,7 @@ func (r *restore) unpack() error {
 			return err
 		}
 	}
-	rest.Revision = in.Revision
+	rest.Revision, u.revision = in.Revision, in.Revision
 	if err := errors.Join(rest.Close(), buffer.Flush(), history.flush()); err != nil {
 		return err
 	}

@@ -1,7 +1,7 @@
 // Package policy lists the stored settings that make the server refuse something, and those that lift such a limit.
 // Restores, imports and the deletion of a namespace work from this one list, so that none of them overlooks a policy.
 //
-// Validation rules, users and permissions aren't policies in this sense. They are data, which a restore replaces and deletes.
+// Validation rules aren't policies in this sense. They are data, which a restore replaces and deletes. Accounts have a rule of their own.
 package policy
 
 import (

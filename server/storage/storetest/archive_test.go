@@ -134,7 +134,7 @@ func TestMySQLImportExportRoundTrip(t *testing.T) {
 	requests, _ := review.New(clock.System{}, review.Options{})
 	notifications, _ := notify.New(clock.System{})
 	s := backup.New(backup.Config{
-		Notify:  notifications,
+		Notify: notifications, ID: func() string { return "id" },
 		Configs: configs, Namespaces: spaces, Users: users, Naming: registry, Requests: requests, Clock: clock.System{}, Dir: t.TempDir(),
 		Read: func(ctx context.Context, visit func(journal.Change)) (uint64, error) {
 			loaded, err := m.LoadAll(ctx, visit)

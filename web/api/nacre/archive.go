@@ -153,11 +153,13 @@ type restoreArchiveBody struct {
 	Seen        string `json:"seen" optional:"true" doc:"id of a preview; the restore fails if its changes differ"`
 	KeepWaiting bool   `json:"keepWaiting" optional:"true" doc:"a server that waits for a restore keeps refusing clients afterwards"`
 	Policies    bool   `json:"policies" optional:"true" doc:"give all policies the backup's values, also where that loosens them"`
+	Accounts    bool   `json:"accounts" optional:"true" doc:"restore users, passwords, roles, permissions, API tokens and second factors, too"`
 }
 
 func (a *api) restoreArchive(c *fiber.Ctx, in *restoreArchiveIn) (*backup.RestoreReport, error) {
 	opts := backup.RestoreOptions{
 		Namespace: in.Body.Namespace, Seen: in.Body.Seen, DryRun: in.DryRun, KeepWaiting: in.Body.KeepWaiting, Policies: in.Body.Policies,
+		Accounts: in.Body.Accounts,
 	}
 	return a.Ops.Backups.Restore(c.UserContext(), a.Caller(c), in.Ticket, opts)
 }

@@ -34,6 +34,8 @@ const (
 	Opened Fact = "fact/opened"
 	// Restoring starts the names of the facts that say that a restore has begun to write and hasn't finished.
 	Restoring Fact = "fact/restoring/"
+	// AccountsRestored starts the name of the fact that has the time of the newest backup whose accounts were restored.
+	AccountsRestored Fact = "fact/accounts-restored/"
 )
 
 // Removed returns the fact that the node with this ID was removed from a cluster on an external database.

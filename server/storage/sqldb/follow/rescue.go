@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -74,6 +75,11 @@ func (n *Node) LostFiles() (paths []string) {
 		}
 	}
 	return paths
+}
+
+// HasLost reports whether one of LostFiles has this revision.
+func (n *Node) HasLost(revision uint64) bool {
+	return slices.ContainsFunc(rescueFiles(n.cfg.Dir), func(f rescueFile) bool { return f.lost && f.at.Revision == revision })
 }
 
 // saver allows only one backup of the in-memory data at a time, and remembers the error and the time of the last attempt.
