@@ -21,7 +21,8 @@ type List struct {
 // are sent.
 type Row struct {
 	Name, Href, Kind, To, Events string
-	// State is the result of the last delivery, At its time, and Note the reason of a failure.
+	// State is the result of the delivery that holds up the others, or else of the last one. At is its time, and Note the reason
+	// of a failure.
 	State components.State
 	At    components.Moment
 	Note  string

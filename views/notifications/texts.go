@@ -13,7 +13,7 @@ type Texts struct {
 	None, NoneText                     string
 	NoDeliveries, NoDeliveriesText     string
 	Messages                           string
-	Fails                              string // name
+	Fails, Waits                       string // name
 	NoneFails                          string
 	Untested                           string
 	LastDelivered                      string // time ago
@@ -72,6 +72,7 @@ var english = Texts{
 	NoDeliveries: "No messages yet.", NoDeliveriesText: "Send a test message to check the settings.",
 	Messages:      "Messages",
 	Fails:         "Messages to %s fail.",
+	Waits:         "Messages to %s are pending.",
 	NoneFails:     "No target is failing.",
 	Untested:      "No active target has been sent a message recently.",
 	LastDelivered: "The last message was delivered %s.",
@@ -119,6 +120,7 @@ var chinese = Texts{
 	NoDeliveries: "还没有消息。", NoDeliveriesText: "发送一条测试消息以检查设置。",
 	Messages:      "消息",
 	Fails:         "发往 %s 的消息发送失败。",
+	Waits:         "发往 %s 的消息正在等待发送。",
 	NoneFails:     "没有发送失败的通知目标。",
 	Untested:      "最近没有向启用的通知目标发送消息。",
 	LastDelivered: "最近一条消息已送达：%s。",

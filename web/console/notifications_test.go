@@ -13,6 +13,7 @@ import (
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/domain/notify"
+	"github.com/nacre-server/nacre/server/domain/notify/notifytest"
 )
 
 func TestNotificationTargetsAreManaged(t *testing.T) {
@@ -92,4 +93,26 @@ func TestNotificationTargetsAreManaged(t *testing.T) {
 	has(s.get("/console/activity/audit?action=notify").is(200, "Saved a notification target", "Sent a test notification", "Retried a notification"))
 	has(s.follow(s.post("/console/settings/notifications/remove", name)).is(200, "No notification targets"), "Deleted ops <b>.")
 	s.get(target).is(404)
+}
+
+func TestTargetFailsWhileAMessageIsStuck(t *testing.T) {
+	t.Parallel()
+	var refused atomic.Value // the ID of the first message
+	hook := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		id := r.Header.Get("Webhook-Id")
+		if refused.CompareAndSwap(nil, id); refused.Load() == id {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+	}))
+	defer hook.Close()
+	s := signedIn(t)
+	notifytest.Save(t, s.Notify(), "ops", notify.Webhook, notify.Secrets{URL: hook.URL}, func(t *notify.Target) {
+		t.Events = []notify.Type{notify.NodeDown}
+	})
+	s.post("/console/settings/notifications/test", fields("name", "ops")).is(303)
+	await.True(t, "the first message has failed", func() bool { return s.Notify().Deliveries("ops")[0].IsStuck() })
+	s.post("/console/settings/notifications/test", fields("name", "ops")).is(303)
+	await.True(t, "the second message is delivered", func() bool { return s.Notify().Deliveries("ops")[1].Status == notify.Delivered })
+	s.get("/console/settings/notifications").is(200, "Messages to ops fail.", "Pending").hides("No target is failing.")
+	s.get("/console/settings/notifications/target?name=ops").is(200, "Messages to ops fail.", "Retry")
 }

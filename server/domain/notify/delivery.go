@@ -19,6 +19,10 @@ type Delivery struct {
 	Status  Status  `json:"status"`
 	// Attempts is the number of attempts so far. The other fields are about the last attempt.
 	Attempts int `json:"attempts,omitempty"`
+	// EarlierAttempts is how many of them were made before the retries began again, after a repair or on request.
+	EarlierAttempts int `json:"earlierAttempts,omitempty"`
+	// Repair is the target's last repair before the attempt.
+	Repair Repair `json:"repair,omitzero"`
 	// LastMs is when the last attempt began, and TookMs how long it took. NextMs is when the next one is due.
 	LastMs int64 `json:"lastMs,omitempty"`
 	TookMs int64 `json:"tookMs,omitempty"`

@@ -6,13 +6,17 @@ import "github.com/nacre-server/nacre/server/base/finding"
 // seconds, so a shorter outage of the receiver isn't reported.
 const attemptsToReport = 4
 
-// Findings reports the enabled notification targets whose latest delivery has failed for good, or is still pending after
-// attemptsToReport attempts. It doesn't report an email that failed only for some recipients, and ignores the attempts
-// from before the target was last edited.
+// Findings reports the enabled notification targets that have a delivery that is still pending after attemptsToReport attempts, or
+// whose latest delivery has failed for good since the target was last edited. It doesn't report an email that failed only for some
+// recipients.
 func (s *Service) Findings() (found []finding.Finding) {
 	for _, t := range s.Targets() {
 		latest := &Delivery{}
 		for _, d := range s.Deliveries(t.Name) {
+			if d.IsStuck() && d.Attempts >= attemptsToReport {
+				latest = d
+				break
+			}
 			if d.LastMs >= max(latest.LastMs, t.ModifiedMs) {
 				latest = d
 			}

@@ -23,6 +23,8 @@ func TestFailingTargetIsAFinding(t *testing.T) {
 		{name: "refused", attempts: []attempt{{notify.Delivered, 1, 1}, {notify.Failed, 1, 2}}, want: true},
 		{name: "hiccup", attempts: []attempt{{notify.Pending, 3, 1}}},
 		{name: "down, with a queue", attempts: []attempt{{notify.Pending, 4, 1}, {notify.Pending, 0, -1}}, want: true},
+		{name: "tested, but still stuck", attempts: []attempt{{notify.Pending, 4, 1}, {notify.Delivered, 1, 2}}, want: true},
+		{name: "corrected, but still stuck", attempts: []attempt{{notify.Pending, 4, -1}}, want: true},
 		{name: "works again", attempts: []attempt{{notify.Failed, 1, 1}, {notify.Delivered, 1, 2}}},
 		{name: "older message was retried", attempts: []attempt{{notify.Delivered, 1, 3}, {notify.Failed, 1, 2}}},
 		{name: "corrected", attempts: []attempt{{notify.Failed, 1, -1}}},

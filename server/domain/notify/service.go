@@ -75,15 +75,25 @@ func (s *Service) Targets() []*Target { return valuesOf[Target](s.state, targetP
 // Target returns the target with this name, or nil if there is none.
 func (s *Service) Target(name string) *Target { return valueOf[Target](s.state, targetPrefix+name) }
 
-// Deliveries returns the pending and the latest finished deliveries of a target, oldest first.
+// Deliveries returns the pending and the latest finished deliveries of a target, oldest first. Those that wait for a retry are
+// due at once if the target was changed, or got a test message, after their last attempt.
 func (s *Service) Deliveries(target string) []*Delivery {
+	list := s.storedDeliveries(target)
+	repair := s.lastRepair(target, list)
+	for i, d := range list {
+		list[i] = d.after(repair)
+	}
+	return list
+}
+
+func (s *Service) storedDeliveries(target string) []*Delivery {
 	return valuesOf[Delivery](s.state, deliveryPrefix+target+"/")
 }
 
 // Pending returns the number of pending deliveries of all targets.
 func (s *Service) Pending() (n int) {
 	for _, t := range s.Targets() {
-		for _, d := range s.Deliveries(t.Name) {
+		for _, d := range s.storedDeliveries(t.Name) {
 			if d.Status == Pending {
 				n++
 			}
@@ -332,8 +342,9 @@ func (s *Service) Test(ctx context.Context, by journal.Actor, name string) (id s
 	return d.ID, s.submit(ctx, KindSend, &notifypb.Send{Delivery: row, Actor: actorPB(by)})
 }
 
-// Retry queues a failed delivery again, and returns its status. One that is pending or delivered stays so. It returns a
-// NotFound fault if the delivery doesn't exist.
+// Retry queues a failed delivery again, and returns its status. Deliveries are sent in order, so for a failed or pending one, it also
+// ends the wait of all the target's pending deliveries. A delivered one stays so. Retry returns a NotFound fault if the delivery
+// doesn't exist.
 func (s *Service) Retry(ctx context.Context, by journal.Actor, target, id string) (Status, error) {
 	if s.Target(target) == nil {
 		return "", missing(target)
@@ -342,15 +353,29 @@ func (s *Service) Retry(ctx context.Context, by journal.Actor, target, id string
 	if d == nil {
 		return "", fault.New(fault.NotFound, "delivery %.80q not found", id)
 	}
-	if d.Status != Failed {
+	if d.Status == Delivered {
 		return d.Status, nil
 	}
-	again := &Delivery{Target: d.Target, ID: d.ID, Message: d.Message, Status: Pending, Remaining: d.Remaining}
-	row, err := rowOf(again.rowName(), again)
+	var due []*Delivery
+	if d.Status == Failed {
+		due = append(due, &Delivery{Target: d.Target, ID: d.ID, Message: d.Message, Status: Pending, Remaining: d.Remaining})
+	}
+	for _, x := range s.Deliveries(target) {
+		if x.isBackingOff(clock.Millis(s.clock)) {
+			due = append(due, x.restarted())
+		}
+	}
+	if len(due) == 0 {
+		return Pending, nil
+	}
+	row, err := rowOf(due[0].rowName(), due[0])
 	if err != nil {
 		return "", err
 	}
-	return Pending, s.submit(ctx, KindSend, &notifypb.Send{Delivery: row, Actor: actorPB(by), Retry: true})
+	if err := s.submit(ctx, KindSend, &notifypb.Send{Delivery: row, Actor: actorPB(by), Retry: true}); err != nil {
+		return "", err
+	}
+	return Pending, s.Record(ctx, Update{Deliveries: due[1:]})
 }
 
 // Update is a set of changes that the leader stores in one command.

@@ -49,13 +49,14 @@ func (m *Monitor) deliver(ctx context.Context) {
 	defer attempts.Wait()
 	seen := make(map[string]bool)
 	for i, x := range m.Outbox {
+		d := m.cfg.Notify.Current(x.delivery())
 		t := m.cfg.Notify.Target(x.Target)
 		if t == nil || x.isFinished() || seen[x.Target] {
 			continue
 		}
 		seen[x.Target] = true
-		if !t.Disabled && x.Delivery.NextMs <= clock.Millis(m.cfg.Clock) {
-			attempts.Go(func() { m.Outbox[i].Delivery = *m.cfg.Send(ctx, t, x.delivery()) })
+		if !t.Disabled && d.NextMs <= clock.Millis(m.cfg.Clock) {
+			attempts.Go(func() { m.Outbox[i].Delivery = *m.cfg.Send(ctx, t, d) })
 		}
 	}
 }

@@ -253,7 +253,7 @@ func (a notifyAPI) testNotifyTarget(c *fiber.Ctx, in *testNotifyTargetIn) (*noti
 
 type retryNotifyDeliveryIn struct {
 	notifyTargetIn
-	ID string `query:"id" required:"true" doc:"ID of a failed delivery" example:"0197d2b8-5c7e-7d34-9a4e-1f2a3b4c5d6e"`
+	ID string `query:"id" required:"true" doc:"ID of a failed or pending delivery" example:"0197d2b8-5c7e-7d34-9a4e-1f2a3b4c5d6e"`
 	operatorIn
 }
 
@@ -310,8 +310,8 @@ func (a notifyAPI) operations() []endpoint {
 			Faults: append(writes, http.StatusNotFound), Example: notifyQueued{exampleDeliveryID},
 		}, a.testNotifyTarget),
 		jsonEndpoint(openapi.Operation{
-			ID: "retryNotifyDelivery", Method: http.MethodPost, Path: "/notifications/{name}/retry", Summary: "Retry a failed delivery.",
-			Text:   "A delivery that is pending or delivered stays so.",
+			ID: "retryNotifyDelivery", Method: http.MethodPost, Path: "/notifications/{name}/retry", Summary: "Retry a failed or pending delivery.",
+			Text:   "All pending deliveries of the target are then tried at once, in order. One that is delivered is not sent again.",
 			Faults: append(writes, http.StatusNotFound, http.StatusConflict), Example: notifyQueued{exampleDeliveryID},
 		}, a.retryNotifyDelivery),
 	}

@@ -83,17 +83,23 @@ func (v *view) list() error {
 			events = append(events, eventName(w, e))
 		}
 		r.Events = strings.Join(events, ", ")
-		if list := v.targets.Deliveries(t.Name); len(list) > 0 {
-			d := v.delivery(list[len(list)-1])
+		list := v.targets.Deliveries(t.Name)
+		if len(list) > 0 {
+			shown := slices.IndexFunc(list, (*notify.Delivery).IsStuck)
+			if shown < 0 {
+				shown = len(list) - 1
+			}
+			d := v.delivery(t, list[shown])
 			r.State, r.At, r.Note = d.State, d.At, d.Note
 		}
 		if t.Disabled {
 			r.State = components.State{Kind: "off", Text: w.DisabledState}
 		}
 		m.Rows = append(m.Rows, r)
-		if last := v.lastAttempt(t); last != nil && !t.Disabled {
-			tried = true
-			m.Answer = append(m.Answer, v.failure(t, last)...)
+		if !t.Disabled {
+			trouble := v.trouble(t, list)
+			tried = tried || len(trouble) > 0 || lastAttempt(list) != nil
+			m.Answer = append(m.Answer, trouble...)
 		}
 	}
 	switch {
@@ -105,9 +111,9 @@ func (v *view) list() error {
 	return v.Render(views.ListPage(m))
 }
 
-// lastAttempt returns the message that was last sent to a target, with or without success. It is nil for none.
-func (v *view) lastAttempt(t *notify.Target) (last *notify.Delivery) {
-	for _, d := range v.targets.Deliveries(t.Name) {
+// lastAttempt returns the delivery that was sent last, with or without success. It is nil for none.
+func lastAttempt(list []*notify.Delivery) (last *notify.Delivery) {
+	for _, d := range list {
 		wasTried := d.Attempts > 0 || d.Status == notify.Failed
 		if wasTried && (last == nil || d.LastMs >= last.LastMs) {
 			last = d
@@ -116,28 +122,32 @@ func (v *view) lastAttempt(t *notify.Target) (last *notify.Delivery) {
 	return last
 }
 
-// failure returns a warning that notifications to a target are failing. It returns nil if the last message was delivered.
-func (v *view) failure(t *notify.Target, last *notify.Delivery) []components.State {
-	if last.Status == notify.Delivered {
-		return nil
+// trouble says that the messages of a target fail or wait. It returns nil if the last one was delivered and none is pending.
+func (v *view) trouble(t *notify.Target, list []*notify.Delivery) []components.State {
+	w, last := views.TextsIn(v.Words), lastAttempt(list)
+	switch {
+	case last != nil && last.Status != notify.Delivered, slices.ContainsFunc(list, (*notify.Delivery).IsStuck):
+		return []components.State{{Kind: "bad", Text: i18n.Fill(w.Fails, t.Name)}}
+	case slices.ContainsFunc(list, func(d *notify.Delivery) bool { return d.Status == notify.Pending }):
+		return []components.State{{Kind: "wait", Text: i18n.Fill(w.Waits, t.Name)}}
 	}
-	return []components.State{{Kind: "bad", Text: i18n.Fill(views.TextsIn(v.Words).Fails, t.Name)}}
+	return nil
 }
 
 // answer returns the summary at the top of a notification target's page, which says whether messages are being delivered.
-func (v *view) answer(t *notify.Target) []components.State {
-	w, last := views.TextsIn(v.Words), v.lastAttempt(t)
+func (v *view) answer(t *notify.Target, list []*notify.Delivery) []components.State {
+	w, last, trouble := views.TextsIn(v.Words), lastAttempt(list), v.trouble(t, list)
 	switch {
 	case t.Disabled:
 		return []components.State{{Kind: "wait", Text: w.IsPaused}}
 	case t.Kind == notify.Mail && v.Settings.SMTPAddr == "":
 		return []components.State{{Kind: "bad", Text: w.NoServer}}
+	case trouble != nil:
+		return trouble
 	case last == nil:
 		return []components.State{{Text: w.NoDeliveries}, {Text: w.NoDeliveriesText}}
-	case last.Status == notify.Delivered:
-		return []components.State{{Text: i18n.Fill(w.LastDelivered, v.Moment(last.LastMs).Relative)}}
 	}
-	return v.failure(t, last)
+	return []components.State{{Text: i18n.Fill(w.LastDelivered, v.Moment(last.LastMs).Relative)}}
 }
 
 func kindName(w *views.Texts, k notify.Kind) string {
@@ -158,10 +168,10 @@ func eventName(w *views.Texts, t notify.Type) string {
 }
 
 // delivery returns a row of the delivery log.
-func (v *view) delivery(d *notify.Delivery) views.Delivery {
+func (v *view) delivery(t *notify.Target, d *notify.Delivery) views.Delivery {
 	w := views.TextsIn(v.Words)
 	r := views.Delivery{
-		ID: d.ID, At: v.Moment(d.Message.AtMs), MayRetry: d.Status == notify.Failed,
+		ID: d.ID, At: v.Moment(d.Message.AtMs), MayRetry: d.Status == notify.Failed || d.Status == notify.Pending && !t.Disabled,
 		Title: format.Of(&d.Message, v.language(), "").Title,
 		State: map[notify.Status]components.State{
 			notify.Delivered: {Kind: "good", Text: w.Delivered}, notify.Pending: {Kind: "wait", Text: w.Pending}, notify.Failed: {Kind: "bad", Text: w.Failed},
@@ -193,7 +203,7 @@ func (v *view) targetPage(t *notify.Target) error { return v.showTarget(t, formO
 func (v *view) showTarget(t *notify.Target, f views.Form, newKey string) error {
 	_ = v.ResolveNamespaces(slices.Clone(t.Namespaces)) // only for the warning about unknown ones
 	w := views.TextsIn(v.Words)
-	here := targetURL(t.Name)
+	here, list := targetURL(t.Name), v.targets.Deliveries(t.Name)
 	m := views.Target{
 		Page: v.Frame(t.Name, page.PathNotify), Texts: w, Live: clients.Refresh{URL: here, IntervalMs: page.PaceHot}, Name: t.Name, CSRF: v.CSRF(),
 		Crumbs: []components.Crumb{{Href: page.PathNotify, Text: w.Title}, {Text: t.Name}}, TestURL: pathTest, RetryURL: pathRetry,
@@ -201,13 +211,13 @@ func (v *view) showTarget(t *notify.Target, f views.Form, newKey string) error {
 			ID: "remove", Title: i18n.Fill(w.RemoveTitle, t.Name), Text: w.RemoveText, Unaffected: w.RemoveStays, Action: pathRemove, Button: v.Words.Parts.Delete,
 			Hidden: [][2]string{{"name", t.Name}, {"modified", strconv.FormatInt(t.ModifiedMs, 10)}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 		},
-		Answer: v.answer(t), Problem: v.problem,
+		Answer: v.answer(t, list), Problem: v.problem,
 	}
 	if newKey != "" {
 		m.Secret = []components.Fact{{Name: w.Key, Value: newKey, Mono: true, CopyText: newKey}}
 	}
-	for _, d := range slices.Backward(v.targets.Deliveries(t.Name)) {
-		m.Rows = append(m.Rows, v.delivery(d))
+	for _, d := range slices.Backward(list) {
+		m.Rows = append(m.Rows, v.delivery(t, d))
 	}
 	f.Name.ReadOnly, f.Name.Value = true, t.Name
 	m.Form = v.form(f, t.Kind, here, v.Words.Parts.Save)

@@ -1,7 +1,8 @@
 // Package send delivers notifications to their targets. Only the leader runs it.
 //
 // Each target gets its messages in order, and a slow target doesn't delay the others. A message that fails is retried at increasing
-// intervals with the same ID, so that receivers can recognize duplicates. Requests to a chat service stay within its rate limit, and the
+// intervals with the same ID, so that receivers can recognize duplicates. A delivered test message, a change of the target or a
+// retry on request ends that wait, and the intervals begin again. Requests to a chat service stay within its rate limit, and the
 // messages that queue up meanwhile are combined. If a chat refuses a combined message, its parts are sent one by one.
 package send
 
@@ -102,6 +103,10 @@ func (s *Sender) Run(ctx context.Context) error {
 				continue
 			}
 			list := s.cfg.Service.Deliveries(t.Name)
+			// Read the target again, so that it is at least as new as the repair that the deliveries name.
+			if t = s.cfg.Service.Target(t.Name); t == nil {
+				continue
+			}
 			d := nextPending(t, list)
 			if d == nil {
 				continue
@@ -235,10 +240,11 @@ func (s *Sender) settle(d *notify.Delivery, err error, list []*notify.Delivery) 
 		pending := slices.DeleteFunc(slices.Clone(list), func(x *notify.Delivery) bool { return x.Status != notify.Pending })
 		final = len(pending) > notify.MaxPending/2
 	}
-	if d.Attempts >= maxAttempts || final || errors.Is(err, ErrNotPermitted) {
+	attempts := d.Attempts - d.EarlierAttempts
+	if attempts >= maxAttempts || final || errors.Is(err, ErrNotPermitted) {
 		d.Status = notify.Failed
 	} else {
-		delay := s.cfg.FirstRetry << (d.Attempts - 1)
+		delay := s.cfg.FirstRetry << (attempts - 1)
 		if later, ok := errors.AsType[*laterError](err); ok {
 			delay = max(delay, later.wait)
 		}

@@ -350,7 +350,7 @@ func TestTestMessagesBypassQueue(t *testing.T) {
 	t.Parallel()
 	s, _ := notifytest.New(nil)
 	v := receive(t, func(n int, w http.ResponseWriter, _ *http.Request) {
-		if n == 1 {
+		if n == 1 || n == 3 { // the attempts before and after the first test message
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 	})
@@ -368,6 +368,7 @@ func TestTestMessagesBypassQueue(t *testing.T) {
 		if d := s.Deliveries(name)[0]; d.Status != notify.Pending {
 			t.Errorf("%s: %+v", name, d)
 		}
+		await.True(t, "the waiting message was tried again", func() bool { return s.Deliveries("a")[0].Attempts == 2 })
 	}
 }
 
