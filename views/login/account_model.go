@@ -25,6 +25,8 @@ type TwoFactor struct {
 	QRPath, QRSize     string
 	Secret, SecretText string
 	Password, Code     components.Field
+	// Scripts says what two-factor login means for the user's scripts. TokenHref leads to a new API token, if the user can go there.
+	Scripts, TokenHref string
 	// NewRecovery are new recovery codes, which are shown once.
 	NewRecovery []string
 	Problem     string

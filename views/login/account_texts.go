@@ -39,6 +39,8 @@ type AccountTexts struct {
 	RecoverySaved                      string
 	SSO                                string
 	Required                           string
+	Scripts, ScriptsOff, ScriptsOn     string
+	ScriptsRequired                    string
 	Policy, PolicyText                 string
 	PolicyLabel                        string
 	PolicyOff, PolicyAdmins, PolicyAll string
@@ -78,11 +80,15 @@ var accountEnglish = AccountTexts{
 	TurnOffText: "Enter a code from your app, or a recovery code.",
 	WrongCode:   "Incorrect code. Check the time of your device, and try the next code.", WrongPassword: "Incorrect password.",
 	Recovery: "Recovery codes", RecoveryText: "Store these codes in a safe place. Each signs you in once if you lose your device. They can't be shown again.",
-	RecoveryLeft:  "%s unused recovery code{|s}.",
-	RecoverySaved: "I have stored the codes",
-	SSO:           "You use single sign-on. Set up a second factor at your identity provider.",
-	Required:      "This server requires two-factor login. Set it up to continue.",
-	Policy:        "Two-factor login", PolicyText: "Users without it set it up after their next login. Applications and scripts are not affected.",
+	RecoveryLeft:    "%s unused recovery code{|s}.",
+	RecoverySaved:   "I have stored the codes",
+	SSO:             "You use single sign-on. Set up a second factor at your identity provider.",
+	Required:        "This server requires two-factor login. Set it up to continue.",
+	Scripts:         "Applications and scripts",
+	ScriptsOff:      "With two-factor login, they can't log in with your password. Give them an API token first.",
+	ScriptsRequired: "With two-factor login, they can't log in with your password. You can create an API token for them right after this step.",
+	ScriptsOn:       "They can't log in with your password. Give them an API token in its place.",
+	Policy:          "Two-factor login", PolicyText: "Users without it set it up after their next login. From then on, their scripts need an API token instead of the password.",
 	PolicyLabel: "Requirement",
 	PolicyOff:   "Optional", PolicyAdmins: "Required for administrators", PolicyAll: "Required for all users", PolicySaved: "Saved the requirement for two-factor login.",
 	PolicySetting: "Minimum in the server's settings: %s.",
@@ -115,11 +121,15 @@ var accountChinese = AccountTexts{
 	TurnOffText: "请输入应用中的验证码或恢复码。",
 	WrongCode:   "验证码错误。请检查设备时间，并使用下一个验证码重试。", WrongPassword: "密码错误。",
 	Recovery: "恢复码", RecoveryText: "请妥善保存这些恢复码。丢失设备时，每个恢复码可登录一次。之后无法再次查看。",
-	RecoveryLeft:  "剩余 %s 个恢复码。",
-	RecoverySaved: "我已保存恢复码",
-	SSO:           "您使用单点登录，请在身份提供方设置两步验证。",
-	Required:      "此服务器要求使用两步验证，请先完成设置。",
-	Policy:        "两步验证", PolicyText: "尚未设置的用户将在下次登录后进行设置。应用和脚本不受影响。",
+	RecoveryLeft:    "剩余 %s 个恢复码。",
+	RecoverySaved:   "我已保存恢复码",
+	SSO:             "您使用单点登录，请在身份提供方设置两步验证。",
+	Required:        "此服务器要求使用两步验证，请先完成设置。",
+	Scripts:         "应用和脚本",
+	ScriptsOff:      "开启两步验证后，它们将无法使用您的密码登录。请先为它们配置 API 令牌。",
+	ScriptsRequired: "开启两步验证后，它们将无法使用您的密码登录。完成此步骤后即可为它们创建 API 令牌。",
+	ScriptsOn:       "它们无法使用您的密码登录。请改用 API 令牌。",
+	Policy:          "两步验证", PolicyText: "尚未设置的用户将在下次登录后进行设置。此后，他们的脚本需要使用 API 令牌代替密码。",
 	PolicyLabel: "要求",
 	PolicyOff:   "可选", PolicyAdmins: "管理员必须使用", PolicyAll: "所有用户必须使用", PolicySaved: "已保存两步验证要求。",
 	PolicySetting: "服务器设置的最低要求：%s。",

@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	pathCode = page.PathLogin + "/code"
+	pathCode     = page.PathLogin + "/code"
+	pathNewToken = page.PathTokens + "/new"
 )
 
 func twoFactorRoutes(public, account *page.Router) {
@@ -86,10 +87,15 @@ func (v *view) showTwoFactor(status int, m login.TwoFactor) error {
 		m.Answer = []components.State{{Text: w.SSO}}
 	case m.On:
 		m.Code.Hint = ""
+		if len(m.NewRecovery) == 0 { // nothing may lead away from codes that are shown once
+			m.Scripts, m.TokenHref = w.ScriptsOn, pathNewToken
+		}
 		m.Answer = []components.State{{Kind: "good", Text: w.TurnedOn}, {Text: i18n.Fill(w.RecoveryLeft, v.Count(codesLeft))}}
 	default:
 		m.Answer = []components.State{{Kind: "good", Text: w.TurnedOff}, {Text: w.TwoFactorText}}
+		m.Scripts, m.TokenHref = w.ScriptsOff, pathNewToken
 		if v.NeedsTwoFactor() {
+			m.Scripts, m.TokenHref = w.ScriptsRequired, ""
 			m.Answer = []components.State{{Kind: "wait", Text: w.Required}}
 		}
 		if len(m.Secret) != len(auth.NewFactorSecret()) || strings.Trim(m.Secret, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567") != "" {
