@@ -1,4 +1,5 @@
 // Applies a newly rendered activity to the one on the page, and touches only what differs.
+import { keepFocus } from "./steady.ts";
 
 const ownRows = ":scope > .timeline > ol > .timeline-row";
 
@@ -11,6 +12,7 @@ function isSame(shown: Element, fresh: Element): boolean {
 
 /** Makes the children of `shown` like those of `fresh`. Those that are the same stay where they are. */
 export function patch(region: HTMLElement, fresh: HTMLElement): void {
+  keepFocus(region);
   patchChildren(region, fresh);
   region.dispatchEvent(new Event("nacre:inserted", { bubbles: true }));
 }
@@ -35,6 +37,7 @@ function patchChildren(shown: Element, fresh: Element): void {
 
 /** Updates the outcomes of the rows that are shown. Nothing moves. */
 export function patchOutcomes(region: HTMLElement, fresh: HTMLElement): void {
+  keepFocus(region);
   const outcomeOf = (row?: Element) => row?.querySelector(".timeline-outcome");
   const rows = new Map([...fresh.querySelectorAll<HTMLElement>(ownRows)].map((row) => [row.dataset.row, row]));
   for (const row of region.querySelectorAll<HTMLElement>(ownRows)) {

@@ -2,6 +2,7 @@
 // Events of the WebSocket only trigger a refresh, so none can be missed.
 import { countNew, patch, patchOutcomes } from "./activity-rows.ts";
 import { isChanged } from "./page.ts";
+import { isPressing, released } from "./steady.ts";
 
 /** The time between refreshes in ms: while events arrive, while their outcomes are likely to change, and otherwise. */
 const pace = { busy: 1_000, recent: 2_000, quiet: 5_000 };
@@ -171,6 +172,7 @@ function follow(box: HTMLElement, region: HTMLElement): void {
     asked = now;
     // Nobody touches a wall screen, so its refreshes keep the session from timing out.
     const fresh = await fetchRegion(url, AbortSignal.timeout(timeout), !isWall);
+    await released();
     busy = false;
     if (typeof fresh === "string") {
       connection = fresh;
@@ -193,7 +195,7 @@ function follow(box: HTMLElement, region: HTMLElement): void {
   });
   listen(box.dataset.activity!, () => (lastEvent = performance.now()));
   setInterval(() => {
-    show();
+    if (!isPressing()) show();
     void refresh();
   }, 250);
 }

@@ -1,5 +1,6 @@
 // Keeps the announcement of an open page up to date.
 import { root } from "./page.ts";
+import { keepFocus, released } from "./steady.ts";
 
 const every = 1_000;
 
@@ -12,7 +13,10 @@ export function watchAnnouncement(): void {
     const answer = await fetch(address, { redirect: "error", signal: AbortSignal.timeout(5_000) });
     if (!answer.ok) return;
     const { body } = new DOMParser().parseFromString(await answer.text(), "text/html");
-    if (body.innerHTML !== region.innerHTML) region.replaceChildren(...body.childNodes);
+    await released();
+    if (body.innerHTML === region.innerHTML) return;
+    keepFocus(region);
+    region.replaceChildren(...body.childNodes);
   };
   const poll = async () => {
     if (!document.hidden) await refresh().catch(() => {}); // connection.ts reports an absent server

@@ -2,6 +2,7 @@
 import { type Data, element, format, isBand, type Mark, minuteTime, nodeColor, secondTime } from "./chart-data.ts";
 import { Chart } from "./chart-plot.ts";
 import { root } from "./page.ts";
+import { released } from "./steady.ts";
 
 const refreshMs = 5_000;
 const timeoutMs = 15_000;
@@ -66,6 +67,7 @@ export function mountCharts(box: HTMLElement): void {
     if (document.hidden || loading) return;
     loading = true;
     const data = await load(box.dataset.chart ?? "");
+    await released();
     loading = false;
     box.classList.toggle("charts-failed", !data);
     box.querySelector(".chart-note")!.textContent = data?.note ?? box.dataset.failed ?? "";

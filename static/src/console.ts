@@ -15,6 +15,7 @@ import { replayInput } from "./page.ts";
 import { bindRefocus } from "./refocus.ts";
 import { bindReview } from "./review.ts";
 import { bindShortcuts } from "./shortcuts.ts";
+import { keepSteady } from "./steady.ts";
 import { reportZone } from "./times.ts";
 import { guardUnsaved } from "./unsaved.ts";
 
@@ -33,6 +34,7 @@ bindPalette();
 bindShortcuts();
 watchAnnouncement();
 watchConnection();
+keepSteady();
 watchLive();
 watchOutcomes();
 htmx.process(document.body); // htmx itself would do this only in a later task

@@ -33,7 +33,10 @@ function bindProblems({ form, box, editor, words }: Page): void {
   const whyUnchecked = () => {
     if (last?.status === 401) return words.loginEnded;
     if (editor.isBig()) return words.big;
-    return last ? words.notChecked : "";
+    if (!last) return "";
+    if (last.status === 403) return words.checkDenied;
+    // With 502 and 504, a proxy says that the server didn't respond.
+    return last.status && ![200, 502, 504].includes(last.status) ? words.checkFailed : words.notChecked;
   };
   const show = () => {
     const count = list.children.length;

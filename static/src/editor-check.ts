@@ -16,8 +16,8 @@ export interface Problem {
 }
 
 /**
- * The detail of the event nacre:checked. If ok is false, the result is unknown, because the server didn't
- * respond or the content has become too large for automatic validation.
+ * The detail of the event nacre:checked. If ok is false, the result is unknown, because the request failed
+ * or the content has become too large for automatic validation.
  */
 export interface Checked {
   ok: boolean;

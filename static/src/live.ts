@@ -1,6 +1,7 @@
 // Decides when htmx refreshes the parts of a page that show live data.
 import { checkConnection, hideBanner, isConnected, showBanner } from "./connection.ts";
 import { root, word } from "./page.ts";
+import { isPressing } from "./steady.ts";
 
 interface Detail {
   ctx: { sourceElement?: Element; response?: { raw: Response } };
@@ -46,6 +47,11 @@ export function watchLive(): void {
     const region = ctx.sourceElement;
     if (region instanceof HTMLElement && region.dataset.pace && held(region)) {
       event.preventDefault(); // the user has selected rows since the request was sent
+      return;
+    }
+    if (isPressing() && region?.matches("[hx-trigger^=every]")) {
+      event.preventDefault();
+      last.delete(region); // ask again at its next turn
       return;
     }
     // An expanded row of the activity stays while the rest of the region is refreshed.

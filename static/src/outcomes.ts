@@ -1,5 +1,6 @@
 // Keeps the visible outcomes of changes up to date, with one request for all that are due.
 import { root } from "./page.ts";
+import { keepFocus, released } from "./steady.ts";
 
 /** The most outcomes in one request. */
 const most = 100;
@@ -21,6 +22,7 @@ async function refresh(): Promise<void> {
   const answer = await fetch(`${root}console/activity/outcomes?ids=${ids}`, { headers: { "Nacre-By-Timer": "1" } });
   const lines = document.createElement("template");
   lines.innerHTML = await answer.text();
+  await released();
   for (const line of due) {
     refreshed.set(line, now);
     const fresh = lines.content.querySelector<HTMLElement>(`[data-outcome="${line.dataset.outcome}"]`);
@@ -28,7 +30,9 @@ async function refresh(): Promise<void> {
     if (!fresh) continue;
     line.title = fresh.title;
     line.dataset.outcomePace = fresh.dataset.outcomePace;
-    if (line.innerHTML !== fresh.innerHTML) line.innerHTML = fresh.innerHTML;
+    if (line.innerHTML === fresh.innerHTML) continue;
+    keepFocus(line);
+    line.innerHTML = fresh.innerHTML;
   }
 }
 

@@ -48,6 +48,7 @@ type Texts struct {
 	ReviewShort, Find, FindAndReplace, WrapLines, SaveDraft string
 	CheckNow, ChangeType, ValidSchema, ShowChanges          string
 	NewerAdvice, DeletedAdvice                              string
+	CheckDenied, CheckFailed                                string
 	DraftLoginEnded, LoginEnded, RequestFailed              string
 	SecretsHidden, Reveal, TypeSecret                       string
 	ProblemCount, Instances, Clients                        string // number
@@ -65,6 +66,7 @@ func (w *Texts) ForScript() map[string]string {
 		"none": w.NoProblems, "notChecked": w.NotChecked, "big": w.TooLargeToCheck, "auto": w.TypeAutoIs, "error": w.Error, "warning": w.Warning,
 		"saved": w.DraftSaved, "saving": w.DraftSaving, "failed": w.DraftSaveFailed,
 		"draftLoginEnded": w.DraftLoginEnded, "loginEnded": w.LoginEnded, "requestFailed": w.RequestFailed,
+		"checkDenied": w.CheckDenied, "checkFailed": w.CheckFailed,
 	}
 }
 
@@ -119,6 +121,7 @@ var english = Texts{
 	CheckNow: "Check now", ChangeType: "Change the type", ValidSchema: "Valid schema", ShowChanges: "Compare",
 	DraftLoginEnded: "Your login has ended. Sign in again to save the draft.", LoginEnded: "Your login has ended.",
 	RequestFailed: "The request failed. Try again.",
+	CheckDenied:   "Validation failed: access denied.", CheckFailed: "Validation failed: the server returned an error.",
 	SecretsHidden: "Secrets hidden", Reveal: "Reveal",
 	TypeSecret:   "Type the value here.",
 	ProblemCount: "%s problem{|s}", Instances: "%s instance{|s}", Clients: "%s client{|s}",
@@ -176,6 +179,7 @@ var chinese = Texts{
 	CheckNow: "立即检查", ChangeType: "修改格式", ValidSchema: "Schema 有效", ShowChanges: "对比",
 	DraftLoginEnded: "登录已失效，重新登录后将保存草稿。", LoginEnded: "登录已失效。",
 	RequestFailed: "请求失败，请重试。",
+	CheckDenied:   "校验失败：没有访问权限。", CheckFailed: "校验失败：服务器返回了错误。",
 	SecretsHidden: "敏感值已隐藏", Reveal: "显示",
 	TypeSecret:   "此处不能使用隐藏的敏感值，请输入实际的值。",
 	ProblemCount: "%s 个问题", Instances: "%s 个实例", Clients: "%s 个客户端",
