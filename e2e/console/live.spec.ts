@@ -16,7 +16,7 @@ test.afterAll(() => void receiver.close());
 /** Creates a target with one test message, and opens its page. */
 async function openTarget(page: Page, name: string): Promise<void> {
   const url = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}`;
-  await server.api("PUT", `/notifications/${name}`, { kind: "webhook", url, events: ["node.down"] });
+  await server.api("PUT", `/notifications/${name}`, { kind: "webhook", url, events: ["approval.requested"] });
   await server.api("POST", `/notifications/${name}/test`);
   await page.goto(`/console/settings/notifications/target?name=${name}`);
   await expect(page.locator("#live")).toContainText(`Messages to ${name} fail.`);

@@ -107,7 +107,7 @@ func TestTargetFailsWhileAMessageIsStuck(t *testing.T) {
 	defer hook.Close()
 	s := signedIn(t)
 	notifytest.Save(t, s.Notify(), "ops", notify.Webhook, notify.Secrets{URL: hook.URL}, func(t *notify.Target) {
-		t.Events = []notify.Type{notify.NodeDown}
+		t.Events = []notify.Type{notify.ApprovalRequested}
 	})
 	s.post("/console/settings/notifications/test", fields("name", "ops")).is(303)
 	await.True(t, "the first message has failed", func() bool { return s.Notify().Deliveries("ops")[0].IsStuck() })
