@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	lastRelease = "9219b20f"
+	lastRelease = "2f774220"
 	chart       = "packaging/helm/nacre"
 	// readingTime is how long nothing must change before the next command is typed.
 	readingTime = 10 * time.Second

@@ -21,7 +21,7 @@ import (
 const (
 	// insideEnv marks the test process that runs in namespaces of its own.
 	insideEnv   = "NACRE_TEST_REHEARSAL"
-	lastRelease = "9219b20f2faaf43b7dfa4cc8ac2376049157c4bb"
+	lastRelease = "2f774220646996e1ef183b7fbd6892bb230f41bf"
 	// waitLimit only detects hangs. It is longer than the delays of alerts and incidents.
 	waitLimit = 3 * time.Minute
 )

@@ -99,6 +99,9 @@ func TestReleasedBackupRestores(t *testing.T) {
 				nacre(t, s.URL, append(command, r.path("everything.gz"), "-y", "--user", "nacos")...)
 				token := login(t, s.URL, "nacos", password)
 				for _, e := range rec.exchanges {
+					if r.format >= 10 && e.Get == "/nacre/v1/secrets/keys" {
+						subtractRolloutCanaries(e)
+					}
 					if !notRestored.MatchString(e.Get) {
 						compare(t, s.URL, token, e, map[string]bool{"revision": true, "id": true, "modifiedBy": true, "modifiedFrom": true, "modifiedMs": true, "createdMs": true})
 					}

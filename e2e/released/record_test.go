@@ -21,7 +21,7 @@ import (
 )
 
 // To add a release, append it to `releases`, create its folder in testdata, and store and use its new kinds of data as
-// version9_test.go does. Then run, at its commit:
+// version10_test.go does. Then run, at its commit:
 //
 //	go test ./e2e/released -run Interfaces -record-offer testdata/NAME/offer.txt
 //	go test ./e2e/released -run Record -parallel 3 -record-data /path/to/its/nacre
@@ -77,6 +77,7 @@ func (r release) record(t *testing.T, storage string) {
 	more = append(more, storeVersion7(admin, &f)...)
 	more = append(more, storeVersion8(admin, &f)...)
 	more = append(more, storeVersion9(admin, &f, dsn)...)
+	more = append(more, storeVersion10(admin, &f)...)
 	f.StoredMs = time.Now().UnixMilli()
 	var answers []exchange
 	for _, path := range append(paths, more...) {

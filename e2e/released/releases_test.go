@@ -26,13 +26,14 @@ type release struct {
 	name string
 	// format is the version of its files and interfaces. Version 2 has everything that useVersion2 checks, and its
 	// data is encrypted with master.key. Version 5 has PostgreSQL. Version 6 has files that report lost changes.
-	// Version 8 has the facts about a restore. Version 9 has the positions of the feed.
+	// Version 8 has the facts about a restore. Version 9 has the positions of the feed. Version 10 has users with
+	// more than 100 roles.
 	format int
 }
 
 var releases = []release{
 	{"1caef9e", 1}, {"a9ef104b", 2}, {"9e6d9cbe", 3}, {"bd94f984", 4}, {"fa693571", 5}, {"af9413f3", 6}, {"ecd2c472", 7}, {"d0f0a6d4", 8},
-	{"9219b20f", 9},
+	{"9219b20f", 9}, {"2f774220", 10},
 }
 
 // password is the administrator's password in the stored data.
@@ -85,6 +86,8 @@ type facts struct {
 	// Position is a position of the feed, and LaterPositions are those of the changes after it.
 	Position       string
 	LaterPositions []string
+	// AccessToken is from a login of the user emil. An administrator created TokenForOtherOwner for him.
+	AccessToken, TokenForOtherOwner string
 }
 
 // recording is what a release reported about the data in one storage.

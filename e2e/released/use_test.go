@@ -46,6 +46,9 @@ func (r release) use(t *testing.T, base string, rec recording, whole bool) {
 	if r.format >= 9 {
 		useVersion9(t, base, rec, whole)
 	}
+	if r.format >= 10 {
+		useVersion10(t, base, rec, whole)
+	}
 }
 
 func useVersion2(t *testing.T, base string, rec recording) {

@@ -16,6 +16,7 @@ type release struct {
 	// level is its journal.Level. Level 1 has owners, API tokens, approvals and encryption. Level 2 has rollouts.
 	// Level 4 has PostgreSQL. Level 5 has the likely causes of incidents and the comparisons of rollouts.
 	// Level 6 has the suspects of incidents. Level 7 has versions that outlive the retention.
+	// Level 8 has users with more than 100 roles.
 	level int
 	// forgetsOnStop is set if a stopping node leaves the instances of its disconnected clients out of its last
 	// responses. See TestStoppingNodeListsItsInstances.
@@ -32,6 +33,7 @@ var releases = []release{
 	{commit: "ecd2c472d4c04b87e9dae251296774730e14ecd9", level: 6},
 	{commit: "d0f0a6d476e238e89324d80f23702d94b553a8ad", level: 7},
 	{commit: "9219b20f2faaf43b7dfa4cc8ac2376049157c4bb", level: 7},
+	{commit: "2f774220646996e1ef183b7fbd6892bb230f41bf", level: 8},
 }
 
 var binary string
