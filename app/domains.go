@@ -220,7 +220,7 @@ func newRegistryDomain(env *environment, networks probe.Networks, publisher *eve
 		MaxMetadata: set.MaxMetadata, Clock: env.clock, Log: env.log, Events: publisher.NamingChanged,
 		Hold: set.InstanceHold, Probe: d.probeInstance, BeatGrace: env.tuning.Timeouts.BeatGrace, MinCallTimeout: env.tuning.Timeouts.Call,
 		AdmitsClients: later.admitsClients, IsMemberSilent: later.isMemberSilent, OtherNodes: later.otherSilences,
-		Strong: later.strong, IsCurrent: later.appliesPromptly,
+		Strong: later.strong, IsCurrent: later.appliesPromptly, ForThisMachine: set.OpenToLocalhost(),
 		PersistentChanged: func(before, after *naming.Persistent) { d.probes.Changed(before, after) },
 		ClusterChanged:    func(k naming.Key, cluster string) { d.probes.ClusterChanged(k, cluster) },
 	})

@@ -153,7 +153,7 @@ func (h *HTTPClients) registerLocally(by Actor, k Key, i Instance) error {
 	for {
 		c := h.r.getOrCreateSession(clientAddr{addr{instance.IP, instance.Port}, true})
 		instance.IP = c.client.IP // shares the string
-		c.local.Store(isLocal(by.IP, instance.IP))
+		c.local.Store(h.r.cfg.ForThisMachine && isLocal(by.IP, instance.IP))
 		c.registersItself.Store(by.IP == instance.IP)
 		err := c.publish(k, []*Instance{instance}, by.String())
 		if err == nil {

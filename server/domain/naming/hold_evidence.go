@@ -14,7 +14,8 @@ import (
 const maxHoldProbes = 16
 
 // isLocal reports whether a program on this machine registered another address, as tests do. There is no network that
-// could fail between it and the server, and a probe of that address would say nothing about it.
+// could fail between it and the server, and a probe of that address would say nothing about it. A proxy looks the
+// same, so this counts only with Config.ForThisMachine.
 func isLocal(client, instance string) bool {
 	ip, err := netip.ParseAddr(client)
 	return err == nil && ip.IsLoopback() && client != instance

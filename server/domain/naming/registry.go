@@ -86,6 +86,9 @@ type Config struct {
 	OtherNodes func(ctx context.Context) []Silence
 	// Probe, when not nil, connects to the host:port of an instance. It must return within about a second.
 	Probe func(ctx context.Context, address string) Answer
+	// ForThisMachine means that the settings declare all clients to be on the server's machine. Otherwise, a loopback address may be
+	// that of a proxy, behind which a network can fail.
+	ForThisMachine bool
 	// AdmitsClients, when not nil, reports whether clients can register on this node now.
 	AdmitsClients func() bool
 	// IsMemberSilent, when not nil, reports whether another node doesn't respond, but may still be serving clients.
