@@ -24,6 +24,8 @@ type Head struct {
 	// Notice warns that permissions have no effect because authentication is off. Problem is the reason why
 	// an action failed.
 	Notice, Problem string
+	// LoginsHref is the URL of the steps that turn authentication on, "" if it is on.
+	LoginsHref string
 }
 
 // Link is a user or role with the URL of its page.

@@ -10,7 +10,7 @@ type Texts struct {
 	Title                                        string
 	Roles, Check                                 string
 	AdminsOnly                                   string // user, role
-	AuthOff, InConsole                           string
+	AuthOff, TurnOnAuth, InConsole               string
 	Filter, NoneFound, ShowAll                   string
 	User, Role, Sessions, Created, Self, NoUsers string
 	ActiveSessions                               string // number of sessions
@@ -108,9 +108,11 @@ var english = Texts{
 	Roles: "Roles", Check: "Check permissions",
 	AdminsOnly: "Administrators only: %s does not have the role %s.",
 	AuthOff: "While authentication is off, anyone who reaches the API can read and change all configurations and services, " +
-		"even without a login. In the console, every local user can read everything, with secrets.",
-	InConsole: "%s in the console",
-	Filter:    "User or role", NoneFound: "No matching users", ShowAll: "Show all",
+		"even without a login. In the console, every local user can read everything, with secrets. " +
+		"To require logins, restart the server without auth: off, insecure and NACOS_AUTH_ENABLE=false.",
+	TurnOnAuth: "Turn on authentication",
+	InConsole:  "%s in the console",
+	Filter:     "User or role", NoneFound: "No matching users", ShowAll: "Show all",
 	User: "User", Role: "Role", Sessions: "Sessions", Created: "Created", Self: "you", NoUsers: "None",
 	ActiveSessions: "%s active",
 	New:            "New user", NewButton: "Create user",
@@ -197,9 +199,11 @@ var chinese = Texts{
 	Roles: "角色", Check: "权限查询",
 	AdminsOnly: "仅限管理员：%s 没有角色 %s。",
 	AuthOff: "认证关闭期间，任何能访问 API 的人无需登录即可读取和修改全部配置和服务。" +
-		"在控制台中，每个本地用户都能读取全部内容，包括敏感值。",
-	InConsole: "%s（在控制台中）",
-	Filter:    "用户或角色", NoneFound: "没有匹配的用户", ShowAll: "显示全部",
+		"在控制台中，每个本地用户都能读取全部内容，包括敏感值。" +
+		"如需要求登录，请去掉 auth: off、insecure 和 NACOS_AUTH_ENABLE=false 后重启服务器。",
+	TurnOnAuth: "开启认证",
+	InConsole:  "%s（在控制台中）",
+	Filter:     "用户或角色", NoneFound: "没有匹配的用户", ShowAll: "显示全部",
 	User: "用户", Role: "角色", Sessions: "会话", Created: "创建时间", Self: "您", NoUsers: "无",
 	ActiveSessions: "%s 个活动会话",
 	New:            "新建用户", NewButton: "新建用户",

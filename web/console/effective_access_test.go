@@ -166,7 +166,11 @@ func TestUserPageSaysThatOpenServerLetsAnyoneWrite(t *testing.T) {
 		usersPage:                      "1 of 2 users can edit production in the console",
 		usersPage + "/user?user=carol": "Has no permission in any namespace. Permissions apply only in the console.",
 	} {
-		if n := strings.Count(s.get(address).is(200, warning, sentence).body, "authentication is off"); n != 1 {
+		body := s.get(address).is(200, warning, sentence, "restart the server without auth: off").body
+		if link := `href="/console/docs/users#turn-on-authentication"`; !strings.Contains(body, link) {
+			t.Errorf("%s has no link %s", address, link)
+		}
+		if n := strings.Count(body, "authentication is off"); n != 1 {
 			t.Errorf("%s says %d times that authentication is off, want once", address, n)
 		}
 	}

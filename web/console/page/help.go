@@ -69,6 +69,7 @@ const (
 	HelpSupport     = "monitoring.md#support-bundle"
 	HelpEncryption  = "encryption.md"
 	HelpApproval    = "changes.md#approvals"
+	HelpLoginsOn    = "users.md#turn-on-authentication"
 	HelpTwoFactor   = "login.md#two-factor-login"
 )
 

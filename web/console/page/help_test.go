@@ -27,7 +27,7 @@ func TestHelpLinksResolve(t *testing.T) {
 			t.Errorf("%s is not in the table of contents", file)
 		}
 	}
-	for _, link := range []string{HelpMove, HelpTLS, HelpHistory, HelpBackup, HelpSupport, HelpEncryption, HelpApproval, HelpTwoFactor} {
+	for _, link := range []string{HelpMove, HelpTLS, HelpHistory, HelpBackup, HelpSupport, HelpEncryption, HelpApproval, HelpTwoFactor, HelpLoginsOn} {
 		if !known[manual.URL(link)] {
 			t.Errorf("%s doesn't exist", link)
 		}

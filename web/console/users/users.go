@@ -105,13 +105,19 @@ func userLink(name string) views.Link { return views.Link{Text: name, Href: page
 
 // head returns the header of the section at path.
 func (v *view) head(path, title string) views.Head {
-	return views.Head{Page: v.Frame(title, path), Texts: views.TextsIn(v.Words), Heading: title}
+	h := views.Head{Page: v.Frame(title, path), Texts: views.TextsIn(v.Words), Heading: title}
+	if !v.Settings.Auth {
+		h.LoginsHref = v.ManualLink(page.HelpLoginsOn).Href
+	}
+	return h
 }
 
 // detailHead returns the header of a user's or role's page. The given breadcrumb links back to the list of
 // users or roles.
 func (v *view) detailHead(name string, list components.Crumb) views.Head {
-	return views.Head{Page: v.Frame(name, page.PathUsers), Texts: views.TextsIn(v.Words), Heading: name, Crumbs: []components.Crumb{list, {Text: name}}}
+	h := v.head(page.PathUsers, name)
+	h.Crumbs = []components.Crumb{list, {Text: name}}
+	return h
 }
 
 // sessions describes how many sessions a user has, "" for none. seen is the time when the user was last
