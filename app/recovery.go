@@ -37,7 +37,7 @@ func ResetPassword(ctx context.Context, set settings.Settings, log *slog.Logger,
 		case s.users.TwoFactor.Enabled(r.Name):
 			done += " Two-factor login stays on; if the device is lost, run the command again with --remove-two-factor."
 		}
-		tokens := apitoken.EndingWith(s.users.APITokens.List(""), s.users.APITokens.List(r.Name)...)
+		tokens, _ := apitoken.HeldBy(s.users.APITokens.List(""), r.Name)
 		if err := apply(r); err != nil {
 			return err
 		}

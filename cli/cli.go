@@ -73,7 +73,7 @@ type root struct {
 	Watch      watch.Cmd             `cmd:"" group:"configs" help:"Print events of a server as they happen."`
 
 	Login      login.Cmd        `cmd:"" group:"login" help:"Log in to a server, which other commands then use."`
-	Logout     login.LogoutCmd  `cmd:"" group:"login" help:"Remove the login to a server."`
+	Logout     login.LogoutCmd  `cmd:"" group:"login" help:"End the login to a server, and remove its context."`
 	Context    login.ContextCmd `cmd:"" group:"login" help:"List and select the servers that you logged in to."`
 	Token      login.TokenCmd   `cmd:"" group:"login" help:"Create, list and revoke API tokens for scripts and CI."`
 	Completion CompletionCmd    `cmd:"" group:"login" help:"Print a script that completes commands and names in your shell."`

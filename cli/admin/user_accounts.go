@@ -195,7 +195,10 @@ func (c *UserRmCmd) Run(env *command.Env, server *client.Client) error {
 	return c.Print(env.Stdout, ended, func() error {
 		fmt.Fprintf(env.Stdout, "Deleted user %s and ended %s.\n", output.Printable(c.Name), output.Plural(ended.Sessions, "session", "sessions"))
 		for _, token := range ended.Tokens {
-			fmt.Fprintf(env.Stdout, "Revoked API token %s.\n", token)
+			fmt.Fprintf(env.Stdout, "Revoked API token %s.\n", output.Printable(token))
+		}
+		for _, token := range ended.KeptTokens {
+			fmt.Fprintf(env.Stdout, "The API token %s, which the user created, stays valid. Replace it.\n", output.Printable(token))
 		}
 		return nil
 	})

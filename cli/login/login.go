@@ -170,8 +170,8 @@ func (c *Cmd) target(all *client.Contexts) (name string, saved client.Context, e
 	return name, saved, nil
 }
 
-// tokenLife is how long a server accepts an access token.
-const tokenLife = 5 * time.Hour
+// tokenLife is the lifetime of an access token. A server accepts it for tokenGrace longer.
+const tokenLife, tokenGrace = 5 * time.Hour, 10 * time.Minute
 
 // authenticate asks for the user and the password, and exchanges them for an access token.
 func (c *Cmd) authenticate(env *command.Env, server *client.Client, saved *client.Context) error {
@@ -229,45 +229,6 @@ func (c *Cmd) report(env *command.Env, name string, saved *client.Context) error
 		state = "is saved. The default server is unchanged"
 	}
 	_, err := fmt.Fprintf(env.Stdout, "%sContext %s %s.\n", text, name, state)
-	return err
-}
-
-// LogoutCmd removes a context.
-type LogoutCmd struct {
-	Name string `arg:"" optional:"" complete:"context" help:"Name of the context (default: the current one)."`
-	All  bool   `help:"Remove all contexts."`
-}
-
-// Run implements the command.
-func (c *LogoutCmd) Run(env *command.Env) error {
-	if c.All && c.Name != "" {
-		return command.Usage("--all removes every context; omit it to remove only %s", c.Name)
-	}
-	var done []string
-	err := client.UpdateContexts(env, func(all *client.Contexts) error {
-		name := cmp.Or(c.Name, all.Current)
-		_, known := all.Servers[name]
-		switch {
-		case c.All:
-			done = all.Names()
-			clear(all.Servers)
-		case known:
-			done = []string{name}
-			delete(all.Servers, name)
-		case name == "":
-			return errors.New("you are not logged in")
-		default:
-			return all.NotFoundError(name)
-		}
-		if _, ok := all.Servers[all.Current]; !ok {
-			all.Current = ""
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	_, err = fmt.Fprintf(env.Stdout, "Removed %s.\n", strings.Join(done, ", "))
 	return err
 }
 

@@ -117,9 +117,10 @@ func (c *TokenLsCmd) Run(env *command.Env, server *client.Client) error {
 	}
 	return c.Print(env.Stdout, all, func() error {
 		w := tabwriter.NewWriter(env.Stdout, 0, 0, 2, ' ', 0)
-		fmt.Fprintln(w, "ID\tNAME\tOWNER\tACCESS\tNAMESPACES\tEXPIRES\tLAST USE")
+		fmt.Fprintln(w, "ID\tNAME\tOWNER\tACCESS\tNAMESPACES\tEXPIRES\tLAST USE\tCREATED BY")
 		for _, t := range all {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", t.ID, t.Name, t.Owner, t.Access, t.scope(), timeOrNever(t.ExpiresMs), timeOrNever(t.UsedMs))
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", t.ID, t.Name, t.Owner, t.Access, t.scope(),
+				timeOrNever(t.ExpiresMs), timeOrNever(t.UsedMs), output.Printable(t.CreatedBy))
 		}
 		return w.Flush()
 	})

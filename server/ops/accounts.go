@@ -118,6 +118,25 @@ func (o Accounts) SetPassword(ctx context.Context, c Caller, name, password stri
 	return o.d.Users.Accounts.ResetPassword(ctx, c.authActor(), name, password)
 }
 
+// HeldTokens returns the API tokens that end when a user leaves, and those that the user created for others and that
+// stay; see apitoken.HeldBy.
+func (a *Administration) HeldTokens(name string) (ending, staying []*apitoken.Token) {
+	return apitoken.HeldBy(Accounts{a.d}.Tokens(a.caller, ""), name)
+}
+
+// RevokeHeldTokens revokes the API tokens that end when a user leaves. Set the password first, or the user could create more.
+func (a *Administration) RevokeHeldTokens(ctx context.Context, name string) error {
+	return a.d.Users.APITokens.RevokeHeld(ctx, a.By, name)
+}
+
+// Logout ends the login of the command line that the caller came with. It returns false for other credentials.
+func (o Accounts) Logout(ctx context.Context, c Caller) (bool, error) {
+	if c.mode != signedIn {
+		return false, errLogin
+	}
+	return o.d.Users.Sessions.LogoutCommand(ctx, c.user)
+}
+
 // Tokens returns the API tokens of an owner, or of all for "", that the caller may see: administrators all, other users
 // their own, and a limited token only itself. They have the time of their last use, and no hash.
 func (o Accounts) Tokens(c Caller, owner string) (list []*apitoken.Token) {

@@ -66,6 +66,7 @@ func (s *Subscription) Open(ctx context.Context, start events.Start) (err error)
 // may view nothing. If the node refuses reads or is cut off, it returns the remaining events, which have the reason, and
 // then an Unavailable fault. A stream by positions also gets a gap if the caller has gained access within the filter.
 func (s *Subscription) Read(ctx context.Context, f feed.Filter, most int) (events.Batch, error) {
+	s.c.followSession()
 	c := s.c
 	if c.loginEnded() || !c.MaySome(auth.View, auth.Resource{}) {
 		return events.Batch{}, fault.New(fault.Denied, "the session has expired or its user has no read access")
@@ -149,6 +150,16 @@ func (c Caller) seesEvent(e *feed.Event) bool {
 		return c.May(auth.View, auth.Resource{Namespace: namespace, Kind: auth.Configs}) || c.May(auth.View, auth.Resource{Namespace: namespace, Kind: auth.Services})
 	}
 	return c.SeesNamespace(namespace)
+}
+
+// followSession keeps a caller valid whose console session has changed the user's password, and so was the one to survive.
+func (c *Caller) followSession() {
+	if c.user == nil || c.from.Session == "" {
+		return
+	}
+	if now := c.d.Users.User(c.user.Name); now != nil && now.CreatedMs == c.user.CreatedMs && c.d.Users.Sessions.Admits(c.from.Session) {
+		c.user = now
+	}
 }
 
 // loginEnded reports whether the caller's token, account or session is no longer valid.

@@ -105,9 +105,12 @@ type Confirm struct {
 	Items []string
 	// Reason is a field that the action needs, such as its reason, nil for none.
 	Reason *Field
-	Hidden [][2]string
-	CSRF   string
-	Words  *i18n.Parts
+	// Options are further things that the action can do. Note follows them.
+	Options []Check
+	Note    string
+	Hidden  [][2]string
+	CSRF    string
+	Words   *i18n.Parts
 }
 
 func (c Confirm) class() string {

@@ -48,11 +48,13 @@ type Tokens struct {
 // TokenRow is an API token in the list.
 type TokenRow struct {
 	ID, Name, Owner, OwnerHref string
-	Access, Namespaces         string
-	Expiry                     components.State
-	Used                       components.Moment
-	Created                    components.Moment
-	Revoke                     components.Confirm
+	// CreatedBy names the creator. It is "" if that is the owner.
+	CreatedBy          string
+	Access, Namespaces string
+	Expiry             components.State
+	Used               components.Moment
+	Created            components.Moment
+	Revoke             components.Confirm
 }
 
 // NewToken is the page with the form for a new API token.

@@ -23,7 +23,8 @@ type AccountTexts struct {
 	ExpiresIn                                           string // duration
 	LastUse, NeverUsed, Created                         string
 	TokenCreated, ShownOnce, Token, Example             string
-	AlsoRevokes                                         string // list of tokens
+	CreatedBy                                           string // user
+	AlsoRevokes, RevokeHeld, KeepsTokens                string // list of tokens
 	RevokeTitle, RevokeText, RevokeStays, Revoked       string // RevokeTitle, Revoked: name
 	NoTokens, NoTokensText                              string
 
@@ -69,6 +70,8 @@ var accountEnglish = AccountTexts{
 	LastUse: "Last used", NeverUsed: "Never", Created: "Created",
 	TokenCreated: "Token created", ShownOnce: "Copy the token now. It can't be shown again.", Token: "Token", Example: "Example",
 	AlsoRevokes: "This also revokes these API tokens: %s.",
+	CreatedBy:   "Created by %s", RevokeHeld: "Also revoke these API tokens: %s",
+	KeepsTokens: "The user created these API tokens for others, and may have copies. They stay valid until you replace them: %s.",
 	RevokeTitle: "Revoke token %s?", RevokeText: "Scripts that use it lose access immediately, on all nodes.", RevokeStays: "The owner's login and other tokens keep working.", Revoked: "Revoked token %s.",
 	NoTokens: "No API tokens", NoTokensText: "Create one for each script, so that you can revoke it on its own.",
 
@@ -110,6 +113,8 @@ var accountChinese = AccountTexts{
 	LastUse: "最近使用", NeverUsed: "从未", Created: "创建时间",
 	TokenCreated: "令牌已创建", ShownOnce: "请立即复制令牌，之后无法再次查看。", Token: "令牌", Example: "示例",
 	AlsoRevokes: "同时吊销以下 API 令牌：%s。",
+	CreatedBy:   "由 %s 创建", RevokeHeld: "同时吊销以下 API 令牌：%s",
+	KeepsTokens: "该用户为其他用户创建了以下 API 令牌，可能留有副本。在您更换之前，它们仍然有效：%s。",
 	RevokeTitle: "吊销令牌 %s？", RevokeText: "使用它的脚本将立即在所有节点上失去访问权限。", RevokeStays: "所有者的登录和其他令牌不受影响。", Revoked: "已吊销令牌 %s。",
 	NoTokens: "没有 API 令牌", NoTokensText: "建议为每个脚本单独创建令牌，以便单独吊销。",
 

@@ -36,6 +36,7 @@ type Texts struct {
 	SessionsEndAll, SessionEnded             string
 	SessionsEnded                            string // number of sessions
 	ChangePassword, OldPassword, NewPassword string
+	PasswordEnds                             string
 	PasswordChanged, OldPasswordWrong        string
 	NotProcessed, SessionExpired, OthersForm string
 	TwoFactorFirst, SetUpTwoFactor           string
@@ -84,6 +85,7 @@ var english = Texts{
 	SessionsEndAll: "Sign out others", SessionEnded: "Signed out the session.",
 	SessionsEnded:  "Signed out %s session{|s}.",
 	ChangePassword: "Change password", OldPassword: "Current password", NewPassword: "New password",
+	PasswordEnds:    "Signs out your other sessions, and cuts off applications that use the old password. API tokens stay valid.",
 	PasswordChanged: "Password changed. All other sessions were signed out.", OldPasswordWrong: "Incorrect current password.",
 	NotProcessed:     "Nothing was changed",
 	SessionExpired:   "Your session has expired. Sign in again in a new tab, then reload this page to send your input again.",
@@ -130,6 +132,7 @@ var chinese = Texts{
 	SessionsEndAll: "退出其他会话", SessionEnded: "已退出该会话。",
 	SessionsEnded:  "已退出 %s 个会话。",
 	ChangePassword: "修改密码", OldPassword: "当前密码", NewPassword: "新密码",
+	PasswordEnds:    "您的其他会话将退出，使用旧密码的应用将断开连接。API 令牌仍然有效。",
 	PasswordChanged: "密码已修改，其他会话均已退出。", OldPasswordWrong: "当前密码错误。",
 	NotProcessed:     "未做任何修改",
 	SessionExpired:   "会话已过期。请在新标签页中登录，然后刷新本页，重新发送您填写的内容。",

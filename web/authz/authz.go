@@ -231,6 +231,7 @@ func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (*nacos.Login, error) {
 		}
 	}
 	said.Token, said.OtherHost = cmp.Or(said.Token, bearer), localhost.IsOtherHost(c) && !mount.IsConsole(c.Context())
+	said.Probe = c.Path() == "/nacre/v1/status" // `nacre login` asks in this way whether the server requires a login
 	if g.HidesClient != nil && isForApplications(c) {
 		said.AllowNetwork, said.FromProxy = true, g.HidesClient(c)
 	}
@@ -242,6 +243,9 @@ func (g *Guard) identify(c *fiber.Ctx, p *nacos.Params) (*nacos.Login, error) {
 			reason = errLoginUnsupported
 		}
 		g.Ops.Clients.NoteLogin(nacos.ClientOf(c, said.IP, said.Name), namespace, reason)
+	}
+	if err == nil && u.LoginExpiresMs != 0 { // the token was valid after all, so the password hasn't been checked
+		return &nacos.Login{User: u, Password: g.sentPassword(c, u, said)}, nil
 	}
 	return &nacos.Login{User: u, Password: said.Password != "" && err == nil && u.CredentialName() == ""}, err
 }

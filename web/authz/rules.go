@@ -45,6 +45,7 @@ var routes = []struct {
 	{admins, "/nacre/v1", "/bridges/rows"},
 	{writers, "/nacre/v1", "/bridges /bridges/run /bridges/probe /bridges/copies"},
 	{owners, "/nacre/v1", "/tokens /tokens/*"},
+	{users, "/nacre/v1", "/login"},
 	{writers, "/nacre/v1", "/locks /locks/* /requests /requests/* /rollouts /rollouts/* /incidents /incidents/*"},
 
 	{readOnly, "/", "metrics"}, // they have no names of configurations or services

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/apitypes"
 )
 
 // IsOpen reports whether the server requires no login.
@@ -28,8 +29,12 @@ func (c *Client) IsOpen(ctx context.Context) (bool, error) {
 // ErrNeedsCode means that the user also needs a code of an authenticator app.
 var ErrNeedsCode = errors.New("enter a code of your authenticator app")
 
-// SendLogin sends a login request and returns the response with any status. code may be empty.
+// SendLogin sends the login request of an SDK and returns the response with any status. code may be empty.
 func (c *Client) SendLogin(ctx context.Context, user, password, code string) (*http.Response, error) {
+	return c.sendLogin(ctx, user, password, code, false)
+}
+
+func (c *Client) sendLogin(ctx context.Context, user, password, code string, opensSession bool) (*http.Response, error) {
 	form := url.Values{"username": {user}, "password": {password}}
 	if code != "" {
 		form.Set("code", code)
@@ -40,12 +45,15 @@ func (c *Client) SendLogin(ctx context.Context, user, password, code string) (*h
 		return nil, err
 	}
 	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	if opensSession {
+		req.Header.Set(apitypes.HeaderLogin, apitypes.LoginSession)
+	}
 	return c.do(req)
 }
 
 // LogIn exchanges a password for an access token and its lifetime. It returns ErrNeedsCode if the user also needs a code.
 func (c *Client) LogIn(ctx context.Context, user, password, code string) (token string, ttl time.Duration, err error) {
-	resp, err := c.SendLogin(ctx, user, password, code)
+	resp, err := c.sendLogin(ctx, user, password, code, true)
 	if err != nil {
 		return "", 0, c.ConnectionError(ctx, err)
 	}
@@ -67,6 +75,19 @@ func (c *Client) LogIn(ctx context.Context, user, password, code string) (token 
 		return "", 0, fmt.Errorf("login of %s failed: %s", user, cmp.Or(out.Message, "incorrect user name or password"))
 	}
 	return "", 0, fmt.Errorf("login of %s failed: %s returned status %d %s", user, c.URL, resp.StatusCode, output.Printable(out.Message))
+}
+
+// LogOut ends the login whose access token the client sends. A login that has ended already is no error.
+func (c *Client) LogOut(ctx context.Context) error {
+	var out apitypes.Logout
+	err := c.CollectWarnings(new([]string)).Call(ctx, http.MethodDelete, "/login", nil, nil, &out)
+	switch status := StatusCode(err); {
+	case status == http.StatusUnauthorized, status == http.StatusForbidden:
+		return nil
+	case err == nil && !out.Ended:
+		return errors.New("the server has no session for it, so only a new password ends it earlier")
+	}
+	return err
 }
 
 // apiTokenPrefix is the start of every API token.

@@ -14,3 +14,11 @@ type RevokedToken struct {
 	Revoked bool     `json:"revoked"`
 	Derived []string `json:"derived,omitempty" doc:"name and owner of the tokens that it created, which were revoked with it"`
 }
+
+// LoginSession is a value of HeaderLogin. With it, a login asks for an access token that ends with a session.
+const LoginSession = "session"
+
+// Logout is the result of ending a login.
+type Logout struct {
+	Ended bool `json:"ended" doc:"false if the credentials have no session, such as a password, an API token or an SDK's access token"`
+}

@@ -37,6 +37,7 @@ type NewUser struct {
 
 // DeletedUser lists what ended with a user.
 type DeletedUser struct {
-	Sessions int      `json:"sessions" doc:"number of console sessions"`
-	Tokens   []string `json:"tokens" doc:"names of the revoked API tokens"`
+	Sessions   int      `json:"sessions" doc:"number of sessions of the console and the command line"`
+	Tokens     []string `json:"tokens" doc:"names of the revoked API tokens. That of another owner is followed by the owner in parentheses"`
+	KeptTokens []string `json:"keptTokens,omitempty" doc:"name and owner of the API tokens that the user created for others, and that stay valid"`
 }

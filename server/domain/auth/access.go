@@ -44,7 +44,8 @@ func (a Access) currentUser() *User {
 	return a.service.Current(a.user)
 }
 
-// Current returns u with its current roles. It returns nil if u was deleted or disabled, even if a newer user has the same name. If the
+// Current returns u with its current roles. It returns nil if u was deleted or disabled, even if a newer user has the same name,
+// and if the password, the login of the command line or the API token that u authenticated with has ended. If the
 // request had no login and was admitted as u because of its IP address, Current also returns nil if u has become an administrator.
 func (s *Service) Current(u *User) *User {
 	if u.network != nil {
@@ -53,10 +54,19 @@ func (s *Service) Current(u *User) *User {
 	if u.Token != nil {
 		return s.APITokens.currentUser(u)
 	}
-	if now := s.state.User(u.Name); now != nil && now.CreatedMs == u.CreatedMs && !now.Disabled() {
-		return now
+	return s.currentLogin(u)
+}
+
+// currentLogin implements Service.Current for a user who has authenticated with a password, or with what a password gave.
+func (s *store) currentLogin(u *User) *User {
+	now := s.state.User(u.Name)
+	if now == nil || now.CreatedMs != u.CreatedMs || now.Disabled() || !now.samePassword(u) {
+		return nil
 	}
-	return nil
+	if u.session != nil && !s.hasSession(u.session, false) {
+		return nil
+	}
+	return now
 }
 
 // May reports whether the user may read or write everything that r covers.

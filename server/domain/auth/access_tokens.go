@@ -32,6 +32,7 @@ const (
 type AccessTokens struct {
 	*store
 	apiTokens *APITokens
+	sessions  *Sessions
 	keys      func() [][]byte // see Options.TokenKeys
 	nacosKey  []byte
 
@@ -47,7 +48,14 @@ type claim struct {
 	created *int64
 	// byNacos reports whether a former Nacos server issued the token.
 	byNacos bool
-	holder  tokenHolder
+	// password is the passwordStamp of the user at the login. It is "" in the tokens of Nacos and of earlier versions of Nacre.
+	password string
+	// session is the ID of the session with which the token ends, nil for none.
+	session []byte
+
+	// holder and markID are derived from the user, and are renewed when the user changes.
+	holder tokenHolder
+	markID string
 }
 
 // issuedTo reports whether the token was issued to u, and not to an earlier user with the same name. `replaced`
@@ -71,12 +79,31 @@ var errNoKey = fault.New(fault.Unavailable, "logins are unavailable: the server 
 
 // Issue returns an access token for u that is valid for TokenLife. It has the format of Nacos' tokens. It
 // returns an Unavailable fault while the signing key isn't loaded.
-func (at *AccessTokens) Issue(u *User) (string, error) {
+func (at *AccessTokens) Issue(u *User) (string, error) { return at.issue(u, "") }
+
+// IssueForCommand is like Issue for the login of the command line. It opens a session, and the token ends with it. If the
+// session can't be stored, the token has none, because operators need their login to repair the server.
+func (at *AccessTokens) IssueForCommand(ctx context.Context, u *User, ip string) (string, error) {
+	if at.outage.isActive() {
+		return at.Issue(u)
+	}
+	id, err := at.sessions.openForCommand(ctx, u, ip)
+	if err != nil && fault.KindOf(err) == fault.Denied {
+		return "", err
+	}
+	return at.issue(u, id)
+}
+
+func (at *AccessTokens) issue(u *User, session string) (string, error) {
 	keys := at.keys()
 	if len(keys) == 0 {
 		return "", errNoKey
 	}
-	t := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": u.Name, "exp": at.clock.Now().Add(TokenLife).Unix(), "created": u.CreatedMs})
+	claims := jwt.MapClaims{"sub": u.Name, "exp": at.clock.Now().Add(TokenLife).Unix(), "created": u.CreatedMs, "stamp": u.passwordStamp()}
+	if session != "" {
+		claims["sid"] = session
+	}
+	t := jwt.NewWithClaims(jwt.SigningMethodHS256, claims)
 	delete(t.Header, "typ")
 	return t.SignedString(keys[0])
 }
@@ -92,11 +119,13 @@ func (at *AccessTokens) SecretOf(u *User) []byte {
 	return mac.Sum(nil)
 }
 
-// These refusals can come from a node that hasn't received a new token or user yet.
+// These refusals can come from a node that hasn't received a new token, user, password or session yet.
 var (
 	errUnknownToken = fault.New(fault.Denied, invalidTokenText).WithCode(CodeForged)
 	errUnknownOwner = fault.New(fault.Denied, "the owner of the API token no longer exists").WithCode(CodeExpired)
 	errUnknownUser  = fault.New(fault.Denied, "the user of the access token no longer exists").WithCode(CodeExpired)
+	errNewPassword  = fault.New(fault.Denied, "the password was changed after this login; log in again").WithCode(CodeExpired)
+	errSignedOut    = fault.New(fault.Denied, "this login was signed out; log in again").WithCode(CodeExpired)
 )
 
 const invalidTokenText = "invalid API token; it may have been revoked"
@@ -105,7 +134,8 @@ const invalidTokenText = "invalid API token; it may have been revoked"
 // again. It can also return the faults of Service.CatchUp.
 func (at *AccessTokens) Check(ctx context.Context, token string, m Miss) (*User, error) {
 	u, err := at.Verify(token)
-	isMiss := errors.Is(err, errUnknownToken) || errors.Is(err, errUnknownOwner) || errors.Is(err, errUnknownUser)
+	isMiss := errors.Is(err, errUnknownToken) || errors.Is(err, errUnknownOwner) || errors.Is(err, errUnknownUser) ||
+		errors.Is(err, errNewPassword) || errors.Is(err, errSignedOut)
 	if !isMiss {
 		return u, err
 	}
@@ -116,8 +146,8 @@ func (at *AccessTokens) Check(ctx context.Context, token string, m Miss) (*User,
 }
 
 // Verify returns the user of an access token or an API token. It reads memory only. It returns a Denied fault if the
-// token wasn't issued by this server (CodeForged), or if it has expired or its user was deleted (CodeExpired). It returns
-// an Unavailable fault while the signing key isn't loaded.
+// token wasn't issued by this server (CodeForged), or if it has ended by expiry, a new password, a logout or the deletion of
+// its user (CodeExpired). It returns an Unavailable fault while the signing key isn't loaded.
 func (at *AccessTokens) Verify(token string) (*User, error) {
 	if strings.HasPrefix(token, apitoken.Prefix) {
 		return at.apiTokens.verify(token)
@@ -140,7 +170,8 @@ func (at *AccessTokens) Verify(token string) (*User, error) {
 		}
 		at.remember(token, c)
 	}
-	if at.clock.Now().After(c.expires.Add(tokenGrace)) {
+	now := at.clock.Now()
+	if now.After(c.expires.Add(tokenGrace)) {
 		return nil, fault.New(fault.Denied, TokenExpiredText).WithCode(CodeExpired)
 	}
 	u := at.state.User(c.user)
@@ -151,16 +182,36 @@ func (at *AccessTokens) Verify(token string) (*User, error) {
 		return nil, fault.New(fault.Denied, "the user of the access token is disabled in the LDAP directory").WithCode(CodeExpired)
 	}
 	if c.holder.owner != u {
+		if c.password != "" && c.password != u.passwordStamp() {
+			return nil, errNewPassword
+		}
 		held := *u
-		held.LoginExpiresMs = c.expires.UnixMilli()
-		c.holder = tokenHolder{u, &held}
+		held.LoginExpiresMs, held.session = c.expires.UnixMilli(), c.session
+		c.holder, c.markID = tokenHolder{u, &held}, u.markID()
 		at.remember(token, c)
+	}
+	if c.password == "" && !u.Foreign() && at.predatesPassword(&c, now) {
+		return nil, errNewPassword
+	}
+	if c.session != nil && !at.hasSession(c.session, true) {
+		return nil, errSignedOut
 	}
 	return c.holder.user, nil
 }
 
+// predatesPassword reports whether a token that doesn't name its password was issued for an earlier one.
+func (at *AccessTokens) predatesPassword(c *claim, now time.Time) bool {
+	sinceMs, imported := at.state.passwordSince(c.user, c.markID)
+	if sinceMs == 0 || imported && c.byNacos { // Nacos issued the token for the password that came from there
+		return false
+	}
+	issued := c.expires.Add(-TokenLife)
+	hasLongerLife := issued.After(now.Add(maxClockSkew)) // a setting of Nacos, which hides the token's age
+	return issued.UnixMilli() <= sinceMs || hasLongerLife
+}
+
 // StillValid reports whether the token that u authenticated with, if any, has neither expired nor been revoked.
-// Whatever is issued to u must end when it returns false.
+// Whatever is issued to u must end when it returns false, or when Service.Current returns nil.
 func (at *AccessTokens) StillValid(u *User) bool {
 	now := at.clock.Now()
 	if u.Token != nil {
@@ -177,6 +228,8 @@ func parseToken(token string, keys [][]byte) (claim, error) {
 	var claims struct {
 		jwt.RegisteredClaims
 		Created *int64 `json:"created"`
+		Stamp   string `json:"stamp"`
+		Session string `json:"sid"`
 	}
 	set := jwt.VerificationKeySet{}
 	for _, key := range keys {
@@ -189,7 +242,11 @@ func parseToken(token string, keys [][]byte) (claim, error) {
 	if claims.Subject == "" || claims.ExpiresAt == nil {
 		return claim{}, errors.New("missing user or expiry time")
 	}
-	return claim{user: claims.Subject, expires: claims.ExpiresAt.Time, created: claims.Created}, nil
+	c := claim{user: claims.Subject, expires: claims.ExpiresAt.Time, created: claims.Created, password: claims.Stamp}
+	if claims.Session != "" {
+		c.session = []byte(claims.Session)
+	}
+	return c, nil
 }
 
 func (at *AccessTokens) remember(token string, c claim) {

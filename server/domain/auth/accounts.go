@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/server/base/clock"
@@ -31,6 +32,7 @@ type Accounts struct {
 	apiTokens    *APITokens
 	twoFactor    *TwoFactor
 	deleteDrafts func(ctx context.Context, user string) error // see Options.DropDrafts
+	markLife     time.Duration
 }
 
 // AddUser creates a user. It returns an Invalid fault if the name, the password or a role is invalid, and a
@@ -51,15 +53,15 @@ func (a *Accounts) dropLeftovers(ctx context.Context, name string) error {
 			return err
 		}
 	}
-	if err := a.dropCredentials(ctx, name); err != nil {
+	if err := a.dropCredentials(ctx, Actor{}, name); err != nil {
 		return err
 	}
 	return a.dropDrafts(ctx, name)
 }
 
 // dropCredentials deletes the API tokens and the second factor of a deleted user.
-func (a *Accounts) dropCredentials(ctx context.Context, user string) error {
-	if err := a.apiTokens.revokeAll(ctx, user); err != nil {
+func (a *Accounts) dropCredentials(ctx context.Context, by Actor, user string) error {
+	if err := a.apiTokens.revokeHeld(ctx, by, user); err != nil {
 		return err
 	}
 	return a.twoFactor.disable(ctx, Actor{}, user)
@@ -72,14 +74,14 @@ func (a *Accounts) dropDrafts(ctx context.Context, name string) error {
 	return a.deleteDrafts(ctx, name)
 }
 
-// RemoveUser deletes a user with its sessions and drafts. It returns a NotFound fault for an unknown user. It
-// returns a Conflict fault with code CodeAdmin for an administrator, whose administrator role must be removed
+// RemoveUser deletes a user with its sessions, its drafts and the API tokens that end with it; see apitoken.HeldBy.
+// It returns a NotFound fault for an unknown user. It returns a Conflict fault with code CodeAdmin for an administrator, whose administrator role must be removed
 // first.
 func (a *Accounts) RemoveUser(ctx context.Context, by Actor, name string) error {
 	_, err := a.submit(ctx, KindRemoveUser, &authpb.RemoveUser{Name: strings.ToValidUTF8(name, ""), Actor: actorPB(by)})
 	if err == nil {
 		a.log.logChange(by, "user deleted", "user", name)
-		if err := a.dropCredentials(ctx, name); err != nil { // they no longer work, and AddUser retries this
+		if err := a.dropCredentials(ctx, by, name); err != nil { // they no longer work, and AddUser retries this
 			a.log.logger.Warn("delete API tokens of removed user failed", "user", name, "error", err)
 		}
 		if err := a.dropDrafts(ctx, name); err != nil { // AddUser retries this for a new user of that name
@@ -89,7 +91,8 @@ func (a *Accounts) RemoveUser(ctx context.Context, by Actor, name string) error 
 	return err
 }
 
-// ResetPassword sets a password without requiring the old one and ends the user's sessions except by.Session.
+// ResetPassword sets a password without requiring the old one. That ends the user's access tokens, and the sessions
+// except by.Session. The current password changes nothing.
 // Users may also reset their own password. It returns an Invalid fault with code CodePassword for an
 // unacceptable password, and a NotFound fault for an unknown user. It returns a Conflict fault if the
 // password was changed concurrently (CodeChanged) or the user signs in through single sign-on (CodeForeign).
@@ -107,22 +110,32 @@ func (a *Accounts) ResetPassword(ctx context.Context, by Actor, name, password s
 	if err := passwords.Check(name, password); err != nil {
 		return err
 	}
-	err := a.setPassword(ctx, by, u, password)
-	if err == nil {
+	same, err := a.hasher.Matches(ctx, u.Hash, password)
+	if err != nil || same && !a.state.hasPlaceholder(u, password) {
+		return err
+	}
+	if err = a.setPassword(ctx, by, u, password); err == nil {
 		a.log.logChange(by, "password changed", "user", name)
 	}
 	return err
 }
 
-// setPassword stores a validated password and ends the user's sessions except by.Session.
+// setPassword stores a validated password, which ends the user's access tokens, and the sessions except by.Session.
 func (a *Accounts) setPassword(ctx context.Context, by Actor, u *User, new string) error {
 	hash, err := a.hasher.Hash(ctx, new)
 	if err != nil {
 		return err
 	}
+	atMs := clock.Millis(a.clock)
+	if atMs == u.ModifiedMs {
+		atMs++ // see passwordChange.external
+	}
 	_, err = a.submit(ctx, KindSetPassword, &authpb.SetPassword{
-		Name: u.Name, Hash: hash, IfHash: u.Hash, Keep: strings.ToValidUTF8(by.Session, ""), AtMs: clock.Millis(a.clock), Actor: actorPB(by),
+		Name: u.Name, Hash: hash, IfHash: u.Hash, Keep: strings.ToValidUTF8(by.Session, ""), AtMs: atMs, Actor: actorPB(by),
 	})
+	if err == nil {
+		_ = a.storePasswordChanges(ctx) // Service.Run retries it, and reports a failure
+	}
 	return err
 }
 

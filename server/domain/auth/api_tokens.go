@@ -85,7 +85,7 @@ func (a *APITokens) verify(secret string) (*User, error) {
 	switch {
 	case t == nil && apitoken.IsSecret(secret):
 		return nil, errUnknownToken
-	case t == nil, t.Parents != nil && a.revoked(t):
+	case t == nil, a.isOrphan(t):
 		return nil, fault.New(fault.Denied, invalidTokenText).WithCode(CodeForged)
 	}
 	if t.Expired(now) {
@@ -99,8 +99,37 @@ func (a *APITokens) verify(secret string) (*User, error) {
 
 // revoked reports whether a token or one of its parents was revoked. Revoke misses a child that is just being created.
 func (a *APITokens) revoked(t *apitoken.Token) bool {
-	gone := func(id string) bool { return a.tokens.Get(id) == nil }
-	return gone(t.ID) || slices.ContainsFunc(t.Parents, gone)
+	return a.tokens.Get(t.ID) == nil || a.isOrphan(t)
+}
+
+// isOrphan reports whether a token has ended with a parent or with its creator, although it is still stored. Another
+// program can delete a user, and revoking the tokens of a deleted user can fail.
+func (a *APITokens) isOrphan(t *apitoken.Token) bool {
+	for _, id := range t.Parents {
+		if p := a.tokens.Get(id); p == nil || a.isDeleted(p.Owner) || a.lostCreator(p) {
+			return true
+		}
+	}
+	return a.lostCreator(t)
+}
+
+func (a *APITokens) lostCreator(t *apitoken.Token) bool {
+	return t.Access == apitoken.AccessAdmin && t.CreatedBy != t.Owner && a.isDeleted(t.CreatedBy)
+}
+
+// isDeleted reports whether this process has seen the deletion of a user. A creator that is merely unknown may be the setup link.
+func (a *APITokens) isDeleted(name string) bool {
+	return a.state.User(name) == nil && a.state.wasRemoved(name)
+}
+
+// revokeOrphans revokes the tokens for which isOrphan is true, so that they don't return with a restart.
+func (a *APITokens) revokeOrphans(ctx context.Context) error {
+	orphans := slices.DeleteFunc(a.tokens.All(""), func(t *apitoken.Token) bool { return !a.isOrphan(t) })
+	if len(orphans) == 0 {
+		return nil
+	}
+	_, err := a.revoke(ctx, Actor{}, false, orphans...)
+	return err
 }
 
 // userOf returns the owner of a token, limited to the token's scope. It returns nil if the owner was deleted
@@ -131,7 +160,7 @@ func (a *APITokens) userOf(t *apitoken.Token) *User {
 // valid.
 func (a *APITokens) currentUser(u *User) *User {
 	t := a.tokens.Get(u.Token.ID)
-	if t == nil || t.Expired(clock.Millis(a.clock)) || t.Parents != nil && a.revoked(t) {
+	if t == nil || t.Expired(clock.Millis(a.clock)) || a.isOrphan(t) {
 		return nil
 	}
 	return a.userOf(t)
@@ -153,7 +182,7 @@ type TokenRequest struct {
 func (r *TokenRequest) check(nowMs int64) error {
 	switch {
 	case !namePattern.MatchString(r.Name):
-		return fault.New(fault.Invalid, "a token name must have 1 to %d letters, digits, dots, dashes, underscores or @, and start with a letter or digit", maxRole)
+		return fault.New(fault.Invalid, "a token name must have 1 to %d letters, digits, dots, dashes, underscores or @, and start with a letter or digit", maxRole).WithCode(CodeName)
 	case !slices.Contains([]string{apitoken.AccessRead, apitoken.AccessWrite, apitoken.AccessAdmin}, r.Access):
 		return fault.New(fault.Invalid, "access is %.40q, must be %s, %s or %s", r.Access, apitoken.AccessRead, apitoken.AccessWrite, apitoken.AccessAdmin)
 	case r.Access == apitoken.AccessAdmin && len(r.Namespaces) > 0 && !slices.Contains(r.Namespaces, apitoken.AllNamespaces):
@@ -241,6 +270,11 @@ func (a *APITokens) Create(ctx context.Context, by Actor, r TokenRequest) (secre
 	if err != nil {
 		return "", nil, err
 	}
+	if c := r.Creator; c != nil && c.Token == nil && a.currentLogin(c) == nil {
+		// The login has ended meanwhile, and whoever ended it may have revoked the tokens before this one was stored.
+		_, _ = a.revoke(ctx, by, false, &apitoken.Token{ID: id}) // harmless if it fails, because the secret is discarded
+		return "", nil, errSignedOut
+	}
 	a.log.logChange(by, "API token created", "user", r.Owner, "token", r.Name)
 	return secret, a.tokens.Get(id), nil
 }
@@ -275,13 +309,21 @@ func (a *APITokens) revoke(ctx context.Context, by Actor, sweep bool, tokens ...
 	return a.submitToken(ctx, apitoken.KindRevoke, m)
 }
 
-// revokeAll revokes all API tokens of a user.
-func (a *APITokens) revokeAll(ctx context.Context, user string) error {
-	own := a.tokens.All(user)
-	if len(own) == 0 {
+// RevokeHeld revokes the API tokens that end when a user leaves; see apitoken.HeldBy. It returns a Denied fault unless the
+// actor is an administrator.
+func (a *APITokens) RevokeHeld(ctx context.Context, by Actor, user string) error {
+	if !a.isAdmin(by) {
+		return a.log.denyNonAdmin(ctx, by, "token.revoke", user)
+	}
+	return a.revokeHeld(ctx, by, user)
+}
+
+func (a *APITokens) revokeHeld(ctx context.Context, by Actor, user string) error {
+	ending, _ := apitoken.HeldBy(a.tokens.All(""), user)
+	if len(ending) == 0 {
 		return nil
 	}
-	_, err := a.revoke(ctx, Actor{}, false, own...)
+	_, err := a.revoke(ctx, by, false, ending...)
 	return err
 }
 
@@ -306,6 +348,7 @@ func (a *APITokens) Import(ctx context.Context, by Actor, t *apitoken.Token) err
 	_, err := a.submitToken(ctx, apitoken.KindCreate, &apitokenpb.Create{
 		Id: t.ID, Hash: t.Hash, Owner: owner.Name, OwnerCreatedMs: owner.CreatedMs, Name: t.Name, Access: t.Access, Parents: t.Parents,
 		Namespaces: slices.Clone(t.Namespaces), AtMs: t.CreatedMs, ExpiresMs: t.ExpiresMs, Actor: &apitokenpb.Actor{User: by.User, Ip: by.IP},
+		CreatedBy: new(t.CreatedBy),
 	})
 	return err
 }

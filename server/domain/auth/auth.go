@@ -14,6 +14,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
@@ -39,6 +40,8 @@ type User struct {
 	// LoginExpiresMs is the expiry time of the access token that the request was sent with, 0 for none.
 	LoginExpiresMs int64
 
+	// session is the ID of the session of the command line that the request was sent with, nil for none.
+	session []byte
 	// network is set if the request had no login, and was admitted because of its address.
 	network *network
 }
@@ -69,7 +72,7 @@ const ForeignMark = "{oidc}"
 // password here.
 func (u *User) Foreign() bool { return strings.HasPrefix(u.Hash, ForeignMark) || u.InDirectory() }
 
-// Session is a login session of the console. It is immutable.
+// Session is a login session of the console or the command line. It is immutable.
 type Session struct {
 	// ID is the hexadecimal SHA-256 of the token. It identifies the session but doesn't grant access to it.
 	ID              string
@@ -130,6 +133,11 @@ type State struct {
 	grants           map[string]map[Permission]struct{} // by role
 	byNamespace      permissionIndex
 	unloadedSessions int64 // number of existing sessions that aren't loaded; see SetOtherSessions
+
+	// These are set only in the state of a Service; see password_changes.go.
+	clock        clock.Clock
+	newPasswords map[string]passwordChange // by user name
+	woken        chan struct{}
 }
 
 // NewState returns an empty state.
@@ -172,6 +180,9 @@ func (s *State) Replace(loaded journal.Domain) {
 		if before := s.sessions[id]; before != nil {
 			h.seenMs.Store(before.seenMs.Load())
 		}
+	}
+	for name, u := range from.users {
+		s.notice(s.users[name], u)
 	}
 	s.users, s.sessions, s.grants, s.byNamespace = from.users, from.sessions, from.grants, from.byNamespace
 }
@@ -253,7 +264,7 @@ func (s *State) useSession(id []byte, nowMs int64, used bool) (*User, *Session, 
 		return nil, nil, false
 	}
 	u := s.users[h.User]
-	if u == nil || u.Disabled() {
+	if u == nil || u.Disabled() || s.outlivedPassword(h.Session) {
 		return nil, nil, false
 	}
 	if used {
@@ -337,4 +348,5 @@ const (
 	KindAdmit            = firstKind + 13
 	KindSyncUser         = firstKind + 14
 	KindChangeAccess     = firstKind + 15
+	KindMarkPassword     = firstKind + 16
 )

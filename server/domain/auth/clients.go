@@ -186,12 +186,16 @@ func (cl *Clients) Check(ctx context.Context, name, password, ip string) (*User,
 
 // CheckWithCode is like Check, but also accepts the code of a user with a second factor.
 func (cl *Clients) CheckWithCode(ctx context.Context, name, password, code, ip string) (*User, error) {
+	before := cl.state.User(name)
 	u, err := cl.Check(ctx, name, password, ip)
 	if f := cl.twoFactor.factors.Get(name); f != nil && code != "" && fault.CodeOf(err) == CodeNeedsCode {
 		if err := cl.twoFactor.checkCode(ctx, f, code, ip); err != nil {
 			return nil, err
 		}
-		return cl.state.User(name), nil
+		if u = cl.state.User(name); u == nil || before != nil && !before.samePassword(u) {
+			return nil, invalidCredentials() // the password was replaced during the check
+		}
+		return u, nil
 	}
 	return u, err
 }

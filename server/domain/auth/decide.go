@@ -27,6 +27,7 @@ var messages = journal.Messages{
 	KindAdmit:            &authpb.Admit{},
 	KindSyncUser:         &authpb.SyncUser{},
 	KindChangeAccess:     &authpb.ChangeAccess{},
+	KindMarkPassword:     &authpb.MarkPassword{},
 }
 
 // Decide executes cmd on the in-memory state. It returns the outcome and the changed rows.
@@ -38,6 +39,11 @@ func (s *State) Decide(cmd journal.Command) (Outcome, []journal.Change, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	out, changes := s.decide(m)
+	for _, c := range changes {
+		if c, ok := c.(UserChange); ok {
+			s.notice(c.Before, c.After)
+		}
+	}
 	return out, changes, nil
 }
 
@@ -47,6 +53,8 @@ func (s *State) decide(m proto.Message) (Outcome, []journal.Change) {
 		return s.addFirst(m)
 	case *authpb.SetPassword:
 		return s.setPassword(m)
+	case *authpb.MarkPassword:
+		return s.markPassword(m)
 	case *authpb.Open:
 		return s.open(m)
 	case *authpb.Extend:

@@ -12,7 +12,7 @@ import (
 
 func TestMalformedCommandsAreErrors(t *testing.T) {
 	s := NewState()
-	for _, cmd := range []journal.Command{{Kind: 1}, {Kind: KindOpen, Body: []byte{0xff}}, {Kind: KindChangeAccess + 1}} {
+	for _, cmd := range []journal.Command{{Kind: 1}, {Kind: KindOpen, Body: []byte{0xff}}, {Kind: KindMarkPassword + 1}} {
 		if _, _, err := s.Decide(cmd); err == nil {
 			t.Errorf("%v is decided", cmd)
 		}

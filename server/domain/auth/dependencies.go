@@ -48,6 +48,8 @@ func DependenciesOf(cmd journal.Command) (t Dependencies, err error) {
 		}
 	case *authpb.End:
 		t.Sessions = []string{m.Id}
+	case *authpb.MarkPassword:
+		t.Sessions = []string{m.Id}
 	case *authpb.EndAll:
 		t.SessionsOf = []string{m.User}
 	case *authpb.Adopt:

@@ -6,7 +6,7 @@ import (
 )
 
 // Owns implements journal.Domain.
-func (*State) Owns(kind journal.Kind) bool { return kind >= KindAddFirst && kind <= KindChangeAccess }
+func (*State) Owns(kind journal.Kind) bool { return kind >= KindAddFirst && kind <= KindMarkPassword }
 
 // Execute implements journal.Domain.
 func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change, error) {
@@ -39,9 +39,11 @@ func (s *State) ApplyExternal(changes ...journal.Change) {
 		switch c := c.(type) {
 		case UserChange:
 			if c.After != nil {
+				s.notice(s.users[c.After.Name], c.After)
 				s.users[c.After.Name] = c.After
 			} else {
 				s.remove(c.Before)
+				s.wake()
 			}
 		case PermissionChange:
 			s.grant(c.Permission, c.Gone)

@@ -13,6 +13,8 @@ type Credentials struct {
 	Token, Name, Password string
 	// IP is the address of the application.
 	IP string
+	// Probe means that a request without credentials only finds out whether it needs any, which is no failed login.
+	Probe bool
 	// Inline means that the request is handled on a goroutine that must not wait. It must be false if the credentials have a password.
 	Inline bool
 	// AllowNetwork lets a request without a login act as the user that is configured for its IP range. FromProxy means
@@ -32,6 +34,9 @@ const PlaceholderToken = "AUTH_DISABLED"
 // if there is one and c.AllowNetwork is set. Otherwise, such a request gets ErrNoLogin.
 func (s *Service) Identify(ctx context.Context, c Credentials) (*User, error) {
 	u, err := s.identify(ctx, c)
+	if err != nil && c.Probe && c.Token == "" && c.Name == "" {
+		return nil, s.ExplainRefusal(err, c.OtherHost)
+	}
 	if err != nil && !errors.Is(err, ErrMustWait) {
 		return nil, s.RecordRejection(ctx, Attempt{Name: c.Name, IP: c.IP}, s.ExplainRefusal(err, c.OtherHost))
 	}

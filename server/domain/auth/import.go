@@ -5,23 +5,37 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth/authpb"
 )
 
 // ImportUsers imports users from another server unchanged, with their password hashes. It overwrites existing users
-// only if `replace` is true, and doesn't end their sessions. Call CheckUserRow for each user first. The results are
-// in input order.
+// only if `replace` is true. Those who get another password lose their sessions and access tokens. Call CheckUserRow
+// for each user first. The results are in input order.
 func (a *Accounts) ImportUsers(ctx context.Context, by Actor, users []*User, replace bool) ([]journal.Adopted, error) {
 	m := &authpb.Adopt{Replace: replace, Actor: actorPB(by)}
+	var replaced []string
 	for _, u := range users {
+		if now := a.state.User(u.Name); replace && now != nil && now.Hash != u.Hash {
+			replaced = append(replaced, u.Name)
+			_ = a.storeMark(ctx, u.markID(), clock.Millis(a.clock), true) // without it, the new hash is noticed like any other
+			if _, err := a.submit(ctx, KindEndAll, &authpb.EndAll{User: u.Name, Actor: actorPB(by)}); err != nil {
+				return nil, err
+			}
+		}
 		if err := a.dropLeftovers(ctx, u.Name); err != nil {
 			return nil, err
 		}
 		m.Users = append(m.Users, &authpb.Adopt_User{Name: u.Name, Hash: u.Hash, Roles: u.Roles, CreatedMs: u.CreatedMs, ModifiedMs: u.ModifiedMs})
 	}
 	out, err := a.submit(ctx, KindAdopt, m)
+	for _, name := range replaced {
+		if err == nil && len(a.state.Sessions(name)) > 0 { // opened in the meantime
+			_, err = a.submit(ctx, KindEndAll, &authpb.EndAll{User: name, Actor: actorPB(by)})
+		}
+	}
 	return out.Adopted, err
 }
 

@@ -95,7 +95,7 @@ func (a *Accounts) Recover(ctx context.Context, r Recovery) error {
 	if _, err := a.submit(ctx, KindEndAll, &authpb.EndAll{User: r.Name}); err != nil {
 		return err
 	}
-	if err := a.apiTokens.revokeAll(ctx, r.Name); err != nil || !r.RemoveTwoFactor {
+	if err := a.apiTokens.revokeHeld(ctx, Actor{}, r.Name); err != nil || !r.RemoveTwoFactor {
 		return err
 	}
 	return a.twoFactor.disable(ctx, Actor{}, r.Name)

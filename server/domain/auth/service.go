@@ -100,6 +100,7 @@ type Service struct {
 func New(c clock.Clock, o Options) (*Service, *State) {
 	o.setDefaults()
 	st := &store{state: NewState(), clock: c, submitTimeout: o.SubmitTimeout, catchUp: o.CatchUp}
+	st.state.clock, st.state.newPasswords, st.state.woken = c, make(map[string]passwordChange), make(chan struct{}, 1)
 	log := &SecurityLog{clock: c, logger: o.Log, audit: o.Denied}
 	hasher := passwords.NewHasher(maxHashing, maxHashWaiting)
 	hasher.Cost = cmp.Or(o.PasswordCost, hasher.Cost)
@@ -117,8 +118,12 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 	s.Sessions = &Sessions{store: st, twoFactor: s.TwoFactor, idleTimeout: o.SessionIdle}
 	s.Accounts = &Accounts{
 		store: st, log: log, hasher: hasher, apiTokens: s.APITokens, twoFactor: s.TwoFactor,
-		deleteDrafts: o.DropDrafts,
+		deleteDrafts: o.DropDrafts, markLife: markLife,
 	}
+	if o.NacosKey != nil {
+		s.Accounts.markLife = nacosMarkLife
+	}
+	s.AccessTokens.sessions = s.Sessions
 	s.Setup = &Setup{
 		store: st, hasher: hasher, accounts: s.Accounts, sessions: s.Sessions,
 		localToken: rand.Text(), sharedKey: o.SetUpKey,
@@ -159,18 +164,22 @@ func (s *Service) Use(j journal.Journal) { s.journal = j }
 // User returns the user with this name, or nil if there is none.
 func (s *Service) User(name string) *User { return s.state.User(name) }
 
-// Run extends sessions in use and deletes expired ones until ctx ends. It reports write errors to the callback
-// `failed` and retries the write later.
+// Run extends sessions in use and deletes the sessions and API tokens that have ended, until ctx ends. It reports write
+// errors to the callback `failed` and retries the write later.
 func (s *Service) Run(ctx context.Context, failed func(error)) error {
 	t := time.NewTicker(min(time.Minute, s.Sessions.extendInterval()))
 	defer t.Stop()
 	for {
+		var err error
 		select {
 		case <-ctx.Done():
 			return nil
+		case <-s.state.woken:
 		case <-t.C:
+			err = errors.Join(s.Sessions.maintain(ctx), s.APITokens.maintain(ctx))
 		}
-		if err := errors.Join(s.Sessions.maintain(ctx), s.APITokens.maintain(ctx)); err != nil && ctx.Err() == nil {
+		err = errors.Join(err, s.Accounts.storePasswordChanges(ctx), s.APITokens.revokeOrphans(ctx))
+		if err != nil && ctx.Err() == nil {
 			failed(err)
 		}
 	}

@@ -288,8 +288,8 @@ func TestSessionLogoutRevocationAndExpiry(t *testing.T) {
 	}
 	now.Add(12 * time.Hour)
 	check("nobody was there for 12 h", "")
-	if len(s.Sessions.List("admin")) != 0 || len(j.state.Sessions("")) != 2 {
-		t.Error(s.Sessions.List("admin"), len(j.state.Sessions("")))
+	if len(s.Sessions.List("admin")) != 0 || len(j.state.Sessions("admin")) != 2 {
+		t.Error(s.Sessions.List("admin"), len(j.state.Sessions("admin")))
 	}
 	if err := s.Sessions.maintain(t.Context()); err != nil {
 		t.Fatal(err)

@@ -23,13 +23,17 @@ const (
 	// session exceeds a limit, the oldest sessions end.
 	maxSessionsPerUser = 50
 	maxSessions        = 10_000
+	// maxCommandSessions replaces maxSessionsPerUser for the command line, because a pipeline may log in for each job.
+	maxCommandSessions = 1000
+	// commandAgent is Session.Agent of a login of the command line.
+	commandAgent = "nacre login"
 	// maxAgent is the maximum number of bytes stored of a browser's user agent.
 	maxAgent = 256
 	// extendInterval is the minimum time between two extensions of the same session.
 	extendInterval = 10 * time.Minute
 )
 
-// Sessions manages the login sessions of the console. The Logins type opens them.
+// Sessions manages the login sessions of the console and the command line. Logins and AccessTokens open them.
 type Sessions struct {
 	*store
 	twoFactor   *TwoFactor
@@ -39,7 +43,7 @@ type Sessions struct {
 // open opens a session for an authenticated user and returns its token.
 func (s *Sessions) open(ctx context.Context, u *User, ip, agent string) (string, error) {
 	token, n := s.prepare(u.Name, ip, agent)
-	_, err := s.submit(ctx, KindOpen, &authpb.Open{Session: n, IfHash: u.Hash, MaxUser: maxSessionsPerUser, MaxAll: maxSessions})
+	_, err := s.submit(ctx, KindOpen, &authpb.Open{Session: n, IfHash: u.Hash, MaxUser: s.limitOf(u.Name), MaxAll: maxSessions})
 	if s.outage.caused(err) {
 		err = s.outage.open(ctx, n, u.Hash)
 	}
@@ -47,6 +51,34 @@ func (s *Sessions) open(ctx context.Context, u *User, ip, agent string) (string,
 		return "", err
 	}
 	return token, nil
+}
+
+// limitOf returns how many sessions a user may have after a login to the console. Those of the command line don't count.
+func (s *Sessions) limitOf(user string) int64 {
+	limit := int64(maxSessionsPerUser)
+	for _, n := range s.state.Sessions(user) {
+		if n.Agent == commandAgent && limit < maxCommandSessions {
+			limit++
+		}
+	}
+	return limit
+}
+
+// openForCommand opens a session that lasts as long as an access token, and returns its ID. No cookie leads to it.
+func (s *Sessions) openForCommand(ctx context.Context, u *User, ip string) (id string, _ error) {
+	_, n := s.prepare(u.Name, ip, commandAgent)
+	n.ExpiresMs = clock.Millis(s.clock) + (TokenLife + tokenGrace).Milliseconds()
+	_, err := s.submit(ctx, KindOpen, &authpb.Open{Session: n, IfHash: u.Hash, MaxUser: maxCommandSessions, MaxAll: maxSessions})
+	if err != nil {
+		return "", err
+	}
+	return n.Id, nil
+}
+
+// hasSession reports whether a session is active. `used` records its use.
+func (s *store) hasSession(id []byte, used bool) bool {
+	_, _, ok := s.outage.find(id, used)
+	return ok
 }
 
 func (s *Sessions) prepare(user, ip, agent string) (string, *authpb.Session) {
@@ -100,14 +132,27 @@ func (s *Sessions) Admits(id string) bool {
 
 // Logout ends the session of a token. An unknown token is not an error.
 func (s *Sessions) Logout(ctx context.Context, token string) error {
-	user, n, ok := s.Use(token)
+	_, n, ok := s.Use(token)
 	if !ok {
 		return nil
 	}
+	return s.logout(ctx, n)
+}
+
+// LogoutCommand ends the login of the command line that u authenticated with. It returns false if u has sent other credentials.
+func (s *Sessions) LogoutCommand(ctx context.Context, u *User) (bool, error) {
+	_, n, ok := s.outage.find(u.session, false)
+	if !ok {
+		return u.session != nil, nil
+	}
+	return true, s.logout(ctx, n)
+}
+
+func (s *Sessions) logout(ctx context.Context, n *Session) error {
 	if s.outage.isActive() {
 		return s.outage.end(ctx, n)
 	}
-	_, err := s.end(ctx, Actor{User: user.Name, IP: n.IP}, n.ID)
+	_, err := s.end(ctx, Actor{User: n.User, IP: n.IP}, n.ID)
 	return err
 }
 
@@ -167,6 +212,9 @@ func (s *Sessions) maintain(ctx context.Context) error {
 	for _, n := range s.state.Sessions("") {
 		if n.ExpiresMs <= now {
 			ended = true
+			continue
+		}
+		if n.Agent == commandAgent || n.User == markOwner {
 			continue
 		}
 		until := min(s.state.lastSeen(n.ID)+s.idleTimeout.Milliseconds(), n.CreatedMs+maxSessionLifetime.Milliseconds())

@@ -55,9 +55,9 @@ func (s *Server) authorize(ctx context.Context, c *Conn, m *payload.Message) (co
 	return auth.WithUser(ctx, u), reply{}, true
 }
 
-// userDeleted reports whether the client's user was deleted. Changed permissions are checked with the client's
-// next request.
-func (s *Server) userDeleted(c *Conn) bool {
+// loginEnded reports whether the client's user, password or API token is gone. Changed permissions are checked with the
+// client's next request.
+func (s *Server) loginEnded(c *Conn) bool {
 	u := c.user.Load()
 	return u != nil && s.cfg.Ops.Logins.Current(u) == nil
 }

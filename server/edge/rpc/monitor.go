@@ -61,8 +61,8 @@ func (s *Server) checkLinks(links []*link, now int64) {
 			}
 			continue
 		}
-		if s.userDeleted(c) {
-			s.drop(c, "user deleted or API token revoked")
+		if s.loginEnded(c) {
+			s.drop(c, "user deleted, password changed or API token revoked")
 			continue
 		}
 		if since := c.unreadSince(); since != 0 && now-since >= int64(unreadTimeout) {

@@ -99,7 +99,6 @@ func (t *importRun) followRow(i int, r apitypes.FollowedRow, o FollowOptions) (s
 		err = t.deleteCopy(own, o)
 	case result.State == StateNew || result.State == StateReplaced:
 		t.rows[i] = sent
-		err = t.endSessions(sent, own)
 	}
 	if err != nil && fault.KindOf(err) != fault.Unavailable {
 		t.refuse(i, named, err)
@@ -224,16 +223,6 @@ func isMirror(c journal.Change) bool {
 func isRegisteredHere(c journal.Change) bool {
 	row, ok := c.(naming.InstanceChange)
 	return ok && row.After.ModifiedMs != 0 && !isMirror(c)
-}
-
-// endSessions signs out a user who is about to get another password.
-func (t *importRun) endSessions(sent, own journal.Change) error {
-	user, ok := own.(UserRow)
-	if !ok || user.After.Hash == sent.(UserRow).After.Hash {
-		return nil
-	}
-	_, err := t.cfg.Users.Sessions.EndAll(t.ctx, t.options.account(), user.After.Name, "")
-	return err
 }
 
 // deleteCopy deletes a row that Nacos no longer has.

@@ -285,14 +285,6 @@ func (r *restore) write() (err error) {
 	if err := r.deleteExtras(false); err != nil {
 		return err
 	}
-	for _, s := range last { // sessions must not outlive the password that opened them
-		u, ok := s.row.(UserRow)
-		if now := r.cfg.Users.User(s.Name); ok && now != nil && now.Hash != u.After.Hash && r.ticket.by != nil {
-			if _, err := r.cfg.Users.Sessions.EndAll(r.ctx, r.by, s.Name, ""); err != nil {
-				return err
-			}
-		}
-	}
 	return r.put(last)
 }
 

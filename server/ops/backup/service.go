@@ -90,8 +90,10 @@ type ticket struct {
 	user       string
 	by         *auth.User // user as of login; nil if the setup link was used
 	made, used time.Time
-	upload     atomic.Pointer[upload]
-	progress   atomic.Pointer[RestoreProgress] // nil unless a restore runs
+	// imported is the hash that an import gives to the ticket's own user, "" for none. Service.mu guards it.
+	imported string
+	upload   atomic.Pointer[upload]
+	progress atomic.Pointer[RestoreProgress] // nil unless a restore runs
 }
 
 const (
@@ -194,7 +196,7 @@ func (s *Service) use(text string) (*ticket, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	t, now := s.tickets[text], s.cfg.Clock.Now()
-	if t == nil || t.expired(now) || t.by != nil && !s.administers(t.by) {
+	if t == nil || t.expired(now) || t.by != nil && !s.administers(t) {
 		return nil, fault.New(fault.Denied, "invalid or expired ticket; start again, and send all requests to the same node")
 	}
 	if u := t.upload.Load(); u != nil {
@@ -204,11 +206,29 @@ func (s *Service) use(text string) (*ticket, error) {
 	return t, nil
 }
 
-// administers reports whether u is still an administrator and, if u used a token, whether the token is still
-// valid. It looks the user up by name, because an import can replace the user who started it.
-func (s *Service) administers(u *auth.User) bool {
-	now := s.cfg.Users.User(u.Name)
-	return s.cfg.Users.AccessTokens.StillValid(u) && now != nil && !now.Disabled() && now.HasRole(auth.RoleAdmin)
+// administers reports whether the ticket's user is still an administrator, and whether the credentials that opened the
+// ticket are still valid. An import can replace the user who started it, which must not stop that import.
+func (s *Service) administers(t *ticket) bool {
+	users := s.cfg.Users
+	now := users.User(t.user)
+	if now == nil || now.Disabled() || !now.HasRole(auth.RoleAdmin) || !users.AccessTokens.StillValid(t.by) {
+		return false
+	}
+	return t.by.Token != nil || users.Current(t.by) != nil || t.imported != "" && (now.Hash == t.imported || now.Hash == t.by.Hash)
+}
+
+// importUsers imports users. The valid tickets of the importing administrator survive it.
+func (s *Service) importUsers(ctx context.Context, by auth.Actor, users []*auth.User, replace bool) ([]journal.Adopted, error) {
+	s.mu.Lock()
+	for _, u := range users {
+		for _, t := range s.tickets {
+			if replace && u.Name == by.User && t.user == by.User && t.by != nil && s.administers(t) {
+				t.imported = u.Hash
+			}
+		}
+	}
+	s.mu.Unlock()
+	return s.cfg.Users.Accounts.ImportUsers(ctx, by, users, replace)
 }
 
 // Revoke revokes a ticket and discards its upload.

@@ -269,9 +269,8 @@ type tokenRow struct {
 	OwnerSum string `json:"ownerSum"`
 	apitoken.Token
 	// These fields are either set by the import or meaningless on another server.
-	OwnerMs   int64  `json:"ownerMs,omitzero"`
-	CreatedBy string `json:"createdBy,omitzero"`
-	UsedMs    int64  `json:"usedMs,omitzero"`
+	OwnerMs int64 `json:"ownerMs,omitzero"`
+	UsedMs  int64 `json:"usedMs,omitzero"`
 }
 
 // Size implements journal.Change.
@@ -365,7 +364,7 @@ func comparableRow(row any) any {
 		return &t
 	case *tokenRow:
 		t := *r
-		t.OwnerSum, t.OwnerMs, t.CreatedBy, t.UsedMs = "", 0, "", 0
+		t.OwnerSum, t.OwnerMs, t.CreatedBy, t.UsedMs = "", 0, "", 0 // older backups name no creator
 		return &t
 	case *factorRow:
 		return fmt.Sprint(r.User, " ", r.EnabledMs)

@@ -410,7 +410,7 @@ func (t *importRun) adopt(part []int) ([]journal.Adopted, error) {
 	case ofNamespaces:
 		return t.cfg.Namespaces.Adopt(t.ctx, o.By, values(rows, func(c namespace.Change) *namespace.Namespace { return c.After }), o.Replace)
 	case ofUsers:
-		return t.cfg.Users.Accounts.ImportUsers(t.ctx, o.account(), values(rows, func(c UserRow) *auth.User { return c.After }), o.Replace)
+		return t.importUsers(t.ctx, o.account(), values(rows, func(c UserRow) *auth.User { return c.After }), o.Replace)
 	case ofPermissions:
 		return t.cfg.Users.Accounts.ImportPermissions(t.ctx, o.account(), values(rows, func(c PermissionRow) auth.Permission { return c.Permission }))
 	case ofServices:

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/ops"
@@ -150,8 +151,12 @@ func (a *api) login(c *fiber.Ctx, p *nacos.Params) error {
 	}
 	code, _ := p.Get("code")
 	u, err := a.Ops.Logins.Clients.CheckWithCode(c.UserContext(), values[0], values[1], code, a.ClientIP(c))
+	isCommand := c.Get(apitypes.HeaderLogin) == apitypes.LoginSession
 	if fault.CodeOf(err) == auth.CodeNeedsCode {
-		c.Set("Nacre-Login", "code") // the command line then asks for the code
+		c.Set(apitypes.HeaderLogin, "code")
+		if isCommand && code == "" { // no failed login: the command asks for the code next
+			return err
+		}
 	}
 	required := a.Info.AuthEnabled || localhost.IsOtherHost(c)
 	if required {
@@ -166,10 +171,15 @@ func (a *api) login(c *fiber.Ctx, p *nacos.Params) error {
 		return send(c, granted{Token: auth.PlaceholderToken, TTL: ttl, Person: values[0]})
 	}
 	token := values[1] // an API token instead of a password is already an access token
-	if u.Token == nil {
-		if token, err = a.Ops.Logins.AccessTokens.Issue(u); err != nil {
-			return err
-		}
+	switch {
+	case u.Token != nil:
+	case isCommand:
+		token, err = a.Ops.Logins.AccessTokens.IssueForCommand(c.UserContext(), u, a.ClientIP(c))
+	default:
+		token, err = a.Ops.Logins.AccessTokens.Issue(u)
+	}
+	if err != nil {
+		return err
 	}
 	c.Set(fiber.HeaderAuthorization, "Bearer "+token)
 	return send(c, granted{token, ttl, u.HasRole(auth.RoleAdmin), u.Name})

@@ -109,6 +109,11 @@ func (a tokensAPI) revokeToken(c *fiber.Ctx, in *tokenIn) (*apitypes.RevokedToke
 	return &apitypes.RevokedToken{Revoked: revoked, Derived: derived}, err
 }
 
+func (a tokensAPI) logout(c *fiber.Ctx, _ *struct{}) (*apitypes.Logout, error) {
+	ended, err := a.Ops.Accounts.Logout(c.UserContext(), a.Caller(c))
+	return &apitypes.Logout{Ended: ended}, err
+}
+
 func (a tokensAPI) operations() []endpoint {
 	example := tokenBody{
 		ID: "k3v9q2xw7a", Name: "ci-deploy", Owner: "alice", Access: apitoken.AccessWrite, Namespaces: []string{"dev"}, CreatedBy: "alice",
@@ -132,5 +137,9 @@ func (a tokensAPI) operations() []endpoint {
 			ID: "revokeToken", Method: http.MethodDelete, Path: "/tokens/{id}", Summary: "Revoke an API token on all nodes.",
 			Faults: []int{http.StatusNotFound, http.StatusServiceUnavailable}, Example: apitypes.RevokedToken{Revoked: true},
 		}, a.revokeToken),
+		jsonEndpoint(openapi.Operation{
+			ID: "logout", Method: http.MethodDelete, Path: "/login", Summary: "End the login of the command line that sends this request.",
+			Faults: []int{http.StatusForbidden, http.StatusServiceUnavailable}, Example: apitypes.Logout{Ended: true},
+		}, a.logout),
 	}
 }

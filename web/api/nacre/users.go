@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
@@ -135,8 +136,13 @@ func (a usersAPI) deleteUser(c *fiber.Ctx, in *userIn) (*apitypes.DeletedUser, e
 		return nil, err
 	}
 	ended := &apitypes.DeletedUser{Sessions: len(admin.Sessions.List(in.Name)), Tokens: []string{}}
-	for _, t := range a.Ops.Accounts.Tokens(a.Caller(c), in.Name) {
-		ended.Tokens = append(ended.Tokens, t.Name)
+	ending, staying := admin.HeldTokens(in.Name)
+	ended.KeptTokens = apitoken.Labels(staying)
+	for i, label := range apitoken.Labels(ending) {
+		if ending[i].Owner == in.Name {
+			label = ending[i].Name
+		}
+		ended.Tokens = append(ended.Tokens, label)
 	}
 	if err := admin.RemoveUser(c.UserContext(), admin.By, in.Name); err != nil {
 		return nil, err

@@ -89,6 +89,9 @@ func (v *view) tokenRow(t *apitoken.Token) login.TokenRow {
 			Hidden: [][2]string{{"id", t.ID}, {"back", v.Here()}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 		},
 	}
+	if t.CreatedBy != "" && t.CreatedBy != t.Owner {
+		r.CreatedBy = i18n.Fill(w.CreatedBy, t.CreatedBy)
+	}
 	if v.Ops.Accounts.Exists(v.Caller(), t.Owner) {
 		r.OwnerHref = page.UserURL(t.Owner)
 	}

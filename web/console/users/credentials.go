@@ -3,6 +3,7 @@ package users
 import (
 	"cmp"
 	"net/url"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
@@ -46,10 +47,28 @@ func (v *view) setTwoFactorPolicy() error {
 	return v.Done(page.PathUsers, login.AccountTextsIn(v.Words).PolicySaved, "")
 }
 
-// withRevoked adds the API tokens that end with a user to a text.
-func (v *view) withRevoked(text string, u *auth.User) string {
-	ending := apitoken.EndingWith(v.Ops.Accounts.Tokens(v.Caller(), ""), v.Ops.Accounts.Tokens(v.Caller(), u.Name)...)
-	return login.AccountTextsIn(v.Words).WithRevoked(text, apitoken.Labels(ending))
+// revokeField is the checkbox that revokes a user's API tokens together with the old password.
+const revokeField = "revokeTokens"
+
+// nameTokens adds the API tokens that a user holds to the dialogs that delete the user and set the password.
+func (v *view) nameTokens(m *views.User, u *auth.User) {
+	w := login.AccountTextsIn(v.Words)
+	ending, staying := v.admin.HeldTokens(u.Name)
+	note := ""
+	if len(staying) > 0 {
+		note = i18n.Fill(w.KeepsTokens, strings.Join(apitoken.Labels(staying), ", "))
+	}
+	if m.Remove != nil {
+		m.Remove.Text, m.Remove.Note = w.WithRevoked(m.Remove.Text, apitoken.Labels(ending)), note
+	}
+	if m.Password == nil {
+		return
+	}
+	m.Password.Note = note
+	if len(ending) > 0 {
+		label := i18n.Fill(w.RevokeHeld, strings.Join(apitoken.Labels(ending), ", "))
+		m.Password.Options = []components.Check{{Name: revokeField, Value: "true", Label: label}}
+	}
 }
 
 // addCredentials adds the user's API tokens and two-factor login to the user's page.

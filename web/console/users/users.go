@@ -183,7 +183,7 @@ func (v *view) showUser(u *auth.User, problem string, m views.User) error {
 		m.NotRemovable = i18n.Fill(w.AdminNotRemovable, auth.RoleAdmin)
 	} else {
 		m.Remove = &components.Confirm{
-			ID: "remove", Title: i18n.Fill(w.RemoveTitle, u.Name), Text: v.withRevoked(w.RemoveText, u), Unaffected: w.RemoveStays, Action: pathUserRemove, Button: w.Remove,
+			ID: "remove", Title: i18n.Fill(w.RemoveTitle, u.Name), Text: w.RemoveText, Unaffected: w.RemoveStays, Action: pathUserRemove, Button: w.Remove,
 			Hidden: [][2]string{{"user", u.Name}, {shownField, strconv.FormatInt(u.CreatedMs, 10)}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 		}
 	}
@@ -213,6 +213,7 @@ func (v *view) showUser(u *auth.User, problem string, m views.User) error {
 			Action: pathUserPassword, Button: w.PasswordSet, Hidden: [][2]string{{"user", u.Name}}, CSRF: v.CSRF(), Words: &v.Words.Parts,
 		}
 	}
+	v.nameTokens(&m, u)
 	m.Address = page.UserURL(u.Name)
 	if u.HasRole(auth.RoleAdmin) {
 		m.Answer = []components.State{{Kind: "good", Text: views.AccessTextsIn(v.Words).Admin}}
@@ -303,6 +304,9 @@ func (v *view) resetPassword(u *auth.User) error {
 	}
 	password, made := v.readPassword(u.Name)
 	err := v.Ops.Accounts.SetPassword(v.Ctx.UserContext(), v.Caller(), u.Name, password, false)
+	if err == nil && v.Ctx.FormValue(revokeField) != "" {
+		err = v.admin.RevokeHeldTokens(v.Ctx.UserContext(), u.Name)
+	}
 	switch {
 	case err == nil && made != nil:
 		return v.showUser(u, "", views.User{Secret: made})

@@ -73,9 +73,13 @@ func (s *State) Execute(cmd journal.Command) (journal.Outcome, []journal.Change,
 		if m.UniqueName && slices.ContainsFunc(s.All(m.Owner), isNamesake) {
 			return Outcome{Fault: NameTaken(m.Owner, m.Name)}, nil, nil
 		}
+		creator := m.Actor.GetUser()
+		if m.CreatedBy != nil {
+			creator = *m.CreatedBy
+		}
 		changes = append(changes, s.Put(m.Id, &Token{
 			ID: m.Id, Hash: m.Hash, Owner: m.Owner, OwnerMs: m.OwnerCreatedMs, Name: m.Name, Access: m.Access, Namespaces: slices.Clone(m.Namespaces),
-			CreatedBy: m.Actor.GetUser(), CreatedMs: m.AtMs, ExpiresMs: m.ExpiresMs, Parents: slices.Clone(m.Parents),
+			CreatedBy: creator, CreatedMs: m.AtMs, ExpiresMs: m.ExpiresMs, Parents: slices.Clone(m.Parents),
 		}))
 	case *apitokenpb.Revoke:
 		for _, t := range m.Tokens {

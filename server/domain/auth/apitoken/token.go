@@ -147,6 +147,17 @@ func EndingWith(all []*Token, revoked ...*Token) []*Token {
 	})
 }
 
+// HeldBy returns the tokens of `all` whose secret a user has seen. `ending` are those that end when the user leaves: the
+// user's own, those for other owners that can administer, and all that were created with one of these. `staying` are the
+// remaining ones for other owners, on which applications may depend.
+func HeldBy(all []*Token, user string) (ending, staying []*Token) {
+	ending = EndingWith(all, slices.DeleteFunc(slices.Clone(all), func(t *Token) bool {
+		return t.Owner != user && (t.CreatedBy != user || t.Access != AccessAdmin)
+	})...)
+	staying = slices.DeleteFunc(slices.Clone(all), func(t *Token) bool { return t.CreatedBy != user || slices.Contains(ending, t) })
+	return ending, staying
+}
+
 // Labels returns the name and owner of each token, for messages.
 func Labels(tokens []*Token) (labels []string) {
 	for _, t := range tokens {

@@ -321,6 +321,75 @@ func (x *SetPassword) GetActor() *Actor {
 	return nil
 }
 
+// MarkPassword stores since when a user has a password, unless that is stored already. The mark is a row of the session table.
+type MarkPassword struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"` // derived from the user's name and hash
+	AtMs          int64                  `protobuf:"varint,2,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
+	ExpiresMs     int64                  `protobuf:"varint,3,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"`
+	Imported      bool                   `protobuf:"varint,4,opt,name=imported,proto3" json:"imported,omitempty"` // the password was copied from another server
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MarkPassword) Reset() {
+	*x = MarkPassword{}
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MarkPassword) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MarkPassword) ProtoMessage() {}
+
+func (x *MarkPassword) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MarkPassword.ProtoReflect.Descriptor instead.
+func (*MarkPassword) Descriptor() ([]byte, []int) {
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *MarkPassword) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *MarkPassword) GetAtMs() int64 {
+	if x != nil {
+		return x.AtMs
+	}
+	return 0
+}
+
+func (x *MarkPassword) GetExpiresMs() int64 {
+	if x != nil {
+		return x.ExpiresMs
+	}
+	return 0
+}
+
+func (x *MarkPassword) GetImported() bool {
+	if x != nil {
+		return x.Imported
+	}
+	return false
+}
+
 // Open opens a session. If this exceeds a limit, the oldest sessions end.
 type Open struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -334,7 +403,7 @@ type Open struct {
 
 func (x *Open) Reset() {
 	*x = Open{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[4]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -346,7 +415,7 @@ func (x *Open) String() string {
 func (*Open) ProtoMessage() {}
 
 func (x *Open) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[4]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -359,7 +428,7 @@ func (x *Open) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Open.ProtoReflect.Descriptor instead.
 func (*Open) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{4}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Open) GetSession() *Session {
@@ -400,7 +469,7 @@ type Extend struct {
 
 func (x *Extend) Reset() {
 	*x = Extend{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[5]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -412,7 +481,7 @@ func (x *Extend) String() string {
 func (*Extend) ProtoMessage() {}
 
 func (x *Extend) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[5]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -425,7 +494,7 @@ func (x *Extend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Extend.ProtoReflect.Descriptor instead.
 func (*Extend) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{5}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Extend) GetSessions() []*Session {
@@ -445,7 +514,7 @@ type End struct {
 
 func (x *End) Reset() {
 	*x = End{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[6]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -457,7 +526,7 @@ func (x *End) String() string {
 func (*End) ProtoMessage() {}
 
 func (x *End) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[6]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -470,7 +539,7 @@ func (x *End) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use End.ProtoReflect.Descriptor instead.
 func (*End) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{6}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *End) GetId() string {
@@ -498,7 +567,7 @@ type EndAll struct {
 
 func (x *EndAll) Reset() {
 	*x = EndAll{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[7]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -510,7 +579,7 @@ func (x *EndAll) String() string {
 func (*EndAll) ProtoMessage() {}
 
 func (x *EndAll) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[7]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -523,7 +592,7 @@ func (x *EndAll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EndAll.ProtoReflect.Descriptor instead.
 func (*EndAll) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{7}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *EndAll) GetUser() string {
@@ -558,7 +627,7 @@ type Sweep struct {
 
 func (x *Sweep) Reset() {
 	*x = Sweep{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[8]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -570,7 +639,7 @@ func (x *Sweep) String() string {
 func (*Sweep) ProtoMessage() {}
 
 func (x *Sweep) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[8]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -583,7 +652,7 @@ func (x *Sweep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sweep.ProtoReflect.Descriptor instead.
 func (*Sweep) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{8}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Sweep) GetAtMs() int64 {
@@ -613,7 +682,7 @@ type Adopt struct {
 
 func (x *Adopt) Reset() {
 	*x = Adopt{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[9]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -625,7 +694,7 @@ func (x *Adopt) String() string {
 func (*Adopt) ProtoMessage() {}
 
 func (x *Adopt) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[9]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -638,7 +707,7 @@ func (x *Adopt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Adopt.ProtoReflect.Descriptor instead.
 func (*Adopt) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{9}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Adopt) GetUsers() []*Adopt_User {
@@ -683,7 +752,7 @@ type AddUser struct {
 
 func (x *AddUser) Reset() {
 	*x = AddUser{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[10]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -695,7 +764,7 @@ func (x *AddUser) String() string {
 func (*AddUser) ProtoMessage() {}
 
 func (x *AddUser) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[10]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -708,7 +777,7 @@ func (x *AddUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddUser.ProtoReflect.Descriptor instead.
 func (*AddUser) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{10}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *AddUser) GetName() string {
@@ -757,7 +826,7 @@ type RemoveUser struct {
 
 func (x *RemoveUser) Reset() {
 	*x = RemoveUser{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[11]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -769,7 +838,7 @@ func (x *RemoveUser) String() string {
 func (*RemoveUser) ProtoMessage() {}
 
 func (x *RemoveUser) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[11]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -782,7 +851,7 @@ func (x *RemoveUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveUser.ProtoReflect.Descriptor instead.
 func (*RemoveUser) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{11}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *RemoveUser) GetName() string {
@@ -814,7 +883,7 @@ type SetRole struct {
 
 func (x *SetRole) Reset() {
 	*x = SetRole{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[12]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -826,7 +895,7 @@ func (x *SetRole) String() string {
 func (*SetRole) ProtoMessage() {}
 
 func (x *SetRole) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[12]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -839,7 +908,7 @@ func (x *SetRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRole.ProtoReflect.Descriptor instead.
 func (*SetRole) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{12}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SetRole) GetRole() string {
@@ -900,7 +969,7 @@ type ChangeAccess struct {
 
 func (x *ChangeAccess) Reset() {
 	*x = ChangeAccess{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[13]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -912,7 +981,7 @@ func (x *ChangeAccess) String() string {
 func (*ChangeAccess) ProtoMessage() {}
 
 func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[13]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -925,7 +994,7 @@ func (x *ChangeAccess) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeAccess.ProtoReflect.Descriptor instead.
 func (*ChangeAccess) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{13}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ChangeAccess) GetUsers() []*ChangeAccess_User {
@@ -989,7 +1058,7 @@ type Permit struct {
 
 func (x *Permit) Reset() {
 	*x = Permit{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[14]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1001,7 +1070,7 @@ func (x *Permit) String() string {
 func (*Permit) ProtoMessage() {}
 
 func (x *Permit) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[14]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1014,7 +1083,7 @@ func (x *Permit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Permit.ProtoReflect.Descriptor instead.
 func (*Permit) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{14}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Permit) GetPermissions() []*Permit_Permission {
@@ -1049,7 +1118,7 @@ type AdoptPermissions struct {
 
 func (x *AdoptPermissions) Reset() {
 	*x = AdoptPermissions{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[15]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1061,7 +1130,7 @@ func (x *AdoptPermissions) String() string {
 func (*AdoptPermissions) ProtoMessage() {}
 
 func (x *AdoptPermissions) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[15]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1074,7 +1143,7 @@ func (x *AdoptPermissions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdoptPermissions.ProtoReflect.Descriptor instead.
 func (*AdoptPermissions) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{15}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *AdoptPermissions) GetPermissions() []*Permit_Permission {
@@ -1112,7 +1181,7 @@ type Admit struct {
 
 func (x *Admit) Reset() {
 	*x = Admit{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[16]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1124,7 +1193,7 @@ func (x *Admit) String() string {
 func (*Admit) ProtoMessage() {}
 
 func (x *Admit) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[16]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1137,7 +1206,7 @@ func (x *Admit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admit.ProtoReflect.Descriptor instead.
 func (*Admit) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{16}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Admit) GetSession() *Session {
@@ -1227,7 +1296,7 @@ type SyncUser struct {
 
 func (x *SyncUser) Reset() {
 	*x = SyncUser{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[17]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1239,7 +1308,7 @@ func (x *SyncUser) String() string {
 func (*SyncUser) ProtoMessage() {}
 
 func (x *SyncUser) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[17]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1252,7 +1321,7 @@ func (x *SyncUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SyncUser.ProtoReflect.Descriptor instead.
 func (*SyncUser) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{17}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *SyncUser) GetName() string {
@@ -1317,7 +1386,7 @@ type Adopt_User struct {
 
 func (x *Adopt_User) Reset() {
 	*x = Adopt_User{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[18]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1329,7 +1398,7 @@ func (x *Adopt_User) String() string {
 func (*Adopt_User) ProtoMessage() {}
 
 func (x *Adopt_User) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[18]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1342,7 +1411,7 @@ func (x *Adopt_User) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Adopt_User.ProtoReflect.Descriptor instead.
 func (*Adopt_User) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{9, 0}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{10, 0}
 }
 
 func (x *Adopt_User) GetName() string {
@@ -1392,7 +1461,7 @@ type ChangeAccess_User struct {
 
 func (x *ChangeAccess_User) Reset() {
 	*x = ChangeAccess_User{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[19]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1404,7 +1473,7 @@ func (x *ChangeAccess_User) String() string {
 func (*ChangeAccess_User) ProtoMessage() {}
 
 func (x *ChangeAccess_User) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[19]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1417,7 +1486,7 @@ func (x *ChangeAccess_User) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeAccess_User.ProtoReflect.Descriptor instead.
 func (*ChangeAccess_User) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{13, 0}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{14, 0}
 }
 
 func (x *ChangeAccess_User) GetName() string {
@@ -1459,7 +1528,7 @@ type Permit_Permission struct {
 
 func (x *Permit_Permission) Reset() {
 	*x = Permit_Permission{}
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[20]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1471,7 +1540,7 @@ func (x *Permit_Permission) String() string {
 func (*Permit_Permission) ProtoMessage() {}
 
 func (x *Permit_Permission) ProtoReflect() protoreflect.Message {
-	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[20]
+	mi := &file_server_domain_auth_authpb_auth_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1484,7 +1553,7 @@ func (x *Permit_Permission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Permit_Permission.ProtoReflect.Descriptor instead.
 func (*Permit_Permission) Descriptor() ([]byte, []int) {
-	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{14, 0}
+	return file_server_domain_auth_authpb_auth_proto_rawDescGZIP(), []int{15, 0}
 }
 
 func (x *Permit_Permission) GetRole() string {
@@ -1538,7 +1607,13 @@ const file_server_domain_auth_authpb_auth_proto_rawDesc = "" +
 	"\aif_hash\x18\x03 \x01(\tR\x06ifHash\x12\x12\n" +
 	"\x04keep\x18\x04 \x01(\tR\x04keep\x12\x13\n" +
 	"\x05at_ms\x18\x05 \x01(\x03R\x04atMs\x12'\n" +
-	"\x05actor\x18\x06 \x01(\v2\x11.nacre.auth.ActorR\x05actor\"\x82\x01\n" +
+	"\x05actor\x18\x06 \x01(\v2\x11.nacre.auth.ActorR\x05actor\"n\n" +
+	"\fMarkPassword\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x13\n" +
+	"\x05at_ms\x18\x02 \x01(\x03R\x04atMs\x12\x1d\n" +
+	"\n" +
+	"expires_ms\x18\x03 \x01(\x03R\texpiresMs\x12\x1a\n" +
+	"\bimported\x18\x04 \x01(\bR\bimported\"\x82\x01\n" +
 	"\x04Open\x12-\n" +
 	"\asession\x18\x01 \x01(\v2\x13.nacre.auth.SessionR\asession\x12\x17\n" +
 	"\aif_hash\x18\x02 \x01(\tR\x06ifHash\x12\x19\n" +
@@ -1646,29 +1721,30 @@ func file_server_domain_auth_authpb_auth_proto_rawDescGZIP() []byte {
 	return file_server_domain_auth_authpb_auth_proto_rawDescData
 }
 
-var file_server_domain_auth_authpb_auth_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_server_domain_auth_authpb_auth_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
 var file_server_domain_auth_authpb_auth_proto_goTypes = []any{
 	(*Actor)(nil),             // 0: nacre.auth.Actor
 	(*Session)(nil),           // 1: nacre.auth.Session
 	(*AddFirst)(nil),          // 2: nacre.auth.AddFirst
 	(*SetPassword)(nil),       // 3: nacre.auth.SetPassword
-	(*Open)(nil),              // 4: nacre.auth.Open
-	(*Extend)(nil),            // 5: nacre.auth.Extend
-	(*End)(nil),               // 6: nacre.auth.End
-	(*EndAll)(nil),            // 7: nacre.auth.EndAll
-	(*Sweep)(nil),             // 8: nacre.auth.Sweep
-	(*Adopt)(nil),             // 9: nacre.auth.Adopt
-	(*AddUser)(nil),           // 10: nacre.auth.AddUser
-	(*RemoveUser)(nil),        // 11: nacre.auth.RemoveUser
-	(*SetRole)(nil),           // 12: nacre.auth.SetRole
-	(*ChangeAccess)(nil),      // 13: nacre.auth.ChangeAccess
-	(*Permit)(nil),            // 14: nacre.auth.Permit
-	(*AdoptPermissions)(nil),  // 15: nacre.auth.AdoptPermissions
-	(*Admit)(nil),             // 16: nacre.auth.Admit
-	(*SyncUser)(nil),          // 17: nacre.auth.SyncUser
-	(*Adopt_User)(nil),        // 18: nacre.auth.Adopt.User
-	(*ChangeAccess_User)(nil), // 19: nacre.auth.ChangeAccess.User
-	(*Permit_Permission)(nil), // 20: nacre.auth.Permit.Permission
+	(*MarkPassword)(nil),      // 4: nacre.auth.MarkPassword
+	(*Open)(nil),              // 5: nacre.auth.Open
+	(*Extend)(nil),            // 6: nacre.auth.Extend
+	(*End)(nil),               // 7: nacre.auth.End
+	(*EndAll)(nil),            // 8: nacre.auth.EndAll
+	(*Sweep)(nil),             // 9: nacre.auth.Sweep
+	(*Adopt)(nil),             // 10: nacre.auth.Adopt
+	(*AddUser)(nil),           // 11: nacre.auth.AddUser
+	(*RemoveUser)(nil),        // 12: nacre.auth.RemoveUser
+	(*SetRole)(nil),           // 13: nacre.auth.SetRole
+	(*ChangeAccess)(nil),      // 14: nacre.auth.ChangeAccess
+	(*Permit)(nil),            // 15: nacre.auth.Permit
+	(*AdoptPermissions)(nil),  // 16: nacre.auth.AdoptPermissions
+	(*Admit)(nil),             // 17: nacre.auth.Admit
+	(*SyncUser)(nil),          // 18: nacre.auth.SyncUser
+	(*Adopt_User)(nil),        // 19: nacre.auth.Adopt.User
+	(*ChangeAccess_User)(nil), // 20: nacre.auth.ChangeAccess.User
+	(*Permit_Permission)(nil), // 21: nacre.auth.Permit.Permission
 }
 var file_server_domain_auth_authpb_auth_proto_depIdxs = []int32{
 	1,  // 0: nacre.auth.AddFirst.session:type_name -> nacre.auth.Session
@@ -1677,18 +1753,18 @@ var file_server_domain_auth_authpb_auth_proto_depIdxs = []int32{
 	1,  // 3: nacre.auth.Extend.sessions:type_name -> nacre.auth.Session
 	0,  // 4: nacre.auth.End.actor:type_name -> nacre.auth.Actor
 	0,  // 5: nacre.auth.EndAll.actor:type_name -> nacre.auth.Actor
-	18, // 6: nacre.auth.Adopt.users:type_name -> nacre.auth.Adopt.User
+	19, // 6: nacre.auth.Adopt.users:type_name -> nacre.auth.Adopt.User
 	0,  // 7: nacre.auth.Adopt.actor:type_name -> nacre.auth.Actor
 	0,  // 8: nacre.auth.AddUser.actor:type_name -> nacre.auth.Actor
 	0,  // 9: nacre.auth.RemoveUser.actor:type_name -> nacre.auth.Actor
 	0,  // 10: nacre.auth.SetRole.actor:type_name -> nacre.auth.Actor
-	19, // 11: nacre.auth.ChangeAccess.users:type_name -> nacre.auth.ChangeAccess.User
-	20, // 12: nacre.auth.ChangeAccess.add_permissions:type_name -> nacre.auth.Permit.Permission
-	20, // 13: nacre.auth.ChangeAccess.remove_permissions:type_name -> nacre.auth.Permit.Permission
+	20, // 11: nacre.auth.ChangeAccess.users:type_name -> nacre.auth.ChangeAccess.User
+	21, // 12: nacre.auth.ChangeAccess.add_permissions:type_name -> nacre.auth.Permit.Permission
+	21, // 13: nacre.auth.ChangeAccess.remove_permissions:type_name -> nacre.auth.Permit.Permission
 	0,  // 14: nacre.auth.ChangeAccess.actor:type_name -> nacre.auth.Actor
-	20, // 15: nacre.auth.Permit.permissions:type_name -> nacre.auth.Permit.Permission
+	21, // 15: nacre.auth.Permit.permissions:type_name -> nacre.auth.Permit.Permission
 	0,  // 16: nacre.auth.Permit.actor:type_name -> nacre.auth.Actor
-	20, // 17: nacre.auth.AdoptPermissions.permissions:type_name -> nacre.auth.Permit.Permission
+	21, // 17: nacre.auth.AdoptPermissions.permissions:type_name -> nacre.auth.Permit.Permission
 	0,  // 18: nacre.auth.AdoptPermissions.actor:type_name -> nacre.auth.Actor
 	1,  // 19: nacre.auth.Admit.session:type_name -> nacre.auth.Session
 	20, // [20:20] is the sub-list for method output_type
@@ -1709,7 +1785,7 @@ func file_server_domain_auth_authpb_auth_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_server_domain_auth_authpb_auth_proto_rawDesc), len(file_server_domain_auth_authpb_auth_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   21,
+			NumMessages:   22,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -87,8 +87,9 @@ type Create struct {
 	AtMs           int64                  `protobuf:"varint,8,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
 	ExpiresMs      int64                  `protobuf:"varint,9,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"` // 0: never
 	Actor          *Actor                 `protobuf:"bytes,10,opt,name=actor,proto3" json:"actor,omitempty"`
-	Parents        []string               `protobuf:"bytes,11,rep,name=parents,proto3" json:"parents,omitempty"`                          // ids of the token that created this one, and of its parents
-	UniqueName     bool                   `protobuf:"varint,12,opt,name=unique_name,json=uniqueName,proto3" json:"unique_name,omitempty"` // rejected if the owner has a token with this name
+	Parents        []string               `protobuf:"bytes,11,rep,name=parents,proto3" json:"parents,omitempty"`                            // ids of the token that created this one, and of its parents
+	UniqueName     bool                   `protobuf:"varint,12,opt,name=unique_name,json=uniqueName,proto3" json:"unique_name,omitempty"`   // rejected if the owner has a token with this name
+	CreatedBy      *string                `protobuf:"bytes,13,opt,name=created_by,json=createdBy,proto3,oneof" json:"created_by,omitempty"` // for an imported token; without it, the actor is the creator
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -205,6 +206,13 @@ func (x *Create) GetUniqueName() bool {
 		return x.UniqueName
 	}
 	return false
+}
+
+func (x *Create) GetCreatedBy() string {
+	if x != nil && x.CreatedBy != nil {
+		return *x.CreatedBy
+	}
+	return ""
 }
 
 // Revoke deletes tokens. Owner and name are for the audit log.
@@ -432,7 +440,7 @@ const file_server_domain_auth_apitoken_apitokenpb_apitoken_proto_rawDesc = "" +
 	"5server/domain/auth/apitoken/apitokenpb/apitoken.proto\x12\x0enacre.apitoken\"+\n" +
 	"\x05Actor\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x0e\n" +
-	"\x02ip\x18\x02 \x01(\tR\x02ip\"\xd4\x02\n" +
+	"\x02ip\x18\x02 \x01(\tR\x02ip\"\x87\x03\n" +
 	"\x06Create\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04hash\x18\x02 \x01(\tR\x04hash\x12\x14\n" +
@@ -450,7 +458,10 @@ const file_server_domain_auth_apitoken_apitokenpb_apitoken_proto_rawDesc = "" +
 	" \x01(\v2\x15.nacre.apitoken.ActorR\x05actor\x12\x18\n" +
 	"\aparents\x18\v \x03(\tR\aparents\x12\x1f\n" +
 	"\vunique_name\x18\f \x01(\bR\n" +
-	"uniqueName\"\xc4\x01\n" +
+	"uniqueName\x12\"\n" +
+	"\n" +
+	"created_by\x18\r \x01(\tH\x00R\tcreatedBy\x88\x01\x01B\r\n" +
+	"\v_created_by\"\xc4\x01\n" +
 	"\x06Revoke\x124\n" +
 	"\x06tokens\x18\x01 \x03(\v2\x1c.nacre.apitoken.Revoke.TokenR\x06tokens\x12+\n" +
 	"\x05actor\x18\x02 \x01(\v2\x15.nacre.apitoken.ActorR\x05actor\x12\x14\n" +
@@ -503,6 +514,7 @@ func file_server_domain_auth_apitoken_apitokenpb_apitoken_proto_init() {
 	if File_server_domain_auth_apitoken_apitokenpb_apitoken_proto != nil {
 		return
 	}
+	file_server_domain_auth_apitoken_apitokenpb_apitoken_proto_msgTypes[1].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
