@@ -77,6 +77,7 @@ func TestOnlyNewServerGetsAccountsUnasked(t *testing.T) {
 		wantRestore(t, s, admin, 0, "--yes "+path, `stay as they are \(2\)`, "except for what it keeps")
 	}
 	revokeAndRestore(source) // it has nothing but an administrator, but has written the backup
+	wantRestore(t, source, admin, 0, "--yes "+asEarlierRelease(t, path, nil), `stay as they are \(2\)`)
 
 	fresh, _ := startWithAdmin(t)
 	wantRestore(t, fresh, admin, 0, "--yes "+path, "The server is new")

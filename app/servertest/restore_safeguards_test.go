@@ -38,7 +38,8 @@ func publishIn(t *testing.T, s *Server, namespace string) config.Key {
 	return k
 }
 
-// asEarlierRelease copies an archive as a release wrote it that kept the canaries of rollouts, and adds that canary.
+// asEarlierRelease copies an archive as a release wrote it that named no source and kept the canaries of rollouts. It adds that
+// canary, unless it is nil.
 func asEarlierRelease(t *testing.T, path string, g *config.Gray) string {
 	t.Helper()
 	in, err := os.Open(path)
@@ -49,7 +50,10 @@ func asEarlierRelease(t *testing.T, path string, g *config.Gray) string {
 	out, err := os.Create(filepath.Join(t.TempDir(), "earlier.gz"))
 	succeed(t, err)
 	w, err := backup.NewWriter(out, backup.Header{MadeMs: r.Header.MadeMs})
-	succeed(t, err, w.Add(config.GrayChange{After: g}))
+	succeed(t, err)
+	if g != nil {
+		succeed(t, w.Add(config.GrayChange{After: g}))
+	}
 	for {
 		_, c, err := r.Next()
 		if errors.Is(err, io.EOF) {

@@ -118,7 +118,7 @@ func TestRunbookLostChanges(t *testing.T) {
 	m.must(step[0])
 	m.must("! nacre get dev/shop/late.yaml && ! nacre doctor", "/var/lib/nacre/lost-")
 	m.must("echo 'an earlier loss' >/var/lib/nacre/lost-0.gz")
-	m.must(step[1])
+	m.must(step[1], "so it gets the accounts of the backup")
 	m.must("nacre get dev/shop/late.yaml", "limit: 17")
 	m.must(step[2])
 	m.await("! nacre doctor | grep lost-")
@@ -147,7 +147,7 @@ func TestRunbookDataOlderThanItsBackup(t *testing.T) {
 	whileAllAreOff("rm -r /var/lib/nacre && mv snapshot /var/lib/nacre")
 	first.await("[ $(nacre doctor | grep -c 'is an older copy') = 3 ]")
 
-	first.must(strings.ReplaceAll(step[0], exampleBackup, "$(ls /var/backups/nacre/*.gz | head -n 1)"))
+	first.must(strings.ReplaceAll(step[0], exampleBackup, "$(ls /var/backups/nacre/*.gz | head -n 1)"), "so it gets the accounts")
 	first.must("nacre get late.yaml", "limit: 17")
 	first.await(step[1], "the newest in")
 }

@@ -63,11 +63,11 @@ func (r *restore) findLossOfAccounts() (AccountRule, error) {
 // hasNoAccountsOfItsOwn reports whether the server is new. One whose configurations were all deleted isn't: it has a history,
 // has written the backup itself, or has been restored before.
 func (r *restore) hasNoAccountsOfItsOwn() (bool, error) {
-	users := len(r.cfg.Users.Accounts.Users())
+	users := r.cfg.Users.Accounts.Users()
 	switch {
-	case r.report.Waiting || users == 0:
+	case r.report.Waiting || len(users) == 0:
 		return true, nil
-	case users > 1 || !r.ontoEmpty || r.isOwnBackup() || r.accountsRestoredMs() > 0:
+	case len(users) > 1 || !r.ontoEmpty || r.isOwnBackup() || r.isInBackup(users[0]) || r.accountsRestoredMs() > 0:
 		return false, nil
 	case r.report.Doubting: // applications may have written to it since it lost its data
 		return true, nil
@@ -92,6 +92,13 @@ func (r *restore) isOlderThanBackup() (bool, error) {
 }
 
 func (r *restore) isOwnBackup() bool { return r.upload.unpacked.header.Source == r.ID() }
+
+// isInBackup reports whether the backup has this very user, and not just one with the same name. It identifies the server
+// in a backup without Header.Source.
+func (r *restore) isInBackup(u *auth.User) bool {
+	createdMs, hasName := r.upload.unpacked.userCreatedMs[u.Name]
+	return hasName && createdMs == u.CreatedMs
+}
 
 // accountsRestoredMs returns the time of the newest backup whose accounts the server has got, 0 for none.
 func (s *Service) accountsRestoredMs() (newest int64) {

@@ -21,6 +21,8 @@ type unpacked struct {
 	rows     int
 	header   Header
 	revision uint64
+	// userCreatedMs has the creation time of each user by name.
+	userCreatedMs map[string]int64
 	// master is the ID of the backup's master key, "" if it isn't encrypted.
 	master string
 	// rolloutSteps has the canaries that rollouts have published according to the history.
@@ -44,7 +46,7 @@ func (r *restore) unpack() error {
 		return err
 	}
 	u := &unpacked{rest: blockStream{scratch: archive.scratch}, rolloutSteps: make(map[version]bool)}
-	u.header = in.Header
+	u.header, u.userCreatedMs = in.Header, make(map[string]int64)
 	buffer := bufio.NewWriterSize(&u.rest, 256<<10)
 	rest, err := NewWriter(buffer, in.Header)
 	if err != nil {
@@ -74,6 +76,9 @@ func (r *restore) unpack() error {
 		_, sealed := c.(sealedRow)
 		if c, err = r.unseal(c); err != nil {
 			return fault.New(fault.Invalid, "nothing was changed: %s", reasonOf(err))
+		}
+		if user, ok := c.(UserRow); ok {
+			u.userCreatedMs[user.After.Name] = user.After.CreatedMs
 		}
 		if h, ok := c.(config.HistoryAdded); ok && isRolloutStep(h.Row) {
 			u.rolloutSteps[version{h.Row.Key, h.Row.Revision}] = true
