@@ -37,7 +37,7 @@ type ExportCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*ExportCmd) Help() string {
-	return "Nacos and Nacre can import the ZIP file; it includes types, descriptions, applications, tags, owners and the data keys of encrypted configurations. A folder contains the contents and, with --metadata, a file .metadata.yml with the rest. The files are named as described in `nacre import --help`, so that importing them restores the same names. Unchanged files are not rewritten, and other files in the folder are kept. Files that differ are listed and replaced, in a terminal after a question. Links within the folder are followed. Only you can read the files that the command writes. Without the permission r, secrets are exported as placeholders, which replace a real value only with --force.\n\n" + everythingHelp + `
+	return "Nacos and Nacre can import the ZIP file; it includes types, descriptions, applications, tags, owners and the data keys of encrypted configurations. A folder contains the contents and, with --metadata, a file .metadata.yml with the rest. The files are named as described in `nacre import --help`, so that importing them restores the same names. Unchanged files are not rewritten, and other files in the folder are kept. Files that differ are listed and replaced, in a terminal after a question. They keep their modes, and links within the folder are followed. Only you can read the ZIP file and new files. Without the permission r, secrets are exported as placeholders, which replace a real value only with --force.\n\n" + everythingHelp + `
 
 Exit codes: 0 done, 1 failed completely or in part, 2 invalid usage.`
 }

@@ -91,8 +91,8 @@ func (f *localFile) hasChanged() bool {
 	return err == nil && (!f.exists() || now.Size() != f.info.Size() || !now.ModTime().Equal(f.info.ModTime()))
 }
 
-// write replaces the file atomically, or creates it and its missing folders, all only for their owner. It fails if the file
-// has changed since findLocal, for example while the command asked.
+// write replaces the file atomically and keeps its mode, or creates it and its missing folders for their owner only. It fails if
+// the file has changed since findLocal, for example while the command asked.
 func (f *localFile) write(content []byte) error {
 	if f.hasChanged() {
 		if now, err := f.root.ReadFile(f.target); err == nil && bytes.Equal(now, content) { // written through another link
@@ -106,11 +106,14 @@ func (f *localFile) write(content []byte) error {
 	}
 	mode := fs.FileMode(0o600)
 	if f.exists() {
-		mode = f.info.Mode() & 0o700
+		mode = f.info.Mode().Perm()
 	}
 	temp := path.Join(dir, ".nacre-export.tmp")
 	_ = f.root.Remove(temp) // an interrupted export may have left it, with another mode
 	err := f.root.WriteFile(temp, content, mode)
+	if err == nil && f.exists() {
+		err = f.root.Chmod(temp, mode) // the umask applies only to new files
+	}
 	if err == nil {
 		err = f.root.Rename(temp, f.target)
 	}

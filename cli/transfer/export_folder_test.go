@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 )
 
-func TestExportNamesReplacedFilesAndKeepsLinksAndRestrictsModes(t *testing.T) {
+func TestExportNamesReplacedFilesAndKeepsModesAndLinks(t *testing.T) {
 	t.Parallel()
 	b := newBackend(t)
 	for name, content := range map[string]string{"private": "new", "link": "new", "same": "same", "added": "new", "twin": "other"} {
@@ -20,7 +20,7 @@ func TestExportNamesReplacedFilesAndKeepsLinksAndRestrictsModes(t *testing.T) {
 	before := map[string]string{"g/private": "old", "shared": "old", "g/same": "same", ".metadata.yml": "# by hand"}
 	dir := writeTree(t, before)
 	for _, err := range []error{
-		os.Chmod(filepath.Join(dir, "g/private"), 0o664),
+		os.Chmod(filepath.Join(dir, "g/private"), 0o660),
 		os.Symlink(filepath.Join(dir, "shared"), filepath.Join(dir, "g/link")),
 		os.Symlink("same", filepath.Join(dir, "g/twin")),
 	} {
@@ -46,7 +46,7 @@ func TestExportNamesReplacedFilesAndKeepsLinksAndRestrictsModes(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the folder after the export (-want +got):\n%s", diff)
 	}
-	for name, want := range map[string]string{"g/private": "-rw-------", "g/added": "-rw-------", "g/link": "L"} {
+	for name, want := range map[string]string{"g/private": "-rw-rw----", "g/added": "-rw-------", "g/link": "L"} {
 		info, err := os.Lstat(filepath.Join(dir, name))
 		if err != nil {
 			t.Fatal(err)
