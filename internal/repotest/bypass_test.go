@@ -133,7 +133,7 @@ func TestOpsHandOutNothingGuarded(t *testing.T) {
 // decides a permission or gives secrets.
 var trusted = map[string][]string{
 	"System":   {},
-	"CallerOf": {"server/edge/rpc/authorization.go", "web/api/nacos/users.go", "web/authz/authz.go", "web/authz/open.go", "web/console/page/access.go", "web/console/page/request.go"},
+	"CallerOf": {"server/edge/rpc/authorization.go", "web/api/nacos/users.go", "web/authz/authz.go", "web/console/page/access.go", "web/console/page/request.go"},
 
 	"AccessTokens.Issue": {"web/api/access/access.go"},
 	"Logins.WithSSO":     {"web/console/signin/sso.go"},
