@@ -253,6 +253,7 @@ func newUserDomain(keys *keys, in domainInputs, drafts *draft.Service, later *ca
 		Tokens: tokens, Factors: factors, Keyring: keys.keyring, PasswordCost: keys.tuning.PasswordCost, Log: keys.log,
 		Refused: func(code fault.Code) { keys.metrics.Refused(string(code)).Inc() },
 		Denied:  later.recordAction, DropDrafts: drafts.DropAll, SuggestAuthOff: set.SuggestsAuthOff(),
+		AuditTrail: later.auditTrailOf,
 	}
 	if set.Mode == settings.ModeCluster || set.External() { // a single server with embedded storage always has the latest users
 		options.CatchUp = later.awaitConfirmation

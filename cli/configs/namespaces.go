@@ -88,8 +88,8 @@ type NamespacesRmCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*NamespacesRmCmd) Help() string {
-	return `The namespace's open requests, schedules, exemptions, public MCP list, stage links and overrides end with it.
-Its protections and the permissions of users stay, and apply to a new namespace with the same ID. The command lists all of these.
+	return `The permissions for the namespace's ID, and its open requests, schedules, exemptions, public MCP list, stage links and overrides
+end with it. Its protections stay, and apply to a new namespace with the same ID. The command lists all of these.
 
 Exit codes: 0 deleted, 3 not found, 5 the namespace is in use or has changed, 1 failed or not confirmed, 2 invalid usage.`
 }
@@ -151,6 +151,9 @@ func describeDeletion(d *apitypes.NamespaceDeletion, ends string) string {
 		}
 	}
 	list(ends, d.Ends)
+	if len(d.LosingUsers) > 0 {
+		fmt.Fprintf(&b, "Users who lose permissions: %s\n", output.Printable(strings.Join(d.LosingUsers, ", ")))
+	}
 	list("Kept for a new namespace with this ID", d.Stays)
 	if len(d.Users) > 0 {
 		fmt.Fprintf(&b, "Users who keep access to this ID: %s\n", output.Printable(strings.Join(d.Users, ", ")))

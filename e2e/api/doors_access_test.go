@@ -116,6 +116,7 @@ func createUserAction() action {
 				steps: []step{{
 					form: "/console/settings/users", set: map[string]string{"name": "anna-{ns}", "password": "{password}", "access-{ns}": "r"},
 				}},
+				inputs: sampleSet{"role": {value: "new-{ns}"}, "other": {value: "team-{ns}"}},
 			},
 			{route: "POST /users", body: `{"name":"anna-{ns}","password":"{password}","permissions":[{"resource":"Shop {ns}:*:*","action":"r"}]}`},
 			{command: words("user add anna-{ns}", "Shop {ns}=r"), stdin: "{password}\n"},
@@ -277,8 +278,41 @@ func requireTwoFactorAction() action {
 
 func roleActions() []action {
 	return []action{
+		createRoleAction(), takenRoleAction(), unknownRoleAction(),
 		assignRoleAction(), revokeRoleAction(), addPermissionAction(), removePermissionAction(), deleteRoleAction(),
 		changeRoleAccessAction(), saveRoleRowsAction(),
+	}
+}
+
+func newRoleForm(role string) door {
+	const form = "/console/settings/users/roles"
+	return door{page: form, steps: []step{{form: form, set: map[string]string{"role": role, "user": "anna-{ns}"}}}}
+}
+
+func createRoleAction() action {
+	return action{
+		name: "create a role", given: givenAnna(withNoRole), stored: storedUsers, repeatFails: answersExists,
+		want:      []string{"user anna-{ns} roles=[oncall-{ns}]"},
+		meanwhile: func(w *world) { w.callAs(colleague, "POST /nacos/v3/auth/role", "role=oncall-{ns}&username=ben-{ns}") },
+		doors:     []door{newRoleForm("oncall-{ns}")},
+	}
+}
+
+func takenRoleAction() action {
+	return action{
+		name: "create a role whose name is taken", given: givenAnna(withNoRole), stored: storedUsers, refused: true,
+		doors: []door{newRoleForm("team-{ns}")},
+	}
+}
+
+func unknownRoleAction() action {
+	return action{
+		name: "assign an unknown role", given: givenAnna(withNoRole), stored: storedUsers, refused: true,
+		doors: []door{
+			{route: "PATCH /users?name=anna-{ns}", body: `{"addRoles":["taem-{ns}"]}`},
+			{command: words("user grant anna-{ns} --role taem-{ns}")},
+			{page: annaPage, steps: []step{{form: "/console/settings/users/user", set: map[string]string{"role": "taem-{ns}"}}}},
+		},
 	}
 }
 
@@ -294,10 +328,6 @@ func assignRoleAction() action {
 			{
 				page:  teamPage,
 				steps: []step{{form: "/console/settings/users/role", press: "Add member", set: map[string]string{"user": "anna-{ns}"}}},
-			},
-			{
-				page:  "/console/settings/users/roles",
-				steps: []step{{form: "/console/settings/users/roles", set: map[string]string{"role": "team-{ns}", "user": "anna-{ns}"}}},
 			},
 		},
 	}

@@ -63,8 +63,8 @@ func namespaceActions() []action {
 			},
 		},
 		{
-			name: "delete a namespace", stored: storedNamespaces, gone: []string{"namespace {ns}"}, meanwhile: colleaguePublishes,
-			given: func(w *world) { w.call("PUT /namespaces/{ns}", `{"name":"Shop {ns}"}`) },
+			name: "delete a namespace", gone: []string{"namespace {ns}", "{ns}:*:*"}, given: givenTeam, meanwhile: colleaguePublishes,
+			stored: func(w *world) string { return storedNamespaces(w) + storedUsers(w) },
 			doors: []door{
 				{route: "DELETE /namespaces/{ns}?ifEmpty=true", conditional: true},
 				{route: "DELETE /nacos/v3/admin/core/namespace?namespaceId={ns}"},

@@ -82,7 +82,7 @@ test("a user gets a role, the role a permission, and the answer who can do what 
   await page.getByRole("link", { name: "New user" }).click();
   await page.getByRole("textbox", { name: "User name" }).fill("shop");
   await page.getByText("Roles and permissions").click();
-  await page.getByLabel("Other role").fill("shop-writer");
+  await page.getByLabel("New role").fill("shop-writer");
   await page.getByRole("button", { name: "Create user" }).click();
   const secret = page.getByRole("status").filter({ hasText: "Password of shop" });
   const made = (await secret.locator("dd").last().locator("code").textContent())!;
@@ -150,21 +150,21 @@ test("a user gets a role, the role a permission, and the answer who can do what 
 
 test("what is refused is said where it was typed, and the rest stays", async ({ page, watch }) => {
   watch.allow(/400/, /409/);
-  await server.send("/console/settings/users", { name: "alice", role: "ROLE_ADMIN" });
+  await server.send("/console/settings/users", { name: "alice", roles: "ROLE_ADMIN" });
   await page.setViewportSize({ width: 390, height: 800 });
   await page.goto("/console/settings/users/new");
   await page.getByRole("textbox", { name: "User name" }).fill("alice");
   await page.getByLabel("Password").fill("a password of three words");
   await page.getByText("Roles and permissions").click();
   await page.getByRole("checkbox", { name: "ROLE_ADMIN" }).check();
-  await page.getByLabel("Other role").fill("kept");
+  await page.getByLabel("New role").fill("kept");
   await page.getByRole("button", { name: "Create user" }).click();
   const name = page.getByRole("textbox", { name: "User name" });
   await expect(name).toBeFocused();
   await expect(name).toBeInViewport();
   await expect(name).toHaveAccessibleDescription(/This user name is already taken/);
   await expect(page.getByRole("checkbox", { name: "ROLE_ADMIN" })).toBeChecked();
-  await expect(page.getByLabel("Other role")).toHaveValue("kept");
+  await expect(page.getByLabel("New role")).toHaveValue("kept");
   await accessible(page);
 
   // Another administrator assigns the role after the page was opened.
@@ -229,7 +229,13 @@ test.describe("a server where applications log in", () => {
       await production.selectOption("None");
       await accessible(page);
       await page.getByRole("button", { name: "Save access" }).press("Enter");
-      await expect(page.locator(".sentence")).toContainText("Can edit 2 of 3 namespaces, but not production.");
+      await expect(page.locator(".sentence")).toContainText("Can edit 2 of 4 namespaces, but not production.");
+
+      await page.goto("/console/settings/users/user?user=dave");
+      await page.getByLabel("Access to Development").selectOption("View, secrets hidden");
+      await expect(page.locator(".unsaved")).toContainText("The user leaves the role developers");
+      await page.getByLabel("Access to Development").selectOption("Edit, with secrets");
+      await expect(page.getByText("Role developers")).toBeVisible();
 
       await page.goto("/console/settings/users/new");
       await page.getByLabel("Access to public").selectOption("View, secrets hidden");
@@ -266,7 +272,7 @@ test.describe("a server where applications log in", () => {
     await within(browser, watch, guarded, theirs, async (page) => {
       await page.goto("/");
       await expect(page.getByRole("heading", { name: "No access" })).toBeVisible();
-      await expect(page.locator("pre")).toHaveText("*:*:* r");
+      await expect(page.getByText("Ask an administrator for access")).toBeVisible();
       await accessible(page);
       await shoot(page, "for-applications", "light");
       await page.getByRole("link", { name: "Sessions and password" }).click();

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
 )
@@ -27,7 +28,15 @@ func (a *Administration) Grant(ctx context.Context, user string, g auth.Grants) 
 	if g.Permissions, err = a.resolvePermissions(ctx, g.Permissions, stored); err != nil {
 		return nil, err
 	}
-	return a.d.Users.Accounts.Grant(ctx, a.By, user, g)
+	replaced, err := a.d.Users.Accounts.Grant(ctx, a.By, user, g)
+	if err == nil && a.caller.from.Via != journal.ByConsole { // the console says it in the user's language
+		for _, r := range replaced {
+			for _, role := range r.Left {
+				a.caller.warn("%s is no longer a member of the role %s, which allows more on %s", user, role, r.Resource)
+			}
+		}
+	}
+	return replaced, err
 }
 
 // AddPermissions adds permissions to their roles, and returns them as they are stored. Unlike Permit, it accepts the name of a namespace.

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
@@ -37,15 +38,15 @@ type NamespaceDeletion struct {
 	Existed bool
 	// Ends lists what ends with the namespace. Stays lists what also applies to a new namespace with its ID.
 	Ends, Stays []Reference
-	// Users keep permissions for the ID, without being administrators. Only administrators get them.
-	Users []string
+	// Users keep access to the ID, without being administrators. LosingUsers have a permission that ends. Only administrators get them.
+	Users, LosingUsers []string
 }
 
 // Reference is something that refers to the ID of a namespace.
 type Reference struct {
 	Kind ReferenceKind
-	// Name is the ID of a policy, the number of a request, the ID of a neighbouring stage, the name of a rule or target, or
-	// a count.
+	// Name is the ID of a policy, the number of a request, the ID of a neighbouring stage, the name of a rule, target or
+	// API token, or a count.
 	Name string
 	// Text describes it in English, for a list.
 	Text string
@@ -67,13 +68,18 @@ const (
 	RefServices      ReferenceKind = "services"
 	RefRule          ReferenceKind = "rule"
 	RefTarget        ReferenceKind = "notificationTarget"
+	RefPermissions   ReferenceKind = "permissions"
+	RefToken         ReferenceKind = "token"
 )
 
 // Preview returns an ID that changes with what the deletion ends.
-func (d *NamespaceDeletion) Preview() string { return config.MD5(fmt.Append(nil, d.Ends)) }
+func (d *NamespaceDeletion) Preview() string {
+	return config.MD5(fmt.Append(nil, d.Ends, d.LosingUsers))
+}
 
-// Remove deletes a namespace, but not its configurations. It returns a Conflict fault if the namespace has registered instances,
-// or a condition fails. The namespace goes last, so that repeating the call finishes a deletion that has stopped.
+// Remove deletes a namespace, but not its configurations. The permissions for its ID end if it is empty. Remove returns a Conflict fault
+// if the namespace has registered instances, or a condition fails. The namespace goes last, so that repeating the call finishes a
+// deletion that has stopped.
 func (o Namespaces) Remove(ctx context.Context, c Caller, id string, opts DeleteOptions) (NamespaceDeletion, error) {
 	if err := c.allowOperator(); err != nil {
 		return NamespaceDeletion{}, err
@@ -105,6 +111,13 @@ func (o Namespaces) Remove(ctx context.Context, c Caller, id string, opts Delete
 	if err := o.endSettings(ctx, c, id); err != nil {
 		return d, stoppedDeletion(id, err)
 	}
+	if !o.endsPermissions(c, id) { // also if a configuration has arrived since the preview
+		now := o.PreviewDeletion(c, id)
+		d.Ends = slices.DeleteFunc(d.Ends, func(ref Reference) bool { return ref.Kind == RefPermissions })
+		d.Stays, d.Users, d.LosingUsers = now.Stays, now.Users, nil
+	} else if err := o.d.Users.Accounts.EndPermissions(ctx, c.authActor(), id); err != nil {
+		return d, stoppedDeletion(id, err)
+	}
 	existed, err := o.d.Namespaces.Remove(ctx, c.actor(), id)
 	if err != nil {
 		return d, stoppedDeletion(id, err)
@@ -117,7 +130,8 @@ func (o Namespaces) Remove(ctx context.Context, c Caller, id string, opts Delete
 }
 
 func stoppedDeletion(id string, err error) error {
-	const text = "the deletion of namespace %s has stopped, and may have ended its requests and settings; repeat it to finish: %s"
+	const text = "the deletion of namespace %s has stopped, and may have ended its requests, settings and permissions; " +
+		"repeat it to finish: %s"
 	return fault.Wrap(fault.KindOf(err), err, text, id, fault.TextOf(err)).WithCode(fault.CodeOf(err))
 }
 
@@ -130,6 +144,14 @@ func (o Namespaces) checkUnused(id string, opts DeleteOptions) error {
 		return fault.New(fault.Conflict, refusal, id, services, instances)
 	}
 	return nil
+}
+
+// endsPermissions reports whether the deletion of a namespace ends the permissions for its ID. Applications need them as long as
+// configurations or services keep the ID in use.
+func (o Namespaces) endsPermissions(c Caller, id string) bool {
+	services, _ := o.d.Naming.Queries.CountIn(id)
+	isEmpty := services == 0 && o.d.Configs.CountIn(id) == 0
+	return isEmpty && id != "" && id != resource.DefaultNamespace && o.d.Users.Accounts.CanEndPermissions(c.authActor())
 }
 
 // endRequests closes the open requests and schedules of a namespace. Publishing uses up a request in the same command, so
@@ -232,14 +254,43 @@ func (o Namespaces) PreviewDeletion(c Caller, id string) NamespaceDeletion {
 	}
 	d.Ends = append(d.Ends, o.endingWith(id)...)
 	d.Stays = append(d.Stays, o.outliving(c, id)...)
-	if c.IsAdmin() {
-		for _, u := range o.d.Users.Accounts.Users() {
-			if !u.HasRole(auth.RoleAdmin) && !u.Disabled() && o.d.Users.AccessOf(u).SeesNamespace(id) {
-				d.Users = append(d.Users, u.Name)
-			}
+	o.addPermissions(c, &d, id)
+	return d
+}
+
+// addPermissions adds the permissions for a namespace to what ends or stays, and the users to whom that matters.
+func (o Namespaces) addPermissions(c Caller, d *NamespaceDeletion, id string) {
+	ending, losing := o.d.Users.Accounts.PermissionsFor(id)
+	if o.endsPermissions(c, id) {
+		d.Ends = appendCount(d.Ends, RefPermissions, "permissions", len(ending))
+	} else {
+		d.Stays = appendCount(d.Stays, RefPermissions, "permissions", len(ending))
+		ending, losing = nil, nil
+	}
+	if !c.IsAdmin() {
+		return
+	}
+	d.LosingUsers = losing
+	for _, u := range o.d.Users.Accounts.Users() {
+		if u.HasRole(auth.RoleAdmin) || u.Disabled() || !o.d.Users.AccessOf(u).SeesNamespace(id) {
+			continue
+		}
+		kept := slices.DeleteFunc(o.d.Users.PermissionsOf(u), func(p auth.Permission) bool { return slices.Contains(ending, p) })
+		if strings.ContainsAny(auth.NewPermissionSet(kept).Reach(id).Somewhere, auth.View+auth.ReadWrite) {
+			d.Users = append(d.Users, u.Name)
 		}
 	}
-	return d
+	for _, t := range o.d.Users.APITokens.List("") {
+		isCovered := slices.Contains(d.Users, t.Owner) || o.isAdministrator(t.Owner)
+		if slices.Contains(t.Namespaces, id) && isCovered && !t.Expired(clock.Millis(o.d.Clock)) {
+			d.Stays = append(d.Stays, Reference{RefToken, t.Name, "API token " + t.Name + " of " + t.Owner})
+		}
+	}
+}
+
+func (o Namespaces) isAdministrator(name string) bool {
+	u := o.d.Users.User(name)
+	return u != nil && u.HasRole(auth.RoleAdmin)
 }
 
 // endingWith returns what ends with a namespace, except for its policies.
@@ -292,15 +343,18 @@ func appendCount(list []Reference, kind ReferenceKind, what string, count int) [
 	return append(list, Reference{kind, strconv.Itoa(count), fmt.Sprintf("%s (%d)", what, count)})
 }
 
+// maxWarnedList limits a list in a warning, in characters, because warnings are HTTP headers.
+const maxWarnedList = 1000
+
 // warn gives the caller the result as warnings.
 func (d *NamespaceDeletion) warn(c Caller) {
-	const maxList = 1000 // characters, because the warnings are HTTP headers
 	warn := func(lead string, texts []string) {
 		if len(texts) > 0 {
-			c.warn("%s: %s", lead, excerpt.Shorten(strings.Join(texts, ", "), maxList))
+			c.warn("%s: %s", lead, excerpt.Shorten(strings.Join(texts, ", "), maxWarnedList))
 		}
 	}
 	warn("ended with the namespace", textsOf(d.Ends))
+	warn("users who lost permissions", d.LosingUsers)
 	warn("kept for its ID", textsOf(d.Stays))
 	warn("users who keep access to its ID", d.Users)
 }

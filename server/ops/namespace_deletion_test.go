@@ -2,12 +2,14 @@ package ops
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/domain/review"
@@ -142,4 +144,43 @@ func TestScheduleDoesNotBringNamespaceBack(t *testing.T) {
 		r.must(err)
 		r.wantSchedule("after a deletion of nothing", review.Published, 0)
 	})
+}
+
+func TestDeletionEndsPermissionsOfEmptyNamespace(t *testing.T) {
+	for _, tt := range []struct {
+		name                    string
+		hasConfig, withoutLogin bool
+	}{{name: "empty"}, {name: "without a login", withoutLogin: true}, {name: "with a configuration", hasConfig: true}} {
+		t.Run(tt.name, func(t *testing.T) {
+			r := newShop(t)
+			ctx, accounts, by, caller := t.Context(), r.d.Users.Accounts, auth.Actor{User: "admin"}, r.as("admin")
+			own := auth.Grants{NewRoles: []string{"team"}, Levels: []auth.Level{{Namespace: "shop", Action: "rw"}}}
+			r.must(accounts.AddUserWith(ctx, by, "dave", "correct horse battery staple", own))
+			for _, resource := range []string{"shop:g:config/*", "shop:*", "shop2:*:*", "shop-*:*:*"} {
+				_, err := accounts.Permit(ctx, by, false, auth.Permission{Role: "team", Resource: resource, Action: "r"})
+				r.must(err)
+			}
+			if tt.hasConfig {
+				r.scheduleDue("rw", put(r.k, "a: 1"))
+				r.wantSchedule("before the deletion", review.Published, 0)
+			}
+			if tt.withoutLogin {
+				caller = Caller{d: r.d, mode: anonymous}
+			}
+			done, err := r.Namespaces.Remove(ctx, caller, "shop", DeleteOptions{})
+			r.must(err)
+			r.create("shop")
+
+			dave := r.d.Users.User("dave")
+			got := fmt.Sprint(dave.Roles, len(r.d.Users.PermissionsOf(dave)), r.d.Users.AccessOf(dave).SeesNamespace("shop"),
+				r.Namespaces.Holders(r.as("admin"), "shop"), textsOf(done.Ends), slices.Contains(done.Users, "dave"))
+			want := "[team] 2 false [] [permissions (3)] false"
+			if tt.hasConfig {
+				want = "[shop-editor team] 5 true [dave] [] true"
+			}
+			if got != want {
+				t.Errorf("dave's roles, permissions and access, the holders, what ended, and whether he was named:\n%s, want\n%s", got, want)
+			}
+		})
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/apprecords"
+	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
@@ -191,6 +192,9 @@ func (o Namespaces) Create(ctx context.Context, c Caller, n NamespaceChange, dry
 	}
 	err = o.d.Namespaces.CheckNew(n.ID, n.Name, n.Desc)
 	if dryRun {
+		if err == nil {
+			o.nameHolders(c, n.ID)
+		}
 		return production, err
 	}
 	if err == nil { // otherwise Create returns the fault in Nacos' words
@@ -198,7 +202,29 @@ func (o Namespaces) Create(ctx context.Context, c Caller, n NamespaceChange, dry
 			return false, err
 		}
 	}
-	return production, o.d.Namespaces.Create(ctx, c.actor(), n.ID, n.Name, n.Desc)
+	if err = o.d.Namespaces.Create(ctx, c.actor(), n.ID, n.Name, n.Desc); err == nil {
+		o.nameHolders(c, n.ID)
+	}
+	return production, err
+}
+
+// Holders returns the users who have a permission for exactly this ID. Only administrators get them.
+func (o Namespaces) Holders(c Caller, id string) (users []string) {
+	if c.IsAdmin() {
+		_, users = o.d.Users.Accounts.PermissionsFor(id)
+	}
+	return users
+}
+
+// nameHolders warns the creator of a namespace of the users whose permissions are older than it.
+func (o Namespaces) nameHolders(c Caller, id string) {
+	switch _, users := o.d.Users.Accounts.PermissionsFor(id); {
+	case len(users) == 0 || c.from.Via == journal.ByConsole: // the console names the Holders in the user's language
+	case c.IsAdmin():
+		c.warn("users who already have permissions for the ID %s: %s", id, excerpt.Shorten(strings.Join(users, ", "), maxWarnedList))
+	default:
+		c.warn("users who already have permissions for the ID %s: %d; an administrator sees their names", id, len(users))
+	}
 }
 
 // Update changes a namespace; see namespace.Service.Update. A production namespace stays one under any name.

@@ -114,9 +114,13 @@ class AccessForm {
     for (const option of select.options) option.disabled = add(option.value, least) !== option.value;
     select.value = levelOf(effective);
     show(body, "[data-from=all]", inherited !== "");
-    const isFromOwnRoles = own === row.saved && body.querySelector("[data-from=own-roles]") !== null;
-    show(body, "[data-from=own-roles]", isFromOwnRoles);
-    show(body, "[data-from=own]", own !== "" && effective !== inherited && !isFromOwnRoles);
+    let ofTeams = "";
+    for (const role of body.querySelectorAll<HTMLElement>("[data-from=own-role]")) {
+      const allows = role.dataset.allows ?? "";
+      role.hidden = add(allows, own) !== own; // the user leaves a role that allows more
+      if (!role.hidden) ofTeams = add(ofTeams, allows);
+    }
+    show(body, "[data-from=own]", own !== ofTeams && effective !== inherited);
     show(body, "[data-from=roles]", effective !== add(inherited, own));
     show(body, "[data-skips-approval]", effective.includes("e"));
     for (const part of body.querySelectorAll<HTMLElement>("[data-actions]")) {
@@ -145,7 +149,9 @@ class AccessForm {
     const changed = namespaces.filter((row) => row.body.classList.contains("changed"));
     const production = namespaces.filter((row) => "production" in row.body.dataset);
     const notes = changed.filter((row) => !production.includes(row)).slice(0, 3).map(describe).join(" · ");
+    const left = [...this.form.querySelectorAll("[data-from=own-role][hidden] bdi")];
     const lines = [
+      ...left.map((role) => fill(details.dataset.leaves, role.textContent)),
       production.length > 0 ? fill(details.dataset.production, production.map(describe).join(" · ")) : "",
       this.own(all) !== all.saved ? fill(details.dataset.new, all.select.selectedOptions[0]?.text ?? "") : "",
       notes,

@@ -25,13 +25,11 @@ type Login struct {
 	SSOReturn string
 }
 
-// NoAccess is shown to users who can't view the console. It names the required permission.
+// NoAccess is shown to users who can't view the console.
 type NoAccess struct {
 	layout.Page
 	Texts *Texts
 	Text  string
-	// Resource and Action define the required permission.
-	Resource, Action string
 }
 
 // SetUp is the page of the one-time setup link.

@@ -10,7 +10,8 @@ type Texts struct {
 	SSONeedsHost                             string
 	SSOFailed, SSORefused, SSOTimeout        string // SSOFailed: reason; SSORefused: error of the provider
 	SSOScopes                                string // SSORefused, the requested scopes
-	SSORolesKept                             string // reason
+	SSONoGroups                              string // reason
+	DirectoryNamesake                        string
 	DirectoryHint, DirectoryPassword         string
 	DirectoryDown                            string
 	WrongPassword                            string
@@ -54,9 +55,10 @@ var english = Texts{
 	SSO: "Single sign-on", SSOPassword: "You sign in through single sign-on and have no password here.",
 	SSONeedsHost: "Single sign-on needs this page's address, which a proxy has replaced. In nginx, add:",
 	SSOFailed:    "Single sign-on failed: %s", SSORefused: "identity provider returned: %s", SSOTimeout: "the sign-in timed out or was started in another browser; try again",
-	SSOScopes:     "%s. Allow this client the scopes %s, or set oidc-scopes",
-	SSORolesKept:  "Could not read your groups from the identity provider. Your roles are unchanged: %s",
-	DirectoryHint: "Sign in with your directory account.", DirectoryPassword: "You sign in with the password of your directory account. Change it there.",
+	SSOScopes:         "%s. Allow this client the scopes %s, or set oidc-scopes",
+	SSONoGroups:       "Could not read your groups from the identity provider, so you have none of their roles until a later login: %s",
+	DirectoryNamesake: "Your user name belongs to an earlier account of the directory. Ask an administrator to delete that user.",
+	DirectoryHint:     "Sign in with your directory account.", DirectoryPassword: "You sign in with the password of your directory account. Change it there.",
 	DirectoryDown:    "The directory server is not responding, so only local users can sign in. Try again later.",
 	WrongPassword:    "Incorrect user name or password.",
 	WrongOrOutOfDate: "Incorrect user name or password, or this node is out of date. Check them, or try another node.",
@@ -93,7 +95,7 @@ var english = Texts{
 	TwoFactorFirst:   "This server requires two-factor login. Set it up in a new tab, then reload this page to send your input again.",
 	SetUpTwoFactor:   "Set up two-factor login",
 	ApplicationTitle: "No access", ApplicationText: "%s has no permission for any namespace.",
-	ApplicationNeeds: "To grant access, an administrator must assign a role with permissions, for example:",
+	ApplicationNeeds: "Ask an administrator for access to the namespaces that you need.",
 }
 
 var chinese = Texts{
@@ -101,9 +103,10 @@ var chinese = Texts{
 	SSO: "单点登录", SSOPassword: "您使用单点登录，此处没有密码。",
 	SSONeedsHost: "单点登录需要本页的地址，但代理替换了它。请在 nginx 中添加：",
 	SSOFailed:    "单点登录失败：%s", SSORefused: "身份提供方返回：%s", SSOTimeout: "登录超时，或是在其他浏览器中发起的，请重试",
-	SSOScopes:     "%s。请允许该客户端使用这些 scope：%s，或设置 oidc-scopes",
-	SSORolesKept:  "无法从身份提供方读取您的用户组，角色保持不变：%s",
-	DirectoryHint: "请使用企业目录账号登录。", DirectoryPassword: "您使用企业目录账号的密码登录，请在企业目录中修改密码。",
+	SSOScopes:         "%s。请允许该客户端使用这些 scope：%s，或设置 oidc-scopes",
+	SSONoGroups:       "无法从身份提供方读取您的用户组，因此在下次登录之前，您没有这些用户组的角色：%s",
+	DirectoryNamesake: "您的用户名属于企业目录中以前的一个账号。请联系管理员删除该用户。",
+	DirectoryHint:     "请使用企业目录账号登录。", DirectoryPassword: "您使用企业目录账号的密码登录，请在企业目录中修改密码。",
 	DirectoryDown:    "目录服务器没有响应，目前只有本地用户可以登录，请稍后重试。",
 	WrongPassword:    "用户名或密码错误。",
 	WrongOrOutOfDate: "用户名或密码错误，或本节点的数据不是最新的。请检查后重试，或改用其他节点。",
@@ -140,5 +143,5 @@ var chinese = Texts{
 	TwoFactorFirst:   "此服务器要求使用两步验证。请在新标签页中完成设置，然后刷新本页，重新发送您填写的内容。",
 	SetUpTwoFactor:   "设置两步验证",
 	ApplicationTitle: "无访问权限", ApplicationText: "%s 没有任何命名空间的权限。",
-	ApplicationNeeds: "如需访问，请联系管理员绑定具有权限的角色，例如：",
+	ApplicationNeeds: "请联系管理员，为您需要的命名空间授予访问权限。",
 }

@@ -51,6 +51,7 @@ type Texts struct {
 // DeletionTexts say what the deletion of a namespace does.
 type DeletionTexts struct {
 	Ends, Ended, Stays, Users string // a list
+	LosingUsers, Holders      string // a list
 	Separator                 string
 	Changed                   string // name
 	// The names of policies.
@@ -58,7 +59,8 @@ type DeletionTexts struct {
 	Networks, PublicMCP, Production, Quota, MaxSize                         string
 
 	Request, Schedule, Overrides string // number
-	Stage, Rule, Target          string // name
+	Permissions                  string // number
+	Stage, Rule, Target, Token   string // name
 	FirstStage                   string
 }
 
@@ -89,7 +91,9 @@ var english = Texts{
 	Deletion: DeletionTexts{
 		Ends: "Ends with it: %s.", Ended: "Ended with it: %s.", Stays: "Kept for a new namespace with this ID: %s.",
 		Users: "Users who keep access to this ID: %s.", Separator: ", ",
-		Changed:  "%s was not deleted, because its requests or settings have changed. Review them, and delete it again.",
+		LosingUsers: "Users who lose permissions: %s.", Holders: "Users who already have permissions for this ID: %s.",
+		Permissions: "%s permission{|s}", Token: "API token %s",
+		Changed:  "%s was not deleted, because its requests, settings or permissions have changed. Review them, and delete it again.",
 		Approval: "required approval", Reason: "required reason", Exempt: "exemptions from approval",
 		PreselectRollout: "preselected rollout",
 		RequireRollout:   "required rollout", RequireTest: "required check of rollouts", Networks: "instance networks",
@@ -149,7 +153,9 @@ var chinese = Texts{
 	Deletion: DeletionTexts{
 		Ends: "将随之终止：%s。", Ended: "已随之终止：%s。", Stays: "以下内容保留，并适用于相同 ID 的新命名空间：%s。",
 		Users: "仍有权访问该 ID 的用户：%s。", Separator: "、",
-		Changed:  "%s 未被删除，因为其审批单或设置已变化。请确认后重新删除。",
+		LosingUsers: "失去权限的用户：%s。", Holders: "已拥有该 ID 权限的用户：%s。",
+		Permissions: "%s 项权限", Token: "API 令牌 %s",
+		Changed:  "%s 未被删除，因为其审批单、设置或权限已变化。请确认后重新删除。",
 		Approval: "强制审批", Reason: "必须填写原因", Exempt: "审批豁免", PreselectRollout: "默认分批发布",
 		RequireRollout: "强制分批发布", RequireTest: "分批发布须经检查确认", Networks: "实例网段",
 		PublicMCP: "公开的 MCP 列表", Production: "生产环境标记", Quota: "配置数量配额", MaxSize: "大小上限",

@@ -39,13 +39,19 @@ type AccessRow struct {
 	FromAll, FromOwn, FromRoles bool
 	Roles                       []Link
 	Parts                       []AccessPart
-	// OwnRoles are the roles that grant Own, unless they were generated. Editing the row replaces them.
-	OwnRoles []Link
+	// OwnRoles are the roles that grant Own, unless they were generated. Choosing less than one allows removes the user from it.
+	OwnRoles []OwnRole
 	// SkipsApproval means that the user may publish without approval.
 	SkipsApproval bool
 	// In a role's table, RemoveSkip ends SkipsApproval. RemoveCovered removes Own if other grants cover it, and CoveredLevel names it.
 	RemoveSkip, RemoveCovered *Removal
 	CoveredLevel              string
+}
+
+// OwnRole is a role whose only permission has these actions on a whole namespace.
+type OwnRole struct {
+	Link
+	Actions string
 }
 
 // Removal is the form behind a Remove button in a role's table. Fields has pairs of name and value.
@@ -125,6 +131,7 @@ type AccessTexts struct {
 	// The bar of unsaved changes. WillChange takes a number, and the last two a list or a level.
 	WillChangeOne, WillChange, Pair, InProduction, NewNamespaces string
 	Save                                                         string
+	LeavesRole                                                   string // role
 
 	// The sentence. Its first parts take numbers of namespaces.
 	EditsAll, EditsSome, Partly, ViewsSome, ViewsMore, ReadsSecrets string
@@ -156,7 +163,7 @@ var accessTexts = i18n.Add(&AccessTexts{
 
 	WillChangeOne: "Access will change in 1 namespace", WillChange: "Access will change in %s namespaces", Pair: "%s: %s",
 	InProduction: "Access in production afterwards: %s.", NewNamespaces: "New namespaces and locks: %s.",
-	Save: "Save access",
+	Save: "Save access", LeavesRole: "The user leaves the role %s, which allows more.",
 
 	EditsAll: "Can edit all %s namespaces", EditsSome: "Can edit %s of %s namespace{|s}",
 	Partly:    "Access to %s of these namespaces is partial.",
@@ -184,7 +191,7 @@ var accessTexts = i18n.Add(&AccessTexts{
 
 	WillChangeOne: "1 个命名空间的权限将改变", WillChange: "%s 个命名空间的权限将改变", Pair: "%s：%s",
 	InProduction: "保存后在生产环境的权限：%s。", NewNamespaces: "新建的命名空间和锁：%s。",
-	Save: "保存权限",
+	Save: "保存权限", LeavesRole: "该用户将退出角色 %s，因为该角色的权限更高。",
 
 	EditsAll: "可编辑全部 %s 个命名空间", EditsSome: "可编辑 %s 个命名空间（共 %s 个）", Partly: "其中 %s 个仅限部分内容。",
 	ViewsSome: "可查看 %s 个命名空间（共 %s 个）", ViewsMore: "另可查看 %s 个。", ReadsSecrets: "可读取 %s 个命名空间的敏感值。",

@@ -101,15 +101,16 @@ type Form struct {
 	Name, Password components.Field
 	Access         Access
 	Roles          []components.Option
-	Role           components.Field
+	// Role names a role to create. OtherRole names one that exists, and has no Name if Roles lists them all.
+	Role, OtherRole components.Field
 }
 
-// AllRoles returns the selected roles, and the one that was typed.
-func (f *Form) AllRoles() []string {
-	if f.Role.Value == "" {
+// ExistingRoles returns the selected roles, and the other one that was typed.
+func (f *Form) ExistingRoles() []string {
+	if f.OtherRole.Value == "" {
 		return f.SelectedRoles
 	}
-	return append(slices.Clone(f.SelectedRoles), f.Role.Value)
+	return append(slices.Clone(f.SelectedRoles), f.OtherRole.Value)
 }
 
 // User is the page of a user.

@@ -59,6 +59,8 @@ type Texts struct {
 
 	RoleNew, RoleButton, RoleUnknown, RoleRemove string
 	FirstMember, FirstMemberHint                 string
+	RoleTaken                                    string
+	RoleAdded                                    string // role, user
 	RoleRemoveTitle                              string // role
 	RoleRemoveText                               string
 	RoleRemoved, RoleChanged, RoleAccessChanged  string // role
@@ -125,7 +127,7 @@ var english = Texts{
 	PasswordRefused: "The password was not changed. %s",
 	PasswordHint:    "At least 12 characters. Leave empty to generate one.",
 	PasswordAgain:   "Enter the password again, or leave it empty to generate one.",
-	RoleOther:       "Other role", RoleHint: "Enter a new name to create a role.",
+	RoleOther:       "Other role", RoleHint: "Creates a role with this user as its first member.",
 	NameTaken: "This user name is already taken.", Unknown: "User not found.",
 	Added:       "Created user %s.",
 	SecretTitle: "Password of %s",
@@ -160,7 +162,9 @@ var english = Texts{
 	Generated: "generated", ShowGenerated: "Show generated roles", HideGenerated: "Hide generated roles",
 	SingleUsers: "Access that is set for a single user is listed with that user.", ShowUsers: "Show users",
 
-	RoleNew: "New role", RoleButton: "Create role", RoleUnknown: "Assign this role to a user before you add permissions.",
+	RoleNew: "New role", RoleButton: "Create role", RoleUnknown: "This role doesn't exist. Check the name, or create it under Roles.",
+	RoleTaken:   "This name is taken by another role, possibly a generated one that the list hides.",
+	RoleAdded:   "Created role %s with the member %s.",
 	FirstMember: "First member", FirstMemberHint: "A role needs at least one member.",
 	RoleRemove: "Delete role", RoleRemoveTitle: "Delete role %s?",
 	RoleRemoveText:    "Deletes its permissions and removes the role from all users.",
@@ -216,7 +220,7 @@ var chinese = Texts{
 	PasswordRefused: "密码未修改。%s",
 	PasswordHint:    "至少 12 个字符。留空则自动生成。",
 	PasswordAgain:   "请重新输入密码，或留空以自动生成。",
-	RoleOther:       "其他角色", RoleHint: "输入新的名称即可新建角色。",
+	RoleOther:       "其他角色", RoleHint: "新建一个角色，并以该用户为第一个成员。",
 	NameTaken: "该用户名已被使用。", Unknown: "用户不存在。",
 	Added:       "已创建用户 %s。",
 	SecretTitle: "%s 的密码",
@@ -250,7 +254,9 @@ var chinese = Texts{
 	Generated: "自动生成", ShowGenerated: "显示自动生成的角色", HideGenerated: "隐藏自动生成的角色",
 	SingleUsers: "为单个用户设置的权限列在该用户名下。", ShowUsers: "查看用户",
 
-	RoleNew: "新建角色", RoleButton: "新建角色", RoleUnknown: "添加权限之前，请先将该角色绑定到用户。",
+	RoleNew: "新建角色", RoleButton: "新建角色", RoleUnknown: "该角色不存在。请检查名称，或在“角色”页面新建。",
+	RoleTaken:   "该名称已被其他角色使用，可能是列表中隐藏的自动生成角色。",
+	RoleAdded:   "已创建角色 %s，成员为 %s。",
 	FirstMember: "第一个成员", FirstMemberHint: "角色至少需要一个成员。",
 	RoleRemove: "删除角色", RoleRemoveTitle: "删除角色 %s？", RoleRemoveText: "将删除其权限，并为所有用户解绑该角色。",
 	RoleRemoved:       "已删除角色 %s。",

@@ -57,7 +57,7 @@ func TestUsersWithoutPermissionsSeeNothing(t *testing.T) {
 			shop.get(path + "?ns=dev").is(200).hides("Development")
 			continue
 		}
-		a := shop.get(path+"?ns=dev").is(403, "No access", "*:*:* r")
+		a := shop.get(path+"?ns=dev").is(403, "No access", "Ask an administrator for access")
 		if strings.Contains(a.body, "Development") || strings.Contains(a.body, "/console/configs") {
 			t.Errorf("%s tells of the console", path)
 		}

@@ -15,7 +15,7 @@ const pathNamespaces = "/console/settings/namespaces"
 // otherAdmin returns the browser of a new administrator.
 func (s *site) otherAdmin(t *testing.T) *browser {
 	t.Helper()
-	s.post("/console/settings/users", fields("name", "bob", "password", password, "role", "ROLE_ADMIN")).is(303)
+	s.post("/console/settings/users", fields("name", "bob", "password", password, "roles", "ROLE_ADMIN")).is(303)
 	b := s.newBrowser(t)
 	b.tryLogin("bob", password).is(303)
 	b.get("/console/settings/users").is(200)

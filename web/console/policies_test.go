@@ -21,18 +21,20 @@ func (s *site) setAccess(t *testing.T, namespace string, ch review.AccessChange)
 func TestDeletingNamespaceNamesWhatEndsAndStays(t *testing.T) {
 	t.Parallel()
 	const page, remove = "/console/settings/namespaces/edit?id=shop", "/console/settings/namespaces/remove"
-	const stays, users = "Kept for a new namespace with this ID: required rollout.", "Users who keep access to this ID: anna."
+	const stays, users = "Kept for a new namespace with this ID: required rollout.", "Users who keep access to this ID: carl."
+	const losing = "Users who lose permissions: anna."
 	s := signedIn(t)
 	s.namespace("shop", "Shop")
 	s.member(t, "anna", "shop:*:*", "r")
 	s.member(t, "ben", "other:*:*", "rw")
+	s.member(t, "carl", "sh*:*:*", "r")
 	s.setAccess(t, "shop", review.AccessChange{PublicMCP: new(true), RequireRollout: new(true)})
-	shown := s.get(page).is(http.StatusOK, "Ends with it: public MCP list.", stays, users)
+	shown := s.get(page).is(http.StatusOK, "Ends with it: public MCP list, 1 permission.", losing, stays, users)
 
 	s.setAccess(t, "shop", review.AccessChange{Exempt: []string{"dubbo"}})
 	s.post(remove, shown.form(remove, "typed", "Shop")).is(http.StatusConflict, "Shop was not deleted", "exemptions from approval")
 	done := s.follow(s.post(remove, s.get(page).form(remove, "typed", "Shop")))
-	want := "Deleted Shop. Ended with it: exemptions from approval, public MCP list. " + stays + " " + users
+	want := "Deleted Shop. Ended with it: exemptions from approval, public MCP list, 1 permission. " + losing + " " + stays + " " + users
 	if !strings.Contains(done.body, want) {
 		t.Errorf("the page after the deletion lacks the message %q: %s", want, done.body)
 	}

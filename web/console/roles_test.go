@@ -71,12 +71,45 @@ func TestRowSaysWhichAccessIsPartial(t *testing.T) {
 	s.get(usersPage).is(200, "ben Can edit 2 of 3 namespaces, 1 of them in part, and view 1, only in part")
 }
 
-func TestDeletedNamespaceIsLabeledAndNotCounted(t *testing.T) {
+func TestPermissionsForMissingNamespacesCount(t *testing.T) {
 	t.Parallel()
 	s := teams(t)
 	s.post(usersPage, fields("name", "anna", "password", password, "access-dev", "rw", "access-old-prod", "rw")).is(303)
-	s.get(usersPage+"/user?user=anna").is(200, "Can edit 1 of 3 namespaces, but not production.", "old-prod Deleted or never created")
-	s.get(usersPage).is(200, "1 of 2 users can edit production", "anna Can edit 1 of 3 namespaces None")
+	s.member(t, "ben", "team-*:*:*", "r")
+	s.get(usersPage+"/user?user=anna").is(200, "Can edit 2 of 4 namespaces, including production.", "old-prod PROD Deleted or never created")
+	s.get(usersPage).is(200, "2 of 3 users can edit production", "anna Can edit 2 of 4 namespaces Edit , with secrets",
+		"ben Can view 1 of 4 namespaces None")
+
+	created := s.follow(s.post("/console/settings/namespaces", fields("id", "old-prod", "name", "Dev")))
+	if want := "Users who already have permissions for this ID: anna."; !strings.Contains(created.body, want) {
+		t.Errorf("the page after the creation lacks the message %q", want)
+	}
+	s.get(usersPage+"/user?user=anna").is(200, "dev (dev)", "Dev (old-prod)")
+}
+
+func TestNewRoleMustBeNewAndAssignedRoleMustExist(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	s.post(usersPage, fields("name", "anna", "password", password, "role", "payments", "access-dev", "rw")).is(303)
+	s.post(usersPage, fields("name", "bob", "password", password)).is(303)
+	for _, role := range []string{"payments", "Payments", "dev-editor", auth.RoleAdmin} {
+		s.post(rolesPage, fields("role", role, "user", "bob")).is(409, "This name is taken")
+		s.post(usersPage, fields("name", "carl", "role", role)).is(409, "This name is taken")
+	}
+	const unknown = "This role doesn't exist"
+	s.post(usersPage+"/user", fields("user", "bob", "role", "paymnets")).is(404, unknown)
+	s.post(usersPage+"/role", fields("user", "bob", "role", "paymnets")).is(404, unknown)
+	s.post(usersPage, fields("name", "carl", "other", "paymnets")).is(404, unknown)
+	if bob, carl := s.Users().User("bob"), s.Users().User("carl"); len(bob.Roles) > 0 || carl != nil {
+		t.Errorf("after the refusals, bob has the roles %v and carl is %v, want neither", bob.Roles, carl)
+	}
+
+	// Without permissions, the role ends with its last member.
+	s.undo(s.follow(s.post(usersPage+"/user", fields("user", "anna", "role", "payments", "take", "true"))))
+	s.post(usersPage, fields("name", "carl", "password", password, "other", "payments")).is(303)
+	if !s.Users().User("anna").HasRole("payments") || !s.Users().User("carl").HasRole("payments") {
+		t.Error("anna or carl lacks the role payments, want it for both after the undo and the creation")
+	}
 }
 
 func TestRolePageSavesWhatItShowed(t *testing.T) {

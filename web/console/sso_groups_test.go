@@ -39,7 +39,7 @@ func TestNameAndGroupsComeFromUserInfo(t *testing.T) {
 
 // For an account in more than 200 groups, Entra ID omits the groups and refers to a Microsoft Graph endpoint
 // instead.
-func TestSSOKeepsRolesWhenProviderOmitsGroups(t *testing.T) {
+func TestSSOGivesNoRolesWhenProviderOmitsGroups(t *testing.T) {
 	t.Parallel()
 	p := newProvider(t)
 	p.info = map[string]any{}
@@ -61,15 +61,41 @@ func TestSSOKeepsRolesWhenProviderOmitsGroups(t *testing.T) {
 		s.newBrowser(t).loginViaProvider(t, p, "/console/login/sso").is(303)
 		p.claims = tt.claims
 		ann := s.newBrowser(t)
-		if page := ann.follow(ann.loginViaProvider(t, p, "/console/login/sso")).is(200).body; !strings.Contains(page, "Your roles are unchanged") || !strings.Contains(page, tt.reason) {
+		shown := ann.follow(ann.loginViaProvider(t, p, "/console/login/sso")).is(403).body
+		if !strings.Contains(shown, "you have none of their roles") || !strings.Contains(shown, tt.reason) {
 			t.Errorf("%s: the console doesn't say why", tt.name)
 		}
-		if got := strings.Join(s.Users().User("ann").Roles, " "); got != auth.RoleAdmin+" shop-reader" {
-			t.Errorf("%s: the roles are %q", tt.name, got)
+		if got := strings.Join(s.Users().User("ann").Roles, " "); got != "" {
+			t.Errorf("%s: the roles are %q, want none", tt.name, got)
 		}
 		page, err := s.Audit().Find(t.Context(), audit.Filter{Action: "login"}, 0, 1)
-		if err != nil || len(page.Entries) != 1 || !strings.Contains(page.Entries[0].Part, "roles kept") || !strings.Contains(page.Entries[0].Part, tt.reason) {
+		if err != nil || len(page.Entries) != 1 || !strings.Contains(page.Entries[0].Part, "the groups are unknown") || !strings.Contains(page.Entries[0].Part, tt.reason) {
 			t.Errorf("%s: the audit log has %+v, %v", tt.name, page.Entries, err)
 		}
+	}
+}
+
+// The audit log shows which roles of a user without a record came from a login.
+func TestSSORemovesUnrecordedRoleWhoseMappingIsGone(t *testing.T) {
+	t.Parallel()
+	p := newProvider(t)
+	s := siteWithSSO(t, p)
+	p.claims = jwt.MapClaims{"preferred_username": "ann"}
+	earlier := auth.ExternalIdentity{Name: "ann", Account: p.URL + " 1", Roles: []string{"stale"}, Sent: "from the groups old"}
+	if _, err := s.Users().Logins.WithSSO(t.Context(), earlier, "127.0.0.1", ""); err != nil {
+		t.Fatal(err)
+	}
+	accounts, by := s.Users().Accounts, auth.Actor{User: admin}
+	if _, err := accounts.SetRole(t.Context(), by, "given-here", false, "ann"); err != nil {
+		t.Fatal(err)
+	}
+	ann := *s.Users().User("ann")
+	ann.Hash, ann.ModifiedMs = auth.WithoutRoleRecord(ann.Hash), ann.CreatedMs+1
+	if _, err := accounts.ImportUsers(t.Context(), by, []*auth.User{&ann}, true); err != nil {
+		t.Fatal(err)
+	}
+	s.loginViaProvider(t, p, "/console/login/sso").is(303)
+	if got := strings.Join(s.Users().User("ann").Roles, " "); got != "given-here" {
+		t.Errorf("after the login, ann has the roles %q, want only the one that was assigned by hand", got)
 	}
 }

@@ -53,7 +53,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 		s.get("/console/settings/users/new?lang=zh-CN").is(200, "脱敏查看 只读，含敏感值 脱敏编辑 编辑，含敏感值")
 	})
 	t.Run("other roles are named", func(t *testing.T) {
-		s.post("/console/settings/users/user", fields("user", "anna", "role", "shop")).is(303)
+		s.post(rolesPage, fields("user", "anna", "role", "shop")).is(303)
 		s.post("/console/settings/users/permit", fields("role", "shop", "resource", "live:shop-*:config/*", "action", "r")).is(303)
 		s.get("/console/settings/users/user?user=anna").
 			is(200, "The live PROD Partial", "Configurations in group shop-* Read, with secrets Role shop")
@@ -86,6 +86,9 @@ func TestUndoOfAccessReturnsSharedRole(t *testing.T) {
 		lower.Set(fmt.Sprint("access-team", i), "r")
 	}
 	saved := s.follow(s.post("/console/settings/users/access", lower)).is(200, "team499").hides("Role developers")
+	if !strings.Contains(saved.body, "anna no longer has the role developers") {
+		t.Error("the page after the save doesn't say that anna has left the role developers")
+	}
 	if undone := s.undo(saved).is(200, "Role developers"); !strings.Contains(undone.body, "Restored the access of anna") {
 		t.Error("the page after the undo doesn't say that the access was restored")
 	}

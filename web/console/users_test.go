@@ -154,7 +154,7 @@ func TestPermissionsUsePatterns(t *testing.T) {
 	}
 	permit("action", "r", "ns", "dev", "kind", "custom").is(400, "three parts separated by colons")
 	permit("action", "r", "ns", "dev", "name", strings.Repeat("x", 200)).is(400, "up to 128 characters")
-	s.post("/console/settings/users/permit", fields("role", "nobodys", "resource", "dev:*:*", "action", "r")).is(404, "Assign this role to a user")
+	s.post("/console/settings/users/permit", fields("role", "nobodys", "resource", "dev:*:*", "action", "r")).is(404, "This role doesn't exist")
 }
 
 func TestPermissionCheckPage(t *testing.T) {

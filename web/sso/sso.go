@@ -86,15 +86,14 @@ type Person struct {
 	Name, Account string
 	Roles         []string
 	// GroupsMissing is the reason why the provider didn't return the user's groups, or "" if it did. If it
-	// isn't "", Roles are unknown.
+	// isn't "", the person has no Roles.
 	GroupsMissing string
 	// Sent tells administrators what the provider sent, and why that gave no role if it didn't.
 	Sent string
 }
 
-// Managed returns the roles that are controlled by the provider's groups. Users who leave a group lose the
-// corresponding role.
-func (p *Provider) Managed() (roles []string) {
+// Mapped returns all roles that the provider's groups can give.
+func (p *Provider) Mapped() (roles []string) {
 	for _, pair := range p.cfg.Roles {
 		_, role, _ := strings.Cut(pair, "=")
 		roles = append(roles, role)
@@ -213,6 +212,9 @@ func (p *Provider) Finish(ctx context.Context, back string, a Attempt, state, co
 	if infoErr != nil {
 		who.GroupsMissing = infoErr.Error()
 	}
+	if who.GroupsMissing != "" {
+		who.Roles, who.Sent = nil, "the groups are unknown: "+who.GroupsMissing
+	}
 	if a.IsRetry && len(who.Roles) == 0 {
 		who.Sent += "; the provider refuses the scope groups to this client"
 	}
@@ -231,7 +233,7 @@ func (p *Provider) person(claims map[string]any) (who Person, err error) {
 		return who, fault.New(fault.Denied, "the identity provider has not verified the email address %s, which is used as the user name", name)
 	}
 	who.Name = name
-	if p.groupsLeftOut(claims) {
+	if len(p.cfg.Roles) > 0 && p.groupsLeftOut(claims) {
 		who.GroupsMissing = "the identity provider omits the groups of accounts with too many groups; configure it to send only groups assigned to the application"
 		return who, nil
 	}

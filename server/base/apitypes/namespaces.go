@@ -24,16 +24,17 @@ type CreateNamespaceBody struct {
 
 // NamespaceDeletion is what the deletion of a namespace does.
 type NamespaceDeletion struct {
-	Existed bool                 `json:"existed" doc:"false if there was nothing to delete; this is not an error"`
-	Preview string               `json:"preview,omitempty" doc:"after the dry run for a namespace: the value for the parameter preview"`
-	Ends    []NamespaceReference `json:"ends,omitempty" doc:"for a namespace: what ends with it"`
-	Stays   []NamespaceReference `json:"stays,omitempty" doc:"for a namespace: what stays, and applies to a new one with its ID"`
-	Users   []string             `json:"users,omitempty" doc:"for a namespace, only to administrators: who keeps access to its ID"`
+	Existed     bool                 `json:"existed" doc:"false if there was nothing to delete; this is not an error"`
+	Preview     string               `json:"preview,omitempty" doc:"after the dry run for a namespace: the value for the parameter preview"`
+	Ends        []NamespaceReference `json:"ends,omitempty" doc:"for a namespace: what ends with it"`
+	Stays       []NamespaceReference `json:"stays,omitempty" doc:"for a namespace: what stays, and applies to a new one with its ID"`
+	Users       []string             `json:"users,omitempty" doc:"for a namespace, only to administrators: who keeps access to its ID"`
+	LosingUsers []string             `json:"losingUsers,omitempty" doc:"for a namespace, only to administrators: who loses a permission"`
 }
 
 // NamespaceReference is something that refers to the ID of a namespace.
 type NamespaceReference struct {
-	Kind string `json:"kind" enum:"policy,request,schedule,previousStage,nextStage,overrides,configs,services,rule,notificationTarget"`
-	Name string `json:"name" doc:"ID of the policy or stage, number of the request, name of the rule or target, or a count"`
+	Kind string `json:"kind" enum:"policy,request,schedule,previousStage,nextStage,overrides,configs,services,rule,notificationTarget,permissions,token"`
+	Name string `json:"name" doc:"ID of the policy or stage, number of the request, name of the rule, target or API token, or a count"`
 	Text string `json:"text" doc:"description for people"`
 }

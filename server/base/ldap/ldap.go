@@ -5,6 +5,7 @@
 package ldap
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -49,6 +50,8 @@ type Config struct {
 type Account struct {
 	// Name is the first of Names.
 	Name, DN string
+	// ID is the identifier that the directory gave to the entry, and gives to no other. It is "" if it can't be read.
+	ID string
 	// Names are the login names that identify only this user, spelled as in the directory. Their order doesn't
 	// depend on the name that was typed.
 	Names []string
@@ -105,9 +108,12 @@ func New(cfg Config, c clock.Clock) *Directory {
 		d.cfg.GroupBaseDN = cfg.BaseDN
 	}
 	d.attributes = append(d.attributes, nameAttributes(cfg.UserFilter)...)
-	d.attributes = append(d.attributes, stateAttributes...)
+	d.attributes = slices.Concat(d.attributes, stateAttributes, idAttributes)
 	return d
 }
+
+// idAttributes identify an entry in Active Directory, in 389 Directory Server and FreeIPA, and by RFC 4530.
+var idAttributes = []string{"objectGUID", "nsUniqueId", "entryUUID"}
 
 var nameAttribute = regexp.MustCompile(`\(([A-Za-z][\w-]*)=\{name\}\)`)
 
@@ -269,6 +275,9 @@ func (d *Directory) Each(ctx context.Context, names []string, visit func(name st
 // account returns the account for e, the entry found by searching for `name`.
 func (c *conn) account(name string, e *goldap.Entry) (Account, error) {
 	a := Account{DN: e.DN, Disabled: disabled(e, c.d.clock.Now())}
+	for _, attribute := range idAttributes {
+		a.ID = cmp.Or(a.ID, string(e.GetEqualFoldRawAttributeValue(attribute)))
+	}
 	for _, v := range c.d.namesOf(e) {
 		if !strings.EqualFold(v, name) { // an alias must be unique, or this user could get another user's account
 			found, err := c.search(c.d.cfg.BaseDN, expand(c.d.cfg.UserFilter, "", v), 2, []string{"1.1"}) // 1.1: no attributes

@@ -38,7 +38,7 @@ type Accounts struct {
 // AddUser creates a user. It returns an Invalid fault if the name, the password or a role is invalid, and a
 // Conflict fault with code CodeExists if the user already exists.
 func (a *Accounts) AddUser(ctx context.Context, by Actor, name, password string, roles ...string) error {
-	return a.AddUserWith(ctx, by, name, password, Grants{NewRoles: roles})
+	return a.AddUserWith(ctx, by, name, password, Grants{anyRoles: roles})
 }
 
 // dropLeftovers deletes the remaining data of a deleted user before the name is reused: drafts, API tokens, the

@@ -40,12 +40,12 @@ func auditRecords(m proto.Message, out journal.Outcome) (all []journal.AuditReco
 	case *authpb.Open:
 		return []journal.AuditRecord{{Action: "login", User: m.Session.GetUser(), IP: m.Session.GetIp(), Name: m.Session.GetUser()}}
 	case *authpb.Admit:
-		part := "single sign-on; " + strings.Join(m.Roles, ", ")
+		part := ssoLoginPart + strings.Join(m.Roles, ", ")
 		if m.Sent != "" {
 			part = strings.TrimSuffix(part, "; ") + "; " + m.Sent
 		}
 		if m.RolesKept != "" {
-			part = "single sign-on; roles kept: " + truncateForLog(m.RolesKept)
+			part = ssoLoginPart + "roles kept: " + truncateForLog(m.RolesKept)
 		}
 		return []journal.AuditRecord{{Action: "login", User: m.Session.GetUser(), IP: m.Session.GetIp(), Name: m.Session.GetUser(), Part: part}}
 	case *authpb.SyncUser:

@@ -1,8 +1,6 @@
 package auth
 
 import (
-	"slices"
-
 	"google.golang.org/protobuf/proto"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -141,30 +139,6 @@ func (s *State) open(m *authpb.Open) (Outcome, []journal.Change) {
 	drop(n.User, m.MaxUser)
 	drop("", m.MaxAll)
 	return out, append(changes, s.change(n))
-}
-
-func (s *State) loginExternal(m *authpb.Admit) (Outcome, []journal.Change) {
-	name := m.GetSession().GetUser()
-	before := s.users[name]
-	switch {
-	case before == nil:
-	case !before.Foreign():
-		return Outcome{Fault: fault.New(fault.Conflict, "user %q already exists with a local password; an administrator must delete it first", name).WithCode(CodeExists)}, nil
-	case before.Hash != m.Hash:
-		return Outcome{Fault: fault.New(fault.Conflict, "user %q belongs to another account of the identity provider; an administrator must delete it first", name).WithCode(CodeExists)}, nil
-	}
-	after := &User{Name: name, Hash: m.Hash, CreatedMs: m.AtMs, ModifiedMs: m.AtMs}
-	if before != nil {
-		after.CreatedMs, after.Roles = before.CreatedMs, before.Roles
-	}
-	after.Roles = mergeRoles(after.Roles, m.Managed, m.Roles)
-	var changes []journal.Change
-	if before == nil || !slices.Equal(before.Roles, after.Roles) {
-		s.users[name] = after
-		changes = append(changes, UserChange{Before: before, After: after})
-	}
-	out, opened := s.open(&authpb.Open{Session: m.Session, IfHash: m.Hash, MaxUser: m.MaxUser, MaxAll: m.MaxAll})
-	return out, append(changes, opened...)
 }
 
 func (s *State) extend(m *authpb.Extend) (changes []journal.Change) {

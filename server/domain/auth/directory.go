@@ -1,11 +1,13 @@
 package auth
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -21,9 +23,12 @@ import (
 
 const (
 	// User.Hash starts with ldapMark for LDAP users, or with ldapDisabled if their directory account was disabled
-	// or removed. The prefix is followed by a digest of each role that was granted through an LDAP group.
+	// or removed. The prefix is followed by a digest of each role that was granted through an LDAP group, and
+	// then by the entryTag, if that is known.
 	ldapMark     = "{ldap}"
 	ldapDisabled = ldapMark + "-"
+	// entryMark starts the entryTag.
+	entryMark = "#"
 	// roleDigest is the length of one role digest in User.Hash. maxGroupRoles is the maximum number of digests,
 	// which must fit into a column of 500 characters.
 	roleDigest, maxGroupRoles = 8, 60
@@ -68,6 +73,28 @@ func directoryHash(disabled bool, roles []string) string {
 func digestOf(role string) string {
 	sum := sha256.Sum256([]byte(role))
 	return hex.EncodeToString(sum[:roleDigest/2])
+}
+
+// entryTag returns the end of User.Hash that identifies an entry of the directory, or "" for an unknown ID.
+// It is as long as a role's digest.
+func entryTag(id string) string {
+	if id == "" {
+		return ""
+	}
+	return entryMark + digestOf(id)[len(entryMark):]
+}
+
+// entryTag returns the tag of the entry for which the user was created, "" if it is unknown.
+func (u *User) entryTag() string {
+	if _, tag, found := strings.Cut(u.Hash, entryMark); found && u.InDirectory() {
+		return entryMark + tag
+	}
+	return ""
+}
+
+// isNamesakeOf reports whether an account has the user's name, but is another entry, and so may be another person.
+func (u *User) isNamesakeOf(a ldap.Account) bool {
+	return u.entryTag() != "" && a.ID != "" && u.entryTag() != entryTag(a.ID)
 }
 
 // groupRoles returns the roles that were granted through LDAP groups. All other roles were assigned by
@@ -117,7 +144,8 @@ func (d *Directory) Configured() bool { return d.ldap != nil }
 
 // login checks a password against the LDAP directory, creates or updates the user, and returns it. It returns a
 // Denied fault with code CodeLogin if the password is wrong or there is no directory, and an Unavailable fault with
-// code CodeDirectory if the directory doesn't respond.
+// code CodeDirectory if the directory doesn't respond. It returns a Denied fault with code CodeExists if the user belongs to an
+// earlier entry with that name.
 func (d *Directory) login(ctx context.Context, name, password string) (*User, error) {
 	if d.ldap == nil {
 		return nil, invalidCredentials()
@@ -136,7 +164,12 @@ func (d *Directory) login(ctx context.Context, name, password string) (*User, er
 		}
 		return nil, fault.Wrap(fault.Unavailable, err, "the LDAP directory is unavailable, so only local users can log in").WithCode(CodeDirectory)
 	}
-	return d.syncUser(ctx, d.state.directoryName(name, a.Names), a)
+	name = d.state.directoryName(name, a.Names)
+	if u := d.state.User(name); u != nil && u.isNamesakeOf(a) {
+		const text = "user %q belongs to an earlier account of the directory with the same name; an administrator must delete it first"
+		return nil, fault.New(fault.Denied, text, name).WithCode(CodeExists)
+	}
+	return d.syncUser(ctx, name, a)
 }
 
 // directoryName returns the local user name for a directory account. `typed` is the name entered at login, and
@@ -213,6 +246,7 @@ func (d *Directory) syncUser(ctx context.Context, name string, a ldap.Account) (
 	}
 	given := mergeRoles(before.Roles, m.Removed, nil)
 	m.Hash = directoryHash(a.Disabled != "", slices.DeleteFunc(slices.Clone(m.Roles), func(r string) bool { return slices.Contains(given, r) }))
+	m.Hash += cmp.Or(entryTag(a.ID), before.entryTag())
 	if m.Hash == before.Hash && slices.Equal(before.Roles, mergeRoles(before.Roles, m.Removed, m.Roles)) {
 		return before, nil
 	}
@@ -257,8 +291,8 @@ func (d *Directory) Run(ctx context.Context, failed func(error)) error {
 }
 
 // SyncUsers looks up all users who log in through the LDAP directory. It updates their roles, disables users
-// who were removed or disabled in the directory, and enables restored ones. If most users are missing, it
-// disables none and returns an error.
+// who were removed, disabled or replaced by a namesake in the directory, and enables restored ones. If most users are missing, it
+// disables none and returns an error. If most have a new entry, the directory was rebuilt, and they keep their users.
 func (d *Directory) SyncUsers(ctx context.Context) error {
 	var names []string
 	active := 0
@@ -275,10 +309,16 @@ func (d *Directory) SyncUsers(ctx context.Context) error {
 	}
 	var errs []error
 	var missing []string
+	namesakes, entries := make(map[string]ldap.Account), 0
 	err := d.ldap.Each(ctx, names, func(name string, a ldap.Account, found bool) {
 		u := d.state.User(ldapPrefix + name)
+		if found {
+			entries++
+		}
 		switch {
 		case u == nil: // deleted meanwhile
+		case u.isNamesakeOf(a):
+			namesakes[u.Name] = a
 		case found && a.Disabled == "":
 			_, err := d.syncUser(ctx, u.Name, a)
 			errs = append(errs, err)
@@ -288,6 +328,17 @@ func (d *Directory) SyncUsers(ctx context.Context) error {
 	})
 	if err != nil {
 		return errors.Join(append(errs, err)...)
+	}
+	isRebuilt := len(namesakes) > max(1, entries/2)
+	for _, name := range slices.Sorted(maps.Keys(namesakes)) {
+		switch u := d.state.User(name); {
+		case u == nil:
+		case isRebuilt:
+			_, err := d.syncUser(ctx, name, namesakes[name])
+			errs = append(errs, err)
+		case !u.Disabled():
+			missing = append(missing, name)
+		}
 	}
 	if len(missing) > maxMissing && len(missing) > active/2 {
 		return errors.Join(append(errs, fault.New(fault.Internal, "%d of %d LDAP users not found, so their access was not changed; check ldap-base-dn and ldap-user-filter, or delete the users in the console", len(missing), active))...)

@@ -113,3 +113,55 @@ func TestAnonymousSyncKeepsRolesOfHiddenGroups(t *testing.T) {
 		t.Errorf("the check reports %s", report)
 	}
 }
+
+//nacre:test programs
+func TestLDAPNamesakeInheritsNothing(t *testing.T) {
+	d := ldaptest.Start(t)
+	s, _, _ := withAdmin(t)
+	s.Directory.ldap = ldap.New(ldap.Config{
+		URLs: []string{d.URL}, BindDN: ldaptest.SearchDN, BindPassword: ldaptest.SearchPassword, BaseDN: ldaptest.Base,
+		UserFilter: "(uid={name})", Timeout: await.Limit,
+	}, clock.System{})
+	recreate := func(name string) {
+		dn := "dn: uid=" + name + ",ou=people," + ldaptest.Base
+		d.Modify(dn + "\nchangetype: delete\n")
+		d.Modify(fmt.Sprintf("%s\nobjectClass: inetOrgPerson\nuid: %s\ncn: New\nsn: N\nuserPassword: %s\n", dn, name, ldaptest.Password))
+	}
+	wantLogin := func(when, name string, want fault.Code) {
+		t.Helper()
+		_, err := s.Logins.WithPassword(t.Context(), name, ldaptest.Password, "10.0.0.1", "")
+		if fault.CodeOf(err) != want || want == "" && err != nil {
+			t.Fatalf("%s, the login of %s returned %v, want the code %q", when, name, err, want)
+		}
+	}
+	sync := func() *User {
+		t.Helper()
+		if err := s.Directory.SyncUsers(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		return s.User("LDAP_anna")
+	}
+	wantLogin("at first", "anna", "")
+	wantLogin("at first", "ben", "")
+	assign(t, s, "LDAP_anna", "payments")
+
+	recreate("anna")
+	recreate("ben")
+	if anna := sync(); anna.Disabled() || !anna.HasRole("payments") {
+		t.Errorf("after the directory was rebuilt, anna is %+v, want her unchanged", anna)
+	}
+	wantLogin("after the directory was rebuilt", "anna", "")
+
+	recreate("anna")
+	wantLogin("with a new entry", "anna", CodeExists)
+	if !sync().Disabled() {
+		t.Error("the sync left the user of the earlier anna enabled, want her tokens and sessions to end")
+	}
+	wantLogin("after the sync", "anna", CodeExists)
+	if err := s.Accounts.RemoveUser(t.Context(), byAdmin, "LDAP_anna"); err != nil {
+		t.Fatal(err)
+	}
+	if wantLogin("after the deletion", "anna", ""); len(sync().Roles) > 0 {
+		t.Errorf("the new anna has the roles %v, want none", s.User("LDAP_anna").Roles)
+	}
+}

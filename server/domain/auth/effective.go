@@ -42,6 +42,12 @@ func NewPermissionSet(list []Permission) PermissionSet {
 	return s
 }
 
+// Names reports whether a permission of the set has exactly this ID or pattern as its NamespacePart.
+func (s PermissionSet) Names(namespace string) bool {
+	isNamed := func(p Permission) bool { return p.NamespacePart() == namespace }
+	return slices.ContainsFunc(s.byNamespace[namespace], isNamed) || slices.ContainsFunc(s.byNamespace[anyNamespace], isNamed)
+}
+
 // In returns the permissions that name a namespace, or have a wildcard in its place. The caller must not change the result.
 func (s PermissionSet) In(namespace string) []Permission {
 	wild, named := s.byNamespace[anyNamespace], s.byNamespace[namespace]

@@ -2,6 +2,7 @@ package auth
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/clock"
@@ -10,6 +11,9 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth/passwords"
 )
 
+// CodeRoleTaken is the code of the Conflict fault for a new role whose name is taken.
+const CodeRoleTaken fault.Code = "roleTaken"
+
 // Grants changes what one user may do, without affecting others.
 type Grants struct {
 	// Permissions replace the user's actions on their resources. An empty action revokes them. The field Role is ignored.
@@ -17,8 +21,12 @@ type Grants struct {
 	Permissions []Permission
 	// Levels are like Permissions, but add to what such roles allow.
 	Levels []Level
-	// AddRoles and RemoveRoles must exist. NewRoles are assigned even if they don't.
+	// AddRoles and RemoveRoles must exist, or the fault has CodeRole. NewRoles are created for the user, and must not exist under any
+	// spelling, or the fault has CodeRoleTaken.
 	AddRoles, RemoveRoles, NewRoles []string
+
+	// anyRoles are assigned whether or not they exist, as in Nacos.
+	anyRoles []string
 }
 
 // Level is the own setting for a namespace: the actions of a user's NamespaceRoles, or of a role's permissions for all of it.
@@ -31,15 +39,17 @@ type Level struct {
 	Shown *string
 }
 
-// Replacement says which roles of a user gave way to which others on one resource. Both lists are sorted.
+// Replacement says which roles of a user gave way to which others on one resource. The lists are sorted.
 type Replacement struct {
 	Resource      string
 	Before, After []string
+	// Left are the roles that the user has lost, unless they were generated.
+	Left []string
 }
 
 // Grant changes the roles and permissions of a user, all or none. Each permission gets a role of its own, such as dev-editor, which
-// replaces the user's other roles that have only a permission for that resource. Undo takes the result. Grant returns a Conflict
-// fault with CodeAccessChanged if a Level is no longer as it was shown.
+// replaces the user's other roles that have only a permission for that resource. A role that wasn't generated stays unless it allows
+// more. Undo takes the result. Grant returns a Conflict fault with CodeAccessChanged if a Level is no longer as it was shown.
 func (a *Accounts) Grant(ctx context.Context, by Actor, user string, g Grants) (replaced []Replacement, err error) {
 	err = a.changeAccess(ctx, by, func(m *authpb.ChangeAccess) error {
 		u := a.state.users[user]
@@ -72,6 +82,9 @@ func (a *Accounts) AddUserWith(ctx context.Context, by Actor, name, password str
 	}
 	createdMs := a.state.creationMs(name, clock.Millis(a.clock))
 	return a.changeAccess(ctx, by, func(m *authpb.ChangeAccess) error {
+		if a.state.users[name] != nil {
+			return userExists(name)
+		}
 		if _, err := a.state.planGrants(m, &User{Name: name}, g); err != nil {
 			return err
 		}
@@ -131,14 +144,14 @@ type grantPlan struct {
 
 // planGrants adds the change of one user to m. s.mu must be held.
 func (s *State) planGrants(m *authpb.ChangeAccess, u *User, g Grants) ([]Replacement, error) {
-	p := &grantPlan{state: s, user: u, assigned: slices.Concat(g.AddRoles, g.NewRoles), unassigned: g.RemoveRoles}
+	p := &grantPlan{state: s, user: u, assigned: slices.Concat(g.AddRoles, g.NewRoles, g.anyRoles), unassigned: g.RemoveRoles}
 	p.isTaken, p.wanted = s.assignedRoles(u.Name), make(map[string]string)
 	if err := p.checkRoles(g); err != nil {
 		return nil, err
 	}
 	roles := without(slices.Concat(u.Roles, p.assigned), p.unassigned)
 	p.before, p.after = s.permissionsByResource(u.Roles), s.permissionsByResource(roles)
-	for _, role := range g.NewRoles {
+	for _, role := range p.assigned {
 		p.isTaken[role] = true
 	}
 	for _, permission := range g.Permissions {
@@ -173,9 +186,14 @@ func (s *State) assignedRoles(except string) map[string]bool {
 }
 
 func (p *grantPlan) checkRoles(g Grants) error {
-	for _, role := range g.NewRoles {
+	for _, role := range slices.Concat(g.NewRoles, g.anyRoles) {
 		if err := checkRole(role); err != nil {
 			return err
+		}
+	}
+	for _, role := range g.NewRoles {
+		if taken := p.state.roleLike(role); taken != "" {
+			return fault.New(fault.Conflict, "the role %s already exists; choose another name", taken).WithCode(CodeRoleTaken)
 		}
 	}
 	for _, role := range slices.Concat(g.AddRoles, g.RemoveRoles) {
@@ -189,6 +207,22 @@ func (p *grantPlan) checkRoles(g Grants) error {
 		}
 	}
 	return nil
+}
+
+// roleLike returns an existing role with this name, ignoring letter case and accents, or "". s.mu must be held.
+func (s *State) roleLike(name string) string {
+	roles := append(slices.Collect(maps.Keys(s.grants)), RoleAdmin)
+	roles = sortedSet(slices.AppendSeq(roles, maps.Keys(s.assignedRoles(""))))
+	if slices.Contains(roles, name) {
+		return name
+	}
+	name = looseName(name)
+	for _, role := range roles {
+		if looseName(role) == name {
+			return role
+		}
+	}
+	return ""
 }
 
 func (p *grantPlan) setPermission(resource, action string) error {
@@ -246,13 +280,24 @@ func (p *grantPlan) replace(resource, action string) error {
 		return nil
 	}
 	r := Replacement{Resource: resource, Before: rolesOf(own)}
-	if action != "" {
+	var kept []Permission
+	for _, held := range own {
+		switch {
+		case hasGeneratedName(held):
+		case AddActions(held.Action, p.wanted[resource]) == p.wanted[resource]:
+			kept = append(kept, held)
+		default:
+			r.Left = append(r.Left, held.Role)
+		}
+	}
+	r.After = rolesOf(kept)
+	if action != "" && actionsOf(kept) != action {
 		role, exists := p.state.roleFor(Permission{Resource: resource, Action: action}, p.isTaken)
 		if !exists {
 			p.isTaken[role] = true
 			p.newPermissions = append(p.newPermissions, Permission{Role: role, Resource: resource, Action: action}.pb())
 		}
-		r.After = []string{role}
+		r.After = sortedSet(append(r.After, role))
 	}
 	p.replaced = append(p.replaced, r)
 	return nil

@@ -249,3 +249,26 @@ func TestGrantWorksBesideOlderNodes(t *testing.T) {
 		t.Error("an older node got the command ChangeAccess")
 	}
 }
+
+func TestRaisedLevelKeepsTeamRole(t *testing.T) {
+	s, _ := withTeam(t, "dev:*:*", Read)
+	set := func(action string, wantLeft ...string) []Replacement {
+		t.Helper()
+		replaced, err := s.Accounts.Grant(t.Context(), byAdmin, "anna", Grants{Levels: []Level{{Namespace: "dev", Action: action}}})
+		if err != nil || len(replaced) != 1 || !slices.Equal(replaced[0].Left, wantLeft) {
+			t.Fatalf("setting %s gave %+v and the error %v, want anna to leave %v", action, replaced, err, wantLeft)
+		}
+		return replaced
+	}
+	raised := set(ReadWrite)
+	wantRoles(t, s, "after raising the level", "dev-editor", "team")
+	if err := s.Accounts.Undo(t.Context(), byAdmin, "anna", raised); err != nil {
+		t.Fatal(err)
+	}
+	wantRoles(t, s, "after the undo", "team")
+	set(ReadWrite)
+	set(Read)
+	wantRoles(t, s, "back at the level of the role", "team")
+	set(View, "team")
+	wantRoles(t, s, "below the level of the role", "dev-viewer")
+}

@@ -3,13 +3,10 @@ package auth
 import (
 	"context"
 	"encoding/base32"
-	"strings"
 
-	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth/apitoken"
-	"github.com/nacre-server/nacre/server/domain/auth/authpb"
 	"github.com/nacre-server/nacre/server/domain/auth/passwords"
 )
 
@@ -29,6 +26,8 @@ type Logins struct {
 	twoFactor *TwoFactor
 	directory *Directory
 	clients   *Clients
+
+	auditTrail func(ctx context.Context, user string, sinceMs int64) []journal.AuditRecord // see Options.AuditTrail
 }
 
 // WithPassword opens a session and returns its token, which is not stored anywhere. For unknown users and
@@ -73,52 +72,6 @@ func (l *Logins) WithCode(ctx context.Context, challenge, code, ip, agent string
 		return "", err
 	}
 	return l.sessions.open(ctx, u, ip, agent)
-}
-
-// ExternalIdentity is the identity that a provider has confirmed.
-type ExternalIdentity struct {
-	// Name is the person's name at the provider. Account is the permanent identifier of the account at the provider.
-	Name, Account string
-	// Roles are the roles that the provider assigns. Managed are all roles that the provider controls. The
-	// user loses the managed roles that aren't in Roles.
-	Roles, Managed []string
-	// RolesKept, if not empty, is the reason why the provider returned no roles. The user then keeps its
-	// current roles, and Roles and Managed are ignored.
-	RolesKept string
-	// Sent describes what the provider sent, for the audit log.
-	Sent string
-}
-
-// WithSSO opens a session for a user whom an identity provider has authenticated, and returns its
-// token. It creates the user if necessary. It returns a Conflict fault with code CodeExists if the name
-// belongs to a user with a local password.
-func (l *Logins) WithSSO(ctx context.Context, v ExternalIdentity, ip, agent string) (string, error) {
-	hash := accountHash(v.Account)
-	v.Name = l.state.nameOfAccount(v.Name, hash)
-	sent := excerpt.LimitBytes(v.Sent, maxSent)
-	if len(v.Roles) == 0 && len(v.Managed) > 0 && sent != "" {
-		l.log.logger.Info("single sign-on gave no role", "user", v.Name, "why", sent)
-	}
-	if err := l.accounts.dropLeftovers(ctx, v.Name); err != nil {
-		return "", err
-	}
-	if v.RolesKept != "" {
-		v.Roles, v.Managed = nil, nil
-		if l.log.logLimit.due("roles kept\x00"+v.Name, l.clock.Now()) {
-			l.log.logger.Warn("single sign-on returned no groups, roles unchanged", "user", v.Name, "reason", v.RolesKept)
-		}
-	}
-	token, n := l.sessions.prepare(v.Name, ip, agent)
-	err := l.outage.admit(ctx, &authpb.Admit{
-		Session: n, Hash: hash, Sent: sent,
-		Roles: v.Roles, Managed: v.Managed,
-		AtMs:    l.state.creationMs(v.Name, clock.Millis(l.clock)),
-		MaxUser: maxSessionsPerUser, MaxAll: maxSessions, RolesKept: strings.ToValidUTF8(v.RolesKept, ""),
-	})
-	if err != nil {
-		return "", err
-	}
-	return token, nil
 }
 
 // Check verifies a name and password like WithPassword, but returns the user instead of opening a session.

@@ -193,10 +193,10 @@ func (o *Outage) admit(ctx context.Context, m *authpb.Admit) error {
 		return err
 	}
 	u := o.state.User(m.Session.User)
-	if u == nil || u.Hash != m.Hash || u.losesRole(m.Managed, m.Roles) {
+	if u == nil || WithoutRoleRecord(u.Hash) != m.Hash || u.losesRole(m.Managed, m.Roles) {
 		return err
 	}
-	return o.open(ctx, m.Session, m.Hash)
+	return o.open(ctx, m.Session, u.Hash)
 }
 
 // losesRole reports whether u has a role that a provider manages and no longer assigns.

@@ -98,7 +98,7 @@ func TestSingleSignOnInAnOutageAdmitsOnlyKnownUsers(t *testing.T) {
 	s, j, _ := withAdmin(t)
 	setOutage := withOutages(t, s, j)
 	signOn := func(name, account string, roles ...string) error {
-		_, err := s.Logins.WithSSO(t.Context(), ExternalIdentity{Name: name, Account: account, Roles: roles, Managed: []string{"ops", "dev"}}, "10.0.0.1", "")
+		_, err := s.Logins.WithSSO(t.Context(), ExternalIdentity{Name: name, Account: account, Roles: roles, Mapped: []string{"ops", "dev"}}, "10.0.0.1", "")
 		return err
 	}
 	if err := signOn("anna", "1", "ops"); err != nil {

@@ -44,11 +44,17 @@ func (a *Accounts) GeneratedRoles() map[string]bool {
 	defer s.mu.RUnlock()
 	generated := make(map[string]bool)
 	for role := range s.grants {
-		if p, isOnly := s.onlyPermission(role); isOnly && hasGeneratedName(p) {
+		if s.isGenerated(role) {
 			generated[role] = true
 		}
 	}
 	return generated
+}
+
+// isGenerated reports whether a role is one of the GeneratedRoles. s.mu must be held.
+func (s *State) isGenerated(role string) bool {
+	p, isOnly := s.onlyPermission(role)
+	return isOnly && hasGeneratedName(p)
 }
 
 // WholeNamespace returns the namespace of a permission that covers all of it. The namespace "" stands for all namespaces.

@@ -56,6 +56,8 @@ type Options struct {
 	// DropDrafts, if not nil, deletes the drafts of a user. It is called after a user was deleted and before
 	// a user is created, so that a new user doesn't get the drafts of an earlier user with the same name.
 	DropDrafts func(ctx context.Context, user string) error
+	// AuditTrail, if not nil, returns what the audit log has about a user since a time: the successful actions, the newest first.
+	AuditTrail func(ctx context.Context, user string, sinceMs int64) []journal.AuditRecord
 	// CatchUp waits briefly until this node has the changes that other nodes had acknowledged at the time `since`, which comes from
 	// clock.Mono. It returns an error if it can't get them. It must limit its own work, because every request with wrong credentials causes
 	// a call. It is nil if only this node writes.
@@ -135,7 +137,7 @@ func New(c clock.Clock, o Options) (*Service, *State) {
 	s.Clients = newClients(st, log, s.AccessTokens, s.TwoFactor, newAttemptLimiter(s.Directory, brake, maxGuesses))
 	s.Logins = &Logins{
 		store: st, log: log, hasher: hasher, attempts: attempts, accounts: s.Accounts, sessions: s.Sessions,
-		twoFactor: s.TwoFactor, directory: s.Directory, clients: s.Clients,
+		twoFactor: s.TwoFactor, directory: s.Directory, clients: s.Clients, auditTrail: o.AuditTrail,
 	}
 	return s, st.state
 }

@@ -217,7 +217,7 @@ func (s *Sessions) maintain(ctx context.Context) error {
 		if n.Agent == commandAgent || n.User == markOwner {
 			continue
 		}
-		until := min(s.state.lastSeen(n.ID)+s.idleTimeout.Milliseconds(), n.CreatedMs+maxSessionLifetime.Milliseconds())
+		until := min(s.state.lastSeen(n.ID)+s.idleTimeout.Milliseconds(), n.CreatedMs+s.lifetimeOf(n.User).Milliseconds())
 		later := until - n.ExpiresMs
 		if len(extend.Sessions) < maxBatch && later >= s.extendInterval().Milliseconds() {
 			extend.Sessions = append(extend.Sessions, &authpb.Session{Id: n.ID, ExpiresMs: until})

@@ -12,15 +12,12 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// maxSent limits ExternalIdentity.Sent, in bytes.
-const maxSent = 2000
-
 var (
 	notInNames = regexp.MustCompile(`[^\pL\pN._@-]+`)
 	accents    = regexp.MustCompile(`\pM+`)
 )
 
-// accountHash returns what a user of single sign-on has instead of a password hash.
+// accountHash returns the start of what a user of single sign-on has instead of a password hash; see recordMark.
 func accountHash(account string) string {
 	sum := sha256.Sum256([]byte(account))
 	return ForeignMark + base64.RawURLEncoding.EncodeToString(sum[:])
@@ -30,14 +27,14 @@ func accountHash(account string) string {
 // renamed. A new one gets the person's name, with a suffix if that is too long or looks like another user's.
 func (s *State) nameOfAccount(wanted, hash string) string {
 	namesake := s.User(wanted)
-	if namesake != nil && namesake.Hash == hash {
+	if namesake != nil && WithoutRoleRecord(namesake.Hash) == hash {
 		return wanted
 	}
 	name := strings.TrimLeft(notInNames.ReplaceAllString(norm.NFC.String(wanted), "_"), "._@-")
 	folded := looseName(name)
 	taken := isLDAPUser(name)
 	for _, u := range s.Users() {
-		if u.Hash == hash {
+		if WithoutRoleRecord(u.Hash) == hash {
 			return u.Name
 		}
 		taken = taken || looseName(u.Name) == folded

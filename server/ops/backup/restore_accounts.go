@@ -147,7 +147,7 @@ func (r *restore) describeKeptAccount(s *step) (state, reason string) {
 func compareUsers(server, archived *auth.User) string {
 	var differences []string
 	switch {
-	case server.Hash == archived.Hash:
+	case auth.WithoutRoleRecord(server.Hash) == auth.WithoutRoleRecord(archived.Hash):
 	case server.Foreign() || archived.Foreign():
 		differences = append(differences, "another login in the backup")
 	default:

@@ -232,7 +232,7 @@ func (r TargetRow) adopt(t *importRun) error {
 // ownerSum returns a checksum of a user's password hash. It identifies the owner of the credentials in a backup, so
 // that a different user with the same name doesn't get them.
 func ownerSum(hash string) string {
-	sum := sha256.Sum256([]byte(hash))
+	sum := sha256.Sum256([]byte(auth.WithoutRoleRecord(hash)))
 	return hex.EncodeToString(sum[:8])
 }
 

@@ -156,6 +156,7 @@ func (a namespacesAPI) removeNamespace(c *fiber.Ctx, in *removeNamespaceIn) (*ex
 	opts := ops.DeleteOptions{IfEmpty: in.IfEmpty, Preview: in.Preview, DryRun: in.DryRun}
 	d, err := a.Ops.Namespaces.Remove(c.UserContext(), a.CallerAs(c, in.Operator), in.ID, opts)
 	answer := &existedAnswer{Existed: d.Existed, Ends: referencesOf(d.Ends), Stays: referencesOf(d.Stays), Users: d.Users}
+	answer.LosingUsers = d.LosingUsers
 	if in.DryRun {
 		answer.Preview = d.Preview()
 	}

@@ -209,7 +209,7 @@ func configOperations(a *api) []endpoint {
 		}, namespacesAPI{a}.updateNamespace),
 		jsonEndpoint(openapi.Operation{
 			ID: "deleteNamespace", Method: http.MethodDelete, Path: "/namespaces/{id}",
-			Summary: "Delete a namespace, and end its requests, exemptions and public MCP list. Its contents and protections are kept.",
+			Summary: "Delete a namespace, with its requests, exemptions and, if it is empty, permissions. Contents and protections stay.",
 			Example: existedAnswer{
 				Existed: true, Users: []string{"anna"},
 				Ends:  []apitypes.NamespaceReference{{Kind: "request", Name: "7", Text: "request 7 by anna"}},

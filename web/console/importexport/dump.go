@@ -152,6 +152,9 @@ func (v *view) chooseNamespace() error {
 			if err != nil {
 				return v.showDump(page.StatusOf(err), u, dump, v.ErrorText(err))
 			}
+			if note := v.HoldersNote(n.ID); note != "" {
+				v.SetFlash(page.Flash{Text: note})
+			}
 		}
 		if n.Len() == 0 {
 			return v.Redirect(dumpURL(u))

@@ -64,7 +64,7 @@ func (v *view) delete() error {
 	return v.Done(page.PathNamespaces, message, "")
 }
 
-// describeDeletion returns a sentence each for what ends, what stays, and the users. `ends` is the first of them.
+// describeDeletion returns a sentence each for what ends and what stays, and for the users of both. `ends` is the first of them.
 func (v *view) describeDeletion(d *ops.NamespaceDeletion, ends string) (lines []string) {
 	w := &views.TextsIn(v.Words).Deletion
 	add := func(sentence string, names []string) {
@@ -73,6 +73,7 @@ func (v *view) describeDeletion(d *ops.NamespaceDeletion, ends string) (lines []
 		}
 	}
 	add(ends, v.referenceNames(d.Ends))
+	add(w.LosingUsers, d.LosingUsers)
 	add(w.Stays, v.referenceNames(d.Stays))
 	add(w.Users, d.Users)
 	return lines
@@ -87,6 +88,7 @@ func (v *view) referenceNames(list []ops.Reference) (names []string) {
 	}
 	others := map[ops.ReferenceKind]string{
 		ops.RefRequest: w.Request, ops.RefSchedule: w.Schedule, ops.RefOverrides: w.Overrides, ops.RefRule: w.Rule, ops.RefTarget: w.Target,
+		ops.RefPermissions: w.Permissions, ops.RefToken: w.Token,
 	}
 	for _, ref := range list {
 		var name string

@@ -225,7 +225,8 @@ func (v *view) create() error {
 	if v.Ctx.FormValue("do") == "config" {
 		next = page.PathNew + "?" + url.Values{"ns": {id}}.Encode()
 	}
-	return v.Done(next, i18n.Fill(views.TextsIn(v.Words).Added, f.Name.Value)+v.sameNameNote(id), "")
+	added := i18n.Fill(views.TextsIn(v.Words).Added, f.Name.Value) + v.sameNameNote(id)
+	return v.Done(next, strings.TrimSpace(added+" "+v.HoldersNote(id)), "")
 }
 
 func notFound(id string) error {

@@ -312,8 +312,9 @@ func (r *Request) NamespaceHue(id string) string {
 func (r *Request) NamespaceOptions(chosen string) []components.Option {
 	out, found := []components.Option{{Text: r.Words.Frame.AllNamespaces}}, chosen == ""
 	menu, _ := r.NamespaceMenu("")
+	labels := r.NamespaceLabels()
 	for _, n := range menu {
-		out = append(out, components.Option{Value: n.ID, Text: n.Name, Selected: n.ID == chosen})
+		out = append(out, components.Option{Value: n.ID, Text: cmp.Or(labels[n.ID], n.Name), Selected: n.ID == chosen})
 		found = found || n.ID == chosen
 	}
 	if !found {

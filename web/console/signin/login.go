@@ -84,6 +84,8 @@ func (v *view) login() error {
 		return v.askCode(fiber.StatusOK, auth.ChallengeOf(err), "")
 	case auth.CodeLogin:
 		return v.askLogin(fiber.StatusUnauthorized, w.WrongPassword, "")
+	case auth.CodeExists:
+		return v.askLogin(fiber.StatusForbidden, w.DirectoryNamesake, "")
 	case auth.CodeOutOfDate:
 		return v.askLogin(fiber.StatusServiceUnavailable, w.WrongOrOutOfDate, "")
 	case auth.CodeLocked, auth.CodeBusy:

@@ -7,7 +7,6 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/login"
@@ -71,13 +70,13 @@ func Require(r *page.Request) error {
 	return v.loginPage()
 }
 
-// showNoAccess responds to a user who can't view the console and names the required permission.
+// showNoAccess responds to a user who can't view the console.
 func (v *view) showNoAccess() error {
 	w := login.TextsIn(v.Words)
 	if v.WantsJSON() {
 		return v.JSON(fiber.StatusForbidden, fiber.Map{"error": w.ApplicationTitle})
 	}
 	return v.RenderStatus(fiber.StatusForbidden, login.NoAccessPage(login.NoAccess{
-		Page: v.Frame(w.ApplicationTitle, ""), Texts: w, Text: i18n.Fill(w.ApplicationText, v.User.Name), Resource: auth.Resource{}.String(), Action: auth.Read,
+		Page: v.Frame(w.ApplicationTitle, ""), Texts: w, Text: i18n.Fill(w.ApplicationText, v.User.Name),
 	}))
 }

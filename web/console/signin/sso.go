@@ -82,7 +82,7 @@ func (v *view) returnFromProvider() error {
 	if err != nil {
 		return v.showSSOError(err)
 	}
-	voucher := auth.ExternalIdentity{Name: who.Name, Account: who.Account, Roles: who.Roles, Managed: v.SSO.Managed(), RolesKept: who.GroupsMissing, Sent: who.Sent}
+	voucher := auth.ExternalIdentity{Name: who.Name, Account: who.Account, Roles: who.Roles, Mapped: v.SSO.Mapped(), Sent: who.Sent}
 	token, err := v.Ops.Logins.WithSSO(v.Ctx.UserContext(), voucher, v.ClientIP(v.Ctx), v.Ctx.Get(fiber.HeaderUserAgent))
 	if err != nil {
 		return v.showSSOError(err)
@@ -90,7 +90,7 @@ func (v *view) returnFromProvider() error {
 	v.startSession(token)
 	if who.GroupsMissing != "" {
 		v.Token = token
-		v.SetFlash(page.Flash{Text: i18n.Fill(login.TextsIn(v.Words).SSORolesKept, textview.Short(who.GroupsMissing)), Bad: true})
+		v.SetFlash(page.Flash{Text: i18n.Fill(login.TextsIn(v.Words).SSONoGroups, textview.Short(who.GroupsMissing)), Bad: true})
 	}
 	return v.Redirect(page.LocalPath(string(to)))
 }

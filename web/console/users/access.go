@@ -11,6 +11,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -33,6 +34,8 @@ const (
 	// undoField marks the form of an undo. For an access table, it names the stash of what the save has replaced.
 	undoField = "undo"
 	undoLife  = 8 * time.Hour
+	// maxLeftRoles limits the list of roles in the message after a save, in bytes, because the message must fit into a cookie.
+	maxLeftRoles = 400
 )
 
 // fieldOf returns the name of the field that selects the access to a namespace, or to all for the ID "".
@@ -94,18 +97,27 @@ func (v *view) changeAccess(u *auth.User) error {
 	case len(replaced) == 0:
 		return v.Redirect(page.UserURL(u.Name))
 	}
-	return v.savedAccess(page.UserURL(u.Name), pathAccess, layout.Field{Name: "user", Value: u.Name}, replaced)
+	var left []string
+	for _, r := range replaced {
+		left = append(left, r.Left...)
+	}
+	note, w := "", views.TextsIn(v.Words)
+	if len(left) > 0 {
+		note = " " + i18n.Fill(w.RoleRevoked, u.Name, excerpt.LimitBytes(strings.Join(left, w.Separator), maxLeftRoles))
+	}
+	return v.savedAccess(page.UserURL(u.Name), pathAccess, note, layout.Field{Name: "user", Value: u.Name}, replaced)
 }
 
 // savedAccess returns to the page of a user or role, and offers to undo the save there. `owner` is the field that names the user or role.
-func (v *view) savedAccess(back, undoPath string, owner layout.Field, replaced any) error {
+// The note follows the message.
+func (v *view) savedAccess(back, undoPath, note string, owner layout.Field, replaced any) error {
 	// The changes in hundreds of namespaces don't fit into the cookie that carries the undo form.
 	id := page.NewSecret()
 	encoded, _ := json.Marshal(replaced) // strings can always be encoded
 	if err := v.Stash(undoName(owner, id), encoded, undoLife); err != nil {
 		return err
 	}
-	saved := i18n.Fill(views.TextsIn(v.Words).AccessSaved, owner.Value)
+	saved := i18n.Fill(views.TextsIn(v.Words).AccessSaved, owner.Value) + note
 	return v.Done(back, saved, undoPath, owner, layout.Field{Name: undoField, Value: id})
 }
 
@@ -158,6 +170,7 @@ func (v *view) addUser() error {
 	w := views.TextsIn(v.Words)
 	f := views.Form{Name: components.Field{Value: strings.TrimSpace(v.Ctx.FormValue("name"))},
 		Role: components.Field{Value: strings.TrimSpace(v.Ctx.FormValue("role"))}, SelectedRoles: v.Values("roles")}
+	f.OtherRole.Value = strings.TrimSpace(v.Ctx.FormValue("other"))
 	levels, err := v.readAccess()
 	if err != nil {
 		return err
@@ -167,11 +180,15 @@ func (v *view) addUser() error {
 		access[level.Namespace] = level.Action
 	}
 	if v.Ctx.Query("refresh") != "" { // the user has selected other roles
-		return v.Render(views.AccessTable(v.accessOfNew(f.AllRoles(), access)))
+		return v.Render(views.AccessTable(v.accessOfNew(f.ExistingRoles(), access)))
 	}
 	name := f.Name.Value
 	password, made := v.readPassword(name)
-	err = v.admin.CreateUser(v.Ctx.UserContext(), name, password, auth.Grants{NewRoles: f.AllRoles(), Levels: levels})
+	g := auth.Grants{AddRoles: f.ExistingRoles(), Levels: levels}
+	if f.Role.Value != "" {
+		g.NewRoles = []string{f.Role.Value}
+	}
+	err = v.admin.CreateUser(v.Ctx.UserContext(), name, password, g)
 	if err == nil {
 		if u := v.admin.User(name); u != nil && made != nil {
 			return v.showUser(u, "", views.User{Secret: made})
@@ -184,6 +201,10 @@ func (v *view) addUser() error {
 		f.Name.Error = login.TextsIn(v.Words).UserRule
 	case code == auth.CodeExists:
 		f.Name.Error = w.NameTaken
+	case code == auth.CodeRoleTaken:
+		f.Role.Error = w.RoleTaken
+	case code == auth.CodeRole && f.OtherRole.Value != "" && !slices.Contains(v.admin.Roles(), f.OtherRole.Value):
+		f.OtherRole.Error = w.RoleUnknown
 	case code == auth.CodePassword:
 		f.Password.Error = page.PasswordProblem(v.Request, password)
 	case fault.KindOf(err) == fault.Invalid:
@@ -205,6 +226,6 @@ func (v *view) addUser() error {
 func (v *view) showNew(f views.Form, access map[string]string, problem string) error {
 	w := views.TextsIn(v.Words)
 	m := views.New{Head: v.detailHead(w.New, components.Crumb{Href: page.PathUsers, Text: w.Title}), Form: v.userForm(f)}
-	m.Problem, m.Notice, m.Form.Access = problem, v.authNotice(), v.accessOfNew(f.AllRoles(), access)
+	m.Problem, m.Notice, m.Form.Access = problem, v.authNotice(), v.accessOfNew(f.ExistingRoles(), access)
 	return v.Render(views.NewPage(m))
 }

@@ -1,6 +1,7 @@
 package users
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -12,23 +13,41 @@ import (
 // anyAccess has the actions that give some access by themselves.
 const anyAccess = auth.ReadWrite + auth.View
 
-// summarizer sums up the access of users and roles in the namespaces that exist.
+// summarizer sums up the access of users and roles.
 type summarizer struct {
 	*view
-	w                  *views.AccessTexts
-	production, others []string
+	w *views.AccessTexts
+	// existing has the IDs of the namespaces. missing has the IDs and patterns in permissions that match none of them. Such a permission
+	// still opens the history of a deleted namespace, and lets its users publish there. production has those of both that are production.
+	existing, missing, production []string
 }
 
 func (v *view) newSummarizer() *summarizer {
 	s := &summarizer{view: v, w: views.AccessTextsIn(v.Words)}
+	isKnown := make(map[string]bool)
 	for _, n := range v.FindNamespaces("") {
-		if v.IsProtected(n.ID) {
-			s.production = append(s.production, n.ID)
-		} else {
-			s.others = append(s.others, n.ID)
+		s.existing, isKnown[n.ID] = append(s.existing, n.ID), true
+	}
+	for _, p := range v.admin.Permissions() {
+		part := p.NamespacePart()
+		if !isKnown[part] && !slices.ContainsFunc(s.existing, func(id string) bool { return auth.Matches(part, id) }) {
+			s.missing = append(s.missing, part)
+		}
+		isKnown[part] = true
+	}
+	s.production = slices.DeleteFunc(slices.Concat(s.existing, s.missing), func(id string) bool { return !v.IsProtected(id) })
+	return s
+}
+
+// namespacesOf returns the namespaces that count for a set: all that exist, and the missing ones in which it names a permission.
+func (s *summarizer) namespacesOf(set auth.PermissionSet) []string {
+	ids := slices.Clip(s.existing)
+	for _, id := range s.missing {
+		if set.Names(id) && set.Reach(id).Somewhere != "" {
+			ids = append(ids, id)
 		}
 	}
-	return s
+	return ids
 }
 
 // permissionsOf returns the permissions that apply to a user. A disabled user has none.
@@ -81,21 +100,20 @@ type extent struct {
 
 func (s *summarizer) extentOf(set auth.PermissionSet) extent {
 	e := extent{highest: auth.Write}
-	for _, ids := range [][]string{s.production, s.others} {
-		for _, id := range ids {
-			r := set.Reach(id)
-			e.main.add(r, auth.Write)
-			if !strings.Contains(r.Somewhere, auth.Write) {
-				e.more.add(r, anyAccess)
-			}
-			e.secrets.add(r, auth.Read)
+	ids := s.namespacesOf(set)
+	for _, id := range ids {
+		r := set.Reach(id)
+		e.main.add(r, auth.Write)
+		if !strings.Contains(r.Somewhere, auth.Write) {
+			e.more.add(r, anyAccess)
 		}
+		e.secrets.add(r, auth.Read)
 	}
 	some, all := s.w.EditsSome, s.w.EditsAll
 	if e.main.namespaces == 0 {
 		e.highest, e.main, e.more, some, all = anyAccess, e.more, tally{}, s.w.ViewsSome, s.w.ViewsAll
 	}
-	switch total := len(s.production) + len(s.others); {
+	switch total := len(ids); {
 	case e.main.namespaces == 0:
 		e.headline = s.w.NoNamespace
 	case e.main.namespaces == total && total > 1:

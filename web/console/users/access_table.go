@@ -18,7 +18,7 @@ type accessTable struct {
 	// own maps namespace IDs to the actions that the table's selections have granted. The ID "" stands for all namespaces.
 	own map[string]string
 	// teamRoles has those roles behind `own` that an administrator has named, by namespace ID.
-	teamRoles map[string][]string
+	teamRoles map[string][]auth.NamespaceRole
 	// permissions are all that apply, and `all` is their set. rest is the set without those behind `own`.
 	permissions []auth.Permission
 	all, rest   auth.PermissionSet
@@ -49,11 +49,11 @@ func (v *view) newTable(permissions []auth.Permission, isOwn func(auth.Permissio
 
 // accessOf returns the table for an existing user.
 func (v *view) accessOf(u *auth.User) views.Access {
-	ownRoles, teamRoles := make(map[string]bool), make(map[string][]string)
+	ownRoles, teamRoles := make(map[string]bool), make(map[string][]auth.NamespaceRole)
 	for _, r := range v.admin.NamespaceRoles(u) {
 		ownRoles[r.Role] = true
 		if !v.isGenerated(r.Role) {
-			teamRoles[r.Namespace] = append(teamRoles[r.Namespace], r.Role)
+			teamRoles[r.Namespace] = append(teamRoles[r.Namespace], r)
 		}
 	}
 	t := v.newTable(v.admin.PermissionsOf(u), func(p auth.Permission) bool { return ownRoles[p.Role] })
@@ -91,7 +91,7 @@ func (t *accessTable) build() views.Access {
 	for _, n := range t.FindNamespaces("") {
 		if !listed[n.ID] {
 			listed[n.ID] = true
-			r := t.row(n.ID, cmp.Or(n.Name, n.ID))
+			r := t.row(n.ID, t.namespaceLabel(n.ID))
 			r.Protected = t.IsProtected(n.ID)
 			m.Rows = append(m.Rows, r)
 		}
@@ -102,7 +102,7 @@ func (t *accessTable) build() views.Access {
 		if isInOne && !listed[on.Namespace] {
 			listed[on.Namespace] = true
 			r := t.row(on.Namespace, on.Namespace)
-			r.IsMissing = true
+			r.IsMissing, r.Protected = true, t.IsProtected(on.Namespace)
 			m.Rows = append(m.Rows, r)
 		}
 		isInAll := ok && on.Kind != auth.Locks && on.Namespace == ""
@@ -112,6 +112,14 @@ func (t *accessTable) build() views.Access {
 	}
 	slices.SortStableFunc(m.Rows, productionFirst)
 	return m
+}
+
+// namespaceLabel returns a name that tells a namespace from all others, or the ID if the namespace doesn't exist.
+func (v *view) namespaceLabel(id string) string {
+	if v.labels == nil {
+		v.labels = v.NamespaceLabels()
+	}
+	return cmp.Or(v.labels[id], id)
 }
 
 func productionFirst(a, b views.AccessRow) int {
@@ -129,7 +137,12 @@ func (t *accessTable) row(id, name string) views.AccessRow {
 	whole := auth.InNamespace(id)
 	r := views.AccessRow{
 		Field: fieldOf(id), Name: name, ID: id,
-		Own: t.own[id], OwnRoles: roleLinks(t.teamRoles[id]), OfRoles: t.rest.Actions(whole),
+		Own: t.own[id], OfRoles: t.rest.Actions(whole),
+	}
+	ofTeams := ""
+	for _, team := range t.teamRoles[id] {
+		r.OwnRoles = append(r.OwnRoles, views.OwnRole{Link: roleLink(team.Role), Actions: team.Action})
+		ofTeams = auth.AddActions(ofTeams, team.Action)
 	}
 	all := ""
 	if id != "" {
@@ -138,7 +151,7 @@ func (t *accessTable) row(id, name string) views.AccessRow {
 	effective := auth.AddActions(t.all.Actions(whole), all, r.Own) // a new user has no roles for its selections yet
 	r.Level, r.SkipsApproval = levelOf(effective), strings.Contains(effective, auth.Emergency)
 	r.FromAll = all != ""
-	r.FromOwn = r.Own != "" && effective != all
+	r.FromOwn = r.Own != ofTeams && effective != all
 	r.FromRoles = effective != auth.AddActions(all, r.Own)
 	for _, p := range t.rest.In(id) {
 		t.addGrant(&r, p, effective)

@@ -88,7 +88,7 @@ func (v *view) subjectOf(on auth.Resource) string {
 	case on.Namespace == "":
 		return i18n.Fill(w.InEveryNamespace, subject)
 	}
-	return i18n.Fill(w.InNamespace, subject, v.NamespaceName(on.Namespace))
+	return i18n.Fill(w.InNamespace, subject, v.namespaceLabel(on.Namespace))
 }
 
 // permits reports whether the user may perform an action in the console, and returns the permissions that
@@ -191,7 +191,7 @@ func (v *view) grantRow(u *auth.User, p auth.Permission) views.Grant {
 	case on.Namespace == "":
 		g.Namespace = views.AccessTextsIn(v.Words).AllNamespaces
 	default:
-		g.Namespace = v.NamespaceName(on.Namespace)
+		g.Namespace = v.namespaceLabel(on.Namespace)
 	}
 	return g
 }

@@ -72,7 +72,7 @@ func (v *view) changeRoleAccess() error {
 	case len(changes) == 0:
 		return v.Redirect(page.RoleURL(role))
 	}
-	return v.savedAccess(page.RoleURL(role), pathRoleAccess, layout.Field{Name: "role", Value: role}, changes)
+	return v.savedAccess(page.RoleURL(role), pathRoleAccess, "", layout.Field{Name: "role", Value: role}, changes)
 }
 
 // undoRoleAccess returns the permissions that a save has replaced.

@@ -54,8 +54,12 @@ func (v *view) userNames() (names []string) {
 // addRole creates a role by assigning it to its first user.
 func (v *view) addRole() error {
 	role, user := strings.TrimSpace(v.Ctx.FormValue("role")), strings.TrimSpace(v.Ctx.FormValue("user"))
-	problem, err := v.setRole(user, role, roleLink(role).Href, pathRole)
-	if problem == "" {
+	_, err := v.admin.Grant(v.Ctx.UserContext(), user, auth.Grants{NewRoles: []string{role}})
+	if err == nil {
+		return v.Done(roleLink(role).Href, i18n.Fill(views.TextsIn(v.Words).RoleAdded, role, user), "")
+	}
+	problem, err := v.roleProblem(err)
+	if err != nil {
 		return err
 	}
 	name, holder := components.Field{Value: role}, components.Field{Value: user}
@@ -87,6 +91,7 @@ func (v *view) showRole(role string, errs roleErrors) error {
 		m.Problem = cmp.Or(m.Problem, errs.permission)
 	case len(members) == 0 && len(v.admin.PermissionsOf(withRole(role))) == 0:
 		m.Answer, m.Problem = []components.State{{Text: w.RoleUnknown}}, cmp.Or(m.Problem, errs.permission)
+		m.Members.Button = ""
 	default:
 		m.Access, m.Form = new(v.accessOfRole(role)), v.permitForm(errs.permission)
 		m.MembersVersion, m.WillChange = auth.MembersVersion(members), v.willChangeFor(members)

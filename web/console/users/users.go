@@ -77,6 +77,8 @@ type view struct {
 	admin *ops.Administration
 	// generated is filled by the first call of isGenerated.
 	generated map[string]bool
+	// labels is filled by the first call of namespaceLabel.
+	labels map[string]string
 }
 
 const (
@@ -141,10 +143,11 @@ func (v *view) userForm(f views.Form) views.Form {
 		true, "off", login.TextsIn(v.Words).UserRule
 	f.Name.Autofocus = true
 	f.Password = v.otherPassword(f.Password.Error)
-	f.Role.Name, f.Role.Label, f.Role.Hint, f.Role.Autocomplete = "role", w.RoleOther, w.RoleHint, "off"
+	f.Role.Name, f.Role.Label, f.Role.Hint, f.Role.Autocomplete = "role", w.RoleNew, w.RoleHint, "off"
 	all := v.namedRoles(v.admin.Roles())
-	if len(all) > maxRoleChoices {
-		f.Role.Suggestions = suggestions(all)
+	if len(all) > maxRoleChoices || f.OtherRole.Value != "" {
+		f.OtherRole.Name, f.OtherRole.Label, f.OtherRole.Autocomplete = "other", w.RoleOther, "off"
+		f.OtherRole.Suggestions = suggestions(all)
 	}
 	for _, r := range all[:min(len(all), maxRoleChoices)] {
 		f.Roles = append(f.Roles, components.Option{Value: r, Text: r, Selected: slices.Contains(f.SelectedRoles, r)})
@@ -246,7 +249,7 @@ func (v *view) addRoles(m *views.User, u *auth.User) {
 		}
 		m.Roles.Rows = append(m.Roles.Rows, h)
 	}
-	m.Roles.Field.Name, m.Roles.Field.Label, m.Roles.Field.Hint = "role", w.Role, w.RoleHint
+	m.Roles.Field.Name, m.Roles.Field.Label, m.Roles.Field.Required = "role", w.Role, true
 	m.Roles.Field.Suggestions = suggestions(v.namedRoles(v.admin.Roles()))
 }
 
@@ -265,23 +268,38 @@ func (v *view) changeRoles(u *auth.User) error {
 	return v.showUser(u, "", views.User{Roles: views.Assignments{Field: components.Field{Value: role, Error: problem}}})
 }
 
-// setRole assigns a role to a user, or revokes it if the form field "take" is set. On success it redirects to
+// setRole assigns an existing role to a user, or revokes it if the form field "take" is set. On success it redirects to
 // the given page, where the user can undo a revocation. Otherwise it returns the problem to show to the user.
 func (v *view) setRole(user, role, back, to string) (problem string, err error) {
 	w, take := views.TextsIn(v.Words), v.Ctx.FormValue("take") != ""
-	_, err = v.admin.SetRole(v.Ctx.UserContext(), v.admin.By, role, take, user)
+	if take || v.Ctx.FormValue(undoField) != "" { // a role without permissions ends with its last member, so an undo may create it
+		_, err = v.admin.SetRole(v.Ctx.UserContext(), v.admin.By, role, take, user)
+	} else {
+		_, err = v.admin.Grant(v.Ctx.UserContext(), user, auth.Grants{AddRoles: []string{role}})
+	}
 	switch {
-	case err == nil && take:
-		return "", v.Done(back, i18n.Fill(w.RoleRevoked, user, role), to, layout.Field{Name: "user", Value: user}, layout.Field{Name: "role", Value: role})
-	case err == nil:
-		return "", v.Done(back, i18n.Fill(w.RoleAssigned, user, role), "")
-	case fault.KindOf(err) == fault.Internal:
+	case err != nil:
+		return v.roleProblem(err)
+	case take:
+		undo := []layout.Field{{Name: "user", Value: user}, {Name: "role", Value: role}, {Name: undoField, Value: "1"}}
+		return "", v.Done(back, i18n.Fill(w.RoleRevoked, user, role), to, undo...)
+	}
+	return "", v.Done(back, i18n.Fill(w.RoleAssigned, user, role), "")
+}
+
+// roleProblem sets the status for a refused change of a user's roles, and returns its text. It returns an internal error as it is.
+func (v *view) roleProblem(err error) (string, error) {
+	if fault.KindOf(err) == fault.Internal {
 		return "", err
 	}
 	v.Ctx.Status(page.StatusOf(err))
-	switch {
-	case fault.CodeOf(err) == auth.CodeAdmin:
+	switch w, code := views.TextsIn(v.Words), fault.CodeOf(err); {
+	case code == auth.CodeAdmin:
 		return w.OwnAdminRole, nil
+	case code == auth.CodeRole:
+		return w.RoleUnknown, nil
+	case code == auth.CodeRoleTaken:
+		return w.RoleTaken, nil
 	case fault.KindOf(err) == fault.NotFound:
 		return w.Unknown, nil
 	case fault.KindOf(err) == fault.Invalid:
