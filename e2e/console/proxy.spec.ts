@@ -15,7 +15,7 @@ test.skip(!hasNginx, "nginx is missing: run scripts/setup.sh e2e");
 test.use({ ignoreHTTPSErrors: true });
 test.beforeAll(async () => {
   await cluster.start();
-  await cluster.send("/console/settings/users", { name: "bob", password, roles: "ROLE_ADMIN" });
+  await cluster.send("/console/settings/users", { name: "bob", password, role: "ROLE_ADMIN" });
   await nginx.start(nodes());
 });
 test.afterAll(async () => {
@@ -104,15 +104,14 @@ for (const way of ["bare", "tls", "sockets"] as const) {
 test("a link on another site opens its page, but starts no download", async ({ page }) => {
   await create("linked.yaml");
   await open(page, nginx.bare);
-  await open(page, nginx.sockets); // this proxy passes the host name on, so the API needs a login there
-  const follow = async (path: string, proxy = nginx.bare) => {
+  const follow = async (path: string) => {
     await page.goto(nginx.elsewhere);
-    await page.setContent(`<a href="${proxy}${path}">Look</a>`);
+    await page.setContent(`<a href="${nginx.bare}${path}">Look</a>`);
     await page.getByRole("link").click();
   };
   await follow(configPath("linked.yaml"));
   await expect(page.locator("h1")).toHaveText("linked.yaml");
-  await follow("/nacos/v1/cs/configs?dataId=linked.yaml&group=DEFAULT_GROUP", nginx.sockets);
+  await follow("/nacos/v1/cs/configs?dataId=linked.yaml&group=DEFAULT_GROUP");
   await expect(page.locator("body")).toContainText("403");
   await follow(configPath("linked.yaml", "raw", { get: "1" }));
   await expect(page.locator("h1")).toHaveText("Download this file?");
