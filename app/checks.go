@@ -14,7 +14,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/base/installation"
 	"github.com/nacre-server/nacre/server/base/platform"
-	"github.com/nacre-server/nacre/server/base/settings"
 	"github.com/nacre-server/nacre/server/ops/checks"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/metrics"
@@ -28,7 +27,6 @@ func (s *monitoring) localChecks() []func() []finding.Finding {
 		s.checkAccess,
 		s.users.Networks.Findings,
 		s.users.DefaultUser.Findings,
-		s.checkSecretKeys,
 		s.keyFiles.check,
 		s.encryption.check,
 		s.diagnosis.Findings,
@@ -198,13 +196,6 @@ func (s *monitoring) checkMetrics() metrics.Checks {
 	}
 	here := &report.Answers[0].Value
 	return metrics.Checks{Findings: report.Own(), Passed: report.Passed(), DiskFree: here.DiskFree, DiskTotal: here.DiskTotal}
-}
-
-func (s *environment) checkSecretKeys() []finding.Finding {
-	if _, added := settings.AddedSecretKeys(s.settings.SecretKeys); added {
-		return nil
-	}
-	return []finding.Finding{finding.SecretKeysReplaced.New("")}
 }
 
 // checkBridges finds nothing while this node can't receive reports. That has its own finding.

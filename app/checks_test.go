@@ -35,16 +35,6 @@ func TestCheckOpenFiles(t *testing.T) {
 	}
 }
 
-func TestCheckSecretKeys(t *testing.T) {
-	for keys, want := range map[string]string{"+": "", "+pin": "", "pin": finding.SecretKeysReplaced.ID} {
-		var s environment
-		s.settings.SecretKeys = keys
-		if got := findingIDs(s.checkSecretKeys()); got != want {
-			t.Errorf("%s: got %q, want %q", keys, got, want)
-		}
-	}
-}
-
 func TestKeepsStalling(t *testing.T) {
 	for _, c := range []struct {
 		samples []series.Value

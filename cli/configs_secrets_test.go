@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -116,4 +117,41 @@ func TestExportPutsNoPlaceholderOverSecret(t *testing.T) {
 	s.Want(0, append(export, "--force"), "to be replaced (1)\n  db.yaml")
 	s.Want(0, clitest.Words("set db.yaml port=2"))
 	s.Want(0, export, "to be replaced (1)\n  db.yaml") // a placeholder may replace a placeholder
+}
+
+func TestApplyPrintsNoSecret(t *testing.T) {
+	t.Parallel()
+	s := clitest.NewShell(t, servertest.Start(t, servertest.With(func(s *settings.Settings) { s.SecretKeys = "code" })).URL)
+	dir := t.TempDir()
+	for n, c := range []struct{ stored, local, tag, says string }{
+		{"password: Tulip1\npool: 20\n", "password: ((hidden))\npool: 30\n", "", "changed pool\n"},
+		{"url: mysql://u:Tulip1@a/\npool: 20\n", "url: mysql://u:((hidden))@a/\npool: 30\n", "", "changed pool\n"},
+		{"password: Tulip1\n", "password: Tulip2\n", "", "+password: ((hidden-changed))"},
+		{"code: Tulip1\n", "code: Tulip2\n", "", "changed code\n"},
+		{"password: Tulip1\n", "word: Tulip1\n", "", "+word: ((hidden))"},
+		{"", "password: Tulip1\n", "", "+password: ((hidden))"},
+		{"Tulip1: a\n", "Tulip2: b\n", "secret", "secret content"},
+		{"a: 1\n", "Tulip1: a\nTulip1: b\n", "secret", "duplicate key"},
+		{"password: Tulip1\n", "password: *Tulip2\n", "", "not valid"},
+		{"password: Tulip1\n", "password: \"Tulip2\nport: 1\n", "", "not valid"},
+	} {
+		name := fmt.Sprintf("shop/%d.yaml", n)
+		if s.Stdin = c.stored; c.stored != "" {
+			s.Want(0, clitest.Words("put "+name+" --tag "+cmp.Or(c.tag, "web")))
+		}
+		folder := filepath.Join(dir, fmt.Sprint(n))
+		write(t, folder, map[string]string{name: c.local})
+		for _, command := range []string{"apply --dry-run --diff", "apply --dry-run --diff -o json", "import -n public --dry-run"} {
+			_, stdout, stderr := s.Run(append(clitest.Words(command), folder)...)
+			out := stdout + stderr
+			if c.tag != "" && strings.HasPrefix(command, "import") { // the folder lacks the tag
+				continue
+			}
+			if strings.Contains(out, "Tulip") || command == "apply --dry-run --diff" && !strings.Contains(out, c.says) {
+				t.Errorf("%s of %q over %q prints\n%s\nwant %q and no secret", command, c.local, c.stored, out, c.says)
+			}
+		}
+	}
+	s.Stdin = "password: ((hidden))\npool: 30\n"
+	s.Want(0, clitest.Words("put shop/0.yaml"), "changed pool\n")
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -29,7 +30,7 @@ type ApplyCmd struct {
 	Name       string  `default:"apply" placeholder:"NAME" help:"Tag that marks the configurations of this folder for --prune. Use one per repository."`
 	Force      bool    `help:"Let --prune delete more than half of the marked configurations."`
 	RootGroup  *string `placeholder:"GROUP" help:"Group for files in the root of the folder (default: DEFAULT_GROUP)."`
-	Diff       bool    `help:"Print the changed lines."`
+	Diff       bool    `help:"Print the changed lines, with secrets hidden."`
 	NoValidate bool    `help:"Also publish content with syntax errors."`
 	Yes        bool    `short:"y" help:"Apply without confirmation."`
 	Comment    string  `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
@@ -70,7 +71,7 @@ const (
 )
 
 // plannedChange is one change in the plan. Path is the source file and Changes is a summary for the user. `body` is
-// sent to the server, `size` is the content length in bytes, and `diff` holds the old and new content.
+// sent to the server, `size` is the content length in bytes, and `diff` holds the old and new content without secrets.
 type plannedChange struct {
 	Action   string                 `json:"action"`
 	Group    string                 `json:"group"`
@@ -118,6 +119,8 @@ type applier struct {
 	report    applyReport
 	reused    []uint64
 	rollout   *apitypes.RolloutPlan
+	// secrets are the server's rules, by which the output hides secrets.
+	secrets *mask.Rules
 	// older means that the server compares no digests, stops no rollouts, and rolls out only single files.
 	older bool
 }

@@ -55,14 +55,14 @@ func bodiesOf(step []*plannedChange) []apitypes.ChangeBody {
 }
 
 // planChanges sends changes as a dry run. `added` counts the configurations of earlier dry runs by group.
-func planChanges(env *command.Env, server *client.Client, query url.Values, bodies []apitypes.ChangeBody, added map[string]int64) ([]apitypes.ChangeRow, error) {
+func planChanges(env *command.Env, server *client.Client, query url.Values, bodies []apitypes.ChangeBody, added map[string]int64) (apitypes.ChangesAnswer, error) {
 	var resp apitypes.ChangesAnswer
 	query.Set("dryRun", "true")
 	err := server.Call(env.Context(), http.MethodPost, "/changes", query, apitypes.ChangesBody{Changes: bodies, DryRunBody: apitypes.DryRunBody{Added: added}}, &resp)
 	if err == nil && len(resp.Changes) != len(bodies) {
 		err = fmt.Errorf("%s checked %d of %d changes", server.URL, len(resp.Changes), len(bodies))
 	}
-	return resp.Changes, err
+	return resp, err
 }
 
 // check asks the server what the changes would do. A real run of one step can do without an answer, because the server
@@ -85,7 +85,8 @@ func (r *applier) check() error {
 	added := make(map[string]int64) // by group
 	var same []*plannedChange
 	for _, step := range steps {
-		rows, err := planChanges(r.env, r.server.Precheck(r.DryRun), query, bodiesOf(step), added)
+		answer, err := planChanges(r.env, r.server.Precheck(r.DryRun), query, bodiesOf(step), added)
+		rows := answer.Changes
 		switch status := client.StatusCode(err); {
 		case err != nil && optional:
 			return nil
@@ -145,9 +146,9 @@ func (r *applier) mayHaveWrittenDirect() bool {
 	if bodies == nil {
 		return false
 	}
-	rows, err := planChanges(r.env, r.server, url.Values{"namespace": {r.namespace}, "approved": {"true"}}, bodies, nil)
+	answer, err := planChanges(r.env, r.server, url.Values{"namespace": {r.namespace}, "approved": {"true"}}, bodies, nil)
 	isMissing := func(row apitypes.ChangeRow) bool { return row.State != stateSame && row.Refused == "" && !row.Unsure }
-	return err != nil || !slices.ContainsFunc(rows, isMissing)
+	return err != nil || !slices.ContainsFunc(answer.Changes, isMissing)
 }
 
 // onlyStop marks the change of a file that is already published, and has a rollout to stop.

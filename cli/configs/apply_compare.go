@@ -10,6 +10,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/content/mask"
 )
 
 // stateSame is the state of a planned change that would change nothing.
@@ -26,10 +27,16 @@ func (r *applier) compareAll() error {
 	for part := range slices.Chunk(digests, stepChanges) {
 		found, err := planChanges(r.env, r.server, r.query(), part, nil)
 		r.older = r.older || client.IsTooOld(err)
-		if err != nil { // sending the contents gives the answer, or the error
-			found = make([]apitypes.ChangeRow, len(part))
+		if err != nil && r.Diff && !r.older { // without the server's secret keys, the diff could show their values
+			return err
 		}
-		rows = append(rows, found...)
+		if err != nil { // sending the contents gives the answer, or the error
+			found.Changes = make([]apitypes.ChangeRow, len(part))
+		}
+		rows = append(rows, found.Changes...)
+		if r.secrets, err = mask.ParseRules(found.SecretKeys); err != nil {
+			return err
+		}
 	}
 	for i, row := range rows {
 		if r.isUnchanged(&row) {
@@ -120,7 +127,6 @@ func (r *applier) addChange(i int, attributes apitypes.GivenAttributes, row *api
 	}
 	p := &publication{key: r.keyOf(it), content: string(content), attributes: attributes, plan: r.rollout, create: r.existing[it.Name] == nil}
 	c := &plannedChange{Action: actionCreate, Group: it.Group, DataID: it.DataID, Path: it.Path, size: len(content)}
-	c.diff = [2]diffSide{{name: p.key.String()}, {name: it.Path, content: p.content}}
 	if !p.create {
 		p.before, err = r.server.ExistingConfig(r.env.Context(), p.key)
 		if err != nil {
@@ -129,7 +135,6 @@ func (r *applier) addChange(i int, attributes apitypes.GivenAttributes, row *api
 		p.ifRevision = p.before.Revision
 		p.differs = row.Differs
 		c.Action = actionUpdate
-		c.diff[0].content = p.before.Content
 		if p.before.Content == p.content {
 			p.attributes.EncryptedDataKey = p.before.EncryptedDataKey
 		}
@@ -139,6 +144,8 @@ func (r *applier) addChange(i int, attributes apitypes.GivenAttributes, row *api
 			return nil
 		}
 	}
+	p.preview = p.hideSecrets(r.env.Context(), r.server, r.secrets)
+	c.diff = [2]diffSide{{name: p.key.String(), content: p.preview.before}, {name: it.Path, content: p.preview.after}}
 	changes := p.changes()
 	// Older servers compare no digests, and refuse the dry run of a login that may only read. Without this
 	// comparison, such a login would see every file as changed.

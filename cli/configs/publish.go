@@ -45,6 +45,8 @@ type publication struct {
 	same, unsure bool
 	// differs is the server's list of what would change, nil if it gave none.
 	differs []string
+	// preview replaces the contents in the summary, unless it is nil.
+	preview *preview
 	// plan makes the publish a guarded rollout.
 	plan *apitypes.RolloutPlan
 	// request opens a request for approval instead.
@@ -94,7 +96,11 @@ func (p *publication) validate(w io.Writer) error {
 		return nil
 	}
 	var wrong []string
-	for _, problem := range p.problems() {
+	problems := p.problems()
+	if v := p.preview; v != nil {
+		v.rules.HideProblems(mask.VersionOf(p.key, "", 0, p.storedType(), []byte(p.content)), v.isWhole, problems)
+	}
+	for _, problem := range problems {
 		line := fmt.Sprintf("line %d: %s", problem.Line, problem.Text)
 		if problem.Severity == format.Error && p.keepFaults && p.wasPublished(problem) {
 			fmt.Fprintf(w, "nacre: warning: %s: %s\nnacre: The published content has this error, too. The lines after it can't be checked reliably.\n", p.key, output.Printable(line))
@@ -172,6 +178,9 @@ func (c *changeResult) key() resource.ConfigKey {
 
 // publish publishes the configuration unless it is unchanged.
 func (p *publication) publish(env *command.Env, server *client.Client) (*changeResult, error) {
+	if hasPlaceholders(p.content) && p.before != nil && !hasPlaceholders(p.before.Content) { // the server keeps these secrets
+		p.preview = p.hideSecrets(env.Context(), server, mask.Default())
+	}
 	done := &changeResult{Namespace: p.key.Namespace, Group: p.key.Group, DataID: p.key.DataID, Changes: p.changes()}
 	if p.before != nil && len(done.Changes) == 0 && p.conditionsHold() {
 		done.Result, done.MD5, done.Revision = resultUnchanged, p.before.MD5, p.before.Revision
@@ -314,10 +323,16 @@ func (p *publication) changes() []string {
 	}
 	before := cmp.Or(p.before, &client.Config{})
 	sameContent := before.Content == p.content || p.differs != nil && !slices.Contains(p.differs, "content")
-	if p.unsure {
+	switch v := p.preview; {
+	case p.unsure:
 		all = append(all, unsureText)
-	} else if !sameContent {
-		all = append(all, summarize(p.contentType(), before.Content, p.content))
+	case sameContent:
+	case v == nil:
+		all = append(all, summarize(p.contentType(), before.Content, p.content, false))
+	case v.isWhole:
+		all = append(all, "secret content")
+	default:
+		all = append(all, summarize(p.contentType(), v.before, v.after, v.isCompared))
 	}
 	differs := p.differs
 	if differs == nil && p.before != nil {
@@ -353,13 +368,14 @@ func (p *publication) differingAttributes() (names []string) {
 	return names
 }
 
-// summarize lists the added, changed and removed keys or, if the contents have no keys, counts the changed lines.
-func summarize(t format.Type, before, after string) string {
+// summarize lists the added, changed and removed keys or, if the contents have no keys, counts the changed lines. `isCompared`
+// means that a placeholder differs only if its secret does.
+func summarize(t format.Type, before, after string, isCompared bool) string {
 	if keys, err := diff.Keys(t, []byte(before), []byte(after)); err == nil && !keys.Empty() && before != "" {
 		var parts []string
 		var changed, hidden []diff.KeyChange
 		for _, k := range keys.Changed {
-			if hasPlaceholders(k.Before) {
+			if hasPlaceholders(k.Before) && !isCompared {
 				hidden = append(hidden, k)
 			} else {
 				changed = append(changed, k)
@@ -389,7 +405,7 @@ func summarize(t format.Type, before, after string) string {
 		case '+':
 			added++
 		case '-':
-			if removed++; hasPlaceholders(l.Text) {
+			if removed++; hasPlaceholders(l.Text) && !isCompared {
 				note = "; secrets can't be compared"
 			}
 		}

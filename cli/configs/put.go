@@ -100,11 +100,11 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	}
 	if before != nil {
 		body := apitypes.ChangeBody{Group: k.Group, DataID: k.DataID, Content: content, GivenAttributes: p.attributes}
-		rows, err := planChanges(env, server, url.Values{"namespace": {k.Namespace}, "approved": {"true"}}, []apitypes.ChangeBody{body}, nil)
+		answer, err := planChanges(env, server, url.Values{"namespace": {k.Namespace}, "approved": {"true"}}, []apitypes.ChangeBody{body}, nil)
 		if err == nil { // publishing reports the errors
-			p.same = rows[0].State == stateSame
-			p.unsure = rows[0].Unsure
-			p.differs = rows[0].Differs
+			p.same = answer.Changes[0].State == stateSame
+			p.unsure = answer.Changes[0].Unsure
+			p.differs = answer.Changes[0].Differs
 		}
 	}
 	done, err := p.publish(env, server)

@@ -349,11 +349,11 @@ func (c *RmCmd) request(env *command.Env, server *client.Client, keys []resource
 func (r *remover) warnInAdvance() {
 	for _, k := range r.keys {
 		deletion := []apitypes.ChangeBody{{Group: k.Group, DataID: k.DataID, Delete: true}}
-		rows, err := planChanges(r.env, r.server, url.Values{"namespace": {k.Namespace}}, deletion, nil)
+		answer, err := planChanges(r.env, r.server, url.Values{"namespace": {k.Namespace}}, deletion, nil)
 		if err != nil {
 			return
 		}
-		for _, d := range rows[0].Disturbs {
+		for _, d := range answer.Changes[0].Disturbs {
 			r.server.Warn(d.Text)
 		}
 	}

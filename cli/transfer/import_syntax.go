@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/content/mask"
 )
 
 // maxWarningsPerFile keeps one broken file from hiding the warnings of the others.
@@ -23,7 +25,10 @@ func (r *importer) warnSyntax() {
 			continue // writing it reports the error
 		}
 		problems := it.Problems(content)
-		for _, p := range problems[:min(len(problems), maxWarningsPerFile)] {
+		shown := problems[:min(len(problems), maxWarningsPerFile)]
+		k := resource.ConfigKey{Namespace: r.Namespace, Group: it.Group, DataID: it.DataID}
+		mask.Default().HideProblems(mask.VersionOf(k, "", 0, it.Type, content), it.IsSecret(), shown)
+		for _, p := range shown {
 			fmt.Fprintf(r.env.Stderr, "nacre: warning: %s: line %d: %s\n", output.Printable(it.Path), p.Line, output.Printable(p.Text))
 		}
 		if more := len(problems) - maxWarningsPerFile; more > 0 {

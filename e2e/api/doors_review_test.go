@@ -11,6 +11,7 @@ func reviewWrites() area {
 	return area{
 		actions: slices.Concat(requestActions(), canaryActions(), rolloutActions(), promotionActions(), editorActions()),
 		notPlayed: map[string]string{
+			"form /console/instance/reveal":       "it only shows secrets",
 			"form /console/config/reveal":         "it only shows secrets",
 			"form /console/config/edit/reveal":    "it only shows secrets",
 			"form /console/config/clients/again":  "it notifies clients again, and stores nothing",

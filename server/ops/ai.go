@@ -24,13 +24,24 @@ type AIReader struct {
 	c         Caller
 	namespace string
 	action    string
+	// forPeople makes the read of a secret a reveal.
+	forPeople bool
 }
 
 // Read returns a reader for applications, which need the permission to read.
-func (o AI) Read(c Caller, namespace string) AIReader { return AIReader{o.d, c, namespace, auth.Read} }
+func (o AI) Read(c Caller, namespace string) AIReader {
+	return AIReader{o.d, c, namespace, auth.Read, false}
+}
+
+// Inspect is like Read for the admin routes, on which the read of a secret is a reveal.
+func (o AI) Inspect(c Caller, namespace string) AIReader {
+	return AIReader{o.d, c, namespace, auth.Read, true}
+}
 
 // View returns a reader that needs only the permission to view, and then hides secrets.
-func (o AI) View(c Caller, namespace string) AIReader { return AIReader{o.d, c, namespace, auth.View} }
+func (o AI) View(c Caller, namespace string) AIReader {
+	return AIReader{o.d, c, namespace, auth.View, false}
+}
 
 // Namespaces returns the namespaces in which the caller may view a server or agent, sorted.
 func (o AI) Namespaces(c Caller) []string {
@@ -46,13 +57,19 @@ func (r AIReader) view(name string) ai.View {
 	reads := r.c.from.Session == "" && r.c.May(auth.Read, auth.OfAI(r.namespace, name))
 	return ai.View{
 		Text: func(e *config.Entry) []byte {
-			if reads {
-				return e.Content
+			switch {
+			case !reads:
+				return Configs{r.d}.formalContent(e).Masked()
+			case r.forPeople:
+				return r.c.revealed(Configs{r.d}.formalContent(e))
 			}
-			return Configs{r.d}.formalContent(e).Masked()
+			return e.Content
 		},
 		Instances: func(k naming.Key) []*naming.Instance {
 			hosts := r.d.Naming.Lookup(k, naming.Query{HealthyOnly: true}).Hosts
+			if !reads {
+				hosts, _ = r.d.hideInstances(hosts)
+			}
 			return slices.DeleteFunc(slices.Clone(hosts), func(i *naming.Instance) bool { return i.Weight == 0 })
 		},
 	}

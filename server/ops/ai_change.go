@@ -81,7 +81,7 @@ func (o AI) write(ctx context.Context, c Caller, of auth.Resource, e *ai.Edit) e
 
 // writer returns the writer of a service that belongs to a server or agent.
 func (o AI) writer(c Caller, k naming.Key) ServiceWriter {
-	return Service{o.d, k}.writerFor(c)
+	return Service{d: o.d, key: k}.writerFor(c)
 }
 
 // syncEndpoints registers and removes the fixed endpoints of a change that was made.
@@ -176,7 +176,7 @@ func (o AI) ReleaseAgent(ctx context.Context, c Caller, r ai.AgentRelease) error
 // Delete deletes a version or, for "", all versions of the server with an ID, or of the server or agent with a name.
 func (o AI) Delete(ctx context.Context, c Caller, kind *ai.Kind, namespace, name, id, version string) error {
 	_, err := o.edit(ctx, c, namespace, func() (*ai.Edit, string, error) {
-		ix, err := AIReader{o.d, c, namespace, auth.Write}.find(kind, name, id)
+		ix, err := AIReader{o.d, c, namespace, auth.Write, false}.find(kind, name, id)
 		if err != nil {
 			return nil, "", err
 		}
@@ -208,7 +208,7 @@ func (o AI) Endpoints(session ServiceSession) *Endpoints { return &Endpoints{d: 
 // RegisterServer registers an endpoint of an MCP server. If the version refers to a service that isn't the server's own,
 // the caller also needs the permission to change that.
 func (s *Endpoints) RegisterServer(ctx context.Context, c Caller, e ServerEndpoint) error {
-	return AIReader{s.d, c, e.Namespace, auth.Write}.with(ctx, ai.Servers, e.Name, "", func(_ ai.View, ix *ai.Index) error {
+	return AIReader{s.d, c, e.Namespace, auth.Write, false}.with(ctx, ai.Servers, e.Name, "", func(_ ai.View, ix *ai.Index) error {
 		k, i, err := ix.Endpoint(e.Version, e.Address, e.Port)
 		if err == nil && !ix.Owns(k) {
 			err = c.allow(auth.Write, auth.OfService(k))

@@ -51,9 +51,6 @@ func (o Clients) Caches(ctx context.Context, by Caller, ip string, k config.Key)
 	if err := by.allow(auth.Read, auth.OfConfig(k)); err != nil {
 		return nil, err
 	}
-	if by.from.Session != "" {
-		by.audit(revealRecord(k, 0, ""), nil)
-	}
 	ctx, cancel := context.WithTimeout(ctx, cacheQueryTimeout)
 	defer cancel()
 	out := make(map[string]any)
@@ -100,5 +97,6 @@ func (o Clients) Caches(ctx context.Context, by Caller, ip string, k config.Key)
 		}
 	}
 	all.Wait()
+	by.reveal(revealRecord(k), func() bool { return len(out) > 0 && Configs(o).current(k, "").HasSecrets() })
 	return out, nil
 }

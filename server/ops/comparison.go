@@ -16,7 +16,7 @@ func (l Lens) Secrets(of Content) ([]byte, []config.Secret) {
 	if !l.covers(of) {
 		l = Lens{}
 	}
-	return of.v.secrets.Rules().HideExcept(of.version().Type, of.v.text, l.only)
+	return of.v.secrets.Rules().HideExcept(of.version().Type, l.open(of), l.only)
 }
 
 // MayCompare reports whether the caller may learn if the secrets of two contents are equal. Without the permission to

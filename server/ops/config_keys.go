@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strconv"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -49,6 +50,16 @@ func (o Configs) Value(ctx context.Context, c Caller, k config.Key, key format.K
 		c.warn("%s: %s", k.DataID, value.Warning)
 	}
 	masked := !bytes.Equal(outline.Content(), now.clear())
+	if !masked {
+		c.revealPart(now, strconv.Itoa(key.Document)+" "+key.Path, func(hidden []byte) bool {
+			outline, err := format.NewOutline(now.keyType(), hidden)
+			if err != nil {
+				return true
+			}
+			shown, err := outline.Get(key)
+			return err != nil || shown.Text != value.Text
+		})
+	}
 	return SingleValue{Scalar: value, Hidden: masked && mask.Has([]byte(value.Text)), Revision: now.Revision()}, nil
 }
 
@@ -62,7 +73,7 @@ func (o Configs) outline(c Caller, k config.Key) (Content, *format.Outline, erro
 		return Content{}, nil, fault.New(fault.Invalid, "%s was encrypted by a client, so the server can't read its keys", k)
 	}
 	now := o.formalContent(e)
-	text := o.Text(c, now)
+	text := c.workingText(now)
 	if now.IsSecret() && IsPlaceholder(text) {
 		return Content{}, nil, fault.New(fault.Denied, "%s has the tag %s, so its keys need an API login with the permission r", k, config.TagSecret)
 	}
@@ -246,7 +257,7 @@ func (o Configs) warnOfCanaryValues(c Caller, kc *KeyChange, edited []format.Edi
 			name = "a rollout"
 		}
 		content := o.grayContent(it, g)
-		outline, err := format.NewOutline(content.keyType(), o.Text(c, content))
+		outline, err := format.NewOutline(content.keyType(), c.workingText(content))
 		if err != nil {
 			c.warn("%s: %s can't be parsed, so its clients may have other values", kc.Key.DataID, name)
 			continue

@@ -33,7 +33,7 @@ func (o Configs) Read(c Caller, k config.Key) (*Item, error) {
 }
 
 // Clear returns a content with its secrets, for APIs whose clients know no placeholders. It needs the permission to
-// read, and is audited for a console login.
+// read, and is a reveal.
 func (o Configs) Clear(c Caller, of Content) (string, error) {
 	if of.v == nil {
 		return "", nil
@@ -41,7 +41,7 @@ func (o Configs) Clear(c Caller, of Content) (string, error) {
 	if err := c.allow(auth.Read, auth.OfConfig(of.v.key)); err != nil {
 		return "", err
 	}
-	c.auditRead(of)
+	c.revealed(of)
 	return unsafe.String(unsafe.SliceData(of.v.text), len(of.v.text)), nil // stored texts are immutable
 }
 
@@ -76,7 +76,7 @@ func (o Configs) List(ctx context.Context, c Caller, action string, f config.Fil
 			if e == nil || allowed != nil && !allowed(e.Key) {
 				continue
 			}
-			if pattern == "" || resource.MatchPattern(pattern, o.Text(c, o.formalContent(e))) {
+			if pattern == "" || resource.MatchPattern(pattern, c.workingText(o.formalContent(e))) {
 				all = append(all, e)
 			}
 		}
@@ -142,8 +142,6 @@ type Totals struct {
 	config.Stats
 	Writes                    config.WriteStats
 	WaitingPolls, WaitingKeys int64
-	// SecretKeysReplaced means that the setting secret-keys replaces the built-in names.
-	SecretKeysReplaced bool
 }
 
 // Totals needs the permission to view all configurations.
@@ -152,7 +150,7 @@ func (o Configs) Totals(c Caller) (Totals, error) {
 		return Totals{}, err
 	}
 	polls, keys := o.d.Delivery.WaitingPolls()
-	return Totals{o.d.Configs.Stats(), o.d.Configs.WriteStats(), polls, keys, o.d.Configs.Secrets.Rules().Replaced()}, nil
+	return Totals{o.d.Configs.Stats(), o.d.Configs.WriteStats(), polls, keys}, nil
 }
 
 // Capacity returns the quota of a namespace or, for "", of a group of the default namespace, with its usage.

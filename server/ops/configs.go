@@ -137,6 +137,9 @@ func (o Configs) formal(k config.Key) *config.Entry {
 // Revision returns the revision of the last change of any configuration.
 func (o Configs) Revision() uint64 { return o.d.Configs.Revision() }
 
+// SecretKeys returns the keys that are secret in addition to the built-in names; see mask.ParseRules.
+func (o Configs) SecretKeys() string { return o.d.Configs.Secrets.Rules().List() }
+
 // MaxContent returns the maximum size of a content in bytes.
 func (o Configs) MaxContent() int { return o.d.Configs.MaxContent() }
 

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -59,7 +58,7 @@ func (c Content) version() mask.Version {
 	if c.v == nil {
 		return mask.Version{}
 	}
-	return config.MaskVersion(c.v.key, c.v.gray, c.v.revision, c.v.typ, c.v.text)
+	return mask.VersionOf(c.v.key, c.v.gray, c.v.revision, c.v.typ, c.v.text)
 }
 
 // withText returns a Content of the same configuration with another text. That text isn't a stored version, so it has no revision or MD5.
@@ -136,28 +135,26 @@ func (c Caller) md5Of(of Content) string {
 	return checksum(v.key, v.gray, v.revision)
 }
 
-// Text returns a content for an API: with its secrets if the caller may read them, but masked for a console login, as on
-// the pages. It must not be modified.
+// Text returns a content for an API: with its secrets if the caller may read them, which is a reveal, but masked for a console
+// login, as on the pages. It must not be modified.
 func (o Configs) Text(c Caller, of Content) []byte {
-	if of.v == nil || c.from.Session != "" || !c.reads(of.v.key) {
+	if !c.getsClear(of) {
+		return of.Masked()
+	}
+	return c.revealed(of)
+}
+
+// getsClear reports whether Text leaves the secrets in a content.
+func (c Caller) getsClear(of Content) bool {
+	return of.v != nil && c.from.Session == "" && c.reads(of.v.key)
+}
+
+// workingText is like Text for a text that isn't sent to the caller, so it is no reveal.
+func (c Caller) workingText(of Content) []byte {
+	if !c.getsClear(of) {
 		return of.Masked()
 	}
 	return of.v.text
-}
-
-// auditRead records that a user with a console login gets the secrets of a content.
-func (c Caller) auditRead(of Content) {
-	if c.from.Session != "" && of.HasSecrets() {
-		c.audit(revealRecord(of.v.key, of.v.revision, ""), nil)
-	}
-}
-
-func revealRecord(k config.Key, revision uint64, name string) journal.AuditRecord {
-	r := journal.AuditRecord{Action: "config.reveal", Namespace: k.Namespace, Group: k.Group, Name: k.DataID, Part: name}
-	if revision != 0 {
-		r.Part = strings.TrimPrefix(name+", revision "+strconv.FormatUint(revision, 10), ", ")
-	}
-	return r
 }
 
 // Lens shows contents on a page. The zero value hides all secrets, and one from Configs.Reveal shows those of one
@@ -166,16 +163,17 @@ type Lens struct {
 	key config.Key
 	// only names the one secret that is shown, "" for all.
 	only string
+	// by is nil in the zero value.
+	by *Caller
 }
 
-// Reveal returns a Lens that shows the secret of k with this name, or all for "". It records that in the audit log,
-// with the revision that the page shows (0 for the current one). It needs the permission to read.
-func (o Configs) Reveal(c Caller, k config.Key, revision uint64, name string) (Lens, error) {
-	err := c.finalDenial(auth.Read, auth.OfConfig(k))
-	if c.audit(revealRecord(k, revision, name), err); err != nil {
+// Reveal returns a Lens that shows the secret of k with this name, or all for "". It needs the permission to read. The lens records
+// a reveal when it shows a content with secrets.
+func (o Configs) Reveal(c Caller, k config.Key, name string) (Lens, error) {
+	if err := c.refuseReveal(k, c.finalDenial(auth.Read, auth.OfConfig(k))); err != nil {
 		return Lens{}, err
 	}
-	return Lens{k, name}, nil
+	return Lens{k, name, &c}, nil
 }
 
 // ShowsAll reports whether the lens shows all secrets of its configuration.
@@ -183,10 +181,18 @@ func (l Lens) ShowsAll() bool { return l.key != (config.Key{}) && l.only == "" }
 
 func (l Lens) covers(of Content) bool { return of.v == nil || of.v.key == l.key }
 
+// open returns a content with its secrets. Unless the lens hides all of them, that is a reveal.
+func (l Lens) open(of Content) []byte {
+	if l.by == nil {
+		return of.clear()
+	}
+	return l.by.revealed(of)
+}
+
 // Text returns a content as the lens shows it.
 func (l Lens) Text(of Content) []byte {
 	if l.ShowsAll() && l.covers(of) {
-		return of.clear()
+		return l.open(of)
 	}
 	return of.Masked()
 }
@@ -196,8 +202,7 @@ func (l Lens) Pair(before, after Content) (a, b []byte) {
 	if !l.covers(before) || !l.covers(after) {
 		l = Lens{}
 	}
-	a = before.clear()
-	b = after.clear()
+	a, b = l.open(before), l.open(after)
 	switch {
 	case l.ShowsAll(), before.v == nil && after.v == nil:
 		return a, b

@@ -106,7 +106,7 @@ func (d *Draft) Text(l Lens) ([]byte, bool) {
 	if d.guarded && (!l.ShowsAll() || !l.covers(d.content)) {
 		return nil, false
 	}
-	return d.content.clear(), true
+	return l.open(d.content), true
 }
 
 // Change returns the change that publishes the draft with the line endings of `now`, the published version or nil.

@@ -121,7 +121,7 @@ func hideAsIn(of Content, typ string, text []byte) []byte {
 	}
 	v := of.version()
 	v.Text, _ = UnixLines(v.Text)
-	return of.v.secrets.Rules().HideUnchanged(config.MaskVersion(of.v.key, "", 0, typ, text), v)
+	return of.v.secrets.Rules().HideUnchanged(mask.VersionOf(of.v.key, "", 0, typ, text), v)
 }
 
 // Formatted returns an editor's text as format.Pretty does. It also fails if the new layout would change a hidden

@@ -49,7 +49,7 @@ func (s Services) Host(c Caller, ip string) (list []HostInstance) {
 		}
 	}
 	for _, o := range s.d.Naming.State().OverridesAt(ip) {
-		if hasHostDrain(o) && c.May(auth.Read, auth.OfService(o.Key)) && !(Service{s.d, o.Key}).hasInstance(o.Of) {
+		if hasHostDrain(o) && c.May(auth.Read, auth.OfService(o.Key)) && !(Service{d: s.d, key: o.Key}).hasInstance(o.Of) {
 			list = append(list, HostInstance{Key: o.Key, ID: o.Of, State: HostDrained, WithHost: true})
 		}
 	}
@@ -93,7 +93,7 @@ func (s Services) DrainHost(ctx context.Context, c Caller, ip string, how HostDr
 	done, err := s.editHost(ctx, c, ip, timeline.Drained, func(x HostInstance) (InstanceGoal, bool) {
 		goal := naming.Goal{Ramp: &how.Ramp, ForHost: true}
 		// An instance that its own application has disabled is drained, too, because it would come back online after the host reboots.
-		return InstanceGoal{Goal: goal, Guarded: !how.forces(x.Key)}, Service{s.d, x.Key}.hasInstance(x.ID)
+		return InstanceGoal{Goal: goal, Guarded: !how.forces(x.Key)}, Service{d: s.d, key: x.Key}.hasInstance(x.ID)
 	})
 	if fault.CodeOf(err) == CodeLastInstance {
 		const refusal = "nothing was drained: %s has the last online instances of %.500s"
@@ -140,7 +140,7 @@ func (s Services) editHost(
 	}
 	var actions []timeline.Action
 	for _, e := range done.Edits {
-		w := Service{s.d, e.Key}.writerFor(c)
+		w := Service{d: s.d, key: e.Key}.writerFor(c)
 		if drainOf(e.Before) == drainOf(e.After) || !w.hasInstance(e.ID) {
 			continue
 		}

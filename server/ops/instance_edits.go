@@ -201,8 +201,12 @@ func joinKeys(services []naming.Key) string {
 func (s Services) planEdits(ctx context.Context, c Caller, goals []InstanceGoal) ([]naming.Edit, error) {
 	edits := make([]naming.Edit, len(goals))
 	for n, g := range goals {
-		var err error
-		if edits[n], err = s.d.Naming.Overrides.Plan(ctx, Service{s.d, g.Key}.writerFor(c).by, g.Key, g.ID, g.Goal); err != nil {
+		w := Service{d: s.d, key: g.Key}.writerFor(c)
+		err := w.fillPatch(g.ID, &g.Patch)
+		if err != nil {
+			return nil, err
+		}
+		if edits[n], err = s.d.Naming.Overrides.Plan(ctx, w.by, g.Key, g.ID, g.Goal); err != nil {
 			return nil, err
 		}
 	}
@@ -222,10 +226,10 @@ func (s Services) guard(ctx context.Context, goals []InstanceGoal, plan *Instanc
 	plan.Emptied, plan.Serving = nil, math.MaxInt
 	var refused []naming.Key
 	for _, k := range slices.SortedFunc(maps.Keys(leaving), naming.Key.Compare) {
-		count, condition := Service{s.d, k}.keepsServing(leaving[k])
+		count, condition := Service{d: s.d, key: k}.keepsServing(leaving[k])
 		if count == 0 && isGuarded[k] && refused == nil {
 			s.d.Naming.CatchUp(ctx, k, "", 0) // a replacement may just have registered on another node
-			count, condition = Service{s.d, k}.keepsServing(leaving[k])
+			count, condition = Service{d: s.d, key: k}.keepsServing(leaving[k])
 		}
 		plan.Serving = min(plan.Serving, count)
 		switch {
@@ -249,7 +253,7 @@ func (s Services) commitAndRecord(ctx context.Context, c Caller, edits []naming.
 	var effects []func() timeline.Actions
 	for _, e := range edits {
 		if e.Changes() {
-			effects = append(effects, Service{s.d, e.Key}.writerFor(c).watch(e.ID))
+			effects = append(effects, Service{d: s.d, key: e.Key}.writerFor(c).watch(e.ID))
 		}
 	}
 	if err := s.d.Naming.Overrides.Commit(ctx, edits, conditions...); err != nil {

@@ -49,7 +49,7 @@ func (o Configs) anchorWarnings(c Caller, ch *Change, published *config.Entry) [
 	if published.IsSecret() || !c.reads(ch.Key) {
 		return nil
 	}
-	after := config.MaskVersion(ch.Key, "", 0, published.Type, ch.Content)
+	after := mask.VersionOf(ch.Key, "", 0, published.Type, ch.Content)
 	line := o.d.Configs.Secrets.Rules().Unanchored(o.formalContent(published).version(), after)
 	if line == 0 {
 		return nil
@@ -148,8 +148,8 @@ func (o Configs) keepType(c Caller, ch *Change) (warnings []string, err error) {
 		texts = append(texts, g.Content)
 	}
 	exposed := slices.ContainsFunc(texts, func(text []byte) bool {
-		before := config.MaskVersion(ch.Key, "", 0, was, text).Type
-		after := config.MaskVersion(ch.Key, "", 0, typ, text).Type
+		before := mask.VersionOf(ch.Key, "", 0, was, text).Type
+		after := mask.VersionOf(ch.Key, "", 0, typ, text).Type
 		return before != after && o.d.Configs.Secrets.Rules().Exposes(before, after, text)
 	})
 	if !exposed {

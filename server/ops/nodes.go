@@ -229,7 +229,33 @@ func (o Nodes) Audit(ctx context.Context, c Caller, f audit.Filter, from string,
 	if err := c.allowAdmin(); err != nil {
 		return clusterquery.AuditPage{}, err
 	}
+	if f.Namespace != "" {
+		roles, err := o.rolesIn(ctx, f.Namespace)
+		if err != nil {
+			return clusterquery.AuditPage{}, err
+		}
+		f.Roles = strings.Join(roles, "\n")
+	}
 	return o.d.Nodes.Audit(ctx, f, from, limit)
+}
+
+// maxFormerRoles limits the entries in which rolesIn looks for roles that have lost a permission.
+const maxFormerRoles = 500
+
+// rolesIn returns the roles that have a permission in a namespace, and those that the audit log shows to have had one.
+func (o Nodes) rolesIn(ctx context.Context, namespace string) ([]string, error) {
+	roles := []string{auth.RoleAdmin}
+	for _, p := range o.d.Users.Accounts.Permissions() {
+		if audit.CoversNamespace(p.Resource, namespace) {
+			roles = append(roles, p.Role)
+		}
+	}
+	taken, err := o.d.Nodes.Audit(ctx, audit.Filter{Action: "permission.take", Namespace: namespace}, "", maxFormerRoles)
+	for _, e := range taken.Rows {
+		roles = append(roles, e.Name)
+	}
+	slices.Sort(roles)
+	return slices.Compact(roles), err
 }
 
 // AuditChecks verifies the audit logs of all nodes for an administrator.

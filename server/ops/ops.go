@@ -101,6 +101,7 @@ type Deps struct {
 	// Audit records an action that is no command of the journal, with the reason if it was refused.
 	Audit func(via string, r journal.AuditRecord, err error)
 
+	reveals   *reveals
 	keyQueues keyQueues
 	// requestQueue lets the new requests of this node take turns, so that they rarely refuse each other; see openOnce.
 	requestQueue queue
@@ -177,6 +178,7 @@ type (
 // New returns the operations on these domains.
 func New(deps Deps) *Ops {
 	d := &deps
+	d.reveals = newReveals()
 	d.keyQueues = newKeyQueues()
 	d.requestQueue = newQueue()
 	d.stageWords = new(resultCache[[]string])
@@ -184,6 +186,9 @@ func New(deps Deps) *Ops {
 	d.oldEdits = new(resultCache[[]OwnEdit])
 	d.processes = new(resultCache[[]Process])
 	d.stagePairs = new(resultCache[*irregularNames])
+	if d.Clock == nil {
+		d.Clock = clock.System{}
+	}
 	if d.Strong == nil {
 		d.Strong = func(context.Context) error { return nil }
 	}

@@ -249,11 +249,9 @@ func (o Requests) Proposals(ctx context.Context, c Caller, id uint64, from int, 
 		p.Old, p.New = Lens{}.Pair(before, after)
 		p.Hidden = !bytes.Equal(p.Old, before.clear()) || after.v != nil && !bytes.Equal(p.New, after.clear())
 		if p.Hidden && reveal {
-			err := c.denial(auth.Read, auth.OfConfig(k))
-			c.audit(revealRecord(k, 0, fmt.Sprint("request ", id)), err)
+			err := c.refuseReveal(k, c.denial(auth.Read, auth.OfConfig(k)))
 			if err == nil {
-				p.Old = before.clear()
-				p.New = after.clear()
+				p.Old, p.New = c.revealed(before), c.revealed(after)
 				p.Hidden = false
 				shown = true
 			}
@@ -286,8 +284,8 @@ func (o Requests) RevealSecret(ctx context.Context, c Caller, id uint64, i int, 
 		return Proposal{}, fault.New(fault.Invalid, "request %d has no secret %.40q in configuration %d", id, name, i+1)
 	}
 	k := r.Key(&r.Items[i])
-	err = c.denial(auth.Read, auth.OfConfig(k))
-	if c.audit(revealRecord(k, 0, fmt.Sprintf("%s in request %d", name, id)), err); err != nil {
+	lens, err := Configs(o).Reveal(c, k, name)
+	if err != nil {
 		return Proposal{}, err
 	}
 	items, err := o.load(ctx, r)
@@ -298,7 +296,7 @@ func (o Requests) RevealSecret(ctx context.Context, c Caller, id uint64, i int, 
 	if err != nil {
 		return Proposal{}, err
 	}
-	p.Old, p.New = Lens{key: k, only: name}.Pair(before, after)
+	p.Old, p.New = lens.Pair(before, after)
 	p.Hidden = true
 	if after.v == nil {
 		p.New = nil

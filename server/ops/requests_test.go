@@ -399,7 +399,7 @@ func TestRequestsShowChangedSecretsButConfirmNoGuess(t *testing.T) {
 	var audited []string
 	d.d.Audit = func(_ string, r journal.AuditRecord, err error) {
 		if err == nil {
-			audited = append(audited, r.Action+" "+r.User+" "+r.Part)
+			audited = append(audited, r.Action+" "+r.User+" "+r.Name)
 		}
 	}
 	text := func(password string) Change { return put(d.k, "port: 2\npassword: "+password+"\n") }
@@ -426,7 +426,7 @@ func TestRequestsShowChangedSecretsButConfirmNoGuess(t *testing.T) {
 		t.Errorf("a viewer's reveal returned %v", err)
 	}
 	list, err := d.Requests.Proposals(t.Context(), d.as("rwe"), 2, 0, true)
-	if d.must(err); !strings.Contains(string(list[0].Old), "Tulip4711") || !strings.Contains(string(list[0].New), "Maple0815") || !slices.Equal(audited, []string{"config.reveal rwe request 2"}) {
+	if d.must(err); !strings.Contains(string(list[0].Old), "Tulip4711") || !strings.Contains(string(list[0].New), "Maple0815") || !slices.Equal(audited, []string{"config.reveal rwe " + d.k.DataID}) {
 		t.Errorf("revealed %q and %q, audited %q", list[0].Old, list[0].New, audited)
 	}
 

@@ -1,7 +1,9 @@
 package ops
 
 import (
+	"bytes"
 	"context"
+	"strings"
 
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -76,6 +78,22 @@ func (o Configs) Search(ctx context.Context, c Caller, q search.Query, page, siz
 		if it == nil {
 			it = r.Item
 		}
-		return Match{r.Key, o.itemOf(c, it), r.Hits}
+		m := Match{r.Key, o.itemOf(c, it), r.Hits}
+		c.revealHits(&m)
+		return m
 	})}, err
+}
+
+// revealHits records a reveal if the caller gets a matching line that has a secret.
+func (c Caller) revealHits(m *Match) {
+	for _, h := range m.Hits {
+		from := m.Item.Published()
+		if g := m.Item.Gray(h.Gray); g != nil {
+			from = &g.Config
+		}
+		if h.Line > 0 && from != nil && c.getsClear(from.Content) {
+			line := strings.Trim(h.Text, "… ")
+			c.revealPart(from.Content, "\n"+line, func(masked []byte) bool { return !bytes.Contains(masked, []byte(line)) })
+		}
+	}
 }

@@ -78,7 +78,7 @@ func (o Configs) editOf(ctx context.Context, c Caller, ch *Change, base Content)
 		base = Content{}
 	}
 	return mask.Edit{
-		Version: config.MaskVersion(k, "", 0, typ, ch.Content), Now: base.version(), Reads: c.reads(k),
+		Version: mask.VersionOf(k, "", 0, typ, ch.Content), Now: base.version(), Reads: c.reads(k),
 		Past: func(n mask.Ref) (mask.Version, error) { return o.referenced(ctx, k, ch.gray(), n) },
 	}
 }
@@ -91,7 +91,7 @@ func (o Configs) referenced(ctx context.Context, k config.Key, gray string, n ma
 			names = append(names, g.Name)
 		}
 	}
-	i := slices.IndexFunc(names, func(name string) bool { return n.Of(config.MaskVersion(k, name, 0, "", nil).Name) })
+	i := slices.IndexFunc(names, func(name string) bool { return n.Of(mask.VersionOf(k, name, 0, "", nil).Name) })
 	if i < 0 {
 		return none, placeholderFault("stands for a hidden value of another configuration, or of a canary that has ended")
 	}

@@ -90,9 +90,9 @@ func (o Configs) Serve(c Caller, k config.Key, to canary.Client) (s Served, _ er
 	switch {
 	case c.from.Session == "":
 	case g != nil:
-		c.auditRead(o.grayContent(it, g))
+		c.revealed(o.grayContent(it, g))
 	case e != nil:
-		c.auditRead(o.formalContent(e))
+		c.revealed(o.formalContent(e))
 	}
 	return s, nil
 }

@@ -16,16 +16,22 @@ import (
 // Service reads one service, which need not exist. It is bound to the key for which a caller's permission was
 // checked, and must not outlive that request.
 type Service struct {
-	d   *Deps
-	key naming.Key
+	d      *Deps
+	key    naming.Key
+	caller Caller
+	// showsSecrets means that the caller is known to get the secrets in metadata; see Service.hides.
+	showsSecrets bool
 }
 
 // Read returns a service, or a Denied fault if the caller may not read it.
 func (s Services) Read(c Caller, k naming.Key) (Service, error) {
-	if err := c.allow(auth.Read, auth.OfService(k)); err != nil {
+	service := Service{d: s.d, key: k, caller: c, showsSecrets: c.getsMetadata(k)}
+	if service.showsSecrets { // this implies the permission, so applications need only one check
+		c.noteAccess(auth.Read, auth.OfService(k), nil)
+	} else if err := c.allow(auth.Read, auth.OfService(k)); err != nil {
 		return Service{}, err
 	}
-	return Service{s.d, k}, nil
+	return service, nil
 }
 
 // Key returns the key of the service.
@@ -133,8 +139,7 @@ func (s Service) CountSubscribers(ctx context.Context, to *naming.Summary) []clu
 // ServiceWriter changes one service and its instances in the name of a caller; see Service.
 type ServiceWriter struct {
 	Service
-	caller Caller
-	by     naming.Actor
+	by naming.Actor
 	// peer is the address that the request came from, whatever the client claims.
 	peer   string
 	sender diagnosis.Client
@@ -148,13 +153,14 @@ func (s Services) Change(c Caller, k naming.Key) (ServiceWriter, error) {
 	if err := c.allow(auth.Write, auth.OfService(k)); err != nil {
 		return ServiceWriter{}, err
 	}
-	return Service{s.d, k}.writerFor(c), nil
+	return Service{d: s.d, key: k}.writerFor(c), nil
 }
 
 func (s Service) writerFor(c Caller) ServiceWriter {
+	s.caller, s.showsSecrets = c, false
 	return ServiceWriter{
 		Service: s, by: naming.Actor{User: c.actor().User, IP: c.from.IP}, peer: cmp.Or(c.from.Peer, c.from.IP), sender: c.client(),
-		caller: c, token: c.token(), byConsole: c.from.Via == journal.ByConsole,
+		token: c.token(), byConsole: c.from.Via == journal.ByConsole,
 	}
 }
 
@@ -184,7 +190,7 @@ func (w ServiceWriter) Create(ctx context.Context, x naming.Service) error {
 
 // Register registers an instance that lives as long as its heartbeats or, unless ephemeral, until it is deregistered.
 func (w ServiceWriter) Register(ctx context.Context, i naming.Instance, ephemeral bool) error {
-	if err := w.checkNetworks(&i, ephemeral); err != nil {
+	if err := cmp.Or(w.checkNetworks(&i, ephemeral), w.fillInstance(&i)); err != nil {
 		return err
 	}
 	if ephemeral {
@@ -269,6 +275,9 @@ func (w ServiceWriter) SetOverride(ctx context.Context, id naming.InstanceID, p 
 // setTemporary changes an override for Nacos' APIs, which applications also call for their own instances. So it has no guard,
 // and never ends a drain.
 func (w ServiceWriter) setTemporary(ctx context.Context, id naming.InstanceID, p naming.Patch) error {
+	if err := w.fillPatch(id, &p); err != nil {
+		return err
+	}
 	if w.sender.SDK {
 		return w.d.Naming.Overrides.Set(ctx, w.by, w.key, id, p)
 	}

@@ -40,14 +40,26 @@ type Recipient interface {
 func (s Services) Open(client naming.Client, to Recipient) ServiceSession {
 	session := s.d.Naming.Open(client, to)
 	if s.d.Auth {
-		session.SetReadPermission(func(k naming.Key) bool { return to.Reader().May(auth.Read, auth.OfService(k)) })
+		session.SetPushFilter(func(v *naming.View) *naming.View {
+			switch c := to.Reader(); {
+			case c.getsMetadata(v.Key):
+				return v
+			case c.May(auth.Read, auth.OfService(v.Key)):
+				return s.d.hideView(v)
+			}
+			return nil
+		})
 	}
 	return session
 }
 
 // Subscribe returns the instances in some clusters, and from then on pushes their changes to a session.
 func (s Service) Subscribe(to ServiceSession, clusters string) (*naming.View, error) {
-	return to.(*naming.Session).Subscribe(s.key, clusters)
+	v, err := to.(*naming.Session).Subscribe(s.key, clusters)
+	if err != nil {
+		return v, err
+	}
+	return s.DeliverView(v), nil
 }
 
 // RegisterIn registers an instance that lives as long as a session.

@@ -10,14 +10,14 @@ import (
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
-// Update changes the settings. `edit` gets a copy of the current ones, and is called again if another write comes in between.
-// So the settings that it leaves alone keep their newest values. The console stores nothing if nothing differs,
+// Update changes the settings. `edit` gets a copy of the current ones with secrets hidden, and is called again if another write comes
+// in between. So the settings that it leaves alone keep their newest values. The console stores nothing if nothing differs,
 // while Nacos' APIs record every call.
 func (w ServiceWriter) Update(ctx context.Context, edit func(*naming.Service) error) error {
 	return w.d.untilCurrent(ctx, func() error {
 		before := w.Settings()
 		x := *cmp.Or(before, &naming.Service{})
-		if err := edit(&x); err != nil {
+		if err := w.editHidden(&x.Metadata, func() error { return edit(&x) }); err != nil {
 			return err
 		}
 		isSame := before != nil && x.ProtectThreshold == before.ProtectThreshold && x.Selector == before.Selector
@@ -29,13 +29,23 @@ func (w ServiceWriter) Update(ctx context.Context, edit func(*naming.Service) er
 	})
 }
 
+// editHidden calls `edit` while the secrets in m are hidden, and then puts back those whose placeholders are left.
+func (w ServiceWriter) editHidden(m *naming.Metadata, edit func() error) (err error) {
+	stored := *m
+	*m, _ = w.d.hideMetadata(stored)
+	if err = edit(); err == nil {
+		*m, err = w.d.fillMetadata(*m, stored)
+	}
+	return err
+}
+
 // UpdateCluster is like Update for the settings of a cluster. `edit` gets them with the password hidden.
 func (w ServiceWriter) UpdateCluster(ctx context.Context, name string, edit func(*naming.Cluster) error) error {
 	name = cmp.Or(name, resource.DefaultCluster)
 	return w.d.untilCurrent(ctx, func() error {
 		before := w.d.Naming.State().Cluster(w.key, name)
 		x := withoutPassword(*before)
-		if err := edit(&x); err != nil {
+		if err := w.editHidden(&x.Metadata, func() error { return edit(&x) }); err != nil {
 			return err
 		}
 		if x.Checker.Password == hiddenPassword {

@@ -111,17 +111,18 @@ func (l ServiceList) readable(namespace string, also func(naming.Key) bool) func
 
 // Service returns one service, which need not exist. The result is false if the caller may not read it.
 func (l ServiceList) Service(k naming.Key) (Service, bool) {
-	if !l.c.May(auth.Read, auth.OfService(k)) {
+	s := Service{d: l.d, key: k, caller: l.c, showsSecrets: l.c.getsMetadata(k)}
+	if !s.showsSecrets && !l.c.May(auth.Read, auth.OfService(k)) {
 		return Service{}, false
 	}
-	return Service{l.d, k}, true
+	return s, true
 }
 
 // All returns the services with instances in all namespaces, sorted by key.
 func (l ServiceList) All() iter.Seq[Service] {
 	return func(yield func(Service) bool) {
 		keep := l.readable("", nil)
-		l.d.Naming.Queries.Each(func(k naming.Key) bool { return keep != nil && !keep(k) || yield(Service{l.d, k}) })
+		l.d.Naming.Queries.Each(func(k naming.Key) bool { return keep != nil && !keep(k) || yield(Service{d: l.d, key: k, caller: l.c}) })
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"math"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -311,24 +310,15 @@ func (o Configs) Select(ctx context.Context, c Caller, action string, sel import
 // caller may read.
 func (o Configs) Export(c Caller, list []*Config, form importexport.Form) func(io.Writer) {
 	entries := make([]*config.Entry, len(list))
-	r := journal.AuditRecord{Action: "config.export", Part: strconv.Itoa(len(list)) + " configurations"}
 	for i, x := range list {
-		entries[i] = &config.Entry{Key: x.Key, Attributes: x.Attributes, ModifiedMs: x.ModifiedMs, Content: x.Content.clear()}
-		if !c.reads(x.Content.v.key) {
+		entries[i] = &config.Entry{Key: x.Key, Attributes: x.Attributes, ModifiedMs: x.ModifiedMs}
+		if c.reads(x.Content.v.key) {
+			entries[i].Content = c.revealed(x.Content)
+		} else {
 			entries[i].Content = x.Content.Masked()
 		}
-		if i == 0 {
-			r.Namespace = x.Key.Namespace
-		} else if r.Namespace != x.Key.Namespace {
-			r.Namespace = ""
-		}
 	}
-	if len(list) == 1 {
-		r.Group = list[0].Key.Group
-		r.Name = list[0].Key.DataID
-		r.Part = ""
-	}
-	if len(list) > 0 {
+	for _, r := range exportRecords(list) {
 		c.audit(r, nil)
 	}
 	return func(w io.Writer) {
@@ -340,4 +330,32 @@ func (o Configs) Export(c Caller, list []*Config, form importexport.Form) func(i
 			o.d.Log.Warn("export skipped a configuration with a duplicate or unsafe name", "config", k.String())
 		}
 	}
+}
+
+const (
+	// maxExportRecords is the size up to which an export gets one entry in the audit log for each file.
+	maxExportRecords = 100
+	// maxExportNames is the length of the list of names in one entry. The audit log cuts longer texts.
+	maxExportNames = 1000
+)
+
+// exportRecords returns audit records that name each file of an export. The files of a large one share records, so that regular
+// exports don't push everything else out of the log.
+func exportRecords(list []*Config) (records []journal.AuditRecord) {
+	filling := make(map[config.Key]int) // the index of the last record of each group
+	for _, x := range list {
+		r := journal.AuditRecord{Action: "config.export", Namespace: x.Key.Namespace, Group: x.Key.Group}
+		group := config.Key{Namespace: r.Namespace, Group: r.Group}
+		switch i, ok := filling[group]; {
+		case len(list) <= maxExportRecords:
+			r.Name = x.Key.DataID
+		case ok && len(records[i].Part)+len(x.Key.DataID) < maxExportNames:
+			records[i].Part += ", " + x.Key.DataID
+			continue
+		default:
+			r.Part, filling[group] = x.Key.DataID, len(records)
+		}
+		records = append(records, r)
+	}
+	return records
 }

@@ -60,7 +60,7 @@ type ActionNames struct {
 	ConfigPublish, ConfigRemove, ConfigQuota, ConfigAdopt, ConfigReveal, ConfigExport                           string
 	GrayPublish, GrayRemove, GrayPromote                                                                        string
 	NamespaceCreate, NamespaceUpdate, NamespaceRemove, NamespaceAdopt                                           string
-	ServiceCreate, ServiceUpdate, ServiceRemove, ServiceCluster, ServiceAdopt                                   string
+	ServiceCreate, ServiceUpdate, ServiceRemove, ServiceCluster, ServiceAdopt, ServiceReveal                    string
 	InstanceRegister, InstanceRemove, InstanceHealth, InstanceOverride, InstanceRestore, InstanceDrain, Switch  string
 	InstanceEndHold                                                                                             string
 	UserCreate, UserPassword, UserRemove, UserAdopt, UserLDAP                                                   string
@@ -93,6 +93,7 @@ func (d *ActionNames) byAction() map[string]string {
 		"namespace.stage": d.NamespaceStage, "config.keep": d.ConfigKeep,
 		"namespace.create": d.NamespaceCreate, "namespace.update": d.NamespaceUpdate, "namespace.remove": d.NamespaceRemove, "namespace.adopt": d.NamespaceAdopt,
 		"service.create": d.ServiceCreate, "service.update": d.ServiceUpdate, "service.remove": d.ServiceRemove, "service.cluster": d.ServiceCluster, "service.adopt": d.ServiceAdopt,
+		"service.reveal":    d.ServiceReveal,
 		"instance.register": d.InstanceRegister, "instance.remove": d.InstanceRemove, "instance.health": d.InstanceHealth, "instance.override": d.InstanceOverride,
 		"instance.restore": d.InstanceRestore, "instance.drain": d.InstanceDrain, "instance.endHold": d.InstanceEndHold, "naming.switch": d.Switch,
 		"user.create": d.UserCreate, "user.password": d.UserPassword, "user.remove": d.UserRemove, "user.adopt": d.UserAdopt, "user.ldap": d.UserLDAP,
@@ -197,6 +198,7 @@ var english = Texts{
 	TwoFactor: "Two-factor login", Logouts: "Logouts", Notifications: "Notifications",
 	ActionNames: ActionNames{
 		ConfigPublish: "Published a configuration", ConfigRemove: "Deleted a configuration", ConfigQuota: "Set a quota", ConfigAdopt: "Imported configurations", ConfigReveal: "Revealed secrets", ConfigExport: "Exported configurations",
+		ServiceReveal:  "Revealed secrets in metadata",
 		RolloutRunning: "Started a step of a rollout", RolloutPaused: "Paused a rollout", RolloutCompleted: "Completed a rollout", RolloutRolledBack: "Rolled back a rollout",
 		RolloutOn: "Made guarded rollouts the default", RolloutOff: "Removed guarded rollouts as the default",
 		GrayPublish: "Published a canary", GrayRemove: "Stopped a canary", GrayPromote: "Published a canary to all",
@@ -259,6 +261,7 @@ var chinese = Texts{
 	TwoFactor: "两步验证", Logouts: "退出登录", Notifications: "通知",
 	ActionNames: ActionNames{
 		ConfigPublish: "发布配置", ConfigRemove: "删除配置", ConfigQuota: "设置配额", ConfigAdopt: "导入配置", ConfigReveal: "显示敏感值", ConfigExport: "导出配置",
+		ServiceReveal:  "显示元数据中的敏感值",
 		RolloutRunning: "开始分批发布的一个批次", RolloutPaused: "暂停分批发布", RolloutCompleted: "完成分批发布", RolloutRolledBack: "回滚分批发布",
 		RolloutOn: "将分批发布设为默认", RolloutOff: "取消默认分批发布",
 		GrayPublish: "发布灰度版本", GrayRemove: "停止灰度发布", GrayPromote: "灰度转全量",

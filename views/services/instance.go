@@ -27,6 +27,9 @@ type InstanceDetail struct {
 	RegisteredWeight, LastChange string
 	// Facts follow the weight, and Pairs are the effective metadata.
 	Facts, Pairs []components.Fact
+	// Reveal shows the secrets in Pairs, nil if the user gets no more. IsRevealed stops the refresh, which would hide them again.
+	Reveal     *components.Reveal
+	IsRevealed bool
 
 	// Each action is nil if it isn't available. The header has either Drain or Resume, which stops a drain or brings the instance online.
 	Drain, State                                       *Dialog
@@ -55,6 +58,7 @@ type InstanceTexts struct {
 	EditWeight, EditMetadata           string
 	ApplyWeight, ApplyMetadata         string
 	ApplyState, OwnMetadata, LastKnown string
+	TypeSecret                         string
 }
 
 // InstanceTextsIn returns the texts in the language of w.
@@ -77,6 +81,7 @@ var instanceTexts = i18n.Add(&InstanceTexts{
 	ApplyMetadata:    "Apply metadata",
 	ApplyState:       "Apply state",
 	OwnMetadata:      "Metadata overrides",
+	TypeSecret:       "A placeholder ((hidden)) stands for no stored secret of its key. Enter the value itself.",
 	LastKnown:        "The instance is known from before the server's restart, and has not registered again.",
 }, &InstanceTexts{
 	Instance:         "实例",
@@ -95,5 +100,6 @@ var instanceTexts = i18n.Add(&InstanceTexts{
 	ApplyMetadata:    "保存元数据",
 	ApplyState:       "保存状态",
 	OwnMetadata:      "覆盖的元数据",
+	TypeSecret:       "占位符 ((hidden)) 没有对应的已存敏感值，请直接输入该值。",
 	LastKnown:        "该实例是服务器重启前的已知实例，尚未重新注册。",
 })

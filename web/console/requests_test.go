@@ -171,7 +171,7 @@ func TestRequestRevealsOnlyTheChosenSecret(t *testing.T) {
 	s.get(at).is(200, "password Secret changed Reveal").hides("Maple0815", "Birch4711")
 	s.post(at+"&do=reveal&item=1", fields("secret", "password")).is(200, "Birch4711 → Maple0815").hides("Cedar1234", "Aspen5678")
 	s.post(at+"&do=reveal&item=2", fields("secret", "password")).is(400)
-	s.get("/console/activity/audit?action=config.reveal").is(200, "password in request 1")
+	s.get("/console/activity/audit?action=config.reveal").is(200, "Revealed secrets db.yml")
 	viewer := s.member(t, "eve", "prod:*:*", "v")
 	viewer.get(at).is(200).hides("Reveal")
 	viewer.post(at+"&do=reveal&item=1", fields("secret", "password")).is(403).hides("Maple0815")

@@ -121,6 +121,6 @@ func TestPagesHideSecrets(t *testing.T) {
 		s.get("/console/config?"+name).is(200, "((hidden))").hides(secret)
 		s.get("/console/transfer/export?ns=dev").is(200)
 		s.get("/console/activity/audit?action=config.export").is(200, "Exported configurations", "app.yml")
-		s.get("/console/activity/audit?action=config.reveal").is(200, "Revealed secrets", "app.yml", "Denied", "db.password", "db.password, revision "+version(first)).hides("db[7]")
+		s.get("/console/activity/audit?action=config.reveal").is(200, "Revealed secrets", "app.yml", "Denied")
 	})
 }

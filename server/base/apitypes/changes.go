@@ -39,8 +39,9 @@ type ChangeRow struct {
 
 // ChangesAnswer is the response to a ChangesBody.
 type ChangesAnswer struct {
-	Set     string      `json:"set" doc:"ID of the changes as a whole, for /changes and /changes/revert"`
-	Changes []ChangeRow `json:"changes" doc:"in the order of the request"`
+	Set        string      `json:"set" doc:"ID of the changes as a whole, for /changes and /changes/revert"`
+	Changes    []ChangeRow `json:"changes" doc:"in the order of the request"`
+	SecretKeys string      `json:"secretKeys,omitempty" doc:"with dryRun: the setting secret-keys, for a client that prints contents"`
 	WarningAnswer
 }
 

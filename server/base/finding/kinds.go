@@ -21,7 +21,6 @@ const (
 	CheckInstances     = "instances"
 	CheckKeys          = "keys"
 	CheckNotifications = "notifications"
-	CheckSecrets       = "secrets"
 	CheckSettings      = "settings"
 	CheckVersions      = "versions"
 )
@@ -220,14 +219,6 @@ var (
 			"Give your applications a user of their own, then change this password in the console.",
 		},
 		ZH: Text{"用户 nacos 仍在使用众所周知的 Nacos 默认密码。", "请先为应用创建单独的用户，然后在控制台中修改此密码。"},
-	}
-	SecretKeysReplaced = Kind{
-		ID: "secret-keys-replaced", Check: CheckSecrets, Severity: Warning, Quiet: true,
-		EN: Text{
-			"secret-keys replaces the built-in names of secrets, so other passwords are visible.",
-			"Start the list with + to add to them.",
-		},
-		ZH: Text{"secret-keys 替换了内置的敏感键名，其他密码将以明文显示。", "请在列表开头加上 +，以追加而非替换。"},
 	}
 	MasterKeyLost = Kind{
 		ID: "master-key-lost", Check: CheckKeys, Severity: Error, Commands: []advice.Command{advice.New("secrets", "rotate")},

@@ -149,7 +149,7 @@ func Load(in Input) (s Settings, warnings []string, err error) {
 		return s, nil, errors.Join(errs...)
 	}
 	warnings = slices.Concat(warnings, s.dnsWarnings(), s.networkWarnings())
-	return s, slices.Concat(warnings, s.literalWarnings(env), s.directoryWarnings(), s.secretKeysWarnings(), unknownEnv(env)), s.Validate()
+	return s, slices.Concat(warnings, s.literalWarnings(env), s.directoryWarnings(), unknownEnv(env)), s.Validate()
 }
 
 // defaultHistoryVersions keeps no versions beyond a retention that the operator has chosen, because it may be a rule for

@@ -162,7 +162,7 @@ var options = []option{
 
 	size("max-config-size", "10MiB", "Maximum size of a configuration; larger ones are rejected with 413.",
 		func(s *Settings) *int64 { return &s.MaxConfigSize }),
-	text("secret-keys", "KEY,…", DefaultSecretKeys, "Keys with secret values: a list that starts with + adds to the built-in names, any other replaces them; see Secrets in docs/security.md. Use the same list on all nodes.",
+	text("secret-keys", "KEY,…", "", "Keys with secret values, in addition to the built-in names; see Secrets in docs/security.md. Use the same list on all nodes.",
 		func(s *Settings) *string { return &s.SecretKeys }),
 	number("history-retention", "30", "Retention of the configuration history in days (Nacos: nacos.config.retention.days).",
 		func(s *Settings) *int { return &s.HistoryRetention }),
@@ -170,7 +170,7 @@ var options = []option{
 		func(s *Settings) *int { return &s.HistoryVersions }),
 	boolean("audit", "on", "Record changes and denied access on this node in an audit log.",
 		func(s *Settings) *bool { return &s.Audit }),
-	number("audit-retention", "30", "Retention of the audit log in days.",
+	number("audit-retention", "365", "Retention of the audit log in days.",
 		func(s *Settings) *int { return &s.AuditRetention }),
 	size("audit-max-size", "256MiB", "Maximum size of the audit log per node; the oldest entries are deleted first.",
 		func(s *Settings) *int64 { return &s.AuditMaxSize }),

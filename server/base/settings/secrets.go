@@ -6,40 +6,28 @@ import (
 	"strings"
 )
 
-// DefaultSecretKeys adds no keys to the built-in names.
-const DefaultSecretKeys = "+"
-
 // listedDefaults stands for the built-in names in settings that were copied from a version with this default.
 const listedDefaults = "*password *passwords *passwd *pwd *passphrase pass *secret *secrets *secretkey *token *tokens *apikey " +
 	"*accesskey *privatekey *signingkey *encryptionkey encrypt.key *credential *credentials authorization requirepass masterauth"
 
 var secretKey = regexp.MustCompile(`^!?[\pL\w*-]+(?:\.[\pL\w*-]+)*$`)
 
-// AddedSecretKeys splits a value of secret-keys. `added` is false if the keys replace the built-in names.
-func AddedSecretKeys(list string) (keys []string, added bool) {
+// SplitSecretKeys returns the keys that a value of secret-keys adds to the built-in names. A leading + has no effect.
+func SplitSecretKeys(list string) (keys []string) {
 	for key := range strings.SplitSeq(list, ",") {
-		key, plus := strings.CutPrefix(strings.TrimSpace(key), "+")
-		if added = added || plus; key != "" {
-			keys = append(keys, strings.TrimSpace(key))
+		if key = strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(key), "+")); key != "" {
+			keys = append(keys, key)
 		}
 	}
 	defaults := strings.Fields(listedDefaults)
 	if slices.ContainsFunc(defaults, func(key string) bool { return !slices.Contains(keys, key) }) {
-		return keys, added
+		return keys
 	}
-	return slices.DeleteFunc(keys, func(key string) bool { return slices.Contains(defaults, key) }), true
-}
-
-func (s Settings) secretKeysWarnings() []string {
-	if _, added := AddedSecretKeys(s.SecretKeys); added {
-		return nil
-	}
-	return []string{"secret-keys replaces the built-in names of secrets, so other passwords are visible; start the list with + to add to them"}
+	return slices.DeleteFunc(keys, func(key string) bool { return slices.Contains(defaults, key) })
 }
 
 func (s *Settings) checkSecretKeys() *Error {
-	keys, _ := AddedSecretKeys(s.SecretKeys)
-	for _, key := range keys {
+	for _, key := range SplitSecretKeys(s.SecretKeys) {
 		if !secretKey.MatchString(key) {
 			return wrong("secret-keys", key, "must be a key such as password, *token or jwt.key, or an exception such as !*.token.ttl")
 		}

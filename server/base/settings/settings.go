@@ -169,7 +169,7 @@ type Settings struct {
 
 	// MaxConfigSize is the maximum size of a configuration's content in bytes.
 	MaxConfigSize int64
-	// SecretKeys are the keys whose values are masked, separated by commas.
+	// SecretKeys are the keys whose values are masked in addition to the built-in names, separated by commas.
 	SecretKeys string
 	// HistoryRetention is the retention of the configuration history in days.
 	HistoryRetention int

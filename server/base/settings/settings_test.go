@@ -23,7 +23,7 @@ func TestDefaultsAreValidAndShown(t *testing.T) {
 		Mode: "standalone", DataDir: "./data", BackupInterval: time.Hour, HTTPAddr: "127.0.0.1:8848", TwoFactor: "off", UDPPush: "source", Storage: "sqlite", OIDCNameClaim: "preferred_username", OIDCGroupsClaim: "groups",
 		LDAPUserFilter: "(|(uid={name})(sAMAccountName={name}))", LDAPGroupFilter: "(|(member={dn})(uniqueMember={dn})(memberUid={name}))", LDAPTimeout: 5 * time.Second,
 		LogFormat: "text", LogLevel: slog.LevelInfo, AccessLog: "sampled", AccessLogRate: 10, Metrics: true,
-		MaxConfigSize: 10 << 20, SMTPTLS: "starttls", SecretKeys: DefaultSecretKeys, HistoryRetention: 30, HistoryVersions: 10, Audit: true, AuditRetention: 30, AuditMaxSize: 256 << 20,
+		MaxConfigSize: 10 << 20, SMTPTLS: "starttls", HistoryRetention: 30, HistoryVersions: 10, Audit: true, AuditRetention: 365, AuditMaxSize: 256 << 20,
 		QuotaCluster: 100000, QuotaGroup: 200, QuotaNamespace: 200, QuotaMaxSize: 102400, MaxNamespaces: 100000,
 		MaxInstances: 1000000, MaxInstancesPerService: 100000, MaxServices: 200000, MaxServicesPerClient: 10000, MaxSubscriptions: 5000000, MaxSubscriptionsPerClient: 10000, MaxMetadata: 65536,
 		APICompatClient: true, APICompatAdmin: true, APICompatConsole: true, ContextPath: "/nacos", HTTPIdleTimeout: 15 * time.Minute,

@@ -81,16 +81,17 @@ func TestSecretsAreFoundInsideValues(t *testing.T) {
 	}
 }
 
-func TestListsAddToOrReplaceTheBuiltInNames(t *testing.T) {
+func TestListsAddToTheBuiltInNames(t *testing.T) {
 	const listed = "*password, *passwords, *passwd, *pwd, *passphrase, pass, *secret, *secrets, *secretkey, *token, *tokens, *apikey, " +
 		"*accesskey, *privatekey, *signingkey, *encryptionkey, encrypt.key, *credential, *credentials, authorization, requirepass, masterauth"
 	for list, marked := range map[string]string{
 		"+code, !a.sk":    "code.ttl=«1»\na.sk=x\nsk=«x»\n",
-		"code":            "code=«1»\npassword=x\n",
+		"code":            "code=«1»\npassword=«x»\n",
+		"!a.sk":           "a.sk=x\nsk=«x»\n",
 		listed + ", code": "code=«1»\nsk=«x»\ntoken.ttl=600\n",
 	} {
 		r, err := ParseRules(list)
-		if err != nil || r.Replaced() != (list == "code") {
+		if err != nil {
 			t.Fatalf("%s: %+v, %v", list, r, err)
 		}
 		checkMarked(t, r, Only(format.Properties), marked)
@@ -136,4 +137,50 @@ func TestSecretBeforeACommentKeepsItsSingleQuotes(t *testing.T) {
 	if hidden != "password: \"((hidden))\"# old\nport: 1\n" || string(back) != text+"a: 1\n" || err != nil {
 		t.Errorf("hidden as %q, and restored as %q: %v", hidden, back, err)
 	}
+}
+
+func TestGatewayArgumentsAreHiddenInBothForms(t *testing.T) {
+	for _, marked := range []string{
+		"- name: Header\n  args:\n    header: X-Token\n    regexp: «abcdef»\n", "- name: Query\n  args:\n    param: token\n    regexp: «abc.*»\n",
+		"- name: Cookie\n  args:\n    name: token\n    regexp: «abcdef»\n", "- args:\n    _genkey_0: X-Token\n    _genkey_1: «abcdef»\n",
+		"- name: RewriteRequestParameter\n  args:\n    name: api_key\n    replacement: «abcdef»\n", "- RewriteRequestParameter=token,«abcdef»\n",
+		"- args:\n    header: X-Region\n    regexp: east\n", "- args:\n    header: Authorization\n    regexp: .+\n",
+		"- Header=Authorization, .+\n", "- Header=X-Token, \\d{6}\n", "- Header=Authorization, Bearer [A-Za-z0-9.]+\n", "- Query=token, ^\\w+$\n",
+		"- Header=X-Token, «(abcdef|ghijkl)+»\n", "- AddRequestHeader=X-Token, «.+»\n",
+	} {
+		checkMarked(t, Default(), Only(format.YAML), marked)
+		checkMarked(t, Default(), Only(format.Text), marked)
+	}
+	checkMarked(t, Default(), Only(format.YAML), "args: {regexp: «abcdef», header: X-Token}")
+	checkMarked(t, Default(), Only(format.Properties), "r[0].predicates[0].args.header=X-Token\nr[0].predicates[0].args.regexp=«abcdef»")
+}
+
+func TestValuesOfPairsAreHiddenAndRestored(t *testing.T) {
+	r := Default()
+	for _, c := range []struct{ key, value, hidden, edited, restored string }{
+		{"user.password", "a b\nc", Placeholder, Placeholder, "a b\nc"},
+		{"user.password", "Tulip", Placeholder, "x" + Placeholder, ""},
+		{"zone", "a", "a", Placeholder, ""},
+		{"url", "http://u:Tulip@a/", "http://u:((hidden))@a/", "http://u:((hidden))@b/", "http://u:Tulip@b/"},
+		{"params", `{"token":"Tulip","n":1}`, `{"token":"((hidden))","n":1}`, `{"token":"((hidden))","n":2}`, `{"token":"Tulip","n":2}`},
+		{"methods", "getToken,login", "getToken,login", Placeholder, ""},
+	} {
+		if got := r.HideValue(c.key, c.value); got != c.hidden {
+			t.Errorf("%s=%s is shown as %s, want %s", c.key, c.value, got, c.hidden)
+		}
+		if got, ok := r.RestoreValue(c.key, c.edited, c.value); ok != (c.restored != "") || ok && got != c.restored {
+			t.Errorf("%s=%s is restored as %q, %t; want %q", c.key, c.edited, got, ok, c.restored)
+		}
+	}
+}
+
+func TestSecretsThatLackQuotesAreHidden(t *testing.T) {
+	for _, marked := range []string{
+		"db:\n  password: «!Qaz2wsx»\n  port: 1", "password: «&Qaz2wsx» # c\nport: 1", "password: «{Qaz2wsx}»", "- password: «!Qaz2wsx»",
+		"password: «!Qaz2wsx»\n\n# c\nport: 1",
+		"host: !local", "password: !!null", "password:\nhost: &a",
+	} {
+		checkMarked(t, Default(), Only(format.YAML), marked)
+	}
+	checkMarked(t, Default(), Only(format.XML), `<a password=«"Qaz"wsx"» b="c"/>`)
 }

@@ -137,9 +137,10 @@ var (
 )
 
 // namesKey and holdsValue match the normalized members of objects such as {"name": "DB_PASSWORD", "value": "…"}.
+// Spring Cloud Gateway names arguments _genkey_0 and _genkey_1 by their position.
 var (
-	namesKey   = oneOf("name key id property header paramname parametername parameterkey")
-	holdsValue = oneOf("value val values default defaultvalue choices content paramvalue parametervalue")
+	namesKey   = oneOf("name key id property header param paramname parametername parameterkey genkey0")
+	holdsValue = oneOf("value val values default defaultvalue choices content paramvalue parametervalue regexp replacement genkey1")
 )
 
 // levelOfName returns the level of a value that is the name of another value.
@@ -161,6 +162,9 @@ func isHarmless(value string) bool {
 // visit processes a value of a parsed content.
 func (f *finder) visit(p format.Pair, from, to int) {
 	if from >= to {
+		if f.typ == format.YAML {
+			f.misreadValue(p.Key, from)
+		}
 		return
 	}
 	f.known = append(f.known, span{from: from, to: to})
@@ -199,7 +203,7 @@ func (f *finder) visit(p format.Pair, from, to int) {
 		f.spans = append(f.spans, s)
 		return
 	}
-	if holdsValue(name) {
+	if holdsValue(name) && !isOpenPredicate(name, p.Value) {
 		f.values = append(f.values, candidate{s, parent, p.Value})
 	}
 	if f.mayHoldSecret(p.Value) {
@@ -209,6 +213,33 @@ func (f *finder) visit(p format.Pair, from, to int) {
 		for i := first; i < len(f.spans); i++ {
 			f.spans[i].unlisted = s.unlisted
 		}
+	}
+}
+
+// misread matches a line whose unquoted value YAML takes for a tag, an anchor or a key without a value.
+var misread = regexp.MustCompile(`^[ \t-]*[\w.\-]+: +([!&]\S+|\{[^\s:,{}]+\})\s*(?:#.*)?$`)
+
+// misreadValue hides such a value of a secret key, as in password: !Qaz2wsx. `at` is the offset of the empty value that YAML finds.
+func (f *finder) misreadValue(key string, at int) {
+	const maxDistance = 1000
+	near := max(0, at-maxDistance)
+	start := at
+	for isComment := true; isComment && start > near; { // the offset can be after the blanks and comments that follow
+		before := bytes.TrimRight(f.text[near:start], " \t\r\n")
+		start = near + bytes.LastIndexByte(before, '\n') + 1
+		isComment = bytes.HasPrefix(bytes.TrimLeft(f.text[start:at], " \t"), []byte("#"))
+	}
+	m := misread.FindSubmatchIndex(f.text[start:lineEnd(f.text, start, min(len(f.text), at+maxDistance))])
+	if m == nil {
+		return
+	}
+	from, to := start+m[2], start+m[3]
+	value := string(f.text[from:to])
+	if value[0] == '{' {
+		key = strings.TrimSuffix(key, "."+value[1:len(value)-1])
+	}
+	if f.secret(key) && !isHarmless(value) && !strings.HasPrefix(value, "!!") {
+		f.spans = append(f.spans, span{from: from, to: to, key: KeyOf(key), unlisted: f.knowsLists && !isItem(key)})
 	}
 }
 

@@ -191,7 +191,9 @@ func (s *scan) assignment(from, pos, end int) int {
 	}
 	short := normalize(name[strings.LastIndexByte(name, '.')+1:])
 	l := s.level(path)
-	if holdsValue(short) {
+	if isOpenPredicate(short, strings.Trim(string(s.text[value:min(end, value+201)]), "\"' \r")) {
+		s.named = never
+	} else if holdsValue(short) {
 		l, s.named = max(l, s.named), never
 	}
 	if l == never && !namesKey(short) || s.isPort(from, start, pos, end, first) {
@@ -263,6 +265,8 @@ func (s *scan) value(from, name, value, end int, key string, first bool) int {
 	case !first && (after(" ") || after("\t")):
 		if stop = s.until(value, end, " \t"); stop < end && isScheme(string(s.text[value:stop])) {
 			stop = s.until(stop+1, end, " \t")
+		} else if stop == value && s.tag != "" { // an attribute with a quote inside its quotes
+			stop = until(s.text, value, end, " \t>")
 		}
 	default:
 		if i := bytes.Index(s.text[value:end], []byte(`\n`)); s.prefix != "" && s.depth == 0 && i >= 0 && !bytes.HasPrefix(s.text[value+i:end], []byte(`\n\n`)) {

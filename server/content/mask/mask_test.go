@@ -85,7 +85,7 @@ func TestRulesMatchKeys(t *testing.T) {
 	}
 	m := matcher{r, make(map[string]part)}
 	for key, want := range map[string]bool{
-		"password": true, "db.Root-Password": true, "DB_PASSWORD": true, "password.x": true, "passwords": false, "jwt.key": true, "a.jwt.key": true, "key": false,
+		"password": true, "db.Root-Password": true, "DB_PASSWORD": true, "password.x": true, "passwords": true, "jwt.key": true, "a.jwt.key": true, "key": false,
 		"secret": true, "a.secret": true, "a.token[3].b": true, "a.token.ttl": false, "a.@token": true, "": false,
 	} {
 		if got := m.secret(key); got != want {

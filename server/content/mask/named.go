@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/apprecords"
+	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/format"
 )
 
@@ -45,4 +47,23 @@ func (r *Rules) findNamed(name string, text []byte) (_ span, ok bool) {
 	}
 	from := bytes.Index(text, line)
 	return span{from: from, to: from + len(line), key: name}, true
+}
+
+// TypeOf returns how a content of the configuration k is searched for secrets. typ is its attribute. Many contents have the type
+// "text" only because their client doesn't send a type.
+func TypeOf(k resource.ConfigKey, typ string, content []byte) Type {
+	t := format.Type(typ)
+	if !t.Valid() || t == format.Text {
+		t = format.Detect(k.DataID, content)
+	}
+	if apprecords.Is(k) { // Dubbo's records are named after Java classes, so a word like "token" there implies no secret.
+		return Either(t)
+	}
+	return Named(Either(t), k.DataID)
+}
+
+// VersionOf returns a content of k, or of its canary `gray`, as a Version. typ is the type of the configuration.
+func VersionOf(k resource.ConfigKey, gray string, revision uint64, typ string, content []byte) Version {
+	name := k.Namespace + "\x00" + k.Group + "\x00" + k.DataID + "\x00" + gray
+	return Version{Type: TypeOf(k, typ, content), Text: content, Name: name, Revision: revision}
 }

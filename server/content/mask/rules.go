@@ -17,21 +17,18 @@ import (
 
 // Rules decide which keys have secret values. They are immutable.
 type Rules struct {
+	list          string
 	marks, except [][]string // the parts of each key, normalized
-	builtIn       bool       // keys are also judged by their words
 
 	searches memo.Of[format.Type, search]
 }
 
 // ParseRules parses a comma-separated list of keys, such as "*password, jwt.key, !*.token.ttl". A key matches the
 // whole path of a value or its end, and everything below it. Case, dashes and underscores don't matter, and * stands
-// for any text within one part of the path. An exclamation mark makes an exception. The list replaces the
-// built-in names unless settings.AddedSecretKeys says that it adds to them.
+// for any text within one part of the path. An exclamation mark makes an exception. The keys add to the built-in names.
 func ParseRules(list string) (*Rules, error) {
-	r := new(Rules)
-	var keys []string
-	keys, r.builtIn = settings.AddedSecretKeys(list)
-	for _, rule := range keys {
+	r := &Rules{list: list}
+	for _, rule := range settings.SplitSecretKeys(list) {
 		key, exception := strings.CutPrefix(rule, "!")
 		parts := strings.Split(strings.TrimPrefix(strings.TrimSpace(key), "*."), ".")
 		for i := range parts {
@@ -48,17 +45,11 @@ func ParseRules(list string) (*Rules, error) {
 	return r, nil
 }
 
-// Default returns the rules for the default value of the setting secret-keys.
-func Default() *Rules {
-	r, err := ParseRules(settings.DefaultSecretKeys)
-	if err != nil {
-		panic(err) // can't happen: the list is a constant
-	}
-	return r
-}
+// Default returns the rules with only the built-in names.
+func Default() *Rules { return new(Rules) }
 
-// Replaced reports whether the rules lack the built-in names.
-func (r *Rules) Replaced() bool { return !r.builtIn }
+// List returns the text from which the rules were parsed.
+func (r *Rules) List() string { return r.list }
 
 var ignored = strings.NewReplacer("-", "", "_", "", "@", "", `"`, "")
 
@@ -100,9 +91,7 @@ func (m *matcher) part(raw string) part {
 	}
 	p := part{text: normalize(raw)}
 	p.marks, p.excepts = single(m.marks, p.text), single(m.except, p.text)
-	if m.builtIn {
-		p.meaning = meaningOf(raw)
-	}
+	p.meaning = meaningOf(raw)
 	if len(m.parts) < maxCached {
 		m.parts[strings.Clone(raw)] = p
 	}

@@ -18,9 +18,11 @@ const (
 	// Read allows reading everything, including secrets. It includes View.
 	Read  = "r"
 	Write = "w"
-	// View allows viewing configurations with their secrets masked. Services and locks have no secrets, so there
-	// it is the same as Read.
+	// View allows viewing with secrets masked. For services and locks, it includes Read.
 	View = "v"
+	// ReadMetadata is no letter of a permission, but can be checked like one. It allows reading the secrets in the metadata of
+	// services and instances, and needs the letter Read itself.
+	ReadMetadata = "m"
 	// Emergency allows publishing without the approval that a namespace requires. It needs Write, too.
 	Emergency = "e"
 
@@ -57,6 +59,9 @@ func joinActions(letters string) string {
 // Allows reports whether p allows every letter of the action on the given kind of resource. An empty kind means all
 // kinds. It doesn't check the resource itself.
 func (p Permission) Allows(action string, kind Kind) bool {
+	if action == ReadMetadata {
+		return strings.Contains(p.Action, Read)
+	}
 	if strings.Contains(p.Action, action) {
 		return true
 	}

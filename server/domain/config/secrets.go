@@ -6,8 +6,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/nacre-server/nacre/server/base/apprecords"
-	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
 )
 
@@ -65,27 +63,8 @@ func (s *Secrets) HidesVersion(ctx context.Context, k Key, gray string, revision
 // Rules returns the rules that find secrets.
 func (s *Secrets) Rules() *mask.Rules { return s.service.opts.Secrets }
 
-// MaskVersion returns a content of k, or of its canary `gray`, in the form that package mask needs. typ is the type of
-// the configuration.
-func MaskVersion(k Key, gray string, revision uint64, typ string, content []byte) mask.Version {
-	return mask.Version{Type: formatOf(k, typ, content), Text: content, Name: k.Namespace + "\x00" + k.Group + "\x00" + k.DataID + "\x00" + gray, Revision: revision}
-}
-
 // IsSecret reports whether the whole content is secret. b may be nil.
 func (b *Body) IsSecret() bool { return b != nil && b.Attributes.IsSecret() }
-
-// formatOf returns the format to use when scanning a content for secrets. Many contents have the type "text" only
-// because their client doesn't send a type.
-func formatOf(k Key, typ string, content []byte) mask.Type {
-	t := format.Type(typ)
-	if !t.Valid() || t == format.Text {
-		t = format.Detect(k.DataID, content)
-	}
-	if apprecords.Is(k) { // Dubbo's records are named after Java classes, so a word like "token" there implies no secret.
-		return mask.Either(t)
-	}
-	return mask.Named(mask.Either(t), k.DataID)
-}
 
 // HideItem returns a configuration and its canaries with their secrets hidden. It caches the result.
 func (s *Secrets) HideItem(it *Item) *Item {
@@ -113,14 +92,14 @@ func (s *Secrets) hideGray(it *Item, g *Gray) []byte {
 	if it.hasFormal() && it.Formal.IsSecret() {
 		return []byte(mask.Placeholder)
 	}
-	return s.Show(mask.Version{Type: formatOf(g.Key, it.formalType(), g.Content), Text: g.Content}, g.MD5)
+	return s.Show(mask.Version{Type: mask.TypeOf(g.Key, it.formalType(), g.Content), Text: g.Content}, g.MD5)
 }
 
 // HideEntry returns a configuration with its secrets hidden, or e itself if it has no secrets.
 func (s *Secrets) HideEntry(e *Entry) *Entry {
 	content := []byte(mask.Placeholder)
 	if !e.IsSecret() {
-		content = s.Show(mask.Version{Type: formatOf(e.Key, e.Type, e.Content), Text: e.Content}, e.MD5)
+		content = s.Show(mask.Version{Type: mask.TypeOf(e.Key, e.Type, e.Content), Text: e.Content}, e.MD5)
 	}
 	if len(content) == len(e.Content) && !mask.Has(content) {
 		return e

@@ -94,7 +94,7 @@ type Session struct {
 	pubs      publications
 	subs      subscriptions
 	outbox    outbox.Queue[*subscription]
-	mayRead   func(Key) bool // see SetReadPermission
+	filter    func(*View) *View // see SetPushFilter
 	closed    bool
 	partial   bool // the copy lacks instances that the client's node still has
 	relayable bool // the copy was received with a revision above partialRevision

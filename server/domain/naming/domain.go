@@ -132,7 +132,7 @@ func (r *Registry) applyOverride(k Key, id InstanceID, after *Override, by Actor
 			x.pub.resetHeartbeatTimer()
 		}
 		if n == 0 {
-			s.emitEvent(InstanceOverridden, x, difference(before, x.shown), by.String())
+			s.emitEvent(InstanceOverridden, x, s.registry.difference(before, x.shown), by.String())
 		}
 	}
 	if changed {

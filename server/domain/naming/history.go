@@ -295,7 +295,7 @@ func (s *service) noteRegistered(e *entry, by string) {
 // noteChange records that e was registered again with other values, and emits an event.
 func (s *service) noteChange(e *entry, before *Instance, by string) {
 	s.trace(e, "registers")
-	detail := difference(before, e.shown)
+	detail := s.registry.difference(before, e.shown)
 	entryKind, eventKind := Reregistered, InstanceChanged
 	if before.Healthy != e.shown.Healthy {
 		rest := *before
@@ -335,8 +335,8 @@ func (s *service) noteRemoved(e *entry, reason, by string) {
 // maxDetail is the maximum length of the text that difference returns, in bytes.
 const maxDetail = 400
 
-// difference describes in words how an instance changed from a to b.
-func difference(a, b *Instance) string {
+// difference describes in words how an instance changed from a to b. It hides secrets, because the text goes to logs and to all viewers.
+func (r *Registry) difference(a, b *Instance) string {
 	var parts []string
 	add := func(format string, args ...any) { parts = append(parts, fmt.Sprintf(format, args...)) }
 	if a.Healthy != b.Healthy {
@@ -350,9 +350,9 @@ func difference(a, b *Instance) string {
 	}
 	for _, p := range b.Metadata {
 		if was, existed := a.Metadata.Get(p.Key); !existed {
-			add("+%s=%s", p.Key, p.Value)
+			add("+%s=%s", p.Key, r.cfg.Secrets.HideValue(p.Key, p.Value))
 		} else if was != p.Value {
-			add("%s %s → %s", p.Key, was, p.Value)
+			add("%s %s → %s", p.Key, r.cfg.Secrets.HideValue(p.Key, was), r.cfg.Secrets.HideValue(p.Key, p.Value))
 		}
 	}
 	for _, p := range a.Metadata {

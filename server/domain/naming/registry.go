@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fuzzy"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/outbox"
+	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/naming/switches"
 )
 
@@ -59,6 +60,8 @@ type Config struct {
 	// MaxMetadata is the maximum number of characters in the metadata (keys and values) of an instance or a
 	// service. Default 65,536.
 	MaxMetadata int
+	// Secrets decides which values of metadata are secret. Default: mask.Default.
+	Secrets *mask.Rules
 	// MaxOverrides is the maximum number of instances with overrides. Default 100,000.
 	MaxOverrides int64
 	// MaxHistories is the maximum number of instances whose history is kept, including removed instances. Default
@@ -115,6 +118,9 @@ func (c Config) withDefaults() Config {
 	setDefault(&c.MaxSubscribed, 10_000)
 	setDefault(&c.MaxSubscriptions, 5_000_000)
 	setDefault(&c.MaxMetadata, 65_536)
+	if c.Secrets == nil {
+		c.Secrets = mask.Default()
+	}
 	setDefault(&c.MaxOverrides, 100_000)
 	setDefault(&c.MaxHistories, 50_000)
 	return c
@@ -270,6 +276,9 @@ func (r *Registry) node() string { return *r.nodeID.Load() }
 // MaxMetadata returns the maximum number of characters in the metadata (keys and values) of an instance or a
 // service.
 func (r *Registry) MaxMetadata() int { return r.cfg.MaxMetadata }
+
+// Secrets returns the rules that find secrets in metadata.
+func (r *Registry) Secrets() *mask.Rules { return r.cfg.Secrets }
 
 // State returns the durable state.
 func (r *Registry) State() *State { return r.state }

@@ -188,13 +188,13 @@ func (c *Session) clearPending(x *subscription) {
 	}
 }
 
-// SetReadPermission sets the permission check of the client. TakePending withholds the views of services for
-// which the check returns false. They stay pending until the check returns true. The check must not block or
-// call the registry.
-func (c *Session) SetReadPermission(mayRead func(Key) bool) {
+// SetPushFilter sets the function that returns a view as the client may see it: the view itself, a result of View.WithHosts, or nil
+// if the client may not read the service. TakePending withholds such views, which stay pending. The filter must not block or take a
+// lock of the registry.
+func (c *Session) SetPushFilter(filter func(*View) *View) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.mayRead = mayRead
+	c.filter = filter
 }
 
 // TakePending appends up to `limit` due views to dst, and marks them as sent. The caller must call Acked or
@@ -212,14 +212,18 @@ func (c *Session) TakePending(dst []Push, limit int) []Push {
 		wait = udpRetryDelay
 	}
 	for x := c.outbox.Next(); x != nil && limit > 0; x = c.outbox.Next() {
-		if c.mayRead != nil && !c.mayRead(x.service.key) {
+		view := x.view
+		if c.filter != nil {
+			view = c.filter(view)
+		}
+		if view == nil {
 			c.outbox.Postpone(x, now+int64(withheldRetryDelay))
 			continue
 		}
 		limit--
 		x.sentRevision = x.view.Revision
 		c.outbox.MarkSent(x, wall, now+int64(wait), &r.counts.Counters)
-		dst = append(dst, Push{View: x.view, Attempt: int(x.Attempts)})
+		dst = append(dst, Push{View: view, Attempt: int(x.Attempts)})
 	}
 	return dst
 }
@@ -239,7 +243,7 @@ func (c *Session) Requeue(views []Push) {
 // waitingFor returns the subscription that is waiting for the result of pushing v. It returns nil if a newer view
 // or a retry is pending instead. The caller holds c.mu.
 func (c *Session) waitingFor(v *View) *subscription {
-	if x, exists := c.subs.Find(v.Key); exists && x.view == v && x.Waiting() {
+	if x, exists := c.subs.Find(v.Key); exists && v.isFrom(x.view) && x.Waiting() {
 		return x
 	}
 	return nil
@@ -257,7 +261,7 @@ func (c *Session) PushFailed(v *View) { c.completePush(v, false) }
 func (c *Session) DropPending(v *View) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if x, exists := c.subs.Find(v.Key); exists && x.view == v {
+	if x, exists := c.subs.Find(v.Key); exists && v.isFrom(x.view) {
 		c.clearPending(x)
 	}
 }

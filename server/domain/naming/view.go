@@ -41,8 +41,24 @@ type View struct {
 	LastRefMs int64
 	Revision  uint64
 
+	// original is nil unless the view comes from WithHosts.
+	original *View
+
 	mu      sync.Mutex
 	encoded [Forms]encoding
+}
+
+// WithHosts returns a view that shows other instances, and stands for v in the acknowledgement of a push.
+func (v *View) WithHosts(hosts []*Instance) *View {
+	return &View{
+		Key: v.Key, Clusters: v.Clusters, HealthyOnly: v.HealthyOnly, Exists: v.Exists, Hosts: hosts, Protected: v.Protected,
+		LastRefMs: v.LastRefMs, Revision: v.Revision, original: v,
+	}
+}
+
+// isFrom reports whether v is `other`, or was made from it.
+func (v *View) isFrom(other *View) bool {
+	return v == other || v.original != nil && v.original == other
 }
 
 type encoding struct {

@@ -322,7 +322,7 @@ func (s *Server) queryService(ctx context.Context, c *Conn, m *payload.Message) 
 	if refused, ok := n.check(s, typ, err); !ok {
 		return refused
 	}
-	return reply{b: s.serviceMessage(service.Lookup(q), formQuery, queried)}
+	return reply{b: s.serviceMessage(service.DeliverView(service.Lookup(q)), formQuery, queried)}
 }
 
 // subscribe handles SubscribeServiceRequest.
@@ -360,7 +360,7 @@ func (s *Server) subscribe(ctx context.Context, c *Conn, m *payload.Message) rep
 		c.naming.Unsubscribe(k)
 		view := &naming.View{Key: k, Clusters: clusters}
 		if readable {
-			view = service.Lookup(naming.Query{Clusters: clusters, Labels: c.labels})
+			view = service.DeliverView(service.Lookup(naming.Query{Clusters: clusters, Labels: c.labels}))
 		}
 		return s.subscribeResponse(c, view)
 	}

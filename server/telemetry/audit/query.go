@@ -2,13 +2,17 @@ package audit
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/nacre-server/nacre/server/base/resource"
 )
 
 // Filter selects lines. Empty fields match everything.
@@ -16,8 +20,10 @@ type Filter struct {
 	// Actor is a case-insensitive substring of the user name, token name or IP address.
 	Actor string `json:"actor,omitempty"`
 	// Action is a complete action such as config.publish, or the part before the dot.
-	Action    string `json:"action,omitempty"`
+	Action string `json:"action,omitempty"`
+	// Namespace also selects the changes of permissions that cover it, and of the members of Roles. Roles has one name per line.
 	Namespace string `json:"namespace,omitempty"`
+	Roles     string `json:"roles,omitempty"`
 	// Text is a case-insensitive substring of the entry's Group, Name or Part.
 	Text   string `json:"text,omitempty"`
 	Result string `json:"result,omitempty"`
@@ -55,6 +61,7 @@ func Find(dir string, f Filter, before uint64, most int) (Page, error) {
 		return Page{}, err
 	}
 	s := search{Filter: f, before: before, most: most, left: maxBytesRead, requiredBytes: f.requiredBytes()}
+	s.namespaceField = appendField(nil, "namespace", f.Namespace)
 	s.Text, s.Actor = strings.ToLower(f.Text), strings.ToLower(f.Actor)
 	for _, text := range []string{s.Text, s.Actor} {
 		if text != "" && !strings.ContainsFunc(text, escaped) {
@@ -82,6 +89,7 @@ type search struct {
 	most           int
 	left           int64
 	size           int
+	namespaceField []byte
 	requiredBytes  [][]byte // see Filter.requiredBytes
 	requiredFolded [][]byte // the texts of the case-insensitive filters, in lower case
 	folded         []byte   // a buffer for the current line in lower case
@@ -92,10 +100,8 @@ type search struct {
 // requiredBytes returns byte sequences that every matching line contains. Lines without them don't have to be
 // parsed.
 func (f *Filter) requiredBytes() (all [][]byte) {
-	for name, value := range map[string]string{"namespace": f.Namespace, "result": f.Result} {
-		if value != "" {
-			all = append(all, appendField(nil, name, value))
-		}
+	if f.Result != "" {
+		all = append(all, appendField(nil, "result", f.Result))
 	}
 	if f.Action != "" {
 		all = append(all, []byte(`,"action":"`+f.Action))
@@ -164,6 +170,9 @@ func (s *search) accepts(line []byte) bool {
 			return false
 		}
 	}
+	if s.Namespace != "" && !bytes.Contains(line, s.namespaceField) && !isAboutAccess(line) {
+		return false
+	}
 	if len(s.requiredFolded) > 0 {
 		s.folded = appendLower(s.folded[:0], line)
 		for _, text := range s.requiredFolded {
@@ -201,7 +210,7 @@ func appendLower(dst, text []byte) []byte {
 // matches reports whether e matches f. Text and Actor must be in lower case.
 func (f *Filter) matches(e *Entry) bool {
 	switch {
-	case f.Namespace != "" && e.Namespace != f.Namespace, f.Result != "" && e.Result != f.Result:
+	case f.Namespace != "" && !f.isInNamespace(e), f.Result != "" && e.Result != f.Result:
 	case f.Actor != "" && !strings.Contains(strings.ToLower(e.User+"\x00"+e.Token+"\x00"+e.IP), f.Actor):
 	case f.Action != "" && e.Action != f.Action && !strings.HasPrefix(e.Action, f.Action+"."):
 	case f.FromMs > 0 && e.Ms < f.FromMs, f.ToMs > 0 && e.Ms >= f.ToMs:
@@ -210,4 +219,32 @@ func (f *Filter) matches(e *Entry) bool {
 		return true
 	}
 	return false
+}
+
+// isAboutAccess is a quick check of whether a line without a namespace can concern one; see Filter.isInNamespace.
+func isAboutAccess(line []byte) bool {
+	_, action, _ := bytes.Cut(line, []byte(`,"action":"`))
+	return bytes.HasPrefix(action, []byte("permission.")) || bytes.HasPrefix(action, []byte("role.")) ||
+		bytes.HasPrefix(action, []byte("user.create"))
+}
+
+func (f *Filter) isInNamespace(e *Entry) bool {
+	switch e.Action {
+	case "permission.give", "permission.take":
+		return CoversNamespace(e.Part, f.Namespace)
+	case "role.give", "role.take", "user.create":
+		isListed := func(role string) bool { return role != "" && strings.Contains("\n"+f.Roles+"\n", "\n"+role+"\n") }
+		return isListed(e.Part) || slices.ContainsFunc(strings.Split(e.Part, ", "), isListed)
+	}
+	return e.Namespace == f.Namespace
+}
+
+// CoversNamespace reports whether the resource of a permission, such as prod*:*:*, applies in a namespace. The permission's
+// action may follow after a space.
+func CoversNamespace(permission, namespace string) bool {
+	pattern, _, hasGroup := strings.Cut(permission, ":")
+	if !hasGroup {
+		pattern, _, _ = strings.Cut(pattern, " ")
+	}
+	return resource.MatchPattern(cmp.Or(pattern, resource.DefaultNamespace), []byte(namespace))
 }

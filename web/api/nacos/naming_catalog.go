@@ -65,16 +65,16 @@ func InstanceDetailOf(k naming.Key, i *naming.Instance) InstanceDetail {
 
 // ServiceDetailOf converts a service with the summary s for v1 and v2, optionally with its instances.
 func (d Services) ServiceDetailOf(service ops.Service, s *naming.Summary, instances bool) ServiceDetail {
-	x := d.SettingsOf(s)
+	x := d.SettingsOf(service, s)
 	out := ServiceDetail{
 		Namespace: s.Key.Namespace, ServiceName: s.Key.Name, GroupName: s.Key.Group, ClusterMap: map[string]ClusterDetail{},
 		Metadata: x.Metadata.Map(), ProtectThreshold: Threshold(x.ProtectThreshold), Selector: SelectorBody(x.Selector), Ephemeral: s.Ephemeral,
 	}
 	for _, one := range service.Clusters() {
-		cluster := ClusterDetail{ClusterName: one.Name, HealthChecker: CheckerBody(one.Checker), Metadata: one.Metadata.Map()}
+		cluster := ClusterDetail{ClusterName: one.Name, HealthChecker: CheckerBody(one.Checker), Metadata: service.Show(one.Metadata).Map()}
 		if instances {
 			cluster.Hosts = []HostDetail{}
-			for _, i := range service.Instances(one.Name) {
+			for _, i := range service.ShowInstances(service.Instances(one.Name)) {
 				cluster.Hosts = append(cluster.Hosts, HostDetail{i.Healthy, i.Metadata.Map(), i.Port, i.IP, Decimal(i.Weight), i.Enabled})
 			}
 		}
@@ -98,7 +98,7 @@ func (d Services) InstancesOf(s ops.Service, cluster string) ([]*naming.Instance
 		}
 		return nil, Refuse(fiber.StatusNotFound, ServerError, "cluster "+cluster+" is not found!")
 	}
-	return list, nil
+	return s.ShowInstances(list), nil
 }
 
 // SetHealth sets the health of a persistent instance. It fails if the cluster has a health check.

@@ -52,10 +52,12 @@ var Checkers = map[string]any{
 	"MYSQL": map[string]any{"user": nil, "pwd": nil, "cmd": nil}, "NONE": map[string]any{},
 }
 
-// SettingsOf returns the description of a service, or the defaults if it has none.
-func (d Services) SettingsOf(s *naming.Summary) naming.Service {
+// SettingsOf returns the description of a service with the summary s as its caller may see it, or the defaults if it has none.
+func (d Services) SettingsOf(service ops.Service, s *naming.Summary) naming.Service {
 	if s.Settings != nil {
-		return *s.Settings
+		x := *s.Settings
+		x.Metadata = service.Show(x.Metadata)
+		return x
 	}
 	return naming.Service{Key: s.Key, Ephemeral: s.Ephemeral}
 }

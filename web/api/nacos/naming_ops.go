@@ -119,7 +119,7 @@ func (d Services) UpdateInstance(c *fiber.Ctx, p *Params, f *InstanceForm) error
 // the instance doesn't exist, it returns a Refusal.
 func (d Services) FindInstance(s ops.Service, id naming.InstanceID) (*naming.Instance, error) {
 	if i := s.Instance(id); i != nil {
-		return i, nil
+		return s.Deliver([]*naming.Instance{i})[0], nil
 	}
 	return nil, instanceNotFound(s, id)
 }

@@ -57,6 +57,7 @@ func (a *api) change(c *fiber.Ctx, in *changesIn) (*apitypes.ChangesAnswer, erro
 	if err != nil {
 		return nil, err
 	}
+	answer.SecretKeys = a.Ops.Configs.SecretKeys()
 	for i, r := range plan.Rows {
 		row := &answer.Changes[i]
 		row.State = string(r.State)

@@ -32,8 +32,8 @@ type drainBody struct {
 	OfflineMs int64  `json:"offlineMs" doc:"time when the instance goes offline"`
 }
 
-func (a servicesAPI) overrideOf(o *naming.Override) overrideBody {
-	b := overrideBody{Enabled: o.Enabled, Weight: o.Weight, Metadata: o.Metadata.Map(), User: o.User, From: o.IP, AtMs: o.AtMs}
+func (a servicesAPI) overrideOf(s ops.Service, o *naming.Override) overrideBody {
+	b := overrideBody{Enabled: o.Enabled, Weight: o.Weight, Metadata: s.Show(o.Metadata).Map(), User: o.User, From: o.IP, AtMs: o.AtMs}
 	if d := o.Drain; d != (naming.Drain{}) {
 		b.Drain = &drainBody{State: "sinking", FromMs: d.FromMs, UntilMs: d.UntilMs, OfflineMs: d.OfflineMs}
 		switch now := a.Ops.Services.DrainTime(o); {
@@ -56,9 +56,9 @@ type overrideRow struct {
 }
 
 func (a servicesAPI) overrideRowOf(s ops.Service, o *naming.Override) overrideRow {
-	row := overrideRow{IP: o.Of.IP, Port: o.Of.Port, Cluster: o.Of.Cluster, overrideBody: a.overrideOf(o)}
+	row := overrideRow{IP: o.Of.IP, Port: o.Of.Port, Cluster: o.Of.Cluster, overrideBody: a.overrideOf(s, o)}
 	if i := s.Instance(o.Of); i != nil {
-		shown := a.instanceOf(i, nil)
+		shown := a.instanceOf(s, i, nil)
 		row.Shown = &shown
 	}
 	return row

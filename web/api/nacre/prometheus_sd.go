@@ -57,7 +57,7 @@ func (a servicesAPI) targets(c *fiber.Ctx, in *targetsIn) error {
 		if !matchesAny(in.Namespaces, k.Namespace) || !matchesAny(in.Groups, k.Group) || !matchesAny(in.Services, k.Name) {
 			continue
 		}
-		if v := s.Lookup(q); len(v.Hosts) > 0 {
+		if v := s.DeliverView(s.Lookup(q)); len(v.Hosts) > 0 {
 			views = append(views, v)
 			sum.WriteString(k.String())
 			sum.Write(binary.LittleEndian.AppendUint64(nil, uint64(v.LastRefMs)))

@@ -8,6 +8,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/naming"
+	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/web/api/nacos"
 )
 
@@ -138,11 +139,11 @@ func (a servicesAPI) service(c *fiber.Ctx, in *serviceIn) (*serviceDetail, error
 	service.CountSubscribers(nacos.Context(c), &s)
 	out := &serviceDetail{serviceRow: serviceRowOf(&s), Metadata: map[string]string{}, ClusterList: []clusterBody{}}
 	if d := s.Settings; d != nil {
-		out.Described, out.ProtectThreshold, out.Metadata = true, d.ProtectThreshold, d.Metadata.Map()
+		out.Described, out.ProtectThreshold, out.Metadata = true, d.ProtectThreshold, service.Show(d.Metadata).Map()
 		out.Selector, out.ModifiedBy, out.ModifiedMs = d.Selector.Expression, d.User, d.ModifiedMs
 	}
 	for _, c := range service.Clusters() {
-		b := clusterBody{Name: c.Name, Check: c.Checker.Type, CheckPort: c.CheckPort, Metadata: c.Metadata.Map()}
+		b := clusterBody{Name: c.Name, Check: c.Checker.Type, CheckPort: c.CheckPort, Metadata: service.Show(c.Metadata).Map()}
 		if c.UseInstancePort {
 			b.CheckPort = 0
 		}
@@ -164,12 +165,13 @@ type instanceBody struct {
 	NoContactMs int64             `json:"noContactMs,omitempty" doc:"only in the list of a service's instances: how long no node has been in contact with the client"`
 }
 
-func (a servicesAPI) instanceOf(i *naming.Instance, o *naming.Override) instanceBody {
+func (a servicesAPI) instanceOf(s ops.Service, i *naming.Instance, o *naming.Override) instanceBody {
 	b := instanceBody{
-		IP: i.IP, Port: i.Port, Cluster: i.Cluster, Weight: i.Weight, Healthy: i.Healthy, Enabled: i.Enabled, Ephemeral: i.Ephemeral, Metadata: i.Metadata.Map(),
+		IP: i.IP, Port: i.Port, Cluster: i.Cluster, Weight: i.Weight, Healthy: i.Healthy, Enabled: i.Enabled, Ephemeral: i.Ephemeral,
+		Metadata: s.Show(i.Metadata).Map(),
 	}
 	if o != nil {
-		over := a.overrideOf(o)
+		over := a.overrideOf(s, o)
 		b.Override = &over
 	}
 	return b
@@ -217,7 +219,7 @@ func (a servicesAPI) instances(c *fiber.Ctx, in *instancesIn) (*instancePage, er
 	}
 	absent := service.Absent()
 	for _, i := range nacos.PageOfList(v.Hosts, in.Page, in.Size) {
-		body := a.instanceOf(i, service.Override(i.Of()))
+		body := a.instanceOf(service, i, service.Override(i.Of()))
 		if d, isAbsent := absent[i.Of()]; isAbsent {
 			body.NoContactMs = max(d.Milliseconds(), 1)
 		}
@@ -263,11 +265,11 @@ func (a servicesAPI) events(c *fiber.Ctx, in *eventsIn) (*whyBody, error) {
 		ClientID: w.ClientID, SinceMs: w.SinceMs, LastBeatMs: w.LastBeatMs, GoneMs: w.GoneMs, Others: notNil(w.Others), Events: make([]noteBody, len(w.Notes)),
 	}
 	if w.Shown != nil {
-		shown, own := a.instanceOf(w.Shown, nil), a.instanceOf(w.Registered, nil)
+		shown, own := a.instanceOf(service, w.Shown, nil), a.instanceOf(service, w.Registered, nil)
 		out.Shown, out.Registered = &shown, &own
 	}
 	if w.Override != nil {
-		o := a.overrideOf(w.Override)
+		o := a.overrideOf(service, w.Override)
 		out.Override = &o
 	}
 	for i, n := range w.Notes {
@@ -370,8 +372,12 @@ func (a servicesAPI) namingClient(c *fiber.Ctx, in *namingClientIn) (*namingClie
 	out.SeenMs, out.Revision, out.Published, out.Subscribed = s.SeenMs, s.Revision, len(s.Published), len(s.Subscribed)
 	for i, p := range s.Published {
 		row := publishedRow{Namespace: p.Key.Namespace, Group: p.Key.Group, Service: p.Key.Name, SinceMs: p.SinceMs, Instances: make([]instanceBody, len(p.Instances))}
+		service, isReadable := list.Service(p.Key)
+		if !isReadable { // the permission has just ended
+			row.Instances, p.Instances = []instanceBody{}, nil
+		}
 		for n, x := range p.Instances {
-			row.Instances[n] = a.instanceOf(x, nil)
+			row.Instances[n] = a.instanceOf(service, x, nil)
 		}
 		out.Publishes[i] = row
 	}

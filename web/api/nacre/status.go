@@ -37,8 +37,6 @@ type statusAnswer struct {
 	Node     Node   `json:"node"`
 	Counts   counts `json:"counts"`
 	Writes   writes `json:"writes"`
-
-	SecretKeysReplaced bool `json:"secretKeysReplaced,omitempty" doc:"the setting secret-keys replaces the built-in names of secrets"`
 }
 
 type counts struct {
@@ -71,8 +69,6 @@ func (a *api) status(c *fiber.Ctx, _ *statusIn) (*statusAnswer, error) {
 		Version: a.Version, NowMs: a.Clock.Now().UnixMilli(), Revision: a.Ops.Configs.Revision(), Node: a.Node(),
 		Counts: counts{st.Configs, st.Grays, st.Bytes, a.Ops.Namespaces.Len() + 1, st.WaitingPolls, st.WaitingKeys},
 		Writes: writes(st.Writes),
-
-		SecretKeysReplaced: st.SecretKeysReplaced,
 	}, nil
 }
 

@@ -363,7 +363,7 @@ func (a *servicesAPI) instances(c *fiber.Ctx, p *nacos.Params) error {
 		a.Subscribe(c, optional(p, "clientIP", ""), port, s.Key(), clusters)
 	}
 	healthyOnly := strings.EqualFold(optional(p, "healthyOnly", ""), "true")
-	return a.SendView(c, s.Lookup(naming.Query{Clusters: clusters, HealthyOnly: healthyOnly}), false)
+	return a.SendView(c, s.DeliverView(s.Lookup(naming.Query{Clusters: clusters, HealthyOnly: healthyOnly})), false)
 }
 
 func (a *servicesAPI) beat(c *fiber.Ctx, p *nacos.Params) error {

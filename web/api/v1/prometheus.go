@@ -51,7 +51,7 @@ func (a *servicesAPI) targets(c *fiber.Ctx, _ *nacos.Params) error {
 	list, namespace, service := []target{}, pathPart(c, "namespace"), pathPart(c, "service")
 	for s := range services.All() {
 		if k := s.Key(); (namespace == "" || k.Namespace == nacos.Namespace(namespace)) && (service == "" || k.Name == service || k.Grouped() == service) {
-			for _, i := range s.KnownInstances() {
+			for _, i := range s.Deliver(s.KnownInstances()) {
 				list = append(list, target{[1]string{i.Of().Address()}, labelsOf(i)})
 			}
 		}

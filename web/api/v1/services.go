@@ -115,14 +115,14 @@ func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params) error {
 	if !ok {
 		return badRequest("service not found, namespace: " + k.Namespace + ", serviceName: " + k.Grouped())
 	}
-	d := a.SettingsOf(&s)
+	d := a.SettingsOf(service, &s)
 	out := struct {
 		serviceInfo
 		Clusters []clusterInfo `json:"clusters"`
 	}{serviceInfoOf(&d), []clusterInfo{}}
 	out.NamespaceID = k.Namespace
 	for _, one := range service.Clusters() {
-		out.Clusters = append(out.Clusters, clusterInfo{one.Name, nacos.CheckerBody(one.Checker), one.Metadata.Map()})
+		out.Clusters = append(out.Clusters, clusterInfo{one.Name, nacos.CheckerBody(one.Checker), service.Show(one.Metadata).Map()})
 	}
 	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, out)
 }
@@ -328,14 +328,14 @@ func (a *servicesAPI) catalogService(c *fiber.Ctx, p *nacos.Params) error {
 	if !ok {
 		return notFound("service " + k.Grouped() + " is not found!")
 	}
-	d := a.SettingsOf(&s)
+	d := a.SettingsOf(service, &s)
 	out := struct {
 		Service  serviceInfo      `json:"service"`
 		Clusters []catalogCluster `json:"clusters"`
 	}{serviceInfoOf(&d), []catalogCluster{}}
 	for _, one := range service.Clusters() {
 		out.Clusters = append(out.Clusters, catalogCluster{
-			k.Grouped(), one.Name, nacos.CheckerBody(one.Checker), nacos.DefaultPort, one.CheckPort, one.UseInstancePort, one.UseInstancePort, one.Metadata.Map(),
+			k.Grouped(), one.Name, nacos.CheckerBody(one.Checker), nacos.DefaultPort, one.CheckPort, one.UseInstancePort, one.UseInstancePort, service.Show(one.Metadata).Map(),
 		})
 	}
 	return nacos.SendJSON(c, fiber.StatusOK, nacos.JSON, out)

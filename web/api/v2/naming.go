@@ -136,7 +136,7 @@ func (a *servicesAPI) instances(c *fiber.Ctx, p *nacos.Params) error {
 	}
 	clusters := p.Field("clusterName", "")
 	a.Subscribe(c, p.Field("ip", ""), port, s.Key(), clusters)
-	return a.SendView(c, s.Lookup(naming.Query{Clusters: clusters, HealthyOnly: healthyOnly}), true)
+	return a.SendView(c, s.DeliverView(s.Lookup(naming.Query{Clusters: clusters, HealthyOnly: healthyOnly})), true)
 }
 
 // beat records a heartbeat. Its response has no envelope, as in Nacos.

@@ -67,7 +67,7 @@ func (a *servicesAPI) catalogInstances(c *fiber.Ctx, p *nacos.Params) error {
 			return err
 		}
 	}
-	list := s.Instances("")
+	list := s.ShowInstances(s.Instances(""))
 	for _, one := range [...]struct {
 		name string
 		of   func(*naming.Instance) bool

@@ -36,7 +36,7 @@ func (a *api) registerAI(router nacos.Router) {
 func namespaceOf(p *nacos.Params) string { return nacos.Namespace(p.Text("namespaceId")) }
 
 func (a *api) aiReader(c *fiber.Ctx, p *nacos.Params) ops.AIReader {
-	return a.Ops.AI.Read(a.Caller(c), namespaceOf(p))
+	return a.Ops.AI.Inspect(a.Caller(c), namespaceOf(p))
 }
 
 func respond(c *fiber.Ctx, data any, err error) error {
@@ -122,7 +122,8 @@ func (a *api) removeAgent(c *fiber.Ctx, p *nacos.Params) error {
 }
 
 func (a *api) getPrompt(c *fiber.Ctx, p *nacos.Params) error {
-	d, err := a.aiReader(c, p).Prompt(c.UserContext(), ai.PromptQuery{Key: p.Text("promptKey"), Version: p.Text("version"), Label: p.Text("label")})
+	reader := a.Ops.AI.Read(a.Caller(c), namespaceOf(p))
+	d, err := reader.Prompt(c.UserContext(), ai.PromptQuery{Key: p.Text("promptKey"), Version: p.Text("version"), Label: p.Text("label")})
 	if err == nil && d.Text("md5") == p.Text("md5") {
 		return c.SendStatus(fiber.StatusNotModified)
 	}

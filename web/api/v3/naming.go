@@ -99,7 +99,7 @@ func (a *servicesAPI) hosts(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	return nacos.SendHosts(c, s.Lookup(naming.Query{Clusters: p.Field("clusterName", resource.DefaultCluster)}))
+	return nacos.SendHosts(c, s.DeliverView(s.Lookup(naming.Query{Clusters: p.Field("clusterName", resource.DefaultCluster)})))
 }
 
 func (a *servicesAPI) instance(c *fiber.Ctx, p *nacos.Params) error {
@@ -115,7 +115,7 @@ func (a *servicesAPI) instance(c *fiber.Ctx, p *nacos.Params) error {
 	if err != nil {
 		return err
 	}
-	return nacos.OK(c, json.RawMessage(viewjson.AppendInstance(nil, s.Key(), i)))
+	return nacos.OK(c, json.RawMessage(viewjson.AppendInstance(nil, s.Key(), s.ShowInstances([]*naming.Instance{i})[0])))
 }
 
 func (a *servicesAPI) patchInstance(c *fiber.Ctx, p *nacos.Params) error {

@@ -44,7 +44,7 @@ func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params, s side) error {
 	case !ok:
 		return nacos.Refuse(fiber.StatusBadRequest, nacos.ServiceNotExist, "service not found, namespace: "+k.Namespace+", serviceName: "+k.Grouped())
 	}
-	d := a.SettingsOf(&found)
+	d := a.SettingsOf(service, &found)
 	selector := nacos.SelectorBody(d.Selector)
 	out := serviceDetail{
 		NamespaceID: &k.Namespace, ServiceName: k.Name, GroupName: k.Group, ClusterMap: map[string]clusterDetail{}, Metadata: d.Metadata.Map(),
@@ -53,7 +53,7 @@ func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params, s side) error {
 	for _, one := range service.Clusters() {
 		out.ClusterMap[one.Name] = clusterDetail{
 			ClusterName: &one.Name, HealthChecker: nacos.CheckerBody(one.Checker), CheckPort: one.CheckPort, UseInstancePort: one.UseInstancePort,
-			Metadata: one.Metadata.Map(),
+			Metadata: service.Show(one.Metadata).Map(),
 		}
 	}
 	return nacos.OK(c, out)
@@ -61,11 +61,11 @@ func (a *servicesAPI) service(c *fiber.Ctx, p *nacos.Params, s side) error {
 
 // listedService converts a service with its instances for a list. Nacos leaves out most other fields there.
 func (a *servicesAPI) listedService(service ops.Service, s *naming.Summary) serviceDetail {
-	d := a.SettingsOf(s)
+	d := a.SettingsOf(service, s)
 	out := serviceDetail{
 		ServiceName: s.Key.Name, GroupName: s.Key.Group, ClusterMap: map[string]clusterDetail{}, Metadata: d.Metadata.Map(), ProtectThreshold: "0.0",
 	}
-	for _, i := range service.Instances("") {
+	for _, i := range service.ShowInstances(service.Instances("")) {
 		cluster, ok := out.ClusterMap[i.Cluster]
 		if !ok {
 			cluster = clusterDetail{CheckPort: nacos.DefaultPort, UseInstancePort: true, Hosts: &nacos.Instances{Key: s.Key}}

@@ -157,7 +157,13 @@ func actionOptions(w *views.Texts, chosen string) []components.Option {
 	all := []components.Option{{Text: w.AllActions}}
 	for _, k := range w.Kinds() {
 		all = append(all, components.Option{Value: k.ID, Text: k.Text})
-		if k.ID == "login" {
+		switch k.ID {
+		case "config":
+			all = append(all, components.Option{Value: "config.reveal", Text: w.ActionNames.ConfigReveal})
+			all = append(all, components.Option{Value: "config.export", Text: w.ActionNames.ConfigExport})
+		case "service":
+			all = append(all, components.Option{Value: "service.reveal", Text: w.ActionNames.ServiceReveal})
+		case "login":
 			all = append(all, components.Option{Value: "login.failed", Text: w.LoginFailures})
 			all = append(all, components.Option{Value: "login.network", Text: w.ActionNames.LoginNetwork})
 		}

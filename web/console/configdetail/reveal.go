@@ -28,18 +28,11 @@ const fieldSecret = "secret"
 // reveal shows a page with all of its secrets revealed, or just one.
 func (v *view) reveal() error {
 	of := v.Ctx.Query("of")
-	revision := uint64(0)
-	switch of {
-	case ofVersion:
-		revision, _ = page.ParseVersionID(v.Ctx.Query("v"))
-	case ofCompare:
-		revision, _ = page.ParseVersionID(v.Ctx.Query("from"))
-	}
 	name := v.Ctx.FormValue(fieldSecret)
 	if of == ofVersion || of == ofCompare {
-		name = config.SecretKey(name) // diffs identify secrets by key; use it in the audit log
+		name = config.SecretKey(name) // diffs identify secrets by key
 	}
-	if err := v.Reveal(v.key, revision, name); err != nil {
+	if err := v.Reveal(v.key, name); err != nil {
 		return err
 	}
 	switch of {

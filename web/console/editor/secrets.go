@@ -26,7 +26,7 @@ func (v *view) revealSecrets() error {
 	if err != nil {
 		return err
 	}
-	if err := v.Reveal(k, 0, ""); err != nil {
+	if err := v.Reveal(k, ""); err != nil {
 		return err
 	}
 	if v.Ctx.FormValue("content") == "" {

@@ -7,8 +7,8 @@ import (
 )
 
 // Reveal lets the rest of this request show the secret of k with this name, or all for ""; see ops.Configs.Reveal.
-func (r *Request) Reveal(k config.Key, revision uint64, name string) (err error) {
-	r.Lens, err = r.Ops.Configs.Reveal(r.Caller(), k, revision, name)
+func (r *Request) Reveal(k config.Key, name string) (err error) {
+	r.Lens, err = r.Ops.Configs.Reveal(r.Caller(), k, name)
 	return err
 }
 

@@ -32,7 +32,7 @@ func (v *view) checkerName(kind string) string {
 }
 
 // clusterValues returns the settings of a cluster as its form shows them.
-func clusterValues(c *naming.Cluster) formValues {
+func (v *view) clusterValues(c *naming.Cluster) formValues {
 	number := func(n int) string {
 		if n == 0 {
 			return ""
@@ -41,7 +41,7 @@ func clusterValues(c *naming.Cluster) formValues {
 	}
 	x := &c.Checker
 	f := formValues{
-		"checker": x.Type, "ownPort": "", "port": number(c.CheckPort), "metadata": formatMetadata(c.Metadata),
+		"checker": x.Type, "ownPort": "", "port": number(c.CheckPort), "metadata": v.hiddenMetadata(c.Metadata),
 		"path": x.Path, "headers": x.Headers, "expected": number(x.Expected), "user": x.User, "password": "", "command": x.Command,
 	}
 	if c.UseInstancePort {
@@ -56,7 +56,7 @@ func (v *view) clusterSettings() error {
 	if slices.ContainsFunc(v.reader.Clusters(), func(c naming.Cluster) bool { return c.Name == name }) {
 		return v.Redirect(page.ServiceURL(pathServiceSettings, v.key, "cluster", name))
 	}
-	return v.showCluster(fiber.StatusOK, name, true, newForm(clusterValues(naming.DefaultClusterOf(v.key, name))), nil)
+	return v.showCluster(fiber.StatusOK, name, true, newForm(v.clusterValues(naming.DefaultClusterOf(v.key, name))), nil)
 }
 
 // showCluster shows the settings form of a cluster. The name can be edited only if the form adds a cluster.
@@ -147,13 +147,13 @@ func (v *view) readCluster(f *editedForm, c *naming.Cluster) fieldErrors {
 func (v *view) saveCluster() error {
 	name, adds := cmp.Or(strings.TrimSpace(v.Ctx.FormValue("cluster")), resource.DefaultCluster), v.Ctx.FormValue("adds") != ""
 	current := v.reader.Cluster(name)
-	f, wrong := v.readEdits("", clusterValues(&current), adds), fieldErrors{}
+	f, wrong := v.readEdits("", v.clusterValues(&current), adds), fieldErrors{}
 	err := v.change()
 	if err == nil {
 		err = v.writer.UpdateCluster(v.Ctx.UserContext(), name, func(c *naming.Cluster) error {
-			f = v.readEdits("", clusterValues(c), adds)
+			f = v.readEdits("", v.clusterValues(c), adds)
 			wrong = v.readCluster(f, c)
-			return v.checkEdits(f, clusterValues(c), v.clusterFields(f, nil), wrong)
+			return v.checkEdits(f, v.clusterValues(c), v.clusterFields(f, nil), wrong)
 		})
 	}
 	if err == nil {

@@ -3,6 +3,7 @@ package services
 import (
 	"cmp"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -30,7 +31,20 @@ func (v *instanceView) instanceDetail() error {
 	if err != nil {
 		return err
 	}
-	return v.showInstance(fiber.StatusOK, k, id, newForm(overrideValues(v.reader.Override(id))), nil)
+	return v.showInstance(fiber.StatusOK, k, id, newForm(v.overrideValues(v.reader.Override(id))), nil)
+}
+
+// revealMetadata shows the page of an instance with the secrets in its metadata.
+func (v *instanceView) revealMetadata() error {
+	k, id, err := v.instanceKey()
+	if err == nil {
+		v.reader, err = v.reader.Reveal()
+	}
+	if err != nil {
+		return err
+	}
+	v.isRevealed = true
+	return v.showInstance(fiber.StatusOK, k, id, newForm(v.overrideValues(v.reader.Override(id))), nil)
 }
 
 func (v *instanceView) instanceKey() (k naming.Key, id naming.InstanceID, err error) {
@@ -52,6 +66,7 @@ func (v *instanceView) showInstance(status int, k naming.Key, id naming.Instance
 		Incident: activityview.IncidentNotice(v.Request, v.problems()[k].Failure),
 		Host:     clients.Link{Href: page.HostURL(id.IP), Name: i18n.Fill(views.InstanceTextsIn(v.Words).ViewHost, id.IP)},
 	}
+	m.IsRevealed = v.isRevealed
 	if o := why.Override; o != nil {
 		m.LastChange = v.sentence(v.changedBy(w.ChangedBy, o.User, o.IP, o.AtMs))
 	}
@@ -245,8 +260,13 @@ func (v *instanceView) addInstanceFacts(m *views.InstanceDetail, why *naming.Dia
 	for _, id := range why.Others {
 		m.Facts = append(m.Facts, components.Fact{Name: w.OtherClients, More: withoutKind(id), MoreHref: page.ClientURL(id)})
 	}
-	for _, p := range i.Metadata {
+	shown := v.reader.Show(i.Metadata)
+	for _, p := range shown {
 		m.Pairs = append(m.Pairs, components.Fact{Name: p.Key, Value: p.Value})
+	}
+	if !slices.Equal(shown, i.Metadata) && v.reader.MayReveal() {
+		_, query, _ := strings.Cut(page.InstanceURL(v.key, i.Of()), "?")
+		m.Reveal = &components.Reveal{Action: pathInstanceReveal + "?" + query, CSRF: v.CSRF(), Text: components.SecretTextsIn(v.Words).Reveal}
 	}
 }
 
@@ -329,6 +349,9 @@ func (v *instanceView) addInstance() error {
 func (v *instanceView) removedInstance(text string) (naming.Instance, error) {
 	q, err := url.ParseQuery(text)
 	if err == nil {
+		if err := v.unstashMetadata(q); err != nil {
+			return naming.Instance{}, err
+		}
 		i, wrong := v.readInstance(q.Get)
 		form, bad := strconv.ParseUint(cmp.Or(q.Get("idForm"), "0"), 10, 8)
 		if len(wrong) == 0 && bad == nil && naming.IDForm(form) <= naming.IDBlank {
@@ -355,8 +378,14 @@ func (v *instanceView) removeInstance() error {
 	again := url.Values{
 		"ip": {i.IP}, "port": {strconv.Itoa(i.Port)}, "cluster": {i.Cluster}, "weight": {formatFloat(i.Weight)}, "enabled": {strconv.FormatBool(i.Enabled)},
 		"healthy": {strconv.FormatBool(i.Healthy)}, "metadata": {formatMetadata(i.Metadata)}, "id": {i.ID}, "idForm": {strconv.Itoa(int(i.IDForm))},
-	}.Encode()
-	undo := []layout.Field{{Name: "ns", Value: k.Namespace}, {Name: "group", Value: k.Group}, {Name: "name", Value: k.Name}, {Name: "again", Value: again}}
+	}
+	if !slices.Equal(v.Ops.Services.Hide(i.Metadata), i.Metadata) {
+		v.stashMetadata(again, i.Metadata)
+	}
+	undo := []layout.Field{
+		{Name: "ns", Value: k.Namespace}, {Name: "group", Value: k.Group}, {Name: "name", Value: k.Name},
+		{Name: "again", Value: again.Encode()},
+	}
 	return v.Done(page.ServiceURL(page.PathService, k), i18n.Fill(v.Words.Services.Removed, id.Address()), pathInstanceUndo, undo...)
 }
 

@@ -106,7 +106,7 @@ func (t *instanceTable) addInstances(m *views.Application, all []applications.In
 	}
 	q["text"], q["state"], q["cluster"] = []string{text}, []string{state}, []string{cluster}
 	found := slices.DeleteFunc(all, func(i applications.Instance) bool {
-		return i.Cluster != cmp.Or(cluster, i.Cluster) || !t.isInState(&i, state) || !instanceContains(i.Instance, text)
+		return i.Cluster != cmp.Or(cluster, i.Cluster) || !t.isInState(&i, state) || !t.instanceContains(i.Instance, text)
 	})
 	if len(found) == 0 {
 		table.None = w.NoInstanceFound
@@ -172,9 +172,9 @@ func (v *view) isInState(i *applications.Instance, state string) bool {
 	return true
 }
 
-func instanceContains(i *naming.Instance, text string) bool {
+func (v *view) instanceContains(i *naming.Instance, text string) bool {
 	inMetadata := func(p naming.Pair) bool { return containsFold(text, p.Key+"="+p.Value) }
-	return text == "" || containsFold(text, i.Of().String(), i.IP) || slices.ContainsFunc(i.Metadata, inMetadata)
+	return text == "" || containsFold(text, i.Of().String(), i.IP) || slices.ContainsFunc(v.Ops.Services.Hide(i.Metadata), inMetadata)
 }
 
 // diagnose returns the diagnosis of each instance in the list. It queries the nodes once per service, and not once per instance.

@@ -17,9 +17,9 @@ import (
 )
 
 // overrideValues returns an override, which may be nil, as its form shows it.
-func overrideValues(o *naming.Override) formValues {
+func (v *view) overrideValues(o *naming.Override) formValues {
 	o = cmp.Or(o, &naming.Override{})
-	f := formValues{"enabled": "", "weight": "", "metadata": formatMetadata(o.Metadata)}
+	f := formValues{"enabled": "", "weight": "", "metadata": v.hiddenMetadata(o.Metadata)}
 	if o.Enabled != nil {
 		f["enabled"] = strconv.FormatBool(*o.Enabled)
 	}
@@ -62,7 +62,7 @@ func (v *instanceView) addOverrideForms(
 		if own.Weight > 0 {
 			most = min(2*own.Weight, naming.MaxWeight)
 		}
-		weight, metadata = formatFloat(own.Weight), cmp.Or(formatMetadata(own.Metadata), "{}")
+		weight, metadata = formatFloat(own.Weight), cmp.Or(v.hiddenMetadata(own.Metadata), "{}")
 		if enabled = i18n.Fill(w.AsRegisteredIs, w.Online); !own.Enabled {
 			enabled = i18n.Fill(w.AsRegisteredIs, w.Offline)
 		}
@@ -125,18 +125,18 @@ func (v *instanceView) saveOverride() error {
 		return err
 	}
 	only := v.Ctx.FormValue(fieldEdit)
-	if _, isField := overrideValues(nil)[only]; only != "" && !isField {
+	if _, isField := v.overrideValues(nil)[only]; only != "" && !isField {
 		return errFormInvalid
 	}
 	w, back := &v.Words.Services, page.InstanceURL(k, id)
 	for attempt := 1; ; attempt++ {
 		o := v.reader.Override(id)
-		f := v.readEdits("", overrideValues(o), false)
+		f := v.readEdits("", v.overrideValues(o), false)
 		p, wrong := v.readOverride(f.get)
 		if len(wrong) > 0 {
 			return v.showInstance(fiber.StatusBadRequest, k, id, f, wrong)
 		}
-		if len(f.conflicts(overrideValues(&naming.Override{Enabled: p.Enabled, Weight: p.Weight, Metadata: p.Metadata}))) > 0 {
+		if len(f.conflicts(v.overrideValues(&naming.Override{Enabled: p.Enabled, Weight: p.Weight, Metadata: p.Metadata}))) > 0 {
 			return v.showInstance(fiber.StatusConflict, k, id, f, fieldErrors{"": v.staleOverrideText(o)})
 		}
 		p.Temporary = len(f.edited) == 0 // without an edit, a temporary override stays so

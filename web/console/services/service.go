@@ -37,10 +37,10 @@ func (v *view) changedBy(text, user, ip string, ms int64) string {
 }
 
 // serviceValues returns the settings of a service, which may be nil, as its form shows them.
-func serviceValues(d *naming.Service) formValues {
+func (v *view) serviceValues(d *naming.Service) formValues {
 	d = cmp.Or(d, &naming.Service{})
 	return formValues{
-		"threshold": formatFloat(d.ProtectThreshold), "owner": d.Owner(), "metadata": formatMetadata(d.Metadata.Without(naming.OwnerKey)),
+		"threshold": formatFloat(d.ProtectThreshold), "owner": d.Owner(), "metadata": v.hiddenMetadata(d.Metadata.Without(naming.OwnerKey)),
 		"selector": cmp.Or(d.Selector.Type, naming.SelectorNone), "expression": d.Selector.Expression,
 	}
 }
@@ -77,6 +77,11 @@ func (v *view) readMetadata(text string, wrong fieldErrors) (naming.Metadata, fi
 		wrong["metadata"] = i18n.Fill(v.Words.Services.MetadataLong, v.Count(v.Ops.Services.MaxMetadata()))
 	}
 	return m, wrong
+}
+
+// hiddenMetadata is like formatMetadata, with placeholders for secrets.
+func (v *view) hiddenMetadata(m naming.Metadata) string {
+	return formatMetadata(v.Ops.Services.Hide(m))
 }
 
 // formatMetadata returns metadata as indented JSON, "" for none.

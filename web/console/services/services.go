@@ -9,6 +9,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
+	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
@@ -31,6 +32,7 @@ func routes(r *page.Router) {
 	r.Get(pathServiceNew, on((*view).newService))
 	r.Get(page.PathHost, on(instancePage((*instanceView).host)))
 	r.Post(page.PathHost, on(instancePage((*instanceView).changeHost)))
+	r.Post(pathInstanceReveal, on(instancePage((*instanceView).revealMetadata)))
 	r.For(page.Admins).Post(pathEndHold, on((*view).endHold))
 
 	service := r.For(page.ServiceAccess)
@@ -56,11 +58,12 @@ func routes(r *page.Router) {
 
 type view struct {
 	*page.Request
-	key     naming.Key                       // set by withKey and withService
-	reader  ops.Service                      // set by read and change
-	writer  ops.ServiceWriter                // set by change
-	service naming.Summary                   // set by withService
-	health  map[naming.Key]ops.ServiceHealth // set by problems
+	key        naming.Key                       // set by withKey and withService
+	reader     ops.Service                      // set by read and change
+	writer     ops.ServiceWriter                // set by change
+	isRevealed bool                             // set by revealMetadata
+	service    naming.Summary                   // set by withService
+	health     map[naming.Key]ops.ServiceHealth // set by problems
 }
 
 // instanceView handles the pages and forms about the instances of one service.
@@ -115,6 +118,7 @@ const (
 	pathInstances       = page.PathService + "/instances"
 	pathInstanceAdd     = page.PathService + "/add"
 	pathInstanceUndo    = page.PathInstance + "/undo"
+	pathInstanceReveal  = page.PathInstance + "/reveal"
 	pathInstanceRemove  = page.PathInstance + "/remove"
 )
 
@@ -189,7 +193,7 @@ func (v *view) newService() error {
 	}
 	return v.showNewService(fiber.StatusOK,
 		naming.Key{Namespace: v.Namespace, Group: cmp.Or(v.Ctx.Query("group"), resource.DefaultGroup), Name: v.Ctx.Query("name")},
-		newForm(serviceValues(nil)), nil)
+		newForm(v.serviceValues(nil)), nil)
 }
 
 // fieldErrors maps form fields to their errors. The key "" is for errors of the whole form.
@@ -276,6 +280,8 @@ func (v *view) addError(err error, wrong fieldErrors) (status int) {
 		wrong["port"] = w.PortBad
 	case naming.CodeKind:
 		wrong[""] = w.WrongKind
+	case mask.CodeHidden:
+		wrong["metadata"] = views.InstanceTextsIn(v.Words).TypeSecret
 	case naming.CodeMetadata:
 		wrong["metadata"] = i18n.Fill(w.MetadataLong, v.Count(v.Ops.Services.MaxMetadata()))
 	case ops.CodeNotAsShown:
@@ -295,7 +301,7 @@ func (v *view) addError(err error, wrong fieldErrors) (status int) {
 
 func (v *view) addService() error {
 	k, err := v.readKey()
-	f := v.readEdits("", serviceValues(nil), true)
+	f := v.readEdits("", v.serviceValues(nil), true)
 	d, wrong := v.description(k, f)
 	kind := cmp.Or(v.Ctx.FormValue("kind"), "ephemeral")
 	if d.Ephemeral = kind == "ephemeral"; !d.Ephemeral && kind != "persistent" {

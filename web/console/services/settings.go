@@ -51,10 +51,10 @@ func (v *view) showSettings(status int, typed settingsForm) error {
 		m.Form.Hidden = append(m.Form.Hidden, [2]string{prefix + fieldShown, p.shown})
 		return p
 	}
-	service := add("", "", serviceValues(v.reader.Settings()))
+	service := add("", "", v.serviceValues(v.reader.Settings()))
 	m.Form.Fields, m.Form.Problem = v.fields(service.editedForm, service.wrong), service.wrong[""]
 	for _, c := range v.reader.Clusters() {
-		p := add(c.Name, clusterPrefix(c.Name), clusterValues(&c))
+		p := add(c.Name, clusterPrefix(c.Name), v.clusterValues(&c))
 		row := views.Cluster{
 			Name: c.Name, Title: i18n.Fill(w.ClusterOf, c.Name), Check: v.checkerName(c.Checker.Type),
 			Fields: v.clusterFields(p.editedForm, p.wrong), Open: len(p.edited) > 0 || v.Ctx.Query("cluster") == c.Name,
@@ -135,20 +135,20 @@ func (v *view) savePart(cluster string, p *settingsPart) error {
 // editService applies the edited fields to d. A part without edits isn't checked, because Nacos' APIs accept settings that the
 // form refuses.
 func (v *view) editService(p *settingsPart, d *naming.Service) error {
-	p.editedForm, p.wrong = v.readEdits("", serviceValues(d), false), fieldErrors{}
+	p.editedForm, p.wrong = v.readEdits("", v.serviceValues(d), false), fieldErrors{}
 	if len(p.edited) == 0 {
 		return nil
 	}
 	*d, p.wrong = v.description(v.key, p.editedForm)
-	return v.checkEdits(p.editedForm, serviceValues(d), v.fields(p.editedForm, nil), p.wrong)
+	return v.checkEdits(p.editedForm, v.serviceValues(d), v.fields(p.editedForm, nil), p.wrong)
 }
 
 // editCluster is like editService for a cluster.
 func (v *view) editCluster(p *settingsPart, c *naming.Cluster) error {
-	p.editedForm, p.wrong = v.readEdits(clusterPrefix(c.Name), clusterValues(c), false), fieldErrors{}
+	p.editedForm, p.wrong = v.readEdits(clusterPrefix(c.Name), v.clusterValues(c), false), fieldErrors{}
 	if len(p.edited) == 0 {
 		return nil
 	}
 	p.wrong = v.readCluster(p.editedForm, c)
-	return v.checkEdits(p.editedForm, clusterValues(c), v.clusterFields(p.editedForm, nil), p.wrong)
+	return v.checkEdits(p.editedForm, v.clusterValues(c), v.clusterFields(p.editedForm, nil), p.wrong)
 }

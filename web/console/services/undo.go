@@ -1,9 +1,12 @@
 package services
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
+	"slices"
 	"strconv"
+	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/naming"
@@ -42,10 +45,15 @@ func (v *instanceView) undoState(e *naming.Edit) string {
 	if o == nil {
 		return q.Encode()
 	}
-	for name, text := range overrideValues(o) {
+	for name, text := range v.overrideValues(o) {
 		if text != "" {
 			q.Set(name, text)
 		}
+	}
+	// Placeholders would stand for the values after the edit.
+	isEdited := e.After == nil || !slices.Equal(e.After.Metadata, o.Metadata)
+	if isEdited && !slices.Equal(v.Ops.Services.Hide(o.Metadata), o.Metadata) {
+		v.stashMetadata(q, o.Metadata)
 	}
 	if o.Drain != (naming.Drain{}) {
 		d := v.Ops.Services.LocalDrain(o)
@@ -57,6 +65,30 @@ func (v *instanceView) undoState(e *naming.Edit) string {
 		}
 	}
 	return q.Encode()
+}
+
+// undoLife is how long the server keeps the metadata of an undo form.
+const undoLife = time.Hour
+
+// stashMetadata keeps metadata with secrets on the server, and puts a reference to it into the values of an undo form.
+func (v *instanceView) stashMetadata(q url.Values, m naming.Metadata) {
+	id := page.NewSecret()
+	q.Del("metadata")
+	q.Set("stashed", id)
+	_ = v.Stash("metadata/"+id, []byte(formatMetadata(m)), undoLife) // the change is made; undoing it is then refused as expired
+}
+
+// unstashMetadata reverses stashMetadata.
+func (v *instanceView) unstashMetadata(q url.Values) error {
+	if !q.Has("stashed") {
+		return nil
+	}
+	text, err := v.Stashed("metadata/" + q.Get("stashed"))
+	if text == nil {
+		return cmp.Or(err, error(fault.New(fault.Invalid, "this change can no longer be undone, because its metadata has expired")))
+	}
+	q.Set("metadata", string(text))
+	return nil
 }
 
 // parseUndoState returns the goal that restores an undoState. It returns an Invalid fault if the text is malformed.
@@ -71,6 +103,9 @@ func (v *instanceView) parseUndoState(text string) (g ops.InstanceGoal, _ error)
 	g.Key = v.key
 	if s := q["service"]; len(s) == 3 {
 		g.Key = naming.Key{Namespace: s[0], Group: s[1], Name: s[2]}
+	}
+	if err := v.unstashMetadata(q); err != nil {
+		return g, err
 	}
 	p, wrong := v.readOverride(q.Get)
 	if len(wrong) > 0 {
