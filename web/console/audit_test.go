@@ -24,7 +24,7 @@ func TestAuditPageListsChanges(t *testing.T) {
 	s := signedIn(t, servertest.InDir(dir))
 	s.namespace("dev", "Development")
 	s.publish("dev", "g", "app.yaml", "a: 1", "alice")
-	s.publish("dev", "g", "app.yaml", "a: secret", "bob <b>")
+	s.publish("dev", "g", "app.yaml", "a: Tulip4711", "bob <b>")
 	k := config.Key{Namespace: "dev", Group: "g", DataID: "app.yaml"}
 	if _, err := s.Configs().Publish(t.Context(), journal.Actor{User: "carol"}, config.PublishRequest{Key: k, Content: []byte("x"), CASMD5: "no"}); err == nil {
 		t.Fatal("it was to be refused")
@@ -34,7 +34,7 @@ func TestAuditPageListsChanges(t *testing.T) {
 	}
 	all := s.get("/console/activity/audit?verify=1").is(200, "all namespaces, verified", "Published a configuration", "bob <b>")
 	all.is(200, "app.yaml · g Development", "Denied", "Cas publish fail")
-	all.is(200, "Registered an instance", "anonymous", "10.0.0.1:80", "Signed in").hides("secret")
+	all.is(200, "Registered an instance", "anonymous", "10.0.0.1:80", "Signed in", "Revealed secrets").hides("Tulip4711")
 	all.is(200, "Revision 2")
 	for query, want := range map[string][2]string{ // texts that the page contains and doesn't contain
 		"actor=ALICE": {"alice", "bob"}, "result=refused": {"carol", "alice"}, "action=instance": {"orders", "alice"}, "text=orders": {"10.0.0.1:80", "app.yaml"},

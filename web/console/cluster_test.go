@@ -101,7 +101,8 @@ func TestChartNamesTheCallersOfAllNodes(t *testing.T) {
 
 func TestEditorSeesWholeClusterWithoutActions(t *testing.T) {
 	t.Parallel()
-	c, sites := nodes(t, servertest.With(withAuth), servertest.With(func(s *settings.Settings) { s.SecretKeys = "pin" }))
+	withFinding := func(s *settings.Settings) { s.NetworkUsers = []string{"192.0.2.0/24=missing"} }
+	c, sites := nodes(t, servertest.With(withAuth), servertest.With(withFinding))
 	lead := c.Leader()
 	here, there := sites[lead], sites[(lead+1)%3]
 	for _, name := range []string{"a", "b", "c"} {
@@ -112,10 +113,10 @@ func TestEditorSeesWholeClusterWithoutActions(t *testing.T) {
 	if err := recorder.Store(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	here.shows("/console/cluster", "secret-keys replaces")
+	here.shows("/console/cluster", "192.0.2.0/24")
 	anna := here.member(t, "anna", "test:*:*", "rw")
 	anna.get("/console/cluster").is(200, "3 of 3 nodes are up.", there.Members().Self().Addr(), "An administrator can see the details").
-		hides("secret-keys", "Add node", "Replace", "Make leader", "Remove node")
+		hides("192.0.2.0/24", "Add node", "Replace", "Make leader", "Remove node")
 	anna.get("/console/cluster").hides("Failing instances")
 	anna.get("/console/cluster/series?names=failing").is(400)
 	anna.get("/nacre/v1/series?names=failing").is(403)
