@@ -68,6 +68,7 @@ func TestConsoleLoginGetsSecretsOnlyWithAudit(t *testing.T) {
 	}
 	served, err := r.Configs.Serve(c, guarded, canary.Client{})
 	r.must(err)
+	r.now.Add(revealInterval)
 	text, err := r.Configs.Clear(c, content)
 	if err != nil || text != guardedText || string(served.Content) != guardedText || reveals != 2 {
 		t.Errorf("got %q and %q with %d audit entries: %v", text, served.Content, reveals, err)
