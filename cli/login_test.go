@@ -77,7 +77,25 @@ func TestLoginSavesTokenForLaterCommands(t *testing.T) {
 	s.Want(0, clitest.Words("login prod"), "Logged in")
 	s.Want(0, clitest.Words("ls"))
 	s.Want(2, clitest.Words("logout prod --all"), "omit it to remove only prod")
+	copied, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	useCopy := func() {
+		if err := os.WriteFile(file, copied, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
 	s.Want(0, clitest.Words("logout"), "Removed prod")
+	s.Want(1, clitest.Words("logout"), "not logged in")
+	useCopy()
+	s.Want(1, clitest.Words("ls"), "Log in again with `nacre login prod`.")
+	s.Want(0, clitest.Words("logout"), "Removed prod")
+	useCopy()
+	if err := closed.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	s.Want(1, clitest.Words("logout"), "the login of prod stays valid on the server until ")
 	s.Want(1, clitest.Words("logout"), "not logged in")
 
 	if err := os.WriteFile(file, []byte("contexts: [\n"), 0o600); err != nil {
