@@ -226,6 +226,7 @@ func TestResponsesMatchOpenAPIDocument(t *testing.T) {
 		{"GET", "/tokens", asAdmin + "/tokens", ""},
 		{"DELETE", "/tokens/{id}", asAdmin + "/tokens/" + apiToken.ID, ""},
 		{"DELETE", "/tokens/{id}", asAdmin + "/tokens/none", ""},
+		{"DELETE", "/login", asAdmin + "/login", ""},
 		{"GET", "/audit", "/audit", ""},
 		{"GET", "/audit", asAdmin + "/audit?size=3", ""},
 		{"GET", "/secrets/keys", "/secrets/keys", ""},

@@ -129,12 +129,16 @@ func (a *Administration) RevokeHeldTokens(ctx context.Context, name string) erro
 	return a.d.Users.APITokens.RevokeHeld(ctx, a.By, name)
 }
 
-// Logout ends the login of the command line that the caller came with. It returns false for other credentials.
-func (o Accounts) Logout(ctx context.Context, c Caller) (bool, error) {
+// Logout ends the login of the command line that the caller came with. It returns a Denied fault for other credentials.
+func (o Accounts) Logout(ctx context.Context, c Caller) error {
 	if c.mode != signedIn {
-		return false, errLogin
+		return errLogin
 	}
-	return o.d.Users.Sessions.LogoutCommand(ctx, c.user)
+	err := o.d.Users.Sessions.LogoutCommand(ctx, c.user)
+	if fault.CodeOf(err) == auth.CodeMayNot {
+		return c.refused(auth.Resource{}, err)
+	}
+	return err
 }
 
 // Tokens returns the API tokens of an owner, or of all for "", that the caller may see: administrators all, other users

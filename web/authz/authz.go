@@ -60,6 +60,7 @@ func Add(r fiber.Router, on bool, cfg Config) {
 		r.Get("/nacre/v1/audit", g.serve)
 		r.Get("/nacre/v1/bridges/rows", g.serve)
 		r.Post("/nacre/v1/bridges/rows", g.serve)
+		r.Delete("/nacre/v1/login", g.serve)
 		r.Get("/nacre/v1/tokens", g.serve)
 		r.Post("/nacre/v1/tokens", g.serve)
 		r.Delete("/nacre/v1/tokens/:id", g.serve)

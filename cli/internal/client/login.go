@@ -79,12 +79,11 @@ func (c *Client) LogIn(ctx context.Context, user, password, code string) (token 
 
 // LogOut ends the login whose access token the client sends. A login that has ended already is no error.
 func (c *Client) LogOut(ctx context.Context) error {
-	var out apitypes.Logout
-	err := c.CollectWarnings(new([]string)).Call(ctx, http.MethodDelete, "/login", nil, nil, &out)
-	switch status := StatusCode(err); {
-	case status == http.StatusUnauthorized, status == http.StatusForbidden:
+	err := c.CollectWarnings(new([]string)).Call(ctx, http.MethodDelete, "/login", nil, nil, new(apitypes.Logout))
+	switch StatusCode(err) {
+	case http.StatusUnauthorized:
 		return nil
-	case err == nil && !out.Ended:
+	case http.StatusForbidden:
 		return errors.New("the server has no session for it, so only a new password ends it earlier")
 	}
 	return err

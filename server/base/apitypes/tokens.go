@@ -20,5 +20,5 @@ const LoginSession = "session"
 
 // Logout is the result of ending a login.
 type Logout struct {
-	Ended bool `json:"ended" doc:"false if the credentials have no session, such as a password, an API token or an SDK's access token"`
+	Ended bool `json:"ended"`
 }

@@ -111,8 +111,15 @@ func (a *Accounts) ResetPassword(ctx context.Context, by Actor, name, password s
 		return err
 	}
 	same, err := a.hasher.Matches(ctx, u.Hash, password)
-	if err != nil || same && !a.state.hasPlaceholder(u, password) {
+	if err != nil {
 		return err
+	}
+	if same && !a.state.hasPlaceholder(u, password) {
+		if a.log.audit != nil {
+			r := journal.AuditRecord{Action: "user.password", User: by.User, IP: by.IP, Token: journal.TokenOf(ctx), Name: name, Part: "unchanged"}
+			a.log.audit(journal.SourceOf(ctx), r, nil)
+		}
+		return nil
 	}
 	if err = a.setPassword(ctx, by, u, password); err == nil {
 		a.log.logChange(by, "password changed", "user", name)

@@ -139,13 +139,16 @@ func (s *Sessions) Logout(ctx context.Context, token string) error {
 	return s.logout(ctx, n)
 }
 
-// LogoutCommand ends the login of the command line that u authenticated with. It returns false if u has sent other credentials.
-func (s *Sessions) LogoutCommand(ctx context.Context, u *User) (bool, error) {
-	_, n, ok := s.outage.find(u.session, false)
-	if !ok {
-		return u.session != nil, nil
+// LogoutCommand ends the login of the command line that u authenticated with. It returns a Denied fault if u has sent
+// other credentials.
+func (s *Sessions) LogoutCommand(ctx context.Context, u *User) error {
+	if u.session == nil {
+		return fault.New(fault.Denied, "permission denied: these credentials have no session that could be ended").WithCode(CodeMayNot)
 	}
-	return true, s.logout(ctx, n)
+	if _, n, ok := s.outage.find(u.session, false); ok {
+		return s.logout(ctx, n)
+	}
+	return nil
 }
 
 func (s *Sessions) logout(ctx context.Context, n *Session) error {

@@ -110,8 +110,7 @@ func (a tokensAPI) revokeToken(c *fiber.Ctx, in *tokenIn) (*apitypes.RevokedToke
 }
 
 func (a tokensAPI) logout(c *fiber.Ctx, _ *struct{}) (*apitypes.Logout, error) {
-	ended, err := a.Ops.Accounts.Logout(c.UserContext(), a.Caller(c))
-	return &apitypes.Logout{Ended: ended}, err
+	return &apitypes.Logout{Ended: true}, a.Ops.Accounts.Logout(c.UserContext(), a.Caller(c))
 }
 
 func (a tokensAPI) operations() []endpoint {
@@ -139,6 +138,7 @@ func (a tokensAPI) operations() []endpoint {
 		}, a.revokeToken),
 		jsonEndpoint(openapi.Operation{
 			ID: "logout", Method: http.MethodDelete, Path: "/login", Summary: "End the login of the command line that sends this request.",
+			Text:   "Requires the token of `nacre login`. A password, an API token or an SDK's access token has no session, and is refused.",
 			Faults: []int{http.StatusForbidden, http.StatusServiceUnavailable}, Example: apitypes.Logout{Ended: true},
 		}, a.logout),
 	}
