@@ -25,6 +25,7 @@ func TestPagesNameTheTokensThatAUserCreated(t *testing.T) {
 	s.post("/console/settings/users", fields("name", "erin", "password", password, "roles", "ROLE_ADMIN")).is(303)
 	erin := s.newBrowser(t)
 	erin.tryLogin("erin", password).is(303)
+	erin.csrf = erin.get("/console/account").csrfToken()
 	const tokens, page = "/console/account/tokens", "/console/settings/users/user"
 	erin.post(tokens, fields("name", "my token", "access", "admin")).is(400, "letters").hides("a token name must")
 	erin.post(tokens, fields("name", "planted", "access", "admin", "owner", admin)).is(200)

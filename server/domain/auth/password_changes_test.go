@@ -94,7 +94,8 @@ func TestEndedLoginCreatesNoToken(t *testing.T) {
 	if err := s.Accounts.ResetPassword(t.Context(), by, "admin", other); err != nil {
 		t.Fatal(err)
 	}
-	secret, _, err := s.APITokens.Create(t.Context(), by, TokenRequest{Owner: "admin", Name: "late", Access: apitoken.AccessAdmin, Creator: creator})
+	r := TokenRequest{Owner: "admin", Name: "late", Access: apitoken.AccessAdmin, Creator: creator}
+	secret, _, err := s.APITokens.Create(t.Context(), by, r)
 	if left := apitoken.Labels(s.APITokens.List("")); fault.KindOf(err) != fault.Denied || secret != "" || len(left) > 0 {
 		t.Errorf("creating a token gave %q, %v and left %v, want a refusal and no token", secret, err, left)
 	}
