@@ -189,10 +189,6 @@ refuse podMonitor.enabled=true podMonitor.existingSecret
 refuse backups.size=1Gi,backups.existingClaim=shared "either backups.size or backups.existingClaim"
 ok "wrong values are refused by name"
 
-helm template x "$chart" --set ingress.enabled=true,cluster.existingSecret=key >"$work/out"
-grep -qF 'Warning: set ingress.trustedProxies' "$work/out" || fail "no warning for an ingress without trustedProxies"
-ok "an ingress without trustedProxies is rendered with a warning"
-
 render() { helm template x "$chart" -f "$work/values.yaml" --namespace "$1"; }
 diff <(render one) <(render two) || fail "the manifests differ between runs or namespaces"
 ok "with cluster.existingSecret, the manifests are the same in each run and namespace"

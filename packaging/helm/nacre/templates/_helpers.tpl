@@ -50,13 +50,6 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- toYaml $all }}
 {{- end }}
 
-{{- define "nacre.proxyProblem" -}}
-{{- $set := or .Values.ingress.trustedProxies (hasKey .Values.settings "trusted-proxies") (contains "NACRE_TRUSTED_PROXIES" (toJson .Values.extraEnv)) }}
-{{- if and .Values.ingress.enabled (not $set) -}}
-set ingress.trustedProxies to the network of the ingress controller's pods, such as {10.244.0.0/16}; otherwise, all users share its address and its login lockout
-{{- end }}
-{{- end }}
-
 {{- /* A gRPC client is its TCP connection, which a mesh must not share or balance. Nodes encrypt their own traffic, and must see when a peer is down. */ -}}
 {{- define "nacre.meshAnnotations" -}}
 config.linkerd.io/opaque-ports: "9848"

@@ -1,8 +1,5 @@
 {{- with .Values.ingress }}
 {{- if .enabled }}
-{{- with include "nacre.proxyProblem" $ }}
-# Warning: {{ . }}.
-{{- end }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
