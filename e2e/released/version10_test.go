@@ -61,5 +61,7 @@ func useVersion10(t *testing.T, base string, rec recording, whole bool) {
 	if whole { // a restored server signs with another key
 		application.expect(http.StatusNotFound, read(0), "")
 	}
+	admin.ok("PUT /nacos/v1/auth/users", "username=emil&newPassword=another+long+password+41")
+	application.expect(http.StatusForbidden, read(0), "")
 	script.expect(http.StatusNotFound, read(0), "")
 }
