@@ -221,7 +221,7 @@ func (c Caller) catchUp() error {
 	if c.arrived.IsZero() {
 		return nil
 	}
-	miss := auth.Miss{IP: cmp.Or(c.from.Peer, c.from.IP), Since: c.arrived, Inline: c.from.Inline}
+	miss := auth.Miss{Since: c.arrived, Inline: c.from.Inline}
 	return c.d.Users.CatchUp(context.Background(), miss)
 }
 

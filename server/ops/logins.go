@@ -19,7 +19,7 @@ type Logins struct {
 	Sessions     interface {
 		Use(token string) (*auth.User, *auth.Session, bool)
 		Find(token string) (*auth.User, *auth.Session, bool)
-		Await(ctx context.Context, token, ip string) error
+		Await(ctx context.Context, token string) error
 		Logout(ctx context.Context, token string) error
 	}
 	Setup interface {

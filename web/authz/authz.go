@@ -134,7 +134,7 @@ func (g *Guard) admit(c *fiber.Ctx) error {
 	}
 	login, err := g.identify(c, p)
 	if err == nil && g.require(c, login.User, who) != nil {
-		if err = g.Ops.Logins.CatchUp(c.UserContext(), auth.Miss{IP: g.ClientIP(c)}); err == nil {
+		if err = g.Ops.Logins.CatchUp(c.UserContext(), auth.Miss{}); err == nil {
 			// Identify the user again, because catching up with the cluster may have brought new roles.
 			login, err = g.identify(c, p)
 		}
@@ -180,7 +180,7 @@ func (g *Guard) person(c *fiber.Ctx) (*auth.User, *auth.Session, error) {
 	}
 	var err error
 	if token := cookie.Session(c); token != "" {
-		err = g.Ops.Logins.Sessions.Await(c.UserContext(), token, g.ClientIP(c))
+		err = g.Ops.Logins.Sessions.Await(c.UserContext(), token)
 	}
 	u, session := g.Person(c)
 	return u, session, err

@@ -26,7 +26,7 @@ func AddToFeed(r fiber.Router, path string, cfg Config) {
 		if u != nil {
 			login.User, login.Session = u, session.ID
 		} else if token := nacos.AccessToken(c); token != "" {
-			login.User, err = g.Ops.Logins.AccessTokens.Check(c.UserContext(), token, auth.Miss{IP: g.ClientIP(c)})
+			login.User, err = g.Ops.Logins.AccessTokens.Check(c.UserContext(), token, auth.Miss{})
 		} else if outOfDate != nil {
 			err = outOfDate
 		} else if localhost.IsOtherHost(c) && !mount.IsConsole(c.Context()) {

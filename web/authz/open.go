@@ -44,7 +44,7 @@ func mayUseLogin(c *fiber.Ctx) bool {
 // optionalUser returns the user of a request's token or password. Both results are nil if it has neither.
 func (g *Guard) optionalUser(c *fiber.Ctx) (*auth.User, error) {
 	if token := nacos.AccessToken(c); token != "" {
-		return g.Ops.Logins.AccessTokens.Check(c.UserContext(), token, auth.Miss{IP: g.ClientIP(c)})
+		return g.Ops.Logins.AccessTokens.Check(c.UserContext(), token, auth.Miss{})
 	}
 	scheme, rest, _ := strings.Cut(c.Get(fiber.HeaderAuthorization), " ")
 	if !strings.EqualFold(scheme, "Basic") || g.Ops.Logins.Setup.Needed() {

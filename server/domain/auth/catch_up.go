@@ -18,7 +18,6 @@ var ErrMustWait = fault.New(fault.Unavailable, "this node must catch up before i
 // Miss describes a request whose token, session, user or permission this node doesn't know. The missing record may have just been created
 // on another node.
 type Miss struct {
-	IP string
 	// Since is the time at which the request arrived, from clock.Mono. Zero means now. With the arrival time, a request waits for the
 	// cluster only once, even if several of its lookups fail.
 	Since time.Time

@@ -61,7 +61,7 @@ func waysToSignIn(t *testing.T) (*laggingNode, map[string]func() error) {
 			return err
 		},
 		"session": func() error {
-			err := s.Sessions.Await(ctx, session, clientIP)
+			err := s.Sessions.Await(ctx, session)
 			if _, _, ok := s.Sessions.Find(session); !ok && err == nil {
 				return fault.New(fault.Denied, "unknown session")
 			}

@@ -137,7 +137,7 @@ func (cl *Clients) remember(key [sha256.Size]byte, name string, result checkedLo
 // A node that can't catch up returns the fault of Service.CatchUp instead of CodeLogin.
 func (cl *Clients) Check(ctx context.Context, name, password, ip string) (*User, error) {
 	if apitoken.IsSecret(password) {
-		u, err := cl.tokens.Check(ctx, password, Miss{IP: ip})
+		u, err := cl.tokens.Check(ctx, password, Miss{})
 		if err == nil && u.Name != name && u.ShortName() != name {
 			return nil, invalidCredentials()
 		}
@@ -148,7 +148,7 @@ func (cl *Clients) Check(ctx context.Context, name, password, ip string) (*User,
 	c := cl.cachedResult(key)
 	var outOfDate error
 	if c.result != correctPassword {
-		outOfDate = cl.CatchUp(ctx, Miss{IP: ip})
+		outOfDate = cl.CatchUp(ctx, Miss{})
 		u, key = cl.lookUp(name, password)
 		c = cl.cachedResult(key)
 	}

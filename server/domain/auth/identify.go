@@ -52,7 +52,7 @@ func (s *Service) identify(ctx context.Context, c Credentials) (*User, error) {
 		}
 	}
 	if hasToken || c.Token != "" && !c.OtherHost {
-		u, err := s.AccessTokens.Check(ctx, c.Token, Miss{IP: c.IP, Inline: c.Inline})
+		u, err := s.AccessTokens.Check(ctx, c.Token, Miss{Inline: c.Inline})
 		if err != nil && hasPassword {
 			if u, wrong := s.Clients.Check(ctx, c.Name, c.Password, c.IP); wrong == nil {
 				return u, nil

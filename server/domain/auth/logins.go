@@ -59,7 +59,7 @@ func (l *Logins) WithPassword(ctx context.Context, name, password, ip, agent str
 func (l *Logins) WithCode(ctx context.Context, challenge, code, ip, agent string) (string, error) {
 	u, f := l.twoFactor.challenged(challenge)
 	if u == nil {
-		if err := l.CatchUp(ctx, Miss{IP: ip}); err != nil {
+		if err := l.CatchUp(ctx, Miss{}); err != nil {
 			return "", err
 		}
 		u, f = l.twoFactor.challenged(challenge)
@@ -95,7 +95,7 @@ func (l *Logins) verify(ctx context.Context, name, password, ip string) (_ *User
 	if err != nil {
 		return nil, err
 	}
-	outOfDate := l.CatchUp(ctx, Miss{IP: ip})
+	outOfDate := l.CatchUp(ctx, Miss{})
 	defer func() {
 		try.end(ctx, err) // A wrong password counts toward the lockout, even if this node may be out of date.
 		if outOfDate != nil && fault.CodeOf(err) == CodeLogin {

@@ -112,7 +112,7 @@ func (ns *Networks) admit(ctx context.Context, c Credentials) (*User, error) {
 	}
 	u, err := ns.userOf(n)
 	if err != nil {
-		if err := ns.CatchUp(ctx, Miss{IP: c.IP, Inline: c.Inline}); err != nil {
+		if err := ns.CatchUp(ctx, Miss{Inline: c.Inline}); err != nil {
 			return nil, err
 		}
 		u, err = ns.userOf(n)

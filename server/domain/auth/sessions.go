@@ -113,11 +113,11 @@ func (s *Sessions) find(token string, used bool) (*User, *Session, bool) {
 // Await waits for the cluster's latest changes if this node doesn't know the session of a token, since another node may
 // have just opened the session. If the wait fails, it returns the fault of Service.CatchUp. While an outage makes the
 // node read-only, it ignores that fault, so that the user can sign in again.
-func (s *Sessions) Await(ctx context.Context, token, ip string) error {
+func (s *Sessions) Await(ctx context.Context, token string) error {
 	if _, _, known := s.Find(token); known || token == "" {
 		return nil
 	}
-	if err := s.CatchUp(ctx, Miss{IP: ip}); err != nil && !s.outage.isActive() {
+	if err := s.CatchUp(ctx, Miss{}); err != nil && !s.outage.isActive() {
 		return err
 	}
 	return nil

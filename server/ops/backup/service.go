@@ -136,7 +136,7 @@ func (s *Service) Open(ctx context.Context, c Credentials, ip string) (_ string,
 		}
 		return s.issue("set-up", nil)
 	case c.Token != "":
-		u, err = s.cfg.Users.AccessTokens.Check(ctx, c.Token, auth.Miss{IP: ip})
+		u, err = s.cfg.Users.AccessTokens.Check(ctx, c.Token, auth.Miss{})
 	default:
 		u, err = s.cfg.Users.Logins.Check(ctx, c.User, c.Password, ip)
 	}
@@ -146,7 +146,7 @@ func (s *Service) Open(ctx context.Context, c Credentials, ip string) (_ string,
 	// The user may have just become an administrator on another node, so wait for the cluster's latest changes and check
 	// the token again. A login with a password has already waited for them.
 	if !u.HasRole(auth.RoleAdmin) && c.Token != "" {
-		if err := s.cfg.Users.CatchUp(ctx, auth.Miss{IP: ip}); err != nil {
+		if err := s.cfg.Users.CatchUp(ctx, auth.Miss{}); err != nil {
 			return "", err
 		}
 		if u, err = s.cfg.Users.AccessTokens.Verify(c.Token); err != nil {

@@ -85,11 +85,11 @@ func (s *Server) handler(access Access, serve Handler) fiber.Handler {
 // newCurrentRequest is like newRequest, but first catches up with the cluster if this node doesn't know the session, or
 // the user seems to lack the permission for the page. It returns an error if catching up fails, unless the page is public.
 func (s *Server) newCurrentRequest(c *fiber.Ctx, access Access) (*Request, error) {
-	ctx, ip := c.UserContext(), s.ClientIP(c)
-	err := s.Ops.Logins.Sessions.Await(ctx, cookie.Session(c), ip)
+	ctx := c.UserContext()
+	err := s.Ops.Logins.Sessions.Await(ctx, cookie.Session(c))
 	r := s.newRequest(c)
 	if r.User != nil && r.lacksPermission(access) {
-		err = s.Ops.Logins.CatchUp(ctx, auth.Miss{IP: ip})
+		err = s.Ops.Logins.CatchUp(ctx, auth.Miss{})
 		r = s.newRequest(c)
 	}
 	if access == Public {

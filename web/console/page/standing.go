@@ -22,7 +22,7 @@ func (s *Server) serveStatus(c *fiber.Ctx) error {
 	ctx, cancel := s.WithTimeout(c.UserContext(), time.Second)
 	defer cancel()
 	token := cookie.Session(c)
-	outOfDate := s.Ops.Logins.Sessions.Await(ctx, token, s.ClientIP(c))
+	outOfDate := s.Ops.Logins.Sessions.Await(ctx, token)
 	user, session, ok := s.Ops.Logins.Sessions.Find(token)
 	switch {
 	case ok:
