@@ -48,7 +48,7 @@ func TestAuditPageListsChanges(t *testing.T) {
 		t.Errorf("the export starts with %.10q, want a byte order mark", sheet.body)
 	}
 	version := first(regexp.MustCompile(`href="(/console/config/version\?[^"]*)"`), s.get("/console/activity/audit?actor=bob").body)
-	s.get(strings.ReplaceAll(version, "&amp;", "&")).is(200, "a: 1", "a: secret")
+	s.get(strings.ReplaceAll(version, "&amp;", "&")).is(200, "a: 1", "a: Tulip4711")
 
 	s.get("/console/cluster/backup").is(200)
 	s.get("/console/activity/audit?all=1&action=server").is(200, "Downloaded a backup", "nacos").hides("alice")

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"html"
 	"net/url"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -101,8 +103,16 @@ func TestChartNamesTheCallersOfAllNodes(t *testing.T) {
 
 func TestEditorSeesWholeClusterWithoutActions(t *testing.T) {
 	t.Parallel()
-	withFinding := func(s *settings.Settings) { s.NetworkUsers = []string{"192.0.2.0/24=missing"} }
-	c, sites := nodes(t, servertest.With(withAuth), servertest.With(withFinding))
+	keyFile := filepath.Join(t.TempDir(), "cluster.key")
+	writeKey := func(letter string) {
+		if err := os.WriteFile(keyFile, []byte(strings.Repeat(letter+"0123456789", 4)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	writeKey("a")
+	withKeyFile := func(s *settings.Settings) { s.ClusterKey, s.ClusterKeyFile = "", keyFile }
+	c, sites := nodes(t, servertest.With(withAuth), servertest.With(withKeyFile))
+	writeKey("b") // causes a finding that only some users may read
 	lead := c.Leader()
 	here, there := sites[lead], sites[(lead+1)%3]
 	for _, name := range []string{"a", "b", "c"} {
@@ -113,10 +123,10 @@ func TestEditorSeesWholeClusterWithoutActions(t *testing.T) {
 	if err := recorder.Store(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	here.shows("/console/cluster", "192.0.2.0/24")
+	here.shows("/console/cluster", "cluster.key")
 	anna := here.member(t, "anna", "test:*:*", "rw")
 	anna.get("/console/cluster").is(200, "3 of 3 nodes are up.", there.Members().Self().Addr(), "An administrator can see the details").
-		hides("192.0.2.0/24", "Add node", "Replace", "Make leader", "Remove node")
+		hides("cluster.key", "Add node", "Replace", "Make leader", "Remove node")
 	anna.get("/console/cluster").hides("Failing instances")
 	anna.get("/console/cluster/series?names=failing").is(400)
 	anna.get("/nacre/v1/series?names=failing").is(403)
