@@ -26,7 +26,7 @@ const (
 	// maxCommandSessions replaces maxSessionsPerUser for the command line, because a pipeline may log in for each job.
 	maxCommandSessions = 1000
 	// commandAgent is Session.Agent of a login of the command line.
-	commandAgent = "nacre login"
+	commandAgent = "Nacre CLI"
 	// maxAgent is the maximum number of bytes stored of a browser's user agent.
 	maxAgent = 256
 	// extendInterval is the minimum time between two extensions of the same session.

@@ -138,7 +138,7 @@ func (a tokensAPI) operations() []endpoint {
 		}, a.revokeToken),
 		jsonEndpoint(openapi.Operation{
 			ID: "logout", Method: http.MethodDelete, Path: "/login", Summary: "End the login of the command line that sends this request.",
-			Text:   "Requires the token of `nacre login`. A password, an API token or an SDK's access token has no session, and is refused.",
+			Text:   "Requires the token that the command line got at its login. A password, an API token or an SDK's access token has no session, and is refused.",
 			Faults: []int{http.StatusForbidden, http.StatusServiceUnavailable}, Example: apitypes.Logout{Ended: true},
 		}, a.logout),
 	}
