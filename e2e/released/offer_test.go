@@ -43,6 +43,9 @@ func TestReleasedInterfacesStillExist(t *testing.T) {
 			if strings.HasSuffix(line, "cache-budget") {
 				continue // deprecated: still accepted, but no longer listed
 			}
+			if strings.HasSuffix(line, " field secretKeysReplaced") {
+				continue // it was only sent when true, which can't happen
+			}
 			if _, there := slices.BinarySearch(offer, line); !there {
 				t.Errorf("offered by %s, but no longer: %s", r.name, line)
 			}
