@@ -61,7 +61,7 @@ func (o Backups) List(ctx context.Context, c Caller) (*backup.Listing, error) {
 
 // ListFor is List for the holder of a ticket.
 func (o Backups) ListFor(ctx context.Context, c Caller, ticket string) (*backup.Listing, error) {
-	c, err := o.holder(c, ticket)
+	ctx, c, err := o.holder(ctx, c, ticket)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func (o Backups) Doubt() error { return o.d.doubt() }
 
 // StartEmpty ends the wait for a restore for the holder of a ticket, and reports whether there was one.
 func (o Backups) StartEmpty(ctx context.Context, c Caller, ticket string) (waited bool, err error) {
-	c, err = o.holder(c, ticket)
+	ctx, c, err = o.holder(ctx, c, ticket)
 	if err != nil {
 		return false, err
 	}
@@ -93,23 +93,23 @@ func (o Backups) OpenTicket(ctx context.Context, c Caller, login backup.Credenti
 // CloseTicket ends a ticket, and reports whether it was valid.
 func (o Backups) CloseTicket(ticket string) bool {
 	defer o.d.Backups.Revoke(ticket)
-	_, err := o.d.Backups.Holder(ticket)
+	_, _, err := o.d.Backups.Holder(ticket)
 	return err == nil
 }
 
-// holder returns c with the name and the rights of a ticket.
-func (o Backups) holder(c Caller, ticket string) (_ Caller, err error) {
-	c.from.Operator, err = o.d.Backups.Holder(ticket)
+// holder returns c with the name and the rights of a ticket. Both results name the API token that opened the ticket.
+func (o Backups) holder(ctx context.Context, c Caller, ticket string) (context.Context, Caller, error) {
+	user, token, err := o.d.Backups.Holder(ticket)
 	if err != nil {
-		return Caller{}, err
+		return ctx, Caller{}, err
 	}
-	c.from.Via = journal.ByOwnAPI
-	return Caller{d: o.d, mode: system, from: c.from}, nil
+	c.from.Operator, c.from.Via = user, journal.ByOwnAPI
+	return journal.WithToken(ctx, token), Caller{d: o.d, mode: system, from: c.from, ticketToken: token}, nil
 }
 
 // Export is Create for the holder of a ticket. It writes a stale archive only if a current one is impossible.
 func (o Backups) Export(ctx context.Context, c Caller, ticket string, opts backup.CreateOptions) (io.ReadCloser, int64, error) {
-	c, err := o.holder(c, ticket)
+	ctx, c, err := o.holder(ctx, c, ticket)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -125,7 +125,7 @@ const maxRows = 5000
 
 // Import imports rows of an archive for the holder of a ticket; see backup.Service.Import.
 func (o Backups) Import(ctx context.Context, c Caller, ticket string, write, replace bool, rows []backup.Line) (*backup.ImportResult, error) {
-	c, err := o.holder(c, ticket)
+	ctx, c, err := o.holder(ctx, c, ticket)
 	if err != nil {
 		return nil, err
 	}
@@ -149,7 +149,7 @@ func (o Backups) Upload(ticket string, offset int64, part []byte) error {
 
 // Restore restores the backup that was uploaded with a ticket; see backup.Service.Restore.
 func (o Backups) Restore(ctx context.Context, c Caller, ticket string, opts backup.RestoreOptions) (*backup.RestoreReport, error) {
-	c, err := o.holder(c, ticket)
+	ctx, c, err := o.holder(ctx, c, ticket)
 	if err != nil {
 		return nil, err
 	}

@@ -27,6 +27,8 @@ type Caller struct {
 	arrived time.Time
 	// standIn is set only within the operations of AI.
 	standIn *standIn
+	// ticketToken is the name of the API token that opened the caller's ticket for a backup or restore.
+	ticketToken string
 }
 
 type mode uint8
@@ -292,7 +294,7 @@ func (c Caller) allowOperator() error {
 // returns "".
 func (c Caller) token() string {
 	if c.user == nil {
-		return ""
+		return c.ticketToken
 	}
 	return c.user.CredentialName()
 }

@@ -101,16 +101,24 @@ func (c Caller) reveal(r journal.AuditRecord, getsSecret func() bool) {
 	if c.d == nil || c.mode == system {
 		return
 	}
-	address := ""
-	if c.user == nil {
-		address = c.from.IP
-	}
 	seen := c.d.reveals
-	id := seen.hash(c.Name(), address, r.Action, r.Namespace, r.Group, r.Name)
+	id := seen.hash(c.Name(), c.otherReader(), r.Action, r.Namespace, r.Group, r.Name)
 	nowMs := func() int64 { return c.d.Clock.Now().UnixMilli() }
 	if !seen.isRecorded(id, nowMs) && getsSecret() && seen.claim(id, nowMs) {
 		c.audit(r, nil)
 	}
+}
+
+// otherReader tells apart the people who can act under one name. It returns the address of an anonymous caller, or the ID of an API
+// token that someone other than its owner may have created. Otherwise, it returns "".
+func (c Caller) otherReader() string {
+	if c.user == nil {
+		return c.from.IP
+	}
+	if t := c.user.Token; t != nil && (t.CreatedBy != t.Owner || len(t.Parents) > 0) {
+		return t.ID
+	}
+	return ""
 }
 
 func revealRecord(k config.Key) journal.AuditRecord {

@@ -182,14 +182,17 @@ func (s *Service) issue(user string, by *auth.User) (string, error) {
 	return text, nil
 }
 
-// Holder returns the user of a ticket and extends the ticket's life. It returns a Denied fault if the ticket
-// is unknown or has expired, or if its user is no longer an administrator.
-func (s *Service) Holder(text string) (string, error) {
+// Holder returns the user of a ticket, and the name of the API token that opened it, if any. It extends the ticket's life. It returns a
+// Denied fault if the ticket is unknown or has expired, or if its user is no longer an administrator.
+func (s *Service) Holder(text string) (user, token string, _ error) {
 	t, err := s.use(text)
 	if err != nil {
-		return "", err
+		return "", "", err
 	}
-	return t.user, nil
+	if t.by != nil {
+		token = t.by.CredentialName()
+	}
+	return t.user, token, nil
 }
 
 func (s *Service) use(text string) (*ticket, error) {

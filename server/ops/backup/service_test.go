@@ -22,7 +22,7 @@ func TestTicketOfSetupLinkExpiresWhileInUse(t *testing.T) {
 	used := time.Duration(0)
 	for ; err == nil && used < 48*time.Hour; used += 9 * time.Minute {
 		now.Add(9 * time.Minute)
-		_, err = s.Holder(ticket)
+		_, _, err = s.Holder(ticket)
 	}
 	if fault.KindOf(err) != fault.Denied || used < 12*time.Hour || used > 13*time.Hour {
 		t.Errorf("the ticket was valid for %s: %v", used, err)
