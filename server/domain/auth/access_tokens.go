@@ -249,6 +249,13 @@ func parseToken(token string, keys [][]byte) (claim, error) {
 	return c, nil
 }
 
+// userNameOf returns the user of a token whose signature Verify has accepted, even if the token has ended. It returns "" for others.
+func (at *AccessTokens) userNameOf(token string) string {
+	at.mu.RLock()
+	defer at.mu.RUnlock()
+	return at.claims[token].user
+}
+
 func (at *AccessTokens) remember(token string, c claim) {
 	at.mu.Lock()
 	defer at.mu.Unlock()

@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -38,7 +39,8 @@ func (s *Service) Identify(ctx context.Context, c Credentials) (*User, error) {
 		return nil, s.ExplainRefusal(err, c.OtherHost)
 	}
 	if err != nil && !errors.Is(err, ErrMustWait) {
-		return nil, s.RecordRejection(ctx, Attempt{Name: c.Name, IP: c.IP}, s.ExplainRefusal(err, c.OtherHost))
+		name := cmp.Or(c.Name, s.AccessTokens.userNameOf(c.Token))
+		return nil, s.RecordRejection(ctx, Attempt{Name: name, IP: c.IP}, s.ExplainRefusal(err, c.OtherHost))
 	}
 	return u, err
 }

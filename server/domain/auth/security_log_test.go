@@ -42,3 +42,21 @@ func TestRejectionLogIsRateLimited(t *testing.T) {
 		t.Errorf("strangers make %d lines", lines)
 	}
 }
+
+func TestRejectionLogNamesUserOfEndedToken(t *testing.T) {
+	s, _, now := withAdmin(t)
+	var log bytes.Buffer
+	s.Log.logger = slog.New(slog.NewTextHandler(&log, nil))
+	u := s.Accounts.Users()[0]
+	token, err := s.AccessTokens.Issue(u)
+	if err != nil {
+		t.Fatal(err)
+	}
+	now.Add(2 * TokenLife)
+	if _, err = s.Identify(t.Context(), Credentials{Token: token, IP: "10.0.0.1"}); err == nil {
+		t.Fatal("an expired token was accepted")
+	}
+	if want := "user=" + u.Name; !strings.Contains(log.String(), want) {
+		t.Errorf("the log of the refusal is %q, want it to contain %q", log.String(), want)
+	}
+}
