@@ -90,7 +90,7 @@ var (
 	hasOwnRow = regexp.MustCompile(`^((gray|emergency|request|rollout|incident)\..*|config\.(publish|remove|adopt)|instance\.(health|override|restore|drain))$`)
 	// onlyAudited matches logins, credentials, reads, test messages, the parts of a restore, and what only Nacos' APIs offer.
 	onlyAudited = regexp.MustCompile(`^(login.*|logout|access\.denied|audit\..*|user\.(password|ldap)|twofactor\.(enable|disable|recovery)|` +
-		`config\.(reveal|export|quota)|server\.(backup|support)|notify\.(test|retry)|.*\.adopt)$`)
+		`config\.(reveal|export|quota)|service\.reveal|server\.(backup|support)|notify\.(test|retry)|.*\.adopt)$`)
 )
 
 // requireName fails if the console has no label for an audit action. The console's filter only lists actions

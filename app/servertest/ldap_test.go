@@ -128,9 +128,9 @@ func TestLDAPUsersLogIn(t *testing.T) {
 		t.Error("anna still reads everything")
 	}
 
-	// A user who is deleted from the directory loses access, and regains it when recreated.
-	anna := "dn: uid=anna,ou=people,dc=example,dc=com\n"
-	d.Modify(anna + "changetype: delete\n")
+	// A user who isn't found in the directory loses access, and regains it when the same entry is back.
+	const rename = "dn: uid=%s,ou=people,dc=example,dc=com\nchangetype: modrdn\nnewrdn: uid=%s\ndeleteoldrdn: 1\n"
+	d.Modify(fmt.Sprintf(rename, "anna", "away"))
 	check(nil)
 	if _, _, ok := users.Sessions.Use(session); ok {
 		t.Error("the session of a removed user is still valid")
@@ -141,7 +141,7 @@ func TestLDAPUsersLogIn(t *testing.T) {
 	if status, _, _ := s.loginAs(t, "/nacos/v1/auth/login", "anna", ldapPassword); status == 200 { // the result of the last login is cached
 		t.Error("a removed user logs in")
 	}
-	d.Modify(anna + "objectClass: inetOrgPerson\nuid: anna\ncn: A\nsn: A\nuserPassword: " + ldapPassword + "\n")
+	d.Modify(fmt.Sprintf(rename, "away", "anna"))
 	check(nil)
 	if _, err := users.AccessTokens.Verify(token); err != nil || rolesOf("LDAP_anna") != "by-hand" {
 		t.Errorf("anna is back: %v, %s", err, rolesOf("LDAP_anna"))

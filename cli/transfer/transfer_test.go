@@ -29,6 +29,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/journal/journaltest"
+	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/ops"
@@ -58,9 +59,10 @@ func newBackend(t *testing.T) *backend {
 	b.journal = journaltest.New(b.held, spaces)
 	b.configs.Use(b, b)
 	b.namespaces.Use(b.journal)
+	users, _ := auth.New(clock.System{}, auth.Options{})
 	app := fiber.New(fiber.Config{Immutable: true, DisableStartupMessage: true, BodyLimit: 32 << 20})
 	nacre.Register(app, nacre.Deps{Deps: nacos.Deps{
-		Ops:   ops.New(ops.Deps{Configs: b.configs, Namespaces: b.namespaces, Clock: clock.System{}}),
+		Ops:   ops.New(ops.Deps{Configs: b.configs, Namespaces: b.namespaces, Users: users, Clock: clock.System{}}),
 		Clock: clock.System{}, Log: slog.New(slog.DiscardHandler), ClientIP: func(c *fiber.Ctx) string { return c.IP() },
 	}, Node: func() nacre.Node { return nacre.Node{} }})
 	l, err := net.Listen("tcp", "127.0.0.1:0")

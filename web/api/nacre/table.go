@@ -290,7 +290,7 @@ func archiveOperations(a *api) []endpoint {
 				"The history, closed requests, drafts and locks always stay.",
 			Faults: append([]int{http.StatusNotFound, http.StatusConflict}, faults...),
 			Example: backup.RestoreReport{ID: "5eb63bbbe01eeed093cb22bb", MadeMs: exampleMs, Revision: 42, Kinds: []backup.KindReport{{Kind: backup.Users, Same: 1}},
-				Rows: []backup.RestoreRow{{State: backup.StateDeleted, Kind: backup.Users, Name: "anna"}}},
+				Rows: []backup.RestoreRow{{State: backup.StateDeleted, Kind: backup.Users, Name: "anna"}}, Accounts: backup.AccountsRequested},
 		}, a.restoreArchive),
 		jsonEndpoint(openapi.Operation{
 			ID: "getRestoreProgress", Method: http.MethodGet, Path: "/archive/restore", Summary: "Get the progress of a running restore or preview.",
