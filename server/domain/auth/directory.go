@@ -7,7 +7,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -292,7 +291,7 @@ func (d *Directory) Run(ctx context.Context, failed func(error)) error {
 
 // SyncUsers looks up all users who log in through the LDAP directory. It updates their roles, disables users
 // who were removed, disabled or replaced by a namesake in the directory, and enables restored ones. If most users are missing, it
-// disables none and returns an error. If most have a new entry, the directory was rebuilt, and they keep their users.
+// disables none and returns an error.
 func (d *Directory) SyncUsers(ctx context.Context) error {
 	var names []string
 	active := 0
@@ -309,17 +308,11 @@ func (d *Directory) SyncUsers(ctx context.Context) error {
 	}
 	var errs []error
 	var missing []string
-	namesakes, entries := make(map[string]ldap.Account), 0
 	err := d.ldap.Each(ctx, names, func(name string, a ldap.Account, found bool) {
 		u := d.state.User(ldapPrefix + name)
-		if found {
-			entries++
-		}
 		switch {
 		case u == nil: // deleted meanwhile
-		case u.isNamesakeOf(a):
-			namesakes[u.Name] = a
-		case found && a.Disabled == "":
+		case found && a.Disabled == "" && !u.isNamesakeOf(a):
 			_, err := d.syncUser(ctx, u.Name, a)
 			errs = append(errs, err)
 		case !u.Disabled():
@@ -328,17 +321,6 @@ func (d *Directory) SyncUsers(ctx context.Context) error {
 	})
 	if err != nil {
 		return errors.Join(append(errs, err)...)
-	}
-	isRebuilt := len(namesakes) > max(1, entries/2)
-	for _, name := range slices.Sorted(maps.Keys(namesakes)) {
-		switch u := d.state.User(name); {
-		case u == nil:
-		case isRebuilt:
-			_, err := d.syncUser(ctx, name, namesakes[name])
-			errs = append(errs, err)
-		case !u.Disabled():
-			missing = append(missing, name)
-		}
 	}
 	if len(missing) > maxMissing && len(missing) > active/2 {
 		return errors.Join(append(errs, fault.New(fault.Internal, "%d of %d LDAP users not found, so their access was not changed; check ldap-base-dn and ldap-user-filter, or delete the users in the console", len(missing), active))...)

@@ -146,13 +146,7 @@ func TestLDAPNamesakeInheritsNothing(t *testing.T) {
 	assign(t, s, "LDAP_anna", "payments")
 
 	recreate("anna")
-	recreate("ben")
-	if anna := sync(); anna.Disabled() || !anna.HasRole("payments") {
-		t.Errorf("after the directory was rebuilt, anna is %+v, want her unchanged", anna)
-	}
-	wantLogin("after the directory was rebuilt", "anna", "")
-
-	recreate("anna")
+	recreate("ben") // even if all entries are new, nothing shows that the people are the same
 	wantLogin("with a new entry", "anna", CodeExists)
 	if !sync().Disabled() {
 		t.Error("the sync left the user of the earlier anna enabled, want her tokens and sessions to end")
