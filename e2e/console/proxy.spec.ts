@@ -15,7 +15,7 @@ test.skip(!hasNginx, "nginx is missing: run scripts/setup.sh e2e");
 test.use({ ignoreHTTPSErrors: true });
 test.beforeAll(async () => {
   await cluster.start();
-  await cluster.send("/console/settings/users", { name: "bob", password, role: "ROLE_ADMIN" });
+  await cluster.send("/console/settings/users", { name: "bob", password, roles: "ROLE_ADMIN" });
   await nginx.start(nodes());
 });
 test.afterAll(async () => {
