@@ -2,6 +2,7 @@ package mask
 
 import (
 	"strings"
+	"sync"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/content/format"
@@ -10,8 +11,7 @@ import (
 // HideValue returns the value of a key-value pair, such as an entry of metadata, with placeholders for its secrets. These have
 // no numbers.
 func (r *Rules) HideValue(key, value string) string {
-	m := matcher{r, make(map[string]part)}
-	if m.level(key).hides(value) && !isHarmless(value) {
+	if r.levelOfKey(key).hides(value) && !isHarmless(value) {
 		return Placeholder
 	}
 	if !strings.ContainsAny(value, "=:@ <：") {
@@ -22,6 +22,36 @@ func (r *Rules) HideValue(key, value string) string {
 		return string(Plain(hidden))
 	}
 	return value
+}
+
+// maxKeyLevels and maxLeveledKey limit keyLevels in entries and in bytes per key, because clients choose the keys.
+const maxKeyLevels, maxLeveledKey = 4096, 200
+
+// keyLevels remembers the levels of keys. Registrations repeat the same few, and splitting a key into words allocates.
+type keyLevels struct {
+	mu    sync.Mutex
+	byKey map[string]level
+}
+
+func (r *Rules) levelOfKey(key string) level {
+	known := &r.keyLevels
+	known.mu.Lock()
+	l, ok := known.byKey[key]
+	known.mu.Unlock()
+	if ok {
+		return l
+	}
+	m := matcher{r, make(map[string]part)}
+	if l = m.level(key); len(key) > maxLeveledKey {
+		return l
+	}
+	known.mu.Lock()
+	defer known.mu.Unlock()
+	if known.byKey == nil || len(known.byKey) >= maxKeyLevels {
+		known.byKey = make(map[string]level)
+	}
+	known.byKey[strings.Clone(key)] = l
+	return l
 }
 
 // RestoreValue replaces the placeholders in an edited result of HideValue with the secrets of the stored value. It returns

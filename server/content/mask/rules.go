@@ -20,7 +20,8 @@ type Rules struct {
 	list          string
 	marks, except [][]string // the parts of each key, normalized
 
-	searches memo.Of[format.Type, search]
+	searches  memo.Of[format.Type, search]
+	keyLevels keyLevels
 }
 
 // ParseRules parses a comma-separated list of keys, such as "*password, jwt.key, !*.token.ttl". A key matches the
