@@ -20,6 +20,22 @@ func addToken(t *testing.T, s *Server, owner, name string) *apitoken.Token {
 	return token
 }
 
+func TestRestoredTokenKeepsItsCreator(t *testing.T) {
+	t.Parallel()
+	s := startWithData(t)
+	ctx, root, users := t.Context(), auth.Actor{User: "nacos"}, s.Users()
+	succeed(t, users.Accounts.AddUser(ctx, root, "erin", loginPassword, auth.RoleAdmin))
+	request := auth.TokenRequest{Owner: "nacos", Name: "ops", Access: apitoken.AccessAdmin}
+	_, token, err := users.APITokens.Create(ctx, auth.Actor{User: "erin"}, request)
+	succeed(t, err)
+	path := export(t, s, admin)
+	succeed(t, onlyError(users.APITokens.Revoke(ctx, root, token.ID)))
+	wantCommand(t, s, 0, "restore --yes --accounts "+path)
+	if got := users.APITokens.Get(token.ID); got == nil || got.CreatedBy != "erin" {
+		t.Errorf("the restored token is %+v, want one that erin has created", got)
+	}
+}
+
 func TestRestoreLeavesAccountsAlone(t *testing.T) {
 	t.Parallel()
 	s := startWithData(t)

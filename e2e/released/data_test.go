@@ -103,7 +103,10 @@ func TestReleasedBackupRestores(t *testing.T) {
 						subtractRolloutCanaries(e)
 					}
 					if !notRestored.MatchString(e.Get) {
-						compare(t, s.URL, token, e, map[string]bool{"revision": true, "id": true, "modifiedBy": true, "modifiedFrom": true, "modifiedMs": true, "createdMs": true})
+						compare(t, s.URL, token, e, map[string]bool{
+							"revision": true, "id": true, "modifiedBy": true, "modifiedFrom": true, "modifiedMs": true, "createdMs": true,
+							"createdBy": r.format <= 10 && strings.Contains(e.Get, "/tokens"), // these backups name no creator of a token
+						})
 					}
 				}
 				r.use(t, s.URL, rec, false)
