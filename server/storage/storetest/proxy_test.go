@@ -61,7 +61,15 @@ func newDBProxy(t *testing.T, dsn string) (*dbProxy, string) {
 	c := &dbProxy{listener: l, to: addr, ended: make(chan struct{})}
 	c.running.Go(c.serve)
 	t.Cleanup(func() { l.Close(); close(c.ended); c.running.Wait() })
-	return c, strings.Replace(dsn, addr, l.Addr().String(), 1)
+	through := strings.Replace(dsn, addr, l.Addr().String(), 1)
+	if strings.Contains(dsn, "@tcp(") { // MySQL offers TLS, which would hide the statements
+		separator := "?"
+		if strings.Contains(dsn, "?") {
+			separator = "&"
+		}
+		through += separator + "tls=false"
+	}
+	return c, through
 }
 
 func (c *dbProxy) serve() {
