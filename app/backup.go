@@ -162,7 +162,8 @@ func newBackups(s *node, e *encryption) (*backup.Service, *autobackup.Schedule) 
 		Restored: func() { schedule.Request() }, Revision: s.confirmedRevision,
 		HasLost: func(h backup.Header, revision uint64) bool {
 			b, isExternal := s.backend.(*sqlBackend)
-			return isExternal && h.Stale && b.HasLost(revision) || schedule.HasLost(time.UnixMilli(h.MadeMs), revision)
+			isLostFile := isExternal && h.Stale && b.HasLost(revision)
+			return isLostFile || schedule.HasLost(time.UnixMilli(h.MadeMs), revision)
 		},
 	})
 	schedule = newBackupSchedule(s, e, backups)

@@ -135,7 +135,8 @@ func (c *Client) roundTrip(req *http.Request) (*http.Response, error) {
 // checkRedirect follows only redirects that keep the method. Others would turn a write into a read that succeeds.
 // None may lead from HTTPS to HTTP, because the credentials are sent again.
 func checkRedirect(next *http.Request, via []*http.Request) error {
-	if next.Method != via[0].Method || len(via) >= 10 || via[0].URL.Scheme == "https" && next.URL.Scheme != "https" {
+	leavesTLS := via[0].URL.Scheme == "https" && next.URL.Scheme != "https"
+	if next.Method != via[0].Method || len(via) >= 10 || leavesTLS {
 		return http.ErrUseLastResponse
 	}
 	return nil

@@ -26,5 +26,6 @@ func (s Settings) OpenToLocalhost() bool { return !s.Auth && !s.Insecure }
 // setting expects clients on other machines.
 func (s Settings) SuggestsAuthOff() bool {
 	_, said := s.from["auth"]
-	return s.Auth && !said && s.PublicAddr() == "" && len(s.NetworkUsers)+len(s.TrustedProxies) == 0
+	expectsOtherMachines := s.PublicAddr() != "" || len(s.NetworkUsers) > 0 || len(s.TrustedProxies) > 0
+	return s.Auth && !said && !expectsOtherMachines
 }

@@ -236,7 +236,8 @@ func (cl *Clients) compare(ctx context.Context, key [sha256.Size]byte, u *User, 
 			// The right password may be cached, so this answer also tells a guesser that the guess was wrong.
 			cl.remember(key, name, checkedLogin{result: countedAsGuess})
 		}
-		isNewGuess := c.result != correctPassword && (before.result == notChecked || err == nil && before.result == correctPassword)
+		wasCorrect := err == nil && before.result == correctPassword
+		isNewGuess := c.result != correctPassword && (before.result == notChecked || wasCorrect)
 		if isNewGuess {
 			try.fail(ctx)
 		} else {

@@ -35,7 +35,8 @@ const PlaceholderToken = "AUTH_DISABLED"
 // if there is one and c.AllowNetwork is set. Otherwise, such a request gets ErrNoLogin.
 func (s *Service) Identify(ctx context.Context, c Credentials) (*User, error) {
 	u, err := s.identify(ctx, c)
-	if err != nil && c.Probe && c.Token == "" && c.Name == "" {
+	isBareProbe := c.Probe && c.Token == "" && c.Name == ""
+	if err != nil && isBareProbe {
 		return nil, s.ExplainRefusal(err, c.OtherHost)
 	}
 	if err != nil && !errors.Is(err, ErrMustWait) {
