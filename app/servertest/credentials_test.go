@@ -172,7 +172,7 @@ func playCredentials(t *testing.T, dsn string) {
 	marker := config.PublishRequest{Key: config.Key{Namespace: "public", Group: "g", DataID: "marker"}, Content: []byte("x")}
 	succeed(t, onlyError(other.Configs().Publish(t.Context(), journal.Actor{}, marker)))
 
-	// What must end comes first. The server has then looked at all connections since the events.
+	// Check the ended credentials first: once they are gone, the server has checked all connections since the events.
 	for _, ends := range []bool{true, false} {
 		for i, l := range leavers {
 			if l == nil {

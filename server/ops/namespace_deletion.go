@@ -258,7 +258,7 @@ func (o Namespaces) PreviewDeletion(c Caller, id string) NamespaceDeletion {
 	return d
 }
 
-// addPermissions adds the permissions for a namespace to what ends or stays, and the users to whom that matters.
+// addPermissions adds the permissions for a namespace to d.Ends or d.Stays, and lists the affected users.
 func (o Namespaces) addPermissions(c Caller, d *NamespaceDeletion, id string) {
 	ending, losing := o.d.Users.Accounts.PermissionsFor(id)
 	if o.endsPermissions(c, id) {

@@ -271,7 +271,7 @@ func (a *APITokens) Create(ctx context.Context, by Actor, r TokenRequest) (secre
 		return "", nil, err
 	}
 	if c := r.Creator; c != nil && c.Token == nil && a.currentLogin(c) == nil {
-		// The login has ended meanwhile, and whoever ended it may have revoked the tokens before this one was stored.
+		// The login has ended meanwhile, and its tokens may have been revoked before this one was stored.
 		_, _ = a.revoke(ctx, by, false, &apitoken.Token{ID: id}) // harmless if it fails, because the secret is discarded
 		return "", nil, errSignedOut
 	}
