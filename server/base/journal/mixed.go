@@ -10,6 +10,9 @@ import (
 // this level. The first command or field that is added after a release increases it by one.
 const Level = 9
 
+// Oldest is the Level of the previous release. Only nodes from Oldest on may run beside this one.
+const Oldest = 8
+
 // BlameLevel is the journal Level that all nodes must support before incidents store their likely cause. Incidents are
 // stored as JSON, so the new field can't be listed in laterFields like a protobuf field.
 const BlameLevel = 5
