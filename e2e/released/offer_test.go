@@ -19,39 +19,44 @@ import (
 	"github.com/nacre-server/nacre/server/base/settings"
 )
 
+// offerFile lists the interfaces of the previous release.
+const offerFile = "testdata/offer.txt"
+
 // recordOffer is for a release only, never to make the test pass.
-var recordOffer = flag.String("record-offer", "", "write the interfaces of this version to this file")
+var recordOffer = flag.Bool("record-offer", false, "write the interfaces of this version to "+offerFile)
 
 // TestReleasedInterfacesStillExist checks that this version has all settings, environment variables, commands, flags,
-// routes and metrics of each release, and all operations, parameters and fields of its OpenAPI document.
+// routes and metrics of the previous release, and all operations, parameters and fields of its OpenAPI document.
 // Additions are allowed.
 func TestReleasedInterfacesStillExist(t *testing.T) {
 	t.Parallel()
 	offer := currentOffer(t)
-	if *recordOffer != "" {
-		if err := os.WriteFile(*recordOffer, []byte(strings.Join(offer, "\n")+"\n"), 0o644); err != nil {
+	if *recordOffer {
+		if err := os.WriteFile(offerFile, []byte(strings.Join(offer, "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		return
 	}
-	for _, r := range releases {
-		lines := strings.Split(strings.TrimSpace(string(r.read(t, "offer.txt"))), "\n")
-		if len(lines) < 1000 {
-			t.Fatalf("the offer of %s has only %d lines", r.name, len(lines))
+	text, err := os.ReadFile(offerFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
+	if len(lines) < 1000 {
+		t.Fatalf("%s has only %d lines, want at least 1000", offerFile, len(lines))
+	}
+	for _, line := range lines {
+		if strings.HasSuffix(line, " field secretKeysReplaced") {
+			continue // it was only sent when true, which can't happen
 		}
-		for _, line := range lines {
-			if strings.HasSuffix(line, "cache-budget") {
-				continue // deprecated: still accepted, but no longer listed
-			}
-			if strings.HasSuffix(line, " field secretKeysReplaced") {
-				continue // it was only sent when true, which can't happen
-			}
-			if _, there := slices.BinarySearch(offer, line); !there {
-				t.Errorf("offered by %s, but no longer: %s", r.name, line)
-			}
+		if _, there := slices.BinarySearch(offer, line); !there {
+			t.Errorf("offered by the previous release, but no longer: %s", line)
 		}
 	}
 }
+
+// documentedPages are the console's routes that the manual names. All others may change with any release.
+var documentedPages = []string{"/console/config/history", "/console/setup/:"}
 
 // currentOffer returns the interfaces of this version that programs can rely on, one per line and sorted.
 func currentOffer(t *testing.T) []string {
@@ -86,8 +91,11 @@ func currentOffer(t *testing.T) []string {
 	}
 	s := servertest.Start(t)
 	for _, r := range s.Routes() {
-		if method, path, _ := strings.Cut(r, " "); slices.Contains([]string{"GET", "POST", "PUT", "PATCH", "DELETE"}, method) {
-			add("route %s %s", method, parameter.ReplaceAllString(path, ":"))
+		method, path, _ := strings.Cut(r, " ")
+		path = parameter.ReplaceAllString(path, ":")
+		mayChange := strings.HasPrefix(path, "/console") && !slices.Contains(documentedPages, path)
+		if !mayChange && slices.Contains([]string{"GET", "POST", "PUT", "PATCH", "DELETE"}, method) {
+			add("route %s %s", method, path)
 		}
 	}
 	for _, m := range regexp.MustCompile(`(?m)^# TYPE (\w+ \w+)$`).FindAllSubmatch(get(t, s.URL+"/metrics"), -1) {

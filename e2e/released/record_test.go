@@ -23,7 +23,7 @@ import (
 // To add a release, append it to `releases`, create its folder in testdata, and store and use its new kinds of data as
 // version10_test.go does. Then run, at its commit:
 //
-//	go test ./e2e/released -run Interfaces -record-offer testdata/NAME/offer.txt
+//	go test ./e2e/released -run Interfaces -record-offer
 //	go test ./e2e/released -run Record -parallel 3 -record-data /path/to/its/nacre
 //
 // Never record an earlier release again to make a test pass.

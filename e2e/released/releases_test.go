@@ -1,7 +1,7 @@
 //nacre:test system
 
-// Package released tests compatibility with the releases: their interfaces must still exist, and data stored by them
-// must still be readable. testdata has a folder for each release; record_test.go explains how to add one.
+// Package released tests compatibility with the releases: the interfaces of the previous one must still exist, and data stored
+// by any of them must still be readable. testdata has a folder for each release; record_test.go explains how to add one.
 package released
 
 import (
