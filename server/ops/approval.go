@@ -21,8 +21,6 @@ const (
 	CodeApproval fault.Code = "approvalRequired"
 	// CodeReason means that publishing without an approval needs a reason.
 	CodeReason fault.Code = "approvalReason"
-	// codeToken means that a schedule would outlive its API token.
-	codeToken fault.Code = "approvalToken"
 )
 
 // HeaderReason is the HTTP and gRPC header for Origin.Reason.

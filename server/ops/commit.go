@@ -94,20 +94,13 @@ func (o Configs) commit(ctx context.Context, a *admitted) error {
 	return nil
 }
 
-// submitWithRecord adds the record of a canary or rollout to the command. While a node is too old for records, a manual
-// canary gets none.
+// submitWithRecord adds the record of a canary or rollout to the command.
 func (o Configs) submitWithRecord(ctx context.Context, a *admitted) error {
 	if r := a.by.rollout; r != nil {
 		return o.submitWithApproval(ctx, a, o.d.Rollouts.Guard(a.by.caller.actor(), r, a.keys()))
 	}
 	first := &a.changes[0]
 	if first.Gray == nil || a.independent || o.d.Rollouts == nil {
-		return o.submitWithApproval(ctx, a)
-	}
-	if err := o.d.Rollouts.Available(); err != nil {
-		if first.Rollout != nil {
-			return err
-		}
 		return o.submitWithApproval(ctx, a)
 	}
 	return Rollouts(o).retrying(ctx, func() error {
@@ -142,8 +135,7 @@ func (a *admitted) belongTo(r *rollout.Record) {
 	}
 }
 
-// submitWithApproval closes the request that approves the changes. While a node is too old for guards, that takes a second
-// command.
+// submitWithApproval submits the changes. The same command closes the request that approves them.
 func (o Configs) submitWithApproval(ctx context.Context, a *admitted, guards ...journal.GuardMessage) error {
 	var set config.Set
 	if a.needsSet() {
@@ -161,23 +153,10 @@ func (o Configs) submitWithApproval(ctx context.Context, a *admitted, guards ...
 	if set.ID == "" {
 		action.Canary = a.changes[0].gray()
 	}
-	if o.d.Requests.RecordsAuthority() {
-		return o.submit(ctx, a, set, append(guards, o.d.Requests.Guard(publisher, r, action)))
-	}
-	if err := o.submit(ctx, a, set, guards); err != nil {
-		return err
-	}
-	if r.Status == review.Published {
-		return nil
-	}
-	after, err := o.d.Requests.Act(ctx, publisher, r.ID, action)
-	if after != nil && after.Status == review.Published { // the leader may have found the change in the history first
-		return nil
-	}
-	return err
+	return o.submit(ctx, a, set, append(guards, o.d.Requests.Guard(publisher, r, action)))
 }
 
-// submit sends the oldest kind of command that can express the changes.
+// submit sends the simplest kind of command that can express the changes.
 func (o Configs) submit(ctx context.Context, a *admitted, set config.Set, guards []journal.GuardMessage) (err error) {
 	author := a.by.author()
 	ch := &a.changes[0]

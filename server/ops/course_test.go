@@ -124,15 +124,11 @@ func TestFilesOfARolloutEndTogether(t *testing.T) {
 	}
 }
 
-func TestRolloutRefusesBrokenSyntaxAndOlderNodes(t *testing.T) {
+func TestRolloutRefusesBrokenSyntax(t *testing.T) {
 	p := newPair(t)
 	p.must(p.act("w", ActStop))
 	if err := p.apply("211", "[11", Options{}); err == nil || !strings.Contains(err.Error(), "b.yaml is not valid yaml") {
 		t.Errorf("broken YAML: %v", err)
-	}
-	p.d.Configs.Use(journal.Mixed{Journal: p.journal, Older: func(level int) string { return map[bool]string{true: "n2"}[level >= 3] }}, p.db)
-	if err := p.apply("211", "211", Options{}); fault.KindOf(err) != fault.Unavailable {
-		t.Errorf("two files with an older node: %v", err)
 	}
 	p.must(p.apply("211", "111", Options{Exact: true}))
 	p.holds("111/211 111")

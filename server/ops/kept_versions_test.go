@@ -48,19 +48,3 @@ func TestKeptVersionsGoBackOnlyForTheirOwnFile(t *testing.T) {
 		}
 	}
 }
-
-func TestTrimWaitsForOlderNodes(t *testing.T) {
-	t.Parallel()
-	r, k := newRigKeeping(t, 1), keyIn("dev", "a.yaml")
-	r.publishYAML(k, "a")
-	r.publishYAML(k, "b")
-	for _, c := range []struct{ level, rows int }{{6, 2}, {7, 1}} {
-		older := func(level int) string { return map[bool]string{true: "n2"}[level > c.level] }
-		r.d.Configs.Use(journal.Mixed{Journal: r.journal, Older: older}, r.db)
-		r.expireHistory()
-		page, err := r.d.Configs.Queries.History(t.Context(), k, "", 1, 1)
-		if err != nil || page.Total != c.rows {
-			t.Errorf("with a node of level %d: %d rows, %v; want %d", c.level, page.Total, err, c.rows)
-		}
-	}
-}

@@ -129,11 +129,6 @@ func (p *planner) checkStart(ctx context.Context, rows []Row) error {
 	if len(files) == 0 {
 		return nil
 	}
-	if len(files) > 1 {
-		if err := p.d.Configs.CanSetCanaries(); err != nil {
-			return err
-		}
-	}
 	r, err := Rollouts(p.Configs).firstStep(ctx, p.rolloutPlan(), files, rollout.Authority{}, nil)
 	if err == nil {
 		warnOfGaps(p.by.caller, r)

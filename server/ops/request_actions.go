@@ -151,13 +151,9 @@ func (o Requests) execute(ctx context.Context, c Caller, r *review.Request, a re
 // authorize approves or schedules a request, which then depends on the caller's authority. An approval after the requested
 // time publishes nothing, because that moment is not one that a user has chosen.
 func (o Requests) authorize(ctx context.Context, c Caller, r *review.Request, a review.Action) error {
-	publishMs := a.PublishMs
+	publishMs := r.PublishMs
 	if a.Name == review.ActApprove {
-		publishMs = r.PublishMs
 		a.Unschedule = publishMs != 0 && publishMs < clock.Millis(o.d.Clock)
-	}
-	if err := o.checkToken(c, publishMs); err != nil {
-		return err
 	}
 	if !r.Status.IsClosed() {
 		if _, err := o.recheck(ctx, Caller{}, r); err != nil {

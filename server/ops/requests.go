@@ -31,7 +31,7 @@ func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (Opened, err
 	if count := utf8.RuneCountInString(n.Title); count > config.MaxComment {
 		return Opened{}, fault.New(fault.Invalid, "the comment has %d characters, at most %d are allowed", count, config.MaxComment)
 	}
-	if err := cmp.Or(o.checkToken(c, n.PublishMs), o.checkChanges(&n)); err != nil {
+	if err := o.checkChanges(&n); err != nil {
 		return Opened{}, err
 	}
 	switch running, err := o.findRollingOut(ctx, c, &n); {
@@ -111,33 +111,15 @@ func (o Requests) checkChanges(n *NewRequest) error {
 		}
 		seen[ch.Key] = true
 	}
-	if err := Rollouts(o).checkTogether(n.Changes); err != nil {
-		return err
-	}
-	if len(n.Changes) > 1 && n.Changes[0].Rollout != nil {
-		return o.d.Configs.CanSetCanaries()
-	}
-	return nil
+	return Rollouts(o).checkTogether(n.Changes)
 }
 
-// checkToken refuses a schedule that would outlive the caller's API token, because the token can't be recorded.
-func (o Requests) checkToken(c Caller, publishMs int64) error {
-	if c.token() != "" && c.user.Token.Expired(publishMs) && !o.d.Requests.RecordsAuthority() {
-		return fault.New(fault.Invalid, "the API token %q expires before the scheduled time", c.token()).WithCode(codeToken)
-	}
-	return nil
-}
-
-// warnOfAuthority warns the caller if a request skips an approval, or about the limits of its API token.
+// warnOfAuthority warns the caller if a request skips an approval, or outlasts its API token.
 func (o Requests) warnOfAuthority(c Caller, r *review.Request) {
 	if r.Emergency {
 		c.warn("scheduled without the %s that namespace %s requires", o.requirement(r.Namespace), r.Namespace)
 	}
-	switch t := c.user.Token; {
-	case t == nil:
-	case !o.d.Requests.RecordsAuthority():
-		c.warn("revoking the API token %q will not end request %d, because some nodes run an older version", t.Name, r.ID)
-	case t.Expired(r.PublishMs):
+	if t := c.user.Token; t != nil && t.Expired(r.PublishMs) {
 		c.warn("the API token %q expires before the scheduled time, and the request ends with it", t.Name)
 	}
 }

@@ -145,10 +145,21 @@ func (d *desk) do(step string) (err error) {
 		wait, _ := time.ParseDuration(user)
 		d.now.Add(wait)
 		err = d.Requests.tend(ctx, 1, true)
-	case "joins", "leaves":
-		d.useJournal(journal.Mixed{Journal: d.journal, Older: func(level int) string {
-			return map[bool]string{true: "10.0.0.9:8848"}[level > 1 && action == "joins"]
-		}})
+	case "skips later without authority":
+		r, items, err := d.Requests.compose(ctx, c, &NewRequest{Namespace: "prod", Direct: true, PublishMs: hour, Changes: []Change{next}})
+		d.must(err)
+		contents, err := encodeItems(items)
+		d.must(err)
+		_, err = d.d.Requests.Open(ctx, review.Actor{User: user}, r, contents)
+		d.must(err)
+	case "publishes without closing", "tries without closing":
+		if action == "tries without closing" {
+			next = asCanary(next, "beta", "10.0.0.1")
+		}
+		next.Note.Request = 1
+		_, err = d.d.Configs.Publish(ctx, journal.Actor{User: user}, next.PublishRequest)
+	case "closes without canary":
+		_, err = d.d.Requests.Act(ctx, review.Actor{User: user}, 1, review.Action{Name: review.ActPublished})
 	case review.ActSchedule:
 		_, err = d.Requests.Act(ctx, c, 1, review.Action{Name: action, PublishMs: hour})
 	default:
@@ -167,6 +178,7 @@ func (d *desk) expect(status review.Status, content string) {
 func TestCourseOfARequest(t *testing.T) {
 	t.Parallel()
 	const approved, running = "rw asks, vw approve, ", "rw asks for a canary, vw approve, rw publish, "
+	const unrecorded = "rw asks for a canary, vw approve, rw tries without closing, rw closes without canary, "
 	for _, c := range []struct {
 		steps   string // all but the last succeed
 		last    fault.Code
@@ -224,13 +236,14 @@ func TestCourseOfARequest(t *testing.T) {
 		{"admin sets a schema, rw asks for no schema, vw approve, admin enforces own schemas, admin publish", auth.CodeMayNot, review.Failed, "a: 1"},
 		{"admin sets a schema, admin enforces own schemas, admin asks for no schema, vw approve, rw publish", "", review.Published, "a: 2"},
 
-		// Rolling upgrades
-		{"older joins, token skips later, token skips much later", codeToken, review.Scheduled, "old"},
-		{"older joins, " + approved + "rw publish", "", review.Published, "new"},
-		{"older joins, " + running + "rw widens, rw promotes", "", review.Published, "new"},
-		{"older joins, " + running + "vw stops, rw tries", CodeApproval, review.Published, "old"},
-		{"older joins, " + running + "older leaves, rw widens, vw stops, rwe tries, rw promotes", CodeApproval, review.Published, "old"},
-		{"older joins, rwe skips later, older leaves, rwe is recreated, 1h passes", "", review.Failed, "old"},
+		// Stored requests that lack their canary or authority, or that were published but not closed
+		{unrecorded + "rw widens, rw promotes", "", review.Published, "new"},
+		{unrecorded + "vw stops, rw tries", CodeApproval, review.Published, "old"},
+		{unrecorded + "rw widens, vw stops, rwe tries, rw promotes", CodeApproval, review.Published, "old"},
+		{"rwe skips later without authority, 1h passes", "", review.Published, "new"},
+		{"rwe skips later without authority, rwe is recreated, 1h passes", "", review.Failed, "old"},
+		{approved + "rw publishes without closing, rwe fixes, rw publish", "", review.Published, "fixed"},
+		{approved + "rw publishes without closing, rwe fixes, 1s passes", "", review.Published, "fixed"},
 
 		// Authority
 		{"w asks, w withdraw", "", review.Withdrawn, "old"},
@@ -251,6 +264,7 @@ func TestCourseOfARequest(t *testing.T) {
 		{"token skips later, 1h passes", "", review.Published, "new"},
 		{"token skips later, token is revoked, 1h passes", "", review.Failed, "old"},
 		{"token skips later, 3h passes", "", review.Failed, "old"},
+		{"token skips much later", "", review.Scheduled, "old"},
 		{"token asks, 3h passes, rw approve, rw publish", "", review.Published, "new"},
 		{"rw asks, token approve, token is revoked, rw publish", CodeApproval, review.Failed, "old"},
 		{approved + "token schedule, token is revoked, 1h passes", "", review.Failed, "old"},
@@ -275,23 +289,23 @@ func TestCourseOfARequest(t *testing.T) {
 }
 
 // interrupted runs a publish of request 1 while `before` intercepts the commands.
-func (d *desk) interrupted(older string, before func(journal.Command) error) error {
+func (d *desk) interrupted(before func(journal.Command) error) error {
 	d.must(d.do("rw asks"))
 	d.must(d.do("vw approve"))
 	defer d.useJournal(d.journal)
-	d.useJournal(journal.Mixed{Older: func(level int) string { return map[bool]string{true: older}[level >= 2] }, Journal: journaltest.Func(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
+	d.useJournal(journaltest.Func(func(ctx context.Context, cmd journal.Command) (journal.Result, error) {
 		if err := before(cmd); err != nil {
 			return journal.Result{}, err
 		}
 		return d.journal.Submit(ctx, cmd)
-	})})
+	}))
 	return d.do("rw publish")
 }
 
 func TestWithdrawalDuringAPublishWins(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
-	err := d.interrupted("", func(journal.Command) error {
+	err := d.interrupted(func(journal.Command) error {
 		d.useJournal(d.journal)
 		return d.do("rw withdraw")
 	})
@@ -307,7 +321,7 @@ func TestOnlyPermanentFaultsCloseARequest(t *testing.T) {
 		fault.New(fault.Limited, "quota reached").WithCode("quota"): review.Failed,
 	} {
 		d := newDesk(t)
-		err := d.interrupted("", func(cmd journal.Command) error {
+		err := d.interrupted(func(cmd journal.Command) error {
 			if cmd.Kind == journal.KindGuarded {
 				return f
 			}
@@ -319,23 +333,6 @@ func TestOnlyPermanentFaultsCloseARequest(t *testing.T) {
 		if r, _ := d.Requests.Get(d.as("v"), 1); strings.Contains(r.Reason, f.Text) {
 			t.Errorf("a viewer gets the reason %q", r.Reason)
 		}
-	}
-}
-
-func TestPublishInTwoCommandsIsCompletedOnce(t *testing.T) {
-	t.Parallel()
-	for _, step := range []string{"rw publish", "1s passes"} {
-		d := newDesk(t)
-		_ = d.interrupted("10.0.0.9:8848", func(cmd journal.Command) error {
-			if cmd.Kind == review.KindAct {
-				return fault.New(fault.Unavailable, "no leader")
-			}
-			return nil
-		})
-		d.expect(review.Approved, "new")
-		d.must(d.do("rwe fixes"))
-		d.must(d.do(step))
-		d.expect(review.Published, "fixed")
 	}
 }
 

@@ -108,9 +108,6 @@ func (o Rollouts) checkIfDue(ctx context.Context, r *rollout.Record, w *watched)
 
 // recheck records which clients are still broken after a rollback.
 func (o Rollouts) recheck(ctx context.Context, r *rollout.Record, w *rollout.Watch) error {
-	if !o.d.Rollouts.StoresHealth() {
-		return nil
-	}
 	w.ChangedAgain = func(i *health.Instance) bool { return o.changedSinceEnd(r, i) }
 	e := w.Recheck(o.observe(ctx, r, nil), r)
 	if e == nil {

@@ -33,7 +33,7 @@ func mustBeAlone(it *config.Item, k config.Key, own int) error {
 
 // prepare turns a complete change with a plan into the publish of a new canary.
 func (o Rollouts) prepare(c Caller, ch *candidate) error {
-	if err := o.checkPlan(ch.Rollout); err != nil {
+	if err := ch.Rollout.Check(); err != nil {
 		return err
 	}
 	if r := Configs(o).rolloutWith(c, ch); r != nil && r.IsActive() && ch.supersedes == nil {
@@ -70,13 +70,6 @@ func (o Rollouts) prepare(c Caller, ch *candidate) error {
 		return fault.Wrap(fault.Conflict, err, hint, fault.TextOf(err)).WithCode(CodeOtherCanary)
 	}
 	return err
-}
-
-func (o Rollouts) checkPlan(plan *rollout.Plan) error {
-	if err := plan.Check(); err != nil {
-		return err
-	}
-	return o.d.Rollouts.CanFollow(plan)
 }
 
 // checkSyntax refuses to roll out a content that applications can't parse. If the published version has errors, too,
@@ -134,7 +127,7 @@ func (o Rollouts) Preview(ctx context.Context, c Caller, keys []config.Key, plan
 		}
 		files = append(files, rollout.File{Key: k})
 	}
-	if err := o.checkPlan(plan); err != nil {
+	if err := plan.Check(); err != nil {
 		return p, err
 	}
 	r := &rollout.Record{Plan: plan}

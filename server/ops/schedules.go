@@ -62,7 +62,7 @@ func (o Requests) inputs(r *review.Request) []any {
 	if r.Status == review.Open {
 		return nil
 	}
-	all := []any{r, o.d.Requests.RecordsBlocked(), o.d.accessOf(r.Namespace).RequireRollout}
+	all := []any{r, o.d.accessOf(r.Namespace).RequireRollout}
 	for i := range r.Items {
 		k := r.Key(&r.Items[i])
 		all = append(all, o.d.Configs.Item(k))
@@ -139,7 +139,7 @@ func (o Requests) tend(ctx context.Context, id uint64, examine bool) error {
 
 // reportBlocked comments once on a schedule that can't run as it is, which notifies its author.
 func (o Requests) reportBlocked(ctx context.Context, r *review.Request) error {
-	if r.Status != review.Scheduled || !o.d.Requests.RecordsBlocked() {
+	if r.Status != review.Scheduled {
 		return nil
 	}
 	text, err := o.whyBlocked(ctx, r)
@@ -152,7 +152,7 @@ func (o Requests) reportBlocked(ctx context.Context, r *review.Request) error {
 // comment records why a schedule is blocked, unless `text` is empty or was recorded last.
 func (o Requests) comment(ctx context.Context, r *review.Request, text string) error {
 	text = excerpt.Shorten(text, review.MaxText)
-	if text == "" || text == r.BlockedNotice() || !o.d.Requests.RecordsBlocked() {
+	if text == "" || text == r.BlockedNotice() {
 		return nil
 	}
 	_, err := o.d.Requests.Act(ctx, review.Actor{}, r.ID, review.Action{Name: review.ActBlocked, Text: text})

@@ -22,8 +22,7 @@ type Evidence struct {
 	// Results has the comparisons of request metrics that caused the event. If the event is a passed step, it has the comparisons of all
 	// applications.
 	Results []Result `json:"results,omitzero"`
-	// Canary, Usual and Logging are what earlier versions of Nacre store instead of Results. This version stores Canary
-	// and Usual, too, as long as the cluster has a node that can't read Results; see evidenceAt.
+	// Canary, Usual and Logging are never set, but some stored events have them instead of Results, and their texts show them.
 	Canary  health.Counts `json:"canary,omitzero"`
 	Usual   health.Counts `json:"usual,omitzero"`
 	Logging int           `json:"logging,omitzero"`
@@ -43,8 +42,7 @@ type Evidence struct {
 	Early bool `json:"early,omitzero"`
 	// ChangedAgain means that clients in Event.Broken got a later change before they had time to recover.
 	ChangedAgain bool `json:"changedAgain,omitzero"`
-	// OnlyStarted and Unrelated are only set in events that earlier versions of Nacre stored. Without these fields, an
-	// upgraded node would drop their values, and its copy of a record would differ from that of an older node.
+	// OnlyStarted and Unrelated are never set, but stored events have them; see Record.
 	OnlyStarted bool `json:"onlyStarted,omitzero"`
 	Unrelated   bool `json:"unrelated,omitzero"`
 }

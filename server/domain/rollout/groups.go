@@ -28,13 +28,22 @@ type Member struct {
 	Shared int `json:"shared,omitzero"`
 	// Baseline has its answers before it received the canary.
 	Baseline health.Checks `json:"baseline,omitzero"`
-	// Carried is only set in records that earlier versions of Nacre stored. Without this field, an upgraded node would
-	// drop its value, and its copy of a record would differ from that of an older node.
+	// Carried is unused, but stored records have it; see Record.
 	Carried bool `json:"carried,omitzero"`
 	// Reading has the process's request counters: their totals at the start of the step, and their increase in the period before the
 	// process received the canary.
 	Reading health.Reading `json:"reading,omitzero"`
 	Traffic Traffic        `json:"traffic,omitzero"`
+}
+
+// Traffic marks a process whose request metrics show a failure. Only Failing is set, but stored records have the other fields, too; see
+// Record.
+type Traffic struct {
+	Known   bool          `json:"known,omitzero"`
+	Total   health.Counts `json:"total,omitzero"`
+	Usual   health.Counts `json:"usual,omitzero"`
+	Failing bool          `json:"failing,omitzero"`
+	Logging bool          `json:"logging,omitzero"`
 }
 
 func (m *Member) id() process.ID { return process.ID{IP: m.IP, App: m.App} }
@@ -70,7 +79,7 @@ func (m *Member) Name() string {
 type Groups struct {
 	Canary  []Member `json:"canary,omitzero"`
 	Control []Member `json:"control,omitzero"`
-	// Previous is unused. It keeps the records of earlier versions the same on all nodes.
+	// Previous is unused, but stored records have it; see Record.
 	Previous Tally `json:"previous,omitzero"`
 	// Shared is the number of connections that neither an address, an application nor an instance tells apart.
 	Shared int   `json:"shared,omitzero"`

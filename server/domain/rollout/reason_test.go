@@ -1,7 +1,6 @@
 package rollout
 
 import (
-	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
@@ -117,12 +116,5 @@ func TestStatusDoesNotRepeatAnOldFailure(t *testing.T) {
 	c.Checker = recoveringFleet{f}
 	if _, unhealthy := r.Groups.Health(c); unhealthy != (Tallies{Tally{1, 2}, Tally{1, 1}}) {
 		t.Errorf("%+v", unhealthy)
-	}
-}
-
-func TestOlderNodesGetNoExplanations(t *testing.T) {
-	e := &Evidence{ChangedAgain: true, Symptoms: map[Symptom]int{symptomExit: 1}, Results: []Result{{Earlier: health.Counts{Errors: 1}}}}
-	if stored, _ := json.Marshal(evidenceAt(resultLevel, e)); string(stored) != `{"results":[{"outcome":"","clients":""}]}` {
-		t.Errorf("%s", stored)
 	}
 }

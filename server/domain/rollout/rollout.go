@@ -174,6 +174,9 @@ type Authority struct {
 }
 
 // Record describes a canary and, if it has a plan, its guarded rollout. It is immutable.
+//
+// Don't delete a field of Record or of its parts, even if nothing uses it. A row's checksum is recomputed from memory, so a stored row
+// that has the field would no longer match.
 type Record struct {
 	ID string `json:"id"`
 	// Version increases with each change of the record.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/health"
-	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/process"
 )
 
@@ -22,17 +21,6 @@ func TestStartsOfPollingClientsAreNeitherClaimedNorAwaited(t *testing.T) {
 		_, err := (&Record{Plan: f.plan}).Begin(Event{}, f.observe(), 0)
 		if (err != nil) != (polling == size) {
 			t.Errorf("%d clients poll: waiting for a start returned %v", polling, err)
-		}
-	}
-}
-
-func TestPollingIsStoredOnlyIfAllNodesKnowIt(t *testing.T) {
-	r := (&fleet{size: 2, each: func(a *app) { a.Polling = true }}).play(t)
-	for _, level := range []int{5, 6, 7} {
-		s := &Service{journal: journal.Mixed{Older: func(needed int) string { return map[bool]string{true: "n2"}[needed > level] }}}
-		stored := string(command(journal.Actor{}, s.storable(r)).Record)
-		if strings.Contains(stored, `"polling"`) != (level == 7) {
-			t.Errorf("level %d: %.600s", level, stored)
 		}
 	}
 }

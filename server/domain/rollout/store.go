@@ -239,9 +239,6 @@ const submitTimeout = 10 * time.Second
 // Use sets the journal that receives the commands. Call it once, before serving.
 func (s *Service) Use(j journal.Journal) { s.journal = j }
 
-// Available returns an Unavailable fault while a node is too old for records.
-func (s *Service) Available() error { return journal.CanGuard(s.journal) }
-
 // command returns the command that stores r. For a guarded rollout, it fails unless r.Version is the current one.
 func command(by journal.Actor, r *Record) *rolloutpb.Save {
 	m := &rolloutpb.Save{Id: r.ID, User: by.User, Ip: by.IP}
@@ -254,12 +251,12 @@ func command(by journal.Actor, r *Record) *rolloutpb.Save {
 // Guard returns the guard that stores r together with a change of its canaries. `changed` are their keys, in the order of
 // the command and of r.Files.
 func (s *Service) Guard(by journal.Actor, r *Record, changed []resource.ConfigKey) journal.GuardMessage {
-	return journal.GuardMessage{Kind: KindSave, Body: command(by, s.storable(r).withoutRevisions(changed))}
+	return journal.GuardMessage{Kind: KindSave, Body: command(by, r.withoutRevisions(changed))}
 }
 
 // Save stores r without changing its canary.
 func (s *Service) Save(ctx context.Context, by journal.Actor, r *Record) error {
-	_, err := journal.SubmitMessage[Outcome](ctx, s.journal, submitTimeout, KindSave, command(by, s.storable(r)))
+	_, err := journal.SubmitMessage[Outcome](ctx, s.journal, submitTimeout, KindSave, command(by, r))
 	return err
 }
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/health"
-	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/process"
 )
 
@@ -353,9 +352,6 @@ func TestFailureLastsOnlyAfterTimeToRecover(t *testing.T) {
 			if e.Broken != nil {
 				named = min(named, second)
 			}
-			if evidenceAt(resultLevel, e.Evidence).Early {
-				t.Error("older nodes would drop the field")
-			}
 			if e.Broken != nil && !e.Facts().Early {
 				lasting = second
 			}
@@ -391,46 +387,6 @@ func TestBeginChoosesGroups(t *testing.T) {
 		}
 		if !strings.Contains(got, tt.want) {
 			t.Errorf("%v: %s, want %s", tt.percentiles, got, tt.want)
-		}
-	}
-}
-
-func TestOlderNodesGetOnlyFieldsThatTheyKnow(t *testing.T) {
-	r := (&fleet{each: harms(hasCanary, fails)}).play(t)
-	open := (&fleet{each: serving(func(_ *app, c *health.Counts) { c.Open = 1 })}).play(t)
-	for level, want := range map[int]bool{5: false, 6: true} {
-		s := &Service{journal: journal.Mixed{Older: func(needed int) string { return map[bool]string{true: "n2"}[needed > level] }}}
-		stored := string(command(journal.Actor{}, s.storable(r)).Record) + string(command(journal.Actor{}, s.storable(open)).Record)
-		for _, field := range []string{`"open"`, `"gaps"`, `"streak"`} {
-			if strings.Contains(stored, field) != want {
-				t.Errorf("level %d: want %s to be stored: %v", level, field, want)
-			}
-		}
-	}
-	for level, want := range map[int]bool{4: false, 5: true} {
-		s := &Service{journal: journal.Mixed{Older: func(needed int) string { return map[bool]string{true: "n2"}[needed > level] }}}
-		old := s.storable(r)
-		stored := string(command(journal.Actor{}, old).Record)
-		for _, field := range []string{`"reading"`, `"results"`, `"serverErrors"`, `"timeMs"`} {
-			if strings.Contains(stored, field) != want || !strings.Contains(old.Last().Reason(), "5xx") {
-				t.Errorf("level %d: want %s to be stored: %v. %s", level, field, want, old.Last().Reason())
-			}
-		}
-	}
-	for level, want := range map[int]bool{3: false, 4: true} {
-		s := &Service{journal: journal.Mixed{Older: func(needed int) string { return map[bool]string{true: "n2"}[needed > level] }}}
-		stored := string(command(journal.Actor{}, s.storable(r)).Record)
-		if strings.Contains(stored, `"traffic"`) != want || strings.Contains(stored, `"evidence"`) != want || !strings.Contains(stored, `"baseline"`) {
-			t.Errorf("level %d: %.300s", level, stored)
-		}
-	}
-	for older, want := range map[string]bool{"": true, "n2": false} {
-		s := &Service{journal: journal.Mixed{Older: func(int) string { return older }}}
-		stored := string(command(journal.Actor{}, s.storable(r)).Record)
-		for _, field := range []string{`"port"`, `"service"`, `"baseline"`, `"checked"`, `"failed":[`} {
-			if strings.Contains(stored, field) != want {
-				t.Errorf("older nodes %q: want %s to be stored: %v", older, field, want)
-			}
 		}
 	}
 }

@@ -19,7 +19,7 @@ const (
 	MarkedUnhealthy ActionKind = "unhealthy"
 )
 
-// Action is what an operator did to one instance. Nodes of earlier versions ignore actions.
+// Action is what an operator did to one instance.
 type Action struct {
 	Kind ActionKind
 	// AtMs is the time of the action. For a drain, OfflineMs is when the drain ends and the instance goes offline.
@@ -34,7 +34,6 @@ type Action struct {
 }
 
 // Operation records an operator's change that isn't an Action on an instance's state, such as changing a weight or creating a namespace.
-// Nodes of earlier versions ignore operations, and drop them if they rewrite the timeline's record of that minute.
 type Operation struct {
 	// Action is the name that the audit log uses for the operation, or else WeightChanged or MetadataChanged.
 	Action string

@@ -43,30 +43,6 @@ func New() *Service { return &Service{State: NewState(), adding: make(chan struc
 // Use connects the service to the storage.
 func (s *Service) Use(j journal.Journal, c Contents) { s.journal, s.contents = j, c }
 
-// StoresDetails reports whether all nodes have DetailsLevel.
-func (s *Service) StoresDetails() bool {
-	mixed, ok := s.journal.(journal.Mixed)
-	return !ok || mixed.Older(DetailsLevel) == ""
-}
-
-// StoresLastStart reports whether all nodes can store Incident.LastStartMs.
-func (s *Service) StoresLastStart() bool {
-	mixed, ok := s.journal.(journal.Mixed)
-	return !ok || mixed.Older(lastStartLevel) == ""
-}
-
-// StoresBlame reports whether all nodes can store Incident.Blame.
-func (s *Service) StoresBlame() bool {
-	mixed, ok := s.journal.(journal.Mixed)
-	return !ok || mixed.Older(journal.BlameLevel) == ""
-}
-
-// StoresSuspects reports whether all nodes can store Incident.Suspects, Incident.UndoneInVain and Subject.Baseline.
-func (s *Service) StoresSuspects() bool {
-	mixed, ok := s.journal.(journal.Mixed)
-	return !ok || mixed.Older(journal.SuspectsLevel) == ""
-}
-
 // Minutes returns the minutes of these pages, which must not be changed. If onlyLevels is set, they may lack the rest.
 // A minute that has just expired is empty.
 func (s *Service) Minutes(ctx context.Context, pages []*Page, onlyLevels bool) ([]*Minute, error) {

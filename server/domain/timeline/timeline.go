@@ -93,20 +93,18 @@ type Incident struct {
 	// Announced means that the notifications of the start are stored.
 	Announced bool `json:"announced,omitzero"`
 
-	// The following need DetailsLevel on all nodes. Expired means that it ended although the service didn't recover.
-	Cause   Cause `json:"cause,omitzero"`
-	Expired bool  `json:"expired,omitzero"`
-	// LastStartMs is when the service last gained an instance before its starts failed, 0 if that is unknown. It needs
-	// lastStartLevel on all nodes.
+	Cause Cause `json:"cause,omitzero"`
+	// Expired means that it ended although the service didn't recover.
+	Expired bool `json:"expired,omitzero"`
+	// LastStartMs is when the service last gained an instance before its starts failed, 0 if that is unknown.
 	LastStartMs int64 `json:"lastStartMs,omitzero"`
-	// Blame is the configuration change that likely caused the incident, or nil. It is stored only if all nodes support journal.BlameLevel.
+	// Blame is the configuration change that likely caused the incident, or nil.
 	Blame *health.Blame `json:"blame,omitzero"`
-	// Suspects has the changes that could have caused the incident, including Blame, newest first. It is stored only if all nodes support
-	// journal.SuspectsLevel. If an instance starts successfully with the content of a change, that change is removed from Suspects and
-	// Blame.
+	// Suspects has the changes that could have caused the incident, including Blame, newest first. If an instance starts successfully
+	// with the content of a change, that change is removed from Suspects and Blame.
 	Suspects []health.Blame `json:"suspects,omitzero"`
 	// UndoneInVain is the history row of a change that is no longer the likely cause, because undoing it didn't end the incident. It is 0
-	// for none, and is stored only if all nodes support journal.SuspectsLevel.
+	// for none.
 	UndoneInVain int64 `json:"undoneInVain,omitzero"`
 }
 
@@ -139,11 +137,6 @@ func (i *Incident) Story() (key string) {
 	}
 	return key
 }
-
-// DetailsLevel is the journal.Level from which incidents have a cause, and can expire.
-const DetailsLevel = 3
-
-const lastStartLevel = 4
 
 // RelatedSinceMs returns the time from which changes are possibly related. A value that is read only at startup can be
 // days older than the start that fails.
@@ -186,8 +179,7 @@ type Subject struct {
 	Uses []Use `json:"uses,omitzero"`
 	// Services are those that an application provided last.
 	Services []resource.ServiceKey `json:"services,omitzero"`
-	// Baseline has the health checks that a service's instances are expected to pass. It isn't set for an application, and is stored only
-	// if all nodes support journal.SuspectsLevel.
+	// Baseline has the health checks that a service's instances are expected to pass. It isn't set for an application.
 	Baseline Baseline `json:"baseline,omitzero"`
 }
 

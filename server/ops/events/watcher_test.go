@@ -347,13 +347,6 @@ func TestEachEventIsNotifiedOnce(t *testing.T) {
 				}
 			}
 		}, []string{changed + "3"}},
-		"older member": {func(t *testing.T, s *sources) {
-			s.requests.Use(journal.Mixed{Journal: journaltest.New(s.requests.State), Older: func(level int) string { return map[bool]string{true: "n1"}[level >= 2] }}, nil)
-			s.request(t)
-			if s.requests.LastStep() != 1 || len(s.requests.Get(2).Steps) > 0 {
-				t.Error("the request has a step that the older member lacks")
-			}
-		}, []string{requested + "1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

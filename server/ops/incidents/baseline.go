@@ -87,9 +87,6 @@ func (t *tracker) baselineToStore(nowMs int64, hasIncident bool) (b timeline.Bas
 // addBaselines adds to a timeline batch each service whose expected health checks differ from the stored baseline. It skips
 // services that use no configuration. Call it after addApps.
 func (r *Recorder) addBaselines(b *batch) {
-	if !r.cfg.Timeline.StoresSuspects() {
-		return
-	}
 	added := make(map[naming.Key]int, len(b.Subjects))
 	for n, s := range b.Subjects {
 		added[s.Key] = n

@@ -130,7 +130,7 @@ func (r *Recorder) blameFailingChecks(nowMs int64) error {
 // blame sets the suspected changes and the likely cause of each incident. It also considers the other services that are failing, because a
 // change that they all received is a more likely cause.
 func (r *Recorder) blame(ctx context.Context, list []*timeline.Incident) error {
-	if len(list) == 0 || !r.cfg.Timeline.StoresBlame() {
+	if len(list) == 0 {
 		return nil
 	}
 	var failures, judged []*failure
@@ -161,12 +161,9 @@ func (r *Recorder) blame(ctx context.Context, list []*timeline.Incident) error {
 		return err
 	}
 	causes := likelyCauses(slices.Concat(failures, judged))
-	storesSuspects := r.cfg.Timeline.StoresSuspects()
 	for n, i := range list {
 		i.Blame = causes[n]
-		if storesSuspects {
-			i.Suspects = failures[n].suspects
-		}
+		i.Suspects = failures[n].suspects
 		r.withdrawUndoneCause(r.services[i.Key], i)
 		if err := r.clearSuspects(ctx, i, r.services[i.Key].runs.lastPassed); err != nil {
 			return err
@@ -183,7 +180,7 @@ func (r *Recorder) blameFailedStarts(ctx context.Context, open []*timeline.Incid
 		t := r.services[i.Key]
 		isUnexplained := i.Cause == "" && i.Blame == nil
 		cannotStart := t != nil && len(t.failedStarts) > 0 && t.runs.goodStartMs < i.StartMs
-		if isUnexplained && cannotStart && r.cfg.Timeline.StoresBlame() {
+		if isUnexplained && cannotStart {
 			i.Cause, i.LastStartMs = timeline.FailedStarts, t.runs.goodStartMs
 			list = append(list, i)
 		}

@@ -421,7 +421,6 @@ func (r *Recorder) updateIncidents(ctx context.Context, b *batch) error {
 		return err
 	}
 	open := r.openIncidents()
-	detailed := r.cfg.Timeline.StoresDetails()
 	for n, i := range after {
 		stored := before[n]
 		t := cmp.Or(r.services[i.Key], &tracker{})
@@ -437,7 +436,7 @@ func (r *Recorder) updateIncidents(ctx context.Context, b *batch) error {
 		if err := r.reviewRecovery(ctx, b.nowMs, t, i); err != nil {
 			return err
 		}
-		if !reflect.DeepEqual(i, stored) && (detailed || !i.Expired) && len(b.Incidents) < maxRows {
+		if !reflect.DeepEqual(i, stored) && len(b.Incidents) < maxRows {
 			b.Incidents = append(b.Incidents, i)
 		}
 	}
@@ -468,11 +467,8 @@ func (r *Recorder) startIncidents(ctx context.Context, b *batch) error {
 			continue
 		}
 		i.StartMs = t.shownStart(i)
-		i.Cause = ""
-		if r.cfg.Timeline.StoresDetails() {
-			i.Cause = t.cause()
-		}
-		if i.Cause == timeline.FailedStarts && r.cfg.Timeline.StoresLastStart() {
+		i.Cause = t.cause()
+		if i.Cause == timeline.FailedStarts {
 			i.LastStartMs = t.roseMs
 		}
 		if r.hasConfirmedRecovery(t, i) && !t.isRelapse(i) {

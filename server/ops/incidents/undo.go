@@ -77,8 +77,6 @@ func (r *Recorder) withdrawUndoneCause(t *tracker, i *timeline.Incident) {
 	if i.Blame == nil || t.examination == nil || !t.undo.didNotHelp || t.undo.change != i.Blame.Change {
 		return
 	}
-	if r.cfg.Timeline.StoresSuspects() {
-		i.Suspects, i.UndoneInVain = i.AllSuspects(), i.Blame.NID
-	}
+	i.Suspects, i.UndoneInVain = i.AllSuspects(), i.Blame.NID
 	i.Blame = nil
 }

@@ -1,7 +1,6 @@
 // Package facts stores decisions that must hold on every node of a cluster, also on one that starts later.
 //
-// A fact is a row of the timeline that has only a name. Such a row never expires and isn't part of a backup. Every
-// release that has the timeline stores it unchanged, so facts can be written during a rolling upgrade.
+// A fact is a row of the timeline that has only a name. Such a row never expires and isn't part of a backup.
 package facts
 
 import (
