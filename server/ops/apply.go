@@ -178,7 +178,7 @@ func (p *planner) record(b *batch, plan *Plan) {
 }
 
 func (p *planner) writeSet(ctx context.Context, b *batch, plan *Plan) error {
-	// Plain removals are atomic in a command that all versions of Nacre know.
+	// Plain removals are atomic without a change set, whose ID would appear in the history after Nacos' batch deletion.
 	onlyPlainRemovals := !slices.ContainsFunc(b.changes, func(ch candidate) bool { return !ch.Remove || ch.IfRevision != 0 })
 	if len(b.changes) == 0 || onlyPlainRemovals && !p.Atomic {
 		return p.writeBatch(ctx, b, plan)

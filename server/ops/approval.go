@@ -147,7 +147,7 @@ func (o Requests) starter(g *config.Gray) *review.Request {
 		if !publishedCanary || !sameContent {
 			continue
 		}
-		// Older versions of Nacre record no canary, so the MD5 must do until the first change.
+		// Stored requests of format 2 name no canary, so the MD5 must do until the first change.
 		if r.Canary == "" || r.Canary == g.Name && r.CanaryRevision == g.Revision {
 			return r
 		}

@@ -40,8 +40,8 @@ func (o Rollouts) active(k config.Key, name string) *rollout.Record {
 	return newest
 }
 
-// recordOf returns the record that describes a canary as it is. It is nil for canaries that were last written by an
-// older version, by another program or by a restore.
+// recordOf returns the record that describes a canary as it is. It is nil for canaries that were last written by another
+// program or by a restore, and for those of formats 1 and 2, which have no records.
 func (o Rollouts) recordOf(g *config.Gray) *rollout.Record {
 	if o.d.Rollouts == nil {
 		return nil

@@ -9,7 +9,7 @@ import (
 )
 
 // A change that starts as a canary leaves several rows in the history: its start, its steps and merges, and its promotion
-// or stop. Their order links them, so this also works for rows that earlier releases or Nacos have written.
+// or stop. Their order links them, so this works for all stored rows, also for those that Nacos has written.
 
 // course has the history rows of one canary from its start, oldest first. After a promotion, the last is that of the
 // published version.

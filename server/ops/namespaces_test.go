@@ -34,7 +34,7 @@ func TestOnlyTheConsoleLeavesNewPreProductionUnmarked(t *testing.T) {
 	r.must(err)
 	want("scripted-pre-prod", true)
 
-	r.must(r.d.Namespaces.Create(ctx, journal.Actor{}, "old-pre-prod", "Old", "")) // as stored by an earlier release
+	r.must(r.d.Namespaces.Create(ctx, journal.Actor{}, "old-pre-prod", "Old", "")) // stored without a mark for production
 	_, err = r.Namespaces.Update(ctx, admin, NamespaceChange{ID: "old-pre-prod", Name: "Staging"})
 	r.must(err)
 	want("old-pre-prod", true)

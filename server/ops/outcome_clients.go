@@ -41,7 +41,7 @@ func (c *changeClients) add(x *Outcome, d *clusterquery.Delivery) {
 }
 
 // countClientsOnce corrects the outcomes in `list`, so that a client of several files of one change counts once. If a node
-// doesn't respond or runs an earlier release, such a client still counts once for each file.
+// doesn't respond, such a client still counts once for each file.
 func (b *outcomeBatch) countClientsOnce(ctx context.Context, list []Outcome, clients []changeClients) {
 	var asked []int
 	var versions [][]delivery.FileVersion

@@ -54,11 +54,8 @@ func removedKeys(before, after Content) (keys []string) {
 	return keys
 }
 
-// isJava reports whether a client is a Java SDK. For a Java SDK 1.x, nodes of older releases report only the version number, without the
-// SDK's name.
-func isJava(c delivery.Client) bool {
-	return strings.HasPrefix(c.SDK, "Nacos-Java-Client") || c.Transport == delivery.HTTP && strings.HasPrefix(c.SDK, "1.")
-}
+// isJava reports whether a client is a Java SDK.
+func isJava(c delivery.Client) bool { return strings.HasPrefix(c.SDK, "Nacos-Java-Client") }
 
 // keptValues returns a warning if a change removes keys that running Java clients have loaded, because these clients may keep the
 // old values. It gives no warning for a restore, a step of a rollout, or a request through the APIs of Nacos.

@@ -111,7 +111,7 @@ func (o Rollouts) rolledBack(c Caller, ch *candidate) *rollout.Record {
 }
 
 // WarningsOf returns the warnings for the review of a publish, such as that the same value was rolled back before. It needs
-// only the permission to view. Repeats are also warnings of the request, where earlier versions of the CLI expect them.
+// only the permission to view.
 func (o Rollouts) WarningsOf(ctx context.Context, c Caller, want Change) (warnings []string) {
 	configs, ch := Configs(o), &candidate{Change: want}
 	if !c.May(auth.View, auth.OfConfig(ch.Key)) || configs.fill(ctx, c, ch) != nil {
@@ -122,9 +122,7 @@ func (o Rollouts) WarningsOf(ctx context.Context, c Caller, want Change) (warnin
 	}
 	for _, d := range configs.recall(ctx, c, ch, configs.previewDisturbances(ctx, &authority{caller: c}, ch)) {
 		text := d.String()
-		if d.Effect == Repeated {
-			c.warn("%s", text)
-		} else if d.Kind == OfRollout { // The effect depends on how the change is published, which a review may not know.
+		if d.Kind == OfRollout { // The effect depends on how the change is published, which a review may not know.
 			text = ch.Key.DataID + ": a rollout of this file is still in progress"
 		}
 		warnings = append(warnings, text)

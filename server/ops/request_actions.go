@@ -196,7 +196,7 @@ func (o Requests) lapsed(r *review.Request) *fault.Error {
 	return f
 }
 
-// accountAt returns the authority of an action for which older versions of Nacre recorded none. The account must be
+// accountAt returns the authority of an action for which the request has none, as in format 2. The account must be
 // older than the action.
 func (o Requests) accountAt(name string, atMs int64) *review.Authority {
 	if u := o.d.Users.User(name); u != nil {
@@ -331,8 +331,8 @@ func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) erro
 }
 
 // end closes a request that can't be published, as stale or failed, and returns the reason. One that can still be
-// updated stays open. Older versions of Nacre publish and close in two commands. If the history shows that the first
-// was made, end makes the second and returns nil.
+// updated stays open. A stored request can be published but not closed, because that took two commands in format 2. If the
+// history shows its changes, end closes it as published and returns nil.
 func (o Requests) end(ctx context.Context, c Caller, r *review.Request, reason *fault.Error) error {
 	const searched = 200 // enough, because a request is closed within seconds after its configuration changes
 	list, err := o.d.Configs.Versions.List(ctx, r.Key(&r.Items[0]), 0, searched)

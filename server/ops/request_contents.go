@@ -45,7 +45,7 @@ type storedItem struct {
 	// Origin is set by a promotion.
 	Origin config.Origin `json:"origin,omitzero"`
 	// InCreated means that the namespace had been created. If it no longer is, the request must not bring it back. That covers a request
-	// that is opened during the deletion, and a deletion by an older node or by a Nacos server on the same database.
+	// that is opened during the deletion, and a deletion by a Nacos server on the same database.
 	InCreated bool `json:"inCreated,omitzero"`
 
 	content []byte

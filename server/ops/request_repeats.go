@@ -79,7 +79,7 @@ func (o Requests) findSame(ctx context.Context, c Caller, r *review.Request, con
 }
 
 // comparableContents returns the contents of a request as a repeat of it would encode them now. Its namespace may have been
-// created since, and older versions of Nacre didn't record that.
+// created since, and a stored request can lack InCreated.
 func (o Requests) comparableContents(ctx context.Context, r *review.Request) ([]byte, error) {
 	items, err := o.load(ctx, r)
 	if err != nil {

@@ -108,7 +108,7 @@ func (r trial) want(state rollout.State, cause rollout.Cause, published string) 
 }
 
 func TestPromoteKeepsHotFix(t *testing.T) {
-	for name, recorded := range map[string]bool{"with a record": true, "of an earlier release": false} {
+	for name, recorded := range map[string]bool{"with a record": true, "without a record": false} {
 		t.Run(name, func(t *testing.T) {
 			r := newTrial(t)
 			write := func(percent int) {

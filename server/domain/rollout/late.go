@@ -95,6 +95,5 @@ func withLate(results []Result, late []*track) []Result {
 	return results
 }
 
-// LacksMetrics reports whether the event is a pause for metrics that don't arrive. Detail names the clients. Such a pause reuses the cause
-// Untested instead of having a new cause, so that a leader that runs an earlier version of Nacre can end it.
+// LacksMetrics reports whether the event is a pause for metrics that don't arrive. Detail names the clients.
 func (e *Event) LacksMetrics() bool { return e.Cause == Untested && e.Detail != "" }

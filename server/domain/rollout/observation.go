@@ -168,7 +168,7 @@ func (c *Observation) instanceOf(m *Member) *health.Instance {
 	if m.Instances == 0 {
 		return nil
 	}
-	if m.Service == "" { // stored by an earlier version, which knew no ports
+	if m.Service == "" { // members of format 3 have neither a service nor a port
 		return cmp.Or(cmp.Or(c.instancesOf(m.id())...), cmp.Or(c.Instances[m.IP]...))
 	}
 	return c.instanceAt(m.IP, m.Port)

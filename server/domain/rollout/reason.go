@@ -8,8 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/health"
 )
 
-// These are the phrases in Event.Reason that tell a user what to do. Event.Explanation removes them. They stay in
-// Event.Reason for compatibility, because released versions of Nacre return them in the API's field "reason".
+// These are the phrases in Event.Reason that tell a user what to do. Event.Explanation removes them. Reason needs
+// them, because the feed and the audit log show it without the Advice.
 const (
 	askDecision = "The comparison of responses needs your decision."
 	askAccept   = " Roll back, or resume to accept this."

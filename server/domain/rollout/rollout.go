@@ -151,7 +151,7 @@ type Event struct {
 	Failed    []Member `json:"failed,omitzero"`
 	Rechecked bool     `json:"rechecked,omitzero"`
 	Broken    []Member `json:"broken,omitzero"`
-	// Evidence is nil for events of users, and of earlier versions.
+	// Evidence is nil for events of users, and for stored events of formats 3 and 4.
 	Evidence *Evidence `json:"evidence,omitzero"`
 }
 

@@ -1,7 +1,7 @@
 package events
 
-// Earlier releases follow the IDs of history rows. So every cursor keeps such an ID for them, and one that they have
-// written lacks a position until it is converted.
+// A stored cursor or start can lack a position, and have only the ID of a history row. Such a cursor is converted when it is read.
+// Such a start stays as it is, so every start also has a row ID, by which the two kinds are compared.
 
 import (
 	"context"
@@ -91,9 +91,7 @@ func (a *Reader) withPosition(ctx context.Context, at Cursor, revision uint64) (
 		return at, err
 	}
 	converted := at
-	if at.HistoryNID > end.HistoryNID {
-		converted.HistoryNID = end.HistoryNID
-	} else {
+	if at.HistoryNID <= end.HistoryNID {
 		// Rows of Nacos get their revisions late, so some that were read can follow one that wasn't.
 		converted.Sent = notify.LastRow{NID: at.HistoryNID, AtMs: clock.Millis(a.stores.Clock)}
 		newest, _ := positionOf(end)

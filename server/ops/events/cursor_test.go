@@ -37,7 +37,7 @@ func (s *sources) keepRows(n int) {
 	s.history = s.history[:n]
 }
 
-// saveOldTarget saves the target as a release without positions does.
+// saveOldTarget saves the target with a start that has no position.
 func (s *sources) saveOldTarget(t *testing.T) {
 	end := s.service.End
 	defer func() { s.service.End = end }()
@@ -46,7 +46,7 @@ func (s *sources) saveOldTarget(t *testing.T) {
 	time.Sleep(time.Second)
 }
 
-// storeOldProgress stores the progress of a release without positions.
+// storeOldProgress stores progress whose cursors have no positions.
 func (s *sources) storeOldProgress(t *testing.T, text string) {
 	t.Helper()
 	var p notify.Progress
@@ -157,8 +157,8 @@ func TestNotificationsFollowPositions(t *testing.T) {
 				if hasGap := strings.Contains(s.log.String(), "history was deleted"); hasGap != tt.wantGap {
 					t.Errorf("the log is %q, want a gap: %t", s.log.String(), tt.wantGap)
 				}
-				if p := s.service.Progress(); p.Cursor.HistoryNID != s.lastNID() || len(p.Deferred) > 0 {
-					t.Errorf("the cursor is %+v with the backlogs %v, want none, and the row %d for an older leader", p.Cursor, p.Deferred, s.lastNID())
+				if p := s.service.Progress(); p.Cursor.Position == "" || len(p.Deferred) > 0 {
+					t.Errorf("the cursor is %+v with the backlogs %v, want a position and no backlog", p.Cursor, p.Deferred)
 				}
 			})
 		})

@@ -179,7 +179,7 @@ func (w *Watcher) readMarked() {
 		}
 		m := e.mark()
 		current[m] = true
-		announced := e.Kind == feed.IncidentStarted && e.Incident.Announced // possibly by a version without marks
+		announced := e.Kind == feed.IncidentStarted && e.Incident.Announced // a stored incident can be announced without a mark
 		waits := e.Kind == feed.IncidentEnded && recovering[e.Incident.Story()]
 		isNew := !stored[m] && !w.marks[m]
 		if isNew && !announced && !waits {

@@ -74,7 +74,7 @@ func TestRolloutsAndIncidentsAreNotifiedOnce(t *testing.T) {
 		s.roll(rollout.Running)
 		s.target(t, nil)
 
-		// What an earlier version stored about the notifications that it has sent.
+		// Stored data without marks, about notifications that were sent.
 		s.incident(timeline.Incident{StartMs: 1, Announced: true})
 		sent := &notify.Condition{Type: notify.RolloutPaused, ID: fmt.Sprint("r1 ", s.roll(rollout.Paused))}
 		if err := s.service.Record(t.Context(), notify.Update{Began: []*notify.Condition{sent}}); err != nil {

@@ -115,12 +115,8 @@ func (a *Reader) addChanges(ctx context.Context, p *page, end *Cursor, limit int
 	}
 	p.isUnknown = later.IsUnknown
 	p.followsGap = later.FollowsGap
-	if later.IsUnknown && len(changes) > 0 {
-		p.next.HistoryNID = 0 // the IDs may have started again
-	}
 	for _, c := range changes {
 		p.next.Position = c.Position.String()
-		p.next.HistoryNID = max(p.next.HistoryNID, c.NID)
 		if !p.next.Sent.Includes(c.NID, c.AtMs) {
 			p.events = append(p.events, OfHistory(c, config.ChangePosition{Ms: c.AtMs, NID: c.NID}))
 		}

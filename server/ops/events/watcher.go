@@ -53,7 +53,7 @@ const (
 	maxDelay = 10
 	// maxEvents is the batch limit: once this many events are collected, they are sent immediately.
 	maxEvents = 5000
-	// takeOver is how far back the history is read for the targets of a version that stored no cursor.
+	// takeOver is how far back the history is read if neither a cursor nor the start of each target is stored.
 	takeOver = time.Hour
 	// overlap is how far back a new leader looks for transient events.
 	overlap = time.Minute
@@ -69,7 +69,6 @@ type Watcher struct {
 
 	progress notify.Progress  // as stored
 	targets  []*notify.Target // the enabled targets at the last read
-	revision uint64           // highest revision read
 	at       Cursor           // after the collected events
 	next     uint64           // number of the last event read from the feed
 	began    uint64           // number of the last event before this node became the leader
@@ -160,7 +159,7 @@ func (w *Watcher) start(ctx context.Context) (err error) {
 		cfg: w.cfg, progress: w.cfg.Service.Progress(), began: w.cfg.Feed.Last(), next: w.cfg.Feed.Before(overlap.Milliseconds()),
 		marks: make(map[notify.Mark]bool), conditions: conditions{seen: make(map[string]int)},
 	}
-	w.nextMs, w.revision = w.progress.FeedMs, w.progress.Revision
+	w.nextMs = w.progress.FeedMs
 	switch {
 	case w.progress.Cursor != nil:
 		w.at = *w.progress.Cursor
@@ -286,10 +285,10 @@ func (w *Watcher) logGap(p *page, attributes ...any) {
 
 func (w *Watcher) addStored(e *Event) {
 	w.hasAdvanced = w.hasAdvanced || e.Position != ""
-	sentByOlderVersion := w.progress.Cursor == nil && e.Revision != 0 && e.Revision <= w.progress.Revision
-	if !sentByOlderVersion {
+	// Stored progress without a cursor has only the revision of the last change that was sent.
+	wasSent := w.progress.Cursor == nil && e.Revision != 0 && e.Revision <= w.progress.Revision
+	if !wasSent {
 		w.add(e)
-		w.revision = max(w.revision, e.Revision)
 	}
 }
 
@@ -378,7 +377,7 @@ func (w *Watcher) send(ctx context.Context) error {
 	for _, m := range w.obsolete {
 		u.DeleteMark(m)
 	}
-	next.Cursor, next.Revision, next.FeedMs = &at, w.revision, w.nextMs
+	next.Cursor, next.FeedMs = &at, w.nextMs
 	if err := w.store(ctx, &u, next); err != nil {
 		return err
 	}
