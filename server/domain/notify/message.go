@@ -199,8 +199,8 @@ type Condition struct {
 type Progress struct {
 	// Version increases with each change, so that writes from a former leader are rejected.
 	Version uint64 `json:"version"`
-	// Cursor is the place after the last stored event that was processed. Earlier versions don't write it, and
-	// resume from Revision, the last change of a configuration that was processed.
+	// Cursor is the place after the last stored event that was processed. Stored progress can lack it, and then resumes
+	// from Revision, the last change of a configuration that was processed. Revision is only read, and never advances.
 	Cursor   *Cursor `json:"cursor,omitempty"`
 	Revision uint64  `json:"revision"`
 	// FeedMs is the time up to which transient events were processed.
@@ -211,12 +211,12 @@ type Progress struct {
 
 // Cursor is a place in the changes of configurations and in the steps of requests.
 type Cursor struct {
-	// Position is a position of the feed. Earlier versions don't write it, and resume from HistoryNID, the highest ID of a
-	// history row that was processed.
+	// Position is a position of the feed. A stored cursor can lack it, and then resumes from HistoryNID, the highest ID of
+	// a history row that was processed. HistoryNID doesn't advance with Position.
 	Position    string `json:"position,omitempty"`
 	HistoryNID  int64  `json:"historyNid"`
 	RequestStep uint64 `json:"requestStep"`
-	// Sent is where such a version stopped. The changes that it includes are skipped, even if they follow Position.
+	// Sent is where a cursor without a position stopped. The changes that it includes are skipped, even if they follow Position.
 	Sent LastRow `json:"sent,omitzero"`
 }
 
