@@ -253,9 +253,6 @@ func (b *sqlBackend) Remove(ctx context.Context, id string, _ bool) error {
 	if m, ok := b.cluster.members.Get(id); ok && m.State != cluster.Down {
 		return fault.New(fault.Conflict, "node %s is running; stop it first", id)
 	}
-	if b.cluster.olderNodes(facts.Level) != "" {
-		return nil // the member to remove may be the one that blocks the upgrade
-	}
 	return b.cluster.facts.Add(ctx, facts.Removed(id))
 }
 

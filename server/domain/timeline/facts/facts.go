@@ -14,9 +14,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/timeline/timelinepb"
 )
 
-// Level is the journal.Level that all nodes must support before a fact can be written.
-const Level = 2
-
 // Fact is the name of a row, with at most 64 characters.
 type Fact string
 
