@@ -79,9 +79,6 @@ func (s *store) restoreReports(ctx context.Context) (reports []emptyguard.Report
 	return reports, missing
 }
 
-// restoreReportLevel is the journal level from which all releases have methodRestoreReport.
-const restoreReportLevel = 4
-
 func (s *store) restoreReport(ctx context.Context, m cluster.Member) (report emptyguard.Report, _ error) {
 	if m.ID == "" || m.State == cluster.Down {
 		return report, fault.New(fault.Unavailable, "%s", m.Reason)
@@ -89,8 +86,6 @@ func (s *store) restoreReport(ctx context.Context, m cluster.Member) (report emp
 	answer, err := s.cluster.peers.Call(ctx, m.ID, methodRestoreReport, nil)
 	if err == nil {
 		err = json.Unmarshal(answer, &report)
-	} else if m.Level < restoreReportLevel {
-		err = nil
 	}
 	return report, err
 }

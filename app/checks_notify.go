@@ -8,9 +8,6 @@ import (
 	"github.com/nacre-server/nacre/server/ops/events"
 )
 
-// findingsLevel is the journal level from which nodes can send notifications about findings.
-const findingsLevel = 3
-
 // findingConditions returns the findings that targets want. It adds the nodes that didn't respond to `silent`.
 func (s notifications) findingConditions(check func() *checks.Report, wanted events.Wanted, silent map[string]bool) (list []*notify.Condition) {
 	wants := func(of notify.Type) bool { return len(wanted[of.SelectedBy()]) > 0 }
@@ -28,7 +25,6 @@ func (s notifications) findingConditions(check func() *checks.Report, wanted eve
 		silent[a.Name] = silent[a.Name] || a.Err != nil
 		index[a.ID] = i
 	}
-	upgraded := s.topology.olderNodes(findingsLevel) == ""
 	for _, f := range report.Findings {
 		switch a := &report.Answers[index[f.NodeID]]; f.ID {
 		case finding.CertificateExpires.ID, finding.CertificateExpired.ID:
@@ -37,7 +33,7 @@ func (s notifications) findingConditions(check func() *checks.Report, wanted eve
 			h := a.Value.Hold
 			add(notify.InstanceHeld, a.ID, notify.Item{Node: a.Name, Instances: h.Instances, SinceMs: h.SinceMs, UntilMs: h.UntilMs})
 		}
-		if upgraded && !f.Quiet {
+		if !f.Quiet {
 			details := &notify.FailedCheck{ID: f.ID, Check: f.Check, Severity: string(f.Severity), EN: f.EN, ZH: f.ZH}
 			add(notify.ServerFinding, f.Key(), notify.Item{Node: f.Node, Finding: details, SinceMs: clock.Millis(s.clock)})
 		}

@@ -54,7 +54,7 @@ type clusterNode struct {
 	// members.
 	bootstrapper *cluster.Bootstrapper
 	distro       *distro.Sync
-	level        atomic.Int64 // journal level that all members have reached; see olderNodes
+	isUpgraded   atomic.Bool // all members have reached journal.Level; see olderNodes
 
 	isEmpty         func() bool                 // reports whether there are no configurations
 	databaseChecked atomic.Bool                 // see checkDatabase
@@ -240,10 +240,10 @@ func (n *clusterNode) run(ctx context.Context) error {
 	return all.Wait()
 }
 
-// olderNodes returns the addresses of the members below a journal level, or "" if there are none. Once all members
-// have reached a level, the result for it stays "", because downgrades are not supported.
-func (n *clusterNode) olderNodes(level int) string {
-	if int64(level) <= n.level.Load() {
+// olderNodes returns the addresses of the members below journal.Level, or "" if there are none. Once all members
+// have reached that level, the result stays "", because downgrades are not supported.
+func (n *clusterNode) olderNodes() string {
+	if n.isUpgraded.Load() {
 		return ""
 	}
 	complete := false // checked first, because the members are only known from then on
@@ -252,9 +252,9 @@ func (n *clusterNode) olderNodes(level int) string {
 		complete = n.backend.Ready() == nil
 	default:
 	}
-	older, lowest := cluster.BelowLevel(level, n.members.All(), n.backend.Voters())
-	if reached := n.level.Load(); complete && int64(lowest) > reached {
-		n.level.CompareAndSwap(reached, int64(lowest))
+	older, lowest := cluster.BelowLevel(journal.Level, n.members.All(), n.backend.Voters())
+	if complete && lowest >= journal.Level {
+		n.isUpgraded.Store(true)
 	}
 	return strings.Join(older, ", ")
 }

@@ -14,7 +14,7 @@ import (
 const methodHadLeader = "election/had-leader"
 
 // isElecting reports whether the cluster is in an election: this node reaches a quorum, and no node that answers has had a working
-// leader since `since`, a time of clock.Mono. Nodes of earlier releases don't answer, so they count as unreachable.
+// leader since `since`, a time of clock.Mono.
 func (s *node) isElecting(ctx context.Context, since time.Time) bool {
 	if s.backend.Database() != nil || s.backend.Removed() {
 		return false

@@ -191,9 +191,6 @@ func (e *encryption) activate(ctx context.Context, retry bool) error {
 
 // whyBlocked asks all nodes, and returns why the first root key can't be created now, or "".
 func (e *encryption) whyBlocked(ctx context.Context) string {
-	if older := e.node.topology.olderNodes(journal.LevelOf(proto.MessageName(&rootkeypb.Create{}))); older != "" {
-		return "older version on " + older
-	}
 	if missing := e.missingOn(ctx, false); missing != "" {
 		return "master key missing on " + missing
 	}

@@ -43,8 +43,8 @@ func (e *encryption) Rotate(ctx context.Context, by journal.Actor) (secret.Statu
 	}
 	m := &rootkeypb.Rotate{Actor: &rootkeypb.Actor{User: by.User, Ip: by.IP}}
 	all := e.roots.All()
-	// A single root key may have been through a rotation by a version that kept it in use, so replace it in any case.
-	due := len(all) == 1 && e.node.topology.olderNodes(journal.LevelOf("nacre.rootkey.Rotate.fresh")) == ""
+	// In stored data, a single root key may have stayed in use through a rotation, so replace it in any case.
+	due := len(all) == 1
 	for _, r := range all {
 		wrapped, err := e.keyring.Rewrap(r.Root())
 		if err != nil {

@@ -45,7 +45,6 @@ func (s lastKnownPeers) Remembered(ctx context.Context) []naming.ServiceInstance
 		if m.Self || !responds {
 			continue
 		}
-		// A peer of an earlier release returns an error.
 		if services, err := s.nodes.Remembered(ctx, m.ID); err == nil && len(services) > 0 {
 			return services
 		}

@@ -19,12 +19,10 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/auth/apitoken/apitokenpb"
 	"github.com/nacre-server/nacre/server/domain/auth/authpb"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/configpb"
-	"github.com/nacre-server/nacre/server/domain/draft/draftpb"
-	"github.com/nacre-server/nacre/server/domain/review/reviewpb"
-	"github.com/nacre-server/nacre/server/domain/rootkey/rootkeypb"
 )
 
 // recordingJournal is a journal that only remembers the last command.
@@ -35,36 +33,29 @@ func (l *recordingJournal) Submit(_ context.Context, cmd journal.Command) (journ
 	return journal.Result{Outcome: config.Outcome{}}, nil
 }
 
-// TestOlderNodesGetOnlyWhatTheyUnderstand submits commands that use every field added since the first release.
 func TestOlderNodesGetOnlyWhatTheyUnderstand(t *testing.T) {
-	attributes := func(owner *string, kept config.Fields) *configpb.Attributes {
-		return &configpb.Attributes{Type: "text", Owner: owner, Kept: uint32(kept)}
-	}
-	for name, c := range map[string]struct{ sent, want proto.Message }{
-		"publish":        {&configpb.Publish{Attributes: attributes(nil, config.FieldDesc)}, &configpb.Publish{Attributes: attributes(nil, 0)}},
-		"owner":          {&configpb.Publish{Attributes: attributes(proto.String("team-a"), 0)}, nil},
-		"no owner":       {&configpb.Publish{Attributes: attributes(proto.String(""), 0)}, &configpb.Publish{Attributes: attributes(nil, 0)}},
-		"owner in batch": {&configpb.PublishMany{Items: []*configpb.Publish{{}, {Attributes: attributes(proto.String("team-a"), 0)}}}, nil},
-		"change set":     {&configpb.ChangeSet{Items: []*configpb.ChangeSet_Item{{}}}, nil},
-		"age of history": {&configpb.TrimHistory{BeforeMs: 7, RanMs: 5, Marks: []int64{1, 2}}, &configpb.TrimHistory{BeforeMs: 7}},
-		"kept versions":  {&configpb.TrimHistory{Expiry: &configpb.TrimHistory_Expiry{DeletedNids: []int64{1}}}, nil},
-		"single sign-on": {&authpb.Admit{Hash: "h", RolesKept: "timeout"}, &authpb.Admit{Hash: "h"}},
-		"empty command":  {&reviewpb.Reserve{}, nil},
-		"rotation":       {&rootkeypb.Rotate{Fresh: &rootkeypb.Root{Id: "1"}}, nil},
-		"LDAP user":      {&authpb.SyncUser{Name: "LDAP_anna"}, nil},
-		"draft":          {&draftpb.Save{Type: "text", Owner: "team-a"}, nil},
+	for _, tt := range []struct {
+		name string
+		// want is nil if the command is refused.
+		sent, want proto.Message
+	}{
+		{name: "condition that they know", sent: &configpb.Remove{IfRevision: 7}, want: &configpb.Remove{IfRevision: 7}},
+		{name: "record of roles", sent: &authpb.Admit{Hash: "h", Record: true}, want: &authpb.Admit{Hash: "h"}},
+		{name: "creator of a token", sent: &apitokenpb.Create{Id: "1", CreatedBy: new("erin")}, want: &apitokenpb.Create{Id: "1"}},
+		{name: "new command", sent: &authpb.MarkPassword{Id: "1"}},
+		{name: "field that changes a check", sent: &authpb.ChangeAccess{WithNamespace: true}},
 	} {
-		t.Run(name, func(t *testing.T) {
+		t.Run(tt.name, func(t *testing.T) {
 			for _, older := range []string{"", "10.0.0.2:8848"} {
-				last, sent, want := &recordingJournal{}, proto.Clone(c.sent), c.want
+				last, sent, want := &recordingJournal{}, proto.Clone(tt.sent), tt.want
 				if older == "" {
-					want = c.sent
+					want = tt.sent
 				}
-				j := journal.Mixed{Journal: last, Older: func(int) string { return older }}
+				j := journal.Mixed{Journal: last, Older: func() string { return older }}
 				_, err := journal.SubmitMessage[config.Outcome](t.Context(), j, time.Second, config.KindPublish, sent)
 				if want == nil {
 					if last.body != nil || fault.KindOf(err) != fault.Unavailable || !strings.Contains(err.Error(), older) {
-						t.Errorf("with older nodes: %v", err)
+						t.Errorf("with older nodes: sent %q with the error %v, want only a refusal that names %s", last.body, err, older)
 					}
 					continue
 				}
@@ -83,6 +74,14 @@ var recordCommands = flag.Bool("record-commands", false, "write the commands of 
 // releasedCommandsFile has the journal level of the last release, followed by the lines of commandParts.
 const releasedCommandsFile = "testdata/released_commands.txt"
 
+// levelOf returns the level from which a message or a field is sent, or 0 if it always is.
+func levelOf(d protoreflect.Descriptor) int {
+	if journal.IsLater(d.FullName()) {
+		return journal.Level
+	}
+	return 0
+}
+
 // commandParts returns a line for each kind of command, and for each field and enum value that commands can contain.
 // The value is the level from which it is sent: its own, or that of the command or field that contains it.
 func commandParts(t *testing.T) map[string]int {
@@ -98,7 +97,7 @@ func commandParts(t *testing.T) map[string]int {
 	addFields = func(m protoreflect.MessageDescriptor, level int) {
 		for i := range m.Fields().Len() {
 			f := m.Fields().Get(i)
-			level := max(level, journal.LevelOf(m.FullName()), journal.LevelOf(f.FullName()))
+			level := max(level, levelOf(m), levelOf(f))
 			switch {
 			case !add(fmt.Sprintf("field %s %d %v %v", f.FullName(), f.Number(), f.Cardinality(), f.Kind()), level):
 			case f.Message() != nil:
@@ -131,7 +130,7 @@ func commandParts(t *testing.T) map[string]int {
 		if err != nil {
 			t.Fatal(err)
 		}
-		add(fmt.Sprintf("kind %d %s", kind, name[1]), journal.LevelOf(m.Descriptor().FullName()))
+		add(fmt.Sprintf("kind %d %s", kind, name[1]), levelOf(m.Descriptor()))
 		addFields(m.Descriptor(), 0)
 	}
 	return parts
@@ -148,7 +147,8 @@ func levelProblems(parts map[string]int, released []string, level int) (problems
 	}
 	for _, line := range slices.Sorted(maps.Keys(parts)) {
 		if parts[line] <= level && !slices.Contains(released, line) {
-			problems = append(problems, fmt.Sprintf("%s: new since the last release; add it to laterFields in package journal with level %d", line, level+1))
+			const text = "%s: new since the last release; add it to laterFields in package journal, whose Level must be %d"
+			problems = append(problems, fmt.Sprintf(text, line, level+1))
 		}
 	}
 	return problems
@@ -169,6 +169,9 @@ func TestNewCommandsAndFieldsHaveLevel(t *testing.T) {
 	lines, level := strings.Split(strings.TrimSpace(string(text)), "\n"), 0
 	if _, err := fmt.Sscanf(lines[0], "level %d", &level); err != nil {
 		t.Fatal(err)
+	}
+	if level != journal.Oldest {
+		t.Errorf("journal.Oldest is %d, want %d, the level in %s", journal.Oldest, level, releasedCommandsFile)
 	}
 	released := lines[1:]
 	for _, problem := range levelProblems(parts, released, level) {

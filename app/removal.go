@@ -39,7 +39,7 @@ func (e *embedded) WatchMembership(ctx context.Context, n *clusterNode) {
 			continue
 		}
 		for _, id := range n.others() {
-			if member, err := askIsMember(ctx, n, id); err == nil { // nodes without a quorum and older versions don't answer
+			if member, err := askIsMember(ctx, n, id); err == nil { // nodes without a quorum don't answer
 				if known := e.missedRemoval.Swap(!member); !member && !known && !rejoins {
 					e.log.Error(errRemoved.Text)
 				}

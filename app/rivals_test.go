@@ -14,18 +14,18 @@ func TestMustYield(t *testing.T) {
 		self, rival                   status
 		established, leaderless, want bool
 	}{
-		"starts beside a cluster":          {self: starting, rival: three, established: true, want: true},
-		"starts beside an earlier release": {self: starting, want: true},
-		"both start for the first time":    {self: starting, rival: starting, want: true},
-		"restarts beside a stray":          {self: starting, rival: starting, established: true},
-		"a stray appears":                  {self: alone, rival: starting},
-		"a cluster appears":                {self: alone, rival: three, want: true},
-		"both serve, with the higher ID":   {self: alone, rival: alone, want: true},
-		"member of a cluster":              {self: status{Voters: 3, Waiting: true}, rival: alone},
-		"lost node returns":                {self: status{Voters: 3, Waiting: true}, rival: recovered, want: true},
-		"other survivor":                   {self: three, rival: recovered, leaderless: true, want: true},
-		"mistaken recovery":                {self: three, rival: recovered},
-		"recovered node":                   {self: status{Voters: 1, Waiting: true, Replaces: "other"}, rival: three},
+		"starts beside a cluster":        {self: starting, rival: three, established: true, want: true},
+		"starts beside a serving node":   {self: starting, rival: alone, want: true},
+		"both start for the first time":  {self: starting, rival: starting, want: true},
+		"restarts beside a stray":        {self: starting, rival: starting, established: true},
+		"a stray appears":                {self: alone, rival: starting},
+		"a cluster appears":              {self: alone, rival: three, want: true},
+		"both serve, with the higher ID": {self: alone, rival: alone, want: true},
+		"member of a cluster":            {self: status{Voters: 3, Waiting: true}, rival: alone},
+		"lost node returns":              {self: status{Voters: 3, Waiting: true}, rival: recovered, want: true},
+		"other survivor":                 {self: three, rival: recovered, leaderless: true, want: true},
+		"mistaken recovery":              {self: three, rival: recovered},
+		"recovered node":                 {self: status{Voters: 1, Waiting: true, Replaces: "other"}, rival: three},
 	} {
 		self := link.Identity{Node: "b", Cluster: "own", ClusterStatus: tt.self}
 		if got := mustYield(self, link.Identity{Node: "a", Cluster: "other", ClusterStatus: tt.rival}, tt.established, !tt.leaderless); got != tt.want {

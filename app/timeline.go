@@ -67,19 +67,15 @@ func (s observer) downSince() map[string]int64 {
 	return down
 }
 
-// stallsLevel is the journal level from which nodes can show the events of unstable nodes.
-const stallsLevel = 4
-
 func (s observer) members(ctx context.Context) (all []timeline.Node) {
 	down := s.downSince()
 	report := s.check(ctx)
-	upgraded := s.topology.olderNodes(stallsLevel) == ""
 	for _, a := range report.Answers {
 		n := timeline.Node{ID: a.ID, Name: a.DisplayName(), StartedMs: a.Value.StartedMs, Leader: a.Local && s.cluster != nil}
 		if s.cluster == nil {
 			n.ID, n.Name = "", ""
 		}
-		n.Unstable = upgraded && report.Stalls(a.ID) > 0
+		n.Unstable = report.Stalls(a.ID) > 0
 		if a.Err != nil && !n.Unstable {
 			n.DownMs = down[a.ID]
 		} else if a.Value.Hold.Instances > 0 {

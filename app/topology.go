@@ -25,7 +25,7 @@ type topology interface {
 	shutOut() error
 	conflict() error
 	rivalFindings() []finding.Finding
-	olderNodes(level int) string
+	olderNodes() string
 	ownsProbe(address string) bool
 }
 
@@ -43,7 +43,7 @@ func (standalone) joining() error                              { return nil }
 func (standalone) shutOut() error                              { return nil }
 func (standalone) conflict() error                             { return nil }
 func (standalone) rivalFindings() []finding.Finding            { return nil }
-func (standalone) olderNodes(int) string                       { return "" }
+func (standalone) olderNodes() string                          { return "" }
 func (standalone) ownsProbe(string) bool                       { return true }
 
 func (standalone) run(ctx context.Context) error {

@@ -127,8 +127,8 @@ func WasUsed(dir, storage string) bool {
 	return r.Storage != "" || inferStorage(dir, storage, found) != ""
 }
 
-// inferStorage returns the storage that the files of a folder show, or "" if they show none. Earlier releases wrote
-// no record, and let a folder change its storage: then the wanted one counts.
+// inferStorage returns the storage that the files of a folder show, or "" if they show none. A folder without
+// a record may have changed its storage, and then the wanted one counts.
 func inferStorage(dir, want string, hasRecord bool) string {
 	_, err := os.Stat(filepath.Join(dir, databaseIDFile))
 	// The node ID is written after both databases of embedded storage.

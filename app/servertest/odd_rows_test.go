@@ -152,7 +152,7 @@ func restoreOddRows(t *testing.T, seed int) {
 	from := Start(t, OnMySQL(dsn))
 	path := export(t, from, login)
 	_, want := rewriteArchive(t, path, config.MD5)
-	stale, _ := rewriteArchive(t, path, func([]byte) string { return "stale" }) // as earlier releases wrote them
+	stale, _ := rewriteArchive(t, path, func([]byte) string { return "stale" }) // as in stored archives with such rows
 	run := func(s *Server, secret string, args ...string) {
 		t.Helper()
 		if out, code := nacre(t, s, secret, args...); code != 0 {

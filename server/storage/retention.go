@@ -11,7 +11,7 @@ import (
 )
 
 // The age of the history is a clock.Age. Each of its fields is stored as a row in nacre_meta (SQLite) or
-// nacre_secret (external databases). Older versions of Nacre ignore these rows.
+// nacre_secret (external databases).
 const agePrefix = "history_age."
 
 // EachAge calls f for each numeric field of the age, with the field's name and a pointer to it.

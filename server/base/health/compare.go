@@ -290,8 +290,8 @@ func (s Sample) isSteady(signal Signal, canary Counts) bool {
 // notably since then.
 func (s Sample) accepts(signal Signal, canary Counts) bool {
 	return slices.ContainsFunc(s.Accepted, func(shown Comparison) bool {
-		// While the cluster has nodes of an older release, some counts aren't stored, so the rate that the user accepted
-		// can be unknown. The signal then stays accepted, however high its rate is.
+		// A stored comparison can lack some counts, so the rate that the user accepted can be unknown.
+		// The signal then stays accepted, however high its rate is.
 		isRate := slices.Contains(measured, signal) && shown.Canary.Of(signal) > 0
 		return slices.Contains(shown.Signals, signal) && !(isRate && signal.exceeds(canary, shown.Canary))
 	})

@@ -5,16 +5,12 @@ import (
 	"slices"
 
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // KindGuarded is the kind of a Guarded command. It belongs to no domain.
 const KindGuarded Kind = 99
-
-// CodeCannotGuard is the code of the Unavailable fault for a guarded command while an older node is a member.
-const CodeCannotGuard fault.Code = "cannotGuard"
 
 // Guard is a Domain whose commands can guard those of other domains.
 type Guard interface {
@@ -95,23 +91,10 @@ type GuardMessage struct {
 	Body proto.Message
 }
 
-// CanGuard returns a fault with CodeCannotGuard if j has nodes that don't know guarded commands, and otherwise nil.
-func CanGuard(j Journal) error {
-	if mixed, ok := j.(Mixed); ok {
-		if nodes := mixed.Older(guardedCommands.level); nodes != "" {
-			return guardedCommands.refuse(nodes).WithCode(CodeCannotGuard)
-		}
-	}
-	return nil
-}
-
 // withGuards returns cmd with its guards, if there are any.
 func withGuards(j Journal, cmd Command, guards []GuardMessage) (Command, error) {
 	if len(guards) == 0 {
 		return cmd, nil
-	}
-	if err := CanGuard(j); err != nil {
-		return cmd, err
 	}
 	var parts []Command
 	for _, g := range guards {
@@ -122,15 +105,4 @@ func withGuards(j Journal, cmd Command, guards []GuardMessage) (Command, error) 
 		parts = append(parts, guard)
 	}
 	return guarded(append(parts, cmd)...), nil
-}
-
-// CanUse returns an Unavailable fault if j has nodes that don't know a command or field of laterFields.
-func CanUse(j Journal, name protoreflect.FullName) error {
-	if mixed, ok := j.(Mixed); ok {
-		a := laterFields[name]
-		if nodes := mixed.Older(a.level); nodes != "" {
-			return a.refuse(nodes)
-		}
-	}
-	return nil
 }

@@ -109,23 +109,12 @@ func (j domainsJournal) Submit(_ context.Context, cmd Command) (Result, error) {
 	return Result{Outcome: out}, err
 }
 
-func TestGuardsNeedLevel2OnAllNodes(t *testing.T) {
-	for lowest := range 3 {
-		guards, guarded := newNames(1), newNames(2)
-		j := Mixed{domainsJournal{Domains{guards, guarded}}, func(level int) string {
-			if level > lowest {
-				return "10.0.0.2:8848"
-			}
-			return ""
-		}}
-		code, rows := CodeCannotGuard, 0
-		if lowest == 2 {
-			code, rows = "", 1
-		}
-		_, err := SubmitMessage[nameOutcome](t.Context(), j, time.Minute, 2, &emptypb.Empty{}, GuardMessage{1, &emptypb.Empty{}})
-		if fault.CodeOf(err) != code || fault.CodeOf(CanGuard(j)) != code || (err == nil) != (code == "") || guards.Len() != rows || guarded.Len() != rows {
-			t.Errorf("level %d: %v, %v, %d and %d rows", lowest, err, CanGuard(j), guards.Len(), guarded.Len())
-		}
+func TestSubmitMessageExecutesItsGuards(t *testing.T) {
+	guards, guarded := newNames(1), newNames(2)
+	j := domainsJournal{Domains{guards, guarded}}
+	_, err := SubmitMessage[nameOutcome](t.Context(), j, time.Minute, 2, &emptypb.Empty{}, GuardMessage{1, &emptypb.Empty{}})
+	if err != nil || guards.Len() != 1 || guarded.Len() != 1 {
+		t.Errorf("a guarded command wrote %d and %d rows with the error %v, want one row in each domain", guards.Len(), guarded.Len(), err)
 	}
 }
 

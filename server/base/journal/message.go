@@ -37,8 +37,8 @@ func SubmitMessage[O Outcome](ctx context.Context, j Journal, limit time.Duratio
 
 // encode returns the command with body m, adapted to the nodes of j.
 func encode(j Journal, kind Kind, m proto.Message) (Command, error) {
-	if mixed, ok := j.(Mixed); ok && mixed.Older(Level) != "" {
-		if err := laterFields.adapt(m.ProtoReflect(), mixed.Older); err != nil {
+	if nodes := olderNodes(j); nodes != "" {
+		if err := laterFields.adapt(m.ProtoReflect(), nodes); err != nil {
 			return Command{}, err
 		}
 	}

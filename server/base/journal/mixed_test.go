@@ -1,70 +1,70 @@
 package journal
 
 import (
-	"strings"
+	"regexp"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/descriptorpb"
+	"google.golang.org/protobuf/types/known/sourcecontextpb"
 	"google.golang.org/protobuf/types/known/typepb"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
-func TestCommandsAreAdaptedToTheLevelOfEachFeature(t *testing.T) {
+func TestAdaptClearsRecordsAndRefusesOtherAdditions(t *testing.T) {
 	// Any messages will do as commands.
 	later := additions{
-		"google.protobuf.Type.fields":     {1, "lists"},
-		"google.protobuf.Type.edition":    {1, ""},
-		"google.protobuf.Field.name":      {2, "names"},
-		"google.protobuf.Field.json_name": {2, ""},
-		"google.protobuf.Option":          {1, "options"},
-		"google.protobuf.Enum":            {2, "enums"},
+		"google.protobuf.Enum":                     {feature: "enums"},
+		"google.protobuf.Field.name":               {feature: "names"},
+		"google.protobuf.SourceContext.file_name":  {feature: "files"},
+		"google.protobuf.FileDescriptorProto.name": {feature: "optional names"},
+		"google.protobuf.Field.json_name":          {isRecord: true},
+		"google.protobuf.Type.edition":             {isRecord: true},
 	}
-	list := func(f *typepb.Field) *typepb.Type { return &typepb.Type{Edition: "e", Fields: []*typepb.Field{f}} }
-	for name, c := range map[string]struct {
-		levels     []int // of the nodes a, b and c
+	list := func(fields ...*typepb.Field) *typepb.Type { return &typepb.Type{Fields: fields} }
+	for _, tt := range []struct {
+		name       string
 		sent, want proto.Message
-		refusal    string
+		refused    string
 	}{
-		"level 1 field at level 1":   {levels: []int{2, 1, 1}, sent: list(&typepb.Field{Number: 7}), want: list(&typepb.Field{Number: 7})},
-		"level 1 command at level 1": {levels: []int{2, 1, 1}, sent: &typepb.Option{Name: "o"}, want: &typepb.Option{Name: "o"}},
-		"level 1 field at level 0":   {levels: []int{2, 1, 0}, sent: list(&typepb.Field{}), refusal: "lists need a newer version of Nacre on all nodes; upgrade c first"},
-		"level 2 field in level 1":   {levels: []int{2, 1, 2}, sent: list(&typepb.Field{Name: "n"}), refusal: "names need a newer version of Nacre on all nodes; upgrade b first"},
-		"empty level 2 command":      {levels: []int{2, 1, 0}, sent: &typepb.Enum{}, refusal: "enums need a newer version of Nacre on all nodes; upgrade b, c first"},
-		"optional level 2 field":     {levels: []int{2, 1, 1}, sent: list(&typepb.Field{Number: 7, JsonName: "j"}), want: list(&typepb.Field{Number: 7})},
-		"optional level 1 field":     {levels: []int{2, 1, 0}, sent: &typepb.Type{Name: "t", Edition: "e"}, want: &typepb.Type{Name: "t"}},
-		"node of a higher level":     {levels: []int{2, 3, 2}, sent: list(&typepb.Field{Name: "n", JsonName: "j"}), want: list(&typepb.Field{Name: "n", JsonName: "j"})},
+		{name: "no addition", sent: list(&typepb.Field{Number: 7}), want: list(&typepb.Field{Number: 7})},
+		{name: "record", sent: &typepb.Type{Name: "t", Edition: "e"}, want: &typepb.Type{Name: "t"}},
+		{name: "record in a list", sent: list(&typepb.Field{Number: 7, JsonName: "j"}), want: list(&typepb.Field{Number: 7})},
+		{name: "empty command", sent: &typepb.Enum{}, refused: "enums"},
+		{name: "field in a list", sent: list(&typepb.Field{}, &typepb.Field{Name: "n"}, &typepb.Field{}), refused: "names"},
+		{name: "field in a message", sent: &typepb.Type{SourceContext: &sourcecontextpb.SourceContext{FileName: "f"}}, refused: "files"},
+		{name: "optional field that is set but empty", sent: &descriptorpb.FileDescriptorProto{Name: new("")}, refused: "optional names"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			err := later.adapt(c.sent.ProtoReflect(), func(level int) string {
-				var older []string
-				for i, has := range c.levels {
-					if has < level {
-						older = append(older, "abc"[i:i+1])
-					}
+		t.Run(tt.name, func(t *testing.T) {
+			err := later.adapt(tt.sent.ProtoReflect(), "b, c")
+			if tt.refused != "" {
+				want := tt.refused + " need a newer version of Nacre on all nodes; upgrade b, c first"
+				if fault.KindOf(err) != fault.Unavailable || fault.TextOf(err) != want {
+					t.Errorf("adapt returned %v, want an Unavailable fault with the text %q", err, want)
 				}
-				return strings.Join(older, ", ")
-			})
-			if c.refusal != "" {
-				if fault.KindOf(err) != fault.Unavailable || fault.TextOf(err) != c.refusal {
-					t.Errorf("got %v, want %s", err, c.refusal)
-				}
-			} else if err != nil || !proto.Equal(c.sent, c.want) {
-				t.Errorf("sent %v with error %v, want %v", c.sent, err, c.want)
+			} else if err != nil || !proto.Equal(tt.sent, tt.want) {
+				t.Errorf("adapt gave %v with the error %v, want %v", tt.sent, err, tt.want)
 			}
 		})
 	}
 }
 
-// An addition above Level would never be adapted while all nodes announce Level.
-func TestLevelIsThatOfTheLatestAddition(t *testing.T) {
-	highest := SuspectsLevel
-	for name, a := range laterFields {
-		if highest = max(highest, a.level); a.level < 1 {
-			t.Errorf("%s has level %d", name, a.level)
-		}
+// Nodes announce only their Level, so the additions of two releases can't be told apart.
+func TestAdditionsAreOneLevelAboveOldest(t *testing.T) {
+	if want := Oldest + min(len(laterFields), 1); Level != want {
+		t.Errorf("with Oldest %d and %d additions, Level is %d, want %d", Oldest, len(laterFields), Level, want)
 	}
-	if highest != Level {
-		t.Errorf("Level is %d, but the latest addition has level %d", Level, highest)
+}
+
+func TestConditionsAreNoRecords(t *testing.T) {
+	condition := regexp.MustCompile(`(^|_)(if|unless|only|conditions?|check|unique|require|expected|max)(_|$)`)
+	for name, a := range laterFields {
+		if a.isRecord == (a.feature != "") {
+			t.Errorf("%s is %+v, want either a feature or isRecord", name, a)
+		}
+		if a.isRecord && condition.MatchString(string(name.Name())) {
+			t.Errorf("%s is named like a condition but would be cleared, want a feature for the refusal instead of isRecord", name)
+		}
 	}
 }

@@ -44,11 +44,11 @@ type claim struct {
 	user    string
 	expires time.Time
 	// created is the user's CreatedMs, which distinguishes the user from others with the same name. It is nil in
-	// tokens issued by earlier versions of Nacre.
+	// the tokens of Nacos.
 	created *int64
 	// byNacos reports whether a former Nacos server issued the token.
 	byNacos bool
-	// password is the passwordStamp of the user at the login. It is "" in the tokens of Nacos and of earlier versions of Nacre.
+	// password is the passwordStamp of the user at the login. It is "" in the tokens of Nacos and of the previous release.
 	password string
 	// session is the ID of the session with which the token ends, nil for none.
 	session []byte

@@ -19,8 +19,8 @@ const (
 	// maxRole and maxResource are the column sizes of Nacos' tables in characters.
 	maxRole     = 50
 	maxResource = 128
-	// olderMaxRoles is the maximum number of roles per user while a node of journal level 7 or lower is in the cluster.
-	olderMaxRoles = 100
+	// replayedMaxRoles is the maximum number of roles per user for a SetRole without Unlimited, which raft logs can still contain.
+	replayedMaxRoles = 100
 )
 
 // Accounts manages users, their roles and the permissions of roles. Methods that take an Actor return a Denied
@@ -336,8 +336,8 @@ func (s *State) setRole(m *authpb.SetRole) (out Outcome, changes []journal.Chang
 		switch {
 		case s.users[name] == nil:
 			return Outcome{Fault: unknownUser(name)}, nil
-		case !m.Take && !m.Unlimited && !s.users[name].HasRole(m.Role) && len(s.users[name].Roles) >= olderMaxRoles:
-			return Outcome{Fault: fault.New(fault.Invalid, "%q already has the maximum of %d roles", name, olderMaxRoles)}, nil
+		case !m.Take && !m.Unlimited && !s.users[name].HasRole(m.Role) && len(s.users[name].Roles) >= replayedMaxRoles:
+			return Outcome{Fault: fault.New(fault.Invalid, "%q already has the maximum of %d roles", name, replayedMaxRoles)}, nil
 		case m.Take && m.Role == RoleAdmin && name == m.Actor.User:
 			return Outcome{Fault: ownAdminRole()}, nil
 		}

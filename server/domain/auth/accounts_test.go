@@ -177,9 +177,8 @@ func TestTokenOfUserCreatedWhileClockWasAhead(t *testing.T) {
 	}
 }
 
-// Earlier versions issue tokens without the user's creation time. During an upgrade, old and new nodes must
-// accept each other's tokens.
-func TestAccessTokensAreCompatibleWithEarlierVersions(t *testing.T) {
+// Tokens in the format of Nacos don't name the user's creation time.
+func TestTokenWithoutCreationTimeMustBeNewerThanItsUser(t *testing.T) {
 	s, j, now := withAdmin(t)
 	key := []byte("the same key")
 	s.AccessTokens.keys = func() [][]byte { return [][]byte{key} }
@@ -201,14 +200,6 @@ func TestAccessTokensAreCompatibleWithEarlierVersions(t *testing.T) {
 		if _, err := s.AccessTokens.Verify(token); (err == nil) != tt.valid {
 			t.Errorf("%s: %v", tt.name, err)
 		}
-	}
-	token, err := s.AccessTokens.Issue(s.User("shop"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var old jwt.RegisteredClaims // what earlier versions read
-	if _, err := jwt.ParseWithClaims(token, &old, func(*jwt.Token) (any, error) { return key, nil }, jwt.WithoutClaimsValidation()); err != nil || old.Subject != "shop" || old.ExpiresAt == nil {
-		t.Errorf("an earlier version reads %+v, %v", old, err)
 	}
 }
 

@@ -27,7 +27,7 @@ func auditRecords(m proto.Message, out journal.Outcome) (all []journal.AuditReco
 			return nil // the change is planned again
 		}
 		for _, step := range stepsOf(m) {
-			all = append(all, auditRecords(step.body, out)...)
+			all = append(all, auditRecords(step, out)...)
 		}
 	case *authpb.AddFirst:
 		if m.Session == nil { // created by the server at startup; each node of a cluster tries, only one succeeds

@@ -28,7 +28,7 @@ func (a *Accounts) changeAccess(ctx context.Context, by Actor, plan func(*authpb
 		if err != nil || len(stepsOf(m)) == 0 {
 			return err
 		}
-		if err = a.submitAccess(ctx, m); err == nil {
+		if _, err = a.submit(ctx, KindChangeAccess, m); err == nil {
 			a.logAccess(by, m)
 		}
 		if fault.CodeOf(err) != codeOutdatedPlan || refusals == maxPlans {
@@ -57,66 +57,23 @@ func (a *Accounts) planAccess(by Actor, plan func(*authpb.ChangeAccess) error) (
 	return m, nil
 }
 
-// submitAccess submits m as one command. While some nodes don't know that command, it submits the steps one by one.
-func (a *Accounts) submitAccess(ctx context.Context, m *authpb.ChangeAccess) error {
-	tooNew := journal.CanUse(a.journal, proto.MessageName(m))
-	if tooNew == nil {
-		_, err := a.submit(ctx, KindChangeAccess, m)
-		return err
-	}
-	if err := a.checkSteps(m, tooNew); err != nil {
-		return err
-	}
-	steps := stepsOf(m)
-	for i, step := range steps {
-		switch _, err := a.submit(ctx, step.kind, step.body); {
-		case err != nil && i > 0:
-			const text = "saved only %d of %d steps; repeat the change to finish it: %s"
-			return fault.Wrap(fault.KindOf(err), err, text, i, len(steps), fault.TextOf(err))
-		case err != nil:
-			return err
-		}
-	}
-	return nil
-}
-
-// checkSteps returns the fault that would stop the steps of m halfway. That is tooNew if older nodes allow too few roles.
-func (a *Accounts) checkSteps(m *authpb.ChangeAccess, tooNew error) error {
-	a.state.mu.RLock()
-	defer a.state.mu.RUnlock()
-	for _, change := range m.Users {
-		if u := a.state.users[change.Name]; u != nil && len(change.AddRoles) > 0 && len(u.Roles)+len(change.AddRoles) > olderMaxRoles {
-			return tooNew
-		}
-	}
-	return journal.ErrOf(a.state.checkAccess(m))
-}
-
-// accessStep is a part of a ChangeAccess as a command that all releases know.
-type accessStep struct {
-	kind journal.Kind
-	body proto.Message
-}
-
-// stepsOf returns the parts of m. Roles and permissions are added before others are removed, so that access never pauses.
-func stepsOf(m *authpb.ChangeAccess) (steps []accessStep) {
+// stepsOf returns the parts of m as the single commands that the audit log shows.
+func stepsOf(m *authpb.ChangeAccess) (steps []proto.Message) {
 	permit := func(permissions []*authpb.Permit_Permission, take bool) {
 		if len(permissions) > 0 {
-			steps = append(steps, accessStep{KindPermit, &authpb.Permit{Permissions: permissions, Take: take, Actor: m.Actor}})
+			steps = append(steps, &authpb.Permit{Permissions: permissions, Take: take, Actor: m.Actor})
 		}
 	}
 	setRoles := func(user string, roles []string, take bool) {
 		for _, role := range roles {
-			body := &authpb.SetRole{Role: role, Users: []string{user}, Take: take, AtMs: m.AtMs, Actor: m.Actor}
-			steps = append(steps, accessStep{KindSetRole, body})
+			steps = append(steps, &authpb.SetRole{Role: role, Users: []string{user}, Take: take, AtMs: m.AtMs, Actor: m.Actor})
 		}
 	}
 	permit(m.AddPermissions, false)
 	permit(m.RemovePermissions, true)
 	for _, u := range m.Users {
 		if u.Hash != "" {
-			body := &authpb.AddUser{Name: u.Name, Hash: u.Hash, Roles: u.AddRoles, AtMs: m.AtMs, Actor: m.Actor}
-			steps = append(steps, accessStep{KindAddUser, body})
+			steps = append(steps, &authpb.AddUser{Name: u.Name, Hash: u.Hash, Roles: u.AddRoles, AtMs: m.AtMs, Actor: m.Actor})
 			continue
 		}
 		setRoles(u.Name, u.AddRoles, false)

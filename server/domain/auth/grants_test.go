@@ -221,32 +221,18 @@ func TestGrantNoticesChangeBetweenPlanAndCommit(t *testing.T) {
 	}
 }
 
-func TestGrantWorksBesideOlderNodes(t *testing.T) {
+func TestEndPermissionsBesidePreviousRelease(t *testing.T) {
 	s, j := withDeveloper(t)
-	commands, failAt := 0, 3
-	s.Use(journal.Mixed{
-		Journal: interruptedJournal{Journal: j, before: func() error {
-			if commands++; commands == failAt {
-				return fault.New(fault.Unavailable, "no leader")
-			}
-			return nil
-		}},
-		Older: func(level int) string { return map[bool]string{true: "10.0.0.2:8848"}[level > 7] },
-	})
-	_, err := s.Accounts.Grant(t.Context(), byAdmin, "anna", Grants{Levels: manyLevels(olderMaxRoles)})
-	if err == nil || !strings.Contains(err.Error(), "upgrade 10.0.0.2:8848 first") || commands > 0 {
-		t.Errorf("too many roles caused %d commands and the error %v, want none and the advice to upgrade", commands, err)
+	s.Use(journal.Mixed{Journal: j, Older: func() string { return "10.0.0.2:8848" }})
+	err := s.Accounts.EndPermissions(t.Context(), Actor{}, "dev")
+	if fault.KindOf(err) != fault.Unavailable || !strings.Contains(err.Error(), "upgrade 10.0.0.2:8848 first") {
+		t.Errorf("EndPermissions without an administrator returned %v, want the advice to upgrade", err)
 	}
-	g := Grants{Levels: append(manyLevels(2), Level{Namespace: "dev"})}
-	if _, err := s.Accounts.Grant(t.Context(), byAdmin, "anna", g); err == nil || !strings.Contains(err.Error(), "saved only 2 of 4 steps") {
-		t.Errorf("the interrupted change returned %v, want how far it got", err)
+	if err := s.Accounts.EndPermissions(t.Context(), byAdmin, "dev"); err != nil {
+		t.Fatalf("EndPermissions by an administrator returned %v, want no error", err)
 	}
-	if _, err := s.Accounts.Grant(t.Context(), byAdmin, "anna", g); err != nil {
-		t.Fatal(err)
-	}
-	wantRoles(t, s, "after the repeat", "team0-editor", "team1-editor")
-	if slices.ContainsFunc(j.commands[3:], func(c journal.Command) bool { return c.Kind == KindChangeAccess }) {
-		t.Error("an older node got the command ChangeAccess")
+	if left, _ := s.Accounts.PermissionsFor("dev"); len(left) > 0 {
+		t.Errorf("after EndPermissions, the namespace has the permissions %v, want none", left)
 	}
 }
 

@@ -47,16 +47,17 @@ func (s *State) permissionsFor(id string) (list []Permission) {
 	return list
 }
 
-// CanEndPermissions reports whether EndPermissions works for an actor. While older nodes are members, it needs an administrator.
+// CanEndPermissions reports whether EndPermissions works for an actor. While nodes of the previous release are members, it needs
+// an administrator.
 func (a *Accounts) CanEndPermissions(by Actor) bool {
-	return journal.CanUse(a.journal, "nacre.auth.ChangeAccess.with_namespace") == nil || a.isAdmin(by)
+	return journal.CanUse(a.journal, "nacre.auth.ChangeAccess.with_namespace") || a.isAdmin(by)
 }
 
 // EndPermissions deletes the PermissionsFor a namespace that is being deleted, and revokes the generated roles that had them. The caller
 // has checked that the actor may delete the namespace, which needs no administrator while logins are off.
 func (a *Accounts) EndPermissions(ctx context.Context, by Actor, id string) error {
 	return a.changeAccess(ctx, by, func(m *authpb.ChangeAccess) error {
-		m.WithNamespace = true
+		m.WithNamespace = a.state.requireAdmin(m.Actor) != nil // an administrator's command also suits the previous release
 		revoked := make(map[string][]string)
 		for _, p := range a.state.permissionsFor(id) {
 			m.RemovePermissions = append(m.RemovePermissions, p.pb())

@@ -14,7 +14,7 @@ import (
 )
 
 // This file makes a new password end the credentials that don't name the password that they were issued for: the tokens
-// that Nacos or an earlier release signed, and the sessions of a user whose password another program has replaced.
+// that Nacos or the previous release signed, and the sessions of a user whose password another program has replaced.
 //
 // Each node notices a new hash, wherever it comes from, and stores the time as a mark. Marks are rows of the session table,
 // because they expire as sessions do and don't belong in backups.
@@ -129,7 +129,7 @@ func (a *Accounts) storePasswordChange(ctx context.Context, name string, c passw
 		}
 	}
 	if s.userOf(c.markID) == "" {
-		if mixed, ok := a.journal.(journal.Mixed); ok && mixed.Older(journal.LevelOf("nacre.auth.MarkPassword")) != "" {
+		if !journal.CanUse(a.journal, "nacre.auth.MarkPassword") {
 			return nil // the mark waits for the last node's upgrade
 		}
 		if err := a.storeMark(ctx, c.markID, c.atMs, false); err != nil {

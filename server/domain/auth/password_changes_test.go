@@ -51,9 +51,7 @@ func TestNewPasswordEndsTokensOfOtherIssuers(t *testing.T) {
 	before := append(ofNacos, sign(own, TokenLife))
 	want("before the new password", true, before...)
 	older := "an old node"
-	s.Use(journal.Mixed{Journal: j, Older: func(level int) string {
-		return map[int]string{journal.LevelOf("nacre.auth.MarkPassword"): older}[level]
-	}})
+	s.Use(journal.Mixed{Journal: j, Older: func() string { return older }})
 	must(s.Accounts.ResetPassword(ctx, by, "shop", other))
 	want("after a new password during an upgrade", false, before...)
 

@@ -12,8 +12,8 @@ import (
 	"github.com/nacre-server/nacre/server/domain/auth/authpb"
 )
 
-// Actions of a permission. A permission contains a set of them, as letters in the order of allActions. Nacos and
-// older nodes only know Read and Write, and grant nothing for the other letters.
+// Actions of a permission. A permission contains a set of them, as letters in the order of allActions. Nacos
+// only knows Read and Write, and grants nothing for the other letters.
 const (
 	// Read allows reading everything, including secrets. It includes View.
 	Read  = "r"

@@ -75,7 +75,7 @@ func TestSSOFindsItsRolesWithoutRecord(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s, j, now := withAdmin(t)
-			s.Use(journal.Mixed{Journal: j, Older: func(level int) string { return map[bool]string{true: "10.0.0.2:8848"}[level > 8] }})
+			s.Use(journal.Mixed{Journal: j, Older: func() string { return "10.0.0.2:8848" }})
 			signOn(t, s, []string{RoleAdmin}, RoleAdmin)
 			if got := s.User("anna").Hash; got != accountHash("1") {
 				t.Fatalf("beside an older node, the hash is %s, want only the account", got)

@@ -112,8 +112,7 @@ func (s *Service) Report(ctx context.Context, id string, run apitypes.BridgeRun,
 	return s.put(ctx, Row{Name: name, Bridge: id, Run: &run})
 }
 
-// uncopiedKey names the copy whose base is BridgeRun.Uncopied. Older nodes would drop a new field of a run, and their
-// rows would then differ.
+// uncopiedKey names the copy whose base is BridgeRun.Uncopied. Stored runs have no field for that count.
 var uncopiedKey = apitypes.CopyKey{Kind: "uncopied"}
 
 func (s *Service) saveUncopied(ctx context.Context, id string, count int) error {

@@ -158,8 +158,7 @@ func capacityPB(c *Capacity) *configpb.Adopt_Limits {
 	return &configpb.Adopt_Limits{Set: m, CreatedMs: c.CreatedMs}
 }
 
-// ImportMark ends the ext_info of imported history rows. It is white space, so that Nacos and earlier versions read
-// the column as before.
+// ImportMark ends the ext_info of imported history rows. It is white space, so that Nacos can still read the column.
 const ImportMark = "\t"
 
 // IsImported reports whether the row records a change that was made on another server.

@@ -137,12 +137,12 @@ func attributesOf(p *configpb.Attributes) (a Attributes, keep Fields) {
 	if !p.TagsGiven {
 		keep |= FieldTags
 	}
-	return a, keep | Fields(p.Kept)&filledIn
+	return a, keep | Fields(p.Kept)&inKept
 }
 
-// filledIn are the attributes that always have a value in the log. If a publish leaves one of them unchanged,
-// the submitting node logs its current value, because older versions of Nacre ignore the field Kept.
-const filledIn = FieldType | FieldDesc | FieldUse | FieldEffect | FieldSchema
+// inKept are the attributes that a command leaves unchanged through its field Kept. It ignores their values then. The
+// other attributes stay unchanged if they are absent.
+const inKept = FieldType | FieldDesc | FieldUse | FieldEffect | FieldSchema
 
 // extInfo is the ext_info column of a history row, in the format of Nacos. Nacre adds the note and the field `Was`,
 // which is the revision of the replaced content.
@@ -271,32 +271,25 @@ func (r *PublishRequest) Give(f Fields, value string) {
 	r.Keep &^= f
 }
 
-// log returns the request's attributes in the log format. current is the current item, nil if there is none.
-func (r *PublishRequest) log(current *Item) *configpb.Attributes {
-	a, keep := r.Attributes, r.Keep
+// log returns the request's attributes in the log format.
+func (r *PublishRequest) log() *configpb.Attributes {
+	a := r.Attributes
 	a.Type, a.Tags = KnownType(a.Type), distinct(a.Tags)
-	if r.Gray != nil || keep&filledIn == 0 {
-		return a.pb(keep)
+	p := a.pb(r.Keep)
+	if r.Gray == nil {
+		p.Kept = uint32(r.Keep & inKept)
 	}
-	before := Attributes{Type: TypeText}
-	if current.hasFormal() {
-		before = current.Formal.Attributes
-		before.Type = KnownType(before.Type)
-	}
-	a.Copy(keep&filledIn, &before)
-	p := a.pb(keep)
-	p.Kept = uint32(keep & filledIn)
 	return p
 }
 
 // decide returns the attributes after a publish. `before` is the existing entry, or nil for a new configuration.
-// Unchanged attributes are copied from that entry, because the values in the log may be outdated.
+// Unchanged attributes are copied from that entry.
 func decide(p *configpb.Attributes, before *Entry) Attributes {
 	a, keep := attributesOf(p)
 	current := Attributes{Type: TypeText}
 	if before != nil {
 		current = before.Attributes
-		current.Type = KnownType(current.Type) // matches what PublishRequest.log stores for older nodes
+		current.Type = KnownType(current.Type) // a publish stores only known types, also if it keeps the type
 	}
 	a.Copy(keep, &current)
 	if p.GetKeepSecret() && current.IsSecret() && !a.IsSecret() {

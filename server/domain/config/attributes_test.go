@@ -35,20 +35,18 @@ func TestKeptAttributesAreResolvedAtDecision(t *testing.T) {
 	}
 }
 
-// Older nodes ignore the field Kept, and use the attributes that the submitting node filled in.
-func TestKeptTypeIsTheSameOnOlderNodes(t *testing.T) {
-	for _, held := range []string{"", "yml", "ini", "json"} {
+func TestKeptTypeBecomesAKnownOne(t *testing.T) {
+	for _, stored := range []string{"", "yml", "ini", "json"} {
 		s, state := New(clock.NewFixed(time.UnixMilli(1)), Options{})
-		entry := &Entry{Key: testKey, ID: 1, Revision: 1, Attributes: Attributes{Type: held}}
+		entry := &Entry{Key: testKey, ID: 1, Revision: 1, Attributes: Attributes{Type: stored}}
 		state.LoadEntry(entry)
-		p, err := s.publishCommand(t.Context(), journal.Actor{}, &PublishRequest{Key: testKey, Keep: AllFields, Content: []byte("x")}, s.sealer())
+		request := &PublishRequest{Key: testKey, Keep: AllFields, Content: []byte("x")}
+		p, err := s.publishCommand(t.Context(), journal.Actor{}, request, s.sealer())
 		if err != nil {
 			t.Fatal(err)
 		}
-		today := entryOf(p, entry)
-		p.Attributes.Kept = 0
-		if older := entryOf(p, entry); today.Type != older.Type {
-			t.Errorf("of the type %q, %q stays here and %q on an older node", held, today.Type, older.Type)
+		if got, want := entryOf(p, entry).Type, KnownType(stored); got != want {
+			t.Errorf("a publish that keeps the type %q stored %q, want %q", stored, got, want)
 		}
 	}
 }

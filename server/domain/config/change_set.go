@@ -125,9 +125,7 @@ func (s *Service) setItem(ctx context.Context, by journal.Actor, i *SetItem, id 
 		return nil, err
 	}
 	p.AtMs = atMs
-	// Set only if needed, because older nodes refuse it.
-	stop := i.StopCanaries && s.state.Get(request.Key).grayCount() > 0
-	return &configpb.ChangeSet_Item{Publish: p, IfAbsent: i.IfAbsent, StopCanaries: stop, Canary: p.Gray != nil}, nil
+	return &configpb.ChangeSet_Item{Publish: p, IfAbsent: i.IfAbsent, StopCanaries: i.StopCanaries, Canary: p.Gray != nil}, nil
 }
 
 // changeSet applies all items or none. Their keys are distinct, so each item can be checked independently. The
@@ -297,9 +295,4 @@ func (vs *Versions) setBetween(ctx context.Context, id string, fromMs, untilMs i
 		}
 	}
 	return list, err
-}
-
-// CanSetCanaries returns an Unavailable fault while a node is too old for canaries in a change set.
-func (s *Service) CanSetCanaries() error {
-	return journal.CanUse(s.journal, "nacre.config.ChangeSet.Item.canary")
 }

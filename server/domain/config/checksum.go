@@ -19,15 +19,10 @@ type Sum struct {
 // Sums are the checksums that two nodes compare: the current one, and those of some earlier revisions (oldest
 // first). Nodes under load are rarely at the same revision, so all nodes keep checksums of the same earlier
 // revisions.
-//
-// Older versions of Nacre name the JSON fields "now" and "marks", and compute a different checksum for MySQL rows
-// without a type. Because the names differ, old and new nodes find no common revision during an upgrade, and so
-// don't report each other as corrupt.
 type Sums struct {
 	Now   Sum   `json:"current"`
 	Marks []Sum `json:"earlier"`
-	// InLog has the checksums at some recent entries of the raft log. It is empty with an external database, and on
-	// nodes of earlier releases.
+	// InLog has the checksums at some recent entries of the raft log. It is empty with an external database.
 	InLog []LogSum `json:"inLog,omitempty"`
 }
 

@@ -1,7 +1,6 @@
 package config
 
 import (
-	"encoding/json"
 	"fmt"
 	"testing"
 
@@ -123,32 +122,6 @@ func TestChecksumsAreComparedAtCommonRevision(t *testing.T) {
 	}
 	if n := len(behind.Sums().Marks); n != markCount {
 		t.Errorf("%d marks are kept", n)
-	}
-}
-
-func TestChecksumsOfOlderVersionsAreNotCompared(t *testing.T) {
-	s := NewState(nil)
-	mustDecide(t, s, KindPublish, publishPB("x"))
-	sent, err := json.Marshal(s.Sums())
-	if err != nil {
-		t.Fatal(err)
-	}
-	var there struct{ Now, Marks any }
-	if err := json.Unmarshal(sent, &there); err != nil || there.Now != nil || there.Marks != nil {
-		t.Errorf("they read %+v, %v", there, err)
-	}
-	var here Sums
-	if err := json.Unmarshal([]byte(`{"now":{"revision":1,"nextId":2,"sum":3},"marks":[]}`), &here); err != nil {
-		t.Fatal(err)
-	}
-	if _, _, found := s.Sums().Compare(here); found {
-		t.Error("theirs is compared here")
-	}
-	if err := json.Unmarshal(sent, &here); err != nil {
-		t.Fatal(err)
-	}
-	if _, same, found := s.Sums().Compare(here); !found || !same {
-		t.Error("nodes of this version are not compared")
 	}
 }
 

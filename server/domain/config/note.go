@@ -99,8 +99,8 @@ func (n Note) check() error {
 func (n Note) IsFirstImport() bool { return n.Kind == NoteImport && n.LaterImportAt == 0 }
 
 // StoredRevision returns the revision to store in the field "from" of commands and history rows: LaterImportAt for an
-// import, and From for all other changes. The two share that field because the storage formats must stay compatible with
-// earlier releases.
+// import, and From for all other changes. The two share that field because stored rows and logged commands have
+// both there.
 func (n Note) StoredRevision() uint64 { return cmp.Or(n.LaterImportAt, n.From) }
 
 // withStoredRevision reads the stored field "from" back into a note: into LaterImportAt for an import, and otherwise into From.

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/nacre-server/nacre/server/base/apprecords"
-	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // rowsPerVersion limits how many rows a file keeps for each kept version. The steps of rollouts and repeated publishes of
@@ -26,10 +25,6 @@ type pruning struct {
 // that was added or has expired since the last call, so that kept versions cost nothing.
 func (r *Retention) prune(ctx context.Context, limit Expiry) (TrimResult, error) {
 	s := r.service
-	hasOlderNodes := journal.CanUse(s.journal, "nacre.config.TrimHistory.expiry") != nil
-	if hasOlderNodes { // they can only delete by time, which would lose the versions
-		return TrimResult{}, nil
-	}
 	recorded, err := s.Queries.HistoryExpiry(ctx)
 	if err != nil {
 		return TrimResult{}, err

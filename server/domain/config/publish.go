@@ -74,7 +74,7 @@ func (s *Service) publishCommand(ctx context.Context, by journal.Actor, d *Publi
 	clientKey, content := d.forPlugin(current)
 	p := &configpb.Publish{
 		Key: keyPB(d.Key), Content: content, Md5: MD5(content), Actor: actorPB(by), AtMs: clock.Millis(s.clock), CasMd5: d.CASMD5, IfRevision: d.IfRevision, Quota: s.quota, Note: d.Note.pb(),
-		Attributes: d.log(current),
+		Attributes: d.log(),
 	}
 	p.Attributes.EncryptedDataKey = clientKey
 	p.Attributes.KeepSecret = d.KeepSecret && d.Keep&FieldTags == 0

@@ -302,7 +302,7 @@ func (s *Service) Remove(ctx context.Context, by journal.Actor, k Key, grayName 
 }
 
 // RemoveGray is like Remove. If ifRevision isn't 0, it returns a Conflict fault (CodeCAS) for a canary with another
-// revision. That condition is dropped while an older node is a member.
+// revision.
 func (s *Service) RemoveGray(
 	ctx context.Context, by journal.Actor, k Key, grayName string, ifRevision uint64, note Note, guards ...journal.GuardMessage,
 ) (Outcome, error) {

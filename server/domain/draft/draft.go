@@ -51,7 +51,7 @@ func (d *Draft) Digest() string {
 		h.Write(n[:])
 		h.Write([]byte(s))
 	}
-	if d.Owner != "" { // without an owner, the digest is as in older releases
+	if d.Owner != "" { // the stored digests of drafts without an owner must stay valid
 		// Prefix the owner with a marker. Without an owner, the input starts with the length of d.Type, which can
 		// never equal this marker.
 		h.Write([]byte("\xff\xff\xff\xff\xff\xff\xff\xff"))

@@ -72,7 +72,7 @@ func (c *Session) inheritAbsence(k Key, absentSince, heldSince int64) {
 	}
 	p.service.mu.Lock()
 	defer p.service.mu.Unlock()
-	lastHeard := cmp.Or(absentSince, heldSince) // older nodes report only the hold
+	lastHeard := cmp.Or(absentSince, heldSince) // the two times aren't read in one step, so the hold can come alone
 	p.heartbeat.last.Store(lastHeard)
 	a := c.registry.newAbsence(p, heartbeatsStopped, lastHeard)
 	a.heldAt.Store(heldSince)

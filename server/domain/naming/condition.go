@@ -13,7 +13,7 @@ import (
 type Seen struct{ row *namingpb.Seen }
 
 // Condition holds if at least one of its parts is unchanged. If a condition of a command doesn't hold, the command changes
-// nothing and returns a Conflict fault with CodeOutdated. Conditions are ignored while the cluster has nodes that don't know them.
+// nothing and returns a Conflict fault with CodeOutdated.
 type Condition []Seen
 
 // SeenInstance describes an instance by its override and its persistent record. Both may be nil.

@@ -124,8 +124,8 @@ func (s *State) instance(k *namingpb.Key, id *namingpb.Of) *Persistent {
 }
 
 // kindReservation is how long, in ms, a service that was created for ephemeral instances rejects persistent ones.
-// RegisterPersistent avoids the rejection by retrying with a later timestamp. The rule can't be removed: all nodes
-// must reach the same decision, including those that run older versions of Nacre.
+// RegisterPersistent avoids the rejection by retrying with a later timestamp. The rule can't be removed: a replay of
+// the raft log must reach the same decisions.
 const kindReservation = 60_000
 
 func (s *State) register(m *namingpb.Register) (Outcome, []journal.Change) {

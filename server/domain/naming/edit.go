@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/naming/namingpb"
 )
@@ -188,8 +187,6 @@ func drainPB(d Drain, ofHost, hostAlsoDrained bool) *namingpb.Drain {
 
 // Commit makes the edits that change something, all or none. If one of the edited instances has changed since Plan, or a
 // further condition doesn't hold, it returns a Conflict fault with CodeOutdated.
-//
-// While the cluster has nodes that don't know this command, it makes the edits one by one and without conditions.
 func (ov *Overrides) Commit(ctx context.Context, edits []Edit, conditions ...Condition) error {
 	m := new(namingpb.Overrides)
 	for _, e := range edits {
@@ -201,19 +198,7 @@ func (ov *Overrides) Commit(ctx context.Context, edits []Edit, conditions ...Con
 	if len(m.Overrides) == 0 {
 		return nil
 	}
-	if ov.canCommitTogether() {
-		m.Conditions = conditionsPB(conditions)
-		_, err := ov.r.Commands.submit(ctx, KindOverrides, m)
-		return err
-	}
-	for _, one := range m.Overrides {
-		if _, err := ov.r.Commands.submit(ctx, KindOverride, one); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (ov *Overrides) canCommitTogether() bool {
-	return journal.CanUse(ov.r.Commands.journal, "nacre.naming.Overrides") == nil
+	m.Conditions = conditionsPB(conditions)
+	_, err := ov.r.Commands.submit(ctx, KindOverrides, m)
+	return err
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/base/journal"
 )
 
 // reach takes an instance to a goal.
@@ -82,30 +81,6 @@ func TestCommitIsAllOrNothing(t *testing.T) {
 	w.expect(k, Query{}, "1 2 3 ")
 }
 
-func TestEditsWorkBesideOlderNodes(t *testing.T) {
-	ctx, k, id := t.Context(), key("s"), at(1).withCluster().Of()
-	w := newTestRegistry(t, Config{})
-	w.Commands.journal = journal.Mixed{Journal: w.Commands.journal, Older: func(level int) string {
-		if level > 7 {
-			return "n2"
-		}
-		return ""
-	}}
-	client, _ := w.connect("c")
-	w.must(client.Register(k, at(1)))
-	w.must(w.reach(ctx, alice, k, id, Goal{Ramp: &Ramp{}, ForHost: true}))
-	w.expect(k, Query{}, "")
-	w.must(w.reach(ctx, alice, k, id, Goal{Patch: Patch{Enabled: new(true), StopDrain: true}}))
-	if rows := w.state.Rows(); len(rows) != 0 {
-		t.Errorf("online again: the rows are %+v, want none", rows)
-	}
-	for _, cmd := range w.commands {
-		if cmd.Kind != KindOverride {
-			t.Errorf("submitted a command of kind %d, want only %d", cmd.Kind, KindOverride)
-		}
-	}
-}
-
 func TestEnabledOverrideEndsWhenItIsNotNeeded(t *testing.T) {
 	k, id := key("s"), at(1).withCluster().Of()
 	register := func(w *testRegistry, c *Session, enabled bool) {
@@ -136,7 +111,7 @@ func TestEnabledOverrideEndsWhenItIsNotNeeded(t *testing.T) {
 				go func() { _ = w.Overrides.Tidy(t.Context()) }()
 				client, _ := w.connect("c")
 				register(w, client, false)
-				// Earlier releases have stored such a permanent override for every instance that was brought online.
+				// Stored data can have such a permanent override for every instance that was brought online.
 				w.must(w.Overrides.Set(t.Context(), alice, k, id, Patch{Enabled: new(true), Weight: new(5.0)}))
 				c.then(w, client)
 				next, _ := w.connect("next")

@@ -54,9 +54,9 @@ func (ov *Overrides) endNeedlessOnline(ctx context.Context, overrides ...*Overri
 }
 
 // endOnline removes the enabled state from overrides, and keeps their other settings and their authors. If one was changed in the
-// meantime, it leaves them to Tidy. It does nothing while the cluster has nodes that can't check this.
+// meantime, it leaves them to Tidy.
 func (ov *Overrides) endOnline(ctx context.Context, overrides []*Override) error {
-	if len(overrides) == 0 || !ov.canCommitTogether() {
+	if len(overrides) == 0 {
 		return nil
 	}
 	for part := range slices.Chunk(overrides, maxSweepBatch) {

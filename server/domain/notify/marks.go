@@ -1,13 +1,12 @@
 package notify
 
-// Mark records that the event of a rollout or incident was turned into messages. It is stored in the row of a condition,
-// where earlier versions look for those of rollouts.
+// Mark records that the event of a rollout or incident was turned into messages. It is stored in the row of a condition.
 type Mark struct {
 	Type Type
 	ID   string
 }
 
-// IncidentMark is the type of the marks of incidents. No target selects it, so earlier versions delete them silently.
+// IncidentMark is the type of the marks of incidents. No target selects it.
 const IncidentMark Type = "incident.mark"
 
 func (t Type) isOfMark() bool { return t == IncidentMark || t.IsOfRollout() }

@@ -165,9 +165,6 @@ func (s *Service) save(ctx context.Context, m *notifypb.Save, before *Target, t 
 	if err := t.check(); err != nil {
 		return "", err
 	}
-	if err := s.checkNodes(&t); err != nil {
-		return "", err
-	}
 	if before == nil && len(s.Targets()) >= MaxTargets {
 		return "", fault.New(fault.Limited, "limit of %d notification targets reached", MaxTargets)
 	}
@@ -428,19 +425,4 @@ func (s *Service) Record(ctx context.Context, u Update) error {
 func (s *Service) submit(ctx context.Context, kind journal.Kind, m proto.Message) error {
 	_, err := journal.SubmitMessage[Outcome](ctx, s.journal, submitTimeout, kind, m)
 	return err
-}
-
-// crashLevel is the first journal.Level whose nodes know InstanceCrashed.
-const crashLevel = 4
-
-// checkNodes refuses an event that a node would not send if it became the leader.
-func (s *Service) checkNodes(t *Target) error {
-	mixed, ok := s.journal.(journal.Mixed)
-	if !ok || !slices.Contains(t.Events, InstanceCrashed) {
-		return nil
-	}
-	if older := mixed.Older(crashLevel); older != "" {
-		return fault.New(fault.Invalid, "event %s needs a newer version on %s; finish the upgrade first", InstanceCrashed, older)
-	}
-	return nil
 }

@@ -79,7 +79,7 @@ type Target struct {
 	Secrets   []byte `json:"secrets,omitempty"`
 	SecretKey string `json:"secretKey,omitempty"`
 
-	// Start is nil if an earlier version saved the target.
+	// Start can be nil in a stored target.
 	Start *Start `json:"start,omitempty"`
 
 	CreatedMs  int64 `json:"createdMs"`

@@ -132,20 +132,11 @@ func (s *Service) SetAccess(ctx context.Context, by Actor, namespace string, ch 
 	if err := ch.Check(); err != nil {
 		return err
 	}
-	// Older nodes refuse the fields about rollouts, so they are only sent if they matter.
-	now := s.Access(namespace)
 	_, err := s.submit(ctx, KindAccess, &reviewpb.SetAccess{
 		Namespace: namespace, Exempt: listOf(ch.Exempt), Networks: listOf(ch.Networks), PublicMcp: ch.PublicMCP, User: by.User, Ip: by.IP,
-		RequireRollout: unlessStaysOff(ch.RequireRollout, now.RequireRollout), RequireTest: unlessStaysOff(ch.RequireTest, now.RequireTest),
+		RequireRollout: ch.RequireRollout, RequireTest: ch.RequireTest,
 	})
 	return err
-}
-
-func unlessStaysOff(want *bool, now bool) *bool {
-	if want != nil && !*want && !now {
-		return nil
-	}
-	return want
 }
 
 // listOf returns the items in lower case and without duplicates, or nil for nil.

@@ -32,11 +32,8 @@ func (s *State) ExecuteGuard(cmd journal.Command, guarded journal.Outcome) (jour
 	return s.Decide(cmd)
 }
 
-// RecordsAuthority reports whether requests store Actor.As, which they don't while an older node is a member.
-func (s *Service) RecordsAuthority() bool { return journal.CanGuard(s.journal) == nil }
-
 // Guard returns the guard that closes r as published, with a.Set or a.Canary. If r has already published a canary, it
-// advances the revision that r records instead. It needs RecordsAuthority.
+// advances the revision that r records instead.
 func (s *Service) Guard(by Actor, r *Request, a Action) journal.GuardMessage {
 	a.Name = ActPublished
 	m := s.actCommand(by, r.ID, a)
@@ -44,9 +41,4 @@ func (s *Service) Guard(by Actor, r *Request, a Action) journal.GuardMessage {
 	m.Continues = r.Status == Published
 	m.IfRevision = r.CanaryRevision
 	return journal.GuardMessage{Kind: KindAct, Body: m}
-}
-
-// RecordsBlocked reports whether all nodes know ActBlocked.
-func (s *Service) RecordsBlocked() bool {
-	return journal.CanUse(s.journal, "nacre.review.Act.blocked") == nil
 }

@@ -74,7 +74,7 @@ type Request struct {
 	// Reason says why the request was rejected or failed.
 	Reason string `json:"reason,omitzero"`
 	// AuthorAs, ReviewerAs and SchedulerAs are the authorities on which the request rests. They are nil if there is
-	// none, or if an older version of Nacre was a member.
+	// none, and in stored requests that were written without them.
 	AuthorAs    *Authority `json:"authorAs,omitzero"`
 	ReviewerAs  *Authority `json:"reviewerAs,omitzero"`
 	SchedulerAs *Authority `json:"schedulerAs,omitzero"`

@@ -99,8 +99,7 @@ func (s *Service) Use(j journal.Journal, c Contents) { s.journal, s.contents = j
 // Open stores a new request, using the Namespace, Title, Items, PublishMs, Direct and Emergency fields of r.
 // `contents` holds the new contents in the caller's format.
 //
-// If r.ID is set, Open fails with CodeNumberTaken unless the request gets that number. That condition is dropped while an older
-// node is a member.
+// If r.ID is set, Open fails with CodeNumberTaken unless the request gets that number.
 func (s *Service) Open(ctx context.Context, by Actor, r *Request, contents []byte) (*Request, error) {
 	if err := s.check(by, r); err != nil {
 		return nil, err
@@ -246,7 +245,7 @@ func (s *Service) actCommand(by Actor, id uint64, a Action) *reviewpb.Act {
 	return &reviewpb.Act{
 		Id: id, Action: a.Name, Text: a.Text, Item: int32(a.Item), Side: a.Side, Line: int32(a.Line), PublishMs: a.PublishMs, Set: a.Set, //nolint:gosec // Act checks them
 		Actor: by.pb(), AtMs: clock.Millis(s.clock), Numbered: true, Updates: a.Updates,
-		Unschedule: a.Unschedule, Blocked: a.Name == ActBlocked,
+		Unschedule: a.Unschedule,
 	}
 }
 

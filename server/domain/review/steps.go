@@ -8,8 +8,8 @@ import (
 	"github.com/nacre-server/nacre/server/domain/review/reviewpb"
 )
 
-// Step is an action on a request. The steps of all requests are numbered consecutively. Actions get no step while a
-// node of a version without steps is a member.
+// Step is an action on a request. The steps of all requests are numbered consecutively. A logged command without
+// Numbered adds no step.
 type Step struct {
 	Number uint64 `json:"number"`
 	Action string `json:"action"`

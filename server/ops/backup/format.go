@@ -25,7 +25,7 @@ import (
 )
 
 // Version is the latest version of the archive format. It adds rows that are encrypted as a whole. Archives without
-// a master key have clearVersion, which earlier releases read.
+// a master key have clearVersion.
 const (
 	Version      = 2
 	clearVersion = 1
@@ -162,7 +162,7 @@ type Reader struct {
 	counts Counts
 	buf    []byte
 	ended  bool
-	// replaced has the kinds with a text that wasn't UTF-8. Earlier versions wrote a wrong digest for it.
+	// replaced has the kinds with a text that wasn't UTF-8. Stored archives can have a wrong digest for it.
 	replaced map[Kind]bool
 }
 

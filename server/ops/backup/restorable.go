@@ -51,8 +51,8 @@ func reasonOf(err error) string {
 	return fault.TextOf(err)
 }
 
-// findSkipped finds the rows that a later one with the same name replaces. Earlier versions wrote both if a table of
-// Nacos had both, and served the later one. It also finds the canaries of rollouts.
+// findSkipped finds the rows that a later one with the same name replaces. A stored archive can have both if a table of
+// Nacos had both, and its server served the later one. It also finds the canaries of rollouts.
 func (r *restore) findSkipped() error {
 	in, err := r.upload.unpacked.open()
 	if err != nil {

@@ -334,7 +334,7 @@ func (r *restore) begin(list []*step) error {
 		}
 	}
 	if len(list) > 0 {
-		r.start()
+		return r.start()
 	}
 	return nil
 }

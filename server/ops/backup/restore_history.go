@@ -238,7 +238,9 @@ func (r *restore) writeHistory() error {
 				done++
 			}
 		}
-		r.start()
+		if err := r.start(); err != nil {
+			return err
+		}
 		if err := t.write(); err != nil {
 			return err
 		}

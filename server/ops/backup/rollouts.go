@@ -13,7 +13,7 @@ import (
 )
 
 // Archives have no rollouts. Without its rollout, a canary would be served with nothing to watch it, even if it has been
-// rolled back since. So archives leave these canaries out, and restores and imports skip those that earlier versions wrote.
+// rolled back since. So archives leave these canaries out, and restores and imports skip those in stored archives.
 
 const unwatchedCanary = "it is the canary of a rollout, which can't be restored; start a new one"
 
@@ -66,7 +66,7 @@ type version struct {
 	revision uint64
 }
 
-// isRolloutStep reports whether a rollout wrote a history row, by the comments that earlier versions gave its steps. The
+// isRolloutStep reports whether a rollout wrote a history row, by the comments that its steps have in stored archives. The
 // first step has the comment of its author.
 func isRolloutStep(h *config.History) bool {
 	if h.GrayName != canary.GrayPercent {

@@ -89,11 +89,9 @@ func (r ApprovalRow) existing(t *importRun) journal.Change {
 }
 
 func (r ApprovalRow) adopt(t *importRun) error {
-	reason := "" // unless it changes, because older nodes refuse the field
+	reason := review.ReasonOptional
 	if r.Reason {
 		reason = review.ReasonRequired
-	} else if t.cfg.Requests.RequiresReason(r.Namespace) {
-		reason = review.ReasonOptional
 	}
 	return t.cfg.Requests.SetPolicy(t.ctx, review.Actor{User: t.options.By.User, IP: t.options.By.IP}, r.Namespace, true, reason)
 }

@@ -73,17 +73,18 @@ func (r *restore) findEarlierAttempts() {
 	}
 }
 
-// start records that the restore is about to write. The restore goes on without that record, which nodes of the first releases refuse.
-func (r *restore) start() {
+// start records that the restore is about to write.
+func (r *restore) start() error {
 	if r.started {
-		return
+		return nil
 	}
-	r.started = true
 	a := attempt{
 		node: shortHash(r.cfg.Node()), namespace: shortHash(r.report.Namespace),
 		madeMs: r.report.MadeMs, startedS: r.cfg.Clock.Now().Unix(), ontoEmpty: r.ontoEmpty, accounts: r.accountsByFact,
 	}
-	_ = r.cfg.Facts.Add(r.ctx, a.fact())
+	err := r.cfg.Facts.Add(r.ctx, a.fact())
+	r.started = err == nil
+	return err
 }
 
 // forgetAttempts records that the restore has finished, and with it the earlier ones that it covers.

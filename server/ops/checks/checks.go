@@ -137,7 +137,7 @@ func (r *Report) Passed() []finding.Passed {
 	var unchecked []string
 	for i := range r.Answers {
 		a := &r.Answers[i]
-		if a.Err != nil || len(a.Value.Passed) == 0 { // earlier versions run no checks
+		if a.Err != nil {
 			unchecked = append(unchecked, a.DisplayName())
 			continue
 		}
@@ -150,11 +150,8 @@ func (r *Report) Passed() []finding.Passed {
 			return
 		}
 		skipped := unchecked
-		switch check {
-		case finding.CheckConsistency:
+		if check == finding.CheckConsistency {
 			skipped = slices.Concat(unchecked, r.uncompared())
-		case finding.CheckClocks:
-			skipped = slices.Concat(unchecked, r.untimedNodes())
 		}
 		skipped = slices.Compact(slices.Sorted(slices.Values(skipped)))
 		if len(skipped) > 0 {

@@ -116,10 +116,9 @@ func TestFindings(t *testing.T) {
 func TestPassedChecksNameUncheckedNodes(t *testing.T) {
 	f := healthy(5)
 	f.Answers[1].Err = errors.New("timeout")
-	f.Answers[2].Value.Passed = nil // an earlier version
 	f.Answers[3].Value.DiskFree = 0
 	r := Run(f)
-	if passed := r.Passed(); passed[len(passed)-1].Text != "fine (not checked on n1, n2)" {
+	if passed := r.Passed(); passed[len(passed)-1].Text != "fine (not checked on n1)" {
 		t.Errorf("passed: %v", passed)
 	}
 	if got := summary(r.Own()); got != "warning node-unreachable n1" {

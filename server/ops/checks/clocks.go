@@ -53,16 +53,6 @@ func wrongClock(links []clusterquery.Reach) (_ clusterquery.Reach, isWrong bool)
 	return clusterquery.Reach{}, false
 }
 
-// untimedNodes returns the nodes that respond without their time, because they run an older version.
-func (r *Report) untimedNodes() (names []string) {
-	for _, link := range r.Answers[0].Value.Reaches {
-		if link.OK && !link.Timed {
-			names = append(names, r.nameOf(link.ID))
-		}
-	}
-	return names
-}
-
 func (r *Report) nameOf(id string) string {
 	if a := r.answerOf(id); a != nil {
 		return a.DisplayName()

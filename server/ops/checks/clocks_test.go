@@ -1,7 +1,6 @@
 package checks
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -52,14 +51,5 @@ func TestWrongClockIsNotBlamedOnApplications(t *testing.T) {
 func TestClockFindingNamesTheDirection(t *testing.T) {
 	if found := Run(withClocks(0, 0, -time.Hour)).Findings; len(found) != 1 || found[0].EN.Problem != "Its clock is 1h0m0s behind n0." {
 		t.Errorf("%+v", found)
-	}
-}
-
-func TestClockOfAnOlderNodeIsUnknown(t *testing.T) {
-	f := withClocks(0, 0, 0)
-	f.Answers[0].Value.Reaches[1].Timed = false
-	want := finding.Passed{Check: finding.CheckClocks, Text: "the nodes are in sync (not checked on n2)"}
-	if passed := Run(f).Passed(); !slices.Contains(passed, want) {
-		t.Error(passed)
 	}
 }

@@ -30,9 +30,7 @@ type network struct {
 	nodes map[string]*node
 	// `cut` contains the IDs of unreachable nodes. `hung` contains the IDs of nodes that never respond.
 	cut, hung map[string]bool
-	// older contains the IDs of nodes whose version doesn't compare polls.
-	older map[string]bool
-	calls map[string]int
+	calls     map[string]int
 	// events and latencies are those of all ledgers.
 	events    []delivery.Event
 	latencies []time.Duration
@@ -64,7 +62,6 @@ func (w *network) Call(ctx context.Context, to, method string, body []byte) ([]b
 	w.mu.Lock()
 	w.calls[method]++
 	n, cut, hung := w.nodes[to], w.cut[to], w.hung[to]
-	isUnknown := w.older[to] && strings.Contains(method, "poll")
 	w.mu.Unlock()
 	switch {
 	case n == nil || cut:
@@ -74,7 +71,7 @@ func (w *network) Call(ctx context.Context, to, method string, body []byte) ([]b
 		return nil, ctx.Err()
 	}
 	h := n.Handlers()[method]
-	if h == nil || isUnknown {
+	if h == nil {
 		return nil, fault.New(fault.NotFound, "no method %s", method)
 	}
 	return h(ctx, "test", body)

@@ -102,7 +102,7 @@ func registryConnection(c *naming.Client) Connection {
 	}}
 }
 
-// connectionsRequest selects the connections with an IP address, or all for "". Nodes of earlier releases always return all.
+// connectionsRequest selects the connections with an IP address, or all for "".
 type connectionsRequest struct {
 	IP string `json:"ip,omitempty"`
 }
@@ -207,9 +207,6 @@ func (n *Nodes) collectConnections(ctx context.Context, q connectionsRequest) Co
 	merge := func(part Connections, node Member) {
 		all.List = slices.Grow(all.List, len(part.List))
 		for _, c := range part.List {
-			if !q.selects(c.IP) {
-				continue
-			}
 			if c.Transport != delivery.HTTP && seen[c.ID] { // IDs of polling clients are only unique per node
 				continue
 			}

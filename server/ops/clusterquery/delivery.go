@@ -201,10 +201,7 @@ func clientsOf[Q any](ctx context.Context, n *Nodes, q *Question[pageRequest[Q],
 func clientRows(m Member, x *clientsResponse) []Client {
 	rows := make([]Client, len(x.Rows))
 	for i := range x.Rows {
-		rows[i] = Client{ClientState: x.Rows[i], Node: m}
-		if i < len(x.Services) { // nodes running an older Nacre don't send this
-			rows[i].Services = x.Services[i]
-		}
+		rows[i] = Client{ClientState: x.Rows[i], Services: x.Services[i], Node: m}
 	}
 	return rows
 }

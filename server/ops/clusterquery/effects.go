@@ -76,7 +76,7 @@ type effectsRequest struct {
 	// AllPasses asks which instances pass their health checks in all services, rather than only in the services that use Keys.
 	AllPasses bool `json:",omitzero"`
 	// Audiences has lists of file versions, such as the files of one change. For each list, the node counts the distinct
-	// clients that it serves any of these versions. Nodes that run an earlier release of Nacre ignore this field.
+	// clients that it serves any of these versions.
 	Audiences [][]delivery.FileVersion `json:",omitzero"`
 	// Revision is the last revision on the requesting node.
 	Revision uint64

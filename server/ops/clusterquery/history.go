@@ -43,7 +43,7 @@ type histories struct {
 type seriesRequest struct {
 	Span  string   `json:"span"`
 	Names []string `json:"names"`
-	// After is ignored by earlier versions, which send all values.
+	// After is the end of the values that the caller has already.
 	After series.Cursor `json:"after,omitzero"`
 }
 

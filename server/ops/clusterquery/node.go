@@ -111,7 +111,7 @@ type Reach struct {
 	SinceMs int64 `json:"sinceMs"`
 	// Stalls is Node.Stalls of the other node. It is kept for a few seconds while that node is silent.
 	Stalls int `json:"stalls,omitempty"`
-	// Timed means that the other node sent its time, which older versions don't do. That node's clock is then at least AheadMs ahead of
+	// Timed means that the other node has answered with its time. That node's clock is then at least AheadMs ahead of
 	// this node's clock, or behind it if AheadMs is negative.
 	Timed   bool  `json:"timed,omitempty"`
 	AheadMs int64 `json:"aheadMs,omitempty"`
@@ -197,7 +197,7 @@ func (r *reachability) pingAll(ctx context.Context, n *Nodes) {
 			n.recordPing(m.ID, err)
 			found[i] = Reach{ID: m.ID, OK: err == nil, Micros: clock.Mono().Sub(start).Microseconds(), SinceMs: clock.Millis(n.cfg.Clock)}
 			found[i].Stalls = answer.Stalls
-			if err == nil && answer.NowMs != 0 {
+			if err == nil {
 				found[i].Timed = true
 				found[i].AheadMs = leastAhead(answer.NowMs, sentMs, clock.Millis(n.cfg.Clock))
 			}

@@ -89,7 +89,6 @@ type Nodes struct {
 	client            Question[pageRequest[string], clientResponse]
 	subscriptionsByIP Question[pageRequest[string], []delivery.Listening]
 	summary           Question[empty, Summary]
-	longBehind        Question[int64, int]
 	usage             Question[empty, delivery.Usage]
 	stale             Question[int64, []StaleListener]
 	renotify          Question[renotifyRequest, int]
@@ -162,10 +161,6 @@ func New(c Config) *Nodes {
 	n.summary = Question[empty, Summary]{"view/summary", func(context.Context, empty) (Summary, error) {
 		return Summary{l.Summary(), c.Naming.Stats().PendingClients}, nil
 	}}
-	// Only nodes of earlier versions ask this.
-	n.longBehind = Question[int64, int]{"view/behind", func(_ context.Context, ms int64) (int, error) {
-		return l.CountBehindSince(clock.Millis(c.Clock) - ms), nil
-	}}
 	n.usage = Question[empty, delivery.Usage]{"view/usage", func(context.Context, empty) (delivery.Usage, error) { return l.Usage(), nil }}
 	n.stale = Question[int64, []StaleListener]{"view/stale", n.localStale}
 	n.renotify = Question[renotifyRequest, int]{"view/again", func(_ context.Context, q renotifyRequest) (int, error) { return l.NotifyAgain(q.Key, q.ID), nil }}
@@ -207,7 +202,6 @@ func (n *Nodes) Handlers() map[string]Handler {
 	addHandler(all, &n.client)
 	addHandler(all, &n.subscriptionsByIP)
 	addHandler(all, &n.summary)
-	addHandler(all, &n.longBehind)
 	addHandler(all, &n.stale)
 	addHandler(all, &n.renotify)
 	addHandler(all, &n.synced)

@@ -37,7 +37,7 @@ func (n *Nodes) newPollQuestions() (q pollQuestions) {
 
 // ComparePolls makes a process whose polls have reached several nodes count only on the node of its newest poll. Every
 // count of listeners begins with it. It asks the nodes once, and up to twice more if a client is between two polls.
-// Nodes that don't respond, or run a version without this comparison, keep counting all their clients.
+// Nodes that don't respond keep counting all their clients.
 func (n *Nodes) ComparePolls(ctx context.Context) {
 	if n.SingleNode() {
 		return

@@ -318,15 +318,3 @@ func TestDeliveryLatencyOfPolls(t *testing.T) {
 		})
 	}
 }
-
-func TestOlderNodeKeepsCountingItsPollers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w, nodes := newNodes(t, 3)
-		w.older = map[string]bool{"id2": true}
-		p := newPoller(t)
-		p.visit(nodes, "new")
-		publish(nodes, "a")
-		p.poll(nodes[0], "a")
-		wantReceived(t, nodes[0], 1, 2)
-	})
-}

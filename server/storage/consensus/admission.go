@@ -61,16 +61,12 @@ func (n *Node) storedMembers() ([]raft.Server, error) {
 // admissionRequest is the message with which a starting node asks another node for the facts that show whether the
 // starting node's log is current.
 type admissionRequest struct {
-	// Writes is the number of durable writes that the starting node has made to its log. Older nodes, with format version
-	// 6, require this field.
-	Writes uint64 `json:"writes"`
 	// UpTo, if set, asks the other node to identify its last log entry at or before this position, so that the logs can be
 	// compared.
 	UpTo *position `json:"upTo,omitempty"`
 }
 
-// admissionAnswer is the answer to an admissionRequest. Nodes of earlier releases use a peerState as the answer, and set
-// only its JSON field "writes", which is read here as CallerWrites.
+// admissionAnswer is the answer to an admissionRequest.
 type admissionAnswer struct {
 	// CallerWrites is the highest count of durable log writes that the answering node has ever seen from the starting
 	// node. A starting node with a lower count has an outdated copy of its data folder.
@@ -184,7 +180,7 @@ func (m *memberManager) askWitness(ctx context.Context, id string) (witness, err
 		// The two logs have forked, so the write count that the other node remembers says nothing about this node's log.
 		answer.CallerWrites = 0
 	}
-	isOlderCopy := answer.OwnWrites != 0 && answer.OwnWrites < seen
+	isOlderCopy := answer.OwnWrites < seen
 	lacksEntries := common < m.node.lastPosition().Index
 	return witness{answer, id, forked || isOlderCopy && lacksEntries}, nil
 }
@@ -192,7 +188,7 @@ func (m *memberManager) askWitness(ctx context.Context, id string) (witness, err
 func (m *memberManager) ask(ctx context.Context, id string, upTo *position) (answer admissionAnswer, err error) {
 	ctx, cancel := context.WithTimeout(ctx, m.node.callTimeout(queryTimeout))
 	defer cancel()
-	body, err := json.Marshal(admissionRequest{Writes: m.node.log.tail.Load().tx, UpTo: upTo})
+	body, err := json.Marshal(admissionRequest{UpTo: upTo})
 	if err != nil {
 		return answer, err
 	}
@@ -243,7 +239,10 @@ func (m *memberManager) serveAdmission(_ context.Context, from string, body []by
 		Voters: n.Voters(), LeadsCaller: n.Leader() == n.id && n.IsMember(from),
 	}
 	var request admissionRequest
-	if json.Unmarshal(body, &request) == nil && request.UpTo != nil { // earlier releases send no body
+	if err := json.Unmarshal(body, &request); err != nil {
+		return nil, err
+	}
+	if request.UpTo != nil {
 		answer.Entry = n.log.view().lastUpTo(*request.UpTo)
 	}
 	return json.Marshal(answer)

@@ -154,7 +154,7 @@ func TestAdmissionNeedsLeaderOrMajorityOfNewestList(t *testing.T) {
 	}{
 		"alone":                   {[]witness{self}, false},
 		"two of three":            {[]witness{self, node("b", 5, "a b c")}, true},
-		"an earlier release":      {[]witness{self, {id: "b"}}, true},
+		"a voter without a list":  {[]witness{self, {id: "b"}}, true},
 		"an emptied node":         {[]witness{self, {id: "new"}}, false},
 		"only the leader":         {[]witness{self, leader}, true},
 		"a node that differs":     {[]witness{self, differing}, false},
@@ -266,7 +266,7 @@ func (p latePeer) Call(context.Context, string, string, []byte) ([]byte, error) 
 	if err := p.asking.log.SetUint64([]byte("test/late"), 1); err != nil {
 		return nil, err
 	}
-	return json.Marshal(peerState{Writes: p.asking.log.tail.Load().tx})
+	return json.Marshal(admissionAnswer{CallerWrites: p.asking.log.tail.Load().tx})
 }
 
 func TestLateAnswerDoesNotRefuseCurrentLog(t *testing.T) {

@@ -40,8 +40,7 @@ type mark struct {
 	// DatabaseIndex is the index up to which the database was durable, or the index of a received copy. It can be
 	// higher than Index. It can also be lower, if the entries in between change nothing.
 	DatabaseIndex uint64 `json:"image"`
-	// AtMs is when this node started the snapshot, in Unix milliseconds. It is 0 in marks written by older Nacre
-	// versions.
+	// AtMs is when this node started the snapshot, in Unix milliseconds. A stored mark can lack it.
 	AtMs int64 `json:"at,omitempty"`
 	// Received means that the state is in the file named ID and has not replaced the database yet.
 	Received bool `json:"received,omitempty"`

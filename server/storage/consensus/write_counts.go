@@ -22,8 +22,8 @@ const (
 	writesFile = "writes.json"
 	// writesInterval is how often writesFile is saved while the counts change.
 	writesInterval = time.Second
-	// keySeen, followed by a node ID, is a key in the log store that only older releases (format version 6) write. When
-	// they refused a node because its log was outdated, they stored the write count seen from that node under this key.
+	// keySeen, followed by a node ID, is a key in the log store of data folders of format 6, and is only read. It holds
+	// the write count seen from a node that was refused because its log was outdated.
 	keySeen = "nacre/seen/"
 )
 

@@ -19,7 +19,7 @@ const CodeLost fault.Code = "configurationsLost"
 
 const (
 	// tableStatsName names the row of nacre_secret that stores the last tableStats. An operator deletes the row to make Nacre
-	// accept a database that has lost configurations. Older versions of Nacre ignore the row.
+	// accept a database that has lost configurations.
 	tableStatsName = "configurations"
 	// manyRows is the number of rows from which a loss counts although others remain, if it is most of the table.
 	manyRows = 10

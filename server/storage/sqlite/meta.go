@@ -15,8 +15,7 @@ type meta struct {
 	index    uint64
 	counters config.Counters
 	totals   [maxTables]total // in the same order as parts()
-	// age is the recorded age of the history. It is zero until a node has recorded it. Older versions of Nacre
-	// don't write it.
+	// age is the recorded age of the history. It is zero until a node has recorded it.
 	age clock.Age
 }
 

@@ -46,7 +46,7 @@ func TestPublishKeepsOmittedAttributes(t *testing.T) {
 	})
 }
 
-// Older versions of Nacre accepted commas in tags. The history stores such a tag as several tags.
+// Stored tags can contain commas. The history stores such a tag as several tags.
 func TestRestoreSplitsTagsWithCommas(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, n *node) {

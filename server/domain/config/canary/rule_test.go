@@ -55,7 +55,7 @@ func TestRulesMatchTheirClients(t *testing.T) {
 		{BetaRule("fd00::/16"), Client{IP: "fd00::7"}, true},
 		{BetaRule("fd00:0::7"), Client{IP: "fd00::7"}, true},
 		{BetaRule("10.0.0.1"), Client{IP: "::ffff:10.0.0.1"}, true},
-		{Rule{Type: RuleBeta, Version: RuleVersion, Expr: "10.0.0.1; 10.0.0.2 , host"}, Client{IP: "10.0.0.2"}, true}, // stored by an older server
+		{Rule{Type: RuleBeta, Version: RuleVersion, Expr: "10.0.0.1; 10.0.0.2 , host"}, Client{IP: "10.0.0.2"}, true}, // only in stored rules
 		{Rule{Type: RuleBeta, Version: RuleVersion, Expr: "host"}, Client{IP: "host"}, true},
 		{TagRule("blue"), Client{Tag: "blue"}, true},
 		{TagRule("blue"), labelled("blue", "blue"), false},

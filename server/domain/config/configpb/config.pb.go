@@ -377,11 +377,10 @@ type Attributes struct {
 	Effect           *string                `protobuf:"bytes,7,opt,name=effect,proto3,oneof" json:"effect,omitempty"`
 	Schema           *string                `protobuf:"bytes,8,opt,name=schema,proto3,oneof" json:"schema,omitempty"`
 	EncryptedDataKey string                 `protobuf:"bytes,9,opt,name=encrypted_data_key,json=encryptedDataKey,proto3" json:"encrypted_data_key,omitempty"`
-	// If owner is absent, it stays unchanged, like app_name. Older nodes ignore it.
+	// If owner is absent, it stays unchanged, like app_name.
 	Owner *string `protobuf:"bytes,11,opt,name=owner,proto3,oneof" json:"owner,omitempty"`
 	// `kept` is a config.Fields set of the attributes that the publish leaves unchanged. It can contain `type`,
-	// `desc`, `use`, `effect` and `schema`. Those fields still carry the submitting node's current values, because
-	// older versions of Nacre ignore `kept`.
+	// `desc`, `use`, `effect` and `schema`. The values of those fields are then ignored.
 	Kept uint32 `protobuf:"varint,12,opt,name=kept,proto3" json:"kept,omitempty"`
 	// keep_secret adds the tag secret to `tags` if the configuration has it.
 	KeepSecret    bool `protobuf:"varint,13,opt,name=keep_secret,json=keepSecret,proto3" json:"keep_secret,omitempty"`
@@ -977,8 +976,7 @@ func (x *RemoveMany) GetItems() []*Remove {
 	return nil
 }
 
-// ChangeSet changes several configurations atomically. If one item is refused, none is applied. Nodes at level 0
-// don't support this command; see journal.Level.
+// ChangeSet changes several configurations atomically. If one item is refused, none is applied.
 type ChangeSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Items         []*ChangeSet_Item      `protobuf:"bytes,1,rep,name=items,proto3" json:"items,omitempty"`
@@ -1024,7 +1022,6 @@ func (x *ChangeSet) GetItems() []*ChangeSet_Item {
 }
 
 // Seal replaces stored contents with their encrypted form. It changes neither revisions nor what clients receive.
-// Nodes at level 0 don't support this command; see journal.Level.
 type Seal struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Contents      []*Seal_Content        `protobuf:"bytes,1,rep,name=contents,proto3" json:"contents,omitempty"`
@@ -1471,7 +1468,7 @@ type ChangeSet_Item struct {
 	IfAbsent      bool     `protobuf:"varint,3,opt,name=if_absent,json=ifAbsent,proto3" json:"if_absent,omitempty"`              // for publish: the configuration must not exist
 	IfRevision    uint64   `protobuf:"varint,4,opt,name=if_revision,json=ifRevision,proto3" json:"if_revision,omitempty"`        // for remove: required current revision; 0 for any
 	StopCanaries  bool     `protobuf:"varint,15,opt,name=stop_canaries,json=stopCanaries,proto3" json:"stop_canaries,omitempty"` // for publish: also delete all canaries of the configuration
-	Canary        bool     `protobuf:"varint,5,opt,name=canary,proto3" json:"canary,omitempty"`                                  // `publish` or `remove` names a canary, which older nodes would not check
+	Canary        bool     `protobuf:"varint,5,opt,name=canary,proto3" json:"canary,omitempty"`                                  // `publish` or `remove` names a canary
 	Promote       *Promote `protobuf:"bytes,6,opt,name=promote,proto3" json:"promote,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -169,7 +169,7 @@ func TestChangeIsPendingUntilListenConfirmsIt(t *testing.T) {
 	if x.State != Behind || x.MD5 != "A" || x.WantMD5 != "B" || x.PushedMs == 0 || x.SinceMs == 0 {
 		t.Errorf("after the push: %+v", x)
 	}
-	if now, before := w.CountBehindSince(x.SinceMs), w.CountBehindSince(x.SinceMs-1); now != 1 || before != 0 {
+	if now, before := len(w.BehindSince(x.SinceMs, 9)), len(w.BehindSince(x.SinceMs-1, 9)); now != 1 || before != 0 {
 		t.Errorf("%d stale since then, %d for longer; want 1 and 0", now, before)
 	}
 	s.Acked(k, 2)
@@ -180,7 +180,7 @@ func TestChangeIsPendingUntilListenConfirmsIt(t *testing.T) {
 		t.Error("a listen with the old md5 was answered with nothing changed")
 	}
 	listen(t, s, "B", k)
-	if x := onlyListener(t, w, k); x.State != InSync || x.MD5 != "B" || x.SinceMs != 0 || w.CountBehindSince(w.wall()) != 0 {
+	if x := onlyListener(t, w, k); x.State != InSync || x.MD5 != "B" || x.SinceMs != 0 || len(w.BehindSince(w.wall(), 9)) != 0 {
 		t.Errorf("after the listen: %+v", x)
 	}
 	if e := w.lastEvent(); e.Kind != ConfigInSync || e.InSync != 1 || e.Listeners != 1 || e.Revision != 2 || e.Key != k {

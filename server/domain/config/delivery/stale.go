@@ -1,16 +1,5 @@
 package delivery
 
-// CountBehindSince returns the number of clients that have been out of date for a configuration since the given
-// time or earlier. The time is in ms since 1970.
-func (l *Ledger) CountBehindSince(ms int64) (clients int) {
-	for _, s := range l.pending.AppendTo(nil) {
-		if s.behindSince(ms) {
-			clients++
-		}
-	}
-	return clients
-}
-
 func (s *Session) behindSince(ms int64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -340,7 +340,7 @@ type Publication struct {
 	Instances []*Ranked              `protobuf:"bytes,3,rep,name=instances,proto3" json:"instances,omitempty"`
 	// For how long the instances have been held after a mass failure; 0 if they are not held.
 	HeldMs int64 `protobuf:"varint,4,opt,name=held_ms,json=heldMs,proto3" json:"held_ms,omitempty"`
-	// For how long the owner has had no contact with the client; 0 if it has contact. Older nodes send 0.
+	// For how long the owner has had no contact with the client; 0 if it has contact.
 	AbsentMs      int64 `protobuf:"varint,5,opt,name=absent_ms,json=absentMs,proto3" json:"absent_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -477,7 +477,7 @@ type Asked struct {
 	Instance *Instance `protobuf:"bytes,4,opt,name=instance,proto3" json:"instance,omitempty"`
 	Only     bool      `protobuf:"varint,5,opt,name=only,proto3" json:"only,omitempty"`    // the receiving node must not forward the request
 	Client   []*Copy   `protobuf:"bytes,6,rep,name=client,proto3" json:"client,omitempty"` // the client's state on the calling node, if the request changed it there
-	// The application and the client library that a registration names. Older nodes ignore them.
+	// The application and the client library that a registration names.
 	App           string `protobuf:"bytes,7,opt,name=app,proto3" json:"app,omitempty"`
 	Sdk           string `protobuf:"bytes,8,opt,name=sdk,proto3" json:"sdk,omitempty"`
 	unknownFields protoimpl.UnknownFields

@@ -379,7 +379,7 @@ type Act struct {
 	Updates       uint32                 `protobuf:"varint,14,opt,name=updates,proto3" json:"updates,omitempty"`                         // approve: how often the request had been updated when the reviewer saw it
 	Numbered      bool                   `protobuf:"varint,15,opt,name=numbered,proto3" json:"numbered,omitempty"`                       // the action gets a step
 	Unschedule    bool                   `protobuf:"varint,16,opt,name=unschedule,proto3" json:"unschedule,omitempty"`                   // approve: the scheduled time has passed, and is dropped
-	Blocked       bool                   `protobuf:"varint,17,opt,name=blocked,proto3" json:"blocked,omitempty"`                         // marks the action blocked, which older nodes would refuse
+	Blocked       bool                   `protobuf:"varint,17,opt,name=blocked,proto3" json:"blocked,omitempty"`                         // has no effect; logged commands set it for the action blocked
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

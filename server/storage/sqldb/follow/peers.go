@@ -16,13 +16,8 @@ type Peers interface {
 	Call(ctx context.Context, to, method string, body []byte) ([]byte, error)
 }
 
-const (
-	// methodChanged notifies another node of a new revision in the database.
-	methodChanged = "external/changed"
-	// methodRevision is the call that asks another node for the revision of its in-memory data. The call fails unless that
-	// node is ready. Only nodes of release ecd2c472 and earlier make it, during a rolling upgrade.
-	methodRevision = "external/revision"
-)
+// methodChanged notifies another node of a new revision in the database.
+const methodChanged = "external/changed"
 
 // notifyTimeout limits the notification of other nodes. A node that misses it finds the change within
 // tailEvery by polling the database.
@@ -34,7 +29,7 @@ func (n *Node) UsePeers(p Peers, others func() []string) { n.peers, n.others = p
 
 // Handlers returns the methods that other nodes may call, by name.
 func (n *Node) Handlers() map[string]cluster.Handler {
-	return map[string]cluster.Handler{methodChanged: n.serveChanged, methodRevision: n.serveRevision}
+	return map[string]cluster.Handler{methodChanged: n.serveChanged}
 }
 
 func (n *Node) serveChanged(_ context.Context, _ string, body []byte) ([]byte, error) {
@@ -46,13 +41,6 @@ func (n *Node) serveChanged(_ context.Context, _ string, body []byte) ([]byte, e
 		ring(n.wake)
 	}
 	return nil, nil
-}
-
-func (n *Node) serveRevision(context.Context, string, []byte) ([]byte, error) {
-	if err := n.Ready(); err != nil {
-		return nil, err
-	}
-	return binary.AppendUvarint(nil, n.at().Revision), nil
 }
 
 // Refuses reports whether this node rejects the database because the database was replaced or has lost changes. The

@@ -13,7 +13,7 @@ func (v Value) Missing() bool { return math.IsNaN(float64(v)) }
 // None returns the missing value.
 func None() Value { return Value(math.NaN()) }
 
-// Cursor marks the end of a Table. Tables of earlier versions have none.
+// Cursor marks the end of a Table.
 type Cursor struct {
 	// Run identifies the process, and Count is the number of values that it has recorded.
 	Run   uint64
