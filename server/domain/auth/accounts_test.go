@@ -103,8 +103,12 @@ func TestAccessTokenSignatureAndExpiry(t *testing.T) {
 		t.Errorf("a server with another key: %v", err)
 	}
 	body, signature := token[:strings.LastIndexByte(token, '.')], token[strings.LastIndexByte(token, '.'):]
+	wrong := ".x" + signature[2:]
+	if wrong == signature {
+		wrong = ".y" + signature[2:]
+	}
 	for name, bad := range map[string]string{
-		"changed": strings.Replace(body, ".", ".x", 1) + signature, "signed otherwise": body + ".x" + signature[2:], "without a signature": body + ".", "nothing": "",
+		"changed": strings.Replace(body, ".", ".x", 1) + signature, "signed otherwise": body + wrong, "without a signature": body + ".", "nothing": "",
 		"one that says it needs no signature": "eyJhbGciOiJub25lIn0.eyJzdWIiOiJhZG1pbiIsImV4cCI6OTk5OTk5OTk5OX0.",
 	} {
 		if _, err := s.AccessTokens.Verify(bad); fault.CodeOf(err) != CodeForged {
