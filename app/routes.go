@@ -74,6 +74,7 @@ func (s *edges) registerRoutes() {
 	if s.cluster != nil {
 		nacreDeps.Members = clusterOperator{s.node}
 	}
+	nacreDeps.Label = version.Get().Label()
 	nacreDeps.ConfirmRead = s.readConfirmation()
 	nacreDeps.ServerID = s.registryID
 	nacreDeps.Access = s.applicationAccess

@@ -85,7 +85,7 @@ func TestCommandsResolveNamespacesAndDryRunsReportRefusals(t *testing.T) {
 	api("ci", 404, "GET /configs?namespace=payments", "") // a permission for this ID doesn't cover the namespace with this name
 	api("nacos", 404, "GET /naming/services?namespace=stagin", "")
 	api("nacos", 404, "GET /export?namespace=stagin", "")
-	api("nacos", 200, "GET /configs?namespace=stagin&size=1", "") // as released versions of nacre import send it
+	api("nacos", 200, "GET /configs?namespace=stagin&size=1", "") // the previous release's nacre import needs this
 
 	s, dir := clitest.NewShell(t, server.URL), t.TempDir()
 	s.Environ = append(s.Environ, "NACRE_PASSWORD="+password)

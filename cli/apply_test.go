@@ -188,7 +188,7 @@ func TestApplyDeclaresEarlierMarkWithoutFailingThePipeline(t *testing.T) {
 	server, dir := servertest.Start(t, servertest.AdminPassword("correct horse battery")), t.TempDir()
 	s := clitest.NewShell(t, server.URL)
 	write(t, dir, map[string]string{"g/a": "1"})
-	s.Want(0, clitest.Words("put g/a --content 1 --tag git")) // the mark as earlier releases stored it
+	s.Want(0, clitest.Words("put g/a --content 1 --tag git")) // a stored mark without its declaration
 	apply := []string{"apply", dir, "--prune", "--name", "git"}
 	s.Want(0, append(apply, "--dry-run"), "mark  g/a")
 

@@ -24,10 +24,10 @@ func TestExitCodeIgnoresTheNameOfTheFile(t *testing.T) {
 func TestCommandsDecideByCodesAlone(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ body, want, not string }{
-		{`"message":"reworded","code":"otherType"`, "reworded with --as", "too old"},
-		{`"message":"reworded","code":"ambiguousDocument"`, "reworded with --document", "too old"},
+		{`"message":"reworded","code":"otherType"`, "reworded with --as", "same version"},
+		{`"message":"reworded","code":"ambiguousDocument"`, "reworded with --document", "same version"},
 		{`"message":"unknown path x, choose a document","code":"invalid"`, "choose a document", "--document"},
-		{`"message":"run nacre rm a","code":"invalid","advice":[{"text":"nacre rm a","args":["rm","n/g/a"]}]`, "run nacre rm n/g/a --server http", "too old"},
+		{`"message":"run nacre rm a","code":"invalid","advice":[{"text":"nacre rm a","args":["rm","n/g/a"]}]`, "run nacre rm n/g/a --server http", "same version"},
 		{`"message":"run nacre rm a","code":"invalid"`, "run nacre rm a", "--server"},
 	} {
 		sh := serve(t, answer(http.StatusBadRequest, `{"error":{"kind":"invalid",`+c.body+`}}`))

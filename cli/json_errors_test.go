@@ -99,9 +99,9 @@ func TestJSONErrorsOfConnections(t *testing.T) {
 		{name: "refusal in the format of Nacos", line: "ls",
 			server: answer(http.StatusBadGateway, `{"timestamp":"now","message":"starting"}`),
 			want:   jsonError{Kind: "unavailable", Code: "unavailable"}},
-		{name: "server too old for a command", line: "set a b=1",
-			server: answer(http.StatusNotFound, `{"error":{"kind":"notFound","message":"unknown path /config/keys"}}`),
-			want:   jsonError{Kind: "notFound", Code: "unknownPath", Message: "too old"}},
+		{name: "server without the path", line: "set a b=1",
+			server: answer(http.StatusNotFound, `{"error":{"kind":"notFound","message":"unknown path /config/keys","code":"unknownPath"}}`),
+			want:   jsonError{Kind: "notFound", Code: "unknownPath", Message: "unknown path"}},
 		{name: "server without codes", line: "ls", server: answer(http.StatusForbidden, `{"error":{"kind":"denied","message":"no"}}`),
 			want: jsonError{Kind: "denied", Code: "denied"}},
 	} {

@@ -12,6 +12,8 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/clitest"
 	"github.com/nacre-server/nacre/internal/testutil/porttest"
+	"github.com/nacre-server/nacre/server/base/apitypes"
+	"github.com/nacre-server/nacre/server/base/version"
 )
 
 func answer(status int, body string) http.HandlerFunc {
@@ -21,8 +23,12 @@ func answer(status int, body string) http.HandlerFunc {
 	}
 }
 
+// serve returns a shell for a server of this version that answers with h.
 func serve(t *testing.T, h http.HandlerFunc) *clitest.Shell {
-	s := httptest.NewServer(h)
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set(apitypes.HeaderVersion, version.Get().Label())
+		h(w, r)
+	}))
 	t.Cleanup(s.Close)
 	return clitest.NewShell(t, s.URL)
 }
@@ -40,8 +46,7 @@ func TestOnlyUnwrittenChangesAreRepeated(t *testing.T) {
 		{"not written", unavailable(`"message":"no quorum"`), ""},
 		{"not ready", answer(503, `{"timestamp":"now","error":"Service Unavailable","message":"starting"}`), ""},
 		{"unconfirmed", unavailable(`"message":"the reason","result":"unknown"`), "the reason"},
-		{"unconfirmed in a9ef104b", unavailable(`"message":"whether it took effect is unknown, check before retrying"`), "is unknown"},
-		{"unconfirmed in 1caef9e", unavailable(`"message":"whether it took effect is not known, read before trying again"`), "not known"},
+		{"only the words of unconfirmed", unavailable(`"message":"whether it took effect is unknown, check before retrying"`), ""},
 		{"internal error", answer(500, `{"error":{"kind":"internal","message":"internal error"}}`), "result is unknown"},
 		{"502 of a proxy", answer(502, "<html>"), "result is unknown"},
 		{"503 of a proxy", answer(503, `{"message":"upstream reset"}`), "result is unknown"},

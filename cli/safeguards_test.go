@@ -176,7 +176,7 @@ func TestPruneDeletesOnlyWhatItPublished(t *testing.T) {
 		s.Want(0, []string{"import", zip, "-n", to, "--create-namespace"})
 		s.Want(0, []string{"import", zip, "-n", from, "--policy", "overwrite"})
 		s.Want(0, []string{"put", "b", "-n", from, "--content", "2", "--tag", "web"}, "b keeps the tag "+mark)
-		s.Want(0, []string{"put", "stored", "-n", from, "--content", "1", "--tag", mark}) // as earlier releases marked it
+		s.Want(0, []string{"put", "stored", "-n", from, "--content", "1", "--tag", mark}) // a stored mark without its declaration
 
 		write(t, dir, map[string]string{"b": "", "c": ""})
 		apply(to, "mark  DEFAULT_GROUP/a", "Applied 1 change.")

@@ -23,9 +23,6 @@ func printUsers(env *command.Env, users ...apitypes.User) error {
 	t := output.NewColumns(env.Stdout, "NAME", "LOGIN", "PERMISSIONS", "ROLES")
 	for _, u := range users {
 		var permissions []string
-		if u.Effective == nil { // the server is older
-			u.Effective = u.Permissions
-		}
 		for _, p := range u.Effective {
 			permissions = append(permissions, strings.TrimSuffix(p.Resource, ":*:*")+"="+p.Action)
 		}
@@ -50,8 +47,7 @@ func (f *accountFlags) change(env *command.Env, server *client.Client, method st
 	return f.Print(env.Stdout, u, func() error { return printUsers(env, u) })
 }
 
-// resourceOf returns the resource for a namespace or a resource. It asks the server for the ID of a namespace's name, because older
-// servers would store the name as an ID.
+// resourceOf returns the resource for a namespace or a resource. The namespace can be given by its name.
 func resourceOf(env *command.Env, server *client.Client, text string) (string, error) {
 	namespace, rest, isResource := strings.Cut(text, ":")
 	if !isResource {

@@ -15,7 +15,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/ops/backup"
 )
 
@@ -107,9 +106,6 @@ func (c *ListCmd) onServer(env *command.Env) ([]backup.File, error) {
 		var list backup.Listing
 		err := server.Call(env.Context(), http.MethodGet, "/archive/backups", nil, nil, &list)
 		switch {
-		case client.HasKind(err, fault.NotFound):
-			tooOld := errors.New("the server is too old to list its backups; name their folder instead")
-			return nil, command.Reword(err, tooOld)
 		case err != nil:
 			return nil, err
 		case list.Dir == "":

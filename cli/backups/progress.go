@@ -34,7 +34,7 @@ func callRestore(env *command.Env, server *client.Client, query url.Values, requ
 	return <-last, err
 }
 
-// followProgress prints changes of the progress, until ctx ends or `get` fails, as it does with older servers. It returns
+// followProgress prints changes of the progress, until ctx ends or `get` fails. It returns
 // the last progress, which is zero if there was none.
 func followProgress(ctx context.Context, w io.Writer, get func(*backup.RestoreProgress) error) (last backup.RestoreProgress) {
 	var printed backup.RestoreProgress

@@ -17,7 +17,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/ops/backup"
 )
 
@@ -107,13 +106,13 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 		_, err := callRestore(env, server, url.Values{"dryRun": {"true"}}, request, &preview)
 		return err
 	})
-	if c.Policies && client.IsTooOld(err) {
-		return errors.New("the server is too old for --policies: upgrade it, or preview without the flag; nothing was changed")
-	}
 	if err != nil {
 		return err
 	}
 	defer server.CloseTicket()
+	if replacesAccountsUnasked(&preview) {
+		return server.TooOld(env.Context(), "this server can't restore the backup without replacing its accounts; nothing was changed")
+	}
 	contents := preview.Contents()
 	if preview.Namespace == "" && contents.IsEmpty() && !c.AllowEmpty {
 		return fmt.Errorf("%s is empty: it has %s; nothing was changed\nChoose a backup with data from `%s`, or add --allow-empty.", name, describe(contents), server.Command("backups"))
@@ -254,9 +253,6 @@ func upload(ctx context.Context, server *client.Client, in io.Reader) error {
 		part, err := io.ReadAll(io.LimitReader(r, partSize))
 		if err == nil {
 			err = server.Call(ctx, http.MethodPost, "/archive/parts", nil, map[string]any{"offset": sent.Size, "data": part}, &sent)
-		}
-		if client.HasKind(err, fault.NotFound) {
-			return errors.New("the server is too old for this command: upgrade it, or use the command line of the server's version; nothing was changed")
 		}
 		if err != nil || len(part) < partSize {
 			return err

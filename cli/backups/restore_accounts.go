@@ -17,6 +17,12 @@ func accountsLeftAlone(report *backup.RestoreReport) []backup.RestoreRow {
 	return slices.DeleteFunc(slices.Clone(report.Rows), func(row backup.RestoreRow) bool { return !row.IsLeftAlone() })
 }
 
+// replacesAccountsUnasked reports whether a restore would change accounts without a rule for that, as the previous release does.
+func replacesAccountsUnasked(report *backup.RestoreReport) bool {
+	changesAccount := func(row backup.RestoreRow) bool { return row.Kind.IsAccount() && !row.IsLeftAlone() }
+	return report.Accounts == "" && slices.ContainsFunc(report.Rows, changesAccount)
+}
+
 // showAccounts lists the accounts that a restore leaves alone, or says why it restores them without being asked.
 func showAccounts(w io.Writer, report *backup.RestoreReport) {
 	switch left := accountsLeftAlone(report); {

@@ -15,7 +15,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/apitypes"
-	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
@@ -121,8 +120,6 @@ type applier struct {
 	rollout   *apitypes.RolloutPlan
 	// secrets are the server's rules, by which the output hides secrets.
 	secrets *mask.Rules
-	// older means that the server compares no digests, stops no rollouts, and rolls out only single files.
-	older bool
 }
 
 // Run implements the command.
@@ -138,7 +135,7 @@ func (c *ApplyCmd) Run(env *command.Env, server *client.Client) error {
 		server.Warn("--force has no effect without --prune")
 	}
 	var err error
-	r.rollout, err = c.rolloutPlan(env.Context(), server)
+	r.rollout, err = c.rolloutPlan()
 	if err != nil {
 		return err
 	}
@@ -155,12 +152,6 @@ func (c *ApplyCmd) Run(env *command.Env, server *client.Client) error {
 	}
 	if err := r.check(); err != nil {
 		return err
-	}
-	if r.older {
-		warnOfRollouts(env, server, r.namespace, func(k resource.ConfigKey) bool {
-			return slices.ContainsFunc(r.src.Items, func(it source.Item) bool { return it.Group == k.Group && it.DataID == k.DataID }) &&
-				!slices.ContainsFunc(r.report.Changes, func(c *plannedChange) bool { return c.Group == k.Group && c.DataID == k.DataID })
-		})
 	}
 	if err := r.finish(); err != nil || c.Wait <= 0 || c.DryRun {
 		return err
@@ -349,10 +340,7 @@ func (r *applier) verb() string {
 
 // query returns the parameters of a step.
 func (r *applier) query() url.Values {
-	query := url.Values{"namespace": {r.namespace}, "operator": {r.env.Getenv("USER")}}
-	if !r.older {
-		query.Set("exact", "true")
-	}
+	query := url.Values{"namespace": {r.namespace}, "operator": {r.env.Getenv("USER")}, "exact": {"true"}}
 	if r.Comment != "" {
 		query.Set("comment", r.Comment)
 	}

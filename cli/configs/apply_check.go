@@ -72,9 +72,6 @@ func (r *applier) check() error {
 	if r.Rollout != nil && len(steps) > 1 {
 		return errors.New("one rollout can change up to 1,000 configurations with 8 MiB; nothing was changed")
 	}
-	if r.Rollout != nil && r.older && len(r.report.Changes) > 1 {
-		return fmt.Errorf("%s is too old to roll out several files together; nothing was changed", r.server.URL)
-	}
 	optional := !r.DryRun && len(steps) <= 1
 	if r.Request && len(steps) > 0 && r.server.Password == "" && r.server.Token == "" && !optional {
 		return errors.New("--request needs a login, because the server must know the author")
@@ -92,9 +89,6 @@ func (r *applier) check() error {
 			return nil
 		case status == http.StatusForbidden && r.DryRun: // pull requests are often checked with a token that can only read
 			r.server.Warn("with this login, the changes would be refused, so rules and quotas were not checked: " + strings.ReplaceAll(err.Error(), "\n", ". "))
-			return nil
-		case client.LacksParameter(err):
-			r.server.Warn(r.server.URL + " is too old to check rules, permissions and quotas in advance")
 			return nil
 		case status == http.StatusRequestEntityTooLarge && len(step) == 1:
 			r.refuse(step[0].name(), source.KindRefused, "%v", err)

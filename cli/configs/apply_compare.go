@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/apitypes"
@@ -26,8 +25,7 @@ func (r *applier) compareAll() error {
 	var rows []apitypes.ChangeRow
 	for part := range slices.Chunk(digests, stepChanges) {
 		found, err := planChanges(r.env, r.server, r.query(), part, nil)
-		r.older = r.older || client.IsTooOld(err)
-		if err != nil && r.Diff && !r.older { // without the server's secret keys, the diff could show their values
+		if err != nil && r.Diff { // without the server's secret keys, the diff could show their values
 			return err
 		}
 		if err != nil { // sending the contents gives the answer, or the error
@@ -68,7 +66,7 @@ func (r *applier) attributes(it *source.Item) apitypes.GivenAttributes {
 	if current := r.existing[it.Name]; current != nil {
 		tags = current.Tags
 	} else {
-		a.Type = &it.Type // older servers would store text
+		a.Type = &it.Type // the syntax is checked here, before the server could choose the type
 	}
 	if a.Tags != nil {
 		if len(keepSecret(a.Tags, tags)) > len(a.Tags) {
@@ -147,8 +145,8 @@ func (r *applier) addChange(i int, attributes apitypes.GivenAttributes, row *api
 	p.preview = p.hideSecrets(r.env.Context(), r.server, r.secrets)
 	c.diff = [2]diffSide{{name: p.key.String(), content: p.preview.before}, {name: it.Path, content: p.preview.after}}
 	changes := p.changes()
-	// Older servers compare no digests, and refuse the dry run of a login that may only read. Without this
-	// comparison, such a login would see every file as changed.
+	// The server refuses the dry run of a login that may only read. Without this comparison, such a login would see every
+	// file as changed.
 	compared := row.State != "" && row.Refused == ""
 	if !compared && len(changes) == 0 {
 		r.report.Unchanged++

@@ -173,7 +173,7 @@ func (e *editSession) finish(text string) (again bool, err error) {
 	for {
 		p := &publication{key: e.key, content: text, before: e.before, keepFaults: true, changeFlags: e.changeFlags}
 		if e.before == nil {
-			p.attributes.Type = new(format.ByExtension(e.key.DataID)) // older servers would store text
+			p.attributes.Type = new(format.ByExtension(e.key.DataID)) // the syntax is checked here, before the server could choose the type
 			p.create = true
 		} else {
 			p.ifRevision = e.before.Revision

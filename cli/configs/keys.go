@@ -158,7 +158,7 @@ func (f *keyFlags) edit(env *command.Env, server *client.Client, name string, ed
 	if err != nil {
 		return err
 	}
-	plan, err := f.rolloutPlan(ctx, server)
+	plan, err := f.rolloutPlan()
 	if err != nil {
 		return err
 	}
@@ -217,9 +217,6 @@ func (c *GetCmd) printKey(env *command.Env, server *client.Client, k resource.Co
 // keyError adds advice and the exit code to an error about keys.
 func keyError(ctx context.Context, server *client.Client, k resource.ConfigKey, err error) error {
 	switch client.CodeOf(err) {
-	case fault.CodeUnknownPath:
-		const text = "%s is too old for single keys; upgrade it, or use `%s`%s"
-		return command.Reword(err, fmt.Errorf(text, server.URL, server.Command("edit", k.String()), server.PathHint()))
 	case format.CodeAmbiguousDocument:
 		return fmt.Errorf("%w with --document", err)
 	case format.CodeOtherType:

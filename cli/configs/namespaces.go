@@ -126,10 +126,10 @@ func (c *NamespacesRmCmd) Run(env *command.Env, server *client.Client) error {
 	return err
 }
 
-// confirmDeletion shows what the deletion of a namespace does, and asks. The result is empty if the server is too old to say.
+// confirmDeletion shows what the deletion of a namespace does, and asks.
 func confirmDeletion(env *command.Env, server *client.Client, id string) (shown apitypes.NamespaceDeletion, _ error) {
 	err := server.Call(env.Context(), http.MethodDelete, "/namespaces/"+url.PathEscape(id), url.Values{"dryRun": {"true"}}, nil, &shown)
-	if err != nil && !client.LacksParameter(err) {
+	if err != nil {
 		return shown, client.AsConflict(err)
 	}
 	fmt.Fprint(env.Stderr, describeDeletion(&shown, "Ends with it"))
@@ -179,15 +179,5 @@ func deleteIfEmpty(env *command.Env, server *client.Client, id, preview string) 
 		query.Set("preview", preview)
 	}
 	err = server.Call(env.Context(), http.MethodDelete, path, query, nil, &answer)
-	if client.LacksParameter(err) { // an older server doesn't check that itself
-		if err := requireEmpty(env, server, id); err != nil {
-			return answer, err
-		}
-		query.Del("ifEmpty")
-		err = server.Call(env.Context(), http.MethodDelete, path, query, nil, &answer)
-	}
-	if err != nil {
-		return answer, client.AsConflict(err)
-	}
-	return answer, nil
+	return answer, client.AsConflict(err)
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/clock"
-	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // PromoteCmd carries changed keys from one environment to the next.
@@ -96,10 +95,6 @@ func (c *PromoteCmd) Run(env *command.Env, server *client.Client) error {
 	default:
 		err = c.promote(env, server, body)
 	}
-	if client.CodeOf(err) == fault.CodeUnknownPath {
-		tooOld := fmt.Errorf("%s is too old for promotions; upgrade it%s", server.URL, server.PathHint())
-		return command.Reword(err, tooOld)
-	}
 	return client.AsConflict(client.AsNotFound(c.withServerHint(env, server, err)))
 }
 
@@ -160,8 +155,8 @@ func (c *PromoteCmd) choices(env *command.Env) (body apitypes.PromotionBody, err
 		body.Choices = append(body.Choices, choice)
 	}
 	body.Choices = append(body.Choices, skipsOf(c.Skip)...)
-	// Each kept key is also marked as skipped, so that an older server that ignores the field Keep doesn't promote the key.
-	for _, choice := range skipsOf(c.Keep) {
+	for _, name := range c.Keep {
+		choice := choiceOf(name)
 		choice.Keep = true
 		body.Choices = append(body.Choices, choice)
 	}
@@ -192,8 +187,7 @@ func (c *PromoteCmd) keep(env *command.Env, server *client.Client) error {
 
 func (c *PromoteCmd) printKept(w io.Writer, a *apitypes.KeepAnswer) (err error) {
 	switch {
-	case c.Unkeep == nil || a.Unkept == nil:
-		// An older server doesn't list the keys that --unkeep has affected, so only the number of keys is printed.
+	case c.Unkeep == nil:
 		return printSaved(w, a.Keys)
 	case len(a.Unkept) == 0:
 		fmt.Fprintf(w, "Was not kept: %s.\n", output.Printable(strings.Join(c.Unkeep, ", ")))
@@ -227,7 +221,7 @@ func (c *PromoteCmd) listPending(env *command.Env, server *client.Client, body a
 	query.Set("all", strconv.FormatBool(c.listsAll()))
 	if body.Choices != nil {
 		query.Set("check", "true")
-		// An older server ignores the parameter `check`, so dryRun keeps it from publishing.
+		// With dryRun, a lost answer isn't reported as a write that may have taken effect.
 		query.Set("dryRun", "true")
 		err = server.Call(env.Context(), http.MethodPost, promotionsPath, query, body, &a)
 		return a, err
@@ -263,7 +257,7 @@ func (c *PromoteCmd) check(env *command.Env, server *client.Client, body apitype
 
 func (c *PromoteCmd) promote(env *command.Env, server *client.Client, body apitypes.PromotionBody) (err error) {
 	ctx := env.Context()
-	body.Rollout, err = c.rolloutPlan(ctx, server)
+	body.Rollout, err = c.rolloutPlan()
 	if err != nil {
 		return err
 	}
@@ -276,9 +270,6 @@ func (c *PromoteCmd) promote(env *command.Env, server *client.Client, body apity
 	var a apitypes.PromotionAnswer
 	if err := warnings.collector().Precheck(c.DryRun).Call(ctx, http.MethodPost, promotionsPath, query, body, &a); err != nil {
 		return err
-	}
-	if c.Keep != nil && slices.ContainsFunc(a.Targets, lacksAnswers) {
-		return fmt.Errorf("%s is too old for --keep in a promotion; upgrade it, or keep the value in its console", server.URL)
 	}
 	if err := c.preview(env, progressTo(env, &c.Flags), &a, warnings); err != nil {
 		return err
@@ -341,12 +332,6 @@ func (c *PromoteCmd) awaitTargets(env *command.Env, server *client.Client, a *ap
 		}
 	}
 	return err
-}
-
-// lacksAnswers reports whether the preview of a target comes from an older server, which doesn't say for each key whether
-// to promote it, leave it or ask the user.
-func lacksAnswers(t apitypes.PromotionTarget) bool {
-	return len(t.Files) > 0 && t.Files[0].Keys[0].Answer == ""
 }
 
 // shortfallsOf returns an error for refused targets, and for keys that wait for a decision.

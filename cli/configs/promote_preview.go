@@ -243,8 +243,7 @@ func actionOn(f *apitypes.StageFile, k *apitypes.StageKey) string {
 		return "leave: the source changed this secret"
 	case k.LeftChange:
 		return "leave: " + cmp.Or(leftChangeTexts[k.State], stateTexts[k.State], k.State)
-	case k.Answer == "leave" || k.Answer == "" && k.State != "pending":
-		// An older server leaves the field Answer empty. Every key whose state isn't "pending" is then shown as "leave".
+	case k.Answer == "leave":
 		return "leave: " + cmp.Or(stateTexts[k.State], k.State)
 	case k.State == "unknown" && k.Caution == "secret":
 		return "decide: " + stateTexts[k.State]
@@ -284,7 +283,9 @@ func actionOnNew(f *apitypes.StageFile) string {
 		return "wait"
 	case f.Problem != "":
 		return "decide on its keys"
-	default:
+	case first.State == "pending":
 		return actionOn(f, &apitypes.StageKey{State: first.State, Decision: first.Decision})
+	default:
+		return actionOn(f, &apitypes.StageKey{Answer: "leave", State: first.State, Decision: first.Decision})
 	}
 }

@@ -11,7 +11,7 @@ import (
 // reviewWarnings prints warnings inside the review of a promotion, because a pipeline saves only standard output.
 type reviewWarnings struct {
 	server *client.Client
-	// ofRequest has the warnings from the headers of the response. An older server sends no others.
+	// ofRequest has the warnings from the headers of the response.
 	ofRequest []string
 }
 

@@ -267,7 +267,7 @@ func (p *publication) ask(env *command.Env, server *client.Client, done *changeR
 func (f *changeFlags) openRequest(
 	env *command.Env, server *client.Client, namespace string, changes ...apitypes.ChangeBody,
 ) (opened apitypes.ApprovalBody, _ error) {
-	query := url.Values{"namespace": {namespace}, "comment": {f.Comment}, "reuse": {"true"}} // older servers need reuse
+	query := url.Values{"namespace": {namespace}, "comment": {f.Comment}, "reuse": {"true"}} // no warning, as the result names an existing one
 	err := server.Call(env.Context(), http.MethodPost, "/requests", query, apitypes.ChangesBody{Changes: changes}, &opened)
 	return opened, client.AsConflict(err)
 }
@@ -349,7 +349,7 @@ func (p *publication) changes() []string {
 // attributeLabels has the attributes whose names in the API are not plain words.
 var attributeLabels = map[string]string{"desc": "description", "appName": "application", "encryptedDataKey": "data key"}
 
-// differingAttributes compares the attributes if the server didn't, as older ones can't.
+// differingAttributes compares the attributes if the server didn't: after a lost answer, or a refused dry run.
 func (p *publication) differingAttributes() (names []string) {
 	before, given := p.before, p.attributes
 	for _, a := range []struct {

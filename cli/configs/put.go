@@ -77,7 +77,7 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	if p.create && (p.ifMD5 != "" || p.ifRevision != 0) {
 		return command.Usage("the conditions contradict each other: one needs the configuration to be absent, and another needs it to exist")
 	}
-	if p.plan, err = c.rolloutPlan(env.Context(), server); err != nil {
+	if p.plan, err = c.rolloutPlan(); err != nil {
 		return err
 	}
 	if before != nil && before.EncryptedDataKey != "" && c.DataKey == "" {
@@ -208,7 +208,7 @@ func (c *PutCmd) attributes(k resource.ConfigKey, before *client.Config) apitype
 			given.Type = new(string(known)) // for example yml
 		}
 	case before == nil:
-		given.Type = new(typeOf(k.DataID, c.File)) // the server doesn't know the file, and older ones would store text
+		given.Type = new(typeOf(k.DataID, c.File)) // the server doesn't know the file
 	default:
 		given.Type = nil
 	}

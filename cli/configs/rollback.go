@@ -7,13 +7,11 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
-	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 )
@@ -91,8 +89,6 @@ func (c *RollbackCmd) rollBackConfig(env *command.Env, server *client.Client) er
 	}
 	r := &rollbackResult{Namespace: k.Namespace}
 	switch err := server.Get(env.Context(), "/rollback", query, r); {
-	case client.IsTooOld(err), client.CodeOf(err) == fault.CodeUnknownPath:
-		return c.restoreOnOlderServer(env, server, k)
 	case client.HasKind(err, fault.NotFound):
 		return explainMissing(env, server, k, err)
 	case err != nil:
@@ -193,45 +189,4 @@ func (c *RollbackCmd) reportConfig(env *command.Env, server *client.Client, k re
 		}
 	}
 	return errors.Join(problems...)
-}
-
-// restoreOnOlderServer restores a version on a server that can't plan it. It refuses to guess while a canary runs.
-func (c *RollbackCmd) restoreOnOlderServer(env *command.Env, server *client.Client, k resource.ConfigKey) error {
-	all, err := server.Versions(env.Context(), k, 0, client.MaxPageSize)
-	if err != nil {
-		return err
-	}
-	list := slices.DeleteFunc(slices.Clone(all), func(v client.VersionRow) bool { return v.GrayName != "" })
-	if len(list) == 0 {
-		return server.NotFoundError(env.Context(), k)
-	}
-	query := c.query(k, env)
-	current := list[0]
-	row := apitypes.RollbackRow{Group: k.Group, DataID: k.DataID, Restores: c.To, Result: new(apitypes.PublishAnswer)}
-	switch {
-	case c.DryRun || c.Request:
-		return fmt.Errorf("%s is too old for --dry-run and --request without --at", server.URL)
-	case c.To != 0:
-	case all[0].Revision != current.Revision:
-		return fmt.Errorf("the last change of %s is a canary, which %s is too old to undo; use `%s`, or --to", k, server.URL, server.Command("rollout", "stop", k.String()))
-	case current.Op == "D":
-		row.Action = "recreate"
-		row.Restores = current.Revision
-		query.Set("deleted", "true")
-	case len(list) == 1 || list[1].Op == "D":
-		return fmt.Errorf("%s did not exist before its last change; delete it with `%s`", k, server.Command("rm", k.String()))
-	default:
-		row.Restores = list[1].Revision
-	}
-	if current.Op != "D" {
-		query.Set("ifRevision", strconv.FormatUint(current.Revision, 10))
-	}
-	query.Set("revision", strconv.FormatUint(row.Restores, 10))
-	if !c.Yes && !env.Confirm(fmt.Sprintf("Restore revision %d of %s?", row.Restores, k)) {
-		return errors.New("nothing was changed")
-	}
-	if err := server.Call(env.Context(), http.MethodPost, "/restore", query, nil, row.Result); err != nil {
-		return client.AsConflict(err)
-	}
-	return c.reportConfig(env, server, k, &rollbackResult{RollbackAnswer: apitypes.RollbackAnswer{Changes: []apitypes.RollbackRow{row}}})
 }

@@ -28,8 +28,8 @@ type rolloutFlags struct {
 	AwaitStart bool          `help:"Extend the last step of the rollout until a process has started with the change."`
 }
 
-// rolloutPlan returns the plan of the flags, nil for none. It makes sure that the server knows rollouts.
-func (f *rolloutFlags) rolloutPlan(ctx context.Context, server *client.Client) (*apitypes.RolloutPlan, error) {
+// rolloutPlan returns the plan of the flags, nil for none.
+func (f *rolloutFlags) rolloutPlan() (*apitypes.RolloutPlan, error) {
 	if f.Rollout == nil {
 		if f.Step != 0 {
 			return nil, command.Usage("--step needs --rollout")
@@ -39,24 +39,17 @@ func (f *rolloutFlags) rolloutPlan(ctx context.Context, server *client.Client) (
 		}
 		return nil, nil
 	}
-	plan := &apitypes.RolloutPlan{Steps: f.Rollout, StepMs: f.Step.Milliseconds(), AwaitStart: f.AwaitStart}
-	if f.Step == 0 { // older servers don't apply the defaults on all routes
-		plan.Steps, plan.StepMs = steps.WithDefaults(plan.Steps, 0)
-	}
-	if err := steps.Check(plan.Steps, plan.StepMs); err != nil {
+	if err := steps.Check(f.Rollout, cmp.Or(f.Step, steps.DefaultDuration).Milliseconds()); err != nil {
 		return nil, command.Usage("%v", err)
 	}
-	err := server.Get(ctx, "/rollouts", url.Values{"size": {"1"}}, new(apitypes.RolloutPage))
-	if client.StatusCode(err) == http.StatusNotFound {
-		err = command.Reword(err, fmt.Errorf("%s is too old for guarded rollouts; nothing was published", server.URL))
-	}
-	return plan, err
+	return &apitypes.RolloutPlan{Steps: f.Rollout, StepMs: f.Step.Milliseconds(), AwaitStart: f.AwaitStart}, nil
 }
 
 // warnOfRollouts warns that rollouts are about to replace configurations that a command leaves unchanged. Publishing
 // the old content again would otherwise seem to take a change back.
 func warnOfRollouts(env *command.Env, server *client.Client, namespace string, unchanged func(resource.ConfigKey) bool) {
-	list, _ := client.AllPages[rolloutInfo](env.Context(), server, "/rollouts", url.Values{"namespace": {namespace}, "active": {"true"}}, "rollouts") // older servers have none
+	query := url.Values{"namespace": {namespace}, "active": {"true"}}
+	list, _ := client.AllPages[rolloutInfo](env.Context(), server, "/rollouts", query, "rollouts") // a warning is no reason to fail
 	for i := range list {
 		keys := []resource.ConfigKey{list[i].key()}
 		for _, name := range list[i].Others {
@@ -92,15 +85,6 @@ func stateName(s string) string {
 	return s
 }
 
-// share returns the percentage of the clients that a rollout step reached. Older servers don't report this figure, so the
-// planned percentage is returned for them.
-func (r *rolloutInfo) share(e apitypes.RolloutEvent) int {
-	if e.Share == 0 {
-		return r.Steps[e.Step-1]
-	}
-	return e.Share
-}
-
 // writeEvents prints the events from an index on.
 func (r *rolloutInfo) writeEvents(w io.Writer, from int) {
 	if from == 0 {
@@ -109,7 +93,7 @@ func (r *rolloutInfo) writeEvents(w io.Writer, from int) {
 		}
 	}
 	for _, e := range r.Events[min(from, len(r.Events)):] {
-		fmt.Fprintf(w, "%s  %s %s at %d%%. %s\n", output.LocalTime(e.AtMs), r.name(), stateName(e.State), r.share(e), output.Printable(cmp.Or(e.Summary, e.Reason)))
+		fmt.Fprintf(w, "%s  %s %s at %d%%. %s\n", output.LocalTime(e.AtMs), r.name(), stateName(e.State), e.Share, output.Printable(cmp.Or(e.Summary, e.Reason)))
 	}
 	if from == 0 && r.Shared > 0 {
 		fmt.Fprintf(w, "Can't tell %s apart from others with the same IP address and application.\n", output.Plural(r.Shared, "connection", "connections"))
@@ -198,7 +182,7 @@ func (c *RolloutLsCmd) Run(env *command.Env, server *client.Client) error {
 		t := output.NewColumns(env.Stdout, "CONFIGURATION", "STATE", "STEP", "SINCE", "REASON")
 		for i := range list {
 			r := &list[i]
-			t.Row(r.name(), stateName(r.State), fmt.Sprintf("%d%%", r.share(r.RolloutEvent)), output.LocalTime(r.AtMs), output.Printable(cmp.Or(r.Summary, r.Reason)))
+			t.Row(r.name(), stateName(r.State), fmt.Sprintf("%d%%", r.Share), output.LocalTime(r.AtMs), output.Printable(cmp.Or(r.Summary, r.Reason)))
 		}
 		return t.Flush()
 	})

@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"context"
 	"net"
-	"net/http"
 	"reflect"
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	checks "github.com/nacre-server/nacre/server/base/finding"
 )
@@ -19,11 +17,8 @@ func (e *checker) serverChecks() {
 	ctx, cancel := context.WithTimeout(e.ctx, e.timeout)
 	defer cancel()
 	var result apitypes.Findings
-	switch err := e.server.Get(ctx, "/findings", nil, &result); {
-	case client.StatusCode(err) == http.StatusNotFound:
-		e.add(stateError, "server checks", "skipped, because the server is older than this command: upgrade it, or use the command line of its version")
-	case err != nil:
-		e.add(stateError, "server checks", "skipped: %s", firstLine(err))
+	if err := e.server.Get(ctx, "/findings", nil, &result); err != nil {
+		e.add(stateError, "server checks", "skipped: %s", strings.ReplaceAll(err.Error(), "\n", ". "))
 	}
 	e.addFindings(result.Findings)
 	e.addPassed(result.Passed)

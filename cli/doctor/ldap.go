@@ -2,11 +2,8 @@ package doctor
 
 import (
 	"context"
-	"net/http"
 	"strings"
 	"time"
-
-	"github.com/nacre-server/nacre/cli/internal/client"
 )
 
 // ldapTimeout is the timeout for a node's check of its LDAP directory. It is longer than the maximum of the setting
@@ -36,8 +33,6 @@ func (e *checker) ldap(nodes []node) {
 			name = n.name + ": "
 		}
 		switch {
-		case client.StatusCode(err) == http.StatusNotFound: // the node runs an older Nacre version
-			continue
 		case err != nil:
 			warnings = append(warnings, name+"not checked: "+firstLine(err))
 			continue

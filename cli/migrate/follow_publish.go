@@ -97,8 +97,8 @@ func (s *sourceConfig) body() map[string]any {
 	return body
 }
 
-// refusal returns why this server would refuse the source configuration `from`, or "". A server that is too old for
-// dry runs, or a login that can only read, checks nothing.
+// refusal returns why this server would refuse the source configuration `from`, or "". For a login that can only read,
+// nothing is checked.
 func (f *follower) refusal(ctx context.Context, k resource.ConfigKey, from *sourceConfig) (string, error) {
 	change := from.body()
 	change["group"], change["dataId"] = k.Group, k.DataID
@@ -106,7 +106,7 @@ func (f *follower) refusal(ctx context.Context, k resource.ConfigKey, from *sour
 	query := url.Values{"namespace": {k.Namespace}, "dryRun": {"true"}}
 	err := f.server.Call(ctx, http.MethodPost, "/changes", query, map[string]any{"changes": []any{change}}, &resp)
 	switch code := client.StatusCode(err); {
-	case client.LacksParameter(err) || code == http.StatusForbidden || code == http.StatusNotFound:
+	case code == http.StatusForbidden:
 		f.unchecked.Do(func() { fmt.Fprintf(f.env.Stderr, "nacre: warning: rules and quotas were not checked: %v\n", err) })
 		return "", nil
 	case code == http.StatusBadRequest || code == http.StatusRequestEntityTooLarge:

@@ -37,7 +37,7 @@ type link struct {
 
 	mu     sync.Mutex
 	record apitypes.Bridge
-	// recorded is false if Nacre has no record, because it is too old or the link is read-only.
+	// recorded is false if Nacre has no record, because it could not store one or the link is read-only.
 	recorded bool
 }
 
@@ -88,13 +88,13 @@ func (l *link) isCopy(v *client.VersionRow) bool {
 	return ok && slices.Contains(record.Source.Addresses, address)
 }
 
-// listBridges returns Nacre's records. The server's ID is empty if it is too old to have any.
+// listBridges returns Nacre's records. The server's ID is empty if the user may not read them.
 func listBridges(ctx context.Context, server *client.Client) (all apitypes.Bridges, err error) {
 	err = server.Get(ctx, "/bridges", url.Values{"consistency": {"strong"}}, &all)
 	if client.StatusCode(err) == http.StatusServiceUnavailable { // instances are mirrored without a quorum, too
 		err = server.Get(ctx, "/bridges", nil, &all)
 	}
-	if code := client.StatusCode(err); code != http.StatusNotFound && code != http.StatusForbidden {
+	if client.StatusCode(err) != http.StatusForbidden {
 		return all, err
 	}
 	var status struct{ Node struct{ Storage string } }
@@ -157,8 +157,8 @@ func (l *link) identify(ctx context.Context, all apitypes.Bridges) error {
 	if !reflect.DeepEqual(before, record.Source) {
 		err = l.save(ctx, record)
 	}
-	// An older Nacre, a cluster in the middle of an upgrade, or a user who may only read.
-	tolerated := []int{http.StatusNotFound, http.StatusServiceUnavailable, http.StatusForbidden}
+	// A cluster without a quorum, or a user who may only read.
+	tolerated := []int{http.StatusServiceUnavailable, http.StatusForbidden}
 	if err != nil && !slices.Contains(tolerated, client.StatusCode(err)) {
 		return err
 	}
@@ -187,9 +187,6 @@ func (l *link) sharesDatabase(ctx context.Context, all apitypes.Bridges) (bool, 
 		return false, nil
 	}
 	const failure = "cannot check whether Nacos uses Nacre's database"
-	if all.Server == "" {
-		return false, errors.New(failure + ": upgrade Nacre first")
-	}
 	var created, deleted apitypes.BridgeProbe
 	if err := l.server.Call(ctx, http.MethodPut, "/bridges/probe", nil, nil, &created); err != nil {
 		return false, fmt.Errorf("%s: %w", failure, err)
@@ -244,10 +241,5 @@ func (l *link) report(ctx context.Context, run apitypes.BridgeRun) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, registryTimeout)
 	defer cancel()
-	err := l.server.CallOnce(ctx, nil, http.MethodPut, "/bridges/run", l.query(), run, &struct{}{})
-	if client.StatusCode(err) == http.StatusBadRequest && run.Uncopied > 0 { // an older Nacre doesn't know the field
-		run.Uncopied = 0
-		return l.report(ctx, run)
-	}
-	return err
+	return l.server.CallOnce(ctx, nil, http.MethodPut, "/bridges/run", l.query(), run, &struct{}{})
 }

@@ -127,7 +127,7 @@ type sourceVersion struct {
 	AppName, SrcIP, SrcUser        string
 	ExtInfo                        string
 	CreateTime, ModifyTime         nacosTime // Nacos 3
-	CreatedTime, LastModifiedTime  nacosTime // earlier versions
+	CreatedTime, LastModifiedTime  nacosTime // earlier versions of Nacos
 
 	key resource.ConfigKey
 	// current reports whether the row belongs to the current configuration, not to a deleted one.
@@ -202,7 +202,7 @@ func (s *nacosSource) canary(ctx context.Context, last *sourceVersion) (*sourceC
 		if found {
 			return c, nil
 		}
-		if !hasStatus(err, http.StatusNotFound) && !hasStatus(err, http.StatusMethodNotAllowed) { // older versions lack this request
+		if !hasStatus(err, http.StatusNotFound) && !hasStatus(err, http.StatusMethodNotAllowed) { // older versions of Nacos lack it
 			return nil, err
 		}
 	}

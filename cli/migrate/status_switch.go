@@ -32,7 +32,7 @@ func (s *nacosSource) requiresLogin(ctx context.Context) (bool, error) {
 	if _, err := s.decode(status, body, path, &state); err == nil && state.AuthEnabled != "" {
 		return state.AuthEnabled == "true", nil
 	}
-	// Older versions don't say it, so ask as an application without a login.
+	// Older versions of Nacos don't say it, so ask as an application without a login.
 	anonymous := &nacosSource{base: s.base, http: s.http, v3: s.v3}
 	query := s.ofConfig(resource.ConfigKey{Namespace: resource.DefaultNamespace, Group: resource.DefaultGroup, DataID: "nacre-login-probe"})
 	status, _, err = anonymous.send(ctx, http.MethodGet, s.path("/v1/cs/configs", "/v3/client/cs/config"), query, nil)

@@ -3,7 +3,6 @@ package serve
 import (
 	"fmt"
 	"reflect"
-	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
@@ -62,9 +61,6 @@ type settingFlags struct {
 
 func (f *settingFlags) Init() {
 	f.lines = settings.Default().Describe()
-	for _, name := range settings.Removed() {
-		f.lines = append(f.lines, settings.Line{Name: name})
-	}
 	fields := make([]reflect.StructField, len(f.lines))
 	for i, l := range f.lines {
 		kind, values := reflect.TypeFor[flagValue](), l.Values
@@ -79,9 +75,6 @@ func (f *settingFlags) Init() {
 		}
 		help = fmt.Sprintf("%s ($$%s)", help, l.Env)
 		tag := fmt.Sprintf("name:%q help:%q placeholder:%q", l.Name, help, values)
-		if slices.Contains(settings.Removed(), l.Name) {
-			tag = fmt.Sprintf(`name:%q hidden:""`, l.Name)
-		}
 		fields[i] = reflect.StructField{Name: "F" + strings.ReplaceAll(l.Name, "-", "_"), Type: kind, Tag: reflect.StructTag(tag)}
 	}
 	f.target = reflect.New(reflect.StructOf(fields))

@@ -95,17 +95,11 @@ func (c *InstanceCmd) set(ctx context.Context, server *client.Client, service ur
 		"namespace": service["namespace"], "group": service["group"], "service": service["service"],
 		"ip": {i.IP}, "port": {strconv.Itoa(i.Port)}, "cluster": {i.Cluster},
 	}
-	var answer struct{ Drain *struct{} }
 	if c.Drain > 0 {
 		query.Set("over", c.Drain.String())
-		return server.Call(ctx, http.MethodPost, "/naming/drain", query, nil, &answer)
+		return server.Call(ctx, http.MethodPost, "/naming/drain", query, nil, &struct{}{})
 	}
-	online := c.State == "online"
-	err := server.Call(ctx, http.MethodPatch, "/naming/override", query, map[string]bool{"enabled": online}, &answer)
-	if err == nil && online && answer.Drain != nil { // an older server keeps the drain
-		err = server.Call(ctx, http.MethodDelete, "/naming/drain", query, nil, &answer)
-	}
-	return err
+	return server.Call(ctx, http.MethodPatch, "/naming/override", query, map[string]bool{"enabled": c.State == "online"}, &struct{}{})
 }
 
 func (c *InstanceCmd) awaitOffline(ctx context.Context, server *client.Client, service url.Values) error {

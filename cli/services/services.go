@@ -100,16 +100,11 @@ func (c *Cmd) Run(env *command.Env, server *client.Client) error {
 	})
 }
 
-// listWithLastKnown returns all "services" or "instances" that match a query. They include the last known ones, unless the
-// server is too old for that.
+// listWithLastKnown returns all "services" or "instances" that match a query. They include the last known ones.
 func listWithLastKnown[T any](ctx context.Context, server *client.Client, list string, query url.Values) ([]T, error) {
 	withLastKnown := maps.Clone(query)
 	withLastKnown.Set("lastKnown", "true")
-	all, err := client.AllPages[T](ctx, server, "/naming/"+list, withLastKnown, list)
-	if client.LacksParameter(err) {
-		return client.AllPages[T](ctx, server, "/naming/"+list, query, list)
-	}
-	return all, err
+	return client.AllPages[T](ctx, server, "/naming/"+list, withLastKnown, list)
 }
 
 type instance struct {

@@ -425,7 +425,7 @@ func (r *importer) sendBatch(batch []int, done *importResults) error {
 
 	rows, err := r.publish(policy, items)
 	status := client.StatusCode(err)
-	refused := status != 0 && status != http.StatusServiceUnavailable && !client.LacksParameter(err)
+	refused := status != 0 && status != http.StatusServiceUnavailable
 	if refused && len(items) == 1 {
 		done.fail(paths[0], err.Error())
 		return nil
@@ -450,10 +450,7 @@ func (r *importer) item(i int, content []byte) apitypes.ImportItem {
 		return out
 	}
 	out.IfMD5 = r.plan[i].MD5
-	out.Keep = !it.HasAttributes()                 // older servers clear omitted attributes without it
-	if r.Policy != "overwrite" && !it.IsSecret() { // only compared, as in keepAttributes
-		out.Keep = true
-	}
+	out.Keep = r.Policy != "overwrite" && !it.IsSecret() // only compared, as in keepAttributes
 	return out
 }
 

@@ -1,12 +1,10 @@
 package transfer
 
 import (
-	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
 
-	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 )
@@ -22,10 +20,6 @@ func (r *importer) check() error {
 	var found importResults
 	if err == nil {
 		found, err = r.dryRun(r.todo())
-	}
-	if client.LacksParameter(err) {
-		fmt.Fprintf(r.env.Stderr, "nacre: warning: %s is too old to check rules and quotas in advance\n", r.server.URL)
-		return nil
 	}
 	if err != nil {
 		return err

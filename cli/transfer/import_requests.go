@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/content/mask"
@@ -24,20 +23,12 @@ const (
 // planAll asks the server for the state of every item: by its MD5, or by its content if that has placeholders.
 func (r *importer) planAll() error {
 	const chunk = 1000
-	older := false
 	for part := range slices.Chunk(r.src.Items, chunk) {
 		items := make([]apitypes.PlanItem, len(part))
 		for i, it := range part {
 			items[i] = apitypes.PlanItem{Group: it.Group, DataID: it.DataID, MD5: it.MD5, Size: it.Size, GivenAttributes: it.Given()}
 		}
 		rows, err := r.requestPlan(items)
-		if client.IsTooOld(err) {
-			older = true
-			for i := range items {
-				items[i].GivenAttributes = apitypes.GivenAttributes{}
-			}
-			rows, err = r.requestPlan(items)
-		}
 		if err != nil {
 			return err
 		}
@@ -46,7 +37,7 @@ func (r *importer) planAll() error {
 	if r.Policy != "overwrite" {
 		r.keepAttributes()
 	}
-	return r.planContents(older)
+	return r.planContents()
 }
 
 // onlyAttributes lists the attributes that differ if the content doesn't. Otherwise it returns "".
@@ -78,14 +69,10 @@ func (r *importer) keepAttributes() {
 	}
 }
 
-// planContents sends a dry run of the items that their MD5 doesn't decide: those with placeholders and, for an older
-// server, those with attributes.
-func (r *importer) planContents(older bool) error {
+// planContents sends a dry run of the items that their MD5 doesn't decide: those with placeholders.
+func (r *importer) planContents() error {
 	var undecided []int
 	for i, row := range r.plan {
-		if row.State == stateSame && older && r.src.Items[i].HasAttributes() {
-			undecided = append(undecided, i)
-		}
 		if row.State != stateConflict {
 			continue
 		}
@@ -94,10 +81,6 @@ func (r *importer) planContents(older bool) error {
 		}
 	}
 	found, err := r.dryRun(undecided)
-	if client.LacksParameter(err) {
-		r.server.Warn(r.server.URL + " is too old to compare attributes")
-		return nil
-	}
 	for _, i := range undecided {
 		r.plan[i].State = stateConflict
 		if found.rows[r.src.Items[i].Path].Result == stateSame {
@@ -152,10 +135,6 @@ func (r *importer) publish(policy string, items []apitypes.ImportItem) ([]apityp
 		query.Set("repeats", "true")
 	}
 	err := r.server.Precheck(r.DryRun).Call(r.env.Context(), http.MethodPost, "/imports", query, in, &resp)
-	if client.IsTooOld(err) && query.Has("repeats") {
-		query.Del("repeats")
-		err = r.server.Call(r.env.Context(), http.MethodPost, "/imports", query, in, &resp)
-	}
 	if err != nil {
 		return nil, err
 	}

@@ -71,11 +71,11 @@ func (t timing) nextPause(last time.Duration, a attempt) time.Duration {
 func (*Cmd) Help() string {
 	return `Prints one line per event until interrupted. Changes of configurations and canaries are printed once and in order, also if a node restarts or another one answers. Other events are printed only while the command is connected. To continue where an earlier command stopped, pass its last position to --after.
 
-With --hello, a script has a position before the first change. The line is printed once the stream is open, so a script that loads its files then misses no later change. It has no position if the node is too old for positions, and --count ignores it.
+With --hello, a script has a position before the first change. The line is printed once the stream is open, so a script that loads its files then misses no later change. --count ignores it.
 
 If changes may be missing, for example because they have left the history, the command warns on standard error, or with --json prints a line of the kind gap.
 
-With --since, with a --kind that selects no changes, and on a node that is too old for positions, it continues by the event numbers of one node. That includes all kinds of events, but a restart or another node causes a gap, after which events can repeat.
+With --since, or with a --kind that selects no changes, it continues by the event numbers of one node. That includes all kinds of events, but a restart or another node causes a gap, after which events can repeat.
 
 With --outcomes, a line of the kind change.outcome follows whenever the outcome of one of the last 100 changes differs. These lines have no number, and --count ignores them.
 
@@ -170,7 +170,7 @@ type watcher struct {
 	usesPositions bool
 	// position is where any node can continue without repeating or skipping a change, or "" if unknown.
 	position string
-	// number is where the node of the last stream can continue, or "" if that stream had positions.
+	// number is where the node of the last stream can continue, or "" with positions.
 	number string
 	seen   int
 	// connected reports whether the last connection attempt succeeded. everConnected reports whether any attempt did.
@@ -188,7 +188,7 @@ type watcher struct {
 // resumeFlag returns the flag with which another watch continues this one, or "" if this one has not advanced.
 func (w *watcher) resumeFlag() string {
 	switch {
-	case w.usesPositions && w.position != "" && w.position != w.After:
+	case w.position != "" && w.position != w.After:
 		return "--after " + w.position
 	case w.number != "" && w.number != w.Since:
 		return "--since " + w.number
@@ -254,20 +254,16 @@ func isPermanent(err error) bool {
 	return isOutput || errors.Is(err, errCountReached)
 }
 
-// open opens a stream with positions if it can, and else one with event numbers.
-func (w *watcher) open(ctx context.Context, server *client.Client) (body io.ReadCloser, hasPositions bool, err error) {
-	if w.usesPositions {
-		body, err = server.Open(ctx, "/feed", w.query("after", cmp.Or(w.position, "now")))
-		switch {
-		case client.LacksParameter(err): // the node is too old for positions
-		case client.StatusCode(err) == http.StatusBadRequest && w.After != "" && !w.everConnected:
-			return nil, true, command.Exit(command.ExitUsage, err)
-		default:
-			return body, true, err
-		}
+// open opens a stream with positions or with event numbers.
+func (w *watcher) open(ctx context.Context, server *client.Client) (io.ReadCloser, error) {
+	if !w.usesPositions {
+		return server.Open(ctx, "/feed", w.query("since", w.number))
 	}
-	body, err = server.Open(ctx, "/feed", w.query("since", w.number))
-	return body, false, err
+	body, err := server.Open(ctx, "/feed", w.query("after", cmp.Or(w.position, "now")))
+	if client.StatusCode(err) == http.StatusBadRequest && w.After != "" && !w.everConnected {
+		return nil, command.Exit(command.ExitUsage, err)
+	}
+	return body, err
 }
 
 // query returns the filter, and the parameter that says where the stream starts.
@@ -285,7 +281,7 @@ func (w *watcher) query(parameter, start string) url.Values {
 func (w *watcher) stream(ctx context.Context, server *client.Client) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	body, hasPositions, err := w.open(ctx, server)
+	body, err := w.open(ctx, server)
 	if err != nil {
 		return err
 	}
@@ -295,16 +291,12 @@ func (w *watcher) stream(ctx context.Context, server *client.Client) error {
 	silent := time.AfterFunc(w.timing.idleTimeout, cancel)
 	defer silent.Stop()
 	in := newSSEReader(body, func() { silent.Reset(w.timing.idleTimeout) })
-	receive := w.receiveNumbered
-	if hasPositions {
-		receive = w.receivePositioned
-	}
 	for {
 		e, err := in.next()
 		if err != nil {
 			return err
 		}
-		if err := receive(e); err != nil {
+		if err := w.receive(e); err != nil {
 			return err
 		}
 		if w.Count > 0 && w.seen >= w.Count {
@@ -313,63 +305,37 @@ func (w *watcher) stream(ctx context.Context, server *client.Client) error {
 	}
 }
 
-// receivePositioned handles an event whose ID is a position.
-//
-// If only a number was known, the stream has skipped to the newest change. The gap is printed with the stream's first
-// ID and no earlier, so that a script that reads its files after the gap misses no later change.
-func (w *watcher) receivePositioned(e sseEvent) error {
+// receive prints an event, and remembers its ID as the place to continue.
+func (w *watcher) receive(e sseEvent) error {
 	if err := w.printHello(e.ID); err != nil {
 		return err
 	}
-	if w.position == "" && w.number != "" {
-		if err := w.printGap(gap{Missed: missedUnknown, Position: e.ID}); err != nil {
-			return err
-		}
-	}
-	if _, err := w.print(e); err != nil {
+	if err := w.print(e); err != nil {
 		return err
 	}
-	w.position = e.ID
-	w.number = ""
+	if w.usesPositions {
+		w.position = e.ID
+	} else {
+		w.number = e.ID
+	}
 	return nil
 }
 
-// receiveNumbered handles an event whose ID is a number. If only a position was known, the stream has skipped to the
-// newest event.
-func (w *watcher) receiveNumbered(e sseEvent) error {
-	if err := w.printHello(""); err != nil {
-		return err
-	}
-	if w.number == "" && w.position != "" {
-		if err := w.printGap(gap{Missed: missedUnknown}); err != nil {
-			return err
-		}
-	}
-	printed, err := w.print(e)
-	if err != nil {
-		return err
-	}
-	if printed.Kind.IsChange() {
-		w.position = printed.Position // "" from an older node: the previous position would repeat this change
-	}
-	w.number = e.ID
-	return nil
-}
-
-// print prints an event and returns it. For a gap, and for an ID without data, it returns the zero Event.
-func (w *watcher) print(e sseEvent) (ev feed.Event, _ error) {
+// print prints an event or a gap. An ID without data prints nothing.
+func (w *watcher) print(e sseEvent) error {
 	switch {
 	case e.Data == "":
-		return ev, nil
+		return nil
 	case e.Name == kindGap:
 		var g gap
 		if err := w.decode(e, &g); err != nil {
-			return ev, err
+			return err
 		}
-		return ev, w.printGap(g)
+		return w.printGap(g)
 	}
+	var ev feed.Event
 	if err := w.decode(e, &ev); err != nil {
-		return ev, err
+		return err
 	}
 	w.seen++
 	hasOutcome := ev.Kind.IsChange() && ev.Kind != feed.GrayEnded
@@ -377,9 +343,9 @@ func (w *watcher) print(e sseEvent) (ev feed.Event, _ error) {
 		defer w.followed.add(&ev) // its line comes first
 	}
 	if w.JSON {
-		return ev, w.line(e.Data)
+		return w.line(e.Data)
 	}
-	return ev, w.line(describeEvent(&ev))
+	return w.line(describeEvent(&ev))
 }
 
 func (w *watcher) decode(e sseEvent, data any) error {
@@ -392,10 +358,10 @@ func (w *watcher) decode(e sseEvent, data any) error {
 // hello is the first line with --hello and --json.
 type hello struct {
 	Kind     string `json:"kind"`
-	Position string `json:"position,omitempty"`
+	Position string `json:"position"`
 }
 
-// printHello prints the line of --hello if it is due. `position` is "" in a stream with event numbers.
+// printHello prints the line of --hello if it is due.
 func (w *watcher) printHello(position string) error {
 	if !w.isHelloDue {
 		return nil
@@ -405,17 +371,14 @@ func (w *watcher) printHello(position string) error {
 		line, _ := json.Marshal(hello{Kind: kindHello, Position: position}) // has only texts
 		return w.line(string(line))
 	}
-	e := feed.Event{AtMs: clock.Millis(clock.System{}), Kind: kindHello}
-	if position != "" {
-		e.Text = "position " + position
-	}
+	e := feed.Event{AtMs: clock.Millis(clock.System{}), Kind: kindHello, Text: "position " + position}
 	return w.line(describeEvent(&e))
 }
 
 const (
 	kindHello = "hello"
 	kindGap   = "gap"
-	// missedUnknown is the count of a gap whose size is unknown. Servers send it, too.
+	// missedUnknown is the count that servers send for a gap whose size is unknown.
 	missedUnknown = 1
 )
 

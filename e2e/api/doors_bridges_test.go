@@ -47,7 +47,7 @@ func reportBridgeAction() action {
 		name: "report the state of a bridge", given: givenBridge, stored: storedBridge, want: []string{`"onNacos":12`},
 		inputs: sampleSet{
 			"error": {value: "no answer"}, "uncopied": {value: "3"},
-			"workedMs": {noEffect: "the server sets it, and released bridges send it with each report"},
+			"workedMs": {noEffect: "the server sets it, and a bridge sends it with each report"},
 		},
 		doors: []door{{route: "PUT /bridges/run?id={ns}", body: `{"onNacos":12}`}},
 	}

@@ -215,7 +215,7 @@ func rollbackSamples(more sampleSet) sampleSet {
 
 func undoAction() action {
 	const goesForward = "a rollback is a change, too, so a second one undoes the first"
-	const asRestore = "the history calls the undo of a file's last change a restore, as released"
+	const asRestore = "the history calls the undo of a file's last change a restore"
 	return action{
 		name: "undo a change", given: givenAppFile("workers: 1", "workers: 2"), stored: storedConfigs, meanwhile: colleaguePublishes,
 		want: []string{`"content":"workers: 1"`}, inputs: rollbackSamples(nil),

@@ -79,7 +79,7 @@ func canarySamples() sampleSet {
 		"ips": {value: "127.0.1.1"}, "tag": {value: "blue"}, "labels": {value: "region=hz"}, "name": {value: "mine"},
 		"rollout":      rolloutSamples()["rollout"],
 		"baseRevision": {noEffect: "it matters only for a later promotion, as TestPromoteKeepsHotFix shows"},
-		"type":         {noEffect: "a canary has the type of its file; released scripts send the type with every publish"},
+		"type":         {noEffect: "a canary has the type of its file; scripts send the type with every publish"},
 	}
 }
 

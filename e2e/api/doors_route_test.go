@@ -160,7 +160,7 @@ func (d routeDoor) further(w *world) []input {
 	return list
 }
 
-// harmless returns the surplus that released programs send: empty options, an empty body, and a condition that any state meets.
+// harmless returns the surplus that the manual lets programs send: empty options, an empty body, and a condition that any state meets.
 func (d routeDoor) harmless(w *world, known ...sampleSet) (surplus []input) {
 	if d.names() == nil {
 		return []input{{name: "If-Match", place: inHeader, value: wrongMD5}, {name: "surplus", place: inQuery, value: "1"}}

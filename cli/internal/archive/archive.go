@@ -83,9 +83,6 @@ func open(env *command.Env, server *client.Client) (io.ReadCloser, error) {
 func Scan(env *command.Env, server *client.Client, f func(backup.Line, journal.Change) error) error {
 	server.Transport.ResponseHeaderTimeout = 0
 	body, err := server.Open(env.Context(), "/archive", url.Values{"clearRows": {"true"}})
-	if client.HasKind(err, fault.Invalid) { // earlier releases encrypt nothing else, and don't know the parameter
-		body, err = open(env, server)
-	}
 	if err != nil {
 		return err
 	}

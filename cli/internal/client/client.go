@@ -18,6 +18,7 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/advice"
+	"github.com/nacre-server/nacre/server/base/apitypes"
 )
 
 // Client calls the API of one server under /nacre/v1.
@@ -62,6 +63,8 @@ type Client struct {
 	collected *[]string
 	// prechecks is set by Precheck.
 	prechecks bool
+	// isSupported is set once the server has passed requireSupported. If it is nil, the server is not checked.
+	isSupported *atomic.Bool
 	// hintTimeout is command.Env.HintTimeout.
 	hintTimeout time.Duration
 
@@ -190,6 +193,11 @@ func (c *Client) CallOnce(ctx context.Context, header http.Header, method, path 
 		}
 		body = b.Bytes()
 	}
+	if method != http.MethodGet {
+		if err := c.requireSupported(ctx, path); err != nil {
+			return err
+		}
+	}
 	resp, err := c.send(ctx, header, method, path, query, body)
 	if err != nil {
 		return err
@@ -202,7 +210,7 @@ func (c *Client) CallOnce(ctx context.Context, header http.Header, method, path 
 		}
 		return err
 	}
-	return nil
+	return c.requireSupported(ctx, path) // a read is checked afterwards, because its response usually settles the question
 }
 
 // Open sends a GET request and returns the body of the response, which the caller must close.
@@ -270,6 +278,9 @@ func (c *Client) send(
 	}
 	write := isWrite(method, path, query)
 	resp, err := c.do(req)
+	if err == nil && c.isSupported != nil && resp.Header.Get(apitypes.HeaderVersion) != "" {
+		c.isSupported.Store(true)
+	}
 	switch {
 	case err != nil && write && connected.Load() && AddressMistake(c.URL, err) == "":
 		return nil, unknownResult(c.noAnswer(ctx, err))
@@ -280,5 +291,5 @@ func (c *Client) send(
 		return resp.Body, nil
 	}
 	defer resp.Body.Close()
-	return nil, c.responseError(resp, method+" "+path, write)
+	return nil, c.responseError(ctx, resp, method+" "+path, write)
 }

@@ -69,7 +69,7 @@ func CodeOf(err error) fault.Code {
 }
 
 // responseError returns the error for a response whose status is not 200. request is its method and path.
-func (c *Client) responseError(resp *http.Response, request string, write bool) error {
+func (c *Client) responseError(ctx context.Context, resp *http.Response, request string, write bool) error {
 	var body struct {
 		Error json.RawMessage
 		// A request that Nacre rejects before it reaches the API, for example because TLS is required, gets these.
@@ -83,7 +83,7 @@ func (c *Client) responseError(resp *http.Response, request string, write bool) 
 	fromNacre := api.Message != "" && api.Kind != "" || body.Message != "" && body.Timestamp != ""
 	message := cmp.Or(api.Message, body.Message)
 	earlyCode, _ := body.Code.(string)
-	code := cmp.Or(api.Code, fault.Code(earlyCode), releasedCode(status, message))
+	code := cmp.Or(api.Code, fault.Code(earlyCode))
 	message = output.EscapeControl(advice.Replace(message, append(api.Advice, adviceOf(resp)...), c.Command))
 	switch {
 	case status >= 500 && !fromNacre:
@@ -112,7 +112,11 @@ func (c *Client) responseError(resp *http.Response, request string, write bool) 
 		// An exceeded quota gets no hint about logging in, because a login wouldn't help.
 		message += c.loginHint(resp, code)
 	}
-	return &apiError{Status: status, Kind: api.Kind, Code: code, Message: message}
+	refusal := &apiError{Status: status, Kind: api.Kind, Code: code, Message: message}
+	if refusal.suggestsOtherVersion() {
+		refusal.Message += c.versionHint(ctx, resp.Header.Get(apitypes.HeaderVersion))
+	}
+	return refusal
 }
 
 // adviceOf returns the commands in the headers of a response.

@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/finding"
 )
 
-// WarnOfLostKey prints a warning for each node that has lost its master key. Older servers report none.
+// WarnOfLostKey prints a warning for each node that has lost its master key.
 func (c *Client) WarnOfLostKey(env *command.Env) {
 	ctx, cancel := context.WithTimeout(env.Context(), 5*time.Second)
 	defer cancel()

@@ -119,6 +119,7 @@ func (f *ServerFlags) Connect(env *command.Env, from, server string) (*Client, e
 	}
 	env.OnClose(t.CloseIdleConnections)
 	c := &Client{URL: nodes[0], Nodes: nodes, Transport: t, warnings: env.Stderr, warned: &sync.Map{}, hintTimeout: env.HintTimeout}
+	c.isSupported = new(atomic.Bool)
 	c.Target = Target{server: server, caCert: f.CACert}
 	if len(nodes) == 1 {
 		return c, nil

@@ -50,7 +50,7 @@ func (c *Client) ExistingNamespace(ctx context.Context, text string) (string, er
 	if err != nil || c.unknown[id] == nil {
 		return id, err
 	}
-	if _, err := c.CountConfigs(ctx, id); err != nil {
+	if _, err := c.CountConfigs(ctx, id); err != nil && !HasKind(err, fault.NotFound) {
 		return "", errors.Join(err, c.unknown[id])
 	}
 	return id, c.unknown[id]

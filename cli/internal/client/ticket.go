@@ -125,7 +125,7 @@ func (c *Client) tryLogin(env *command.Env) error {
 	switch {
 	case password != "":
 	case c.Token != "":
-		return c.tryToken(ctx)
+		return c.requestTicket(ctx, map[string]string{"token": c.Token})
 	case env.Getenv("NACRE_ADMIN_PASSWORD") != "" && c.isUnready(ctx):
 		// In a pod that waits for a restore, nacre login is refused, and kubectl exec can't set a variable.
 		password = env.Getenv("NACRE_ADMIN_PASSWORD")
@@ -146,18 +146,6 @@ func (c *Client) withoutCredentials(ctx context.Context) error {
 		return errNoCredentials // the server has just started
 	}
 	return command.Usage("%v\nIf the server has an administrator, this also needs a login or NACRE_PASSWORD.", unreachable)
-}
-
-func (c *Client) tryToken(ctx context.Context) error {
-	err := c.requestTicket(ctx, map[string]string{"token": c.Token})
-	if !HasKind(err, fault.Invalid) {
-		return err
-	}
-	// Earlier releases accept only an API token, as its owner's password.
-	if !strings.HasPrefix(c.Token, apiTokenPrefix) {
-		return command.Usage("the version of this server requires a password here: set --user and the password in NACRE_PASSWORD")
-	}
-	return c.requestTicket(ctx, map[string]string{"user": cmp.Or(c.tokenOwner(ctx), c.User), "password": c.Token})
 }
 
 func (c *Client) requestTicket(ctx context.Context, credentials map[string]string) error {

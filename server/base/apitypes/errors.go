@@ -19,6 +19,9 @@ type ErrorBody struct {
 	Advice  []advice.Command `json:"advice,omitempty" doc:"commands that the message suggests"`
 }
 
+// HeaderVersion has the server's version and commit in the responses of Nacre's API, except those for archives.
+const HeaderVersion = "Nacre-Version"
+
 // HeaderLogin has the value LoginIgnored if a server without application logins refuses a request whose login was invalid.
 const (
 	HeaderLogin  = "Nacre-Login"

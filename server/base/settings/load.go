@@ -93,13 +93,6 @@ func Load(in Input) (s Settings, warnings []string, err error) {
 			warnings = append(warnings, fmt.Sprintf("no effect of the text after --- in %s: only the first YAML document is read; remove that line", path))
 		}
 	}
-	for _, r := range removed {
-		_, flag := in.Flags[r.name]
-		_, variable := env[Env(r.name)]
-		if _, inFile := file[r.name]; flag || variable || inFile {
-			warnings = append(warnings, fmt.Sprintf("setting %s is no longer supported and was ignored: %s", r.name, r.why))
-		}
-	}
 	var errs []error
 	own := func(name string) string {
 		value := cmp.Or(in.Flags[name], env[Env(name)], file[name])
@@ -173,21 +166,6 @@ func environ(list []string) map[string]string {
 	return env
 }
 
-// removed lists settings of earlier versions. They are accepted but ignored, so that upgraded servers still
-// start.
-var removed = []struct{ name, why string }{
-	{"cache-budget", "configuration contents are kept in memory"},
-}
-
-// Removed returns the names of settings that are accepted but ignored.
-func Removed() []string {
-	names := make([]string, len(removed))
-	for i, r := range removed {
-		names[i] = r.name
-	}
-	return names
-}
-
 // notSettings are prefixes of environment variables that are not settings. Kubernetes sets some of them for a
 // service called nacre.
 var notSettings = []string{"NACRE_TEST_", "NACRE_PROFILE_", "NACRE_ADMIN_PASSWORD", "NACRE_PASSWORD", "NACRE_TOKEN", "NACRE_SETUP_TOKEN", "NACRE_CLUSTER_KEY", masterKeyEnv, "NACRE_SERVER", "NACRE_SERVICE_", "NACRE_PORT"}
@@ -196,7 +174,6 @@ func unknownEnv(env map[string]string) []string {
 	var warnings []string
 	for name := range env {
 		known := slices.ContainsFunc(options, func(o option) bool { return Env(o.name) == name }) ||
-			slices.ContainsFunc(Removed(), func(r string) bool { return Env(r) == name }) ||
 			slices.ContainsFunc(notSettings, func(p string) bool { return strings.HasPrefix(name, p) })
 		if !known {
 			setting := strings.ToLower(strings.ReplaceAll(strings.TrimPrefix(name, EnvPrefix), "_", "-"))
@@ -255,7 +232,7 @@ func readDocument(doc *yaml.Node) (map[string]string, error) {
 		name := key.Value
 		o := find(name)
 		switch {
-		case o == nil && !slices.Contains(Removed(), name):
+		case o == nil:
 			return nil, fmt.Errorf("line %d: unknown setting %q%s", key.Line, name, nearest(name, nil))
 		case name == "config":
 			return nil, fmt.Errorf("line %d: a settings file cannot include another one", key.Line)

@@ -70,8 +70,8 @@ func decodeText(b []byte) string {
 	return string(text)
 }
 
-// masterKeyText decodes master keys. Earlier versions took a byte order mark for a part of the first key, so data may be
-// encrypted with that form. It is added as a former key.
+// masterKeyText decodes master keys. Stored data may be encrypted with a first key that includes the byte order mark of its
+// file, so that form is added as a former key.
 func masterKeyText(b []byte) string {
 	text := decodeText(b)
 	first, _, _ := strings.Cut(string(b), "\n")

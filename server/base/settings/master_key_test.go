@@ -16,7 +16,7 @@ func TestMasterKeyFileMayHaveByteOrderMark(t *testing.T) {
 	big, _ := unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewEncoder().String(testMasterKey + "\r\n")
 	for _, content := range []string{little, big, "\ufeff" + testMasterKey + "\r\n"} {
 		text, _, err := Settings{MasterKeyFile: write(t, content)}.MasterKeys(t.Context())
-		former, _, _ := strings.Cut(content, "\n") // as earlier versions read it
+		former, _, _ := strings.Cut(content, "\n") // stored data may be encrypted with this form
 		if err != nil || !slices.Equal(strings.Split(text, "\r\n\n"), []string{testMasterKey, former}) {
 			t.Errorf("%q is read as %q, %v", content, text, err)
 		}

@@ -322,7 +322,7 @@ func timeZone(zone string) (string, bool) {
 }
 
 // tokenKeys are the variables with the token signing key: the variable of the Nacos image, and Spring's names
-// for the properties of Nacos 3.3 and of earlier versions.
+// for the properties of Nacos 3.3 and of its earlier versions.
 var tokenKeys = slices.Concat([]string{"NACOS_AUTH_TOKEN"},
 	springNames("nacos.plugin.auth.nacos.token.secret.key"), springNames("nacos.core.auth.plugin.nacos.token.secret.key"))
 

@@ -1,7 +1,7 @@
 package settings
 
 // The checks in this file find signs that Nacos used other data than Nacre would. They never change the selected storage,
-// because an upgrade must not move a running server to another database.
+// because a guess must not move a running server to another database.
 
 import (
 	"cmp"

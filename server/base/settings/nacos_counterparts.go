@@ -10,8 +10,8 @@ import (
 )
 
 // limitProperties maps the properties that set a limit in Nacos to the matching settings of Nacre. A property is only
-// applied if it raises Nacre's default, because a lower limit would delete history or refuse requests that earlier versions
-// of Nacre kept or accepted.
+// applied if it raises Nacre's default, because a lower limit would delete history or refuse requests without the
+// operator having chosen that for Nacre.
 var limitProperties = []struct{ key, setting string }{
 	{"nacos.config.retention.days", "history-retention"},
 	{"nacos.remote.server.grpc.sdk.max-inbound-message-size", "grpc-max-message"},

@@ -284,7 +284,7 @@ func (f *nacosFiles) readDatabase() {
 		return
 	}
 	// If the variables MYSQL_SERVICE_* name a database, and neither a file nor the environment has a JDBC URL, use these
-	// variables, so that an upgrade of Nacre doesn't switch databases. Properties, such as a URL in a Java option, must
+	// variables, because the server may already keep its data there. Properties, such as a URL in a Java option, must
 	// agree with the variables.
 	if name != "" && !hadURL {
 		f.compareDatabase()

@@ -2,8 +2,8 @@ package settings
 
 // Nacos takes a property from the first of these sources that has it: a Java option, an environment variable named after the
 // property, a mounted file, and the file in its Docker image. Most of the image's own variables, such as
-// NACOS_APPLICATION_PORT, only fill placeholders in these files. Earlier versions of Nacre preferred the image's variables,
-// and read no Java options. If Nacos and an earlier Nacre would select different values, the server refuses to start,
+// NACOS_APPLICATION_PORT, only fill placeholders in these files. An operator who sets such a variable expects it to
+// count, although Nacos may have used another source. If the two select different values, the server refuses to start,
 // because only the operator knows which value is in use.
 
 import (

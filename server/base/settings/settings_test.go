@@ -266,21 +266,6 @@ func TestUnknownEnvironmentVariablesCauseWarning(t *testing.T) {
 	}
 }
 
-func TestRemovedSettingsAreAcceptedWithAWarning(t *testing.T) {
-	path := write(t, "cache-budget: 1GiB\n")
-	for name, in := range map[string]Input{
-		"flag": {Flags: map[string]string{"cache-budget": "1GiB"}}, "variable": {Environ: []string{"NACRE_CACHE_BUDGET=1GiB"}}, "file": {Flags: map[string]string{"config": path}},
-	} {
-		_, warnings, err := Load(in)
-		if err != nil {
-			t.Errorf("%s: %v", name, err)
-		}
-		if diff := cmp.Diff([]string{"setting cache-budget is no longer supported and was ignored: configuration contents are kept in memory"}, warnings); diff != "" {
-			t.Errorf("%s: %s", name, diff)
-		}
-	}
-}
-
 func TestPathPrefixIsNormalized(t *testing.T) {
 	for typed, want := range map[string]string{"nacre": "/nacre", "/nacre/": "/nacre", " /a/b ": "/a/b", "/": "/", "": ""} {
 		s, _, err := Load(Input{Flags: map[string]string{"path-prefix": typed}})

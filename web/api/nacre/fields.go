@@ -19,7 +19,7 @@ func notNil(list []string) []string {
 	return list
 }
 
-// existedAnswer is the response to a deletion. That of a namespace has further fields, and keeps the released name of its schema.
+// existedAnswer is the response to a deletion. That of a namespace has further fields, and the same name in the OpenAPI document.
 type existedAnswer apitypes.NamespaceDeletion
 
 // operatorIn is the user who makes a change.

@@ -36,6 +36,8 @@ type Deps struct {
 	Promotions *promote.Service
 	// Version is the version of this build.
 	Version string
+	// Label is the version with the commit.
+	Label string
 	// ServerID identifies this cluster or standalone server.
 	ServerID func() string
 	// Access returns how applications can reach this node: for example, whether it only listens on a loopback address,
@@ -63,7 +65,11 @@ func Register(r fiber.Router, d Deps) {
 	ops := operations(a)
 	for i := range ops {
 		o := &ops[i]
+		needsLogin := !strings.HasPrefix(o.Path, "/archive") // only users may learn the commit
 		r.Add(o.Method, Prefix+o.fiberPath(), func(c *fiber.Ctx) error {
+			if needsLogin {
+				c.Set(apitypes.HeaderVersion, d.Label)
+			}
 			if err := a.serve(c, o); err != nil {
 				return a.fail(c, err)
 			}
@@ -84,6 +90,7 @@ func Register(r fiber.Router, d Deps) {
 		})
 	}
 	r.All(Prefix+"/*", func(c *fiber.Ctx) error {
+		c.Set(apitypes.HeaderVersion, d.Label)
 		unknown := fault.New(fault.NotFound, "unknown path %s; %s lists all operations", c.Path(), DocumentPath)
 		return sendError(c, http.StatusNotFound, unknown.WithCode(fault.CodeUnknownPath))
 	})

@@ -38,7 +38,7 @@ func callIn(c *fiber.Ctx, ns namespace.Match, o *endpoint, in any) (any, error) 
 	if answer.Kind() != reflect.Struct {
 		return out, nil
 	}
-	if read && isEmptyList(answer) && !isOldCount(c, o) {
+	if read && isEmptyList(answer) && !isPermissionTest(c, o) {
 		return nil, unknownNamespace(ns)
 	}
 	if f := answer.FieldByName("Warning"); f.Kind() == reflect.String && f.String() == "" {
@@ -52,9 +52,9 @@ func isEmptyList(answer reflect.Value) bool {
 	return total.IsValid() && total.IsZero() || versions.Kind() == reflect.Slice && versions.Len() == 0
 }
 
-// isOldCount reports whether a request is the one with which released versions of nacre import --create-namespace
-// test their permission. It must succeed for a namespace that doesn't exist yet.
-func isOldCount(c *fiber.Ctx, o *endpoint) bool {
+// isPermissionTest reports whether a request is the count with which the command line tests its permission for an unknown
+// namespace. The previous release's nacre import --create-namespace fails unless it succeeds.
+func isPermissionTest(c *fiber.Ctx, o *endpoint) bool {
 	return o.ID == "listConfigs" && c.Query("size") == "1" && c.Context().QueryArgs().Len() == 2
 }
 

@@ -72,9 +72,6 @@ func (d *Description) Given() apitypes.GivenAttributes {
 	return a
 }
 
-// HasAttributes reports whether the metadata has any attribute for this configuration.
-func (d *Description) HasAttributes() bool { return d.given != 0 }
-
 // The attributes that .meta.yml stores. lineDataKey is a Nacre extension that Nacos ignores.
 const (
 	lineApp     = "app"
