@@ -57,7 +57,7 @@ ci: ## run everything that must pass before a merge
 
 ##@ Test one area
 
-test-system: ## run the Go tests with real processes, MariaDB, MySQL, PostgreSQL and earlier releases
+test-system: ## run the Go tests with real processes, MariaDB, MySQL, PostgreSQL, the previous release and the data of all releases
 	scripts/setup.sh test test-system
 	scripts/test.sh system $(ARGS)
 
@@ -106,7 +106,7 @@ release: ## make dist, and test the files that it made, as root; publishes nothi
 
 test-extended: ## run the tests that make ci leaves out, on an idle machine and as root
 	$(MAKE) -k -j1 extended-timing extended-repeats extended-torture extended-sdk
-	@echo "passed: limits on elapsed time, repeats on further databases and with the race detector, upgrades from all releases, all rules of torture, and real SDKs in outages"
+	@echo "passed: limits on elapsed time, repeats on further databases and with the race detector, all rules of torture, and real SDKs in outages"
 
 # These targets fail if a program is missing, as on a hosted runner.
 extended-timing extended-repeats extended-torture extended-sdk: export CI := true

@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 duration=$1
 arch=$(go env GOHOSTARCH)
-release=$(sed -n 's/^\tlastRelease *= "\(.*\)"$/\1/p' e2e/rehearsal/main_test.go)
+release=$(sed -n 's/^const PreviousRelease = "\(.*\)"$/\1/p' e2e/process/release.go)
 old=$PWD/.cache/long-run/$release
 new=$PWD/.cache/long-run/new
 

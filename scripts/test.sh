@@ -143,7 +143,6 @@ on_mysqld() {
 }
 
 # repeats runs tests on a database that the other tiers run on a data folder, and slow packages with the race detector.
-# It also upgrades from every release.
 repeats() {
 	build_binary
 	GORACE=atexit_sleep_ms=0 run -race -skip "$databases" "$@" $(with race-extended $others)
@@ -151,7 +150,6 @@ repeats() {
 	on postgres -skip "$databases|$(pattern nopostgres)" "$@" $(with postgres $all)
 	on mysql -skip "$databases" "$@" $(with mysql $all)
 	on mysql -run "$(pattern mysql)" -skip "$databases" "$@" $(tests mysql | cut -d ' ' -f 1 | uniq)
-	with_processes -run RollingUpgrade "$@" ./e2e/upgrade -args -all-releases
 }
 
 # timing runs the packages that check elapsed time, one after another.

@@ -23,8 +23,6 @@ jobs:
       GIT_CONFIG_VALUE_0: "*"
     steps:
       - uses: actions/checkout@v7
-        with:
-          fetch-depth: 0 # the upgrade tests need the released commits
       # scripts/setup.sh installs MySQL, Helm and Kubernetes with micromamba, because Debian has no packages of them.
       - uses: mamba-org/setup-micromamba@v3
         with:

@@ -23,8 +23,7 @@ import (
 )
 
 const (
-	lastRelease = "2f774220"
-	chart       = "packaging/helm/nacre"
+	chart = "packaging/helm/nacre"
 	// readingTime is how long nothing must change before the next command is typed.
 	readingTime = 10 * time.Second
 	// limit only detects a hang. It allows for pulling images and for DNS caches.

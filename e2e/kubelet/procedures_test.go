@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/nacre-server/nacre/e2e/process"
 )
 
 func wantTexts(t *testing.T, got string, texts ...string) {
@@ -84,7 +86,7 @@ func TestUpdateFromLastRelease(t *testing.T) {
 	c := newCluster(t)
 	current := c.image
 	c.image = required(t, "NACRE_TEST_RELEASED_IMAGE")
-	c.must(`mkdir released; git -C "$SOURCE" archive ` + lastRelease + " " + chart + " | tar -x -C released")
+	c.must(`mkdir released; git -C "$SOURCE" archive ` + process.PreviousRelease + " " + chart + " | tar -x -C released")
 	c.follow("Kubernetes", chart, "released/"+chart+testValues)
 	clients := c.startClients()
 	c.image = current

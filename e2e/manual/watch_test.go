@@ -13,9 +13,6 @@ import (
 	"github.com/nacre-server/nacre/internal/testutil/await"
 )
 
-// lastReleaseWithoutPositions refuses the feed's parameter after.
-const lastReleaseWithoutPositions = "d0f0a6d476e238e89324d80f23702d94b553a8ad"
-
 // watch is a running nacre watch --json.
 type watch struct {
 	program
@@ -24,8 +21,8 @@ type watch struct {
 	published int
 }
 
-// startWatch starts the command of a binary, and returns when it prints changes.
-func startWatch(t *testing.T, binary, addresses, server string) *watch {
+// startWatch starts the command, and returns when it prints changes.
+func startWatch(t *testing.T, addresses, server string) *watch {
 	script := fmt.Sprintf("HOME=$PWD '%s' watch --json --kind config.published --server %s", binary, addresses)
 	w := &watch{program: startProgram(t, t.TempDir(), server, script), t: t}
 	w.awaitStream(server)
@@ -81,89 +78,22 @@ func (w *watch) restartAll(cluster *process.Cluster) (published []string) {
 	return published
 }
 
-// checkNoSilentLoss fails if a change was skipped without a gap between the changes around it.
-func (w *watch) checkNoSilentLoss() {
-	w.t.Helper()
-	newest, hasGap := 0, true // nothing is expected before the first line
-	for _, line := range w.lines() {
-		var number int
-		if _, err := fmt.Sscanf(line, "file%d", &number); err != nil {
-			hasGap = true
-			continue
-		}
-		if number > newest+1 && !hasGap {
-			w.t.Errorf("watch printed %s after file%d, want the changes between them or a gap: %q", line, newest, w.lines())
-		}
-		if number > newest {
-			newest, hasGap = number, false
-		}
-	}
-}
-
-func TestWatchMissesNothingSilentlyInAnUpgradeAndThenUsesPositions(t *testing.T) {
+func TestWatchMissesNothingInARollingRestart(t *testing.T) {
 	t.Parallel()
-	old := process.Release(t, lastReleaseWithoutPositions, binary)
 	for name, addresses := range map[string]func(t *testing.T, nodes ...string) string{
 		"several addresses": func(_ *testing.T, nodes ...string) string { return strings.Join(nodes, ",") },
 		"a balancer":        func(t *testing.T, nodes ...string) string { return serve(t, roundRobin(nodes...)) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			cluster := process.StartCluster(t, 3, process.Config{Binary: old, Dir: t.TempDir()})
-			server := cluster.URL(0)
-			w := startWatch(t, binary, addresses(t, cluster.URL(0), cluster.URL(1), cluster.URL(2)), server)
-
-			for i := range cluster.Len() {
-				cluster.SetBinary(i, binary)
-			}
-			w.restartAll(cluster)
-			w.awaitStream(server)
-			w.checkNoSilentLoss()
+			cluster := process.StartCluster(t, 3, process.Config{Binary: binary, Dir: t.TempDir()})
+			w := startWatch(t, addresses(t, cluster.URL(0), cluster.URL(1), cluster.URL(2)), cluster.URL(0))
 
 			before := len(w.lines())
 			want := w.restartAll(cluster)
 			w.awaitLine(want[len(want)-1])
 			if got := w.lines()[before:]; !slices.Equal(got, want) {
-				t.Errorf("in a rolling restart after the upgrade, watch printed %q, want %q", got, want)
+				t.Errorf("in a rolling restart, watch printed %q, want %q", got, want)
 			}
 		})
 	}
-}
-
-func TestWatchPrintsAGapWhenItSwitchesBetweenPositionsAndNumbers(t *testing.T) {
-	t.Parallel()
-	old := process.Start(t, process.Config{Binary: process.Release(t, lastReleaseWithoutPositions, binary), Dir: t.TempDir()})
-	config := process.Config{Binary: binary, Dir: t.TempDir()}
-	current := process.Start(t, config)
-	config.HTTP, config.GRPC = strings.TrimPrefix(current.URL, "http://"), current.GRPC
-	w := startWatch(t, binary, current.URL+","+old.URL, current.URL)
-	want := w.lines()
-	expect := func(line string) {
-		t.Helper()
-		want = append(want, line)
-		eventually(t, strings.Join(want, " "), func() string { return strings.Join(w.lines(), " ") })
-	}
-
-	current.Terminate(t)
-	expect("gap")
-	expect(w.publish(old.URL))
-
-	process.Start(t, config)
-	old.Terminate(t)
-	expect("gap")
-	expect(w.publish(current.URL))
-	if gap := `{"kind":"gap","missed":1,"position":"`; strings.Count(w.read("stdout"), gap) != 1 {
-		t.Errorf("want a position in the second gap only, got:\n%s", w.read("stdout"))
-	}
-}
-
-func TestReleasedWatchMissesNothingSilently(t *testing.T) {
-	t.Parallel()
-	old := process.Release(t, lastReleaseWithoutPositions, binary)
-	cluster := process.StartCluster(t, 3, process.Config{Binary: binary, Dir: t.TempDir()})
-	w := startWatch(t, old, serve(t, roundRobin(cluster.URL(0), cluster.URL(1), cluster.URL(2))), cluster.URL(0))
-
-	w.restartAll(cluster)
-
-	w.awaitStream(cluster.URL(0))
-	w.checkNoSilentLoss()
 }

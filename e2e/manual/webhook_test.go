@@ -13,8 +13,6 @@ import (
 	"github.com/nacre-server/nacre/internal/testutil/await"
 )
 
-const lastRelease = "2f774220646996e1ef183b7fbd6892bb230f41bf"
-
 // receiver is a webhook that ignores requests with a known ID, as the manual says.
 type receiver struct {
 	mu      sync.Mutex
@@ -52,7 +50,7 @@ func (h *receiver) received() []string {
 func TestWebhookGetsEachChangeOnceWhileOldAndNewLeadersAlternate(t *testing.T) {
 	t.Parallel()
 	const oldNode, newNode = 0, 1
-	cluster := process.StartCluster(t, 3, process.Config{Binary: process.Release(t, lastRelease, binary), Dir: t.TempDir()})
+	cluster := process.StartCluster(t, 3, process.Config{Binary: process.Release(t, binary), Dir: t.TempDir()})
 	server := cluster.URL(oldNode)
 	hook := &receiver{known: map[string]bool{}}
 	target := map[string]any{"kind": "webhook", "url": serve(t, hook), "events": []string{"config.changed"}, "namespaces": []string{"public"}}

@@ -217,17 +217,4 @@ func (p *Process) Terminate(t *testing.T) {
 	}
 }
 
-// TerminateOrKill is like Terminate, but kills a process that hangs, as a service manager does.
-func (p *Process) TerminateOrKill(t *testing.T) {
-	t.Helper()
-	_ = p.Signal(syscall.SIGTERM)
-	limit := time.AfterFunc(await.Limit, func() { _ = p.Signal(syscall.SIGKILL) })
-	err := p.Wait(t, 2*await.Limit)
-	if !limit.Stop() {
-		t.Logf("killed %s, which hung after SIGTERM", p.URL)
-	} else if err != nil {
-		t.Fatalf("after SIGTERM the server ended with %v\n%s", err, p.log)
-	}
-}
-
 func loopback(port int) string { return fmt.Sprint("127.0.0.1:", port) }

@@ -12,27 +12,28 @@ import (
 	"testing"
 )
 
-// building has a *sync.Mutex for each commit.
-var building sync.Map
+// PreviousRelease is the commit of the only release whose nodes may run beside those of the current source.
+const PreviousRelease = "2f774220646996e1ef183b7fbd6892bb230f41bf"
 
-// Release returns the path of the binary of a released commit. It builds the binary only once and keeps it in the
+var building sync.Mutex
+
+// Release returns the path of the binary of PreviousRelease. It builds the binary only once and keeps it in the
 // repository's folder .cache. If the clone doesn't contain the commit, it skips the test.
 // `binary` is the current binary, whose build flags it uses.
-func Release(t *testing.T, commit, binary string) string {
+func Release(t *testing.T, binary string) string {
 	t.Helper()
-	mu, _ := building.LoadOrStore(commit, new(sync.Mutex))
-	mu.(*sync.Mutex).Lock()
-	defer mu.(*sync.Mutex).Unlock()
+	building.Lock()
+	defer building.Unlock()
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	built := filepath.Join(root, ".cache", "released", "nacre-"+commit[:12])
+	built := filepath.Join(root, ".cache", "released", "nacre-"+PreviousRelease[:12])
 	if _, err := os.Stat(built); err == nil {
 		return built
 	}
-	if out, err := command(root, "git", "cat-file", "-e", commit+"^{commit}"); err != nil {
-		t.Skipf("this clone doesn't have the released commit %s, fetch the whole history to run this test: %s", commit[:12], out)
+	if out, err := command(root, "git", "cat-file", "-e", PreviousRelease+"^{commit}"); err != nil {
+		t.Skipf("this clone doesn't have the released commit %s, fetch the whole history to run this test: %s", PreviousRelease[:12], out)
 	}
 	sources := t.TempDir()
 	archive := filepath.Join(sources, "sources.tar")
@@ -43,7 +44,7 @@ func Release(t *testing.T, commit, binary string) string {
 	partial := fmt.Sprintf("%s.%d", built, os.Getpid())
 	defer os.Remove(partial)
 	for _, c := range [][]string{
-		{root, "git", "archive", "--output", archive, commit},
+		{root, "git", "archive", "--output", archive, PreviousRelease},
 		{sources, "tar", "-xf", archive},
 		// Dependencies get the flags of today's binary, so that they come from the build cache. Only the release's own
 		// packages (./...) are compiled, without optimization or debug information.

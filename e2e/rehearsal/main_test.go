@@ -20,8 +20,7 @@ import (
 
 const (
 	// insideEnv marks the test process that runs in namespaces of its own.
-	insideEnv   = "NACRE_TEST_REHEARSAL"
-	lastRelease = "2f774220646996e1ef183b7fbd6892bb230f41bf"
+	insideEnv = "NACRE_TEST_REHEARSAL"
 	// waitLimit only detects hangs. It is longer than the delays of alerts and incidents.
 	waitLimit = 3 * time.Minute
 )

@@ -122,7 +122,7 @@ func (s *site) renewCertificate() {
 }
 
 func TestUpgradeFromLastRelease(t *testing.T) {
-	s := install(t, setup{release: process.Release(t, lastRelease, binary)})
+	s := install(t, setup{release: process.Release(t, binary)})
 	// That release requires approvals for Dubbo's own records, too.
 	const skipApprovals = "/nacos/v1/auth/permissions?resource=prod:*:config/*&action=rwe&role=" + appUser
 	s.api(admin, "POST "+skipApprovals, nil, nil)

@@ -18,13 +18,13 @@ import (
 	"github.com/nacre-server/nacre/server/storage/dbtest"
 )
 
-// masterKey encrypts the contents of clusters from level 1 on.
+// masterKey encrypts the contents of the cluster.
 const masterKey = "bWFzdGVyIGtleSBvZiB0aGUgdXBncmFkZSB0ZXN0cyE="
 
 // confidential is part of the contents that must never be stored in clear.
 const confidential = "confidential-content"
 
-// features uses what level 1 added: API tokens, approvals and encryption, and also owners and change sets.
+// features uses API tokens, approvals, encryption, owners and change sets.
 type features struct {
 	t       *testing.T
 	cluster *process.Cluster

@@ -12,7 +12,6 @@ import (
 	"net/http/httptest"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -29,13 +28,6 @@ const (
 	apps      = 6
 )
 
-// The phases of a node in an upgrade.
-const (
-	runsRelease = iota
-	stopping
-	replaced
-)
-
 // load simulates clients while nodes are replaced. Each writer publishes new configurations and also keeps
 // overwriting one, called its register. Each app registers a service instance and listens to all registers.
 type load struct {
@@ -43,8 +35,6 @@ type load struct {
 	token   string
 	// addresses has the instance of each app.
 	addresses []*net.TCPAddr
-	// phases has the phase of each node.
-	phases [nodes]atomic.Int32
 	// `stopWriters` stops the writers, and `stop` stops all clients. Both wait until the clients have exited.
 	stopWriters, stop func()
 

@@ -23,35 +23,29 @@ import (
 
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, func(t *testing.T, r release) { testRollingUpgrade(t, r, "") })
+	testRollingUpgrade(t, "")
 }
 
 func TestRollingUpgradeOnMySQL(t *testing.T) {
 	t.Parallel()
-	db := mariadbtest.New(t)
-	forEachRelease(t, func(t *testing.T, r release) { testRollingUpgrade(t, r, db.Database(t)) })
+	testRollingUpgrade(t, mariadbtest.New(t).Database(t))
 }
 
 func TestRollingUpgradeOnPostgres(t *testing.T) {
 	t.Parallel()
-	db := postgrestest.New(t)
-	forEachRelease(t, func(t *testing.T, r release) {
-		if r.level >= 4 {
-			testRollingUpgrade(t, r, db.Database(t))
-		}
-	})
+	testRollingUpgrade(t, postgrestest.New(t).Database(t))
 }
 
 // testRollingUpgrade upgrades the nodes of a cluster one at a time, the leader last, while clients publish, listen
 // and register. After each step, upgraded and old nodes must accept all kinds of changes that the release has, and
 // have the same data. If dsn is "", the nodes use their data folders.
-func testRollingUpgrade(t *testing.T, r release, dsn string) {
-	c := process.Config{Binary: r.build(t), Dir: t.TempDir(), Args: []string{"--auth", "on"}, Env: []string{"NACRE_ADMIN_PASSWORD=" + adminPassword}}
+func testRollingUpgrade(t *testing.T, dsn string) {
+	c := process.Config{
+		Binary: process.Release(t, binary), Dir: t.TempDir(), Args: []string{"--auth", "on"},
+		Env: []string{"NACRE_ADMIN_PASSWORD=" + adminPassword, "NACRE_MASTER_KEY=" + masterKey},
+	}
 	if dsn != "" {
 		c.Args = append(c.Args, process.DatabaseArgs(dsn)...)
-	}
-	if r.level >= 1 {
-		c.Env = append(c.Env, "NACRE_MASTER_KEY="+masterKey)
 	}
 	k := process.StartCluster(t, nodes, c)
 	var processes []*process.Process
@@ -72,27 +66,17 @@ func testRollingUpgrade(t *testing.T, r release, dsn string) {
 		paths = append(paths, comparedPathsOf(tag, port)...)
 	}
 	change(0, "released")
-	var f *features
-	loadToken := token
-	if r.level >= 1 {
-		f = startFeatures(t, k, token)
-		loadToken = f.oldToken
-	}
-	var rolling *rollout
-	if r.level >= 2 {
-		rolling = f.startRollout()
-	}
-	l := startLoad(t, k, loadToken)
+	f := startFeatures(t, k, token)
+	rolling := f.startRollout()
+	l := startLoad(t, k, f.oldToken)
 	leader := 0
 	if dsn == "" { // clusters with a database have no leader
 		leader = leaderOf(t, k, token)
 	}
 	order := []int{(leader + 1) % nodes, (leader + 2) % nodes, leader}
-	l.watch(t, r)
+	l.watch(t)
 	for step, i := range order {
-		l.phases[i].Store(stopping)
-		k.Node(i).TerminateOrKill(t) // a leader of these releases can hang in raft's pipeline when it stops
-		l.phases[i].Store(replaced)
+		k.Node(i).Terminate(t)
 		k.SetBinary(i, binary)
 		k.Start(i)
 		processes = append(processes, k.Node(i))
@@ -100,12 +84,9 @@ func testRollingUpgrade(t *testing.T, r release, dsn string) {
 		for _, n := range []int{i, order[(step+1)%nodes]} {
 			change(n, fmt.Sprintf("step%d-node%d", step, n))
 		}
-		switch older := order[step+1:]; {
-		case r.level == 0:
-			checkOwnersNeedUpgrade(t, k, token, i, older)
-		case dsn != "" || len(older) == 0:
+		if dsn != "" || step == nodes-1 {
 			f.use(fmt.Sprint("step", step))
-		default:
+		} else {
 			for _, n := range []int{i, leader} { // an upgraded node leads, then an old one
 				makeLeader(t, k, token, n)
 				f.use(fmt.Sprintf("step%d-leader%d", step, n))
@@ -113,12 +94,8 @@ func testRollingUpgrade(t *testing.T, r release, dsn string) {
 		}
 		sameOnAllNodes(t, k, token, true, paths...)
 	}
-	if f != nil {
-		f.check(c.Dir, dsn)
-	}
-	if rolling != nil {
-		rolling.finish()
-	}
+	f.check(c.Dir, dsn)
+	rolling.finish()
 	l.settle(t)
 	l.stop()
 	if got := must(t, login(t, k.URL(leader), "user-released", "password of released"), http.MethodGet,
@@ -132,28 +109,6 @@ func testRollingUpgrade(t *testing.T, r release, dsn string) {
 			t.Errorf("node %d: %s", i, line)
 		}
 	}
-}
-
-// checkOwnersNeedUpgrade sets an owner, which level 0 lacks, on an upgraded node. The refusal must name exactly the
-// older nodes.
-func checkOwnersNeedUpgrade(t *testing.T, k *process.Cluster, token string, node int, older []int) {
-	t.Helper()
-	await.Until(t, func() error { // gossip takes a moment to spread the level of a restarted node
-		_, err := request(t.Context(), token, http.MethodPut, k.URL(node)+"/nacre/v1/config?group=released&dataId=app.yml", map[string]any{"content": "a: 3", "owner": "team-a"})
-		if len(older) == 0 {
-			return err
-		}
-		if err == nil {
-			t.Fatal("an owner was accepted, although older nodes ignore it")
-		}
-		_, named, _ := strings.Cut(err.Error(), "; upgrade ")
-		for i := range nodes {
-			if strings.Contains(named, strings.TrimPrefix(k.URL(i), "http://")) != slices.Contains(older, i) {
-				return fmt.Errorf("the refusal must name exactly the nodes %v: %w", older, err)
-			}
-		}
-		return nil
-	})
 }
 
 // changeEverything makes changes of all kinds through the node at base. tag makes the names of the changed objects unique.
@@ -300,7 +255,7 @@ func (l *load) settle(t *testing.T) {
 }
 
 // watch checks continuously that each available node lists the instances of all apps. It ends when l.stop is called.
-func (l *load) watch(t *testing.T, r release) {
+func (l *load) watch(t *testing.T) {
 	// Nodes copy new instances to each other within a moment.
 	await.Until(t, func() error {
 		for i := range l.cluster.Len() {
@@ -318,14 +273,8 @@ func (l *load) watch(t *testing.T, r release) {
 	for i := range nodes {
 		watching.Go(func() {
 			for ; ctx.Err() == nil; pause(ctx, 100*time.Millisecond) {
-				before := l.phases[i].Load()
-				got, err := l.instances(ctx, i)
-				switch after := l.phases[i].Load(); {
-				case err != nil || len(got) == apps:
-				case r.forgetsOnStop && before != replaced && after != runsRelease:
-					t.Logf("while it stops, node %d of the release lists only the instances %v", i, got)
-				default:
-					l.fail(fmt.Errorf("at %s, node %d (upgraded: %t) lists only the instances %v of %v", time.Now().Format(time.StampMilli), i, before == replaced, got, l.addresses))
+				if got, err := l.instances(ctx, i); err == nil && len(got) != apps {
+					l.fail(fmt.Errorf("at %s, node %d lists only the instances %v of %v", time.Now().Format(time.StampMilli), i, got, l.addresses))
 				}
 			}
 		})
