@@ -112,7 +112,9 @@ func (s *node) checkStates(states []clusterquery.Answer[clusterquery.Node]) *che
 	if f.Clustered {
 		for _, m := range s.cluster.members.Shown() {
 			if m.ID == "" || m.Refused {
-				f.Outsiders = append(f.Outsiders, checks.Outsider{ID: m.ID, Address: m.Addr(), Reason: m.Reason, Refused: m.Refused})
+				f.Outsiders = append(f.Outsiders, checks.Outsider{
+					ID: m.ID, Address: m.Addr(), Reason: m.Reason, Refused: m.Refused, TooOld: m.IsTooOld(),
+				})
 			}
 		}
 	}

@@ -69,15 +69,22 @@ type clusterNode struct {
 func newClusterNode(p *ports) (_ *clusterNode, err error) {
 	n := &clusterNode{clusterPorts: p.nodePorts, settings: p.settings, clock: p.clock, log: p.log}
 	n.rivals.found = make(map[string]link.Identity)
-	n.link, err = link.New(link.Config{Key: n.key, Clock: n.clock, Log: n.log, Self: n.identity, Met: n.met})
-	if err != nil {
+	links := link.Config{Key: n.key, Clock: n.clock, Log: n.log, Self: n.identity, Met: n.met, Level: journal.Level, Oldest: journal.Oldest}
+	links.CheckCaller = func(id string) error { return n.members.CheckCaller(id) }
+	if n.link, err = link.New(links); err != nil {
 		return nil, err
 	}
 	n.peers = peer.New(peer.Config{Link: n.link, Log: n.log,
 		AddressOf: func(id string) (string, bool) { return n.members.PeerAddr(id) }})
 	if ln := n.raftListener; ln != nil {
-		n.raftTransport = &raftTransport{Listener: ln, link: n.link, members: func() *cluster.Members { return n.members }}
-		n.raftTransport.accepting = sync.OnceValue(func() *link.Listener { return n.link.Listen(ln) })
+		// Only raft's link asks for a confirmation, because the question goes over the other one.
+		links.ConfirmLevel = func(ctx context.Context, id string) error { return n.members.ConfirmLevel(ctx, id) }
+		raftLink, err := link.New(links)
+		if err != nil {
+			return nil, err
+		}
+		n.raftTransport = &raftTransport{Listener: ln, link: raftLink, members: func() *cluster.Members { return n.members }}
+		n.raftTransport.accepting = sync.OnceValue(func() *link.Listener { return raftLink.Listen(ln) })
 	}
 	return n, nil
 }
@@ -158,7 +165,7 @@ func (n *clusterNode) join(s *store) (err error) {
 		self.RaftPort = portOf(n.raftTransport)
 	}
 	n.members, err = cluster.New(cluster.Config{
-		Self:        self,
+		Self: self, Oldest: journal.Oldest,
 		HostGuessed: guessed, Cluster: n.backend.ClusterID, Lookup: n.lookup, Peers: n.peers, Gossip: n.gossipAddr, Key: n.key,
 		Dir: n.settings.DataDir, Clock: n.clock, Log: n.log, Closed: func() bool { return !n.rivals.cleared.Load() },
 		MinSilence: s.tuning.Timeouts.Silence,
@@ -240,7 +247,7 @@ func (n *clusterNode) run(ctx context.Context) error {
 	return all.Wait()
 }
 
-// olderNodes returns the addresses of the members below journal.Level, or "" if there are none. Once all members
+// olderNodes returns what to do about the members that may be below journal.Level, or "" if there are none. Once all members
 // have reached that level, the result stays "", because downgrades are not supported.
 func (n *clusterNode) olderNodes() string {
 	if n.isUpgraded.Load() {
@@ -252,11 +259,11 @@ func (n *clusterNode) olderNodes() string {
 		complete = n.backend.Ready() == nil
 	default:
 	}
-	older, lowest := cluster.BelowLevel(journal.Level, n.members.All(), n.backend.Voters())
-	if complete && lowest >= journal.Level {
+	fix := cluster.BelowLevel(journal.Level, n.members.All(), n.backend.Voters())
+	if complete && fix == "" {
 		n.isUpgraded.Store(true)
 	}
-	return strings.Join(older, ", ")
+	return fix
 }
 
 // forgetInterval is how often former members are cleaned up.

@@ -7,7 +7,7 @@ import (
 	"github.com/nacre-server/nacre/server/cluster"
 )
 
-// queriedPeers sends the queries whose failures operators see. For a member that runs with another key or cluster, the
+// queriedPeers sends the queries whose failures operators see. For a member that runs but is refused, the
 // error names that refusal instead of calling the member unreachable.
 type queriedPeers struct {
 	cluster.Peers

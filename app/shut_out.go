@@ -43,8 +43,11 @@ func (n *clusterNode) shutOut() error {
 	return nil
 }
 
-// rejectionBy returns a fault if a listed member rejects this node.
+// rejectionBy returns a fault if a listed member rejects this node, or if a member is too old.
 func rejectionBy(members []cluster.Member, onDatabase bool) *fault.Error {
+	if f := besideTooOld(members); f != nil {
+		return f
+	}
 	for _, m := range members {
 		// Nacos may share a database and its member list during a takeover, and checkDatabase deals with other databases.
 		counts := !onDatabase || m.Refusal == link.CodeOtherKey
@@ -59,6 +62,15 @@ func rejectionBy(members []cluster.Member, onDatabase bool) *fault.Error {
 	return nil
 }
 
+// besideTooOld returns a fault if a member runs a version that is too old.
+func besideTooOld(members []cluster.Member) *fault.Error {
+	i := slices.IndexFunc(members, cluster.Member.IsTooOld)
+	if i < 0 {
+		return nil
+	}
+	return fault.New(fault.Unavailable, "this node has not joined its cluster: %s", members[i].Reason)
+}
+
 // whyShutOut returns why a node can't join these members, or nil. `unresolved` is the result of Members.Unresolved.
 // The last rejection counts until a member accepts the node, because a member that falls silent hasn't changed its answer.
 func whyShutOut(members []cluster.Member, unresolved string, lastRejection *fault.Error, onDatabase bool) *fault.Error {
@@ -66,8 +78,8 @@ func whyShutOut(members []cluster.Member, unresolved string, lastRejection *faul
 		return !m.Self && m.State != cluster.Down && m.State != cluster.Isolation
 	})
 	switch {
-	case hasPeer && onDatabase:
-		return nil
+	case hasPeer && onDatabase: // a refused node still uses the database, and may run the cluster's tasks
+		return besideTooOld(members)
 	case hasPeer: // both may be left over from a former cluster
 		return rejectionBy(members, onDatabase)
 	case unresolved != "":

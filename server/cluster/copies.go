@@ -77,4 +77,6 @@ func (m *Members) CopyErr() error {
 	return nil
 }
 
-func (m *Members) mayContact(other Member) bool { return !other.inherited && m.CopyErr() == nil }
+func (m *Members) mayContact(other Member) bool {
+	return !other.inherited && !other.IsTooOld() && m.CopyErr() == nil
+}

@@ -273,16 +273,20 @@ func (m *Members) Handlers() map[string]Handler {
 }
 
 // hello asks the node at a peer address to describe itself. A node that wants to join sends its own description.
+// It returns a Denied fault if that node is too old.
 func (m *Members) hello(ctx context.Context, addr string, description []byte) (wireMember, error) {
 	from, out, err := m.cfg.Peers.CallAddr(ctx, addr, methodHello, description)
 	if err != nil {
 		return wireMember{}, err
 	}
 	w, err := parseMember(out)
-	if err == nil && w.ID != from {
-		err = errors.New("node ID unknown")
+	if err != nil {
+		return w, err
 	}
-	return w, err
+	if w.ID != from {
+		return w, errors.New("node ID unknown")
+	}
+	return w, m.checkLevel(w)
 }
 
 func (m *Members) serveHello(ctx context.Context, _ string, description []byte) ([]byte, error) {
@@ -290,6 +294,9 @@ func (m *Members) serveHello(ctx context.Context, _ string, description []byte) 
 		return nil, fault.New(fault.Denied, "%s", fault.TextOf(err))
 	}
 	if caller, err := parseMember(description); err == nil {
+		if err := m.checkLevel(caller); err != nil {
+			return nil, fault.New(fault.Denied, "%s", fault.TextOf(err)) // without the code, which would blame this node
+		}
 		if err := m.checkNotCopy(ctx, caller); err != nil {
 			return nil, err
 		}

@@ -197,10 +197,13 @@ func (g *gossip) LocalState(bool) []byte { return nil }
 // MergeRemoteState implements memberlist.Delegate.
 func (g *gossip) MergeRemoteState([]byte, bool) {}
 
-// NotifyAlive implements memberlist.AliveDelegate. It rejects nodes of other clusters.
+// NotifyAlive implements memberlist.AliveDelegate. It rejects nodes that are too old, and those of other clusters.
 func (g *gossip) NotifyAlive(n *memberlist.Node) error {
 	w, err := parseMember(n.Meta)
 	if err != nil {
+		return err
+	}
+	if err := g.m.checkLevel(w); err != nil {
 		return err
 	}
 	g.m.mu.Lock()

@@ -162,6 +162,7 @@ type options struct {
 	size              int
 	port              int  // default: a new one
 	mysql             bool // the node has no raft port
+	level, oldest     int  // as in Config
 }
 
 // start runs a node until the test ends. Use writeMemberLists to set its member list.
@@ -190,7 +191,7 @@ func (w *testCluster) start(t *testing.T, id string, o options) *node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := link.New(link.Config{Key: []byte(o.key), Log: to,
+	l, err := link.New(link.Config{Key: []byte(o.key), Log: to, CheckCaller: func(id string) error { return n.members.CheckCaller(id) },
 		Self: func() link.Identity { return link.Identity{Node: id, Cluster: n.group.ClusterID()} }})
 	if err != nil {
 		t.Fatal(err)
@@ -201,9 +202,9 @@ func (w *testCluster) start(t *testing.T, id string, o options) *node {
 		raftPort = 0
 	}
 	n.members, err = New(Config{
-		Self:    Member{ID: id, Host: w.host, Port: port, GRPCPort: port, PeerPort: port, RaftPort: raftPort, Version: "1"},
+		Self:    Member{ID: id, Host: w.host, Port: port, GRPCPort: port, PeerPort: port, RaftPort: raftPort, Version: "1", Level: o.level},
 		Cluster: n.group.ClusterID, Peers: peers, Gossip: w.host + ":0", Key: []byte(o.key), Log: to, Dir: o.dir,
-		Lookup: NewLookup(LookupConfig{File: n.conf}), originalTimeout: await.Limit,
+		Lookup: NewLookup(LookupConfig{File: n.conf}), Oldest: o.oldest, originalTimeout: await.Limit,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -9,7 +9,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
-	"slices"
 	"strconv"
 	"time"
 
@@ -29,8 +28,8 @@ const (
 	Suspicious State = "SUSPICIOUS"
 	// Down is a known or listed member that does not respond.
 	Down State = "DOWN"
-	// Isolation is a member that responds but was refused, because it has another key or belongs to another
-	// cluster.
+	// Isolation is a member that responds but was refused, because it has another key, belongs to another
+	// cluster, or is too old.
 	Isolation State = "ISOLATION"
 )
 
@@ -46,8 +45,7 @@ type Member struct {
 	Host                                           string
 	Port, GRPCPort, PeerPort, RaftPort, GossipPort int
 	Version                                        string
-	// Level is the member's journal.Level, which determines the commands that it understands. It is 0 for the first
-	// release.
+	// Level is the member's journal.Level, which determines the commands that it understands.
 	Level int
 	// Cluster is the ID of its cluster, or "" if it has none yet.
 	Cluster string
@@ -58,7 +56,7 @@ type Member struct {
 	// Refused is set if the node at the member's address responds, but one of the two nodes rejects the other. A known
 	// member then has the state Down, because it takes no part in the cluster, and any other the state Isolation.
 	Refused bool
-	// Refusal is the cause of the state Isolation, if package link has a code for it.
+	// Refusal is the cause of Refused, if package link has a code for it.
 	Refusal fault.Code
 	// Moved is set if the member previously had another address.
 	Moved bool
@@ -104,32 +102,6 @@ func (m Member) PeerAddr() string { return join(m.Host, m.PeerPort) }
 func (m Member) RaftAddr() string { return join(m.Host, m.RaftPort) }
 
 func join(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
-
-// BelowLevel returns the addresses of the members below a level, and the lowest level of all members. `voters` are
-// the IDs of further nodes that must apply commands. Those that haven't been reached yet count as level 0, and
-// are named by their ID.
-func BelowLevel(level int, members []Member, voters []string) (older []string, lowest int) {
-	var levels []int
-	add := func(name string, has int) {
-		if levels = append(levels, has); has < level {
-			older = append(older, name)
-		}
-	}
-	for _, m := range members {
-		if m.ID != "" {
-			add(m.Addr(), m.Level)
-		}
-	}
-	for _, id := range voters {
-		if !slices.ContainsFunc(members, func(m Member) bool { return m.ID == id }) {
-			add(id, 0)
-		}
-	}
-	if len(levels) == 0 {
-		return nil, 0
-	}
-	return older, slices.Min(levels)
-}
 
 // Change is a change of a member. Before.ID is "" for a new member. After.ID is "" for a member that was forgotten.
 type Change struct{ Before, After Member }

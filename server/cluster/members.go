@@ -37,6 +37,8 @@ type Handler = func(ctx context.Context, from string, body []byte) ([]byte, erro
 type Config struct {
 	// Self is this node, with ID, Host, Version and all ports except the gossip port.
 	Self Member
+	// Oldest is the lowest Level of a node that may run beside this one.
+	Oldest int
 	// HostGuessed means that Self.Host was not configured. If the member list has another name for this node,
 	// that name is used.
 	HostGuessed bool
@@ -73,6 +75,7 @@ type Members struct {
 	decided       atomic.Bool                 // set if the last search for members ended without a timeout; see Undecided
 	startAddr     string                      // the address of this node at its start
 	copyErr       atomic.Pointer[fault.Error] // set if this node is a copy of a running node
+	loggedTooOld  sync.Map                    // the run of each node that was logged as too old, by ID
 
 	mu         sync.Mutex
 	self       Member
@@ -229,7 +232,7 @@ func (m *Members) member(id string) Member {
 		k.State, k.Reason = Down, "not responding"
 		k.Listed = m.listed(k)
 		if i := slices.IndexFunc(m.refused, func(c candidate) bool { return c.isAt(k) }); i >= 0 {
-			k.Refused, k.Reason = true, m.refused[i].unavailableReason
+			k.Refused, k.Refusal, k.Reason = true, m.refused[i].refusal, m.refused[i].unavailableReason
 		}
 		return k
 	}

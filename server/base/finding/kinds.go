@@ -83,6 +83,14 @@ var (
 		},
 		ZH: Text{"在成员列表中，但独立于本集群运行：{1}。", "请对比所有节点的集群密钥：密钥有误的也可能是报告此问题的节点。更正后重启该节点，并保留其数据。属于其他集群的节点请从成员列表中删除。"},
 	}
+	TooOld = Kind{
+		ID: "member-too-old", Check: CheckCluster, Severity: Error,
+		EN: Text{
+			"Runs a version that is too old for this cluster, and is refused.",
+			"Stop all nodes, upgrade them, and start them.",
+		},
+		ZH: Text{"该节点的版本过旧，已被本集群拒绝。", "请停止所有节点，全部升级后再启动。"},
+	}
 	NotReady = Kind{
 		ID: "node-not-ready", Check: CheckCluster, Severity: Warning, Quiet: true,
 		EN: Text{

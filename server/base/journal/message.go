@@ -37,8 +37,8 @@ func SubmitMessage[O Outcome](ctx context.Context, j Journal, limit time.Duratio
 
 // encode returns the command with body m, adapted to the nodes of j.
 func encode(j Journal, kind Kind, m proto.Message) (Command, error) {
-	if nodes := olderNodes(j); nodes != "" {
-		if err := laterFields.adapt(m.ProtoReflect(), nodes); err != nil {
+	if fix := olderNodes(j); fix != "" {
+		if err := laterFields.adapt(m.ProtoReflect(), fix); err != nil {
 			return Command{}, err
 		}
 	}

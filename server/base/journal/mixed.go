@@ -47,11 +47,11 @@ func IsLater(name protoreflect.FullName) bool {
 // to these nodes, and refuses those that they would misread.
 type Mixed struct {
 	Journal
-	// Older returns the addresses of the nodes below Level, or "" if there are none.
+	// Older returns what to do about the nodes that may be below Level, such as "upgrade 10.0.0.2:8848", or "" if there are none.
 	Older func() string
 }
 
-// olderNodes returns the addresses of j's nodes that run the previous release, or "" if there are none.
+// olderNodes returns the result of Mixed.Older, or "" for any other journal.
 func olderNodes(j Journal) string {
 	if mixed, ok := j.(Mixed); ok {
 		return mixed.Older()
@@ -68,31 +68,31 @@ func CanUse(j Journal, name protoreflect.FullName) bool {
 	return olderNodes(j) == ""
 }
 
-// adapt prepares a command for the nodes of the previous release at these addresses. It clears the records, and returns
-// an Unavailable fault if the command uses any other addition.
-func (all additions) adapt(m protoreflect.Message, nodes string) (err error) {
+// adapt prepares a command for the nodes of the previous release. It clears the records, and returns an Unavailable fault
+// that ends with `fix` if the command uses any other addition.
+func (all additions) adapt(m protoreflect.Message, fix string) (err error) {
 	if a, isLater := all[m.Descriptor().FullName()]; isLater {
-		return a.refuse(nodes)
+		return a.refuse(fix)
 	}
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch a, isLater := all[f.FullName()]; {
 		case a.isRecord:
 			m.Clear(f)
 		case isLater:
-			err = a.refuse(nodes)
+			err = a.refuse(fix)
 		case f.Message() == nil || f.IsMap():
 		case f.IsList():
 			for i := 0; i < v.List().Len() && err == nil; i++ {
-				err = all.adapt(v.List().Get(i).Message(), nodes)
+				err = all.adapt(v.List().Get(i).Message(), fix)
 			}
 		default:
-			err = all.adapt(v.Message(), nodes)
+			err = all.adapt(v.Message(), fix)
 		}
 		return err == nil
 	})
 	return err
 }
 
-func (a addition) refuse(nodes string) *fault.Error {
-	return fault.New(fault.Unavailable, "%s need a newer version of Nacre on all nodes; upgrade %s first", a.feature, nodes)
+func (a addition) refuse(fix string) *fault.Error {
+	return fault.New(fault.Unavailable, "%s need this version of Nacre on all nodes; %s first", a.feature, fix)
 }

@@ -37,9 +37,9 @@ func TestAdaptClearsRecordsAndRefusesOtherAdditions(t *testing.T) {
 		{name: "optional field that is set but empty", sent: &descriptorpb.FileDescriptorProto{Name: new("")}, refused: "optional names"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			err := later.adapt(tt.sent.ProtoReflect(), "b, c")
+			err := later.adapt(tt.sent.ProtoReflect(), "upgrade b, c")
 			if tt.refused != "" {
-				want := tt.refused + " need a newer version of Nacre on all nodes; upgrade b, c first"
+				want := tt.refused + " need this version of Nacre on all nodes; upgrade b, c first"
 				if fault.KindOf(err) != fault.Unavailable || fault.TextOf(err) != want {
 					t.Errorf("adapt returned %v, want an Unavailable fault with the text %q", err, want)
 				}

@@ -201,7 +201,6 @@ func (s *Sync) loadFrom(ctx context.Context, peer string) (all bool, err error) 
 			return false, err
 		}
 		all = all && !out.GetStarts()
-		// An older node doesn't say, so a member may have been silent until now.
 		s.cfg.Source.NoteSilence(time.Duration(out.GetSilenceEndedMs()) * time.Millisecond)
 		for _, run := range out.GetRuns() {
 			if _, err := s.compare(ctx, peer, run.GetNode(), run.GetIncarnation()); err != nil {

@@ -21,6 +21,7 @@ type hello struct {
 	Node    string `json:"node"`
 	Cluster string `json:"cluster,omitempty"`
 	Run     string `json:"run"`
+	Level   int    `json:"level,omitempty"`
 	ClusterStatus
 	// Refused is the reason if the accepting side rejects the connection.
 	Refused string `json:"refused,omitempty"`

@@ -45,8 +45,7 @@ type Identity struct {
 }
 
 // ClusterStatus is what a node reports about its cluster when it connects to another node. If the two nodes belong to
-// different clusters, they use it to decide which cluster may serve clients. Nodes of earlier releases don't send it, so
-// their status is the zero value.
+// different clusters, they use it to decide which cluster may serve clients.
 type ClusterStatus struct {
 	Voters int `json:"voters,omitempty"`
 	// Waiting means that the node doesn't serve, because of another cluster or before it has looked for one.
@@ -61,6 +60,13 @@ type Config struct {
 	Key []byte
 	// Self returns the current identity of this node.
 	Self func() Identity
+	// Level is this node's journal level. Nodes below Oldest are refused.
+	Level, Oldest int
+	// ConfirmLevel, if not nil, is called with the ID of each node whose handshake states no level, and which may thus be
+	// below Oldest. An error refuses that node.
+	ConfirmLevel func(ctx context.Context, node string) error
+	// CheckCaller is like ConfirmLevel, but only for incoming connections.
+	CheckCaller func(node string) error
 	// Met, if not nil, is called with each node that answers Dial, even if it is refused. It must not block.
 	Met   func(addr string, peer Identity)
 	Log   *slog.Logger // default: slog.Default
@@ -101,6 +107,7 @@ func New(cfg Config) (*Link, error) {
 const (
 	CodeOtherKey     fault.Code = "other-cluster-key"
 	CodeOtherCluster fault.Code = "other-cluster"
+	CodeTooOld       fault.Code = "too-old"
 )
 
 // ErrSelf is returned by Dial for an address of this process.
@@ -163,7 +170,7 @@ func (l *Link) handshake(ctx context.Context, addr string, nc net.Conn) (*Conn, 
 		nc = t
 	}
 	me := l.cfg.Self()
-	if err := writeHello(nc, hello{Version: version, Node: me.Node, Cluster: me.Cluster, Run: l.run}); err != nil {
+	if err := writeHello(nc, hello{Version: version, Node: me.Node, Cluster: me.Cluster, Run: l.run, Level: l.cfg.Level}); err != nil {
 		return nil, err
 	}
 	h, err := readHello(nc)
@@ -174,9 +181,13 @@ func (l *Link) handshake(ctx context.Context, addr string, nc net.Conn) (*Conn, 
 		l.cfg.Met(addr, Identity{Node: h.Node, Cluster: h.Cluster, ClusterStatus: h.ClusterStatus})
 	}
 	if h.Refused != "" {
-		return nil, &refusal{text: h.Refused, self: h.Run == l.run, otherCluster: h.isOtherCluster(me)}
+		reason := &refusal{text: h.Refused, self: h.Run == l.run}
+		if h.isOtherCluster(me) {
+			reason.code = CodeOtherCluster
+		}
+		return nil, reason
 	}
-	if reason := l.checkHello(h); reason != nil {
+	if reason := l.checkHello(ctx, h); reason != nil {
 		return nil, reason
 	}
 	if !stop() {
@@ -187,11 +198,13 @@ func (l *Link) handshake(ctx context.Context, addr string, nc net.Conn) (*Conn, 
 
 // accept runs the handshake on the accepting side.
 func (l *Link) accept(nc net.Conn) (*Conn, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), l.helloTimeout)
+	defer cancel()
 	_ = nc.SetDeadline(clock.Mono().Add(l.helloTimeout))
 	limitUnsent(nc)
 	nc = rawio.Wrap(nc)
 	me := l.cfg.Self()
-	answer := hello{Version: version, Node: me.Node, Cluster: me.Cluster, Run: l.run, ClusterStatus: me.ClusterStatus}
+	answer := hello{Version: version, Node: me.Node, Cluster: me.Cluster, Run: l.run, Level: l.cfg.Level, ClusterStatus: me.ClusterStatus}
 	if l.server != nil {
 		t := tls.Server(nc, l.server)
 		if err := t.Handshake(); err != nil {
@@ -212,7 +225,10 @@ func (l *Link) accept(nc net.Conn) (*Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	reason := l.checkHello(h)
+	reason := l.checkHello(ctx, h)
+	if reason == nil && h.Level == 0 && l.cfg.CheckCaller != nil {
+		reason = refusalFor(l.cfg.CheckCaller(h.Node))
+	}
 	if reason != nil {
 		answer.Refused = reason.text
 	}
@@ -230,9 +246,9 @@ func (l *Link) accept(nc net.Conn) (*Conn, error) {
 
 // refusal is the reason why one side rejected the handshake.
 type refusal struct {
-	text         string
-	self         bool
-	otherCluster bool
+	text string
+	self bool
+	code fault.Code
 }
 
 func (r *refusal) Error() string { return r.text }
@@ -241,7 +257,7 @@ func (r *refusal) Error() string { return r.text }
 func (r *refusal) Is(err error) bool { return r.self && err == ErrSelf }
 
 // checkHello returns the reason for refusing the node that sent h, or nil if the node is accepted.
-func (l *Link) checkHello(h hello) *refusal {
+func (l *Link) checkHello(ctx context.Context, h hello) *refusal {
 	me := l.cfg.Self()
 	switch {
 	case h.Version != version:
@@ -251,9 +267,10 @@ func (l *Link) checkHello(h hello) *refusal {
 	case h.Node == me.Node:
 		return &refusal{text: fmt.Sprintf("duplicate node ID %s: a data folder was copied; start one of the nodes with an empty folder", h.Node)}
 	case h.isOtherCluster(me):
-		return &refusal{otherCluster: true, text: fmt.Sprintf("node %s belongs to cluster %s, node %s to cluster %s", h.Node, h.Cluster, me.Node, me.Cluster)}
+		text := fmt.Sprintf("node %s belongs to cluster %s, node %s to cluster %s", h.Node, h.Cluster, me.Node, me.Cluster)
+		return &refusal{code: CodeOtherCluster, text: text}
 	}
-	return nil
+	return l.checkLevel(ctx, h, me)
 }
 
 func (h hello) isOtherCluster(me Identity) bool {
@@ -262,8 +279,8 @@ func (h hello) isOtherCluster(me Identity) bool {
 
 // codeOf returns the code for a failed handshake, or "" if it has another cause.
 func codeOf(err error) fault.Code {
-	if reason, ok := errors.AsType[*refusal](err); ok && reason.otherCluster {
-		return CodeOtherCluster
+	if reason, ok := errors.AsType[*refusal](err); ok {
+		return reason.code
 	}
 	if isForeignCertificate(err) || isRejectedCertificate(err) {
 		return CodeOtherKey

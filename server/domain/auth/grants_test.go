@@ -223,7 +223,7 @@ func TestGrantNoticesChangeBetweenPlanAndCommit(t *testing.T) {
 
 func TestEndPermissionsBesidePreviousRelease(t *testing.T) {
 	s, j := withDeveloper(t)
-	s.Use(journal.Mixed{Journal: j, Older: func() string { return "10.0.0.2:8848" }})
+	s.Use(journal.Mixed{Journal: j, Older: func() string { return "upgrade 10.0.0.2:8848" }})
 	err := s.Accounts.EndPermissions(t.Context(), Actor{}, "dev")
 	if fault.KindOf(err) != fault.Unavailable || !strings.Contains(err.Error(), "upgrade 10.0.0.2:8848 first") {
 		t.Errorf("EndPermissions without an administrator returned %v, want the advice to upgrade", err)

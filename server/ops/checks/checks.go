@@ -35,6 +35,8 @@ type Outsider struct {
 	ID              string
 	Address, Reason string
 	Refused         bool
+	// TooOld is set if its version is the reason for Refused.
+	TooOld bool
 }
 
 // Report is the result of the checks.
@@ -150,7 +152,10 @@ func (r *Report) Passed() []finding.Passed {
 			return
 		}
 		skipped := unchecked
-		if check == finding.CheckConsistency {
+		switch check {
+		case finding.CheckVersions:
+			skipped = slices.Concat(unchecked, r.unmet())
+		case finding.CheckConsistency:
 			skipped = slices.Concat(unchecked, r.uncompared())
 		}
 		skipped = slices.Compact(slices.Sorted(slices.Values(skipped)))

@@ -72,6 +72,9 @@ func TestFindings(t *testing.T) {
 			joining := clusterquery.Node{Version: "1", NotReady: "joining"}
 			f.Answers = append(f.Answers, answer{Member: clusterquery.Member{ID: "new", Name: "n1"}, Value: joining})
 		}, "error node-emptied n1, error no-quorum, warning node-unreachable n2"},
+		{name: "too old", size: 3, change: func(f *Facts) {
+			f.Outsiders = []Outsider{{Address: "x", Refused: true, TooOld: true}}
+		}, want: "error member-too-old x"},
 		{"another cluster", 3, func(f *Facts) { f.Outsiders = []Outsider{{Address: "x", Reason: "other key", Refused: true}} }, "error member-refused x"},
 		{"one of three refused", 3, func(f *Facts) {
 			down(2)(f)

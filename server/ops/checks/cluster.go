@@ -17,7 +17,7 @@ func (r *Report) Responds(id string) bool {
 	return slices.ContainsFunc(r.Answers, func(a answer) bool { return a.ID == id && a.Err == nil })
 }
 
-// IsRefused reports whether the node with this ID runs, but with another key or cluster.
+// IsRefused reports whether the node with this ID runs, but has another key or cluster, or is too old.
 func (r *Report) IsRefused(id string) bool {
 	return slices.ContainsFunc(r.Outsiders, func(o Outsider) bool { return o.ID == id && o.Refused })
 }
@@ -35,6 +35,17 @@ func (r *Report) UnknownVoters() []string {
 	return slices.DeleteFunc(slices.Clone(r.Voters), func(id string) bool {
 		return slices.ContainsFunc(r.Answers, func(a answer) bool { return a.ID == id })
 	})
+}
+
+// unmet returns the IDs of the voters and the addresses of the listed members that this node has never met.
+func (r *Report) unmet() []string {
+	names := r.UnknownVoters()
+	for _, o := range r.Outsiders {
+		if o.ID == "" {
+			names = append(names, o.Address)
+		}
+	}
+	return names
 }
 
 func (r *Report) usesRaft() bool { return r.Clustered && r.Answers[0].Value.Database == "" }
@@ -75,7 +86,9 @@ func (r *Report) checkMembers() {
 	}
 	for _, o := range r.Outsiders {
 		kind := finding.NotJoined
-		if o.Refused {
+		if o.TooOld {
+			kind = finding.TooOld
+		} else if o.Refused {
 			kind = finding.Refused
 		}
 		add(clusterquery.Member{ID: o.ID, Name: o.Address}, kind, o.Reason)

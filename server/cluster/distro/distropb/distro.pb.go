@@ -460,7 +460,7 @@ type Holders struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Runs   []*Run                 `protobuf:"bytes,1,rep,name=runs,proto3" json:"runs,omitempty"`
 	Starts bool                   `protobuf:"varint,2,opt,name=starts,proto3" json:"starts,omitempty"` // the node is still loading clients from other nodes
-	// How long ago the responding node last saw a silent member, at least 1. Older nodes send 0.
+	// How long ago the responding node last saw a silent member, at least 1.
 	SilenceEndedMs int64 `protobuf:"varint,3,opt,name=silence_ended_ms,json=silenceEndedMs,proto3" json:"silence_ended_ms,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
