@@ -7,7 +7,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
-// unstatedLevel is the highest level of a node whose hello has none.
+// unstatedLevel is the highest level of a node whose hello has none. Once journal.Oldest is higher, Config.ConfirmLevel and
+// Config.CheckCaller are never called.
 const unstatedLevel = 8
 
 // FixTooOld is what an operator must do about a node that is too old.
