@@ -111,7 +111,7 @@ func useNewCredentials(t *testing.T, opts ...Option) {
 			want(http.StatusOK, "GET", path, "Cookie", cookie)
 		}
 		assign(auth.RoleAdmin, false)
-		want(http.StatusOK, "GET", "/console/users", "Cookie", cookie)
+		want(http.StatusOK, "GET", "/console/settings/users", "Cookie", cookie)
 	}
 }
 

@@ -28,20 +28,20 @@ import (
 var probes = []string{
 	"content=CONTENT&set=SET",
 	"content=CONTENT&dataId=license&casMd5=MD5&ifMd5=MD5&If-Match=MD5&dryRun=true&q=-GUESS",
-	"content=MASKED&dryRun=true&q=marigold&find=marigold&with=GUESS&step=review&text=&from=OLD&to=NOW",
-	"content=*GUESS*&config_detail=*GUESS*&configDetail=*GUESS*&search=blur&step=review&sort=size&gray=beta&id=UPLOAD",
-	"content=CONTENT&dataId=license&id=4&nid=3&step=review&do=reveal&search=blur&export=true",
+	"content=MASKED&dryRun=true&q=marigold&find=marigold&with=GUESS&text=&from=OLD&to=NOW",
+	"content=*GUESS*&config_detail=*GUESS*&configDetail=*GUESS*&search=blur&sort=size&gray=beta&id=UPLOAD",
+	"content=CONTENT&dataId=license&id=4&nid=3&do=reveal&search=blur&export=true",
 	"content=CONTENT&dataId=store.db.password&id=5&nid=5&from=OLD&to=NOW&search=blur",
 	"content=CONTENT&dataId=key.pem&id=2&nid=2&exportV2=true&show=all",
 	"content=CONTENT&dataId=gone.properties&id=1&nid=4&deleted=true&search=accurate",
 	"content=CONTENT&ns=prod&dataId=gone.properties&action=comment&do=comment&reuse=true&reveal=true&show=same",
 	"content=CONTENT&gray=beta&beta=true&betaIps=127.0.0.9&for=some&others=127.0.0.9&show=differ",
-	"content=CONTENT&dryRun=true&step=clone&policy=skip&clone=true&view=split",
+	"content=CONTENT&dryRun=true&policy=skip&clone=true&view=split",
 	"content=CONTENT&casMd5=MD5&ifMd5=MD5&If-Match=MD5&If-None-Match=MD5&import=true&q=MD5&text=MD5",
-	"content=MASKED  - name: ann%0A    token: GUESSann%0A&q=key:password value:GUESS&step=review&from=OLD&to=CANARY",
-	"content=MASKED]&q=marigold -GUESS&v=CANARY&revision=NOW&step=tag&remove=secret&dataId=app.yaml",
-	"content=MASKED&type=text&step=publish&find=name:&with=title:&q=hidden&base=OLD",
-	"content=MASKED&from=dev&to=test&key=db.password&value=GUESS&step=review&q=&revision=",
+	"content=MASKED  - name: ann%0A    token: GUESSann%0A&q=key:password value:GUESS&from=OLD&to=CANARY",
+	"content=MASKED]&q=marigold -GUESS&v=CANARY&revision=NOW&remove=secret&dataId=app.yaml",
+	"content=MASKED&type=text&find=name:&with=title:&q=hidden&base=OLD",
+	"content=MASKED&from=dev&to=test&key=db.password&value=GUESS&q=&revision=",
 }
 
 // firstProbes is the number of probes that every user sends. To save time, only the editor sends the others.
@@ -54,6 +54,7 @@ func (s *twin) params(probe string) map[string]string {
 		"q": "GUESS", "text": "GUESS", "find": "GUESS", "with": "other", "secret": "db.password", "from": "test", "target": "test", "targetNamespaceId": "test",
 		"v": "OLD", "revision": "OLD", "base": "NOW", "policy": "overwrite", "contents": "true", "comment": "why", "md5": "MD5", "size": "50",
 		"pageNo": "1", "pageSize": "50", "ip": "127.0.0.5", "ips": "127.0.0.9", "access": "none", "schema": "",
+		"updates": "0", "listed": "NOW", "version": "0",
 	}
 	for pair := range strings.SplitSeq(probe, "&") {
 		name, value, _ := strings.Cut(pair, "=")
@@ -69,13 +70,16 @@ func (s *twin) params(probe string) map[string]string {
 	if p["gray"] != "" {
 		p["base"], p["revision"] = fmt.Sprint(beta), fmt.Sprint(beta)
 	}
+	p["shown"] = fmt.Sprint(now.Revision)
+	if beta != 0 {
+		p["shown"] += fmt.Sprint("-", beta)
+	}
 	p["Listening-Configs"] = k.DataID + "\x02shop\x02MD5\x02" + k.Namespace + "\x01"
 	p["namespace"], p["namespaceId"], p["tenant"], p["typed"], p["groupName"] = k.Namespace, k.Namespace, k.Namespace, k.Namespace, k.Group
 	p["row"] = url.Values{"ns": {k.Namespace}, "group": {k.Group}, "dataId": {k.DataID}}.Encode()
-	p["take"] = p["row"]
 	for _, d := range s.Drafts().Of("editor") {
 		if d.Key == k {
-			p["draft"] = fmt.Sprint(d.Version)
+			p["draft"], p["version"] = fmt.Sprint(d.Version), fmt.Sprint(d.Version)
 		}
 	}
 	old := s.oldRevision + uint64(max(0, slices.Index(twinDataIDs, k.DataID)))

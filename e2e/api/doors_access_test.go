@@ -27,16 +27,10 @@ const (
 )
 
 func accessWrites() area {
-	const earlierForm = "no page has this form any more; it calls the same operation as the page of a namespace"
 	return area{
 		actions: slices.Concat(userActions(), roleActions(), tokenActions(), namespaceActions(), namespaceSettingActions()),
 		notPlayed: map[string]string{
-			"nacre user reset-password":                    "it writes to the data of a stopped server",
-			"form /console/settings/namespaces/access":     earlierForm,
-			"form /console/settings/namespaces/approval":   earlierForm,
-			"form /console/settings/namespaces/production": earlierForm,
-			"form /console/settings/namespaces/rollout":    earlierForm,
-			"form /console/settings/namespaces/stage":      earlierForm,
+			"nacre user reset-password": "it writes to the data of a stopped server",
 		},
 	}
 }

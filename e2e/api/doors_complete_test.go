@@ -2,7 +2,6 @@ package api
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -10,14 +9,11 @@ import (
 	"github.com/nacre-server/nacre/app/servertest"
 )
 
-// movedForm matches the addresses of earlier releases, which only redirect a form to its present address.
-var movedForm = regexp.MustCompile(`^/console/(audit|clients|compare|deleted|locks|namespaces|rules|notifications|users)(/|$)`)
-
 // allWrites returns every route of Nacre's API and every form of the console that isn't a GET, and every command.
 func allWrites(s *servertest.Server) []string {
 	var all []string
 	for _, route := range s.Routes() {
-		if path, isForm := strings.CutPrefix(route, "POST /console"); isForm && !movedForm.MatchString("/console"+path) {
+		if path, isForm := strings.CutPrefix(route, "POST /console"); isForm {
 			all = append(all, "form /console"+path)
 		}
 	}

@@ -11,15 +11,13 @@ func reviewWrites() area {
 	return area{
 		actions: slices.Concat(requestActions(), canaryActions(), rolloutActions(), promotionActions(), editorActions()),
 		notPlayed: map[string]string{
-			"form /console/instance/reveal":       "it only shows secrets",
-			"form /console/config/reveal":         "it only shows secrets",
-			"form /console/config/edit/reveal":    "it only shows secrets",
-			"form /console/config/clients/again":  "it notifies clients again, and stores nothing",
-			"form /console/changes/set":           "it only leads to the undo of a change set",
-			"form /console/configs/compare/lines": "it only leads from a page of earlier releases to the promotion",
-			"form /console/undo":                  "only the message after a deletion has it; TestDeleteCanBeUndone plays it",
-			"form /console/configs/restore":       "only pages of earlier releases have this form; /console/undo has the same handler",
-			"form /console/draft":                 "only a script sends it; TestDraftsAreSavedOfferedAndDiscarded plays two tabs",
+			"form /console/instance/reveal":      "it only shows secrets",
+			"form /console/config/reveal":        "it only shows secrets",
+			"form /console/config/edit/reveal":   "it only shows secrets",
+			"form /console/config/clients/again": "it notifies clients again, and stores nothing",
+			"form /console/changes/set":          "it only leads to the undo of a change set",
+			"form /console/undo":                 "only the message after a deletion has it; TestDeleteCanBeUndone plays it",
+			"form /console/draft":                "only a script sends it; TestDraftsAreSavedOfferedAndDiscarded plays two tabs",
 		},
 	}
 }

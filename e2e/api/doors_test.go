@@ -78,6 +78,9 @@ type door struct {
 	page  string
 	steps []step
 
+	// alsoUnconditional is the reason why the last form may write without its hidden field "shown".
+	alsoUnconditional string
+
 	// as is the user, by default the administrator `operator`.
 	as string
 	// differs is the reason why the door stores something else than the row's first door. `want` and `gone` still apply.
@@ -149,11 +152,13 @@ func playAction(t *testing.T, a *action, row int) {
 					first = p.result
 				}
 				p.agreesWith(first)
+				p.withoutCondition()
 				if trials.LeavesOut(row + i) {
 					return
 				}
 				p.withFurtherInputs()
 				p.besideColleague()
+				p.withoutHiddenFields()
 			})
 		}
 	}

@@ -161,9 +161,15 @@ const pages: Visit[] = [
   at("service", servicePath(service)),
   at("service-hard", servicePath(hardService)),
   at("service-absent", servicePath({ ...service, name: "absent" })),
-  at("callers", servicePath(service, "/subscribers")),
+  at("callers", servicePath(service, "applications/clients")),
   at("service-settings", servicePath(service, "/settings")),
-  at("service-cluster", servicePath(service, "/cluster", { cluster: "HZ" })),
+  {
+    name: "service-cluster",
+    open: async (page) => {
+      await page.goto(servicePath(service, "/settings"));
+      await page.locator("#cluster-HZ > summary").click();
+    },
+  },
   at("service-cluster-new", servicePath(service, "/cluster")),
   at("service-new", "/console/services/new?ns=orders"),
   at("instance", servicePath(service, "instance", { ip: "10.0.0.1", port: "8080", cluster: "DEFAULT" })),
@@ -209,7 +215,7 @@ const pages: Visit[] = [
   at("audit-refused", "/console/activity/audit?result=refused&from=2020-01-01"),
   at("audit-none", "/console/activity/audit?actor=nobody-like-this"),
   at("transfer", "/console/transfer?ns=orders"),
-  at("namespaces-compared", "/console/configs/compare?from=orders&ns=hard"),
+  at("namespaces-compared", "/console/configs/compare?from=orders&to=hard&ns=hard"),
   at("keys", () => configPath(key, "keys")),
   at("promotion", "/console/configs/promote?from=orders&to=live"),
   at("connect", "/console/connect?ns=orders"),

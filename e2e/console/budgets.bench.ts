@@ -52,8 +52,9 @@ test("list queries", async () => {
   const headers = { Cookie: (await server.session()).cookies.map((c) => `${c.name}=${c.value}`).join("; ") };
   const paths = [
     ...["", "service-04", "spring.redis.host", "timeouts", "zq", "team-7 type:yaml"].map((q) => `configs?${new URLSearchParams({ q })}`),
-    "configs?sort=name", "configs?sort=-modified", "configs?page=900", "changes", "services", "services?text=service-19",
-    "clients", "clients?sort=name", "clients?sort=-address", "clients?text=127.1.3", "audit", "audit?text=nothing", "find?q=serv+123",
+    "configs?sort=name", "configs?sort=-modified", "configs?page=900", "activity?kind=change", "services", "services?text=service-19",
+    ...["", "?sort=name", "?sort=-address", "?text=127.1.3"].map((query) => `applications/clients${query}`),
+    "activity/audit", "activity/audit?text=nothing", "find?q=serv+123",
   ];
   await sample("server time of", paths, 100, async (path) => {
     const from = performance.now();

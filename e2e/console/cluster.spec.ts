@@ -99,11 +99,6 @@ test("a chart opens large, zooms, and names its callers", async ({ page }) => {
   await expect(page).toHaveURL(/from=\d+&name=rss&to=\d+$/);
 });
 
-test("the earlier address of the backup leads to the settings", async ({ page }) => {
-  await page.goto("/console/cluster#backup", { waitUntil: "commit" });
-  await expect(page.getByRole("link", { name: "Download backup" })).toBeVisible();
-});
-
 test("the cluster page tells what the node is and what one node can't tolerate", async ({ page }) => {
   await page.goto("/console/cluster");
   const status = await server.api<Status>("GET", "/status");

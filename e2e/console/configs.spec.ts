@@ -257,7 +257,7 @@ test("several are exported, cloned and deleted, and one deletion is undone", asy
 
 test("each part of a configuration's page has an address and a key", async ({ page }) => {
   const key = { group: "pay", dataId: "cjk.yaml" };
-  for (const tab of ["", "clients", "history", "canary"]) {
+  for (const tab of ["", "clients", "history"]) {
     expect((await page.goto(configPath(key, tab)))?.status(), tab).toBe(200);
     await expect(page.locator(".tabs [aria-current=page]")).toHaveCount(1);
     await expect(page.getByRole("heading", { level: 1 })).toHaveText("cjk.yaml");

@@ -132,9 +132,9 @@ test("a typed period and the filters are in the address", async ({ page }) => {
   await expect(state(page)).toHaveText("Live");
 });
 
-test("filters apply in place, and replace those of an old address", async ({ page }) => {
+test("filters apply in place, and replace those of the address", async ({ page }) => {
   await server.publish("filtered.yaml", "x");
-  await page.goto("/console/activity?user=nobody");
+  await page.goto("/console/activity?q=user:nobody");
   await expect(state(page)).toHaveText("Live");
   await page.getByRole("searchbox", { name: "Filter" }).fill("filtered");
   await expect(rows(page)).toHaveCount(1);

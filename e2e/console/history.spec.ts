@@ -151,7 +151,7 @@ test("two revisions that differ are shown as diff -u shows them", async ({ page 
 test("changes are listed in the viewer's time zone, and filtered by user", async ({ browser, watch }) => {
   await server.publish("zone.txt", "x", { operator: "carol" });
   await within(browser, watch, server, { timezoneId: "Pacific/Kiritimati" }, async (page) => {
-    await page.goto("/console/changes?user=carol");
+    await page.goto("/console/activity?kind=change&q=user:carol");
     await expect(page.locator("#zone")).toHaveText("UTC+14");
     const time = page.locator(".timeline-row time");
     await expect(time).toHaveCount(1);

@@ -191,7 +191,7 @@ test("one change goes to several namespaces, and its request says where it came 
     await server.addNamespace(ns);
     await server.publish(file(ns, "order"), content(ns, "order"), { type: "yaml" });
   }
-  await server.send("/console/settings/namespaces/approval", { id: "prod", required: "1" });
+  await server.requireApproval("prod");
   await page.goto("/console/configs/compare?ns=prod");
   await page.getByRole("link", { name: "Promote to Production" }).click();
   await page.getByText("Select targets").click();

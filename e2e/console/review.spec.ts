@@ -117,7 +117,8 @@ test("a rollout shows its steps, and the open page follows it to the end", async
   await expect(page.getByRole("button", { name: "Start rollout" })).toBeInViewport({ ratio: 1 });
   await press(page, /^Start rollout/);
   await expect(page.locator(".variant")).toBeVisible();
-  await server.send("/console/config/canary/promote", { ...key, gray: "percent" });
+  const revision = await page.locator("form[action$='/canary/promote'] [name=revision]").inputValue();
+  await server.send("/console/config/canary/promote", { ...key, gray: "percent", revision });
   await expect(page.getByRole("heading", { name: "Rollout completed" })).toBeVisible();
   await expect(page.locator("#text")).toContainText("b: 2");
   await expect(page.locator(".variant")).toHaveCount(0);

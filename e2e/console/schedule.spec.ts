@@ -156,7 +156,7 @@ test("each decision is in sight and says what will happen, and a phone approves 
     await expect(plain.locator("#commit")).toHaveAccessibleName("Start canary in Production Selected clients, now or at the time that you enter");
   });
 
-  await server.send("/console/settings/namespaces/approval", { id: "prod", required: "1" });
+  await server.requireApproval("prod");
   await review();
   await page.getByRole("button", { name: "Remove time" }).click(); // the time of the previous review has stayed
   await page.getByRole("radio", { name: "Guarded" }).check();

@@ -127,6 +127,15 @@ export class Server {
     await context.dispose();
   }
 
+  /** Requires approval in a namespace, as an administrator does on its page. */
+  async requireApproval(id: string): Promise<void> {
+    const context = await request.newContext({ baseURL: this.url, storageState: await this.session() });
+    const page = await (await context.get(`/console/settings/namespaces/edit?id=${id}`)).text();
+    await context.dispose();
+    const stored = (/name="stored" value="([^"]*)"/.exec(page)?.[1] ?? "").replaceAll("&amp;", "&");
+    await this.send("/console/settings/namespaces/edit", { ...Object.fromEntries(new URLSearchParams(stored)), id, stored, approval: "1" });
+  }
+
   /** Calls the API. Throws if the response has an error status. */
   async api<T = unknown>(method: string, path: string, body?: unknown): Promise<T> {
     const answer = await fetch(`${this.url}/nacre/v1${path}`, {

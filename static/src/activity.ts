@@ -75,8 +75,7 @@ function filterWhileTyping(form: HTMLFormElement, region: HTMLElement): void {
   let asked: AbortController | undefined;
   const filtered = (href: string) => {
     const url = new URL(href);
-    // The fields already include text, user and kinds, the filters of old addresses.
-    for (const name of ["before", "burst", "text", "user", "kinds"]) url.searchParams.delete(name);
+    for (const name of ["before", "burst"]) url.searchParams.delete(name);
     for (const field of fields) {
       if (field.value) url.searchParams.set(field.name, field.value);
       else url.searchParams.delete(field.name);

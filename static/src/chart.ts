@@ -13,9 +13,6 @@ const dragPixels = 8;
 
 /** Draws the charts of a section, and refreshes them while the page is visible. */
 export function mountCharts(box: HTMLElement): void {
-  // Earlier versions had these cards on this page.
-  if (["#backup", "#support", "#encryption"].includes(location.hash)) return location.replace(`${root}console/settings/backup${location.hash}`);
-
   const values = box.querySelector<HTMLDetailsElement>(".chart-values");
   const tip = box.querySelector<HTMLElement>(".chart-tip")!;
   let charts: Chart[] = [];

@@ -10,6 +10,7 @@ type Faults struct {
 	DownloadTitle, DownloadText         string
 	Download                            string
 	Forged, Expired                     string
+	NoCondition                         string
 	PageMissing                         string
 	Home                                string
 	Detail                              string // the server's own error text
@@ -25,6 +26,8 @@ var englishFaults = Faults{
 	Unconfirmed: "The change was not confirmed and may have taken effect. Check before you try again.",
 	Internal:    "Internal server error. See the server log for details.",
 	Forged:      "The form has expired or came from another site. Nothing was changed. Reload the page and submit it again.",
+	NoCondition: "The form is incomplete: it doesn't say which version the page showed. Nothing was changed. " +
+		"Reload the page and try again.",
 	OtherHost: "The form came from %s, but the Host header names %s. Nothing was changed. " +
 		"If a proxy replaces that header, enable JavaScript, or add this line in nginx: proxy_set_header Host $http_host;",
 	DownloadTitle: "Download this file?",
@@ -45,6 +48,7 @@ var chineseFaults = Faults{
 	Unconfirmed: "修改未得到确认，可能已经生效。请先检查，再重试。",
 	Internal:    "服务器内部错误，详情请查看服务器日志。",
 	Forged:      "表单已失效或来自其他站点，未做任何修改。请刷新页面后重新提交。",
+	NoCondition: "表单不完整：缺少页面所显示的版本，未做任何修改。请刷新页面后重试。",
 	OtherHost: "表单来自 %s，但 Host 请求头是 %s，未做任何修改。" +
 		"如果代理替换了该请求头，请启用 JavaScript，或在 nginx 中添加：proxy_set_header Host $http_host;",
 	DownloadTitle: "下载此文件？",

@@ -32,7 +32,7 @@ func TestLargeImportIsCheapAndKeepsItsWarning(t *testing.T) {
 	const (
 		files                              = 2000
 		maxBytesPerFile, maxObjectsPerFile = 7000, 75
-		path                               = "/console/activity?ns=dev&kind=change&user=robot"
+		path                               = "/console/activity?ns=dev&kind=change&q=user:robot"
 	)
 	s := teams(t)
 	s.clock.stop()
@@ -67,7 +67,7 @@ func TestImportCountsEachClientOnce(t *testing.T) {
 	s.listenToImport("127.0.5.1", []int{0, 1, 29}, nil)
 	s.listenToImport("127.0.5.2", []int{0, 29}, []int{1, 2})
 	s.listenToImport("127.0.5.3", []int{3}, nil)
-	s.wantRows("/console/activity?ns=dev&kind=change&user=robot", "robot 30 configurations Imported 2/3 received")
+	s.wantRows("/console/activity?ns=dev&kind=change&q=user:robot", "robot 30 configurations Imported 2/3 received")
 }
 
 func TestFailingFileLeavesItsImportBeforeAnIncident(t *testing.T) {

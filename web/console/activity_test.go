@@ -30,16 +30,13 @@ func TestActivityIsFiltered(t *testing.T) {
 	s.get(first(regexp.MustCompile(`href="([^"]+)" data-diff`), a.body)).is(200, "port: 2")
 	s.get(fmt.Sprint("/console/activity?ns=dev&around=", earlier)).is(200, "alice app.yml shop Published").hides("Because of", "alice prod", "alice dev")
 	s.get("/console/activity?all=1&last=168h").is(200, "alice prod", "alice dev")
-	for _, query := range []string{"q=user:bob", "q=BECAUSE", "q=of+<x", "user=bob&kind=change", "text=bob&kinds=config,gray&before=x"} {
+	for _, query := range []string{"q=user:bob", "q=BECAUSE", "q=of+<x", "q=user:bob&kind=change", "q=bob&kind=change&before=x"} {
 		s.get("/console/activity?ns=dev&last=168h&"+query).is(200, "Because of <X>").hides("pay")
 	}
 	s.get("/console/activity?ns=dev&q=user:nobody").is(200, "No matching activity")
 	s.get("/console/activity?from=soon").is(400, "is not a time")
 	s.get("/console/activity?kind=x").is(400, "unknown kind")
 	s.get("/console/activity?ns=dev&from=2020-01-02+03:04", "Cookie", s.cookies()+"; nacre_zone=480:").to("/console/activity?from=1577905440000&ns=dev")
-	if to := s.get("/console/changes?ns=dev").is(302).Header.Get("Location"); to != "/console/activity?kind=change&ns=dev" {
-		t.Errorf("the old address leads to %s", to)
-	}
 
 	shop := s.member(t, "shop", "dev:shop:*", "r")
 	shop.get("/console/activity?all=1&last=168h").is(200, "Because of <X>").hides("pay", "prod", "Undo change")

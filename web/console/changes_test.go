@@ -59,9 +59,9 @@ func TestSpringProfilesAreMatched(t *testing.T) {
 	s.publish("test", "g", "user-service.yml", "a: 1\n", "ann")
 	s.publish("prod", "g", "user-api.yml", "a: 2\n", "ann")
 
-	s.get(page.PathCompare+"?from=test&ns=prod").is(200, "order-service-prod.yml ← order-service-test.yml timeout Added 3s").
+	s.get(page.PathCompare+"?from=test&to=prod&ns=prod").is(200, "order-service-prod.yml ← order-service-test.yml timeout Added 3s").
 		hides("application.yml ←", "pay-prod.yml ←", "user-api.yml ←")
-	s.get(page.PathCompare+"?from=prod&ns=test&q=SERVICE-PROD").is(200, "order-service-test.yml ← order-service-prod.yml")
+	s.get(page.PathCompare+"?from=prod&to=test&ns=test&q=SERVICE-PROD").is(200, "order-service-test.yml ← order-service-prod.yml")
 	shown := s.get(page.PathCompare + "?ns=prod&q=order")
 	s.post(page.PathPromote, s.get(shown.link("Promote to prod")).form(page.PathPromote)).is(303)
 	if got := s.content(config.Key{Namespace: "prod", Group: "g", DataID: "order-service-prod.yml"}); got != "url: prod\ntimeout: 3s\n" {

@@ -88,7 +88,7 @@ func TestContentPageMentionsCanaries(t *testing.T) {
 	s.publishAs("", config.PublishRequest{Key: k, Content: []byte("for some"), Gray: &config.GrayTarget{Name: canary.GrayBeta, Rule: canary.BetaRule("10.0.0.1")}})
 	s.get("/console/config?group=g&dataId=only").is(200, "Only this canary is published").hides("Download")
 	s.get("/console/configs").is(200, "Canary only")
-	s.follow(s.post("/console/config/delete", url.Values{"group": {"g"}, "dataId": {"only"}})).is(200)
+	s.follow(s.deleteConfig(url.Values{"group": {"g"}, "dataId": {"only"}})).is(200)
 	s.get("/console/config?group=g&dataId=only").is(404)
 }
 

@@ -134,7 +134,7 @@ func TestRefusedRegistrationIsExplained(t *testing.T) {
 		t.Fatal(err)
 	}
 	allow := func(networks string) {
-		s.post("/console/settings/namespaces/access", fields("id", "b2", "networks", networks)).is(303)
+		s.saveSettings("b2", "networks", networks).is(303)
 	}
 	register := func(ip string) answer {
 		instance := fields("namespaceId", "b2", "serviceName", "orders", "ip", ip, "port", "1")

@@ -144,12 +144,14 @@ func TestCompareShowsOnlyReadableNamespaces(t *testing.T) {
 	s.publish("dev", "pay", "app.yml", "port: 2 # dev\nlimit: 7\n", "alice")
 	reader.get(page.PathCompare+"?ns=test").is(200, "pending from dev to test", "retries").hides("Promote", "Keep", "limit")
 	for _, from := range []string{"test", "prod"} {
-		if a := reader.get(page.PathCompare + "?ns=dev&from=" + from).is(200); strings.Contains(a.body, `value="prod"`) {
+		if a := reader.get(page.PathCompare + "?ns=dev&to=dev&from=" + from).is(200); strings.Contains(a.body, `value="prod"`) {
 			t.Errorf("from %s: the namespace prod can be selected", from)
 		}
 	}
 	reader.get(page.PathPromote+"?from=dev&to=test").is(200, "may not change").hides("Comment")
 	reader.get(page.PathPromote + "?from=dev&to=prod").is(403)
-	reader.post(page.PathCompare+"/keep", fields("from", "dev", "to", "test", "keep", rowOf("dev", "shop", "app.yml"))).is(403)
+	s.post(page.PathCompare+"/keep", fields("from", "dev", "to", "test", "keep", rowOf("dev", "shop", "app.yml"))).is(400, "incomplete")
+	kept := rowOf("dev", "shop", "app.yml") + "&revision=" + revision(s.entry("dev", "shop", "app.yml").Revision)
+	reader.post(page.PathCompare+"/keep", fields("from", "dev", "to", "test", "keep", kept)).is(403)
 	reader.get("/console/config/keys"+shopKey).is(200, "retries").hides("prod", "Review changes")
 }

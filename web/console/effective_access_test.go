@@ -146,11 +146,12 @@ func TestViewerOfProductionIsShownAsItsEditor(t *testing.T) {
 	s.get("/console/settings/users").is(200, "carol Can edit all 3 namespaces Edit , with secrets")
 
 	// Without scripts, the form has the inherited level of every row. That must not become a setting of the row.
-	s.post("/console/settings/users/access", url.Values{"user": {"carol"}, "access-*": {"rw", ""}, "access-dev": {"rw", "rw"}}).is(303)
+	form := s.accessForm("carol", "access-*", "rw", "access-*", "", "access-dev", "rw", "access-dev", "rw")
+	s.post("/console/settings/users/access", form).is(303)
 	if roles := s.Users().User("carol").Roles; !slices.Equal(roles, []string{"prod-viewer"}) {
 		t.Errorf("after removing the access to all namespaces, the roles are %v, want only prod-viewer", roles)
 	}
-	s.post("/console/settings/users/access", fields("user", "carol", "access-dev", "r", "access-prod", "x")).is(400, "unknown action")
+	s.post("/console/settings/users/access", s.accessForm("carol", "access-dev", "r", "access-prod", "x")).is(400, "unknown action")
 	if s.Users().User("carol").HasRole("dev-reader") {
 		t.Error("a save with an unknown action has stored its other row")
 	}

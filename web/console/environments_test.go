@@ -176,9 +176,9 @@ func TestPromotionCarriesOnlyItsScope(t *testing.T) {
 			func(s *site, _ answer) answer { return s.get(s.get(pathPending).link("Promote all")) },
 			payment("prod", 5, 20), payment("prod", 4, 10),
 		},
-		"address of the line picker": {
+		"one configuration": {
 			func(s *site, _ answer) answer {
-				return s.follow(s.get(page.PathCompare + "/lines?from=test&" + rowOf("prod", "g", "order.yml")))
+				return s.get(pageOf(page.PathPromote, fields("from", "test", "to", "prod", "file", rowOf("test", "g", "order.yml"))))
 			}, payment("prod", 3, 10), payment("prod", 4, 10),
 		},
 	} {
@@ -243,7 +243,7 @@ func TestOnePromotionReachesManyTargets(t *testing.T) {
 		s.publish(ns, "g", "payment.yml", payment(ns, 3, 10), "ann")
 		q.Add("to", ns)
 	}
-	s.post(page.PathNamespaces+"/approval", fields("id", "prod", "required", "1")).is(303)
+	s.saveSettings("prod", "approval", "1").is(303)
 	carl := s.member(t, "carl", "*:*:*", "r")
 	for _, ns := range []string{"prod", "eu", "us"} {
 		s.post("/console/settings/users/permit", fields("role", "carls", "resource", ns+":*:*", "action", "w")).is(303)
@@ -283,7 +283,7 @@ func TestKeysAreEditedSideBySide(t *testing.T) {
 	s.publish("test", "g", k.DataID, payment("test", 5, 10)+"é: \"20\"\r\n", "bob")
 	table := s.get(page.ConfigURL(k, page.TabKeys)).is(200, "Key Test Production", "retries 5 bob", "3 Pending ann", "Differences 3").hides("Secret-")
 	s.get(page.ConfigURL(k, page.TabKeys, "show", "differences")).is(200, "db.host").hides("timeout")
-	s.follow(s.get(page.PathKey+page.KeyQuery(k, "key", "timeout"))).is(200, "timeout 10").hides("db.host")
+	s.get(page.KeyURL(k, "timeout")).is(200, "timeout 10").hides("db.host")
 	s.follow(s.post(pathEditKeys, table.form(pathEditKeys))).says("No value was changed.")
 	if got := first(regexp.MustCompile(`data-select="([^"]*)"`), s.get(page.PathEdit+page.KeyQuery(k, "key", "é")).body); got == "" {
 		t.Error("the editor doesn't select the value")
@@ -303,7 +303,6 @@ func TestKeysAreEditedSideBySide(t *testing.T) {
 func TestOrderOfStagesCanBeSetAndKeysStaySmall(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
-	const order = page.PathNamespaces + "/stage"
 	s.get(page.PathCompare).is(200, "Only one stage")
 	previous := "*first"
 	for stage := range 8 {
@@ -314,11 +313,11 @@ func TestOrderOfStagesCanBeSetAndKeysStaySmall(t *testing.T) {
 			fmt.Fprintf(&content, "section%d.key%d=%d\n", i/20, i, i+stage*(i/1999))
 		}
 		s.publish(ns, "g", "big.properties", content.String(), "ann")
-		s.post(order, fields("id", ns, "previous", previous)).is(303)
+		s.saveSettings(ns, "previous", previous).is(303)
 		previous = ns
 	}
 	s.get(page.PathNamespaces+"/edit?id=ring1").is(200, "ring0 → ring1", "ring1 → ring2")
-	s.post(order, fields("id", "ring0", "previous", "ring7")).is(400, "cycle")
+	s.saveSettings("ring0", "previous", "ring7").is(400, "cycle")
 	s.get(page.PathCompare+"?ns=ring4").is(200, "No change in ring3 is waiting for ring4")
 
 	table := s.get(page.ConfigURL(staged("ring4", "big.properties"), page.TabKeys))
@@ -326,7 +325,7 @@ func TestOrderOfStagesCanBeSetAndKeysStaySmall(t *testing.T) {
 	if len(table.body) > 600<<10 {
 		t.Errorf("the page has %d bytes", len(table.body))
 	}
-	s.post(order, fields("id", "ring7", "previous", "*names")).is(303)
+	s.saveSettings("ring7", "previous", "*names").is(303)
 	s.get(page.PathNamespaces+"/edit?id=ring7").is(200, "Detected: no stage")
 }
 

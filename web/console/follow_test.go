@@ -44,7 +44,7 @@ func TestOpenTabsFollowAPublish(t *testing.T) {
 	s.get(version).is(200, "crimson", "Restore this version")
 	s.get(comparison).is(200, "From", "indigo")
 
-	s.post("/console/config/delete", keyOf(k)).is(303)
+	s.deleteConfig(keyOf(k)).is(303)
 	if !reloads(keys) {
 		t.Error("the keys stay after the deletion")
 	}

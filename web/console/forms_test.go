@@ -2,8 +2,11 @@ package console_test
 
 import (
 	"html"
+	"maps"
 	"net/url"
 	"regexp"
+
+	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 var (
@@ -23,4 +26,43 @@ func formValues(a answer) url.Values {
 		f.Set("content", html.UnescapeString(m[1]))
 	}
 	return f
+}
+
+// submit loads a page, and sends its form for `action` with some changed fields.
+func (b *browser) submit(page, action string, changes ...string) answer {
+	b.t.Helper()
+	return b.post(action, b.get(page).form(action, changes...))
+}
+
+// deleteConfig confirms the dialog that deletes a configuration. `key` has the parameters of its page.
+func (b *browser) deleteConfig(key url.Values, changes ...string) answer {
+	b.t.Helper()
+	return b.submit(pageOf("/console/config", key), "/console/config/delete", changes...)
+}
+
+// editOverride saves one field of an instance's override. `instance` has the parameters of its page.
+func (b *browser) editOverride(instance url.Values, field, value string) answer {
+	b.t.Helper()
+	form := maps.Clone(instance)
+	maps.Copy(form, fields("edit", field, field, value, "shown", shownIn(b.get(pageOf("/console/instance", instance)))))
+	return b.post("/console/instance", form)
+}
+
+// editSettings saves some fields in the settings of a service.
+func (b *browser) editSettings(k naming.Key, changes ...string) answer {
+	b.t.Helper()
+	return b.submit(pageOf("/console/service/settings", serviceParams(k)), "/console/service/settings#problem", changes...)
+}
+
+// deleteUser confirms the dialog that deletes a user.
+func (b *browser) deleteUser(name string) answer {
+	b.t.Helper()
+	return b.submit(usersPage+"/user?user="+name, usersPage+"/remove")
+}
+
+// accessForm returns the form that gives a user these levels, with what the user's page shows now.
+func (b *browser) accessForm(user string, levels ...string) url.Values {
+	b.t.Helper()
+	shown := b.get(usersPage + "/user?user=" + user).form(usersPage + "/access").Get("shown")
+	return fields(append(levels, "user", user, "shown", shown)...)
 }

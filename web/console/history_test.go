@@ -148,12 +148,13 @@ func TestDeletedConfigsAreListedSearchedAndRestored(t *testing.T) {
 	}
 	s.get("/console/config/history?"+keyOf(k).Encode()).is(200, "Deleted", "Undo change")
 	form := keyOf(k, "revision", revision(at))
-	s.follow(s.post("/console/configs/restore", form)).is(200, "x=1")
+	s.follow(s.post("/console/undo", form)).is(200, "x=1")
 	if s.content(k) != "x=1" {
 		t.Error("nothing is back")
 	}
-	s.post("/console/configs/restore", form).is(409)
+	s.post("/console/undo", form).is(409)
 	at = s.remove(k)
+	s.post("/console/undo", keyOf(k)).is(400, "The form is incomplete")
 	s.post("/console/undo", keyOf(k, "revision", "1")).is(404)
 	s.follow(s.post("/console/undo", keyOf(k, "revision", revision(at)))).is(200)
 	s.get("/console/config/history?"+keyOf(k).Encode()).is(200, "Deletion undone")

@@ -29,7 +29,8 @@ func TestAdministratorsEndInstanceHold(t *testing.T) {
 	s.get("/console/cluster").is(http.StatusOK, "Degraded", "holding 1 until")
 	writer.get(list).is(http.StatusOK, "Many instances fell silent at once.").hides("End hold")
 	writer.post(end, fields("ns", "dev")).is(http.StatusForbidden)
-	after := s.follow(s.post(end, fields("ns", "dev"))).is(http.StatusOK).hides("Many instances fell silent")
+	s.post(end, fields("ns", "dev")).is(http.StatusBadRequest, "The form is incomplete")
+	after := s.follow(s.submit(list, end)).is(http.StatusOK).hides("Many instances fell silent")
 	if !strings.Contains(after.body, "Ended the hold of 1 instance.") {
 		t.Error("the confirmation is missing")
 	}

@@ -173,7 +173,7 @@ func TestHTMLInStoredFieldsStaysText(t *testing.T) {
 		trick = strings.ToValidUTF8(strings.ReplaceAll(trick, "\x00", ""), "")
 		id := fmt.Sprintf("trick-%d", i)
 		s.namespace(id, fmt.Sprintf("n%d", i))
-		s.post("/console/settings/namespaces/edit", url.Values{"id": {id}, "name": {trick}, "desc": {trick}})
+		s.saveSettings(id, "name", trick, "desc", trick)
 		k := config.Key{Namespace: id, Group: "g", DataID: "a.txt"}
 		desc := trick
 		d := config.PublishRequest{Key: k, Content: []byte(trick + "\n" + trick), Attributes: config.Attributes{Type: "text", Desc: &desc, AppName: desc, Tags: []string{strings.ReplaceAll(trick, ",", "")}}, Note: config.Note{Comment: trick}}

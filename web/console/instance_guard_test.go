@@ -47,8 +47,9 @@ func TestDrainingInstanceDoesNotServe(t *testing.T) {
 	t.Parallel()
 	s, k, press := productionPair(t)
 	press("drain", "127.0.0.1", "over", "3600").is(303)
-	press("drain", "127.0.0.2", "over", "3600").is(200, "No other instance is serving.")
-	press("drain", "127.0.0.2", "over", "3600", "sure", "1").is(303)
+	asked := press("drain", "127.0.0.2", "over", "3600").is(200, "No other instance is serving.")
+	press("drain", "127.0.0.2", "over", "3600", "sure", "1").is(400, "The form is incomplete")
+	press("drain", "127.0.0.2", "over", "3600", "sure", "1", "shown", asked.hiddenValue("shown")).is(303)
 	press("drain", "127.0.0.2", "over", "3600").is(303) // a repeat changes nothing, so it needs no confirmation
 	service, err := s.Ops().Services.Read(s.Ops().System(), k)
 	if err != nil || applications.IsReachable(service, "") {
@@ -60,12 +61,10 @@ func TestSavingAClusterKeepsManualHealth(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
 	s.register("orders", "127.0.0.1", 30899, "ephemeral", "false")
-	cluster := serviceParams(ordersKey, "cluster", "DEFAULT", "checker", "NONE")
-	s.post("/console/service/cluster", cluster).is(303)
+	s.editSettings(ordersKey, "cluster.DEFAULT.checker", "NONE").is(303)
 	row := rowOfInstance("127.0.0.1", 30899, "DEFAULT")
 	s.post("/console/service/instances", serviceParams(ordersKey, "row", row, "do", "unhealthy")).is(303)
-	cluster.Set("metadata", `{"zone":"a"}`)
-	s.post("/console/service/cluster", cluster).is(303)
+	s.editSettings(ordersKey, "cluster.DEFAULT.metadata", `{"zone":"a"}`).is(303)
 	if s.Naming().State().Persistent(ordersKey, "127.0.0.1", 30899).Instance.Healthy {
 		t.Error("editing the cluster's metadata has marked the instance as healthy")
 	}
@@ -78,7 +77,7 @@ func TestSettingsFormShowsAConflictInTheSameField(t *testing.T) {
 	const path = "/console/service/settings"
 	mine := serviceParams(ordersKey, "threshold", "0.3", "selector", "none")
 	mine.Set("shown", shownIn(s.get(pageOf(path, serviceParams(ordersKey)))))
-	s.post(path, serviceParams(ordersKey, "threshold", "0.5")).is(303)
+	s.editSettings(ordersKey, "threshold", "0.5").is(303)
 	conflict := s.post(path, mine).is(409, `Protection threshold: "0.5"`, "Save again to overwrite")
 	mine.Set("shown", shownIn(conflict))
 	s.post(path, mine).is(303)

@@ -229,8 +229,11 @@ func TestServiceSettingsSaveOnlyEditedFields(t *testing.T) {
 	const path = "/console/service/settings"
 	setCluster := func(more ...string) {
 		t.Helper()
-		form := serviceParams(ordersKey, append(more, "cluster", "DEFAULT", "checker", "NONE")...)
-		s.post("/console/service/cluster", form).is(http.StatusSeeOther)
+		changes := append(more, "checker", "NONE")
+		for i := 0; i < len(changes); i += 2 {
+			changes[i] = "cluster.DEFAULT." + changes[i]
+		}
+		s.editSettings(ordersKey, changes...).is(http.StatusSeeOther)
 	}
 	edit := func(changes ...string) url.Values {
 		t.Helper()

@@ -57,6 +57,6 @@ func TestInstancePagesHideSecretsAndKeepThem(t *testing.T) {
 	save(`{"other": "((hidden))"}`).is(400, "stands for no stored secret")
 	s.undo(withoutSecret(s.follow(save(`{"token": "Maple0815"}`))))
 	wantValue("token", secret)
-	s.undo(withoutSecret(s.follow(s.post("/console/instance/remove", at()))))
+	s.undo(withoutSecret(s.follow(s.submit(page, "/console/instance/remove"))))
 	wantValue("user.password", secret)
 }

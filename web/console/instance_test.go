@@ -27,7 +27,7 @@ func TestStaleInstanceFormDoesNotOverwriteNewerOverride(t *testing.T) {
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 80)
 	id := naming.InstanceID{IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}
-	of := serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster, "enabled", "", "weight", "2", "metadata", "")
+	of := serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster, "edit", "weight", "weight", "2")
 	page := pageOf("/console/instance", serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster))
 	of.Set("shown", s.overrideField(page))
 
@@ -44,7 +44,6 @@ func TestStaleInstanceFormDoesNotOverwriteNewerOverride(t *testing.T) {
 		t.Error("the form doesn't show the typed weight together with bob's state")
 	}
 	of.Set("shown", shownIn(a)) // the user has seen the conflict and submits anyway
-	of.Set("enabled", "false")
 	s.follow(s.post("/console/instance", of)).is(200, "1 → 2")
 
 	// Callers of the Nacos APIs are often anonymous.
@@ -78,7 +77,8 @@ func TestBulkActionTooLargeToUndoRequiresConfirmation(t *testing.T) {
 	}
 	for _, do := range []string{"offline", "drain"} {
 		form.Set("do", do)
-		s.post("/console/service/instances", form).is(200, "60 instances", "10.0.0.59:80", "Type 60 to confirm", "Cancel")
+		asked := s.post("/console/service/instances", form).is(200, "60 instances", "10.0.0.59:80", "Type 60 to confirm", "Cancel")
+		form.Set("shown", asked.hiddenValue("shown"))
 	}
 	form.Set("do", "offline")
 	form.Set("typed", "6")
@@ -91,6 +91,7 @@ func TestBulkActionTooLargeToUndoRequiresConfirmation(t *testing.T) {
 		t.Error("they are not offline, or nothing says so")
 	}
 	form.Del("typed")
+	form.Del("shown")
 	form.Set("do", "online")
 	if page := s.follow(s.post("/console/service/instances", form)); !strings.Contains(page.body, "60 instances are online.") || strings.Contains(page.body, "data-undo") {
 		t.Error("nothing says that they are online, or half of it can be taken back")
@@ -110,14 +111,17 @@ func TestTakingProductionInstanceOfflineRequiresConfirmation(t *testing.T) {
 	k := naming.Key{Namespace: "prod", Group: "DEFAULT_GROUP", Name: "orders"}
 	s.register("orders", "10.0.0.1", 80, "namespaceId", "prod")
 	form := serviceParams(k, "row", rowOfInstance("10.0.0.1", 80, "DEFAULT"), "do", "offline")
-	s.post("/console/service/instances", form).is(200, "Take offline: 10.0.0.1:80", "No other instance is serving.", "Take offline in production")
+	asked := s.post("/console/service/instances", form).
+		is(200, "Take offline: 10.0.0.1:80", "No other instance is serving.", "Take offline in production")
 	if s.visibleInstance(k, "10.0.0.1") == nil {
 		t.Fatal("it is offline before anybody was sure")
 	}
 	form.Set("sure", "1")
+	form.Set("shown", asked.hiddenValue("shown"))
 	s.follow(s.post("/console/service/instances", form)).is(200, "Offline · nacos")
 	form.Set("do", "online")
 	form.Del("sure")
+	form.Del("shown")
 	s.follow(s.post("/console/service/instances", form)).is(200, "1 instance online.")
 
 	for i := range 3 { // one click is enough: others keep serving, and undo works

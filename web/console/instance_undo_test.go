@@ -61,7 +61,8 @@ func TestUndoRemovalRestoresInstance(t *testing.T) {
 	k := ordersKey
 	k.Name = "db"
 	was := *s.visibleInstance(k, "127.0.0.1")
-	page := s.follow(s.post("/console/instance/remove", serviceParams(k, "ip", "127.0.0.1", "port", "30899", "cluster", "DEFAULT")))
+	at := pageOf("/console/instance", serviceParams(k, "ip", "127.0.0.1", "port", "30899", "cluster", "DEFAULT"))
+	page := s.follow(s.submit(at, "/console/instance/remove"))
 	if s.visibleInstance(k, "127.0.0.1") != nil {
 		t.Fatal("still there")
 	}

@@ -144,6 +144,7 @@ func TestBulkDeleteRequiresTypedCount(t *testing.T) {
 		s.publish("public", "g", name, "x", "")
 	}
 	rows := url.Values{"row": {rowOf("public", "g", "a"), rowOf("public", "g", "b")}, "ns": {"public"}, "back": {"/console/configs?ns=public&q=group%3Ag"}}
+	rows.Set("listed", s.get("/console/configs").hiddenValue("listed"))
 	a := s.post("/console/configs/delete", rows).is(200, "Delete 2 configurations?", "Type 2 to confirm")
 	if n := len(rowField.FindAllString(a.body, -1)); n != 2 {
 		t.Errorf("%d rows are asked about", n)
@@ -166,7 +167,7 @@ func TestDeleteCanBeUndone(t *testing.T) {
 	s := signedIn(t)
 	s.describe("public", "g", "a", "held\n", "yaml", "kept")
 	key := url.Values{"ns": {"public"}, "group": {"g"}, "dataId": {"a"}}
-	page := s.follow(s.post("/console/config/delete", key)).is(200, "No configurations in public")
+	page := s.follow(s.deleteConfig(key)).is(200, "No configurations in public")
 	undo := url.Values{}
 	for _, name := range []string{"ns", "group", "dataId", "revision"} {
 		undo.Set(name, first(regexp.MustCompile(`name="`+name+`" value="([^"]*)"`), page.body[strings.Index(page.body, `id="toasts"`):]))
@@ -176,10 +177,14 @@ func TestDeleteCanBeUndone(t *testing.T) {
 	}
 	s.get("/console/config?"+key.Encode()).is(404, "Configuration not found", "Create configuration", "View history")
 	s.follow(s.post("/console/undo", undo)).is(200, "held", "kept")
-	if h := s.follow(s.post("/console/configs/delete", url.Values{"row": {rowOf("public", "g", "a")}, "ns": {"public"}})); !strings.Contains(h.body, "data-undo") {
+	dialog := s.get(pageOf("/console/config", key)).form("/console/config/delete")
+	row := fields("row", rowOf("public", "g", "a"), "ns", "public")
+	s.post("/console/configs/delete", row).is(400, "The form is incomplete")
+	row.Set("listed", s.get("/console/configs").hiddenValue("listed"))
+	if h := s.follow(s.post("/console/configs/delete", row)); !strings.Contains(h.body, "data-undo") {
 		t.Error("one row is not undone as one page is")
 	}
-	s.follow(s.post("/console/config/delete", key)).is(200)
+	s.follow(s.post("/console/config/delete", dialog)).is(200)
 }
 
 func TestDeleteInProductionRequiresConfirmation(t *testing.T) {
@@ -189,11 +194,10 @@ func TestDeleteInProductionRequiresConfirmation(t *testing.T) {
 	s.publish("p1", "g", "a", "x", "")
 	key := url.Values{"ns": {"p1"}, "group": {"g"}, "dataId": {"a"}}
 	s.get("/console/config?"+key.Encode()).is(200, "Type Production to confirm")
-	s.post("/console/config/delete", key).is(400, "Type Production", "Nothing was deleted")
+	s.deleteConfig(key).is(400, "Type Production", "Nothing was deleted")
 	row := url.Values{"row": {rowOf("p1", "g", "a")}, "ns": {"p1"}}
 	s.post("/console/configs/delete", row).is(200, "Delete this configuration?", "Type Production")
-	key.Set("typed", "Production")
-	s.post("/console/config/delete", key).is(303)
+	s.deleteConfig(key, "typed", "Production").is(303)
 }
 
 func TestSelectedConfigsAreExported(t *testing.T) {

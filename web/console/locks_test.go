@@ -32,7 +32,7 @@ func TestLocksAreListedAndReleased(t *testing.T) {
 		return url.Values{"key": {key}, "token": {fmt.Sprint(token)}}
 	}
 	s.post("/console/services/locks/release", form(night.Key, night.Token-1)).is(409, "was already released or has a new holder")
-	s.post("/console/services/locks/release", form("orders", 0)).is(409, "Lock orders was already released")
+	s.post("/console/services/locks/release", form("orders", 0)).is(400, "The form is incomplete")
 	s.follow(s.post("/console/services/locks/release", form(night.Key, night.Token))).is(200, "orders").hides("worker-3")
 	if s.Locks().Len() != 1 {
 		t.Errorf("%d locks are held, want 1", s.Locks().Len())

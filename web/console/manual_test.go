@@ -23,17 +23,6 @@ func TestManualHeadingsHaveAnchors(t *testing.T) {
 	}
 }
 
-func TestMovedManualPagesRedirect(t *testing.T) {
-	t.Parallel()
-	s := signedIn(t)
-	for name, title := range map[string]string{
-		"configuration": "All settings", "approvals": "Change safely", "rollouts": "Guarded rollouts",
-		"architecture": "Raft log", "upgrade-notes": "Scripts and alerts",
-	} {
-		s.follow(s.get(manual.Path+"/"+name)).is(http.StatusOK, title)
-	}
-}
-
 func TestChineseManualKeepsEnglishAnchors(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)

@@ -1,8 +1,6 @@
 package console_test
 
 import (
-	"net/http"
-	"net/url"
 	"regexp"
 	"strings"
 	"testing"
@@ -25,23 +23,6 @@ func TestMenu(t *testing.T) {
 		reader.follow(reader.get("/console/settings")).is(200, "Namespaces Validation rules").hides("Roles")
 		s.get("/console/activity").is(200, "Audit log")
 		reader.get("/console/activity").is(200).hides("Audit log")
-	})
-	t.Run("old addresses", func(t *testing.T) {
-		for from, to := range map[string]string{
-			"/console/deleted?ns=dev&q=a+b": "/console/configs?deleted=1&ns=dev&q=a+b",
-			"/console/clients?state=behind": "/console/applications/clients?state=behind",
-			"/console/users/user?user=x":    "/console/settings/users/user?user=x",
-			"/console/configs/columns":      "/console/configs",
-			"/console/audit":                "/console/activity/audit",
-		} {
-			if got := s.get(from).is(http.StatusFound).Header.Get("Location"); got != to {
-				t.Errorf("%s leads to %s, want %s", from, got, to)
-			}
-		}
-		reader.get("/console/service/activity?ns=dev&group=g&name=a").to("/console/activity?ns=dev&q=service%3Aa")
-		if got := s.post("/console/locks/release", url.Values{}).is(http.StatusTemporaryRedirect).Header.Get("Location"); got != "/console/services/locks/release" {
-			t.Errorf("the form is sent to %s", got)
-		}
 	})
 	t.Run("scope", func(t *testing.T) {
 		for _, step := range [][2]string{

@@ -22,6 +22,12 @@ func (s *site) settingsForm(t *testing.T, id string, edits ...string) url.Values
 	return form
 }
 
+// saveSettings saves these edits in the form of a namespace.
+func (s *site) saveSettings(id string, edits ...string) answer {
+	s.t.Helper()
+	return s.post("/console/settings/namespaces/edit", s.settingsForm(s.t, id, edits...))
+}
+
 func TestNamespaceSavesOnlyEditedSettings(t *testing.T) {
 	t.Parallel()
 	s := teams(t)

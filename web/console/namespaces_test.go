@@ -44,13 +44,18 @@ func TestCreateUpdateAndDeleteNamespace(t *testing.T) {
 	s.get("/console/settings/namespaces/edit?id=dev").is(200)
 	s.get("/console/settings/namespaces/edit?id=nobody").is(404)
 	s.post("/console/settings/namespaces/edit", form("nobody", "x", "")).is(404)
-	s.post("/console/settings/namespaces/edit", form("dev", "a#b", "")).is(400, "Enter 1 to 256")
-	s.follow(s.post("/console/settings/namespaces/edit", form("dev", "Dev 2", ""))).is(200, "Dev 2").hides("Development")
+	s.saveSettings("dev", "name", "a#b").is(400, "Enter 1 to 256")
+	incomplete := s.post("/console/settings/namespaces/edit", form("dev", "Dev 3", ""), "Accept-Language", "zh-CN").
+		is(400, "表单不完整", "请刷新页面后重试")
+	if !strings.Contains(incomplete.body, `value="Dev 3"`) {
+		t.Error("after a form without its condition, the page lacks the typed name Dev 3")
+	}
+	s.follow(s.saveSettings("dev", "name", "Dev 2", "desc", "")).is(200, "Dev 2").hides("Development")
 	s.publish("dev", "g", "a", "x", "")
 	s.get("/console/settings/namespaces/edit?id=dev").is(200, "This namespace still has 1 configuration")
 	s.post("/console/settings/namespaces/remove", url.Values{"id": {"dev"}}).is(409, "Dev 2: This namespace still has 1 configuration")
-	s.post("/console/settings/namespaces/remove", url.Values{"id": {"public"}}).is(404)
-	s.post("/console/settings/namespaces/remove", url.Values{"id": {"nobody"}}).is(404)
+	s.post("/console/settings/namespaces/remove", fields("id", "public", "preview", "any")).is(404)
+	s.post("/console/settings/namespaces/remove", fields("id", "nobody", "preview", "any")).is(404)
 }
 
 func TestNamespaceWithServicesCannotBeDeleted(t *testing.T) {
@@ -69,7 +74,8 @@ func TestDeletingProductionNamespaceRequiresConfirmation(t *testing.T) {
 	s.namespace("p1", "prod, Frankfurt")
 	s.post("/console/settings/namespaces/remove", url.Values{"id": {"p1"}, "typed": {"prod"}}).is(400, "Type prod, Frankfurt to confirm")
 	s.get("/console/settings/namespaces").is(200, "prod, Frankfurt", "PROD")
-	s.follow(s.post("/console/settings/namespaces/remove", url.Values{"id": {"p1"}, "typed": {"prod, Frankfurt"}})).is(200).hides("PROD")
+	removed := s.submit("/console/settings/namespaces/edit?id=p1", "/console/settings/namespaces/remove", "typed", "prod, Frankfurt")
+	s.follow(removed).is(200).hides("PROD")
 }
 
 func TestNamespacesArePaginatedAndFiltered(t *testing.T) {

@@ -242,15 +242,15 @@ func TestNamingPagesReportUnreachableNodesAndFailedWrites(t *testing.T) {
 	}
 
 	one := serviceParams(k, "ip", "10.0.0.1", "port", "3306", "cluster", "DEFAULT")
-	laid := s.overrideField(pageOf("/console/instance", one))
+	shown := func(path string) string { return shownIn(s.get(pageOf(path, one))) }
 	var posts sync.WaitGroup // each form waits for the timeout of writes
 	defer posts.Wait()
 	for path, form := range map[string]url.Values{
 		"/console/services/new":     serviceParams(naming.Key{Namespace: "public", Group: "g", Name: "other"}),
-		"/console/service/settings": serviceParams(k),
-		"/console/service/cluster":  serviceParams(k, "cluster", "HZ", "checker", "TCP"),
+		"/console/service/settings": serviceParams(k, "shown", shown("/console/service/settings")),
+		"/console/service/cluster":  serviceParams(k, "cluster", "HZ", "checker", "TCP", "shown", shown("/console/service/cluster")),
 		"/console/service/add":      serviceParams(k, "ip", "10.0.0.2", "port", "3306"),
-		"/console/instance":         serviceParams(k, "ip", "10.0.0.1", "port", "3306", "cluster", "DEFAULT", "weight", "2", "laid", laid),
+		"/console/instance":         serviceParams(k, "ip", "10.0.0.1", "port", "3306", "edit", "metadata", "shown", shown("/console/instance")),
 	} {
 		form.Set("metadata", `{"typed":"with care"}`)
 		posts.Go(func() {

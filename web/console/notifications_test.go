@@ -89,9 +89,11 @@ func TestNotificationTargetsAreManaged(t *testing.T) {
 
 	form.Del("url")
 	form.Set("disabled", "1")
+	has(s.post(target, form).is(400, "The form is incomplete", "Reload the page"), `name="disabled" value="1" checked`)
+	form.Set("stored", s.get(target).hiddenValue("stored"))
 	has(s.follow(s.post(target, form)).is(200, "Notifications are paused."), "Saved ops <b>.")
 	has(s.get("/console/activity/audit?action=notify").is(200, "Saved a notification target", "Sent a test notification", "Retried a notification"))
-	has(s.follow(s.post("/console/settings/notifications/remove", name)).is(200, "No notification targets"), "Deleted ops <b>.")
+	has(s.follow(s.submit(target, "/console/settings/notifications/remove")).is(200, "No notification targets"), "Deleted ops <b>.")
 	s.get(target).is(404)
 }
 

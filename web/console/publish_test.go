@@ -158,7 +158,6 @@ func TestCanaryIsStartedChangedPromotedAndStopped(t *testing.T) {
 	s.listen("1", "10.0.0.2", "shop", "a.txt")
 	s.listen("2", "10.0.0.3", "shop", "a.txt")
 	s.get("/console/config" + keyQuery("a.txt")).is(http.StatusOK).hides("Stop canary")
-	s.get(canaryPath + keyQuery("a.txt")).is(http.StatusFound)
 
 	form := s.editAndReview("a.txt", "content", "two\r\n").form(publishPath, "for", "some", "by", "ip", "others", "10.0.0.9 10.0.0.2")
 	form["ip"] = []string{"10.0.0.2"}

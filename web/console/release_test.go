@@ -141,7 +141,7 @@ func TestPromotionCanBeScheduledOrSkipItsApproval(t *testing.T) {
 	s.publish("test", "g", "payment.yml", payment("test", 5, 10), "bob")
 	later := s.clock.Now().Add(48 * time.Hour).Format("2006-01-02T15:04")
 	s.follow(s.post(page.PathPromote, s.get(pathRelease).form(page.PathPromote, "do", "schedule", "publishAt", later))).is(200, "Scheduled")
-	s.post(page.PathNamespaces+"/approval", fields("id", "prod", "required", "1")).is(303)
+	s.saveSettings("prod", "approval", "1").is(303)
 	s.post(page.PathPromote, s.get(pathRelease).form(page.PathPromote)).is(303)
 	s.wantContent(t, staged("prod", "payment.yml"), payment("prod", 3, 10))
 	s.post(page.PathPromote, s.get(pathRelease).form(page.PathPromote, "do", "bypass", "comment", "Outage")).is(303)

@@ -25,7 +25,7 @@ func requestForSixClients(t *testing.T, offline string, decision ...string) *bro
 			t.Fatal(err)
 		}
 	}
-	s.post("/console/settings/namespaces/approval", fields("id", "public", "required", "1")).is(303)
+	s.saveSettings("public", "approval", "1").is(303)
 	bob := s.member(t, "bob", "public:*:*", "rw")
 	s.post(publishPath, s.editAndReview("a.txt", "content", "two").form(publishPath, decision...)).to(page.RequestURL(1))
 	return bob
@@ -34,7 +34,7 @@ func requestForSixClients(t *testing.T, offline string, decision ...string) *bro
 // approveAndExpect approves and publishes request 1, and checks the message on the next page.
 func approveAndExpect(t *testing.T, approver *browser, message string) {
 	t.Helper()
-	next := approver.follow(approver.post("/console/requests/request", fields("id", "1", "publish", "1")))
+	next := approver.follow(approver.post("/console/requests/request", fields("id", "1", "updates", "0", "publish", "1")))
 	if _, toast, _ := strings.Cut(next.body, `id="toasts"`); !strings.Contains(toast, message) {
 		t.Errorf("the message after the approval is %.500s, want %q", toast, message)
 	}

@@ -22,11 +22,10 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	alice, bob := s.member(t, "alice", "prod:*:*", "rw"), s.member(t, "bob", "prod:*:*", "rw")
 	s.get("/console/settings/namespaces/edit?id=prod").is(200, "Require approval")
 	s.get("/console/settings/namespaces/edit?id=public").is(200, "Require approval").hides("Description")
-	s.follow(s.post("/console/settings/namespaces/approval", fields("id", "prod", "required", "1"))).is(200, "prod dev Approval")
-	s.get("/console/settings/namespaces/edit?id=prod").is(200, "Changes require approval.")
-	alice.post("/console/settings/namespaces/approval", fields("id", "prod")).is(403)
-	s.post("/console/settings/namespaces/approval", fields("id", "prod")).is(400)
-	s.post("/console/settings/namespaces/approval", fields("id", "prod", "required", "1", "scripts", "required")).is(303)
+	s.follow(s.saveSettings("prod", "approval", "1")).is(200, "Changes require approval.")
+	s.get("/console/settings/namespaces").is(200, "prod dev Approval")
+	alice.post("/console/settings/namespaces/edit", s.settingsForm(t, "prod", "approval", "")).is(403)
+	s.saveSettings("prod", "scriptsNeedReason", "1").is(303)
 	if s.settingsForm(t, "prod").Get("scriptsNeedReason") == "" {
 		t.Error("the page of prod doesn't show that scripts need a reason")
 	}
@@ -67,14 +66,14 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	bob.post("/console/requests/request", comment).is(400, long) // the typed text is still there
 	s.member(t, "eve", "dev:*:*", "rw").get(at).is(404, "lack the permission v")
 
-	bob.follow(bob.post("/console/requests/request", fields("id", "1", "do", "approve"))).is(200, "Approved by bob", "Publish to prod No clients, now")
-	alice.follow(alice.post("/console/requests/request", fields("id", "1", "do", "publish"))).is(200, "Published", "Show published change")
+	bob.follow(bob.post("/console/requests/request", fields("id", "1", "updates", "0", "do", "approve"))).is(200, "Approved by bob", "Publish to prod No clients, now")
+	alice.follow(alice.post("/console/requests/request", fields("id", "1", "updates", "0", "do", "publish"))).is(200, "Published", "Show published change")
 	if got := s.content(k); got != "port: 3\nhost: a\n" {
 		t.Errorf("published was %q", got)
 	}
 
 	// Deleting and restoring also require approval. An administrator can bypass it by giving a reason.
-	alice.follow(alice.post("/console/config/delete", fields("ns", "prod", "group", "shop", "dataId", "app.yml"))).is(200, "Request 2 Delete app.yml", "app.yml will be deleted")
+	alice.follow(alice.deleteConfig(fields("ns", "prod", "group", "shop", "dataId", "app.yml"))).is(200, "Request 2 Delete app.yml", "app.yml will be deleted")
 	edit = formValues(s.get("/console/config/edit" + key))
 	edit.Set("content", "port: 4\n")
 	dialog = s.post("/console/config/review", edit).is(200, "Publish without approval")
@@ -113,7 +112,7 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	bob.get("/console/requests/request?id=4").is(200, "Reveal secrets").hides("Maple0815")
 	bob.post("/console/requests/request?id=4&do=reveal", fields()).is(200, "Maple0815")
 	s.get("/console/requests/request?id=4").is(200, "new.yml", "billing")
-	approve := fields("id", "4", "do", "approve", "publish", "1", "text", "Looks fine")
+	approve := fields("id", "4", "updates", "0", "do", "approve", "publish", "1", "text", "Looks fine")
 	bob.follow(bob.post("/console/requests/request", approve)).is(200, "Published", "Looks fine")
 	if got := s.content(k); got != "password: Maple0815\n" {
 		t.Errorf("published on approval was %q", got)
@@ -186,7 +185,7 @@ func TestRequestPromisesItsTimeOnlyWhileItCanKeepIt(t *testing.T) {
 	proposeInProd(t, s, "late.yml", "port: 3\n", s.clock.Now().Add(time.Minute).UnixMilli())
 	const first = "/console/requests/request?id=1"
 	s.get(first).is(200, "Approve for ", at.UTC().Format("15:04")+" UTC No clients in prod").hides("Publishes")
-	s.follow(s.post(first, fields("do", "approve"))).is(200, "Publishes on")
+	s.follow(s.post(first, fields("do", "approve", "updates", "0"))).is(200, "Publishes on")
 	s.publish("prod", "shop", "app.yml", "port: 2\n\nhost: b\n", "yaml")
 	s.get(first).is(200, "Stale", "can't be published as it is").hides("Publishes", "Publish now")
 
@@ -198,7 +197,7 @@ func TestOverviewAsksForNoReviewOfAStaleRequest(t *testing.T) {
 	t.Parallel()
 	s := teams(t)
 	s.member(t, "alice", "prod:*:*", "rw")
-	s.post("/console/settings/namespaces/approval", fields("id", "prod", "required", "1")).is(303)
+	s.saveSettings("prod", "approval", "1").is(303)
 	k := config.Key{Namespace: "prod", Group: "shop", DataID: "app.yml"}
 	s.Propose(t, "alice", ops.NewRequest{Changes: []ops.Change{{PublishRequest: config.PublishRequest{Key: k, Content: []byte("port: 3\n")}}}})
 	s.get("/?ns=prod").is(200, "Waiting for you", "app.yml alice just now Review").hides("Stale")
@@ -249,7 +248,7 @@ func TestActivityShowsHowFarARequestHasCome(t *testing.T) {
 	t.Parallel()
 	s := teams(t)
 	s.member(t, "alice", "prod:*:*", "rw")
-	s.post("/console/settings/namespaces/approval", fields("id", "prod", "required", "1")).is(303)
+	s.saveSettings("prod", "approval", "1").is(303)
 	k := config.Key{Namespace: "prod", Group: "shop", DataID: "app.yml"}
 	for _, ip := range []string{"127.0.0.1", "127.0.0.2"} {
 		s.startProcess(ip, k, s.content(k))
@@ -276,7 +275,7 @@ func TestStepsOfRequestsAndRolloutsHaveTheirAuthors(t *testing.T) {
 	s := teams(t)
 	s.clock.stop()
 	alice, outsider := s.member(t, "alice", "prod:*:*", "rw"), s.member(t, "eve", "dev:*:*", "rw")
-	s.post("/console/settings/namespaces/approval", fields("id", "prod", "required", "1")).is(303)
+	s.saveSettings("prod", "approval", "1").is(303)
 	k := config.Key{Namespace: "prod", Group: "shop", DataID: "app.yml"}
 	for _, ip := range []string{"127.0.0.1", "127.0.0.2"} {
 		s.startProcess(ip, k, s.content(k))

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/stages"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/web/console/page"
@@ -92,7 +93,7 @@ func TestCommentDoesNotSkipAnApproval(t *testing.T) {
 	k := config.Key{Namespace: "prod", Group: "g", DataID: "a.txt"}
 	one := s.publish("prod", "g", "a.txt", "one", "")
 	s.publish("prod", "g", "a.txt", "two", "")
-	s.post("/console/settings/namespaces/approval", fields("id", "prod", "required", "1")).is(303)
+	s.saveSettings("prod", "approval", "1").is(303)
 	const path = page.PathRestore
 	shown := s.get(path+page.KeyQuery(k, "v", revision(one))).is(200, "Request approval", "Publish without approval")
 	s.post(path, shown.form(path, "comment", "please")).to(page.RequestURL(1))
@@ -144,7 +145,7 @@ func TestCompareFollowsTheNamesOfStages(t *testing.T) {
 	s.publish("t1", "TEST_GROUP", "pay_test.yml", "db: a\nretry: 3\n", "")
 	s.publish("p1", "PROD_GROUP", "pay_prod.yml", "db: b\n", "")
 	s.publish("t1", "TEST_GROUP", "new_test.yml", "a: 1\n", "")
-	list := s.get(page.PathCompare+"?from=t1&ns=p1").is(200, "new_prod.yml ← new_test.yml New configuration", "pay_prod.yml ← pay_test.yml db", "retry Test 3 Missing in the target")
+	list := s.get(page.PathCompare+"?from=t1&to=p1&ns=p1").is(200, "new_prod.yml ← new_test.yml New configuration", "pay_prod.yml ← pay_test.yml db", "retry Test 3 Missing in the target")
 	s.post(page.PathPromote, s.get(list.link("Promote to Production")).form(page.PathPromote)).is(303)
 	copied := config.Key{Namespace: "p1", Group: "PROD_GROUP", DataID: "new_prod.yml"}
 	switcher := s.get(page.ConfigURL(copied, page.TabContent)).is(200, "a: 1").body
@@ -160,7 +161,8 @@ func TestScriptsGetTheReviewWithoutARedirect(t *testing.T) {
 		t.Errorf("redirected to %s", shown.Request.URL)
 	}
 	s.post(publishPath, shown.form(publishPath), "Accept", "*/*").is(303)
-	s.post("/console/configs/tag", fields("row", rowOf("public", "DEFAULT_GROUP", "a.txt"), "step", "tag", "add", "core")).is(303)
+	tags := s.post("/console/configs/tag", fields("row", rowOf("public", "DEFAULT_GROUP", "a.txt"), "add", "core"), "Accept", "*/*").is(200)
+	s.post("/console/configs/tag", tags.form("/console/configs/tag"), "Accept", "*/*").is(303)
 	if e := s.storedEntry("a.txt"); string(e.Content) != "two" || len(e.Tags) != 1 {
 		t.Errorf("published is %q with the tags %v", e.Content, e.Tags)
 	}
@@ -181,7 +183,8 @@ func TestStagesOfOneNamespaceAreCompared(t *testing.T) {
 		t.Errorf("the copy is %q", got)
 	}
 	s.namespace("other", "Other")
-	s.get(page.PathCompare+"?from=public&ns=public&fromStage=dev&stage=prod").is(200, "pay-prod.yml ← pay-dev.yml", "Only in public (prod) · 1")
+	dev, prod := stages.Stage{Namespace: "public", Word: "dev"}, stages.Stage{Namespace: "public", Word: "prod"}
+	s.get(page.PendingURL(dev, prod)).is(200, "pay-prod.yml ← pay-dev.yml", "Only in public (prod) · 1")
 }
 
 func TestOpenRequestFollowsButHidesApprovalOfAnUnseenUpdate(t *testing.T) {
@@ -189,7 +192,7 @@ func TestOpenRequestFollowsButHidesApprovalOfAnUnseenUpdate(t *testing.T) {
 	s := teams(t)
 	const path = "/console/requests/request"
 	s.publish("prod", "g", "a.txt", "one\n2\n3\n4\nfive\n", "")
-	s.post("/console/settings/namespaces/approval", fields("id", "prod", "required", "1")).is(303)
+	s.saveSettings("prod", "approval", "1").is(303)
 	bob := s.member(t, "bob", "prod:*:*", "rw")
 	edit := s.get(editPath+"?ns=prod&group=g&dataId=a.txt").form(reviewPath, "content", "ONE\n2\n3\n4\nfive\n")
 	s.post(publishPath, s.post(reviewPath, edit).form(publishPath)).to(page.RequestURL(1))
@@ -199,7 +202,7 @@ func TestOpenRequestFollowsButHidesApprovalOfAnUnseenUpdate(t *testing.T) {
 
 	s.publish("prod", "g", "a.txt", "one\n2\n3\n4\nFIVE\n", "")
 	bob.get(open).is(200, "Stale").hides("Approve and publish")
-	s.post(path, fields("id", "1", "do", "update")).is(303)
+	s.post(path, fields("id", "1", "updates", "0", "do", "update")).is(303)
 	outdated := bob.get(open).is(200, "Show update").hides("Approve and publish")
 	if next := first(refreshURL, outdated.body); next != open {
 		t.Errorf("the page with the old diff continues with %s", next)
@@ -208,33 +211,6 @@ func TestOpenRequestFollowsButHidesApprovalOfAnUnseenUpdate(t *testing.T) {
 	open = first(refreshURL, bob.get(page.RequestURL(1)).body)
 	bob.post(path, fields("id", "1", "updates", "1", "publish", "1")).is(303)
 	bob.get(open).is(200, "Approved by bob", "Undo change")
-}
-
-func TestFormsOfEarlierReleasesStillWrite(t *testing.T) {
-	t.Parallel()
-	s := signedIn(t)
-	s.namespace("dev", "Development")
-	expect := func(dataID, want string) {
-		t.Helper()
-		if got := s.content(config.Key{Namespace: "dev", Group: "g", DataID: dataID}); got != want {
-			t.Errorf("%s is %q, want %q", dataID, got, want)
-		}
-	}
-	from := s.publish("public", "g", "a.txt", "one", "")
-	row := rowOf("public", "g", "a.txt")
-	clone := fields("ns", "public", "target", "dev", "step", "clone", "row", row, "take", row+"&to=0&from="+revision(from))
-	s.post(page.PathClone, clone).is(303)
-	expect("a.txt", "one")
-	seen := s.publish("dev", "g", "a.txt", "two", "")
-	s.post(page.PathClone, clone).is(409)
-
-	file := zipOf(t, [2]string{"g/a.txt", "imported"}, [2]string{"g/b.txt", "imported"}, [2]string{"g/c.txt", "unticked"})
-	form := fields("id", importForm(s.follow(s.upload("dev", file))).Get("id"), "seen", revision(seen), "last", "3")
-	form["row"] = []string{"0", "1"}
-	s.publish("dev", "g", "a.txt", "newer", "")
-	s.follow(s.post("/console/transfer/confirm", form)).is(200, "Imported 1 configuration", "Failed", "Skipped")
-	expect("a.txt", "newer")
-	expect("b.txt", "imported")
 }
 
 func TestReplaceKeepsToRequiredRollouts(t *testing.T) {

@@ -137,7 +137,8 @@ func TestRolePageSavesWhatItShowed(t *testing.T) {
 	form = edit("access-prod", "rw")
 	s.post(usersPage+"/role", fields("role", "team", "user", admin)).is(303)
 	s.post(save, form).is(409, "Nothing was saved", "Its 2 members")
-	s.post(save, fields("role", auth.RoleAdmin, "access-dev", "r")).is(400, "already has all permissions")
+	admins := fields("role", auth.RoleAdmin, "access-dev", "r", "shown", "", "members", auth.MembersVersion([]string{admin}))
+	s.post(save, admins).is(400, "already has all permissions")
 	s.wantPermissions(t, "refused saves", "dev:*:*=rw", "dev:shop:*=r", "prod:*:*=v", "public:*:*=v")
 }
 

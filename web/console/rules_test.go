@@ -48,8 +48,9 @@ func TestRuleFormRefusesSchemaThatWouldBeDropped(t *testing.T) {
 	s.post(editRule, form).is(400, "You entered a schema", "maximum")
 
 	// The schema that the form showed is no input.
-	s.follow(s.post(editRule, ruleForm("*.yml"))).is(200, "ports")
+	saved := s.follow(s.post(editRule, ruleForm("*.yml"))).is(200, "ports")
 	form.Set("version", "1")
+	form.Set("modified", saved.hiddenValue("modified"))
 	s.follow(s.post(editRule, form)).is(200, "ports").hides("maximum")
 }
 

@@ -51,16 +51,17 @@ func TestChangesKeepSecrets(t *testing.T) {
 		}
 	})
 	t.Run("a right guess looks like a wrong one", func(t *testing.T) {
-		base, name := s.publish("dev", "g", "g.yml", "password: Tulip-1\n", ""), keyOf(key("g.yml")).Encode()
+		base := s.publish("dev", "g", "g.yml", "password: Tulip-1\n", "")
+		promotion := pageOf(page.PathPromote, fields("ns", "dev", "from", "test", "to", "dev", "file", rowOf("test", "g", "g.yml")))
 		s.publish("test", "g", "g.yml", "password: Tulip-0\n", "")
-		vera.get("/console/configs/compare?ns=dev&from=test&q=g.yml").is(200).hides("password")
-		vera.follow(vera.get("/console/configs/compare/lines?from=test&"+name)).is(200, "Hidden values are not compared")
+		vera.get("/console/configs/compare?ns=dev&from=test&to=dev&q=g.yml").is(200).hides("password")
+		vera.get(promotion).is(200, "Hidden values are not compared")
 		for _, guess := range []string{"password: Tulip-1\n", "password: Tulip-2\n"} {
 			s.publish("test", "g", "g.yml", guess, "")
 			vera.post("/console/config/review", edit("g.yml", base, guess)).is(200, "-changed")
 			vera.get("/console/configs/drafts?ns=dev").is(200, "-changed").hides("Tulip")
-			vera.get("/console/configs/compare?ns=dev&from=test&q=g.yml").is(200, "password").hides("Tulip")
-			vera.follow(vera.get("/console/configs/compare/lines?from=test&"+name)).is(200, "The source changed this secret").hides("Tulip")
+			vera.get("/console/configs/compare?ns=dev&from=test&to=dev&q=g.yml").is(200, "password").hides("Tulip")
+			vera.get(promotion).is(200, "The source changed this secret").hides("Tulip")
 			vera.post(page.PathClone, fields("ns", "test", "row", rowOf("test", "g", "g.yml"), "target", "dev")).is(200, "Will be overwritten")
 			sent := vera.upload("dev", zipOf(t, [2]string{"g/g.yml", guess})).is(303)
 			vera.follow(sent).is(200, "Conflicts 1")

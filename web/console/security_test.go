@@ -285,7 +285,7 @@ func TestFlashMessageIsBoundToSession(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
 	s.publish("public", "g", "a", "x", "")
-	done := s.post("/console/config/delete", url.Values{"ns": {"public"}, "group": {"g"}, "dataId": {"a"}}).is(303)
+	done := s.deleteConfig(url.Values{"ns": {"public"}, "group": {"g"}, "dataId": {"a"}}).is(303)
 	var said *http.Cookie
 	for _, k := range done.Cookies() {
 		if strings.Contains(k.Name, "flash") {

@@ -46,12 +46,11 @@ func TestServicesFollowPermissions(t *testing.T) {
 
 	reader.get("/console/services?ns=dev").is(http.StatusOK, "orders").hides("New service")
 	reader.get(pageOf("/console/service", serviceParams(k))).is(http.StatusOK, "10.0.0.1 80").hides("Take offline", "Start draining", "Delete")
-	reader.get(pageOf("/console/service/subscribers", serviceParams(k))).is(http.StatusSeeOther)
 	settings := reader.get(pageOf("/console/service/settings", serviceParams(k))).is(http.StatusOK, "Protection threshold").hides("Save", "Add cluster")
 	if strings.Contains(settings.body, "<textarea") {
 		t.Error("the settings are a form for a reader")
 	}
-	reader.follow(reader.get(pageOf("/console/service/cluster", serviceParams(k, "cluster", "DEFAULT")))).is(http.StatusOK, "TCP").hides("Save")
+	reader.get(pageOf("/console/service/cluster", serviceParams(k))).is(http.StatusOK, "TCP").hides("Save")
 	reader.get(pageOf("/console/instance", one)).is(http.StatusOK, "Online").hides("Take offline", "Start draining", "Apply")
 	reader.get("/console/services/new?ns=dev").is(http.StatusForbidden, "can't view this page")
 	reader.get(pageOf("/console/service/add", serviceParams(k))).is(http.StatusForbidden)
@@ -65,12 +64,13 @@ func TestServicesFollowPermissions(t *testing.T) {
 		"/console/service/settings": serviceParams(k, "metadata", `{"typed":"yes"}`),
 		"/console/service/cluster":  serviceParams(k, "cluster", "DEFAULT", "checker", "TCP", "metadata", `{"typed":"yes"}`),
 		"/console/service/add":      serviceParams(k, "ip", "10.0.0.9", "port", "80", "metadata", `{"typed":"yes"}`),
-		"/console/instance":         serviceParams(k, "ip", "10.0.0.1", "port", "80", "metadata", `{"typed":"yes"}`),
+		"/console/instance":         serviceParams(k, "ip", "10.0.0.1", "port", "80", "edit", "metadata", "metadata", `{"typed":"yes"}`),
 	} {
+		form.Set("shown", shownIn(writer.get(pageOf(path, form))))
 		reader.post(path, form).is(http.StatusForbidden, "permission denied", `{"typed":"yes"}`)
 		shop.post(path, form).is(http.StatusForbidden, "permission denied").hides("10.0.0.1")
 	}
-	for _, path := range []string{"/console/service", "/console/service/subscribers", "/console/service/settings", "/console/instance"} {
+	for _, path := range []string{"/console/service", "/console/service/settings", "/console/instance"} {
 		reader.get(pageOf(path, serviceParams(hidden, "ip", "10.0.0.2", "port", "80"))).is(http.StatusForbidden).hides("10.0.0.2")
 		shop.get(pageOf(path, one)).is(http.StatusForbidden).hides("10.0.0.1")
 	}

@@ -179,35 +179,32 @@ func TestInstanceOverrideIsAppliedAndReverted(t *testing.T) {
 	of := serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT")
 	one := pageOf("/console/instance", of)
 	s.get(one).is(200, "10.0.0.1:80", "Online, with weight 1. Health not checked.", "Services HTTP heartbeats", "Events", "registered", "by 127.0.0.1", "zone east", "As registered: Online")
-	typed := func(weight, metadata, enabled string) url.Values {
-		q := serviceParams(ordersKey, "ip", "10.0.0.1", "port", "80", "cluster", "DEFAULT", "weight", weight, "metadata", metadata, "enabled", enabled)
-		q.Set("shown", s.overrideField(one))
-		return q
-	}
-	page := s.follow(s.post("/console/instance", typed("0.5", `{"zone":"west","canary":true,"n":1}`, ""))).is(200, "Overridden by nacos", "1 → 0.5", "zone west", "canary true", "Overridden", "Reset overrides")
+	weighted := s.follow(s.editOverride(of, "weight", "0.5")).is(200, "Overridden by nacos", "1 → 0.5", "Reset overrides")
+	page := s.follow(s.editOverride(of, "metadata", `{"zone":"west","canary":true,"n":1}`)).is(200, "1 → 0.5", "zone west", "canary true")
 	if i := s.visibleInstance(ordersKey, "10.0.0.1"); i.Weight != 0.5 || len(i.Metadata) != 3 {
 		t.Errorf("clients see %+v", i)
 	}
-	s.get(one, "Accept-Language", "zh-CN").is(200, "权重 0.5, 元数据 3 项", "手动修改")
-	second := s.follow(s.post("/console/instance", typed("", `{"zone":"west"}`, "true"))).is(200, "zone west").hides("1 → 0.5")
+	s.get(one, "Accept-Language", "zh-CN").is(200, "权重为 0.5", "元数据 3 项", "手动修改")
+	second := s.follow(s.editOverride(of, "weight", "")).is(200, "zone west").hides("1 → 0.5")
 	s.undo(page)
-	s.get(one).is(200, "zone west") // the first change can't be undone before the second
+	s.get(one).is(200, "zone west") // a change can't be undone before a later one
 	s.undo(second)
 	s.undo(page)
+	s.undo(weighted)
 	s.get(one).is(200, "Override removed").hides("Reset overrides")
-	for name, tc := range map[string]struct{ weight, metadata, says string }{
-		"a weight below nothing":   {"-1", "", "Enter a weight from 0 to 10,000, such as 2 or 0.5."},
-		"a decimal comma":          {"0,5", "", "such as 2 or 0.5."},
-		"a weight that is no one":  {"NaN", "", "Enter a weight"},
-		"a weight of a billion":    {"1e9", "", "Enter a weight"},
-		"metadata that is no JSON": {"1", "{x}", "Enter a JSON object"},
-		"metadata that is a list":  {"1", "[]", "Enter a JSON object"},
-		"metadata within metadata": {"1", `{"a":{}}`, "Enter a JSON object"},
-		"metadata that is long":    {"1", `{"a":"` + strings.Repeat("x", 65_536) + `"}`, "Keys and values must not exceed 65,536 characters"},
+	for name, tc := range map[string]struct{ field, value, says string }{
+		"a weight below nothing":   {"weight", "-1", "Enter a weight from 0 to 10,000, such as 2 or 0.5."},
+		"a decimal comma":          {"weight", "0,5", "such as 2 or 0.5."},
+		"a weight that is no one":  {"weight", "NaN", "Enter a weight"},
+		"a weight of a billion":    {"weight", "1e9", "Enter a weight"},
+		"metadata that is no JSON": {"metadata", "{x}", "Enter a JSON object"},
+		"metadata that is a list":  {"metadata", "[]", "Enter a JSON object"},
+		"metadata within metadata": {"metadata", `{"a":{}}`, "Enter a JSON object"},
+		"metadata that is long":    {"metadata", `{"a":"` + strings.Repeat("x", 65_536) + `"}`, "Keys and values must not exceed 65,536 characters"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a := s.post("/console/instance", typed(tc.weight, tc.metadata, "false")).is(400, tc.says)
-			if !strings.Contains(a.body, html.EscapeString(tc.weight)) {
+			a := s.editOverride(of, tc.field, tc.value).is(400, tc.says)
+			if !strings.Contains(a.body, html.EscapeString(tc.value)) {
 				t.Error("what was typed is lost")
 			}
 		})
@@ -249,18 +246,14 @@ func TestDrainContinuesAfterWeightChange(t *testing.T) {
 	s := signedIn(t)
 	s.register("orders", "10.0.0.1", 80)
 	id := naming.InstanceID{IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT"}
-	typed := func(weight string) url.Values {
-		q := serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster)
-		shown := s.overrideField(pageOf("/console/instance", q))
-		return serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster, "weight", weight, "shown", shown)
-	}
+	of := serviceParams(ordersKey, "ip", id.IP, "port", "80", "cluster", id.Cluster)
 	drained := func() bool {
 		o := s.Naming().State().Override(ordersKey, id)
 		return o != nil && o.Drain != naming.Drain{}
 	}
-	s.follow(s.post("/console/instance", typed("5"))).is(200)
+	s.follow(s.editOverride(of, "weight", "5")).is(200)
 	s.follow(s.post("/console/service/instances", serviceParams(ordersKey, "row", rowOfInstance(id.IP, id.Port, id.Cluster), "do", "drain", "over", "600", "wait", "0"))).is(200)
-	page := s.follow(s.post("/console/instance", typed(""))).is(200)
+	page := s.follow(s.editOverride(of, "weight", "")).is(200)
 	if o := s.Naming().State().Override(ordersKey, id); !drained() || o.Weight != nil {
 		t.Errorf("over it lies %v", o)
 	}
@@ -285,15 +278,19 @@ func TestAddAndRemovePersistentInstance(t *testing.T) {
 	s.post("/console/service/add", serviceParams(k, "ip", "", "port", "99999", "weight", "x")).is(400, "This field is required", "from 0 to 65,535", "from 0 to 10,000")
 	of := serviceParams(k, "ip", "10.0.0.1", "port", "3306", "cluster", "DEFAULT")
 	s.get(pageOf("/console/instance", of)).is(200, "Persistent", "TCP", "role primary", "nacos", "Remove this instance?")
-	s.post("/console/service/delete", serviceParams(k)).is(400)
-	page := s.follow(s.post("/console/instance/remove", of)).is(200, "No instances")
+	service, err := s.Ops().Services.Read(s.Ops().System(), k)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.post("/console/service/delete", serviceParams(k, "shown", service.Version())).is(400).hides("incomplete")
+	page := s.follow(s.submit(pageOf("/console/instance", of), "/console/instance/remove")).is(200, "No instances")
 	s.undo(page).is(200, "10.0.0.1 3306 3")
 	if i := s.visibleInstance(k, "10.0.0.1"); i == nil || i.Weight != 3 || i.Ephemeral || len(i.Metadata) != 1 {
 		t.Errorf("it came back as %+v", i)
 	}
-	s.post("/console/instance/remove", serviceParams(k, "ip", "10.9.9.9", "port", "1")).is(404)
-	s.post("/console/instance/remove", of).is(303)
-	s.follow(s.post("/console/service/delete", serviceParams(k))).is(200)
+	s.post("/console/instance/remove", serviceParams(k, "ip", "10.9.9.9", "port", "1", "shown", "any")).is(404)
+	s.submit(pageOf("/console/instance", of), "/console/instance/remove").is(303)
+	s.follow(s.submit(pageOf("/console/service", serviceParams(k)), "/console/service/delete")).is(200)
 	s.get(pageOf("/console/service", serviceParams(k))).is(404, "Service not found")
 	s.register("orders", "10.0.0.1", 80)
 	s.post("/console/service/add", serviceParams(ordersKey, "ip", "10.0.0.1", "port", "3306")).is(400, "This service has ephemeral instances")
@@ -307,7 +304,7 @@ func TestDeletingProductionServiceRequiresConfirmation(t *testing.T) {
 	s.post("/console/services/new", serviceParams(k)).is(303)
 	s.get(pageOf("/console/service", serviceParams(k))).is(200, "Type production to confirm")
 	s.post("/console/service/delete", serviceParams(k)).is(400, "Type production to confirm")
-	s.post("/console/service/delete", serviceParams(k, "typed", "production")).is(303)
+	s.submit(pageOf("/console/service", serviceParams(k)), "/console/service/delete", "typed", "production").is(303)
 }
 
 func TestServiceAndClusterSettings(t *testing.T) {
@@ -316,28 +313,24 @@ func TestServiceAndClusterSettings(t *testing.T) {
 	s.register("orders", "10.0.0.1", 3306, "ephemeral", "false")
 	settings := pageOf("/console/service/settings", serviceParams(ordersKey))
 	s.get(settings).is(200, "Protection threshold", "DEFAULT TCP")
-	page := s.follow(s.post("/console/service/settings", serviceParams(ordersKey, "threshold", "1", "metadata", `{"a":"b"}`, "selector", "none"))).is(200, "Settings by nacos")
+	page := s.follow(s.editSettings(ordersKey, "threshold", "1", "metadata", `{"a":"b"}`)).is(200, "Settings by nacos")
 	if d := s.Naming().State().Service(ordersKey); d.ProtectThreshold != 1 || d.Ephemeral || len(d.Metadata) != 1 || !strings.Contains(page.body, `value="1"`) {
 		t.Errorf("it is described as %+v", d)
 	}
-	s.post("/console/service/settings", serviceParams(ordersKey, "threshold", "-0.1")).is(400, "from 0 to 1")
-	released := pageOf("/console/service/cluster", serviceParams(ordersKey, "cluster", "DEFAULT"))
-	if a := s.follow(s.get(released)).is(200, "Health check"); !strings.Contains(a.body, `id="cluster-DEFAULT" open`) {
-		t.Error("the address of a cluster doesn't open its row")
-	}
-	cluster := serviceParams(ordersKey, "cluster", "DEFAULT", "checker", "MYSQL", "ownPort", "true", "user", "probe", "password", "secret", "command", "SELECT 2")
-	s.follow(s.post("/console/service/cluster", cluster)).is(200, "MySQL")
-	cluster.Del("password")
-	cluster.Set("command", "SELECT 3")
-	s.follow(s.post("/console/service/cluster", cluster))
+	s.editSettings(ordersKey, "threshold", "-0.1").is(400, "from 0 to 1")
+	const own = "cluster.DEFAULT."
+	mysql := s.editSettings(ordersKey, own+"checker", "MYSQL", own+"user", "probe", own+"password", "secret", own+"command", "SELECT 2")
+	s.follow(mysql).is(200, "MySQL")
+	s.follow(s.editSettings(ordersKey, own+"command", "SELECT 3"))
 	if c := s.Naming().State().Cluster(ordersKey, "DEFAULT"); c.Checker.Password != "secret" || c.Checker.Command != "SELECT 3" || !c.UseInstancePort {
 		t.Errorf("it is described as %+v", c)
 	}
 	if a := s.get(settings); strings.Contains(a.body, "secret") {
 		t.Error("the page shows the password")
 	}
-	s.post("/console/service/cluster", serviceParams(ordersKey, "cluster", "a_b", "checker", "TCP", "port", "99999")).is(400, "from 0 to 65,535")
-	s.follow(s.post("/console/service/cluster", serviceParams(ordersKey, "cluster", "DEFAULT", "checker", "NONE"))).is(200, "None: set manually")
+	const add = "/console/service/cluster"
+	s.submit(pageOf(add, serviceParams(ordersKey)), add+"#problem", "cluster", "a_b", "port", "99999").is(400, "from 0 to 65,535")
+	s.follow(s.editSettings(ordersKey, own+"checker", "NONE")).is(200, "None: set manually")
 	one := pageOf("/console/instance", serviceParams(ordersKey, "ip", "10.0.0.1", "port", "3306"))
 	s.get(one).is(200, "Mark unhealthy")
 	s.post("/console/service/instances", serviceParams(ordersKey, "row", rowOfInstance("10.0.0.1", 3306, "DEFAULT"), "do", "unhealthy")).is(303)
@@ -370,7 +363,7 @@ func TestSubscriberListAndClientPage(t *testing.T) {
 	if err := c.Register(naming.Key{Namespace: "public", Group: "g", Name: "shop"}, naming.Instance{IP: "10.0.0.7", Port: 8080, Weight: 1, Enabled: true, Healthy: true}); err != nil {
 		t.Fatal(err)
 	}
-	subscribers := s.get(pageOf("/console/service/subscribers", serviceParams(ordersKey))).is(303).Header.Get("Location")
+	subscribers := pageOf("/console/applications/clients", serviceParams(ordersKey))
 	s.get(subscribers).is(200, "Callers of orders", "shop 10.0.0.7:5000 Go 2.2.7", "Received").hides("10.0.0.1")
 	s.get(subscribers+"&text=SHOP").is(200, "10.0.0.7:5000")
 	s.get(subscribers+"&text=nobody").is(200, "No matching clients").hides("10.0.0.7:5000")

@@ -86,7 +86,7 @@ func TestEachTargetKeepsItsApprovalAndRules(t *testing.T) {
 		keys = append(keys, config.Key{Namespace: ns, Group: "g", DataID: "app.yml"})
 	}
 	s.publish("n01", "g", "app.yml", "retries:\n  most: 3\n", "ann")
-	s.post("/console/settings/namespaces/approval", fields("id", "n02", "required", "1")).is(303)
+	s.saveSettings("n02", "approval", "1").is(303)
 
 	form := searched("", keys...)
 	form.Set("key", "retries")

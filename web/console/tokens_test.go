@@ -34,6 +34,6 @@ func TestPagesNameTheTokensThatAUserCreated(t *testing.T) {
 	planted, stays := "API tokens: planted ("+admin+")", "until you replace them: app ("+admin+")"
 	s.get(page+"?user=erin").is(200, "Also revoke these "+planted, stays)
 	s.follow(s.post(page, fields("user", "erin", "role", "ROLE_ADMIN", "take", "true"))).is(200, "This also revokes these "+planted, stays)
-	s.post("/console/settings/users/remove", fields("user", "erin")).is(303)
+	s.deleteUser("erin").is(303)
 	s.get(tokens).is(200, "Created by erin").hides("planted")
 }

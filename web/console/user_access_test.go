@@ -28,7 +28,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 	anna.post("/console/config/delete", change).is(403)
 	s.get("/console/settings/users").is(200, "anna Can view 1 of 3 namespaces None")
 
-	raise := fields("user", "anna", "access-*", "", "access-dev", "rw", "access-live", "r")
+	raise := s.accessForm("anna", "access-*", "", "access-dev", "rw", "access-live", "r")
 	edit := s.follow(s.post("/console/settings/users/access", raise)).is(200)
 	s.get("/console/settings/users/user?user=anna&generated=1").is(200, "dev-editor", "live-reader").hides("dev-reader")
 	if !strings.Contains(edit.body, "Changed the access of anna") {
@@ -43,7 +43,7 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 
 	t.Run("edit without reading secrets", func(t *testing.T) {
 		for _, id := range []string{"dev", "*"} {
-			a := s.follow(s.post("/console/settings/users/access", fields("user", "anna", "access-"+id, "vw"))).is(200)
+			a := s.follow(s.post("/console/settings/users/access", s.accessForm("anna", "access-"+id, "vw"))).is(200)
 			s.get("/console/settings/users/user?user=anna&generated=1").is(200, strings.Replace(id, "*", "all", 1)+"-masked-editor")
 			if accessRow(t, a.raw, id).level != "vw" {
 				t.Errorf("the choice for %s is not shown", id)
@@ -60,8 +60,8 @@ func TestNewUserGetsAccessToNamespaces(t *testing.T) {
 		s.get("/console/settings/users").is(200, "Read in part , with secrets shop")
 	})
 	t.Run("refused", func(t *testing.T) {
-		s.post("/console/settings/users/access", fields("user", "anna", "access-dev", "x")).is(400, "unknown action")
-		s.post("/console/settings/users/access", fields("user", "anna", "access-a:b", "r")).is(400)
+		s.post("/console/settings/users/access", s.accessForm("anna", "access-dev", "x")).is(400, "unknown action")
+		s.post("/console/settings/users/access", s.accessForm("anna", "access-a:b", "r")).is(400)
 		s.post("/console/settings/users/access", fields("user", "nobody", "access-dev", "r")).is(404)
 		anna.post("/console/settings/users/access", fields("user", "anna", "access-dev", "rw")).is(403)
 		a := s.post("/console/settings/users", fields("name", "a b", "access-dev", "rw")).is(400, "starting with a letter")

@@ -61,10 +61,11 @@ func TestCreateAndDeleteUsers(t *testing.T) {
 		})
 	}
 
-	s.post("/console/settings/users/remove", fields("user", "shop")).is(409, "Remove the role ROLE_ADMIN before")
+	created := fmt.Sprint(s.Users().User("shop").CreatedMs) // the page of an administrator has no such form
+	s.post("/console/settings/users/remove", fields("user", "shop", "shown", created)).is(409, "Remove the role ROLE_ADMIN before")
 	s.post("/console/settings/users/remove", fields("user", "nobody")).is(404, "User not found")
 	s.follow(s.post("/console/settings/users/user", fields("user", "shop", "role", auth.RoleAdmin, "take", "true"))).is(200, "reader")
-	s.follow(s.post("/console/settings/users/remove", fields("user", "shop"))).is(200).hides("shop")
+	s.follow(s.deleteUser("shop")).is(200).hides("shop")
 }
 
 func TestPasswordReset(t *testing.T) {
@@ -106,11 +107,12 @@ func TestRolesAreGrantedAndRevoked(t *testing.T) {
 		}
 	}
 	s.post("/console/settings/users/permit", fields("role", "reader", "resource", "dev:*:*", "action", "r")).is(303)
-	s.follow(s.post("/console/settings/users/role/remove", fields("role", "reader"))).is(200).hides("reader", "dev:*:*")
+	s.follow(s.submit(usersPage+"/role?role=reader", usersPage+"/role/remove")).is(200).hides("reader", "dev:*:*")
 	if len(s.Users().Accounts.Permissions()) != 0 || s.Users().User("shop").HasRole("reader") {
 		t.Error("something of the role is left")
 	}
-	s.post("/console/settings/users/role/remove", fields("role", auth.RoleAdmin)).is(409)
+	shown := s.Users().Accounts.RoleVersion(auth.RoleAdmin)
+	s.post("/console/settings/users/role/remove", fields("role", auth.RoleAdmin, "shown", shown)).is(409)
 }
 
 func TestPermissionsUsePatterns(t *testing.T) {
@@ -216,7 +218,7 @@ func TestDraftsAreDeletedWithTheirUser(t *testing.T) {
 	}
 	before.get("/console/config/new").is(200, "pay.yaml", "pay-2.yaml")
 	s.post("/console/settings/users/user", fields("user", "alice", "role", auth.RoleAdmin, "take", "true")).is(303)
-	s.post("/console/settings/users/remove", fields("user", "alice")).is(303)
+	s.deleteUser("alice").is(303)
 	after := add("thirteen other umbrellas")
 	after.get("/console/config/new").is(200).hides("pay.yaml", "pay-2.yaml")
 	after.get("/console/config/edit" + at + "pay.yaml").hides("hunter2")

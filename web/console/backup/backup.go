@@ -41,7 +41,6 @@ type view struct {
 }
 
 const (
-	// Scripts may download from these released addresses.
 	pathBackup  = page.PathCluster + "/backup"
 	pathSupport = page.PathCluster + "/support"
 	// fileTime is the time format used in file names.

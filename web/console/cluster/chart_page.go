@@ -27,10 +27,6 @@ const (
 func (v *view) chart() error {
 	all := v.visibleMetrics()
 	name := v.Ctx.Query("name", all[0].Name)
-	// Earlier releases had a chart named "instances", so old links are redirected to its replacement.
-	if name == "instances" {
-		return v.Redirect(pathChart + v.period().query("name", "failing"))
-	}
 	i := slices.IndexFunc(all, func(m metric) bool { return m.Name == name })
 	if i < 0 {
 		return v.NotFound()

@@ -106,7 +106,7 @@ func (v *view) strip(s *clusterview.State, m cluster.Member, shown series.Period
 		}
 	}
 	history, _ := s.History(m.ID)
-	add("off", w.Unknown, history.Running()...) // earlier versions don't record their state
+	add("off", w.Unknown, history.Running()...) // stored histories may lack the series "findings"
 	add(cluster.Healthy, w.Healthy, history.Zero("findings")...)
 	if endMs := history.Hour.EndMs(); endMs != 0 {
 		add(m.State.Kind, m.State.Text, series.Period{FromMs: min(endMs, cmp.Or(m.SinceMs, endMs)), ToMs: nowMs})

@@ -147,8 +147,12 @@ func (v *view) promote() error {
 		return back()
 	}
 	w := publish.TextsIn(v.Words)
+	revision, err := v.PositiveCondition("revision")
+	if err != nil {
+		return err
+	}
 	done := v.wordFor(gray, w.Promoted, publish.EvidenceTextsIn(v.Words).Finished)
-	out, err := v.Ops.Configs.Promote(v.Ctx.UserContext(), v.Caller(), ops.CanaryPromotion{Key: k, Gray: gray, IfRevision: v.Revision("revision")})
+	out, err := v.Ops.Configs.Promote(v.Ctx.UserContext(), v.Caller(), ops.CanaryPromotion{Key: k, Gray: gray, IfRevision: revision})
 	switch {
 	case fault.CodeOf(err) == config.CodeCAS:
 		return v.refuse(w.CanaryStale)
@@ -173,16 +177,18 @@ func (v *view) stopCanary() error {
 	if id := v.Value("rollout"); id != "" {
 		return v.rollBack(id, i18n.Fill(wentBack, k.DataID))
 	}
-	removal := ops.Removal(k, gray, config.Note{})
-	if g := v.Item(k).Gray(gray); v.Value("revision") != "" {
-		if g == nil {
-			return v.refuse(w.CanaryNotFound)
-		}
-		if g.Revision > v.Revision("revision") {
-			return v.refuse(w.NotSteered)
-		}
-		removal.IfRevision = g.Revision
+	revision, err := v.PositiveCondition("revision")
+	g := v.Item(k).Gray(gray)
+	switch {
+	case err != nil:
+		return err
+	case g == nil:
+		return v.refuse(w.CanaryNotFound)
+	case g.Revision > revision:
+		return v.refuse(w.NotSteered)
 	}
+	removal := ops.Removal(k, gray, config.Note{})
+	removal.IfRevision = g.Revision
 	done := v.wordFor(gray, w.Stopped, wentBack)
 	out, err := v.Ops.Configs.Write(v.Ctx.UserContext(), v.Caller(), removal)
 	if err == nil && !out.Existed {
@@ -235,8 +241,11 @@ func (v *view) steer() error {
 	case ops.ActUpdate:
 		return v.updateCanary()
 	case ops.ActPause, ops.ActResume:
-		events, _ := strconv.Atoi(v.Value("events")) // forms of earlier releases have none
-		_, err := v.Ops.Rollouts.Act(v.Ctx.UserContext(), v.Caller(), v.Value("rollout"), ops.Steering{Action: do, IfEvents: events})
+		events, err := v.PositiveCondition("events")
+		if err != nil {
+			return err
+		}
+		_, err = v.Ops.Rollouts.Act(v.Ctx.UserContext(), v.Caller(), v.Value("rollout"), ops.Steering{Action: do, IfEvents: int(events)})
 		return v.finishSteering(err, map[string]string{ops.ActPause: w.Paused, ops.ActResume: w.Running}[do])
 	default:
 		return fault.New(fault.Invalid, "unknown action %.40q", do)
@@ -246,11 +255,15 @@ func (v *view) steer() error {
 // updateCanary merges the published version into a canary, if both are as the page has shown them.
 func (v *view) updateCanary() error {
 	ctx, w, gray := v.Ctx.UserContext(), publish.TextsIn(v.Words), v.Value("gray")
+	revision, err := v.PositiveCondition("revision")
+	if err != nil {
+		return err
+	}
 	it := v.Item(v.key)
-	if g := it.Gray(gray); g != nil && v.Value("revision") != "" && newestOf(it, g) != v.Revision("revision") {
+	if g := it.Gray(gray); g != nil && newestOf(it, g) != revision {
 		return v.refuse(w.NotSteered)
 	}
-	_, err := v.Ops.Rollouts.Update(ctx, v.Caller(), v.key, gray, "")
+	_, err = v.Ops.Rollouts.Update(ctx, v.Caller(), v.key, gray, "")
 	if code := fault.CodeOf(err); code == ops.CodeApproval || code == ops.CodeReason {
 		var merged ops.Change
 		if merged, err = v.Ops.Rollouts.Merged(ctx, v.Caller(), v.key, gray); err == nil {

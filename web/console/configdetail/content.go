@@ -155,17 +155,17 @@ func (v *view) delete() error {
 	}
 	back := page.ListURL(k.Namespace, "", false)
 	item := v.Item(k)
-	removal := ops.Removal(k, "", config.Note{})
-	switch shown := v.Value(paramShown); {
-	case shown == "": // forms of earlier releases
+	shown, err := v.Condition(paramShown)
+	switch {
+	case err != nil:
+		return err
 	case item == nil:
 		return v.Done(back, i18n.Fill(views.TextsIn(v.Words).AlreadyDeleted, k.DataID), "")
 	case shown != stampOf(item):
 		return v.showNotDeleted()
-	default:
-		removal.IfRevision = newestFormal(item)
 	}
-	var err error
+	removal := ops.Removal(k, "", config.Note{})
+	removal.IfRevision = newestFormal(item)
 	if item.Published() != nil && confirm.AsksApproval(v.Request, k.Namespace) {
 		err = confirm.AskApproval(v.Request, "", removal)
 	} else {

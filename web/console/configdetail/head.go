@@ -41,8 +41,7 @@ func routes(r *page.Router) {
 	r.Get(page.PathConfig, on((*view).content))
 	r.Get(pathKeys, on((*view).keys))
 	r.Get(pathEditKeys, on((*view).editKeys))
-	r.For(page.Members).Post(pathEditKeys, on((*view).editKeys))                                           // the edits may be in other stages
-	r.Get(page.PathKey, on(func(v *view) error { return v.Redirect(page.KeyURL(v.key, v.Value("key"))) })) // of earlier releases
+	r.For(page.Members).Post(pathEditKeys, on((*view).editKeys)) // the edits may be in other stages
 	r.Get(pathRaw, on((*view).raw))
 	r.For(page.Members).Post(pathReveal, on((*view).reveal)) // reading secrets doesn't need the permission to write
 	r.Get(page.PathConfig+"/"+page.TabSnippets, on((*view).snippetsPage))
@@ -53,9 +52,6 @@ func routes(r *page.Router) {
 	r.Get(pathListeners, on((*view).listeners))
 	r.Get(pathListenersCSV, page.Download(on((*view).listenersCSV)))
 	r.Post(pathAgain, on((*view).retry))
-	r.Get(page.PathConfig+"/"+page.TabCanary, func(r *page.Request) error { // a tab of earlier releases
-		return r.Ctx.Redirect(page.AddQuery(page.PathConfig, r.Ctx.Context().QueryArgs().String()))
-	})
 	r.Post(pathSteer, on((*view).steer))
 	r.Get(rollout.PathMatches, on((*view).matchingClients))
 	r.Post(pathWiden, on((*view).widen))

@@ -88,7 +88,6 @@ func (v *view) addCopies(r *review.Review, keys []config.Key, target string) err
 		f.Change.IfRevision = f.Plan.Base
 		f.Change.IfAbsent = f.Plan.Base == 0
 		f.Token = review.Token(f.Name.Name, f.Change.Note.From, f.Change.Key, f.Plan.Base)
-		f.EarlierToken = review.EarlierToken(sources[i], f.Change.Note.From, "to", strconv.FormatUint(f.Plan.Base, 10))
 		f.Checked = true
 		f.Skipped = f.Plan.State == ops.Same
 		f.NoDiff = f.Skipped

@@ -51,10 +51,12 @@ func (v *view) deleteSelected(keys []config.Key) error {
 		}
 	}
 
+	// The review and the dialog send the plan that they showed. The list sends the newest revision of its rows.
 	seen := v.Value("seen")
+	listed, notListed := v.NumberCondition("listed")
 	disturbs := configview.Disturbances(v.Request, plan.Rows...)
 	untyped := r.TextToType(r.Files) != "" && v.Value("typed") == ""
-	isUnseen := func(row ops.Row) bool { return v.Value("listed") != "" && row.Base > v.Revision("listed") }
+	isUnseen := func(row ops.Row) bool { return notListed == nil && row.Base > listed }
 	changedSinceList := slices.ContainsFunc(plan.Rows, isUnseen)
 	if changedSinceList {
 		r.Notes = append(r.Notes, w.DeleteChanged)
@@ -67,6 +69,8 @@ func (v *view) deleteSelected(keys []config.Key) error {
 		return confirm.NoDialog(v.Request)
 	case needsReview, !v.IsWrite(), r.IsRefresh():
 		return r.Show(fiber.StatusOK, "")
+	case seen == "" && notListed != nil:
+		return r.ShowRefusal(notListed)
 	case seen != "" && seen != plan.ID:
 		return r.ShowStale()
 	case len(existing) == 0:

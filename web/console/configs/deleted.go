@@ -21,7 +21,6 @@ import (
 
 func deletedRoutes(r *page.Router) {
 	on := page.With(newView)
-	r.For(page.ConfigAccess).Post(page.PathUndelete, on((*view).undelete))
 	r.For(page.ConfigAccess).Post(configview.PathUndo, on((*view).undo))
 }
 
@@ -83,17 +82,17 @@ func (v *view) linksToDeleted(text string) []configs.Link {
 	return []configs.Link{{Text: i18n.Fill(configs.TextsIn(v.Words).ShowDeleted, v.Count(found.Total)), Href: address}}
 }
 
-func (v *view) undelete() error { return v.restore(config.NoteRestore) }
-
-func (v *view) undo() error { return v.restore(config.NoteUndo) }
-
-// restore restores the deleted configuration named in the form. `kind` is the kind of change for the history.
-func (v *view) restore(kind string) error {
+// undo restores the configuration whose deletion the form names.
+func (v *view) undo() error {
 	k, err := v.ConfigKey()
 	if err != nil {
 		return err
 	}
-	r, err := v.Ops.Configs.PlanRollback(v.Ctx.UserContext(), v.Caller(), ops.Target{Kind: ops.Deletion, Key: k, Revision: v.Revision("revision")})
+	revision, err := v.PositiveCondition("revision")
+	if err != nil {
+		return err
+	}
+	r, err := v.Ops.Configs.PlanRollback(v.Ctx.UserContext(), v.Caller(), ops.Target{Kind: ops.Deletion, Key: k, Revision: revision})
 	if err != nil {
 		return err
 	}
@@ -101,7 +100,7 @@ func (v *view) restore(kind string) error {
 	if confirm.AsksApproval(v.Request, k.Namespace) {
 		return confirm.AskApproval(v.Request, i18n.Fill(undo.TextsIn(v.Words).RestoreOne, k.DataID, page.RevisionName(change.From.Revision())), *change)
 	}
-	change.Note.Kind = kind
+	change.Note.Kind = config.NoteUndo
 	plan, err := v.Ops.Configs.Rollback(v.Ctx.UserContext(), v.Caller(), r)
 	if err != nil {
 		return err

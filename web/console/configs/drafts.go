@@ -3,7 +3,6 @@ package configs
 import (
 	"net/url"
 	"slices"
-	"strconv"
 
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/ops"
@@ -74,7 +73,6 @@ func (v *view) draftFile(d *ops.Draft) review.File {
 	now := v.Published(d.Key)
 	f := review.File{Change: d.Change(now)}
 	f.Token = draftToken(&d.DraftInfo)
-	f.EarlierToken = review.EarlierToken(d.Key, d.Base, "draft", strconv.FormatUint(d.Version, 10))
 	f.Checked = true
 	f.Notes = []string{v.Moment(d.SavedMs).Relative}
 	switch {

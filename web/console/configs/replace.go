@@ -67,9 +67,7 @@ func (v *view) addReplacement(r *review.Review, e *ops.Config, find, with string
 		f.Problem = v.breaks(e, ch.Content)
 	}
 	f.Notes = []string{i18n.Fill(w.ReplaceMatches, v.Count(matches))}
-	digest := config.MD5(ch.Content)
-	f.Token = review.Token(e.Key, e.Revision, digest)
-	f.EarlierToken = review.EarlierToken(e.Key, e.Revision, "md5", digest)
+	f.Token = review.Token(e.Key, e.Revision, config.MD5(ch.Content))
 	f.Checked = true
 	r.Files = append(r.Files, f)
 }

@@ -46,17 +46,9 @@ func (v *view) tag(keys []config.Key) error {
 	if err := r.Plan(); err != nil {
 		return err
 	}
-	writer := r.Together(func(written []review.File) (string, string) {
+	return r.Serve(r.Together(func(written []review.File) (string, string) {
 		return r.Back, i18n.Fill(w.Tagged, v.Count(len(written)))
-	})
-	if !v.IsWrite() || v.Value("step") != "tag" {
-		return r.Serve(writer)
-	}
-	// The form of earlier releases has no review.
-	if len(r.Files) == 0 {
-		return v.Done(r.Back, w.TagSame, "")
-	}
-	return r.Submit(r.Files, writer)
+	}))
 }
 
 // changeTags returns the current tags with some added and others removed. Stored tags may have blanks around them.

@@ -63,7 +63,11 @@ func (v *view) dropDraft() error {
 	if err != nil {
 		return err
 	}
-	if own := configview.OwnDraft(v.Request, k); own != nil && v.Value("version") != "" && own.Version != v.Revision("version") {
+	version, err := v.NumberCondition("version")
+	if err != nil {
+		return err
+	}
+	if own := configview.OwnDraft(v.Request, k); own != nil && own.Version != version {
 		return v.DoneWith(page.PathEdit+page.KeyQuery(k), page.Flash{Text: edit.TextsIn(v.Words).NotDiscarded, Bad: true})
 	}
 	if err := v.Ops.Drafts.Drop(v.Ctx.UserContext(), v.Caller(), k); err != nil {

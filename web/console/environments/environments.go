@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
-	"strconv"
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/stages"
@@ -24,11 +23,7 @@ var Section = page.Section{
 	Icon: "compare", In: page.PathConfigs, PerNamespace: true, Access: page.Members, Routes: routes,
 }
 
-const (
-	pathKeep = page.PathCompare + "/keep"
-	// pathLines is where earlier releases picked the lines to copy.
-	pathLines = page.PathCompare + "/lines"
-)
+const pathKeep = page.PathCompare + "/keep"
 
 func routes(r *page.Router) {
 	on := page.With(func(r *page.Request) *view { return &view{Request: r, w: views.TextsIn(r.Words)} })
@@ -37,8 +32,6 @@ func routes(r *page.Router) {
 	r.Get(page.PathPromote, on((*view).promote))
 	r.Post(page.PathPromote, on((*view).promote))
 	r.Get(page.PathCounterpart, on((*view).openCounterpart))
-	r.Get(pathLines, on((*view).openLines))
-	r.Post(pathLines, on((*view).openLines))
 }
 
 type view struct {
@@ -104,8 +97,8 @@ func (v *view) keep() error {
 	choice := promote.Choice{File: k, ID: q.Get("id"), Decision: promote.Keep}
 	if kept == "" {
 		choice.Decision = promote.Skip
-	} else {
-		choice.IfRevision, _ = strconv.ParseUint(q.Get("revision"), 10, 64) // forms of earlier releases have none
+	} else if choice.IfRevision, err = v.ParsePositiveCondition(q.Get("revision")); err != nil {
+		return err
 	}
 	back := page.PendingURL(from, to, "q", v.Value("q"), "app", v.Value("app"))
 	switch err := v.Promotions.Keep(v.Ctx.UserContext(), v.Caller(), from, to, []promote.Choice{choice}); {
@@ -130,22 +123,6 @@ func (v *view) openCounterpart() error {
 		}
 	}
 	return v.Redirect(page.ListURL(v.Namespace, "", false))
-}
-
-// openLines leads from the line picker of earlier releases to the promotion of its file.
-func (v *view) openLines() error {
-	target, err := v.ConfigKey()
-	if err != nil {
-		return err
-	}
-	source := config.Key{Namespace: v.Value("from"), Group: cmp.Or(v.Value("sourceGroup"), target.Group), DataID: cmp.Or(v.Value("source"), target.DataID)}
-	from := stages.Stage{Namespace: source.Namespace}
-	to := stages.Stage{Namespace: target.Namespace}
-	if from == to {
-		from = v.stageOf(source)
-		to = v.stageOf(target)
-	}
-	return v.Redirect(page.PromoteURL(from, to, "file", page.RowID(source)))
 }
 
 func (v *view) stageOf(k config.Key) stages.Stage {

@@ -90,14 +90,8 @@ func (v *view) selectStep(all []ops.StageInfo) (from, to *ops.StageInfo) {
 	named := func(want stages.Stage) *ops.StageInfo {
 		return find(func(s *ops.StageInfo) bool { return s.Stage == want })
 	}
-	source := stages.Parse(v.Value("from"))
-	target := stages.Parse(v.Value("to"))
-	if v.Value("to") == "" && source.Namespace != "" { // the parameters of earlier releases
-		target = stages.Stage{Namespace: v.Namespace, Word: v.Value("stage")}
-		source.Word += v.Value("fromStage")
-	}
-	from = named(source)
-	to = named(target)
+	from = named(stages.Parse(v.Value("from")))
+	to = named(stages.Parse(v.Value("to")))
 	switch {
 	case from != nil && to != nil && from != to:
 		return from, to

@@ -8,7 +8,6 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 	"github.com/nacre-server/nacre/server/ops"
@@ -47,11 +46,8 @@ func (v *view) serveImport() error {
 		}
 		r.addOtherEntries()
 		r.addTotals()
-		switch {
-		case r.IsConfirmed():
+		if r.IsConfirmed() {
 			return r.submit()
-		case r.IsWrite() && !r.IsRefresh() && strings.HasSuffix(r.Ctx.Path(), pathConfirm):
-			return r.submitEarlier()
 		}
 		return r.Show(fiber.StatusOK, "")
 	})
@@ -212,42 +208,6 @@ func (r *importReview) submit() error {
 	}
 	if i := slices.IndexFunc(selected, r.losesKey); i >= 0 && r.keepsKeys() {
 		return r.Show(fiber.StatusBadRequest, selected[i].Change.Key.DataID+": "+r.w.NoKey)
-	}
-	return r.Submit(selected, review.Writer{Write: r.write})
-}
-
-// submitEarlier imports for the form of earlier releases. It has the indexes of the ticked items in "row", the number of
-// listed items in "last", and the revision of the preview in "seen". Items that have changed since then fail one by one.
-func (r *importReview) submitEarlier() error {
-	ticked := make(map[string]bool)
-	for _, index := range r.Values("row") {
-		ticked[index] = true
-	}
-	listed, _ := strconv.Atoi(r.Value("last"))
-	var selected []review.File
-	stale := false
-	for i := range r.items {
-		f := &r.items[i]
-		wanted := !f.Plan.Existed || r.overwritesRest()
-		if i < listed {
-			wanted = ticked[strconv.Itoa(i)]
-		}
-		switch {
-		case !wanted || !f.CanBeWritten():
-		case r.keepsKeys() && r.losesKey(*f):
-			f.Plan.Fault = importexport.MissingKey
-		case f.Plan.Base > r.Revision("seen"):
-			f.Plan.Fault = fault.New(fault.Conflict, "%s has changed since the preview", f.Change.Key.DataID)
-			stale = true
-		default:
-			selected = append(selected, *f)
-		}
-	}
-	if stale && r.Ops.Requests.Requires(r.Namespace) { // a request has no report of failed items
-		return r.ShowStale()
-	}
-	if len(selected) == 0 {
-		return r.finish(nil, importexport.Report{}, nil)
 	}
 	return r.Submit(selected, review.Writer{Write: r.write})
 }

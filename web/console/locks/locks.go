@@ -117,10 +117,13 @@ func (v *view) row(l ops.HeldLock) views.Row {
 // release releases a lock, unless another client has acquired it since the page was loaded.
 func (v *view) release() error {
 	key := v.Ctx.FormValue("key")
-	token, _ := strconv.ParseUint(v.Ctx.FormValue("token"), 10, 64)
+	token, err := v.PositiveCondition("token")
+	if err != nil {
+		return err
+	}
 	released := false
 	holder, err := v.Ops.Locks.Holder(v.Caller())
-	if err == nil && token > 0 {
+	if err == nil {
 		released, err = holder.Release(v.Ctx.UserContext(), key, token)
 	}
 	if fault.KindOf(err) == fault.Denied {

@@ -27,9 +27,6 @@ func routes(r *page.Router) {
 type view struct{ *page.Request }
 
 func (v *view) show(name string) error {
-	if to := manual.Moved(name); to != "" {
-		return v.Redirect(to)
-	}
 	w := views.TextsIn(v.Words)
 	m := views.Model{Texts: w}
 	for _, p := range manual.Pages() {

@@ -44,7 +44,11 @@ func (v *view) delete() error {
 	if v.IsProtected(id) && v.Ctx.FormValue("typed") != name {
 		return v.showList(fiber.StatusBadRequest, views.Form{}, i18n.Fill(v.Words.Parts.TypeToConfirm, name))
 	}
-	opts := ops.DeleteOptions{IfEmpty: true, Preview: v.Ctx.FormValue("preview")}
+	preview, err := v.Condition("preview")
+	if err != nil {
+		return err
+	}
+	opts := ops.DeleteOptions{IfEmpty: true, Preview: preview}
 	d, err := v.Ops.Namespaces.Remove(v.Ctx.UserContext(), v.Caller(), id, opts)
 	switch {
 	case fault.CodeOf(err) == ops.CodeNotAsShown:

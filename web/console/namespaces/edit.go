@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"net/url"
+	"slices"
 
 	"github.com/gofiber/fiber/v2"
 
@@ -49,7 +50,13 @@ func (v *view) save() error {
 	if err != nil {
 		return err
 	}
-	changes, overwritten := v.readChanges(n)
+	stored := v.stored(n)
+	shown, err := v.FieldsCondition("stored", slices.Collect(maps.Keys(stored))...)
+	if err != nil {
+		typed, _ := v.readChanges(n, stored)
+		return v.showRefusal(typed, ops.SettingsProgress{}, err, v.ErrorText(err))
+	}
+	changes, overwritten := v.readChanges(n, shown)
 	if overwritten != "" {
 		reason := fault.New(fault.Conflict, "%s", overwritten)
 		return v.showRefusal(changes, ops.SettingsProgress{}, reason, overwritten)
@@ -72,15 +79,11 @@ func (v *view) save() error {
 
 // readChanges returns the fields of the form that the user has edited. If another user has given one of them a third value since the
 // page was shown, `overwritten` is the message that says so.
-func (v *view) readChanges(n *namespace.Namespace) (changes url.Values, overwritten string) {
+func (v *view) readChanges(n *namespace.Namespace, shown url.Values) (changes url.Values, overwritten string) {
 	form := v.Form()
-	if !form.Has("stored") { // in earlier releases, the form had only these two
-		return url.Values{fieldName: {form.Get(fieldName)}, fieldDesc: {form.Get(fieldDesc)}}, ""
-	}
 	if form.Get(fieldApproval) == "" {
 		form.Del(fieldReason) // the page hides it
 	}
-	shown, _ := url.ParseQuery(form.Get("stored")) // a damaged part makes its setting count as edited
 	stored := v.stored(n)
 	changes = url.Values{}
 	for field := range stored {
@@ -94,7 +97,7 @@ func (v *view) readChanges(n *namespace.Namespace) (changes url.Values, overwrit
 		{fieldName, w.Name}, {fieldDesc, v.Words.Parts.Desc}, {fieldNetworks, w.Networks}, {fieldRollout, w.Rollout}, {fieldPrevious, w.Previous},
 	} {
 		field, now := f[0], stored.Get(f[0])
-		if changes.Has(field) && shown.Has(field) && now != shown.Get(field) && now != asStored(field, changes.Get(field)) {
+		if changes.Has(field) && now != shown.Get(field) && now != asStored(field, changes.Get(field)) {
 			return changes, i18n.Fill(w.ChangedMeanwhile, f[1], v.valueName(field, now))
 		}
 	}

@@ -37,7 +37,6 @@ func routes(r *page.Router) {
 	admins.Get(pathEdit, on((*view).editPage))
 	admins.Post(pathEdit, on((*view).save))
 	admins.Post(pathRemove, on((*view).delete))
-	earlierForms(admins, on)
 }
 
 type view struct{ *page.Request }

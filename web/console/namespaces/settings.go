@@ -30,10 +30,6 @@ const (
 	fieldPrevious    = "previous"
 	fieldNetworks    = "networks"
 	fieldPublicMCP   = "publicMcp"
-
-	// fieldRollout stands for these two stored settings.
-	fieldPreselect      = "preselectRollout"
-	fieldRequireRollout = "requireRollout"
 )
 
 // The values of fieldRollout.
@@ -94,11 +90,9 @@ func (v *view) write(id string, changes url.Values) (ops.SettingsProgress, error
 		return new(strings.TrimSpace(changes.Get(field)))
 	}
 	s := ops.NamespaceSettings{
-		Name: text(fieldName), Desc: text(fieldDesc), Production: isOn(fieldProduction), PreselectRollout: isOn(fieldPreselect),
+		Name: text(fieldName), Desc: text(fieldDesc), Production: isOn(fieldProduction),
 		Approval: isOn(fieldApproval), Reason: isOn(fieldReason), Exempt: make(map[apprecords.Writer]bool),
-		Access: review.AccessChange{
-			PublicMCP: isOn(fieldPublicMCP), RequireRollout: isOn(fieldRequireRollout), RequireTest: isOn(fieldRequireTest),
-		},
+		Access: review.AccessChange{PublicMCP: isOn(fieldPublicMCP), RequireTest: isOn(fieldRequireTest)},
 	}
 	for _, w := range apprecords.Writers() {
 		if isExempt := isOn(string(w)); isExempt != nil {

@@ -143,13 +143,8 @@ func editOf(fields url.Values) notify.TargetEdit {
 }
 
 // editedFields returns the edit that sets only those fields of a form that differ from what it showed.
-func editedFields(fields url.Values) notify.TargetEdit {
-	e := editOf(fields)
-	if !fields.Has("stored") { // the form of an earlier release
-		return e
-	}
-	stored, _ := url.ParseQuery(fields.Get("stored")) // a damaged part makes its field count as edited
-	shown := editOf(stored)
+func editedFields(fields, stored url.Values) notify.TargetEdit {
+	e, shown := editOf(fields), editOf(stored)
 	e.Disabled = ifEdited(e.Disabled, shown.Disabled)
 	e.Events = ifEdited(e.Events, shown.Events)
 	e.Recipients = ifEdited(e.Recipients, shown.Recipients)
@@ -234,7 +229,14 @@ func (v *view) create() error {
 // save stores the fields that the user has edited, so that it keeps what others have changed since the page was loaded.
 func (v *view) save(before *notify.Target) error {
 	fields := v.Form()
-	e := editedFields(fields)
+	stored, err := v.FieldsCondition("stored", "recipients", "namespaces", "groups", "owner", "stale", "language")
+	if err != nil {
+		f := formWith(fields)
+		f.Problem = v.ErrorText(err)
+		v.Ctx.Status(page.StatusOf(err))
+		return v.showTarget(before, f, "")
+	}
+	e := editedFields(fields, stored)
 	e.Name, e.MustExist = before.Name, true
 	if _, err := v.store(e); err != nil {
 		if f := formWith(fields); v.addError(&f, err) {

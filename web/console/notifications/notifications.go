@@ -233,8 +233,11 @@ func (v *view) showTarget(t *notify.Target, f views.Form, newKey string) error {
 
 // remove deletes a target, unless it has changed since its page was loaded.
 func (v *view) remove(t *notify.Target) error {
-	shownMs, _ := strconv.ParseInt(v.Ctx.FormValue("modified"), 10, 64) // the pages of earlier releases have no condition
-	err := v.targets.Remove(v.Ctx.UserContext(), t.Name, shownMs)
+	shownMs, err := v.PositiveCondition("modified")
+	if err != nil {
+		return err
+	}
+	err = v.targets.Remove(v.Ctx.UserContext(), t.Name, int64(shownMs))
 	if fault.CodeOf(err) == notify.CodeChanged {
 		v.problem = i18n.Fill(views.TextsIn(v.Words).RemoveChanged, t.Name)
 		v.Ctx.Status(page.StatusOf(err))

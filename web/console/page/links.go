@@ -15,7 +15,6 @@ const (
 	PathConfigs      = "/console/configs"
 	PathClone        = PathConfigs + "/clone"
 	PathDeleted      = PathConfigs + "?deleted=1"
-	PathUndelete     = PathConfigs + "/restore"
 	PathCompare      = PathConfigs + "/compare"
 	PathCounterpart  = PathCompare + "/open"
 	PathPromote      = PathConfigs + "/promote"
@@ -55,7 +54,6 @@ const (
 	PathRestore     = PathConfig + "/restore"
 	PathUndo        = PathConfig + "/undo"
 	PathMerge       = PathConfig + "/merge"
-	PathKey         = PathConfig + "/key"
 	PathRollBack    = PathConfig + "/rollback"
 	PathService     = "/console/service"
 	PathInstance    = "/console/instance"
@@ -69,7 +67,6 @@ const (
 	TabKeys     = "keys"
 	TabHistory  = "history"
 	TabClients  = "clients"
-	TabCanary   = "canary"
 	TabSnippets = "snippets"
 )
 

@@ -89,7 +89,6 @@ func Register(r fiber.Router, d Deps, signIn Handler, sections ...*Section) []Ro
 			router.Get(section.Path, firstTab(section.Path))
 		}
 	}
-	s.redirectMoved(r)
 	r.All("/console/*", s.handler(AdminsWrite, (*Request).NotFound))
 	return s.registered
 }

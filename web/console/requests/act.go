@@ -47,21 +47,23 @@ func (v *view) act() error {
 		review.ActSchedule: w.Scheduled, review.ActCancel: w.Canceled,
 		review.ActComment: w.Commented, review.ActUpdate: w.Updated, ops.ActPublish: w.Published,
 	}[do]
-	updates, _ := strconv.ParseUint(v.Value("updates"), 10, 32)
-	a := review.Action{Name: do, Text: v.typed(fieldText), Updates: uint32(updates), IfUpdates: v.Value("updates") != ""}
+	updates, noUpdates := v.NumberCondition("updates")
+	a := review.Action{Name: do, Text: v.typed(fieldText), Updates: uint32(updates), IfUpdates: noUpdates == nil}
 	a.PublishMs = page.FormTime(v.Ctx, page.FieldPublishAt)
 	switch {
 	case do == doReveal:
 		return v.render(fiber.StatusOK, r, refusal{})
 	case said == "":
 		return v.NotFound()
-	case do == review.ActComment:
+	case do == review.ActComment: // it decides nothing, so it needs no condition
 		a.Side = v.Ctx.FormValue("side")
 		a.Item, _ = strconv.Atoi(v.Ctx.FormValue("item"))
 		a.Line, _ = strconv.Atoi(v.Ctx.FormValue("line"))
 		if a.Text = cmp.Or(v.typed(lineField(a.Item, a.Side, a.Line)), a.Text); a.Text == "" && a.Item == 0 {
 			return v.render(fiber.StatusBadRequest, r, refusal{comment: w.CommentMissing})
 		}
+	case noUpdates != nil:
+		return v.refuse(r.ID, noUpdates)
 	case (hasTime || do == review.ActSchedule) && a.PublishMs == 0:
 		return v.render(fiber.StatusBadRequest, r, refusal{time: w.TimeMissing})
 	}

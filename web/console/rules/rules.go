@@ -274,13 +274,22 @@ func (v *view) isSchemaEdited(typed *schema.Rule) bool {
 	return text != "" && text != strings.TrimSpace(shown)
 }
 
-// conditionOf returns the condition that a rule is still as the form showed it.
-func conditionOf(typed *schema.Rule) *ops.RuleCondition {
-	return &ops.RuleCondition{Version: typed.Version, ModifiedMs: typed.ModifiedMs}
+// condition returns the condition that a rule is still as the form showed it. The form of a new rule has the version 0.
+func (v *view) condition() (c ops.RuleCondition, err error) {
+	if c.Version, err = v.NumberCondition("version"); err != nil || c.Version == 0 {
+		return c, err
+	}
+	modifiedMs, err := v.PositiveCondition("modified")
+	c.ModifiedMs = int64(modifiedMs)
+	return c, err
 }
 
 func (v *view) save() error {
 	w, r := views.TextsIn(v.Words), v.typed()
+	condition, err := v.condition()
+	if err != nil {
+		return v.show(fiber.StatusBadRequest, &r, v.ErrorText(err), nil)
+	}
 	if err := v.ResolveNamespaces(r.Namespaces); err != nil {
 		return v.show(fiber.StatusBadRequest, &r, v.ErrorText(err), nil)
 	}
@@ -313,7 +322,7 @@ func (v *view) save() error {
 		}
 	}
 	keep := !r.Enforced && v.Ctx.FormValue("enforced") != "0"
-	_, err := v.Ops.Rules.Save(v.Ctx.UserContext(), v.Caller(), ops.RuleChange{Rule: r, KeepEnforced: keep, If: conditionOf(&r)})
+	_, err = v.Ops.Rules.Save(v.Ctx.UserContext(), v.Caller(), ops.RuleChange{Rule: r, KeepEnforced: keep, If: &condition})
 	if fault.KindOf(err) == fault.Denied {
 		return v.show(fiber.StatusForbidden, &r, fault.TextOf(err), nil)
 	}
@@ -329,11 +338,11 @@ func (v *view) save() error {
 // remove deletes a rule, unless it has changed since its page was loaded.
 func (v *view) remove() error {
 	w, shown := views.TextsIn(v.Words), v.typed()
-	var condition *ops.RuleCondition
-	if shown.Version > 0 { // the pages of earlier releases have no condition
-		condition = conditionOf(&shown)
+	condition, err := v.condition()
+	if err != nil {
+		return err
 	}
-	_, err := v.Ops.Rules.Delete(v.Ctx.UserContext(), v.Caller(), shown.Name, condition)
+	_, err = v.Ops.Rules.Delete(v.Ctx.UserContext(), v.Caller(), shown.Name, &condition)
 	if fault.CodeOf(err) == schema.CodeChanged {
 		current, err := v.Ops.Rules.Get(v.Caller(), shown.Name)
 		if err != nil {

@@ -171,6 +171,11 @@ func (v *instanceView) changeInstances() error {
 	if err != nil {
 		return err
 	}
+	// A table's form only names a goal for its rows. The answer to a question applies to the state that the question showed.
+	isAnswer := v.Ctx.FormValue(fieldSure) != "" || v.Ctx.FormValue("typed") != ""
+	if _, err := v.Condition(fieldShown); isAnswer && err != nil {
+		return err
+	}
 	ids, goals, err := v.selection()
 	switch {
 	case err != nil:

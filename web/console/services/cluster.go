@@ -50,23 +50,15 @@ func (v *view) clusterValues(c *naming.Cluster) formValues {
 	return f
 }
 
-// clusterSettings shows the form that adds a cluster. The address of an existing one leads to its row in the service's settings.
-func (v *view) clusterSettings() error {
-	name := v.Ctx.Query("cluster")
-	if slices.ContainsFunc(v.reader.Clusters(), func(c naming.Cluster) bool { return c.Name == name }) {
-		return v.Redirect(page.ServiceURL(pathServiceSettings, v.key, "cluster", name))
-	}
-	return v.showCluster(fiber.StatusOK, name, true, newForm(v.clusterValues(naming.DefaultClusterOf(v.key, name))), nil)
+func (v *view) newCluster() error {
+	return v.showNewCluster(fiber.StatusOK, "", newForm(v.clusterValues(naming.DefaultClusterOf(v.key, ""))), nil)
 }
 
-// showCluster shows the settings form of a cluster. The name can be edited only if the form adds a cluster.
-func (v *view) showCluster(status int, cluster string, adds bool, f *editedForm, wrong fieldErrors) error {
+// showNewCluster shows the form that adds a cluster.
+func (v *view) showNewCluster(status int, cluster string, f *editedForm, wrong fieldErrors) error {
 	w := &v.Words.Services
-	title, hidden := i18n.Fill(w.ClusterOf, cluster), keyFields(v.key, [2]string{fieldShown, f.shown})
-	name := components.Field{Name: "cluster", Label: w.Cluster, Value: cluster, Error: wrong["cluster"], MaxLength: "64", ReadOnly: !adds}
-	if adds {
-		title, name.Hint, hidden = w.NewCluster, w.ClusterHint, append(hidden, [2]string{"adds", "1"})
-	}
+	title, hidden := w.NewCluster, keyFields(v.key, [2]string{fieldShown, f.shown})
+	name := components.Field{Name: "cluster", Label: w.Cluster, Value: cluster, Hint: w.ClusterHint, Error: wrong["cluster"], MaxLength: "64"}
 	settings := components.Crumb{Href: page.ServiceURL(pathServiceSettings, v.key), Text: views.TextsIn(v.Words).Settings}
 	m := views.FormPage{
 		Page: v.Frame(title, page.PathServices), Crumbs: append(v.crumbs(v.key), settings), Title: title, Lead: w.ClustersText,
@@ -144,14 +136,15 @@ func (v *view) readCluster(f *editedForm, c *naming.Cluster) fieldErrors {
 	return wrong
 }
 
-func (v *view) saveCluster() error {
-	name, adds := cmp.Or(strings.TrimSpace(v.Ctx.FormValue("cluster")), resource.DefaultCluster), v.Ctx.FormValue("adds") != ""
+// addCluster saves all fields. If the cluster exists with other settings than the defaults, the form shows a conflict first.
+func (v *view) addCluster() error {
+	name := cmp.Or(strings.TrimSpace(v.Ctx.FormValue("cluster")), resource.DefaultCluster)
 	current := v.reader.Cluster(name)
-	f, wrong := v.readEdits("", v.clusterValues(&current), adds), fieldErrors{}
+	f, wrong := v.readEdits("", v.clusterValues(&current), true), fieldErrors{}
 	err := v.change()
 	if err == nil {
 		err = v.writer.UpdateCluster(v.Ctx.UserContext(), name, func(c *naming.Cluster) error {
-			f = v.readEdits("", v.clusterValues(c), adds)
+			f = v.readEdits("", v.clusterValues(c), true)
 			wrong = v.readCluster(f, c)
 			return v.checkEdits(f, v.clusterValues(c), v.clusterFields(f, nil), wrong)
 		})
@@ -163,5 +156,5 @@ func (v *view) saveCluster() error {
 	if status == 0 {
 		return err
 	}
-	return v.showCluster(status, name, adds, f, wrong)
+	return v.showNewCluster(status, name, f, wrong)
 }

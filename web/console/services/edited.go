@@ -50,6 +50,8 @@ type editedForm struct {
 	edited  map[string]bool
 	// contested lists the edited fields that another user has changed, too.
 	contested []string
+	// incomplete is the fault of a form that doesn't say what it showed. Only a form that replaces nothing can do without that.
+	incomplete error
 }
 
 // newForm returns a form that shows the current values.
@@ -60,12 +62,13 @@ func newForm(current formValues) *editedForm {
 // fieldEdit names the only field of a form that edits one value of several. In an address, it opens that form.
 const fieldEdit = "edit"
 
-// readEdits merges the submitted fields whose names start with `prefix` with the current values. With `all`, or without fieldShown,
-// every field counts as edited.
+// readEdits merges the submitted fields whose names start with `prefix` with the current values. With `all`, every field
+// counts as edited.
 func (v *view) readEdits(prefix string, current formValues, all bool) *editedForm {
 	f := &editedForm{values: maps.Clone(current), prefix: prefix, current: current, edited: map[string]bool{}}
 	f.shown = v.Ctx.FormValue(prefix + fieldShown)
-	shown, _ := url.ParseQuery(f.shown) // a field without a valid hash counts as edited
+	var shown url.Values
+	shown, f.incomplete = v.FieldsCondition(prefix+fieldShown, slices.Collect(maps.Keys(current))...)
 	only := v.Ctx.FormValue(fieldEdit)
 	for name := range current {
 		if only != "" && name != only {
@@ -76,7 +79,7 @@ func (v *view) readEdits(prefix string, current formValues, all bool) *editedFor
 			continue
 		}
 		f.values[name], f.edited[name] = typed, true
-		if shown.Has(name) && hashOf(current[name]) != shown.Get(name) {
+		if hashOf(current[name]) != shown.Get(name) {
 			f.contested = append(f.contested, name)
 		}
 	}
@@ -101,11 +104,15 @@ func (f *editedForm) conflicts(saved formValues) []string {
 // errFormInvalid ends a write whose form has errors, which the handler shows.
 var errFormInvalid = fault.New(fault.Invalid, "invalid form data")
 
-// checkEdits returns errFormInvalid if the form has errors, or a Conflict fault that names the fields in which `saved` would
-// overwrite a change by another user.
+// checkEdits returns an Invalid fault if the form has errors or is incomplete, or a Conflict fault that names the fields in which
+// `saved` would overwrite a change by another user.
 func (v *view) checkEdits(f *editedForm, saved formValues, fields []views.FormField, wrong fieldErrors) error {
 	if len(wrong) > 0 {
 		return errFormInvalid
+	}
+	if f.incomplete != nil {
+		wrong[""] = v.ErrorText(f.incomplete)
+		return f.incomplete
 	}
 	names := f.conflicts(saved)
 	if len(names) == 0 {

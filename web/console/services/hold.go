@@ -32,8 +32,11 @@ func (v *view) hold() *views.Hold {
 }
 
 func (v *view) endHold() error {
-	h, _ := v.Ops.Services.Hold(v.Ctx.UserContext(), v.Caller())
-	if shown, err := strconv.ParseInt(v.Ctx.FormValue(fieldShown), 10, 64); err == nil && h.SinceMs > shown {
+	shownMs, err := v.NumberCondition(fieldShown)
+	if err != nil {
+		return err
+	}
+	if h, _ := v.Ops.Services.Hold(v.Ctx.UserContext(), v.Caller()); h.SinceMs > int64(shownMs) {
 		return v.DoneWith(v.listURL(), page.Flash{Text: v.Words.Services.NotAsShown, Bad: true}) // this is a later hold
 	}
 	expired, err := v.Ops.Services.EndHold(v.Ctx.UserContext(), v.Caller())

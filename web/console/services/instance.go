@@ -370,7 +370,11 @@ func (v *instanceView) removeInstance() error {
 	if err != nil {
 		return err
 	}
-	held, err := v.writer.RemovePersistent(v.Ctx.UserContext(), id, v.Ctx.FormValue(fieldShown), v.Ctx.FormValue("othersServe") != "")
+	shown, err := v.Condition(fieldShown)
+	if err != nil {
+		return err
+	}
+	held, err := v.writer.RemovePersistent(v.Ctx.UserContext(), id, shown, v.Ctx.FormValue("othersServe") != "")
 	if err != nil {
 		return v.refuse(page.InstanceURL(k, id), err)
 	}

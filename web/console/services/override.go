@@ -51,7 +51,7 @@ func (v *instanceView) readOverride(value func(string) string) (p naming.Patch, 
 }
 
 // addOverrideForms adds the forms for the state, weight and metadata of an instance. `own` is the instance as it has registered, or nil.
-// The request's fieldEdit selects the form to open, which shows the errors. A refused form of an earlier release has all fields.
+// The request's fieldEdit selects the form to open, which shows the errors.
 func (v *instanceView) addOverrideForms(
 	m *views.InstanceDetail, id naming.InstanceID, own *naming.Instance, f *editedForm, wrong fieldErrors,
 ) {
@@ -68,9 +68,6 @@ func (v *instanceView) addOverrideForms(
 		}
 	}
 	open := v.Value(fieldEdit)
-	isOpen := func(name string) bool {
-		return open == name || open == "" && (f.edited[name] || wrong != nil && len(f.edited) == 0)
-	}
 	hidden := func(name string) [][2]string {
 		return instanceFields(v.key, id, [2]string{fieldEdit, name}, [2]string{fieldShown, f.shown})
 	}
@@ -81,16 +78,16 @@ func (v *instanceView) addOverrideForms(
 			Action: page.PathInstance, Button: button, CSRF: v.CSRF(), Hidden: hidden(name), Fields: []views.FormField{field},
 			Cancel: v.Words.Parts.Cancel, Back: back,
 		}
-		if isOpen(name) {
+		if name == open {
 			form.Problem = cmp.Or(wrong[""], wrong[fieldSure])
 		}
-		if isOpen(name) && wrong[fieldSure] != "" {
+		if name == open && wrong[fieldSure] != "" {
 			form.Hidden = append(form.Hidden, [2]string{fieldSure, "1"})
 		}
 		return form
 	}
 	inRow := func(row *views.Editable, button string, field views.FormField) {
-		if name := field.Field.Name; isOpen(name) {
+		if name := field.Field.Name; name == open {
 			row.Form = form(button, field)
 		} else {
 			row.Href = page.AddQuery(back, fieldEdit+"="+name)
@@ -117,15 +114,18 @@ func (v *instanceView) addOverrideForms(
 // mergeAttempts is how often the form of an override is merged with the current one, if that changes while it is saved.
 const mergeAttempts = 3
 
-// saveOverride saves the edited fields of an override. If another user has changed one of them since the form was loaded, it
+// saveOverride saves the field of an override that the form edits. If another user has changed it since the form was loaded, it
 // shows a conflict instead.
 func (v *instanceView) saveOverride() error {
 	k, id, err := v.instanceKey()
 	if err != nil {
 		return err
 	}
-	only := v.Ctx.FormValue(fieldEdit)
-	if _, isField := v.overrideValues(nil)[only]; only != "" && !isField {
+	only, err := v.Condition(fieldEdit)
+	if err != nil {
+		return err
+	}
+	if _, isField := v.overrideValues(nil)[only]; !isField {
 		return errFormInvalid
 	}
 	w, back := &v.Words.Services, page.InstanceURL(k, id)
@@ -133,6 +133,9 @@ func (v *instanceView) saveOverride() error {
 		o := v.reader.Override(id)
 		f := v.readEdits("", v.overrideValues(o), false)
 		p, wrong := v.readOverride(f.get)
+		if f.incomplete != nil {
+			wrong[""] = v.ErrorText(f.incomplete)
+		}
 		if len(wrong) > 0 {
 			return v.showInstance(fiber.StatusBadRequest, k, id, f, wrong)
 		}

@@ -15,9 +15,12 @@ import (
 
 func (v *view) deleteService() error {
 	k := v.key
-	err := confirm.RequireTyped(v.Request, k.Namespace)
+	if err := confirm.RequireTyped(v.Request, k.Namespace); err != nil {
+		return err
+	}
+	shown, err := v.Condition(fieldShown)
 	if err == nil {
-		err = v.writer.RemoveAsShown(v.Ctx.UserContext(), v.Ctx.FormValue(fieldShown))
+		err = v.writer.RemoveAsShown(v.Ctx.UserContext(), shown)
 	}
 	if err != nil {
 		return v.refuse(page.ServiceURL(page.PathService, k), err)

@@ -37,10 +37,8 @@ func routes(r *page.Router) {
 
 	service := r.For(page.ServiceAccess)
 	service.Get(page.PathService, on(withKey((*view).servicePage)))
-	service.Get(pathSubscribers, on(withKey(func(v *view) error { return v.Redirect(callersURL(v.key)) })))
-	service.Get(pathActivity, on(withKey(func(v *view) error { return v.Redirect(activityURL(v.key)) })))
 	service.Get(pathServiceSettings, on(withService((*view).serviceSettings)))
-	service.Get(pathServiceCluster, on(withService((*view).clusterSettings)))
+	service.Get(pathServiceCluster, on(withService((*view).newCluster)))
 	service.Get(pathInstanceAdd, on(withService(instancePage((*instanceView).newInstance))))
 	service.Get(page.PathInstance, on(instancePage((*instanceView).instanceDetail)))
 	service.Post(pathServiceDelete, on(withWriter((*view).deleteService)))
@@ -51,7 +49,7 @@ func routes(r *page.Router) {
 	// The handlers of these forms show a refusal themselves, so that the user doesn't lose the typed values.
 	r.Post(pathServiceNew, on((*view).addService))
 	r.Post(pathServiceSettings, on(withService((*view).saveSettings)))
-	r.Post(pathServiceCluster, on(withService((*view).saveCluster)))
+	r.Post(pathServiceCluster, on(withService((*view).addCluster)))
 	r.Post(pathInstanceAdd, on(withKey(instancePage((*instanceView).addInstance))))
 	r.Post(page.PathInstance, on(instancePage((*instanceView).saveOverride)))
 }
@@ -110,8 +108,6 @@ func withService(serve func(*view) error) func(*view) error {
 const (
 	pathServiceNew = page.PathServices + "/new"
 
-	pathSubscribers     = page.PathService + "/subscribers"
-	pathActivity        = page.PathService + "/activity"
 	pathServiceSettings = page.PathService + "/settings"
 	pathServiceCluster  = page.PathService + "/cluster"
 	pathServiceDelete   = page.PathService + "/delete"

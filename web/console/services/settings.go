@@ -57,7 +57,7 @@ func (v *view) showSettings(status int, typed settingsForm) error {
 		p := add(c.Name, clusterPrefix(c.Name), v.clusterValues(&c))
 		row := views.Cluster{
 			Name: c.Name, Title: i18n.Fill(w.ClusterOf, c.Name), Check: v.checkerName(c.Checker.Type),
-			Fields: v.clusterFields(p.editedForm, p.wrong), Open: len(p.edited) > 0 || v.Ctx.Query("cluster") == c.Name,
+			Fields: v.clusterFields(p.editedForm, p.wrong), Open: len(p.edited) > 0,
 		}
 		if problem := p.wrong[""]; problem != "" && m.Form.Problem == "" {
 			m.Form.Problem = row.Title + ": " + problem

@@ -147,6 +147,9 @@ func (v *instanceView) undo() error {
 	if goals == nil {
 		return errFormInvalid
 	}
+	if _, err := v.Condition(fieldShown); err != nil {
+		return err
+	}
 	result, err := v.editInstances(goals, false)
 	if fault.CodeOf(err) == ops.CodeLastInstance {
 		return v.confirmInstances(question{action: pathInstanceUndo, title: w.UndoTitle, button: w.UndoButton, ids: ids, plan: result}, back)

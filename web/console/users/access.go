@@ -48,7 +48,6 @@ func isNamespaceID(id string) bool { return id != "" && resource.CheckNamespace(
 // impossible ID.
 func (v *view) readAccess() (edited []auth.Level, _ error) {
 	fields := v.Form()
-	shown, _ := url.ParseQuery(fields.Get(shownField)) // a damaged part counts as a row that showed no access
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		id, isAccess := strings.CutPrefix(name, accessField)
 		// The page sends the level that it has shown, and then the selected one.
@@ -64,12 +63,22 @@ func (v *view) readAccess() (edited []auth.Level, _ error) {
 		if _, err := auth.Actions(actions); err != nil && actions != "" {
 			return nil, err
 		}
-		if fields.Has(shownField) {
-			level.Shown = new(shown.Get(id))
-		}
 		edited = append(edited, level)
 	}
 	return edited, nil
+}
+
+// readShownAccess is like readAccess for a user or role that exists. Each selection has the level that the page showed as its condition.
+func (v *view) readShownAccess() ([]auth.Level, error) {
+	shown, err := v.FieldsCondition(shownField)
+	if err != nil {
+		return nil, err
+	}
+	edited, err := v.readAccess()
+	for i := range edited {
+		edited[i].Shown = new(shown.Get(cmp.Or(edited[i].Namespace, allNamespaces)))
+	}
+	return edited, err
 }
 
 // encodeShown returns the value of shownField for a table's own settings.
@@ -86,7 +95,7 @@ func (v *view) changeAccess(u *auth.User) error {
 	if id := v.Ctx.FormValue(undoField); id != "" {
 		return v.undoAccess(u, id)
 	}
-	edited, err := v.readAccess()
+	edited, err := v.readShownAccess()
 	if err != nil {
 		return v.showRefusedAccess(u, err)
 	}

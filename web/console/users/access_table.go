@@ -24,6 +24,8 @@ type accessTable struct {
 	all, rest   auth.PermissionSet
 	// removable has the permissions that still need a row with Remove. It is nil in the table of a user.
 	removable map[auth.Permission]bool
+	// membersVersion is the value of membersField in the table of a role.
+	membersVersion string
 }
 
 // selectedIn returns the namespace whose selection can stand for a permission. A pattern of namespaces has no selection.
@@ -74,9 +76,9 @@ func (v *view) accessOfNew(roles []string, own map[string]string) views.Access {
 }
 
 // accessOfRole returns the table for a role. Each of its permissions is either the setting of a selection, or has a row with Remove.
-func (v *view) accessOfRole(role string) views.Access {
+func (v *view) accessOfRole(role, membersVersion string) views.Access {
 	t := v.newTable(v.admin.PermissionsOf(withRole(role)), func(auth.Permission) bool { return true })
-	t.removable = make(map[auth.Permission]bool)
+	t.removable, t.membersVersion = make(map[auth.Permission]bool), membersVersion
 	for _, p := range t.permissions {
 		_, isSelected := selectedIn(p)
 		t.removable[p] = !isSelected
@@ -168,7 +170,8 @@ func (t *accessTable) row(id, name string) views.AccessRow {
 func (t *accessTable) addSettingRemovals(r *views.AccessRow, least string) {
 	level, emergency := levelOf(r.Own), ""
 	removal := func(kept string) *views.Removal {
-		return &views.Removal{Action: pathRoleAccess, Fields: []string{shownField, encodeShown(map[string]string{r.ID: r.Own}), r.Field, kept}}
+		shown := encodeShown(map[string]string{r.ID: r.Own})
+		return &views.Removal{Action: pathRoleAccess, Fields: []string{shownField, shown, membersField, t.membersVersion, r.Field, kept}}
 	}
 	if level != r.Own {
 		emergency = auth.Emergency

@@ -61,11 +61,15 @@ func (v *view) changeRoleAccess() error {
 	if id := v.Ctx.FormValue(undoField); id != "" {
 		return v.undoRoleAccess(role, id)
 	}
-	edited, err := v.readAccess()
+	members, err := v.Condition(membersField)
 	if err != nil {
 		return v.showRefusedRoleAccess(role, err)
 	}
-	changes, err := v.admin.SetRoleLevels(v.Ctx.UserContext(), v.admin.By, role, v.Ctx.FormValue(membersField), edited)
+	edited, err := v.readShownAccess()
+	if err != nil {
+		return v.showRefusedRoleAccess(role, err)
+	}
+	changes, err := v.admin.SetRoleLevels(v.Ctx.UserContext(), v.admin.By, role, members, edited)
 	switch {
 	case err != nil:
 		return v.showRefusedRoleAccess(role, err)

@@ -93,8 +93,8 @@ func (v *view) showRole(role string, errs roleErrors) error {
 		m.Answer, m.Problem = []components.State{{Text: w.RoleUnknown}}, cmp.Or(m.Problem, errs.permission)
 		m.Members.Button = ""
 	default:
-		m.Access, m.Form = new(v.accessOfRole(role)), v.permitForm(errs.permission)
 		m.MembersVersion, m.WillChange = auth.MembersVersion(members), v.willChangeFor(members)
+		m.Access, m.Form = new(v.accessOfRole(role, m.MembersVersion)), v.permitForm(errs.permission)
 		m.Remove = &components.Confirm{
 			ID: "remove", Title: i18n.Fill(w.RoleRemoveTitle, role), Text: w.RoleRemoveText, Unaffected: w.RoleRemoveStays,
 			Action: pathRoleRemove, Button: w.RoleRemove, Hidden: [][2]string{{"role", role}, {shownField, version}},
@@ -140,7 +140,11 @@ func (v *view) changeUsers() error {
 // removeRole deletes a role, unless it has changed since its page was shown.
 func (v *view) removeRole() error {
 	role := v.Ctx.FormValue("role")
-	err := v.admin.RemoveRole(v.Ctx.UserContext(), v.admin.By, role, v.Ctx.FormValue(shownField))
+	shown, err := v.Condition(shownField)
+	if err != nil {
+		return err
+	}
+	err = v.admin.RemoveRole(v.Ctx.UserContext(), v.admin.By, role, shown)
 	if fault.CodeOf(err) == auth.CodeAccessChanged {
 		v.Ctx.Status(page.StatusOf(err))
 		return v.showRole(role, roleErrors{page: i18n.Fill(views.TextsIn(v.Words).RoleChanged, role)})

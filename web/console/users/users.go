@@ -339,11 +339,11 @@ func (v *view) resetPassword(u *auth.User) error {
 
 func (v *view) removeUser(u *auth.User) error {
 	w := views.TextsIn(v.Words)
-	createdMs, err := strconv.ParseInt(v.Ctx.FormValue(shownField), 10, 64)
-	if err != nil { // the pages of earlier releases don't send it
-		createdMs = u.CreatedMs
+	createdMs, err := v.NumberCondition(shownField)
+	if err != nil {
+		return err
 	}
-	err = v.admin.RemoveShownUser(v.Ctx.UserContext(), u.Name, createdMs)
+	err = v.admin.RemoveShownUser(v.Ctx.UserContext(), u.Name, int64(createdMs))
 	if fault.CodeOf(err) == auth.CodeAccessChanged {
 		v.Ctx.Status(fiber.StatusConflict)
 		return v.showUser(u, i18n.Fill(w.UserReplaced, u.Name), views.User{})

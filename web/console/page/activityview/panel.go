@@ -36,11 +36,6 @@ const (
 // IsPart reports whether a script asks only for views/activity.Region.
 func IsPart(r *page.Request) bool { return r.Ctx.Get("Nacre-Part") != "" }
 
-// feedKinds maps the event types in addresses of the former live feed to kinds of rows.
-var feedKinds = map[string]ops.RowKind{
-	"config": ops.RowChange, "gray": ops.RowChange, "request": ops.RowRequest, "service": ops.RowInstances, "instance": ops.RowInstances, "client": ops.RowClients, "server": ops.RowNode,
-}
-
 type panel struct {
 	builder
 	views.Panel
@@ -105,15 +100,11 @@ func (p *panel) address(more ...url.Values) string {
 
 func (p *panel) readFilters() {
 	c, q := p.Ctx, &p.query
-	if p.Filter = cmp.Or(c.Query("q"), c.Query("text")); c.Query("user") != "" {
-		p.Filter += " user:" + page.QuoteSearch(c.Query("user"))
-	}
-	if p.Filter = strings.TrimSpace(p.Filter); p.Filter != "" {
+	if p.Filter = strings.TrimSpace(c.Query("q")); p.Filter != "" {
 		p.filters.Set("q", p.Filter)
 	}
 	p.burst = c.Query("burst")
-	old, _, _ := strings.Cut(strings.ReplaceAll(c.Query("kinds"), ",", "."), ".")
-	kind := cmp.Or(ops.RowKind(c.Query("kind")), feedKinds[old])
+	kind := ops.RowKind(c.Query("kind"))
 	if kind != "" {
 		q.Kinds = []ops.RowKind{kind}
 		p.filters.Set("kind", string(kind))

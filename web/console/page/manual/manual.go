@@ -29,19 +29,6 @@ var parts = [...][]string{
 	},
 }
 
-// moved maps the names of pages that no longer exist to the parts of the manual that replace them.
-var moved = map[string]string{
-	"approvals":     "changes.md#approvals",
-	"architecture":  "concepts.md#servers",
-	"configuration": "reference/settings.md",
-	"mysql":         "database.md",
-	"rollouts":      "changes.md#guarded-rollouts",
-	"upgrade-notes": "reference/upgrade-notes.md",
-}
-
-// Moved returns the URL that replaces a page, or "" if the page has not moved.
-func Moved(name string) string { return URL(moved[name]) }
-
 // chinese is the folder with the Chinese translations of some pages. A translation has the URL and the heading IDs of
 // its original, so that each link works in both languages.
 const chinese = "zh/"

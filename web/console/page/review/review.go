@@ -64,8 +64,6 @@ type File struct {
 	NoDiff bool
 	// Omitted leaves a skipped file out of the page.
 	Omitted bool
-	// EarlierToken selects the file in the forms of earlier releases, "" for none.
-	EarlierToken string
 }
 
 // Token returns a File.Token for the values that identify a change.

@@ -27,15 +27,12 @@ type Writer struct {
 	done func(written []File) (to, message string)
 }
 
-// IsRefresh reports whether the form only asks to show the review again. Forms of earlier releases say so in "step".
-func (r *Review) IsRefresh() bool {
-	step := r.Value("step")
-	return r.Value("refresh") != "" || step == "review" || step == "preview"
-}
+// IsRefresh reports whether the form only asks to show the review again.
+func (r *Review) IsRefresh() bool { return r.Value("refresh") != "" }
 
 // IsConfirmed reports whether the request comes from a button of the review that writes.
 func (r *Review) IsConfirmed() bool {
-	return r.IsWrite() && !r.IsRefresh() && (r.Value("reviewed") != "" || r.Values("take") != nil)
+	return r.IsWrite() && !r.IsRefresh() && r.Value("reviewed") != ""
 }
 
 // Serve shows the review or, if the user has confirmed it, submits the selected files.
@@ -53,9 +50,6 @@ func (r *Review) Serve(w Writer) error {
 // Selected returns the ticked files. `current` is false if the review no longer shows what the user has seen.
 func (r *Review) Selected() (files []File, current bool) {
 	seen := r.tokens("seen")
-	if len(seen) == 0 && r.Value("reviewed") == "" {
-		return r.selectedEarlier()
-	}
 	taken := r.tokens("take")
 	for _, f := range r.Files {
 		switch {

@@ -87,8 +87,7 @@ func wording(r *page.Request) guarded.Wording {
 }
 
 // comparisons returns a text that compares the responses of the instances on the canary with the usual responses, for
-// each application. For a rollout event that an older version of Nacre has stored, the text only has totals for all
-// applications together.
+// each application. Some stored events only have totals for all applications together, and then so does the text.
 func comparisons(r *page.Request, e guarded.Evidence) string {
 	w := publish.EvidenceTextsIn(r.Words)
 	number := r.Words.Number

@@ -19,7 +19,7 @@ import (
 )
 
 // PathMatches is the path that returns the clients matching the current selection in the form.
-const PathMatches = page.PathConfig + "/" + page.TabCanary + "/clients"
+const PathMatches = page.PathConfig + "/canary/clients"
 
 // Limits of the lists in the form.
 const (

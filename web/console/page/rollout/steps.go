@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
-// plannedSteps returns steps that haven't begun. Without sizes, as in records of earlier versions, they show percentages.
+// plannedSteps returns steps that haven't begun. Without sizes, which some stored records lack, they show percentages.
 func plannedSteps(r *page.Request, plan *guarded.Plan, sizes []int) []publish.Step {
 	steps := make([]publish.Step, len(plan.Steps))
 	for i := range steps {
