@@ -50,8 +50,8 @@ func publishApproved(t *testing.T, s *Server, author string) {
 	}
 }
 
-// TestScheduledRequestsArePublishedOnceAfterFailover stops the leader in the middle of publishing a request as older
-// versions do: the changes are written, but the request is not yet marked as published.
+// TestScheduledRequestsArePublishedOnceAfterFailover stops the leader with a request as data of format 2 can have it:
+// the changes are written, but the request is not yet marked as published.
 func TestScheduledRequestsArePublishedOnceAfterFailover(t *testing.T) {
 	t.Parallel()
 	now := clock.NewFixed(time.Now())

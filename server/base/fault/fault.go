@@ -62,7 +62,7 @@ type Code string
 // Repeating such a write could overwrite what others have written since.
 const CodeUnconfirmed Code = "unconfirmed"
 
-// Codes for requests that this server doesn't know, by which a newer client recognizes an older server.
+// Codes for requests that this server doesn't know, as can happen with a command line of another version.
 const (
 	CodeUnknownPath      Code = "unknownPath"
 	CodeUnknownParameter Code = "unknownParameter"
