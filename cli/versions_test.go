@@ -43,7 +43,8 @@ func TestUnknownInputNamesBothVersions(t *testing.T) {
 		handler                 http.HandlerFunc
 		runs                    string // "" if no version is named
 	}{
-		{name: "unknown path", label: "9.0.0 (abc)", handler: refusesWith("unknownPath"), runs: "Nacre 9.0.0 (abc)"},
+		{name: "unknown path", label: "9.0.0 (abc)", runs: "Nacre 9.0.0 (abc)",
+			handler: answer(http.StatusNotFound, `{"error":{"kind":"notFound","message":"refused","code":"unknownPath"}}`)},
 		{name: "unknown parameter", label: "9.0.0", handler: refusesWith("unknownParameter"), runs: "Nacre 9.0.0"},
 		{name: "version in the document", documented: "0.0.9", handler: refusesWith("unknownField"), runs: "Nacre 0.0.9"},
 		{name: "same number", documented: version.String(), handler: refusesWith("unknownField"),

@@ -29,6 +29,9 @@ func TestNewKeyIsRandom(t *testing.T) {
 func TestClusterCommandsPrintServerResponses(t *testing.T) {
 	var asked string
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Query().Has("lastKnown") { // the check of the version
+			return
+		}
 		body, _ := io.ReadAll(r.Body)
 		if asked == "" { // record only the first request; the command then fetches the cluster state
 			asked = r.Method + " " + r.URL.Path + " " + strings.TrimSpace(string(body))

@@ -53,10 +53,11 @@ func StatusCode(err error) int {
 	return 0
 }
 
-// HasKind reports whether err is an error response of the API with this kind.
+// HasKind reports whether err is an error response of the API with this kind. An unknown path has none, because it says
+// nothing about the object that the request named.
 func HasKind(err error, kind fault.Kind) bool {
 	e, ok := errors.AsType[*apiError](err)
-	return ok && e.Kind == kind.String()
+	return ok && e.Kind == kind.String() && e.Code != fault.CodeUnknownPath
 }
 
 // CodeOf returns the code of an error response of the API, or "" for any other error. Commands decide by codes and kinds,
