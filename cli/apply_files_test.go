@@ -29,8 +29,8 @@ func TestApplyAccountsForEveryFile(t *testing.T) {
 	link(t, dir, "top", "..data/top")
 	s.Want(0, clitest.Words("put g/.env --content x --tag apply"))
 	write(t, dir, map[string]string{"g/.env": "y"})
-	prune := []string{"apply", dir, "--prune"}
-	s.Want(0, prune, "Applied 3 changes.", "g/gbk (GBK)", "top (UTF-16)", ".git (hidden)", "g/a~ (editor backup)")
+	prune := []string{"apply", dir, "--prune", "--encoding", "gbk"}
+	s.Want(0, prune, "Applied 3 changes.", ".git (hidden)", "g/a~ (editor backup)")
 	s.Want(0, clitest.Words("get g/gbk"), "端口")
 	s.Want(0, clitest.Words("get g/.env"), "x") // ignored, but not gone
 	s.Want(0, prune, "3 configurations are unchanged")
@@ -38,8 +38,8 @@ func TestApplyAccountsForEveryFile(t *testing.T) {
 	for name, target := range map[string]string{"self": "self", "g/up": dir, "all": "/", "gone": "nowhere"} {
 		link(t, dir, name, target)
 	}
-	write(t, dir, map[string]string{"g/a": "", "new": "n", "latin": "caf\xe9s"})
-	s.Want(1, prune, "self: cannot follow", "g/up: the link leads in a circle", "all: the link", "gone: cannot follow", "latin: not UTF-8", "Nothing was changed")
+	write(t, dir, map[string]string{"g/a": "", "new": "n", "latin": "caf\xe9"})
+	s.Want(1, prune, "self: cannot follow", "g/up: the link leads in a circle", "all: the link", "gone: cannot follow", "latin: line 1 is not valid GBK", "Nothing was changed")
 	s.Want(0, clitest.Words("get g/a"))
 	s.Want(3, clitest.Words("get new"))
 }

@@ -15,24 +15,26 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/apitypes"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 // ApplyCmd makes a namespace match a folder.
 type ApplyCmd struct {
-	Dir        string  `arg:"" help:"Folder with a file for each configuration, in the layout of nacre import and nacre export --format folder."`
-	Namespace  string  `short:"n" placeholder:"ID" help:"Namespace ID or name (default: that of the context, or public). It must exist."`
-	Request    bool    `help:"Request an approval instead of applying the changes; another user must approve them."`
-	DryRun     bool    `help:"Show the changes without making them; exits with 4 if there are any."`
-	Prune      bool    `help:"Delete configurations that an earlier apply --prune published and whose files are gone."`
-	Name       string  `default:"apply" placeholder:"NAME" help:"Tag that marks the configurations of this folder for --prune. Use one per repository."`
-	Force      bool    `help:"Let --prune delete more than half of the marked configurations."`
-	RootGroup  *string `placeholder:"GROUP" help:"Group for files in the root of the folder (default: DEFAULT_GROUP)."`
-	Diff       bool    `help:"Print the changed lines, with secrets hidden."`
-	NoValidate bool    `help:"Also publish content with syntax errors."`
-	Yes        bool    `short:"y" help:"Apply without confirmation."`
-	Comment    string  `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
+	Dir        string           `arg:"" help:"Folder with a file for each configuration, in the layout of nacre import and nacre export --format folder."`
+	Namespace  string           `short:"n" placeholder:"ID" help:"Namespace ID or name (default: that of the context, or public). It must exist."`
+	Request    bool             `help:"Request an approval instead of applying the changes; another user must approve them."`
+	DryRun     bool             `help:"Show the changes without making them; exits with 4 if there are any."`
+	Prune      bool             `help:"Delete configurations that an earlier apply --prune published and whose files are gone."`
+	Name       string           `default:"apply" placeholder:"NAME" help:"Tag that marks the configurations of this folder for --prune. Use one per repository."`
+	Force      bool             `help:"Let --prune delete more than half of the marked configurations."`
+	RootGroup  *string          `placeholder:"GROUP" help:"Group for files in the root of the folder (default: DEFAULT_GROUP)."`
+	Encoding   charset.Encoding `placeholder:"NAME" help:"Encoding of the files and names that are not UTF-8, such as gbk. A byte order mark takes precedence."`
+	Diff       bool             `help:"Print the changed lines, with secrets hidden."`
+	NoValidate bool             `help:"Also publish content with syntax errors."`
+	Yes        bool             `short:"y" help:"Apply without confirmation."`
+	Comment    string           `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
 	rolloutFlags
 	Wait time.Duration `placeholder:"DURATION" help:"With --rollout: wait up to this long for the rollout; fail unless it completes."`
 	output.Flags
@@ -45,7 +47,7 @@ func (*ApplyCmd) Help() string {
 
 A file .metadata.yml in the folder, as nacre export --metadata writes it, sets types, descriptions, applications, tags and owners. Attributes that it doesn't list stay as they are on the server.
 
-Links are followed, and UTF-16 and GBK are converted to UTF-8. Hidden files and editor backups are ignored. Any other file that can't be published stops the command before it changes anything; --dry-run also fails for changes that the server would refuse.
+Links are followed, and texts are published as UTF-8 without a byte order mark. Hidden files and editor backups are ignored. Any other file that can't be published stops the command before it changes anything; --dry-run also fails for changes that the server would refuse.
 
 With --rollout, all changed contents are rolled out together. What a rollout can't test is published first, and named as untested: new files, and all files if none has subscribers. A running rollout of just these contents continues. Any other rollout of these configurations is rolled back, as after a git revert.
 
@@ -139,12 +141,15 @@ func (c *ApplyCmd) Run(env *command.Env, server *client.Client) error {
 	if err != nil {
 		return err
 	}
-	if r.src, err = source.OpenInput(env, c.Dir, c.RootGroup); err != nil {
+	options := source.Options{
+		RootGroup: c.RootGroup, Encoding: c.Encoding, IsEdited: true, IsPublished: source.Published(env, server, c.Namespace),
+	}
+	if r.src, err = source.OpenInput(env, c.Dir, options); err != nil {
 		return err
 	}
 	defer r.src.Close()
 	if len(r.src.Items)+len(r.src.Skipped) == 0 {
-		r.src.WriteNotes(env.Stderr, false)
+		r.src.WriteIgnored(env.Stderr, false)
 		return fmt.Errorf("%s has no configurations; nothing was changed", c.Dir)
 	}
 	if err := r.plan(); err != nil {
@@ -326,7 +331,7 @@ func (r *applier) show(w io.Writer) error {
 			}
 		}
 	}
-	r.src.WriteNotes(w, false)
+	r.src.WriteIgnored(w, false)
 	_, err := fmt.Fprintf(w, "%s unchanged.\n", output.Plural(r.report.Unchanged, "configuration is", "configurations are"))
 	return err
 }

@@ -12,19 +12,21 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/bounded"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/diff"
-	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 // DiffCmd compares configurations.
 type DiffCmd struct {
-	Name     string `arg:"" optional:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID. Without it, --with compares all configurations of two namespaces."`
-	File     string `arg:"" optional:"" help:"Compare with this file; - for standard input."`
-	With     string `placeholder:"ID" help:"Compare with the same configuration in another namespace."`
-	Revision uint64 `placeholder:"N" help:"Compare this revision with the current content."`
-	To       uint64 `placeholder:"N" help:"Compare --revision with this revision instead."`
+	Name     string           `arg:"" optional:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID. Without it, --with compares all configurations of two namespaces."`
+	File     string           `arg:"" optional:"" help:"Compare with this file; - for standard input."`
+	Encoding charset.Encoding `placeholder:"NAME" help:"Encoding of the file, such as gbk (default: UTF-8). A byte order mark takes precedence."`
+	With     string           `placeholder:"ID" help:"Compare with the same configuration in another namespace."`
+	Revision uint64           `placeholder:"N" help:"Compare this revision with the current content."`
+	To       uint64           `placeholder:"N" help:"Compare --revision with this revision instead."`
 	output.Flags
 	client.ConfigFlags
 	differences []difference // for JSON and YAML
@@ -87,6 +89,8 @@ func (c *DiffCmd) compare(env *command.Env, server *client.Client) error {
 	switch {
 	case modes > 1:
 		return command.Usage("use only one of FILE, --with and --revision")
+	case c.Encoding != charset.Default && c.File == "":
+		return command.Usage("--encoding requires a file")
 	case c.To > 0 && c.Revision == 0:
 		return command.Usage("--to requires --revision")
 	case c.Name == "" && c.With == "":
@@ -162,9 +166,15 @@ func (c *DiffCmd) withFile(env *command.Env, server *client.Client, k resource.C
 	if err != nil {
 		return a, b, command.Usage("cannot read %s: %v", name, command.Cause(err))
 	}
-	text, _ = importexport.ToUTF8(text) // as nacre put does
-	a, err = currentSide(env.Context(), server, k)
-	return a, diffSide{name: c.File, content: string(text)}, err
+	if a, err = currentSide(env.Context(), server, k); err != nil {
+		return a, b, err
+	}
+	b = diffSide{name: c.File, content: string(text)}
+	if b.content == a.content && c.Encoding.Of(text).IsUTF8() { // an exported file may have a byte order mark or NUL
+		return a, b, nil
+	}
+	b.content, err = source.Decode(name, text, c.Encoding)
+	return a, b, err
 }
 
 // revisions returns the contents of --revision and --to or, without them, of the last two that differ.

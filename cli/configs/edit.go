@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/platform"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/diff"
@@ -144,7 +145,7 @@ func (e *editSession) run() (kept bool, err error) {
 			return true, err
 		case failed != nil:
 			return text != "" && text != e.base(), fmt.Errorf("%w; nothing was published", failed)
-		case text == e.base() || importexport.CheckText([]byte(text)) == importexport.BlankText:
+		case text == e.base() || importexport.IsBlank([]byte(text)):
 			fmt.Fprintln(e.env.Stderr, "Nothing was changed.")
 			return false, nil
 		}
@@ -154,18 +155,34 @@ func (e *editSession) run() (kept bool, err error) {
 	}
 }
 
-// text returns the edited text. Editors such as vi add a trailing newline, which is removed if the original content
-// had none.
+// text returns the edited text, without the byte order mark that some editors add. An unchanged or undecodable file is
+// returned as it is.
 func (e *editSession) text() (string, error) {
-	b, err := os.ReadFile(e.path)
+	file, err := os.ReadFile(e.path)
 	if err != nil {
 		return "", err
 	}
-	text := string(b)
-	if base := e.base(); base != "" && !strings.HasSuffix(base, "\n") {
-		text = strings.TrimSuffix(text, "\n")
+	text := e.withoutAddedNewline(string(file))
+	if decoded, err := importexport.DecodeFile(file, e.encoding()); err == nil && text != e.base() {
+		text = e.withoutAddedNewline(string(decoded))
 	}
 	return text, nil
+}
+
+// withoutAddedNewline removes the trailing newline that editors such as vi add, if the original content had none.
+func (e *editSession) withoutAddedNewline(text string) string {
+	if base := e.base(); base != "" && !strings.HasSuffix(base, "\n") {
+		return strings.TrimSuffix(text, "\n")
+	}
+	return text
+}
+
+// encoding returns the encoding of the edited file. It accepts NUL bytes only if the original content had some.
+func (e *editSession) encoding() charset.Encoding {
+	if strings.Contains(e.base(), "\x00") {
+		return charset.UTF8
+	}
+	return charset.Default
 }
 
 // finish validates and publishes the text. `again` is true if the user wants to continue editing.
@@ -200,8 +217,11 @@ func (e *editSession) finish(text string) (again bool, err error) {
 
 // check returns an error if the text can't be published.
 func (e *editSession) check(p *publication) error {
-	if reason := importexport.CheckText([]byte(p.content)); reason != "" {
-		return errors.New(reason)
+	if _, err := e.encoding().Decode([]byte(p.content)); err != nil {
+		return fmt.Errorf("%w; save the file as UTF-8", err)
+	}
+	if importexport.IsBlank([]byte(p.content)) {
+		return errors.New(importexport.BlankText)
 	}
 	if mark := "\n" + diff.MarkMine + "\n"; strings.Count("\n"+p.content, mark) > strings.Count("\n"+e.base(), mark) {
 		return fmt.Errorf("the text has a conflict: choose one of the versions below %s, and remove the markers", diff.MarkMine)

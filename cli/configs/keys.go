@@ -11,12 +11,13 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/bounded"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/format"
-	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 const keysPath = "/config/keys"
@@ -40,10 +41,11 @@ Exit codes: 0 done, 3 not found, 5 --if-revision failed or the rollout can't sta
 
 // SetCmd sets keys in a configuration.
 type SetCmd struct {
-	Name     string   `arg:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
-	Pairs    []string `arg:"" optional:"" name:"key=value" complete:"key=value" sep:"none" help:"Keys with their values, such as pool.size=20 or servers[0].host=db."`
-	FromFile []string `placeholder:"KEY=FILE" sep:"none" help:"Read a value from a file, or from standard input with -. A single line loses its line break."`
-	As       string   `placeholder:"TYPE" help:"string, number or boolean (default: the value keeps its type; for a new key, 20 is a number and true a boolean)."`
+	Name     string           `arg:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
+	Pairs    []string         `arg:"" optional:"" name:"key=value" complete:"key=value" sep:"none" help:"Keys with their values, such as pool.size=20 or servers[0].host=db."`
+	FromFile []string         `placeholder:"KEY=FILE" sep:"none" help:"Read a value from a file, or from standard input with -. A single line loses its line break."`
+	Encoding charset.Encoding `placeholder:"NAME" help:"Encoding of the files of --from-file, such as gbk (default: UTF-8). A byte order mark takes precedence."`
+	As       string           `placeholder:"TYPE" help:"string, number or boolean (default: the value keeps its type; for a new key, 20 is a number and true a boolean)."`
 	keyFlags
 }
 
@@ -59,6 +61,9 @@ func (c *SetCmd) Run(env *command.Env, server *client.Client) error {
 	default:
 		return command.Usage("--as must be string, number or boolean, not %q", c.As)
 	}
+	if c.Encoding != charset.Default && len(c.FromFile) == 0 {
+		return command.Usage("--encoding requires --from-file")
+	}
 	var edits []apitypes.KeyEdit
 	readStdin := false
 	for i, pair := range append(c.Pairs, c.FromFile...) {
@@ -72,7 +77,7 @@ func (c *SetCmd) Run(env *command.Env, server *client.Client) error {
 			}
 			readStdin = readStdin || value == "-"
 			var err error
-			if value, err = readValue(env, value); err != nil {
+			if value, err = readValue(env, value, c.Encoding); err != nil {
 				return err
 			}
 		}
@@ -104,7 +109,7 @@ func cutPair(pair string) (key, value string, ok bool) {
 }
 
 // readValue reads a value from a file. An empty one is refused, because it is what a failed command leaves in a pipe.
-func readValue(env *command.Env, file string) (string, error) {
+func readValue(env *command.Env, file string, e charset.Encoding) (string, error) {
 	var b []byte
 	var err error
 	if file == "-" && env.Stdin != nil {
@@ -116,8 +121,10 @@ func readValue(env *command.Env, file string) (string, error) {
 	if err != nil {
 		return "", command.Usage("cannot read %s: %v", file, command.Cause(err))
 	}
-	b, _ = importexport.ToUTF8(b)
-	value := strings.TrimPrefix(string(b), "\ufeff")
+	value, err := source.Decode(file, b, e)
+	if err != nil {
+		return "", err
+	}
 	if line, rest, _ := strings.Cut(value, "\n"); rest == "" {
 		value = strings.TrimSuffix(line, "\r")
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/apitypes"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/clock"
 )
 
@@ -28,14 +29,15 @@ type PromoteCmd struct {
 	App    string   `placeholder:"NAME" selector:"" help:"Only the configurations of this application."`
 	Change int64    `placeholder:"N" selector:"" help:"Only the keys that this change has set. nacre history -o json has the number."`
 
-	Key       []string `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" selector:"" help:"Promote only these keys or sections, and those of --set."`
-	Include   []string `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Also promote a key that needs a decision or would be left."`
-	Skip      []string `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Leave out a key or section this time."`
-	Set       []string `placeholder:"[FILE:]KEY=VALUE" complete:"differing-key=value" sep:"none" help:"Promote a key with a value for the target."`
-	FromFile  []string `placeholder:"[FILE:]KEY=PATH" complete:"differing-key=value" sep:"none" help:"Like --set, with the value from a file, or from standard input with -."`
-	Overwrite bool     `help:"Replace an included content whose lines can't be merged."`
-	Keep      []string `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Keep the target's value until the source changes the key again. In a script, this alone promotes nothing: add --yes."`
-	Unkeep    []string `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Promote nothing, and stop keeping the target's value."`
+	Key       []string         `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" selector:"" help:"Promote only these keys or sections, and those of --set."`
+	Include   []string         `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Also promote a key that needs a decision or would be left."`
+	Skip      []string         `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Leave out a key or section this time."`
+	Set       []string         `placeholder:"[FILE:]KEY=VALUE" complete:"differing-key=value" sep:"none" help:"Promote a key with a value for the target."`
+	FromFile  []string         `placeholder:"[FILE:]KEY=PATH" complete:"differing-key=value" sep:"none" help:"Like --set, with the value from a file, or from standard input with -."`
+	Encoding  charset.Encoding `placeholder:"NAME" help:"Encoding of the files of --from-file, such as gbk (default: UTF-8). A byte order mark takes precedence."`
+	Overwrite bool             `help:"Replace an included content whose lines can't be merged."`
+	Keep      []string         `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Keep the target's value until the source changes the key again. In a script, this alone promotes nothing: add --yes."`
+	Unkeep    []string         `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Promote nothing, and stop keeping the target's value."`
 
 	Check   bool    `help:"Only list what is pending, and exit with 4 if anything is. The permission to view is enough."`
 	DryRun  bool    `help:"Only show what would change, and exit with 4 if anything would."`
@@ -131,6 +133,9 @@ func (c *PromoteCmd) choices(env *command.Env) (body apitypes.PromotionBody, err
 		choice.Overwrite = c.Overwrite
 		body.Choices = append(body.Choices, choice)
 	}
+	if c.Encoding != charset.Default && len(c.FromFile) == 0 {
+		return body, command.Usage("--encoding requires --from-file")
+	}
 	readStdin := false
 	for i, pair := range slices.Concat(c.Set, c.FromFile) {
 		name, value, ok := cutPair(pair)
@@ -142,7 +147,7 @@ func (c *PromoteCmd) choices(env *command.Env) (body apitypes.PromotionBody, err
 				return body, command.Usage("only one value can come from standard input")
 			}
 			readStdin = readStdin || value == "-"
-			value, err = readValue(env, value)
+			value, err = readValue(env, value, c.Encoding)
 			if err != nil {
 				return body, err
 			}

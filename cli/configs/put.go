@@ -11,8 +11,10 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/bounded"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
@@ -20,21 +22,22 @@ import (
 
 // PutCmd publishes a configuration.
 type PutCmd struct {
-	Name       string   `arg:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
-	Path       string   `arg:"" optional:"" name:"file" help:"File with the content; - or nothing for standard input."`
-	File       string   `short:"f" hidden:""` // as in nacos-cli
-	Content    *string  `placeholder:"TEXT" help:"Content, instead of a file."`
-	Type       *string  `placeholder:"TYPE" help:"text, yaml, properties, json, toml, xml or html (default for a new configuration: from the extension)."`
-	Desc       *string  `aliases:"description" placeholder:"TEXT" help:"Description."`
-	Owner      *string  `placeholder:"TEAM" help:"Responsible team."`
-	App        *string  `placeholder:"NAME" help:"Application."`
-	Tag        []string `placeholder:"TAG" help:"Tags; replace the existing ones, except for secret and the marks of apply --prune."`
-	DataKey    string   `placeholder:"KEY" help:"Data key of content that was encrypted by a Nacos client plugin."`
-	IfMD5      *string  `name:"if-md5" placeholder:"MD5" help:"Publish only if the current content has this MD5. Empty: only if the configuration does not exist."`
-	IfRevision *uint64  `placeholder:"N" help:"Publish only if the configuration has this revision. 0: only if it does not exist."`
-	Create     bool     `help:"Publish only if the configuration does not exist."`
-	NoValidate bool     `help:"Also publish content with syntax errors."`
-	Request    bool     `help:"Request an approval instead of publishing; another user must approve it."`
+	Name       string           `arg:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
+	Path       string           `arg:"" optional:"" name:"file" help:"File with the content; - or nothing for standard input."`
+	File       string           `short:"f" hidden:""` // as in nacos-cli
+	Content    *string          `placeholder:"TEXT" help:"Content, instead of a file."`
+	Encoding   charset.Encoding `placeholder:"NAME" help:"Encoding of the file, such as gbk (default: UTF-8). A byte order mark takes precedence."`
+	Type       *string          `placeholder:"TYPE" help:"text, yaml, properties, json, toml, xml or html (default for a new configuration: from the extension)."`
+	Desc       *string          `aliases:"description" placeholder:"TEXT" help:"Description."`
+	Owner      *string          `placeholder:"TEAM" help:"Responsible team."`
+	App        *string          `placeholder:"NAME" help:"Application."`
+	Tag        []string         `placeholder:"TAG" help:"Tags; replace the existing ones, except for secret and the marks of apply --prune."`
+	DataKey    string           `placeholder:"KEY" help:"Data key of content that was encrypted by a Nacos client plugin."`
+	IfMD5      *string          `name:"if-md5" placeholder:"MD5" help:"Publish only if the current content has this MD5. Empty: only if the configuration does not exist."`
+	IfRevision *uint64          `placeholder:"N" help:"Publish only if the configuration has this revision. 0: only if it does not exist."`
+	Create     bool             `help:"Publish only if the configuration does not exist."`
+	NoValidate bool             `help:"Also publish content with syntax errors."`
+	Request    bool             `help:"Request an approval instead of publishing; another user must approve it."`
 	rolloutFlags
 	changeFlags
 	output.Flags
@@ -43,7 +46,7 @@ type PutCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*PutCmd) Help() string {
-	return `Publishes the exact bytes of the file; only UTF-16 and GBK are converted to UTF-8. Attributes that you don't set keep their values. If nothing would change, nothing is written, not even to the history.
+	return `Publishes the text of the file as UTF-8, without a byte order mark, and with its line ends. Attributes that you don't set keep their values. If nothing would change, nothing is written, not even to the history.
 
 With --rollout, --wait has no limit of 60s: it waits while the rollout runs, and fails unless it completes.
 
@@ -189,14 +192,12 @@ func (c *PutCmd) read(env *command.Env) (string, error) {
 			return "", command.Usage("cannot read standard input: %v", err)
 		}
 	}
-	b, from := importexport.ToUTF8(b)
-	if from != "" {
-		fmt.Fprintf(env.Stderr, "nacre: converted %s from %s to UTF-8\n", cmp.Or(strings.Trim(c.File, "-"), "the content"), from)
+	name := cmp.Or(strings.Trim(c.File, "-"), "the content")
+	text, err := source.Decode(name, b, c.Encoding)
+	if err == nil && importexport.IsBlank([]byte(text)) {
+		err = fmt.Errorf("%s: %s", name, importexport.BlankText)
 	}
-	if reason := importexport.CheckText(b); reason != "" {
-		return "", fmt.Errorf("%s: %s", cmp.Or(strings.Trim(c.File, "-"), "the content"), reason)
-	}
-	return string(b), nil
+	return text, err
 }
 
 // attributes returns the attributes to publish.

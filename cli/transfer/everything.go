@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/archive"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/ops/backup"
 )
@@ -61,6 +62,9 @@ func (c *ImportCmd) everything(env *command.Env) error {
 	if c.Namespace != "" || c.RootGroup != nil || c.CreateNamespace || c.Operator != "" || c.Comment != "" {
 		return command.Usage("--everything imports all data unchanged and cannot be combined with " +
 			"--comment, --namespace, --root-group, --create-namespace or --operator")
+	}
+	if c.Encoding != charset.Default {
+		return command.Usage("--everything imports all data unchanged and cannot be combined with --encoding")
 	}
 	f, summary, err := archive.Open(env, c.Path)
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/apitypes"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/sqldump"
@@ -22,19 +23,20 @@ import (
 
 // ImportCmd imports configurations from a ZIP file, a folder or an SQL dump.
 type ImportCmd struct {
-	Path             string  `arg:"" help:"ZIP file exported by Nacos or Nacre, a tar or tar.gz file with the same contents, a folder, an SQL dump of Nacos, or with --everything an archive written by nacre export --everything."`
-	Namespace        string  `short:"n" placeholder:"ID" selector:"" help:"Target namespace ID or name; public is the default namespace. Required, except for an SQL dump or with --everything."`
-	Policy           string  `enum:"abort,skip,overwrite" default:"abort" help:"How to handle existing configurations with different content: abort (change nothing), skip or overwrite. Only overwrite changes attributes."`
-	DryRun           bool    `help:"Preview the changes without writing them."`
-	RootGroup        *string `placeholder:"GROUP" help:"Group for files in the root of a folder (default: DEFAULT_GROUP). Empty: every group has its own folder, as in a Nacos ZIP."`
-	CreateNamespace  bool    `help:"Create the namespace if it does not exist."`
-	Dialect          string  `enum:"auto,mysql,postgres" default:"auto" help:"Database that an SQL dump is written for: auto, mysql or postgres. With auto, the command asks for it if it matters and the file does not show it."`
-	Strict           bool    `help:"Import nothing if a file must be skipped."`
-	AllowMissingKeys bool    `help:"Overwrite encrypted configurations even if PATH has no data key for the new content. Applications cannot decrypt it."`
-	Operator         string  `placeholder:"NAME" help:"User recorded in the history if you have no login (default: your user name)."`
-	Comment          string  `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
-	Yes              bool    `short:"y" help:"Overwrite without confirmation."`
-	Verbose          bool    `short:"v" help:"List all entries."`
+	Path             string           `arg:"" help:"ZIP file exported by Nacos or Nacre, a tar or tar.gz file with the same contents, a folder, an SQL dump of Nacos, or with --everything an archive written by nacre export --everything."`
+	Namespace        string           `short:"n" placeholder:"ID" selector:"" help:"Target namespace ID or name; public is the default namespace. Required, except for an SQL dump or with --everything."`
+	Policy           string           `enum:"abort,skip,overwrite" default:"abort" help:"How to handle existing configurations with different content: abort (change nothing), skip or overwrite. Only overwrite changes attributes."`
+	DryRun           bool             `help:"Preview the changes without writing them."`
+	RootGroup        *string          `placeholder:"GROUP" help:"Group for files in the root of a folder (default: DEFAULT_GROUP). Empty: every group has its own folder, as in a Nacos ZIP."`
+	CreateNamespace  bool             `help:"Create the namespace if it does not exist."`
+	Dialect          string           `enum:"auto,mysql,postgres" default:"auto" help:"Database that an SQL dump is written for: auto, mysql or postgres. With auto, the command asks for it if it matters and the file does not show it."`
+	Encoding         charset.Encoding `placeholder:"NAME" help:"Encoding of the files and names that are not UTF-8, such as gbk. A byte order mark takes precedence."`
+	Strict           bool             `help:"Import nothing if a file must be skipped."`
+	AllowMissingKeys bool             `help:"Overwrite encrypted configurations even if PATH has no data key for the new content. Applications cannot decrypt it."`
+	Operator         string           `placeholder:"NAME" help:"User recorded in the history if you have no login (default: your user name)."`
+	Comment          string           `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
+	Yes              bool             `short:"y" help:"Overwrite without confirmation."`
+	Verbose          bool             `short:"v" help:"List all entries."`
 	everythingFlags
 	output.Flags
 	client.ServerFlags
@@ -51,9 +53,9 @@ func (*ImportCmd) Help() string {
 
 Letters, digits, '_', '-' and '.' are kept; '/' becomes ':', and any other byte becomes "::" with two hex digits. A name that no path maps to (x::y, ..) is stored in a file that starts with '='. The mapping is reversible: nacre export --format folder writes the same tree. A folder that contains a DEFAULT_GROUP folder with files, or .metadata.yml, is treated as an unpacked ZIP (--root-group ""). The type follows from the file extension. See docs/reference/commands.md for details.
 
-Links are followed, and UTF-16 and GBK are converted to UTF-8. Hidden files and editor backups are ignored. Any other file that can't be imported is skipped with a reason, and the command fails after importing the rest. Importing the same files again changes nothing. Attributes that PATH does not contain, such as descriptions, are kept. Nothing is deleted: an import into a stage lists the configurations that PATH lacks.
+Links are followed, and texts are imported as UTF-8. A byte order mark is kept only in the files of an export. Hidden files and editor backups are ignored. Any other file that can't be imported is skipped with a reason, and the command fails after importing the rest. Importing the same files again changes nothing. Attributes that PATH does not contain, such as descriptions, are kept. Nothing is deleted: an import into a stage lists the configurations that PATH lacks.
 
-An SQL dump of MySQL or PostgreSQL is read without a database, also as the only file of an archive. All its namespaces are imported, and created if they are missing. --namespace selects one of them or, if only one has configurations, names another target.
+An SQL dump of MySQL or PostgreSQL is read without a database, also as the only file of an archive, in the character set that it declares. All its namespaces are imported, and created if they are missing. --namespace selects one of them or, if only one has configurations, names another target.
 
 ` + everythingHelp + `
 
@@ -69,7 +71,7 @@ func (c *ImportCmd) Run(env *command.Env) error {
 	if err != nil {
 		return err
 	}
-	dump, err := source.OpenDump(c.Path, path, sqldump.Dialect(strings.TrimPrefix(c.Dialect, "auto")))
+	dump, err := source.OpenDump(c.Path, path, sqldump.Dialect(strings.TrimPrefix(c.Dialect, "auto")), c.Encoding)
 	if err != nil {
 		return err
 	}
@@ -87,7 +89,8 @@ func (c *ImportCmd) Run(env *command.Env) error {
 	if c.Dialect != "auto" {
 		server.Warn("--dialect has no effect, because " + c.Path + " is not an SQL dump")
 	}
-	src, err := source.Open(path, c.RootGroup)
+	options := source.Options{RootGroup: c.RootGroup, Encoding: c.Encoding, IsPublished: source.Published(env, server, c.Namespace)}
+	src, err := source.Open(path, options)
 	if err != nil {
 		return err
 	}
@@ -271,7 +274,7 @@ func (r *importer) showPlan() {
 	r.list("conflict", r.byState[stateConflict])
 	r.listSkipped()
 	r.listAbsent()
-	r.src.WriteNotes(out, r.Verbose)
+	r.src.WriteIgnored(out, r.Verbose)
 }
 
 func (r *importer) list(title string, items []int) {

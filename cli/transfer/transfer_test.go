@@ -180,7 +180,7 @@ func TestFolderRoundTrip(t *testing.T) {
 	t.Parallel()
 	b := newBackend(t)
 	tree := map[string]string{
-		"hosts": "127.0.0.1 localhost\n", "apt/sources.list": "deb x\r\n", "systemd/system/getty@tty1.service": "[Unit]", "my notes.txt": "\ufeffn",
+		"hosts": "127.0.0.1 localhost\n", "apt/sources.list": "deb x\r\n", "systemd/system/getty@tty1.service": "[Unit]", "my notes.txt": "n\ufeff",
 		"a:b": "colon", "g/=x": "mark", "g/\xff": "a name that is no text", "g/app.yml": "a: 1\n",
 	}
 	dir := writeTree(t, tree)
@@ -289,7 +289,7 @@ func TestImportListsSkippedFiles(t *testing.T) {
 		t.Errorf("code %d, %s", code, stderr)
 	}
 	contains(t, out, "new 2", "invalid 7", "ignored 1", "blank: 2", "not UTF-8: 1", "symbolic link: 1", "special file: 1", "rejected by the server: 1",
-		"g/blank blank content", "g/binary not UTF-8: invalid byte 1", "g/link cannot follow the link to gone", "g/pipe not a regular file: named pipe",
+		"g/blank blank content", "g/binary line 1 has a NUL byte", "g/link cannot follow the link to gone", "g/pipe not a regular file: named pipe",
 		"the data ID would have 480 characters, at most 256 are allowed", "the content has 1048577 bytes, at most 1048576 are allowed")
 	if n := len(b.all("dev")); n != 2 {
 		t.Errorf("%d configurations", n)

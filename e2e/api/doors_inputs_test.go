@@ -65,6 +65,7 @@ func commonSamples() sampleSet {
 		"timeout":  {noEffect: "it limits the wait for the answer"},
 		"yes":      {noEffect: "it answers the question at a terminal"},
 		"operator": {noEffect: "it names the user only if there is no login"},
+		"encoding": {noEffect: "the files are ASCII"},
 
 		"If-Match":   {value: `"` + wrongMD5 + `"`},
 		"ifMd5":      {value: wrongMD5},

@@ -72,7 +72,7 @@ func snapshot(t *testing.T) (dir string) {
 
 // oddities are unusual files that not every machine has.
 var oddities = tree{
-	"odd/bom":                "\ufeffkey=value\n",
+	"odd/bom":                "key=\ufeffvalue\n",
 	"odd/crlf":               "a=1\r\nb=2\r\n",
 	"odd/cr":                 "a=1\rb=2\r",
 	"odd/no end of line":     "a=1",
@@ -87,7 +87,7 @@ var oddities = tree{
 	"odd/a:b":                "a colon in the name",
 	"odd/=a:b":               "a name with the mark",
 	"odd/\xff\xfe":           "a name that is no text",
-	"odd/cut utf-16":         "\xff\xfea",
+	"odd/cut utf-16":         "a\x00b",
 	"odd/latin-1":            "caf\xe9",
 	"odd/cut":                "a\xe4\xb8",
 	"odd/surrogate":          "\xed\xa0\x80",

@@ -23,6 +23,7 @@ import (
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/internal/testutil/await"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -121,7 +122,7 @@ func (f tree) dropAltered(t *testing.T, dir string) {
 	t.Helper()
 	for p, content := range f {
 		_, ignored := importexport.Ignore(p)
-		if _, from := importexport.ToUTF8([]byte(content)); !ignored && from == "" {
+		if hasMark := charset.Default.Of([]byte(content)) != charset.Default; !ignored && !hasMark {
 			continue
 		}
 		delete(f, p)
@@ -136,7 +137,8 @@ func importable(all tree, layout importexport.Layout) tree {
 	files := make(tree)
 	for p, content := range all {
 		ink := strings.IndexFunc(content, func(r rune) bool { return r > ' ' }) >= 0
-		if _, err := layout.Key(p); err == nil && ink && utf8.ValidString(content) && len(content) <= 10<<20 {
+		isText := utf8.ValidString(content) && !strings.Contains(content, "\x00")
+		if _, err := layout.Key(p); err == nil && ink && isText && len(content) <= 10<<20 {
 			files[p] = content
 		}
 	}

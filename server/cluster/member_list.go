@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -12,7 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf16"
+
+	"github.com/nacre-server/nacre/server/base/charset"
 )
 
 // maxEntries and maxListBytes limit a member list, in entries and bytes.
@@ -82,7 +82,7 @@ func ParseList(r io.Reader, port int) ([]Entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	entries, warnings, err := parse(decode(b), port)
+	entries, warnings, err := parse(string(charset.Default.Convert(b)), port)
 	return entries, errors.Join(err, warnings)
 }
 
@@ -141,20 +141,4 @@ func normalize(text string) string {
 		}
 		return r
 	}, text)
-}
-
-// decode returns the text of a file, which may be UTF-16 if written by PowerShell.
-func decode(b []byte) string {
-	little := bytes.HasPrefix(b, []byte{0xff, 0xfe})
-	if !little && !bytes.HasPrefix(b, []byte{0xfe, 0xff}) {
-		return string(b)
-	}
-	units := make([]uint16, len(b)/2)
-	for i := range units {
-		units[i] = uint16(b[2*i])<<8 | uint16(b[2*i+1])
-		if little {
-			units[i] = units[i]<<8 | units[i]>>8
-		}
-	}
-	return string(utf16.Decode(units))
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/nacre-server/nacre/internal/testutil/race"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -23,6 +24,7 @@ import (
 )
 
 func TestImportReport(t *testing.T) {
+	const notUTF8 = "line 1 is not valid UTF-8; convert it to UTF-8, or import the archive in the console and name its encoding"
 	v1 := []file{{"gza/a.yaml", "a: 1\n"}, {"gzb/b", "plain 文"}, {".meta.yml", "gza.a~yaml.app=app1\r\n"}}
 	v2 := []file{{"c/c", "{}"}, {"c/extra", "x"}, {"top", "y"}, {".metadata.yml", "metadata:\n- appName: app2\n  dataId: c\n  desc: d\n  group: c\n  type: json\n- appName: null\n  dataId: missing\n  desc: null\n  group: c\n  type: text\n"}}
 	for _, c := range []struct {
@@ -55,8 +57,8 @@ func TestImportReport(t *testing.T) {
 		{name: "blank, binary and illegal entries", files: []file{{"g/a", "x"}, {"g/blank", " \n"}, {"g/bin", "a\xff\xfe"}, {"g/cut", "a\xe4\xb8"}, {"g/a b", "x"}},
 			want: importexport.Report{Succeeded: 1, Unrecognized: []importexport.Unrecognized{
 				{Item: "g/blank", Reason: importexport.Illegal, Text: "blank content"},
-				{Item: "g/bin", Reason: importexport.Illegal, Text: "not UTF-8: invalid byte 1"},
-				{Item: "g/cut", Reason: importexport.Illegal, Text: "not UTF-8: invalid byte 1"},
+				{Item: "g/bin", Reason: importexport.Illegal, Text: notUTF8, Undecodable: &charset.Error{Line: 1, As: charset.UTF8}},
+				{Item: "g/cut", Reason: importexport.Illegal, Text: notUTF8, Undecodable: &charset.Error{Line: 1, As: charset.UTF8}},
 				{Item: "g/a b", Reason: importexport.Illegal, Text: `dataId "a b" contains an invalid character; allowed are letters, digits, '_', '-', '.' and ':'`},
 			}}},
 		{name: "one name twice: the last counts", files: []file{{"g/a", "old"}, {"g/a", "new"}},

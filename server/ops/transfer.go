@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/base/resource"
@@ -24,8 +25,9 @@ type Upload struct {
 	// File is Size bytes long. It is nil if none was uploaded.
 	File io.ReaderAt
 	Size int64
-	// Loose is importexport.Limits.Loose for this archive.
-	Loose bool
+	// Loose and Encoding are those of importexport.Limits for this file.
+	Loose    bool
+	Encoding charset.Encoding
 	// Dumped is set if the file is an SQL dump. It is the ID of the dump's namespace to import.
 	Dumped string
 	// Dialect is the SQL dialect of the dump. If it is "", the dialect is detected.
@@ -91,7 +93,7 @@ func (o Configs) Unpack(c Caller, u Upload) (*importexport.Archive, []Change, er
 	if limits.MaxZIP > 0 && u.Size > limits.MaxZIP {
 		return nil, nil, fault.New(fault.Invalid, "the ZIP has %d bytes, at most %d are allowed (setting import-max-zip)", u.Size, limits.MaxZIP)
 	}
-	limits.Loose = u.Loose
+	limits.Loose, limits.Encoding = u.Loose, u.Encoding
 	a, err := u.open(limits)
 	if err != nil {
 		return nil, nil, err

@@ -14,7 +14,7 @@ type Start struct {
 	Problem, ExportProblem string
 	// Max is the maximum file size in bytes, TooLarge the error for larger files.
 	FileHint, Max, TooLarge string
-	Group, DataID           components.Field
+	Encoding, Group, DataID components.Field
 	// CanImport reports whether to show the import form.
 	CanImport bool
 	// Backup links to the backup of all data, "" for users who aren't administrators.

@@ -41,7 +41,12 @@ type Texts struct {
 	NoKey, Warned, AllowKeys, AllowKeysNote      string
 	Ignored, Readme, Slip                        string
 	SystemFile, HiddenFile, BackupFile           string
-	Converted                                    string // encoding
+	Encoding, EncodingHint                       string
+	UnknownEncoding, NameEncoding                string // examples
+	NameUTF16, SaveAsUTF8                        string
+	BadLine                                      string // line, encoding
+	BadName                                      string // encoding
+	HasNUL                                       string // line
 
 	Unlisted string // number
 }
@@ -86,7 +91,13 @@ var english = Texts{
 	OutsideFolder: "Outside the folder of .metadata.yml", OtherMetadata: "Ignored: another metadata file is used",
 	NoKey: "Encrypted, but the data key is missing: applications cannot decrypt it", Warned: "Imported with warnings",
 	AllowKeys: "Overwrite encrypted configurations that have no data key in the file", AllowKeysNote: "Exports from Nacos contain no data keys.",
-	Ignored: "Ignored", Converted: "Converted from %s", Slip: "Line %s: %s",
+	Ignored: "Ignored", Slip: "Line %s: %s",
+	Encoding: "Encoding", EncodingHint: "Only for files and names that aren't UTF-8, such as gbk.",
+	UnknownEncoding: "Unknown encoding. Leave the field empty for UTF-8, or enter a name such as %s.",
+	NameEncoding:    "Upload the file again, and fill in Encoding, such as %s.",
+	NameUTF16:       "If it is UTF-16, upload it again with the Encoding utf-16le (as on Windows) or utf-16be. utf-8 keeps NUL bytes.",
+	SaveAsUTF8:      "Save it as UTF-8, and upload it again.",
+	BadLine:         "Line %s is not valid %s.", BadName: "The name is not valid %s.", HasNUL: "Line %s has a NUL byte.",
 	SystemFile: "System file", HiddenFile: "Hidden file or folder", BackupFile: "Editor backup", Readme: "Documentation",
 	Again:         "Import another file",
 	ExportNothing: "Nothing to export: no configuration in %s matches.", NoNamespace: "The namespace %s does not exist. Create it or choose another one.",
@@ -129,7 +140,13 @@ var chinese = Texts{
 	OutsideFolder: "不在 .metadata.yml 所在的目录中", OtherMetadata: "已忽略：使用了另一个元数据文件",
 	NoKey: "内容已加密，但缺少数据密钥，应用无法解密", Warned: "已导入，但有警告",
 	AllowKeys: "覆盖文件中缺少数据密钥的加密配置", AllowKeysNote: "Nacos 导出的文件不包含数据密钥。",
-	Ignored: "已忽略", Converted: "已从 %s 转换", Slip: "第 %s 行：%s",
+	Ignored: "已忽略", Slip: "第 %s 行：%s",
+	Encoding: "编码", EncodingHint: "仅用于不是 UTF-8 的文件和文件名，例如 gbk。",
+	UnknownEncoding: "未知的编码。UTF-8 请留空，否则请填写编码名称，例如 %s。",
+	NameEncoding:    "请填写“编码”后重新上传，例如 %s。",
+	NameUTF16:       "如果是 UTF-16，请在“编码”中填写 utf-16le（Windows 常用）或 utf-16be 后重新上传；填写 utf-8 则保留 NUL 字节。",
+	SaveAsUTF8:      "请另存为 UTF-8 后重新上传。",
+	BadLine:         "第 %s 行不是有效的 %s。", BadName: "文件名不是有效的 %s。", HasNUL: "第 %s 行含有 NUL 字节。",
 	SystemFile: "系统文件", HiddenFile: "隐藏文件或目录", BackupFile: "编辑器备份", Readme: "说明文档",
 	Again:         "导入另一个文件",
 	ExportNothing: "没有可导出的配置：%s 中无匹配项。", NoNamespace: "命名空间 %s 不存在，请新建或选择其他命名空间。",

@@ -50,6 +50,28 @@ func importFormAllRows(a answer) url.Values {
 // importForm returns the form of an import preview with the rows that are ticked by default.
 func importForm(a answer) url.Values { return a.form("/console/transfer/confirm") }
 
+func TestImportTakesEncoding(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	upload := func(encoding string, file []byte) answer {
+		return s.postParts("/console/transfer/import", url.Values{"ns": {"public"}, "encoding": {encoding}}, map[string][]byte{"file": file})
+	}
+	const port = "\xb6\xcb\xbf\xda" // 端口 in GBK
+	archive := zipOf(t, [2]string{"g/a", "a=1\nb=" + port})
+	dump := []byte("INSERT INTO config_info (data_id, group_id, content) VALUES ('b', 'g', '" + port + "');")
+	s.follow(upload("", archive).is(303)).is(200, "Line 2 is not valid UTF-8.", "fill in Encoding")
+	upload("", dump).is(400, "line 1 is not valid UTF-8", "fill in Encoding")
+	upload("ansi", archive).is(400, "Unknown encoding", "gbk")
+	for dataID, file := range map[string][]byte{"a": archive, "b": dump} {
+		preview := s.follow(upload("GBK", file).is(303)).is(200, "New 1")
+		s.post("/console/transfer/confirm", importForm(preview)).is(303)
+		stored := s.Configs().Item(config.Key{Namespace: "public", Group: "g", DataID: dataID})
+		if stored == nil || !bytes.HasSuffix(stored.Formal.Content, []byte("端口")) {
+			t.Errorf("after the import, %s is %+v, want a content that ends with 端口", dataID, stored)
+		}
+	}
+}
+
 func TestImportShowsPreview(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)

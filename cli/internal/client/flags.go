@@ -15,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/bounded"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -151,7 +152,7 @@ func (f *ServerFlags) rootCAs(env *command.Env) (*x509.CertPool, error) {
 		return nil, command.Usage("cannot read --ca-cert %s: %v", f.CACert, command.Cause(err))
 	}
 	pool := systemRoots()
-	if !pool.AppendCertsFromPEM(pem) {
+	if !pool.AppendCertsFromPEM(charset.Default.Convert(pem)) {
 		return nil, command.Usage("--ca-cert %s contains no PEM certificate (-----BEGIN CERTIFICATE-----)", f.CACert)
 	}
 	return pool, nil

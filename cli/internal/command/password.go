@@ -11,6 +11,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/platform"
 )
 
@@ -39,17 +40,16 @@ func (e *Env) ReadPassword(prompt string, confirm bool) (string, error) {
 	return password, err
 }
 
-// passwordLine returns the first line of in without its line ending, and without the byte order mark that some
-// editors write.
+// passwordLine returns the first line of in without its line ending.
 func passwordLine(in io.Reader) (string, error) {
 	if in == nil {
 		return "", Usage("no password: type it in a terminal, or pass it on standard input")
 	}
-	line, err := bufio.NewReader(io.LimitReader(in, 64<<10)).ReadString('\n')
+	line, err := bufio.NewReader(charset.Default.Reader(io.LimitReader(in, 64<<10))).ReadString('\n')
 	if err != nil && err != io.EOF {
 		return "", fmt.Errorf("read password from standard input: %w", err)
 	}
-	line = strings.TrimPrefix(strings.TrimRight(line, "\r\n"), "\ufeff")
+	line = strings.TrimRight(line, "\r\n")
 	if line == "" {
 		return "", Usage("no password: type it in a terminal, or pass it on standard input")
 	}

@@ -9,10 +9,11 @@ import (
 
 func TestPasswordIsFirstLineOfStdin(t *testing.T) {
 	for in, want := range map[string]string{
-		"correct horse":               "correct horse",
-		"correct horse\n":             "correct horse",
-		"\ufeffcorrect horse\r\nmore": "correct horse", // saved by an editor on Windows
-		" spaces count \n":            " spaces count ",
+		"correct horse":                  "correct horse",
+		"correct horse\n":                "correct horse",
+		"\xff\xfep\x00w\x00\r\x00\n\x00": "pw",            // written by PowerShell
+		"\ufeffcorrect horse\r\nmore":    "correct horse", // saved by an editor on Windows
+		" spaces count \n":               " spaces count ",
 	} {
 		env := &Env{Stdin: strings.NewReader(in)}
 		if got, err := env.ReadPassword("Password", true); got != want || err != nil {

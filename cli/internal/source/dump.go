@@ -7,13 +7,14 @@ import (
 	"path/filepath"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/content/sqldump"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
 // OpenDump reads the SQL dump at path, which the user calls `name`. It returns nil if path is anything else.
-func OpenDump(name, path string, dialect sqldump.Dialect) (*importexport.Dump, error) {
+func OpenDump(name, path string, dialect sqldump.Dialect, e charset.Encoding) (*importexport.Dump, error) {
 	if err := checkPostgresIndex(filepath.Join(path, importexport.PostgresIndex)); err != nil {
 		return nil, err
 	}
@@ -32,12 +33,12 @@ func OpenDump(name, path string, dialect sqldump.Dialect) (*importexport.Dump, e
 	if !importexport.IsDump(name, f, info.Size()) {
 		return nil, nil
 	}
-	d, err := importexport.OpenDump(f, info.Size(), dialect, localLimits)
+	d, err := importexport.OpenDump(f, info.Size(), dialect, localLimits(e))
 	if fault.CodeOf(err) == importexport.CodeDialect {
 		return nil, command.Usage("nothing was changed: %s: %s; add --dialect mysql or --dialect postgres", name, fault.TextOf(err))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("nothing was changed: %s: %s", name, fault.TextOf(err))
+		return nil, fmt.Errorf("nothing was changed: %s: %s", name, explain(err))
 	}
 	return d, nil
 }
@@ -47,7 +48,7 @@ func checkPostgresIndex(path string) error {
 	if filepath.Base(path) != importexport.PostgresIndex {
 		return nil
 	}
-	content, _, _ := readText(filepath.Dir(path), importexport.PostgresIndex)
+	content, _ := readFile(filepath.Dir(path), importexport.PostgresIndex)
 	if err := importexport.CheckPostgresArchive(bytes.NewReader(content)); err != nil {
 		return fmt.Errorf("nothing was changed: %s: %s", filepath.Dir(path), fault.TextOf(err))
 	}

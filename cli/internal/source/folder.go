@@ -13,9 +13,11 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"unicode/utf8"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/base/bounded"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/format"
@@ -23,13 +25,16 @@ import (
 )
 
 type folderSource struct {
-	root string
+	root     string
+	encoding charset.Encoding
 	*Source
 }
 
 // folderScan is a running scan of a folder.
 type folderScan struct {
 	Source
+	options  Options
+	added    map[importexport.Name]bool
 	root     string // absolute path of the folder
 	entries  int    // number of files and folders so far
 	layout   importexport.Layout
@@ -42,7 +47,7 @@ type folderScan struct {
 	top string
 }
 
-func readFolder(path string, rootGroup *string) (*Source, error) {
+func readFolder(path string, o Options) (*Source, error) {
 	root, err := filepath.EvalSymlinks(path)
 	if err == nil && (filepath.VolumeName(root) != "" || os.IsPathSeparator(root[0])) {
 		root, err = filepath.Abs(root) // on Windows, \config and C:config are not absolute yet
@@ -55,7 +60,7 @@ func readFolder(path string, rootGroup *string) (*Source, error) {
 	if err != nil {
 		return nil, command.Usage("cannot read %s: %v", path, command.Cause(err))
 	}
-	r := &folderScan{root: root}
+	r := &folderScan{root: root, options: o, added: make(map[importexport.Name]bool)}
 	if err := r.walk("", nil); err != nil {
 		return nil, err
 	}
@@ -64,7 +69,7 @@ func readFolder(path string, rootGroup *string) (*Source, error) {
 			return nil, err
 		}
 	}
-	if err := r.chooseLayout(rootGroup); err != nil {
+	if err := r.chooseLayout(o.RootGroup); err != nil {
 		return nil, err
 	}
 	r.addListed()
@@ -72,9 +77,21 @@ func readFolder(path string, rootGroup *string) (*Source, error) {
 		r.add(p)
 	}
 	slices.SortStableFunc(r.Skipped, func(a, b SkippedFile) int { return strings.Compare(a.Path, b.Path) })
-	r.pathOf = func(n importexport.Name) string { return r.top + r.layout.Path(n) }
-	r.reader = &folderSource{root, &r.Source}
+	for i := range r.Ignored {
+		r.Ignored[i].Path = r.decodePath(r.Ignored[i].Path)
+	}
+	r.pathOf = func(n importexport.Name) string { return r.decodePath(r.top) + r.layout.Path(n) }
+	r.reader = &folderSource{root, o.Encoding, &r.Source}
 	return &r.Source, nil
+}
+
+// decodePath converts the names in a path that aren't UTF-8. Layout escapes the bytes of those that stay undecoded.
+func (r *folderScan) decodePath(p string) string {
+	names := strings.Split(p, "/")
+	for i, name := range names {
+		names[i] = importexport.DecodeName(name, r.options.Encoding)
+	}
+	return strings.Join(names, "/")
 }
 
 func (r *folderScan) skip(path, kind, format string, args ...any) {
@@ -124,7 +141,9 @@ func (r *folderScan) readMetadata(p string) error {
 	if err != nil {
 		return fmt.Errorf("cannot read %s: %w", p, command.Cause(err))
 	}
-	content, _ = importexport.ToUTF8(content)
+	if content, err = importexport.DecodeEntry(content, r.options.Encoding, false); err != nil {
+		return fmt.Errorf("%s: %s", p, explain(err))
+	}
 	if r.metadata, err = importexport.ParseMetadata(path.Base(p), bytes.NewReader(content)); err != nil {
 		return fmt.Errorf("%s: %s", p, fault.TextOf(err))
 	}
@@ -168,40 +187,65 @@ func (r *folderScan) archiveMarker(top string) string {
 }
 
 // add reads a file and records it as an item or as skipped.
-func (r *folderScan) add(p string) {
+func (r *folderScan) add(file string) {
+	p := r.decodePath(file)
 	if importexport.IsMetadata(p) {
-		if p != r.metadataPath {
+		if file != r.metadataPath {
 			r.skip(p, "metadata", "metadata of an unpacked archive; import the folder that contains it separately")
 		}
 		return
 	}
-	name, err := r.layout.Key(strings.TrimPrefix(p, r.top))
-	isExported := r.metadata != nil && r.metadata.Has(name)
-	isBesideGroups := err != nil && r.layout.RootGroup == "" && path.Dir(p) == path.Clean(r.top)
+	name, err := r.layout.Key(r.decodePath(strings.TrimPrefix(file, r.top)))
+	isListed := r.metadata != nil && r.metadata.Has(name)
+	isBesideGroups := err != nil && r.layout.RootGroup == "" && path.Dir(file) == path.Clean(r.top)
 	switch {
-	case isBesideGroups && importexport.IsReadme(p), !isExported && r.describesRepository(p):
+	case isBesideGroups && importexport.IsReadme(p), !isListed && r.describesRepository(p):
 		r.Ignored = append(r.Ignored, importexport.Ignored{Path: p, Rule: importexport.RuleReadme})
 		return
 	case err != nil:
 		r.skip(p, "empty name", "%v", err)
 		return
+	case r.added[name]:
+		r.skip(p, "same name", "another file has this name in another encoding; remove one of them")
+		return
 	}
-	content, encoding, reason := readText(r.root, p)
-	if !isExported && importexport.IsDumpContent(content) {
-		reason = &SkippedFile{p, kindDump, importexport.DumpText}
-	}
-	if reason != nil {
+	it := Item{Description: importexport.Describe(name), Path: p, file: file}
+	if reason := r.read(&it, isListed); reason != nil {
+		reason.Path = p
 		r.Skipped = append(r.Skipped, *reason)
 		return
 	}
-	it := Item{
-		Description: importexport.Describe(name), Path: p, Size: int64(len(content)), MD5: MD5(content), Encoding: encoding,
-	}
+	r.added[name] = true
 	it.Type = format.ByExtension(p)
 	if r.metadata != nil {
 		r.metadata.Describe(&it.Description)
 	}
 	r.Items = append(r.Items, it)
+}
+
+// read sets the size and MD5 of an item's content, or returns why its file is skipped.
+func (r *folderScan) read(it *Item, isListed bool) *SkippedFile {
+	file, reason := readFile(r.root, it.file)
+	if reason != nil {
+		return reason
+	}
+	content, err := importexport.DecodeEntry(file, r.options.Encoding, isListed && !r.options.IsEdited)
+	if !bytes.Equal(content, file) && utf8.Valid(file) && r.options.IsPublished(it.Name, file) {
+		content, err = file, nil
+	}
+	if err != nil {
+		content = file
+	}
+	switch {
+	case !isListed && importexport.IsDumpContent(content):
+		return &SkippedFile{it.Path, kindDump, importexport.DumpText}
+	case err != nil:
+		return new(undecodable(it.Path, charset.ErrorOf(err)))
+	case importexport.IsBlank(content):
+		return &SkippedFile{it.Path, "blank", importexport.BlankText}
+	}
+	it.Size, it.MD5 = int64(len(content)), MD5(content)
+	return nil
 }
 
 // describesRepository reports whether p is a file such as README.md or LICENSE at the top of a git repository. A name such
@@ -215,39 +259,30 @@ func (r *folderScan) describesRepository(p string) bool {
 	return isDocument && slices.ContainsFunc(r.Ignored, func(i importexport.Ignored) bool { return i.Path == ".git" })
 }
 
-// readText reads a file as UTF-8, and returns the encoding from which it was converted, if any. It returns a reason if
-// the file is unreadable or its content isn't valid for a configuration, then with the bytes of one that is no text.
-func readText(root, path string) (content []byte, encoding string, reason *SkippedFile) {
+// readFile returns the bytes of a file, or the reason why it is skipped.
+func readFile(root, path string) (content []byte, reason *SkippedFile) {
 	// Open without blocking, because the file may have been replaced by a pipe since the scan.
 	f, err := os.OpenFile(filepath.Join(root, path), os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err != nil {
-		return nil, "", &SkippedFile{path, kindUnreadable, command.Cause(err).Error()}
+		return nil, &SkippedFile{path, kindUnreadable, command.Cause(err).Error()}
 	}
 	defer f.Close()
 	info, err := f.Stat()
 	switch {
 	case err != nil:
-		return nil, "", &SkippedFile{path, kindUnreadable, command.Cause(err).Error()}
+		return nil, &SkippedFile{path, kindUnreadable, command.Cause(err).Error()}
 	case !info.Mode().IsRegular():
-		return nil, "", &SkippedFile{path, "special file", "not a regular file"}
+		return nil, &SkippedFile{path, "special file", "not a regular file"}
 	case info.Size() > maxFileSize:
-		return nil, "", &SkippedFile{path, "too large", fmt.Sprintf("file has %d bytes, the limit is %d", info.Size(), maxFileSize)}
+		return nil, &SkippedFile{path, "too large", fmt.Sprintf("file has %d bytes, the limit is %d", info.Size(), maxFileSize)}
 	}
 	if content, err = io.ReadAll(io.LimitReader(f, maxFileSize+1)); err != nil {
-		return nil, "", &SkippedFile{path, kindUnreadable, command.Cause(err).Error()}
+		return nil, &SkippedFile{path, kindUnreadable, command.Cause(err).Error()}
 	}
 	if len(content) > maxFileSize {
-		return nil, "", &SkippedFile{path, "too large", fmt.Sprintf("file exceeds %d bytes", maxFileSize)}
+		return nil, &SkippedFile{path, "too large", fmt.Sprintf("file exceeds %d bytes", maxFileSize)}
 	}
-	content, encoding = importexport.ToUTF8(content)
-	switch text := importexport.CheckText(content); text {
-	case "":
-		return content, encoding, nil
-	case importexport.BlankText:
-		return nil, "", &SkippedFile{path, "blank", text}
-	default:
-		return content, "", &SkippedFile{path, "not UTF-8", text + "; save the file as UTF-8"}
-	}
+	return content, nil
 }
 
 // MD5 returns the checksum of content in the form of the API.
@@ -258,11 +293,15 @@ func MD5(content []byte) string {
 
 func (s *folderSource) Content(i int) ([]byte, error) {
 	it := &s.Items[i]
-	content, _, reason := readText(s.root, it.Path)
+	file, reason := readFile(s.root, it.file)
 	if reason != nil {
 		return nil, errors.New(reason.Text)
 	}
-	if MD5(content) != it.MD5 {
+	if MD5(file) == it.MD5 { // the content has the bytes of the file
+		return file, nil
+	}
+	content, err := importexport.DecodeEntry(file, s.encoding, false)
+	if err != nil || MD5(content) != it.MD5 {
 		return nil, errors.New("the file changed during the import")
 	}
 	return content, nil

@@ -13,7 +13,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/bounded"
-	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -28,8 +28,9 @@ type Item struct {
 	Path string
 	Size int64
 	MD5  string
-	// Encoding is the encoding from which the content is converted to UTF-8, "" if it is UTF-8.
-	Encoding string
+
+	// `file` is the Path of an item in a folder as it is on disk, where names may not be UTF-8.
+	file string
 }
 
 // SkippedFile is a file or entry of a source that can't be imported. It makes the command fail.
@@ -70,40 +71,54 @@ type Source struct {
 	pathOf func(importexport.Name) string
 }
 
-// Open scans the archive or folder at path. rootGroup is nil when the user didn't set it.
-func Open(path string, rootGroup *string) (*Source, error) {
+// Options say how to read a source.
+type Options struct {
+	// RootGroup and Encoding are the flags. RootGroup is nil when the user didn't set it.
+	RootGroup *string
+	Encoding  charset.Encoding
+	// IsEdited means that people edit the folder, so its metadata doesn't show that a server has exported the files.
+	IsEdited bool
+	// IsPublished reports whether the server has exactly the bytes of a folder's file, as after an export. Such a file
+	// keeps a byte order mark, so that it counts as unchanged.
+	IsPublished func(importexport.Name, []byte) bool
+}
+
+// Open scans the archive or folder at path.
+func Open(path string, o Options) (*Source, error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil, command.Usage("cannot read %s: %v", path, command.Cause(err))
 	}
 	switch {
 	case info.IsDir():
-		return readFolder(path, rootGroup)
+		return readFolder(path, o)
 	case !info.Mode().IsRegular():
 		return nil, command.Usage("%s is neither an archive nor a folder", path)
-	case rootGroup != nil:
+	case o.RootGroup != nil:
 		return nil, command.Usage("--root-group applies to folders only; in an archive every group has its own folder")
 	}
-	return readArchiveFile(path, info.Size())
+	return readArchiveFile(path, info.Size(), o.Encoding)
 }
 
-// localLimits replace the server's limits, which don't apply to local files.
-var localLimits = importexport.Limits{MaxEntries: maxEntries, MaxUnpacked: 16 << 30, MaxContent: maxFileSize, Loose: true}
+// localLimits returns the limits that replace the server's limits, which don't apply to local files.
+func localLimits(e charset.Encoding) importexport.Limits {
+	return importexport.Limits{MaxEntries: maxEntries, MaxUnpacked: 16 << 30, MaxContent: maxFileSize, Loose: true, Encoding: e}
+}
 
 type archiveSource struct {
 	file    *os.File
 	archive *importexport.Archive
 }
 
-func readArchiveFile(path string, size int64) (*Source, error) {
+func readArchiveFile(path string, size int64, e charset.Encoding) (*Source, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, command.Usage("cannot read %s: %v", path, command.Cause(err))
 	}
-	a, err := importexport.Open(f, size, localLimits)
+	a, err := importexport.Open(f, size, localLimits(e))
 	if err != nil {
 		f.Close()
-		return nil, fmt.Errorf("%s: %s", path, fault.TextOf(err))
+		return nil, fmt.Errorf("%s: %s", path, explain(err))
 	}
 	return ofArchive(f, a), nil
 }
@@ -111,7 +126,7 @@ func readArchiveFile(path string, size int64) (*Source, error) {
 func ofArchive(f *os.File, a *importexport.Archive) *Source {
 	c := &Source{reader: &archiveSource{f, a}, Ignored: a.Ignored, pathOf: func(n importexport.Name) string { return a.Root + n.String() }}
 	for _, it := range a.Items {
-		c.Items = append(c.Items, Item{Description: it.Description, Path: it.Name.String(), Size: it.Size, MD5: it.MD5, Encoding: it.Encoding})
+		c.Items = append(c.Items, Item{Description: it.Description, Path: it.Name.String(), Size: it.Size, MD5: it.MD5})
 	}
 	for _, u := range a.Unrecognized {
 		c.Skipped = append(c.Skipped, unrecognized(u))
@@ -126,10 +141,17 @@ var unrecognizedKinds = map[importexport.Reason]string{
 }
 
 func unrecognized(u importexport.Unrecognized) SkippedFile {
+	if u.Undecodable != nil {
+		return undecodable(u.Item, u.Undecodable)
+	}
 	if u.Text == importexport.DumpText {
 		return SkippedFile{u.Item, kindDump, u.Text}
 	}
 	return SkippedFile{u.Item, cmp.Or(unrecognizedKinds[u.Reason], "invalid configuration"), u.Sentence()}
+}
+
+func undecodable(path string, err *charset.Error) SkippedFile {
+	return SkippedFile{path, "not " + err.Encoding(), explain(err)}
 }
 
 func (z *archiveSource) Content(i int) ([]byte, error) { return z.archive.Content(i) }
@@ -142,27 +164,18 @@ func (c *Source) Ignores(n importexport.Name) bool {
 	return slices.ContainsFunc(c.Ignored, func(i importexport.Ignored) bool { return i.Covers(p) })
 }
 
-// WriteNotes lists the files that are converted or ignored: all of them, or only the first few of each.
-func (c *Source) WriteNotes(w io.Writer, all bool) {
-	var converted, ignored []string
-	for i := range c.Items {
-		if it := &c.Items[i]; it.Encoding != "" {
-			converted = append(converted, fmt.Sprintf("%s (%s)", output.Printable(it.Path), it.Encoding))
-		}
-	}
+// WriteIgnored lists the files that are ignored: all of them, or only the first few.
+func (c *Source) WriteIgnored(w io.Writer, all bool) {
+	var list []string
 	for _, i := range c.Ignored {
-		ignored = append(ignored, fmt.Sprintf("%s (%s)", output.Printable(i.Path), i.Rule))
+		list = append(list, fmt.Sprintf("%s (%s)", output.Printable(i.Path), i.Rule))
 	}
-	write := func(title string, list []string) {
-		if more := len(list) - output.MaxShown; more > 0 && !all {
-			list = append(list[:output.MaxShown], fmt.Sprintf("and %d more", more))
-		}
-		if len(list) > 0 {
-			fmt.Fprintf(w, "%s: %s\n", title, strings.Join(list, ", "))
-		}
+	if more := len(list) - output.MaxShown; more > 0 && !all {
+		list = append(list[:output.MaxShown], fmt.Sprintf("and %d more", more))
 	}
-	write("Converted to UTF-8", converted)
-	write("Ignored", ignored)
+	if len(list) > 0 {
+		fmt.Fprintf(w, "Ignored: %s\n", strings.Join(list, ", "))
+	}
 }
 
 // SkippedError returns an error that names the first skipped files, or nil if there are none.

@@ -10,8 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"github.com/nacre-server/nacre/server/base/charset"
 )
 
 const maxSize = 16 << 10
@@ -56,9 +55,9 @@ func readFile(path string) (string, error) {
 		return "", err
 	}
 	defer f.Close()
-	text, err := io.ReadAll(transform.NewReader(io.LimitReader(f, maxSize), unicode.BOMOverride(unicode.UTF8.NewDecoder())))
+	text, err := io.ReadAll(charset.Default.Reader(io.LimitReader(f, maxSize)))
 	if err != nil {
 		return "", err
 	}
-	return strings.TrimSpace(strings.ReplaceAll(string(text), "\r\n", "\n")), nil
+	return strings.TrimSpace(strings.ReplaceAll(strings.ToValidUTF8(string(text), "\uFFFD"), "\r\n", "\n")), nil
 }

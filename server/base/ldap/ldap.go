@@ -22,6 +22,7 @@ import (
 
 	goldap "github.com/go-ldap/ldap/v3"
 
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/clock"
 )
 
@@ -149,7 +150,7 @@ func readCertificates(path string) (*x509.CertPool, error) {
 		return nil, err
 	}
 	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(text) {
+	if !pool.AppendCertsFromPEM(charset.Default.Convert(text)) {
 		return nil, fmt.Errorf("%s contains no PEM certificate", path)
 	}
 	return pool, nil

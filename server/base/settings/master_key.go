@@ -10,10 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
 	"github.com/nacre-server/nacre/server/base/bounded"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/platform"
 	keys "github.com/nacre-server/nacre/server/base/secret"
 )
@@ -62,13 +60,7 @@ func (s Settings) MasterKeys(ctx context.Context) (text, setting string, err err
 }
 
 // decodeText returns the text of a file without its byte order mark. Windows PowerShell writes UTF-16.
-func decodeText(b []byte) string {
-	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), b)
-	if err != nil {
-		return string(b)
-	}
-	return string(text)
-}
+func decodeText(b []byte) string { return string(charset.Default.Convert(b)) }
 
 // masterKeyText decodes master keys. Stored data may be encrypted with a first key that includes the byte order mark of its
 // file, so that form is added as a former key.

@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
@@ -58,6 +59,7 @@ func (c *Certificate) read() (*held, error) {
 	if err != nil {
 		return nil, fault.Wrap(fault.Invalid, err, "read certificate key: %s", err)
 	}
+	cert, key = charset.Default.Convert(cert), charset.Default.Convert(key)
 	h := &held{sum: sha256.Sum256(append(append(cert[:len(cert):len(cert)], 0), key...))}
 	if h.pair, err = tls.X509KeyPair(cert, key); err != nil {
 		return nil, fault.Wrap(fault.Invalid, err, "%s and %s must be a matching certificate and key in PEM format: %s", c.certFile, c.keyFile, err)

@@ -127,18 +127,16 @@ func (s *script) literal(charset string) expression {
 
 // stringValue returns the value of a string that is declared to be in a character set.
 func (s *script) stringValue(all, charset string, line int) value {
-	readable := isUTF8(charset) || s.FromGBK && strings.HasPrefix(charset, "gb")
+	wasDecodedSo := charset == s.DecodedFrom || s.DecodedFrom == "" && isUTF8(charset)
+	readable := wasDecodedSo || charset == "" || s.DecodedFrom == AnyCharset
 	if !readable && strings.ContainsFunc(all, func(r rune) bool { return r >= utf8.RuneSelf }) {
-		return unknownValue(line, "is declared to be in another character set than UTF-8; use mysqldump --default-character-set=utf8mb4, or pg_dump --encoding=UTF8")
+		return unknownValue(line, "is declared to be in a character set that is unknown, or differs from the start of the file; "+
+			"use mysqldump --default-character-set=utf8mb4, or pg_dump --encoding=UTF8")
 	}
-	return checkedValue(all, line)
-}
-
-func checkedValue(s string, line int) value {
-	if !utf8.ValidString(s) {
-		return unknownValue(line, "is not UTF-8; convert the file")
+	if !utf8.ValidString(all) {
+		return value{unknown: &Error{Line: line, Text: "is not UTF-8", Undecodable: true}}
 	}
-	return textValue(s)
+	return textValue(all)
 }
 
 func decode(with func(string) ([]byte, error), encoded string, line int) value {
@@ -146,7 +144,10 @@ func decode(with func(string) ([]byte, error), encoded string, line int) value {
 	if err != nil {
 		return unknownValue(line, "has an invalid encoding")
 	}
-	return checkedValue(asString(b), line)
+	if !utf8.Valid(b) {
+		return unknownValue(line, "encodes bytes that are not UTF-8")
+	}
+	return textValue(asString(b))
 }
 
 // list reads expressions in parentheses.

@@ -10,6 +10,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 )
 
 // Table describes a table to read. All names are in lower case.
@@ -42,9 +43,13 @@ type Options struct {
 	MaxBytes int64
 	// MaxValue limits the size of one value of these tables.
 	MaxValue int
-	// FromGBK means that the script was converted from GBK, so that it may still declare that character set.
-	FromGBK bool
+	// DecodedFrom is the declared character set from which the script was converted to UTF-8, "" if it wasn't converted.
+	// Strings under another declaration must be ASCII, unless this is AnyCharset.
+	DecodedFrom string
 }
+
+// AnyCharset is the Options.DecodedFrom of a script whose encoding is known, whatever it declares.
+const AnyCharset = "*"
 
 // Error is the reason why a script can't be read. It never quotes a value.
 type Error struct {
@@ -55,6 +60,8 @@ type Error struct {
 	// Syntax means that the script isn't valid in the dialect, rather than unsupported. Foreign means that it has the
 	// syntax of another database.
 	Syntax, Foreign bool
+	// Undecodable means that a string isn't valid UTF-8.
+	Undecodable bool
 }
 
 // Error implements error.
@@ -72,7 +79,7 @@ type Row struct {
 func (r *Row) Text(column string) (string, error) {
 	v := r.values[column]
 	if v.unknown != nil {
-		return "", &Error{Line: v.unknown.Line, Text: "the value of " + column + " " + v.unknown.Text}
+		return "", &Error{Line: v.unknown.Line, Text: "the value of " + column + " " + v.unknown.Text, Undecodable: v.unknown.Undecodable}
 	}
 	return v.text, nil
 }
@@ -116,6 +123,25 @@ func Read(r io.Reader, o Options) (*Result, error) {
 		all = append(all, out)
 	}
 	return &Result{all, s.ambiguous}, nil
+}
+
+// DeclaredCharset returns the first character set that a script declares before it changes rows, in lower case and
+// without hyphens. It returns "" if there is none.
+func DeclaredCharset(r io.Reader) string {
+	const most = 1 << 20
+	l := newLexer(io.LimitReader(r, most), MySQL, most)
+	for l.next(); l.kind != eof && !l.is("insert", "replace", "copy"); {
+		if !l.accept("set") {
+			l.next()
+			continue
+		}
+		l.accept("session", "local")
+		if l.accept("names", "charset", "character_set_client", "client_encoding") || l.accept("character") && l.accept("set") {
+			l.accept("=", "to")
+			return strings.ReplaceAll(strings.ToLower(l.token), "-", "")
+		}
+	}
+	return ""
 }
 
 // Detect reports whether a text starts like an SQL script.

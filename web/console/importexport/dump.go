@@ -43,7 +43,9 @@ func dumpURL(u *upload) string {
 }
 
 func (v *view) openDump(u *upload) (*importexport.Dump, error) {
-	return importexport.OpenDump(bytes.NewReader(u.content), int64(len(u.content)), u.Dump.Dialect, v.Ops.Configs.Limits())
+	limits := v.Ops.Configs.Limits()
+	limits.Encoding = u.Encoding
+	return importexport.OpenDump(bytes.NewReader(u.content), int64(len(u.content)), u.Dump.Dialect, limits)
 }
 
 // withDump calls f with the session's dump.
@@ -143,7 +145,7 @@ func (v *view) chooseNamespace() error {
 		if n == nil {
 			return v.NotFound()
 		}
-		next := &upload{ID: page.NewSecret(), Name: u.Name, Namespace: n.ID, File: u.File, Dump: u.Dump}
+		next := &upload{ID: page.NewSecret(), Name: u.Name, Namespace: n.ID, File: u.File, Encoding: u.Encoding, Dump: u.Dump}
 		next.Dump.Source = n.ID
 		if here != "" {
 			next.Namespace = u.Dump.Home

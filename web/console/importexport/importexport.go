@@ -7,9 +7,11 @@ import (
 	"io"
 	"net/url"
 	"strconv"
+	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/domain/auth"
@@ -70,6 +72,10 @@ func (v *view) showStart(status int, problem, exportProblem string) error {
 		Backup: backup, CanImport: v.CanWriteSome(in),
 		Page: v.Frame(w.Title, page.PathImportExport), Texts: w, Problem: problem, ExportProblem: exportProblem,
 		Max: strconv.FormatInt(v.Settings.ImportMaxZip, 10), FileHint: i18n.Fill(w.FileHint, v.Words.Size(v.Settings.ImportMaxZip)), TooLarge: v.zipTooLarge(),
+		Encoding: components.Field{
+			Name: "encoding", Label: w.Encoding, Placeholder: "UTF-8", Hint: w.EncodingHint, Value: v.Ctx.FormValue("encoding"),
+			Suggestions: strings.Split(charset.Examples, ", "),
+		},
 		Group:  components.Field{Name: "group", Label: v.Words.Parts.Group, Placeholder: w.GroupHint, Value: v.Ctx.Query("group")},
 		DataID: components.Field{Name: "dataId", Label: v.Words.Parts.DataID, Placeholder: w.DataIDHint, Value: v.Ctx.Query("dataId")},
 	}))
@@ -117,6 +123,12 @@ func (v *view) upload() error {
 	if header.Size > v.Settings.ImportMaxZip {
 		return v.showStart(fiber.StatusRequestEntityTooLarge, v.zipTooLarge(), "")
 	}
+	encoding := charset.Default
+	if name := strings.TrimSpace(v.Ctx.FormValue("encoding")); name != "" {
+		if encoding, err = charset.Named(strings.Clone(name)); err != nil {
+			return v.showStart(fiber.StatusBadRequest, i18n.Fill(w.UnknownEncoding, charset.Examples), "")
+		}
+	}
 	file, err := header.Open()
 	if err != nil {
 		return err
@@ -126,7 +138,7 @@ func (v *view) upload() error {
 		return err
 	}
 	id := page.NewSecret()
-	return v.accept(&upload{ID: id, File: id, Name: header.Filename, Namespace: v.Namespace, content: content})
+	return v.accept(&upload{ID: id, File: id, Name: header.Filename, Namespace: v.Namespace, Encoding: encoding, content: content})
 }
 
 // accept checks that an uploaded file can be read, stores it, and redirects to the first page of its import.
@@ -145,27 +157,57 @@ func (v *view) accept(u *upload) error {
 }
 
 func (v *view) unpack(u *upload) (*importexport.Archive, []ops.Change, error) {
-	return v.Ops.Configs.Unpack(v.Caller(), ops.Upload{Namespace: u.Namespace, File: bytes.NewReader(u.content), Size: int64(len(u.content)), Loose: true, Dumped: u.Dump.Source, Dialect: u.Dump.Dialect})
+	return v.Ops.Configs.Unpack(v.Caller(), ops.Upload{
+		Namespace: u.Namespace, File: bytes.NewReader(u.content), Size: int64(len(u.content)), Loose: true, Encoding: u.Encoding,
+		Dumped: u.Dump.Source, Dialect: u.Dump.Dialect,
+	})
 }
 
 // fileError explains why a file can't be imported. It returns "" if the error isn't caused by the file.
 func (v *view) fileError(err error) string {
 	w := views.TextsIn(v.Words)
+	details := v.ErrorText(err)
+	if cause := charset.ErrorOf(err); cause != nil {
+		details = strings.TrimRight(details, ".。") + ". " + v.encodingAdvice(cause)
+	}
 	switch fault.CodeOf(err) {
 	case importexport.CodeEmpty:
-		return w.NotZIP + " " + v.ErrorText(err)
+		return w.NotZIP + " " + details
 	case importexport.CodeNoValidData:
 		return w.Empty
 	case importexport.CodeBroken:
-		return w.Broken + " " + v.ErrorText(err)
+		return w.Broken + " " + details
 	case importexport.CodeDump:
-		return w.BadDump + " " + v.ErrorText(err)
+		return w.BadDump + " " + details
 	case importexport.CodeMetadata:
-		return w.Metadata + " " + v.ErrorText(err)
+		return w.Metadata + " " + details
 	case importexport.CodeTooMuch:
-		return w.TooMuchData + " " + v.ErrorText(err)
+		return w.TooMuchData + " " + details
 	}
 	return ""
+}
+
+// undecodable says why an entry can't be decoded, and what to do.
+func (v *view) undecodable(e *charset.Error) string {
+	w := views.TextsIn(v.Words)
+	text := i18n.Fill(w.BadLine, strconv.Itoa(e.Line), e.Encoding())
+	if e.Line == 0 {
+		text = i18n.Fill(w.BadName, e.Encoding())
+	} else if e.IsNUL {
+		text = i18n.Fill(w.HasNUL, strconv.Itoa(e.Line))
+	}
+	return text + " " + v.encodingAdvice(e)
+}
+
+func (v *view) encodingAdvice(e *charset.Error) string {
+	w := views.TextsIn(v.Words)
+	switch {
+	case e.HasMark:
+		return w.SaveAsUTF8
+	case e.IsNUL:
+		return w.NameUTF16
+	}
+	return i18n.Fill(w.NameEncoding, charset.Examples)
 }
 
 // importPage returns the common parts of the import pages.
@@ -197,6 +239,9 @@ func (v *view) lastChange(e *ops.Config) string {
 
 func (v *view) unrecognized(x importexport.Unrecognized) string {
 	w := views.TextsIn(v.Words)
+	if x.Undecodable != nil {
+		return v.undecodable(x.Undecodable)
+	}
 	switch x.Reason {
 	case importexport.NotTwoParts:
 		return w.NotTwoParts

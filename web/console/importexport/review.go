@@ -115,7 +115,7 @@ func (r *importReview) losesKey(f review.File) bool {
 	return f.CanBeWritten() && now != nil && now.Opaque && f.Change.EncryptedDataKey == ""
 }
 
-// addNotes says what item i overwrites, whether its content is converted, and what its first problem is.
+// addNotes says what item i overwrites, and what its first problem is.
 func (r *importReview) addNotes(f *review.File, i int) error {
 	content, err := r.archive.Content(i)
 	if err != nil {
@@ -128,9 +128,6 @@ func (r *importReview) addNotes(f *review.File, i int) error {
 		f.Notes = append(f.Notes, r.view.lastChange(now))
 	}
 	it := &r.archive.Items[i]
-	if it.Encoding != "" {
-		f.Notes = append(f.Notes, i18n.Fill(r.w.Converted, it.Encoding))
-	}
 	if problems := it.Problems(content); len(problems) > 0 {
 		f.Notes = append(f.Notes, i18n.Fill(r.w.Slip, strconv.Itoa(problems[0].Line), textview.ProblemText(r.Request, problems[0])))
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/charset"
 	views "github.com/nacre-server/nacre/views/transfer"
 )
 
@@ -25,7 +26,9 @@ type upload struct {
 	ID, Name, Namespace string
 	// File is the ID of the upload that brought the file. The namespaces of a dump share it.
 	File string
-	Dump dumpPart // zero for an archive
+	// Encoding is what the user has entered beside the file.
+	Encoding charset.Encoding `json:",omitempty"`
+	Dump     dumpPart         // zero for an archive
 
 	content []byte // nil after the import, unless a dump has more namespaces
 }

@@ -1,14 +1,18 @@
 package importexport
 
 import (
+	"bytes"
 	"cmp"
-	"crypto/md5"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
+	"unicode/utf8"
+
+	"github.com/nacre-server/nacre/server/base/charset"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // Item is a configuration in an archive.
@@ -17,11 +21,11 @@ type Item struct {
 	// Size is the length of the content in bytes, MD5 its digest in lowercase hex.
 	Size int64
 	MD5  string
-	// Encoding is the encoding from which the content is converted to UTF-8, "" if it is UTF-8.
-	Encoding string
-	file     *packedFile
+	file *packedFile
 	// isUnlisted means that the archive's metadata should list the file, but doesn't.
 	isUnlisted bool
+	// isDecoded means that the content differs from the bytes of the file.
+	isDecoded bool
 }
 
 // Archive is an exported archive that has been fully read and checked once. Contents stay compressed.
@@ -35,10 +39,12 @@ type Archive struct {
 	Ignored []Ignored
 	// Root is the folder that contains the group folders: "" or a path that ends with '/'.
 	Root string
+
+	encoding charset.Encoding
 }
 
-// Open reads a ZIP, tar or tar.gz archive of the given size from r. It unpacks every entry once, through a small
-// buffer, so that damaged, oversized or non-text entries are found before anything is imported. r must stay
+// Open reads a ZIP, tar or tar.gz archive of the given size from r. It unpacks every entry once, one at a
+// time, so that damaged, oversized or non-text entries are found before anything is imported. r must stay
 // readable for later calls of Content.
 //
 // Open accepts an export that was unpacked and packed again; see FindRoot. It returns a fault with CodeEmpty if r
@@ -56,7 +62,8 @@ func Open(r io.ReaderAt, size int64, limits Limits) (*Archive, error) {
 	if limits.Loose {
 		c.followLinks(limits)
 	}
-	o := opening{limits: limits, buf: make([]byte, 32<<10), left: limits.MaxUnpacked, sequential: c.sequential, ignored: make(map[string]bool)}
+	o := opening{limits: limits, left: limits.MaxUnpacked, sequential: c.sequential, ignored: make(map[string]bool)}
+	o.encoding = limits.Encoding
 	if err := o.read(c.files); err != nil {
 		return nil, err
 	}
@@ -81,8 +88,8 @@ func (a *Archive) Content(i int) ([]byte, error) {
 	if _, err := io.ReadFull(in, content); err != nil {
 		return nil, broken(err, "cannot unpack entry %s", it.Name)
 	}
-	if it.Encoding != "" {
-		content, _ = ToUTF8(content)
+	if it.isDecoded {
+		return DecodeEntry(content, a.encoding, false)
 	}
 	return content, nil
 }
@@ -91,8 +98,7 @@ func (a *Archive) Content(i int) ([]byte, error) {
 type opening struct {
 	Archive
 	limits     Limits
-	buf        []byte
-	whole      []byte // the content of the current entry; only its start unless limits.Loose is set
+	whole      bytes.Buffer // the content of the current entry
 	left       int64
 	sequential bool
 	ignored    map[string]bool // the paths in Ignored
@@ -124,7 +130,7 @@ func (o *opening) read(files []packedFile) error {
 	described := &Metadata{}
 	if metadata != nil {
 		o.Version = 1
-		in, err := o.open(metadata)
+		in, err := o.openMetadata(metadata)
 		if err != nil {
 			return err
 		}
@@ -144,7 +150,7 @@ func (o *opening) read(files []packedFile) error {
 }
 
 func (o *opening) readV2(files []packedFile, metadata *packedFile) error {
-	in, err := o.open(metadata)
+	in, err := o.openMetadata(metadata)
 	if err != nil {
 		return err
 	}
@@ -227,6 +233,8 @@ func (o *opening) entries(files []packedFile, metadata *packedFile, listed map[N
 			o.leave(f.path, Illegal, "cannot follow the link: it leads outside the archive, nowhere or in a circle, or there are too many")
 		case !within:
 			o.leave(f.path, Outside, "")
+		case !utf8.ValidString(rest):
+			o.leaveUndecodable(f.path, NameError(o.encoding))
 		case !inGroup:
 			o.leave(f.path, NotTwoParts, "")
 		case !f.regular:
@@ -264,6 +272,29 @@ func (o *opening) ignore(i Ignored) {
 
 func (o *opening) leave(item string, why Reason, text string) {
 	o.Unrecognized = append(o.Unrecognized, Unrecognized{Item: shown(item), Reason: why, Text: text})
+}
+
+func (o *opening) leaveUndecodable(item string, err *charset.Error) {
+	text := err.Error() + "; convert it to UTF-8, or import the archive in the console and name its encoding"
+	o.Unrecognized = append(o.Unrecognized, Unrecognized{Item: shown(item), Reason: Illegal, Text: text, Undecodable: err})
+}
+
+// openMetadata is `open` for the metadata. It is decoded like a content, unless it is too large to be read as a whole.
+func (o *opening) openMetadata(f *packedFile) (io.ReadCloser, error) {
+	in, err := o.open(f)
+	if err != nil || !o.limits.Loose || f.size > int64(o.limits.MaxContent) {
+		return in, err
+	}
+	defer in.Close()
+	file, err := io.ReadAll(in)
+	if err != nil {
+		return nil, o.readFault(err, f)
+	}
+	text, err := DecodeEntry(file, o.encoding, false)
+	if err != nil {
+		return nil, fault.Wrap(fault.Invalid, err, "%s: %v", shown(f.path), err).WithCode(CodeMetadata)
+	}
+	return io.NopCloser(bytes.NewReader(text)), nil
 }
 
 // open starts to unpack a file and counts its size against the limit of the archive.
@@ -305,46 +336,51 @@ func (o *opening) add(it Item) error {
 		return err
 	}
 	defer in.Close()
-	sum := md5.New()
-	var text textCheck
-	o.whole = o.whole[:0]
-	for {
-		n, err := in.Read(o.buf)
-		if it.Size == 0 && IsAppleDouble(it.file.path, o.buf[:n]) {
-			o.ignore(Ignored{it.file.path, RuleSystem})
-			return nil
-		}
-		it.Size += int64(n)
-		sum.Write(o.buf[:n])
-		text.write(o.buf[:n])
-		if o.limits.Loose || len(o.whole) < detectedBytes {
-			o.whole = append(o.whole, o.buf[:n]...)
-		}
-		if err == io.EOF {
-			break
-		}
-		if err != nil {
-			return o.readFault(err, it.file)
-		}
+	o.whole.Reset()
+	if _, err := o.whole.ReadFrom(in); err != nil {
+		return o.readFault(err, it.file)
 	}
-	if it.Size != it.file.size {
-		return o.readFault(errors.New("the size differs from the archive directory"), it.file)
-	}
-	why := text.end()
-	if (o.Version == 0 || it.isUnlisted) && IsDumpContent(o.whole) { // with metadata, it was exported as a configuration
-		why = DumpText
-	} else if o.limits.Loose {
-		if converted, from := ToUTF8(o.whole); from != "" {
-			it.Encoding, it.Size, why = from, int64(len(converted)), CheckText(converted)
-			sum.Reset()
-			sum.Write(converted)
-		}
-	}
-	if why != "" {
-		o.leave(it.file.path, Illegal, why)
+	file := o.whole.Bytes()
+	if IsAppleDouble(it.file.path, file) {
+		o.ignore(Ignored{it.file.path, RuleSystem})
 		return nil
 	}
-	it.MD5 = hex.EncodeToString(sum.Sum(nil))
-	o.Items = append(o.Items, it)
+	if int64(len(file)) != it.file.size {
+		return o.readFault(errors.New("the size differs from the archive directory"), it.file)
+	}
+	isExported := o.Version != 0 && !it.isUnlisted
+	content, err := o.decode(file, isExported)
+	switch {
+	case !isExported && IsDumpContent(content):
+		o.leave(it.file.path, Illegal, DumpText)
+	case err != nil:
+		o.leaveUndecodable(it.file.path, charset.ErrorOf(err))
+	case IsBlank(content):
+		o.leave(it.file.path, Illegal, BlankText)
+	default:
+		it.Size, it.MD5, it.isDecoded = int64(len(content)), config.MD5(content), !bytes.Equal(content, file)
+		o.Items = append(o.Items, it)
+	}
 	return nil
+}
+
+// decode returns the content of an entry or, with a *charset.Error, its bytes. Only a loose archive is converted: Nacos
+// reads every entry as UTF-8, and keeps a byte order mark.
+func (o *opening) decode(file []byte, isExported bool) ([]byte, error) {
+	if !o.limits.Loose {
+		return file, checkUTF8(file)
+	}
+	content, err := DecodeEntry(file, o.encoding, isExported)
+	if err != nil {
+		return file, err
+	}
+	return content, nil
+}
+
+func checkUTF8(file []byte) error {
+	if utf8.Valid(file) {
+		return nil
+	}
+	// Check would accept UTF-16 with a byte order mark.
+	return cmp.Or[error](charset.UTF8.Check(bytes.NewReader(file)), &charset.Error{Line: 1, As: charset.UTF8})
 }

@@ -12,6 +12,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -81,7 +82,7 @@ func openZIP(r io.ReaderAt, size int64, limits Limits) (*container, error) {
 	}
 	c := &container{files: make([]packedFile, 0, len(z.File))}
 	for _, f := range z.File {
-		name := decodeName(f.Name)
+		name := entryName(f.Name, limits.Encoding)
 		if isFolder(name) {
 			continue
 		}
@@ -90,7 +91,7 @@ func openZIP(r io.ReaderAt, size int64, limits Limits) (*container, error) {
 		}
 		c.files = append(c.files, packedFile{path: cleanPath(name), size: int64(min(f.UncompressedSize64, 1<<62)), regular: f.Mode().IsRegular(), open: f.Open})
 		if last := &c.files[len(c.files)-1]; limits.Loose && f.Mode()&fs.ModeSymlink != 0 {
-			last.link = readLink(last)
+			last.link = entryName(readLink(last), limits.Encoding)
 		}
 	}
 	return c, nil
@@ -151,7 +152,8 @@ func openTar(limits Limits, start func() (io.Reader, error)) (*container, error)
 			continue
 		}
 		regular := h.Typeflag == tar.TypeReg || h.Typeflag == tar.TypeGNUSparse || h.Typeflag == tar.TypeCont
-		c.files = append(c.files, packedFile{path: cleanPath(decodeName(h.Name)), size: h.Size, regular: regular, link: linkOf(h), open: func() (io.ReadCloser, error) {
+		name, link := cleanPath(entryName(h.Name, limits.Encoding)), linkOf(h, limits.Encoding)
+		c.files = append(c.files, packedFile{path: name, size: h.Size, regular: regular, link: link, open: func() (io.ReadCloser, error) {
 			_, err := t.header(i)
 			return io.NopCloser(t.in), err
 		}})
@@ -159,13 +161,13 @@ func openTar(limits Limits, start func() (io.Reader, error)) (*container, error)
 }
 
 // linkOf returns the target of a link in a tar archive, relative to the link's folder. It is "" for other entries.
-func linkOf(h *tar.Header) string {
-	target := decodeName(h.Linkname[:min(len(h.Linkname), maxTarget+1)])
+func linkOf(h *tar.Header, e charset.Encoding) string {
+	target := entryName(h.Linkname[:min(len(h.Linkname), maxTarget+1)], e)
 	switch {
 	case h.Typeflag == tar.TypeSymlink:
 		return target
 	case h.Typeflag == tar.TypeLink && len(h.Name) <= maxTarget: // relative to the top of the archive
-		return strings.Repeat("../", strings.Count(cleanPath(decodeName(h.Name)), "/")) + cleanPath(target)
+		return strings.Repeat("../", strings.Count(cleanPath(entryName(h.Name, e)), "/")) + cleanPath(target)
 	}
 	return ""
 }

@@ -84,18 +84,15 @@ const maxValue = 64 << 20
 // read all configurations and namespaces with certainty. The dialect may be "" to detect it; see CodeDialect.
 func OpenDump(r io.ReaderAt, size int64, dialect sqldump.Dialect, limits Limits) (*Dump, error) {
 	limits = limits.WithDefaults()
-	text := func() (io.Reader, error) { return dumpText(r, size, limits.MaxUnpacked) }
-	o := sqldump.Options{Dialect: dialect, Tables: dumpTables, MaxRows: limits.MaxEntries, MaxBytes: min(limits.MaxUnpacked, maxInMemory), MaxValue: maxValue}
-	d, err := readDump(text, o, limits)
-	e, inText := errors.AsType[*sqldump.Error](err)
-	if inText && !e.TooLarge || errors.Is(err, errDialect) { // Retry as GBK, in which a character's second byte can look like a backslash.
-		if converted, from := convertDump(r, size, limits.MaxUnpacked); from != "" {
-			o.FromGBK = from == "GBK"
-			d, err = readDump(converted, o, limits)
-		}
-	}
+	file, err := newDumpFile(func() (io.Reader, error) { return dumpBytes(r, size, limits.MaxUnpacked) }, limits.Encoding)
 	if err != nil {
 		return nil, dumpFault(err)
+	}
+	o := sqldump.Options{Dialect: dialect, Tables: dumpTables, MaxRows: limits.MaxEntries, MaxBytes: min(limits.MaxUnpacked, maxInMemory), MaxValue: maxValue}
+	o.DecodedFrom = file.declared
+	d, err := readDump(file.text, o, limits)
+	if err != nil {
+		return nil, file.fault(err)
 	}
 	return d, nil
 }
@@ -241,12 +238,14 @@ func (d *dumpReader) addConfig(k config.Key, r *sqldump.Row, tags []string) {
 			it.Give(f.ID, value)
 		}
 	}
-	why := cmp.Or(illegalName(it.Name), CheckText(raw))
+	why := illegalName(it.Name)
 	switch {
 	case len(raw) > d.limits.MaxContent:
 		why = fmt.Sprintf("it has %d bytes, at most %d are allowed", len(raw), d.limits.MaxContent)
 	case secret.IsSealed(it.EncryptedDataKey):
 		why = "it is encrypted with a master key; use nacre backup and nacre restore"
+	case IsBlank(raw):
+		why = cmp.Or(why, BlankText)
 	}
 	n := d.namespace(k.Namespace)
 	if why == "" {

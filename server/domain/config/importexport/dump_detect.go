@@ -10,9 +10,7 @@ import (
 	"regexp"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/content/sqldump"
 )
@@ -81,36 +79,35 @@ func unpack(r io.ReaderAt, size, most int64) (_ io.Reader, isPacked bool, _ erro
 	return &limitedReader{in: in, left: most, most: most}, true, err
 }
 
-// plainText returns the text of a file, which may be compressed with gzip and have a byte order mark.
-func plainText(r io.Reader, most int64) (io.Reader, error) {
+// gunzip returns the bytes of a file, which may be compressed with gzip.
+func gunzip(r io.Reader, most int64) (io.Reader, error) {
 	file := bufio.NewReader(r)
-	var in io.Reader = file
-	if head, _ := file.Peek(len(gzipSignature)); string(head) == gzipSignature {
-		unpacked, err := gzip.NewReader(file)
-		if err != nil {
-			return nil, err
-		}
-		in = &limitedReader{in: unpacked, left: most, most: most}
+	if head, _ := file.Peek(len(gzipSignature)); string(head) != gzipSignature {
+		return file, nil
 	}
-	return transform.NewReader(in, unicode.BOMOverride(transform.Nop)), nil
+	unpacked, err := gzip.NewReader(file)
+	if err != nil {
+		return nil, err
+	}
+	return &limitedReader{in: unpacked, left: most, most: most}, nil
 }
 
-// dumpText is plainText for a file that may also be the only one in an archive.
-func dumpText(r io.ReaderAt, size, most int64) (io.Reader, error) {
+// dumpBytes is gunzip for a file that may also be the only one in an archive.
+func dumpBytes(r io.ReaderAt, size, most int64) (io.Reader, error) {
 	file, _, err := unpack(r, size, most)
 	if err != nil {
 		return nil, err
 	}
-	return plainText(file, most)
+	return gunzip(file, most)
 }
 
-// startOf returns the start of plainText. It is empty if the file is damaged.
+// startOf returns the start of the text of a file, which may be compressed with gzip. It is empty if the file is damaged.
 func startOf(r io.Reader) []byte {
-	text, err := plainText(r, 2*detectedBytes)
+	file, err := gunzip(r, 2*detectedBytes)
 	if err != nil {
 		return nil
 	}
-	head, _ := io.ReadAll(io.LimitReader(text, detectedBytes)) // what was read is enough
+	head, _ := io.ReadAll(io.LimitReader(charset.Default.Reader(file), detectedBytes)) // what was read is enough
 	return head
 }
 
@@ -144,10 +141,8 @@ var (
 // IsDumpContent reports whether a file among configurations is a dump, which has password hashes and the secrets of all
 // namespaces. Other SQL can be a configuration.
 func IsDumpContent(content []byte) bool {
-	for _, prefix := range []string{gzipSignature, "\xff\xfe", "\xfe\xff"} {
-		if bytes.HasPrefix(content, []byte(prefix)) {
-			content = startOf(bytes.NewReader(content))
-		}
+	if bytes.HasPrefix(content, []byte(gzipSignature)) || !charset.Default.Of(content).IsUTF8() {
+		content = startOf(bytes.NewReader(content))
 	}
 	hasHeader := dumpHeader.Match(content[:min(len(content), 512)])
 	namesTable := bytes.Contains(content, []byte(configTable)) || bytes.Contains(content, []byte("CONFIG_INFO"))

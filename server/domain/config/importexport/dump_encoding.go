@@ -1,82 +1,91 @@
 package importexport
 
 import (
-	"bufio"
-	"bytes"
 	"errors"
 	"io"
-	"slices"
-	"unicode/utf8"
+	"strings"
 
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/simplifiedchinese"
-	"golang.org/x/text/encoding/unicode"
+	"github.com/nacre-server/nacre/server/base/charset"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/content/sqldump"
 )
 
-// sampleSize is how much of a dump decides about its encoding.
-const sampleSize = 4 << 20
+// standardNames replaces the names of character sets that only MySQL or PostgreSQL use. Browsers take ascii for
+// windows-1252, which the databases don't.
+var standardNames = strings.NewReplacer(
+	"ujis", "euc-jp", "eucjpms", "euc-jp", "euckr", "euc-kr", "uhc", "euc-kr", "euc_cn", "gb2312", "euc_", "euc-", "cp932", "shift_jis",
+	"koi8r", "koi8-r", "koi8u", "koi8-u", "win1", "windows-1", "tis620", "tis-620", "ascii", "",
+)
 
-// convertDump is ToUTF8 for a dump, which may not fit in memory. `from` is "" if it can't be converted.
-func convertDump(r io.ReaderAt, size, most int64) (converted func() (io.Reader, error), from string) {
-	text, err := dumpText(r, size, most)
+// dumpFile is an SQL dump with its encoding. It may not fit in memory.
+type dumpFile struct {
+	open     func() (io.Reader, error)
+	head     []byte // enough for a byte order mark
+	encoding charset.Encoding
+	// declared is sqldump.Options.DecodedFrom.
+	declared string
+}
+
+// newDumpFile chooses the encoding of a dump: that of its byte order mark, or else the one that it declares. An editor
+// that converts a dump leaves the declaration as it is, so the user can name another one, unless the dump is the UTF-8
+// that it declares.
+func newDumpFile(open func() (io.Reader, error), named charset.Encoding) (*dumpFile, error) {
+	in, err := open()
 	if err != nil {
-		return nil, ""
+		return nil, err
 	}
-	page, from := encodingOf(sampleOf(text))
-	if page == nil {
-		return nil, ""
+	f := &dumpFile{open: open, encoding: named, declared: sqldump.AnyCharset}
+	if f.head, err = io.ReadAll(io.LimitReader(in, int64(len("\ufeff")))); err != nil {
+		return nil, err
 	}
-	converted = func() (io.Reader, error) {
-		text, err := dumpText(r, size, most)
-		return page.NewDecoder().Reader(text), err
+	if charset.Default.Of(f.head) != charset.Default {
+		return f, nil
 	}
-	if text, err = converted(); err != nil || !isCleanText(text) {
-		return nil, ""
+	if in, err = open(); err != nil {
+		return nil, err
 	}
-	return converted, from
+	declared := sqldump.DeclaredCharset(in)
+	if named == charset.Default {
+		f.declared = ""
+		if e, err := charset.Named(standardNames.Replace(declared)); err == nil && !e.IsUTF8() {
+			f.encoding, f.declared = e, declared
+		}
+	} else if strings.HasPrefix(declared, "utf8") && f.check(charset.Default) == nil {
+		f.encoding = charset.UTF8
+	}
+	return f, nil
 }
 
-// sampleOf returns the first part of a text that isn't plain ASCII, or nil.
-func sampleOf(text io.Reader) []byte {
-	for {
-		sample, err := io.ReadAll(io.LimitReader(text, sampleSize))
-		if err != nil || len(sample) == 0 {
-			return nil
-		}
-		if !slices.ContainsFunc(sample, func(c byte) bool { return c == 0 || c >= utf8.RuneSelf }) {
-			continue
-		}
-		if len(sample) == sampleSize { // end it between characters: those of several bytes have none below '0'
-			sample = bytes.TrimRightFunc(sample, func(r rune) bool { return r >= '0' })
-		}
-		return sample
+// text opens the dump as UTF-8.
+func (f *dumpFile) text() (io.Reader, error) {
+	in, err := f.open()
+	if err != nil {
+		return nil, err
 	}
+	return f.encoding.Reader(in), nil
 }
 
-// encodingOf returns the encoding of a sample and its name, or nil unless it looks like UTF-16 or GBK.
-func encodingOf(sample []byte) (encoding.Encoding, string) {
-	switch bytes.IndexByte(sample, 0) { // SQL starts with ASCII
-	case 0:
-		return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), "UTF-16"
-	case 1:
-		return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), "UTF-16"
+func (f *dumpFile) check(e charset.Encoding) error {
+	in, err := f.open()
+	if err != nil {
+		return err
 	}
-	if _, from := ToUTF8(sample); from == "GBK" {
-		return simplifiedchinese.GB18030, from
-	}
-	return nil, ""
+	return e.Check(in)
 }
 
-// isCleanText reports whether a decoder's output ends without invalid or control characters.
-func isCleanText(decoded io.Reader) bool {
-	in := bufio.NewReader(decoded)
-	for {
-		r, _, err := in.ReadRune()
-		if err != nil {
-			return errors.Is(err, io.EOF)
-		}
-		if r == utf8.RuneError || isStrayControl(r) {
-			return false
-		}
+// fault returns the fault for an error in reading the dump. It wraps a *charset.Error if the encoding is or may be the
+// cause: in GBK, for example, the second byte of a character can look like a backslash. Undecodable bytes alone are no
+// error, because other tables can have binary values.
+func (f *dumpFile) fault(err error) error {
+	e, inText := errors.AsType[*sqldump.Error](err)
+	if !inText || e.TooLarge {
+		return dumpFault(err)
 	}
+	if e.Undecodable {
+		return dumpFault(f.encoding.ErrorIn(f.head, e.Line))
+	}
+	if cause := charset.ErrorOf(f.check(f.encoding)); cause != nil {
+		return fault.Wrap(fault.Invalid, cause, "%v; also, %v", err, cause).WithCode(CodeDump)
+	}
+	return dumpFault(err)
 }

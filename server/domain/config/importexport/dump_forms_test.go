@@ -18,6 +18,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/unicode"
 
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/content/sqldump"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -199,32 +200,50 @@ func TestLongValueIsNotCopied(t *testing.T) {
 	}
 }
 
-func TestDumpIsConvertedOnlyIfAllOfItIsValid(t *testing.T) {
-	const row = dumpInsert + "('a', 'G', '# 数据库配置');\n"
-	convert := func(file string) string {
-		converted, from := convertDump(strings.NewReader(file), int64(len(file)), 1<<30)
-		if from == "" {
-			return ""
+func TestDumpIsReadInItsCharset(t *testing.T) {
+	const content = "誠 系统" // in GBK, 誠 ends with the byte of a backslash
+	row := dumpInsert + "('a', 'G', '" + content + "誠');\n"
+	in := func(e encoding.Encoding, text string) string {
+		encoded, err := e.NewEncoder().String(text)
+		if err != nil {
+			t.Fatal(err)
 		}
-		in, _ := converted()
-		text, _ := io.ReadAll(in)
-		return string(text)
+		return encoded
 	}
+	gbk, utf16 := in(simplifiedchinese.GBK, row), in(unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), row)
+	const read = "G/a=" + content + "誠"
 	for _, c := range []struct {
-		page encoding.Encoding
-		text string
+		name, file string
+		named      charset.Encoding
+		want       string // the configuration, or a part of the refusal
+		asksForIt  bool
 	}{
-		{unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), row},
-		{unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), row},
-		{simplifiedchinese.GBK, strings.Repeat("\n", sampleSize) + row},
-		{simplifiedchinese.GBK, row + strings.Repeat("\n", sampleSize)},
+		{name: "declared", file: "/*!40101 SET @A=@@CHARACTER_SET_CLIENT */;\n/*!40101 SET NAMES gbk */;\n" + gbk, want: read},
+		{name: "declared Latin-1", file: "SET NAMES latin1;" + dumpInsert + "('a', 'G', 'caf\xe9')", want: "G/a=café"},
+		{name: "declared with MySQL's name", file: "SET CHARACTER SET ujis;" + dumpInsert + "('a', 'G', '\xc0\xdc')", want: "G/a=接"},
+		{name: "named", file: gbk, named: "gbk", want: read},
+		{name: "named UTF-16", file: utf16, named: "utf-16le", want: read},
+		{name: "converted to GBK", file: "SET NAMES utf8mb4;" + gbk, named: "gbk", want: read},
+		{name: "converted to UTF-8", file: "SET NAMES gbk;" + row, named: charset.UTF8, want: read},
+		{name: "declared UTF-8 stays", file: "SET NAMES utf8mb4;" + row, named: "gbk", want: read},
+		{name: "mark", file: "\ufeffSET NAMES gbk;" + row, named: "big5", want: read},
+		{name: "binary value of another table", file: "SET NAMES gbk; INSERT files VALUES ('\xff ');" + gbk, want: read},
+		{name: "not named", file: gbk, want: "line 1 is not valid UTF-8", asksForIt: true},
+		{name: "UTF-16 not named", file: utf16, want: "line 1 has a NUL byte", asksForIt: true},
+		{name: "invalid", file: "SET NAMES gbk;\n" + dumpInsert + "('a', 'G', '\xff ')", want: "line 2 is not valid GBK", asksForIt: true},
+		{name: "two declarations", file: "SET NAMES gbk; SET NAMES utf8;" + dumpInsert + "('a', 'G', 'é')", want: "character set"},
 	} {
-		file, _ := c.page.NewEncoder().String(c.text)
-		if convert(file) != c.text {
-			t.Errorf("%v, %.8q: wasn't converted", c.page, c.text)
-		}
-		if convert(file+"\xff") != "" {
-			t.Errorf("%v, %.8q: was converted despite an invalid byte", c.page, c.text)
-		}
+		t.Run(c.name, func(t *testing.T) {
+			d, err := OpenDump(strings.NewReader(c.file), int64(len(c.file)), "", Limits{Encoding: c.named})
+			got := fault.TextOf(err)
+			if err == nil {
+				text, _ := d.Namespaces[0].Content(0)
+				got = "G/a=" + string(text)
+			}
+			isRight := got == c.want || err != nil && strings.Contains(got, c.want)
+			if asks := charset.ErrorOf(err) != nil; !isRight || asks != c.asksForIt {
+				t.Errorf("the dump is read as %q (asks for an encoding: %t), want %q (%t)", got, asks, c.want, c.asksForIt)
+			}
+		})
 	}
 }

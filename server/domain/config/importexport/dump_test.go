@@ -101,7 +101,7 @@ func TestOpenDumpRefusesWithLine(t *testing.T) {
 		{dumpInsert + "('b', 'G', LOAD_FILE('f'))", "content is computed"},
 		{dumpInsert + "('b', 'G', 'a' || 'b')", "content is computed"},
 		{dumpInsert + "('b', @unset, 'x')", "group_id is computed"},
-		{dumpInsert + "('b', 'G', 'caf\xe9')", "not UTF-8"},
+		{dumpInsert + "('b', 'G', 0xe9)", "not UTF-8"},
 		{"SET NAMES latin1;" + dumpInsert + "('b', 'G', 'é')", "character set"},
 		{dumpRow, "from line 1"},
 		{"INSERT config_info SET data_id='a', group_id='G', content='y', tenant_id='public'", "another content"},
@@ -143,7 +143,7 @@ func TestDumpIsReadInAnyEncoding(t *testing.T) {
 	w := gzip.NewWriter(&packed)
 	fmt.Fprint(w, clean)
 	w.Close()
-	for i, script := range []string{clean, "\ufeff" + strings.ReplaceAll(clean, "\n", "\r\n"), utf16, gbk, "SET NAMES gbk;" + gbk, packed.String()} {
+	for i, script := range []string{clean, "\ufeff" + strings.ReplaceAll(clean, "\n", "\r\n"), utf16, "SET NAMES gbk;" + gbk, packed.String()} {
 		if got := describeDump(script); got != "G/a="+content || !IsDump("-", strings.NewReader(script), int64(len(script))) {
 			t.Errorf("form %d is read as %q, or not detected", i, got)
 		}

@@ -2,7 +2,6 @@ package importexport
 
 import (
 	"bytes"
-	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -42,7 +41,7 @@ func FuzzOpen(f *testing.F) {
 		}
 		for i, it := range a.Items {
 			content, err := a.Content(i)
-			if err != nil || config.MD5(content) != it.MD5 || CheckText(content) != "" {
+			if err != nil || config.MD5(content) != it.MD5 || !utf8.Valid(content) || IsBlank(content) {
 				t.Fatalf("item %v: %v", it.Name, err)
 			}
 			if strings.Contains(it.DataID, "/") || dots(it.Group) || dots(it.DataID) {
@@ -71,22 +70,3 @@ func FuzzMetadata(f *testing.F) {
 		}
 	})
 }
-
-func FuzzCheckTextInChunks(f *testing.F) {
-	f.Add([]byte("a中\xff"), uint8(1))
-	f.Fuzz(func(t *testing.T, b []byte, step uint8) {
-		var c textCheck
-		for part := range slices.Chunk(b, int(step%7)+1) {
-			c.write(part)
-		}
-		if got, want := c.end(), CheckText(b); got != want {
-			t.Fatalf("%q: %q in pieces, %q at once", b, got, want)
-		}
-		if ok := utf8.Valid(b) && strings.Trim(string(b), asciiBlank) != ""; ok != (CheckText(b) == "") {
-			t.Fatalf("%q: %q", b, CheckText(b))
-		}
-	})
-}
-
-// asciiBlank are the characters that make a content blank.
-const asciiBlank = "\x00\x01\x02\x03\x04\x05\x06\x07\x08\t\n\x0b\x0c\r\x0e\x0f\x10\x11\x12\x13\x14\x15\x16\x17\x18\x19\x1a\x1b\x1c\x1d\x1e\x1f "

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/excerpt"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -39,9 +40,11 @@ type Limits struct {
 	MaxUnpacked int64
 	// MaxContent is the maximum size of one configuration in bytes. Default 10 MiB.
 	MaxContent int
-	// Loose reads an archive like a folder that people work in: links within it are followed, UTF-16 and GBK are
-	// converted, and hidden files and editor backups are left out. Nacos' APIs read archives without it.
+	// Loose reads an archive like a folder that people work in: links within it are followed, contents are decoded
+	// as by DecodeEntry, and hidden files and editor backups are left out. Nacos' APIs read archives without it.
 	Loose bool
+	// Encoding is the encoding that the user has named for a loose archive or a dump.
+	Encoding charset.Encoding
 }
 
 // WithDefaults returns l with the defaults in place of zero values.
@@ -142,6 +145,8 @@ type Unrecognized struct {
 	Reason Reason
 	// Text explains an Illegal entry; it is "" for other reasons.
 	Text string
+	// Undecodable is set if the entry is Illegal because of its encoding.
+	Undecodable *charset.Error
 }
 
 // Sentence returns the reason why u was not imported.

@@ -117,5 +117,5 @@ func readLink(f *packedFile) string {
 	if err != nil {
 		return ""
 	}
-	return decodeName(string(target))
+	return string(target)
 }

@@ -11,28 +11,60 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
-func TestToUTF8ConvertsOnlyWhatItRecognizes(t *testing.T) {
-	for _, c := range []struct{ name, content, want string }{
-		{"GBK", "# \xb6\xcb\xbf\xda\nport: 1", "# 端口\nport: 1"},
-		{"GBK with a rare character", "\xd6\xec\xe9\x46\xbb\xf9", "朱镕基"},
-		{"UTF-16LE", "\xff\xfea\x00\xef\x7a", "a端"},
-		{"UTF-16BE", "\xfe\xff\x00a\xd8\x3d\xde\x00", "a😀"},
-		{"UTF-16 without a byte order mark", "a\x00=\x001\x00\n\x00", "a=1\n"},
-		{name: "UTF-8 with a byte order mark", content: "\ufeffa"},
-		{name: "truncated UTF-16", content: "\xff\xfea\x00b"},
-		{name: "UTF-32", content: "\xff\xfe\x00\x00a\x00\x00\x00"},
-		{name: "Latin-1", content: "Gr\xf6\xdfe=caf\xe9s"},
-		{name: "Latin-1 with two accented letters", content: "CONFIGURA\xc7\xc3O=1"},
-		{name: "EUC-KR", content: "name=\xbb\xe7\xbf\xeb\xc0\xda \xbc\xb3\xc1\xa4"},
-		{"XML that declares GBK", "<?xml version='1.0' encoding='GBK'?><a encoding='x'>\xb6\xcb\xbf\xda</a>", "<?xml version='1.0' encoding='UTF-8'?><a encoding='x'>端口</a>"},
-		{name: "Shift JIS", content: "\x83\x7c\x81\x5b\x83\x67"},
-		{name: "UTF-8 and Latin-1", content: "é é caf\xe9s"},
-		{name: "UTF-8 and GBK", content: "端口 " + strings.Repeat("\xb6\xcb\xbf\xda", 9)},
+func TestArchiveIsDecodedAsNamed(t *testing.T) {
+	const (
+		port     = "\xb6\xcb\xbf\xda" // 端口 in GBK
+		metadata = "metadata:\n- {dataId: a, group: g}\n"
+	)
+	loose, gbk := Limits{Loose: true}, Limits{Loose: true, Encoding: "gbk"}
+	for _, c := range []struct {
+		name   string
+		files  []file
+		limits Limits
+		want   string
+	}{
+		{name: "mixed", files: []file{{"g/" + port, "端口"}, {"g/系统", port}}, limits: gbk, want: "g/端口=端口|g/系统=端口"},
+		{name: "not named", files: []file{{"g/a", "\n" + port}}, limits: loose, want: "line 2 is not valid UTF-8"},
+		{name: "name with a backslash byte", files: []file{{"\xd5\x5cg/a", "x"}}, limits: loose, want: "the name is not valid UTF-8"},
+		{name: "name in CP437", files: []file{{"g/B\x81ro", "x"}}, limits: Limits{Loose: true, Encoding: "cp437"}, want: "g/Büro=x"},
+		{name: "mark", files: []file{{"g/a", "\ufeffx"}}, limits: loose, want: "g/a=x"},
+		{name: "only a mark", files: []file{{"g/a", "\ufeff"}}, limits: loose, want: BlankText},
+		{
+			name: "export with an added file", files: []file{{"g/a", "\ufeffx"}, {"g/b", "\ufeffx"}, {MetadataFile, metadata}},
+			limits: gbk, want: "g/a=\ufeffx|g/b=x",
+		},
+		{
+			name: "metadata in GBK", files: []file{{"g/端口", "x"}, {MetadataFile, "metadata:\n- {dataId: " + port + ", group: g}\n"}},
+			limits: gbk, want: "g/端口=x",
+		},
+		{
+			name: "XML", files: []file{{"g/a", "<?xml version='1.0' encoding='GBK'?><a encoding='x'>" + port + "</a>"}},
+			limits: gbk, want: "g/a=<?xml version='1.0' encoding='UTF-8'?><a encoding='x'>端口</a>",
+		},
+		{name: "as in Nacos", files: []file{{"g/a", "\ufeffx"}, {"g/b", "\xff\xfex\x00"}}, want: "g/a=\ufeffx|line 1 is not valid UTF-8"},
 	} {
-		got, from := ToUTF8([]byte(c.content))
-		if c.want == "" && (from != "" || string(got) != c.content) || c.want != "" && string(got) != c.want {
-			t.Errorf("%s: %q from %q", c.name, got, from)
-		}
+		t.Run(c.name, func(t *testing.T) {
+			z := zipOf(t, c.files...)
+			a, err := Open(z, z.Size(), c.limits)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var all []string
+			for i, it := range a.Items {
+				content, err := a.Content(i)
+				if err != nil || config.MD5(content) != it.MD5 {
+					t.Errorf("Content gives %q and %v, want the MD5 %s", content, err, it.MD5)
+				}
+				all = append(all, it.Name.String()+"="+string(content))
+			}
+			for _, u := range a.Unrecognized {
+				cause, _, _ := strings.Cut(u.Sentence(), ";")
+				all = append(all, cause)
+			}
+			if got := strings.Join(all, "|"); got != c.want {
+				t.Errorf("the archive is read as %q, want %q", got, c.want)
+			}
+		})
 	}
 }
 
@@ -58,7 +90,7 @@ func TestLooseArchiveAccountsForEveryEntry(t *testing.T) {
 	if err := out.Close(); err != nil {
 		t.Fatal(err)
 	}
-	a, err := Open(bytes.NewReader(b.Bytes()), int64(b.Len()), Limits{Loose: true})
+	a, err := Open(bytes.NewReader(b.Bytes()), int64(b.Len()), Limits{Loose: true, Encoding: "gbk"})
 	if err != nil {
 		t.Fatal(err)
 	}

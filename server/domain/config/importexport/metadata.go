@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/nacre-server/nacre/server/base/apitypes"
+	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/format"
@@ -90,14 +91,11 @@ func lineKey(n Name, attribute string) string {
 // readMetadataV1 parses .meta.yml. Despite its name, it is not YAML but consists of lines key=value.
 func readMetadataV1(r io.Reader) (map[string]string, error) {
 	values := make(map[string]string)
-	lines := bufio.NewScanner(r)
+	lines := bufio.NewScanner(charset.Default.Reader(r))
 	lines.Split(scanLines)
 	lines.Buffer(nil, 64<<10)
 	for n := 1; lines.Scan(); n++ {
 		line := lines.Text()
-		if n == 1 {
-			line = strings.TrimPrefix(line, "\ufeff")
-		}
 		if strings.TrimSpace(line) == "" {
 			continue
 		}
@@ -138,7 +136,7 @@ const maxWholeYAML = 1 << 20
 // A block list, as Nacos writes it, is parsed item by item and may have any length. Any other YAML notation
 // is limited to 1 MiB. If the file is invalid, ReadMetadata returns an Invalid fault with CodeMetadata.
 func ReadMetadata(r io.Reader) ([]Description, error) {
-	in := bufio.NewReader(r)
+	in := bufio.NewReader(charset.Default.Reader(r))
 	head, err := in.Peek(512)
 	if err != nil && err != io.EOF && err != bufio.ErrBufferFull {
 		return nil, err
@@ -194,7 +192,7 @@ func readDocument(whole []byte) ([]Description, error) {
 
 // blockList reports whether a document starts with "metadata:" and an item of a block list.
 func blockList(head []byte) bool {
-	rest, ok := bytes.CutPrefix(bytes.TrimLeft(head, "\ufeff\r\n"), []byte("metadata:"))
+	rest, ok := bytes.CutPrefix(bytes.TrimLeft(head, "\r\n"), []byte("metadata:"))
 	if !ok {
 		return false
 	}

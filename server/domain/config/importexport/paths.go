@@ -6,19 +6,15 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/simplifiedchinese"
+	"github.com/nacre-server/nacre/server/base/charset"
 )
 
-// decodeName converts the name of an archive entry to UTF-8 with '/' as the separator. Windows encodes names
-// in the system code page, and some Windows programs use '\'.
-func decodeName(name string) string {
-	if !utf8.ValidString(name) {
-		decoded, err := simplifiedchinese.GBK.NewDecoder().String(name)
-		if err != nil || strings.ContainsRune(decoded, utf8.RuneError) {
-			decoded, _ = charmap.CodePage437.NewDecoder().String(name)
-		}
-		name = decoded
+// entryName converts the name of an archive entry to UTF-8 with '/' as the separator. Windows encodes names in the
+// system code page, and some Windows programs use '\'. An undecodable name stays as it is, because its backslashes may be
+// parts of characters.
+func entryName(name string, e charset.Encoding) string {
+	if name = DecodeName(name, e); !utf8.ValidString(name) {
+		return name
 	}
 	return strings.ReplaceAll(name, `\`, "/")
 }

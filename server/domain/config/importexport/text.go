@@ -1,84 +1,58 @@
 package importexport
 
 import (
-	"fmt"
+	"cmp"
+	"regexp"
+	"slices"
 	"unicode/utf8"
+
+	"github.com/nacre-server/nacre/server/base/charset"
 )
 
-// BlankText is the result of CheckText for a blank content.
+// BlankText is the reason why a blank content is no configuration.
 const BlankText = "blank content"
 
-// CheckText returns why content is invalid for a configuration, "" if it is valid.
-func CheckText(content []byte) string {
-	var t textCheck
-	t.write(content)
-	return t.end()
+// IsBlank reports whether a content has only white space and control characters.
+func IsBlank(content []byte) bool {
+	return !slices.ContainsFunc(content, func(c byte) bool { return c > ' ' })
 }
 
-// textCheck checks whether data written in pieces is valid UTF-8 and not blank.
-type textCheck struct {
-	rest  [utf8.UTFMax]byte // an incomplete character
-	n     int
-	at    int64
-	badAt int64
-	bad   bool
-	ink   bool // the data has a character other than white space
+// xmlEncoding matches an XML declaration up to the end of its encoding.
+var xmlEncoding = regexp.MustCompile(`^(<\?xml\s[^>]*?encoding\s*=\s*["'])[\w.-]+`)
+
+// DecodeFile returns the content for a file that the user has named. If that isn't UTF-8, it corrects an XML
+// declaration, because parsers decode the bytes as it says. The error is a *charset.Error.
+func DecodeFile(file []byte, e charset.Encoding) ([]byte, error) {
+	text, err := e.Decode(file)
+	if err == nil && !e.Of(file).IsUTF8() && xmlEncoding.Match(text) {
+		text = xmlEncoding.ReplaceAll(text, []byte("${1}UTF-8"))
+	}
+	return text, err
 }
 
-func (t *textCheck) write(b []byte) {
-	for t.n > 0 && len(b) > 0 && !t.bad {
-		t.rest[t.n] = b[0]
-		t.n++
-		b = b[1:]
-		if utf8.FullRune(t.rest[:t.n]) {
-			t.take(t.rest[:t.n])
-			t.n = 0
-		}
+// DecodeEntry is DecodeFile for a file of a folder or archive. There, e applies only to files that aren't UTF-8, because
+// Windows mixes them. A file that a server has exported keeps its bytes, with a byte order mark or NUL.
+func DecodeEntry(file []byte, e charset.Encoding, isExported bool) ([]byte, error) {
+	if charset.IsText(file) {
+		e = charset.Default
 	}
-	if t.bad || len(b) == 0 {
-		return
+	if isExported && e.IsUTF8() && utf8.Valid(file) {
+		return file, nil
 	}
-	whole := len(b)
-	for i := 1; i < utf8.UTFMax && i <= len(b); i++ {
-		if utf8.RuneStart(b[len(b)-i]) {
-			if !utf8.FullRune(b[len(b)-i:]) {
-				whole = len(b) - i
-			}
-			break
-		}
-	}
-	t.take(b[:whole])
-	if !t.bad {
-		t.n = copy(t.rest[:], b[whole:])
-	}
+	return DecodeFile(file, e)
 }
 
-func (t *textCheck) take(b []byte) {
-	if !utf8.Valid(b) {
-		for i := 0; i < len(b); {
-			r, n := utf8.DecodeRune(b[i:])
-			if r == utf8.RuneError && n <= 1 {
-				t.bad, t.badAt = true, t.at+int64(i)
-				return
-			}
-			i += n
-		}
+// DecodeName converts the name of a file from e, unless it is UTF-8. It returns an undecodable name unchanged.
+func DecodeName(name string, e charset.Encoding) string {
+	if utf8.ValidString(name) {
+		return name
 	}
-	t.at += int64(len(b))
-	for i := 0; !t.ink && i < len(b); i++ {
-		t.ink = b[i] > ' '
+	text, err := e.Decode([]byte(name))
+	if err != nil {
+		return name
 	}
+	return string(text)
 }
 
-func (t *textCheck) end() string {
-	switch {
-	case !t.bad && t.n > 0:
-		t.bad, t.badAt = true, t.at
-		fallthrough
-	case t.bad:
-		return fmt.Sprintf("not UTF-8: invalid byte %d", t.badAt)
-	case !t.ink:
-		return BlankText
-	}
-	return ""
-}
+// NameError returns the error for a name that DecodeName has left undecoded.
+func NameError(e charset.Encoding) *charset.Error { return &charset.Error{As: cmp.Or(e, charset.UTF8)} }
