@@ -23,16 +23,16 @@ func TestReadmesRepeatNoMeasuredFigure(t *testing.T) {
 
 var commitHash = regexp.MustCompile(`[\s(][0-9a-f]{7,8}\b`)
 
-// TestOnlyUpgradeNotesNameCommits checks that a newcomer meets no commit hash.
-func TestOnlyUpgradeNotesNameCommits(t *testing.T) {
+// TestManualNamesNoCommits checks that a newcomer meets no commit hash.
+func TestManualNamesNoCommits(t *testing.T) {
 	for _, page := range markdownFiles(t) {
 		isManual := strings.HasPrefix(page, "docs/") || strings.HasPrefix(page, "README")
-		if !isManual || page == "docs/reference/upgrade-notes.md" {
+		if !isManual {
 			continue
 		}
 		for _, word := range commitHash.FindAllString(readMarkdown(t, page), -1) {
 			if strings.ContainsAny(word, "abcdef") && strings.ContainsAny(word, "0123456789") {
-				t.Errorf("%s has %q, want commit hashes only in the upgrade notes", page, word)
+				t.Errorf("%s has %q, want commit hashes only in the changelog", page, word)
 			}
 		}
 	}

@@ -61,7 +61,7 @@ func Compile(text string) (*Schema, []format.Problem) {
 	if problems := format.Check(format.JSON, content); len(problems) > 0 && hasError(problems) {
 		return nil, problems
 	}
-	// Schemas are replicated, and nodes of earlier releases can't compile one with comments or trailing commas.
+	// A schema is strict JSON, so that editors and other validators can read it, too.
 	if p, ok := format.FirstJSONComment(content); ok {
 		p.Severity, p.Code, p.Text = format.Error, "", "comments are not allowed in a schema: use the keyword $comment"
 		return nil, []format.Problem{p}
