@@ -25,7 +25,7 @@ var parts = [...][]string{
 	{
 		"reference/settings", "reference/commands", "reference/metrics", "reference/changes", "reference/rollouts",
 		"reference/promotion", "reference/console", "reference/services", "reference/clusters", "reference/database",
-		"reference/backup", "reference/users", "reference/api", "reference/nacos", "reference/upgrade-notes",
+		"reference/backup", "reference/users", "reference/api", "reference/nacos",
 	},
 }
 
