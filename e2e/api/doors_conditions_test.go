@@ -15,6 +15,7 @@ func conditionFields() map[string][]string {
 		"/console/draft/drop":                    {"version"},
 		"/console/requests/request":              {"updates"},
 		"/console/instance":                      {"shown", "edit"},
+		"/console/instance/reset":                {"shown"},
 		"/console/instance/remove":               {"shown"},
 		"/console/instance/undo":                 {"shown"},
 		"/console/service/delete":                {"shown"},
@@ -92,7 +93,7 @@ func (p *play) withoutHiddenFields() {
 	b, forms, _ := d.walk(w)
 	a.meanwhile(w)
 	last, theirs := forms[len(forms)-1], w.stored()
-	tried := map[string]bool{"csrf": true, "shown": d.alsoUnconditional != ""}
+	tried := map[string]bool{"csrf": true}
 	for _, c := range last.controls {
 		if c.isEditable || tried[c.name] {
 			continue

@@ -170,7 +170,11 @@ func selectionButton(do string) door {
 }
 
 func instanceButton(do string) door {
-	return door{page: shopInstancePage, steps: []step{{form: instancesForm, with: "do=" + do}}}
+	path := instancesForm
+	if do == "online" || do == "clear" || do == "undrain" {
+		path = "/console/instance/reset"
+	}
+	return door{page: shopInstancePage, steps: []step{{form: path, with: "do=" + do}}}
 }
 
 func overrideForm(field, value string) door {

@@ -78,9 +78,6 @@ type door struct {
 	page  string
 	steps []step
 
-	// alsoUnconditional is the reason why the last form may write without its hidden field "shown".
-	alsoUnconditional string
-
 	// as is the user, by default the administrator `operator`.
 	as string
 	// differs is the reason why the door stores something else than the row's first door. `want` and `gone` still apply.

@@ -210,6 +210,14 @@ func (v *instanceView) changeInstances() error {
 	return v.DoneWith(back, v.doneMessage(do, ids, back, q.plan))
 }
 
+// resetInstance is changeInstances for the buttons of an instance's page that discard a part of the override that the page shows.
+func (v *instanceView) resetInstance() error {
+	if _, err := v.Condition(fieldShown); err != nil {
+		return err
+	}
+	return v.changeInstances()
+}
+
 func takesOffline(do string) bool { return do == doOffline || do == doDrain }
 
 func (v *instanceView) doneMessage(do string, ids []naming.InstanceID, back string, result ops.InstanceResult) page.Flash {

@@ -123,10 +123,11 @@ func (v *instanceView) addInstanceActions(m *views.InstanceDetail, id naming.Ins
 	w, texts, i, o := &v.Words.Services, views.InstanceTextsIn(v.Words), why.Shown, why.Override
 	button := func(do, text string) *views.Form {
 		fields := keyFields(v.key, [2]string{"row", instanceRowID(id)}, [2]string{"do", do}, [2]string{"back", page.InstanceURL(v.key, id)})
+		action := pathInstances
 		if do == doClear || do == doOnline || do == doUndrain { // these discard what the page shows
-			fields = append(fields, [2]string{fieldShown, ops.OverridesVersion(o)})
+			action, fields = pathInstanceReset, append(fields, [2]string{fieldShown, ops.OverridesVersion(o)})
 		}
-		return &views.Form{Action: pathInstances, CSRF: v.CSRF(), Button: text, Hidden: fields, Confirms: true}
+		return &views.Form{Action: action, CSRF: v.CSRF(), Button: text, Hidden: fields, Confirms: true}
 	}
 	draining, drained := "", false
 	if o != nil {
@@ -158,8 +159,8 @@ func (v *instanceView) addInstanceActions(m *views.InstanceDetail, id naming.Ins
 		Action: pathInstanceRemove, Button: w.Remove, CSRF: v.CSRF(), Words: &v.Words.Parts,
 		Hidden: instanceFields(v.key, id, [2]string{fieldShown, ops.PersistentVersion(p)}),
 	}
-	if serving > 0 {
-		m.Remove.Hidden = append(m.Remove.Hidden, [2]string{"othersServe", "1"})
+	if serving == 0 {
+		m.Remove.Hidden = append(m.Remove.Hidden, [2]string{fieldSure, "1"})
 	}
 	if v.IsProtected(v.key.Namespace) {
 		m.Remove.RequiredText = v.NamespaceName(v.key.Namespace)
@@ -374,7 +375,7 @@ func (v *instanceView) removeInstance() error {
 	if err != nil {
 		return err
 	}
-	held, err := v.writer.RemovePersistent(v.Ctx.UserContext(), id, shown, v.Ctx.FormValue("othersServe") != "")
+	held, err := v.writer.RemovePersistent(v.Ctx.UserContext(), id, shown, v.Ctx.FormValue(fieldSure) == "")
 	if err != nil {
 		return v.refuse(page.InstanceURL(k, id), err)
 	}

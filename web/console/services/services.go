@@ -43,6 +43,7 @@ func routes(r *page.Router) {
 	service.Get(page.PathInstance, on(instancePage((*instanceView).instanceDetail)))
 	service.Post(pathServiceDelete, on(withWriter((*view).deleteService)))
 	service.Post(pathInstances, on(withWriter(instancePage((*instanceView).changeInstances))))
+	service.Post(pathInstanceReset, on(withWriter(instancePage((*instanceView).resetInstance))))
 	service.Post(pathInstanceUndo, on(withWriter(instancePage((*instanceView).undo))))
 	service.Post(pathInstanceRemove, on(withWriter(instancePage((*instanceView).removeInstance))))
 
@@ -113,6 +114,7 @@ const (
 	pathServiceDelete   = page.PathService + "/delete"
 	pathInstances       = page.PathService + "/instances"
 	pathInstanceAdd     = page.PathService + "/add"
+	pathInstanceReset   = page.PathInstance + "/reset"
 	pathInstanceUndo    = page.PathInstance + "/undo"
 	pathInstanceReveal  = page.PathInstance + "/reveal"
 	pathInstanceRemove  = page.PathInstance + "/remove"
