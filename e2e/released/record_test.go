@@ -194,7 +194,7 @@ func storeVersion2(admin client) (f facts, paths []string) {
 		console.hidden(page, "csrf")+"&secret="+appSecret+"&code="+appCode(t, time.Now())+"&password="+url.QueryEscape(passwordOf("carla")))
 	f.RecoveryCode = console.find(page, `<li><code>([a-z0-9-]+)<`)
 	console, page = signIn(t, base, "nacos", "")
-	console.ok("POST /console/users/two-factor/policy", console.hidden(page, "csrf")+"&who=admins")
+	console.ok("POST /console/settings/users/two-factor/policy", console.hidden(page, "csrf")+"&who=admins")
 	console, _ = signIn(t, base, "anna", "")
 	const shop = "?ns=public&group=shop&dataId=app.yml"
 	page = console.ok("GET /console/config/edit"+shop, "")
