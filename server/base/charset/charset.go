@@ -16,6 +16,7 @@ import (
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/ianaindex"
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/encoding/unicode/utf32"
 	"golang.org/x/text/transform"
 )
 
@@ -27,7 +28,13 @@ const (
 	Default Encoding = ""
 	// UTF8 differs from Default in that Decode accepts NUL bytes.
 	UTF8 Encoding = "utf-8"
+
+	utf32LE Encoding = "utf-32le"
+	utf32BE Encoding = "utf-32be"
 )
+
+// MarkSize is the length of the longest byte order mark.
+const MarkSize = 4
 
 // Examples are the encodings that messages and forms suggest.
 const Examples = "gbk, big5, shift_jis, euc-kr, windows-1252, utf-16le"
@@ -52,6 +59,12 @@ func (e *Encoding) UnmarshalText(name []byte) (err error) {
 
 // codec returns nil for an unknown name.
 func (e Encoding) codec() encoding.Encoding {
+	switch e {
+	case utf32LE:
+		return utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM)
+	case utf32BE:
+		return utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM)
+	}
 	if c, err := htmlindex.Get(string(e)); err == nil {
 		return c
 	}
@@ -62,6 +75,10 @@ func (e Encoding) codec() encoding.Encoding {
 // Of returns the encoding of a file that starts with head: that of its byte order mark, or else e.
 func (e Encoding) Of(head []byte) Encoding {
 	switch {
+	case bytes.HasPrefix(head, []byte("\xff\xfe\x00\x00")): // it starts like that of UTF-16
+		return utf32LE
+	case bytes.HasPrefix(head, []byte("\x00\x00\xfe\xff")):
+		return utf32BE
 	case bytes.HasPrefix(head, []byte("\xff\xfe")):
 		return "utf-16le"
 	case bytes.HasPrefix(head, []byte("\xfe\xff")):
@@ -78,7 +95,7 @@ func (e Encoding) IsUTF8() bool { return e == Default || e == UTF8 }
 // Decode returns the text of a file in UTF-8, without a byte order mark. The result may share memory with b. The
 // error is an *Error.
 //
-// A NUL is refused unless e is UTF8, because that is how UTF-16 without a mark, and UTF-32, would be misread.
+// A NUL is refused unless e is UTF8, because that is how UTF-16 without a mark would be misread.
 func (e Encoding) Decode(b []byte) ([]byte, error) {
 	text := e.Convert(b)
 	if !IsText(text) {
@@ -105,14 +122,14 @@ func (e Encoding) Convert(b []byte) []byte {
 // Reader is Convert for a stream.
 func (e Encoding) Reader(r io.Reader) io.Reader {
 	in := bufio.NewReader(r)
-	head, _ := in.Peek(len("\ufeff")) // after an error, the next read fails, too
+	head, _ := in.Peek(MarkSize) // after an error, the next read fails, too
 	return transform.NewReader(in, e.decoder(head))
 }
 
 // Check returns the *Error for which Decode would refuse a stream, or the error of r.
 func (e Encoding) Check(r io.Reader) error {
 	file := bufio.NewReader(r)
-	head, _ := file.Peek(len("\ufeff")) // after an error, the next read fails, too
+	head, _ := file.Peek(MarkSize) // after an error, the next read fails, too
 	found := e.ErrorIn(head, 1)
 	allowsNUL := e == UTF8 && found.As == UTF8
 	for text := bufio.NewReader(e.Reader(file)); ; {
@@ -141,7 +158,8 @@ func (e Encoding) decoder(head []byte) transform.Transformer {
 		return unicode.BOMOverride(transform.Nop)
 	}
 	written, _ := actual.codec().NewEncoder().Bytes([]byte("\ufffd")) // nil for most encodings
-	return unreplaced{unicode.BOMOverride(actual.codec().NewDecoder()), written}
+	// The decoder turns a mark into that of UTF-8, which BOMOverride removes.
+	return transform.Chain(unreplaced{actual.codec().NewDecoder(), written}, unicode.BOMOverride(transform.Nop))
 }
 
 // unreplaced is a decoder that writes invalid UTF-8 for undecodable bytes. Those of x/text write U+FFFD, which a file

@@ -37,7 +37,10 @@ func TestDecode(t *testing.T) {
 		{name: "half a surrogate pair", file: "\xff\xfe\x3d\xd8a\x00", refusal: "line 1 is not valid UTF-16LE"},
 		{name: "UTF-16 without a mark", file: "a\x00=\x00", refusal: "line 1 has a NUL byte"},
 		{name: "UTF-16 named GBK", file: "a\x00=\x00", named: "gbk", refusal: "line 1 has a NUL byte"},
-		{name: "UTF-32", file: "\xff\xfe\x00\x00a\x00\x00\x00", named: UTF8, refusal: "line 1 has a NUL byte"},
+		{name: "UTF-32", file: "\xff\xfe\x00\x00a\x00\x00\x00", want: "a"},
+		{name: "UTF-32BE", file: "\x00\x00\xfe\xff\x00\x00\x00a", want: "a"},
+		{name: "NUL in UTF-16", file: "\xff\xfea\x00\x00\x00", named: UTF8, refusal: "line 1 has a NUL byte"},
+		{name: "invalid GBK like a mark", file: "\xff\xff", named: "gbk", refusal: "line 1 is not valid GBK"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := c.named.Decode([]byte(c.file))

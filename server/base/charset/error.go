@@ -37,7 +37,7 @@ func (e *Error) Advice(option string) string {
 	case e.IsNUL && e.HasMark && e.As == UTF8:
 		return fmt.Sprintf("remove it, or keep it with %s utf-8", option)
 	case e.HasMark:
-		return "the file doesn't match its byte order mark as UTF-8 or UTF-16, so save it again as UTF-8"
+		return "the file has the byte order mark of " + e.Encoding() + ", so correct that line, and save the file as UTF-8"
 	case e.IsNUL:
 		return fmt.Sprintf("if the file is UTF-16, use %s utf-16le (as on Windows) or utf-16be; %[1]s utf-8 keeps NUL bytes", option)
 	}

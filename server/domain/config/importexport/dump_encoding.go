@@ -35,7 +35,7 @@ func newDumpFile(open func() (io.Reader, error), named charset.Encoding) (*dumpF
 		return nil, err
 	}
 	f := &dumpFile{open: open, encoding: named, declared: sqldump.AnyCharset}
-	if f.head, err = io.ReadAll(io.LimitReader(in, int64(len("\ufeff")))); err != nil {
+	if f.head, err = io.ReadAll(io.LimitReader(in, charset.MarkSize)); err != nil {
 		return nil, err
 	}
 	if charset.Default.Of(f.head) != charset.Default {
