@@ -60,7 +60,7 @@ func TestImportTakesEncoding(t *testing.T) {
 	archive := zipOf(t, [2]string{"g/a", "a=1\nb=" + port})
 	dump := []byte("INSERT INTO config_info (data_id, group_id, content) VALUES ('b', 'g', '" + port + "');")
 	s.follow(upload("", archive).is(303)).is(200, "Line 2 is not valid UTF-8.", "fill in Encoding")
-	upload("", dump).is(400, "line 1 is not valid UTF-8", "fill in Encoding")
+	upload("", dump).is(400, "Line 1 is not valid UTF-8.", "fill in Encoding")
 	upload("ansi", archive).is(400, "Unknown encoding", "gbk")
 	for dataID, file := range map[string][]byte{"a": archive, "b": dump} {
 		preview := s.follow(upload("GBK", file).is(303)).is(200, "New 1")

@@ -167,7 +167,9 @@ func (v *view) unpack(u *upload) (*importexport.Archive, []ops.Change, error) {
 func (v *view) fileError(err error) string {
 	w := views.TextsIn(v.Words)
 	details := v.ErrorText(err)
-	if cause := charset.ErrorOf(err); cause != nil {
+	if cause := charset.ErrorOf(err); cause != nil && fault.TextOf(err) == cause.Error() {
+		details = v.undecodable(cause)
+	} else if cause != nil {
 		details = strings.TrimRight(details, ".。") + ". " + v.encodingAdvice(cause)
 	}
 	switch fault.CodeOf(err) {
