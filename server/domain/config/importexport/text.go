@@ -44,7 +44,8 @@ func DecodeEntry(file []byte, e charset.Encoding, isExported bool) ([]byte, erro
 
 // DecodeName converts the name of a file from e, unless it is UTF-8. It returns an undecodable name unchanged.
 func DecodeName(name string, e charset.Encoding) string {
-	if utf8.ValidString(name) {
+	startsLikeMark := charset.Default.Of([]byte(name)) != charset.Default // a name has no byte order mark
+	if utf8.ValidString(name) || startsLikeMark {
 		return name
 	}
 	text, err := e.Decode([]byte(name))
