@@ -23,7 +23,7 @@ var readinessPackages = []string{
 var otherRefusals = []string{
 	"app.Commit", "app.Rotate", "app.confirmRotation", "app.masterIDs", "app.readMemory", "serving.wait",
 	"emptyguard.Release", "emptyguard.doubtFor",
-	"cluster.Handlers", "cluster.checkNotCopy",
+	"cluster.ConfirmLevel", "cluster.Handlers", "cluster.checkNotCopy",
 	"consensus.Commit", "consensus.LockDir", "consensus.commit", "consensus.explain", "consensus.finish", "consensus.membershipFault",
 	"consensus.notWritten", "consensus.remove", "consensus.serveChange", "consensus.serveIndex", "consensus.serveTerm", "consensus.transfer",
 	"follow.Commit", "sqldb.Queries", "sqldb.recordBeforeWrite", "sqldb.writeFault",
