@@ -68,7 +68,7 @@ func besideTooOld(members []cluster.Member) *fault.Error {
 	if i < 0 {
 		return nil
 	}
-	return fault.New(fault.Unavailable, "this node has not joined its cluster: %s", members[i].Reason)
+	return fault.New(fault.Unavailable, "this node has not joined its cluster, because %s", members[i].Reason)
 }
 
 // whyShutOut returns why a node can't join these members, or nil. `unresolved` is the result of Members.Unresolved.
