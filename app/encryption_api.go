@@ -36,7 +36,9 @@ func (e *encryption) Rotate(ctx context.Context, by journal.Actor) (secret.Statu
 	case len(e.keyring.MasterIDs()) == 0:
 		return e.Status(), fault.New(fault.Conflict, "no master key is configured; set master-key-file on all nodes and restart them")
 	case missing != "":
-		return e.Status(), fault.New(fault.Unavailable, "nothing was changed, because the master key %s is missing on %s", e.keyring.MasterIDs()[0], missing)
+		const text = "nothing was changed, because the master key %s can't be confirmed on %s; " +
+			"give all nodes this key, and start or remove those that are down"
+		return e.Status(), fault.New(fault.Unavailable, text, e.keyring.MasterIDs()[0], missing)
 	}
 	if err := e.activate(ctx, true); err != nil {
 		return e.Status(), err

@@ -398,7 +398,7 @@ func TestClusterEncryptsWhenAllNodesHaveTheKey(t *testing.T) {
 	}
 	for i, path := range files {
 		if i == 1 {
-			if answer := rotate(0); !strings.HasPrefix(answer, "503") || !strings.Contains(answer, "is missing on") {
+			if answer := rotate(0); !strings.HasPrefix(answer, "503") || !strings.Contains(answer, "be confirmed on") {
 				t.Errorf("rotation while nodes lack the key: %s", answer)
 			}
 		}
