@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
@@ -96,4 +97,17 @@ func TestExportKeepsByteOrderMarkUntilFileIsEdited(t *testing.T) {
 	write(t, described, map[string]string{"g/mark": "\ufeffb"})
 	s.Want(0, []string{"apply", described}, "Applied 1 change.")
 	wantContent(t, s, "g/mark", "b")
+}
+
+func TestUTF16IsNotAppliedToOtherFilesOfAFolder(t *testing.T) {
+	t.Parallel()
+	s, dir := clitest.NewShell(t, servertest.Start(t).URL), t.TempDir()
+	write(t, dir, map[string]string{"g/gbk": "a=\xb2\xfa\xc6\xb7", "g/wide": "a\x00=\x001\x00"})
+	s.Want(1, []string{"apply", dir, "--encoding", "gbk"}, "g/wide", "NUL byte", "save it as UTF-8")
+	s.Want(1, []string{"apply", dir, "--encoding", "utf-16le"}, "g/gbk", "line 1 is not valid UTF-8", "save the file as UTF-8")
+	s.Want(1, []string{"import", dir, "-n", "public", "--encoding", "utf-16le"}, "g/gbk")
+	if list := s.Want(0, clitest.Words("ls -n public")); strings.Count(list, "\n") != 2 {
+		t.Errorf("ls after the import = %q, want a heading and only g/wide", list)
+	}
+	wantContent(t, s, "g/wide", "a=1")
 }

@@ -92,6 +92,25 @@ func (e Encoding) Of(head []byte) Encoding {
 // IsUTF8 reports whether e is Default or UTF8.
 func (e Encoding) IsUTF8() bool { return e == Default || e == UTF8 }
 
+// ForEntry returns the encoding of a name or content in a folder or archive for which the user has named e. Windows mixes
+// encodings there, so e doesn't apply to UTF-8. UTF-16 and UTF-32 would turn almost any bytes into text, so they apply only if
+// there is a NUL, as each of their ASCII characters has one.
+func (e Encoding) ForEntry(b []byte) Encoding {
+	if IsText(b) || e.isWide() && bytes.IndexByte(b, 0) < 0 {
+		return Default
+	}
+	return e
+}
+
+// isWide reports whether e needs several bytes for an ASCII character.
+func (e Encoding) isWide() bool {
+	if e.IsUTF8() {
+		return false
+	}
+	letter, _ := e.codec().NewEncoder().String("a") // every encoding has this letter
+	return len(letter) > 1
+}
+
 // Decode returns the text of a file in UTF-8, without a byte order mark. The result may share memory with b. The
 // error is an *Error.
 //

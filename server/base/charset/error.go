@@ -39,9 +39,12 @@ func (e *Error) Advice(option string) string {
 	case e.HasMark:
 		return "the file has the byte order mark of " + e.Encoding() + ", so correct that line, and save the file as UTF-8"
 	case e.IsNUL:
-		return fmt.Sprintf("if the file is UTF-16, use %s utf-16le (as on Windows) or utf-16be; %[1]s utf-8 keeps NUL bytes", option)
+		return fmt.Sprintf("if the file is UTF-16, save it as UTF-8, or use %s utf-16le (as on Windows) or utf-16be; "+
+			"%[1]s utf-8 keeps NUL bytes", option)
+	case e.Line == 0:
+		return fmt.Sprintf("rename the file, or name the encoding with %s, such as %s", option, Examples)
 	}
-	return fmt.Sprintf("name the encoding with %s, such as %s", option, Examples)
+	return fmt.Sprintf("save the file as UTF-8, or name the encoding with %s, such as %s", option, Examples)
 }
 
 // ErrorOf returns the *Error that err wraps, or nil.

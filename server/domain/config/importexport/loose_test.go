@@ -27,6 +27,10 @@ func TestArchiveIsDecodedAsNamed(t *testing.T) {
 		{name: "not named", files: []file{{"g/a", "\n" + port}}, limits: loose, want: "line 2 is not valid UTF-8"},
 		{name: "name with a backslash byte", files: []file{{"\xd5\x5cg/a", "x"}}, limits: loose, want: "the name is not valid UTF-8"},
 		{name: "name in CP437", files: []file{{"g/B\x81ro", "x"}}, limits: Limits{Loose: true, Encoding: "cp437"}, want: "g/Büro=x"},
+		{
+			name: "UTF-16 beside GBK", files: []file{{"g/a", "x\x00"}, {"g/b", "\xb2\xfa\xc6\xb7"}, {"g/\xb2\xfa\xc6\xb7", "x"}},
+			limits: Limits{Loose: true, Encoding: "utf-16le"}, want: "g/a=x|the name is not valid UTF-16LE|line 1 is not valid UTF-8",
+		},
 		{name: "mark", files: []file{{"g/a", "\ufeffx"}}, limits: loose, want: "g/a=x"},
 		{name: "only a mark", files: []file{{"g/a", "\ufeff"}}, limits: loose, want: BlankText},
 		{

@@ -30,12 +30,10 @@ func DecodeFile(file []byte, e charset.Encoding) ([]byte, error) {
 	return text, err
 }
 
-// DecodeEntry is DecodeFile for a file of a folder or archive. There, e applies only to files that aren't UTF-8, because
-// Windows mixes them. A file that a server has exported keeps its bytes, with a byte order mark or NUL.
+// DecodeEntry is DecodeFile for a file of a folder or archive, to which e may not apply; see Encoding.ForEntry.
+// A file that a server has exported keeps its bytes, with a byte order mark or NUL.
 func DecodeEntry(file []byte, e charset.Encoding, isExported bool) ([]byte, error) {
-	if charset.IsText(file) {
-		e = charset.Default
-	}
+	e = e.ForEntry(file)
 	if isExported && e.IsUTF8() && utf8.Valid(file) {
 		return file, nil
 	}
@@ -48,7 +46,7 @@ func DecodeName(name string, e charset.Encoding) string {
 	if utf8.ValidString(name) || startsLikeMark {
 		return name
 	}
-	text, err := e.Decode([]byte(name))
+	text, err := e.ForEntry([]byte(name)).Decode([]byte(name))
 	if err != nil {
 		return name
 	}
