@@ -85,7 +85,7 @@ test("signing in takes a code of the app, once", async ({ page, browser, watch }
   for (const usesApp of [true, false]) {
     await within(browser, watch, server, { storageState: nobody }, async (other) => {
       watch.allow(/401/);
-      await other.goto("/console/login?back=%2Fconsole%2Flocks");
+      await other.goto("/console/login?back=%2Fconsole%2Fservices%2Flocks");
       await other.getByLabel("User name").fill(user);
       await other.getByLabel("Password").fill(password);
       await other.getByRole("button", { name: "Sign in" }).click();

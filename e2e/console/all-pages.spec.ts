@@ -254,7 +254,7 @@ const ownTexts = (page: Page) =>
   });
 
 /** Matches texts that are the same in every language. */
-const names = /^(?:[\d\s.,:%+−–·/()-]*|Nacre.*|MD5|ID|API|SDK|Slack|Microsoft Teams|CSV|ZIP|PROD|HTTP|gRPC|IP|YAML|JSON|TOML|XML|HTML|Properties|Spring.*|Java.*|Go|Dubbo|Python.*|Node.*|curl|nginx|[0-9a-f]{32}|Ctrl.*|Alt\+N|[\d.,]+\s*(?:[KMGT]?i?B|ms|s|%).*|Group|Data ID|DataId|DEFAULT|HZ|Leader|UTC|\/health|SELECT 1|\d+\.\d+\.\d+\S*)$/;
+const names = /^(?:[\d\s.,:%+−–·/()-]*|Nacre.*|MD5|ID|API|SDK|Slack|Microsoft Teams|CSV|ZIP|PROD|HTTP|gRPC|IP|YAML|JSON|TOML|XML|HTML|Properties|Spring.*|Java.*|Go|Dubbo|Python.*|Node.*|curl|nginx|[0-9a-f]{32}|Ctrl.*|Alt\+N|[\d.,]+\s*(?:[KMGT]?i?B|ms|s|%).*|Group|Data ID|DataId|DEFAULT|HZ|Leader|UTC|UTF-8|\/health|SELECT 1|\d+\.\d+\.\d+\S*)$/;
 
 /** The axe rules that depend on texts, such as button names. */
 const rulesOfTexts = ["aria-command-name", "aria-dialog-name", "aria-input-field-name", "aria-toggle-field-name", "aria-tooltip-name", "button-name", "document-title", "empty-heading", "frame-title", "html-has-lang", "html-lang-valid", "image-alt", "input-button-name", "label", "link-name", "select-name", "summary-name", "valid-lang"];
