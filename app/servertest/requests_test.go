@@ -50,7 +50,7 @@ func publishApproved(t *testing.T, s *Server, author string) {
 	}
 }
 
-// TestScheduledRequestsArePublishedOnceAfterFailover stops the leader with a request as data of format 2 can have it:
+// TestScheduledRequestsArePublishedOnceAfterFailover stops the leader in a state that stored data of format 2 can contain:
 // the changes are written, but the request is not yet marked as published.
 func TestScheduledRequestsArePublishedOnceAfterFailover(t *testing.T) {
 	t.Parallel()

@@ -56,8 +56,8 @@ func (m *Members) ConfirmLevel(ctx context.Context, id string) error {
 	return nil
 }
 
-// BelowLevel returns what an operator must do before all members are known to have this version's level, or "" if they all
-// have it. `voters` are the IDs of further nodes that must apply commands.
+// BelowLevel returns what an operator must do before all members are known to have this version's level, or "" if nothing
+// is left to do. `voters` are the IDs of further nodes that must apply commands.
 //
 // No node below Config.Oldest can take part in the cluster. So a voter that this node hasn't met counts as one of the previous
 // release, and so does a member that was last seen with a lower level.

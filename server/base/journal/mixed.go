@@ -60,7 +60,7 @@ func olderNodes(j Journal) string {
 }
 
 // CanUse reports whether all nodes of j know a command or field of laterFields. It panics for any other name, so that
-// tests find the code for a previous release once its row is gone.
+// tests fail if a caller remains after a release has emptied laterFields.
 func CanUse(j Journal, name protoreflect.FullName) bool {
 	if !IsLater(name) {
 		panic("journal: all nodes know " + name)

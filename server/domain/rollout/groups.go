@@ -28,7 +28,7 @@ type Member struct {
 	Shared int `json:"shared,omitzero"`
 	// Baseline has its answers before it received the canary.
 	Baseline health.Checks `json:"baseline,omitzero"`
-	// Carried is unused, but stored records have it; see Record.
+	// Carried is unused, but the checksums of stored records cover this field; see Record.
 	Carried bool `json:"carried,omitzero"`
 	// Reading has the process's request counters: their totals at the start of the step, and their increase in the period before the
 	// process received the canary.
@@ -79,7 +79,7 @@ func (m *Member) Name() string {
 type Groups struct {
 	Canary  []Member `json:"canary,omitzero"`
 	Control []Member `json:"control,omitzero"`
-	// Previous is unused, but stored records have it; see Record.
+	// Previous is unused, but the checksums of stored records cover this field; see Record.
 	Previous Tally `json:"previous,omitzero"`
 	// Shared is the number of connections that neither an address, an application nor an instance tells apart.
 	Shared int   `json:"shared,omitzero"`

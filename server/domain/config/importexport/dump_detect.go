@@ -107,7 +107,7 @@ func startOf(r io.Reader) []byte {
 	if err != nil {
 		return nil
 	}
-	head, _ := io.ReadAll(io.LimitReader(charset.Default.Reader(file), detectedBytes)) // what was read is enough
+	head, _ := io.ReadAll(io.LimitReader(charset.Default.Reader(file), detectedBytes)) // after an error, the bytes so far decide
 	return head
 }
 
