@@ -28,7 +28,9 @@ func (e *apiError) suggestsOtherVersion() bool {
 	case fault.CodeUnknownPath, fault.CodeUnknownParameter, fault.CodeUnknownField:
 		return true
 	case "":
-		return e.Kind != "" && (e.Status == http.StatusBadRequest || e.Status == http.StatusNotFound || e.Status == http.StatusMethodNotAllowed)
+		isFromAPI := e.Kind != ""
+		isNotUnderstood := e.Status == http.StatusBadRequest || e.Status == http.StatusNotFound || e.Status == http.StatusMethodNotAllowed
+		return isFromAPI && isNotUnderstood
 	}
 	return false
 }

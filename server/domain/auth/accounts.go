@@ -332,11 +332,12 @@ func (s *State) setRole(m *authpb.SetRole) (out Outcome, changes []journal.Chang
 	if f := s.requireAdmin(m.Actor); f != nil {
 		return Outcome{Fault: f}, nil
 	}
+	isLimited := !m.Take && !m.Unlimited
 	for _, name := range m.Users {
 		switch {
 		case s.users[name] == nil:
 			return Outcome{Fault: unknownUser(name)}, nil
-		case !m.Take && !m.Unlimited && !s.users[name].HasRole(m.Role) && len(s.users[name].Roles) >= replayedMaxRoles:
+		case isLimited && !s.users[name].HasRole(m.Role) && len(s.users[name].Roles) >= replayedMaxRoles:
 			return Outcome{Fault: fault.New(fault.Invalid, "%q already has the maximum of %d roles", name, replayedMaxRoles)}, nil
 		case m.Take && m.Role == RoleAdmin && name == m.Actor.User:
 			return Outcome{Fault: ownAdminRole()}, nil
