@@ -1,8 +1,8 @@
 package ops
 
 import (
-	"cmp"
 	"context"
+	"fmt"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
@@ -16,24 +16,28 @@ import (
 type authority struct {
 	// caller gets the warnings. It is zero if the server acts by itself.
 	caller Caller
-	// request is the request that is being published.
+	mode   writeMode
+	// assumes has the rules that count as met: the approval that a new request will get, or the rollout that the user
+	// chooses after a preview.
+	assumes enumSet[writeRule]
+	// request is the request that is being published, in modeRequest.
 	request *review.Request
-	// rollout is the record of the rollout that makes the changes, as it is after them.
+	// rollout is the record of the rollout that makes the changes, as it is after them, in modeRollout.
 	rollout *rollout.Record
-	// assumesApproval is for previews and new requests. `later` means that the changes are stored instead of committed.
-	assumesApproval, later bool
-	// assumesRollout is for previews after which the user chooses the rollout, and for updates of requests.
-	assumesRollout bool
-	// compares means that the changes are digests in a plan; see Options.Compare.
-	compares bool
 }
 
-// isStored reports whether the changes were completed for a user before, and come from a request or a rollout.
-func (by *authority) isStored() bool { return by.request != nil || by.rollout != nil }
+func byRequest(r *review.Request) authority { return authority{mode: modeRequest, request: r} }
+
+// byRollout is the authority of a rollout's own step. c is zero unless a user's change has caused the step.
+func byRollout(c Caller, next *rollout.Record) authority {
+	return authority{caller: c, mode: modeRollout, rollout: next}
+}
+
+func (by *authority) previews() bool { return by.mode == modePreview || by.mode == modeCompare }
 
 // denial returns a Denied fault unless the caller may change a configuration or, for a comparison, view it.
 func (by *authority) denial(k config.Key) error {
-	if by.compares && by.caller.May(auth.View, auth.OfConfig(k)) {
+	if by.mode == modeCompare && by.caller.May(auth.View, auth.OfConfig(k)) {
 		return nil
 	}
 	return by.caller.finalDenial(auth.Write, auth.OfConfig(k))
@@ -71,7 +75,7 @@ func (o Configs) admit(ctx context.Context, by authority, want ...Change) (admit
 	for i := range changes {
 		ch := &changes[i]
 		ch.Change = want[i]
-		ch.single = len(want) == 1 && !by.later
+		ch.single = len(want) == 1 && by.mode != modeStore
 		if err := o.complete(ctx, &by, ch); err != nil {
 			return admitted{}, by.caller.refused(auth.OfConfig(ch.Key), err)
 		}
@@ -95,47 +99,54 @@ func (o Configs) admit(ctx context.Context, by authority, want ...Change) (admit
 	return admitted{by: by, changes: changes}, nil
 }
 
-// complete checks the permission and the conditions of a change, and gives it the content and attributes to store.
+// complete sets the kind of a change, checks its permission and conditions, and gives it the content and attributes to store.
 func (o Configs) complete(ctx context.Context, by *authority, ch *candidate) error {
-	if by.isStored() {
+	ch.kind = o.kindOf(&ch.Change)
+	if !by.applies(rulePermission, ch) { // the change was completed before it was stored
 		return o.keepSchema(ctx, ch)
 	}
-	c := by.caller
 	if err := by.denial(ch.Key); err != nil {
 		return err
 	}
 	ch.Note.Request = 0
 	ch.Note.Emergency = false
-	if ch.promotes {
-		ch.known = ch.Content
-		return o.checkLoneCanary(ctx, ch.Key)
+	if by.applies(ruleConditions, ch) {
+		if err := o.confirmConditions(ctx, by.caller, &ch.Change); err != nil {
+			return err
+		}
 	}
-	if err := o.checkConditions(c, &ch.Change); err != nil {
-		// The caller may have read from a node that was more up to date, or from the history of Nacos.
-		if err := o.d.Strong(ctx); err != nil {
+	if by.applies(ruleFill, ch) {
+		if err := o.fill(ctx, by.caller, ch); err != nil {
 			return err
 		}
-		ch.IfRevision, err = o.d.Configs.Versions.Resolve(ctx, ch.Key, ch.gray(), ch.IfRevision)
-		if err != nil {
-			return err
-		}
-		if err := o.checkConditions(c, &ch.Change); err != nil {
-			return err
-		}
+	} else if !ch.Remove {
+		ch.known = ch.Content
 	}
 	switch {
+	case ch.kind == kindPromoteCanary:
+		return o.checkLoneCanary(ctx, ch.Key)
 	case ch.Remove && ch.Rollout != nil:
 		return fault.New(fault.Invalid, "%s can't be deleted with a rollout", ch.Key)
 	case ch.Remove:
 		return config.CheckRemoval(ch.Key, ch.gray(), ch.Note)
-	case ch.restores:
-		ch.known = ch.Content
-	default:
-		if err := o.fill(ctx, c, ch); err != nil {
-			return err
-		}
 	}
 	return o.d.Configs.Check(ch.PublishRequest)
+}
+
+// confirmConditions is checkConditions, but refuses a change only after this node has caught up.
+func (o Configs) confirmConditions(ctx context.Context, c Caller, ch *Change) (err error) {
+	if o.checkConditions(c, ch) == nil {
+		return nil
+	}
+	// The caller may have read from a node that was more up to date, or from the history of Nacos.
+	if err := o.d.Strong(ctx); err != nil {
+		return err
+	}
+	ch.IfRevision, err = o.d.Configs.Versions.Resolve(ctx, ch.Key, ch.gray(), ch.IfRevision)
+	if err != nil {
+		return err
+	}
+	return o.checkConditions(c, ch)
 }
 
 // fill gives a publish its real content, and the attributes that it must keep.
@@ -169,36 +180,50 @@ func (o Configs) fill(ctx context.Context, c Caller, ch *candidate) (err error) 
 
 // vet applies the requirements of rollouts, the validation rules and the approval policy to a complete change.
 func (o Configs) vet(ctx context.Context, by *authority, ch *candidate, together peers) error {
-	if !ch.restores {
-		Rollouts(o).prepareEdit(by, ch)
+	if ch.kind == kindRestore { // the history shows that it had no approval
+		ch.Note.Emergency = o.d.Requests != nil && o.d.Requests.Protects(ch.Key.Namespace)
 	}
-	if by.isStored() {
-		if err := Rollouts(o).recheckRequired(ctx, by.request, ch); err != nil {
+	for _, rule := range vetOrder {
+		if !by.applies(rule, ch) {
+			continue
+		}
+		if err := o.enforce(ctx, rule, by, ch, together); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// vetOrder has the rules of vet. The first refusal counts, so a user isn't sent to get an approval for an invalid change.
+var vetOrder = [...]writeRule{
+	ruleFirstStep, ruleCanaryAttributes, ruleRolloutStart, ruleValidation, ruleCanaryQuota, ruleApproval, ruleRequiredRollout,
+	ruleRecheckedRollout, ruleRevalidation,
+}
+
+// enforce applies one rule of vet. It is a switch because functions in the table would move their arguments to the heap.
+func (o Configs) enforce(ctx context.Context, rule writeRule, by *authority, ch *candidate, together peers) error {
+	switch rule {
+	case ruleFirstStep:
+		Rollouts(o).prepareEdit(by, ch)
+		return nil
+	case ruleCanaryAttributes:
+		return o.checkCanaryAttributes(&ch.Change)
+	case ruleRolloutStart:
+		return Rollouts(o).prepare(by.caller, ch)
+	case ruleValidation:
+		return o.checkRules(ctx, by.caller, ch, together)
+	case ruleCanaryQuota:
+		return o.checkCanaryQuota(ch)
+	case ruleApproval:
+		return o.checkApproval(ctx, by.caller, ch)
+	case ruleRequiredRollout:
+		return Rollouts(o).checkRequired(ctx, by, ch)
+	case ruleRecheckedRollout:
+		return Rollouts(o).recheckRequired(ctx, by.request, ch)
+	case ruleRevalidation:
 		return o.recheckRules(ctx, by, ch, together)
 	}
-	if ch.restores {
-		ch.Note.Emergency = o.d.Requests != nil && o.d.Requests.Protects(ch.Key.Namespace)
-		return nil
-	}
-	if err := o.checkCanaryAttributes(&ch.Change); err != nil {
-		return err
-	}
-	if ch.Rollout != nil {
-		if err := Rollouts(o).prepare(by.caller, ch); err != nil {
-			return err
-		}
-	}
-	if err := cmp.Or(o.checkRules(ctx, by.caller, ch, together), o.checkCanaryQuota(ch)); err != nil {
-		return err
-	}
-	if !by.assumesApproval {
-		if err := o.checkApproval(ctx, by.caller, ch); err != nil {
-			return err
-		}
-	}
-	return Rollouts(o).checkRequired(ctx, by, ch)
+	return fmt.Errorf("vet has no rule %d", rule)
 }
 
 func conflict(format string, args ...any) error {

@@ -25,7 +25,7 @@ const (
 // The result is never nil. After an error, its rows with a revision say what was written before.
 func (o Configs) Apply(ctx context.Context, c Caller, want []Change, opts Options, seen string) (*Plan, error) {
 	opts.Approved = false
-	p := o.newPlanner(c, want, opts)
+	p := o.newPlanner(c, modeCommit, want, opts)
 	if opts.Each && seen == "" {
 		if err := o.d.Strong(ctx); err != nil {
 			return &Plan{}, err
@@ -39,7 +39,7 @@ func (o Configs) Apply(ctx context.Context, c Caller, want []Change, opts Option
 	case seen != "" && seen != plan.ID:
 		return plan, conflict("nothing was changed: configurations have changed since the preview")
 	case opts.Each:
-		return o.newPlanner(c, want, opts).applyEach(ctx, plan)
+		return o.newPlanner(c, modeCommit, want, opts).applyEach(ctx, plan)
 	}
 	if err := p.refusal(plan.Rows); err != nil {
 		return plan, err
@@ -183,7 +183,7 @@ func (p *planner) writeSet(ctx context.Context, b *batch, plan *Plan) error {
 	if len(b.changes) == 0 || onlyPlainRemovals && !p.Atomic {
 		return p.writeBatch(ctx, b, plan)
 	}
-	err := p.commit(ctx, &admitted{by: p.by, changes: b.changes, asSet: true})
+	err := p.commit(ctx, &admitted{by: p.by, changes: b.changes, grouping: asChangeSet})
 	p.record(b, plan)
 	if refused := p.refusal(plan.Rows); refused != nil && plan.Written == 0 {
 		return refused
@@ -232,7 +232,7 @@ func (p *planner) writeBatch(ctx context.Context, b *batch, plan *Plan) error {
 	if len(b.changes) == 0 {
 		return nil
 	}
-	err := p.commit(ctx, &admitted{by: p.by, changes: b.changes, independent: true, existing: p.Existing})
+	err := p.commit(ctx, &admitted{by: p.by, changes: b.changes, grouping: independent, existing: p.Existing})
 	f := permanent(err)
 	refused := f != nil && (f.Kind == fault.Invalid || f.Kind == fault.Conflict)
 	if !p.Each || !refused {

@@ -73,10 +73,10 @@ func (o Configs) checkApproval(ctx context.Context, c Caller, ch *candidate) err
 		return nil
 	}
 	// Stopping a canary returns its clients to what they had. Stopping one that has no configuration deletes it for them.
-	if ch.StopsCanary() && (o.formal(k) != nil || requests.starter(o.d.Configs.Item(k).Gray(ch.gray())) != nil) {
+	if ch.kind == kindStopCanary && (o.formal(k) != nil || requests.starter(o.d.Configs.Item(k).Gray(ch.gray())) != nil) {
 		return nil
 	}
-	if ch.continues != "" && Rollouts(o).covers(Rollouts(o).active(k, ch.gray())) {
+	if ch.continuesRollout() && Rollouts(o).covers(Rollouts(o).active(k, ch.gray())) {
 		return nil
 	}
 	if ch.Gray != nil && !ch.Remove && ch.single {
@@ -197,7 +197,7 @@ func (o Requests) mayCompare(c Caller, ch *candidate, r *review.Request, it *sto
 		return true
 	}
 	typed := Configs(o).typedSecrets(c, ch)
-	if r.Status == review.Published && (typed == "" || ch.promotes) {
+	if r.Status == review.Published && (typed == "" || ch.kind == kindPromoteCanary) {
 		return true
 	}
 	return typed == it.Typed && (typed == "" || r.Author == c.Name())

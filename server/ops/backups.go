@@ -204,7 +204,7 @@ func (o Configs) restoreRows(ctx context.Context, c Caller, rows []journal.Chang
 		if remove {
 			want[i] = Removal(r.Key, want[i].gray(), config.Note{Comment: "not in the backup that was restored"})
 		}
-		want[i].restores = true
+		want[i].kind = kindRestore
 	}
 	var plan *Plan
 	if write {

@@ -161,7 +161,7 @@ func (o Rollouts) withOtherFiles(ch Change) []Change {
 			other.IfRevision = 0
 			other.IfMatch = ""
 		}
-		if ch.promotes || k == ch.Key || o.owns(r, k) {
+		if ch.kind == kindPromoteCanary || k == ch.Key || o.owns(r, k) {
 			all = append(all, other)
 		}
 	}
@@ -190,7 +190,7 @@ func (o Rollouts) IsGuarded(g *Canary) bool { return o.active(g.Key, g.Name) != 
 
 // checkCanaryAttributes implements Change.RefuseDropped. Attributes that the configuration already has are no loss.
 func (o Configs) checkCanaryAttributes(ch *Change) error {
-	if !ch.RefuseDropped || ch.Gray == nil || ch.Rollout != nil {
+	if !ch.RefuseDropped {
 		return nil
 	}
 	var published config.Attributes
@@ -208,7 +208,7 @@ func (o Configs) checkCanaryAttributes(ch *Change) error {
 // checkCanaryQuota applies the quotas to the new content of a rollout or a canary by percentage. It can reach all clients, and
 // would otherwise be refused only when they have it. The canaries that Nacos knows have no quotas, as in Nacos.
 func (o Configs) checkCanaryQuota(ch *candidate) error {
-	if ch.gray() != canary.GrayPercent || ch.Remove || ch.promotes {
+	if ch.gray() != canary.GrayPercent {
 		return nil
 	}
 	if g := o.d.Configs.Item(ch.Key).Gray(ch.gray()); g != nil && bytes.Equal(g.Content, ch.Content) {

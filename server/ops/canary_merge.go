@@ -133,7 +133,7 @@ func (o Rollouts) Update(ctx context.Context, c Caller, k config.Key, name, comm
 		}
 		ch.Note.Comment = comment
 		if r != nil {
-			ch.continues = rollout.Merged
+			ch.kind = kindUpdateRollout
 		}
 		want = append(want, ch)
 	}
@@ -221,7 +221,7 @@ func (o Rollouts) mergeFixes(ctx context.Context, c Caller, r *rollout.Record) e
 		return nil
 	}
 	next := o.afterMerge(withBases(r, bases), c.Name())
-	_, err := Configs(o).perform(ctx, authority{caller: c, rollout: next}, r.Key, want...)
+	_, err := Configs(o).perform(ctx, byRollout(c, next), r.Key, want...)
 	if fault.CodeOf(err) == config.CodeCAS { // another writer was faster
 		return fault.Wrap(fault.Conflict, err, "%s", fault.TextOf(err)).WithCode(rollout.CodeChanged)
 	}

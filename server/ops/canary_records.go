@@ -22,23 +22,23 @@ func (o Rollouts) recordAfter(ctx context.Context, a *admitted) (*rollout.Record
 	if first.ofRollout != "" && (was == nil || was.ID != first.ofRollout) {
 		return nil, conflict("the rollout of %s has ended", first.Key)
 	}
-	if first.Remove || first.promotes {
+	if promotes := first.kind == kindPromoteCanary; first.Remove || promotes {
 		if was == nil {
 			return nil, nil
 		}
 		e.State = rollout.Stopped
-		if first.promotes {
+		if promotes {
 			e.State = rollout.Completed
 		}
 		pause := was.Last()
 		namesClients := pause.Cause == rollout.Doubtful || pause.Cause == rollout.Failures
 		// The user stops a rollout that was paused because of certain clients. Copy these clients into the stop event, so
 		// that their health can be checked again afterward.
-		if namesClients && !first.promotes {
+		if namesClients && !promotes {
 			e.Failed = pause.Failed
 			e.Evidence = &rollout.Evidence{Results: pause.Facts().Results}
 		}
-		if first.promotes || pause.ImplicatesCanary() {
+		if promotes || pause.ImplicatesCanary() {
 			e = o.withDigests(was, e)
 		}
 		return was.After(e), nil
@@ -60,20 +60,20 @@ func (o Rollouts) recordAfter(ctx context.Context, a *admitted) (*rollout.Record
 		return r, err
 	}
 	if was == nil || !o.owns(was, first.Key) {
-		if first.continues != "" {
+		if first.continuesRollout() {
 			return nil, conflict("the rollout of %s has ended", first.Key)
 		}
 		return o.manualRecord(ctx, &first.Change, files[0].Base), nil
 	}
 
 	r := withBases(was, files)
-	if first.continues == "" || !o.covers(was) {
+	if !first.continuesRollout() || !o.covers(was) {
 		r.Authority = as
 	}
-	switch first.continues {
-	case rollout.Merged:
+	switch first.kind {
+	case kindUpdateRollout:
 		return o.afterMerge(r, as.User), nil
-	case rollout.ByUser:
+	case kindResumeRollout:
 		e.Step = r.Last().Step
 		return r.Begin(e, o.observe(ctx, r, first.Gray), r.Last().Percent)
 	}

@@ -52,13 +52,9 @@ type Change struct {
 
 	// Only this package can ask for the following.
 
+	// kind is set by `complete`. Before that, it has only what the other fields can't say; see kindOf.
+	kind         writeKind
 	stopCanaries bool // with the publish; only in a change set
-	promotes     bool // publishes the canary Gray to all clients
-	wentBack     bool // it was an undo or a restore when its request was opened
-	// restores means that the change comes from a backup: its content is literal, and no rule or approval applies.
-	restores bool
-	// continues is rollout.ByUser or rollout.Merged if the change restarts the step of a rollout.
-	continues rollout.Cause
 	// ofRollout refuses the change of a canary unless that belongs to the rollout with this ID.
 	ofRollout string
 }
@@ -90,15 +86,21 @@ func (ch *Change) StopsCanary() bool { return ch.Remove && ch.Gray != nil }
 
 // goesBack reports whether the change returns all clients to an earlier state.
 func (ch *Change) goesBack() bool {
-	return ch.wentBack || ch.Gray == nil && (ch.Note.Kind == config.NoteRestore || ch.Note.Kind == config.NoteUndo)
+	if ch.kind == kindRevert || ch.kind == kindRevertCreation {
+		return true
+	}
+	return ch.Gray == nil && (ch.Note.Kind == config.NoteRestore || ch.Note.Kind == config.NoteUndo)
 }
 
+// continuesRollout reports whether a user restarts the current step of a rollout with the change.
+func (ch *Change) continuesRollout() bool { return rolloutKinds.has(ch.kind) }
+
 // changesPublished reports whether the change replaces or deletes the version that all clients get.
-func (ch *Change) changesPublished() bool { return ch.Gray == nil || ch.promotes }
+func (ch *Change) changesPublished() bool { return ch.Gray == nil || ch.kind == kindPromoteCanary }
 
 func (ch *Change) setItem() config.SetItem {
-	if ch.Remove || ch.promotes {
-		return config.SetItem{Remove: ch.Key, Gray: ch.gray(), Promote: ch.promotes, IfRevision: ch.IfRevision, Note: ch.Note}
+	if promotes := ch.kind == kindPromoteCanary; ch.Remove || promotes {
+		return config.SetItem{Remove: ch.Key, Gray: ch.gray(), Promote: promotes, IfRevision: ch.IfRevision, Note: ch.Note}
 	}
 	return config.SetItem{Publish: &ch.PublishRequest, IfAbsent: ch.IfAbsent, StopCanaries: ch.stopCanaries}
 }
@@ -177,7 +179,7 @@ func (o Configs) Promote(ctx context.Context, c Caller, p CanaryPromotion) (Resu
 
 func canaryPromotion(k config.Key, gray string, note config.Note) Change {
 	p := config.PublishRequest{Key: k, Keep: config.AllFields, Note: note, Gray: &config.GrayTarget{Name: gray}}
-	return Change{PublishRequest: p, promotes: true}
+	return Change{PublishRequest: p, kind: kindPromoteCanary}
 }
 
 func (o Configs) promote(ctx context.Context, c Caller, ch Change, force bool) (Result, error) {

@@ -17,18 +17,24 @@ import (
 
 // admitted are the changes of one command, after all checks.
 type admitted struct {
-	by      authority
-	changes []candidate
-	// asSet gives even a single change the ID of a change set.
-	asSet bool
-	// independent lets each change succeed or fail on its own. All must be publishes, or all removals.
-	independent bool
-	existing    config.IfPresent
+	by       authority
+	changes  []candidate
+	grouping grouping
+	existing config.IfPresent // for independent changes
 }
+
+// grouping is how the changes of one command belong together.
+type grouping uint8
+
+const (
+	allOrNone   grouping = iota // a change set only if they need one
+	asChangeSet                 // even a single change gets the ID of a change set
+	independent                 // each succeeds or fails on its own; all must be publishes, or all removals
+)
 
 // needsSet reports whether the changes can only be submitted as a change set.
 func (a *admitted) needsSet() bool {
-	if a.independent {
+	if a.grouping == independent {
 		return false
 	}
 	if len(a.changes) > 1 {
@@ -39,7 +45,7 @@ func (a *admitted) needsSet() bool {
 		return false
 	}
 	conditionalRemoval := ch.Remove && ch.IfRevision != 0
-	return a.asSet || ch.stopCanaries || conditionalRemoval
+	return a.grouping == asChangeSet || ch.stopCanaries || conditionalRemoval
 }
 
 // approval returns the request that the changes use up, nil for none.
@@ -100,7 +106,7 @@ func (o Configs) submitWithRecord(ctx context.Context, a *admitted) error {
 		return o.submitWithApproval(ctx, a, o.d.Rollouts.Guard(a.by.caller.actor(), r, a.keys()))
 	}
 	first := &a.changes[0]
-	if first.Gray == nil || a.independent || o.d.Rollouts == nil {
+	if first.Gray == nil || a.grouping == independent || o.d.Rollouts == nil {
 		return o.submitWithApproval(ctx, a)
 	}
 	return Rollouts(o).retrying(ctx, func() error {
@@ -161,11 +167,11 @@ func (o Configs) submit(ctx context.Context, a *admitted, set config.Set, guards
 	author := a.by.author()
 	ch := &a.changes[0]
 	switch {
-	case a.independent:
+	case a.grouping == independent:
 		return o.submitEach(ctx, author, a.changes, a.existing)
 	case set.ID != "":
 		return o.submitSet(ctx, author, a.changes, set, guards)
-	case ch.promotes:
+	case ch.kind == kindPromoteCanary:
 		ch.out, err = o.d.Configs.PromoteGray(ctx, author, ch.Key, ch.gray(), ch.IfRevision, ch.Note, guards...)
 	case ch.StopsCanary():
 		ch.out, err = o.d.Configs.RemoveGray(ctx, author, ch.Key, ch.gray(), ch.IfRevision, ch.Note, guards...)
@@ -233,7 +239,7 @@ func (o Configs) resultOf(c Caller, ch *candidate) Result {
 		return r
 	}
 	gray := ch.gray()
-	if ch.promotes {
+	if ch.kind == kindPromoteCanary {
 		gray = ""
 	}
 	r.MD5 = checksum(ch.Key, gray, out.Revision)

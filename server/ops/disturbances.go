@@ -159,15 +159,17 @@ func (d Disturbance) ClientList() string {
 // is no canary and no request.
 func (o Configs) disturbances(by *authority, ch *candidate) (list []Disturbance) {
 	it := o.d.Configs.Item(ch.Key)
-	if it != nil && !ch.restores {
+	if it != nil && by.applies(ruleDisturbedCanaries, ch) {
 		for _, g := range it.Grays {
 			if d := o.disturbedCanary(by, ch, g); d.Effect != "" {
 				list = append(list, d)
 			}
 		}
 	}
-	if r := Rollouts(o).rolledBack(by.caller, ch); r != nil && by.rollout == nil {
-		list = append(list, repeatOf(ch.Key, r, nil))
+	if by.applies(ruleRepeatedHarm, ch) {
+		if r := Rollouts(o).rolledBack(by.caller, ch); r != nil {
+			list = append(list, repeatOf(ch.Key, r, nil))
+		}
 	}
 	if o.d.Requests == nil {
 		return list
@@ -205,13 +207,13 @@ func (o Configs) disturbedCanary(by *authority, ch *candidate, g *config.Gray) D
 		d.User = ""
 	}
 	isTarget := g.Name == ch.gray()
-	isOwnStep := by.rollout != nil || ch.continues != ""
+	isOwnStep := by.mode == modeRollout || ch.continuesRollout()
 	replacesRollout := r != nil && !isTarget && g.Name == ch.Replaces
 	switch {
 	case r != nil && ch.supersedes != nil:
 		d.Effect = Stopped
-	case isOwnStep, ch.promotes && isTarget:
-	case ch.StopsCanary():
+	case isOwnStep, ch.kind == kindPromoteCanary && isTarget:
+	case ch.kind == kindStopCanary:
 		if isTarget && r != nil && len(r.Others) > 0 {
 			d.Effect = Stopped
 		}
@@ -319,11 +321,11 @@ func (o Configs) addClients(ctx context.Context, d *Disturbance) {
 // Disturbs returns a row with only what a change would disturb, or nothing if it would be refused. Unlike Plan, it uses
 // the state of this node, so that pages can show it without a quorum.
 func (o Configs) Disturbs(ctx context.Context, c Caller, want Change) Row {
-	by := authority{caller: c}
+	by := authority{caller: c, mode: modePreview}
 	ch := candidate{Change: want}
 	r := Row{Key: want.Key}
 	if o.complete(ctx, &by, &ch) == nil {
-		r.Disturbs = o.recall(ctx, c, &ch, o.previewDisturbances(ctx, &by, &ch))
+		r.Disturbs = o.recall(ctx, &by, &ch, o.previewDisturbances(ctx, &by, &ch))
 	}
 	return r
 }

@@ -96,8 +96,6 @@ type planner struct {
 	Options
 	by   authority
 	want []Change
-	// preview means that nothing is written.
-	preview bool
 	// audits means that the caller has asked for a write, so that refusals by a policy are recorded. `audited` has their codes.
 	audits  bool
 	audited map[fault.Code]bool
@@ -118,10 +116,15 @@ type variant struct {
 	gray string
 }
 
-func (o Configs) newPlanner(c Caller, want []Change, opts Options) *planner {
+func (o Configs) newPlanner(c Caller, mode writeMode, want []Change, opts Options) *planner {
 	opts.SkipSame = opts.SkipSame || opts.Exact
 	opts.Split = opts.Split || opts.Exact
-	by := authority{caller: c, assumesApproval: opts.Approved, assumesRollout: opts.Approved && !opts.Exact}
+	by := authority{caller: c, mode: mode}
+	if opts.Approved && opts.Exact {
+		by.assumes = only(ruleApproval)
+	} else if opts.Approved {
+		by.assumes = only(ruleApproval, ruleRequiredRollout)
+	}
 	p := &planner{
 		Configs: o, Options: opts, by: by, want: want, audits: true, audited: make(map[fault.Code]bool),
 		room: o.d.Configs.NewRoom(), seen: make(map[variant]bool), id: sha256.New(),
@@ -134,10 +137,12 @@ func (o Configs) newPlanner(c Caller, want []Change, opts Options) *planner {
 
 // Plan returns what Apply would do. An error means that this is unknown.
 func (o Configs) Plan(ctx context.Context, c Caller, want []Change, opts Options) (*Plan, error) {
-	p := o.newPlanner(c, want, opts)
-	p.preview = true
+	mode := modePreview
+	if opts.Compare && !slices.ContainsFunc(want, func(ch Change) bool { return ch.Digest == nil }) {
+		mode = modeCompare
+	}
+	p := o.newPlanner(c, mode, want, opts)
 	p.audits = c.from.Precheck
-	p.by.compares = opts.Compare && !slices.ContainsFunc(want, func(ch Change) bool { return ch.Digest == nil })
 	plan, _, err := p.all(ctx)
 	return plan, err
 }
@@ -162,7 +167,7 @@ func (p *planner) all(ctx context.Context) (*Plan, []candidate, error) {
 	}
 	plan := &Plan{Rows: make([]Row, len(p.want))}
 	var complete []candidate
-	if !p.preview && !p.Each {
+	if !p.by.previews() && !p.Each {
 		complete = make([]candidate, len(p.want))
 	}
 	for _, first := range []bool{true, false} {
@@ -209,10 +214,10 @@ func (p *planner) row(ctx context.Context, ch *candidate, r *Row) error {
 		r.refuse(f)
 		p.auditRefusal(ch.Key, f)
 	}
-	if p.preview && p.writes(r) && ch.Digest == nil {
+	if p.by.previews() && p.writes(r) && ch.Digest == nil {
 		r.Disturbs = p.previewDisturbances(ctx, &p.by, ch)
 		if len(p.want) <= maxRecalled {
-			r.Disturbs = p.recall(ctx, p.by.caller, ch, r.Disturbs)
+			r.Disturbs = p.recall(ctx, &p.by, ch, r.Disturbs)
 		}
 	}
 	fmt.Fprintln(p.id, r.Key, r.State, r.Base, r.Approval)
@@ -286,7 +291,7 @@ func (p *planner) decide(ctx context.Context, ch *candidate, r *Row) error {
 	if err := p.vet(ctx, &p.by, ch, together); err != nil {
 		return err
 	}
-	if p.room == nil || ch.restores {
+	if p.room == nil || !p.by.applies(ruleQuota, ch) {
 		return nil
 	}
 	return p.room.Take(ch.setItem())
@@ -311,7 +316,7 @@ func (p *planner) completeAgainst(ctx context.Context, ch *candidate, now Conten
 	if err := p.complete(ctx, &p.by, ch); err != nil {
 		return err
 	}
-	if !p.preview {
+	if !p.by.previews() {
 		return fault.New(fault.Invalid, "%s: an MD5 can stand in for the content only in a dry run", ch.Key)
 	}
 	if d.Size > int64(p.MaxContent()) {
@@ -336,8 +341,7 @@ func (p *planner) peer(ctx context.Context, k config.Key) *Change {
 	trial.room = nil
 	trial.seen = make(map[variant]bool)
 	trial.id = sha256.New()
-	trial.by.assumesApproval = true
-	trial.by.assumesRollout = true
+	trial.by.assumes = only(ruleApproval, ruleRequiredRollout)
 	ch := candidate{Change: p.want[i]}
 	var r Row
 	if err := trial.decide(ctx, &ch, &r); err != nil || !p.writes(&r) {

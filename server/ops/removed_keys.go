@@ -58,26 +58,23 @@ func removedKeys(before, after Content) (keys []string) {
 func isJava(c delivery.Client) bool { return strings.HasPrefix(c.SDK, "Nacos-Java-Client") }
 
 // keptValues returns a warning if a change removes keys that running Java clients have loaded, because these clients may keep the
-// old values. It gives no warning for a restore, a step of a rollout, or a request through the APIs of Nacos.
+// old values. No person would see a warning about a request through the APIs of Nacos, so those get none.
 func (o Configs) keptValues(ctx context.Context, by *authority, ch *candidate) []Disturbance {
 	c := by.caller
-	// No person would see a warning about a step of a rollout, or about a request through the APIs of Nacos.
-	isUnread := by.rollout != nil || c.usesNacosAPI()
-	isNoEdit := ch.restores || ch.continues != ""
-	if isUnread || isNoEdit || o.d.Nodes == nil {
+	if !by.applies(ruleKeptValues, ch) || c.usesNacosAPI() || o.d.Nodes == nil {
 		return nil
 	}
 	receivers := ch.gray()
-	if ch.promotes || o.current(ch.Key, receivers).v == nil {
+	if ch.kind == kindPromoteCanary || o.current(ch.Key, receivers).v == nil {
 		receivers = ""
 	}
 	// Stopping a canary that has already ended removes no keys.
-	if ch.StopsCanary() && receivers == "" {
+	if ch.kind == kindStopCanary && receivers == "" {
 		return nil
 	}
 	var after Content
 	switch {
-	case ch.StopsCanary():
+	case ch.kind == kindStopCanary:
 		after = o.current(ch.Key, "")
 	case !ch.Remove:
 		after = o.proposed(&ch.PublishRequest)
@@ -90,7 +87,7 @@ func (o Configs) keptValues(ctx context.Context, by *authority, ch *candidate) [
 	ctx, cancel := context.WithTimeout(ctx, max(recallTimeout, o.d.MinTimeout)) // An unresponsive node must not delay an undo.
 	defer cancel()
 	// Deleting a file also ends its canaries, so a deletion affects the clients of all versions.
-	deletes := ch.Remove && !ch.StopsCanary()
+	deletes := ch.Remove && ch.kind != kindStopCanary
 	var addresses []string
 	for _, l := range o.d.Nodes.OfConfig(ctx, ch.Key) {
 		isSkipped := startsCanary && !ch.Gray.Rule.Matches(canary.Client{IP: l.Client.IP, Tag: l.Client.Tag, Labels: l.Client.Labels})

@@ -30,8 +30,9 @@ const (
 
 // recall finds in the history what harm a complete change has done before, unless `known` already says so. A preview goes
 // without the warning if the history can't be read.
-func (o Configs) recall(ctx context.Context, c Caller, ch *candidate, known []Disturbance) []Disturbance {
-	if Repeats(known) || ch.Remove || ch.continues != "" || !c.May(auth.View, auth.OfConfig(ch.Key)) {
+func (o Configs) recall(ctx context.Context, by *authority, ch *candidate, known []Disturbance) []Disturbance {
+	c := by.caller
+	if !by.applies(ruleRepeatedHarm, ch) || Repeats(known) || !c.May(auth.View, auth.OfConfig(ch.Key)) {
 		return known
 	}
 	ctx, cancel := context.WithTimeout(ctx, max(recallTimeout, o.d.MinTimeout))
@@ -83,7 +84,7 @@ func (o Configs) repeatedIncident(ctx context.Context, c Caller, ch *candidate) 
 // rolledBack returns the rollout whose clients failed with the content of a change, nil if there is none or a later one has
 // completed. It looks at the configurations of this name in all namespaces.
 func (o Rollouts) rolledBack(c Caller, ch *candidate) *rollout.Record {
-	if o.d.Rollouts == nil || ch.Remove || ch.continues != "" || ch.restores || ch.Digest != nil {
+	if o.d.Rollouts == nil || ch.Digest != nil {
 		return nil
 	}
 	var md5 string
@@ -114,13 +115,15 @@ func (o Rollouts) rolledBack(c Caller, ch *candidate) *rollout.Record {
 // only the permission to view.
 func (o Rollouts) WarningsOf(ctx context.Context, c Caller, want Change) (warnings []string) {
 	configs, ch := Configs(o), &candidate{Change: want}
+	ch.kind = configs.kindOf(&want)
+	by := &authority{caller: c, mode: modePreview}
 	if !c.May(auth.View, auth.OfConfig(ch.Key)) || configs.fill(ctx, c, ch) != nil {
 		return nil
 	}
 	for _, warning := range ch.warnings {
 		warnings = append(warnings, ch.Key.DataID+" "+warning)
 	}
-	for _, d := range configs.recall(ctx, c, ch, configs.previewDisturbances(ctx, &authority{caller: c}, ch)) {
+	for _, d := range configs.recall(ctx, by, ch, configs.previewDisturbances(ctx, by, ch)) {
 		text := d.String()
 		if d.Kind == OfRollout { // The effect depends on how the change is published, which a review may not know.
 			text = ch.Key.DataID + ": a rollout of this file is still in progress"

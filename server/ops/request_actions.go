@@ -309,10 +309,10 @@ func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) erro
 			return f
 		}
 	}
-	a, err := Configs(o).admit(ctx, authority{request: r}, requested(r, stored)...)
+	a, err := Configs(o).admit(ctx, byRequest(r), requested(r, stored)...)
 	if err == nil {
 		a.by.caller = c
-		a.asSet = true
+		a.grouping = asChangeSet
 		err = Configs(o).commit(ctx, &a)
 	}
 	f := permanent(err)

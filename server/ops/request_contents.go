@@ -166,7 +166,10 @@ func (o Requests) load(ctx context.Context, r *review.Request) (items []storedIt
 // change returns change i of a request. It fails if what it replaces has changed since the request was made.
 func (it *storedItem) change(r *review.Request, i int) Change {
 	item := &r.Items[i]
-	ch := Change{Remove: item.Remove, Rollout: it.Rollout, stopCanaries: it.StopCanaries, wentBack: it.GoesBack}
+	ch := Change{Remove: item.Remove, Rollout: it.Rollout, stopCanaries: it.StopCanaries}
+	if it.GoesBack {
+		ch.kind = kindRevert
+	}
 	ch.PublishRequest = config.PublishRequest{
 		Key: r.Key(item), Content: it.content, Attributes: it.Attributes, Keep: it.Keep,
 		Note: config.Note{Comment: r.Title, Request: r.ID, Emergency: r.Emergency, Origin: it.Origin},

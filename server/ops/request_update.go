@@ -51,7 +51,7 @@ func (o Requests) Blockers(ctx context.Context, c Caller, id uint64) (b Blockers
 			b.Conflicts = append(b.Conflicts, k)
 		}
 	}
-	a, err := Configs(o).admit(ctx, authority{request: r}, requested(r, items)...)
+	a, err := Configs(o).admit(ctx, byRequest(r), requested(r, items)...)
 	if lacksClients(err) { // no fault of the request
 		err = nil
 	}
@@ -68,7 +68,7 @@ func (o Requests) Blockers(ctx context.Context, c Caller, id uint64) (b Blockers
 		}
 		list := Configs(o).previewDisturbances(ctx, &a.by, ch)
 		if len(items) <= maxRecalled {
-			list = Configs(o).recall(ctx, c, ch, list)
+			list = Configs(o).recall(ctx, &a.by, ch, list)
 		}
 		b.Disturbs = append(b.Disturbs, list...)
 	}
@@ -140,7 +140,7 @@ func (o Requests) update(ctx context.Context, c Caller, r *review.Request, resol
 	if err != nil {
 		return err
 	}
-	by := authority{caller: c, later: true, assumesApproval: true, assumesRollout: true}
+	by := authority{caller: c, mode: modeStore, assumes: only(ruleApproval, ruleRequiredRollout)}
 	all := requested(r, stored)
 	order := slices.Sorted(maps.Keys(updates))
 	for _, i := range order {

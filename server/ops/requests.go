@@ -68,7 +68,11 @@ func (o Requests) compose(ctx context.Context, c Caller, n *NewRequest) (*review
 			want[i].Note.Comment = n.Title
 		}
 	}
-	a, err := Configs(o).admit(ctx, authority{caller: c, later: true, assumesApproval: !n.Direct}, want...)
+	by := authority{caller: c, mode: modeStore}
+	if !n.Direct {
+		by.assumes = only(ruleApproval)
+	}
+	a, err := Configs(o).admit(ctx, by, want...)
 	if err != nil {
 		o.d.Configs.CountRefusal()
 		return nil, nil, err

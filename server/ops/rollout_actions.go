@@ -133,7 +133,7 @@ func (o Rollouts) resume(ctx context.Context, c Caller, r *rollout.Record, note 
 		}
 		ch := o.again(it, g)
 		ch.Note = note
-		ch.continues = rollout.ByUser
+		ch.kind = kindResumeRollout
 		want = append(want, ch)
 	}
 	_, err := Configs(o).perform(ctx, authority{caller: c}, r.Key, want...)

@@ -34,7 +34,7 @@ func (o Rollouts) startStep(ctx context.Context, r *rollout.Record, e rollout.Ev
 	as := r.Authority
 	if e.Step == len(r.Plan.Steps) {
 		for i := range want {
-			want[i].promotes = true
+			want[i].kind = kindPromoteCanary
 			want[i].Note = config.Note{Comment: as.Comment, Request: as.Request, Emergency: as.Emergency}
 		}
 		e.State = rollout.Completed
@@ -61,7 +61,7 @@ func (o Rollouts) store(ctx context.Context, next *rollout.Record, want []Change
 	if len(want) == 0 {
 		return o.d.Rollouts.Save(ctx, journal.Actor{}, next)
 	}
-	_, err := Configs(o).perform(ctx, authority{rollout: next}, next.Key, want...)
+	_, err := Configs(o).perform(ctx, byRollout(Caller{}, next), next.Key, want...)
 	return err
 }
 

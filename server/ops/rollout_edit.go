@@ -14,12 +14,11 @@ import (
 // prepareEdit gives a change the clients of the first step if it edits a required rollout. It must name the percentage of
 // a step so far, because any other makes it a manual canary.
 func (o Rollouts) prepareEdit(by *authority, ch *candidate) {
-	isEdit := ch.Gray != nil && !ch.Remove && !ch.promotes && ch.Rollout == nil && ch.continues == "" && by.rollout == nil
-	if !isEdit || !o.d.accessOf(ch.Key.Namespace).RequireRollout {
+	if !o.d.accessOf(ch.Key.Namespace).RequireRollout {
 		return
 	}
 	r := o.active(ch.Key, ch.gray())
-	getsRecord := ch.single || by.later || by.assumesRollout || by.request != nil
+	getsRecord := ch.single || by.mode == modeStore || by.mode == modeRequest || by.assumes.has(ruleRequiredRollout)
 	if r == nil || !o.owns(r, ch.Key) || !getsRecord {
 		return
 	}
@@ -44,6 +43,7 @@ func (o Rollouts) narrowedFiles(r *rollout.Record, edit *candidate) (changes []c
 			continue
 		}
 		ch := o.again(it, g)
+		ch.kind = kindEditCanary
 		ch.Gray = edit.Gray
 		ch.Note = config.Note{Comment: "Rollout returned to its first step, because another file was edited.", Request: edit.Note.Request}
 		changes = append(changes, candidate{Change: ch})

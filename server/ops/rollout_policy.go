@@ -38,9 +38,6 @@ func (o Rollouts) checkRequired(ctx context.Context, by *authority, ch *candidat
 		differs, _ := Configs(o).differences(c, ch, now)
 		return !slices.Contains(differs, "content")
 	}
-	if by.assumesRollout {
-		return nil
-	}
 	skips, reconnecting := o.skipsRollout(ctx, c, ch, isSame)
 	if !skips {
 		return nil
@@ -51,7 +48,7 @@ func (o Rollouts) checkRequired(ctx context.Context, by *authority, ch *candidat
 	ns := ch.Key.Namespace
 	reason := cmp.Or(strings.TrimSpace(ch.Note.Comment), strings.TrimSpace(c.from.Reason))
 	needsReason := c.from.Via == journal.ByConsole || Requests(o).RequiresReason(ns)
-	if reason == "" && needsReason && !by.assumesApproval { // a request has its title
+	if reason == "" && needsReason && !by.assumes.has(ruleApproval) { // a request has its title
 		return fault.New(fault.Invalid, "namespace %s requires a guarded rollout; to skip it, give the reason as the comment", ns).WithCode(CodeRollout)
 	}
 	ch.Note.Emergency = true
@@ -59,10 +56,10 @@ func (o Rollouts) checkRequired(ctx context.Context, by *authority, ch *candidat
 	return config.CheckRemoval(ch.Key, "", ch.Note)
 }
 
-// recheckRequired is checkRequired for the author of a request, which may be nil. The rule and the subscribers can be newer
+// recheckRequired is checkRequired for the author of a request. The rule and the subscribers can be newer
 // than the request. While it is unknown whether there are any, the request must wait, unless it is an emergency anyway.
 func (o Rollouts) recheckRequired(ctx context.Context, r *review.Request, ch *candidate) error {
-	if r == nil || !o.d.accessOf(r.Namespace).RequireRollout {
+	if !o.d.accessOf(r.Namespace).RequireRollout {
 		return nil
 	}
 	author, _ := Requests(o).author(r) // has no permissions if the request has lapsed
@@ -87,7 +84,7 @@ func (o Rollouts) allowSkip(c Caller, ch *candidate, reconnecting *fault.Error) 
 	}
 	why := "choose it in the console, or add --rollout"
 	switch running := o.active(k, ch.gray()); {
-	case ch.promotes:
+	case ch.kind == kindPromoteCanary:
 		why = "this would skip its tests"
 	case running != nil:
 		why = fmt.Sprintf("an edit of its rollout must keep the percentage, which is %d", running.Last().Percent)
@@ -107,7 +104,7 @@ func (o Rollouts) allowSkip(c Caller, ch *candidate, reconnecting *fault.Error) 
 func (o Rollouts) skipsRollout(ctx context.Context, c Caller, ch *candidate, isSame func(Content) bool) (bool, *fault.Error) {
 	k := ch.Key
 	access := o.d.accessOf(k.Namespace)
-	if access.RequireTest && ch.promotes && o.active(k, ch.gray()) != nil {
+	if access.RequireTest && ch.kind == kindPromoteCanary && o.active(k, ch.gray()) != nil {
 		return true, nil
 	}
 	if !access.RequireRollout {
@@ -116,13 +113,13 @@ func (o Rollouts) skipsRollout(ctx context.Context, c Caller, ch *candidate, isS
 	now := Configs(o).current(k, "")
 	isOfAI := c.standIn != nil // MCP servers and agents have no rollouts
 	switch {
-	case ch.Rollout != nil, ch.continues != "", ch.restarts, ch.StopsCanary(), ch.goesBack(), isOfAI:
+	case ch.restarts, isOfAI:
 		return false, nil
 	case now.v == nil && (ch.Remove || !access.RequireTest):
 		return false, nil
 	case access.Exempts(Configs(o).writerOf(c, &ch.Change)):
 		return false, nil
-	case now.v != nil && ch.Gray == nil && !ch.Remove && isSame(now):
+	case now.v != nil && ch.kind == kindPublish && isSame(now):
 		return false, nil
 	}
 	return o.mayHaveSubscribers(ctx, k)

@@ -129,10 +129,10 @@ func (o Configs) keepSchema(ctx context.Context, ch *candidate) (err error) {
 
 // checkRules returns a fault if a complete change breaks an enforced rule, or changes one without permission.
 func (o Configs) checkRules(ctx context.Context, c Caller, ch *candidate, together peers) error {
-	if ch.Remove || o.d.Rules == nil || len(o.d.Rules.Rules(ch.Key)) == 0 {
+	if o.d.Rules == nil || len(o.d.Rules.Rules(ch.Key)) == 0 {
 		return nil
 	}
-	if ch.promotes {
+	if ch.kind == kindPromoteCanary {
 		return o.enforceRules(ctx, c, &ch.PublishRequest, together)
 	}
 	content := Rules(o).contentOf(&ch.PublishRequest)
@@ -182,9 +182,6 @@ func (o Configs) enforceRules(ctx context.Context, c Caller, r *config.PublishRe
 // recheckRules applies the current rules to a change of a request or rollout, which may be older than they are. Its fault
 // is stored for all to see, so it explains no more than they may know.
 func (o Configs) recheckRules(ctx context.Context, by *authority, ch *candidate, together peers) error {
-	if ch.Remove {
-		return nil
-	}
 	if ch.oldSchema != nil { // only requests change attributes
 		author, _ := Requests(o).author(by.request) // has no permissions if the request has lapsed
 		if err := o.allowSchema(author, ch); err != nil {
@@ -192,7 +189,7 @@ func (o Configs) recheckRules(ctx context.Context, by *authority, ch *candidate,
 		}
 	}
 	err := o.enforceRules(ctx, Caller{}, &ch.PublishRequest, together)
-	if by.rollout != nil && permanent(err) != nil {
+	if by.mode == modeRollout && permanent(err) != nil {
 		return fault.New(fault.Invalid, "the canary breaks a validation rule") // those who may only write see this, too
 	}
 	return err

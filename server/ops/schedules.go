@@ -181,7 +181,7 @@ func (o Requests) whyBlocked(ctx context.Context, r *review.Request) (string, er
 			return lead + "another canary is in its way.", nil
 		}
 	}
-	_, err = Configs(o).admit(ctx, authority{request: r}, want...)
+	_, err = Configs(o).admit(ctx, byRequest(r), want...)
 	if fault.CodeOf(err) == CodeRollout {
 		return lead + "the namespace requires a guarded rollout.", nil
 	}

@@ -224,8 +224,7 @@ func (o Stages) StoreKept(ctx context.Context, c Caller, added review.Kept, remo
 // DryRun checks changes as Apply would, and writes nothing. `refusal` says why the changes would be rejected. err means that the check
 // itself has failed.
 func (o Configs) DryRun(ctx context.Context, c Caller, want []Change, opts Options) (rows []Row, refusal, err error) {
-	p := o.newPlanner(c, want, opts)
-	p.preview = true
+	p := o.newPlanner(c, modePreview, want, opts)
 	p.audits = c.from.Precheck
 	checked, _, err := p.all(ctx)
 	if err == nil {

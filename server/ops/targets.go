@@ -72,8 +72,7 @@ func (o Configs) ApplyPerNamespace(ctx context.Context, c Caller, s Spread) (*Sp
 		if s.PublishMs != 0 || running == nil && o.mustAsk(c, &s, t.Namespace) {
 			continue
 		}
-		p := o.newPlanner(c, s.at(t.Changes), Options{Split: true})
-		p.preview = true
+		p := o.newPlanner(c, modePreview, s.at(t.Changes), Options{Split: true})
 		plan, _, err := p.all(ctx)
 		if err != nil {
 			return nil, err
