@@ -89,15 +89,15 @@ type Pair struct {
 // syntax error.
 func Check(t Type, content []byte) []Problem {
 	r := newReport(content)
-	r.checkConflicts(t)
+	r.checkConflicts()
 	if p := parsers[t]; r.checkBytes(p != nil) && p != nil {
 		p(r, nil)
 	}
 	return r.problems()
 }
 
-// CheckConfig is Check in the format of TypeOf. If the stored type doesn't name that format, all problems are
-// warnings. A content that only resembles the detected format is checked as Text.
+// CheckConfig is Check in the format of TypeOf. If the stored type doesn't name that format, all problems except
+// merge conflicts are warnings. A content that only resembles the detected format is checked as Text.
 func CheckConfig(stored, dataID string, content []byte) []Problem {
 	t := TypeOf(stored, dataID, content)
 	problems := Check(t, content)
@@ -110,7 +110,9 @@ func CheckConfig(stored, dataID string, content []byte) []Problem {
 		if !named && (p.Severity == Error || p.Code == "propNoValue") {
 			return Check(Text, content)
 		}
-		p.Severity = Warning
+		if p.Code != codeConflict {
+			p.Severity = Warning
+		}
 	}
 	return problems
 }

@@ -12,23 +12,41 @@ import (
 
 // This file finds slips: mistakes that parsers accept, but that change a value.
 
-// checkConflicts warns about each merge conflict at its first marker, which may be all that is left of it.
-func (r *report) checkConflicts(t Type) {
+// codeConflict is the Problem.Code of a merge conflict's marker.
+const codeConflict = "conflict"
+
+// checkConflicts reports each merge conflict at its first marker, which may be all that is left of it. A row of equals signs is no
+// marker on its own, because it also underlines headings, and neither is a banner such as ">>>>>>> Shop <<<<<<<".
+func (r *report) checkConflicts() {
 	const length = 7
 	text, at := r.body()
 	open := false
 	for line := range bytes.Lines(text) {
 		if len(line) == length || len(line) > length && line[length] <= ' ' {
-			marker := string(line[:length])
-			// Elsewhere, a row of equals signs can underline a heading.
-			middle := marker == "=======" && t == Properties
-			if marker == "<<<<<<<" || !open && (middle || marker == ">>>>>>>") {
-				r.warn("conflict", at, at+length)
+			opens, closes := string(line[:length]) == "<<<<<<<", string(line[:length]) == ">>>>>>>"
+			if (opens || closes) && !isBanner(line[length:]) {
+				if opens || !open {
+					r.add(Error, codeConflict, at, at+length, nil)
+				}
+				open = opens
 			}
-			open = marker == "<<<<<<<" || middle || open && marker != ">>>>>>>"
 		}
 		at += len(line)
 	}
+}
+
+func isBanner(label []byte) bool {
+	return bytes.Contains(label, []byte("<<<")) || bytes.Contains(label, []byte(">>>"))
+}
+
+// ConflictLine returns the line of the first merge conflict in a content, 0 if there is none. It doesn't parse the content.
+func ConflictLine(content []byte) int {
+	r := newReport(content)
+	r.checkConflicts()
+	if len(r.list) == 0 {
+		return 0
+	}
+	return r.line(r.list[0].from)
 }
 
 // checkKey warns about a key at offset `at` that its document already has, or that sets the profile of more keys than

@@ -21,13 +21,14 @@ func TestSlipsAreReportedWithoutTheirValues(t *testing.T) {
 		typ        Type
 		text, want string
 	}{
-		{Properties, "a=1\n<<<<<<< HEAD\nb=1\n=======\nc=2\n>>>>>>> main\n", "2 conflict"},
-		{Properties, "a=1\r\n=======\r\nc=2\r\n>>>>>>> main\r\n", "2 conflict"},
+		{Properties, "a=1\n<<<<<<< HEAD\nb=1\n=======\nc=2\n>>>>>>> main\n", "2 conflict!"},
+		{Properties, "a=1\r\n=======\r\nc=2\r\n>>>>>>> main\r\n", "4 conflict!"},
+		{Text, "=======\n>>>>>>> Shop <<<<<<<\n=======\n", ""},
 		{Properties, "# =======\narrow=>>>>>>> x\n", ""},
 		{Text, "Title\n=======\n<<<<<<<<<< x\n", ""},
-		{Text, "a\n>>>>>>> main", "2 conflict"},
-		{XML, "<a>\n>>>>>>> main\n</a>", "2 conflict"},
-		{TOML, "a = '''\n<<<<<<< HEAD\n'''", "2 conflict"},
+		{Text, "a\n>>>>>>> main", "2 conflict!"},
+		{XML, "<a>\n>>>>>>> main\n</a>", "2 conflict!"},
+		{TOML, "a = '''\n<<<<<<< HEAD\n'''", "2 conflict!"},
 
 		{YAML, "password: &x777\nuser: a\n", "1 yamlIndicator"},
 		{YAML, "user: a\npassword: &x777", "2 yamlIndicator"},
@@ -85,7 +86,8 @@ func TestCheckConfigRefusesOnlyTheStoredType(t *testing.T) {
 		{"", "app", "a=1 # why\n", "1 propComment"},
 		{"text", "app", "[db]\na=b ; c\n", ""},
 		{"text", "app.txt", "a=1 # why\n", ""},
-		{"unset", "app", "<<<<<<< HEAD\n", "1 conflict"},
+		{"text", "app.properties", "<<<<<<< HEAD\na=1\n", "1 conflict!"},
+		{"unset", "app", "<<<<<<< HEAD\n", "1 conflict!"},
 	} {
 		if got := linesAndCodes(CheckConfig(c[0], c[1], []byte(c[2]))); got != c[3] {
 			t.Errorf("%q: got %q", c, got)
