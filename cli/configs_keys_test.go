@@ -83,9 +83,10 @@ func TestHugeInputsAreRefused(t *testing.T) {
 	if err := errors.Join(os.WriteFile(huge, nil, 0o600), os.Truncate(huge, bounded.Limit+1)); err != nil {
 		t.Fatal(err)
 	}
-	for _, args := range [][]string{{"set", "a.yml", "--from-file", "a=" + huge}, {"put", "a.yml", huge}, {"diff", "a.yml", huge}, {"ls", "--ca-cert", huge}} {
-		s.Want(2, args, "larger than 64 MiB")
+	for _, args := range [][]string{{"set", "a.yml", "--from-file", "a=" + huge}, {"put", "a.yml", huge}, {"diff", "a.yml", huge}} {
+		s.Want(1, args, "huge is too large: at most 10485760 bytes")
 	}
+	s.Want(2, []string{"ls", "--ca-cert", huge}, "larger than 64 MiB")
 }
 
 func TestSetStillPublishesWholeContents(t *testing.T) {

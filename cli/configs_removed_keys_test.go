@@ -29,7 +29,7 @@ func TestRemovedKeyIsNamedOnce(t *testing.T) {
 	write(t, dir, map[string]string{"g/a.yaml": twoKeys("11"), "g/b.yaml": twoKeys("11")})
 	remove(restart, 1, "rollback", "g/a.yaml", "--yes", "--wait", "1m")
 	remove(kept, 1, "put", "g/a.yaml", "--content", twoKeys("11"))
-	remove(kept, 1, "apply", dir)
+	remove(kept, 1, "apply", dir, "--overwrite")
 	remove(kept, 1, "rollback", "g/a.yaml", "--dry-run")
 
 	const deleted = "restart the Java processes on 127.0.2.1 after the deletion"
@@ -38,8 +38,8 @@ func TestRemovedKeyIsNamedOnce(t *testing.T) {
 	x.Await("[y/N]", "n")
 	x.Exit(1)
 	remove(deleted, 1, "rm", "g/a.yaml")
-	s.shell.Want(0, []string{"apply", dir, "--prune"})
+	s.shell.Want(0, []string{"apply", dir, "--prune", "--overwrite"})
 	rest := t.TempDir()
 	write(t, rest, map[string]string{"g/b.yaml": twoKeys("11")})
-	remove(deleted, 1, "apply", rest, "--prune", "--force")
+	remove(deleted, 1, "apply", rest, "--prune", "--force", "--overwrite")
 }

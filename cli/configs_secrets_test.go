@@ -61,7 +61,7 @@ func TestCommandsSayWhatHappensToSecrets(t *testing.T) {
 	s.Want(0, clitest.Words("put shop/db.yaml --tag secret"))
 	s.Want(0, clitest.Words("put shop/db.yaml --tag web"), "keeps the tag secret")
 	write(t, dir, map[string]string{".metadata.yml": "metadata:\n- group: shop\n  dataId: db.yaml\n  type: yaml\n  configTags: other\n"})
-	s.Want(0, []string{"apply", dir}, "keeps the tag secret")
+	s.Want(0, []string{"apply", dir, "--overwrite"}, "keeps the tag secret")
 	if out := s.Want(0, clitest.Words("get shop/db.yaml --user ci")); strings.Contains(out, "host") {
 		t.Errorf("a viewer reads %q", out)
 	}

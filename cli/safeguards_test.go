@@ -175,7 +175,7 @@ func TestPruneDeletesOnlyWhatItPublished(t *testing.T) {
 		s.Want(0, []string{"export", "-n", from, "--out", zip})
 		s.Want(0, []string{"import", zip, "-n", to, "--create-namespace"})
 		s.Want(0, []string{"import", zip, "-n", from, "--policy", "overwrite"})
-		s.Want(0, []string{"put", "b", "-n", from, "--content", "2", "--tag", "web"}, "b keeps the tag "+mark)
+		s.Want(0, []string{"put", "b", "-n", from, "--content", "1", "--tag", "web"}, "b keeps the tag "+mark)
 		s.Want(0, []string{"put", "stored", "-n", from, "--content", "1", "--tag", mark}) // a stored mark without its declaration
 
 		write(t, dir, map[string]string{"b": "", "c": ""})

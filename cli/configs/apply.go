@@ -29,6 +29,7 @@ type ApplyCmd struct {
 	Prune      bool             `help:"Delete configurations that an earlier apply --prune published and whose files are gone."`
 	Name       string           `default:"apply" placeholder:"NAME" help:"Tag that marks the configurations of this folder for --prune. Use one per repository."`
 	Force      bool             `help:"Let --prune delete more than half of the marked configurations."`
+	Overwrite  bool             `help:"Also revert what someone has changed on the server since the last apply."`
 	RootGroup  *string          `placeholder:"GROUP" help:"Group for files in the root of the folder (default: DEFAULT_GROUP)."`
 	Encoding   charset.Encoding `placeholder:"NAME" help:"Encoding of the files and names that are not UTF-8, such as gbk. A byte order mark takes precedence."`
 	Diff       bool             `help:"Print the changed lines, with secrets hidden."`
@@ -45,15 +46,17 @@ type ApplyCmd struct {
 func (*ApplyCmd) Help() string {
 	return `Shows what would change, asks in a terminal, and makes all changes together or none of them. Up to 1,000 changes with 8 MiB fit into one step; more need several, and if one fails, another run completes the rest.
 
+It stops if it would revert what someone has changed on the server since the last apply: if a key, or a file without keys, would return to its last applied value. Make that change in the folder, too, or add --overwrite.
+
 A file .metadata.yml in the folder, as nacre export --metadata writes it, sets types, descriptions, applications, tags and owners. Attributes that it doesn't list stay as they are on the server.
 
-Links are followed, and texts are published as UTF-8 without a byte order mark. Hidden files and editor backups are ignored. Any other file that can't be published stops the command before it changes anything; --dry-run also fails for changes that the server would refuse.
+Links within the folder are followed, and texts are published as UTF-8 without a byte order mark. Hidden files and editor backups are ignored. Any other file that can't be published stops the command before it changes anything; --dry-run also fails for changes that the server would refuse.
 
 With --rollout, all changed contents are rolled out together. What a rollout can't test is published first, and named as untested: new files, and all files if none has subscribers. A running rollout of just these contents continues. Any other rollout of these configurations is rolled back, as after a git revert.
 
 --prune marks the configurations with a tag, and deletes only those with the tag. Copies, imports and promoted files don't inherit it. A folder that is empty, or that misses more than half of them, is refused.
 
-Exit codes: 0 applied or nothing to do, 4 --dry-run found changes, 5 nothing was applied because a configuration changed in the meantime or the rollout can't start, 1 failed or not confirmed, 2 invalid usage.`
+Exit codes: 0 applied or nothing to do, 4 --dry-run found changes, 5 nothing was applied because it would revert a change, a configuration changed in the meantime or the rollout can't start, 1 failed or not confirmed, 2 invalid usage.`
 }
 
 // Limits of one step. A step is one request, whose changes the server applies atomically.
@@ -84,6 +87,7 @@ type plannedChange struct {
 	Rollout  string                 `json:"rollout,omitempty"`
 	Disturbs []apitypes.Disturbance `json:"disturbs,omitempty"`
 	Untested string                 `json:"untested,omitempty"`
+	Reverts  string                 `json:"reverts,omitempty"`
 	body     apitypes.ChangeBody
 	direct   bool // it is published before the rollout
 	// onlyDeclares means that the change only declares a mark that the file already has; see applier.marked. Nothing that the
@@ -122,6 +126,10 @@ type applier struct {
 	rollout   *apitypes.RolloutPlan
 	// secrets are the server's rules, by which the output hides secrets.
 	secrets *mask.Rules
+	// unchanged has the configurations whose published versions equal their files.
+	unchanged []importexport.Name
+	// isOldServer means that the server can't find reverts.
+	isOldServer bool
 }
 
 // Run implements the command.
@@ -143,6 +151,7 @@ func (c *ApplyCmd) Run(env *command.Env, server *client.Client) error {
 	}
 	options := source.Options{
 		RootGroup: c.RootGroup, Encoding: c.Encoding, IsEdited: true, IsPublished: source.Published(env, server, c.Namespace),
+		MaxContent: source.Limit(env, server),
 	}
 	if r.src, err = source.OpenInput(env, c.Dir, options); err != nil {
 		return err
@@ -156,6 +165,9 @@ func (c *ApplyCmd) Run(env *command.Env, server *client.Client) error {
 		return err
 	}
 	if err := r.check(); err != nil {
+		return err
+	}
+	if err := r.findReverts(); err != nil {
 		return err
 	}
 	if err := r.finish(); err != nil || c.Wait <= 0 || c.DryRun {
@@ -274,6 +286,9 @@ func (r *applier) finish() error {
 		err = r.apply()
 		r.report.Applied = err == nil && !r.Request
 	}
+	if err == nil && !r.DryRun {
+		err = r.recordUnchanged()
+	}
 	return errors.Join(r.Print(r.env.Stdout, r.report, func() error {
 		for _, id := range r.report.Requests {
 			text := "Opened request %d. Another user must approve it: %s/console/requests/request?id=%[1]d\n"
@@ -320,6 +335,9 @@ func (r *applier) show(w io.Writer) error {
 		if c.Untested != "" {
 			fmt.Fprintf(w, "Untested: %s.\n", output.Printable(c.Untested))
 		}
+	}
+	if r.Overwrite {
+		fmt.Fprint(w, r.reverts())
 	}
 	for _, id := range r.report.Continues {
 		fmt.Fprintf(w, "Rollout %s already has these contents.\n", id)
@@ -370,7 +388,8 @@ func (r *applier) apply() error {
 
 func (r *applier) publishStep(step []*plannedChange) error {
 	var resp apitypes.ChangesAnswer
-	err := r.server.CallOnce(r.env.Context(), nil, http.MethodPost, "/changes", r.query(), apitypes.ChangesBody{Changes: bodiesOf(step)}, &resp)
+	query := r.withApply(r.query())
+	err := r.server.CallOnce(r.env.Context(), nil, http.MethodPost, "/changes", query, apitypes.ChangesBody{Changes: bodiesOf(step)}, &resp)
 	for i, row := range resp.Changes {
 		step[i].Revision = row.Revision
 		step[i].Rollout = row.Rollout
@@ -427,7 +446,7 @@ func (r *applier) openRequest(changes []apitypes.ChangeBody) error {
 		return err
 	}
 	var opened apitypes.ApprovalBody
-	query = url.Values{"namespace": {r.namespace}, "comment": {r.Comment}, "reuse": {"true"}}
+	query = r.withApply(url.Values{"namespace": {r.namespace}, "comment": {r.Comment}, "reuse": {"true"}})
 	if err := r.server.CallOnce(ctx, nil, http.MethodPost, "/requests", query, apitypes.ChangesBody{Changes: changes}, &opened); err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ const kindSyntax = "syntax error"
 // refusal returns an error that lists everything that prevents the changes, or nil.
 func (r *applier) refusal() error {
 	if len(r.report.Skipped) == 0 {
-		return nil
+		return r.revertError()
 	}
 	var b strings.Builder
 	advice := ""
@@ -103,7 +103,7 @@ func (r *applier) check() error {
 			switch row := rows[i]; {
 			case row.State == "conflict" && optional: // the step fails with the exit code for conflicts
 			case row.Refused != "" && c.onlyDeclares:
-				r.report.Unchanged++
+				r.countUnchanged(c.Group, c.DataID)
 				same = append(same, c)
 			case row.Refused != "":
 				r.refuse(c.name(), source.KindRefused, "%s", row.Refused)

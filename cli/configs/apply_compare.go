@@ -52,8 +52,12 @@ func (r *applier) isUnchanged(row *apitypes.ChangeRow) bool {
 	if row.State != stateSame || row.Disturbs != nil {
 		return false
 	}
+	if row.Rollout == "" {
+		r.countUnchanged(row.Group, row.DataID)
+		return true
+	}
 	r.report.Unchanged++
-	if row.Rollout != "" && !slices.Contains(r.report.Continues, row.Rollout) {
+	if !slices.Contains(r.report.Continues, row.Rollout) {
 		r.report.Continues = append(r.report.Continues, row.Rollout)
 	}
 	return true
@@ -93,7 +97,7 @@ func (r *applier) marked(it *source.Item, tags []string) []string {
 	}
 	declaration := resource.MarkDeclaration(r.Name)
 	if len(tags) >= resource.MaxConfigTags || len(declaration) > resource.MaxConfigTagLength {
-		r.server.Warn(fmt.Sprintf("%s has no room for the tag %s, so --prune would also delete copies of it", r.keyOf(it), declaration))
+		r.server.Warn(fmt.Sprintf("%s has no room for the tag %s, so copies of it stop --prune", r.keyOf(it), declaration))
 		return tags
 	}
 	return withTags(tags, declaration)
@@ -142,6 +146,10 @@ func (r *applier) addChange(i int, attributes apitypes.GivenAttributes, row *api
 			return nil
 		}
 	}
+	if err := p.checkSize(r.env, r.server, "the content"); err != nil {
+		r.refuse(it.Path, source.KindTooLarge, "%v", err)
+		return nil
+	}
 	p.preview = p.hideSecrets(r.env.Context(), r.server, r.secrets)
 	c.diff = [2]diffSide{{name: p.key.String(), content: p.preview.before}, {name: it.Path, content: p.preview.after}}
 	changes := p.changes()
@@ -161,7 +169,7 @@ func (r *applier) addChange(i int, attributes apitypes.GivenAttributes, row *api
 		c.onlyDeclares = slices.Contains(p.before.Tags, r.Name)
 	}
 	if c.onlyDeclares && r.Request && row.Disturbs == nil {
-		r.report.Unchanged++
+		r.countUnchanged(it.Group, it.DataID)
 		return nil
 	}
 	c.Disturbs = row.Disturbs

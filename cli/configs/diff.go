@@ -13,7 +13,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/internal/source"
-	"github.com/nacre-server/nacre/server/base/bounded"
 	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/diff"
@@ -155,16 +154,13 @@ func currentSide(ctx context.Context, server *client.Client, k resource.ConfigKe
 }
 
 func (c *DiffCmd) withFile(env *command.Env, server *client.Client, k resource.ConfigKey) (a, b diffSide, err error) {
-	var text []byte
 	name := c.File
 	if name == "-" {
 		name = "standard input"
-		text, err = bounded.ReadAll(env.Stdin)
-	} else {
-		text, err = bounded.ReadFile(name)
 	}
+	text, err := source.ReadFile(env, server, c.File, c.Encoding)
 	if err != nil {
-		return a, b, command.Usage("cannot read %s: %v", name, command.Cause(err))
+		return a, b, source.ReadError(env, server, name, err, "")
 	}
 	if a, err = currentSide(env.Context(), server, k); err != nil {
 		return a, b, err
@@ -173,8 +169,10 @@ func (c *DiffCmd) withFile(env *command.Env, server *client.Client, k resource.C
 	if b.content == a.content && c.Encoding.Of(text).IsUTF8() { // an exported file may have a byte order mark or NUL
 		return a, b, nil
 	}
-	b.content, err = source.Decode(name, text, c.Encoding)
-	return a, b, err
+	if b.content, err = source.Decode(name, text, c.Encoding); err != nil {
+		return a, b, err
+	}
+	return a, b, server.CheckSize(env.Context(), name, len(b.content))
 }
 
 // revisions returns the contents of --revision and --to or, without them, of the last two that differ.

@@ -15,6 +15,8 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/cli/internal/source"
+	"github.com/nacre-server/nacre/server/base/bounded"
 	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/platform"
 	"github.com/nacre-server/nacre/server/base/resource"
@@ -158,7 +160,10 @@ func (e *editSession) run() (kept bool, err error) {
 // text returns the edited text, without the byte order mark that some editors add. An unchanged or undecodable file is
 // returned as it is.
 func (e *editSession) text() (string, error) {
-	file, err := os.ReadFile(e.path)
+	file, err := source.ReadFile(e.env, e.server, e.path, e.encoding())
+	if errors.Is(err, bounded.ErrTooLarge) {
+		return "", e.server.TooLarge(e.env.Context(), "the text")
+	}
 	if err != nil {
 		return "", err
 	}
@@ -217,6 +222,9 @@ func (e *editSession) finish(text string) (again bool, err error) {
 
 // check returns an error if the text can't be published.
 func (e *editSession) check(p *publication) error {
+	if err := p.checkSize(e.env, e.server, "the text"); err != nil {
+		return err
+	}
 	if _, err := e.encoding().Decode([]byte(p.content)); err != nil {
 		return fmt.Errorf("%w; save the file as UTF-8", err)
 	}

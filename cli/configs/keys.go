@@ -13,7 +13,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/apitypes"
-	"github.com/nacre-server/nacre/server/base/bounded"
 	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
@@ -77,7 +76,7 @@ func (c *SetCmd) Run(env *command.Env, server *client.Client) error {
 			}
 			readStdin = readStdin || value == "-"
 			var err error
-			if value, err = readValue(env, value, c.Encoding); err != nil {
+			if value, err = readValue(env, server, value, c.Encoding); err != nil {
 				return err
 			}
 		}
@@ -109,19 +108,18 @@ func cutPair(pair string) (key, value string, ok bool) {
 }
 
 // readValue reads a value from a file. An empty one is refused, because it is what a failed command leaves in a pipe.
-func readValue(env *command.Env, file string, e charset.Encoding) (string, error) {
-	var b []byte
-	var err error
-	if file == "-" && env.Stdin != nil {
+func readValue(env *command.Env, server *client.Client, file string, e charset.Encoding) (string, error) {
+	b, err := source.ReadFile(env, server, file, e)
+	if file == "-" {
 		file = "standard input"
-		b, err = bounded.ReadAll(env.Stdin)
-	} else {
-		b, err = bounded.ReadFile(file)
 	}
 	if err != nil {
-		return "", command.Usage("cannot read %s: %v", file, command.Cause(err))
+		return "", source.ReadError(env, server, file, err, "")
 	}
 	value, err := source.Decode(file, b, e)
+	if err == nil {
+		err = server.CheckSize(env.Context(), file, len(value))
+	}
 	if err != nil {
 		return "", err
 	}

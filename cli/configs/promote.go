@@ -69,7 +69,7 @@ const promotionsPath = "/promotions"
 
 // Run implements the command.
 func (c *PromoteCmd) Run(env *command.Env, server *client.Client) error {
-	body, err := c.choices(env)
+	body, err := c.choices(env, server)
 	if err != nil {
 		return err
 	}
@@ -126,7 +126,7 @@ func choiceOf(name string) apitypes.PromotionChoice {
 	return apitypes.PromotionChoice{File: name[:max(i, 0)], Key: name[i+1:]}
 }
 
-func (c *PromoteCmd) choices(env *command.Env) (body apitypes.PromotionBody, err error) {
+func (c *PromoteCmd) choices(env *command.Env, server *client.Client) (body apitypes.PromotionBody, err error) {
 	body.Only = len(c.Key) > 0
 	for _, name := range slices.Concat(c.Key, c.Include) {
 		choice := choiceOf(name)
@@ -147,7 +147,7 @@ func (c *PromoteCmd) choices(env *command.Env) (body apitypes.PromotionBody, err
 				return body, command.Usage("only one value can come from standard input")
 			}
 			readStdin = readStdin || value == "-"
-			value, err = readValue(env, value, c.Encoding)
+			value, err = readValue(env, server, value, c.Encoding)
 			if err != nil {
 				return body, err
 			}

@@ -90,6 +90,14 @@ func keepSecret(tags, current []string) []string {
 // unsureText is the summary of a change that only has secrets where the server has hidden ones.
 const unsureText = "secrets can't be compared without the permission r, so they may be unchanged"
 
+// checkSize returns an error if a new content is too large for the server.
+func (p *publication) checkSize(env *command.Env, server *client.Client, name string) error {
+	if p.before != nil && p.before.Content == p.content {
+		return nil
+	}
+	return server.CheckSize(env.Context(), name, len(p.content))
+}
+
 // validate returns an error that lists the syntax errors of the content. Warnings are printed to w.
 func (p *publication) validate(w io.Writer) error {
 	if importexport.IsEncrypted(p.key.DataID) || p.before != nil && p.before.Content == p.content {

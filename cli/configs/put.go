@@ -13,7 +13,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/cli/internal/source"
 	"github.com/nacre-server/nacre/server/base/apitypes"
-	"github.com/nacre-server/nacre/server/base/bounded"
 	"github.com/nacre-server/nacre/server/base/charset"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/format"
@@ -67,7 +66,7 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	if err != nil {
 		return err
 	}
-	content, err := c.read(env)
+	content, err := c.read(env, server)
 	if err != nil {
 		return err
 	}
@@ -88,6 +87,9 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 			return fmt.Errorf("%s is encrypted: applications cannot decrypt new content without its key; set --data-key", k)
 		}
 		p.attributes.EncryptedDataKey = before.EncryptedDataKey
+	}
+	if err := p.checkSize(env, server, "the content"); err != nil {
+		return err
 	}
 	if !c.NoValidate {
 		switch err := p.validate(env.Stderr); {
@@ -161,7 +163,7 @@ func (c *PutCmd) setConditions(p *publication) {
 }
 
 // read returns the content to publish.
-func (c *PutCmd) read(env *command.Env) (string, error) {
+func (c *PutCmd) read(env *command.Env, server *client.Client) (string, error) {
 	var b []byte
 	var err error
 	if c.Path != "" && c.File != "" {
@@ -177,8 +179,8 @@ func (c *PutCmd) read(env *command.Env) (string, error) {
 	case c.Content != nil:
 		b = []byte(*c.Content)
 	case c.File != "" && c.File != "-":
-		if b, err = bounded.ReadFile(c.File); err != nil {
-			return "", command.Usage("cannot read %s: %v\nTo publish a text, use --content or standard input.", c.File, command.Cause(err))
+		if b, err = source.ReadFile(env, server, c.File, c.Encoding); err != nil {
+			return "", source.ReadError(env, server, c.File, err, "\nTo publish a text, use --content or standard input.")
 		}
 	case env.Stdin == nil || output.IsTerminal(env.Stdin):
 		if info, err := os.Stat(c.Name); err == nil && info.Mode().IsRegular() {
@@ -188,8 +190,8 @@ func (c *PutCmd) read(env *command.Env) (string, error) {
 		}
 		return "", command.Usage("no content: pass a file, --content or standard input")
 	default:
-		if b, err = bounded.ReadAll(env.Stdin); err != nil {
-			return "", command.Usage("cannot read standard input: %v", err)
+		if b, err = source.ReadFile(env, server, "-", c.Encoding); err != nil {
+			return "", source.ReadError(env, server, "standard input", err, "")
 		}
 	}
 	name := cmp.Or(strings.Trim(c.File, "-"), "the content")

@@ -53,7 +53,7 @@ func (*ImportCmd) Help() string {
 
 Letters, digits, '_', '-' and '.' are kept; '/' becomes ':', and any other byte becomes "::" with two hex digits. A name that no path maps to (x::y, ..) is stored in a file that starts with '='. The mapping is reversible: nacre export --format folder writes the same tree. A folder that contains a DEFAULT_GROUP folder with files, or .metadata.yml, is treated as an unpacked ZIP (--root-group ""). The type follows from the file extension. See docs/reference/commands.md for details.
 
-Links are followed, and texts are imported as UTF-8. A byte order mark is kept only in the files of an export. Hidden files and editor backups are ignored. Any other file that can't be imported is skipped with a reason, and the command fails after importing the rest. Importing the same files again changes nothing. Attributes that PATH does not contain, such as descriptions, are kept. Nothing is deleted: an import into a stage lists the configurations that PATH lacks.
+Links within the folder are followed, and one that leaves it stops the import. Texts are imported as UTF-8. A byte order mark is kept only in the files of an export. Hidden files and editor backups are ignored. Any other file that can't be imported is skipped with a reason, and the command fails after importing the rest. Importing the same files again changes nothing. Attributes that PATH does not contain, such as descriptions, are kept. Nothing is deleted: an import into a stage lists the configurations that PATH lacks.
 
 An SQL dump of MySQL or PostgreSQL is read without a database, also as the only file of an archive, in the character set that it declares. All its namespaces are imported, and created if they are missing. --namespace selects one of them or, if only one has configurations, names another target.
 
@@ -89,7 +89,10 @@ func (c *ImportCmd) Run(env *command.Env) error {
 	if c.Dialect != "auto" {
 		server.Warn("--dialect has no effect, because " + c.Path + " is not an SQL dump")
 	}
-	options := source.Options{RootGroup: c.RootGroup, Encoding: c.Encoding, IsPublished: source.Published(env, server, c.Namespace)}
+	options := source.Options{
+		RootGroup: c.RootGroup, Encoding: c.Encoding, IsPublished: source.Published(env, server, c.Namespace),
+		MaxContent: source.Limit(env, server),
+	}
 	src, err := source.Open(path, options)
 	if err != nil {
 		return err
@@ -151,6 +154,9 @@ func (r *importer) prepare() error {
 
 // finish imports the valid files, unless the flags or the user prevent it.
 func (r *importer) finish() error {
+	if r.src.LeavesFolder() {
+		return errors.New("a link leaves the folder; nothing was changed")
+	}
 	conflicts := len(r.byState[stateConflict])
 	if conflicts+len(r.byState[stateNew])+len(r.byState[stateSame]) == 0 {
 		return fmt.Errorf("nothing to import in %s", r.Path)

@@ -30,10 +30,8 @@ func (r *importer) sendNames(dryRun bool) error {
 	switch {
 	case err == nil:
 		r.absent = resp.Absent
-	case client.StatusCode(err) != http.StatusRequestEntityTooLarge:
+	case client.StatusCode(err) != http.StatusRequestEntityTooLarge, r.next != nil: // without a next stage, nothing needs the names
 		return fmt.Errorf("find the files that the import lacks: %w", err)
-	case r.next != nil:
-		r.server.Warn(r.server.URL + " can't name the files that the import lacks; delete withdrawn files before you promote")
 	}
 	return nil
 }

@@ -155,6 +155,7 @@ func TestResponsesMatchOpenAPIDocument(t *testing.T) {
 		{"DELETE", "/namespaces/{id}", "/namespaces/dev", ""},
 		{"GET", "/status", "/status", ""},
 		{"GET", "/ldap", "/ldap", ""},
+		{"POST", "/changes/applied", "/changes/applied", `{"files":[{"group":"g","dataId":"none","revision":1}]}`},
 		{"POST", "/validate", "/validate", `{"content":"a: 1\na: 2","type":"yaml"}`},
 		{"PUT", "/config", "/config?dataId=a&wait=sync&timeout=10ms", `{"content":"x"}`},
 		{"GET", "/delivery", "/delivery?dataId=a", ""},

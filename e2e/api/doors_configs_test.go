@@ -64,6 +64,7 @@ func configWrites() area {
 			undeleteAction(), rollBackNamespaceAction(), revertSetAction(),
 		},
 		notPlayed: map[string]string{
+			"POST /changes/applied":        "it changes no configuration; the rows of apply play it",
 			"POST /validate":               "it only checks a content",
 			"form /console/check":          "it only checks a content",
 			"form /console/check/complete": "it only suggests keys",
@@ -79,6 +80,7 @@ func changesSamples(more sampleSet) sampleSet {
 		"approved": {noEffect: "it tells a dry run to assume an approval; the write itself still needs one"},
 		"added":    {noEffect: "it tells a dry run about the files of earlier batches; the write counts the stored ones"},
 		"exact":    {noEffect: "it matters only for unchanged files and rollouts; the rows of apply play it"},
+		"apply":    {value: "guard", noEffect: "it marks the history, and protects only changes after such a mark"},
 		"md5":      {value: wrongMD5},
 		"rollout":  rolloutSamples()["rollout"],
 	}

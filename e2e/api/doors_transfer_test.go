@@ -38,6 +38,7 @@ func applyDoor(files map[string]string, flags ...string) door {
 	samples["rootGroup"] = sample{value: "OTHER"}
 	samples["diff"] = sample{noEffect: "it shows the changed lines"}
 	samples["force"] = sample{noEffect: "it only lifts the limit of --prune, and warns without that flag"}
+	samples["overwrite"] = sample{noEffect: "nobody has changed these files since an apply"}
 	samples["name"] = sample{noEffect: "it names the mark, which only --prune adds; the row of --prune plays it"}
 	samples["rollout"] = sample{noEffect: "files without subscribers are published at once, and named as untested"}
 	return door{command: words("apply {dir}/folder -n {ns} --yes", flags...), files: inFolder, asks: true, inputs: samples}

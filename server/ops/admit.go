@@ -162,6 +162,9 @@ func (o Configs) fill(ctx context.Context, c Caller, ch *candidate) (err error) 
 			return err
 		}
 	}
+	if len(ch.Content) > o.MaxContent() { // before it is parsed
+		return o.d.Configs.Check(ch.PublishRequest)
+	}
 	ch.known, err = o.fillSecrets(ctx, c, &ch.Change)
 	if err != nil {
 		return err
@@ -196,13 +199,15 @@ func (o Configs) vet(ctx context.Context, by *authority, ch *candidate, together
 
 // vetOrder has the rules of vet. The first refusal counts, so a user isn't sent to get an approval for an invalid change.
 var vetOrder = [...]writeRule{
-	ruleFirstStep, ruleCanaryAttributes, ruleRolloutStart, ruleValidation, ruleCanaryQuota, ruleApproval, ruleRequiredRollout,
+	ruleFixes, ruleFirstStep, ruleCanaryAttributes, ruleRolloutStart, ruleValidation, ruleCanaryQuota, ruleApproval, ruleRequiredRollout,
 	ruleRecheckedRollout, ruleRevalidation,
 }
 
 // enforce applies one rule of vet. It is a switch because functions in the table would move their arguments to the heap.
 func (o Configs) enforce(ctx context.Context, rule writeRule, by *authority, ch *candidate, together peers) error {
 	switch rule {
+	case ruleFixes:
+		return o.keepFixes(ctx, by.caller, ch)
 	case ruleFirstStep:
 		Rollouts(o).prepareEdit(by, ch)
 		return nil

@@ -43,6 +43,8 @@ type Change struct {
 	// RefuseDropped refuses a canary with attributes that only a configuration can have. Nacos' APIs ignore them.
 	RefuseDropped bool
 
+	// KeepFixes refuses the change of a folder's file if it would revert what someone has changed since the file was last applied.
+	KeepFixes bool
 	// MergeCanaries also merges the change into manual canaries. Rollouts always get it.
 	MergeCanaries bool
 	// Summary is a generated text for the history, in case there is no comment. It never counts as a reason.

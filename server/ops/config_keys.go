@@ -166,7 +166,7 @@ func (o Configs) editKeysOnce(ctx context.Context, c Caller, kc *KeyChange) (Key
 	}
 	before := outline.Content()
 	r := KeyResult{Result: Result{Revision: now.Revision(), MD5: c.md5Of(now), Existed: true}}
-	r.Edits, err = applyEdits(outline, kc.Edits)
+	r.Edits, err = o.applyEdits(outline, kc.Edits)
 	if err != nil {
 		return KeyResult{}, keyFault(kc.Key, err)
 	}
@@ -189,9 +189,12 @@ func (o Configs) editKeysOnce(ctx context.Context, c Caller, kc *KeyChange) (Key
 	return r, nil
 }
 
-func applyEdits(outline *format.Outline, edits []format.Edit) ([]format.Edited, error) {
+func (o Configs) applyEdits(outline *format.Outline, edits []format.Edit) ([]format.Edited, error) {
 	size := len(outline.Content())
 	for _, e := range edits {
+		if err := o.CheckSize(len(e.Value)); err != nil {
+			return nil, err
+		}
 		size += len(e.Path) + len(e.Value)
 	}
 	most := max(1, min(maxKeyEdits, maxKeyWork/(size+1)))

@@ -3,6 +3,7 @@ package ops
 import (
 	"cmp"
 
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
@@ -139,6 +140,15 @@ func (o Configs) Revision() uint64 { return o.d.Configs.Revision() }
 
 // SecretKeys returns the keys that are secret in addition to the built-in names; see mask.ParseRules.
 func (o Configs) SecretKeys() string { return o.d.Configs.Secrets.Rules().List() }
+
+// CheckSize returns a Limited fault if a text of this many bytes is too large for a content. Call it before parsing the text.
+func (o Configs) CheckSize(size int) error {
+	if size <= o.MaxContent() {
+		return nil
+	}
+	const text = "the content has %d bytes, at most %d are allowed (setting max-config-size)"
+	return fault.New(fault.Limited, text, size, o.MaxContent()).WithCode(config.CodeTooLarge)
+}
 
 // MaxContent returns the maximum size of a content in bytes.
 func (o Configs) MaxContent() int { return o.d.Configs.MaxContent() }

@@ -127,6 +127,9 @@ func hideAsIn(of Content, typ string, text []byte) []byte {
 // Formatted returns an editor's text as format.Pretty does. It also fails if the new layout would change a hidden
 // value, such as an indented block.
 func (o Configs) Formatted(ctx context.Context, c Caller, ch Change) ([]byte, error) {
+	if err := o.CheckSize(len(ch.Content)); err != nil {
+		return nil, err
+	}
 	t := format.Type(ch.Type)
 	laid, err := format.Pretty(t, ch.Content)
 	if err != nil || !mask.Has(laid) {

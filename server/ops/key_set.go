@@ -25,7 +25,7 @@ func (o Configs) KeyEdit(ctx context.Context, c Caller, k config.Key, edits ...f
 		return ch, false, err
 	}
 	before := outline.Content()
-	if _, err := applyEdits(outline, edits); err != nil {
+	if _, err := o.applyEdits(outline, edits); err != nil {
 		return ch, false, keyFault(k, err)
 	}
 	after := outline.Content() // the outline is large, and not needed any more

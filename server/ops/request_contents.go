@@ -44,6 +44,8 @@ type storedItem struct {
 	GoesBack bool `json:"goesBack,omitzero"`
 	// Origin is set by a promotion.
 	Origin config.Origin `json:"origin,omitzero"`
+	// Applied is config.Note.Applied. An update clears it, because the folder lacks what the update merges.
+	Applied bool `json:"applied,omitzero"`
 	// InCreated means that the namespace had been created. If it no longer is, the request must not bring it back. That covers a request
 	// that is opened during the deletion, and a deletion by a Nacos server on the same database.
 	InCreated bool `json:"inCreated,omitzero"`
@@ -100,6 +102,7 @@ func (o Requests) describe(c Caller, ch *candidate, it *storedItem) (review.Item
 		it.Origin = ch.Note.Origin
 	}
 	it.GoesBack = ch.goesBack()
+	it.Applied = ch.Note.Applied
 	it.InCreated = o.d.Namespaces.Created(k.Namespace)
 	if now != nil && now.Formal != nil {
 		out.Base, it.BaseMD5 = now.Formal.Revision, now.Formal.MD5
@@ -172,7 +175,7 @@ func (it *storedItem) change(r *review.Request, i int) Change {
 	}
 	ch.PublishRequest = config.PublishRequest{
 		Key: r.Key(item), Content: it.content, Attributes: it.Attributes, Keep: it.Keep,
-		Note: config.Note{Comment: r.Title, Request: r.ID, Emergency: r.Emergency, Origin: it.Origin},
+		Note: config.Note{Comment: r.Title, Request: r.ID, Emergency: r.Emergency, Origin: it.Origin, Applied: it.Applied},
 	}
 	if it.Rule == nil {
 		ch.IfRevision = item.Base

@@ -63,6 +63,7 @@ const (
 	rulePermission        writeRule = iota // the caller may write the configuration
 	ruleConditions                         // If-Match, the revision and the MD5
 	ruleFill                               // hidden secrets, the type and the tags are filled in
+	ruleFixes                              // the file of a folder reverts no change that was made since it was last applied
 	ruleFirstStep                          // an edit returns a required rollout to its first step
 	ruleCanaryAttributes                   // a canary changes only the content
 	ruleRolloutStart                       // the change can be rolled out, and becomes a canary
@@ -102,6 +103,7 @@ var writeRules = [...]struct {
 	ruleFill:       {contentKinds &^ only(kindPromoteCanary), callerModes},
 
 	// vet, and the planner
+	ruleFixes:            {only(kindPublish, kindDelete, kindStartRollout), callerModes},
 	ruleFirstStep:        {only(kindEditCanary), allBut(modeRollout)},
 	ruleCanaryAttributes: {canaryKinds, callerModes},
 	ruleRolloutStart:     {only(kindStartRollout), callerModes},

@@ -30,6 +30,7 @@ type Texts struct {
 	ContentEmpty, ContentTooLarge                            string // ContentTooLarge: size, limit
 	MixedLineEndings, CRLF                                   string
 	NotText, NotTextText, TooLarge, TooLargeText             string // TooLargeText: size, limit
+	Applied                                                  string
 	Encrypted, TypeMismatch                                  string // TypeMismatch: detected type, current type
 	UnresolvedConflicts, UnresolvedConflict                  string
 	MergeTitle, MergeDeleted                                 string // MergeDeleted: user, time ago
@@ -100,6 +101,7 @@ var english = Texts{
 	NotText:          "Cannot edit this content", NotTextText: "It is not UTF-8 text, or contains characters that a browser would change. Download the file, edit it, and publish it with the API.",
 	TooLarge: "Content too large to edit", TooLargeText: "The content has %s; the editor supports up to %s. Download the file, edit it, and publish it with the API.",
 	TypeMismatch:        "The content looks like %s, but the type is %s. Set the matching type to enable validation and key comparison.",
+	Applied:             "A folder manages this file through nacre apply. Make your change there, too, or its next run stops.",
 	Encrypted:           "Clients have encrypted this content. They cannot decrypt it if you change it here.",
 	UnresolvedConflicts: "Some conflicts are unresolved. Choose a side or edit each conflict, then remove the conflict markers.", UnresolvedConflict: "Unresolved conflict: choose a side or edit the text, then remove the conflict markers.",
 	ReadOnly: "Read-only: user %s may not change %s.", TextKept: "Your changes are still here: copy them, or publish again when you have access.", AskOwner: "Ask the owner for access: %s.",
@@ -158,6 +160,7 @@ var chinese = Texts{
 	NotText:          "无法编辑该内容", NotTextText: "它不是 UTF-8 文本，或包含会被浏览器改动的字符。请下载后编辑，再通过 API 发布。",
 	TooLarge: "内容过大，无法编辑", TooLargeText: "内容大小为 %s，编辑器最多支持 %s。请下载后编辑，再通过 API 发布。",
 	TypeMismatch:        "内容看起来是 %s，但格式为“%s”。请选择匹配的格式以启用校验和按键对比。",
+	Applied:             "该文件由一个目录通过 nacre apply 管理。请在目录中做同样的修改，否则下次应用会停止。",
 	Encrypted:           "该内容由客户端加密。在此修改后客户端将无法解密。",
 	UnresolvedConflicts: "仍有未解决的冲突。请选择一方或手动修改，并删除冲突标记。", UnresolvedConflict: "未解决的冲突：请选择一方或手动修改，并删除冲突标记。",
 	ReadOnly: "只读：用户 %s 无权修改 %s。", TextKept: "您的修改仍保留在此页：可以复制，或在获得权限后重新发布。", AskOwner: "如需权限，请联系负责团队：%s。",

@@ -57,7 +57,7 @@ var routes = []struct {
 	// Configurations
 	{users, "/nacre/v1", "/config /config/keys /configs /history /versions /version /deleted /restore /rollback /promote /update-gray /search /changes /changes/revert /activity /outcome /outcomes"},
 	{readOnly, "/nacre/v1", "/stages /stages/keys"},
-	{users, "/nacre/v1", "/promotions /promotions/keep"},
+	{users, "/nacre/v1", "/promotions /promotions/keep /changes/applied"},
 	{users, "/nacre/v1", "/export /imports /imports/plan /delivery /delivery/clients /validate /schemas /schemas/*"},
 	{users, "/nacos/v1/cs", "/configs /configs/listener /configs/catalog /listener /metrics/cluster /metrics/current"},
 	{users, "/nacos/v1/cs /nacos/v2/cs /nacos/v3/admin/cs /nacos/v3/console/cs", "/history /history/previous /history/configs"},

@@ -65,6 +65,8 @@ type Client struct {
 	prechecks bool
 	// isSupported is set once the server has passed requireSupported. If it is nil, the server is not checked.
 	isSupported *atomic.Bool
+	// maxContent caches the result of MaxContent.
+	maxContent int
 	// hintTimeout is command.Env.HintTimeout.
 	hintTimeout time.Duration
 

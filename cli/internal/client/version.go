@@ -35,6 +35,12 @@ func (e *apiError) suggestsOtherVersion() bool {
 	return false
 }
 
+// IsNotUnderstood reports whether err is the refusal of a server that lacks a route, a parameter or a field of the request.
+func IsNotUnderstood(err error) bool {
+	e, ok := errors.AsType[*apiError](err)
+	return ok && e.suggestsOtherVersion()
+}
+
 // versionHint returns a line that names both versions, or "" if they are the same. `label` is the server's
 // apitypes.HeaderVersion, "" if it sent none.
 func (c *Client) versionHint(ctx context.Context, label string) string {

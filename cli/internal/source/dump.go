@@ -48,7 +48,7 @@ func checkPostgresIndex(path string) error {
 	if filepath.Base(path) != importexport.PostgresIndex {
 		return nil
 	}
-	content, _ := readFile(filepath.Dir(path), importexport.PostgresIndex)
+	content, _ := readFile(filepath.Dir(path), importexport.PostgresIndex, anySize())
 	if err := importexport.CheckPostgresArchive(bytes.NewReader(content)); err != nil {
 		return fmt.Errorf("nothing was changed: %s: %s", filepath.Dir(path), fault.TextOf(err))
 	}

@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path"
 	"path/filepath"
@@ -25,8 +24,8 @@ import (
 )
 
 type folderSource struct {
-	root     string
-	encoding charset.Encoding
+	root    string
+	options Options
 	*Source
 }
 
@@ -81,7 +80,7 @@ func readFolder(path string, o Options) (*Source, error) {
 		r.Ignored[i].Path = r.decodePath(r.Ignored[i].Path)
 	}
 	r.pathOf = func(n importexport.Name) string { return r.decodePath(r.top) + r.layout.Path(n) }
-	r.reader = &folderSource{root, o.Encoding, &r.Source}
+	r.reader = &folderSource{root, o, &r.Source}
 	return &r.Source, nil
 }
 
@@ -137,11 +136,12 @@ func (r *folderScan) chooseLayout(rootGroup *string) error {
 
 // readMetadata reads the metadata file at p.
 func (r *folderScan) readMetadata(p string) error {
-	content, err := bounded.ReadFile(filepath.Join(r.root, p))
-	if err != nil {
-		return fmt.Errorf("cannot read %s: %w", p, command.Cause(err))
+	content, reason := readFile(r.root, p, anySize())
+	if reason != nil {
+		return fmt.Errorf("cannot read %s: %s", p, reason.Text)
 	}
-	if content, err = importexport.DecodeEntry(content, r.options.Encoding, false); err != nil {
+	content, err := importexport.DecodeEntry(content, r.options.Encoding, false)
+	if err != nil {
 		return fmt.Errorf("%s: %s", p, explain(err))
 	}
 	if r.metadata, err = importexport.ParseMetadata(path.Base(p), bytes.NewReader(content)); err != nil {
@@ -225,7 +225,7 @@ func (r *folderScan) add(file string) {
 
 // read sets the size and MD5 of an item's content, or returns why its file is skipped.
 func (r *folderScan) read(it *Item, isListed bool) *SkippedFile {
-	file, reason := readFile(r.root, it.file)
+	file, reason := readFile(r.root, it.file, r.options)
 	if reason != nil {
 		return reason
 	}
@@ -244,6 +244,10 @@ func (r *folderScan) read(it *Item, isListed bool) *SkippedFile {
 	case importexport.IsBlank(content):
 		return &SkippedFile{it.Path, "blank", importexport.BlankText}
 	}
+	// nacre apply checks the whole syntax of its changes. What a server has exported is copied as it is.
+	if line := format.ConflictLine(content); line > 0 && !r.options.IsEdited && !isListed && !r.options.IsPublished(it.Name, file) {
+		return &SkippedFile{it.Path, "merge conflict", fmt.Sprintf("line %d: %s", line, format.Texts()["conflict"])}
+	}
 	it.Size, it.MD5 = int64(len(content)), MD5(content)
 	return nil
 }
@@ -260,9 +264,16 @@ func (r *folderScan) describesRepository(p string) bool {
 }
 
 // readFile returns the bytes of a file, or the reason why it is skipped.
-func readFile(root, path string) (content []byte, reason *SkippedFile) {
+func readFile(root, path string, o Options) (content []byte, reason *SkippedFile) {
+	target, err := filepath.EvalSymlinks(filepath.Join(root, path))
+	if err != nil {
+		return nil, &SkippedFile{path, kindUnreadable, command.Cause(err).Error()}
+	}
+	if reason := checkTarget(root, path, target); reason != nil {
+		return nil, reason
+	}
 	// Open without blocking, because the file may have been replaced by a pipe since the scan.
-	f, err := os.OpenFile(filepath.Join(root, path), os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	f, err := os.OpenFile(target, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err != nil {
 		return nil, &SkippedFile{path, kindUnreadable, command.Cause(err).Error()}
 	}
@@ -273,14 +284,14 @@ func readFile(root, path string) (content []byte, reason *SkippedFile) {
 		return nil, &SkippedFile{path, kindUnreadable, command.Cause(err).Error()}
 	case !info.Mode().IsRegular():
 		return nil, &SkippedFile{path, "special file", "not a regular file"}
-	case info.Size() > maxFileSize:
-		return nil, &SkippedFile{path, "too large", fmt.Sprintf("file has %d bytes, the limit is %d", info.Size(), maxFileSize)}
 	}
-	if content, err = io.ReadAll(io.LimitReader(f, maxFileSize+1)); err != nil {
+	content, err = readContent(f, o.Encoding, o.MaxContent)
+	if errors.Is(err, bounded.ErrTooLarge) {
+		const text = "file has %d bytes, at most %d are allowed (setting max-config-size)"
+		return nil, &SkippedFile{path, KindTooLarge, fmt.Sprintf(text, info.Size(), o.MaxContent())}
+	}
+	if err != nil {
 		return nil, &SkippedFile{path, kindUnreadable, command.Cause(err).Error()}
-	}
-	if len(content) > maxFileSize {
-		return nil, &SkippedFile{path, "too large", fmt.Sprintf("file exceeds %d bytes", maxFileSize)}
 	}
 	return content, nil
 }
@@ -293,14 +304,14 @@ func MD5(content []byte) string {
 
 func (s *folderSource) Content(i int) ([]byte, error) {
 	it := &s.Items[i]
-	file, reason := readFile(s.root, it.file)
+	file, reason := readFile(s.root, it.file, s.options)
 	if reason != nil {
 		return nil, errors.New(reason.Text)
 	}
 	if MD5(file) == it.MD5 { // the content has the bytes of the file
 		return file, nil
 	}
-	content, err := importexport.DecodeEntry(file, s.encoding, false)
+	content, err := importexport.DecodeEntry(file, s.options.Encoding, false)
 	if err != nil || MD5(content) != it.MD5 {
 		return nil, errors.New("the file changed during the import")
 	}

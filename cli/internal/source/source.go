@@ -17,7 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
-// maxFileSize is the size in bytes above which a file is skipped without reading it. No server accepts larger
+// maxFileSize is the size in bytes above which a file of an archive is skipped without reading it. No server accepts larger
 // configurations.
 const maxFileSize = bounded.Limit
 
@@ -44,7 +44,11 @@ type SkippedFile struct {
 // KindRefused is the SkippedFile.Kind of files that the server refuses.
 const KindRefused = "rejected by the server"
 
+// KindTooLarge is the SkippedFile.Kind of files that exceed the server's limit.
+const KindTooLarge = "too large"
+
 const (
+	kindOutside    = "link that leaves the folder"
 	kindLink       = "symbolic link"
 	kindUnreadable = "unreadable"
 	kindDump       = "SQL dump"
@@ -81,6 +85,8 @@ type Options struct {
 	// IsPublished reports whether the server has exactly the bytes of a folder's file, as after an export. Such a file
 	// keeps a byte order mark, so that it counts as unchanged.
 	IsPublished func(importexport.Name, []byte) bool
+	// MaxContent returns the server's limit for a content in bytes. It is only called for a folder with a large file.
+	MaxContent func() int
 }
 
 // Open scans the archive or folder at path.
@@ -176,6 +182,11 @@ func (c *Source) WriteIgnored(w io.Writer, all bool) {
 	if len(list) > 0 {
 		fmt.Fprintf(w, "Ignored: %s\n", strings.Join(list, ", "))
 	}
+}
+
+// LeavesFolder reports whether a link leads out of the folder.
+func (c *Source) LeavesFolder() bool {
+	return slices.ContainsFunc(c.Skipped, func(f SkippedFile) bool { return f.Kind == kindOutside })
 }
 
 // SkippedError returns an error that names the first skipped files, or nil if there are none.

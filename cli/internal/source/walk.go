@@ -16,13 +16,17 @@ import (
 // maxEntries is the maximum number of files and folders in a source. Links can multiply them.
 const maxEntries = 1 << 20
 
-// walk lists the files below the folder at the relative path dir, and follows links. `open` has the real paths of
+// walk lists the files below the folder at the relative path dir, and follows links within it. `open` has the real paths of
 // the folders that lead to it. It doesn't use an fs.FS, because that rejects names that aren't valid UTF-8.
 func (r *folderScan) walk(dir string, open []string) error {
 	at, err := filepath.EvalSymlinks(filepath.Join(r.root, dir))
 	const sep = string(filepath.Separator)
 	if err == nil && slices.ContainsFunc(open, func(o string) bool { return strings.HasPrefix(o+sep, strings.TrimSuffix(at, sep)+sep) }) {
 		r.skip(dir, kindLink, "the link leads in a circle, to %s", at)
+		return nil
+	}
+	if reason := checkTarget(r.root, dir, at); err == nil && reason != nil {
+		r.Skipped = append(r.Skipped, *reason)
 		return nil
 	}
 	var entries []fs.DirEntry
@@ -44,6 +48,16 @@ func (r *folderScan) walk(dir string, open []string) error {
 		}
 	}
 	return nil
+}
+
+// checkTarget returns why the file or folder p is skipped if its real path is not one of the folder's own. A link in a pull request could
+// otherwise make a pipeline print and publish any of its files, or the login that it keeps in .git.
+func checkTarget(root, p, target string) *SkippedFile {
+	inside, err := filepath.Rel(root, target)
+	if err == nil && filepath.IsLocal(inside) && !slices.Contains(strings.Split(filepath.ToSlash(inside), "/"), ".git") {
+		return nil
+	}
+	return &SkippedFile{p, kindOutside, fmt.Sprintf("the link leaves the folder, to %s; put a copy in its place", target)}
 }
 
 // visit collects a regular file or the files of a folder. Everything else is recorded as ignored or skipped.

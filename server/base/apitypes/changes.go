@@ -45,6 +45,25 @@ type ChangesAnswer struct {
 	WarningAnswer
 }
 
+// The values of the parameter apply, which says that changes are the files of a folder.
+const (
+	ApplyGuard     = "guard"
+	ApplyOverwrite = "overwrite"
+	ApplyCheck     = "check"
+)
+
+// AppliedBody lists configurations that equal the files of a folder.
+type AppliedBody struct {
+	Files []AppliedFile `json:"files"`
+}
+
+// AppliedFile is the version of a configuration that equals its file.
+type AppliedFile struct {
+	Group    string `json:"group"`
+	DataID   string `json:"dataId"`
+	Revision uint64 `json:"revision" doc:"0 if the configuration is deleted, like its file"`
+}
+
 // DryRunBody lets a dry run span several requests.
 type DryRunBody struct {
 	Added map[string]int64 `json:"added,omitzero" optional:"true" doc:"with dryRun: how many configurations earlier requests would have added to each group, for the quotas"`

@@ -33,6 +33,8 @@ type Note struct {
 	Token string
 	// Origin is zero unless the change was promoted from another stage.
 	Origin Origin
+	// Applied means that the change comes from a folder, through nacre apply.
+	Applied bool
 }
 
 // Origin is the version in another stage from which a change was promoted.
@@ -127,13 +129,16 @@ func (n Note) pb() *configpb.Note {
 	if n == (Note{}) {
 		return nil
 	}
-	return &configpb.Note{Comment: n.Comment, Kind: n.Kind, From: n.StoredRevision(), Set: n.Set, Request: n.Request, Emergency: n.Emergency, Token: n.Token, Origin: n.Origin.pb()}
+	return &configpb.Note{
+		Comment: n.Comment, Kind: n.Kind, From: n.StoredRevision(), Set: n.Set, Request: n.Request, Emergency: n.Emergency, Token: n.Token,
+		Origin: n.Origin.pb(), Applied: n.Applied,
+	}
 }
 
 func noteOf(p *configpb.Note) Note {
 	return Note{
 		Comment: p.GetComment(), Kind: p.GetKind(), Set: p.GetSet(), Request: p.GetRequest(), Emergency: p.GetEmergency(), Token: p.GetToken(),
-		Origin: originOf(p.GetOrigin()),
+		Origin: originOf(p.GetOrigin()), Applied: p.GetApplied(),
 	}.withStoredRevision(p.GetFrom())
 }
 
@@ -147,17 +152,20 @@ type noteJSON struct {
 	Emergency bool   `json:"emergency,omitempty"`
 	Token     string `json:"token,omitempty"`
 	Origin    Origin `json:"origin,omitzero"`
+	Applied   bool   `json:"applied,omitempty"`
 }
 
 func (n Note) stored() noteJSON {
 	return noteJSON{
-		Comment: n.Comment, Kind: n.Kind, From: n.StoredRevision(), Set: n.Set, Request: n.Request, Emergency: n.Emergency, Token: n.Token, Origin: n.Origin,
+		Comment: n.Comment, Kind: n.Kind, From: n.StoredRevision(), Set: n.Set, Request: n.Request, Emergency: n.Emergency, Token: n.Token,
+		Origin: n.Origin, Applied: n.Applied,
 	}
 }
 
 func (n noteJSON) note() Note {
 	return Note{
 		Comment: n.Comment, Kind: n.Kind, Set: n.Set, Request: n.Request, Emergency: n.Emergency, Token: n.Token, Origin: n.Origin,
+		Applied: n.Applied,
 	}.withStoredRevision(n.From)
 }
 

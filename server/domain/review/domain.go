@@ -108,6 +108,9 @@ func (*State) AuditRecords(_ string, cmd journal.Command, result journal.Outcome
 	case *reviewpb.SetStage:
 		return []journal.AuditRecord{stageRecord(m)}
 	case *reviewpb.Keep:
+		if target := fileOf(m.Target); target == appliedFile(target.Namespace) { // nothing has changed
+			return nil
+		}
 		return []journal.AuditRecord{keepRecord(m)}
 	case *reviewpb.Production:
 		action := "namespace.productionOff"

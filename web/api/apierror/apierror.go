@@ -55,6 +55,7 @@ var Codes = []Code{
 	{config.CodeAbsent, "the configuration doesn't exist"},
 	{config.CodeRevisionAbsent, "the history doesn't have the revision"},
 	{config.CodeCAS, "the configuration doesn't meet a condition of the write, such as its revision"},
+	{ops.CodeReverts, "a file of a folder would revert a change that was made since it was last applied"},
 	{config.CodeBlank, "the content is blank"},
 	{config.CodeEncoding, "the content or the request isn't UTF-8"},
 	{config.CodeTooLarge, "the content is larger than the setting max-config-size"},

@@ -20,6 +20,7 @@ type changesIn struct {
 	dryRunIn
 	Approved bool                 `query:"approved" doc:"with dryRun: assume that the changes were approved"`
 	Exact    bool                 `query:"exact" doc:"the contents are what all clients should get: skip unchanged configurations, stop their rollouts of other contents, and publish at once what a rollout can't test"`
+	Apply    string               `query:"apply" enum:"guard,overwrite,check" doc:"the changes are the files of a folder, and the history marks them. guard: refuse to revert what was changed since they were last applied; overwrite: revert it; check, with dryRun: only report such reverts, for which the permission to view is enough"`
 	Body     apitypes.ChangesBody `body:"true"`
 }
 
@@ -28,6 +29,9 @@ const maxChanges = 1000
 
 // change applies all changes of a request or, if one of them is rejected, none.
 func (a *api) change(c *fiber.Ctx, in *changesIn) (*apitypes.ChangesAnswer, error) {
+	if in.Apply == apitypes.ApplyCheck {
+		return a.checkApply(c, in)
+	}
 	list, ns, by := in.Body.Changes, nacos.Namespace(in.Namespace), a.CallerAs(c, in.Operator)
 	compares := in.DryRun && !slices.ContainsFunc(list, func(b apitypes.ChangeBody) bool { return !isDigest(&b) })
 	needed := auth.Write
@@ -43,6 +47,9 @@ func (a *api) change(c *fiber.Ctx, in *changesIn) (*apitypes.ChangesAnswer, erro
 	changes, err := changesOf(ns, list, in.Comment)
 	if err != nil {
 		return nil, err
+	}
+	if in.Apply != "" || in.Exact { // nacre apply of the previous release only sends exact
+		markApplied(changes, in.Apply)
 	}
 	opts := ops.Options{Atomic: true, Exact: in.Exact}
 	if !in.DryRun {
@@ -63,7 +70,7 @@ func (a *api) change(c *fiber.Ctx, in *changesIn) (*apitypes.ChangesAnswer, erro
 		row.State = string(r.State)
 		row.Unsure = r.Unsure
 		row.Differs = r.Differs
-		if r.Fault != nil && r.Fault.Code == config.CodeCAS {
+		if r.Fault != nil && (r.Fault.Code == config.CodeCAS || r.Fault.Code == ops.CodeReverts) {
 			row.State = planConflict
 		}
 	}

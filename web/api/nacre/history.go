@@ -124,7 +124,8 @@ type versionBody struct {
 	MD5      string `json:"md5" doc:"MD5 of the content after the change, empty for a delete"`
 	Size     int64  `json:"size" doc:"size of that content in bytes"`
 
-	Origin *apitypes.Origin `json:"origin,omitempty" doc:"version in another stage from which the change was promoted"`
+	Applied bool             `json:"applied,omitempty" doc:"the change came from a folder, through nacre apply"`
+	Origin  *apitypes.Origin `json:"origin,omitempty" doc:"version in another stage from which the change was promoted"`
 }
 
 type versionPage struct {
@@ -146,7 +147,7 @@ func (a *api) versions(c *fiber.Ctx, in *versionsIn) (*versionPage, error) {
 func versionOf(v *ops.Version) versionBody {
 	return versionBody{
 		Change: v.NID, Revision: v.Revision, GrayName: v.GrayName, Op: v.Op, Kind: v.Kind, FromRev: v.From, Comment: v.Comment, Set: v.Set, Request: v.Request, Operator: v.User, Token: v.Token, From: v.IP,
-		AtMs: v.AtMs, Known: v.Known, MD5: v.MD5, Size: v.Size, Origin: originOf(v.Origin),
+		AtMs: v.AtMs, Known: v.Known, MD5: v.MD5, Size: v.Size, Origin: originOf(v.Origin), Applied: v.Applied,
 	}
 }
 

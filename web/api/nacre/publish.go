@@ -183,6 +183,9 @@ const (
 
 func (a *api) validate(c *fiber.Ctx, in *validateIn) (*validateAnswer, error) {
 	content := []byte(in.Body.Content)
+	if err := a.Ops.Configs.CheckSize(len(content)); err != nil {
+		return nil, err
+	}
 	if len(content) >= unlimitedCheckSize {
 		wait, cancel := context.WithTimeout(context.Background(), checkTimeout)
 		defer cancel()

@@ -149,6 +149,7 @@ type openRequestIn struct {
 	PublishMs int64                `query:"publishMs" doc:"when to publish the changes once they are approved, in ms since 1970 (default: no fixed time)" example:"1720000000000"`
 	Direct    bool                 `query:"direct" doc:"publish at publishMs without an approval; needs the permission to publish the changes now"`
 	Reuse     bool                 `query:"reuse" doc:"expect that the request may exist already, and get no warning if it does"`
+	Apply     string               `query:"apply" enum:"guard,overwrite" doc:"the changes are the files of a folder, as for changeConfigs"`
 	Body      apitypes.ChangesBody `body:"true"`
 }
 
@@ -158,6 +159,9 @@ func (a requestsAPI) openRequest(c *fiber.Ctx, in *openRequestIn) (*apitypes.App
 	changes, err := changesOf(ns, in.Body.Changes, "")
 	if err != nil {
 		return nil, err
+	}
+	if in.Apply != "" {
+		markApplied(changes, in.Apply)
 	}
 	r, err := a.Ops.Requests.Open(c.UserContext(), a.Caller(c), ops.NewRequest{
 		Namespace: ns, Title: in.Comment, PublishMs: in.PublishMs, Direct: in.Direct, Changes: changes,

@@ -129,6 +129,13 @@ func configOperations(a *api) []endpoint {
 			Example: exampleChanges,
 		}, a.revertChanges),
 		jsonEndpoint(openapi.Operation{
+			ID: "recordApplied", Method: http.MethodPost, Path: "/changes/applied",
+			Summary: "Record that configurations equal the files of a folder.",
+			Text:    "apply=guard then protects later changes. A revision that is no longer current is ignored.",
+			Faults:  []int{http.StatusForbidden, http.StatusServiceUnavailable},
+			Example: struct{}{},
+		}, a.recordApplied),
+		jsonEndpoint(openapi.Operation{
 			ID: "validate", Method: http.MethodPost, Path: "/validate", Summary: "Validate content without publishing it.",
 			OnlyReads: true,
 			Text:      "Nothing is stored.",

@@ -349,6 +349,9 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 	if h != nil && h.isEncrypted() {
 		m.Notes = append(m.Notes, w.Encrypted)
 	}
+	if v.isApplied(&wk) {
+		m.Notes = append(m.Notes, w.Applied)
+	}
 	if wk.isNew() {
 		m.Names = []components.Field{
 			{Name: "dataId", Label: v.Words.Parts.DataID, Value: wk.key.DataID, Placeholder: w.DataIDHint, Error: wrong.dataID, Required: true, MaxLength: strconv.Itoa(resource.MaxDataID), Autofocus: wk.key.DataID == "", Autocomplete: "off"},
@@ -386,6 +389,11 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 		m.DraftURL = pathDraft + page.KeyQuery(wk.key, "base", strconv.FormatUint(wk.base, 10))
 	}
 	return m
+}
+
+// isApplied reports whether nacre apply manages the file of a form.
+func (v *view) isApplied(wk *form) bool {
+	return !wk.isNew() && v.Ops.Configs.IsApplied(v.Ctx.UserContext(), v.Caller(), wk.key)
 }
 
 func (v *view) attributeFields(wk *form, wrong formErrors) (fields []components.Field) {

@@ -415,6 +415,9 @@ func (v *view) showReview(status int, wk *form, h *published, warnings []format.
 	for _, one := range v.problemList(warnings) {
 		r.Warnings = append(r.Warnings, publish.Warning{Place: one.Place, Text: one.Text})
 	}
+	if v.isApplied(wk) {
+		r.Warnings = append(r.Warnings, publish.Warning{Text: edit.TextsIn(v.Words).Applied})
+	}
 	f := review.File{Change: wk.toPublish()}
 	f.Notes = []string{v.typeName(wk.Type), v.Words.Size(int64(len(f.Change.Content)))}
 	if wk.gray != "" {

@@ -196,6 +196,7 @@ type Note struct {
 	Emergency     bool                   `protobuf:"varint,6,opt,name=emergency,proto3" json:"emergency,omitempty"` // the namespace requires an approval, but there was none
 	Token         string                 `protobuf:"bytes,7,opt,name=token,proto3" json:"token,omitempty"`          // name of the API token that was used
 	Origin        *Origin                `protobuf:"bytes,8,opt,name=origin,proto3" json:"origin,omitempty"`
+	Applied       bool                   `protobuf:"varint,9,opt,name=applied,proto3" json:"applied,omitempty"` // the change is a file of a folder, from nacre apply
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -284,6 +285,13 @@ func (x *Note) GetOrigin() *Origin {
 		return x.Origin
 	}
 	return nil
+}
+
+func (x *Note) GetApplied() bool {
+	if x != nil {
+		return x.Applied
+	}
+	return false
 }
 
 // Origin is the version in another stage from which a change was promoted.
@@ -2130,7 +2138,7 @@ const file_server_domain_config_configpb_config_proto_rawDesc = "" +
 	"\adata_id\x18\x03 \x01(\tR\x06dataId\"+\n" +
 	"\x05Actor\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x0e\n" +
-	"\x02ip\x18\x02 \x01(\tR\x02ip\"\xd6\x01\n" +
+	"\x02ip\x18\x02 \x01(\tR\x02ip\"\xf0\x01\n" +
 	"\x04Note\x12\x18\n" +
 	"\acomment\x18\x01 \x01(\tR\acomment\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -2139,7 +2147,8 @@ const file_server_domain_config_configpb_config_proto_rawDesc = "" +
 	"\arequest\x18\x05 \x01(\x04R\arequest\x12\x1c\n" +
 	"\temergency\x18\x06 \x01(\bR\temergency\x12\x14\n" +
 	"\x05token\x18\a \x01(\tR\x05token\x12,\n" +
-	"\x06origin\x18\b \x01(\v2\x14.nacre.config.OriginR\x06origin\"\x89\x01\n" +
+	"\x06origin\x18\b \x01(\v2\x14.nacre.config.OriginR\x06origin\x12\x18\n" +
+	"\aapplied\x18\t \x01(\bR\aapplied\"\x89\x01\n" +
 	"\x06Origin\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x17\n" +

@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/views/edit"
+	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 )
 
@@ -27,6 +28,10 @@ func ProblemText(r *page.Request, p format.Problem) string {
 // Problems validates the content of the configuration k, as format.CheckChange does. If it contains unresolved
 // conflicts of the editor's merge, only these are returned.
 func Problems(r *page.Request, typ string, k config.Key, content []byte) []format.Problem {
+	if limit := r.Ops.Configs.MaxContent(); len(content) > limit { // it isn't parsed
+		text := i18n.Fill(edit.TextsIn(r.Words).ContentTooLarge, r.Words.Size(int64(len(content))), r.Words.Size(int64(limit)))
+		return []format.Problem{{Line: 1, Column: 1, EndColumn: 1, Severity: format.Error, Text: text}}
+	}
 	if left := ConflictMarks(content); len(left) > 0 {
 		list := make([]format.Problem, 0, len(left))
 		for _, line := range left {
