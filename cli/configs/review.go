@@ -129,7 +129,7 @@ func printRequestState(env *command.Env, r *apitypes.ApprovalBody) {
 		printLine(env, "Reason: %s", r.Reason)
 	}
 	if r.PublishMs != 0 {
-		printLine(env, "Scheduled for %s.", output.LocalTime(r.PublishMs))
+		printLine(env, "Scheduled for %s.", time.UnixMilli(r.PublishMs).Format(output.ZonedTime))
 	}
 	if r.Updates > 0 && r.Status == "open" {
 		printLine(env, "It was merged with newer versions. Approve this state with --updates %d.", r.Updates)

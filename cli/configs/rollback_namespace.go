@@ -28,17 +28,20 @@ type rollbackResult struct {
 }
 
 func (c *RollbackCmd) rollBackNamespace(env *command.Env, server *client.Client) error {
-	at, ok := clock.ParsePast(c.At, clock.System{}.Now())
-	if !ok {
+	at, err := clock.ParsePast(c.At, clock.System{}.Now())
+	if errors.Is(err, clock.ErrRepeated) {
+		const repeated = "--at is %q, which occurs twice because the clocks were set back; add its offset, as in %q for the first one"
+		return command.Usage(repeated, c.At, at.Format(output.ZonedTime))
+	}
+	if err != nil {
 		return command.Usage("--at is %q, must be a time such as 14:04, 2026-11-26 14:04:29, 2026-11-26T06:04:29Z, 20m or 1d", c.At)
 	}
-	var err error
 	r := &rollbackResult{At: at.Format(time.RFC3339)}
 	if r.Namespace, err = server.FindNamespace(env.Context(), c.Namespace); err != nil {
 		return err
 	}
 	query := url.Values{"namespace": {r.Namespace}, "atMs": {strconv.FormatInt(at.UnixMilli(), 10)}, "deleteCreated": {strconv.FormatBool(c.DeleteCreated)}}
-	return c.rollBackSeveral(env, server, query, r, fmt.Sprintf("Roll back %s to %s", r.Namespace, at.Format("2006-01-02 15:04:05 UTC-07:00")))
+	return c.rollBackSeveral(env, server, query, r, fmt.Sprintf("Roll back %s to %s", r.Namespace, at.Format(output.ZonedTime)))
 }
 
 // rollBackSeveral previews a rollback as a table, asks, and makes it.

@@ -12,6 +12,9 @@ import (
 // OrDash returns text, or "-" for an empty table cell.
 func OrDash(text string) string { return cmp.Or(text, "-") }
 
+// ZonedTime is the layout of a time that a user must not mistake for one in another zone.
+const ZonedTime = "2006-01-02 15:04:05 UTC-07:00"
+
 // LocalTime formats a time for tables.
 func LocalTime(ms int64) string {
 	if ms == 0 {

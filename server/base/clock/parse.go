@@ -1,7 +1,9 @@
 package clock
 
 import (
+	"errors"
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -42,29 +44,93 @@ func ParseDuration(text string) (d time.Duration, ok bool) {
 	return d + short, true
 }
 
-// ParsePast reads a time that a user typed, in the zone of `now`. It accepts a duration that counts backwards (20m, 1d ago),
-// a time of day for its latest occurrence (14:05), a date with an optional time (2026-12-27 14:05), and RFC 3339. Seconds are
-// optional. A date may be in the future, but not before 1970.
-func ParsePast(text string, now time.Time) (at time.Time, ok bool) {
+// The errors of ParsePast.
+var (
+	ErrNoTime = errors.New("not a time")
+	// ErrRepeated means that the clocks show a time twice, because they are set back, and that the text has no offset.
+	ErrRepeated = errors.New("the time occurs twice")
+)
+
+// ParsePast reads a time that a user typed, or copied from Nacre's output. It accepts a duration that counts backwards (20m, 1d ago),
+// a time of day or a day without a year for its latest occurrence (14:05; 13 May, 06:00), a date with an optional time
+// (2026-12-27 14:05), and RFC 3339. Seconds are optional. A date may be in the future, but not before 1970.
+//
+// The time is in the zone of `now`, unless the text ends with another: Z, UTC, UTC+8, UTC-03:30 or -0800. With ErrRepeated, `at` is
+// the first occurrence.
+func ParsePast(text string, now time.Time) (at time.Time, err error) {
 	text = strings.TrimSpace(text)
 	if ago, ok := ParseDuration(strings.TrimSuffix(text, " ago")); ok {
-		at = now.Add(-ago).Truncate(time.Second)
-		return at, ago > 0 && at.Unix() > 0
-	}
-	for _, layout := range []string{"15:04", time.TimeOnly} {
-		if t, err := time.Parse(layout, text); err == nil {
-			at = time.Date(now.Year(), now.Month(), now.Day(), t.Hour(), t.Minute(), t.Second(), 0, now.Location())
-			if at.After(now) {
-				at = at.AddDate(0, 0, -1)
-			}
-			return at, true
+		if at = now.Add(-ago).Truncate(time.Second); ago == 0 || at.Unix() <= 0 {
+			return time.Time{}, ErrNoTime
 		}
+		return at, nil
 	}
-	text = strings.Replace(text, "T", " ", 1)
-	for _, layout := range []string{time.DateOnly, "2006-01-02 15:04", time.DateTime, "2006-01-02 15:04Z07:00", "2006-01-02 15:04:05Z07:00"} {
-		if at, err := time.ParseInLocation(layout, text, now.Location()); err == nil {
-			return at, at.Unix() > 0
+	text, zone := cutZone(text, now.Location())
+	for _, form := range pastForms {
+		wall, err := time.Parse(form.layout, strings.Replace(text, "T", " ", 1))
+		if err != nil {
+			continue
 		}
+		at, isRepeated := form.latest(wall, now.In(zone))
+		switch {
+		case at.Unix() <= 0:
+			return time.Time{}, ErrNoTime
+		case isRepeated:
+			return at, ErrRepeated
+		}
+		return at, nil
 	}
-	return time.Time{}, false
+	return time.Time{}, ErrNoTime
+}
+
+// pastForm is a way to write a time.
+type pastForm struct {
+	layout              string
+	lacksDay, lacksYear bool
+}
+
+var pastForms = []pastForm{
+	{layout: "15:04", lacksDay: true}, {layout: time.TimeOnly, lacksDay: true},
+	{layout: time.DateOnly}, {layout: "2006-01-02 15:04"}, {layout: time.DateTime},
+	// The console writes scheduled times in these forms.
+	{layout: "2 Jan, 15:04", lacksYear: true}, {layout: "2 Jan 2006, 15:04"},
+	{layout: "1月2日 15:04", lacksYear: true}, {layout: "2006年1月2日 15:04"},
+}
+
+// latest completes `wall` with what the form lacks, so that it isn't after `now`. The results are those of InZone.
+func (f pastForm) latest(wall, now time.Time) (at time.Time, isRepeated bool) {
+	var earlier time.Time
+	switch {
+	case f.lacksDay:
+		wall = wall.AddDate(now.Year(), int(now.Month())-1, now.Day()-1)
+		earlier = wall.AddDate(0, 0, -1)
+	case f.lacksYear:
+		earlier = wall.AddDate(now.Year()-1, 0, 0)
+		wall = wall.AddDate(now.Year(), 0, 0)
+	default:
+		return InZone(wall, now.Location())
+	}
+	if at, isRepeated = InZone(wall, now.Location()); at.After(now) {
+		return InZone(earlier, now.Location())
+	}
+	return at, isRepeated
+}
+
+// endsWithZone matches a time of day that is followed by a zone. Its groups are the text before the zone, and the offset's sign, hours and
+// minutes.
+var endsWithZone = regexp.MustCompile(`^(.*:\d\d(?:\.\d+)?) ?(?:Z|UTC|(?:UTC)?([+-])([01]?\d)(?::?([0-5]\d))?)$`)
+
+// cutZone returns a text without its zone, and that zone or else `otherwise`.
+func cutZone(text string, otherwise *time.Location) (string, *time.Location) {
+	m := endsWithZone.FindStringSubmatch(text)
+	if m == nil {
+		return text, otherwise
+	}
+	hours, _ := strconv.Atoi(m[3]) // the pattern admits only digits, and "" is 0
+	minutes, _ := strconv.Atoi(m[4])
+	offset := 3600*hours + 60*minutes
+	if m[2] == "-" {
+		offset = -offset
+	}
+	return m[1], time.FixedZone("", offset)
 }

@@ -138,11 +138,12 @@ func periodName(w *views.Texts, from, to string) string {
 // parseDay parses a date and adds a number of days to it. It returns the original text and the start of the
 // resulting day as Unix time in ms. For invalid dates it returns "" and 0.
 func (v *view) parseDay(text string, later int) (string, int64) {
-	at, err := time.ParseInLocation(time.DateOnly, text, v.Zone)
+	day, err := time.Parse(time.DateOnly, text)
 	if err != nil {
 		return "", 0
 	}
-	return text, at.AddDate(0, 0, later).UnixMilli()
+	start, _ := clock.InZone(day.AddDate(0, 0, later), v.Zone)
+	return text, start.UnixMilli()
 }
 
 func msText(ms int64) string {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/login"
@@ -89,10 +90,11 @@ func TimeField(c *fiber.Ctx, name, label string) components.Field {
 
 // FormTime returns the time in a TimeField in ms since 1970, 0 if it is empty or invalid.
 func FormTime(c *fiber.Ctx, name string) int64 {
-	at, err := time.ParseInLocation("2006-01-02T15:04", c.FormValue(name), ZoneOf(c))
+	wall, err := time.Parse("2006-01-02T15:04", c.FormValue(name))
 	if err != nil {
 		return 0
 	}
+	at, _ := clock.InZone(wall, ZoneOf(c)) // the form's button has shown the offset
 	return at.UnixMilli()
 }
 

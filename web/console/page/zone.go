@@ -1,6 +1,7 @@
 package page
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -63,10 +64,10 @@ func (f *Format) Appointment(ms int64) string {
 }
 
 // ParseTime reads a time that the viewer typed, in the viewer's zone, and returns it in ms since 1970. clock.ParsePast lists
-// the forms.
+// the forms. A time that occurs twice means its first occurrence, because the pages show it with its offset.
 func (f *Format) ParseTime(text string) (ms int64, ok bool) {
-	at, ok := clock.ParsePast(text, f.Local(f.Now.UnixMilli()))
-	if !ok {
+	at, err := clock.ParsePast(text, f.Local(f.Now.UnixMilli()))
+	if errors.Is(err, clock.ErrNoTime) {
 		return 0, false
 	}
 	return at.UnixMilli(), true
