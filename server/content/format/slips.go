@@ -83,20 +83,14 @@ func (p *propParser) checkLoneKey(name string, from, to int) {
 // phrase matches a text for people.
 var phrase = regexp.MustCompile(`^(?:\p{Lu}\p{Ll}+|\pL+(?: \pL+)+)[.:!?]?$`)
 
-// toleratesSpace reports whether white space after a value is harmless: in a message, for Log4j, and in the numbers and
-// booleans of Spring.
+// toleratesSpace reports whether white space after a value is harmless: in a message, and for Log4j. Spring trims a number
+// when it converts it, but not in a placeholder such as ${server.port}.
 func toleratesSpace(t *propText) bool {
 	key, value := string(t.key), strings.TrimSpace(string(t.value))
 	if isPasswordName(key) {
 		return false
 	}
-	switch prefix, _, _ := strings.Cut(key, "."); prefix {
-	case "log4j":
-		return true
-	case "spring", "server", "management":
-		return isBool(value) || isNumber(value)
-	}
-	return phrase.MatchString(value)
+	return strings.HasPrefix(key, "log4j.") || phrase.MatchString(value)
 }
 
 // trailingComment matches a comment in a value. "Order #5", "#{a}" and lists of colors are none.

@@ -52,7 +52,7 @@ func TestSlipsAreReportedWithoutTheirValues(t *testing.T) {
 		{YAML, "password: x #数据库口令\ntoken: x #see page 2\nsecret: x #default\npwd: #不设置密码\n", ""},
 		{YAML, "cache: off\ncountry: NO\nrules:\n- !SHARDING\n  a: 1\n", "2 yamlChanged"},
 		{Properties, "log4j.rootLogger=info \nhost=a \n", "2 propTrailing"},
-		{Properties, "server.port=80 \nok=Confirm \nspring.redis.password=777 \n", "3 propTrailing"},
+		{Properties, "server.port=80 \nok=Confirm \nspring.redis.password=777 \n", "1 propTrailing, 3 propTrailing"},
 		{Properties, "[a]\nport=1\n[b]\nport=2\n", "1 propNoValue"},
 		{YAML, "password: 0777\n", "1 yamlChanged"},
 		{YAML, "hosts:\n  - a\n   - b\nrange: 1 - 2\n", "3 yamlJoined"},
