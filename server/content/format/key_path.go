@@ -93,7 +93,7 @@ func (d digest) overlaps(other digest) bool {
 	return min(d, other)>>(8*d.common(other)) == 0
 }
 
-// parseKey parses a key that a user typed.
+// parseKey parses a key that a user typed. For a malformed key that isn't too long, it returns the path together with the error.
 func parseKey(key string) (keyPath, error) {
 	if len(key) > maxKey {
 		return nil, fault.New(fault.Invalid, "the key has %d bytes, the limit is %d", len(key), maxKey)
@@ -104,7 +104,7 @@ func parseKey(key string) (keyPath, error) {
 		return !s.exact && (s.name == "" || s.name == "[]" || unclosed)
 	})
 	if malformed || strings.TrimSpace(key) != key {
-		return nil, fault.New(fault.Invalid, `invalid key %q, must look like pool.size, servers[0].host or hosts."example.com"`, shown(key))
+		return path, fault.New(fault.Invalid, `invalid key %q, must look like pool.size, servers[0].host or hosts."example.com"`, shown(key))
 	}
 	return path, nil
 }

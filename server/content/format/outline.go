@@ -188,9 +188,9 @@ func emptySection(kind Kind) string {
 
 // find looks up a key, which must not be ambiguous.
 func (o *Outline) find(k Key) (*lookup, error) {
-	path, err := parseKey(k.Path)
-	if err != nil {
-		return nil, err
+	path, malformed := parseKey(k.Path)
+	if path == nil {
+		return nil, malformed
 	}
 	if k.Document < 0 || k.Document > len(o.documents) {
 		return nil, fault.New(fault.Invalid, "document %d does not exist, the content has %d", k.Document, len(o.documents))
@@ -200,6 +200,9 @@ func (o *Outline) find(k Key) (*lookup, error) {
 		if k.Document == 0 || k.Document == i+1 {
 			o.search(hit{entry: document, rest: path}, found)
 		}
+	}
+	if malformed != nil && len(found.exact) == 0 { // mime..pdf is the listed name of the key ".pdf" in mime, but can't create it
+		return nil, malformed
 	}
 	if o.loggerAt(path) > 0 && slices.ContainsFunc(found.exact, hit.isSingle) {
 		found.exact = slices.DeleteFunc(found.exact, hit.isPackage)

@@ -50,3 +50,17 @@ func TestKeysOfAMapGetNoWarningAboutGaps(t *testing.T) {
 		}
 	}
 }
+
+func TestListedKeyWithAnEmptyPartCanBeRead(t *testing.T) {
+	for typ, text := range map[Type]string{
+		YAML: "mime:\n  .pdf: x\n", JSON: `{"mime": {".pdf": "x"}}`, TOML: "[mime]\n\".pdf\" = \"x\"\n", Properties: "mime..pdf=x\n",
+	} {
+		o, err := NewOutline(typ, []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := o.Get(Key{Path: "mime..pdf"}); err != nil || got.Text != "x" {
+			t.Errorf("mime..pdf in %q is %+v with the error %v, want x", text, got, err)
+		}
+	}
+}
