@@ -247,6 +247,8 @@ func TestWalkEachSyntax(t *testing.T) {
 		{"yaml: a colon without a space is not a key", yaml, "a:\n  http://x\nb:\n  c:\tx\r\n", "a= a=http://x b= b.c=x"},
 		{"properties", properties, "# a=b\n! c\n a.b = c=d\\\n  e : f\n\nx:y\nz 1\nonly\n k\\=k=v", `a.b=c=d a.b=e : f a.b=c=de : f x=y z=1 only= k=k=v`},
 		{"toml", toml, "t = 1\n[a.b] # x\nc = \"d\"\ne = '''\n[no]\n'''\n[[l]]\nn = 1\n[l.m]\no = 2\n[[l]]\nn = 3\n", "t=1 a.b= a.b.c=d a.b.e=' a.b.e=[no] a.b.e=''' l[0]= l[0].n=1 l[0].m= l[0].m.o=2 l[1]= l[1].n=3"},
+		{"toml: nested lists", toml, "[[s]]\n[[s.d]]\nn = 1\n[[s.d]]\n[[s]]\n[[s.d]]\n[db]\np = [1, 2]\nq = 3\n",
+			"s[0]= s[0].d[0]= s[0].d[0].n=1 s[0].d[1]= s[1]= s[1].d[0]= db= db.p=[1, 2] db.p= db.p[0]=1 db.p[1]=2 db.q=3"},
 		{"json", jsonText, `{"a": {"b": [1, {"c": "d\"e"}, [true]]}, "f": null}`, `= a= a.b= a.b[0]=1 a.b[1]= a.b[1].c=d"e a.b[2]= a.b[2][0]=true f=null`},
 		{"yaml: flow collections", yaml, "a: {b: 1, \"c\": [x y, {d: http://h:1/p, 'e': }], f: {}}\ng: [1,\n  2]\n- {h: i}\nj: k\n",
 			"a= a.b=1 a.c= a.c[0]=x y a.c[1]= a.c[1].d=http://h:1/p a.f= g= g[0]=1 g[1]=2 g[0]= g[0].h=i j=k"},

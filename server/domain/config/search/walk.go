@@ -369,7 +369,7 @@ func (w *walker) properties() {
 func (w *walker) toml() {
 	var table []byte // path of the current table
 	var open []byte  // end mark of the current multi-line string
-	last, index := "", 0
+	lists := tableLists{}
 	for {
 		line, ok := w.next()
 		if !ok {
@@ -389,16 +389,7 @@ func (w *walker) toml() {
 			continue
 		}
 		if name, list, ok := tomlTable(text); ok {
-			table = append(table[:0], name...)
-			if list {
-				if index++; string(name) != last {
-					last, index = string(name), 0
-				}
-				table = append(strconv.AppendInt(append(table, '['), int64(index), 10), ']')
-			} else if last != "" && bytes.HasPrefix(name, []byte(last+".")) {
-				table = append(append(append(append(table[:0], last...), '['), strconv.Itoa(index)...), ']')
-				table = append(table, name[len(last):]...)
-			}
+			table = lists.pathOf(table[:0], name, list)
 			w.path = append(w.path[:0], table...)
 			if !w.visit(w.path, nil, w.start) {
 				return
@@ -423,6 +414,11 @@ func (w *walker) toml() {
 		if !w.visit(w.path, w.scalar(format.TOML, value), w.start) {
 			return
 		}
+		// A list of plain values in one line is written as in YAML.
+		isList := open == nil && len(value) < len(text) && bytes.HasPrefix(value, []byte("["))
+		if isList && bytes.HasSuffix(value, []byte("]")) && !w.flow(w.start+cap(line)-cap(value)) {
+			return
+		}
 	}
 }
 
@@ -440,4 +436,29 @@ func tomlTable(text []byte) (name []byte, list, ok bool) {
 	}
 	name = bytes.TrimSpace(name)
 	return name, false, len(name) > 0 && bytes.IndexByte(name, ',') < 0
+}
+
+// tableLists has the index of the latest item of each list of tables, by the list's path, such as servers[0].disk.
+type tableLists map[string]int
+
+// pathOf appends the path of the table with this header to `path`. isList means that the header starts the next item of a list.
+func (lists tableLists) pathOf(path, name []byte, isList bool) []byte {
+	for {
+		part, rest, hasMore := bytes.Cut(name, []byte("."))
+		path = append(path, part...)
+		index, exists := lists[string(path)]
+		if isList && !hasMore {
+			if exists {
+				index++
+			}
+			lists[string(path)], exists = index, true
+		}
+		if exists {
+			path = append(strconv.AppendInt(append(path, '['), int64(index), 10), ']')
+		}
+		if !hasMore {
+			return path
+		}
+		path, name = append(path, '.'), rest
+	}
 }
