@@ -30,6 +30,8 @@ var routes = []struct {
 	prefixes, ends string
 }{
 	{open, "/nacos", "/v1/auth/login /v1/auth/users/login /v1/auth/users/admin /v3/auth/user/login /v3/auth/user/admin"},
+	// Hyperf with `version: 2.0` logs in here. Nacos 2.5 lacks the path, too, and a 403 would suggest that the user lacks a role.
+	{open, "/nacos", "/v2/auth/user/login"},
 	// These operations check a password, the setup token or a ticket.
 	{open, "/nacre/v1", "/archive /archive/tickets /archive/rows /archive/parts /archive/restore /archive/backups"},
 

@@ -21,6 +21,9 @@ const (
 // errListening is the error for an invalid Listening-Configs parameter.
 var errListening = errors.New("invalid probeModify")
 
+// errNoEntry explains the usual mistakes in a poll that was written by hand.
+var errNoEntry = fmt.Errorf("%w: each entry must be dataId%%02group%%02md5%%01 or dataId%%02group%%02md5%%02tenant%%01", errListening)
+
 // listeningSet contains the configurations that a poll listens to.
 type listeningSet struct {
 	watches []delivery.Watch
@@ -44,7 +47,7 @@ func parseListening(text string) (set listeningSet, _ error) {
 	}
 	n := strings.Count(text, string(lineEnd))
 	if n == 0 {
-		return set, errListening
+		return set, errNoEntry
 	}
 	if n > maxEntries {
 		return set, fmt.Errorf("%w: the poll has %d configurations, at most %d are allowed", errListening, n, maxEntries)
