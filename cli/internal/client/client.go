@@ -279,7 +279,7 @@ func (c *Client) send(
 		req.Header.Set("Nacre-Precheck", "true")
 	}
 	write := isWrite(method, path, query)
-	resp, err := c.do(req)
+	resp, err := c.doUnlessFrozen(req)
 	if err == nil && c.isSupported != nil && resp.Header.Get(apitypes.HeaderVersion) != "" {
 		c.isSupported.Store(true)
 	}

@@ -195,6 +195,9 @@ func (c *Client) explainConnectionError(err error) error {
 	if mistake := AddressMistake(c.URL, err); mistake != "" {
 		return errors.New(mistake)
 	}
+	if errors.Is(err, errFrozen) {
+		return fmt.Errorf("no answer from %s: %w\nIn a cluster, list several nodes in --server, so that the command can use another.", c.URL, err)
+	}
 	fix := "Check that the server is running and that this machine can reach it"
 	switch {
 	case c.URL == DefaultServer && installation.HasService():
