@@ -123,10 +123,9 @@ type instance struct {
 // serviceQuery returns the parameters for a service whose name may start with GROUP/.
 func serviceQuery(namespace, group, name string) (url.Values, error) {
 	if before, after, ok := strings.Cut(name, "/"); ok {
-		if group != "" && group != before {
-			return nil, command.Usage("%q contradicts --group=%s", name, group)
+		if group == "" || group == before { // beside another group, the slash belongs to the name
+			group, name = before, after
 		}
-		group, name = before, after
 	}
 	return url.Values{"namespace": {namespace}, "group": {cmp.Or(group, resource.DefaultGroup)}, "service": {name}}, nil
 }
