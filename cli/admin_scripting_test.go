@@ -63,13 +63,13 @@ func TestScriptTakesInstanceOffline(t *testing.T) {
 	}
 	run(3, "instance offline shop/orders 127.0.0.7:81", "no instance")
 	for _, how := range []string{"127.0.0.7:80", "127.0.0.7 --drain 1s"} {
-		run(0, "instance offline shop/orders "+how, "127.0.0.7:80 of shop/orders is offline", "Calls may continue for 35 seconds")
+		run(0, "instance offline --caller-cache 1ms shop/orders "+how, "127.0.0.7:80 of shop/orders is offline", "Waiting 1ms")
 		run(0, "services shop/orders", "offline")
 		run(0, "services", "INSTANCES", "1 offline")
 		run(0, "instance online shop/orders 127.0.0.7")
 		run(0, "services shop/orders", "healthy  1")
 	}
-	run(0, "host offline 127.0.0.7 --force", "drained", "Calls may continue for 35 seconds")
+	run(0, "host offline 127.0.0.7 --force --caller-cache 1ms", "drained", "Waiting 1ms")
 }
 
 func TestScriptReviewsRequest(t *testing.T) {

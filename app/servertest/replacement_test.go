@@ -83,8 +83,8 @@ func TestReplacementAcceptsWritesBeforeLostNodeIsRemoved(t *testing.T) {
 		instance := naming.Instance{IP: ip, Port: 80, Weight: 1, Enabled: true, Healthy: true}
 		succeed(t, s.Naming().RegisterPersistent(t.Context(), naming.Actor{}, orders, instance))
 	}
-	run("instance", "offline", "orders", "127.0.0.2:80")
-	run("host", "offline", "127.0.0.3", "--force")
+	run("instance", "offline", "orders", "127.0.0.2:80", "--caller-cache", "0s")
+	run("host", "offline", "127.0.0.3", "--force", "--caller-cache", "0s")
 
 	out, _ := nacre(t, s, admin, "doctor")
 	if !strings.Contains(out, "results leave out "+lost) || strings.Contains(strings.ToLower(out), "upgrade") {

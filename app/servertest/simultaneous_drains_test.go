@@ -53,7 +53,7 @@ func drainHostOverAPI(s *Server, _ naming.Key, ip string) (bool, error) {
 func drainSimultaneously(t *testing.T, nodes ...*Server) {
 	// This is the operation behind the console's buttons.
 	takeOffline := func(s *Server, k naming.Key, ip string) (bool, error) {
-		goal := ops.InstanceGoal{Key: k, ID: naming.InstanceID{IP: ip, Port: 80}, Goal: ops.Offline(), Guarded: true}
+		goal := ops.InstanceGoal{Key: k, ID: naming.InstanceID{IP: ip, Port: 80}, Goal: ops.Offline()}
 		_, err := s.Ops().Services.EditInstances(t.Context(), s.Ops().System(), []ops.InstanceGoal{goal}, ops.InstanceOptions{})
 		if fault.CodeOf(err) == ops.CodeLastInstance {
 			return false, nil
@@ -75,7 +75,7 @@ func drainSimultaneously(t *testing.T, nodes ...*Server) {
 		t.Run(c.name, func(t *testing.T) {
 			services, addresses := make([]naming.Key, c.rounds), make([][]string, c.rounds)
 			for round := range c.rounds {
-				services[round] = serviceKey(fmt.Sprintf("shop-%d-%d", n, round))
+				services[round] = naming.Key{Namespace: "prod", Group: "g", Name: fmt.Sprintf("shop-%d-%d", n, round)}
 				for host := range c.hosts + c.spare {
 					ip := fmt.Sprintf("127.%d.%d.%d", 10+n, round, 1+host)
 					provider := nodes[host%len(nodes)].Naming().Open(naming.Client{ID: ip, IP: ip}, silentClient{})

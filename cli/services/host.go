@@ -12,7 +12,6 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
-	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // HostCmd takes all instances at an address offline, or brings them back.
@@ -21,13 +20,14 @@ type HostCmd struct {
 	Address string        `arg:"" help:"IP address or host name that the instances registered."`
 	Drain   time.Duration `placeholder:"DURATION" help:"With offline: lower the weights to 0 over this time first, and go offline 10 seconds later."`
 	Force   bool          `help:"With offline: continue if a service has no serving instance on another host."`
+	OfflineFlags
 	output.Flags
 	client.ServerFlags
 }
 
 // Help implements kong.HelpProvider.
 func (*HostCmd) Help() string {
-	return `Covers all services in all namespaces, and needs rw on each. It returns when the instances have this state. They stay offline when they register again with the same port, as after a reboot.
+	return `Covers all services in all namespaces, and needs rw on each. offline returns when the callers' caches have expired, so that the host can be stopped. The instances stay offline when they register again with the same port, as after a reboot.
 
 online undoes only that. Instances that were drained or taken offline separately stay offline.
 
@@ -45,24 +45,18 @@ type hostInstance struct {
 
 // Run implements the command.
 func (c *HostCmd) Run(env *command.Env, server *client.Client) error {
-	if c.Drain < 0 || c.State == "online" && (c.Drain > 0 || c.Force) {
-		return command.Usage("--drain needs a positive duration; it and --force apply only to offline")
+	if err := c.checkState(c.State, c.Drain, c.Force); err != nil {
+		return err
 	}
 	var list []hostInstance
 	var err error
 	if c.State == "online" {
 		list, err = c.call(env.Context(), server, http.MethodDelete, url.Values{})
 	} else {
-		list, err = c.takeOffline(env.Context(), server)
-	}
-	if client.HasKind(err, fault.Conflict) {
-		return client.AsConflict(fmt.Errorf("%w\nTo take it offline nevertheless, add --force.", err))
+		list, err = c.takeOffline(env, server)
 	}
 	if err != nil {
-		return client.AsNotFound(err)
-	}
-	if c.State == "offline" {
-		defer fmt.Fprintln(env.Stderr, callersCache)
+		return client.AsNotFound(adviseForce(err))
 	}
 	return c.Print(env.Stdout, list, func() error {
 		if len(list) == 0 {
@@ -84,7 +78,8 @@ func (c *HostCmd) call(ctx context.Context, server *client.Client, method string
 	return answer.Instances, err
 }
 
-func (c *HostCmd) takeOffline(ctx context.Context, server *client.Client) ([]hostInstance, error) {
+func (c *HostCmd) takeOffline(env *command.Env, server *client.Client) ([]hostInstance, error) {
+	ctx := env.Context()
 	query := url.Values{"over": {c.Drain.String()}, "force": {strconv.FormatBool(c.Force)}}
 	if c.Drain == 0 {
 		query.Set("wait", "0s")
@@ -93,20 +88,39 @@ func (c *HostCmd) takeOffline(ctx context.Context, server *client.Client) ([]hos
 	if err != nil {
 		return nil, err
 	}
-	find := func(state string) int {
-		return slices.IndexFunc(list, func(i hostInstance) bool { return i.State == state })
+	refresh := func() (err error) {
+		if list, err = c.call(ctx, server, http.MethodGet, url.Values{}); err != nil {
+			return fmt.Errorf("the drain continues on the server, but its state is unknown: %w", err)
+		}
+		return nil
 	}
-	for find("draining") >= 0 {
+	for slices.ContainsFunc(list, func(i hostInstance) bool { return i.State == "draining" }) {
 		select {
 		case <-ctx.Done():
 		case <-time.After(500 * time.Millisecond):
 		}
-		if list, err = c.call(ctx, server, http.MethodGet, url.Values{}); err != nil {
-			return nil, fmt.Errorf("the drain continues on the server, but its state is unknown: %w", err)
+		if err := refresh(); err != nil {
+			return nil, err
 		}
 	}
-	if i := find("online"); i >= 0 {
-		return nil, fmt.Errorf("%s is online on port %d: it registered meanwhile, or its drain was stopped; run the command again", output.Printable(list[i].Service), list[i].Port)
+	if err := checkHostOffline(list); err != nil {
+		return nil, err
 	}
-	return list, nil
+	err = c.awaitLastCalls(env, func() error {
+		if err := refresh(); err != nil {
+			return err
+		}
+		return checkHostOffline(list)
+	})
+	return list, err
+}
+
+func checkHostOffline(list []hostInstance) error {
+	for _, i := range list {
+		if i.State == "online" || i.State == "draining" {
+			const isOnline = "%s is online on port %d: it registered meanwhile, or its drain was stopped; run the command again"
+			return fmt.Errorf(isOnline, output.Printable(i.Service), i.Port)
+		}
+	}
+	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/fault"
 )
 
 // InstanceCmd takes instances offline, or brings them back.
@@ -22,22 +23,24 @@ type InstanceCmd struct {
 	Service string        `arg:"" complete:"service" help:"Service of the instance; GROUP/ in front selects a group."`
 	Address string        `arg:"" help:"IP:PORT, or IP for all of the service's instances there."`
 	Drain   time.Duration `placeholder:"DURATION" help:"With offline: lower the weight to 0 over this time first, and go offline 10 seconds later."`
+	Force   bool          `help:"With offline: continue if this is the last serving instance of a service in a production namespace."`
+	OfflineFlags
 	client.ConfigFlags
 }
 
 // Help implements kong.HelpProvider.
 func (*InstanceCmd) Help() string {
-	return `Returns when the instance has this state. An offline instance stays offline when it registers again.
+	return `offline returns when the callers' caches have expired, so that the process can be stopped. The instance stays offline when it registers again.
 
-Taking the last serving instance offline prints a warning. online also ends a drain, and the application can go offline itself again.
+online also ends a drain, and the application can go offline itself again.
 
-Exit codes: 0 done, 3 the instance is not registered, 1 failed, 2 invalid usage.`
+Exit codes: 0 done, 3 the instance is not registered, 5 a service in production would have no instance left, 1 failed, 2 invalid usage.`
 }
 
 // Run implements the command.
 func (c *InstanceCmd) Run(env *command.Env, server *client.Client) error {
-	if c.Drain < 0 || c.Drain > 0 && c.State == "online" {
-		return command.Usage("--drain needs a positive duration, and applies only to offline")
+	if err := c.checkState(c.State, c.Drain, c.Force); err != nil {
+		return err
 	}
 	ctx := env.Context()
 	namespace, err := server.FindNamespace(ctx, c.Namespace)
@@ -59,9 +62,10 @@ func (c *InstanceCmd) Run(env *command.Env, server *client.Client) error {
 	for n, i := range found {
 		switch err := c.set(ctx, server, service, i); {
 		case err != nil && n > 0:
-			return fmt.Errorf("%s: %w; %d of %d instances were changed, run the command again to finish", i.address(), err, n, len(found))
+			const partly = "%s: %w; %d of %d instances were changed, run the command again to finish"
+			return adviseForce(fmt.Errorf(partly, i.address(), err, n, len(found)))
 		case err != nil:
-			return fmt.Errorf("%s: %w", i.address(), err)
+			return adviseForce(fmt.Errorf("%s: %w", i.address(), err))
 		}
 	}
 	if c.Drain > 0 {
@@ -69,18 +73,16 @@ func (c *InstanceCmd) Run(env *command.Env, server *client.Client) error {
 			return err
 		}
 	}
+	if c.State == "offline" {
+		if err := c.awaitLastCalls(env, func() error { return c.checkOffline(ctx, server, service) }); err != nil {
+			return err
+		}
+	}
 	for _, i := range found {
 		fmt.Fprintf(env.Stdout, "%s of %s is %s.\n", output.Printable(i.address()), c.Service, c.State)
 	}
-	if c.State == "offline" {
-		fmt.Fprintln(env.Stderr, callersCache)
-	}
 	return nil
 }
-
-// callersCache is the warning that is printed after each command that takes instances offline. Callers cache the list of
-// instances, and the server can't see when their calls have stopped.
-const callersCache = "Calls may continue for 35 seconds, the default cache time of Spring Cloud LoadBalancer. Wait that long before you stop the processes."
 
 func (i instance) address() string { return net.JoinHostPort(i.IP, strconv.Itoa(i.Port)) }
 
@@ -95,11 +97,27 @@ func (c *InstanceCmd) set(ctx context.Context, server *client.Client, service ur
 		"namespace": service["namespace"], "group": service["group"], "service": service["service"],
 		"ip": {i.IP}, "port": {strconv.Itoa(i.Port)}, "cluster": {i.Cluster},
 	}
+	if c.Force {
+		query.Set("force", "true")
+	}
 	if c.Drain > 0 {
 		query.Set("over", c.Drain.String())
 		return server.Call(ctx, http.MethodPost, "/naming/drain", query, nil, &struct{}{})
 	}
 	return server.Call(ctx, http.MethodPatch, "/naming/override", query, map[string]bool{"enabled": c.State == "online"}, &struct{}{})
+}
+
+func (c *InstanceCmd) checkOffline(ctx context.Context, server *client.Client, service url.Values) error {
+	found, err := c.find(ctx, server, service)
+	switch {
+	case client.HasKind(err, fault.NotFound): // the service has gone with its last instance
+		return nil
+	case err != nil:
+		return fmt.Errorf("%s was taken offline, but its state is unknown now: %w", c.Address, err)
+	case slices.ContainsFunc(found, func(i instance) bool { return i.Enabled }):
+		return fmt.Errorf("%s is online again; another user may have brought it back", c.Address)
+	}
+	return nil
 }
 
 func (c *InstanceCmd) awaitOffline(ctx context.Context, server *client.Client, service url.Values) error {

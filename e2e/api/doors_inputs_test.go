@@ -67,6 +67,8 @@ func commonSamples() sampleSet {
 		"operator": {noEffect: "it names the user only if there is no login"},
 		"encoding": {noEffect: "the files are ASCII"},
 
+		"caller-cache": {value: "1ms", noEffect: "it delays the answer"},
+
 		"If-Match":   {value: `"` + wrongMD5 + `"`},
 		"ifMd5":      {value: wrongMD5},
 		"ifRevision": {value: "999999"},

@@ -37,6 +37,7 @@ func serviceWrites() area {
 func instanceActions() []action {
 	return []action{
 		takeOfflineAction(), keepOfflineAction(), takeLastOfflineAction(), zeroLastWeightAction(), setWeightAction(), setMetadataAction(),
+		resetLastAction(),
 		resetOverrideAction(), bringOnlineAction(), onlineAfterDrainAction(), forceOnlineAction(), drainAction(), stopDrainAction(),
 		undoInstanceAction("undo taking an instance offline", "do=offline", nil),
 		undoInstanceAction("undo a finished drain", "do=drain", map[string]string{"over": "0", "wait": "0"}),
@@ -138,6 +139,7 @@ func instanceSamples(more sampleSet) sampleSet {
 		"cluster": {value: "EAST"}, "weight": {value: "7"}, "metadata": {value: `{"zone":"b"}`}, "over": {value: "7"}, "wait": {value: "7"},
 		"replaceMetadata": {noEffect: "the override has no metadata; the row that sets a weight plays it"},
 		"dropKeys":        {noEffect: "the override has no metadata; the row that sets a weight plays it"},
+		"force":           {noEffect: "another instance serves; the rows of the last instance play it"},
 	}
 	for name, s := range more {
 		list[name] = s
@@ -188,7 +190,7 @@ func takeOfflineAction() action {
 		want: []string{"{ip}:80 enabled=false", "{other}:80 enabled=true"}, meanwhile: colleagueSetsMetadata, survives: "{by colleague}",
 		doors: []door{
 			{route: "PATCH /naming/override?" + shopInstance, body: `{"enabled":false}`},
-			{command: words("instance offline shop {ip}:80 -n {ns}"), inputs: awaitsGracePeriod()},
+			{command: words("instance offline shop {ip}:80 -n {ns} --caller-cache 0s"), inputs: awaitsGracePeriod()},
 			listButton("offline"), selectionButton("offline"), instanceButton("offline"), overrideForm("enabled", "false"),
 			{route: "PUT /nacos/v1/ns/instance?enabled=false&" + shopInstanceNacos, differs: temporaryInNacos},
 			{route: "PUT /nacos/v2/ns/instance?enabled=false&" + shopInstanceNacos, differs: temporaryInNacos},
@@ -208,10 +210,10 @@ func keepOfflineAction() action {
 		},
 		want: []string{"override {ip}:80"},
 		doors: []door{
-			{command: words("instance offline shop {ip}:80 -n {ns}")},
-			{command: words("instance offline shop {ip}:80 -n {ns} --drain 1h"), differs: "it stores a finished drain"},
+			{command: words("instance offline shop {ip}:80 -n {ns} --caller-cache 0s")},
+			{command: words("instance offline shop {ip}:80 -n {ns} --drain 1h --caller-cache 0s"), differs: "it stores a finished drain"},
 			{
-				command: words("host offline {ip} --drain 1h"), differs: "it stores a finished drain of the host",
+				command: words("host offline {ip} --drain 1h --caller-cache 0s"), differs: "it stores a finished drain of the host",
 				inputs: sampleSet{"force": {noEffect: "another host serves"}},
 			},
 		},
@@ -225,8 +227,8 @@ func takeLastOfflineAction() action {
 		name: "take the last serving instance offline", given: givenShop(shopIsProduction, otherDraining), stored: storedShop,
 		want: []string{"{ip}:80 enabled=false"}, meanwhile: colleagueSetsMetadata, inputs: instanceSamples(nil),
 		doors: []door{
-			{route: "PATCH /naming/override?" + shopInstance, body: `{"enabled":false}`},
-			{command: words("instance offline shop {ip}:80 -n {ns}"), inputs: awaitsGracePeriod()},
+			{route: "PATCH /naming/override?force=true&" + shopInstance, body: `{"enabled":false}`},
+			{command: words("instance offline shop {ip}:80 -n {ns} --force --caller-cache 0s"), inputs: awaitsGracePeriod()},
 			confirmed,
 			{route: "PUT /nacos/v1/ns/instance?enabled=false&" + shopInstanceNacos, differs: temporaryInNacos},
 		},
@@ -236,7 +238,28 @@ func takeLastOfflineAction() action {
 func zeroLastWeightAction() action {
 	return action{
 		name: "edit the last serving instance out of service", given: givenShop(shopIsProduction, otherDraining), stored: storedShop,
-		refused: true, doors: []door{overrideForm("weight", "0"), overrideForm("enabled", "false")},
+		refused: true,
+		doors: []door{
+			overrideForm("weight", "0"), overrideForm("enabled", "false"),
+			{route: "PATCH /naming/override?" + shopInstance, body: `{"weight":0}`},
+			{route: "PATCH /naming/override?" + shopInstance, body: `{"enabled":false}`},
+			{route: "POST /naming/drain?" + shopInstance},
+			{command: words("instance offline shop {ip}:80 -n {ns}")},
+			{command: words("instance offline shop {ip} -n {ns} --drain 1s")},
+		},
+	}
+}
+
+// resetLastAction removes the override that keeps the last serving instance online.
+func resetLastAction() action {
+	return action{
+		name: "reset the last serving instance to offline", stored: storedShop, refused: true,
+		given: func(w *world) {
+			givenShop(shopIsProduction, otherDraining)(w)
+			w.registerShop("{ip}", false)
+			w.call("PATCH /naming/override?"+shopInstance, `{"enabled":true}`)
+		},
+		doors: []door{{route: "DELETE /naming/override?" + shopInstance}},
 	}
 }
 
@@ -385,7 +408,7 @@ func hostOfflineAction() action {
 		name: "take a host offline", given: givenShop(), stored: storedShop, want: []string{"{ip}:80 enabled=false", "withHost=true"},
 		doors: []door{
 			{route: "POST /naming/host?ip={ip}&over=0s&wait=0s", inputs: hostSamples()},
-			{command: words("host offline {ip}"), inputs: command},
+			{command: words("host offline {ip} --caller-cache 0s"), inputs: command},
 		},
 	}
 }
@@ -402,7 +425,7 @@ func forceHostAction() action {
 		},
 		doors: []door{
 			{route: "POST /naming/host?ip={ip}&over=0s&wait=0s&force=true"},
-			{command: words("host offline {ip} --force"), inputs: awaitsGracePeriod()},
+			{command: words("host offline {ip} --force --caller-cache 0s"), inputs: awaitsGracePeriod()},
 			{page: shopHostPage, steps: []step{forced}},
 		},
 	}
@@ -413,7 +436,7 @@ func refusedHostAction(name, route, body string) action {
 		name: name, given: givenShop(route + "namespace={ns}&service=shop&ip={other}&port=80 " + body), stored: storedShop, refused: true,
 		doors: []door{
 			{route: "POST /naming/host?ip={ip}"},
-			{command: words("host offline {ip}")},
+			{command: words("host offline {ip} --caller-cache 0s")},
 			{page: shopHostPage, steps: []step{{form: hostForm, with: "do=drain"}}},
 		},
 	}

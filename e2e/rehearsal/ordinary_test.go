@@ -79,7 +79,7 @@ func (p *shop) deploy() {
 	p.awaitTraffic()
 	for _, a := range oldOrders {
 		// The shutdown hook of the Java SDK 3.0.3 can make Spring skip its wait after deregistering.
-		p.workstation.must("nacre instance offline -n prod orders " + a.ip)
+		p.workstation.must("nacre instance offline --caller-cache 0s -n prod orders " + a.ip)
 		p.storefront.awaitNoCallsTo(a)
 		a.stop(syscall.SIGTERM)
 	}

@@ -27,7 +27,7 @@ type HostInstance struct {
 	State string
 	// Unhealthy means that the service registry lists the instance as unhealthy.
 	Unhealthy bool
-	// Last means that it is online, and that its service has no serving instance on another host; see Service.Serves.
+	// Last means that it is serving, and that its service has no serving instance on another host; see Service.Serves.
 	Last bool
 	// WithHost means that DrainHost has drained it.
 	WithHost bool
@@ -44,7 +44,7 @@ func (s Services) Host(c Caller, ip string) (list []HostInstance) {
 			}
 			x := HostInstance{Key: service.key, ID: i.Of(), State: stateOnHost(service, i), WithHost: hasHostDrain(service.Override(i.Of()))}
 			x.Unhealthy = !i.Healthy
-			x.Last = x.State == HostOnline && !slices.ContainsFunc(instances, servesElsewhere)
+			x.Last = service.Serves(i) && !slices.ContainsFunc(instances, servesElsewhere)
 			list = append(list, x)
 		}
 	}
@@ -93,10 +93,10 @@ func (s Services) DrainHost(ctx context.Context, c Caller, ip string, how HostDr
 	done, err := s.editHost(ctx, c, ip, timeline.Drained, func(x HostInstance) (InstanceGoal, bool) {
 		goal := naming.Goal{Ramp: &how.Ramp, ForHost: true}
 		// An instance that its own application has disabled is drained, too, because it would come back online after the host reboots.
-		return InstanceGoal{Goal: goal, Guarded: !how.forces(x.Key)}, Service{d: s.d, key: x.Key}.hasInstance(x.ID)
+		return InstanceGoal{Goal: goal, Force: how.forces(x.Key)}, Service{d: s.d, key: x.Key}.hasInstance(x.ID)
 	})
 	if fault.CodeOf(err) == CodeLastInstance {
-		const refusal = "nothing was drained: %s has the last online instances of %.500s"
+		const refusal = "nothing was drained: %s has the last serving instances of %.500s"
 		err = fault.New(fault.Conflict, refusal, ip, joinKeys(done.Emptied)).WithCode(CodeLastInstance)
 	}
 	if err != nil {

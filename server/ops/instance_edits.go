@@ -18,7 +18,7 @@ import (
 
 // The codes of the Conflict faults with which changes of instances and services are refused.
 const (
-	// CodeLastInstance means that a guarded change would leave a service without a serving instance.
+	// CodeLastInstance means that a change would leave a service without a serving instance; see InstanceGoal.Force.
 	CodeLastInstance fault.Code = "lastInstance"
 	// CodeNotAsShown means that the instance or service has changed since the user saw it.
 	CodeNotAsShown fault.Code = "notAsShown"
@@ -89,8 +89,14 @@ type InstanceGoal struct {
 	Key naming.Key
 	ID  naming.InstanceID
 	naming.Goal
-	// Guarded refuses the change if it takes the instance out, and the service keeps no serving instance.
-	Guarded bool
+	// Force allows taking out the last serving instance of a service. Otherwise that is refused in a production namespace, and
+	// for the drain of a host in every namespace.
+	Force bool
+}
+
+// isGuarded reports whether a goal must leave its service a serving instance.
+func (s Services) isGuarded(g *InstanceGoal) bool {
+	return !g.Force && (g.ForHost || Namespaces(s).IsProduction(g.Key.Namespace))
 }
 
 // InstanceOptions are the options of EditInstances.
@@ -186,7 +192,7 @@ func notAsShown(what string) error {
 }
 
 func lastInstance(services ...naming.Key) error {
-	const refusal = "nothing was changed: no other instance of %.500s is serving"
+	const refusal = "nothing was changed: no other instance of %.500s is serving; this needs force"
 	return fault.New(fault.Conflict, refusal, joinKeys(services)).WithCode(CodeLastInstance)
 }
 
@@ -221,7 +227,7 @@ func (s Services) guard(ctx context.Context, goals []InstanceGoal, plan *Instanc
 	for n, e := range plan.Edits {
 		leaving[e.Key] = append(leaving[e.Key], e.ID)
 		losesOne[e.Key] = losesOne[e.Key] || e.TakesOut
-		isGuarded[e.Key] = isGuarded[e.Key] || e.TakesOut && goals[n].Guarded
+		isGuarded[e.Key] = isGuarded[e.Key] || e.TakesOut && s.isGuarded(&goals[n])
 	}
 	plan.Emptied, plan.Serving = nil, math.MaxInt
 	var refused []naming.Key

@@ -146,6 +146,7 @@ type ServiceWriter struct {
 	// token is the name of the API token of the caller.
 	token     string
 	byConsole bool
+	force     bool
 }
 
 // Change returns the writer of a service, or a Denied fault if the caller may not change it.
@@ -167,6 +168,12 @@ func (s Service) writerFor(c Caller) ServiceWriter {
 // From returns a writer that also records the ID of the client that makes the changes.
 func (w ServiceWriter) From(client string) ServiceWriter {
 	w.by.Client = client
+	return w
+}
+
+// WithForce returns a writer whose overrides and drains have this InstanceGoal.Force.
+func (w ServiceWriter) WithForce(force bool) ServiceWriter {
+	w.force = force
 	return w
 }
 
@@ -299,9 +306,14 @@ func (w ServiceWriter) setTemporary(ctx context.Context, id naming.InstanceID, p
 // ClearOverride removes the override of an instance, and reports whether it had one. An ID without a cluster stands for
 // all overrides at its address.
 func (w ServiceWriter) ClearOverride(ctx context.Context, id naming.InstanceID) (existed bool, _ error) {
-	return w.undoOverrides(ctx, id, func(o *naming.Override) (bool, error) {
-		return w.d.Naming.Overrides.Clear(ctx, w.by, w.key, o.Of)
+	err := w.editAll(ctx, naming.Goal{Clear: true}, func() (ids []naming.InstanceID) {
+		for _, o := range w.OverridesAt(id) {
+			ids = append(ids, o.Of)
+		}
+		existed = len(ids) > 0
+		return ids
 	})
+	return existed, err
 }
 
 // Drain drains instances; see naming.Goal.Ramp.
@@ -309,11 +321,11 @@ func (w ServiceWriter) Drain(ctx context.Context, r naming.Ramp, ids ...naming.I
 	return w.editAll(ctx, naming.Goal{Ramp: &r}, func() []naming.InstanceID { return ids })
 }
 
-// editAll takes the instances that `find` returns to a goal, without a guard.
+// editAll takes the instances that `find` returns to a goal.
 func (w ServiceWriter) editAll(ctx context.Context, goal naming.Goal, find func() []naming.InstanceID) error {
 	done, err := Services{w.d}.edit(ctx, w.caller, InstanceOptions{}, func() (list []InstanceGoal, _ error) {
 		for _, id := range find() {
-			list = append(list, InstanceGoal{Key: w.key, ID: id, Goal: goal})
+			list = append(list, InstanceGoal{Key: w.key, ID: id, Goal: goal, Force: w.force})
 		}
 		return list, nil
 	})
@@ -326,26 +338,19 @@ func (w ServiceWriter) editAll(ctx context.Context, goal naming.Goal, find func(
 // StopDrain undoes Drain, and reports whether the instance was draining. An ID without a cluster stands for all drains at
 // its address.
 func (w ServiceWriter) StopDrain(ctx context.Context, id naming.InstanceID) (existed bool, _ error) {
-	return w.undoOverrides(ctx, id, func(o *naming.Override) (bool, error) {
-		if !hasDrain(o) {
-			return false, nil
-		}
-		return w.d.Naming.Overrides.StopDrain(ctx, w.by, w.key, o.Of)
-	})
-}
-
-// undoOverrides calls `undo` for each override at `id`, and reports whether any call has removed something.
-func (w ServiceWriter) undoOverrides(ctx context.Context, id naming.InstanceID, undo func(*naming.Override) (bool, error)) (existed bool, _ error) {
-	if err := w.d.Strong(ctx); err != nil { // another node may just have set the override
+	if err := w.d.Strong(ctx); err != nil { // another node may just have started the drain
 		return false, err
 	}
 	for _, o := range w.OverridesAt(id) {
+		if !hasDrain(o) {
+			continue
+		}
 		effects := w.watch(o.Of)
-		removed, err := undo(o)
+		stopped, err := w.d.Naming.Overrides.StopDrain(ctx, w.by, w.key, o.Of)
 		if err != nil {
 			return existed, err
 		}
-		existed = existed || removed
+		existed = existed || stopped
 		Activity{w.d}.store(ctx, effects())
 	}
 	return existed, nil

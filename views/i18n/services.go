@@ -38,7 +38,7 @@ type Services struct {
 	IsOffline, IsOnline                                   string // instance
 	ManyOffline, ManyOnline, ManyReset, ManyDrain         string // number of instances
 	OfflineMany, DrainMany, DrainOf                       string // OfflineMany, DrainMany: number; DrainOf: instance
-	OfflineText, CallersCache                             string
+	OfflineText, CallsLeft                                string // CallsLeft: duration
 	Undone, UndoTitle, UndoButton                         string
 	NotAsShown, ApplyAnyway                               string
 	FieldsStale                                           string // fields with their current values
@@ -172,9 +172,9 @@ var englishServices = Services{
 	IsOffline: "%s is offline.", IsOnline: "%s is online.",
 	ManyOffline: "%s instance{|s} {is|are} offline.", ManyOnline: "%s instance{|s} {is|are} online.", ManyReset: "Reset %s instance{|s} to their registered values.", ManyDrain: "Draining %s instance{|s}.",
 	OfflineMany: "Take %s instance{|s} offline", DrainMany: "Drain %s instance{|s}", DrainOf: "Drain: %s",
-	OfflineText:  "Offline instances stay offline until you bring them online again, even if they re-register.",
-	CallersCache: "Callers with a cache, such as Spring Cloud LoadBalancer, may call an offline instance for another 35 seconds.",
-	Undone:       "Change undone.", UndoTitle: "Undo this change?", UndoButton: "Undo",
+	OfflineText: "Offline instances stay offline until you bring them online again, even if they re-register.",
+	CallsLeft:   "Calls may continue for %s",
+	Undone:      "Change undone.", UndoTitle: "Undo this change?", UndoButton: "Undo",
 	Selected: "%s selected",
 	Drain:    "Drain", DrainText: "Reduces the weight to 0, then takes the instance offline. The drain continues after a restart.", DrainOver: "Ramp down over (seconds)", DrainWait: "Grace period (seconds)",
 	DrainBad: "Enter whole numbers from 0 to 604,800 seconds (7 days).",
@@ -273,9 +273,9 @@ var chineseServices = Services{
 	IsOffline: "%s 已下线。", IsOnline: "%s 已上线。",
 	ManyOffline: "%s 个实例已下线。", ManyOnline: "%s 个实例已上线。", ManyReset: "已将 %s 个实例重置为注册值。", ManyDrain: "正在优雅下线 %s 个实例。",
 	OfflineMany: "下线 %s 个实例", DrainMany: "优雅下线 %s 个实例", DrainOf: "优雅下线：%s",
-	OfflineText:  "下线后，实例即使重新注册也保持下线状态，直到您手动上线。",
-	CallersCache: "带缓存的调用方（如 Spring Cloud LoadBalancer）在实例下线后 35 秒内仍可能调用它。",
-	Undone:       "已撤销。", UndoTitle: "撤销这次修改？", UndoButton: "撤销",
+	OfflineText: "下线后，实例即使重新注册也保持下线状态，直到您手动上线。",
+	CallsLeft:   "%s内仍可能有调用",
+	Undone:      "已撤销。", UndoTitle: "撤销这次修改？", UndoButton: "撤销",
 	Selected: "已选择 %s 项",
 	Drain:    "优雅下线", DrainText: "权重逐步降为 0，然后实例下线。重启不影响该过程。", DrainOver: "权重下降时长（秒）", DrainWait: "下线前等待（秒）",
 	DrainBad: "请输入 0 到 604,800 秒（7 天）之间的整数。",

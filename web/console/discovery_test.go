@@ -89,7 +89,7 @@ func TestHostIsDrainedAndBroughtBack(t *testing.T) {
 	team := s.member(t, "team", "public:*:*", "rw")
 	team.get(path+"?ip="+ip).is(200, "orders").hides("stock")
 	team.post(path, fields(drain(force...)...)).is(403).hides("stock")
-	s.post(path, fields(drain()...)).is(409, "last online instances", "stock")
+	s.post(path, fields(drain()...)).is(409, "last serving instances", "stock")
 	s.post(path, fields(drain("force", "true", "last", orders.String())...)).is(409, "stock") // the page showed another service as last
 	wantListed(3)
 	s.follow(s.post(path, fields(drain(force...)...))).is(200, "Bring host online").hides("Drain host")

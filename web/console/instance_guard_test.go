@@ -85,3 +85,35 @@ func TestSettingsFormShowsAConflictInTheSameField(t *testing.T) {
 		t.Errorf("after saving again, the threshold is %v, want 0.3", got)
 	}
 }
+
+func TestUnhealthyLastInstanceGoesOfflineWithoutAQuestion(t *testing.T) {
+	t.Parallel()
+	s, k, press := productionPair(t)
+	press("offline", "127.0.0.1").is(303)
+	failing := naming.Instance{IP: "127.0.0.2", Port: 80, Weight: 1, Enabled: true}
+	if err := s.Naming().Open(naming.Client{ID: "failing"}, nil).Register(k, failing); err != nil {
+		t.Fatal(err)
+	}
+	press("offline", "127.0.0.2").is(303)
+}
+
+func TestProcessCanBeStoppedOnlyAfterTheLastCall(t *testing.T) {
+	t.Parallel()
+	s, k, press := productionPair(t)
+	s.clock.stop()
+	const canStop, continues = "can be stopped", "Calls may continue for 3"
+	instance := pageOf("/console/instance", serviceParams(k, "ip", "127.0.0.1", "port", "80"))
+	host := "/console/services/host?ip=127.0.0.1"
+	s.follow(press("offline", "127.0.0.1")).is(200, continues)
+	for _, path := range []string{instance, host} {
+		s.get(path).is(200, continues).hides(canStop)
+	}
+	s.clock.by.Add(int64(naming.CallerCache))
+	for _, path := range []string{instance, host} {
+		s.get(path).is(200, canStop).hides("Calls may continue")
+	}
+	s.offer(naming.Key{Namespace: "prod", Group: "DEFAULT_GROUP", Name: "stock"}, "127.0.0.1")
+	for _, path := range []string{instance, host} {
+		s.get(path).is(200).hides(canStop)
+	}
+}

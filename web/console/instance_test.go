@@ -129,7 +129,7 @@ func TestTakingProductionInstanceOfflineRequiresConfirmation(t *testing.T) {
 	}
 	form.Set("do", "offline")
 	page := s.follow(s.post("/console/service/instances", form)).is(200, "Offline · nacos")
-	if !strings.Contains(page.body, "10.0.0.1:80 is offline. 3 other instances keep serving. Callers with a cache") {
+	if !strings.Contains(page.body, "10.0.0.1:80 is offline. 3 other instances keep serving.") {
 		t.Error("nothing says what keeps serving")
 	}
 	if s.undo(page); s.visibleInstance(k, "10.0.0.1") == nil {

@@ -20,6 +20,10 @@ const (
 	DefaultDrainWait = 10 * time.Second
 )
 
+// CallerCache is how long callers may go on calling an instance that is offline. It is the default cache time of Spring Cloud
+// LoadBalancer 4 (spring.cloud.loadbalancer.cache.ttl), the longest of the common callers.
+const CallerCache = 35 * time.Second
+
 // MaxDrain limits each duration of a Ramp.
 const MaxDrain = 7 * 24 * time.Hour
 
@@ -43,7 +47,7 @@ type Edit struct {
 	ID  InstanceID
 	// Before and After are nil if there is no override.
 	Before, After *Override
-	// TakesOut means that the instance is online now, and that the edit drains it, sets its weight to 0 or takes it offline.
+	// TakesOut means that the instance is serving now, and that the edit drains it, sets its weight to 0 or takes it offline.
 	TakesOut bool
 
 	seen    Seen
@@ -66,34 +70,12 @@ func SettingsVersion(overrides ...*Override) uint64 {
 	return Hash(rows...)
 }
 
-// availability says how far an instance is meant to take calls, whatever its health.
-type availability int
-
-const (
-	availableNot availability = iota
-	availableDraining
-	availableWithoutWeight
-	availableFully
-)
-
-// availabilityOf returns the availability of an instance with the override o, which may be nil.
-func availabilityOf(i *Instance, o *Override) availability {
-	o = cmp.Or(o, &Override{})
-	switch {
-	case !*cmp.Or(o.Enabled, &i.Enabled):
-		return availableNot
-	case o.Drain != Drain{}:
-		return availableDraining
-	case *cmp.Or(o.Weight, &i.Weight) == 0:
-		return availableWithoutWeight
-	}
-	return availableFully
-}
-
 // Serves reports whether an instance with the override o is healthy and online, has a weight above 0, and isn't draining.
 // o may be nil.
 func Serves(i *Instance, o *Override) bool {
-	return i.Healthy && availabilityOf(i, o) == availableFully
+	o = cmp.Or(o, &Override{})
+	isOnline := *cmp.Or(o.Enabled, &i.Enabled) && o.Drain == Drain{}
+	return i.Healthy && isOnline && *cmp.Or(o.Weight, &i.Weight) != 0
 }
 
 // Plan returns the edit that takes an instance to a goal, and changes nothing. The faults are those of Set.
@@ -127,7 +109,7 @@ func (ov *Overrides) Plan(ctx context.Context, by Actor, k Key, id InstanceID, g
 	if e.After = after; e.Changes() && after.isRedundantFor(registered) {
 		e.After, m.Clear = nil, true
 	}
-	e.TakesOut = registered != nil && !isOffline && availabilityOf(registered, after) < availabilityOf(registered, e.Before)
+	e.TakesOut = registered != nil && Serves(registered, e.Before) && !Serves(registered, after)
 	return e, nil
 }
 

@@ -55,7 +55,7 @@ type hostRow struct {
 	Port      int    `json:"port"`
 	Cluster   string `json:"cluster"`
 	State     string `json:"state" enum:"online,draining,drained,offline" doc:"offline: for another reason than a drain"`
-	Last      bool   `json:"last" doc:"whether it is online, and its service has no serving instance on another host"`
+	Last      bool   `json:"last" doc:"whether it is serving, and its service has no serving instance on another host"`
 }
 
 func hostAnswerOf(list []ops.HostInstance, err error) (*hostAnswer, error) {

@@ -82,8 +82,14 @@ func (a servicesAPI) overrides(c *fiber.Ctx, in *overridesIn) (*overrideList, er
 	return out, nil
 }
 
+// forceIn is the parameter of the requests that can take an instance out of service.
+type forceIn struct {
+	Force bool `query:"force" doc:"also take out the last serving instance of a service in a production namespace"`
+}
+
 type setOverrideIn struct {
 	instanceIn
+	forceIn
 	operatorIn
 	Body setOverrideBody `body:"true"`
 }
@@ -107,7 +113,7 @@ func (a servicesAPI) setOverride(c *fiber.Ctx, in *setOverrideIn) (*overrideRow,
 			return nil, fault.New(fault.Invalid, "the key %.100q is both in metadata and in dropKeys; remove it from one of them", key)
 		}
 	}
-	err = w.SetOverride(c.UserContext(), id, naming.Patch{
+	err = w.WithForce(in.Force).SetOverride(c.UserContext(), id, naming.Patch{
 		Enabled: b.Enabled, Weight: b.Weight, Metadata: naming.MetadataOf(b.Metadata), ReplaceMetadata: b.ReplaceMetadata, DropKeys: b.DropKeys,
 	})
 	if err != nil {
@@ -129,6 +135,7 @@ func (a servicesAPI) currentOverride(s ops.Service, id naming.InstanceID) *overr
 
 type clearOverrideIn struct {
 	instanceIn
+	forceIn
 	operatorIn
 }
 
@@ -137,7 +144,7 @@ func (a servicesAPI) clearOverride(c *fiber.Ctx, in *clearOverrideIn) (*existedA
 	if err != nil {
 		return nil, err
 	}
-	existed, err := w.ClearOverride(c.UserContext(), in.instanceID())
+	existed, err := w.WithForce(in.Force).ClearOverride(c.UserContext(), in.instanceID())
 	return &existedAnswer{Existed: existed}, err
 }
 
@@ -157,6 +164,7 @@ func (in rampIn) ramp() (r naming.Ramp, err error) {
 type drainIn struct {
 	instanceIn
 	rampIn
+	forceIn
 	operatorIn
 }
 
@@ -178,7 +186,7 @@ func (a servicesAPI) drain(c *fiber.Ctx, in *drainIn) (*overrideRow, error) {
 	if len(ids) == 0 {
 		return nil, noInstance(w.Key(), w.Resolve(id))
 	}
-	if err := w.Drain(c.UserContext(), ramp, ids...); err != nil {
+	if err := w.WithForce(in.Force).Drain(c.UserContext(), ramp, ids...); err != nil {
 		return nil, err
 	}
 	return a.currentOverride(w.Service, id), nil

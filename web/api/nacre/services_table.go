@@ -38,6 +38,7 @@ var (
 // operations returns the operations on services, instances and their clients.
 func (a servicesAPI) operations() []endpoint {
 	limits := []int{http.StatusNotFound, http.StatusTooManyRequests}
+	guarded := []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}
 	return []endpoint{
 		jsonEndpoint(openapi.Operation{
 			ID: "listServices", Method: http.MethodGet, Path: "/naming/services", Summary: "List the services of a namespace by group and name.",
@@ -77,17 +78,17 @@ func (a servicesAPI) operations() []endpoint {
 			Text: "Overrides survive re-registration. Omitted fields keep their current override. The instance need not be registered. " +
 				"Without a cluster, the change applies to all instances and overrides at the address. " +
 				"enabled=true also ends a drain, and is stored only for an instance that has registered as offline.",
-			Faults: limits, Example: exampleOverrideRow,
+			Faults: guarded, Example: exampleOverrideRow,
 		}, a.setOverride),
 		jsonEndpoint(openapi.Operation{
 			ID: "clearOverride", Method: http.MethodDelete, Path: "/naming/override", Summary: "Remove all overrides of an instance, and stop draining it.",
-			Faults: limits, Example: existedAnswer{Existed: true},
+			Faults: guarded, Example: existedAnswer{Existed: true},
 		}, a.clearOverride),
 		jsonEndpoint(openapi.Operation{
 			ID: "drainInstance", Method: http.MethodPost, Path: "/naming/drain", Summary: "Drain an instance: reduce its weight to 0, then take it offline.",
 			Text: "Continues across re-registrations and server restarts, until it is stopped. " +
 				"Repeating the request doesn't restart the drain.",
-			Faults: limits, Example: exampleDrainRow,
+			Faults: guarded, Example: exampleDrainRow,
 		}, a.drain),
 		jsonEndpoint(openapi.Operation{
 			ID: "getDrain", Method: http.MethodGet, Path: "/naming/drain", Summary: "Get the drain status of an instance.",

@@ -118,10 +118,8 @@ func (v *instanceView) selection() (ids []naming.InstanceID, targets []ops.Insta
 	return ids, targets, nil
 }
 
-// guards reports whether a change must leave a service a serving instance: in a protected namespace, until the user confirms.
-func (v *instanceView) guards(k naming.Key) bool {
-	return v.IsProtected(k.Namespace) && v.Ctx.FormValue(fieldSure) == ""
-}
+// isSure reports whether the user has confirmed that a service may lose its last serving instance.
+func (v *instanceView) isSure() bool { return v.Ctx.FormValue(fieldSure) != "" }
 
 // editInstances takes instances to their goals, if they are as the form showed them.
 func (v *instanceView) editInstances(goals []ops.InstanceGoal, dryRun bool) (ops.InstanceResult, error) {
@@ -172,7 +170,7 @@ func (v *instanceView) changeInstances() error {
 		return err
 	}
 	// A table's form only names a goal for its rows. The answer to a question applies to the state that the question showed.
-	isAnswer := v.Ctx.FormValue(fieldSure) != "" || v.Ctx.FormValue("typed") != ""
+	isAnswer := v.isSure() || v.Ctx.FormValue("typed") != ""
 	if _, err := v.Condition(fieldShown); isAnswer && err != nil {
 		return err
 	}
@@ -186,7 +184,7 @@ func (v *instanceView) changeInstances() error {
 		return v.setHealth(goals, do == doHealthy, back)
 	}
 	for n := range goals {
-		goals[n].Goal, goals[n].Guarded = goal, v.guards(goals[n].Key)
+		goals[n].Goal, goals[n].Force = goal, v.isSure()
 	}
 	q := v.questionOf(do, ids)
 	q.plan, err = v.editInstances(goals, true)
@@ -223,7 +221,7 @@ func takesOffline(do string) bool { return do == doOffline || do == doDrain }
 func (v *instanceView) doneMessage(do string, ids []naming.InstanceID, back string, result ops.InstanceResult) page.Flash {
 	text := v.doneText(do, ids)
 	if takesOffline(do) {
-		text += " " + v.servingText(result.Serving) + " " + v.Words.Services.CallersCache
+		text += " " + v.servingText(result.Serving)
 	}
 	if do == doUndrain {
 		return page.Flash{Text: text}

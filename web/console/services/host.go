@@ -47,7 +47,7 @@ func (v *instanceView) showHost(status int, problem string) error {
 		hasOnline = hasOnline || x.State == ops.HostOnline
 		isDrained = isDrained || x.WithHost
 	}
-	m.Answer = v.hostAnswer(w, m.Rows)
+	m.Answer = append(v.hostAnswer(w, m.Rows), v.stopAnswer(v.Ops.Services.CallsAt(v.Caller(), ip, 0), w.CanStop)...)
 	form := func(do, button string) *views.Form {
 		return &views.Form{Action: page.PathHost, Button: button, CSRF: v.CSRF(), Hidden: [][2]string{{"ip", ip}, {"do", do}}}
 	}
@@ -131,7 +131,7 @@ func (v *instanceView) changeHost() error {
 	}
 	switch kind := fault.KindOf(err); {
 	case err == nil:
-		return v.Done(page.HostURL(ip), i18n.Fill(w.Started, ip)+" "+v.Words.Services.CallersCache, "")
+		return v.Done(page.HostURL(ip), i18n.Fill(w.Started, ip), "")
 	case kind == fault.Conflict, kind == fault.Invalid:
 		return v.showHost(page.StatusOf(err), v.ErrorText(err))
 	}

@@ -73,7 +73,7 @@ func (v *instanceView) showInstance(status int, k naming.Key, id naming.Instance
 	noContact, isAbsent := v.reader.Absent()[id]
 	switch {
 	case why.Shown != nil:
-		m.Answer = v.instanceAnswer(&why)
+		m.Answer = append(v.instanceAnswer(&why), v.callsAnswer(why.Override, id)...)
 		v.addInstanceFacts(&m, &why)
 		v.addProgram(&m, &why)
 	case isAbsent:
@@ -196,6 +196,30 @@ func (v *instanceView) instanceAnswer(why *naming.Diagnosis) []components.State 
 		return []components.State{state, {Text: v.servingText(v.reader.CountServing(i.Of()))}}
 	}
 	return nil // the instance has just been deregistered
+}
+
+// callsAnswer says when the process of an instance can be stopped. It is empty unless the instance has the override o, and that
+// takes it offline.
+func (v *instanceView) callsAnswer(o *naming.Override, id naming.InstanceID) []components.State {
+	if o == nil {
+		return nil
+	}
+	return v.stopAnswer(v.Ops.Services.CallsAt(v.Caller(), id.IP, id.Port), views.InstanceTextsIn(v.Words).CanStop)
+}
+
+// stopAnswer returns the sentence `canStop` once the calls to an address have ended, and until then the time that is left.
+func (v *view) stopAnswer(calls ops.Calls, canStop string) []components.State {
+	switch {
+	case !calls.Ending:
+		return nil
+	case calls.Left > 0:
+		return []components.State{{Kind: "wait", Text: v.sentence(v.callsLeftText(calls.Left))}}
+	}
+	return []components.State{{Text: canStop}}
+}
+
+func (v *view) callsLeftText(left time.Duration) string {
+	return i18n.Fill(v.Words.Services.CallsLeft, v.Words.Time.For(left.Truncate(time.Second)+time.Second))
 }
 
 // addProgram adds what the program that has registered the instance subscribes to, and its connections.
@@ -375,7 +399,7 @@ func (v *instanceView) removeInstance() error {
 	if err != nil {
 		return err
 	}
-	held, err := v.writer.RemovePersistent(v.Ctx.UserContext(), id, shown, v.Ctx.FormValue(fieldSure) == "")
+	held, err := v.writer.RemovePersistent(v.Ctx.UserContext(), id, shown, !v.isSure())
 	if err != nil {
 		return v.refuse(page.InstanceURL(k, id), err)
 	}

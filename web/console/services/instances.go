@@ -213,6 +213,9 @@ func (t *instanceTable) addRows(table *views.Table, list []applications.Instance
 			r.WeightHint = i18n.Fill(w.RegisteredWeight, formatFloat(why.Registered.Weight))
 		}
 		r.State, r.Note = t.instanceState(i, &why, t.Checked)
+		if left := t.Ops.Services.CallsLeft(why.Override); left > 0 && i.State == health.Left {
+			r.Note = t.callsLeftText(left)
+		}
 		if p := processes[why.ClientID]; p != nil {
 			t.addDelivery(table, &r, p, i.Key.Namespace)
 		}

@@ -143,7 +143,7 @@ func (v *instanceView) saveOverride() error {
 			return v.showInstance(fiber.StatusConflict, k, id, f, fieldErrors{"": v.staleOverrideText(o)})
 		}
 		p.Temporary = len(f.edited) == 0 // without an edit, a temporary override stays so
-		goal := ops.InstanceGoal{Key: k, ID: id, Goal: naming.Goal{Patch: p}, Guarded: v.guards(k)}
+		goal := ops.InstanceGoal{Key: k, ID: id, Goal: naming.Goal{Patch: p}, Force: v.isSure()}
 		if f.edited["enabled"] && f.get("enabled") == "true" {
 			goal.Goal = ops.Online(p)
 		}

@@ -118,7 +118,7 @@ func (v *instanceView) parseUndoState(text string) (g ops.InstanceGoal, _ error)
 			return g, errFormInvalid
 		}
 	}
-	g.Patch, g.Guarded = p, v.guards(g.Key)
+	g.Patch, g.Force = p, v.isSure()
 	return g, nil
 }
 

@@ -1,0 +1,52 @@
+package services
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/nacre-server/nacre/cli/internal/client"
+	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/naming"
+)
+
+// OfflineFlags are the flags of the commands that take instances offline.
+type OfflineFlags struct {
+	CallerCache *time.Duration `placeholder:"DURATION" help:"With offline: how long callers may keep an offline instance in their cache. The command waits that long. Default: 35s, as in Spring Cloud LoadBalancer."`
+}
+
+// checkState refuses the flags of `offline` for the state `online`.
+func (f *OfflineFlags) checkState(state string, drain time.Duration, force bool) error {
+	hasOfflineFlag := drain > 0 || force || f.CallerCache != nil
+	if state == "online" && hasOfflineFlag {
+		return command.Usage("--drain, --force and --caller-cache apply only to offline")
+	}
+	return nil
+}
+
+// adviseForce adds the flag that overrides the refusal to take out a service's last instance. It returns other errors unchanged.
+func adviseForce(err error) error {
+	if !client.HasKind(err, fault.Conflict) {
+		return err
+	}
+	return client.AsConflict(fmt.Errorf("%w\nTo take it offline nevertheless, add --force.", err))
+}
+
+// awaitLastCalls waits until callers have dropped instances that have just gone offline. The server can't see their calls.
+// `stillOffline` is called after the wait, and returns an error if an instance has come back meanwhile.
+func (f *OfflineFlags) awaitLastCalls(env *command.Env, stillOffline func() error) error {
+	wait := naming.CallerCache
+	if f.CallerCache != nil {
+		wait = *f.CallerCache
+	}
+	if wait == 0 {
+		return nil
+	}
+	fmt.Fprintf(env.Stderr, "Offline. Waiting %s for the callers' caches to expire.\n", wait)
+	select {
+	case <-env.Context().Done():
+		return fmt.Errorf("offline, but calls may still arrive: %w", env.Context().Err())
+	case <-time.After(wait):
+		return stillOffline()
+	}
+}
