@@ -26,27 +26,22 @@ func (c Caller) deciding(r auth.Resource) auth.Resource {
 	return r
 }
 
-// maxAttempts is how often a change is planned again because others have changed the same server or agent first.
-const maxAttempts = 20
-
 // edit makes the changes that `plan` returns, together with the name that they belong to. They pass the same checks as
 // all changes of configurations.
 func (o AI) edit(ctx context.Context, c Caller, namespace string, plan func() (*ai.Edit, string, error)) (*ai.Edit, error) {
-	for range maxAttempts {
-		if err := o.d.Strong(ctx); err != nil {
-			return nil, err
+	var e *ai.Edit
+	err := o.d.untilCurrent(ctx, config.CodeCAS, func() error {
+		planned, name, err := plan()
+		if err != nil {
+			return err
 		}
-		e, name, err := plan()
-		if err == nil {
-			err = o.write(ctx, c, auth.OfAI(namespace, name), e)
-		}
-		if err == nil {
-			return e, o.syncEndpoints(ctx, c, e)
-		} else if fault.CodeOf(err) != config.CodeCAS {
-			return nil, err
-		}
+		e = planned
+		return o.write(ctx, c, auth.OfAI(namespace, name), e)
+	})
+	if err != nil {
+		return nil, err
 	}
-	return nil, fault.New(fault.Unavailable, "nothing was changed, because of too many concurrent changes; retry")
+	return e, o.syncEndpoints(ctx, c, e)
 }
 
 func (o AI) write(ctx context.Context, c Caller, of auth.Resource, e *ai.Edit) error {

@@ -127,16 +127,8 @@ func (o Rollouts) baseFor(ctx context.Context, ch *Change) (uint64, error) {
 }
 
 // retrying repeats f, with current data, while the leader changes the rollout that f has read.
-func (o Rollouts) retrying(ctx context.Context, f func() error) (err error) {
-	for range 5 {
-		if err = o.d.Strong(ctx); err == nil {
-			err = f()
-		}
-		if fault.CodeOf(err) != rollout.CodeChanged {
-			break
-		}
-	}
-	return err
+func (o Rollouts) retrying(ctx context.Context, f func() error) error {
+	return o.d.replan(ctx, rollout.CodeChanged, 5, f)
 }
 
 // again returns the change that publishes a canary as it is.

@@ -118,8 +118,6 @@ const (
 	// maxKeyEdits and maxKeyWork limit one change, which in the worst case parses the content once for each edit. The work is in bytes.
 	maxKeyEdits = 1000
 	maxKeyWork  = 64 << 20
-	// maxKeyAttempts is how often a change can lose against other nodes and other ways of publishing.
-	maxKeyAttempts = 200
 	// cheapToParse is the size up to which reads don't wait for each other. Parsing can take 300 times as much memory.
 	cheapToParse = 32 << 10
 )
@@ -143,16 +141,16 @@ func (o Configs) editKeysInTurn(ctx context.Context, c Caller, kc KeyChange) (Ke
 		return KeyResult{}, err
 	}
 	defer leave()
-	for attempt := 1; ; attempt++ {
-		if err := o.d.Strong(ctx); err != nil {
-			return KeyResult{}, err
-		}
-		r, err := o.editKeysOnce(ctx, c, &kc)
-		overtaken := fault.CodeOf(err) == config.CodeCAS && kc.IfRevision == 0 && kc.IfMatch == ""
-		if !overtaken || attempt == maxKeyAttempts {
-			return r, err
-		}
+	attempts := maxPlans
+	if kc.IfRevision != 0 || kc.IfMatch != "" {
+		attempts = 1
 	}
+	var r KeyResult
+	err = o.d.replan(ctx, config.CodeCAS, attempts, func() (err error) {
+		r, err = o.editKeysOnce(ctx, c, &kc)
+		return err
+	})
+	return r, err
 }
 
 func (o Configs) editKeysOnce(ctx context.Context, c Caller, kc *KeyChange) (KeyResult, error) {

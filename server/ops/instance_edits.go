@@ -24,12 +24,8 @@ const (
 	CodeNotAsShown fault.Code = "notAsShown"
 )
 
-const (
-	// maxPlans limits how often a change is planned. A plan is outdated only if another write to the same rows has succeeded.
-	maxPlans = 100
-	// maxWitnesses limits how many of the remaining instances of a service a command names; see Service.keepsServing.
-	maxWitnesses = 16
-)
+// maxWitnesses limits how many of the remaining instances of a service a command names; see Service.keepsServing.
+const maxWitnesses = 16
 
 // Serves reports whether an instance of the service is healthy and online, has a weight above 0, and isn't draining.
 func (s Service) Serves(i *naming.Instance) bool { return naming.Serves(i, s.Override(i.Of())) }
@@ -149,7 +145,7 @@ func (s Services) EditInstances(ctx context.Context, c Caller, goals []InstanceG
 // edit is EditInstances for goals that depend on the state. `find` must check the caller's permissions.
 func (s Services) edit(ctx context.Context, c Caller, o InstanceOptions, find func() ([]InstanceGoal, error)) (InstanceResult, error) {
 	var done InstanceResult
-	err := s.d.untilCurrent(ctx, func() error {
+	err := s.d.untilCurrent(ctx, naming.CodeOutdated, func() error {
 		goals, err := find()
 		if err != nil {
 			return err
@@ -171,20 +167,6 @@ func (s Services) edit(ctx context.Context, c Caller, o InstanceOptions, find fu
 		return s.commitAndRecord(ctx, c, done.Edits, conditions)
 	})
 	return done, err
-}
-
-// untilCurrent calls `write`, which plans a change on the current state and submits it with conditions. It does so again while
-// another write comes in between.
-func (d *Deps) untilCurrent(ctx context.Context, write func() error) error {
-	for range maxPlans {
-		if err := d.Strong(ctx); err != nil {
-			return err
-		}
-		if err := write(); fault.CodeOf(err) != naming.CodeOutdated {
-			return err
-		}
-	}
-	return fault.New(fault.Unavailable, "nothing was changed, because other writes keep changing the service; retry later")
 }
 
 func notAsShown(what string) error {
@@ -286,7 +268,7 @@ func PersistentVersion(p *naming.Persistent) string {
 // no condition. For `guarded` and the other faults, see EditInstances.
 func (w ServiceWriter) RemovePersistent(ctx context.Context, id naming.InstanceID, shown string, guarded bool) (*naming.Persistent, error) {
 	var p *naming.Persistent
-	err := w.d.untilCurrent(ctx, func() error {
+	err := w.d.untilCurrent(ctx, naming.CodeOutdated, func() error {
 		if p = w.Persistent(id.IP, id.Port); p == nil {
 			return fault.New(fault.NotFound, "persistent instance %s not found", id.Address())
 		}

@@ -30,26 +30,22 @@ func (o Requests) existing(ctx context.Context, c Caller, r *review.Request, n *
 // opened since the search, also on another node. The search is then repeated.
 func (o Requests) openOnce(
 	ctx context.Context, c Caller, r *review.Request, contents []byte, typed bool,
-) (_ *review.Request, isNew bool, _ error) {
+) (found *review.Request, isNew bool, _ error) {
 	leave, err := o.d.requestQueue.enter(ctx, "other requests")
 	if err != nil {
 		return nil, false, err
 	}
 	defer leave()
-	for range maxPlans {
-		if err := o.d.Strong(ctx); err != nil {
-			return nil, false, err
-		}
+	err = o.d.untilCurrent(ctx, review.CodeNumberTaken, func() (err error) {
 		r.ID = o.d.Requests.NextID()
-		if same, err := o.findSame(ctx, c, r, contents, typed); same != nil || err != nil {
-			return same, false, err
+		found, err = o.findSame(ctx, c, r, contents, typed)
+		isNew = found == nil && err == nil
+		if isNew {
+			found, err = o.d.Requests.Open(ctx, c.reviewActor(), r, contents)
 		}
-		opened, err := o.d.Requests.Open(ctx, c.reviewActor(), r, contents)
-		if fault.CodeOf(err) != review.CodeNumberTaken {
-			return opened, true, err
-		}
-	}
-	return nil, false, fault.New(fault.Unavailable, "no request was opened, because many others are being opened; retry later")
+		return err
+	})
+	return found, isNew, err
 }
 
 // findSame returns an open request with the same changes, encoded contents and time as r, nil if there is none. Schedules

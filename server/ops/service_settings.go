@@ -14,7 +14,7 @@ import (
 // in between. So the settings that it leaves alone keep their newest values. The console stores nothing if nothing differs,
 // while Nacos' APIs record every call.
 func (w ServiceWriter) Update(ctx context.Context, edit func(*naming.Service) error) error {
-	return w.d.untilCurrent(ctx, func() error {
+	return w.d.untilCurrent(ctx, naming.CodeOutdated, func() error {
 		before := w.Settings()
 		x := *cmp.Or(before, &naming.Service{})
 		if err := w.editHidden(&x.Metadata, func() error { return edit(&x) }); err != nil {
@@ -42,7 +42,7 @@ func (w ServiceWriter) editHidden(m *naming.Metadata, edit func() error) (err er
 // UpdateCluster is like Update for the settings of a cluster. `edit` gets them with the password hidden.
 func (w ServiceWriter) UpdateCluster(ctx context.Context, name string, edit func(*naming.Cluster) error) error {
 	name = cmp.Or(name, resource.DefaultCluster)
-	return w.d.untilCurrent(ctx, func() error {
+	return w.d.untilCurrent(ctx, naming.CodeOutdated, func() error {
 		before := w.d.Naming.State().Cluster(w.key, name)
 		x := withoutPassword(*before)
 		if err := w.editHidden(&x.Metadata, func() error { return edit(&x) }); err != nil {
