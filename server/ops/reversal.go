@@ -29,6 +29,10 @@ type Target struct {
 	Whole bool
 	// SkipRepeats lets OneChange undo the change that a row only repeated, instead of refusing.
 	SkipRepeats bool
+	// KeepCreated moves the steps with Reverse.CreatedLater to Reversal.Kept.
+	KeepCreated bool
+	// IsUndo makes the history call a Deletion an undo instead of a restore.
+	IsUndo bool
 
 	// IfMatch and IfRevision are as in Change. They are refused unless going back concerns one configuration.
 	IfMatch    string
@@ -58,6 +62,8 @@ type Reversal struct {
 	Of Version
 	// The caller may remove Steps before Rollback.
 	Steps []Reverse
+	// Kept are the steps that Target.KeepCreated leaves out.
+	Kept []Reverse
 	// Ended means that the undone change ended canaries, which are not restored.
 	Ended bool
 	// Repeated means that the row of the target only repeated the change Of.
@@ -79,6 +85,17 @@ type Reverse struct {
 	Later []Version
 	// Conflict means that later changes prevent the undo. Change must not be made then.
 	Conflict bool
+	// CreatedLater means that the rollback of a namespace would delete a configuration. A user must choose that.
+	CreatedLater bool
+}
+
+// ID identifies the steps together with the revisions that they replace.
+func (r *Reversal) ID() string {
+	tokens := make([]string, len(r.Steps))
+	for i := range r.Steps {
+		tokens[i] = r.Steps[i].Token()
+	}
+	return config.MD5([]byte(strings.Join(tokens, "\n")))
 }
 
 // Token identifies a step together with the revisions that it replaces.
@@ -133,13 +150,18 @@ func (r *Reversal) Conflicts() error {
 }
 
 // PlanRollback previews going back. It needs the permissions to view and change all configurations concerned.
-func (o Configs) PlanRollback(ctx context.Context, c Caller, to Target) (r *Reversal, err error) {
+func (o Configs) PlanRollback(ctx context.Context, c Caller, to Target) (*Reversal, error) {
 	if err := o.allowTarget(c, to); err != nil {
 		return nil, err
 	}
 	if err := o.d.Strong(ctx); err != nil {
 		return nil, err
 	}
+	return o.planTarget(ctx, c, to)
+}
+
+// planTarget is PlanRollback after allowTarget, on the state of this node.
+func (o Configs) planTarget(ctx context.Context, c Caller, to Target) (r *Reversal, err error) {
 	switch to.Kind {
 	case LastChange:
 		r, err = o.planLast(ctx, c, to.Key)
@@ -154,12 +176,16 @@ func (o Configs) PlanRollback(ctx context.Context, c Caller, to Target) (r *Reve
 	case OneSet:
 		r, err = o.planSet(ctx, c, to.Set)
 	default:
-		r, err = o.planDeletion(ctx, c, to.Key, to.Revision, config.NoteRestore)
+		kind := config.NoteRestore
+		if to.IsUndo {
+			kind = config.NoteUndo
+		}
+		r, err = o.planDeletion(ctx, c, to.Key, to.Revision, kind)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(r.checkGroup(to), o.applyConditions(c, r, to)); err != nil {
+	if err := cmp.Or(r.checkGroup(to), o.applyConditions(c, r, to), r.checkNamespace(to)); err != nil {
 		return nil, err
 	}
 	r.asSet = slices.Contains([]TargetKind{OneChange, BeforeChange, ToTime, OneSet}, to.Kind)
@@ -171,6 +197,10 @@ func (o Configs) PlanRollback(ctx context.Context, c Caller, to Target) (r *Reve
 		for i, s := range r.Steps {
 			r.Steps[i] = Reverse{Change: s.Change}
 		}
+	}
+	if to.KeepCreated {
+		r.Kept = slices.DeleteFunc(slices.Clone(r.Steps), func(s Reverse) bool { return !s.CreatedLater })
+		r.Steps = slices.DeleteFunc(r.Steps, func(s Reverse) bool { return s.CreatedLater })
 	}
 	return r, nil
 }

@@ -7,6 +7,15 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 )
 
+// checkNamespace refuses to undo a change in another namespace than the one that the caller has named.
+func (r *Reversal) checkNamespace(to Target) error {
+	named, found := to.Key.Namespace, r.Of.Key.Namespace
+	if to.Kind == OneChange && named != "" && named != found {
+		return fault.New(fault.Invalid, "change %d is in namespace %s, not in %s", to.NID, found, named)
+	}
+	return nil
+}
+
 // checkGroup refuses to go back if the caller has named a group, but other groups would change, too.
 // With a data ID, the group only names the configuration.
 func (r *Reversal) checkGroup(to Target) error {

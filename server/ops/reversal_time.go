@@ -142,6 +142,7 @@ func (o Configs) rollBack(ctx context.Context, c Caller, of Version, k config.Ke
 		if s.changesNothing() && !hasLaterCanary {
 			continue
 		}
+		s.CreatedLater = s.Change.Remove && k.DataID == ""
 		r.Steps = append(r.Steps, s)
 		size = size + s.Change.From.Size()
 		if len(r.Steps) > maxSet || len(r.Steps) > 1 && size > maxSetBytes {

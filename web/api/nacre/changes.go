@@ -154,12 +154,12 @@ type revertIn struct {
 // revertChanges undoes changes that were made together.
 func (a *api) revertChanges(c *fiber.Ctx, in *revertIn) (*apitypes.ChangesAnswer, error) {
 	by := a.CallerAs(c, in.Operator)
-	r, err := a.Ops.Configs.PlanRollback(c.UserContext(), by, ops.Target{Kind: ops.OneSet, Set: in.Set})
-	if err != nil {
+	order := ops.RollbackOrder{Target: ops.Target{Kind: ops.OneSet, Set: in.Set}, Comment: in.Comment}
+	done, err := a.Ops.Configs.GoBack(c.UserContext(), by, order)
+	if done.Plan == nil { // there were no steps to report
 		return nil, err
 	}
-	r.Comment = in.Comment
-	return changesAnswerOf(a.Ops.Configs.Rollback(c.UserContext(), by, r))
+	return changesAnswerOf(done.Plan, err)
 }
 
 func isDigest(b *apitypes.ChangeBody) bool { return b.MD5 != "" && b.Content == "" && !b.Delete }

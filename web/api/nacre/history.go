@@ -232,17 +232,11 @@ func (a *api) restore(c *fiber.Ctx, in *restoreIn) (*apitypes.PublishAnswer, err
 		}
 		to.Kind = ops.Deletion
 	}
-	by := a.CallerAs(c, in.Operator)
-	r, err := a.Ops.Configs.PlanRollback(c.UserContext(), by, to)
+	done, err := a.Ops.Configs.GoBack(c.UserContext(), a.CallerAs(c, in.Operator), ops.RollbackOrder{Target: to, Comment: in.Comment})
 	if err != nil {
 		return nil, err
 	}
-	r.Comment = in.Comment
-	plan, err := a.Ops.Configs.Rollback(c.UserContext(), by, r)
-	if err != nil {
-		return nil, err
-	}
-	return a.published(c, in.key(), wait, plan.Rows[0].Result, nil)
+	return a.published(c, in.key(), wait, done.Plan.Rows[0].Result, nil)
 }
 
 type promoteIn struct {

@@ -3,7 +3,7 @@ package nacre
 import (
 	"cmp"
 	"net/http"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/gofiber/fiber/v2"
@@ -39,7 +39,7 @@ type rollbackIn struct {
 
 func (in *rollbackAt) target() (ops.Target, error) {
 	k := config.Key{Namespace: nacos.Namespace(in.Namespace), Group: in.Group, DataID: in.DataID}
-	to := ops.Target{Key: k, NID: in.Change, Revision: in.Revision, AtMs: in.AtMs}
+	to := ops.Target{Key: k, NID: in.Change, Revision: in.Revision, AtMs: in.AtMs, KeepCreated: !in.DeleteCreated}
 	given := 0
 	for kind, set := range map[ops.TargetKind]bool{ops.ToTime: in.AtMs != 0, ops.OneChange: in.Change != 0, ops.LastChange: in.DataID != ""} {
 		if set {
@@ -58,53 +58,37 @@ func (in *rollbackAt) target() (ops.Target, error) {
 	return to, nil
 }
 
-// rollbackPreview is a reversal with its answer. `rows` has the row of each step; those that are kept have no step.
-type rollbackPreview struct {
-	*ops.Reversal
-	answer *apitypes.RollbackAnswer
-	rows   []*apitypes.RollbackRow
-}
-
-func (in *rollbackAt) planRollback(a *api, c *fiber.Ctx, by ops.Caller, ifMatch string) (*rollbackPreview, error) {
+// parse returns the target. A missing permission comes before a wrong parameter.
+func (in *rollbackAt) parse(a *api, by ops.Caller) (ops.Target, error) {
 	to, err := in.target()
 	if err != nil {
-		return nil, cmp.Or(a.Ops.Configs.RequireSome(by, auth.Write, to.Key.Namespace), err)
+		return to, cmp.Or(a.Ops.Configs.RequireSome(by, auth.Write, to.Key.Namespace), err)
 	}
-	to.IfMatch = ifMatch
-	if c.Method() == fiber.MethodPost && c.Context().QueryArgs().Has("group") { // a preview ignores surplus input, like all reads
-		to.OnlyGroup = new(c.Query("group"))
-	}
-	r, err := a.Ops.Configs.PlanRollback(c.UserContext(), by, to)
-	if err != nil {
-		return nil, err
-	}
-	ns := to.Key.Namespace
-	if r.Of.Key.Namespace != ns {
-		return nil, fault.New(fault.Invalid, "change %d is in namespace %s, not in %s", in.Change, r.Of.Key.Namespace, ns)
-	}
-	answer := &apitypes.RollbackAnswer{Approval: a.Ops.Requests.Requires(ns) && !r.OnlyStops(), Changes: make([]apitypes.RollbackRow, len(r.Steps))}
-	p := &rollbackPreview{Reversal: r, answer: answer}
-	keepsCreated := to.Kind == ops.ToTime && !in.DeleteCreated
-	var taken []ops.Reverse
-	var tokens []string
-	for i, s := range r.Steps {
-		row := &answer.Changes[i]
-		*row = rollbackRowOf(&s)
-		if s.Change.Key.Namespace != ns {
+	return to, nil
+}
+
+// rollbackAnswerOf returns a row for each step. `complete` adds the plan or the result to the row of step i.
+func (a *api) rollbackAnswerOf(r *ops.Reversal, complete func(i int, row *apitypes.RollbackRow)) *apitypes.RollbackAnswer {
+	answer := &apitypes.RollbackAnswer{Preview: r.ID(), Approval: a.Ops.Configs.NeedsApproval(r), Changes: []apitypes.RollbackRow{}}
+	for i, s := range slices.Concat(r.Steps, r.Kept) {
+		row := rollbackRowOf(&s)
+		if s.Change.Key.Namespace != r.Of.Key.Namespace {
 			row.Namespace = s.Change.Key.Namespace
 		}
-		if s.Change.Remove && keepsCreated {
+		if i < len(r.Steps) {
+			complete(i, &row)
+		} else {
 			row.Action = "keep"
 			row.Stops = nil
-			continue
 		}
-		p.rows = append(p.rows, row)
-		taken = append(taken, s)
-		tokens = append(tokens, s.Token())
+		answer.Changes = append(answer.Changes, row)
 	}
-	r.Steps = taken
-	answer.Preview = config.MD5([]byte(strings.Join(tokens, "\n")))
-	return p, nil
+	if len(r.Kept) > 0 {
+		slices.SortFunc(answer.Changes, func(x, y apitypes.RollbackRow) int {
+			return cmp.Or(cmp.Compare(x.DataID, y.DataID), cmp.Compare(x.Group, y.Group))
+		})
+	}
+	return answer
 }
 
 func rollbackRowOf(s *ops.Reverse) apitypes.RollbackRow {
@@ -131,18 +115,25 @@ func rollbackRowOf(s *ops.Reverse) apitypes.RollbackRow {
 }
 
 func (a *api) previewRollback(c *fiber.Ctx, in *rollbackAt) (*apitypes.RollbackAnswer, error) {
-	p, err := in.planRollback(a, c, a.Caller(c), "")
+	by := a.Caller(c)
+	to, err := in.parse(a, by)
 	if err != nil {
 		return nil, err
 	}
-	rows, err := a.Ops.Configs.CheckRollback(c.UserContext(), a.Caller(c), p.Reversal)
-	for i, r := range rows {
-		p.rows[i].Disturbs = disturbsOf(r.Disturbs)
-		if r.Fault != nil {
-			p.rows[i].Refused = r.Fault.Text
-		}
+	r, err := a.Ops.Configs.PlanRollback(c.UserContext(), by, to)
+	if err != nil {
+		return nil, err
 	}
-	return p.answer, err
+	planned, err := a.Ops.Configs.CheckRollback(c.UserContext(), by, r)
+	if err != nil {
+		return nil, err
+	}
+	return a.rollbackAnswerOf(r, func(i int, row *apitypes.RollbackRow) {
+		row.Disturbs = disturbsOf(planned[i].Disturbs)
+		if f := planned[i].Fault; f != nil {
+			row.Refused = f.Text
+		}
+	}), nil
 }
 
 func (a *api) rollBack(c *fiber.Ctx, in *rollbackIn) (*apitypes.RollbackAnswer, error) {
@@ -151,44 +142,35 @@ func (a *api) rollBack(c *fiber.Ctx, in *rollbackIn) (*apitypes.RollbackAnswer, 
 		return nil, err
 	}
 	by := a.CallerAs(c, in.Operator)
-	p, err := in.planRollback(a, c, by, in.md5())
+	to, err := in.parse(a, by)
 	if err != nil {
 		return nil, err
 	}
-	if in.Preview != "" && in.Preview != p.answer.Preview {
-		return nil, fault.New(fault.Conflict, "nothing was changed: configurations have changed since the preview").WithCode(config.CodeCAS)
+	to.IfMatch = in.md5()
+	if c.Context().QueryArgs().Has("group") {
+		to.OnlyGroup = new(c.Query("group"))
 	}
-	if err := p.Conflicts(); err != nil || len(p.Steps) == 0 {
-		return p.answer, err
-	}
-	p.Comment = in.Comment
-	if in.Request && !p.OnlyStops() {
-		r, err := a.Ops.Requests.Open(c.UserContext(), by, ops.NewRequest{Namespace: p.Of.Key.Namespace, Title: in.Comment, Changes: p.Changes()})
-		if err != nil {
-			return nil, err
-		}
-		p.answer.Request = r.ID
-		p.answer.Existing = string(r.Existing)
-		return p.answer, nil
-	}
-	plan, err := a.Ops.Configs.Rollback(c.UserContext(), by, p.Reversal)
-	if fault.CodeOf(err) == config.CodeCAS && in.Preview == "" && in.md5() == "" { // an equal call may have come first
-		if now, failed := in.planRollback(a, c, by, ""); failed == nil && len(now.Steps) == 0 {
-			return now.answer, nil
-		}
-	}
+	order := ops.RollbackOrder{Target: to, Preview: in.Preview, Comment: in.Comment, Request: in.Request}
+	done, err := a.Ops.Configs.GoBack(c.UserContext(), by, order)
 	if err != nil {
 		return nil, err
 	}
-	p.answer.Set = plan.Set
 	deadline := clock.Mono().Add(wait)
-	for i, r := range plan.Rows {
+	answer := a.rollbackAnswerOf(done.Reversal, func(i int, row *apitypes.RollbackRow) {
+		if done.Opened.Request != nil {
+			return
+		}
 		if wait > 0 { // all files share the time
 			wait = max(deadline.Sub(clock.Mono()), time.Millisecond)
 		}
-		p.rows[i].Result, _ = a.published(c, r.Key, wait, r.Result, nil)
+		row.Result, _ = a.published(c, done.Plan.Rows[i].Key, wait, done.Plan.Rows[i].Result, nil)
+	})
+	answer.Set = done.Plan.Set
+	if done.Opened.Request != nil {
+		answer.Request = done.Opened.ID
+		answer.Existing = string(done.Opened.Existing)
 	}
-	return p.answer, nil
+	return answer, nil
 }
 
 func rollbackOperations(a *api) []endpoint {

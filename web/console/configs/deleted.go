@@ -92,7 +92,8 @@ func (v *view) undo() error {
 	if err != nil {
 		return err
 	}
-	r, err := v.Ops.Configs.PlanRollback(v.Ctx.UserContext(), v.Caller(), ops.Target{Kind: ops.Deletion, Key: k, Revision: revision})
+	to := ops.Target{Kind: ops.Deletion, Key: k, Revision: revision, IsUndo: true}
+	r, err := v.Ops.Configs.PlanRollback(v.Ctx.UserContext(), v.Caller(), to)
 	if err != nil {
 		return err
 	}
@@ -100,7 +101,6 @@ func (v *view) undo() error {
 	if confirm.AsksApproval(v.Request, k.Namespace) {
 		return confirm.AskApproval(v.Request, i18n.Fill(undo.TextsIn(v.Words).RestoreOne, k.DataID, page.RevisionName(change.From.Revision())), *change)
 	}
-	change.Note.Kind = config.NoteUndo
 	plan, err := v.Ops.Configs.Rollback(v.Ctx.UserContext(), v.Caller(), r)
 	if err != nil {
 		return err

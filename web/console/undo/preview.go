@@ -59,7 +59,7 @@ func (v *view) addFiles() error {
 func (v *view) fileOf(s *ops.Reverse, plan ops.Row) review.File {
 	f := review.File{Change: s.Change, Plan: plan, NoDiff: s.Conflict}
 	f.Token = config.MD5([]byte(s.Token()))
-	f.Checked = v.choice.Time == nil || !s.Change.Remove
+	f.Checked = !s.CreatedLater
 	if s.Conflict {
 		f.Problem = v.w.NoMerge
 		if to := v.mergeURL(s); to != "" {
