@@ -80,25 +80,28 @@ func TestRefusedApplyIsAuditedButNotItsDryRun(t *testing.T) {
 	}
 }
 
-func TestSecondRollbackSaysThatItUndoesAnUndo(t *testing.T) {
+func TestSecondRollbackChangesNothing(t *testing.T) {
 	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)
 	s.Want(3, clitest.Words("rollback a"))
-	for i, step := range []struct {
-		line     string
-		warnings int
+	const undone = "has already undone the last change; to go back further, use --to"
+	for _, step := range []struct {
+		line, says, content string
+		code                int
 	}{
-		{"put a --content good", 0},
-		{"put a --content bad", 0},
-		{"rollback a --yes", 0},
-		{"rollback a --dry-run", 1},
-		{"rollback a --yes", 1},
-		{"rollback a --to 1", 0},
-		{"put a --content other", 0},
-		{"rollback a", 0},
+		{line: "put a --content first", content: "first"},
+		{line: "put a --content good", content: "good"},
+		{line: "put a --content bad", content: "bad"},
+		{line: "rollback a --yes", says: "restored from", content: "good"},
+		{line: "rollback a --dry-run", says: undone, content: "good"},
+		{line: "rollback a --yes --wait 30s", says: undone, content: "good"},
+		{line: "put a --content other", content: "other"},
+		{line: "rollback a --to 1", content: "first"},
+		{line: "rollback a --yes", code: 1, says: "would undo an undo", content: "first"},
 	} {
-		if code, _, stderr := s.Run(clitest.Words(step.line)...); code != 0 || strings.Count(stderr, "undoes an undo") != step.warnings {
-			t.Errorf("step %d, %s: exit %d, want %d warnings\n%s", i, step.line, code, step.warnings, stderr)
+		s.Want(step.code, clitest.Words(step.line), step.says)
+		if got := s.Want(0, clitest.Words("get a")); got != step.content {
+			t.Fatalf("content after %q = %q, want %q", step.line, got, step.content)
 		}
 	}
 }

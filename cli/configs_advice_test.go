@@ -38,7 +38,7 @@ func TestAdviceToDeleteNamesTheNamespace(t *testing.T) {
 	s.has("prod", "new.yaml", "-")
 
 	s.do("rollback -n prod new.yaml")
-	s.followAdvice("rollback -n prod new.yaml", `would undo an undo: .* nacre (rm \S+)`)
-	s.has("prod", "new.yaml", "-")
+	s.do("rollback -n prod new.yaml") // a repeat
+	s.has("prod", "new.yaml", "n: 2\n")
 	s.has("public", "new.yaml", "n: 1\n")
 }

@@ -68,10 +68,11 @@ func TestRolloutSurvivesRestartAndRollsBackHarm(t *testing.T) {
 	await.True(t, "the rollback", func() bool { return strings.Contains(s.Want(0, clitest.Words("rollout ls")), "rolled back") })
 	s.Want(0, clitest.Words("history g/a"), "Rolled back: 2 of 2")
 	s.Want(0, clitest.Words("put g/a --content 3 --rollout 10,100"))
-	s.Want(0, clitest.Words("put g/a --content 2"), "a rollout is replacing this content")
+	s.Want(5, clitest.Words("put g/a --content 2"), "a rollout is replacing it")
 	s.Want(0, []string{"apply", files}, "is stopped by this change")
 	s.Want(0, clitest.Words("put g/a --content 3 --rollout 10,100"))
 	s.Want(0, clitest.Words("put g/a --content 4"))
+	s.Want(0, clitest.Words("put g/a --content 4"), "Unchanged") // a repeated hot fix
 	await.True(t, "the advice before the reason", func() bool {
 		return strings.Contains(s.Want(0, clitest.Words("rollout status g/a")), "paused at 11%. Update the rollout with the published version, or roll back. Revision")
 	})

@@ -66,7 +66,7 @@ var examples = map[string][]example{
 	"rollback": {
 		{"Show what undoing the last change would do", "rollback app.yaml --dry-run"},
 		{"Undo the last change", "rollback app.yaml"},
-		{"In a script: restore a revision that nacre history lists, which is safe to repeat", "rollback app.yaml --to 2 --yes"},
+		{"In a script: restore a revision that nacre history lists", "rollback app.yaml --to 2 --yes"},
 	},
 	"rm": {
 		{"Delete a configuration; nacre rollback brings it back", "rm app.yaml --yes"},

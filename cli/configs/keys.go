@@ -36,7 +36,7 @@ const keysHelp = `Works for YAML, properties, JSON and TOML. All other bytes sta
 
 ` + client.NameHelp + `
 
-Exit codes: 0 done, 3 not found, 5 --if-revision failed or the rollout can't start, 1 failed or ambiguous key, 2 invalid usage.`
+Exit codes: 0 done, 3 not found, 5 --if-revision failed, the rollout can't start, or another is replacing the value, 1 failed or ambiguous key, 2 invalid usage.`
 
 // SetCmd sets keys in a configuration.
 type SetCmd struct {

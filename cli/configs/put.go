@@ -51,7 +51,7 @@ With --rollout, --wait has no limit of 60s: it waits while the rollout runs, and
 
 ` + client.NameHelp + `
 
-Exit codes: 0 published or unchanged, 5 a condition (--if-md5, --if-revision, --create) failed or the rollout can't start, 1 failed or invalid content, 2 invalid usage.`
+Exit codes: 0 published or unchanged, 5 a condition (--if-md5, --if-revision, --create) failed, the rollout can't start, or another is replacing this content, 1 failed or invalid content, 2 invalid usage.`
 }
 
 // Run implements the command.
@@ -120,7 +120,9 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 		c.warnOfGroup(env, server, k)
 	}
 	if done.Result == resultUnchanged && len(before.Grays) > 0 {
-		warnOfRollouts(env, server, k.Namespace, func(of resource.ConfigKey) bool { return of == k })
+		if err := checkNotReplaced(env, server, k); err != nil {
+			return err
+		}
 	}
 	if err := done.report(env, &c.Flags); err != nil || done.Rollout == "" || c.Wait <= 0 {
 		return err

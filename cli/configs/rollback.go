@@ -37,7 +37,7 @@ type RollbackCmd struct {
 func (*RollbackCmd) Help() string {
 	return `With only NAME, undoes the last change of the configuration; publishing the same content again is no change. If that is a canary or rollout in progress, it is stopped. A rollout is taken back with all its files, also after it has completed.
 
-A rollback is a change, too, so a second one undoes the first. To go back further, use --to. Scripts should use --to or --change, which are safe to repeat.
+Repeating the command changes nothing. To go back further, use --to, which also stops a rollout of the configuration.
 
 --at also brings back a deleted namespace, by its ID. It leaves the records that Dubbo writes as they are.
 
@@ -96,7 +96,7 @@ func (c *RollbackCmd) rollBackConfig(env *command.Env, server *client.Client) er
 	case c.DryRun:
 		return errors.Join(r.print(server, progressTo(env, &c.Flags), title), c.PrintData(env.Stdout, r))
 	case len(r.Changes) == 0:
-		return c.reportUnchanged(env, server, k)
+		return c.reportUnchanged(env, server, k, r.UndoneBy)
 	}
 	if !c.Yes {
 		if err := r.print(server, env.Stderr, title); err != nil {
@@ -110,7 +110,7 @@ func (c *RollbackCmd) rollBackConfig(env *command.Env, server *client.Client) er
 		return err
 	}
 	if r.count() == 0 {
-		return c.reportUnchanged(env, server, k)
+		return c.reportUnchanged(env, server, k, r.UndoneBy)
 	}
 	return c.reportConfig(env, server, k, r)
 }
@@ -124,19 +124,34 @@ func explainMissing(env *command.Env, server *client.Client, k resource.ConfigKe
 	return err
 }
 
-func (c *RollbackCmd) reportUnchanged(env *command.Env, server *client.Client, k resource.ConfigKey) error {
-	now, err := server.ExistingConfig(env.Context(), k)
+// reportUnchanged ends a command that has nothing to change. undoneBy is as in apitypes.RollbackAnswer.
+func (c *RollbackCmd) reportUnchanged(env *command.Env, server *client.Client, k resource.ConfigKey, undoneBy uint64) error {
+	done := &changeResult{Result: resultUnchanged, Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, Changes: []string{}}
+	now, err := server.Config(env.Context(), k)
 	if err != nil {
 		return err
 	}
-	warnOfRollouts(env, server, k.Namespace, func(of resource.ConfigKey) bool { return of == k })
-	done := &changeResult{Result: resultUnchanged, Namespace: k.Namespace, Group: k.Group, DataID: k.DataID, MD5: now.MD5, Revision: now.Revision, Changes: []string{}}
+	if now != nil { // the undo may have deleted it
+		done.MD5, done.Revision = now.MD5, now.Revision
+	}
+	if undoneBy != 0 {
+		done.Changes = []string{alreadyUndone(undoneBy)}
+	}
+	if now != nil && len(now.Grays) > 0 { // a rollout may have started since the preview
+		if err := checkNotReplaced(env, server, k); err != nil {
+			return err
+		}
+	}
 	if c.Wait > 0 {
 		if err := done.awaitClients(env.Context(), server, c.Wait); err != nil {
 			return err
 		}
 	}
 	return done.report(env, &c.Flags)
+}
+
+func alreadyUndone(by uint64) string {
+	return fmt.Sprintf("revision %d has already undone the last change; to go back further, use --to", by)
 }
 
 // send makes the changes of a preview, and replaces it with the result. If another user has just made them, the result has none.

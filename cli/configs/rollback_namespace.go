@@ -150,6 +150,8 @@ func (r *rollbackResult) print(server *client.Client, out io.Writer, title strin
 	fmt.Fprintln(out, title)
 	if len(r.Changes) == 0 && r.At != "" {
 		fmt.Fprintln(out, "Nothing has changed since then.")
+	} else if r.UndoneBy != 0 {
+		fmt.Fprintf(out, "Nothing would change: %s.\n", alreadyUndone(r.UndoneBy))
 	} else if len(r.Changes) == 0 {
 		fmt.Fprintln(out, "Nothing would change.")
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
 	"github.com/nacre-server/nacre/server/base/apitypes"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/base/steps"
 )
@@ -45,22 +46,26 @@ func (f *rolloutFlags) rolloutPlan() (*apitypes.RolloutPlan, error) {
 	return &apitypes.RolloutPlan{Steps: f.Rollout, StepMs: f.Step.Milliseconds(), AwaitStart: f.AwaitStart}, nil
 }
 
-// warnOfRollouts warns that rollouts are about to replace configurations that a command leaves unchanged. Publishing
-// the old content again would otherwise seem to take a change back.
-func warnOfRollouts(env *command.Env, server *client.Client, namespace string, unchanged func(resource.ConfigKey) bool) {
-	query := url.Values{"namespace": {namespace}, "active": {"true"}}
-	list, _ := client.AllPages[rolloutInfo](env.Context(), server, "/rollouts", query, "rollouts") // a warning is no reason to fail
-	for i := range list {
-		keys := []resource.ConfigKey{list[i].key()}
-		for _, name := range list[i].Others {
-			group, dataID, _ := strings.Cut(name, "/")
-			keys = append(keys, resource.ConfigKey{Namespace: list[i].Namespace, Group: group, DataID: dataID})
-		}
-		if j := slices.IndexFunc(keys, unchanged); j >= 0 {
-			k := keys[j]
-			server.Warn(fmt.Sprintf("%s is unchanged, but a rollout is replacing this content; to keep it, run `%s`", k, server.Command("rollout", "rollback", k.String())))
-		}
+// checkNotReplaced fails a command that asks for the published content while a rollout is replacing it. Success would suggest that
+// the rollout was taken back. A hot fix that was published during the rollout can be repeated.
+func checkNotReplaced(env *command.Env, server *client.Client, k resource.ConfigKey) error {
+	query := client.KeyQuery(k)
+	query.Set("active", "true")
+	query.Set("consistency", "strong")
+	var page apitypes.RolloutPage
+	if err := server.Get(env.Context(), "/rollouts", query, &page); err != nil || len(page.Rollouts) == 0 {
+		return err
 	}
+	var undo apitypes.RollbackAnswer
+	err := server.CollectWarnings(new([]string)).Get(env.Context(), "/rollback", client.KeyQuery(k), &undo)
+	if err != nil && !client.HasKind(err, fault.Invalid) { // such a refusal is about another change than a running rollout
+		return err
+	}
+	if isLastChange := len(undo.Changes) > 0 && undo.Changes[0].Action == "stop"; !isLastChange {
+		return nil
+	}
+	const refusal = "%s already has this content, but a rollout is replacing it; to keep the content, run `%s`"
+	return command.Exit(command.ExitConflict, fmt.Errorf(refusal, k, server.Command("rollout", "rollback", k.String())))
 }
 
 // rolloutInfo is a guarded rollout that can be printed.

@@ -216,17 +216,16 @@ func rollbackSamples(more sampleSet) sampleSet {
 }
 
 func undoAction() action {
-	const goesForward = "a rollback is a change, too, so a second one undoes the first"
 	const asRestore = "the history calls the undo of a file's last change a restore"
 	return action{
 		name: "undo a change", given: givenAppFile("workers: 1", "workers: 2"), stored: storedConfigs, meanwhile: colleaguePublishes,
 		want: []string{`"content":"workers: 1"`}, inputs: rollbackSamples(nil),
 		doors: []door{
 			{route: "POST /rollback?namespace={ns}&change={change}"},
-			{route: "POST /rollback?" + appFile, relative: goesForward, differs: asRestore},
+			{route: "POST /rollback?" + appFile, differs: asRestore},
 			{route: "POST /rollback?" + appFile, header: map[string]string{"If-Match": `"{md5}"`}, conditional: true, differs: asRestore},
 			{command: words("rollback --change {change} -n {ns} --yes"), asks: true},
-			{command: words("rollback app.yaml -n {ns} --yes"), asks: true, relative: goesForward, differs: asRestore},
+			{command: words("rollback app.yaml -n {ns} --yes"), asks: true, differs: asRestore},
 			{page: "/console/config/undo?nid={change}", steps: []step{{form: "/console/config/undo"}}},
 		},
 	}

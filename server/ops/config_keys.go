@@ -9,6 +9,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/content/format"
 	"github.com/nacre-server/nacre/server/content/mask"
@@ -168,6 +169,10 @@ func (o Configs) editKeysOnce(ctx context.Context, c Caller, kc *KeyChange) (Key
 	if err != nil {
 		return KeyResult{}, keyFault(kc.Key, err)
 	}
+	inCanaries, err := o.compareWithCanaries(c, kc, outline, r.Edits)
+	if err != nil {
+		return KeyResult{}, err
+	}
 	after := outline.Content() // the outline is large, and not needed any more
 	if !bytes.Equal(before, after) {
 		if uncoversSecret(now, kc.Edits) {
@@ -183,7 +188,9 @@ func (o Configs) editKeysOnce(ctx context.Context, c Caller, kc *KeyChange) (Key
 			c.warn("%s: %s", kc.Key.DataID, edited.Warning)
 		}
 	}
-	o.warnOfCanaryValues(c, kc, r.Edits)
+	for _, warning := range inCanaries {
+		c.warn("%s: %s", kc.Key.DataID, warning)
+	}
 	return r, nil
 }
 
@@ -244,32 +251,47 @@ func (o Configs) submitKeys(ctx context.Context, c Caller, kc *KeyChange, conten
 	return nil
 }
 
-// warnOfCanaryValues warns if a key already had its value, but not in a canary. No merge brings it there, and setting the
-// old value would seem to take the canary back.
-func (o Configs) warnOfCanaryValues(c Caller, kc *KeyChange, edited []format.Edited) {
+// compareWithCanaries finds the keys that already have their value, but not in a canary. No merge brings it there, so setting the
+// old value only seems to take the canary back. That is refused if a rollout is about to give all clients the other value.
+// Otherwise the key stays as it was set, and the result is a warning.
+func (o Configs) compareWithCanaries(c Caller, kc *KeyChange, published *format.Outline, edited []format.Edited) (warnings []string, _ error) {
 	isUnchanged := func(e format.Edited) bool { return e.Effect == format.Unchanged }
 	it := o.d.Configs.Item(kc.Key)
 	if it == nil || !slices.ContainsFunc(edited, isUnchanged) {
-		return
+		return nil, nil
 	}
 	for _, g := range it.Grays {
 		name := "the canary " + g.Name
-		if Rollouts(o).active(kc.Key, g.Name) != nil {
+		isRollout := Rollouts(o).active(kc.Key, g.Name) != nil
+		if isRollout {
 			name = "a rollout"
 		}
 		content := o.grayContent(it, g)
 		outline, err := format.NewOutline(content.keyType(), c.workingText(content))
 		if err != nil {
-			c.warn("%s: %s can't be parsed, so its clients may have other values", kc.Key.DataID, name)
+			warnings = append(warnings, name+" can't be parsed, so its clients may have other values")
 			continue
 		}
 		for i, e := range kc.Edits {
-			value, err := outline.Get(e.Key)
-			if isUnchanged(edited[i]) && (err != nil || value.Text != e.Value) {
-				c.warn("%s: %s is unchanged, but the clients of %s keep another value until you stop it", kc.Key.DataID, e.Path, name)
+			if !isUnchanged(edited[i]) || haveSameValue(published, outline, e.Key) {
+				continue
 			}
+			if isRollout && Rollouts(o).newer(it, g) == 0 {
+				const refusal = "nothing was changed: %s already has this value in %s, but a rollout is replacing it; to keep the value, run %s"
+				stop := advice.New("rollout", "rollback", kc.Key.String())
+				return nil, fault.New(fault.Conflict, refusal, e.Path, kc.Key, stop).WithCode(CodeOtherCanary)
+			}
+			warnings = append(warnings, e.Path+" is unchanged, but the clients of "+name+" keep another value until you stop it")
 		}
 	}
+	return warnings, nil
+}
+
+// haveSameValue reports whether two contents give a key the same value, or both lack it. All hidden values count as the same.
+func haveSameValue(a, b *format.Outline, key format.Key) bool {
+	x, errA := a.Get(key)
+	y, errB := b.Get(key)
+	return (errA == nil) == (errB == nil) && bytes.Equal(mask.Plain([]byte(x.Text)), mask.Plain([]byte(y.Text)))
 }
 
 // keyQueues lets the edits of one configuration take turns on this node, so that they don't overtake each other.

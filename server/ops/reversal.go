@@ -12,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/config/canary"
 )
 
 // Target says what to go back to.
@@ -33,6 +34,8 @@ type Target struct {
 	KeepCreated bool
 	// IsUndo makes the history call a Deletion an undo instead of a restore.
 	IsUndo bool
+	// KeepRollout lets a rollout continue after ToRevision, for the undo of a hot fix.
+	KeepRollout bool
 
 	// IfMatch and IfRevision are as in Change. They are refused unless going back concerns one configuration.
 	IfMatch    string
@@ -46,9 +49,9 @@ type TargetKind uint8
 
 // The kinds of targets. The last three need only the permission to write, and their previews have no current contents.
 const (
-	LastChange   TargetKind = iota // Key: undoes the last change that a user made
+	LastChange   TargetKind = iota // Key: undoes the last change that a user made, but never a rollback
 	OneChange                      // NID, SkipRepeats: undoes the whole change at any stage, and keeps later ones
-	ToRevision                     // Key, Gray, Revision: restores a version
+	ToRevision                     // Key, Gray, Revision, KeepRollout: restores a version
 	BeforeChange                   // NID, Whole: also reverts all later changes
 	ToTime                         // Key.Namespace, AtMs
 	Republish                      // like ToRevision, even if nothing changes
@@ -68,6 +71,8 @@ type Reversal struct {
 	Ended bool
 	// Repeated means that the row of the target only repeated the change Of.
 	Repeated bool
+	// UndoneBy is the revision of the rollback that has already undone a LastChange, 0 for none. There are no steps then.
+	UndoneBy uint64
 	// Comment is the user's own reason. Without one, the history gets Summary.
 	Comment, Summary string
 
@@ -344,8 +349,24 @@ func (o Configs) stepTo(c Caller, k config.Key, gray string, to *Version, kind s
 	return s
 }
 
-// planRevision returns a configuration or canary to the version that a change created or, for a removal, removed. Other
-// canaries keep running.
+// canaryOfRollout returns the canary of the running or paused rollout of a configuration, nil if there is none.
+func (o Configs) canaryOfRollout(c Caller, k config.Key) *Canary {
+	if o.rolloutOf(k) == nil {
+		return nil
+	}
+	return o.itemOf(c, o.d.Configs.Item(k)).Gray(canary.GrayPercent)
+}
+
+// stopCanariesWith makes the publish of a step also stop the canaries of its configuration.
+func (o Configs) stopCanariesWith(c Caller, s *Reverse) {
+	s.Change.stopCanaries = true
+	if it := o.itemOf(c, o.d.Configs.Item(s.Change.Key)); it != nil {
+		s.Stops = it.Grays
+	}
+}
+
+// planRevision returns a configuration or canary to the version that a change created or, for a removal, removed. A rollout
+// stops, because it would replace that version. Without one, other canaries keep running.
 func (o Configs) planRevision(ctx context.Context, c Caller, to Target) (*Reversal, error) {
 	versions := &o.d.Configs.Versions
 	old, err := o.readVersion(ctx, c, versions.At, to.Key, to.Gray, to.Revision)
@@ -360,12 +381,22 @@ func (o Configs) planRevision(ctx context.Context, c Caller, to Target) (*Revers
 	}
 	s := o.stepTo(c, to.Key, to.Gray, old, config.NoteRestore)
 	s.Change.Note.From = to.Revision
+	var rolling *Canary
+	if to.Gray == "" && !to.KeepRollout {
+		rolling = o.canaryOfRollout(c, to.Key)
+	}
+	if rolling != nil {
+		o.stopCanariesWith(c, &s)
+	}
 	if to.Kind == Republish {
 		s.Change.IfRevision = 0
 		s.Change.IfAbsent = false
 		return &Reversal{Of: *old, Steps: []Reverse{s}}, nil
 	}
-	if s.changesNothing() {
+	switch {
+	case s.changesNothing() && rolling != nil:
+		return &Reversal{Of: *old, Steps: []Reverse{o.stepTo(c, to.Key, rolling.Name, nil, config.NoteUndo)}}, nil
+	case s.changesNothing():
 		return &Reversal{Of: *old}, nil
 	}
 	list, err := o.Versions(ctx, c, to.Key, 0, maxSet)

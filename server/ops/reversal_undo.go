@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/nacre-server/nacre/server/base/advice"
@@ -85,7 +84,7 @@ func (o Configs) planRow(ctx context.Context, c Caller, v config.Version) (*Reve
 	if err != nil {
 		return nil, err
 	}
-	r.Steps = slices.DeleteFunc(r.Steps, func(s Reverse) bool { return !s.Conflict && s.changesNothing() })
+	r.Steps = slices.DeleteFunc(r.Steps, func(s Reverse) bool { return !s.Conflict && s.changesNothing() && s.Stops == nil })
 	return r, nil
 }
 
@@ -122,6 +121,9 @@ func (o Configs) undo(ctx context.Context, c Caller, w *wholeChange) (*Reversal,
 		switch {
 		case v.GrayName == "":
 			s, err = o.undoStep(ctx, c, v)
+			if err == nil && !s.Conflict && s.changesNothing() {
+				err = o.stopIfRepeated(ctx, c, v, &s)
+			}
 		case v.Op == config.OpDelete:
 			r.Ended = r.Ended || published && v.Kind != config.NotePromote
 			continue
@@ -173,6 +175,27 @@ func (o Configs) undoStep(ctx context.Context, c Caller, v *config.Version) (Rev
 		s.Change.Remove = false
 	}
 	return s, nil
+}
+
+// stopIfRepeated makes the step for a row that is undone already stop a rollout that makes the same change again.
+func (o Configs) stopIfRepeated(ctx context.Context, c Caller, v *config.Version, s *Reverse) error {
+	g := o.canaryOfRollout(c, v.Key)
+	if g == nil || s.Change.Remove {
+		return nil
+	}
+	before, err := o.versionBefore(ctx, c, v)
+	if before == nil || err != nil {
+		return err
+	}
+	after, err := o.readVersion(ctx, c, o.d.Configs.Versions.At, v.Key, "", v.Revision)
+	if after == nil || after.After == nil {
+		return err
+	}
+	undone, ok := merge(Body{Content: after.After.Content}, Body{Content: before.After.Content}, &g.Config)
+	if ok && !bytes.Equal(undone.Content.clear(), g.Content.clear()) {
+		o.stopCanariesWith(c, s)
+	}
+	return nil
 }
 
 // isLatest reports whether the configuration or canary is as a history row has left it.
@@ -228,6 +251,12 @@ func (o Configs) planLast(ctx context.Context, c Caller, k config.Key) (*Reversa
 		return nil, config.NotFound(k)
 	}
 	last := h.rows[i]
+	switch back, err := o.wentBack(ctx, &last); {
+	case err != nil:
+		return nil, err
+	case back:
+		return o.planAfterRollback(ctx, c, h, i)
+	}
 	setHasExpired, err := o.isOfExpiredSet(ctx, &last)
 	if err != nil {
 		return nil, err
@@ -246,20 +275,11 @@ func (o Configs) planLast(ctx context.Context, c Caller, k config.Key) (*Reversa
 	case err != nil:
 		return nil, err
 	case len(r.Steps) > 0:
-		if last.GrayName == "" && isRollback(&last) {
-			c.warn("this undoes an undo: revision %d of %s was itself a rollback or restore, so the version that it replaced comes back; "+
-				"to go back further, name a revision from %s with --to", last.Revision, k, advice.New("history").With(k.String()))
-		}
 		return r, nil
 	case last.GrayName != "":
-		return nil, fault.New(fault.Invalid, "the last change of %s was a canary or rollout that has already ended; to go back further, name a revision", k)
+		return planAfterStop(ctx, c, h, i)
 	}
 	return nil, fault.New(fault.Invalid, "undoing the last change of %s would change nothing; to go back further, name a revision", k)
-}
-
-// isRollback reports whether a version was written by an undo or a restore.
-func isRollback(v *config.Version) bool {
-	return v.Kind == config.NoteUndo || v.Kind == config.NoteRestore
 }
 
 // planLastPublish undoes the last change of a configuration, which was no canary.
@@ -270,8 +290,7 @@ func (o Configs) planLastPublish(ctx context.Context, c Caller, last *config.Ver
 		return nil, err
 	}
 	if slices.ContainsFunc(set, func(v config.Version) bool { return v.Key != k }) {
-		undoAll := advice.New("rollback", "-n", k.Namespace, "--change", strconv.FormatInt(last.NID, 10))
-		c.warn("%s was changed together with other configurations, which stay as they are; %s undoes all", k.DataID, undoAll)
+		c.warn("%s was changed together with other configurations, which stay as they are; %s undoes all", k.DataID, undoCommand(last))
 	}
 	if last.Op == config.OpDelete {
 		return o.planDeletion(ctx, c, k, last.Revision, config.NoteRestore)
@@ -280,12 +299,8 @@ func (o Configs) planLastPublish(ctx context.Context, c Caller, last *config.Ver
 	if err != nil {
 		return nil, err
 	}
-	remove := advice.New("rm", k.String())
-	if before == nil && isRollback(last) {
-		return nil, fault.New(fault.Invalid, "this would undo an undo: revision %d brought %s back after its deletion; %s deletes it again; "+
-			"to go back further, name a revision from %s with --to", last.Revision, k, remove, advice.New("history").With(k.String()))
-	}
 	if before == nil {
+		remove := advice.New("rm", k.String())
 		return nil, fault.New(fault.Invalid, "%s did not exist on this server just before its last change, which created it; %s deletes it", k, remove)
 	}
 	s := o.stepTo(c, k, "", before, config.NoteRestore)
@@ -293,7 +308,8 @@ func (o Configs) planLastPublish(ctx context.Context, c Caller, last *config.Ver
 		return &Reversal{Of: *before}, nil
 	}
 	if s.Now != nil && bytes.Equal(s.Now.Content.clear(), before.After.Content.clear()) {
-		c.warn("the last change of %s changed only attributes, so its content stays; to go back further, name a revision", k.DataID)
+		return nil, fault.New(fault.Invalid, "the last change of %s changed only attributes; %s undoes it; "+
+			"for an earlier content, name a revision from %s with --to", k, undoCommand(last), advice.New("history").With(k.String()))
 	}
 	s.Later = []Version{summaryOf(c, last)}
 	return &Reversal{Of: *before, Steps: []Reverse{s}}, nil

@@ -45,7 +45,7 @@ func TestLastChangeIsNotTheLastRow(t *testing.T) {
 		{"good delete", "good", ""},
 		{"bad bad", "bad", "did not exist"},
 		{"good delete bad bad", "bad", "did not exist"},
-		{"good bad describe", "bad", "only attributes"},
+		{"good bad describe", "bad", "only attributes; nacre rollback"},
 		{"good expire bad bad", "good", ""},
 		{"good bad expire", "bad", "history has expired"},
 		{"good bad expire bad", "bad", "history has expired"},

@@ -100,6 +100,7 @@ type RollbackAnswer struct {
 	Set      string        `json:"set,omitempty" doc:"ID of the published changes, for /changes/revert"`
 	Request  uint64        `json:"request,omitempty" doc:"number of the request that was opened"`
 	Existing string        `json:"existing,omitempty" doc:"status of the request, if it already had these changes"`
+	UndoneBy uint64        `json:"undoneBy,omitempty" doc:"with only dataId: revision that has already undone the last change"`
 	WarningAnswer
 }
 

@@ -24,8 +24,8 @@ type rollbackAt struct {
 	DeleteCreated bool   `query:"deleteCreated" doc:"with atMs: also delete the configurations that were created later"`
 	Change        int64  `query:"change" min:"1" max:"9007199254740991" doc:"undo the whole change that this history row belongs to, at any stage, and keep later changes"`
 	Group         string `query:"group" default:"DEFAULT_GROUP" doc:"with dataId: group name"`
-	DataID        string `query:"dataId" doc:"undo the last change of this configuration"`
-	Revision      uint64 `query:"revision" doc:"with dataId: restore this version instead"`
+	DataID        string `query:"dataId" doc:"undo the last change of this configuration, unless that is a rollback"`
+	Revision      uint64 `query:"revision" doc:"with dataId: restore this version instead, and stop a rollout"`
 }
 
 type rollbackIn struct {
@@ -70,6 +70,7 @@ func (in *rollbackAt) parse(a *api, by ops.Caller) (ops.Target, error) {
 // rollbackAnswerOf returns a row for each step. `complete` adds the plan or the result to the row of step i.
 func (a *api) rollbackAnswerOf(r *ops.Reversal, complete func(i int, row *apitypes.RollbackRow)) *apitypes.RollbackAnswer {
 	answer := &apitypes.RollbackAnswer{Preview: r.ID(), Approval: a.Ops.Configs.NeedsApproval(r), Changes: []apitypes.RollbackRow{}}
+	answer.UndoneBy = r.UndoneBy
 	for i, s := range slices.Concat(r.Steps, r.Kept) {
 		row := rollbackRowOf(&s)
 		if s.Change.Key.Namespace != r.Of.Key.Namespace {

@@ -94,7 +94,7 @@ func (v *view) restore() error {
 		return err
 	}
 	revision, gray := page.ParseVersionID(v.Value("v"))
-	to := ops.Target{Kind: ops.ToRevision, Key: k, Gray: gray, Revision: revision}
+	to := ops.Target{Kind: ops.ToRevision, Key: k, Gray: gray, Revision: revision, KeepRollout: v.Value("now") != ""}
 	v.Action = page.PathRestore
 	v.Hidden = append(page.KeyFields(k), [2]string{"v", v.Value("v")})
 	v.Heading = i18n.Fill(v.w.RestoreOne, k.DataID, page.RevisionName(revision))
