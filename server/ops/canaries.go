@@ -57,21 +57,33 @@ func (o Rollouts) recordOf(g *config.Gray) *rollout.Record {
 	return nil
 }
 
-// newer returns the revision of the configuration if a canary doesn't include it, and otherwise 0.
+// newer returns the revision of the configuration if a canary doesn't include its content, and otherwise 0.
 func (o Rollouts) newer(it *config.Item, g *config.Gray) uint64 {
+	b, isOlder := o.olderBase(it, g)
+	if !isOlder || Configs(o).likeness(b, it.Formal) >= equalContent {
+		return 0
+	}
+	return it.Formal.Revision
+}
+
+// olderBase returns the base of a canary, and whether the configuration has a later revision. That may have the same content.
+func (o Rollouts) olderBase(it *config.Item, g *config.Gray) (_ baseVersion, isOlder bool) {
 	e := it.Formal
 	if e == nil {
-		return 0
+		return baseVersion{}, false
 	}
-	included := e.Revision <= g.Revision && e.ModifiedMs <= g.CreatedMs
 	if r := o.recordOf(g); r != nil {
 		f, _ := r.File(g.Key)
-		included = f.Base == e.Revision
+		return baseVersion{key: g.Key, revision: f.Base}, f.Base != e.Revision
 	}
-	if included {
-		return 0
-	}
-	return e.Revision
+	return baseVersion{key: g.Key, gray: g.Name, revision: g.Revision}, e.Revision > g.Revision || e.ModifiedMs > g.CreatedMs
+}
+
+// canMerge reports whether the configuration has a later revision than the base of a canary. Merging one with the same content
+// still has an effect: it continues a rollout that a change in between has paused.
+func (o Rollouts) canMerge(it *config.Item, g *config.Gray) bool {
+	_, isOlder := o.olderBase(it, g)
+	return isOlder
 }
 
 func outdated(k config.Key, revision uint64, advice string) error {

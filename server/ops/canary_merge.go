@@ -68,7 +68,7 @@ func (c Content) syntaxError() *format.Problem {
 func (o Rollouts) checkManualMerge(ctx context.Context, ch *Change) error {
 	it := o.d.Configs.Item(ch.Key)
 	g := it.Gray(ch.gray())
-	if g == nil || o.newer(it, g) != ch.Base {
+	if g == nil || o.newer(it, g) == 0 || !Configs(o).hasContentOf(it.Formal, ch.Base) {
 		return nil
 	}
 	base, err := o.baseContent(ctx, it, g)
@@ -96,7 +96,7 @@ func (o Rollouts) Merged(ctx context.Context, c Caller, k config.Key, name strin
 	if g == nil {
 		return Change{}, fault.New(fault.NotFound, "%s has no canary %s", k, name)
 	}
-	if o.newer(it, g) == 0 {
+	if !o.canMerge(it, g) {
 		return Change{}, fault.New(fault.Conflict, "the canary %s already includes the published version", name).WithCode(codeUpToDate)
 	}
 	base, err := o.baseContent(ctx, it, g)
@@ -203,7 +203,7 @@ func (o Rollouts) mergeFixes(ctx context.Context, c Caller, r *rollout.Record) e
 		if g != nil && g.Revision != f.Revision && o.d.Rollouts.Record(r.ID) != r {
 			return fault.New(fault.Conflict, "the rollout of %s has just changed", f.Key).WithCode(rollout.CodeChanged)
 		}
-		if g == nil || g.Revision != f.Revision || o.newer(it, g) == 0 {
+		if g == nil || g.Revision != f.Revision || !o.canMerge(it, g) {
 			continue
 		}
 		ch, err := o.mergeCanary(ctx, it, g, Configs(o).formalContent(it.Formal))

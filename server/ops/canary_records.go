@@ -165,7 +165,7 @@ func (o Rollouts) afterMerge(r *rollout.Record, user string) *rollout.Record {
 		return r
 	}
 	for _, f := range r.Files() {
-		if e := Configs(o).formal(f.Key); e == nil || e.Revision != f.Base {
+		if !Configs(o).hasContentOf(Configs(o).formal(f.Key), f.Base) {
 			return r
 		}
 	}

@@ -178,7 +178,7 @@ func (o Configs) disturbances(by *authority, ch *candidate) (list []Disturbance)
 	for _, r := range o.d.Requests.Pending(ch.Key) {
 		isOwn := own != nil && own.ID == r.ID
 		sameVersion := ch.changesPublished() || ch.Rollout != nil || r.Items[0].Gray == ch.gray()
-		if isOwn || !sameVersion || Requests(o).IsStale(r) {
+		if isOwn || !sameVersion || Requests(o).IsStale(r) || o.likenessAfter(by.caller, ch) == identical {
 			continue
 		}
 		d := Disturbance{Key: ch.Key, Kind: OfRequest, Effect: Stale, Request: r.ID}
@@ -220,10 +220,7 @@ func (o Configs) disturbedCanary(by *authority, ch *candidate, g *config.Gray) D
 	case ch.Remove, ch.stopCanaries, replacesRollout:
 		d.Effect = Stopped
 	case ch.changesPublished():
-		d.Effect = Bypassed
-		if ch.MergeCanaries || r != nil && !o.republishes(by.caller, ch) {
-			d.Effect = Merged
-		}
+		d.Effect = o.effectOfPublish(by.caller, ch, g, r != nil)
 	case r != nil && ch.restarts && r.Last().Step > 0:
 		d.Effect = Restarted
 	case r != nil:
@@ -234,15 +231,19 @@ func (o Configs) disturbedCanary(by *authority, ch *candidate, g *config.Gray) D
 	return d
 }
 
-// republishes reports whether a change publishes the current version again. During a rollout, its author probably wants
-// to take the rollout back, so that must not just continue.
-func (o Configs) republishes(c Caller, ch *candidate) bool {
-	now := o.current(ch.Key, "")
-	if now.v == nil {
-		return false
+// effectOfPublish returns what a publish to all clients does to a canary. The same content again does nothing, unless the caller
+// asks to merge it into a canary that lacks it.
+func (o Configs) effectOfPublish(c Caller, ch *candidate, g *config.Gray, isRollout bool) Effect {
+	it := o.d.Configs.Item(ch.Key)
+	switch {
+	case ch.MergeCanaries && it != nil && Rollouts(o).newer(it, g) != 0:
+		return Merged
+	case o.likenessAfter(c, ch) >= equalContent:
+		return ""
+	case ch.MergeCanaries, isRollout:
+		return Merged
 	}
-	differs, _ := o.differences(c, ch, now)
-	return len(differs) == 0
+	return Bypassed
 }
 
 // previewDisturbances also tries the merges, unless a conflict could confirm a guess of a secret.

@@ -21,6 +21,9 @@ func (m *model) checkSuccess(before map[config.Key]*config.Item, revision uint64
 		if was == nil || !published || m.user == "" {
 			continue
 		}
+		if was.Formal != nil && bytes.Equal(was.Formal.Content, now.Formal.Content) { // no client misses anything
+			continue
+		}
 		for _, g := range now.Grays {
 			named := slices.ContainsFunc(m.warned, func(text string) bool {
 				return strings.HasPrefix(text, k.DataID) && (strings.Contains(text, "canary "+g.Name) || strings.Contains(text, "rollout"))

@@ -102,6 +102,7 @@ type Deps struct {
 	Audit func(via string, r journal.AuditRecord, err error)
 
 	reveals   *reveals
+	bases     *baseCache
 	keyQueues keyQueues
 	// requestQueue lets the new requests of this node take turns, so that they rarely refuse each other; see openOnce.
 	requestQueue queue
@@ -180,6 +181,7 @@ func New(deps Deps) *Ops {
 	d := &deps
 	d.reveals = newReveals()
 	d.keyQueues = newKeyQueues()
+	d.bases = new(baseCache)
 	d.requestQueue = newQueue()
 	d.stageWords = new(resultCache[[]string])
 	d.firstFiles = new(resultCache[config.Key])

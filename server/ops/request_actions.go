@@ -238,13 +238,9 @@ func (o Requests) changed(r *review.Request, items []storedItem) *fault.Error {
 	var names []string
 	for i := range r.Items {
 		k := r.Key(&r.Items[i])
-		revision := uint64(0)
-		md5 := ""
-		if e := Configs(o).formal(k); e != nil {
-			revision, md5 = e.Revision, e.MD5
-		}
-		changedOffline := items != nil && items[i].BaseMD5 != "" && items[i].BaseMD5 != md5
-		if revision != r.Items[i].Base || changedOffline {
+		e := Configs(o).formal(k)
+		changedOffline := e != nil && items != nil && items[i].BaseMD5 != "" && items[i].BaseMD5 != e.MD5
+		if changedOffline || !Configs(o).isAsAt(e, r.Items[i].Base) {
 			names = append(names, k.Group+"/"+k.DataID)
 		}
 	}
@@ -254,10 +250,24 @@ func (o Requests) changed(r *review.Request, items []storedItem) *fault.Error {
 	return fault.New(fault.Conflict, "changed since the request was made: %s", strings.Join(names, ", ")).WithCode(config.CodeCAS)
 }
 
+// compareBases reads what `changed` needs from the history, and returns an error if it can't; see Configs.likeness.
+func (o Requests) compareBases(ctx context.Context, r *review.Request) error {
+	for i := range r.Items {
+		b := baseVersion{key: r.Key(&r.Items[i]), revision: r.Items[i].Base}
+		if _, err := Configs(o).compareBase(ctx, b, Configs(o).formal(b.key)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // recheck returns the changes of a request. If it is outdated or has lost its authority, recheck calls end instead.
 func (o Requests) recheck(ctx context.Context, c Caller, r *review.Request) ([]storedItem, error) {
 	items, err := o.load(ctx, r)
 	if err != nil {
+		return nil, err
+	}
+	if err := o.compareBases(ctx, r); err != nil {
 		return nil, err
 	}
 	if f := cmp.Or(o.lapsed(r), o.changed(r, items)); f != nil {
@@ -309,12 +319,7 @@ func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) erro
 			return f
 		}
 	}
-	a, err := Configs(o).admit(ctx, byRequest(r), requested(r, stored)...)
-	if err == nil {
-		a.by.caller = c
-		a.grouping = asChangeSet
-		err = Configs(o).commit(ctx, &a)
-	}
+	err = o.commitStored(ctx, c, r, stored)
 	f := permanent(err)
 	if f == nil || lacksClients(f) {
 		return err
@@ -328,6 +333,43 @@ func (o Requests) publish(ctx context.Context, c Caller, r *review.Request) erro
 		}
 	}
 	return o.end(ctx, c, r, f)
+}
+
+// commitStored makes the changes of a request. They replace the published versions that are identical to their bases. If another
+// such version comes first, it tries again.
+func (o Requests) commitStored(ctx context.Context, c Caller, r *review.Request, stored []storedItem) error {
+	const codeRepublished fault.Code = "republished"
+	return o.d.untilCurrent(ctx, codeRepublished, func() error {
+		if err := o.compareBases(ctx, r); err != nil {
+			return err
+		}
+		want := requested(r, stored)
+		published := make([]*config.Entry, len(want))
+		for i := range want {
+			e := Configs(o).formal(want[i].Key)
+			if published[i] = e; e != nil && want[i].Gray == nil && Configs(o).isAsAt(e, r.Items[i].Base) {
+				want[i].IfRevision = e.Revision
+			}
+		}
+		a, err := Configs(o).admit(ctx, byRequest(r), want...)
+		if err != nil {
+			return err
+		}
+		a.by.caller = c
+		a.grouping = asChangeSet
+		if err = Configs(o).commit(ctx, &a); fault.CodeOf(err) != config.CodeCAS {
+			return err
+		}
+		if err := o.d.Strong(ctx); err != nil {
+			return err
+		}
+		for i := range want {
+			if Configs(o).formal(want[i].Key) != published[i] {
+				return fault.New(fault.Conflict, "%s was published meanwhile", want[i].Key).WithCode(codeRepublished)
+			}
+		}
+		return err
+	})
 }
 
 // end closes a request that can't be published, as stale or failed, and returns the reason. One that can still be

@@ -55,8 +55,7 @@ func (o Requests) findSame(ctx context.Context, c Caller, r *review.Request, con
 		return nil, nil
 	}
 	for _, other := range o.d.Requests.All() {
-		sameChanges := other.Namespace == r.Namespace && slices.Equal(other.Items, r.Items)
-		if other.Status.IsClosed() || !sameChanges || !isSameTime(other, r) {
+		if other.Status.IsClosed() || !isSameTime(other, r) || !o.hasSameItems(other, r) {
 			continue
 		}
 		private := (typed || r.Direct) && other.Author != c.Name()
@@ -72,6 +71,15 @@ func (o Requests) findSame(ctx context.Context, c Caller, r *review.Request, con
 		}
 	}
 	return nil, nil
+}
+
+// hasSameItems reports whether a new request has the items of an earlier one. Their bases may be identical versions.
+func (o Requests) hasSameItems(earlier, r *review.Request) bool {
+	return earlier.Namespace == r.Namespace && slices.EqualFunc(earlier.Items, r.Items, func(was, now review.Item) bool {
+		base := was.Base
+		was.Base = now.Base
+		return was == now && (base == now.Base || Configs(o).isAsAt(Configs(o).formal(r.Key(&now)), base))
+	})
 }
 
 // comparableContents returns the contents of a request as a repeat of it would encode them now. Its namespace may have been

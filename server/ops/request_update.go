@@ -76,11 +76,7 @@ func (o Requests) Blockers(ctx context.Context, c Caller, id uint64) (b Blockers
 }
 
 func (o Requests) isOutdated(r *review.Request, i int) bool {
-	now := Configs(o).formal(r.Key(&r.Items[i]))
-	if now == nil {
-		return r.Items[i].Base != 0
-	}
-	return now.Revision != r.Items[i].Base
+	return !Configs(o).isAsAt(Configs(o).formal(r.Key(&r.Items[i])), r.Items[i].Base)
 }
 
 // rebase returns change i of a request, merged with the current version. ok is false after a conflict.

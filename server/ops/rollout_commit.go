@@ -26,7 +26,11 @@ func (o Rollouts) startStep(ctx context.Context, r *rollout.Record, e rollout.Ev
 		if g == nil || g.Revision != f.Revision || o.newer(it, g) != 0 {
 			return config.ErrCAS
 		}
-		want = append(want, o.again(it, g))
+		ch := o.again(it, g)
+		if e.Step == len(r.Plan.Steps) && it.Formal != nil { // the promotion replaces the version that was just compared
+			ch.IfRevision = max(g.Revision, it.Formal.Revision)
+		}
+		want = append(want, ch)
 	}
 	if f := o.lapsed(r); f != nil {
 		return f
@@ -88,10 +92,21 @@ func (o Rollouts) stops(r *rollout.Record, comment string) (want []Change) {
 
 // settle stores a result of `settled`. A rollout that has lost one canary ends with all others.
 func (o Rollouts) settle(ctx context.Context, next *rollout.Record) error {
-	if next.IsActive() {
+	if !next.IsActive() {
+		return o.store(ctx, next, o.stops(next, "Stopped: another canary of the rollout was deleted."))
+	}
+	if next.Last().Cause != rollout.Published {
 		return o.store(ctx, next, nil)
 	}
-	return o.store(ctx, next, o.stops(next, "Stopped: another canary of the rollout was deleted."))
+	for _, f := range next.Files() { // a pause needs a real difference; see Configs.likeness
+		switch l, err := Configs(o).compareBase(ctx, baseVersion{key: f.Key, revision: f.Base}, Configs(o).formal(f.Key)); {
+		case err != nil:
+			return err
+		case l == unlike:
+			return o.store(ctx, next, nil)
+		}
+	}
+	return nil
 }
 
 // settleNow doesn't wait for the leader to notice what happened to a rollout.

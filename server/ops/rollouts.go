@@ -196,7 +196,7 @@ func (o Rollouts) settled(r *rollout.Record) *rollout.Record {
 		case g.Revision != f.Revision:
 			edited = true
 			files[i].Revision = g.Revision
-		case it.Formal.Revision != f.Base:
+		case !Configs(o).hasContentOf(it.Formal, f.Base):
 			newer = it.Formal.Revision
 		case len(it.Grays) > 1:
 			crowded = true

@@ -165,15 +165,16 @@ func TestOneApprovalCoversRolloutAndHotFix(t *testing.T) {
 	r.must(r.act("w", ActResume))
 	r.must(r.write("rwe", "113", nil))
 	r.want(rollout.Running, rollout.Merged, "113")
-	r.must(r.write("rwe", "113", nil)) // the same content again is an attempt to take the rollout back
+	_, err = r.d.Configs.Publish(t.Context(), journal.Actor{}, put(r.k, threeKeys("114")).PublishRequest) // as Nacos does, without a merge
+	r.must(err)
 	r.must(r.passStep(r.latest()))
-	r.want(rollout.Paused, rollout.Published, "113")
+	r.want(rollout.Paused, rollout.Published, "114")
 	r.wantCode(r.act("rw", ActResume), CodeOutdatedCanary)
 	r.must(r.act("rw", ActUpdate))
 	r.restart()
 	r.must(r.passStep(r.latest()))
 	r.must(r.passStep(r.latest()))
-	r.want(rollout.Completed, rollout.Passed, "213")
+	r.want(rollout.Completed, rollout.Passed, "214")
 }
 
 func TestOtherChangesPauseOrStopRollout(t *testing.T) {

@@ -118,7 +118,10 @@ func (o Requests) tend(ctx context.Context, id uint64, examine bool) error {
 	if !o.needsAction(r, examine) {
 		return nil
 	}
-	var err error
+	err := o.compareBases(ctx, r)
+	if err != nil {
+		return err
+	}
 	if f := cmp.Or(o.lapsed(r), o.changed(r, nil)); f != nil {
 		err = o.end(ctx, Caller{}, r, f)
 	} else if o.isDue(r) && !o.IsMissed(r) {
