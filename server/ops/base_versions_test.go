@@ -34,16 +34,19 @@ func (r trial) publishAgain(change func(*Change)) {
 }
 
 func TestScheduleOutlastsAnIdenticalPublish(t *testing.T) {
+	changeAndBack := func(r trial) { r.must(errors.Join(r.write("rw", "113", nil), r.write("rw", "111", nil))) }
 	for _, tt := range []struct {
 		name      string
 		meanwhile func(trial)
 		want      review.Status
 		content   string
 	}{
-		{"identical", func(r trial) { r.publishAgain(nil) }, review.Published, "211"},
-		{"changed and back", func(r trial) { r.must(errors.Join(r.write("rw", "113", nil), r.write("rw", "111", nil))) }, review.Published, "211"},
-		{"other content", func(r trial) { r.must(r.write("rw", "113", nil)) }, review.Stale, "113"},
-		{"other description", func(r trial) { r.must(r.write("rw", "111", withDescription)) }, review.Stale, "111"},
+		{name: "identical", want: review.Published, content: "211", meanwhile: func(r trial) { r.publishAgain(nil) }},
+		{name: "changed and back", want: review.Published, content: "211", meanwhile: changeAndBack},
+		{name: "other content", want: review.Stale, content: "113", meanwhile: func(r trial) { r.must(r.write("rw", "113", nil)) }},
+		{name: "other description", want: review.Stale, content: "111", meanwhile: func(r trial) {
+			r.must(r.write("rw", "111", withDescription))
+		}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			r := newTrial(t)
@@ -104,7 +107,8 @@ func TestCanaryIsPromotedAfterAPublishOfTheSameContent(t *testing.T) {
 				r.publishAgain(change)
 				_, err := r.Configs.Promote(t.Context(), r.as("rw"), CanaryPromotion{Key: r.k, Gray: canary.GrayPercent})
 				r.must(err)
-				if e := r.Configs.formal(r.k); string(e.Content) != threeKeys("211") || (e.Get(config.FieldDesc) == "new") != (change != nil) {
+				e := r.Configs.formal(r.k)
+				if string(e.Content) != threeKeys("211") || (e.Get(config.FieldDesc) == "new") != (change != nil) {
 					t.Errorf("published %q with the description %q, want the canary with the latest one", e.Content, e.Get(config.FieldDesc))
 				}
 			})

@@ -254,7 +254,9 @@ func (o Configs) submitKeys(ctx context.Context, c Caller, kc *KeyChange, conten
 // compareWithCanaries finds the keys that already have their value, but not in a canary. No merge brings it there, so setting the
 // old value only seems to take the canary back. That is refused if a rollout is about to give all clients the other value.
 // Otherwise the key stays as it was set, and the result is a warning.
-func (o Configs) compareWithCanaries(c Caller, kc *KeyChange, published *format.Outline, edited []format.Edited) (warnings []string, _ error) {
+func (o Configs) compareWithCanaries(
+	c Caller, kc *KeyChange, published *format.Outline, edited []format.Edited,
+) (warnings []string, _ error) {
 	isUnchanged := func(e format.Edited) bool { return e.Effect == format.Unchanged }
 	it := o.d.Configs.Item(kc.Key)
 	if it == nil || !slices.ContainsFunc(edited, isUnchanged) {
@@ -277,7 +279,7 @@ func (o Configs) compareWithCanaries(c Caller, kc *KeyChange, published *format.
 				continue
 			}
 			if isRollout && Rollouts(o).newer(it, g) == 0 {
-				const refusal = "nothing was changed: %s already has this value in %s, but a rollout is replacing it; to keep the value, run %s"
+				const refusal = "%s already has this value in %s, but a rollout is replacing it; to keep the value, run %s"
 				stop := advice.New("rollout", "rollback", kc.Key.String())
 				return nil, fault.New(fault.Conflict, refusal, e.Path, kc.Key, stop).WithCode(CodeOtherCanary)
 			}
