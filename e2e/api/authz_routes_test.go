@@ -41,6 +41,7 @@ var samples = map[string]struct{ query, body string }{
 	"POST /nacre/v1/promote":                 {query: "gray=beta"},
 	"POST /nacre/v1/imports":                 {body: `{"configs":[{"group":"g","dataId":"a","content":"x"}]}`},
 	"POST /nacre/v1/imports/plan":            {body: `{"configs":[{"group":"g","dataId":"a","md5":"x"}]}`},
+	"POST /nacre/v1/changes/applied":         {body: `{"files":[{"group":"g","dataId":"a","revision":1}]}`},
 	"POST /nacre/v1/changes":                 {body: `{"changes":[{"group":"g","dataId":"a","content":"x"}]}`},
 	"POST /nacre/v1/requests":                {body: `{"changes":[{"group":"g","dataId":"a","content":"x"}]}`},
 	"PUT /nacre/v1/bridges":                  {body: `{"addresses":["http://127.0.0.1:1/nacos"]}`},

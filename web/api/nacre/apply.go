@@ -49,11 +49,13 @@ type appliedIn struct {
 	Body      apitypes.AppliedBody `body:"true"`
 }
 
-func (a *api) recordApplied(c *fiber.Ctx, in *appliedIn) (*struct{}, error) {
+type appliedAnswer struct{}
+
+func (a *api) recordApplied(c *fiber.Ctx, in *appliedIn) (*appliedAnswer, error) {
 	ns := nacos.Namespace(in.Namespace)
 	revisions := make(map[config.Key]uint64, len(in.Body.Files))
 	for _, f := range in.Body.Files {
 		revisions[config.Key{Namespace: ns, Group: f.Group, DataID: f.DataID}] = f.Revision
 	}
-	return &struct{}{}, a.Ops.Configs.RecordApplied(c.UserContext(), a.Caller(c), ns, revisions)
+	return &appliedAnswer{}, a.Ops.Configs.RecordApplied(c.UserContext(), a.Caller(c), ns, revisions)
 }

@@ -133,7 +133,7 @@ func configOperations(a *api) []endpoint {
 			Summary: "Record that configurations equal the files of a folder.",
 			Text:    "apply=guard then protects later changes. A revision that is no longer current is ignored.",
 			Faults:  []int{http.StatusForbidden, http.StatusServiceUnavailable},
-			Example: struct{}{},
+			Example: appliedAnswer{},
 		}, a.recordApplied),
 		jsonEndpoint(openapi.Operation{
 			ID: "validate", Method: http.MethodPost, Path: "/validate", Summary: "Validate content without publishing it.",
