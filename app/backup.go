@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/platform"
 	"github.com/nacre-server/nacre/server/base/version"
 	"github.com/nacre-server/nacre/server/cluster"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops/backup"
 	"github.com/nacre-server/nacre/server/storage"
 )
@@ -30,6 +31,7 @@ const (
 func newEmptyGuard(s *node, backups *backup.Folder) *emptyguard.Guard {
 	guard := emptyguard.New(emptyguard.Config{
 		DataDir: s.settings.DataDir, Backups: backups, WasReady: s.folder.LastReady() != "", Log: s.log,
+		InDataDir: s.settings.HasDefaultBackups(), ID: s.dataID, HasConfig: func(k config.Key) bool { return s.configs.Item(k) != nil },
 		Loaded: s.knowsDataAndPeers, IsEmpty: s.isEmpty, Peers: s.restoreReports, Facts: s.sharedFacts(), Clustered: s.cluster != nil,
 		HadClients: s.hadClients,
 	})
@@ -40,6 +42,9 @@ func newEmptyGuard(s *node, backups *backup.Folder) *emptyguard.Guard {
 	}
 	return guard
 }
+
+// dataID returns the ID of the cluster, or of the server if it has no cluster.
+func (s *store) dataID() string { return cmp.Or(s.backend.ClusterID(), s.backend.ID()) }
 
 // restoreReports implements emptyguard.Config.Peers.
 func (s *store) restoreReports(ctx context.Context) (reports []emptyguard.Report, missing []string) {
@@ -152,7 +157,7 @@ func newBackups(s *node, e *encryption) (*backup.Service, *autobackup.Schedule) 
 		Keyring: e.keyring, LearnRoot: e.learnRoot, OtherMaster: e.otherMaster,
 		Clock: s.clock, Version: version.String(), Dir: s.settings.DataDir, Folder: s.backupFolder, Guard: s.emptyGuard,
 		Read: s.readAll, ReadLocal: s.readLocal, Node: s.backend.ID,
-		ID:       func() string { return cmp.Or(s.backend.ClusterID(), s.backend.ID()) },
+		ID:       s.dataID,
 		Storable: func(c journal.Change) error { return s.storable(c, e.encryptsNewContents) },
 		Restored: func() { schedule.Request() }, Revision: s.confirmedRevision,
 		HasLost: func(h backup.Header, revision uint64) bool {
@@ -165,7 +170,7 @@ func newBackups(s *node, e *encryption) (*backup.Service, *autobackup.Schedule) 
 	return backups, schedule
 }
 
-// newBackupSchedule creates the schedule for backup-dir. Backups continue if the data folder is lost or its disk is full.
+// newBackupSchedule creates the schedule. Backups to another disk continue if the data folder is lost or its disk is full.
 func newBackupSchedule(s *node, e *encryption, backups *backup.Service) *autobackup.Schedule {
 	formerID := ""
 	if b, ok := s.backend.(*embedded); ok {
@@ -175,7 +180,7 @@ func newBackupSchedule(s *node, e *encryption, backups *backup.Service) *autobac
 		Folder: s.backupFolder, DataDir: s.settings.DataDir, Interval: s.settings.BackupInterval, Clock: s.clock, Log: s.log,
 		ID: backups.ID, MasterKey: e.masterInUse, Write: backups.WriteArchive, Disk: platform.DiskOf,
 		IsEmpty: s.isEmpty, Changes: s.configChanges.Load,
-		Revision: s.confirmedRevision, PeerRestores: s.peerRestores, FormerID: formerID,
+		Revision: s.confirmedRevision, PeerRestores: s.peerRestores, FormerID: formerID, InDataDir: s.settings.HasDefaultBackups(),
 		Ready: func() bool {
 			// A backup of what is left after a loss would become the newest, and displace the earlier ones.
 			mayLackData := s.emptyGuard.Err() != nil || s.emptyGuard.Doubt() != nil

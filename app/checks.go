@@ -87,12 +87,11 @@ func (s *monitoring) checkNode() (found []finding.Finding, passed []finding.Pass
 	return found, passed
 }
 
-// backupSummary describes the backups, with a hint if one volume has all copies of the data. The hint is no finding,
-// because the operator may copy the files elsewhere.
+// backupSummary describes the backups, with a hint if they are on the volume of the data. The hint is no finding,
+// because that is the default, and the operator may copy the files elsewhere.
 func (s *operations) backupSummary() string {
 	text := s.autoBackup.Summary()
-	hasOnlyCopy := s.nodes.SingleNode() && !s.settings.External()
-	if hasOnlyCopy && s.autoBackup.OnDataVolume() {
+	if !s.settings.External() && s.autoBackup.OnDataVolume() {
 		text += ". The backups share the data's file system and would be lost with it: copy them elsewhere, or put backup-dir on another disk"
 		if installation.OfServer() == installation.Kubernetes {
 			text += " (Helm: backups.size)"

@@ -29,7 +29,7 @@ type node struct {
 // newNode creates parts that supply facts for the decision, and in turn depend on it. So they get methods of the node, which
 // they don't call before the server runs.
 func newNode(s *store, later *callbacks) *node {
-	n := &node{store: s, backupFolder: backup.NewFolder(s.settings.BackupDir), sender: newSender(s), diagnosis: diagnosis.New(s.clock)}
+	n := &node{store: s, backupFolder: backup.NewFolder(s.settings.BackupFolder()), sender: newSender(s), diagnosis: diagnosis.New(s.clock)}
 	n.life.unchanged = s.folder.LastReady() == releaseOf(s.settings)
 	n.backupFolder.Clock = s.clock
 	n.emptyGuard = newEmptyGuard(n, n.backupFolder)

@@ -24,7 +24,7 @@ func (s *operations) rescueLostFolder(ctx context.Context) error {
 	// moves the original back.
 	dataDir, _ := filepath.Abs(s.settings.DataDir) // datadir.Open has already resolved this path without an error
 	var failures []error
-	for _, dir := range []string{s.settings.BackupDir, dataDir, filepath.Dir(dataDir), os.TempDir()} {
+	for _, dir := range []string{s.settings.BackupFolder(), dataDir, filepath.Dir(dataDir), os.TempDir()} {
 		if dir == "" {
 			continue
 		}

@@ -42,6 +42,8 @@ type Config struct {
 	Interval time.Duration
 	Clock    clock.Clock
 	Log      *slog.Logger
+	// InDataDir is set for the default folder, which must never be in the way of the data.
+	InDataDir bool
 	// ID identifies the data: it is the same on all nodes of a cluster.
 	ID func() string
 	// FormerID is the ID that the cluster had before it was recovered on this node, or "".
@@ -105,6 +107,7 @@ func New(c Config) *Schedule {
 	if !s.IsEnabled() {
 		return s
 	}
+	s.onDataVolume.Store(c.InDataDir)
 	s.newer = s.readNewer()
 	s.restoredAt = s.newer.RestoredAt
 	// An unreadable folder is ignored here, because the next attempt to take a backup reports it.
@@ -130,13 +133,20 @@ func (s *Schedule) Run(ctx context.Context) error {
 			wait = time.Second
 		}
 		s.step(ctx, ready)
-		s.onDataVolume.Store(platform.SameVolume(s.cfg.Folder.Dir(), s.cfg.DataDir))
+		s.noteVolume()
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-s.wake:
 		case <-time.After(wait):
 		}
+	}
+}
+
+// noteVolume updates the result of OnDataVolume. The folder doesn't exist before the first backup.
+func (s *Schedule) noteVolume() {
+	if _, err := os.Stat(s.cfg.Folder.Dir()); err == nil {
+		s.onDataVolume.Store(platform.SameVolume(s.cfg.Folder.Dir(), s.cfg.DataDir))
 	}
 }
 
@@ -175,6 +185,9 @@ func (s *Schedule) step(ctx context.Context, ready bool) {
 	files := s.list(ctx, now)
 	if ready {
 		s.compareWithBackups(ctx, files)
+	}
+	if s.cfg.InDataDir {
+		files = s.yieldToData(ctx, files)
 	}
 	var newest time.Time
 	if len(files) > 0 {
@@ -274,7 +287,7 @@ func (s *Schedule) OnDataVolume() bool { return s.onDataVolume.Load() }
 // Summary describes the backups while there are no findings.
 func (s *Schedule) Summary() string {
 	if !s.IsEnabled() {
-		return "not checked: the server takes none until you set backup-dir"
+		return "not checked: the server takes none; set backup-dir to a folder"
 	}
 	s.mu.Lock()
 	wasEmpty, newest := s.empty, s.newest

@@ -222,3 +222,25 @@ func TestBackupFollowsImportAndRestore(t *testing.T) {
 	}
 	r.want(43)
 }
+
+func TestBackupsInTheDataFolderYieldToTheData(t *testing.T) {
+	r := newRig(t)
+	r.cfg.InDataDir = true
+	r.pass(6, time.Hour)
+	r.space = r.used() - maxReserve + nearlyFull
+	r.pass(1, time.Minute)
+	r.want(6)
+	r.space -= nearlyFull
+	r.pass(1, time.Minute)
+	r.want(2)
+}
+
+func TestBackupDoesNotRecreateTheDataFolder(t *testing.T) {
+	r := newRig(t)
+	r.cfg.InDataDir, r.cfg.DataDir = true, filepath.Join(t.TempDir(), "moved")
+	r.cfg.Folder = backup.NewFolder(filepath.Join(r.cfg.DataDir, "backups"))
+	r.pass(1, time.Hour)
+	if _, err := os.Stat(r.cfg.DataDir); err == nil {
+		t.Error("the data folder exists again")
+	}
+}

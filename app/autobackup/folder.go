@@ -24,6 +24,8 @@ const (
 	keepDays   = 14
 	// Backups leave a fifth of the disk free, or maxReserve bytes if that is less.
 	maxReserve = 1 << 30
+	// Below nearlyFull free bytes, old backups in the data folder are deleted, so that writes can go on.
+	nearlyFull = 64 << 20
 
 	// nameLayout is the start of a file name. Names sort by time.
 	nameLayout = "nacre-20060102T150405Z"
@@ -137,6 +139,22 @@ func (s *Schedule) makeRoom(ctx context.Context, files []file) {
 		s.remove(files[i], "low disk space")
 		room += files[i].size
 	}
+}
+
+// yieldToData deletes the oldest backups while the disk is nearly full, and returns the others. It never deletes the newest two.
+func (s *Schedule) yieldToData(ctx context.Context, files []file) []file {
+	d, err := s.cfg.Disk(s.cfg.Folder.Dir())
+	wanted := min(nearlyFull, d.Total/10)
+	if err != nil || d.Free >= wanted {
+		return files
+	}
+	lacking := int64(wanted - d.Free) //nolint:gosec // at most nearlyFull
+	spare := s.withoutLastResort(ctx, files)
+	for i := len(spare) - 1; i >= 2 && lacking > 0; i-- {
+		s.remove(spare[i], "low disk space")
+		lacking -= spare[i].size
+	}
+	return s.list(ctx, s.cfg.Clock.Now())
 }
 
 // prune applies the retention. Beyond the newest two, backups use at most half of the space that is available to them, so

@@ -28,7 +28,7 @@ var errNoRoom = errors.New("too little free disk space")
 
 // take writes a backup, which gets its name only after it was read back. `earlier` is the result of list.
 func (s *Schedule) take(ctx context.Context, now time.Time, earlier []file) (file, error) {
-	if err := os.MkdirAll(s.cfg.Folder.Dir(), 0o700); err != nil {
+	if err := s.createFolder(); err != nil {
 		return file{}, err
 	}
 	s.removePartials()
@@ -56,6 +56,14 @@ func (s *Schedule) take(ctx context.Context, now time.Time, earlier []file) (fil
 	}
 	s.verified[made] = verdict{true, revision}
 	return made, platform.SyncDir(s.cfg.Folder.Dir())
+}
+
+// createFolder never recreates a missing data folder, which would be in the way when the operator moves the original back.
+func (s *Schedule) createFolder() error {
+	if _, err := os.Stat(s.cfg.DataDir); err != nil && s.cfg.InDataDir {
+		return err
+	}
+	return os.MkdirAll(s.cfg.Folder.Dir(), 0o700)
 }
 
 func (s *Schedule) write(ctx context.Context, f *os.File) error {

@@ -6,10 +6,14 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/nacre-server/nacre/server/base/settings"
 )
 
 // privatePrefixes are the starts of the names that have contents or credentials. The folder may have files of other programs, too.
-var privatePrefixes = []string{databaseFile, logFile, tokenKeyFile, snapshotFolder, AsideFolder, "audit", "lost-", "unverified-"}
+var privatePrefixes = []string{
+	databaseFile, logFile, tokenKeyFile, snapshotFolder, AsideFolder, settings.DefaultBackupFolder, "audit", "lost-", "unverified-",
+}
 
 // restrictModes makes the data readable only by its owner, however it got into the folder. It opens no file, because
 // closing one would release the locks of SQLite.

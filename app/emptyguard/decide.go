@@ -13,7 +13,7 @@ const (
 	Looking
 	// Doubting nodes serve, but never say that a configuration doesn't exist.
 	Doubting
-	// Settled nodes have had data, or know of a restore or the decision to start empty. They look no more.
+	// Settled nodes have had data, or know of a restore or the decision to start empty.
 	Settled
 )
 
@@ -41,7 +41,8 @@ type Facts struct {
 
 // Node has what a node knows of itself.
 type Node struct {
-	// HasBackupDir is set if the node has backup-dir, and Clustered unless it is a standalone server.
+	// HasBackupDir is set if the node has a backup folder that can outlast its data folder, which the default one can't.
+	// Clustered is set unless it is a standalone server.
 	HasBackupDir, Clustered bool
 	// WasReady is set if an earlier process has served clients from this data folder.
 	WasReady bool
@@ -52,6 +53,8 @@ type Node struct {
 	// SawBackup is set once this process has waited for a restore. A mount or a peer may be away for a moment, so only a
 	// restart notices that the backups were removed.
 	SawBackup bool
+	// FoundLate is set if a node that has had data has found the backup of a predecessor; see lateLook.
+	FoundLate bool
 }
 
 // Shared has what the data of the server or cluster shows.
@@ -92,6 +95,8 @@ func Decide(f Facts) Verdict {
 	switch {
 	case f.Doubted && !f.Opened:
 		return Verdict{Phase: Doubting, Cause: EarlierBackup}
+	case f.FoundLate && !f.Opened:
+		return Verdict{Phase: Doubting, Cause: EarlierBackup, Share: facts.Doubted}
 	case f.isDecided():
 		return Verdict{Phase: Settled, Share: f.hadData()}
 	case f.followsPeer():

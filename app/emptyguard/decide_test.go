@@ -45,7 +45,7 @@ func brokenPromise(f Facts) string {
 	saysNotFound := v.Phase == Looking || v.Phase == Settled
 	inWait := (f.HasWaited || f.Waited) && !f.Started
 	neverHadData := !f.HasData && !f.HadData && !f.HasSettled && !f.Opened && !f.PeerIsSettled
-	suspects := f.Backup || f.SawBackup || f.Unreadable || f.Doubted
+	suspects := f.Backup || f.SawBackup || f.Unreadable || f.Doubted || f.FoundLate
 	next := Decide(afterwards(f, v))
 	withoutSurvey := f
 	withoutSurvey.Survey = Survey{}
@@ -58,6 +58,8 @@ func brokenPromise(f Facts) string {
 		return "a server that has never had data keeps looking"
 	case f.Doubted && !f.Opened && v.Phase != Doubting:
 		return "only a restore or a decision ends a stored doubt, and discovery goes on until then"
+	case f.FoundLate && !f.Opened && saysNotFound:
+		return "data is no reason to ignore the backup of a predecessor"
 	case f.Opened && v != (Verdict{Phase: Settled}):
 		return "a restore or a decision ends every wait and doubt"
 	case waits && (f.Serves || f.HasSettled || f.HadData || f.Started):
@@ -70,9 +72,9 @@ func brokenPromise(f Facts) string {
 		return "a first installation starts"
 	case !suspects && v.Phase == Doubting:
 		return "a doubt needs a backup or an unreadable folder"
-	case f.HasData && !f.Predates && !f.Doubted && v.Phase == Doubting:
+	case f.HasData && !f.Predates && !f.FoundLate && !f.Doubted && v.Phase == Doubting:
 		return "a server's own backup causes no doubt"
-	case v.Share == facts.Doubted && !(f.Backup && f.CaughtUp):
+	case v.Share == facts.Doubted && !f.FoundLate && !(f.Backup && f.CaughtUp):
 		return "only a backup that a current node has seen makes the cluster doubt"
 	case (waits || v.Phase == Doubting) && v.Cause == NoCause:
 		return "each refusal has a reason"

@@ -4,6 +4,7 @@
 // A server that has never had data looks into backup-dir of each node. Before it admits clients, it waits if it finds a
 // backup that may have data, can't read a folder, or lacks a member's report. If it finds a backup later, it goes on
 // serving, but doubts that missing configurations are really gone. A restore or an operator's decision ends both.
+// The search goes on for a week after the first data, because applications may publish before the backups are copied.
 //
 // Decide is the whole rule. A Guard collects its facts, and stores the result in the shared data. Each node also records
 // its own state in a file, so that a node that has had data never needs its peers or its backup folder to decide again.
@@ -23,6 +24,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/finding"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/timeline/facts"
 	"github.com/nacre-server/nacre/server/ops/backup"
 )
@@ -53,6 +55,11 @@ const (
 type Config struct {
 	DataDir string
 	Backups *backup.Folder
+	// InDataDir is set for the default folder. A lost data folder takes it along, so it is no reason to wait for members.
+	InDataDir bool
+	// ID returns the source that this server's own backups name. HasConfig reports whether it has a configuration.
+	ID        func() string
+	HasConfig func(config.Key) bool
 	// WasReady means that the node has served clients from this data folder.
 	WasReady bool
 	// Loaded reports whether memory has the data of the server or cluster, and IsEmpty whether there is none.
@@ -82,6 +89,7 @@ type Guard struct {
 	current atomic.Pointer[status]
 	// hasFile is set if stateFile existed at the start, and wasSettled if there was nothing to decide then.
 	hasFile, wasSettled bool
+	late                lateLook
 
 	mu     sync.Mutex
 	state  string
@@ -102,6 +110,7 @@ func New(c Config) *Guard {
 		g.record(settled)
 	}
 	g.wasSettled = g.state == settled
+	g.readFirstData()
 	g.current.Store(&status{phase: Waiting, refusal: errUndecided})
 	switch {
 	case g.wasSettled:
@@ -141,7 +150,7 @@ func (g *Guard) Release(ctx context.Context) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	// Even a node that sees no reason stores the decision, because a peer may be about to find the backup.
-	if !g.wasSettled || g.cfg.Facts.Has(facts.Doubted) {
+	if !g.wasSettled || g.isYoung() || g.cfg.Facts.Has(facts.Doubted) {
 		if err := g.share(ctx, facts.Opened); err != nil {
 			return fault.Wrap(fault.Unavailable, err, "end the wait for a restore: %v", err)
 		}
@@ -162,17 +171,20 @@ func (g *Guard) BeforeServing(f func(waited bool)) {
 	}
 }
 
-// Run checks until ctx ends, or a standalone server is settled. In a cluster, a peer may still find a backup.
+// Run checks until ctx ends, or a standalone server looks no more. In a cluster, a peer may still find a backup.
 func (g *Guard) Run(ctx context.Context) error {
 	for {
 		g.Check(ctx)
 		now := g.current.Load()
-		if now.phase == Settled && !g.cfg.Clustered {
-			return nil
-		}
 		wait := checkInterval
-		if now.refusal == errUndecided {
+		switch {
+		case now.refusal == errUndecided:
 			wait = loadInterval
+		case now.phase != Settled || g.cfg.Clustered:
+		case g.isYoung():
+			wait = lateInterval
+		default:
+			return nil
 		}
 		select {
 		case <-ctx.Done():
@@ -184,12 +196,14 @@ func (g *Guard) Run(ctx context.Context) error {
 
 // Check decides what the node serves, as soon as that is possible.
 func (g *Guard) Check(ctx context.Context) {
+	foundLate := g.lookLate(ctx) // without the lock, because a mount can block
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.Err() != nil && !g.cfg.Loaded() {
 		return
 	}
 	f := g.facts()
+	f.FoundLate = foundLate
 	var found evidence
 	if !f.isDecided() {
 		hadData := f.HasData
@@ -198,7 +212,7 @@ func (g *Guard) Check(ctx context.Context) {
 			// A node with data stops looking, and backups may have arrived between the survey and that data.
 			f, found = g.factsWithSurvey(ctx)
 		}
-	} else if f.Doubted && !f.Opened {
+	} else if (f.Doubted || f.FoundLate) && !f.Opened {
 		own, _ := g.readFolder(ctx) // only to say where the backups are
 		found.backup = own.Backup
 	}
@@ -218,7 +232,7 @@ func (g *Guard) factsWithSurvey(ctx context.Context) (Facts, evidence) {
 // facts returns all facts but the survey.
 func (g *Guard) facts() Facts {
 	f := Facts{Node: Node{
-		HasBackupDir: g.hasBackupDir(),
+		HasBackupDir: g.hasBackupDir() && !g.cfg.InDataDir,
 		Clustered:    g.cfg.Clustered,
 		WasReady:     g.cfg.WasReady,
 		HasWaited:    g.state == waiting,
@@ -246,6 +260,9 @@ func (g *Guard) apply(ctx context.Context, f Facts, found evidence) {
 	}
 	switch {
 	case v.Phase == Settled:
+		if g.state == unused || g.state == used {
+			g.recordFirstData()
+		}
 		g.record(settled)
 	case v.Phase == Waiting && v.Cause == EarlierBackup:
 		g.record(waiting)

@@ -9,8 +9,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/nacre-server/nacre/server/base/clock"
 	"github.com/nacre-server/nacre/server/base/journal/journaltest"
+	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/timeline"
 	"github.com/nacre-server/nacre/server/domain/timeline/facts"
@@ -30,7 +33,7 @@ type situation struct {
 	stored                                     facts.Fact
 	noBackupDir, wasReady, hadClients, hasData bool
 	peer                                       Report
-	memberIsSilent                             bool
+	memberIsSilent, inDataDir                  bool
 	catchUpErr                                 error
 }
 
@@ -55,6 +58,7 @@ func (s *situation) start(t *testing.T) *Guard {
 	}
 	return New(Config{
 		DataDir: dir, Backups: backup.NewFolder(backups), WasReady: s.wasReady, Facts: shared, Clustered: true, Log: slog.New(slog.DiscardHandler),
+		InDataDir: s.inDataDir, ID: func() string { return "own" }, HasConfig: func(k config.Key) bool { return k.DataID == "present" },
 		Loaded: func() bool { return true }, IsEmpty: func() bool { return !s.hasData }, HadClients: func() bool { return s.hadClients },
 		Peers: func(context.Context) (_ []Report, missing []string) {
 			if s.memberIsSilent {
@@ -81,21 +85,23 @@ func TestDecisionWhileMemberIsSilent(t *testing.T) {
 		situation
 		want string
 	}{
-		"new cluster":                   {situation{}, forMember},
-		"unused server of a package":    {situation{file: unused}, forMember},
-		"restart during the wait":       {situation{file: waiting, wasReady: true}, forMember},
-		"incomplete restore":            {situation{stored: facts.Waited, hasData: true, hadClients: true}, forMember},
-		"no backup-dir, cluster waits":  {situation{noBackupDir: true, stored: facts.Waited}, forMember},
-		"no backup-dir, backup on peer": {situation{noBackupDir: true, peer: hasBackup}, forRestore},
-		"no backup-dir":                 {situation{noBackupDir: true}, serves},
-		"cluster has data":              {situation{hasData: true, peer: hasBackup}, serves},
-		"cluster had clients":           {situation{hadClients: true}, serves},
-		"cluster has started empty":     {situation{stored: facts.Opened, file: waiting, peer: hasBackup}, serves},
-		"peer has served":               {situation{peer: Report{Settled: true}}, serves},
-		"upgraded empty node":           {situation{file: unused, wasReady: true, stored: facts.Waited}, serves},
-		"cluster has begun to serve":    {situation{stored: facts.Started}, serves},
-		"unreadable folder on peer":     {situation{peer: Report{Unreadable: "/backups (permission denied)"}}, forFolder},
-		"new backup-dir":                {situation{wasReady: true, peer: hasBackup}, serves},
+		"new cluster":                    {situation{}, forMember},
+		"unused server of a package":     {situation{file: unused}, forMember},
+		"restart during the wait":        {situation{file: waiting, wasReady: true}, forMember},
+		"incomplete restore":             {situation{stored: facts.Waited, hasData: true, hadClients: true}, forMember},
+		"no backup-dir, cluster waits":   {situation{noBackupDir: true, stored: facts.Waited}, forMember},
+		"no backup-dir, backup on peer":  {situation{noBackupDir: true, peer: hasBackup}, forRestore},
+		"no backup-dir":                  {situation{noBackupDir: true}, serves},
+		"default folder":                 {situation{inDataDir: true}, serves},
+		"default folder, backup on peer": {situation{inDataDir: true, peer: hasBackup}, forRestore},
+		"cluster has data":               {situation{hasData: true, peer: hasBackup}, serves},
+		"cluster had clients":            {situation{hadClients: true}, serves},
+		"cluster has started empty":      {situation{stored: facts.Opened, file: waiting, peer: hasBackup}, serves},
+		"peer has served":                {situation{peer: Report{Settled: true}}, serves},
+		"upgraded empty node":            {situation{file: unused, wasReady: true, stored: facts.Waited}, serves},
+		"cluster has begun to serve":     {situation{stored: facts.Started}, serves},
+		"unreadable folder on peer":      {situation{peer: Report{Unreadable: "/backups (permission denied)"}}, forFolder},
+		"new backup-dir":                 {situation{wasReady: true, peer: hasBackup}, serves},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.memberIsSilent = true
@@ -166,5 +172,48 @@ func TestBackupThatArrivesDuringALookIsNoticedBeforeTheFirstData(t *testing.T) {
 	wantDecision(t, g, serves)
 	if g.Doubt() == nil {
 		t.Error("the node has no doubt, want one, because the backup came before its first data")
+	}
+}
+
+func TestBackupThatArrivesAfterTheFirstData(t *testing.T) {
+	for name, c := range map[string]struct {
+		source, dataID   string
+		made, copied     time.Duration // since the first data
+		released, doubts bool
+	}{
+		"predecessor":        {dataID: "lost", made: -time.Hour, copied: 24 * time.Hour, doubts: true},
+		"own backup":         {source: "own", dataID: "deleted", made: -time.Second},
+		"neighbor":           {dataID: "lost", made: time.Minute, copied: time.Hour},
+		"imported":           {dataID: "present", made: -time.Hour},
+		"established server": {dataID: "lost", made: -time.Hour, copied: youth},
+		"empty on purpose":   {dataID: "lost", made: -time.Hour, released: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, now := &situation{}, clock.NewFixed(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
+			g := s.start(t)
+			g.cfg.Backups.Clock = now
+			wantDecision(t, g, serves)
+			s.hasData = true
+			wantDecision(t, g, serves)
+			g = New(g.cfg)
+			if c.released {
+				must(t, g.Release(t.Context()))
+			}
+
+			var file bytes.Buffer
+			w, err := backup.NewWriter(&file, backup.Header{MadeMs: now.Now().Add(c.made).UnixMilli(), Source: c.source})
+			must(t, err)
+			must(t, w.Add(config.EntryChange{After: &config.Entry{Key: config.Key{DataID: c.dataID}}}))
+			must(t, w.Close())
+			must(t, os.WriteFile(filepath.Join(g.cfg.Backups.Dir(), "copied.gz"), file.Bytes(), 0o600))
+			now.Add(c.copied)
+			wantDecision(t, g, serves)
+			if doubts := g.Doubt() != nil; doubts != c.doubts || g.cfg.Facts.Has(facts.Doubted) != c.doubts {
+				t.Errorf("doubt: %v, want %v", g.Doubt(), c.doubts)
+			}
+			must(t, g.Release(t.Context()))
+			wantDecision(t, g, serves)
+			must(t, g.Doubt())
+		})
 	}
 }

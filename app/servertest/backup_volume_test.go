@@ -2,8 +2,11 @@ package servertest
 
 import (
 	"net/http"
+	"os"
 	"path/filepath"
+	"runtime"
 	"testing"
+	"time"
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/settings"
@@ -36,4 +39,31 @@ func TestWaitingServerIsRestoredWithItsOwnVariables(t *testing.T) {
 		t.Fatal(out)
 	}
 	wantStatus(t, s, http.StatusOK, "kept", readsOfA[0])
+}
+
+func TestDefaultServerBacksUpToItsDataFolder(t *testing.T) {
+	t.Parallel()
+	byDefault := []Option{AdminPassword(loginPassword), With(func(s *settings.Settings) { s.BackupDir, s.BackupInterval = "", time.Second })}
+	s := Start(t, byDefault...)
+	if _, err := os.Stat(filepath.Join(s.Dir, "nacre.db")); err != nil {
+		t.Skip("only embedded storage has default backups")
+	}
+	awaitPrinted(t, s, "share the data's file system", "doctor")
+	s.mustPublish(t, "a", "kept")
+	dir := filepath.Join(s.Dir, "backups")
+	var files []string
+	await.True(t, "a backup is written", func() bool {
+		files, _ = filepath.Glob(dir + "/nacre-*.gz")
+		return len(files) > 0
+	})
+	for _, path := range []string{dir, files[0]} {
+		if info, err := os.Stat(path); err != nil || info.Mode()&0o077 != 0 && runtime.GOOS != "windows" {
+			t.Errorf("%s: %v, %v; want access only for its owner", path, info, err)
+		}
+	}
+	succeed(t, s.Stop())
+
+	next := t.TempDir()
+	succeed(t, os.Rename(dir, filepath.Join(next, "backups")))
+	wantWaiting(t, start(t, append(byDefault, InDir(next))...))
 }

@@ -169,6 +169,7 @@ func start(t testing.TB, opts ...Option) *Server {
 	o.settings.HTTPAddr, o.settings.Auth = "127.0.0.1:0", false
 	o.settings.ProbeNetworks = []string{"127.0.0.0/8", "::1"} // tests register made-up addresses
 	o.server.Tuning.ActivityInterval = 24 * time.Hour         // tests count commands; see app.Server.Recorder
+	o.settings.BackupDir = settings.BackupsOff
 	o.server.Tuning.PasswordCost = passwords.MinCost
 	o.server.Level = new(slog.LevelVar)
 	o.server.Level.Set(slog.LevelWarn)

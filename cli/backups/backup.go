@@ -39,7 +39,7 @@ func (*BackupCmd) Help() string {
 
 With -, it is verified on its way to standard output; check the exit code, for example with set -o pipefail.
 
-Requires an administrator: a login, a token with the access admin in NACRE_TOKEN, or --user with the password in NACRE_PASSWORD. For regular backups, set backup-dir on the server instead.
+Requires an administrator: a login, a token with the access admin in NACRE_TOKEN, or --user with the password in NACRE_PASSWORD. The server takes regular backups by itself; see its setting backup-dir.
 
 Exit codes: 0 done, 1 failed (older backups are kept), 2 wrong usage.`
 }

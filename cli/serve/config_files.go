@@ -26,7 +26,7 @@ func checkFiles(ctx context.Context, s settings.Settings) (warnings []string, _ 
 	if s.MasterKeyCommand == "" { // it may need the service's credentials, or cost money
 		errs = append(errs, checkMasterKey(ctx, s))
 	}
-	for _, folder := range [][2]string{{"data-dir", s.DataDir}, {"backup-dir", s.BackupDir}} {
+	for _, folder := range [][2]string{{"data-dir", s.DataDir}, {"backup-dir", s.BackupFolder()}} {
 		if info, err := os.Stat(folder[1]); err == nil && !info.IsDir() {
 			errs = append(errs, &settings.Error{Setting: folder[0], Value: folder[1], Want: "must be a folder, but is a file"})
 		}

@@ -25,7 +25,7 @@ type usedPath struct {
 }
 
 func usedPaths(s settings.Settings) []usedPath {
-	all := []usedPath{{"data-dir", s.DataDir, true}, {"backup-dir", s.BackupDir, true}, {"config", s.Config, false}}
+	all := []usedPath{{"data-dir", s.DataDir, true}, {"backup-dir", s.NamedBackupFolder(), true}, {"config", s.Config, false}}
 	for _, l := range s.Describe() {
 		if l.Values == "FILE" && l.Name != "config" {
 			all = append(all, usedPath{l.Name, l.Value, false})

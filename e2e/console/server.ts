@@ -188,7 +188,8 @@ export class Server {
   async run(): Promise<void> {
     const binary = process.env.NACRE ?? join(import.meta.dirname, "../../bin/nacre");
     if (!existsSync(binary)) throw new Error(`${binary} is not there (make build)`);
-    const flags = { "http-addr": `127.0.0.1:${this.port}`, "data-dir": this.folder, "access-log": "off", auth: "off", ...this.settings };
+    const quiet = { "access-log": "off", "backup-dir": "off" };
+    const flags = { "http-addr": `127.0.0.1:${this.port}`, "data-dir": this.folder, ...quiet, auth: "off", ...this.settings };
     const env = { ...process.env, NACRE_ADMIN_PASSWORD: this.setUp ? password : "" };
     const child = spawn(binary, ["serve", ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)], { env, stdio: ["ignore", "ignore", "pipe"] });
     this.child = child;

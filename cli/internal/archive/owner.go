@@ -37,7 +37,7 @@ func isBackupDir(env *command.Env, server *client.Client, folder fs.FileInfo) bo
 		return err == nil && os.SameFile(info, folder)
 	}
 	for _, s := range client.LocalSettings(env) {
-		if isFolder(s.BackupDir) {
+		if isFolder(s.BackupFolder()) {
 			return true
 		}
 	}

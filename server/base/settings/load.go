@@ -134,7 +134,6 @@ func Load(in Input) (s Settings, warnings []string, err error) {
 	s.ClusterKey = cmp.Or(env[keyEnv], nacos.values["cluster-key"])
 	s.ConsoleShared = nacos.values["console-addr"] != "" && own("console-addr") == ""
 	s.defaultAuth()
-	s.defaultHistoryVersions(nacos)
 	if _, said := s.from["smtp-tls"]; !said && strings.HasSuffix(s.SMTPAddr, ":465") { // RFC 8314, 3.3
 		s.SMTPTLS, s.from["smtp-tls"] = "on", "default for port 465"
 	}
@@ -143,16 +142,6 @@ func Load(in Input) (s Settings, warnings []string, err error) {
 	}
 	warnings = slices.Concat(warnings, s.dnsWarnings(), s.networkWarnings())
 	return s, slices.Concat(warnings, s.literalWarnings(env), s.directoryWarnings(), unknownEnv(env)), s.Validate()
-}
-
-// defaultHistoryVersions keeps no versions beyond a retention that the operator has chosen, because it may be a rule for
-// deleting data.
-func (s *Settings) defaultHistoryVersions(nacos *nacosEnv) {
-	_, hasVersions := s.from["history-versions"]
-	_, hasRetention := s.from["history-retention"]
-	if !hasVersions && (hasRetention || nacos.hasRetention) {
-		s.HistoryVersions, s.from["history-versions"] = 0, "default with an explicit retention"
-	}
 }
 
 func environ(list []string) map[string]string {

@@ -37,8 +37,6 @@ type nacosEnv struct {
 	postgresURL   string   // from the properties
 	notes         []string // warnings for the user
 	errs          []error
-	// hasRetention means that a property sets the retention of the history, even if its value is too low to be applied.
-	hasRetention bool
 
 	takeover Takeover
 	// mysqlURL is the JDBC URL in the properties, if there is one. unreadURLs are those in sources that Nacre doesn't apply.

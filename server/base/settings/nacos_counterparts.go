@@ -49,7 +49,6 @@ func (f *nacosFiles) readCounterparts() {
 	for _, p := range limitProperties {
 		if given := f.take(p.key); given.value != "" && f.own(p.setting) == "" && f.values[p.setting] == "" {
 			f.raiseLimit(p.setting, given)
-			f.hasRetention = f.hasRetention || p.setting == "history-retention"
 		}
 	}
 	for _, p := range untranslated {

@@ -56,7 +56,7 @@ type Settings struct {
 	Mode string
 	// DataDir is the folder for all persistent data.
 	DataDir string
-	// BackupDir is the folder for scheduled backups, "" for none. BackupInterval is the time between them.
+	// BackupDir is the setting as it was given; BackupFolder resolves it. BackupInterval is the time between scheduled backups.
 	BackupDir      string
 	BackupInterval time.Duration
 	// HTTPAddr is the host:port of HTTP and the console. Port 0 selects a free port.

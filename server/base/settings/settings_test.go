@@ -342,16 +342,16 @@ func TestSecretsListsValuesToRedact(t *testing.T) {
 	}
 }
 
-func TestExplicitRetentionKeepsNoVersions(t *testing.T) {
+func TestRetentionLeavesKeptVersionsAlone(t *testing.T) {
 	for name, c := range map[string]struct {
 		in   Input
 		want int
 	}{
 		"default":     {Input{}, 10},
-		"flag":        {Input{Flags: map[string]string{"history-retention": "30"}}, 0},
-		"environment": {Input{Environ: []string{"NACRE_HISTORY_RETENTION=30"}}, 0},
-		"file":        {Input{Flags: map[string]string{"config": write(t, "history-retention: 30")}}, 0},
-		"both set":    {Input{Environ: []string{"NACRE_HISTORY_RETENTION=7", "NACRE_HISTORY_VERSIONS=10"}}, 10},
+		"flag":        {Input{Flags: map[string]string{"history-retention": "30"}}, 10},
+		"environment": {Input{Environ: []string{"NACRE_HISTORY_RETENTION=30"}}, 10},
+		"file":        {Input{Flags: map[string]string{"config": write(t, "history-retention: 30")}}, 10},
+		"both set":    {Input{Environ: []string{"NACRE_HISTORY_RETENTION=7", "NACRE_HISTORY_VERSIONS=0"}}, 0},
 	} {
 		if s, _, err := Load(c.in); err != nil || s.HistoryVersions != c.want {
 			t.Errorf("%s: %d versions, %v; want %d", name, s.HistoryVersions, err, c.want)

@@ -45,7 +45,10 @@ func (s Settings) Validate() error {
 		add(wrong("nacos-token-key", masked, "%s", err))
 	}
 	if s.BackupInterval < time.Second {
-		add(wrong("backup-interval", s.BackupInterval.String(), "must be at least 1s; to turn backups off, remove backup-dir"))
+		add(wrong("backup-interval", s.BackupInterval.String(), "must be at least 1s; to turn backups off, set backup-dir to off"))
+	}
+	if on, isSwitch := ParseSwitch(s.BackupDir); on && isSwitch {
+		add(wrong("backup-dir", s.BackupDir, "must be a folder, such as /var/backups/nacre, or off"))
 	}
 	if strings.TrimSpace(s.DataDir) == "" {
 		add(wrong("data-dir", s.DataDir, "must be a folder, such as ./data"))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -14,6 +15,8 @@ import (
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/clock"
+	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // The states of a File.
@@ -36,6 +39,8 @@ type File struct {
 	Stale     bool     `json:"stale" doc:"whether it was taken during an outage, and may be out of date"`
 	Future    bool     `json:"future,omitempty" doc:"whether it is dated in the future, by a wrong clock; such backups are listed last"`
 	Contents  Contents `json:"contents" doc:"zero unless the state is ok or empty"`
+	// Source is Header.Source.
+	Source string `json:"-"`
 }
 
 // IsIntact reports whether the file was read and its checksum is right.
@@ -187,6 +192,7 @@ func (f *File) read(ctx context.Context, whole bool) error {
 	}
 	f.MadeMs = r.Header.MadeMs
 	f.Stale = r.Header.Stale
+	f.Source = r.Header.Source
 	if !whole {
 		return nil
 	}
@@ -203,6 +209,38 @@ func (f *File) read(ctx context.Context, whole bool) error {
 		f.State = FileEmpty
 	}
 	return nil
+}
+
+// HasConfigBesides reports whether the file has a configuration for which isKnown returns false.
+func (f File) HasConfigBesides(ctx context.Context, isKnown func(config.Key) bool) (bool, error) {
+	in, err := os.Open(f.Path)
+	if err != nil {
+		return false, err
+	}
+	defer in.Close()
+	r, err := NewReader(in)
+	if err != nil {
+		return false, err
+	}
+	for r.Counts()[Configs].Rows < f.Contents.Configs && ctx.Err() == nil {
+		_, c, err := r.Next()
+		if err == io.EOF { // not errors.Is: the error for a truncated file wraps it
+			break
+		}
+		if err != nil {
+			return false, err
+		}
+		// The name of a row that is encrypted as a whole can't be read, so it counts as unknown.
+		if e, ok := c.(config.EntryChange); ok && !isKnown(e.After.Key) || isSealedConfig(c) {
+			return true, nil
+		}
+	}
+	return false, ctx.Err()
+}
+
+func isSealedConfig(c journal.Change) bool {
+	r, ok := c.(sealedRow)
+	return ok && r.kind == Configs
 }
 
 // hasHeader reports whether a file begins like an archive.

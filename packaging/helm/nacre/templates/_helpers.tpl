@@ -29,7 +29,10 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 
 {{- /* The operator's settings, with the chart's defaults for those that neither settings nor extraEnv has. */ -}}
 {{- define "nacre.settings" -}}
-{{- $all := dict "shutdown-delay" "5s" "backup-dir" "/data/backups" }}
+{{- $all := dict "shutdown-delay" "5s" }}
+{{- if or (.Values.mysql).enabled (.Values.postgres).enabled }}
+{{- $_ := set $all "backup-dir" "/data/backups" }}
+{{- end }}
 {{- if or (.Values.backups).size (.Values.backups).existingClaim }}
 {{- $_ := set $all "backup-dir" "/backups" }}
 {{- end }}
