@@ -47,6 +47,6 @@ func wrongDatabase(id string, members []cluster.Member, empty bool) error {
 	if len(foreign) == 0 || len(foreign) == 1 && !empty {
 		return nil
 	}
-	return fault.New(fault.Unavailable, "the listed members %s use another database than this node. Correct mysql-dsn or postgres-url and start with an empty data folder, "+
+	return fault.New(fault.Unavailable, "the listed members %s use another database than this node. Correct mysql-dsn or postgres-url and move the data folder aside, "+
 		"or remove them from the member list", strings.Join(foreign, ", "))
 }

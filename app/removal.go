@@ -18,7 +18,7 @@ const (
 	membershipTimeout = 3 * time.Second
 )
 
-var errRemoved = fault.New(fault.Unavailable, "this node was removed from its cluster; to rejoin, start it with an empty data folder")
+var errRemoved = fault.New(fault.Unavailable, "this node was removed from its cluster; to rejoin, move its data folder aside and start it")
 
 // WatchMembership implements members. Raft doesn't ensure that a node gets the entry that removes it. Such a node
 // only sees that it has no leader, and would serve stale data forever. So a node without a leader asks the others.

@@ -110,10 +110,11 @@ func (n *clusterNode) checkRivals(e *embedded, self link.Identity) {
 		case conflict != nil || !mustYield(self, rival, n.established, n.backend.Leader() != ""):
 		case e.Fresh() && e.Adopt(rival.Cluster) == nil: // it was still waiting to join the lost cluster
 		case rival.Replaces == self.Cluster:
-			conflict = fault.New(fault.Unavailable, "the cluster was recovered on %s without this node; to rejoin, start it with an empty data folder", addr)
+			conflict = fault.New(fault.Unavailable,
+				"the cluster was recovered on %s without this node; to rejoin, move its data folder aside and start it", addr)
 		default:
 			conflict = fault.New(fault.Unavailable, "this node has data of its own, and the listed member %s belongs to another cluster; "+
-				"keep the data of one, and start the other with an empty data folder", addr)
+				"keep the data of one, and move the data folder of the other aside", addr)
 		}
 	}
 	if before := n.rivals.conflict.Swap(conflict); before == nil && conflict != nil {
@@ -149,11 +150,11 @@ var otherCluster = finding.Kind{
 	ID: "other-cluster", Check: finding.CheckCluster, Severity: finding.Error,
 	EN: finding.Text{
 		Problem: "The listed member {1} belongs to another cluster, with other data.",
-		Fix:     "Decide whose data to keep, and start the other side with empty data folders: see Separate clusters in the runbooks.",
+		Fix:     "Decide whose data to keep, and move the data folders of the other side aside: see Separate clusters in the runbooks.",
 	},
 	ZH: finding.Text{
 		Problem: "成员列表中的 {1} 属于另一个集群，数据不同。",
-		Fix:     "请确定保留哪一方的数据，并以空数据目录启动另一方，详见应急手册的“节点分属不同集群”。",
+		Fix:     "请确定保留哪一方的数据，并移走另一方的数据目录，详见应急手册的“节点分属不同集群”。",
 	},
 }
 

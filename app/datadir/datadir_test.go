@@ -61,7 +61,7 @@ func TestVerify(t *testing.T) {
 		dir := create(t, t.TempDir(), c.files)
 		for storage, want := range map[string]string{"sqlite": c.withSQLite, "mysql": c.withMySQL} {
 			err := Verify(dir, storage)
-			if (err == nil) != (want == "") || err != nil && (!strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "empty data folder")) {
+			if (err == nil) != (want == "") || err != nil && (!strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "data folder aside")) {
 				t.Errorf("%s with %s: got %v, want %q", c.name, storage, err, want)
 			}
 		}

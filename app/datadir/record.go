@@ -108,17 +108,17 @@ func Verify(dir, storage string) error {
 		return nil
 	case used != storage:
 		return &settings.Error{Setting: "storage", Value: storage, Want: fmt.Sprintf("the data folder %s was used with storage %s, whose data would not be served. "+
-			"Set storage to %[2]s%s. To change the storage, run `nacre backup` with the former settings, start with an empty data folder, and run `nacre restore`",
+			"Set storage to %[2]s%s. To change the storage, run `nacre backup` with the former settings, move the data folder aside, start, and run `nacre restore`",
 			dir, used, map[string]string{settings.StorageMySQL: ", with mysql-dsn", settings.StoragePostgres: ", with postgres-url"}[used])}
 	case has(dir, proofs[storage]):
 		return nil
 	case settings.IsExternal(storage):
 		d := settings.DatabaseOf(storage)
 		return fmt.Errorf("the data folder %s was used before, but its file %q with the ID of the %s database is missing or empty. "+
-			"Check that %s names the right database, then start with an empty data folder; the data in %[3]s is kept", dir, databaseIDFile, d.Product, d.Setting)
+			"Check that %s names the right database, then move the data folder aside; the data in %[3]s is kept", dir, databaseIDFile, d.Product, d.Setting)
 	}
 	return fmt.Errorf("the data folder %s was used before, but %s is missing or empty. Restore the whole folder from a copy, "+
-		"or start with an empty data folder: a cluster node then loads the data from the others, a standalone server needs `nacre restore`", dir, logFile)
+		"or move the data folder aside: a cluster node then loads the data from the others, a standalone server needs `nacre restore`", dir, logFile)
 }
 
 // WasUsed reports whether a server has opened any storage with the folder. `storage` is the configured one.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/domain/auth"
 )
 
 func TestDoctorHintsAtBackupsOnTheDataVolume(t *testing.T) {
@@ -66,4 +67,15 @@ func TestDefaultServerBacksUpToItsDataFolder(t *testing.T) {
 	next := t.TempDir()
 	succeed(t, os.Rename(dir, filepath.Join(next, "backups")))
 	wantWaiting(t, start(t, append(byDefault, InDir(next))...))
+}
+
+func TestBackupWithoutConfigurationsDeletesNoneUnasked(t *testing.T) {
+	t.Parallel()
+	s, password := Start(t, AdminPassword(loginPassword)), "NACRE_PASSWORD="+loginPassword
+	succeed(t, s.Users().Accounts.AddUser(t.Context(), auth.Actor{User: "nacos"}, "bob", loginPassword, auth.RoleAdmin))
+	path := export(t, s, password)
+	wantRestore(t, s, password, 0, "--yes "+path, "already matches")
+	s.mustPublish(t, "a", "1")
+	wantRestore(t, s, password, 1, "--yes "+path, "would delete all")
+	wantRestore(t, s, password, 0, "--yes --allow-empty "+path, "1 deleted")
 }

@@ -213,7 +213,8 @@ func TestEverythingMovesToAnotherServer(t *testing.T) {
 	from := startWithData(t)
 	path := export(t, from, admin)
 	for _, kind := range backup.Kinds {
-		if kind == backup.RootKeys { // only with a master key; see TestEncryptionLeavesNoPlaintextOnDisk
+		// See TestEncryptionLeavesNoPlaintextOnDisk and TestEmptyServerGetsRequests.
+		if kind == backup.RootKeys || kind == backup.Requests {
 			continue
 		}
 		if !strings.Contains(rowsOf(t, path), fmt.Sprintf(`{"kind":%q,`, kind)) {

@@ -111,6 +111,22 @@ func TestLateBackupsAreNoticed(t *testing.T) {
 	s.awaitAnswer(t, "/metrics", `nacre_backup_age_seconds \d`)
 }
 
+func TestBackupsAfterTheFirstPublishAreNoticed(t *testing.T) {
+	t.Parallel()
+	_, lost := lostServer(t)
+	dir := t.TempDir()
+	s := Start(t, backupsIn(dir)...)
+	s.mustPublish(t, "written-at-once", "1")
+	awaitRecord(t, s, "settled")
+
+	file := filepath.Join(dir, "rescue.gz")
+	succeed(t, os.Rename(lost, file))
+	wantDoubting(t, s)
+	wantCommand(t, s, 1, "doctor", dir+" has earlier backups")
+	wantCommand(t, s, 0, "restore --yes "+file, "now serves clients")
+	wantStatus(t, s, http.StatusOK, "a: 7", pathOfApp7)
+}
+
 func TestLateBackupsOnOneNodeReachTheCluster(t *testing.T) {
 	t.Parallel()
 	lost, _ := lostServer(t)

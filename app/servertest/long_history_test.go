@@ -36,7 +36,7 @@ func TestRestoreAddsOnlyMissingHistory(t *testing.T) {
 		succeed(t, os.WriteFile(path, b.Bytes(), 0o600))
 		return path
 	}
-	wantRestore(t, s, admin, 0, "--yes "+write(700), "gets 700 versions")
+	wantRestore(t, s, admin, 0, "--yes --allow-empty "+write(700), "gets 700 versions")
 	wantRestore(t, s, admin, 0, "--yes "+write(1600), "gets 900 versions")
 	wantRestore(t, s, admin, 0, "--yes "+write(1600), "gets 0 versions")
 	if p, err := s.Configs().Queries.History(t.Context(), configKey("a"), "", 1, 1); err != nil || p.Total != 1600 {

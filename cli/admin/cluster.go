@@ -93,7 +93,7 @@ type RemoveCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*RemoveCmd) Help() string {
-	return "Stop the removed node: it no longer serves requests. To reuse it, start it with an empty data folder. The command is refused if the remaining members would have no quorum, unless you set --force."
+	return "Stop the removed node: it no longer serves requests. To reuse it, move its data folder aside. The command is refused if the remaining members would have no quorum, unless you set --force."
 }
 
 // Run implements the command.
@@ -145,7 +145,7 @@ func (*RecoverCmd) Help() string {
 	return "For clusters that have permanently lost their quorum. Stop the remaining nodes and run this command on each without --force-single to print its last log entry. " +
 		"Choose the node with the highest term and, among equal terms, the highest index. " +
 		"With --force-single, it becomes the only member of a new cluster and keeps all of its data. Start it with --mode cluster. " +
-		"All other nodes must rejoin with empty data folders; nodes with old data are refused."
+		"Move the data folders of all other nodes aside; nodes with old data are refused."
 }
 
 // Run implements the command.
@@ -161,7 +161,7 @@ func (c *RecoverCmd) Run(env *command.Env) error {
 		if err == nil {
 			_, err = fmt.Fprintf(env.Stdout, "Last log entry of the node in %s: term %d, index %d. Nothing was changed.\n"+
 				"Choose the remaining node with the highest term and, among equal terms, the highest index, and run the command there with --force-single.\n"+
-				"Writes stored only on other nodes are lost, and those nodes must rejoin with empty data folders.\n", c.DataDir, term, index)
+				"Writes stored only on other nodes are lost, and their data folders must be moved aside.\n", c.DataDir, term, index)
 		}
 		return err
 	}
@@ -170,6 +170,6 @@ func (c *RecoverCmd) Run(env *command.Env) error {
 		return err
 	}
 	_, err = fmt.Fprintf(env.Stdout, "The node in %s is now the only member of cluster %s. Start it with --mode cluster, or in a container with nacre maintenance off.\n"+
-		"The other nodes join it once their data folders are empty. Don't empty a node that has joined.\n", c.DataDir, id)
+		"The other nodes join it once you move their data folders aside. Don't do that to a node that has joined.\n", c.DataDir, id)
 	return err
 }

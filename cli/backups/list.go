@@ -109,7 +109,7 @@ func (c *ListCmd) onServer(env *command.Env) ([]backup.File, error) {
 		case err != nil:
 			return nil, err
 		case list.Dir == "":
-			return nil, command.Exit(command.ExitNotFound, errors.New("the server takes no backups: set backup-dir to a folder, or name one here"))
+			return nil, command.Exit(command.ExitNotFound, errors.New("the server takes no backups: set backup-dir, or name a folder"))
 		case !slices.ContainsFunc(list.Files, func(f backup.File) bool { return f.State == backup.FileUnknown }):
 			return list.Files, nil // otherwise, the next request reads further files
 		}

@@ -30,7 +30,7 @@ type RestoreCmd struct {
 	Yes       bool     `short:"y" help:"Restore without confirmation. Required when no terminal is attached."`
 	Verbose   bool     `short:"v" help:"List all entries and checksums."`
 
-	AllowEmpty  bool `help:"Restore the backup even if it has no data, which deletes that of the server."`
+	AllowEmpty  bool `help:"Restore the backup even if it has no configurations, which deletes those of the server."`
 	KeepWaiting bool `help:"If the server waits for a restore, keep it from serving clients until the next one."`
 	StartEmpty  bool `help:"Restore nothing, and let a server that waits for a restore serve clients as it is."`
 	client.ServerFlags
@@ -38,7 +38,7 @@ type RestoreCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*RestoreCmd) Help() string {
-	return `Restores the state of the backup: missing data is added and different data is replaced. Configurations, canaries and validation rules that the backup does not contain are deleted, and newer requests are withdrawn. Replaced and deleted configurations stay in the history. The command lists all other data that it keeps.
+	return `Restores the state of the backup: missing data is added and different data is replaced. Configurations, canaries and validation rules that the backup does not contain are deleted, and newer requests are withdrawn. Replaced and deleted configurations stay in the history. The command lists all other data that it keeps. Only an empty server gets the backup's open requests and schedules.
 
 Accounts stay as they are: users, passwords, roles, permissions, API tokens and second factors. The command lists those that differ. Add --accounts to restore them, too, which makes revoked ones valid again and deletes newer ones. An empty server, or one whose data is older than the backup, gets the accounts without that flag.
 
@@ -117,14 +117,15 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	if preview.Namespace == "" && contents.IsEmpty() && !c.AllowEmpty {
 		return fmt.Errorf("%s is empty: it has %s; nothing was changed\nChoose a backup with data from `%s`, or add --allow-empty.", name, describe(contents), server.Command("backups"))
 	}
+	if preview.Namespace == "" && contents.Configs == 0 && slices.ContainsFunc(preview.Rows, deletesConfig) && !c.AllowEmpty {
+		return fmt.Errorf("%s has no configurations, so the restore would delete all; nothing was changed\n"+
+			"Choose another backup from `%s`, or add --allow-empty.", name, server.Command("backups"))
+	}
 	target := server.URL
 	if preview.Namespace != "" {
 		target = "namespace " + preview.Namespace + " of " + target
 	}
 	fmt.Fprintf(env.Stdout, "restore %s from %s, created %s at revision %d\n\n", target, name, time.UnixMilli(preview.MadeMs).Format(madeTime), preview.Revision)
-	if preview.Namespace == "" && contents.Configs == 0 {
-		server.Warn("this backup has no configurations")
-	}
 	if preview.Stale {
 		server.Warn(archive.StaleWarning)
 	}
@@ -200,6 +201,10 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	return nil
 }
 
+func deletesConfig(row backup.RestoreRow) bool {
+	return row.Kind == backup.Configs && row.State == backup.StateDeleted
+}
+
 func replacesLogin(row backup.RestoreRow) bool {
 	return row.Kind == backup.Users && (row.State == backup.StateReplaced || row.State == backup.StateDeleted)
 }
@@ -272,7 +277,7 @@ func (c *RestoreCmd) show(w io.Writer, report *backup.RestoreReport) map[string]
 	}
 	for _, group := range [][2]string{
 		{backup.StateNew, "to be added"}, {backup.StateReplaced, "to be replaced"}, {backup.StateDeleted, "not in the backup, to be deleted"},
-		{backup.StateWithdrawn, "newer than the backup, to be withdrawn"}, {backup.StateKept, "to be kept"},
+		{backup.StateWithdrawn, "not in the backup, to be withdrawn"}, {backup.StateKept, "to be kept"},
 		{backup.StateSkipped, "to be left out"}, {backup.StateRefused, "cannot be restored"},
 	} {
 		if counts[group[0]] > 0 {

@@ -102,6 +102,10 @@ func (c *ImportCmd) importArchive(m *archive.Importer) error {
 		fmt.Fprintf(m.Env.Stdout, "\nThis server wrote the file, so its accounts stay as they are. `%s` lists those that differ.\n",
 			m.Server.Command("restore", c.Path, "--dry-run"))
 	}
+	if n := m.SkippedRequests(); n > 0 {
+		fmt.Fprintf(m.Env.Stdout, "\nThe import leaves out %s. `%s` lists them.\n",
+			output.Plural(n, "open request or schedule", "open requests and schedules"), m.Server.Command("restore", c.Path, "--dry-run"))
+	}
 	conflicts, refused := m.Count(backup.StateConflict), m.Count(backup.StateRefused)
 	switch {
 	case c.Strict && refused > 0:

@@ -39,7 +39,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} nodes have different data than {{ $labels.instance }}"
-          description: "The Cluster page of the console names them. Restart the node that differs with an empty data folder."
+          description: "The Cluster page of the console names them. Move the data folder of the node that differs aside, and restart it."
       # Unlike rate(...[1m]), the offset works with scrape intervals of up to a minute. The alert ends a minute after the last failure.
       - alert: NacreWritesFail
         expr: nacre_config_publishes_total{result="failed"} > nacre_config_publishes_total{result="failed"} offset 1m

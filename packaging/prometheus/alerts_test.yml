@@ -58,7 +58,7 @@ tests:
           - exp_labels: {instance: a, severity: critical}
             exp_annotations:
               summary: 1 nodes have different data than a
-              description: The Cluster page of the console names them. Restart the node that differs with an empty data folder.
+              description: The Cluster page of the console names them. Move the data folder of the node that differs aside, and restart it.
   - interval: 1m
     input_series:
       - {series: 'nacre_config_publishes_total{instance="a",result="failed"}', values: '0 1 2 3 4 5 6 7 8 9'}

@@ -143,7 +143,7 @@ func (f *Bootstrapper) adopt() bool {
 		return true
 	}
 	if external != "" {
-		f.setWaiting("member %s uses an external database, this node doesn't: set the same storage, with mysql-dsn or postgres-url, and start with an empty data folder", external)
+		f.setWaiting("member %s uses an external database, this node doesn't: set the same storage, with mysql-dsn or postgres-url, and move the data folder aside", external)
 	} else if closed != "" {
 		f.setWaiting("waiting for member %s, which is not ready; its /readyz has the reason", closed)
 	}

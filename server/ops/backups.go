@@ -9,6 +9,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/secret"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/server/domain/review"
 	"github.com/nacre-server/nacre/server/ops/backup"
 )
 
@@ -156,9 +157,10 @@ func (o Backups) Restore(ctx context.Context, c Caller, ticket string, opts back
 	if err := o.d.Strong(ctx); err != nil {
 		return nil, err
 	}
-	report, err := o.d.Backups.Restore(ctx, ticket, c.from.IP, opts, func(rows []journal.Change, remove, write bool) ([]*fault.Error, error) {
+	planner := func(rows []journal.Change, remove, write bool) ([]*fault.Error, error) {
 		return Configs(o).restoreRows(ctx, c, rows, remove, write)
-	})
+	}
+	report, err := o.d.Backups.Restore(ctx, ticket, c.from.IP, opts, planner, renumberRequest)
 	if !opts.DryRun {
 		record := journal.AuditRecord{Action: "server.restore", Name: opts.Namespace}
 		switch hasAccounts := opts.Accounts || report != nil && report.Accounts != backup.AccountsKept; {
@@ -219,4 +221,19 @@ func (o Configs) restoreRows(ctx context.Context, c Caller, rows []journal.Chang
 		refusals = append(refusals, plan.Rows[i].Fault)
 	}
 	return refusals, nil
+}
+
+// renumberRequest implements backup.Renumberer.
+func renumberRequest(r *review.Request, contents []byte, now backup.Revisions) ([]byte, error) {
+	items, err := decodeItems(r, contents)
+	if err != nil {
+		return nil, err
+	}
+	for i := range items {
+		it, k := &items[i], r.Key(&r.Items[i])
+		r.Items[i].Base = now(k, "", r.Items[i].Base)
+		it.CanaryBase = now(k, "", it.CanaryBase)
+		it.GrayBase = now(k, it.Gray, it.GrayBase)
+	}
+	return encodeItems(items)
 }

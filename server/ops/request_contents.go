@@ -143,11 +143,16 @@ func encodeItems(items []storedItem) ([]byte, error) {
 }
 
 // load reads the changes of a request from the database.
-func (o Requests) load(ctx context.Context, r *review.Request) (items []storedItem, err error) {
+func (o Requests) load(ctx context.Context, r *review.Request) ([]storedItem, error) {
 	all, err := o.d.Requests.Contents(ctx, r.ID)
 	if err != nil {
 		return nil, err
 	}
+	return decodeItems(r, all)
+}
+
+// decodeItems is the reverse of encodeItems.
+func decodeItems(r *review.Request, all []byte) (items []storedItem, _ error) {
 	head, rest, _ := bytes.Cut(all, []byte("\n"))
 	if err := json.Unmarshal(head, &items); err != nil {
 		return nil, fmt.Errorf("contents of request %d: %w", r.ID, err)
@@ -157,7 +162,7 @@ func (o Requests) load(ctx context.Context, r *review.Request) (items []storedIt
 	}
 	for i := range items {
 		n := items[i].Size
-		if n > len(rest) {
+		if n < 0 || n > len(rest) {
 			return nil, fmt.Errorf("contents of request %d are too short", r.ID)
 		}
 		items[i].content = rest[:n:n]

@@ -80,9 +80,10 @@ func (o Requests) isDue(r *review.Request) bool {
 	return r.Status == review.Scheduled && r.PublishMs <= clock.Millis(o.d.Clock)
 }
 
-// IsMissed reports whether the time of a schedule has passed so long ago that the server no longer publishes it.
+// IsMissed reports whether the time of a schedule has passed so long ago, or before its restore, that the server no longer publishes it.
 func (o Requests) IsMissed(r *review.Request) bool {
-	return r.Status == review.Scheduled && clock.Millis(o.d.Clock)-r.PublishMs > maxDelay.Milliseconds()
+	isLate := clock.Millis(o.d.Clock)-r.PublishMs > maxDelay.Milliseconds()
+	return r.Status == review.Scheduled && (isLate || r.PublishMs == r.MissedMs)
 }
 
 // needsAction reports whether the leader has anything to do for a request.

@@ -55,7 +55,10 @@ var Domains = []Domain{
 	{New: state(schema.NewState), Tables: tables(ruleTable), Touches: schema.Touches, Backup: []string{"rule"}},
 	{New: state(apitoken.NewState), Tables: tables(tokenTable), Touches: apitoken.Touches, Backup: []string{"apiToken"}},
 	{New: state(twofactor.NewState), Tables: tables(factorTable), Touches: twofactor.Touches, Backup: []string{"twoFactor", "twoFactorPolicy"}},
-	{New: state(review.NewState), Tables: tables(ReviewTable), Touches: review.Touches, Backup: []string{"approval", "production", "access", "stage", "keptValue"}, NotBackedUp: "requests"},
+	{
+		New: state(review.NewState), Tables: tables(ReviewTable), Touches: review.Touches,
+		Backup: []string{"approval", "production", "access", "stage", "keptValue", "request"}, NotBackedUp: "closed requests",
+	},
 	{New: state(timeline.NewState), Tables: tables(timelineTable), Touches: timeline.Touches, NotBackedUp: "incidents and events"},
 	{New: state(rollout.NewStore), Tables: tables(rolloutTable), Touches: rollout.Touches, Backup: []string{"rolloutDefault"}, NotBackedUp: "rollouts"},
 	{New: state(bridge.NewState), Tables: tables(bridgeTable), Touches: bridge.Touches, NotBackedUp: "the state of bridges"},

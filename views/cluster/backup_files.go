@@ -43,7 +43,8 @@ func BackupFileTextsIn(w *i18n.Words) *BackupFileTexts { return backupFileTexts.
 
 var backupFileTexts = i18n.Add(&BackupFileTexts{
 	Title: "Scheduled backups", Folder: "In %s on this node",
-	None: "No backups in %s yet. The server takes none while it is empty.", Off: "The server takes no backups. Set backup-dir to a folder to turn them on.",
+	None: "No backups in %s yet. The server takes none while it is empty.",
+	Off:  "The server takes no backups. Set backup-dir to a folder to turn them on.",
 	Made: "Created", State: "State", Configs: "Configurations", Namespaces: "Namespaces", Users: "Users", Instances: "Instances", Size: "Size", Name: "File",
 	Intact: "Intact", Empty: "Empty", Damaged: "Damaged", Unreadable: "Unreadable", Unknown: "Unknown",
 	UnknownNote: "Not read yet. Reload the page.", Outage: "Taken during an outage; may be out of date.",
@@ -53,7 +54,8 @@ var backupFileTexts = i18n.Add(&BackupFileTexts{
 	Broken:     "%s backup{|s} {is|are} damaged or unreadable.",
 }, &BackupFileTexts{
 	Title: "定时备份", Folder: "位于本节点的 %s",
-	None: "%s 中还没有备份。服务器没有数据时不会备份。", Off: "服务器未开启定时备份。将 backup-dir 设为一个目录即可开启。",
+	None: "%s 中还没有备份。服务器没有数据时不会备份。",
+	Off:  "服务器未开启定时备份。将 backup-dir 设为一个目录即可开启。",
 	Made: "创建时间", State: "状态", Configs: "配置", Namespaces: "命名空间", Users: "用户", Instances: "实例", Size: "大小", Name: "文件",
 	Intact: "完好", Empty: "无数据", Damaged: "已损坏", Unreadable: "无法读取", Unknown: "未知",
 	UnknownNote: "尚未读取，请刷新页面。", Outage: "在服务中断期间创建，可能已过时。",

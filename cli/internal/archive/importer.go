@@ -31,6 +31,8 @@ type Importer struct {
 	// the only configurations and canaries that may be replaced.
 	planned, confirmed map[int64]bool
 
+	skippedRequests int64
+
 	rows     int64
 	states   map[backup.Kind]map[string]int64
 	existing backup.Counts
@@ -83,7 +85,7 @@ func (m *Importer) SendAll(label string, dry bool) (*Summary, error) {
 	batch := m.NewBatch(dry)
 	batch.sent = progress.Add
 	all, err := Read(m.File, func(l backup.Line, c journal.Change) error {
-		if m.SkipAccounts && l.Kind.IsAccount() {
+		if m.skips(l.Kind) {
 			return nil
 		}
 		second := int64(0)
@@ -94,12 +96,21 @@ func (m *Importer) SendAll(label string, dry bool) (*Summary, error) {
 		return batch.Add(l, second)
 	})
 	if err == nil {
-		maps.DeleteFunc(all.Counts, func(k backup.Kind, _ backup.Count) bool { return m.SkipAccounts && k.IsAccount() })
+		m.skippedRequests = all.Counts[backup.Requests].Rows
+		maps.DeleteFunc(all.Counts, func(k backup.Kind, _ backup.Count) bool { return m.skips(k) })
 		err = batch.Flush()
 	}
 	progress.End()
 	return all, err
 }
+
+// skips reports whether SendAll treats the archive as if it had no rows of a kind.
+func (m *Importer) skips(k backup.Kind) bool {
+	return k == backup.Requests || m.SkipAccounts && k.IsAccount()
+}
+
+// SkippedRequests returns the number of requests in the archive, which no import takes.
+func (m *Importer) SkippedRequests() int { return int(m.skippedRequests) }
 
 // total returns the number of rows that the last call of SendAll sent, or 0 before the first call.
 func (m *Importer) total() int {

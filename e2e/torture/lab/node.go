@@ -174,6 +174,7 @@ func (n *Node) Starts() int { return int(n.starts.Load()) }
 func (n *Node) Start(points ...string) error {
 	l := n.lab
 	args := []string{"serve", "--data-dir", n.Dir, "--http-addr", fmt.Sprintf("%s:%d", l.Listen(n.ID), l.port), "--insecure", "--access-log", "off"}
+	args = append(args, "--backup-dir", "off") // faults replace single files, and the checks compare whole data folders
 	if ids := l.IDs(); len(ids) > 1 {
 		var members []string
 		for _, id := range ids {

@@ -35,7 +35,7 @@ var HistoryFilling = Kind{
 	ID: "history-filling", Check: CheckApplications, Severity: Warning, External: true,
 	EN: Text{
 		"A program is filling the history: {1} was published {2} times since {3}, most recently by {4}.",
-		"Make the program publish less often. If you can't, set history-retention to 3 days or less, and history-versions to 10 so that all files keep their last versions.",
+		"Make the program publish less often. If you can't, set history-retention to 3 days or less.",
 	},
-	ZH: Text{"有程序正在大量写入历史版本：{1} 自 {3} 起已发布 {2} 次，最近一次由 {4} 发布。", "请降低该程序的发布频率。如果做不到，请把 history-retention 设为不超过 3 天，并把 history-versions 设为 10，使所有文件保留最近的版本。"},
+	ZH: Text{"有程序正在大量写入历史版本：{1} 自 {3} 起已发布 {2} 次，最近一次由 {4} 发布。", "请降低该程序的发布频率。如果做不到，请把 history-retention 设为不超过 3 天。"},
 }

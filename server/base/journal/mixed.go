@@ -34,6 +34,7 @@ var laterFields = additions{
 	"nacre.auth.MarkPassword":                {feature: "the times of password changes"},
 	"nacre.auth.ChangeAccess.with_namespace": {feature: "deletions of a namespace's permissions without an administrator"},
 	"nacre.config.Note.applied":              {isRecord: true},
+	"nacre.review.Adopt":                     {feature: "restores of requests"},
 	"nacre.auth.Admit.record":                {isRecord: true},
 	"nacre.apitoken.Create.created_by":       {isRecord: true},
 }

@@ -108,7 +108,8 @@ func (s Settings) checkMasterKey(add func(*Error)) {
 	if isInside(s.MasterKeyFile, s.DataDir) {
 		add(wrong("master-key-file", s.MasterKeyFile, "must be outside the data folder %s, or a copy of the folder would contain its key", s.DataDir))
 	} else if backups := s.BackupFolder(); backups != "" && isInside(s.MasterKeyFile, backups) {
-		add(wrong("master-key-file", s.MasterKeyFile, "must be outside backup-dir %s, or a copy of the backups would contain their key", backups))
+		add(wrong("master-key-file", s.MasterKeyFile,
+			"must be outside backup-dir %s, or a copy of the backups would contain their key", backups))
 	}
 }
 

@@ -21,6 +21,8 @@ const (
 	CodeTime fault.Code = "reviewTime"
 	// CodeNumberTaken means that another request was opened first, and has the number that the new one expected.
 	CodeNumberTaken fault.Code = "reviewNumberTaken"
+	// codeDamaged means that the stored contents of a request differ from their digest.
+	codeDamaged fault.Code = "reviewDamaged"
 )
 
 var messages = journal.Messages{
@@ -36,6 +38,7 @@ var messages = journal.Messages{
 	KindSeal:    &reviewpb.Seal{},
 	KindReserve: &reviewpb.Reserve{},
 	KindUpdate:  &reviewpb.Update{},
+	KindAdopt:   &reviewpb.Adopt{},
 }
 
 // Touches returns the names of the rows needed to decide cmd. Storage types that load data on demand use it.
@@ -51,6 +54,8 @@ func Touches(cmd journal.Command) ([]string, error) {
 		return []string{requestRow(m.Id), rowStep}, nil
 	case *reviewpb.Update:
 		return []string{requestRow(m.Id), contentRow(m.Id), rowStep}, nil
+	case *reviewpb.Adopt:
+		return []string{requestRow(m.Id), contentRow(m.Id), rowLast}, nil
 	case *reviewpb.Policy:
 		return []string{rowPolicy + m.Namespace}, nil
 	case *reviewpb.Sweep:
@@ -102,6 +107,9 @@ func (s *State) decide(cmd journal.Command, revision uint64) (Outcome, []journal
 		return Outcome{Request: after}, s.record(after, m.Action, m.Text, m), nil
 	case *reviewpb.Update:
 		out, changes := s.update(m)
+		return out, changes, nil
+	case *reviewpb.Adopt:
+		out, changes := s.adopt(m)
 		return out, changes, nil
 	case *reviewpb.Policy:
 		row, was := (*Row)(nil), s.RequiresReason(m.Namespace)

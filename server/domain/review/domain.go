@@ -43,6 +43,9 @@ func (s *State) ApplyExternal(changes ...journal.Change) {
 		if s.onEvent == nil || c.After == nil || c.After.Request == nil || before != nil && reflect.DeepEqual(before.Request, c.After.Request) {
 			continue
 		}
+		if steps := c.After.Request.Steps; len(steps) > 0 && steps[len(steps)-1].Number == 0 { // it was adopted
+			continue
+		}
 		was := (*Request)(nil)
 		if before != nil {
 			was = before.Request
@@ -139,6 +142,12 @@ func (*State) AuditRecords(_ string, cmd journal.Command, result journal.Outcome
 	case *reviewpb.Update:
 		r := record(ActUpdate, m.Actor, m.Id)
 		if out.Request != nil {
+			r.Namespace = out.Request.Namespace
+		}
+		return []journal.AuditRecord{r}
+	case *reviewpb.Adopt:
+		r := record(ActOpen, m.Actor, m.Id)
+		if r.Part = "restored from a backup"; out.Request != nil {
 			r.Namespace = out.Request.Namespace
 		}
 		return []journal.AuditRecord{r}

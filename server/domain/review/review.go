@@ -24,6 +24,7 @@ const (
 	KindSeal    = firstKind + 4
 	KindReserve = firstKind + 5
 	KindUpdate  = firstKind + 6
+	KindAdopt   = firstKind + 7
 )
 
 // Status is the state of a request.
@@ -50,6 +51,8 @@ func (s Status) IsClosed() bool { return s != Open && s != Approved && s != Sche
 type Request struct {
 	ID        uint64 `json:"id"`
 	Namespace string `json:"namespace"`
+	// FormerID is the number that a restored request had in its backup, if another request had taken it.
+	FormerID uint64 `json:"formerId,omitzero"`
 	// Title is the reason for the changes.
 	Title     string `json:"title,omitzero"`
 	Author    string `json:"author"`
@@ -61,6 +64,8 @@ type Request struct {
 	Updates uint32 `json:"updates,omitzero"`
 	// PublishMs is when to publish the changes, 0 for no fixed time.
 	PublishMs int64 `json:"publishMs,omitzero"`
+	// MissedMs is the PublishMs that had passed when the request was restored. The server publishes nothing at that time.
+	MissedMs int64 `json:"missedMs,omitzero"`
 	// Direct means that the author scheduled the changes without an approval. Emergency means that the author did
 	// so in a namespace that requires one.
 	Direct    bool `json:"direct,omitzero"`

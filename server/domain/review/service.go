@@ -297,7 +297,7 @@ func (s *Service) Contents(ctx context.Context, id uint64) ([]byte, error) {
 		return nil, err
 	}
 	if digest(stored) != row.Content.Digest {
-		return nil, fault.New(fault.Unavailable, "the stored contents of request %d are damaged", id)
+		return nil, fault.New(fault.Unavailable, "the stored contents of request %d are damaged", id).WithCode(codeDamaged)
 	}
 	return s.opts.Keys.Open(row.Content.Key, stored)
 }

@@ -3,7 +3,7 @@
 //
 // An archive is a gzip file with lines of JSON: a header, one line per row, and a last line with the counts
 // and the SHA-256 of everything before it. Nothing is imported from an archive without a valid last line.
-// Rows are identified by name, not by server-specific numbers. Sessions, drafts, requests for approval and ephemeral
+// Rows are identified by name, not by server-specific numbers. Sessions, drafts, closed requests and ephemeral
 // instances are not included.
 package backup
 

@@ -43,8 +43,11 @@ type restore struct {
 	upload     *upload
 	by         auth.Actor
 	planner    Planner
+	renumber   Renumberer
 	// steps are the backup's rows in their order, except for the history. extras are all other rows of the report.
 	steps, extras []*step
+	// requests are the backup's requests, without their contents. steps doesn't have them.
+	requests []*step
 	// skipped has the numbers of the rows to skip, and leftOut the keys of those that are canaries of rollouts; see findSkipped.
 	skipped map[int64]bool
 	leftOut []config.Key
@@ -69,7 +72,7 @@ var errImporting = fault.New(fault.Limited, "another restore or import is in pro
 // Restore returns the server to the state of the archive that was uploaded with a ticket. It writes nothing unless all
 // of the archive is valid, and returns a Conflict fault if the changes differ from RestoreOptions.Seen. A restore that
 // stopped midway returns fault.CodeUnconfirmed and can be repeated.
-func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptions, p Planner) (*RestoreReport, error) {
+func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptions, p Planner, n Renumberer) (*RestoreReport, error) {
 	t, err := s.use(ticket)
 	if err != nil {
 		return nil, err
@@ -78,6 +81,7 @@ func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptio
 		return nil, fault.New(fault.Invalid, "accounts belong to no namespace: restore either one namespace, or the whole backup with accounts")
 	}
 	r := &restore{Service: s, RestoreOptions: o, ctx: ctx, ticket: t, ticketText: ticket, upload: t.upload.Load(), by: auth.Actor{User: t.user, IP: ip}, planner: p}
+	r.renumber = n
 	if r.report.Rows, r.report.Kinds = []RestoreRow{}, []KindReport{}; r.upload == nil {
 		return nil, errNoUpload
 	}
@@ -126,6 +130,9 @@ func (s *Service) Restore(ctx context.Context, ticket, ip string, o RestoreOptio
 	} else if err == nil {
 		if err = r.verify(); err != nil {
 			err = fault.Wrap(fault.Unavailable, err, "all rows were written, but the comparison failed: %s", fault.TextOf(err)).WithCode(fault.CodeUnconfirmed)
+		} else if err = r.writeRequests(); err != nil {
+			err = fault.Wrap(fault.Unavailable, err, "the restore stopped at its requests: %s; run it again to finish it",
+				fault.TextOf(err)).WithCode(fault.CodeUnconfirmed)
 		} else {
 			err = r.finish()
 		}
@@ -137,7 +144,7 @@ func (r *restore) covers(s *step) bool {
 	return r.report.Namespace == "" || s.namespace == r.report.Namespace || s.Kind == RootKeys
 }
 
-// scan reads the backup and calls do for each batch of the rows to restore, except for the history.
+// scan reads the backup and calls do for each batch of the rows to restore, except for the history and the requests.
 func (r *restore) scan(phase string, do func([]*step) error) error {
 	in, err := r.upload.unpacked.open()
 	if err != nil {
@@ -161,7 +168,7 @@ func (r *restore) scan(phase string, do func([]*step) error) error {
 			}
 			list, size = nil, 0
 		}
-		if s := newStep(c); r.covers(s) && !r.skipped[in.Counts().Total()] {
+		if s := newStep(c); r.covers(s) && s.Kind != Requests && !r.skipped[in.Counts().Total()] {
 			list = append(list, s)
 			size += len(line.Row)
 		}
@@ -170,7 +177,7 @@ func (r *restore) scan(phase string, do func([]*step) error) error {
 
 // existing returns the server's row with the name of s, nil if there is none.
 func (r *restore) existing(s *step) journal.Change {
-	if s.Kind == requests {
+	if s.Kind == Requests {
 		return nil
 	}
 	return (&importRun{Service: r.Service}).existing(s.row)
@@ -390,8 +397,9 @@ func (r *restore) remove(s *step) (err error) {
 		return r.writeExtraPolicy(s)
 	}
 	switch c := s.row.(type) {
-	case review.Change:
-		_, err = r.cfg.Requests.Act(r.ctx, review.Actor{User: r.by.User, IP: r.by.IP}, c.After.Request.ID, review.Action{Name: review.ActWithdraw, Text: "opened after the backup that was restored"})
+	case RequestRow:
+		withdraw := review.Action{Name: review.ActWithdraw, Text: "not in the backup that was restored"}
+		_, err = r.cfg.Requests.Act(r.ctx, review.Actor{User: r.by.User, IP: r.by.IP}, c.Request.ID, withdraw)
 	case schema.Change:
 		_, err = r.cfg.Rules.Delete(r.ctx, journal.Actor{User: r.by.User, IP: r.by.IP}, s.Name, 0)
 	case TokenRow:

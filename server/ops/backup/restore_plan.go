@@ -14,7 +14,6 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/domain/review"
 )
 
 // The states that only rows of a restore have.
@@ -28,7 +27,7 @@ const (
 // RestoreRow is a difference between the server and a backup.
 type RestoreRow struct {
 	State  string `json:"state" enum:"new,replaced,deleted,withdrawn,kept,skipped,refused"`
-	Kind   Kind   `json:"kind" doc:"kind of row in an archive, or request"`
+	Kind   Kind   `json:"kind" doc:"kind of row in an archive"`
 	Name   string `json:"name"`
 	Reason string `json:"reason,omitempty" doc:"why the row is kept, skipped or refused, or what follows from it"`
 }
@@ -146,6 +145,8 @@ func newStep(c journal.Change) *step {
 		s.namespace = c.Namespace
 	case KeptRow:
 		s.namespace = c.Target.Namespace
+	case RequestRow:
+		s.namespace = c.Request.Namespace
 	case ProductionRow:
 		s.namespace = c.Namespace
 	case naming.InstanceChange:
@@ -234,6 +235,9 @@ func (r *restore) plan() error {
 	if err := r.planHistory(); err != nil {
 		return err
 	}
+	if err := r.planRequests(); err != nil {
+		return err
+	}
 	if err := r.planExtras(); err != nil {
 		return err
 	}
@@ -242,7 +246,7 @@ func (r *restore) plan() error {
 	}
 	id := sha256.New()
 	fmt.Fprintln(id, r.report.MadeMs, r.report.Revision)
-	for _, s := range slices.Concat(r.steps, r.extras) {
+	for _, s := range slices.Concat(r.steps, r.requests, r.extras) {
 		if s.State != StateSame {
 			r.report.Rows = append(r.report.Rows, s.RestoreRow)
 		}
@@ -302,11 +306,6 @@ func (r *restore) planExtras() error {
 			return
 		}
 		s := newStep(cmp.Or(settingOf(c, nil), c))
-		if c, ok := c.(review.Change); ok && c.After.Request != nil && !c.After.Request.Status.IsClosed() {
-			q := c.After.Request
-			s.Kind, s.namespace, s.Name = requests, q.Namespace, fmt.Sprintf("%d by %s in %s (%s)", q.ID, q.Author, q.Namespace, q.Status)
-			s.id = rowID{kind: requests, name: s.Name}
-		}
 		if s.Kind != "" && s.Kind != RootKeys && r.covers(s) && !archived[s.id] {
 			r.extras = append(r.extras, s)
 		}
@@ -333,9 +332,6 @@ func (r *restore) planExtras() error {
 	return err
 }
 
-// requests is the kind of the requests for approval in a report. Backups have none, so closed ones stay closed.
-const requests Kind = "request"
-
 // stateOfExtraRow returns what a restore does with an existing row that the backup doesn't have and, if it is kept, why.
 func (r *restore) stateOfExtraRow(s *step, archived map[rowID]bool) (state, reason string) {
 	if r.keepsAccount(s) {
@@ -351,11 +347,8 @@ func (r *restore) stateOfExtraRow(s *step, archived map[rowID]bool) (state, reas
 			return StateDeleted, "this stops its rollout"
 		}
 		return StateDeleted, ""
-	case requests:
-		if s.row.(review.Change).After.Request.CreatedMs > r.report.MadeMs {
-			return StateWithdrawn, ""
-		}
-		return StateKept, "it is older than the backup, which has no requests"
+	case Requests:
+		return r.stateOfOwnRequest(s.row.(RequestRow).Request)
 	case Users, Permissions, Tokens:
 		switch {
 		case by == nil:

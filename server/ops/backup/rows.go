@@ -62,10 +62,15 @@ const (
 	Stages Kind = "stage"
 	// KeptValues are the differences between stages that users have silenced.
 	KeptValues Kind = "keptValue"
+	// Requests are the open requests for approval and the schedules.
+	Requests Kind = "request"
 )
 
 // Kinds contains all kinds, in display order.
-var Kinds = []Kind{Configs, Grays, History, Limits, Namespaces, Rules, Users, Permissions, Instances, Services, Clusters, Overrides, Switches, RootKeys, Approvals, Targets, Tokens, Factors, FactorPolicies, Production, RolloutDefaults, Access, Stages, KeptValues}
+var Kinds = []Kind{
+	Configs, Grays, History, Limits, Namespaces, Rules, Users, Permissions, Instances, Services, Clusters, Overrides, Switches, RootKeys,
+	Approvals, Targets, Tokens, Factors, FactorPolicies, Production, RolloutDefaults, Access, Stages, KeptValues, Requests,
+}
 
 // UserRow is the change that creates a user.
 type UserRow = auth.UserChange

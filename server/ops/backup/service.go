@@ -2,6 +2,7 @@ package backup
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -356,6 +357,7 @@ func (s *Service) write(ctx context.Context, f io.Writer, o CreateOptions) error
 	}
 	held := make(map[id]struct{})
 	var users, credentials []journal.Change
+	var requests []RequestRow
 	hashes, owners := make(map[string]string), make(map[string]*auth.User)
 	read := s.cfg.Read
 	if o.Stale {
@@ -386,11 +388,16 @@ func (s *Service) write(ctx context.Context, f io.Writer, o CreateOptions) error
 			credentials = append(credentials, c) // after their users
 			return
 		}
-		if own := settingOf(c, nil); own != nil {
-			c = own
+		c = cmp.Or(settingOf(c, nil), c)
+		if request, ok := c.(RequestRow); ok {
+			requests = append(requests, request) // their contents need queries of their own
+			return
 		}
 		add(c)
 	})
+	if err == nil && !o.ClearRows { // their contents may be stored encrypted
+		err = s.addRequests(ctx, requests, o.Stale, add)
+	}
 	for _, u := range users {
 		add(u)
 	}

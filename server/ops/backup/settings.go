@@ -49,6 +49,9 @@ func settingOf(c journal.Change, hashes map[string]string) journal.Change {
 		if c.After.Kept != nil {
 			return KeptRow{c.After.Kept}
 		}
+		if q := c.After.Request; q != nil && !q.Status.IsClosed() {
+			return RequestRow{Request: *q}
+		}
 	case journal.RecordChange[rollout.Row]:
 		if namespace, ok := c.After.DefaultNamespace(); ok {
 			return RolloutDefaultRow{namespace}
@@ -383,6 +386,8 @@ func decodeSetting(k Kind, text []byte) (journal.Change, error) {
 		return read(text, func(r *StageRow) journal.Change { return *r })
 	case KeptValues:
 		return read(text, func(r *review.Kept) journal.Change { return KeptRow{r} })
+	case Requests:
+		return read(text, func(r *RequestRow) journal.Change { return *r })
 	case RolloutDefaults:
 		return read(text, func(r *RolloutDefaultRow) journal.Change { return *r })
 	case FactorPolicies:

@@ -73,6 +73,9 @@ func (s *Service) Import(ctx context.Context, o ImportOptions, lines []Line) (*I
 	t := s.newRun(ctx, o, len(lines))
 	for i, l := range lines {
 		c, err := Decode(l.Kind, l.Row)
+		if l.Kind == Requests {
+			err = errNotImported
+		}
 		t.load(i, c, err)
 	}
 	if o.Write {

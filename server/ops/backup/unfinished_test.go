@@ -29,7 +29,7 @@ func TestRestoreStopsIfItCannotRecordItsStart(t *testing.T) {
 		Facts: facts.Store{State: timeline.NewState(), Journal: refusingJournal{noLeader}},
 	})
 	r := &restore{Service: service, ctx: t.Context()}
-	err := r.begin([]*step{{RestoreRow: RestoreRow{Kind: requests}}})
+	err := r.begin([]*step{{RestoreRow: RestoreRow{Kind: Requests}}})
 	if !errors.Is(err, noLeader) {
 		t.Errorf("begin without a leader = %v, want %v", err, noLeader)
 	}

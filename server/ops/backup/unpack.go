@@ -23,6 +23,7 @@ type unpacked struct {
 	revision uint64
 	// userCreatedMs has the creation time of each user by name.
 	userCreatedMs map[string]int64
+	hasRequests   bool
 	// master is the ID of the backup's master key, "" if it isn't encrypted.
 	master string
 	// rolloutSteps has the canaries that rollouts have published according to the history.
@@ -100,6 +101,7 @@ func (r *restore) unpack() error {
 	if err := errors.Join(rest.Close(), buffer.Flush(), history.flush()); err != nil {
 		return err
 	}
+	u.hasRequests = in.Counts()[Requests].Rows > 0
 	u.rows = int(rest.counts.Total() + history.count.Rows)
 	if whole {
 		u.history = history

@@ -4,7 +4,7 @@ import "fmt"
 
 // recoveryHint explains to operators how to fix damaged or inconsistent storage.
 const recoveryHint = "nothing was changed; restore the data folder from a backup or, in a cluster that has a quorum, " +
-	"let this node rejoin with an empty data folder"
+	"move the data folder aside and let this node rejoin"
 
 // CorruptError reports a damaged file. The node must not start or continue with it, because acknowledged
 // writes may be missing.

@@ -195,7 +195,7 @@ func (n *Node) trackClusterReadiness(ctx context.Context, r *raft.Raft) {
 			n.notReady("joined the cluster, loading data from the leader")
 		case !n.IsMember(n.id): // briefly true for a node that just joined, if its snapshot predates the join
 			n.removed.Store(true)
-			n.notReady("this node was removed from its cluster; to rejoin, start it with an empty data folder")
+			n.notReady("this node was removed from its cluster; to rejoin, move its data folder aside and start it")
 			led = ""
 		case leader == "":
 			n.notReady(n.noLeader())

@@ -167,7 +167,7 @@ func (n *Node) verifyDatabase(ctx context.Context, receiver string, refusal erro
 	case ctx.Err() != nil:
 	case err != nil:
 		log.Error("the database of this node is damaged and cannot be sent to other nodes; transfer leadership to another node, then "+
-			"remove this node (nacre cluster remove) and let it rejoin with an empty data folder", "error", err)
+			"remove this node (nacre cluster remove), move its data folder aside, and let it rejoin", "error", err)
 	default:
 		log.Info("local database verified")
 	}

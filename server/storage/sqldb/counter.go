@@ -91,7 +91,7 @@ func isOn(setting string) bool {
 
 func (m *DB) otherDatabase(what string) error {
 	return fault.New(fault.Unavailable, "the database %s %s. Writes are refused, reads are answered from memory. "+
-		"Restore the right database, or restart this node to serve the current one (if its id differs, with an empty data folder)", m.name, what).WithCode(CodeOtherDatabase)
+		"Restore the right database, or restart this node to serve the current one (if its id differs, move the data folder aside first)", m.name, what).WithCode(CodeOtherDatabase)
 }
 
 // saw records a committed revision in m.seen. If the database later reports a lower revision, it was replaced or
@@ -181,7 +181,7 @@ func (m *DB) checkIdentity(ctx context.Context, c *catalog) error {
 		is = "is a new one"
 	}
 	return fault.New(fault.Invalid, "the database %s %s, but this node's data folder belongs to the database with the id %s; nothing was changed there. "+
-		"Set the right database in the DSN, or use an empty data folder", m.name, is, m.opts.Database).WithCode(CodeOtherDatabase)
+		"Set the right database in the DSN, or move the data folder aside", m.name, is, m.opts.Database).WithCode(CodeOtherDatabase)
 }
 
 // ID returns the id that the database got when Nacre first used it.

@@ -245,7 +245,7 @@ func (m *DB) checkTables(ctx context.Context, c *catalog) error {
 		return err
 	}
 	return fault.New(fault.Invalid, "the database %s was used before, but has lost the tables %s; nothing was changed there. "+
-		"Restore the whole database, or start with an empty database and an empty data folder, and run `nacre restore`", m.name, strings.Join(lost, ", "))
+		"Restore the whole database, or move the data folder aside, start with an empty database, and run `nacre restore`", m.name, strings.Join(lost, ", "))
 }
 
 // hasID reports whether the database has its id. It gets one after the first migration, which may have lost its record.

@@ -72,7 +72,7 @@ type takeBody struct {
 }
 
 type archiveRow struct {
-	Kind string          `json:"kind" enum:"config,gray,history,quota,namespace,rule,user,permission,instance,service,cluster,override,switch,rootKey,approval,notification,apiToken,twoFactor,twoFactorPolicy,production,rolloutDefault,access,stage,keptValue"`
+	Kind string          `json:"kind" enum:"config,gray,history,quota,namespace,rule,user,permission,instance,service,cluster,override,switch,rootKey,approval,notification,apiToken,twoFactor,twoFactorPolicy,production,rolloutDefault,access,stage,keptValue,request"`
 	Row  json.RawMessage `json:"row"`
 }
 

@@ -337,7 +337,7 @@ func clusterOperations(a *api) []endpoint {
 		}, a.cluster),
 		jsonEndpoint(openapi.Operation{
 			ID: "removeMember", Method: http.MethodPost, Path: "/cluster/remove", Summary: "Remove a member from the cluster.",
-			Text:   "Fails if the remaining members would have no quorum, unless force is true. To reuse the removed node, start it with an empty data folder.",
+			Text:   "Fails if the remaining members would have no quorum, unless force is true. To reuse the removed node, move its data folder aside.",
 			Faults: faults, Example: apitypes.MemberAnswer{Done: true},
 		}, a.removeMember),
 		jsonEndpoint(openapi.Operation{

@@ -878,6 +878,83 @@ func (x *Reserve) GetLast() uint64 {
 	return 0
 }
 
+// Adopt stores an open request of a backup under its number.
+type Adopt struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Request       []byte                 `protobuf:"bytes,2,opt,name=request,proto3" json:"request,omitempty"` // in JSON, as the table stores it
+	Content       []byte                 `protobuf:"bytes,3,opt,name=content,proto3" json:"content,omitempty"`
+	ContentKey    string                 `protobuf:"bytes,4,opt,name=content_key,json=contentKey,proto3" json:"content_key,omitempty"`
+	Actor         *Actor                 `protobuf:"bytes,5,opt,name=actor,proto3" json:"actor,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Adopt) Reset() {
+	*x = Adopt{}
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Adopt) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Adopt) ProtoMessage() {}
+
+func (x *Adopt) ProtoReflect() protoreflect.Message {
+	mi := &file_server_domain_review_reviewpb_review_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Adopt.ProtoReflect.Descriptor instead.
+func (*Adopt) Descriptor() ([]byte, []int) {
+	return file_server_domain_review_reviewpb_review_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *Adopt) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Adopt) GetRequest() []byte {
+	if x != nil {
+		return x.Request
+	}
+	return nil
+}
+
+func (x *Adopt) GetContent() []byte {
+	if x != nil {
+		return x.Content
+	}
+	return nil
+}
+
+func (x *Adopt) GetContentKey() string {
+	if x != nil {
+		return x.ContentKey
+	}
+	return ""
+}
+
+func (x *Adopt) GetActor() *Actor {
+	if x != nil {
+		return x.Actor
+	}
+	return nil
+}
+
 var File_server_domain_review_reviewpb_review_proto protoreflect.FileDescriptor
 
 const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
@@ -964,7 +1041,14 @@ const file_server_domain_review_reviewpb_review_proto_rawDesc = "" +
 	"\vcontent_key\x18\x04 \x01(\tR\n" +
 	"contentKey\"\x1d\n" +
 	"\aReserve\x12\x12\n" +
-	"\x04last\x18\x01 \x01(\x04R\x04lastB=Z;github.com/nacre-server/nacre/server/domain/review/reviewpbb\x06proto3"
+	"\x04last\x18\x01 \x01(\x04R\x04last\"\x97\x01\n" +
+	"\x05Adopt\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
+	"\arequest\x18\x02 \x01(\fR\arequest\x12\x18\n" +
+	"\acontent\x18\x03 \x01(\fR\acontent\x12\x1f\n" +
+	"\vcontent_key\x18\x04 \x01(\tR\n" +
+	"contentKey\x12)\n" +
+	"\x05actor\x18\x05 \x01(\v2\x13.nacre.review.ActorR\x05actorB=Z;github.com/nacre-server/nacre/server/domain/review/reviewpbb\x06proto3"
 
 var (
 	file_server_domain_review_reviewpb_review_proto_rawDescOnce sync.Once
@@ -978,7 +1062,7 @@ func file_server_domain_review_reviewpb_review_proto_rawDescGZIP() []byte {
 	return file_server_domain_review_reviewpb_review_proto_rawDescData
 }
 
-var file_server_domain_review_reviewpb_review_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
+var file_server_domain_review_reviewpb_review_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_server_domain_review_reviewpb_review_proto_goTypes = []any{
 	(*Actor)(nil),     // 0: nacre.review.Actor
 	(*Authority)(nil), // 1: nacre.review.Authority
@@ -990,6 +1074,7 @@ var file_server_domain_review_reviewpb_review_proto_goTypes = []any{
 	(*Sweep)(nil),     // 7: nacre.review.Sweep
 	(*Seal)(nil),      // 8: nacre.review.Seal
 	(*Reserve)(nil),   // 9: nacre.review.Reserve
+	(*Adopt)(nil),     // 10: nacre.review.Adopt
 }
 var file_server_domain_review_reviewpb_review_proto_depIdxs = []int32{
 	1, // 0: nacre.review.Actor.authority:type_name -> nacre.review.Authority
@@ -999,11 +1084,12 @@ var file_server_domain_review_reviewpb_review_proto_depIdxs = []int32{
 	2, // 4: nacre.review.Update.items:type_name -> nacre.review.Item
 	0, // 5: nacre.review.Update.actor:type_name -> nacre.review.Actor
 	0, // 6: nacre.review.Policy.actor:type_name -> nacre.review.Actor
-	7, // [7:7] is the sub-list for method output_type
-	7, // [7:7] is the sub-list for method input_type
-	7, // [7:7] is the sub-list for extension type_name
-	7, // [7:7] is the sub-list for extension extendee
-	0, // [0:7] is the sub-list for field type_name
+	0, // 7: nacre.review.Adopt.actor:type_name -> nacre.review.Actor
+	8, // [8:8] is the sub-list for method output_type
+	8, // [8:8] is the sub-list for method input_type
+	8, // [8:8] is the sub-list for extension type_name
+	8, // [8:8] is the sub-list for extension extendee
+	0, // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_server_domain_review_reviewpb_review_proto_init() }
@@ -1017,7 +1103,7 @@ func file_server_domain_review_reviewpb_review_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_server_domain_review_reviewpb_review_proto_rawDesc), len(file_server_domain_review_reviewpb_review_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   10,
+			NumMessages:   11,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
