@@ -208,7 +208,7 @@ func TestAdviceOfEditRespectsOtherChangesAndApprovals(t *testing.T) {
 	u.onTest("put a --content theirs")
 	o := server.Ops()
 	admin := o.CallerOf(server.Users().User("nacos"), ops.Origin{})
-	if err := o.Requests.SetPolicy(t.Context(), admin, "public", true, ""); err != nil {
+	if err := o.Requests.SetPolicy(t.Context(), admin, "public", true); err != nil {
 		t.Fatal(err)
 	}
 	for _, line := range []string{"user add anna --server test", "user grant anna public=rw --server test", "login test --user anna --keep-current"} {

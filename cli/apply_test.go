@@ -194,7 +194,7 @@ func TestApplyDeclaresEarlierMarkWithoutFailingThePipeline(t *testing.T) {
 
 	requireApproval := func(required bool) {
 		admin := server.Ops().CallerOf(server.Users().User("nacos"), ops.Origin{})
-		if err := server.Ops().Requests.SetPolicy(t.Context(), admin, "public", required, ""); err != nil {
+		if err := server.Ops().Requests.SetPolicy(t.Context(), admin, "public", required); err != nil {
 			t.Fatal(err)
 		}
 	}

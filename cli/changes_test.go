@@ -61,7 +61,7 @@ func TestRefusedApplyIsAuditedButNotItsDryRun(t *testing.T) {
 	s := clitest.NewShell(t, server.URL)
 	s.Want(0, clitest.Words("namespaces create shop"))
 	err := os.WriteFile(filepath.Join(dir, "a.yml"), []byte("a: 1\n"), 0o600)
-	if err := errors.Join(err, server.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "shop", true, "")); err != nil {
+	if err := errors.Join(err, server.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "shop", true)); err != nil {
 		t.Fatal(err)
 	}
 	for _, step := range []struct {

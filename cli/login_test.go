@@ -231,9 +231,9 @@ func TestLoginOnOpenServerOnlyAddsRights(t *testing.T) {
 	check(anonymous, "put a --content 3", 1, 0)
 	check(with("NACRE_TOKEN=wrong"), "put a --content 3", 1, 1)
 	person.Want(1, clitest.Words("put a --content 3"))
-	person.Want(1, clitest.Words("put a --content 3 -m urgent --user viewer"))
+	person.Want(1, clitest.Words("put a --content 3 --emergency urgent --user viewer"))
 	person.Environ = append(person.Environ, "USER=claimed")
-	check(person, "put a --content 3 -m urgent", 0, 0)
+	check(person, "put a --content 3 --emergency urgent", 0, 0)
 	if history := person.Want(0, clitest.Words("history a"), "urgent"); strings.Contains(history, "claimed") {
 		t.Errorf("an approval was skipped under another name:\n%s", history)
 	}

@@ -137,7 +137,7 @@ func TestPromoteWaitsForAllTargets(t *testing.T) {
 	s.promote(1, "--rollout 50,100 --step 1h --wait 1ms", "already has these contents", "stopped waiting")
 	s.promote(1, "--rollout 20,100 --step 1h --wait 1ms", "with other steps", "refused")
 	s.do("rollout rollback -n prod a.yaml")
-	if err := s.server.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "prod", true, ""); err != nil {
+	if err := s.server.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "prod", true); err != nil {
 		t.Fatal(err)
 	}
 	s.promote(1, "--rollout 50,100 --wait 1m", "request 1 needs an approval")

@@ -343,7 +343,7 @@ func TestEachTargetKeepsItsPermissionsAndApproval(t *testing.T) {
 		}
 	}
 	if err == nil {
-		err = s.server.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true, "")
+		err = s.server.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -422,7 +422,7 @@ func TestEachTargetGetsItsOwnRollout(t *testing.T) {
 					_, err = s.server.Users().Accounts.Permit(ctx, root, false, auth.Permission{Role: "anna", Resource: "*:*:*", Action: "vw"})
 				}
 				admin := review.Actor{User: "nacos"}
-				err = errors.Join(err, s.server.Requests().SetPolicy(ctx, admin, "prod-us", true, ""))
+				err = errors.Join(err, s.server.Requests().SetPolicy(ctx, admin, "prod-us", true))
 				if err := errors.Join(err, s.server.Requests().SetAccess(ctx, admin, "prod", review.AccessChange{RequireRollout: new(true)})); err != nil {
 					t.Fatal(err)
 				}
@@ -491,7 +491,7 @@ func TestOriginIsHiddenFromThoseWhoMayNotViewIt(t *testing.T) {
 	t.Parallel()
 	s := newStages(t, servertest.With(func(s *settings.Settings) { s.Auth = true }))
 	ctx, root := t.Context(), auth.Actor{User: "nacos"}
-	if err := s.server.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true, ""); err != nil {
+	if err := s.server.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true); err != nil {
 		t.Fatal(err)
 	}
 	s.do("set -n test a.yaml x=5 -m tuned --user nacos, promote --from test --user nacos")

@@ -44,7 +44,7 @@ func seedAccess(t *testing.T, s *Server) (a access) {
 	succeed(t, s.Requests().SetPrevious(ctx, review.Actor{User: "nacos"}, "prod", new("dev")))
 	kept := review.Kept{Source: review.File{Namespace: "dev", Group: "g", DataID: "a"}, Target: review.File{Namespace: "prod", Group: "g", DataID: "a"}, Marks: []string{"0f"}}
 	succeed(t, s.Requests().Keep(ctx, review.Actor{User: "nacos"}, kept, nil, "kept: pool.size"))
-	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true, review.ReasonRequired); err != nil {
+	if err := s.Requests().AdoptPolicy(ctx, review.Actor{User: "nacos"}, "prod", true); err != nil {
 		t.Fatal(err)
 	}
 	succeed(t, s.Ops().Rollouts.SetDefault(ctx, s.Ops().CallerOf(s.Users().User("nacos"), ops.Origin{}), "public", true))
@@ -101,7 +101,7 @@ func TestRestoreMovesCredentialsAndPolicies(t *testing.T) {
 	if !to.Requests().Production("public", false) {
 		t.Error("the production mark is lost")
 	}
-	if !to.Requests().RequiresReason("prod") || to.Requests().Requires("public") {
+	if !to.Requests().HasReasonOption("prod") || to.Requests().Requires("public") {
 		t.Errorf("approvals are required in %q", to.Requests().Policies())
 	}
 	if r := openRequest(t, to); r.ID != 2 {

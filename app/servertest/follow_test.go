@@ -18,6 +18,7 @@ import (
 	"github.com/nacre-server/nacre/cli"
 	"github.com/nacre-server/nacre/internal/testutil/await"
 	"github.com/nacre-server/nacre/server/base/settings"
+	"github.com/nacre-server/nacre/server/domain/review"
 )
 
 // followOutput is the JSON output of nacre migrate follow.
@@ -98,6 +99,23 @@ func (s *Server) has(t *testing.T, namespace, dataID, content, desc string) {
 		t.Errorf("%s: %d %s", dataID, status, body)
 	} else if c.Content != content || c.Desc != desc || c.Type != "yaml" || c.AppName != "shop" || !slices.Equal(c.Tags, []string{"a", "b"}) {
 		t.Errorf("%s was copied as %+v", dataID, c)
+	}
+}
+
+func TestFollowSkipsApprovalOnlyWithEmergency(t *testing.T) {
+	t.Parallel()
+	from, to := Start(t, AdminPassword(loginPassword), withAuth(true)), Start(t, AdminPassword(newPassword), withAuth(true))
+	succeed(t, to.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "public", true))
+	publishAll(t, from, "", "a.yaml", "x: 1", "")
+	if f, code := follow(t, from.URL, to); code != cli.ExitDiffers || !strings.Contains(f.summary(), "--emergency REASON") {
+		t.Errorf("without a reason: exit %d, %s", code, f.summary())
+	}
+	if f, code := follow(t, from.URL, to, "--emergency", "migration"); code != cli.ExitOK || f.summary() != "created public/a.yaml" {
+		t.Errorf("with a reason: exit %d, %s", code, f.summary())
+	}
+	publishAll(t, from, "", "a.yaml", "x: 2", "")
+	if f, code := follow(t, from.URL, to, "--emergency", "migration"); code != cli.ExitOK || f.summary() != "updated public/a.yaml" {
+		t.Errorf("the copy counts as a local change: exit %d, %s", code, f.summary())
 	}
 }
 

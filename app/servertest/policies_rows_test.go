@@ -29,10 +29,6 @@ var policyRows = map[string]policyRow{
 		set:     func(s *policyScene, tight bool) { s.save(ops.NamespaceSettings{Approval: &tight}) },
 		isTight: func(s *policyScene) bool { return s.refuses("writer", s.file(), "1", ops.CodeApproval) },
 	},
-	"reason": {
-		set:     func(s *policyScene, tight bool) { s.save(ops.NamespaceSettings{Approval: new(true), Reason: &tight}) },
-		isTight: func(s *policyScene) bool { return s.refuses("oncall", s.file(), "1", ops.CodeReason) },
-	},
 	"exempt": {
 		set: func(s *policyScene, tight bool) {
 			exempt := choose(tight, []string{}, []string{"dubbo"})

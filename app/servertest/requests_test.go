@@ -31,7 +31,7 @@ func publishApproved(t *testing.T, s *Server, author string) {
 	t.Helper()
 	ctx, h := t.Context(), newHook(t)
 	target := notify.Target{Name: "ops", Kind: notify.Webhook, Namespaces: []string{"prod"}, Events: notify.Types[:3], Language: "en"}
-	succeed(t, s.Requests().SetPolicy(ctx, review.Actor{User: author}, "prod", true, ""), // after a write, a follower knows the author
+	succeed(t, s.Requests().SetPolicy(ctx, review.Actor{User: author}, "prod", true), // after a write, a follower knows the author
 		s.Users().Accounts.AddUser(ctx, auth.Actor{User: author}, "bob", loginPassword, auth.RoleAdmin),
 		onlyError(s.Notify().Save(ctx, journal.Actor{}, target, notify.Secrets{URL: h.URL}, true)))
 	r := s.Propose(t, author, ops.NewRequest{Title: "why", Changes: changeTo(config.Key{Namespace: "prod", Group: "g", DataID: "a"}, "x")})

@@ -42,7 +42,7 @@ func backUpRequests(t *testing.T, opts ...Option) (path string, ids map[string]u
 	}
 	approve := func(id string) { succeed(t, actOn(t, s, "bob", ids[id], review.ActApprove)) }
 	succeed(t, s.Users().Accounts.AddUser(ctx, auth.Actor{User: "nacos"}, "bob", loginPassword, auth.RoleAdmin),
-		s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true, ""))
+		s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true))
 	propose("withdrawn", 0, nil)
 	succeed(t, actOn(t, s, "nacos", ids["withdrawn"], review.ActWithdraw))
 	propose("open", 0, nil)

@@ -73,9 +73,9 @@ func revertAccountsAndRequests(t *testing.T, s *Server) {
 	change := func(content string) error {
 		return onlyError(s.Configs().Publish(ctx, journal.Actor{}, config.PublishRequest{Key: changed, Content: []byte(content)}))
 	}
-	succeed(t, change("1"), s.Requests().SetPolicy(ctx, by, "guarded", true, ""), s.Requests().SetProduction(ctx, by, "guarded", true))
+	succeed(t, change("1"), s.Requests().SetPolicy(ctx, by, "guarded", true), s.Requests().SetProduction(ctx, by, "guarded", true))
 	path := export(t, s, admin)
-	succeed(t, change("2"), s.Requests().SetPolicy(ctx, by, "guarded", true, review.ReasonRequired),
+	succeed(t, change("2"),
 		s.Requests().SetProduction(ctx, by, "guarded", false), s.Requests().SetProduction(ctx, by, "test", true))
 	beta := config.Key{Namespace: "dev", Group: "g", DataID: "all"}
 	stopped := s.Configs().Item(beta).Gray(canary.GrayBeta).Revision
@@ -90,7 +90,7 @@ func revertAccountsAndRequests(t *testing.T, s *Server) {
 		users.Accounts.AddUser(ctx, root, "rescuer", loginPassword, auth.RoleAdmin),
 		users.Accounts.ResetPassword(ctx, root, "nacos", "an entirely different one"),
 		onlyError(users.Accounts.Permit(ctx, root, false, added)),
-		s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "test", true, ""))
+		s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "test", true))
 	token := func(owner string) string {
 		secret, _, err := users.APITokens.Create(ctx, root, auth.TokenRequest{Owner: owner, Name: "later", Access: apitoken.AccessAdmin})
 		succeed(t, err)
@@ -104,9 +104,9 @@ func revertAccountsAndRequests(t *testing.T, s *Server) {
 
 	wantRestore(t, s, own, 0, "--yes --accounts "+path, `(?s)added.*apiToken +anna ci.*replaced.*user +nacos.*deleted.*rule +later.*user +eve.*withdrawn.*kept`,
 		`user +rescuer +this restore runs`, `apiToken +rescuer later +this restore runs`, `approval +test +this policy stays`, `by nacos in public \(scheduled\) +it is older`,
-		`approval +guarded +this policy stays`, `production +test +this policy stays`, `skips the approval .*: guarded\n`)
+		`production +test +this policy stays`, `skips the approval .*: guarded\n`)
 	wantEmergency(t, s, changed)
-	if q := s.Requests(); !q.RequiresReason("guarded") || !q.Production("guarded", false) || !q.Production("test", false) {
+	if q := s.Requests(); !q.Requires("guarded") || !q.Production("guarded", false) || !q.Production("test", false) {
 		t.Error("a namespace has lost its protection")
 	}
 	if users.User("eve") != nil || users.Accounts.HasPermission(added) || !users.TwoFactor.Enabled("anna") || len(users.APITokens.List("anna")) != 1 {
@@ -153,7 +153,7 @@ func TestRestoreOfOneNamespaceLeavesOthers(t *testing.T) {
 	succeed(t, publish(s, "app1.yaml", "newer"),
 		onlyError(s.Configs().Remove(ctx, journal.Actor{}, gone, "", config.Note{})),
 		s.Configs().SetCapacity(ctx, journal.Actor{}, "", "", config.CapacityLimits{Quota: &quota}),
-		s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "dev", true, ""),
+		s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "dev", true),
 		s.Users().Accounts.AddUser(ctx, auth.Actor{User: "nacos"}, "eve", loginPassword))
 	before := s.Configs().Revision()
 

@@ -177,7 +177,7 @@ func (s *twin) seed() {
 	s.seeded[twinKey("dev", "gone.properties")] = ""
 	s.reset()
 	versions, err := s.Configs().Versions.List(ctx, twinKey("dev", "key.pem"), 0, 1)
-	succeed(t, err, s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true, ""))
+	succeed(t, err, s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true))
 	s.set = versions[0].Set
 
 	prod := twinKey("prod", "app.yaml")

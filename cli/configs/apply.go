@@ -36,6 +36,7 @@ type ApplyCmd struct {
 	NoValidate bool             `help:"Also publish content with syntax errors."`
 	Yes        bool             `short:"y" help:"Apply without confirmation."`
 	Comment    string           `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
+	client.EmergencyFlags
 	rolloutFlags
 	Wait time.Duration `placeholder:"DURATION" help:"With --rollout: wait up to this long for the rollout; fail unless it completes."`
 	output.Flags
@@ -134,6 +135,7 @@ type applier struct {
 
 // Run implements the command.
 func (c *ApplyCmd) Run(env *command.Env, server *client.Client) error {
+	server.SendReason(c.Emergency)
 	r := &applier{ApplyCmd: c, env: env, server: server}
 	if strings.ContainsAny(c.Name, ", ") || c.Name == "" || len(c.Name) > 64 {
 		return command.Usage("--name is %q, must have 1 to 64 characters without commas and blanks", c.Name)

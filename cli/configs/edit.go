@@ -60,6 +60,7 @@ type editSession struct {
 
 // Run implements the command.
 func (c *EditCmd) Run(env *command.Env, server *client.Client) error {
+	server.SendReason(c.Emergency)
 	e := &editSession{EditCmd: c, env: env, server: server}
 	var err error
 	if e.key, err = c.Key(env.Context(), server, c.Name); err != nil {

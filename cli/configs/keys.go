@@ -55,6 +55,7 @@ func (*SetCmd) Help() string {
 
 // Run implements the command.
 func (c *SetCmd) Run(env *command.Env, server *client.Client) error {
+	server.SendReason(c.Emergency)
 	switch c.As {
 	case "", "string", "number", "boolean":
 	default:
@@ -146,6 +147,7 @@ func (*UnsetCmd) Help() string {
 
 // Run implements the command.
 func (c *UnsetCmd) Run(env *command.Env, server *client.Client) error {
+	server.SendReason(c.Emergency)
 	var edits []apitypes.KeyEdit
 	for _, key := range c.Keys {
 		edits = append(edits, apitypes.KeyEdit{Key: key, Delete: true, Document: c.Document})

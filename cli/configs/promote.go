@@ -39,13 +39,14 @@ type PromoteCmd struct {
 	Keep      []string         `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Keep the target's value until the source changes the key again. In a script, this alone promotes nothing: add --yes."`
 	Unkeep    []string         `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Promote nothing, and stop keeping the target's value."`
 
-	Check   bool    `help:"Only list what is pending, and exit with 4 if anything is. The permission to view is enough."`
-	DryRun  bool    `help:"Only show what would change, and exit with 4 if anything would."`
-	Plan    *string `placeholder:"ID" selector:"" help:"Publish the plan that a preview printed with this ID, or nothing. Repeat the preview's files and decisions."`
-	All     bool    `help:"Also list the differences that are left as they are."`
-	Diff    bool    `help:"Also show the changed lines."`
-	Yes     bool    `short:"y" help:"Promote without confirmation."`
-	Comment string  `short:"m" placeholder:"TEXT" help:"Reason, for the history and for requests."`
+	Check     bool    `help:"Only list what is pending, and exit with 4 if anything is. The permission to view is enough."`
+	DryRun    bool    `help:"Only show what would change, and exit with 4 if anything would."`
+	Plan      *string `placeholder:"ID" selector:"" help:"Publish the plan that a preview printed with this ID, or nothing. Repeat the preview's files and decisions."`
+	All       bool    `help:"Also list the differences that are left as they are."`
+	Diff      bool    `help:"Also show the changed lines."`
+	Yes       bool    `short:"y" help:"Promote without confirmation."`
+	Comment   string  `short:"m" placeholder:"TEXT" help:"Reason, for the history and for requests."`
+	Emergency string  `placeholder:"REASON" help:"Skip the rollout that a target requires, for this reason. Needs the permission e. A target that requires an approval still gets a request."`
 	rolloutFlags
 	Wait time.Duration `placeholder:"DURATION" help:"With --rollout: wait up to this long for the rollouts; fail unless all complete, or if a target needs an approval."`
 	output.Flags
@@ -69,6 +70,7 @@ const promotionsPath = "/promotions"
 
 // Run implements the command.
 func (c *PromoteCmd) Run(env *command.Env, server *client.Client) error {
+	server.SendReason(c.Emergency)
 	body, err := c.choices(env, server)
 	if err != nil {
 		return err

@@ -27,6 +27,7 @@ import (
 type changeFlags struct {
 	Comment string        `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
 	Wait    time.Duration `placeholder:"DURATION" help:"Wait until all subscribed clients have fetched the change (up to 60s), or its rollout has completed; fail otherwise, or if clients have disconnected. Nacre can't see whether they applied it."`
+	client.EmergencyFlags
 }
 
 // publication is a configuration to publish.

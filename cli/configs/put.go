@@ -56,6 +56,7 @@ Exit codes: 0 published or unchanged, 5 a condition (--if-md5, --if-revision, --
 
 // Run implements the command.
 func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
+	server.SendReason(c.Emergency)
 	if c.Request && c.Wait != 0 {
 		return command.Usage("--wait cannot be combined with --request")
 	}

@@ -67,6 +67,7 @@ func (v versions) equal(other versions) bool {
 
 // Run implements the command.
 func (c *RmCmd) Run(env *command.Env, server *client.Client) error {
+	server.SendReason(c.Emergency)
 	r := &remover{RmCmd: c, env: env, server: server, results: make(map[resource.ConfigKey]*changeResult)}
 	named := make(map[resource.ConfigKey]bool)
 	for _, name := range c.Names {

@@ -46,6 +46,7 @@ Exit codes: 0 done or --dry-run, 3 the configuration has no history, 5 a later c
 
 // Run implements the command.
 func (c *RollbackCmd) Run(env *command.Env, server *client.Client) error {
+	server.SendReason(c.Emergency)
 	namesOne := c.Name != "" || c.To != 0 || c.Group != ""
 	switch {
 	case c.At != "" && (namesOne || c.Change != 0 || c.Wait != 0):

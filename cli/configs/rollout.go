@@ -265,14 +265,21 @@ type (
 	// RolloutPauseCmd pauses a rollout.
 	RolloutPauseCmd struct{ rolloutAction }
 	// RolloutResumeCmd resumes a rollout.
-	RolloutResumeCmd struct{ rolloutAction }
+	RolloutResumeCmd struct {
+		rolloutAction
+		client.EmergencyFlags
+	}
 	// RolloutUpdateCmd merges the published version into a rollout.
-	RolloutUpdateCmd struct{ rolloutAction }
+	RolloutUpdateCmd struct {
+		rolloutAction
+		client.EmergencyFlags
+	}
 	// RolloutRollbackCmd rolls a rollout back.
 	RolloutRollbackCmd struct{ rolloutAction }
 	// RolloutFinishCmd completes a rollout at once.
 	RolloutFinishCmd struct {
 		rolloutAction
+		client.EmergencyFlags
 		Force bool `help:"Finish even if that drops a newer revision of the configuration."`
 	}
 )
@@ -284,11 +291,13 @@ func (c *RolloutPauseCmd) Run(env *command.Env, server *client.Client) error {
 
 // Run implements the command.
 func (c *RolloutResumeCmd) Run(env *command.Env, server *client.Client) error {
+	server.SendReason(c.Emergency)
 	return c.do(env, server, "resume", false)
 }
 
 // Run implements the command.
 func (c *RolloutUpdateCmd) Run(env *command.Env, server *client.Client) error {
+	server.SendReason(c.Emergency)
 	return c.do(env, server, "update", false)
 }
 
@@ -299,5 +308,6 @@ func (c *RolloutRollbackCmd) Run(env *command.Env, server *client.Client) error 
 
 // Run implements the command.
 func (c *RolloutFinishCmd) Run(env *command.Env, server *client.Client) error {
+	server.SendReason(c.Emergency)
 	return c.do(env, server, "promote", c.Force)
 }

@@ -38,6 +38,7 @@ type FollowCmd struct {
 	Overwrite  bool          `help:"Also replace configurations that were changed on this server."`
 	Interval   time.Duration `default:"5s" placeholder:"DURATION" help:"Time between two checks for changes."`
 	Verbose    bool          `short:"v" help:"List all changes and differences."`
+	client.EmergencyFlags
 	output.Flags
 	client.ServerFlags
 }
@@ -121,6 +122,7 @@ type follower struct {
 }
 
 func newFollower(c *FollowCmd, env *command.Env, l *link) *follower {
+	l.server.SendReason(c.Emergency)
 	f := &follower{FollowCmd: c, env: env, link: l, source: l.source, server: l.server}
 	f.bases.link = l
 	f.rows.follower = f

@@ -84,7 +84,8 @@ func (l *link) comment() string { return copyComment + l.source.base }
 // isCopy reports whether a version was copied from this Nacos, under any of its addresses.
 func (l *link) isCopy(v *client.VersionRow) bool {
 	record, _ := l.state()
-	address, ok := strings.CutPrefix(v.Comment, copyComment)
+	comment, _, _ := strings.Cut(v.Comment, apitypes.EmergencySeparator)
+	address, ok := strings.CutPrefix(comment, copyComment)
 	return ok && slices.Contains(record.Source.Addresses, address)
 }
 

@@ -63,8 +63,8 @@ func (c *ImportCmd) everything(env *command.Env) error {
 		return command.Usage("--everything imports all data unchanged and cannot be combined with " +
 			"--comment, --namespace, --root-group, --create-namespace or --operator")
 	}
-	if c.Encoding != charset.Default {
-		return command.Usage("--everything imports all data unchanged and cannot be combined with --encoding")
+	if c.Encoding != charset.Default || c.Emergency != "" {
+		return command.Usage("--everything imports all data unchanged and cannot be combined with --encoding or --emergency")
 	}
 	f, summary, err := archive.Open(env, c.Path)
 	if err != nil {

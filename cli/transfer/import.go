@@ -37,6 +37,7 @@ type ImportCmd struct {
 	Comment          string           `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
 	Yes              bool             `short:"y" help:"Overwrite without confirmation."`
 	Verbose          bool             `short:"v" help:"List all entries."`
+	client.EmergencyFlags
 	everythingFlags
 	output.Flags
 	client.ServerFlags
@@ -82,6 +83,7 @@ func (c *ImportCmd) Run(env *command.Env) error {
 	if err != nil {
 		return err
 	}
+	server.SendReason(c.Emergency)
 	c.Operator = cmp.Or(c.Operator, env.Getenv("USER"))
 	if dump != nil {
 		return c.importDump(env, server, dump)

@@ -111,16 +111,18 @@ func TestRequiredRolloutHoldsInAllAPIs(t *testing.T) {
 			continue
 		}
 		revision := s.ConfigRevisions()
-		status, answer := send(t, s, loginOf("alice"), w.method, w.target, w.body)
-		if !strings.Contains(answer, refusal) || s.ConfigRevisions() != revision {
-			t.Errorf("%s %s is answered %d %s", w.method, w.target, status, answer)
+		for _, user := range []string{"alice", "nacos"} {
+			status, answer := send(t, s, loginOf(user), w.method, w.target, w.body)
+			if !strings.Contains(answer, refusal) || s.ConfigRevisions() != revision {
+				t.Errorf("%s %s of %s is answered %d %s", w.method, w.target, user, status, answer)
+			}
 		}
 	}
 	client := wantGRPCRefused(t, s, refusal)
 
 	answer, err := client.CallWith(ctx, "ConfigPublishRequest", map[string]string{"username": "carol", "password": password, "Nacre-Reason": "outage"},
 		map[string]any{"dataId": "a", "group": "g", "tenant": "prod", "content": "urgent"})
-	if err != nil || !strings.Contains(string(answer.Body), "published without the rollout") {
+	if err != nil || !strings.Contains(string(answer.Body), `"resultCode":200`) {
 		t.Errorf("an emergency is answered %s %v", answer.Body, err)
 	}
 	wantEmergencyRecord(t, s)
@@ -146,7 +148,7 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 	if status, body := send(t, s, loginOf("alice"), "PUT", "/nacre/v1/approvals?namespace=prod&required=true", ""); status != http.StatusForbidden {
 		t.Fatalf("a user without the role of an administrator sets the policy: %d %s", status, body)
 	}
-	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true, ""); err != nil {
+	if err := s.Requests().SetPolicy(ctx, review.Actor{User: "nacos"}, "prod", true); err != nil {
 		t.Fatal(err)
 	}
 
@@ -228,22 +230,24 @@ func TestProtectedNamespaceRequiresApprovalByAnotherUser(t *testing.T) {
 	refused("alice", "POST", "/nacre/v1/changes/revert?set="+list[0].Set, "")
 
 	// Publishing without an approval requires a permission, and is recorded as a separate action in the audit log.
-	if status, answer := send(t, s, loginOf("carol"), "PUT", "/nacre/v1/config?namespace=prod&"+key+"&comment=outage", `{"content":"urgent"}`); status != http.StatusOK {
-		t.Errorf("an emergency is answered %d %s", status, answer)
+	for _, w := range writes {
+		refused("carol", w.method, w.target, w.body)
+		refused("nacos", w.method, w.target, w.body)
 	}
-	wantEmergencyRecord(t, s)
+	refused("carol", "PUT", "/nacre/v1/config?namespace=prod&"+key+"&comment=outage", `{"content":"urgent"}`)
 	for query, want := range map[string]int{"": http.StatusBadRequest, "&required=": http.StatusBadRequest, "&required=true&reason=required": http.StatusOK} {
 		if status, answer := send(t, s, loginOf("nacos"), "PUT", "/nacre/v1/approvals?namespace=prod"+query, `{"required":true}`); status != want {
 			t.Errorf("the policy %q is answered %d %s", query, status, answer)
 		}
 	}
-	for reason, want := range map[string]string{"": "give the reason", "outage": `"message":"published without the approval`} {
+	for reason, want := range map[string]string{"": "give the reason", "outage": `"resultCode":200`} {
 		answer, err := client.CallWith(ctx, "ConfigPublishRequest", map[string]string{"username": "carol", "password": password, "Nacre-Reason": reason},
 			map[string]any{"dataId": "a", "group": "g", "tenant": "prod", "content": "changed"})
 		if err != nil || !strings.Contains(string(answer.Body), want) {
 			t.Errorf("a publish with the reason %q is answered %s %v", reason, answer.Body, err)
 		}
 	}
+	wantEmergencyRecord(t, s)
 	if status, _ := send(t, s, loginOf("nacos"), "PUT", "/nacre/v1/approvals?namespace=prod&required=false", ""); status != http.StatusOK {
 		t.Errorf("an administrator ends the policy: %d", status)
 	}

@@ -62,6 +62,60 @@ func TestExemptionOpensOnlyRecordsOfItsFramework(t *testing.T) {
 	})
 }
 
+// Applications often log in as the administrator, and their frameworks can't give a reason.
+func TestFrameworksLoggedInAsAdministratorNeedNoReason(t *testing.T) {
+	t.Parallel()
+	s, _, _ := startWithDevUser(t)
+	expectCalls(t, s, []expectedCall{
+		{"nacos", "PUT", "/nacre/v1/approvals?namespace=prod&required=true", "", 200, ""},
+		{"nacos", "PATCH", "/nacre/v1/access?namespace=prod", `{"requireRollout":true}`, 200, ""},
+
+		// Spring reads its configuration and registers.
+		{"nacos", "GET", "/nacos/v1/cs/configs?tenant=prod&group=g&dataId=a", "", 200, secret},
+		{"nacos", "POST", "/nacos/v1/ns/instance", "namespaceId=prod&serviceName=shop&port=1&ip=127.0.0.1", 200, "ok"},
+	})
+	client, err := rpctest.Dial(t.Context(), s.GRPC, rpctest.Options{Setup: rpctest.JavaSetup("prod")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	const revision = "7d2f0c6b1e9a4d58b3c1f0e2a6d94b77"
+	const definition = `{"parameters":{"side":"provider","application":"shop"},"canonicalName":"com.example.Orders","methods":[],"types":[]}`
+	for _, tc := range []struct {
+		name, group, dataID, content string
+		isRefused                    bool
+	}{
+		{name: "mapping", group: "mapping", dataID: "com.example.Orders", content: "shop,web"},
+		{name: "mapping of Dubbo 2.7", group: "mapping-com.example.Orders", dataID: "shop", content: "1700000000000"},
+		{name: "provider", group: "dubbo", dataID: "com.example.Orders:::provider:shop", content: definition},
+		{name: "consumer", group: "dubbo", dataID: "com.example.Orders:1.0.0:eu:consumer:web", content: `{"side":"consumer"}`},
+		{name: "metadata", group: revision, dataID: "shop", content: `{"app":"shop","revision":"` + revision + `","services":{}}`},
+		{name: "flow rules", group: "SENTINEL_GROUP", dataID: "shop-flow-rules", content: `[{"resource":"/orders","grade":1,"count":5.0}]`},
+		{name: "settings of Dubbo", group: "dubbo", dataID: "dubbo.properties", content: "dubbo.consumer.timeout=1", isRefused: true},
+		{name: "no mapping", group: "mapping", dataID: "routes", content: "pool: 1", isRefused: true},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			form := url.Values{"tenant": {"prod"}, "namespaceId": {"prod"}, "group": {tc.group}, "dataId": {tc.dataID}, "content": {tc.content}}
+			status, overHTTP, overGRPC := 200, "true", `"resultCode":200`
+			if tc.isRefused {
+				status, overHTTP, overGRPC = 403, "Nacre-Reason", "nacre_reason"
+			}
+			expectCalls(t, s, []expectedCall{
+				{"nacos", "POST", "/nacos/v1/cs/configs", form.Encode(), status, overHTTP},
+				{"nacos", "POST", "/nacos/v2/cs/config", form.Encode(), status, overHTTP},
+			})
+			for _, request := range []string{"ConfigPublishRequest", "ConfigRemoveRequest"} {
+				answer, err := client.CallWith(t.Context(), request, map[string]string{"username": "nacos", "password": password},
+					map[string]any{"tenant": "prod", "group": tc.group, "dataId": tc.dataID, "content": tc.content})
+				isRemovalOfNothing := tc.isRefused && request == "ConfigRemoveRequest"
+				if err != nil || !isRemovalOfNothing && !strings.Contains(string(answer.Body), overGRPC) {
+					t.Errorf("%s is answered %s, error %v", request, answer.Body, err)
+				}
+			}
+		})
+	}
+}
+
 func TestNamespaceAcceptsInstancesOnlyFromItsNetworks(t *testing.T) {
 	t.Parallel()
 	s, _, _ := startWithDevUser(t)

@@ -30,7 +30,7 @@ func denials(t *testing.T, s *servertest.Server) []audit.Entry {
 func TestMissingApprovalIsAuditedOnceInAllAPIs(t *testing.T) {
 	t.Parallel()
 	s, _, writes := startWithWriters(t)
-	if err := s.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "prod", true, ""); err != nil {
+	if err := s.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "prod", true); err != nil {
 		t.Fatal(err)
 	}
 	for _, w := range append(writes, writes...) {
@@ -63,7 +63,7 @@ func TestRefusalsByPoliciesAreAudited(t *testing.T) {
 	t.Parallel()
 	s, ctx := servertest.Start(t), t.Context() // without authentication
 	admin := review.Actor{User: "nacos"}
-	if err := s.Requests().SetPolicy(ctx, admin, "approved", true, ""); err != nil {
+	if err := s.Requests().SetPolicy(ctx, admin, "approved", true); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Requests().SetAccess(ctx, admin, "fenced", review.AccessChange{Networks: []string{"10.0.0.0/8"}}); err != nil {

@@ -68,6 +68,7 @@ func commonSamples() sampleSet {
 		"encoding": {noEffect: "the files are ASCII"},
 
 		"caller-cache": {value: "1ms", noEffect: "it delays the answer"},
+		"emergency":    {noEffect: "the row has nothing to skip"},
 
 		"If-Match":   {value: `"` + wrongMD5 + `"`},
 		"ifMd5":      {value: wrongMD5},

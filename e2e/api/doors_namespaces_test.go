@@ -26,7 +26,7 @@ func storedNamespaces(w *world) string {
 		lines = append(lines,
 			fmt.Sprintf("namespace %s name=%q desc=%q configs=%d", id, n.Name, n.Desc, o.Namespaces.CountConfigs(server, n.ID)),
 			fmt.Sprintf("namespace %s production=%v preselect=%v", id, o.Namespaces.IsProduction(n.ID), o.Rollouts.IsDefault(n.ID)),
-			fmt.Sprintf("namespace %s approval=%v reason=%v", id, o.Requests.Requires(n.ID), o.Requests.RequiresReason(n.ID)),
+			fmt.Sprintf("namespace %s approval=%v", id, o.Requests.Requires(n.ID)),
 			fmt.Sprintf("namespace %s previous=%q stored=%v access=%+v", id, previous, hasPrevious, w.Requests().Access(n.ID)))
 	}
 	slices.Sort(lines)
@@ -81,7 +81,6 @@ func settingsForm(field, value string) door {
 		page: namespacePage, steps: []step{{form: "/console/settings/namespaces/edit", set: map[string]string{field: value}}},
 		inputs: sampleSet{
 			"name": {value: "Other {ns}"}, "networks": {value: "10.3.0.0/16"},
-			"scriptsNeedReason": {noEffect: "it is hidden while no approval is required"},
 		},
 	}
 }
@@ -93,8 +92,6 @@ func namespaceSettingActions() []action {
 		a.meanwhile = func(w *world) { w.callAs(colleague, "PUT /namespaces/{ns}", `{"name":"{ns}","desc":"theirs"}`) }
 		return a
 	}
-	approvalForm := settingsForm("approval", "1")
-	delete(approvalForm.inputs, "scriptsNeedReason")
 	return []action{
 		{
 			name: "rename a namespace", stored: storedNamespaces, want: []string{`name="Shop {ns}"`},
@@ -110,8 +107,9 @@ func namespaceSettingActions() []action {
 			doors: []door{{route: "PUT /namespaces/{ns}", body: `{"production":true}`}, settingsForm("production", "1")},
 		}),
 		besideDescription(action{
-			name: "require an approval", want: []string{"approval=true reason=false"}, inputs: sampleSet{"reason": {value: "required"}},
-			doors: []door{{route: "PUT /approvals?namespace={ns}&required=true"}, approvalForm},
+			name: "require an approval", want: []string{"approval=true"},
+			inputs: sampleSet{"reason": {noEffect: "a reason is always required"}},
+			doors:  []door{{route: "PUT /approvals?namespace={ns}&required=true"}, settingsForm("approval", "1")},
 		}),
 		besideDescription(action{
 			name: "preselect rollouts", want: []string{"preselect=true"},

@@ -160,8 +160,8 @@ func requestActions() []action {
 			want: []string{`"status":"scheduled"`, `"emergency":true`, `file {"content":"workers: 1"`},
 			doors: []door{
 				{
-					route: "POST /requests?namespace={ns}&direct=true&publishMs={tomorrowMs}&comment=outage", body: newWorkers,
-					inputs: openRequestSamples(),
+					route: "POST /requests?namespace={ns}&direct=true&publishMs={tomorrowMs}", body: newWorkers,
+					header: map[string]string{"Nacre-Reason": "outage"}, inputs: openRequestSamples(),
 				},
 				editorDoor(map[string]string{"publishAt": "{tomorrow}", "comment": "outage"}, "do=bypass", reviewSamples(nil)),
 			},

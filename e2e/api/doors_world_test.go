@@ -141,6 +141,9 @@ func (w *world) do(req *http.Request) (status int, text string) {
 func (w *world) request(user, route, body string) (status int, text string) {
 	req := w.newRequest(w.expand(route), w.expand(body))
 	req.Header.Set("Authorization", "Bearer "+w.token(w.expand(user)))
+	if user == colleague && strings.HasPrefix(route, "PUT /config?") { // their hot fixes arrive also where an approval is required
+		req.Header.Set("Nacre-Reason", "hot fix")
+	}
 	return w.do(req)
 }
 

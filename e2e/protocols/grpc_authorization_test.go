@@ -125,17 +125,21 @@ func TestClientIsNotifiedOnlyOfReadableConfigs(t *testing.T) {
 	}
 }
 
-func TestSkippedApprovalIsInTheResponse(t *testing.T) {
+func TestLabelOfConnectionNamesEmergency(t *testing.T) {
 	t.Parallel()
 	s := startAuthServer(t)
-	if err := s.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "public", true, ""); err != nil {
+	if err := s.Requests().SetPolicy(t.Context(), review.Actor{User: "nacos"}, "public", true); err != nil {
 		t.Fatal(err)
 	}
-	c := dial(t, s.GRPC, rpctest.Options{})
+	plain := dial(t, s.GRPC, rpctest.Options{})
+	labeled := dial(t, s.GRPC, rpctest.Options{Setup: map[string]any{"labels": map[string]string{"app_nacre_reason": "deployment"}}})
 	for _, typ := range []string{"ConfigPublishRequest", "ConfigRemoveRequest"} {
-		m := callAs(t, c, "nacos", password, typ, fields{"dataId": "a", "group": "g", "content": "x"})
-		if m.Int("resultCode") != 200 || !strings.Contains(m.Text("message"), "without the approval") {
-			t.Error(m)
+		change := fields{"dataId": "a", "group": "g", "content": "x"}
+		if m := callAs(t, plain, "nacos", password, typ, change); m.Int("resultCode") == 200 || !strings.Contains(m.Text("message"), "nacre_reason") {
+			t.Errorf("without a reason: %s", m)
+		}
+		if m := callAs(t, labeled, "nacos", password, typ, change); m.Int("resultCode") != 200 {
+			t.Errorf("with the label: %s", m)
 		}
 	}
 }

@@ -23,6 +23,8 @@ type client struct {
 	t           *testing.T
 	base, token string
 	jar         http.CookieJar
+	// reason is why the client skips an approval, "" if it doesn't.
+	reason string
 }
 
 func clientOf(t *testing.T, base, user string) client {
@@ -45,6 +47,9 @@ func (c client) expect(status int, request, body string, texts ...string) string
 	}
 	if c.token != "" {
 		req.Header.Set("accessToken", c.token)
+	}
+	if c.reason != "" {
+		req.Header.Set("Nacre-Reason", c.reason)
 	}
 	if strings.HasPrefix(body, "{") {
 		req.Header.Set("Content-Type", "application/json")

@@ -49,6 +49,9 @@ func TestReleasedInterfacesStillExist(t *testing.T) {
 		if strings.HasSuffix(line, " field secretKeysReplaced") {
 			continue // it was only sent when true, which can't happen
 		}
+		if strings.HasSuffix(line, "approvals.reason value optional") || line == "api schemas field reasons" {
+			continue // skipping an approval always needs a reason
+		}
 		if _, there := slices.BinarySearch(offer, line); !there {
 			t.Errorf("offered by the previous release, but no longer: %s", line)
 		}

@@ -227,7 +227,9 @@ func storeVersion2(admin client) (f facts, paths []string) {
 		}
 		paths = append(paths, path)
 	}
-	admin.ok("PUT /nacre/v1/config?namespace=prod&dataId=emergency&comment=outage", `{"content":"without approval"}`)
+	onCall := admin
+	onCall.reason = "outage"
+	onCall.ok("PUT /nacre/v1/config?namespace=prod&dataId=emergency", `{"content":"without approval"}`)
 
 	address, _ := startWebhook(t, recordingIP)
 	f.WebhookKey = admin.find(admin.ok("PUT /nacre/v1/notifications/hook",

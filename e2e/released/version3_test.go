@@ -14,7 +14,7 @@ import (
 func storeVersion3(admin client, f *facts) []string {
 	admin.ok("POST /nacre/v1/namespaces", `{"id":"live","name":"Shop","production":true}`)
 	admin.ok("PUT /nacre/v1/rollout-default?namespace=live&guarded=true", "")
-	admin.ok("PUT /nacre/v1/approvals?namespace=live&required=true&reason=required", "")
+	admin.ok("PUT /nacre/v1/approvals?namespace=live&required=true", "")
 	admin.ok("POST /nacos/v3/admin/ai/mcp", url.Values{
 		"serverSpecification":   {`{"name":"com.example/weather","description":"Forecasts","version":"1.0.0","protocol":"mcp-sse","remoteServerConfig":{"exportPath":"/sse"}}`},
 		"endpointSpecification": {`{"type":"DIRECT","data":{"address":"127.0.0.1","port":"8000"}}`},
@@ -43,7 +43,7 @@ func startRollout(admin client, dataID string) string {
 
 func useVersion3(t *testing.T, base string, rec recording, whole bool) {
 	admin := clientOf(t, base, "nacos")
-	admin.expect(http.StatusBadRequest, "PUT /nacre/v1/config?namespace=live&dataId=direct.txt", `{"content":"x"}`, "reason")
+	admin.expect(http.StatusForbidden, "PUT /nacre/v1/config?namespace=live&dataId=direct.txt", `{"content":"x"}`, "reason")
 	admin.ok("GET /v0.1/servers/com.example%2Fweather/versions/latest", "", "http://127.0.0.1:8000/sse")
 	if !whole {
 		return

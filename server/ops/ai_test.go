@@ -236,7 +236,7 @@ func TestReleasesNeedApproval(t *testing.T) {
 	r.must(r.releaseAgent("mine", "mine", "1"))
 	fixed := withEndpoint(serverOf(ai.Create, "mine-fixed", "1", ""), directEndpoint)
 	r.must(r.release("mine", fixed))
-	r.must(r.Requests.SetPolicy(t.Context(), r.as("admin"), "public", true, ""))
+	r.must(r.Requests.SetPolicy(t.Context(), r.as("admin"), "public", true))
 	before, s := r.Configs.Revision(), withEndpoint(serverOf(ai.Create, "mine", "1", ""), directEndpoint)
 	r.expectFault("a release", r.release("mine", s), fault.Denied, "require an approval")
 	r.expectFault("a deletion", r.AI.Delete(t.Context(), r.as("mine"), ai.Agents, "public", "mine", "", ""), fault.Denied, "require an approval")

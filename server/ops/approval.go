@@ -6,40 +6,19 @@ import (
 	"context"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/review"
 )
 
-// Codes of faults.
-const (
-	// CodeApproval means that a change needs an approval.
-	CodeApproval fault.Code = "approvalRequired"
-	// CodeReason means that publishing without an approval needs a reason.
-	CodeReason fault.Code = "approvalReason"
-)
-
-// HeaderReason is the HTTP and gRPC header for Origin.Reason.
-const HeaderReason = "Nacre-Reason"
-
-// Because returns a copy of c with this Origin.Reason.
-func (c Caller) Because(reason string) Caller {
-	c.from.Reason = reason
-	return c
-}
+// CodeApproval means that a change needs an approval.
+const CodeApproval fault.Code = "approvalRequired"
 
 // Requires reports whether changes in a namespace require an approval.
 func (o Requests) Requires(namespace string) bool {
 	return o.d.Requests != nil && o.d.Requests.Requires(namespace)
-}
-
-// RequiresReason reports whether scripts, too, must give a reason to skip the approval in a namespace.
-func (o Requests) RequiresReason(namespace string) bool {
-	return o.d.Requests.RequiresReason(namespace)
 }
 
 // Policies returns the namespaces that require an approval and that the caller may see, sorted.
@@ -54,18 +33,18 @@ func (o Requests) IsUsed(c Caller) bool {
 }
 
 // SetPolicy is for administrators; see review.Service.SetPolicy. A policy outlasts its namespace.
-func (o Requests) SetPolicy(ctx context.Context, c Caller, namespace string, required bool, reason string) error {
+func (o Requests) SetPolicy(ctx context.Context, c Caller, namespace string, required bool) error {
 	if c.mode == anonymous {
 		return fault.New(fault.Denied, "only an administrator who is signed in can change this; use the console")
 	}
 	if err := c.allowAdmin(); err != nil {
 		return err
 	}
-	return o.d.Requests.SetPolicy(ctx, c.reviewActor(), namespace, required, reason)
+	return o.d.Requests.SetPolicy(ctx, c.reviewActor(), namespace, required)
 }
 
-// checkApproval refuses a change that lacks the approval that its namespace requires, unless the caller may skip it. It
-// then marks the change as an emergency. A single change of a canary can use an approval; see candidate.approval.
+// checkApproval refuses a change that lacks the approval that its namespace requires, unless it is an emergency.
+// A single change of a canary can use an approval; see candidate.approval.
 func (o Configs) checkApproval(ctx context.Context, c Caller, ch *candidate) error {
 	k := ch.Key
 	requests := Requests(o)
@@ -102,36 +81,10 @@ func (o Configs) checkApproval(ctx context.Context, c Caller, ch *candidate) err
 			"only users with the permission e can publish without it", k.Namespace).
 			WithCode(CodeApproval)
 	}
-	reason := cmp.Or(strings.TrimSpace(ch.Note.Comment), strings.TrimSpace(c.from.Reason))
-	switch {
-	case reason == "" && c.from.Via == journal.ByConsole:
-		return fault.New(fault.Invalid, "changes in namespace %s require an approval; to publish without it, enter the reason", k.Namespace).WithCode(CodeReason)
-	case reason == "" && c.from.OptionalLogin: // scripts rely on the refusal that they get without a login
-		return fault.New(fault.Denied, "changes in namespace %s require an approval: request one, as with --request; "+
-			"to publish without it, give the reason as the comment or in the header %s", k.Namespace, HeaderReason).WithCode(CodeApproval)
-	case reason == "" && requests.RequiresReason(k.Namespace):
-		return fault.New(fault.Invalid, "changes in namespace %s require an approval; to publish without it, give the reason as the comment or in the header %s",
-			k.Namespace, HeaderReason).WithCode(CodeReason)
+	if !o.namesEmergency(c, &ch.Change) {
+		return c.lacksReason(CodeApproval, "changes in namespace "+k.Namespace+" require an approval: request one, as with --request")
 	}
-	ch.Note.Emergency = true
-	ch.Note.Comment = reason
-	return config.CheckRemoval(k, "", ch.Note)
-}
-
-// requirement names what an emergency skips in a namespace.
-func (o Requests) requirement(namespace string) string {
-	switch {
-	case !Rollouts(o).IsRequired(namespace):
-		return "approval"
-	case o.Requires(namespace):
-		return "approval or rollout"
-	}
-	return "rollout"
-}
-
-// warnOfSkip warns the caller that a change was an emergency.
-func (o Requests) warnOfSkip(c Caller, namespace string) {
-	c.warn("published without the %s that namespace %s requires", o.requirement(namespace), namespace)
+	return c.markEmergency(&ch.Change)
 }
 
 // starter returns the request that published a running canary as it is now, nil if there is none. g may be nil.

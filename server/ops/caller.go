@@ -51,7 +51,7 @@ type Origin struct {
 	Session string
 	// Operator is the name that an anonymous caller claims to have.
 	Operator string
-	// Reason is why the caller skips an approval, if the changes have no comment.
+	// Reason is why the caller wants to skip a required approval or rollout. Without one, neither is skipped.
 	Reason string
 	// Precheck means that a dry run is the first step of a write, which the client gives up if the dry run is refused. Such a
 	// refusal is audited like that of the write.

@@ -233,8 +233,7 @@ func TestGeneratedSummaryIsNoReason(t *testing.T) {
 	d := newDesk(t)
 	back := atTime("prod", d.now.Now().UnixMilli())
 	d.must(errors.Join(d.do("1s passes"), d.do("rwe fixes")))
-	d.must(d.Requests.SetPolicy(t.Context(), d.as("admin"), "prod", true, review.ReasonRequired))
-	if err := d.goBack("rwe", back); fault.CodeOf(err) != CodeReason {
+	if err := d.goBack("admin", back); fault.CodeOf(err) != CodeApproval {
 		t.Error(err)
 	}
 }

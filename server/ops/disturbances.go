@@ -271,9 +271,6 @@ func Repeats(list []Disturbance) bool {
 // followUp brings a committed change to the canaries that get it, ends the rollouts that have lost a canary, and warns
 // the caller. The change stays if any of this fails.
 func (o Configs) followUp(ctx context.Context, c Caller, ch *candidate) {
-	if ch.Note.Emergency {
-		Requests(o).warnOfSkip(c, ch.Key.Namespace)
-	}
 	for _, warning := range ch.warnings {
 		c.warn("%s %s", ch.Key.DataID, warning)
 	}

@@ -21,6 +21,8 @@ type oracle struct {
 	// user is the user of the last action, "" for the server, and warned is what that user was told.
 	user   string
 	warned warnings
+	// reason is why that user wanted to skip the approval, "" if they didn't.
+	reason string
 
 	served  map[view]string
 	items   map[config.Key]*config.Item
@@ -132,9 +134,10 @@ func (o *oracle) judge(now map[view]string) {
 			valid = append(valid, x)
 		}
 	}
-	skipped := o.maySkip(o.user) && strings.Contains(strings.Join(o.warned, "\n"), "published without the approval")
+	skipped := o.maySkip(o.user) && o.reason != ""
 	for _, r := range o.r.d.Rollouts.Select((*rollout.Record).IsActive) {
-		if g := o.r.d.Configs.Item(r.Key).Gray(r.Name); g != nil && skipped && r.Last().State == rollout.Running {
+		runsUnapproved := skipped && r.Authority.Emergency && r.Last().State == rollout.Running
+		if g := o.r.d.Configs.Item(r.Key).Gray(r.Name); g != nil && runsUnapproved {
 			o.unapproved[withoutFix(g.Content)] = true
 		}
 	}

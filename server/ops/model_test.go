@@ -43,9 +43,13 @@ func TestModelOfAProtectedNamespace(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		runs++
 		m := newModel(r, rt, fmt.Sprint("prod", runs))
-		for range 40 {
+		for step := range 40 {
 			name := pick(m, "action", names)
 			m.user, m.warned = pick(m, "user", slices.Sorted(maps.Keys(modelUsers))), nil
+			m.reason = ""
+			if m.maySkip(m.user) && step%4 != 0 {
+				m.reason = "outage"
+			}
 			before, revision := m.items, m.Configs.Revision()
 			err := modelActions[slices.IndexFunc(modelActions, func(a modelAction) bool { return a.name == name })].do(m)
 			if rt.Logf("%s by %s: %v", name, m.user, err); err != nil && fault.KindOf(err) == fault.Internal {
@@ -53,7 +57,7 @@ func TestModelOfAProtectedNamespace(t *testing.T) {
 			}
 			if m.check(); err == nil {
 				m.checkSuccess(before, revision)
-				if worked[name]++; !strings.Contains(fmt.Sprint(m.warned), "without the approval") {
+				if worked[name]++; m.reason == "" {
 					worked[name+" with an approval"]++
 				}
 			}
@@ -115,7 +119,7 @@ func newModel(r *rig, rt *rapid.T, ns string) *model {
 		_, err := r.Configs.Write(r.t.Context(), r.as("admin"), put(k, m.sent(k, text)))
 		m.need(err)
 	}
-	m.need(r.Requests.SetPolicy(r.t.Context(), r.as("admin"), ns, true, ""))
+	m.need(r.Requests.SetPolicy(r.t.Context(), r.as("admin"), ns, true))
 	m.served = m.serve(m.keys)
 	return m
 }
@@ -129,7 +133,7 @@ func (m *model) permit(user string, revoke bool) {
 }
 
 func (m *model) caller() Caller {
-	return m.CallerOf(m.d.Users.User(m.user), Origin{Request: &m.warned})
+	return m.CallerOf(m.d.Users.User(m.user), Origin{Request: &m.warned, Reason: m.reason})
 }
 
 func (m *model) key() config.Key { return pick(m, "key", m.keys) }
@@ -278,7 +282,7 @@ func (m *model) hotFix(k config.Key) error {
 		return errNothing
 	}
 	text := strings.Replace(withoutFix(it.Formal.Content), "sources:", fmt.Sprint("sources: # fix ", m.serial), 1)
-	out, err := m.Configs.Write(m.t.Context(), m.as("admin"), put(k, text))
+	out, err := m.Configs.Write(m.t.Context(), m.as("admin").Because("hot fix"), put(k, text))
 	m.need(err)
 	for _, d := range out.Disturbs {
 		m.warned.Warn(d.String())

@@ -222,7 +222,7 @@ func (o Namespaces) nextStages(id string) []string {
 // policies returns the policies of a namespace.
 func (o Namespaces) policies(id string) policy.Values {
 	values := policy.Values{
-		Approval: Requests(o).Requires(id), Reason: Requests(o).RequiresReason(id), PreselectRollout: Rollouts(o).IsDefault(id),
+		Approval: Requests(o).Requires(id), PreselectRollout: Rollouts(o).IsDefault(id),
 		Production: o.IsProduction(id), Access: o.d.accessOf(id),
 	}
 	if limits := o.d.Configs.Limits(id, ""); limits != nil {

@@ -36,7 +36,7 @@ func TestDeletionKeepsProtectionsAndEndsTheRest(t *testing.T) {
 	r.create("after")
 	r.scheduleDue("rw", put(r.k, "a: 1"))
 	_, err := r.Namespaces.SaveSettings(ctx, admin, "shop", NamespaceSettings{
-		Production: new(true), Approval: new(true), Reason: new(true), PreselectRollout: new(true),
+		Production: new(true), Approval: new(true), PreselectRollout: new(true),
 		Stage: &StageOrder{Previous: new("before")},
 		Access: review.AccessChange{
 			Exempt: []string{"dubbo"}, Networks: []string{"10.0.0.0/8"}, PublicMCP: new(true),

@@ -16,8 +16,8 @@ import (
 type NamespaceSettings struct {
 	Name, Desc *string
 	Production *bool
-	// Approval requires an approval. Reason requires a reason from scripts that skip it.
-	Approval, Reason *bool
+	// Approval requires an approval.
+	Approval *bool
 	// PreselectRollout makes a guarded rollout the default.
 	PreselectRollout *bool
 	Access           review.AccessChange
@@ -67,10 +67,6 @@ func (o Namespaces) SaveSettings(ctx context.Context, c Caller, id string, s Nam
 	if err := access.Check(); err != nil {
 		return SettingsProgress{Failed: PartAccess}, err
 	}
-	required, reason := o.mergeApproval(id, s)
-	if !required && reason == review.ReasonRequired {
-		return SettingsProgress{Failed: PartApproval}, fault.New(fault.Invalid, "a reason can only be required together with an approval")
-	}
 	for _, step := range []struct {
 		part     SettingsPart
 		isWanted bool
@@ -81,7 +77,7 @@ func (o Namespaces) SaveSettings(ctx context.Context, c Caller, id string, s Nam
 		{PartProduction, s.Production != nil, func() error { return o.SetProduction(ctx, c, id, *s.Production) }},
 		{PartPreselection, s.PreselectRollout != nil, func() error { return Rollouts(o).SetDefault(ctx, c, id, *s.PreselectRollout) }},
 		{PartAccess, !reflect.ValueOf(access).IsZero(), func() error { return o.SetAccess(ctx, c, id, access) }},
-		{PartApproval, s.Approval != nil || s.Reason != nil, func() error { return Requests(o).SetPolicy(ctx, c, id, required, reason) }},
+		{PartApproval, s.Approval != nil, func() error { return Requests(o).SetPolicy(ctx, c, id, *s.Approval) }},
 	} {
 		if !step.isWanted {
 			continue
@@ -120,16 +116,4 @@ func (o Namespaces) mergeAccess(id string, s NamespaceSettings) review.AccessCha
 		}
 	}
 	return s.Access
-}
-
-// mergeApproval returns the arguments of Requests.SetPolicy.
-func (o Namespaces) mergeApproval(id string, s NamespaceSettings) (required bool, reason string) {
-	required = *cmp.Or(s.Approval, new(Requests(o).Requires(id)))
-	switch {
-	case s.Reason == nil:
-		return required, ""
-	case *s.Reason:
-		return required, review.ReasonRequired
-	}
-	return required, review.ReasonOptional
 }

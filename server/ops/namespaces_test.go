@@ -72,9 +72,9 @@ func TestSaveSettingsSaysHowFarItGot(t *testing.T) {
 	admin := r.as("admin")
 	_, err := r.Namespaces.Create(ctx, admin, NamespaceChange{ID: "a", Name: "Shop"}, false)
 	r.must(err)
-	p, err := r.Namespaces.SaveSettings(ctx, admin, "a", NamespaceSettings{Name: new("Store"), Reason: new(true)})
+	p, err := r.Namespaces.SaveSettings(ctx, admin, "a", NamespaceSettings{Name: new("Store"), Access: review.AccessChange{Networks: []string{"office"}}})
 	if fault.KindOf(err) != fault.Invalid || r.Namespaces.NameOf("a") != "Shop" {
-		t.Errorf("a reason without an approval returned %+v and %v, want a refusal that stores nothing", p, err)
+		t.Errorf("an invalid network returned %+v and %v, want a refusal that stores nothing", p, err)
 	}
 
 	settings := NamespaceSettings{Name: new("Store"), Production: new(true), Approval: new(true)}

@@ -21,7 +21,7 @@ const HeaderPrecheck = "Nacre-Precheck"
 // isByPolicy reports whether err is a refusal by a policy, rather than by a permission or for invalid input.
 func isByPolicy(err error) bool {
 	switch fault.CodeOf(err) {
-	case CodeApproval, CodeReason, CodeRollout, CodeNetwork, schema.CodeBroken:
+	case CodeApproval, CodeRollout, CodeNetwork, schema.CodeBroken:
 		return true
 	case config.CodeQuotaCluster, config.CodeQuotaGroup, config.CodeQuotaNamespace, config.CodeMaxSize:
 		return true

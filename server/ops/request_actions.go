@@ -155,19 +155,23 @@ func (o Requests) authorize(ctx context.Context, c Caller, r *review.Request, a 
 	if a.Name == review.ActApprove {
 		a.Unschedule = publishMs != 0 && publishMs < clock.Millis(o.d.Clock)
 	}
+	if a.Name == review.ActSchedule {
+		publishMs = a.PublishMs
+	}
+	if err := c.checkTokenLasts(publishMs); err != nil {
+		return err
+	}
 	if !r.Status.IsClosed() {
 		if _, err := o.recheck(ctx, Caller{}, r); err != nil {
 			return err
 		}
 	}
-	r, err := o.d.Requests.Act(ctx, c.reviewActor(), r.ID, a)
-	if err != nil {
+	if _, err := o.d.Requests.Act(ctx, c.reviewActor(), r.ID, a); err != nil {
 		return err
 	}
 	if a.Unschedule {
 		c.warn("the time of request %d, %s, has passed; publish it now or schedule it again", r.ID, utcTime(publishMs))
 	}
-	o.warnOfAuthority(c, r)
 	return nil
 }
 
@@ -180,11 +184,8 @@ func lapse(format string, args ...any) *fault.Error {
 
 // lapsed returns a Denied fault if the author, the reviewer or the user who scheduled a request could no longer do so.
 func (o Requests) lapsed(r *review.Request) *fault.Error {
-	switch {
-	case r.Direct && !r.Emergency && o.Requires(r.Namespace):
+	if r.Direct && !r.Emergency && o.Requires(r.Namespace) {
 		return lapse("namespace %s requires an approval since this was scheduled", r.Namespace)
-	case r.Emergency && r.Title == "" && o.RequiresReason(r.Namespace):
-		return lapse("namespace %s requires a reason since this was scheduled", r.Namespace)
 	}
 	_, f := o.author(r)
 	if f == nil && r.Reviewer != "" {

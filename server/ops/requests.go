@@ -31,7 +31,7 @@ func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (Opened, err
 	if count := utf8.RuneCountInString(n.Title); count > config.MaxComment {
 		return Opened{}, fault.New(fault.Invalid, "the comment has %d characters, at most %d are allowed", count, config.MaxComment)
 	}
-	if err := o.checkChanges(&n); err != nil {
+	if err := cmp.Or(o.checkChanges(&n), c.checkTokenLasts(n.PublishMs)); err != nil {
 		return Opened{}, err
 	}
 	switch running, err := o.findRollingOut(ctx, c, &n); {
@@ -53,7 +53,6 @@ func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (Opened, err
 	if err != nil {
 		return Opened{}, err
 	}
-	o.warnOfAuthority(c, r)
 	if !isNew {
 		return o.existing(ctx, c, r, &n), nil
 	}
@@ -64,9 +63,7 @@ func (o Requests) Open(ctx context.Context, c Caller, n NewRequest) (Opened, err
 func (o Requests) compose(ctx context.Context, c Caller, n *NewRequest) (*review.Request, []storedItem, error) {
 	want := slices.Clone(n.Changes)
 	for i := range want {
-		if n.Direct {
-			want[i].Note.Comment = n.Title
-		}
+		want[i].Note.Comment = n.Title
 	}
 	by := authority{caller: c, mode: modeStore}
 	if !n.Direct {
@@ -81,14 +78,12 @@ func (o Requests) compose(ctx context.Context, c Caller, n *NewRequest) (*review
 	items := make([]storedItem, len(want))
 	for i := range a.changes {
 		ch := &a.changes[i]
-		if ch.Note.Emergency && n.Direct {
-			r.Emergency = true
-			r.Title = ch.Note.Comment
-		} else if !n.Direct {
-			r.Title = cmp.Or(r.Title, ch.Summary)
+		if ch.Note.Emergency {
+			r.Emergency = n.Direct    // any other request gets its approval
+			r.Title = ch.Note.Comment // with the reason
 		}
-		if ch.Note.Emergency && !n.Direct {
-			c.warn("%s will be published without the rollout that namespace %s requires", ch.Key.DataID, n.Namespace)
+		if !n.Direct {
+			r.Title = cmp.Or(r.Title, ch.Summary)
 		}
 		item, err := o.describe(c, ch, &items[i])
 		if err != nil {
@@ -118,14 +113,13 @@ func (o Requests) checkChanges(n *NewRequest) error {
 	return Rollouts(o).checkTogether(n.Changes)
 }
 
-// warnOfAuthority warns the caller if a request skips an approval, or outlasts its API token.
-func (o Requests) warnOfAuthority(c Caller, r *review.Request) {
-	if r.Emergency {
-		c.warn("scheduled without the %s that namespace %s requires", o.requirement(r.Namespace), r.Namespace)
+// checkTokenLasts refuses a schedule that would fail, because the caller's API token has expired by then. 0 is no time.
+func (c Caller) checkTokenLasts(publishMs int64) error {
+	if c.user == nil || c.user.Token == nil || !c.user.Token.Expired(publishMs) {
+		return nil
 	}
-	if t := c.user.Token; t != nil && t.Expired(r.PublishMs) {
-		c.warn("the API token %q expires before the scheduled time, and the request ends with it", t.Name)
-	}
+	const refusal = "the API token %q expires before %s, so the change would not be published; use a token that lasts longer"
+	return fault.New(fault.Invalid, refusal, c.user.Token.Name, utcTime(publishMs))
 }
 
 // lacking returns the first configuration of a request on which the caller may not do an action, nil if there is none.

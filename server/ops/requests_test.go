@@ -2,7 +2,6 @@ package ops
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -39,7 +38,7 @@ func newDesk(t *testing.T) *desk {
 	t.Helper()
 	d := &desk{rig: newRig(t), k: keyIn("prod", "a.yaml")}
 	d.must(d.write("rw", put(d.k, "old")))
-	d.must(d.Requests.SetPolicy(t.Context(), d.as("admin"), "prod", true, ""))
+	d.must(d.Requests.SetPolicy(t.Context(), d.as("admin"), "prod", true))
 	return d
 }
 
@@ -80,6 +79,9 @@ func (d *desk) do(step string) (err error) {
 		u.Token = d.token
 		c = d.CallerOf(&u, Origin{})
 	}
+	if strings.HasPrefix(action, "skips") {
+		c = c.Because("outage")
+	}
 	switch action {
 	case "asks":
 		_, err = d.ask(c, NewRequest{}, next)
@@ -98,7 +100,7 @@ func (d *desk) do(step string) (err error) {
 	case "sets a schema":
 		next = put(d.k, "a: 1")
 		next.Give(config.FieldSchema, portSchema)
-		_, err = d.Configs.Write(ctx, c, next)
+		_, err = d.Configs.Write(ctx, c.Because("outage"), next)
 	case "asks for no schema":
 		next = put(d.k, "a: 2")
 		next.Give(config.FieldSchema, "{}")
@@ -140,7 +142,7 @@ func (d *desk) do(step string) (err error) {
 	case "is revoked":
 		_, err = d.d.Users.APITokens.Revoke(ctx, byAdmin, d.token.ID)
 	case "opens the namespace", "closes the namespace":
-		err = d.Requests.SetPolicy(ctx, c, "prod", action == "closes the namespace", "")
+		err = d.Requests.SetPolicy(ctx, c, "prod", action == "closes the namespace")
 	case "passes":
 		wait, _ := time.ParseDuration(user)
 		d.now.Add(wait)
@@ -264,7 +266,6 @@ func TestCourseOfARequest(t *testing.T) {
 		{"token skips later, 1h passes", "", review.Published, "new"},
 		{"token skips later, token is revoked, 1h passes", "", review.Failed, "old"},
 		{"token skips later, 3h passes", "", review.Failed, "old"},
-		{"token skips much later", "", review.Scheduled, "old"},
 		{"token asks, 3h passes, rw approve, rw publish", "", review.Published, "new"},
 		{"rw asks, token approve, token is revoked, rw publish", CodeApproval, review.Failed, "old"},
 		{approved + "token schedule, token is revoked, 1h passes", "", review.Failed, "old"},
@@ -333,36 +334,6 @@ func TestOnlyPermanentFaultsCloseARequest(t *testing.T) {
 		if r, _ := d.Requests.Get(d.as("v"), 1); strings.Contains(r.Reason, f.Text) {
 			t.Errorf("a viewer gets the reason %q", r.Reason)
 		}
-	}
-}
-
-func TestSkippingApprovalIsSaidAndCanNeedAReason(t *testing.T) {
-	t.Parallel()
-	d := newDesk(t)
-	skip := func(from Origin, want fault.Code) {
-		t.Helper()
-		var said warnings
-		from.Request = &said
-		c := d.CallerOf(d.d.Users.User("rwe"), from)
-		_, now := d.Configs.Write(t.Context(), c, put(d.k, "now"))
-		_, later := d.ask(c, NewRequest{Direct: true, PublishMs: d.now.Now().UnixMilli()}, put(d.k, "later"))
-		if fault.CodeOf(now) != want || fault.CodeOf(later) != want || (strings.Count(fmt.Sprint(said), "without the approval") == 2) != (want == "") {
-			t.Errorf("%+v: %v, %v, warnings %q", from, now, later, said)
-		}
-	}
-	skip(Origin{}, "")
-	skip(Origin{Via: journal.ByConsole}, CodeReason)
-	d.must(d.d.Namespaces.Create(t.Context(), journal.Actor{}, "prod", "prod", ""))
-	d.must(d.Requests.SetPolicy(t.Context(), d.as("admin"), "prod", true, review.ReasonRequired))
-	d.must(d.do("admin closes the namespace"))
-	_, err := d.d.Namespaces.Remove(t.Context(), journal.Actor{}, "prod")
-	d.must(err)
-	d.restart()
-	skip(Origin{Reason: " "}, CodeReason)
-	skip(Origin{Reason: "outage"}, "")
-	list, err := d.Configs.Versions(t.Context(), d.as("rw"), d.k, 0, 1)
-	if d.must(err); !list[0].Emergency || list[0].Comment != "outage" || d.d.Requests.Get(2).Title != "outage" {
-		t.Errorf("the history has %+v, and the schedule is %+v", list[0], d.d.Requests.Get(2))
 	}
 }
 

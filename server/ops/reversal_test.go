@@ -17,7 +17,7 @@ import (
 func (r *rig) publishYAML(k config.Key, content string) int64 {
 	r.t.Helper()
 	ch := Change{PublishRequest: config.PublishRequest{Key: k, Content: []byte(content), Attributes: config.Attributes{Type: "yaml"}}, Remove: content == ""}
-	_, err := r.Configs.Write(r.t.Context(), r.as("admin"), ch)
+	_, err := r.Configs.Write(r.t.Context(), r.as("admin").Because("setup"), ch)
 	r.must(err)
 	return r.lastChange(k)
 }

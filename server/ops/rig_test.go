@@ -120,7 +120,11 @@ func (r *rig) must(err error) {
 
 // as returns a user who calls an API.
 func (r *rig) as(user string) Caller {
-	return r.CallerOf(r.d.Users.User(user), Origin{Via: journal.ByOwnAPI})
+	c := r.CallerOf(r.d.Users.User(user), Origin{Via: journal.ByOwnAPI})
+	if user == "rwe" { // this user exists for emergencies
+		return c.Because("outage")
+	}
+	return c
 }
 
 // put returns the change that publishes a content and keeps all attributes.

@@ -66,7 +66,7 @@ func TestApprovedEditReturnsAllFilesToTheFirstStep(t *testing.T) {
 	r.must(r.passStep(r.latest()))
 	r.must(r.passStep(r.latest()))
 	r.must(r.act("rw", ActPause))
-	r.must(r.Requests.SetPolicy(t.Context(), r.as("admin"), r.k.Namespace, true, ""))
+	r.must(r.Requests.SetPolicy(t.Context(), r.as("admin"), r.k.Namespace, true))
 
 	edit := put(r.k, threeKeys("311"))
 	percentCanary(r.latest().Last().Percent)(&edit)

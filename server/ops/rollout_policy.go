@@ -2,7 +2,6 @@ package ops
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -30,8 +29,7 @@ func (o Rollouts) IsRequired(namespace string) bool {
 	return access.RequireRollout || access.RequireTest
 }
 
-// checkRequired refuses a change that goes around the rollouts that its namespace requires, unless the caller may skip
-// them. It then marks the change as an emergency.
+// checkRequired refuses a change that goes around the rollouts that its namespace requires, unless it is an emergency.
 func (o Rollouts) checkRequired(ctx context.Context, by *authority, ch *candidate) error {
 	c := by.caller
 	isSame := func(now Content) bool {
@@ -45,15 +43,11 @@ func (o Rollouts) checkRequired(ctx context.Context, by *authority, ch *candidat
 	if err := o.allowSkip(c, ch, reconnecting); err != nil {
 		return err
 	}
-	ns := ch.Key.Namespace
-	reason := cmp.Or(strings.TrimSpace(ch.Note.Comment), strings.TrimSpace(c.from.Reason))
-	needsReason := c.from.Via == journal.ByConsole || Requests(o).RequiresReason(ns)
-	if reason == "" && needsReason && !by.assumes.has(ruleApproval) { // a request has its title
-		return fault.New(fault.Invalid, "namespace %s requires a guarded rollout; to skip it, give the reason as the comment", ns).WithCode(CodeRollout)
+	isReviewedDeletion := ch.Remove && by.assumes.has(ruleApproval) // no rollout could test it, and another user approves it
+	if !isReviewedDeletion && !Configs(o).namesEmergency(c, &ch.Change) {
+		return c.lacksReason(CodeRollout, o.requirement(ch, reconnecting))
 	}
-	ch.Note.Emergency = true
-	ch.Note.Comment = reason
-	return config.CheckRemoval(ch.Key, "", ch.Note)
+	return c.markEmergency(&ch.Change)
 }
 
 // recheckRequired is checkRequired for the author of a request. The rule and the subscribers can be newer
@@ -78,10 +72,15 @@ func (o Rollouts) recheckRequired(ctx context.Context, r *review.Request, ch *ca
 
 // allowSkip returns a Denied fault unless the caller may skip the rollout. `reconnecting` is the result of skipsRollout.
 func (o Rollouts) allowSkip(c Caller, ch *candidate, reconnecting *fault.Error) error {
-	k := ch.Key
-	if c.May(auth.Emergency, auth.OfConfig(k)) {
+	if c.May(auth.Emergency, auth.OfConfig(ch.Key)) {
 		return nil
 	}
+	return fault.New(fault.Denied, "%s; only users with the permission e can skip it", o.requirement(ch, reconnecting)).WithCode(CodeRollout)
+}
+
+// requirement starts the refusal of a change that skips a required rollout.
+func (o Rollouts) requirement(ch *candidate, reconnecting *fault.Error) string {
+	k := ch.Key
 	why := "choose it in the console, or add --rollout"
 	switch running := o.active(k, ch.gray()); {
 	case ch.kind == kindPromoteCanary:
@@ -95,8 +94,7 @@ func (o Rollouts) allowSkip(c Caller, ch *candidate, reconnecting *fault.Error) 
 	case Configs(o).formal(k) == nil:
 		why = "a new file that has subscribers can't be tested"
 	}
-	return fault.New(fault.Denied, "namespace %s requires a guarded rollout of %s: %s; only users with the permission e can skip it",
-		k.Namespace, k.DataID, why).WithCode(CodeRollout)
+	return fmt.Sprintf("namespace %s requires a guarded rollout of %s: %s", k.Namespace, k.DataID, why)
 }
 
 // skipsRollout reports whether a change gives subscribers a content that the namespace wants tested first. isSame compares

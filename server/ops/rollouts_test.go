@@ -140,7 +140,7 @@ func TestPromoteKeepsHotFix(t *testing.T) {
 
 func TestOneApprovalCoversRolloutAndHotFix(t *testing.T) {
 	r := newTrial(t)
-	r.must(r.Requests.SetPolicy(t.Context(), r.as("admin"), r.k.Namespace, true, ""))
+	r.must(r.Requests.SetPolicy(t.Context(), r.as("admin"), r.k.Namespace, true))
 	r.wantCode(r.write("rw", "211", guardedRollout), CodeApproval)
 	ch := put(r.k, threeKeys("211"))
 	guardedRollout(&ch)
@@ -184,7 +184,7 @@ func TestOtherChangesPauseOrStopRollout(t *testing.T) {
 	r.must(r.write("rw", "311", percentCanary(20)))
 	r.want(rollout.Paused, rollout.Edited, "111")
 	r.must(r.act("rw", ActResume))
-	r.must(r.Requests.SetPolicy(t.Context(), r.as("admin"), r.k.Namespace, true, ""))
+	r.must(r.Requests.SetPolicy(t.Context(), r.as("admin"), r.k.Namespace, true))
 	r.must(r.passStep(r.latest()))
 	r.want(rollout.Paused, rollout.Refused, "111")
 	r.wantCode(r.act("rw", ActResume), CodeApproval)

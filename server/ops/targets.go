@@ -14,7 +14,7 @@ type Spread struct {
 	// Title and PublishMs are those of the requests. With a time, namespaces that need no approval get a schedule.
 	Title     string
 	PublishMs int64
-	// SkipApproval publishes at once where the caller may skip approvals. The comments of the changes are the reason.
+	// SkipApproval publishes at once where the caller may skip approvals. The caller must have given a reason.
 	SkipApproval bool
 	// Atomic is as in Options.
 	Atomic bool

@@ -97,8 +97,8 @@ type Settings struct {
 	DeleteBlocked string
 	Manual        components.Tab
 
-	Production, Approval, Reason, RequireTest, PublicMCP Check
-	Exemptions                                           []Check
+	Production, Approval, RequireTest, PublicMCP Check
+	Exemptions                                   []Check
 	// Rollouts says whether a guarded rollout is optional, preselected or required.
 	Rollouts []components.Option
 	Stage    StageChoice

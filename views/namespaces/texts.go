@@ -35,7 +35,6 @@ type Texts struct {
 	Save, NotSaved                                           string // NotSaved: names of settings
 	Production, ProductionOn, ProductionText, ProductionEnds string
 	ApprovalOn, ApprovalStarts, ApprovalEnds                 string
-	ReasonOn, ReasonStarts, ReasonEnds                       string
 	Optional, Preselected, Required                          string
 	OptionalNote, PreselectedNote, RequiredNote, RequireTest string
 	Exemptions, ExemptDubbo, ExemptSentinel                  string
@@ -55,8 +54,8 @@ type DeletionTexts struct {
 	Separator                 string
 	Changed                   string // name
 	// The names of policies.
-	Approval, Reason, Exempt, PreselectRollout, RequireRollout, RequireTest string
-	Networks, PublicMCP, Production, Quota, MaxSize                         string
+	Approval, Exempt, PreselectRollout, RequireRollout, RequireTest string
+	Networks, PublicMCP, Production, Quota, MaxSize                 string
 
 	Request, Schedule, Overrides string // number
 	Permissions                  string // number
@@ -94,7 +93,7 @@ var english = Texts{
 		LosingUsers: "Users who lose permissions: %s.", Holders: "Users who already have permissions for this ID: %s.",
 		Permissions: "%s permission{|s}", Token: "API token %s",
 		Changed:  "%s was not deleted, because its requests, settings or permissions have changed. Review them, and delete it again.",
-		Approval: "required approval", Reason: "required reason", Exempt: "exemptions from approval",
+		Approval: "required approval", Exempt: "exemptions from approval",
 		PreselectRollout: "preselected rollout",
 		RequireRollout:   "required rollout", RequireTest: "required check of rollouts", Networks: "instance networks",
 		PublicMCP: "public MCP list", Production: "production mark", Quota: "quota of configurations", MaxSize: "size limit",
@@ -117,9 +116,6 @@ var english = Texts{
 	ApprovalOn:     "Require approval by another user",
 	ApprovalStarts: "Another user must approve each change of a configuration, through the console and all APIs. Only users with the permission to publish without approval can bypass this.",
 	ApprovalEnds:   "All users with write permission will publish without approval. Open requests stay open.",
-	ReasonOn:       "Require a reason from scripts and SDKs that publish without approval",
-	ReasonStarts:   "Scripts and SDKs that give no reason will be refused.",
-	ReasonEnds:     "Scripts and SDKs with the permission can publish without approval and without a reason.",
 	Optional:       "Optional", Preselected: "Preselected", Required: "Required",
 	OptionalNote: "The review offers a rollout.", PreselectedNote: "The review preselects a rollout.",
 	RequiredNote: "Changes that reach clients need a rollout. Undo and restore don't.",
@@ -156,7 +152,7 @@ var chinese = Texts{
 		LosingUsers: "失去权限的用户：%s。", Holders: "已拥有该 ID 权限的用户：%s。",
 		Permissions: "%s 项权限", Token: "API 令牌 %s",
 		Changed:  "%s 未被删除，因为其审批单、设置或权限已变化。请确认后重新删除。",
-		Approval: "强制审批", Reason: "必须填写原因", Exempt: "审批豁免", PreselectRollout: "默认分批发布",
+		Approval: "强制审批", Exempt: "审批豁免", PreselectRollout: "默认分批发布",
 		RequireRollout: "强制分批发布", RequireTest: "分批发布须经检查确认", Networks: "实例网段",
 		PublicMCP: "公开的 MCP 列表", Production: "生产环境标记", Quota: "配置数量配额", MaxSize: "大小上限",
 		Request: "审批单 %s", Schedule: "定时发布的审批单 %s", Overrides: "%s 个实例的覆盖设置",
@@ -178,9 +174,6 @@ var chinese = Texts{
 	ApprovalOn:     "需要其他用户审批",
 	ApprovalStarts: "通过控制台和所有 API 修改配置都需要其他用户批准。只有具备“免审批发布”权限的用户可以绕过。",
 	ApprovalEnds:   "所有具备写权限的用户将无需审批即可发布。已提交的审批单保持不变。",
-	ReasonOn:       "脚本和 SDK 免审批发布时必须提供原因",
-	ReasonStarts:   "未提供原因的脚本和 SDK 将被拒绝。",
-	ReasonEnds:     "具备权限的脚本和 SDK 免审批发布时无需提供原因。",
 	Optional:       "可选", Preselected: "默认选中", Required: "必须",
 	OptionalNote: "发布预览中可以选择分批发布。", PreselectedNote: "发布预览默认选中分批发布。",
 	RequiredNote: "影响客户端的变更必须分批发布，撤销和恢复除外。",

@@ -90,8 +90,8 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	Changes:       "Changes in the rollout", Content: "Rollout", Edit: "Edit change",
 	Began: "Rollout started", Continued: "Rollout continued", Ended: "Rollout ended",
 	Finished: "Completed the rollout of %s.", WentBack: "Rolled back the rollout of %s.",
-	Required: "Skips the rollout that this namespace requires. Only for emergencies, with the reason as the comment.",
-	Reason:   "Reason", ReasonHint: "This namespace requires rollouts. Skipping one is audited and notified as an emergency.",
+	Required: "Skips the rollout that this namespace requires. Only for emergencies.",
+	Reason:   "Reason to skip the rollout", ReasonHint: "This namespace requires rollouts. Skipping one is audited and notified as an emergency.",
 	Steps: StepTexts{Name: "Step %s", Left: "%s left", Done: "Done", Paused: "Paused", RolledBack: "Rolled back", Skipped: "Skipped", Overdue: "Waiting for checks"},
 }, &EvidenceTexts{
 	AndMore:    " 及另外 %s 个客户端",
@@ -140,8 +140,8 @@ var evidenceTexts = i18n.Add(&EvidenceTexts{
 	Changes:       "分批发布的变更", Content: "分批发布", Edit: "编辑变更",
 	Began: "开始分批发布", Continued: "继续分批发布", Ended: "结束分批发布",
 	Finished: "%s 的分批发布已完成。", WentBack: "%s 的分批发布已回滚。",
-	Required: "将跳过该命名空间要求的分批发布。仅限紧急情况，请在备注中填写原因。",
-	Reason:   "原因", ReasonHint: "该命名空间要求分批发布。跳过将作为紧急变更记入审计日志并发送通知。",
+	Required: "将跳过该命名空间要求的分批发布。仅限紧急情况。",
+	Reason:   "跳过分批发布的原因", ReasonHint: "该命名空间要求分批发布。跳过将作为紧急变更记入审计日志并发送通知。",
 	Steps: StepTexts{Name: "第 %s 批", Left: "剩余 %s", Done: "已完成", Paused: "已暂停", RolledBack: "已回滚", Skipped: "已跳过", Overdue: "等待检查结果"},
 })
 

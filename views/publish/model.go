@@ -118,10 +118,18 @@ func (f *File) ChangesOnlyKeys() bool {
 type Form struct {
 	Target           *Target
 	Comment, Confirm *components.Field
+	// SkipRollout takes the reason for skipping a required rollout.
+	SkipRollout *components.Field
 	// Approval is the notice that the changes need an approval, and Bypass the button that skips it.
 	Approval, Bypass string
 	When             *When
 	Commit           Commit
+}
+
+// offersRollout reports whether the form has a choice of ways that starts with a guarded rollout or with all clients.
+func (f *Form) offersRollout() bool {
+	t := f.Target
+	return t != nil && t.Guarded != nil && !t.Canary && !t.Fixed && !t.FixedRule
 }
 
 // Changes are the files of a review or a request, with their differences.

@@ -12,7 +12,7 @@ func TestMenu(t *testing.T) {
 	if strings.Contains(s.get("/").body, `data-go="r"`) {
 		t.Error("the menu has Approvals before they are used")
 	}
-	if err := s.Ops().Requests.SetPolicy(t.Context(), s.Ops().System(), "public", true, ""); err != nil {
+	if err := s.Ops().Requests.SetPolicy(t.Context(), s.Ops().System(), "public", true); err != nil {
 		t.Fatal(err)
 	}
 	t.Run("items and tabs", func(t *testing.T) {

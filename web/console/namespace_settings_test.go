@@ -33,11 +33,11 @@ func TestNamespaceSavesOnlyEditedSettings(t *testing.T) {
 	s := teams(t)
 	const path = "/console/settings/namespaces/edit"
 	slow := s.settingsForm(t, "prod", "desc", "The shop", "sentinel", "1")
-	saved := s.post(path, s.settingsForm(t, "prod", "approval", "1", "scriptsNeedReason", "1", "rollout", "required", "dubbo", "1")).to(path + "?id=prod")
+	saved := s.post(path, s.settingsForm(t, "prod", "approval", "1", "rollout", "required", "dubbo", "1")).to(path + "?id=prod")
 	s.follow(saved).is(200, "Changes require approval and a guarded rollout.")
 	s.post(path, slow).is(303)
 	now := s.settingsForm(t, "prod")
-	for field, want := range map[string]string{"approval": "1", "scriptsNeedReason": "1", "rollout": "required", "dubbo": "1", "sentinel": "1", "desc": "The shop", "name": "prod"} {
+	for field, want := range map[string]string{"approval": "1", "rollout": "required", "dubbo": "1", "sentinel": "1", "desc": "The shop", "name": "prod"} {
 		if got := now.Get(field); got != want {
 			t.Errorf("after two administrators saved other settings, %s = %q, want %q", field, got, want)
 		}

@@ -76,3 +76,22 @@ func TestRequiredRolloutCanBeEditedAfterAConflict(t *testing.T) {
 	}
 	anna.get("/console/config"+keyQuery("a.txt")).is(http.StatusOK, "Rollout paused", "Resume")
 }
+
+func TestCommentDoesNotSkipRequiredRollout(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "DEFAULT_GROUP", "a.txt", "one\n", "alice")
+	for i := range 10 {
+		s.pod(fmt.Sprint("127.0.0.", i+1), "shop", nil, "a.txt")
+	}
+	s.setAccess(t, "public", review.AccessChange{RequireRollout: new(true)})
+	const label = "Reason to skip the rollout"
+	anna := s.member(t, "anna", "public:*:*", "rw")
+	anna.postParts(reviewPath, anna.get(editPath+keyQuery("a.txt")).form(reviewPath, "content", "two\n"), nil).is(http.StatusOK).hides(label)
+	proposed := s.editAndReview("a.txt", "content", "two\n").is(http.StatusOK, label)
+	commented := proposed.form(publishPath, "for", "all", "comment", "more")
+	s.postParts(publishPath, commented, nil).is(http.StatusBadRequest, "requires a guarded rollout", label)
+	commented.Set("skipRollout", "outage")
+	s.postParts(publishPath, commented, nil).is(http.StatusSeeOther)
+	s.get("/console/config/history"+keyQuery("a.txt")).is(http.StatusOK, "more; emergency: outage")
+}

@@ -25,10 +25,6 @@ func TestChangeIsApprovedByAnotherUser(t *testing.T) {
 	s.follow(s.saveSettings("prod", "approval", "1")).is(200, "Changes require approval.")
 	s.get("/console/settings/namespaces").is(200, "prod dev Approval")
 	alice.post("/console/settings/namespaces/edit", s.settingsForm(t, "prod", "approval", "")).is(403)
-	s.saveSettings("prod", "scriptsNeedReason", "1").is(303)
-	if s.settingsForm(t, "prod").Get("scriptsNeedReason") == "" {
-		t.Error("the page of prod doesn't show that scripts need a reason")
-	}
 
 	k := config.Key{Namespace: "prod", Group: "shop", DataID: "app.yml"}
 	const key = "?ns=prod&group=shop&dataId=app.yml"
@@ -264,7 +260,7 @@ func TestActivityShowsHowFarARequestHasCome(t *testing.T) {
 	}
 	const filtered = "/console/activity?ns=prod&kind=request"
 	s.get(filtered).is(200, "Request 1 Rolling out").hides("Request 1 Published")
-	if _, err := s.Ops().Configs.Promote(t.Context(), as, ops.CanaryPromotion{Key: k, Gray: s.Configs().Item(k).Grays[0].Name}); err != nil {
+	if _, err := s.Ops().Configs.Promote(t.Context(), as.Because("outage"), ops.CanaryPromotion{Key: k, Gray: s.Configs().Item(k).Grays[0].Name}); err != nil {
 		t.Fatal(err)
 	}
 	s.get(filtered).is(200, "Request 1 Published").hides("Rolling out")
@@ -296,12 +292,12 @@ func TestStepsOfRequestsAndRolloutsHaveTheirAuthors(t *testing.T) {
 	for _, action := range []string{ops.ActPause, ops.ActResume, ops.ActPromote} {
 		s.later(time.Second)
 		steering := ops.Steering{Action: action, Comment: map[string]string{ops.ActPause: "Slow checkout"}[action]}
-		if _, err := s.Ops().Rollouts.Act(t.Context(), as, id, steering); err != nil {
+		if _, err := s.Ops().Rollouts.Act(t.Context(), as.Because("outage"), id, steering); err != nil {
 			t.Fatal(err)
 		}
 	}
 	alice.wantRows(path,
-		"alice prod app.yml shop port 2 → 3 Request 1 0/2 received",
+		"alice prod app.yml shop port 2 → 3 Request 1 outage 0/2 received",
 		"nacos prod app.yml Finished the rollout early",
 		"nacos prod app.yml Resumed the rollout",
 		"nacos prod app.yml Paused the rollout Slow checkout",

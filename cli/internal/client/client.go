@@ -61,6 +61,8 @@ type Client struct {
 	warned   *sync.Map
 	// collected, if not nil, receives the warnings instead; see CollectWarnings.
 	collected *[]string
+	// reason is set by SendReason.
+	reason string
 	// prechecks is set by Precheck.
 	prechecks bool
 	// isSupported is set once the server has passed requireSupported. If it is nil, the server is not checked.
@@ -274,6 +276,9 @@ func (c *Client) send(
 	c.Authorize(req)
 	if c.ticket != "" {
 		req.Header.Set("Nacre-Ticket", c.ticket)
+	}
+	if c.reason != "" {
+		req.Header.Set("Nacre-Reason", c.reason)
 	}
 	if c.prechecks {
 		req.Header.Set("Nacre-Precheck", "true")

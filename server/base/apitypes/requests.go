@@ -60,3 +60,6 @@ type RequestComment struct {
 	Side   string `json:"side" enum:",old,new"`
 	Line   int    `json:"line" doc:"line of the old or new content, 0 for none"`
 }
+
+// EmergencySeparator stands between the comment of a change and the reason for which it skips an approval or a rollout.
+const EmergencySeparator = "; emergency: "

@@ -112,8 +112,8 @@ func (s *State) decide(cmd journal.Command, revision uint64) (Outcome, []journal
 		out, changes := s.adopt(m)
 		return out, changes, nil
 	case *reviewpb.Policy:
-		row, was := (*Row)(nil), s.RequiresReason(m.Namespace)
-		reason := m.Required && (m.Reason == ReasonRequired || m.Reason == "" && was)
+		row, was := (*Row)(nil), s.HasReasonOption(m.Namespace)
+		reason := m.Required && (m.Reason == reasonRequired || m.Reason == "" && was)
 		if m.Required {
 			row = &Row{Policy: &Policy{User: m.Actor.GetUser(), AtMs: m.AtMs, Reason: reason}}
 		}

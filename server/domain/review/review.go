@@ -191,7 +191,8 @@ type Content struct {
 type Policy struct {
 	User string `json:"user,omitzero"`
 	AtMs int64  `json:"atMs"`
-	// Reason means that scripts, too, must give a reason to skip the approval.
+	// Reason is an option of earlier releases, and has no effect here: every caller must give a reason to skip the approval.
+	// Stored commands, archives and nodes of the previous release set it, and all nodes must derive the same rows from them.
 	Reason bool `json:"reason,omitzero"`
 }
 
@@ -300,8 +301,8 @@ func (s *State) All() []*Request {
 // Requires reports whether changes in a namespace require an approval.
 func (s *State) Requires(namespace string) bool { return s.row(rowPolicy+namespace) != nil }
 
-// RequiresReason reports whether the policy of a namespace has Policy.Reason.
-func (s *State) RequiresReason(namespace string) bool {
+// HasReasonOption reports whether the policy of a namespace has Policy.Reason.
+func (s *State) HasReasonOption(namespace string) bool {
 	row := s.row(rowPolicy + namespace)
 	return row != nil && row.Policy != nil && row.Policy.Reason
 }

@@ -267,18 +267,26 @@ func (s *Service) Reserve(ctx context.Context, last uint64) error {
 	return err
 }
 
-// The values that set Policy.Reason.
+// SetPolicy sets whether changes in a namespace require an approval.
+func (s *Service) SetPolicy(ctx context.Context, by Actor, namespace string, required bool) error {
+	return s.setPolicy(ctx, by, namespace, required, "")
+}
+
+// The values that set Policy.Reason. "" leaves it as it is.
 const (
-	ReasonRequired = "required"
-	ReasonOptional = "optional"
+	reasonRequired = "required"
+	reasonOptional = "optional"
 )
 
-// SetPolicy sets whether changes in a namespace require an approval. `reason` is ReasonRequired, ReasonOptional, or ""
-// to leave that as it is.
-func (s *Service) SetPolicy(ctx context.Context, by Actor, namespace string, required bool, reason string) error {
-	if reason != "" && reason != ReasonOptional && (reason != ReasonRequired || !required) {
-		return fault.New(fault.Invalid, "reason is %.20q, must be %s or, if an approval is required, %s", reason, ReasonOptional, ReasonRequired)
+// AdoptPolicy requires an approval in a namespace, with Policy.Reason as an archive has it.
+func (s *Service) AdoptPolicy(ctx context.Context, by Actor, namespace string, reason bool) error {
+	if reason {
+		return s.setPolicy(ctx, by, namespace, true, reasonRequired)
 	}
+	return s.setPolicy(ctx, by, namespace, true, reasonOptional)
+}
+
+func (s *Service) setPolicy(ctx context.Context, by Actor, namespace string, required bool, reason string) error {
 	if err := CheckPolicy(namespace); err != nil {
 		return err
 	}

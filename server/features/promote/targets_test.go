@@ -174,7 +174,7 @@ func TestReleaseRespectsPermissionsAndApprovalOfEachTarget(t *testing.T) {
 	p := newPipeline(t, "prod", "prod-eu", "prod-us")
 	ctx := t.Context()
 	anna := p.addUser("anna", map[string]string{"test": "v", "prod": "vw", "prod-eu": "vw", "prod-us": "v"})
-	p.must(p.Requests.SetPolicy(ctx, p.admin, "prod", true, ""))
+	p.must(p.Requests.SetPolicy(ctx, p.admin, "prod", true))
 	p.publish("test", "a.yaml", "x: 5\nz: 1\n")
 	plan, err := p.Promotions.Release(ctx, anna, Release{PendingQuery: PendingQuery{From: testToProd.From}}, "")
 	p.must(err)
@@ -201,7 +201,7 @@ func TestReleaseRespectsPermissionsAndApprovalOfEachTarget(t *testing.T) {
 func TestRequestedHasOnlyTheValuesOfTheRequest(t *testing.T) {
 	t.Parallel()
 	p := newPipeline(t, "prod")
-	p.must(p.Requests.SetPolicy(t.Context(), p.admin, "prod", true, ""))
+	p.must(p.Requests.SetPolicy(t.Context(), p.admin, "prod", true))
 	p.publish("test", "a.yaml", "x: 5\nz: 1\n")
 	p.publish("test", "new.yaml", "n: 1\n")
 	request := p.promote(toProd()).Request

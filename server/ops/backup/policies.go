@@ -26,7 +26,7 @@ type PolicyDifference struct {
 func policiesOf(c journal.Change) (_ policy.Values, ok bool) {
 	switch c := c.(type) {
 	case ApprovalRow:
-		return policy.Values{Approval: true, Reason: c.Reason}, true
+		return policy.Values{Approval: true}, true
 	case RolloutDefaultRow:
 		return policy.Values{PreselectRollout: true}, true
 	case ProductionRow:
@@ -49,8 +49,6 @@ func isPolicy(c journal.Change) bool {
 // withPolicies returns a row with other values. Rows that turn a policy on by existing can't turn it off; see turnOff.
 func withPolicies(c journal.Change, v policy.Values) journal.Change {
 	switch c := c.(type) {
-	case ApprovalRow:
-		return ApprovalRow{c.Namespace, v.Reason}
 	case ProductionRow:
 		return ProductionRow{c.Namespace, v.Production}
 	case AccessRow:
@@ -70,7 +68,7 @@ func (s *Service) turnOff(ctx context.Context, by journal.Actor, c journal.Chang
 	t := s.newRun(ctx, ImportOptions{Replace: true, By: by}, 1)
 	switch c := c.(type) {
 	case ApprovalRow:
-		return s.cfg.Requests.SetPolicy(ctx, review.Actor{User: by.User, IP: by.IP}, c.Namespace, false, "")
+		return s.cfg.Requests.SetPolicy(ctx, review.Actor{User: by.User, IP: by.IP}, c.Namespace, false)
 	case RolloutDefaultRow:
 		return s.cfg.Rollouts.SetDefault(ctx, by, c.Namespace, false)
 	}

@@ -27,7 +27,7 @@ var storedSettings = []struct {
 	{
 		name:    "review",
 		newRow:  func() journal.Change { return review.Change{After: new(review.Row)} },
-		ignored: "Name Request Content Last Previous Kept Policy.User Policy.AtMs",
+		ignored: "Name Request Content Last Previous Kept Policy.User Policy.AtMs Policy.Reason", // a reason is always required
 	},
 	{
 		name:    "rollout",

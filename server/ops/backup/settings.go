@@ -74,7 +74,8 @@ func settingOf(c journal.Change, hashes map[string]string) journal.Change {
 // ApprovalRow says that changes in a namespace require an approval.
 type ApprovalRow struct {
 	Namespace string `json:"namespace"`
-	Reason    bool   `json:"reason,omitzero"`
+	// Reason is review.Policy.Reason. It has no effect, but the checksums of stored archives include it.
+	Reason bool `json:"reason,omitzero"`
 }
 
 // Size implements journal.Change.
@@ -86,17 +87,13 @@ func (r ApprovalRow) check(*importRun) error { return review.CheckPolicy(r.Names
 
 func (r ApprovalRow) existing(t *importRun) journal.Change {
 	if t.cfg.Requests.Requires(r.Namespace) {
-		return ApprovalRow{r.Namespace, t.cfg.Requests.RequiresReason(r.Namespace)}
+		return ApprovalRow{r.Namespace, t.cfg.Requests.HasReasonOption(r.Namespace)}
 	}
 	return nil
 }
 
 func (r ApprovalRow) adopt(t *importRun) error {
-	reason := review.ReasonOptional
-	if r.Reason {
-		reason = review.ReasonRequired
-	}
-	return t.cfg.Requests.SetPolicy(t.ctx, review.Actor{User: t.options.By.User, IP: t.options.By.IP}, r.Namespace, true, reason)
+	return t.cfg.Requests.AdoptPolicy(t.ctx, review.Actor{User: t.options.By.User, IP: t.options.By.IP}, r.Namespace, r.Reason)
 }
 
 // RolloutDefaultRow says that guarded rollouts are the default of a namespace.

@@ -17,8 +17,8 @@ import (
 
 // Values has the policies of a namespace, a group or the server. In the zero value, all of them are off.
 type Values struct {
-	// Approval requires an approval. Reason requires a reason from scripts that skip it.
-	Approval, Reason bool
+	// Approval requires an approval.
+	Approval bool
 	// PreselectRollout makes a guarded rollout the default.
 	PreselectRollout bool
 	Production       bool
@@ -52,7 +52,6 @@ type Policy struct {
 // List has all policies, in display order.
 var List = []Policy{
 	define("approval", "required approval", Protects, onOrOff, func(v *Values) *bool { return &v.Approval }),
-	define("reason", "required reason", Protects, onOrOff, func(v *Values) *bool { return &v.Reason }),
 	define("exempt", "exemptions from approval", Opens, frameworks, func(v *Values) *[]string { return &v.Exempt }),
 	define("preselectRollout", "preselected rollout", Protects, onOrOff, func(v *Values) *bool { return &v.PreselectRollout }),
 	define("requireRollout", "required rollout", Protects, onOrOff, func(v *Values) *bool { return &v.RequireRollout }),

@@ -202,27 +202,20 @@ func (a requestsAPI) act(c *fiber.Ctx, in *actIn) (*apitypes.ApprovalBody, error
 
 type approvalsAnswer struct {
 	Namespaces []string `json:"namespaces" doc:"IDs of the namespaces in which changes require an approval"`
-	Reasons    []string `json:"reasons,omitempty" doc:"those of them in which scripts must give a reason to skip it"`
 }
 
 func (a requestsAPI) approvals(c *fiber.Ctx, _ *readIn) (*approvalsAnswer, error) {
-	out := &approvalsAnswer{Namespaces: []string{}}
-	for _, id := range a.Ops.Requests.Policies(a.Caller(c)) {
-		if out.Namespaces = append(out.Namespaces, id); a.Ops.Requests.RequiresReason(id) {
-			out.Reasons = append(out.Reasons, id)
-		}
-	}
-	return out, nil
+	return &approvalsAnswer{Namespaces: append([]string{}, a.Ops.Requests.Policies(a.Caller(c))...)}, nil
 }
 
 type setApprovalIn struct {
 	Namespace string `query:"namespace" required:"true" doc:"namespace ID or name" example:"prod"`
 	Required  bool   `query:"required" required:"true" doc:"whether changes in the namespace require an approval" example:"true"`
-	Reason    string `query:"reason" enum:"required,optional" doc:"whether scripts must give a reason to skip the approval (default: as before)"`
+	Reason    string `query:"reason" enum:"required" doc:"no effect, because skipping an approval always needs a reason"`
 }
 
 func (a requestsAPI) setApproval(c *fiber.Ctx, in *setApprovalIn) (*approvalsAnswer, error) {
-	if err := a.Ops.Requests.SetPolicy(c.UserContext(), a.Caller(c), nacos.Namespace(in.Namespace), in.Required, in.Reason); err != nil {
+	if err := a.Ops.Requests.SetPolicy(c.UserContext(), a.Caller(c), nacos.Namespace(in.Namespace), in.Required); err != nil {
 		return nil, err
 	}
 	if in.Required && !a.Ops.Namespaces.Access(a.Caller(c), nacos.Namespace(in.Namespace)).Exempts(apprecords.Dubbo) {

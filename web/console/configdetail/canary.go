@@ -264,7 +264,7 @@ func (v *view) updateCanary() error {
 		return v.refuse(w.NotSteered)
 	}
 	_, err = v.Ops.Rollouts.Update(ctx, v.Caller(), v.key, gray, "")
-	if code := fault.CodeOf(err); code == ops.CodeApproval || code == ops.CodeReason {
+	if fault.CodeOf(err) == ops.CodeApproval {
 		var merged ops.Change
 		if merged, err = v.Ops.Rollouts.Merged(ctx, v.Caller(), v.key, gray); err == nil {
 			return confirm.AskApproval(v.Request, "", merged)

@@ -63,7 +63,7 @@ func (v *view) choices() (fields [][2]string) {
 	if way := v.Value("for"); way == "some" || way == "guarded" {
 		fields = append(fields, [2]string{"for", way})
 	}
-	for _, name := range []string{"comment", page.FieldPublishAt, "steps", "step", "await-start"} {
+	for _, name := range []string{"comment", page.FieldSkipRollout, page.FieldPublishAt, "steps", "step", "await-start"} {
 		if value := v.Ctx.FormValue(name); value != "" {
 			fields = append(fields, [2]string{name, value})
 		}

@@ -86,7 +86,7 @@ func (v *view) describeDeletion(d *ops.NamespaceDeletion, ends string) (lines []
 func (v *view) referenceNames(list []ops.Reference) (names []string) {
 	w := &views.TextsIn(v.Words).Deletion
 	policies := map[string]string{
-		"approval": w.Approval, "reason": w.Reason, "exempt": w.Exempt, "preselectRollout": w.PreselectRollout,
+		"approval": w.Approval, "exempt": w.Exempt, "preselectRollout": w.PreselectRollout,
 		"requireRollout": w.RequireRollout, "requireTest": w.RequireTest, "networks": w.Networks, "publicMcp": w.PublicMCP,
 		"production": w.Production, "quota": w.Quota, "maxSize": w.MaxSize,
 	}

@@ -81,9 +81,6 @@ func (v *view) save() error {
 // page was shown, `overwritten` is the message that says so.
 func (v *view) readChanges(n *namespace.Namespace, shown url.Values) (changes url.Values, overwritten string) {
 	form := v.Form()
-	if form.Get(fieldApproval) == "" {
-		form.Del(fieldReason) // the page hides it
-	}
 	stored := v.stored(n)
 	changes = url.Values{}
 	for field := range stored {
@@ -146,7 +143,6 @@ func (v *view) settingsPage(n *namespace.Namespace, changes url.Values) (views.S
 		Crumbs: []components.Crumb{{Href: page.PathNamespaces, Text: w.Title}, {Text: n.Name}}, Answer: v.requirements(stored), Manual: v.ManualLink(page.HelpApproval),
 		Production:  check(fieldProduction, w.ProductionOn, "", w.ProductionEnds),
 		Approval:    check(fieldApproval, w.ApprovalOn, w.ApprovalStarts, w.ApprovalEnds),
-		Reason:      check(fieldReason, w.ReasonOn, w.ReasonStarts, w.ReasonEnds),
 		RequireTest: check(fieldRequireTest, w.RequireTest, "", ""),
 		Exemptions:  []views.Check{check(fieldDubbo, w.ExemptDubbo, "", ""), check(fieldSentinel, w.ExemptSentinel, "", "")},
 		PublicMCP:   check(fieldPublicMCP, w.PublicMCP, w.PublicMCPStarts, ""),

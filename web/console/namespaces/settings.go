@@ -22,7 +22,6 @@ const (
 	fieldDesc        = "desc"
 	fieldProduction  = "production"
 	fieldApproval    = "approval"
-	fieldReason      = "scriptsNeedReason"
 	fieldRollout     = "rollout"
 	fieldRequireTest = "requireTest"
 	fieldDubbo       = string(apprecords.Dubbo)
@@ -55,7 +54,6 @@ func (v *view) stored(n *namespace.Namespace) url.Values {
 	}
 	values.Set(fieldProduction, checked(v.IsProtected(n.ID)))
 	values.Set(fieldApproval, checked(v.Ops.Requests.Requires(n.ID)))
-	values.Set(fieldReason, checked(v.Ops.Requests.RequiresReason(n.ID)))
 	values.Set(fieldPrevious, v.storedPrevious(n.ID))
 	return values
 }
@@ -91,7 +89,7 @@ func (v *view) write(id string, changes url.Values) (ops.SettingsProgress, error
 	}
 	s := ops.NamespaceSettings{
 		Name: text(fieldName), Desc: text(fieldDesc), Production: isOn(fieldProduction),
-		Approval: isOn(fieldApproval), Reason: isOn(fieldReason), Exempt: make(map[apprecords.Writer]bool),
+		Approval: isOn(fieldApproval), Exempt: make(map[apprecords.Writer]bool),
 		Access: review.AccessChange{PublicMCP: isOn(fieldPublicMCP), RequireTest: isOn(fieldRequireTest)},
 	}
 	for _, w := range apprecords.Writers() {

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -19,6 +20,19 @@ import (
 
 // FieldReason is the form field with the reason for publishing without an approval.
 const FieldReason = "reason"
+
+// FieldSkipRollout is the field of a review with the reason for skipping a required rollout. It skips no approval.
+const FieldSkipRollout = "skipRollout"
+
+// emergencyReason returns why the user skips an approval or a rollout, "" if they haven't asked to. The comment counts only
+// with the button that publishes without approval.
+func (r *Request) emergencyReason() string {
+	reason := cmp.Or(strings.TrimSpace(r.Ctx.FormValue(FieldReason)), strings.TrimSpace(r.Ctx.FormValue(FieldSkipRollout)))
+	if reason == "" && r.Ctx.FormValue("do") == "bypass" {
+		return strings.ReplaceAll(r.Ctx.FormValue("comment"), "\r\n", "\n")
+	}
+	return reason
+}
 
 // FieldPublishAt is the form field with the time at which changes are published.
 const FieldPublishAt = "publishAt"

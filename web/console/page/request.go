@@ -107,7 +107,7 @@ func (r *Request) Caller() ops.Caller {
 		OtherHost: localhost.IsOtherHost(r.Ctx), Request: nacos.Exchange{Ctx: r.Ctx},
 	}
 	if r.IsWrite() {
-		from.Reason = r.Ctx.FormValue(FieldReason)
+		from.Reason = r.emergencyReason()
 		from.Translator = r
 	}
 	return r.Ops.CallerOf(r.User, from)

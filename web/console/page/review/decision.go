@@ -131,6 +131,7 @@ func (r *Review) addForm(m *publish.Model, files []File) {
 		f.When = WhenField(r.Request, r.Decision.wrongTime)
 		m.Time.Later = OnTime(r.Words, publish.TimeSlot)
 	}
+	f.SkipRollout = r.skipRolloutField(files)
 	label := r.addApproval(f, files)
 	ways := r.ways(f.Target, r.place(files), &m.Impact)
 	m.Reaches = nil
@@ -141,6 +142,24 @@ func (r *Review) addForm(m *publish.Model, files []File) {
 		}
 		f.Commit.Labels = append(f.Commit.Labels, text)
 		m.Reaches = append(m.Reaches, end)
+	}
+}
+
+// skipRolloutField returns the field for the reason to skip a required rollout, nil if the user can't skip one. A file without
+// clients needs no rollout, but the server may know better, so a refused form has the field, too.
+func (r *Review) skipRolloutField(files []File) *components.Field {
+	maySkip := func(f File) bool {
+		ns := f.Change.Key.Namespace
+		mayHaveClients := f.Clients != "" || r.IsConfirmed()
+		return mayHaveClients && !f.Change.StopsCanary() && r.Ops.Rollouts.IsRequired(ns) && confirm.MayBypass(r.Request, ns)
+	}
+	if r.Reverts && !r.IsConfirmed() || !slices.ContainsFunc(files, maySkip) {
+		return nil
+	}
+	w := publish.EvidenceTextsIn(r.Words)
+	return &components.Field{
+		Name: page.FieldSkipRollout, Label: w.Reason, Hint: w.ReasonHint, Value: r.Value(page.FieldSkipRollout),
+		Autocomplete: "off", MaxLength: strconv.Itoa(config.MaxComment),
 	}
 }
 
