@@ -201,3 +201,15 @@ func TestGetEscapesControlCharactersInATerminal(t *testing.T) {
 	x.Await(`\x1b[31mred\u202e`+"\r\n", "")
 	x.Exit(0)
 }
+
+//nacre:test programs
+func TestEditKeepsSecretsWithTheirBlocks(t *testing.T) {
+	t.Parallel()
+	_, s := startWithCIUser(t, "vw")
+	s.Want(0, []string{"put", "db.properties", "--content", "old.password=hunter1\nnew.password=hunter2\n"})
+	s.Environ = append(s.Environ, editor(t, `sed -i -e /^old/d -e s/^new/old/ "$1"`)...)
+	s.Want(0, clitest.Words("edit db.properties --yes --user ci"))
+	if got, want := s.Want(0, clitest.Words("get db.properties")), "old.password=hunter2\n"; got != want {
+		t.Errorf("published %q, want %q", got, want)
+	}
+}

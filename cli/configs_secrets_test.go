@@ -155,3 +155,40 @@ func TestApplyPrintsNoSecret(t *testing.T) {
 	s.Stdin = "password: ((hidden))\npool: 30\n"
 	s.Want(0, clitest.Words("put shop/0.yaml"), "changed pool\n")
 }
+
+// TestSecretsStayWithTheirBlocks changes a file as a user who can't read its passwords.
+func TestSecretsStayWithTheirBlocks(t *testing.T) {
+	t.Parallel()
+	_, s := startWithCIUser(t, auth.ViewWrite)
+	block := func(name, host, password string) string {
+		return fmt.Sprintf("%s:\n  url: %s\n  user: u%[2]s\n  password: %s\n", name, host, password)
+	}
+	check := func(step, want string) {
+		t.Helper()
+		if got := s.Want(0, clitest.Words("get shop/db.yaml")); got != want {
+			t.Fatalf("after %s, the file is %q, want %q", step, got, want)
+		}
+	}
+	const hidden = "((hidden))"
+	s.Stdin = block("master", "m", "m-zebra") + block("slave", "s", "s}zebra")
+	s.Want(0, clitest.Words("put shop/db.yaml"))
+	export := s.Want(0, clitest.Words("get shop/db.yaml --user ci"))
+	if want := block("master", "m", hidden) + block("slave", "s", hidden); export != want {
+		t.Fatalf("the viewer gets %q, want %q", export, want)
+	}
+
+	dir := t.TempDir()
+	write(t, dir, map[string]string{"shop/db.yaml": block("slave", "m", hidden) + block("master", "s", hidden)})
+	for range 2 {
+		s.Want(0, []string{"apply", dir, "--user", "ci"})
+		check("applying swapped names", block("slave", "m", "m-zebra")+block("master", "s", "s}zebra"))
+	}
+	s.Want(0, clitest.Words("set shop/db.yaml slave.url=s slave.user=us master.url=m master.user=um --user ci"))
+	check("setting keys", block("slave", "s", "m-zebra")+block("master", "m", "s}zebra"))
+
+	s.Stdin = "master: {url: s, user: new, password: ((hidden))}\n"
+	s.Want(1, clitest.Words("put shop/db.yaml --user ci"), "line 1", "in line 8 or in line 4", "enter the value")
+	s.Stdin = "master: {url: m, user: um, password: ((hidden))}\n"
+	s.Want(0, clitest.Words("put shop/db.yaml --user ci"))
+	check("putting it in brackets", "master: {url: m, user: um, password: \"s}zebra\"}\n")
+}

@@ -22,6 +22,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/diff"
 	"github.com/nacre-server/nacre/server/content/format"
+	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
 )
 
@@ -79,7 +80,7 @@ func (c *EditCmd) Run(env *command.Env, server *client.Client) error {
 		return err
 	}
 	e.path = f.Name()
-	_, err = f.WriteString(e.base())
+	_, err = f.Write(mask.Default().Tag(e.editOf([]byte(e.base()))))
 	if err = errors.Join(err, f.Close()); err != nil {
 		return errors.Join(err, os.Remove(e.path))
 	}
@@ -137,6 +138,13 @@ func (e *editSession) base() string {
 	return e.before.Content
 }
 
+// editOf returns a text as an edit of the content that it is based on.
+func (e *editSession) editOf(text []byte) mask.Edit {
+	before := cmp.Or(e.before, &client.Config{})
+	now := mask.VersionOf(e.key, "", before.Revision, before.Type, []byte(before.Content))
+	return mask.Edit{Version: mask.VersionOf(e.key, "", 0, before.Type, text), Now: now, Past: mask.OnlyFrom(now)}
+}
+
 // run opens the editor until the text is published or the user gives up. `kept` is true if the file contains
 // unpublished text and must be kept. In that case, err is not nil.
 func (e *editSession) run() (kept bool, err error) {
@@ -158,8 +166,8 @@ func (e *editSession) run() (kept bool, err error) {
 	}
 }
 
-// text returns the edited text, without the byte order mark that some editors add. An unchanged or undecodable file is
-// returned as it is.
+// text returns the edited text, without the tags of its placeholders, and without the byte order mark that some editors add. An
+// unchanged or undecodable file isn't decoded.
 func (e *editSession) text() (string, error) {
 	file, err := source.ReadFile(e.env, e.server, e.path, e.encoding())
 	if errors.Is(err, bounded.ErrTooLarge) {
@@ -168,6 +176,7 @@ func (e *editSession) text() (string, error) {
 	if err != nil {
 		return "", err
 	}
+	file = mask.Default().Untag(e.editOf(file))
 	text := e.withoutAddedNewline(string(file))
 	if decoded, err := importexport.DecodeFile(file, e.encoding()); err == nil && text != e.base() {
 		text = e.withoutAddedNewline(string(decoded))

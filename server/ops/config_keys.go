@@ -178,7 +178,7 @@ func (o Configs) editKeysOnce(ctx context.Context, c Caller, kc *KeyChange) (Key
 		if uncoversSecret(now, kc.Edits) {
 			return KeyResult{}, hiddenFault(kc.Key, "this change would make a hidden value visible; change or remove that value with it")
 		}
-		if err := o.submitKeys(ctx, c, kc, after, &r); err != nil {
+		if err := o.submitKeys(ctx, c, kc, now.pinned(after), &r); err != nil {
 			return KeyResult{}, err
 		}
 		r.before, r.after = now.withText(before), now.withText(after)

@@ -72,14 +72,18 @@ func TestUnchangedKeyNamesCanaryWithAnotherValue(t *testing.T) {
 	}
 }
 
-func TestRemovingTheLastAliasOfASecretWarns(t *testing.T) {
+func TestRemovingTheLastAliasOfASecretIsRefused(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	k := keyIn("dev", "a.yaml")
 	r.must(r.writeAs("rw", put(k, "shared: &p Tulip\npassword: *p\n")))
-	var said warnings
-	_, err := r.Configs.Write(t.Context(), r.CallerOf(r.d.Users.User("rw"), Origin{Request: &said}), put(k, "shared: &p Tulip\npassword: Maple\n"))
-	if err != nil || len(said) != 1 || !strings.Contains(said[0], "line 1") {
-		t.Errorf("%v, warnings %q", err, said)
+	const uncovered = "shared: &p Tulip\npassword: Maple\n"
+	if err := r.writeAs("rw", put(k, uncovered)); err == nil || !strings.Contains(err.Error(), "viewers would see the value in line 1") {
+		t.Errorf("removing the alias: %v, want a refusal", err)
 	}
+	r.must(r.writeAs("rw", put(k, "shared: Tulip\npassword: Maple\n")))
+
+	r.must(r.writeAs("rw", put(k, "shared: &p Tulip\npassword: *p\n")))
+	_, err := r.Configs.Write(t.Context(), r.CallerOf(r.d.Users.User("rw"), Origin{SDK: true}), put(k, uncovered))
+	r.must(err)
 }

@@ -75,19 +75,53 @@ func (o Configs) RefusedPlaceholders(ctx context.Context, c Caller, ch Change) (
 	if !mayEdit || !mask.Suspect(ch.Content) {
 		return nil, nil
 	}
-	base := cmp.Or(o.current(ch.Key, ch.gray()), o.current(ch.Key, ""))
-	if ch.IfRevision != 0 && ch.IfRevision != base.Revision() {
-		past, err := o.Version(ctx, c, ch.Key, ch.gray(), ch.IfRevision)
-		if err != nil || past == nil || past.After == nil {
-			return nil, err
-		}
-		base = past.After.Content
-	}
-	if base.IsSecret() && IsPlaceholder(ch.Content) {
-		return nil, nil
+	base, isKnown, err := o.startedFrom(ctx, c, &ch)
+	if !isKnown || base.IsSecret() && IsPlaceholder(ch.Content) {
+		return nil, err
 	}
 	_, refusals, err := o.d.Configs.Secrets.Rules().ResolvePartly(o.editOf(ctx, c, &ch, base))
 	return refusals, err
+}
+
+// startedFrom returns the version that the user started from. If that is no longer available, it returns the current one and false.
+func (o Configs) startedFrom(ctx context.Context, c Caller, ch *Change) (_ Content, isKnown bool, _ error) {
+	now := cmp.Or(o.current(ch.Key, ch.gray()), o.current(ch.Key, ""))
+	if ch.IfRevision == 0 || ch.IfRevision == now.Revision() {
+		return now, true, nil
+	}
+	past, err := o.Version(ctx, c, ch.Key, ch.gray(), ch.IfRevision)
+	if err != nil || past == nil || past.After == nil {
+		return now, false, err
+	}
+	return past.After.Content, true, nil
+}
+
+// Tagged returns a text for an editor, with tags that show later where each placeholder went; see mask.Rules.Tag.
+func (o Configs) Tagged(ctx context.Context, c Caller, ch Change) []byte {
+	if !mask.Has(ch.Content) || !c.views(ch.Key) {
+		return ch.Content
+	}
+	base, _, _ := o.startedFrom(ctx, c, &ch) // a tag names a key, so the current version will do
+	return o.d.Configs.Secrets.Rules().Tag(o.editOf(ctx, c, &ch, base))
+}
+
+// Untagged returns the text from an editor in the form that can be stored as a draft, merged and published.
+func (o Configs) Untagged(ctx context.Context, c Caller, ch Change) []byte {
+	if !mask.HasTags(ch.Content) || !c.views(ch.Key) {
+		return ch.Content
+	}
+	base, _, _ := o.startedFrom(ctx, c, &ch) // as in Tagged
+	return o.d.Configs.Secrets.Rules().Untag(o.editOf(ctx, c, &ch, base))
+}
+
+// editAgainst returns a text as an edit of this version, whose placeholders may name no other version.
+func (c Content) editAgainst(text []byte) mask.Edit {
+	return mask.Edit{Version: c.withText(text).version(), Now: c.version(), Past: mask.OnlyFrom(c.version())}
+}
+
+// pinned returns the result of setting keys in this version. Its secrets stay with their keys, whichever values the other keys got.
+func (c Content) pinned(text []byte) []byte {
+	return c.v.secrets.Rules().Pin(c.editAgainst(text))
 }
 
 // Concealed returns an editor's text with placeholders for the secrets that are as in the version that the user started
@@ -148,13 +182,17 @@ func (o Configs) Formatted(ctx context.Context, c Caller, ch Change) ([]byte, er
 }
 
 // Preview returns the two sides of the diff from a stored content to the text of a change, with all secrets hidden. For
-// callers who may not read secrets, each typed one is marked as changed, whether it is or not.
+// callers who may not read secrets, each typed one is marked as changed, whether it is or not. So is one that a renamed block
+// brings to another secret's key.
 func (o Configs) Preview(c Caller, from Content, ch Change) (before, after []byte, err error) {
 	if ch.Load != nil {
 		ch.Content, err = ch.Load()
 		if err != nil {
 			return nil, nil, err
 		}
+	}
+	if v := from.v; v != nil && !v.whole && mask.Has(ch.Content) {
+		ch.Content = v.secrets.Rules().MarkReplaced(from.editAgainst(ch.Content))
 	}
 	if v := from.v; v != nil && (!c.reads(v.key) || mask.Has(ch.Content)) {
 		masked := *v

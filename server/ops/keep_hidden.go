@@ -36,17 +36,20 @@ func (o Configs) keepHidden(ctx context.Context, c Caller, ch *Change) (warnings
 	if err := o.checkSchemaChange(c, ch, &before); err != nil {
 		return nil, err
 	}
+	if err := o.checkAnchors(c, ch, published); err != nil {
+		return nil, err
+	}
 	typeWarnings, err := o.keepType(c, ch)
-	return slices.Concat(warnings, typeWarnings, o.anchorWarnings(c, ch, published)), err
+	return slices.Concat(warnings, typeWarnings), err
 }
 
-// anchorWarnings warns if a change in clear text removes the last YAML alias that hid a value. A placeholder is refused in that
-// case. For other callers, the warning would confirm a guess.
-func (o Configs) anchorWarnings(c Caller, ch *Change, published *config.Entry) []string {
-	if published == nil || !mask.MayHaveAliases(published.Content) {
+// checkAnchors refuses a change in plaintext that removes the last YAML alias that hid a value, as it is refused with a placeholder.
+// For callers who may not read the value, the refusal would confirm a guess. Stored versions and Nacos' APIs are exempt.
+func (o Configs) checkAnchors(c Caller, ch *Change, published *config.Entry) error {
+	if published == nil || published.IsSecret() || !mask.MayHaveAliases(published.Content) {
 		return nil
 	}
-	if published.IsSecret() || !c.reads(ch.Key) {
+	if !c.reads(ch.Key) || c.usesNacosAPI() || copiesOwnVersion(ch) {
 		return nil
 	}
 	after := mask.VersionOf(ch.Key, "", 0, published.Type, ch.Content)
@@ -54,7 +57,8 @@ func (o Configs) anchorWarnings(c Caller, ch *Change, published *config.Entry) [
 	if line == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("now shows the value in line %d to viewers, because no secret key refers to its anchor any more", line)}
+	return hiddenFault(ch.Key, fmt.Sprintf("viewers would see the value in line %d, because no secret key refers to its anchor any more; "+
+		"remove the value or, if it is no secret, its anchor", line))
 }
 
 // copiesOwnVersion reports whether a change publishes a stored version of the same configuration.

@@ -33,7 +33,7 @@ func (o Configs) KeyEdit(ctx context.Context, c Caller, k config.Key, edits ...f
 	if changes && uncoversSecret(now, edits) {
 		return ch, false, hiddenFault(k, "this change would make a hidden value visible; change or remove that value with it")
 	}
-	ch.Content = after
+	ch.Content = now.pinned(after)
 	ch.Type = now.v.typ
 	ch.IfRevision = now.Revision()
 	ch.Keep = config.AllFields &^ config.FieldDataKey

@@ -8,6 +8,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/journal"
+	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/aescipher"
@@ -37,8 +38,10 @@ func ruledKey(namespace, dataID string) config.Key {
 
 func TestRuleMessagesDoNotDependOnSecrets(t *testing.T) {
 	t.Parallel()
+	const invalid = "*Tulip" // a publish with it is refused for its syntax, before the rules apply
 	var answers []string
-	for _, secret := range []string{"*Tulip", "Tulip", "|\n  Tulip\n  b"} {
+	refusals := make(map[string]string)
+	for _, secret := range []string{invalid, "Tulip", "|\n  Tulip\n  b"} {
 		r, ctx, k := newRig(t), t.Context(), ruledKey("dev", "a.yml")
 		r.must(r.writeAs("admin", put(k, "password: "+secret+"\nport: 1\n")))
 		rule := ruleFor("dev", `{"properties":{"password":{"minLength":20},"port":{"maximum":9}}}`)
@@ -50,10 +53,16 @@ func TestRuleMessagesDoNotDependOnSecrets(t *testing.T) {
 				text := "password: ((hidden))\nport: " + port + "\n"
 				found, err := r.Rules.Check(ctx, c, k, "yaml", "", []byte(text))
 				r.must(err)
-				if _, err = r.Configs.Write(ctx, c, put(k, text)); fault.CodeOf(err) != schema.CodeBroken {
+				_, err = r.Configs.Write(ctx, c, put(k, text))
+				want := schema.CodeBroken
+				if secret == invalid {
+					want = mask.CodeHidden
+				}
+				if fault.CodeOf(err) != want || strings.Contains(fault.TextOf(err), "Tulip") {
 					t.Errorf("%q with port %s: %v", secret, port, err)
 				}
-				fmt.Fprintln(&all, found, err)
+				refusals[secret] += fmt.Sprintln(err)
+				fmt.Fprintln(&all, found)
 			}
 		}
 		report, err := r.Rules.Scan(ctx, console, rule, "", time.Minute)
@@ -68,6 +77,9 @@ func TestRuleMessagesDoNotDependOnSecrets(t *testing.T) {
 		if _, err := r.Rules.Scan(ctx, r.as("vw"), rule, "", time.Minute); fault.KindOf(err) != fault.Denied {
 			t.Errorf("scan without r: %v", err)
 		}
+	}
+	if short, long := refusals["Tulip"], refusals["|\n  Tulip\n  b"]; short != long {
+		t.Errorf("the refusals depend on the secret:\n%s\n%s", short, long)
 	}
 }
 

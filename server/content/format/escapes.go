@@ -2,6 +2,8 @@ package format
 
 import (
 	"bytes"
+	"fmt"
+	"html"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -32,6 +34,27 @@ func AppendUnescaped(out []byte, t Type, text []byte) []byte {
 		}
 		out, text = append(out, c), after[1:]
 	}
+}
+
+// Escape returns the source text of a string, or of a part of one: for properties a value, for XML a text or an attribute's value,
+// and for the other formats what is between double quotes.
+func Escape(t Type, text string) string {
+	switch t {
+	case Properties:
+		return new(Outline).escapeProperty(text, "")
+	case XML:
+		var b strings.Builder
+		for i, c := range text {
+			if isOuter := i == 0 || i == len(text)-1; c < ' ' || c == ' ' && isOuter { // readers trim or replace these
+				fmt.Fprintf(&b, "&#%d;", c)
+			} else {
+				b.WriteString(html.EscapeString(string(c)))
+			}
+		}
+		return b.String()
+	}
+	quoted := doubleQuoted(text)
+	return quoted[1 : len(quoted)-1]
 }
 
 // codePoint decodes the \u, \x or \U escape at the start of text. n is its length, 0 if there is none.

@@ -230,7 +230,7 @@ func (r *settingReader) valueEnd(from, end, column int) int {
 func (r *settingReader) continues(value, line []byte, deeper int) bool {
 	switch {
 	case r.typ == format.Properties:
-		return (len(value)-len(bytes.TrimRight(value, `\`)))%2 == 1
+		return escapesLineEnd(value)
 	case r.typ == format.TOML:
 		opens := bytes.HasPrefix(value, []byte(`"""`)) || bytes.HasPrefix(value, []byte(`'''`))
 		return opens && !bytes.HasSuffix(value[3:], value[:3])

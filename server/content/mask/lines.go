@@ -363,7 +363,7 @@ func (s *scan) continued(from, value, end int) int {
 				return end
 			}
 			next = ahead
-		case indentOf(line) > indent && !isComment, bytes.HasSuffix(bytes.TrimRight(s.text[from:end], "\r"), []byte(`\`)):
+		case indentOf(line) > indent && !isComment, escapesLineEnd(bytes.TrimRight(s.text[from:end], "\r")):
 		case empty && text[0] == '-' && indentOf(line) == indent && !item:
 		default:
 			return end
@@ -372,6 +372,9 @@ func (s *scan) continued(from, value, end int) int {
 	}
 	return end
 }
+
+// escapesLineEnd reports whether a line ends with a backslash that isn't itself escaped.
+func escapesLineEnd(line []byte) bool { return (len(line)-len(bytes.TrimRight(line, `\`)))%2 == 1 }
 
 func indentOf(line []byte) int { return len(line) - len(bytes.TrimLeft(line, " \t")) }
 

@@ -32,6 +32,8 @@ type Type struct {
 	// alsoDetected means that the content is parsed both in the declared format and in the format that is detected from
 	// its text.
 	alsoDetected bool
+	// isGuessed means that neither the type nor the data ID names a format, so the content needn't be valid in the declared one.
+	isGuessed bool
 	// name is the key to assume if the whole content is a single value, such as the data ID store.db.password; see Named. It is
 	// "" if there is none.
 	name string
@@ -75,6 +77,7 @@ type secret struct {
 	at, end int    // its placeholder in the masked content
 	place
 	origin
+	decoded
 }
 
 // name returns the display name of a secret.
@@ -152,7 +155,8 @@ func (r *Rules) HidePair(before, after Version, shown string) (a, b []byte) {
 			if _, done := labels[i]; !done && len(free[g]) > 0 {
 				old := &was.secrets[free[g][0]]
 				used[free[g][0]], free[g], labels[i] = true, free[g][1:], old.number
-				if !bytes.Equal(old.raw, now.secrets[i].raw) {
+				s := &now.secrets[i]
+				if !bytes.Equal(old.raw, s.raw) && !was.isRespelled(old, now, s) {
 					labels[i] = "changed"
 				}
 			}
@@ -226,10 +230,14 @@ func (r *Rules) HideUnchanged(edited, stored Version) []byte {
 	used := make(map[*secret]bool)
 	return now.print(func(_ int, s *secret) string {
 		for _, old := range was.same(now, s) {
-			if !used[old] {
-				used[old] = true
-				return s.placeholder(was.label(old))
+			if used[old] {
+				continue
 			}
+			used[old] = true
+			if len(was.secrets) > 1 && len(was.renamesTo(now).claims(s, old)) > 0 { // the author has left the value with its key
+				return s.placeholder(was.ref(old))
+			}
+			return s.placeholder(was.label(old))
 		}
 		return string(s.raw)
 	})

@@ -56,10 +56,13 @@ func TypeOf(k resource.ConfigKey, typ string, content []byte) Type {
 	if !t.Valid() || t == format.Text {
 		t = format.Detect(k.DataID, content)
 	}
+	either := Either(t)
+	_, isNamed := format.Named(typ, k.DataID)
+	either.isGuessed = !isNamed
 	if apprecords.Is(k) { // Dubbo's records are named after Java classes, so a word like "token" there implies no secret.
-		return Either(t)
+		return either
 	}
-	return Named(Either(t), k.DataID)
+	return Named(either, k.DataID)
 }
 
 // VersionOf returns a content of k, or of its canary `gray`, as a Version. typ is the type of the configuration.

@@ -46,10 +46,15 @@ type sheet struct {
 	masked  []byte // with positions
 	secrets []secret
 	syntax  format.Type // in which the places were found, Text for a search by lines
+	parsed  []span      // the values of the masked text in that syntax
 	groups  map[group][]*secret
 	unknown map[*sheet]map[group][]*secret    // see unknownTo
 	values  map[**secret]map[string][]*secret // see withValue
 	digest  []byte                            // see ref
+	renames *renames                          // see renamesTo
+	byTag   map[string]*secret                // see tagged
+	// isDecoded means that decode has run, and parses is its result.
+	isDecoded, parses bool
 }
 
 func (r *Rules) read(v Version) *sheet {
@@ -122,6 +127,14 @@ func (h *sheet) withValue(of []*secret, raw []byte) []*secret {
 	return index[string(raw)]
 }
 
+// hasValue reports whether a group has the value of s, a secret of another sheet, in any spelling.
+func (h *sheet) hasValue(of []*secret, other *sheet, s *secret) bool {
+	if len(h.withValue(of, s.raw)) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(of[:min(len(of), maxMembers)], func(own *secret) bool { return h.isRespelled(own, other, s) })
+}
+
 // print returns the text with other texts in place of its secrets.
 func (h *sheet) print(text func(int, *secret) string) []byte {
 	if len(h.secrets) == 0 {
@@ -153,6 +166,7 @@ func (r *Rules) locate(h *sheet, t Type) {
 	}
 	visible := func(from, to int) string { return strings.ReplaceAll(string(blank[from:to]), "\x00", "") }
 	values := h.parse(t)
+	h.parsed = values
 	h.locateInLines(visible)
 	h.locateInValues(values, visible)
 	spans, _ := r.find(Only(h.syntax), h.masked)

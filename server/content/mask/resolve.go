@@ -30,6 +30,12 @@ type Ref string
 
 const minRef = 12
 
+// hasRef reports whether a value is a placeholder with a Ref.
+func hasRef(value []byte) bool {
+	m := placeholders.FindSubmatch(value)
+	return m != nil && len(m[1]) >= minRef
+}
+
 func check(digits int, parts ...any) string {
 	sum := sha256.Sum256(fmt.Appendln(nil, parts...))
 	return fmt.Sprintf("%020d", binary.BigEndian.Uint64(sum[:]))[20-digits:]
@@ -106,12 +112,18 @@ func (r *Rules) Renumber(text []byte, from, to Version, byValue bool) []byte {
 		if byValue {
 			near = now.same(was, s)
 		}
-		if len(near) == 0 || len(shown[s]) < len(Placeholder)+minRef {
+		if len(near) == 0 || from.Revision == 0 {
 			continue
 		}
-		for at := &near[0]; passed[at] < len(near) && renamed[shown[s]] == ""; passed[at]++ {
-			if t := near[passed[at]]; !used[t] {
-				renamed[shown[s]], used[t] = shown[t], true
+		ref := placeholderOf(was.ref(s))
+		for at := &near[0]; passed[at] < len(near) && renamed[ref] == ""; passed[at]++ {
+			t := near[passed[at]]
+			if used[t] {
+				continue
+			}
+			renamed[ref], used[t] = shown[t], true
+			if shown[s] == Placeholder { // only an editor gives it a Ref, where its key doesn't identify it
+				renamed[ref] = placeholderOf(now.ref(t))
 			}
 		}
 	}
@@ -142,6 +154,16 @@ type Edit struct {
 	Reads bool
 }
 
+// OnlyFrom returns an Edit.Past that knows one version.
+func OnlyFrom(v Version) func(Ref) (Version, error) {
+	return func(n Ref) (Version, error) {
+		if !n.Of(v.Name) || n.Revision() != v.Revision {
+			return Version{}, problem("stands for a hidden value of another version")
+		}
+		return v, nil
+	}
+}
+
 // maxVersions limits the versions that the placeholders of one text may come from.
 const maxVersions = 20
 
@@ -154,6 +176,8 @@ type resolver struct {
 	// sources has the stored secret for each placeholder, and `used` those that no other key can get.
 	sources map[*secret]*secret
 	used    map[*secret]bool
+	// parsedBytes is the size of the texts that were tried; see maxParsedBytes.
+	parsedBytes int
 	// isPartial means that the resolver continues after a placeholder that it refuses.
 	isPartial bool
 	refusals  []Refusal
@@ -161,7 +185,7 @@ type resolver struct {
 
 // Resolve returns the text with the current values in place of its placeholders. It returns an Invalid fault with
 // CodeHidden if a placeholder is damaged, if it is uncertain which value it stands for, or if the value would move to
-// another key or list item without its block, change, or be visible.
+// another key or list item without its block, change, be visible, or make the text invalid.
 func (r *Rules) Resolve(e Edit) ([]byte, error) {
 	return r.newResolver(e).resolve()
 }
@@ -195,12 +219,7 @@ func (x *resolver) resolve() ([]byte, error) {
 		}
 	}
 	x.align(x.edited, x.now)
-	var marks []*secret
-	for i := range x.edited.secrets {
-		if s := &x.edited.secrets[i]; isMark(s.raw) && !x.isStored(s) {
-			marks = append(marks, s)
-		}
-	}
+	marks := x.marks()
 	if err := x.findSources(marks); err != nil {
 		return nil, err
 	}
@@ -217,6 +236,16 @@ func (x *resolver) resolve() ([]byte, error) {
 	return x.fill(marks)
 }
 
+// marks returns the values of the edited text that are placeholders.
+func (x *resolver) marks() (marks []*secret) {
+	for i := range x.edited.secrets {
+		if s := &x.edited.secrets[i]; isMark(s.raw) && !x.isStored(s) {
+			marks = append(marks, s)
+		}
+	}
+	return marks
+}
+
 // findSources finds the stored secret for each placeholder: by its number or key, or else by its surroundings.
 func (x *resolver) findSources(marks []*secret) error {
 	var lost []*secret
@@ -224,8 +253,12 @@ func (x *resolver) findSources(marks []*secret) error {
 	for _, s := range marks {
 		was, err := x.source(s)
 		plain := isAlone(s.raw, []byte(Placeholder))
+		isLost := err != nil && plain
+		if err == nil {
+			was, err = x.byBlock(s, was)
+		}
 		switch {
-		case err != nil && plain:
+		case isLost:
 			lost = append(lost, s)
 			problems[s] = err
 		case err != nil:
@@ -245,6 +278,11 @@ func (x *resolver) findSources(marks []*secret) error {
 	}
 	x.followMoves(lost)
 	for _, s := range lost {
+		if was := x.sources[s]; was != nil {
+			if claims := x.claimsOn(s, was); len(claims) > 0 {
+				x.sources[s], problems[s] = nil, x.mayBeRenamed(was, claims[0].origin)
+			}
+		}
 		if x.sources[s] == nil {
 			if err := x.refuseMark(s, problems[s]); x.stopsAt(err) {
 				return err
@@ -260,53 +298,6 @@ func (x *resolver) take(was, s *secret) {
 	if !s.commented || was.commented {
 		x.used[was] = true
 	}
-}
-
-// fill returns the text with the sources in place of the placeholders, if they are all hidden there.
-func (x *resolver) fill(marks []*secret) ([]byte, error) {
-	var out []byte
-	placed := make([]span, len(marks))
-	copied := make(map[*secret]bool)
-	at := 0
-	for i, s := range marks {
-		was := x.sources[s]
-		if s.commented && copied[was] {
-			return nil, x.refuseMark(s, errRepeated)
-		}
-		copied[was] = copied[was] || s.commented
-		if isQuote(s.raw[0]) {
-			was = was.withQuotes()
-		} else if was.quoted {
-			s = s.withQuotes()
-		}
-		out = append(out, x.Text[at:max(at, s.from)]...)
-		placed[i].from = len(out)
-		out = append(out, x.textFor(was, s)...)
-		placed[i].to = len(out)
-		at = s.to
-	}
-	out = append(out, x.Text[at:]...)
-	spans, parsed := x.find(x.Type, out)
-	breaksJSON := x.edited.syntax == format.JSON && !parsed
-	for i, p := range placed {
-		if breaksJSON && (marks[i].commented || x.sources[marks[i]].commented) {
-			return nil, x.refuseMark(marks[i], problem("stands for a hidden value, which would make the JSON invalid here"))
-		}
-		if !isCovered(out, spans, p) {
-			return nil, x.refuseMark(marks[i], problem("stands for a hidden value, which would be visible here"))
-		}
-	}
-	return out, nil
-}
-
-// isCovered reports whether one of the spans hides a value. It may leave out the value's quotes and trailing blanks.
-func isCovered(text []byte, spans []span, value span) bool {
-	value.to = max(value.from+1, len(bytes.TrimRight(text[:value.to], " \t")))
-	if value.to-value.from > 2 && isQuote(text[value.from]) && text[value.to-1] == text[value.from] {
-		value.from, value.to = value.from+1, value.to-1
-	}
-	at := overlap(spans, value.from, value.to)
-	return at >= 0 && spans[at].from <= value.from && spans[at].to >= value.to
 }
 
 // Uncovers reports whether an edit, made in the masked text of a version, leaves a placeholder where a value is no longer
@@ -365,9 +356,12 @@ func (x *resolver) isStored(s *secret) bool {
 // problem completes the sentence "The placeholder …".
 func problem(text string) error { return fault.New(fault.Invalid, "%s", text).WithCode(CodeHidden) }
 
+func problemf(text string, args ...any) error { return problem(fmt.Sprintf(text, args...)) }
+
 var (
 	errMisplaced = problem("stands for a hidden value, which can't be moved to this place or be part of a text")
 	errUncertain = problem("stands for a hidden value, but the visible values don't tell for which")
+	errOtherKey  = problem("stands for a hidden value of another key, section or profile")
 	errRepeated  = problem("stands for a hidden value that the text already has in another place")
 )
 
@@ -384,7 +378,7 @@ func (x *resolver) refuse(at int, mark []byte, err error) error {
 	if mark == nil {
 		mark = []byte("the value")
 	}
-	return problem(fmt.Sprintf("line %d: %s %s; enter the value, or edit a new copy of the content", lineOf(x.Text, at), mark, fault.TextOf(err)))
+	return problemf("line %d: %s %s; enter the value, or edit a new copy of the content", lineOf(x.Text, at), mark, fault.TextOf(err))
 }
 
 func lineOf(text []byte, at int) int { return bytes.Count(text[:at], []byte("\n")) + 1 }
@@ -401,10 +395,15 @@ func (x *resolver) source(s *secret) (*secret, error) {
 		return nil, problem("marks a change in a comparison, and stands for no value")
 	case len(m[1]) >= minRef && x.Past != nil:
 		return x.byRef(s, Ref(m[1]))
+	case x.now.tagged(s.raw) != nil:
+		return x.byTag(s, x.now.tagged(s.raw))
 	case len(x.now.groups[s.byKey()]) == 0:
 		return nil, problem("stands for a hidden value of the published version, which has none for this key")
 	}
 	number := string(m[1])
+	if tags.Match(s.raw) {
+		number = ""
+	}
 	// pair returns the secrets of a group, if both texts have equally many.
 	pair := func(g group) []*secret {
 		if now := x.now.groups[g]; len(now) == len(x.edited.groups[g]) {
@@ -434,7 +433,7 @@ func (x *resolver) byRef(s *secret, n Ref) (*secret, error) {
 	base := x.past[name]
 	if base == nil {
 		if len(x.past) == maxVersions {
-			return nil, problem(fmt.Sprintf("comes from yet another version, and at most %d are allowed", maxVersions))
+			return nil, problemf("comes from yet another version, and at most %d are allowed", maxVersions)
 		}
 		v, err := x.Past(n)
 		if err != nil {
@@ -468,7 +467,7 @@ func (x *resolver) byRef(s *secret, n Ref) (*secret, error) {
 		groups = append(groups, x.now.unknownTo(base, s))
 	}
 	for _, g := range groups {
-		if len(x.now.withValue(g, was.raw)) == 0 {
+		if !x.now.hasValue(g, base, was) {
 			return nil, changedSince(revision)
 		}
 	}
@@ -478,15 +477,15 @@ func (x *resolver) byRef(s *secret, n Ref) (*secret, error) {
 // checkMove refuses the Ref of a secret of `base` in another place, unless it may move there and is still current: in its
 // old place or, if this text was published before, in the new one.
 func (x *resolver) checkMove(base *sheet, was, s *secret) error {
-	if !base.mayBecome(was, s) {
-		return problem("stands for a hidden value of another key, section or profile")
+	if !base.mayBecome(was, s) && !x.mayReplace(base, was, s) {
+		return errOtherKey
 	}
-	if len(x.now.same(base, was)) == 0 && len(x.now.withValue(x.now.near(s), was.raw)) == 0 {
+	if len(x.now.same(base, was)) == 0 && !x.now.hasValue(x.now.near(s), base, was) {
 		return changedSince(base.Revision)
 	}
 	return nil
 }
 
 func changedSince(revision uint64) error {
-	return problem(fmt.Sprintf("stands for a hidden value of revision %d, which has been changed or removed since", revision))
+	return problemf("stands for a hidden value of revision %d, which has been changed or removed since", revision)
 }

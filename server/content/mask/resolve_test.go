@@ -20,13 +20,20 @@ func (h *versions) add(t format.Type, text string) {
 	*h = append(*h, Version{Type: Either(t), Text: []byte(text), Name: "a", Revision: uint64(len(*h) + 1)})
 }
 
-func (h versions) resolve(t format.Type, text string, reads bool) (string, error) {
-	out, err := Default().Resolve(Edit{Version: Version{Type: Either(t), Text: []byte(text)}, Now: h[len(h)-1], Reads: reads, Past: func(n Ref) (Version, error) {
+// edit returns a text as an edit of the last version.
+func (h versions) edit(t format.Type, text string) Edit {
+	return Edit{Version: Version{Type: Either(t), Text: []byte(text)}, Now: h[len(h)-1], Past: func(n Ref) (Version, error) {
 		if !n.Of("a") || n.Revision() == 0 || n.Revision() > uint64(len(h)) {
 			return Version{}, problem("is unknown")
 		}
 		return h[n.Revision()-1], nil
-	}})
+	}}
+}
+
+func (h versions) resolve(t format.Type, text string, reads bool) (string, error) {
+	e := h.edit(t, text)
+	e.Reads = reads
+	out, err := Default().Resolve(e)
 	return string(out), err
 }
 

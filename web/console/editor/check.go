@@ -69,7 +69,8 @@ func (v *view) format() error {
 	if problem != "" {
 		return v.JSON(fiber.StatusBadRequest, fiber.Map{"error": problem})
 	}
-	return v.JSON(fiber.StatusOK, fiber.Map{"content": string(laid)})
+	wk.content = laid
+	return v.JSON(fiber.StatusOK, fiber.Map{"content": v.editorText(wk)})
 }
 
 // formatted returns the formatted content, or an error text if it can't be formatted.

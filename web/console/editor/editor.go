@@ -263,7 +263,7 @@ func (v *view) editPage() error {
 		m.HasDraft = true
 	}
 	m.IsStored = true
-	m.Select = valueRange(&w, v.Ctx.Query("key"))
+	m.Select = valueRange(&w, []byte(m.Content), v.Ctx.Query("key"))
 	if readOnly {
 		m.SetReadOnly(k.DataID, i18n.Fill(edit.TextsIn(v.Words).ReadOnly, v.User.Name, auth.OfConfig(k).String())+v.askOwner(h))
 	}
@@ -331,6 +331,7 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 	}
 	m.ReceiversURL, m.TypeName = pathReceivers, v.typeName(wk.Type)
 	m.SetOriginal(string(v.original(&wk)))
+	m.Content = v.editorText(wk) // after SetOriginal, because the script ignores tags when it compares
 	v.addSecretsNotice(&m, &wk)
 	m.Hidden = [][2]string{{"ns", wk.key.Namespace}, {"base", strconv.FormatUint(wk.base, 10)}}
 	if wk.request != 0 {

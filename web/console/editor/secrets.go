@@ -65,11 +65,17 @@ func (v *view) placeholderProblems(wk *form) (list []format.Problem) {
 // secrets, hideUnchanged does the opposite and replaces the placeholders with the secrets.
 func (v *view) hideUnchanged(w *form) {
 	ctx := v.Ctx.UserContext()
+	w.content = v.Ops.Configs.Untagged(ctx, v.Caller(), w.change())
 	if !v.Lens.ShowsAll() {
 		w.content = v.Ops.Configs.Concealed(ctx, v.Caller(), w.change())
 	} else if filled, err := v.Ops.Configs.PartlyFilled(ctx, v.Caller(), w.change()); err == nil {
 		w.content, _ = ops.UnixLines(v.Lens.Text(filled))
 	}
+}
+
+// editorText returns the form's content for the browser. hideUnchanged removes the tags of its placeholders again.
+func (v *view) editorText(w form) string {
+	return string(v.Ops.Configs.Tagged(v.Ctx.UserContext(), v.Caller(), w.change()))
 }
 
 // addSecretsNotice explains the placeholders in the content, and offers to reveal the secrets.

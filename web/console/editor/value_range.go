@@ -8,12 +8,11 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/textview"
 )
 
-// valueRange returns edit.Model.Select for the value of a key, without its quotes.
-func valueRange(wk *form, key string) string {
+// valueRange returns edit.Model.Select for the value of a key in the editor's text, without its quotes.
+func valueRange(wk *form, text []byte, key string) string {
 	if key == "" {
 		return ""
 	}
-	text := wk.content
 	units := func(end int) int { return len(utf16.Encode([]rune(string(text[:end])))) }
 	start, end := -1, 0
 	_ = format.Locate(format.Type(textview.TypeOf(wk.Type, wk.key, text)), text, func(p format.Pair, from, to int) { // nothing is selected after an error
