@@ -1,5 +1,5 @@
-// Package migrations holds the database schema migrations, one numbered SQL file per migration. Never edit a
-// released migration. Add a new one instead.
+// Package migrations holds the database schema migrations, one numbered SQL file per migration. Never change
+// what a released migration leaves in a database. Add a new one instead.
 package migrations
 
 import (
@@ -21,7 +21,8 @@ func SQLite() fs.FS { return sub(sqliteFiles, "sqlite") }
 
 // MySQL returns the migrations of a shared database. They only add tables and columns, because Nacos servers
 // may use the same database. Migration 5 is written in Go, in server/storage/sqldb: it inspects an older
-// Nacos database and adds the missing columns.
+// Nacos database and adds the missing columns. A file with the line "-- +nacre Compatible" adds only what the previous
+// release can ignore, and doesn't raise the version of the schema.
 func MySQL() fs.FS { return sub(mysqlFiles, "mysql") }
 
 // Postgres returns the same for PostgreSQL. A migration has the same number for both databases.

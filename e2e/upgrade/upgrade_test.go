@@ -80,6 +80,11 @@ func testRollingUpgrade(t *testing.T, dsn string) {
 		k.SetBinary(i, binary)
 		k.Start(i)
 		processes = append(processes, k.Node(i))
+		if old := order[nodes-1]; dsn != "" && step == 0 { // the release must accept the updated tables
+			k.Node(old).Terminate(t)
+			k.Start(old)
+			processes = append(processes, k.Node(old))
+		}
 		// Change data on the upgraded node and on the next one, which still has the old version until the last step.
 		for _, n := range []int{i, order[(step+1)%nodes]} {
 			change(n, fmt.Sprintf("step%d-node%d", step, n))

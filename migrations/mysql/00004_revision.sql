@@ -12,6 +12,6 @@ CREATE TABLE IF NOT EXISTS `nacre_revision` (
   `services` bigint NOT NULL DEFAULT 0,
   `overrides` bigint NOT NULL DEFAULT 0,
   PRIMARY KEY (`id`)
-) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+) ENGINE=InnoDB ROW_FORMAT=DYNAMIC DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
 INSERT IGNORE INTO `nacre_revision` (`id`) VALUES (1);

@@ -13,14 +13,14 @@ CREATE TABLE IF NOT EXISTS `nacre_change` (
   `changed_keys` longblob NOT NULL,
   PRIMARY KEY (`revision`, `part`),
   KEY `nacre_changed_at` (`changed_at`)
-) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+) ENGINE=InnoDB ROW_FORMAT=DYNAMIC DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
 CREATE TABLE IF NOT EXISTS `nacre_user` (
   `username` varchar(50) NOT NULL,
   `gmt_create` bigint NOT NULL,
   `gmt_modified` bigint NOT NULL,
   PRIMARY KEY (`username`)
-) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+) ENGINE=InnoDB ROW_FORMAT=DYNAMIC DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
 CREATE TABLE IF NOT EXISTS `nacre_session` (
   `id` varchar(64) NOT NULL,
@@ -31,7 +31,7 @@ CREATE TABLE IF NOT EXISTS `nacre_session` (
   `gmt_expires` bigint NOT NULL,
   PRIMARY KEY (`id`),
   KEY `nacre_session_user` (`username`)
-) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+) ENGINE=InnoDB ROW_FORMAT=DYNAMIC DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
 CREATE TABLE IF NOT EXISTS `nacre_draft` (
   `row_id` binary(16) NOT NULL,
@@ -52,7 +52,7 @@ CREATE TABLE IF NOT EXISTS `nacre_draft` (
   `content` longblob NOT NULL,
   PRIMARY KEY (`row_id`),
   KEY `nacre_draft_size` (`username`, `size`)
-) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+) ENGINE=InnoDB ROW_FORMAT=DYNAMIC DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
 -- The body is JSON.
 CREATE TABLE IF NOT EXISTS `nacre_registry` (
@@ -67,4 +67,4 @@ CREATE TABLE IF NOT EXISTS `nacre_registry` (
   PRIMARY KEY (`row_id`),
   KEY `nacre_registry_service` (`service_id`, `kind`),
   KEY `nacre_registry_kind` (`kind`)
-) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+) ENGINE=InnoDB ROW_FORMAT=DYNAMIC DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;

@@ -5,4 +5,4 @@ CREATE TABLE IF NOT EXISTS `nacre_secret` (
   `name` varchar(64) NOT NULL,
   `value` varbinary(64) NOT NULL,
   PRIMARY KEY (`name`)
-) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+) ENGINE=InnoDB ROW_FORMAT=DYNAMIC DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;

@@ -6,4 +6,4 @@ CREATE TABLE IF NOT EXISTS `nacre_rule` (
   `name` varchar(512) NOT NULL,
   `body` mediumblob NOT NULL,
   PRIMARY KEY (`row_id`)
-) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+) ENGINE=InnoDB ROW_FORMAT=DYNAMIC DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;

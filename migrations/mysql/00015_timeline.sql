@@ -6,4 +6,4 @@ CREATE TABLE IF NOT EXISTS `nacre_timeline` (
   `body` mediumblob NOT NULL,
   `content` longblob NOT NULL,
   PRIMARY KEY (`name`)
-) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+) ENGINE=InnoDB ROW_FORMAT=DYNAMIC DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;

@@ -123,8 +123,8 @@ func (o Configs) rollBack(ctx context.Context, c Caller, of Version, k config.Ke
 	if err != nil {
 		return nil, err
 	}
-	if i := slices.IndexFunc(current, func(e *config.Entry) bool { return !recorded[e.Key] }); i >= 0 {
-		return nil, fault.New(fault.Invalid, "%s was changed at %s, but the history lacks that change; choose a later time", current[i].Key, utcTime(current[i].ModifiedMs))
+	if err := o.requireRecorded(ctx, slices.DeleteFunc(current, func(e *config.Entry) bool { return recorded[e.Key] })); err != nil {
+		return nil, err
 	}
 	if i := slices.IndexFunc(deletedMappings, func(x config.Key) bool { return o.formal(x) == nil }); i >= 0 {
 		c.warn("records of Dubbo were deleted, such as %s, and are not rolled back; restart the providers, which write them again", deletedMappings[i])
@@ -150,6 +150,19 @@ func (o Configs) rollBack(ctx context.Context, c Caller, of Version, k config.Ke
 		}
 	}
 	return r, nil
+}
+
+// requireRecorded refuses a rollback if the history lacks the last change of one of these configurations.
+func (o Configs) requireRecorded(ctx context.Context, changed []*config.Entry) error {
+	for _, e := range changed {
+		if has, err := o.d.Configs.Versions.HasChange(ctx, e); err != nil {
+			return err
+		} else if !has {
+			return fault.New(fault.Invalid, "%s was changed at %s, but the history lacks that change; choose a later time",
+				e.Key, utcTime(e.ModifiedMs))
+		}
+	}
+	return nil
 }
 
 // rollBackStep returns the step that reverts these changes of a configuration and its canaries.

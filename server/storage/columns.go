@@ -67,9 +67,18 @@ type Table[T any] struct {
 	// Hashes passes the columns that only external databases have to the callback. They hold hashes of keys that are too long for an
 	// index. The hash of the row's own key comes first. Hashes may be nil.
 	Hashes func(row *T, column Column)
+	// Instant returns the value of a column that only external databases have; see history_time.go. It is nil except for the history.
+	Instant func(row *T) *Instant
 	// Hashed returns the key whose hash is in the column key_hash of the SQLite table. It is nil if there is
 	// no such column.
 	Hashed func(row *T) resource.ConfigKey
+}
+
+// InstantColumn visits the column of Instant, if the table has it.
+func (t *Table[T]) InstantColumn(row *T, column Column) {
+	if t.Instant != nil {
+		column(instantColumn, t.Instant(row))
+	}
 }
 
 // Names returns the column names that a function such as Table.Columns visits.

@@ -155,6 +155,7 @@ var HistoryTable = Table[config.History]{
 	Change:  func(_, h *config.History) journal.Change { return config.HistoryAdded{Row: h} },
 	Stored:  (*config.History).Stored,
 	Content: func(h *config.History) ([]byte, string) { return h.Content, clearMD5(h.EncryptedDataKey, h.MD5) },
+	Instant: func(h *config.History) *Instant { return (*Instant)(h) },
 	Hashed:  func(h *config.History) resource.ConfigKey { return h.Key },
 }
 

@@ -3,6 +3,7 @@ package storage
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"gorm.io/gorm"
@@ -48,6 +49,27 @@ func (d dialect) indexed(alias string, i historyIndex) string {
 
 // withCase returns a column of text so that comparisons respect its case, whatever the table's collation is.
 func (d dialect) withCase(column string) string { return fmt.Sprintf(cmp.Or(d.exact, "%s"), column) }
+
+// WithCase returns a column of text so that comparisons respect its case. They then use no index.
+func WithCase(db *gorm.DB, column string) string { return dialectOf(db).withCase(column) }
+
+// SameName returns the condition that two columns have the same text, in the same case.
+func SameName(db *gorm.DB, a, b string) string { return compared(db, a, " = "+b).sql }
+
+// compared returns the condition that a column passes a test, such as " = ?", in its own case.
+func compared(db *gorm.DB, column, test string, args ...any) condition {
+	d := dialectOf(db)
+	if d.exact == "" {
+		return condition{column + test, args}
+	}
+	// The index needs the plain condition, too.
+	return condition{"(" + column + test + " AND " + d.withCase(column) + test + ")", slices.Concat(args, args)}
+}
+
+// isOneOf returns the condition that a column has one of these names.
+func isOneOf(db *gorm.DB, column string, names []string) condition {
+	return compared(db, column, " IN ?", names)
+}
 
 // has returns the condition that a column contains a text.
 func (d dialect) has(column, text string) string {

@@ -23,6 +23,10 @@ func findIn[T any](query *gorm.DB, t *Table[T], without ...string) ([]*T, error)
 			columns = append(columns, name)
 		}
 	}
+	hasInstant := t.Instant != nil && isExternal(query)
+	if hasInstant {
+		columns = append(columns, instantColumn)
+	}
 	found, err := query.Select(columns).Rows()
 	if err != nil {
 		return nil, err
@@ -39,6 +43,9 @@ func findIn[T any](query *gorm.DB, t *Table[T], without ...string) ([]*T, error)
 		row := new(T)
 		into = into[:0]
 		t.Columns(row, visit)
+		if hasInstant {
+			t.InstantColumn(row, visit)
+		}
 		if err := found.Scan(into...); err != nil {
 			return nil, fmt.Errorf("read %s: %w", t.Name, err)
 		}
@@ -101,7 +108,7 @@ func scanned(v any) any {
 			return v.Unmarshal(b)
 		})
 	}
-	return v // *Millis, **string and *[]byte are scanned directly
+	return v // *Millis, *Instant, **string and *[]byte are scanned directly
 }
 
 // RowsAtATime is how many rows with their contents are read into memory at once.

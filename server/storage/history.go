@@ -256,7 +256,8 @@ func (q Queries) HistoryEnds(ctx context.Context, key config.Key) ([]config.Hist
 		for name := ""; err == nil; {
 			var next []sizedRow
 			// SQLite seeks by the first of two lower bounds.
-			err = byCanary.of(tx, key).Where("gray_name > ? AND gray_name > ''", name).Select(sized).Order("gray_name, nid").Limit(1).Find(&next).Error
+			err = byCanary.of(tx, key).Where("gray_name > ? AND gray_name > ''", name).
+				Select(withInstant(tx, sized)).Order("gray_name, nid").Limit(1).Find(&next).Error
 			if err != nil || len(next) == 0 {
 				break
 			}
@@ -341,7 +342,8 @@ func markShared(tx *gorm.DB, key config.Key, list ...*config.History) error {
 		return nil
 	}
 	var rows []HistoryRow
-	err := byRevision.of(tx, key).Where("revision IN " + IDList(revisions)).Select("nid, revision, gmt_modified, src_user, src_ip").Order("nid").Find(&rows).Error
+	columns := withInstant(tx, "nid, revision, gmt_modified, src_user, src_ip")
+	err := byRevision.of(tx, key).Where("revision IN " + IDList(revisions)).Select(columns).Order("nid").Find(&rows).Error
 	if err != nil {
 		return err
 	}
@@ -402,61 +404,63 @@ func (q Queries) Changes(ctx context.Context, f config.ChangeFilter, most int) (
 		return found, err
 	}
 	return found, done(db.Transaction(func(tx *gorm.DB) error {
-		// Both queries use the index on gmt_modified. The first one finds the oldest row to search, which costs
-		// little because it reads only the index. "nid + 0" keeps MySQL from merging it with the primary key.
-		older := tx.Session(&gorm.Session{})
-		if at := f.Before; at != (config.ChangePosition{}) {
-			older = tx.Where("gmt_modified <= ? AND (gmt_modified < ? OR nid + 0 < ?)", Millis(at.Ms), Millis(at.Ms), at.NID).Session(&gorm.Session{})
-		}
-		since := func(db *gorm.DB) *gorm.DB {
-			if f.SinceMs > 0 {
-				return db.Where("gmt_modified >= ?", Millis(f.SinceMs))
-			}
-			return db
-		}
-		const newestFirst = "gmt_modified DESC, nid DESC"
-		var end []HistoryRow
-		some, few, err := ofKeys(tx, older, f.Keys)
-		filtered := f.Namespace+f.User+f.Text != "" || len(f.Keys) > 0
-		if err == nil && filtered && !few {
-			err = since(older).Model(&HistoryRow{}).Select("gmt_modified, nid").Order(newestFirst).Limit(1).Offset(changesSearched - 1).Find(&end).Error
-		}
+		keys, few, err := ofKeys(tx, f.Keys)
 		if err != nil {
 			return err
 		}
-		if len(end) > 0 {
-			last := end[0].History()
-			found.Next = config.ChangePosition{Ms: last.ModifiedMs, NID: last.NID}
-			some = some.Where("gmt_modified >= ? AND (gmt_modified > ? OR nid + 0 >= ?)", Millis(found.Next.Ms), Millis(found.Next.Ms), found.Next.NID)
-		} else {
-			some = since(some) // of two lower bounds, SQLite would stop at the wrong one
+		// Both queries use the indexes of times. The first one finds the oldest row to search, which costs
+		// little because it reads only these. "nid + 0" keeps MySQL from merging them with the primary key.
+		older := byTime(tx, !few)
+		if at := f.Before; at != (config.ChangePosition{}) {
+			older = older.where("{time} <= ? AND ({time} < ? OR nid + 0 < ?)", Millis(at.Ms), Millis(at.Ms), at.NID)
 		}
-		if f.Namespace != "" {
-			some = some.Where("tenant_id IN ?", TenantsOf(f.Namespace))
+		some := older
+		if f.SinceMs > 0 {
+			some = older.where("{time} >= ?", Millis(f.SinceMs))
 		}
-		if f.User != "" {
-			some = some.Where("src_user = ?", f.User)
+		if filtered := f.Namespace+f.User+f.Text != "" || len(f.Keys) > 0; filtered && !few {
+			end, err := some.positions(newestFirst, changesSearched-1, 1)
+			if err != nil {
+				return err
+			}
+			if len(end) > 0 { // it replaces the other lower bound, at which SQLite would stop
+				found.Next = end[0]
+				some = older.where("{time} >= ? AND ({time} > ? OR nid + 0 >= ?)", Millis(end[0].Ms), Millis(end[0].Ms), end[0].NID)
+			}
 		}
-		if f.Text != "" && !strings.ContainsFunc(f.Text, func(r rune) bool { return r > '~' && unicode.ToUpper(r) != r || strings.ContainsRune(`"\<>&`, r) }) { // SQL would miss other cases and escapes
-			some = some.Where(dialectOf(tx).hasLower("@t", "data_id", "group_id", "src_user", "src_ip", "ext_info"), map[string]any{"t": f.Text})
+		for _, c := range append(keys, changeConditions(tx, f)...) {
+			some = some.where(c.sql, c.args...)
 		}
-		found.Rows, err = Find(some.Order(newestFirst).Limit(most+1), &HistoryTable, "content")
-		for _, h := range found.Rows {
-			h.Key.Namespace = NamespaceOf(h.Key.Namespace)
-		}
+		found.Rows, err = some.rows(newestFirst, most+1)
 		if len(found.Rows) > most {
 			found.Rows = found.Rows[:most]
-			found.Next = config.ChangePosition{Ms: found.Rows[most-1].ModifiedMs, NID: found.Rows[most-1].NID}
+			found.Next = positionOf(found.Rows[most-1])
 		}
 		return err
 	}))
 }
 
-// ofKeys restricts a query to the rows of these keys, and maybe others. If they are few, it reads them by the index of
-// keys, and otherwise leaves the order of reading to the index of times.
-func ofKeys(tx, query *gorm.DB, keys []config.Key) (_ *gorm.DB, few bool, err error) {
+// changeConditions returns the conditions for the namespace, the user and the text of f.
+func changeConditions(tx *gorm.DB, f config.ChangeFilter) (all []condition) {
+	if f.Namespace != "" {
+		all = append(all, isOneOf(tx, "tenant_id", TenantsOf(f.Namespace)))
+	}
+	if f.User != "" {
+		all = append(all, matches(tx, "src_user", f.User, true))
+	}
+	isMissed := func(r rune) bool { return r > '~' && unicode.ToUpper(r) != r || strings.ContainsRune(`"\<>&`, r) }
+	if f.Text != "" && !strings.ContainsFunc(f.Text, isMissed) { // SQL would miss other cases and escapes
+		has := dialectOf(tx).hasLower("@t", "data_id", "group_id", "src_user", "src_ip", "ext_info")
+		all = append(all, condition{has, []any{map[string]any{"t": f.Text}}})
+	}
+	return all
+}
+
+// ofKeys returns the conditions for the rows of these keys, and maybe others. If the rows are few, it finds them by the index
+// of keys, and otherwise leaves the order of reading to the indexes of times.
+func ofKeys(tx *gorm.DB, keys []config.Key) (_ []condition, few bool, err error) {
 	if len(keys) == 0 {
-		return query, false, nil
+		return nil, false, nil
 	}
 	column, values := "key_hash", make([]any, len(keys))
 	var s Checksum
@@ -468,9 +472,9 @@ func ofKeys(tx, query *gorm.DB, keys []config.Key) (_ *gorm.DB, few bool, err er
 	var nids []int64
 	const limit = changesSearched / 2
 	if err = tx.Model(&HistoryRow{}).Where(column+" IN ?", values).Limit(limit).Pluck("nid", &nids).Error; len(nids) == limit {
-		return query.Where(fmt.Sprintf(dialectOf(tx).unindexed, column)+" IN ?", values), false, err
+		return []condition{{fmt.Sprintf(dialectOf(tx).unindexed, column) + " IN ?", []any{values}}}, false, err
 	}
-	return query.Where("nid IN " + IDList(append(nids, 0))), true, err
+	return []condition{{"nid IN " + IDList(append(nids, 0)), nil}}, true, err
 }
 
 // HistoryAfter implements config.Queries.
@@ -493,23 +497,7 @@ func (q Queries) HistoryBetween(ctx context.Context, fromMs, untilMs int64, f fu
 		return err
 	}
 	return done(db.Transaction(func(tx *gorm.DB) error {
-		for from, after := Millis(fromMs), int64(0); ; {
-			// Use the index on gmt_modified for paging, so that each row is read only once, whatever the size
-			// of the table.
-			rows, err := Find(tx.Where("gmt_modified >= ? AND gmt_modified <= ? AND (gmt_modified > ? OR nid + 0 > ?)", from, Millis(untilMs), from, after).
-				Order("gmt_modified, nid").Limit(RowsAtATime), &HistoryTable, "content")
-			if err != nil {
-				return err
-			}
-			for _, h := range rows {
-				from, after = Millis(h.ModifiedMs), h.NID
-				h.Key.Namespace = NamespaceOf(h.Key.Namespace)
-				f(h)
-			}
-			if len(rows) < RowsAtATime {
-				return nil
-			}
-		}
+		return byTime(tx, true).where("{time} <= ?", Millis(untilMs)).each(fromMs, f)
 	}))
 }
 
@@ -566,20 +554,22 @@ func markAllShared(tx *gorm.DB, list []*config.History) error {
 // deletedIDs selects the nid of the latest deletion for each configuration that matches f and currently has no
 // formal content.
 func deletedIDs(tx *gorm.DB, f config.DeletedFilter) *gorm.DB {
-	tenant, same := "h.tenant_id", "c.tenant_id = h.tenant_id"
+	tenant, same := "h.tenant_id", SameName(tx, "c.tenant_id", "h.tenant_id")
 	d := dialectOf(tx)
 	table := d.indexed("h", byRemoval) // which has all columns that are needed
 	if isExternal(tx) {
 		table = "his_config_info h"
 		tenant = "CASE h.tenant_id WHEN '' THEN '" + TenantNew + "' ELSE h.tenant_id END"
-		same = "(" + same + " OR c.tenant_id IN ('', '" + TenantNew + "') AND h.tenant_id IN ('', '" + TenantNew + "'))"
+		same = "(" + same + " OR " + InDefault(tx, "c.tenant_id") + " AND " + InDefault(tx, "h.tenant_id") + ")"
 	}
+	same = SameName(tx, "c.data_id", "h.data_id") + " AND " + SameName(tx, "c.group_id", "h.group_id") + " AND " + same
 	db := tx.Table(table).Select("max(h.nid) AS nid").
 		Where(isRemoval).
-		Where("NOT EXISTS (SELECT 1 FROM config_info c WHERE c.data_id = h.data_id AND c.group_id = h.group_id AND " + same + ")").
+		Where("NOT EXISTS (SELECT 1 FROM config_info c WHERE " + same + ")").
 		Group(d.withCase(tenant) + ", " + d.withCase("h.group_id") + ", " + d.withCase("h.data_id"))
 	if f.Namespace != "" {
-		db = db.Where("h.tenant_id IN ?", TenantsOf(f.Namespace))
+		c := isOneOf(tx, "h.tenant_id", TenantsOf(f.Namespace))
+		db = db.Where(c.sql, c.args...)
 	}
 	if f.Text != "" {
 		piece := strings.ToLower(f.Text)

@@ -36,15 +36,15 @@ type historyCount struct {
 // count returns the number of rows in r, which has those of a key and an application.
 func (c *HistoryCounts) count(tx *gorm.DB, key config.Key, appName string, r historyRange) (int, error) {
 	of := fmt.Sprintf("%q", []string{key.Namespace, key.Group, key.DataID, appName}) // a copy, because requests reuse their memory
-	var oldest [2]int64
-	if err := tx.Model(&HistoryRow{}).Select("nid").Order("gmt_modified, nid").Limit(1).Scan(&oldest[0]).Error; err != nil {
+	all, err := byTime(tx, true).positions(oldestFirst, 0, 1)
+	if err != nil || len(all) == 0 {
 		return 0, err
 	}
 	own, err := rangeOfKey(tx, key).rows("nid", oldestRow, 1)
 	if err != nil || len(own) == 0 {
 		return 0, err
 	}
-	oldest[1] = own[0].Row.NID
+	oldest := [2]int64{all[0].NID, own[0].Row.NID}
 	c.mu.Lock()
 	known := c.counts[of]
 	c.mu.Unlock()

@@ -22,6 +22,8 @@ var (
 	byRemoval   = historyIndex{"nacre_removal", "nacre_removal"}
 	byRemovedID = historyIndex{"his_config_info_ended", byRemoval.mysql}
 	byRevision  = historyIndex{"nacre_revision", "nacre_revision"}
+	byInstant   = historyIndex{mysql: "nacre_instant"}
+	byLocalTime = historyIndex{mysql: "nacre_local_time"}
 )
 
 // isRemoval selects the deletions of formal contents, in the form for which byRemoval works.
@@ -108,7 +110,7 @@ var (
 func (r historyRange) rows(columns string, order rowOrder, most int) (all []sizedRow, _ error) {
 	for _, run := range r {
 		var rows []sizedRow
-		if err := run.Session(&gorm.Session{}).Select(columns).Order(order.sql).Limit(most).Find(&rows).Error; err != nil {
+		if err := run.Session(&gorm.Session{}).Select(withInstant(run, columns)).Order(order.sql).Limit(most).Find(&rows).Error; err != nil {
 			return nil, err
 		}
 		all = append(all, rows...)

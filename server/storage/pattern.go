@@ -6,6 +6,7 @@ import (
 	"gorm.io/gorm"
 
 	"github.com/nacre-server/nacre/server/base/fault"
+	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // In a search pattern, '*' matches any characters. All other characters match only themselves.
@@ -30,15 +31,55 @@ var (
 // isExact reports whether the pattern p matches only itself, because exact is set or because p has no '*'.
 func isExact(p string, exact bool) bool { return exact || !strings.Contains(p, "*") }
 
-// matches returns the condition that a column of names matches the pattern p or, if exact is set, equals p.
+// matches returns the condition that a column of names matches the pattern p or, if exact is set, equals p. Case counts.
 func matches(db *gorm.DB, column, p string, exact bool) condition {
 	switch {
 	case isExact(p, exact):
-		return condition{column + " = ?", []any{p}}
+		return compared(db, column, " = ?", p)
 	case isExternal(db):
-		return condition{column + " LIKE ? ESCAPE '|'", []any{forLike.Replace(p)}}
+		return compared(db, column, like, forLike.Replace(p))
 	}
 	return condition{column + " GLOB ?", []any{forGlob.Replace(p)}}
+}
+
+const like = " LIKE ? ESCAPE '|'"
+
+// The most tags in a filter, and the most patterns among them. SQLite limits the arguments and the depth of a condition.
+const maxFilterTags, maxTagPatterns = 10_000, 200
+
+// splitTags returns the tags of f that match only themselves, and the patterns.
+func splitTags(f config.Filter) (names, patterns []string) {
+	for _, tag := range f.Tags {
+		if isExact(tag, f.Exact) {
+			names = append(names, tag)
+		} else {
+			patterns = append(patterns, tag)
+		}
+	}
+	return names, patterns
+}
+
+func checkTags(f config.Filter) error {
+	if _, patterns := splitTags(f); len(f.Tags) > maxFilterTags || len(patterns) > maxTagPatterns {
+		return fault.New(fault.Invalid, "%d tags given, %d of them with *; at most %d are allowed, and %d with *",
+			len(f.Tags), len(patterns), maxFilterTags, maxTagPatterns)
+	}
+	return nil
+}
+
+// hasTag returns the condition that a configuration has one of the tags of f.
+func hasTag(db *gorm.DB, f config.Filter) condition {
+	var alternatives []string
+	var args []any
+	add := func(c condition) { alternatives, args = append(alternatives, c.sql), append(args, c.args...) }
+	names, patterns := splitTags(f)
+	if len(names) > 0 {
+		add(isOneOf(db, "tag_name", names))
+	}
+	for _, p := range patterns {
+		add(matches(db, "tag_name", p, false))
+	}
+	return condition{"id IN (SELECT id FROM config_tags_relation WHERE " + strings.Join(alternatives, " OR ") + ")", args}
 }
 
 // contains returns the condition that the content matches the pattern p. In SQLite contents are blobs, which
@@ -46,7 +87,7 @@ func matches(db *gorm.DB, column, p string, exact bool) condition {
 // instr finds rows with the longest part of the pattern, and resource.MatchPattern checks these.
 func contains(db *gorm.DB, p string) condition {
 	if isExternal(db) {
-		return matches(db, "content", p, false)
+		return condition{"content" + like, []any{forLike.Replace(p)}}
 	}
 	if isExact(p, false) {
 		return condition{"content = ?", []any{[]byte(p)}}

@@ -34,6 +34,9 @@ func (q Queries) List(ctx context.Context, f config.Filter) (page config.Page[*c
 	if err := checkPattern(append([]string{f.Namespace, f.DataID, f.Group, f.Content}, f.Tags...)...); err != nil {
 		return page, err
 	}
+	if err := checkTags(f); err != nil {
+		return page, err
+	}
 	if len(f.IDs) > MaxIDs {
 		return page, fault.New(fault.Invalid, "%d ids given, at most %d are allowed", len(f.IDs), MaxIDs)
 	}
@@ -133,7 +136,7 @@ func filter(db *gorm.DB, f config.Filter, tenant string) *gorm.DB {
 		add(matches(db, "group_id", f.Group, f.Exact))
 	}
 	if f.AppName != "" {
-		add(condition{"app_name = ?", []any{f.AppName}})
+		add(matches(db, "app_name", f.AppName, true))
 	}
 	if len(f.Types) > 0 {
 		types := condition{"type IN ?", []any{f.Types}}
@@ -146,15 +149,7 @@ func filter(db *gorm.DB, f config.Filter, tenant string) *gorm.DB {
 		add(condition{"id IN " + IDList(f.IDs), nil})
 	}
 	if len(f.Tags) > 0 {
-		var any condition
-		for n, tag := range f.Tags {
-			c := matches(db, "tag_name", tag, f.Exact)
-			if n > 0 {
-				any.sql += " OR "
-			}
-			any.sql, any.args = any.sql+c.sql, append(any.args, c.args...)
-		}
-		add(condition{"id IN (SELECT id FROM config_tags_relation WHERE " + any.sql + ")", any.args})
+		add(hasTag(db, f))
 	}
 	if f.Content != "" {
 		add(contains(db, f.Content))
@@ -222,7 +217,7 @@ func (q Queries) History(ctx context.Context, key config.Key, appName string, pa
 			return err
 		}
 		var found []HistoryRow
-		err = tx.Where("nid IN " + IDList(nids)).Omit("content").Order("nid DESC").Find(&found).Error
+		err = tx.Where("nid IN " + IDList(nids)).Select(withInstant(tx, described)).Order("nid DESC").Find(&found).Error
 		for n := range found {
 			page.Items = append(page.Items, found[n].History())
 		}

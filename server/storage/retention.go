@@ -104,10 +104,9 @@ func (q Queries) HistoryUntil(ctx context.Context, ms int64) (nid, modifiedMs in
 	if err != nil {
 		return 0, 0, err
 	}
-	var rows []HistoryRow
-	err = db.Select("nid, gmt_modified").Where("gmt_modified <= ?", Millis(ms)).Order("gmt_modified DESC, nid DESC").Limit(1).Find(&rows).Error
-	if len(rows) > 0 {
-		nid, modifiedMs = rows[0].NID, int64(rows[0].GmtModified)
+	last, err := byTime(db, true).where("{time} <= ?", Millis(ms)).positions(newestFirst, 0, 1)
+	if len(last) > 0 {
+		nid, modifiedMs = last[0].NID, last[0].Ms
 	}
 	return nid, modifiedMs, done(err)
 }
@@ -121,32 +120,32 @@ func (q Queries) HistoryExpired(ctx context.Context, ms, nid int64) (found confi
 	}
 	err = db.Transaction(func(tx *gorm.DB) error {
 		// Look little further than one trim reaches, or each trim of a backlog would read all of it.
-		var beyond []HistoryRow
-		err := tx.Select("gmt_modified").Where("gmt_modified < ?", Millis(ms)).Order("gmt_modified").Limit(1).Offset(config.MaxTrim).Find(&beyond).Error
+		before := func(ms int64) timeRange { return byTime(tx, true).where("{time} < ?", Millis(ms)) }
+		beyond, err := before(ms).positions(oldestFirst, config.MaxTrim, 1)
 		if err != nil {
 			return err
 		}
 		if len(beyond) > 0 {
-			ms = min(ms, int64(beyond[0].GmtModified)+2*zoneShift)
+			ms = min(ms, beyond[0].Ms+2*zoneShift)
 		}
 		found.BeforeMs = ms
-		var staying []HistoryRow
-		err = tx.Select("gmt_modified").Where("gmt_modified < ? AND nid + 0 > ?", Millis(ms), nid).Order("gmt_modified").Limit(1).Find(&staying).Error
+		staying, err := before(ms).where("nid + 0 > ?", nid).positions(oldestFirst, 0, 1)
 		if err != nil {
 			return err
 		}
 		if len(staying) > 0 {
-			found.BeforeMs, found.Kept = int64(staying[0].GmtModified), true
+			found.BeforeMs, found.Kept = staying[0].Ms, true
 			if isExternal(tx) {
 				found.BeforeMs -= zoneShift
 			}
 		}
-		some := tx.Model(&HistoryRow{}).Select("nid").Where("gmt_modified < ?", Millis(found.BeforeMs)).Limit(config.MaxTrim)
-		return tx.Table("(?) AS h", some).Count(&found.Rows).Error
+		expired, err := OldestHistory(tx, found.BeforeMs, config.MaxTrim)
+		found.Rows = int64(len(expired))
+		return err
 	})
 	return found, done(err)
 }
 
-// zoneShift is the maximum error, in ms, of a time read from an external database if its time zone is unknown: an
+// zoneShift is the maximum error, in ms, of the time of a row without an instant, if the time zone is unknown: an
 // hour, around changes to and from daylight saving time.
 const zoneShift = 3_600_000

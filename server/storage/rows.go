@@ -62,6 +62,8 @@ type HistoryRow struct {
 	GrayName         *string
 	ExtInfo          *string
 	Revision         uint64
+	// Instant is the column that withInstant adds.
+	Instant *int64 `gorm:"column:modified_ms"`
 }
 
 // TableName implements GORM's Tabler.
@@ -86,12 +88,16 @@ const (
 
 // History converts the row to a config.History.
 func (r *HistoryRow) History() *config.History {
-	return &config.History{
+	h := &config.History{
 		NID: r.NID, ConfigID: r.ID, Key: resource.ConfigKey{Namespace: NamespaceOf(r.TenantID), Group: r.GroupID, DataID: r.DataID},
 		Revision: r.Revision, Content: r.Content, MD5: r.MD5, AppName: TextOf(r.AppName), EncryptedDataKey: TextOf(r.EncryptedDataKey),
 		SrcUser: TextOf(r.SrcUser), SrcIP: TextOf(r.SrcIP), Op: r.OpType, PublishType: TextOf(r.PublishType), GrayName: TextOf(r.GrayName),
 		ExtInfo: TextOf(r.ExtInfo), CreatedMs: int64(r.GmtCreate), ModifiedMs: int64(r.GmtModified),
 	}
+	if r.Instant != nil {
+		(*Instant)(h).set(*r.Instant)
+	}
+	return h
 }
 
 // TextOf returns the text that s points to, "" for nil.

@@ -34,6 +34,11 @@ func NamespaceOf(tenant string) string {
 	return tenant
 }
 
+// InDefault returns the condition that a column has a tenant_id of the default namespace.
+func InDefault(db *gorm.DB, column string) string {
+	return compared(db, column, " IN ('"+TenantOld+"', '"+TenantNew+"')").sql
+}
+
 // inUseSetting is the name of the GORM setting that WithTenants uses to pass an inUse value to externalTenants.
 const inUseSetting = "nacre:tenants"
 
@@ -66,7 +71,7 @@ func externalTenants(db *gorm.DB, f config.Filter) []condition {
 	case f.NamespacePattern:
 		all = append(all, matches(db, "CASE tenant_id WHEN '' THEN '"+TenantNew+"' ELSE tenant_id END", f.Namespace, false))
 	default:
-		all = append(all, condition{"tenant_id IN ?", []any{TenantsOf(f.Namespace)}})
+		all = append(all, isOneOf(db, "tenant_id", TenantsOf(f.Namespace)))
 		if f.Namespace != resource.DefaultNamespace {
 			return all
 		}
@@ -76,8 +81,10 @@ func externalTenants(db *gorm.DB, f config.Filter) []condition {
 	if !use.copies {
 		return all
 	}
-	return append(all, condition{"NOT EXISTS (SELECT 1 FROM config_info o WHERE o.data_id = config_info.data_id AND o.group_id = config_info.group_id " +
-		"AND config_info.tenant_id IN (?, ?) AND o.tenant_id = CASE config_info.tenant_id WHEN ? THEN ? ELSE ? END " +
+	return append(all, condition{"NOT EXISTS (SELECT 1 FROM config_info o WHERE " + SameName(db, "o.data_id", "config_info.data_id") +
+		" AND " + SameName(db, "o.group_id", "config_info.group_id") +
+		" AND " + InDefault(db, "config_info.tenant_id") + " AND " + InDefault(db, "o.tenant_id") +
+		" AND o.tenant_id = CASE config_info.tenant_id WHEN ? THEN ? ELSE ? END " +
 		"AND (coalesce(o.src_user = ?, FALSE), config_info.gmt_modified, o.tenant_id <> ?) < (coalesce(config_info.src_user = ?, FALSE), o.gmt_modified, TRUE))",
-		[]any{TenantOld, TenantNew, TenantOld, TenantNew, TenantOld, Copier, use.tenant, Copier}})
+		[]any{TenantOld, TenantNew, TenantOld, Copier, use.tenant, Copier}})
 }

@@ -30,9 +30,9 @@ var (
 		ID: "database-time-zone", Check: CheckSettings, Severity: Warning,
 		EN: Text{
 			"Changes made in Nacos have wrong times, so a rollback to a time can select the wrong ones: {1}.",
-			"If a time zone was set at earlier starts, set it again. Otherwise, correct the times. Then restart the nodes; see Time zone in Replace Nacos in place.",
+			"Set the time zone in which Nacos ran, and restart the nodes; see Time zone in Replace Nacos in place.",
 		},
-		ZH: Text{"在 Nacos 中所做变更的时间有误，按时间回滚可能选错变更：{1}。", "如果之前启动时设置过时区，请恢复该设置；否则请更正时间。然后重启各节点；参见“原地替换 Nacos”中的“时区”。"},
+		ZH: Text{"在 Nacos 中所做变更的时间有误，按时间回滚可能选错变更：{1}。", "请设置 Nacos 运行时所用的时区，然后重启各节点；参见“原地替换 Nacos”中的“时区”。"},
 	}
 	DatabaseUnencrypted = Kind{
 		ID: "database-unencrypted", Check: CheckSettings, Severity: Warning,

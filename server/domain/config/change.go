@@ -131,6 +131,8 @@ func (s *State) ApplyExternal(all ...journal.Change) {
 			contents = append(contents, s.openRow(c))
 		case CapacityChange:
 			s.applyCapacity(c)
+		case Unrecorded:
+			s.gap = c.Revision
 		case HistoryAdded:
 			if c.Row.deletesSecret() {
 				s.deleted.add(c.Row.Key)
@@ -163,9 +165,18 @@ func (s *State) ApplyExternal(all ...journal.Change) {
 func (s *State) Reach(revision uint64) {
 	s.revision.Store(revision)
 	s.sums.record(revision, s.nextRowID())
+	s.reportGap()
 	if len(s.unrecorded) > 0 {
 		s.reportUnrecorded()
 	}
+}
+
+// reportGap reports an Unrecorded change, if there was one.
+func (s *State) reportGap() {
+	if s.gap != 0 && s.onUnrecorded != nil {
+		s.onUnrecorded(s.gap)
+	}
+	s.gap = 0
 }
 
 // reportUnrecorded reports that a content has changed without a history row.

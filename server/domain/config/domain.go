@@ -38,6 +38,8 @@ func (s *State) Load(c journal.Change) {
 		s.LoadCapacity(c.After)
 	case Counters:
 		s.SetCounters(c)
+	case Unrecorded:
+		s.gap = c.Revision
 	}
 }
 

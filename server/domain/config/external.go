@@ -32,6 +32,13 @@ func (c GrayChange) ExternalHistory() *History {
 	return c.Before.history(OpUpdate, c.After.ID, note)
 }
 
+// HasChange reports whether the history has the last change of e. Its time there counts: an external database stores that of e
+// without a zone, so it shifts with the clocks.
+func (vs *Versions) HasChange(ctx context.Context, e *Entry) (bool, error) {
+	rows, err := vs.queries.HistoryOf(ctx, e.Key, e.Revision)
+	return len(rows) > 0 && differByZone(rows[0].ModifiedMs, e.ModifiedMs), err
+}
+
 // Resolve returns the revision of the current content if the history lists that content under the number `listed`, as
 // it does for the changes of Nacos (see History.At). It returns any other number unchanged.
 func (vs *Versions) Resolve(ctx context.Context, key Key, grayName string, listed uint64) (uint64, error) {

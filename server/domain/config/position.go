@@ -80,6 +80,13 @@ func (p Position) next(h *History) Position {
 // zoneStepMs divides the offsets of all time zones.
 const zoneStepMs = 15 * 60 * 1000
 
+// differByZone reports whether two times can be the same reading of a clock, in the same or in different time zones.
+func differByZone(a, b int64) bool {
+	const maxOffsetSeconds = 26 * 60 * 60
+	seconds := a/1000 - b/1000
+	return seconds%(zoneStepMs/1000) == 0 && max(seconds, -seconds) <= maxOffsetSeconds
+}
+
 // digest tells a change from another one with the same revision, in another cluster or after a loss of writes. All readers
 // see it, so it omits the content, its MD5 and ExtInfo, which can name a hidden namespace. It also omits what an external
 // database doesn't return as it was written: the NID, and the hour if the clocks go back.

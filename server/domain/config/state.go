@@ -41,6 +41,7 @@ type State struct {
 	onReplace    func()
 	position     Position         // of the last event
 	unrecorded   map[variant]bool // changed by ApplyExternal, whose history rows may still come
+	gap          uint64           // the revision of an Unrecorded change that has not been reported
 
 	deleted deletedSecrets
 
@@ -268,6 +269,8 @@ func (s *State) Replace(loaded journal.Domain) {
 	if s.onReplace != nil {
 		s.onReplace()
 	}
+	s.gap = from.gap
+	s.reportGap()
 }
 
 // set replaces the item of k and calls the `changed` callback if the MD5 may differ for any client.

@@ -42,6 +42,9 @@ var ErrTrimmed = errors.New("changes since that revision are no longer available
 // logKey returns the change log's key for the row that c changes. ok is false for history, which is not in
 // memory.
 func (t *transaction) logKey(c journal.Change) (k storage.LogKey, ok bool) {
+	if _, ok := c.(config.Unrecorded); ok {
+		return unrecordedKey, true
+	}
 	for _, p := range t.parts {
 		for _, table := range p.logged() {
 			if k, ok := table.logKey(c); ok {
@@ -344,6 +347,12 @@ func (t *transaction) present(keys []storage.LogKey) ([]journal.Change, error) {
 	changes := make([]journal.Change, len(keys))
 	for i, k := range keys {
 		changes[i] = of[i].present(k)
+		if k != unrecordedKey {
+			continue
+		}
+		if changes[i], err = readUnrecorded(t.tx); err != nil {
+			return nil, err
+		}
 	}
 	return changes, nil
 }

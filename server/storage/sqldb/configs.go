@@ -227,14 +227,18 @@ func (p *configPart) loadUsage(tenants, groups []string) error {
 	for _, g := range groups {
 		ofGroup(g, 0)
 	}
-	const byDefault = "tenant_id IN ('', '" + storage.TenantNew + "')"
+	byDefault := storage.InDefault(p.t.tx, "tenant_id")
+	countBy := func(column, count, where string) string {
+		name := storage.WithCase(p.t.tx, column)
+		return "SELECT " + name + " AS name, " + count + " AS n FROM config_info WHERE " + where + " GROUP BY name"
+	}
 	if len(tenants) > 0 {
-		if err := add(ofNamespace, "SELECT tenant_id AS name, COUNT(*) AS n FROM config_info WHERE tenant_id IN ? GROUP BY tenant_id", tenants); err != nil {
+		if err := add(ofNamespace, countBy("tenant_id", "COUNT(*)", "tenant_id IN ?"), tenants); err != nil {
 			return err
 		}
 	}
 	if len(groups) > 0 {
-		if err := add(ofGroup, "SELECT group_id AS name, COUNT(DISTINCT data_id) AS n FROM config_info WHERE "+byDefault+" AND group_id IN ? GROUP BY group_id", groups); err != nil {
+		if err := add(ofGroup, countBy("group_id", "COUNT(DISTINCT data_id)", byDefault+" AND group_id IN ?"), groups); err != nil {
 			return err
 		}
 	}

@@ -476,9 +476,14 @@ func (p *configPart) flushCapacities() error {
 		}
 		row := *c
 		row.ID = 0 // 0 lets the database assign the id; an existing row is found by its name
-		if err := insertRows(p.t, table.Table, []*config.Capacity{&row}, table.upsert()); err != nil {
+		update := table.upsert()
+		if table.found[table.Log(c)] == nil {
+			update = nil // a new row must not replace one whose name the collation treats as equal
+		}
+		if err := insertRows(p.t, table.Table, []*config.Capacity{&row}, update); err != nil {
 			return err
 		}
+		table.found[table.Log(c)] = c
 		if column, name := table.id(c); c.ID == 0 {
 			if err := p.t.tx.Raw("SELECT id FROM "+table.Name+" WHERE "+column+" = ?", name).Scan(&c.ID).Error; err != nil {
 				return err
@@ -497,14 +502,16 @@ func (p *configPart) flushCapacities() error {
 
 // trimHistory deletes the rows that c covers, and stores c.Age and c.Expiry if they are set.
 func (t *transaction) trimHistory(c *config.HistoryTrimmed) error {
+	nids := c.NIDs
 	if c.Limit > 0 {
-		err := t.tx.Exec(t.db.dialect.deleteFirst("his_config_info", "gmt_modified < ?", "gmt_modified, nid"), storage.Millis(c.BeforeMs), c.Limit).Error
+		oldest, err := storage.OldestHistory(t.tx, c.BeforeMs, int(c.Limit))
 		if err != nil {
 			return err
 		}
+		nids = slices.Concat(nids, oldest)
 	}
-	if len(c.NIDs) > 0 {
-		if err := t.tx.Exec("DELETE FROM his_config_info WHERE nid IN " + storage.IDList(c.NIDs)).Error; err != nil {
+	if len(nids) > 0 {
+		if err := t.tx.Exec("DELETE FROM his_config_info WHERE nid IN " + storage.IDList(nids)).Error; err != nil {
 			return err
 		}
 	}

@@ -141,16 +141,16 @@ var _ journal.Committer = (*DB)(nil)
 
 // Open connects to the database that dsn names, brings its tables up to date and decides which tenant_id the
 // default namespace gets. It blocks until that is done or ctx ends. dsn is a URL of PostgreSQL, or in the format of
-// go-sql-driver/mysql. Times use the zone of the database session, unless MySQL's DSN sets loc=….
+// go-sql-driver/mysql. Nacos' columns use the zone of the database session, unless MySQL's DSN sets loc=….
 //
-// Open returns an Invalid fault if the DSN is unusable, and an Unavailable fault if the database can't be
+// Open returns an Invalid fault if the DSN or the database is unusable, and an Unavailable fault if the database can't be
 // reached. If a later version of Nacre wrote the schema, the error is a *storage.NewerError.
 func Open(ctx context.Context, dsn string, opts Options) (*DB, error) {
 	m, err := connect(ctx, dsn, opts)
 	if err != nil {
 		return nil, err
 	}
-	err = m.readFault(ctx, m.prepare(ctx))
+	err = m.StartFault(m.readFault(ctx, m.prepare(ctx)))
 	if err == nil || fault.KindOf(err) != fault.Unavailable { // otherwise the caller retries
 		m.logConnection()
 	}
@@ -168,7 +168,7 @@ func Plan(ctx context.Context, dsn string, opts Options) ([]string, error) {
 		return nil, err
 	}
 	plan, err := m.plan(ctx)
-	return plan, errors.Join(m.readFault(ctx, err), m.Close())
+	return plan, errors.Join(m.StartFault(m.readFault(ctx, err)), m.Close())
 }
 
 // prepare migrates the tables and initializes Nacre's own rows. It writes only what is missing, so that a node can start
@@ -227,7 +227,7 @@ func connect(ctx context.Context, dsn string, opts Options) (m *DB, err error) {
 		connectDialect = connectPostgres
 	}
 	if m.dialect, err = connectDialect(ctx, m, dsn); err != nil {
-		return nil, m.readFault(ctx, err)
+		return nil, m.StartFault(m.readFault(ctx, err))
 	}
 	own := max(m.opts.MaxConns*3/8, 2)
 	if m.db, err = m.openGORM(own, 0); err != nil {
@@ -262,8 +262,8 @@ const silentTime = 2 * time.Second
 
 // zoneOf determines the time zone of a database session. name is the session's time_zone setting, and offset
 // is its current UTC offset in seconds. If the setting doesn't identify a zone ("SYSTEM" on a remote server),
-// zoneOf returns a fixed offset, which is wrong after a change to or from daylight saving time. The DSN can
-// set loc=… in this case.
+// zoneOf returns a fixed offset, which is wrong after a change to or from daylight saving time. That doesn't
+// affect the history that Nacre writes; see storage.Instant.
 func zoneOf(name string, offset int, now time.Time) *time.Location {
 	for _, try := range []string{name, "Local"} {
 		if loc, err := time.LoadLocation(try); err == nil && name != "" {

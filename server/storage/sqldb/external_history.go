@@ -45,8 +45,9 @@ func (m *DB) suspectUnseen(db *gorm.DB, suspects map[config.Key]struct{}) error 
 
 // unseenHistory returns the unseen history rows of configurations and their canaries, oldest first. The keys must be in index order.
 func (t *transaction) unseenHistory(keys []config.Key) (map[grayKey][]unseenRow, error) {
-	const superseded = "EXISTS (SELECT 1 FROM his_config_info l WHERE l.data_id = h.data_id AND l.nid > h.nid AND l.revision > 0 AND l.group_id = h.group_id " +
-		"AND l.tenant_id = h.tenant_id AND COALESCE(l.gray_name, '') = COALESCE(h.gray_name, ''))"
+	same := func(column string) string { return " AND " + storage.SameName(t.tx, "l."+column, "h."+column) }
+	superseded := "EXISTS (SELECT 1 FROM his_config_info l WHERE l.nid > h.nid AND l.revision > 0" + same("data_id") + same("group_id") +
+		same("tenant_id") + " AND COALESCE(l.gray_name, '') = COALESCE(h.gray_name, ''))"
 	ids := make([]string, len(keys))
 	for i, k := range keys {
 		ids[i] = k.DataID

@@ -13,8 +13,9 @@ import (
 )
 
 // Load reads all in-memory state from one consistent snapshot. It calls `visit` for each row, as a change with only
-// After set, and finally for the counters. The returned index and revision are those of the last change in the
-// snapshot. It blocks until everything is read or ctx ends. If the database can't be read, Load returns an
+// After set, then for the last config.Unrecorded if there is one, and finally for the counters.
+// The returned index and revision are those of the last change in the snapshot.
+// It blocks until everything is read or ctx ends. If the database can't be read, Load returns an
 // Unavailable fault, and the caller must discard everything passed to `visit`. The fault has CodeLost if the
 // database has lost its configurations.
 func (m *DB) Load(ctx context.Context, visit func(journal.Change)) (storage.Loaded, error) {
@@ -22,7 +23,7 @@ func (m *DB) Load(ctx context.Context, visit func(journal.Change)) (storage.Load
 	return loaded, m.readFault(ctx, err)
 }
 
-// LoadAll is Load with the history, which comes after the other rows, ordered by nid.
+// LoadAll is Load with the history instead of a config.Unrecorded. It comes after the other rows, ordered by nid.
 func (m *DB) LoadAll(ctx context.Context, visit func(journal.Change)) (storage.Loaded, error) {
 	loaded, err := m.load(ctx, visit, true)
 	return loaded, m.readFault(ctx, err)
@@ -40,10 +41,12 @@ func (m *DB) load(ctx context.Context, visit func(journal.Change), history bool)
 				return err
 			}
 		}
+		rest := visitUnrecorded
 		if history {
-			if err := readHistory(t.tx, visit); err != nil {
-				return err
-			}
+			rest = readHistory
+		}
+		if err := rest(t.tx, visit); err != nil {
+			return err
 		}
 		visit(loaded.Counters)
 		return nil
@@ -118,6 +121,14 @@ func (p *configPart) read(tx *gorm.DB, visit func(journal.Change)) error {
 		return err
 	}
 	return p.quotas[1].read(tx, visit)
+}
+
+func visitUnrecorded(tx *gorm.DB, visit func(journal.Change)) error {
+	u, err := readUnrecorded(tx)
+	if u.Revision != 0 {
+		visit(u)
+	}
+	return err
 }
 
 func readHistory(tx *gorm.DB, visit func(journal.Change)) error {

@@ -184,6 +184,20 @@ func (m *DB) neededSteps(ctx context.Context, c *catalog) ([]step, error) {
 type step struct {
 	version    int64
 	statements []string
+	// isCompatible means that the previous release can use the tables after this step. Such a step isn't recorded, because that
+	// release refuses a higher version. It runs whenever the tables lack something of it.
+	isCompatible bool
+}
+
+// compatibleMark is the line that marks the file of a compatible step.
+const compatibleMark = "-- +nacre Compatible\n"
+
+// record records the step as applied, unless it is compatible.
+func (s step) record(ctx context.Context, exec func(context.Context, string, ...any) (sql.Result, error)) (err error) {
+	if !s.isCompatible {
+		_, err = exec(ctx, recordStep, s.version)
+	}
+	return err
 }
 
 // recordStep is the statement that marks a step as applied.
@@ -286,7 +300,7 @@ func (m *DB) missingSteps(ctx context.Context, db querier, c *catalog) ([]step, 
 	steps, err := m.steps(ctx, db, c)
 	var missing []step
 	for _, s := range steps {
-		if slices.Contains(applied, s.version) {
+		if s.isCompatible || slices.Contains(applied, s.version) {
 			// A repeated step doesn't copy the canaries from the old tables of Nacos again. After the first copy, the
 			// scans for external changes keep the old and new tables in sync.
 			s.statements = slices.DeleteFunc(s.statements, func(statement string) bool { return strings.HasPrefix(statement, copyVariants) })
@@ -321,7 +335,7 @@ func (m *DB) steps(ctx context.Context, db querier, c *catalog) ([]step, error) 
 		if err != nil {
 			return nil, err
 		}
-		steps = append(steps, step{v, slices.DeleteFunc(statementsOf(string(text)), func(s string) bool {
+		statements := slices.DeleteFunc(statementsOf(string(text)), func(s string) bool {
 			if a := adds.FindStringSubmatch(s); a != nil {
 				return c.hasColumn(a[1], a[2])
 			}
@@ -336,7 +350,8 @@ func (m *DB) steps(ctx context.Context, db querier, c *catalog) ([]step, error) 
 			}
 			t := creates.FindStringSubmatch(s)
 			return t != nil && c.has(t[1])
-		})})
+		})
+		steps = append(steps, step{v, statements, strings.Contains(string(text), compatibleMark)})
 	}
 	statements, err := m.dialect.takeOver(ctx, db, c)
 	if err != nil {
@@ -345,7 +360,7 @@ func (m *DB) steps(ctx context.Context, db querier, c *catalog) ([]step, error) 
 	if c.wasRestored() {
 		statements = slices.Concat(forgetReplacedTable, statements)
 	}
-	steps = append(steps, step{takeOverVersion, statements})
+	steps = append(steps, step{version: takeOverVersion, statements: statements})
 	slices.SortFunc(steps, func(a, b step) int { return cmp.Compare(a.version, b.version) })
 	return steps, nil
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -23,7 +24,7 @@ var causesByNumber = map[uint16]cause{
 	1021: causeFull, 1114: causeFull,
 	1041: causeLost, 1053: causeLost, 1077: causeLost, 1080: causeLost,
 	1158: causeLost, 1159: causeLost, 1160: causeLost, 1161: causeLost, 1927: causeLost, 3169: causeLost, 4031: causeLost,
-	1290: causeReadOnly, 1792: causeReadOnly, 1836: causeReadOnly,
+	1036: causeReadOnly, 1290: causeReadOnly, 1792: causeReadOnly, 1836: causeReadOnly,
 	1047: causeLost, // Galera: the node is not part of a primary component
 	1146: causeMissing, 1049: causeMissing,
 	1142: causeForbidden,
@@ -99,10 +100,26 @@ func (m *DB) deniedByMySQL(err error) *fault.Error {
 		return fault.Wrap(fault.Invalid, err, "database %s not found; create it (CREATE DATABASE `%s` CHARACTER SET utf8mb4 COLLATE utf8mb4_bin) or set another one in the DSN", m.name, m.database)
 	case 1142, 1143, 1227:
 		if d := deniedCommand.FindStringSubmatch(e.Message); d != nil {
-			return fault.Wrap(fault.Invalid, err, "the user %s may not %s in the database %s; %s (GRANT %s ON `%s`.* TO %s)", d[2], d[1], m.name, needs, rights, m.database, cmp.Or(m.account, d[2]))
+			otherwise := ""
+			if slices.Contains([]string{"CREATE", "ALTER", "INDEX"}, d[1]) {
+				otherwise = ". Or have the owner of the tables run the statements that `nacre migrate plan` prints"
+			}
+			return fault.Wrap(fault.Invalid, err, "the user %s may not %s in the database %s; %s (GRANT %s ON `%s`.* TO %s)%s",
+				d[2], d[1], m.name, needs, rights, m.database, cmp.Or(m.account, d[2]), otherwise)
 		}
 		return fault.Wrap(fault.Invalid, err, "the database %s denied access: %s. %s", m.name, e.Message, needs)
-	case 1524:
+	case 1130:
+		return fault.Wrap(fault.Invalid, err, "the database %s has no account for this machine: %s. Create one (CREATE USER …@'%%')",
+			m.name, e.Message)
+	case 1820, 1862:
+		return fault.Wrap(fault.Invalid, err,
+			"the password of the DSN's user in the database %s has expired; set a new one (ALTER USER … IDENTIFIED BY …)", m.name)
+	case 3118, 4151: // MySQL, MariaDB
+		if strings.Contains(e.Message, "is locked") { // each uses the other's number for something else
+			return fault.Wrap(fault.Invalid, err, "the DSN's user is locked in the database %s; unlock it (ALTER USER … ACCOUNT UNLOCK)",
+				m.name)
+		}
+	case 1251, 1524:
 		return fault.Wrap(fault.Invalid, err, "login to the database %s failed: %s. Change the user's authentication plugin (ALTER USER … IDENTIFIED WITH caching_sha2_password BY …)", m.name, e.Message)
 	case 3159:
 		return fault.Wrap(fault.Invalid, err, "the database %s accepts only connections with TLS (require_secure_transport); remove tls=false from the DSN, or useSSL=false from the JDBC parameters", m.name)

@@ -189,8 +189,7 @@ func applyStep(ctx context.Context, db *sql.DB, s step) error {
 			return err
 		}
 	}
-	_, err := db.ExecContext(ctx, recordStep, s.version)
-	return err
+	return s.record(ctx, db.ExecContext)
 }
 
 // execute executes a statement. It ignores the error that the object already exists, because another node may
@@ -203,7 +202,7 @@ func execute(ctx context.Context, db *sql.DB, statement string) error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w", statement, err)
+		return &statementError{statement, err}
 	}
 	return nil
 }
@@ -225,7 +224,7 @@ func copyGrays(ctx context.Context, db *sql.DB, statements []string) error {
 		}
 		for _, s := range statements {
 			if _, err := tx.ExecContext(ctx, s); err != nil {
-				return fmt.Errorf("%s: %w", s, err)
+				return &statementError{s, err}
 			}
 		}
 		return nil

@@ -31,7 +31,7 @@ func (c *catalog) namespaceTable() *storage.Table[namespace.Namespace] {
 func newNamespacePart(t *transaction, s *namespace.State) *namespacePart {
 	p := &namespacePart{State: s, table: tableOf(t.db.namespaces, "kp", "create_source")}
 	p.only = "kp = '" + storage.TenantKind + "' AND "
-	p.within = []string{"kp"}
+	p.within, p.hasNames = []string{"kp"}, true
 	return p
 }
 

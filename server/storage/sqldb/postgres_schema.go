@@ -301,7 +301,7 @@ func (m *postgresDialect) applyMissing(ctx context.Context, tx *sql.Tx) error {
 		if err := executeAll(ctx, tx, s.statements); err != nil {
 			return err
 		}
-		if _, err := tx.ExecContext(ctx, recordStep, s.version); err != nil {
+		if err := s.record(ctx, tx.ExecContext); err != nil {
 			return err
 		}
 	}
@@ -311,7 +311,7 @@ func (m *postgresDialect) applyMissing(ctx context.Context, tx *sql.Tx) error {
 func executeAll(ctx context.Context, tx *sql.Tx, statements []string) error {
 	for _, statement := range statements {
 		if _, err := tx.ExecContext(ctx, statement); err != nil {
-			return err
+			return &statementError{statement, err}
 		}
 	}
 	return nil
@@ -320,12 +320,13 @@ func executeAll(ctx context.Context, tx *sql.Tx, statements []string) error {
 // explainMigration converts the errors of a migration that would happen again.
 func (m *postgresDialect) explainMigration(err error) error {
 	e, answered := errors.AsType[*pgconn.PgError](err)
-	switch c := causeOf(err); {
-	case c == causeForbidden:
+	switch {
+	case causeOf(err) == causeForbidden:
 		return fault.Wrap(fault.Invalid, err, "the user %s may not change the tables of the database %s (%s); nothing was changed there. "+
 			"Have their owner run the statements that `nacre migrate plan` prints", m.account, m.name, e.Message)
-	case answered && (c.permanent() || c == causeDuplicate):
-		return m.unusable([]string{"its tables can't be changed: " + strings.TrimSpace(e.Message+". "+e.Detail)})
+	case answered && isLasting(err):
+		return fault.Wrap(fault.Invalid, err, "the tables of the database %s can't be changed: %s; nothing was changed there. %s",
+			m.name, strings.TrimSuffix(strings.TrimSpace(e.Message+". "+e.Detail), "."), removeObstacle)
 	}
 	return err
 }

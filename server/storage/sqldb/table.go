@@ -32,6 +32,8 @@ func argument(v any) (any, error) {
 		return *v, nil
 	case *storage.Millis:
 		return time.UnixMilli(int64(*v)), nil
+	case *storage.Instant:
+		return v.ModifiedMs, nil
 	case *string:
 		return *v, nil
 	case *storage.Word:
@@ -63,7 +65,8 @@ type upsert struct{ key, set []string }
 
 // insertRows inserts rows in statements of limited size. Without an upsert, an existing row is an error.
 func insertRows[T any](t *transaction, table *storage.Table[T], rows []*T, update *upsert) error {
-	columns := slices.Concat(storage.Names(table.Hashes), storage.Names(table.Columns), storage.Names(table.Rest))
+	columns := slices.Concat(storage.Names(table.Hashes), storage.Names(table.Columns), storage.Names(table.Rest),
+		storage.Names(table.InstantColumn))
 	head := "INSERT INTO " + table.Name + " (" + strings.Join(columns, ",") + ") VALUES "
 	tail := ""
 	if update != nil {
@@ -120,7 +123,7 @@ func valuesOf[T any](table *storage.Table[T], row *T) (v values, failed error) {
 
 // eachColumn visits all columns that a row has in the database.
 func eachColumn[T any](table *storage.Table[T], row *T, visit storage.Column) {
-	for _, list := range []func(*T, storage.Column){table.Hashes, table.Columns, table.Rest} {
+	for _, list := range []func(*T, storage.Column){table.Hashes, table.Columns, table.Rest, table.InstantColumn} {
 		if list == nil {
 			continue
 		}
@@ -167,6 +170,8 @@ type table[T any] struct {
 	only string
 	// within lists the columns that the unique key has besides that of id.
 	within []string
+	// hasNames means that the collation may treat two keys as equal. A new row then must fail, and not replace the other one.
+	hasNames bool
 	// set lists the columns that an update sets.
 	set     []string
 	wanted  map[string]any // ids of the rows to load, keyed and ordered by their text form
@@ -288,20 +293,26 @@ func (s *table[T]) add(c journal.Change) (bool, error) {
 // flush implements the part interface.
 func (s *table[T]) flush(t *transaction) error {
 	var gone []any
-	var rows []*T
+	var rows, fresh []*T
 	column := ""
 	_ = storage.Sorted(&s.changed, func(_ string, p *storage.Pair[T]) error {
-		if p.After != nil {
+		switch {
+		case p.After == nil:
+			var id any
+			column, id = s.id(p.Before)
+			gone = append(gone, id)
+		case p.Before == nil && s.hasNames:
+			fresh = append(fresh, p.After)
+		default:
 			rows = append(rows, p.After)
-			return nil
 		}
-		var id any
-		column, id = s.id(p.Before)
-		gone = append(gone, id)
 		return nil // this callback never returns an error
 	})
 	s.changed.Reset()
 	if err := t.deleteRows(s.Name, s.only+column, gone); err != nil {
+		return err
+	}
+	if err := insertRows(t, s.Table, fresh, nil); err != nil {
 		return err
 	}
 	return insertRows(t, s.Table, rows, s.upsert())

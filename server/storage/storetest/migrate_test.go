@@ -143,8 +143,8 @@ func TestConcurrentMigrationsSucceed(t *testing.T) {
 	}
 	var steps, grays int
 	if err := openSQL(t, dsn).QueryRow("SELECT COUNT(DISTINCT version_id), (SELECT COUNT(*) FROM config_info_gray) FROM nacre_schema WHERE version_id > 0").Scan(&steps, &grays); err != nil ||
-		steps != len(files)+1 || grays != 2 { // one step is written in Go
-		t.Errorf("%d steps are recorded, want %d, and %d canaries copied; %v", steps, len(files)+1, grays, err)
+		steps != len(files) || grays != 2 { // one step is written in Go, and the compatible file is not recorded
+		t.Errorf("%d steps are recorded, want %d, and %d canaries copied; %v", steps, len(files), grays, err)
 	}
 }
 

@@ -285,7 +285,9 @@ func checkRandomHistory(rt *rapid.T, n *node, start uint64) {
 	keys := []config.Key{public("a"), {Namespace: "dev", Group: "g", DataID: "a"}}
 	all := map[config.Key]versionModel{keys[0]: {}, keys[1]: {}}
 	var revisions []uint64
+	var digests []config.Digest
 	for range rapid.IntRange(1, 25).Draw(rt, "changes") {
+		digests = append(digests, n.snapshot().Digest())
 		k := rapid.SampledFrom(keys).Draw(rt, "key")
 		before := n.Item(k)
 		past := start + 1
@@ -329,6 +331,7 @@ func checkRandomHistory(rt *rapid.T, n *node, start uint64) {
 		checkVersions(rt, n, k, all[k])
 	}
 	checkDeleted(rt, n, keys)
+	checkDigests(rt, n, digests)
 }
 
 func checkVersions(rt *rapid.T, n *node, k config.Key, want versionModel) {

@@ -99,7 +99,7 @@ func TestTakeoverOfEachSchemaOnPostgres(t *testing.T) {
 			if err != nil || len(page.Items) != 2 || page.Items[0].NID <= 7 || page.Items[1].Op != config.OpInsert {
 				t.Errorf("the history is %+v, %v", page.Items, err)
 			}
-			if got := valueOf(t, db, "SELECT count(*) FROM pg_indexes WHERE indexname LIKE 'nacre_history_%'"); got != "5" {
+			if got := valueOf(t, db, "SELECT count(*) FROM pg_indexes WHERE indexname LIKE 'nacre_history_%'"); got != "7" {
 				t.Errorf("the history has %s of Nacre's indexes", got)
 			}
 			if _, err := db.Exec("INSERT INTO users VALUES ('off', 'y', TRUE)"); err == nil {

@@ -87,6 +87,7 @@ type Node struct {
 	loaded  atomic.Bool
 	silence *silence
 	saver   saver
+	digests digests
 
 	peers   Peers // nil for a single node
 	others  func() []string
@@ -96,11 +97,13 @@ type Node struct {
 	// following is a semaphore held while changes are read from the database and applied to memory.
 	following chan struct{}
 
-	mu       sync.Mutex  // guards the fields below, and calls of Memory
-	position sqldb.Place // the position in the database that memory reflects
-	newest   uint64      // revision of this node's last commit, which memory may not have reached yet
-	state    State
-	health   health
+	mu        sync.Mutex  // guards the fields below, and calls of Memory
+	position  sqldb.Place // the position in the database that memory reflects
+	newest    uint64      // revision of this node's last commit, which memory may not have reached yet
+	loads     int         // how often memory was replaced
+	isPartial bool        // some rows in memory are newer than `position`
+	state     State
+	health    health
 }
 
 // State is the state of the database connection.
@@ -186,7 +189,7 @@ func refused(err error) bool {
 func (n *Node) begin(ctx context.Context) error {
 	err := n.open(ctx)
 	if err == nil {
-		err = n.reload(ctx)
+		err = n.db.Load().StartFault(n.reload(ctx))
 	}
 	if isLost(err) {
 		return fault.New(fault.Invalid, "%s", fault.TextOf(err))
@@ -397,7 +400,7 @@ func (n *Node) follow(ctx context.Context, until sqldb.Place) error {
 		// If this node has committed meanwhile, these rows may be older than those in memory.
 		if n.position == at {
 			n.cfg.Memory.ApplyExternal(part.Changes...)
-			n.position = part.At
+			n.position, n.isPartial = part.At, !part.Last
 			if part.Last {
 				n.cfg.Memory.Reach(part.At.Revision)
 			}
@@ -423,7 +426,8 @@ func (n *Node) reload(ctx context.Context) error {
 		n.mu.Lock()
 		if n.position.Revision <= at.Revision {
 			take()
-			n.position = at
+			n.position, n.isPartial = at, false
+			n.loads++
 			n.mu.Unlock()
 			return nil
 		}
@@ -523,6 +527,12 @@ func (n *Node) scan(ctx context.Context, isNew bool) {
 	held := n.cfg.Held
 	held.IsNew = isNew
 	found, err := n.db.Load().Reconcile(ctx, held)
+	if err == nil && !n.isVerified() {
+		err = n.verify(ctx, isNew)
+	}
+	if err == nil {
+		n.storeDigest(ctx)
+	}
 	switch {
 	case ctx.Err() != nil:
 	case err != nil:

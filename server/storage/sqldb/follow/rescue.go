@@ -178,6 +178,9 @@ func (n *Node) saveBeforeStop(stopped context.Context) {
 		n.check(ctx)
 		err = n.lastHealth().contents
 	}
+	if err == nil && has != sqldb.Absent {
+		n.storeDigest(ctx)
+	}
 	switch code := fault.CodeOf(err); {
 	case code == sqldb.CodeLost, code == sqldb.CodeOtherDatabase:
 		_ = n.saveIfLost(stopped, err) // a failure to save is already logged
