@@ -204,10 +204,10 @@ test("a guarded rollout takes two actions, and rolls back when its clients stop"
   await expect(banner).toContainText("Rollout running");
   await expect(banner).toContainText("2/2 received"); // axe could outlast the step, so tasks.spec.ts runs it on this banner
   await server.publish(key, "color=red\nsize=1\npool=20\n"); // a hot fix is merged
-  await server.publish(key, "color=red\nsize=1\npool=20\n"); // the same content again pauses the rollout
+  await server.publish(key, "color=red\nsize=1\npool=30\n"); // a fix of the same key pauses the rollout
   await expect(banner).toContainText(/Update the rollout.*was published after this canary/s);
   await expect(banner.getByRole("button", { name: "Finish now" })).toBeDisabled();
-  await banner.getByRole("button", { name: "Update canary" }).click();
+  await server.publish(key, "color=red\nsize=1\npool=20\n"); // without the conflict, it continues
   await expect(banner).toContainText("Rollout running");
   await banner.getByRole("button", { name: "Pause" }).click();
   await expect(banner).toContainText("Paused by");
