@@ -6,8 +6,8 @@ import (
 
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
+	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/naming"
 )
 
 // OfflineFlags are the flags of the commands that take instances offline.
@@ -35,7 +35,7 @@ func adviseForce(err error) error {
 // awaitLastCalls waits until callers have dropped instances that have just gone offline. The server can't see their calls.
 // `stillOffline` is called after the wait, and returns an error if an instance has come back meanwhile.
 func (f *OfflineFlags) awaitLastCalls(env *command.Env, stillOffline func() error) error {
-	wait := naming.CallerCache
+	wait := apitypes.CallerCache
 	if f.CallerCache != nil {
 		wait = *f.CallerCache
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/domain/auth"
 	"github.com/nacre-server/nacre/server/domain/naming"
 )
@@ -43,7 +44,7 @@ func (s Services) CallsLeft(o *naming.Override) time.Duration {
 	default:
 		return 0
 	}
-	return max(0, naming.CallerCache-offlineFor)
+	return max(0, apitypes.CallerCache-offlineFor)
 }
 
 func setsOffline(o *naming.Override) bool { return o != nil && o.Enabled != nil && !*o.Enabled }

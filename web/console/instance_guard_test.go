@@ -3,6 +3,7 @@ package console_test
 import (
 	"testing"
 
+	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/features/applications"
 )
@@ -108,7 +109,7 @@ func TestProcessCanBeStoppedOnlyAfterTheLastCall(t *testing.T) {
 	for _, path := range []string{instance, host} {
 		s.get(path).is(200, continues).hides(canStop)
 	}
-	s.clock.by.Add(int64(naming.CallerCache))
+	s.clock.by.Add(int64(apitypes.CallerCache))
 	for _, path := range []string{instance, host} {
 		s.get(path).is(200, canStop).hides("Calls may continue")
 	}
