@@ -201,7 +201,7 @@ func TestPoliciesHold(t *testing.T) {
 		s.wantTight(true)
 		s.wantListed(out, "stays")
 	})
-	w.run(t, "restore --yes "+unset)
+	w.run(t, "restore --yes --allow-empty "+unset)
 	w.each(t, "restore a backup without policies", func(s *policyScene) { s.wantTight(true) })
 
 	out = w.run(t, "restore --yes --policies "+loose)
@@ -209,7 +209,7 @@ func TestPoliciesHold(t *testing.T) {
 		s.wantTight(false)
 		s.wantListed(out, "changes")
 	})
-	if out = w.run(t, "restore --yes --policies "+unset); !regexp.MustCompile(`access +\S+ +this turns its policies off`).MatchString(out) {
+	if out = w.run(t, "restore --yes --allow-empty --policies "+unset); !regexp.MustCompile(`access +\S+ +this turns its policies off`).MatchString(out) {
 		t.Errorf("the restore must say what the deletion of an access row means, but printed:\n%s", out)
 	}
 	w.each(t, "restore no policies", func(s *policyScene) {

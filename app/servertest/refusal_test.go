@@ -160,6 +160,7 @@ func TestRefusedStartOfClusterNodeWritesNothing(t *testing.T) {
 	succeed(t, c.Nodes[i].Stop())
 	set := settings.Default()
 	set.HTTPAddr, set.DataDir = "127.0.0.1:0", copyOfFolder(t, c.Nodes[i].Dir)
+	set.BackupDir = settings.BackupsOff // as the node had it
 	wantRefusalTwice(t, set, "start it with mode cluster")
 
 	s := c.Restart(i)
