@@ -26,6 +26,7 @@ func startWithLogins(t *testing.T) (*servertest.Server, func(code int, line stri
 func TestScriptManagesUsers(t *testing.T) {
 	t.Parallel()
 	s, run := startWithLogins(t)
+	run(0, "namespaces create dev")
 	run(0, "put dev/g/a --content 1")
 	run(1, "user add anna dev=x", "unknown action")
 	run(3, "user add anna --role admins", "not found")

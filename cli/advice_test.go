@@ -80,6 +80,7 @@ func TestAdviceLeavesTheOtherServerUntouched(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			server, dir := servertest.Start(t, withLogin()...), t.TempDir()
+			server.CreateNamespaces(t, "test", "prod")
 			u := newTwoServers(t, server.URL)
 			choose(u, server.URL)
 			u.Environ = append(u.Environ, editor(t, `echo edited >"$1"; exit 1`)...)
@@ -113,6 +114,7 @@ func TestAdviceLeavesTheOtherServerUntouched(t *testing.T) {
 func TestQuestionsAndWritesNameTheirServer(t *testing.T) {
 	t.Parallel()
 	server := servertest.Start(t, withLogin()...)
+	server.CreateNamespaces(t, "dev")
 	u, label := newTwoServers(t, server.URL), "test ("+server.URL+")"
 	x := u.InTerminal("login", "test", "--keep-current", "--user", "nacos")
 	x.Await("On "+label+": Password of nacos: ", password)

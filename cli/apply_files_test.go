@@ -96,7 +96,8 @@ func TestCommandsResolveNamespacesAndDryRunsReportRefusals(t *testing.T) {
 	for _, command := range []string{"ls -q", "services", "search a", "get g/a", "history g/a", "diff --with staging"} {
 		s.Want(3, clitest.Words(command+" -n stagin"), "namespace stagin not found, did you mean staging (ID a1)?")
 	}
-	s.Want(0, clitest.Words("put a --content 1 -n stagin"), "warning: namespace stagin not found")
+	s.Want(1, clitest.Words("put a --content 1 -n stagin"), "namespace stagin not found, did you mean staging (ID a1)?")
+	publishAsApplication(s, "stagin/DEFAULT_GROUP/a")
 	s.Want(0, clitest.Words("rm a -n stagin"))
 	s.Want(0, clitest.Words("rollback a -n stagin"), "restored") // the history outlives the namespace
 

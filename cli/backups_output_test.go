@@ -30,10 +30,12 @@ func TestBackupsCountsEachNamespaceOnce(t *testing.T) {
 	for _, created := range []string{"dev", "empty"} {
 		s.Want(0, []string{"import", folder, "--namespace", created, "--create-namespace"})
 	}
+	publishAsApplication(s, "implicit/g/a")
+	publishAsApplication(s, "gone/g/a")
 	for _, line := range []string{
 		"rm -n empty a.txt",
-		"put implicit/g/a --content 1", "put implicit/g/b --content 1",
-		"put gone/g/a --content 1", "rm gone/g/a",
+		"put implicit/g/b --content 1",
+		"rm gone/g/a",
 		"put a --content 1",
 	} {
 		s.Want(0, clitest.Words(line))

@@ -109,6 +109,7 @@ func TestSecondRollbackChangesNothing(t *testing.T) {
 func TestRequestedDeletion(t *testing.T) {
 	t.Parallel()
 	_, run := startWithLogins(t)
+	run(0, "namespaces create dev")
 	run(0, "put dev/g/a --content 1")
 	run(0, "put dev/g/b --content 1")
 	run(0, "user add anna dev=rw")
@@ -123,6 +124,7 @@ func TestRequestedDeletion(t *testing.T) {
 	run(0, "request approve 2")
 	run(0, "request publish 2")
 	run(3, "get dev/g/b")
+	run(0, "namespaces rm dev")
 	run(3, "namespaces rm dev", "disappears with its last configuration")
 }
 

@@ -104,9 +104,10 @@ var groups = []kong.Group{
 	{Key: "server", Title: "Servers:"},
 }
 
-// readingCommands are the last words of the commands that connect to a server, but don't change it.
+// readingCommands are the last words of the commands that read a server or its files, but don't change them.
 var readingCommands = []string{
-	"backup", "backups", "diff", "doctor", "export", "get", "history", "login", "ls", "members", "search", "services", "show", "status", "use", "watch",
+	"backup", "backups", "diff", "doctor", "export", "get", "history", "login", "ls", "members", "search", "services", "show", "status",
+	"use", "verify", "watch",
 }
 
 // unusedCommands returns patterns that match all commands except the command in args, so that the parser Kong can skip them.
@@ -193,8 +194,8 @@ func Main(ctx context.Context, typed []string, env Env) (code int) {
 		call, err = parser.Parse(args)
 	}
 	env.Writes = err == nil && !slices.Contains(readingCommands, call.Selected().Name)
-	if env.Writes {
-		err = checkSelectors(call)
+	if err == nil {
+		err = checkEmptyValues(call)
 	}
 	if err != nil {
 		hints := subcommandHint(tree, args) + flagOrderHint(tree, args) + line.foreignFlagHints(&env) + "\n" + usageHint(tree, args)

@@ -14,6 +14,7 @@ import (
 func TestCompletion(t *testing.T) {
 	t.Parallel()
 	server := servertest.Start(t)
+	server.CreateNamespaces(t, "shop")
 	s := clitest.NewShell(t, server.URL)
 	for _, name := range []string{"app.yaml", "api.yaml", "orders/app:eu.yaml", "other/x"} {
 		s.Want(0, []string{"put", name, "--content", "x"})

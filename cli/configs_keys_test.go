@@ -62,7 +62,9 @@ func TestSetNamesOtherFilesWithTheKey(t *testing.T) {
 
 func TestPromotionKnowsStagesAndSecretsInDataIDs(t *testing.T) {
 	t.Parallel()
-	s := clitest.NewShell(t, servertest.Start(t).URL)
+	server := servertest.Start(t)
+	server.CreateNamespaces(t, "fat", "pro")
+	s := clitest.NewShell(t, server.URL)
 	for _, line := range []string{
 		"-n pro orders-pro.properties --content a=1", "-n fat orders-fat.properties --content a=1", "-n fat orders-fat.properties --content a=2",
 		"-n fat shop-online.properties --content a=1", "-n fat store.db.user --content seata", "-n fat store.db.password --content Tq7mZ4",

@@ -90,6 +90,7 @@ func TestImportAddsTheTagSecretToEqualContent(t *testing.T) {
 	s.Want(0, clitest.Words("put shop/license --content abc --tag secret"))
 	s.Want(0, []string{"export", "--namespace", "public", "--out", archive})
 	for _, user := range []string{"nacos", "ci"} {
+		server.CreateNamespaces(t, user)
 		s.Want(0, clitest.Words("put "+user+"/shop/license --content abc"))
 		run := []string{"import", archive, "--namespace", user, "--user", user}
 		s.Want(1, run, "only attributes differ: tags")

@@ -379,7 +379,7 @@ func TestDeletedNamespaceIsRolledBack(t *testing.T) {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()
 			s := newStage(t)
-			s.shell.Want(0, clitest.Words("put shop/g/a.yaml --content a"))
+			publishAsApplication(s.shell, "shop/g/a.yaml")
 			s.shell.Want(0, clitest.Words("rm shop/g/a.yaml"))
 			s.shell.Want(1, clitest.Words("rollback -n shpo --at 1h"), "not found", "pass its ID")
 			if said := do(s); !strings.Contains(said, "going back creates it again") {

@@ -22,7 +22,7 @@ func TestAdministratorSkipsApprovalOnlyWithEmergency(t *testing.T) {
 	} {
 		before := server.ConfigRevisions()
 		run(1, line+" -m deploy", "--emergency REASON")
-		run(1, line+" --emergency=", "--emergency REASON")
+		run(2, line+" --emergency=", "--emergency is empty")
 		if server.ConfigRevisions() != before {
 			t.Fatalf("%s has changed something without --emergency", line)
 		}

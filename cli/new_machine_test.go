@@ -45,29 +45,17 @@ func TestRestoreAsksForWhatItLacks(t *testing.T) {
 	again.Exit(0)
 }
 
-func TestPutWarnsOfAGroupThatIsNamedLikeANamespace(t *testing.T) {
+func TestPutRefusesANewGroupThatIsNamedLikeANamespace(t *testing.T) {
 	t.Parallel()
 	s := adminShell(t)
 	s.Want(0, clitest.Words("namespaces create prod"))
-	s.Want(0, clitest.Words("namespaces create test"))
-	for _, c := range []struct {
-		name, args string
-		warns      bool
-	}{
-		{name: "first file of the group", args: "prod/app.yaml", warns: true},
-		{name: "same file again", args: "prod/app.yaml"},
-		{name: "group in use", args: "prod/other.yaml"},
-		{name: "explicit namespace", args: "public/test/app.yaml"},
-		{name: "no such namespace", args: "shop/app.yaml"},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			code, _, stderr := s.Run("put", c.args, "--content", "a: 1")
-			namesTarget := strings.Contains(stderr, "prod/DEFAULT_GROUP/app.yaml")
-			if code != 0 || strings.Contains(stderr, "did you mean") != c.warns || namesTarget != c.warns {
-				t.Errorf("put %s: exit %d, want 0 and a warning: %t\n%s", c.args, code, c.warns, stderr)
-			}
-		})
+	for _, line := range []string{"put prod/app.yaml --content 1", "edit prod/app.yaml"} {
+		s.Want(2, clitest.Words(line), "write prod/DEFAULT_GROUP/app.yaml for the namespace prod, or public/prod/app.yaml for a new group")
 	}
+	s.Want(0, clitest.Words("put public/prod/app.yaml --content 1"), "Created")
+	s.Want(0, clitest.Words("put prod/app.yaml --content 2"), "Updated")
+	s.Want(0, clitest.Words("put prod/other.yaml --content 1"), "Created")
+	s.Want(0, clitest.Words("put shop/app.yaml --content 1"), "Created")
 }
 
 func TestDoctorAdvisesNoLoginWithoutAdministrator(t *testing.T) {

@@ -2,15 +2,19 @@ package cli_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/cli/internal/clitest"
+	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
@@ -33,6 +37,13 @@ func TestEmptySelectorsAreRefused(t *testing.T) {
 	})
 	for line, want := range map[string]string{
 		"rm a --canary ''":                  "--canary is empty",
+		"put a --content 1 -n ''":           "--namespace is empty",
+		"put a --content 1 -g ''":           "--group is empty",
+		"put a --content 1 --server ''":     "--server is empty",
+		"put a ''":                          "<file> is empty",
+		"put /g/a --content 1":              "is not the name of a configuration",
+		"token create ci --owner ''":        "--owner is empty",
+		"export -n ''":                      "--namespace is empty",
 		"rm a --canary=":                    "--canary is empty",
 		"rollback a --at ''":                "--at is empty",
 		"rollback '' --at 20m":              "<name> is empty",
@@ -56,18 +67,89 @@ func TestEmptySelectorsAreRefused(t *testing.T) {
 	}
 }
 
-func TestEmptyOptionsStayUnset(t *testing.T) {
+func TestHarmlessEmptyOptionsAreAccepted(t *testing.T) {
 	t.Parallel()
 	s := clitest.NewShell(t, servertest.Start(t).URL)
-	s.Want(0, withEmpty("put a.yml --content 1 -n '' -g '' -m '' --type '' --data-key ''"), "Created public/DEFAULT_GROUP/a.yml")
+	s.Want(0, withEmpty("put a.yml --content 1 -m '' --type '' --desc '' --tag ''"), "Created public/DEFAULT_GROUP/a.yml")
 	s.Want(0, withEmpty("put a.yml --content 1 --type ''"), "Unchanged")
 	s.Want(0, clitest.Words("put a.yml --content 2"))
-	s.Want(0, withEmpty("rollback a.yml -g '' --yes"), "restored from revision 1")
+	s.Want(0, withEmpty("rollback a.yml -m '' --yes"), "restored from revision 1")
 	s.Want(0, withEmpty("ls -g '' -q"), "a.yml")
 	for i, absent := range []string{"--if-md5 ''", "--if-revision 0"} {
 		s.Want(0, withEmpty(fmt.Sprintf("put new%d --content 1 %s", i, absent)), "Created")
 		s.Want(5, withEmpty(fmt.Sprintf("put new%d --content 1 %s", i, absent)), "already exists")
 	}
+}
+
+func TestEmptyServerVariableStopsOnlyWrites(t *testing.T) {
+	t.Parallel()
+	url := servertest.Start(t).URL
+	s := clitest.NewShell(t, "")
+	s.Want(0, clitest.Words("login "+url))
+	s.Want(2, clitest.Words("put a.yml --content 1"), "NACRE_SERVER is empty")
+	s.Want(0, clitest.Words("put a.yml --content 1 --server "+url), "Created")
+	s.Want(0, clitest.Words("get a.yml"), "1")
+}
+
+func TestOnlyApplicationsCreateANamespaceByUsingIt(t *testing.T) {
+	t.Parallel()
+	s := clitest.NewShell(t, servertest.Start(t).URL)
+	s.Want(0, clitest.Words("namespaces create prod"))
+	folder := t.TempDir()
+	if err := os.WriteFile(filepath.Join(folder, "a.yml"), []byte("a: 1"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, line := range []string{"put a.yml --content 1", "put a.yml --content 1 --request", "edit a.yml", "apply --yes " + folder} {
+		s.Want(1, clitest.Words(line+" -n prdo"), "namespace prdo not found, did you mean prod?", "nacre namespaces create prdo")
+	}
+	s.Want(3, clitest.Words("ls -n prdo"), "not found")
+
+	publishAsApplication(s, "used/DEFAULT_GROUP/a.yml")
+	s.Want(0, clitest.Words("put a.yml --content 2 -n used"), "Updated")
+	s.Want(0, clitest.Words("rm a.yml -n used"))
+	s.Want(0, clitest.Words("rollback a.yml -n used --yes"), "restored")
+}
+
+func TestChecksFailWithoutQuorum(t *testing.T) {
+	t.Parallel()
+	c := servertest.Cluster(t, 3, servertest.Hasty())
+	s := clitest.NewShell(t, c.Nodes[2].URL)
+	for _, namespace := range []string{"test", "prod"} {
+		publishAsApplication(s, namespace+"/DEFAULT_GROUP/a.txt")
+	}
+	checks := []string{
+		"promote --from test --to prod --check", "diff -n test --with prod", "diff a.txt -n test --with prod", "put a.txt -n test --content 1",
+	}
+	for _, line := range checks {
+		s.Want(0, clitest.Words(line))
+	}
+	if err := errors.Join(c.Nodes[0].Stop(), c.Nodes[1].Stop()); err != nil {
+		t.Fatal(err)
+	}
+	var all sync.WaitGroup
+	for _, line := range checks {
+		all.Go(func() { s.Want(1, clitest.Words(line)) })
+	}
+	all.Go(func() { s.Want(0, clitest.Words("namespaces ls"), "cannot confirm", "prod") })
+	all.Go(func() { s.Want(0, clitest.Words("get a.txt -n test"), "cannot confirm") })
+	all.Wait()
+}
+
+// publishAsApplication publishes the content 1 as NAMESPACE/GROUP/DATAID through Nacos' API, which needs no existing namespace.
+func publishAsApplication(s *clitest.Shell, name string) {
+	s.T.Helper()
+	env := command.Env{Environ: s.Environ}
+	address, err := url.Parse(env.Getenv("NACRE_SERVER") + "/nacos/v1/cs/configs")
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	parts := strings.Split(name, "/")
+	query := url.Values{"tenant": {parts[0]}, "group": {parts[1]}, "dataId": {parts[2]}, "content": {"1"}}
+	if password := env.Getenv("NACRE_PASSWORD"); password != "" {
+		address.User = url.UserPassword("nacos", password)
+	}
+	address.RawQuery = query.Encode()
+	callAPI(s.T, http.MethodPost, address.String(), "")
 }
 
 // callAPI sends a request to a server that needs no login.

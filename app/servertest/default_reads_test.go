@@ -108,6 +108,9 @@ func TestOnlyDefaultReadsWarnWithoutQuorum(t *testing.T) {
 			check(r.path+"&consistency=local", http.StatusOK, 0)
 		})
 	}
+	for _, path := range []string{"/namespaces", "/stages", "/stages/keys?dataId=a&group=g"} {
+		all.Go(func() { check("/nacre/v1"+path, http.StatusOK, 1) })
+	}
 	check("/nacre/v1/config?dataId=missing", http.StatusNotFound, 1)
 	all.Wait()
 }

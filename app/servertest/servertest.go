@@ -254,6 +254,27 @@ func (s *Server) Ops() *ops.Ops { return s.srv.Ops() }
 // Promotions returns the server's service that promotes configurations between stages.
 func (s *Server) Promotions() *promote.Service { return s.srv.Promotions() }
 
+// CreateNamespaces creates namespaces that are named after their IDs.
+func (s *Server) CreateNamespaces(t testing.TB, ids ...string) {
+	t.Helper()
+	for _, id := range ids {
+		if _, err := s.Ops().Namespaces.Create(t.Context(), s.Ops().System(), ops.NamespaceChange{ID: id, Name: id}, false); err != nil {
+			t.Fatalf("create namespace %s: %v", id, err)
+		}
+	}
+}
+
+// UseNamespace makes a namespace exist as an application does, by registering an instance in it. That takes no revision.
+func (s *Server) UseNamespace(t testing.TB, id string) {
+	t.Helper()
+	// The instance sends no heartbeats, and must outlast the test.
+	lasting := naming.MetadataOf(map[string]string{"preserved.heart.beat.timeout": "3600000", "preserved.ip.delete.timeout": "3600000"})
+	instance := naming.Instance{IP: "127.0.0.1", Port: 1, Weight: 1, Healthy: true, Enabled: true, Metadata: lasting}
+	if err := s.Naming().HTTP.Register(naming.Actor{}, naming.Key{Namespace: id, Group: "g", Name: "resident"}, instance); err != nil {
+		t.Fatalf("register an instance in %s: %v", id, err)
+	}
+}
+
 // Propose opens a request as a user, in the namespace of its changes.
 func (s *Server) Propose(t testing.TB, user string, n ops.NewRequest) *review.Request {
 	t.Helper()

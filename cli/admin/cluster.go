@@ -105,7 +105,7 @@ func (c *RemoveCmd) Run(env *command.Env, server *client.Client) error {
 
 // TransferCmd transfers leadership to another member.
 type TransferCmd struct {
-	To string `arg:"" optional:"" selector:"" help:"Node ID, a prefix of it, node-name, or host:port of the new leader (default: a member that is up to date)."`
+	To string `arg:"" optional:"" help:"Node ID, a prefix of it, node-name, or host:port of the new leader (default: a member that is up to date)."`
 	client.ServerFlags
 }
 

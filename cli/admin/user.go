@@ -25,7 +25,7 @@ type UserCmd struct {
 
 // ResetPasswordCmd sets the password of a user without a running server.
 type ResetPasswordCmd struct {
-	Name            string `arg:"" optional:"" selector:"" help:"User name (default: the only administrator)."`
+	Name            string `arg:"" optional:"" help:"User name (default: the only administrator)."`
 	Admin           bool   `help:"Make the user an administrator, and create the user if it does not exist."`
 	RemoveTwoFactor bool   `name:"remove-two-factor" help:"Also turn off two-factor login, for a lost authenticator app."`
 	storageFlags

@@ -28,7 +28,7 @@ const backupTime = "20060102T150405Z"
 type BackupCmd struct {
 	File  string `arg:"" optional:"" help:"File to write; - for standard output (default: nacre_backup_<server>_<time>.gz)."`
 	Dir   string `placeholder:"DIR" help:"Folder for an automatically named file (default: current folder)."`
-	Keep  int    `placeholder:"N" help:"Keep the last N backups of this server in the folder and delete older ones. Only files with automatic names are deleted. Fails if the server is empty."`
+	Keep  int    `placeholder:"N" empty:"allowed" help:"Keep the last N backups of this server in the folder and delete older ones. Only files with automatic names are deleted. Fails if the server is empty."`
 	Stale bool   `help:"Without a quorum or the database, save what the node still serves. The file is marked as possibly out of date."`
 	client.ServerFlags
 }

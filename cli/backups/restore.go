@@ -23,7 +23,7 @@ import (
 // RestoreCmd restores a server to the state of a backup.
 type RestoreCmd struct {
 	Files     []string `arg:"" name:"file" optional:"" help:"File written by nacre backup, by nacre export --everything or on the backup page of the console; - for standard input."`
-	Namespace *string  `short:"n" placeholder:"NAME" selector:"" help:"Restore only this namespace, by ID or name, and leave all other data unchanged."`
+	Namespace *string  `short:"n" placeholder:"NAME" help:"Restore only this namespace, by ID or name, and leave all other data unchanged."`
 	Policies  bool     `help:"Also restore the policies that differ, such as required approvals and network limits, even if that loosens them."`
 	Accounts  bool     `help:"Also restore users, passwords, roles, permissions, API tokens and second factors, even those that were revoked since."`
 	DryRun    bool     `help:"Preview the changes without writing them."`

@@ -30,12 +30,12 @@ type ApplyCmd struct {
 	Name       string           `default:"apply" placeholder:"NAME" help:"Tag that marks the configurations of this folder for --prune. Use one per repository."`
 	Force      bool             `help:"Let --prune delete more than half of the marked configurations."`
 	Overwrite  bool             `help:"Also revert what someone has changed on the server since the last apply."`
-	RootGroup  *string          `placeholder:"GROUP" help:"Group for files in the root of the folder (default: DEFAULT_GROUP)."`
+	RootGroup  *string          `placeholder:"GROUP" empty:"allowed" help:"Group for files in the root of the folder (default: DEFAULT_GROUP)."`
 	Encoding   charset.Encoding `placeholder:"NAME" help:"Encoding of the files and names that are not UTF-8, such as gbk. A byte order mark takes precedence."`
 	Diff       bool             `help:"Print the changed lines, with secrets hidden."`
 	NoValidate bool             `help:"Also publish content with syntax errors."`
 	Yes        bool             `short:"y" help:"Apply without confirmation."`
-	Comment    string           `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
+	Comment    string           `short:"m" placeholder:"TEXT" empty:"allowed" help:"Reason, for the history."`
 	client.EmergencyFlags
 	rolloutFlags
 	Wait time.Duration `placeholder:"DURATION" help:"With --rollout: wait up to this long for the rollout; fail unless it completes."`
@@ -196,7 +196,7 @@ func (r *applier) started() (ids []string) {
 // plan compares the folder with the server and adds the necessary changes to the report.
 func (r *applier) plan() error {
 	var err error
-	if r.namespace, err = r.server.ExistingNamespace(r.env.Context(), r.Namespace); err != nil {
+	if r.namespace, err = r.server.NamespaceToWrite(r.env.Context(), r.Namespace); err != nil {
 		return err
 	}
 	all, err := r.server.ListConfigs(r.env.Context(), url.Values{"namespace": {r.namespace}, "consistency": {"strong"}})

@@ -66,6 +66,7 @@ func storedSide(name, content, checksum string) diffSide {
 
 // Run implements the command.
 func (c *DiffCmd) Run(env *command.Env, server *client.Client) error {
+	server.NeedsLatest = true
 	c.differences = []difference{}
 	if err := c.compare(env, server); err != nil {
 		return err

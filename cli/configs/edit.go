@@ -70,6 +70,11 @@ func (c *EditCmd) Run(env *command.Env, server *client.Client) error {
 	if e.before, err = server.ConfigToWrite(env.Context(), e.key); err != nil {
 		return err
 	}
+	if e.before == nil {
+		if err := checkGroup(env, server, c.ConfigFlags, c.Name, e.key); err != nil {
+			return err
+		}
+	}
 	if e.before != nil && e.before.EncryptedDataKey != "" {
 		return fmt.Errorf("%s is encrypted by its clients and cannot be edited as text", e.key)
 	}

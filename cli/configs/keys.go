@@ -24,7 +24,7 @@ const keysPath = "/config/keys"
 // keyFlags are the flags of the commands that change single keys.
 type keyFlags struct {
 	Document   int    `placeholder:"N" help:"Document of YAML or properties, from 1 (default: the one that has the key)."`
-	IfRevision uint64 `placeholder:"N" selector:"" help:"Publish only if the configuration has this revision."`
+	IfRevision uint64 `placeholder:"N" help:"Publish only if the configuration has this revision."`
 	Request    bool   `help:"Request an approval instead of publishing; another user must approve it."`
 	rolloutFlags
 	changeFlags

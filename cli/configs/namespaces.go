@@ -46,9 +46,9 @@ func (c *NamespacesLsCmd) Run(env *command.Env, server *client.Client) error {
 
 // NamespacesCreateCmd creates a namespace.
 type NamespacesCreateCmd struct {
-	ID   string `arg:"" selector:"" help:"ID that applications use: letters, digits, _ and -. It can't be changed later."`
-	Name string `placeholder:"NAME" help:"Name that the console shows (default: the ID)."`
-	Desc string `placeholder:"TEXT" help:"Description."`
+	ID   string `arg:"" help:"ID that applications use: letters, digits, _ and -. It can't be changed later."`
+	Name string `placeholder:"NAME" empty:"allowed" help:"Name that the console shows (default: the ID)."`
+	Desc string `placeholder:"TEXT" empty:"allowed" help:"Description."`
 	client.ServerFlags
 }
 
@@ -81,7 +81,7 @@ func (c *NamespacesCreateCmd) Run(env *command.Env, server *client.Client) error
 
 // NamespacesRmCmd deletes a namespace.
 type NamespacesRmCmd struct {
-	Namespace string `arg:"" complete:"namespace" selector:"" help:"Namespace ID or name."`
+	Namespace string `arg:"" complete:"namespace" help:"Namespace ID or name."`
 	Yes       bool   `short:"y" help:"Delete without confirmation."`
 	client.ServerFlags
 }
@@ -98,7 +98,7 @@ Exit codes: 0 deleted, 3 not found, 5 the namespace is in use or has changed, 1 
 func (c *NamespacesRmCmd) Run(env *command.Env, server *client.Client) error {
 	id, err := server.ExistingNamespace(env.Context(), c.Namespace)
 	if client.HasKind(err, fault.NotFound) { // a similar name is no good suggestion for a deletion
-		return command.Exit(command.ExitNotFound, fmt.Errorf("namespace %s not found; one that was created by publishing disappears with its last configuration", c.Namespace))
+		return command.Exit(command.ExitNotFound, fmt.Errorf("namespace %s not found; one that an application created by publishing disappears with its last configuration", c.Namespace))
 	}
 	if err != nil {
 		return err

@@ -23,13 +23,13 @@ import (
 
 // PromoteCmd carries changed keys from one environment to the next.
 type PromoteCmd struct {
-	Files  []string `arg:"" optional:"" name:"file" complete:"config" sep:"none" selector:"" help:"Configurations of the source: DATAID or GROUP/DATAID (default: all)."`
+	Files  []string `arg:"" optional:"" name:"file" complete:"config" sep:"none" help:"Configurations of the source: DATAID or GROUP/DATAID (default: all)."`
 	From   string   `placeholder:"STAGE" complete:"stage" help:"Source: a namespace, or NAMESPACE/WORD if stages share one (default: the stage before the target)."`
-	To     []string `placeholder:"STAGE" complete:"stage" selector:"" help:"Targets (default: the stages after the source)."`
-	App    string   `placeholder:"NAME" selector:"" help:"Only the configurations of this application."`
-	Change int64    `placeholder:"N" selector:"" help:"Only the keys that this change has set. nacre history -o json has the number."`
+	To     []string `placeholder:"STAGE" complete:"stage" help:"Targets (default: the stages after the source)."`
+	App    string   `placeholder:"NAME" help:"Only the configurations of this application."`
+	Change int64    `placeholder:"N" help:"Only the keys that this change has set. nacre history -o json has the number."`
 
-	Key       []string         `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" selector:"" help:"Promote only these keys or sections, and those of --set."`
+	Key       []string         `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Promote only these keys or sections, and those of --set."`
 	Include   []string         `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Also promote a key that needs a decision or would be left."`
 	Skip      []string         `placeholder:"[FILE:]KEY" complete:"differing-key" sep:"none" help:"Leave out a key or section this time."`
 	Set       []string         `placeholder:"[FILE:]KEY=VALUE" complete:"differing-key=value" sep:"none" help:"Promote a key with a value for the target."`
@@ -41,11 +41,11 @@ type PromoteCmd struct {
 
 	Check     bool    `help:"Only list what is pending, and exit with 4 if anything is. The permission to view is enough."`
 	DryRun    bool    `help:"Only show what would change, and exit with 4 if anything would."`
-	Plan      *string `placeholder:"ID" selector:"" help:"Publish the plan that a preview printed with this ID, or nothing. Repeat the preview's files and decisions."`
+	Plan      *string `placeholder:"ID" help:"Publish the plan that a preview printed with this ID, or nothing. Repeat the preview's files and decisions."`
 	All       bool    `help:"Also list the differences that are left as they are."`
 	Diff      bool    `help:"Also show the changed lines."`
 	Yes       bool    `short:"y" help:"Promote without confirmation."`
-	Comment   string  `short:"m" placeholder:"TEXT" help:"Reason, for the history and for requests."`
+	Comment   string  `short:"m" placeholder:"TEXT" empty:"allowed" help:"Reason, for the history and for requests."`
 	Emergency string  `placeholder:"REASON" help:"Skip the rollout that a target requires, for this reason. Needs the permission e. A target that requires an approval still gets a request."`
 	rolloutFlags
 	Wait time.Duration `placeholder:"DURATION" help:"With --rollout: wait up to this long for the rollouts; fail unless all complete, or if a target needs an approval."`

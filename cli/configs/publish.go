@@ -25,7 +25,7 @@ import (
 
 // changeFlags are the flags of commands that change configurations.
 type changeFlags struct {
-	Comment string        `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
+	Comment string        `short:"m" placeholder:"TEXT" empty:"allowed" help:"Reason, for the history."`
 	Wait    time.Duration `placeholder:"DURATION" help:"Wait until all subscribed clients have fetched the change (up to 60s), or its rollout has completed; fail otherwise, or if clients have disconnected. Nacre can't see whether they applied it."`
 	client.EmergencyFlags
 }
@@ -225,7 +225,6 @@ func (p *publication) publish(env *command.Env, server *client.Client) (*changeR
 	if err != nil {
 		return nil, client.AsConflict(err)
 	}
-	server.WarnIfUnknown(p.key.Namespace, "publishing created the namespace "+p.key.Namespace)
 	if done.Result = resultUpdated; resp.Created {
 		done.Result = resultCreated
 	}

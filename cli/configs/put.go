@@ -24,16 +24,16 @@ type PutCmd struct {
 	Name       string           `arg:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
 	Path       string           `arg:"" optional:"" name:"file" help:"File with the content; - or nothing for standard input."`
 	File       string           `short:"f" hidden:""` // as in nacos-cli
-	Content    *string          `placeholder:"TEXT" help:"Content, instead of a file."`
+	Content    *string          `placeholder:"TEXT" empty:"allowed" help:"Content, instead of a file."`
 	Encoding   charset.Encoding `placeholder:"NAME" help:"Encoding of the file, such as gbk (default: UTF-8). A byte order mark takes precedence."`
-	Type       *string          `placeholder:"TYPE" help:"text, yaml, properties, json, toml, xml or html (default for a new configuration: from the extension)."`
-	Desc       *string          `aliases:"description" placeholder:"TEXT" help:"Description."`
-	Owner      *string          `placeholder:"TEAM" help:"Responsible team."`
-	App        *string          `placeholder:"NAME" help:"Application."`
-	Tag        []string         `placeholder:"TAG" help:"Tags; replace the existing ones, except for secret and the marks of apply --prune."`
+	Type       *string          `placeholder:"TYPE" empty:"allowed" help:"text, yaml, properties, json, toml, xml or html (default for a new configuration: from the extension)."`
+	Desc       *string          `aliases:"description" placeholder:"TEXT" empty:"allowed" help:"Description."`
+	Owner      *string          `placeholder:"TEAM" empty:"allowed" help:"Responsible team."`
+	App        *string          `placeholder:"NAME" empty:"allowed" help:"Application."`
+	Tag        []string         `placeholder:"TAG" empty:"allowed" help:"Tags; replace the existing ones, except for secret and the marks of apply --prune."`
 	DataKey    string           `placeholder:"KEY" help:"Data key of content that was encrypted by a Nacos client plugin."`
-	IfMD5      *string          `name:"if-md5" placeholder:"MD5" help:"Publish only if the current content has this MD5. Empty: only if the configuration does not exist."`
-	IfRevision *uint64          `placeholder:"N" help:"Publish only if the configuration has this revision. 0: only if it does not exist."`
+	IfMD5      *string          `name:"if-md5" placeholder:"MD5" empty:"allowed" help:"Publish only if the current content has this MD5. Empty: only if the configuration does not exist."`
+	IfRevision *uint64          `placeholder:"N" empty:"allowed" help:"Publish only if the configuration has this revision. 0: only if it does not exist."`
 	Create     bool             `help:"Publish only if the configuration does not exist."`
 	NoValidate bool             `help:"Also publish content with syntax errors."`
 	Request    bool             `help:"Request an approval instead of publishing; another user must approve it."`
@@ -74,6 +74,11 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	before, err := server.ConfigToWrite(env.Context(), k)
 	if err != nil {
 		return err
+	}
+	if before == nil {
+		if err := checkGroup(env, server, c.ConfigFlags, c.Name, k); err != nil {
+			return err
+		}
 	}
 	p := &publication{key: k, content: content, before: before, attributes: c.attributes(k, before), request: c.Request, changeFlags: c.changeFlags}
 	c.setConditions(p)
@@ -117,9 +122,6 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	if err != nil {
 		return err
 	}
-	if before == nil {
-		c.warnOfGroup(env, server, k)
-	}
 	if done.Result == resultUnchanged && len(before.Grays) > 0 {
 		if err := checkNotReplaced(env, server, k); err != nil {
 			return err
@@ -132,23 +134,23 @@ func (c *PutCmd) Run(env *command.Env, server *client.Client) error {
 	return err
 }
 
-// warnOfGroup warns if the name of a new configuration, such as prod/app.yaml, was probably meant to begin with its namespace.
+// checkGroup refuses the name of a new configuration, such as prod/app.yaml, that may be meant to begin with its namespace.
 // It doesn't if the user has named the namespace or the group explicitly, or if the group has other configurations.
-func (c *PutCmd) warnOfGroup(env *command.Env, server *client.Client, k resource.ConfigKey) {
-	if strings.Count(c.Name, "/") != 1 || c.Namespace != "" || c.Group != "" {
-		return
+func checkGroup(env *command.Env, server *client.Client, flags client.ConfigFlags, name string, k resource.ConfigKey) error {
+	if strings.Count(name, "/") != 1 || flags.Namespace != "" || flags.Group != "" {
+		return nil
 	}
 	var found apitypes.NamespaceBody
 	if server.CollectWarnings(new([]string)).Get(env.Context(), "/namespaces/"+url.PathEscape(k.Group), nil, &found) != nil {
-		return
+		return nil
 	}
-	query := url.Values{"namespace": {k.Namespace}, "group": {k.Group}, "size": {"2"}}
+	query := url.Values{"namespace": {k.Namespace}, "group": {k.Group}, "size": {"1"}}
 	rows, _, err := client.OnePage[client.ConfigRow](env.Context(), server, "/configs", query, "configs")
-	if err != nil || len(rows) > 1 {
-		return
+	if err != nil || len(rows) > 0 {
+		return err
 	}
 	meant := resource.ConfigKey{Namespace: found.ID, Group: resource.DefaultGroup, DataID: k.DataID}
-	server.Warn(fmt.Sprintf("%s means the group %s in the namespace %s, did you mean %s?", c.Name, k.Group, k.Namespace, meant))
+	return command.Usage("%s is ambiguous: write %s for the namespace %s, or %s for a new group", name, meant, k.Group, k)
 }
 
 // setConditions gives p the conditions of the flags. An empty MD5 and the revision 0 are those of a configuration that

@@ -186,7 +186,7 @@ func printRequestChange(env *command.Env, ch apitypes.RequestChange) error {
 // RequestActCmd takes the action that the command is named after.
 type RequestActCmd struct {
 	requestTarget
-	Comment string `short:"m" placeholder:"TEXT" help:"Comment or reason."`
+	Comment string `short:"m" placeholder:"TEXT" empty:"allowed" help:"Comment or reason."`
 }
 
 // Run implements the command.
@@ -249,7 +249,7 @@ func (c *RequestPublishCmd) Run(env *command.Env, server *client.Client) error {
 // RequestApproveCmd approves a request.
 type RequestApproveCmd struct {
 	RequestActCmd
-	Updates uint64 `placeholder:"N" help:"State of an updated request that you reviewed, as nacre request show names it."`
+	Updates uint64 `placeholder:"N" empty:"allowed" help:"State of an updated request that you reviewed, as nacre request show names it."`
 }
 
 // Run implements the command.

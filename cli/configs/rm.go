@@ -22,7 +22,7 @@ import (
 // RmCmd deletes configurations.
 type RmCmd struct {
 	Names   []string `arg:"" name:"name" complete:"config" help:"Configurations: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
-	Canary  string   `placeholder:"NAME" selector:"" help:"Only stop this canary release, and keep the configuration."`
+	Canary  string   `placeholder:"NAME" help:"Only stop this canary release, and keep the configuration."`
 	Force   bool     `short:"f" help:"Ignore missing configurations, and delete without confirmation."`
 	Yes     bool     `short:"y" help:"Delete without confirmation."`
 	Request bool     `help:"Request an approval instead of deleting; another user must approve it."`

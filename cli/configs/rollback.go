@@ -18,10 +18,10 @@ import (
 
 // RollbackCmd undoes a change, restores a version, or returns a namespace to a time.
 type RollbackCmd struct {
-	Name   string `arg:"" optional:"" complete:"config" selector:"" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
-	To     uint64 `placeholder:"REVISION" selector:"" help:"Revision to restore, as listed by nacre history (default: undo the last change)."`
-	At     string `placeholder:"TIME" selector:"" help:"Roll back the whole namespace to a time: 14:04, 2026-11-26 14:04:29, RFC 3339, or 20m or 1d for that long ago."`
-	Change int64  `placeholder:"N" selector:"" help:"Undo this change with all its files, and keep later changes. nacre history -o json has the number."`
+	Name   string `arg:"" optional:"" complete:"config" help:"Configuration: DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID."`
+	To     uint64 `placeholder:"REVISION" help:"Revision to restore, as listed by nacre history (default: undo the last change)."`
+	At     string `placeholder:"TIME" help:"Roll back the whole namespace to a time: 14:04, 2026-11-26 14:04:29, RFC 3339, or 20m or 1d for that long ago."`
+	Change int64  `placeholder:"N" help:"Undo this change with all its files, and keep later changes. nacre history -o json has the number."`
 
 	DeleteCreated bool `help:"With --at: also delete the configurations that were created later."`
 	DryRun        bool `help:"Only show what would change."`

@@ -246,7 +246,7 @@ func (c *RolloutStatusCmd) Run(env *command.Env, server *client.Client) error {
 // rolloutAction holds the arguments of the commands that change a rollout.
 type rolloutAction struct {
 	rolloutTarget
-	Comment string `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
+	Comment string `short:"m" placeholder:"TEXT" empty:"allowed" help:"Reason, for the history."`
 }
 
 func (c *rolloutAction) do(env *command.Env, server *client.Client, action string, force bool) error {

@@ -55,7 +55,7 @@ type TokenCreateCmd struct {
 	Name      string   `arg:"" help:"Name of the token, which the audit log and the history show."`
 	Namespace []string `short:"n" placeholder:"ID" help:"Namespace that the token can access; repeat it for several, or use '*' for all. Without it, the token can't access configurations or services."`
 	Access    string   `enum:"read,write,admin" default:"read" help:"What the token permits: read, write, or admin for everything that its owner may do."`
-	Days      int      `default:"90" help:"Days until the token expires, 0 for never."`
+	Days      int      `default:"90" empty:"allowed" help:"Days until the token expires, 0 for never."`
 	Owner     string   `placeholder:"USER" help:"Owner of the token, whose permissions limit it (default: you). Only administrators can choose another user."`
 	output.Flags
 	client.ServerFlags

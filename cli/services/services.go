@@ -123,6 +123,9 @@ type instance struct {
 // serviceQuery returns the parameters for a service whose name may start with GROUP/.
 func serviceQuery(namespace, group, name string) (url.Values, error) {
 	if before, after, ok := strings.Cut(name, "/"); ok {
+		if before == "" && group == "" {
+			return nil, command.Usage("%q has an empty group; use SERVICE or GROUP/SERVICE", name)
+		}
 		if group == "" || group == before { // beside another group, the slash belongs to the name
 			group, name = before, after
 		}

@@ -28,7 +28,7 @@ type ExportCmd struct {
 	Format    string `enum:"zip,folder,auto" default:"auto" help:"zip or folder (default: folder if --out is a folder or ends with a slash)."`
 	Group     string `short:"g" help:"Export only this group."`
 	DataID    string `name:"data-id" help:"Export only this data ID; * is a wildcard."`
-	RootGroup string `default:"DEFAULT_GROUP" placeholder:"GROUP" help:"Group whose files are written to the root of the folder. Empty: every group has its own folder, as in the ZIP."`
+	RootGroup string `default:"DEFAULT_GROUP" placeholder:"GROUP" empty:"allowed" help:"Group whose files are written to the root of the folder. Empty: every group has its own folder, as in the ZIP."`
 	Metadata  bool   `help:"Write types, descriptions, applications, tags and owners to .metadata.yml in the folder, for nacre apply and nacre import."`
 	Force     bool   `help:"Overwrite an existing ZIP file. In a folder: replace files without confirmation, also real secrets with placeholders."`
 	everythingFlags

@@ -24,17 +24,17 @@ import (
 // ImportCmd imports configurations from a ZIP file, a folder or an SQL dump.
 type ImportCmd struct {
 	Path             string           `arg:"" help:"ZIP file exported by Nacos or Nacre, a tar or tar.gz file with the same contents, a folder, an SQL dump of Nacos, or with --everything an archive written by nacre export --everything."`
-	Namespace        string           `short:"n" placeholder:"ID" selector:"" help:"Target namespace ID or name; public is the default namespace. Required, except for an SQL dump or with --everything."`
+	Namespace        string           `short:"n" placeholder:"ID" help:"Target namespace ID or name; public is the default namespace. Required, except for an SQL dump or with --everything."`
 	Policy           string           `enum:"abort,skip,overwrite" default:"abort" help:"How to handle existing configurations with different content: abort (change nothing), skip or overwrite. Only overwrite changes attributes."`
 	DryRun           bool             `help:"Preview the changes without writing them."`
-	RootGroup        *string          `placeholder:"GROUP" help:"Group for files in the root of a folder (default: DEFAULT_GROUP). Empty: every group has its own folder, as in a Nacos ZIP."`
+	RootGroup        *string          `placeholder:"GROUP" empty:"allowed" help:"Group for files in the root of a folder (default: DEFAULT_GROUP). Empty: every group has its own folder, as in a Nacos ZIP."`
 	CreateNamespace  bool             `help:"Create the namespace if it does not exist."`
 	Dialect          string           `enum:"auto,mysql,postgres" default:"auto" help:"Database that an SQL dump is written for: auto, mysql or postgres. With auto, the command asks for it if it matters and the file does not show it."`
 	Encoding         charset.Encoding `placeholder:"NAME" help:"Encoding of the files and names that are not UTF-8, such as gbk. A byte order mark takes precedence."`
 	Strict           bool             `help:"Import nothing if a file must be skipped."`
 	AllowMissingKeys bool             `help:"Overwrite encrypted configurations even if PATH has no data key for the new content. Applications cannot decrypt it."`
-	Operator         string           `placeholder:"NAME" help:"User recorded in the history if you have no login (default: your user name)."`
-	Comment          string           `short:"m" placeholder:"TEXT" help:"Reason, for the history."`
+	Operator         string           `placeholder:"NAME" empty:"allowed" help:"User recorded in the history if you have no login (default: your user name)."`
+	Comment          string           `short:"m" placeholder:"TEXT" empty:"allowed" help:"Reason, for the history."`
 	Yes              bool             `short:"y" help:"Overwrite without confirmation."`
 	Verbose          bool             `short:"v" help:"List all entries."`
 	client.EmergencyFlags

@@ -62,6 +62,7 @@ func TestMissingApprovalIsAuditedOnceInAllAPIs(t *testing.T) {
 func TestRefusalsByPoliciesAreAudited(t *testing.T) {
 	t.Parallel()
 	s, ctx := servertest.Start(t), t.Context() // without authentication
+	s.CreateNamespaces(t, "approved")
 	admin := review.Actor{User: "nacos"}
 	if err := s.Requests().SetPolicy(ctx, admin, "approved", true); err != nil {
 		t.Fatal(err)

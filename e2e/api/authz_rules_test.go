@@ -204,6 +204,7 @@ func requestAs(t *testing.T, s *servertest.Server, login, method, path string, s
 func TestNativeAPIEnforcesNamespacePermissions(t *testing.T) {
 	t.Parallel()
 	s, prod, _ := startWithDevUser(t)
+	s.CreateNamespaces(t, "dev")
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte("dev:"+password))
 	put := func(query, content string) int {
 		t.Helper()

@@ -13,6 +13,7 @@ import (
 func TestRulesFollowPermissions(t *testing.T) {
 	t.Parallel()
 	s, _, _ := startWithDevUser(t)
+	s.CreateNamespaces(t, "dev")
 	body := func(namespace string) string {
 		return `{"namespaces":["` + namespace + `"],"dataId":"*","schema":"{}"}`
 	}

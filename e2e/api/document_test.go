@@ -111,6 +111,8 @@ func TestResponsesMatchOpenAPIDocument(t *testing.T) {
 		{"POST", "/restore", "/restore?dataId=a&revision=1", ""},
 		{"POST", "/promote", "/promote?dataId=gray&gray=tag_t", ""},
 		{"POST", "/changes", "/changes?namespace=together", `{"changes":[{"group":"g","dataId":"a","content":"x"}]}`},
+		{"POST", "/namespaces", "/namespaces", `{"id":"together","name":"together"}`},
+		{"POST", "/changes", "/changes?namespace=together", `{"changes":[{"group":"g","dataId":"a","content":"x"}]}`},
 		{"POST", "/changes", "/changes?namespace=together", `{"changes":[{"group":"g","dataId":"a","content":"x","ifAbsent":true}]}`},
 		{"PUT", "/config", "/config?dataId=keys.yaml", `{"content":"a: 1"}`},
 		{"PATCH", "/config/keys", "/config/keys?dataId=keys.yaml", `{"keys":[{"key":"a","value":"2"}]}`},

@@ -160,14 +160,17 @@ func (d routeDoor) further(w *world) []input {
 	return list
 }
 
-// harmless returns the surplus that the manual lets programs send: empty options, an empty body, and a condition that any state meets.
-func (d routeDoor) harmless(w *world, known ...sampleSet) (surplus []input) {
+// harmlessWhenEmpty has the parameters that a write accepts with an empty value.
+var harmlessWhenEmpty = []string{"comment", "operator", "text", "force", "timeout", "all", "token", "updates", "side", "line"}
+
+// harmless returns the surplus that the manual lets programs send: some empty options, an empty body, and a condition that any state meets.
+func (d routeDoor) harmless(w *world) (surplus []input) {
 	if d.names() == nil {
 		return []input{{name: "If-Match", place: inHeader, value: wrongMD5}, {name: "surplus", place: inQuery, value: "1"}}
 	}
 	list, hasBody := d.declared(w)
 	for _, in := range list {
-		if s, _ := findSample(in.name, known...); in.place == inQuery && !s.narrows {
+		if in.place == inQuery && slices.Contains(harmlessWhenEmpty, in.name) {
 			surplus = append(surplus, input{name: in.name, place: inQuery})
 		}
 	}

@@ -283,7 +283,7 @@ func (p *play) withFurtherInputs() {
 	// This also shows that two worlds can store the same. Otherwise every input would seem to change the outcome.
 	var surplus []input
 	if route, isRoute := p.entrance.(routeDoor); isRoute {
-		surplus = route.harmless(p.untouched(), p.door.inputs, p.action.inputs, commonSamples())
+		surplus = route.harmless(p.untouched())
 	}
 	if after, answer := p.try(surplus...); after != p.result {
 		p.t.Errorf("want the same in another world, with the surplus %v, got %s\n%s", surplus, answer.text, difference(p.result, after))

@@ -30,12 +30,13 @@ func invalidWithCode(code, message string) string {
 func TestConfigurations(t *testing.T) {
 	t.Parallel()
 	s := servertest.Start(t)
+	s.UseNamespace(t, "dev")
 	const at = "/nacre/v1/config?namespace=dev&dataId=app.yaml"
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{
-		{Name: "what is not there is not found", Method: "GET", Path: at, Status: 404, Want: `{"error":{"kind":"notFound","message":"configuration dev/DEFAULT_GROUP/app.yaml not found: namespace dev not found","code":"namespaceAbsent"}}`},
+		{Name: "what is not there is not found", Method: "GET", Path: at, Status: 404, Want: `{"error":{"kind":"notFound","message":"configuration dev/DEFAULT_GROUP/app.yaml not found","code":"configAbsent"}}`},
 		{Name: "a publish answers id, md5 and revision", Method: "PUT", Path: at + "&operator=alice",
 			Body: `{"content":"hello world","type":"yaml","appName":"shop","tags":["web","eu"],"desc":"d","use":"u","effect":"e","schema":"s","encryptedDataKey":"k","owner":"payments"}`,
-			Want: `{"id":<*>,"md5":"` + helloMD5 + `","revision":1,"created":true,"warning":"namespace dev not found"}`, Published: []string{"+dev/DEFAULT_GROUP/app.yaml"}},
+			Want: `{"id":<*>,"md5":"` + helloMD5 + `","revision":1,"created":true}`, Published: []string{"+dev/DEFAULT_GROUP/app.yaml"}},
 		{Name: "it is there with all its attributes", Method: "GET", Path: at, WantHeader: map[string]string{"Etag": `"` + helloMD5 + `"`},
 			Want: `{"namespace":"dev","group":"DEFAULT_GROUP","dataId":"app.yaml","published":true,"id":<*>,"content":"hello world","md5":"` + helloMD5 +
 				`","type":"yaml","appName":"shop","tags":["web","eu"],"desc":"d","use":"u","effect":"e","schema":"s","encryptedDataKey":"k","owner":"payments","revision":1,"createdMs":<*>,"modifiedMs":<*>,"modifiedBy":"alice","modifiedFrom":"127.0.0.1","grays":[]}`},
@@ -244,6 +245,7 @@ func TestHistory(t *testing.T) {
 func TestVersionsRestoreAndPromote(t *testing.T) {
 	t.Parallel()
 	s := servertest.Start(t)
+	s.UseNamespace(t, "dev")
 	const keyParams = "?namespace=dev&group=g&dataId=a"
 	const put, restore, promote = "/nacre/v1/config" + keyParams + "&operator=alice", "/nacre/v1/restore" + keyParams, "/nacre/v1/promote" + keyParams
 	apitest.Run(t, s.URL, s.Configs(), []apitest.Scenario{

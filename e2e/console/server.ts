@@ -153,6 +153,7 @@ export class Server {
     const at = query(key);
     if (comment) at.set("comment", comment);
     if (operator) at.set("operator", operator);
+    await this.needNamespace(at.get("namespace")!);
     return (await this.api<{ revision: number }>("PUT", `/config?${at}`, { content, ...attributes })).revision;
   }
 
@@ -170,8 +171,20 @@ export class Server {
     await this.api("POST", "/namespaces", { id, name, desc });
   }
 
+  /** Creates a namespace unless it exists, because Nacre's API publishes into no other. */
+  private async needNamespace(id: string): Promise<void> {
+    if (id === "public") return;
+    const answer = await fetch(`${this.url}/nacre/v1/namespaces/${id}`);
+    await answer.text();
+    if (answer.status !== 404) return;
+    await this.addNamespace(id).catch((error: Error) => {
+      if (!error.message.includes(": 409 ")) throw error; // a simultaneous publish has created it
+    });
+  }
+
   /** Publishes many configurations in a namespace, 1,000 per request. */
   async seed(ns: string, count: number, make: (i: number) => { dataId: string; group: string; content: string; type?: string }): Promise<void> {
+    await this.needNamespace(ns);
     const size = 1_000;
     let next = 0;
     const work = async () => {

@@ -88,7 +88,7 @@ func TestRunbooksChangeTheStorageAndLostDatabase(t *testing.T) {
 	m.set("storage: mysql\nmysql-dsn: " + dsn)
 	restoreToEmptyServer(m)
 	m.must(steps(t, "Change the storage", 1)[0], "mysql")
-	m.must("nacre put dev/shop/late.yaml --content 'a: 1'")
+	m.must("nacre namespaces create dev && nacre put dev/shop/late.yaml --content 'a: 1'")
 
 	db.Kill(t)
 	m.await(readiness, "the database")
@@ -106,7 +106,7 @@ func TestRunbookLostChanges(t *testing.T) {
 	t.Parallel()
 	step, dsn := steps(t, "Lost changes", 3), mariadbtest.New(t).Database(t)
 	m := newMachines(t, 1, func(m *machine) { m.set("storage: mysql\nmysql-dsn: " + dsn) })[0]
-	m.must("nacre put dev/shop/late.yaml --content 'limit: 17'")
+	m.must("nacre namespaces create dev && nacre put dev/shop/late.yaml --content 'limit: 17'")
 	const failOver = "BEGIN; UPDATE nacre_revision SET revision = (SELECT revision - 1 FROM config_info WHERE data_id = 'late.yaml'); " +
 		"DELETE FROM nacre_change WHERE revision > (SELECT revision FROM nacre_revision); " +
 		"DELETE FROM config_info WHERE data_id = 'late.yaml'; DELETE FROM his_config_info WHERE data_id = 'late.yaml'; COMMIT"

@@ -237,6 +237,7 @@ func TestRunbookFailedUpgrade(t *testing.T) {
 func TestRunbookRuinedNamespace(t *testing.T) {
 	t.Parallel()
 	step, m := steps(t, "Ruined namespace", 3), newMachines(t, 1, nil)[0]
+	m.must("nacre namespaces create prod")
 	m.must("nacre put prod/shop/a.yaml --content 'a: 1' && nacre put prod/shop/b.yaml --content 'b: 1' && " + takeBackup)
 	before := time.Now().Format(time.RFC3339Nano)
 	for _, repair := range []string{strings.ReplaceAll(step[0], "14:04", before), strings.ReplaceAll(step[1], exampleBackup, rescueFile)} {
@@ -282,7 +283,7 @@ func TestTrialRestoreWorks(t *testing.T) {
 		t.Fatalf("found the block: %v; port: %v", found, err)
 	}
 	m := newMachines(t, 1, nil)[0]
-	m.must("nacre put dev/shop/a.yaml --content 'a: 1' && nacre backup nacre.gz")
+	m.must("nacre namespaces create dev && nacre put dev/shop/a.yaml --content 'a: 1' && nacre backup nacre.gz")
 	script = strings.ReplaceAll(script, "18848", fmt.Sprint(port))
 	m.must(script, "dev")
 	m.must("truncate -s -40 nacre.gz && ! "+script, "truncated")

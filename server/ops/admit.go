@@ -71,6 +71,9 @@ func noPeers(config.Key) *Change { return nil }
 // admit checks changes that are made together. Each passes complete and then vet, as in a plan. A missing permission and
 // a refusal by a policy are recorded in the audit log.
 func (o Configs) admit(ctx context.Context, by authority, want ...Change) (admitted, error) {
+	if err := o.requireNamespaces(ctx, &by, want); err != nil {
+		return admitted{}, err
+	}
 	changes := make([]candidate, len(want))
 	for i := range changes {
 		ch := &changes[i]

@@ -26,6 +26,9 @@ const (
 func (o Configs) Apply(ctx context.Context, c Caller, want []Change, opts Options, seen string) (*Plan, error) {
 	opts.Approved = false
 	p := o.newPlanner(c, modeCommit, want, opts)
+	if err := o.requireNamespaces(ctx, &p.by, want); err != nil {
+		return &Plan{}, err
+	}
 	if opts.Each && seen == "" {
 		if err := o.d.Strong(ctx); err != nil {
 			return &Plan{}, err

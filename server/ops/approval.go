@@ -40,6 +40,11 @@ func (o Requests) SetPolicy(ctx context.Context, c Caller, namespace string, req
 	if err := c.allowAdmin(); err != nil {
 		return err
 	}
+	if required && !o.Requires(namespace) { // with a mistyped ID, the namespace that was meant would stay unprotected
+		if err := Namespaces(o).require(ctx, c, namespace); err != nil {
+			return err
+		}
+	}
 	return o.d.Requests.SetPolicy(ctx, c.reviewActor(), namespace, required)
 }
 

@@ -56,6 +56,8 @@ type Origin struct {
 	// Precheck means that a dry run is the first step of a write, which the client gives up if the dry run is refused. Such a
 	// refusal is audited like that of the write.
 	Precheck bool
+	// AssumesNamespace lets a dry run plan changes in a namespace that the client will create before it writes.
+	AssumesNamespace bool
 	// App is the application that the client names, "" for none. SDK means that the client is an SDK.
 	App string
 	SDK bool

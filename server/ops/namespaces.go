@@ -161,12 +161,9 @@ func (c Caller) allowMark(want *bool, now bool) (production bool, err error) {
 }
 
 // startsAsProduction reports whether a new namespace is production by default. One that clients already use keeps its mark, and so
-// does the ID of a deleted one. Only the console leaves a name such as pre-prod unmarked, because scripts that create it may rely on
-// the rules and notifications of production.
-func (o Namespaces) startsAsProduction(c Caller, n NamespaceChange) bool {
+// does the ID of a deleted one.
+func (o Namespaces) startsAsProduction(n NamespaceChange) bool {
 	switch {
-	case c.from.Via != journal.ByConsole:
-		return o.IsProduction(n.ID) || stages.IsProduction(n.ID, n.Name)
 	case stages.SuggestsProduction(n.ID, n.Name):
 		return true
 	case o.d.Namespaces.Exists(n.ID):
@@ -181,12 +178,10 @@ func (o Namespaces) Create(ctx context.Context, c Caller, n NamespaceChange, dry
 	if err := c.allowOperator(); err != nil {
 		return false, err
 	}
-	if !dryRun { // the mark of a namespace that another node has just created must stay
-		if err := o.d.Strong(ctx); err != nil {
-			return false, err
-		}
+	if err := o.d.Strong(ctx); err != nil { // the mark of a namespace that another node has just created must stay
+		return false, err
 	}
-	production, err = c.allowMark(n.Production, o.startsAsProduction(c, n))
+	production, err = c.allowMark(n.Production, o.startsAsProduction(n))
 	if err != nil {
 		return false, err
 	}
@@ -238,7 +233,7 @@ func (o Namespaces) Update(ctx context.Context, c Caller, n NamespaceChange) (ex
 	if err := o.d.Strong(ctx); err != nil || o.d.Namespaces.Get(n.ID) == nil {
 		return false, err
 	}
-	// The console has stored that a name such as pre-prod is no production. That must not outlast a rename to prod.
+	// Create has stored that a name such as pre-prod is no production. That must not outlast a rename to prod.
 	name := o.NameOf(n.ID)
 	wasPreProduction := stages.IsProduction(n.ID, name) && !stages.SuggestsProduction(n.ID, name)
 	production, err := c.allowMark(n.Production, o.IsProduction(n.ID) || wasPreProduction && stages.SuggestsProduction(n.ID, n.Name))

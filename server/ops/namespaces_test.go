@@ -11,7 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/domain/review"
 )
 
-func TestOnlyTheConsoleLeavesNewPreProductionUnmarked(t *testing.T) {
+func TestNewPreProductionIsNoProduction(t *testing.T) {
 	t.Parallel()
 	r, ctx := newRig(t), t.Context()
 	admin := r.CallerOf(r.d.Users.User("admin"), Origin{Via: journal.ByConsole})
@@ -32,7 +32,7 @@ func TestOnlyTheConsoleLeavesNewPreProductionUnmarked(t *testing.T) {
 
 	_, err = r.Namespaces.Create(ctx, r.as("admin"), NamespaceChange{ID: "scripted-pre-prod", Name: "Rehearsal"}, false)
 	r.must(err)
-	want("scripted-pre-prod", true)
+	want("scripted-pre-prod", false)
 
 	r.must(r.d.Namespaces.Create(ctx, journal.Actor{}, "old-pre-prod", "Old", "")) // stored without a mark for production
 	_, err = r.Namespaces.Update(ctx, admin, NamespaceChange{ID: "old-pre-prod", Name: "Staging"})

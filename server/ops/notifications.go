@@ -11,8 +11,9 @@ import (
 // Targets is the access to the notification targets, for one request. It never returns a stored URL or key.
 type Targets struct {
 	targetReader
-	d  *Deps
-	by journal.Actor
+	d      *Deps
+	by     journal.Actor
+	caller Caller
 }
 
 type targetReader interface {
@@ -25,7 +26,7 @@ func (o Notifications) Manage(c Caller) (*Targets, error) {
 	if err := c.allowOperator(); err != nil {
 		return nil, err
 	}
-	return &Targets{targetReader: o.d.Notify, d: o.d, by: c.actor()}, nil
+	return &Targets{targetReader: o.d.Notify, d: o.d, by: c.actor(), caller: c}, nil
 }
 
 // Save creates a target or changes some of its fields, and keeps what others change at the same time. See
@@ -35,11 +36,25 @@ func (h *Targets) Save(ctx context.Context, e notify.TargetEdit) (newKey string,
 		if err := h.d.Strong(ctx); err != nil {
 			return "", err
 		}
+		if err := h.requireNamespaces(ctx, e); err != nil {
+			return "", err
+		}
 		newKey, err = h.d.Notify.Edit(ctx, h.by, e)
 		if fault.CodeOf(err) != notify.CodeChanged || tries == maxSettingTries {
 			return newKey, err
 		}
 	}
+}
+
+func (h *Targets) requireNamespaces(ctx context.Context, e notify.TargetEdit) error {
+	if e.Namespaces == nil {
+		return nil
+	}
+	var before []string
+	if t := h.d.Notify.Target(e.Name); t != nil {
+		before = t.Namespaces
+	}
+	return Namespaces{h.d}.requireAdded(ctx, h.caller, before, *e.Namespaces)
 }
 
 // Remove deletes a target; see notify.Service.Remove.

@@ -142,6 +142,12 @@ func (o Configs) Plan(ctx context.Context, c Caller, want []Change, opts Options
 		mode = modeCompare
 	}
 	p := o.newPlanner(c, mode, want, opts)
+	if c.from.AssumesNamespace {
+		p.by.assumes |= only(ruleNamespace)
+	}
+	if err := o.requireNamespaces(ctx, &p.by, want); err != nil {
+		return nil, err
+	}
 	p.audits = c.from.Precheck
 	plan, _, err := p.all(ctx)
 	return plan, err

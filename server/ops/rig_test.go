@@ -3,6 +3,7 @@ package ops
 import (
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -36,6 +37,8 @@ type rig struct {
 	flush func()
 	// restart replaces all state in memory with what the database has.
 	restart func()
+	// inUse has the namespaces that count as used by applications, so that tests can publish there without creating them.
+	inUse []string
 }
 
 func newRig(t *testing.T) *rig { return newRigKeeping(t, 0) }
@@ -72,7 +75,8 @@ func newRigKeeping(t *testing.T, versions int) *rig {
 		}
 		return nil
 	}})
-	namespaces, namespaceState := namespace.New(r.now, namespace.Options{})
+	r.inUse = []string{"dev", "test", "prod", "shop", "set", "import", "request", "other"}
+	namespaces, namespaceState := namespace.New(r.now, namespace.Options{Used: func() []string { return slices.Clone(r.inUse) }})
 	rollouts := &rollout.Service{Store: rollout.NewStore(), Retention: time.Hour}
 	r.Ops = New(Deps{Rollouts: rollouts, Observe: healthyObservation, Auth: true, Users: users, Configs: configs, Search: names, Rules: rules, Namespaces: namespaces, Requests: requests, AI: catalog, Clock: r.now, Log: slog.New(slog.DiscardHandler)})
 

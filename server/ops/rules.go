@@ -127,8 +127,9 @@ func (o Rules) Save(ctx context.Context, c Caller, ch RuleChange) (*schema.Rule,
 		}
 		before := o.d.Rules.Get(ch.Name)
 		version := uint64(0)
+		var scope []string
 		if before != nil {
-			version = before.Version
+			version, scope = before.Version, before.Namespaces
 			if ch.KeepEnforced {
 				ch.Enforced = before.Enforced
 			}
@@ -137,6 +138,9 @@ func (o Rules) Save(ctx context.Context, c Caller, ch RuleChange) (*schema.Rule,
 			return nil, err
 		}
 		if err := ch.If.check(ch.Name, before); err != nil {
+			return nil, err
+		}
+		if err := Namespaces(o).requireAdded(ctx, c, scope, ch.Namespaces); err != nil {
 			return nil, err
 		}
 		if before.HasSettingsOf(ch.Rule) {

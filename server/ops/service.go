@@ -191,6 +191,9 @@ func (w ServiceWriter) CatchUp(ctx context.Context, ip string, port int) {
 
 // Create creates the service. The key in x is ignored.
 func (w ServiceWriter) Create(ctx context.Context, x naming.Service) error {
+	if err := (Namespaces{w.d}).require(ctx, w.caller, w.key.Namespace); err != nil {
+		return err
+	}
 	x.Key = w.key
 	return w.d.Naming.Commands.CreateService(ctx, w.by, x)
 }
@@ -260,6 +263,11 @@ func (w ServiceWriter) SetHealth(ctx context.Context, id naming.InstanceID, heal
 // SetOverride changes the override of an instance, which need not be registered yet. An ID without a cluster stands for
 // everything at its address; see overrideTargets. A patch that enables the instance does what Online does.
 func (w ServiceWriter) SetOverride(ctx context.Context, id naming.InstanceID, p naming.Patch) error {
+	if len(w.Overrides()) == 0 { // overrides outlive the instances that have kept a namespace in use
+		if err := (Namespaces{w.d}).require(ctx, w.caller, w.key.Namespace); err != nil {
+			return err
+		}
+	}
 	if p.Temporary && !w.byConsole {
 		for _, target := range w.overrideTargets(ctx, id) {
 			if err := w.setTemporary(ctx, target, p); err != nil {

@@ -40,7 +40,7 @@ func (o Stages) PrepareComparison(ctx context.Context, c Caller, from, to stages
 		return fault.New(fault.Invalid, "%q is not the name of a stage, such as test or prod", to.Word)
 	}
 	if o.d.Freshness != nil {
-		_ = o.d.Freshness.Confirm(ctx) // in an outage, the request continues with the data that the node has
+		_ = o.d.Freshness.Confirm(ctx) // in an outage, pages show what the node has; checks and writes call Sync first
 	}
 	return nil
 }

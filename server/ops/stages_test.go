@@ -11,6 +11,7 @@ import (
 func TestStoredOrderOverridesTheNames(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
+	r.inUse = nil
 	for _, id := range []string{"prod", "prod-eu", "test"} {
 		r.must(r.d.Namespaces.Create(t.Context(), journal.Actor{}, id, id, ""))
 	}

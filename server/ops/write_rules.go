@@ -61,6 +61,7 @@ type writeRule uint8
 
 const (
 	rulePermission        writeRule = iota // the caller may write the configuration
+	ruleNamespace                          // the namespace exists
 	ruleConditions                         // If-Match, the revision and the MD5
 	ruleFill                               // hidden secrets, the type and the tags are filled in
 	ruleFixes                              // the file of a folder reverts no change that was made since it was last applied
@@ -97,6 +98,9 @@ var writeRules = [...]struct {
 	kinds enumSet[writeKind]
 	modes enumSet[writeMode]
 }{
+	// A namespace that was only in use ends with its last configuration, and that deletion can be undone.
+	ruleNamespace: {contentKinds &^ only(kindRevert), callerModes},
+
 	// complete
 	rulePermission: {allKinds, callerModes},
 	ruleConditions: {allBut(kindPromoteCanary), callerModes}, // Configs.promote checks those of a promotion

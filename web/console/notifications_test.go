@@ -43,6 +43,8 @@ func TestNotificationTargetsAreManaged(t *testing.T) {
 
 	form := url.Values{"name": {"ops <b>"}, "kind": {"webhook"}, "url": {"ftp://x"}, "events": {"config.changed", "node.down"}, "stale": {"2.5"}, "language": {"en"},
 		"namespaces": {"test, dev"}}
+	has(s.post("/console/settings/notifications/new", form).is(404, "namespace test not found"), `value="test, dev"`)
+	s.CreateNamespaces(t, "test", "dev")
 	has(s.post("/console/settings/notifications/new", form).is(400, "Enter a URL that starts with https:// or http://."), `value="ops <b>"`, `value="test, dev"`)
 	form.Set("url", hook.URL+"/"+secret)
 	form.Set("stale", "soon")

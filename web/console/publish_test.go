@@ -113,6 +113,18 @@ func TestPublishButtonNamesProduction(t *testing.T) {
 	}
 }
 
+func TestConsoleCreatesNoNamespaceByPublishing(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.namespace("prod", "Production")
+	form := s.get(newPath+"?ns=prdo").form(reviewPath, "dataId", "a.txt", "content", "typed text")
+	review := s.postParts(reviewPath, form, nil).is(http.StatusOK)
+	s.postParts(publishPath, review.form(publishPath), nil).is(http.StatusNotFound, "did you mean prod?", "New namespace", "typed text")
+	if n := s.Configs().CountIn("prdo"); n != 0 {
+		t.Errorf("configurations in prdo = %d, want 0", n)
+	}
+}
+
 func TestInvalidPublishFormIsShownAgain(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)

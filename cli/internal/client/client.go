@@ -39,6 +39,9 @@ type Client struct {
 	ServerID string
 	// AllowStale accepts an export of all data that may be out of date.
 	AllowStale bool
+	// NeedsLatest makes a read fail, instead of warn, if the server can't confirm that it is up to date. It is set for commands that
+	// write or compare, whose result would otherwise be a wrong "unchanged".
+	NeedsLatest bool
 
 	// With several nodes, `chosen` is the original URL, and `current` the node that gets the requests for it. A copy with
 	// another URL doesn't fail over.
@@ -293,6 +296,11 @@ func (c *Client) send(
 		return nil, unknownResult(c.noAnswer(ctx, err))
 	case err != nil:
 		return nil, c.ConnectionError(ctx, err)
+	case resp.StatusCode == http.StatusOK && c.NeedsLatest && isUnconfirmed(resp) && !query.Has("consistency"):
+		resp.Body.Close()
+		strong := url.Values{"consistency": {"strong"}} // this waits longer, so a busy cluster isn't taken for an outage
+		maps.Copy(strong, query)
+		return c.send(ctx, header, method, path, strong, body)
 	case resp.StatusCode == http.StatusOK:
 		c.printWarnings(resp)
 		return resp.Body, nil

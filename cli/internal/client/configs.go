@@ -50,12 +50,15 @@ type Config struct {
 }
 
 // ReadLatest requests the latest state, as confirmed by the leader of the cluster. If there is no leader, it prints a
-// warning and returns the state of the node, which may be older.
+// warning and returns the state of the node, which may be older, unless NeedsLatest is set.
 func (c *Client) ReadLatest(ctx context.Context, path string, query url.Values, out any) error {
 	query.Set("consistency", "strong")
 	err := c.CallOnce(ctx, nil, http.MethodGet, path, query, nil, out)
 	if StatusCode(err) != http.StatusServiceUnavailable || CodeOf(err) == backup.CodeMayBeLost {
 		return err
+	}
+	if c.NeedsLatest {
+		return c.Get(ctx, path, query, out) // a new leader may be elected meanwhile
 	}
 	query.Set("consistency", "local") // by default, the node would wait for another confirmation
 	if err = c.Get(ctx, path, query, out); err == nil {
@@ -81,8 +84,11 @@ func (c *Client) Config(ctx context.Context, k resource.ConfigKey) (*Config, err
 }
 
 // ConfigToWrite is like Config for a command that would create the configuration. It goes on, with a warning, where the
-// server may have lost it.
+// server may have lost it. It fails for an unknown namespace, so that nobody edits a text that can't be published.
 func (c *Client) ConfigToWrite(ctx context.Context, k resource.ConfigKey) (*Config, error) {
+	if err := c.requireNamespace(k.Namespace); err != nil {
+		return nil, err
+	}
 	s, err := c.Config(ctx, k)
 	if CodeOf(err) == backup.CodeMayBeLost {
 		c.Warn(err.Error())

@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
@@ -130,6 +131,10 @@ func (c *Client) printWarnings(resp *http.Response) {
 	for _, text := range resp.Header.Values("Nacre-Warning") {
 		c.Warn(advice.Replace(text, adviceOf(resp), c.Command))
 	}
+}
+
+func isUnconfirmed(resp *http.Response) bool {
+	return slices.Contains(resp.Header.Values("Nacre-Warning"), apitypes.UnconfirmedRead)
 }
 
 // PathHint returns a line with advice for an address at which the API was not found, or "".

@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -41,6 +42,9 @@ func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
 	if server == "" {
 		from, server = "NACRE_SERVER", env.Getenv("NACRE_SERVER")
 	}
+	if env.Writes && server == "" && slices.Contains(env.Environ, "NACRE_SERVER=") {
+		return nil, command.Usage("NACRE_SERVER is empty; give it a value, or unset it to use the default server")
+	}
 	server, login := splitLogin(server)
 	name, found, err := findContext(env, from, server)
 	if err != nil {
@@ -55,6 +59,7 @@ func (f *ServerFlags) ProvideClient(env *command.Env) (*Client, error) {
 		c.useLocalTLS(settings.ServiceFile)
 	}
 	c.Target, c.savedAs = f.Target(env), name
+	c.NeedsLatest = env.Writes
 	isSavedUser := f.User == DefaultUser || f.User == found.User
 	c.savedAPIToken = isSavedUser && strings.HasPrefix(found.Token, apiTokenPrefix)
 	c.Namespace = cmp.Or(found.Namespace, resource.DefaultNamespace)
@@ -161,7 +166,7 @@ func (f *ServerFlags) rootCAs(env *command.Env) (*x509.CertPool, error) {
 // ConfigFlags select a server, and the namespace and group of a configuration.
 type ConfigFlags struct {
 	Namespace string `short:"n" placeholder:"ID" help:"Namespace ID or name (default: that of the context, or public)."`
-	Group     string `short:"g" placeholder:"GROUP" selector:"alone" help:"Group (default: DEFAULT_GROUP)."`
+	Group     string `short:"g" placeholder:"GROUP" help:"Group (default: DEFAULT_GROUP)."`
 	ServerFlags
 }
 
@@ -173,7 +178,7 @@ const NameHelp = `NAME is a data ID, with --namespace and --group if needed, or 
 func (f *ConfigFlags) Key(ctx context.Context, c *Client, name string) (resource.ConfigKey, error) {
 	k := resource.ConfigKey{Namespace: f.Namespace, Group: f.Group}
 	parts := strings.Split(name, "/")
-	if len(parts) > 3 {
+	if len(parts) > 3 || len(parts) > 1 && slices.Contains(parts, "") { // "$NAMESPACE/$GROUP/app.yaml" with an empty variable
 		return k, command.Usage("%q is not the name of a configuration: use DATAID, GROUP/DATAID or NAMESPACE/GROUP/DATAID", name)
 	}
 	k.DataID = parts[len(parts)-1]

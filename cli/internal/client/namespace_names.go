@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/url"
 
 	"github.com/nacre-server/nacre/cli/internal/command"
@@ -14,7 +15,7 @@ import (
 
 // FindNamespace returns the ID of the namespace that the user typed, by ID or name. "" is the namespace of the
 // context. If the namespace is unknown, it returns the text as the ID, and UnknownNamespace has the reason: the
-// history outlives a namespace, and publishing creates one.
+// history outlives a namespace.
 //
 // All other requests take a namespace literally, so every text from the user must pass through here.
 func (c *Client) FindNamespace(ctx context.Context, text string) (string, error) {
@@ -54,6 +55,20 @@ func (c *Client) ExistingNamespace(ctx context.Context, text string) (string, er
 		return "", errors.Join(err, c.unknown[id])
 	}
 	return id, c.unknown[id]
+}
+
+// requireNamespace returns an error with advice if FindNamespace didn't find id.
+func (c *Client) requireNamespace(id string) error {
+	if err := c.unknown[id]; err != nil {
+		return fmt.Errorf("%w\nTo create it, run `%s`.", err, c.Command("namespaces", "create", id))
+	}
+	return nil
+}
+
+// NamespaceToWrite is like ExistingNamespace, but its error also says how to create the namespace.
+func (c *Client) NamespaceToWrite(ctx context.Context, text string) (string, error) {
+	id, err := c.permittedNamespace(ctx, text)
+	return id, cmp.Or(err, c.requireNamespace(id))
 }
 
 // permittedNamespace is like FindNamespace, but fails if the user has no permission at all for the namespace. Unlike

@@ -7,8 +7,8 @@ type ChangeBody struct {
 	Delete  bool   `json:"delete,omitzero" optional:"true" doc:"delete the configuration with its canaries; content and attributes are then ignored"`
 	Content string `json:"content,omitzero" optional:"true" doc:"new content, must not be blank"`
 	GivenAttributes
-	IfMD5      string       `json:"ifMd5,omitzero" optional:"true" doc:"only if the current content has this MD5"`
-	IfRevision uint64       `json:"ifRevision,omitzero" optional:"true" doc:"only if the configuration has this revision"`
+	IfMD5      string       `json:"ifMd5,omitzero" empty:"refused" optional:"true" doc:"only if the current content has this MD5"`
+	IfRevision uint64       `json:"ifRevision,omitzero" empty:"refused" optional:"true" doc:"only if the configuration has this revision"`
 	IfAbsent   bool         `json:"ifAbsent,omitzero" optional:"true" doc:"only if the configuration does not exist"`
 	Rollout    *RolloutPlan `json:"rollout,omitempty" doc:"publish the content as a guarded rollout; all changes must have the same one, and are rolled out together"`
 	MD5        string       `json:"md5,omitzero" optional:"true" doc:"with dryRun: MD5 that stands in for the content; rules, quotas and approvals are then not checked. If all changes have one, the permission to view is enough"`

@@ -51,7 +51,7 @@ type ImportItem struct {
 	Group   string `json:"group"`
 	DataID  string `json:"dataId"`
 	Content string `json:"content"`
-	IfMD5   string `json:"ifMd5,omitzero" optional:"true" doc:"replace the existing content only if it has this MD5, as returned by the plan"`
+	IfMD5   string `json:"ifMd5,omitzero" empty:"refused" optional:"true" doc:"replace the existing content only if it has this MD5, as returned by the plan"`
 	Keep    bool   `json:"keep,omitzero" optional:"true" doc:"keep the type, description, tags and other attributes of existing configurations; the given ones apply to new configurations only"`
 	GivenAttributes
 }

@@ -15,6 +15,11 @@ import (
 // convert.
 const DefaultNamespace = "public"
 
+// MeansDefaultNamespace reports whether v1 and v2 of Nacos' API take an ID for the default namespace, as Nacos 2.5 does.
+func MeansDefaultNamespace(id string) bool {
+	return id == "" || strings.EqualFold(id, DefaultNamespace) || strings.EqualFold(id, "null")
+}
+
 // DefaultGroup is the group if a client sends none.
 const DefaultGroup = "DEFAULT_GROUP"
 

@@ -73,8 +73,7 @@ func (s *Service) ResolveName(text string, sees func(id string) bool, usedBefore
 	if permitted && s.Created(text) {
 		return Match{ID: text}, nil
 	}
-	visible := append([]*Namespace{{ID: resource.DefaultNamespace, Name: resource.DefaultNamespace}}, s.All()...)
-	visible = slices.DeleteFunc(visible, func(n *Namespace) bool { return !sees(n.ID) })
+	visible := s.visible(sees)
 	var named []string
 	for _, n := range visible {
 		if n.ID != text && strings.TrimSpace(n.Name) == text {
@@ -94,6 +93,17 @@ func (s *Service) ResolveName(text string, sees func(id string) bool, usedBefore
 	}
 	return Match{}, fault.New(fault.Invalid, "%d namespaces have the name %s; use one of their IDs: %s",
 		len(named), quoted(text), strings.Join(named[:min(len(named), 10)], ", ")).WithCode(CodeAmbiguous)
+}
+
+// Unknown returns the Match for an ID that no namespace has.
+func (s *Service) Unknown(id string, sees func(id string) bool) Match {
+	return Match{ID: id, Unknown: true, Nearest: nearest(id, s.visible(sees)), denied: !sees(id)}
+}
+
+// visible returns the namespaces that `sees` accepts, starting with the default one.
+func (s *Service) visible(sees func(id string) bool) []*Namespace {
+	all := append([]*Namespace{{ID: resource.DefaultNamespace, Name: resource.DefaultNamespace}}, s.All()...)
+	return slices.DeleteFunc(all, func(n *Namespace) bool { return !sees(n.ID) })
 }
 
 // ResolveAll replaces the names in a list of namespaces with IDs, and returns the unknown and shadowing namespaces, which

@@ -158,6 +158,10 @@ func checkNew(id, name, desc string) error {
 	if id == resource.DefaultNamespace {
 		return fault.New(fault.Conflict, "namespaceId [%s] already exist.", id).WithCode(CodeExists)
 	}
+	if resource.MeansDefaultNamespace(id) {
+		const text = "the namespace ID %s is reserved, because Nacos' APIs take it for the default namespace; choose another one"
+		return fault.New(fault.Invalid, text, id).WithCode(CodeIllegal)
+	}
 	return nil
 }
 

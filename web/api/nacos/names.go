@@ -13,7 +13,7 @@ import (
 // mean the default namespace, as in Nacos 2.5.
 func LegacyNamespace(form string) string {
 	form = strings.TrimSpace(form)
-	if form == "" || strings.EqualFold(form, "public") || strings.EqualFold(form, "null") {
+	if resource.MeansDefaultNamespace(form) {
 		return resource.DefaultNamespace
 	}
 	return form

@@ -10,8 +10,12 @@ import (
 )
 
 // HeaderNamespace is a request header of Nacre's API. With the value "id", the parameter `namespace` is never
-// a name, and the namespace doesn't need to exist. Programs that copy data between servers send it.
+// a name, and only a write needs the namespace to exist. Programs that copy data between servers send it.
 const HeaderNamespace = "Nacre-Namespace"
+
+func isLiteral(c *fiber.Ctx) bool {
+	return string(c.Request().Header.PeekCanonical([]byte(HeaderNamespace))) == "id"
+}
 
 // FindNamespace looks up a namespace by ID or name, among those that the user may see. Only Nacre's API accepts
 // names: in Nacos' APIs, every text is an ID.
@@ -36,7 +40,7 @@ func (d *Deps) ResolveNamespace(c *fiber.Ctx) (namespace.Match, error) {
 	}
 	args := c.Context().QueryArgs()
 	text := Namespace(string(args.Peek("namespace")))
-	if text == resource.DefaultNamespace || strings.Contains(text, "*") || len(args.PeekMulti("namespace")) > 1 || c.Get(HeaderNamespace) == "id" {
+	if text == resource.DefaultNamespace || strings.Contains(text, "*") || len(args.PeekMulti("namespace")) > 1 || isLiteral(c) {
 		return namespace.Match{ID: text}, nil
 	}
 	m, err := d.FindNamespace(c, text)

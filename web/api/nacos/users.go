@@ -59,7 +59,7 @@ func (d *Deps) CallerAs(c *fiber.Ctx, operator string) ops.Caller {
 	return d.Ops.CallerOf(l.User, ops.Origin{
 		IP: client.IP, App: client.App, SDK: client.SDK, Via: via, Session: l.Session,
 		Operator: operator, Reason: reason, OtherHost: localhost.IsOtherHost(c), OptionalLogin: l.Optional, Request: Exchange{c},
-		Precheck: string(c.Request().Header.PeekCanonical([]byte(ops.HeaderPrecheck))) == "true",
+		Precheck: string(c.Request().Header.PeekCanonical([]byte(ops.HeaderPrecheck))) == "true", AssumesNamespace: isLiteral(c),
 	})
 }
 

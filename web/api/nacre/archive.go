@@ -149,8 +149,8 @@ type restoreArchiveIn struct {
 }
 
 type restoreArchiveBody struct {
-	Namespace   string `json:"namespace" optional:"true" doc:"ID or name of the only namespace to restore"`
-	Seen        string `json:"seen" optional:"true" doc:"id of a preview; the restore fails if its changes differ"`
+	Namespace   string `json:"namespace" empty:"refused" optional:"true" doc:"ID or name of the only namespace to restore"`
+	Seen        string `json:"seen" empty:"refused" optional:"true" doc:"id of a preview; the restore fails if its changes differ"`
 	KeepWaiting bool   `json:"keepWaiting" optional:"true" doc:"a server that waits for a restore keeps refusing clients afterwards"`
 	Policies    bool   `json:"policies" optional:"true" doc:"give all policies the backup's values, also where that loosens them"`
 	Accounts    bool   `json:"accounts" optional:"true" doc:"restore users, passwords, roles, permissions, API tokens and second factors, too"`

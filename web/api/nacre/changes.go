@@ -15,7 +15,7 @@ import (
 )
 
 type changesIn struct {
-	Namespace string `query:"namespace" doc:"namespace of all changes (default: public)" example:"dev"`
+	Namespace string `query:"namespace" empty:"allowed" doc:"namespace of all changes (default: public)" example:"dev"`
 	noteIn
 	dryRunIn
 	Approved bool                 `query:"approved" doc:"with dryRun: assume that the changes were approved"`

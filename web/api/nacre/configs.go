@@ -15,7 +15,7 @@ import (
 
 // keyIn are the parameters that identify a configuration.
 type keyIn struct {
-	Namespace string `query:"namespace" doc:"namespace ID or name (default: public)" example:"dev"`
+	Namespace string `query:"namespace" empty:"allowed" doc:"namespace ID or name (default: public)" example:"dev"`
 	Group     string `query:"group" default:"DEFAULT_GROUP" doc:"group name" example:"DEFAULT_GROUP"`
 	DataID    string `query:"dataId" required:"true" doc:"data ID" example:"app.yaml"`
 }

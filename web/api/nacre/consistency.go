@@ -26,6 +26,10 @@ func (in *readIn) fresh(a *api, c *fiber.Ctx) error {
 	return a.Fresh(c, isStrong)
 }
 
+// confirmCheck waits until this node is up to date, and fails if it can't confirm that. Unlike a read, a check can't answer with a
+// warning instead, because pipelines act on its result.
+func (a *api) confirmCheck(c *fiber.Ctx) error { return a.Fresh(c, true) }
+
 // warnIfReadOnly adds a warning to a local read on a node that may have missed changes. Other reads have been confirmed,
 // or already have a warning.
 func (a *api) warnIfReadOnly(c *fiber.Ctx, in readIn) {

@@ -241,7 +241,7 @@ const maxSyncWait = time.Minute
 // waitIn contains the parameters for waiting until all subscribed clients are in sync with a change.
 type waitIn struct {
 	Wait    string `query:"wait" enum:"sync" doc:"sync: respond when all subscribed clients are in sync, or after the timeout. The change is durable in either case"`
-	Timeout string `query:"timeout" default:"5s" doc:"maximum wait time, up to 60s" example:"5s"`
+	Timeout string `query:"timeout" empty:"allowed" default:"5s" doc:"maximum wait time, up to 60s" example:"5s"`
 }
 
 // timeout returns how long to wait until clients are in sync, or 0 if the request doesn't ask to wait.

@@ -24,5 +24,5 @@ type existedAnswer apitypes.NamespaceDeletion
 
 // operatorIn is the user who makes a change.
 type operatorIn struct {
-	Operator string `query:"operator" doc:"user to record in the history" example:"alice"`
+	Operator string `query:"operator" empty:"allowed" doc:"user to record in the history" example:"alice"`
 }

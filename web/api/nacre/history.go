@@ -243,7 +243,7 @@ type promoteIn struct {
 	keyIn
 	Gray       string `query:"gray" required:"true" doc:"canary name" example:"beta"`
 	IfRevision uint64 `query:"ifRevision" doc:"promote only if neither the canary nor the configuration changed after this revision" example:"42"`
-	Force      bool   `query:"force" doc:"promote even if that drops a newer revision of the configuration"`
+	Force      bool   `query:"force" empty:"allowed" doc:"promote even if that drops a newer revision of the configuration"`
 	ifMatchIn
 	noteIn
 	waitIn

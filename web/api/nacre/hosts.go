@@ -41,7 +41,7 @@ type changeHostIn struct {
 type drainHostIn struct {
 	changeHostIn
 	rampIn
-	Force bool `query:"force" doc:"also drain if a service has no serving instance on another host"`
+	Force bool `query:"force" empty:"allowed" doc:"also drain if a service has no serving instance on another host"`
 }
 
 type hostAnswer struct {

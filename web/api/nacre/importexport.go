@@ -23,7 +23,7 @@ const (
 
 // planIn is a request to preview an import.
 type planIn struct {
-	Namespace string            `query:"namespace" doc:"namespace ID or name (default: public)" example:"dev"`
+	Namespace string            `query:"namespace" empty:"allowed" doc:"namespace ID or name (default: public)" example:"dev"`
 	Body      apitypes.PlanBody `body:"true"`
 }
 
@@ -78,7 +78,7 @@ var planStates = map[ops.State]string{ops.Created: planNew, ops.Same: planSame, 
 
 // importIn is a request to publish several configurations.
 type importIn struct {
-	Namespace string `query:"namespace" doc:"namespace ID or name (default: public)" example:"dev"`
+	Namespace string `query:"namespace" empty:"allowed" doc:"namespace ID or name (default: public)" example:"dev"`
 	Policy    string `query:"policy" default:"abort" enum:"abort,skip,overwrite" doc:"how to handle existing configurations with different content"`
 	// AllowMissingKeys has the same parameter name as in Nacos' API for importing ZIP files.
 	AllowMissingKeys bool `query:"allowMissingKeys" doc:"also replace encrypted configurations if encryptedDataKey is missing; applications cannot decrypt the new content"`
@@ -222,7 +222,7 @@ func (a *api) countImport(rows []apitypes.ImportRow) *apitypes.ImportAnswer {
 
 // exportIn selects the configurations to export.
 type exportIn struct {
-	Namespace string  `query:"namespace" doc:"namespace ID or name (default: public)" example:"dev"`
+	Namespace string  `query:"namespace" empty:"allowed" doc:"namespace ID or name (default: public)" example:"dev"`
 	Group     string  `query:"group" doc:"group name" example:"DEFAULT_GROUP"`
 	DataID    string  `query:"dataId" doc:"data ID; * is a wildcard" example:"*.yaml"`
 	AppName   string  `query:"appName" doc:"application name"`

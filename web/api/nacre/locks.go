@@ -145,8 +145,8 @@ func (a locksAPI) renewLock(c *fiber.Ctx, in *renewIn) (*lockBody, error) {
 
 type releaseIn struct {
 	lockIn
-	Token uint64 `query:"token" doc:"token returned when the lock was acquired; required without force" example:"1720000000000"`
-	Force bool   `query:"force" doc:"release the lock whoever holds it, instead of a token; locks of other users require write permission"`
+	Token uint64 `query:"token" empty:"allowed" doc:"token returned when the lock was acquired; required without force" example:"1720000000000"`
+	Force bool   `query:"force" empty:"allowed" doc:"release the lock whoever holds it, instead of a token; locks of other users require write permission"`
 	operatorIn
 }
 

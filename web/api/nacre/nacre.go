@@ -110,7 +110,7 @@ const apiText = "The API of Nacre, with JSON requests and responses. Failed requ
 	"If a request is refused before it reaches the API, for example while the node starts, `error` and `message` are strings. " +
 	"Every change of a configuration has a `revision`; " +
 	"revisions increase with each change on the server. Times are in milliseconds since 1970. " +
-	"Namespaces are accepted by ID or name; reads in an unknown one return 404, and changes and the feed the header Nacre-Warning. " +
+	"Namespaces are accepted by ID or name; reads and publishes in an unknown one return 404, and the feed the header Nacre-Warning. " +
 	"If the server requires a login, send a user name and password (Basic) or an access token (Bearer). " +
 	"Requests without a valid login return 401, and requests without permission return 403. " +
 	"The operations under /archive take a ticket from openArchive instead."

@@ -13,8 +13,8 @@ import (
 )
 
 // callIn calls the handler of a request for the namespace ns. If ns is unknown, a read that finds nothing fails, and
-// all other responses have a warning. Reads can still find something, because the history, clients and requests for
-// approval outlive a namespace.
+// so does a write that would create it. All other responses have a warning. Reads can still find something, because the history,
+// clients and requests for approval outlive a namespace.
 func callIn(c *fiber.Ctx, ns namespace.Match, o *endpoint, in any) (any, error) {
 	if ns.Shadowed != "" {
 		warnUnknown(c, ns)
@@ -28,7 +28,7 @@ func callIn(c *fiber.Ctx, ns namespace.Match, o *endpoint, in any) (any, error) 
 	}
 	warnUnknown(c, ns)
 	out, err := o.Call(c, in)
-	if fault.KindOf(err) == fault.NotFound {
+	if fault.KindOf(err) == fault.NotFound && fault.CodeOf(err) != namespace.CodeAbsent {
 		return nil, fault.Wrap(fault.NotFound, err, "%s: %s", fault.TextOf(err), ns.Problem()).WithCode(ns.Code())
 	}
 	if err != nil || out == nil {
@@ -66,8 +66,8 @@ func warnUnknown(c *fiber.Ctx, ns namespace.Match) {
 	c.Response().Header.Add(nacos.HeaderWarning, ns.Problem())
 }
 
-// resolveAll replaces the names in a list of namespaces with IDs. Unknown namespaces stay in the list, because they
-// may be created later, and get a warning.
+// resolveAll replaces the names in a list of namespaces with IDs. Unknown namespaces stay in the list, and get a warning.
+// The operation decides whether it accepts them.
 func (a *api) resolveAll(c *fiber.Ctx, list []string) error {
 	const maxLength, maxWarnings = 1000, 5
 	if len(list) > maxLength {

@@ -19,6 +19,7 @@ import (
 type namespacesAPI struct{ *api }
 
 type namespacesIn struct {
+	readIn
 	pageIn
 }
 

@@ -292,7 +292,7 @@ func (a notifyAPI) operations() []endpoint {
 		}, a.notifyTarget),
 		jsonEndpoint(openapi.Operation{
 			ID: "putNotifyTarget", Method: http.MethodPut, Path: "/notifications/{name}", Summary: "Create or replace a target of notifications.",
-			Faults: writes, Example: savedNotifyTarget{Target: exampleNotifyTarget},
+			Faults: append(writes, http.StatusNotFound), Example: savedNotifyTarget{Target: exampleNotifyTarget},
 		}, a.saveNotifyTarget),
 		jsonEndpoint(openapi.Operation{
 			ID: "deleteNotifyTarget", Method: http.MethodDelete, Path: "/notifications/{name}", Summary: "Delete a target of notifications with its deliveries.",

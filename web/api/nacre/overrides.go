@@ -84,7 +84,7 @@ func (a servicesAPI) overrides(c *fiber.Ctx, in *overridesIn) (*overrideList, er
 
 // forceIn is the parameter of the requests that can take an instance out of service.
 type forceIn struct {
-	Force bool `query:"force" doc:"also take out the last serving instance of a service in a production namespace"`
+	Force bool `query:"force" empty:"allowed" doc:"also take out the last serving instance of a service in a production namespace"`
 }
 
 type setOverrideIn struct {

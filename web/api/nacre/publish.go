@@ -19,7 +19,7 @@ import (
 // noteIn is the user who makes a change, and the reason.
 type noteIn struct {
 	operatorIn
-	Comment string `query:"comment" doc:"reason to record in the history; plain text, up to 512 characters" example:"more workers"`
+	Comment string `query:"comment" empty:"allowed" doc:"reason to record in the history; plain text, up to 512 characters" example:"more workers"`
 }
 
 // ifMatchIn is the condition of a write that replaces or deletes one file without sending a content.

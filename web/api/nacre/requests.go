@@ -144,8 +144,8 @@ func progressOf(p ops.Progress) *apitypes.Progress {
 }
 
 type openRequestIn struct {
-	Namespace string               `query:"namespace" doc:"namespace of all changes (default: public)" example:"dev"`
-	Comment   string               `query:"comment" doc:"reason for the changes; plain text, up to 512 characters" example:"more workers"`
+	Namespace string               `query:"namespace" empty:"allowed" doc:"namespace of all changes (default: public)" example:"dev"`
+	Comment   string               `query:"comment" empty:"allowed" doc:"reason for the changes; plain text, up to 512 characters" example:"more workers"`
 	PublishMs int64                `query:"publishMs" doc:"when to publish the changes once they are approved, in ms since 1970 (default: no fixed time)" example:"1720000000000"`
 	Direct    bool                 `query:"direct" doc:"publish at publishMs without an approval; needs the permission to publish the changes now"`
 	Reuse     bool                 `query:"reuse" doc:"expect that the request may exist already, and get no warning if it does"`
@@ -180,12 +180,12 @@ func (a requestsAPI) openRequest(c *fiber.Ctx, in *openRequestIn) (*apitypes.App
 type actIn struct {
 	requestIn
 	Action    string `query:"action" required:"true" enum:"approve,reject,withdraw,publish,schedule,cancel,comment,update" doc:"cancel: the schedule, not the approval; update: merge the current versions and clear the approval"`
-	Updates   int64  `query:"updates" min:"0" max:"1000000" doc:"the field updates of the request as it was reviewed; approve needs it if the request was updated"`
-	Text      string `query:"text" doc:"comment or reason, up to 2000 characters" example:"looks good"`
+	Updates   int64  `query:"updates" empty:"allowed" min:"0" max:"1000000" doc:"the field updates of the request as it was reviewed; approve needs it if the request was updated"`
+	Text      string `query:"text" empty:"allowed" doc:"comment or reason, up to 2000 characters" example:"looks good"`
 	PublishMs int64  `query:"publishMs" doc:"schedule: when to publish, in ms since 1970" example:"1720000000000"`
-	Change    int    `query:"change" doc:"comment: number of the change, from 1 (default: the whole request)"`
-	Side      string `query:"side" enum:"old,new" doc:"comment: content that line refers to"`
-	Line      int    `query:"line" doc:"comment: line, from 1 (default: the whole change)"`
+	Change    int    `query:"change" empty:"allowed" doc:"comment: number of the change, from 1 (default: the whole request)"`
+	Side      string `query:"side" empty:"allowed" enum:"old,new" doc:"comment: content that line refers to"`
+	Line      int    `query:"line" empty:"allowed" doc:"comment: line, from 1 (default: the whole change)"`
 }
 
 // act reviews, publishes or comments on a request.
@@ -260,7 +260,7 @@ func (a requestsAPI) operations() []endpoint {
 		jsonEndpoint(openapi.Operation{
 			ID: "setApproval", Method: http.MethodPut, Path: "/approvals", Summary: "Set whether changes in a namespace require an approval.",
 			Text:   "Needs an administrator, even if the API doesn't require a login.",
-			Faults: []int{http.StatusForbidden, http.StatusServiceUnavailable}, Example: approvalsAnswer{Namespaces: []string{"prod"}},
+			Faults: []int{http.StatusForbidden, http.StatusNotFound}, Example: approvalsAnswer{Namespaces: []string{"prod"}},
 		}, a.setApproval),
 	}
 }

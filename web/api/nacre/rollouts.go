@@ -114,7 +114,7 @@ func (a rolloutsAPI) getRollout(c *fiber.Ctx, in *getRolloutIn) (*apitypes.Rollo
 type steerIn struct {
 	ID     string `path:"id" doc:"ID of the rollout" example:"k3q7w2m5xb4d"`
 	Action string `query:"action" required:"true" enum:"pause,resume,update,promote,stop" doc:"update: merge the published version into the canary; promote: skip the remaining steps"`
-	Force  bool   `query:"force" doc:"promote: even if that drops a newer revision of the configuration"`
+	Force  bool   `query:"force" empty:"allowed" doc:"promote: even if that drops a newer revision of the configuration"`
 	noteIn
 }
 

@@ -175,6 +175,9 @@ func (a rulesAPI) report(c *fiber.Ctx, r rules.Rule, from string) (reportBody, e
 }
 
 func (a rulesAPI) tryRule(c *fiber.Ctx, in *tryRuleIn) (*reportBody, error) {
+	if err := a.confirmCheck(c); err != nil {
+		return nil, err
+	}
 	if err := a.resolveAll(c, in.Body.Namespaces); err != nil {
 		return nil, err
 	}
@@ -184,12 +187,15 @@ func (a rulesAPI) tryRule(c *fiber.Ctx, in *tryRuleIn) (*reportBody, error) {
 
 // applyRules adds the problems that validation rules find.
 func (a *api) applyRules(c *fiber.Ctx, in *validateIn, out *validateAnswer) error {
+	if err := a.confirmCheck(c); err != nil {
+		return err
+	}
 	ns, err := a.FindNamespace(c, in.Body.Namespace)
 	if err != nil {
 		return err
 	}
-	if ns.Unknown {
-		warnUnknown(c, ns)
+	if ns.Unknown && a.Caller(c).SeesNamespace(ns.ID) { // the rules of the namespace that was meant would be left out
+		return unknownNamespace(ns)
 	}
 	k := config.Key{Namespace: ns.ID, Group: cmp.Or(in.Body.Group, resource.DefaultGroup), DataID: in.Body.DataID}
 	found, err := a.Ops.Rules.Check(c.UserContext(), a.Caller(c), k, out.Type, "", []byte(in.Body.Content))
@@ -229,7 +235,7 @@ func (a rulesAPI) operations() []endpoint {
 		jsonEndpoint(openapi.Operation{
 			ID: "putSchema", Method: http.MethodPut, Path: "/schemas/{name}", Summary: "Create or replace a validation rule.",
 			Text:   "Requires permission to read and write all configurations that the rule applies to. In protected namespaces, only administrators can weaken it. Existing configurations that break it stay as they are.",
-			Faults: append(faults, http.StatusConflict), Example: savedRule{exampleRule, exampleReport},
+			Faults: append(faults, http.StatusNotFound, http.StatusConflict), Example: savedRule{exampleRule, exampleReport},
 		}, a.putRule),
 		jsonEndpoint(openapi.Operation{
 			ID: "deleteSchema", Method: http.MethodDelete, Path: "/schemas/{name}", Summary: "Delete a validation rule.",

@@ -17,7 +17,7 @@ type servicesAPI struct{ *api }
 
 // serviceIn are the parameters that identify a service.
 type serviceIn struct {
-	Namespace string `query:"namespace" doc:"namespace ID or name (default: public)" example:"dev"`
+	Namespace string `query:"namespace" empty:"allowed" doc:"namespace ID or name (default: public)" example:"dev"`
 	Group     string `query:"group" default:"DEFAULT_GROUP" doc:"group name" example:"DEFAULT_GROUP"`
 	Service   string `query:"service" required:"true" doc:"service name" example:"orders"`
 }
@@ -47,7 +47,7 @@ func noInstance(k naming.Key, id naming.InstanceID) error {
 }
 
 type servicesIn struct {
-	Namespace    string `query:"namespace" doc:"namespace ID or name (default: public)" example:"dev"`
+	Namespace    string `query:"namespace" empty:"allowed" doc:"namespace ID or name (default: public)" example:"dev"`
 	Group        string `query:"group" doc:"part of the group name, ignoring case"`
 	Name         string `query:"name" doc:"part of the service name, ignoring case" example:"order"`
 	Owner        string `query:"owner" doc:"part of the value of owner in the service's metadata, ignoring case" example:"payments"`

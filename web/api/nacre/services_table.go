@@ -78,7 +78,7 @@ func (a servicesAPI) operations() []endpoint {
 			Text: "Overrides survive re-registration. Omitted fields keep their current override. The instance need not be registered. " +
 				"Without a cluster, the change applies to all instances and overrides at the address. " +
 				"enabled=true also ends a drain, and is stored only for an instance that has registered as offline.",
-			Faults: guarded, Example: exampleOverrideRow,
+			Faults: append(guarded, http.StatusNotFound), Example: exampleOverrideRow,
 		}, a.setOverride),
 		jsonEndpoint(openapi.Operation{
 			ID: "clearOverride", Method: http.MethodDelete, Path: "/naming/override", Summary: "Remove all overrides of an instance, and stop draining it.",

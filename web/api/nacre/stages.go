@@ -29,6 +29,7 @@ import (
 type stagesAPI struct{ *api }
 
 type stagesIn struct {
+	readIn
 	Namespace string `query:"namespace" doc:"only this namespace, with the stages that share it" example:"shop"`
 }
 
@@ -133,7 +134,7 @@ func (in *differencesIn) releaseOf(a stagesAPI, c *fiber.Ctx, choices []apitypes
 
 type pendingIn struct {
 	differencesIn
-	All bool `query:"all" doc:"list all keys whose answer is leave, not only changed ones and those that belong with a pending key"`
+	All bool `query:"all" empty:"allowed" doc:"list all keys whose answer is leave, not only changed ones and those that belong with a pending key"`
 }
 
 type listPendingIn struct {
@@ -142,6 +143,9 @@ type listPendingIn struct {
 }
 
 func (a stagesAPI) pending(c *fiber.Ctx, in *listPendingIn) (*apitypes.PromotionAnswer, error) {
+	if err := a.confirmCheck(c); err != nil {
+		return nil, err
+	}
 	r, err := in.releaseOf(a, c, nil)
 	if err != nil {
 		return nil, err
@@ -169,6 +173,11 @@ type promotionIn struct {
 }
 
 func (a stagesAPI) promoteKeys(c *fiber.Ctx, in *promotionIn) (*apitypes.PromotionAnswer, error) {
+	if in.DryRun || in.Check {
+		if err := a.confirmCheck(c); err != nil {
+			return nil, err
+		}
+	}
 	r, err := in.releaseOf(a, c, in.Body.Choices)
 	if err != nil {
 		return nil, err
@@ -385,7 +394,12 @@ type stageKeyCell struct {
 	Change *apitypes.StageChange `json:"change,omitempty" doc:"the change that set the value"`
 }
 
-func (a stagesAPI) keys(c *fiber.Ctx, in *keyIn) (*stageKeyTable, error) {
+type stageKeysIn struct {
+	keyIn
+	readIn
+}
+
+func (a stagesAPI) keys(c *fiber.Ctx, in *stageKeysIn) (*stageKeyTable, error) {
 	t, err := a.Promotions.Keys(c.UserContext(), a.Caller(c), in.key())
 	if err != nil {
 		return nil, err

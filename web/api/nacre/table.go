@@ -103,7 +103,7 @@ func configOperations(a *api) []endpoint {
 			ID: "putConfig", Method: http.MethodPut, Path: "/config", Summary: "Publish a configuration or a canary, or start a guarded rollout.",
 			Text: "Replaces the content. Omitted attributes keep their values, but encryptedDataKey is cleared. " +
 				"The change is durable when the request returns. If a condition fails, nothing changes.",
-			Faults:  []int{http.StatusForbidden, http.StatusConflict, http.StatusRequestEntityTooLarge},
+			Faults:  []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusRequestEntityTooLarge},
 			Example: apitypes.PublishAnswer{ID: 3, MD5: exampleMD5, Revision: 42, Created: true},
 		}, a.publish),
 		jsonEndpoint(openapi.Operation{
@@ -114,7 +114,7 @@ func configOperations(a *api) []endpoint {
 			ID: "changeConfigs", Method: http.MethodPost, Path: "/changes", Summary: "Publish and delete several configurations together, or none of them.",
 			BodyConditions: "the field ifMd5, ifRevision or ifAbsent of each change",
 			Text:           "If a change is refused, for example because its condition fails, nothing changes.",
-			Faults:         []int{http.StatusForbidden, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusServiceUnavailable},
+			Faults:         []int{http.StatusForbidden, http.StatusNotFound, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusServiceUnavailable},
 			Example:        exampleChanges,
 		}, a.change),
 		jsonEndpoint(openapi.Operation{
@@ -137,15 +137,15 @@ func configOperations(a *api) []endpoint {
 		}, a.recordApplied),
 		jsonEndpoint(openapi.Operation{
 			ID: "validate", Method: http.MethodPost, Path: "/validate", Summary: "Validate content without publishing it.",
-			OnlyReads: true,
-			Text:      "Nothing is stored.",
+			OnlyReads: true, Faults: []int{http.StatusNotFound},
+			Text: "Nothing is stored.",
 			Example: validateAnswer{Type: "yaml", Detected: "yaml", Problems: []problemBody{{
 				Line: 3, Column: 2, EndColumn: 6, Severity: "error", Code: "yamlIndent", Text: "indentation does not match any block above",
 			}}},
 		}, a.validate),
 		jsonEndpoint(openapi.Operation{
 			ID: "planImport", Method: http.MethodPost, Path: "/imports/plan", Summary: "Preview an import by comparing MD5s.",
-			OnlyReads: true,
+			OnlyReads: true, Faults: []int{http.StatusNotFound},
 			Example: apitypes.PlanAnswer{Revision: 42, New: 1, Conflict: 1, Configs: []apitypes.PlanRow{
 				{Group: "DEFAULT_GROUP", DataID: "new.yaml", State: planNew},
 				{Group: "DEFAULT_GROUP", DataID: "app.yaml", State: planConflict, MD5: exampleMD5, Revision: 42},
@@ -157,7 +157,7 @@ func configOperations(a *api) []endpoint {
 			Example: apitypes.ImportAnswer{Revision: 44, Created: 1, Configs: []apitypes.ImportRow{
 				{Group: "DEFAULT_GROUP", DataID: "new.yaml", Result: importCreated, MD5: exampleMD5, Revision: 44},
 			}},
-			Faults: []int{http.StatusRequestEntityTooLarge},
+			Faults: []int{http.StatusNotFound, http.StatusRequestEntityTooLarge},
 		}, a.importMany),
 		rawEndpoint(openapi.Operation{
 			ID: "exportConfigs", Method: http.MethodGet, Path: "/export", Summary: "Export configurations as a ZIP file compatible with Nacos.",

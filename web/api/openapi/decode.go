@@ -26,7 +26,7 @@ import (
 // Sources are query, path and header; a field with the tag body is the JSON body. Supported types are string,
 // int, int64, uint64, bool, []string (comma-separated or repeated) and []int64.
 //
-// An empty parameter is unset. The tag `empty:"refused"` marks one for which that would widen a write: see DecodeWrite.
+// For a read, an empty parameter is unset. A write refuses it, unless it has the tag `empty:"allowed"`: see checkEmpty.
 type field struct {
 	index    []int
 	source   string // "query", "path", "header" or "body"
@@ -34,12 +34,12 @@ type field struct {
 	doc      string
 	fallback string
 	required bool
-	// refusesEmpty means that a write must leave the parameter out, or give it a value.
-	refusesEmpty bool
-	min, max     int64 // 0, 0 means no bounds; for lists, they limit the length
-	enum         []string
-	typ          reflect.Type
-	example      string
+	// empty is the value of the tag empty: "allowed", "refused" or "".
+	empty    string
+	min, max int64 // 0, 0 means no bounds; for lists, they limit the length
+	enum     []string
+	typ      reflect.Type
+	example  string
 }
 
 // fieldsOf returns the fields of an input struct in order, including those of embedded structs.
@@ -59,7 +59,7 @@ func fieldsOf(t reflect.Type) []field {
 			continue
 		}
 		f.required = sf.Tag.Get("required") == "true" || f.source == "path"
-		f.refusesEmpty = sf.Tag.Get("empty") == "refused"
+		f.empty = sf.Tag.Get("empty")
 		f.min, _ = strconv.ParseInt(sf.Tag.Get("min"), 10, 64)
 		f.max, _ = strconv.ParseInt(sf.Tag.Get("max"), 10, 64)
 		if e := sf.Tag.Get("enum"); e != "" {
@@ -114,7 +114,7 @@ func decode(c *fiber.Ctx, v reflect.Value, fields []field) error {
 	return nil
 }
 
-// isBare reports whether the query has a parameter without "=", as in ?dryRun. That turns a switch on, while ?dryRun= leaves it unset.
+// isBare reports whether the query has a parameter without "=", as in ?dryRun. That turns a switch on.
 func isBare(c *fiber.Ctx, name string) bool {
 	return slices.Contains(strings.Split(string(c.Request().URI().QueryString()), "&"), name)
 }

@@ -20,7 +20,7 @@ import (
 func (o *Operation) Writes() bool { return o.Method != http.MethodGet && !o.OnlyReads }
 
 // DecodeWrite is Decode for an operation that writes. It also refuses input that the operation would drop, so that the write
-// would differ from what the request says: a condition or a body that it doesn't have, and an empty selector.
+// would differ from what the request says: a condition or a body that it doesn't have, and an empty value.
 // `same` has further values that mean the same as those of the query, such as the ID of a namespace that the query names.
 func (o *Operation) DecodeWrite(c *fiber.Ctx, in any, same url.Values) error {
 	v := reflect.ValueOf(in).Elem()
@@ -28,11 +28,8 @@ func (o *Operation) DecodeWrite(c *fiber.Ctx, in any, same url.Values) error {
 	if err := decode(c, v, fields); err != nil {
 		return err
 	}
-	query := c.Context().QueryArgs()
-	for _, f := range fields {
-		if f.refusesEmpty && query.Has(f.name) && len(query.Peek(f.name)) == 0 {
-			return fault.New(fault.Invalid, "parameter %q is empty; give it a value, or leave it out", f.name)
-		}
+	if err := checkEmpty(c, v, fields); err != nil {
+		return err
 	}
 	if err := o.checkConditions(c, fields); err != nil {
 		return err
@@ -89,7 +86,7 @@ func checkSurplusBody(c *fiber.Ctx, v reflect.Value, fields []field, same url.Va
 		case i < 0:
 			return fault.New(fault.Invalid, "this operation has no body, and no parameter %.100q; %s", name, parameterHint(fields)).
 				WithCode(fault.CodeUnknownField)
-		case isUnset && !fields[i].refusesEmpty:
+		case isUnset && fields[i].empty != "refused":
 		case !isUnset && (slices.Equal(values, same[name]) || slices.Equal(values, asSent[name]) || fields[i].has(v, values)):
 		default:
 			return fault.New(fault.Invalid, "this operation has no body; put %s in the %s", name, fields[i].source).WithCode(fault.CodeUnknownField)

@@ -14,7 +14,7 @@ import (
 )
 
 type deletionIn struct {
-	Namespace  string   `query:"namespace" doc:"x"`
+	Namespace  string   `query:"namespace" empty:"allowed" doc:"x"`
 	Group      string   `query:"group" default:"DEFAULT_GROUP" doc:"x"`
 	Gray       string   `query:"gray" empty:"refused" doc:"x"`
 	Tags       []string `query:"tags" doc:"x"`
@@ -25,7 +25,11 @@ type deletionIn struct {
 type creationIn struct {
 	DryRun bool `query:"dryRun" doc:"x"`
 	Body   struct {
-		Name string `json:"name"`
+		Name    string `json:"name"`
+		Changes []struct {
+			IfMD5      string `json:"ifMd5" empty:"refused"`
+			IfRevision uint64 `json:"ifRevision" empty:"refused"`
+		} `json:"changes"`
 	} `body:"true"`
 }
 
@@ -59,7 +63,7 @@ func TestWriteAcceptsSurplusThatChangesNothing(t *testing.T) {
 		"a repeated list":             {query: "tags=a,b", body: `{"tags":["a","b"]}`},
 		"a default":                   {body: `{"group":"DEFAULT_GROUP","dryRun":false}`},
 		"the ID of the namespace":     {query: "namespace=Name", body: `{"namespace":"id"}`},
-		"unset options":               {query: "dryRun=&group=", body: `{"tags":[],"gray":null,"group":"","other":"","force":false}`},
+		"unset options":               {query: "namespace=", body: `{"tags":[],"gray":null,"group":"","other":"","force":false}`},
 		"If-Match for any":            {header: "If-Match: *"},
 		"If-Modified-Since":           {header: "If-Modified-Since: Thu, 01 Jan 2015 00:00:00 GMT"},
 	} {
@@ -89,6 +93,12 @@ func TestWriteRefusesWhatItWouldDropAndSaysWhereItBelongs(t *testing.T) {
 		{name: "a list", request: testWrite{body: `["a"]`}, want: "this operation has no body; " + parameters},
 		{name: "an empty selector", request: testWrite{query: "gray="}, want: `parameter "gray" is empty; give it a value, or leave it out`},
 		{name: "a bare selector", request: testWrite{query: "gray"}, want: `parameter "gray" is empty`},
+		{name: "an empty switch", request: testWrite{query: "dryRun="}, want: `parameter "dryRun" is empty`},
+		{name: "an empty item", request: testWrite{query: "tags=a&tags=,"}, want: `parameter "tags" is empty`},
+		{name: "an empty parameter with a default", request: testWrite{query: "group="}, want: `parameter "group" is empty`},
+		{name: "the revision 0", request: testWrite{query: "ifRevision=00"}, want: `parameter "ifRevision" is 0`},
+		{name: "an empty field", request: testWrite{body: `{"changes":[{},{"IFMD5":""}]}`}, hasBody: true, want: `field "ifMd5" is empty`},
+		{name: "a field that is 0", request: testWrite{body: `{"changes":[{"ifRevision":0}]}`}, hasBody: true, want: `"ifRevision" is 0`},
 		{name: "If-Match", request: testWrite{header: `If-Match: "a"`}, want: "the header If-Match; put the condition in ifRevision"},
 		{name: "If-None-Match", request: testWrite{header: "If-None-Match: *"}, want: "the header If-None-Match"},
 		{
@@ -112,11 +122,27 @@ func TestWriteRefusesWhatItWouldDropAndSaysWhereItBelongs(t *testing.T) {
 }
 
 func TestSwitchWithoutValueIsOn(t *testing.T) {
-	for query, want := range map[string]bool{"dryRun": true, "group=a&dryRun&tags=b": true, "dryRun=": false, "group=dryRun": false} {
+	for query, want := range map[string]bool{"dryRun": true, "group=a&dryRun&tags=b": true, "dryRun=false": false, "group=dryRun": false} {
 		var in deletionIn
 		if err := (testWrite{query: query}).decode(Operation{}, &in); err != nil || in.DryRun != want {
 			t.Errorf("?%s: got dryRun = %v, %v, want %v", query, in.DryRun, err, want)
 		}
+	}
+}
+
+func TestWriteRefusesEmptyHeader(t *testing.T) {
+	var in struct {
+		IfMatch string `header:"If-Match" doc:"x"`
+	}
+	if err := (testWrite{header: "If-Match: "}).decode(Operation{}, &in); !strings.Contains(fault.TextOf(err), `header "If-Match" is empty`) {
+		t.Errorf("got %v, want a refusal of the empty header", err)
+	}
+}
+
+func TestNullAndEmptyValuesThatClearAreAccepted(t *testing.T) {
+	r := testWrite{body: `{"name":"","changes":[{"ifMd5":null},{"ifRevision":7}]}`}
+	if err := r.decode(Operation{}, &creationIn{}); err != nil {
+		t.Errorf("got %v, want no error", err)
 	}
 }
 

@@ -181,7 +181,7 @@ func (v *view) addError(f *views.Form, err error) bool {
 		f.EventsError = w.EventsBad
 	case notify.CodeStale:
 		f.Stale.Error = w.StaleBad
-	case namespace.CodeAmbiguous:
+	case namespace.CodeAmbiguous, namespace.CodeAbsent:
 		f.Namespaces.Error = v.ErrorText(err)
 	case notify.CodeFilter:
 		f.Namespaces.Error = w.FilterBad

@@ -17,6 +17,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/check"
 	"github.com/nacre-server/nacre/server/content/format"
+	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/schema"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/static"
@@ -325,6 +326,9 @@ func (v *view) save() error {
 	_, err = v.Ops.Rules.Save(v.Ctx.UserContext(), v.Caller(), ops.RuleChange{Rule: r, KeepEnforced: keep, If: &condition})
 	if fault.KindOf(err) == fault.Denied {
 		return v.show(fiber.StatusForbidden, &r, fault.TextOf(err), nil)
+	}
+	if fault.CodeOf(err) == namespace.CodeAbsent {
+		return v.show(fiber.StatusBadRequest, &r, v.ErrorText(err), nil)
 	}
 	if fault.CodeOf(err) == schema.CodeChanged {
 		return v.show(fiber.StatusConflict, &r, i18n.Fill(w.Conflict, r.Name), nil)

@@ -11,6 +11,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 	"github.com/nacre-server/nacre/server/content/mask"
 	"github.com/nacre-server/nacre/server/domain/auth"
+	"github.com/nacre-server/nacre/server/domain/namespace"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
@@ -285,7 +286,7 @@ func (v *view) addError(err error, wrong fieldErrors) (status int) {
 	case ops.CodeNotAsShown:
 		wrong[""] = w.NotAsShown
 		return fiber.StatusConflict
-	case naming.CodeName, naming.CodeCluster, naming.CodeBeats, naming.CodeSelector, naming.CodeLimit:
+	case naming.CodeName, naming.CodeCluster, naming.CodeBeats, naming.CodeSelector, naming.CodeLimit, namespace.CodeAbsent:
 		wrong[""] = v.ErrorText(err)
 	default:
 		if kind := fault.KindOf(err); kind != fault.Unavailable && kind != fault.Limited && kind != fault.Denied {
