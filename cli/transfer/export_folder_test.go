@@ -1,6 +1,8 @@
 package transfer_test
 
 import (
+	"archive/zip"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -55,6 +57,53 @@ func TestExportNamesReplacedFilesAndKeepsModesAndLinks(t *testing.T) {
 			t.Errorf("%s has the mode %s, want %s", name, got, want)
 		}
 	}
+}
+
+func TestConfigurationsNamedLikeMetadataSurviveExport(t *testing.T) {
+	t.Parallel()
+	for _, format := range []string{"zip", "unpacked", "folder", "folder with metadata"} {
+		t.Run(format, func(t *testing.T) {
+			t.Parallel()
+			b := newBackend(t)
+			for _, group := range []string{"DEFAULT_GROUP", "g"} {
+				for _, name := range []string{".metadata.yml", ".meta.yml"} {
+					b.put(t, "public", group, name, "name: "+group+name)
+				}
+			}
+			if format != "unpacked" { // a colon in a file's name doesn't stand for itself
+				b.put(t, "public", "g", "a:.metadata.yml", "name: nested")
+			}
+			s := clitest.NewShell(t, b.url)
+			out := filepath.Join(t.TempDir(), "out")
+			export := []string{"export", "--out", out}
+			if strings.HasPrefix(format, "folder") {
+				export = append(export, "--format", "folder", fmt.Sprint("--metadata=", format != "folder"))
+			}
+			s.Want(0, export)
+			if format == "unpacked" {
+				out = unpack(t, out)
+			}
+			s.Want(0, []string{"import", out, "-n", "dev"})
+			if diff := cmp.Diff(b.all("public"), b.all("dev")); diff != "" {
+				t.Errorf("configurations (-exported +imported):\n%s", diff)
+			}
+		})
+	}
+}
+
+// unpack returns a folder with the files of a ZIP file.
+func unpack(t *testing.T, file string) string {
+	t.Helper()
+	z, err := zip.OpenReader(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer z.Close()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, z); err != nil {
+		t.Fatal(err)
+	}
+	return dir
 }
 
 func TestExportsAreOnlyForTheirOwner(t *testing.T) {

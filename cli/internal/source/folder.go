@@ -162,7 +162,7 @@ func (r *folderScan) describesRootFile() bool {
 	layout := importexport.Layout{RootGroup: resource.DefaultGroup}
 	return slices.ContainsFunc(r.paths, func(p string) bool {
 		name, err := layout.Key(p)
-		return err == nil && !strings.Contains(p, "/") && r.metadata.Has(name)
+		return err == nil && !strings.Contains(p, "/") && !importexport.IsMetadata(p) && r.metadata.Has(name)
 	})
 }
 
@@ -189,14 +189,14 @@ func (r *folderScan) archiveMarker(top string) string {
 // add reads a file and records it as an item or as skipped.
 func (r *folderScan) add(file string) {
 	p := r.decodePath(file)
-	if importexport.IsMetadata(p) {
+	name, err := r.layout.Key(r.decodePath(strings.TrimPrefix(file, r.top)))
+	isListed := r.metadata != nil && r.metadata.Has(name)
+	if importexport.IsMetadata(p) && (!isListed || path.Dir(file) == path.Clean(r.top)) {
 		if file != r.metadataPath {
 			r.skip(p, "metadata", "metadata of an unpacked archive; import the folder that contains it separately")
 		}
 		return
 	}
-	name, err := r.layout.Key(r.decodePath(strings.TrimPrefix(file, r.top)))
-	isListed := r.metadata != nil && r.metadata.Has(name)
 	isBesideGroups := err != nil && r.layout.RootGroup == "" && path.Dir(file) == path.Clean(r.top)
 	switch {
 	case isBesideGroups && importexport.IsReadme(p), !isListed && r.describesRepository(p):

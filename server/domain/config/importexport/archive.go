@@ -227,7 +227,7 @@ func (o *opening) entries(files []packedFile, metadata *packedFile, listed map[N
 			o.ignore(Ignored{f.path, RuleSystem})
 		case o.limits.Loose && (!within || !strings.Contains(rest, "/")) && IsReadme(f.path):
 			o.ignore(Ignored{f.path, RuleReadme})
-		case IsMetadata(f.path):
+		case IsMetadata(f.path) && (!within || !listed[n]):
 			o.leave(f.path, OtherMetadata, "")
 		case o.limits.Loose && f.link != "":
 			o.leave(f.path, Illegal, "cannot follow the link: it leads outside the archive, nowhere or in a circle, or there are too many")

@@ -224,8 +224,8 @@ func archiveFault(err error, format string, args ...any) error {
 	return broken(err, format, args...)
 }
 
-// IsMetadata reports whether the file at path has the metadata of an exported archive. Such a file is never a
-// configuration.
+// IsMetadata reports whether the file at path has the metadata of an exported archive. Such a file is a
+// configuration only if it is in a group's folder, and the archive's own metadata lists it.
 func IsMetadata(p string) bool {
 	name := path.Base(p)
 	return name == metadataV1 || name == metadataV2

@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/nacre-server/nacre/server/domain/config"
@@ -37,22 +38,37 @@ func FileName(at time.Time) string {
 	return "nacos_config_export_" + at.Format("20060102150405") + ".zip"
 }
 
+// Names is the set of the configurations in an archive that is being written.
+type Names map[Name]bool
+
+// Add adds a configuration, unless the archive can't hold it. That applies to duplicates of a group and dataId (if selected
+// from several namespaces), and to names with a "." or ".." path segment, which would be unpacked outside their folder.
+func (s Names) Add(k config.Key) bool {
+	n := Name{k.Group, k.DataID}
+	if s[n] || dots(n.Group) || dots(n.DataID) {
+		return false
+	}
+	s[n] = true
+	return true
+}
+
 // Write writes the configurations to w as an archive. `at` is the time of the export.
 //
-// It returns the configurations that it had to leave out. These are duplicates of a group and dataId (if selected
-// by ID from several namespaces), and names with a "." or ".." path segment, which would be unpacked outside their
-// folder.
+// It returns the configurations that it had to leave out; see Names.Add.
 func Write(w io.Writer, entries []*config.Entry, form Form, at time.Time) (leftOut []config.Key, err error) {
+	// Only the list of the newer format tells a configuration from metadata of the same name.
+	if slices.ContainsFunc(entries, func(e *config.Entry) bool { return IsMetadata(e.Key.DataID) }) {
+		form = FormV2
+	}
 	z := zip.NewWriter(w)
-	written := make(map[Name]bool, len(entries))
+	written := make(Names, len(entries))
 	var metadata []byte
 	for _, e := range entries {
-		n := Name{e.Key.Group, e.Key.DataID}
-		if written[n] || dots(n.Group) || dots(n.DataID) {
+		if !written.Add(e.Key) {
 			leftOut = append(leftOut, e.Key)
 			continue
 		}
-		written[n] = true
+		n := Name{e.Key.Group, e.Key.DataID}
 		if err := writeEntry(z, n.String(), e.Content, entryTime(e.ModifiedMs, at)); err != nil {
 			return leftOut, err
 		}

@@ -98,13 +98,13 @@ func (r names) escaped(name string) bool {
 	return ok && r.clean(p) && escape(p) == name && r.key(p) == name
 }
 
-// clean reports whether p is a valid file path: no part is empty, "." or "..", and it contains no NUL.
+// clean reports whether p is a valid file path: no part is empty, ".", ".." or named like metadata, and it contains no NUL.
 func (r names) clean(p string) bool {
 	if !r.deep && strings.Contains(p, "/") || strings.Contains(p, "\x00") {
 		return false
 	}
 	for part := range strings.SplitSeq(p, "/") {
-		if part == "" || dots(part) {
+		if part == "" || dots(part) || IsMetadata(part) {
 			return false
 		}
 	}
