@@ -17,6 +17,7 @@ func reviewWrites() area {
 			"form /console/config/clients/again": "it notifies clients again, and stores nothing",
 			"form /console/changes/set":          "it only leads to the undo of a change set",
 			"form /console/undo":                 "only the message after a deletion has it; TestDeleteCanBeUndone plays it",
+			"form /console/draft/holds":          "it only reads",
 			"form /console/draft":                "only a script sends it; TestDraftsAreSavedOfferedAndDiscarded plays two tabs",
 		},
 	}

@@ -136,6 +136,11 @@ test("what is new is there again after a reload, and after going back from the r
   await page.goBack();
   await expect(text(page)).toContainText("begun: 1");
   await expect(page.getByLabel("Data ID")).toHaveValue("begun.yaml");
+  // The draft moves with the name, so it doesn't meet itself.
+  for (const name of ["renamed.yaml", "begun.yaml"]) {
+    await page.getByLabel("Data ID").fill(name);
+    await expect(page.locator("[data-draft-state]:text-is('Draft saved'), [data-elsewhere]:visible")).toHaveText("Draft saved");
+  }
 });
 
 test("the draft isn't called saved after a further change, nor saved beside the review", async ({ page }) => {
@@ -168,6 +173,17 @@ test("leaving right after the last key loses nothing", async ({ page }) => {
   }).toPass();
 });
 
+test("a reload right after a key is not another tab", async ({ page, watch }) => {
+  watch.allow(/409/);
+  await server.publish("reloaded.yaml", "a: 1\n", { type: "yaml" });
+  await page.goto(configPath("reloaded.yaml", "edit"));
+  await write(page, "a: 2\n");
+  await page.reload(); // the new page is rendered before the old one saves
+  await expect(text(page)).toContainText("a: 2");
+  await paste(page, "b: 3\n");
+  await expect(page.locator("[data-draft-state]:text-is('Draft saved'), [data-elsewhere]:visible")).toHaveText("Draft saved");
+});
+
 test("what is typed stays as it is while the page asks what others do", async ({ page }) => {
   await server.publish("asks.yaml", "a: 1\n", { type: "yaml" });
   await page.goto(configPath("asks.yaml", "edit"));
@@ -187,10 +203,16 @@ test("two who edit the same: the second gets the merge, and nothing is lost", as
   await page.goto(configPath(key, "edit"));
   await expect(text(page)).toContainText("first: 1");
   // Another user publishes a change to a different line than the one edited below.
-  await server.publish(key, "first: 1\nsecond: theirs\nthird: 3\nfourth: 4\nfifth: 5\n", { type: "yaml", operator: "bob" });
+  await server.publish(key, "first: 1\nsecond: theirs\nthird: 3\nfourth: 4\nfifth: 5\n", { type: "yaml", operator: "bob", desc: "By bob" });
   await expect(page.getByRole("status").filter({ hasText: "newer version" })).toContainText("bob published a newer version");
   await write(page, "first: 1\nsecond: 2\nthird: 3\nfourth: 4\nfifth: mine\n");
+  await page.getByRole("button", { name: "Attributes" }).click();
+  await page.getByLabel("Description").fill("By me");
   await review(page).click();
+  await page.getByRole("radio", { name: "Theirs: By bob" }).check();
+  await accessible(page);
+  await page.getByRole("button", { name: "Merge", exact: true }).click();
+  await expect(page.locator("[name=desc]")).toHaveValue("By bob");
   await expect(page.getByRole("heading", { name: "Newer version" })).toBeVisible();
   await expect(page.locator(".merge")).toContainText("bob");
   await expect(page.locator("#merge-diffs .diff").first()).toContainText("theirs");

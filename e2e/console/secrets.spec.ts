@@ -63,6 +63,16 @@ test("a user edits a configuration without seeing its password, and an administr
   await shot(page, "secrets-edit");
   await page.locator("#secrets").getByRole("button", { name: "Reveal secrets" }).click();
   await expect(page.locator(".cm-content")).toContainText(`password: ${secret}`);
+
+  await page.keyboard.press("Control+End");
+  await page.keyboard.insertText("token: typed-4\n");
+  await expect(page.locator("[data-draft-state]")).toHaveText("Draft saved");
+  await page.keyboard.insertText("last: key\n");
+  await page.reload();
+  await expect(page.getByRole("heading", { name: "Your draft contains secrets" })).toBeVisible();
+  await shot(page, "secrets-draft");
+  await page.getByRole("button", { name: "Reveal and continue" }).click();
+  await expect(page.locator(".cm-content")).toContainText(/token: typed-4\s*last: key/);
   await page.goto("/console/activity/audit?action=config.reveal");
   await expect(page.locator("main")).toContainText("Revealed secrets");
   await expect(page.locator("main")).toContainText(user);

@@ -33,7 +33,8 @@ func (c Content) settings() []format.Setting {
 // merge applies the change from base to mine to a later version of the same configuration. It works on the stored texts,
 // so the caller needn't read secrets. ok is false after a conflict.
 func merge(base, mine Body, now *Config) (merged Body, ok bool) {
-	merged.Attributes, ok = mergeAttributes(base.Attributes, mine.Attributes, now.Attributes)
+	var conflicts config.Fields
+	merged.Attributes, conflicts = MergeAttributes(base.Attributes, mine.Attributes, now.Attributes)
 	v := *now.Content.v
 	v.revision = 0
 	v.md5 = ""
@@ -43,7 +44,7 @@ func merge(base, mine Body, now *Config) (merged Body, ok bool) {
 	}
 	merged.Content = Content{&v}
 	switch {
-	case !ok:
+	case conflicts != 0:
 		return merged, false
 	case bytes.Equal(base.Content.clear(), v.text) && v.typ == mine.Content.v.typ:
 		v.text = mine.Content.clear()
@@ -100,10 +101,11 @@ func (c Content) hasRetiredSecret(before, after Content) bool {
 	return false
 }
 
-// mergeAttributes applies the change from base to mine to theirs. The data key stays, as it belongs to the content.
-func mergeAttributes(base, mine, theirs config.Attributes) (_ config.Attributes, ok bool) {
+// MergeAttributes applies the change from base to mine to theirs. Tags add up. Other attributes that both have changed
+// differently are conflicts, and get the value of mine. The data key stays, as it belongs to the content.
+func MergeAttributes(base, mine, theirs config.Attributes) (_ config.Attributes, conflicts config.Fields) {
 	changed := mine.Differ(&base) &^ (config.FieldDataKey | config.FieldTags)
-	ok = changed&theirs.Differ(&base)&theirs.Differ(&mine) == 0
+	conflicts = changed & theirs.Differ(&base) & theirs.Differ(&mine)
 	theirs.Copy(changed, &mine)
 	theirs.Tags = slices.DeleteFunc(slices.Clone(theirs.Tags), func(tag string) bool {
 		return slices.Contains(base.Tags, tag) && !slices.Contains(mine.Tags, tag)
@@ -113,5 +115,5 @@ func mergeAttributes(base, mine, theirs config.Attributes) (_ config.Attributes,
 			theirs.Tags = append(theirs.Tags, tag)
 		}
 	}
-	return theirs, ok
+	return theirs, conflicts
 }

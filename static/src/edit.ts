@@ -55,12 +55,15 @@ function input(form: HTMLFormElement, name: string): HTMLInputElement | undefine
 }
 
 /**
- * Shows the state of the draft. If another tab has changed the draft, the user chooses which version to keep.
+ * Shows the state of the draft. If another tab has changed the draft, or this text doesn't continue it, the user chooses which
+ * version to keep.
  */
 function bindDraft({ form, box, editor, words, tell, target }: Page): void {
   const discard = form.querySelector<HTMLButtonElement>("[form=discard]");
   const elsewhere = form.querySelector<HTMLElement>("[data-elsewhere]");
-  let held = 0;
+  const otherDraft = form.querySelector<HTMLElement>("[data-other-draft]");
+  let held = Number(otherDraft?.dataset.otherDraft ?? 0);
+  if (held > 0) editor.suspendDraft();
   let saving = false;
   box.addEventListener("nacre:draft", (event) => {
     const { state, version, status } = (event as CustomEvent<DraftEvent>).detail;
@@ -70,20 +73,24 @@ function bindDraft({ form, box, editor, words, tell, target }: Page): void {
     else tell(status === 401 ? words.draftLoginEnded : words[state], state === "failed");
     if (state === "saved" && discard) discard.hidden = version === 0;
     if (elsewhere) elsewhere.hidden = state !== "conflict";
+    if (otherDraft) otherDraft.hidden = state !== "occupied";
     const field = input(form, "draft");
     if (state === "saved" && field) field.value = String(version);
     // Change the URL, so that the draft is loaded after a reload or a return from the review page.
-    if (state === "saved" && version > 0 && form.dataset.again && !history.state?.review) history.replaceState(history.state, "", form.dataset.again);
+    const { again, choices = "" } = form.dataset;
+    if (state === "saved" && version > 0 && again && !history.state?.review) history.replaceState(history.state, "", again + choices);
   });
-  form.querySelector("[data-mine]")?.addEventListener("click", () => {
-    if (elsewhere) elsewhere.hidden = true;
-    editor.draftOver(held);
-    editor.view.focus();
-  });
-  form.querySelector("[data-other]")?.addEventListener("click", () => {
-    editor.settled();
-    location.assign(form.dataset.again ?? "");
-  });
+  for (const notice of [elsewhere, otherDraft]) {
+    notice?.querySelector("[data-mine]")?.addEventListener("click", () => {
+      notice.hidden = true;
+      editor.draftOver(held);
+      editor.view.focus();
+    });
+    notice?.querySelector("[data-other]")?.addEventListener("click", () => {
+      editor.settled();
+      location.assign(form.dataset.again ?? "");
+    });
+  }
   // The review page uses the draft on the server, so wait until the draft is saved.
   form.addEventListener("submit", (event) => {
     if (!saving) return;
@@ -151,7 +158,6 @@ function bindNames({ form, box, editor }: Page): void {
     if (now === before) return;
     box.dataset.draft = now;
     form.dataset.again = `${form.dataset.again?.split("?")[0]}?${key}`;
-    if (before && draft.value !== "0") void post(before.replace("?", "/drop?"), {}).catch(() => undefined);
     draft.value = "0";
     editor.draftMoved();
   };

@@ -1,14 +1,15 @@
 // Saves what the user types as a draft on the server, shortly after each pause.
 import type { Text } from "@codemirror/state";
 import type { EditorView } from "@codemirror/view";
+import { keep, take } from "./kept.ts";
 import { post } from "./page.ts";
 
 /**
- * The detail of the event nacre:draft. After a conflict, nothing is saved until the user has chosen which
- * draft to keep.
+ * The detail of the event nacre:draft. After a conflict, or if a newly typed name is "occupied" by a draft, nothing is saved
+ * until the user has chosen which draft to keep.
  */
 export interface DraftEvent {
-  state: "changed" | "saving" | "saved" | "failed" | "conflict";
+  state: "changed" | "saving" | "saved" | "failed" | "conflict" | "occupied";
   /** The version of the draft on the server, as far as it is known. */
   version: number;
   /** The HTTP status of a failed request, or 0 if there was no response. */
@@ -22,10 +23,19 @@ interface Kept {
   more: string;
 }
 
+type Fields = Record<string, string>;
+
+/** Returns the configuration that the URL of a draft names. */
+function keyOf(url = ""): string {
+  const query = new URLSearchParams(url.split("?")[1]);
+  return JSON.stringify(["ns", "group", "dataId"].map((name) => query.get(name)));
+}
+
 const pause = 1_000; // ms after the last keystroke
 const bigPause = 10_000; // ms for contents above 1 MiB
 const longestPause = 30_000; // maximum ms between retries
 const parting = 60_000; // maximum bytes that browsers send when a page is closed
+const maxUnanswered = 3; // saves without an answer that are remembered
 
 /**
  * Saves the editor's content, and the fields listed in data-draft-with, as a draft. While there are unsaved
@@ -34,7 +44,10 @@ const parting = 60_000; // maximum bytes that browsers send when a page is close
  */
 export class Drafts {
   #saved: Kept;
-  #version: number;
+  /** The draft that this editor continues. After a change of the name, it stays until the text is saved under the new one. */
+  #draft: { url: string; version: number };
+  /** Saves that may have arrived, although no answer did. They outlast a reload. */
+  #unanswered: Fields[];
   #timer = 0;
   #failures = 0;
   #saving?: Promise<void>;
@@ -52,7 +65,8 @@ export class Drafts {
     this.#saved = { doc: loaded, type: type(), more: JSON.stringify(this.#more("defaultValue")) };
     // After a reload, show the draft instead of the values that the browser remembers.
     for (const name of this.#names()) this.#field(name)?.setAttribute("autocomplete", "off");
-    this.#version = Number(box.dataset.draftVersion ?? 0);
+    this.#draft = { url: box.dataset.draft ?? "", version: Number(box.dataset.draftVersion ?? 0) };
+    this.#unanswered = take<Fields[]>(`unanswered ${keyOf(box.dataset.draft)}`) ?? [];
     const { signal } = this.#ending;
     addEventListener("beforeunload", (e) => this.box.isConnected && this.unsaved && !this.#leaving && e.preventDefault(), { signal });
     addEventListener("pagehide", () => this.#part(), { signal });
@@ -104,14 +118,19 @@ export class Drafts {
   }
 
   over(version: number): void {
-    this.#version = version;
+    this.#continue(this.box.dataset.draft ?? "", version);
     this.#stopped = false;
+    this.#saved = { ...this.#saved, more: "" };
     void this.save();
+  }
+
+  /** Saves nothing until `over` or `moved` is called. */
+  suspend(): void {
+    this.#stopped = true;
   }
 
   /** Must be called when data-draft changes to a URL that has no saved draft yet. */
   moved(): void {
-    this.#version = 0;
     this.#stopped = false;
     this.#saved = { ...this.#saved, more: "" };
     this.changed();
@@ -119,7 +138,7 @@ export class Drafts {
 
   settled(version: number): void {
     clearTimeout(this.#timer);
-    this.#version = version;
+    this.#draft = { url: this.box.dataset.draft ?? "", version };
     this.#stopped = false;
     this.#saved = this.#now();
     this.#failures = 0;
@@ -136,20 +155,65 @@ export class Drafts {
     if (!this.#stopped && this.box.dataset.draft) this.#timer = window.setTimeout(() => void this.save(), ms);
   }
 
-  async #send(url: string): Promise<void> {
+  /** Whether the name has changed since the last save. */
+  get #hasMoved(): boolean {
+    return keyOf(this.box.dataset.draft) !== keyOf(this.#draft.url);
+  }
+
+  get #version(): number {
+    return this.#hasMoved ? 0 : this.#draft.version;
+  }
+
+  /** Makes a draft the one that this editor continues, and discards the one under an earlier name. */
+  #continue(url: string, version: number): void {
+    const before = this.#draft;
+    this.#draft = { url, version };
+    if (before.version === 0 || keyOf(before.url) === keyOf(url)) return;
+    post(before.url.replace("?", "/drop?"), { version: String(before.version) }).catch(() => undefined);
+  }
+
+  /** Reports whether the server's draft is the result of a save without an answer. */
+  async #isOwn(url: string): Promise<boolean> {
+    for (const fields of this.#unanswered) {
+      const answer = await post(url.replace("?", "/holds?"), fields).catch(() => undefined);
+      const body = (await answer?.json().catch(() => undefined)) as { holds?: boolean } | undefined;
+      if (body?.holds) return true;
+    }
+    return false;
+  }
+
+  /** Saves the draft. `mayRetry` allows a second attempt if the server's draft is gone, or is this editor's own. */
+  async #send(url: string, mayRetry = true): Promise<void> {
     const sent = this.#now();
+    const fields = this.#fields();
+    const hasMoved = this.#hasMoved;
+    const earlier = this.#unanswered;
+    const isRepeat = JSON.stringify(earlier.at(-1)) === JSON.stringify(fields);
+    if (!isRepeat) this.#unanswered = [...earlier, fields].slice(-maxUnanswered);
     this.#tell("saving");
-    const answer = await post(url, this.#fields(), { signal: this.#ending.signal }).catch(() => undefined);
+    const answer = await post(url, fields, { signal: this.#ending.signal }).catch(() => undefined);
     const body = (await answer?.json().catch(() => undefined)) as { version?: number } | undefined;
     if (this.#ending.signal.aborted) return;
+    if (answer && answer.status < 500) this.#unanswered = earlier;
+    const isRenamed = () => keyOf(url) !== keyOf(this.box.dataset.draft);
     if (answer?.status === 409) {
+      const now = body?.version ?? 0;
+      const losesNothing = mayRetry && (now === 0 || (await this.#isOwn(url)));
+      if (isRenamed()) return this.#tell("changed");
+      if (losesNothing) {
+        if (now > 0 || !hasMoved) this.#continue(url, now);
+        return this.#send(url, false);
+      }
       this.#stopped = true;
-      this.#tell("conflict", 409, body?.version);
+      this.#tell(hasMoved ? "occupied" : "conflict", 409, now);
     } else if (answer?.ok && body?.version !== undefined) {
-      this.#version = body.version;
-      this.#saved = sent;
+      this.#continue(url, body.version);
+      this.#unanswered = [];
       this.#failures = 0;
-      this.#tell("saved");
+      if (!isRenamed()) {
+        this.#saved = sent;
+        this.#tell("saved");
+      }
       if (this.unsaved) {
         this.#tell("changed");
         this.changed();
@@ -161,7 +225,7 @@ export class Drafts {
     }
   }
 
-  #fields(): Record<string, string> {
+  #fields(): Fields {
     return { ...this.#more(), content: this.view.state.doc.toString(), type: this.type(), version: String(this.#version) };
   }
 
@@ -187,14 +251,21 @@ export class Drafts {
 
   /**
    * Sends the draft when the page is closed, if it is small enough. It also copies the content to the
-   * textarea, in case the user returns to the page.
+   * textarea, and keeps the saves without an answer, in case the user returns to the page.
    */
   #part(): void {
     const url = this.box.dataset.draft;
-    if (!url || this.#stopped || this.#leaving || !this.unsaved || this.view.state.doc.length > parting) return;
-    this.toArea();
-    const fields = this.#fields();
-    if (new URLSearchParams(fields).toString().length <= parting) post(url, fields, { keepalive: true }).catch(() => undefined);
+    if (url && !this.#stopped && !this.#leaving && this.unsaved && this.view.state.doc.length <= parting) {
+      this.toArea();
+      const fields = this.#fields();
+      if (new URLSearchParams(fields).toString().length <= parting) {
+        this.#unanswered.push(fields);
+        post(url, fields, { keepalive: true }).catch(() => undefined);
+      }
+    }
+    // Large contents would take the space of the unsaved text itself.
+    const small = this.#unanswered.filter(({ content = "" }) => content.length <= 1 << 18);
+    if (small.length > 0) keep(`unanswered ${keyOf(url)}`, small);
   }
 
   #tell(state: DraftEvent["state"], status = 0, version = this.#version): void {

@@ -30,14 +30,15 @@ export function keepUnsaved(form: HTMLFormElement, box: HTMLElement, view: Edito
   if (!left || view.state.readOnly) return;
   const neverArrived = left.failed && !left.sent;
   const serverIsNewer = left.sent && box.dataset.draft && (left.draft !== draft.value || left.base !== base.value);
-  if (serverIsNewer || !(isReturning() || neverArrived)) return;
+  if (serverIsNewer || !(isReturning() || "resumes" in box.dataset || neverArrived)) return;
+  const loaded = JSON.stringify(readFields(form));
   writeFields(form, left.fields);
-  if (left.text === view.state.doc.toString()) return;
+  if (left.text === view.state.doc.toString() && loaded === JSON.stringify(readFields(form))) return;
   // If the configuration has been changed since this revision, the review merges.
   base.value = left.base;
   if (box.dataset.draft) box.dataset.draft = box.dataset.draft.replace(/([?&]base=)\d+/, (_, name: string) => name + left.base);
   view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: left.text } });
-  // Another tab has saved a draft meanwhile. With the earlier version, the server refuses to replace it, and the user chooses.
+  // A draft was saved meanwhile. With the earlier version, the server refuses to replace it. If it is another tab's, the user chooses.
   if (Number(draft.value) > 0 && left.draft !== draft.value) {
     draft.value = left.draft;
     drafts.over(Number(left.draft));

@@ -58,6 +58,8 @@ export interface Editor {
   saveDraft(): Promise<void>;
   /** Must be called when data-draft changes to a URL that has no saved draft yet. */
   draftMoved(): void;
+  /** Saves no draft until draftOver or draftMoved is called. */
+  suspendDraft(): void;
   /** Resumes saving after a conflict, overwriting the draft with the given version. */
   draftOver(version: number): void;
   /**
@@ -213,6 +215,7 @@ function make(box: HTMLElement, area: HTMLTextAreaElement): Editor {
     conflicts: () => conflictCount(view.state),
     saveDraft: () => drafts.save(),
     draftMoved: () => drafts.moved(),
+    suspendDraft: () => drafts.suspend(),
     draftOver: (version) => drafts.over(version),
     settled: (version = 0) => drafts.settled(version),
     destroy() {

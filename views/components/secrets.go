@@ -21,7 +21,7 @@ type SecretTexts struct {
 	Edit, ReadOnly string
 	// Notes for pages that compare, copy or search contents with hidden values.
 	Differ, NotCompared, NotCopied, NotSearched string
-	DraftHidden, Copied                         string
+	Copied                                      string
 }
 
 var secretTexts = i18n.Add(&SecretTexts{
@@ -30,7 +30,6 @@ var secretTexts = i18n.Add(&SecretTexts{
 	ReadOnly: "Secrets are hidden.",
 	Differ:   "The newer version has changed a hidden value.", NotCompared: "Hidden values are not compared.", NotCopied: "Hidden values are not copied.",
 	NotSearched: "Hidden values are not searched.",
-	DraftHidden: "Your draft is hidden because it contains secrets.",
 	Copied:      "Copied with placeholders for hidden values",
 }, &SecretTexts{
 	Reveal: "显示敏感值", Download: "下载", RevealOne: "显示 %s",
@@ -38,7 +37,6 @@ var secretTexts = i18n.Add(&SecretTexts{
 	ReadOnly: "敏感值已隐藏。",
 	Differ:   "新版本修改了隐藏的敏感值。", NotCompared: "不对比隐藏的敏感值。", NotCopied: "不复制隐藏的敏感值。",
 	NotSearched: "不查找隐藏的敏感值。",
-	DraftHidden: "您的草稿包含敏感值，已被隐藏。",
 	Copied:      "已复制，隐藏的敏感值为占位符",
 })
 

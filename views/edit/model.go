@@ -24,9 +24,13 @@ type Model struct {
 	// Problem is the reason why the content can't be published. Notes are hints about the content.
 	Problem string
 	Notes   []string
-	// DraftState says when the loaded draft was saved. HiddenDraft says why the user's draft wasn't loaded.
-	DraftState, HiddenDraft string
-	HasDraft                bool
+	// DraftState says when the loaded draft was saved.
+	DraftState string
+	HasDraft   bool
+	// OtherDraft is the version of a draft that this text doesn't continue, 0 for none.
+	OtherDraft uint64
+	// Resumes means that the user returns to a hidden draft, so the script restores what it has kept, as after a reload.
+	Resumes bool
 	// DiscardURL is the target of the form that discards the draft, "" for a canary. DiscardFields contains the form's hidden fields.
 	DiscardURL    string
 	DiscardFields [][2]string
@@ -64,6 +68,8 @@ type Model struct {
 	// instead.
 	CheckURL, FormatURL, DraftURL, NewDraftURL, ReloadURL string
 	DraftVersion                                          string
+	// ChoicesQuery is appended to ReloadURL once the draft is saved.
+	ChoicesQuery string
 	// ReceiversURL counts the instances and clients that will receive the change.
 	ReceiversURL string
 	// IsStored means that the server has the content, as a draft or a version, so that the page can be loaded again.
@@ -157,6 +163,31 @@ type Merge struct {
 	Conflict     bool
 	Warning      string
 	Theirs, Mine *components.Diff
+	// TheirAttributes and MyAttributes are nil if that side has changed none.
+	TheirAttributes, MyAttributes *components.Keys
+	// Questions must be answered before anything is merged.
+	Questions []Question
+}
+
+// Question asks which value to keep of an attribute that both sides have changed.
+type Question struct {
+	Name, Label string
+	Answers     []components.Option
+}
+
+// HiddenDraft is shown instead of the editor while the user's draft has secrets that they haven't revealed.
+type HiddenDraft struct {
+	layout.Page
+	Heading string
+	Crumbs  []components.Crumb
+	Empty   components.Empty
+	// Reveal opens the draft, and passes on the hidden fields Choices. If it is nil, DraftsURL leads to the page that publishes drafts.
+	Reveal    *components.Reveal
+	Choices   [][2]string
+	DraftsURL string
+	// DiscardURL and DiscardFields are as in Model.
+	DiscardURL    string
+	DiscardFields [][2]string
 }
 
 // NotEditable is shown instead of the editor if the content can't be edited.

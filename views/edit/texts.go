@@ -15,6 +15,9 @@ type Texts struct {
 	NotDiscarded                                            string
 	KeepThisVersion, LoadOtherVersion                       string
 	DraftLoaded, Discard, Discarded, Drafts                 string // DraftLoaded: time ago; Drafts: number
+	OtherDraft, OtherDraftAdvice, ReplaceDraft, OpenDraft   string
+	DraftHidden, RevealDraft                                string
+	DraftHiddenText, DraftUnreadable                        string // time ago
 
 	Newer                                                    string // user, time ago
 	Deleted                                                  string
@@ -32,6 +35,7 @@ type Texts struct {
 	NotText, NotTextText, TooLarge, TooLargeText             string // TooLargeText: size, limit
 	Applied                                                  string
 	Encrypted, TypeMismatch                                  string // TypeMismatch: detected type, current type
+	IsCiphertext                                             string
 	UnresolvedConflicts, UnresolvedConflict                  string
 	MergeTitle, MergeDeleted                                 string // MergeDeleted: user, time ago
 	MergeCause                                               string // revision, its author, comment and time
@@ -43,6 +47,8 @@ type Texts struct {
 	MergeClean, MergeConflicts, MergeNoBase                  string // MergeConflicts: number of conflicts
 	MergeTheirs, MergeMine, MergeBase, MergeNow              string // MergeBase, MergeNow: revision
 	MergeYours                                               string
+	MergeQuestions, MergeContinue, MergeDecided              string
+	AnswerMine, AnswerTheirs, AnswerEmpty                    string
 	FormatFailed, FormatUnavailable                          string
 	ReadOnly, TextKept, AskOwner                             string // ReadOnly: user, resource; AskOwner: team
 
@@ -83,7 +89,13 @@ var english = Texts{
 	NotDiscarded:    "The draft was not discarded, because it was changed in another tab or on another device.",
 	KeepThisVersion: "Keep this version", LoadOtherVersion: "Load other version",
 	DraftLoaded: "Draft saved %s", Discard: "Discard draft", Discarded: "Draft discarded.", Drafts: "%s unpublished draft{|s}",
-	Newer: "%s published a newer version %s.", NewerAdvice: "Both versions are merged when you review.",
+	OtherDraft:       "You also have a draft of this configuration.",
+	OtherDraftAdvice: "Unless you replace it, the text below is kept only in this tab.",
+	ReplaceDraft:     "Replace draft", OpenDraft: "Open draft",
+	DraftHidden: "Your draft contains secrets", RevealDraft: "Reveal and continue",
+	DraftHiddenText: "It was saved %s. Reveal its secrets to continue editing.",
+	DraftUnreadable: "It was saved %s, and you may not read its secrets. Publish it as it is, or discard it to start again.",
+	Newer:           "%s published a newer version %s.", NewerAdvice: "Both versions are merged when you review.",
 	Deleted: "This configuration has been deleted.", DeletedAdvice: "Publishing recreates it.",
 	Problems: "Problems", NoProblems: "No problems", Place: "Line %s, column %s", NotChecked: "Validation failed: the server did not respond.", TooLargeToCheck: "Large content is validated on review.",
 	Error: "error", Warning: "warning", ChangeWarning: "Warning: %s.",
@@ -103,6 +115,7 @@ var english = Texts{
 	TypeMismatch:        "The content looks like %s, but the type is %s. Set the matching type to enable validation and key comparison.",
 	Applied:             "A folder manages this file through nacre apply. Make your change there, too, or its next run stops.",
 	Encrypted:           "Clients have encrypted this content. They cannot decrypt it if you change it here.",
+	IsCiphertext:        "I have encrypted the new content with the same data key",
 	UnresolvedConflicts: "Some conflicts are unresolved. Choose a side or edit each conflict, then remove the conflict markers.", UnresolvedConflict: "Unresolved conflict: choose a side or edit the text, then remove the conflict markers.",
 	ReadOnly: "Read-only: user %s may not change %s.", TextKept: "Your changes are still here: copy them, or publish again when you have access.", AskOwner: "Ask the owner for access: %s.",
 	MergeTitle: "Newer version", MergeKept: "%s Your changes are kept.",
@@ -117,6 +130,9 @@ var english = Texts{
 	MergeNoBase:    "There is no earlier version to compare with, so every difference is marked as a conflict.",
 	MergeTheirs:    "Their changes", MergeMine: "Your changes",
 	MergeBase: "Original (revision %s)", MergeNow: "Published (revision %s)", MergeYours: "Your version",
+	MergeQuestions: "You both changed the same attribute. Choose which value to keep.", MergeContinue: "Merge",
+	MergeDecided: "Both sets of changes were merged as you chose. Check the result and review again.",
+	AnswerMine:   "Mine: ", AnswerTheirs: "Theirs: ", AnswerEmpty: "(empty)",
 	FormatFailed: "Could not format the content: fix the errors first.", FormatUnavailable: "Formatting is not available for this type.",
 
 	ReviewShort: "Review", Find: "Find", FindAndReplace: "Find and replace", WrapLines: "Wrap lines", SaveDraft: "Save draft",
@@ -142,7 +158,12 @@ var chinese = Texts{
 	NotDiscarded:    "该草稿已在其他标签页或设备上修改，因此未丢弃。",
 	KeepThisVersion: "保留此版本", LoadOtherVersion: "加载另一版本",
 	DraftLoaded: "草稿保存于%s", Discard: "丢弃草稿", Discarded: "草稿已丢弃。", Drafts: "%s 份未发布的草稿",
-	Newer: "已有新版本发布（%s，%s）。", NewerAdvice: "预览时会合并两个版本。",
+	OtherDraft: "您还有一份该配置的草稿。", OtherDraftAdvice: "除非替换该草稿，否则下面的内容只保存在此标签页中。",
+	ReplaceDraft: "替换草稿", OpenDraft: "打开草稿",
+	DraftHidden: "您的草稿包含敏感值", RevealDraft: "显示并继续",
+	DraftHiddenText: "草稿保存于%s。显示敏感值后即可继续编辑。",
+	DraftUnreadable: "草稿保存于%s，您无权查看其中的敏感值。可以直接发布，或丢弃后重新编辑。",
+	Newer:           "已有新版本发布（%s，%s）。", NewerAdvice: "预览时会合并两个版本。",
 	Deleted: "该配置已被删除。", DeletedAdvice: "发布后会重新创建。",
 	Problems: "问题", NoProblems: "没有问题", Place: "第 %s 行，第 %s 列", NotChecked: "校验失败：服务器没有响应。", TooLargeToCheck: "内容较大，将在预览时校验。",
 	Error: "错误", Warning: "警告", ChangeWarning: "警告：%s。",
@@ -162,6 +183,7 @@ var chinese = Texts{
 	TypeMismatch:        "内容看起来是 %s，但格式为“%s”。请选择匹配的格式以启用校验和按键对比。",
 	Applied:             "该文件由一个目录通过 nacre apply 管理。请在目录中做同样的修改，否则下次应用会停止。",
 	Encrypted:           "该内容由客户端加密。在此修改后客户端将无法解密。",
+	IsCiphertext:        "我已用同一个数据密钥加密新内容",
 	UnresolvedConflicts: "仍有未解决的冲突。请选择一方或手动修改，并删除冲突标记。", UnresolvedConflict: "未解决的冲突：请选择一方或手动修改，并删除冲突标记。",
 	ReadOnly: "只读：用户 %s 无权修改 %s。", TextKept: "您的修改仍保留在此页：可以复制，或在获得权限后重新发布。", AskOwner: "如需权限，请联系负责团队：%s。",
 	MergeTitle: "已有新版本", MergeKept: "%s您的修改已保留。",
@@ -176,6 +198,9 @@ var chinese = Texts{
 	MergeNoBase:    "没有可供对比的原始版本，因此每处差异都标记为冲突。",
 	MergeTheirs:    "对方的修改", MergeMine: "您的修改",
 	MergeBase: "原始内容（版本 %s）", MergeNow: "已发布（版本 %s）", MergeYours: "您的版本",
+	MergeQuestions: "双方修改了同一个属性，请选择要保留的值。", MergeContinue: "合并",
+	MergeDecided: "双方的修改已按您的选择合并。请确认结果后重新预览。",
+	AnswerMine:   "我的：", AnswerTheirs: "对方的：", AnswerEmpty: "（空）",
 	FormatFailed: "无法格式化，请先修正错误。", FormatUnavailable: "该格式不支持格式化。",
 
 	ReviewShort: "预览", Find: "查找", FindAndReplace: "查找和替换", WrapLines: "自动换行", SaveDraft: "保存草稿",

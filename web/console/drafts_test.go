@@ -58,3 +58,30 @@ func TestDraftsArePublishedTogether(t *testing.T) {
 		t.Error("a part of the change was published")
 	}
 }
+
+func TestEditorRecognizesItsUnansweredSave(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "DEFAULT_GROUP", "a.txt", "one", "alice")
+	form := s.get(editPath+keyQuery("a.txt")).form(reviewPath, "content", "two")
+	const holds = "/console/draft/holds"
+	s.post(holds, form).is(200, `{"holds":false}`)
+	s.post("/console/draft", form).is(200)
+	s.post(holds, form).is(200, `{"holds":true}`)
+	form.Set("content", "three")
+	s.post(holds, form).is(200, `{"holds":false}`)
+	s.post("/console/draft", form).is(409, "another tab")
+}
+
+func TestHiddenDraftIsRevealedOrDiscardedBeforeEditing(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "DEFAULT_GROUP", "a.yaml", "password: Tulip-1\n", "alice")
+	s.editAndReview("a.yaml", "content", "password: Maple-2\n").is(200)
+	hidden := s.get(editPath+keyQuery("a.yaml")).is(200, "Your draft contains secrets", "Reveal and continue")
+	hidden.hides("Maple", "Review and publish")
+	reveal := editPath + "/reveal" + keyQuery("a.yaml")
+	s.post(reveal, nil).is(200, "password: Maple-2", "Review and publish")
+	s.post("/console/draft/drop", hidden.form("/console/draft/drop")).is(303)
+	s.get(editPath+keyQuery("a.yaml")).is(200, "password: ((hidden))")
+}

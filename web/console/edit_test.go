@@ -355,3 +355,14 @@ func TestAllSyntaxProblemsHaveChineseText(t *testing.T) {
 		}
 	}
 }
+
+func TestContentThatAClientHasEncryptedIsOnlyReplacedOnPurpose(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	k := config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "cipher-a"}
+	s.publishAs("app", config.PublishRequest{Key: k, Content: []byte("b2xk"), Attributes: config.Attributes{EncryptedDataKey: "key"}})
+	refused := s.editAndPublish(k.DataID, "content", "bmV3").is(http.StatusBadRequest, "cannot decrypt", "I have encrypted")
+	s.wantContent(t, k, "b2xk")
+	s.postParts(publishPath, refused.form(publishPath, "ciphertext", "1"), nil).is(http.StatusSeeOther)
+	s.wantContent(t, k, "bmV3")
+}

@@ -3,11 +3,13 @@ package console_test
 import (
 	"fmt"
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/nacre-server/nacre/server/base/journal"
 	"github.com/nacre-server/nacre/server/domain/config"
+	"github.com/nacre-server/nacre/web/console/page"
 )
 
 func TestConcurrentEditsAreMerged(t *testing.T) {
@@ -141,15 +143,101 @@ func TestConcurrentlyDeletedConfigCanBeRepublished(t *testing.T) {
 func TestAttributesAreMerged(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)
-	desc := "first"
-	d := config.PublishRequest{Key: config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"}, Content: []byte("one\n"), Attributes: config.Attributes{Desc: &desc, Tags: []string{"x"}}}
-	s.publishAs("alice", d)
-	form := s.get(editPath+keyQuery("a.txt")).form(reviewPath, "tags", "x, mine")
-	theirs := "theirs"
-	d.Desc = &theirs
-	s.publishAs("bob", d)
-	merged := s.postParts(reviewPath, form, nil).is(http.StatusConflict).form(reviewPath)
-	if merged.Get("desc") != theirs || merged.Get("tags") != "x,mine" {
-		t.Errorf("%v", merged)
+	s.describe("public", "DEFAULT_GROUP", "a.txt", "one\n", "text", "first", "core", "old")
+	form := s.get(editPath+keyQuery("a.txt")).form(reviewPath, "tags", "core, billing")
+	s.describe("public", "DEFAULT_GROUP", "a.txt", "one\n", "text", "second", "core", "old", "pci")
+	merged := s.postParts(reviewPath, form, nil).is(http.StatusConflict, "without conflicts", "Their changes", "second").form(reviewPath)
+	if merged.Get("desc") != "second" || merged.Get("tags") != "core,pci,billing" {
+		t.Errorf("merged form = %v, want their description and the tags core, pci and billing", merged)
+	}
+}
+
+func TestUserChoosesBetweenTwoDescriptions(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	for _, c := range []struct{ choice, want string }{{"mine", "By bob"}, {"theirs", "By carol"}} {
+		name := c.choice + ".txt"
+		publish := func(desc string, tags ...string) (field string) {
+			s.describe("public", "DEFAULT_GROUP", name, "one\n", "text", desc, tags...)
+			return fmt.Sprint("keep-desc-", s.storedEntry(name).Revision)
+		}
+		publish("First", "core")
+		form := s.get(editPath+keyQuery(name)).form(reviewPath, "desc", "By bob", "tags", "core, billing", "content", "two\n")
+		outdated := publish("By anna", "core", "pci")
+		asked := s.postParts(reviewPath, form, nil).is(http.StatusConflict, "Description Mine: By bob Theirs: By anna")
+		asked.hides("without conflicts")
+		s.postParts(publishPath, asked.form(reviewPath), nil).is(http.StatusConflict, "Mine: By bob")
+		s.postParts(reviewPath, s.get(editPath+keyQuery(name)).form(reviewPath), nil).is(http.StatusConflict, "Mine: By bob") // the draft
+
+		field := publish("By carol", "core", "pci")
+		asked = s.postParts(reviewPath, asked.form(reviewPath, outdated, c.choice), nil).is(http.StatusConflict, "Theirs: By carol")
+		merged := s.postParts(reviewPath, asked.form(reviewPath, field, c.choice), nil).is(http.StatusConflict).hides("Mine:")
+		merged = s.get(merged.address()).is(http.StatusConflict).hides("Mine:")
+		s.postParts(publishPath, s.postParts(reviewPath, merged.form(reviewPath), nil).form(publishPath), nil).is(http.StatusSeeOther)
+		e := s.storedEntry(name)
+		if e.Get(config.FieldDesc) != c.want || config.JoinTags(e.Tags) != "core,pci,billing" || string(e.Content) != "two\n" {
+			t.Errorf("%s publishes %q with the description %q and the tags %q", c.choice, e.Content, e.Get(config.FieldDesc), e.Tags)
+		}
+	}
+}
+
+func TestUndoOfDeletionAsksAboutDescriptionOfNewConfiguration(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.describe("public", "DEFAULT_GROUP", "a.txt", "one\n", "text", "Old", "core")
+	deletion := s.remove(config.Key{Namespace: "public", Group: "DEFAULT_GROUP", DataID: "a.txt"})
+	s.describe("public", "DEFAULT_GROUP", "a.txt", "one\n", "text", "New", "pci")
+	asked := s.get(fmt.Sprint(page.PathMerge, keyQuery("a.txt"), "&undo=", deletion)).is(http.StatusOK, "Mine: Old Theirs: New")
+	answer := asked.form(reviewPath, fmt.Sprint("keep-desc-", s.storedEntry("a.txt").Revision), "mine")
+	merged := s.postParts(reviewPath, answer, nil).is(http.StatusConflict, "You are undoing").form(reviewPath)
+	if merged.Get("desc") != "Old" || merged.Get("tags") != "pci,core" {
+		t.Errorf("merged form = %v, want the old description and both tags", merged)
+	}
+}
+
+// address returns the address at which a browser reloads the answer to a form.
+func (a answer) address() string {
+	return first(regexp.MustCompile(`rel="canonical" href="([^"]+)"`), a.raw)
+}
+
+// draftAddress returns the address that the editor has once it has saved a draft.
+func (a answer) draftAddress() string {
+	return first(regexp.MustCompile(`data-again="([^"]+)"`), a.raw) + first(regexp.MustCompile(`data-choices="([^"]+)"`), a.raw)
+}
+
+func TestChoicesSurviveReloadAfterConflict(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "DEFAULT_GROUP", "a.yaml", "a: 1\n", "alice")
+	review := s.editAndReview("a.yaml", "content", "a: 3\n").form(publishPath, "comment", "My reason", "for", "guarded")
+	s.publish("public", "DEFAULT_GROUP", "a.yaml", "a: 2\n", "bob")
+	editor := s.postParts(publishPath, review, nil).is(http.StatusConflict)
+	for _, content := range []string{"a: 4", "a: 5"} {
+		resolved := editor.form(reviewPath, "content", content)
+		resolved.Set("version", resolved.Get("draft"))
+		s.post("/console/draft", resolved).is(http.StatusOK)
+		editor = s.get(editor.draftAddress()).is(http.StatusOK, content)
+		if form := editor.form(reviewPath); form.Get("comment") != "My reason" || form.Get("for") != "guarded" {
+			t.Fatalf("form after the reload = %v, want the comment and the rollout", form)
+		}
+	}
+}
+
+func TestUndoWithConflictLeavesDraftAlone(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "DEFAULT_GROUP", "a.yaml", "a: 1\n", "alice")
+	undone := s.publish("public", "DEFAULT_GROUP", "a.yaml", "a: 2\n", "alice")
+	s.publish("public", "DEFAULT_GROUP", "a.yaml", "a: 3\n", "bob")
+	s.editAndReview("a.yaml", "content", "a: 3\nb: drafted\n").is(http.StatusOK)
+	showsOtherDraft := regexp.MustCompile(`data-other-draft="[1-9]\d*">`).MatchString
+	merge := s.get(fmt.Sprint(page.PathMerge, keyQuery("a.yaml"), "&undo=", undone)).is(http.StatusOK, "1 conflict")
+	if !showsOtherDraft(merge.body) {
+		t.Error("the merge doesn't say that there is a draft")
+	}
+	review := s.postParts(reviewPath, merge.form(reviewPath, "content", "a: 1\n"), nil)
+	s.postParts(publishPath, review.form(publishPath), nil).is(http.StatusSeeOther)
+	if showsOtherDraft(s.get(editPath+keyQuery("a.yaml")).is(http.StatusOK, "b: drafted").body) {
+		t.Error("the editor calls its own draft another one")
 	}
 }

@@ -87,7 +87,7 @@ func TestChangesKeepSecrets(t *testing.T) {
 			t.Error("the conflict page has a secret")
 		}
 		s.describe("dev", "g", "m.yml", "password: Tulip-2\na: 1\nport: 1\n", "yaml", "", config.TagSecret)
-		if a := s.post("/console/config/review", revealed).is(409); !strings.Contains(a.body, "mine,secret") {
+		if a := s.post("/console/config/review", revealed).is(409); !strings.Contains(a.body, "secret,mine") {
 			t.Error("the merge dropped the tag secret")
 		}
 	})

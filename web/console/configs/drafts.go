@@ -15,11 +15,9 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/review"
 )
 
-const pathDrafts = page.PathConfigs + "/drafts"
-
 // draftsURL returns the URL of the page with the user's drafts in the current namespace.
 func (v *view) draftsURL() string {
-	return pathDrafts + "?" + url.Values{"ns": {v.Namespace}}.Encode()
+	return page.PathDrafts + "?" + url.Values{"ns": {v.Namespace}}.Encode()
 }
 
 // ownDrafts returns the user's drafts in the current namespace, most recently saved first. It omits drafts that the

@@ -62,8 +62,8 @@ func routes(r *page.Router) {
 	r.Post(pathExportSome, on(withSelected(auth.Read, (*view).exportSelected)))
 	r.Get(pathExportSome, on((*view).backToList))
 	r.Get(review.PathResult, review.ShowResult)
-	r.Get(pathDrafts, on((*view).publishDrafts))
-	r.Post(pathDrafts, on((*view).publishDrafts))
+	r.Get(page.PathDrafts, on((*view).publishDrafts))
+	r.Post(page.PathDrafts, on((*view).publishDrafts))
 }
 
 type view struct {

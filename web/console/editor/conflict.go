@@ -15,6 +15,9 @@ import (
 // fieldRequest is the field with the number of the request whose conflict the editor resolves.
 const fieldRequest = "request"
 
+// fieldUndone is the field with the revision whose undo waits for the user's answers about attributes.
+const fieldUndone = "undone"
+
 // mergePage opens the merge view for an undo or a request that conflicts with the current version. Secrets that they
 // change are marked, and must be entered again.
 func (v *view) mergePage() error {

@@ -3,6 +3,7 @@ package editor
 import (
 	"context"
 	"net/url"
+	"strconv"
 
 	"github.com/gofiber/fiber/v2"
 
@@ -10,7 +11,9 @@ import (
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/draft"
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/edit"
+	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/configview"
 )
@@ -55,6 +58,54 @@ func (v *view) saveDraft() error {
 		return err
 	}
 	return v.JSON(fiber.StatusOK, fiber.Map{"version": version})
+}
+
+// draftHolds tells the editor whether the draft is the result of a save whose answer it never got, as when the page was reloaded.
+func (v *view) draftHolds() error {
+	wk := v.readForm()
+	return v.JSON(fiber.StatusOK, fiber.Map{"holds": v.Ops.Drafts.Holds(v.Caller(), wk.change())})
+}
+
+// matchDraft updates the form's draft version if saving with it can't lose anything. Otherwise it returns the version of the
+// draft that the form doesn't continue, as when an undo has opened the editor.
+func (v *view) matchDraft(wk *form) (other uint64) {
+	switch own := configview.OwnDraft(v.Request, wk.key); {
+	case wk.gray != "", own == nil:
+		wk.draft = 0
+	case own.Version == wk.draft, v.Ops.Drafts.Holds(v.Caller(), wk.change()):
+		wk.draft = own.Version
+	default:
+		return own.Version
+	}
+	return 0
+}
+
+// choicesQuery returns the parameters with which the address of a draft keeps what a draft doesn't store: the request that
+// the form updates, and the choices of the last review.
+func (v *view) choicesQuery(wk *form) (query string) {
+	if wk.request != 0 {
+		query = "&" + fieldRequest + "=" + strconv.FormatUint(wk.request, 10)
+	}
+	if kept := v.KeptFormQuery(); kept != "" && v.choices() != nil {
+		query += "&" + kept
+	}
+	return query
+}
+
+// showHiddenDraft answers in place of the editor, where anything typed would compete with a draft that the user can't see.
+func (v *view) showHiddenDraft(d *ops.Draft) error {
+	w := edit.TextsIn(v.Words)
+	m := edit.HiddenDraft{
+		Page: v.ConfigFrame(i18n.Fill(w.Title, d.Key.DataID), d.Key, page.TabContent), Heading: d.Key.DataID, Crumbs: v.crumbs(d.Key),
+		Empty:      components.Empty{Icon: "locks", Title: w.DraftHidden, Text: i18n.Fill(w.DraftHiddenText, v.Moment(d.SavedMs).Relative)},
+		DiscardURL: pathDrop, DiscardFields: append(page.KeyFields(d.Key), [2]string{"version", strconv.FormatUint(d.Version, 10)}),
+	}
+	reveal := pathReveal + page.KeyQuery(d.Key) + v.choicesQuery(&form{request: v.Revision(fieldRequest)})
+	if m.Reveal, m.Choices = v.RevealForm(d.Key, reveal, true), v.choices(); m.Reveal == nil {
+		m.Empty.Text = i18n.Fill(w.DraftUnreadable, v.Moment(d.SavedMs).Relative)
+		m.DraftsURL = page.PathDrafts + "?" + url.Values{"ns": {d.Key.Namespace}}.Encode()
+	}
+	return v.Render(edit.HiddenDraftPage(m))
 }
 
 // dropDraft discards the draft, unless another tab has saved it since this one did.
@@ -113,6 +164,7 @@ func (v *view) dropPublishedDraft(wk *form) {
 const (
 	pathDraft = "/console/draft"
 	pathDrop  = pathDraft + "/drop"
+	pathHolds = pathDraft + "/holds"
 )
 
 // draftFor returns the user's draft of a configuration, nil if there is none. Canaries have no drafts.

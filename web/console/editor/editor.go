@@ -50,6 +50,7 @@ func routes(r *page.Router) {
 	users.Post(pathReview, on((*view).review))
 	users.Post(pathPublish, on((*view).publish))
 	users.Post(pathDraft, on((*view).saveDraft))
+	users.Post(pathHolds, on((*view).draftHolds))
 	users.Post(pathDrop, on((*view).dropDraft))
 	members.Post(pathCheck, on((*view).check))
 	members.Post(pathComplete, on((*view).complete))
@@ -196,7 +197,7 @@ func (v *view) readForm() form {
 	w := form{
 		key:  v.typedKey(),
 		gray: v.Value("gray"), crlf: v.Value("eol") == "crlf", base: v.Revision("base"), draft: v.Revision("draft"),
-		Attributes: configview.ReadAttributes(v.Request), request: v.Revision(fieldRequest),
+		Attributes: configview.ReadAttributes(v.Request), request: v.Revision(fieldRequest), undo: v.Revision(fieldUndone),
 	}
 	v.Namespace = w.key.Namespace
 	w.content, _ = ops.UnixLines([]byte(v.Ctx.FormValue("content")))
@@ -246,21 +247,28 @@ func (v *view) editPage() error {
 			return v.Render(edit.NotEditablePage(m))
 		}
 	}
+	// The address of a draft can name the form that it continues; see choicesQuery. Without that form, only the draft is left.
+	if _, err := v.LoadForm(); err != nil {
+		return err
+	}
 	w := formOf(k, gray, h)
 	saved, err := v.draftFor(k, gray)
 	if err != nil {
 		return err
 	}
+	if saved != nil {
+		text, ok := saved.Text(v.Lens)
+		if !ok {
+			return v.showHiddenDraft(saved)
+		}
+		w.Attributes, w.content, w.base, w.draft, w.detect = saved.Attributes, text, saved.Base, saved.Version, saved.Type == ""
+		w.request = v.Revision(fieldRequest)
+		v.hideUnchanged(&w)
+	}
 	m := v.editor(w, formErrors{})
 	if saved != nil {
-		m.HiddenDraft = components.SecretTextsIn(v.Words).DraftHidden
-		if text, ok := saved.Text(v.Lens); ok {
-			w.Attributes, w.content, w.base, w.draft, w.detect = saved.Attributes, text, saved.Base, saved.Version, saved.Type == ""
-			v.hideUnchanged(&w)
-			m = v.editor(w, formErrors{})
-			m.DraftState = i18n.Fill(edit.TextsIn(v.Words).DraftLoaded, v.Moment(saved.SavedMs).Relative)
-		}
-		m.HasDraft = true
+		m.DraftState = i18n.Fill(edit.TextsIn(v.Words).DraftLoaded, v.Moment(saved.SavedMs).Relative)
+		m.Resumes = v.Lens.ShowsAll()
 	}
 	m.IsStored = true
 	m.Select = valueRange(&w, []byte(m.Content), v.Ctx.Query("key"))
@@ -319,6 +327,7 @@ func (v *view) original(wk *form) (text []byte) {
 func (v *view) editor(wk form, wrong formErrors) edit.Model {
 	w := edit.TextsIn(v.Words)
 	h := v.publishedOf(wk.key, wk.gray)
+	otherDraft := v.matchDraft(&wk)
 	title := w.NewTitle
 	if !wk.isNew() {
 		title = i18n.Fill(w.Title, wk.key.DataID)
@@ -336,6 +345,9 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 	m.Hidden = [][2]string{{"ns", wk.key.Namespace}, {"base", strconv.FormatUint(wk.base, 10)}}
 	if wk.request != 0 {
 		m.Hidden = append(m.Hidden, [2]string{fieldRequest, strconv.FormatUint(wk.request, 10)})
+	}
+	if wk.undo != 0 {
+		m.Hidden = append(m.Hidden, [2]string{fieldUndone, strconv.FormatUint(wk.undo, 10)})
 	}
 	m.Hidden = append(m.Hidden, v.choices()...)
 	if wk.crlf {
@@ -382,6 +394,7 @@ func (v *view) editor(wk form, wrong formErrors) edit.Model {
 		m.Hidden = append(m.Hidden, [2]string{"type", wk.Type})
 		return m
 	}
+	m.OtherDraft, m.ChoicesQuery = otherDraft, v.choicesQuery(&wk)
 	m.HasDraft, m.DiscardURL, m.DiscardFields = wk.draft != 0, pathDrop, page.KeyFields(wk.key)
 	m.DiscardFields = append(m.DiscardFields, [2]string{"version", strconv.FormatUint(wk.draft, 10)})
 	m.Types = v.typeOptions(wk)

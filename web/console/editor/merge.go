@@ -2,22 +2,25 @@ package editor
 
 import (
 	"bytes"
+	"cmp"
 	"context"
-	"slices"
 	"strconv"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/content/diff"
 	"github.com/nacre-server/nacre/server/content/format"
-	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/edit"
 	"github.com/nacre-server/nacre/views/i18n"
-	"github.com/nacre-server/nacre/web/console/page/configview"
+	"github.com/nacre-server/nacre/web/console/page/review"
 	"github.com/nacre-server/nacre/web/console/page/textview"
 )
+
+// unknownBase is a revision that no configuration has. It is the base of a form that must be merged although it started from
+// no version, because the base 0 would create a configuration.
+const unknownBase = 1 << 62
 
 // merge handles a form that is based on an outdated version of the configuration. It shows the editor with the
 // user's changes merged into the published version h. h is nil if the configuration was deleted.
@@ -35,6 +38,7 @@ func (v *view) merge(wk *form, h *published) error {
 		told.Text = i18n.Fill(w.MergeDeleted, by, v.Moment(ms).Relative)
 		wk.base = 0
 	default:
+		attributes, questions, isDecided := v.mergedAttributes(wk, began, h)
 		theirs, _ := ops.UnixLines(h.content)
 		var base []byte
 		now := textview.Side{Name: i18n.Fill(w.MergeNow, strconv.FormatUint(h.revision, 10))}
@@ -45,7 +49,10 @@ func (v *view) merge(wk *form, h *published) error {
 			told.Mine = v.typedDifference(opened, began.Content, wk)
 			textview.Fill(v.Request, &opened, &now, began.Content, h.stored)
 			told.Theirs = v.unixDifference(opened, now)
-			wk.Attributes = mergeAttributes(began.Attributes, wk.Attributes, h.Attributes)
+			if wk.gray == "" {
+				told.TheirAttributes = review.AttributeChanges(v.Request, &began.Attributes, &h.Attributes)
+				told.MyAttributes = review.AttributeChanges(v.Request, &began.Attributes, &wk.Attributes)
+			}
 			if v.Ops.Configs.SecretsDiffer(v.Caller(), began.Content, h.stored) { // the merge can't see that
 				if told.Warning = components.SecretTextsIn(v.Words).Differ; h.stored.IsSecret() && !ops.IsPlaceholder(mine) {
 					base = nil
@@ -55,9 +62,12 @@ func (v *view) merge(wk *form, h *published) error {
 			told.Warning = w.MergeNoBase
 			told.Theirs = v.typedDifference(now, h.stored, wk)
 		}
-		if h.IsSecret() && !wk.IsSecret() && (began == nil || !began.IsSecret()) { // the user hasn't seen the tag
-			wk.Tags = append(slices.Clip(wk.Tags), config.TagSecret)
+		if !isDecided { // the form keeps its base, so that its draft leads to the same questions
+			told.Text, told.Result, told.Questions = v.mergeReason(wk, h, nil), w.MergeQuestions, questions
+			wk.base = cmp.Or(wk.base, unknownBase)
+			break
 		}
+		wk.Attributes = attributes
 		conflicts := 0
 		var causes []ops.Version
 		if began == nil {
@@ -70,8 +80,11 @@ func (v *view) merge(wk *form, h *published) error {
 			}
 		}
 		told.Text = v.mergeReason(wk, h, causes)
-		wk.base, wk.detect = h.revision, false
+		wk.base, wk.detect, wk.undo = h.revision, false, 0
 		told.Result = w.MergeClean
+		if questions != nil {
+			told.Result = w.MergeDecided
+		}
 		if conflicts > 0 {
 			told.Conflict, told.Result = true, i18n.Fill(w.MergeConflicts, v.Count(conflicts))
 		} else if bytes.Contains(wk.content, []byte("((hidden-changed))")) {
@@ -80,6 +93,9 @@ func (v *view) merge(wk *form, h *published) error {
 	}
 	m := v.editor(*wk, formErrors{problems: textview.Problems(v.Request, wk.Type, wk.key, wk.content)})
 	m.Merge = told
+	if told.Questions != nil { // its notice would repeat that of the merge
+		m.Live = edit.Concurrent{}
+	}
 	return v.RenderStatus(fiber.StatusConflict, edit.EditorPage(m))
 }
 
@@ -141,11 +157,4 @@ func (v *view) deletedBy(ctx context.Context, wk *form) (by string, ms int64) {
 		}
 	}
 	return v.Subject("", ""), 0
-}
-
-// mergeAttributes does a three-way merge. It returns the published attributes (`theirs`), overwritten with the
-// user's changes from `base` to `mine`.
-func mergeAttributes(base, mine, theirs config.Attributes) config.Attributes {
-	theirs.Copy(mine.Differ(&base)&configview.Edited, &mine)
-	return theirs
 }

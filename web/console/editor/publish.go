@@ -1,6 +1,7 @@
 package editor
 
 import (
+	"bytes"
 	"context"
 	"net/url"
 	"slices"
@@ -53,6 +54,11 @@ func (v *view) keepEditor(wk *form, do string) error {
 	fields := url.Values{"content": {string(wk.content)}, "do": {do}}
 	for _, f := range append(wk.fields(v.Words), v.choices()...) {
 		fields.Set(f[0], f[1])
+	}
+	for name, value := range v.Fields() {
+		if strings.HasPrefix(name, fieldKeep) || name == fieldUndone {
+			fields.Set(name, value)
+		}
 	}
 	return v.KeepForm(reviewURL(wk), fields)
 }
@@ -208,6 +214,14 @@ func (v *view) newDecision(wk *form, h *published) decision {
 	return p
 }
 
+// fieldCiphertext is the checkbox with which the user confirms that they have encrypted the new content themselves.
+const fieldCiphertext = "ciphertext"
+
+// changesCiphertext reports whether the form replaces a content that a client has encrypted.
+func (w *form) changesCiphertext(h *published) bool {
+	return h != nil && h.isEncrypted() && !bytes.Equal(w.publishedContent(), h.content)
+}
+
 // readDecision reads the choices from the form. ok is false if they contain errors.
 func (v *view) readDecision(wk *form, h *published) (p decision, ok bool) {
 	p = decision{
@@ -220,6 +234,9 @@ func (v *view) readDecision(wk *form, h *published) (p decision, ok bool) {
 	}
 	if p.Scheduled && p.merge && !p.canary && !p.guarded {
 		p.problem = requests.TextsIn(v.Words).NoLaterMerge
+	}
+	if wk.changesCiphertext(h) && v.Value(fieldCiphertext) == "" {
+		p.problem = edit.TextsIn(v.Words).Encrypted
 	}
 	return p, p.IsValid() && p.wrongTarget == "" && p.problem == ""
 }
@@ -411,6 +428,10 @@ func (v *view) showReview(status int, wk *form, h *published, warnings []format.
 	r.Hidden = append(r.Hidden, [2]string{"canary", strconv.FormatUint(p.latest, 10)})
 	if r.Redirects(status) { // the choice of clients is too expensive to build twice
 		return r.Show(status, "")
+	}
+	if wk.changesCiphertext(h) {
+		label := edit.TextsIn(v.Words).IsCiphertext
+		r.Checks = []components.Check{{Name: fieldCiphertext, Value: "1", Label: label, Checked: v.Value(fieldCiphertext) != ""}}
 	}
 	for _, one := range v.problemList(warnings) {
 		r.Warnings = append(r.Warnings, publish.Warning{Place: one.Place, Text: one.Text})

@@ -14,6 +14,7 @@ const (
 	PathHome         = "/"
 	PathConfigs      = "/console/configs"
 	PathClone        = PathConfigs + "/clone"
+	PathDrafts       = PathConfigs + "/drafts"
 	PathDeleted      = PathConfigs + "?deleted=1"
 	PathCompare      = PathConfigs + "/compare"
 	PathCounterpart  = PathCompare + "/open"
@@ -227,3 +228,8 @@ func UserURL(name string) string { return PathUsers + "/user?" + url.Values{"use
 
 // RoleURL returns the URL of a role's page.
 func RoleURL(name string) string { return PathUsers + "/role?" + url.Values{"role": {name}}.Encode() }
+
+// UndeleteURL returns the review that restores a configuration which was deleted in this revision.
+func UndeleteURL(k config.Key, revision uint64) string {
+	return PathRestore + KeyQuery(k, "v", VersionID(revision, ""), "deleted", "1")
+}

@@ -102,6 +102,18 @@ func (r *Request) LoadForm() (expired bool, _ error) {
 	return false, nil
 }
 
+// KeptFormQuery returns the query parameter that names the form which this request has kept or was sent with, "" for none.
+func (r *Request) KeptFormQuery() string {
+	id := r.Ctx.Query(paramForm)
+	if kept, err := url.Parse(r.address); err == nil && kept.Query().Has(paramForm) {
+		id = kept.Query().Get(paramForm)
+	}
+	if id == "" {
+		return ""
+	}
+	return url.Values{paramForm: {id}}.Encode()
+}
+
 // HasForm reports whether the request has submitted or loaded a form.
 func (r *Request) HasForm() bool { return r.IsWrite() || r.loadedForm }
 

@@ -192,12 +192,12 @@ func (r *Review) addApproval(f *publish.Form, files []File) (label func(*Way) pu
 		}
 	}
 	if len(asked) == len(namespaces) || r.Reverts && !r.Independent {
-		f.Approval = i18n.Fill(texts.RequiresApproval, firstNames(asked))
+		f.Approval = i18n.Fill(texts.RequiresApproval, FirstNames(asked))
 		f.When.Unset = publish.DecisionTextsIn(r.Words).AfterApproval
 		return func(way *Way) publish.Label { return way.requestLabel(r.Words) }
 	}
 	many := publish.ManyTextsIn(r.Words)
-	f.Approval = i18n.Fill(many.SomeApprovals, firstNames(asked))
+	f.Approval = i18n.Fill(many.SomeApprovals, FirstNames(asked))
 	action := many.PublishAndRequest
 	if r.Reverts {
 		action = r.Verb
@@ -265,7 +265,7 @@ func (r *Review) untested(files []File, hasClients map[string]bool) string {
 	add := func(text string, names []string) {
 		if len(names) > 0 {
 			slices.Sort(names)
-			notes = append(notes, i18n.Fill(text, firstNames(slices.Compact(names))))
+			notes = append(notes, i18n.Fill(text, FirstNames(slices.Compact(names))))
 		}
 	}
 	add(w.WithoutClients, idle)

@@ -152,8 +152,13 @@ func ChangedAttributes(r *page.Request, ch *ops.Change) *components.Keys {
 	after := ch.Attributes
 	after.Copy(ch.Keep, &now.Attributes)
 	after.Tags = ch.TagsOver(now.Tags)
-	kind := [3]string{r.Words.Parts.Type, TypeName(r.Words, config.KnownType(now.Type)), TypeName(r.Words, config.KnownType(after.Type))}
-	return textview.Pairs(r, append([][3]string{kind}, configview.AttributePairs(r.Words, &now.Attributes, &after)...))
+	return AttributeChanges(r, &now.Attributes, &after)
+}
+
+// AttributeChanges returns the attributes that differ between two versions, nil for none.
+func AttributeChanges(r *page.Request, before, after *config.Attributes) *components.Keys {
+	kind := [3]string{r.Words.Parts.Type, TypeName(r.Words, config.KnownType(before.Type)), TypeName(r.Words, config.KnownType(after.Type))}
+	return textview.Pairs(r, append([][3]string{kind}, configview.AttributePairs(r.Words, before, after)...))
 }
 
 // TypeName returns the name of a format for users.

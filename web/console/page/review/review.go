@@ -190,10 +190,11 @@ func Names(files []File) string {
 			names = append(names, name)
 		}
 	}
-	return firstNames(names)
+	return FirstNames(names)
 }
 
-func firstNames(names []string) string {
+// FirstNames lists the first of some names.
+func FirstNames(names []string) string {
 	const most = 5
 	if len(names) > most {
 		names = append(names[:most:most], "…")
