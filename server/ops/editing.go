@@ -200,7 +200,9 @@ func (o Configs) Preview(c Caller, from Content, ch Change) (before, after []byt
 		masked.md5 = ""
 		from = Content{&masked}
 	}
-	before, after = Lens{}.Pair(from, o.AsContent(ch.Key, ch.Type, ch.Content))
+	to := o.AsContent(ch.Key, ch.Type, ch.Content)
+	to.v.whole = to.v.whole || ch.IsSecret()
+	before, after = Lens{}.Pair(from, to)
 	return before, after, nil
 }
 

@@ -308,6 +308,17 @@ func (o Configs) Select(ctx context.Context, c Caller, action string, sel import
 	return list, nil
 }
 
+// NotExportable returns the names of the configurations that Export would leave out.
+func NotExportable(list []*Config) (names []string) {
+	held := importexport.Names{}
+	for _, x := range list {
+		if !held.Add(x.Key) {
+			names = append(names, x.Key.Group+"/"+x.Key.DataID)
+		}
+	}
+	return names
+}
+
 // Export records an export in the audit log, and returns a function that writes the archive. It has the secrets that the
 // caller may read.
 func (o Configs) Export(c Caller, list []*Config, form importexport.Form) func(io.Writer) {

@@ -12,6 +12,8 @@ type Start struct {
 	Texts *Texts
 	// Problem is the error of the import, ExportProblem that of the export.
 	Problem, ExportProblem string
+	// ExportText says what the export holds for this user.
+	ExportText string
 	// Max is the maximum file size in bytes, TooLarge the error for larger files.
 	FileHint, Max, TooLarge string
 	Encoding, Group, DataID components.Field

@@ -5,48 +5,50 @@ import "github.com/nacre-server/nacre/views/i18n"
 // Texts contains the texts for import and export. If a text has placeholders, the comment next to it lists
 // their values.
 type Texts struct {
-	Title                                        string
-	ImportTitle, File, Preview                   string
-	FileHint                                     string // size
-	ExportTitle, ExportText                      string
-	GroupHint, DataIDHint, ExportButton          string
-	EverythingLink                               string
-	PreviewTitle                                 string // namespace
-	PreviewText                                  string // file
-	New, Same, Conflict, Invalid                 string
-	ConflictNote                                 string
-	Denied                                       string
-	State, Reason, MoreRows                      string // MoreRows: number of rows that aren't listed
-	OverwriteRest                                string // number of configurations
-	Import, Nothing                              string
-	DoneTitle, DoneText                          string // DoneText: number of configurations, file, namespace
-	Pending, PendingUnknown                      string // source, target; Pending also has the number
-	Absent                                       string // placeholder: data IDs
-	StageHint                                    string
-	Skipped, Failed, Existing                    string
-	DumpText, BadDump, Namespace, MoreNamespaces string
-	Exists, Missing, Imported                    string
-	CreateNamespace, CreateAndPreview            string
-	DialectText, AsMySQL, AsPostgres             string
-	PreviewIn, Unread                            string // namespace; tables
-	NotZIP, Empty, Broken, Metadata              string
-	NoFile, TooMuchData                          string
-	TooLarge                                     string // size
-	Expired                                      string
-	NotTwoParts                                  string
-	NotInFile, Duplicate                         string
-	Again                                        string
-	ExportNothing, NoNamespace                   string // namespace
-	OutsideFolder, OtherMetadata                 string
-	NoKey, Warned, AllowKeys, AllowKeysNote      string
-	Ignored, Readme, Slip                        string
-	SystemFile, HiddenFile, BackupFile           string
-	Encoding, EncodingHint                       string
-	UnknownEncoding, NameEncoding                string // examples
-	NameUTF16, SaveAsUTF8                        string
-	BadLine                                      string // line, encoding
-	BadName                                      string // encoding
-	HasNUL                                       string // line
+	Title                                           string
+	ImportTitle, File, Preview                      string
+	FileHint                                        string // size
+	ExportTitle, ExportText                         string
+	ExportHidden, ExportPartlyHidden, ExportLimited string
+	NotExportable                                   string // names
+	GroupHint, DataIDHint, ExportButton             string
+	EverythingLink                                  string
+	PreviewTitle                                    string // namespace
+	PreviewText                                     string // file
+	New, Same, Conflict, Invalid                    string
+	ConflictNote                                    string
+	Denied                                          string
+	State, Reason, MoreRows                         string // MoreRows: number of rows that aren't listed
+	OverwriteRest                                   string // number of configurations
+	Import, Nothing                                 string
+	DoneTitle, DoneText                             string // DoneText: number of configurations, file, namespace
+	Pending, PendingUnknown                         string // source, target; Pending also has the number
+	Absent                                          string // placeholder: data IDs
+	StageHint                                       string
+	Skipped, Failed, Existing                       string
+	DumpText, BadDump, Namespace, MoreNamespaces    string
+	Exists, Missing, Imported                       string
+	CreateNamespace, CreateAndPreview               string
+	DialectText, AsMySQL, AsPostgres                string
+	PreviewIn, Unread                               string // namespace; tables
+	NotZIP, Empty, Broken, Metadata                 string
+	NoFile, TooMuchData                             string
+	TooLarge                                        string // size
+	Expired                                         string
+	NotTwoParts                                     string
+	NotInFile, Duplicate                            string
+	Again                                           string
+	ExportNothing, NoNamespace                      string // namespace
+	OutsideFolder, OtherMetadata                    string
+	NoKey, Warned, AllowKeys, AllowKeysNote         string
+	Ignored, Readme, Slip                           string
+	SystemFile, HiddenFile, BackupFile              string
+	Encoding, EncodingHint                          string
+	UnknownEncoding, NameEncoding                   string // examples
+	NameUTF16, SaveAsUTF8                           string
+	BadLine                                         string // line, encoding
+	BadName                                         string // encoding
+	HasNUL                                          string // line
 
 	Unlisted string // number
 }
@@ -60,7 +62,14 @@ var english = Texts{
 	Title:       "Import and export",
 	ImportTitle: "Import", File: "Drop a file here, or choose one", Preview: "Preview import",
 	FileHint:    "Exported by Nacre or Nacos; ZIP, tar, tar.gz or SQL dump, up to %s.",
-	ExportTitle: "Export", ExportText: "The file has the contents and attributes, unencrypted.",
+	ExportTitle: "Export", ExportText: "The file has the contents and attributes, including secrets, unencrypted.",
+	ExportHidden: "You may not read secrets, so the file has ((hidden)) in their place. " +
+		"Such configurations can only be imported where their secrets exist.",
+	ExportPartlyHidden: "The file is unencrypted. Secrets that you may not read are replaced with ((hidden)). " +
+		"Such configurations can only be imported where their secrets exist.",
+	ExportLimited: "The file has only the configurations that you may view.",
+	NotExportable: "Nothing was exported, because a ZIP file can't hold %s. Names must be unique, and not “.” or “..”. " +
+		"Select the others in the list, one namespace at a time.",
 	GroupHint: "All groups", DataIDHint: "All; * is a wildcard", ExportButton: "Export ZIP",
 	EverythingLink: "Back up everything",
 	PreviewTitle:   "Import preview for %s", PreviewText: "File: %s. Nothing has been imported yet.",
@@ -109,8 +118,12 @@ var chinese = Texts{
 	Title:       "导入导出",
 	ImportTitle: "导入", File: "将文件拖到此处，或选择文件", Preview: "预览导入",
 	FileHint:    "由 Nacre 或 Nacos 导出的 ZIP、tar、tar.gz 或 SQL 文件，最大 %s。",
-	ExportTitle: "导出", ExportText: "文件包含未加密的内容和属性。",
-	GroupHint: "全部 Group", DataIDHint: "全部；* 为通配符", ExportButton: "导出 ZIP",
+	ExportTitle: "导出", ExportText: "文件包含配置内容和属性（含敏感值），未加密。",
+	ExportHidden:       "您无权查看敏感值，因此文件中以 ((hidden)) 代替。这类配置只能导入到已有这些敏感值的位置。",
+	ExportPartlyHidden: "文件未加密。您无权查看的敏感值以 ((hidden)) 代替，这类配置只能导入到已有这些敏感值的位置。",
+	ExportLimited:      "文件只包含您有权查看的配置。",
+	NotExportable:      "未导出任何内容，因为 ZIP 文件无法包含 %s。名称不能重复，也不能是“.”或“..”。请在列表中选择其他配置，每次导出一个命名空间。",
+	GroupHint:          "全部 Group", DataIDHint: "全部；* 为通配符", ExportButton: "导出 ZIP",
 	EverythingLink: "备份全部数据",
 	PreviewTitle:   "导入预览：%s", PreviewText: "文件：%s。尚未导入任何内容。",
 	New: "新增", Same: "相同", Conflict: "冲突", Invalid: "无效",

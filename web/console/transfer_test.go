@@ -259,3 +259,53 @@ func TestImportPreviewWarnsOfSlips(t *testing.T) {
 	file := zipOf(t, [2]string{"g/a.properties", "port=1\n<<<<<<< HEAD\na=1\n=======\na=2\n>>>>>>> main\n"})
 	s.follow(s.upload("public", file)).is(200, "a.properties g New", "Line 2: ")
 }
+
+func TestImportPreviewHidesFilesTaggedSecret(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	s.publish("public", "g", "old.yml", "word: plain\n", "alice")
+	metadata := "metadata:\n"
+	for _, name := range []string{"new.yml", "old.yml", "twice.yml"} {
+		metadata += "- {dataId: " + name + ", group: g, type: yaml, configTags: secret}\n"
+	}
+	file := zipOf(t, [2]string{"g/new.yml", "word: Tulip\n"}, [2]string{"g/old.yml", "word: Maple\n"},
+		[2]string{"g/twice.yml", "Cedar: 1\nCedar: 2\n"}, [2]string{".metadata.yml", metadata})
+	s.follow(s.upload("public", file)).is(200, "new.yml", "old.yml", "twice.yml").hides("Tulip", "Maple", "Cedar")
+}
+
+func TestExportSaysWhatItHoldsForThisUser(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	const start, placeholders, limited = "/console/transfer?ns=dev", "((hidden))", "only the configurations that you may view"
+	s.get(start).is(200, "including secrets").hides(placeholders, limited)
+	s.member(t, "vera", "dev:*:*", "vw").get(start).is(200, "You may not read secrets", placeholders).hides("including secrets", limited)
+	s.member(t, "paul", "dev:pay:*", "r").get(start).is(200, limited, "Secrets that you may not read")
+}
+
+func TestExportIsRefusedIfItWouldLackConfigurations(t *testing.T) {
+	t.Parallel()
+	s := teams(t)
+	twins := url.Values{"ns": {"dev"}, "row": {rowOf("dev", "shop", "app.yml"), rowOf("prod", "shop", "app.yml")}}
+	s.follow(s.post("/console/configs/export", twins)).says("Nothing was exported")
+	s.publish("dev", "shop", "..", "dots", "alice")
+	s.get("/console/transfer/export?ns=dev").is(400, "Nothing was exported", "shop/..")
+	s.get("/console/transfer/export?ns=dev&group=pay").is(200)
+}
+
+func TestConfigurationsNamedLikeMetadataSurviveExport(t *testing.T) {
+	t.Parallel()
+	s := signedIn(t)
+	names := []string{".metadata.yml", ".meta.yml"}
+	for _, name := range names {
+		s.publish("public", "g", name, "name: "+name, "alice")
+	}
+	exports := map[string]string{"console": "/console/transfer/export?ns=public", "nacos": "/nacos/v1/cs/configs?export=true&tenant="}
+	for ns, address := range exports {
+		s.namespace(ns, ns)
+		preview := s.follow(s.upload(ns, []byte(s.get(address).body)).is(303)).is(200, "New 2").hides("Invalid")
+		s.post("/console/transfer/confirm", importForm(preview)).is(303)
+		for _, name := range names {
+			s.wantContent(t, config.Key{Namespace: ns, Group: "g", DataID: name}, "name: "+name)
+		}
+	}
+}

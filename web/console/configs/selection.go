@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/views/configs"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/publish"
+	"github.com/nacre-server/nacre/views/transfer"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/review"
@@ -106,6 +107,10 @@ func (v *view) exportSelected(keys []config.Key) error {
 	}
 	if len(entries) == 0 {
 		return v.DoneWith(v.backToListURL(), page.Flash{Text: configs.TextsIn(v.Words).DeletedNone, Bad: true})
+	}
+	if names := ops.NotExportable(entries); names != nil {
+		text := i18n.Fill(transfer.TextsIn(v.Words).NotExportable, review.FirstNames(names))
+		return v.DoneWith(v.backToListURL(), page.Flash{Text: text, Bad: true})
 	}
 	return nacos.SendZIP(v.Ctx, v.Clock, "application/zip", v.Ops.Configs.Export(v.Caller(), entries, importexport.FormV2))
 }

@@ -23,6 +23,7 @@ import (
 	views "github.com/nacre-server/nacre/views/transfer"
 	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/review"
 )
 
 // Section is the console section for import and export.
@@ -69,7 +70,7 @@ func (v *view) showStart(status int, problem, exportProblem string) error {
 		backup = page.PathBackup
 	}
 	return v.Render(views.StartPage(views.Start{
-		Backup: backup, CanImport: v.CanWriteSome(in),
+		Backup: backup, CanImport: v.CanWriteSome(in), ExportText: v.exportText(in),
 		Page: v.Frame(w.Title, page.PathImportExport), Texts: w, Problem: problem, ExportProblem: exportProblem,
 		Max: strconv.FormatInt(v.Settings.ImportMaxZip, 10), FileHint: i18n.Fill(w.FileHint, v.Words.Size(v.Settings.ImportMaxZip)), TooLarge: v.zipTooLarge(),
 		Encoding: components.Field{
@@ -79,6 +80,22 @@ func (v *view) showStart(status int, problem, exportProblem string) error {
 		Group:  components.Field{Name: "group", Label: v.Words.Parts.Group, Placeholder: w.GroupHint, Value: v.Ctx.Query("group")},
 		DataID: components.Field{Name: "dataId", Label: v.Words.Parts.DataID, Placeholder: w.DataIDHint, Value: v.Ctx.Query("dataId")},
 	}))
+}
+
+// exportText says what the user's export of these configurations holds.
+func (v *view) exportText(in auth.Resource) string {
+	w, c := views.TextsIn(v.Words), v.Caller()
+	text := w.ExportHidden
+	switch {
+	case c.May(auth.Read, in):
+		text = w.ExportText
+	case c.MaySome(auth.Read, in):
+		text = w.ExportPartlyHidden
+	}
+	if !c.May(auth.View, in) {
+		text += " " + w.ExportLimited
+	}
+	return text
 }
 
 func (v *view) zipTooLarge() string {
@@ -93,6 +110,9 @@ func (v *view) export() error {
 	}
 	if len(entries) == 0 {
 		return v.showStart(fiber.StatusNotFound, "", i18n.Fill(views.TextsIn(v.Words).ExportNothing, v.NamespaceName(v.Namespace)))
+	}
+	if names := ops.NotExportable(entries); names != nil {
+		return v.showStart(fiber.StatusBadRequest, "", i18n.Fill(views.TextsIn(v.Words).NotExportable, review.FirstNames(names)))
 	}
 	return nacos.SendZIP(v.Ctx, v.Clock, "application/zip", v.Ops.Configs.Export(v.Caller(), entries, importexport.FormV2))
 }

@@ -129,7 +129,11 @@ func (r *importReview) addNotes(f *review.File, i int) error {
 	}
 	it := &r.archive.Items[i]
 	if problems := it.Problems(content); len(problems) > 0 {
-		f.Notes = append(f.Notes, i18n.Fill(r.w.Slip, strconv.Itoa(problems[0].Line), textview.ProblemText(r.Request, problems[0])))
+		text := r.w.Invalid // the text of a problem can quote the content
+		if now := r.Published(f.Change.Key); !f.Change.IsSecret() && (now == nil || !now.IsSecret()) {
+			text = textview.ProblemText(r.Request, problems[0])
+		}
+		f.Notes = append(f.Notes, i18n.Fill(r.w.Slip, strconv.Itoa(problems[0].Line), text))
 	}
 	if r.losesKey(*f) || importexport.IsEncrypted(it.DataID) && f.Change.EncryptedDataKey == "" {
 		f.Notes = append(f.Notes, r.w.NoKey)
