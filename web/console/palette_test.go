@@ -59,6 +59,7 @@ func TestPaletteUnderstandsVerbsTimesAndKeys(t *testing.T) {
 		"drain 127.0.0.9:80": "verbs: Drain orders (shop · dev)",
 		"ord 0:05":           "activity: orders (Around ", "x 2020-01-02 03:04": "activity: x (Around 2020-01-02 03:04", "pool.maxSize": "keys: pool.max-size (cart.yml · dev)",
 		"restore cart": "verbs: Restore cart.yml (dev / shop",
+		"restore gone": "verbs: Restore gone.yml (dev / shop · Deleted",
 		"hidden":       "keys: pool.hidden (cart.yml · prod)", "basket": "applications: basket (dev)", "undo zzz": "actions: Search for",
 	} {
 		entries, href := s.found(t, text)

@@ -53,7 +53,7 @@ func (v *view) deleted() error {
 			row.Group += " · " + v.NamespaceName(h.Key.Namespace)
 		}
 		if v.CanWrite(auth.OfConfig(h.Key)) {
-			row.RestoreHref = page.PathRestore + page.KeyQuery(h.Key, "v", page.VersionID(h.Revision, ""), "deleted", "1")
+			row.RestoreHref = page.UndeleteURL(h.Key, h.Revision)
 		}
 		m.Rows = append(m.Rows, row)
 	}

@@ -108,8 +108,32 @@ func (v *view) undo(ctx context.Context, name string) (list []entry, _ error) {
 	return list, err
 }
 
-// restore offers the earlier versions of the configuration that matches a name best.
-func (v *view) restore(ctx context.Context, name string) (list []entry, _ error) {
+// restore offers deleted configurations and earlier versions. A deleted one comes first if it has exactly this name.
+func (v *view) restore(ctx context.Context, name string) ([]entry, error) {
+	versions, err := v.earlierVersions(ctx, name)
+	if err != nil || name == "" {
+		return versions, err
+	}
+	deleted, err := v.Ops.Configs.Deleted(ctx, v.Caller(), config.DeletedFilter{Text: name}, 1, 4*maxEntries)
+	rows := slices.DeleteFunc(deleted.Items, func(h *ops.HistoryRow) bool { return !v.CanWrite(auth.OfConfig(h.Key)) })
+	slices.SortStableFunc(rows, func(a, b *ops.HistoryRow) int { return v.distance(a.Key.Namespace) - v.distance(b.Key.Namespace) })
+	var exact, similar []entry
+	for _, h := range rows {
+		place := v.NamespaceName(h.Key.Namespace) + " / " + h.Key.Group
+		e := entry{Text: views.TextsIn(v.Words).Restore + " " + h.Key.DataID, Href: page.UndeleteURL(h.Key, h.Revision)}
+		e.Where = strings.Join([]string{place, history.TextsIn(v.Words).Removed, v.Moment(h.ModifiedMs).Relative}, " · ")
+		if strings.EqualFold(h.Key.DataID, name) {
+			exact = append(exact, e)
+		} else {
+			similar = append(similar, e)
+		}
+	}
+	room := max(maxEntries-len(rows), maxEntries/2)
+	return slices.Concat(exact, versions[:min(len(versions), room)], similar), err
+}
+
+// earlierVersions offers the earlier versions of the configuration that matches a name best.
+func (v *view) earlierVersions(ctx context.Context, name string) (list []entry, _ error) {
 	keys, err := v.writable(ctx, name)
 	if len(keys) == 0 {
 		return nil, err
