@@ -156,8 +156,14 @@ test("keys are edited side by side with the keyboard", async ({ page }) => {
   await page.getByLabel("Key or value").fill("order.t");
   await expect(page.locator(".key-table tbody tr")).toHaveCount(1);
   await expect(page.locator("textarea.edited")).toHaveValue("3s");
+  await page.getByLabel("order.timeout in Development").focus();
+  await change("dev", "order", { timeout: "9s" }, "Meanwhile");
+  await expect(page.locator("[data-cell-conflicts]")).toContainText("order.timeout in Development was changed to “9s”");
+  await shoot(page, "promote-keys-conflict", "light");
   await page.getByLabel("order.timeout in Development").press("Enter");
   await expect(page.locator(".key-changes")).toContainText("order.timeout");
+  await page.getByLabel("Overwrite order.timeout in Development").check();
+  await shoot(page, "promote-keys-overwrite", "light");
   await press(page, /^Publish to /);
   await expect(page.locator("#toasts").getByRole("link", { name: "Promote to Test" })).toBeVisible();
   expect(await server.content(file("dev", "order"))).toBe(content("dev", "order", { timeout: "3s" }));

@@ -16,7 +16,7 @@ export function bindEnvironments(): void {
   if (cells) bindCells(cells);
 }
 
-/** The name of the field and the new value of each edited cell, by its idOf. */
+/** The name that the field had when the user began to edit it, and the new value of each edited cell, by its idOf. */
 type Edits = Map<string, [string, string]>;
 
 /** Identifies a cell by its file and key. The third part of its name stands for the value that it had. */
@@ -33,12 +33,13 @@ function bindCells(form: HTMLFormElement): void {
   const record = (cell: HTMLTextAreaElement) => {
     sent = false;
     if (cell.value === cell.defaultValue) edits.delete(idOf(cell));
-    else edits.set(idOf(cell), [cell.name, cell.value]);
+    else edits.set(idOf(cell), [edits.get(idOf(cell))?.[0] ?? cell.name, cell.value]);
     cell.classList.toggle("edited", edits.has(idOf(cell)));
   };
   const count = () => {
     form.classList.toggle("has-edits", edits.size > 0);
     form.querySelector("[data-edit-count]")?.replaceChildren(String(edits.size));
+    showConflicts(form, edits);
   };
   const show = () => {
     for (const cell of form.querySelectorAll("textarea")) {
@@ -70,11 +71,25 @@ function bindCells(form: HTMLFormElement): void {
   });
   form.addEventListener("submit", () => (sent = true));
   form.addEventListener("formdata", ({ formData }) => {
+    for (const cell of form.querySelectorAll("textarea")) if (edits.has(idOf(cell))) formData.delete(cell.name);
     for (const [field, value] of edits.values()) formData.set(field, value);
   });
   addEventListener("pagehide", () => keep(name, { edits: [...edits], sent }));
   document.addEventListener("htmx:after:swap", show);
   show();
+}
+
+/** Names the edited cells whose value someone else has changed meanwhile. */
+function showConflicts(form: HTMLFormElement, edits: Edits): void {
+  const notice = form.querySelector<HTMLElement>("[data-cell-conflicts]");
+  if (!notice) return;
+  const cells = [...form.querySelectorAll("textarea")].filter((cell) => (edits.get(idOf(cell))?.[0] ?? cell.name) !== cell.name);
+  const text = cells.map((cell) => {
+    const values = [cell.getAttribute("aria-label"), cell.defaultValue];
+    return notice.dataset.cellConflicts?.replace(/%s/g, () => values.shift() ?? "");
+  }).join(" ");
+  notice.hidden = text === "";
+  if (notice.textContent !== text) notice.textContent = text;
 }
 
 /** Includes the key whose value the user edits. */

@@ -59,6 +59,9 @@ type Texts struct {
 	NoKeysText, NoMatchingKeys                string
 	PendingCell, HotFixCell, UndoneCell       string
 	CellLabel                                 string // key, stage
+	CellConflict                              string // CellLabel, value
+	Overwrite                                 string // CellLabel
+	RemovedKey, NotOverwritten                string
 	EditHint, ReviewEdits, NoEdits            string
 	DiscardEdits, EditCount                   string
 	EditsTitle                                string // data ID
@@ -193,8 +196,11 @@ var english = Texts{
 	NotSet: "Not set", NoFile: "No configuration", NoKeys: "No keys", SecretFile: "Secret content",
 	NoKeysText: "Keys are listed for valid YAML, properties, JSON and TOML that isn't secret as a whole.", NoMatchingKeys: "No matching keys",
 	PendingCell: "Pending", HotFixCell: "Hot fix", UndoneCell: "Undone",
-	CellLabel: "%s in %s",
-	EditHint:  "Edit values in place. Clear one to remove its key.", ReviewEdits: "Review changes", NoEdits: "No value was changed.",
+	CellLabel:    "%s in %s",
+	CellConflict: "%s was changed to “%s” while you were editing it. Press Esc in its cell to keep that value.",
+	Overwrite:    "Overwrite %s, which was changed meanwhile", RemovedKey: "a removed key",
+	NotOverwritten: "A key was changed while you were editing it. Confirm below that you overwrite it, or go back and discard your edit.",
+	EditHint:       "Edit values in place. Clear one to remove its key.", ReviewEdits: "Review changes", NoEdits: "No value was changed.",
 	DiscardEdits: "Discard", EditCount: "Changed values:",
 	EditsTitle: "Edit keys of %s", Edited: "Published %s configuration{|s}.",
 
@@ -301,8 +307,11 @@ var chinese = Texts{
 	NotSet: "未设置", NoFile: "没有该配置", NoKeys: "没有配置项", SecretFile: "内容保密",
 	NoKeysText: "仅列出格式正确且未整体保密的 YAML、Properties、JSON 和 TOML 的配置项。", NoMatchingKeys: "没有匹配的配置项",
 	PendingCell: "待同步", HotFixCell: "紧急修复", UndoneCell: "已撤销",
-	CellLabel: "%s（%s 环境）",
-	EditHint:  "可直接修改值，清空即删除该配置项。", ReviewEdits: "预览变更", NoEdits: "没有修改任何值。",
+	CellLabel:    "%s（%s 环境）",
+	CellConflict: "%s在您编辑期间已被改为“%s”。在该单元格中按 Esc 可保留该值。",
+	Overwrite:    "覆盖在此期间已被修改的 %s", RemovedKey: "已删除的配置项",
+	NotOverwritten: "有配置项在您编辑期间已被修改。请在下方确认覆盖，或返回并放弃您的修改。",
+	EditHint:       "可直接修改值，清空即删除该配置项。", ReviewEdits: "预览变更", NoEdits: "没有修改任何值。",
 	DiscardEdits: "放弃修改", EditCount: "已修改的值：",
 	EditsTitle: "修改 %s 的配置项", Edited: "已发布 %s 个配置。",
 

@@ -300,6 +300,20 @@ func TestKeysAreEditedSideBySide(t *testing.T) {
 	s.get(page.ConfigURL(staged("test", "plain.txt"), page.TabKeys)).is(200, "No keys")
 }
 
+func TestKeyThatAColleagueHasChangedIsOnlyOverwrittenOnPurpose(t *testing.T) {
+	t.Parallel()
+	s := stagedSite(t)
+	k := staged("test", "payment.yml")
+	table := s.get(page.ConfigURL(k, page.TabKeys))
+	s.publish("test", "g", k.DataID, payment("test", 7, 10), "bob")
+	review := s.post(pathEditKeys, table.form(pathEditKeys, table.field("retries in Test"), "9")).is(200, "Overwrite retries in Test", "bob")
+	s.post(pathEditKeys, review.form(pathEditKeys)).is(409, "while you were editing")
+	s.wantContent(t, k, payment("test", 7, 10))
+	box := review.element("checkbox", func(n *html.Node) bool { return attr(n, "name") == "overwrite" })
+	s.post(pathEditKeys, review.form(pathEditKeys, "overwrite", attr(box, "value"))).is(303)
+	s.wantContent(t, k, payment("test", 9, 10))
+}
+
 func TestOrderOfStagesCanBeSetAndKeysStaySmall(t *testing.T) {
 	t.Parallel()
 	s := signedIn(t)

@@ -222,6 +222,12 @@ func (v *view) editKeys() error {
 	if err := r.Plan(); err != nil {
 		return err
 	}
+	if r.Checks, err = v.overwriteChecks(edits, fields); err != nil {
+		return err
+	}
+	if r.IsConfirmed() && slices.ContainsFunc(r.Checks, func(c components.Check) bool { return !c.Checked }) {
+		return r.Show(fiber.StatusConflict, w.NotOverwritten)
+	}
 	return r.Serve(r.Together(func(written []review.File) (string, string) {
 		return back, i18n.Fill(w.Edited, v.Count(len(written)))
 	}))
