@@ -71,3 +71,18 @@ func TestTaggedFileWithoutMarksInItsHistoryIsGuarded(t *testing.T) {
 		})
 	}
 }
+
+func TestFolderWhoseAppliedVersionHasExpiredIsNotRefused(t *testing.T) {
+	t.Parallel()
+	for _, kept := range []int{0, 1} {
+		r, k := newRigKeeping(t, kept), keyIn("dev", "a.yml")
+		r.must(r.applyAs("admin", put(k, "a: 1")))
+		r.must(r.writeAs("rw", put(k, "a: 2")))
+		r.must(r.writeAs("rw", put(k, "a: 3")))
+		r.flush()
+		r.expireHistory()
+		if err := r.applyAs("admin", put(k, "a: 1")); err != nil {
+			t.Errorf("apply with %d kept versions = %v, want no error", kept, err)
+		}
+	}
+}
