@@ -14,8 +14,10 @@ import (
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config/importexport"
-	"github.com/nacre-server/nacre/server/ops"
 )
+
+// codeReverts is the code with which the API refuses a file that would revert a later change.
+const codeReverts fault.Code = "reverts"
 
 // findReverts asks the server which changes would revert what someone has changed since the last run.
 func (r *applier) findReverts() error {
@@ -79,7 +81,7 @@ func (r *applier) revertError() error {
 		return nil
 	}
 	err := errors.New(list + "Nothing was changed. To keep these changes, make them in the folder, too. To revert them, add --overwrite.")
-	return command.Exit(command.ExitConflict, command.Classify(fault.Conflict, ops.CodeReverts, err))
+	return command.Exit(command.ExitConflict, command.Classify(fault.Conflict, codeReverts, err))
 }
 
 // recordUnchanged tells the server which revisions equal their files without having been written, and which configurations are pruned.

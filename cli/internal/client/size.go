@@ -8,11 +8,13 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/server/base/bounded"
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/domain/config"
 )
 
 // smallContent is the size in bytes up to which parsing a content costs less than asking for the server's limit.
 const smallContent = 64 << 10
+
+// codeTooLarge is the code with which the API refuses a content above its limit.
+const codeTooLarge fault.Code = "tooLarge"
 
 // MaxContent returns the server's setting max-config-size or, if the server doesn't say, the highest value that it can have.
 func (c *Client) MaxContent(ctx context.Context) int {
@@ -42,5 +44,5 @@ func (c *Client) CheckSize(ctx context.Context, name string, size int) error {
 // TooLarge returns the error for a content that exceeds MaxContent.
 func (c *Client) TooLarge(ctx context.Context, name string) error {
 	err := fmt.Errorf("%s is too large: at most %d bytes are allowed (setting max-config-size)", name, c.MaxContent(ctx))
-	return command.Classify(fault.Limited, config.CodeTooLarge, err)
+	return command.Classify(fault.Limited, codeTooLarge, err)
 }
