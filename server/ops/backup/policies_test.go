@@ -116,7 +116,7 @@ func TestEachStoredSettingIsOnListOfPolicies(t *testing.T) {
 func TestEachKindStoresPoliciesOrData(t *testing.T) {
 	data := []Kind{
 		Configs, Grays, History, Namespaces, Rules, Users, Permissions, Instances, Services, Clusters, Overrides, Switches, RootKeys,
-		Targets, Tokens, Factors, Stages, KeptValues,
+		Targets, Tokens, Factors, Stages, KeptValues, Requests,
 	}
 	for _, kind := range Kinds {
 		t.Run(string(kind), func(t *testing.T) {
