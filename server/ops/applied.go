@@ -173,7 +173,7 @@ func (o Configs) keepFixes(ctx context.Context, c Caller, ch *candidate) error {
 	return nil
 }
 
-// revertFault returns a fault if a complete change would return a key of `now`, or a content without keys, to its last applied value.
+// revertFault returns a fault if a complete change would return a key of `now`, or a line of a content without keys, to its last applied value.
 func (o Configs) revertFault(ctx context.Context, c Caller, ch *candidate, now Content) (*fault.Error, error) {
 	k := ch.Key
 	if now.v != nil && now.Revision() == o.foundUnchanged(k) {
@@ -198,6 +198,7 @@ func (o Configs) revertFault(ctx context.Context, c Caller, ch *candidate, now C
 		return nil, err
 	}
 	texts := [3][]byte{base.clear(), now.clear(), ch.Content}
+	hint := ""
 	switch {
 	case ch.Remove:
 		texts[2] = base.clear() // a deletion loses every change
@@ -205,16 +206,21 @@ func (o Configs) revertFault(ctx context.Context, c Caller, ch *candidate, now C
 		// The answer must not confirm a guess, so each typed secret counts as the applied one.
 		texts[0], texts[1] = hiddenPair(base, now)
 		texts[2] = mask.Plain(o.proposed(&ch.PublishRequest).Masked())
+		hint = "; without the permission r, a secret that is written out counts as the old one, so write " + mask.Placeholder + " to keep a new one"
 	}
 	if bytes.Equal(texts[0], texts[1]) {
 		return nil, nil
 	}
 	keys, err := diff.Reverted(cmp.Or(base, now).keyType(), texts[0], texts[1], texts[2])
-	returnsWhole := bytes.Equal(texts[0], texts[2]) && (err != nil || base.v == nil || now.v == nil)
-	if keys == nil && !returnsWhole {
+	hasKeys, existsInBoth := err == nil, base.v != nil && now.v != nil
+	returnsWhole := bytes.Equal(texts[0], texts[2]) && (!hasKeys || !existsInBoth)
+	returnsLines := !hasKeys && diff.RevertsLines(texts[0], texts[1], texts[2])
+	if keys == nil && !returnsWhole && !returnsLines {
 		return nil, nil
 	}
-	return o.reverts(ctx, c, since, keys), nil
+	f := o.reverts(ctx, c, since, keys)
+	f.Text += hint
+	return f, nil
 }
 
 // reverts returns the fault for reverting these keys of the changes `since`.

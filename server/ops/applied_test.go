@@ -30,6 +30,17 @@ func TestWriteOfAFolderIsGuarded(t *testing.T) {
 	}
 }
 
+func TestFixOfAPlainTextSurvivesAnotherEdit(t *testing.T) {
+	t.Parallel()
+	r, k := newRig(t), keyIn("dev", "banner.txt")
+	r.must(r.applyAs("admin", put(k, "Welcome\n")))
+	r.must(r.writeAs("rw", put(k, "Welcome\nPayments are delayed\n")))
+	if err := r.applyAs("admin", put(k, "Sale\nWelcome\n")); fault.CodeOf(err) != CodeReverts {
+		t.Errorf("apply without the added line = %v, want a refusal", err)
+	}
+	r.must(r.applyAs("admin", put(k, "Sale\nWelcome\nPayments are delayed\n")))
+}
+
 func TestRefusalOfAFolderConfirmsNoGuess(t *testing.T) {
 	t.Parallel()
 	r, k := newRig(t), keyIn("dev", "a.yml")
@@ -41,7 +52,7 @@ func TestRefusalOfAFolderConfirmsNoGuess(t *testing.T) {
 		if first == "" {
 			first = fault.TextOf(err)
 		}
-		if fault.CodeOf(err) != CodeReverts || fault.TextOf(err) != first {
+		if fault.CodeOf(err) != CodeReverts || fault.TextOf(err) != first || !strings.Contains(first, "write ((hidden))") {
 			t.Errorf("apply with the guess %s = %v, want the refusal %q", guess, err, first)
 		}
 	}

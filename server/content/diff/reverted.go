@@ -1,6 +1,7 @@
 package diff
 
 import (
+	"bytes"
 	"errors"
 	"slices"
 
@@ -26,6 +27,43 @@ func Reverted(t format.Type, base, now, next []byte) ([]string, error) {
 		keys[i] = t.ShownKey(keys[i])
 	}
 	return keys, nil
+}
+
+// RevertsLines is like Reverted for contents without keys. It reports whether `next` has a line of `base` that `now` has changed or
+// removed, or lacks a line that `now` has added. The order of the lines and their indentation don't count.
+func RevertsLines(base, now, next []byte) bool {
+	inBase, inNow, inNext := distinctLines(base), distinctLines(now), distinctLines(next)
+	var removed, added, kept int
+	for line := range inBase {
+		if inNow[line] {
+			continue
+		}
+		if inNext[line] {
+			return true
+		}
+		removed++
+	}
+	for line := range inNow {
+		if inBase[line] {
+			continue
+		}
+		added++
+		if inNext[line] {
+			kept++
+		}
+	}
+	// Each removed line accounts for one added line, as its new value. `next` may have a third value instead.
+	return added > max(removed, kept)
+}
+
+func distinctLines(text []byte) map[string]bool {
+	set := make(map[string]bool)
+	for line := range bytes.Lines(text) {
+		if line = bytes.TrimSpace(line); len(line) > 0 {
+			set[string(line)] = true
+		}
+	}
+	return set
 }
 
 // revertedFields is Reverted for the fields of three contents, or of three list items with the key `parent`.

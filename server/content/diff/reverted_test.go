@@ -39,3 +39,24 @@ func TestRevertedFindsKeysThatReturnToTheirBase(t *testing.T) {
 		}
 	}
 }
+
+func TestRevertsLines(t *testing.T) {
+	for _, c := range []struct {
+		name, base, now, next string
+		want                  bool
+	}{
+		{name: "added line beside another edit", base: "a", now: "a\nfix", next: "new\na", want: true},
+		{name: "changed line beside another edit", base: "a\nb", now: "fix\nb", next: "a\nnew", want: true},
+		{name: "removed line returns", base: "a\nb", now: "b", next: "a\nb\nnew", want: true},
+		{name: "one of two taken over", base: "a\nb", now: "fix\nb\nmore", next: "fix\nb", want: true},
+		{name: "taken over with other line ends", base: "a\nb", now: "fix\nb", next: "fix\r\nb\r\nnew\r\n"},
+		{name: "third value", base: "a\nb", now: "fix\nb", next: "third\nb"},
+		{name: "removal taken over beside a similar block", base: "<b>\n1\n</b>\n<b>\n2\n</b>", now: "<b>\n2\n</b>", next: "<b>\n2\n</b>\n<b>\n3\n</b>"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if got := RevertsLines([]byte(c.base), []byte(c.now), []byte(c.next)); got != c.want {
+				t.Errorf("got %t, want %t", got, c.want)
+			}
+		})
+	}
+}
