@@ -58,7 +58,7 @@ type InstanceTexts struct {
 	EditWeight, EditMetadata           string
 	ApplyWeight, ApplyMetadata         string
 	ApplyState, OwnMetadata, LastKnown string
-	TypeSecret, CanStop                string
+	TypeSecret, CanStop                string // CanStop: address
 }
 
 // InstanceTextsIn returns the texts in the language of w.
@@ -71,7 +71,7 @@ var instanceTexts = i18n.Add(&InstanceTexts{
 	WithWeight:       "with weight %s.",
 	ResetWeight:      "Reset to %s",
 	Drain:            "Drain…",
-	CanStop:          "Its process can be stopped.",
+	CanStop:          "The process at %s can be stopped.",
 	OverrideState:    "Override state…",
 	DrainTitle:       "Drain %s?",
 	StateTitle:       "Override the state of %s",
@@ -91,7 +91,7 @@ var instanceTexts = i18n.Add(&InstanceTexts{
 	WithWeight:       "权重为 %s。",
 	ResetWeight:      "重置为 %s",
 	Drain:            "优雅下线…",
-	CanStop:          "可以停止该进程。",
+	CanStop:          "可以停止 %s 的进程。",
 	OverrideState:    "指定状态…",
 	DrainTitle:       "优雅下线 %s？",
 	StateTitle:       "指定 %s 的状态",

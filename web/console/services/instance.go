@@ -204,7 +204,8 @@ func (v *instanceView) callsAnswer(o *naming.Override, id naming.InstanceID) []c
 	if o == nil {
 		return nil
 	}
-	return v.stopAnswer(v.Ops.Services.CallsAt(v.Caller(), id.IP, id.Port), views.InstanceTextsIn(v.Words).CanStop)
+	canStop := i18n.Fill(views.InstanceTextsIn(v.Words).CanStop, id.Address())
+	return v.stopAnswer(v.Ops.Services.CallsAt(v.Caller(), id.IP, id.Port), canStop)
 }
 
 // stopAnswer returns the sentence `canStop` once the calls to an address have ended, and until then the time that is left.
