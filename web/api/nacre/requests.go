@@ -8,6 +8,7 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/base/apprecords"
+	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/canary"
 	"github.com/nacre-server/nacre/server/domain/review"
@@ -215,6 +216,9 @@ type setApprovalIn struct {
 }
 
 func (a requestsAPI) setApproval(c *fiber.Ctx, in *setApprovalIn) (*approvalsAnswer, error) {
+	if in.Reason != "" && !in.Required {
+		return nil, fault.New(fault.Invalid, "reason=required contradicts required=false")
+	}
 	if err := a.Ops.Requests.SetPolicy(c.UserContext(), a.Caller(c), nacos.Namespace(in.Namespace), in.Required); err != nil {
 		return nil, err
 	}
