@@ -192,6 +192,7 @@ func (s *twin) ask(d *apiDocument, method, route, user string, console bool, pro
 			header.Add("Cookie", c.Name+"="+c.Value)
 		}
 		_, page := s.send(http.MethodGet, to.RequestURI(), header, nil)
+		page = canarySection.ReplaceAllString(page, "")
 		if text += "\n" + page; strings.Contains(to.Path, "import") && user == "editor" {
 			s.upload = to.Query().Get("id")
 		}
@@ -237,7 +238,10 @@ var (
 	measured = regexp.MustCompile(`^GET /(metrics|console/cluster(/series)?|nacre/v1/(series|status))$`)
 	// withPorts matches the routes whose numbers may differ, because they show the ports of the server.
 	withPorts = regexp.MustCompile(`^GET /(console/(connect|config/snippets)|nacos/.*/state)$`)
-	numbers   = regexp.MustCompile(`-?[0-9]+`)
+	// canarySection matches a canary on its configuration's page. After a guess is published, it says whether the content has changed,
+	// as the history does. The reads compare it before any guess.
+	canarySection = regexp.MustCompile(`(?s)<section class="canary".*?</section>`)
+	numbers       = regexp.MustCompile(`-?[0-9]+`)
 )
 
 // twins compares the answers of two servers.
