@@ -9,6 +9,7 @@ import (
 // Reasons and bodies shared by several exceptions.
 const (
 	badListening   = "caused: invalid probeModify;"
+	noEntry        = "caused: invalid probeModify: each entry must be dataId%02group%02md5%01 or dataId%02group%02md5%02tenant%01;"
 	grayHistory    = "taking away a configuration takes its variants with it, and the history says so: one row more"
 	noCounting     = "v1 of 3.1 counts what exists as written on its embedded database (a fault); answered as v3 does"
 	oneBodyForm    = "the fields of the console's form are taken in both spellings"
@@ -233,8 +234,8 @@ var exceptions = slices.Concat(loginExceptions, versionExceptions, []exception{
 		status: 200, body: "", held: 10},
 	{file: "config-listener", row: "short poll with Client-Version 3.1.0", reason: "the recorded empty body is a slip; the changed keys are sent",
 		status: 200, body: "gl.a%02DEFAULT_GROUP%01\n"},
-	{file: "config-listener", row: "bad: no separator", reason: "the recorded 500 is a fault", status: 400,
-		body: "caused: invalid probeModify: each entry must be dataId%02group%02md5%01 or dataId%02group%02md5%02tenant%01;"},
+	{file: "config-listener", row: "bad: no separator", reason: "the recorded 500 is a fault", status: 400, body: noEntry},
+	{file: "config-listener", row: "bad: 10001 entries", reason: "the recording has shortened the entries to a text without any", status: 400, body: noEntry},
 	{file: "config-listener", row: "bad: one word", reason: "the recorded 500 is a fault", status: 400, body: badListening},
 	{file: "config-listener", row: "bad: five words", reason: "the recorded 500 is a fault", status: 400, body: badListening},
 	{file: "config-listener", row: "trailing text without line end", reason: "ignored, as before 3.1", status: 200, body: "gl.a%02DEFAULT_GROUP%01\n"},

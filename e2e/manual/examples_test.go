@@ -28,7 +28,8 @@ nacre export --out export.zip
 nacre backup backup.gz
 mkdir -p backups config/orders
 cp local.yaml config/orders/shop.yaml
-curl -fsS http://127.0.0.1:8848/nacos/v1/ns/instance -d 'serviceName=orders&ip=127.0.0.1&port=8080'
+curl -fsS http://127.0.0.1:8848/nacos/v1/ns/instance -d 'serviceName=orders&ip=127.0.0.1&port=8080' \
+  --data-urlencode 'metadata={"preserved.heart.beat.timeout":"3600000","preserved.ip.delete.timeout":"3600000"}'
 export EDITOR='sed -i s/EUR/USD/'
 `
 

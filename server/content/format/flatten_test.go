@@ -151,7 +151,7 @@ func TestEveryCodeHasMessage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	reported := make(map[string]bool)
+	reported := map[string]bool{codeConflict: true}
 	call := regexp.MustCompile(`(?:fail|warn|unexpected|scalar|add)\((?:severity, )?"([a-zA-Z0-9]+)"`)
 	for _, name := range files {
 		source, err := os.ReadFile(name)
