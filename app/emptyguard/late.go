@@ -59,7 +59,10 @@ func (g *Guard) recordFirstData() {
 // isYoung reports whether a settled node still looks for backups.
 func (g *Guard) isYoung() bool {
 	ms := g.late.firstDataMs.Load()
-	return ms != 0 && g.hasBackupDir() && clock.Since(g.cfg.Backups.Clock, time.UnixMilli(ms)) < youth && !g.cfg.Facts.Has(facts.Opened)
+	if ms == 0 || !g.hasBackupDir() {
+		return false
+	}
+	return clock.Since(g.cfg.Backups.Clock, time.UnixMilli(ms)) < youth && !g.cfg.Facts.Has(facts.Opened)
 }
 
 // lookLate returns Node.FoundLate.

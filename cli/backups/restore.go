@@ -117,7 +117,8 @@ func (c *RestoreCmd) Run(env *command.Env) error {
 	if preview.Namespace == "" && contents.IsEmpty() && !c.AllowEmpty {
 		return fmt.Errorf("%s is empty: it has %s; nothing was changed\nChoose a backup with data from `%s`, or add --allow-empty.", name, describe(contents), server.Command("backups"))
 	}
-	if preview.Namespace == "" && contents.Configs == 0 && slices.ContainsFunc(preview.Rows, deletesConfig) && !c.AllowEmpty {
+	deletesAll := preview.Namespace == "" && contents.Configs == 0 && slices.ContainsFunc(preview.Rows, deletesConfig)
+	if deletesAll && !c.AllowEmpty {
 		return fmt.Errorf("%s has no configurations, so the restore would delete all; nothing was changed\n"+
 			"Choose another backup from `%s`, or add --allow-empty.", name, server.Command("backups"))
 	}

@@ -57,7 +57,8 @@ func (c *RollbackCmd) rollBackSeveral(env *command.Env, server *client.Client, q
 	preview := progressTo(env, &c.Flags)
 	refused := r.print(server, preview, title)
 	n := r.count()
-	if lacksApproval := r.Approval && !c.Request && c.Emergency == ""; n > 0 && lacksApproval {
+	lacksApproval := r.Approval && !c.Request && c.Emergency == ""
+	if n > 0 && lacksApproval {
 		fmt.Fprintln(preview, "The namespace requires an approval; --request asks for one.")
 	}
 	if n == 0 && !c.DryRun && refused == nil {

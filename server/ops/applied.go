@@ -44,7 +44,8 @@ func (o Configs) lastApplied(ctx context.Context, c Caller, k config.Key, rows i
 		}
 		// A version that Nacos wrote is listed under the ID of a history row.
 		nid, _ := config.HistoryRowID(v.Revision)
-		if v.Applied || v.Revision == unchanged || unchanged == config.ExternalRevision && nid != 0 {
+		wasUnchanged := v.Revision == unchanged || unchanged == config.ExternalRevision && nid != 0
+		if v.Applied || wasUnchanged {
 			return &v, since, nil
 		}
 		if isStaged(&v) {
@@ -84,7 +85,8 @@ func (c Caller) mayHaveApplied(v *config.Version) bool {
 	if c.user != nil && c.user.Token != nil {
 		token = c.user.Token.Name
 	}
-	return v.Set != "" && v.Kind == "" && v.User == c.actor().User && v.Token == token
+	isSameLogin := v.User == c.actor().User && v.Token == token
+	return v.Set != "" && v.Kind == "" && isSameLogin
 }
 
 func (o Configs) hasApplyMark(k config.Key) bool {
@@ -186,7 +188,8 @@ func (o Configs) revertFault(ctx context.Context, c Caller, ch *candidate, now C
 	if last == nil {
 		// A copy can have inherited the tag for --prune, although no folder has ever had it.
 		first := &since[len(since)-1]
-		if ch.Remove && first.Op == config.OpInsert && (first.Kind == config.NoteClone || first.Origin.DataID != "") {
+		isCopy := first.Kind == config.NoteClone || first.Origin.DataID != ""
+		if ch.Remove && first.Op == config.OpInsert && isCopy {
 			return o.reverts(ctx, c, since, nil), nil
 		}
 		return nil, nil

@@ -245,7 +245,8 @@ func (r *folderScan) read(it *Item, isListed bool) *SkippedFile {
 		return &SkippedFile{it.Path, "blank", importexport.BlankText}
 	}
 	// nacre apply checks the whole syntax of its changes. What a server has exported is copied as it is.
-	if line := format.ConflictLine(content); line > 0 && !r.options.IsEdited && !isListed && !r.options.IsPublished(it.Name, file) {
+	isExempt := r.options.IsEdited || isListed
+	if line := format.ConflictLine(content); line > 0 && !isExempt && !r.options.IsPublished(it.Name, file) {
 		return &SkippedFile{it.Path, "merge conflict", fmt.Sprintf("line %d: %s", line, format.Texts()["conflict"])}
 	}
 	it.Size, it.MD5 = int64(len(content)), MD5(content)

@@ -33,7 +33,10 @@ func (h *sheet) tagged(value []byte) *secret {
 // byTag returns `was` if its tag may be in the place of s. Only a text that is still being edited can give it to a key that has its own
 // secret: a tag names no version, so publishing such a text twice would undo the change.
 func (x *resolver) byTag(s, was *secret) (*secret, error) {
-	if was.byKey() == s.byKey() || x.now.mayBecome(was, s) || x.isPartial && x.mayReplace(x.now, was, s) {
+	if was.byKey() == s.byKey() || x.now.mayBecome(was, s) {
+		return was, nil
+	}
+	if x.isPartial && x.mayReplace(x.now, was, s) {
 		return was, nil
 	}
 	return nil, errOtherKey

@@ -120,8 +120,11 @@ func (x *resolver) isAmbiguousInFlow(sl *slot) bool {
 	isWhole := sl.parts[0] == "" && sl.parts[len(sl.parts)-1] == ""
 	return slices.ContainsFunc(sl.marks, func(s *secret) bool {
 		was := x.sources[s]
-		isQuoted := isWhole && isQuote(was.raw[0]) || !isWhole && isQuote(x.Text[sl.in.from])
-		return !was.inFlow && !isQuoted && strings.ContainsAny(was.value, "?:")
+		written := x.Text[sl.in.from:]
+		if isWhole {
+			written = was.raw
+		}
+		return !was.inFlow && !isQuote(written[0]) && strings.ContainsAny(was.value, "?:")
 	})
 }
 
@@ -159,7 +162,8 @@ func (x *resolver) escapeMisfits(slots []*slot) error {
 	for _, sl := range slots {
 		// A single word fits anywhere, and quotes would turn a number into a string.
 		isWord := keyLike.MatchString(strings.Join(sl.parts, ""))
-		sl.isEscaped = sl.isEscaped || sl.parts != nil && (len(slots) == 1 || !isWord)
+		mayBeTheMisfit := len(slots) == 1 || !isWord
+		sl.isEscaped = sl.isEscaped || sl.parts != nil && mayBeTheMisfit
 	}
 	if !x.fits(slots) {
 		return x.refuseMisfit(slots[0])

@@ -188,7 +188,9 @@ func (r *renames) claims(s, own *secret) (found []claim) {
 			// If the origin's name still has a placeholder, and has received nothing, one value was handed on, as in a failover.
 			remains := r.now.secrets[from+rest]
 			isHandedOn := remains != nil && isMark(remains.raw) && len(r.origins[from]) == 0
-			if e.moved > 1 && e.moved >= against || e.moved == 1 && against == 0 && !isHandedOn {
+			mostMoved := e.moved > 1 && e.moved >= against
+			onlyValueMoved := e.moved == 1 && against == 0 && !isHandedOn
+			if mostMoved || onlyValueMoved {
 				found = append(found, claim{origin, e})
 			}
 		}
@@ -198,7 +200,9 @@ func (r *renames) claims(s, own *secret) (found []claim) {
 
 // claimsOn is like renames.claims for a placeholder of the edited text. A Ref or a tag leaves no doubt, so it has none.
 func (x *resolver) claimsOn(s, own *secret) []claim {
-	if len(x.now.secrets) < 2 || s.commented || own.commented || hasRef(s.raw) || x.now.tagged(s.raw) != nil {
+	namesItsSource := hasRef(s.raw) || x.now.tagged(s.raw) != nil
+	isCommented := s.commented || own.commented
+	if len(x.now.secrets) < 2 || isCommented || namesItsSource {
 		return nil
 	}
 	return x.now.renamesTo(x.edited).claims(s, own)
@@ -227,7 +231,8 @@ func (x *resolver) mayBeRenamed(own, other *secret) error {
 func (x *resolver) mayReplace(stored *sheet, was, s *secret) bool {
 	r := stored.renamesTo(x.edited)
 	from, to := r.was.pathOf[was], r.now.pathOf[s]
-	if from == "" || to == "" || from == to || len(stored.groups[s.byKey()]) == 0 {
+	isRenamed := from != "" && to != "" && from != to
+	if !isRenamed || len(stored.groups[s.byKey()]) == 0 {
 		return false
 	}
 	origin, block := withoutCommonEnd(from, to)

@@ -15,7 +15,10 @@ import (
 // IsSame reports whether r is this server's state of a request of a backup.
 func (r *Request) IsSame(archived *Request) bool {
 	hasNumber := r.ID == archived.ID || r.FormerID == archived.ID
-	return hasNumber && r.CreatedMs == archived.CreatedMs && r.Author == archived.Author && r.Namespace == archived.Namespace
+	if !hasNumber {
+		return false
+	}
+	return r.CreatedMs == archived.CreatedMs && r.Author == archived.Author && r.Namespace == archived.Namespace
 }
 
 // Find returns this server's state of a request of a backup, or nil.
