@@ -182,12 +182,14 @@ func TestQueriesByTimeReadFewRowsOfEitherKind(t *testing.T) {
 	mustExec(t, db, "UPDATE his_config_info SET modified_ms = 1000 * TIMESTAMPDIFF(SECOND, '1970-01-01', gmt_modified) WHERE nid % 2 = 0")
 	ms := time.Date(2024, time.January, 1, 1, 0, 0, 0, time.UTC).UnixMilli()
 	reads := func() int { return statusSum(t, db, "Handler_read_next", "Handler_read_prev", "Handler_read_rnd_next") }
+	first := reads()
 	before := reads()
+	overhead := before - first // MySQL counts the rows of its own status table
 	_, newestErr := q.Changes(t.Context(), config.ChangeFilter{}, 20)
 	_, pageErr := q.Changes(t.Context(), config.ChangeFilter{Before: config.ChangePosition{Ms: ms}}, 20)
 	_, _, untilErr := q.HistoryUntil(t.Context(), ms)
 	betweenErr := q.HistoryBetween(t.Context(), ms, ms+20_000, func(*config.History) {})
-	if n, err := reads()-before, errors.Join(newestErr, pageErr, untilErr, betweenErr); n > 1000 || err != nil {
+	if n, err := reads()-before-overhead, errors.Join(newestErr, pageErr, untilErr, betweenErr); n > 1000 || err != nil {
 		t.Errorf("the queries have read %d of 8,192 rows, %v", n, err)
 	}
 }
