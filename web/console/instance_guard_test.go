@@ -102,7 +102,7 @@ func TestProcessCanBeStoppedOnlyAfterTheLastCall(t *testing.T) {
 	t.Parallel()
 	s, k, press := productionPair(t)
 	s.clock.stop()
-	const canStop, continues = "can be stopped", "Calls may continue for 3"
+	const canStop, continues = "can be stopped", "Calls end in 3"
 	instance := pageOf("/console/instance", serviceParams(k, "ip", "127.0.0.1", "port", "80"))
 	host := "/console/services/host?ip=127.0.0.1"
 	s.follow(press("offline", "127.0.0.1")).is(200, continues)
@@ -111,7 +111,7 @@ func TestProcessCanBeStoppedOnlyAfterTheLastCall(t *testing.T) {
 	}
 	s.clock.by.Add(int64(apitypes.CallerCache))
 	for _, path := range []string{instance, host} {
-		s.get(path).is(200, canStop).hides("Calls may continue")
+		s.get(path).is(200, canStop).hides("Calls end in")
 	}
 	s.offer(naming.Key{Namespace: "prod", Group: "DEFAULT_GROUP", Name: "stock"}, "127.0.0.1")
 	for _, path := range []string{instance, host} {
