@@ -175,7 +175,8 @@ func (o Configs) keepFixes(ctx context.Context, c Caller, ch *candidate) error {
 	return nil
 }
 
-// revertFault returns a fault if a complete change would return a key of `now`, or a line of a content without keys, to its last applied value.
+// revertFault returns a fault if a complete change would return a key of `now` to its last applied value. In a content without keys,
+// it compares lines.
 func (o Configs) revertFault(ctx context.Context, c Caller, ch *candidate, now Content) (*fault.Error, error) {
 	k := ch.Key
 	if now.v != nil && now.Revision() == o.foundUnchanged(k) {

@@ -1,6 +1,6 @@
 package ops
 
-// Applications create a namespace by using it, as in Nacos. People and scripts don't, because they mistype its ID.
+// Applications create a namespace by using it, as in Nacos. Users and scripts must create it first, because they may mistype its ID.
 
 import (
 	"context"
@@ -11,8 +11,8 @@ import (
 	"github.com/nacre-server/nacre/server/base/resource"
 )
 
-// require returns a NotFound fault if the console or Nacre's API writes into a namespace that was neither created nor is in use.
-// It passes an invalid ID, and a caller who may not see the namespace, because other checks have better answers for these.
+// require returns a NotFound fault if the console or Nacre's API writes into a namespace that hasn't been created and isn't in use.
+// It leaves an invalid ID, and a caller who may not see the namespace, to other checks, which have better messages for them.
 func (o Namespaces) require(ctx context.Context, c Caller, id string) error {
 	isID := id != "" && resource.CheckNamespace(id) == nil
 	if !IsOperatorInterface(c.from.Via) || !isID || o.d.Namespaces.Exists(id) || !c.SeesNamespace(id) {
@@ -47,8 +47,8 @@ func (o Configs) requireNamespaces(ctx context.Context, by *authority, want []Ch
 	return nil
 }
 
-// requireAdded is like require for the IDs that a validation rule or a notification target gets. With a mistyped one, it would never
-// apply. Patterns pass, and so do the IDs that it had `before`, because it outlives a namespace.
+// requireAdded is like require for the IDs that are added to a validation rule or a notification target. With a mistyped ID, the rule
+// or target would never apply. Patterns are accepted. So are the IDs in `before`, because rules and targets outlive a namespace.
 func (o Namespaces) requireAdded(ctx context.Context, c Caller, before, after []string) error {
 	for _, id := range after {
 		if slices.Contains(before, id) {

@@ -2065,7 +2065,7 @@ func NotEditablePage(m NotEditable) templ.Component {
 	})
 }
 
-// HiddenDraftPage offers the ways on from a hidden draft.
+// HiddenDraftPage offers to reveal, publish or discard a draft that has hidden secrets.
 func HiddenDraftPage(m HiddenDraft) templ.Component {
 	return templruntime.GeneratedTemplate(func(templ_7745c5c3_Input templruntime.GeneratedComponentInput) (templ_7745c5c3_Err error) {
 		templ_7745c5c3_W, ctx := templ_7745c5c3_Input.Writer, templ_7745c5c3_Input.Context

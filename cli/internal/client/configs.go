@@ -84,7 +84,7 @@ func (c *Client) Config(ctx context.Context, k resource.ConfigKey) (*Config, err
 }
 
 // ConfigToWrite is like Config for a command that would create the configuration. It goes on, with a warning, where the
-// server may have lost it. It fails for an unknown namespace, so that nobody edits a text that can't be published.
+// server may have lost it. It fails for an unknown namespace, so that the user doesn't edit a text that can't be published.
 func (c *Client) ConfigToWrite(ctx context.Context, k resource.ConfigKey) (*Config, error) {
 	if err := c.requireNamespace(k.Namespace); err != nil {
 		return nil, err
