@@ -98,6 +98,7 @@ func (s *monitoring) timeSeries() *series.Series {
 		{Name: "findings", Read: s.ownFindings},
 		{Name: "outage", Read: s.inOutage},
 		{Name: "failing", Read: s.failingInstances},
+		{Name: "leader", Read: s.leadership},
 	})
 }
 
@@ -132,6 +133,14 @@ func (s *monitoring) ownFindings() (count float64) {
 // inOutage returns 1 while this node lacks a quorum, its database or its disk, and 0 otherwise.
 func (s *monitoring) inOutage() float64 {
 	if s.storageStatus().Cause != "" {
+		return 1
+	}
+	return 0
+}
+
+// leadership returns 1 while this node is the leader, and 0 otherwise.
+func (s *monitoring) leadership() float64 {
+	if s.Leads() {
 		return 1
 	}
 	return 0
