@@ -33,29 +33,29 @@ type HostInstance struct {
 	WithHost bool
 }
 
-// Host lists the instances at an address in the services that the caller may read, in all namespaces.
+// Host lists the registrations of the instances at an address one by one, in all namespaces; see ServiceList.InstancesOn.
 func (s Services) Host(c Caller, ip string) (list []HostInstance) {
-	for service := range s.Visible(c).All() {
-		instances := service.KnownInstances()
-		servesElsewhere := func(i *naming.Instance) bool { return i.IP != ip && service.Serves(i) }
-		for _, i := range instances {
-			if i.IP != ip {
-				continue
-			}
-			x := HostInstance{Key: service.key, ID: i.Of(), State: stateOnHost(service, i), WithHost: hasHostDrain(service.Override(i.Of()))}
-			x.Unhealthy = !i.Healthy
-			x.Last = service.Serves(i) && !slices.ContainsFunc(instances, servesElsewhere)
-			list = append(list, x)
-		}
-	}
-	for _, o := range s.d.Naming.State().OverridesAt(ip) {
-		if hasHostDrain(o) && c.May(auth.Read, auth.OfService(o.Key)) && !(Service{d: s.d, key: o.Key}).hasInstance(o.Of) {
-			list = append(list, HostInstance{Key: o.Key, ID: o.Of, State: HostDrained, WithHost: true})
+	for _, i := range s.Visible(c).instancesOn(ip, nil) {
+		for n := range i.Services {
+			r := &i.Services[n]
+			list = append(list, HostInstance{
+				Key: r.Key, ID: r.Of(), State: stateOnHost(r), Unhealthy: !r.Healthy, Last: s.IsLastOnHost(r), WithHost: r.WithHost(),
+			})
 		}
 	}
 	slices.SortFunc(list, func(a, b HostInstance) int { return cmp.Or(a.Key.Compare(b.Key), a.ID.Compare(b.ID)) })
 	return list
 }
+
+// IsLastOnHost reports whether a registration is serving, and its service has no serving instance on another host.
+func (s Services) IsLastOnHost(r *Registration) bool {
+	service := Service{d: s.d, key: r.Key}
+	servesElsewhere := func(i *naming.Instance) bool { return i.IP != r.IP && service.Serves(i) }
+	return !r.Gone && service.Serves(r.Instance) && !slices.ContainsFunc(service.KnownInstances(), servesElsewhere)
+}
+
+// WithHost reports whether DrainHost has drained the registration.
+func (r *Registration) WithHost() bool { return hasHostDrain(r.Override) }
 
 // drainOf returns the drain of an override, which may be nil.
 func drainOf(o *naming.Override) naming.Drain { return cmp.Or(o, &naming.Override{}).Drain }
@@ -64,14 +64,13 @@ func hasDrain(o *naming.Override) bool { return drainOf(o) != naming.Drain{} }
 
 func hasHostDrain(o *naming.Override) bool { return hasDrain(o) && o.HostDrain }
 
-func stateOnHost(service Service, i *naming.Instance) string {
-	o := service.Override(i.Of())
+func stateOnHost(r *Registration) string {
 	switch {
-	case hasDrain(o) && i.Enabled:
+	case r.IsDraining():
 		return HostDraining
-	case hasDrain(o):
+	case r.IsDrained():
 		return HostDrained
-	case i.Enabled:
+	case r.Enabled:
 		return HostOnline
 	}
 	return HostOffline
@@ -173,8 +172,7 @@ func (s Services) changeableHost(c Caller, ip string) ([]HostInstance, error) {
 	}
 	isHidden := func(k naming.Key) bool { return !c.May(auth.Read, auth.OfService(k)) }
 	if _, hidden := s.d.Naming.Queries.Catalog(naming.Filter{AllNamespaces: true, Address: ip, Keep: isHidden}, 1, 0); hidden > 0 {
-		denial := fault.New(fault.Denied, "permission denied: %s also has instances of services that you may not read", ip)
-		return nil, c.refused(auth.All(auth.Services), denial.WithCode(auth.CodeMayNot))
+		return nil, c.refusedForHidden(ip)
 	}
 	return list, nil
 }

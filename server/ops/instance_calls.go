@@ -1,7 +1,6 @@
 package ops
 
 import (
-	"slices"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/apitypes"
@@ -13,6 +12,8 @@ import (
 type Calls struct {
 	// Ending means that an operator has drained all instances at the address, or has taken them offline.
 	Ending bool
+	// Continue means that a service at the address is online, and not draining.
+	Continue bool
 	// Left is the time until the last caller's cache has expired. At 0, the processes can be stopped. It needs Ending.
 	Left time.Duration
 }
@@ -20,16 +21,24 @@ type Calls struct {
 // CallsAt returns the state of the calls to a port of a host or, for the port 0, to all its ports. A process can register many
 // services at one port, so those that the caller may not read count, too.
 func (s Services) CallsAt(c Caller, ip string, port int) Calls {
-	list := slices.DeleteFunc(s.Host(Caller{d: s.d, mode: system}, ip), func(x HostInstance) bool { return port != 0 && x.ID.Port != port })
-	calls := Calls{Ending: slices.ContainsFunc(list, func(x HostInstance) bool { return c.May(auth.Read, auth.OfService(x.Key)) })}
-	for _, x := range list {
-		o := Service{d: s.d, key: x.Key}.Override(x.ID)
-		if !setsOffline(o) && !hasDrain(o) {
-			return Calls{}
+	var calls Calls
+	var isVisible, lacksOverride bool
+	for _, i := range s.Visible(Caller{d: s.d, mode: system}).instancesOn(ip, nil) {
+		if port != 0 && i.Port != port {
+			continue
 		}
-		calls.Left = max(calls.Left, s.CallsLeft(o))
+		calls.Continue = calls.Continue || !i.IsLeaving()
+		for n := range i.Services {
+			r := &i.Services[n]
+			isVisible = isVisible || c.May(auth.Read, auth.OfService(r.Key))
+			lacksOverride = lacksOverride || !r.IsKeptOffline()
+			calls.Left = max(calls.Left, s.CallsLeft(r.Override))
+		}
 	}
-	return calls
+	if !isVisible || lacksOverride {
+		return Calls{Continue: isVisible && calls.Continue}
+	}
+	return Calls{Ending: true, Left: calls.Left}
 }
 
 // CallsLeft returns how long callers may still call an instance that an override drains or takes offline. It returns 0 for any other

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"maps"
-	"math"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -112,8 +111,6 @@ type InstanceResult struct {
 	Edits []naming.Edit
 	// Emptied lists the services that lose an instance and keep no serving one. After a refusal, it lists only the guarded ones.
 	Emptied []naming.Key
-	// Serving is the lowest number of other instances that keep serving in one of the services.
-	Serving int
 }
 
 // Shown returns the OverridesVersion of the instances before the change.
@@ -211,7 +208,7 @@ func (s Services) guard(ctx context.Context, goals []InstanceGoal, plan *Instanc
 		losesOne[e.Key] = losesOne[e.Key] || e.TakesOut
 		isGuarded[e.Key] = isGuarded[e.Key] || e.TakesOut && s.isGuarded(&goals[n])
 	}
-	plan.Emptied, plan.Serving = nil, math.MaxInt
+	plan.Emptied = nil
 	var refused []naming.Key
 	for _, k := range slices.SortedFunc(maps.Keys(leaving), naming.Key.Compare) {
 		count, condition := Service{d: s.d, key: k}.keepsServing(leaving[k])
@@ -219,7 +216,6 @@ func (s Services) guard(ctx context.Context, goals []InstanceGoal, plan *Instanc
 			s.d.Naming.CatchUp(ctx, k, "", 0) // a replacement may just have registered on another node
 			count, condition = Service{d: s.d, key: k}.keepsServing(leaving[k])
 		}
-		plan.Serving = min(plan.Serving, count)
 		switch {
 		case count == 0 && isGuarded[k]:
 			refused = append(refused, k)

@@ -21,6 +21,9 @@ type InstanceDetail struct {
 	Incident *outcome.Incident
 	Host     clients.Link
 	Events   []clients.Event
+	// Services is empty if the instance has only one. ServicesNote says why the page has no actions for all of them, or is "".
+	Services     []InstanceService
+	ServicesNote string
 
 	Weight, Metadata Editable
 	// RegisteredWeight is "" unless it differs from the effective weight. LastChange says who has set the overrides, "" for none.
@@ -37,6 +40,17 @@ type InstanceDetail struct {
 	Remove                                             *components.Confirm
 }
 
+// InstanceService is one service of an instance. Its link opens the instance's page with the details for that service.
+type InstanceService struct {
+	clients.Link
+	Pearl, Note, Weight string
+	State               components.State
+	// IsCurrent means that the page shows the details for this service.
+	IsCurrent bool
+	// Action changes only this service. It may be nil.
+	Action *Form
+}
+
 // Editable is a value that is edited in its row. Href opens the Form. Both are empty for users who may not change it.
 type Editable struct {
 	Value, Href string
@@ -51,14 +65,19 @@ type Dialog struct {
 
 // InstanceTexts are the texts of an instance's page.
 type InstanceTexts struct {
-	Instance, HealthyAndOnline, Online string
-	WithWeight, ResetWeight            string // weight
-	Drain, OverrideState               string
-	DrainTitle, StateTitle, ViewHost   string // address
-	EditWeight, EditMetadata           string
-	ApplyWeight, ApplyMetadata         string
-	ApplyState, OwnMetadata, LastKnown string
-	TypeSecret, CanStop                string // CanStop: address
+	Instance, HealthyAndOnline, Online               string
+	WithWeight, ResetWeight                          string // weight
+	Drain, OverrideState                             string
+	DrainTitle, StateTitle, ViewHost                 string // address
+	EditWeight, EditMetadata                         string
+	ApplyWeight, ApplyMetadata                       string
+	ApplyState, OwnMetadata, LastKnown               string
+	TypeSecret, CanStop                              string // CanStop: address
+	Services, WithWeights, OthersCalled, OthersStale string
+	HiddenServices, ReadOnlyServices                 string
+	AllServices, OthersFailing                       string // number
+	Covers                                           string // number, names
+	OnlyService                                      string // name
 }
 
 // InstanceTextsIn returns the texts in the language of w.
@@ -84,6 +103,16 @@ var instanceTexts = i18n.Add(&InstanceTexts{
 	OwnMetadata:      "Metadata overrides",
 	TypeSecret:       "A placeholder ((hidden)) stands for no stored secret of its key. Enter the value itself.",
 	LastKnown:        "The instance is known from before the server's restart, and has not registered again.",
+	Services:         "Services",
+	WithWeights:      "with weights that differ by service.",
+	OthersCalled:     "Other services at this address still get calls.",
+	OthersStale:      "This value has changed in another service of the instance. Check it below, then apply your value again.",
+	HiddenServices:   "This instance also has services that you may not view, so you can change its services only one by one.",
+	ReadOnlyServices: "You may not change all services of this instance, so you can change its services only one by one.",
+	AllServices:      "This applies to its %s services.",
+	OthersFailing:    "%s other instance{|s} {is|are} failing.",
+	Covers:           "This applies to its %s services: %s.",
+	OnlyService:      "This applies only to %s.",
 }, &InstanceTexts{
 	Instance:         "实例",
 	HealthyAndOnline: "健康且在线，",
@@ -104,4 +133,14 @@ var instanceTexts = i18n.Add(&InstanceTexts{
 	OwnMetadata:      "覆盖的元数据",
 	TypeSecret:       "占位符 ((hidden)) 没有对应的已存敏感值，请直接输入该值。",
 	LastKnown:        "该实例是服务器重启前的已知实例，尚未重新注册。",
+	Services:         "服务",
+	WithWeights:      "各服务的权重不同。",
+	OthersCalled:     "该地址上的其他服务仍会接收调用。",
+	OthersStale:      "该实例的另一个服务中，此值已被修改。请核对后重新保存。",
+	HiddenServices:   "该实例还有您无权查看的服务，因此只能逐个修改服务。",
+	ReadOnlyServices: "您无权修改该实例的全部服务，因此只能逐个修改服务。",
+	AllServices:      "适用于该实例的 %s 个服务。",
+	OthersFailing:    "另有 %s 个实例出现故障。",
+	Covers:           "适用于该实例的 %s 个服务：%s。",
+	OnlyService:      "仅适用于 %s。",
 })

@@ -9,7 +9,7 @@ type Texts struct {
 	ChecksPassed, Running, Connected, NotChecked, Nothing, NotKnown string
 	Online, OnlineAndOffline, OnlyOffline, NoInstances, Clients     string
 	FailingOf, FailedStarts, Unclear, ClientsOf, LacksChange        string
-	Incident, Lost, Failing, Offline, NotReceived, OfflineIn        string
+	Incident, Lost, Failing, Offline, NotReceived                   string
 	NoContact                                                       string // placeholder: duration
 	FailingCheck, StillCalled, NoResult, Absent                     string
 	CalledBy, Calls, LastChange, ViewAll, Settings, Activity        string
@@ -56,7 +56,6 @@ var texts = i18n.Add(&Texts{
 	Failing:          "%s failing",
 	Offline:          "%s offline",
 	NotReceived:      "Change not received",
-	OfflineIn:        "Offline in %s of %s services",
 	FailingCheck:     "Failing",
 	StillCalled:      "still receives calls",
 	NoResult:         "no health result",
@@ -115,7 +114,6 @@ var texts = i18n.Add(&Texts{
 	Failing:          "%s 个故障",
 	Offline:          "%s 个已下线",
 	NotReceived:      "未收到变更",
-	OfflineIn:        "已在 %s / %s 个服务中下线",
 	FailingCheck:     "故障",
 	StillCalled:      "仍会接收调用",
 	NoResult:         "没有健康检查结果",

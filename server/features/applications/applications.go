@@ -24,6 +24,8 @@ type Application struct {
 	Name    string
 	Clients []*ops.Process
 	ops.ClientCounts
+	// Fleet has the instances, in no particular order, and Tally counts them.
+	Fleet []*ops.AppInstance
 	Tally
 	// Files has the configurations that the application uses, Provides the services in which it registers instances, and Uses the services
 	// that it subscribes to. All three are sorted.
@@ -126,7 +128,7 @@ func List(ctx context.Context, o *ops.Ops, c ops.Caller, namespace string, probl
 	joinNamesakes(apps, Unprovided(services, namespace, all, problems))
 	tallies := NewTallies(ctx, services, problems, all)
 	for _, a := range apps {
-		a.Tally = tallies.count(a)
+		tallies.fill(a)
 		for _, k := range a.Files {
 			if ms := o.Configs.ChangedMs(c, k); ms > a.ChangedMs {
 				a.Changed, a.ChangedMs = k, ms

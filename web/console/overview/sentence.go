@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/features/applications"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/components"
@@ -15,13 +14,14 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/clusterview"
+	"github.com/nacre-server/nacre/web/console/page/serviceview"
 )
 
 // totals sums up the applications.
 type totals struct {
 	// These count applications with a name. The failing have failing instances.
 	failing, doubtful, online, unchecked, offline int
-	instances                                     applications.Tally
+	instances                                     ops.InstanceCounts
 	// clients counts those that use configurations, and lacking those of them that lack a change.
 	clients, lacking int
 }
@@ -32,12 +32,11 @@ func (v *view) totals() (n totals) {
 			*counter++
 		}
 	}
+	var fleets [][]*ops.AppInstance
+	var lost int
 	for i := range v.apps {
 		a := &v.apps[i]
-		n.instances.Instances += a.Instances
-		n.instances.Healthy += a.Healthy
-		n.instances.Unclear += a.Unclear
-		n.instances.Offline += a.Offline
+		fleets, lost = append(fleets, a.Fleet), lost+a.Lost
 		for _, p := range a.Clients {
 			count(&n.clients, len(p.Configs) > 0)
 			count(&n.lacking, p.LacksChange())
@@ -50,6 +49,8 @@ func (v *view) totals() (n totals) {
 			count(&n.offline, !a.isOnline())
 		}
 	}
+	n.instances = ops.CountInstances(fleets...)
+	n.instances.Instances += lost
 	return n
 }
 
@@ -69,7 +70,7 @@ func (v *view) addSentence() {
 		isAboutServer = true
 	case v.itemCount > 0:
 		v.alarm(v.worstTone(), i18n.Fill(v.w.Problems, v.Count(v.itemCount)))
-	case len(v.unknown)+n.instances.Unclear > 0:
+	case len(v.unknown)+n.instances.Unclear+n.instances.Absent > 0:
 		v.alarm("wait", v.w.Unknown)
 	case v.m.Welcome != nil:
 		v.m.Sentence = v.w.Welcome
@@ -191,13 +192,11 @@ func (v *view) sayDelivery(n totals) {
 }
 
 func (v *view) addInstances(n totals) {
-	switch t := &n.instances; {
-	case t.Failing() > 0:
-		v.detail("", i18n.Fill(v.w.InstancesFailing, v.Count(t.Failing()), v.Count(t.Instances)))
-	case t.Offline > 0:
-		v.detail("", i18n.Fill(v.w.InstancesOffline, v.Count(t.Healthy), v.Count(t.Offline)))
-	case t.Healthy > 0:
-		v.detail("", i18n.Fill(v.w.Instances, v.Count(t.Healthy)))
+	for _, part := range serviceview.Counts(v.Request, &n.instances) {
+		if part.Kind == "bad" { // the sentence above is the alarm
+			part.Kind = ""
+		}
+		v.m.Details = append(v.m.Details, part)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/nacre-server/nacre/views/home"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/views/outcome"
+	serviceviews "github.com/nacre-server/nacre/views/services"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/configview"
 	"github.com/nacre-server/nacre/web/console/page/serviceview"
@@ -56,7 +57,7 @@ func (a *application) rank() int {
 		return rankDown
 	case a.IsFailing():
 		return rankFailing
-	case a.problem.Kind != "", a.Unclear > 0, a.Vanished > 0 && len(a.Clients) > 0:
+	case a.problem.Kind != "", a.Unclear+a.Absent > 0, a.Vanished > 0 && len(a.Clients) > 0:
 		return rankDoubtful
 	case a.isOnline():
 		return rankOnline
@@ -166,6 +167,10 @@ func (v *view) tile(a *application, othersHaveChecks bool) home.Tile {
 	case a.Unclear > 0:
 		t.Note = components.State{Kind: "wait", Text: i18n.Fill(w.UnknownCount, v.Count(a.Unclear))}
 	case a.IsFailing():
+	case a.Absent > 0:
+		t.Note = components.State{Kind: "wait", Text: i18n.Fill(serviceviews.TextsIn(v.Words).Absent, v.Count(a.Absent))}
+	case a.PartlyOffline > 0:
+		t.Note = components.State{Kind: "wait", Text: i18n.Fill(serviceviews.StateTextsIn(v.Words).PartlyOffline, v.Count(a.PartlyOffline))}
 	case !a.isOnline():
 		t.Note.Text = v.w.NotRunning
 	case a.Vanished > 0:

@@ -200,10 +200,11 @@ func (v *view) stopCanary(_ context.Context, name string) (list []entry, _ error
 // drain returns the command palette's entries for "drain TEXT". If the text is the IP address of a host, and the user may
 // change all instances there, it offers to drain that host. Otherwise it links to the writable services that match the text
 // by address or name, on whose pages the user selects the instances.
-func (v *view) drain(_ context.Context, text string) (list []entry, _ error) {
+func (v *view) drain(ctx context.Context, text string) (list []entry, _ error) {
 	w := views.TextsIn(v.Words)
-	isReadOnly := func(x ops.HostInstance) bool { return !v.CanWrite(auth.OfService(x.Key)) }
-	if onHost := v.Ops.Services.Host(v.Caller(), text); len(onHost) > 0 && !slices.ContainsFunc(onHost, isReadOnly) {
+	isReadOnly := func(i *ops.AppInstance) bool { return !v.Ops.Services.MayChange(v.Caller(), i) }
+	onHost := v.Ops.Services.Visible(v.Caller()).InstancesOn(ctx, text)
+	if len(onHost) > 0 && !slices.ContainsFunc(onHost, isReadOnly) {
 		return []entry{{Text: i18n.Fill(w.DrainHost, text), Where: i18n.Fill(w.Instances, v.Count(len(onHost))), Href: page.HostURL(text)}}, nil
 	}
 	address, found := text, v.catalog(naming.Filter{Address: text, HasInstances: true})

@@ -1,8 +1,6 @@
 package services
 
 import (
-	"cmp"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,7 +10,6 @@ import (
 
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/features/applications"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/configs"
@@ -36,27 +33,6 @@ const (
 // fieldSure is the hidden field of a confirmation which has said that no other instance is serving.
 const fieldSure = "sure"
 
-// instanceFields returns the hidden fields that identify an instance, followed by `more`.
-func instanceFields(k naming.Key, id naming.InstanceID, more ...[2]string) [][2]string {
-	return append(keyFields(k, [2]string{"ip", id.IP}, [2]string{"port", strconv.Itoa(id.Port)}, [2]string{"cluster", id.Cluster}), more...)
-}
-
-// instanceRowID encodes an instance ID as the value of a form field.
-func instanceRowID(id naming.InstanceID) string {
-	return url.Values{"ip": {id.IP}, "port": {strconv.Itoa(id.Port)}, "cluster": {id.Cluster}}.Encode()
-}
-
-// parseInstanceID reads an instance ID from form or query values. It returns an Invalid fault if the ID is
-// malformed.
-func parseInstanceID(value func(string) string) (naming.InstanceID, error) {
-	port, err := strconv.Atoi(value("port"))
-	id := naming.InstanceID{IP: value("ip"), Port: port, Cluster: cmp.Or(value("cluster"), "DEFAULT")}
-	if err != nil || id.IP == "" {
-		return id, fault.New(fault.Invalid, "the instance's address or port is missing")
-	}
-	return id, naming.CheckInstance(&naming.Instance{IP: id.IP, Port: id.Port, Cluster: id.Cluster}, 0)
-}
-
 // persistent returns the stored record of a persistent instance, nil for an ephemeral one.
 func (v *instanceView) persistent(i *naming.Instance) *naming.Persistent {
 	if i == nil || i.Ephemeral {
@@ -70,52 +46,6 @@ func (v *view) servingText(count int) string {
 		return v.Words.Services.NoneServing
 	}
 	return i18n.Fill(v.Words.Services.KeepServing, v.Count(count))
-}
-
-// selection returns the instances that the user has selected, and each of them with the service in which to change it. Normally, that
-// is the service in the form. If the form names an application, it is every service in which the application has registered the
-// instance. selection fails unless the user may change all of the application's services in the instances' namespaces.
-func (v *instanceView) selection() (ids []naming.InstanceID, targets []ops.InstanceGoal, _ error) {
-	byNamespace := make(map[string][]naming.InstanceID)
-	for _, row := range v.Values("row") {
-		q, err := url.ParseQuery(row)
-		if err != nil {
-			return nil, nil, fault.Wrap(fault.Invalid, err, "invalid form data")
-		}
-		id, err := parseInstanceID(q.Get)
-		if err != nil {
-			return nil, nil, err
-		}
-		namespace := cmp.Or(q.Get("ns"), v.key.Namespace)
-		ids, byNamespace[namespace] = append(ids, id), append(byNamespace[namespace], id)
-	}
-	app := v.Ctx.FormValue("app")
-	if app == "" {
-		for _, id := range ids {
-			targets = append(targets, ops.InstanceGoal{Key: v.key, ID: id})
-		}
-		return ids, targets, nil
-	}
-	// Nodes that don't respond are ignored, because every node has copies of all instances.
-	apps, _ := applications.List(v.Ctx.UserContext(), v.Ops, v.Caller(), "", v.problems())
-	for _, k := range (&fleet{apps: apps}).named(app).Provides {
-		if byNamespace[k.Namespace] == nil {
-			continue
-		}
-		service, err := v.Ops.Services.Change(v.Caller(), k)
-		if err != nil {
-			return nil, nil, err
-		}
-		for _, id := range byNamespace[k.Namespace] {
-			if service.Instance(id) != nil {
-				targets = append(targets, ops.InstanceGoal{Key: k, ID: id})
-			}
-		}
-	}
-	if len(ids) > 0 && targets == nil {
-		return nil, nil, fault.New(fault.NotFound, "the selected instances of %.100s are no longer registered", app)
-	}
-	return ids, targets, nil
 }
 
 // isSure reports whether the user has confirmed that a service may lose its last serving instance.
@@ -174,7 +104,7 @@ func (v *instanceView) changeInstances() error {
 	if _, err := v.Condition(fieldShown); isAnswer && err != nil {
 		return err
 	}
-	ids, goals, err := v.selection()
+	ids, goals, err := v.selection(goal)
 	switch {
 	case err != nil:
 		return err
@@ -182,9 +112,6 @@ func (v *instanceView) changeInstances() error {
 		return v.Redirect(back)
 	case do == doHealthy || do == doUnhealthy:
 		return v.setHealth(goals, do == doHealthy, back)
-	}
-	for n := range goals {
-		goals[n].Goal, goals[n].Force = goal, v.isSure()
 	}
 	q := v.questionOf(do, ids)
 	q.plan, err = v.editInstances(goals, true)
@@ -219,14 +146,35 @@ func (v *instanceView) resetInstance() error {
 func takesOffline(do string) bool { return do == doOffline || do == doDrain }
 
 func (v *instanceView) doneMessage(do string, ids []naming.InstanceID, back string, result ops.InstanceResult) page.Flash {
-	text := v.doneText(do, ids)
+	text := joinSentences(v.doneText(do, ids), v.servicesText(ids, result.Edits))
 	if takesOffline(do) {
-		text += " " + v.servingText(result.Serving)
+		text += " " + v.servingText(v.keepServing(result.Edits))
 	}
 	if do == doUndrain {
 		return page.Flash{Text: text}
 	}
 	return v.withUndo(text, back, result.Edits)
+}
+
+// servicesText says in how many services a change applies, or in which one if the form has asked for only that. It returns "" if each
+// instance has one service.
+func (v *instanceView) servicesText(ids []naming.InstanceID, edits []naming.Edit) string {
+	switch w := views.InstanceTextsIn(v.Words); {
+	case v.Ctx.FormValue(fieldOnly) != "" && len(edits) == 1:
+		return i18n.Fill(w.OnlyService, edits[0].Key.Name)
+	case len(ids) == 1 && len(edits) > 1:
+		return i18n.Fill(w.AllServices, v.Count(len(edits)))
+	}
+	return ""
+}
+
+// keepServing returns how many other instances keep serving after the edits, in the service that has the fewest.
+func (v *instanceView) keepServing(edits []naming.Edit) int {
+	leaving := make([]ops.InstanceGoal, len(edits))
+	for n := range edits {
+		leaving[n] = ops.InstanceGoal{Key: edits[n].Key, ID: edits[n].ID}
+	}
+	return v.Ops.Services.Visible(v.Caller()).KeepServing(leaving, v.problems())
 }
 
 func (v *instanceView) setHealth(targets []ops.InstanceGoal, healthy bool, back string) error {
@@ -281,11 +229,11 @@ func (v *instanceView) questionOf(do string, ids []naming.InstanceID) question {
 // it may leave a service without a serving instance only if the question has said so.
 func (v *instanceView) confirmInstances(q question, back string) error {
 	hidden := keyFields(v.key, [2]string{"back", back}, [2]string{fieldShown, q.plan.Shown()})
-	namespace, stays := q.plan.Edits[0].Key.Namespace, v.servingText(q.plan.Serving)
+	namespace, stays := q.plan.Edits[0].Key.Namespace, joinSentences(v.servicesText(q.ids, q.plan.Edits), v.servingText(v.keepServing(q.plan.Edits)))
 	if len(q.plan.Emptied) > 0 {
 		namespace, hidden = q.plan.Emptied[0].Namespace, append(hidden, [2]string{fieldSure, "1"})
 	}
-	for _, field := range []string{"do", "over", "wait", "app", "row", "was"} {
+	for _, field := range []string{"do", "over", "wait", fieldOnly, "row", "was"} {
 		for _, value := range v.Values(field) {
 			hidden = append(hidden, [2]string{field, value})
 		}

@@ -269,20 +269,19 @@ func (v *view) addListActions(h *views.Head) {
 func (v *view) listAnswer(all []entry, f *fleet) (answer []components.State) {
 	w := views.TextsIn(v.Words)
 	var ranks [rankIdle + 1]int
-	var total applications.Tally
+	var fleets [][]*ops.AppInstance
 	for i := range all {
 		e := &all[i]
 		ranks[e.rank()]++
-		total.Healthy += e.Healthy
-		total.Offline += e.Offline
+		fleets = append(fleets, e.Fleet)
 	}
 	if n := ranks[rankFailing]; n > 0 {
 		answer = append(answer, components.State{Kind: "bad", Text: i18n.Fill(w.FailingApps, v.Count(n))})
 	} else if ranks[rankIdle] < len(all) && len(f.missing) == 0 {
 		answer = append(answer, components.State{Kind: "good", Text: w.NoFailures})
 	}
-	if ranks[rankFailing] == 0 && total.Healthy+total.Offline > 0 {
-		answer = append(answer, components.State{Text: v.onlineText(total.Healthy, total.Offline)})
+	if total := ops.CountInstances(fleets...); ranks[rankFailing] == 0 {
+		answer = append(answer, serviceview.Counts(v.Request, &total)...)
 	}
 	if n := ranks[rankWaiting]; n > 0 {
 		answer = append(answer, components.State{Kind: "wait", Text: i18n.Fill(w.WaitingApps, v.Count(n))})

@@ -21,6 +21,8 @@ const fieldShown = "shown"
 // formValues are the texts of a form's fields, by name.
 type formValues map[string]string
 
+func (f formValues) get(name string) string { return f[name] }
+
 // hashes returns the value of fieldShown for a form with these values.
 func (f formValues) hashes() string {
 	q := url.Values{}

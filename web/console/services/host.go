@@ -8,7 +8,6 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/base/fault"
-	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/domain/naming"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/clients"
@@ -16,6 +15,7 @@ import (
 	"github.com/nacre-server/nacre/views/i18n"
 	views "github.com/nacre-server/nacre/views/services"
 	"github.com/nacre-server/nacre/web/console/page"
+	"github.com/nacre-server/nacre/web/console/page/serviceview"
 )
 
 // hostLink returns the link to the page of a host.
@@ -37,17 +37,25 @@ func (v *instanceView) showHost(status int, problem string) error {
 	canWrite := true
 	var hasOnline, isDrained bool
 	var last [][2]string // the services to which the checkbox for the last instances applies
-	problems := v.problems()
-	for _, x := range v.Ops.Services.Host(v.Caller(), ip) {
-		m.Rows = append(m.Rows, v.hostRow(w, x, problems[x.Key]))
-		canWrite = canWrite && v.canWrite(x.Key)
-		if x.Last {
-			last = append(last, [2]string{"last", x.Key.String()})
+	instances := v.Ops.Services.Visible(v.Caller()).InstancesOn(v.Ctx.UserContext(), ip)
+	for _, i := range instances {
+		row := v.hostRow(i)
+		for n := range i.Services {
+			r := &i.Services[n]
+			if v.Ops.Services.IsLastOnHost(r) {
+				last, row.Note = append(last, [2]string{"last", r.Key.String()}), w.Last
+			}
+			isDrained = isDrained || r.WithHost()
 		}
-		hasOnline = hasOnline || x.State == ops.HostOnline
-		isDrained = isDrained || x.WithHost
+		m.Rows = append(m.Rows, row)
+		canWrite = canWrite && v.Ops.Services.MayChange(v.Caller(), i)
+		hasOnline = hasOnline || !i.IsLeaving()
 	}
-	m.Answer = append(v.hostAnswer(w, m.Rows), v.stopAnswer(v.Ops.Services.CallsAt(v.Caller(), ip, 0), w.CanStop)...)
+	counts := ops.CountInstances(instances)
+	m.Answer = append(serviceview.Counts(v.Request, &counts), v.stopAnswer(v.Ops.Services.CallsAt(v.Caller(), ip, 0), w.CanStop)...)
+	if len(instances) == 0 {
+		m.Answer = []components.State{{Text: w.None}}
+	}
 	form := func(do, button string) *views.Form {
 		return &views.Form{Action: page.PathHost, Button: button, CSRF: v.CSRF(), Hidden: [][2]string{{"ip", ip}, {"do", do}}}
 	}
@@ -65,44 +73,21 @@ func (v *instanceView) showHost(status int, problem string) error {
 	return v.RenderStatus(status, views.HostPage(m))
 }
 
-// hostAnswer returns the summary at the top of a host's page: how many of its instances are failing, online, offline or draining.
-func (v *view) hostAnswer(w *views.HostTexts, rows []views.HostRow) []components.State {
-	byKind := make(map[string]int)
-	for _, r := range rows {
-		byKind[r.State.Kind]++
+func (v *instanceView) hostRow(i *ops.AppInstance) views.HostRow {
+	w, main := views.HostTextsIn(v.Words), i.Main()
+	row := views.HostRow{Pearl: serviceview.Pearl(i.State), Port: strconv.Itoa(i.Port)}
+	row.Link = clients.Link{Href: page.InstanceURL(main.Key, main.Of()), Name: main.Key.Name}
+	row.Detail = v.NamespaceName(i.Namespace) + " / " + main.Key.Group
+	if others := len(i.Keys()) - 1; others > 0 {
+		row.Detail += " · " + i18n.Fill(w.MoreServices, v.Count(others))
 	}
-	s := stateList{Request: v.Request}
-	s.add(len(rows) == 0, "", w.None)
-	s.add(byKind["bad"] > 0, "bad", i18n.Fill(views.TextsIn(v.Words).FailingOf, v.Count(byKind["bad"]), v.Count(len(rows))))
-	s.add(byKind["good"]+byKind["off"] > 0, "", v.onlineText(byKind["good"], byKind["off"]))
-	s.count(byKind["wait"], "wait", w.DrainingCount)
-	return s.list
-}
-
-func (v *instanceView) hostRow(w *views.HostTexts, x ops.HostInstance, service ops.ServiceHealth) views.HostRow {
-	row := views.HostRow{
-		Link:  clients.Link{Href: page.InstanceURL(x.Key, x.ID), Name: x.Key.Name, Detail: v.NamespaceName(x.Key.Namespace) + " / " + x.Key.Group},
-		Pearl: components.Offline, Port: strconv.Itoa(x.ID.Port), State: components.State{Kind: "off", Text: v.Words.Services.Offline},
-	}
-	switch x.State {
-	case ops.HostOnline:
-		row.Pearl, row.State = components.Healthy, components.State{Kind: "good", Text: v.Words.Services.Online}
-		fails := func(verdict health.Verdict) bool {
-			return verdict.State == health.Failing && verdict.Address == x.ID.Address()
-		}
-		if x.Unhealthy || slices.ContainsFunc(service.Instances, fails) {
-			row.Pearl, row.State = components.Failing, components.State{Kind: "bad", Text: views.TextsIn(v.Words).FailingCheck}
-		}
-	case ops.HostDraining:
-		row.Pearl, row.State = components.Healthy, components.State{Kind: "wait", Text: w.Draining}
-	case ops.HostDrained:
+	row.State, row.Note = serviceview.InstanceState(v.Request, i)
+	switch {
+	case i.State != ops.InstanceOffline || !main.IsDrained():
+	case main.WithHost():
+		row.Note = w.Drained
+	default:
 		row.Note = w.DrainedAlone
-		if x.WithHost {
-			row.Note = w.Drained
-		}
-	}
-	if x.Last {
-		row.Note = w.Last
 	}
 	return row
 }

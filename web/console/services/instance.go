@@ -13,8 +13,6 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/features/applications"
-	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/views/clients"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -70,26 +68,29 @@ func (v *instanceView) showInstance(status int, k naming.Key, id naming.Instance
 	if o := why.Override; o != nil {
 		m.LastChange = v.sentence(v.changedBy(w.ChangedBy, o.User, o.IP, o.AtMs))
 	}
-	noContact, isAbsent := v.reader.Absent()[id]
-	switch {
-	case why.Shown != nil:
-		m.Answer = append(v.instanceAnswer(&why), v.callsAnswer(why.Override, id)...)
+	i := v.Ops.Services.Visible(v.Caller()).Instances(k.Namespace, v.problems()).At(k, id)
+	own := i.In(k, id.Cluster)
+	if own.Gone {
+		m.Answer = []components.State{{Text: v.absenceText(&why)}}
+	} else {
+		m.Answer = append(v.instanceAnswer(i, own, &why), v.callsAnswer(i)...)
+		why.Shown = own.Instance // the diagnosis lacks an instance that is known only from before a restart
 		v.addInstanceFacts(&m, &why)
 		v.addProgram(&m, &why)
-	case isAbsent:
-		m.Answer = []components.State{{Kind: "wait", Text: v.sentence(v.noContactText(noContact))}, {Text: views.InstanceTextsIn(v.Words).LastKnown}}
-	default:
-		m.Answer = []components.State{{Text: v.absenceText(&why)}}
 	}
 	m.Events = v.withCheckEvents(m.Events, name)
+	v.addServices(&m, i, own)
+	if v.Ops.Services.MayChange(v.Caller(), i) {
+		v.addStateActions(&m, i, own)
+	}
 	canWrite := v.canWrite(k)
 	if canWrite {
-		v.addInstanceActions(&m, id, &why)
+		v.addPersistentActions(&m, own)
 	}
 	if canWrite || status != fiber.StatusOK { // a refused form keeps its input
-		v.addOverrideForms(&m, id, why.Registered, f, wrong)
+		v.addOverrideForms(&m, i, id, why.Registered, f, wrong)
 	}
-	if why.Shown == nil && !isAbsent && status == fiber.StatusOK {
+	if own.Gone && status == fiber.StatusOK {
 		status = fiber.StatusNotFound
 	}
 	return v.RenderStatus(status, views.InstancePage(m))
@@ -118,113 +119,11 @@ func (v *instanceView) absenceText(why *naming.Diagnosis) string {
 	}
 }
 
-// addInstanceActions adds the one button of the header, and the actions of its menu.
-func (v *instanceView) addInstanceActions(m *views.InstanceDetail, id naming.InstanceID, why *naming.Diagnosis) {
-	w, texts, i, o := &v.Words.Services, views.InstanceTextsIn(v.Words), why.Shown, why.Override
-	button := func(do, text string) *views.Form {
-		fields := keyFields(v.key, [2]string{"row", instanceRowID(id)}, [2]string{"do", do}, [2]string{"back", page.InstanceURL(v.key, id)})
-		action := pathInstances
-		if do == doClear || do == doOnline || do == doUndrain { // these discard what the page shows
-			action, fields = pathInstanceReset, append(fields, [2]string{fieldShown, ops.OverridesVersion(o)})
-		}
-		return &views.Form{Action: action, CSRF: v.CSRF(), Button: text, Hidden: fields, Confirms: true}
-	}
-	draining, drained := "", false
-	if o != nil {
-		draining, drained = v.drainState(o)
-		m.Reset = button(doClear, w.OverrideReset)
-	}
-	serving := v.reader.CountServing(id)
-	switch {
-	case drained, i != nil && !i.Enabled:
-		m.Resume = button(doOnline, w.TakeOnline)
-	case draining != "":
-		m.Resume = button(doUndrain, w.DrainStop)
-	case i != nil:
-		m.Drain = &views.Dialog{
-			Form: *button(doDrain, w.DrainButton), Opener: texts.Drain,
-			Title: i18n.Fill(texts.DrainTitle, id.Address()), Text: w.DrainText + " " + v.servingText(serving),
-		}
-		m.Drain.Fields = v.rampFields()
-	}
-	if i != nil && i.Enabled {
-		m.TakeOffline = button(doOffline, w.TakeOffline)
-	}
-	p := v.persistent(i)
-	if p == nil {
-		return
-	}
-	m.Remove = &components.Confirm{
-		ID: "remove", Title: w.RemoveTitle, Text: w.RemoveText, Unaffected: v.servingText(serving),
-		Action: pathInstanceRemove, Button: w.Remove, CSRF: v.CSRF(), Words: &v.Words.Parts,
-		Hidden: instanceFields(v.key, id, [2]string{fieldShown, ops.PersistentVersion(p)}),
-	}
-	if serving == 0 {
-		m.Remove.Hidden = append(m.Remove.Hidden, [2]string{fieldSure, "1"})
-	}
-	if v.IsProtected(v.key.Namespace) {
-		m.Remove.RequiredText = v.NamespaceName(v.key.Namespace)
-	}
-	if v.reader.Cluster(id.Cluster).Checker.Type == naming.CheckNone {
-		m.SetHealth = button(doUnhealthy, w.MarkUnhealthy)
-		if !i.Healthy {
-			m.SetHealth = button(doHealthy, w.MarkHealthy)
-		}
-	}
-}
-
-// instanceAnswer returns the start of the sentence of an instance's page, which states its health and weight.
-func (v *instanceView) instanceAnswer(why *naming.Diagnosis) []components.State {
-	tallies := applications.NewTallies(v.Ctx.UserContext(), v.Ops.Services.Visible(v.Caller()), v.problems(), nil)
-	service := tallies.Of(v.key)
-	w := views.InstanceTextsIn(v.Words)
-	for _, i := range tallies.Instances(service) {
-		if i.Of() != why.Shown.Of() {
-			continue
-		}
-		state, note := v.instanceState(&i, why, service.Checked)
-		weight := components.State{Text: i18n.Fill(w.WithWeight, formatFloat(i.Weight))}
-		switch {
-		case state.Kind == "good" && service.Checked:
-			return []components.State{{Kind: "good", Text: w.HealthyAndOnline}, weight}
-		case state.Kind == "good":
-			return []components.State{{Kind: "good", Text: w.Online}, weight, {Text: views.TextsIn(v.Words).NotKnown}}
-		case note != "":
-			state.Text += " · " + note
-		}
-		state.Text = v.sentence(state.Text)
-		return []components.State{state, {Text: v.servingText(v.reader.CountServing(i.Of()))}}
-	}
-	return nil // the instance has just been deregistered
-}
-
-// callsAnswer says when the process of an instance can be stopped. It is empty unless the instance has the override o, and that
-// takes it offline.
-func (v *instanceView) callsAnswer(o *naming.Override, id naming.InstanceID) []components.State {
-	if o == nil {
-		return nil
-	}
-	canStop := i18n.Fill(views.InstanceTextsIn(v.Words).CanStop, id.Address())
-	return v.stopAnswer(v.Ops.Services.CallsAt(v.Caller(), id.IP, id.Port), canStop)
-}
-
-// stopAnswer returns the sentence `canStop` once the calls to an address have ended, and until then the time that is left.
-func (v *view) stopAnswer(calls ops.Calls, canStop string) []components.State {
-	switch {
-	case !calls.Ending:
-		return nil
-	case calls.Left > 0:
-		return []components.State{{Kind: "wait", Text: v.sentence(v.callsLeftText(calls.Left))}}
-	}
-	return []components.State{{Text: canStop}}
-}
-
-func (v *view) callsLeftText(left time.Duration) string {
-	return i18n.Fill(v.Words.Services.CallsLeft, v.Words.Time.For(left.Truncate(time.Second)+time.Second))
-}
-
 // addProgram adds what the program that has registered the instance subscribes to, and its connections.
 func (v *instanceView) addProgram(m *views.InstanceDetail, why *naming.Diagnosis) {
+	if why.ClientID == "" {
+		return
+	}
 	p, missing := clientview.FindProgram(v.Request, "", why.ClientID)
 	m.MissingNodes = v.AbsentNodes(missing)
 	if p == nil {

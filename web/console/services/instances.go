@@ -8,13 +8,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
-	"github.com/nacre-server/nacre/server/base/health"
 	"github.com/nacre-server/nacre/server/domain/config"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
-	"github.com/nacre-server/nacre/server/features/applications"
 	"github.com/nacre-server/nacre/server/ops"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/views/clients"
@@ -25,6 +22,7 @@ import (
 	"github.com/nacre-server/nacre/web/console/page/clientview"
 	"github.com/nacre-server/nacre/web/console/page/outcomeview"
 	"github.com/nacre-server/nacre/web/console/page/paging"
+	"github.com/nacre-server/nacre/web/console/page/serviceview"
 )
 
 // Values of the query parameter "state".
@@ -42,15 +40,13 @@ const (
 )
 
 // byInstance compares instances for each sortable column.
-var byInstance = map[string]func(a, b applications.Instance) int{
-	"name": func(a, b applications.Instance) int { return compareAddresses(a.Instance, b.Instance) },
-	"state": func(a, b applications.Instance) int {
-		return slices.Index(stateOrder, a.State) - slices.Index(stateOrder, b.State)
+var byInstance = map[string]func(a, b *ops.AppInstance) int{
+	"name": func(a, b *ops.AppInstance) int { return compareAddresses(a.Main().Instance, b.Main().Instance) },
+	"state": func(a, b *ops.AppInstance) int {
+		return cmp.Compare(b.State, a.State)
 	},
-	"weight": func(a, b applications.Instance) int { return cmp.Compare(a.Weight, b.Weight) },
+	"weight": func(a, b *ops.AppInstance) int { return cmp.Compare(a.Main().Weight, b.Main().Weight) },
 }
-
-var stateOrder = []health.State{health.Failing, health.Unknown, health.Healthy, health.Left}
 
 // compareAddresses sorts IP addresses by their value, so that 10.0.0.2 precedes 10.0.0.10. Host names come first.
 func compareAddresses(a, b *naming.Instance) int {
@@ -79,17 +75,17 @@ func (v *view) addInstances(m *views.Application, e entry, f *fleet) {
 		}
 	}
 	maps.DeleteFunc(t.ownFiles, func(_ string, k config.Key) bool { return k.DataID == "" })
-	if all := f.tallies.Instances(e.Application); len(all) > 0 {
+	if all := slices.Clone(e.Fleet); len(all) > 0 {
 		t.addInstances(m, all)
 	}
 	t.addClients(&m.Clients)
 }
 
-func (t *instanceTable) addInstances(m *views.Application, all []applications.Instance) {
+func (t *instanceTable) addInstances(m *views.Application, all []*ops.AppInstance) {
 	w, table := &t.Words.Services, &m.Instances
 	table.Has.Port = true
 	table.Has.Namespace = t.Scope() == ""
-	table.Has.Cluster = slices.ContainsFunc(all, func(i applications.Instance) bool { return i.Cluster != all[0].Cluster })
+	table.Has.Cluster = slices.ContainsFunc(all, func(i *ops.AppInstance) bool { return i.Main().Cluster != all[0].Main().Cluster })
 
 	text, state, cluster := strings.TrimSpace(t.Ctx.Query("text")), t.Ctx.Query("state"), t.Ctx.Query("cluster")
 	path, q := page.PathApplication, t.ScopeQuery("name", t.Name)
@@ -105,8 +101,9 @@ func (t *instanceTable) addInstances(m *views.Application, all []applications.In
 		}
 	}
 	q["text"], q["state"], q["cluster"] = []string{text}, []string{state}, []string{cluster}
-	found := slices.DeleteFunc(all, func(i applications.Instance) bool {
-		return i.Cluster != cmp.Or(cluster, i.Cluster) || !t.isInState(&i, state) || !t.instanceContains(i.Instance, text)
+	found := slices.DeleteFunc(all, func(i *ops.AppInstance) bool {
+		main := i.Main()
+		return main.Cluster != cmp.Or(cluster, main.Cluster) || !t.isInState(i, state) || !t.instanceContains(main.Instance, text)
 	})
 	if len(found) == 0 {
 		table.None = w.NoInstanceFound
@@ -145,29 +142,26 @@ func (t *instanceTable) addForm(m *views.Application) (changeable map[string]boo
 	}
 	hidden := keyFields(t.Provides[at], [2]string{"back", t.Here()})
 	m.Form = &views.Form{Action: pathInstances, CSRF: t.CSRF(), Hidden: hidden, Fields: t.rampFields()}
-	if len(t.Provides) > 1 {
-		m.Form.Hidden = append(m.Form.Hidden, [2]string{"app", t.Name})
-	}
 	return changeable
 }
 
-func (v *view) readerOf(i *applications.Instance) ops.Service {
+func (v *view) readerOf(i *ops.AppInstance) ops.Service {
 	// The second result, which says whether the user may read the service, is ignored. The listed instances come only
 	// from services that the user may read.
-	service, _ := v.Ops.Services.Visible(v.Caller()).Service(i.Key)
+	service, _ := v.Ops.Services.Visible(v.Caller()).Service(i.Main().Key)
 	return service
 }
 
-func (v *view) isInState(i *applications.Instance, state string) bool {
+func (v *view) isInState(i *ops.AppInstance, state string) bool {
 	switch state {
 	case onlyOnline:
-		return i.State == health.Healthy
+		return i.State == ops.InstanceOnline
 	case onlyUnhealthy:
-		return i.State == health.Failing || i.State == health.Unknown
+		return i.State >= ops.InstanceUnknown
 	case onlyOffline:
-		return i.Offline > 0
+		return i.CountIn(ops.InstanceOffline) > 0
 	case onlyOverridden:
-		return v.readerOf(i).Override(i.Of()) != nil
+		return slices.ContainsFunc(i.Services, func(r ops.Registration) bool { return r.Override != nil })
 	}
 	return true
 }
@@ -178,42 +172,41 @@ func (v *view) instanceContains(i *naming.Instance, text string) bool {
 }
 
 // diagnose returns the diagnosis of each instance in the list. It queries the nodes once per service, and not once per instance.
-func (v *view) diagnose(list []applications.Instance) []naming.Diagnosis {
+func (v *view) diagnose(list []*ops.AppInstance) []naming.Diagnosis {
 	rows := make(map[naming.Key][]int)
 	for n := range list {
-		rows[list[n].Key] = append(rows[list[n].Key], n)
+		rows[list[n].Main().Key] = append(rows[list[n].Main().Key], n)
 	}
 	all := make([]naming.Diagnosis, len(list))
 	for _, numbers := range rows {
 		var ids []naming.InstanceID
 		for _, n := range numbers {
-			ids = append(ids, list[n].Of())
+			ids = append(ids, list[n].Main().Of())
 		}
-		for at, why := range v.readerOf(&list[numbers[0]]).Diagnose(v.Ctx.UserContext(), ids...) {
+		for at, why := range v.readerOf(list[numbers[0]]).Diagnose(v.Ctx.UserContext(), ids...) {
 			all[numbers[at]] = why
 		}
 	}
 	return all
 }
 
-func (t *instanceTable) addRows(table *views.Table, list []applications.Instance, changeable map[string]bool) {
+func (t *instanceTable) addRows(table *views.Table, list []*ops.AppInstance, changeable map[string]bool) {
 	w, processes := &t.Words.Services, t.ByConnection()
 	for n, why := range t.diagnose(list) {
-		i := &list[n]
+		instance, i := list[n], list[n].Main()
 		id := i.Of()
 		r := views.Instance{
-			ID: instanceRowID(id), Href: page.InstanceURL(i.Key, id), Name: id.Address(), IP: strings.Trim(id.IP, "[]"), Port: strconv.Itoa(id.Port),
-			Cluster: id.Cluster, Pearl: pearlOf(i.State), Weight: formatFloat(i.Weight),
+			ID: registrationRowID(i), Href: page.InstanceURL(i.Key, id), Name: id.Address(), IP: strings.Trim(id.IP, "[]"), Port: strconv.Itoa(id.Port),
+			Cluster: id.Cluster, Pearl: serviceview.Pearl(instance.State), Weight: formatFloat(i.Weight),
 		}
 		if table.Has.Namespace {
-			r.ID += "&" + url.Values{"ns": {i.Key.Namespace}}.Encode()
 			r.Namespace = t.NamespaceName(i.Key.Namespace)
 		}
 		if why.Registered != nil && why.Registered.Weight != i.Weight {
 			r.WeightHint = i18n.Fill(w.RegisteredWeight, formatFloat(why.Registered.Weight))
 		}
-		r.State, r.Note = t.instanceState(i, &why, t.Checked)
-		if left := t.Ops.Services.CallsLeft(why.Override); left > 0 && i.State == health.Left {
+		r.State, r.Note = t.instanceState(instance, &why, t.Checked)
+		if left := t.Ops.Services.CallsLeft(why.Override); left > 0 && instance.State == ops.InstanceOffline {
 			r.Note = t.callsLeftText(left)
 		}
 		if p := processes[why.ClientID]; p != nil {
@@ -221,23 +214,13 @@ func (t *instanceTable) addRows(table *views.Table, list []applications.Instance
 		}
 		switch {
 		case !changeable[i.Key.Namespace]:
-		case i.Offline > 0:
+		case instance.CountIn(ops.InstanceOffline) > 0:
 			r.Action, r.Button, r.Label = doOnline, w.TakeOnline, i18n.Fill(w.TakeOnlineOf, r.Name)
 		default:
 			r.Action, r.Button, r.Label = doOffline, w.TakeOffline, i18n.Fill(w.TakeOfflineOf, r.Name)
 		}
 		table.Rows = append(table.Rows, r)
 	}
-}
-
-func pearlOf(s health.State) string {
-	switch s {
-	case health.Healthy:
-		return components.Healthy
-	case health.Failing:
-		return components.Failing
-	}
-	return components.Offline
 }
 
 // addClients lists up to manyInstances clients of the application that have registered no instance. Clients that haven't
@@ -333,39 +316,15 @@ func (t *instanceTable) staleRevisions(k config.Key) map[string]uint64 {
 }
 
 // instanceState returns the state of an instance, and what explains it.
-func (v *view) instanceState(i *applications.Instance, why *naming.Diagnosis, isChecked bool) (state components.State, note string) {
-	w, texts, o := &v.Words.Services, views.TextsIn(v.Words), why.Override
-	drain, drained := "", false
-	if o != nil {
-		drain, drained = v.drainState(o)
-	}
+func (v *view) instanceState(i *ops.AppInstance, why *naming.Diagnosis, isChecked bool) (state components.State, note string) {
+	state, note = serviceview.InstanceState(v.Request, i)
 	switch {
-	case i.State == health.Left && drained:
-		return components.State{Kind: "off", Text: i18n.Fill(w.DrainedBy, v.Subject(o.User, o.IP), v.minute(o.AtMs))}, ""
-	case i.State == health.Left && o != nil && o.Enabled != nil:
-		return components.State{Kind: "off", Text: i18n.Fill(w.OfflineBy, v.Subject(o.User, o.IP), v.minute(o.AtMs))}, ""
-	case i.State == health.Left:
-		return components.State{Kind: "off", Text: w.Offline}, w.OfflineItself
-	case !i.Healthy:
-		return components.State{Kind: "bad", Text: w.Unhealthy}, v.unhealthyReason(why.Notes)
-	case i.State == health.Failing:
-		return components.State{Kind: "bad", Text: texts.FailingCheck}, texts.StillCalled
-	case i.NoContact > 0:
-		return components.State{Kind: "wait", Text: v.noContactText(i.NoContact)}, texts.StillCalled
-	case i.State == health.Unknown:
-		return components.State{Kind: "wait", Text: v.Words.Clients.Unknown}, texts.NoResult
-	case drain != "":
-		return components.State{Kind: "wait", Text: drain}, ""
-	case i.Offline > 0:
-		return components.State{Kind: "wait", Text: i18n.Fill(texts.OfflineIn, v.Count(i.Offline), v.Count(i.Services))}, ""
-	case isChecked:
-		return components.State{Kind: "good", Text: w.Healthy}, ""
+	case i.State == ops.InstanceFailing && !i.Main().Healthy:
+		note = v.unhealthyReason(why.Notes)
+	case i.State == ops.InstanceOnline && isChecked:
+		state.Text = v.Words.Services.Healthy
 	}
-	return components.State{Kind: "good", Text: w.Online}, ""
-}
-
-func (v *view) noContactText(d time.Duration) string {
-	return i18n.Fill(views.TextsIn(v.Words).NoContact, v.Words.Time.For(d))
+	return state, note
 }
 
 // unhealthyReason returns the latest probe result or the reason why the instance became unhealthy, followed
@@ -378,17 +337,4 @@ func (v *view) unhealthyReason(notes []naming.HistoryEntry) string {
 		}
 	}
 	return ""
-}
-
-// drainState describes when a draining instance goes offline, "" if the instance isn't draining. drained
-// reports whether the drain has finished.
-func (v *view) drainState(o *naming.Override) (text string, drained bool) {
-	switch left := o.Drain.OfflineMs - v.Ops.Services.DrainTime(o); {
-	case o.Drain == naming.Drain{}:
-		return "", false
-	case left <= 0:
-		return "", true
-	default:
-		return i18n.Fill(v.Words.Services.DrainingUntil, v.Words.Time.For(time.Duration(left)*time.Millisecond)), false
-	}
 }

@@ -2,6 +2,7 @@ package services
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -53,7 +54,7 @@ func (v *instanceView) readOverride(value func(string) string) (p naming.Patch, 
 // addOverrideForms adds the forms for the state, weight and metadata of an instance. `own` is the instance as it has registered, or nil.
 // The request's fieldEdit selects the form to open, which shows the errors.
 func (v *instanceView) addOverrideForms(
-	m *views.InstanceDetail, id naming.InstanceID, own *naming.Instance, f *editedForm, wrong fieldErrors,
+	m *views.InstanceDetail, i *ops.AppInstance, id naming.InstanceID, own *naming.Instance, f *editedForm, wrong fieldErrors,
 ) {
 	w, texts, back := &v.Words.Services, views.InstanceTextsIn(v.Words), page.InstanceURL(v.key, id)
 	enabled, weight, metadata := w.AsRegistered, "", "{}"
@@ -69,7 +70,11 @@ func (v *instanceView) addOverrideForms(
 	}
 	open := v.Value(fieldEdit)
 	hidden := func(name string) [][2]string {
-		return instanceFields(v.key, id, [2]string{fieldEdit, name}, [2]string{fieldShown, f.shown})
+		fields := instanceFields(v.key, id, [2]string{fieldEdit, name}, [2]string{fieldShown, f.shown})
+		if others := v.othersVersion(i, id, name); others != "" {
+			fields = append(fields, [2]string{fieldOthers, others})
+		}
+		return fields
 	}
 	form := func(button string, field views.FormField) *views.Form {
 		name := field.Field.Name
@@ -93,22 +98,72 @@ func (v *instanceView) addOverrideForms(
 			row.Href = page.AddQuery(back, fieldEdit+"="+name)
 		}
 	}
+	covers := v.coverageText(i)
 	states := options(f.get("enabled"), "", enabled, "true", w.Online, "false", w.Offline)
 	m.State = &views.Dialog{
 		Form:   *form(texts.ApplyState, views.FormField{Field: components.Field{Name: "enabled", Label: w.State}, Options: states}),
-		Opener: texts.OverrideState, Title: i18n.Fill(texts.StateTitle, id.Address()), Text: w.OverrideText,
+		Opener: texts.OverrideState, Title: i18n.Fill(texts.StateTitle, id.Address()), Text: joinSentences(w.OverrideText, covers),
 	}
 	inRow(&m.Weight, texts.ApplyWeight, views.FormField{
-		Field:     components.Field{Name: "weight", Label: w.Weight, Hint: w.WeightHint, Placeholder: weight},
+		Field:     components.Field{Name: "weight", Label: w.Weight, Hint: joinSentences(w.WeightHint, covers), Placeholder: weight},
 		SliderMax: formatFloat(most), Step: formatFloat(most / 20),
 	})
+	metadataHint := w.MetadataHint
+	if len(i.Services) > 1 {
+		metadataHint = joinSentences(metadataHint, i18n.Fill(texts.OnlyService, v.key.Name))
+	}
 	inRow(&m.Metadata, texts.ApplyMetadata, views.FormField{
-		Field: components.Field{Name: "metadata", Label: texts.OwnMetadata, Hint: w.MetadataHint, Placeholder: metadata}, Rows: "5",
+		Field: components.Field{Name: "metadata", Label: texts.OwnMetadata, Hint: metadataHint, Placeholder: metadata}, Rows: "5",
 	})
 	if o := v.reader.Override(id); o != nil && o.Weight != nil && own != nil {
 		button := i18n.Fill(texts.ResetWeight, weight)
 		m.ResetWeight = &views.Form{Action: page.PathInstance, Button: button, CSRF: v.CSRF(), Hidden: hidden("weight")}
 	}
+	if v.canWrite(v.key) && !v.Ops.Services.MayChange(v.Caller(), i) {
+		m.State, m.ResetWeight, m.Weight.Href, m.Weight.Form = nil, nil, "", nil
+	}
+}
+
+// fieldOthers is the hidden field with the result of othersVersion.
+const fieldOthers = "others"
+
+// isShared reports whether a field of an override applies to all services of an instance. Each service has its own metadata.
+func isShared(field string) bool { return field != "metadata" }
+
+// othersVersion identifies the values that a shared field has in the other services of an instance, "" if there are none.
+func (v *instanceView) othersVersion(i *ops.AppInstance, id naming.InstanceID, field string) string {
+	if len(i.Services) == 1 || !isShared(field) {
+		return ""
+	}
+	var values []string
+	for n := range i.Services {
+		if r := &i.Services[n]; r.Key != v.key || r.Of() != id {
+			values = append(values, v.overrideValues(r.Override)[field])
+		}
+	}
+	return hashOf(strings.Join(values, ","))
+}
+
+// overrideGoals returns the goals that save a field of the override in the page's service. `p` has all values of that override. A shared
+// field is saved in the instance's other services, too, and they keep their other values.
+func (v *instanceView) overrideGoals(i *ops.AppInstance, id naming.InstanceID, field string, p naming.Patch) ([]ops.InstanceGoal, error) {
+	goals, err := v.Ops.Services.GoalsFor(v.Caller(), i, naming.Goal{}, v.isSure())
+	for n := range goals {
+		g, patch := &goals[n], p
+		if g.Key != v.key || g.ID != id {
+			patch, _ = v.readOverride(v.overrideValues(i.Services[n].Override).get) // stored values are valid
+			if field == "weight" {
+				patch.Weight = p.Weight
+			} else {
+				patch.Enabled = p.Enabled
+			}
+		}
+		g.Patch = patch
+		if field == "enabled" && p.Enabled != nil && *p.Enabled && !p.Temporary {
+			g.Goal = ops.Online(patch)
+		}
+	}
+	return goals, err
 }
 
 // mergeAttempts is how often the form of an override is merged with the current one, if that changes while it is saved.
@@ -130,8 +185,13 @@ func (v *instanceView) saveOverride() error {
 	}
 	w, back := &v.Words.Services, page.InstanceURL(k, id)
 	for attempt := 1; ; attempt++ {
-		o := v.reader.Override(id)
-		f := v.readEdits("", v.overrideValues(o), false)
+		i := v.Ops.Services.Visible(v.Caller()).Instances(k.Namespace, nil).At(k, id)
+		if own := i.In(k, id.Cluster); !isShared(only) {
+			i = i.Only(own)
+		}
+		// A value that the page's service has already can be new to the other services.
+		o, hasOthers := i.In(k, id.Cluster).Override, len(i.Services) > 1
+		f := v.readEdits("", v.overrideValues(o), hasOthers)
 		p, wrong := v.readOverride(f.get)
 		if f.incomplete != nil {
 			wrong[""] = v.ErrorText(f.incomplete)
@@ -143,15 +203,18 @@ func (v *instanceView) saveOverride() error {
 			return v.showInstance(fiber.StatusConflict, k, id, f, fieldErrors{"": v.staleOverrideText(o)})
 		}
 		p.Temporary = len(f.edited) == 0 // without an edit, a temporary override stays so
-		goal := ops.InstanceGoal{Key: k, ID: id, Goal: naming.Goal{Patch: p}, Force: v.isSure()}
-		if f.edited["enabled"] && f.get("enabled") == "true" {
-			goal.Goal = ops.Online(p)
+		if v.Ctx.FormValue(fieldOthers) != v.othersVersion(i, id, only) && !v.hasEverywhere(i, only, p) {
+			return v.showInstance(fiber.StatusConflict, k, id, f, fieldErrors{"": views.InstanceTextsIn(v.Words).OthersStale})
 		}
-		asMerged := ops.InstanceOptions{Shown: ops.OverridesVersion(o)}
-		result, err := v.Ops.Services.EditInstances(v.Ctx.UserContext(), v.Caller(), []ops.InstanceGoal{goal}, asMerged)
+		var result ops.InstanceResult
+		goals, err := v.overrideGoals(i, id, only, p)
+		if err == nil {
+			result, err = v.Ops.Services.EditInstances(v.Ctx.UserContext(), v.Caller(), goals, ops.InstanceOptions{Shown: i.Version()})
+		}
 		switch code := fault.CodeOf(err); {
 		case err == nil:
-			return v.DoneWith(back, v.withUndo(i18n.Fill(w.OverrideSaved, id.Address()), back, result.Edits))
+			text := joinSentences(i18n.Fill(w.OverrideSaved, id.Address()), v.servicesText([]naming.InstanceID{id}, result.Edits))
+			return v.DoneWith(back, v.withUndo(text, back, result.Edits))
 		case code == ops.CodeNotAsShown && attempt < mergeAttempts:
 			continue
 		case code == ops.CodeLastInstance:
@@ -163,6 +226,12 @@ func (v *instanceView) saveOverride() error {
 		}
 		return v.showInstance(status, k, id, f, wrong)
 	}
+}
+
+// hasEverywhere reports whether all services of an instance have the value of a field already, as they do when a form is sent twice.
+func (v *instanceView) hasEverywhere(i *ops.AppInstance, field string, p naming.Patch) bool {
+	wanted := v.overrideValues(&naming.Override{Enabled: p.Enabled, Weight: p.Weight})[field]
+	return !slices.ContainsFunc(i.Services, func(r ops.Registration) bool { return v.overrideValues(r.Override)[field] != wanted })
 }
 
 // staleOverrideText says that another user has changed the override to o, which may be nil.

@@ -53,8 +53,6 @@ func (v *view) troubles(e entry) []components.State {
 	s.count(e.FailedStarts, "bad", w.FailedStarts)
 	problem := serviceview.ProblemState(v.Request, e.problems)
 	s.add(problem.Text != "", problem.Kind, problem.Text)
-	s.count(e.Unclear, "wait", w.Unclear)
-	s.count(e.Absent, "wait", w.Absent)
 	s.add(e.Vanished > 0, "wait", i18n.Fill(w.ClientsOf, v.Count(len(e.Clients)), v.Count(len(e.Clients)+e.Vanished)))
 	return s.list
 }
@@ -67,16 +65,10 @@ func (v *view) idleText(e entry, f *fleet) string {
 	case len(f.missing) > 0:
 		return v.Words.Clients.Unknown
 	case e.GoneMs > 0:
-		return i18n.Fill(w.NothingSince, v.minute(e.GoneMs))
+		return i18n.Fill(w.NothingSince, serviceview.Minute(v.Request, e.GoneMs))
 	default:
 		return w.Nothing
 	}
-}
-
-// minute returns a time of day without its seconds, after the date if that isn't today.
-func (v *view) minute(ms int64) string {
-	clock := v.Moment(ms).Clock
-	return clock[:max(len(clock)-len(":00"), 0)]
 }
 
 // states returns the status labels for the row of an application or service. Only unusual states get a label, such as
@@ -87,7 +79,11 @@ func (v *view) states(e entry, f *fleet) []components.State {
 		s.count(e.Failing()-e.Lost, "bad", w.Failing)
 	}
 	s.list = append(s.list, v.troubles(e)...)
+	s.count(e.Unclear, "wait", w.Unclear)
+	s.count(e.Absent, "wait", w.Absent)
 	s.add(e.lackingChange() > 0, "wait", w.NotReceived)
+	s.count(e.PartlyOffline, "wait", views.StateTextsIn(v.Words).PartlyOffline)
+	s.count(e.Draining, "wait", views.StateTextsIn(v.Words).Draining)
 	s.count(e.Offline, "off", w.Offline)
 	switch {
 	case e.Instances+e.Offline+len(e.Clients) == 0:
@@ -100,32 +96,21 @@ func (v *view) states(e entry, f *fleet) []components.State {
 	return s.list
 }
 
-func (v *view) onlineText(online, offline int) string {
-	switch w := views.TextsIn(v.Words); {
-	case offline == 0:
-		return i18n.Fill(w.Online, v.Count(online))
-	case online == 0:
-		return i18n.Fill(w.OnlyOffline, v.Count(offline))
-	default:
-		return i18n.Fill(w.OnlineAndOffline, v.Count(online), v.Count(offline))
-	}
-}
-
 // answer returns the summary at the top of the page of an application or service. It says that health checks have passed
 // only if there is no other problem, and all nodes have responded.
 func (v *view) answer(e entry, f *fleet) []components.State {
 	w, s := views.TextsIn(v.Words), stateList{Request: v.Request}
 	troubles := v.troubles(e)
-	isCalm := len(troubles)+len(f.missing) == 0
+	isCalm := len(troubles)+len(f.missing)+e.Unclear+e.Absent == 0
 	switch {
 	case e.Failing() > 0:
-		s.add(true, "bad", i18n.Fill(w.FailingOf, v.Count(e.Failing()), v.Count(e.Instances)))
+		s.list = serviceview.Counts(v.Request, &e.InstanceCounts)
 		// The summary doesn't mention the incident, because the incident's card is shown right below it.
 		troubles = slices.DeleteFunc(troubles, func(t components.State) bool { return t.Text == w.Incident })
 	case e.Instances+e.Offline > 0:
 		s.add(isCalm && e.Healthy > 0 && e.Checked, "good", w.ChecksPassed)
 		s.add(isCalm && e.Healthy > 0 && !e.Checked, "good", w.Running)
-		s.add(true, "", v.onlineText(e.Instances, e.Offline))
+		s.list = append(s.list, serviceview.Counts(v.Request, &e.InstanceCounts)...)
 		s.add(e.Healthy > 0 && !e.Checked, "", w.NotKnown)
 	case len(e.Clients) > 0:
 		s.add(isCalm, "good", w.Connected)

@@ -10,7 +10,7 @@ import (
 // Pearls returns the counts for the row of dots that shows the health of instances. Instances of unknown health are drawn
 // as empty rings, like offline instances.
 func Pearls(t *applications.Tally) components.Instances {
-	return components.Instances{Healthy: t.Healthy, Failing: t.Failing(), Offline: t.Offline + t.Unclear}
+	return components.Instances{Healthy: t.Healthy, Failing: t.Failing(), Offline: t.Offline + t.Unclear + t.Absent}
 }
 
 // Count returns a label such as "5/6": the healthy instances out of all instances that should be serving. It returns the
@@ -22,7 +22,7 @@ func Count(r *page.Request, t *applications.Tally) components.State {
 	s := components.State{Kind: "good", Text: r.Count(t.Healthy) + "/" + r.Count(t.Instances)}
 	if t.IsFailing() {
 		s.Kind = "bad"
-	} else if t.Unclear > 0 {
+	} else if t.Unclear+t.Absent > 0 {
 		s.Kind = "wait"
 	}
 	return s
