@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"slices"
 	"time"
 
 	"github.com/nacre-server/nacre/server/base/apitypes"
@@ -12,22 +13,25 @@ import (
 type Calls struct {
 	// Ending means that an operator has drained all instances at the address, or has taken them offline.
 	Ending bool
-	// Continue means that a service at the address is online, and not draining.
-	Continue bool
+	// OpenPorts lists the ports, in ascending order, that have a service which is online and not draining.
+	OpenPorts []int
 	// Left is the time until the last caller's cache has expired. At 0, the processes can be stopped. It needs Ending.
 	Left time.Duration
 }
 
-// CallsAt returns the state of the calls to a port of a host or, for the port 0, to all its ports. A process can register many
-// services at one port, so those that the caller may not read count, too.
+// CallsAt returns the state of the calls to the process at a port of a host or, for the port 0, to the whole host. A process can register
+// many services, so those that the caller may not read count, too.
 func (s Services) CallsAt(c Caller, ip string, port int) Calls {
+	instances := s.Visible(Caller{d: s.d, mode: system}).instancesOn(ip, nil)
+	if port != 0 {
+		instances = ofProcessAt(instances, port)
+	}
 	var calls Calls
 	var isVisible, lacksOverride bool
-	for _, i := range s.Visible(Caller{d: s.d, mode: system}).instancesOn(ip, nil) {
-		if port != 0 && i.Port != port {
-			continue
+	for _, i := range instances {
+		if !i.IsLeaving() {
+			calls.OpenPorts = append(calls.OpenPorts, i.Port)
 		}
-		calls.Continue = calls.Continue || !i.IsLeaving()
 		for n := range i.Services {
 			r := &i.Services[n]
 			isVisible = isVisible || c.May(auth.Read, auth.OfService(r.Key))
@@ -35,10 +39,30 @@ func (s Services) CallsAt(c Caller, ip string, port int) Calls {
 			calls.Left = max(calls.Left, s.CallsLeft(r.Override))
 		}
 	}
-	if !isVisible || lacksOverride {
-		return Calls{Continue: isVisible && calls.Continue}
+	switch {
+	case !isVisible:
+		return Calls{}
+	case lacksOverride:
+		return Calls{OpenPorts: slices.Compact(slices.Sorted(slices.Values(calls.OpenPorts)))}
 	}
 	return Calls{Ending: true, Left: calls.Left}
+}
+
+// ofProcessAt returns those instances of a host that have a port, and those that the same connections have registered with other ports.
+// Dubbo 3.3 does that for a provider with two protocols. The port 0, with which its consumers register, gets no calls.
+func ofProcessAt(instances []*AppInstance, port int) []*AppInstance {
+	clients := make(map[*naming.Client]bool)
+	for _, i := range instances {
+		for n := range i.Services {
+			if client := i.Services[n].Client; client != nil && i.Port == port {
+				clients[client] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(instances, func(i *AppInstance) bool {
+		sharesClient := slices.ContainsFunc(i.Services, func(r Registration) bool { return clients[r.Client] })
+		return i.Port != port && (i.Port == 0 || !sharesClient)
+	})
 }
 
 // CallsLeft returns how long callers may still call an instance that an override drains or takes offline. It returns 0 for any other

@@ -65,19 +65,20 @@ type Dialog struct {
 
 // InstanceTexts are the texts of an instance's page.
 type InstanceTexts struct {
-	Instance, HealthyAndOnline, Online               string
-	WithWeight, ResetWeight                          string // weight
-	Drain, OverrideState                             string
-	DrainTitle, StateTitle, ViewHost                 string // address
-	EditWeight, EditMetadata                         string
-	ApplyWeight, ApplyMetadata                       string
-	ApplyState, OwnMetadata, LastKnown               string
-	TypeSecret, CanStop                              string // CanStop: address
-	Services, WithWeights, OthersCalled, OthersStale string
-	HiddenServices, ReadOnlyServices                 string
-	AllServices, OthersFailing                       string // number
-	Covers                                           string // number, names
-	OnlyService                                      string // name
+	Instance, HealthyAndOnline, Online string
+	WithWeight, ResetWeight            string // weight
+	Drain, OverrideState               string
+	DrainTitle, StateTitle, ViewHost   string // address
+	EditWeight, EditMetadata           string
+	ApplyWeight, ApplyMetadata         string
+	ApplyState, OwnMetadata, LastKnown string
+	TypeSecret, CanStop                string // CanStop: address
+	Services, WithWeights, OthersStale string
+	HiddenServices, ReadOnlyServices   string
+	AllServices, OthersFailing         string // number
+	OthersCalled                       string // ports
+	Covers                             string // number, names
+	OnlyService                        string // name
 }
 
 // InstanceTextsIn returns the texts in the language of w.
@@ -105,7 +106,7 @@ var instanceTexts = i18n.Add(&InstanceTexts{
 	LastKnown:        "The instance is known from before the server's restart, and has not registered again.",
 	Services:         "Services",
 	WithWeights:      "with weights that differ by service.",
-	OthersCalled:     "Other services at this address still get calls.",
+	OthersCalled:     "Don't stop the process yet: other services still get calls at port %s.",
 	OthersStale:      "This value has changed in another service of the instance. Check it below, then apply your value again.",
 	HiddenServices:   "This instance also has services that you may not view, so you can change its services only one by one.",
 	ReadOnlyServices: "You may not change all services of this instance, so you can change its services only one by one.",
@@ -135,7 +136,7 @@ var instanceTexts = i18n.Add(&InstanceTexts{
 	LastKnown:        "该实例是服务器重启前的已知实例，尚未重新注册。",
 	Services:         "服务",
 	WithWeights:      "各服务的权重不同。",
-	OthersCalled:     "该地址上的其他服务仍会接收调用。",
+	OthersCalled:     "请暂勿停止该进程：端口 %s 上的其他服务仍会接收调用。",
 	OthersStale:      "该实例的另一个服务中，此值已被修改。请核对后重新保存。",
 	HiddenServices:   "该实例还有您无权查看的服务，因此只能逐个修改服务。",
 	ReadOnlyServices: "您无权修改该实例的全部服务，因此只能逐个修改服务。",

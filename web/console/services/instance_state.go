@@ -4,6 +4,7 @@ package services
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -77,15 +78,19 @@ func (v *view) othersServing(i *ops.AppInstance) int {
 	return v.Ops.Services.Visible(v.Caller()).KeepServing(leaving, v.problems())
 }
 
-// callsAnswer says when the process of an instance can be stopped. It is empty while a service at its address can get calls.
+// callsAnswer says when the process of an instance can be stopped. It is empty while a service of the instance is online.
 func (v *view) callsAnswer(i *ops.AppInstance) []components.State {
 	if !i.IsLeaving() {
 		return nil
 	}
 	w, calls := views.InstanceTextsIn(v.Words), v.Ops.Services.CallsAt(v.Caller(), i.IP, i.Port)
-	byOperator := slices.ContainsFunc(i.Services, func(r ops.Registration) bool { return r.Override != nil && !r.Gone })
-	if calls.Continue && byOperator {
-		return []components.State{{Kind: "wait", Text: w.OthersCalled}}
+	byOperator := slices.ContainsFunc(i.Services, func(r ops.Registration) bool { return r.IsKeptOffline() })
+	if len(calls.OpenPorts) > 0 && byOperator {
+		ports := make([]string, len(calls.OpenPorts))
+		for n, port := range calls.OpenPorts {
+			ports[n] = strconv.Itoa(port)
+		}
+		return []components.State{{Kind: "wait", Text: i18n.Fill(w.OthersCalled, strings.Join(ports, ", "))}}
 	}
 	return v.stopAnswer(calls, i18n.Fill(w.CanStop, i.Address()))
 }
