@@ -260,7 +260,7 @@ func TestHeartbeatAndUDPClientsHaveListEntryAndPage(t *testing.T) {
 	beats := "/console/client?id=" + url.QueryEscape("10.0.0.1:80#true")
 	s.get(beats).is(200, "Instances 10.0.0.1:80 orders", "Last seen", "Other clients at this address", "orders 10.0.0.1:5001", "orders 10.0.0.1:54000").hides("10.0.0.9")
 	s.get("/console/client?id="+url.QueryEscape("10.0.0.1:54000#udp")).is(200, "Calls", "orders 2/2 online", "Last seen", "orders 10.0.0.1:80")
-	s.get("/console/client?id=quick-id").is(200, "app.yaml", "10.0.0.1:1 a 10.0.0.1:1 b 10.0.0.1:1 c", "Other clients at this address", "orders 10.0.0.1:80")
+	s.get("/console/client?id=quick-id").is(200, "app.yaml", "Instances 10.0.0.1:1 a Instances at this address", "Other clients at this address", "orders 10.0.0.1:80")
 	s.get(beats, "Accept-Language", "zh-CN").is(200, "同一地址的其他客户端", "最近活动", "HTTP 心跳")
 	s.get("/console/applications/clients", "Accept-Language", "zh-CN").is(200, "3 个客户端已连接", "HTTP 心跳")
 	s.get("/console/find?q=54000").is(200, `"text":"10.0.0.1:54000"`)

@@ -107,9 +107,11 @@ func (p *Program) Namespaces() (ids []string) {
 
 // Instances links to the first instances that the program has registered.
 func (p *Program) Instances() (list views.Links) {
+	var published []naming.Published
 	for i := range p.connections {
-		p.addInstances(&list, p.connections[i].registry.Published)
+		published = append(published, p.connections[i].registry.Published...)
 	}
+	p.addInstances(&list, published)
 	return list
 }
 
@@ -127,9 +129,16 @@ func (p *Program) PossibleInstances() (list views.Links) {
 	return list
 }
 
+// addInstances adds one link for each address of a program, however many services it has registered there.
 func (p *Program) addInstances(list *views.Links, published []naming.Published) {
+	isListed := make(map[[2]string]bool)
 	for _, x := range published {
 		for _, i := range x.Instances {
+			address := [2]string{x.Key.Namespace, i.Of().Address()}
+			if isListed[address] {
+				continue
+			}
+			isListed[address] = true
 			if len(list.Rows) == maxLinks {
 				list.All = views.Link{Href: page.HostURL(i.IP), Name: p.r.Words.Clients.ShowAll}
 				return
