@@ -31,7 +31,7 @@ func TestPagesShowAbsentInstances(t *testing.T) {
 	s.Naming().Remember([]naming.ServiceInstances{{Key: lastKnown, Instances: []*naming.Instance{&i}}})
 	reader.get("/console/services?ns=dev").is(http.StatusOK, "orders", "stock", "1 without contact")
 	for _, k := range []naming.Key{moved, lastKnown} {
-		reader.get(page.ServiceURL(page.PathService, k)).is(http.StatusOK, "1 without contact", "No contact for ")
+		reader.get(page.ServiceURL(page.PathService, k)).is(http.StatusOK, "1 instance without contact", "No contact for ")
 		reader.get(page.InstanceURL(k, i.Of())).is(http.StatusOK, "No contact for ")
 	}
 }

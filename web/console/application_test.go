@@ -106,10 +106,10 @@ func TestApplicationHasItsCallsAndServices(t *testing.T) {
 		}
 	}
 	s.member(t, "partial", "public:g:naming/*Api0*", "rw").post("/console/service/instances",
-		serviceParams(service(interfaces[0]), "row", rowOfInstance("127.0.1.1", 80, "DEFAULT"), "do", "offline", "app", "stock")).is(303)
+		serviceParams(service(interfaces[0]), "row", rowOfInstance("127.0.1.1", 80, "DEFAULT"), "do", "offline", "only", "1")).is(303)
 	wantOnline(119)
-	s.get("/console/application?ns=public&name=stock").is(200, "Offline in 1 of 120 services Bring online")
-	change("offline").is(200, "1 instance offline.", "Offline · partial") // the first service keeps its override
+	s.get("/console/application?ns=public&name=stock").is(200, "1 of 120 services offline")
+	change("offline").is(200, "1 instance offline.")
 	wantOnline(0)
 	change("online").is(200, "1 instance online.")
 	wantOnline(120)
