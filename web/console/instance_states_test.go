@@ -9,7 +9,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/nacre-server/nacre/internal/testutil/servertest"
+	"github.com/nacre-server/nacre/app/servertest"
 	"github.com/nacre-server/nacre/server/base/apitypes"
 	"github.com/nacre-server/nacre/server/domain/config/delivery"
 	"github.com/nacre-server/nacre/server/domain/naming"
