@@ -114,7 +114,7 @@ extended-timing extended-repeats extended-torture extended-sdk: export CI := tru
 extended-timing: build
 	scripts/setup.sh test test-system sdk
 	scripts/test.sh timing
-	NACRE_TEST_TIMING=1 scripts/sdk.sh go java rollout
+	NACRE_TEST_TIMING=1 scripts/sdk.sh dubbo go java rollout
 
 extended-repeats:
 	scripts/setup.sh test test-system

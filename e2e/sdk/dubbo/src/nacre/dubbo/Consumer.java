@@ -2,19 +2,24 @@ package nacre.dubbo;
 
 import static nacre.sdk.Checks.GONE;
 import static nacre.sdk.Checks.LIMIT;
+import static nacre.sdk.Checks.TIMING;
 import static nacre.sdk.Checks.check;
 import static nacre.sdk.Checks.end;
 import static nacre.sdk.Checks.failed;
 import static nacre.sdk.Checks.limit;
 import static nacre.sdk.Checks.same;
-import static nacre.sdk.Checks.start;
 import static nacre.sdk.Checks.until;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import nacre.dubbo.ConsoleDrain.Page;
 import nacre.sdk.Checks;
 import nacre.sdk.Server;
 import org.apache.dubbo.config.ReferenceConfig;
@@ -26,8 +31,13 @@ public final class Consumer {
     private static final int STARTED = 3 * LIMIT;
     private static final String APPLICATION = "greeter";
     private static final String INTERFACE = "providers:nacre.dubbo.Greeter::";
+    /** The pages on which a provider is drained. Each takes the 35 seconds of the callers' caches, so only the extended tests try all. */
+    private static final List<Page> PAGES = TIMING ? List.of(Page.values()) : List.of(Page.INSTANCE);
 
     private final Server server;
+    /** The providers that are running, oldest first. */
+    private final Deque<Provider.Running> providers = new ArrayDeque<>();
+    private char nextName = 'a';
     private Greeter greeter;
 
     private Consumer(Server server) {
@@ -39,42 +49,67 @@ public final class Consumer {
         try (Server server = new Server()) {
             server.publish("dubbo.properties", "dubbo.consumer.timeout=43210\n", "&type=properties");
             Consumer c = new Consumer(server);
-            Process a = c.provider("a", 1);
+            c.addProvider();
             check("a consumer finds the provider and calls it", c::finds);
             if (!failed()) {
                 check("configuration comes from the server", c::configured);
                 check("metadata is on the server", c::metadata);
-                Process[] b = new Process[1];
                 check("calls reach a second provider, too", () -> {
-                    b[0] = c.provider("b", 2);
+                    c.addProvider();
                     until(LIMIT, "[a, b]", c::reached);
                 });
                 check("weight 0 and a drain stop the calls of a consumer that finds interfaces", () -> c.takesOut("FORCE_INTERFACE", INTERFACE));
                 check("weight 0 and a drain stop the calls of a consumer that finds applications", () -> c.takesOut("FORCE_APPLICATION", APPLICATION));
+                for (Page page : PAGES) {
+                    String name = page.name().toLowerCase(Locale.ROOT);
+                    check("no call fails when a provider is drained on the page of its " + name + ", and killed", () -> c.replace(page));
+                }
                 check("the second takes over when the first is killed", () -> {
-                    a.destroyForcibly();
+                    c.providers.remove().process().destroyForcibly();
                     until(GONE, 1, c::registered);
-                    until(LIMIT, "[b]", c::reached);
+                    until(LIMIT, c.running(), c::reached);
                 });
                 check("calls go on after the server stopped in order, and the provider registers anew, once", () -> c.restart(false));
                 check("calls go on after the server was killed, and the provider registers anew, once", () -> c.restart(true));
                 check("a third is found after that, and takes over when the second ends in order", () -> {
-                    c.provider("c", 2);
-                    until(LIMIT, "[b, c]", c::reached);
-                    b[0].destroy();
+                    c.addProvider();
+                    until(LIMIT, c.running(), c::reached);
+                    c.providers.remove().process().destroy();
                     until(STARTED, 1, c::registered);
-                    until(LIMIT, "[c]", c::reached);
+                    until(LIMIT, c.running(), c::reached);
                 });
             }
         }
         end();
     }
 
-    /** Starts a provider and waits until so many are registered. */
-    private Process provider(String name, int count) throws Exception {
-        Process p = start("provider-" + name, Provider.class, server.address(), name);
-        until(STARTED, count, this::registered);
-        return p;
+    private void startProvider() throws Exception {
+        // The provider that is drained with its host must be alone there. Dubbo refuses loopback addresses, so run.sh defines a name.
+        String host = nextName == 'a' && PAGES.get(0) == Page.HOST ? "own-host.test" : "";
+        providers.add(Provider.start(server, String.valueOf(nextName++), host));
+    }
+
+    /** Starts a provider and waits until it is registered. */
+    private void addProvider() throws Exception {
+        startProvider();
+        until(STARTED, providers.size(), this::registered);
+    }
+
+    /** Returns the names of the running providers, in the form of reached(). */
+    private String running() {
+        return providers.stream().map(Provider.Running::name).toList().toString();
+    }
+
+    /** Drains and kills the oldest provider. Its successor starts during the drain, as in a deployment. */
+    private void replace(Page page) throws Exception {
+        Provider.Running oldest = providers.remove();
+        try {
+            ConsoleDrain.run(server, page, oldest, this::startProvider);
+        } finally {
+            oldest.process().destroyForcibly();
+        }
+        until(STARTED, running(), this::reached);
+        until(LIMIT, providers.size(), this::registered);
     }
 
     /** How many instances are registered, of the application as of the interface. */
@@ -166,9 +201,9 @@ public final class Consumer {
 
     private void restart(boolean force) throws Exception {
         server.end(force);
-        same(reached(), "[b]"); // the last that it was told
+        same(reached(), running()); // the last that it was told
         server.start();
         until(LIMIT, 1, this::registered);
-        until(LIMIT, "[b]", this::reached);
+        until(LIMIT, running(), this::reached);
     }
 }

@@ -1,5 +1,7 @@
 package nacre.dubbo;
 
+import java.io.IOException;
+import nacre.sdk.Checks;
 import nacre.sdk.Server;
 import org.apache.dubbo.config.ApplicationConfig;
 import org.apache.dubbo.config.ConfigCenterConfig;
@@ -9,13 +11,32 @@ import org.apache.dubbo.config.RegistryConfig;
 import org.apache.dubbo.config.ServiceConfig;
 import org.apache.dubbo.config.bootstrap.DubboBootstrap;
 
-/** A provider in a process of its own: its arguments are the server and its name. */
+/** A provider in a process of its own: its arguments are the server, its name, its host name and its port. */
 public final class Provider {
+    /** A provider that was started. It has registered four services at its address: one for each interface, and the application. */
+    record Running(String name, int port, Process process) {}
+
+    /** Starts a provider that registers under a host name or, for "", with the machine's address. */
+    static Running start(Server server, String name, String host) throws IOException {
+        int port = Server.freePort();
+        return new Running(name, port, Checks.start("provider-" + name, Provider.class, server.address(), name, host, "" + port));
+    }
+
     public static void main(String[] args) throws Exception {
-        ServiceConfig<Greeter> service = new ServiceConfig<>();
-        service.setInterface(Greeter.class);
-        service.setRef(name -> name + " from " + args[1]);
-        application("greeter", args[0]).protocol(new ProtocolConfig("tri", -1)).service(service).start().await();
+        String name = args[1];
+        System.setProperty("DUBBO_IP_TO_REGISTRY", args[2]);
+        application("greeter", args[0]).protocol(new ProtocolConfig("tri", Integer.parseInt(args[3])))
+                .service(service(Greeter.class, greeting -> greeting + " from " + name))
+                .service(service(Prices.class, () -> name))
+                .service(service(Stock.class, () -> name))
+                .start().await();
+    }
+
+    private static <T> ServiceConfig<T> service(Class<T> type, T implementation) {
+        ServiceConfig<T> service = new ServiceConfig<>();
+        service.setInterface(type);
+        service.setRef(implementation);
+        return service;
     }
 
     /** An application whose registry, metadata and configuration are on one server. */

@@ -1,0 +1,7 @@
+package nacre.dubbo;
+
+/** The third interface of a provider. */
+public interface Stock {
+    /** Returns the name of the provider that was reached. */
+    String countedBy();
+}
