@@ -34,6 +34,7 @@ func TestLastKnownInstanceIsShownAndCanBeTakenOffline(t *testing.T) {
 	s.Want(0, clitest.Words("services -o json"), `"instances": 1`, `"absent": 1`)
 	s.Want(0, clitest.Words("services orders"), address, "no contact for ")
 	s.Want(0, clitest.Words("services orders -o json"), `"noContactMs"`)
+	s.Want(0, clitest.Words("host online 127.0.0.1"), "no contact", "has 1 instance: without contact.")
 	for _, step := range []struct {
 		command string
 		listed  int
@@ -84,6 +85,7 @@ func TestOfflineSucceedsOnlyAfterTheLastCall(t *testing.T) {
 		{name: "host, brought back", command: hostOffline + " --caller-cache 1ms", want: "is online on port 80"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			bringOnline() // an instance that is offline already has a shorter wait
 			ctx, interrupt := context.WithCancel(t.Context())
 			defer interrupt()
 			out := &duringWait{do: bringOnline}

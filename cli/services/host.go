@@ -1,12 +1,14 @@
 package services
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/nacre-server/nacre/cli/internal/client"
@@ -41,83 +43,124 @@ type hostInstance struct {
 	Port      int    `json:"port"`
 	Cluster   string `json:"cluster"`
 	State     string `json:"state"`
+	// InstanceState is the state over all services at the port.
+	InstanceState string `json:"instanceState,omitempty"`
 }
+
+// host is the server's answer about a host. Instances has a row for each service of each instance.
+type host struct {
+	Instances    []hostInstance
+	States       stateCounts
+	OfflineForMs int64
+}
+
+// summary returns a text such as "3 instances: 2 online, 1 offline".
+func (h host) summary() string {
+	states := h.States.notOnline()
+	if online := h.States[stateOnline]; online > 0 {
+		states = append([]string{fmt.Sprint(online, " online")}, states...)
+	}
+	if h.States.total() == 1 {
+		return "1 instance: " + strings.TrimPrefix(strings.Join(states, ""), "1 ")
+	}
+	return fmt.Sprintf("%d instances: %s", h.States.total(), strings.Join(states, ", "))
+}
+
+func (i hostInstance) getsCalls() bool { return i.State == "online" || i.State == "draining" }
 
 // Run implements the command.
 func (c *HostCmd) Run(env *command.Env, server *client.Client) error {
 	if err := c.checkState(c.State, c.Drain, c.Force); err != nil {
 		return err
 	}
-	var list []hostInstance
+	var h host
 	var err error
 	if c.State == "online" {
-		list, err = c.call(env.Context(), server, http.MethodDelete, url.Values{})
+		h, err = c.call(env.Context(), server, http.MethodDelete, url.Values{})
 	} else {
-		list, err = c.takeOffline(env, server)
+		h, err = c.takeOffline(env, server)
+	}
+	if isLastInstance(err) {
+		return adviseForce(err)
 	}
 	if err != nil {
-		return client.AsNotFound(adviseForce(err))
+		return client.AsNotFound(err)
 	}
-	return c.Print(env.Stdout, list, func() error {
-		if len(list) == 0 {
+	return c.Print(env.Stdout, h.Instances, func() error {
+		if len(h.Instances) == 0 {
 			_, err := fmt.Fprintf(env.Stdout, "%s is %s. It has no registered instances now.\n", output.Printable(c.Address), c.State)
 			return err
 		}
 		t := output.NewColumns(env.Stdout, "NAMESPACE", "GROUP", "SERVICE", "PORT", "STATE")
-		for _, i := range list {
-			t.Row(i.Namespace, i.Group, i.Service, i.Port, i.State)
+		for _, i := range h.Instances {
+			state := i.State
+			if state == "online" && i.InstanceState != statePartlyOffline { // the other rows show which part is offline
+				state = cmp.Or(stateText(i.InstanceState), state)
+			}
+			t.Row(i.Namespace, i.Group, i.Service, i.Port, state)
 		}
-		return t.Flush()
+		err := t.Flush()
+		if len(h.States) > 0 {
+			fmt.Fprintf(env.Stderr, "%s has %s.\n", output.Printable(c.Address), h.summary())
+		}
+		return err
 	})
 }
 
-func (c *HostCmd) call(ctx context.Context, server *client.Client, method string, query url.Values) ([]hostInstance, error) {
-	var answer struct{ Instances []hostInstance }
+func (c *HostCmd) call(ctx context.Context, server *client.Client, method string, query url.Values) (answer host, err error) {
 	query.Set("ip", c.Address)
-	err := server.Call(ctx, method, "/naming/host", query, nil, &answer)
-	return answer.Instances, err
+	err = server.Call(ctx, method, "/naming/host", query, nil, &answer)
+	return answer, err
 }
 
-func (c *HostCmd) takeOffline(env *command.Env, server *client.Client) ([]hostInstance, error) {
+func (c *HostCmd) takeOffline(env *command.Env, server *client.Client) (host, error) {
 	ctx := env.Context()
+	before, err := c.call(ctx, server, http.MethodGet, url.Values{})
+	if err != nil {
+		return host{}, err
+	}
 	query := url.Values{"over": {c.Drain.String()}, "force": {strconv.FormatBool(c.Force)}}
 	if c.Drain == 0 {
 		query.Set("wait", "0s")
 	}
-	list, err := c.call(ctx, server, http.MethodPost, query)
+	h, err := c.call(ctx, server, http.MethodPost, query)
 	if err != nil {
-		return nil, err
+		return host{}, err
 	}
 	refresh := func() (err error) {
-		if list, err = c.call(ctx, server, http.MethodGet, url.Values{}); err != nil {
+		if h, err = c.call(ctx, server, http.MethodGet, url.Values{}); err != nil {
 			return fmt.Errorf("the drain continues on the server, but its state is unknown: %w", err)
 		}
 		return nil
 	}
-	for slices.ContainsFunc(list, func(i hostInstance) bool { return i.State == "draining" }) {
+	for slices.ContainsFunc(h.Instances, func(i hostInstance) bool { return i.State == "draining" }) {
 		select {
 		case <-ctx.Done():
 		case <-time.After(500 * time.Millisecond):
 		}
 		if err := refresh(); err != nil {
-			return nil, err
+			return host{}, err
 		}
 	}
-	if err := checkHostOffline(list); err != nil {
-		return nil, err
+	if err := checkHostOffline(h.Instances); err != nil {
+		return host{}, err
 	}
-	err = c.awaitLastCalls(env, func() error {
+	var offlineFor time.Duration
+	if !slices.ContainsFunc(before.Instances, hostInstance.getsCalls) {
+		offlineFor = time.Duration(h.OfflineForMs) * time.Millisecond
+	}
+	err = c.awaitLastCalls(env, offlineFor, func() error {
 		if err := refresh(); err != nil {
 			return err
 		}
-		return checkHostOffline(list)
+		return checkHostOffline(h.Instances)
 	})
-	return list, err
+	return h, err
 }
 
 func checkHostOffline(list []hostInstance) error {
 	for _, i := range list {
-		if i.State == "online" || i.State == "draining" {
+		if i.getsCalls() {
 			const isOnline = "%s is online on port %d: it registered meanwhile, or its drain was stopped; run the command again"
 			return fmt.Errorf(isOnline, output.Printable(i.Service), i.Port)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/nacre-server/nacre/cli/internal/client"
 	"github.com/nacre-server/nacre/cli/internal/command"
 	"github.com/nacre-server/nacre/cli/internal/output"
+	"github.com/nacre-server/nacre/server/base/advice"
 	"github.com/nacre-server/nacre/server/base/fault"
 )
 
@@ -30,7 +31,9 @@ type InstanceCmd struct {
 
 // Help implements kong.HelpProvider.
 func (*InstanceCmd) Help() string {
-	return `offline returns when the callers' caches have expired, so that the process can be stopped. The instance stays offline when it registers again.
+	return `Changes only this service. If the instance has others, as a Dubbo provider does, a warning names those that differ, and the commands for them follow.
+
+offline returns when the callers' caches have expired. The process can be stopped once all its services are offline. The instance stays offline when it registers again.
 
 online also ends a drain, and the application can go offline itself again.
 
@@ -59,13 +62,18 @@ func (c *InstanceCmd) Run(env *command.Env, server *client.Client) error {
 		list := server.Command("services", service.Get("group")+"/"+service.Get("service"), "-n", namespace)
 		return command.Exit(command.ExitNotFound, fmt.Errorf("%s has no instance at %s; list them with `%s`", c.Service, c.Address, list))
 	}
+	var commands []advice.Command
+	offlineFor := make([]time.Duration, len(found))
 	for n, i := range found {
-		switch err := c.set(ctx, server, service, i); {
-		case err != nil && n > 0:
-			const partly = "%s: %w; %d of %d instances were changed, run the command again to finish"
-			return adviseForce(fmt.Errorf(partly, i.address(), err, n, len(found)))
-		case err != nil:
-			return adviseForce(fmt.Errorf("%s: %w", i.address(), err))
+		answer, err := c.set(ctx, server, service, i)
+		if err != nil {
+			return c.explain(err, i, n, len(found))
+		}
+		if !i.Enabled {
+			offlineFor[n] = time.Duration(answer.OfflineForMs) * time.Millisecond
+		}
+		if isFirstAtPort := n == 0 || i.Port != found[n-1].Port; isFirstAtPort {
+			commands = append(commands, answer.OtherServices.Advice...)
 		}
 	}
 	if c.Drain > 0 {
@@ -74,14 +82,55 @@ func (c *InstanceCmd) Run(env *command.Env, server *client.Client) error {
 		}
 	}
 	if c.State == "offline" {
-		if err := c.awaitLastCalls(env, func() error { return c.checkOffline(ctx, server, service) }); err != nil {
+		if err := c.awaitLastCalls(env, slices.Min(offlineFor), func() error { return c.checkOffline(ctx, server, service) }); err != nil {
 			return err
 		}
 	}
 	for _, i := range found {
 		fmt.Fprintf(env.Stdout, "%s of %s is %s.\n", output.Printable(i.address()), c.Service, c.State)
 	}
+	c.printAdvice(env, server, commands)
 	return nil
+}
+
+// changed is the server's answer to the change of an instance in one service.
+type changed struct {
+	OfflineForMs  int64
+	OtherServices struct{ Advice []advice.Command }
+}
+
+// explain returns the error for an instance that couldn't be changed, after `done` of `all` were.
+func (c *InstanceCmd) explain(err error, i instance, done, all int) error {
+	isLast := isLastInstance(err)
+	if isLast { // the server's message advises the API's parameter
+		err = fmt.Errorf("not changed, because no other instance of %s is serving", c.Service)
+	}
+	err = fmt.Errorf("%s: %w", i.address(), err)
+	if done > 0 {
+		err = fmt.Errorf("%w; %d of %d instances were changed, run the command again to finish", err, done, all)
+	}
+	if isLast {
+		return adviseForce(err)
+	}
+	return err
+}
+
+// printAdvice prints the commands for the other services of the instances. The server's warning has named these services.
+func (c *InstanceCmd) printAdvice(env *command.Env, server *client.Client, commands []advice.Command) {
+	if len(commands) == 0 {
+		return
+	}
+	if c.State == "offline" {
+		fmt.Fprintln(env.Stderr, "Its other services are still online. Before you stop the process, run:")
+	} else {
+		fmt.Fprintln(env.Stderr, "To bring its other services online, run:")
+	}
+	for _, next := range commands {
+		if c.CallerCache != nil {
+			next = next.With("--caller-cache", c.CallerCache.String())
+		}
+		fmt.Fprintln(env.Stderr, " ", output.Printable(server.Command(next.Args...)))
+	}
 }
 
 func (i instance) address() string { return net.JoinHostPort(i.IP, strconv.Itoa(i.Port)) }
@@ -92,7 +141,7 @@ func (c *InstanceCmd) find(ctx context.Context, server *client.Client, service u
 	return slices.DeleteFunc(all, func(i instance) bool { return c.Address != i.IP && c.Address != i.address() }), err
 }
 
-func (c *InstanceCmd) set(ctx context.Context, server *client.Client, service url.Values, i instance) error {
+func (c *InstanceCmd) set(ctx context.Context, server *client.Client, service url.Values, i instance) (answer changed, err error) {
 	query := url.Values{
 		"namespace": service["namespace"], "group": service["group"], "service": service["service"],
 		"ip": {i.IP}, "port": {strconv.Itoa(i.Port)}, "cluster": {i.Cluster},
@@ -102,9 +151,11 @@ func (c *InstanceCmd) set(ctx context.Context, server *client.Client, service ur
 	}
 	if c.Drain > 0 {
 		query.Set("over", c.Drain.String())
-		return server.Call(ctx, http.MethodPost, "/naming/drain", query, nil, &struct{}{})
+		err = server.Call(ctx, http.MethodPost, "/naming/drain", query, nil, &answer)
+		return answer, err
 	}
-	return server.Call(ctx, http.MethodPatch, "/naming/override", query, map[string]bool{"enabled": c.State == "online"}, &struct{}{})
+	err = server.Call(ctx, http.MethodPatch, "/naming/override", query, map[string]bool{"enabled": c.State == "online"}, &answer)
+	return answer, err
 }
 
 func (c *InstanceCmd) checkOffline(ctx context.Context, server *client.Client, service url.Values) error {

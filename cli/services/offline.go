@@ -1,6 +1,7 @@
 package services
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -24,22 +25,20 @@ func (f *OfflineFlags) checkState(state string, drain time.Duration, force bool)
 	return nil
 }
 
-// adviseForce adds the flag that overrides the refusal to take out a service's last instance. It returns other errors unchanged.
-func adviseForce(err error) error {
-	if !client.HasKind(err, fault.Conflict) {
-		return err
-	}
-	return client.AsConflict(fmt.Errorf("%w\nTo take it offline nevertheless, add --force.", err))
+// isLastInstance reports whether the server has refused to take out a service's last serving instance. That is the only conflict that
+// the requests for instances and hosts can have.
+func isLastInstance(err error) bool { return client.HasKind(err, fault.Conflict) }
+
+// adviseForce adds the flag that overrides the refusal to take out a service's last instance.
+func adviseForce(refusal error) error {
+	return command.Exit(command.ExitConflict, fmt.Errorf("%w\nTo take it offline nevertheless, add --force.", refusal))
 }
 
-// awaitLastCalls waits until callers have dropped instances that have just gone offline. The server can't see their calls.
+// awaitLastCalls waits until callers have dropped instances that have been offline for `offlineFor`. The server can't see their calls.
 // `stillOffline` is called after the wait, and returns an error if an instance has come back meanwhile.
-func (f *OfflineFlags) awaitLastCalls(env *command.Env, stillOffline func() error) error {
-	wait := apitypes.CallerCache
-	if f.CallerCache != nil {
-		wait = *f.CallerCache
-	}
-	if wait == 0 {
+func (f *OfflineFlags) awaitLastCalls(env *command.Env, offlineFor time.Duration, stillOffline func() error) error {
+	wait := *cmp.Or(f.CallerCache, new(apitypes.CallerCache)) - offlineFor.Truncate(time.Second)
+	if wait <= 0 {
 		return nil
 	}
 	fmt.Fprintf(env.Stderr, "Offline. Waiting %s for the callers' caches to expire.\n", wait)

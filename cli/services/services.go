@@ -31,7 +31,7 @@ type Cmd struct {
 // Help implements kong.HelpProvider.
 func (*Cmd) Help() string {
 	return `Without NAME, lists the services of a namespace. With NAME, lists its instances.
-Health is what the registry tells clients. An application whose own health check fails shows as an incident.
+The states are those of the console: an instance has one state for all services at its address and port.
 
 Exit codes: 0 listed, 3 the service or namespace does not exist, 1 failed, 2 invalid usage.`
 }
@@ -47,6 +47,16 @@ type service struct {
 	Subscribers int       `json:"subscribers"`
 	Protected   bool      `json:"protected"`
 	Incident    *incident `json:"incident,omitempty"`
+
+	States stateCounts `json:"states,omitempty"`
+}
+
+// counts returns the service's instances by state. A service that was added for its incident has only the registry's numbers.
+func (s *service) counts() (instances int, states stateCounts) {
+	if s.States != nil {
+		return s.States.total(), s.States
+	}
+	return s.Instances, stateCounts{stateFailing: s.Instances - s.Healthy, stateNoContact: s.Absent, stateOffline: s.Disabled}
 }
 
 // Run implements the command.
@@ -82,19 +92,12 @@ func (c *Cmd) Run(env *command.Env, server *client.Client) error {
 			if s.Incident != nil {
 				states = append(states, s.Incident.String())
 			}
-			if s.Healthy < s.Instances {
-				states = append(states, fmt.Sprint(s.Instances-s.Healthy, " unhealthy"))
-			}
-			if s.Absent > 0 {
-				states = append(states, fmt.Sprint(s.Absent, " without contact"))
-			}
-			if s.Disabled > 0 {
-				states = append(states, fmt.Sprint(s.Disabled, " offline"))
-			}
+			instances, counts := s.counts()
+			states = append(states, counts.notOnline()...)
 			if s.Protected {
 				states = append(states, "protection active")
 			}
-			t.Row(s.Group, s.Service, s.Instances, s.Subscribers, strings.Join(states, "; "))
+			t.Row(s.Group, s.Service, instances, s.Subscribers, strings.Join(states, "; "))
 		}
 		return t.Flush()
 	})
@@ -118,6 +121,8 @@ type instance struct {
 	Metadata  map[string]string `json:"metadata"`
 	// NoContactMs is 0 while a node is in contact with the client.
 	NoContactMs int64 `json:"noContactMs,omitempty"`
+	// InstanceState is the state over all services at the address and port.
+	InstanceState string `json:"instanceState,omitempty"`
 }
 
 // serviceQuery returns the parameters for a service whose name may start with GROUP/.
@@ -159,8 +164,10 @@ func (c *Cmd) instances(env *command.Env, server *client.Client) error {
 	return c.Print(env.Stdout, all, func() error {
 		t := output.NewColumns(env.Stdout, "ADDRESS", "STATE", "WEIGHT", "CLUSTER", "METADATA")
 		for _, i := range all {
-			state := serving
+			state := cmp.Or(stateText(i.InstanceState), serving)
 			switch {
+			case !i.Enabled && stateText(i.InstanceState) != "":
+				state = "offline in this service"
 			case !i.Enabled:
 				state = "offline"
 			case !i.Healthy:

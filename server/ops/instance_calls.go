@@ -68,16 +68,41 @@ func ofProcessAt(instances []*AppInstance, port int) []*AppInstance {
 // CallsLeft returns how long callers may still call an instance that an override drains or takes offline. It returns 0 for any other
 // override, and for nil.
 func (s Services) CallsLeft(o *naming.Override) time.Duration {
-	var offlineFor time.Duration // negative during a drain
-	switch {
-	case setsOffline(o):
-		offlineFor = s.d.Clock.Now().Sub(time.UnixMilli(o.AtMs)) // the override's last change may be later, but not earlier
-	case hasDrain(o):
-		offlineFor = time.Duration(s.DrainTime(o)-o.Drain.OfflineMs) * time.Millisecond
-	default:
+	if !setsOffline(o) && !hasDrain(o) {
 		return 0
 	}
-	return max(0, apitypes.CallerCache-offlineFor)
+	return max(0, apitypes.CallerCache-s.offlineFor(o))
+}
+
+// OfflineFor returns the time since an operator last took a service offline at a port of a host or, for the port 0, at any of its
+// ports. It returns 0 if none is offline. Commands need it instead of CallsLeft, because their users can give another cache time.
+func (s Services) OfflineFor(ip string, port int) time.Duration {
+	var times []time.Duration
+	for _, i := range s.Visible(Caller{d: s.d, mode: system}).instancesOn(ip, nil) {
+		for n := range i.Services {
+			r := &i.Services[n]
+			if isAtPort := port == 0 || r.Port == port; isAtPort && !r.Enabled && r.IsKeptOffline() {
+				times = append(times, s.offlineFor(r.Override))
+			}
+		}
+	}
+	if times == nil {
+		return 0
+	}
+	return max(0, slices.Min(times))
+}
+
+// offlineFor returns how long an override has kept its instance offline, at least. The result is negative during a drain.
+func (s Services) offlineFor(o *naming.Override) time.Duration {
+	sinceChange := s.d.Clock.Now().Sub(time.UnixMilli(o.AtMs)) // the override's last change may be later, but not earlier
+	if !hasDrain(o) {
+		return sinceChange
+	}
+	sinceDrain := time.Duration(s.DrainTime(o)-o.Drain.OfflineMs) * time.Millisecond
+	if setsOffline(o) {
+		return max(sinceChange, sinceDrain)
+	}
+	return sinceDrain
 }
 
 func setsOffline(o *naming.Override) bool { return o != nil && o.Enabled != nil && !*o.Enabled }

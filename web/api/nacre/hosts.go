@@ -6,13 +6,16 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/nacre-server/nacre/server/ops"
+	"github.com/nacre-server/nacre/web/api/nacos"
 	"github.com/nacre-server/nacre/web/api/openapi"
 )
 
 func (a servicesAPI) hostOperations() []endpoint {
 	const path = "/naming/host"
 	faults := []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests, http.StatusServiceUnavailable}
-	example := hostAnswer{Instances: []hostRow{{Namespace: "public", Group: "DEFAULT_GROUP", Service: "orders", Port: 8080, Cluster: "DEFAULT", State: ops.HostDraining}}}
+	row := hostRow{Namespace: "public", Group: "DEFAULT_GROUP", Service: "orders", Port: 8080, Cluster: "DEFAULT", State: ops.HostDraining}
+	row.InstanceState = ops.InstanceDraining.String()
+	example := hostAnswer{Instances: []hostRow{row}, States: map[string]int{row.InstanceState: 1}}
 	return []endpoint{
 		jsonEndpoint(openapi.Operation{
 			ID: "getHost", Method: http.MethodGet, Path: path, Summary: "List the instances at an address, in all namespaces.", Example: example,
@@ -45,7 +48,9 @@ type drainHostIn struct {
 }
 
 type hostAnswer struct {
-	Instances []hostRow `json:"instances"`
+	Instances    []hostRow      `json:"instances" doc:"one for each service of each instance"`
+	States       map[string]int `json:"states" doc:"number of instances by their instanceState; an instance counts once, however many services it has"`
+	OfflineForMs int64          `json:"offlineForMs" doc:"time since the last service at the address was taken offline, 0 if none is offline"`
 }
 
 type hostRow struct {
@@ -56,21 +61,35 @@ type hostRow struct {
 	Cluster   string `json:"cluster"`
 	State     string `json:"state" enum:"online,draining,drained,offline" doc:"offline: for another reason than a drain"`
 	Last      bool   `json:"last" doc:"whether it is serving, and its service has no serving instance on another host"`
+	instanceState
 }
 
-func hostAnswerOf(list []ops.HostInstance, err error) (*hostAnswer, error) {
-	out := &hostAnswer{Instances: []hostRow{}}
+func (a servicesAPI) hostAnswerOf(c *fiber.Ctx, ip string, list []ops.HostInstance) *hostAnswer {
+	instances := a.Ops.Services.Visible(a.Caller(c)).InstancesOn(nacos.Context(c), ip)
+	out := &hostAnswer{Instances: []hostRow{}, States: countByState(instances)}
 	for _, x := range list {
-		out.Instances = append(out.Instances, hostRow{x.Key.Namespace, x.Key.Group, x.Key.Name, x.ID.Port, x.ID.Cluster, x.State, x.Last})
+		row := hostRow{
+			Namespace: x.Key.Namespace, Group: x.Key.Group, Service: x.Key.Name, Port: x.ID.Port, Cluster: x.ID.Cluster,
+			State: x.State, Last: x.Last,
+		}
+		for _, i := range instances {
+			if i.Port == x.ID.Port && i.In(x.Key, x.ID.Cluster) != nil {
+				row.InstanceState = i.State.String()
+			}
+		}
+		out.Instances = append(out.Instances, row)
 	}
-	return out, err
+	if len(list) > 0 {
+		out.OfflineForMs = a.Ops.Services.OfflineFor(ip, 0).Milliseconds()
+	}
+	return out
 }
 
 func (a servicesAPI) host(c *fiber.Ctx, in *hostIn) (*hostAnswer, error) {
 	if _, err := a.Ops.Services.List(a.Caller(c), ""); err != nil {
 		return nil, err
 	}
-	return hostAnswerOf(a.Ops.Services.Host(a.Caller(c), in.IP), nil)
+	return a.hostAnswerOf(c, in.IP, a.Ops.Services.Host(a.Caller(c), in.IP)), nil
 }
 
 func (a servicesAPI) drainHost(c *fiber.Ctx, in *drainHostIn) (*hostAnswer, error) {
@@ -79,9 +98,17 @@ func (a servicesAPI) drainHost(c *fiber.Ctx, in *drainHostIn) (*hostAnswer, erro
 		return nil, err
 	}
 	how := ops.HostDrain{Ramp: ramp, Force: in.Force}
-	return hostAnswerOf(a.Ops.Services.DrainHost(c.UserContext(), a.CallerAs(c, in.Operator), in.IP, how))
+	list, err := a.Ops.Services.DrainHost(c.UserContext(), a.CallerAs(c, in.Operator), in.IP, how)
+	if err != nil {
+		return nil, err
+	}
+	return a.hostAnswerOf(c, in.IP, list), nil
 }
 
 func (a servicesAPI) undrainHost(c *fiber.Ctx, in *changeHostIn) (*hostAnswer, error) {
-	return hostAnswerOf(a.Ops.Services.UndrainHost(c.UserContext(), a.CallerAs(c, in.Operator), in.IP))
+	list, err := a.Ops.Services.UndrainHost(c.UserContext(), a.CallerAs(c, in.Operator), in.IP)
+	if err != nil {
+		return nil, err
+	}
+	return a.hostAnswerOf(c, in.IP, list), nil
 }

@@ -53,6 +53,9 @@ type overrideRow struct {
 	Cluster string `json:"cluster"`
 	overrideBody
 	Shown *instanceBody `json:"shown" doc:"values that applications receive, null if not registered"`
+
+	OfflineForMs  int64              `json:"offlineForMs,omitempty" doc:"if offline: time since the last service at the address and port was taken offline; not in lists"`
+	OtherServices *otherServicesBody `json:"otherServices,omitempty" doc:"other services at the address and port, if they differ from this one; not in lists"`
 }
 
 func (a servicesAPI) overrideRowOf(s ops.Service, o *naming.Override) overrideRow {
@@ -119,7 +122,8 @@ func (a servicesAPI) setOverride(c *fiber.Ctx, in *setOverrideIn) (*overrideRow,
 	if err != nil {
 		return nil, err
 	}
-	return a.currentOverride(w.Service, id), nil
+	changed := ops.Compared{State: b.Enabled != nil, Weight: b.Weight != nil}
+	return a.withOtherServices(c, w.Key(), a.currentOverride(w.Service, id), changed), nil
 }
 
 // currentOverride returns the override of an instance after a change.
@@ -145,6 +149,9 @@ func (a servicesAPI) clearOverride(c *fiber.Ctx, in *clearOverrideIn) (*existedA
 		return nil, err
 	}
 	existed, err := w.WithForce(in.Force).ClearOverride(c.UserContext(), in.instanceID())
+	if err == nil { // the answer has no field for them, so only a warning names them
+		a.Ops.Services.OtherServices(a.Caller(c), w.Key(), in.instanceID(), ops.Compared{State: true, Weight: true})
+	}
 	return &existedAnswer{Existed: existed}, err
 }
 
@@ -189,7 +196,7 @@ func (a servicesAPI) drain(c *fiber.Ctx, in *drainIn) (*overrideRow, error) {
 	if err := w.WithForce(in.Force).Drain(c.UserContext(), ramp, ids...); err != nil {
 		return nil, err
 	}
-	return a.currentOverride(w.Service, id), nil
+	return a.withOtherServices(c, w.Key(), a.currentOverride(w.Service, id), ops.Compared{State: true}), nil
 }
 
 func durationOf(name, text string) (time.Duration, error) {
@@ -211,7 +218,7 @@ func (a servicesAPI) drainState(c *fiber.Ctx, in *drainStateIn) (*overrideRow, e
 	for _, o := range service.OverridesAt(id) {
 		if o.Drain != (naming.Drain{}) {
 			row := a.overrideRowOf(service, o)
-			return &row, nil
+			return a.withOtherServices(c, service.Key(), &row, ops.Compared{State: true}), nil
 		}
 	}
 	return nil, fault.New(fault.NotFound, "instance %s of %s is not draining", service.Resolve(id), service.Key())
@@ -228,5 +235,8 @@ func (a servicesAPI) stopDrain(c *fiber.Ctx, in *stopDrainIn) (*existedAnswer, e
 		return nil, err
 	}
 	existed, err := w.StopDrain(c.UserContext(), in.instanceID())
+	if err == nil { // the answer has no field for them, so only a warning names them
+		a.Ops.Services.OtherServices(a.Caller(c), w.Key(), in.instanceID(), ops.Compared{State: true})
+	}
 	return &existedAnswer{Existed: existed}, err
 }

@@ -74,6 +74,8 @@ type serviceRow struct {
 	Protected   bool   `json:"protected" doc:"protection is active: too few instances are healthy, so applications receive all of them as healthy"`
 	Revision    uint64 `json:"revision" doc:"increases with each change of the service; unrelated to configuration revisions"`
 	ChangedMs   int64  `json:"changedMs"`
+
+	States map[string]int `json:"states,omitempty" doc:"only with lastKnown: number of instances by their instanceState"`
 }
 
 type servicePage struct {
@@ -96,6 +98,12 @@ func (a servicesAPI) services(c *fiber.Ctx, in *servicesIn) (*servicePage, error
 	list.CountSubscribers(nacos.Context(c), found)
 	for i := range found {
 		out.Services[i] = serviceRowOf(&found[i])
+	}
+	if in.LastKnown && len(found) > 0 {
+		index := list.Instances(found[0].Key.Namespace, list.Health(nacos.Context(c)))
+		for i := range found {
+			out.Services[i].States = countByState(index.In(found[i].Key))
+		}
 	}
 	return out, nil
 }
@@ -163,6 +171,7 @@ type instanceBody struct {
 	Metadata    map[string]string `json:"metadata"`
 	Override    *overrideBody     `json:"override,omitempty" doc:"override by an operator, already applied to the other fields"`
 	NoContactMs int64             `json:"noContactMs,omitempty" doc:"only in the list of a service's instances: how long no node has been in contact with the client"`
+	instanceState
 }
 
 func (a servicesAPI) instanceOf(s ops.Service, i *naming.Instance, o *naming.Override) instanceBody {
@@ -217,9 +226,20 @@ func (a servicesAPI) instances(c *fiber.Ctx, in *instancesIn) (*instancePage, er
 		Namespace: k.Namespace, Group: k.Group, Service: k.Name, Protected: v.Protected,
 		Total: total, Page: in.Page, Pages: in.pageCount(total), Instances: []instanceBody{},
 	}
-	absent := service.Absent()
+	absent, states := service.Absent(), make(map[naming.InstanceID]string)
+	if in.LastKnown { // programs that look for instances to call don't need the states, which cost a pass over the namespace
+		list := a.Ops.Services.Visible(a.Caller(c))
+		for _, i := range list.Instances(k.Namespace, list.Health(nacos.Context(c))).In(k) {
+			for n := range i.Services {
+				if r := &i.Services[n]; r.Key == k {
+					states[r.Of()] = i.State.String()
+				}
+			}
+		}
+	}
 	for _, i := range nacos.PageOfList(v.Hosts, in.Page, in.Size) {
 		body := a.instanceOf(service, i, service.Override(i.Of()))
+		body.InstanceState = states[i.Of()]
 		if d, isAbsent := absent[i.Of()]; isAbsent {
 			body.NoContactMs = max(d.Milliseconds(), 1)
 		}

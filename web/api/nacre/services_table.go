@@ -23,8 +23,8 @@ var (
 		Metadata: map[string]string{}, User: "alice", From: "10.0.0.7", AtMs: exampleMs,
 		Drain: &drainBody{State: "sinking", FromMs: exampleMs, UntilMs: exampleMs + 60_000, OfflineMs: exampleMs + 70_000},
 	}
-	exampleOverrideRow  = overrideRow{"10.0.0.7", 8080, "DEFAULT", exampleOverride, &exampleInstance}
-	exampleDrainRow     = overrideRow{"10.0.0.7", 8080, "DEFAULT", exampleDrained, &exampleInstance}
+	exampleOverrideRow  = overrideRow{IP: "10.0.0.7", Port: 8080, Cluster: "DEFAULT", overrideBody: exampleOverride, Shown: &exampleInstance}
+	exampleDrainRow     = overrideRow{IP: "10.0.0.7", Port: 8080, Cluster: "DEFAULT", overrideBody: exampleDrained, Shown: &exampleInstance}
 	exampleNamingClient = namingClient{
 		ID: "1720000000000_10.0.0.7_51234", Kind: "connection", IP: "10.0.0.7", Remote: "10.0.0.7:51234", AppName: "shop", SDK: "Nacos-Java-Client:v3.1.0",
 		ConnectedMs: exampleMs, SeenMs: exampleMs, Revision: 2, Published: 1, Subscribed: 1,
@@ -39,6 +39,7 @@ var (
 func (a servicesAPI) operations() []endpoint {
 	limits := []int{http.StatusNotFound, http.StatusTooManyRequests}
 	guarded := []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}
+	const oneService = "Changes only this service. The header Nacre-Warning names the other services at the address and port that differ."
 	return []endpoint{
 		jsonEndpoint(openapi.Operation{
 			ID: "listServices", Method: http.MethodGet, Path: "/naming/services", Summary: "List the services of a namespace by group and name.",
@@ -77,17 +78,17 @@ func (a servicesAPI) operations() []endpoint {
 			ID: "setOverride", Method: http.MethodPatch, Path: "/naming/override", Summary: "Override the registered values of an instance.",
 			Text: "Overrides survive re-registration. Omitted fields keep their current override. The instance need not be registered. " +
 				"Without a cluster, the change applies to all instances and overrides at the address. " +
-				"enabled=true also ends a drain, and is stored only for an instance that has registered as offline.",
+				"enabled=true also ends a drain, and is stored only for an instance that has registered as offline. " + oneService,
 			Faults: append(guarded, http.StatusNotFound), Example: exampleOverrideRow,
 		}, a.setOverride),
 		jsonEndpoint(openapi.Operation{
 			ID: "clearOverride", Method: http.MethodDelete, Path: "/naming/override", Summary: "Remove all overrides of an instance, and stop draining it.",
-			Faults: guarded, Example: existedAnswer{Existed: true},
+			Text: oneService, Faults: guarded, Example: existedAnswer{Existed: true},
 		}, a.clearOverride),
 		jsonEndpoint(openapi.Operation{
 			ID: "drainInstance", Method: http.MethodPost, Path: "/naming/drain", Summary: "Drain an instance: reduce its weight to 0, then take it offline.",
 			Text: "Continues across re-registrations and server restarts, until it is stopped. " +
-				"Repeating the request doesn't restart the drain.",
+				"Repeating the request doesn't restart the drain. " + oneService,
 			Faults: guarded, Example: exampleDrainRow,
 		}, a.drain),
 		jsonEndpoint(openapi.Operation{
@@ -96,7 +97,7 @@ func (a servicesAPI) operations() []endpoint {
 		}, a.drainState),
 		jsonEndpoint(openapi.Operation{
 			ID: "stopDrain", Method: http.MethodDelete, Path: "/naming/drain", Summary: "Stop draining an instance, restore its weight and bring it online.",
-			Faults: limits, Example: existedAnswer{Existed: true},
+			Text: oneService, Faults: limits, Example: existedAnswer{Existed: true},
 		}, a.stopDrain),
 		jsonEndpoint(openapi.Operation{
 			ID: "getHold", Method: http.MethodGet, Path: "/naming/hold", Summary: "Count the instances that stay listed because many fell silent at once.",
