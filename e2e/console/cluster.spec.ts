@@ -28,21 +28,70 @@ test("the overview is live, and keeps what the browser has opened", async ({ pag
   await expect(page.getByRole("region", { name: "Recent", exact: true })).toContainText("another.yaml");
 });
 
-test("charts are drawn, and their range stands in the address", async ({ page }) => {
-  await page.setViewportSize({ width: 1440, height: 900 });
+test("the lanes share a crosshair, and their range stands in the address", async ({ page }) => {
   await page.goto("/console/cluster");
-  await expect(page.locator(".chart svg")).toHaveCount(12);
-  await expect(page.locator(".chart").last()).toBeInViewport({ ratio: 0.99 });
-  await expect(page.locator(".chart-small .chart-times").first().getByText(/\d\d:\d\d/).first()).toBeVisible();
+  await expect(page.locator("figure.lane svg")).toHaveCount(11); // a single node has no network latency
   await expect(page.locator("[data-name=rss] .chart-figure")).toContainText("MiB");
-  await page.locator(".chart").first().hover();
-  await expect(page.locator(".chart-tip")).toContainText(new URL(server.url).host);
-  const captions = page.locator(".chart-figure");
-  await expect(captions.last()).toHaveText(/\d\d:\d\d:\d\d$/); // hovering over one chart shows the time in all charts
-  expect(new Set((await captions.allTextContents()).map((text) => text.slice(-8))).size).toBe(1);
+  const time = page.locator(".lane-hours .lane-value");
+  const track = page.locator("[data-name=requests] .lane-track");
+  await track.hover();
+  await expect(time).toHaveText(/^\d\d:\d\d:\d\d$/);
+  await page.locator("h1").hover();
+  await expect(time).toBeHidden();
+  await track.click();
+  await page.locator("h1").hover();
+  await expect(time, "a click pins the crosshair").toBeVisible();
+  const pinned = (await time.textContent())!;
+  await page.keyboard.press("ArrowLeft");
+  await expect(time).not.toHaveText(pinned);
+  await page.keyboard.press("Escape");
+  await expect(time).toBeHidden();
+  await page.keyboard.press("ArrowRight");
+  await expect(page.locator("[data-name=rss] .lane-value")).toContainText("MiB");
   await page.getByRole("link", { name: "24 h", exact: true }).click();
   await expect(page).toHaveURL(/range=24h/);
   await expect(page.getByRole("link", { name: "24 h", exact: true })).toHaveAttribute("aria-current");
+});
+
+test("events within a minute share a label, and colliding labels are counted", async ({ page }) => {
+  const at = (minutes: number, text: string, open = false) => {
+    return { fromMs: minutes * 60_000, toMs: open ? 3_600_000 : minutes * 60_000, kind: "down", text, detail: "", href: "/", open };
+  };
+  const json = {
+    fromMs: 0, toMs: 3_600_000, stepMs: 1_200_000, live: true, note: "", coverage: "", nodes: [],
+    marks: [at(56, "b went down", true), at(56.5, "a became leader"), ...[10, 12, 14].map((minutes) => at(minutes, "c restarted"))],
+    series: [{ name: "requests", figure: 5, label: "", values: [5, 5, null, 5], nodes: [], hot: [], partial: false }],
+  };
+  await page.route("**/console/cluster/series?*", (route) => route.fulfill({ json }));
+  await page.goto("/console/cluster");
+  await expect(page.locator(".lane-title")).toHaveText(["c restarted", "2 events", "b went down"]);
+  await expect(page.locator(".lane-events .failure .lane-detail")).toHaveText("a became leader");
+  const boxes = await page.locator(".lane-events a").evaluateAll((links) => links.map((link) => link.getBoundingClientRect().toJSON()));
+  for (const [i, box] of boxes.slice(1).entries()) expect(box.left, `label ${i + 2}`).toBeGreaterThanOrEqual(boxes[i].right - 1);
+  const line = await page.locator("[data-name=requests] path").last().getAttribute("d");
+  expect(line!.match(/M/g), "a missing sample is a gap").toHaveLength(2);
+  json.marks = [];
+  await page.reload();
+  await expect(page.locator("[data-name=requests] svg")).toBeVisible();
+  await expect(page.locator(".lane-events")).toBeHidden();
+});
+
+test("the wall screen fits the window, and says when no data arrives", async ({ page, watch }) => {
+  watch.allow(/ERR_|Failed to (load|fetch)/);
+  await page.clock.install();
+  await page.goto("/console/cluster");
+  await page.getByLabel("More actions").click();
+  await page.getByRole("link", { name: "Wall screen" }).click();
+  await expect(page.locator("[data-name=errors] svg")).toBeInViewport({ ratio: 0.99 });
+  await expect(page.getByRole("heading", { level: 1 })).toContainText("The server");
+  await accessible(page);
+  await page.route("**/console/cluster/series?*", (route) => route.abort());
+  await expect(async () => {
+    await page.clock.fastForward(31_000);
+    await expect(page.getByRole("heading", { level: 1 })).toHaveText(/^No data since \d\d:\d\d$/, { timeout: 1000 });
+  }).toPass();
+  await page.unrouteAll();
+  await expect(page.getByRole("heading", { level: 1 })).toContainText("The server");
 });
 
 test("a line ends at the height of its number", async ({ page }) => {
@@ -51,10 +100,10 @@ test("a line ends at the height of its number", async ({ page }) => {
   await expect(memory.locator(".chart-figure")).toContainText("MiB");
   const [number, top, path] = await memory.evaluate((figure) => [
     figure.querySelector(".chart-figure")!.textContent,
-    figure.querySelector(".chart small")!.textContent,
-    figure.querySelector(".chart-line")!.getAttribute("d"),
+    figure.querySelector(".lane-scale")!.textContent,
+    figure.querySelector(".lane-node")!.getAttribute("d"),
   ]);
-  const [x, y] = path!.split("L").at(-1)!.split(" ").map(Number);
+  const [x, y] = path!.split(/[ML]/).at(-1)!.split(",").map(parseFloat);
   expect(x).toBe(1000);
   expect(1 - y! / 1000).toBeCloseTo(parseFloat(number!) / parseFloat(top!), 2);
 });

@@ -19,14 +19,14 @@ const marked = (page: Page) => expect(page.locator("html")).toHaveAttribute("dat
 
 const headline = (page: Page) => page.locator("#notices [role=status]");
 
-/** Returns the table rows of the node with this host and port. */
+/** Returns the row of the node with this host and port. */
 const node = (page: Page, name: string) => page.locator("#nodes .node", { has: page.locator(".node-name", { hasText: name }) });
 
-/** Expands a node's details. They stay expanded when the table refreshes. */
+/** Expands a node's details. They stay expanded when the rows refresh. */
 async function unfolded(page: Page, name: string): Promise<Locator> {
   const rows = node(page, name);
   await page.bringToFront(); // background pages render too rarely to count as stable
-  await rows.locator(".node-fold summary").click();
+  await rows.locator("summary.lane").click();
   await expect(rows.locator(".node-more")).toBeVisible();
   return rows;
 }
@@ -40,6 +40,9 @@ test("another node is made the leader, from the page of any", async ({ page }) =
   await follower.locator(make).click();
   await follower.getByRole("button", { name: "Make leader" }).click();
   await said("another node leads", expect(follower.getByText("Leader", { exact: true })).toBeVisible());
+  await expect(follower.locator(".node-part").last()).toHaveAttribute("data-kind", "leads");
+  await follower.locator("summary.lane").hover();
+  await expect(page.locator("[data-name=rss] .lane-isolated")).toHaveCount(1);
   await accessible(page);
 });
 
@@ -73,7 +76,7 @@ test("a node is replaced by one that is started as the page says", async ({ page
   await expect(headline(page)).toContainText("3 of 3 nodes are up. Writes continue if one fails.");
   await old.stop();
   cluster.others[1] = fresh;
-  await expect(node(page, host(old.url))).toHaveCount(0);
+  await expect(node(page, host(old.url)).locator(".node-state")).toHaveText("Removed");
 });
 
 test("a node that stands still, and is back, is said without a reload", async ({ page, context }) => {
@@ -88,8 +91,10 @@ test("a node that stands still, and is back, is said without a reload", async ({
     expect(headline(page)).toContainText("2 of 3 nodes are up."),
     expect(overview.locator("h1")).toContainText("Degraded: 2 of 3 nodes up"),
   );
-  await expect(page.locator("#nodes .node").first()).toContainText(host(third.url)); // the node that is down comes first
-  await expect(node(page, host(third.url))).toContainText("Down");
+  await expect(node(page, host(third.url)).locator(".node-state")).toContainText("Down");
+  await expect(node(page, host(third.url)).locator(".node-part").last()).toHaveAttribute("data-kind", "down");
+  await expect(page.locator(".lane-events a.failure")).toContainText(`${host(third.url)} went down`);
+  await expect(page.locator("[data-name=requests] .chart-figure")).toContainText("2 of 3 nodes");
   await expect(page.locator(".node-more dd", { hasText: `${host(third.url)}: No response` })).toHaveCount(2);
   await expect(overview.locator("#now")).toContainText(`Incomplete: ${host(third.url)} did not respond.`);
   third.freeze(false);

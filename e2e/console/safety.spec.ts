@@ -20,7 +20,7 @@ test("sixty payloads in every field are text on every page", async ({ page, watc
   const inert = async (where: string) => {
     const state = await page.evaluate(() => ({
       ran: "ran" in window,
-      made: [...document.querySelectorAll("main img, main iframe, main object, main embed, main svg:not(.icon, figure .chart > svg, .node-strip > svg), main math, main video, main audio, main marquee, main base, main link:not([rel=modulepreload][href^='/static/']), main style, main form[action*='javascript']")].map((e) => e.outerHTML.slice(0, 100)),
+      made: [...document.querySelectorAll("main img, main iframe, main object, main embed, main svg:not(.icon, .lane-track > svg), main math, main video, main audio, main marquee, main base, main link:not([rel=modulepreload][href^='/static/']), main style, main form[action*='javascript']")].map((e) => e.outerHTML.slice(0, 100)),
       handlers: [...document.querySelectorAll("*")].flatMap((e) => e.getAttributeNames().filter((n) => n.startsWith("on")).map((n) => `${e.tagName} ${n}`)),
       links: [...document.querySelectorAll<HTMLAnchorElement>("a[href]")].map((a) => a.protocol).filter((p) => !/^https?:$/.test(p)),
     }));
@@ -68,7 +68,7 @@ test("sixty payloads in every field are text on every page", async ({ page, watc
   }
   for (const path of ["/", "/console/activity", "/console/applications/clients", "/console/settings/namespaces", "/console/connect?ns=x-3", "/console/cluster", "/console/account", "/console/transfer?ns=x-1", `/console/client?id=${encodeURIComponent(payloads[3]!)}`, `/console/activity?text=${encodeURIComponent(payloads[4]!)}`, `/console/login?back=${encodeURIComponent("javascript:alert(1)")}`, `/console/${encodeURIComponent(payloads[5]!)}`]) {
     await page.goto(path);
-    if (path === "/console/cluster") await expect(page.locator("figure .chart > svg").first()).toBeAttached();
+    if (path === "/console/cluster") await expect(page.locator(".lane-track > svg").first()).toBeAttached();
     await inert(path);
   }
   await page.goto("/console/applications/clients");

@@ -20,7 +20,7 @@ func (o Nodes) Histories(c Caller) ([]clusterquery.NodeHistory, error) {
 
 // ClusterEvents are the stored events that explain the charts of the cluster.
 type ClusterEvents struct {
-	// Events are the elections and outages. Incidents are those of the services that the caller may view.
+	// Events are those of the nodes, such as elections, and the outages. Incidents are those of the services that the caller may view.
 	Events    []timeline.Event
 	Incidents []*timeline.Incident
 	// Partial means that there were too many to read the oldest.
@@ -45,7 +45,7 @@ func (o Activity) ClusterEvents(ctx context.Context, c Caller, sinceMs int64) (o
 	minutes, err := o.d.Timeline.Minutes(ctx, pages[skipped:], false)
 	for _, m := range minutes {
 		for _, e := range m.Events {
-			if e.AtMs >= sinceMs && (e.Kind == timeline.Leader || e.Kind.IsOutage()) {
+			if e.AtMs >= sinceMs && (e.Kind.Group() == timeline.Leader.Group() || e.Kind.IsOutage()) {
 				out.Events = append(out.Events, e)
 			}
 		}

@@ -1,14 +1,11 @@
-// Draws one chart of the cluster as SVG: its total or a line per node, and the events.
-import { type Data, element, format, isBand, type Lines, minuteTime, nodeColor, perStep, roundUp, scaleSteps, secondTime, type Value } from "./chart-data.ts";
-
-/** The width and height of the drawing, which is stretched to its box. */
-const size = 1000;
+// Draws the large chart as SVG: its total or a line per node, and the events.
+import { type Data, element, format, heightOf, indexAt, type Lines, minuteTime, nodeColor, perStep, roundUp } from "./chart-data.ts";
+import { scaleSteps, secondTime, shape, shareOf, showFigure, size, timeAt, type Value } from "./chart-data.ts";
 
 export class Chart {
   readonly figure: HTMLElement;
   readonly box: HTMLElement;
   readonly unit: string;
-  readonly isLarge: boolean;
   data: Data;
   #cursor = shape("path", "chart-cursor", {});
   #selection = shape("rect", "chart-selection", { height: size });
@@ -17,7 +14,6 @@ export class Chart {
     this.figure = figure;
     this.box = figure.querySelector(".chart")!;
     this.unit = figure.dataset.unit ?? "";
-    this.isLarge = figure.closest(".chart-large") !== null;
     this.data = data;
   }
 
@@ -25,10 +21,10 @@ export class Chart {
     return this.data.series.find((lines) => lines.name === this.figure.dataset.name)!;
   }
 
-  /** Whether each node has a line. A large chart also shows the parts of a total, unless that is drawn as bars. */
+  /** Whether each node has a line. The chart also shows the parts of a total, unless that is drawn as bars. */
   get showsNodes(): boolean {
     const hasParts = this.unit !== "events" && !this.#has("failures") && this.data.nodes.length > 1;
-    return this.#has("perNode") || (this.isLarge && hasParts);
+    return this.#has("perNode") || hasParts;
   }
 
   /** Whether the total of all nodes is drawn. */
@@ -37,7 +33,7 @@ export class Chart {
   }
 
   timeAt(at: number): number {
-    return Math.min(this.data.fromMs + at * this.data.stepMs, this.data.toMs);
+    return timeAt(this.data, at);
   }
 
   /** Returns the time under the pointer. */
@@ -48,7 +44,7 @@ export class Chart {
   }
 
   indexAt(ms: number): number {
-    return Math.min(Math.round((ms - this.data.fromMs) / this.data.stepMs), this.lines.values.length - 1);
+    return indexAt(this.data, ms);
   }
 
   draw(data: Data): void {
@@ -57,7 +53,7 @@ export class Chart {
     const known = [values, ...(this.showsNodes ? nodes : [])].flat().filter((value) => value !== null);
     const top = roundUp(Math.max(...known, 0), this.unit);
     const svg = shape("svg", "", { viewBox: `0 0 ${size} ${size}`, preserveAspectRatio: "none" });
-    const steps = this.isLarge && known.length > 0 ? scaleSteps(top, this.unit) : [top];
+    const steps = known.length > 0 ? scaleSteps(top, this.unit) : [top];
     const rules = shape("path", "chart-rules", { d: steps.slice(1).map((value) => `M0 ${heightOf(value, top)}H${size}`).join("") });
     svg.append(rules, ...this.#marks(), ...this.#series(top), this.#selection, this.#cursor);
     const per = this.unit === "events" ? perStep(data.stepMs) : "";
@@ -73,9 +69,9 @@ export class Chart {
     const at = ms === undefined ? undefined : this.indexAt(ms);
     const value = at === undefined ? this.lines.figure : this.lines.values[at];
     const label = at === undefined ? this.lines.label : `· ${secondTime.format(this.timeAt(at))}`;
-    const [, number = "–", unit = ""] = /^([\d.,]+)(.*)$/.exec(format(value, this.unit)) ?? [];
     const caption = this.figure.querySelector(".chart-figure")!;
-    caption.replaceChildren(number, element("span", "", value === null && at === undefined ? "" : `${unit} ${label}`.trimEnd()));
+    showFigure(caption, value, this.unit, value === null && at === undefined ? "" : label);
+    if (this.lines.partial && at === undefined) caption.append(" ", element("span", "waiting", this.data.coverage));
     caption.classList.toggle("failure", this.#has("failures") && Boolean(value));
     this.#cursor.setAttribute("d", at === undefined ? "" : `M${this.#x(this.timeAt(at))} 0V${size}`);
   }
@@ -91,15 +87,14 @@ export class Chart {
   }
 
   #x(ms: number): number {
-    const { fromMs, toMs } = this.data;
-    return Math.round((size * (Math.min(Math.max(ms, fromMs), toMs) - fromMs)) / (toMs - fromMs));
+    return Math.round(size * shareOf(this.data, ms));
   }
 
   #marks(): SVGElement[] {
-    return this.data.marks.flatMap((mark) => {
+    return this.data.marks.map((mark) => {
       const x = this.#x(mark.fromMs);
-      if (isBand(mark)) return [shape("rect", "chart-band", { x, width: Math.max(this.#x(mark.toMs) - x, 4), height: size })];
-      return this.isLarge ? [shape("path", "chart-moment", { d: `M${x} 0V${size}` })] : [];
+      if (mark.toMs === mark.fromMs) return shape("path", "chart-moment", { d: `M${x} 0V${size}` });
+      return shape("rect", mark.open ? "chart-band chart-open" : "chart-band", { x, width: Math.max(this.#x(mark.toMs) - x, 4), height: size });
     });
   }
 
@@ -146,15 +141,4 @@ export class Chart {
     const bars = values.map((value, at) => (value ? `M${this.#x(this.timeAt(at))} ${size}V${Math.min(heightOf(value, top), size - 20)}` : ""));
     return shape("path", `chart-line chart-bars ${className}`, { d: bars.join("") });
   }
-}
-
-/** Returns the y coordinate of a value. */
-function heightOf(value: number, top: number): number {
-  return Math.round(size * (1 - value / top));
-}
-
-function shape(tag: "svg" | "path" | "rect", className: string, attributes: Record<string, string | number>): SVGElement {
-  const made = document.createElementNS("http://www.w3.org/2000/svg", tag);
-  for (const [name, value] of Object.entries({ class: className, ...attributes })) made.setAttribute(name, String(value));
-  return made;
 }

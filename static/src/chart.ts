@@ -1,40 +1,34 @@
-// The charts of the cluster. They share one request, their time axis and their cursor.
-import { type Data, element, format, isBand, type Mark, minuteTime, nodeColor, secondTime } from "./chart-data.ts";
+// The page of one large chart: its legend, its events, its table and its zoom.
+import { type Data, element, follow, format, type Mark, markText, minuteTime, nodeColor, secondTime } from "./chart-data.ts";
 import { Chart } from "./chart-plot.ts";
 import { root } from "./page.ts";
-import { released } from "./steady.ts";
 
-const refreshMs = 5_000;
-const timeoutMs = 15_000;
-/** The dashboard names this many incidents and outages. A large chart lists all events. */
-const namedBands = 3;
 /** A shorter movement is a click. */
 const dragPixels = 8;
 
-/** Draws the charts of a section, and refreshes them while the page is visible. */
-export function mountCharts(box: HTMLElement): void {
-  const values = box.querySelector<HTMLDetailsElement>(".chart-values");
+/** Draws the chart of a section, and refreshes it while the page is visible. */
+export function mountChart(box: HTMLElement): void {
+  const values = box.querySelector<HTMLDetailsElement>(".chart-values")!;
   const tip = box.querySelector<HTMLElement>(".chart-tip")!;
-  let charts: Chart[] = [];
-  let loading = false;
+  let chart: Chart | undefined;
   let pointedMs: number | undefined;
   let highlighted: string | undefined;
 
-  function create(figure: HTMLElement, data: Data): Chart {
-    const chart = new Chart(figure, data);
-    chart.box.addEventListener("pointermove", (event) => {
-      point(chart.timeUnder(event));
-      showTip(tip, chart, event);
+  function create(data: Data): Chart {
+    const made = new Chart(box.querySelector("figure")!, data);
+    made.box.addEventListener("pointermove", (event) => {
+      point(made.timeUnder(event));
+      showTip(tip, made, event);
     });
-    chart.box.addEventListener("pointerleave", () => point(undefined));
-    bindDrag(chart);
-    return chart;
+    made.box.addEventListener("pointerleave", () => point(undefined));
+    bindDrag(made);
+    return made;
   }
 
   function point(ms: number | undefined): void {
     pointedMs = ms;
     tip.hidden = ms === undefined;
-    for (const chart of charts) chart.point(ms);
+    chart?.point(ms);
   }
 
   /** Fades the lines of all nodes but the highlighted one. */
@@ -45,56 +39,33 @@ export function mountCharts(box: HTMLElement): void {
   }
 
   function draw(data: Data): void {
-    if (charts.length === 0) charts = [...box.querySelectorAll("figure")].map((figure) => create(figure, data));
-    for (const chart of charts) chart.draw(data);
+    chart ??= create(data);
+    chart.draw(data);
     point(pointedMs);
     fade();
-    const { isLarge } = charts[0]!;
-    listMarks(box.querySelector(".chart-events")!, isLarge ? data.marks : data.marks.filter(isBand).slice(0, namedBands), data.toMs);
-    box.querySelector(".chart-legend")!.replaceChildren(...legendOf(charts));
-    if (values?.querySelector("table") === null) listValues();
+    listMarks(box.querySelector(".chart-events")!, data.marks);
+    box.querySelector(".chart-legend")!.replaceChildren(...legendOf(chart));
+    if (values.querySelector("table") === null) listValues();
   }
 
   // The table changes only when it is opened, so that rows don't move while they are read.
   function listValues(): void {
-    if (values?.open && charts[0]) values.lastElementChild!.replaceChildren(tableOf(charts[0], values.dataset.time ?? ""));
+    if (values.open && chart) values.lastElementChild!.replaceChildren(tableOf(chart, values.dataset.time ?? ""));
   }
 
-  async function refresh(): Promise<void> {
-    if (document.hidden || loading) return;
-    loading = true;
-    const data = await load(box.dataset.chart ?? "");
-    await released();
-    loading = false;
+  document.addEventListener("pointerover", ({ target }) => {
+    highlighted = target instanceof Element ? target.closest<HTMLElement>(".chart-legend li")?.dataset.number : undefined;
+    fade();
+  });
+  values.addEventListener("toggle", listValues);
+  follow(box.dataset.chart ?? "", false, (data) => {
     box.classList.toggle("charts-failed", !data);
     box.querySelector(".chart-note")!.textContent = data?.note ?? box.dataset.failed ?? "";
     if (data) draw(data);
-  }
-
-  function highlight({ target }: Event): void {
-    highlighted = target instanceof Element ? target.closest<HTMLElement>(".node, .chart-legend li")?.dataset.number : undefined;
-    fade();
-  }
-
-  document.addEventListener("pointerover", highlight);
-  document.addEventListener("focusin", highlight);
-  document.addEventListener("visibilitychange", () => void refresh());
-  values?.addEventListener("toggle", listValues);
-  setInterval(() => void refresh(), refreshMs);
-  void refresh();
+  });
 }
 
-async function load(url: string): Promise<Data | undefined> {
-  try {
-    // The second header keeps an open page from extending the session.
-    const answer = await fetch(url, { headers: { Accept: "application/json", "Nacre-By-Timer": "true" }, signal: AbortSignal.timeout(timeoutMs) });
-    return answer.ok ? ((await answer.json()) as Data) : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-/** A click opens the chart large. A drag opens the same page for the period that it crossed. */
+/** A drag opens the same page for the period that it crossed. */
 function bindDrag(chart: Chart): void {
   let start: PointerEvent | undefined;
   const cancel = (): void => {
@@ -113,7 +84,7 @@ function bindDrag(chart: Chart): void {
     const times = [chart.timeUnder(start), chart.timeUnder(end)];
     const isClick = Math.abs(end.clientX - start.clientX) < dragPixels;
     cancel();
-    if (isClick) return chart.figure.querySelector("a")?.click();
+    if (isClick) return;
     const query = new URLSearchParams(location.search);
     query.delete("range");
     query.set("from", String(Math.min(...times)));
@@ -122,10 +93,9 @@ function bindDrag(chart: Chart): void {
   });
 }
 
-/** Names the colors of the charts. A single node needs no legend. */
-function legendOf(charts: Chart[]): HTMLElement[] {
-  const chart = charts.find(({ showsNodes }) => showsNodes);
-  if (!chart || chart.data.nodes.length < 2) return [];
+/** Names the colors of the chart. A single node needs no legend. */
+function legendOf(chart: Chart): HTMLElement[] {
+  if (!chart.showsNodes || chart.data.nodes.length < 2) return [];
   const items = chart.data.nodes.map(({ name, number }) => {
     const item = element("li", "", swatch(nodeColor(number)), name);
     item.dataset.number = String(number);
@@ -138,15 +108,15 @@ function swatch(color: string): HTMLElement {
   return element("span", `dot ${color}`);
 }
 
-function describe<K extends "a" | "p">(tag: K, mark: Mark, nowMs: number): HTMLElementTagNameMap[K] {
-  const times = new Set([mark.fromMs, mark.toMs].map((ms) => (ms === nowMs ? "…" : minuteTime.format(ms))));
-  const className = `name chart-mark ${isBand(mark) ? "chart-band" : "chart-moment"}`;
-  return element(tag, className, element("time", "", [...times].join("–")), " ", element("bdi", "", mark.text));
+function describe<K extends "a" | "p">(tag: K, mark: Mark): HTMLElementTagNameMap[K] {
+  const times = new Set([minuteTime.format(mark.fromMs), mark.open ? "…" : minuteTime.format(mark.toMs)]);
+  const className = `name chart-mark ${mark.toMs > mark.fromMs ? "chart-band" : "chart-moment"} ${mark.open ? "chart-open" : ""}`;
+  return element(tag, className, element("time", "", [...times].join("–")), " ", element("bdi", "", markText(mark)));
 }
 
-function listMarks(list: Element, marks: Mark[], nowMs: number): void {
+function listMarks(list: Element, marks: Mark[]): void {
   const items = marks.map((mark) => {
-    const link = describe("a", mark, nowMs);
+    const link = describe("a", mark);
     link.href = root + mark.href.slice(1);
     return element("li", "", link);
   });
@@ -154,7 +124,7 @@ function listMarks(list: Element, marks: Mark[], nowMs: number): void {
   if (changed && !list.contains(document.activeElement)) list.replaceChildren(...items);
 }
 
-/** Shows the value of each node and the events at the pointer: beside it in a large chart, else below or above the chart. */
+/** Shows the value of each node and the events beside the pointer. */
 function showTip(tip: HTMLElement, chart: Chart, pointer: PointerEvent): void {
   const { nodes, marks, fromMs, toMs } = chart.data;
   const ms = chart.timeUnder(pointer);
@@ -165,12 +135,11 @@ function showTip(tip: HTMLElement, chart: Chart, pointer: PointerEvent): void {
     const value = format(chart.lines.nodes[i]?.[chart.indexAt(ms)], chart.unit);
     return element("p", "", hasColors ? swatch(nodeColor(number)) : "", name, element("b", "", value));
   });
-  tip.replaceChildren(...rows, ...near.slice(0, 5).map((mark) => describe("p", mark, toMs)));
-  const { top, right, bottom } = chart.box.getBoundingClientRect();
+  tip.replaceChildren(...rows, ...near.slice(0, 5).map((mark) => describe("p", mark)));
+  const { top, right } = chart.box.getBoundingClientRect();
   const left = pointer.clientX + tip.offsetWidth + 12 < right ? pointer.clientX + 12 : pointer.clientX - tip.offsetWidth - 12;
-  const outside = bottom + tip.offsetHeight < innerHeight ? bottom + 4 : chart.figure.getBoundingClientRect().top - tip.offsetHeight;
-  tip.style.left = `${Math.max(chart.isLarge ? left : right - tip.offsetWidth, 0)}px`;
-  tip.style.top = `${chart.isLarge ? top + 8 : outside}px`;
+  tip.style.left = `${Math.max(left, 0)}px`;
+  tip.style.top = `${top + 8}px`;
 }
 
 /** Returns the values of a chart, newest first. */

@@ -28,7 +28,8 @@ export function enhance(root: ParentNode): void {
   for (const part of fresh<HTMLElement>(root, "[data-edit]")) void import("./edit.ts").then((m) => m.bindEdit(part));
   // Select only pre elements, because the editor has the same attribute.
   for (const box of fresh<HTMLElement>(root, "pre[data-language]")) setTimeout(() => void import("./highlight.ts").then((m) => m.highlight(box)));
-  for (const box of fresh<HTMLElement>(root, "[data-chart]")) void import("./chart.ts").then((m) => m.mountCharts(box));
+  for (const box of fresh<HTMLElement>(root, "[data-chart]")) void import("./chart.ts").then((m) => m.mountChart(box));
+  for (const box of fresh<HTMLElement>(root, "[data-lanes]")) void import("./lanes.ts").then((m) => m.mountLanes(box));
   for (const box of fresh<HTMLElement>(root, "[data-activity]")) void import("./activity.ts").then((m) => m.mountActivity(box));
   for (const link of fresh<HTMLAnchorElement>(root, "a[data-rows]")) void import("./activity.ts").then((m) => m.loadBurst(link));
   for (const link of fresh<HTMLAnchorElement>(root, "a[data-diff]")) void import("./activity.ts").then((m) => m.loadDiff(link));

@@ -34,14 +34,26 @@ type ChartTexts struct {
 	Memory, MemoryHelp       string
 	Disk, DiskHelp           string
 	Fsync, FsyncHelp         string
-	Behind, BehindHelp       string
-	Reads, ReadsHelp         string
 
-	Refusing                     string
-	EventsFailed, EventsPartial  string
-	Elected, Restarted, LastSeen string // node
-	Incident                     string // service
-	Incidents                    string // services
+	// The names of charts in the row of a hot node.
+	FsyncShort, RoundTripShort string
+
+	Lanes, Events, Machines, Now string
+	Running, Former, ReplaceNode string
+	Degraded                     string // the end of Texts.IsDegraded that is red
+	Up                           string // duration
+	Behind                       string // number of log entries
+	IsDown, HasBeenDown          string // node; node, duration
+	Coverage, Lacking            string // two numbers of nodes; names of nodes
+	NoDataSince                  string // time
+
+	Refusing, Incident, Incidents string
+	EventsFailed, EventsPartial   string
+	ManyEvents                    string // number
+	Elected, Restarted, WentDown  string // node
+	Joined, Removed, Unstable     string // node
+	StoppedResponding             string // node
+	WasDown                       string // node, duration
 }
 
 var chartTexts = i18n.Add(&englishCharts, &chineseCharts)
@@ -79,13 +91,19 @@ var englishCharts = ChartTexts{
 	Memory: "Memory", MemoryHelp: "Resident memory of each node.",
 	Disk: "Free disk space", DiskHelp: "On the disk of the data folder.",
 	Fsync: "Disk latency", FsyncHelp: "p99 of an fsync of the Raft log.",
-	Behind: "Pending deliveries", BehindHelp: "Changes that clients have not received yet.",
-	Reads: "Reads", ReadsHelp: "Reads of single configurations.",
 
-	Refusing:     "This node refuses writes",
-	EventsFailed: "Could not read elections and incidents.", EventsPartial: "Older events are in Activity.",
-	Elected: "%s became leader", Restarted: "%s restarted", LastSeen: "%s last seen", Incident: "Incident in %s",
-	Incidents: "Incidents in %s",
+	FsyncShort: "Disk", RoundTripShort: "Network",
+
+	Lanes: "Nodes and charts. The arrow keys move the crosshair.", Events: "Events", Machines: "Machines", Now: "Now",
+	Running: "Running", Former: "Removed", ReplaceNode: "Replace node…", Degraded: "degraded.", Up: "Up %s", Behind: "Lags by %s",
+	IsDown: "%s is down", HasBeenDown: "%s has been down for %s",
+	Coverage: "%s of %s nodes", Lacking: "The marked figures lack the latest values of %s.", NoDataSince: "No data since %s",
+
+	Refusing: "This node refuses writes", Incident: "Incident", Incidents: "Incidents",
+	EventsFailed: "Could not read the stored events, such as incidents.", EventsPartial: "Older events are in Activity.",
+	ManyEvents: "%s events", Elected: "%s became leader", Restarted: "%s restarted", WentDown: "%s went down",
+	Joined: "%s joined", Removed: "%s was removed", Unstable: "%s became unstable", StoppedResponding: "%s stopped responding",
+	WasDown: "%s was down for %s",
 }
 
 var chineseCharts = ChartTexts{
@@ -118,11 +136,17 @@ var chineseCharts = ChartTexts{
 	Memory: "内存", MemoryHelp: "各节点的常驻内存。",
 	Disk: "磁盘剩余空间", DiskHelp: "数据目录所在的磁盘。",
 	Fsync: "落盘延迟", FsyncHelp: "Raft 日志写入磁盘所需时间的 p99。",
-	Behind: "待推送", BehindHelp: "客户端尚未收到的变更。",
-	Reads: "读取", ReadsHelp: "单个配置的读取次数。",
 
-	Refusing:     "本节点拒绝写入",
-	EventsFailed: "无法读取选举和异常事件记录。", EventsPartial: "更早的事件请查看动态。",
-	Elected: "%s 成为 Leader", Restarted: "%s 已重启", LastSeen: "%s 最后在线", Incident: "%s 发生异常事件",
-	Incidents: "%s 发生异常事件",
+	FsyncShort: "落盘", RoundTripShort: "网络",
+
+	Lanes: "节点与图表。方向键可移动十字线。", Events: "事件", Machines: "机器", Now: "现在",
+	Running: "运行中", Former: "已移除", ReplaceNode: "替换节点…", Degraded: "已降级。", Up: "运行 %s", Behind: "落后 %s 条",
+	IsDown: "%s 不可用", HasBeenDown: "%s 不可用，已持续 %s",
+	Coverage: "%s/%s 个节点", Lacking: "带标记的数字缺少 %s 的最新数据。", NoDataSince: "自 %s 起没有数据",
+
+	Refusing: "本节点拒绝写入", Incident: "异常事件", Incidents: "异常事件",
+	EventsFailed: "无法读取异常事件等已保存的记录。", EventsPartial: "更早的事件请查看动态。",
+	ManyEvents: "%s 个事件", Elected: "%s 成为 Leader", Restarted: "%s 已重启", WentDown: "%s 不可用",
+	Joined: "%s 已加入集群", Removed: "%s 已移除", Unstable: "%s 变得不稳定", StoppedResponding: "%s 无响应",
+	WasDown: "%s 曾不可用 %s",
 }

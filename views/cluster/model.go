@@ -2,7 +2,7 @@
 package cluster
 
 import (
-	"slices"
+	"strings"
 
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/layout"
@@ -13,9 +13,11 @@ type Model struct {
 	layout.Page
 	Texts    *Texts
 	Headline Headline
+	Outages  []Outage
 	Problems []Problem
-	Nodes    Nodes
+	Nodes    []Node
 	Charts   Charts
+	Wall     Wall
 	// Runbook links to the instructions for ending an outage. Add links to the page that adds a node, and is only set for
 	// administrators.
 	Runbook, Add components.Tab
@@ -24,6 +26,36 @@ type Model struct {
 // Headline is the summary at the top of the cluster page: Title names the cluster's state, and Text explains the
 // consequences. Kind is Healthy, Degraded or Down.
 type Headline struct{ Kind, Title, Text string }
+
+// title splits the headline into its plain beginning and the words that are red.
+func (m *Model) title() (plain, red string) {
+	switch {
+	case m.Headline.Kind == Down:
+		return "", m.Headline.Title
+	case m.Headline.Title == m.Texts.IsDegraded:
+		plain, _ = strings.CutSuffix(m.Headline.Title, m.Charts.Texts.Degraded)
+		return plain, m.Headline.Title[len(plain):]
+	}
+	return m.Headline.Title, ""
+}
+
+// meaning splits the text below the headline into its plain beginning and the warning at its end.
+func (m *Model) meaning() (plain, warning string) {
+	plain, _ = strings.CutSuffix(m.Headline.Text, m.Texts.AtRisk)
+	return plain, m.Headline.Text[len(plain):]
+}
+
+// Wall is the dashboard's mode for screens on a wall. Switch enters or leaves it.
+type Wall struct {
+	IsOn   bool
+	Switch components.Tab
+}
+
+// Outage is the card of a node that is down. Replace is only set if the user can replace the node.
+type Outage struct {
+	Title, Text string
+	Replace     components.Tab
+}
 
 // Problem is a finding, with the steps that fix it.
 type Problem struct {
@@ -89,43 +121,26 @@ type Member struct {
 	SinceMs            int64
 }
 
-// Nodes is the table of cluster members.
-type Nodes struct {
-	// States and Lag report whether to show these columns. A healthy single node has no state to show, and nodes with an
-	// external database have no lag.
-	States, Lag bool
-	// Availability is the heading of the column whose bars show when each node was up. It includes the time range of the bars.
-	Availability string
-	Rows         []Node
-}
-
-func (n *Nodes) columns(w *Texts) []components.Column {
-	return slices.DeleteFunc([]components.Column{
-		{Text: w.Node}, {Text: w.State, Omitted: !n.States}, {Text: n.Availability},
-		{Text: w.Lag, Class: "number", Hint: w.LagNote, Omitted: !n.Lag}, {Text: w.Clients, Class: "number"},
-		{Text: w.Memory, Class: "number"}, {Text: w.DiskFree, Class: "number"}, {Text: w.Uptime, Class: "number"},
-	}, func(c components.Column) bool { return c.Omitted })
-}
-
-// Node is a cluster member. Its details and actions are collapsed.
+// Node is the row of a cluster member. Its details and actions are collapsed. A former member has no State.
 type Node struct {
 	Member
-	// IsSelf reports whether this node serves the page.
-	IsSelf bool
-	// Strip shows the states of the node over time. Later parts cover earlier ones.
-	Strip                              []StripPart
-	Lag, Clients, Memory, Disk, Uptime string
-	DiskLow                            bool
-	Facts                              []components.Fact
+	// Status is the node's role, or what is wrong with it.
+	Status string
+	// Uptime ends the row, unless Lag says how far the node is behind the leader. Both are "" if it doesn't respond.
+	Uptime, Lag string
+	Facts       []components.Fact
 	// Actions contains the confirmation dialogs of the possible operations. Replace links to the page for
 	// replacing the node. It is only set for administrators.
 	Actions []components.Confirm
 	Replace components.Tab
 }
 
-// StripPart is a period in which a node had one state. X and Width are percentages of the time range.
-type StripPart struct{ Kind, X, Width, Title string }
-
 func (n *Node) pearl() string {
-	return map[string]string{Healthy: components.Healthy, Degraded: components.Offline, Down: components.Failing}[n.State.Kind]
+	switch n.State.Kind {
+	case Healthy:
+		return components.Healthy
+	case Down:
+		return components.Failing
+	}
+	return components.Offline
 }

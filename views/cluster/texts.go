@@ -14,9 +14,8 @@ type Texts struct {
 	WrittenNote, AppliedNote, CommittedNote string
 	LastContact, Itself                     string
 	Version, Uptime                         string
-	Availability                            string // period
 	RoundTrip                               string
-	Memory, Disk, DiskFree, DiskOf          string // DiskOf: free, total
+	Memory, Disk, DiskOf                    string // DiskOf: free, total
 	Database, Log, LogEntries               string // LogEntries: index of the last entry
 	Snapshot, SnapshotNone, SnapshotAt      string // SnapshotAt: index
 	SnapshotAge                             string // index, time ago
@@ -97,7 +96,7 @@ func TextsIn(w *i18n.Words) *Texts { return texts.In(w) }
 
 var english = Texts{
 	Title: "Cluster",
-	Nodes: "Nodes", Node: "Node", DiskFree: "Free disk",
+	Nodes: "Nodes", Node: "Node",
 	Healthy: "Healthy", Degraded: "Degraded", Down: "Down", Separator: ": ",
 	MembersUp:            "%s of %s node{|s} up",
 	AtRisk:               "One more failure stops writes.",
@@ -132,9 +131,8 @@ var english = Texts{
 	WrittenNote: "Last log entry written to the database. It usually follows within 250 ms.", AppliedNote: "Last log entry visible on this node.", CommittedNote: "Last log entry stored on a quorum.",
 	LastContact: "Last contact", Itself: "This node",
 	Version: "Version", Uptime: "Uptime",
-	Availability: "Availability %s",
-	RoundTrip:    "Round trip",
-	Memory:       "Memory", Disk: "Disk", DiskOf: "%s of %s free",
+	RoundTrip: "Round trip",
+	Memory:    "Memory", Disk: "Disk", DiskOf: "%s of %s free",
 	Database: "Database", Log: "Raft log", LogEntries: "last index %s",
 	Snapshot: "Snapshot", SnapshotNone: "None", SnapshotAt: "index %s", SnapshotAge: "index %s, %s",
 	Fsync: "Fsync p99", FsyncNote: "%s fsync{|s} for %s write{|s}", FsyncUnknown: "No recent writes",
@@ -171,7 +169,7 @@ var english = Texts{
 
 var chinese = Texts{
 	Title: "集群管理",
-	Nodes: "节点列表", Node: "节点", DiskFree: "磁盘剩余",
+	Nodes: "节点列表", Node: "节点",
 	Healthy: "健康", Degraded: "降级", Down: "不可用", Separator: "：",
 	MembersUp:            "%s/%s 个节点在线",
 	AtRisk:               "再有一个节点故障，将无法写入。",
@@ -206,9 +204,8 @@ var chinese = Texts{
 	WrittenNote: "已写入数据库的最后一条日志，延迟通常不超过 250 毫秒。", AppliedNote: "该节点可读取的最后一条日志。", CommittedNote: "已由过半节点持久化的最后一条日志。",
 	LastContact: "最近通信", Itself: "本节点",
 	Version: "版本", Uptime: "运行时间",
-	Availability: "%s的可用性",
-	RoundTrip:    "往返时间",
-	Memory:       "内存", Disk: "磁盘", DiskOf: "剩余 %s，共 %s",
+	RoundTrip: "往返时间",
+	Memory:    "内存", Disk: "磁盘", DiskOf: "剩余 %s，共 %s",
 	Database: "数据库", Log: "Raft 日志", LogEntries: "最新索引 %s",
 	Snapshot: "快照", SnapshotNone: "无", SnapshotAt: "索引 %s", SnapshotAge: "索引 %s，%s",
 	Fsync: "落盘（fsync）p99", FsyncNote: "落盘 %s 次，共 %s 次写入", FsyncUnknown: "最近没有写入",

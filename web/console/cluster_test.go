@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"html"
+	"maps"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -25,13 +26,18 @@ func TestClusterPageShowsLocalNode(t *testing.T) {
 	s.get("/console/cluster", "Accept-Language", "zh-CN").is(200, "单节点", "快照")
 }
 
-var chartURL = regexp.MustCompile(`data-chart="([^"]+)"`)
+var chartURL = regexp.MustCompile(`data-(?:chart|lanes)="([^"]+)"`)
 
 type chartData struct {
 	StepMs int64
 	Series []struct {
-		Name   string
-		Figure float64
+		Name    string
+		Figure  float64
+		Partial bool
+	}
+	Nodes []struct {
+		Name string
+		Band []struct{ Kind string }
 	}
 	Marks []struct{ Kind, Text string }
 }
@@ -58,7 +64,7 @@ func TestChartsUseExistingMetrics(t *testing.T) {
 		"from=1&to=2": 60_000, "from=1&to=9223372036854775807": 300_000, "from=9&to=x": 5000,
 	} {
 		data := s.charts("/console/cluster?" + query)
-		if len(data.Series) != 12 || data.StepMs != stepMs {
+		if len(data.Series) != 11 || data.StepMs != stepMs {
 			t.Errorf("%s has %d charts with steps of %d ms", query, len(data.Series), data.StepMs)
 		}
 		for _, line := range data.Series {
@@ -143,8 +149,22 @@ func TestEditorSeesWholeClusterWithoutActions(t *testing.T) {
 	if err := there.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	anna.shows("/console/cluster", "Down for", "One more failure stops writes.")
+	gone := there.Members().Self().Addr()
+	anna.shows("/console/cluster", gone+" Down for", gone+" has been down for", "One more failure stops writes.")
 	await.Until(t, charted)
+	await.Until(t, func() error {
+		data, got := anna.charts("/console/cluster"), map[string]string{}
+		for _, n := range data.Nodes {
+			got[n.Name] = n.Band[len(n.Band)-1].Kind
+		}
+		want := map[string]string{
+			here.Members().Self().Addr(): "leads", gone: "down", sites[(lead+2)%3].Members().Self().Addr(): "follows",
+		}
+		if !maps.Equal(got, want) || data.Marks[0].Text != gone+" went down" || !data.Series[0].Partial {
+			return fmt.Errorf("bands end with %v, want %v, an event for the node that is down, and partial figures: %+v", got, want, data)
+		}
+		return nil
+	})
 }
 
 func TestPartialRefreshDoesNotConsumeFlashMessage(t *testing.T) {

@@ -148,7 +148,7 @@ func TestRemovingMemberBelowQuorumRequiresConfirmation(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := sites[lead]
-	s.shows("/console/cluster", "The cluster is degraded. 2 of 3 nodes are up. One more failure stops writes.", "Uptime "+gone.Members().Self().Addr()+" Down for", "only 1 of them are up, 2 required") // follows the last heading, so it is the first row
+	s.shows("/console/cluster", "The cluster is degraded. 2 of 3 nodes are up. One more failure stops writes.", gone.Members().Self().Addr()+" Down for", "only 1 of them are up, 2 required")
 	s.shows("/", "Degraded: 2 of 3 nodes up", "One more failure stops writes.", gone.Members().Self().Addr()+": Unreachable from this node")
 	s.post("/console/cluster/remove", url.Values{"id": {leaving}}).is(400, name)
 	s.shows("/console/cluster", "2 of 3 nodes are up.")
@@ -161,7 +161,7 @@ func TestClusterPageNamesWrongKeyOfMember(t *testing.T) {
 	c, sites := nodes(t, servertest.OnOwnHost())
 	name := sites[2].Members().Self().Addr()
 	c.RestartWithKey(2, "another key that is long enough")
-	sites[0].shows("/console/cluster", name+" Down Refused", "different cluster key Node ID", "Compare the cluster keys")
+	sites[0].shows("/console/cluster", name+" Down", "Down · Refused", "different cluster key Node ID", "Compare the cluster keys")
 	sites[0].shows("/", name+": Listed as a member, but runs apart from this cluster")
 }
 

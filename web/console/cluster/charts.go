@@ -13,15 +13,13 @@ import (
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
 	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 	"github.com/nacre-server/nacre/views/cluster"
+	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page"
 	"github.com/nacre-server/nacre/web/console/page/clusterview"
 )
 
 const (
 	pathSeries = page.PathCluster + "/series"
-	// gridSize is the maximum number of charts on the cluster page. It is divisible by two and by four, so that this many
-	// charts fill the last row of a grid with two or four columns.
-	gridSize = 12
 	// sampleDelay is how late the latest samples of another node may be.
 	sampleDelay = 15 * time.Second
 )
@@ -32,29 +30,41 @@ type metric struct {
 	// total combines the nodes' values of totalOf or, if that is "", of the metric itself.
 	total   func(series.Values) series.Value
 	totalOf string
+	// hotAbove is the value above which a node can be hot, or 0 if the chart names no hot nodes.
+	hotAbove series.Value
 }
 
-// metrics returns the definitions of all charts, the most important first. The charts at the end are spares, which fill
-// the grid if an earlier chart doesn't apply to this server. Each chart has a summary number beside it. For a chart with
-// one line per node, that number is the worst node's value, such as the highest CPU usage, and not the sum.
+// metrics returns the definitions of all charts, in the order of the dashboard's lanes. Each chart has a summary number
+// beside it. For a chart with one line per node, that number is the worst node's value, such as the highest CPU usage, and
+// not the sum.
 func metrics(w *cluster.ChartTexts) []metric {
 	type chart = cluster.Chart
 	sum, highest, lowest := series.Values.Sum, series.Values.Max, series.Values.Min
+	total := func(lane, name, title, help, unit string) chart {
+		return chart{Lane: lane, Name: name, Title: title, Help: help, Unit: unit, Total: w.Total}
+	}
+	failures := func(name, title, help, unit string) chart {
+		return chart{Lane: cluster.Minor, Name: name, Title: title, Help: help, Unit: unit, Total: w.Total, Failures: true}
+	}
+	latency := func(lane, name, title, help string) chart {
+		return chart{Lane: lane, Name: name, Title: title, Help: help, Unit: cluster.Latency, Total: w.Highest, PerNode: true}
+	}
+	machine := func(name, title, short, help, unit, worst string) chart {
+		return chart{Lane: cluster.Machine, Name: name, Title: title, Short: short, Help: help, Unit: unit, Total: worst, PerNode: true}
+	}
 	return []metric{
-		{Chart: chart{Name: "requests", Title: w.Requests, Help: w.RequestsHelp, Unit: cluster.Rate, Total: w.Total}, total: sum},
-		{Chart: chart{Name: "errors", Title: w.Errors, Help: w.ErrorsHelp, Unit: cluster.Events, Total: w.Total, Failures: true}, total: sum},
-		{Chart: chart{Name: "push_p99", Title: w.Delivery, Help: w.DeliveryHelp, Unit: cluster.Latency, Total: w.Highest, PerNode: true}, total: highest},
-		{Chart: chart{Name: "processes", Title: w.Clients, Help: w.ClientsHelp, Total: w.Total}, total: highest, totalOf: "cluster_processes"},
-		{Chart: chart{Name: "failing", Title: w.Failing, Help: w.FailingHelp, Total: w.Total, Failures: true}, total: highest},
-		{Chart: chart{Name: "publishes", Title: w.Publishes, Help: w.PublishesHelp, Unit: cluster.Events, Total: w.Total}, total: sum},
-		{Chart: chart{Name: "publish_p99", Title: w.Latency, Help: w.LatencyHelp, Unit: cluster.Latency, Total: w.Highest, PerNode: true}, total: highest},
-		{Chart: chart{Name: "round_trip", Title: w.RoundTrip, Help: w.RoundTripHelp, Unit: cluster.Millis, Total: w.Highest, PerNode: true}, total: highest},
-		{Chart: chart{Name: "cpu", Title: w.CPU, Help: w.CPUHelp, Unit: cluster.Percent, Total: w.Highest, PerNode: true}, total: highest},
-		{Chart: chart{Name: "rss", Title: w.Memory, Help: w.MemoryHelp, Unit: cluster.Bytes, Total: w.Highest, PerNode: true}, total: highest},
-		{Chart: chart{Name: "disk_free", Title: w.Disk, Help: w.DiskHelp, Unit: cluster.Bytes, Total: w.Lowest, PerNode: true}, total: lowest},
-		{Chart: chart{Name: "fsync_p99", Title: w.Fsync, Help: w.FsyncHelp, Unit: cluster.Latency, Total: w.Highest, PerNode: true}, total: highest},
-		{Chart: chart{Name: "behind", Title: w.Behind, Help: w.BehindHelp, Total: w.Total}, total: sum},
-		{Chart: chart{Name: "reads", Title: w.Reads, Help: w.ReadsHelp, Unit: cluster.Events, Total: w.Total}, total: sum},
+		{Chart: total(cluster.Major, "requests", w.Requests, w.RequestsHelp, cluster.Rate), total: sum},
+		{Chart: latency(cluster.Major, "push_p99", w.Delivery, w.DeliveryHelp), total: highest},
+		{Chart: total(cluster.Major, "processes", w.Clients, w.ClientsHelp, ""), total: highest, totalOf: "cluster_processes"},
+		{Chart: failures("errors", w.Errors, w.ErrorsHelp, cluster.Events), total: sum},
+		{Chart: failures("failing", w.Failing, w.FailingHelp, ""), total: highest},
+		{Chart: total(cluster.Minor, "publishes", w.Publishes, w.PublishesHelp, cluster.Events), total: sum},
+		{Chart: latency(cluster.Minor, "publish_p99", w.Latency, w.LatencyHelp), total: highest},
+		{Chart: machine("cpu", w.CPU, w.CPU, w.CPUHelp, cluster.Percent, w.Highest), total: highest, hotAbove: 50},
+		{Chart: machine("rss", w.Memory, w.Memory, w.MemoryHelp, cluster.Bytes, w.Highest), total: highest, hotAbove: 512 << 20},
+		{Chart: machine("fsync_p99", w.Fsync, w.FsyncShort, w.FsyncHelp, cluster.Latency, w.Highest), total: highest, hotAbove: 20},
+		{Chart: machine("round_trip", w.RoundTrip, w.RoundTripShort, w.RoundTripHelp, cluster.Millis, w.Highest), total: highest, hotAbove: 20},
+		{Chart: machine("disk_free", w.Disk, "", w.DiskHelp, cluster.Bytes, w.Lowest), total: lowest},
 	}
 }
 
@@ -64,11 +74,11 @@ func (v *view) visibleMetrics() []metric {
 	return slices.DeleteFunc(metrics(cluster.ChartTextsIn(v.Words)), func(m metric) bool { return m.Name == "failing" && !v.Caller().ViewsAll() })
 }
 
-// charts returns the grid of the dashboard.
+// charts returns the lanes of the dashboard.
 func (v *view) charts(s *clusterview.State) cluster.Charts {
 	absent := map[string]bool{"round_trip": !s.Clustered, "fsync_p99": s.Here.Database != ""}
 	list := slices.DeleteFunc(v.visibleMetrics(), func(m metric) bool { return absent[m.Name] })
-	return v.chartsOf(v.period(), list[:min(len(list), gridSize)], func(p period) string { return page.PathCluster + p.query() })
+	return v.chartsOf(v.period(), list, func(p period) string { return page.PathCluster + p.query() })
 }
 
 // chartsOf describes charts of a period. `address` returns the address of the page for another period.
@@ -91,12 +101,18 @@ type chartData struct {
 	Nodes  []chartNode  `json:"nodes"`
 	Series []chartLines `json:"series"`
 	Marks  []mark       `json:"marks"`
-	Note   string       `json:"note"`
+	// Live means that the period ends now.
+	Live bool `json:"live"`
+	// Note says what is missing. Coverage, such as "2 of 3 nodes", is only set if the figures lack a node.
+	Note     string `json:"note"`
+	Coverage string `json:"coverage"`
 }
 
 type chartNode struct {
+	ID     string `json:"id"`
 	Name   string `json:"name"`
 	Number int    `json:"number"`
+	Band   band   `json:"band"`
 }
 
 type chartLines struct {
@@ -105,42 +121,92 @@ type chartLines struct {
 	Label  string          `json:"label"`
 	Values series.Values   `json:"values"`
 	Nodes  []series.Values `json:"nodes"`
+	Hot    []hotNode       `json:"hot"`
+	// Partial means that the figure lacks a node.
+	Partial bool `json:"partial"`
 }
 
-// series sends the data of the charts. It asks no other node.
-func (v *view) series() error {
+// histories returns the time series of the members, and of the former members that have samples in the selected period.
+func (v *view) histories(members []cluster.Member) ([]clusterquery.NodeHistory, error) {
 	nodes, err := v.Ops.Nodes.Histories(v.Caller())
+	for i := range nodes {
+		at := slices.IndexFunc(members, func(m cluster.Member) bool { return m.ID == nodes[i].ID })
+		nodes[i].Former = at < 0
+		nodes[i].Current = nodes[i].Current && at >= 0 && members[at].State.Kind != cluster.Down
+	}
+	fromMs := v.period().FromMs
+	return slices.DeleteFunc(nodes, func(h clusterquery.NodeHistory) bool { return h.Former && h.Hour.EndMs() < fromMs }), err
+}
+
+// series sends the data of the charts, the bands of the nodes, and the events.
+func (v *view) series() error {
+	w := cluster.ChartTextsIn(v.Words)
+	s, err := clusterview.Recent(v.Request)
 	if err != nil {
 		return err
 	}
-	selected := v.period()
-	nodes = slices.DeleteFunc(nodes, func(h clusterquery.NodeHistory) bool { return h.Former && h.Hour.EndMs() < selected.FromMs })
-	shown := v.fitted(selected, nodes)
-	axis := series.NewAxis(shown.Period, v.Now.UnixMilli())
-	data := chartData{Period: axis.Period, StepMs: axis.StepMs()}
-	for i := range nodes {
-		n := chartNode{Name: nodes[i].DisplayName()}
-		if !nodes[i].Former {
-			n.Number = i + 1
-		}
-		data.Nodes = append(data.Nodes, n)
+	members := clusterview.Members(v.Request, s)
+	nodes, err := v.histories(members)
+	if err != nil {
+		return err
 	}
+	shown := v.fitted(v.period(), nodes)
+	axis := series.NewAxis(shown.Period, v.Now.UnixMilli())
+	data := chartData{Period: axis.Period, StepMs: axis.StepMs(), Live: shown.isLive()}
+	data.Coverage, data.Note = v.lacking(members, nodes, shown)
 	names := v.Ctx.Query("names")
 	for _, m := range v.visibleMetrics() {
 		if names == "" || strings.Contains(","+names+",", ","+m.Name+",") {
-			data.Series = append(data.Series, m.chart(cluster.ChartTextsIn(v.Words), shown, axis, nodes))
+			lines := m.chart(w, shown, axis, nodes)
+			lines.Hot = m.hotNodes(lines.Nodes, data.StepMs, data.Live)
+			lines.Partial = data.Coverage != "" && m.Name != "failing" // the leader counts the instances of all nodes
+			data.Series = append(data.Series, lines)
 		}
 	}
 	if len(data.Series) == 0 {
 		return fault.New(fault.Invalid, "unknown charts %.60q; omit names to get all", names)
 	}
-	data.Marks, data.Note = v.marks(shown.Period, nodes)
+	v.addStories(&data, s, members, nodes)
 	text, err := json.Marshal(data)
 	if err != nil {
 		return err
 	}
 	v.Ctx.Set(fiber.HeaderContentType, fiber.MIMEApplicationJSON)
 	return page.Send(v.Ctx, text)
+}
+
+// addStories adds the nodes with their bands, and the events.
+func (v *view) addStories(data *chartData, s *clusterview.State, members []cluster.Member, nodes []clusterquery.NodeHistory) {
+	stored, note := v.storedEvents(data.FromMs)
+	stories := storiesOf(nodes, members, stored.Events, s.Clustered, v.Now.UnixMilli())
+	for i := range stories {
+		x := &stories[i]
+		data.Nodes = append(data.Nodes, chartNode{ID: x.ID, Name: x.DisplayName(), Number: x.member.Number, Band: x.band.within(data.Period)})
+	}
+	if data.Marks = v.marks(data.Period, stored, stories, v.openOutage(s)...); len(data.Marks) > maxMarks {
+		data.Marks = data.Marks[:maxMarks]
+		note = cmp.Or(note, cluster.ChartTextsIn(v.Words).EventsPartial)
+	}
+	data.Note = strings.TrimSpace(data.Note + " " + note)
+}
+
+// lacking says how many members the figures of a period cover, and names those whose samples don't reach its end. Both
+// texts are "" if no member is missing.
+func (v *view) lacking(members []cluster.Member, nodes []clusterquery.NodeHistory, shown period) (coverage, note string) {
+	var names []string
+	for _, m := range members {
+		isCovered := func(h clusterquery.NodeHistory) bool {
+			return h.ID == m.ID && (h.Current || !shown.isLive() && h.Hour.EndMs() >= shown.ToMs)
+		}
+		if !slices.ContainsFunc(nodes, isCovered) {
+			names = append(names, m.Name)
+		}
+	}
+	if len(names) == 0 {
+		return "", ""
+	}
+	w := cluster.ChartTextsIn(v.Words)
+	return i18n.Fill(w.Coverage, v.Count(len(members)-len(names)), v.Count(len(members))), i18n.Fill(w.Lacking, strings.Join(names, ", "))
 }
 
 // lines returns the line of each node and their total.

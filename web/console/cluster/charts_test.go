@@ -97,9 +97,9 @@ func TestOverlappingIncidentsAreOneBand(t *testing.T) {
 	}
 	var got []string
 	for _, m := range v.incidentMarks(incidents, 100) {
-		got = append(got, fmt.Sprint(m.FromMs, "-", m.ToMs, " ", m.Text))
+		got = append(got, fmt.Sprint(m.FromMs, "-", m.ToMs, " ", m.Text, " ", m.Detail, " ", m.Open))
 	}
-	want := []string{"10-50 Incidents in orders, stock", "60-70 Incident in search", "80-100 Incidents in a, b, c, d, 2 more"}
+	want := []string{"10-50 Incidents orders, stock false", "60-70 Incident search false", "80-100 Incidents a, b, c, d, 2 more true"}
 	if !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}

@@ -2,6 +2,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"github.com/nacre-server/nacre/server/base/fault"
 	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
+	"github.com/nacre-server/nacre/views/activity"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
@@ -59,8 +61,9 @@ func (v *view) show() error {
 	}
 	m := cluster.Model{
 		Page: v.Frame(w.Title, page.PathCluster), Texts: w, Headline: headline(&v.Format, clusterview.ConditionOf(v.Request, s)),
-		Problems: v.problems(s), Nodes: v.nodes(s), Charts: v.charts(s),
+		Nodes: v.nodes(s, clusterview.Members(v.Request, s)), Charts: v.charts(s), Wall: v.wall(),
 	}
+	m.Outages, m.Problems = v.problems(s, m.Nodes)
 	m.Page.ShowsHealth = true
 	if m.Headline.Kind == cluster.Down {
 		m.Runbook = clusterview.RunbookLink(v.Request, runbookFor(s))
@@ -73,9 +76,20 @@ func (v *view) show() error {
 	return v.Render(cluster.Page(m))
 }
 
-// problems returns the findings that the headline doesn't state. Nodes with the same finding share a line.
-func (v *view) problems(s *clusterview.State) (list []cluster.Problem) {
+// wall describes the dashboard's mode for screens on a wall. A wall always shows a period that ends now.
+func (v *view) wall() cluster.Wall {
+	w, selected := activity.TextsIn(v.Words), v.period()
+	if v.Ctx.Query("wall") != "" && selected.isLive() {
+		return cluster.Wall{IsOn: true, Switch: components.Tab{Href: page.PathCluster + selected.query(), Text: w.LeaveWall}}
+	}
+	return cluster.Wall{Switch: components.Tab{Href: page.PathCluster + period{name: cmp.Or(selected.name, "1h")}.query("wall", "1"), Text: w.Wall}}
+}
+
+// problems returns the findings that the headline doesn't state. A node that is down gets a card. Other nodes with the same
+// finding share a line.
+func (v *view) problems(s *clusterview.State, rows []cluster.Node) (cards []cluster.Outage, list []cluster.Problem) {
 	causes := slices.DeleteFunc(s.Causes(), func(f finding.Finding) bool { return f.External || isInHeadline(s, f) })
+	cards, causes = v.outages(rows, causes)
 	for _, f := range clusterview.MergeNodes(causes) {
 		text := clusterview.Describe(v.Request, f)
 		list = append(list, cluster.Problem{
@@ -83,7 +97,7 @@ func (v *view) problems(s *clusterview.State) (list []cluster.Problem) {
 			Runbook: clusterview.RunbookLink(v.Request, clusterview.Runbook(f)),
 		})
 	}
-	return list
+	return cards, list
 }
 
 func isInHeadline(s *clusterview.State, f finding.Finding) bool {

@@ -4,65 +4,137 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
-	"github.com/nacre-server/nacre/server/ops/checks"
+	"github.com/nacre-server/nacre/server/base/finding"
 	"github.com/nacre-server/nacre/server/ops/clusterquery"
-	"github.com/nacre-server/nacre/server/telemetry/metrics/series"
 	"github.com/nacre-server/nacre/views/cluster"
 	"github.com/nacre-server/nacre/views/components"
 	"github.com/nacre-server/nacre/views/i18n"
 	"github.com/nacre-server/nacre/web/console/page/clusterview"
 )
 
-// nodes returns the table of nodes. Nodes that need attention come first.
-func (v *view) nodes(s *clusterview.State) cluster.Nodes {
-	histories, _ := v.Ops.Nodes.Histories(v.Caller()) // the page has checked the permission
-	shown := v.fitted(v.period(), histories)
-	out := cluster.Nodes{Lag: s.Clustered && s.Here.Database == "", Availability: i18n.Fill(cluster.TextsIn(v.Words).Availability, shown.text)}
-	for _, m := range clusterview.Members(v.Request, s) {
+// minShownLag is the number of log entries from which a healthy node's row names its lag. The nodes answer at slightly
+// different moments, so a smaller difference means nothing.
+const minShownLag = 10
+
+// nodes returns the rows of the members, in the order of their names, and then those of the former members that have samples in
+// the selected period.
+func (v *view) nodes(s *clusterview.State, members []cluster.Member) (rows []cluster.Node) {
+	for _, m := range members {
 		a := &s.Answers[slices.IndexFunc(s.Answers, func(a clusterquery.Answer[clusterquery.Node]) bool { return a.ID == m.ID })]
-		row := v.node(s, a, m)
-		row.Strip = v.strip(s, m, shown.Period)
-		out.Rows = append(out.Rows, row)
-		out.States = out.States || m.Role != "" || m.State.Kind != cluster.Healthy
+		rows = append(rows, v.node(s, a, m))
 	}
+	slices.SortStableFunc(rows, func(a, b cluster.Node) int { return cmp.Compare(a.Name, b.Name) })
+	w := cluster.TextsIn(v.Words)
+	histories, _ := v.histories(members) // the page has checked the permission
+	for i := range histories {
+		if h := &histories[i]; h.Former {
+			rows = append(rows, cluster.Node{
+				Member: cluster.Member{ID: h.ID, Name: h.DisplayName()}, Status: cluster.ChartTextsIn(v.Words).Former,
+				Facts: []components.Fact{{Name: w.Node, Value: h.DisplayName()}, {Name: w.ID, Value: h.ID, Mono: true, CopyText: h.ID}},
+			})
+		}
+	}
+	return rows
+}
+
+// outages returns a card for each node that is down, and the findings that the cards don't replace.
+func (v *view) outages(rows []cluster.Node, findings []finding.Finding) (cards []cluster.Outage, rest []finding.Finding) {
+	w := cluster.ChartTextsIn(v.Words)
+	for _, f := range findings {
+		at := slices.IndexFunc(rows, func(n cluster.Node) bool { return n.ID == f.NodeID && n.State.Kind == cluster.Down })
+		if at < 0 || f.ID != finding.Unreachable.ID {
+			rest = append(rest, f)
+			continue
+		}
+		n, text := &rows[at], f.In(v.Words.Tag)
+		card := cluster.Outage{Title: i18n.Fill(w.IsDown, n.Name), Text: text.Problem + " " + text.Fix}
+		if n.SinceMs != 0 {
+			card.Title = i18n.Fill(w.HasBeenDown, n.Name, v.Since(n.SinceMs))
+		}
+		if n.Replace.Href != "" {
+			card.Replace = components.Tab{Href: n.Replace.Href, Text: w.ReplaceNode}
+		}
+		cards = append(cards, card)
+	}
+	return cards, rest
+}
+
+// dotted joins the texts that aren't empty.
+func dotted(texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), " · ")
+}
+
+// status returns the few words beside a node's name: its role, or what is wrong with it.
+func status(w *cluster.Texts, m cluster.Member) string {
+	problem := m.State.Text
+	switch {
+	case m.State.Kind == cluster.Healthy:
+		return m.Role
+	case m.State.Kind == cluster.Down:
+		return dotted(strings.TrimSpace(problem+" "+m.For), m.Reason)
+	case problem == w.Degraded:
+		problem = cmp.Or(m.Reason, problem)
+	}
+	if m.Role == w.Follower {
+		return problem
+	}
+	return dotted(m.Role, problem)
+}
+
+func (v *view) node(s *clusterview.State, a *clusterquery.Answer[clusterquery.Node], m cluster.Member) cluster.Node {
+	w, n := cluster.TextsIn(v.Words), &a.Value
+	out := cluster.Node{Member: m, Status: status(w, m), Actions: v.memberActions(s, a)}
+	// Without a quorum, no node can join. A read-only node may have the last copy of the data.
+	replaceable := s.Responding >= s.Needed && !(n.ReadOnly && s.Here.ReadOnly)
+	if v.IsAdmin() && v.Members != nil && replaceable {
+		out.Replace = components.Tab{Href: replaceURL(a.ID), Text: cluster.AddTextsIn(v.Words).Replace}
+	}
+	out.Facts = []components.Fact{{Name: w.Node, Value: m.Name}, {Name: w.State, Value: dotted(m.State.Text, m.Reason, m.Since)}}
+	if a.Local && s.Clustered {
+		out.Facts[0].Value = dotted(m.Name, w.ThisNode)
+	}
+	if a.Err != nil {
+		id := components.Fact{Name: w.ID, Value: a.ID, Mono: true, CopyText: a.ID}
+		out.Facts = append(out.Facts, components.Fact{Name: w.Error, Value: v.FaultText(a.Err)}, id)
+		return out
+	}
+	uptime := v.Words.Time.For(time.Duration(n.NowMs-n.StartedMs) * time.Millisecond)
+	out.Uptime = i18n.Fill(cluster.ChartTextsIn(v.Words).Up, uptime)
+	if lag := s.Lag(n); lag >= minShownLag || lag > 0 && m.State.Kind != cluster.Healthy {
+		out.Lag = i18n.Fill(cluster.ChartTextsIn(v.Words).Behind, v.number(lag))
+	}
+	out.Facts = slices.Concat(out.Facts, []components.Fact{{Name: w.Uptime, Value: uptime}}, v.figures(s, n), v.roundTrips(s, n), v.facts(s, a))
 	return out
 }
 
 // noValue stands for a figure that a running node doesn't report.
 const noValue = "–"
 
-func (v *view) node(s *clusterview.State, a *clusterquery.Answer[clusterquery.Node], m cluster.Member) cluster.Node {
-	w, n := cluster.TextsIn(v.Words), &a.Value
-	out := cluster.Node{Member: m, IsSelf: a.Local && s.Clustered, Actions: v.memberActions(s, a)}
-	// Without a quorum, no node can join. A read-only node may have the last copy of the data.
-	replaceable := s.Responding >= s.Needed && !(n.ReadOnly && s.Here.ReadOnly)
-	if v.IsAdmin() && v.Members != nil && replaceable {
-		out.Replace = components.Tab{Href: replaceURL(a.ID), Text: cluster.AddTextsIn(v.Words).Replace}
-	}
-	if a.Err != nil {
-		out.Facts = []components.Fact{{Name: w.Error, Value: v.FaultText(a.Err)}, {Name: w.ID, Value: a.ID, Mono: true, CopyText: a.ID}}
-		return out
-	}
-	out.Lag, out.Clients, out.Memory, out.Disk = noValue, noValue, noValue, noValue
+// figures returns the lag and the load of a node that responds.
+func (v *view) figures(s *clusterview.State, n *clusterquery.Node) (facts []components.Fact) {
+	w := cluster.TextsIn(v.Words)
+	lag, clients, cpu, memory := noValue, noValue, noValue, noValue
 	if s.Leader != nil {
-		out.Lag = v.number(s.Lag(n))
+		lag = v.number(s.Lag(n))
 	}
-	history, _ := s.History(a.ID)
-	if clients := history.Latest("processes", 10*time.Second); history.Current && !clients.Missing() {
-		out.Clients = v.Count(int(clients))
+	history, _ := s.History(n.ID)
+	if count := history.Latest("processes", 10*time.Second); history.Current && !count.Missing() {
+		clients = v.Count(int(count))
+	}
+	if percent := history.Latest("cpu", 10*time.Second); history.Current && !percent.Missing() {
+		cpu = strconv.FormatFloat(float64(percent), 'f', 1, 32) + "%"
 	}
 	if n.RSS > 0 {
-		out.Memory = v.Words.Size(int64(n.RSS))
+		memory = v.Words.Size(int64(n.RSS))
 	}
-	if n.DiskTotal > 0 {
-		out.Disk = v.Words.Size(int64(n.DiskFree))
+	if s.Clustered && s.Here.Database == "" { // nodes on an external database have no log
+		facts = append(facts, components.Fact{Name: w.Lag, Value: lag, Title: w.LagNote})
 	}
-	out.DiskLow = checks.DiskLow(n)
-	out.Uptime = v.Words.Time.For(time.Duration(n.NowMs-n.StartedMs) * time.Millisecond)
-	out.Facts = append(v.roundTrips(s, n), v.facts(s, a)...)
-	return out
+	return append(facts, components.Fact{Name: w.Clients, Value: clients},
+		components.Fact{Name: cluster.ChartTextsIn(v.Words).CPU, Value: cpu}, components.Fact{Name: w.Memory, Value: memory})
 }
 
 // roundTrips lists, for each other node, the round-trip time from the node `from`, or how long `from` has been unable to reach it.
@@ -82,39 +154,6 @@ func (v *view) roundTrips(s *clusterview.State, from *clusterquery.Node) (facts 
 		facts = append(facts, components.Fact{Name: w.RoundTrip, Value: i18n.Fill(w.ProblemOf, to.DisplayName(), text)})
 	}
 	return facts
-}
-
-// strip returns the states of a node during the time range.
-func (v *view) strip(s *clusterview.State, m cluster.Member, shown series.Period) (parts []cluster.StripPart) {
-	const minWidth = 1.5 // keeps a short period visible in a long range
-	w := cluster.TextsIn(v.Words)
-	nowMs := v.Now.UnixMilli()
-	percent := func(ms int64) float64 {
-		return min(max(100*float64(ms-shown.FromMs)/float64(shown.ToMs-shown.FromMs), 0), 100)
-	}
-	add := func(kind, state string, periods ...series.Period) {
-		for _, p := range periods {
-			end := percent(p.ToMs)
-			if end == 0 || p.FromMs > shown.ToMs {
-				continue
-			}
-			width := max(end-percent(p.FromMs), minWidth)
-			parts = append(parts, cluster.StripPart{
-				Kind: kind, X: strconv.FormatFloat(end-width, 'f', 2, 64), Width: strconv.FormatFloat(width, 'f', 2, 64),
-				Title: state + " " + v.Moment(p.FromMs).Clock + "–" + v.Moment(p.ToMs).Clock,
-			})
-		}
-	}
-	history, _ := s.History(m.ID)
-	add("off", w.Unknown, history.Running()...) // stored histories may lack the series "findings"
-	add(cluster.Healthy, w.Healthy, history.Zero("findings")...)
-	if endMs := history.Hour.EndMs(); endMs != 0 {
-		add(m.State.Kind, m.State.Text, series.Period{FromMs: min(endMs, cmp.Or(m.SinceMs, endMs)), ToMs: nowMs})
-	}
-	add(cluster.Degraded, w.Degraded, history.Positive("findings")...)
-	add(cluster.Degraded, w.ReadOnly, history.Positive("outage")...)
-	add(cluster.Down, w.Down, history.Gaps()...)
-	return parts
 }
 
 func (v *view) number(i uint64) string { return v.Words.Number(int64(i)) }

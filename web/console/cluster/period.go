@@ -52,7 +52,7 @@ func (v *view) livePeriods() []period {
 	}
 }
 
-// period returns the period in the address. The default is the last 15 minutes.
+// period returns the period in the address. The default is the last hour.
 func (v *view) period() period {
 	fromMs, _ := strconv.ParseInt(v.Ctx.Query("from"), 10, 64)
 	toMs, _ := strconv.ParseInt(v.Ctx.Query("to"), 10, 64)
@@ -63,7 +63,7 @@ func (v *view) period() period {
 	if i := slices.IndexFunc(all, func(p period) bool { return p.name == v.Ctx.Query("range") }); i >= 0 {
 		return all[i]
 	}
-	return all[1]
+	return all[2]
 }
 
 // fixedPeriod returns the nearest period that has a permitted length, and ends within the last day.
@@ -88,7 +88,7 @@ func (v *view) fitted(p period, nodes []clusterquery.NodeHistory) period {
 	firstMs := p.ToMs - minPeriodMs
 	for i := range nodes {
 		if running := nodes[i].Running(); len(running) > 0 {
-			firstMs = min(firstMs, running[0].FromMs)
+			firstMs = min(firstMs, running[0].FromMs+sampleMs) // a sample stands for the step before it
 		}
 	}
 	w := cluster.ChartTextsIn(v.Words)
